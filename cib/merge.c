@@ -29,11 +29,12 @@ static long long to_score(const char *text)
 /* Is value "NAME++" or "NAME+=N" for the attribute's own name? Then *sum is old counted up. */
 static bool counts_up(const char *name, const char *value, const char *old, long long *sum)
 {
-    size_t length = strlen(name);
+    size_t length;
 
-    if (strncmp(value, name, length) != 0) {
+    if (value[0] != name[0] || !g_str_has_prefix(value, name)) {
         return false;
     }
+    length = strlen(name);
     if (strncmp(value + length, "++", 2) == 0) {
         *sum = to_score(old) + 1;
     } else if (strncmp(value + length, "+=", 2) == 0) {

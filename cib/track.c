@@ -300,7 +300,9 @@ void node_path_append(GString *path, const xmlNode *node)
     g_string_append(path, xml_name(node));
     id = xml_id(node);
     if (id != NULL) {
-        g_string_append_printf(path, "[@id='%s']", id);
+        g_string_append(path, "[@id='");
+        g_string_append(path, id);
+        g_string_append(path, "']");
     }
 }
 

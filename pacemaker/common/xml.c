@@ -100,9 +100,15 @@ void xml_freep(xmlNode **node)
     *node = NULL;
 }
 
+/* The first letter tells most names apart without a call. */
+static inline bool same_name(const xmlChar *a, const char *b)
+{
+    return a[0] == (xmlChar)b[0] && strcmp((const char *)a, b) == 0;
+}
+
 bool xml_is(const xmlNode *node, const char *name)
 {
-    return node != NULL && node->type == XML_ELEMENT_NODE && strcmp(xml_name(node), name) == 0;
+    return node != NULL && node->type == XML_ELEMENT_NODE && same_name(node->name, name);
 }
 
 const char *xml_get(const xmlNode *node, const char *name)
@@ -111,8 +117,7 @@ const char *xml_get(const xmlNode *node, const char *name)
         return NULL;
     }
     for (const xmlAttr *attr = node->properties; attr != NULL; attr = attr->next) {
-        /* the first letter tells most names apart without a call */
-        if (attr->name[0] == (xmlChar)name[0] && strcmp((const char *)attr->name, name) == 0) {
+        if (same_name(attr->name, name)) {
             return xml_attr_value(attr);
         }
     }
@@ -183,9 +188,16 @@ void xml_setf(xmlNode *node, const char *name, const char *fmt, ...)
 
 void xml_set_int(xmlNode *node, const char *name, long long value)
 {
-    char text[24];
+    unsigned long long rest = value < 0 ? 0 - (unsigned long long)value : (unsigned long long)value;
+    char room[24] = "", *text = room + sizeof(room) - 1;
 
-    snprintf(text, sizeof(text), "%lld", value);
+    do {
+        *--text = (char)('0' + rest % 10);
+        rest /= 10;
+    } while (rest > 0);
+    if (value < 0) {
+        *--text = '-';
+    }
     xml_set(node, name, text);
 }
 
@@ -259,7 +271,7 @@ void xml_copy_attrs(xmlNode *target, const xmlNode *source)
 static xmlNode *element_from(xmlNode *node, const char *name)
 {
     for (; node != NULL; node = node->next) {
-        if (node->type == XML_ELEMENT_NODE && (name == NULL || strcmp(xml_name(node), name) == 0)) {
+        if (node->type == XML_ELEMENT_NODE && (name == NULL || same_name(node->name, name))) {
             return node;
         }
     }

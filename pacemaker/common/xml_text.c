@@ -23,21 +23,29 @@ struct form {
     bool filter;            /* leave out attributes that differ between equal CIBs */
 };
 
-static void put(struct text *t, const char *bytes, size_t length)
+static void grow(struct text *t, size_t length)
 {
-    if (t->capacity - t->length <= length) {
-        size_t wanted = t->length + length + 1;
-        size_t capacity = t->capacity > 0 ? t->capacity : 1024;
+    size_t wanted = t->length + length + 1;
+    size_t capacity = t->capacity > 0 ? t->capacity : 1024;
 
-        while (capacity < wanted) {
-            capacity *= 2;
-        }
-        t->data = g_realloc(t->data, capacity);
-        t->capacity = capacity;
+    while (capacity < wanted) {
+        capacity *= 2;
     }
-    memcpy(t->data + t->length, bytes, length);
+    t->data = g_realloc(t->data, capacity);
+    t->capacity = capacity;
+}
+
+static inline void put(struct text *t, const char *bytes, size_t length)
+{
+    char *end;
+
+    if (t->capacity - t->length <= length) {
+        grow(t, length);
+    }
+    end = t->data + t->length;
     t->length += length;
-    t->data[t->length] = '\0';
+    memcpy(end, bytes, length);
+    end[length] = '\0';
 }
 
 static void puts_text(struct text *t, const char *text)
@@ -104,6 +112,11 @@ static const char *entity(unsigned char byte)
     }
 }
 
+/* Printable, and without an entity. */
+static const bool as_it_is[256] = {
+    [' ' ... '!'] = true, ['#' ... '%'] = true, ['(' ... ';'] = true, ['='] = true, ['?' ... '~'] = true,
+};
+
 static void put_value(struct text *t, const struct form *form, const char *value)
 {
     const unsigned char *p = (const unsigned char *)value;
@@ -111,7 +124,7 @@ static void put_value(struct text *t, const struct form *form, const char *value
     while (*p != '\0') {
         size_t plain = 0;
 
-        while (p[plain] >= 0x20 && p[plain] <= 0x7e && entity(p[plain]) == NULL) {
+        while (as_it_is[p[plain]]) {
             plain++;
         }
         if (plain > 0) {
@@ -147,7 +160,7 @@ static bool filtered(const char *name)
                                         "update-client", "update-user"};
 
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        if (name[0] == names[i][0] && strcmp(name, names[i]) == 0) {
+        if (name[0] == names[i][0] && name[1] == names[i][1] && strcmp(name, names[i]) == 0) {
             return true;
         }
     }
