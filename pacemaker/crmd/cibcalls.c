@@ -123,27 +123,24 @@ static void erase_done(struct crmd *c, int call_id, int rc, const xmlNode *outpu
     }
 }
 
+#define UNLOCKED_PATH STATE_PATH "//lrm_rsc_op|" STATE_PATH "//lrm_resource[not(@shutdown-lock)]"
+
 void erase_node_state(struct crmd *c, const char *node, enum state_section what, int extra_options)
 {
     char *xpath = NULL;
 
     switch (what) {
-        case STATE_LRM: xpath = g_strdup_printf("//node_state[@uname='%s']/lrm", node); break;
-        case STATE_LRM_UNLOCKED:
-            xpath = g_strdup_printf("//node_state[@uname='%s']//lrm_rsc_op|//node_state[@uname='%s']"
-                                    "//lrm_resource[not(@shutdown-lock)]", node, node);
-            break;
+        case STATE_LRM: xpath = g_strdup_printf(STATE_PATH "/lrm", node); break;
+        case STATE_LRM_UNLOCKED: xpath = g_strdup_printf(UNLOCKED_PATH, node, node); break;
         case STATE_ATTRS:
             /* the attribute manager names nodes by their id only: before the first DC has written its state
              * that is all there is */
-            xpath = g_strdup_printf("//node_state[@uname='%s' or @id='%s']/transient_attributes", node,
-                                    text_or(node_uuid(c, node), node));
+            xpath = g_strdup_printf("/cib/status/node_state[@uname='%s' or @id='%s']/transient_attributes",
+                                    node, text_or(node_uuid(c, node), node));
             break;
-        case STATE_ALL: xpath = g_strdup_printf("//node_state[@uname='%s']/*", node); break;
+        case STATE_ALL: xpath = g_strdup_printf(STATE_PATH "/*", node); break;
         case STATE_ALL_UNLOCKED:
-            xpath = g_strdup_printf("//node_state[@uname='%s']//lrm_rsc_op|//node_state[@uname='%s']"
-                                    "//lrm_resource[not(@shutdown-lock)]|//node_state[@uname='%s']"
-                                    "/transient_attributes", node, node, node);
+            xpath = g_strdup_printf(UNLOCKED_PATH "|" STATE_PATH "/transient_attributes", node, node, node);
             break;
     }
     log_info("Deleting %s", xpath);
@@ -221,7 +218,7 @@ static void option_found(struct crmd *c, int call_id, int rc, const xmlNode *out
 void cib_set_option(struct crmd *c, const char *name, const char *value, const char *user)
 {
     struct option_write *write = g_new0(struct option_write, 1);
-    char *xpath = g_strdup_printf("//crm_config//nvpair[@name='%s']", name);
+    char *xpath = g_strdup_printf("/cib/configuration/crm_config//nvpair[@name='%s']", name);
 
     write->name = g_strdup(name);
     write->value = g_strdup(value);

@@ -12,7 +12,7 @@ bool former_may_run(const struct crmd *c)
 
 int former_query(struct crmd *c, const char *host, core_cib_done_fn done)
 {
-    char *xpath = g_strdup_printf("//node_state[@uname='%s']/lrm", c->name);
+    char *xpath = g_strdup_printf(STATE_PATH "/lrm", c->name);
     struct crmd_cib_call call = {
         .op = "cib_query",
         .section = xpath,

@@ -358,7 +358,7 @@ static void cancelled_at_once(struct crmd *c, struct exec_node *node, const xmlN
     const xmlNode *data = message_data(msg);
     lrmd_event_t event;
     char *key = op_key_text(info->id, task, interval_ms);
-    char *xpath = g_strdup_printf("//node_state[@uname='%s']//lrm_resource[@id='%s']/lrm_rsc_op[@id='%s'%s",
+    char *xpath = g_strdup_printf(STATE_PATH "//lrm_resource[@id='%s']/lrm_rsc_op[@id='%s'%s",
                                   text_or(node->name, c->name), info->id, key, "");
     char *full = call_id > 0 ? g_strdup_printf("%s and @call-id='%d']", xpath, call_id)
                              : g_strdup_printf("%s]", xpath);
@@ -546,7 +546,7 @@ static void start_operation(struct crmd *c, struct exec_node *node, const xmlNod
 /* While it waited for the agent's metadata, a join may have told that it was under way. */
 static void take_back(struct crmd *c, const struct exec_node *node, const char *rsc_id)
 {
-    char *xpath = g_strdup_printf("//node_state[@uname='%s']//lrm_resource[@id='%s']"
+    char *xpath = g_strdup_printf(STATE_PATH "//lrm_resource[@id='%s']"
                                   "/lrm_rsc_op[@id='%s_last_0' and @op-status='%d']",
                                   text_or(node->name, c->name), rsc_id, rsc_id, EXEC_PENDING);
 

@@ -213,7 +213,7 @@ static void try_as_user(struct crmd *c, const xmlNode *msg, const char *node, co
                         bool cib_only)
 {
     struct checked_delete *checked = g_new0(struct checked_delete, 1);
-    char *xpath = g_strdup_printf("//node_state[@uname='%s']/lrm/lrm_resources/lrm_resource[@id='%s']",
+    char *xpath = g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource[@id='%s']",
                                   text_or(node, c->name), rsc_id);
     struct crmd_cib_call call = {
         .op = "cib_delete", .section = xpath, .user = xml_get(msg, "crm_user"),
@@ -427,7 +427,7 @@ void lrm_clear_last_failure(struct crmd *c, const char *node, const char *rsc, c
     }
 
     char *base =
-        g_strdup_printf("/cib/status/node_state[@uname='%s']/lrm/lrm_resources/lrm_resource[@id='%s']"
+        g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource[@id='%s']"
                         "/lrm_rsc_op[@id='%s_last_failure_0'",
                         node, rsc, rsc);
     char *xpath = op ? g_strdup_printf("%s and @operation_key='%s_%s_%u']", base, rsc, op, interval_ms)

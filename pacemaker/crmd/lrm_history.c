@@ -487,7 +487,7 @@ static void erased(struct crmd *c, int call_id, int rc, const xmlNode *output, v
 void history_erase(struct crmd *c, const char *node, const char *rsc_id, const char *user)
 {
     char *xpath =
-        g_strdup_printf("//node_state[@uname='%s']/lrm/lrm_resources/lrm_resource[@id='%s']", node, rsc_id);
+        g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource[@id='%s']", node, rsc_id);
     struct crmd_cib_call call = {
         .op = "cib_delete", .section = xpath, .user = user, .options = CIB_QUORUM_OVERRIDE | CIB_XPATH,
     };

@@ -91,7 +91,7 @@ static void delete_cancelled_entry(struct crmd *c, const struct exec_node *node,
                                    const lrmd_event_t *event, const struct pending_op *pending)
 {
     const char *name = text_or(node->name, c->name);
-    char *xpath = g_strdup_printf("//node_state[@uname='%s']//lrm_resource[@id='%s']/lrm_rsc_op[@id='%s']",
+    char *xpath = g_strdup_printf(STATE_PATH "//lrm_resource[@id='%s']/lrm_rsc_op[@id='%s']",
                                   name, event->rsc_id, pending->op_key);
 
     log_debug("Deleting history entry of cancelled %s on %s", pending->op_key, name);

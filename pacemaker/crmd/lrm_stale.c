@@ -57,7 +57,7 @@ void lrm_check_remotes(struct crmd *c)
         const struct exec_node *node = value;
 
         if (node->connected) {
-            char *xpath = g_strdup_printf("//node_state[@uname='%s']/lrm", node->name);
+            char *xpath = g_strdup_printf(STATE_PATH "/lrm", node->name);
 
             core_cib_call(c, "cib_query", xpath, NULL, CIB_XPATH | CIB_SCOPE_LOCAL, history_read,
                           g_strdup(node->name), g_free);

@@ -170,7 +170,7 @@ static void moves_found(struct crmd *c, int call_id, int rc, const xmlNode *outp
 void moves_save(struct crmd *c, const char *node, xmlNode *state, moves_then_fn then)
 {
     struct erasure *erasure = g_new(struct erasure, 1);
-    char *xpath = g_strdup_printf("//node_state[@uname='%s']/lrm/lrm_resources/lrm_resource"
+    char *xpath = g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource"
                                   "[lrm_rsc_op/@operation='migrate_to']"
                                   "|//lrm_resource[lrm_rsc_op[@operation='migrate_from']"
                                   "/@migrate_source='%s']"
@@ -300,7 +300,7 @@ void moves_result(struct crmd *c, const xmlNode *op, const char *source)
         look_again(c, arrival);
         arrival_free(arrival);
     } else {
-        xpath = g_strdup_printf("//node_state[@uname='%s']/lrm/lrm_resources/lrm_resource[@id='%s']",
+        xpath = g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource[@id='%s']",
                                 arrival->target, arrival->rsc_id);
         core_cib_call(c, "cib_query", xpath, NULL, CIB_XPATH | CIB_SCOPE_LOCAL, target_read, arrival,
                       arrival_free);

@@ -179,8 +179,8 @@ static void config_read_done(struct crmd *c, int call_id, int rc, const xmlNode 
 
 void options_read(struct crmd *c)
 {
-    core_cib_call(c, "cib_query", "//crm_config | //alerts", NULL, CIB_XPATH | CIB_SCOPE_LOCAL,
-                  config_read_done, NULL, NULL);
+    core_cib_call(c, "cib_query", "/cib/configuration/crm_config | /cib/configuration/alerts", NULL,
+                  CIB_XPATH | CIB_SCOPE_LOCAL, config_read_done, NULL, NULL);
 }
 
 void act_read_config(struct crmd *c, const struct fsa_entry *entry)

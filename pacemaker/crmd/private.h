@@ -240,6 +240,8 @@ unsigned core_cib_outstanding(const struct crmd *c);        /* calls whose callb
 void cib_calls_clear(struct crmd *c);
 /* Logs and raises I_ERROR when rc < 0. */
 void cib_check_error(struct crmd *c, int call_id, int rc, const xmlNode *output, void *what);
+/* Format of the path to a node's state. It begins at the root: a search would go through all histories. */
+#define STATE_PATH "/cib/status/node_state[@uname='%s']"
 enum state_section { STATE_LRM, STATE_LRM_UNLOCKED, STATE_ATTRS, STATE_ALL, STATE_ALL_UNLOCKED };
 void erase_node_state(struct crmd *c, const char *node, enum state_section what, int extra_options);
 /* Set one nvpair in crm_config's cib-bootstrap-options (or where a pair of that name is). */

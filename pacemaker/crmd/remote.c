@@ -443,7 +443,7 @@ static void last_life_read(struct crmd *c, int call_id, int rc, const xmlNode *o
 /* Whose attributes does the CIB have? The answer comes before that of the other host, or they are dropped. */
 static void read_last_life(struct crmd *c, struct exec_node *node)
 {
-    char *xpath = g_strdup_printf("//node_state[@uname='%s']", node->name);
+    char *xpath = g_strdup_printf(STATE_PATH, node->name);
 
     replace_text(&node->remote->last_life, NULL);
     core_cib_call(c, "cib_query", xpath, NULL, CIB_XPATH | CIB_SCOPE_LOCAL | CIB_NO_CHILDREN, last_life_read,
