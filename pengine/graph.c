@@ -144,7 +144,7 @@ static void add_action(pe_sched *s, pe_action *a, int *synapses)
     }
     set = xml_add(synapse, "action_set");
     pe_action_xml(s, set, a, true);
-    inputs = xml_add(synapse, "inputs");
+    inputs = a->triggers = xml_add(synapse, "inputs");
     for (uint32_t i = 0; i < a->n_inputs; i++) {
         if (pe_input_accepted(s, a, &a->inputs[i])) {
             a->inputs[i].accepted = true;
@@ -322,6 +322,9 @@ void pe_make_graph(pe_sched *s)
     for (uint32_t i = s->actions.n; i > 0; i--) {
         report_blocked_shutdown(s, s->actions.v[i - 1]);
         add_action(s, s->actions.v[i - 1], &synapses);
+    }
+    if (s->have_remotes) {
+        pe_open_circles(s);
     }
     keep_failures(s);
 }

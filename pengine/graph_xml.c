@@ -35,6 +35,9 @@ static const pe_node *router(const pe_action *a)
     if (pe_probes_before_move(a)) {
         return begin;
     }
+    if (pe_host_in_doubt(c)) {
+        return end;
+    }
     return leaves_first(a) && !(c->container == NULL && c->partial_target != NULL) ? begin : end;
 }
 

@@ -172,6 +172,7 @@ void history_migrate_to_success(struct evaluation *e, xmlNode *op)
         }
     } else if (!newer_target && target_node != NULL && (target_node->unclean || runs_unseen(target_node))) {
         pe_add_running(e->s, e->r, target_node, false);         /* until it is fenced, or looked into */
+        e->r->migratable = false;
     } else if (!newer_source) {
         lost_migration(e->r);
     }

@@ -385,6 +385,7 @@ void pe_assign_all(pe_sched *s);
 void pe_create_all_actions(pe_sched *s);
 void pe_create_probes(pe_sched *s);
 void pe_order_remote_actions(pe_sched *s);
+bool pe_host_in_doubt(const pe_rsc *connection);
 void pe_order_after_connection(pe_sched *s, pe_action *start);
 void pe_fence_and_shutdown(pe_sched *s);
 void pe_apply_orderings(pe_sched *s);
@@ -466,6 +467,7 @@ uint32_t pe_variant_flags(pe_sched *s, pe_action *a, const pe_node *node);
 void pe_block_dependents(pe_sched *s, pe_action *a);
 void pe_order_probes(pe_sched *s);
 bool pe_input_accepted(pe_sched *s, pe_action *then, struct pe_link *l);
+void pe_open_circles(pe_sched *s);       /* circles.c */
 bool pe_eligible(pe_sched *s, const pe_action *a);
 
 #endif

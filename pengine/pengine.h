@@ -361,6 +361,7 @@ struct pe_action {
     struct pe_link_vec before, after;
     struct pe_link *inputs;         /* before-links sorted for the graph */
     uint32_t n_inputs;
+    xmlNode *triggers;              /* the accepted ones in its synapse, while the graph is made */
     bool sorted;
     bool needs_recovery;            /* forgets a failure: not before something is done about it */
     int required_runnable, runnable_before;

@@ -10,7 +10,7 @@ pengine_libpengine_la_SOURCES = \
 	pengine/history_migration.c pengine/history_apply.c pengine/failures.c pengine/digests.c \
 	pengine/tags.c pengine/location.c pengine/colocation.c pengine/ordering.c pengine/tickets.c \
 	pengine/op_config.c pengine/actions.c \
-	pengine/criteria.c pengine/internal.c pengine/changes.c \
+	pengine/criteria.c pengine/internal.c pengine/changes.c pengine/circles.c \
 	pengine/colocated_scores.c pengine/assign.c pengine/assign_instances.c pengine/promotable.c \
 	pengine/utilization.c \
 	pengine/probes.c pengine/create_actions.c pengine/recurring.c pengine/remote.c pengine/fencing.c \

@@ -1,6 +1,12 @@
 /* Actions on remote and guest nodes wait for the connection (decisions §11). */
 #include "pengine/pe.h"
 
+/* Several hosts may have the connection, and only one has: it is of no use before it was made anew. */
+bool pe_host_in_doubt(const pe_rsc *connection)
+{
+    return connection->container == NULL && connection->managed && connection->running.n > 1;
+}
+
 enum pe_remote_state pe_remote_state(const pe_node *n)
 {
     const pe_rsc *c = n->conn;
@@ -24,7 +30,7 @@ enum pe_remote_state pe_remote_state(const pe_node *n)
     if (host->unclean || !host->online || (c->failed && !n->unclean)) {
         return REMOTE_RESTING;
     }
-    if (c->running.n > 1 && c->partial_source != NULL && c->partial_target != NULL) {
+    if (pe_host_in_doubt(c) || (c->running.n > 1 && c->partial_target != NULL)) {
         return REMOTE_RESTING;
     }
     return REMOTE_ALIVE;
@@ -241,7 +247,9 @@ void pe_order_remote_actions(pe_sched *s)
         if (a->task == TASK_START) {
             order_moves(s, a);
         }
-        if (a->node->conn->container != NULL) {
+        if (a->task == TASK_MIGRATE_FROM && a->rsc->partial_target == NULL) {
+            after_start(s, a->node->conn, a, 0);        /* as its first half: move_after_connection() */
+        } else if (a->node->conn->container != NULL) {
             order_guest_action(s, a);
         } else {
             order_remote_action(s, a);

@@ -157,6 +157,14 @@ def lost_connection():
             + state("far", 'remote_node="true"', started("s", "Dummy")) + "</status></cib>")
 
 
+def connection_on_two_hosts():
+    """Only one of them can have it. What runs on the remote node is wanted elsewhere."""
+    head = on_two_nodes("node1").replace('node="far" score="INFINITY"', 'node="far" score="-INFINITY"')
+    return (head + state("node1", CLUSTER_NODE, started("far", "remote"))
+            + state("node2", CLUSTER_NODE, started("far", "remote"))
+            + state("far", 'remote_node="true"', started("s", "Dummy")) + "</status></cib>")
+
+
 def machine_to_move(connection=started("guest", "remote")):
     """Nobody knows what runs in it."""
     head = on_two_nodes("node2").replace(' name="remote-node"', """ name="allow-migrate" value="true"/>
@@ -318,7 +326,12 @@ def main():
                           "rsc_op[@operation_key='s_%s_0'][@on_node='%s']" % (task, node))
         report(number + 5, hosts == ["node2"], "%s of a service that moves to a guest node waits for its "
                "connection" % task, "%s\n%s" % (hosts, said))
-    print("1..%d" % (number + 5))
+    said, graph = graph_of(connection_on_two_hosts())
+    stop = "rsc_op[@operation_key='s_stop_0']"
+    hosts = waits_for(graph, "far_start_0", stop)
+    report(number + 6, hosts == [graph.find("synapse/action_set/" + stop).get("router_node")],
+           "a connection that two hosts may have is made anew before it is used", "%s\n%s" % (hosts, said))
+    print("1..%d" % (number + 6))
 
 
 main()

@@ -12,13 +12,14 @@ LAB_TESTS += tests/lab/test_rehearsal.py
 # Recorded decisions; the fuzzer and the benchmark's generator need an oracle and are run by hand
 TESTS += tests/conformance/scheduler.py tests/interop/test_crm_simulate.py tests/unit/test_explain.py \
 	tests/unit/test_whatif.py tests/unit/test_remote_migration.py tests/interop/test_scheduler_messages.py
-dist_check_SCRIPTS += tests/conformance/scheduler.py tests/conformance/sched_record.py \
+TESTS += tests/conformance/circles.py
+dist_check_SCRIPTS += tests/conformance/circles.py tests/conformance/scheduler.py tests/conformance/sched_record.py \
 	tests/conformance/sched_archive.py \
 	tests/interop/test_crm_simulate.py tests/unit/test_explain.py tests/unit/test_whatif.py \
 	tests/unit/test_remote_migration.py \
 	tests/interop/test_scheduler_messages.py
 EXTRA_DIST += tests/conformance/scheduler.tar.xz tests/conformance/sched_case.py \
-	tests/conformance/written_states.py tests/conformance/found
+	tests/conformance/written_states.py tests/conformance/found tests/conformance/circles
 EXTRA_DIST += tests/fuzz/sched_fuzz.py tests/fuzz/sched_states.py tests/fuzz/sched_kinds.py
 EXTRA_DIST += tests/fuzz/sched_mutate.py tests/fuzz/sched_mutations.py tests/fuzz/sched_minimise.py
 EXTRA_DIST += tests/interop/scheduler_bad_input.py
