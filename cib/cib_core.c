@@ -324,7 +324,7 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
     if (result->patch != NULL && patch_touches(result->patch, "/crm_config")) {
         core->ops.options_changed(core->arg);
     }
-    core->ops.arm_digest_timer(core->arg, CIB_DIGEST_DELAY_MS);
+    core_compare_later(core);
 }
 
 /* A secondary that cannot follow patches asks for the whole (cib.md §7.3). */
@@ -621,7 +621,7 @@ void cib_core_peer_message(cib_core_t *core, const char *from, xmlNode *message)
     if (plan.pass_on) {
         core_reply_to_client(core, message, message);
     } else if (plan.execute && core_is_outdated(core, message)) {
-        core->ops.arm_digest_timer(core->arg, CIB_DIGEST_DELAY_MS);
+        core_compare_later(core);
     } else if (plan.execute) {
         execute_for_peer(core, op, message, from, &plan);
     }

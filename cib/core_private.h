@@ -26,6 +26,7 @@ struct cib_core {
     } before;
     unsigned sync_in_progress;      /* 0, or 1 + patches refused since the request for synchronisation */
     long long ping_sequence;        /* of the last ping sent, from 1 */
+    bool compares_at_once;          /* a node has joined: no change puts that off */
     struct {
         char digest[64];            /* empty: there is nothing to compare with */
         struct cib_version version;
@@ -59,6 +60,7 @@ int core_answer(cib_core_t *core, const xmlNode *request);
 xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request);
 /* The answer of a node to our ping. */
 void core_ping_result(cib_core_t *core, const xmlNode *message);
+void core_compare_later(cib_core_t *core);      /* when changes have ceased */
 
 /* ---- core_quorum.c ---- */
 

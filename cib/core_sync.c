@@ -133,6 +133,7 @@ void cib_core_peer_joined(cib_core_t *core, const char *node)
     }
     core_remember_quorum(core, core_is_quorate(core));
     if (core->primary) {
+        core->compares_at_once = true;
         core->ops.arm_digest_timer(core->arg, 0);
     }
     if (!core->in_touch && !core->alone) {
@@ -239,10 +240,18 @@ bool core_is_outdated(const cib_core_t *core, const xmlNode *message)
 
 /* ---- digests ---- */
 
+void core_compare_later(cib_core_t *core)
+{
+    if (!core->compares_at_once) {
+        core->ops.arm_digest_timer(core->arg, CIB_DIGEST_DELAY_MS);
+    }
+}
+
 void cib_core_digest_timer(cib_core_t *core)
 {
     XML_AUTO xmlNode *ping = NULL;
 
+    core->compares_at_once = false;
     if (!core->primary || core->alone) {
         return;
     }
@@ -268,6 +277,13 @@ static void remember_own(cib_core_t *core, const xmlNode *request, const char *d
     }
 }
 
+static char *configuration_digest(const cib_core_t *core)
+{
+    const xmlNode *configuration = xml_first(core->cib, "configuration");
+
+    return configuration != NULL ? xml_digest_v2(configuration, true) : NULL;
+}
+
 xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request)
 {
     xmlNode *response = xml_new("ping_response"), *copy;
@@ -280,6 +296,11 @@ xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request)
     copy = xml_add(xml_add(response, "cib_calldata"), "cib");
     xml_copy_attrs(copy, core->cib);
     xml_set(copy, "have-quorum", core_is_quorate(core) ? "1" : "0");
+    if (!core_is_quorate(core)) {
+        g_autofree char *configuration = configuration_digest(core);
+
+        xml_set(response, "cib_configuration_digest", configuration);
+    }
     remember_own(core, request, digest);
     free(digest);
     return response;
@@ -292,11 +313,27 @@ xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request)
 static void overrule(cib_core_t *core, const struct cib_version *other)
 {
     XML_AUTO xmlNode *copy = xml_copy(core->cib);
+    struct cib_version own = cib_version_of(core->cib, 0);
+    const struct cib_version *newest = cib_version_compare(&own, other) > 0 ? &own : other;
 
-    xml_set_int(copy, "admin_epoch", other->admin_epoch);
-    xml_set_int(copy, "epoch", other->epoch);
-    xml_set_int(copy, "num_updates", other->num_updates + LEAD);
+    xml_set_int(copy, "admin_epoch", newest->admin_epoch);
+    xml_set_int(copy, "epoch", newest->epoch);
+    xml_set_int(copy, "num_updates", newest->num_updates + LEAD);
     send_to_all(core, copy);
+}
+
+/* Both parts have changed their configuration equally often. A plain copy would not do: changes of the status
+ * overtake it, and the wrong configuration may soon have the higher version. */
+static bool is_tied(const cib_core_t *core, const xmlNode *response, const struct cib_version *other)
+{
+    const char *theirs = xml_get(response, "cib_configuration_digest");
+    g_autofree char *ours = NULL;
+
+    if (theirs == NULL || !core->pinged.quorate || !same_epoch(&core->pinged.version, other)) {
+        return false;
+    }
+    ours = configuration_digest(core);
+    return g_strcmp0(ours, theirs) != 0;
 }
 
 /* Everybody shall have the newer of the two: an older copy would be refused. But what was acknowledged with
@@ -307,7 +344,7 @@ static void settle_difference(cib_core_t *core, const char *node, const xmlNode 
 {
     const xmlNode *remote = xml_first(xml_first(response, "cib_calldata"), NULL);
     struct cib_version own = core->pinged.version, other = cib_version_of(remote, 0);
-    bool newer = node != NULL && cib_version_compare(&other, &own) > 0;
+    bool newer = node != NULL && (cib_version_compare(&other, &own) > 0 || is_tied(core, response, &other));
     bool quorate = xml_get_true(remote, "have-quorum");
     bool rivals = xml_get_true(response, "cib_current") && quorate != core->pinged.quorate;
     bool overruled = newer && core->pinged.quorate && (rivals || same_epoch(&own, &other));

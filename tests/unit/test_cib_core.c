@@ -25,6 +25,7 @@ struct node {
     cib_core_t *core;
     struct cib_env env;
     bool timer;
+    unsigned timer_ms;
 };
 
 struct letter {
@@ -91,7 +92,7 @@ static void on_write(void *arg)
 
 static void on_timer(void *arg, unsigned ms)
 {
-    (void)ms;
+    ((struct node *)arg)->timer_ms = ms;
     ((struct node *)arg)->timer = true;
 }
 
@@ -161,22 +162,27 @@ static int teardown(void **state)
     return 0;
 }
 
+static void deliver_next(void)
+{
+    struct letter *letter = g_queue_pop_head(&group);
+
+    for (int i = 0; i < NODES; i++) {
+        XML_AUTO xmlNode *copy = NULL;
+
+        if (letter->to != NULL ? strcmp(letter->to, nodes[i].name) != 0 : cut[i]) {
+            continue;
+        }
+        copy = xml_copy(letter->message);
+        cib_core_peer_message(nodes[i].core, nodes[letter->from].name, copy);
+    }
+    letter_free(letter);
+}
+
 /* Deliver everything that was sent, in one order to all. */
 static void deliver(void)
 {
-    struct letter *letter;
-
-    while ((letter = g_queue_pop_head(&group)) != NULL) {
-        for (int i = 0; i < NODES; i++) {
-            XML_AUTO xmlNode *copy = NULL;
-
-            if (letter->to != NULL ? strcmp(letter->to, nodes[i].name) != 0 : cut[i]) {
-                continue;
-            }
-            copy = xml_copy(letter->message);
-            cib_core_peer_message(nodes[i].core, nodes[letter->from].name, copy);
-        }
-        letter_free(letter);
+    while (!g_queue_is_empty(&group)) {
+        deliver_next();
     }
 }
 
@@ -533,6 +539,43 @@ static void meet_after_a_split(bool late)
     }
     expect_equal_copies();
     assert_string_equal(xml_id(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4)), "a");
+}
+
+/* Both parts have changed the configuration once. A change of the status is under way when the one with
+ * quorum sends its copy. */
+static void test_what_had_quorum_is_not_overtaken(void **state)
+{
+    (void)state;
+    request(1, CIB_OP_PRIMARY, NULL, NULL, NULL);
+    cut[0] = true;
+    request(1, CIB_OP_MODIFY, "cib", "<cib have-quorum='1'/>", NULL);
+    request(1, CIB_OP_CREATE, "resources", "<primitive id='a'/>", NULL);
+    deliver();
+    cut[0] = false;
+    cut[1] = cut[2] = true;
+    request(0, CIB_OP_CREATE, "resources", "<primitive id='b'/>", NULL);
+    deliver();
+    cut[1] = cut[2] = false;
+    cib_core_digest_timer(nodes[1].core);
+    deliver_next();
+    request(2, CIB_OP_CREATE, "status", "<node_state id='3'/>", NULL);
+    deliver();
+    expect_equal_copies();
+    assert_string_equal(xml_id(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4)), "a");
+}
+
+static void test_a_change_does_not_put_off_the_comparison_with_a_newcomer(void **state)
+{
+    (void)state;
+    request(0, CIB_OP_PRIMARY, NULL, NULL, NULL);
+    cib_core_peer_joined(nodes[0].core, "n2");
+    request(1, CIB_OP_CREATE, "status", "<node_state id='2'/>", NULL);
+    deliver();
+    assert_int_equal(nodes[0].timer_ms, 0);
+    cib_core_digest_timer(nodes[0].core);
+    request(1, CIB_OP_CREATE, "status", "<node_state id='3'/>", NULL);
+    deliver();
+    assert_int_equal(nodes[0].timer_ms, CIB_DIGEST_DELAY_MS);
 }
 
 static void test_what_had_quorum_counts(void **state)
@@ -951,6 +994,8 @@ int main(void)
         story_test(test_parts_of_the_cluster_agree_when_they_meet),
         story_test(test_an_outdated_copy_does_not_count_changes),
         story_test(test_what_had_quorum_counts),
+        story_test(test_what_had_quorum_is_not_overtaken),
+        story_test(test_a_change_does_not_put_off_the_comparison_with_a_newcomer),
         story_test(test_what_has_quorum_since_does_not_count),
         story_test(test_what_had_quorum_long_ago_does_not_count),
         story_test(test_a_part_with_new_quorum_counts),
