@@ -755,6 +755,16 @@ static void test_replaced_manager_knows_its_node_by_id(void **state)
     shown(2, "a", "n2=1");
 }
 
+/* The writer may be of another part of the cluster, and know nothing of what the manager before had. */
+static void test_replaced_manager_reads_what_the_writer_lacks(void **state)
+{
+    join(1);
+    now += 60;
+    join_with(2, "<status/>");
+    assert_true(attrd_is_writer(nodes[1].attrd));
+    assert_int_not_equal(nodes[2].reads, 0);
+}
+
 /* The CIB manager died, too, and came back without a status: the copy it gets later tells what there was. */
 static void test_manager_is_replaced_without_cib(void **state)
 {
@@ -1006,6 +1016,7 @@ int main(void)
         TEST(test_new_value_in_the_cib),
         TEST(test_replaced_manager_compares_later),
         TEST(test_manager_is_replaced_without_cib),
+        TEST(test_replaced_manager_reads_what_the_writer_lacks),
         TEST(test_healed_partition), TEST(test_patterns),            TEST(test_batch),
         TEST(test_remote_node),      TEST(test_remote_node_goes_down_during_a_write),
         TEST(test_unknown_node),     TEST(test_cib_replaced),
