@@ -202,6 +202,8 @@ void remote_lost(struct crmd *c, const char *node);
 void remote_still_lost(struct crmd *c, const char *name);
 void remote_leaves(struct crmd *c, const char *node); /* it asks to be shut down */
 bool remote_is_guest(struct crmd *c, const char *name);
+/* May the node's state in the CIB have results that are true, and that only a former host has seen? */
+bool remote_inherits(const struct exec_node *node, const xmlNode *state);
 bool remote_ignores_results(const struct exec_node *node);
 void proxy_clear(struct crmd *c);
 void proxy_close_node(struct crmd *c, const char *node);

@@ -2,20 +2,21 @@
  * but that of a remote node may be older than what happened there: who has the connection looks again. */
 #include "pacemaker/crmd/executor.h"
 
-static bool has_call(const xmlNode *resource, int call_id)
+/* An executor that has started again uses the same numbers for its calls. */
+static bool has_result(const xmlNode *resource, const lrmd_event_t *result)
 {
     xml_foreach(op, resource, "lrm_rsc_op") {
-        if (xml_int_or(op, "call-id", -1) == call_id) {
+        if (xml_int_or(op, "call-id", -1) == result->call_id && xml_int_or(op, "rc-code", -1) == result->rc &&
+            (result->user_data == NULL || same_text(xml_get(op, "transition-key"), result->user_data))) {
             return true;
         }
     }
     return false;
 }
 
-/* Does the CIB have the last operation of each resource that this node knows of? */
-static bool up_to_date(const struct exec_node *node, const xmlNode *lrm)
+/* Is the last result of a resource missing that this node knows of? */
+static bool lacks_results(const struct exec_node *node, const xmlNode *resources)
 {
-    const xmlNode *resources = xml_first(lrm, "lrm_resources");
     GHashTableIter iter;
     gpointer value;
 
@@ -24,11 +25,50 @@ static bool up_to_date(const struct exec_node *node, const xmlNode *lrm)
         const struct rsc_history *history = value;
         const lrmd_event_t *latest = history_latest(history);
 
-        if (latest && !has_call(xml_find(resources, "lrm_resource", "id", history->id), latest->call_id)) {
-            return false;
+        if (latest && !has_result(xml_find(resources, "lrm_resource", "id", history->id), latest)) {
+            return true;
         }
     }
-    return true;
+    return false;
+}
+
+static void add_key(struct crmd *c, const struct lrmd_rsc_info *info, const lrmd_event_t *event, void *keys)
+{
+    (void)c;
+    (void)info;
+    g_hash_table_add(keys, g_strdup(text_or(event->user_data, "")));
+}
+
+/* The DC records a live migration before it asks for it, and its request may have been lost. */
+static bool is_unknown(const struct exec_node *node, const xmlNode *op, GHashTable *under_way, bool inherits)
+{
+    if (xml_int_or(op, "op-status", EXEC_DONE) != EXEC_PENDING) {
+        return !inherits && !g_hash_table_contains(node->history, text_or(xml_id(op->parent), ""));
+    }
+    return !same_text(xml_get(op, "operation"), "monitor") &&
+           !g_hash_table_contains(under_way, text_or(xml_get(op, "transition-key"), ""));
+}
+
+static bool has_unknown(struct crmd *c, struct exec_node *node, const xmlNode *resources, bool inherits)
+{
+    g_autoptr(GHashTable) under_way = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+
+    lrm_foreach_pending(c, node, add_key, under_way);
+    xml_foreach(resource, resources, "lrm_resource") {
+        xml_foreach(op, resource, "lrm_rsc_op") {
+            if (is_unknown(node, op, under_way, inherits)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool is_stale(struct crmd *c, struct exec_node *node, const xmlNode *state)
+{
+    const xmlNode *resources = xml_first(xml_first(state, "lrm"), "lrm_resources");
+
+    return lacks_results(node, resources) || has_unknown(c, node, resources, remote_inherits(node, state));
 }
 
 static void history_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *name)
@@ -36,9 +76,10 @@ static void history_read(struct crmd *c, int call_id, int rc, const xmlNode *out
     struct exec_node *node = g_hash_table_lookup(c->remotes, name);
 
     (void)call_id;
-    if ((rc == 0 || rc == -ENXIO) && node && node->connected && !up_to_date(node, rc == 0 ? output : NULL)) {
+    if ((rc == 0 || rc == -ENXIO) && node && node->connected && is_stale(c, node, rc == 0 ? output : NULL)) {
         log_notice("What the CIB has of remote node %s is not what happened there: looking again",
                    node->name);
+        moves_save(c, node->name, NULL, NULL);
         lrm_look_again(c, node);
     }
 }
@@ -57,7 +98,7 @@ void lrm_check_remotes(struct crmd *c)
         const struct exec_node *node = value;
 
         if (node->connected) {
-            char *xpath = g_strdup_printf(STATE_PATH "/lrm", node->name);
+            char *xpath = g_strdup_printf(STATE_PATH, node->name);
 
             core_cib_call(c, "cib_query", xpath, NULL, CIB_XPATH | CIB_SCOPE_LOCAL, history_read,
                           g_strdup(node->name), g_free);

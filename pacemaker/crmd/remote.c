@@ -32,6 +32,7 @@ struct remote_conn {
     enum takeover takeover;
     bool active;                /* the connection is meant to be up */
     bool retrying;
+    bool taken_over;            /* from another host, with the history that the CIB had */
     bool guest;                 /* the node lives in a resource of the cluster */
     bool dropped;               /* it ended without being asked to */
     bool leaving;               /* its node asked to be shut down */
@@ -530,6 +531,7 @@ static void run_command(struct crmd *c, struct exec_node *node)
 
     if (strcmp(action, "start") == 0 || strcmp(action, "migrate_from") == 0) {
         conn->takeover = TAKEOVER_NONE;
+        conn->taken_over = strcmp(action, "migrate_from") == 0;
         stop_knocking(c, conn);
         conn->guest = g_hash_table_lookup(conn->current->params, "CRM_meta_container") != NULL;
         read_last_life(c, node);
@@ -873,6 +875,14 @@ bool remote_is_guest(struct crmd *c, const char *name)
     const struct exec_node *node = remote_find(c, name);
 
     return node && node->remote && node->remote->guest;
+}
+
+bool remote_inherits(const struct exec_node *node, const xmlNode *state)
+{
+    const char *life = xml_get(state, "executor_life");
+
+    return node->remote && node->remote->taken_over
+        && (life == NULL || node->remote->life == NULL || same_text(life, node->remote->life));
 }
 
 /* Results that a former host's operations still produce after the connection moved. */

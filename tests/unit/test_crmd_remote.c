@@ -545,6 +545,46 @@ static void a_remote_node_is_fenced_that_only_the_configuration_names(void **sta
     vc_free(vc);
 }
 
+static void a_new_dc_is_joined(vcluster_t *vc)
+{
+    crmd_cib_replaced(vc_core(vc, 1), -1);
+    poke(vc, 1);
+    vc_run(vc, 30000);
+}
+
+/* The CIB of another part of the cluster has what never happened on this connection: a start before the node
+ * was fenced, or a move that its host was never asked for. */
+static void what_never_happened_there_is_forgotten(void **state)
+{
+    static const char history[] = "//node_state[@id='far']//lrm_resource";
+    static const char *const entries[] = {
+        "id='db_last_0' operation='start' call-id='5' rc-code='0' op-status='0'",
+        "id='db_migrate_to_0' operation='migrate_to' call-id='-1' rc-code='193' op-status='-1'",
+    };
+    vcluster_t *vc = cluster_of(2);
+
+    (void)state;
+    vc_remote(vc, true);
+    graph_connection(vc, "start", 0);
+    for (size_t i = 0; i < sizeof entries / sizeof entries[0]; i++) {
+        char text[300];
+
+        snprintf(text, sizeof text,
+                 "<node_state id='far'><lrm id='far'><lrm_resources><lrm_resource id='db'><lrm_rsc_op %s/>"
+                 "</lrm_resource></lrm_resources></lrm></node_state>",
+                 entries[i]);
+        vc_cib_modify(vc, 1, "status", text);
+        vc_run(vc, 4000);
+        value_is(vc, 1, history, "id", "db");
+        a_new_dc_is_joined(vc);
+        value_is(vc, 1, history, "id", NULL);
+    }
+    graph_behind_it(vc, "start", 0);
+    a_new_dc_is_joined(vc);
+    value_is(vc, 1, "//node_state[@id='far']//lrm_rsc_op[@id='db_last_0']", "operation", "start");
+    vc_free(vc);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -562,6 +602,7 @@ int main(void)
         cmocka_unit_test(a_service_is_forgotten_while_it_moves_away),
         cmocka_unit_test(a_moving_service_is_not_forgotten_early),
         cmocka_unit_test(a_remote_node_is_fenced_that_only_the_configuration_names),
+        cmocka_unit_test(what_never_happened_there_is_forgotten),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
