@@ -115,6 +115,7 @@ void fencing_on_broadcast(fencing_t *f, const char *from, const xmlNode *msg)
     }
     fence_result_copy(&op->result, &result);
     fence_result_clear(&result);
+    op->target_joined = op->target_joined || xml_get_true(data, "st_target_joined");
     finish(op, msg, xml_get_true(msg, "st_op_merged"));
 }
 
@@ -545,6 +546,9 @@ static fencing_op_t *find_equal(const fencing_op_t *op)
             log_notice("Not merging with operation of %s: its owner is gone", other->originator);
             other->state = FENCING_FAILED;
             continue;
+        }
+        if (other->target_joined) {
+            continue;                    /* it may have cut the power before the target came back */
         }
         if (other->total_timeout_s > 0 && now > other->created + other->total_timeout_s) {
             continue;

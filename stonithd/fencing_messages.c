@@ -108,6 +108,7 @@ xmlNode *op_notify_data(const fencing_op_t *op, bool with_result)
     xml_set(data, "st_device_action", op->action);
     xml_set(data, "st_delegate", op->delegate);
     xml_set(data, "st_remote_op", op->id);
+    xml_set(data, "st_target_joined", op->target_joined ? "true" : NULL);
     xml_set(data, "st_origin", op->originator);
     xml_set(data, "st_clientid", op->client_id);
     xml_set(data, "st_clientname", op->client_name);

@@ -153,6 +153,7 @@ static void handle_notification(stonith_client_t *client, const xmlNode *msg)
         .client_origin = xml_get(data, "st_clientname"),
         .device = xml_get(data, "st_device_id"),
         .state = xml_int_or(data, "state", FENCING_DONE),
+        .target_joined = xml_get_true(data, "st_target_joined"),
         .result = &result,
         .xml = msg,
     };

@@ -67,6 +67,7 @@ typedef struct {
     int state;                    /* enum fencing_state */
     const fence_result_t *result;
     const xmlNode *xml;           /* the notification, NULL for DISCONNECT */
+    bool target_joined;           /* it came back while the operation went on */
 } stonith_event_t;
 
 typedef void (*stonith_event_fn)(stonith_client_t *client, const stonith_event_t *event, void *arg);

@@ -71,6 +71,7 @@ struct crmd_fence_event {       /* st_notify_fence */
     const char *target, *action, *executioner, *client, *origin, *id, *reason, *operation;
     int exit_status, status;
     int legacy_rc;              /* 0 or -errno */
+    bool target_joined;         /* it came back while the operation went on */
 };
 
 /* One attribute update for the attribute manager. */

@@ -476,6 +476,18 @@ static void target_down(struct crmd *c, const struct crmd_fence_event *event)
     }
 }
 
+/* Of what others asked for, an earlier DC or a user, only the fencer knows when it began. */
+static bool is_outlived(struct crmd *c, const struct crmd_fence_event *event)
+{
+    if (own_client(c, event->client)) {
+        return has_lived_since(c, event->target);
+    }
+    if (event->target_joined) {
+        log_notice("Node %s came back while it was being fenced: it does not count as down", event->target);
+    }
+    return event->target_joined;
+}
+
 void crmd_fence_notify(crmd_t *c, const struct crmd_fence_event *event)
 {
     bool ok = event->exit_status == CRM_EX_OK && event->status == EXEC_DONE;
@@ -502,8 +514,7 @@ void crmd_fence_notify(crmd_t *c, const struct crmd_fence_event *event)
         }
     }
     log_notification(event, ok);
-    if (ok && node_known(c, event->target)
-        && !(own_client(c, event->client) && has_lived_since(c, event->target))) {
+    if (ok && node_known(c, event->target) && !is_outlived(c, event)) {
         target_down(c, event);
     }
 }

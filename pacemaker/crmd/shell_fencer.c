@@ -18,7 +18,7 @@ static void on_fence(struct shell *shell, const stonith_event_t *event)
     struct crmd_fence_event core = {
         .target = event->target, .action = event->action, .executioner = event->executioner,
         .client = event->client_origin, .origin = event->origin, .id = event->operation_id,
-        .operation = event->type,
+        .operation = event->type, .target_joined = event->target_joined,
         .exit_status = result ? result->exit_status : CRM_EX_ERROR,
         .status = result ? result->op_status : EXEC_UNKNOWN,
         .reason = result ? result->exit_reason : NULL,

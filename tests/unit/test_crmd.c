@@ -1334,6 +1334,26 @@ static void a_fence_agent_answers_late(void **state)
     }
 }
 
+static void fencing_for_another_client_ends_late(void **state)
+{
+    struct crmd_fence_event notice = {
+        .target = "node3", .action = "reboot", .client = "stonith_admin.2", .id = "by-hand",
+        .operation = "st_notify_fence",
+    };
+    vcluster_t *vc = cluster_of(3);
+
+    (void)state;
+    vc_crash(vc, 3);
+    vc_run(vc, 10000);
+    for (int returned = 1; returned >= 0; returned--) {
+        notice.target_joined = returned;
+        crmd_fence_notify(vc_core(vc, 1), &notice);
+        vc_run(vc, 4000);
+        value_is(vc, 1, "//node_state[@id='3']", "expected", returned ? "member" : "down");
+    }
+    vc_free(vc);
+}
+
 /* Each loss counts, however soon after the one before. */
 static void a_node_is_lost_twice(void **state)
 {
@@ -1445,6 +1465,7 @@ int main(void)
         cmocka_unit_test(a_node_is_fenced),
         cmocka_unit_test(no_device_can_fence),
         cmocka_unit_test(a_fence_agent_answers_late),
+        cmocka_unit_test(fencing_for_another_client_ends_late),
         cmocka_unit_test(a_node_is_lost_twice),
         cmocka_unit_test(attributes_of_a_running_node_are_written_again),
         cmocka_unit_test(a_recovery_waits_for_fencing),

@@ -90,6 +90,9 @@ static void w_notify(void *arg, const char *type, const fence_result_t *result, 
     if (strcmp(type, ST_NOTIFY_FENCE) == 0) {
         tell("notify %s of %s by %s state=%s", get(data, "st_device_action"), get(data, "st_target"),
              get(data, "st_delegate"), get(data, "state"));
+        if (xml_get_true(data, "st_target_joined")) {
+            tell("it was back meanwhile");
+        }
     }
 }
 
@@ -594,6 +597,25 @@ static void test_reboot_stays_off(void **state)
            "broadcast reboot of node3: rc=0 status=0\n");
 }
 
+/* The first one may have cut the power long ago. Who hears of its end is told so. */
+static void test_no_merge_when_the_target_was_back(void **state)
+{
+    fence_result_t result = {0};
+
+    ask("node3", "off", 10);
+    answer("node2", "<st_device_id id='d1' st_monitor_verified='1'/>");
+    fencing_peer_joined(world.fencing, "node3");
+    assert_true(request_as("other.2", "node3", "off", 10, 0, 0, &result));
+    g_string_truncate(world.story, 0);
+    world.uuids = 1;
+    done("node2", "d1", 0, EXEC_DONE);
+    deliver();
+    expect("broadcast off of node3: rc=0 status=0\n"
+           "client admin.1 hears rc=0 st_rc=0\n"
+           "notify off of node3 by node2 state=2\n"
+           "it was back meanwhile\n");
+}
+
 static void test_equal_requests_merge(void **state)
 {
     fence_result_t result = {0};
@@ -1010,6 +1032,7 @@ int main(void)
         STORY(test_reboot_becomes_off_and_on),
         STORY(test_reboot_stays_off),
         STORY(test_equal_requests_merge),
+        STORY(test_no_merge_when_the_target_was_back),
         STORY(test_confirmation_by_hand),
         STORY(test_own_fencing_is_relayed),
         STORY(test_watchdog_stands_in),
