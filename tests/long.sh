@@ -2,22 +2,23 @@
 # ./check --long: QUORATE_LONG_MINUTES of simulated rings with new seeds, as long of simulated clusters,
 # as long of fuzzing every target in turn; status display and messages of the scheduler on all recorded
 # states; as long of chaos in the lab, half of it with fencing devices; each point of the simulated clusters'
-# sweeps; the commands that are compared with Debian's, with a CIB daemon (TAP).
+# sweeps; the commands that are compared with Debian's, with a CIB daemon; as long of simulated clusters with
+# rough faults (TAP).
 set -u
 minutes=${QUORATE_LONG_MINUTES:-60}
 : "${top_builddir:?}" "${top_srcdir:?}"
-echo "1..8"
+echo "1..9"
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 failed=0
 
-# test number, program, seeds a batch, what it simulates
+# test number, program, seeds a batch, what it simulates, options
 simulate() {
     local seed end ran=0 bad=0
 
     seed=$(date +%s) end=$((SECONDS + minutes * 60))
     while [ $SECONDS -lt $end ] && [ $bad = 0 ]; do
-        "$top_builddir/tests/sim/$2" --seed "$seed" --seeds "$3" >"$log" 2>&1 || bad=1
+        "$top_builddir/tests/sim/$2" --seed "$seed" --seeds "$3" "${@:5}" >"$log" 2>&1 || bad=1
         seed=$((seed + $3)) ran=$((ran + $3))
     done
     [ $bad = 0 ] && echo "ok $1 - $ran seeds of simulated $4" && return
@@ -78,4 +79,5 @@ else
     echo "not ok 8 - commands with a CIB daemon are the same as Debian's"
     failed=1
 fi
+simulate 9 cluster/cluster-sim 50 "clusters with rough faults" --rough
 [ $failed = 0 ]

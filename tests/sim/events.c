@@ -1,7 +1,10 @@
 /*
- * The event queue: a binary heap ordered by time, then by order of scheduling.
+ * The event queue: binary heaps ordered by time, then by order of scheduling. Most events are due at once;
+ * these do not pass the many time limits that wait.
  */
 #include "sim.h"
+
+#define SOON (50 * SIM_MS)
 
 static bool before(const struct event *a, const struct event *b)
 {
@@ -10,37 +13,38 @@ static bool before(const struct event *a, const struct event *b)
 
 static void insert(struct sim *s, struct event e)
 {
-    uint32_t i = s->heap_n;
+    struct heap *h = e.at < s->now + SOON ? &s->soon : &s->later;
+    uint32_t i = h->n;
 
-    if (s->heap_n == s->heap_capacity) {
-        s->heap_capacity = s->heap_capacity == 0 ? 1024 : 2 * s->heap_capacity;
-        s->heap = realloc(s->heap, s->heap_capacity * sizeof(*s->heap));
-        assert(s->heap != NULL);
+    if (h->n == h->capacity) {
+        h->capacity = h->capacity == 0 ? 1024 : 2 * h->capacity;
+        h->event = realloc(h->event, h->capacity * sizeof(*h->event));
+        assert(h->event != NULL);
     }
-    s->heap_n++;
-    while (i > 0 && before(&e, &s->heap[(i - 1) / 2])) {
-        s->heap[i] = s->heap[(i - 1) / 2];
+    h->n++;
+    while (i > 0 && before(&e, &h->event[(i - 1) / 2])) {
+        h->event[i] = h->event[(i - 1) / 2];
         i = (i - 1) / 2;
     }
-    s->heap[i] = e;
+    h->event[i] = e;
 }
 
-static struct event remove_first(struct sim *s)
+static struct event remove_first(struct heap *h)
 {
-    struct event first = s->heap[0], last = s->heap[--s->heap_n];
+    struct event first = h->event[0], last = h->event[--h->n];
     uint32_t i = 0, child;
 
-    while ((child = 2 * i + 1) < s->heap_n) {
-        if (child + 1 < s->heap_n && before(&s->heap[child + 1], &s->heap[child])) {
+    while ((child = 2 * i + 1) < h->n) {
+        if (child + 1 < h->n && before(&h->event[child + 1], &h->event[child])) {
             child++;
         }
-        if (!before(&s->heap[child], &last)) {
+        if (!before(&h->event[child], &last)) {
             break;
         }
-        s->heap[i] = s->heap[child];
+        h->event[i] = h->event[child];
         i = child;
     }
-    s->heap[i] = last;
+    h->event[i] = last;
     return first;
 }
 
@@ -92,10 +96,13 @@ static bool timer_expires(struct sim *s, struct event e)
 bool events_pop(struct sim *s, uint64_t until, struct event *e)
 {
     do {
-        if (s->heap_n == 0 || s->heap[0].at > until) {
+        bool soon = s->soon.n > 0 && (s->later.n == 0 || before(s->soon.event, s->later.event));
+        struct heap *h = soon ? &s->soon : &s->later;
+
+        if (h->n == 0 || h->event[0].at > until) {
             return false;
         }
-        *e = remove_first(s);
+        *e = remove_first(h);
     } while (e->kind == EVENT_TIMER && !timer_expires(s, *e));
     return true;
 }
@@ -114,7 +121,7 @@ void events_free(struct sim *s)
     while (events_pop(s, UINT64_MAX, &e)) {
         packet_unref(e.packet);
     }
-    free(s->heap);
-    s->heap = NULL;
-    s->heap_capacity = 0;
+    free(s->soon.event);
+    free(s->later.event);
+    s->soon = s->later = (struct heap) {0};
 }

@@ -65,9 +65,9 @@ static const char *frame_text(const uint8_t *p, size_t len, char *buf, size_t si
 
 static void note_frame(struct sim *s, struct sim_node *n, const char *what, const void *frame, size_t len)
 {
-    char text[1024] = "?";
-
     if (s->trace) {
+        char text[1024] = "?";
+
         sim_note(s, n, "%s %s", what, frame_text(frame, len, text, sizeof(text)));
     }
 }

@@ -66,6 +66,11 @@ struct event {
     void *upper;                            /* EVENT_UPPER */
 };
 
+struct heap {
+    struct event *event;
+    uint32_t n, capacity;
+};
+
 /* One of the ring's. Its event may wait for an earlier time than the timer does now. */
 struct sim_timer {
     bool armed;
@@ -214,8 +219,7 @@ struct sim {
     bool failed;
     char reason[512];
 
-    struct event *heap;
-    uint32_t heap_n, heap_capacity;
+    struct heap soon, later;
     uint64_t next_order;
     uint64_t next_generation;
     uint64_t steps;

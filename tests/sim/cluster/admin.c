@@ -13,12 +13,25 @@ static void changed(struct host *h, int rc, uint64_t asked_at)
 
     if (rc == 0 && !host_quorate(h)) {
         c->rival_at = c->rival_at > 0 ? MIN(c->rival_at, asked_at) : asked_at;
+        invariants_rival(h);
     }
 }
 
 static void modified(struct host *h, int rc, const xmlNode *output, void *asked_at)
 {
     changed(h, rc, (uintptr_t)asked_at);
+}
+
+/* A host that did not run for a while still believes in a ring that the others have left. */
+static bool is_left_behind(const struct host *h)
+{
+    const struct world *c = h->cluster;
+    unsigned mates = 0;
+
+    for (unsigned i = 0; i < c->n; i++) {
+        mates += c->host[i].node->alive && c->host[i].node->installed == h->node->installed;
+    }
+    return 2 * mates < c->n;
 }
 
 static void acknowledged(struct host *h, int rc, const xmlNode *output, void *arg)
@@ -28,7 +41,7 @@ static void acknowledged(struct host *h, int rc, const xmlNode *output, void *ar
     change->rc = rc;
     change->acked_at = h->cluster->sim->now;
     /* of two nodes, both may be quorate for a moment: the one that will be fenced does not count */
-    change->counts = rc == 0 && change->settled && host_quorate(h)
+    change->counts = rc == 0 && change->settled && host_quorate(h) && !is_left_behind(h)
                      && (h->cluster->n > 2 || h->node->installed->members.n == 2);
     changed(h, rc, change->asked_at);
     note(h, "change %u: result %d", change->number, rc);

@@ -122,9 +122,10 @@ static void tool_answer(void *owner, void *data)
 /* A client's name: the number of its part and of its life. */
 static struct daemon *client_daemon(struct host *h, const char *name)
 {
-    unsigned part = PARTS, life = 0;
+    char *end;
+    unsigned long part = strtoul(name, &end, 10);
 
-    if (sscanf(name, "%u/%u", &part, &life) != 2 || part >= PARTS || h->daemon[part].life != life) {
+    if (*end != '/' || part >= PARTS || h->daemon[part].life != strtoul(end + 1, NULL, 10)) {
         return NULL;
     }
     return &h->daemon[part];

@@ -24,24 +24,29 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/execd.c \
 	tests/sim/cluster/faults.c \
 	tests/sim/cluster/fenced.c \
+	tests/sim/cluster/graphs.c \
 	tests/sim/cluster/groups.c \
 	tests/sim/cluster/guests.c \
 	tests/sim/cluster/host.c \
 	tests/sim/cluster/invariants.c \
 	tests/sim/cluster/main.c \
-	tests/sim/cluster/memory.c \
+	tests/sim/cluster/memory.c tests/sim/cluster/memory.h \
 	tests/sim/cluster/power.c \
 	tests/sim/cluster/rehearsals.c \
 	tests/sim/cluster/remote.c \
+	tests/sim/cluster/repeats.c \
 	tests/sim/cluster/scenario.c \
 	tests/sim/cluster/schedulerd.c \
 	tests/sim/cluster/stories.c \
 	tests/sim/cluster/sweep.c \
 	tests/sim/cluster/tasks.c \
+	tests/sim/cluster/texts.c tests/sim/cluster/texts.h \
+	tests/sim/cluster/trees.c \
 	stonithd/fenced_local.c \
 	stonithd/fenced_peers.c
 tests_sim_cluster_cluster_sim_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
 tests_sim_cluster_cluster_sim_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+tests_sim_cluster_cluster_sim_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_parse,--wrap=xml_digest_v2
 tests_sim_cluster_cluster_sim_LDADD = \
 	corosync/engine/libsynccore.la \
 	corosync/services/libcpgcore.la \

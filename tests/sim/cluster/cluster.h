@@ -14,11 +14,12 @@
  *   config.c       the cluster's configuration, from the seed
  *   admin.c        a simulated administrator
  *   faults.c       what goes wrong
- *   invariants.c   what must hold
+ *   invariants.c   what must hold;  graphs.c: of what the scheduler decides
  *   scenario.c     a seed's run;  stories.c: named runs;  main.c: command line, TAP
  *   sweep.c        one fault at every moment
  *   rehearsals.c   what the rehearsal says and what really happens
- *   memory.c       a fast allocator for XML trees
+ *   trees.c        quick XML trees;  texts.c: their names and values;  memory.c: their memory
+ *   repeats.c      what all hosts do alike is done once
  */
 #ifndef TESTS_SIM_CLUSTER_H
 #define TESTS_SIM_CLUSTER_H
@@ -131,6 +132,9 @@ struct change {
     bool doubtful;                  /* the node went away or lost its quorum then */
 };
 
+/* Sides of the die that picks a fault. */
+enum { FAULT_SPLIT = 3, FAULT_HEAL, FAULTS = 16 };
+
 struct plan {                       /* what a seed or a story chose */
     bool fencing, promotable, clone, group, ordering;
     bool device;                    /* a quorum device votes, too */
@@ -153,11 +157,13 @@ struct plan {                       /* what a seed or a story chose */
     unsigned fault_interval_ms;
     unsigned chaos_s;               /* how long there are faults */
     unsigned snipe;                 /* one event of a daemon in so many kills it or its host, 0 = none */
+    unsigned meddle;                /* after one in so many comes a fault or the administrator, 0 = never */
     bool early;                     /* faults begin while the cluster starts */
     bool newcomer;                  /* the last host starts with an empty disk */
     bool counted;                   /* the set of changes exists, so that each change raises the epoch */
     bool admin;
     bool daemon_kills, power, partitions, clocks, pauses, corosync_kills;
+    bool spared[FAULTS];            /* the die is thrown again */
 };
 
 struct world {
@@ -169,6 +175,7 @@ struct world {
     const char *inputs;             /* folder for the scheduler's inputs, or NULL */
     unsigned guests;                /* percent of the seeds that have a guest node; a bundle */
     unsigned slow_s;                /* many agents take up to this long, 0 = as usual */
+    bool rough;                     /* see plan_roughen() */
     pid_t next_pid;
     unsigned next_uuid, next_tool;
     struct daemon *speaker;         /* whose core runs */
@@ -185,12 +192,6 @@ struct world {
     uint64_t offers;                /* to join */
     uint64_t two_dcs_since;
 };
-
-/* ---- memory.c ---- */
-
-void memory_init(void);                     /* before the first tree */
-/* What a message's receiver gets, made of the contents that its sender would free next. */
-xmlNode *message_passed(const xmlNode *message);
 
 /* ---- tasks.c ---- */
 
@@ -212,6 +213,8 @@ void task_free(struct task *task);
 uint64_t channel_delay(struct host *h, int from, int to);
 /* A message to a daemon of the same host. */
 void daemon_post(struct daemon *d, int from, task_fn run, void *data, GDestroyNotify free_data);
+/* What a message's receiver gets, made of the contents that its sender would free next. */
+xmlNode *message_passed(const xmlNode *message);
 
 /* ---- host.c ---- */
 
@@ -357,6 +360,7 @@ void power_switch(struct daemon *who, const char *action, const char *target, sw
 /* ---- config.c, admin.c, faults.c, invariants.c, scenario.c ---- */
 
 void plan_pick(struct world *c);
+void plan_roughen(struct world *c);
 xmlNode *config_new(struct world *c);
 
 void admin_act(struct world *c);          /* something at random */
@@ -375,13 +379,15 @@ void admin_ticket(struct host *h, bool granted);
 void admin_tidy(struct host *h);            /* undo what was done to resources */
 
 void faults_start(struct world *c);
-void fault_snipe(struct daemon *d);         /* after one of its events */
+void faults_after_event(struct daemon *d);
 void faults_end(struct world *c);         /* everything is whole again */
 void fault_random(struct world *c);
 
 void invariants_service_changed(struct host *h, const struct service *service, enum service_state old);
+void invariants_graph(struct host *h, const xmlNode *graph);
 void invariants_tick(struct world *c);
 void invariants_host_gone(struct host *h);
+void invariants_rival(struct host *h);      /* an administrator's change was made there without quorum */
 void invariants_quorum_lost(struct host *h);
 /* NULL when everything is as it should be at rest, else what is not. moving: the scheduler had work
  * lately. */

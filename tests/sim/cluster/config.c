@@ -65,6 +65,28 @@ void plan_pick(struct world *c)
     pick_guests(c);
 }
 
+/* What is seldom found takes several faults of few kinds, one soon after the other. */
+void plan_roughen(struct world *c)
+{
+    struct sim *s = c->sim;
+    struct plan *p = &c->plan;
+
+    p->admin = p->power = p->daemon_kills = p->corosync_kills = p->partitions = p->clocks = p->pauses = true;
+    p->remote = c->n < HOSTS_MAX && sim_chance(s, 60);
+    p->migration = sim_chance(s, 50);
+    p->fault_interval_ms = (unsigned)(1500 + sim_below(s, 10000));
+    p->chaos_s = (unsigned)(40 + sim_below(s, 120));
+    p->meddle = (unsigned)(100 + sim_below(s, 1000));
+    if (sim_chance(s, 40)) {
+        p->boot_ms = (unsigned)(200 + sim_below(s, 3000));
+    }
+    for (unsigned fault = 0; fault < FAULTS; fault++) {
+        p->spared[fault] = sim_chance(s, 65);
+    }
+    p->spared[FAULT_SPLIT] = sim_chance(s, 20);
+    p->spared[FAULT_HEAL] = false;
+}
+
 /* ---- pieces of the document ---- */
 
 static void pair(xmlNode *parent, const char *prefix, const char *name, const char *value)

@@ -412,6 +412,7 @@ static void fence_notice(struct daemon *d, const xmlNode *msg)
             .origin = xml_get(data, "st_origin"), .id = xml_get(data, "st_remote_op"), .operation = type,
             .exit_status = result.exit_status, .status = result.op_status, .reason = result.exit_reason,
             .legacy_rc = fence_result_legacy(&result),
+            .target_joined = xml_get_true(data, "st_target_joined"),
         };
         crmd_fence_notify(controld_of(d)->core, &event);
         fence_result_clear(&result);

@@ -120,7 +120,7 @@ static void kill_daemon(struct world *c)
     }
 }
 
-void fault_snipe(struct daemon *d)
+static void snipe(struct daemon *d)
 {
     if (!d->running) {
         return;
@@ -156,8 +156,12 @@ static void remote_fails(struct world *c)
 void fault_random(struct world *c)
 {
     const struct plan *p = &c->plan;
+    uint64_t fault;
 
-    switch (sim_below(c->sim, 16)) {
+    do {
+        fault = sim_below(c->sim, FAULTS);
+    } while (p->spared[fault]);
+    switch (fault) {
     case 0:
     case 1:
         if (p->power) {
@@ -167,12 +171,12 @@ void fault_random(struct world *c)
     case 2:
         someone_returns(c);
         break;
-    case 3:
+    case FAULT_SPLIT:
         if (p->partitions) {
             sim_chance(c->sim, 50) ? partition(c) : cut_off(c);
         }
         break;
-    case 4:
+    case FAULT_HEAL:
     case 5:
         heal(c);
         break;
@@ -239,6 +243,28 @@ static void next_act(void *owner, void *data)
     if (c->chaos) {
         admin_act(c);
         world_task(c, sim_below(c->sim, 10 * SIM_SECOND), next_act, NULL, NULL);
+    }
+}
+
+static void meddle(void *owner, void *data)
+{
+    struct world *c = owner;
+
+    if (c->chaos) {
+        sim_chance(c->sim, 60) ? fault_random(c) : admin_act(c);
+    }
+}
+
+/* A cluster is at work for moments only, which faults that come by the clock seldom meet. */
+void faults_after_event(struct daemon *d)
+{
+    struct world *c = d->host->cluster;
+
+    if (c->plan.snipe > 0 && sim_below(c->sim, c->plan.snipe) == 0) {
+        snipe(d);
+    }
+    if (c->plan.meddle > 0 && sim_below(c->sim, c->plan.meddle) == 0) {
+        world_task(c, 0, meddle, NULL, NULL);
     }
 }
 

@@ -146,6 +146,16 @@ void invariants_quorum_lost(struct host *h)
     }
 }
 
+/* Its copy may win, without what it had missed until then. */
+void invariants_rival(struct host *h)
+{
+    for (guint i = 0; i < h->cluster->changes->len; i++) {
+        struct change *change = g_ptr_array_index(h->cluster->changes, i);
+
+        change->doubtful |= !has_change(based_cib(h), change);
+    }
+}
+
 /* ---- every second ---- */
 
 static const char *running_service(struct host *h)
@@ -182,6 +192,15 @@ static void check_quorum(struct host *h)
     }
 }
 
+/* Of two nodes both keep their quorum: they were split already, and the other never got it. */
+static bool is_of_one_half(struct world *c, const struct change *change)
+{
+    const struct host *other = &c->host[change->host == 0];
+
+    return c->n == 2 && c->host[change->host].node->installed->members.n == 1
+           && !has_change(other->disk, change);
+}
+
 /* A node whose partners are gone believes in its quorum until the ring has noticed. */
 static void check_doubts(struct world *c)
 {
@@ -191,7 +210,7 @@ static void check_doubts(struct world *c)
         struct change *change = g_ptr_array_index(c->changes, i);
 
         if (change->acked_at > 0 && c->sim->now < change->acked_at + noticed
-            && !host_quorate(&c->host[change->host])) {
+            && (!host_quorate(&c->host[change->host]) || is_of_one_half(c, change))) {
             change->doubtful = true;
         }
     }

@@ -1,135 +1,113 @@
-/* Memory for XML trees, where most of a run's time went: blocks of equal size wait in a list for the next
- * use. One thread; nothing is given back before the end. */
-#include "tests/sim/cluster/cluster.h"
+/* Memory for XML trees (memory.h). What is made together lies together and mostly ends together, so a page
+ * is handed out from its beginning to its end, and used again when all of it has come back. One thread. */
+#include "tests/sim/cluster/memory.h"
 
+#include <assert.h>
+#include <glib.h>
 #include <libxml/xmlmemory.h>
+#include <stdbool.h>
+#include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
+#include "tests/sim/cluster/texts.h"
 
-#define STEP 16u                    /* sizes are multiples of it, less the header */
-#define CLASSES 64u                 /* what is larger is malloc's */
-#define SLAB_SIZE (32u << 20)       /* whole large pages */
+#define PAGE ((size_t)4096)
+#define PAGES ((size_t)1 << 19)
+#define LARGEST (PAGE / 4) /* what is larger is malloc's */
 
-/* In front of what the user gets, which is aligned to STEP. */
-struct header {
-    size_t steps;                   /* size of the whole block; CLASSES and above: malloc's */
-};
+static char *pages;
+static uint16_t in_use[PAGES]; /* blocks of each; one more while it is the open one */
+static uint32_t spares[PAGES];
+static size_t n_spares, n_pages;
+static size_t open_page, open_used;
 
-struct spare {
-    struct spare *next;
-};
-
-static struct spare *spares[CLASSES];
-static char *slab;
-static size_t slab_left;
-
-static struct header *header_of(void *memory)
+char *memory_reserve(size_t size)
 {
-    return (struct header *)((char *)memory - sizeof(struct header));
-}
+    char *memory =
+        mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 
-static void *carve(size_t steps)
-{
-    char *block;
-
-    if (slab_left < steps * STEP) {
-        slab = aligned_alloc(2u << 20, SLAB_SIZE);
-        assert(slab != NULL);
-        madvise(slab, SLAB_SIZE, MADV_HUGEPAGE);
-        slab += STEP - sizeof(struct header);
-        slab_left = SLAB_SIZE - STEP;
-    }
-    block = slab;
-    slab += steps * STEP;
-    slab_left -= steps * STEP;
-    return block + sizeof(struct header);
-}
-
-static void *take(size_t size)
-{
-    size_t steps = (size + sizeof(struct header) + STEP - 1) / STEP;
-    void *memory;
-
-    if (steps >= CLASSES) {
-        memory = malloc((steps + 1) * STEP);
-        memory = memory != NULL ? (char *)memory + STEP : NULL;
-    } else if (spares[steps] != NULL) {
-        memory = spares[steps];
-        spares[steps] = spares[steps]->next;
-        __builtin_prefetch(spares[steps]);
-    } else {
-        memory = carve(steps);
-    }
-    if (memory != NULL) {
-        header_of(memory)->steps = steps;
-    }
+    assert(memory != MAP_FAILED);
+    madvise(memory, size, MADV_HUGEPAGE);
     return memory;
 }
 
-static void give(void *memory)
+static size_t offset_of(const void *memory)
 {
-    size_t steps;
-
-    if (memory == NULL) {
-        return;
-    }
-    steps = header_of(memory)->steps;
-    if (steps >= CLASSES) {
-        free((char *)memory - STEP);
-        return;
-    }
-    ((struct spare *)memory)->next = spares[steps];
-    spares[steps] = memory;
+    return (uintptr_t)memory - (uintptr_t)pages;
 }
 
+static bool in_pages(const void *memory)
+{
+    return offset_of(memory) < PAGES * PAGE;
+}
+
+static void release(size_t page)
+{
+    if (--in_use[page] == 0) {
+        spares[n_spares++] = (uint32_t)page;
+    }
+}
+
+static void open_another(void)
+{
+    open_page = n_spares > 0 ? spares[--n_spares] : n_pages++;
+    assert(open_page < PAGES);
+    in_use[open_page] = 1;
+    open_used = 0;
+}
+
+void *memory_take(size_t size)
+{
+    if (size > LARGEST) {
+        return g_malloc(size);
+    }
+    size = (MAX(size, 1) + sizeof(void *) - 1) & ~(sizeof(void *) - 1);
+    if (open_used + size > PAGE) {
+        release(open_page);
+        open_another();
+    }
+    in_use[open_page]++;
+    open_used += size;
+    return pages + open_page * PAGE + open_used - size;
+}
+
+void memory_give(void *memory)
+{
+    if (in_pages(memory)) {
+        release(offset_of(memory) / PAGE);
+    } else if (!text_is_shared(memory)) {
+        free(memory);
+    }
+}
+
+/* Blocks do not know their size, only that they end with their page at the latest. */
 static void *resize(void *memory, size_t size)
 {
-    size_t held = memory != NULL ? header_of(memory)->steps * STEP - sizeof(struct header) : 0;
     void *other;
 
-    if (memory != NULL && size <= held) {
-        return memory;
+    if (!in_pages(memory)) {
+        return realloc(memory, size);
     }
-    other = take(size);
-    if (other != NULL && memory != NULL) {
-        memcpy(other, memory, held);
-        give(memory);
-    }
+    other = memory_take(size);
+    memmove(other, memory, MIN(size, PAGE - offset_of(memory) % PAGE));
+    memory_give(memory);
     return other;
 }
 
 static char *duplicate(const char *text)
 {
     size_t size = strlen(text) + 1;
-    char *copy = take(size);
 
-    return copy != NULL ? memcpy(copy, text, size) : NULL;
+    return memcpy(memory_take(size), text, size);
 }
 
 void memory_init(void)
 {
-#ifdef __SANITIZE_ADDRESS__
-    const bool reuse = false;       /* it must see each block */
-#else
-    const bool reuse = true;
-#endif
-    if (reuse) {
-        xmlMemSetup(give, take, resize, duplicate);
+    if (QUICK_TREES) {
+        pages = memory_reserve(PAGES * PAGE);
+        open_another();
+        texts_init();
+        xmlMemSetup(memory_give, memory_take, resize, duplicate);
     }
-}
-
-xmlNode *message_passed(const xmlNode *message)
-{
-    xmlNode *passed, *child;
-
-    if (message->doc->dict != NULL) {       /* its names go with it */
-        return xml_copy(message);
-    }
-    passed = xml_new(xml_name(message));
-    xml_copy_attrs(passed, message);
-    while ((child = message->children) != NULL) {
-        xmlUnlinkNode(child);
-        xmlAddChild(passed, child);
-    }
-    return passed;
 }

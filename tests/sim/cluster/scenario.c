@@ -7,6 +7,8 @@
 
 #define START_LIMIT_S 300u
 #define CALM_LIMIT_S 1800u
+#define DECISIONS_LIMIT 1000u       /* on the way to rest */
+#define ROUGH_HOSTS_MAX 5u
 #define POLL_US (5 * SIM_SECOND)
 #define STEPS_PER_POLL 3000000u     /* more events in a poll interval: something runs in circles */
 
@@ -114,6 +116,9 @@ void cluster_init(struct world *c, struct sim *s, unsigned nodes)
     s->upper = c;
     s->on_quorum = group_quorum;
     c->n = nodes > 0 ? nodes : pick_size(s);
+    if (nodes == 0 && c->rough) {
+        c->n = MIN(c->n, ROUGH_HOSTS_MAX);
+    }
     s->n_nodes = c->n;
     c->changes = g_ptr_array_new_with_free_func(g_free);
     tasks_init();
@@ -248,9 +253,10 @@ static void power_on_all(struct world *c)
 static bool wait_for_rest(struct world *c, unsigned limit_s, const char *when)
 {
     uint64_t end = c->sim->now + limit_s * SIM_SECOND;
+    uint64_t decisions = c->scheduler_runs + DECISIONS_LIMIT;
     char why[300] = "the scheduler never stopped";
 
-    while (!c->sim->failed && c->sim->now < end) {
+    while (!c->sim->failed && c->sim->now < end && c->scheduler_runs < decisions) {
         bool moving = false;
         const char *wrong;
 
@@ -371,6 +377,9 @@ bool cluster_start(struct world *c)
 bool scenario_seed(struct world *c)
 {
     plan_pick(c);
+    if (c->rough) {
+        plan_roughen(c);
+    }
     if (c->plan.early) {
         begin(c);
     } else if (!cluster_start(c)) {

@@ -70,6 +70,7 @@ void schedulerd_request(struct daemon *d, xmlNode *msg)
     xml_setf(cib, "execution-date", "%lld", host_wall(d->host));
     save_input(d->host, cib);
     s = pe_schedule(&input);
+    invariants_graph(d->host, s->graph);
     reply = message_reply(msg, s->graph);
     pe_free(s);
     xml_set(reply, "crm-tgraph-in", "memory");

@@ -57,6 +57,10 @@ static const struct plan hasty = {
     .fencing = true, .singles = 2, .no_quorum_policy = "stop", .boot_ms = 5000, .switch_waits_ms = 12000,
 };
 
+static const struct plan very_hasty = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .boot_ms = 1000, .switch_waits_ms = 25000,
+};
+
 /* A quorum device has the vote that decides. */
 static const struct plan judged = {
     .fencing = true, .singles = 2, .no_quorum_policy = "stop", .device = true, .stays_off = true,
@@ -587,6 +591,29 @@ static bool reboots_before_the_answer(struct world *c)
     seconds(c, 120);
     return expect(c, c->fencings == 1, "the node was not fenced once")
            && expect(c, serves(c, h), "the node does not serve");
+}
+
+/* The next DC knows nothing of that fencing, and gives the node a service. When it is lost again the old
+ * answer once counted, also for the new request: the service was started a second time. */
+static bool lost_again_before_the_answer(struct world *c)
+{
+    struct host *h = not_dc(c), *dc = dc_of(c);
+
+    admin_move(dc, "single1", h->name);
+    seconds(c, 30);
+    admin_fence(dc, h->name);
+    seconds(c, 8);
+    daemon_kill(daemon_of(dc, CONTROLD));
+    seconds(c, 10);
+    if (!expect(c, c->fencings == 1 && host_of(c, "single1") == h, "the node does not serve again")) {
+        return false;
+    }
+    for (unsigned i = 0; i < c->n; i++) {
+        c->sim->link[h->index][i].cut = c->sim->link[i][h->index].cut = true;
+    }
+    h->node->paused_until = c->sim->now + 60 * SIM_SECOND;
+    seconds(c, 120);
+    return expect(c, c->fencings == 2, "the node was not fenced anew");
 }
 
 /* Two of five: what the second one ran is started only after it was fenced, too. */
@@ -1218,6 +1245,8 @@ static const struct {
     {"a controller dies twice where a service is promoted", 3, forgotten_twice, &pensive},
     {"a service comes to a node where it was stopped, out of reach", 4, arrives_after_its_stop,
      &moving_slowly},
+    {"a rebooted node is lost again before its fence agent answers", 3, lost_again_before_the_answer,
+     &very_hasty},
 };
 
 unsigned stories_count(void)

@@ -104,8 +104,8 @@ void task_run(struct world *c, struct task *task)
         if (task->daemon != NULL && task->daemon->part == CONTROLD) {
             controld_after_event(task->daemon);
         }
-        if (task->daemon != NULL && c->chaos && c->plan.snipe > 0 && sim_below(c->sim, c->plan.snipe) == 0) {
-            fault_snipe(task->daemon);
+        if (task->daemon != NULL && c->chaos) {
+            faults_after_event(task->daemon);
         }
         c->speaker = NULL;
         c->speaking_host = NULL;
@@ -128,4 +128,20 @@ uint64_t channel_delay(struct host *h, int from, int to)
 void daemon_post(struct daemon *d, int from, task_fn run, void *data, GDestroyNotify free_data)
 {
     daemon_task(d, channel_delay(d->host, from, (int)d->part), run, data, free_data);
+}
+
+xmlNode *message_passed(const xmlNode *message)
+{
+    xmlNode *passed, *child;
+
+    if (message->doc->dict != NULL) {       /* its names go with it */
+        return xml_copy(message);
+    }
+    passed = xml_new(xml_name(message));
+    xml_copy_attrs(passed, message);
+    while ((child = message->children) != NULL) {
+        xmlUnlinkNode(child);
+        xmlAddChild(passed, child);
+    }
+    return passed;
 }

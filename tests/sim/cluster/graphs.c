@@ -1,0 +1,69 @@
+/* What must hold of each transition graph. Actions that wait for each other stop the cluster until something
+ * else changes, which in a run with faults mostly comes soon enough to hide it. */
+#include "tests/sim/cluster/cluster.h"
+
+struct search {
+    GHashTable *synapses; /* by the id of their action; without those that are known to be in no circle */
+    GPtrArray *path;      /* of synapses, each waiting for the next */
+};
+
+static const xmlNode *action_of(const xmlNode *synapse)
+{
+    return xml_first(xml_first(synapse, "action_set"), NULL);
+}
+
+/* Leaves the circle in the path. */
+static bool finds_circle(struct search *search, const xmlNode *action)
+{
+    xmlNode *synapse = g_hash_table_lookup(search->synapses, xml_id(action));
+    guint place;
+
+    if (synapse == NULL) {
+        return false;
+    }
+    if (g_ptr_array_find(search->path, synapse, &place)) {
+        g_ptr_array_remove_range(search->path, 0, place);
+        return true;
+    }
+    g_ptr_array_add(search->path, synapse);
+    xml_foreach(trigger, xml_first(synapse, "inputs"), "trigger") {
+        if (finds_circle(search, xml_first(trigger, NULL))) {
+            return true;
+        }
+    }
+    g_ptr_array_remove_index(search->path, search->path->len - 1);
+    g_hash_table_remove(search->synapses, xml_id(action));
+    return false;
+}
+
+static void tell_circle(struct host *h, const GPtrArray *circle)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+
+    for (guint i = circle->len; i > 0; i--) {
+        const xmlNode *action = action_of(circle->pdata[i - 1]);
+
+        g_string_append_printf(text, " %s", xml_get(action, "operation_key"));
+        if (xml_get(action, "on_node") != NULL) {
+            g_string_append_printf(text, "@%s", xml_get(action, "on_node"));
+        }
+    }
+    cluster_fail(h->cluster, h, "actions wait in a circle:%s", text->str);
+}
+
+void invariants_graph(struct host *h, const xmlNode *graph)
+{
+    struct search search = {g_hash_table_new(g_str_hash, g_str_equal), g_ptr_array_new()};
+
+    xml_foreach(synapse, graph, "synapse") {
+        g_hash_table_insert(search.synapses, (gpointer)xml_id(action_of(synapse)), synapse);
+    }
+    xml_foreach(synapse, graph, "synapse") {
+        if (finds_circle(&search, action_of(synapse))) {
+            tell_circle(h, search.path);
+            break;
+        }
+    }
+    g_ptr_array_unref(search.path);
+    g_hash_table_destroy(search.synapses);
+}
