@@ -621,7 +621,7 @@ void cib_core_peer_message(cib_core_t *core, const char *from, xmlNode *message)
     if (plan.pass_on) {
         core_reply_to_client(core, message, message);
     } else if (plan.execute && core_is_outdated(core, message)) {
-        core_compare_later(core);
+        core_leave_out(core, message);
     } else if (plan.execute) {
         execute_for_peer(core, op, message, from, &plan);
     }

@@ -19,6 +19,7 @@ struct cib_core {
     struct cib_version agreed;      /* the last that had quorum ... */
     bool had_quorum;                /* ... if any had: otherwise it is what was on disk */
     char owed_by[256];              /* who is to send us a configuration that has more than that */
+    struct cib_version parted;      /* `agreed` when nodes last left: a loss of quorum is told later */
     unsigned present;               /* active peers, ourselves included */
     struct {
         bool quorate;               /* whether our part had quorum before it met the others ... */
@@ -26,6 +27,7 @@ struct cib_core {
     } before;
     unsigned sync_in_progress;      /* 0, or 1 + patches refused since the request for synchronisation */
     long long ping_sequence;        /* of the last ping sent, from 1 */
+    bool left_out;                  /* a change that may be of the configuration, since the last copy came */
     bool compares_at_once;          /* a node has joined: no change puts that off */
     struct {
         char digest[64];            /* empty: there is nothing to compare with */
@@ -60,6 +62,7 @@ int core_answer(cib_core_t *core, const xmlNode *request);
 xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request);
 /* The answer of a node to our ping. */
 void core_ping_result(cib_core_t *core, const xmlNode *message);
+void core_leave_out(cib_core_t *core, const xmlNode *message);      /* for our copy is outdated */
 void core_compare_later(cib_core_t *core);      /* when changes have ceased */
 
 /* ---- core_quorum.c ---- */
@@ -76,6 +79,9 @@ void core_tell_agreed(const cib_core_t *core, xmlNode *copy);
 void core_hear_agreed(cib_core_t *core, const xmlNode *copy);
 /* With the request for another copy: which of ours had quorum. */
 void core_tell_quorate(const cib_core_t *core, xmlNode *request);
+void core_tell_parted(const cib_core_t *core, xmlNode *response);
+/* Had that node a later epoch than ours while it still had quorum? Then ours is no reason to overrule it. */
+bool core_parted_later(const xmlNode *response, const struct cib_version *own);
 /* Who asks has changes that were made with quorum while we had none, and our copy would undo them. */
 bool core_has_missed(const cib_core_t *core, const xmlNode *request);
 /* That one's configuration with our status, newer than both. */

@@ -59,6 +59,9 @@ void cib_core_peers_present(cib_core_t *core, unsigned count)
     bool some_left = count < core->present;
 
     core->present = count;
+    if (some_left) {
+        core->parted = core->agreed;
+    }
     if (some_left && core->in_touch && is_alone_of_many(core)) {
         core_remember_quorum(core, false);
     }
@@ -111,6 +114,20 @@ void core_tell_quorate(const cib_core_t *core, xmlNode *request)
     if (core->had_quorum) {
         put_epoch(request, "cib_quorate_epoch", &core->agreed);
     }
+}
+
+void core_tell_parted(const cib_core_t *core, xmlNode *response)
+{
+    if (core->had_quorum) {
+        put_epoch(response, "cib_parted_epoch", &core->parted);
+    }
+}
+
+bool core_parted_later(const xmlNode *response, const struct cib_version *own)
+{
+    struct cib_version theirs;
+
+    return get_epoch(response, "cib_parted_epoch", &theirs) && is_later(theirs, *own);
 }
 
 bool core_has_missed(const cib_core_t *core, const xmlNode *request)

@@ -190,9 +190,13 @@ void core_copy_came(cib_core_t *core, const xmlNode *message, int rc)
     const char *from = xml_get(message, "src");
     struct cib_version theirs = cib_version_of(copy, 0);
 
-    if (rc == 0) {
+    if (rc == 0 && !core_is_me(core, from)) {
         core_hear_agreed(core, message);
         core->before.until = 0;     /* whether our copy had quorum says nothing of this one */
+    }
+    if (rc == 0 && core->left_out) {
+        core->left_out = false;
+        ask_node(core, CIB_OP_SYNC_ONE, from);      /* this one may have been sent before that change */
     }
     if (rc != -PCMK_ERR_OLD_DATA) {
         core->awaits_copy = false;
@@ -236,6 +240,16 @@ bool core_is_outdated(const cib_core_t *core, const xmlNode *message)
     }
     own.num_updates = 0;
     return cib_version_compare(&theirs, &own) > 0;
+}
+
+void core_leave_out(cib_core_t *core, const xmlNode *message)
+{
+    const char *section = xml_get(message, "cib_section");
+
+    if (section == NULL || (strcmp(section, "status") != 0 && !g_str_has_prefix(section, "/cib/status/"))) {
+        core->left_out = true;
+    }
+    core_compare_later(core);
 }
 
 /* ---- digests ---- */
@@ -300,6 +314,7 @@ xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request)
         g_autofree char *configuration = configuration_digest(core);
 
         xml_set(response, "cib_configuration_digest", configuration);
+        core_tell_parted(core, response);
     }
     remember_own(core, request, digest);
     free(digest);
@@ -346,7 +361,8 @@ static void settle_difference(cib_core_t *core, const char *node, const xmlNode 
     struct cib_version own = core->pinged.version, other = cib_version_of(remote, 0);
     bool newer = node != NULL && (cib_version_compare(&other, &own) > 0 || is_tied(core, response, &other));
     bool quorate = xml_get_true(remote, "have-quorum");
-    bool rivals = xml_get_true(response, "cib_current") && quorate != core->pinged.quorate;
+    bool rivals = xml_get_true(response, "cib_current") && quorate != core->pinged.quorate
+                  && !core_parted_later(response, &own);
     bool overruled = newer && core->pinged.quorate && (rivals || same_epoch(&own, &other));
 
     if (rivals && quorate && !newer) {

@@ -510,6 +510,21 @@ static void test_an_outdated_copy_does_not_count_changes(void **state)
     assert_non_null(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4));
 }
 
+static void test_a_change_overtakes_the_copy_for_an_outdated_node(void **state)
+{
+    (void)state;
+    request(1, CIB_OP_PRIMARY, NULL, NULL, NULL);
+    cut[0] = true;
+    request(1, CIB_OP_CREATE, "resources", "<primitive id='a'/>", NULL);
+    deliver();
+    cut[0] = false;
+    cib_core_digest_timer(nodes[1].core);
+    deliver_next();
+    request(2, CIB_OP_CREATE, "constraints", "<rsc_location id='b'/>", NULL);
+    deliver();
+    expect_equal_copies();
+}
+
 /* n1 counted more changes, but had no quorum; late: its controller says that it has before copies are
  * compared. */
 static void meet_after_a_split(bool late)
@@ -706,6 +721,48 @@ static void test_a_newcomer_had_quorum(void **state)
     }
     assert_string_equal(xml_get(cib_core_cib(nodes[0].core), "epoch"),
                         xml_get(cib_core_cib(nodes[2].core), "epoch"));
+}
+
+/* n2 and n3 made a change with quorum, and lost it. n1 has missed that, and is told that it has quorum. */
+static void outdated_primary_meets_others(bool sent_a_copy)
+{
+    request(0, CIB_OP_PRIMARY, NULL, NULL, NULL);
+    request(0, CIB_OP_MODIFY, "cib", "<cib have-quorum='0'/>", NULL);
+    deliver();
+    cut[0] = true;
+    request(1, CIB_OP_MODIFY, "cib", "<cib have-quorum='1'/>", NULL);
+    request(1, CIB_OP_CREATE, "resources", "<primitive id='a'/>", NULL);
+    request(1, CIB_OP_MODIFY, "cib", "<cib have-quorum='0'/>", NULL);
+    deliver();
+    cut[0] = false;
+    cut[1] = cut[2] = true;
+    if (sent_a_copy) {
+        request(0, CIB_OP_SYNC, NULL, NULL, NULL);
+        cib_core_peer_joined(nodes[0].core, "n2");
+    }
+    for (int i = 1; i < NODES && !sent_a_copy; i++) {
+        cib_core_peers_present(nodes[i].core, 2);
+        cib_core_peers_present(nodes[i].core, 1);
+    }
+    request(0, CIB_OP_MODIFY, "cib", "<cib have-quorum='1'/>", NULL);
+    deliver();
+    cut[1] = cut[2] = false;
+    cib_core_digest_timer(nodes[0].core);
+    deliver();
+    expect_equal_copies();
+    assert_non_null(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4));
+}
+
+static void test_its_own_copy_gives_a_primary_no_quorum(void **state)
+{
+    (void)state;
+    outdated_primary_meets_others(true);
+}
+
+static void test_what_had_quorum_later_is_not_overruled(void **state)
+{
+    (void)state;
+    outdated_primary_meets_others(false);
 }
 
 /* n3 was lost with a change that nobody else had, and has counted more than the others since. */
@@ -993,6 +1050,7 @@ int main(void)
         story_test(test_digest_check_takes_the_newer_copy),
         story_test(test_parts_of_the_cluster_agree_when_they_meet),
         story_test(test_an_outdated_copy_does_not_count_changes),
+        story_test(test_a_change_overtakes_the_copy_for_an_outdated_node),
         story_test(test_what_had_quorum_counts),
         story_test(test_what_had_quorum_is_not_overtaken),
         story_test(test_a_change_does_not_put_off_the_comparison_with_a_newcomer),
@@ -1000,6 +1058,8 @@ int main(void)
         story_test(test_what_had_quorum_long_ago_does_not_count),
         story_test(test_a_part_with_new_quorum_counts),
         story_test(test_a_newcomer_had_quorum),
+        story_test(test_its_own_copy_gives_a_primary_no_quorum),
+        story_test(test_what_had_quorum_later_is_not_overruled),
         story_test(test_a_lost_change_does_not_replace_others),
         story_test(test_a_newcomer_takes_the_copy_of_the_first_it_meets),
         story_test(test_a_newcomer_has_the_newest_copy),
