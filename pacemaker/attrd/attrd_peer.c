@@ -269,7 +269,6 @@ static void cancel_election(void *arg)
 static void won(void *arg)
 {
     attrd_t *a = arg;
-    bool untold = a->respawned && !a->informed;
 
     log_notice("Recorded local node as attribute writer (was %s)", a->writer != NULL ? a->writer : "unset");
     set_writer(a, a->own_name);
@@ -277,9 +276,7 @@ static void won(void *arg)
     now_informed(a);
     sync_later(a, NULL);
     write_attributes(a, true, false);
-    if (untold) {
-        a->ops->read_own(a->arg); /* who could tell what our predecessor had has left it there */
-    }
+    a->ops->read_own(a->arg);       /* an earlier writer may have left there what we never heard of */
 }
 
 static bool may_win(void *arg)

@@ -260,7 +260,7 @@ void handle_sync(attrd_t *a, const peer_t *from, xmlNode *msg)
     if (list) {
         now_informed(a);
     }
-    if (list && snapshot != NULL && a->respawned) {
-        a->ops->read_own(a->arg);   /* what this writer did not know of our predecessor, all have dropped */
+    if (list && snapshot != NULL) {
+        a->ops->read_own(a->arg);   /* another writer may have written what all have dropped now */
     }
 }

@@ -755,13 +755,14 @@ static void test_replaced_manager_knows_its_node_by_id(void **state)
     shown(2, "a", "n2=1");
 }
 
-/* The writer may be of another part of the cluster, and know nothing of what the manager before had. */
-static void test_replaced_manager_reads_what_the_writer_lacks(void **state)
+/* Another writer may have put into the CIB what this one does not know, so that all have dropped it. */
+static void test_all_read_their_values_after_a_writers_list(void **state)
 {
     join(1);
     now += 60;
-    join_with(2, "<status/>");
+    join(2);
     assert_true(attrd_is_writer(nodes[1].attrd));
+    assert_int_not_equal(nodes[1].reads, 0);
     assert_int_not_equal(nodes[2].reads, 0);
 }
 
@@ -1016,7 +1017,7 @@ int main(void)
         TEST(test_new_value_in_the_cib),
         TEST(test_replaced_manager_compares_later),
         TEST(test_manager_is_replaced_without_cib),
-        TEST(test_replaced_manager_reads_what_the_writer_lacks),
+        TEST(test_all_read_their_values_after_a_writers_list),
         TEST(test_healed_partition), TEST(test_patterns),            TEST(test_batch),
         TEST(test_remote_node),      TEST(test_remote_node_goes_down_during_a_write),
         TEST(test_unknown_node),     TEST(test_cib_replaced),
