@@ -80,7 +80,7 @@ static void open_circle(struct search *search, const pe_action *begin)
 {
     struct step *step = &search->path[search->length - 1], *weakest = step;
 
-    while (step->action != begin) {
+    while (step > search->path && step->action != begin) {
         step--;
         weakest = loss_without(step) < loss_without(weakest) ? step : weakest;
     }

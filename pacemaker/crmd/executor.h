@@ -170,6 +170,10 @@ void moves_unanswered(struct crmd *c, const struct exec_node *source, const char
 /* The result of an operation that no transition waits for: the target may have been asked too early, or has
  * forgotten. */
 void moves_result(struct crmd *c, const xmlNode *op, const char *source);
+void moves_under_way(struct crmd *c, const char *source, const char *rsc_id, const char *target);
+/* Its target, until the source has answered anything about the resource; else NULL. */
+const char *moves_unended(const struct crmd *c, const char *source, const char *rsc_id);
+void moves_answered(struct crmd *c, const xmlNode *op, const char *source);
 void moves_strip(struct crmd *c, const char *node, xmlNode *state);
 /* What it was asked may not have reached it. */
 void moves_target_returned(struct crmd *c, const char *node);

@@ -309,6 +309,47 @@ void moves_result(struct crmd *c, const xmlNode *op, const char *source)
     g_free(key);
 }
 
+/* ---- moves that outlast their connection ----
+ *
+ * A remote node's executor goes on with a move when the connection is made anew and the node's history is
+ * erased. Nobody may hear of its end, but the probe there is answered only after it. */
+
+void moves_under_way(struct crmd *c, const char *source, const char *rsc_id, const char *target)
+{
+    if (peers_find_remote(c->peers, source)) {
+        g_hash_table_replace(c->unended_moves, lost_key(source, rsc_id), g_strdup(target));
+    }
+}
+
+const char *moves_unended(const struct crmd *c, const char *source, const char *rsc_id)
+{
+    g_autofree char *key = lost_key(source, rsc_id);
+
+    return g_hash_table_lookup(c->unended_moves, key);
+}
+
+void moves_answered(struct crmd *c, const xmlNode *op, const char *source)
+{
+    g_autofree char *rsc_id = NULL, *key = NULL, *target = NULL;
+    struct op_key parts;
+
+    if (g_hash_table_size(c->unended_moves) == 0 || !op_key_parse(xml_get(op, "operation_key"), &parts)
+        || parts.interval_ms != 0) {
+        return;
+    }
+    rsc_id = g_strndup(parts.rsc, parts.rsc_length);
+    key = lost_key(source, rsc_id);
+    target = g_strdup(g_hash_table_lookup(c->unended_moves, key));
+    g_hash_table_remove(c->unended_moves, key);
+    if (target && same_text(xml_get(op, "operation"), "monitor")) {
+        log_notice("%s is not moving from %s to %s any more: looking for it there", rsc_id, source, target);
+        ask_to_forget(c, target, &(struct lrmd_rsc_info){.id = rsc_id});
+        te_abort(c, SCORE_INF, DONE_RESTART, "Live migration ended unseen", NULL);
+    }
+}
+
+/* ---- moves that their source forgets ---- */
+
 /* NULL: it is no live migration. */
 static const char *target_of(const char *op, GHashTable *params)
 {

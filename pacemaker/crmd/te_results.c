@@ -274,6 +274,9 @@ void te_process_result(struct crmd *c, const xmlNode *op, const char *node)
     if (!classify(c, &r, &forced)) {
         return;
     }
+    if (r.name && r.status == EXEC_DONE) {
+        moves_answered(c, op, r.name);
+    }
     if (r.name && r.status != EXEC_INVALID) {
         update_failcount(c, op, r.name, r.rc, r.target_rc, forced, r.ignore);
     }

@@ -8,6 +8,7 @@
  * the history of their nodes: until they end, their resource is left alone, and no instance of its clone is
  * promoted while another one changes its role. Their result aborts the transition, and the scheduler decides
  * with it. */
+#include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/transition.h"
 
 #include "pacemaker/common/op_key.h"
@@ -69,6 +70,9 @@ static void read_resource(struct crmd *c, const char *node, const xmlNode *resou
         }
         if (xml_get(op, "migrate_target")) {
             g_hash_table_add(c->under_way, target_key(xml_get(op, "migrate_target"), xml_id(resource)));
+        }
+        if (move && xml_get(op, "migrate_target")) {
+            moves_under_way(c, node, xml_id(resource), xml_get(op, "migrate_target"));
         }
     }
 }
@@ -152,6 +156,21 @@ static bool is_open_probe_of_machine(struct te_action *action, const void *c)
     return rsc && is_known(c, machine_key(rsc));
 }
 
+struct probe {
+    const struct crmd *c;
+    const char *rsc, *node;
+};
+
+static bool is_open_probe_of_source(struct te_action *action, const void *arg)
+{
+    const struct probe *probe = arg;
+    const char *source = is_open_probe(action, probe->rsc) ? te_node(action) : NULL;
+
+    /* not when each may have been moving to the other */
+    return source && same_name(moves_unended(probe->c, source, probe->rsc), probe->node)
+           && moves_unended(probe->c, probe->node, probe->rsc) == NULL;
+}
+
 void under_way_lost(struct crmd *c, const struct te_action *action)
 {
     const char *rsc = xml_id(xml_first(action->xml, "primitive")), *node = te_node(action);
@@ -196,7 +215,9 @@ bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_ac
         return false;
     }
     if (same_text(te_task(action), "monitor") && action->interval_ms == 0) {
-        return is_known(c, target_key(node, rsc));
+        return is_known(c, target_key(node, rsc))
+               || (g_hash_table_size(c->unended_moves) > 0
+                   && graph_find(graph, is_open_probe_of_source, &(struct probe){c, rsc, node}));
     }
     /* what is being stopped is not to be forgotten before it is known whether it has stopped */
     bool forgets = same_text(te_task(action), "delete"), promotes = same_text(te_task(action), "promote");

@@ -266,6 +266,7 @@ static bool wait_for_rest(struct world *c, unsigned limit_s, const char *when)
             return !c->sim->failed;
         }
         if (!moving) {
+            sim_note(c->sim, NULL, "* no rest: %s", wrong);
             g_strlcpy(why, wrong, sizeof why);
         }
     }

@@ -58,7 +58,7 @@ static const struct plan hasty = {
 };
 
 static const struct plan very_hasty = {
-    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .boot_ms = 1000, .switch_waits_ms = 25000,
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .boot_ms = 5000, .switch_waits_ms = 25000,
 };
 
 /* A quorum device has the vote that decides. */
@@ -95,6 +95,11 @@ static const struct plan with_guests = {
 static const struct plan moving_far = {
     .fencing = true, .singles = 1, .migration = true, .no_quorum_policy = "stop", .start_s = 15,
     .remote = true, .guest = true,
+};
+
+static const struct plan moving_far_slowly = {
+    .fencing = true, .singles = 1, .migration = true, .no_quorum_policy = "stop", .move_s = 15,
+    .remote = true,
 };
 
 static bool start(struct world *c, const struct plan *plan)
@@ -602,9 +607,9 @@ static bool lost_again_before_the_answer(struct world *c)
     admin_move(dc, "single1", h->name);
     seconds(c, 30);
     admin_fence(dc, h->name);
-    seconds(c, 8);
-    daemon_kill(daemon_of(dc, CONTROLD));
     seconds(c, 10);
+    daemon_kill(daemon_of(dc, CONTROLD));
+    seconds(c, 8);
     if (!expect(c, c->fencings == 1 && host_of(c, "single1") == h, "the node does not serve again")) {
         return false;
     }
@@ -987,6 +992,28 @@ static bool connection_moves_after_a_service(struct world *c)
     return fetch(c, remote);
 }
 
+/* The target was asked when the connection had been made anew, long before the service came; and nobody was
+ * connected when it did. It was started a second time. */
+static bool move_outlasts_two_connections(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *dc = dc_of(c), *router = not_dc(c);
+
+    admin_move(dc, REMOTE_NAME, router->name);
+    admin_move(dc, "single1", REMOTE_NAME);
+    seconds(c, 90);
+    admin_move(dc, "single1", third(c, router, dc)->name);
+    seconds(c, 1);
+    admin_move(dc, "single1", REMOTE_NAME);
+    daemon_kill(daemon_of(router, CONTROLD));
+    seconds(c, 12);
+    if (!expect(c, remote_router(remote) == router, "the connection was not made anew")) {
+        return false;
+    }
+    host_power_off(router, "power fails");
+    seconds(c, 120);
+    return expect(c, host_of(c, "single1") == remote, "the service did not come back");
+}
+
 /* The host of the connection did not look for the service where it had gone: on itself. */
 static bool refreshed_after_a_service_moved(struct world *c)
 {
@@ -1247,6 +1274,8 @@ static const struct {
      &moving_slowly},
     {"a rebooted node is lost again before its fence agent answers", 3, lost_again_before_the_answer,
      &very_hasty},
+    {"a move from a remote node outlasts two connections", 3, move_outlasts_two_connections,
+     &moving_far_slowly},
 };
 
 unsigned stories_count(void)
