@@ -52,12 +52,24 @@ static bool is_alone_of_many(const cib_core_t *core)
     return count > 2;
 }
 
+/* What the document says of quorum is what its DC said last. */
+static bool is_own_dc(const cib_core_t *core)
+{
+    const xmlNode *nodes = xml_first(xml_first(core->cib, "configuration"), "nodes");
+    const char *dc = xml_get(core->cib, "dc-uuid");
+
+    return dc == NULL || core_is_me(core, xml_get(xml_find(nodes, "node", "id", dc), "uname"));
+}
+
 /* A host that did not run for a while learns at once that all others had left and that some are back. What
  * its document says of quorum is from long ago. */
 void cib_core_peers_present(cib_core_t *core, unsigned count)
 {
     bool some_left = count < core->present;
 
+    if (is_alone_of_many(core) && !is_own_dc(core)) {
+        core_remember_quorum(core, false);
+    }
     core->present = count;
     if (some_left) {
         core->parted = core->agreed;

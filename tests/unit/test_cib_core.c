@@ -647,6 +647,27 @@ static void test_what_had_quorum_long_ago_does_not_count(void **state)
     assert_non_null(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4));
 }
 
+/* n1 has been alone for long, and its controller has not said yet that it has no quorum. */
+static void test_what_a_lost_dc_said_of_quorum_does_not_count(void **state)
+{
+    (void)state;
+    start_with_quorum(1);
+    request(1, CIB_OP_MODIFY, "cib", "<cib dc-uuid='2'/>", NULL);
+    deliver();
+    cut[0] = true;
+    cib_core_peers_present(nodes[0].core, 1);
+    request(1, CIB_OP_CREATE, "resources", "<primitive id='a'/>", NULL);
+    request(1, CIB_OP_MODIFY, "cib", "<cib have-quorum='0'/>", NULL);
+    deliver();
+    seconds += 10;
+    cut[0] = false;
+    cib_core_peers_present(nodes[0].core, 2);
+    cib_core_digest_timer(nodes[0].core);
+    deliver();
+    expect_equal_copies();
+    assert_non_null(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4));
+}
+
 /* Both others were alone. n2 comes to n1, which gives them quorum, and n3 a moment later. */
 static void test_a_part_with_new_quorum_counts(void **state)
 {
@@ -1056,6 +1077,7 @@ int main(void)
         story_test(test_a_change_does_not_put_off_the_comparison_with_a_newcomer),
         story_test(test_what_has_quorum_since_does_not_count),
         story_test(test_what_had_quorum_long_ago_does_not_count),
+        story_test(test_what_a_lost_dc_said_of_quorum_does_not_count),
         story_test(test_a_part_with_new_quorum_counts),
         story_test(test_a_newcomer_had_quorum),
         story_test(test_its_own_copy_gives_a_primary_no_quorum),
