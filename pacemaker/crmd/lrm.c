@@ -543,12 +543,14 @@ static void start_operation(struct crmd *c, struct exec_node *node, const xmlNod
     }
 }
 
-/* While it waited for the agent's metadata, a join may have told that it was under way. */
-static void take_back(struct crmd *c, const struct exec_node *node, const char *rsc_id)
+/* While it waited, it may have been recorded as under way, in the place of the resource's last result. A node
+ * of the cluster tells that anew when it joins; a remote node has to be asked again. */
+static void take_back(struct crmd *c, const struct exec_node *node, const lrmd_event_t *event)
 {
-    char *xpath = g_strdup_printf(STATE_PATH "//lrm_resource[@id='%s']"
-                                  "/lrm_rsc_op[@id='%s_last_0' and @op-status='%d']",
-                                  text_or(node->name, c->name), rsc_id, rsc_id, EXEC_PENDING);
+    char *xpath = g_strdup_printf(STATE_PATH "//lrm_resource[@id='%s']/lrm_rsc_op[@id='%s_last_0' "
+                                  "and @op-status='%d' and @transition-key='%s']%s",
+                                  text_or(node->name, c->name), event->rsc_id, event->rsc_id, EXEC_PENDING,
+                                  text_or(event->user_data, ""), node->name ? "/.." : "");
 
     core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH, NULL, NULL, NULL);
     g_free(xpath);
@@ -570,7 +572,7 @@ void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, con
         event.rc = OCF_UNKNOWN_ERROR;
         event.status = EXEC_INVALID;
         event.exit_reason = why;
-        take_back(c, node, info->id);
+        take_back(c, node, &event);
         lrm_direct_ack(c, NULL, NULL, info, &event);
     } else if (!known && must_be_known(node, &event)) {
         event.run_time = event.rcchange_time = c->ops.wall(c->arg);

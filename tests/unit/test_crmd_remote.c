@@ -545,6 +545,29 @@ static void a_remote_node_is_fenced_that_only_the_configuration_names(void **sta
     vc_free(vc);
 }
 
+/* Its record has replaced that of the stop. Without both, the old monitor would say that the service runs. */
+static void a_start_behind_it_is_refused_after_it_was_recorded(void **state)
+{
+    vcluster_t *vc = cluster_of(2);
+    char *starting = action_behind_it("node2", "start", 0, "");
+
+    (void)state;
+    vc_remote(vc, true);
+    order_on(vc, 2, "", "start", 0);
+    vc_run(vc, 4000);
+    vc_slow_cib(vc, 2, 5000);
+    vc_next_graph(vc, starting);
+    poke(vc, 1);
+    vc_run(vc, 3000);
+    vc_shutdown(vc, 2);
+    vc_run(vc, 4000);
+    value_is(vc, 1, "//node_state[@id='far']//lrm_rsc_op", "op-status", "-1");
+    vc_run(vc, 20000);
+    value_is(vc, 1, "//node_state[@id='far']//lrm_resource", "id", NULL);
+    free(starting);
+    vc_free(vc);
+}
+
 static void a_new_dc_is_joined(vcluster_t *vc)
 {
     crmd_cib_replaced(vc_core(vc, 1), -1);
@@ -603,6 +626,7 @@ int main(void)
         cmocka_unit_test(a_moving_service_is_not_forgotten_early),
         cmocka_unit_test(a_remote_node_is_fenced_that_only_the_configuration_names),
         cmocka_unit_test(what_never_happened_there_is_forgotten),
+        cmocka_unit_test(a_start_behind_it_is_refused_after_it_was_recorded),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
