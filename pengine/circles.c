@@ -10,6 +10,7 @@ enum loss {
     NOTHING,       /* a stop that fencing implies needs no connection */
     STOPS_EARLY,   /* a service stops before it is known that its next node can be reached */
     STOPS_UNASKED, /* ... before it is known what runs on a remote node */
+    ASKS_LATER,    /* a node is asked through its next connection */
     INDISPENSABLE,
 };
 
@@ -49,8 +50,8 @@ static enum loss loss_without(const struct step *step)
         return STOPS_EARLY;
     }
     if (first->task == TASK_MONITOR && first->interval == 0 && first->node != NULL &&
-        first->node->conn != NULL && first->node->conn != then->rsc) {
-        return STOPS_UNASKED;
+        first->node->conn != NULL) {
+        return first->node->conn != then->rsc ? STOPS_UNASKED : ASKS_LATER;
     }
     return INDISPENSABLE;
 }

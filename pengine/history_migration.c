@@ -129,6 +129,14 @@ static bool runs_unseen(const pe_node *n)
            n->conn->container->running.n > 0;
 }
 
+/* The transition of the move went on to the stop at its source. Its entry stays for good all the same. */
+static bool was_completed(struct evaluation *e, const xmlNode *to)
+{
+    const xmlNode *stop = find_op(e, "stop", e->node->name, NULL, 0);
+
+    return stop != NULL && !history_earlier_transition(stop, to) && !history_earlier_transition(to, stop);
+}
+
 void history_migrate_to_success(struct evaluation *e, xmlNode *op)
 {
     const char *source = xml_get(op, "migrate_source"), *target = xml_get(op, "migrate_target");
@@ -170,7 +178,8 @@ void history_migrate_to_success(struct evaluation *e, xmlNode *op)
             e->r->partial_target = target_node;
             e->r->partial_source = source_node;
         }
-    } else if (!newer_target && target_node != NULL && (target_node->unclean || runs_unseen(target_node))) {
+    } else if (!newer_target && target_node != NULL &&
+               (target_node->unclean || (runs_unseen(target_node) && !was_completed(e, op)))) {
         pe_add_running(e->s, e->r, target_node, false);         /* until it is fenced, or looked into */
         e->r->migratable = false;
     } else if (!newer_source) {

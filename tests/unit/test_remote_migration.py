@@ -85,6 +85,16 @@ def moved_from_cluster_node(connection_first=False):
             + state("guest", 'remote_node="true"', probe) + "</status></cib>")
 
 
+def moved_long_ago():
+    """The move was completed, and the guest node's machine has started anew since."""
+    moved = (op("migrate_to", "migrate_to_0", 2, 36, 0, 1700000009,
+                'migrate_source="node1" migrate_target="guest"')
+             + op("stop", "last_0", 2, 36, 0, 1700000009).replace('call-id="36"', 'call-id="37"'))
+    return (HEAD.replace('node="far"', 'node="node1"')
+            + state("node1", CLUSTER_NODE, started("vm", "Dummy") + history("s", "Dummy", moved))
+            + state("guest", 'remote_node="true"', "") + "</status></cib>")
+
+
 def moved_to_a_new_life():
     """The guest node has restarted since, and is where the service is wanted."""
     cib = moved_from_cluster_node().replace('rsc="s" node="node1"', 'rsc="s" node="guest"')
@@ -257,6 +267,7 @@ def checks():
            "s stop on guest")
     yield ("it does not move live again when nothing is known of it there", moved_to_a_new_life(),
            "s stop on node1")
+    yield "a move that was completed is over", moved_long_ago(), "no Stopped guest"
     yield ("a probe during the move does not hide it",
            then_on_target(op("monitor", "last_0", 3, 58, 7, 1700000012)), "s stop on node1")
     yield ("a later stop counts where the clock is behind",
