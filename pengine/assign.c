@@ -238,7 +238,8 @@ static void connection_assigned(pe_rsc *r, pe_sched *s)
 }
 
 /* The part that has quorum may not know that such a node is up: it fences only those that it has seen since,
- * and starts what ran on them. So nothing new starts there. */
+ * and starts what ran on them. So nothing new starts there, nor on a remote node, which it takes over
+ * unfenced. */
 static void freeze_out(pe_sched *s, pe_rsc *r)
 {
     for (uint32_t i = 0; i < s->nodes.n; i++) {

@@ -292,6 +292,7 @@ static void remote_attributes(pe_sched *s, pe_node *n, xmlNode *state)
 {
     const char *discovery;
 
+    n->never_quorate = !pe_is_guest(n) && xml_get_true(state, "never-quorate");
     n->remote_maintenance = int_parse_min(xml_get(state, "node_in_maintenance"), 0);
     if (!n->reset_needed) {
         n->unclean = n->unseen = false;

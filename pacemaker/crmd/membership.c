@@ -350,7 +350,7 @@ void mark_late_nodes(struct crmd *c, xmlNode *cib)
     xml_foreach(state, c->quorate ? NULL : xml_first(cib, "status"), "node_state") {
         const char *name = xml_get(state, "uname");
 
-        if (name && !xml_get_true(state, "remote_node") && !g_hash_table_contains(c->quorate_with, name)) {
+        if (name && !g_hash_table_contains(c->quorate_with, name)) {
             xml_set(state, "never-quorate", "true");
         }
     }

@@ -933,6 +933,25 @@ static bool remote_history_from_another_part(struct world *c)
     return expect(c, host_of(c, "single1") != NULL, "the service does not run");
 }
 
+/* The part with quorum fences this node, but not the remote one, and takes the service for stopped there. */
+static bool frozen_part_has_a_remote_node(struct world *c)
+{
+    struct host *router = remote_router(host_find(c, REMOTE_NAME));
+
+    admin_move(router, REMOTE_NAME, router->name);
+    admin_move(router, "single1", router->name);
+    seconds(c, 60);
+    for (unsigned i = 0; i < c->n; i++) {
+        if (&c->host[i] != router) {
+            host_power_off(&c->host[i], "power fails");
+        }
+    }
+    seconds(c, 60);
+    admin_move(router, "single1", REMOTE_NAME);
+    seconds(c, 60);
+    return expect(c, host_of(c, "single1") == router, "the service did not stay");
+}
+
 /* A node that was apart comes back with the newer CIB. Its controller had not been there to erase what the
  * others had, one of which has begun a new life since: its old attributes stayed, though nobody knew them. */
 static bool attributes_of_an_earlier_life(struct world *c)
@@ -1276,6 +1295,8 @@ static const struct {
      &very_hasty},
     {"a move from a remote node outlasts two connections", 3, move_outlasts_two_connections,
      &moving_far_slowly},
+    {"a part without quorum moves nothing to a remote node", 3, frozen_part_has_a_remote_node,
+     &with_remote_frozen},
 };
 
 unsigned stories_count(void)
