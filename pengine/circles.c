@@ -7,7 +7,7 @@
 
 /* What is lost without an order, the least first. */
 enum loss {
-    NOTHING,       /* a stop that fencing implies needs no connection */
+    NOTHING,       /* a connection and a guest's fencing do not need each other */
     STOPS_EARLY,   /* a service stops before it is known that its next node can be reached */
     STOPS_UNASKED, /* ... before it is known what runs on a remote node */
     ASKS_LATER,    /* a node is asked through its next connection */
@@ -39,6 +39,10 @@ static enum loss loss_without(const struct step *step)
     const struct pe_link *link = &step->action->inputs[step->input];
     const pe_action *first = link->action, *then = step->action;
 
+    if (first->task == TASK_STONITH && (first->flags & AF_PSEUDO) && then->task == TASK_START &&
+        then->rsc != NULL && then->rsc->is_conn && then->rsc->container == NULL) {
+        return NOTHING; /* the connection to a remote node never ran in that guest */
+    }
     if (first->rsc == NULL || first->rsc == then->rsc || !takes_down(then) || (link->flags & LF_RUN_LEFT)) {
         return INDISPENSABLE;
     }
