@@ -7,7 +7,7 @@
 
 /* What is lost without an order, the least first. */
 enum loss {
-    NOTHING,       /* a connection and a guest's fencing do not need each other */
+    NOTHING,       /* the two actions do not need each other */
     STOPS_EARLY,   /* a service stops before it is known that its next node can be reached */
     STOPS_UNASKED, /* ... before it is known what runs on a remote node */
     ASKS_LATER,    /* a node is asked through its next connection */
@@ -42,6 +42,10 @@ static enum loss loss_without(const struct step *step)
     if (first->task == TASK_STONITH && (first->flags & AF_PSEUDO) && then->task == TASK_START &&
         then->rsc != NULL && then->rsc->is_conn && then->rsc->container == NULL) {
         return NOTHING; /* the connection to a remote node never ran in that guest */
+    }
+    if (first->task == TASK_START && first->rsc != NULL && first->rsc->is_conn &&
+        then->task == TASK_CLEAR_FAILCOUNT) {
+        return NOTHING; /* controllers do that without the node */
     }
     if (first->rsc == NULL || first->rsc == then->rsc || !takes_down(then) || (link->flags & LF_RUN_LEFT)) {
         return INDISPENSABLE;
