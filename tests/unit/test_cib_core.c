@@ -229,6 +229,14 @@ static void expect_equal_copies(void)
     free(first);
 }
 
+static void n1_compares_and_has_the_resource(void)
+{
+    cib_core_digest_timer(nodes[0].core);
+    deliver();
+    expect_equal_copies();
+    assert_non_null(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4));
+}
+
 static void test_change_is_executed_everywhere(void **state)
 {
     (void)state;
@@ -504,10 +512,7 @@ static void test_an_outdated_copy_does_not_count_changes(void **state)
     assert_int_equal(cib_version_of(cib_core_cib(nodes[0].core), 0).epoch, 0);
     assert_true(nodes[0].timer);
     cut[1] = cut[2] = false;
-    cib_core_digest_timer(nodes[0].core);
-    deliver();
-    expect_equal_copies();
-    assert_non_null(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4));
+    n1_compares_and_has_the_resource();
 }
 
 static void test_a_change_overtakes_the_copy_for_an_outdated_node(void **state)
@@ -662,10 +667,7 @@ static void test_what_a_lost_dc_said_of_quorum_does_not_count(void **state)
     seconds += 10;
     cut[0] = false;
     cib_core_peers_present(nodes[0].core, 2);
-    cib_core_digest_timer(nodes[0].core);
-    deliver();
-    expect_equal_copies();
-    assert_non_null(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4));
+    n1_compares_and_has_the_resource();
 }
 
 /* Both others were alone. n2 comes to n1, which gives them quorum, and n3 a moment later. */
@@ -768,10 +770,7 @@ static void outdated_primary_meets_others(bool sent_a_copy)
     request(0, CIB_OP_MODIFY, "cib", "<cib have-quorum='1'/>", NULL);
     deliver();
     cut[1] = cut[2] = false;
-    cib_core_digest_timer(nodes[0].core);
-    deliver();
-    expect_equal_copies();
-    assert_non_null(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4));
+    n1_compares_and_has_the_resource();
 }
 
 static void test_its_own_copy_gives_a_primary_no_quorum(void **state)

@@ -360,16 +360,23 @@ static void who_had_the_connection_does_not_record_what_begins(void **state)
     vc_free(vc);
 }
 
-/* Its host may be lost at any moment, and nobody else would know that a service was starting behind it. */
-static void nothing_begins_behind_it_before_the_cib_knows(void **state)
+static vcluster_t *connected_by_node2(void)
 {
     vcluster_t *vc = cluster_of(2);
-    char *starting = action_behind_it("node2", "start", 0, "");
 
-    (void)state;
     vc_remote(vc, true);
     order_on(vc, 2, "", "start", 0);
     vc_run(vc, 4000);
+    return vc;
+}
+
+/* Its host may be lost at any moment, and nobody else would know that a service was starting behind it. */
+static void nothing_begins_behind_it_before_the_cib_knows(void **state)
+{
+    vcluster_t *vc = connected_by_node2();
+    char *starting = action_behind_it("node2", "start", 0, "");
+
+    (void)state;
     for (unsigned seconds = 10; seconds <= 30; seconds += 20) {
         vc_slow_cib(vc, 2, seconds * 1000);
         vc_next_graph(vc, starting);
@@ -548,13 +555,10 @@ static void a_remote_node_is_fenced_that_only_the_configuration_names(void **sta
 /* Its record has replaced that of the stop. Without both, the old monitor would say that the service runs. */
 static void a_start_behind_it_is_refused_after_it_was_recorded(void **state)
 {
-    vcluster_t *vc = cluster_of(2);
+    vcluster_t *vc = connected_by_node2();
     char *starting = action_behind_it("node2", "start", 0, "");
 
     (void)state;
-    vc_remote(vc, true);
-    order_on(vc, 2, "", "start", 0);
-    vc_run(vc, 4000);
     vc_slow_cib(vc, 2, 5000);
     vc_next_graph(vc, starting);
     poke(vc, 1);
