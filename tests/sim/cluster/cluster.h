@@ -175,7 +175,7 @@ struct world {
     const char *inputs;             /* folder for the scheduler's inputs, or NULL */
     unsigned guests;                /* percent of the seeds that have a guest node; a bundle */
     unsigned slow_s;                /* many agents take up to this long, 0 = as usual */
-    bool rough;                     /* see plan_roughen() */
+    void (*worsen)(struct world *c);    /* what is done to a seed's plan, or NULL */
     pid_t next_pid;
     unsigned next_uuid, next_tool;
     struct daemon *speaker;         /* whose core runs */
@@ -361,6 +361,7 @@ void power_switch(struct daemon *who, const char *action, const char *target, sw
 
 void plan_pick(struct world *c);
 void plan_roughen(struct world *c);
+void plan_thicken(struct world *c);
 xmlNode *config_new(struct world *c);
 
 void admin_act(struct world *c);          /* something at random */

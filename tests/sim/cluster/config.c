@@ -87,6 +87,22 @@ void plan_roughen(struct world *c)
     p->spared[FAULT_HEAL] = false;
 }
 
+/* Or it takes faults of many kinds, in a cluster that has most of what can go wrong. */
+void plan_thicken(struct world *c)
+{
+    struct sim *s = c->sim;
+    struct plan *p = &c->plan;
+
+    p->admin = p->daemon_kills = p->partitions = true;
+    p->pauses = sim_chance(s, 50);
+    p->clocks = sim_chance(s, 40);
+    p->remote = c->n < HOSTS_MAX && sim_chance(s, 50);
+    p->migration = sim_chance(s, 70);
+    p->fault_interval_ms = (unsigned)(800 + sim_below(s, 5000));
+    p->chaos_s = (unsigned)(60 + sim_below(s, 200));
+    p->meddle = sim_chance(s, 50) ? 0 : (unsigned)(200 + sim_below(s, 1000));
+}
+
 /* ---- pieces of the document ---- */
 
 static void pair(xmlNode *parent, const char *prefix, const char *name, const char *value)

@@ -2,7 +2,7 @@
  *
  *   cluster-sim [--seed N] [--seeds COUNT] [--story N] [--nodes N] [--trace] [--inputs FOLDER] [--verbose]
  *               [--sweep N] [--every N] [--point N] [--rehearsals] [--slow SECONDS]
- *               [--guests PERCENT] [--rough]
+ *               [--guests PERCENT] [--rough | --dense]
  *
  * Runs the stories, one in so many (--every) points of the sweeps, then COUNT seeds from N on (the
  * environment's CLUSTER_SIM_SEEDS is a default for COUNT); with --seed only seeds, with --story or --sweep
@@ -10,7 +10,7 @@
  * seeds. What fails is run again and its last events are told. --inputs keeps what the scheduler was given,
  * named by time in ms, node and transition, for crm_simulate -x. With --slow many agents take up to that
  * long. --guests: how many seeds have a guest node, and how many a bundle; with 0 the others' course is the
- * same. --rough makes small clusters with many faults of few kinds. */
+ * same. --rough makes small clusters with many faults of few kinds, --dense of many kinds. */
 #include "tests/sim/cluster/cluster.h"
 
 #include <errno.h>
@@ -38,7 +38,7 @@
 static const char *inputs;
 static unsigned slow_s;
 static unsigned guests = 15;
-static bool rough;
+static void (*worsen)(struct world *c);
 
 /* The ring's frames are not told: a line of a daemon or of the world begins its text otherwise. */
 static bool of_the_ring(const char *text)
@@ -99,7 +99,7 @@ static void perform(const struct job *job, bool trace, struct outcome *o)
     c->inputs = inputs;
     c->slow_s = slow_s;
     c->guests = guests;
-    c->rough = rough;
+    c->worsen = worsen;
     cluster_init(c, s, job->nodes);
     o->ok = job->kind == STORY ? story_run(c, job->number)
             : job->kind == SWEEP ? sweep_run(c, job->number, &job->points)
@@ -198,7 +198,7 @@ static void report_failure(const struct job *job, const char *reason)
     } else {
         printf("# again: cluster-sim %s--seed %llu --seeds 1 --nodes %u --slow %u --guests %u%s --trace\n",
                job->kind == REHEARSAL ? "--rehearsals " : "", (unsigned long long)job->seed, job->nodes,
-               slow_s, guests, rough ? " --rough" : "");
+               slow_s, guests, worsen == NULL ? "" : worsen == plan_roughen ? " --rough" : " --dense");
     }
 }
 
@@ -293,7 +293,8 @@ static struct options parse_options(int argc, char **argv)
         {"point", required_argument, NULL, 'p'}, {"trace", no_argument, NULL, 't'},
         {"inputs", required_argument, NULL, 'i'}, {"verbose", no_argument, NULL, 'v'},
         {"rehearsals", no_argument, NULL, 'r'}, {"slow", required_argument, NULL, 'l'},
-        {"guests", required_argument, NULL, 'g'}, {"rough", no_argument, NULL, 'R'}, {NULL, 0, NULL, 0},
+        {"guests", required_argument, NULL, 'g'}, {"rough", no_argument, NULL, 'R'},
+        {"dense", no_argument, NULL, 'D'}, {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
     struct options o = {.first = 1, .story = UINT64_MAX, .sweep = UINT64_MAX, .stories_too = true,
@@ -317,7 +318,8 @@ static struct options parse_options(int argc, char **argv)
         case 'l': slow_s = (unsigned)number(optarg, "--slow"); break;
         case 't': o.trace = true; break;
         case 'g': guests = (unsigned)number(optarg, "--guests"); break;
-        case 'R': rough = true; break;
+        case 'R': worsen = plan_roughen; break;
+        case 'D': worsen = plan_thicken; break;
         case 'v': o.verbose = true; break;
         case 'r':
             o.rehearsals = true;
@@ -332,7 +334,7 @@ static struct options parse_options(int argc, char **argv)
         fprintf(stderr, "usage: cluster-sim [--seed N] [--seeds COUNT] [--story N] [--nodes 2..16]\n"
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
                         "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
-                        "                   [--rough] [--verbose]\n");
+                        "                   [--rough | --dense] [--verbose]\n");
         exit(2);
     }
     return o;

@@ -116,7 +116,7 @@ void cluster_init(struct world *c, struct sim *s, unsigned nodes)
     s->upper = c;
     s->on_quorum = group_quorum;
     c->n = nodes > 0 ? nodes : pick_size(s);
-    if (nodes == 0 && c->rough) {
+    if (nodes == 0 && c->worsen != NULL) {
         c->n = MIN(c->n, ROUGH_HOSTS_MAX);
     }
     s->n_nodes = c->n;
@@ -378,8 +378,8 @@ bool cluster_start(struct world *c)
 bool scenario_seed(struct world *c)
 {
     plan_pick(c);
-    if (c->rough) {
-        plan_roughen(c);
+    if (c->worsen != NULL) {
+        c->worsen(c);
     }
     if (c->plan.early) {
         begin(c);
