@@ -316,7 +316,7 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
         result->cib = NULL;
     }
     if (!replace) {
-        core_note_agreed(core);
+        core_note_agreed(core, result->config_changed);
     }
     if (must_write(result, replace)) {
         core->ops.write(core->arg);

@@ -24,6 +24,7 @@ struct cib_core {
     struct {
         bool quorate;               /* whether our part had quorum before it met the others ... */
         long long until;            /* ... which counts so long, by the monotonic clock */
+        bool shared;                /* our copy has gone to all since */
     } before;
     unsigned sync_in_progress;      /* 0, or 1 + patches refused since the request for synchronisation */
     long long ping_sequence;        /* of the last ping sent, from 1 */
@@ -73,7 +74,7 @@ bool core_is_quorate(const cib_core_t *core);
 void core_quorum_init(cib_core_t *core);
 void core_remember_quorum(cib_core_t *core, bool quorate);
 /* After a change: was it made with quorum? */
-void core_note_agreed(cib_core_t *core);
+void core_note_agreed(cib_core_t *core, bool of_configuration);
 /* Which part of a copy had quorum goes with it. */
 void core_tell_agreed(const cib_core_t *core, xmlNode *copy);
 void core_hear_agreed(cib_core_t *core, const xmlNode *copy);

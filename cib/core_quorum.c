@@ -25,6 +25,7 @@ bool core_is_quorate(const cib_core_t *core)
 void core_remember_quorum(cib_core_t *core, bool quorate)
 {
     core->before.quorate = quorate;
+    core->before.shared = false;
     core->before.until = now_s(core) + MEETING_S;
 }
 
@@ -101,9 +102,12 @@ static bool is_later(struct cib_version a, struct cib_version b)
     return cib_version_compare(&a, &b) > 0;
 }
 
-void core_note_agreed(cib_core_t *core)
+void core_note_agreed(cib_core_t *core, bool of_configuration)
 {
     if (xml_get_true(core->cib, "have-quorum") && !is_alone_of_many(core)) {
+        if (of_configuration && core->before.shared) {
+            core->before.until = 0; /* those who met have something to keep together */
+        }
         core->agreed = cib_version_of(core->cib, 0);
         core->had_quorum = true;
     }

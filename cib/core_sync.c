@@ -47,6 +47,7 @@ static int send_copy(cib_core_t *core, const xmlNode *request, const xmlNode *ci
     xml_set(message, "cib_isreplyto", requester);
     if (to_all) {
         xml_unset(message, "cib_host");
+        core->before.shared = true;
     }
     xml_set(message, "cib_op", CIB_OP_REPLACE);
     xml_set(message, "original_cib_op", xml_get(request, "cib_op"));

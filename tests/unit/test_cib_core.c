@@ -810,6 +810,29 @@ static void test_a_lost_change_does_not_replace_others(void **state)
     assert_false(cib_core_awaits_copy(nodes[2].core));
 }
 
+/* n1 and n2 have quorum since they met a moment ago. n3 comes with a change that nobody else had. */
+static void test_a_change_right_after_a_meeting_counts(void **state)
+{
+    (void)state;
+    cut[0] = cut[1] = true;
+    request(2, CIB_OP_CREATE, "constraints", "<rsc_location id='b'/>", NULL);
+    request(2, CIB_OP_CREATE, "status", "<node_state id='3'/>", NULL);
+    deliver();
+    cut[0] = cut[1] = false;
+    cut[2] = true;
+    request(0, CIB_OP_PRIMARY, NULL, NULL, NULL);
+    cib_core_peer_joined(nodes[0].core, "n2");
+    deliver();
+    cib_core_peer_joined(nodes[0].core, "n2");
+    request(0, CIB_OP_SYNC, NULL, NULL, NULL);
+    request(0, CIB_OP_MODIFY, "cib", "<cib have-quorum='1'/>", NULL);
+    request(0, CIB_OP_CREATE, "resources", "<primitive id='a'/>", NULL);
+    deliver();
+    cut[2] = false;
+    cib_core_peer_joined(nodes[0].core, "n3");
+    n1_compares_and_has_the_resource();
+}
+
 /* The DC asks the node with the best copy to send it to all; its call ends when the copy is in place. */
 static void test_sync_from_the_best_node(void **state)
 {
@@ -1098,6 +1121,7 @@ int main(void)
         story_test(test_alone_executes_at_once),
         story_test(test_unprivileged_channel_cannot_change),
         story_test(test_damaged_messages),
+        story_test(test_a_change_right_after_a_meeting_counts),
     };
 
     return cmocka_run_group_tests_name("cib core", tests, NULL, NULL);
