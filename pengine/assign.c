@@ -239,11 +239,16 @@ static void connection_assigned(pe_rsc *r, pe_sched *s)
 
 /* The part that has quorum may not know that such a node is up: it fences only those that it has seen since,
  * and starts what ran on them. So nothing new starts there, nor on a remote node, which it takes over
- * unfenced. */
+ * unfenced. What runs on a remote node stays there, for each part may take it for its own. */
 static void freeze_out(pe_sched *s, pe_rsc *r)
 {
+    bool stays = false;
+
+    for (uint32_t i = 0; i < r->running.n; i++) {
+        stays = stays || (r->running.v[i]->never_quorate && pe_is_remote(r->running.v[i]));
+    }
     for (uint32_t i = 0; i < s->nodes.n; i++) {
-        if (s->nodes.v[i]->never_quorate && !pe_runs_on(r, s->nodes.v[i])) {
+        if ((stays || s->nodes.v[i]->never_quorate) && !pe_runs_on(r, s->nodes.v[i])) {
             pe_ban(s, r, s->nodes.v[i], "quorum freeze");
         }
     }

@@ -204,5 +204,7 @@ void history_apply(struct evaluation *e)
     if (r->role == ROLE_STOPPED && r->partial_source == n && r->partial_target != NULL && r->running.n > 0) {
         r->role = ROLE_STARTED;
         r->partial_source = r->partial_target = NULL; /* it has left, and nothing of the move is missing */
+    } else if (r->role == ROLE_STOPPED && r->running.n > 0 && !r->running.v[0]->online) {
+        r->role = ROLE_STARTED; /* where a move from here may have brought it */
     }
 }

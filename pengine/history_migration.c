@@ -122,11 +122,15 @@ static bool of_this_node(const struct evaluation *e, const char *here, const cha
     return here != NULL && other != NULL && strcmp(here, e->node->name) == 0;
 }
 
-/* A guest node whose machine runs, though nobody is connected to it. */
-static bool runs_unseen(const pe_node *n)
+/* A guest node whose machine runs, or a remote node that has neither left nor been fenced, though nobody is
+ * connected to it. */
+static bool runs_unseen(struct evaluation *e, const pe_node *n)
 {
-    return pe_is_guest(n) && !n->online && n->conn->container->role >= ROLE_STARTED &&
-           n->conn->container->running.n > 0;
+    if (pe_is_guest(n)) {
+        return !n->online && n->conn->container->role >= ROLE_STARTED && n->conn->container->running.n > 0;
+    }
+    return pe_is_remote(n) && !n->online && e->s->stonith_enabled && !n->was_fenced &&
+           !unknown_on(e, n->name);
 }
 
 /* The transition of the move went on to the stop at its source. Its entry stays for good all the same. */
@@ -179,7 +183,7 @@ void history_migrate_to_success(struct evaluation *e, xmlNode *op)
             e->r->partial_source = source_node;
         }
     } else if (!newer_target && target_node != NULL &&
-               (target_node->unclean || (runs_unseen(target_node) && !was_completed(e, op)))) {
+               (target_node->unclean || (runs_unseen(e, target_node) && !was_completed(e, op)))) {
         pe_add_running(e->s, e->r, target_node, false);         /* until it is fenced, or looked into */
         e->r->migratable = false;
     } else if (!newer_source) {

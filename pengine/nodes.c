@@ -408,6 +408,14 @@ static bool can_fence_guest(pe_sched *s, pe_node *guest)
     return can;
 }
 
+/* A remote node whose connection is on a host out of reach may be at work for the part that has quorum. */
+static bool is_of_another_part(const pe_node *n)
+{
+    const pe_node *host = n->never_quorate && n->conn != NULL ? pe_current(n->conn, NULL, NULL) : NULL;
+
+    return host != NULL && !host->online;
+}
+
 bool pe_can_fence(pe_sched *s, pe_node *n)
 {
     if (pe_is_guest(n)) {
@@ -418,6 +426,9 @@ bool pe_can_fence(pe_sched *s, pe_node *n)
     }
     if (s->quorum || s->no_quorum_policy == QUORUM_IGNORE) {
         return true;
+    }
+    if (is_of_another_part(n)) {
+        return false;
     }
     if (n->online) {
         pe_message(s, PE_NOTICE, "pe_can_fence", "We can fence %s without quorum because they're in our "

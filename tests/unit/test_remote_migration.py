@@ -239,6 +239,34 @@ def unanswered():
             + state("far", 'remote_node="true"', history("s", "Dummy", asked)) + "</status></cib>")
 
 
+def moved_to_unconnected():
+    """It moved to the remote node, whose connection is gone since, and was stopped on its source."""
+    moved = (op("stop", "last_0", 3, 37, 0, 1700000025)
+             + op("migrate_to", "migrate_to_0", 2, 36, 0, 1700000009,
+                  'migrate_source="node1" migrate_target="far"'))
+    absent = history("s", "Dummy", op("monitor", "last_0", 1, 5, 7, 1700000002))
+    return (on_two_nodes("node1").replace('rsc="s" node="far"', 'rsc="s" node="node2"')
+            + state("node1", CLUSTER_NODE, history("s", "Dummy", moved))
+            + state("node2", CLUSTER_NODE, absent) + state("far", 'remote_node="true"', absent)
+            + "</status></cib>")
+
+
+def frozen(own, others):
+    """Node1 has lost node2 and its quorum; these are their histories. The service runs on the remote node,
+    and is wanted on node1."""
+    head = (on_two_nodes("node1").replace('have-quorum="1"', 'have-quorum="0"')
+            .replace('rsc="s" node="far"', 'rsc="s" node="node1"')
+            .replace("</cluster_p", '<nvpair id="o2" name="no-quorum-policy" value="freeze"/></cluster_p'))
+    if others:
+        head = head.replace("</constraints>", '<rsc_location id="f" rsc="far" node="node1" '
+                                              'score="-INFINITY"/></constraints>')
+    absent = history("s", "Dummy", op("monitor", "last_0", 1, 5, 7, 1700000002))
+    lost = state("node2", CLUSTER_NODE.replace("online", "offline"), others + absent)
+    return (head + state("node1", CLUSTER_NODE, own) + lost.replace('in_ccm="true"', 'in_ccm="false"')
+            + state("far", 'remote_node="true" never-quorate="true"', started("s", "Dummy"))
+            + "</status></cib>")
+
+
 def simulate(cib, *args):
     tool = os.path.join(os.environ.get("top_builddir", "."), "tools", "crm_simulate")
     return subprocess.run([tool, "-p", "-S", "-t", "2023-11-14 22:15:00Z", *args], input=cib,
@@ -277,6 +305,12 @@ def checks():
     yield ("a service is recovered when a lost remote node is back, not taken for running", unanswered(),
            "s stop on far")
     yield "it is left alone when it is found where it went", found_after_moving(), "no s stop on node2"
+    yield ("a service that moved to a remote node is there, though nobody is connected",
+           moved_to_unconnected(), "s stop on far")
+    yield ("a frozen part takes no service from a remote node", frozen(started("far", "remote"), ""),
+           "no s start on node1")
+    yield ("nor does it fence one that is connected to the other part", frozen("", started("far", "remote")),
+           "no Fencing far")
     yield "a container is looked for on guest", with_bundle(), "box-docker-0 monitor on guest"
     yield "a service is looked for on a guest that moves live", machine_to_move(), "s monitor on guest"
 
