@@ -15,6 +15,7 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/join_client.c \
 	pacemaker/crmd/join_dc.c \
 	pacemaker/crmd/lrm.c \
+	pacemaker/crmd/lrm_apart.c \
 	pacemaker/crmd/lrm_delete.c \
 	pacemaker/crmd/lrm_history.c \
 	pacemaker/crmd/lrm_late.c \

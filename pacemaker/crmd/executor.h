@@ -97,6 +97,10 @@ void lrm_waiting_free(void *waiting);
 unsigned lrm_put_off(struct crmd *c, const struct exec_node *node, const xmlNode *msg,
                      const struct lrmd_rsc_info *info);
 void lrm_recorded(struct crmd *c, unsigned cookie, bool recorded); /* the answer to history_write_first() */
+/* A node that is cut off gets its record into the CIB as well, when the others have left, who never see it.
+ * So a request that must be recorded says how many nodes there are, and is refused among fewer. */
+void lrm_count_witnesses(const struct crmd *c, xmlNode *msg);
+bool lrm_lacks_witnesses(const struct crmd *c, const xmlNode *msg);
 
 /* ---- lrm_orphans.c ---- */
 /* resources: of the configuration, NULL when it could not be read. */
@@ -177,6 +181,10 @@ void moves_answered(struct crmd *c, const xmlNode *op, const char *source);
 void moves_strip(struct crmd *c, const char *node, xmlNode *state);
 /* What it was asked may not have reached it. */
 void moves_target_returned(struct crmd *c, const char *node);
+
+/* ---- lrm_apart.c ---- */
+void lrm_apart_check(struct crmd *c);  /* a node was lost */
+void lrm_apart_forget(struct crmd *c); /* before the history is told */
 
 /* ---- lrm_metadata.c ---- */
 struct agent_metadata;

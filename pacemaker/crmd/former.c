@@ -103,12 +103,14 @@ static void add_last(xmlNode *resources, const xmlNode *former, const xmlNode *l
         if (leaves_in_doubt(op)) {
             write_as_running(op, rsc_id);
         }
+        if (xml_int_or(op, "op-status", EXEC_DONE) != EXEC_PENDING) {
+            xml_set_int(op, "call-id", 0);
+        }
     }
     g_free(id);
 }
 
-/* One entry a resource, which the next action replaces: a new executor counts its calls anew, and further
- * entries would count as later than that. */
+/* One entry a resource, which comes before all that follow: a new executor counts its calls anew. */
 void former_add(const struct crmd *c, xmlNode *resources)
 {
     xml_foreach(former, xml_first(c->former_history, "lrm_resources"), "lrm_resource") {

@@ -248,5 +248,6 @@ void act_join_result(struct crmd *c, const struct fsa_entry *entry)
         return;
     }
     expect_leaving_dc(c, msg);
+    lrm_apart_forget(c);
     confirm(c, join_id);
 }

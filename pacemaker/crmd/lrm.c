@@ -439,7 +439,7 @@ static bool record_pending(const struct exec_node *node, const lrmd_event_t *eve
 }
 
 /* Refused without asking the executor: NULL, or why. */
-static const char *refusal(struct crmd *c, const char *op)
+static const char *refusal(struct crmd *c, const xmlNode *msg, const char *op)
 {
     if (crmd_has(c, F_SHUTDOWN) && same_text(op, "start")) {
         FSA_INTERNAL(c, I_SHUTDOWN);
@@ -449,7 +449,7 @@ static const char *refusal(struct crmd *c, const char *op)
         && !same_text(op, "stop")) {
         return "Controller cannot attempt actions at this time";
     }
-    return NULL;
+    return lrm_lacks_witnesses(c, msg) ? "Nodes have left that may not know of it" : NULL;
 }
 
 static int run(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
@@ -547,13 +547,29 @@ static void start_operation(struct crmd *c, struct exec_node *node, const xmlNod
  * of the cluster tells that anew when it joins; a remote node has to be asked again. */
 static void take_back(struct crmd *c, const struct exec_node *node, const lrmd_event_t *event)
 {
-    char *xpath = g_strdup_printf(STATE_PATH "//lrm_resource[@id='%s']/lrm_rsc_op[@id='%s_last_0' "
+    char *xpath = g_strdup_printf(STATE_PATH "//lrm_resource[@id='%s']/lrm_rsc_op[@interval='0' "
                                   "and @op-status='%d' and @transition-key='%s']%s",
-                                  text_or(node->name, c->name), event->rsc_id, event->rsc_id, EXEC_PENDING,
+                                  text_or(node->name, c->name), event->rsc_id, EXEC_PENDING,
                                   text_or(event->user_data, ""), node->name ? "/.." : "");
 
     core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH, NULL, NULL, NULL);
     g_free(xpath);
+}
+
+static void refuse(struct crmd *c, struct exec_node *node, const xmlNode *data,
+                   const struct lrmd_rsc_info *info, const char *why)
+{
+    const char *op = real_reload(c, info, xml_get(data, "operation"));
+    lrmd_event_t event;
+
+    log_notice("Not initiating %s of %s: %s", op, info->id, why);
+    event_of_request(c, node, data, info->id, info->class, op, &event);
+    event.rc = OCF_UNKNOWN_ERROR;
+    event.status = EXEC_INVALID;
+    event.exit_reason = why;
+    take_back(c, node, &event);
+    lrm_direct_ack(c, NULL, NULL, info, &event);
+    g_hash_table_unref(event.params);
 }
 
 void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, const struct lrmd_rsc_info *info,
@@ -561,22 +577,22 @@ void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, con
 {
     const xmlNode *data = message_data(msg);
     const char *op = real_reload(c, info, xml_get(data, "operation"));
-    const char *why = refusal(c, op);
+    const char *why = refusal(c, msg, op);
     lrmd_event_t event;
     char *key;
 
+    if (why) {
+        refuse(c, node, data, info, why);
+        return;
+    }
     event_of_request(c, node, data, info->id, info->class, op, &event);
     key = op_key_text(info->id, op, event.interval_ms);
-    if (why) {
-        log_notice("Not initiating %s of %s: %s", op, info->id, why);
-        event.rc = OCF_UNKNOWN_ERROR;
-        event.status = EXEC_INVALID;
-        event.exit_reason = why;
-        take_back(c, node, &event);
-        lrm_direct_ack(c, NULL, NULL, info, &event);
-    } else if (!known && must_be_known(node, &event)) {
+    if (!known && must_be_known(node, &event)) {
+        xmlNode *later XML_AUTO = xml_copy(msg);
+
+        lrm_count_witnesses(c, later);
         event.run_time = event.rcchange_time = c->ops.wall(c->arg);
-        history_write_first(c, node, info, &event, lrm_put_off(c, node, msg, info));
+        history_write_first(c, node, info, &event, lrm_put_off(c, node, later, info));
     } else {
         if (event.interval_ms == 0 && !same_text(op, "monitor") && !same_text(op, "notify")
             && !(same_text(op, "migrate_to") && remote_agent(info))) {
@@ -590,6 +606,15 @@ void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, con
     g_hash_table_unref(event.params);
 }
 
+/* What a DC asked for while it was out of reach arrives when the parts of the cluster meet. */
+static bool is_of_another_dc(const struct crmd *c, const xmlNode *msg)
+{
+    const char *sender = xml_get(msg, "src");
+
+    return sender && same_text(xml_get(msg, "crm_sys_from"), SYS_TENGINE) && !same_name(sender, c->dc)
+        && (c->dc || !same_text(xml_get(message_data(msg), "operation"), "stop"));
+}
+
 /* Run it, after the agent's metadata has been read when that is needed. */
 static void execute_with_metadata(struct crmd *c, struct exec_node *node, const xmlNode *msg,
                                   const struct lrmd_rsc_info *info)
@@ -597,6 +622,10 @@ static void execute_with_metadata(struct crmd *c, struct exec_node *node, const 
     const char *op = xml_get(message_data(msg), "operation");
     bool cached = metadata_find(c, info) != NULL && !same_text(op, "start");
 
+    if (is_of_another_dc(c, msg)) {
+        refuse(c, node, message_data(msg), info, "Asked for by a node that is not our DC");
+        return;
+    }
     if (cached || remote_agent(info) || !metadata_wanted(info->class, op)) {
         lrm_execute(c, node, msg, info, false);
         return;

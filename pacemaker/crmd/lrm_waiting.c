@@ -27,6 +27,16 @@ unsigned lrm_put_off(struct crmd *c, const struct exec_node *node, const xmlNode
     return c->next_cookie;
 }
 
+void lrm_count_witnesses(const struct crmd *c, xmlNode *msg)
+{
+    xml_set_int(msg, "witnesses", peers_active_count(c->peers));
+}
+
+bool lrm_lacks_witnesses(const struct crmd *c, const xmlNode *msg)
+{
+    return xml_get_unsigned(msg, "witnesses") > peers_active_count(c->peers);
+}
+
 static struct lrm_waiting *take(struct crmd *c, unsigned cookie)
 {
     struct lrm_waiting *waiting = NULL;

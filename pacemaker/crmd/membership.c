@@ -439,6 +439,9 @@ static bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
     }
     if (!now) {
         process_left(c, peer);
+        if (peer->went_dark) {
+            lrm_apart_check(c);
+        }
         return true;
     }
     moves_target_returned(c, peer->name);

@@ -484,6 +484,7 @@ static void disconnect(struct crmd *c, struct exec_node *node)
     }
 }
 
+/* What was asked for after the stop is still answered: the controller could not leave before. */
 static void stop_now(struct crmd *c, struct exec_node *node)
 {
     struct remote_conn *conn = node->remote;
@@ -495,7 +496,6 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     }
     disconnect(c, node);
     conn->active = false;
-    drop_list(c, &conn->queue);
     drop_list(c, &conn->recurring);
     finish(c, conn, OCF_OK, EXEC_DONE, NULL);
 }
@@ -809,7 +809,6 @@ static void lost_in_maintenance(struct crmd *c, struct exec_node *node)
 
     lrm_drop_pending(c, node);
     conn->active = false;
-    drop_list(c, &conn->queue);
     drop_list(c, &conn->recurring);
     remote_node_down(c, node->name, conn->life ? KEEP_ATTRS_TOO : KEEP_HISTORY);
     lrm_handle_result(c, c->local, &event, NULL);

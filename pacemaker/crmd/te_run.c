@@ -396,12 +396,8 @@ static void request_free(void *data)
 }
 
 /* False: there is no such node. */
-static bool request_send(struct crmd *c, const struct request *request)
+static bool request_post(struct crmd *c, const struct request *request)
 {
-    if (same_name(request->router, c->name)) {
-        lrm_invoke(c, request->msg);
-        return true;
-    }
     if (peers_find(c->peers, 0, request->router)) {
         c->ops.cluster_send(c->arg, request->router, CMSG_LRMD, request->msg);
         return true;
@@ -409,6 +405,16 @@ static bool request_send(struct crmd *c, const struct request *request)
     return false;
 }
 
+static bool request_send(struct crmd *c, const struct request *request)
+{
+    if (same_name(request->router, c->name)) {
+        lrm_invoke(c, request->msg);
+        return true;
+    }
+    return request_post(c, request);
+}
+
+/* Also to ourselves it goes by the process group, which tells first who has left meanwhile. */
 static void action_recorded(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
 {
     const struct request *request = data;
@@ -418,7 +424,7 @@ static void action_recorded(struct crmd *c, int call_id, int rc, const xmlNode *
     if (rc < 0) {
         log_warn("The CIB does not know of what %s is asked for: %s", request->router, strerror(-rc));
     }
-    if (!request_send(c, request)) {
+    if (!request_post(c, request)) {
         log_warn("%s is gone before it was asked", request->router);    /* the action's time will run out */
     }
 }
@@ -490,6 +496,7 @@ static bool ask_to_move(struct crmd *c, const struct te_action *action, const st
     struct request *later = g_new(struct request, 1);
 
     *later = (struct request){g_strdup(request->router), xml_copy(request->msg)};
+    lrm_count_witnesses(c, later->msg);
     if (record_action(c, action, EXEC_PENDING, OCF_UNKNOWN, NULL, later)) {
         return true;
     }

@@ -46,7 +46,7 @@ static char *promotion_key(const char *rsc_id)
     return g_strdup_printf("%.*s\npromotion", (int)rsc_id_length(rsc_id), rsc_id);
 }
 
-static void read_resource(struct crmd *c, const char *node, const xmlNode *resource)
+static void read_resource(struct crmd *c, const char *node, xmlNode *resource)
 {
     long long now = c->ops.wall(c->arg);
 
@@ -63,6 +63,7 @@ static void read_resource(struct crmd *c, const char *node, const xmlNode *resou
             continue;
         }
         log_info("%s of %s is under way on %s", xml_get(op, "operation"), xml_id(resource), node);
+        xml_set(op, "under-way", "true");       /* what depends on it is to wait, too */
         g_hash_table_add(c->under_way, g_strdup(xml_id(resource)));
         g_hash_table_add(c->under_way, instance_key(node, xml_id(resource)));
         if (same_text(xml_get(op, "operation"), "demote") || same_text(xml_get(op, "operation"), "promote")) {
@@ -117,7 +118,7 @@ static bool may_answer(const xmlNode *state)
                                               : same_text(xml_get(state, "crmd"), "online");
 }
 
-void under_way_read(struct crmd *c, const xmlNode *cib)
+void under_way_read(struct crmd *c, xmlNode *cib)
 {
     g_hash_table_remove_all(c->under_way);
     c->moves_known = false;

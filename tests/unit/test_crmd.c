@@ -667,6 +667,42 @@ static vcluster_t *cluster_that_probed_r(void)
     return vc;
 }
 
+/* What depends on a service must not start while that stops. */
+static void what_another_dc_asked_for_is_planned_with(void **state)
+{
+    vcluster_t *vc = cluster_that_probed_r();
+
+    (void)state;
+    vc_operation(vc, "r", "stop", -1, 0);
+    next_action(vc, rsc_op(1, "r", "stop", 0, 0, "3", ""));
+    poke(vc, 1);
+    vc_run(vc, 1000);
+    vc_crash(vc, 1);
+    vc_run(vc, MINUTE);
+    assert_non_null(vc_scheduler_given(vc, "//lrm_rsc_op[@operation='stop']", "under-way"));
+    vc_free(vc);
+}
+
+/* Node2 was a DC out of reach, and what it asked for then comes now. */
+static void only_its_own_dc_is_obeyed(void **state)
+{
+    vcluster_t *vc = cluster_of(3);
+
+    (void)state;
+    for (int sender = 2; sender > 0; sender--) {
+        g_autofree char *name = g_strdup_printf("node%d", sender);
+        g_autofree char *action = rsc_op(1, "r", "start", 0, 0, "3", "");
+        g_autofree char *request = g_strdup_printf(
+            "<m t='crmd' subt='request' reference='r' crm_task='lrm_invoke' crm_sys_to='lrmd' src='%s' "
+            "crm_sys_from='tengine' crm_host_to='node3'><crm_xml>%s</crm_xml></m>", name, action);
+
+        vc_inject(vc, 3, name, request);
+        vc_run(vc, 5000);
+        value_is(vc, 1, "//lrm_rsc_op[@id='r_last_0']", "operation", sender == 1 ? "start" : NULL);
+    }
+    vc_free(vc);
+}
+
 /* Somebody has a node forget r. */
 static void clean_up(vcluster_t *vc, unsigned by, const char *node)
 {
@@ -748,6 +784,30 @@ static void a_target_returns_after_a_move(void **state)
         vc_partition(vc, whole);
         vc_run(vc, MINUTE);
         value_is(vc, 1, known, "id", moved ? NULL : "r");
+        vc_free(vc);
+    }
+}
+
+/* A service may have come to it, and nobody is left who knew. Not so where nothing moves live. */
+static void a_node_that_was_apart_is_asked_again(void **state)
+{
+    static const int split[] = {1, 1, 2}, whole[] = {1, 1, 1};
+
+    (void)state;
+    for (int live = 0; live < 2; live++) {
+        vcluster_t *vc = cluster_that_probed_r();
+
+        if (live) {
+            vc_cib_modify(vc, 1, "resources",
+                          "<primitive id='r'><meta_attributes id='m'><nvpair id='a' name='allow-migrate' "
+                          "value='true'/></meta_attributes></primitive>");
+        }
+        vc_run(vc, 1000);
+        vc_partition(vc, split);
+        vc_run(vc, MINUTE);
+        vc_partition(vc, whole);
+        vc_run(vc, MINUTE);
+        value_is(vc, 1, "//node_state[@id='3']//lrm_resource[@id='r']", "id", live ? NULL : "r");
         vc_free(vc);
     }
 }
@@ -1469,6 +1529,9 @@ int main(void)
         cmocka_unit_test(a_node_is_lost_twice),
         cmocka_unit_test(attributes_of_a_running_node_are_written_again),
         cmocka_unit_test(a_recovery_waits_for_fencing),
+        cmocka_unit_test(a_node_that_was_apart_is_asked_again),
+        cmocka_unit_test(what_another_dc_asked_for_is_planned_with),
+        cmocka_unit_test(only_its_own_dc_is_obeyed),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

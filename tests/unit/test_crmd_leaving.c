@@ -117,6 +117,8 @@ static void a_new_controller_leaves(const char *operation, const char *told)
     assert_string_not_equal(vc_attribute(vc, "node3", "shutdown"), "");
     value_is(vc, 1, "//node_state[@id='3']//lrm_rsc_op[@id='r_last_0']", "operation_key", told);
     value_is(vc, 1, "//node_state[@id='3']//lrm_rsc_op[@id='r_last_0']", "op-status", "0");
+    /* before the first call of a new executor, which may be a live migration */
+    value_is(vc, 1, "//node_state[@id='3']//lrm_rsc_op[@id='r_last_0']", "call-id", "0");
     value_is(vc, 1, "//node_state[@id='3']//lrm_rsc_op[@id='r_monitor_10000']", "id", NULL);
     graph_shutdown(vc, "3");
     poke(vc, 1);

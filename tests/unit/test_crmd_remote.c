@@ -612,6 +612,38 @@ static void what_never_happened_there_is_forgotten(void **state)
     vc_free(vc);
 }
 
+/* The attribute manager has written them into a CIB that does not know the node's name. */
+static void attributes_of_an_earlier_life_go(void **state)
+{
+    vcluster_t *vc = cluster_of(2);
+
+    (void)state;
+    vc_cib_modify(vc, 1, "status", "<node_state id='far'><transient_attributes id='old'/></node_state>");
+    vc_run(vc, 4000);
+    value_is(vc, 1, "//transient_attributes[@id='old']", "id", "old");
+    vc_remote(vc, true);
+    graph_connection(vc, "start", 0);
+    value_is(vc, 1, "//transient_attributes[@id='old']", "id", NULL);
+    vc_free(vc);
+}
+
+static void what_is_asked_for_after_a_stop_is_answered(void **state)
+{
+    static const char stop[] =
+        "<synapse id='0'><action_set><rsc_op id='2' operation='stop' operation_key='far_stop_0' "
+        "on_node='node1' on_node_uuid='1'><primitive id='far' class='ocf' provider='pacemaker' "
+        "type='remote'/><attributes CRM_meta_timeout='20000'/></rsc_op></action_set><inputs/></synapse>";
+    vcluster_t *vc = cluster_of(2);
+
+    (void)state;
+    vc_remote(vc, true);
+    graph_connection(vc, "start", 0);
+    order_beside(vc, stop, "monitor", 0);
+    vc_run(vc, 4000);
+    assert_true(tells(vc, "Result of monitor operation for far on node1: not running"));
+    vc_free(vc);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -631,6 +663,8 @@ int main(void)
         cmocka_unit_test(a_remote_node_is_fenced_that_only_the_configuration_names),
         cmocka_unit_test(what_never_happened_there_is_forgotten),
         cmocka_unit_test(a_start_behind_it_is_refused_after_it_was_recorded),
+        cmocka_unit_test(attributes_of_an_earlier_life_go),
+        cmocka_unit_test(what_is_asked_for_after_a_stop_is_answered),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

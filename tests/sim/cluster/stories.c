@@ -1227,6 +1227,27 @@ static bool last_stops_though_daemons_die(struct world *c)
     return true;
 }
 
+/* The record of the move reached its CIB alone. The service left all the same, and the others, who had fenced
+ * the DC, started it again. */
+static bool cut_off_before_its_move(struct world *c)
+{
+    struct host *dc = dc_of(c), *target = not_dc(c);
+    uint64_t decisions;
+
+    if (!fetch(c, dc)) {
+        return false;
+    }
+    decisions = c->scheduler_runs;
+    admin_move(dc, "single1", target->name);
+    while (c->scheduler_runs == decisions && !c->sim->failed) {
+        cluster_advance(c, 100);
+    }
+    for (unsigned i = 0; i < c->n; i++) {
+        c->sim->link[dc->index][i].cut = c->sim->link[i][dc->index].cut = true;
+    }
+    return fetch(c, third(c, dc, target));
+}
+
 static const struct {
     const char *name;
     unsigned nodes;
@@ -1297,6 +1318,7 @@ static const struct {
      &moving_far_slowly},
     {"a part without quorum moves nothing to a remote node", 3, frozen_part_has_a_remote_node,
      &with_remote_frozen},
+    {"a DC that is cut off moves nothing live", 3, cut_off_before_its_move, &moving},
 };
 
 unsigned stories_count(void)
