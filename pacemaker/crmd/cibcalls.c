@@ -148,6 +148,42 @@ void erase_node_state(struct crmd *c, const char *node, enum state_section what,
                   g_free);
 }
 
+/* ---- quorum that is not only believed in ---- */
+
+/* Where the ring is broken, the first comes back just before its new members are told, the second after. */
+#define QUORUM_ROUNDS 2
+
+struct quorum_check {
+    unsigned rounds;
+    void (*then)(struct crmd *c);
+};
+
+static void check_quorum(struct crmd *c, struct quorum_check check);
+
+static void round_done(struct crmd *c, int call_id, int rc, const xmlNode *output, void *check)
+{
+    check_quorum(c, *(struct quorum_check *)check);
+}
+
+/* A change of nothing goes round the ring like any other. */
+static void check_quorum(struct crmd *c, struct quorum_check check)
+{
+    if (c->quorate && check.rounds == 0) {
+        check.then(c);
+    } else if (c->quorate) {
+        xmlNode *nothing XML_AUTO = xml_new("status");
+
+        check.rounds--;
+        core_cib_call(c, "cib_modify", "status", nothing, CIB_QUORUM_OVERRIDE, round_done,
+                      g_memdup2(&check, sizeof check), g_free);
+    }
+}
+
+void cib_when_quorate(struct crmd *c, void (*then)(struct crmd *c))
+{
+    check_quorum(c, (struct quorum_check){QUORUM_ROUNDS, then});
+}
+
 /* ---- one cluster option ---- */
 
 struct option_write {

@@ -12,6 +12,14 @@ static bool from_engine(const xmlNode *msg)
     return same_text(xml_get(msg, "crm_sys_from"), SYS_TENGINE);
 }
 
+/* In a part without quorum this would make our configuration win over what the others change meanwhile. */
+static void note_refresh(struct crmd *c)
+{
+    g_autofree char *now = g_strdup_printf("%lld", c->ops.wall(c->arg));
+
+    cib_set_option(c, "last-lrm-refresh", now, NULL);
+}
+
 /* Tell the requester how it ended: 0 or a negative errno. */
 static void answer(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id, int rc)
 {
@@ -26,12 +34,8 @@ static void answer(struct crmd *c, struct exec_node *node, const xmlNode *msg, c
     };
 
     lrm_direct_ack(c, engine ? NULL : xml_get(msg, "src"), xml_get(msg, "crm_sys_from"), NULL, &event);
-    /* in a part without quorum this would make our configuration win over what the others change meanwhile */
-    if (!engine && rc == 0 && c->quorate) {
-        char *now = g_strdup_printf("%lld", c->ops.wall(c->arg));
-
-        cib_set_option(c, "last-lrm-refresh", now, NULL);
-        g_free(now);
+    if (!engine && rc == 0) {
+        cib_when_quorate(c, note_refresh);
     }
 }
 

@@ -248,6 +248,8 @@ enum state_section { STATE_LRM, STATE_LRM_UNLOCKED, STATE_ATTRS, STATE_ALL, STAT
 void erase_node_state(struct crmd *c, const char *node, enum state_section what, int extra_options);
 /* Set one nvpair in crm_config's cib-bootstrap-options (or where a pair of that name is). */
 void cib_set_option(struct crmd *c, const char *name, const char *value, const char *user);
+/* Soon, unless it shows that quorum is lost: a node that is cut off believes in it for seconds. */
+void cib_when_quorate(struct crmd *c, void (*then)(struct crmd *c));
 
 /* ---- messages.c ---- */
 void send_to_peer(struct crmd *c, const char *node, const xmlNode *msg);   /* type from crm_sys_to */

@@ -128,6 +128,15 @@ static struct host *not_dc(struct world *c)
     return dc_of(c) == &c->host[0] ? &c->host[1] : &c->host[0];
 }
 
+static void isolate(const struct host *h)
+{
+    struct sim *s = h->cluster->sim;
+
+    for (unsigned i = 0; i < h->cluster->n; i++) {
+        s->link[h->index][i].cut = s->link[i][h->index].cut = true;
+    }
+}
+
 static bool expect(struct world *c, bool ok, const char *what)
 {
     if (!ok && !c->sim->failed) {
@@ -272,9 +281,7 @@ static bool cleaned_up_without_quorum(struct world *c)
     seconds(c, 60);
     service_die(h, "single1");
     seconds(c, 60);
-    for (unsigned i = 0; i < c->n; i++) {
-        c->sim->link[h->index][i].cut = c->sim->link[i][h->index].cut = true;
-    }
+    isolate(h);
     for (unsigned i = 0; i < 60000 && host_quorate(h); i++) {
         cluster_advance(c, SIM_MS);
     }
@@ -415,9 +422,7 @@ static bool moves_on(struct world *c)
     for (unsigned i = 0; i < 1000 && !knows_of_move(target, target); i++) {
         cluster_advance(c, SIM_MS / 10);
     }
-    for (unsigned i = 0; i < c->n; i++) {
-        c->sim->link[dc->index][i].cut = c->sim->link[i][dc->index].cut = true;
-    }
+    isolate(dc);
     return fetch(c, &c->host[c->n - 1] == dc ? &c->host[c->n - 2] : &c->host[c->n - 1]);
 }
 
@@ -613,9 +618,7 @@ static bool lost_again_before_the_answer(struct world *c)
     if (!expect(c, c->fencings == 1 && host_of(c, "single1") == h, "the node does not serve again")) {
         return false;
     }
-    for (unsigned i = 0; i < c->n; i++) {
-        c->sim->link[h->index][i].cut = c->sim->link[i][h->index].cut = true;
-    }
+    isolate(h);
     h->node->paused_until = c->sim->now + 60 * SIM_SECOND;
     seconds(c, 120);
     return expect(c, c->fencings == 2, "the node was not fenced anew");
@@ -960,9 +963,7 @@ static bool attributes_of_an_earlier_life(struct world *c)
 
     admin_attribute(h, "attribute0", "5");
     seconds(c, 10);
-    for (unsigned i = 0; i < c->n; i++) {
-        c->sim->link[apart->index][i].cut = c->sim->link[i][apart->index].cut = true;
-    }
+    isolate(apart);
     for (unsigned i = 0; i < 60; i++) {
         daemon_kill(daemon_of(apart, CONTROLD));
         cluster_advance(c, 100 * SIM_MS);
@@ -1242,10 +1243,30 @@ static bool cut_off_before_its_move(struct world *c)
     while (c->scheduler_runs == decisions && !c->sim->failed) {
         cluster_advance(c, 100);
     }
-    for (unsigned i = 0; i < c->n; i++) {
-        c->sim->link[dc->index][i].cut = c->sim->link[i][dc->index].cut = true;
-    }
+    isolate(dc);
     return fetch(c, third(c, dc, target));
+}
+
+/* It still believed in its quorum, and came back with a higher epoch than the others. */
+static bool cleaned_up_before_the_split_shows(struct world *c)
+{
+    struct host *h = not_dc(c);
+    int epoch = 0;
+
+    if (!fetch(c, h)) {
+        return false;
+    }
+    for (unsigned round = 0; round < 2; round++) {      /* the first note of a clean-up is not counted */
+        service_die(h, "single1");
+        seconds(c, 60);
+        epoch = xml_int_or(based_cib(h), "epoch", 0);
+        if (round > 0) {
+            isolate(h);
+        }
+        admin_cleanup(c, h);
+        seconds(c, 20);
+    }
+    return expect(c, xml_int_or(based_cib(h), "epoch", 0) == epoch, "the configuration has changed");
 }
 
 static const struct {
@@ -1319,6 +1340,8 @@ static const struct {
     {"a part without quorum moves nothing to a remote node", 3, frozen_part_has_a_remote_node,
      &with_remote_frozen},
     {"a DC that is cut off moves nothing live", 3, cut_off_before_its_move, &moving},
+    {"a clean-up right after a split leaves the configuration alone", 3, cleaned_up_before_the_split_shows,
+     &unfenced},
 };
 
 unsigned stories_count(void)
