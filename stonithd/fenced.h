@@ -127,6 +127,9 @@ bool metadata_read(const char *agent);
 
 int fenced_cib_start(void);
 void fenced_cib_stop(void);
+/* Handle a request when our devices are as everybody's changes of the CIB so far make them, or when the CIB
+ * manager does not tell in time. */
+void fenced_cib_when_current(const xmlNode *request, void (*handle)(const xmlNode *request));
 bool fenced_node_has_attribute(const char *node, const char *attribute, const char *value);
 
 #endif

@@ -148,6 +148,32 @@ static bool topology_changed(void)
 
 static void fetch(void);
 
+/* A request that waits for the present configuration. */
+typedef struct {
+    xmlNode *request;
+    void (*handle)(const xmlNode *request);
+} waiter_t;
+
+static GQueue waiters = G_QUEUE_INIT;
+
+static void waiter_free(void *data)
+{
+    waiter_t *waiter = data;
+
+    xml_free(waiter->request);
+    g_free(waiter);
+}
+
+static void serve_waiters(void)
+{
+    while (!querying && !g_queue_is_empty(&waiters)) {
+        waiter_t *waiter = g_queue_pop_head(&waiters);
+
+        waiter->handle(waiter->request);
+        waiter_free(waiter);
+    }
+}
+
 static void on_fetched(cib_t *client, int call_id, int rc, xmlNode *output, void *arg)
 {
     querying = false;
@@ -165,6 +191,7 @@ static void on_fetched(cib_t *client, int call_id, int rc, xmlNode *output, void
     if (again) {
         fetch();
     }
+    serve_waiters();
 }
 
 static void fetch(void)
@@ -190,6 +217,31 @@ static void on_change(cib_t *client, const char *event, xmlNode *msg, void *arg)
     if (rc >= 0 && cib_patch_matters(patch)) {
         fetch();
     }
+}
+
+static void on_round_done(cib_t *client, int call_id, int rc, xmlNode *output, void *arg)
+{
+    waiter_t *waiter = arg;
+
+    g_queue_push_tail(&waiters, g_memdup2(waiter, sizeof *waiter));
+    waiter->request = NULL;
+    serve_waiters();
+}
+
+/* A change of nothing goes round the ring: when it is back, we have been told of all earlier ones. */
+void fenced_cib_when_current(const xmlNode *request, void (*handle)(const xmlNode *request))
+{
+    XML_AUTO xmlNode *nothing = xml_new("status");
+    waiter_t waiter = {.handle = handle};
+
+    if (cib != NULL) {
+        waiter.request = xml_copy(request);
+        if (cib_send(cib, CIB_OP_MODIFY, NULL, "status", nothing, CIB_OPT_QUORUM_OVERRIDE, QUERY_TIMEOUT_S,
+                     on_round_done, g_memdup2(&waiter, sizeof waiter), waiter_free) >= 0) {
+            return;
+        }
+    }
+    handle(request);
 }
 
 static void on_lost(cib_t *client, void *arg)
@@ -228,6 +280,7 @@ void fenced_cib_stop(void)
 {
     cib_free(cib);
     cib = NULL;
+    g_queue_clear_full(&waiters, waiter_free);
     xml_free(fenced.cib);
     fenced.cib = NULL;
     free(last_topology);

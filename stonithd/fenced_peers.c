@@ -176,12 +176,28 @@ static void forward_timeout(const xmlNode *msg)
     fenced_reply_client(xml_get(msg, "st_clientid"), ST_OPT_NONE, update);
 }
 
+static void answer_query(const xmlNode *query)
+{
+    local_query(query, xml_get(query, "src"));
+}
+
+/* Nodes are unfenced the moment a device that needs it is configured, and only once: it must not be missed.
+ * Fencing does not wait for the CIB. */
+static void peer_query(const xmlNode *query)
+{
+    if (g_strcmp0(xml_get(xml_find_with(query, "st_device_action", 8), "st_device_action"), "on") == 0) {
+        fenced_cib_when_current(query, answer_query);
+    } else {
+        answer_query(query);
+    }
+}
+
 static void peer_request(const char *from, xmlNode *msg, const char *op)
 {
     fencing_name_target(fenced.core, msg);
     if (strcmp(op, "st_query") == 0) {
         fencing_on_query(fenced.core, msg);
-        local_query(msg, from);
+        peer_query(msg);
     } else if (strcmp(op, "st_fence") == 0) {
         local_fence(msg, from);
     } else if (strcmp(op, "st_relay") == 0) {

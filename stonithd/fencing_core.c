@@ -202,6 +202,31 @@ static void drop_required(fencing_op_t *op, const char *device)
     }
 }
 
+/* They stay required until each has succeeded: no later level makes up for one that fails. */
+static void take_required(fencing_op_t *op)
+{
+    for (GList *item = op->required; item != NULL; item = item->next) {
+        op->devices = g_list_append(op->devices, g_strdup(item->data));
+    }
+}
+
+/* Without a topology a peer uses all required devices that it has. Others, as those that only the target may
+ * use, follow as if they were a level. */
+static bool has_more_to_unfence(fencing_op_t *op, const char *done_by)
+{
+    if (!text_is(op->asked_action, "on")) {
+        return false;
+    }
+    for (GList *item = op->peers; item != NULL; item = item->next) {
+        const fencing_peer_t *peer = item->data;
+
+        for (guint i = 0; same_word(peer->host, done_by) && i < peer->devices->len; i++) {
+            drop_required(op, ((fencing_device_t *)g_ptr_array_index(peer->devices, i))->id);
+        }
+    }
+    return op->required != NULL;
+}
+
 /* The current device is done: next one, or the end of the level. */
 static void next_device(fencing_op_t *op)
 {
@@ -213,8 +238,7 @@ static void next_device(fencing_op_t *op)
         op->devices = g_list_delete_link(op->devices, op->devices);
     }
     if (op->devices == NULL && text_is(op->asked_action, "on")) {
-        op->devices = op->required;
-        op->required = NULL;
+        take_required(op);
     }
     if (op->devices == NULL && op->phase == PHASE_OFF) {
         begin_on_phase(op);
@@ -376,6 +400,8 @@ void fencing_on_query_reply(fencing_t *f, const char *from, const xmlNode *reply
     }
     if (all_in) {
         op_continue(op, NULL);
+    } else if (text_is(op->asked_action, "on")) {
+        return;                          /* any answer may name a device that is required */
     } else if (op_uses_topology(op)) {
         if (op->state == FENCING_QUERY && op_topology_covered(op)) {
             op_continue(op, NULL);
@@ -474,6 +500,9 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
             op->state = FENCING_FAILED;
             op_broadcast_result(op, false);
         }
+    } else if (ok && has_more_to_unfence(op, from)) {
+        op->options |= ST_OPT_TOPOLOGY;
+        next_device(op);
     } else if (ok || op->result.op_status == EXEC_TIMEOUT) {
         op_broadcast_result(op, false);
     } else {

@@ -349,8 +349,19 @@ static long long topology_timeout(const fencing_op_t *op, const topology_entry_t
             }
         }
     }
+    return total;
+}
+
+/* Of the required devices that are in no level, or without a topology: that the peer does not have. */
+static long long required_timeout(const fencing_op_t *op, const topology_entry_t *entry,
+                                  const fencing_peer_t *peer)
+{
+    long long total = 0;
+
     for (GList *item = op->required; item != NULL; item = item->next) {
-        const fencing_device_t *device = in_level(entry, item->data) ? NULL : first_device(op, item->data);
+        bool counted = entry != NULL ? in_level(entry, item->data)
+                                     : peer == NULL || find_device(peer, item->data) != NULL;
+        const fencing_device_t *device = counted ? NULL : first_device(op, item->data);
 
         if (device != NULL) {
             total += device_timeout(op, device, PHASE_REQUESTED);
@@ -367,5 +378,8 @@ int op_total_timeout(const fencing_op_t *op, const fencing_peer_t *peer)
                       : peer != NULL ? op_peer_timeout(op, peer)
                                      : 0;
 
+    if (entry != NULL || text_is(op->asked_action, "on")) {
+        total += required_timeout(op, entry, peer);
+    }
     return total <= 0 ? op->base_timeout_s : total > TIMEOUT_MAX_S ? TIMEOUT_MAX_S : (int)total;
 }

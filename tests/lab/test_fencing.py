@@ -302,17 +302,29 @@ class Three:
             self.f.active().run("crm_resource", "-r", "pdu-a", "-d", name)
         self.f.settle()
 
+    def add_key_device(self):
+        """Every host gets its key, also one that is asked for it before it has heard of the device."""
+        f = self.f
+        dc = f.by_name(f.c.dc())
+        slow = next(h for h in f.others(dc) if h is not f.active())
+        paused = [str(pid) for pid in slow.pids("pacemakerd") + slow.pids("pacemaker-based")]
+        dc.write("/root/key.xml", "<resources>%s</resources>" % device(
+            "key", agent="fence_lab_key", provides="unfencing", pcmk_host_list="node1 node2 node3",
+            pcmk_host_check="static-list"))
+        before = f.history(dc, slow.name)
+        slow.run("kill", "-STOP", *paused)
+        dc.run("cibadmin", "-M", "-c", "-o", "resources", "-x", "/root/key.xml")
+        L.wait_until(lambda: f.history(dc, slow.name) != before, 20, "the request to unfence " + slow.name)
+        slow.run("kill", "-CONT", *paused)
+        L.wait_until(lambda: sorted(f.text_list("keys")) == ["node1", "node2", "node3"], 60,
+                     lambda: "all keys, have %s" % f.text_list("keys"))
+        f.settle()
+
     def unfencing(self):
         """A level of two devices: the key to the disk is taken and the power cut; a host gets its key before
         it runs anything."""
         f, host = self.f, self.f.active()
-        f.by_name("node1").write("/root/key.xml", "<resources>%s</resources>" % device(
-            "key", agent="fence_lab_key", provides="unfencing", pcmk_host_list="node1 node2 node3",
-            pcmk_host_check="static-list"))
-        f.by_name("node1").run("cibadmin", "-M", "-c", "-o", "resources", "-x", "/root/key.xml")
-        L.wait_until(lambda: sorted(f.text_list("keys")) == ["node1", "node2", "node3"], 60,
-                     lambda: "all keys, have %s" % f.text_list("keys"))
-        f.settle()
+        self.add_key_device()
         host.run("cibadmin", "-M", "-o", "fencing-topology", "-X",
                  '<fencing-level id="l1" target-pattern="node.*" index="1" devices="key,pdu-a"/>')
         host.run("crm_resource", "-r", "ledger", "-p", "key", "-v", "true")

@@ -597,6 +597,61 @@ static void test_reboot_stays_off(void **state)
            "broadcast reboot of node3: rc=0 status=0\n");
 }
 
+#define SWITCH "<st_device_id id='pdu' st_monitor_verified='1'/>"
+#define KEY "<st_device_id id='key' st_required='1'/>"
+
+/* Only the target has the device that gives it its key, and it answers last. */
+static void test_unfencing_waits_for_all_answers(void **state)
+{
+    level("node2", 1, "pdu");
+    ask("node2", "on", 10);
+    answer("node1", SWITCH);
+    expect("query on of node2\n"
+           "timer query 12\n");
+    answer("node2", KEY);
+    done("node1", "pdu", 0, EXEC_DONE);
+    done("node2", "key", 0, EXEC_DONE);
+    expect("timer total 24\n"
+           "client admin.1 may have to wait 24\n"
+           "timer device 12\n"
+           "ask node1 to on node2 using pdu within 10\n"
+           "timer device 12\n"
+           "ask node2 to on node2 using key within 10\n"
+           "broadcast on of node2: rc=0 status=0\n");
+}
+
+static void test_unfencing_without_topology(void **state)
+{
+    ask("node2", "on", 10);
+    answer("node1", SWITCH);
+    answer("node2", KEY);
+    done("node1", "pdu", 0, EXEC_DONE);
+    done("node2", "key", 0, EXEC_DONE);
+    expect("query on of node2\n"
+           "timer query 12\n"
+           "timer total 24\n"
+           "client admin.1 may have to wait 24\n"
+           "timer device 12\n"
+           "ask node1 to on node2 using - within 10\n"
+           "timer device 12\n"
+           "ask node2 to on node2 using key within 10\n"
+           "broadcast on of node2: rc=0 status=0\n");
+}
+
+static void test_no_level_makes_up_for_a_required_device(void **state)
+{
+    level("node2", 1, "pdu");
+    level("node2", 2, "other");
+    ask("node2", "on", 10);
+    answer("node1", SWITCH "<st_device_id id='other'/>");
+    answer("node2", KEY);
+    done("node1", "pdu", 0, EXEC_DONE);
+    done("node2", "key", 1, EXEC_DONE);
+    g_string_truncate(world.story, 0);
+    done("node1", "other", 0, EXEC_DONE);
+    expect("broadcast on of node2: rc=1 status=10\n");
+}
+
 /* The first one may have cut the power long ago. Who hears of its end is told so. */
 static void test_no_merge_when_the_target_was_back(void **state)
 {
@@ -1031,6 +1086,9 @@ int main(void)
         STORY(test_levels),
         STORY(test_reboot_becomes_off_and_on),
         STORY(test_reboot_stays_off),
+        STORY(test_unfencing_waits_for_all_answers),
+        STORY(test_unfencing_without_topology),
+        STORY(test_no_level_makes_up_for_a_required_device),
         STORY(test_equal_requests_merge),
         STORY(test_no_merge_when_the_target_was_back),
         STORY(test_confirmation_by_hand),

@@ -101,6 +101,12 @@ bool fenced_watchdog_covers(const char *node)
 
 /* ---- devices ---- */
 
+/* No simulated device needs unfencing. */
+void fenced_cib_when_current(const xmlNode *request, void (*handle)(const xmlNode *request))
+{
+    handle(request);
+}
+
 device_t *devices_find(const char *id)
 {
     GPtrArray *devices = in_place->fenced->devices;
