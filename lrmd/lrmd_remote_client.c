@@ -449,11 +449,24 @@ static xmlNode *take_reply(remote_client_t *c, long long wanted)
     return NULL;
 }
 
+/* The kernel would go on sending after a close, or after our end: a start that was given up could arrive when
+ * the network is back, and the service runs elsewhere. */
+static void discard_on_close(const remote_client_t *c, bool discard)
+{
+    struct linger linger = {.l_onoff = discard, .l_linger = 0};
+
+    if (c->fd >= 0) {
+        (void)setsockopt(c->fd, SOL_SOCKET, SO_LINGER, &linger, sizeof(linger));
+    }
+}
+
 int remote_client_call(remote_client_t *client, const xmlNode *msg, xmlNode **reply)
 {
     gint64 limit = g_get_monotonic_time() + (gint64)REPLY_TIMEOUT_MS * 1000;
-    int rc = send_request(client, msg);
+    int rc;
 
+    discard_on_close(client, true);
+    rc = send_request(client, msg);
     *reply = NULL;
     while (rc == 0 && (*reply = take_reply(client, client->last_id)) == NULL) {
         struct pollfd fd = {.fd = client->fd, .events = POLLIN};
@@ -473,5 +486,6 @@ int remote_client_call(remote_client_t *client, const xmlNode *msg, xmlNode **re
         disconnect(client);          /* a late reply would confuse: start over */
         client->idle = g_idle_add(on_idle_lost, client);
     }
+    discard_on_close(client, false);
     return rc;
 }

@@ -168,6 +168,24 @@ class Remote:
         L.wait_until(self.third.running, 40, "node3 to be on")
         self.wait_back()
 
+    def out_of_reach(self):
+        """A request that the remote node did not answer is not delivered when the network is back. Its host
+        is fenced before the service starts elsewhere."""
+        host, since = self.carrier(), time.monotonic()
+
+        def given_up():
+            return host.out("cat", "/var/log/pacemaker/pacemaker.log").count("10.77.0.3 did not answer")
+        before = given_up()
+        self.third.part_from(self.members)
+        host.run("crm_resource", "--refresh", "-r", "ledger", "-N", REMOTE, check=False, timeout=120)
+        L.wait_until(lambda: given_up() > before, 30, "%s to give its request up" % host.name)
+        unsent = host.out("ss", "-Htn", "state", "fin-wait-1", "dst", "10.77.0.3:3121")
+        expect(not unsent.strip(), "the kernel still tries to send it: " + unsent)
+        L.wait_until(lambda: self.f.a.count("reboot", "node3", since), 60, "the remote node to be fenced")
+        self.third.part_from([])
+        L.wait_until(self.third.running, 40, "node3 to be on")
+        self.wait_back()
+
     def orderly_stop(self):
         """pacemaker-remoted asks to leave: its resources move, it is not fenced, and it returns by itself.
         Debian's cluster does not notice that: there a refresh connects it again."""
@@ -196,6 +214,8 @@ class Remote:
                       ("power failure while the connection moves", self.move_fails),
                       ("kill -9 pacemaker-remoted", self.executor_dies),
                       ("orderly stop of the remote node", self.orderly_stop)]
+        if self.full and self.stacks[0] == "ours":
+            steps += [("the remote node is out of reach", self.out_of_reach)]
         return [(self.what + ": " + name, step) for name,
                 step in steps + [("the ledger is whole", self.intact)]]
 

@@ -85,6 +85,7 @@ struct service {
 struct remote_line {
     uint32_t client, executor;
     uint64_t last;                  /* when its last message arrives */
+    bool cut;                       /* the network between the two hosts, if the remote one is a machine */
 };
 
 struct host {
@@ -139,6 +140,7 @@ struct plan {                       /* what a seed or a story chose */
     bool fencing, promotable, clone, group, ordering;
     bool device;                    /* a quorum device votes, too */
     bool remote;                    /* there is a remote node */
+    bool remote_cuts;               /* the network parts for remote and guest nodes, too */
     bool guest, bundle;             /* there is a guest node; a bundle */
     bool ticket;                    /* the last single resource needs one */
     unsigned singles;

@@ -12,6 +12,7 @@ static void pick_guests(struct world *c)
     s->rng = s->seed * 0x9e3779b97f4a7c15ull + 11;
     c->plan.guest = sim_chance(s, c->guests);
     c->plan.bundle = sim_chance(s, c->guests);
+    c->plan.remote_cuts = sim_chance(s, 60);
     s->rng = others;
 }
 

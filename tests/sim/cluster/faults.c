@@ -6,11 +6,20 @@ static struct host *some_host(struct world *c)
     return &c->host[sim_below(c->sim, c->n)];
 }
 
+/* The remote node that is a machine, if the network may part for it. */
+static struct host *far_host(struct world *c)
+{
+    return c->plan.remote && c->plan.remote_cuts ? &c->host[c->n] : NULL;
+}
+
 static void heal(struct world *c)
 {
     struct sim *s = c->sim;
 
     memset(s->link, 0, sizeof s->link);
+    for (unsigned i = 0; i < c->n && far_host(c) != NULL; i++) {
+        far_host(c)->line[i].cut = false;
+    }
     sim_note(s, NULL, "* the network is whole");
 }
 
@@ -31,6 +40,14 @@ static void partition(struct world *c)
         }
     }
     sim_note(s, NULL, "* the network parts, side of each node:%s", text);
+    if (far_host(c) != NULL) {
+        uint8_t own = (uint8_t)sim_below(s, 2);
+
+        for (unsigned i = 0; i < c->n; i++) {
+            far_host(c)->line[i].cut = side[i] != own;
+        }
+        note(far_host(c), "is on side %u", own);
+    }
 }
 
 static void cut_off(struct world *c)
@@ -41,6 +58,9 @@ static void cut_off(struct world *c)
     for (unsigned i = 0; i < c->n; i++) {
         c->sim->link[h->index][i].cut = true;
         c->sim->link[i][h->index].cut = !one_way;
+    }
+    if (far_host(c) != NULL) {
+        far_host(c)->line[h->index].cut = true;
     }
     note(h, one_way ? "is no longer heard" : "is cut off");
 }
@@ -141,11 +161,25 @@ static void jump_clock(struct world *c)
     note(h, "its clock jumps, it is off by %lld s now", h->wall_offset);
 }
 
+static void cut_far(struct world *c)
+{
+    bool from_all = sim_chance(c->sim, 40);
+
+    for (unsigned i = 0; i < c->n; i++) {
+        if (from_all || remote_router(far_host(c)) == &c->host[i]) {
+            far_host(c)->line[i].cut = true;
+        }
+    }
+    note(far_host(c), from_all ? "is cut off" : "is cut from the host of its connection");
+}
+
 static void remote_fails(struct world *c)
 {
     struct host *h = &c->host[c->n + (c->remotes > 1 ? sim_below(c->sim, c->remotes) : 0)];
 
-    if (!host_is_guest(h) && sim_chance(c->sim, 50)) {
+    if (h == far_host(c) && sim_chance(c->sim, 50)) {
+        cut_far(c);
+    } else if (!host_is_guest(h) && sim_chance(c->sim, 50)) {
         power_fails(c, h);
     } else if (daemon_of(h, EXECD)->running) {
         note(h, "kill -9 of its executor");

@@ -1,11 +1,13 @@
-/* Remote nodes: hosts with nothing but an executor, and the connections that controllers have to them. The
- * network between them is never cut. A host without power does not answer; an executor that is killed
- * closes its connections, and systemd starts it again, but a container ends with it. */
+/* Remote nodes: hosts with nothing but an executor, and the connections that controllers have to them. A
+ * host without power or out of reach does not answer, and a connection that has lost a message is broken; an
+ * executor that is killed closes its connections, and systemd starts it again, but a container ends with it.
+ */
 #include "tests/sim/cluster/controld.h"
 
 #include <errno.h>
 
 #define RESTART_US SIM_SECOND
+#define CONNECT_LIMIT_US (3 * SIM_SECOND)
 
 void remote_add(struct world *c, const char *name, const char *container)
 {
@@ -38,6 +40,32 @@ static uint64_t delay(struct world *c)
 static struct remote_line *line_of(struct host *remote, const struct daemon *controld)
 {
     return &remote->line[controld->host->index];
+}
+
+/* A guest is where its container is. */
+static bool in_reach(const struct host *remote, const struct host *from)
+{
+    const struct sim *s = from->cluster->sim;
+
+    while (remote != NULL && host_is_guest(remote)) {
+        remote = guest_carrier(remote);
+    }
+    if (!from->cluster->plan.remote_cuts || remote == NULL || remote == from) {
+        return true;
+    }
+    return host_is_remote(remote)
+               ? !remote->line[from->index].cut
+               : !s->link[from->index][remote->index].cut && !s->link[remote->index][from->index].cut;
+}
+
+/* Does a message get through? If not, nothing will, and neither end knows yet. */
+static bool passes(struct host *remote, const struct daemon *controld)
+{
+    if (!in_reach(remote, controld->host)) {
+        line_of(remote, controld)->executor = 0;
+        return false;
+    }
+    return true;
 }
 
 /* Both ends are alive. */
@@ -103,7 +131,7 @@ void remote_closed(struct host *remote)
     for (unsigned i = 0; i < remote->cluster->n; i++) {
         struct daemon *controld = &remote->cluster->host[i].daemon[CONTROLD];
 
-        if (controld->running && remote->line[i].client == controld->life) {
+        if (controld->running && remote->line[i].client == controld->life && passes(remote, controld)) {
             remote->line[i].client = 0;
             daemon_task(controld, delay(remote->cluster), tell_lost, remote, NULL);
         }
@@ -144,7 +172,7 @@ void remote_notify(struct host *remote, const char *client, const xmlNode *msg)
         struct daemon *controld = &remote->cluster->host[i].daemon[CONTROLD];
 
         if (controld->running && works(remote, controld) &&
-            (client == NULL || strcmp(client, client_id(controld)) == 0)) {
+            (client == NULL || strcmp(client, client_id(controld)) == 0) && passes(remote, controld)) {
             struct event_from *event = g_new(struct event_from, 1);
 
             *event = (struct event_from){remote, xml_copy(msg)};
@@ -173,6 +201,11 @@ static void new_client(void *owner, void *data)
     crmd_remote_new_client(controld_of(owner)->core, ((struct host *)data)->name);
 }
 
+static void connect_times_out(void *owner, void *data)
+{
+    crmd_remote_connected(controld_of(owner)->core, ((struct host *)data)->name, -ETIMEDOUT, NULL);
+}
+
 static void connect_now(void *owner, void *data)
 {
     struct daemon *d = owner;
@@ -183,6 +216,10 @@ static void connect_now(void *owner, void *data)
     if (holds(remote, d, connect_now)) {
         return;
     }
+    if (!in_reach(remote, d->host)) {
+        daemon_task(d, sim_below(c->sim, CONNECT_LIMIT_US), connect_times_out, remote, NULL);
+        return;
+    }
     if (!remote->daemon[EXECD].serving) {
         crmd_remote_connected(controld_of(d)->core, remote->name, remote->power ? -ECONNREFUSED : -ETIMEDOUT,
                               NULL);
@@ -191,7 +228,7 @@ static void connect_now(void *owner, void *data)
     for (unsigned i = 0; i < c->n; i++) {
         struct daemon *other = &c->host[i].daemon[CONTROLD];
 
-        if (other != d && other->running && works(remote, other)) {
+        if (other != d && other->running && works(remote, other) && passes(remote, other)) {
             daemon_task(other, remote_order(remote, i), new_client, remote, NULL);
         }
     }
@@ -213,7 +250,7 @@ static void on_disconnect(void *arg, const char *node)
     struct daemon *d = arg;
     struct host *remote = remote_find(d, node);
 
-    if (works(remote, d)) {
+    if (works(remote, d) && passes(remote, d)) {
         execd_client_gone(remote, client_id(d));
     }
     line_of(remote, d)->client = 0;
@@ -224,7 +261,7 @@ static void poked(void *owner, void *data)
     struct daemon *d = owner;
     struct host *remote = data;
 
-    if (holds(remote, d, poked)) {
+    if (holds(remote, d, poked) || !passes(remote, d)) {
         return;
     }
     if (works(remote, d)) {
@@ -251,7 +288,7 @@ static void knocked(void *owner, void *data)
 {
     struct host *remote = data;
 
-    if (remote->daemon[EXECD].serving) {
+    if (remote->daemon[EXECD].serving && in_reach(remote, ((struct daemon *)owner)->host)) {
         crmd_remote_listens(controld_of(owner)->core, remote->name);
     }
 }
@@ -261,14 +298,31 @@ static void on_knock(void *arg, const char *node, const char *server, int port)
     daemon_task(arg, delay(((struct daemon *)arg)->host->cluster), knocked, remote_find(arg, node), NULL);
 }
 
+/* The caller gives the connection up. It may be only the answer that was lost. */
+static xmlNode *call_times_out(struct daemon *controld, struct host *remote, const char *op,
+                               const xmlNode *data, unsigned options)
+{
+    xmlNode *reply = xml_new("lrmd_reply");
+
+    line_of(remote, controld)->client = 0;
+    if (sim_chance(remote->cluster->sim, 50)) {
+        xml_free(execd_call(remote, client_id(controld), op, data, options));
+    }
+    daemon_task(controld, 0, tell_lost, remote, NULL);
+    xml_set_int(reply, "lrmd_rc", -ETIMEDOUT);
+    return reply;
+}
+
 xmlNode *remote_call(struct daemon *controld, const char *node, const char *op, const xmlNode *data,
                      unsigned options)
 {
     struct host *remote = remote_find(controld, node);
 
-    return remote != NULL && works(remote, controld)
-               ? execd_call(remote, client_id(controld), op, data, options)
-               : NULL;
+    if (remote == NULL || !works(remote, controld)) {
+        return NULL;
+    }
+    return passes(remote, controld) ? execd_call(remote, client_id(controld), op, data, options)
+                                    : call_times_out(controld, remote, op, data, options);
 }
 
 void remote_ops(struct crmd_ops *ops)
