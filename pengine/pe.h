@@ -386,6 +386,7 @@ void pe_create_all_actions(pe_sched *s);
 void pe_create_probes(pe_sched *s);
 void pe_order_remote_actions(pe_sched *s);
 bool pe_host_in_doubt(const pe_rsc *connection);
+bool pe_is_abandoned(pe_sched *s, const pe_node *remote);
 void pe_order_after_connection(pe_sched *s, pe_action *start);
 void pe_fence_and_shutdown(pe_sched *s);
 void pe_apply_orderings(pe_sched *s);
@@ -446,6 +447,8 @@ pe_action *pe_schedule_cancel(pe_sched *s, pe_rsc *r, const char *task, uint32_t
 void pe_schedule_reload(pe_sched *s, pe_rsc *r, pe_node *n);
 void pe_deferred_checks(pe_sched *s);
 bool pe_probe(pe_sched *s, pe_rsc *r, pe_node *n);
+/* Is it still to be looked for on a node whose controller has not joined? */
+bool pe_may_be_on_pending_node(pe_sched *s, pe_rsc *clone);
 
 /* ---- notifications: notify.c ---- */
 struct pe_notify_pseudo *pe_notify_pseudo(pe_sched *s, pe_rsc *clone, enum pe_task task, pe_action *action,

@@ -95,6 +95,23 @@ static bool known_anywhere(const pe_rsc *r, const pe_node *n)
     return r->children.n == 0 && pe_known_on(r, n);
 }
 
+bool pe_may_be_on_pending_node(pe_sched *s, pe_rsc *clone)
+{
+    pe_rsc *leaf = clone;
+
+    while (leaf->children.n > 0) {
+        leaf = leaf->children.v[0];
+    }
+    for (uint32_t i = 0; s->startup_probes && i < s->nodes.n; i++) {
+        pe_node *n = s->nodes.v[i];
+
+        if (n->pending && !n->unclean && !known_anywhere(clone, n) && may_probe(s, leaf, n)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool probe_clone(pe_sched *s, pe_rsc *r, pe_node *n)
 {
     struct pe_entry *e = pe_entry_of(&r->allowed, n);
@@ -199,7 +216,8 @@ static bool node_needs_probes(pe_sched *s, pe_node *n)
     const char *complete = pe_attr(n, "probe_complete");
 
     if (!n->online) {
-        if (pe_is_remote(n) && n->conn != NULL && pe_remote_state(n) == REMOTE_FAILED) {
+        if (pe_is_remote(n) && n->conn != NULL &&
+            (pe_remote_state(n) == REMOTE_FAILED || pe_is_abandoned(s, n))) {
             pe_fence_request(s, n, "the connection is unrecoverable", false);
         }
         return false;

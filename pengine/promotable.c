@@ -350,9 +350,17 @@ static bool is_out_of_reach(const pe_rsc *instance)
     return n != NULL && n->pending && !n->unclean && pe_state(instance, true) == ROLE_PROMOTED;
 }
 
+/* As what runs nowhere is not started: the promoted instance may be on a node that cannot be asked yet. */
+static int promotions_allowed(pe_sched *s, pe_rsc *r)
+{
+    bool in_doubt = pe_state(r, true) != ROLE_PROMOTED && pe_may_be_on_pending_node(s, r);
+
+    return in_doubt ? 0 : r->clone->promoted_max;
+}
+
 void pe_assign_roles(pe_sched *s, pe_rsc *r)
 {
-    int promoted = 0, most = r->clone->promoted_max;
+    int promoted = 0, most = promotions_allowed(s, r);
 
     for (uint32_t i = 0; i < r->allowed.n; i++) {
         r->allowed.e[i].count = 0;

@@ -7,6 +7,21 @@ bool pe_host_in_doubt(const pe_rsc *connection)
     return connection->container == NULL && connection->managed && connection->running.n > 1;
 }
 
+/* The connection is stopped because it could not be made again. Services may run there that nobody has looked
+ * for since it was last made. */
+bool pe_is_abandoned(pe_sched *s, const pe_node *n)
+{
+    if (!n->in_use || n->was_fenced || !s->stonith_enabled || pe_remote_state(n) != REMOTE_STOPPED) {
+        return false;
+    }
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (pe_fail_count(s, n->conn, s->nodes.v[i], NULL, 0, NULL) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 enum pe_remote_state pe_remote_state(const pe_node *n)
 {
     const pe_rsc *c = n->conn;

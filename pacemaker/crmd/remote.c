@@ -35,6 +35,7 @@ struct remote_conn {
     bool taken_over;            /* from another host, with the history that the CIB had */
     bool guest;                 /* the node lives in a resource of the cluster */
     bool dropped;               /* it ended without being asked to */
+    bool closed;                /* its last stop found a machine still connected */
     bool leaving;               /* its node asked to be shut down */
     unsigned knock;             /* until somebody listens there again; 0 = none */
     char *server;               /* of the last start */
@@ -184,7 +185,9 @@ static void tell_dc(struct crmd *c, const char *node, bool up)
     c->ops.cluster_send(c->arg, c->dc, CMSG_CRMD, msg);
 }
 
-static void write_remote_state(struct crmd *c, const char *name, const char *fenced, const char *life)
+/* What is NULL stays as it is. */
+static void write_remote_state(struct crmd *c, const char *name, const char *fenced, const char *life,
+                               const char *in_use)
 {
     xmlNode *status XML_AUTO = xml_new("status");
     xmlNode *state = node_state_add(c, status, peers_get_remote(c->peers, name), UPDATE_CLUSTER, __func__);
@@ -192,6 +195,7 @@ static void write_remote_state(struct crmd *c, const char *name, const char *fen
     if (state) {
         xml_set(state, "node_fenced", fenced);
         xml_set(state, "executor_life", life);
+        xml_set(state, "in_use", in_use);
         core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE, NULL, NULL,
                       NULL);
     }
@@ -220,12 +224,13 @@ static void remote_node_up(struct crmd *c, const char *name, const struct remote
     c->ops.attr_update(c->arg, name, true, &probed, 1);
     set_remote_state(c, name, PEER_MEMBER);
     tell_dc(c, name, true);
-    write_remote_state(c, name, "0", conn->life ? conn->life : "");
+    write_remote_state(c, name, "0", conn->life ? conn->life : "", conn->guest ? NULL : "true");
 }
 
 enum remote_keeps { KEEP_NOTHING, KEEP_HISTORY, KEEP_ATTRS_TOO };
 
-static void remote_node_down(struct crmd *c, const char *name, enum remote_keeps keeps)
+/* in_order: nothing runs there that the cluster would have to know of. */
+static void remote_node_down(struct crmd *c, const char *name, enum remote_keeps keeps, bool in_order)
 {
     struct crmd_attr leaving = {"shutdown", NULL};
 
@@ -242,12 +247,12 @@ static void remote_node_down(struct crmd *c, const char *name, enum remote_keeps
     }
     set_remote_state(c, name, PEER_LOST);
     tell_dc(c, name, false);
-    write_remote_state(c, name, NULL, NULL);
+    write_remote_state(c, name, NULL, NULL, in_order ? "false" : NULL);
 }
 
 void remote_guest_down(struct crmd *c, const char *node)
 {
-    remote_node_down(c, node, KEEP_NOTHING);
+    remote_node_down(c, node, KEEP_NOTHING, false);
 }
 
 void remote_state_message(struct crmd *c, const xmlNode *msg)
@@ -346,7 +351,8 @@ static void node_effect(struct crmd *c, struct exec_node *node, const struct rem
         if (node->remote->takeover == TAKEOVER_NONE) {
             /* a dropped connection may come back to the same executor: the next start finds out */
             remote_node_down(c, node->name,
-                             node->remote->dropped && node->remote->life ? KEEP_ATTRS_TOO : KEEP_HISTORY);
+                             node->remote->dropped && node->remote->life ? KEEP_ATTRS_TOO : KEEP_HISTORY,
+                             node->remote->closed);
             if (node->remote->leaving) {
                 arm(c, &node->remote->knock, KNOCK_MS);
             }
@@ -494,6 +500,7 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     } else {
         lrm_drop_pending(c, node);
     }
+    conn->closed = node->connected && !conn->guest;
     disconnect(c, node);
     conn->active = false;
     drop_list(c, &conn->recurring);
@@ -810,7 +817,7 @@ static void lost_in_maintenance(struct crmd *c, struct exec_node *node)
     lrm_drop_pending(c, node);
     conn->active = false;
     drop_list(c, &conn->recurring);
-    remote_node_down(c, node->name, conn->life ? KEEP_ATTRS_TOO : KEEP_HISTORY);
+    remote_node_down(c, node->name, conn->life ? KEEP_ATTRS_TOO : KEEP_HISTORY, !conn->guest);
     lrm_handle_result(c, c->local, &event, NULL);
 }
 

@@ -84,6 +84,12 @@ static const struct plan with_remote = {
     .fencing = true, .singles = 2, .no_quorum_policy = "stop", .remote = true,
 };
 
+/* While there is chaos, fencing fails. */
+static const struct plan with_remote_out_of_reach = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true, .remote_cuts = true,
+    .fence_fails = 100,
+};
+
 static const struct plan with_remote_frozen = {
     .singles = 2, .no_quorum_policy = "freeze", .remote = true,
 };
@@ -908,6 +914,59 @@ static bool remote_node_is_lost(struct world *c)
            && expect(c, host_of(c, "single1") != NULL, "the service does not run");
 }
 
+static bool has_history(struct host *h, const char *node, const char *rsc)
+{
+    const xmlNode *state = xml_find(xml_first(based_cib(h), "status"), "node_state", "uname", node);
+
+    return xml_find(xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource", "id", rsc) != NULL;
+}
+
+/* The host of the connection had erased what was known of the remote node, and was lost before it had asked
+ * again. When nobody could connect, one attempt to fence it was all: the service was started elsewhere. */
+static bool remote_node_is_out_of_reach(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *router;
+    uint64_t before;
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    seconds(c, 60);
+    router = remote_router(remote);
+    admin_refresh(router, REMOTE_NAME);
+    for (unsigned i = 0; i < 1000 && has_history(third(c, router, NULL), REMOTE_NAME, "single1"); i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    before = c->fencings;
+    host_power_off(router, "power fails");
+    for (unsigned i = 0; i < c->n; i++) {
+        remote->line[i].cut = true;
+    }
+    for (unsigned i = 0; i < 60 && c->fencings == before; i++) {
+        seconds(c, 1);
+    }
+    c->chaos = true;
+    seconds(c, 200);
+    return expect(c, host_of(c, "single1") == remote, "the service is gone");
+}
+
+/* All forgot the status, and the host of the promoted instance did not come back to tell: it counted as one
+ * that is just starting, and another instance was promoted. */
+static bool promoted_on_a_pending_node(struct world *c)
+{
+    struct host *promoted = host_of_promoted(c);
+
+    for (unsigned i = 0; i < c->n; i++) {
+        daemon_kill(daemon_of(&c->host[i], BASED));
+    }
+    for (unsigned i = 0; i < 30000; i++) {
+        cluster_advance(c, SIM_MS);
+        if (daemon_of(promoted, CONTROLD)->running) {
+            daemon_kill(daemon_of(promoted, CONTROLD));
+        }
+    }
+    host_power_off(promoted, "is switched off, for its launcher has given up");
+    return true;
+}
+
 /* No node reaches another, and the one with the newest configuration is not the one that has stopped the
  * service on the remote node: in its copy it still ran there, and nobody started it again. */
 static bool remote_history_from_another_part(struct world *c)
@@ -1342,6 +1401,9 @@ static const struct {
     {"a DC that is cut off moves nothing live", 3, cut_off_before_its_move, &moving},
     {"a clean-up right after a split leaves the configuration alone", 3, cleaned_up_before_the_split_shows,
      &unfenced},
+    {"a remote node of which nothing is known is out of reach", 3, remote_node_is_out_of_reach,
+     &with_remote_out_of_reach},
+    {"a service is promoted on a node that has not joined", 3, promoted_on_a_pending_node, &plain},
 };
 
 unsigned stories_count(void)
