@@ -91,6 +91,7 @@ static void process_joined(const struct group_view *view, const struct cpg_addre
     if (peer == NULL) {
         return;
     }
+    peer->ran_apart = who->reason == CPG_REASON_NODEUP;
     /* a ring that became whole brings the old process back; after a reboot its number may be the same */
     if (peer->went_dark && (who->reason == CPG_REASON_JOIN || peer->pid != who->pid)) {
         peer->life++;

@@ -178,7 +178,6 @@ void moves_under_way(struct crmd *c, const char *source, const char *rsc_id, con
 /* Its target, until the source has answered anything about the resource; else NULL. */
 const char *moves_unended(const struct crmd *c, const char *source, const char *rsc_id);
 void moves_answered(struct crmd *c, const xmlNode *op, const char *source);
-void moves_strip(struct crmd *c, const char *node, xmlNode *state);
 /* What it was asked may not have reached it. */
 void moves_target_returned(struct crmd *c, const char *node);
 

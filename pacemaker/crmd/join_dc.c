@@ -462,7 +462,6 @@ static void replace_history(struct crmd *c, const char *node, xmlNode *state)
         log_info("Keeping the history of %s, which left before it was replaced", node);
         return;
     }
-    moves_strip(c, node, state);
     erase_node_state(c, node, locked ? STATE_LRM_UNLOCKED : STATE_LRM, CIB_SCOPE_LOCAL);
     core_cib_call(c, "cib_modify", "status", state, CIB_SCOPE_LOCAL | CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE,
                   history_stored, g_strdup(node), g_free);

@@ -562,18 +562,18 @@ static void greet_peer(struct crmd *c, const peer_t *peer, uint32_t old)
 
 /* What is expected of a peer is the DC's to know. Who was lost with its node before a DC had taken it in, or
  * while there was none, counts as a member that has to be fenced, and not as one that left in good order: it
- * may have been a DC itself. Nor has one that only wanted to leave. */
+ * may have been a DC itself. Nor has one that only wanted to leave, or whose controller came from another part
+ * of the cluster and ends before it is taken in. */
 static void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared)
 {
-    bool ours_to_tell = crmd_has(c, F_THE_DC) || c->dc == NULL;
+    bool unmet = peer->expected == NULL && (crmd_has(c, F_THE_DC) || c->dc == NULL);
 
     if (peer->remote) {
         return;
     }
     if (appeared && !crmd_has(c, F_THE_DC)) {
         g_clear_pointer(&peer->expected, free);
-    } else if (!appeared && peer->went_dark
-               && (peer->wants_down || (ours_to_tell && peer->expected == NULL))) {
+    } else if (!appeared && (peer->went_dark ? unmet || peer->wants_down : unmet && peer->ran_apart)) {
         set_expected(c, peer, "member");
     }
 }

@@ -5,6 +5,7 @@
  * because somebody cleans it up, the target must forget it: nothing starts anywhere before it has been asked
  * again. So must the target when the source was lost before it could tell how the move had ended. */
 #include "pacemaker/crmd/executor.h"
+#include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/transition.h"
 
 #include "pacemaker/common/op_key.h"
@@ -103,11 +104,15 @@ static void ask_to_forget(struct crmd *c, const char *node, const struct lrmd_rs
     history_erase(c, node, info->id, NULL);
 }
 
+static xmlNode *accounts_of(const xmlNode *state)
+{
+    return xml_first(xml_first(state, "lrm"), "lrm_resources");
+}
+
 /* The node's own account may be newer than the CIB. */
 static bool remembered(const xmlNode *state, const char *rsc_id)
 {
-    const xmlNode *resources = xml_first(xml_first(state, "lrm"), "lrm_resources");
-    const xmlNode *resource = xml_find(resources, "lrm_resource", "id", rsc_id);
+    const xmlNode *resource = xml_find(accounts_of(state), "lrm_resource", "id", rsc_id);
 
     return xml_find(resource, "lrm_rsc_op", "operation", "migrate_to") != NULL;
 }
@@ -133,18 +138,49 @@ static void lose_move(struct crmd *c, const struct erasure *erasure, const xmlNo
     ask_to_forget(c, target, &info);
 }
 
+/* What is not believed of a node's account may be all that tells where the service went from there. */
+static void drop_account(struct crmd *c, const struct erasure *erasure, xmlNode *told,
+                         const xmlNode *resources)
+{
+    xmlNode *dropped XML_AUTO = xml_copy(told);
+
+    xml_free(told);
+    lose_move(c, erasure, dropped, resources);
+}
+
 /* A node that was out of reach may have been asked to stop what came only after that. */
-static void doubt_stop(const struct erasure *erasure, const xmlNode *resource)
+static void doubt_stop(struct crmd *c, const struct erasure *erasure, const xmlNode *resource,
+                       const xmlNode *resources)
 {
     const xmlNode *move = xml_find(resource, "lrm_rsc_op", "operation", "migrate_to");
-    xmlNode *resources = xml_first(xml_first(erasure->state, "lrm"), "lrm_resources");
-    xmlNode *told = xml_find(resources, "lrm_resource", "id", xml_id(resource));
+    xmlNode *told = xml_find(accounts_of(erasure->state), "lrm_resource", "id", xml_id(resource));
 
     if (same_name(xml_get(move, "migrate_target"), erasure->node) && !settled(resource, move)
         && xml_find(told, "lrm_rsc_op", "operation", "stop") != NULL) {
         log_notice("%s may have come to %s from %s after it was stopped there: looking for it",
                    xml_id(resource), erasure->node, text_or(xml_get(move, "migrate_source"), "a lost node"));
-        xml_free(told);
+        drop_account(c, erasure, told, resources);
+    }
+}
+
+/* A node that joins may have sent its history before it was asked to forget. */
+static void drop_outdated(struct crmd *c, const struct erasure *erasure, const xmlNode *resources)
+{
+    const peer_t *peer = peers_find(c->peers, 0, erasure->node);
+    xmlNode *told = xml_first(accounts_of(erasure->state), "lrm_resource");
+
+    while (told != NULL && peer != NULL && peer->join_phase == JOIN_CONFIRMED) {
+        xmlNode *next = xml_next(told, "lrm_resource");
+        g_autofree char *key = lost_key(erasure->node, text_or(xml_id(told), ""));
+        gpointer forgotten;
+
+        if (g_hash_table_lookup_extended(c->lost_moves, key, NULL, &forgotten)) {
+            g_hash_table_remove(c->lost_moves, key);
+            if (forgotten == NULL || GPOINTER_TO_INT(forgotten) == c->join_id) {
+                drop_account(c, erasure, told, resources);
+            }
+        }
+        told = next;
     }
 }
 
@@ -155,13 +191,14 @@ static void moves_found(struct crmd *c, int call_id, int rc, const xmlNode *outp
     (void)call_id;
     if (rc == 0 && xml_is(output, "lrm_resource")) {
         lose_move(c, erasure, output, NULL);
-        doubt_stop(erasure, output);
+        doubt_stop(c, erasure, output, NULL);
     } else if (rc == 0) {
         xml_foreach(resource, output, "lrm_resource") {
             lose_move(c, erasure, resource, output);
-            doubt_stop(erasure, resource);
+            doubt_stop(c, erasure, resource, output);
         }
     }
+    drop_outdated(c, erasure, rc == 0 ? output : NULL);
     if (erasure->then) {
         erasure->then(c, erasure->node, erasure->state);
     }
@@ -395,27 +432,5 @@ void moves_target_returned(struct crmd *c, const char *node)
             ask_to_forget(c, node, &(struct lrmd_rsc_info){.id = (char *)name + length + 1});
             g_hash_table_iter_remove(&iter);
         }
-    }
-}
-
-/* A node that sent its history before it was asked to forget. */
-void moves_strip(struct crmd *c, const char *node, xmlNode *state)
-{
-    xmlNode *resources = xml_first(xml_first(state, "lrm"), "lrm_resources");
-    xmlNode *resource = xml_first(resources, "lrm_resource");
-
-    while (resource != NULL && g_hash_table_size(c->lost_moves) > 0) {
-        xmlNode *next = xml_next(resource, "lrm_resource");
-        char *key = lost_key(node, text_or(xml_id(resource), ""));
-        gpointer forgotten;
-
-        if (g_hash_table_lookup_extended(c->lost_moves, key, NULL, &forgotten)) {
-            if (forgotten == NULL || GPOINTER_TO_INT(forgotten) == c->join_id) {
-                xml_free(resource);
-            }
-            g_hash_table_remove(c->lost_moves, key);
-        }
-        g_free(key);
-        resource = next;
     }
 }

@@ -33,6 +33,10 @@ static const struct plan moving_unfenced = {
     .singles = 1, .migration = true, .no_quorum_policy = "stop", .start_s = 15,
 };
 
+static const struct plan two_moving_unfenced = {
+    .singles = 2, .migration = true, .no_quorum_policy = "stop", .start_s = 18, .move_s = 2,
+};
+
 static const struct plan moving_slowly = {
     .fencing = true, .singles = 1, .migration = true, .no_quorum_policy = "stop", .move_s = 15,
 };
@@ -967,6 +971,31 @@ static bool promoted_on_a_pending_node(struct world *c)
     return true;
 }
 
+/* A node that had started alone met the one with the services, whose controller died before it had joined. When
+ * that node was lost, too, it counted as one that had never run anything. */
+static bool dies_when_it_is_met(struct world *c)
+{
+    struct host *active = host_of(c, "single1"), *other = third(c, active, NULL);
+
+    host_power_off(other, "power fails");
+    isolate(other);
+    seconds(c, 90);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    for (unsigned i = 0; i < 600000 && !host_quorate(other); i++) {
+        cluster_advance(c, SIM_MS / 10);
+    }
+    for (unsigned i = 0; i < 100; i++) {
+        if (daemon_of(active, BASED)->running) {
+            daemon_kill(daemon_of(active, BASED));
+        }
+        cluster_advance(c, SIM_MS);
+    }
+    active->node->paused_at = c->sim->now;
+    active->node->paused_until = c->sim->now + 60 * SIM_SECOND;
+    seconds(c, 70);
+    return true;
+}
+
 /* No node reaches another, and the one with the newest configuration is not the one that has stopped the
  * service on the remote node: in its copy it still ran there, and nobody started it again. */
 static bool remote_history_from_another_part(struct world *c)
@@ -1197,6 +1226,36 @@ static bool arrives_after_its_stop(struct world *c)
     return true;
 }
 
+/* The first half of a live move; the rest waits for another service to start, and for a new decision. */
+static void begin_to_move(struct world *c, struct host *to)
+{
+    admin_role(dc_of(c), "single2", "Stopped");
+    seconds(c, 30);
+    admin_role(dc_of(c), "single2", "Started");
+    admin_move(dc_of(c), "single1", to->name);
+    seconds(c, 1);
+    admin_change(c, dc_of(c));
+    seconds(c, 2);
+}
+
+/* It might have come to a node after its stop there, so what that node told when it returned was dropped:
+ * also that the service had moved on from there. It was started a second time. */
+static bool moves_on_from_a_doubted_node(struct world *c)
+{
+    struct host *doubted = &c->host[3], *source = &c->host[1];      /* in the order of the status */
+
+    admin_move(dc_of(c), "single2", dc_of(c)->name);
+    admin_move(dc_of(c), "single1", source->name);
+    seconds(c, 60);
+    begin_to_move(c, doubted);
+    seconds(c, 60);
+    begin_to_move(c, &c->host[2]);
+    isolate(doubted);
+    seconds(c, 8);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    return fetch(c, source);
+}
+
 static bool stops_without(struct world *c, struct host *h, enum part part, unsigned after_ms)
 {
     admin_move(h, "single1", h->name);
@@ -1404,6 +1463,9 @@ static const struct {
     {"a remote node of which nothing is known is out of reach", 3, remote_node_is_out_of_reach,
      &with_remote_out_of_reach},
     {"a service is promoted on a node that has not joined", 3, promoted_on_a_pending_node, &plain},
+    {"a service has moved on from a node whose account is doubted", 4, moves_on_from_a_doubted_node,
+     &two_moving_unfenced},
+    {"a controller from another part dies before it has joined", 2, dies_when_it_is_met, &quick},
 };
 
 unsigned stories_count(void)
