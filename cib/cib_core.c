@@ -112,6 +112,7 @@ static int become_primary(cib_core_t *core)
     if (!core->primary) {
         log_info("This node's configuration is now the primary copy");
         core->primary = true;
+        core_compare_if_meeting(core);
     }
     return 0;
 }

@@ -65,12 +65,14 @@ xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request);
 void core_ping_result(cib_core_t *core, const xmlNode *message);
 void core_leave_out(cib_core_t *core, const xmlNode *message);      /* for our copy is outdated */
 void core_compare_later(cib_core_t *core);      /* when changes have ceased */
+void core_compare_if_meeting(cib_core_t *core);
 
 /* ---- core_quorum.c ---- */
 
 /* When parts of the cluster meet, the document of either may say at once that there is quorum: this tells who
  * had it before. */
 bool core_is_quorate(const cib_core_t *core);
+bool core_is_meeting(const cib_core_t *core);   /* nodes have come, or left, a moment ago */
 void core_quorum_init(cib_core_t *core);
 void core_remember_quorum(cib_core_t *core, bool quorate);
 /* After a change: was it made with quorum? */

@@ -17,9 +17,14 @@ static long long now_s(const cib_core_t *core)
     return core->env->monotonic_seconds ? core->env->monotonic_seconds(core->env->arg) : 0;
 }
 
+bool core_is_meeting(const cib_core_t *core)
+{
+    return now_s(core) < core->before.until;
+}
+
 bool core_is_quorate(const cib_core_t *core)
 {
-    return now_s(core) < core->before.until ? core->before.quorate : xml_get_true(core->cib, "have-quorum");
+    return core_is_meeting(core) ? core->before.quorate : xml_get_true(core->cib, "have-quorum");
 }
 
 void core_remember_quorum(cib_core_t *core, bool quorate)

@@ -123,6 +123,15 @@ static void ask_node(cib_core_t *core, const char *op, const char *node)
     core->ops.send(core->arg, node, request);
 }
 
+/* Also who becomes primary only now: the primary of a part without quorum leaves it to us. */
+void core_compare_if_meeting(cib_core_t *core)
+{
+    if (core->primary && core_is_meeting(core)) {
+        core->compares_at_once = true;
+        core->ops.arm_digest_timer(core->arg, 0);
+    }
+}
+
 /* What the disk remembers is old: without the status of the others, and changes of the meantime would only be
  * added to it. A copy that counts as newer replaces it at once, not when the controllers have joined.
  * So it is where two parts of the cluster meet: a change that means nothing to one of them would count in the
@@ -133,10 +142,7 @@ void cib_core_peer_joined(cib_core_t *core, const char *node)
         return;
     }
     core_remember_quorum(core, core_is_quorate(core));
-    if (core->primary) {
-        core->compares_at_once = true;
-        core->ops.arm_digest_timer(core->arg, 0);
-    }
+    core_compare_if_meeting(core);
     if (!core->in_touch && !core->alone) {
         core->in_touch = core->awaits_copy = true;
         core->asked = cib_version_of(core->cib, 0);

@@ -833,6 +833,19 @@ static void test_a_change_right_after_a_meeting_counts(void **state)
     n1_compares_and_has_the_resource();
 }
 
+/* The part with quorum has no DC yet when the other one comes, whose own would soon send its copy to all. */
+static void test_who_becomes_primary_in_a_meeting_compares_at_once(void **state)
+{
+    (void)state;
+    request(0, CIB_OP_MODIFY, "cib", "<cib have-quorum='1'/>", NULL);
+    deliver();
+    cib_core_peer_joined(nodes[0].core, "n3");
+    nodes[0].timer = false;
+    request(0, CIB_OP_PRIMARY, NULL, NULL, NULL);
+    assert_true(nodes[0].timer);
+    assert_int_equal(nodes[0].timer_ms, 0);
+}
+
 /* The DC asks the node with the best copy to send it to all; its call ends when the copy is in place. */
 static void test_sync_from_the_best_node(void **state)
 {
@@ -1122,6 +1135,7 @@ int main(void)
         story_test(test_unprivileged_channel_cannot_change),
         story_test(test_damaged_messages),
         story_test(test_a_change_right_after_a_meeting_counts),
+        story_test(test_who_becomes_primary_in_a_meeting_compares_at_once),
     };
 
     return cmocka_run_group_tests_name("cib core", tests, NULL, NULL);
