@@ -86,6 +86,16 @@ static bool is_connection(const xmlNode *resource)
            same_text(xml_get(resource, "type"), "remote");
 }
 
+/* That may not hold any more: a service can have arrived by live migration. The DC asks. */
+static bool tells_absence(const xmlNode *op)
+{
+    int rc = xml_int_or(op, "rc-code", OCF_UNKNOWN);
+    const char *task = xml_get(op, "operation");
+
+    return xml_int_or(op, "op-status", EXEC_DONE) == EXEC_DONE &&
+           (same_text(task, "stop") ? rc == OCF_OK : same_text(task, "monitor") && rc == OCF_NOT_RUNNING);
+}
+
 static void add_last(xmlNode *resources, const xmlNode *former, const xmlNode *last)
 {
     const char *rsc_id = xml_id(former);
@@ -116,7 +126,7 @@ void former_add(const struct crmd *c, xmlNode *resources)
     xml_foreach(former, xml_first(c->former_history, "lrm_resources"), "lrm_resource") {
         const xmlNode *last = last_action(former);
 
-        if (last && !is_connection(former)) {
+        if (last && !tells_absence(last) && !is_connection(former)) {
             add_last(resources, former, last);
         }
     }

@@ -140,6 +140,26 @@ static void a_new_controller_leaves_after_a_demotion(void **state)
     a_new_controller_leaves("demote", "r_promote_0");
 }
 
+/* The service may have arrived by live migration since, and who knew of that may be gone. */
+static void a_new_controller_does_not_repeat_what_was_not_running(void **state)
+{
+    vcluster_t *vc = cluster_of(3);
+
+    (void)state;
+    vc_cib_modify(vc, 1, "status",
+                  "<status><node_state id='3'><lrm id='3'><lrm_resources><lrm_resource id='r'>"
+                  "<lrm_rsc_op id='r_last_0' operation='monitor' operation_key='r_monitor_0' call-id='9' "
+                  "rc-code='7' op-status='0'/></lrm_resource></lrm_resources></lrm></node_state></status>");
+    vc_run(vc, 1000);
+    vc_crash(vc, 3);
+    vc_run(vc, 1000);
+    vc_start_leaving(vc, 3);
+    vc_run(vc, MINUTE);
+    state_is(vc, 3, "S_NOT_DC");
+    value_is(vc, 1, "//node_state[@id='3']//lrm_rsc_op[@id='r_last_0']", "id", NULL);
+    vc_free(vc);
+}
+
 /* A stop has not failed when its call tells that the executor is dead: the next controller asks for it. */
 static void the_executor_dies_while_the_dc_leaves(void **state)
 {
@@ -239,6 +259,7 @@ int main(void)
         cmocka_unit_test(a_returning_member_stays),
         cmocka_unit_test(a_new_controller_leaves_after_a_stop),
         cmocka_unit_test(a_new_controller_leaves_after_a_demotion),
+        cmocka_unit_test(a_new_controller_does_not_repeat_what_was_not_running),
         cmocka_unit_test(the_executor_dies_while_the_dc_leaves),
         cmocka_unit_test(the_dc_cannot_write_who_leaves),
         cmocka_unit_test(the_dc_fails_while_it_leaves),
