@@ -70,7 +70,7 @@ crmd_t *crmd_new(const struct crmd_settings *settings, peers_t *peers, const str
     c->throttle = name_table(g_free);
     c->fence_failures = name_table(NULL);
     c->fence_calls = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, g_free);
-    c->fence_lives = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    c->fence_lives = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     c->action_timers = g_hash_table_new(g_direct_hash, g_direct_equal);
     replace_text(&c->failed_start_offset, INFINITY_TEXT);
     replace_text(&c->failed_stop_offset, INFINITY_TEXT);

@@ -167,38 +167,46 @@ void fence_cleanup_execute(struct crmd *c)
 
 /* ---- executing ---- */
 
-/* In the place of a life: an answer did not count. */
-#define DOUBTED GUINT_TO_POINTER(G_MAXUINT)
+/* Our last request to fence a node. */
+struct fence_request {
+    unsigned life;                  /* of its peer then */
+    bool doubted;                   /* the answer did not count ... */
+    bool to_repeat;                 /* ... and the node was lost */
+    bool repeated;                  /* so it was with the one before */
+};
 
-/* After a doubt the node is fenced again, and the answer to that counts: it may start each time before its
- * power is cut. */
 static void remember_life(struct crmd *c, const char *target)
 {
     const peer_t *peer = peers_find(c->peers, 0, target);
+    const struct fence_request *last = g_hash_table_lookup(c->fence_lives, target);
+    struct fence_request request = {.life = peer ? peer->life : 0, .repeated = last && last->to_repeat};
 
-    if (peer == NULL || g_hash_table_lookup(c->fence_lives, target) == DOUBTED) {
-        g_hash_table_remove(c->fence_lives, target);
-    } else {
-        g_hash_table_replace(c->fence_lives, g_strdup(target), GUINT_TO_POINTER(peer->life));
-    }
+    g_hash_table_replace(c->fence_lives, g_strdup(target), g_memdup2(&request, sizeof request));
 }
 
 /* A fence agent may answer when the node has long been up again, and may run services. If it is lost by then
- * that is another loss, after which it must be fenced anew. */
+ * that is another loss, after which it must be fenced anew. But not for ever, for it may start each time
+ * before its power is cut: the second answer counts unless the node is here. */
 static bool has_lived_since(struct crmd *c, const char *target)
 {
     const peer_t *peer = peers_find(c->peers, 0, target);
-    gpointer life;
+    struct fence_request *request = g_hash_table_lookup(c->fence_lives, target);
+    bool lost = peer && (peer->went_dark || peer->state != PEER_MEMBER);
 
-    if (peer == NULL || !g_hash_table_lookup_extended(c->fence_lives, target, NULL, &life)
-        || life == GUINT_TO_POINTER(peer->life)) {
+    if (peer == NULL || request == NULL || request->life == peer->life) {
         return false;
     }
-    if (life != DOUBTED) {
-        log_notice("Node %s has started again since its fencing was requested: it does not count as down",
-                   target);
-        g_hash_table_replace(c->fence_lives, g_strdup(target), DOUBTED);
+    if (request->doubted) {
+        return true;
     }
+    if (request->repeated && lost) {
+        request->life = peer->life;
+        return false;
+    }
+    log_notice("Node %s has started again since its fencing was requested: it does not count as down",
+               target);
+    request->doubted = true;
+    request->to_repeat = lost;
     return true;
 }
 

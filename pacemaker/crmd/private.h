@@ -139,7 +139,7 @@ struct crmd {
     GHashTable *fence_failures;         /* target -> count */
     GList *fence_cleanup;               /* names */
     GHashTable *fence_calls;            /* call id -> transition key */
-    GHashTable *fence_lives;            /* node -> its peer's life when we asked for its fencing */
+    GHashTable *fence_lives;            /* node -> our last request to fence it (fencing.c) */
 
     /* options */
     GHashTable *options;

@@ -1394,6 +1394,27 @@ static void a_fence_agent_answers_late(void **state)
     }
 }
 
+/* Also the second answer comes late, when the node is at work again. */
+static void a_node_outlives_its_second_fencing(void **state)
+{
+    vcluster_t *vc = cluster_of(3);
+
+    (void)state;
+    vc_slow_fencing(vc, MINUTE);
+    fence_slowly(vc, true);
+    graph_fence(vc, "3");
+    poke(vc, 1);
+    vc_run(vc, 10000);
+    vc_start(vc, 3);
+    vc_run(vc, 20000);
+    graph_start_and_monitor(vc, "r", "3");
+    poke(vc, 1);
+    vc_run(vc, 2 * MINUTE);
+    value_is(vc, 1, "//node_state[@id='3']", "expected", "member");
+    value_is(vc, 1, "//node_state[@id='3']//lrm_rsc_op[@id='r_last_0']", "operation", "start");
+    vc_free(vc);
+}
+
 static void fencing_for_another_client_ends_late(void **state)
 {
     struct crmd_fence_event notice = {
@@ -1525,6 +1546,7 @@ int main(void)
         cmocka_unit_test(a_node_is_fenced),
         cmocka_unit_test(no_device_can_fence),
         cmocka_unit_test(a_fence_agent_answers_late),
+        cmocka_unit_test(a_node_outlives_its_second_fencing),
         cmocka_unit_test(fencing_for_another_client_ends_late),
         cmocka_unit_test(a_node_is_lost_twice),
         cmocka_unit_test(attributes_of_a_running_node_are_written_again),
