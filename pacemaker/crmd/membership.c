@@ -562,8 +562,8 @@ static void greet_peer(struct crmd *c, const peer_t *peer, uint32_t old)
 
 /* What is expected of a peer is the DC's to know. Who was lost with its node before a DC had taken it in, or
  * while there was none, counts as a member that has to be fenced, and not as one that left in good order: it
- * may have been a DC itself. Nor has one that only wanted to leave, or whose controller came from another part
- * of the cluster and ends before it is taken in. */
+ * may have been a DC itself. Nor has one that only wanted to leave, or whose controller came from another
+ * part of the cluster and ends before it is taken in. */
 static void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared)
 {
     bool unmet = peer->expected == NULL && (crmd_has(c, F_THE_DC) || c->dc == NULL);

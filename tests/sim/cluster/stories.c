@@ -971,8 +971,8 @@ static bool promoted_on_a_pending_node(struct world *c)
     return true;
 }
 
-/* A node that had started alone met the one with the services, whose controller died before it had joined. When
- * that node was lost, too, it counted as one that had never run anything. */
+/* A node that had started alone met the one with the services, whose controller died before it had joined.
+ * When that node was lost, too, it counted as one that had never run anything. */
 static bool dies_when_it_is_met(struct world *c)
 {
     struct host *active = host_of(c, "single1"), *other = third(c, active, NULL);
