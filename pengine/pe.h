@@ -447,7 +447,7 @@ pe_action *pe_schedule_cancel(pe_sched *s, pe_rsc *r, const char *task, uint32_t
 void pe_schedule_reload(pe_sched *s, pe_rsc *r, pe_node *n);
 void pe_deferred_checks(pe_sched *s);
 bool pe_probe(pe_sched *s, pe_rsc *r, pe_node *n);
-/* Is it still to be looked for on a node whose controller has not joined? */
+/* Is it still to be looked for on a node that is up, and whose controller has never joined? */
 bool pe_may_be_on_pending_node(pe_sched *s, pe_rsc *clone);
 
 /* ---- notifications: notify.c ---- */

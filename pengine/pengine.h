@@ -75,6 +75,7 @@ struct pe_node {
     enum pe_discover discover;
     bool online, standby, standby_onfail, pending, unclean, unseen, shutdown, expected_up, is_dc, maintenance;
     bool never_quorate;             /* came to this part of the cluster when it had no quorum */
+    bool never_met;                 /* no DC knows whether it is meant to be up */
     bool in_use;                    /* remote: was connected, and not given up in order since */
     bool asked;                     /* whether it can be fenced is being found out */
     bool discovery_enabled, reset_needed, unpacked;

@@ -105,7 +105,7 @@ bool pe_may_be_on_pending_node(pe_sched *s, pe_rsc *clone)
     for (uint32_t i = 0; s->startup_probes && i < s->nodes.n; i++) {
         pe_node *n = s->nodes.v[i];
 
-        if (n->pending && !n->unclean && !known_anywhere(clone, n) && may_probe(s, leaf, n)) {
+        if (n->pending && n->never_met && !n->unclean && !known_anywhere(clone, n) && may_probe(s, leaf, n)) {
             return true;
         }
     }

@@ -183,6 +183,7 @@ static void cluster_node_state(pe_sched *s, pe_node *n, xmlNode *state)
     }
     n->unclean = n->unseen = false;
     n->never_quorate = xml_get_true(state, "never-quorate");
+    n->never_met = xml_get(state, "expected") == NULL;
     if (pe_shutdown_requested(n)) {
         n->shutdown = true;
     } else if (text_is(xml_get(state, "expected"), "member")) {
