@@ -35,6 +35,7 @@ static void process_left(const struct group_view *view, const struct cpg_address
         return;
     }
     peer->went_dark = who->reason == CPG_REASON_NODEDOWN;
+    peer->was_away = peer->was_away || peer->went_dark;
     peers_set_processes(view->peers, peer, peer->processes & ~PEER_PROC_CPG);
 }
 
@@ -93,9 +94,10 @@ static void process_joined(const struct group_view *view, const struct cpg_addre
     }
     peer->ran_apart = who->reason == CPG_REASON_NODEUP;
     /* a ring that became whole brings the old process back; after a reboot its number may be the same */
-    if (peer->went_dark && (who->reason == CPG_REASON_JOIN || peer->pid != who->pid)) {
+    if (peer->was_away && (who->reason == CPG_REASON_JOIN || peer->pid != who->pid)) {
         peer->life++;
     }
+    peer->was_away = false;
     if (peer->state == PEER_LOST) {
         peers_set_state(view->peers, peer, PEER_MEMBER, 0, view->now);
     }
@@ -139,6 +141,7 @@ static void mark_lost(peer_t *peer, void *arg)
         }
     }
     peer->last_seen = 0;
+    peer->was_away = true;
     if (peer->state != PEER_UNKNOWN) {
         peer->went_dark = peer->went_dark || (peer->processes & PEER_PROC_CPG) != 0;
         peers_set_state(members->view->peers, peer, PEER_LOST, 0, members->view->now);

@@ -22,6 +22,7 @@ typedef struct peer {
     bool wants_down;             /* it is expected down because it asked for it: its services may still run */
     bool met;                    /* its process was in our group, now or earlier */
     bool went_dark;              /* ... until its node was lost */
+    bool was_away;               /* its node was no member, since its process last joined */
     bool ran_apart;              /* its last process came with another part of the cluster */
     uint32_t pid;                /* of that process */
     unsigned life;               /* counts the losses after which its node came back with another process */
