@@ -442,10 +442,11 @@ static void log_notification(const struct crmd_fence_event *event, bool ok)
                text_or(event->reason, ""), event->reason ? ")" : "", text_or(event->id, "?"));
 }
 
-static bool own_client(const struct crmd *c, const char *client)
+/* The controller of another node may have the same process id. */
+static bool own_client(const struct crmd *c, const struct crmd_fence_event *event)
 {
     char *own = g_strdup_printf("pacemaker-controld.%d", c->settings.pid);
-    bool same = same_text(own, client);
+    bool same = same_text(own, event->client) && same_name(event->origin, c->name);
 
     g_free(own);
     return same;
@@ -460,7 +461,7 @@ static void target_down(struct crmd *c, const struct crmd_fence_event *event)
 
     if (crmd_has(c, F_THE_DC)) {
         fence_update_node(c, event->target, uuid);
-        if (!own_client(c, event->client)) {
+        if (!own_client(c, event)) {
             te_abort(c, SCORE_INF, DONE_RESTART, "External Fencing Operation", NULL);
         }
     } else if (!remote && (c->dc == NULL || same_name(c->dc, event->target))) {
@@ -487,7 +488,7 @@ static void target_down(struct crmd *c, const struct crmd_fence_event *event)
 /* Of what others asked for, an earlier DC or a user, only the fencer knows when it began. */
 static bool is_outlived(struct crmd *c, const struct crmd_fence_event *event)
 {
-    if (own_client(c, event->client)) {
+    if (own_client(c, event)) {
         return has_lived_since(c, event->target);
     }
     if (event->target_joined) {

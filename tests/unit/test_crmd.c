@@ -1415,10 +1415,11 @@ static void a_node_outlives_its_second_fencing(void **state)
     vc_free(vc);
 }
 
+/* It is an earlier DC, with the process id of this one. */
 static void fencing_for_another_client_ends_late(void **state)
 {
     struct crmd_fence_event notice = {
-        .target = "node3", .action = "reboot", .client = "stonith_admin.2", .id = "by-hand",
+        .target = "node3", .action = "reboot", .client = "pacemaker-controld.1", .origin = "node2", .id = "x",
         .operation = "st_notify_fence",
     };
     vcluster_t *vc = cluster_of(3);
