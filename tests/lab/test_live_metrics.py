@@ -105,16 +105,9 @@ class Metrics:
                  if name.startswith("ha_cluster_corosync_")}
         expect(not names, "the examples ask for what is not there: %s" % names)
 
-    def beside_the_exporter(self):
-        p = subprocess.run([HERE + "/../interop/oracle.sh"], capture_output=True, text=True)
-        program = p.stdout.strip() + EXPORTER
-        if p.returncode != 0 or not os.path.exists(program):
-            print("# left out: Debian's exporter cannot be had")
-            return
-        self.c.wait_rest()
-        self.host.write("/usr/sbin/drbdsetup", DRBDSETUP, 0o755)
-        self.host.run("install", "-D", "/dev/null", SPLIT_BRAIN)
-        theirs = self.host.sh("%s --web.listen-address=127.0.0.1:9664 2>/dev/null & trap 'kill $!' EXIT; "
+    def exported(self, program):
+        theirs = self.host.sh("%s --web.listen-address=127.0.0.1:9664 2>/dev/null & "
+                              "trap 'kill $!; wait' EXIT; "
                               "curl -s --retry 20 --retry-connrefused --retry-delay 1 "
                               "http://127.0.0.1:9664/metrics" % program).stdout
         theirs = parse("\n".join(line for line in theirs.splitlines() if "ha_cluster_" in line))[1]
@@ -122,7 +115,26 @@ class Metrics:
         theirs["ha_cluster_pacemaker_location_constraints"] = {
             labels: score for labels, score in theirs["ha_cluster_pacemaker_location_constraints"].items()
             if dict(labels)["constraint"] != "vip-connected"}
-        ours = parse(self.host.out("crm_mon", "--output-as=prometheus"))[1]
+        return theirs
+
+    def beside_the_exporter(self):
+        p = subprocess.run([HERE + "/../interop/oracle.sh"], capture_output=True, text=True)
+        program = p.stdout.strip() + EXPORTER
+        if p.returncode != 0 or not os.path.exists(program):
+            print("# left out: Debian's exporter cannot be had")
+            return
+        self.host.write("/usr/sbin/drbdsetup", DRBDSETUP, 0o755)
+        self.host.run("install", "-D", "/dev/null", SPLIT_BRAIN)
+        both = []
+
+        def of_one_state():
+            """A dampened attribute sets a cluster to work that seemed at rest."""
+            self.c.wait_rest()
+            before = self.host.out("cibadmin", "-Q")
+            both[:] = self.exported(program), parse(self.host.out("crm_mon", "--output-as=prometheus"))[1]
+            return self.host.out("cibadmin", "-Q") == before
+        L.wait_until(of_one_state, 60, "the CIB to stay the same while both are asked")
+        theirs, ours = both
         different = ["%s%s: %s, ours %s" % (name, dict(labels), number, ours.get(name, {}).get(labels))
                      for name, lines in theirs.items() if name != "ha_cluster_scrape_duration_seconds"
                      for labels, number in lines.items() if ours.get(name, {}).get(labels) != number]
