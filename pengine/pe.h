@@ -386,7 +386,7 @@ void pe_create_all_actions(pe_sched *s);
 void pe_create_probes(pe_sched *s);
 void pe_order_remote_actions(pe_sched *s);
 bool pe_host_in_doubt(const pe_rsc *connection);
-bool pe_is_abandoned(pe_sched *s, const pe_node *remote);
+void pe_fence_if_unreachable(pe_sched *s, pe_node *remote);     /* one that is offline */
 void pe_order_after_connection(pe_sched *s, pe_action *start);
 void pe_fence_and_shutdown(pe_sched *s);
 void pe_apply_orderings(pe_sched *s);

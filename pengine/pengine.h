@@ -77,6 +77,7 @@ struct pe_node {
     bool never_quorate;             /* came to this part of the cluster when it had no quorum */
     bool never_met;                 /* no DC knows whether it is meant to be up */
     bool in_use;                    /* remote: was connected, and not given up in order since */
+    bool use_unknown;               /* ... or nobody knows: the cluster has started anew */
     bool asked;                     /* whether it can be fenced is being found out */
     bool discovery_enabled, reset_needed, unpacked;
     int was_fenced, remote_maintenance;

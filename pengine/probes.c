@@ -216,9 +216,8 @@ static bool node_needs_probes(pe_sched *s, pe_node *n)
     const char *complete = pe_attr(n, "probe_complete");
 
     if (!n->online) {
-        if (pe_is_remote(n) && n->conn != NULL &&
-            (pe_remote_state(n) == REMOTE_FAILED || pe_is_abandoned(s, n))) {
-            pe_fence_request(s, n, "the connection is unrecoverable", false);
+        if (pe_is_remote(n) && n->conn != NULL) {
+            pe_fence_if_unreachable(s, n);
         }
         return false;
     }

@@ -7,21 +7,6 @@ bool pe_host_in_doubt(const pe_rsc *connection)
     return connection->container == NULL && connection->managed && connection->running.n > 1;
 }
 
-/* The connection is stopped because it could not be made again. Services may run there that nobody has looked
- * for since it was last made. */
-bool pe_is_abandoned(pe_sched *s, const pe_node *n)
-{
-    if (!n->in_use || n->was_fenced || !s->stonith_enabled || pe_remote_state(n) != REMOTE_STOPPED) {
-        return false;
-    }
-    for (uint32_t i = 0; i < s->nodes.n; i++) {
-        if (pe_fail_count(s, n->conn, s->nodes.v[i], NULL, 0, NULL) > 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 enum pe_remote_state pe_remote_state(const pe_node *n)
 {
     const pe_rsc *c = n->conn;
@@ -49,6 +34,33 @@ enum pe_remote_state pe_remote_state(const pe_node *n)
         return REMOTE_RESTING;
     }
     return REMOTE_ALIVE;
+}
+
+/* The connection is stopped because it could not be made. Services may run there that nobody has looked for.
+ */
+static bool is_abandoned(pe_sched *s, const pe_node *n)
+{
+    if (!(n->in_use || n->use_unknown) || n->was_fenced || !s->stonith_enabled ||
+        pe_remote_state(n) != REMOTE_STOPPED) {
+        return false;
+    }
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (pe_fail_count(s, n->conn, s->nodes.v[i], NULL, 0, NULL) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void pe_fence_if_unreachable(pe_sched *s, pe_node *n)
+{
+    if (pe_remote_state(n) != REMOTE_FAILED && !is_abandoned(s, n)) {
+        return;
+    }
+    pe_fence_request(s, n, "the connection is unrecoverable", false);
+    if (n->use_unknown) {
+        pe_table_set(s, &pe_fence_action(s, n, NULL, true, NULL, false)->meta, "unseen", "true");
+    }
 }
 
 static void after_start(pe_sched *s, pe_rsc *x, pe_action *a, uint32_t extra)

@@ -245,6 +245,7 @@ static void first_pass(pe_sched *s, xmlNode *state)
     if (n->type == PE_REMOTE) {
         n->was_fenced = int_parse_min(xml_get(state, "node_fenced"), 0);
         n->in_use = xml_get_true(state, "in_use");
+        n->use_unknown = s->startup_fencing && text_is(xml_get(state, "in_use"), "unknown");
         return;
     }
     cluster_node_state(s, n, state);

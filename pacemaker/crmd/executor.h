@@ -222,6 +222,10 @@ void remote_record_maintenance(struct crmd *c, const xmlNode *action);
 bool remote_timer(struct crmd *c, unsigned id);
 void remote_guest_down(struct crmd *c, const char *node);
 void remote_fenced(struct crmd *c, const char *node);
+/* In the scheduler's input: what may run on a remote node is not known before it was connected. */
+void remote_mark_unseen(xmlNode *cib);
+/* Else a remote node without a fencing device that is off at the start would hold up everything. */
+void remote_assume_unused(struct crmd *c, const char *node);
 /* ---- remote_proxy.c ---- */
 bool remote_proxy_reply(struct crmd *c, const char *session, const xmlNode *msg);
 void remote_state_message(struct crmd *c, const xmlNode *msg);

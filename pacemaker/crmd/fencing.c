@@ -308,7 +308,10 @@ static void fencing_failed(struct crmd *c, struct te_action *action, const char 
 {
     action->failed = true;
     count_failure(c, target);
-    if (status == EXEC_NO_FENCE_DEVICE) {
+    if (status == EXEC_NO_FENCE_DEVICE && te_meta(action, "CRM_meta_unseen")) {
+        remote_assume_unused(c, target);
+        abort_for_failure(c, DONE_RESTART, target);
+    } else if (status == EXEC_NO_FENCE_DEVICE) {
         log_warn("Fencing operation %d for %s failed: %s (aborting transition and giving up for now)",
                  action->id, target, text_or(reason, exec_status_str(status)));
         abort_for_failure(c, DONE_WAIT, target);

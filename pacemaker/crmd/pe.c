@@ -1,4 +1,5 @@
 /* From "something changed" to a graph: asking the scheduler (controller.md §4.1). */
+#include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/transition.h"
 
@@ -134,6 +135,7 @@ static void send_to_scheduler(struct crmd *c, const xmlNode *stored)
     refresh_node_caches(c, cib);
     correct_unseen_states(c, cib);
     mark_late_nodes(c, cib);
+    remote_mark_unseen(cib);
     under_way_read(c, cib);
     te_number_read(c, cib);
     xml_set_int(msg, "next-transition", c->next_transition);

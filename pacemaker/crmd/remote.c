@@ -250,6 +250,22 @@ static void remote_node_down(struct crmd *c, const char *name, enum remote_keeps
     write_remote_state(c, name, NULL, NULL, in_order ? "false" : NULL);
 }
 
+void remote_mark_unseen(xmlNode *cib)
+{
+    xml_foreach(state, xml_first(cib, "status"), "node_state") {
+        if (xml_get_true(state, "remote_node") && xml_get(state, "in_use") == NULL) {
+            xml_set(state, "in_use", "unknown");
+        }
+    }
+}
+
+void remote_assume_unused(struct crmd *c, const char *node)
+{
+    log_warn("Assuming that nothing runs on remote node %s: it was never seen, and no device can fence it",
+             node);
+    write_remote_state(c, node, NULL, NULL, "false");
+}
+
 void remote_guest_down(struct crmd *c, const char *node)
 {
     remote_node_down(c, node, KEEP_NOTHING, false);

@@ -140,6 +140,7 @@ struct plan {                       /* what a seed or a story chose */
     bool fencing, promotable, clone, group, ordering;
     bool device;                    /* a quorum device votes, too */
     bool remote;                    /* there is a remote node */
+    bool remote_unfenced;           /* no device can fence it */
     bool remote_cuts;               /* the network parts for remote and guest nodes, too */
     bool guest, bundle;             /* there is a guest node; a bundle */
     bool ticket;                    /* the last single resource needs one */

@@ -195,7 +195,7 @@ static void fence_device(struct world *c, xmlNode *resources)
     xmlNode *rsc = xml_add(resources, "primitive"), *set;
     GString *list = g_string_new(NULL);
 
-    for (unsigned i = 0; i < c->n + c->plan.remote; i++) {
+    for (unsigned i = 0; i < c->n + (c->plan.remote && !c->plan.remote_unfenced); i++) {
         g_string_append_printf(list, "%s%s", i > 0 ? " " : "", i < c->n ? c->host[i].name : REMOTE_NAME);
     }
     xml_set(rsc, "id", "Fencing");

@@ -94,6 +94,11 @@ static const struct plan with_remote_out_of_reach = {
     .fence_fails = 100,
 };
 
+static const struct plan with_remote_unfenced = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true, .remote_cuts = true,
+    .remote_unfenced = true,
+};
+
 static const struct plan with_remote_frozen = {
     .singles = 2, .no_quorum_policy = "freeze", .remote = true,
 };
@@ -952,6 +957,41 @@ static bool remote_node_is_out_of_reach(struct world *c)
     return expect(c, host_of(c, "single1") == remote, "the service is gone");
 }
 
+static void start_anew_without(struct world *c, struct host *remote)
+{
+    for (unsigned i = 0; i < c->n; i++) {
+        host_power_off(&c->host[i], "power fails");
+        remote->line[i].cut = true;
+    }
+    for (unsigned i = 0; i < c->n; i++) {
+        host_power_on(&c->host[i], SIM_SECOND);
+    }
+    seconds(c, 200);
+}
+
+/* The same happened when the cluster had started anew, and knew nothing of it at all. */
+static bool remote_node_is_out_of_reach_at_the_start(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    seconds(c, 60);
+    c->chaos = true;
+    start_anew_without(c, remote);
+    return expect(c, host_of(c, "single1") == remote, "the service is gone");
+}
+
+/* But services do not wait for ever for one that was never seen, and that nothing can fence. */
+static bool remote_node_without_a_device_is_off(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    host_power_off(remote, "power fails");
+    start_anew_without(c, remote);
+    seconds(c, 1800);
+    return expect(c, host_of(c, "single1") != NULL, "the service does not run");
+}
+
 /* All forgot the status, and the host of the promoted instance did not come back to tell: it counted as one
  * that is just starting, and another instance was promoted. */
 static bool promoted_on_a_pending_node(struct world *c)
@@ -1466,6 +1506,10 @@ static const struct {
     {"a service has moved on from a node whose account is doubted", 4, moves_on_from_a_doubted_node,
      &two_moving_unfenced},
     {"a controller from another part dies before it has joined", 2, dies_when_it_is_met, &quick},
+    {"a remote node is out of reach when the cluster starts", 3, remote_node_is_out_of_reach_at_the_start,
+     &with_remote_out_of_reach},
+    {"a remote node that nothing can fence is off when the cluster starts", 3,
+     remote_node_without_a_device_is_off, &with_remote_unfenced},
 };
 
 unsigned stories_count(void)
