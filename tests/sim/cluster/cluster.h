@@ -15,7 +15,7 @@
  *   admin.c        a simulated administrator
  *   faults.c       what goes wrong
  *   invariants.c   what must hold;  graphs.c: of what the scheduler decides
- *   scenario.c     a seed's run;  stories.c: named runs;  main.c: command line, TAP
+ *   scenario.c     a seed's run;  stories*.c: named runs;  main.c: command line, TAP
  *   sweep.c        one fault at every moment
  *   rehearsals.c   what the rehearsal says and what really happens
  *   trees.c        quick XML trees;  texts.c: their names and values;  memory.c: their memory

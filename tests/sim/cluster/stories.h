@@ -1,0 +1,33 @@
+/* What the files of stories share. */
+#ifndef TESTS_SIM_CLUSTER_STORIES_H
+#define TESTS_SIM_CLUSTER_STORIES_H
+
+#include "tests/sim/cluster/cluster.h"
+
+/* ---- stories.c: common steps ---- */
+
+void seconds(struct world *c, unsigned s);
+struct host *dc_of(struct world *c);
+struct host *not_dc(struct world *c);
+bool expect(struct world *c, bool ok, const char *what);
+struct host *host_of(struct world *c, const char *name);
+struct host *third(struct world *c, const struct host *a, const struct host *b);
+bool move(struct world *c, struct host *to);
+bool fetch(struct world *c, struct host *to);
+
+/* ---- stories_remote.c ---- */
+
+bool remote_node_is_lost(struct world *c);
+bool remote_node_is_out_of_reach(struct world *c);
+bool remote_node_is_out_of_reach_at_the_start(struct world *c);
+bool remote_node_without_a_device_is_off(struct world *c);
+bool remote_history_from_another_part(struct world *c);
+bool frozen_part_has_a_remote_node(struct world *c);
+bool moves_to_a_guest(struct world *c);
+bool connection_moves_after_a_service(struct world *c);
+bool move_outlasts_two_connections(struct world *c);
+bool refreshed_after_a_service_moved(struct world *c);
+bool guest_is_lost(struct world *c);
+bool replica_is_lost(struct world *c);
+
+#endif

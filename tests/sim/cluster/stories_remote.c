@@ -1,0 +1,256 @@
+/* The stories of remote nodes, guests and bundles; stories.c has their plans and names. */
+#include "tests/sim/cluster/stories.h"
+
+/* First the host with the connection is lost, which moves while the service goes on; then the node itself. */
+bool remote_node_is_lost(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+    uint64_t before;
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    seconds(c, 60);
+    if (!expect(c, host_of(c, "single1") == remote, "the service does not run on the remote node")) {
+        return false;
+    }
+    host_power_off(remote_router(remote), "power fails");
+    seconds(c, 120);
+    if (!expect(c, remote_router(remote) != NULL && host_of(c, "single1") == remote,
+                "the connection did not move")) {
+        return false;
+    }
+    before = c->fencings;
+    host_power_off(remote, "power fails");
+    seconds(c, 120);
+    return expect(c, c->fencings > before, "the remote node was not fenced") &&
+           expect(c, host_of(c, "single1") != NULL, "the service does not run");
+}
+
+static bool has_history(struct host *h, const char *node, const char *rsc)
+{
+    const xmlNode *state = xml_find(xml_first(based_cib(h), "status"), "node_state", "uname", node);
+
+    return xml_find(xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource", "id", rsc) != NULL;
+}
+
+/* The host of the connection had erased what was known of the remote node, and was lost before it had asked
+ * again. When nobody could connect, one attempt to fence it was all: the service was started elsewhere. */
+bool remote_node_is_out_of_reach(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *router;
+    uint64_t before;
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    seconds(c, 60);
+    router = remote_router(remote);
+    admin_refresh(router, REMOTE_NAME);
+    for (unsigned i = 0; i < 1000 && has_history(third(c, router, NULL), REMOTE_NAME, "single1"); i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    before = c->fencings;
+    host_power_off(router, "power fails");
+    for (unsigned i = 0; i < c->n; i++) {
+        remote->line[i].cut = true;
+    }
+    for (unsigned i = 0; i < 60 && c->fencings == before; i++) {
+        seconds(c, 1);
+    }
+    c->chaos = true;
+    seconds(c, 200);
+    return expect(c, host_of(c, "single1") == remote, "the service is gone");
+}
+
+static void start_anew_without(struct world *c, struct host *remote)
+{
+    for (unsigned i = 0; i < c->n; i++) {
+        host_power_off(&c->host[i], "power fails");
+        remote->line[i].cut = true;
+    }
+    for (unsigned i = 0; i < c->n; i++) {
+        host_power_on(&c->host[i], SIM_SECOND);
+    }
+    seconds(c, 200);
+}
+
+/* The same happened when the cluster had started anew, and knew nothing of it at all. */
+bool remote_node_is_out_of_reach_at_the_start(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    seconds(c, 60);
+    c->chaos = true;
+    start_anew_without(c, remote);
+    return expect(c, host_of(c, "single1") == remote, "the service is gone");
+}
+
+/* But services do not wait for ever for one that was never seen, and that nothing can fence. */
+bool remote_node_without_a_device_is_off(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    host_power_off(remote, "power fails");
+    start_anew_without(c, remote);
+    seconds(c, 1800);
+    return expect(c, host_of(c, "single1") != NULL, "the service does not run");
+}
+
+/* No node reaches another, and the one with the newest configuration is not the one that has stopped the
+ * service on the remote node: in its copy it still ran there, and nobody started it again. */
+bool remote_history_from_another_part(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *apart;
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    seconds(c, 60);
+    apart = third(c, remote_router(remote), dc_of(c));
+    for (unsigned i = 0; i < c->n; i++) {
+        for (unsigned k = 0; k < c->n; k++) {
+            c->sim->link[i][k].cut = i != k;
+        }
+    }
+    seconds(c, 60);
+    admin_role(remote_router(remote), "single1", "Stopped");
+    for (unsigned i = 0; i < 5; i++) {
+        admin_role(apart, "single2", i % 2 == 0 ? "Started" : "Stopped");
+        seconds(c, 10);
+    }
+    if (!expect(c, !service_active(service_find(remote, "single1")), "the service was not stopped")) {
+        return false;
+    }
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    seconds(c, 120);
+    return expect(c, host_of(c, "single1") != NULL, "the service does not run");
+}
+
+/* The part with quorum fences this node, but not the remote one, and takes the service for stopped there. */
+bool frozen_part_has_a_remote_node(struct world *c)
+{
+    struct host *router = remote_router(host_find(c, REMOTE_NAME));
+
+    admin_move(router, REMOTE_NAME, router->name);
+    admin_move(router, "single1", router->name);
+    seconds(c, 60);
+    for (unsigned i = 0; i < c->n; i++) {
+        if (&c->host[i] != router) {
+            host_power_off(&c->host[i], "power fails");
+        }
+    }
+    seconds(c, 60);
+    admin_move(router, "single1", REMOTE_NAME);
+    seconds(c, 60);
+    return expect(c, host_of(c, "single1") == router, "the service did not stay");
+}
+
+/* It had moved live from a remote node to a guest whose state was not known yet when the remote node's
+ * history was read: it was started on the remote node again, and stayed on the guest. */
+bool moves_to_a_guest(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *guest = host_find(c, GUEST_NAME);
+
+    if (!move(c, remote)) {
+        return false;
+    }
+    seconds(c, 60);
+    return move(c, guest) && fetch(c, not_dc(c));
+}
+
+/* The next host that connects to the remote node finds out anew what runs there. With what was erased for
+ * that went the only trace of the move: the service was started on the remote node again. */
+bool connection_moves_after_a_service(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *router, *target;
+
+    if (!move(c, remote)) {
+        return false;
+    }
+    seconds(c, 60);
+    router = remote_router(remote);
+    target = third(c, router, NULL);
+    if (!move(c, target)) {
+        return false;
+    }
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    cluster_advance(c, 5 * SIM_MS);
+    host_power_off(router, "power fails");
+    seconds(c, 60);
+    return fetch(c, remote);
+}
+
+/* The target was asked when the connection had been made anew, long before the service came; and nobody was
+ * connected when it did. It was started a second time. */
+bool move_outlasts_two_connections(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *dc = dc_of(c), *router = not_dc(c);
+
+    admin_move(dc, REMOTE_NAME, router->name);
+    admin_move(dc, "single1", REMOTE_NAME);
+    seconds(c, 90);
+    admin_move(dc, "single1", third(c, router, dc)->name);
+    seconds(c, 1);
+    admin_move(dc, "single1", REMOTE_NAME);
+    daemon_kill(daemon_of(router, CONTROLD));
+    seconds(c, 12);
+    if (!expect(c, remote_router(remote) == router, "the connection was not made anew")) {
+        return false;
+    }
+    host_power_off(router, "power fails");
+    seconds(c, 120);
+    return expect(c, host_of(c, "single1") == remote, "the service did not come back");
+}
+
+/* The host of the connection did not look for the service where it had gone: on itself. */
+bool refreshed_after_a_service_moved(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *router;
+
+    if (!move(c, remote)) {
+        return false;
+    }
+    seconds(c, 60);
+    router = remote_router(remote);
+    admin_move(dc_of(c), "single1", router->name);
+    cluster_advance(c, 25 * SIM_MS);
+    admin_move(dc_of(c), "single1", third(c, router, NULL)->name);
+    for (unsigned i = 0; i < 20000 && host_of(c, "single1") != router; i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    cluster_advance(c, 5 * SIM_MS);
+    admin_refresh(router, REMOTE_NAME);
+    return fetch(c, third(c, router, NULL));
+}
+
+/* Once the guest's service runs there, first the guest dies by itself, then with its host. */
+bool guest_is_lost(struct world *c)
+{
+    struct host *guest = host_find(c, GUEST_NAME);
+
+    admin_move(dc_of(c), "single1", GUEST_NAME);
+    seconds(c, 60);
+    if (!expect(c, host_of(c, "single1") == guest, "the service does not run on the guest")) {
+        return false;
+    }
+    service_die(guest_carrier(guest), "vm");
+    seconds(c, 60);
+    if (!expect(c, host_of(c, "single1") == guest && c->fencings == 0, "the guest did not recover")) {
+        return false;
+    }
+    host_power_off(guest_carrier(guest), "power fails");
+    seconds(c, 120);
+    return expect(c, host_of(c, "single1") == guest, "the service does not run on the guest again");
+}
+
+/* The container ends with its executor; then its host does. */
+bool replica_is_lost(struct world *c)
+{
+    struct host *replica = host_find(c, "box-0");
+
+    daemon_kill(daemon_of(replica, EXECD));
+    seconds(c, 60);
+    if (!expect(c, service_active(service_find(replica, "worker")) && c->fencings == 0,
+                "the replica did not recover")) {
+        return false;
+    }
+    host_power_off(guest_carrier(replica), "power fails");
+    seconds(c, 120);
+    return expect(c, service_active(service_find(replica, "worker")), "the replica is not there again");
+}
