@@ -61,6 +61,8 @@ static void forget_resource(struct crmd *c, struct exec_node *node, const char *
     log_info("Removing resource %s from memory and history of %s", rsc_id, text_or(node->name, c->name));
     if (last) {
         moves_forget(c, node, &history->info, last->op_type, last->params);
+    } else {
+        moves_save_one(c, text_or(node->name, c->name), rsc_id);
     }
     if (history && lrm_may_be_left(history) && !remote_is_connection(c, rsc_id)) {
         gpointer id, kept;
@@ -190,6 +192,7 @@ static void checked_free(void *data)
 static void delete_from_cib(struct crmd *c, const xmlNode *msg, const char *node, const char *rsc_id,
                             const char *user)
 {
+    moves_save_one(c, node, rsc_id);
     history_erase(c, node, rsc_id, user);
     answer(c, lrm_node_find(c, node), msg, rsc_id, 0);
 }
@@ -284,6 +287,9 @@ static void probe_orphans(struct crmd *c, struct exec_node *node)
 /* What is left of its history then are orphans. */
 static void reprobe_node(struct crmd *c, struct exec_node *node, const xmlNode *resources)
 {
+    if (node->name || !c->first_join_done) {    /* the CIB may know more than we do */
+        moves_save(c, text_or(node->name, c->name), NULL, NULL);
+    }
     reprobe_resources(c, node, resources);
     erase_node_state(c, text_or(node->name, c->name), STATE_LRM, CIB_SCOPE_LOCAL);
     probe_orphans(c, node);

@@ -15,6 +15,7 @@
 
 struct erasure {
     char *node;
+    char *rsc_id;                       /* NULL: all */
     xmlNode *state;                     /* what follows, or NULL */
     moves_then_fn then;
 };
@@ -25,6 +26,7 @@ static void erasure_free(void *data)
 
     xml_free(erasure->state);
     g_free(erasure->node);
+    g_free(erasure->rsc_id);
     g_free(erasure);
 }
 
@@ -128,6 +130,7 @@ static void lose_move(struct crmd *c, const struct erasure *erasure, const xmlNo
     };
 
     if (target == NULL || info.id == NULL || same_name(source, target)
+        || (erasure->rsc_id && !same_text(erasure->rsc_id, info.id))
         || !same_name(text_or(xml_get(move, "migrate_source"), source), source) || settled(resource, move)
         || arrived(resources, info.id, move) || remembered(erasure->state, info.id)) {
         return;
@@ -204,9 +207,9 @@ static void moves_found(struct crmd *c, int call_id, int rc, const xmlNode *outp
     }
 }
 
-void moves_save(struct crmd *c, const char *node, xmlNode *state, moves_then_fn then)
+static void find_moves(struct crmd *c, struct erasure erasure)
 {
-    struct erasure *erasure = g_new(struct erasure, 1);
+    const char *node = erasure.node;
     char *xpath = g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource"
                                   "[lrm_rsc_op/@operation='migrate_to']"
                                   "|//lrm_resource[lrm_rsc_op[@operation='migrate_from']"
@@ -214,10 +217,19 @@ void moves_save(struct crmd *c, const char *node, xmlNode *state, moves_then_fn 
                                   "|//lrm_resource[lrm_rsc_op[@operation='migrate_to']"
                                   "/@migrate_target='%s']", node, node, node);
 
-    *erasure = (struct erasure){g_strdup(node), state, then};
-    core_cib_call(c, "cib_query", xpath, NULL, CIB_XPATH | CIB_SCOPE_LOCAL, moves_found, erasure,
-                  erasure_free);
+    core_cib_call(c, "cib_query", xpath, NULL, CIB_XPATH | CIB_SCOPE_LOCAL, moves_found,
+                  g_memdup2(&erasure, sizeof erasure), erasure_free);
     g_free(xpath);
+}
+
+void moves_save(struct crmd *c, const char *node, xmlNode *state, moves_then_fn then)
+{
+    find_moves(c, (struct erasure){.node = g_strdup(node), .state = state, .then = then});
+}
+
+void moves_save_one(struct crmd *c, const char *node, const char *rsc_id)
+{
+    find_moves(c, (struct erasure){.node = g_strdup(node), .rsc_id = g_strdup(rsc_id)});
 }
 
 static void erase_all(struct crmd *c, const char *node, xmlNode *state)

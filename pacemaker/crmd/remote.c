@@ -359,6 +359,7 @@ static void node_effect(struct crmd *c, struct exec_node *node, const struct rem
     } else if (strcmp(cmd->action, "migrate_from") == 0) {
         if (was_restarted(node->remote)) {
             log_notice("Remote node %s was restarted while its connection moved", node->name);
+            moves_save(c, node->name, NULL, NULL);
             remote_node_up(c, node->name, node->remote);
         } else {
             set_remote_state(c, node->name, PEER_MEMBER);

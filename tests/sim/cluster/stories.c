@@ -1012,6 +1012,23 @@ static bool arrives_after_its_stop(struct world *c)
     return true;
 }
 
+/* Its new controller, which had not joined yet, knew of no move, and erased the CIB's record of it. */
+static bool source_is_refreshed_before_it_joins(struct world *c)
+{
+    struct host *source = host_of(c, "single1"), *target = third(c, source, dc_of(c));
+
+    if (!move(c, target)) {
+        return false;
+    }
+    admin_move(target, "single1", third(c, source, target)->name);
+    daemon_kill(daemon_of(source, CONTROLD));
+    while (!c->sim->failed && (controld_core(source) == NULL || !daemon_of(source, CONTROLD)->serving)) {
+        cluster_advance(c, SIM_MS / 10);
+    }
+    admin_refresh(source, source->name);
+    return fetch(c, third(c, source, target));
+}
+
 /* The first half of a live move; the rest waits for another service to start, and for a new decision. */
 static void begin_to_move(struct world *c, struct host *to)
 {
@@ -1256,6 +1273,8 @@ static const struct {
      &with_remote_out_of_reach},
     {"a remote node that nothing can fence is off when the cluster starts", 3,
      remote_node_without_a_device_is_off, &with_remote_unfenced},
+    {"a service has moved when its source is refreshed before it has joined", 4,
+     source_is_refreshed_before_it_joins, &moving},
 };
 
 unsigned stories_count(void)
