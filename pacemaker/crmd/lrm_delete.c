@@ -413,6 +413,20 @@ static bool failed_again(const struct rsc_history *history, const char *key)
         && asked_in_order(history->failed->user_data, key, &order) && order >= 0;
 }
 
+/* Whether the monitor that failed goes on, and has found nothing better since. The executor tells only
+ * changes: without this record nobody would look after the service again. */
+static bool still_fails(const struct rsc_history *history)
+{
+    for (GList *item = history && history->failed ? history->recurring : NULL; item; item = item->next) {
+        const lrmd_event_t *latest = item->data;
+
+        if (latest->call_id == history->failed->call_id) {
+            return op_failed(latest->rc, latest->status, event_target_rc(latest->user_data));
+        }
+    }
+    return false;
+}
+
 static void forget_failure(struct rsc_history *history, const char *op, unsigned interval_ms)
 {
     if (history == NULL || history->failed == NULL) {
@@ -433,6 +447,10 @@ void lrm_clear_last_failure(struct crmd *c, const char *node, const char *rsc, c
     if (failed_again(history, key)) {
         log_info("Keeping the last failure of %s on %s: it is later than the request to forget it", rsc,
                  node);
+        return;
+    }
+    if (still_fails(history)) {
+        log_info("Keeping the last failure of %s on %s: nothing has been done about it yet", rsc, node);
         return;
     }
 
