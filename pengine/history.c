@@ -418,9 +418,6 @@ static void entry(struct evaluation *e, xmlNode *op)
         return;
     }
     if (expired && rc != target) {
-        if (strcmp(task, "start") == 0) {
-            e->r->role = ROLE_UNKNOWN;  /* its entry replaced the stop that ended what older monitors tell */
-        }
         if (pe_op_interval(op) == 0) {
             return;
         }
