@@ -187,6 +187,8 @@ static void a_later_failure_is_not_forgotten(void **state)
     vc_run(vc, 5000);
     vc_monitor_result(vc, 2, "r", 7);
     vc_run(vc, 5000);
+    vc_monitor_result(vc, 2, "r", 0);           /* one that still fails is kept in any case */
+    vc_run(vc, 5000);
     char *key = g_strdup(vc_cib_get(vc, 1, failure, "transition-key"));
     int action, transition, target_rc, used;
     assert_int_equal(sscanf(key, "%d:%d:%d:%n", &action, &transition, &target_rc, &used), 3);
