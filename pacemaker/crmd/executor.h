@@ -164,7 +164,7 @@ char *op_key_text(const char *rsc, const char *op, unsigned interval_ms);
 typedef void (*moves_then_fn)(struct crmd *c, const char *node, xmlNode *state);
 void moves_save(struct crmd *c, const char *node, xmlNode *state, moves_then_fn then);
 void moves_save_and_erase(struct crmd *c, const char *node); /* all of the node's state */
-/* The same for one resource, of which only the CIB knows. */
+/* As moves_save(), for one resource of which only the CIB knows. */
 void moves_save_one(struct crmd *c, const char *node, const char *rsc_id);
 /* The resource, whose last operation was op, is about to be forgotten on source. */
 void moves_forget(struct crmd *c, const struct exec_node *source, const struct lrmd_rsc_info *info,

@@ -85,6 +85,15 @@ char *rsc_op(int id, const char *rsc, const char *op, unsigned interval, int tar
     return text;
 }
 
+void next_action(vcluster_t *vc, char *action)
+{
+    char *graph = g_strdup_printf("<synapse id='0'><action_set>%s</action_set><inputs/></synapse>", action);
+
+    vc_next_graph(vc, graph);
+    g_free(graph);
+    free(action);
+}
+
 void graph_start_and_monitor(vcluster_t *vc, const char *rsc, const char *node)
 {
     char *start = rsc_op(1, rsc, "start", 0, 0, node, "CRM_meta_name='start'");

@@ -22,6 +22,8 @@ const char *dc_of(vcluster_t *vc, unsigned node);
 /* Text of a resource action for a graph; the caller frees it. */
 char *rsc_op(int id, const char *rsc, const char *op, unsigned interval, int target_rc, const char *node,
              const char *extra);
+/* A graph of this action alone, whose text is freed. */
+void next_action(vcluster_t *vc, char *action);
 /* A graph that starts a resource on a node and then monitors it. */
 void graph_start_and_monitor(vcluster_t *vc, const char *rsc, const char *node);
 /* The history of r on a node, as an earlier DC's transition left it. */

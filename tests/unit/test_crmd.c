@@ -607,15 +607,6 @@ static void a_slow_monitor_is_seen_while_it_runs(void **state)
 }
 
 /* It is freed. */
-static void next_action(vcluster_t *vc, char *action)
-{
-    char *graph = g_strdup_printf("<synapse id='0'><action_set>%s</action_set><inputs/></synapse>", action);
-
-    vc_next_graph(vc, graph);
-    g_free(graph);
-    free(action);
-}
-
 /* The DC's record of the move does not take the place of the result, however late the CIB gets it. */
 static void a_move_is_recorded_before_it_begins(void **state)
 {
@@ -975,49 +966,6 @@ static void a_monitor_fails_later(void **state)
     assert_string_equal(vc_attribute(vc, "node2", "fail-count-r#monitor_10000"), "value++");
     value_is(vc, 1, "//lrm_rsc_op[@id='r_monitor_10000']", "rc-code", "0");
     value_is(vc, 1, "//lrm_rsc_op[@id='r_last_failure_0']", "rc-code", "7");
-    vc_free(vc);
-}
-
-static void decide_on(vcluster_t *vc, char *action)
-{
-    next_action(vc, action);
-    poke(vc, 1);
-    vc_run(vc, 5000);
-}
-
-static void clear_failcount(vcluster_t *vc)
-{
-    decide_on(vc, strdup("<crm_event id='1' operation='clear_failcount' operation_key='r_clear_failcount_0' "
-                         "on_node='node2' on_node_uuid='2'><primitive id='r'/><attributes "
-                         "CRM_meta_op_no_wait='true' crm_feature_set='3.16.1'/></crm_event>"));
-}
-
-/* An earlier failure expires just as the service fails again. Its monitor will not tell a second time. */
-static void a_failure_is_forgotten_only_when_it_is_over(void **state)
-{
-    vcluster_t *vc = cluster_of(2);
-    const char *failure = "//lrm_rsc_op[@id='r_last_failure_0']";
-
-    (void)state;
-    graph_start_and_monitor(vc, "r", "2");
-    poke(vc, 1);
-    vc_run(vc, 5000);
-    vc_monitor_result(vc, 2, "r", 7);
-    vc_run(vc, 5000);
-    clear_failcount(vc);
-    value_is(vc, 1, failure, "rc-code", "7");
-
-    vc_monitor_result(vc, 2, "r", 0);
-    vc_run(vc, 5000);
-    clear_failcount(vc);
-    value_is(vc, 1, failure, "rc-code", NULL);
-
-    vc_monitor_result(vc, 2, "r", 1);
-    vc_run(vc, 5000);
-    decide_on(vc, rsc_op(1, "r", "stop", 0, 0, "2", "CRM_meta_name='stop'"));
-    value_is(vc, 1, failure, "rc-code", "1");
-    clear_failcount(vc);
-    value_is(vc, 1, failure, "rc-code", NULL);
     vc_free(vc);
 }
 
@@ -1576,7 +1524,6 @@ int main(void)
         cmocka_unit_test(a_start_fails),
         cmocka_unit_test(a_controller_ends_with_its_executor),
         cmocka_unit_test(a_monitor_fails_later),
-        cmocka_unit_test(a_failure_is_forgotten_only_when_it_is_over),
         cmocka_unit_test(a_busy_node_does_not_stop_the_others),
         cmocka_unit_test(a_start_waits_for_probes_of_virtual_machines),
         cmocka_unit_test(an_action_is_lost),

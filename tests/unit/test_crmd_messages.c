@@ -175,18 +175,26 @@ static void a_client_fails_a_resource(void **state)
     vc_free(vc);
 }
 
-/* The transition that asks a node to forget a failure may be older than that failure. */
-static void a_later_failure_is_not_forgotten(void **state)
+/* The monitor of r on node2 has found that it does not run. */
+static vcluster_t *cluster_with_a_failure(void)
 {
-    const char *failure = "//lrm_rsc_op[@id='r_last_failure_0']";
     vcluster_t *vc = cluster_of(2);
 
-    (void)state;
     graph_start_and_monitor(vc, "r", "2");
     poke(vc, 1);
     vc_run(vc, 5000);
     vc_monitor_result(vc, 2, "r", 7);
     vc_run(vc, 5000);
+    return vc;
+}
+
+/* The transition that asks a node to forget a failure may be older than that failure. */
+static void a_later_failure_is_not_forgotten(void **state)
+{
+    const char *failure = "//lrm_rsc_op[@id='r_last_failure_0']";
+    vcluster_t *vc = cluster_with_a_failure();
+
+    (void)state;
     vc_monitor_result(vc, 2, "r", 0);           /* one that still fails is kept in any case */
     vc_run(vc, 5000);
     char *key = g_strdup(vc_cib_get(vc, 1, failure, "transition-key"));
@@ -206,6 +214,44 @@ static void a_later_failure_is_not_forgotten(void **state)
         g_free(request);
     }
     g_free(key);
+    vc_free(vc);
+}
+
+static void decide_on(vcluster_t *vc, char *action)
+{
+    next_action(vc, action);
+    poke(vc, 1);
+    vc_run(vc, 5000);
+}
+
+static void clear_failcount(vcluster_t *vc)
+{
+    decide_on(vc, strdup("<crm_event id='1' operation='clear_failcount' operation_key='r_clear_failcount_0' "
+                         "on_node='node2' on_node_uuid='2'><primitive id='r'/><attributes "
+                         "CRM_meta_op_no_wait='true' crm_feature_set='3.16.1'/></crm_event>"));
+}
+
+/* An earlier failure expires just as the service fails again. Its monitor will not tell a second time. */
+static void a_failure_is_forgotten_only_when_it_is_over(void **state)
+{
+    vcluster_t *vc = cluster_with_a_failure();
+    const char *failure = "//lrm_rsc_op[@id='r_last_failure_0']";
+
+    (void)state;
+    clear_failcount(vc);
+    value_is(vc, 1, failure, "rc-code", "7");
+
+    vc_monitor_result(vc, 2, "r", 0);
+    vc_run(vc, 5000);
+    clear_failcount(vc);
+    value_is(vc, 1, failure, "rc-code", NULL);
+
+    vc_monitor_result(vc, 2, "r", 1);
+    vc_run(vc, 5000);
+    decide_on(vc, rsc_op(1, "r", "stop", 0, 0, "2", "CRM_meta_name='stop'"));
+    value_is(vc, 1, failure, "rc-code", "1");
+    clear_failcount(vc);
+    value_is(vc, 1, failure, "rc-code", NULL);
     vc_free(vc);
 }
 
@@ -394,6 +440,7 @@ int main(void)
         cmocka_unit_test(a_client_cleans_up_what_has_moved),
         cmocka_unit_test(a_client_fails_a_resource),
         cmocka_unit_test(a_later_failure_is_not_forgotten),
+        cmocka_unit_test(a_failure_is_forgotten_only_when_it_is_over),
         cmocka_unit_test(damaged_messages_do_no_harm),
         cmocka_unit_test(damaged_graphs_do_no_harm),
     };
