@@ -409,6 +409,9 @@ static void entry(struct evaluation *e, xmlNode *op)
     if (status != 7) {
         expired = pe_check_expired(e->s, e->r, e->node, op);
     }
+    if (expired && rc != target && strcmp(task, "start") == 0 && g_str_has_suffix(xml_id(op), "_last_0")) {
+        e->r->role = ROLE_UNKNOWN;      /* this entry replaced the stop that ended what older monitors tell */
+    }
     e->maskable = !pe_bundled(e->r) && pe_maskable_probe(op);
     remap(e, op, &rc, &status, target);
     if (expired && e->maskable && original != target) {

@@ -329,6 +329,33 @@ static void a_failure_expires_when_something_was_done_about_it(void **state)
     }
 }
 
+/* x ran, was stopped, and failed to start. Only the monitor of its earlier life is left of that. */
+static void an_expired_start_revives_no_older_monitor(void **state)
+{
+    static const char cib[] =
+        "<cib have-quorum='1' dc-uuid='2' validate-with='pacemaker-3.9' execution-date='9000'><configuration>"
+        "<crm_config><cluster_property_set id='o'><nvpair id='os' name='stonith-enabled' value='false'/>"
+        "</cluster_property_set></crm_config>" NODES
+        "<resources><primitive id='x' class='ocf' provider='pacemaker' type='Dummy'><meta_attributes id='m'>"
+        "<nvpair id='n' name='failure-timeout' value='60'/></meta_attributes><operations>"
+        "<op id='p' name='monitor' interval='10'/></operations></primitive></resources>"
+        "<constraints/></configuration><status>"
+        "<node_state id='2' uname='b' in_ccm='true' crmd='online' join='member' expected='member'>"
+        "<lrm id='2'><lrm_resources><lrm_resource id='x' class='ocf' provider='pacemaker' type='Dummy'>"
+        MONITORED("500", "4", "0", "x_monitor_10000")
+        "<lrm_rsc_op id='x_last_0' operation='start' operation_key='x_start_0' interval='0' call-id='8' "
+        "rc-code='1' op-status='0' transition-key='2:3:0:u' transition-magic='0:1;2:3:0:u' "
+        "last-rc-change='600' op-digest='f2317cad3d54cec5d7d7aa7d0bf35cf8'/>"
+        "</lrm_resource></lrm_resources></lrm></node_state></status></cib>";
+    struct cluster c;
+
+    (void)state;
+    decide(&c, cib);
+    assert_true(asks_for(&c, "x_monitor_0"));
+    assert_true(asks_for(&c, "x_start_0"));
+    done(&c);
+}
+
 static bool forgets_failures(const struct cluster *c)
 {
     xml_foreach(synapse, c->s->graph, "synapse") {
@@ -508,6 +535,7 @@ int main(void)
         cmocka_unit_test(what_comes_next_waits_until_a_remote_node_is_back),
         cmocka_unit_test(a_service_is_where_it_moved_though_out_of_sight),
         cmocka_unit_test(a_failure_expires_when_something_was_done_about_it),
+        cmocka_unit_test(an_expired_start_revives_no_older_monitor),
         cmocka_unit_test(a_failure_is_known_until_something_can_be_done),
         cmocka_unit_test(nonsense_is_reported_and_survived), cmocka_unit_test(circles_end),
         cmocka_unit_test(an_empty_document_is_decided),
