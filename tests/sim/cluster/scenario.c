@@ -276,6 +276,18 @@ static bool wait_for_rest(struct world *c, unsigned limit_s, const char *when)
     return false;
 }
 
+/* A connection that is tried while its host boots fails for good, until it is cleaned up. */
+static void await_remote_hosts(struct world *c)
+{
+    for (unsigned i = c->n; i < c->n + c->remotes; i++) {
+        struct host *h = &c->host[i];
+
+        while (!c->sim->failed && !host_is_guest(h) && h->power && !daemon_of(h, EXECD)->serving) {
+            cluster_advance(c, SIM_SECOND);
+        }
+    }
+}
+
 /* A tidy administrator undoes what was done by hand and forgets failures, where that is possible. */
 static void tidy(struct world *c)
 {
@@ -291,6 +303,7 @@ static void tidy(struct world *c)
     }
     admin_tidy(h);
     cluster_advance(c, 10 * SIM_SECOND);
+    await_remote_hosts(c);
     admin_cleanup(c, h);
 }
 
