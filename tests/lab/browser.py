@@ -92,12 +92,16 @@ class Browser:
         self.call("POST", "/element/%s/click" % self.find(selector), {})
 
     def click_text(self, selector, text):
-        """The first such element with exactly this text."""
+        """The first such element with exactly this text, as soon as the page has one."""
+        def find():
+            return self.script("[...document.querySelectorAll(a[0])].find(e => e.innerText.trim() === a[1])",
+                               selector, text)
         while True:
-            found = self.script("[...document.querySelectorAll(a[0])].find(e => e.innerText.trim() === a[1])",
-                                selector, text)
+            L.wait_until(find, 30, lambda: "a %s that says %r; the page says:\n%s" %
+                         (selector, text, self.text()), interval=0.1)
+            found = find()
             if not found:
-                raise L.LabError("no %s says %r; the page says:\n%s" % (selector, text, self.text()))
+                continue
             try:
                 self.call("POST", "/element/%s/click" % found[ELEMENT], {})
                 return

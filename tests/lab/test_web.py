@@ -233,6 +233,7 @@ class Web:
         expect(b.script("window.row.isConnected"), "the row of a service that did not change is another one")
         self.one.run("crm_standby", "-D", "-N", "node3")
         self.c.wait_rest()
+        b.wait("!document.querySelector('thead').innerText.includes('standby')", "node3 to be back")
 
     def preview_and_act(self):
         b = self.browser

@@ -195,7 +195,7 @@ static void a_later_failure_is_not_forgotten(void **state)
     vcluster_t *vc = cluster_with_a_failure();
 
     (void)state;
-    vc_monitor_result(vc, 2, "r", 0);           /* one that still fails is kept in any case */
+    vc_monitor_result(vc, 2, "r", 0); /* one that still fails is kept in any case */
     vc_run(vc, 5000);
     char *key = g_strdup(vc_cib_get(vc, 1, failure, "transition-key"));
     int action, transition, target_rc, used;
