@@ -36,6 +36,7 @@ struct remote_conn {
     bool guest;                 /* the node lives in a resource of the cluster */
     bool dropped;               /* it ended without being asked to */
     bool closed;                /* its last stop found a machine still connected */
+    int failed_call;            /* of a recurring monitor whose failure is the latest result; 0 = none */
     bool leaving;               /* its node asked to be shut down */
     unsigned knock;             /* until somebody listens there again; 0 = none */
     char *server;               /* of the last start */
@@ -421,6 +422,12 @@ static void set_result(struct remote_cmd *cmd, int rc, int status, const char *r
     replace_text(&cmd->reason, reason);
 }
 
+static void report_soon(struct remote_conn *conn, struct remote_cmd *cmd)
+{
+    conn->failed_call = cmd->interval_ms > 0 && cmd->rc != OCF_OK ? cmd->call_id : 0;
+    conn->done = g_list_append(conn->done, cmd);
+}
+
 /* The command has its result; it is reported soon. A recurring one that may continue is kept. */
 static void finish(struct crmd *c, struct remote_conn *conn, int rc, int status, const char *reason)
 {
@@ -430,7 +437,7 @@ static void finish(struct crmd *c, struct remote_conn *conn, int rc, int status,
     conn->current = NULL;
     conn->retrying = false;
     set_result(cmd, rc, status, reason);
-    conn->done = g_list_append(conn->done, cmd);
+    report_soon(conn, cmd);
     wake(c, conn);
 }
 
@@ -694,7 +701,7 @@ int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsign
             disarm(c, &cmd->timer);
             *lists[i] = g_list_remove(*lists[i], cmd);
             set_result(cmd, OCF_OK, EXEC_CANCELLED, NULL);
-            conn->done = g_list_append(conn->done, cmd);
+            report_soon(conn, cmd);
             wake(c, conn);
             return 0;
         }
@@ -767,7 +774,7 @@ void crmd_remote_poked(crmd_t *c, const char *name)
         cmd->reported = true;
         cmd->told_at = c->ops.wall(c->arg);
         set_result(first, OCF_OK, EXEC_DONE, NULL);
-        conn->done = g_list_append(conn->done, first);
+        report_soon(conn, first);
     }
     conn->recurring = g_list_append(conn->recurring, cmd);
     arm(c, &cmd->timer, cmd->interval_ms);
@@ -803,7 +810,7 @@ static void fail_monitors(struct crmd *c, struct remote_conn *conn, const char *
         conn->recurring = g_list_delete_link(conn->recurring, conn->recurring);
         disarm(c, &cmd->timer);
         set_result(cmd, OCF_UNKNOWN_ERROR, EXEC_ERROR, reason);
-        conn->done = g_list_append(conn->done, cmd);
+        report_soon(conn, cmd);
     }
     wake(c, conn);
 }
@@ -838,11 +845,20 @@ static void lost_in_maintenance(struct crmd *c, struct exec_node *node)
     lrm_handle_result(c, c->local, &event, NULL);
 }
 
+/* Only the last failure is on record, and only that of a recurring monitor has the node fenced. */
+static bool failure_is_told(struct crmd *c, const struct remote_conn *conn)
+{
+    const struct rsc_history *history = history_get(c->local, conn->rsc_id, NULL);
+
+    return conn->failed_call != 0
+        && (conn->done || (history && history->failed && history->failed->call_id == conn->failed_call));
+}
+
 /* Without a monitor that could fail, one is failed that never ran. The cluster would else use the node as
  * if it were connected: what it asks for there fails, and may keep it from ever getting to that monitor. */
 static void fail_connection(struct crmd *c, struct remote_conn *conn)
 {
-    if (conn->recurring == NULL && conn->queue == NULL) {
+    if (conn->recurring == NULL && conn->queue == NULL && !failure_is_told(c, conn)) {
         struct remote_cmd *cmd = g_new0(struct remote_cmd, 1);
 
         cmd->action = g_strdup("monitor");

@@ -252,6 +252,26 @@ static void a_connection_is_lost_unwatched(void **state)
     vc_free(vc);
 }
 
+/* It is the failure of the recurring monitor that has the node fenced. */
+static void a_failed_monitor_stays_on_record(void **state)
+{
+    static const char last[] = "//lrm_resource[@id='far']/lrm_rsc_op[@id='far_last_failure_0']";
+    vcluster_t *vc = cluster_of(2);
+
+    (void)state;
+    vc_remote(vc, true);
+    graph_connection(vc, "start", 0);
+    graph_connection(vc, "monitor", 5000);
+    vc_remote(vc, false);
+    vc_run(vc, MINUTE);
+    value_is(vc, 1, last, "operation_key", "far_monitor_5000");
+    vc_forget(vc);
+    graph_behind_it(vc, "monitor", 0);
+    assert_true(tells(vc, "Not connected to remote executor"));
+    value_is(vc, 1, last, "operation_key", "far_monitor_5000");
+    vc_free(vc);
+}
+
 /* The connection has not noticed yet. What failed is counted for the remote node. */
 static void a_call_tells_that_the_connection_is_lost(void **state)
 {
@@ -650,6 +670,7 @@ int main(void)
         cmocka_unit_test(a_remote_node_comes_and_goes),
         cmocka_unit_test(a_connection_is_lost_at_once),
         cmocka_unit_test(a_connection_is_lost_unwatched),
+        cmocka_unit_test(a_failed_monitor_stays_on_record),
         cmocka_unit_test(a_call_tells_that_the_connection_is_lost),
         cmocka_unit_test(a_node_restarts_while_its_connection_moves),
         cmocka_unit_test(who_had_the_connection_does_not_record_what_begins),
