@@ -627,6 +627,9 @@ static int op_remote_poke(void *arg, const char *remote)
     struct vnode *node = arg;
     struct event *event;
 
+    if (node->no_executor) {
+        return -ENOTCONN;
+    }
     if (!node->vc->remote_up) {
         return 0;
     }

@@ -253,22 +253,48 @@ static void a_connection_is_lost_unwatched(void **state)
 }
 
 /* It is the failure of the recurring monitor that has the node fenced. */
-static void a_failed_monitor_stays_on_record(void **state)
+static void monitor_failed_last(vcluster_t *vc)
 {
-    static const char last[] = "//lrm_resource[@id='far']/lrm_rsc_op[@id='far_last_failure_0']";
+    value_is(vc, 1, "//lrm_resource[@id='far']/lrm_rsc_op[@id='far_last_failure_0']", "operation_key",
+             "far_monitor_5000");
+}
+
+static vcluster_t *connected_and_watched(void)
+{
     vcluster_t *vc = cluster_of(2);
 
-    (void)state;
     vc_remote(vc, true);
     graph_connection(vc, "start", 0);
     graph_connection(vc, "monitor", 5000);
+    return vc;
+}
+
+static void a_failed_monitor_stays_on_record(void **state)
+{
+    vcluster_t *vc = connected_and_watched();
+
+    (void)state;
     vc_remote(vc, false);
     vc_run(vc, MINUTE);
-    value_is(vc, 1, last, "operation_key", "far_monitor_5000");
+    monitor_failed_last(vc);
     vc_forget(vc);
     graph_behind_it(vc, "monitor", 0);
     assert_true(tells(vc, "Not connected to remote executor"));
-    value_is(vc, 1, last, "operation_key", "far_monitor_5000");
+    monitor_failed_last(vc);
+    vc_free(vc);
+}
+
+static void the_monitor_notices_the_loss_first(void **state)
+{
+    vcluster_t *vc = connected_and_watched();
+
+    (void)state;
+    vc_daemons(vc, 1, false, true);
+    vc_run(vc, MINUTE);
+    assert_true(tells(vc, "Could not send to the remote executor"));
+    crmd_exec_lost(vc_core(vc, 1), "far");
+    vc_run(vc, 1000);
+    monitor_failed_last(vc);
     vc_free(vc);
 }
 
@@ -671,6 +697,7 @@ int main(void)
         cmocka_unit_test(a_connection_is_lost_at_once),
         cmocka_unit_test(a_connection_is_lost_unwatched),
         cmocka_unit_test(a_failed_monitor_stays_on_record),
+        cmocka_unit_test(the_monitor_notices_the_loss_first),
         cmocka_unit_test(a_call_tells_that_the_connection_is_lost),
         cmocka_unit_test(a_node_restarts_while_its_connection_moves),
         cmocka_unit_test(who_had_the_connection_does_not_record_what_begins),
