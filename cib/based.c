@@ -86,6 +86,27 @@ static const struct cib_core_ops core_ops = {
     .may_leave = may_leave,
 };
 
+static gboolean confirm_timer_fired(gpointer data)
+{
+    (void)data;
+    based.confirm_timer = 0;
+    confirm_timer(based.confirm);
+    return G_SOURCE_REMOVE;
+}
+
+static void arm_confirm_timer(void *arg, unsigned ms)
+{
+    (void)arg;
+    g_clear_handle_id(&based.confirm_timer, g_source_remove);
+    based.confirm_timer = g_timeout_add(ms, confirm_timer_fired, NULL);
+}
+
+static const struct confirm_ops confirm_ops = {
+    .reply = based_ipc_deliver,
+    .send = based_send,
+    .arm_timer = arm_confirm_timer,
+};
+
 /* ---- stopping ---- */
 
 void based_stop(crm_exit_t status)
@@ -159,6 +180,7 @@ static unsigned parse_options(int argc, char **argv)
 
 static void remove_timers(void)
 {
+    g_clear_handle_id(&based.confirm_timer, g_source_remove);
     if (based.digest_timer != 0) {
         g_source_remove(based.digest_timer);
     }
@@ -181,6 +203,7 @@ static void clean_up(void)
     }
     peers_free(based.peers);
     cib_core_free(based.core);
+    confirm_free(based.confirm);
     g_main_loop_unref(based.loop);
     g_free(based.node_name);
     g_free(based.ipc_limit);
@@ -197,6 +220,7 @@ static bool start_core(void)
         return false;
     }
     based.core = cib_core_new(based.node_name, &core_ops, NULL, &based.env, cib, status);
+    based.confirm = confirm_new(based.node_name, &confirm_ops, NULL);
     cib_core_set_alone(based.core, based.alone);
     options_changed(NULL);
     if (status == 0) {

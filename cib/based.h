@@ -6,12 +6,14 @@
 #include <stdbool.h>
 #include <glib.h>
 #include "cib/cib_core.h"
+#include "cib/confirm.h"
 #include "pacemaker/cluster/cluster.h"
 #include "pacemaker/common/ipc.h"
 #include "pacemaker/common/results.h"
 
 struct based {
     cib_core_t *core;
+    confirm_t *confirm;
     struct cib_env env;
     cluster_t *cluster;             /* NULL when stand-alone */
     peers_t *peers;
@@ -20,7 +22,7 @@ struct based {
     char *node_name;
     bool alone, stopping, serving;
     crm_exit_t exit_status;
-    guint digest_timer, leave_timer, serve_timer;
+    guint digest_timer, leave_timer, serve_timer, confirm_timer;
     char *ipc_limit;                /* cluster-ipc-limit, NULL = default */
 };
 
@@ -41,8 +43,8 @@ void based_ipc_free(void);
 void based_reply(void *arg, const char *client_id, const xmlNode *reply, bool sync);
 void based_notify(void *arg, const char *type, const xmlNode *message);
 bool based_ipc_is_daemon(const char *client_id);     /* one of the cluster's own */
-/* To the client at once, without waiting for the disk. */
-void based_ipc_deliver(const char *client_id, const xmlNode *reply, bool sync);
+/* To the client at once, without waiting for any disk. */
+void based_ipc_deliver(void *arg, const char *client_id, const xmlNode *reply, bool sync);
 int based_notify_bit(const char *type);              /* for sets of types; -1: there is no such type */
 /* True when the configuration would become too large for the cluster's own daemons; the client was told. */
 bool based_ipc_refuse_unreadable(const xmlNode *request);
@@ -60,7 +62,8 @@ void based_disk_write(void *arg);           /* core operation: write soon */
 void based_disk_finish(void);               /* write what is outstanding now, waiting for it */
 /* Around handling one message: replies to what it changed wait until the change is on disk. */
 void based_disk_begin_event(void);
-void based_disk_end_event(void);
+/* The number of the last change that it made, if that is about to be written; else 0. */
+uint64_t based_disk_end_event(void);
 bool based_disk_hold_reply(const char *client_id, const xmlNode *reply, bool sync);
 
 /* based_peers.c */

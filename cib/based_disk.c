@@ -64,7 +64,7 @@ static void release_replies(unsigned long long up_to, bool saved)
             && !based_ipc_is_daemon(reply->client_id)) {
             xml_set_int(reply->reply, "cib_rc", -PCMK_ERR_CIB_SAVE);
         }
-        based_ipc_deliver(reply->client_id, reply->reply, reply->sync);
+        confirm_reply(based.confirm, reply->client_id, reply->reply, reply->sync, true);
         held_free(reply);
     }
     if (held.length == 0 && hold_timer != 0) {
@@ -90,9 +90,10 @@ void based_disk_begin_event(void)
     event_start = changes;
 }
 
-void based_disk_end_event(void)
+uint64_t based_disk_end_event(void)
 {
     in_event = false;
+    return changes != event_start && failing_since == 0 ? changes : 0;
 }
 
 bool based_disk_hold_reply(const char *client_id, const xmlNode *reply, bool sync)
@@ -157,6 +158,7 @@ static void write_failed(const char *why)
     } else if (now - failing_since > HOLD_LIMIT_MS * G_TIME_SPAN_MILLISECOND) {
         release_replies(in_writer, false);
     }
+    confirm_written(based.confirm, changes, false);
     wanted = true;
     if (retry_timer == 0) {
         retry_timer = g_timeout_add_seconds(retry_seconds, try_again, NULL);
@@ -172,6 +174,7 @@ static void write_succeeded(void)
     failing_since = 0;
     written = in_writer;
     release_replies(written, true);
+    confirm_written(based.confirm, written, true);
     cib_core_tell_unsaved(based.core, 0);
 }
 

@@ -233,6 +233,9 @@ static void handle_request(ipc_client_t *ipc, uint32_t id, uint32_t flags, xmlNo
     if (!is_daemon(ipc) && based_ipc_refuse_unreadable(request)) {
         return;
     }
+    if (!is_daemon(ipc)) {
+        confirm_ask(based.confirm, request);
+    }
     based_disk_begin_event();
     cib_core_request(based.core, request, privileged);
     based_disk_end_event();
@@ -283,12 +286,13 @@ static xmlNode *without_data(const xmlNode *reply)
     return bare;
 }
 
-void based_ipc_deliver(const char *client_id, const xmlNode *reply, bool sync)
+void based_ipc_deliver(void *arg, const char *client_id, const xmlNode *reply, bool sync)
 {
     ipc_client_t *ipc = find_client(client_id);
     struct sync_call *call;
     long long call_id = 0;
 
+    (void)arg;
     if (ipc == NULL) {
         if (!based_remote_deliver(client_id, reply)) {
             log_debug("Client %s is gone: nobody to reply to", client_id);
@@ -321,7 +325,7 @@ void based_reply(void *arg, const char *client_id, const xmlNode *reply, bool sy
 {
     (void)arg;
     if (!based_disk_hold_reply(client_id, reply, sync)) {
-        based_ipc_deliver(client_id, reply, sync);
+        confirm_reply(based.confirm, client_id, reply, sync, false);
     }
 }
 

@@ -10,14 +10,16 @@
 
 static void on_message(cluster_t *cluster, peer_t *from, xmlNode *message, void *arg)
 {
+    const char *name = from != NULL ? from->name : NULL;
+
     (void)cluster;
     (void)arg;
-    if (based.core == NULL) {
+    if (based.core == NULL || confirm_take(based.confirm, name, message, cib_core_cib(based.core))) {
         return;
     }
     based_disk_begin_event();
-    cib_core_peer_message(based.core, from != NULL ? from->name : NULL, message);
-    based_disk_end_event();
+    cib_core_peer_message(based.core, name, message);
+    confirm_executed(based.confirm, name, message, based_disk_end_event());
     based_serve_if_current();
 }
 
@@ -55,9 +57,13 @@ static void on_peer_change(peers_t *peers, enum peer_change what, peer_t *peer, 
     if (based.core != NULL) {
         cib_core_peers_present(based.core, peers_active_count(peers));
     }
-    if (what == PEER_PROCESSES && (peer->processes & PEER_PROC_CPG) != 0 && peer->name != NULL
-        && based.core != NULL) {
-        cib_core_peer_joined(based.core, peer->name);
+    if (what == PEER_PROCESSES && peer->name != NULL && based.core != NULL) {
+        if ((peer->processes & PEER_PROC_CPG) != 0) {
+            cib_core_peer_joined(based.core, peer->name);
+            confirm_peer_joined(based.confirm, peer->name);
+        } else {
+            confirm_peer_left(based.confirm, peer->name);
+        }
     }
     if (!based.serving) {
         g_idle_add(all_met, NULL);      /* after the members that are told together */

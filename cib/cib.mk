@@ -5,7 +5,7 @@ cib_libcibcore_la_SOURCES = \
 	cib/acl.c cib/acl.h \
 	cib/cib_core.c cib/cib_core.h cib/core_private.h cib/core_quorum.c \
 	cib/core_size.c cib/core_sync.c \
-	cib/compare.c cib/compare.h \
+	cib/compare.c cib/compare.h cib/confirm.c cib/confirm.h \
 	cib/merge.c cib/ops.c cib/ops.h cib/sections.c \
 	cib/patch.c cib/patch.h cib/patch1.c cib/patch_apply.c \
 	cib/perform.c cib/perform.h \
@@ -85,6 +85,12 @@ xml/schemas.stamp: xml/make-schemas.py
 $(schema_files): xml/schemas.stamp
 
 if HAVE_CMOCKA
+check_PROGRAMS += tests/unit/test_cib_confirm
+TESTS += tests/unit/test_cib_confirm
+tests_unit_test_cib_confirm_SOURCES = tests/unit/test_cib_confirm.c
+tests_unit_test_cib_confirm_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_cib_confirm_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+
 check_PROGRAMS += tests/unit/test_cib_core
 TESTS += tests/unit/test_cib_core
 tests_unit_test_cib_core_SOURCES = tests/unit/test_cib_core.c

@@ -251,9 +251,7 @@ bool core_is_outdated(const cib_core_t *core, const xmlNode *message)
 
 void core_leave_out(cib_core_t *core, const xmlNode *message)
 {
-    const char *section = xml_get(message, "cib_section");
-
-    if (section == NULL || (strcmp(section, "status") != 0 && !g_str_has_prefix(section, "/cib/status/"))) {
+    if (!section_is_status(xml_get(message, "cib_section"))) {
         core->left_out = true;
     }
     core_compare_later(core);

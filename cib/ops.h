@@ -46,6 +46,7 @@ int cib_op_invalid(struct cib_op_args *args);
 
 /* Sections (cib.md §3.3). An unknown name means the root, a known one that is absent (or ambiguous) NULL. */
 xmlNode *section_find(xmlNode *cib, const char *section);
+bool section_is_status(const char *section);        /* that section, or a path into it */
 /* The element a known section belongs into; NULL for unknown names and the root, or when it is absent. */
 xmlNode *section_parent(xmlNode *cib, const char *section);
 /* The part of a request's payload that is the operation's input; NULL when there is none. */

@@ -52,6 +52,11 @@ xmlNode *section_find(xmlNode *cib, const char *section)
     return in_configuration(section) ? only_child(only_child(cib, "configuration"), section) : cib;
 }
 
+bool section_is_status(const char *section)
+{
+    return section != NULL && (strcmp(section, "status") == 0 || g_str_has_prefix(section, "/cib/status/"));
+}
+
 const xmlNode *cib_input_of(const xmlNode *payload, const char *section)
 {
     static const char *const wrappers[] = {"cib_fragment", "crm_xml", "cib_calldata"};

@@ -40,6 +40,7 @@ static void acknowledged(struct host *h, int rc, const xmlNode *output, void *ar
 
     change->rc = rc;
     change->acked_at = h->cluster->sim->now;
+    change->on_most_disks = invariants_on_most_disks(h->cluster, change);
     /* of two nodes, both may be quorate for a moment: the one that will be fenced does not count */
     change->counts = rc == 0 && change->settled && host_quorate(h) && !is_left_behind(h)
                      && (h->cluster->n > 2 || h->node->installed->members.n == 2);

@@ -1,12 +1,13 @@
 /* The CIB manager: the real core, a modelled disk, and the connections of its clients.
  *
  * The disk: one write at a time takes a moment; what it writes is the CIB when it began. A reply to a change
- * leaves when the change is on disk, as in cib/based_disk.c. When the power fails the last finished write is
+ * goes on when the change is on disk, as in cib/based_disk.c. When the power fails the last finished write is
  * what the next start finds. */
 #include "tests/sim/cluster/cluster.h"
 
 #include <errno.h>
 #include "cib/cib_client.h"
+#include "cib/confirm.h"
 #include "cib/version.h"
 #include "pacemaker/common/results.h"
 
@@ -35,8 +36,9 @@ struct pending_call {
 
 struct based {
     cib_core_t *core;
+    confirm_t *confirm;
     struct cib_env env;
-    task_id digest_timer;
+    task_id digest_timer, confirm_timer;
     bool in_event, wanted, writing;
     bool leaving;
     uint64_t event_start, changes, in_writer;
@@ -131,8 +133,9 @@ static struct daemon *client_daemon(struct host *h, const char *name)
     return &h->daemon[part];
 }
 
-static void deliver(struct host *h, const char *client, const xmlNode *reply)
+static void deliver(void *arg, const char *client, const xmlNode *reply, bool sync)
 {
+    struct host *h = ((struct daemon *)arg)->host;
     struct answer *answer = g_new(struct answer, 1);
 
     answer->key = g_strdup_printf("%s:%s", client, xml_get(reply, "cib_callid"));
@@ -171,9 +174,10 @@ static void written(void *owner, void *data)
     *image = NULL;
     b->writing = false;
     while ((held = g_queue_peek_head(&b->held)) != NULL && held->change <= b->in_writer) {
-        deliver(d->host, held->client, held->reply);
+        confirm_reply(b->confirm, held->client, held->reply, true, true);
         held_free(g_queue_pop_head(&b->held));
     }
+    confirm_written(b->confirm, b->in_writer, true);
     if (b->wanted) {
         start_writer(d);
     }
@@ -244,7 +248,7 @@ static void on_reply(void *arg, const char *client, const xmlNode *reply, bool s
     struct held_reply *held;
 
     if (!b->in_event || b->changes == b->event_start) {
-        deliver(d->host, client, reply);
+        confirm_reply(b->confirm, client, reply, sync, false);
         return;
     }
     held = g_new(struct held_reply, 1);
@@ -340,6 +344,26 @@ static const struct cib_core_ops ops = {
     .arm_digest_timer = on_arm_digest_timer, .options_changed = on_options_changed, .may_leave = on_may_leave,
 };
 
+static void confirm_timer_fired(void *owner, void *data)
+{
+    struct based *b = ((struct daemon *)owner)->host->based;
+
+    b->confirm_timer = 0;
+    confirm_timer(b->confirm);
+}
+
+static void on_arm_confirm_timer(void *arg, unsigned ms)
+{
+    struct daemon *d = arg;
+
+    task_cancel(d->host->based->confirm_timer);
+    d->host->based->confirm_timer = daemon_task(d, ms * SIM_MS, confirm_timer_fired, NULL, NULL);
+}
+
+static const struct confirm_ops confirm_ops = {
+    .reply = deliver, .send = on_send, .arm_timer = on_arm_confirm_timer,
+};
+
 /* ---- the world as operations see it ---- */
 
 static void time_text(void *arg, char *out, size_t size)
@@ -386,6 +410,7 @@ static void begin(void *owner, void *data)
     note(d->host, "its disk holds CIB %s.%s.%s", xml_get(d->host->disk, "admin_epoch"),
          xml_get(d->host->disk, "epoch"), xml_get(d->host->disk, "num_updates"));
     b->core = cib_core_new(d->host->name, &ops, d, &b->env, load(d->host), 0);
+    b->confirm = confirm_new(d->host->name, &confirm_ops, d);
     on_write(d);
     daemon_task(d, COPY_LIMIT_US, serve_anyway, NULL, NULL);
 }
@@ -412,9 +437,13 @@ static void on_peer_change(peers_t *peers, enum peer_change what, peer_t *peer, 
     if (d->host->based->core != NULL) {
         cib_core_peers_present(d->host->based->core, peers_active_count(peers));
     }
-    if (what == PEER_PROCESSES && (peer->processes & PEER_PROC_CPG) != 0 && peer->name != NULL
-        && d->host->based->core != NULL) {
-        cib_core_peer_joined(d->host->based->core, peer->name);
+    if (what == PEER_PROCESSES && peer->name != NULL && d->host->based->core != NULL) {
+        if ((peer->processes & PEER_PROC_CPG) != 0) {
+            cib_core_peer_joined(d->host->based->core, peer->name);
+            confirm_peer_joined(d->host->based->confirm, peer->name);
+        } else {
+            confirm_peer_left(d->host->based->confirm, peer->name);
+        }
     }
     daemon_task(d, 0, serve_if_current, NULL, NULL);
 }
@@ -452,6 +481,7 @@ void based_stop(struct daemon *d)
     if (b->core != NULL) {
         cib_core_free(b->core);
     }
+    confirm_free(b->confirm);
     peers_free(d->peers);
     d->peers = NULL;
     g_free(b);
@@ -488,13 +518,14 @@ void based_message(struct daemon *d, peer_t *from, xmlNode *msg)
 {
     struct based *b = d->host->based;
 
-    if (b->core == NULL) {
+    if (b->core == NULL || confirm_take(b->confirm, from->name, msg, cib_core_cib(b->core))) {
         return;
     }
     b->in_event = true;
     b->event_start = b->changes;
     cib_core_peer_message(b->core, from->name, msg);
     b->in_event = false;
+    confirm_executed(b->confirm, from->name, msg, b->changes != b->event_start ? b->changes : 0);
     serve_if_current(d, NULL);
 }
 
@@ -606,6 +637,7 @@ bool based_tool_call(struct host *h, const char *op, const char *section, const 
     g_hash_table_insert(b->calls, g_strdup_printf("%s:%d", name, call->id), call);
     request = request_new(name, call->id, op, NULL, section, data, options | CIB_OPT_SYNC_CALL);
     xml_set(request, "cib_clientname", "cibadmin");
+    confirm_ask(b->confirm, request);
     daemon_post(daemon_based(h), TOOL, take_request, request, free_tree);
     return true;
 }

@@ -129,6 +129,7 @@ struct change {
     uint64_t asked_at, acked_at;    /* 0 = not */
     int rc;
     bool settled;                   /* there was a DC when it was asked for */
+    bool on_most_disks;             /* when it was acknowledged */
     bool counts;                    /* acknowledged by a quorate part that lived on: must never be lost */
     bool doubtful;                  /* the node went away or lost its quorum then */
 };
@@ -390,6 +391,7 @@ void fault_random(struct world *c);
 void invariants_service_changed(struct host *h, const struct service *service, enum service_state old);
 void invariants_graph(struct host *h, const xmlNode *graph);
 void invariants_tick(struct world *c);
+bool invariants_on_most_disks(const struct world *c, const struct change *change);
 void invariants_host_gone(struct host *h);
 void invariants_rival(struct host *h);      /* an administrator's change was made there without quorum */
 void invariants_quorum_lost(struct host *h);

@@ -106,33 +106,24 @@ static bool has_change(const xmlNode *cib, const struct change *change)
     return xml_find(xml_find(options, "cluster_property_set", "id", "changes"), "nvpair", "id", id) != NULL;
 }
 
-/* The host was the one with which most had the change, but not on its disk: the others may be quorate without
- * it. */
-static bool is_lost_with(struct host *h, const struct change *change)
+bool invariants_on_most_disks(const struct world *c, const struct change *change)
 {
-    struct world *c = h->cluster;
-    unsigned holders = 0;
+    unsigned disks = 0;
 
-    if (has_change(h->disk, change) || !has_change(based_cib(h), change)) {
-        return false;
-    }
     for (unsigned i = 0; i < c->n; i++) {
-        struct host *other = &c->host[i];
-
-        holders += other != h && (has_change(other->disk, change) || has_change(based_cib(other), change));
+        disks += has_change(c->host[i].disk, change);
     }
-    return holders <= c->n / 2;
+    return 2 * disks > c->n;
 }
 
+/* A change that only half of the nodes have may go with the one that was asked. */
 void invariants_host_gone(struct host *h)
 {
     for (guint i = 0; i < h->cluster->changes->len; i++) {
         struct change *change = g_ptr_array_index(h->cluster->changes, i);
 
-        if ((change->host == h->index && h->cluster->sim->now < change->acked_at + SETTLE_US)
-            || is_lost_with(h, change)) {
-            change->doubtful = true;
-        }
+        change->doubtful |= change->host == h->index && !change->on_most_disks
+                            && h->cluster->sim->now < change->acked_at + SETTLE_US;
     }
 }
 
@@ -209,7 +200,7 @@ static void check_doubts(struct world *c)
     for (guint i = 0; i < c->changes->len; i++) {
         struct change *change = g_ptr_array_index(c->changes, i);
 
-        if (change->acked_at > 0 && c->sim->now < change->acked_at + noticed
+        if (change->acked_at > 0 && !change->on_most_disks && c->sim->now < change->acked_at + noticed
             && (!host_quorate(&c->host[change->host]) || is_of_one_half(c, change))) {
             change->doubtful = true;
         }

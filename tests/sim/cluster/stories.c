@@ -700,6 +700,8 @@ static bool lost_unseen_by_the_next_dc(struct world *c)
 
     admin_move(dc, "single1", dc->name);
     seconds(c, 60);
+    c->chaos = true;                /* the old DC shall not get the next one fenced */
+    c->plan.fence_fails = 1000;
     host_kill_corosync(next);
     cluster_advance(c, 1150 * SIM_MS);
     daemon_kill(daemon_of(witness, BASED));
@@ -708,6 +710,7 @@ static bool lost_unseen_by_the_next_dc(struct world *c)
         known = controld_core(witness) && strcmp(crmd_state_name(controld_core(witness)), "S_PENDING") == 0
                 && crmd_dc(controld_core(witness)) != NULL;
     }
+    c->chaos = false;
     before = c->fencings;
     dc->node->paused_at = c->sim->now;
     dc->node->paused_until = c->sim->now + 60 * SIM_SECOND;
@@ -1275,6 +1278,8 @@ static const struct {
      remote_node_without_a_device_is_off, &with_remote_unfenced},
     {"a service has moved when its source is refreshed before it has joined", 4,
      source_is_refreshed_before_it_joins, &moving},
+    {"a node that is no longer heard acknowledges no change", 3, change_is_not_heard, &plain},
+    {"an acknowledged change outlives the node that was asked", 3, change_outlives_its_node, &plain},
 };
 
 unsigned stories_count(void)

@@ -15,6 +15,11 @@ struct host *third(struct world *c, const struct host *a, const struct host *b);
 bool move(struct world *c, struct host *to);
 bool fetch(struct world *c, struct host *to);
 
+/* ---- stories_changes.c ---- */
+
+bool change_is_not_heard(struct world *c);
+bool change_outlives_its_node(struct world *c);
+
 /* ---- stories_remote.c ---- */
 
 bool remote_node_is_lost(struct world *c);
