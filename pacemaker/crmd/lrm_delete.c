@@ -45,6 +45,11 @@ static gboolean pending_of(gpointer id, gpointer value, gpointer rsc_id)
     return same_text(((struct pending_op *)value)->info.id, rsc_id);
 }
 
+static gboolean changes(gpointer key, gpointer value, gpointer rsc_id)
+{
+    return pending_of(key, value, rsc_id) && strcmp(((struct pending_op *)value)->op_type, "monitor") != 0;
+}
+
 /* That a monitor failed after a live migration is no wonder. */
 static const lrmd_event_t *last_change(const struct rsc_history *history)
 {
@@ -64,7 +69,8 @@ static void forget_resource(struct crmd *c, struct exec_node *node, const char *
     } else {
         moves_save_one(c, text_or(node->name, c->name), rsc_id);
     }
-    if (history && lrm_may_be_left(history) && !remote_is_connection(c, rsc_id)) {
+    if (history && !remote_is_connection(c, rsc_id)
+        && (lrm_may_be_left(history) || g_hash_table_find(node->pending, changes, (gpointer)rsc_id))) {
         gpointer id, kept;
 
         g_hash_table_steal_extended(node->history, rsc_id, &id, &kept);

@@ -35,7 +35,7 @@ struct remote_conn {
     bool taken_over;            /* from another host, with the history that the CIB had */
     bool guest;                 /* the node lives in a resource of the cluster */
     bool dropped;               /* it ended without being asked to */
-    bool closed;                /* its last stop found a machine still connected */
+    bool closed;                /* its last stop found a machine still connected, with nothing to do */
     int failed_call;            /* of a recurring monitor whose failure is the latest result; 0 = none */
     bool leaving;               /* its node asked to be shut down */
     unsigned knock;             /* until somebody listens there again; 0 = none */
@@ -514,6 +514,27 @@ static void disconnect(struct crmd *c, struct exec_node *node)
     }
 }
 
+/* A connection is also stopped before its node was probed, as when quorum is lost. */
+static bool may_be_in_use(const struct exec_node *node)
+{
+    GHashTableIter iter;
+    gpointer id, history;
+
+    g_hash_table_iter_init(&iter, node->cleaned);
+    while (g_hash_table_iter_next(&iter, &id, NULL)) {
+        if (!g_hash_table_contains(node->history, id)) {
+            return true;
+        }
+    }
+    g_hash_table_iter_init(&iter, node->history);
+    while (g_hash_table_iter_next(&iter, NULL, &history)) {
+        if (lrm_may_be_left(history)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* What was asked for after the stop is still answered: the controller could not leave before. */
 static void stop_now(struct crmd *c, struct exec_node *node)
 {
@@ -524,7 +545,7 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     } else {
         lrm_drop_pending(c, node);
     }
-    conn->closed = node->connected && !conn->guest;
+    conn->closed = node->connected && !conn->guest && !may_be_in_use(node);
     disconnect(c, node);
     conn->active = false;
     drop_list(c, &conn->recurring);

@@ -658,6 +658,36 @@ static void what_never_happened_there_is_forgotten(void **state)
     vc_free(vc);
 }
 
+/* Its history is forgotten, and the connection stops before anybody has looked again. */
+static void a_node_is_in_use_until_it_is_known_to_be_empty(void **state)
+{
+    static const char far[] = "//node_state[@id='far']";
+    vcluster_t *vc = cluster_of(2);
+
+    (void)state;
+    vc_remote(vc, true);
+    graph_connection(vc, "start", 0);
+    graph_behind_it(vc, "start", 0);
+    graph_behind_it(vc, "stop", 0);
+    graph_connection(vc, "stop", 0);
+    value_is(vc, 1, far, "in_use", "false");
+    for (int under_way = 0; under_way < 2; under_way++) {
+        graph_connection(vc, "start", 0);
+        graph_behind_it(vc, "stop", 0);
+        vc_operation(vc, "db", "start", under_way ? -1 : 0, 0);
+        graph_behind_it(vc, "start", 0);
+        vc_cib_modify(vc, 1, "status",
+                      "<node_state id='far'><lrm id='far'><lrm_resources><lrm_resource id='other'>"
+                      "<lrm_rsc_op id='other_last_0' operation='start' call-id='5' op-status='0'/>"
+                      "</lrm_resource></lrm_resources></lrm></node_state>");
+        vc_run(vc, 4000);
+        a_new_dc_is_joined(vc);
+        graph_connection(vc, "stop", 0);
+        value_is(vc, 1, far, "in_use", "true");
+    }
+    vc_free(vc);
+}
+
 /* The attribute manager has written them into a CIB that does not know the node's name. */
 static void attributes_of_an_earlier_life_go(void **state)
 {
@@ -710,6 +740,7 @@ int main(void)
         cmocka_unit_test(a_moving_service_is_not_forgotten_early),
         cmocka_unit_test(a_remote_node_is_fenced_that_only_the_configuration_names),
         cmocka_unit_test(what_never_happened_there_is_forgotten),
+        cmocka_unit_test(a_node_is_in_use_until_it_is_known_to_be_empty),
         cmocka_unit_test(a_start_behind_it_is_refused_after_it_was_recorded),
         cmocka_unit_test(attributes_of_an_earlier_life_go),
         cmocka_unit_test(what_is_asked_for_after_a_stop_is_answered),
