@@ -56,14 +56,15 @@ static void on_peer_change(peers_t *peers, enum peer_change what, peer_t *peer, 
     }
     if (based.core != NULL) {
         cib_core_peers_present(based.core, peers_active_count(peers));
+        confirm_peers_present(based.confirm, peers_active_count(peers));
     }
-    if (what == PEER_PROCESSES && peer->name != NULL && based.core != NULL) {
-        if ((peer->processes & PEER_PROC_CPG) != 0) {
+    if (what == PEER_PROCESSES && based.core != NULL) {
+        bool joined = (peer->processes & PEER_PROC_CPG) != 0;
+
+        if (joined && peer->name != NULL) {
             cib_core_peer_joined(based.core, peer->name);
-            confirm_peer_joined(based.confirm, peer->name);
-        } else {
-            confirm_peer_left(based.confirm, peer->name);
         }
+        (joined ? confirm_peer_joined : confirm_peer_left)(based.confirm, peer->name);
     }
     if (!based.serving) {
         g_idle_add(all_met, NULL);      /* after the members that are told together */

@@ -36,8 +36,8 @@ struct confirm {
     char *own_name;
     struct confirm_ops ops;
     void *arg;
-    GHashTable *peers;      /* names of those that are there ... */
-    GHashTable *confirming; /* ... and of those that answer */
+    unsigned present;       /* nodes, this one included */
+    GHashTable *confirming; /* names of the peers that answer */
     GQueue calls, owed;
     char *timed; /* key of the call that the timer runs for */
 };
@@ -86,7 +86,7 @@ confirm_t *confirm_new(const char *own_name, const struct confirm_ops *ops, void
     confirm->own_name = g_strdup(own_name);
     confirm->ops = *ops;
     confirm->arg = arg;
-    confirm->peers = names_new();
+    confirm->present = 1;
     confirm->confirming = names_new();
     return confirm;
 }
@@ -98,7 +98,6 @@ void confirm_free(confirm_t *confirm)
     }
     g_queue_clear_full(&confirm->calls, call_free);
     g_queue_clear_full(&confirm->owed, owed_free);
-    g_hash_table_unref(confirm->peers);
     g_hash_table_unref(confirm->confirming);
     g_free(confirm->own_name);
     g_free(confirm->timed);
@@ -129,11 +128,6 @@ static void tell(confirm_t *confirm, const char *node, const char *what, const c
     confirm->ops.send(confirm->arg, node, message);
 }
 
-static unsigned present(const confirm_t *confirm)
-{
-    return g_hash_table_size(confirm->peers) + 1;
-}
-
 void confirm_ask(const confirm_t *confirm, xmlNode *request)
 {
     const struct cib_op *op = cib_op_find(xml_get(request, "cib_op"));
@@ -143,7 +137,7 @@ void confirm_ask(const confirm_t *confirm, xmlNode *request)
     if (op != NULL && op->modifies && op->fn != NULL && strcmp(op->name, CIB_OP_UPGRADE) != 0 &&
         !section_is_status(xml_get(request, "cib_section")) &&
         (options & (CIB_OPT_DISCARD_REPLY | CIB_OPT_DRYRUN)) == 0) {
-        xml_set_int(request, "cib_confirm", present(confirm));
+        xml_set_int(request, "cib_confirm", confirm->present);
     }
 }
 
@@ -236,7 +230,7 @@ static void begin_call(confirm_t *confirm, const xmlNode *request, unsigned node
         g_hash_table_add(call->awaited, g_strdup(name));
     }
     call->saved = 1;
-    call->reached = present(confirm);
+    call->reached = confirm->present;
     call->nodes = MAX(nodes, call->reached);
     g_queue_push_tail(&confirm->calls, call);
     if (confirm->calls.length > MAX_WAITING) {
@@ -256,14 +250,14 @@ static bool take_request(confirm_t *confirm, bool own, const xmlNode *request, c
     XML_AUTO xmlNode *reply = NULL;
 
     (void)xml_get_int(request, "cib_confirm", &meant_for);
-    if (meant_for <= nodes / 2 || 2 * present(confirm) >= nodes) {
+    if (meant_for <= nodes / 2 || 2 * confirm->present >= nodes) {
         if (own) {
             begin_call(confirm, request, nodes);
         }
         return false;
     }
     if (own && xml_get(request, "cib_clientid") != NULL) {
-        log_warn("A change is not made: only %u of %u nodes are left", present(confirm), nodes);
+        log_warn("A change is not made: only %u of %u nodes are left", confirm->present, nodes);
         (void)xml_get_int(request, "cib_callopt", &options);
         reply = core_reply_new(request, 0, NULL);
         deny(reply, "The change is not made: most nodes were lost while it was on its way");
@@ -340,7 +334,6 @@ bool confirm_take(confirm_t *confirm, const char *from, const xmlNode *message, 
     if (own && call != NULL && waits(call)) {
         give_up(confirm, call);
     } else if (!own && from != NULL) {
-        g_hash_table_add(confirm->peers, g_strdup(from));
         g_hash_table_add(confirm->confirming, g_strdup(from));
         if (call != NULL && g_hash_table_remove(call->awaited, from) && strcmp(what, "saved") == 0) {
             call->saved++;
@@ -375,26 +368,37 @@ void confirm_written(confirm_t *confirm, uint64_t up_to, bool saved)
     struct owed *owed;
 
     while ((owed = g_queue_peek_head(&confirm->owed)) != NULL && owed->change <= up_to) {
-        if (g_hash_table_contains(confirm->peers, owed->node)) {
-            tell(confirm, owed->node, saved ? "saved" : "unsaved", owed->key);
-        }
+        tell(confirm, owed->node, saved ? "saved" : "unsaved", owed->key);
         owed_free(g_queue_pop_head(&confirm->owed));
     }
 }
 
 /* ---- peers ---- */
 
+void confirm_peers_present(confirm_t *confirm, unsigned count)
+{
+    confirm->present = MAX(count, 1);
+}
+
 void confirm_peer_joined(confirm_t *confirm, const char *node)
 {
-    if (!name_equal(node, confirm->own_name)) {
-        g_hash_table_add(confirm->peers, g_strdup(node));
+    if (node == NULL || !name_equal(node, confirm->own_name)) {
         tell(confirm, node, "hello", NULL);
     }
 }
 
 void confirm_peer_left(confirm_t *confirm, const char *node)
 {
-    g_hash_table_remove(confirm->peers, node);
+    if (node == NULL) {
+        return;
+    }
+    for (GList *item = confirm->owed.head, *next; item != NULL; item = next) {
+        next = item->next;
+        if (name_equal(((struct owed *)item->data)->node, node)) {
+            owed_free(item->data);
+            g_queue_delete_link(&confirm->owed, item);
+        }
+    }
     stop_awaiting(confirm, node, true);
     settle(confirm);
 }

@@ -40,6 +40,9 @@ void confirm_written(confirm_t *confirm, uint64_t up_to, bool saved);
 /* Every reply of the core, when this node's disk no longer holds it up; changed: it had to wait for that. */
 void confirm_reply(confirm_t *confirm, const char *client_id, const xmlNode *reply, bool sync, bool changed);
 
+/* How many nodes there are now, this one included, whenever that changes. */
+void confirm_peers_present(confirm_t *confirm, unsigned count);
+/* node is NULL while its name is not known: without names in corosync.conf, until it has sent something. */
 void confirm_peer_joined(confirm_t *confirm, const char *node);
 void confirm_peer_left(confirm_t *confirm, const char *node);
 void confirm_timer(confirm_t *confirm);

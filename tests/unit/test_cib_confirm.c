@@ -25,7 +25,7 @@ static void on_reply(void *arg, const char *client, const xmlNode *reply, bool s
 static int on_send(void *arg, const char *node, const xmlNode *message)
 {
     (void)arg;
-    g_string_append_printf(story, "%s to %s;", xml_get(message, "cib_confirmation"), node);
+    g_string_append_printf(story, "%s to %s;", xml_get(message, "cib_confirmation"), node ? node : "all");
     return 0;
 }
 
@@ -62,6 +62,7 @@ static void cluster_of(unsigned nodes, unsigned present, unsigned confirming)
     list = xml_add(xml_add(cib, "configuration"), "nodes");
     xml_set(xml_add(list, "node"), "type", "remote");
     confirm = confirm_new("n1", &ops, NULL);
+    confirm_peers_present(confirm, present);
     for (unsigned i = 1; i <= nodes; i++) {
         g_autofree char *name = g_strdup_printf("n%u", i);
 
@@ -184,6 +185,7 @@ static void a_change_for_most_is_not_made_by_few(void **state)
     cluster_of(5, 3, 3);
     request = request_new("a", "resources");
     confirm_peer_left(confirm, "n3");
+    confirm_peers_present(confirm, 2);
     assert_true(confirm_take(confirm, "n2", request, cib));
     story_is("");
     assert_true(confirm_take(confirm, "n1", request, cib));
@@ -223,8 +225,9 @@ static void peers_hear_what_became_of_their_changes(void **state)
     cluster_of(3, 2, 2);
     request = request_new("a", "resources");
     confirm_peer_joined(confirm, "n3");
+    confirm_peer_joined(confirm, NULL);
     confirm_executed(confirm, "n2", request, 0);
-    story_is("hello to n3;unsaved to n2;");
+    story_is("hello to n3;hello to all;unsaved to n2;");
     confirm_executed(confirm, "n2", request, 7);
     confirm_executed(confirm, "n3", request, 8);
     confirm_written(confirm, 6, true);
@@ -232,6 +235,9 @@ static void peers_hear_what_became_of_their_changes(void **state)
     confirm_written(confirm, 7, true);
     confirm_written(confirm, 8, false);
     story_is("saved to n2;unsaved to n3;");
+    confirm_executed(confirm, "n3", request, 9);
+    confirm_peer_left(confirm, "n3");
+    confirm_written(confirm, 9, true);
     xml_unset(request, "cib_confirm");
     confirm_executed(confirm, "n2", request, 0);
     story_is("");

@@ -436,14 +436,15 @@ static void on_peer_change(peers_t *peers, enum peer_change what, peer_t *peer, 
     }
     if (d->host->based->core != NULL) {
         cib_core_peers_present(d->host->based->core, peers_active_count(peers));
+        confirm_peers_present(d->host->based->confirm, peers_active_count(peers));
     }
-    if (what == PEER_PROCESSES && peer->name != NULL && d->host->based->core != NULL) {
-        if ((peer->processes & PEER_PROC_CPG) != 0) {
+    if (what == PEER_PROCESSES && d->host->based->core != NULL) {
+        bool joined = (peer->processes & PEER_PROC_CPG) != 0;
+
+        if (joined && peer->name != NULL) {
             cib_core_peer_joined(d->host->based->core, peer->name);
-            confirm_peer_joined(d->host->based->confirm, peer->name);
-        } else {
-            confirm_peer_left(d->host->based->confirm, peer->name);
         }
+        (joined ? confirm_peer_joined : confirm_peer_left)(d->host->based->confirm, peer->name);
     }
     daemon_task(d, 0, serve_if_current, NULL, NULL);
 }
