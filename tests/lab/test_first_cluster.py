@@ -71,6 +71,27 @@ class Scenario:
             L.wait_until(lambda line=line: line in self.c.mon(self.two), 30,
                          lambda line=line: "%r in crm_mon -1:\n%s" % (line, self.c.mon(self.two)))
 
+    def confirmed(self):
+        """A change waits for a second disk; peers that hang only delay it."""
+        def change(value):
+            self.one.run("crm_attribute", "-n", "confirmed", "-v", value, timeout=120)
+
+        def signal_peers(name):
+            for h in (self.two, self.three):
+                h.run("kill", name, *[str(pid) for pid in h.pids("pacemaker-based")])
+        change("by-most")
+        expect(any("by-most" in h.out("cat", "/var/lib/pacemaker/cib/cib.xml")
+                   for h in (self.two, self.three)), "the change is on one disk only")
+        signal_peers("-STOP")
+        try:
+            change("by-one")
+        finally:
+            signal_peers("-CONT")
+        log = self.one.out("cat", "/var/log/pacemaker/pacemaker.log")
+        for name in ("node2", "node3"):
+            expect("Node %s is slow to write the configuration" % name in log, name + " was not waited for")
+        self.settle(page_from=["node1"])
+
     def power_failure(self):
         self.one.power_off()
         self.c.wait_page(["node2", "node3"])
@@ -264,6 +285,7 @@ def main():
         s = Scenario(the_lab)
         steps = [("three hosts start and form a cluster", s.first_start),
                  ("the web service runs on its preferred host", s.configure),
+                 ("a change is acknowledged when most nodes have written it", s.confirmed),
                  ("a power failure moves it, the host returns and it comes back", s.power_failure)]
         steps += [("kill -9 %s on the active host" % d, lambda d=d: s.kill_daemon(d)) for d in DAEMONS]
         steps += [("a host cut off from both networks stops, the others run", s.cut_off),
