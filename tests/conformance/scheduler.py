@@ -15,8 +15,9 @@ from sched_case import Case, environment, graph_lines, read, squeeze
 HERE = os.path.dirname(os.path.abspath(__file__))
 BINARY = os.path.join(os.environ.get("top_builddir", "."), "tools", "crm_simulate")
 # Ours asks a guest node that moves live what runs there, and does not take one for down while its machine is
-# looked for (doc/differences.md).
-OTHERWISE = {"whitebox-migrate1", "whitebox-ms-ordering", "guest-node-cleanup"}
+# looked for, or may run on a lost host (doc/differences.md).
+OTHERWISE = {"whitebox-migrate1", "whitebox-ms-ordering", "guest-node-cleanup", "bundle-capacity-8735",
+             "ticket-guest-614"}
 WORDS = [("ocf::", "ocf:"), ("Masters:", "Promoted:"), ("Slaves:", "Unpromoted:"),
          (" Slave ", " Unpromoted "), (r" Master(?= |\[|$)", " Promoted")]
 

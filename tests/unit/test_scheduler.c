@@ -459,6 +459,45 @@ static void a_service_is_where_it_moved_though_out_of_sight(void **state)
     done(&c);
 }
 
+/* The history of its machine was cleaned up on a, which is lost since. */
+static void a_guest_may_live_on_a_lost_host(void **state)
+{
+    static const char cib[] =
+        "<cib have-quorum='%d' dc-uuid='2' validate-with='pacemaker-3.9'><configuration>"
+        "<crm_config><cluster_property_set id='o'><nvpair id='oq' name='no-quorum-policy' value='freeze'/>"
+        "</cluster_property_set></crm_config>" NODES
+        "<resources>" DUMMY("x") "<primitive id='fence' class='stonith' type='fence_dummy'/>"
+        "<primitive id='vm' class='ocf' provider='pacemaker' type='Dummy'>"
+        "<meta_attributes id='m'><nvpair id='n' name='remote-node' value='guest'/></meta_attributes>"
+        "</primitive></resources><constraints/></configuration><status>"
+        "<node_state id='1' uname='a' in_ccm='false' crmd='offline' join='down' expected='member'>"
+        LAST("x", "monitor", "7") "</node_state>"
+        "<node_state id='2' uname='b' in_ccm='true' crmd='online' join='member' expected='member'>"
+        LAST("vm", "monitor", "7") "</node_state>"
+        "<node_state id='guest' uname='guest' remote_node='true' in_ccm='true'>"
+        LAST("x", "start", "0") "</node_state></status></cib>";
+
+    (void)state;
+    for (int quorum = 0; quorum < 2; quorum++) {
+        char text[sizeof(cib)];
+        struct cluster c;
+        bool waits = false;
+
+        snprintf(text, sizeof(text), cib, quorum);
+        decide(&c, text);
+        assert_int_equal(asks_for(&c, "x_start_0"), quorum);
+        xml_foreach(synapse, c.s->graph, "synapse") {
+            if (xml_find(xml_first(synapse, "action_set"), "pseudo_event", "operation", "stonith") != NULL) {
+                xml_foreach(trigger, xml_first(synapse, "inputs"), "trigger") {
+                    waits = waits || xml_find(trigger, "crm_event", "on_node", "a") != NULL;
+                }
+            }
+        }
+        assert_int_equal(waits, quorum);
+        done(&c);
+    }
+}
+
 static void nonsense_is_reported_and_survived(void **state)
 {
     static const char *const inputs[] = {
@@ -534,6 +573,7 @@ int main(void)
         cmocka_unit_test(a_guest_fails_while_a_remote_node_is_away),
         cmocka_unit_test(what_comes_next_waits_until_a_remote_node_is_back),
         cmocka_unit_test(a_service_is_where_it_moved_though_out_of_sight),
+        cmocka_unit_test(a_guest_may_live_on_a_lost_host),
         cmocka_unit_test(a_failure_expires_when_something_was_done_about_it),
         cmocka_unit_test(an_expired_start_revives_no_older_monitor),
         cmocka_unit_test(a_failure_is_known_until_something_can_be_done),
