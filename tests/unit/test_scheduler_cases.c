@@ -366,6 +366,9 @@ static void run(char *command)
     g_free(command);
 }
 
+/* Decided otherwise on purpose: see OTHERWISE in tests/conformance/scheduler.py. */
+static const char *const otherwise[] = {"bundle-capacity-8735.xml", "ticket-guest-614.xml", NULL};
+
 static int unpack(void **state)
 {
     const char *top = getenv("top_srcdir"), *build = getenv("top_builddir");
@@ -385,7 +388,7 @@ static int unpack(void **state)
     assert_non_null(dir);
     names = g_ptr_array_new_with_free_func(g_free);
     while ((entry = readdir(dir)) != NULL) {
-        if (g_str_has_suffix(entry->d_name, ".xml")) {
+        if (g_str_has_suffix(entry->d_name, ".xml") && !g_strv_contains(otherwise, entry->d_name)) {
             g_ptr_array_add(names, g_strndup(entry->d_name, strlen(entry->d_name) - 4));
         }
     }
