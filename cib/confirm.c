@@ -163,9 +163,8 @@ static void deny(xmlNode *reply, const char *why)
     xmlNode *failure;
 
     xml_free(xml_first(reply, "cib_calldata"));
-    failure = xml_add(xml_add(xml_add(reply, "cib_calldata"), "failed"), "failed_update");
-    xml_set(failure, "operation", xml_get(reply, "cib_op"));
-    xml_set(failure, "reason", why);
+    failure = core_failure_new(reply, why);
+    xml_add_taken(xml_add(reply, "cib_calldata"), failure);
     xml_set_int(reply, "cib_rc", -PCMK_ERR_NO_QUORUM);
 }
 
@@ -309,12 +308,10 @@ void confirm_timer(confirm_t *confirm)
 
 static void give_up(confirm_t *confirm, const struct call *call)
 {
-    GHashTableIter iter;
-    gpointer name;
+    g_autofree char **slow = (char **)g_hash_table_get_keys_as_array(call->awaited, NULL);
 
-    for (g_hash_table_iter_init(&iter, call->awaited); g_hash_table_iter_next(&iter, &name, NULL);
-         g_hash_table_iter_init(&iter, call->awaited)) {
-        g_autofree char *node = g_strdup(name);
+    for (char **name = slow; *name != NULL; name++) {
+        g_autofree char *node = g_strdup(*name); /* the table's own is freed on the way */
 
         log_warn("Node %s is slow to write the configuration: changes are acknowledged without it", node);
         stop_awaiting(confirm, node, false);

@@ -44,6 +44,8 @@ struct cib_change core_change_of(const struct cib_op *op, const xmlNode *request
 /* Unless the client wants no reply. */
 void core_reply_to_client(cib_core_t *core, const xmlNode *request, const xmlNode *reply);
 xmlNode *core_reply_new(const xmlNode *request, int rc, xmlNode *output);      /* output is taken */
+/* The output of a reply that tells people why a change failed. */
+xmlNode *core_failure_new(const xmlNode *request, const char *why);
 
 /* Send the whole CIB to all nodes or to the request's sender. */
 int core_sync(cib_core_t *core, const xmlNode *request, bool to_all);

@@ -52,10 +52,9 @@ size_t cib_core_size_after(cib_core_t *core, const xmlNode *request, size_t limi
     return after > limit ? after : 0;
 }
 
-void cib_core_refuse(cib_core_t *core, const xmlNode *request, int rc, const char *why)
+xmlNode *core_failure_new(const xmlNode *request, const char *why)
 {
     const xmlNode *input = cib_request_input(request);
-    XML_AUTO xmlNode *reply = NULL;
     xmlNode *output = xml_new("failed");
     xmlNode *entry = xml_add(output, "failed_update");
 
@@ -63,6 +62,12 @@ void cib_core_refuse(cib_core_t *core, const xmlNode *request, int rc, const cha
     xml_set(entry, "object_type", input != NULL ? xml_name(input) : NULL);
     xml_set(entry, "operation", xml_get(request, "cib_op"));
     xml_set(entry, "reason", why);
-    reply = core_reply_new(request, rc, output);
+    return output;
+}
+
+void cib_core_refuse(cib_core_t *core, const xmlNode *request, int rc, const char *why)
+{
+    XML_AUTO xmlNode *reply = core_reply_new(request, rc, core_failure_new(request, why));
+
     core_reply_to_client(core, request, reply);
 }
