@@ -141,27 +141,10 @@ static void after_probes(pe_sched *s, pe_rsc *container, pe_action *fence)
     }
 }
 
-/* Nobody knows where the container runs, nor can ask that host any more. */
-static bool may_hide(pe_sched *s, pe_node *host, pe_rsc *container)
-{
-    return s->stonith_enabled && host->type != PE_REMOTE && host->unclean && !host->online &&
-           container->running.n == 0 && !pe_known_on(container, host);
-}
-
-static bool can_fence_guest(pe_sched *s, pe_node *n)
-{
-    for (uint32_t i = 0; i < s->nodes.n; i++) {
-        if (may_hide(s, s->nodes.v[i], n->conn->container) && !pe_can_fence(s, s->nodes.v[i])) {
-            return false;
-        }
-    }
-    return pe_can_fence(s, n);
-}
-
 static void after_lost_hosts(pe_sched *s, pe_rsc *container, pe_action *fence)
 {
     for (uint32_t i = 0; i < s->nodes.n; i++) {
-        if (may_hide(s, s->nodes.v[i], container)) {
+        if (pe_may_hide(s, s->nodes.v[i], container)) {
             pe_link(s, pe_fence_action(s, s->nodes.v[i], NULL, false, "node is unclean", false), fence,
                     LF_SEQ);
         }
@@ -217,7 +200,7 @@ static bool handle_node(pe_sched *s, pe_node *n, bool managed, struct plan *p)
     pe_action *a;
 
     if (pe_is_guest(n)) {
-        if (n->reset_needed && managed && can_fence_guest(s, n)) {
+        if (n->reset_needed && managed && pe_can_fence(s, n)) {
             fence_guest(s, n);
         }
         return true;

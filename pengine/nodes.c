@@ -391,7 +391,13 @@ pe_node *pe_best_node(pe_sched *s, const struct pe_node_table *t, pe_node *activ
     return best;
 }
 
-/* A guest is fenced by stopping its container, wherever that runs. */
+bool pe_may_hide(const pe_sched *s, const pe_node *host, const pe_rsc *container)
+{
+    return s->stonith_enabled && host->type != PE_REMOTE && host->unclean && !host->online &&
+           container->running.n == 0 && !pe_known_on(container, host);
+}
+
+/* A guest is fenced by stopping its container, wherever that runs or may run. */
 static bool can_fence_guest(pe_sched *s, pe_node *guest)
 {
     const pe_rsc *container = guest->conn->container;
@@ -403,6 +409,9 @@ static bool can_fence_guest(pe_sched *s, pe_node *guest)
     guest->asked = true;
     for (uint32_t i = 0; can && i < container->running.n; i++) {
         can = container->running.v[i]->online || pe_can_fence(s, container->running.v[i]);
+    }
+    for (uint32_t i = 0; can && i < s->nodes.n; i++) {
+        can = !pe_may_hide(s, s->nodes.v[i], container) || pe_can_fence(s, s->nodes.v[i]);
     }
     guest->asked = false;
     return can;

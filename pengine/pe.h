@@ -246,6 +246,8 @@ void pe_sort_node_list(pe_sched *s, const struct pe_node_table *t, pe_node *acti
 GHashTable *pe_hashed_nodes(pe_sched *s, const struct pe_node_table *t);
 int pe_compare_capacity(const pe_node *a, const pe_node *b);
 bool pe_can_fence(pe_sched *s, pe_node *n);
+/* Nobody knows where the container runs, nor can ask that host any more. */
+bool pe_may_hide(const pe_sched *s, const pe_node *host, const pe_rsc *container);
 static inline bool pe_clean(const pe_node *n)
 {
     return n->online && !n->unclean;

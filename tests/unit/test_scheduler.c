@@ -486,6 +486,7 @@ static void a_guest_may_live_on_a_lost_host(void **state)
         snprintf(text, sizeof(text), cib, quorum);
         decide(&c, text);
         assert_int_equal(asks_for(&c, "x_start_0"), quorum);
+        assert_false(asks_for(&c, "x_stop_0"));
         xml_foreach(synapse, c.s->graph, "synapse") {
             if (xml_find(xml_first(synapse, "action_set"), "pseudo_event", "operation", "stonith") != NULL) {
                 xml_foreach(trigger, xml_first(synapse, "inputs"), "trigger") {
