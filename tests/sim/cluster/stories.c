@@ -690,15 +690,15 @@ static bool split_while_starting(struct world *c)
     return expect(c, c->fencings >= 1, "nobody was fenced");
 }
 
-/* The DC does not run for a while. The next one came back only then and had no status of it, nor had the
- * third. It took the old DC for one that had left in good order, and started elsewhere what ran there. */
+/* The DC does not run for a while. The next one came back only then, and took it for one that had left in
+ * good order. The old DC is in standby, so that no history of a service gives another reason to fence it. */
 static bool lost_unseen_by_the_next_dc(struct world *c)
 {
     struct host *dc = dc_of(c), *next = third(c, dc, NULL), *witness = third(c, dc, next);
     bool known = false;
     uint64_t before;
 
-    admin_move(dc, "single1", dc->name);
+    admin_standby(dc, dc->name, true);
     seconds(c, 60);
     c->chaos = true;                /* the old DC shall not get the next one fenced */
     c->plan.fence_fails = 1000;
