@@ -72,7 +72,7 @@ static void peer_free(remote_peer_t *peer)
     g_free(peer);
 }
 
-/* The connection is over: drop what it asked for. */
+/* The connection is over. Its monitors go on for a host that has taken over, which does not ask again. */
 static void peer_lost(remote_peer_t *peer)
 {
     log_notice("Cleaning up after remote client %s disconnected", peer->name != NULL ? peer->name : peer->id);
@@ -80,11 +80,8 @@ static void peer_lost(remote_peer_t *peer)
     if (peer->provider) {
         remoted_proxy_provider_lost(peer);
     }
-    if (peer->ready) {
-        lrmd_core_client_gone(execd_core(), peer->id);
-        if (peers == NULL) {
-            lrmd_core_drop_all_recurring(execd_core());
-        }
+    if (peer->ready && peers == NULL) {
+        lrmd_core_drop_all_recurring(execd_core());
     }
     peer_free(peer);
     finish_shutdown();

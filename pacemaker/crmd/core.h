@@ -123,6 +123,7 @@ struct crmd_ops {
                     unsigned start_delay_ms, GHashTable *params);
     int (*exec_cancel)(void *arg, const char *node, const char *rsc_id, const char *action,
                        unsigned interval_ms);
+    int (*exec_count_recurring)(void *arg, const char *node);       /* or a negative errno */
     int (*exec_alert)(void *arg, const char *id, const char *path, unsigned timeout_ms, GHashTable *params);
     void (*metadata)(void *arg, unsigned cookie, const struct lrmd_rsc_info *info); /* crmd_metadata_done() */
     /* remote executors: crmd_remote_connected() answers */

@@ -350,6 +350,21 @@ static bool was_restarted(const struct remote_conn *conn)
     return conn->life && conn->last_life && !same_text(conn->life, conn->last_life);
 }
 
+/* An executor ends all monitors with its last connection, and the former host's may have ended before ours
+ * was made. Without their entries the scheduler asks for them again. */
+static void forget_ended_monitors(struct crmd *c, const char *name)
+{
+    g_autofree char *xpath = NULL;
+
+    if (c->ops.exec_count_recurring(c->arg, name) != 0) {
+        return;
+    }
+    xpath = g_strdup_printf(STATE_PATH "//lrm_rsc_op[@interval!='0'][not(contains(@id,'_last_failure_'))]",
+                            name);
+    core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE, NULL, NULL,
+                  NULL);
+}
+
 static void node_effect(struct crmd *c, struct exec_node *node, const struct remote_cmd *cmd)
 {
     if (cmd->rc != OCF_OK || cmd->status != EXEC_DONE) {
@@ -364,6 +379,7 @@ static void node_effect(struct crmd *c, struct exec_node *node, const struct rem
             remote_node_up(c, node->name, node->remote);
         } else {
             set_remote_state(c, node->name, PEER_MEMBER);
+            forget_ended_monitors(c, node->name);
         }
     } else if (strcmp(cmd->action, "stop") == 0) {
         if (node->remote->takeover == TAKEOVER_NONE) {
@@ -812,6 +828,7 @@ void crmd_remote_new_client(crmd_t *c, const char *name)
     }
     if (conn->takeover != TAKEOVER_EXPECTED) {
         log_err("Disconnecting from Pacemaker Remote node %s due to unexpected client takeover", name);
+        moves_save(c, name, NULL, NULL);        /* another part of the cluster may replace its history */
         disconnect(c, node);
         remote_lost(c, name);
         return;

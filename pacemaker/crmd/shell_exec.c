@@ -114,6 +114,15 @@ static int do_cancel(void *arg, const char *node, const char *rsc_id, const char
     return client ? lrmd_cancel(client, rsc_id, action, interval_ms) : -ENOTCONN;
 }
 
+static int do_count_recurring(void *arg, const char *node)
+{
+    lrmd_client_t *client = client_of(arg, node);
+    g_autoptr(GPtrArray) list = NULL;
+    int rc = client ? lrmd_get_recurring(client, NULL, &list) : -ENOTCONN;
+
+    return rc < 0 ? rc : (int)list->len;
+}
+
 static int do_alert(void *arg, const char *id, const char *path, unsigned timeout_ms, GHashTable *params)
 {
     lrmd_client_t *client = client_of(arg, NULL);
@@ -130,6 +139,7 @@ void shell_exec_ops(struct crmd_ops *ops)
     ops->exec_unregister = do_unregister;
     ops->exec_run = do_run;
     ops->exec_cancel = do_cancel;
+    ops->exec_count_recurring = do_count_recurring;
     ops->exec_alert = do_alert;
     ops->metadata = shell_metadata;
 }

@@ -122,6 +122,16 @@ class Remote:
         self.wait_back()
         expect(self.writer_pid() == pid, "the service on the remote node was restarted")
 
+    def still_monitored(self):
+        """The host that has taken the connection over does not ask for the monitor again."""
+        pid = self.writer_pid()
+        self.third.run("kill", "-9", pid.strip())
+        L.wait_until(lambda: self.third.run("cat", "/run/lab-ledger.pid", check=False).stdout.strip()
+                     not in ("", pid.strip()), 60, "the end of the service to be noticed")
+        self.wait_back()
+        self.members[0].run("crm_resource", "--cleanup", "-r", "ledger")
+        self.wait_back()
+
     def carrier_name(self):
         try:
             return self.carrier().name
@@ -208,6 +218,7 @@ class Remote:
     def steps(self):
         steps = [("start", self.start), ("clients on the remote node", self.clients),
                  ("the connection moves", self.connection_moves),
+                 ("its service is still monitored", self.still_monitored),
                  ("power failure of the remote host", self.power_failure)]
         if self.full:
             steps += [("power failure of the member with the connection", self.carrier_dies),

@@ -322,6 +322,14 @@ static int op_ok(void *arg)
     return 0;
 }
 
+/* The scripted executors do not tell. */
+static int op_count_recurring(void *arg, const char *node)
+{
+    (void)arg;
+    (void)node;
+    return -EOPNOTSUPP;
+}
+
 static int op_attr_refresh(void *arg)
 {
     ((struct vnode *)arg)->vc->refreshes++;
@@ -749,6 +757,7 @@ static const struct crmd_ops virtual_ops = {
     .exec_unregister = op_unregister,
     .exec_run = op_run,
     .exec_cancel = op_cancel,
+    .exec_count_recurring = op_count_recurring,
     .exec_alert = op_alert,
     .metadata = op_metadata,
     .sched_connect = op_ok,

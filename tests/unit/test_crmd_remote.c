@@ -545,6 +545,28 @@ static void a_service_is_forgotten_while_it_moves_away(void **state)
     g_hash_table_destroy(params);
 }
 
+/* The history behind it, which alone tells of the move, may lose against that of who has taken it. */
+static void a_move_is_looked_for_when_another_part_takes_the_connection(void **state)
+{
+    static const char target[] = "//node_state[@id='2']//lrm_resource[@id='db']";
+    char *move = action_behind_it("node1", "migrate_to", 0,
+                                  "CRM_meta_migrate_source='far' CRM_meta_migrate_target='node2'");
+    vcluster_t *vc = cluster_of(2);
+
+    (void)state;
+    vc_remote(vc, true);
+    graph_connection(vc, "start", 0);
+    db_is_known_on(vc, "2", "node2");
+    order_beside(vc, move, "monitor", 5000);
+    vc_run(vc, 4000);
+    value_is(vc, 1, target, "type", "Dummy");
+    crmd_remote_new_client(vc_core(vc, 1), "far");
+    vc_run(vc, 1000);
+    value_is(vc, 1, target, "type", NULL);
+    free(move);
+    vc_free(vc);
+}
+
 /* Its monitor was cancelled for that, and tells first that the executor has let go of it. */
 static void a_moving_service_is_not_forgotten_early(void **state)
 {
@@ -737,6 +759,7 @@ int main(void)
         cmocka_unit_test(a_stopped_remote_node_returns),
         cmocka_unit_test(what_a_stopped_connection_leaves),
         cmocka_unit_test(a_service_is_forgotten_while_it_moves_away),
+        cmocka_unit_test(a_move_is_looked_for_when_another_part_takes_the_connection),
         cmocka_unit_test(a_moving_service_is_not_forgotten_early),
         cmocka_unit_test(a_remote_node_is_fenced_that_only_the_configuration_names),
         cmocka_unit_test(what_never_happened_there_is_forgotten),

@@ -296,7 +296,9 @@ void execd_stop(struct daemon *d);
 xmlNode *execd_call(struct host *h, const char *client, const char *op, const xmlNode *data,
                     unsigned options);
 void execd_client_gone(struct host *h, const char *client);
+void execd_last_client_gone(struct host *h);                    /* of a remote node */
 void execd_fencer_lost(struct host *h);
+bool execd_monitors(const struct host *h, const char *rsc);     /* with a recurring operation */
 #define EXECD_LOCAL_CLIENT "crmd"
 
 /* ---- remote.c ---- */

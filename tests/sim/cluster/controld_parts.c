@@ -194,6 +194,19 @@ static int on_run(void *arg, const char *node, const char *rsc, const char *acti
     return exec_call(arg, node, "lrmd_rsc_exec", data, LRMD_OPT_NOTIFY_CHANGES_ONLY, NULL);
 }
 
+static int on_count_recurring(void *arg, const char *node)
+{
+    XML_AUTO xmlNode *reply = NULL;
+    int count = exec_call(arg, node, "lrmd_get_recurring", NULL, LRMD_OPT_NONE, &reply);
+
+    xml_foreach(rsc, reply, "lrmd_rsc") {
+        xml_foreach(op, rsc, "lrmd_rsc_op") {
+            count++;
+        }
+    }
+    return count;
+}
+
 static int on_exec_cancel(void *arg, const char *node, const char *rsc, const char *action,
                           unsigned interval_ms)
 {
@@ -586,6 +599,7 @@ void controld_ops_parts(struct crmd_ops *ops)
     ops->exec_unregister = on_unregister;
     ops->exec_run = on_run;
     ops->exec_cancel = on_exec_cancel;
+    ops->exec_count_recurring = on_count_recurring;
     ops->exec_alert = on_alert;
     ops->metadata = on_metadata;
     ops->sched_connect = on_sched_connect;

@@ -231,9 +231,21 @@ void execd_client_gone(struct host *h, const char *client)
     lrmd_core_client_gone(h->execd->core, client);
 }
 
+void execd_last_client_gone(struct host *h)
+{
+    lrmd_core_drop_all_recurring(h->execd->core);
+}
+
 void execd_fencer_lost(struct host *h)
 {
     lrmd_core_fencer_lost(h->execd->core);
+}
+
+bool execd_monitors(const struct host *h, const char *rsc)
+{
+    const lrmd_rsc_t *found = h->execd != NULL ? lrmd_core_find(h->execd->core, rsc) : NULL;
+
+    return found != NULL && found->recurring != NULL;
 }
 
 /* ---- requests; the client waits for the answer ---- */
@@ -249,6 +261,9 @@ static int perform(struct execd *e, const char *client, const char *op, const xm
     }
     if (strcmp(op, "lrmd_rsc_info") == 0) {
         return lrmd_core_info(e->core, request, reply);
+    }
+    if (strcmp(op, "lrmd_get_recurring") == 0) {
+        return lrmd_core_recurring(e->core, request, reply);
     }
     if (strcmp(op, "lrmd_rsc_exec") == 0) {
         return lrmd_core_exec(e->core, client, request);

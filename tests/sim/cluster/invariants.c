@@ -481,11 +481,31 @@ static const char *rest_of_services(struct world *c)
     return NULL;
 }
 
+/* Nobody would notice the end of a service without a monitor. */
+static const char *rest_of_monitors(struct world *c)
+{
+    for (unsigned i = 0; i < c->n + c->remotes; i++) {
+        GHashTableIter iter;
+        gpointer value;
+
+        g_hash_table_iter_init(&iter, c->host[i].services);
+        while (g_hash_table_iter_next(&iter, NULL, &value)) {
+            const struct service *service = value;
+
+            if (service_active(service) && strcmp(service->name, "extra") != 0
+                && !execd_monitors(&c->host[i], service->name)) {
+                return wrong("%s is not monitored on %s", service->name, c->host[i].name);
+            }
+        }
+    }
+    return NULL;
+}
+
 const char *invariants_rest(struct world *c, bool *moving)
 {
     const char *(*const rests[])(struct world *) = {    /* what takes long to find out comes last */
-        rest_of_daemons, rest_of_controllers, rest_of_remote, rest_of_services, rest_of_attributes,
-        rest_of_histories, rest_of_cibs,
+        rest_of_daemons, rest_of_controllers, rest_of_remote, rest_of_services, rest_of_monitors,
+        rest_of_attributes, rest_of_histories, rest_of_cibs,
     };
 
     *moving = c->sim->now - c->last_scheduler_run < QUIET_US;

@@ -225,6 +225,9 @@ static void connect_now(void *owner, void *data)
                               NULL);
         return;
     }
+    if (remote_router(remote) == NULL) {
+        execd_last_client_gone(remote); /* it has noticed by now */
+    }
     for (unsigned i = 0; i < c->n; i++) {
         struct daemon *other = &c->host[i].daemon[CONTROLD];
 
@@ -249,11 +252,12 @@ static void on_disconnect(void *arg, const char *node)
 {
     struct daemon *d = arg;
     struct host *remote = remote_find(d, node);
+    bool heard = works(remote, d) && passes(remote, d);
 
-    if (works(remote, d) && passes(remote, d)) {
-        execd_client_gone(remote, client_id(d));
-    }
     line_of(remote, d)->client = 0;
+    if (heard && remote_router(remote) == NULL) {
+        execd_last_client_gone(remote);
+    }
 }
 
 static void poked(void *owner, void *data)

@@ -1280,6 +1280,10 @@ static const struct {
      source_is_refreshed_before_it_joins, &moving},
     {"a node that is no longer heard acknowledges no change", 3, change_is_not_heard, &plain},
     {"an acknowledged change outlives the node that was asked", 3, change_outlives_its_node, &plain},
+    {"a service on a remote node is monitored after its connection has moved", 3,
+     monitors_outlast_their_connection, &with_remote},
+    {"a connection ends just before another host takes it over", 3, connection_ends_before_it_is_taken_over,
+     &with_remote},
 };
 
 unsigned stories_count(void)

@@ -32,6 +32,8 @@ bool moves_to_a_guest(struct world *c);
 bool connection_moves_after_a_service(struct world *c);
 bool move_outlasts_two_connections(struct world *c);
 bool refreshed_after_a_service_moved(struct world *c);
+bool monitors_outlast_their_connection(struct world *c);
+bool connection_ends_before_it_is_taken_over(struct world *c);
 bool guest_is_lost(struct world *c);
 bool replica_is_lost(struct world *c);
 

@@ -219,6 +219,41 @@ bool refreshed_after_a_service_moved(struct world *c)
     return fetch(c, third(c, router, NULL));
 }
 
+/* The executor ended the monitors of the host that had given its connection away, and nobody asked again: the
+ * service was unwatched for good (seed 810006715). */
+bool monitors_outlast_their_connection(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *next = third(c, remote_router(remote), NULL);
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    seconds(c, 60);
+    admin_move(dc_of(c), REMOTE_NAME, next->name);
+    seconds(c, 30);
+    return expect(c, remote_router(remote) == next, "the connection did not move") &&
+           expect(c, execd_monitors(remote, "single1"), "the service is not monitored any more");
+}
+
+/* Monitors do end with the last connection. Its controller dies, each time a little later in the move. */
+bool connection_ends_before_it_is_taken_over(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+    bool watched = true;
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    for (unsigned ms = 0; ms < 60 && watched; ms += 3) {
+        struct host *router = not_dc(c);
+
+        admin_move(dc_of(c), REMOTE_NAME, router->name);
+        seconds(c, 60);
+        admin_move(dc_of(c), REMOTE_NAME, dc_of(c)->name);
+        cluster_advance(c, ms * SIM_MS);
+        daemon_kill(daemon_of(router, CONTROLD));
+        seconds(c, 90);
+        watched = execd_monitors(remote, "single1");
+    }
+    return expect(c, watched, "the service is not monitored any more");
+}
+
 /* Once the guest's service runs there, first the guest dies by itself, then with its host. */
 bool guest_is_lost(struct world *c)
 {
