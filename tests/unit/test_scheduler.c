@@ -402,26 +402,39 @@ static void a_failure_is_known_until_something_can_be_done(void **state)
     }
 }
 
-/* The history of the remote node may be old. */
+#define FAILED_START                                                                                         \
+    "<lrm id='2'><lrm_resources><lrm_resource id='far' class='ocf' provider='pacemaker' type='remote'>"      \
+    "<lrm_rsc_op id='far_last_0' operation='start' operation_key='far_start_0' interval='0' op-status='2' "  \
+    "rc-code='1' call-id='5' transition-key='1:1:0:u'/></lrm_resource></lrm_resources></lrm>"
+
+/* The history of the remote node may be old: its connection is yet to be made, or that has failed. */
 static void what_comes_next_waits_until_a_remote_node_is_back(void **state)
 {
     static const char cib[] =
-        "<cib have-quorum='1' dc-uuid='2' validate-with='pacemaker-3.9'><configuration><crm_config/>" NODES
+        "<cib have-quorum='1' dc-uuid='2' validate-with='pacemaker-3.9'><configuration><crm_config>"
+        "<cluster_property_set id='p'><nvpair id='pf' name='start-failure-is-fatal' value='false'/>"
+        "<nvpair id='ps' name='stonith-enabled' value='%s'/></cluster_property_set></crm_config>" NODES
         "<resources><primitive id='f' class='stonith' type='fence_ipmilan'/>"
         "<primitive id='far' class='ocf' provider='pacemaker' type='remote'/>" DUMMY("x") DUMMY("y")
         "</resources><constraints><rsc_order id='o' first='x' then='y'/>"
         "<rsc_location id='lx' rsc='x' node='far' score='INFINITY'/>"
         "<rsc_location id='ly' rsc='y' node='b' score='INFINITY'/></constraints></configuration><status>"
-        UP("2", "b") "<node_state id='far' uname='far' remote_node='true' in_ccm='false'>"
+        "<node_state id='2' uname='b' in_ccm='true' crmd='online' join='member' expected='member'>%s"
+        "</node_state><node_state id='far' uname='far' remote_node='true' in_ccm='false'>"
         "<lrm id='far'><lrm_resources><lrm_resource id='x' class='ocf' provider='pacemaker' type='Dummy'>"
         STARTED("500", "3") "</lrm_resource></lrm_resources></lrm></node_state></status></cib>";
-    struct cluster c;
 
     (void)state;
-    decide(&c, cib);
-    assert_false(asks_for(&c, "x_start_0"));
-    assert_true(waits_for(&c, "y_start_0", "far_start_0"));
-    done(&c);
+    for (int failed = 0; failed < 2; failed++) {
+        char text[sizeof(cib) + sizeof(FAILED_START)];
+        struct cluster c;
+
+        snprintf(text, sizeof(text), cib, failed ? "false" : "true", failed ? FAILED_START : "");
+        decide(&c, text);
+        assert_false(asks_for(&c, "x_start_0"));
+        assert_true(waits_for(&c, "y_start_0", "far_start_0"));
+        done(&c);
+    }
 }
 
 #define MOVED(id, from, to)                                                                                  \
