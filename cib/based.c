@@ -220,6 +220,7 @@ static bool start_core(void)
         return false;
     }
     based.core = cib_core_new(based.node_name, &core_ops, NULL, &based.env, cib, status);
+    cib_core_set_changed_in(based.core, store_ring(based.dir));
     based.confirm = confirm_new(based.node_name, &confirm_ops, NULL);
     cib_core_set_alone(based.core, based.alone);
     options_changed(NULL);

@@ -128,6 +128,11 @@ static int exit_code(int rc)
     }
 }
 
+static int write_now(void)
+{
+    return store_write_in_ring(based.dir, cib_core_cib(based.core), cib_core_changed_in(based.core));
+}
+
 static void start_writer(void);
 
 static gboolean start_wanted(gpointer data)
@@ -206,7 +211,7 @@ static void start_writer(void)
     pid = fork();
     if (pid == 0) {
         /* only files from here on: connections belong to the parent */
-        _exit(exit_code(store_write(based.dir, cib_core_cib(based.core))));
+        _exit(exit_code(write_now()));
     }
     if (pid < 0) {
         write_failed(strerror(errno));
@@ -234,7 +239,7 @@ void based_disk_finish(void)
     if (writer != 0 && waitpid(writer, &status, 0) == writer) {
         wanted = wanted || !WIFEXITED(status) || WEXITSTATUS(status) != 0;
     }
-    if (wanted && based.core != NULL && store_write(based.dir, cib_core_cib(based.core)) != 0) {
+    if (wanted && based.core != NULL && write_now() != 0) {
         log_err("The last changes of the configuration could not be written");
     }
     if (hold_timer != 0) {

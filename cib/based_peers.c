@@ -23,6 +23,15 @@ static void on_message(cluster_t *cluster, peer_t *from, xmlNode *message, void 
     based_serve_if_current();
 }
 
+static void on_ring(cluster_t *cluster, uint64_t ring_seq, void *arg)
+{
+    (void)cluster;
+    (void)arg;
+    if (based.core != NULL) {
+        cib_core_ring_formed(based.core, ring_seq);
+    }
+}
+
 static gboolean all_met(gpointer data)
 {
     (void)data;
@@ -73,7 +82,7 @@ static void on_peer_change(peers_t *peers, enum peer_change what, peer_t *peer, 
 
 int based_peers_start(void)
 {
-    static const cluster_ops_t ops = {.message = on_message, .lost = on_lost};
+    static const cluster_ops_t ops = {.message = on_message, .lost = on_lost, .ring = on_ring};
     int rc = 0;
 
     peers_on_change(based.peers, on_peer_change, NULL);

@@ -320,6 +320,9 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
         core_note_agreed(core, result->config_changed);
     }
     if (must_write(result, replace)) {
+        if (must_write(result, false) || xml_get_true(change->message, "cib_update")) {
+            core_note_ring(core, change->message);
+        }
         core->ops.write(core->arg);
     }
     if (result->patch != NULL && patch_touches(result->patch, "/crm_config")) {
@@ -623,7 +626,7 @@ void cib_core_peer_message(cib_core_t *core, const char *from, xmlNode *message)
         core_reply_to_client(core, message, message);
     } else if (plan.execute && core_is_outdated(core, message)) {
         core_leave_out(core, message);
-    } else if (plan.execute) {
+    } else if (plan.execute && !core_settle_twins(core, message)) {
         execute_for_peer(core, op, message, from, &plan);
     }
 }

@@ -66,6 +66,11 @@ void cib_core_peer_message(cib_core_t *core, const char *from, xmlNode *message)
 void cib_core_peer_joined(cib_core_t *core, const char *node);
 /* How many there are now, ourselves included, whenever that changes. */
 void cib_core_peers_present(cib_core_t *core, unsigned count);
+/* corosync has formed the ring of this number; in its place among the messages. */
+void cib_core_ring_formed(cib_core_t *core, uint64_t ring);
+/* The ring in which most nodes last changed the configuration, 0 = unknown: kept on disk with it. */
+uint64_t cib_core_changed_in(const cib_core_t *core);
+void cib_core_set_changed_in(cib_core_t *core, uint64_t ring);
 /* Just started, and a peer is about to tell what we missed. */
 bool cib_core_awaits_copy(const cib_core_t *core);
 void cib_core_digest_timer(cib_core_t *core);

@@ -21,6 +21,7 @@ struct call {
     unsigned saved;      /* nodes that have it on disk, this one included */
     unsigned reached;    /* nodes that it was sent to, without those that left before they answered */
     bool deserted;       /* some did */
+    bool recounting;     /* half are left: whether the others are back is not known yet */
     char *client_id;     /* with the reply, once the core has given it */
     xmlNode *reply;
     bool sync;
@@ -114,7 +115,8 @@ static char *key_of(const xmlNode *message)
     return g_strdup_printf("%s/%s", client != NULL ? client : "", call != NULL ? call : "");
 }
 
-/* An operation that does nothing for who does not know it. what: "hello", "saved", "unsaved", "overdue". */
+/* An operation that does nothing for who does not know it. what: "hello", "saved", "unsaved", and to
+ * ourselves "overdue", "recount". */
 static void tell(confirm_t *confirm, const char *node, const char *what, const char *key)
 {
     XML_AUTO xmlNode *message = xml_new("cib_command");
@@ -155,7 +157,7 @@ static struct call *find_call(const confirm_t *confirm, const char *key)
 
 static bool waits(const struct call *call)
 {
-    return g_hash_table_size(call->awaited) > 0 && 2 * call->saved <= call->nodes;
+    return call->recounting || (g_hash_table_size(call->awaited) > 0 && 2 * call->saved <= call->nodes);
 }
 
 static void deny(xmlNode *reply, const char *why)
@@ -168,10 +170,13 @@ static void deny(xmlNode *reply, const char *why)
     xml_set_int(reply, "cib_rc", -PCMK_ERR_NO_QUORUM);
 }
 
-/* Half of the nodes may have quorum, by two_node or a quorum device. */
+/* Half of the nodes may have quorum, by two_node or a quorum device. If the others are back already, it was
+ * this half that was away. */
 static void answer(confirm_t *confirm, struct call *call)
 {
-    if (call->deserted && 2 * call->reached < call->nodes) {
+    bool outvoted = 2 * call->reached == call->nodes && confirm->present > call->reached;
+
+    if (call->deserted && (2 * call->reached < call->nodes || outvoted)) {
         log_warn("A change is not acknowledged: it has reached at most %u of %u nodes", call->reached,
                  call->nodes);
         deny(call->reply, "The change is made on this node, but most others were lost before they had it: it "
@@ -206,16 +211,6 @@ static void settle(confirm_t *confirm)
     }
 }
 
-static unsigned count_nodes(const xmlNode *cib)
-{
-    unsigned count = 0;
-
-    xml_foreach(node, xml_first(xml_first(cib, "configuration"), "nodes"), "node") {
-        count += g_strcmp0(xml_get(node, "type"), "remote") != 0;
-    }
-    return count;
-}
-
 static void begin_call(confirm_t *confirm, const xmlNode *request, unsigned nodes)
 {
     struct call *call = g_new0(struct call, 1);
@@ -245,7 +240,7 @@ static void begin_call(confirm_t *confirm, const xmlNode *request, unsigned node
 static bool take_request(confirm_t *confirm, bool own, const xmlNode *request, const xmlNode *cib)
 {
     long long meant_for = 0, options = 0;
-    unsigned nodes = count_nodes(cib);
+    unsigned nodes = core_count_nodes(cib);
     XML_AUTO xmlNode *reply = NULL;
 
     (void)xml_get_int(request, "cib_confirm", &meant_for);
@@ -292,6 +287,10 @@ static void stop_awaiting(confirm_t *confirm, const char *node, bool left)
         if (g_hash_table_remove(call->awaited, node) && left) {
             call->reached--;
             call->deserted = true;
+            if (2 * call->reached == call->nodes) {
+                call->recounting = true; /* who has joined with the same ring is told next */
+                tell(confirm, confirm->own_name, "recount", call->key);
+            }
         }
     }
     g_hash_table_remove(confirm->confirming, node);
@@ -328,7 +327,9 @@ bool confirm_take(confirm_t *confirm, const char *from, const xmlNode *message, 
         return xml_get(message, "cib_confirm") != NULL && take_request(confirm, own, message, cib);
     }
     call = find_call(confirm, xml_get(message, "cib_confirmed_call"));
-    if (own && call != NULL && waits(call)) {
+    if (own && call != NULL && strcmp(what, "recount") == 0) {
+        call->recounting = false;
+    } else if (own && call != NULL && waits(call)) {
         give_up(confirm, call);
     } else if (!own && from != NULL) {
         g_hash_table_add(confirm->confirming, g_strdup(from));

@@ -20,6 +20,8 @@ struct cib_core {
     bool had_quorum;                /* ... if any had: otherwise it is what was on disk */
     char owed_by[256];              /* who is to send us a configuration that has more than that */
     struct cib_version parted;      /* `agreed` when nodes last left: a loss of quorum is told later */
+    uint64_t ring;                  /* number of the present one; 0 = unknown */
+    uint64_t changed_in;            /* that in which most nodes last changed this configuration, likewise */
     unsigned present;               /* active peers, ourselves included */
     struct {
         bool quorate;               /* whether our part had quorum before it met the others ... */
@@ -69,7 +71,23 @@ void core_leave_out(cib_core_t *core, const xmlNode *message);      /* for our c
 void core_compare_later(cib_core_t *core);      /* when changes have ceased */
 void core_compare_if_meeting(cib_core_t *core);
 
+/* The copy that we asked for when we started has come, and is not executed yet. True: it is not to be, for
+ * the later configuration of the two has gone to all. */
+bool core_settle_twins(cib_core_t *core, const xmlNode *message);
+char *core_configuration_digest(const xmlNode *cib);    /* NULL when it has none */
+
+/* ---- core_ring.c ---- */
+
+void core_tell_ring(const cib_core_t *core, xmlNode *message);
+/* The configuration was changed, or replaced by a copy, as that message asks. */
+void core_note_ring(cib_core_t *core, const xmlNode *message);
+/* The message's copy is from a part without quorum, and has another configuration of our epoch: the later
+ * one with its status, under the next epoch. NULL when versions decide, or decide right. */
+xmlNode *core_later_of_twins(cib_core_t *core, const xmlNode *message);
+
 /* ---- core_quorum.c ---- */
+
+unsigned core_count_nodes(const xmlNode *cib);  /* configured cluster nodes */
 
 /* When parts of the cluster meet, the document of either may say at once that there is quorum: this tells who
  * had it before. */

@@ -43,6 +43,16 @@ void core_quorum_init(cib_core_t *core)
     }
 }
 
+unsigned core_count_nodes(const xmlNode *cib)
+{
+    unsigned count = 0;
+
+    xml_foreach(node, xml_first(xml_first(cib, "configuration"), "nodes"), "node") {
+        count += g_strcmp0(xml_get(node, "type"), "remote") != 0;
+    }
+    return count;
+}
+
 /* Only one of two nodes may have quorum alone. */
 static bool is_alone_of_many(const cib_core_t *core)
 {

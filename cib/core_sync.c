@@ -57,6 +57,7 @@ static int send_copy(cib_core_t *core, const xmlNode *request, const xmlNode *ci
     xml_set(message, "digest", digest);
     free(digest);
     core_tell_agreed(core, message);
+    core_tell_ring(core, message);
     xml_add_copy(xml_add(message, "cib_calldata"), cib);
     log_info("Sending our configuration to %s", to_all || requester == NULL ? "all nodes" : requester);
     rc = core->ops.send(core->arg, to_all ? NULL : requester, message);
@@ -164,8 +165,9 @@ int core_answer(cib_core_t *core, const xmlNode *request)
 }
 
 /* What a node had that we missed has come: everybody gets it. */
-static bool take_owed(cib_core_t *core, const char *node, const xmlNode *copy)
+static bool take_owed(cib_core_t *core, const xmlNode *message, const xmlNode *copy)
 {
+    const char *node = xml_get(message, "src");
     XML_AUTO xmlNode *cib = NULL;
 
     if (node == NULL || strcasecmp(core->owed_by, node) != 0) {
@@ -174,8 +176,25 @@ static bool take_owed(cib_core_t *core, const char *node, const xmlNode *copy)
     core->owed_by[0] = '\0';
     cib = core_with_configuration(core, copy);
     core->agreed = cib_version_of(copy, 0);
+    core_note_ring(core, message);
     send_to_all(core, cib);
     return true;
+}
+
+bool core_settle_twins(cib_core_t *core, const xmlNode *message)
+{
+    XML_AUTO xmlNode *cib = NULL;
+
+    if (!core->awaits_copy || !xml_get_true(message, "cib_update")
+        || !core_is_me(core, xml_get(message, "cib_isreplyto"))) {
+        return false;
+    }
+    cib = core_later_of_twins(core, message);
+    if (cib != NULL) {
+        core->owed_by[0] = '\0';
+        send_to_all(core, cib);
+    }
+    return cib != NULL;
 }
 
 static bool same_epoch(const struct cib_version *a, const struct cib_version *b)
@@ -209,7 +228,7 @@ void core_copy_came(cib_core_t *core, const xmlNode *message, int rc)
         core->awaits_copy = false;
         return;
     }
-    if (!core_is_me(core, xml_get(message, "cib_isreplyto")) || take_owed(core, from, copy)
+    if (!core_is_me(core, xml_get(message, "cib_isreplyto")) || take_owed(core, message, copy)
         || has_authority(core, copy)) {
         return;         /* what somebody else asked for says nothing, and a primary overrules us */
     }
@@ -296,9 +315,9 @@ static void remember_own(cib_core_t *core, const xmlNode *request, const char *d
     }
 }
 
-static char *configuration_digest(const cib_core_t *core)
+char *core_configuration_digest(const xmlNode *cib)
 {
-    const xmlNode *configuration = xml_first(core->cib, "configuration");
+    const xmlNode *configuration = xml_first(cib, "configuration");
 
     return configuration != NULL ? xml_digest_v2(configuration, true) : NULL;
 }
@@ -316,7 +335,7 @@ xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request)
     xml_copy_attrs(copy, core->cib);
     xml_set(copy, "have-quorum", core_is_quorate(core) ? "1" : "0");
     if (!core_is_quorate(core)) {
-        g_autofree char *configuration = configuration_digest(core);
+        g_autofree char *configuration = core_configuration_digest(core->cib);
 
         xml_set(response, "cib_configuration_digest", configuration);
         core_tell_parted(core, response);
@@ -352,7 +371,7 @@ static bool is_tied(const cib_core_t *core, const xmlNode *response, const struc
     if (theirs == NULL || !core->pinged.quorate || !same_epoch(&core->pinged.version, other)) {
         return false;
     }
-    ours = configuration_digest(core);
+    ours = core_configuration_digest(core->cib);
     return g_strcmp0(ours, theirs) != 0;
 }
 

@@ -19,6 +19,7 @@
 #include "pacemaker/common/results.h"
 
 #define DIGEST_LENGTH 32
+#define RING_COMMENT "<!-- last changed in ring "
 #define MAX_BACKUP_CANDIDATES 1000u
 
 /* ---- reading ---- */
@@ -309,10 +310,22 @@ static int put_in_place(const char *dir, const char *temp, const char *temp_sign
     return sync_dir(dir) == 0 ? 0 : -PCMK_ERR_CIB_SAVE;
 }
 
-static int write_new(const char *dir, const xmlNode *cib, const char *file, const char *signature)
+/* The comment is outside the document: no schema, digest or earlier version sees it. */
+static char *file_text(const xmlNode *content, uint64_t ring)
+{
+    char *document = xml_text_pretty(content);
+    char *text = ring == 0 ? g_strdup(document)
+                           : g_strdup_printf("%s" RING_COMMENT "%" G_GUINT64_FORMAT " -->\n", document, ring);
+
+    free(document);
+    return text;
+}
+
+static int write_new(const char *dir, const xmlNode *cib, uint64_t ring, const char *file,
+                     const char *signature)
 {
     XML_AUTO xmlNode *content = file_content(cib);
-    char *text = xml_text_pretty(content), *digest = xml_digest_v1(content, false, false);
+    char *text = file_text(content, ring), *digest = xml_digest_v1(content, false, false);
     char *temp = NULL, *temp_signature = NULL;
     int rc = write_temp(dir, text, &temp);
 
@@ -330,7 +343,7 @@ static int write_new(const char *dir, const xmlNode *cib, const char *file, cons
             unlink(temp_signature);
         }
     }
-    free(text);
+    g_free(text);
     free(digest);
     g_free(temp);
     g_free(temp_signature);
@@ -338,6 +351,11 @@ static int write_new(const char *dir, const xmlNode *cib, const char *file, cons
 }
 
 int store_write(const char *dir, const xmlNode *cib)
+{
+    return store_write_in_ring(dir, cib, 0);
+}
+
+int store_write_in_ring(const char *dir, const xmlNode *cib, uint64_t ring)
 {
     char *file = g_strconcat(dir, "/cib.xml", NULL), *signature = g_strconcat(file, ".sig", NULL);
     mode_t mask = umask(026);
@@ -348,7 +366,7 @@ int store_write(const char *dir, const xmlNode *cib)
         log_err("%s was manually modified while the cluster was active: not replacing it", file);
         rc = -PCMK_ERR_CIB_MODIFIED;
     } else {
-        rc = write_new(dir, cib, file, signature);
+        rc = write_new(dir, cib, ring, file, signature);
     }
     umask(mask);
     g_free(file);
@@ -564,6 +582,20 @@ int store_load(const char *dir, xmlNode **cib)
     g_free(file);
     g_free(signature);
     return rc;
+}
+
+uint64_t store_ring(const char *dir)
+{
+    g_autofree char *file = g_strconcat(dir, "/cib.xml", NULL);
+    size_t length = 0;
+    int rc;
+    g_autofree char *text = read_text(file, &length, &rc);
+    const char *end = text != NULL ? g_strrstr(text, "</cib>") : NULL;
+    const char *comment = end != NULL ? strstr(end, RING_COMMENT) : NULL;
+    char *rest = NULL;
+    gint64 ring = comment != NULL ? g_ascii_strtoll(comment + strlen(RING_COMMENT), &rest, 10) : 0;
+
+    return ring > 0 && ring < G_MAXINT64 && g_str_has_prefix(rest, " -->") ? (uint64_t)ring : 0;
 }
 
 bool store_is_live(const char *path)

@@ -6,6 +6,7 @@
 #define CIB_STORE_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include "pacemaker/common/xml.h"
 
 #define CIB_DIR LOCALSTATEDIR "/lib/pacemaker/cib"
@@ -20,6 +21,11 @@ int store_read(const char *file, xmlNode **cib);
 /* Write cib as dir/cib.xml, keeping the present version as a backup. 0; -PCMK_ERR_CIB_MODIFIED: the present
  * file was changed by somebody else, nothing was written; -PCMK_ERR_CIB_BACKUP, -PCMK_ERR_CIB_SAVE. */
 int store_write(const char *dir, const xmlNode *cib);
+
+/* The same, with a comment after the document: the ring in which it was last changed, unless that is 0. */
+int store_write_in_ring(const char *dir, const xmlNode *cib, uint64_t ring);
+/* What dir/cib.xml says of that, or 0. */
+uint64_t store_ring(const char *dir);
 
 /* What to start with: the file, or after damage (which is set aside as cib.auto.*) the newest good backup;
  * *cib is NULL when there is none. 0, or -EACCES when file or directory belong to another user than the

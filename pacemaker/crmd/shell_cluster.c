@@ -35,7 +35,7 @@ static void on_quorum(cluster_t *cluster, bool quorate, uint64_t ring_seq, void 
 
 static int do_connect(void *arg)
 {
-    static const cluster_ops_t ops = {on_message, on_lost, on_quorum};
+    static const cluster_ops_t ops = {.message = on_message, .lost = on_lost, .quorum = on_quorum};
     struct shell *shell = arg;
     peer_t *self;
     int rc = 0;

@@ -82,6 +82,8 @@ class Scenario:
         change("by-most")
         expect(any("by-most" in h.out("cat", "/var/lib/pacemaker/cib/cib.xml")
                    for h in (self.two, self.three)), "the change is on one disk only")
+        expect("</cib>\n<!-- last changed in ring " in self.one.out("cat", "/var/lib/pacemaker/cib/cib.xml"),
+               "the file does not name the ring")
         signal_peers("-STOP")
         try:
             change("by-one")

@@ -197,8 +197,25 @@ static void one_of_two_goes_on(void **state)
     (void)state;
     cluster_of(2, 2, 2);
     asks("a", "resources", true);
+    confirm_peers_present(confirm, 1);
     confirm_peer_left(confirm, "n2");
+    story_is("recount to n1;");
+    hears("n1", "recount", "a/1");
     story_is("reply 0 to a;");
+}
+
+/* It did not run for a while, and learns at once that the other had left and is back (seed 814021866). */
+static void one_of_two_that_was_away_says_so(void **state)
+{
+    (void)state;
+    cluster_of(2, 2, 2);
+    asks("a", "resources", true);
+    confirm_peers_present(confirm, 1);
+    confirm_peer_left(confirm, "n2");
+    confirm_peers_present(confirm, 2);
+    confirm_peer_joined(confirm, "n2");
+    hears("n1", "recount", "a/1");
+    story_is("recount to n1;hello to n2;reply -202 to a;");
 }
 
 static void a_slow_peer_is_waited_for_once(void **state)
@@ -254,6 +271,7 @@ int main(void)
         cmocka_unit_test_teardown(a_node_that_was_cut_off_says_so, teardown),
         cmocka_unit_test_teardown(a_change_for_most_is_not_made_by_few, teardown),
         cmocka_unit_test_teardown(one_of_two_goes_on, teardown),
+        cmocka_unit_test_teardown(one_of_two_that_was_away_says_so, teardown),
         cmocka_unit_test_teardown(a_slow_peer_is_waited_for_once, teardown),
         cmocka_unit_test_teardown(peers_hear_what_became_of_their_changes, teardown),
     };

@@ -325,6 +325,23 @@ static void test_directory_missing(void **state)
     assert_true(store_write("/nonexistent/cib", cib) < 0);
 }
 
+/* A file without it, as earlier versions and the original write them, is as good. */
+static void the_ring_is_kept_with_the_document(void **state)
+{
+    XML_AUTO xmlNode *cib = cib_empty(7);
+
+    (void)state;
+    assert_int_equal(store_ring(dir), 0);
+    write_epoch(6);
+    assert_int_equal(store_ring(dir), 0);
+    assert_int_equal(store_write_in_ring(dir, cib, 5000000000), 0);
+    assert_int_equal(loaded_epoch(), 7);
+    assert_int_equal(store_ring(dir), 5000000000);
+    write_epoch(8);
+    assert_int_equal(loaded_epoch(), 8);
+    assert_int_equal(store_ring(dir), 0);
+}
+
 #define store_test(function) cmocka_unit_test_setup_teardown(function, setup, teardown)
 
 int main(void)
@@ -343,6 +360,7 @@ int main(void)
         store_test(test_write_cut_between_renames),
         store_test(test_write_cut_and_new_signature_lost),
         store_test(test_writer_killed_at_any_moment),
+        store_test(the_ring_is_kept_with_the_document),
         store_test(test_directory_missing),
     };
 

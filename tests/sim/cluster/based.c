@@ -41,7 +41,7 @@ struct based {
     task_id digest_timer, confirm_timer;
     bool in_event, wanted, writing;
     bool leaving;
-    uint64_t event_start, changes, in_writer;
+    uint64_t event_start, changes, in_writer, ring_in_writer;
     GQueue held;
     GHashTable *calls;              /* client text:id -> struct pending_call */
     int next_call;
@@ -171,6 +171,7 @@ static void written(void *owner, void *data)
 
     xml_free(d->host->disk);
     d->host->disk = *image;
+    d->host->disk_ring = b->ring_in_writer;
     *image = NULL;
     b->writing = false;
     while ((held = g_queue_peek_head(&b->held)) != NULL && held->change <= b->in_writer) {
@@ -213,6 +214,7 @@ static void start_writer(struct daemon *d)
     b->wanted = false;
     b->writing = true;
     b->in_writer = b->changes;
+    b->ring_in_writer = cib_core_changed_in(b->core);
     *image = image_of(cib_core_cib(b->core));
     daemon_task(d, WRITE_MIN_US + sim_below(d->host->cluster->sim, WRITE_SPREAD_US + slow_ms * SIM_MS),
                 written, image, free_image);
@@ -410,6 +412,7 @@ static void begin(void *owner, void *data)
     note(d->host, "its disk holds CIB %s.%s.%s", xml_get(d->host->disk, "admin_epoch"),
          xml_get(d->host->disk, "epoch"), xml_get(d->host->disk, "num_updates"));
     b->core = cib_core_new(d->host->name, &ops, d, &b->env, load(d->host), 0);
+    cib_core_set_changed_in(b->core, d->host->disk_ring);
     b->confirm = confirm_new(d->host->name, &confirm_ops, d);
     on_write(d);
     daemon_task(d, COPY_LIMIT_US, serve_anyway, NULL, NULL);
@@ -505,6 +508,7 @@ void based_terminate(struct daemon *d)
     if (b->core != NULL && (b->wanted || b->writing)) {
         xml_free(d->host->disk);
         d->host->disk = image_of(cib_core_cib(b->core));
+        d->host->disk_ring = cib_core_changed_in(b->core);
     }
     if (b->core == NULL || peers_active_count(d->peers) < 2 || cib_core_leave(b->core) != 0) {
         daemon_exit_soon(d, CRM_EX_OK);
@@ -514,6 +518,13 @@ void based_terminate(struct daemon *d)
 }
 
 /* ---- events ---- */
+
+void based_ring(struct daemon *d, uint64_t ring)
+{
+    if (d->host->based->core != NULL) {
+        cib_core_ring_formed(d->host->based->core, ring);
+    }
+}
 
 void based_message(struct daemon *d, peer_t *from, xmlNode *msg)
 {

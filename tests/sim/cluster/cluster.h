@@ -112,7 +112,8 @@ struct host {
     struct fenced_shell *fenced;
     int scheduler_transition;
     GHashTable *services;           /* name -> struct service; what really runs here */
-    xmlNode *disk;                  /* cib.xml as a restart would find it */
+    xmlNode *disk;                  /* cib.xml as a restart would find it ... */
+    uint64_t disk_ring;             /* ... and the ring that it names */
     char container[24];             /* of a guest's: the service that it is; empty: a machine */
     struct remote_line line[HOSTS_MAX];     /* of a remote node's */
 
@@ -261,6 +262,7 @@ void group_quorum(struct sim *s, struct sim_node *n, bool quorate, const uint32_
 void based_start(struct daemon *d);
 void based_stop(struct daemon *d);
 void based_terminate(struct daemon *d);     /* SIGTERM */
+void based_ring(struct daemon *d, uint64_t ring);
 void based_message(struct daemon *d, peer_t *from, xmlNode *msg);
 const xmlNode *based_cib(struct host *h);   /* NULL: does not run */
 

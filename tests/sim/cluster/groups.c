@@ -136,9 +136,19 @@ static void on_change(void *ctx, struct cpg_conn *conn, const struct cpg_change 
     daemon_post(conn->user, COROSYNC, take_change, l, g_free);
 }
 
+static void take_ring(void *owner, void *data)
+{
+    based_ring(owner, *(const uint64_t *)data);
+}
+
 static void on_totem_conf(void *ctx, struct cpg_conn *conn, const struct totem_ring *ring,
                           const uint32_t *members, size_t count)
 {
+    struct daemon *d = conn->user;
+
+    if (d->part == BASED) {
+        daemon_post(d, COROSYNC, take_ring, g_memdup2(&ring->seq, sizeof ring->seq), g_free);
+    }
 }
 
 static int on_send(void *ctx, const struct iovec *iov, unsigned n_iov)
@@ -233,7 +243,8 @@ static void ask_to_join(struct daemon *d)
 
     name.length = (uint32_t)strlen(handlers[d->part].group) + 1;
     memcpy(name.value, handlers[d->part].group, name.length);
-    d->asked = cpg_conn_join(d->host->node->cpg, &d->conn, &name, (uint32_t)d->pid, 0) == CS_OK;
+    d->asked = cpg_conn_join(d->host->node->cpg, &d->conn, &name, (uint32_t)d->pid,
+                             CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF) == CS_OK;
 }
 
 /* Everything a daemon wants of corosync goes in order; while services synchronise corosync takes nothing. */

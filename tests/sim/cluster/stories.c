@@ -1284,6 +1284,8 @@ static const struct {
      monitors_outlast_their_connection, &with_remote},
     {"a connection ends just before another host takes it over", 3, connection_ends_before_it_is_taken_over,
      &with_remote},
+    {"an acknowledged change has the epoch of one that only one node wrote", 3, two_changes_have_one_epoch,
+     &unfenced},
 };
 
 unsigned stories_count(void)

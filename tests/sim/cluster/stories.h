@@ -19,6 +19,7 @@ bool fetch(struct world *c, struct host *to);
 
 bool change_is_not_heard(struct world *c);
 bool change_outlives_its_node(struct world *c);
+bool two_changes_have_one_epoch(struct world *c);
 
 /* ---- stories_remote.c ---- */
 
