@@ -184,6 +184,7 @@ static void play_round(struct attempt *a, bool first)
         .duration = duration,
         .can_fence = can_fence,
         .delete_histories = true,
+        .ends_at_connections = true,
         .arg = a,
     };
     GArray *bans = g_array_new(FALSE, FALSE, sizeof(struct ban));

@@ -190,6 +190,12 @@ static bool deletes(struct run *run, const xmlNode *action, const char *task, co
     return false;
 }
 
+static bool starts_connection(const xmlNode *rsc, const char *task)
+{
+    return strcmp(task, "start") == 0 && g_strcmp0(xml_get(rsc, "provider"), "pacemaker") == 0 &&
+           g_strcmp0(xml_get(rsc, "type"), "remote") == 0;
+}
+
 static bool resource_action(struct run *run, xmlNode *action)
 {
     const struct pe_simulation *sim = run->sim;
@@ -244,14 +250,23 @@ static bool resource_action(struct run *run, xmlNode *action)
         pretend_failure(run, action, &entry, failing);
     }
     sim_add_history(&entry);
-    return rc < 0;
+    return rc < 0 && !(sim->ends_at_connections && starts_connection(rsc, task));
+}
+
+static void record_fencing(struct run *run, const xmlNode *action, const char *node)
+{
+    xmlNode *state = sim_touch_node(run->sim->cib, node, xml_get(action, "on_node_uuid"),
+                                    run->sim->add_nodes);
+
+    sim_node_lost(state);
+    sim_index_forget(run->index);
+    xml_set(state, "crm-debug-origin", "simulate_fencing_action");
 }
 
 /* False: nobody can do it. */
 static bool fence(struct run *run, xmlNode *action)
 {
     const char *op = attribute(action, "CRM_meta_stonith_action"), *node = xml_get(action, "on_node");
-    xmlNode *state;
 
     if (node != NULL && run->sim->can_fence != NULL && !run->sim->can_fence(run->sim->arg, node)) {
         return false;
@@ -260,10 +275,7 @@ static bool fence(struct run *run, xmlNode *action)
     if (op == NULL || node == NULL || strcmp(op, "on") == 0) {
         return true;
     }
-    state = sim_touch_node(run->sim->cib, node, xml_get(action, "on_node_uuid"), run->sim->add_nodes);
-    sim_node_lost(state);
-    sim_index_forget(run->index);
-    xml_set(state, "crm-debug-origin", "simulate_fencing_action");
+    record_fencing(run, action, node);
     return true;
 }
 
@@ -273,6 +285,9 @@ static bool execute(struct run *run, xmlNode *action)
 
     if (xml_is(action, "pseudo_event")) {
         tell(run, PE_EVENT_PSEUDO, xml_get(action, "operation_key"), node, NULL, 0);
+        if (run->sim->ends_at_connections && node != NULL && g_strcmp0(task, "stonith") == 0) {
+            record_fencing(run, action, node);      /* of a guest: the next decision must know it empty */
+        }
         return true;
     }
     if (xml_is(action, "rsc_op")) {

@@ -39,6 +39,8 @@ struct pe_simulation {
     /* histories of resources and cancelled operations are deleted when they are to be; else they stay, as in
      * the reference's simulation */
     bool delete_histories;
+    /* what waits for the start of a remote node's connection is left undone: a DC decides anew then */
+    bool ends_at_connections;
     /* how long an action of a resource takes, in ms; NULL: no time */
     uint32_t (*duration)(void *arg, const char *rsc, const char *task);
     /* whether that node can be fenced, else all that waits for it waits for ever; NULL: each can */
