@@ -289,12 +289,12 @@ static bool patch_touches(const xmlNode *patch, const char *part)
     return false;
 }
 
-/* Must the result go to disk? The reference does not count a modification that only creates as a change of
+/* Such a result must go to disk. The reference does not count a modification that only creates as a change of
  * the configuration, and neither do we since all copies must count alike; but it must survive a power
  * failure. */
-static bool must_write(const struct cib_result *result, bool replace)
+static bool changes_configuration(const struct cib_result *result)
 {
-    return result->config_changed || replace
+    return result->config_changed
         || (result->patch != NULL && patch_touches(result->patch, "/cib/configuration"));
 }
 
@@ -302,7 +302,7 @@ static bool must_write(const struct cib_result *result, bool replace)
 static void activate(cib_core_t *core, const struct cib_change *change, struct cib_result *result,
                      unsigned *refreshed)
 {
-    bool replace = strcmp(change->op, CIB_OP_REPLACE) == 0;
+    bool replace = strcmp(change->op, CIB_OP_REPLACE) == 0, configured = changes_configuration(result);
 
     if (replace && result->patch != NULL && result->in_place) {
         *refreshed = CIB_CHANGED_STATUS;
@@ -319,10 +319,10 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
     if (!replace) {
         core_note_agreed(core, result->config_changed);
     }
-    if (must_write(result, replace)) {
-        if (must_write(result, false) || xml_get_true(change->message, "cib_update")) {
-            core_note_ring(core, change->message);
-        }
+    if (configured || (replace && xml_get_true(change->message, "cib_update"))) {
+        core_note_ring(core, change->message);
+    }
+    if (configured || replace) {
         core->ops.write(core->arg);
     }
     if (result->patch != NULL && patch_touches(result->patch, "/crm_config")) {

@@ -74,6 +74,7 @@ void core_compare_if_meeting(cib_core_t *core);
 /* The copy that we asked for when we started has come, and is not executed yet. True: it is not to be, for
  * the later configuration of the two has gone to all. */
 bool core_settle_twins(cib_core_t *core, const xmlNode *message);
+bool core_same_epoch(const struct cib_version *a, const struct cib_version *b);
 char *core_configuration_digest(const xmlNode *cib);    /* NULL when it has none */
 
 /* ---- core_ring.c ---- */

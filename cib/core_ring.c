@@ -71,8 +71,8 @@ xmlNode *core_later_of_twins(cib_core_t *core, const xmlNode *message)
         return NULL;
     }
     theirs = cib_version_of(copy, 0);
-    if (own.admin_epoch != theirs.admin_epoch || own.epoch != theirs.epoch ||
-        (!ours_counts && theirs.num_updates >= own.num_updates) || !configurations_differ(core->cib, copy)) {
+    if (!core_same_epoch(&own, &theirs) || (!ours_counts && theirs.num_updates >= own.num_updates) ||
+        !configurations_differ(core->cib, copy)) {
         return NULL;
     }
     log_warn("Node %s has another configuration of epoch %lld.%lld: %s is the later one, the other is undone",

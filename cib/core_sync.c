@@ -197,7 +197,7 @@ bool core_settle_twins(cib_core_t *core, const xmlNode *message)
     return cib != NULL;
 }
 
-static bool same_epoch(const struct cib_version *a, const struct cib_version *b)
+bool core_same_epoch(const struct cib_version *a, const struct cib_version *b)
 {
     return a->admin_epoch == b->admin_epoch && a->epoch == b->epoch;
 }
@@ -207,7 +207,7 @@ static bool has_authority(const cib_core_t *core, const xmlNode *copy)
 {
     struct cib_version own = cib_version_of(core->cib, 0), other = cib_version_of(copy, 0);
 
-    return xml_get_true(copy, "have-quorum") && same_epoch(&own, &other);
+    return xml_get_true(copy, "have-quorum") && core_same_epoch(&own, &other);
 }
 
 void core_copy_came(cib_core_t *core, const xmlNode *message, int rc)
@@ -368,7 +368,7 @@ static bool is_tied(const cib_core_t *core, const xmlNode *response, const struc
     const char *theirs = xml_get(response, "cib_configuration_digest");
     g_autofree char *ours = NULL;
 
-    if (theirs == NULL || !core->pinged.quorate || !same_epoch(&core->pinged.version, other)) {
+    if (theirs == NULL || !core->pinged.quorate || !core_same_epoch(&core->pinged.version, other)) {
         return false;
     }
     ours = core_configuration_digest(core->cib);
@@ -387,7 +387,7 @@ static void settle_difference(cib_core_t *core, const char *node, const xmlNode 
     bool quorate = xml_get_true(remote, "have-quorum");
     bool rivals = xml_get_true(response, "cib_current") && quorate != core->pinged.quorate
                   && !core_parted_later(response, &own);
-    bool overruled = newer && core->pinged.quorate && (rivals || same_epoch(&own, &other));
+    bool overruled = newer && core->pinged.quorate && (rivals || core_same_epoch(&own, &other));
 
     if (rivals && quorate && !newer) {
         return;         /* its primary overrules us */

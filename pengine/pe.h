@@ -263,6 +263,7 @@ bool pe_unpack_bundle(pe_sched *s, pe_rsc *r);
 pe_rsc *pe_clone_instance(pe_sched *s, pe_rsc *clone);
 void pe_unpack_resources(pe_sched *s);
 void pe_unpack_remote_nodes(pe_sched *s);
+bool pe_is_connection_xml(const xmlNode *xml);      /* a primitive of ocf:pacemaker:remote */
 xmlNode *pe_make_connection_xml(pe_sched *s, const char *name, const char *container, const char *migratable,
                                 const char *managed, const char *start_timeout, const char *server,
                                 const char *port);

@@ -94,7 +94,7 @@ static void read_guest(xmlNode *primitive, struct guest *g)
     }
 }
 
-static bool is_connection_xml(const xmlNode *xml)
+bool pe_is_connection_xml(const xmlNode *xml)
 {
     const char *class = xml_get(xml, "class"), *provider = xml_get(xml, "provider"),
                *type = xml_get(xml, "type");
@@ -142,7 +142,7 @@ void pe_unpack_remote_nodes(pe_sched *s)
     uint32_t n = 0, cap = 0;
 
     xml_foreach(xml, s->priv->resources, NULL) {
-        if (is_connection_xml(xml)) {       /* a template of connections makes a node of its name, too */
+        if (pe_is_connection_xml(xml)) {       /* a template of connections makes a node of its name, too */
             need_node(s, xml_id(xml));
         } else if (xml_is(xml, "primitive")) {
             unpack_guest(s, xml, &n, &cap);

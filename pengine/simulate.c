@@ -190,12 +190,6 @@ static bool deletes(struct run *run, const xmlNode *action, const char *task, co
     return false;
 }
 
-static bool starts_connection(const xmlNode *rsc, const char *task)
-{
-    return strcmp(task, "start") == 0 && g_strcmp0(xml_get(rsc, "provider"), "pacemaker") == 0 &&
-           g_strcmp0(xml_get(rsc, "type"), "remote") == 0;
-}
-
 static bool resource_action(struct run *run, xmlNode *action)
 {
     const struct pe_simulation *sim = run->sim;
@@ -250,7 +244,7 @@ static bool resource_action(struct run *run, xmlNode *action)
         pretend_failure(run, action, &entry, failing);
     }
     sim_add_history(&entry);
-    return rc < 0 && !(sim->ends_at_connections && starts_connection(rsc, task));
+    return rc < 0 && !(sim->ends_at_connections && strcmp(task, "start") == 0 && pe_is_connection_xml(rsc));
 }
 
 static void record_fencing(struct run *run, const xmlNode *action, const char *node)
