@@ -56,16 +56,7 @@ unsigned core_count_nodes(const xmlNode *cib)
 /* Only one of two nodes may have quorum alone. */
 static bool is_alone_of_many(const cib_core_t *core)
 {
-    const xmlNode *nodes = xml_first(xml_first(core->cib, "configuration"), "nodes");
-    unsigned count = 0;
-
-    if (core->present >= 2) {
-        return false;
-    }
-    xml_foreach(node, nodes, "node") {
-        count++;
-    }
-    return count > 2;
+    return core->present < 2 && core_count_nodes(core->cib) > 2;
 }
 
 /* What the document says of quorum is what its DC said last. */

@@ -670,6 +670,39 @@ static void test_what_a_lost_dc_said_of_quorum_does_not_count(void **state)
     n1_compares_and_has_the_resource();
 }
 
+/* A remote node with a permanent attribute stands among the nodes, but has no vote: n1 is one of two, and
+ * keeps quorum when n2 leaves. */
+static void test_a_remote_node_does_not_take_the_quorum_of_a_pair(void **state)
+{
+    (void)state;
+    request(0, CIB_OP_PRIMARY, NULL, NULL, NULL);
+    request(1, CIB_OP_PRIMARY, NULL, NULL, NULL);
+    request(0, CIB_OP_MODIFY, "cib", "<cib have-quorum='1'/>", NULL);
+    request(0, CIB_OP_CREATE, "nodes", "<node id='1' uname='n1'/>", NULL);
+    request(0, CIB_OP_CREATE, "nodes", "<node id='2' uname='n2'/>", NULL);
+    request(0, CIB_OP_CREATE, "nodes", "<node id='far' uname='far' type='remote'/>", NULL);
+    deliver();
+    cib_core_peers_present(nodes[0].core, 2);
+    cib_core_peers_present(nodes[0].core, 1);
+    cut[1] = cut[2] = true;
+    request(0, CIB_OP_CREATE, "resources", "<primitive id='a'/>", NULL);
+    deliver();
+    cut[0] = true;
+    cut[1] = cut[2] = false;
+    request(1, CIB_OP_MODIFY, "cib", "<cib have-quorum='0'/>", NULL);
+    request(1, CIB_OP_CREATE, "resources", "<primitive id='b'/>", NULL);
+    request(1, CIB_OP_CREATE, "resources", "<primitive id='c'/>", NULL);
+    deliver();
+    cut[0] = false;
+    cib_core_peers_present(nodes[0].core, 2);
+    for (int i = 0; i < 2; i++) {
+        cib_core_digest_timer(nodes[i].core);
+        deliver();
+    }
+    expect_equal_copies();
+    assert_string_equal(xml_id(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4)), "a");
+}
+
 /* Both others were alone. n2 comes to n1, which gives them quorum, and n3 a moment later. */
 static void test_a_part_with_new_quorum_counts(void **state)
 {
@@ -1113,6 +1146,7 @@ int main(void)
         story_test(test_what_has_quorum_since_does_not_count),
         story_test(test_what_had_quorum_long_ago_does_not_count),
         story_test(test_what_a_lost_dc_said_of_quorum_does_not_count),
+        story_test(test_a_remote_node_does_not_take_the_quorum_of_a_pair),
         story_test(test_a_part_with_new_quorum_counts),
         story_test(test_a_newcomer_had_quorum),
         story_test(test_its_own_copy_gives_a_primary_no_quorum),
