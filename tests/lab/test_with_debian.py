@@ -79,6 +79,29 @@ class Mix:
         L.wait_until(lambda: sizes()["ours"] <= 0.36 * sizes()["debian"], 60,
                      lambda: "about a third, have %s kB" % sizes())
 
+    def stored_by_ours(self):
+        """Debian's node, alone and with no other copy, starts from the file that one of ours wrote."""
+        ours, debian = self.c.hosts[0], self.c.hosts[2]
+        folder = "/var/lib/pacemaker/cib"
+        ours.run("crm_attribute", "-n", "stored-by", "-v", "ours")
+        files = {name: ours.read(folder + "/" + name) for name in ("cib.xml", "cib.xml.sig")}
+        expect("<!-- last changed in ring " in files["cib.xml"], "the file does not name the ring")
+        for h in self.c.hosts:
+            h.power_off()
+        debian.boot()
+        debian.sh("systemctl stop pacemaker && rm %s/*" % folder)
+        for name, text in files.items():
+            debian.write(folder + "/" + name, text)
+        debian.run("chown", "-R", "hacluster:haclient", folder)
+        self.c.start_stack([debian])
+        L.wait_until(lambda: debian.run("crm_attribute", "-q", "-G", "-n", "stored-by",
+                                        check=False).stdout.strip() == "ours", 60, "the stored option")
+        for h in self.c.hosts[:2]:
+            h.boot()
+        self.c.start_stack(self.c.hosts[:2])
+        self.c.wait_complete(timeout=120)
+        self.c.wait_rest()
+
     def same_everywhere(self):
         texts = {h.name: h.out("cibadmin", "-Q", "-l", "-o", "configuration") for h in self.c.hosts}
         expect(len(set(texts.values())) == 1, "the nodes' configurations differ:\n%s" % texts)
@@ -104,7 +127,8 @@ def main():
              Mix("a Debian node among ours", ["ours", "ours", "debian"], args.build)]
     ours = Mix("our scheduler daemon in Debian's cluster", ["debian+schedulerd"] * 3, args.build)
     ours.extra = [("have saved its inputs", ours.saved_inputs)]
-    mixes[2].extra = [("use a third of the memory", mixes[2].memory)]
+    mixes[2].extra = [("use a third of the memory", mixes[2].memory),
+                      ("start Debian's from the CIB that ours stored", mixes[2].stored_by_ours)]
     mixes.append(ours)
     try:
         return run_steps([step for mix in mixes for step in mix.steps()],
