@@ -128,6 +128,7 @@ struct totem {
     struct totem_ring old_ring;             /* last installed, as of the first COMMIT after it */
     uint64_t max_seq_seen;
     struct node_list proc, failed, consensus, memb, new_memb, trans, deliver_memb, leave_seen;
+    struct node_list estranged;             /* of memb, but they have been in another ring since */
     bool old_saved;                         /* old_ring, old_aru and old_high_seq are a snapshot */
     uint32_t old_aru, old_high_seq;
     bool settling;                          /* installed, but maybe not yet by all members */

@@ -116,6 +116,7 @@ void enter_operational(struct totem *t)
     t->last_aru = 0;
     t->proc = t->memb;
     node_list_clear(&t->failed);
+    node_list_clear(&t->estranged);
     adopt_recovery_queue(t);
     log_membership(t, &joined, &left);
     node_list_clear(&t->leave_seen);

@@ -56,7 +56,7 @@ static void learn(struct totem *t, const struct join *join)
     node_list_add_all(&t->proc, &join->proc);
     if (node_list_has(&join->failed, t->my_id)) {
         node_list_add(&t->failed, join->from);
-    } else if (node_list_has(&t->memb, join->from)) {
+    } else if (node_list_has(&t->memb, join->from) && !node_list_has(&t->estranged, join->from)) {
         node_list_add_all(&t->failed, &join->failed);
     }
     if (t->state == TOTEM_OPERATIONAL ||
@@ -112,6 +112,24 @@ static bool ignored_when_operational(const struct totem *t, const struct join *j
            (!member && t->settling);
 }
 
+/*
+ * I have a ring of one, and the sender called me failed before that. If it is about to be alone as well, it
+ * says otherwise by the time my join is repeated. Lone nodes that failed each other for such joins would all
+ * be alone again at the same moment, and so on.
+ */
+static bool is_old_grudge(const struct totem *t, const struct join *join)
+{
+    return t->memb.n == 1 && !t->join_repeated && join->ring_seq < t->ring.seq &&
+           node_list_has(&join->failed, t->my_id);
+}
+
+/* Members of a ring name each other in every join: this one has started anew, or been in another ring. */
+static bool has_left_my_ring(const struct totem *t, const struct join *join)
+{
+    return !join->leave && join->ring_seq > t->old_ring.seq && node_list_has(&t->memb, join->from) &&
+           !node_list_subset(&t->memb, &join->proc);
+}
+
 void recv_join(struct totem *t, const struct join *join)
 {
     if (join->ring_seq > t->max_seq_seen) {
@@ -120,6 +138,9 @@ void recv_join(struct totem *t, const struct join *join)
     if (join->leave && join->failed.n > 0) {
         node_list_add(&t->leave_seen, join->failed.id[join->failed.n - 1]);
     }
+    if (has_left_my_ring(t, join)) {
+        node_list_add(&t->estranged, join->from);
+    }
     switch (t->state) {
     case TOTEM_OPERATIONAL:
         if (!ignored_when_operational(t, join)) {
@@ -127,7 +148,9 @@ void recv_join(struct totem *t, const struct join *join)
         }
         break;
     case TOTEM_GATHER:
-        process_join(t, join);
+        if (!is_old_grudge(t, join)) {
+            process_join(t, join);
+        }
         break;
     case TOTEM_COMMIT:
         if (abandons_ring(t, join)) {

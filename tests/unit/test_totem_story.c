@@ -695,10 +695,9 @@ static bool lose_between(uint32_t from, uint32_t to, const uint8_t *frame, size_
     return from != to;
 }
 
-/* two rings find each other by the representative's merge detect */
-static void old_join_of_2(struct cluster *c, bool failed)
+static void join_of_2(struct cluster *c, uint64_t ring_seq, bool failed)
 {
-    struct join join = {.from = 2, .ring_seq = 1};
+    struct join join = {.from = 2, .ring_seq = ring_seq};
 
     node_list_add(&join.proc, 1);
     node_list_add(&join.proc, 2);
@@ -716,8 +715,8 @@ static void test_alone_again(void **state)
     unsigned changes = c->node[1].changes;
 
     for (unsigned i = 0; i < 4; i++) {
-        old_join_of_2(c, false);
-        old_join_of_2(c, true);
+        join_of_2(c, c->node[1].ring_seq, false);
+        join_of_2(c, c->node[1].ring_seq, true);
         cluster_run(c, 9);
     }
     assert_int_equal(c->node[1].changes, changes);
@@ -727,6 +726,66 @@ static void test_alone_again(void **state)
     cluster_free(c);
 }
 
+/* Node 2 had given up on node 1, and says so a last time when node 1 has just formed a ring of one. Thirteen
+ * lone nodes once kept each other alone like that for minutes. */
+static void test_a_lone_node_waits_for_fresh_joins(void **state)
+{
+    struct cluster *c = ring_of(1);
+    struct totem *t = c->node[1].totem;
+    unsigned changes = c->node[1].changes;
+
+    join_of_2(c, 1, false);
+    join_of_2(c, 1, true);
+    assert_false(node_list_has(&t->failed, 2));
+    cluster_start(c, 2);
+    cluster_run(c, 200);
+    assert_int_equal(t->memb.n, 2);
+    assert_int_equal(c->node[1].changes, changes + 1);
+    cluster_free(c);
+}
+
+/* One that goes on saying so is not waited for. */
+static void test_a_lone_node_believes_a_repeated_join(void **state)
+{
+    struct cluster *c = ring_of(1);
+    struct totem *t = c->node[1].totem;
+
+    join_of_2(c, 1, false);
+    cluster_run(c, c->config.join + 1);
+    join_of_2(c, 1, true);
+    assert_true(node_list_has(&t->failed, 2));
+    cluster_free(c);
+}
+
+/* Node 3 starts anew and meets node 4, which has given up on node 2. That says nothing about the ring that
+ * node 3 was in before. */
+static void test_a_restarted_member_is_not_believed(void **state)
+{
+    struct cluster *c = ring_of(3);
+    uint64_t seq = c->node[3].ring_seq;
+    const struct join first = {.from = 3, .ring_seq = seq + 1, .proc = {1, {3}}};
+    const struct join later = {.from = 3, .ring_seq = seq + 9, .proc = {4, {3, 4, 1, 2}}, .failed = {1, {2}}};
+
+    cluster_stop(c, 3);
+    c->tell = false;
+    for (uint32_t id = 1; id <= 2; id++) {
+        recv_join(c->node[id].totem, &first);
+        recv_join(c->node[id].totem, &later);
+    }
+    assert_false(node_list_has(&c->node[1].totem->failed, 2));
+
+    /* back in the ring, it is a member like the others */
+    cluster_run(c, 1000);
+    cluster_start(c, 3);
+    cluster_run(c, 1000);
+    assert_int_equal(c->node[1].totem->memb.n, 3);
+    recv_join(c->node[1].totem, &(struct join){.from = 3, .ring_seq = c->node[3].ring_seq,
+                                               .proc = {3, {1, 2, 3}}, .failed = {1, {2}}});
+    assert_true(node_list_has(&c->node[1].totem->failed, 2));
+    cluster_free(c);
+}
+
+/* two rings find each other by the representative's merge detect */
 static void test_merge(void **state)
 {
     struct cluster *c = small_cluster();
@@ -1011,6 +1070,9 @@ int main(void)
         cmocka_unit_test(test_power_failure),
         cmocka_unit_test(test_leave),
         cmocka_unit_test(test_alone_again),
+        cmocka_unit_test(test_a_lone_node_waits_for_fresh_joins),
+        cmocka_unit_test(test_a_lone_node_believes_a_repeated_join),
+        cmocka_unit_test(test_a_restarted_member_is_not_believed),
         cmocka_unit_test(test_merge),
         cmocka_unit_test(test_recovery),
         cmocka_unit_test(test_gap),
