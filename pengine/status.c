@@ -387,6 +387,22 @@ static void unpack_departures(pe_sched *s)
     }
 }
 
+/* The guest's own history may not name what another node's says has moved there. Nothing can be stopped
+ * through a connection that has failed. */
+static void fence_guest_out_of_reach(pe_sched *s, pe_node *n)
+{
+    if (!pe_is_guest(n) || !n->conn->failed || !n->conn->container->managed || n->maintenance) {
+        return;
+    }
+    for (uint32_t i = 0; i < n->running.n && !n->reset_needed; i++) {
+        const pe_rsc *r = n->running.v[i];
+
+        if (r->managed) {
+            pe_fence_request(s, n, pe_printf(s, "%s is thought to be active there", r->id), false);
+        }
+    }
+}
+
 void pe_unpack_status(pe_sched *s)
 {
     xml_foreach(child, s->priv->status, NULL) {
@@ -413,5 +429,6 @@ void pe_unpack_status(pe_sched *s)
         if (!n->unpacked) {
             pe_remote_online(n);
         }
+        fence_guest_out_of_reach(s, n);
     }
 }

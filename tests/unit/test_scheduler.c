@@ -472,6 +472,35 @@ static void a_service_is_where_it_moved_though_out_of_sight(void **state)
     done(&c);
 }
 
+/* Only the source tells that x is there. A stop through the failed connection would fail without end. */
+static void a_guest_that_a_service_moved_to_is_fenced_when_its_connection_fails(void **state)
+{
+    static const char cib[] =
+        "<cib have-quorum='1' dc-uuid='2' validate-with='pacemaker-3.9'><configuration>" NO_FENCING NODES
+        "<resources>" DUMMY("x") "<primitive id='vm' class='ocf' provider='pacemaker' type='Dummy'>"
+        "<meta_attributes id='m'><nvpair id='n' name='remote-node' value='guest'/></meta_attributes>"
+        "</primitive></resources><constraints/></configuration><status>"
+        "<node_state id='1' uname='a' in_ccm='true' crmd='online' join='member' expected='member'>"
+        "<lrm id='1'><lrm_resources><lrm_resource id='vm' class='ocf' provider='pacemaker' type='Dummy'>"
+        "<lrm_rsc_op id='vm_last_0' operation='start' operation_key='vm_start_0' interval='0' op-status='0' "
+        "rc-code='0' call-id='2' transition-key='1:1:0:u'/></lrm_resource>"
+        "<lrm_resource id='guest' class='ocf' provider='pacemaker' type='remote' container='vm'>"
+        "<lrm_rsc_op id='guest_last_0' operation='monitor' operation_key='guest_monitor_0' interval='0' "
+        "op-status='4' rc-code='1' call-id='5' transition-key='5:-1:0:u'/>"
+        "</lrm_resource></lrm_resources></lrm></node_state>"
+        "<node_state id='2' uname='b' in_ccm='true' crmd='online' join='member' expected='member'>"
+        "<lrm id='2'><lrm_resources><lrm_resource id='x' class='ocf' provider='pacemaker' type='Dummy'>"
+        STARTED("500", "3") MOVED("x", "b", "guest") "</lrm_resource></lrm_resources></lrm></node_state>"
+        "<node_state id='guest' uname='guest' remote_node='true' in_ccm='true'/></status></cib>";
+    struct cluster c;
+
+    (void)state;
+    decide(&c, cib);
+    assert_true(pe_node_by_name(c.s, "guest")->reset_needed);
+    assert_true(waits_for(&c, "x_start_0", "vm_stop_0"));
+    done(&c);
+}
+
 /* The history of its machine was cleaned up on a, which is lost since. */
 static void a_guest_may_live_on_a_lost_host(void **state)
 {
@@ -587,6 +616,7 @@ int main(void)
         cmocka_unit_test(a_guest_fails_while_a_remote_node_is_away),
         cmocka_unit_test(what_comes_next_waits_until_a_remote_node_is_back),
         cmocka_unit_test(a_service_is_where_it_moved_though_out_of_sight),
+        cmocka_unit_test(a_guest_that_a_service_moved_to_is_fenced_when_its_connection_fails),
         cmocka_unit_test(a_guest_may_live_on_a_lost_host),
         cmocka_unit_test(a_failure_expires_when_something_was_done_about_it),
         cmocka_unit_test(an_expired_start_revives_no_older_monitor),
