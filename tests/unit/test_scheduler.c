@@ -442,19 +442,25 @@ static void what_comes_next_waits_until_a_remote_node_is_back(void **state)
     "interval='0' transition-key='4:1:0:u' transition-magic='0:0;4:1:0:u' call-id='4' rc-code='0' "          \
     "op-status='0' last-rc-change='600' migrate_source='" from "' migrate_target='" to "'/>"
 
+/* Up to the history of node a. */
+#define GUEST_ON_A                                                                                           \
+    "<cib have-quorum='1' dc-uuid='2' validate-with='pacemaker-3.9'><configuration>" NO_FENCING NODES        \
+    "<resources>" DUMMY("x") "<primitive id='vm' class='ocf' provider='pacemaker' type='Dummy'>"             \
+    "<meta_attributes id='m'><nvpair id='n' name='remote-node' value='guest'/></meta_attributes>"            \
+    "</primitive></resources><constraints/></configuration><status>"                                         \
+    "<node_state id='1' uname='a' in_ccm='true' crmd='online' join='member' expected='member'>"
+
+#define X_MOVED_TO_GUEST                                                                                     \
+    "<node_state id='2' uname='b' in_ccm='true' crmd='online' join='member' expected='member'>"              \
+    "<lrm id='2'><lrm_resources><lrm_resource id='x' class='ocf' provider='pacemaker' type='Dummy'>"         \
+    STARTED("500", "3") MOVED("x", "b", "guest") "</lrm_resource></lrm_resources></lrm></node_state>"
+
 /* Its machine runs, but nobody is connected to the guest node. */
 static void a_service_is_where_it_moved_though_out_of_sight(void **state)
 {
-    static const char cib[] =
-        "<cib have-quorum='1' dc-uuid='2' validate-with='pacemaker-3.9'><configuration>" NO_FENCING NODES
-        "<resources>" DUMMY("x") "<primitive id='vm' class='ocf' provider='pacemaker' type='Dummy'>"
-        "<meta_attributes id='m'><nvpair id='n' name='remote-node' value='guest'/></meta_attributes>"
-        "</primitive></resources><constraints/></configuration><status>"
-        "<node_state id='1' uname='a' in_ccm='true' crmd='online' join='member' expected='member'>"
+    static const char cib[] = GUEST_ON_A
         LAST("vm", "start", "0") "</node_state>"
-        "<node_state id='2' uname='b' in_ccm='true' crmd='online' join='member' expected='member'>"
-        "<lrm id='2'><lrm_resources><lrm_resource id='x' class='ocf' provider='pacemaker' type='Dummy'>"
-        STARTED("500", "3") MOVED("x", "b", "guest") "</lrm_resource></lrm_resources></lrm></node_state>"
+        X_MOVED_TO_GUEST
         "<node_state id='guest' uname='guest' remote_node='true' in_ccm='false'>"
         LAST("x", "monitor", "7") "</node_state></status></cib>";
     struct cluster c;
@@ -475,12 +481,7 @@ static void a_service_is_where_it_moved_though_out_of_sight(void **state)
 /* Only the source tells that x is there. A stop through the failed connection would fail without end. */
 static void a_guest_that_a_service_moved_to_is_fenced_when_its_connection_fails(void **state)
 {
-    static const char cib[] =
-        "<cib have-quorum='1' dc-uuid='2' validate-with='pacemaker-3.9'><configuration>" NO_FENCING NODES
-        "<resources>" DUMMY("x") "<primitive id='vm' class='ocf' provider='pacemaker' type='Dummy'>"
-        "<meta_attributes id='m'><nvpair id='n' name='remote-node' value='guest'/></meta_attributes>"
-        "</primitive></resources><constraints/></configuration><status>"
-        "<node_state id='1' uname='a' in_ccm='true' crmd='online' join='member' expected='member'>"
+    static const char cib[] = GUEST_ON_A
         "<lrm id='1'><lrm_resources><lrm_resource id='vm' class='ocf' provider='pacemaker' type='Dummy'>"
         "<lrm_rsc_op id='vm_last_0' operation='start' operation_key='vm_start_0' interval='0' op-status='0' "
         "rc-code='0' call-id='2' transition-key='1:1:0:u'/></lrm_resource>"
@@ -488,9 +489,7 @@ static void a_guest_that_a_service_moved_to_is_fenced_when_its_connection_fails(
         "<lrm_rsc_op id='guest_last_0' operation='monitor' operation_key='guest_monitor_0' interval='0' "
         "op-status='4' rc-code='1' call-id='5' transition-key='5:-1:0:u'/>"
         "</lrm_resource></lrm_resources></lrm></node_state>"
-        "<node_state id='2' uname='b' in_ccm='true' crmd='online' join='member' expected='member'>"
-        "<lrm id='2'><lrm_resources><lrm_resource id='x' class='ocf' provider='pacemaker' type='Dummy'>"
-        STARTED("500", "3") MOVED("x", "b", "guest") "</lrm_resource></lrm_resources></lrm></node_state>"
+        X_MOVED_TO_GUEST
         "<node_state id='guest' uname='guest' remote_node='true' in_ccm='true'/></status></cib>";
     struct cluster c;
 
