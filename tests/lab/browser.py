@@ -11,6 +11,7 @@ import shutil
 import signal
 import subprocess
 import tempfile
+import textwrap
 import time
 
 import lab as L
@@ -18,6 +19,11 @@ import lab as L
 CLONE_NEWNET = 0x40000000
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"       # WebDriver's name for the id of an element
 KEYS = {"Escape": "\ue00c", "Enter": "\ue007", "Down": "\ue015", "Tab": "\ue004"}
+# Notes whether the next click reaches the element a[0], and keeps it from doing anything to another one.
+AIM = """window.hit = false, window.aim = new AbortController(), addEventListener("click", event => {
+    window.hit = a[0].contains(event.target);
+    if (!window.hit) { event.preventDefault(); event.stopPropagation(); }
+}, {capture: true, once: true, signal: window.aim.signal})"""
 
 
 @contextlib.contextmanager
@@ -85,29 +91,31 @@ class Browser:
     def text(self, selector="body"):
         return self.script("document.querySelector(a[0])?.innerText ?? ''", selector)
 
+    def said(self):
+        """The address and the text of the page, dense: only the first lines of a failure are shown."""
+        lines = [" ".join(line.split()) for line in self.text().splitlines() if line.strip()]
+        return "the page %r says:\n%s" % (self.script("location.hash"), textwrap.fill(" | ".join(lines), 180))
+
     def find(self, selector):
         return self.call("POST", "/element", {"using": "css selector", "value": selector})[ELEMENT]
 
-    def click(self, selector):
-        self.call("POST", "/element/%s/click" % self.find(selector), {})
+    def hits(self, element):
+        """Click; false if the page has moved or replaced the element between the aim and the click."""
+        self.script(AIM, element)
+        try:
+            self.call("POST", "/element/%s/click" % element[ELEMENT], {})
+        finally:
+            self.script("window.aim?.abort()")
+        return self.script("window.hit")
 
-    def click_text(self, selector, text):
-        """The first such element with exactly this text, as soon as the page has one."""
-        def find():
-            return self.script("[...document.querySelectorAll(a[0])].find(e => e.innerText.trim() === a[1])",
-                               selector, text)
-        while True:
-            L.wait_until(find, 30, lambda: "a %s that says %r; the page says:\n%s" %
-                         (selector, text, self.text()), interval=0.1)
-            found = find()
-            if not found:
-                continue
-            try:
-                self.call("POST", "/element/%s/click" % found[ELEMENT], {})
-                return
-            except L.LabError as err:           # a live page may have another one by now
-                if "stale element" not in str(err):
-                    raise
+    def click(self, selector, text=None):
+        """The first such element (with exactly this text), as soon as the page has one."""
+        def clicked():
+            found = self.script("[...document.querySelectorAll(a[0])]"
+                                ".find(e => a[1] === null || e.innerText.trim() === a[1])", selector, text)
+            return found and self.hits(found)
+        L.wait_until(clicked, 30, lambda: "a click on %s %r; %s" % (selector, text or "", self.said()),
+                     interval=0.1)
 
     def type(self, selector, text):
         self.call("POST", "/element/%s/value" % self.find(selector), {"text": text})
@@ -120,7 +128,7 @@ class Browser:
     def wait(self, condition, what, timeout=30):
         """Until the JavaScript expression is true."""
         return L.wait_until(lambda: self.script(condition), timeout,
-                            lambda: "%s; the page says:\n%s" % (what, self.text()), interval=0.1)
+                            lambda: "%s; %s" % (what, self.said()), interval=0.1)
 
     def look(self, width, height, dark=False):
         self.call("POST", "/goog/cdp/execute", {"cmd": "Emulation.setDeviceMetricsOverride", "params": {

@@ -208,7 +208,7 @@ class Web:
 
     def why(self):
         b = self.browser
-        b.click_text("tbody a", "web")
+        b.click("tbody a", "web")
         b.wait("document.querySelector('.scores')", "the explanation")
         text = b.text("#detail")
         expect("node1" in text and "web-with-vip" in text, text)
@@ -238,8 +238,8 @@ class Web:
     def preview_and_act(self):
         b = self.browser
         expect(self.cell("web", "node1") == "Started", "web is not on node1: %s" % b.text())
-        b.click_text("thead a .name", "node1")
-        b.click_text("#detail button", "Standby: move its services away")
+        b.click("thead a .name", "node1")
+        b.click("#detail button", "Standby: move its services away")
         b.wait("document.querySelector('dialog .decided')", "the preview")
         expect("web moves to" in b.text(".preview"), b.text(".preview"))
         expect("standby" not in self.one.out("cibadmin", "--query"), "the preview has changed the cluster")
@@ -247,7 +247,7 @@ class Web:
         b.wait("!document.querySelector('dialog')", "the dialog to close")
         L.wait_until(lambda: "Started" in (self.cell("web", "node2"), self.cell("web", "node3")), 60,
                      lambda: "the page to show web elsewhere: " + b.text())
-        b.click_text("#detail button", "Take services again")
+        b.click("#detail button", "Take services again")
         b.wait("document.querySelector('dialog .decided')", "the preview")
         b.click("dialog button.primary")
         L.wait_until(lambda: self.cell("web", "node1") == "Started", 60, lambda: "web to return: " + b.text())
@@ -255,13 +255,13 @@ class Web:
 
     def move_and_let_go(self):
         b = self.browser
-        b.click_text("tbody a .name", "vip")
-        b.click_text("#detail button", "Move…")
+        b.click("tbody a .name", "vip")
+        b.click("#detail button", "Move…")
         b.wait("document.querySelector('dialog .decided')", "the preview")
         b.click("dialog button.primary")
         self.wait_in(".notes", "vip was moved by hand and goes to node")
         L.wait_until(lambda: self.cell("vip", "node1") == "", 60, lambda: "vip to leave: " + b.text())
-        b.click_text("#detail button", "Let it go where it likes")
+        b.click("#detail button", "Let it go where it likes")
         b.wait("document.querySelector('dialog .decided')", "the preview")
         b.click("dialog button.primary")
         b.wait("!document.querySelector('.notes').innerText.includes('by hand')", "the note to go")
@@ -272,7 +272,7 @@ class Web:
         b = self.browser
         for button, state in (("Maintenance", "changes nothing"),
                               ("End the maintenance", "All 3 services run")):
-            b.click_text(".tools button", button)
+            b.click(".tools button", button)
             self.wait_in("dialog .preview", "Nothing else changes")
             b.click("dialog button.primary")
             self.wait_in(".status", state)
@@ -291,8 +291,8 @@ class Web:
         b.wait("document.querySelector('.notes').innerText.includes('grumble')", "the failure")
         expect(HOSTILE in b.text(".notes"), "the agent's words are not as it said them: " + b.text(".notes"))
         expect(not b.script("document.querySelector('main img')"), "they have become an element of the page")
-        b.click_text("tbody a .name", "grumble")
-        b.click_text("#detail button", "Clean up")
+        b.click("tbody a .name", "grumble")
+        b.click("#detail button", "Clean up")
         self.wait_in("dialog .preview", "grumble starts on")
         b.press("Escape")
         b.wait("!document.querySelector('dialog')", "the dialog to close")
@@ -318,7 +318,7 @@ class Web:
         b.press("1")
 
     def cut_off(self):
-        """The switch refuses, or the others would fence the host whose page this is."""
+        """The switch refuses from now on, or the others would fence the host whose page this is."""
         b, one = self.browser, self.one
         one.run("cibadmin", "--create", "--scope", "resources", "--xml-text", FENCING)
         for option in ("stonith-enabled", "rehearse-node-loss"):
@@ -327,14 +327,14 @@ class Web:
         self.switch.mode = "refuses"
         one.part_from([self.two, self.three])
         self.wait_in(".status", "No quorum", 60)
-        b.click_text("thead a .name", "node2")
+        self.wait_in("thead", "not seen from here", 60)
+        b.click("thead a .name", "node2")
         self.wait_in("#detail", "look there before you do anything", 60)
         expect("stonith_admin" not in b.text("#detail"), "the way to fence those who have quorum")
         b.press("Escape")
         one.run("attrd_updater", "--name", "survives-node-loss", "--update", "true")
         L.wait_until(lambda: "Rehearsal" not in self.c.mon(one), 60,
                      lambda: "the rehearsal's answer to go: " + self.c.mon(one))
-        self.switch.mode = "works"
         one.part_from([])
         self.wait_in(".status", "3 nodes of 3 online", 60)
         one.run("crm_resource", "--cleanup")
@@ -347,7 +347,7 @@ class Web:
         self.home.power_off()
         self.wait_in(".status", "down until %s is fenced" % lost, 60)
         expect(self.cell("web", lost) == "not known, the node is lost", self.cell("web", lost))
-        b.click_text("thead a .name", lost)
+        b.click("thead a .name", lost)
         expect("stonith_admin --reboot " + lost in b.text("#detail"), b.text("#detail"))
         b.press("Escape")
 
