@@ -117,6 +117,11 @@ static const struct plan moving_far_slowly = {
     .remote = true,
 };
 
+static const struct plan moving_slowly_to_a_guest = {
+    .fencing = true, .singles = 1, .migration = true, .no_quorum_policy = "stop", .move_s = 15,
+    .guest = true,
+};
+
 static bool start(struct world *c, const struct plan *plan)
 {
     c->plan = *plan;
@@ -1286,6 +1291,8 @@ static const struct {
      &with_remote},
     {"an acknowledged change has the epoch of one that only one node wrote", 3, two_changes_have_one_epoch,
      &unfenced},
+    {"a guest's connection fails while a service moves there", 3, moves_to_a_guest_whose_connection_fails,
+     &moving_slowly_to_a_guest},
 };
 
 unsigned stories_count(void)

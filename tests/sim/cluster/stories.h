@@ -30,6 +30,7 @@ bool remote_node_without_a_device_is_off(struct world *c);
 bool remote_history_from_another_part(struct world *c);
 bool frozen_part_has_a_remote_node(struct world *c);
 bool moves_to_a_guest(struct world *c);
+bool moves_to_a_guest_whose_connection_fails(struct world *c);
 bool connection_moves_after_a_service(struct world *c);
 bool move_outlasts_two_connections(struct world *c);
 bool refreshed_after_a_service_moved(struct world *c);

@@ -25,11 +25,11 @@ bool remote_node_is_lost(struct world *c)
            expect(c, host_of(c, "single1") != NULL, "the service does not run");
 }
 
-static bool has_history(struct host *h, const char *node, const char *rsc)
+static const xmlNode *history_of(struct host *h, const char *node, const char *rsc)
 {
     const xmlNode *state = xml_find(xml_first(based_cib(h), "status"), "node_state", "uname", node);
 
-    return xml_find(xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource", "id", rsc) != NULL;
+    return xml_find(xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource", "id", rsc);
 }
 
 /* The host of the connection had erased what was known of the remote node, and was lost before it had asked
@@ -43,7 +43,7 @@ bool remote_node_is_out_of_reach(struct world *c)
     seconds(c, 60);
     router = remote_router(remote);
     admin_refresh(router, REMOTE_NAME);
-    for (unsigned i = 0; i < 1000 && has_history(third(c, router, NULL), REMOTE_NAME, "single1"); i++) {
+    for (unsigned i = 0; i < 1000 && history_of(third(c, router, NULL), REMOTE_NAME, "single1"); i++) {
         cluster_advance(c, SIM_MS);
     }
     before = c->fencings;
@@ -152,6 +152,29 @@ bool moves_to_a_guest(struct world *c)
     }
     seconds(c, 60);
     return move(c, guest) && fetch(c, not_dc(c));
+}
+
+/* Only the source's history told that the service had arrived, so the guest was not taken for lost: a stop
+ * was sent through the failed connection, where it could only fail. */
+bool moves_to_a_guest_whose_connection_fails(struct world *c)
+{
+    struct host *guest = host_find(c, GUEST_NAME);
+
+    if (host_of(c, "single1") == guest && !fetch(c, dc_of(c))) {
+        return false;
+    }
+    admin_move(dc_of(c), "single1", GUEST_NAME);
+    seconds(c, 2);
+    daemon_kill(daemon_of(guest, EXECD));
+    for (unsigned i = 0; i < 2000; i++) {
+        const xmlNode *history = history_of(dc_of(c), GUEST_NAME, "single1");
+
+        if (!expect(c, !xml_find(history, "lrm_rsc_op", "id", "single1_last_failure_0"), "its stop failed")) {
+            return false;
+        }
+        cluster_advance(c, 100 * SIM_MS);
+    }
+    return expect(c, host_of(c, "single1") == guest, "the service does not run on the guest");
 }
 
 /* The next host that connects to the remote node finds out anew what runs there. With what was erased for
