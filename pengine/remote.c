@@ -235,7 +235,7 @@ void pe_order_after_connection(pe_sched *s, pe_action *start)
     pe_action *connect;
 
     if (start->task != TASK_START || !(start->flags & AF_OPTIONAL) || start->rsc == NULL || conn == NULL ||
-        (conn->role == ROLE_STARTED && !conn->failed)) {
+        (conn->role == ROLE_STARTED && !conn->failed && !conn->start_pending)) {
         return;
     }
     connect = pe_find_first(conn, TASK_START, NULL);

@@ -402,12 +402,12 @@ static void a_failure_is_known_until_something_can_be_done(void **state)
     }
 }
 
-#define FAILED_START                                                                                         \
+#define CONNECTION_START(result)                                                                             \
     "<lrm id='2'><lrm_resources><lrm_resource id='far' class='ocf' provider='pacemaker' type='remote'>"      \
-    "<lrm_rsc_op id='far_last_0' operation='start' operation_key='far_start_0' interval='0' op-status='2' "  \
-    "rc-code='1' call-id='5' transition-key='1:1:0:u'/></lrm_resource></lrm_resources></lrm>"
+    "<lrm_rsc_op id='far_last_0' operation='start' operation_key='far_start_0' interval='0' " result " "     \
+    "transition-key='1:1:0:u'/></lrm_resource></lrm_resources></lrm>"
 
-/* The history of the remote node may be old: its connection is yet to be made, or that has failed. */
+/* The history of the remote node may be old: its connection is to be made, has failed or is being made. */
 static void what_comes_next_waits_until_a_remote_node_is_back(void **state)
 {
     static const char cib[] =
@@ -423,13 +423,21 @@ static void what_comes_next_waits_until_a_remote_node_is_back(void **state)
         "</node_state><node_state id='far' uname='far' remote_node='true' in_ccm='false'>"
         "<lrm id='far'><lrm_resources><lrm_resource id='x' class='ocf' provider='pacemaker' type='Dummy'>"
         STARTED("500", "3") "</lrm_resource></lrm_resources></lrm></node_state></status></cib>";
+    static const struct {
+        const char *fencing, *history;
+    } cases[] = {
+        {"true", ""},
+        {"false", CONNECTION_START("op-status='2' rc-code='1' call-id='5'")},
+        {"true", CONNECTION_START("op-status='-1' rc-code='193' call-id='-1'")},
+        {"false", CONNECTION_START("op-status='-1' rc-code='193' call-id='-1' under-way='true'")},
+    };
 
     (void)state;
-    for (int failed = 0; failed < 2; failed++) {
-        char text[sizeof(cib) + sizeof(FAILED_START)];
+    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+        char text[2 * sizeof(cib)];
         struct cluster c;
 
-        snprintf(text, sizeof(text), cib, failed ? "false" : "true", failed ? FAILED_START : "");
+        snprintf(text, sizeof(text), cib, cases[i].fencing, cases[i].history);
         decide(&c, text);
         assert_false(asks_for(&c, "x_start_0"));
         assert_true(waits_for(&c, "y_start_0", "far_start_0"));

@@ -99,6 +99,11 @@ static const struct plan with_remote_unfenced = {
     .remote_unfenced = true,
 };
 
+static const struct plan with_remote_first = {
+    .singles = 1, .group = true, .ordering = true, .no_quorum_policy = "stop", .remote = true,
+    .remote_cuts = true,
+};
+
 static const struct plan with_remote_frozen = {
     .singles = 2, .no_quorum_policy = "freeze", .remote = true,
 };
@@ -1293,6 +1298,8 @@ static const struct {
      &unfenced},
     {"a guest's connection fails while a service moves there", 3, moves_to_a_guest_whose_connection_fails,
      &moving_slowly_to_a_guest},
+    {"what comes after a service on a remote node waits for the connection that is being made", 3,
+     remote_history_is_old_while_connecting, &with_remote_first},
 };
 
 unsigned stories_count(void)

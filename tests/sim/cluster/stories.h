@@ -28,6 +28,7 @@ bool remote_node_is_out_of_reach(struct world *c);
 bool remote_node_is_out_of_reach_at_the_start(struct world *c);
 bool remote_node_without_a_device_is_off(struct world *c);
 bool remote_history_from_another_part(struct world *c);
+bool remote_history_is_old_while_connecting(struct world *c);
 bool frozen_part_has_a_remote_node(struct world *c);
 bool moves_to_a_guest(struct world *c);
 bool moves_to_a_guest_whose_connection_fails(struct world *c);

@@ -122,6 +122,36 @@ bool remote_history_from_another_part(struct world *c)
     return expect(c, host_of(c, "single1") != NULL, "the service does not run");
 }
 
+/* The host of the connection is cut off, and stops the service. The others have begun to connect when it is
+ * back: the connection counted as made and the service as running, and what comes after it was started. */
+bool remote_history_is_old_while_connecting(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *router, *other;
+
+    admin_role(dc_of(c), "ip", "Stopped");
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    seconds(c, 60);
+    router = remote_router(remote);
+    other = third(c, router, NULL);
+    for (unsigned i = 0; i < c->n; i++) {
+        bool cut = i != router->index;
+
+        remote->line[i].cut = c->sim->link[i][router->index].cut = c->sim->link[router->index][i].cut = cut;
+    }
+    seconds(c, 8);
+    if (!expect(c, host_of(c, "single1") == NULL, "the service was not stopped")) {
+        return false;
+    }
+    admin_role(other, "ip", "Started");
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    seconds(c, 10);
+    for (unsigned i = 0; i < c->n; i++) {
+        remote->line[i].cut = false;
+    }
+    seconds(c, 120);
+    return expect(c, host_of(c, "single1") == remote && host_of(c, "ip") != NULL, "the services do not run");
+}
+
 /* The part with quorum fences this node, but not the remote one, and takes the service for stopped there. */
 bool frozen_part_has_a_remote_node(struct world *c)
 {
