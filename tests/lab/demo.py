@@ -78,6 +78,7 @@ def scenario(c):
         c.wait_page(["node2", "node3"])
         seconds = time.monotonic() - begin
     print("   the page comes from %s again, %.1f s after the power was cut" % (c.page(), seconds))
+    L.wait_until(lambda: "Starting" not in c.mon(two), 60, "the start of the web server to be recorded")
     indent(c.mon(two))
 
     title("Power back on node1")
