@@ -153,7 +153,7 @@ struct host *not_dc(struct world *c)
     return dc_of(c) == &c->host[0] ? &c->host[1] : &c->host[0];
 }
 
-static void isolate(const struct host *h)
+void isolate(const struct host *h)
 {
     struct sim *s = h->cluster->sim;
 

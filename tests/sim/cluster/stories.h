@@ -9,6 +9,7 @@
 void seconds(struct world *c, unsigned s);
 struct host *dc_of(struct world *c);
 struct host *not_dc(struct world *c);
+void isolate(const struct host *h);
 bool expect(struct world *c, bool ok, const char *what);
 struct host *host_of(struct world *c, const char *name);
 struct host *third(struct world *c, const struct host *a, const struct host *b);

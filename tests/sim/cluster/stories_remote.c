@@ -133,10 +133,9 @@ bool remote_history_is_old_while_connecting(struct world *c)
     seconds(c, 60);
     router = remote_router(remote);
     other = third(c, router, NULL);
+    isolate(router);
     for (unsigned i = 0; i < c->n; i++) {
-        bool cut = i != router->index;
-
-        remote->line[i].cut = c->sim->link[i][router->index].cut = c->sim->link[router->index][i].cut = cut;
+        remote->line[i].cut = i != router->index;
     }
     seconds(c, 8);
     if (!expect(c, host_of(c, "single1") == NULL, "the service was not stopped")) {
