@@ -9,6 +9,7 @@ LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_with_debian.py test
     tests/lab/test_fencing.py tests/lab/test_first_cluster.py tests/lab/test_migration.py tests/lab/chaos.py \
     tests/lab/test_bundle.py tests/lab/test_guest.py tests/lab/test_systemd_services.py \
     tests/lab/test_repair.py
+EXTRA_DIST += tests/lab/cgroups.py tests/lab/sbd.py
 EXTRA_DIST += tests/lab/lab tests/lab/lab.py tests/lab/pains.py tests/lab/cluster.py tests/lab/demo.py tests/lab/mixes.py tests/lab/tap.py tests/lab/power.py \
     tests/lab/agents/fence_lab tests/lab/agents/Ledger tests/lab/agents/Chaos tests/lab/agents/VirtualHost tests/lab/agents/podman \
     $(LAB_TESTS)

@@ -18,6 +18,8 @@ import subprocess
 import sys
 import time
 
+import cgroups
+
 RUN = "/run/quorate-lab"
 CACHE = "/var/cache/quorate-lab"
 NET = ("10.77.0", "10.77.1")          # /24 of eth0 and eth1; host N is .N, the hub is .254 on both
@@ -412,10 +414,18 @@ class Host:
                 "--timezone=off", "--console=pipe", "-b", "systemd.unit=lab.target", "systemd.show_status=0"]
         if os.path.isdir(self.lab.shared):
             argv.insert(1, "--bind=%s:/shared" % self.lab.shared)
-        p = subprocess.Popen(argv, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True,
-                             close_fds=True)
+        self.remove_cgroup()                # of a host that has reset itself
+        group = cgroups.create("quorate-lab-" + self.machine)
+        with open(os.path.join(self.dir, "cgroup.json"), "w") as f:
+            json.dump(group, f)
+        p = subprocess.Popen(cgroups.command_in(group, argv), stdin=subprocess.DEVNULL, stdout=log,
+                             stderr=log, start_new_session=True, close_fds=True)
         with open(os.path.join(self.dir, "nspawn.pid"), "w") as f:
             f.write(str(p.pid))
+
+    def remove_cgroup(self):
+        with contextlib.suppress(FileNotFoundError), open(os.path.join(self.dir, "cgroup.json")) as f:
+            cgroups.remove(json.load(f))
 
     def wait_booted(self, timeout=60):
         wait_until(self.booted, timeout, "%s to boot; its console: %s/console.log" % (self.name, self.dir),
@@ -468,6 +478,7 @@ class Host:
         for i in range(len(NET)):
             run("ip", "-n", self.lab.hub, "link", "del", self.leg(i), check=False)
         run("ip", "netns", "del", self.netns, check=False)
+        self.remove_cgroup()
         # systemd-nspawn of Debian 13 leaves a mount there, and does not start beside it
         unmount("/run/systemd/nspawn/unix-export/" + self.machine)
         info = os.stat(self.root)

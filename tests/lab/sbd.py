@@ -1,0 +1,72 @@
+"""Debian's sbd on lab hosts.
+
+Its watchdog is /dev/null. When sbd resets its machine, the lab host ends and nothing else does; a host whose
+sbd is killed is not reset, as it would be by a real watchdog.
+"""
+import contextlib
+import fcntl
+import glob
+import os
+import shutil
+
+import lab as L
+
+# sbd, and the libraries of Pacemaker that it is linked with
+PACKAGES = ["sbd", "libaio1", "libcib27", "libcrmcluster29", "libcrmcommon34", "libpe-rules26",
+            "libpe-status28", "libstonithd26", "libcrmservice28"]
+WATCHDOG_TIMEOUT = 5
+DISK = "/dev/sbd"
+SETTINGS = {"SBD_PACEMAKER": "yes", "SBD_STARTMODE": "always", "SBD_WATCHDOG_DEV": "/dev/null",
+            "SBD_WATCHDOG_TIMEOUT": WATCHDOG_TIMEOUT, "SBD_TIMEOUT_ACTION": "noflush,reboot",
+            "SBD_MOVE_TO_ROOT_CGROUP": "no", "SBD_SYNC_RESOURCE_STARTUP": "yes", "SBD_OPTS": "-R"}
+
+
+def files():
+    """The folder with the files of the packages; cached."""
+    folder = os.path.join(L.CACHE, "sbd")
+    os.makedirs(L.CACHE, exist_ok=True)
+    with open(folder + ".lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not os.path.isdir(folder):
+            new = folder + ".new"
+            shutil.rmtree(new, ignore_errors=True)
+            os.makedirs(new + "/root")
+            L.run("env", "-C", new, "apt-get", "-q", "download", *PACKAGES)
+            for package in glob.glob(new + "/*.deb"):
+                L.run("dpkg-deb", "-x", package, new + "/root")
+            os.rename(new + "/root", folder)
+            shutil.rmtree(new)
+    return folder
+
+
+def install(hosts, **settings):
+    """Put sbd on running hosts, not enabled; settings go into /etc/default/sbd."""
+    for h in hosts:
+        if h.sh("test -w /proc/sysrq-trigger", check=False).returncode == 0:
+            raise L.LabError("sbd on %s could reset the machine that carries the lab" % h.name)
+        L.run("sh", "-c", 'tar -C "$0" -c . | tar -C "$1" -x --keep-directory-symlink', files(), h.root)
+        h.write("/etc/default/sbd", "".join("%s=%s\n" % pair for pair in {**SETTINGS, **settings}.items()))
+        h.sh("ldconfig && systemctl daemon-reload")
+
+
+def enable(hosts):
+    """sbd starts with corosync and with pacemaker_remote from now on."""
+    for h in hosts:
+        h.run("systemctl", "enable", "sbd")
+
+
+@contextlib.contextmanager
+def shared_disk(lab):
+    """A block device that the hosts of the lab have as DISK from their next boot on."""
+    image = os.path.join(lab.dir, "sbd.disk")
+    with open(image, "wb") as f:
+        f.truncate(4 << 20)
+    loop = L.run("losetup", "-f", "--show", image).stdout.strip()
+    try:
+        number = os.stat(loop).st_rdev
+        for h in lab.hosts():
+            h.write("/etc/tmpfiles.d/sbd-disk.conf",
+                    "b %s 0600 root root - %d:%d\n" % (DISK, os.major(number), os.minor(number)))
+        yield
+    finally:
+        L.run("losetup", "-d", loop)        # it goes when the last sbd has ended
