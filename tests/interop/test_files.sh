@@ -41,6 +41,20 @@ result "$(wc -l <"$work/theirs") files of Debian's packages are there"
 find "$work/root" -path '*.wants/*' >"$work/why"
 [ ! -s "$work/why" ]
 result "no unit is enabled"
+# sbd, dlm and qdevice are tied to these units: an added restart, for instance, disarms sbd's watchdog
+lifecycle() {
+    grep -E '^[A-Za-z]+=' "$1" | grep -vE '^(Description|Documentation|Exec[A-Za-z]+|EnvironmentFile)=' | sort
+}
+if oracle=$("$here/oracle.sh"); then
+    for unit in corosync pacemaker; do
+        diff <(lifecycle "$oracle/lib/systemd/system/$unit.service") \
+            <(lifecycle "$(find "$work/root" -name $unit.service)") >"$work/why" 2>&1
+        result "$unit.service starts, stops and restarts as upstream's does"
+    done
+else
+    n=$((n + 1))
+    echo "ok $n - the units start, stop and restart as upstream's do # SKIP no Debian packages here"
+fi
 if command -v man >/dev/null && command -v groff >/dev/null; then
     for page in "$work/root"/usr/share/man/man*/*; do
         (cd "$work/root/usr/share/man" &&

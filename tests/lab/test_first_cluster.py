@@ -106,8 +106,19 @@ class Scenario:
         host = self.active()
         before = self.wait_one(host, daemon, [])
         host.run("kill", "-9", str(before[0]))
+        if daemon == "corosync":
+            self.stays_down(host)
+            host.run("systemctl", "start", "corosync")
         self.wait_one(host, daemon, before)
         self.settle()
+
+    @staticmethod
+    def stays_down(host):
+        """systemd does not restart corosync: that would restart sbd, too, and disarm its watchdog."""
+        def unit(name):
+            return host.out("systemctl", "show", "-p", name, "--value", "corosync").strip()
+        L.wait_until(lambda: unit("SubState") in ("failed", "auto-restart"), 30, "corosync to end")
+        expect(unit("SubState") == "failed", "corosync on %s: %s" % (host.name, unit("SubState")))
 
     @staticmethod
     def wait_one(host, daemon, before):
@@ -212,16 +223,11 @@ class Scenario:
         self.settle()
 
     def killed_on_purpose(self):
-        """systemd starts a corosync anew that died, but not one that somebody wanted to end."""
         active = self.active()
         victim = next(h for h in self.c.hosts if h is not active)
         number = victim.out("crm_node", "-i").strip()
         active.run("corosync-cfgtool", "-k", number)
-
-        def state():
-            return victim.out("systemctl", "show", "-p", "SubState", "--value", "corosync").strip()
-        L.wait_until(lambda: state() in ("failed", "auto-restart"), 30, "corosync to end")
-        expect(state() == "failed", "corosync of a killed node: %s" % state())
+        self.stays_down(victim)
         rest = [h.name for h in self.c.hosts if h is not victim]
         L.wait_until(lambda: self.c.online(active) == rest, 60, "the others to see it gone")
         victim.run("systemctl", "start", "corosync")
