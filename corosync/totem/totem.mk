@@ -47,7 +47,9 @@ tests_sim_totem_sim_SOURCES = \
 	tests/sim/main.c \
 	tests/sim/network.c \
 	tests/sim/node.c \
+	tests/sim/outages.c \
 	tests/sim/pains.c \
+	tests/sim/pains.h \
 	tests/sim/quorum.c \
 	tests/sim/scenario.c \
 	tests/sim/silence.c \

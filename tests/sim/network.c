@@ -18,6 +18,33 @@ bool network_connected(const struct sim *s, const struct sim_node *from, const s
     return to->alive && !l->cut && s->now >= l->up_at;
 }
 
+void network_cut_node(struct sim *s, const struct sim_node *n, bool outgoing, bool incoming)
+{
+    for (unsigned i = 0; i < s->n_nodes; i++) {
+        if (i != n->index) {
+            s->link[n->index][i].cut = outgoing;
+            s->link[i][n->index].cut = incoming;
+        }
+    }
+    sim_note(s, n, "%s send and %s receive", outgoing ? "cannot" : "can", incoming ? "cannot" : "can");
+}
+
+void network_limit_size(struct sim *s, const struct sim_node *to, uint32_t max_size)
+{
+    for (unsigned i = 0; i < s->n_nodes; i++) {
+        s->link[i][to->index].max_size = max_size;
+    }
+    sim_note(s, to, "receives frames of up to %u bytes", max_size == 0 ? TOTEM_MAX_FRAME : max_size);
+}
+
+void network_drop_multicast(struct sim *s, const struct sim_node *to, bool drop)
+{
+    for (unsigned i = 0; i < s->n_nodes; i++) {
+        s->link[i][to->index].no_multicast = drop;
+    }
+    sim_note(s, to, "%s multicast", drop ? "receives no" : "receives");
+}
+
 static struct packet *packet_new(const void *frame, size_t len)
 {
     struct packet *p = malloc(sizeof(*p) + len);
@@ -99,6 +126,9 @@ static void transmit(struct sim *s, struct sim_node *from, struct sim_node *to, 
         loop_back(s, from, p, wait);
         return;
     }
+    if (l->max_size > 0 && p->len > l->max_size) {
+        return;
+    }
     if (!network_connected(s, from, to) || sim_chance(s, s->loss) || sim_chance(s, l->loss) ||
         !occupy(s, l, p->len, &wait)) {
         return;
@@ -126,7 +156,9 @@ void network_send_all(struct sim *s, struct sim_node *from, const void *frame, s
     struct packet *p = packet_new(frame, len);
 
     for (unsigned i = 0; i < s->n_nodes; i++) {
-        transmit(s, from, &s->node[i], p, wait);
+        if (i == from->index || !s->link[from->index][i].no_multicast) {
+            transmit(s, from, &s->node[i], p, wait);
+        }
     }
     packet_unref(p);
 }

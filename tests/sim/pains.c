@@ -1,10 +1,10 @@
 /*
  * Situations in which clusters of this kind are known to suffer, and how they must be got through.
  */
-#include "sim.h"
+#include "pains.h"
 
 /* A good network and n nodes that are going to boot at once. */
-static void good_cluster(struct sim *s, unsigned n)
+void good_cluster(struct sim *s, unsigned n)
 {
     struct totem_config config;
     char err[256];
@@ -31,19 +31,19 @@ static void good_cluster(struct sim *s, unsigned n)
     }
 }
 
-static void boot(struct sim *s, unsigned index, uint64_t at)
+void boot(struct sim *s, unsigned index, uint64_t at)
 {
     events_push(s, (struct event) {.at = at, .kind = EVENT_RESTART, .node = (uint16_t) index});
 }
 
-static void boot_all(struct sim *s)
+void boot_all(struct sim *s)
 {
     for (unsigned i = 0; i < s->n_nodes; i++) {
         boot(s, i, sim_below(s, 20 * SIM_MS));
     }
 }
 
-static void wait_settled(struct sim *s, uint64_t limit, const char *when)
+void wait_settled(struct sim *s, uint64_t limit, const char *when)
 {
     uint64_t from = s->now;
 
@@ -54,7 +54,7 @@ static void wait_settled(struct sim *s, uint64_t limit, const char *when)
 }
 
 /* All nodes send as fast as a budget of bytes per second lets them. */
-static void load(struct sim *s, uint32_t interval)
+void load(struct sim *s, uint32_t interval)
 {
     s->app_interval = interval;
     s->app_budget = UINT64_MAX;
@@ -65,7 +65,7 @@ static void load(struct sim *s, uint32_t interval)
     }
 }
 
-static bool in_ring(const struct sim_node *n, const struct sim_node *peer)
+bool in_ring(const struct sim_node *n, const struct sim_node *peer)
 {
     return n->installed != NULL && node_list_has(&n->installed->members, peer->id);
 }
@@ -379,6 +379,9 @@ static const struct {
     {"and so are many at once", rack_lost},
     {"and so is one when most nodes do not look for silent ones", lost_among_others},
     {"a node that another one does not hear is not lost", unheard},
+    {"a node that cannot send is left out, and returns", cannot_send},
+    {"a node that cannot receive is left out, and returns", cannot_receive},
+    {"a node reboots within the token time and loses power again", rebooted_twice},
 };
 
 unsigned pains_count(void)

@@ -184,6 +184,41 @@ static void fault_slow(struct sim *s)
              n->ingress.queue);
 }
 
+/* A node loses a part of its traffic: one direction, one peer, large frames or multicast. */
+static void fault_partial_loss(struct sim *s)
+{
+    struct sim_node *n = &s->node[sim_below(s, s->n_nodes)];
+    unsigned peer = (unsigned) sim_below(s, s->n_nodes);
+
+    switch (sim_below(s, 5)) {
+    case 0:
+        network_cut_node(s, n, true, false);
+        break;
+    case 1:
+        network_cut_node(s, n, false, true);
+        break;
+    case 2:
+        s->link[n->index][peer].cut = s->link[peer][n->index].cut = true;
+        sim_note(s, n, "and %u do not reach each other", peer + 1);
+        break;
+    case 3:
+        network_limit_size(s, n, (uint32_t) (300 + sim_below(s, 3000)));
+        break;
+    default:
+        network_drop_multicast(s, n, true);
+        break;
+    }
+}
+
+/* The node is back before the others have missed the token. */
+static void fault_quick_reboot(struct sim *s, struct sim_node *n)
+{
+    node_crash(s, n);
+    events_push(s, (struct event) {
+        .at = s->now + sim_below(s, s->config.token * SIM_MS), .kind = EVENT_RESTART, .node = n->index,
+    });
+}
+
 /* As a daemon does whose clients cannot keep up. */
 static void fault_hold_back(struct sim *s, struct sim_node *n)
 {
@@ -204,7 +239,7 @@ static void fault_node(struct sim *s)
     if (!n->alive) {
         return;
     }
-    switch (sim_below(s, 9)) {
+    switch (sim_below(s, 11)) {
     case 0:
     case 1:
     case 2:
@@ -228,6 +263,10 @@ static void fault_node(struct sim *s)
     case 6:
         fault_hold_back(s, n);
         break;
+    case 7:
+    case 8:
+        fault_quick_reboot(s, n);
+        break;
     default:
         fault_pause(s, n);
         break;
@@ -239,7 +278,7 @@ void scenario_fault(struct sim *s)
     if (s->calm) {
         return;
     }
-    switch (sim_below(s, 11)) {
+    switch (sim_below(s, 14)) {
     case 0:
     case 1:
         fault_partition(s);
@@ -260,6 +299,10 @@ void scenario_fault(struct sim *s)
         break;
     case 7:
         fault_slow(s);
+        break;
+    case 8:
+    case 9:
+        fault_partial_loss(s);
         break;
     default:
         fault_node(s);

@@ -2,7 +2,7 @@
  * A cluster of totem cores in one process: virtual time, a virtual network driven by one seed, and checks
  * after every step. Files:
  *   events.c    what happens when: a queue ordered by time
- *   network.c   delay, loss, duplication, reordering, cut links, slow links
+ *   network.c   delay, loss, duplication, reordering, cut links, slow links, loss by direction, size and kind
  *   silence.c   what a node's transport hears of the others
  *   node.c      one node: the core, its driver, crash and restart
  *   layers.c    what runs above the ring: synchronisation of services, and which message goes to which
@@ -12,6 +12,7 @@
  *   device.c    a quorum device that votes, too
  *   check.c     what must hold
  *   pains.c     situations in which clusters are known to suffer
+ *   outages.c   more of them: partial loss of the network, and quick reboots
  *   scenario.c  from a seed to a cluster and a sequence of faults
  *   main.c      command line, TAP
  */
@@ -83,6 +84,8 @@ struct sim_timer {
 /* A directed connection. */
 struct link {
     bool cut;
+    bool no_multicast;                      /* frames sent to all nodes are lost; tokens and pings pass */
+    uint32_t max_size;                      /* bytes; larger frames are lost, 0 = no limit */
     uint8_t loss;                           /* percent, on top of the network's */
     uint32_t extra_delay;                   /* us */
     uint32_t bytes_per_ms;                  /* 0 = unlimited */
@@ -322,6 +325,10 @@ void packet_unref(struct packet *p);
 void network_send_all(struct sim *s, struct sim_node *from, const void *frame, size_t len, uint64_t wait);
 void network_send_one(struct sim *s, struct sim_node *from, uint32_t target, const void *frame, size_t len);
 bool network_connected(const struct sim *s, const struct sim_node *from, const struct sim_node *to);
+/* Each of these changes the connections between one node and all others. */
+void network_cut_node(struct sim *s, const struct sim_node *n, bool outgoing, bool incoming);
+void network_limit_size(struct sim *s, const struct sim_node *to, uint32_t max_size);
+void network_drop_multicast(struct sim *s, const struct sim_node *to, bool drop);
 struct sim_node *sim_find(struct sim *s, uint32_t id);
 
 /* silence.c */
