@@ -133,8 +133,9 @@ static int leave_request(cib_core_t *core, const xmlNode *request)
         return 0;
     }
     if (!core->leaving) {
-        log_err("Node %s answers a request to leave that was not made", xml_get(request, "src"));
-        return -EINVAL;
+        /* every node answers, and the first answer is enough */
+        log_debug("Ignoring a further answer from %s to the request to leave", xml_get(request, "src"));
+        return 0;
     }
     core->leaving = false;
     core->ops.may_leave(core->arg);
