@@ -48,7 +48,7 @@ static void on_lost(cluster_t *cluster, void *arg)
         based_stop(CRM_EX_OK);
         return;
     }
-    log_crit("Lost connection to the cluster layer, shutting down");
+    log_crit("Lost connection to cluster layer, shutting down");
     based_stop(CRM_EX_DISCONNECT);
 }
 

@@ -550,7 +550,7 @@ static void on_peer_message(cluster_t *cluster, peer_t *from, xmlNode *msg, void
 static void on_cluster_lost(cluster_t *cluster, void *arg)
 {
     if (!fenced.stopping) {
-        log_crit("Lost connection to the cluster, ending");
+        log_crit("Lost connection to cluster layer, shutting down");
         fenced_quit(CRM_EX_OK);
     }
 }

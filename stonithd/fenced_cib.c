@@ -247,7 +247,8 @@ void fenced_cib_when_current(const xmlNode *request, void (*handle)(const xmlNod
 static void on_lost(cib_t *client, void *arg)
 {
     if (!fenced.stopping) {
-        log_crit("Lost connection to the CIB manager, ending");
+        log_ipc_lost("cib_rw");
+        log_crit("Lost connection to the CIB manager, shutting down");
         fenced_quit(CRM_EX_OK);
     }
 }

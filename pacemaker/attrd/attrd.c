@@ -176,7 +176,7 @@ static void peer_message(cluster_t *cluster, peer_t *from, xmlNode *msg, void *a
 static void cluster_lost(cluster_t *cluster, void *arg)
 {
     if (!self.stopping) {
-        log_crit("Lost connection to the cluster layer, shutting down");
+        log_crit("Lost connection to cluster layer, shutting down");
         stop(CRM_EX_DISCONNECT);
     }
 }
@@ -184,6 +184,7 @@ static void cluster_lost(cluster_t *cluster, void *arg)
 static void cib_lost(cib_t *cib, void *arg)
 {
     if (!self.stopping) {
+        log_ipc_lost("cib_rw");
         log_crit("Lost connection to the CIB manager, shutting down");
         stop(CRM_EX_DISCONNECT);
     }

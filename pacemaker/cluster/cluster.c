@@ -171,7 +171,8 @@ static gboolean cpg_ready(gint fd, GIOCondition condition, gpointer data)
         return G_SOURCE_CONTINUE;
     }
     if (!cluster->evicted) {
-        log_crit("Lost connection to corosync: %s", cluster_cs_text(rc));
+        log_err("Connection to the CPG API failed: %s (%d)",
+                rc == CS_ERR_LIBRARY ? "Library error" : cluster_cs_text(rc), (int)rc);
     }
     cluster->cpg_source = 0;
     cluster_lost(cluster);
@@ -350,6 +351,7 @@ static int start(cluster_t *cluster)
         log_crit("Cluster type '%s' is not supported", type);
         return -EINVAL;
     }
+    log_notice("Connecting to corosync cluster infrastructure");
     cs_error_t rc = initialize(cluster);
 
     if (again(rc) && !mainloop_pause(0)) {

@@ -51,4 +51,11 @@ static inline void __attribute__((format(printf, 1, 2), unused)) log_check_forma
 #define log_debug(fmt, ...)  log_at(LOG_DEBUG, fmt, ##__VA_ARGS__)
 #define log_trace(fmt, ...)  log_at(LOG_TRACE, fmt, ##__VA_ARGS__)
 
+/* A daemon lost an IPC service that it needs. Monitoring matches these lines (controller.md §0.3). */
+#define log_ipc_lost(service)                                                                                \
+    do {                                                                                                     \
+        log_err("Connection to %s IPC failed", service);                                                     \
+        log_err("Connection to %s closed", service);                                                         \
+    } while (0)
+
 #endif

@@ -303,9 +303,10 @@ void crmd_cib_lost(crmd_t *c)
     if (c->stopped || !crmd_has(c, F_CIB_CONNECTED)) {
         return;
     }
+    log_ipc_lost("cib_shm");
     log_crit("Lost connection to the CIB manager, shutting down");
     crmd_clear_flag(c, F_CIB_CONNECTED);
-    FSA_ERROR(c, I_ERROR);
+    fsa_error(c, C_FSA_INTERNAL, I_ERROR, NULL, "crmd_cib_connection_destroy");
 }
 
 void crmd_cluster_lost(crmd_t *c)
@@ -361,7 +362,7 @@ void act_recover(struct crmd *c, const struct fsa_entry *entry)
     (void)entry;
     crmd_set_flag(c, F_IN_RECOVERY);
     log_warn("Fast-tracking shutdown in response to errors");
-    FSA_INTERNAL(c, I_TERMINATE);
+    fsa_append(c, C_FSA_INTERNAL, I_TERMINATE, NULL, "do_recover");
 }
 
 void act_shutdown(struct crmd *c, const struct fsa_entry *entry)

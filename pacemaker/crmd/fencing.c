@@ -401,7 +401,8 @@ void crmd_fencer_lost(crmd_t *c)
         log_info("Fencer disconnected");
         return;
     }
-    log_crit("Lost connection to the fencer, reconnecting");
+    log_ipc_lost("stonith-ng");
+    log_crit("Fencing daemon connection failed");
     g_hash_table_remove_all(c->fence_calls);
     if (crmd_has(c, F_THE_DC)) {
         fence_fail_pending(c);

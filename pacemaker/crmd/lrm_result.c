@@ -438,11 +438,12 @@ void crmd_exec_lost(crmd_t *c, const char *node)
         if (!crmd_has(c, F_LRM_CONNECTED)) {
             return;
         }
-        log_crit("Lost connection to the local executor");
+        log_ipc_lost("lrmd");
+        log_crit("Connection to executor failed");
         crmd_clear_flag(c, F_LRM_CONNECTED);
         target->connected = false;
         lrm_drop_pending(c, target);
-        FSA_ERROR(c, I_ERROR);
+        fsa_error(c, C_FSA_INTERNAL, I_ERROR, NULL, "lrm_connection_destroy");
         return;
     }
     remote_lost(c, node);

@@ -77,9 +77,10 @@ void crmd_sched_lost(crmd_t *c)
         log_info("Connection to the scheduler released");
         return;
     }
-    log_crit("Lost connection to the scheduler, the cluster's state will be saved");
+    log_ipc_lost("pengine");
+    log_crit("Connection to the scheduler failed");
     core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL, save_core, NULL, NULL);
-    FSA_ERROR(c, I_ERROR);
+    fsa_error(c, C_FSA_INTERNAL, I_ERROR, NULL, "save_cib_contents");
 }
 
 static bool decision_wanted(const struct crmd *c)

@@ -119,7 +119,7 @@ static gboolean cfg_ready(gint fd, GIOCondition condition, gpointer data)
     if (corosync_cfg_dispatch(cfg, CS_DISPATCH_ALL) == CS_OK) {
         return G_SOURCE_CONTINUE;
     }
-    log_crit("Lost connection to corosync");
+    log_warn("Lost connection to cluster layer (connection will be reattempted once per second)");
     cfg_source = 0;
     corosync_cfg_finalize(cfg);
     cfg = 0;

@@ -29,6 +29,7 @@ static struct {
     GMainLoop *loop;
     launcher_t *launcher;
     guint stop_timer, reconnect_timer;
+    bool reconnect_failed;           /* logged once for each loss of corosync */
     crm_exit_t status;
 } self;
 
@@ -144,10 +145,15 @@ static gboolean reconnect(gpointer data)
         return G_SOURCE_REMOVE;
     }
     if (host_configure_from_map(1) < 0 || host_track_corosync(corosync_lost) < 0) {
+        if (!self.reconnect_failed) {
+            log_crit("Could not connect to Corosync CFG: CS_ERR_LIBRARY");
+        }
+        self.reconnect_failed = true;
         return G_SOURCE_CONTINUE;
     }
     log_notice("Reconnected to corosync");
     self.reconnect_timer = 0;
+    self.reconnect_failed = false;
     /* the node was away: its daemons begin a new life */
     env_option_set("respawned", NULL);
     launcher_cluster_restored(self.launcher);
