@@ -3,6 +3,8 @@
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/transition.h"
 
+#define REBOOT_GRACE_MS 3000
+
 const char *peer_state_text(const peer_t *peer)
 {
     switch (peer->state) {
@@ -416,6 +418,28 @@ static void process_left(struct crmd *c, peer_t *peer)
     }
 }
 
+static void find_rebooted(peer_t *peer, void *arg)
+{
+    bool *found = arg;
+
+    *found = *found || (peer->went_dark && peer->state == PEER_MEMBER);
+}
+
+/* A node that reboots within the token time leaves the ring and joins it in one change of membership. It is
+ * fenced unless its controller is back when the DC decides. Corosync 3.1.7 needs up to 3 s after its start to
+ * join a ring, and pacemaker starts meanwhile; Quorate's corosync is there first. So the DC waits that long,
+ * and does not fence a node that upstream would have taken back. */
+unsigned rebooted_node_wait_ms(struct crmd *c)
+{
+    long long left = c->dark_since + REBOOT_GRACE_MS - c->ops.mono_ms(c->arg);
+    bool found = false;
+
+    if (left > 0) {
+        peers_foreach(c->peers, find_rebooted, &found);
+    }
+    return found ? (unsigned)left : 0;
+}
+
 /* The process bit changed. False: no further consequence. */
 static bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
 {
@@ -440,6 +464,7 @@ static bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
     if (!now) {
         process_left(c, peer);
         if (peer->went_dark) {
+            c->dark_since = c->ops.mono_ms(c->arg);
             lrm_apart_check(c);
         }
         return true;

@@ -241,6 +241,14 @@ void act_pe_invoke(struct crmd *c, const struct fsa_entry *entry)
     }
     pe_query_forget(c);
     sched_clear_expected(c);
+
+    unsigned wait_ms = rebooted_node_wait_ms(c);
+
+    if (wait_ms > 0) {
+        log_info("Waiting up to %ums for the controller of a node that has rebooted", wait_ms);
+        fsa_timer_run_for(c, CRMD_TIMER_PE_QUERY, wait_ms);
+        return;
+    }
     c->pe_query = core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL, query_done, NULL, NULL);
     log_debug("Query %d: requesting the current CIB: %s", c->pe_query, fsa_state_name(c->state));
 }

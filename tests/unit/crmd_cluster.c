@@ -22,6 +22,7 @@ struct vnode {
     peers_t *peers;
     xmlNode *cib;
     bool in_group, ended, leaving;
+    bool rebooted;              /* in the ring without a controller */
     int exit_status, group;
     unsigned lives;
     bool fsa, graph;
@@ -814,7 +815,7 @@ static void deliver_confchg(struct vnode *node)
     for (unsigned i = 0; i < vc->n; i++) {
         peer_t *peer = peers_get(node->peers, vc->nodes[i].id, vc->nodes[i].name);
 
-        if (member[i]) {
+        if (member[i] || vc->nodes[i].rebooted) {
             peers_set_state(node->peers, peer, PEER_MEMBER, vc->seq, 0);
         } else if (peer->state != PEER_UNKNOWN) {
             peers_set_state(node->peers, peer, PEER_LOST, vc->seq, op_wall(node));
@@ -1222,7 +1223,7 @@ static void start(vcluster_t *vc, unsigned number, bool leaving)
     struct crmd_settings settings = {.cib_timeout_s = 30, .cores = 4, .pid = 1, .leaving = leaving};
 
     node_drop(node);
-    node->ended = node->leaving = false;
+    node->ended = node->leaving = node->rebooted = false;
     node->exit_status = -1;
     node->lives++;
     node->call_id = 0;
@@ -1255,6 +1256,12 @@ void vc_crash(vcluster_t *vc, unsigned number)
         node->in_group = false;
         membership_changed(vc);
     }
+}
+
+void vc_reboot(vcluster_t *vc, unsigned number)
+{
+    vc->nodes[number - 1].rebooted = true;
+    vc_crash(vc, number);
 }
 
 bool vc_is_leaving(vcluster_t *vc, unsigned node)

@@ -22,6 +22,8 @@ void vc_start(vcluster_t *vc, unsigned node);          /* its controller starts 
 /* The same while the launcher stops the node; its SIGTERM follows. */
 void vc_start_leaving(vcluster_t *vc, unsigned node);
 void vc_crash(vcluster_t *vc, unsigned node);          /* power failure */
+/* The same, but its corosync is in the ring again before the others have missed it. */
+void vc_reboot(vcluster_t *vc, unsigned node);
 void vc_shutdown(vcluster_t *vc, unsigned node);       /* SIGTERM */
 bool vc_is_leaving(vcluster_t *vc, unsigned node);      /* it got SIGTERM and still runs */
 /* Nodes with the same group number see each other; groups[i] is node i+1's. */

@@ -42,6 +42,37 @@ static void a_node_vanishes_before_the_dc_leaves(void **state)
     vc_free(vc);
 }
 
+/* The scheduler fences a member of the ring that has no controller. */
+static void the_dc_waits_for_the_controller_of_a_rebooted_node(void **state)
+{
+    vcluster_t *vc = cluster_of(3);
+    unsigned calls = vc_scheduler_calls(vc);
+
+    (void)state;
+    vc_reboot(vc, 3);
+    vc_run(vc, 2500);
+    assert_int_equal(vc_scheduler_calls(vc), calls);
+    vc_start(vc, 3);
+    vc_run(vc, MINUTE);
+    assert_string_equal(vc_scheduler_given(vc, "//node_state[@id='3']", "join"), "member");
+
+    vc_reboot(vc, 3);
+    vc_run(vc, 3500);
+    assert_string_equal(vc_scheduler_given(vc, "//node_state[@id='3']", "crmd"), "offline");
+    vc_free(vc);
+}
+
+static void the_dc_does_not_wait_for_a_lost_node(void **state)
+{
+    vcluster_t *vc = cluster_of(3);
+
+    (void)state;
+    vc_crash(vc, 3);
+    vc_run(vc, 500);
+    assert_string_equal(vc_scheduler_given(vc, "//node_state[@id='3']", "in_ccm"), "false");
+    vc_free(vc);
+}
+
 static void a_member_leaves(void **state)
 {
     vcluster_t *vc = cluster_of(3);
@@ -255,6 +286,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_node_vanishes_before_the_dc_leaves),
+        cmocka_unit_test(the_dc_waits_for_the_controller_of_a_rebooted_node),
+        cmocka_unit_test(the_dc_does_not_wait_for_a_lost_node),
         cmocka_unit_test(a_member_leaves),
         cmocka_unit_test(a_returning_member_stays),
         cmocka_unit_test(a_new_controller_leaves_after_a_stop),
