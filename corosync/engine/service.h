@@ -133,6 +133,9 @@ bool engine_sync_in_progress(void);
 /* Recompute IPC flow control; the quorum service calls it when quorum changes. */
 void engine_flow_control_update(void);
 
+/* The quorum provider tells the ring whether no partition without certain members can have quorum. */
+void engine_set_make_quorum(bool (*make_quorum)(const uint32_t *members, size_t count));
+
 /* ---- IPC ---- */
 
 /* Per-connection data of conn_private_size bytes, zeroed at connect, 16-byte aligned. */

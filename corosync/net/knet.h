@@ -21,7 +21,7 @@ struct net_knet_peer {
     uint32_t nodeid;
     bool reachable;                     /* when a change was last noted */
     unsigned looks;                     /* without a sign from it */
-    uint64_t received;                  /* packets when it was last looked at */
+    uint64_t received;                  /* answers to pings when it was last looked at */
 };
 
 /* Immutable once published: the other nodes, read by libknet's threads in the filter. */

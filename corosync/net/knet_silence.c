@@ -1,7 +1,7 @@
 /*
- * Which nodes nothing comes from. libknet pings every node on every link and counts what it accepts; a few
- * looks at its counters without a change make a node silent. Looks are counted, not time: when this process
- * did not run, nobody else is to blame.
+ * Which nodes do not answer. libknet pings every node on every link and counts the answers; a few looks at
+ * its counters without a change make a node silent. Only answers count: a node's own pings also reach one
+ * that it cannot hear. Looks are counted, not time: when this process did not run, nobody else is to blame.
  */
 #include "config.h"
 
@@ -31,7 +31,7 @@ static uint32_t interval(const struct net_conf *conf)
     return (silence > PINGS * shortest ? silence : PINGS * shortest) / LOOKS_ALL;
 }
 
-static uint64_t packets_received(struct net_knet *knet, uint32_t nodeid)
+static uint64_t answers_received(struct net_knet *knet, uint32_t nodeid)
 {
     uint64_t sum = 0;
 
@@ -41,8 +41,7 @@ static uint64_t packets_received(struct net_knet *knet, uint32_t nodeid)
         if (knet->net.conf->links[number].configured &&
             knet_link_get_status(knet->handle, (knet_node_id_t)nodeid, (uint8_t)number, &status,
                                  sizeof(status)) == 0) {
-            sum += status.stats.rx_data_packets + status.stats.rx_ping_packets +
-                   status.stats.rx_pong_packets + status.stats.rx_pmtu_packets;
+            sum += status.stats.rx_pong_packets;
         }
     }
     return sum;
@@ -50,7 +49,7 @@ static uint64_t packets_received(struct net_knet *knet, uint32_t nodeid)
 
 static void look(struct net_knet *knet, struct net_knet_peer *peer)
 {
-    uint64_t received = packets_received(knet, peer->nodeid);
+    uint64_t received = answers_received(knet, peer->nodeid);
     bool was_silent = peer->looks >= LOOKS;
 
     if (received != peer->received) {
@@ -59,7 +58,7 @@ static void look(struct net_knet *knet, struct net_knet_peer *peer)
     } else if (!was_silent) {
         peer->looks++;
     }
-    if (was_silent || peer->looks >= LOOKS) {
+    if (was_silent != (peer->looks >= LOOKS)) {
         knet->net.callbacks.peer_silent(knet->net.ctx, peer->nodeid, peer->looks >= LOOKS);
     }
 }
@@ -123,6 +122,8 @@ void knet_silence_apply(struct net_knet *knet, const struct net_conf *conf)
             peers[count] = (struct net_knet_peer){.nodeid = nodeid, .looks = LOOKS};
             if (known != NULL) {
                 peers[count] = *known;
+            } else {
+                knet->net.callbacks.peer_silent(knet->net.ctx, nodeid, true);
             }
             count++;
         }

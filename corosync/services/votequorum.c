@@ -541,6 +541,11 @@ static void config_watch(void)
 
 /* ---- start and stop ---- */
 
+static bool make_quorum(const uint32_t *members, size_t count)
+{
+    return vq_make_quorum(vq, members, count);
+}
+
 static const char *exec_init(void)
 {
     const struct vq_ops ops = {
@@ -568,6 +573,7 @@ static const char *exec_init(void)
 
     if (error == NULL) {
         config_watch();
+        engine_set_make_quorum(make_quorum);
     }
     return error;
 }

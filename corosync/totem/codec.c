@@ -90,6 +90,30 @@ static bool ring_order(const struct node_list *addr, struct totem_ring ring)
     return addr->n > 0 && addr->id[0] == ring.rep;
 }
 
+static struct promise decode_promise(const uint8_t *p, size_t len)
+{
+    if (len < PROMISE_SIZE || get32(p + PROMISE_TAG) != PROMISE_TAG_VALUE) {
+        return (struct promise) {0};
+    }
+    return (struct promise) {
+        .count = get32(p + PROMISE_COUNT),
+        .silence = get32(p + PROMISE_SILENCE),
+        .consensus = get32(p + PROMISE_CONSENSUS),
+    };
+}
+
+static size_t encode_promise(struct promise promise, uint8_t *p)
+{
+    if (promise.count == 0) {
+        return 0;
+    }
+    put32(p + PROMISE_TAG, PROMISE_TAG_VALUE);
+    put32(p + PROMISE_COUNT, promise.count);
+    put32(p + PROMISE_SILENCE, promise.silence);
+    put32(p + PROMISE_CONSENSUS, promise.consensus);
+    return PROMISE_SIZE;
+}
+
 bool commit_decode(struct commit *commit, const uint8_t *p, size_t len)
 {
     uint32_t n, index;
@@ -118,6 +142,7 @@ bool commit_decode(struct commit *commit, const uint8_t *p, size_t len)
         commit->entry[i].high_delivered = get32(e + WIRE_RING_SIZE + 4);
         commit->entry[i].received_flg = get32(e + WIRE_RING_SIZE + 8);
     }
+    commit->promise = decode_promise(e, len - (size_t) (e - p));
     return true;
 }
 
@@ -139,7 +164,7 @@ size_t commit_encode(const struct commit *commit, uint32_t nodeid, uint8_t *p)
         put32(e + WIRE_RING_SIZE + 4, commit->entry[i].high_delivered);
         put32(e + WIRE_RING_SIZE + 8, commit->entry[i].received_flg);
     }
-    return COMMIT_SIZE + n * (COMMIT_ADDR_SIZE + COMMIT_MEMB_SIZE);
+    return (size_t) (e - p) + encode_promise(commit->promise, e);
 }
 
 bool join_decode(struct join *join, const uint8_t *p, size_t len)

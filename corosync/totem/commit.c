@@ -46,6 +46,7 @@ static void fill_entry(struct totem *t, struct commit *commit)
     mine->high_delivered = t->high_delivered;
     mine->received_flg = t->received_flg;
     mark_incomplete(t, commit);
+    silence_promise(t, commit);
     commit->index++;
 }
 

@@ -44,8 +44,9 @@ static const char *reason_text(enum gather_reason reason)
 static uint32_t consensus_part(const struct totem *t)
 {
     uint32_t left = t->cfg.consensus > t->consensus_waited ? t->cfg.consensus - t->consensus_waited : 0;
+    uint32_t part = silence_consensus(t);
 
-    return t->cfg.silence > 0 && t->cfg.silence_consensus < left ? t->cfg.silence_consensus : left;
+    return part > 0 && part < left ? part : left;
 }
 
 static void arm_consensus(struct totem *t)
@@ -125,10 +126,7 @@ void consensus_expired(struct totem *t)
     enter_gather(t, GATHER_CONSENSUS_TIMEOUT);
 }
 
-/*
- * A part of the consensus time has passed. Silent nodes are not waited for any longer. If all had agreed,
- * they are asked again: the representative may have died before it sent the commit token.
- */
+/* A part of the consensus time has passed. */
 void consensus_tick(struct totem *t)
 {
     t->consensus_waited += consensus_part(t);
@@ -140,10 +138,6 @@ void consensus_tick(struct totem *t)
         t->stats.consensus_timeouts++;
         enter_gather(t, GATHER_CONSENSUS_TIMEOUT);
         return;
-    }
-    if (consensus_agreed(t)) {
-        node_list_clear(&t->consensus);
-        node_list_add(&t->consensus, t->my_id);
     }
     arm_consensus(t);
 }

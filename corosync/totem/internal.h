@@ -61,6 +61,12 @@ struct commit_entry {
     uint32_t received_flg;
 };
 
+/* The short times of section 8.9, and how many members have promised to apply them to themselves. */
+struct promise {
+    uint32_t count;
+    uint32_t silence, consensus;            /* ms */
+};
+
 /* A commit token, decoded. */
 struct commit {
     uint32_t token_seq;
@@ -68,6 +74,7 @@ struct commit {
     unsigned index;                         /* entries filled in */
     struct node_list addr;
     struct commit_entry entry[TOTEM_MAX_NODES];
+    struct promise promise;
 };
 
 /* A join or leave, decoded. */
@@ -115,6 +122,17 @@ struct held {
     uint8_t data[];
 };
 
+/* silence.c */
+struct silence {
+    struct promise times;                   /* of the ring; count 0 = not all members have promised them */
+    uint32_t looks;                         /* the clock of the next two */
+    uint32_t token_at;                      /* when a token was here last */
+    uint32_t heard_at[TOTEM_MAX_NODES];     /* the last sign of each node of new_memb */
+    bool asked;                             /* a member waits for my sign */
+    struct node_list peers;                 /* they answer no pings */
+    uint32_t cut_off;                       /* looks without a token since those make a quorum */
+};
+
 struct totem {
     struct totem_config cfg;
     const struct totem_ops *ops;
@@ -133,13 +151,9 @@ struct totem {
     uint32_t old_aru, old_high_seq;
     bool settling;                          /* installed, but maybe not yet by all members */
     bool failed_to_recv;
-    struct node_list silent;                /* nothing has come from them for cfg.silence */
+    struct silence silence;
     uint32_t consensus_waited;              /* ms in GATHER since somebody last had news */
     bool join_repeated;                     /* since I entered GATHER */
-    uint64_t passed_since;                  /* ms; every member has had the token, or was there, after this */
-    uint64_t passed_last;                   /* ms; when the token was here last */
-    bool suspecting;                        /* a member is silent ... */
-    uint64_t suspected_since;               /* ... and the token is to say whether it lives; ms */
     bool originated_token;
     bool token_discard;
     uint32_t received_flg;
@@ -250,6 +264,12 @@ void idle_drop(struct totem *t);
 bool idle_wake(struct totem *t);
 
 /* silence.c */
+void silence_promise(const struct totem *t, struct commit *commit);
+void silence_adopt(struct totem *t, const struct commit *commit);
+uint32_t silence_hold(const struct totem *t);
+bool silence_recv_sign(struct totem *t, const uint8_t *p, size_t len);
+void silence_look(struct totem *t);
+uint32_t silence_consensus(const struct totem *t);
 void silence_restart(struct totem *t);
 void silence_token(struct totem *t);
 bool silence_excludes(struct totem *t);

@@ -93,6 +93,7 @@ void enter_recovery(struct totem *t, struct commit *commit)
     arm_token(t);
     arm_retrans(t);
     t->state = TOTEM_RECOVERY;
+    silence_adopt(t, commit);
     silence_restart(t);
     t->stats.recovery_entered++;
     t->stats.continuous_gather = 0;

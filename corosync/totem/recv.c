@@ -97,8 +97,10 @@ void totem_recv(struct totem *t, const void *frame, size_t len, unsigned flags)
         dispatch_commit(t, p, len);
         break;
     case WIRE_HOLD_CANCEL:
-        t->stats.token_hold_cancel_rx++;
-        recv_cancel(t, p);
+        if (!silence_recv_sign(t, p, len)) {
+            t->stats.token_hold_cancel_rx++;
+            recv_cancel(t, p);
+        }
         break;
     case WIRE_TYPES:
         break;

@@ -311,7 +311,7 @@ void recv_token(struct totem *t, struct token *token)
     arm_token(t);
     arm_retrans_busy(t);
     if (is_rep(t) && t->token_held) {
-        arm_timer(t, TOTEM_TIMER_HOLD, t->cfg.hold);
+        arm_timer(t, TOTEM_TIMER_HOLD, silence_hold(t));
     }
     stats_token_sent(t, t->cbl);
     call_hook(t, TOTEM_HOOK_SENT);

@@ -1,60 +1,172 @@
 /*
- * Nodes from which the transport hears nothing. The token of a large ring may take long to come round, so its
- * absence says little for a long time; a silent node says more. But pings can get lost, and others may hear a
- * node that I do not hear. So the token is the judge: it is let go if it is held, and if it comes round,
- * everybody is there.
+ * Missing a lost node of a large ring as soon as in a ring of three (section 8.9).
+ *
+ * The problem: watchdog fencing counts from the moment at which the others leave a node out, and assumes that
+ * the node loses quorum at about the same moment. So it is not enough to miss a node early. That node must
+ * miss the others as early, whatever it still receives.
+ *
+ * The rule: the short times are used only in a ring whose members have all promised them in the commit token.
+ * When the token is late, a member stays in such a ring only while every other member keeps saying that it is
+ * still in it. A member that gives the ring up stops saying so; hence all give it up within half of `silence`
+ * of each other, and all then wait the same short time for consensus.
+ *
+ * Any other ring has the full times, with one exception: a node that has lost a quorum of its members leaves
+ * early. Nobody can have quorum without these members, so nobody acts on it. It matters beside nodes of
+ * earlier releases, which leave a silent node out early without asking for a promise.
+ *
+ * Looks are counted, not time: when this process did not run, nobody else is to blame.
  */
 #include "internal.h"
 
-static uint64_t now(const struct totem *t)
+#define LOOKS 16u              /* in `silence` */
+#define LOOKS_LATE (LOOKS / 2) /* without the token: signs are asked for. Also how long a sign counts. */
+#define LOOKS_CUT_OFF 3u       /* the rest of `silence` after TOTEM_SILENT_AFTER */
+#define HOLDS 8u               /* in `silence`, at least: members see the last token at about the same time */
+
+static bool is_promised(const struct totem *t)
 {
-    return t->ops->stat_now == NULL ? 0 : t->ops->stat_now(t->ctx);
+    return t->silence.times.count > 0;
 }
 
-/* A ring begins to form, or is installed: all of its members have just taken part. */
-void silence_restart(struct totem *t)
+static struct promise my_promise(const struct totem *t)
 {
-    t->passed_since = t->passed_last = now(t);
-    t->suspecting = false;
+    return (struct promise){.silence = t->cfg.silence, .consensus = t->cfg.silence_consensus};
 }
 
-/* The token is here again: since it was here last, every member has passed it on. */
+static bool same_times(struct promise a, struct promise b)
+{
+    return a.silence == b.silence && a.consensus == b.consensus;
+}
+
+/* What the ring has agreed on holds until the next ring, whatever the configuration says by then. */
+static struct promise times(const struct totem *t)
+{
+    return is_promised(t) ? t->silence.times : my_promise(t);
+}
+
+/* ---- the promise ---- */
+
+/* The commit token's first round; commit->index is my place. One member that does not promise ends it. */
+void silence_promise(const struct totem *t, struct commit *commit)
+{
+    if (commit->index == 0) {
+        commit->promise = my_promise(t);
+    }
+    if (t->cfg.silence > 0 && commit->promise.count == commit->index &&
+        same_times(commit->promise, my_promise(t))) {
+        commit->promise.count++;
+    } else {
+        commit->promise = (struct promise){0};
+    }
+}
+
+/* The second round: every member reads the same result, before any of them installs the ring. */
+void silence_adopt(struct totem *t, const struct commit *commit)
+{
+    bool by_all = commit->addr.n > 1 && commit->promise.count == commit->addr.n;
+
+    t->silence.times = by_all ? commit->promise : (struct promise){0};
+}
+
+uint32_t silence_hold(const struct totem *t)
+{
+    uint32_t longest = t->silence.times.silence / HOLDS;
+
+    return is_promised(t) && longest < t->cfg.hold ? longest : t->cfg.hold;
+}
+
+/* ---- signs of life ---- */
+
+static void send_sign(struct totem *t, enum wire_sign kind)
+{
+    uint8_t p[SIGN_SIZE];
+
+    put_header(p, WIRE_HOLD_CANCEL, 0, t->my_id);
+    put_ring(p + CANCEL_RING, t->ring);
+    put32(p + SIGN_TAG, SIGN_TAG_VALUE);
+    p[SIGN_KIND] = (uint8_t)kind;
+    t->ops->send_all(t->ctx, p, sizeof(p), 0);
+}
+
+/* False if the frame is an ordinary hold cancel. */
+bool silence_recv_sign(struct totem *t, const uint8_t *p, size_t len)
+{
+    if (len < SIGN_SIZE || get32(p + SIGN_TAG) != SIGN_TAG_VALUE) {
+        return false;
+    }
+    if (!ring_equal(get_ring(p + CANCEL_RING), t->ring)) {
+        return true;
+    }
+    for (unsigned i = 0; i < t->new_memb.n; i++) {
+        if (t->new_memb.id[i] == get32(p + HDR_NODEID)) {
+            t->silence.heard_at[i] = t->silence.looks;
+            t->silence.asked = t->silence.asked || p[SIGN_KIND] == SIGN_ASKS;
+        }
+    }
+    return true;
+}
+
+/* A member without a recent sign, 0 if there is none. */
+static uint32_t unheard_member(const struct totem *t)
+{
+    for (unsigned i = 0; i < t->new_memb.n; i++) {
+        if (t->new_memb.id[i] != t->my_id && t->silence.looks - t->silence.heard_at[i] > LOOKS_LATE) {
+            return t->new_memb.id[i];
+        }
+    }
+    return 0;
+}
+
+/* ---- a node that is cut off ---- */
+
+void totem_peer_silent(struct totem *t, uint32_t nodeid, bool silent)
+{
+    if (silent) {
+        node_list_add(&t->silence.peers, nodeid);
+    } else {
+        node_list_remove(&t->silence.peers, nodeid);
+    }
+}
+
+/* Whether members that make a quorum answer neither pings nor, in GATHER, joins. They are put in `lost`. */
+static bool is_cut_off(const struct totem *t, struct node_list *lost)
+{
+    node_list_clear(lost);
+    for (unsigned i = 0; i < t->silence.peers.n; i++) {
+        uint32_t id = t->silence.peers.id[i];
+
+        if (node_list_has(&t->memb, id) && !(t->state == TOTEM_GATHER && node_list_has(&t->consensus, id))) {
+            node_list_add(lost, id);
+        }
+    }
+    return t->cfg.silence > 0 && lost->n > 0 && t->ops->make_quorum != NULL &&
+           t->ops->make_quorum(t->ctx, lost->id, lost->n);
+}
+
+/* ---- while there is a token ---- */
+
+static void look_later(struct totem *t)
+{
+    if (times(t).silence > 0) {
+        arm_timer(t, TOTEM_TIMER_SILENCE, times(t).silence / LOOKS);
+    }
+}
+
+/* A token is here, or a commit token. */
 void silence_token(struct totem *t)
 {
-    t->passed_since = t->passed_last;
-    t->passed_last = now(t);
+    t->silence.token_at = t->silence.looks;
+    t->silence.cut_off = 0;
 }
 
-static bool is_needed(const struct totem *t, uint32_t nodeid)
+/* A ring begins to form, or has formed. */
+void silence_restart(struct totem *t)
 {
-    switch (t->state) {
-    case TOTEM_OPERATIONAL:
-        return node_list_has(&t->memb, nodeid);
-    case TOTEM_COMMIT:
-    case TOTEM_RECOVERY:
-        return node_list_has(&t->new_memb, nodeid);
-    case TOTEM_GATHER:
-        break;                                  /* see silence_excludes() */
+    silence_token(t);
+    for (unsigned i = 0; i < t->new_memb.n; i++) {
+        t->silence.heard_at[i] = t->silence.looks;
     }
-    return false;
-}
-
-/*
- * Whether the token had time to come round since the first report, and did not. A ring that forms gets more
- * time: its members may be busy, and their connections new.
- */
-static bool is_confirmed(struct totem *t)
-{
-    uint32_t wait = t->cfg.silence;
-
-    if (t->state == TOTEM_OPERATIONAL) {
-        wait -= TOTEM_SILENT_AFTER(t->cfg.silence);
-    }
-    if (!t->suspecting || t->passed_since > t->suspected_since) {
-        t->suspecting = true;
-        t->suspected_since = now(t);
-    }
-    return now(t) - t->suspected_since >= wait;
+    look_later(t);
 }
 
 static void ring_lost(struct totem *t, uint32_t nodeid)
@@ -63,41 +175,92 @@ static void ring_lost(struct totem *t, uint32_t nodeid)
         token_lost(t);
         return;
     }
-    totem_log(t, LOG_NOTICE, "A processor failed, forming new configuration: nothing came from node %u for "
-              "%u ms, waiting %u ms for consensus.", nodeid, t->cfg.silence, t->cfg.silence_consensus);
+    totem_log(t, LOG_NOTICE,
+              "A processor failed, forming new configuration: nothing came from node %u for "
+              "%u ms, waiting %u ms for consensus.",
+              nodeid, times(t).silence, times(t).consensus);
     enter_gather(t, GATHER_TOKEN_LOST);
     t->stats.operational_token_lost++;
 }
 
-void totem_peer_silent(struct totem *t, uint32_t nodeid, bool silent)
+/* Keeps the promise. Returns a member that is missed, else 0. */
+static uint32_t look_at_signs(struct totem *t)
 {
-    if (!silent) {
-        node_list_remove(&t->silent, nodeid);
-        t->suspecting = false;
-        return;
+    uint32_t late = t->silence.looks - t->silence.token_at;
+    uint32_t missed = late >= LOOKS ? unheard_member(t) : 0;
+
+    if (missed == 0 && (late >= LOOKS_LATE || t->silence.asked)) {
+        t->silence.asked = false;
+        send_sign(t, late >= LOOKS_LATE ? SIGN_ASKS : SIGN_ANSWERS);
     }
-    node_list_add(&t->silent, nodeid);
-    if (!t->started || t->cfg.silence == 0 || nodeid == t->my_id || !is_needed(t, nodeid)) {
-        return;
+    return missed;
+}
+
+/* The same for pings. They can get lost, so the token is the judge: it is let go if it is held. */
+static uint32_t look_at_pings(struct totem *t)
+{
+    struct node_list lost;
+
+    if (!is_cut_off(t, &lost)) {
+        t->silence.cut_off = 0;
+        return 0;
     }
-    if (is_confirmed(t)) {
-        ring_lost(t, nodeid);
-    } else if (t->state == TOTEM_OPERATIONAL) {
+    if (t->state == TOTEM_OPERATIONAL) {
         send_hold_cancel(t);
+    }
+    return ++t->silence.cut_off > LOOKS_CUT_OFF ? lost.id[0] : 0;
+}
+
+void silence_look(struct totem *t)
+{
+    uint32_t missed;
+
+    if (t->state == TOTEM_GATHER) {
+        return;
+    }
+    if (t->state == TOTEM_OPERATIONAL && is_promised(t) && !same_times(t->silence.times, my_promise(t))) {
+        totem_log(t, LOG_NOTICE, "The times of detect_silent_nodes have changed, forming new configuration.");
+        enter_gather(t, GATHER_INTERFACE);
+        return;
+    }
+    t->silence.looks++;
+    missed = is_promised(t) ? look_at_signs(t) : 0;
+    if (missed == 0) {
+        missed = look_at_pings(t);
+    }
+    if (missed != 0) {
+        ring_lost(t, missed);
+    } else {
+        look_later(t);
     }
 }
 
-/* In GATHER: silent nodes that have not answered are failed. False if there are none. */
+/* ---- in GATHER ---- */
+
+/* ms after which silence_excludes() is to be asked, 0 = never. */
+uint32_t silence_consensus(const struct totem *t)
+{
+    return times(t).silence > 0 ? times(t).consensus : 0;
+}
+
+/*
+ * The short time for consensus has passed. True if nodes have been added to the failed ones. Those that only
+ * want to join get the full time, unless members are missing too: then this node may have a quorum to lose.
+ */
 bool silence_excludes(struct totem *t)
 {
-    bool any = false;
+    unsigned before = t->failed.n;
+    struct node_list missing;
 
-    for (unsigned i = 0; i < t->silent.n; i++) {
-        uint32_t id = t->silent.id[i];
-
-        if (node_list_has(&t->proc, id) && !node_list_has(&t->consensus, id)) {
-            any = node_list_add(&t->failed, id) || any;
-        }
+    if (is_promised(t) && consensus_agreed(t)) {
+        /* all are asked again: the representative may have been lost before it sent the commit token */
+        node_list_clear(&t->consensus);
+        node_list_add(&t->consensus, t->my_id);
+        return false;
     }
-    return any;
+    if ((is_promised(t) && !node_list_subset(&t->memb, &t->consensus)) || is_cut_off(t, &missing)) {
+        node_list_minus(&missing, &t->proc, &t->consensus);
+        node_list_add_all(&t->failed, &missing);
+    }
+    return t->failed.n > before;
 }

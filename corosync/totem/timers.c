@@ -125,7 +125,7 @@ void totem_timer_expired(struct totem *t, enum totem_timer timer)
     }
     if (t->idle_waits) {
         idle_release(t);
-        if (timer != TOTEM_TIMER_MERGE) {
+        if (timer != TOTEM_TIMER_MERGE && timer != TOTEM_TIMER_SILENCE) {
             return;                             /* the token was here: nothing is late */
         }
     }
@@ -153,6 +153,9 @@ void totem_timer_expired(struct totem *t, enum totem_timer timer)
         if (t->state == TOTEM_GATHER) {
             consensus_tick(t);
         }
+        break;
+    case TOTEM_TIMER_SILENCE:
+        silence_look(t);
         break;
     case TOTEM_TIMER_IDLE:
     case TOTEM_TIMER_COUNT:

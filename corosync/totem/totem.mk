@@ -44,12 +44,14 @@ tests_sim_totem_sim_SOURCES = \
 	tests/sim/events.c \
 	tests/sim/groups.c \
 	tests/sim/layers.c \
+	tests/sim/lost_nodes.c \
 	tests/sim/main.c \
 	tests/sim/network.c \
 	tests/sim/node.c \
 	tests/sim/outages.c \
 	tests/sim/pains.c \
 	tests/sim/pains.h \
+	tests/sim/promptness.c \
 	tests/sim/quorum.c \
 	tests/sim/scenario.c \
 	tests/sim/silence.c \

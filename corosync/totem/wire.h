@@ -81,11 +81,27 @@ enum wire_type {
 #define COMMIT_SIZE             41
 #define COMMIT_ADDR_SIZE        4
 #define COMMIT_MEMB_SIZE        24
-#define COMMIT_MAX_SIZE         (COMMIT_SIZE + (COMMIT_ADDR_SIZE + COMMIT_MEMB_SIZE) * TOTEM_MAX_NODES)
+#define COMMIT_MAX_SIZE \
+    (COMMIT_SIZE + (COMMIT_ADDR_SIZE + COMMIT_MEMB_SIZE) * TOTEM_MAX_NODES + PROMISE_SIZE)
+
+/* What may follow the entries of a commit token, 8.9 */
+#define PROMISE_TAG             0
+#define PROMISE_COUNT           4
+#define PROMISE_SILENCE         8
+#define PROMISE_CONSENSUS       12
+#define PROMISE_SIZE            16
+#define PROMISE_TAG_VALUE       0x31525051u /* "QPR1" */
 
 /* token-hold cancel, 4.6 */
 #define CANCEL_RING             13
 #define CANCEL_SIZE             25
+
+/* A sign of life is a hold cancel with more behind it, 8.9 */
+#define SIGN_TAG                25
+#define SIGN_KIND               29
+#define SIGN_SIZE               30
+#define SIGN_TAG_VALUE          0x31475351u /* "QSG1" */
+enum wire_sign { SIGN_ANSWERS = 0, SIGN_ASKS = 1 };
 
 /* pg frame: payload of a multicast, 12.1 */
 #define PG_FRAGMENTED           4

@@ -12,7 +12,7 @@ static struct binding bindings[SIM_MAX_NODES];
 
 static const char *const type_name[] = {"token", "mcast", "merge", "join", "commit", "cancel"};
 static const char *const timer_name[] = {
-    "token", "warn", "retrans", "hold", "merge", "join", "consensus", "heartbeat", "idle",
+    "token", "warn", "retrans", "hold", "merge", "join", "consensus", "heartbeat", "idle", "silence",
 };
 
 /* A frame in a few words, for the trace. */
@@ -110,6 +110,7 @@ static void on_deliver(void *ctx, enum totem_group group, uint32_t from, const v
 
 static void on_confchg(void *ctx, const struct totem_confchg *change)
 {
+    promptness_check(S(ctx), N(ctx), change);
     check_confchg(S(ctx), N(ctx), change);
     layers_confchg(S(ctx), N(ctx), change);
 }
@@ -141,6 +142,11 @@ static uint64_t on_stat_now(void *ctx)
     return S(ctx)->now / SIM_MS;
 }
 
+static bool on_make_quorum(void *ctx, const uint32_t *members, unsigned count)
+{
+    return vq_make_quorum(N(ctx)->vq, members, count);
+}
+
 static const struct totem_ops ops = {
     .send_all = on_send_all,
     .send_token = on_send_token,
@@ -152,6 +158,7 @@ static const struct totem_ops ops = {
     .hook = on_hook,
     .log = on_log,
     .stat_now = on_stat_now,
+    .make_quorum = on_make_quorum,
 };
 
 struct binding *node_binding(struct sim *s, struct sim_node *n)

@@ -273,14 +273,11 @@ static bool ring_of_the_living(struct sim *s)
 }
 
 /* Nodes first to last lose power: the others are a ring again as soon as a ring of three would be. */
-static void power_cut(struct sim *s, unsigned first, unsigned last, bool mixed)
+static void power_cut(struct sim *s, unsigned first, unsigned last)
 {
     uint64_t from, took;
 
     good_cluster(s, 48);
-    for (unsigned i = 0; i < s->n_nodes; i++) {
-        s->node[i].old = mixed && i % 4 != 0;
-    }
     boot_all(s);
     wait_settled(s, 10 * SIM_SECOND, "at first");
     scenario_advance(s, s->now + 10 * SIM_SECOND + sim_below(s, 5 * SIM_SECOND), NULL);
@@ -302,22 +299,17 @@ static void power_cut(struct sim *s, unsigned first, unsigned last, bool mixed)
 
 static void one_lost(struct sim *s)
 {
-    power_cut(s, 30, 30, false);
+    power_cut(s, 30, 30);
 }
 
 static void representative_lost(struct sim *s)
 {
-    power_cut(s, 0, 0, false);
+    power_cut(s, 0, 0);
 }
 
 static void rack_lost(struct sim *s)
 {
-    power_cut(s, 10, 29, false);
-}
-
-static void lost_among_others(struct sim *s)
-{
-    power_cut(s, 30, 30, true);
+    power_cut(s, 10, 29);
 }
 
 /* Nobody may be lost: the rings are counted. */
@@ -377,7 +369,11 @@ static const struct {
     {"a lost node of 48 is noticed as soon as one of 3", one_lost},
     {"and so is the representative", representative_lost},
     {"and so are many at once", rack_lost},
-    {"and so is one when most nodes do not look for silent ones", lost_among_others},
+    {"a lost node loses quorum when it is left out, whatever it still hears", lost_with_short_times},
+    {"a node that has not promised the short times gets the full ones", lost_with_full_times},
+    {"a minority loses quorum early also where the others promise nothing", lost_beside_earlier_release},
+    {"a slow token does not break a ring whose members hear each other", late_token},
+    {"a reload that turns detect_silent_nodes off takes effect at once", option_turned_off},
     {"a node that another one does not hear is not lost", unheard},
     {"a node that cannot send is left out, and returns", cannot_send},
     {"a node that cannot receive is left out, and returns", cannot_receive},

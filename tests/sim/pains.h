@@ -14,6 +14,13 @@ void wait_settled(struct sim *s, uint64_t limit, const char *when);
 void load(struct sim *s, uint32_t interval);
 bool in_ring(const struct sim_node *n, const struct sim_node *peer);
 
+/* lost_nodes.c */
+void lost_with_short_times(struct sim *s);
+void lost_with_full_times(struct sim *s);
+void lost_beside_earlier_release(struct sim *s);
+void late_token(struct sim *s);
+void option_turned_off(struct sim *s);
+
 /* outages.c */
 void cannot_send(struct sim *s);
 void cannot_receive(struct sim *s);

@@ -252,6 +252,7 @@ static void fault_node(struct sim *s)
         break;
     case 4:
         sim_note(s, n, "is forced to gather");
+        s->forced_at = n->totem->state == TOTEM_GATHER ? s->now : s->forced_at;
         totem_force_gather(n->totem);
         check_step(s, n);
         break;

@@ -20,15 +20,22 @@ void silence_boot(struct sim *s, struct sim_node *n)
         return;
     }
     memset(n->unheard, LOOKS, sizeof(n->unheard));
+    for (unsigned i = 0; i < s->n_nodes; i++) {
+        totem_peer_silent(n->totem, s->node[i].id, i != n->index);
+    }
     listen_later(s, n);
 }
 
+static bool passes(struct sim *s, const struct sim_node *from, const struct sim_node *to)
+{
+    return network_connected(s, from, to) && !sim_chance(s, s->loss) &&
+           !sim_chance(s, s->link[from->index][to->index].loss);
+}
+
+/* A ping gets there, and its answer back. */
 static bool hears(struct sim *s, const struct sim_node *n, const struct sim_node *peer)
 {
-    const struct link *l = &s->link[peer->index][n->index];
-
-    return peer->alive && peer->paused_until <= s->now && network_connected(s, peer, n) &&
-           !sim_chance(s, s->loss) && !sim_chance(s, l->loss);
+    return peer->paused_until <= s->now && passes(s, n, peer) && passes(s, peer, n);
 }
 
 static void look(struct sim *s, struct sim_node *n, struct sim_node *peer)
@@ -40,7 +47,7 @@ static void look(struct sim *s, struct sim_node *n, struct sim_node *peer)
     } else if (!was_silent) {
         n->unheard[peer->index]++;
     }
-    if (n->unheard[peer->index] >= LOOKS || was_silent) {
+    if ((n->unheard[peer->index] >= LOOKS) != was_silent) {
         totem_peer_silent(n->totem, peer->id, n->unheard[peer->index] >= LOOKS);
     }
 }

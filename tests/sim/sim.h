@@ -11,8 +11,10 @@
  *   quorum.c    votes
  *   device.c    a quorum device that votes, too
  *   check.c     what must hold
+ *   promptness.c  and what must hold of a node that is left out
  *   pains.c     situations in which clusters are known to suffer
  *   outages.c   more of them: partial loss of the network, and quick reboots
+ *   lost_nodes.c  more of them: nodes that are lost in large rings
  *   scenario.c  from a seed to a cluster and a sequence of faults
  *   main.c      command line, TAP
  */
@@ -263,6 +265,7 @@ struct sim {
     /* one in so many steps of COMMIT and RECOVERY is a crash, 0 = none */
     uint32_t snipe;
 
+    uint64_t forced_at;                     /* us; the last forced gather during a gather */
     uint8_t false_silence;                  /* percent of the looks that report somebody wrongly */
 
     /* frames on the wire: (ring, seq) -> digest */
@@ -330,6 +333,9 @@ void network_cut_node(struct sim *s, const struct sim_node *n, bool outgoing, bo
 void network_limit_size(struct sim *s, const struct sim_node *to, uint32_t max_size);
 void network_drop_multicast(struct sim *s, const struct sim_node *to, bool drop);
 struct sim_node *sim_find(struct sim *s, uint32_t id);
+
+/* promptness.c */
+void promptness_check(struct sim *s, const struct sim_node *n, const struct totem_confchg *change);
 
 /* silence.c */
 void silence_boot(struct sim *s, struct sim_node *n);

@@ -13,7 +13,7 @@
 #include <stdlib.h>
 
 static const char *const timer_name[] = {
-    "token", "warn", "retrans", "hold", "merge", "join", "consensus", "heartbeat", "idle",
+    "token", "warn", "retrans", "hold", "merge", "join", "consensus", "heartbeat", "idle", "silence",
 };
 
 static void tell_va(struct cluster *c, const char *format, va_list ap)

@@ -10,6 +10,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/layers.c \
 	tests/sim/network.c \
 	tests/sim/node.c \
+	tests/sim/promptness.c \
 	tests/sim/quorum.c \
 	tests/sim/silence.c \
 	tests/sim/trace.c \
