@@ -27,12 +27,10 @@ HIDDEN = {
     'crm_attribute': ('--attr-id', '--attr-name', '--attr-value', '--delete-attr', '--get-value',
                       '--inhibit-policy-engine', '--node-uname', '-!', '-Q', '-U'),
     'crm_mon': ('-x', '--xml-file'), 'crm_node': ('-C', '--corosync'),
-    'crm_resource': ('-G', '-H', '-S', '-x', '--get-property', '--host-uname', '--set-property',
-                     '--xml-file'),
+    'crm_resource': ('-G', '-H', '-S', '-c', '-x', '--get-property', '--host-uname', '--list-cts',
+                     '--set-property', '--xml-file'),
     'crm_ticket': ('-x', '--xml-file'), 'crmadmin': ('-H',),
 }
-# the reference's internal flags as numbers, for its own test suite
-LEFT_OUT = {'crm_resource': {'-c'}}
 # what an option is not tried with: it would wait, or change this machine
 UNTRIED = {'crm_mon': 'd', 'corosync-keygen': 'lkrs', 'corosync-notifyd': 'flosdnmc', 'pacemakerd': 'fps',
            'crm_shadow': 'E'}
@@ -87,7 +85,7 @@ def compare(number, tool):
     theirs |= {o for o in hidden if known(True, tool, o)}
     ours |= {o for o in hidden if known(False, tool, o)}
     if LETTERS:
-        theirs |= letters(True, tool) - LEFT_OUT.get(tool, set())
+        theirs |= letters(True, tool)
         ours |= letters(False, tool)
     good = theirs <= ours and len(theirs) > 0
     print(f'{"ok" if good else "not ok"} {number} - {tool}: {len(theirs)} options')

@@ -38,6 +38,7 @@ static const struct command commands[] = {
     {"list", 'L', res_cmd_list, NEED_CIB, "List all cluster resources with status", NULL, false},
     {"list-raw", 'l', res_cmd_list_ids, NEED_CIB,
      "List IDs of all instantiated resources (individual members rather than groups etc.)", NULL, false},
+    {"list-cts", 'c', res_cmd_list_cts, NEED_CIB | NOT_IN_HELP, NULL, NULL, false},
     {"list-operations", 'O', res_cmd_operations, NEED_CIB,
      "List active resource operations, optionally filtered by -r and -N", NULL, false},
     {"list-all-operations", 'o', res_cmd_all_operations, NEED_CIB,

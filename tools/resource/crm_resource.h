@@ -35,6 +35,7 @@ struct res {
 /* Each command returns an exit status; 0 printed its result, others may have printed why. */
 crm_exit_t res_cmd_list(struct res *r);
 crm_exit_t res_cmd_list_ids(struct res *r);
+crm_exit_t res_cmd_list_cts(struct res *r);
 crm_exit_t res_cmd_operations(struct res *r);
 crm_exit_t res_cmd_all_operations(struct res *r);
 crm_exit_t res_cmd_locate(struct res *r);
