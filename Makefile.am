@@ -85,6 +85,7 @@ include cib/cib.mk
 include pengine/pengine.mk
 include lrmd/lrmd.mk
 include stonithd/stonithd.mk
+include stonithd/libstonithd.mk
 include agents/agents.mk
 include tools/corosync/corosync.mk
 include tools/cib/cib.mk

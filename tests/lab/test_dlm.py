@@ -1,0 +1,120 @@
+#!/usr/bin/env python3
+"""Debian's dlm_stonith, which dlm_controld runs for a failed node, fences with Quorate's libstonithd alone,
+and also when sbd has brought Pacemaker's library of the same name (TAP)."""
+
+import argparse
+import glob
+import os
+import sys
+import tempfile
+import time
+
+sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import lab as L  # noqa: E402
+import sbd  # noqa: E402
+from cluster import Cluster  # noqa: E402
+from tap import expect, run_steps  # noqa: E402
+
+NAME = "t-dlm"
+# Records what it is asked to do and leaves the node running.
+AGENT = """#!/bin/sh
+action=$(sed -n 's/^action=//p')
+case $action in
+metadata) echo '<resource-agent name="fence_note"><parameters/><actions><action name="reboot"/>
+<action name="on"/></actions></resource-agent>' ;;
+reboot | off | on) [ ! -e /run/broken ] && echo "$action" >>/run/actions ;;
+esac
+"""
+
+
+class Dlm:
+    def __init__(self, build):
+        self.lab = L.Lab(NAME)
+        self.build = build
+        self.host = None
+
+    def start(self):
+        """node2 is configured and never comes."""
+        self.lab.down()
+        self.lab.create(["ours"] * 2, self.build)
+        L.configure_corosync(self.lab.hosts(), extra_quorum="    two_node: 1\n    wait_for_all: 0\n")
+        self.host = host = self.lab.host(1)
+        with tempfile.TemporaryDirectory() as folder:
+            L.run("env", "-C", folder, "apt-get", "-q", "download", "dlm-controld")
+            L.run("dpkg-deb", "-x", glob.glob(folder + "/*.deb")[0], folder)
+            L.run("cp", folder + "/usr/sbin/dlm_stonith", host.path("/usr/sbin"))
+        host.write("/usr/sbin/fence_note", AGENT, 0o755)
+        host.boot()
+        host.run("ldconfig")
+        Cluster.start_stack([host])
+        for name, value in (("startup-fencing", "false"), ("dc-deadtime", "1s")):
+            command = ("crm_attribute", "-n", name, "-v", value)
+            L.wait_until(lambda c=command: host.run(*c, check=False).returncode == 0, 90, "the CIB")
+        Cluster(self.lab).wait_complete(["node1"])
+        host.run("stonith_admin", "-R", "note", "-a", "fence_note", "-o", "pcmk_host_list=node2")
+
+    def dlm_stonith(self, failed_at):
+        """Its exit status and what the agent did meanwhile."""
+        self.host.sh(": >/run/actions")
+        done = self.host.run("dlm_stonith", "-n", "2", "-t", str(failed_at), check=False)
+        return done.returncode, self.host.out("cat", "/run/actions").split()
+
+    def fences(self, failed_at):
+        got = self.dlm_stonith(failed_at)
+        expect(got == (0, ["reboot"]), f"status and actions are {got}")
+
+    def library(self):
+        loads = "import ctypes; ctypes.CDLL('libstonithd.so.26'); print(open('/proc/self/maps').read())"
+        return next(word for word in self.host.out("python3", "-c", loads).split() if "libstonithd" in word)
+
+    def failure(self):
+        self.host.sh("touch /run/broken")
+        status, _ = self.dlm_stonith(1)
+        self.host.sh("rm /run/broken")
+        expect(status != 0, "a failed fencing counts")
+
+    def unfencing(self):
+        self.host.run("stonith_admin", "--unfence", "node2")
+        self.fences(1)
+        expect("/quorate/" in self.library(), self.library())
+
+    def once(self):
+        got = self.dlm_stonith(1)
+        expect(got == (0, []), f"status and actions are {got}")
+
+    def other_node(self):
+        done = self.host.run("dlm_stonith", "-n", "3", "-t", "1", check=False)
+        expect(done.returncode != 0, "a node that nobody fenced counts as fenced")
+
+    def later_failure(self):
+        self.fences(int(time.time()) + 1)
+
+    def beside_upstream(self):
+        sbd.install([self.host])
+        expect("/quorate/" not in self.library(), "Quorate's library hides Pacemaker's")
+        self.later_failure()
+
+    def steps(self):
+        return [
+            ("a node starts", self.start),
+            ("a fencing that fails is reported as failed", self.failure),
+            ("a node is fenced although it has a failed fencing and an unfencing", self.unfencing),
+            ("a node that was fenced after its failure is not fenced again", self.once),
+            ("that fencing does not count for another node", self.other_node),
+            ("a later failure is fenced", self.later_failure),
+            ("Pacemaker's library takes precedence, and fences too", self.beside_upstream),
+        ]
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--build", required=True)
+    test = Dlm(parser.parse_args().build)
+    try:
+        return run_steps(test.steps())
+    finally:
+        test.lab.down()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
