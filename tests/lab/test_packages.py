@@ -75,6 +75,7 @@ class Packages:
         roots.apt(self.root, "--no-install-recommends", "install", "/packages/quorate.deb")
         expect(self.states("quorate") == ["quorate"], "it is not installed")
         self.chroot("crm_mon", "--version")
+        self.chroot("python3", "-c", "import ctypes; ctypes.CDLL('libstonithd.so.26').stonith_api_kick")
         self.chroot("sh", "-c", "command -v bzip2")     # crm_report packs with it
         enabled = os.listdir(self.root + "/etc/systemd/system/multi-user.target.wants")
         expect({"corosync.service", "pacemaker.service"} <= set(enabled) and
@@ -263,10 +264,15 @@ class Packages:
         host.run("env", "DEBIAN_FRONTEND=noninteractive", "dpkg", "--remove", "--force-depends", "quorate")
         expect(not host.pids("corosync"), "corosync still runs")
         host.run("ls", key, cib, "/etc/corosync/corosync.conf")
+        others = ["/etc/corosync/qnetd/nssdb/key4.db", "/etc/corosync/qdevice/net/nssdb/key4.db",
+                  "/etc/corosync/uidgid.d/other", "/var/log/corosync/qnetd.log"]
+        for path in others:
+            host.sh("mkdir -p %s && touch %s" % (os.path.dirname(path), path))
         host.run("env", "DEBIAN_FRONTEND=noninteractive", "dpkg", "--purge", "--force-depends",
                  "quorate")
         left = host.run("ls", key, cib, check=False).stdout
         expect(left.count("No such file") == 2, left)
+        host.run("ls", *others)
         self.c.wait_page(["node1"])
 
     def steps(self):
@@ -284,7 +290,7 @@ class Packages:
                  self.to_debians),
                 ("apt-get install quorate.deb: ours again", self.to_ours),
                 ("all hosts lose power and come back", self.power_cycle),
-                ("removed, configuration and key stay; purged, they go", self.remove_and_purge)]
+                ("removed, configuration and key stay; purged, only they go", self.remove_and_purge)]
 
     def report(self):
         return "".join("%s:\n%s\n" % (h.name, self.c.mon(h)) for h in self.c.up_hosts()) if self.c else ""
