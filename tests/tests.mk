@@ -13,5 +13,6 @@ EXTRA_DIST += tests/lab/cgroups.py tests/lab/sbd.py
 EXTRA_DIST += tests/lab/lab tests/lab/lab.py tests/lab/pains.py tests/lab/cluster.py tests/lab/demo.py tests/lab/mixes.py tests/lab/tap.py tests/lab/power.py \
     tests/lab/agents/fence_lab tests/lab/agents/Ledger tests/lab/agents/Chaos tests/lab/agents/VirtualHost tests/lab/agents/podman \
     $(LAB_TESTS)
+LAB_TESTS += tests/lab/test_log_lines.py
 LONG_TESTS += tests/long.sh tests/lab/test_first_release.py
 EXTRA_DIST += tests/long.sh tests/lab/test_first_release.py tests/prepare.sh

@@ -1,0 +1,130 @@
+#!/usr/bin/env python3
+"""What monitoring finds in the system log: no error in an orderly stop, and Pacemaker 2.1.5's words when a
+daemon is lost (TAP). With --stack debian, the same is expected of upstream."""
+
+import argparse
+import functools
+import os
+import re
+import sys
+
+sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import lab as L  # noqa: E402
+from cluster import Cluster  # noqa: E402
+from tap import expect, run_steps  # noqa: E402
+
+NAME = "t-log-lines"
+NO_CIB = "crit: Lost connection to the CIB manager, shutting down"
+NO_CLUSTER = "crit: Lost connection to cluster layer, shutting down"
+CONNECTING = "controld: notice: Connecting to corosync cluster infrastructure"
+
+
+def ipc_lost(daemon, service):
+    return [f"{daemon}: error: Connection to {service} {end}" for end in ("IPC failed", "closed")]
+
+
+def recovery(origin):
+    return [
+        f"controld: error: Input I_ERROR received in state S_[A-Z_]+ from {origin}",
+        "controld: error: Input I_TERMINATE received in state S_RECOVERY from do_recover",
+        CONNECTING,
+    ]
+
+
+# The patterns that the log has to match, by the process that is killed
+LINES = {
+    "pacemaker-fenced": ["controld: crit: Fencing daemon connection failed"]
+    + ipc_lost("controld", "stonith-ng"),
+    "pacemaker-execd": ["controld: crit: Connection to executor failed"]
+    + ipc_lost("controld", "lrmd")
+    + recovery("lrm_connection_destroy"),
+    "pacemaker-schedulerd": ["controld: crit: Connection to the scheduler failed"]
+    + ipc_lost("controld", "pengine")
+    + recovery("save_cib_contents"),
+    "pacemaker-based": [f"{daemon}: {NO_CIB}" for daemon in ("controld", "attrd", "fenced")]
+    + ipc_lost("controld", "cib_shm")
+    + ipc_lost("attrd", "cib_rw")
+    + ipc_lost("fenced", "cib_rw")
+    + recovery("crmd_cib_connection_destroy"),
+    # The other daemons may notice first that the CIB manager has ended.
+    "corosync": [
+        "based: " + NO_CLUSTER,
+        r"based: error: Connection to the CPG API failed: Library error \(2\)",
+        "pacemakerd: warning: Lost connection to cluster layer",
+        "pacemakerd: crit: Could not connect to Corosync CFG: CS_ERR_LIBRARY",
+    ],
+}
+
+
+def follow_log(host):
+    """A function that returns what the host has logged since now, without process ids."""
+    host.run("journalctl", "--sync")
+    cursor = host.out("journalctl", "-q", "-n0", "--show-cursor").split("cursor: ")[1].strip()
+
+    def since():
+        host.run("journalctl", "--sync")
+        return re.sub(r"\[\d+\]: +", ": ", host.out("journalctl", "-q", "--after-cursor", cursor))
+
+    return since
+
+
+class LogLines:
+    def __init__(self, build, stack):
+        self.lab = L.Lab(NAME)
+        self.build, self.stack = build, stack
+        self.cluster = None
+
+    def start(self):
+        self.lab.down()
+        self.lab.create([self.stack] * 2, self.build)
+        self.cluster = cluster = Cluster(self.lab)
+        L.configure_corosync(cluster.hosts)
+        cluster.boot()
+        cluster.start_stack(cluster.hosts)
+        for name, value in (("stonith-enabled", "false"), ("dc-deadtime", "1s")):
+            command = ("crm_attribute", "-n", name, "-v", value)
+            L.wait_until(
+                lambda c=command: cluster.hosts[0].run(*c, check=False).returncode == 0, 90, "the CIB"
+            )
+        cluster.wait_complete()
+        cluster.wait_rest()
+
+    def orderly_stop(self):
+        logs = [follow_log(host) for host in self.cluster.hosts]
+        self.cluster.hosts[1].run("systemctl", "stop", "pacemaker")
+        self.cluster.wait_rest()
+        errors = re.findall(r"pacemaker[a-z-]*: (?:error|crit):.*", "".join(log() for log in logs))
+        expect(not errors, "\n".join(errors))
+
+    def lose(self, victim):
+        host = self.cluster.hosts[0]
+        self.cluster.wait_rest()
+        log = follow_log(host)
+        host.run("kill", "-9", *map(str, host.pids(victim)))
+
+        def missing():
+            text = log()
+            return [pattern for pattern in LINES[victim] if not re.search(pattern, text)]
+
+        L.wait_until(lambda: not missing(), 60, lambda: f"{missing()} in:\n{log()}")
+
+    def steps(self):
+        return [("two nodes start", self.start), ("an orderly stop logs no error", self.orderly_stop)] + [
+            (f"{victim} is lost", functools.partial(self.lose, victim)) for victim in LINES
+        ]
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--build", required=True)
+    parser.add_argument("--stack", default="ours", choices=["ours", "debian"])
+    args = parser.parse_args()
+    test = LogLines(args.build, args.stack)
+    try:
+        return run_steps(test.steps())
+    finally:
+        test.lab.down()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
