@@ -20,7 +20,6 @@
 
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/services/proc_end.h"
 
 #define KILL_PATIENCE_MS 5000u     /* after SIGKILL, until we complain */
 #define REAP_PATIENCE_MS 2000u     /* proc_kill(): wait that long for the end */
@@ -37,7 +36,6 @@ typedef struct {
 
 struct proc {
     char *name;
-    char *mark;                    /* proc_end.h */
     pid_t pid;
     bool kill_child_only;
     bool timed_out;
@@ -151,7 +149,7 @@ static void reset_scheduling(void)
     (void)setpriority(PRIO_PROCESS, 0, 0);
 }
 
-_Noreturn static void run_child(const proc_spec_t *spec, char **env, int in, int out, int err)
+_Noreturn static void run_child(const proc_spec_t *spec, char *const *env, int in, int out, int err)
 {
     char *const plain_argv[] = {(char *)(uintptr_t)spec->path, NULL};
     sigset_t none;
@@ -210,7 +208,7 @@ static void spawn_attributes(posix_spawnattr_t *how)
  * As run_child(), without a copy of this process, which would cost as much as a small agent. 0 when it cannot
  * be done so, or the program cannot be executed: fork() then comes to the same end, and says why.
  */
-static pid_t spawn_child(const proc_spec_t *spec, char **env, int in, int out, int err)
+static pid_t spawn_child(const proc_spec_t *spec, char *const *env, int in, int out, int err)
 {
     char *const plain_argv[] = {(char *)(uintptr_t)spec->path, NULL};
     posix_spawn_file_actions_t files;
@@ -235,7 +233,7 @@ static pid_t spawn_child(const proc_spec_t *spec, char **env, int in, int out, i
 
 #else
 
-static pid_t spawn_child(const proc_spec_t *spec, char **env, int in, int out, int err)
+static pid_t spawn_child(const proc_spec_t *spec, char *const *env, int in, int out, int err)
 {
     return 0;
 }
@@ -273,13 +271,12 @@ static int input_pipe(const char *input, int fds[2])
     return 0;
 }
 
-static int fork_program(const proc_spec_t *spec, const char *mark, pid_t *pid, int *out_fd, int *err_fd)
+static int fork_program(const proc_spec_t *spec, pid_t *pid, int *out_fd, int *err_fd)
 {
-    char **env = g_strdupv(spec->envp != NULL ? (char **)spec->envp : environ);
+    char *const *env = spec->envp != NULL ? spec->envp : environ;
     int in[2] = {-1, -1}, out[2] = {-1, -1}, err[2] = {-1, -1};
     int rc = spec->input != NULL ? input_pipe(spec->input, in) : 0;
 
-    env = g_environ_setenv(env, PROC_MARK, mark, TRUE);
     if (rc == 0 && (pipe2(out, O_CLOEXEC) < 0 || pipe2(err, O_CLOEXEC) < 0)) {
         rc = errno;
     }
@@ -301,17 +298,17 @@ static int fork_program(const proc_spec_t *spec, const char *mark, pid_t *pid, i
     close_pair(in);
     close_pair(out);
     close_pair(err);
-    g_strfreev(env);
     return rc;
 }
 
-static void kill_program(pid_t pid, const char *mark, bool child_only)
+/* A server that left the process group lives on: it may be in crash recovery, and the stop action knows how
+ * to end it. */
+static void kill_program(pid_t pid, bool child_only)
 {
-    if (child_only) {
-        (void)kill(pid, SIGKILL);
-    } else {
-        proc_end_all(pid, mark);
+    if (!child_only) {
+        (void)kill(-pid, SIGKILL);
     }
+    (void)kill(pid, SIGKILL);      /* it may have joined another group */
 }
 
 static void decode_status(int status, proc_result_t *result)
@@ -336,7 +333,6 @@ static void proc_free(proc_t *p)
     capture_free(&p->out);
     capture_free(&p->err);
     free(p->name);
-    g_free(p->mark);
     free(p);
 }
 
@@ -390,7 +386,7 @@ static gboolean on_time_limit(gpointer data)
 
     log_warn("%s[%d] timed out after %ums", p->name, (int)p->pid, p->timeout_ms);
     p->timed_out = true;
-    kill_program(p->pid, p->mark, p->kill_child_only);
+    kill_program(p->pid, p->kill_child_only);
     p->timer = g_timeout_add(KILL_PATIENCE_MS, on_kill_ignored, p);
     return G_SOURCE_REMOVE;
 }
@@ -399,17 +395,14 @@ proc_t *proc_start(const proc_spec_t *spec, proc_done_fn done, void *arg, int *e
 {
     proc_t *p = g_malloc0(sizeof(*p));
     int out_fd = -1, err_fd = -1;
-    char *mark = proc_new_mark();
-    int rc = fork_program(spec, mark, &p->pid, &out_fd, &err_fd);
+    int rc = fork_program(spec, &p->pid, &out_fd, &err_fd);
 
     if (rc != 0) {
-        g_free(mark);
         free(p);
         *error = rc;
         return NULL;
     }
     p->name = g_strdup(spec->name != NULL ? spec->name : spec->path);
-    p->mark = mark;
     p->kill_child_only = spec->kill_child_only;
     p->timeout_ms = spec->timeout_ms;
     p->done = done;
@@ -442,7 +435,7 @@ void proc_kill(proc_t *proc)
 
     g_source_remove(proc->child_source);
     proc->child_source = 0;
-    kill_program(pid, proc->mark, false);
+    kill_program(pid, false);
     for (unsigned waited = 0; !reaped && waited < REAP_PATIENCE_MS; waited++) {
         reaped = waitpid(pid, NULL, WNOHANG) != 0;
         if (!reaped) {
@@ -480,12 +473,10 @@ int proc_run(const proc_spec_t *spec, proc_result_t *result)
     int out_fd = -1, err_fd = -1, status = 0;
     pid_t pid = 0, ended = 0;
     gint64 limit = g_get_monotonic_time() + (gint64)spec->timeout_ms * 1000;
-    char *mark = proc_new_mark();
-    int rc = fork_program(spec, mark, &pid, &out_fd, &err_fd);
+    int rc = fork_program(spec, &pid, &out_fd, &err_fd);
 
     *result = (proc_result_t){0};
     if (rc != 0) {
-        g_free(mark);
         return rc;
     }
     capture_init(&out, out_fd, spec);
@@ -494,7 +485,7 @@ int proc_run(const proc_spec_t *spec, proc_result_t *result)
         wait_for_output(&out, &err);
         if (spec->timeout_ms != 0 && !result->timed_out && g_get_monotonic_time() >= limit) {
             result->timed_out = true;
-            kill_program(pid, mark, spec->kill_child_only);
+            kill_program(pid, spec->kill_child_only);
         }
     }
     if (ended < 0) {
@@ -507,6 +498,5 @@ int proc_run(const proc_spec_t *spec, proc_result_t *result)
     result->err = capture_take(&err);
     capture_free(&out);
     capture_free(&err);
-    g_free(mark);
     return 0;
 }

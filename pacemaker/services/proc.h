@@ -20,7 +20,7 @@ typedef struct {
     const char *input;           /* text for stdin; NULL: stdin is inherited */
     unsigned timeout_ms;         /* 0 = no limit */
     size_t output_max;           /* bytes kept of each output stream, 0 = PROC_OUTPUT_MAX */
-    bool kill_child_only;        /* at the limit kill the process, not all that it started */
+    bool kill_child_only;        /* at the limit kill the process, not its process group */
     bool as_user;                /* run as uid/gid below, without supplementary groups */
     uid_t uid;
     gid_t gid;
@@ -46,7 +46,7 @@ typedef void (*proc_done_fn)(proc_t *proc, proc_result_t *result, void *arg);
 /* Start in the default main context. NULL and *error (positive errno) when it cannot be started. */
 proc_t *proc_start(const proc_spec_t *spec, proc_done_fn done, void *arg, int *error);
 pid_t proc_pid(const proc_t *proc);
-/* Kill it and all that it started, reap and free; no callback. */
+/* Kill its process group, reap and free; no callback. */
 void proc_kill(proc_t *proc);
 
 /* Run to the end without a main loop. 0 or positive errno when it cannot be started. */

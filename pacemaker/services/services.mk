@@ -7,13 +7,13 @@ pacemaker_services_libagentdata_la_LIBADD = pacemaker/common/libpcmkpure.la $(GL
 pacemaker_services_libservices_la_SOURCES = \
 	pacemaker/services/agents.h \
 	pacemaker/services/proc.c pacemaker/services/proc.h \
-	pacemaker/services/proc_end.c pacemaker/services/proc_end.h \
 	pacemaker/services/services.c pacemaker/services/services.h \
 	pacemaker/services/services_class.c \
 	pacemaker/services/services_list.c \
 	pacemaker/services/systemd.c pacemaker/services/systemd.h \
 	pacemaker/services/systemd_bus.c pacemaker/services/systemd_bus.h \
 	pacemaker/services/systemd_dropin.c pacemaker/services/systemd_dropin.h \
+	pacemaker/services/systemd_unit.c pacemaker/services/systemd_unit.h \
 	pacemaker/services/systemd_list.c \
 	pacemaker/services/fence_agents.c pacemaker/services/fence_agents.h
 pacemaker_services_libservices_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(SYSTEMD_CFLAGS)

@@ -8,7 +8,6 @@
 #include "pacemaker/services/systemd.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -18,9 +17,11 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/services/systemd_bus.h"
 #include "pacemaker/services/systemd_dropin.h"
+#include "pacemaker/services/systemd_unit.h"
 
 #define RETRY_MS   200u               /* until a call that did not reach systemd is made again */
 #define LOOK_MS    2000u              /* between two looks at a unit without any signal */
+#define LEFT_MS    200u               /* between two looks at processes that outlive their unit */
 #define STEADY_MS  50u                /* see "is a service that was just started here to stay?" */
 #define STEADY_MAX_MS 2000u
 
@@ -42,6 +43,9 @@ struct systemd_op {
     op_step_t step;
     unsigned timeout_ms;
     bool reloaded, awaits_reload;
+    bool cluster_stops;               /* a stop: the drop-in has to go first */
+    bool looked, failed_before;       /* the unit has been seen; it was "failed" at that first look */
+    uint32_t survivor;                /* a process that was still there after the unit's stop, or 0 */
     bool waiting;                     /* its job had not begun at the last look */
     bool unreached;                   /* systemd did not answer when it was asked last */
     bool no_process;                  /* active without a process that could end */
@@ -54,15 +58,6 @@ struct systemd_op {
     systemd_done_fn done;             /* NULL when pumped */
     void *arg;
 };
-
-/* What a unit says about itself. */
-typedef struct {
-    char state[32];                   /* ActiveState */
-    uint32_t job_id;                  /* waiting or running, 0 = none */
-    char job[64];                     /* its path */
-    bool stale;                       /* its files changed since systemd read them */
-    uint64_t up, down;                /* when it became and ceased to be active, monotonic us; 0 = never */
-} unit_t;
 
 static GList *ops;                    /* under way */
 static sd_bus_slot *reload_slot;      /* a reload under way */
@@ -163,6 +158,11 @@ static gboolean on_time_limit(gpointer data)
 
     if (op->unreached) {
         op_fail(op, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, "systemd could not be reached in time");
+    } else if (op->survivor != 0) {
+        svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT,
+                        "Process %u of %s still runs after the unit's stop (see its KillMode)",
+                        (unsigned)op->survivor, op->unit);
+        op_end(op);
     } else if (op->kind == KIND_STATUS) {
         svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT,
                         "%s action for systemd unit %s did not complete in time", op->action, op->agent);
@@ -321,50 +321,6 @@ static int on_state(sd_bus_message *reply, void *data, sd_bus_error *ret)
     return 1;
 }
 
-/* ---- the unit as it is ---- */
-
-/* One of the properties; the others are skipped. */
-static int read_property(sd_bus_message *reply, const char *name, unit_t *unit)
-{
-    const char *text = "";
-    int stale = 0, rc;
-
-    if (strcmp(name, "ActiveState") == 0) {
-        rc = sd_bus_message_read(reply, "v", "s", &text);
-        snprintf(unit->state, sizeof(unit->state), "%s", text);
-    } else if (strcmp(name, "Job") == 0) {
-        rc = sd_bus_message_read(reply, "v", "(uo)", &unit->job_id, &text);
-        snprintf(unit->job, sizeof(unit->job), "%s", text);
-    } else if (strcmp(name, "NeedDaemonReload") == 0) {
-        rc = sd_bus_message_read(reply, "v", "b", &stale);
-        unit->stale = stale != 0;
-    } else if (strcmp(name, "ActiveEnterTimestampMonotonic") == 0) {
-        rc = sd_bus_message_read(reply, "v", "t", &unit->up);
-    } else if (strcmp(name, "ActiveExitTimestampMonotonic") == 0) {
-        rc = sd_bus_message_read(reply, "v", "t", &unit->down);
-    } else {
-        rc = sd_bus_message_skip(reply, "v");
-    }
-    return rc;
-}
-
-static int read_unit(sd_bus_message *reply, unit_t *unit)
-{
-    const char *name = NULL;
-    int rc = sd_bus_message_enter_container(reply, 'a', "{sv}");
-
-    while (rc >= 0 && (rc = sd_bus_message_enter_container(reply, 'e', "sv")) > 0) {
-        rc = sd_bus_message_read(reply, "s", &name);
-        if (rc >= 0) {
-            rc = read_property(reply, name, unit);
-        }
-        if (rc >= 0) {
-            rc = sd_bus_message_exit_container(reply);
-        }
-    }
-    return rc;
-}
-
 /* ---- files that changed are read again first ---- */
 
 static int on_reloaded(sd_bus_message *reply, void *data, sd_bus_error *ret)
@@ -424,10 +380,9 @@ static int on_cluster_units(sd_bus_message *reply, void *data, sd_bus_error *ret
     }
     if (sd_bus_message_is_method_error(reply, NULL) || any_job(reply)) {
         (void)systemd_dropin_remove(op->unit);
-        op->step = STEP_PREPARE;
-    } else {
-        op->step = STEP_QUEUE;
+        op->cluster_stops = true;
     }
+    op->step = STEP_PREPARE;
     op_step(op);
     return 1;
 }
@@ -442,11 +397,43 @@ static void ask_cluster_units(systemd_op_t *op)
     op_call(op, call, on_cluster_units);
 }
 
+/* ---- before the job ---- */
+
+/* NeedDaemonReload alone is not enough: systemd 252 misses a new drop-in folder of a unit in its memory. */
+static bool needs_reload(const systemd_op_t *op, const unit_t *unit)
+{
+    if (op->kind == KIND_STOP) {
+        return op->cluster_stops && (unit->stale || unit->has_dropin);
+    }
+    return unit->stale || (op->kind == KIND_START && !unit->has_dropin);
+}
+
+/* The drop-in may be unwritable, or overridden by one of the administrator's. The unit runs even so. */
+static void warn_of_settings(const systemd_op_t *op, const unit_t *unit)
+{
+    if (op->kind != KIND_START || strcmp(unit->load, "loaded") != 0) {
+        return;
+    }
+    if (unit->restart[0] != '\0' && strcmp(unit->restart, "no") != 0) {
+        log_warn("%s keeps Restart=%s, so the cluster may miss its failures: see 'systemctl cat %s'",
+                 op->unit, unit->restart, op->unit);
+    }
+    if (!unit->before_cluster) {
+        log_warn("%s lacks Before=pacemaker.service, so a shutdown of the host may stop it before the "
+                 "cluster does: see 'systemctl cat %s'", op->unit, op->unit);
+    }
+}
+
 static void prepare(systemd_op_t *op, const unit_t *unit)
 {
+    if (!op->looked) {
+        op->looked = true;
+        op->failed_before = strcmp(unit->state, "failed") == 0;
+    }
     op->doubtful = strcmp(unit->state, "failed") == 0 && unit->down > unit->up
                    && unit->down - unit->up < STEADY_MAX_MS * 1000;
-    if (!unit->stale || op->reloaded) {
+    if (!needs_reload(op, unit) || op->reloaded) {
+        warn_of_settings(op, unit);
         op->step = STEP_QUEUE;
         op_step(op);
         return;
@@ -590,24 +577,74 @@ static void watch_start(systemd_op_t *op, const unit_t *unit)
     }
 }
 
+static void stopped(systemd_op_t *op)
+{
+    release(op);
+    op->result.rc = OCF_OK;
+    op_end(op);
+}
+
+/* Processes that outlive their unit may still use its data. They have until the operation's time limit. */
+static int on_processes(sd_bus_message *reply, void *data, sd_bus_error *ret)
+{
+    systemd_op_t *op = data;
+    const sd_bus_error *error = sd_bus_message_get_error(reply);
+
+    if (unanswered(op, reply)) {
+        return 1;
+    }
+    if (error != NULL && unit_missing(error->name)) {
+        stopped(op);                     /* systemd forgets a unit only when it has no processes */
+    } else if (error != NULL || systemd_unit_read_process(reply, &op->survivor) < 0) {
+        svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_ERROR, "Could not list the processes of %s: %s",
+                        op->unit, error != NULL ? error->name : "unusable reply");
+        op_end(op);
+    } else if (op->survivor == 0) {
+        stopped(op);
+    } else {
+        release(op);
+        step_after(op, LEFT_MS);
+    }
+    return 1;
+}
+
+static void ask_processes(systemd_op_t *op)
+{
+    sd_bus_message *call = systemd_call(SYSTEMD_PATH, SYSTEMD_MANAGER, "GetUnitProcesses");
+
+    if (call != NULL) {
+        (void)sd_bus_message_append(call, "s", op->unit);
+    }
+    op_call(op, call, on_processes);
+}
+
 static void watch_stop(systemd_op_t *op, const unit_t *unit)
 {
+    bool failed_now = strcmp(unit->state, "failed") == 0 && !op->failed_before;
+
     set_unit_state(&op->result, unit->state);
     if (op->result.rc == OCF_OK) {       /* another job took the place of ours */
         op->step = STEP_QUEUE;
         step_after(op, LOOK_MS);
-        return;
+    } else if (failed_now && strcmp(unit->result, "timeout") == 0) {
+        /* systemd gave up on the stop, so what the unit holds may not have been released */
+        release(op);
+        svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_DONE,
+                        "systemd timed out stopping %s (see its TimeoutStopSec)", op->unit);
+        op_end(op);
+    } else if (unit->has_cgroup) {
+        ask_processes(op);
+    } else {
+        stopped(op);
     }
-    release(op);
-    op->result.rc = OCF_OK;
-    op_end(op);
 }
 
 static int on_unit(sd_bus_message *reply, void *data, sd_bus_error *ret)
 {
     systemd_op_t *op = data;
     unit_t unit = {0};
-    int rc = sd_bus_message_is_method_error(reply, NULL) ? -EIO : read_unit(reply, &unit);
+    g_autofree char *dropin = systemd_dropin_path(op->unit);
+    int rc = sd_bus_message_is_method_error(reply, NULL) ? -EIO : systemd_unit_read(reply, dropin, &unit);
 
     if (unanswered(op, reply)) {
         return 1;
@@ -648,7 +685,7 @@ static void op_step(systemd_op_t *op)
     } else if (op->step == STEP_QUEUE) {
         queue_job(op);
     } else {
-        ask_properties(op, "GetAll", SYSTEMD_UNIT, NULL, on_unit);
+        ask_properties(op, "GetAll", "", NULL, on_unit);       /* of all interfaces */
     }
 }
 

@@ -25,6 +25,13 @@ static char *dropin_dir(const char *unit)
     return g_strdup_printf(UNIT_ROOT "/%s.d", unit);
 }
 
+char *systemd_dropin_path(const char *unit)
+{
+    g_autofree char *dir = dropin_dir(unit);
+
+    return dir != NULL ? g_build_filename(dir, FILE_NAME, NULL) : NULL;
+}
+
 /* When the host goes down, the cluster stops first, and with it the unit. While it runs, nobody but the
  * cluster restarts it, as often as the cluster wants. */
 static char *dropin_text(const char *unit, const char *agent)

@@ -4,9 +4,9 @@
 
 #include <stdbool.h>
 
-/* unit: full name; agent: as the cluster knows it. Failures are logged: the unit runs without, too.
- * systemd itself says whether it has to be told (NeedDaemonReload). */
+/* unit: full name; agent: as the cluster knows it. Failures are logged: the unit runs without, too. */
 void systemd_dropin_write(const char *unit, const char *agent);
 bool systemd_dropin_remove(const char *unit);           /* false: there was none */
+char *systemd_dropin_path(const char *unit);            /* g_free(); NULL for what is no name of a unit */
 
 #endif

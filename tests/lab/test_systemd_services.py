@@ -208,6 +208,68 @@ class Systemd:
         self.clusters[0].wait_rest()
         self.ours.run("crm_resource", "-C", "-r", "late")
 
+    def in_memory(self):
+        """systemd has read the unit before it becomes a resource, since another is ordered after it."""
+        write_units(self.ours, {
+            "db.service": "[Service]\nRestart=always\n" + SLEEPS,
+            "overridden.service": "[Service]\n" + SLEEPS,
+            "overridden.service.d/override.conf": "[Service]\nRestart=always\n",
+            "backup.service": "[Unit]\nAfter=db.service\n[Service]\n" + SLEEPS})
+        self.ours.sh("systemctl daemon-reload && systemctl start backup")
+        self.resources(self.ours, primitive("db") + primitive("overridden"))
+        self.clusters[0].wait_rest()
+        shown = self.ours.out("systemctl", "show", "db", "-p", "Restart", "-p", "Before")
+        expect("Restart=no" in shown and "pacemaker.service" in shown, shown)
+        warned = self.ours.sh("grep -o '[a-z.]* keeps Restart=[a-z]*' /var/log/pacemaker/pacemaker.log")
+        expect(warned.stdout.strip() == "overridden.service keeps Restart=always", warned.stdout)
+
+    def no_needless_reload(self):
+        """A unit that systemd reads together with its drop-in starts without a reload."""
+        def reloads():
+            return self.ours.out("systemctl", "show", "-p", "UnitsLoadStartTimestampMonotonic")
+
+        self.resources(self.ours, "")
+        self.clusters[0].wait_rest()
+        write_units(self.ours, {"fresh.service": "[Service]\n" + SLEEPS})
+        before = reloads()
+        self.resources(self.ours, primitive("fresh"))
+        self.clusters[0].wait_rest()
+        self.ours.run("systemctl", "is-active", "fresh")
+        expect("=" in before and reloads() == before, "systemd was reloaded")
+
+    def failed_stops(self):
+        holds = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n" \
+            "ExecStop=/bin/sleep 600\nTimeoutStopSec=1\n"
+        forks = "[Service]\nKillMode=process\nExecStart=/bin/sh -c '(%s) & exec sleep infinity'\n"
+        units = {"hangs": holds, "hung": holds, "leaves": forks % "exec sleep 9999",
+                 "lingers": forks % "until systemctl -q is-active lingers; do sleep 1; done; "
+                                    "while systemctl -q is-active lingers; do sleep 1; done; sleep 1"}
+        write_units(self.ours, {name + ".service": text for name, text in units.items()})
+        short = primitive("leaves", "1h").replace('"stop" interval="0" timeout="60s"',
+                                                  '"stop" interval="0" timeout="5s"')
+        self.resources(self.ours, short + "".join(primitive(n, "1h") for n in units if n != "leaves"))
+        self.clusters[0].wait_rest()
+        self.ours.run("systemctl", "stop", "hung")      # it has failed before the cluster stops it
+        self.ours.run("crm_attribute", "-t", "rsc_defaults", "-n", "target-role", "-v", "Stopped")
+
+        def stops():
+            results = self.results(self.ours)
+            found = {name: results.get((name, "stop", "0")) for name in units}
+            return {name: result for name, result in found.items() if result and result[1] != "-1"}
+
+        try:
+            L.wait_until(lambda: len(stops()) == len(units), 90, lambda: "all stops: %s" % stops())
+            got = stops()
+        finally:
+            self.ours.run("systemctl", "kill", "leaves", check=False)
+            self.ours.run("crm_resource", "--cleanup")
+            self.clusters[0].wait_rest()
+            self.resources(self.ours, "")
+            self.ours.run("crm_attribute", "-t", "rsc_defaults", "-n", "target-role", "-D")
+        expect({name: result[0] for name, result in got.items()} ==
+               {"hangs": "1", "hung": "0", "leaves": "1", "lingers": "0"}, str(got))
+        expect("systemd timed out" in got["hangs"][2] and "still runs" in got["leaves"][2], str(got))
+
     def end(self):
         self.resources(self.ours, primitive("second"))
         self.clusters[0].wait_rest()
@@ -227,6 +289,9 @@ class Systemd:
                 ("a unit that waits for another", self.waiting),
                 ("the cluster stops with units running", self.cluster_stops),
                 ("a unit that fails late", self.late),
+                ("the drop-in counts for a unit that systemd has in memory", self.in_memory),
+                ("any other unit starts without a reload", self.no_needless_reload),
+                ("a stop that timed out or left a process has failed", self.failed_stops),
                 ("nothing is left", self.end)]
 
     def report(self):

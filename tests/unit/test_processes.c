@@ -65,17 +65,20 @@ static void wait_end(pid_t pid)
 /* A daemon: a session of its own, and its parent has gone. */
 #define DAEMON "$(setsid sh -c 'sleep 1000 >/dev/null 2>&1 & echo $!')"
 
-static void a_time_out_ends_all_that_was_started(void **state)
+static void a_time_out_ends_the_process_group_and_no_server(void **state)
 {
     bool timed_out = false;
-    int daemon = 0, session = 0;
-    char *out = agent("echo " DAEMON "; setsid sleep 1000 >/dev/null 2>&1 & echo $!; sleep 1000", HANGS,
-                      &timed_out);
+    int daemon = 0, session = 0, helper = 0;
+    char *out = agent("echo " DAEMON "; setsid sleep 1000 >/dev/null 2>&1 & echo $!;"
+                      "sleep 1000 >/dev/null 2>&1 & echo $!; sleep 1000", HANGS, &timed_out);
 
     assert_true(timed_out);
-    assert_int_equal(sscanf(out, "%d %d", &daemon, &session), 2);
-    wait_end(daemon);
-    wait_end(session);
+    assert_int_equal(sscanf(out, "%d %d %d", &daemon, &session, &helper), 3);
+    wait_end(helper);
+    bool servers_live = alive(daemon) && alive(session);
+    kill(daemon, SIGKILL);
+    kill(session, SIGKILL);
+    assert_true(servers_live);
     free(out);
 }
 
@@ -236,7 +239,7 @@ static void descriptors_close_without_close_range(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_time_out_ends_all_that_was_started),
+        cmocka_unit_test(a_time_out_ends_the_process_group_and_no_server),
         cmocka_unit_test(what_an_earlier_run_started_lives_on),
         cmocka_unit_test(an_id_that_is_used_again_is_another_process),
         cmocka_unit_test(descriptors_close_without_close_range),
