@@ -3,7 +3,7 @@
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/transition.h"
 
-#define REBOOT_GRACE_MS 3000
+#define CONTROLLER_RETURN_MS 3000
 
 const char *peer_state_text(const peer_t *peer)
 {
@@ -418,24 +418,25 @@ static void process_left(struct crmd *c, peer_t *peer)
     }
 }
 
-static void find_rebooted(peer_t *peer, void *arg)
+static void find_missing_controller(peer_t *peer, void *arg)
 {
     bool *found = arg;
+    bool has_left = peer->met && (peer->processes & PEER_PROC_CPG) == 0;
 
-    *found = *found || (peer->went_dark && peer->state == PEER_MEMBER);
+    *found = *found || (has_left && peer->state == PEER_MEMBER && !same_text(peer->expected, "down"));
 }
 
-/* A node that reboots within the token time leaves the ring and joins it in one change of membership. It is
- * fenced unless its controller is back when the DC decides. Corosync 3.1.7 needs up to 3 s after its start to
- * join a ring, and pacemaker starts meanwhile; Quorate's corosync is there first. So the DC waits that long,
- * and does not fence a node that upstream would have taken back. */
-unsigned rebooted_node_wait_ms(struct crmd *c)
+/* A member of the ring whose controller is gone is fenced, unless a new one is there when the DC decides.
+ * Upstream it mostly is: its DC takes 1 s to decide, in which pacemakerd replaces a controller that crashed,
+ * and after a reboot within the token time its corosync takes up to 3 s to join, in which pacemaker starts.
+ * Quorate is faster in both, so its DC waits, and does not fence a node that upstream would take back. */
+unsigned missing_controller_wait_ms(struct crmd *c)
 {
-    long long left = c->dark_since + REBOOT_GRACE_MS - c->ops.mono_ms(c->arg);
+    long long left = c->controller_left_at + CONTROLLER_RETURN_MS - c->ops.mono_ms(c->arg);
     bool found = false;
 
     if (left > 0) {
-        peers_foreach(c->peers, find_rebooted, &found);
+        peers_foreach(c->peers, find_missing_controller, &found);
     }
     return found ? (unsigned)left : 0;
 }
@@ -463,8 +464,8 @@ static bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
     }
     if (!now) {
         process_left(c, peer);
+        c->controller_left_at = c->ops.mono_ms(c->arg);
         if (peer->went_dark) {
-            c->dark_since = c->ops.mono_ms(c->arg);
             lrm_apart_check(c);
         }
         return true;

@@ -32,8 +32,8 @@ void update_quorum(struct crmd *c, bool quorate, bool force);
 void erase_lost_attributes(struct crmd *c);
 void peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer_state old_state,
                   uint32_t old_processes, void *arg);
-/* How long the next decision is to wait for the controller of a node that has just rebooted; 0: not at all. */
-unsigned rebooted_node_wait_ms(struct crmd *c);
+/* How long the next decision is to wait for a controller that may return at once; 0: not at all. */
+unsigned missing_controller_wait_ms(struct crmd *c);
 void refresh_node_caches(struct crmd *c, xmlNode *cib);
 /* A node may be lost while there is no DC: one whose controller started later never saw it, and the CIB still
  * has it as a member. */

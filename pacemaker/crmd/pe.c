@@ -242,10 +242,10 @@ void act_pe_invoke(struct crmd *c, const struct fsa_entry *entry)
     pe_query_forget(c);
     sched_clear_expected(c);
 
-    unsigned wait_ms = rebooted_node_wait_ms(c);
+    unsigned wait_ms = missing_controller_wait_ms(c);
 
     if (wait_ms > 0) {
-        log_info("Waiting up to %ums for the controller of a node that has rebooted", wait_ms);
+        log_info("Waiting up to %ums for a lost controller to return", wait_ms);
         fsa_timer_run_for(c, CRMD_TIMER_PE_QUERY, wait_ms);
         return;
     }

@@ -111,7 +111,7 @@ struct crmd {
     GHashTable *announced;              /* names of peers (and ours) that said they have no DC */
     GHashTable *wishes;                 /* names of nodes that want to leave, while nobody takes attributes */
     long long wishes_from;              /* epoch seconds: newer wishes have no earlier time */
-    long long dark_since;               /* mono_ms: when a controller was last lost with its corosync */
+    long long controller_left_at;       /* mono_ms: when a peer's controller last left the group */
 
     /* transition engine */
     char te_uuid[37];

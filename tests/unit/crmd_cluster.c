@@ -22,7 +22,7 @@ struct vnode {
     peers_t *peers;
     xmlNode *cib;
     bool in_group, ended, leaving;
-    bool rebooted;              /* in the ring without a controller */
+    bool in_ring;               /* although it has no controller */
     int exit_status, group;
     unsigned lives;
     bool fsa, graph;
@@ -815,7 +815,7 @@ static void deliver_confchg(struct vnode *node)
     for (unsigned i = 0; i < vc->n; i++) {
         peer_t *peer = peers_get(node->peers, vc->nodes[i].id, vc->nodes[i].name);
 
-        if (member[i] || vc->nodes[i].rebooted) {
+        if (member[i] || vc->nodes[i].in_ring) {
             peers_set_state(node->peers, peer, PEER_MEMBER, vc->seq, 0);
         } else if (peer->state != PEER_UNKNOWN) {
             peers_set_state(node->peers, peer, PEER_LOST, vc->seq, op_wall(node));
@@ -1223,7 +1223,7 @@ static void start(vcluster_t *vc, unsigned number, bool leaving)
     struct crmd_settings settings = {.cib_timeout_s = 30, .cores = 4, .pid = 1, .leaving = leaving};
 
     node_drop(node);
-    node->ended = node->leaving = node->rebooted = false;
+    node->ended = node->leaving = node->in_ring = false;
     node->exit_status = -1;
     node->lives++;
     node->call_id = 0;
@@ -1260,8 +1260,14 @@ void vc_crash(vcluster_t *vc, unsigned number)
 
 void vc_reboot(vcluster_t *vc, unsigned number)
 {
-    vc->nodes[number - 1].rebooted = true;
+    vc->nodes[number - 1].in_ring = true;
     vc_crash(vc, number);
+}
+
+void vc_kill_controller(vcluster_t *vc, unsigned number)
+{
+    vc_reboot(vc, number);
+    vc->nodes[number - 1].exit_status = 0;      /* it leaves the group, but not with its corosync */
 }
 
 bool vc_is_leaving(vcluster_t *vc, unsigned node)

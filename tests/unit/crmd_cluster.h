@@ -24,6 +24,7 @@ void vc_start_leaving(vcluster_t *vc, unsigned node);
 void vc_crash(vcluster_t *vc, unsigned node);          /* power failure */
 /* The same, but its corosync is in the ring again before the others have missed it. */
 void vc_reboot(vcluster_t *vc, unsigned node);
+void vc_kill_controller(vcluster_t *vc, unsigned node);
 void vc_shutdown(vcluster_t *vc, unsigned node);       /* SIGTERM */
 bool vc_is_leaving(vcluster_t *vc, unsigned node);      /* it got SIGTERM and still runs */
 /* Nodes with the same group number see each other; groups[i] is node i+1's. */

@@ -62,6 +62,21 @@ static void the_dc_waits_for_the_controller_of_a_rebooted_node(void **state)
     vc_free(vc);
 }
 
+static void the_dc_waits_for_a_controller_that_crashed(void **state)
+{
+    vcluster_t *vc = cluster_of(3);
+    unsigned calls = vc_scheduler_calls(vc);
+
+    (void)state;
+    vc_kill_controller(vc, 3);
+    vc_run(vc, 1500);
+    assert_int_equal(vc_scheduler_calls(vc), calls);
+    vc_start(vc, 3);
+    vc_run(vc, 1000);
+    assert_string_equal(vc_scheduler_given(vc, "//node_state[@id='3']", "crmd"), "online");
+    vc_free(vc);
+}
+
 static void the_dc_does_not_wait_for_a_lost_node(void **state)
 {
     vcluster_t *vc = cluster_of(3);
@@ -287,6 +302,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_node_vanishes_before_the_dc_leaves),
         cmocka_unit_test(the_dc_waits_for_the_controller_of_a_rebooted_node),
+        cmocka_unit_test(the_dc_waits_for_a_controller_that_crashed),
         cmocka_unit_test(the_dc_does_not_wait_for_a_lost_node),
         cmocka_unit_test(a_member_leaves),
         cmocka_unit_test(a_returning_member_stays),
