@@ -23,7 +23,8 @@ corosync_services_libservices_la_SOURCES = corosync/services/cfg.c corosync/serv
 	corosync/services/quorum.c corosync/services/service_table.c corosync/services/services.h \
 	corosync/services/votequorum.c corosync/services/votequorum.h corosync/services/votequorum_read.c \
 	corosync/services/wd.c corosync/services/wd_note.c corosync/services/wd_note.h \
-	corosync/services/wd_overdue.c corosync/services/wd_overdue.h
+	corosync/services/wd_overdue.c corosync/services/wd_overdue.h \
+	corosync/services/wd_timeout.c corosync/services/wd_timeout.h
 corosync_services_libservices_la_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
 corosync_services_libservices_la_LIBADD = corosync/services/libcpgcore.la \
 	corosync/services/libvotequorumcore.la
@@ -37,6 +38,12 @@ tests_unit_test_votequorum_LDADD = corosync/services/libvotequorumcore.la $(CMOC
 tests_unit_test_cpg_SOURCES = tests/unit/test_cpg.c
 tests_unit_test_cpg_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_cpg_LDADD = corosync/services/libcpgcore.la $(CMOCKA_LIBS)
+
+check_PROGRAMS += tests/unit/test_wd_timeout
+TESTS += tests/unit/test_wd_timeout
+tests_unit_test_wd_timeout_SOURCES = tests/unit/test_wd_timeout.c corosync/services/wd_timeout.c
+tests_unit_test_wd_timeout_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_wd_timeout_LDADD = $(CMOCKA_LIBS)
 
 check_PROGRAMS += tests/unit/test_services
 TESTS += tests/unit/test_services

@@ -24,6 +24,7 @@
 
 #include "corosync/services/wd_note.h"
 #include "corosync/services/wd_overdue.h"
+#include "corosync/services/wd_timeout.h"
 
 #define NOTE LOCALSTATEDIR "/run/corosync.watchdog"
 #define DEVICE_KEY "resources.watchdog_device"
@@ -45,7 +46,8 @@ struct resource {
 static LIST_HEAD(, resource) resources = LIST_HEAD_INITIALIZER(resources);
 static unsigned resource_count;
 static int device = -1;
-static uint32_t device_timeout = TIMEOUT_DEFAULT_S; /* s */
+static uint32_t device_timeout = TIMEOUT_DEFAULT_S; /* s, as configured */
+static struct wd_timeout in_force;
 static engine_timer kick_timer;
 static bool all_is_well = true;
 
@@ -59,18 +61,28 @@ static void device_kick(void *data)
     if (device < 0 || !all_is_well) {
         return;
     }
-    (void)wd_note_fed(NOTE, engine_monotonic_ns(), device_timeout);
+    (void)wd_note_fed(NOTE, engine_monotonic_ns(),
+                      in_force.actual_s != 0 ? in_force.actual_s : TIMEOUT_MAX_S);
     ioctl(device, WDIOC_KEEPALIVE, &dummy);
-    kick_timer = engine_timer_add(device_timeout * 1000 / 2, device_kick, NULL);
+    kick_timer = engine_timer_add(in_force.feed_ms, device_kick, NULL);
 }
 
 static void device_timeout_set(void)
 {
-    int timeout = (int)device_timeout;
-
-    if (device >= 0 && ioctl(device, WDIOC_SETTIMEOUT, &timeout) != 0) {
+    if (device < 0) {
+        return;
+    }
+    in_force = wd_timeout_set(device, device_timeout);
+    if (in_force.error != 0) {
         log_msg(SUBSYS_WD, LOG_WARNING, "Can't set the timeout of the watchdog to %u s: %s", device_timeout,
-                strerror(errno));
+                strerror(in_force.error));
+    }
+    if (in_force.actual_s == 0) {
+        log_msg(SUBSYS_WD, LOG_WARNING, "The watchdog does not report its timeout; it is fed every %u ms",
+                in_force.feed_ms);
+    } else if (in_force.actual_s != device_timeout) {
+        log_msg(SUBSYS_WD, LOG_WARNING, "The watchdog has a timeout of %u s, not %u s; it is fed every %u ms",
+                in_force.actual_s, device_timeout, in_force.feed_ms);
     }
     engine_timer_delete(kick_timer);
     device_kick(NULL);

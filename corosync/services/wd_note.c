@@ -15,7 +15,8 @@
 bool wd_note_fed(const char *path, uint64_t now, uint32_t timeout_s)
 {
     char text[32];
-    int len = snprintf(text, sizeof(text), "%020" PRIu64 "\n", now + (timeout_s + MARGIN_S) * NS_PER_S);
+    uint32_t seconds = timeout_s < LONGEST_S - MARGIN_S ? timeout_s + MARGIN_S : LONGEST_S;
+    int len = snprintf(text, sizeof(text), "%020" PRIu64 "\n", now + seconds * NS_PER_S);
     int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
     bool written;
 
