@@ -168,6 +168,11 @@ static void check_device(struct vq *vq, const struct vq_config *config, struct r
     }
 }
 
+bool vq_config_two_node_ignored(const struct vq_config *config)
+{
+    return config->two_node && config->node_count > 2;
+}
+
 /* ---- votes ---- */
 
 uint32_t vq_config_splits(const struct vq_config *config)
@@ -252,6 +257,10 @@ const char *vq_config_apply(struct vq *vq, const struct vq_config *config, bool 
     check_device(vq, config, &reading);
     if (reading.error != NULL) {
         return reading.error;
+    }
+    /* wait_for_all stays implied: an upstream peer with the same file is quorate alone, and relies on it */
+    if (vq_config_two_node_ignored(config)) {
+        vq->two_node = false;
     }
     apply_votes(vq, config, &reading);
     vq->ops.publish(vq->ops.ctx, VQ_VALUE_TWO_NODE, vq->two_node);

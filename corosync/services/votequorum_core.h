@@ -61,6 +61,8 @@ struct vq_config {
  * cluster can both reach the quorum of the expected votes until all have met; else 0.
  */
 uint32_t vq_config_splits(const struct vq_config *config);
+/* two_node is set with more than two nodes, where it would make both sides of a split quorate. */
+bool vq_config_two_node_ignored(const struct vq_config *config);
 
 /* Values that others may see; the caller knows their cmap names. */
 enum vq_value {

@@ -168,4 +168,9 @@ void vq_config_read(struct vq_config *config)
         config->majority = read_majority();
     }
     warn_of_splits(config);
+    if (vq_config_two_node_ignored(config)) {
+        log_msg(SUBSYS_VOTEQ, LOG_WARNING,
+                "quorum.two_node is ignored because the nodelist has %u nodes: quorum needs a majority of "
+                "the votes. Remove two_node from corosync.conf.", config->node_count);
+    }
 }

@@ -214,6 +214,8 @@ damaged 0 "Corosync Cluster Engine exiting normally" "s/name: node1/name: $(unam
 other_nodes='node {\nring0_addr: 127.0.0.2\nnodeid: 2\n}\nnode {\nring0_addr: 127.0.0.3\nnodeid: 3\n}'
 damaged 0 "Set quorum.expected_votes to 4." "s/name: node1/name: $(uname -n)/; s/nodelist {/&\n$other_nodes/
     s/provider:.*/&\ndevice {\nmodel: net\nvotes: 1\n}/"
+damaged 0 "quorum.two_node is ignored because the nodelist has 3 nodes" \
+    "s/name: node1/name: $(uname -n)/; s/nodelist {/&\n$other_nodes/; s/provider:.*/&\ntwo_node: 1/"
 damaged 8 "Unexpected closing brace" '1i }'
 range="integer in range (0..4294967295)"
 damaged 8 "Value of key \"totem.version\" is expected to be $range, but \"two\" was given" \

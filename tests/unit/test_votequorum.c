@@ -373,6 +373,41 @@ static void a_restarted_node_joins_a_running_pair_half(void **state)
     assert_true(nodes[1].quorate && nodes[2].quorate);
 }
 
+static void two_node_does_not_count_among_three(void **state)
+{
+    struct vq_config config = config_of(3);
+
+    config.two_node = true;
+    cluster_start(3, &config);
+    form(2, 3, 0);
+    assert_false(nodes[2].quorate); /* it still implies wait_for_all */
+    form(1, 2, 3, 0);
+    narration[0] = '\0';
+    form(1, 0);
+    form(2, 3, 0);
+    assert_false(nodes[1].quorate);
+    assert_true(nodes[2].quorate && nodes[3].quorate);
+}
+
+static void two_node_follows_the_size_of_the_nodelist(void **state)
+{
+    struct vq_config two = config_of(2);
+    struct vq_config three = config_of(3);
+
+    two.two_node = three.two_node = true;
+    cluster_start(2, &two);
+    form(1, 2, 0);
+    vq_reconfigure(nodes[1].vq, &three);
+    vq_reconfigure(nodes[2].vq, &three);
+    deliver();
+    assert_int_equal(quorum_of(1), 2);
+    assert_true(nodes[1].quorate && nodes[2].quorate);
+    vq_reconfigure(nodes[1].vq, &two);
+    vq_reconfigure(nodes[2].vq, &two);
+    deliver();
+    assert_int_equal(quorum_of(1), 1);
+}
+
 /* ---- wait for all ---- */
 
 static void wait_for_all_needs_everybody_once(void **state)
@@ -1010,6 +1045,8 @@ int main(void)
         TEST(votes_may_differ),
         TEST(expected_votes_grow_when_more_nodes_come),
         TEST(two_nodes_wait_for_each_other_then_one_suffices),
+        TEST(two_node_does_not_count_among_three),
+        TEST(two_node_follows_the_size_of_the_nodelist),
         TEST(a_restarted_node_joins_a_running_pair_half),
         TEST(wait_for_all_needs_everybody_once),
         TEST(waiting_can_be_cancelled),
