@@ -64,9 +64,11 @@ bool ring_is_up(void);
 
 /* ---- ring_id.c: the ring's sequence number on disk ---- */
 
-/* 0 when none was ever stored. Ends the daemon when nothing can be stored. */
+/* Before the ring starts, as it waits for the disk. Ends the daemon when nothing can be stored. */
+void ring_id_open(void);
+/* At least the number of every ring of earlier runs; 0 when none was ever stored. */
 uint64_t ring_id_load(void);
-/* Never fails for the caller: what cannot be written is logged. */
+/* Returns when seq is on disk. What cannot be written, or not within a fifth of the token time, is logged. */
 void ring_id_store(uint64_t seq);
 
 /* ---- leftovers.c: what a daemon that died left in /dev/shm ---- */

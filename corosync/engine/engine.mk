@@ -12,7 +12,7 @@ corosync_engine_libengineconf_la_SOURCES = \
 	corosync/engine/conf_parse.h corosync/engine/conf_parse.c \
 	corosync/engine/conf_keys.h corosync/engine/conf_keys.c \
 	corosync/engine/local_node.c \
-	corosync/engine/names.h corosync/engine/names.c \
+	corosync/engine/deadline.h corosync/engine/names.h corosync/engine/names.c \
 	corosync/engine/totem_conf.h corosync/engine/totem_conf.c corosync/engine/totem_validate.c \
 	corosync/net/net_conf.h corosync/net/net_conf.c
 

@@ -323,6 +323,7 @@ static void run(void)
     char err[TOTEM_CONF_ERROR_MAX];
 
     srandom((unsigned)(time(NULL) ^ getpid()));
+    ring_id_open();
     leftovers_remove();
     ipc_init();
     process_watch_pauses();

@@ -14,6 +14,8 @@
 #include <string.h>
 #include <time.h>
 
+#include "corosync/engine/deadline.h"
+
 #define THREADS_MAX 16
 
 enum name_state {
@@ -201,15 +203,8 @@ static bool all_answered(void)
 
 void names_wait(uint32_t limit_ms)
 {
-    struct timespec until;
+    struct timespec until = deadline_after_ms(limit_ms);
 
-    clock_gettime(CLOCK_MONOTONIC, &until);
-    until.tv_sec += limit_ms / 1000;
-    until.tv_nsec += (long)(limit_ms % 1000) * 1000000;
-    if (until.tv_nsec >= 1000000000) {
-        until.tv_sec++;
-        until.tv_nsec -= 1000000000;
-    }
     pthread_mutex_lock(&table.lock);
     while (!all_answered() && pthread_cond_clockwait(&table.answered, &table.lock, CLOCK_MONOTONIC,
                                                      &until) != ETIMEDOUT) {
