@@ -159,6 +159,8 @@ void ipc_response_error(struct ipc_conn *conn, int32_t id, cs_error_t error);
 /* Send an event; when the client's ring is full it is queued in memory, in order. Begins with res_header. */
 void ipc_event_send(struct ipc_conn *conn, const void *msg, size_t size);
 void ipc_event_sendv(struct ipc_conn *conn, const struct iovec *iov, unsigned iov_count);
+/* Whether events wait that the client has not fetched. */
+bool ipc_events_unread(const struct ipc_conn *conn);
 
 /* ---- time ---- */
 

@@ -50,6 +50,8 @@ static STAILQ_HEAD(, unsent) unsent = STAILQ_HEAD_INITIALIZER(unsent);
 static unsigned unsent_count;
 static bool sync_sends; /* what is sent now belongs to the synchronisation */
 static engine_timer unsent_timer;
+static uint64_t device_conn;     /* of the last poll of the quorum device */
+static engine_timer fetch_timer; /* until it must have fetched the new ring */
 
 /* ---- sending ---- */
 
@@ -254,6 +256,16 @@ static void on_notify_quorum(void *ctx)
     }
 }
 
+static void on_fetch_timer(void *data)
+{
+    const struct ipc_conn *conn = ipc_conn_find(device_conn);
+
+    fetch_timer = 0;
+    if (conn == NULL || ipc_events_unread(conn)) {
+        vq_qdevice_unresponsive(vq);
+    }
+}
+
 static void on_notify_nodelist(void *ctx)
 {
     struct vq_client *client;
@@ -261,6 +273,8 @@ static void on_notify_nodelist(void *ctx)
     LIST_FOREACH(client, &trackers, tracker) {
         send_nodelist(client);
     }
+    engine_timer_delete(fetch_timer);
+    fetch_timer = device_conn == 0 ? 0 : engine_timer_add(vq_qdevice_fetch_timeout(vq), on_fetch_timer, NULL);
 }
 
 static void on_notify_expected_votes(void *ctx, uint32_t expected_votes)
@@ -429,8 +443,12 @@ static void lib_qdevice_poll(struct ipc_conn *conn, const void *msg, size_t size
 {
     const struct proto_vq_qdevice_poll *request = msg;
     struct totem_ring ring = {.rep = request->ring.nodeid, .seq = request->ring.seq};
+    cs_error_t error = vq_qdevice_poll(vq, name_of(request->name), request->cast_vote != 0, &ring);
 
-    answer(conn, vq_qdevice_poll(vq, name_of(request->name), request->cast_vote != 0, &ring));
+    if (error == CS_OK) {
+        device_conn = ipc_conn_id(conn);
+    }
+    answer(conn, error);
 }
 
 static void lib_qdevice_master_wins(struct ipc_conn *conn, const void *msg, size_t size)

@@ -39,6 +39,12 @@ if [ "${1-}" = --beside ]; then
     tells "the device registers and votes" '^ *1 *1 *A,V,NMW node1 (local)$'
     tells "with its vote the node is quorate" '^Flags: *Quorate Qdevice $'
     tells "the device has a line of its own" '^ *0 *1 *Qdevice$'
+    # sync_timeout is far longer than this test waits
+    kill -STOP $qdevice_pid
+    "$top_builddir/tools/corosync-cmapctl" -s runtime.force_gather str yes
+    tells "a device that hangs while a ring forms loses its vote" 'Activity blocked'
+    kill -CONT $qdevice_pid
+    tells "and has it again when it goes on" '^Flags: *Quorate Qdevice $'
     kill $qnetd_pid
     tells "without its server the device does not vote" '^ *0 *0 *Qdevice (votes 1)$'
     tells "and the node is blocked" 'Activity blocked'

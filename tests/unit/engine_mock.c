@@ -31,6 +31,7 @@ static bool room = true;
 
 static struct {
     engine_timer id;
+    uint32_t ms;
     void (*fn)(void *data);
     void *data;
 } timers[TIMERS_MAX];
@@ -251,6 +252,11 @@ uint32_t ipc_conn_pid(const struct ipc_conn *conn)
     return 1000 + (uint32_t)conn->id;
 }
 
+bool ipc_events_unread(const struct ipc_conn *conn)
+{
+    return conn->answers.hangs;
+}
+
 struct ipc_conn *ipc_conn_find(uint64_t id)
 {
     for (size_t i = 0; i < MOCK_CONNS_MAX; i++) {
@@ -365,6 +371,7 @@ engine_timer engine_timer_add(uint32_t ms, void (*fn)(void *data), void *data)
     for (size_t i = 0; i < TIMERS_MAX; i++) {
         if (timers[i].id == 0) {
             timers[i].id = ++last_timer;
+            timers[i].ms = ms;
             timers[i].fn = fn;
             timers[i].data = data;
             return timers[i].id;
@@ -384,10 +391,15 @@ void engine_timer_delete(engine_timer timer)
 
 void mock_timers_fire(void)
 {
+    mock_timers_fire_within(UINT32_MAX);
+}
+
+void mock_timers_fire_within(uint32_t ms)
+{
     engine_timer limit = last_timer;
 
     for (size_t i = 0; i < TIMERS_MAX; i++) {
-        if (timers[i].id != 0 && timers[i].id <= limit) {
+        if (timers[i].id != 0 && timers[i].id <= limit && timers[i].ms <= ms) {
             timers[i].id = 0;
             timers[i].fn(timers[i].data);
         }

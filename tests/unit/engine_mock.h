@@ -25,6 +25,7 @@ struct mock_answers {
     size_t response_size;
     uint8_t event[16384];
     size_t event_size;
+    bool hangs; /* set by the test: the client fetches no events */
 };
 
 void mock_start(void);
@@ -51,6 +52,8 @@ bool mock_message(struct service *service, const void *msg, size_t size, uint32_
 unsigned mock_deliver(void);
 /* Fires all timers that are set now, once. */
 void mock_timers_fire(void);
+/* Only those that were set for at most so long. */
+void mock_timers_fire_within(uint32_t ms);
 /* From now on there is (no) room to send. */
 void mock_room(bool room);
 

@@ -552,6 +552,54 @@ static void a_client_that_registers_a_device_may_vanish(void **state)
     mock_disconnect(conn);
 }
 
+/* A device has polled, then a ring forms. The service waits for the next poll. */
+static struct ipc_conn *device_in_new_ring(void)
+{
+    const uint32_t alone = MOCK_NODEID;
+    const struct totem_ring ring = {.rep = MOCK_NODEID, .seq = 4};
+    struct ipc_conn *conn = mock_connect(&votequorum_service);
+    struct proto_vq_qdevice_name name = {.name = "Qdevice"};
+    struct proto_vq_qdevice_poll poll = {.name = "Qdevice", .cast_vote = 1, .ring = {MOCK_NODEID, 4}};
+
+    SEND(conn, VQ_REQ_QDEVICE_REGISTER, name);
+    mock_deliver();
+    SEND(conn, VQ_REQ_QDEVICE_POLL, poll);
+    assert_int_equal(mock_answers(conn)->response_error, CS_OK);
+    votequorum_service.sync_init(&alone, 1, &alone, 1, &ring);
+    assert_int_not_equal(votequorum_service.sync_process(), 0);
+    return conn;
+}
+
+static void a_device_that_hangs_does_not_get_the_time_of_a_sync(void **state)
+{
+    struct proto_vq_qdevice_name name = {.name = "Qdevice"};
+    struct ipc_conn *conn;
+
+    icmap_set_string(engine_map(), "quorum.device.model", "net");
+    conn = device_in_new_ring();
+    mock_timers_fire_within(29999);
+    assert_int_not_equal(votequorum_service.sync_process(), 0); /* it may be waiting for its arbiter */
+    mock_disconnect(conn);
+
+    conn = device_in_new_ring();
+    mock_answers(conn)->hangs = true;
+    mock_timers_fire_within(2000);
+    assert_int_equal(votequorum_service.sync_process(), 0);
+    mock_disconnect(conn);
+
+    mock_disconnect(device_in_new_ring());
+    mock_timers_fire_within(2000);
+    assert_int_equal(votequorum_service.sync_process(), 0);
+    mock_deliver();
+    votequorum_service.sync_activate();
+
+    conn = mock_connect(&votequorum_service);
+    SEND(conn, VQ_REQ_QDEVICE_UNREGISTER, name);
+    mock_disconnect(conn);
+    icmap_delete(engine_map(), "quorum.device.model");
+    mock_deliver();
+}
+
 /* A daemon that died leaves its watchdog armed: the next one must know, but not for ever. */
 static void an_armed_watchdog_is_remembered(void **state)
 {
@@ -616,6 +664,7 @@ int main(void)
         cmocka_unit_test(both_models_of_quorum),
         cmocka_unit_test(names_that_do_not_end_are_refused),
         cmocka_unit_test(a_client_that_registers_a_device_may_vanish),
+        cmocka_unit_test(a_device_that_hangs_does_not_get_the_time_of_a_sync),
         cmocka_unit_test(an_armed_watchdog_is_remembered),
         cmocka_unit_test(silence_is_a_failure_of_those_that_report),
     };
