@@ -274,7 +274,11 @@ static void on_notify_nodelist(void *ctx)
         send_nodelist(client);
     }
     engine_timer_delete(fetch_timer);
-    fetch_timer = device_conn == 0 ? 0 : engine_timer_add(vq_qdevice_fetch_timeout(vq), on_fetch_timer, NULL);
+    if (device_conn != 0) {
+        uint32_t ms = ipc_conn_find(device_conn) == NULL ? 0 : vq_qdevice_fetch_timeout(vq);
+
+        fetch_timer = engine_timer_add(ms, on_fetch_timer, NULL);
+    }
 }
 
 static void on_notify_expected_votes(void *ctx, uint32_t expected_votes)
@@ -313,6 +317,9 @@ static void lib_exit(struct ipc_conn *conn)
     if (registering == client) {
         registering = NULL;
         vq_qdevice_register_abandon(vq);
+    }
+    if (ipc_conn_id(conn) == device_conn) {
+        vq_qdevice_unresponsive(vq);
     }
 }
 

@@ -181,8 +181,8 @@ void vq_qdevice_unresponsive(struct vq *vq)
     if (!vq->sync_wait) {
         return;
     }
-    vq_log(vq, LOG_WARNING, "Quorum device %s hangs or has ended: it did not fetch the new membership within "
-           "%u ms", vq->qdevice_name, vq_qdevice_fetch_timeout(vq));
+    vq_log(vq, LOG_WARNING, "Quorum device %s hangs or has ended: not waiting for its vote in the new ring",
+           vq->qdevice_name);
     vq->ops.timer_stop(vq->ops.ctx, VQ_TIMER_QDEVICE);
     vq_qdevice_timer_expired(vq);
 }

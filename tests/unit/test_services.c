@@ -588,7 +588,6 @@ static void a_device_that_hangs_does_not_get_the_time_of_a_sync(void **state)
     mock_disconnect(conn);
 
     mock_disconnect(device_in_new_ring());
-    mock_timers_fire_within(2000);
     assert_int_equal(votequorum_service.sync_process(), 0);
     mock_deliver();
     votequorum_service.sync_activate();
