@@ -11,6 +11,16 @@
 #define PROTO_CFG_RINGS_MAX 16
 #define PROTO_CFG_ADDRS_MAX 8
 
+/* The cmap keys PROTO_RELOAD_PREFIX<nodeid> say what became of the last reload (config-and-tools.md 7.1). */
+#define PROTO_RELOAD_PREFIX "runtime.reload."
+#define PROTO_RELOAD_ASKED "asked"
+#define PROTO_RELOAD_DONE "done"
+#define PROTO_RELOAD_DIFFERS "differs"
+#define PROTO_RELOAD_REFUSED "refused"
+#define PROTO_RELOAD_RESOLVING "resolving"
+#define PROTO_RELOAD_UNRESOLVED "unresolved"
+#define PROTO_RELOAD_RESOLVING_MAX_S 20 /* then a name counts as unresolved */
+
 enum proto_cfg_request {
     CFG_REQ_RING_STATUS_GET = 0,
     CFG_REQ_RING_REENABLE = 1,

@@ -10,6 +10,7 @@ noinst_LTLIBRARIES += corosync/engine/libengineconf.la
 corosync_engine_libengineconf_la_SOURCES = \
 	corosync/engine/icmap.h corosync/engine/icmap.c \
 	corosync/engine/conf_parse.h corosync/engine/conf_parse.c \
+	corosync/engine/conf_digest.h corosync/engine/conf_digest.c \
 	corosync/engine/conf_keys.h corosync/engine/conf_keys.c \
 	corosync/engine/local_node.c \
 	corosync/engine/deadline.h corosync/engine/names.h corosync/engine/names.c \
@@ -95,4 +96,4 @@ tests_interop_ipc_damage_LDADD = $(QB_LIBS)
 TESTS += tests/interop/test_daemon.sh tests/interop/test_mixed_ring.sh tests/interop/test_nozzle.sh \
 	tests/interop/test_leaving.sh
 EXTRA_DIST += tests/interop/test_leaving.sh tests/interop/test_daemon.sh tests/interop/test_nozzle.sh tests/interop/test_mixed_ring.sh tests/fuzz/fuzz_conf.c tests/fuzz/fuzz_sync.c \
-	tests/fuzz/fuzz_reload.c
+	tests/fuzz/fuzz_reload.c tests/interop/name_server.py

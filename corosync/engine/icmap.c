@@ -439,6 +439,24 @@ const char *icmap_get_string(const struct icmap *map, const char *key)
     return entry != NULL && entry->type == ICMAP_STRING ? entry_data(entry) : NULL;
 }
 
+cs_error_t icmap_set_all(struct icmap *map, const struct icmap *from)
+{
+    struct icmap_iter iter;
+    struct icmap_value value;
+    const char *key;
+    cs_error_t result = CS_OK;
+
+    icmap_iter_init(&iter, from, NULL);
+    while ((key = icmap_iter_next(&iter, &value)) != NULL) {
+        cs_error_t error = icmap_set(map, key, value.type, value.data, value.len);
+
+        if (error != CS_OK) {
+            result = error;
+        }
+    }
+    return result;
+}
+
 cs_error_t icmap_delete(struct icmap *map, const char *key)
 {
     struct icmap_entry *entry = find(map, key);

@@ -87,6 +87,9 @@ cs_error_t icmap_get_u64(const struct icmap *map, const char *key, uint64_t *out
 /* Borrowed string (valid until the key changes), NULL when missing or not a string. */
 const char *icmap_get_string(const struct icmap *map, const char *key);
 
+/* Sets all keys of from, in their order. CS_OK or the last error. */
+cs_error_t icmap_set_all(struct icmap *map, const struct icmap *from);
+
 /* CS_OK or CS_ERR_NOT_EXIST. */
 cs_error_t icmap_delete(struct icmap *map, const char *key);
 

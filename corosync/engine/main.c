@@ -15,10 +15,13 @@
 
 #include "corosync/engine/clock.h"
 #include "corosync/engine/engine.h"
+#include "corosync/engine/names.h"
 #include "corosync/net/net.h"
 
 #define DEFAULT_CONFIG SYSCONFDIR "/corosync/corosync.conf"
 #define DEFAULT_STATE_DIR LOCALSTATEDIR "/lib/corosync"
+#define NAMES_WAIT_S 60                 /* at the start; systemd gives up after 90 s */
+#define NAMES_RETRY_S 2
 #ifdef HAVE_LIBNOZZLE
 #define FEATURES "dbus monitoring watchdog systemd nozzle snmp"
 #else
@@ -272,7 +275,42 @@ static void log_warnings(const struct totem_conf_warnings *warnings)
     }
 }
 
-static void read_totem(void)
+/* Reading adds keys to the map, which another attempt would take for those of the file: it gets a copy. */
+static int try_totem(struct totem_conf_warnings *warnings, char *err, size_t err_size)
+{
+    struct icmap *copy = icmap_new();
+    int result = -1;
+
+    names_begin();
+    net_conf_free(&engine.conf->net);
+    snprintf(err, err_size, "out of memory");
+    if (copy != NULL && icmap_set_all(copy, engine.map) == CS_OK &&
+        totem_conf_read(copy, false, engine.conf, warnings, err, err_size) == 0) {
+        result = icmap_set_all(engine.map, copy) == CS_OK ? 0 : -1;
+    }
+    icmap_free(copy);
+    return result;
+}
+
+/* At boot the name server may be later than this node. */
+static int await_totem(unsigned wait_s, struct totem_conf_warnings *warnings, char *err, size_t err_size)
+{
+    uint64_t until = engine_monotonic_ns() + wait_s * UINT64_C(1000000000);
+
+    for (bool first = true; try_totem(warnings, err, err_size) != 0; first = false) {
+        if (names_missing() == NULL || engine_monotonic_ns() >= until) {
+            return -1;
+        }
+        if (first) {
+            log_msg(SUBSYS_MAIN, LOG_WARNING, "Cannot resolve the name '%s'; trying again for up to %u s",
+                    names_missing(), wait_s);
+        }
+        sleep(NAMES_RETRY_S);
+    }
+    return 0;
+}
+
+static void read_totem(bool test)
 {
     struct totem_conf_warnings warnings;
     char err[TOTEM_CONF_ERROR_MAX];
@@ -283,7 +321,7 @@ static void read_totem(void)
         log_msg(SUBSYS_MAIN, LOG_ERR, "out of memory");
         ENGINE_FAIL(ENGINE_EXIT_CONFIG);
     }
-    if (totem_conf_read(engine.map, false, engine.conf, &warnings, err, sizeof(err)) != 0) {
+    if (await_totem(test ? 0 : NAMES_WAIT_S, &warnings, err, sizeof(err)) != 0) {
         log_msg(SUBSYS_MAIN, LOG_ERR, "%s", err);
         ENGINE_FAIL(ENGINE_EXIT_CONFIG);
     }
@@ -360,7 +398,7 @@ int main(int argc, char **argv)
         log_msg(SUBSYS_MAIN, LOG_INFO, "Corosync built-in features: %s", FEATURES);
     }
     enter_state_dir();
-    read_totem();
+    read_totem(test);
     if (test) {
         services_check();
         log_msg(SUBSYS_MAIN, LOG_NOTICE, "Corosync Cluster Engine exiting normally");

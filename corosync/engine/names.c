@@ -40,6 +40,7 @@ static struct {
     pthread_mutex_t lock;
     pthread_cond_t answered;
     struct name *names;
+    struct name *missing;               /* that the last reading found no address for */
     unsigned threads;
     bool answering;                     /* nothing may block */
 } table = {.lock = PTHREAD_MUTEX_INITIALIZER, .answered = PTHREAD_COND_INITIALIZER};
@@ -49,6 +50,12 @@ static bool is_numeric(const char *name)
     struct in6_addr bytes;
 
     return inet_pton(AF_INET, name, &bytes) == 1 || inet_pton(AF_INET6, name, &bytes) == 1;
+}
+
+/* A mistyped address never resolves. */
+static bool may_be_host_name(const char *text)
+{
+    return text[strspn(text, "0123456789.")] != '\0' && strpbrk(text, ": /") == NULL;
 }
 
 /* NULL = out of memory */
@@ -83,6 +90,9 @@ static int answer(const char *text, enum net_ip_version version, struct net_addr
         *addr = name->addr;
         name->kept = name->state != NAME_ANSWERED;
         result = 0;
+    } else if (name != NULL && may_be_host_name(text)) {
+        name->wanted = true;
+        table.missing = name;
     }
     pthread_mutex_unlock(&table.lock);
     return result;
@@ -91,6 +101,7 @@ static int answer(const char *text, enum net_ip_version version, struct net_addr
 int names_resolve(const char *text, enum net_ip_version version, struct net_addr *addr)
 {
     struct name *name;
+    int result;
 
     if (is_numeric(text)) {
         return net_addr_resolve(text, version, addr);
@@ -98,16 +109,16 @@ int names_resolve(const char *text, enum net_ip_version version, struct net_addr
     if (table.answering) {
         return answer(text, version, addr);
     }
-    if (net_addr_resolve(text, version, addr) != 0) {
-        return -1;
-    }
+    result = net_addr_resolve(text, version, addr);
     pthread_mutex_lock(&table.lock);
     name = find_or_add(text, version);
-    if (name != NULL) {
+    if (name != NULL && result == 0) {
         name->addr = *addr;
+    } else if (may_be_host_name(text)) {
+        table.missing = name;
     }
     pthread_mutex_unlock(&table.lock);
-    return 0;
+    return result;
 }
 
 static struct name *next_in(enum name_state state)
@@ -162,6 +173,7 @@ static void start_thread(void)
 
 void names_begin(void)
 {
+    table.missing = NULL;
     pthread_mutex_lock(&table.lock);
     for (struct name *name = table.names; name != NULL; name = name->next) {
         name->wanted = name->kept = false;
@@ -210,6 +222,7 @@ void names_wait(uint32_t limit_ms)
                                                      &until) != ETIMEDOUT) {
     }
     pthread_mutex_unlock(&table.lock);
+    table.missing = NULL;
     table.answering = true;
 }
 
@@ -235,4 +248,26 @@ void names_end(char *kept, size_t size)
         }
     }
     pthread_mutex_unlock(&table.lock);
+}
+
+const char *names_missing(void)
+{
+    return table.missing != NULL ? table.missing->text : NULL;
+}
+
+enum names_progress names_poll_missing(void)
+{
+    struct name *name = table.missing;
+    enum names_progress progress = NAMES_PENDING;
+
+    pthread_mutex_lock(&table.lock);
+    if (net_addr_set(&name->addr)) {
+        progress = NAMES_RESOLVED;
+    } else if (name->state != NAME_BUSY) {
+        progress = name->state == NAME_FAILED ? NAMES_FAILED : NAMES_PENDING;
+        name->state = NAME_ASKED;
+        start_thread();
+    }
+    pthread_mutex_unlock(&table.lock);
+    return progress;
 }

@@ -22,4 +22,16 @@ void names_wait(uint32_t limit_ms);
 /* It has been read; kept gets the names that only have the address they had before, with blanks between. */
 void names_end(char *kept, size_t size);
 
+/* The host name for which names_resolve had no address in the last reading, or NULL. */
+const char *names_missing(void);
+
+enum names_progress {
+    NAMES_PENDING,
+    NAMES_RESOLVED,
+    NAMES_FAILED,                       /* and it is asked for again */
+};
+
+/* What has become of that name; there must be one. Never blocks. */
+enum names_progress names_poll_missing(void);
+
 #endif

@@ -3,14 +3,18 @@
  */
 #include "config.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
+#include "corosync/engine/conf_digest.h"
 #include "corosync/engine/engine.h"
 #include "corosync/engine/names.h"
 
 #define NAMES_TOKEN_SHARE 5             /* part of the token time that names may take */
+#define NAMES_WAIT_MAX_MS 1000
 #define KEPT_NAMES_MAX 400
 #define RELOADING "config.totemconfig_reload_in_progress"
 
@@ -41,11 +45,18 @@ static const char *const deleted_prefixes[] = {
     "logging.", "totem.", "nodelist.", "quorum.", "uidgid.config.", "nozzle.",
 };
 
+/* The file of the last reload. */
+static struct {
+    struct icmap *waiting;              /* its keys, while a host name in it has no address */
+    bool parsed;
+    uint64_t digest;
+} file;
+
 void reload_mark_read_only(struct icmap *map)
 {
     static const char *const prefixes[] = {
         "internal_configuration.", "runtime.services.", "runtime.config.", "runtime.totem.", "uidgid.config.",
-        "system.", "nodelist.",
+        "system.", "nodelist.", "runtime.reload.",
     };
     static const char *const keys[] = {
         "totem.crypto_cipher", "totem.crypto_hash", "totem.crypto_model", "totem.keyfile", "totem.key",
@@ -167,6 +178,50 @@ static int check_addresses(const struct net_conf *old, const struct net_conf *ne
     return ok ? 0 : -1;
 }
 
+static bool is_member(uint32_t nodeid)
+{
+    char key[ICMAP_KEY_MAX + 1];
+    const char *status;
+
+    snprintf(key, sizeof(key), "runtime.members.%u.status", nodeid);
+    status = icmap_get_string(engine.map, key);
+    return status != NULL && strcmp(status, "joined") == 0;
+}
+
+/* The id of the node in conf that has an address of this one; 0 = none. */
+static uint32_t id_at_address(const struct net_conf *conf, const struct net_node *node)
+{
+    for (size_t i = 0; i < conf->node_count; i++) {
+        for (unsigned link = 0; link < NET_LINKS; link++) {
+            if (net_addr_set(&node->addr[link]) &&
+                net_addr_equal(&node->addr[link], &conf->nodes[i].addr[link])) {
+                return conf->nodes[i].nodeid;
+            }
+        }
+    }
+    return 0;
+}
+
+/* A running node cannot take another id. Its peers refuse that, too: they would cut it off. */
+static int check_nodeids(const struct net_conf *old, const struct net_conf *next, char *err, size_t err_size)
+{
+    uint32_t from = old->nodeid;
+    uint32_t to = next->local_position >= 0 && next->nodeid != from ? next->nodeid : 0;
+
+    for (size_t i = 0; i < old->node_count && to == 0; i++) {
+        from = old->nodes[i].nodeid;
+        if (net_conf_node(next, from) == NULL && (from == old->nodeid || is_member(from))) {
+            to = id_at_address(next, &old->nodes[i]);
+        }
+    }
+    if (to == 0) {
+        return 0;
+    }
+    snprintf(err, err_size, "the nodeid of running node %u cannot be changed to %u. Stop corosync on that "
+             "node first", from, to);
+    return -1;
+}
+
 static bool crypto_equal(const struct net_crypto *a, const struct net_crypto *b)
 {
     return strcmp(a->model, b->model) == 0 && strcmp(a->cipher, b->cipher) == 0 &&
@@ -259,8 +314,12 @@ static int read_without_blocking(struct icmap *staging, struct engine_conf *next
     char kept[KEPT_NAMES_MAX];
     int result;
 
-    totem_conf_ask_names(staging);
-    names_wait(engine.conf->totem.token / NAMES_TOKEN_SHARE);
+    if (file.waiting == NULL) {
+        totem_conf_ask_names(staging);
+        names_wait(MIN(engine.conf->totem.token / NAMES_TOKEN_SHARE, NAMES_WAIT_MAX_MS));
+    } else {
+        names_wait(0);
+    }
     next->net.nodeid = engine.conf->net.nodeid;
     result = totem_conf_read(staging, true, next, &warnings, err, err_size);
     names_end(kept, sizeof(kept));
@@ -271,15 +330,38 @@ static int read_without_blocking(struct icmap *staging, struct engine_conf *next
     return result;
 }
 
-/* The new configuration from the staging map. 0, or -1 after logging why not. */
+/*
+ * Nodes change to new keys in step, by the order of the ring's messages. One that did it later, when a name
+ * is resolved, would be cut off: such a reload cannot wait.
+ */
+static bool may_wait(const struct icmap *staging)
+{
+    struct net_crypto crypto;
+    char err[TOTEM_CONF_ERROR_MAX];
+
+    if (totem_conf_read_crypto(staging, &crypto, err, sizeof(err)) == 0 &&
+        crypto_equal(&crypto, &engine.conf->net.crypto)) {
+        return true;
+    }
+    log_msg(SUBSYS_CFG, LOG_ERR, "A reload that changes the encryption cannot wait for the name '%s'. Reload "
+            "again when it can be resolved", names_missing());
+    return false;
+}
+
+/* The new configuration from the staging map. 0; -EAGAIN when a name has no address yet; else -1, logged. */
 static int read_next(struct icmap *staging, struct engine_conf *next)
 {
     const struct engine_conf *now = engine.conf;
     char err[TOTEM_CONF_ERROR_MAX];
     const char *reason;
     bool plain;
+    int result = read_without_blocking(staging, next, err, sizeof(err));
 
-    if (read_without_blocking(staging, next, err, sizeof(err)) != 0 ||
+    if (result != 0 && names_missing() != NULL && (file.waiting != NULL || may_wait(staging))) {
+        log_msg(SUBSYS_CFG, LOG_NOTICE, "The reload waits for the address of '%s'", names_missing());
+        return -EAGAIN;
+    }
+    if (result != 0 || check_nodeids(&now->net, &next->net, err, sizeof(err)) != 0 ||
         check_addresses(&now->net, &next->net, err, sizeof(err)) != 0) {
         log_msg(SUBSYS_CFG, LOG_ERR, "Cannot configure new interface definitions: %s", err);
         return -1;
@@ -291,7 +373,9 @@ static int read_next(struct icmap *staging, struct engine_conf *next)
     keep_local_addresses(&now->net, &next->net);
     /* the ping defaults follow the token time that was in force before */
     totem_conf_ping_defaults(&next->net, &now->totem);
-    if (totem_conf_read_crypto(staging, &next->net.crypto, err, sizeof(err)) != 0) {
+    if (file.waiting != NULL) {
+        next->net.crypto = now->net.crypto;     /* see may_wait(); a newer key file is for the next reload */
+    } else if (totem_conf_read_crypto(staging, &next->net.crypto, err, sizeof(err)) != 0) {
         log_msg(SUBSYS_CFG, LOG_ERR, "Crypto configuration is not valid: %s", err);
         return -1;
     }
@@ -309,18 +393,6 @@ static int read_next(struct icmap *staging, struct engine_conf *next)
     totem_conf_publish_pings(staging, &next->net);
     totem_conf_publish(staging, next);
     return 0;
-}
-
-static void copy_to_live(const struct icmap *staging)
-{
-    struct icmap_iter iter;
-    struct icmap_value value;
-    const char *key;
-
-    icmap_iter_init(&iter, staging, NULL);
-    while ((key = icmap_iter_next(&iter, &value)) != NULL) {
-        (void)icmap_set(engine.map, key, value.type, value.data, value.len);
-    }
 }
 
 static void activate(struct engine_conf *next, bool *crypto_changed)
@@ -344,6 +416,7 @@ static cs_error_t reload_from(struct icmap *staging, bool *crypto_changed)
 {
     struct icmap *deletions = icmap_new();
     struct engine_conf *next = calloc(1, sizeof(*next));
+    int result;
 
     if (deletions == NULL || next == NULL) {
         icmap_free(deletions);
@@ -352,43 +425,93 @@ static cs_error_t reload_from(struct icmap *staging, bool *crypto_changed)
     }
     collect_deletions(staging, deletions);
     keep_fixed(staging);
-    if (read_next(staging, next) != 0) {
+    result = read_next(staging, next);
+    if (result != 0) {
         net_conf_free(&next->net);
         free(next);
         icmap_free(deletions);
-        return CS_ERR_INVALID_PARAM;
+        return result == -EAGAIN ? CS_ERR_TRY_AGAIN : CS_ERR_INVALID_PARAM;
     }
     delete_keys(deletions);
     icmap_free(deletions);
-    copy_to_live(staging);
+    (void)icmap_set_all(engine.map, staging);
     activate(next, crypto_changed);
     return CS_OK;
 }
 
-cs_error_t engine_reload(uint32_t requested_by, bool *crypto_changed)
+/* Takes over the keys of the file. A reading changes its map, so it gets a copy: there may be another. */
+static cs_error_t attempt(struct icmap *keys, bool *crypto_changed)
 {
     struct icmap *staging = icmap_new();
-    struct conf_choices choices = engine_conf_choices();
-    char err[CONF_ERROR_MAX];
-    cs_error_t result;
+    cs_error_t result = staging == NULL ? CS_ERR_NO_MEMORY : icmap_set_all(staging, keys);
 
-    *crypto_changed = false;
-    log_msg(SUBSYS_CFG, LOG_NOTICE, "Config reload requested by node %u", requested_by);
-    (void)icmap_set_u8(engine.map, RELOADING, 1);
-    if (staging == NULL) {
-        result = CS_ERR_NO_MEMORY;
-    } else if (conf_load(staging, engine.config_path, &choices, err, sizeof(err)) != 0) {
-        log_msg(SUBSYS_CFG, LOG_ERR, "Unable to reload config file: %s", err);
-        result = CS_ERR_INVALID_PARAM;
-    } else {
-        (void)icmap_set_u8(engine.map, "config.reload_in_progress", 1);
+    (void)icmap_set_u8(engine.map, "config.reload_in_progress", 1);
+    if (result == CS_OK) {
         result = reload_from(staging, crypto_changed);
     }
     icmap_free(staging);
+    file.waiting = result == CS_ERR_TRY_AGAIN ? keys : NULL;
+    if (file.waiting == NULL) {
+        icmap_free(keys);
+    }
+    return result;
+}
+
+static cs_error_t announce_end(cs_error_t result)
+{
     (void)icmap_set_i32(engine.map, "config.reload_status", (int32_t)result);
     (void)icmap_set_u8(engine.map, RELOADING, 0);
     (void)icmap_set_u8(engine.map, "config.reload_in_progress", 0);
     return result;
+}
+
+cs_error_t engine_reload(uint32_t requested_by, bool *crypto_changed)
+{
+    struct icmap *keys = icmap_new();
+    struct conf_choices choices = engine_conf_choices();
+    char err[CONF_ERROR_MAX];
+
+    *crypto_changed = false;
+    icmap_free(file.waiting);
+    file.waiting = NULL;
+    file.parsed = false;
+    log_msg(SUBSYS_CFG, LOG_NOTICE, "Config reload requested by node %u", requested_by);
+    (void)icmap_set_u8(engine.map, RELOADING, 1);
+    if (keys == NULL) {
+        return announce_end(CS_ERR_NO_MEMORY);
+    }
+    if (conf_load(keys, engine.config_path, &choices, err, sizeof(err)) != 0) {
+        log_msg(SUBSYS_CFG, LOG_ERR, "Unable to reload config file: %s", err);
+        icmap_free(keys);
+        return announce_end(CS_ERR_INVALID_PARAM);
+    }
+    file.parsed = true;
+    file.digest = conf_digest(keys);
+    return announce_end(attempt(keys, crypto_changed));
+}
+
+cs_error_t engine_reload_resume(void)
+{
+    enum names_progress progress = names_poll_missing();
+    bool crypto_changed = false;
+
+    if (progress != NAMES_RESOLVED) {
+        return progress == NAMES_FAILED ? CS_ERR_NAME_NOT_FOUND : CS_ERR_TRY_AGAIN;
+    }
+    log_msg(SUBSYS_CFG, LOG_NOTICE, "The reload goes on: '%s' is resolved", names_missing());
+    (void)icmap_set_u8(engine.map, RELOADING, 1);
+    return announce_end(attempt(file.waiting, &crypto_changed));
+}
+
+const char *engine_reload_missing_name(void)
+{
+    return names_missing();
+}
+
+bool engine_reload_digest(uint64_t *digest)
+{
+    *digest = file.digest;
+    return file.parsed;
 }
 
 /* ---- single keys written through cmap ---- */

@@ -231,8 +231,16 @@ struct icmap *engine_stats_map(const char *prefix);
 cs_error_t engine_stats_clear(const char *key);
 
 /* Re-read the configuration (services.md 3.2.1 steps 1 to 8); sets config.reload_status.
- * *crypto_changed: the caller has to multicast crypto_reconfig phase 1. */
+ * *crypto_changed: the caller has to multicast crypto_reconfig phase 1.
+ * CS_ERR_TRY_AGAIN: nothing has changed yet, because a new host name has no address. */
 cs_error_t engine_reload(uint32_t requested_by, bool *crypto_changed);
+/* Only after that: CS_ERR_TRY_AGAIN while the name server has not answered, CS_ERR_NAME_NOT_FOUND when the
+ * name was not resolved and is asked for again, else the result of the reload. Never blocks. */
+cs_error_t engine_reload_resume(void);
+/* The name that it waits for. */
+const char *engine_reload_missing_name(void);
+/* Of the file that the last reload read (conf_digest.h); false when it could not be parsed. */
+bool engine_reload_digest(uint64_t *digest);
 /* Phase 1 activates the new keys, 2 forgets the old ones. */
 void engine_crypto_reconfig(uint32_t phase);
 void engine_reopen_logs(void);

@@ -1,6 +1,6 @@
 /*
  * The cfg service: administration of the engine. The negotiation before a shutdown is in
- * cfg_shutdown.c.
+ * cfg_shutdown.c, the course of a reload in cfg_reload.c.
  */
 #include "corosync/services/cfg.h"
 
@@ -13,7 +13,7 @@
 #include "corosync/services/services.h"
 
 enum exec_function {
-    FN_RINGREENABLE = 0,
+    FN_RELOAD_REPORT = 0, /* upstream's ringreenable, which it never sends and ignores in silence */
     FN_KILLNODE = 1,
     FN_SHUTDOWN = 2,
     FN_RELOAD_CONFIG = 3,
@@ -61,9 +61,19 @@ static int send_message(void *message, enum exec_function function, size_t size)
 
 /* ---- messages between nodes ---- */
 
-static void exec_ringreenable(const void *msg, size_t size, uint32_t nodeid)
+int cfg_reload_report_send(struct cfg_reload_report *report)
 {
-    /* of an older version; nothing to enable */
+    return send_message(report, FN_RELOAD_REPORT, sizeof(*report));
+}
+
+static void exec_reload_report(const void *msg, size_t size, uint32_t nodeid)
+{
+    struct cfg_reload_report report;
+
+    if (size >= sizeof(report)) {
+        memcpy(&report, msg, sizeof(report));
+        cfg_reload_reported(&report, nodeid);
+    }
 }
 
 static void exec_killnode(const void *msg, size_t size, uint32_t nodeid)
@@ -124,26 +134,49 @@ static LIST_HEAD(, cfg_client) clients = LIST_HEAD_INITIALIZER(clients);
 static void exec_reload_config(const void *msg, size_t size, uint32_t nodeid)
 {
     struct exec_source message;
-    struct cfg_client *client;
-    bool crypto_changed = false;
 
     memcpy(&message, msg, sizeof(message));
-    cs_error_t error = engine_reload(nodeid, &crypto_changed);
-
-    if (crypto_changed) {
+    if (cfg_reload_begin(nodeid, message.source.conn)) {
         crypto_phase_to_send = CRYPTO_ACTIVATE;
         crypto_phase_send(NULL);
     }
-    if (nodeid != engine_nodeid()) {
-        return;
-    }
+}
+
+void cfg_reload_answer(struct ipc_conn *conn, cs_error_t error)
+{
+    struct cfg_client *client;
+
     LIST_FOREACH(client, &clients, entry) {
-        if (client->reloading && ipc_conn_id(client->ipc) == message.source.conn) {
+        if (client->reloading && client->ipc == conn) {
             client->reloading = false;
-            ipc_response_error(client->ipc, CFG_RES_RELOAD_CONFIG, error);
-            break;
+            ipc_response_error(conn, CFG_RES_RELOAD_CONFIG, error);
         }
     }
+}
+
+/* ---- members ---- */
+
+static uint32_t member_ids[ENGINE_NODES_MAX];
+static size_t member_count;
+
+static void confchg(bool transitional, const uint32_t *members, size_t count, const uint32_t *left,
+                    size_t left_count, const uint32_t *joined, size_t joined_count,
+                    const struct totem_ring *ring)
+{
+    member_count = count < ENGINE_NODES_MAX ? count : ENGINE_NODES_MAX;
+    memcpy(member_ids, members, member_count * sizeof(members[0]));
+}
+
+size_t cfg_members(const uint32_t **ids)
+{
+    *ids = member_ids;
+    return member_count;
+}
+
+static int exec_exit(void)
+{
+    cfg_reload_stop();
+    return 0;
 }
 
 /* ---- connections ---- */
@@ -319,7 +352,7 @@ static void lib_node_status_get(struct ipc_conn *conn, const void *msg, size_t s
 }
 
 static const struct exec_handler exec_handlers[FN_COUNT] = {
-    [FN_RINGREENABLE] = {.fn = exec_ringreenable, .min_size = sizeof(proto_request)},
+    [FN_RELOAD_REPORT] = {.fn = exec_reload_report, .min_size = sizeof(proto_request)},
     [FN_KILLNODE] = {.fn = exec_killnode, .min_size = sizeof(struct exec_killnode)},
     [FN_SHUTDOWN] = {.fn = exec_shutdown, .min_size = sizeof(proto_request)},
     [FN_RELOAD_CONFIG] = {.fn = exec_reload_config, .min_size = sizeof(struct exec_source)},
@@ -359,4 +392,6 @@ struct service cfg_service = {
     .lib_handler_count = CFG_REQ_COUNT,
     .lib_init = lib_init,
     .lib_exit = lib_exit,
+    .confchg = confchg,
+    .exec_exit = exec_exit,
 };

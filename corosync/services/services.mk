@@ -17,6 +17,7 @@ corosync_services_libvotequorumcore_la_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
 
 noinst_LTLIBRARIES += corosync/services/libservices.la
 corosync_services_libservices_la_SOURCES = corosync/services/cfg.c corosync/services/cfg.h \
+	corosync/services/cfg_reload.c \
 	corosync/services/cfg_shutdown.c corosync/services/cmap.c corosync/services/cmap.h \
 	corosync/services/cmap_version.c corosync/services/cpg.c corosync/services/cpg.h \
 	corosync/services/cpg_zero_copy.c corosync/services/mon.c corosync/services/pload.c \

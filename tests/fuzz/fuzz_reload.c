@@ -5,7 +5,7 @@
  *
  * fuzz-sources: corosync/engine/conf_parse.c corosync/engine/conf_keys.c corosync/engine/icmap.c
  * fuzz-sources: corosync/engine/totem_conf.c corosync/engine/totem_validate.c corosync/engine/local_node.c
- * fuzz-sources: corosync/engine/names.c
+ * fuzz-sources: corosync/engine/names.c corosync/engine/conf_digest.c
  * fuzz-sources: corosync/engine/reload.c corosync/net/net_conf.c corosync/totem/[a-z]*.c
  * fuzz-flags: -DSYSCONFDIR="/etc" -lqb -ldl
  */

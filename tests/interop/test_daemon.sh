@@ -6,6 +6,13 @@ here=$(cd "$(dirname "$0")" && pwd)
 : "${top_builddir:?}"
 corosync=$top_builddir/corosync/engine/corosync
 
+# wait_for LIMIT COMMAND...: until it succeeds, at most so many tenths of a second
+wait_for() {
+    local tries=$1
+    shift
+    until "$@"; do [ $((tries -= 1)) -gt 0 ] && sleep 0.1 || return 1; done
+}
+
 # ---- beside the daemon ----
 if [ "${1-}" = --beside ]; then
     export LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs
@@ -128,12 +135,6 @@ if [ "${1-}" = --crash ]; then
     export LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs
     cmapctl() { "$top_builddir/tools/corosync-cmapctl" "$@"; }
     ring_seq() { cmapctl -m stats -g stats.srp.operational_entered | sed 's/.* = //'; }
-    # wait_for LIMIT COMMAND...: until it succeeds, at most so many tenths of a second
-    wait_for() {
-        local tries=$1
-        shift
-        until "$@"; do [ $((tries -= 1)) -gt 0 ] && sleep 0.1 || return 1; done
-    }
     ring_formed_again() { [ "$(ring_seq)" -gt "$before" ]; }
 
     # buffers of a client whose daemon died, of another server, and of a daemon with the same id elsewhere
@@ -170,25 +171,60 @@ if [ "${1-}" = --crash ]; then
     exit 0
 fi
 
-# ---- a reload while the name server does not answer ----
+# ---- reloads and a start while the name server does not answer ----
 if [ "${1-}" = --names ]; then
+    result() {
+        [ $? = 0 ] && echo "ok - $1" || echo "not ok - $1"
+    }
     export LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs
+    value() { [ "$("$top_builddir/tools/corosync-cmapctl" -g "$1")" = "$1 $2" ]; }
+    reload() { timeout 60 "$top_builddir/tools/corosync-cfgtool" -R >$NODE_DIR/reload 2>&1; }
+    rename() { sed -i "s/[a-z]*\.test/$1/" $NODE_DIR/corosync.conf; }
     echo '127.0.0.1 localhost' >/etc/hosts
-    python3 -c 'import socket, time
-s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM); s.bind(("127.0.0.1", 53)); time.sleep(600)' &
-    silent=$!
+    python3 "$here/name_server.py" $NODE_DIR/answer >$NODE_DIR/server &
+    server=$!
+    wait_for 600 test -s $NODE_DIR/server
     sed -i 's/version: 2/&\n    token: 7000/' $NODE_DIR/corosync.conf
     # without care it would wait for two and a half minutes
-    timeout 60 "$top_builddir/tools/corosync-cfgtool" -R >$NODE_DIR/reload &&
-        [ "$("$top_builddir/tools/corosync-cmapctl" -g totem.token)" = "totem.token (u32) = 7000" ] &&
+    reload && value totem.token "(u32) = 7000" &&
         grep -q 'keep the addresses they have: other.test' $NODE_DIR/log
-    [ $? = 0 ] && echo "ok - $2" || echo "not ok - $2"
-    sed -i 's/other.test/third.test/' $NODE_DIR/corosync.conf
-    ! timeout 60 "$top_builddir/tools/corosync-cfgtool" -R >$NODE_DIR/reload 2>&1 &&
-        grep -q "failed to parse node address 'third.test'" $NODE_DIR/log &&
-        kill -0 "$(cat /run/corosync.pid)"
-    [ $? = 0 ] && echo "ok - $3" || echo "not ok - $3"
-    kill $silent
+    result "a reload does not wait for a name server that is silent"
+
+    rename slow.test
+    reload &
+    tool=$!
+    wait_for 600 value runtime.reload.1 "(str) = resolving" &&
+        value nodelist.node.0.ring0_addr "(str) = other.test"
+    result "the ring goes on while a reload waits for a new name"
+    touch $NODE_DIR/answer
+    wait $tool && value nodelist.node.0.ring0_addr "(str) = slow.test"
+    result "the reload succeeds when the name server answers"
+
+    kill $server
+    wait $server
+    rename third.test
+    ! reload && grep -q "failed to parse node address 'third.test'" $NODE_DIR/log &&
+        grep -q 'Node 1 cannot resolve a host name' $NODE_DIR/reload &&
+        value nodelist.node.0.ring0_addr "(str) = slow.test"
+    result "a node whose name is not known is refused"
+    rename late.test
+    echo '127.0.0.2 third.test' >>/etc/hosts
+    wait_for 600 value nodelist.node.0.ring0_addr "(str) = third.test"
+    result "the file of that reload takes effect when the name is known"
+
+    kill "$NODE_PID"
+    wait_for 600 test ! -e /run/corosync.pid
+    timeout 30 "$corosync" -t -c $NODE_DIR/corosync.conf >$NODE_DIR/log2 2>&1
+    [ $? = 8 ]
+    result "a test of the file does not wait for a name"
+    "$corosync" -f -c $NODE_DIR/corosync.conf >$NODE_DIR/log2 2>&1 &
+    second=$!
+    wait_for 600 grep -q "Cannot resolve the name 'late.test'" $NODE_DIR/log2 &&
+        echo '127.0.0.2 late.test' >>/etc/hosts &&
+        wait_for 600 grep -q 'ready to provide service' $NODE_DIR/log2 && ! grep -q bindnetaddr $NODE_DIR/log2
+    result "a start does"
+    kill $second
+    wait $second
     exit 0
 fi
 
@@ -254,9 +290,7 @@ echo '127.0.0.2 other.test' >"$work/hosts"
 printf 'nameserver 127.0.0.1\noptions timeout:30 attempts:5\n' >"$work/resolv.conf"
 unshare -m --propagation private bash -c 'mount --bind "$1/hosts" /etc/hosts &&
     mount --bind "$1/resolv.conf" /etc/resolv.conf && exec "${@:2}"' - "$work" \
-    "$here/corosync_node.sh" ours "$work/names.conf" "$0" --names \
-    "a reload does not wait for a name server that is silent" "a node whose name is not known is refused" \
-    >>"$work/results" 2>>"$work/stderr"
+    "$here/corosync_node.sh" ours "$work/names.conf" "$0" --names >>"$work/results" 2>>"$work/stderr"
 "$here/corosync_node.sh" ours "$here/one_node.conf" "$0" --crash >>"$work/results" 2>>"$work/stderr"
 grep -q '^ok' "$work/results" || echo "not ok - the commands ran (status $status)" >>"$work/results"
 grep -q '^not ok' "$work/results" && sed 's/^/#   /' "$work/stderr"

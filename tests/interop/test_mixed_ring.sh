@@ -285,6 +285,37 @@ slow() {
     for n in 1 2 3; do daemon_kill $n TERM; done
 }
 
+# reload_with FILE: Quorate's tool reloads on node 1, while node 3 has this file instead of the common one
+reload_with() {
+    local status
+    on 3 mount --bind "$1" "$work/conf"
+    on 1 timeout 120 "$top_builddir/tools/corosync-cfgtool" -R >"$work/reload" 2>&1
+    status=$?
+    on 3 umount "$work/conf"
+    return $status
+}
+
+# blames TEXT: the tool named one node, so
+blames() { [ "$(grep -c '^Node' "$work/reload")" = 1 ] && grep -q "^$1" "$work/reload"; }
+
+followers() {
+    configure knet 1
+    start 1 ours
+    start 2 debian
+    start 3 ours
+    all_members 15 && cp "$work/conf" "$work/other" && reload_with "$work/other" &&
+        ! grep -q 'unknown message' "$work/log2"
+    result "a reload does not blame an upstream node for its silence"
+    sed -i 's/token: 1000/token: 1200/' "$work/conf"
+    ! reload_with "$work/other" && blames "Node 3 has a corosync.conf that differs"
+    result "it names a node with an old file"
+    echo '}' >>"$work/other"
+    ! reload_with "$work/other" && blames "Node 3 refused"
+    result "and one with a damaged file"
+    for n in 1 2 3; do daemon_kill $n TERM; done
+}
+
+followers
 round ours ours ours 2
 slow ours ours ours
 round debian ours ours 1

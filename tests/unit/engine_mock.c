@@ -50,6 +50,7 @@ void mock_start(void)
     icmap_set_string(map, "runtime.members.1.status", "joined");
     room = true;
     memset(&calls, 0, sizeof(calls));
+    calls.reload_result = CS_OK;
 }
 
 static void queue_clear(void)
@@ -443,7 +444,23 @@ cs_error_t engine_reload(uint32_t requested_by, bool *crypto_changed)
 {
     calls.reload++;
     *crypto_changed = false;
-    return CS_OK;
+    return calls.reload_result;
+}
+
+cs_error_t engine_reload_resume(void)
+{
+    return calls.reload_result;
+}
+
+const char *engine_reload_missing_name(void)
+{
+    return "name";
+}
+
+bool engine_reload_digest(uint64_t *digest)
+{
+    *digest = MOCK_DIGEST;
+    return true;
 }
 
 void engine_crypto_reconfig(uint32_t phase)

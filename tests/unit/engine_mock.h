@@ -12,6 +12,7 @@
 #define MOCK_NODEID 1
 #define MOCK_IPV6_NODEID 6 /* not in the ring; its address is ::1 */
 #define MOCK_CONNS_MAX 64
+#define MOCK_DIGEST 77 /* of the configuration */
 
 /* What came back to a client last, and how many. */
 struct mock_answers {
@@ -61,6 +62,7 @@ void mock_room(bool room);
 struct mock_calls {
     unsigned shutdown;
     unsigned reload;
+    cs_error_t reload_result; /* set by the test: of a reload, and of resuming it */
     unsigned reopen_logs;
     unsigned flow_control_update;
 };

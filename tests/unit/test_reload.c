@@ -3,6 +3,8 @@
  */
 #include "config.h"
 
+#include <dlfcn.h>
+#include <netdb.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -55,6 +57,17 @@ void services_dump(void)
 
 void engine_force_gather(void)
 {
+}
+
+/* No name server is asked: only numeric addresses resolve. */
+int getaddrinfo(const char *node, const char *service, const struct addrinfo *hints, struct addrinfo **result)
+{
+    int (*real)(const char *, const char *, const struct addrinfo *, struct addrinfo **);
+    struct addrinfo numeric = *hints;
+
+    *(void **)&real = dlsym(RTLD_NEXT, "getaddrinfo");
+    numeric.ai_flags |= AI_NUMERICHOST;
+    return real(node, service, &numeric, result);
 }
 
 /* ---- a running node ---- */
@@ -217,11 +230,84 @@ static void test_removed(void **state)
     stop();
 }
 
+#define NODE(id, address) "node {\nnodeid: " #id "\nring0_addr: " address "\n}\n"
+
+static cs_error_t reload_nodes(const char *totem, const char *nodes)
+{
+    char path[PATH_SIZE];
+    int fd = memfd_create("conf", MFD_CLOEXEC);
+    bool crypto_changed;
+    cs_error_t result;
+
+    dprintf(fd, "totem {\nversion: 2\n%s\n}\nnodelist {\n%s}\n", totem, nodes);
+    snprintf(path, PATH_SIZE, "/proc/self/fd/%d", fd);
+    engine.config_path = path;
+    result = engine_reload(1, &crypto_changed);
+    close(fd);
+    return result;
+}
+
+/* Neither this node nor another member gets a new id; a node that is down does. */
+static void test_nodeid(void **state)
+{
+    start(2, "");
+    assert_int_equal(reload_nodes("", NODE(7, "127.0.0.1") NODE(2, "127.0.0.2")), CS_ERR_INVALID_PARAM);
+    icmap_set_string(engine.map, "runtime.members.2.status", "joined");
+    assert_int_equal(reload_nodes("", NODE(1, "127.0.0.1") NODE(7, "127.0.0.2")), CS_ERR_INVALID_PARAM);
+    assert_non_null(net_conf_node(&engine.conf->net, 2));
+    icmap_set_string(engine.map, "runtime.members.2.status", "left");
+    assert_int_equal(reload_nodes("", NODE(1, "127.0.0.1") NODE(7, "127.0.0.2")), CS_OK);
+    assert_non_null(net_conf_node(&engine.conf->net, 7));
+    stop();
+}
+
+/* A reload waits for a name, but not for a mistyped address, and not with new keys. */
+static void test_waiting(void **state)
+{
+    static const char nodes[] = NODE(1, "127.0.0.1") NODE(2, "new.test");
+    static const char keys[] = "crypto_cipher: aes256\ncrypto_hash: sha256\nkeyfile: /dev/zero";
+
+    start(1, "");
+    assert_int_equal(reload_nodes("", nodes), CS_ERR_TRY_AGAIN);
+    assert_string_equal(engine_reload_missing_name(), "new.test");
+    assert_int_equal(engine.conf->net.node_count, 1);
+    assert_int_equal(reload_nodes("", NODE(1, "127.0.0.1") NODE(2, "127.0.0.256")), CS_ERR_INVALID_PARAM);
+    assert_int_equal(reload_nodes(keys, nodes), CS_ERR_INVALID_PARAM);
+    assert_int_equal(reload_nodes(keys, NODE(1, "127.0.0.1")), CS_OK);
+    stop();
+}
+
+static uint64_t digest_of(const char *totem, const char *nodes)
+{
+    uint64_t digest;
+
+    assert_int_equal(reload_nodes(totem, nodes), CS_OK);
+    assert_true(engine_reload_digest(&digest));
+    return digest;
+}
+
+/* The digest tells files apart by what the nodes must agree on. */
+static void test_digest(void **state)
+{
+    static const char nodes[] = NODE(1, "127.0.0.1") NODE(2, "127.0.0.2");
+    uint64_t digest;
+
+    start(2, "");
+    digest = digest_of("", nodes);
+    assert_int_equal(digest_of("", NODE(2, "127.0.0.2") NODE(1, "127.0.0.1")), digest);
+    assert_int_equal(digest_of("keyfile: /here\n}\nlogging {\ndebug: on", nodes), digest);
+    assert_int_not_equal(digest_of("token: 5000", nodes), digest);
+    assert_int_not_equal(digest_of("}\nquorum {\ntwo_node: 1", nodes), digest);
+    assert_int_not_equal(digest_of("", NODE(1, "127.0.0.1") NODE(3, "127.0.0.3")), digest);
+    stop();
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_default_port), cmocka_unit_test(test_udp),     cmocka_unit_test(test_udpu),
         cmocka_unit_test(test_refused),      cmocka_unit_test(test_removed),
+        cmocka_unit_test(test_nodeid),       cmocka_unit_test(test_waiting), cmocka_unit_test(test_digest),
     };
 
     return cmocka_run_group_tests_name("reload", tests, NULL, NULL);

@@ -19,6 +19,7 @@
 #include "corosync/client/proto_cpg.h"
 #include "corosync/client/proto_quorum.h"
 #include "corosync/client/proto_votequorum.h"
+#include "corosync/services/cfg.h"
 #include "corosync/services/services.h"
 #include "corosync/services/wd_note.h"
 #include "corosync/services/wd_overdue.h"
@@ -256,6 +257,68 @@ static void a_reload_is_answered_when_it_is_done(void **state)
     bare_request(admin, CFG_REQ_RELOAD_CONFIG);
     mock_disconnect(admin);
     mock_deliver();
+}
+
+static void expect_reload_state(const char *key, const char *state)
+{
+    assert_non_null(icmap_get_string(engine_map(), key));
+    assert_string_equal(icmap_get_string(engine_map(), key), state);
+}
+
+static void report_of(uint32_t nodeid, uint64_t conn, uint32_t state, uint64_t digest)
+{
+    struct cfg_reload_report report = {.source = {MOCK_NODEID, conn}, .state = state, .digest = digest};
+
+    assert_true(mock_message(&cfg_service, &report, sizeof(report), nodeid));
+}
+
+static void each_node_reports_its_reload(void **state)
+{
+    const uint32_t members[] = {MOCK_NODEID, 2, 3, 4, 5};
+    struct ipc_conn *admin = mock_connect(&cfg_service);
+    uint64_t conn = ipc_conn_id(admin);
+
+    cfg_service.confchg(false, members, 5, NULL, 0, NULL, 0, NULL);
+    bare_request(admin, CFG_REQ_RELOAD_CONFIG);
+    mock_deliver();
+    report_of(2, conn, CFG_RELOAD_DONE, MOCK_DIGEST);
+    report_of(3, conn, CFG_RELOAD_DONE, MOCK_DIGEST + 1);
+    report_of(4, conn, CFG_RELOAD_REFUSED, 0);
+    report_of(5, conn - 1, CFG_RELOAD_REFUSED, 0); /* of an earlier reload */
+    expect_reload_state("runtime.reload.1", "done");
+    expect_reload_state("runtime.reload.2", "done");
+    expect_reload_state("runtime.reload.3", "differs");
+    expect_reload_state("runtime.reload.4", "refused");
+    expect_reload_state("runtime.reload.5", "asked");
+
+    cfg_service.confchg(false, members, 1, NULL, 0, NULL, 0, NULL);
+    bare_request(admin, CFG_REQ_RELOAD_CONFIG);
+    mock_deliver();
+    assert_null(icmap_get_string(engine_map(), "runtime.reload.4"));
+    mock_disconnect(admin);
+}
+
+static void a_client_waits_for_a_name_but_not_for_ever(void **state)
+{
+    struct ipc_conn *admin = mock_connect(&cfg_service);
+
+    mock_calls()->reload_result = CS_ERR_TRY_AGAIN;
+    bare_request(admin, CFG_REQ_RELOAD_CONFIG);
+    mock_deliver();
+    expect_reload_state("runtime.reload.1", "resolving");
+    for (unsigned ms = 0; ms < 20000; ms += 100) {
+        assert_int_equal(mock_answers(admin)->responses, 0);
+        mock_timers_fire_within(100);
+    }
+    mock_deliver();
+    assert_int_equal(mock_answers(admin)->response_error, CS_ERR_INVALID_PARAM);
+    expect_reload_state("runtime.reload.1", "unresolved");
+    mock_calls()->reload_result = CS_OK;
+    mock_timers_fire_within(2000);
+    mock_deliver();
+    expect_reload_state("runtime.reload.1", "done");
+    assert_int_equal(mock_answers(admin)->responses, 1);
+    mock_disconnect(admin);
 }
 
 static void only_members_can_be_killed(void **state)
@@ -651,6 +714,8 @@ int main(void)
         cmocka_unit_test(without_its_caller_a_negotiation_ends),
         cmocka_unit_test(a_shutdown_without_room_is_announced_later),
         cmocka_unit_test(a_reload_is_answered_when_it_is_done),
+        cmocka_unit_test(each_node_reports_its_reload),
+        cmocka_unit_test(a_client_waits_for_a_name_but_not_for_ever),
         cmocka_unit_test(only_members_can_be_killed),
         cmocka_unit_test(addresses_of_nodes),
         cmocka_unit_test(keys_are_set_and_read),

@@ -16,6 +16,7 @@
 #include <corosync/cmap.h>
 
 #include "pacemaker/common/written.h"
+#include "tools/corosync/cfgtool_reload.h"
 #include "tools/corosync/corosync_number.h"
 
 #define NODES_MAX 384
@@ -274,7 +275,13 @@ static int reload(void)
     corosync_cfg_finalize(cfg);
     if (error != CS_OK) {
         fprintf(stderr, "Could not reload configuration. Error %s\n", cs_strerror(error));
+        if (error == CS_ERR_INVALID_PARAM) {
+            (void)reload_followed();
+        }
         return (int)error;
+    }
+    if (!reload_followed()) {
+        return EXIT_FAILURE;
     }
     printf("Done\n");
     return EXIT_SUCCESS;

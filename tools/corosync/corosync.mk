@@ -2,7 +2,8 @@
 sbin_PROGRAMS += tools/corosync-cfgtool tools/corosync-cmapctl tools/corosync-cpgtool tools/corosync-keygen \
 	tools/corosync-quorumtool
 
-tools_corosync_cfgtool_SOURCES = tools/corosync/corosync-cfgtool.c tools/corosync/corosync_number.h
+tools_corosync_cfgtool_SOURCES = tools/corosync/corosync-cfgtool.c tools/corosync/corosync_number.h \
+	tools/corosync/cfgtool_reload.c tools/corosync/cfgtool_reload.h
 tools_corosync_cfgtool_LDADD = pacemaker/common/libwritten.la corosync/client/libcfg.la corosync/client/libcmap.la \
 	corosync/client/libcorosync_common.la
 

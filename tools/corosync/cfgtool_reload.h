@@ -1,0 +1,12 @@
+/*
+ * corosync-cfgtool -R: what became of a reload on the nodes.
+ */
+#ifndef TOOLS_COROSYNC_CFGTOOL_RELOAD_H
+#define TOOLS_COROSYNC_CFGTOOL_RELOAD_H
+
+#include <stdbool.h>
+
+/* Waits for the nodes' reports and names those that did not follow on stderr. Whether there was none. */
+bool reload_followed(void);
+
+#endif
