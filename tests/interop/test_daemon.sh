@@ -56,7 +56,7 @@ if [ "${1-}" = --beside ]; then
     # program and libraries of the ring, all of their pages, whether they were used yet or not
     awk '/^[0-9a-f]+-/ { ring = $2 ~ /x/ && $6 ~ /\/(lt-)?corosync$|\/lib(knet|qb)\.so/; found += ring }
         ring && $1 == "Size:" { size = $2 } ring && $1 == "Rss:" && $2 != size { missing = 1 }
-        ring && $1 == "Locked:" && $2 == 0 { missing = 1 }
+        ring && $1 == "VmFlags:" && !/ lo / { missing = 1 }
         END { exit found < 3 || missing }' "/proc/$pid/smaps"
     result "what the ring needs is in memory and locked"
     chmod 755 $NODE_DIR
