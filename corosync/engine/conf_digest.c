@@ -13,8 +13,8 @@
 
 /* Keys of the shared sections that may differ from node to node. */
 static const char *const local_keys[] = {
-    "totem.key",    "totem.keyfile",       "totem.crypto_model",         "totem.nodeid", "*.bindnetaddr",
-    "quorum.votes", "quorum.device.net.*", "quorum.device.heuristics.*",
+    "totem.key",     "totem.keyfile", "totem.crypto_model",  "totem.nodeid",
+    "*.bindnetaddr", "quorum.votes",  "quorum.device.net.*", "quorum.device.heuristics.*",
 };
 
 static bool matches(const char *key, const char *pattern)

@@ -69,12 +69,9 @@ static const char *verdict(const struct cfg_reload_report *report)
     case CFG_RELOAD_DONE:
         return engine_reload_digest(&digest) && digest != report->digest ? PROTO_RELOAD_DIFFERS
                                                                          : PROTO_RELOAD_DONE;
-    case CFG_RELOAD_RESOLVING:
-        return PROTO_RELOAD_RESOLVING;
-    case CFG_RELOAD_UNRESOLVED:
-        return PROTO_RELOAD_UNRESOLVED;
-    default:
-        return PROTO_RELOAD_REFUSED;
+    case CFG_RELOAD_RESOLVING: return PROTO_RELOAD_RESOLVING;
+    case CFG_RELOAD_UNRESOLVED: return PROTO_RELOAD_UNRESOLVED;
+    default: return PROTO_RELOAD_REFUSED;
     }
 }
 
@@ -128,8 +125,8 @@ static void poll_name(void *data)
         enter(CFG_RELOAD_UNRESOLVED);
         answer_client(CS_ERR_INVALID_PARAM);
     }
-    reload.name_timer =
-        engine_timer_add(reload.state == CFG_RELOAD_RESOLVING ? RESOLVING_POLL_MS : RETRY_MS, poll_name, NULL);
+    reload.name_timer = engine_timer_add(reload.state == CFG_RELOAD_RESOLVING ? RESOLVING_POLL_MS : RETRY_MS,
+                                         poll_name, NULL);
 }
 
 void cfg_reload_stop(void)

@@ -121,7 +121,8 @@ bool reload_followed(void)
         cmap_finalize(cmap);
     }
     if (error != CS_OK) {
-        fprintf(stderr, "Could not find out whether the other nodes followed. Error %s\n", cs_strerror(error));
+        fprintf(stderr, "Could not find out whether the other nodes followed. Error %s\n",
+                cs_strerror(error));
         return false;
     }
     for (size_t i = 0; i < reports.count; i++) {
