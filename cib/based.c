@@ -81,6 +81,7 @@ static const struct cib_core_ops core_ops = {
     .send = based_send,
     .notify = based_notify,
     .write = based_disk_write,
+    .keep_replaced = based_disk_keep_replaced,
     .arm_digest_timer = arm_digest_timer,
     .options_changed = options_changed,
     .may_leave = may_leave,
@@ -215,12 +216,14 @@ static bool start_core(void)
 {
     int status;
     xmlNode *cib = based_disk_load(&status);
+    g_autofree char *lineage = store_lineage(based.dir);
 
     if (cib == NULL) {
         return false;
     }
     based.core = cib_core_new(based.node_name, &core_ops, NULL, &based.env, cib, status);
     cib_core_set_changed_in(based.core, store_ring(based.dir));
+    cib_core_set_lineage(based.core, lineage);
     based.confirm = confirm_new(based.node_name, &confirm_ops, NULL);
     cib_core_set_alone(based.core, based.alone);
     options_changed(NULL);

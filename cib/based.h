@@ -59,6 +59,7 @@ void based_remote_notify(int bit, const xmlNode *message);
 /* Read the configuration; *status: 0 or why it cannot be used. NULL: cannot run at all. */
 xmlNode *based_disk_load(int *status);
 void based_disk_write(void *arg);           /* core operation: write soon */
+void based_disk_keep_replaced(void *arg, const xmlNode *cib, const char *by);    /* core operation */
 void based_disk_finish(void);               /* write what is outstanding now, waiting for it */
 /* Around handling one message: replies to what it changed wait until the change is on disk. */
 void based_disk_begin_event(void);

@@ -130,7 +130,9 @@ static int exit_code(int rc)
 
 static int write_now(void)
 {
-    return store_write_in_ring(based.dir, cib_core_cib(based.core), cib_core_changed_in(based.core));
+    g_autofree char *lineage = cib_core_lineage(based.core);
+
+    return store_write_in_ring(based.dir, cib_core_cib(based.core), cib_core_changed_in(based.core), lineage);
 }
 
 static void start_writer(void);
@@ -230,6 +232,25 @@ void based_disk_write(void *arg)
         g_idle_add_full(G_PRIORITY_HIGH, start_wanted, NULL, NULL);
     }
     wanted = true;
+}
+
+/* At once and not in a child: the next write replaces cib.xml. */
+void based_disk_keep_replaced(void *arg, const xmlNode *cib, const char *by)
+{
+    struct cib_version version = cib_version_of(cib, 0);
+    g_autofree char *path = NULL;
+    int rc = store_keep_replaced(based.dir, cib, &path);
+
+    (void)arg;
+    by = by != NULL ? by : "an unknown node";
+    if (rc == 0) {
+        log_warn("Configuration %lld.%lld is replaced by a copy from %s that may lack some of its changes: "
+                 "it is kept as %s", version.admin_epoch, version.epoch, by, path);
+    } else {
+        log_err("Configuration %lld.%lld is replaced by a copy from %s that may lack some of its changes, "
+                "and could not be kept as %s: %s", version.admin_epoch, version.epoch, by, path,
+                strerror(-rc));
+    }
 }
 
 void based_disk_finish(void)

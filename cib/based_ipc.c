@@ -85,24 +85,9 @@ static void set_subscription(ipc_client_t *ipc, uint32_t id, uint32_t flags, con
     ipc_ack(ipc, id, flags, "ack", bit < 0 ? CRM_EX_INVALID_PARAM : CRM_EX_OK);
 }
 
-static bool is_daemon_name(const char *name)
-{
-    static const char *const names[] = {
-        "crmd", "stonithd", "stonith-ng", "attrd", "cib", "pacemakerd", "dc", "tengine", "lrmd",
-        "pacemaker-controld", "pacemaker-fenced", "pacemaker-attrd", "pacemaker-based", "pacemaker-execd",
-    };
-
-    for (size_t i = 0; name != NULL && i < G_N_ELEMENTS(names); i++) {
-        if (strcmp(name, names[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool is_daemon(const ipc_client_t *ipc)
 {
-    return ipc->privileged && is_daemon_name(ipc->name);
+    return ipc->privileged && cib_is_daemon_name(ipc->name);
 }
 
 static void set_queue_limit(ipc_client_t *ipc)

@@ -4,7 +4,7 @@ PURE_LIBS += cib/libcibcore.la
 cib_libcibcore_la_SOURCES = \
 	cib/acl.c cib/acl.h \
 	cib/cib_core.c cib/cib_core.h cib/core_private.h cib/core_quorum.c \
-	cib/core_ring.c cib/core_size.c cib/core_sync.c \
+	cib/core_lineage.c cib/core_ring.c cib/core_size.c cib/core_sync.c \
 	cib/compare.c cib/compare.h cib/confirm.c cib/confirm.h \
 	cib/merge.c cib/ops.c cib/ops.h cib/sections.c \
 	cib/patch.c cib/patch.h cib/patch1.c cib/patch_apply.c \

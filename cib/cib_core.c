@@ -26,6 +26,7 @@ cib_core_t *cib_core_new(const char *own_name, const struct cib_core_ops *ops, v
     core->cib = cib;
     core->status = status;
     core_quorum_init(core);
+    core_begin_lineage(core, cib);
     return core;
 }
 
@@ -299,11 +300,27 @@ static bool changes_configuration(const struct cib_result *result)
         || (result->patch != NULL && patch_touches(result->patch, "/cib/configuration"));
 }
 
+/* A whole document that a CIB manager has sent. */
+static bool is_copy(const struct cib_change *change)
+{
+    return strcmp(change->op, CIB_OP_REPLACE) == 0 && xml_get_true(change->message, "cib_update");
+}
+
+/* A higher admin_epoch is the administrator's way to make a configuration count: no quorum outweighs it. */
+static void mark_change(cib_core_t *core, const struct cib_change *change, const struct cib_version *was)
+{
+    bool quorate = core_changed_with_quorum(core);
+    bool overrides = cib_version_of(core->cib, 0).admin_epoch > was->admin_epoch;
+
+    core_mark_change(core, change->message, quorate || overrides);
+}
+
 /* A successful change becomes the present state; refreshed tells which sections a replacement changed. */
 static void activate(cib_core_t *core, const struct cib_change *change, struct cib_result *result,
-                     unsigned *refreshed)
+                     const struct cib_version *was, unsigned *refreshed)
 {
     bool replace = strcmp(change->op, CIB_OP_REPLACE) == 0, configured = changes_configuration(result);
+    struct cib_version is;
 
     if (replace && result->patch != NULL && result->in_place) {
         *refreshed = CIB_CHANGED_STATUS;
@@ -312,15 +329,19 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
     } else if (strcmp(change->op, CIB_OP_ERASE) == 0 && result->patch != NULL) {
         *refreshed = CIB_CHANGED_NODES | CIB_CHANGED_ALERTS | CIB_CHANGED_STATUS;
     }
+    if (is_copy(change) && result->cib != NULL) {
+        core_follow_copy(core, change->message, result->cib);
+    }
     if (result->cib != NULL) {
         xml_free(core->cib);
         core->cib = result->cib;
         result->cib = NULL;
     }
-    if (!replace) {
-        core_note_agreed(core, result->config_changed);
+    is = cib_version_of(core->cib, 0);
+    if (!is_copy(change) && (configured || !core_same_epoch(was, &is))) {
+        mark_change(core, change, was);
     }
-    if (configured || (replace && xml_get_true(change->message, "cib_update"))) {
+    if (configured || is_copy(change)) {
         core_note_ring(core, change->message);
     }
     if (configured || replace) {
@@ -379,6 +400,11 @@ static void execute_change(cib_core_t *core, const struct cib_change *change, st
         result->rc = -PCMK_ERR_DIFF_RESYNC;
         return;
     }
+    if (is_copy(change) && core_weigh(core, change->message) == OURS_COUNTS) {
+        log_info("Not taking the copy of %s: it lacks changes that count", change->origin);
+        *result = (struct cib_result){.rc = -PCMK_ERR_OLD_DATA};
+        return;
+    }
     cib_perform(core->env, change, core->cib, result);
     if (patch) {
         result->rc = follow_patch_failure(core, result->rc);
@@ -387,7 +413,7 @@ static void execute_change(cib_core_t *core, const struct cib_change *change, st
         if (strcmp(change->op, CIB_OP_REPLACE) == 0 && xml_is(change->input, "cib")) {
             core->sync_in_progress = 0;
         }
-        activate(core, change, result, &refreshed);
+        activate(core, change, result, &was, &refreshed);
     } else {
         check_unchanged(core, &was, change->op);
     }

@@ -30,6 +30,8 @@ struct cib_core_ops {
     void (*notify)(void *arg, const char *type, const xmlNode *message);
     /* The configuration changed: write it to disk. */
     void (*write)(void *arg);
+    /* The copy of node `by` is about to replace cib, and may lack changes of it: keep cib, and warn. */
+    void (*keep_replaced)(void *arg, const xmlNode *cib, const char *by);
     /* (Re)start the one digest timer. */
     void (*arm_digest_timer)(void *arg, unsigned ms);
     /* Cluster options may have changed. */
@@ -71,6 +73,12 @@ void cib_core_ring_formed(cib_core_t *core, uint64_t ring);
 /* The ring in which most nodes last changed the configuration, 0 = unknown: kept on disk with it. */
 uint64_t cib_core_changed_in(const cib_core_t *core);
 void cib_core_set_changed_in(cib_core_t *core, uint64_t ring);
+/* The last changes by administrators that the configuration has, as text for g_free(): kept on disk with it.
+ * Text that is NULL or malformed is ignored. */
+char *cib_core_lineage(const cib_core_t *core);
+void cib_core_set_lineage(cib_core_t *core, const char *text);
+/* Is that the client name of one of the cluster's own daemons? */
+bool cib_is_daemon_name(const char *name);
 /* Just started, and a peer is about to tell what we missed. */
 bool cib_core_awaits_copy(const cib_core_t *core);
 void cib_core_digest_timer(cib_core_t *core);

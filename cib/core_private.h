@@ -5,6 +5,17 @@
 #include "cib/cib_core.h"
 #include "cib/version.h"
 
+/* Changes by administrators that a copy remembers. */
+#define LINEAGE_MAX 64u
+
+struct lineage {
+    struct lineage_mark {
+        uint64_t hash;
+        bool quorate;               /* the change was made with quorum */
+    } marks[LINEAGE_MAX];           /* oldest first */
+    unsigned count;                 /* at least 1 */
+};
+
 struct cib_core {
     char *own_name;
     struct cib_core_ops ops;
@@ -16,10 +27,8 @@ struct cib_core {
     bool in_touch;                  /* has heard of the others, or asked one for its copy */
     bool awaits_copy;               /* ... and that one has not answered yet */
     struct cib_version asked;       /* ours when we asked */
-    struct cib_version agreed;      /* the last that had quorum ... */
-    bool had_quorum;                /* ... if any had: otherwise it is what was on disk */
-    char owed_by[256];              /* who is to send us a configuration that has more than that */
-    struct cib_version parted;      /* `agreed` when nodes last left: a loss of quorum is told later */
+    struct lineage lineage;
+    char owed_by[256];              /* who is to send us a configuration that counts more than ours */
     uint64_t ring;                  /* number of the present one; 0 = unknown */
     uint64_t changed_in;            /* that in which most nodes last changed this configuration, likewise */
     unsigned present;               /* active peers, ourselves included */
@@ -77,14 +86,29 @@ bool core_settle_twins(cib_core_t *core, const xmlNode *message);
 bool core_same_epoch(const struct cib_version *a, const struct cib_version *b);
 char *core_configuration_digest(const xmlNode *cib);    /* NULL when it has none */
 
+/* ---- core_lineage.c ---- */
+
+enum verdict { VERSIONS_DECIDE, OURS_COUNTS, THEIRS_COUNTS };
+
+void core_begin_lineage(cib_core_t *core, const xmlNode *cib);      /* whose past is not known */
+void core_tell_lineage(const cib_core_t *core, xmlNode *message);
+/* That request has changed the configuration. What the daemons change leaves no mark. */
+void core_mark_change(cib_core_t *core, const xmlNode *request, bool quorate);
+/* Our configuration against that of the message's sender. One counts, whatever its version, if it alone has
+ * changes that the other lacks, or if it alone has such changes that were made with quorum. */
+enum verdict core_weigh(const cib_core_t *core, const xmlNode *message);
+/* The message's copy is about to replace ours, which is kept if changes may go with it. */
+void core_follow_copy(cib_core_t *core, const xmlNode *message, const xmlNode *copy);
+
 /* ---- core_ring.c ---- */
 
+bool core_configurations_differ(const xmlNode *a, const xmlNode *b);
 void core_tell_ring(const cib_core_t *core, xmlNode *message);
 /* The configuration was changed, or replaced by a copy, as that message asks. */
 void core_note_ring(cib_core_t *core, const xmlNode *message);
 /* The message's copy is from a part without quorum, and has another configuration of our epoch: the later
- * one with its status, under the next epoch. NULL when versions decide, or decide right. */
-xmlNode *core_later_of_twins(cib_core_t *core, const xmlNode *message);
+ * one with its status, under the next epoch; *ours tells which. NULL when versions decide, or decide right. */
+xmlNode *core_later_of_twins(cib_core_t *core, const xmlNode *message, bool *ours);
 
 /* ---- core_quorum.c ---- */
 
@@ -96,19 +120,7 @@ bool core_is_quorate(const cib_core_t *core);
 bool core_is_meeting(const cib_core_t *core);   /* nodes have come, or left, a moment ago */
 void core_quorum_init(cib_core_t *core);
 void core_remember_quorum(cib_core_t *core, bool quorate);
-/* After a change: was it made with quorum? */
-void core_note_agreed(cib_core_t *core, bool of_configuration);
-/* Which part of a copy had quorum goes with it. */
-void core_tell_agreed(const cib_core_t *core, xmlNode *copy);
-void core_hear_agreed(cib_core_t *core, const xmlNode *copy);
-/* With the request for another copy: which of ours had quorum. */
-void core_tell_quorate(const cib_core_t *core, xmlNode *request);
-void core_tell_parted(const cib_core_t *core, xmlNode *response);
-/* Had that node a later epoch than ours while it still had quorum? Then ours is no reason to overrule it. */
-bool core_parted_later(const xmlNode *response, const struct cib_version *own);
-/* Who asks has changes that were made with quorum while we had none, and our copy would undo them. */
-bool core_has_missed(const cib_core_t *core, const xmlNode *request);
-/* That one's configuration with our status, newer than both. */
-xmlNode *core_with_configuration(const cib_core_t *core, const xmlNode *copy);
+/* After a change of the configuration: was it made with quorum? */
+bool core_changed_with_quorum(cib_core_t *core);
 
 #endif

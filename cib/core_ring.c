@@ -48,7 +48,7 @@ void core_note_ring(cib_core_t *core, const xmlNode *message)
     }
 }
 
-static bool configurations_differ(const xmlNode *a, const xmlNode *b)
+bool core_configurations_differ(const xmlNode *a, const xmlNode *b)
 {
     char *digest_a = core_configuration_digest(a), *digest_b = core_configuration_digest(b);
     bool differ = digest_a != NULL && digest_b != NULL && strcmp(digest_a, digest_b) != 0;
@@ -58,7 +58,7 @@ static bool configurations_differ(const xmlNode *a, const xmlNode *b)
     return differ;
 }
 
-xmlNode *core_later_of_twins(cib_core_t *core, const xmlNode *message)
+xmlNode *core_later_of_twins(cib_core_t *core, const xmlNode *message, bool *ours)
 {
     const xmlNode *copy = xml_first(xml_first(message, "cib_calldata"), "cib");
     struct cib_version own = cib_version_of(core->cib, 0), theirs;
@@ -67,12 +67,12 @@ xmlNode *core_later_of_twins(cib_core_t *core, const xmlNode *message)
     xmlNode *cib;
 
     if (copy == NULL || ring == 0 || core->changed_in == 0 || ring == core->changed_in ||
-        xml_get_true(copy, "have-quorum")) {
+        xml_get_true(copy, "have-quorum") || core_weigh(core, message) != VERSIONS_DECIDE) {
         return NULL;
     }
     theirs = cib_version_of(copy, 0);
     if (!core_same_epoch(&own, &theirs) || (!ours_counts && theirs.num_updates >= own.num_updates) ||
-        !configurations_differ(core->cib, copy)) {
+        !core_configurations_differ(core->cib, copy)) {
         return NULL;
     }
     log_warn("Node %s has another configuration of epoch %lld.%lld: %s is the later one, the other is undone",
@@ -85,5 +85,6 @@ xmlNode *core_later_of_twins(cib_core_t *core, const xmlNode *message)
     xml_add_copy(cib, xml_first(ours_counts ? core->cib : copy, "configuration"));
     xml_add_copy(cib, xml_first(copy, "status"));
     core->changed_in = MAX(core->changed_in, ring);
+    *ours = ours_counts;
     return cib;
 }

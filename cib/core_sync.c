@@ -33,7 +33,9 @@ static void copy_routing(xmlNode *to, const xmlNode *request)
     }
 }
 
-static int send_copy(cib_core_t *core, const xmlNode *request, const xmlNode *cib, bool to_all)
+/* source: the message that brought cib's configuration; NULL when that is ours. */
+static int send_copy(cib_core_t *core, const xmlNode *request, const xmlNode *cib, const xmlNode *source,
+                     bool to_all)
 {
     const char *requester = xml_get(request, "src");
     XML_AUTO xmlNode *message = xml_new("copy");
@@ -56,7 +58,11 @@ static int send_copy(cib_core_t *core, const xmlNode *request, const xmlNode *ci
     digest = cib_digest(cib, CRM_FEATURE_SET);
     xml_set(message, "digest", digest);
     free(digest);
-    core_tell_agreed(core, message);
+    if (source != NULL) {
+        xml_set(message, "cib_lineage", xml_get(source, "cib_lineage"));
+    } else {
+        core_tell_lineage(core, message);
+    }
     core_tell_ring(core, message);
     xml_add_copy(xml_add(message, "cib_calldata"), cib);
     log_info("Sending our configuration to %s", to_all || requester == NULL ? "all nodes" : requester);
@@ -66,16 +72,16 @@ static int send_copy(cib_core_t *core, const xmlNode *request, const xmlNode *ci
 
 int core_sync(cib_core_t *core, const xmlNode *request, bool to_all)
 {
-    return send_copy(core, request, core->cib, to_all);
+    return send_copy(core, request, core->cib, NULL, to_all);
 }
 
-static void send_to_all(cib_core_t *core, const xmlNode *cib)
+static void send_to_all(cib_core_t *core, const xmlNode *cib, const xmlNode *source)
 {
     XML_AUTO xmlNode *request = xml_new("cib_command");
 
     xml_set(request, "t", "cib");
     xml_set(request, "cib_op", CIB_OP_SYNC);
-    send_copy(core, request, cib, true);
+    send_copy(core, request, cib, source, true);
 }
 
 #define OVERTAKEN_MAX 5u
@@ -120,7 +126,7 @@ static void ask_node(cib_core_t *core, const char *op, const char *node)
     xml_set(request, "cib_op", op);
     xml_set(request, "cib_host", node);
     xml_set(request, "cib_delegated_from", core->own_name);
-    core_tell_quorate(core, request);
+    core_tell_lineage(core, request);
     core->ops.send(core->arg, node, request);
 }
 
@@ -151,48 +157,83 @@ void cib_core_peer_joined(cib_core_t *core, const char *node)
     }
 }
 
+static void claim_configuration(cib_core_t *core, const char *node)
+{
+    log_notice("Node %s has changes of the configuration that are missing here: asking for them", node);
+    g_strlcpy(core->owed_by, node, sizeof(core->owed_by));
+    ask_node(core, CIB_OP_SYNC_ONE, node);
+}
+
 int core_answer(cib_core_t *core, const xmlNode *request)
 {
     const char *node = xml_get(request, "src");
 
-    if (!core_has_missed(core, request)) {
+    if (node == NULL || core_weigh(core, request) != THEIRS_COUNTS) {
         return core_sync(core, request, false);
     }
-    log_notice("%s has changes that were made with quorum and are not known here", node);
-    g_strlcpy(core->owed_by, node, sizeof(core->owed_by));
-    ask_node(core, CIB_OP_SYNC_ONE, node);
+    claim_configuration(core, node);
     return 0;
 }
 
-/* What a node had that we missed has come: everybody gets it. */
-static bool take_owed(cib_core_t *core, const xmlNode *message, const xmlNode *copy)
+/* The copy's configuration under an epoch above ours. A node that has just started has no status to keep. */
+static xmlNode *with_configuration(const cib_core_t *core, const xmlNode *copy)
+{
+    const xmlNode *running = core->awaits_copy ? copy : core->cib;
+    struct cib_version own = cib_version_of(core->cib, 0);
+    xmlNode *cib = xml_new("cib");
+
+    xml_copy_attrs(cib, copy);
+    xml_set(cib, "have-quorum", xml_get(running, "have-quorum"));
+    xml_set(cib, "dc-uuid", xml_get(running, "dc-uuid"));
+    xml_set_int(cib, "admin_epoch", own.admin_epoch);
+    xml_set_int(cib, "epoch", own.epoch + 1);
+    xml_set_int(cib, "num_updates", 0);
+    xml_add_copy(cib, xml_first(copy, "configuration"));
+    xml_add_copy(cib, xml_first(running, "status"));
+    return cib;
+}
+
+/* A copy for this node alone was executed with rc. True: its configuration counts, and has gone to all. */
+static bool take_owed(cib_core_t *core, const xmlNode *message, const xmlNode *copy, int rc)
 {
     const char *node = xml_get(message, "src");
+    bool owed = node != NULL && strcasecmp(core->owed_by, node) == 0;
     XML_AUTO xmlNode *cib = NULL;
 
-    if (node == NULL || strcasecmp(core->owed_by, node) != 0) {
+    if (!core_is_me(core, xml_get(message, "cib_isreplyto"))) {
         return false;
     }
-    core->owed_by[0] = '\0';
-    cib = core_with_configuration(core, copy);
-    core->agreed = cib_version_of(copy, 0);
+    if (owed) {
+        core->owed_by[0] = '\0';
+    }
+    if (rc == 0 && owed) {
+        core->awaits_copy = false;
+        send_to_all(core, core->cib, NULL);
+        return true;
+    }
+    if (rc != -PCMK_ERR_OLD_DATA || core_weigh(core, message) != THEIRS_COUNTS
+        || xml_first(copy, "configuration") == NULL) {
+        return false;
+    }
+    cib = with_configuration(core, copy);
     core_note_ring(core, message);
-    send_to_all(core, cib);
+    send_to_all(core, cib, message);
     return true;
 }
 
 bool core_settle_twins(cib_core_t *core, const xmlNode *message)
 {
     XML_AUTO xmlNode *cib = NULL;
+    bool ours = false;
 
     if (!core->awaits_copy || !xml_get_true(message, "cib_update")
         || !core_is_me(core, xml_get(message, "cib_isreplyto"))) {
         return false;
     }
-    cib = core_later_of_twins(core, message);
+    cib = core_later_of_twins(core, message, &ours);
     if (cib != NULL) {
         core->owed_by[0] = '\0';
-        send_to_all(core, cib);
+        send_to_all(core, cib, ours ? NULL : message);
     }
     return cib != NULL;
 }
@@ -203,11 +244,12 @@ bool core_same_epoch(const struct cib_version *a, const struct cib_version *b)
 }
 
 /* Ours counted more changes, but not of the configuration. */
-static bool has_authority(const cib_core_t *core, const xmlNode *copy)
+static bool has_authority(const cib_core_t *core, const xmlNode *message, const xmlNode *copy)
 {
     struct cib_version own = cib_version_of(core->cib, 0), other = cib_version_of(copy, 0);
 
-    return xml_get_true(copy, "have-quorum") && core_same_epoch(&own, &other);
+    return xml_get_true(copy, "have-quorum") && core_same_epoch(&own, &other)
+           && core_weigh(core, message) != OURS_COUNTS;
 }
 
 void core_copy_came(cib_core_t *core, const xmlNode *message, int rc)
@@ -217,19 +259,20 @@ void core_copy_came(cib_core_t *core, const xmlNode *message, int rc)
     struct cib_version theirs = cib_version_of(copy, 0);
 
     if (rc == 0 && !core_is_me(core, from)) {
-        core_hear_agreed(core, message);
         core->before.until = 0;     /* whether our copy had quorum says nothing of this one */
     }
     if (rc == 0 && core->left_out) {
         core->left_out = false;
         ask_node(core, CIB_OP_SYNC_ONE, from);      /* this one may have been sent before that change */
     }
+    if (take_owed(core, message, copy, rc)) {
+        return;
+    }
     if (rc != -PCMK_ERR_OLD_DATA) {
         core->awaits_copy = false;
         return;
     }
-    if (!core_is_me(core, xml_get(message, "cib_isreplyto")) || take_owed(core, message, copy)
-        || has_authority(core, copy)) {
+    if (!core_is_me(core, xml_get(message, "cib_isreplyto")) || has_authority(core, message, copy)) {
         return;         /* what somebody else asked for says nothing, and a primary overrules us */
     }
     if (core->awaits_copy && cib_version_compare(&theirs, &core->asked) >= 0) {
@@ -237,7 +280,7 @@ void core_copy_came(cib_core_t *core, const xmlNode *message, int rc)
         return;         /* only a change since we asked made ours newer, and theirs has that by now */
     }
     if (core->awaits_copy) {
-        send_to_all(core, core->cib);
+        send_to_all(core, core->cib, NULL);
     }
     core->awaits_copy = false;
 }
@@ -326,6 +369,7 @@ xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request)
 {
     xmlNode *response = xml_new("ping_response"), *copy;
     char *digest = cib_digest(core->cib, CRM_FEATURE_SET);
+    struct cib_version own = cib_version_of(core->cib, 0);
 
     xml_set(response, "crm_feature_set", CRM_FEATURE_SET);
     xml_set(response, "digest", digest);
@@ -338,8 +382,10 @@ xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request)
         g_autofree char *configuration = core_configuration_digest(core->cib);
 
         xml_set(response, "cib_configuration_digest", configuration);
-        core_tell_parted(core, response);
+        /* an earlier release overrules every epoch above this one */
+        xml_setf(response, "cib_parted_epoch", "%lld.%lld", own.admin_epoch, own.epoch);
     }
+    core_tell_lineage(core, response);
     remember_own(core, request, digest);
     free(digest);
     return response;
@@ -358,7 +404,7 @@ static void overrule(cib_core_t *core, const struct cib_version *other)
     xml_set_int(copy, "admin_epoch", newest->admin_epoch);
     xml_set_int(copy, "epoch", newest->epoch);
     xml_set_int(copy, "num_updates", newest->num_updates + LEAD);
-    send_to_all(core, copy);
+    send_to_all(core, copy, NULL);
 }
 
 /* Both parts have changed their configuration equally often. A plain copy would not do: changes of the status
@@ -375,27 +421,33 @@ static bool is_tied(const cib_core_t *core, const xmlNode *response, const struc
     return g_strcmp0(ours, theirs) != 0;
 }
 
-/* Everybody shall have the newer of the two: an older copy would be refused. But what was acknowledged with
- * quorum counts, whatever was changed without it by a part of the cluster, or by a node that was lost: of
- * copies of one epoch the primary's. */
+/* Everybody shall have the copy that counts, under the highest version: an older copy would be refused. Where
+ * the lineages do not say which that is, the higher epoch counts, and of copies of one epoch that of a primary
+ * with quorum. */
 static void settle_difference(cib_core_t *core, const char *node, const xmlNode *message,
                               const xmlNode *response)
 {
     const xmlNode *remote = xml_first(xml_first(response, "cib_calldata"), NULL);
     struct cib_version own = core->pinged.version, other = cib_version_of(remote, 0);
+    enum verdict verdict = node != NULL ? core_weigh(core, response) : VERSIONS_DECIDE;
     bool newer = node != NULL && (cib_version_compare(&other, &own) > 0 || is_tied(core, response, &other));
-    bool quorate = xml_get_true(remote, "have-quorum");
-    bool rivals = xml_get_true(response, "cib_current") && quorate != core->pinged.quorate
-                  && !core_parted_later(response, &own);
-    bool overruled = newer && core->pinged.quorate && (rivals || core_same_epoch(&own, &other));
+    bool only_they_have_quorum = xml_get_true(response, "cib_current") && xml_get_true(remote, "have-quorum")
+                                 && !core->pinged.quorate;
+    bool wins_tie = verdict == VERSIONS_DECIDE && core->pinged.quorate && core_same_epoch(&own, &other);
+    bool overruled = verdict == OURS_COUNTS || wins_tie;
 
-    if (rivals && quorate && !newer) {
-        return;         /* its primary overrules us */
+    if (verdict == THEIRS_COUNTS && cib_version_compare(&other, &own) <= 0) {
+        core->pinged.digest[0] = '\0';
+        claim_configuration(core, node);
+        return;
+    }
+    if (only_they_have_quorum && !newer && verdict == VERSIONS_DECIDE) {
+        return;         /* its primary decides */
     }
     log_notice("Configuration %lld.%lld.%lld of node %s differs from ours, %lld.%lld.%lld: %s",
                other.admin_epoch, other.epoch, other.num_updates, node != NULL ? node : "(unknown)",
                own.admin_epoch, own.epoch, own.num_updates,
-               !newer ? "sending it a copy" : overruled ? "replacing it, for we have quorum" : "taking it");
+               !newer ? "sending it a copy" : overruled ? "replacing it" : "taking it");
     if (!newer) {
         core_sync(core, message, false);    /* without changes under way, after which we compare again */
         return;

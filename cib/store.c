@@ -20,6 +20,7 @@
 
 #define DIGEST_LENGTH 32
 #define RING_COMMENT "<!-- last changed in ring "
+#define LINEAGE_COMMENT "<!-- lineage of %s: "
 #define MAX_BACKUP_CANDIDATES 1000u
 
 /* ---- reading ---- */
@@ -310,22 +311,28 @@ static int put_in_place(const char *dir, const char *temp, const char *temp_sign
     return sync_dir(dir) == 0 ? 0 : -PCMK_ERR_CIB_SAVE;
 }
 
-/* The comment is outside the document: no schema, digest or earlier version sees it. */
-static char *file_text(const xmlNode *content, uint64_t ring)
+/* The comments are outside the document: no schema, digest or earlier version sees them. The lineage names
+ * the document's digest, and so does not hold for one that was edited by hand. */
+static char *file_text(const xmlNode *content, const char *digest, uint64_t ring, const char *lineage)
 {
     char *document = xml_text_pretty(content);
-    char *text = ring == 0 ? g_strdup(document)
-                           : g_strdup_printf("%s" RING_COMMENT "%" G_GUINT64_FORMAT " -->\n", document, ring);
+    GString *text = g_string_new(document);
 
+    if (ring != 0) {
+        g_string_append_printf(text, RING_COMMENT "%" G_GUINT64_FORMAT " -->\n", ring);
+    }
+    if (lineage != NULL) {
+        g_string_append_printf(text, LINEAGE_COMMENT "%s -->\n", digest, lineage);
+    }
     free(document);
-    return text;
+    return g_string_free(text, FALSE);
 }
 
-static int write_new(const char *dir, const xmlNode *cib, uint64_t ring, const char *file,
-                     const char *signature)
+static int write_new(const char *dir, const xmlNode *cib, uint64_t ring, const char *lineage,
+                     const char *file, const char *signature)
 {
     XML_AUTO xmlNode *content = file_content(cib);
-    char *text = file_text(content, ring), *digest = xml_digest_v1(content, false, false);
+    char *digest = xml_digest_v1(content, false, false), *text = file_text(content, digest, ring, lineage);
     char *temp = NULL, *temp_signature = NULL;
     int rc = write_temp(dir, text, &temp);
 
@@ -352,10 +359,10 @@ static int write_new(const char *dir, const xmlNode *cib, uint64_t ring, const c
 
 int store_write(const char *dir, const xmlNode *cib)
 {
-    return store_write_in_ring(dir, cib, 0);
+    return store_write_in_ring(dir, cib, 0, NULL);
 }
 
-int store_write_in_ring(const char *dir, const xmlNode *cib, uint64_t ring)
+int store_write_in_ring(const char *dir, const xmlNode *cib, uint64_t ring, const char *lineage)
 {
     char *file = g_strconcat(dir, "/cib.xml", NULL), *signature = g_strconcat(file, ".sig", NULL);
     mode_t mask = umask(026);
@@ -366,12 +373,32 @@ int store_write_in_ring(const char *dir, const xmlNode *cib, uint64_t ring)
         log_err("%s was manually modified while the cluster was active: not replacing it", file);
         rc = -PCMK_ERR_CIB_MODIFIED;
     } else {
-        rc = write_new(dir, cib, ring, file, signature);
+        rc = write_new(dir, cib, ring, lineage, file, signature);
     }
     umask(mask);
     g_free(file);
     g_free(signature);
     return rc;
+}
+
+/* The name is none of a backup: no start falls back on this file. */
+int store_keep_replaced(const char *dir, const xmlNode *cib, char **path)
+{
+    g_autofree char *counter = g_strdup_printf("%s/cib.replaced.last", dir), *temp = NULL;
+    unsigned number = backup_number(counter) % STORE_REPLACED;
+    XML_AUTO xmlNode *content = file_content(cib);
+    g_autofree char *text = file_text(content, NULL, 0, NULL);
+    int rc = write_temp(dir, text, &temp);
+
+    *path = g_strdup_printf("%s/cib.replaced.%u.xml", dir, number);
+    if (rc == 0 && rename(temp, *path) != 0) {
+        rc = -errno;
+        unlink(temp);
+    }
+    if (rc == 0) {
+        rc = write_counter(counter, (number + 1) % STORE_REPLACED);
+    }
+    return rc == 0 ? sync_dir(dir) : rc;
 }
 
 /* ---- starting ---- */
@@ -596,6 +623,26 @@ uint64_t store_ring(const char *dir)
     gint64 ring = comment != NULL ? g_ascii_strtoll(comment + strlen(RING_COMMENT), &rest, 10) : 0;
 
     return ring > 0 && ring < G_MAXINT64 && g_str_has_prefix(rest, " -->") ? (uint64_t)ring : 0;
+}
+
+char *store_lineage(const char *dir)
+{
+    g_autofree char *file = g_strconcat(dir, "/cib.xml", NULL), *text = NULL, *opening = NULL;
+    XML_AUTO xmlNode *cib = NULL;
+    const char *start, *end;
+    size_t length = 0;
+    char *digest;
+    int rc;
+
+    if (store_read(file, &cib) != 0 || (text = read_text(file, &length, &rc)) == NULL) {
+        return NULL;
+    }
+    digest = xml_digest_v1(cib, false, false);
+    opening = g_strdup_printf(LINEAGE_COMMENT, digest);
+    free(digest);
+    start = g_strrstr(text, opening);
+    end = start != NULL ? strstr(start + strlen(opening), " -->") : NULL;
+    return end != NULL ? g_strndup(start + strlen(opening), (size_t)(end - start) - strlen(opening)) : NULL;
 }
 
 bool store_is_live(const char *path)

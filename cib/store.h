@@ -12,6 +12,8 @@
 #define CIB_DIR LOCALSTATEDIR "/lib/pacemaker/cib"
 /* Earlier versions kept: numbers 0 .. STORE_BACKUPS - 1 are used in turn. */
 #define STORE_BACKUPS 100
+/* Likewise for configurations that were replaced. */
+#define STORE_REPLACED 20
 
 /* Read file and check it against file.sig. 0; -errno when it cannot be read; -PCMK_ERR_CIB_CORRUPT empty or
  * unparsable; -PCMK_ERR_CIB_MODIFIED signature differs (*cib is NULL in all these cases). A missing signature
@@ -22,10 +24,17 @@ int store_read(const char *file, xmlNode **cib);
  * file was changed by somebody else, nothing was written; -PCMK_ERR_CIB_BACKUP, -PCMK_ERR_CIB_SAVE. */
 int store_write(const char *dir, const xmlNode *cib);
 
-/* The same, with a comment after the document: the ring in which it was last changed, unless that is 0. */
-int store_write_in_ring(const char *dir, const xmlNode *cib, uint64_t ring);
-/* What dir/cib.xml says of that, or 0. */
+/* The same, with comments after the document: the ring in which it was last changed, unless that is 0, and
+ * its lineage, unless that is NULL. */
+int store_write_in_ring(const char *dir, const xmlNode *cib, uint64_t ring, const char *lineage);
+/* What dir/cib.xml says of the ring, or 0. */
 uint64_t store_ring(const char *dir);
+/* ... and of the lineage, for g_free(); NULL also when the document was edited since. */
+char *store_lineage(const char *dir);
+
+/* Keep a configuration that another one replaces as dir/cib.replaced.N.xml; *path, for g_free(), names the
+ * file. 0 or negative errno. */
+int store_keep_replaced(const char *dir, const xmlNode *cib, char **path);
 
 /* What to start with: the file, or after damage (which is set aside as cib.auto.*) the newest good backup;
  * *cib is NULL when there is none. 0, or -EACCES when file or directory belong to another user than the

@@ -53,6 +53,13 @@ static void nothing(void *arg)
 {
 }
 
+static void keep(void *arg, const xmlNode *cib, const char *by)
+{
+    (void)arg;
+    (void)cib;
+    (void)by;
+}
+
 static void arm(void *arg, unsigned ms)
 {
 }
@@ -104,7 +111,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const struct cib_core_ops ops = {
         .reply = reply, .send = send_message, .notify = notify, .write = nothing, .arm_digest_timer = arm,
-        .options_changed = nothing, .may_leave = nothing,
+        .options_changed = nothing, .may_leave = nothing, .keep_replaced = keep,
     };
     struct cib_env env = {0};
     XML_AUTO xmlNode *input = NULL, *cib = xml_parse_strict(fixed_cib, sizeof(fixed_cib) - 1, NULL);

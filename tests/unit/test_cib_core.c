@@ -90,6 +90,11 @@ static void on_write(void *arg)
     tell(arg, "writes %lld.%lld.%lld", version.admin_epoch, version.epoch, version.num_updates);
 }
 
+static void on_keep_replaced(void *arg, const xmlNode *cib, const char *by)
+{
+    tell(arg, "keeps epoch %s, replaced by %s", attr(cib, "epoch"), by);
+}
+
 static void on_timer(void *arg, unsigned ms)
 {
     ((struct node *)arg)->timer_ms = ms;
@@ -108,7 +113,7 @@ static void on_may_leave(void *arg)
 
 static const struct cib_core_ops ops = {
     .reply = on_reply, .send = on_send, .notify = on_notify, .write = on_write, .arm_digest_timer = on_timer,
-    .options_changed = on_options, .may_leave = on_may_leave,
+    .options_changed = on_options, .may_leave = on_may_leave, .keep_replaced = on_keep_replaced,
 };
 
 static int refuse_bogus(void *arg, xmlNode *cib)
@@ -205,9 +210,11 @@ static void request(int node, const char *op, const char *section, const char *d
 static void restart(int node)
 {
     xmlNode *cib = xml_copy(cib_core_cib(nodes[node].core));
+    g_autofree char *lineage = cib_core_lineage(nodes[node].core);
 
     cib_core_free(nodes[node].core);
     nodes[node].core = cib_core_new(nodes[node].name, &ops, &nodes[node], &nodes[node].env, cib, 0);
+    cib_core_set_lineage(nodes[node].core, lineage);
 }
 
 static void expect_story(const char *expected)
@@ -751,6 +758,7 @@ static void test_a_newcomer_had_quorum(void **state)
     configure_nodes();
     deliver();
     cut[2] = true;
+    cib_core_peers_present(nodes[0].core, 2);
     request(0, CIB_OP_CREATE, "resources", "<primitive id='a'/>", NULL);
     deliver();
     cut[0] = cut[1] = true;
@@ -864,6 +872,183 @@ static void test_a_change_right_after_a_meeting_counts(void **state)
     cut[2] = false;
     cib_core_peer_joined(nodes[0].core, "n3");
     n1_compares_and_has_the_resource();
+}
+
+/* ---- n1 and n2 have run apart, and meet ---- */
+
+/* What one does meanwhile, a letter a change: Q an administrator with quorum, q one without, c one with quorum
+ * who only creates (the epoch stays), d the controller, s a change of the status. */
+static void work_alone(int node, const char *changes)
+{
+    for (int i = 0; i < NODES; i++) {
+        cut[i] = i != node;
+    }
+    for (const char *at = changes; *at != '\0'; at++) {
+        g_autofree char *id = g_strdup_printf("<primitive id='%s-%d'/>", nodes[node].name, (int)(at - changes));
+        struct letter *letter;
+
+        request(node, CIB_OP_MODIFY, "cib", *at == 'q' ? "<cib have-quorum='0'/>" : "<cib have-quorum='1'/>",
+                NULL);
+        request(node, *at == 'c' ? CIB_OP_MODIFY : CIB_OP_CREATE, *at == 's' ? "status" : "resources", id,
+                *at == 'c' ? "cib_callopt='8'" : NULL);
+        letter = g_queue_peek_tail(&group);
+        xml_set(letter->message, "cib_clientname", *at == 'd' ? "crmd" : "test");
+        deliver();
+    }
+}
+
+enum meeting { N1_STARTS, N2_STARTS, BOTH_START, N1_COMPARES, N2_COMPARES, MEETINGS };
+
+/* The primary has quorum when it compares; the other one has none. */
+static void meet(enum meeting how)
+{
+    int primary = how == N1_STARTS || how == N2_COMPARES ? 1 : 0;
+
+    for (int i = 0; i < 2; i++) {
+        if (how == BOTH_START || (how < BOTH_START && i != primary)) {
+            restart(i);
+            xml_set((xmlNode *)cib_core_cib(nodes[i].core), "num_updates", "0");
+            continue;
+        }
+        work_alone(i, "");
+        request(i, CIB_OP_MODIFY, "cib", i == primary ? "<cib have-quorum='1'/>" : "<cib have-quorum='0'/>",
+                NULL);
+        deliver();
+    }
+    cut[0] = cut[1] = false;
+    cut[2] = true;
+    request(primary, CIB_OP_PRIMARY, NULL, NULL, NULL);
+    cib_core_peer_joined(nodes[0].core, "n2");
+    cib_core_peer_joined(nodes[1].core, "n1");
+    cib_core_digest_timer(nodes[primary].core);
+    deliver();
+}
+
+/* Both have the configuration of the winner, however they meet; the other one's is kept if it is to be. */
+static void expect_winner(const char *on_n1, const char *on_n2, int winner, bool kept)
+{
+    for (enum meeting how = 0; how < MEETINGS; how++) {
+        g_autofree char *wanted = NULL, *keeps = g_strdup_printf("%s keeps", nodes[1 - winner].name);
+        const char *first;
+
+        teardown(NULL);
+        setup(NULL);
+        request(0, CIB_OP_CREATE, "constraints", "<rsc_location id='common'/>", NULL);
+        deliver();
+        work_alone(0, on_n1);
+        work_alone(1, on_n2);
+        wanted = xml_text(xml_first(cib_core_cib(nodes[winner].core), "configuration"));
+        meet(how);
+        for (int i = 0; i < 2; i++) {
+            g_autofree char *has = xml_text(xml_first(cib_core_cib(nodes[i].core), "configuration"));
+
+            if (strcmp(has, wanted) != 0 || cib_core_awaits_copy(nodes[i].core)) {
+                fail_msg("'%s' against '%s', meeting %d: n%d has %s\n%s", on_n1, on_n2, how, i + 1, has,
+                         story->str);
+            }
+        }
+        first = strstr(story->str, " keeps");
+        assert_int_equal(strstr(story->str, keeps) != NULL, kept);
+        assert_true(kept ? strstr(first + 1, " keeps") == NULL : first == NULL);
+    }
+}
+
+static void test_who_changed_nothing_never_wins(void **state)
+{
+    static const char *const nothing[] = {"", "sss", "d", "ddd"}, *const something[] = {"Q", "QQ", "q", "c"};
+
+    (void)state;
+    for (size_t i = 0; i < G_N_ELEMENTS(nothing); i++) {
+        for (size_t j = 0; j < G_N_ELEMENTS(something); j++) {
+            expect_winner(nothing[i], something[j], 1, false);
+        }
+    }
+}
+
+static void test_changes_with_quorum_outweigh_those_without(void **state)
+{
+    (void)state;
+    expect_winner("Q", "q", 0, true);
+    expect_winner("Q", "qqq", 0, true);
+    expect_winner("c", "qd", 0, true);
+}
+
+static void test_the_higher_epoch_wins_among_equals(void **state)
+{
+    (void)state;
+    expect_winner("Q", "QQ", 1, true);
+    expect_winner("Q", "Qq", 1, true);
+    expect_winner("q", "qq", 1, true);
+    expect_winner("", "d", 1, false);
+}
+
+/* Too many changes to tell what the two have in common. */
+static void test_the_higher_epoch_wins_without_a_common_change(void **state)
+{
+    g_autofree char *many = g_strnfill(70, 'q');
+
+    (void)state;
+    expect_winner("Q", many, 1, true);
+}
+
+static void test_a_higher_admin_epoch_needs_no_quorum(void **state)
+{
+    (void)state;
+    work_alone(0, "QQ");
+    work_alone(1, "q");
+    request(1, CIB_OP_MODIFY, "cib", "<cib admin_epoch='1'/>", NULL);
+    deliver();
+    meet(N1_COMPARES);
+    assert_string_equal(xml_id(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4)), "n2-0");
+    assert_non_null(strstr(story->str, "n1 keeps epoch 2, replaced by n2\n"));
+}
+
+/* As that of upstream or of an earlier release. */
+static void test_a_copy_without_a_lineage_counts_by_its_version(void **state)
+{
+    (void)state;
+    work_alone(0, "Q");
+    work_alone(1, "qq");
+    cut[0] = false;
+    request(1, CIB_OP_SYNC, NULL, NULL, NULL);
+    xml_unset(((struct letter *)g_queue_peek_tail(&group))->message, "cib_lineage");
+    deliver();
+    assert_string_equal(xml_id(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4)), "n2-0");
+    assert_non_null(strstr(story->str, "n1 keeps epoch 1, replaced by n2\n"));
+}
+
+/* The controllers choose by version alone. */
+static void test_a_copy_that_lacks_a_change_is_refused(void **state)
+{
+    (void)state;
+    work_alone(0, "Q");
+    work_alone(1, "dd");
+    cut[0] = false;
+    request(1, CIB_OP_SYNC, NULL, NULL, NULL);
+    deliver();
+    assert_string_equal(xml_id(xml_find_below(cib_core_cib(nodes[0].core), "primitive", 4)), "n1-0");
+}
+
+static void test_a_malformed_lineage_is_ignored(void **state)
+{
+    GString *too_long = g_string_new(NULL);
+    g_autofree char *before = cib_core_lineage(nodes[0].core);
+
+    (void)state;
+    for (int i = 0; i < 65; i++) {
+        g_string_append(too_long, "0123456789abcdef+");
+    }
+    const char *texts[] = {NULL, "", "+", "0123456789abcdef", "0123456789abcdef+0", "0123456789abcdef0+",
+                           too_long->str};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
+        g_autofree char *after = NULL;
+
+        cib_core_set_lineage(nodes[0].core, texts[i]);
+        after = cib_core_lineage(nodes[0].core);
+        assert_string_equal(after, before);
+    }
+    g_string_free(too_long, TRUE);
 }
 
 /* The part with quorum has no DC yet when the other one comes, whose own would soon send its copy to all. */
@@ -1170,6 +1355,14 @@ int main(void)
         story_test(test_damaged_messages),
         story_test(test_a_change_right_after_a_meeting_counts),
         story_test(test_who_becomes_primary_in_a_meeting_compares_at_once),
+        story_test(test_who_changed_nothing_never_wins),
+        story_test(test_changes_with_quorum_outweigh_those_without),
+        story_test(test_the_higher_epoch_wins_among_equals),
+        story_test(test_the_higher_epoch_wins_without_a_common_change),
+        story_test(test_a_higher_admin_epoch_needs_no_quorum),
+        story_test(test_a_copy_without_a_lineage_counts_by_its_version),
+        story_test(test_a_copy_that_lacks_a_change_is_refused),
+        story_test(test_a_malformed_lineage_is_ignored),
     };
 
     return cmocka_run_group_tests_name("cib core", tests, NULL, NULL);

@@ -334,12 +334,57 @@ static void the_ring_is_kept_with_the_document(void **state)
     assert_int_equal(store_ring(dir), 0);
     write_epoch(6);
     assert_int_equal(store_ring(dir), 0);
-    assert_int_equal(store_write_in_ring(dir, cib, 5000000000), 0);
+    assert_int_equal(store_write_in_ring(dir, cib, 5000000000, NULL), 0);
     assert_int_equal(loaded_epoch(), 7);
     assert_int_equal(store_ring(dir), 5000000000);
     write_epoch(8);
     assert_int_equal(loaded_epoch(), 8);
     assert_int_equal(store_ring(dir), 0);
+}
+
+static void the_lineage_holds_until_the_file_is_edited(void **state)
+{
+    XML_AUTO xmlNode *cib = cib_empty(7);
+    g_autofree char *file = in_dir("cib.xml"), *signature = in_dir("cib.xml.sig");
+    g_autofree char *lineage = NULL, *text = NULL;
+
+    (void)state;
+    assert_null(store_lineage(dir));
+    write_epoch(6);
+    assert_null(store_lineage(dir));
+    assert_int_equal(store_write_in_ring(dir, cib, 3, "0123456789abcdef+"), 0);
+    assert_int_equal(loaded_epoch(), 7);
+    assert_int_equal(store_ring(dir), 3);
+    lineage = store_lineage(dir);
+    assert_string_equal(lineage, "0123456789abcdef+");
+
+    assert_true(g_file_get_contents(file, &text, NULL, NULL));
+    strstr(text, " epoch=\"7")[strlen(" epoch=\"")] = '9';
+    assert_true(g_file_set_contents(file, text, -1, NULL));
+    assert_int_equal(unlink(signature), 0);
+    assert_int_equal(loaded_epoch(), 9);
+    assert_null(store_lineage(dir));
+}
+
+static void the_last_replaced_configurations_are_kept(void **state)
+{
+    XML_AUTO xmlNode *loaded = NULL, *empty = cib_empty(1);
+    g_autofree char *nowhere = NULL;
+
+    (void)state;
+    for (int epoch = 0; epoch < STORE_REPLACED + 2; epoch++) {
+        XML_AUTO xmlNode *cib = cib_empty(epoch), *kept = NULL;
+        g_autofree char *expected = g_strdup_printf("%s/cib.replaced.%d.xml", dir, epoch % STORE_REPLACED);
+        g_autofree char *path = NULL;
+
+        assert_int_equal(store_keep_replaced(dir, cib, &path), 0);
+        assert_string_equal(path, expected);
+        assert_int_equal(store_read(path, &kept), 0);
+        assert_int_equal(cib_version_of(kept, -1).epoch, epoch);
+    }
+    assert_int_equal(store_load(dir, &loaded), 0);
+    assert_null(loaded);            /* they are no backups */
+    assert_int_equal(store_keep_replaced("/nonexistent/cib", empty, &nowhere), -ENOENT);
 }
 
 #define store_test(function) cmocka_unit_test_setup_teardown(function, setup, teardown)
@@ -361,6 +406,8 @@ int main(void)
         store_test(test_write_cut_and_new_signature_lost),
         store_test(test_writer_killed_at_any_moment),
         store_test(the_ring_is_kept_with_the_document),
+        store_test(the_lineage_holds_until_the_file_is_edited),
+        store_test(the_last_replaced_configurations_are_kept),
         store_test(test_directory_missing),
     };
 

@@ -42,6 +42,7 @@ struct based {
     bool in_event, wanted, writing;
     bool leaving;
     uint64_t event_start, changes, in_writer, ring_in_writer;
+    char *lineage_in_writer;
     GQueue held;
     GHashTable *calls;              /* client text:id -> struct pending_call */
     int next_call;
@@ -172,6 +173,8 @@ static void written(void *owner, void *data)
     xml_free(d->host->disk);
     d->host->disk = *image;
     d->host->disk_ring = b->ring_in_writer;
+    g_free(d->host->disk_lineage);
+    d->host->disk_lineage = g_steal_pointer(&b->lineage_in_writer);
     *image = NULL;
     b->writing = false;
     while ((held = g_queue_peek_head(&b->held)) != NULL && held->change <= b->in_writer) {
@@ -215,6 +218,7 @@ static void start_writer(struct daemon *d)
     b->writing = true;
     b->in_writer = b->changes;
     b->ring_in_writer = cib_core_changed_in(b->core);
+    b->lineage_in_writer = cib_core_lineage(b->core);
     *image = image_of(cib_core_cib(b->core));
     daemon_task(d, WRITE_MIN_US + sim_below(d->host->cluster->sim, WRITE_SPREAD_US + slow_ms * SIM_MS),
                 written, image, free_image);
@@ -332,6 +336,15 @@ static void on_arm_digest_timer(void *arg, unsigned ms)
     d->host->based->digest_timer = daemon_task(d, ms * SIM_MS, digest_timer, NULL, NULL);
 }
 
+static void on_keep_replaced(void *arg, const xmlNode *cib, const char *by)
+{
+    struct host *h = ((struct daemon *)arg)->host;
+
+    note(h, "keeps its configuration of epoch %s, which that of %s replaces", xml_get(cib, "epoch"), by);
+    xml_free(h->replaced);
+    h->replaced = image_of(cib);
+}
+
 static void on_options_changed(void *arg)
 {
 }
@@ -344,6 +357,7 @@ static void on_may_leave(void *arg)
 static const struct cib_core_ops ops = {
     .reply = on_reply, .send = on_send, .notify = on_notify, .write = on_write,
     .arm_digest_timer = on_arm_digest_timer, .options_changed = on_options_changed, .may_leave = on_may_leave,
+    .keep_replaced = on_keep_replaced,
 };
 
 static void confirm_timer_fired(void *owner, void *data)
@@ -413,6 +427,7 @@ static void begin(void *owner, void *data)
          xml_get(d->host->disk, "epoch"), xml_get(d->host->disk, "num_updates"));
     b->core = cib_core_new(d->host->name, &ops, d, &b->env, load(d->host), 0);
     cib_core_set_changed_in(b->core, d->host->disk_ring);
+    cib_core_set_lineage(b->core, d->host->disk_lineage);
     b->confirm = confirm_new(d->host->name, &confirm_ops, d);
     on_write(d);
     daemon_task(d, COPY_LIMIT_US, serve_anyway, NULL, NULL);
@@ -488,6 +503,7 @@ void based_stop(struct daemon *d)
     confirm_free(b->confirm);
     peers_free(d->peers);
     d->peers = NULL;
+    g_free(b->lineage_in_writer);
     g_free(b);
     d->host->based = NULL;
     last_one_ends(d->host->cluster);
@@ -509,6 +525,8 @@ void based_terminate(struct daemon *d)
         xml_free(d->host->disk);
         d->host->disk = image_of(cib_core_cib(b->core));
         d->host->disk_ring = cib_core_changed_in(b->core);
+        g_free(d->host->disk_lineage);
+        d->host->disk_lineage = cib_core_lineage(b->core);
     }
     if (b->core == NULL || peers_active_count(d->peers) < 2 || cib_core_leave(b->core) != 0) {
         daemon_exit_soon(d, CRM_EX_OK);

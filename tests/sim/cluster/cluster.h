@@ -114,6 +114,8 @@ struct host {
     GHashTable *services;           /* name -> struct service; what really runs here */
     xmlNode *disk;                  /* cib.xml as a restart would find it ... */
     uint64_t disk_ring;             /* ... and the ring that it names */
+    char *disk_lineage;             /* ... and its lineage */
+    xmlNode *replaced;              /* the last configuration that was kept because another replaced it */
     char container[24];             /* of a guest's: the service that it is; empty: a machine */
     struct remote_line line[HOSTS_MAX];     /* of a remote node's */
 

@@ -437,4 +437,6 @@ void host_free(struct host *h)
     }
     g_hash_table_destroy(h->services);
     xml_free(h->disk);
+    xml_free(h->replaced);
+    g_free(h->disk_lineage);
 }
