@@ -170,18 +170,49 @@ void fence_cleanup_execute(struct crmd *c)
 /* Our last request to fence a node. */
 struct fence_request {
     unsigned life;                  /* of its peer then */
+    int transition;                 /* that asked */
+    bool rebooted;                  /* the answer has counted for a node that was back already */
     bool doubted;                   /* the answer did not count ... */
     bool to_repeat;                 /* ... and the node was lost */
     bool repeated;                  /* so it was with the one before */
 };
 
-static void remember_life(struct crmd *c, const char *target)
+static void remember_life(struct crmd *c, const char *target, int transition)
 {
     const peer_t *peer = peers_find(c->peers, 0, target);
     const struct fence_request *last = g_hash_table_lookup(c->fence_lives, target);
-    struct fence_request request = {.life = peer ? peer->life : 0, .repeated = last && last->to_repeat};
+    struct fence_request request = {
+        .life = peer ? peer->life : 0, .transition = transition, .repeated = last && last->to_repeat,
+    };
 
     g_hash_table_replace(c->fence_lives, g_strdup(target), g_memdup2(&request, sizeof request));
+}
+
+/* A node that reboots within the token time is back before the answer, which waits for the next ring. While
+ * the transition that asked is the present one, no other has given the node anything to run, and on its own
+ * it would have had to fence us first. So the fencing counts: what the CIB says of the node is void. But the
+ * node is not taken for lost, for nothing would bring it back; it joins again. True if that is the case, also
+ * for the later one of result and notification. */
+static bool count_as_reboot(struct crmd *c, const char *target)
+{
+    const peer_t *peer = peers_find(c->peers, 0, target);
+    struct fence_request *request = g_hash_table_lookup(c->fence_lives, target);
+
+    if (peer == NULL || request == NULL || request->doubted) {
+        return false;
+    }
+    bool same_transition = crmd_has(c, F_THE_DC) && c->graph && c->graph->id == request->transition;
+
+    if (!request->rebooted && same_transition && request->life != peer->life) {
+        log_notice("Node %s has started again since its fencing was requested, and has run nothing: it "
+                   "counts as fenced", target);
+        request->rebooted = true;
+        fence_update_node(c, target, peer->uuid);
+        if (peer_active(peer)) {
+            fsa_append(c, C_FSA_INTERNAL, I_NODE_JOIN, NULL, __func__);
+        }
+    }
+    return request->rebooted;
 }
 
 /* A fence agent may answer when the node has long been up again, and may run services. If it is lost by then
@@ -241,7 +272,7 @@ bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *act
         action->failed = true;
         return false;
     }
-    remember_life(c, target);
+    remember_life(c, target, graph->id);
     g_hash_table_insert(c->fence_calls, GINT_TO_POINTER(call_id),
                         g_strdup_printf("%d:%d:0:%-*s", action->id, graph->id, 36, c->te_uuid));
     return true;
@@ -293,6 +324,8 @@ static void fencing_succeeded(struct crmd *c, struct te_action *action, const ch
         te_confirm(c, action);
         if (same_text(te_meta(action, "CRM_meta_stonith_action"), "on")) {
             unfenced(c, action, target);
+        } else if (count_as_reboot(c, target)) {
+            action->sent_update = true;
         } else if (has_lived_since(c, target)) {
             te_abort(c, SCORE_INF, DONE_RESTART, "Node started after its fencing", NULL);
         } else if (!action->sent_update) {
@@ -493,7 +526,7 @@ static void target_down(struct crmd *c, const struct crmd_fence_event *event)
 static bool is_outlived(struct crmd *c, const struct crmd_fence_event *event)
 {
     if (own_client(c, event)) {
-        return has_lived_since(c, event->target);
+        return count_as_reboot(c, event->target) || has_lived_since(c, event->target);
     }
     if (event->target_joined) {
         log_notice("Node %s came back while it was being fenced: it does not count as down", event->target);
