@@ -41,6 +41,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/stories.c tests/sim/cluster/stories.h \
 	tests/sim/cluster/stories_changes.c \
 	tests/sim/cluster/stories_remote.c \
+	tests/sim/cluster/stories_restarts.c \
 	tests/sim/cluster/sweep.c \
 	tests/sim/cluster/tasks.c \
 	tests/sim/cluster/texts.c tests/sim/cluster/texts.h \

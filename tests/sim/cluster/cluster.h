@@ -97,6 +97,8 @@ struct host {
     bool leaving;                   /* an orderly stop is under way */
     uint32_t boot;                  /* grows when the power comes or goes */
     uint64_t powered_at, lost_power_at;
+    uint64_t fencing_asked_at;      /* of the last fencing that rebooted it ... */
+    uint32_t fenced_boot;           /* ... and `boot` after that */
     long long wall_offset;          /* seconds that its clock is wrong by */
     uint64_t cpu_us;                /* the controller's, for elections */
     launcher_t *launcher;
@@ -154,6 +156,8 @@ struct plan {                       /* what a seed or a story chose */
     unsigned fence_fails;           /* percent */
     bool stays_off;                 /* fencing is off, not reboot */
     unsigned boot_ms;               /* how long a fenced host takes to boot, 0 = as it comes */
+    unsigned token_ms;              /* of corosync.conf, 0 = as usual */
+    unsigned network_late_ms;       /* a rebooted host runs alone so long, and starts its daemons */
     unsigned switch_waits_ms;       /* the power switch answers so much later than it acts */
     unsigned start_s, monitor_s, move_s;    /* how long a start, a monitor and a move take, 0 = as it comes */
     unsigned spread_us;             /* how much longer than usual a message between daemons may take */
@@ -193,6 +197,7 @@ struct world {
     uint64_t rival_at;              /* since when a part without quorum has changes of its own, 0 = never */
     uint64_t scheduler_runs, last_scheduler_run;
     uint64_t fencings, starts;
+    uint64_t last_fault_at;         /* of those that come at random */
     uint64_t daemon_events;
     uint64_t points;                /* of a sweep that were tried */
     uint64_t elections;             /* how often a controller lost its DC */

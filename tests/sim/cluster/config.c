@@ -16,6 +16,21 @@ static void pick_guests(struct world *c)
     s->rng = others;
 }
 
+/* A token time longer than a reboot; likewise out of a stream of its own. */
+static void pick_token(struct world *c)
+{
+    struct sim *s = c->sim;
+    uint64_t others = s->rng;
+
+    s->rng = s->seed * 0x9e3779b97f4a7c15ull + 13;
+    if (sim_chance(s, 10)) {
+        c->plan.token_ms = (unsigned)(5000 + sim_below(s, 10000));
+        c->plan.boot_ms = (unsigned)(200 + sim_below(s, c->plan.token_ms - 1000));
+        c->plan.network_late_ms = (unsigned)sim_below(s, 1500);
+    }
+    s->rng = others;
+}
+
 void plan_pick(struct world *c)
 {
     struct sim *s = c->sim;
@@ -64,6 +79,7 @@ void plan_pick(struct world *c)
     p->switch_waits_ms = sim_chance(s, 60) ? 0 : (unsigned)sim_below(s, 20000);
     p->boot_ms = sim_chance(s, 70) ? 0 : (unsigned)(200 + sim_below(s, 3000));
     pick_guests(c);
+    pick_token(c);
 }
 
 /* What is seldom found takes several faults of few kinds, one soon after the other. */

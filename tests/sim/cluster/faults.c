@@ -145,6 +145,7 @@ static void snipe(struct daemon *d)
     if (!d->running) {
         return;
     }
+    d->host->cluster->last_fault_at = d->host->cluster->sim->now;
     if (sim_chance(d->host->cluster->sim, 40)) {
         power_fails(d->host->cluster, d->host);
     } else {
@@ -195,6 +196,7 @@ void fault_random(struct world *c)
     do {
         fault = sim_below(c->sim, FAULTS);
     } while (p->spared[fault]);
+    c->last_fault_at = c->sim->now;
     switch (fault) {
     case 0:
     case 1:

@@ -3,6 +3,7 @@
 
 #define SWITCH_MIN_US (300 * SIM_MS)
 #define SWITCH_SPREAD_US (3 * SIM_SECOND)
+#define STALE_REQUEST_US (60 * SIM_SECOND)
 #define BOOT_MIN_US (5 * SIM_SECOND)
 #define BOOT_SPREAD_US (30 * SIM_SECOND)
 
@@ -12,6 +13,7 @@ struct order {
     void *arg;
     GDestroyNotify free_arg;
     struct daemon *who;
+    uint64_t asked_at;
     bool ok;
 };
 
@@ -32,6 +34,40 @@ static void answer(void *owner, void *data)
     o->done(o->arg, o->ok);
 }
 
+static bool is_network_whole(const struct world *c)
+{
+    for (unsigned i = 0; i < c->n * c->n; i++) {
+        if (c->sim->link[i / c->n][i % c->n].cut) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void set_cut(struct world *c, const struct host *h, bool cut)
+{
+    for (unsigned i = 0; i < c->n; i++) {
+        c->sim->link[h->index][i].cut = c->sim->link[i][h->index].cut = cut;
+    }
+}
+
+static void network_comes_up(void *owner, void *data)
+{
+    set_cut(owner, data, false);
+}
+
+static void boot(struct world *c, struct host *h)
+{
+    uint64_t us = c->plan.boot_ms > 0 ? c->plan.boot_ms * SIM_MS
+                                      : BOOT_MIN_US + sim_below(c->sim, BOOT_SPREAD_US);
+
+    if (!h->power && !host_is_remote(h) && c->plan.network_late_ms > 0 && is_network_whole(c)) {
+        set_cut(c, h, true);
+        world_task(c, us + c->plan.network_late_ms * SIM_MS, network_comes_up, h, NULL);
+    }
+    host_power_on(h, us);
+}
+
 static void work(void *owner, void *data)
 {
     struct world *c = owner;
@@ -41,13 +77,43 @@ static void work(void *owner, void *data)
     if (h == NULL) {
         return;
     }
+    /* a request from before the last reboot may strike a node that is at work again: that is a fault */
+    if (h->fenced_boot == h->boot && c->sim->now < h->powered_at + STALE_REQUEST_US) {
+        c->last_fault_at = c->sim->now;
+    }
     if (strcmp(o->action, "on") != 0) {
         c->fencings++;
         host_power_off(h, "loses its power: fenced");
     }
     if (strcmp(o->action, "off") != 0) {
-        host_power_on(h, c->plan.boot_ms > 0 ? c->plan.boot_ms * SIM_MS
-                                             : BOOT_MIN_US + sim_below(c->sim, BOOT_SPREAD_US));
+        boot(c, h);
+    }
+    if (strcmp(o->action, "reboot") == 0) {
+        h->fencing_asked_at = o->asked_at;
+        h->fenced_boot = h->boot;
+    }
+}
+
+/* Nothing has gone wrong since then, and nothing was wrong with the network or a host. */
+static bool is_undisturbed_since(const struct world *c, uint64_t since)
+{
+    const struct sim *s = c->sim;
+    bool disturbed = c->last_fault_at == 0 || c->last_fault_at >= since || s->loss > 0;
+
+    for (unsigned i = 0; i < c->n; i++) {
+        disturbed = disturbed || c->host[i].node->paused_until >= since;
+    }
+    return c->chaos && !disturbed && is_network_whole(c);
+}
+
+/* One reboot that works is enough. */
+static void check_not_again(struct world *c, const struct host *h)
+{
+    bool rebooted = h != NULL && !host_is_remote(h) && h->fenced_boot == h->boot && h->fencing_asked_at > 0;
+
+    if (rebooted && h->stop_failed_at == 0 && !c->plan.failures_fence
+        && is_undisturbed_since(c, h->fencing_asked_at)) {
+        cluster_fail(c, h, "is fenced again although the last fencing worked");
     }
 }
 
@@ -61,6 +127,10 @@ void power_switch(struct daemon *who, const char *action, const char *target, sw
     g_strlcpy(o->action, action, sizeof o->action);
     g_strlcpy(o->target, target, sizeof o->target);
     o->who = who;
+    o->asked_at = c->sim->now;
+    if (strcmp(action, "on") != 0) {
+        check_not_again(c, host_find(c, target));
+    }
     o->ok = host_find(c, target) != NULL && !(c->chaos && sim_chance(c->sim, c->plan.fence_fails));
     effect = g_memdup2(o, sizeof *o);
     o->done = done;

@@ -56,7 +56,7 @@ static long long clock_of_speaker(void)
 
 /* ---- the world ---- */
 
-static void configure_ring(struct world *c)
+static void set_token(struct world *c, unsigned token_ms)
 {
     struct sim *s = c->sim;
     struct totem_config config;
@@ -64,11 +64,18 @@ static void configure_ring(struct world *c)
 
     totem_config_defaults(&config);
     config.my_id = 1;
-    config.token = 1000;
+    config.token = token_ms;
     config.detect_silent_nodes = false;
     if (totem_config_derive(&config, s->n_nodes, &s->config, err, sizeof err) != 0) {
         cluster_fail(c, NULL, "totem: %s", err);
     }
+}
+
+static void configure_ring(struct world *c)
+{
+    struct sim *s = c->sim;
+
+    set_token(c, 1000);
     s->delay = (uint32_t)(300 + sim_below(s, 1500));
     s->jitter = 300;
     s->loopback_mcast = true;
@@ -369,6 +376,9 @@ static void add_guests(struct world *c)
 static void begin(struct world *c)
 {
     c->sim->calm = true;
+    if (c->plan.token_ms > 0) {
+        set_token(c, c->plan.token_ms);
+    }
     if (c->plan.device) {
         add_device(c);
     }

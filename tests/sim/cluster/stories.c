@@ -70,6 +70,15 @@ static const struct plan judged = {
     .fencing = true, .singles = 2, .no_quorum_policy = "stop", .device = true, .stays_off = true,
 };
 
+static const struct plan judged_unfenced = {
+    .singles = 1, .no_quorum_policy = "stop", .device = true,
+};
+
+/* A token time as in clouds. */
+static const struct plan patient = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .token_ms = 10000, .network_late_ms = 600,
+};
+
 /* Failures expire after a minute. */
 static const struct plan forgiving = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .start_s = 15, .failure_timeout = true,
@@ -1300,6 +1309,16 @@ static const struct {
      &moving_slowly_to_a_guest},
     {"what comes after a service on a remote node waits for the connection that is being made", 3,
      remote_history_is_old_while_connecting, &with_remote_first},
+    {"two nodes stop and start in every order around a change", 2, nodes_stop_and_start_in_every_order,
+     &unfenced},
+    {"two nodes with a quorum device stop and start in every order around a change", 2,
+     nodes_stop_and_start_in_every_order, &judged_unfenced},
+    {"three nodes stop and start in every order around a change", 3, nodes_stop_and_start_in_every_order,
+     &unfenced},
+    {"three nodes stop and start in every order around a change, one with a new disk", 3,
+     nodes_start_in_every_order_with_a_new_disk, &unfenced},
+    {"each of two nodes is changed while the other is stopped", 2, each_node_is_changed_alone, &unfenced},
+    {"a node that reboots within the token time is fenced once", 3, reboots_within_the_token_time, &patient},
 };
 
 unsigned stories_count(void)

@@ -22,6 +22,13 @@ bool change_is_not_heard(struct world *c);
 bool change_outlives_its_node(struct world *c);
 bool two_changes_have_one_epoch(struct world *c);
 
+/* ---- stories_restarts.c ---- */
+
+bool nodes_stop_and_start_in_every_order(struct world *c);
+bool nodes_start_in_every_order_with_a_new_disk(struct world *c);
+bool each_node_is_changed_alone(struct world *c);
+bool reboots_within_the_token_time(struct world *c);
+
 /* ---- stories_remote.c ---- */
 
 bool remote_node_is_lost(struct world *c);
