@@ -93,8 +93,20 @@ static uint64_t last_mark(const struct lineage *lineage)
 bool cib_is_daemon_name(const char *name)
 {
     static const char *const names[] = {
-        "crmd", "stonithd", "stonith-ng", "attrd", "cib", "pacemakerd", "dc", "tengine", "lrmd",
-        "pacemaker-controld", "pacemaker-fenced", "pacemaker-attrd", "pacemaker-based", "pacemaker-execd",
+        "crmd",
+        "stonithd",
+        "stonith-ng",
+        "attrd",
+        "cib",
+        "pacemakerd",
+        "dc",
+        "tengine",
+        "lrmd",
+        "pacemaker-controld",
+        "pacemaker-fenced",
+        "pacemaker-attrd",
+        "pacemaker-based",
+        "pacemaker-execd",
         NULL,
     };
 

@@ -107,7 +107,8 @@ void core_tell_ring(const cib_core_t *core, xmlNode *message);
 /* The configuration was changed, or replaced by a copy, as that message asks. */
 void core_note_ring(cib_core_t *core, const xmlNode *message);
 /* The message's copy is from a part without quorum, and has another configuration of our epoch: the later
- * one with its status, under the next epoch; *ours tells which. NULL when versions decide, or decide right. */
+ * one with its status, under the next epoch; *ours tells which. NULL when versions decide, or decide
+ * right. */
 xmlNode *core_later_of_twins(cib_core_t *core, const xmlNode *message, bool *ours);
 
 /* ---- core_quorum.c ---- */

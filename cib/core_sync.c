@@ -422,8 +422,8 @@ static bool is_tied(const cib_core_t *core, const xmlNode *response, const struc
 }
 
 /* Everybody shall have the copy that counts, under the highest version: an older copy would be refused. Where
- * the lineages do not say which that is, the higher epoch counts, and of copies of one epoch that of a primary
- * with quorum. */
+ * the lineages do not say which that is, the higher epoch counts, and of copies of one epoch that of a
+ * primary with quorum. */
 static void settle_difference(cib_core_t *core, const char *node, const xmlNode *message,
                               const xmlNode *response)
 {

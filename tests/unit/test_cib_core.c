@@ -876,15 +876,15 @@ static void test_a_change_right_after_a_meeting_counts(void **state)
 
 /* ---- n1 and n2 have run apart, and meet ---- */
 
-/* What one does meanwhile, a letter a change: Q an administrator with quorum, q one without, c one with quorum
- * who only creates (the epoch stays), d the controller, s a change of the status. */
+/* What one does meanwhile, a letter a change: Q an administrator with quorum, q one without, c one with
+ * quorum who only creates (the epoch stays), d the controller, s a change of the status. */
 static void work_alone(int node, const char *changes)
 {
     for (int i = 0; i < NODES; i++) {
         cut[i] = i != node;
     }
     for (const char *at = changes; *at != '\0'; at++) {
-        g_autofree char *id = g_strdup_printf("<primitive id='%s-%d'/>", nodes[node].name, (int)(at - changes));
+        g_autofree char *id = g_strdup_printf("<primitive id='n%d-%d'/>", node + 1, (int)(at - changes));
         struct letter *letter;
 
         request(node, CIB_OP_MODIFY, "cib", *at == 'q' ? "<cib have-quorum='0'/>" : "<cib have-quorum='1'/>",

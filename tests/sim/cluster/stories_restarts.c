@@ -41,8 +41,7 @@ static unsigned change_on(struct world *c, struct host *h)
 /* As after an update of the software: its next DC writes dc-version, and so raises the epoch. */
 static void outdate_dc_version(struct host *h)
 {
-    xml_foreach(set, options_of(h->disk), "cluster_property_set")
-    {
+    xml_foreach(set, options_of(h->disk), "cluster_property_set") {
         xmlNode *option = xml_find(set, "nvpair", "name", "dc-version");
 
         if (option != NULL) {
