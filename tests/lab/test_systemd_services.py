@@ -226,7 +226,7 @@ class Systemd:
     def no_needless_reload(self):
         """A unit that systemd reads together with its drop-in starts without a reload."""
         def reloads():
-            return self.ours.out("systemctl", "show", "-p", "UnitsLoadStartTimestampMonotonic")
+            return self.ours.out("systemctl", "show", "-p", "UnitsLoadTimestampMonotonic")
 
         self.resources(self.ours, "")
         self.clusters[0].wait_rest()
