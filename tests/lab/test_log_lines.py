@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """What monitoring finds in the system log: no error in an orderly stop, and Pacemaker 2.1.5's words when a
-daemon is lost (TAP). With --stack debian, the same is expected of upstream."""
+daemon is lost (TAP)."""
 
 import argparse
 import functools
@@ -69,14 +69,14 @@ def follow_log(host):
 
 
 class LogLines:
-    def __init__(self, build, stack):
+    def __init__(self, build):
         self.lab = L.Lab(NAME)
-        self.build, self.stack = build, stack
+        self.build = build
         self.cluster = None
 
     def start(self):
         self.lab.down()
-        self.lab.create([self.stack] * 2, self.build)
+        self.lab.create(["ours"] * 2, self.build)
         self.cluster = cluster = Cluster(self.lab)
         L.configure_corosync(cluster.hosts)
         cluster.boot()
@@ -117,9 +117,7 @@ class LogLines:
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--build", required=True)
-    parser.add_argument("--stack", default="ours", choices=["ours", "debian"])
-    args = parser.parse_args()
-    test = LogLines(args.build, args.stack)
+    test = LogLines(parser.parse_args().build)
     try:
         return run_steps(test.steps())
     finally:
