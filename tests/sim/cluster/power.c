@@ -77,8 +77,8 @@ static void work(void *owner, void *data)
     if (h == NULL) {
         return;
     }
-    /* a request from before the last reboot may strike a node that is at work again: that is a fault */
-    if (h->fenced_boot == h->boot && c->sim->now < h->powered_at + STALE_REQUEST_US) {
+    /* a request from before the last boot may strike a node that is at work again: that is a fault */
+    if (daemon_of(h, CONTROLD)->running && c->sim->now < h->powered_at + STALE_REQUEST_US) {
         c->last_fault_at = c->sim->now;
     }
     if (strcmp(o->action, "on") != 0) {

@@ -52,7 +52,8 @@ static void outdate_dc_version(struct host *h)
 
 static void replace_disk(struct host *h)
 {
-    g_clear_pointer(&h->disk, xml_free);
+    xml_free(h->disk);
+    h->disk = NULL;
     g_clear_pointer(&h->disk_lineage, g_free);
     h->disk_ring = 0;
 }
@@ -63,12 +64,12 @@ enum meanwhile { NOTHING, NEW_SOFTWARE, NEW_DISK };
 static bool stop_change_start(struct world *c, const unsigned *stops, const unsigned *starts,
                               enum meanwhile meanwhile)
 {
-    unsigned number;
+    unsigned hosts = c->n == 2 ? 2 : 3, number;
     bool everywhere = true, replaced = false;
 
     stop_in_order(c, &c->host[stops[0]]);
-    number = change_on(c, &c->host[stops[c->n - 1]]);
-    for (unsigned i = 1; i < c->n; i++) {
+    number = change_on(c, &c->host[stops[hosts - 1]]);
+    for (unsigned i = 1; i < hosts; i++) {
         stop_in_order(c, &c->host[stops[i]]);
     }
     if (meanwhile == NEW_SOFTWARE) {
@@ -76,7 +77,7 @@ static bool stop_change_start(struct world *c, const unsigned *stops, const unsi
     } else if (meanwhile == NEW_DISK) {
         replace_disk(&c->host[stops[1]]);
     }
-    for (unsigned i = 0; i < c->n; i++) {
+    for (unsigned i = 0; i < hosts; i++) {
         host_power_on(&c->host[starts[i]], SIM_SECOND);
         seconds(c, 40);
     }
