@@ -71,6 +71,7 @@ SH_LOG_COMPILER = bash
 PY_LOG_DRIVER = $(LOG_DRIVER)
 PY_LOG_COMPILER = $(PYTHON)
 
+include identity/identity.mk
 include corosync/totem/totem.mk
 include corosync/engine/engine.mk
 include corosync/services/services.mk

@@ -16,6 +16,7 @@
 #include <systemd/sd-daemon.h>
 #include <unistd.h>
 
+#include "identity/identity.h"
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/tool.h"
@@ -129,7 +130,7 @@ int main(int argc, char **argv)
         return CRM_EX_USAGE;
     }
     if (options.version) {
-        printf("quorate-web " PACKAGE_VERSION "\n");
+        printf("quorate-web %s\n%s\n", quorate_version, quorate_version_line);
         return CRM_EX_OK;
     }
     if (geteuid() != 0) {
@@ -140,6 +141,7 @@ int main(int argc, char **argv)
     web = (struct web_options){.address = options.address, .port = (unsigned)options.port,
                                .pages = options.pages != NULL ? options.pages : WEB_PAGE_DIR};
     tool_log_init("quorate-web", 3);      /* notices on stderr, for the journal */
+    log_notice("This is %s", quorate_identity);
     if (!certificate_load(options.certificate != NULL ? options.certificate : STATE_DIR "/certificate.pem",
                           options.key != NULL ? options.key : STATE_DIR "/key.pem", &web.certificate,
                           &web.key)) {

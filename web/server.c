@@ -1,7 +1,7 @@
 /* HTTPS: the page's files, login, and what the page asks of the cluster. Knows browsers, not the cluster.
  *
  *   GET  /, /NAME        files of the page
- *   GET  /session        who is logged in, and the secret that a POST must bring as X-Session
+ *   GET  /session        four lines: the secret that a POST must bring as X-Session, user, host, version
  *   GET  /events         the cluster's state and changes (streams.c)
  *   GET  /metrics        for monitoring systems, which log in with each request (Basic)
  *   POST /login          body: USER newline PASSWORD
@@ -21,6 +21,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "identity/identity.h"
 #include "pacemaker/common/log.h"
 
 #define COOKIE "__Host-quorate"
@@ -487,7 +488,7 @@ static enum MHD_Result tell_session(struct MHD_Connection *connection, const str
     enum MHD_Result result;
 
     gethostname(host, sizeof(host) - 1);
-    text = g_strdup_printf("%s\n%s\n%s", session->secret, session->user, host);
+    text = g_strdup_printf("%s\n%s\n%s\n%s", session->secret, session->user, host, quorate_identity);
     result = answer(connection, MHD_HTTP_OK, text);
     g_free(text);
     return result;

@@ -46,7 +46,7 @@ corosync_engine_corosync_SOURCES = \
 	corosync/engine/timer.c
 corosync_engine_corosync_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS) $(KNET_CFLAGS) $(SYSTEMD_CFLAGS) \
 	-fmacro-prefix-map=$(srcdir)/corosync/engine/=
-corosync_engine_corosync_LDADD = \
+corosync_engine_corosync_LDADD = identity/libidentity.la \
 	corosync/services/libservices.la corosync/client/libcorosync_common.la \
 	corosync/net/libnet.la corosync/engine/libengineconf.la corosync/engine/libsynccore.la \
 	corosync/totem/libtotemcore.la $(QB_LIBS) $(KNET_LIBS) $(NOZZLE_LIBS) $(SYSTEMD_LIBS)

@@ -17,6 +17,7 @@
 #include "corosync/engine/engine.h"
 #include "corosync/engine/names.h"
 #include "corosync/net/net.h"
+#include "identity/identity.h"
 
 #define DEFAULT_CONFIG SYSCONFDIR "/corosync/corosync.conf"
 #define DEFAULT_STATE_DIR LOCALSTATEDIR "/lib/corosync"
@@ -116,7 +117,7 @@ static void print_names(const char *title, const char *const *names)
 
 static void version(void)
 {
-    printf("Corosync Cluster Engine, version '%s'\n\n", COROSYNC_VERSION);
+    printf("Corosync Cluster Engine, version '%s'\n%s\n\n", COROSYNC_VERSION, quorate_version_line);
     printf("Built-in features: %s\n", FEATURES);
     print_names("Available crypto models", net_crypto_models());
     print_names("Available compression models", net_compression_models());
@@ -394,6 +395,7 @@ int main(int argc, char **argv)
     make_config_path_absolute();
     load_configuration();
     if (!test) {
+        log_msg(SUBSYS_MAIN, LOG_NOTICE, "This is %s", quorate_identity);
         log_msg(SUBSYS_MAIN, LOG_NOTICE, "Corosync Cluster Engine %s starting up", COROSYNC_VERSION);
         log_msg(SUBSYS_MAIN, LOG_INFO, "Corosync built-in features: %s", FEATURES);
     }

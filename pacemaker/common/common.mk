@@ -41,7 +41,8 @@ pacemaker_common_libpcmkcommon_la_SOURCES = \
 	pacemaker/common/tool.c pacemaker/common/tool.h \
 	pacemaker/common/watchdog.c pacemaker/common/watchdog.h
 pacemaker_common_libpcmkcommon_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(QB_CFLAGS) $(UUID_CFLAGS)
-pacemaker_common_libpcmkcommon_la_LIBADD = pacemaker/common/libpcmkpure.la pacemaker/common/libwritten.la $(BZ2_LIBS) $(GLIB_LIBS) $(QB_LIBS) $(UUID_LIBS)
+pacemaker_common_libpcmkcommon_la_LIBADD = identity/libidentity.la \
+	pacemaker/common/libpcmkpure.la pacemaker/common/libwritten.la $(BZ2_LIBS) $(GLIB_LIBS) $(QB_LIBS) $(UUID_LIBS)
 
 # Messages over TCP and TLS
 noinst_LTLIBRARIES += pacemaker/common/libremotestream.la

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "pacemaker/common/daemon.h"
+#include "pacemaker/common/output.h"
 #include "pacemaker/common/tool.h"
 
 static _Noreturn void refuse(GOptionContext *context, const char *word)
@@ -68,8 +69,7 @@ unsigned daemon_parse(int argc, char **argv, const char *summary, const GOptionE
         exit(CRM_EX_USAGE);
     }
     if (args.version) {
-        printf("Pacemaker " PACEMAKER_VERSION "\n"
-               "Written by Andrew Beekhof and the Pacemaker project contributors\n");
+        version_print(stdout);
         exit(CRM_EX_OK);
     }
     if (words[0] != NULL) {

@@ -14,6 +14,7 @@
 #include <unistd.h>
 #include <glib.h>
 #include <qb/qblog.h>
+#include "identity/identity.h"
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
 
@@ -415,6 +416,7 @@ void daemon_log_init(const char *name, unsigned verbosity)
     start_syslog("daemon");
     daemon_log_stderr(verbosity > 0 || env_option_enabled(name, "stderr"));
     open_file(file != NULL ? file : LOG_DEFAULT_FILE);
+    log_notice("This is %s", quorate_identity);
     export_destinations();
     setenv("PCMK_service", name, 1);
     if (works_for_the_cluster() && chdir(STATE_DIR "/cores") < 0) {

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include "identity/identity.h"
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/output_private.h"
 #include "pacemaker/common/output_style.h"
@@ -16,7 +17,6 @@
 #include "pacemaker/common/xml.h"
 
 #define XML_API_VERSION "2.25"
-#define BUILD_ID "a3f44794f94"
 #define BUILD_FEATURES \
     "agent-manpages cibsecrets corosync-ge-2 generated-manpages lha monotonic nagios ncurses remote systemd"
 
@@ -472,7 +472,7 @@ static void features_xml(output_t *out)
 {
     char **features = g_strsplit(BUILD_FEATURES, " ", -1);
 
-    out_xml_push(out, "pacemakerd", "version", PACEMAKER_VERSION, "build", BUILD_ID, "feature_set",
+    out_xml_push(out, "pacemakerd", "version", PACEMAKER_VERSION, "build", quorate_build, "feature_set",
                  CRM_FEATURE_SET, NULL);
     out_xml_push(out, "features", NULL);
     for (char **feature = features; *feature != NULL; feature++) {
@@ -483,22 +483,32 @@ static void features_xml(output_t *out)
     g_strfreev(features);
 }
 
+/* ocf_local_nodename() of resource-agents takes the second word of each line with "Pacemaker " in it, and
+ * chooses between `crm_node -n` and `uname -n` by the result. Upstream's text gives "2.1.5 by". So does this
+ * one, so that agents use the same name for a node on both stacks. */
+void version_print(FILE *to)
+{
+    fprintf(to, "Pacemaker %s\n%s, independently of the Pacemaker project\n", PACEMAKER_VERSION,
+            quorate_version_line);
+}
+
 void out_version(output_t *out, bool extended)
 {
-    static const char author[] = "Andrew Beekhof and the Pacemaker project contributors";
+    static const char author[] = "the Quorate authors";
 
     if (out->kind == OUTPUT_XML && extended) {
         features_xml(out);
     } else if (out->kind == OUTPUT_XML) {
         out_xml(out, "version", "program", "Pacemaker", "version", PACEMAKER_VERSION, "author", author,
-                "build", BUILD_ID, "features", BUILD_FEATURES, NULL);
+                "build", quorate_build, "features", BUILD_FEATURES, NULL);
     } else if (out->kind == OUTPUT_TEXT && extended) {
-        fprintf(out->dest, "Pacemaker %s (Build: %s)\n Supporting v%s: %s\n", PACEMAKER_VERSION, BUILD_ID,
-                CRM_FEATURE_SET, BUILD_FEATURES);
+        fprintf(out->dest, "Pacemaker %s (Build: %s)\n Supporting v%s: %s\n", PACEMAKER_VERSION,
+                quorate_build, CRM_FEATURE_SET, BUILD_FEATURES);
     } else if (out->kind == OUTPUT_TEXT) {
-        fprintf(out->dest, "Pacemaker %s\nWritten by %s\n", PACEMAKER_VERSION, author);
+        version_print(out->dest);
     } else if (out->kind == OUTPUT_HTML) {
         out_html(out, "div", NULL, NULL, "Program: Pacemaker");
         out_html(out, "div", NULL, NULL, "Version: " PACEMAKER_VERSION);
+        out_html(out, "div", NULL, NULL, quorate_version_line);
     }
 }

@@ -16,8 +16,6 @@
 #include "pacemaker/cluster/peers.h"
 
 #define CRM_FEATURE_SET "3.16.1"
-#define CRMD_VERSION "2.1.5"
-#define CRMD_BUILD "a3f44794f94"
 
 typedef struct crmd crmd_t;
 
@@ -167,6 +165,7 @@ struct crmd_ops {
 };
 
 struct crmd_settings {
+    const char *dc_version;             /* what this node writes as DC; must outlive the core */
     const char *node_start_state;       /* PCMK_node_start_state or NULL */
     int node_action_limit;              /* PCMK_node_action_limit, 0 = unset */
     unsigned cib_timeout_s;             /* PCMK_cib_timeout, at least 30 */

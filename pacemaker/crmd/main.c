@@ -1,4 +1,6 @@
 /* pacemaker-controld: the daemon around the controller's core (controller.md §0.1). */
+#include "config.h"
+
 #include <errno.h>
 #include <signal.h>
 #include <stdio.h>
@@ -6,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
+#include "identity/identity.h"
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/message.h"
@@ -25,7 +28,7 @@ static void print_metadata(void)
 
 static void print_version(void)
 {
-    printf("CRM Version: %s (%s)\n", CRMD_VERSION, CRMD_BUILD);
+    printf("CRM Version: %s (%s)\n", PACEMAKER_VERSION, quorate_build);
 }
 
 static void require_writable(const char *folder)
@@ -57,8 +60,10 @@ static int positive_option(const char *name)
 
 static void create_core(void)
 {
+    static char dc_version[128];
     struct crmd_ops ops = {0};
     struct crmd_settings settings = {
+        .dc_version = dc_version,
         .node_start_state = env_option("node_start_state"),
         .node_action_limit = positive_option("node_action_limit"),
         .cib_timeout_s = (unsigned)positive_option("cib_timeout"),
@@ -69,6 +74,7 @@ static void create_core(void)
         .leaving = bool_parse(env_option("leaving")) == 1,
     };
 
+    snprintf(dc_version, sizeof(dc_version), "%s-%s", PACEMAKER_VERSION, quorate_build);
     settings.cib_timeout_s = settings.cib_timeout_s < 30 ? 30 : settings.cib_timeout_s;
     settings.cores = settings.cores < 1 ? 1 : settings.cores;
     shell_host_ops(&ops);

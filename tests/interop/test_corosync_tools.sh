@@ -24,6 +24,7 @@ if [ "${1-}" = --beside ]; then
             s#\S*/(lt-)?(corosync-[a-z]+)#\2#g
             s/service([0-9])\.[0-9]+\.0x[0-9a-f]+/service\1.PID.PTR/
             s/(\.(closed|requests|responses|sent|dispatched|procname) .*) = .*/\1/
+            /^Implemented by Quorate /d
             /stats\.(srp|knet)|runtime\.services\.|runtime\.blackbox\./d' "$@"
     }
 

@@ -121,6 +121,8 @@ class Side:
         text = re.sub(r'(last-rc-change|last-granted|cib-last-written|execution-date)="[^"]*"', r'\1="T"',
                       text)
         text = re.sub(r"last-rc-change='[^']*'", "last-rc-change='T'", text)
+        # each names its own origin
+        text = re.sub(r"(?m)^(Written|Implemented) by .*", "WHOSE", text)
         # how often a step writes is its own affair
         text = re.sub(r'num_updates="[^"]*"', 'num_updates="N"', text)
         # marks on failed operations of its own use

@@ -12,10 +12,11 @@ if [ "${1-}" = --beside ]; then
     work=$HOSTS/out
     mkdir -p "$work"
 
-    # values of several nodes come in any order; times change; each has help in its own words
+    # values of several nodes come in any order; times change; each has its own help and names its own build
     normalize() {
         sed -i -E '/^Usage:/,/^status /{/^Usage:|^status /!d}
             s/last_updated="[^"]*"/last_updated=""/; s/last updated [^)]*/last updated/
+            s/^(Written|Implemented) by .*/WHOSE/; s/\(Build: [^ )]+\)/(Build)/
             s#request="/[a-z/]*/#request="#' "$1"
         sort -o "$1.sorted" "$1"
     }

@@ -81,6 +81,7 @@ def clean(text):
     the line in which ours say what is wrong with a text that they cannot parse."""
     text = re.sub(r'request="\S*/', 'request="', text)
     text = re.sub(r'(cib-last-written|last-granted)="(\w{3} [^"]*|1[789]\d{8})"', r'\1=""', text)
+    text = re.sub(r'(?m)^(Written|Implemented) by .*', 'WHOSE', text)
     noise = re.compile(r'\((unpack_resources|log_assertion_as)\)|Schema validation of|'
                        r'.* validity error : |(\S+: )?line \d+: |no text$')
     lines = (line for line in text.splitlines() if not noise.match(line))

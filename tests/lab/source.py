@@ -52,6 +52,8 @@ class Source:
         self.sh("cd /root/quorate && ./package")
         L.run("cp", "-a", self.root + "/root/quorate/build/packages", self.packages)
         expect(glob.glob(self.packages + "/quorate_*.deb"), "no package quorate")
+        self.sh("cd /root/quorate && dpkg-deb --fsys-tarfile build/packages/quorate_*.deb | "
+                'tar -xO ./usr/sbin/corosync | grep -c "(commit $(git rev-parse HEAD | cut -c 1-12))"')
 
     def steps(self):
         return [("a git clone on a bare host of " + self.release, self.clone),

@@ -89,6 +89,18 @@ class LogLines:
         cluster.wait_complete()
         cluster.wait_rest()
 
+    def identity(self):
+        host = self.cluster.hosts[0]
+        identity, version, commit = re.search(
+            r"Quorate (\S+) \(commit (\w+)\)", host.out("pacemakerd", "--version")
+        ).group(0, 1, 2)
+        daemons = ["pacemaker-" + name for name in "attrd based controld execd fenced schedulerd".split()]
+        for daemon in ["corosync", "pacemakerd", *daemons]:
+            first = host.out("journalctl", "-q", "-o", "cat", "-t", daemon).splitlines()[0]
+            expect(first.endswith("This is " + identity), f"{daemon} begins with: {first}")
+        dc_version = host.out("crm_attribute", "-n", "dc-version", "-G", "-q").strip()
+        expect(dc_version == f"2.1.5-quorate-{version}-{commit}", "dc-version is " + dc_version)
+
     def orderly_stop(self):
         logs = [follow_log(host) for host in self.cluster.hosts]
         self.cluster.hosts[1].run("systemctl", "stop", "pacemaker")
@@ -109,9 +121,11 @@ class LogLines:
         L.wait_until(lambda: not missing(), 60, lambda: f"{missing()} in:\n{log()}")
 
     def steps(self):
-        return [("two nodes start", self.start), ("an orderly stop logs no error", self.orderly_stop)] + [
-            (f"{victim} is lost", functools.partial(self.lose, victim)) for victim in LINES
-        ]
+        return [
+            ("two nodes start", self.start),
+            ("each daemon's first line and dc-version name Quorate", self.identity),
+            ("an orderly stop logs no error", self.orderly_stop),
+        ] + [(f"{victim} is lost", functools.partial(self.lose, victim)) for victim in LINES]
 
 
 def main():

@@ -98,7 +98,7 @@ VOLATILE = (
     (re.compile(r'(cib-last-written|epoch|num_updates|admin_epoch|update-[a-z]+|have-quorum|dc-uuid)='
                 r'"[^"]*"'), r'\1=""'),
     (re.compile(r'(dc-version=|dc-version: |"dc-version" value=).*'), r'\1'),
-    (re.compile(r'version [0-9.]+-[0-9a-f]+'), 'version'),
+    (re.compile(r'version [0-9.]+-(quorate-[0-9.]+-)?\w+'), 'version'),
     (re.compile(r'(have-watchdog|last-lrm-refresh|last-refresh)([=: ]).*'), r'\1'),
     (re.compile(r'(last-rc-change=|exec-time=|exec=|queued=)\S+'), r'\1'),
     (re.compile(r'(Date|Ring ID|Current DC):.*'), r'\1'),

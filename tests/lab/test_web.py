@@ -125,7 +125,8 @@ class Web:
         status, text = c.log_in("eve", "secret")
         expect(status == 403 and "haclient" in text, "eve, no member: %d %s" % (status, text))
         expect(c.log_in("ada", "secret")[0] == 200, "ada")
-        expect(c.ask("GET", "/session")[1].split("\n")[1:] == ["ada", "node1"], "the session")
+        expect(c.ask("GET", "/session")[1].split("\n")[1:3] == ["ada", "node1"], "the session")
+        expect(c.ask("GET", "/session")[1].split("\n")[3].startswith("Quorate "), "the version")
         expect("'none'" in c.headers["Content-Security-Policy"], "no policy for the page's contents")
 
     def cookie_is_guarded(self):

@@ -1222,6 +1222,7 @@ static void start(vcluster_t *vc, unsigned number, bool leaving)
     struct vnode *node = &vc->nodes[number - 1];
     struct crmd_settings settings = {.cib_timeout_s = 30, .cores = 4, .pid = 1, .leaving = leaving};
 
+    settings.dc_version = "2.1.5-test";
     node_drop(node);
     node->ended = node->leaving = node->in_ring = false;
     node->exit_status = -1;

@@ -15,6 +15,7 @@
 #include "cib/version.h"
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/input.h"
+#include "pacemaker/common/output.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/written.h"
 #include "pacemaker/common/xml.h"
@@ -106,12 +107,6 @@ static void print_help(FILE *out)
             "\tcibadmin --query --xpath \"//nvpair[@name='target-role']\"\n"
             "\tcibadmin --delete --xml-text '<primitive id=\"old\"/>'\n"
             "\tcibadmin --replace --xml-file pacemaker.xml\n");
-}
-
-static void print_version(void)
-{
-    printf("Pacemaker %s\nWritten by Andrew Beekhof and the Pacemaker project contributors\n",
-           PACEMAKER_VERSION);
 }
 
 /* ---- options ---- */
@@ -232,7 +227,7 @@ static void parse_options(struct settings *settings, int argc, char **argv)
             print_help(stdout);
             exit(CRM_EX_OK);
         } else if (letter == '$') {
-            print_version();
+            version_print(stdout);
             exit(CRM_EX_OK);
         } else if (!take_command(settings, letter)) {
             take_option(settings, letter, optarg);

@@ -10,6 +10,7 @@
 #include "cib/patch.h"
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/input.h"
+#include "pacemaker/common/output.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/tool.h"
 
@@ -180,8 +181,7 @@ int main(int argc, char **argv)
         return status;
     }
     if (opt.args.version) {
-        printf("Pacemaker %s\nWritten by Andrew Beekhof and the Pacemaker project contributors\n",
-               PACEMAKER_VERSION);
+        version_print(stdout);
         return CRM_EX_OK;
     }
     status = run();

@@ -16,6 +16,7 @@
 #include "cib/patch.h"
 #include "cib/schema.h"
 #include "pacemaker/common/daemon.h"
+#include "pacemaker/common/output.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/written.h"
 #include "pacemaker/common/xml.h"
@@ -98,8 +99,7 @@ static void take_option(struct settings *settings, int letter)
     case 'a': settings->all = true; break;
     case 'v': settings->schema = optarg; break;
     case '$':
-        printf("Pacemaker %s\nWritten by Andrew Beekhof and the Pacemaker project contributors\n",
-               PACEMAKER_VERSION);
+        version_print(stdout);
         exit(CRM_EX_OK);
     case '?':
         settings->usage_error = true;

@@ -23,6 +23,7 @@
 #include <corosync/cmap.h>
 #include <corosync/quorum.h>
 
+#include "identity/identity.h"
 #include "tools/corosync/notifyd.h"
 
 #define MEMBERS_PREFIX "runtime.members."
@@ -371,6 +372,7 @@ int main(int argc, char **argv)
 {
     options_parse(argc, argv);
     openlog("notifyd", LOG_PID, LOG_DAEMON);
+    syslog(LOG_NOTICE, "This is %s", quorate_identity);
     if (!options.foreground && daemon(0, 0) != 0) {
         perror("daemon");
         return EXIT_FAILURE;

@@ -19,6 +19,7 @@
 #include <corosync/quorum.h>
 #include <corosync/votequorum.h>
 
+#include "identity/identity.h"
 #include "pacemaker/common/written.h"
 #include "tools/corosync/corosync_number.h"
 
@@ -615,7 +616,7 @@ static void request_parse(struct request *request, int argc, char **argv)
             }
             break;
         case 'V':
-            printf("corosync-quorumtool version: " COROSYNC_VERSION "\n");
+            printf("corosync-quorumtool version: " COROSYNC_VERSION "\n%s\n", quorate_version_line);
             exit(EXIT_SUCCESS);
         case 'h':
             printf(usage, argv[0]);

@@ -17,13 +17,14 @@ tools_corosync_cpgtool_LDADD = pacemaker/common/libwritten.la corosync/client/li
 tools_corosync_keygen_SOURCES = tools/corosync/corosync-keygen.c tools/corosync/corosync_number.h
 
 tools_corosync_quorumtool_SOURCES = tools/corosync/corosync-quorumtool.c tools/corosync/corosync_number.h
-tools_corosync_quorumtool_LDADD = pacemaker/common/libwritten.la corosync/client/libquorum.la corosync/client/libvotequorum.la \
+tools_corosync_quorumtool_LDADD = identity/libidentity.la \
+	pacemaker/common/libwritten.la corosync/client/libquorum.la corosync/client/libvotequorum.la \
 	corosync/client/libcfg.la corosync/client/libcmap.la corosync/client/libcorosync_common.la
 
 sbin_PROGRAMS += tools/corosync-notifyd
 tools_corosync_notifyd_SOURCES = tools/corosync/corosync-notifyd.c tools/corosync/notifyd.h tools/corosync/notifyd_dbus.c tools/corosync/notifyd_snmp.c
 tools_corosync_notifyd_CFLAGS = $(AM_CFLAGS) $(SYSTEMD_CFLAGS)
-tools_corosync_notifyd_LDADD = corosync/client/libcfg.la corosync/client/libcmap.la \
+tools_corosync_notifyd_LDADD = identity/libidentity.la corosync/client/libcfg.la corosync/client/libcmap.la \
 	corosync/client/libquorum.la corosync/client/libcorosync_common.la $(SYSTEMD_LIBS)
 
 # Debian puts it in /usr/bin

@@ -1,5 +1,6 @@
 /* Collected metrics, and writing them in Prometheus' text exposition format. */
 #include "config.h"
+#include "identity/identity.h"
 #include "tools/metrics/metrics.h"
 
 #include <errno.h>
@@ -153,6 +154,15 @@ void metrics_collected(metrics_t *m, const char *collector, gint64 started, bool
     metric_set(m, &duration, (double)(g_get_monotonic_time() - started) / G_USEC_PER_SEC,
                "collector", collector, NULL);
     metric_set(m, &succeeded, success, "collector", collector, NULL);
+}
+
+void metrics_build(metrics_t *m)
+{
+    static const struct metric_family build = {
+        "quorate_build_info", METRIC_GAUGE, "Version and commit of Quorate on this node; always 1.",
+    };
+
+    metric_set(m, &build, 1, "version", quorate_version, "commit", quorate_commit, NULL);
 }
 
 /* Whole numbers with all of their digits: a time in seconds has ten. */

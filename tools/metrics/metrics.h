@@ -27,6 +27,8 @@ int metrics_write(const metrics_t *m, FILE *to);
 
 /* ---- collectors ---- */
 
+/* Which version and commit of Quorate answers. */
+void metrics_build(metrics_t *m);
 /* What the CIB tells: nodes, resources, constraints, fail counts, operations. cib is not changed; NULL: it
  * could not be had, and the metrics say so. */
 void metrics_cluster(metrics_t *m, xmlNode *cib);

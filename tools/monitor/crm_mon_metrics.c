@@ -67,6 +67,7 @@ crm_exit_t mon_write_metrics(const struct mon_data *data, const char *path)
     metrics_t *m = metrics_new();
     int rc;
 
+    metrics_build(m);
     metrics_cluster(m, data->cib);
     if (data->fencing_rc == 0) {
         metrics_fencing(m, data->fencing);

@@ -41,7 +41,7 @@ export function sign(name, words) {
     return svg;
 }
 
-export const session = {secret: "login", user: "", host: ""};
+export const session = {secret: "login", user: "", host: "", version: ""};
 
 export async function post(path, body) {
     const answer = await fetch(path, {method: "POST", body, headers: {"X-Session": session.secret}});

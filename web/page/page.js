@@ -50,7 +50,7 @@ function frame() {
         h("header.top", h("a.skip", {href: "#main", click: event => { event.preventDefault(); main.focus(); }}, "To the content"),
             h("img", {src: "/icon.svg", alt: "", width: 24, height: 24}), h("nav", tabs),
             h("span.user", h("span.who", session.user + " on " + session.host), h("button.plain", {click: leave}, "Log out"))),
-        status, h("div.columns", main, detail));
+        status, h("div.columns", main, detail), h("footer.hint", session.version + " on " + session.host));
 }
 
 function showStatus() {
@@ -94,7 +94,7 @@ async function start() {
         showLogin();
         return;
     }
-    [session.secret, session.user, session.host] = (await answer.text()).split("\n");
+    [session.secret, session.user, session.host, session.version] = (await answer.text()).split("\n");
     frame();
     open();
 }

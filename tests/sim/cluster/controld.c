@@ -241,6 +241,8 @@ void controld_start(struct daemon *d)
     struct controld *c = d->host->controld = g_new0(struct controld, 1);
     struct crmd_settings settings = {.cib_timeout_s = 30, .cores = 4, .pid = (int)d->pid};
 
+    /* Not the commit: sizes of messages and digests depend on it, and a seed must give the same run. */
+    settings.dc_version = "2.1.5-simulated00";
     settings.first_life = d->host->controld_boot != d->host->boot
                           || d->host->controld_ring != d->host->node->life;
     settings.leaving = d->host->leaving;

@@ -1,0 +1,21 @@
+# Name, version and commit, for all programs
+noinst_LTLIBRARIES += identity/libidentity.la
+identity_libidentity_la_SOURCES = identity/identity.c identity/identity.h
+EXTRA_DIST += identity/print-commit.sh identity/exported-commit
+print_commit = $(SHELL) $(srcdir)/identity/print-commit.sh $(srcdir)
+
+# Every run of make looks at the commit; the file changes only when the commit has.
+BUILT_SOURCES += identity/stamp.h
+CLEANFILES += identity/stamp.h
+identity/identity.lo: identity/stamp.h
+identity/stamp.h: look-at-commit
+	@line="#define QUORATE_COMMIT \"$$($(print_commit))\""; \
+	test "$$line" = "$$(cat $@ 2>/dev/null)" || { $(MKDIR_P) $(@D) && echo "$$line" >$@; }
+
+dist-hook: dist-commit
+dist-commit:
+	rm -f $(distdir)/identity/exported-commit && $(print_commit) >$(distdir)/identity/exported-commit
+.PHONY: look-at-commit dist-commit
+
+TESTS += tests/unit/test_version_texts.py
+dist_check_SCRIPTS += tests/unit/test_version_texts.py
