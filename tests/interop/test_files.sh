@@ -38,6 +38,14 @@ grep -v '^#' "$here/debian_files" | grep -v ' ! ' | sort >"$work/theirs"
 comm -23 "$work/theirs" "$work/ours" >"$work/why"
 [ ! -s "$work/why" ]
 result "$(wc -l <"$work/theirs") files of Debian's packages are there"
+docs=$work/root/usr/share/doc/quorate
+find "$docs" -name '*.md' | while read -r page; do
+    grep -oE '\]\([A-Za-z0-9_./-]+[)#]' "$page" | sed 's/^..//; s/.$//' | while read -r link; do
+        [ -e "${page%/*}/$link" ] || echo "${page#"$docs"/} links to $link, which doc/doc.mk lacks"
+    done
+done >"$work/why"
+[ ! -s "$work/why" ] && [ -e "$docs/doc/guide.md" ] && [ -e "$docs/NEWS" ] && [ -e "$docs/SECURITY.md" ]
+result "the guide, NEWS and SECURITY.md are there, with all that they link to"
 find "$work/root" -path '*.wants/*' >"$work/why"
 [ ! -s "$work/why" ]
 result "no unit is enabled"

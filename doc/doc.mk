@@ -1,0 +1,25 @@
+# The guide and what it links to. The folders stay as in the sources, so that the links work.
+nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
+	doc/architecture.md \
+	doc/differences.md \
+	doc/guide.md \
+	doc/performance.md \
+	doc/simulation.md \
+	doc/status.md \
+	doc/examples/counter-agent \
+	doc/examples/grafana-dashboard.json \
+	doc/examples/prometheus-alerts.yml \
+	doc/examples/web-cluster.crm \
+	doc/examples/web-cluster.xml \
+	doc/protocol/README.md \
+	doc/protocol/agents-and-tools.md \
+	doc/protocol/cib.md \
+	doc/protocol/config-and-tools.md \
+	doc/protocol/controller.md \
+	doc/protocol/executor.md \
+	doc/protocol/fencer.md \
+	doc/protocol/messaging.md \
+	doc/protocol/scheduler-decisions.md \
+	doc/protocol/scheduler-input.md \
+	doc/protocol/services.md \
+	doc/protocol/totem.md
