@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Fails when a file has what clang-format, clang-tidy, cppcheck, shellcheck or pyflakes3 object to.
+"""Fails when a file has what clang-format, clang-tidy, cppcheck, shellcheck, pyflakes3, mypy or eslint
+object to. mypy is for Python outside tests/.
 
 Files in tests/check-lint.exempt are older than these checks; they leave the list when their work rewrites
 them. With names of files it looks at those alone, listed or not."""
@@ -12,6 +13,13 @@ import sys
 EXEMPT = "tests/check-lint.exempt"
 CPPCHECK = ["cppcheck", "--quiet", "--std=c11", "--enable=warning,portability", "--inline-suppr",
             "--suppress=missingInclude", "--suppress=unknownMacro", "--error-exitcode=1"]
+MYPY = ["mypy", "--strict", "--scripts-are-modules", "--cache-dir=/dev/null"]
+# Older than the checks by mypy and eslint
+UNTYPED = {"tools/cluster/quorate-check", "web/history", "xml/make-schemas.py"} | {
+    "web/page/%s.js" % name
+    for name in ("cluster", "detail", "do", "dom", "history", "now", "page", "whatif")}
+# Debian's modules are found whichever node runs it
+ESLINT = ["env", "NODE_PATH=/usr/share/nodejs", "eslint", "--format=unix", "--config", ".eslintrc.json"]
 
 
 def tracked():
@@ -32,12 +40,12 @@ def shebang(name):
 
 
 def kind(name):
-    """c, shell, python or None"""
+    """c, shell, python, javascript or None"""
     ending = os.path.splitext(name)[1]
     if ending in (".c", ".h"):
         return "c"
-    if ending in (".py", ".sh"):
-        return {".py": "python", ".sh": "shell"}[ending]
+    if ending in (".py", ".sh", ".js"):
+        return {".py": "python", ".sh": "shell", ".js": "javascript"}[ending]
     first = shebang(name) if ending == "" else ""
     found = re.match(r"#!.*\b(python3|bash|sh)\b", first)
     return {"python3": "python", "bash": "shell", "sh": "shell"}[found[1]] if found else None
@@ -67,16 +75,20 @@ def main(names):
             print("1..0 # SKIP not a git checkout")
             return 0
         names = sorted(set(names) - exempt())
-    files = {"c": [], "shell": [], "python": []}
+    files = {"c": [], "shell": [], "python": [], "javascript": []}
     for name in names:
         files.get(kind(name), []).append(name)
     sources = [name for name in files["c"] if name.endswith(".c")]
+    shipped = [name for name in files["python"] if not name.startswith("tests/") and name not in UNTYPED]
+    scripts = [name for name in files["javascript"] if name not in UNTYPED]
     checks = (
         ("clang-format", files["c"], ["clang-format", "--dry-run", "-Werror"] + files["c"]),
         ("clang-tidy", sources, ["clang-tidy", "--quiet"] + sources + ["--"] + compiler_flags(build)),
         ("cppcheck", sources, CPPCHECK + sources),
         ("shellcheck", files["shell"], ["shellcheck", "-x", "-S", "warning"] + files["shell"]),
         ("pyflakes3", files["python"], ["pyflakes3"] + files["python"]),
+        ("mypy", shipped, MYPY + shipped),
+        ("eslint", scripts, ESLINT + scripts),
     )
     failed = False
     print("1..%d" % len(checks))

@@ -5,9 +5,10 @@ build_packages="autoconf automake libtool pkg-config gcc libc6-dev make libqb-de
  libbz2-dev libncurses-dev uuid-dev libmicrohttpd-dev libpam0g-dev"
 package_packages="build-essential debhelper"
 lab_packages="python3 systemd systemd-container iproute2 nftables curl tar util-linux"
-test_packages="libcmocka-dev bzip2 xz-utils psmisc clang libclang-rt-dev valgrind libxml2-utils xsltproc
- debootstrap chromium chromium-driver groff-base man-db"
-lint_packages="clang-format clang-tidy cppcheck shellcheck pyflakes3"
+test_packages="libcmocka-dev bzip2 xz-utils psmisc libxml2-utils xsltproc"
+lint_packages="clang-format clang-tidy cppcheck shellcheck pyflakes3 mypy eslint"
+full_packages="clang libclang-rt-dev valgrind debootstrap chromium chromium-driver groff-base man-db
+ $package_packages"
 
 need_root() {
     if [ "$(id -u)" != 0 ]; then
@@ -38,19 +39,22 @@ install_packages() {
         give_up "could not install:$missing"
 }
 
-# configure_build DIR [CONFIGURE-OPTION...]: create or refresh the build directory
+# configure_build DIR [CONFIGURE-OPTION...]: create or refresh the build directory. configure runs again when
+# the options or the installed libraries have changed: what it did not find, it leaves out of the build.
 configure_build() {
-    local dir=$1
+    local dir=$1 state
     shift
     if [ ! -x "$top/configure" ] || [ "$top/configure.ac" -nt "$top/configure" ]; then
         "$top/autogen.sh" >"$build_log" 2>&1 || give_up "autogen.sh failed"
     fi
     mkdir -p "$dir"
-    [ -f "$dir/Makefile" ] ||
+    state=$(echo "$@" && pkg-config --list-all | sort | cksum)
+    [ -f "$dir/Makefile" ] && [ "$(cat "$dir/configured-for" 2>/dev/null)" = "$state" ] ||
         (cd "$dir" && "$top/configure" --prefix=/usr --sysconfdir=/etc --localstatedir=/var \
             --libexecdir=/usr/lib --libdir="/usr/lib/$(gcc -print-multiarch)" \
             --with-systemdsystemunitdir=/usr/lib/systemd/system "$@") >"$build_log" 2>&1 ||
         give_up "configure failed"
+    echo "$state" >"$dir/configured-for"
 }
 
 # make_in DIR TARGET...

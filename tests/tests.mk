@@ -3,6 +3,8 @@ TESTS += tests/check-pure.sh tests/check-style.sh tests/check-memory.sh tests/ch
     tests/check-lint.py
 dist_check_SCRIPTS += tests/check-pure.sh tests/check-style.sh tests/check-memory.sh tests/check-citations.py \
     tests/check-layers.py tests/check-lint.py
+TESTS += tests/unit/test_run_tests.py
+EXTRA_DIST += tests/run_tests.py tests/unit/test_run_tests.py .ci/expected-skips .eslintrc.json
 EXTRA_DIST += tests/check-pure.forbidden tests/check-lint.exempt .clang-format .clang-tidy
 # the longest first, since two run at a time
 LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_with_debian.py tests/lab/test_remote.py \

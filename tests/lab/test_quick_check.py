@@ -41,7 +41,7 @@ class QuickCheck(Source):
         host = self.lab.host(1)
         host.boot()
         said = host.sh("cd /root/quorate && ./check --quick", check=False, timeout=CHECK_TIME).stdout
-        found = re.search(r"^(\d+) passed, (\d+) failed$", said, re.M)
+        found = re.search(r"^(\d+) passed, (\d+) failed, \d+ skipped$", said, re.M)
         expect(found and int(found[1]) > 0 and found[2] == "0", said)
         print("# " + found[0])
 

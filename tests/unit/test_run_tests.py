@@ -1,0 +1,56 @@
+#!/usr/bin/env python3
+"""What ./check counts: nothing that went wrong or did not run looks like success (TAP)."""
+import os
+import subprocess
+import sys
+import tempfile
+
+RUNNER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "run_tests.py")
+GOOD = "echo 1..2; echo ok 1; echo ok 2"
+SKIPS = "echo 1..2; echo ok 1; echo 'ok 2 - b # SKIP no disk'"
+# name, the scripts of one stage, expected skips, the last line
+CASES = [
+    ("parallel tests are counted exactly", ["echo 1..500; seq -f 'ok %g' 500"] * 8, None,
+     "4000 passed, 0 failed, 0 skipped"),
+    ("a failure", ["echo 1..2; echo ok 1; echo not ok 2; exit 1"], None, "1 passed, 1 failed, 0 skipped"),
+    ("a test that ends early", ["echo 1..2; echo ok 1"], None, "1 passed, 1 failed, 0 skipped"),
+    ("a test without a plan", [GOOD, "true"], None, "2 passed, 1 failed, 0 skipped"),
+    ("a crash after the last result", [GOOD + "; kill -9 $$"], None, "2 passed, 1 failed, 0 skipped"),
+    ("skips of results and of whole tests", [SKIPS, "echo '1..0 # SKIP no root'"], None,
+     "1 passed, 0 failed, 2 skipped"),
+    ("a stage without tests", [], None, "0 passed, 1 failed, 0 skipped"),
+    ("a stage of skips alone", ["echo '1..0 # SKIP no root'"], None, "0 passed, 1 failed, 1 skipped"),
+    ("an expected skip", [SKIPS], "no disk", "1 passed, 0 failed, 1 skipped"),
+    ("an unexpected skip", [SKIPS], "no root", "1 passed, 1 failed, 0 skipped"),
+]
+
+
+def summed_up(scripts, expected_skips, folder):
+    for number, script in enumerate(scripts):
+        with open(f"{folder}/{number}.sh", "w") as file:
+            file.write(script)
+    run = [sys.executable, RUNNER, "--logs", folder + "/logs", "--build", folder]
+    subprocess.run(run + ["--stage", "stage", "--jobs", "8"] + [f"{n}.sh" for n in range(len(scripts))],
+                   stdout=subprocess.DEVNULL, check=False)
+    if expected_skips:
+        with open(folder + "/skips", "w") as file:
+            file.write(expected_skips)
+        run += ["--expected-skips", folder + "/skips"]
+    return subprocess.run(run, capture_output=True, text=True, check=False)
+
+
+def main():
+    print(f"1..{len(CASES)}")
+    for number, (name, scripts, expected_skips, last_line) in enumerate(CASES, 1):
+        with tempfile.TemporaryDirectory() as folder:
+            done = summed_up(scripts, expected_skips, folder)
+        status = int(" 0 failed" not in last_line)
+        right = done.stdout.endswith(f"\n{last_line}\n") and done.returncode == status
+        named = SKIPS not in scripts or "no disk" in done.stdout
+        print(f"{'ok' if right and named else 'not ok'} {number} - {name}")
+        if not (right and named):
+            print("# " + (done.stdout + done.stderr).replace("\n", "\n# "))
+
+
+if __name__ == "__main__":
+    main()
