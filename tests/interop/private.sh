@@ -20,6 +20,9 @@ for folder in usr/lib usr/sbin etc var; do
         "/$folder" || exit 77
 done
 mount -t tmpfs tmpfs /run && mount -t tmpfs tmpfs /dev/shm || exit 77
+# whatever cluster software the machine has is not there, so that it changes no result
+rm -rf /usr/lib/{ocf,stonith,pacemaker} /usr/sbin/{fence_*,crm*,corosync*,stonith*,sbd} /etc/pacemaker \
+    /etc/corosync /etc/default/{corosync,pacemaker,sbd} /var/lib/{corosync,pacemaker}
 grep -q '^haclient:' /etc/group || echo 'haclient:x:189:' >>/etc/group
 grep -q '^hacluster:' /etc/passwd || echo 'hacluster:x:189:189::/:/bin/false' >>/etc/passwd
 mkdir -p /var/lib/pacemaker/cores /var/lib/pacemaker/blackbox /var/log/pacemaker \
