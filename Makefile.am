@@ -53,7 +53,7 @@ LONG_TESTS =
 # objects references a socket, file, clock, random, process or environment function.
 PURE_LIBS =
 
-# file:place pairs, the places below sysconfdir: installed where there is none, for an administrator's stay
+# file:place pairs: installed where there is none, for an administrator's stay
 settings =
 
 # daemon:older-name pairs; the older name becomes a link beside the daemon
@@ -111,14 +111,25 @@ install-data-hook: install-settings
 EXTRA_DIST += $(foreach pair,$(settings),$(firstword $(subst :, ,$(pair))))
 install-settings:
 	@for pair in $(settings); do \
-	    place=$(DESTDIR)$(sysconfdir)/$${pair##*:}; \
+	    place=$(DESTDIR)$${pair##*:}; \
 	    test -e $$place || { $(MKDIR_P) $${place%/*} && $(INSTALL_DATA) $(srcdir)/$${pair%%:*} $$place; } || exit 1; \
 	done
+
+# The tarball has every tracked file (tests/check-dist.sh). Folders without compiled code go in whole.
+whole_folders = .ci debian doc packaging tests/conformance tests/lab
+EXTRA_DIST += .gitattributes .gitignore CONTRIBUTING.md autogen.sh demo package \
+	$(filter-out $(CLEANFILES) %.pyc %.log %.trs,$(shell cd $(srcdir) && find $(whole_folders) -type f)) \
+	$(wildcard $(addprefix $(srcdir)/,*/README* */*/README* tests/*.py tests/*.sh tests/*/*.py tests/*/*.sh))
+# In EXTRA_DIST, make would take the script for the target of that name and run the tests.
+dist-hook: dist-check-script
+dist-check-script:
+	cp -p $(srcdir)/check $(distdir)/check
+.PHONY: dist-check-script
 
 uninstall-hook:
 	@for pair in $(legacy_links); do rm -f $(DESTDIR)$(pcmkdaemondir)/$${pair##*:}; done
 	@for pair in $(settings); do \
-	    place=$(DESTDIR)$(sysconfdir)/$${pair##*:}; \
+	    place=$(DESTDIR)$${pair##*:}; \
 	    if cmp -s $(srcdir)/$${pair%%:*} $$place; then rm -f $$place; fi; \
 	done
 .PHONY: install-settings
@@ -126,6 +137,7 @@ uninstall-hook:
 # Substitute installation paths in templates (units, scripts, .pc files).
 do_subst = $(SED) -e 's|@sbindir[@]|$(sbindir)|g' -e 's|@bindir[@]|$(bindir)|g' \
 	-e 's|@sysconfdir[@]|$(sysconfdir)|g' -e 's|@localstatedir[@]|$(localstatedir)|g' \
+	-e 's|@configdir[@]|$(configdir)|g' \
 	-e 's|@libdir[@]|$(libdir)|g' -e 's|@includedir[@]|$(includedir)|g' \
 	-e 's|@prefix[@]|$(prefix)|g' -e 's|@exec_prefix[@]|$(exec_prefix)|g' \
 	-e 's|@ocfdir[@]|$(ocfdir)|g' -e 's|@pcmkdaemondir[@]|$(pcmkdaemondir)|g' \

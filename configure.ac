@@ -16,45 +16,91 @@ AC_PROG_AWK
 AC_PROG_SED
 AC_PROG_LN_S
 PKG_PROG_PKG_CONFIG
-AM_PATH_PYTHON([3.9],, [:])
+AM_PATH_PYTHON([3.9])
 
 # Versions we are interchangeable with; they appear in what clients and peers see.
 AC_DEFINE([COROSYNC_VERSION], ["3.1.7"], [version of corosync whose formats and behaviour we implement])
 AC_DEFINE([PACEMAKER_VERSION], ["2.1.5"], [version of pacemaker whose formats and behaviour we implement])
 AC_DEFINE([CRM_FEATURE_SET], ["3.16.1"], [feature set announced to peers])
 
-PKG_CHECK_MODULES([QB], [libqb >= 2.0])
+# doc/platforms.md says what each library is for.
+PKG_CHECK_MODULES([QB], [libqb >= 2.0.5])
 PKG_CHECK_MODULES([KNET], [libknet >= 1.20])
-PKG_CHECK_MODULES([NOZZLE], [libnozzle],
-  [AC_DEFINE([HAVE_LIBNOZZLE], [1], [corosync can make a nozzle device])], [:])
-PKG_CHECK_MODULES([XML], [libxml-2.0])
-PKG_CHECK_MODULES([XSLT], [libxslt])
-PKG_CHECK_MODULES([GLIB], [glib-2.0 >= 2.66])
-PKG_CHECK_MODULES([NSS], [nss])
-PKG_CHECK_MODULES([GNUTLS], [gnutls])
-AC_CHECK_HEADER([security/pam_appl.h], [PAM_LIBS=-lpam], [AC_MSG_ERROR([PAM is required (Debian: libpam0g-dev)])])
-AC_SUBST([PAM_LIBS])
-PKG_CHECK_MODULES([SYSTEMD], [libsystemd])
+PKG_CHECK_MODULES([XML], [libxml-2.0 >= 2.9])
+PKG_CHECK_MODULES([GLIB], [glib-2.0 >= 2.68])
+PKG_CHECK_MODULES([GNUTLS], [gnutls >= 3.7])
+PKG_CHECK_MODULES([SYSTEMD], [libsystemd >= 241])
 PKG_CHECK_MODULES([UUID], [uuid])
 PKG_CHECK_MODULES([NCURSES], [ncurses])
-PKG_CHECK_MODULES([CMOCKA], [cmocka], [have_cmocka=yes], [have_cmocka=no])
+AC_CHECK_HEADER([security/pam_appl.h], [PAM_LIBS=-lpam], [AC_MSG_ERROR([PAM is required (Debian: libpam0g-dev)])])
+AC_SUBST([PAM_LIBS])
 AC_CHECK_LIB([bz2], [BZ2_bzBuffToBuffCompress], [BZ2_LIBS=-lbz2],
              [AC_MSG_ERROR([libbz2 is required (Debian: libbz2-dev)])])
 AC_SUBST([BZ2_LIBS])
-AC_CHECK_HEADER([ltdl.h], [LTDL_LIBS=-lltdl], [AC_MSG_ERROR([libltdl is required (Debian: libltdl-dev)])])
-AC_SUBST([LTDL_LIBS])
+
+have_cmocka=no
+PKG_CHECK_MODULES([CMOCKA], [cmocka], [PKG_CHECK_MODULES([XSLT], [libxslt], [have_cmocka=yes], [:])], [:])
 AM_CONDITIONAL([HAVE_CMOCKA], [test "$have_cmocka" = yes])
+
+AC_ARG_ENABLE([nozzle],
+  [AS_HELP_STRING([--disable-nozzle], [build corosync without support for a nozzle device])],
+  [], [enable_nozzle=auto])
+have_nozzle=no
+AS_IF([test "$enable_nozzle" != no],
+  [PKG_CHECK_MODULES([NOZZLE], [libnozzle], [AC_CHECK_HEADER([ltdl.h], [have_nozzle=yes])], [:])])
+AS_IF([test "$have_nozzle" = yes],
+  [AC_DEFINE([HAVE_LIBNOZZLE], [1], [corosync can make a nozzle device])
+   LTDL_LIBS=-lltdl],
+  [test "$enable_nozzle" = yes],
+  [AC_MSG_ERROR([nozzle devices need libnozzle and libltdl (Debian: libnozzle-dev libltdl-dev)])])
+AC_SUBST([LTDL_LIBS])
 
 AC_ARG_ENABLE([web],
   [AS_HELP_STRING([--disable-web], [do not build quorate-web, the cluster in a browser])],
   [], [enable_web=auto])
 have_web=no
 AS_IF([test "$enable_web" != no],
-  [PKG_CHECK_MODULES([MICROHTTPD], [libmicrohttpd >= 0.9.75], [have_web=yes], [:])
-   AC_CHECK_HEADER([security/pam_appl.h], [], [have_web=no])
-   AS_IF([test "$enable_web$have_web" = yesno],
-     [AC_MSG_ERROR([quorate-web needs libmicrohttpd and PAM (Debian: libmicrohttpd-dev libpam0g-dev)])])])
+  [PKG_CHECK_MODULES([MICROHTTPD], [libmicrohttpd >= 0.9.75], [have_web=yes], [:])])
+AS_IF([test "$enable_web$have_web" = yesno],
+  [AC_MSG_ERROR([quorate-web needs libmicrohttpd 0.9.75 or later (Debian: libmicrohttpd-dev)])])
 AM_CONDITIONAL([HAVE_WEB], [test "$have_web" = yes])
+
+# The defaults of what distributions do differently are those of the system that runs configure.
+AC_MSG_CHECKING([which distribution's conventions apply])
+AS_CASE([" $(test -r /etc/os-release && . /etc/os-release && echo "$ID $ID_LIKE") "],
+  [*" debian "*|*" ubuntu "*], [distribution=debian],
+  [*suse*], [distribution=suse],
+  [distribution=redhat])
+AC_MSG_RESULT([$distribution])
+AS_CASE([$distribution],
+  [debian], [configdir='${sysconfdir}/default' nagiosplugindir=/usr/lib/nagios/plugins
+             stonithplugindir=/usr/lib/stonith/plugins],
+  [suse],   [configdir='${sysconfdir}/sysconfig' nagiosplugindir=/usr/lib/nagios/plugins
+             stonithplugindir='${libdir}/stonith/plugins'],
+            [configdir='${sysconfdir}/sysconfig' nagiosplugindir='${libdir}/nagios/plugins'
+             stonithplugindir='${libdir}/stonith/plugins'])
+
+dnl QUORATE_WITH_DIR(OPTION, VARIABLE, HELP): --with-OPTION=DIR replaces the default in VARIABLE
+AC_DEFUN([QUORATE_WITH_DIR],
+  [AC_ARG_WITH([$1], [AS_HELP_STRING([--with-$1=DIR], [$3])],
+     [AS_CASE([$withval], [/*|'$'*], [$2=$withval],
+        [AC_MSG_ERROR([--with-$1 needs an absolute path, not '$withval'])])])
+   AC_SUBST([$2])])
+QUORATE_WITH_DIR([configdir], [configdir],
+  [where the environment files of the services and of sbd are
+   @<:@SYSCONFDIR/default on Debian, else SYSCONFDIR/sysconfig@:>@])
+QUORATE_WITH_DIR([nagios-plugin-dir], [nagiosplugindir],
+  [where Nagios plugins are @<:@/usr/lib/nagios/plugins on Debian and SUSE, else LIBDIR/nagios/plugins@:>@])
+QUORATE_WITH_DIR([stonith-plugin-dir], [stonithplugindir],
+  [where the fencing plugins of cluster-glue are
+   @<:@/usr/lib/stonith/plugins on Debian, else LIBDIR/stonith/plugins@:>@])
+AC_ARG_WITH([pam-style],
+  [AS_HELP_STRING([--with-pam-style=STYLE],
+     [whose PAM stack checks logins to quorate-web: debian, redhat or suse @<:@this system's@:>@])],
+  [], [with_pam_style=$distribution])
+AS_CASE([$with_pam_style], [debian|redhat|suse], [],
+  [AC_MSG_ERROR([--with-pam-style must be debian, redhat or suse, not '$with_pam_style'])])
+AC_SUBST([pam_style], [$with_pam_style])
 
 AC_ARG_ENABLE([werror],
   [AS_HELP_STRING([--enable-werror], [treat compiler warnings as errors, as ./check does])],
@@ -89,3 +135,35 @@ AC_SUBST([SAN_FLAGS])
 
 AC_CONFIG_FILES([Makefile])
 AC_OUTPUT
+
+# expanded PATH: without the references to other directories that make would resolve
+expanded() {
+  path=$*
+  while test "${path#*\$}" != "$path"; do eval "path=\"$path\""; done
+  echo "$path"
+}
+# part FOUND OPTION-VALUE NEEDS...: whether an optional part is built, and why not
+part() {
+  AS_CASE([$1,$2], [yes,*], [echo yes], [no,no], [echo "no (disabled)"], [shift 2; echo "no (needs $*)"])
+}
+AC_MSG_NOTICE([$PACKAGE_STRING will be built with:
+
+  corosync, pacemaker, tools  yes
+  nozzle devices              $(part $have_nozzle $enable_nozzle libnozzle and libltdl)
+  quorate-web                 $(part $have_web $enable_web libmicrohttpd 0.9.75)
+  C unit tests                $(part $have_cmocka auto cmocka and libxslt)
+  sanitizers                  $enable_sanitizers
+  warnings as errors          $enable_werror
+
+  programs                    $(expanded $sbindir)
+  pacemaker's daemons         $(expanded $libexecdir)/pacemaker
+  libraries                   $(expanded $libdir)
+  configuration               $(expanded $sysconfdir)
+  environment files           $(expanded $configdir)
+  state and logs              $(expanded $localstatedir)
+  systemd units               $(expanded $systemdsystemunitdir)
+  Nagios plugins              $(expanded $nagiosplugindir)
+  cluster-glue plugins        $(expanded $stonithplugindir)
+  PAM style                   $pam_style
+  daemon user and group       $daemon_user:$daemon_group
+])

@@ -25,14 +25,15 @@ web/quorate-web-%: web/%
 dist_webpage_DATA = web/page/index.html web/page/style.css web/page/icon.svg \
 	web/page/page.js web/page/dom.js web/page/cluster.js web/page/now.js web/page/detail.js web/page/do.js web/page/history.js web/page/whatif.js
 
-dist_man_MANS += doc/man/quorate-web.8
+nodist_man_MANS += doc/man/quorate-web.8
 nodist_systemdsystemunit_DATA += web/quorate-web.service
 nodist_sysusers_DATA += web/quorate-web.conf
-CLEANFILES += web/quorate-web.service web/quorate-web.conf
-settings += web/pam:pam.d/quorate-web web/default:default/quorate-web
+CLEANFILES += doc/man/quorate-web.8 web/quorate-web.service web/quorate-web.conf
+settings += web/pam.$(pam_style):$(sysconfdir)/pam.d/quorate-web web/default:$(configdir)/quorate-web
 
 TESTS += tests/unit/test_web_history.py
 LAB_TESTS += tests/lab/test_web.py
 endif
 EXTRA_DIST += web/preview web/history web/quorate-web.service.in web/quorate-web.conf.in tests/lab/browser.py tests/lab/forward.py tests/lab/test_web.py
+EXTRA_DIST += web/default web/pam.debian web/pam.redhat web/pam.suse
 dist_check_SCRIPTS += tests/unit/test_web_history.py

@@ -57,8 +57,8 @@ EXTRA_DIST += corosync/engine/dist/corosync.service.in
 CLEANFILES += corosync/engine/dist/corosync.service
 corosyncconfdir = $(sysconfdir)/corosync
 dist_corosyncconf_DATA = corosync/engine/dist/corosync.conf.example
-settings += corosync/engine/dist/corosync.default:default/corosync \
-	corosync/engine/dist/corosync.logrotate:logrotate.d/corosync
+settings += corosync/engine/dist/corosync.default:$(configdir)/corosync \
+	corosync/engine/dist/corosync.logrotate:$(sysconfdir)/logrotate.d/corosync
 install-data-hook: install-corosync-folders
 install-corosync-folders:
 	$(MKDIR_P) $(DESTDIR)$(sysconfdir)/corosync/uidgid.d $(DESTDIR)$(localstatedir)/lib/corosync \

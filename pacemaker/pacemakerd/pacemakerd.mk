@@ -19,10 +19,11 @@ pacemakerd_LDADD = pacemaker/pacemakerd/liblauncher.la pacemaker/common/libpcmkc
 nodist_systemdsystemunit_DATA += pacemaker/pacemakerd/pacemaker.service
 EXTRA_DIST += pacemaker/pacemakerd/pacemaker.service.in
 CLEANFILES += pacemaker/pacemakerd/pacemaker.service
-settings += pacemaker/pacemakerd/default/pacemaker:default/pacemaker \
-	pacemaker/pacemakerd/pacemaker.logrotate:logrotate.d/pacemaker
+settings += pacemaker/pacemakerd/default/pacemaker:$(configdir)/pacemaker \
+	pacemaker/pacemakerd/pacemaker.logrotate:$(sysconfdir)/logrotate.d/pacemaker
 
-dist_man_MANS += doc/man/pacemakerd.8
+nodist_man_MANS += doc/man/pacemakerd.8
+CLEANFILES += doc/man/pacemakerd.8
 
 if HAVE_CMOCKA
 check_PROGRAMS += tests/unit/test_launcher

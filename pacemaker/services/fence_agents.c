@@ -21,7 +21,6 @@
 
 /* ---- which there are ---- */
 
-#define PLUGIN_DIR "/usr/lib/stonith/plugins"
 #define PLUGIN_AGENT "fence_legacy"
 
 static bool is_file(const char *path)

@@ -9,7 +9,6 @@
 
 #define OCF_RESOURCE_PATH OCF_ROOT "/resource.d"
 #define LSB_DIR "/etc/init.d"
-#define NAGIOS_DIR "/usr/lib/nagios/plugins"
 #define NAGIOS_METADATA_DIR "/usr/share/nagios/plugins-metadata"
 #define SECRETS_DIR LOCALSTATEDIR "/lib/pacemaker/lrm/secrets"
 

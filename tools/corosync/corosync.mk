@@ -49,4 +49,4 @@ CLEANFILES += tools/corosync/corosync-notifyd.service
 # rights of the notifier's D-Bus signals, and its options
 dbuspolicydir = $(sysconfdir)/dbus-1/system.d
 dist_dbuspolicy_DATA = tools/corosync/corosync-signals.conf
-settings += tools/corosync/corosync-notifyd.default:default/corosync-notifyd
+settings += tools/corosync/corosync-notifyd.default:$(configdir)/corosync-notifyd

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SBD_CONFIG SYSCONFDIR "/default/sbd"
+#define SBD_CONFIG CONFIGDIR "/sbd"
 #define DEVICES_MAX 16
 
 /* The devices in the file's last SBD_DEVICE, which is written as for a shell: "/dev/a;/dev/b". */

@@ -1,0 +1,80 @@
+#!/usr/bin/env bash
+# configure's options for other distributions reach the units, the settings, the man pages and the compiler.
+# Nothing is compiled.
+set -u
+top=$(cd "${top_srcdir:?}" && pwd)
+if [ -e "$top/config.status" ]; then
+    echo "1..0 # SKIP the source folder is configured itself"
+    exit 0
+fi
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cd "$work" || exit 99
+unset MAKEFLAGS
+n=0
+
+# check WHAT COMMAND...
+check() {
+    local what=$1
+    shift
+    n=$((n + 1))
+    if "$@" >said 2>&1; then
+        echo "ok $n - $what"
+    else
+        echo "not ok $n - $what"
+        tail -15 said | sed 's/^/# /'
+    fi
+}
+
+configure() {
+    "$top/configure" --cache-file=cache --disable-dependency-tracking --prefix=/usr --sysconfdir=/etc \
+        --localstatedir=/var --libdir=/usr/lib64 --libexecdir=/usr/libexec "$@" >configured 2>&1 ||
+        { tail configured; return 1; }
+}
+
+# refused MESSAGE OPTION
+refused() {
+    ! configure "$2" && grep -F -e "$1" configured
+}
+
+# compiled_with OBJECT TEXT
+compiled_with() {
+    make -n V=1 "$1" | grep -F -e "$2"
+}
+
+templates_follow() {
+    local made
+    mapfile -t made < <(cd "$top" && grep -rl --include='*.in' --exclude=Makefile.in --exclude-dir='build*' \
+        '@configdir@' -- * | sed 's/\.in$//')
+    make -s "${made[@]}" &&
+        grep -x 'EnvironmentFile=-/etc/sysconfig/sbd' pacemaker/pacemakerd/pacemaker.service &&
+        grep -F /etc/sysconfig/pacemaker doc/man/pacemakerd.8 &&
+        ! grep -E '/etc/default|@configdir@' "${made[@]}" &&
+        ! grep -r --include='*.service.in' --exclude-dir='build*' '/default/' "$top"
+}
+
+settings_follow() {
+    make -s install-settings DESTDIR="$work/root" &&
+        ls root/etc/sysconfig/{corosync,corosync-notifyd,pacemaker} root/etc/logrotate.d/pacemaker &&
+        [ ! -e root/etc/default ]
+}
+
+check "configure takes Red Hat's layout" configure --with-configdir=/etc/sysconfig --with-pam-style=redhat \
+    --with-nagios-plugin-dir=/usr/lib64/nagios/plugins --disable-nozzle
+check "the summary says what is left out" grep -E '^  nozzle devices +no \(disabled\)$' configured
+check "the summary says where the daemons go" grep -E 'daemons +/usr/libexec/pacemaker$' configured
+check "units and man pages follow --with-configdir" templates_follow
+check "the settings are installed there" settings_follow
+if grep -qE '^  quorate-web +yes$' configured; then
+    check "the PAM stack is Red Hat's" grep -E '^auth +include +password-auth$' root/etc/pam.d/quorate-web
+else
+    echo "ok $((n += 1)) - the PAM stack is Red Hat's # SKIP no libmicrohttpd"
+fi
+check "the metrics look for sbd's settings there" \
+    compiled_with tools/metrics/libmetrics_la-metrics_sbd.lo "CONFIGDIR='\"/etc/sysconfig\"'"
+check "the executor follows --with-nagios-plugin-dir" \
+    compiled_with pacemaker/services/pacemaker_services_libservices_la-services.lo \
+    "DIR='\"/usr/lib64/nagios/plugins\"'"
+check "an unknown PAM style is refused" refused "debian, redhat or suse, not 'bsd'" --with-pam-style=bsd
+check "a relative folder is refused" refused "needs an absolute path, not 'etc'" --with-configdir=etc
+echo "1..$n"
