@@ -29,9 +29,8 @@ static const struct option_def option_defs[] = {
      "Whether requests are checked against the access control lists of the configuration"},
     {"cluster-ipc-limit", NULL, "integer", NULL, "500", NULL,
      "Messages that may wait for a cluster daemon before it is disconnected",
-     "Raise this when the log says that cluster daemons are evicted; the number of resources multiplied by "
-     "the number "
-     "of nodes is a good value"},
+     "Raise it if the log reports evicted cluster daemons. As a guide, allow one message for each resource "
+     "on each node."},
 };
 
 /* ---- core operations that belong to the process ---- */
@@ -153,8 +152,8 @@ static void write_now(int signum)
 
 static void print_metadata(void)
 {
-    option_metadata_print("pacemaker-based", "Cluster Information Base manager options",
-                          "Cluster options used by Pacemaker's Cluster Information Base manager", option_defs,
+    option_metadata_print("pacemaker-based", "Options for access to the CIB",
+                          "The CIB manager reads these options from the section crm_config.", option_defs,
                           G_N_ELEMENTS(option_defs));
 }
 

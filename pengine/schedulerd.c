@@ -237,8 +237,9 @@ static void terminate(int signum)
 
 static void print_metadata(void)
 {
-    option_metadata_print("pacemaker-schedulerd", "Pacemaker scheduler options",
-                          "Cluster options used by Pacemaker's scheduler", pe_options, pe_options_count);
+    option_metadata_print("pacemaker-schedulerd", "Options for placement, recovery and fencing",
+                          "The scheduler reads these options from the CIB's section crm_config.",
+                          pe_options, pe_options_count);
 }
 
 int main(int argc, char **argv)

@@ -12,30 +12,30 @@
 
 static const struct option_def fixed[FIXED] = {
     {"pcmk_host_argument", NULL, "string", NULL, "port", NULL,
-     "Advanced use only: the agent's parameter that names the machine to be fenced, instead of 'port'",
-     "Agents whose metadata shows neither 'port' nor 'plug' may use another parameter. The value none keeps "
-     "the cluster from "
-     "adding any such parameter."},
+     "Advanced use only: the agent's parameter that gets the target's name",
+     "Set it for an agent that has neither 'port' nor 'plug'. With none, the target is passed in no such "
+     "parameter."},
     {"pcmk_host_map", NULL, "string", NULL, "", NULL,
-     "What the device calls each node, for devices that do not know node names",
-     "For example node1:1;node2:2,3 uses port 1 for node1 and ports 2 and 3 for node2"},
+     "The device's own name for each node, such as an outlet's number",
+     "Entries are NODE:NAME, with semicolons between. With alpha:4;beta:5,6 the agent gets 4 to fence "
+     "alpha, and 5,6 to fence beta."},
     {"pcmk_host_list", NULL, "string", NULL, "", NULL,
      "Nodes the device can fence, for example node1,node2,node3",
-     "A list of machines controlled by this device; needed if pcmk_host_check is static-list"},
+     "Together with the nodes of pcmk_host_map, these are the targets when pcmk_host_check is static-list."},
     {"pcmk_host_check", NULL, "string", NULL, "dynamic-list", NULL,
      "How to find out which machines the device controls",
      "Allowed values: dynamic-list (ask the device with the 'list' command), static-list (pcmk_host_list and "
      "pcmk_host_map), "
      "status (ask the device with the 'status' command), none (it controls every machine)"},
-    {"pcmk_delay_max", NULL, "time", NULL, "0s", NULL, "Upper limit of the delay before a fencing action",
-     "The delay is pcmk_delay_base and a random time such that the sum is below this limit."},
-    {"pcmk_delay_base", NULL, "string", NULL, "0s", NULL, "Delay before a fencing action",
-     "A fixed delay keeps two nodes from fencing each other at the same time. Either one time for every "
-     "target, or a map such as "
-     "node1:1s;node2:5 with a time for each."},
+    {"pcmk_delay_max", NULL, "time", NULL, "0s", NULL, "Upper limit of a random delay before off and reboot",
+     "The delay lies between pcmk_delay_base and this time, so that two nodes rarely shoot at once. In "
+     "seconds or with a unit."},
+    {"pcmk_delay_base", NULL, "string", NULL, "0s", NULL, "Fixed delay before off and reboot",
+     "When two nodes race to fence each other, the one whose fencing is delayed survives. Give one time "
+     "for all targets, or one for each, as in alpha:10s;beta:0. In seconds or with a unit."},
     {"pcmk_action_limit", NULL, "integer", NULL, "1", NULL,
      "How many actions may run on the device at the same time",
-     "Only useful with the cluster option concurrent-fencing. -1 is unlimited."},
+     "With -1, any number may. The cluster fences several nodes at once only if concurrent-fencing is true."},
 };
 
 void fenced_print_metadata(void)
@@ -73,8 +73,8 @@ void fenced_print_metadata(void)
     }
 #undef TEXT
     option_metadata_print(
-        "pacemaker-fenced", "Instance attributes available for all \"stonith\"-class resources",
-        "Instance attributes available for all \"stonith\"-class resources, used by the cluster's fencer",
+        "pacemaker-fenced", "Parameters that every fence device has",
+        "The fencer itself interprets these parameters of a stonith resource, whatever its agent is.",
         all, n);
     g_ptr_array_unref(texts);
 }

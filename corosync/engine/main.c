@@ -99,11 +99,10 @@ static void finish(void)
 static void usage(void)
 {
     fprintf(stderr, "usage:\n"
-                    "        -c     : Corosync config file path.\n"
-                    "        -f     : Start application in foreground.\n"
-                    "        -t     : Test configuration and exit.\n"
-                    "        -v     : Display version, git revision and some useful information about "
-                    "Corosync and exit.\n");
+                    "        -c     : Read the configuration from the file named next.\n"
+                    "        -f     : Stay attached to the terminal; do not fork.\n"
+                    "        -t     : Only check the configuration for errors.\n"
+                    "        -v     : Print the version and the features of this build.\n");
 }
 
 static void print_names(const char *title, const char *const *names)

@@ -32,14 +32,18 @@ bool option_is_time(const char *value);
 #define OPTION_NO_QUORUM_POLICY                                                                              \
     {                                                                                                        \
         "no-quorum-policy", "no_quorum_policy", "select", "stop, freeze, ignore, demote, suicide", "stop",   \
-            NULL, "What to do when the cluster does not have quorum", NULL                                   \
+            NULL, "How a partition without quorum treats its resources",                                     \
+            "With stop, it stops them. With freeze, it keeps those that run and starts no others. With "     \
+            "demote, it demotes promoted instances and stops other resources. With suicide, it fences its "  \
+            "own nodes. With ignore, it carries on, which risks split brain."                                \
     }
 #define OPTION_SHUTDOWN_LOCK                                                                                 \
     {                                                                                                        \
         "shutdown-lock", NULL, "boolean", NULL, "false", NULL,                                               \
-            "Whether to lock resources to a cleanly shut down node",                                         \
-            "When true, resources active on a node when it is cleanly shut down are kept locked to that "    \
-            "node until they start there again (or for at most shutdown-lock-limit, if set)."                \
+            "Make resources wait for a node that was shut down in order",                                    \
+            "If true, what ran on that node stays stopped until it returns, so that a planned reboot "       \
+            "moves nothing. The option shutdown-lock-limit bounds the wait. Resources of a node that "       \
+            "fails are recovered as usual."                                                                  \
     }
 
 #endif

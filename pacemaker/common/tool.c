@@ -22,7 +22,7 @@ static gboolean count_verbose(const gchar *option, const gchar *value, gpointer 
 static void add_output_group(GOptionContext *context, struct tool_args *args, const char *formats)
 {
     char **names = g_strsplit(formats, ",", -1);
-    GString *list = g_string_new("Specify output format as one of: ");
+    GString *list = g_string_new("Print in this format: ");
 
     for (char **name = names; *name != NULL; name++) {
         g_string_append_printf(list, "%s%s%s", name == names ? "" : ", ", *name,
@@ -36,7 +36,7 @@ static void add_output_group(GOptionContext *context, struct tool_args *args, co
     const GOptionEntry entries[] = {
         {"output-as", 0, 0, G_OPTION_ARG_STRING, &args->output_as, format_help, "FORMAT"},
         {"output-to", 0, 0, G_OPTION_ARG_STRING, &args->output_to,
-         "Specify file name for output (or \"-\" for stdout)", "DEST"},
+         "Write to the file DEST (default, or \"-\": standard output)", "DEST"},
         {"html-cgi", 0, html, G_OPTION_ARG_NONE, &args->html_cgi,
          "Begin with the header of a CGI answer (requires --output-as=html)", NULL},
         {"html-stylesheet", 0, html, G_OPTION_ARG_STRING, &args->html_stylesheet,
@@ -44,12 +44,12 @@ static void add_output_group(GOptionContext *context, struct tool_args *args, co
         {"html-title", 0, html, G_OPTION_ARG_STRING, &args->html_title,
          "Title of the page (requires --output-as=html)", "TITLE"},
         {"text-fancy", 0, 0, G_OPTION_ARG_NONE, &args->text_fancy,
-         "Use more highly formatted output (requires --output-as=text)", NULL},
+         "With --output-as=text: add headings, bullets and indentation", NULL},
         {"xml-simple-list", 0, G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_NONE, &args->xml_simple_list, NULL, NULL},
         {"xml-substitute", 0, G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_NONE, &args->xml_substitute, NULL, NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
-    GOptionGroup *group = g_option_group_new("output", "Output Options:", "Show output help", NULL, NULL);
+    GOptionGroup *group = g_option_group_new("output", "Output Options:", "Help on the output", NULL, NULL);
 
     g_option_group_add_entries(group, entries);
     g_option_context_add_group(context, group);
@@ -83,14 +83,15 @@ GOptionContext *tool_context(struct tool_args *args, const char *formats, const 
 {
     GOptionContext *context = g_option_context_new(arguments);
     const GOptionEntry common[] = {
-        {"version", '$', 0, G_OPTION_ARG_NONE, &args->version, "Display software version and exit", NULL},
+        {"version", '$', 0, G_OPTION_ARG_NONE, &args->version, "Print the version, and do nothing else",
+         NULL},
         {"verbose", 'V', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, count_verbose,
-         "Increase debug output (may be specified multiple times)", NULL},
+         "Report in more detail; each repetition adds a level", NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
     const GOptionEntry quiet[] = {
         {"quiet", quiet_short, 0, G_OPTION_ARG_NONE, &args->quiet,
-         args->quiet_help != NULL ? args->quiet_help : "Be less descriptive in output.", NULL},
+         args->quiet_help != NULL ? args->quiet_help : "Print less: results without explanations", NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
 

@@ -22,8 +22,9 @@ static struct shell shell;
 
 static void print_metadata(void)
 {
-    option_metadata_print("pacemaker-controld", "Cluster options used by Pacemaker's controller",
-                          "Cluster options used by Pacemaker's controller", crmd_options, crmd_options_count);
+    option_metadata_print("pacemaker-controld", "Options for elections, joining, load and fencing",
+                          "The controller reads these options from the CIB's section crm_config.",
+                          crmd_options, crmd_options_count);
 }
 
 static void print_version(void)

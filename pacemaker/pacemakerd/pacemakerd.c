@@ -212,20 +212,20 @@ static crm_exit_t parse(struct options *options, int argc, char **argv)
 {
     const GOptionEntry entries[] = {
         {"features", 'F', 0, G_OPTION_ARG_NONE, &options->features,
-         "Display full version and list of features Pacemaker was built with", NULL},
+         "Print the version, the feature set and the features of this build", NULL},
         {"foreground", 'f', 0, G_OPTION_ARG_NONE, &options->foreground,
-         "(Ignored) Pacemaker always runs in the foreground", NULL},
-        {"pid-file", 'p', 0, G_OPTION_ARG_STRING, &options->pid_file, "(Ignored) Daemon pid file location",
-         "FILE"},
+         "Has no effect: pacemakerd never detaches", NULL},
+        {"pid-file", 'p', 0, G_OPTION_ARG_STRING, &options->pid_file,
+         "Has no effect: no such file is written", "FILE"},
         {"shutdown", 'S', 0, G_OPTION_ARG_NONE, &options->shutdown,
-         "Instruct Pacemaker to shutdown on this machine", NULL},
-        {"standby", 's', 0, G_OPTION_ARG_NONE, &options->standby, "Start node in standby state", NULL},
+         "Make the running pacemakerd stop this node's resources and daemons", NULL},
+        {"standby", 's', 0, G_OPTION_ARG_NONE, &options->standby,
+         "Join the cluster in standby, so that no resource starts here", NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
     GOptionContext *context =
         tool_context(&options->common, "text,xml", NULL,
-                     "pacemakerd - primary Pacemaker daemon that launches and monitors all "
-                     "subsidiary Pacemaker daemons",
+                     "pacemakerd - starts the resource manager's daemons and restarts those that fail",
                      0);
     g_option_context_set_description(context, notes);
     tool_add_group(context, "main", NULL, NULL, entries);

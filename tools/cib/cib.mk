@@ -43,5 +43,7 @@ tools_crm_ticket_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tools_crm_ticket_LDADD = cib/libcibclient.la pacemaker/common/libpcmkrules.la $(XML_LIBS) $(GLIB_LIBS)
 
 TESTS += tests/interop/test_commands.py tests/interop/test_tool_output.py tests/interop/test_tool_options.py tests/interop/test_user_tools.py tests/interop/test_damaged_files.py tests/interop/test_scripts.sh
+TESTS += tests/interop/test_own_words.py
+dist_check_SCRIPTS += tests/interop/test_own_words.py
 dist_check_SCRIPTS += tests/interop/test_commands.py tests/interop/test_tool_output.py tests/interop/test_tool_options.py tests/interop/test_user_tools.py tests/interop/test_damaged_files.py tests/interop/test_scripts.sh
 EXTRA_DIST += tests/interop/commands/cib.xml tests/interop/commands/commands.txt tests/interop/commands/differences.txt

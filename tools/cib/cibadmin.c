@@ -49,12 +49,12 @@ static const struct tool_option options[] = {
     {'$', "version", no_argument, NULL, "Show version information"},
     {'V', "verbose", no_argument, NULL, "Show more of what happens (can be repeated)"},
     {0, NULL, 0, NULL, "Commands (the last one given counts):"},
-    {'u', "upgrade", no_argument, NULL, "Upgrade the configuration to the latest schema"},
+    {'u', "upgrade", no_argument, NULL, "Convert the CIB to the newest schema"},
     {'Q', "query", no_argument, NULL, "Print the configuration and status, or a part of it"},
     {'E', "erase", no_argument, NULL, "Erase the whole configuration"},
     {'B', "bump", no_argument, NULL, "Raise the epoch by 1"},
     {'C', "create", no_argument, NULL, "Create an object; fails if it exists"},
-    {'M', "modify", no_argument, NULL, "Find an object and update it; fails if it does not exist (see -c)"},
+    {'M', "modify", no_argument, NULL, "Merge the XML into an existing object (see -c)"},
     {'P', "patch", no_argument, NULL, "Apply a patch made by crm_diff"},
     {'R', "replace", no_argument, NULL, "Replace an object by the one given"},
     {'D', "delete", no_argument, NULL, "Delete the first object with the name and all attributes given"},
@@ -66,7 +66,7 @@ static const struct tool_option options[] = {
      "With -Q and -U: show what the user may read and change; form is color, text, namespace or auto"},
     {0, NULL, 0, NULL, "Additional options:"},
     {'f', "force", no_argument, NULL, "Do it although it is dangerous"},
-    {'t', "timeout", required_argument, "=seconds", "How long to wait for the result (30)"},
+    {'t', "timeout", required_argument, "=seconds", "Seconds to wait for the result (default: 30)"},
     {'U', "user", required_argument, "=name",
      "Act with the permissions of that user (for root and hacluster)"},
     {'s', "sync-call", no_argument, NULL, "Wait for the call to complete"},
@@ -79,9 +79,8 @@ static const struct tool_option options[] = {
     {'x', "xml-file", required_argument, "=file", "XML from a file"},
     {'p', "xml-pipe", no_argument, NULL, "XML from standard input"},
     {'o', "scope", required_argument, "=section",
-     "Section to work on: configuration, nodes, resources, constraints, crm_config, rsc_defaults, "
-     "op_defaults, acls, "
-     "fencing-topology, tags, alerts, status"},
+     "Section to work on: acls, alerts, configuration, constraints, crm_config, fencing-topology, nodes, "
+     "op_defaults, resources, rsc_defaults, status, tags"},
     {'A', "xpath", required_argument, "=expression", "Objects to work on, instead of a section"},
     {'e', "node-path", no_argument, NULL, "Print the paths of the objects --xpath matches"},
     {'h', "host", required_argument, NULL, NULL},
@@ -90,7 +89,7 @@ static const struct tool_option options[] = {
 
 static void print_help(FILE *out)
 {
-    fprintf(out, "cibadmin - query and edit the Pacemaker configuration\nUsage: cibadmin <command> "
+    fprintf(out, "cibadmin - read and change the CIB as raw XML\nUsage: cibadmin <command> "
                  "[options]\nOptions:\n");
     for (size_t i = 0; i < G_N_ELEMENTS(options); i++) {
         const struct tool_option *option = &options[i];

@@ -80,7 +80,7 @@ static const GOptionEntry selecting[] = {
     {"name", 'n', 0, G_OPTION_ARG_STRING, &opt.name,
      "Attribute or option to work on (optional for queries: all that match)", "NAME"},
     {"pattern", 'P', 0, G_OPTION_ARG_STRING, &opt.pattern,
-     "All attributes that match (with -G, or with -v/-D and -l reboot)", "PATTERN"},
+     "Every attribute whose name matches this regular expression; -v and -D then need -l reboot", "PATTERN"},
     {"promotion", 'p', G_OPTION_FLAG_OPTIONAL_ARG, G_OPTION_ARG_CALLBACK, take_promotion,
      "Promotion score of this resource, or of the one in OCF_RESOURCE_INSTANCE; lifetime defaults to reboot",
      "RESOURCE"},
@@ -90,11 +90,11 @@ static const GOptionEntry selecting[] = {
 };
 
 static const GOptionEntry commands[] = {
-    {"delete", 'D', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command, "Delete the attribute/option",
+    {"delete", 'D', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command, "Remove it from the CIB",
      NULL},
     {"query", 'G', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
-     "Query the current value of the attribute/option (default)", NULL},
-    {"update", 'v', 0, G_OPTION_ARG_CALLBACK, take_command, "Update the value of the attribute/option",
+     "Print its value (the default command)", NULL},
+    {"update", 'v', 0, G_OPTION_ARG_CALLBACK, take_command, "Set it to VALUE, creating it if necessary",
      "VALUE"},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
@@ -103,7 +103,7 @@ static const GOptionEntry additional[] = {
     {"default", 'd', 0, G_OPTION_ARG_STRING, &opt.fallback, "(Advanced) Value to show when there is none",
      "VALUE"},
     {"lifetime", 'l', 0, G_OPTION_ARG_STRING, &opt.lifetime,
-     "Lifetime of the node attribute: reboot, forever", "LIFETIME"},
+     "reboot: the node loses the attribute when it leaves the cluster; forever: it stays", "LIFETIME"},
     {"node", 'N', 0, G_OPTION_ARG_STRING, &opt.node, "Node whose attribute it is (else a cluster option)",
      "NODE"},
     {"type", 't', 0, G_OPTION_ARG_STRING, &opt.section,
@@ -688,14 +688,14 @@ int main(int argc, char **argv)
 {
     GOptionContext *context =
         tool_context(&opt.args, FORMATS, NULL,
-                     "crm_attribute - query and update Pacemaker cluster options and node attributes", 'q');
+                     "crm_attribute - read, set and delete node attributes and cluster options", 'q');
     struct target target = {0};
     crm_exit_t status;
 
     g_option_context_set_description(context, notes);
-    tool_add_group(context, "selections", "Selecting attributes:", "Show selecting options", selecting);
-    tool_add_group(context, "command", "Commands:", "Show command options", commands);
-    tool_add_group(context, "additional", "Additional options:", "Show additional options", additional);
+    tool_add_group(context, "selections", "Selecting attributes:", "Help on choosing attributes", selecting);
+    tool_add_group(context, "command", "Commands:", "Help on the commands", commands);
+    tool_add_group(context, "additional", "Additional options:", "Help on the other options", additional);
     tool_add_group(context, "legacy", "Legacy options:", "", legacy);
     status = tool_parse(context, &opt.args, argc, argv, VALUE_LETTERS, NULL);
     g_option_context_free(context);

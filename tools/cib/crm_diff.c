@@ -165,15 +165,14 @@ int main(int argc, char **argv)
 {
     GOptionContext *context =
         tool_context(&opt.args, NULL, NULL,
-                     "Compare two Pacemaker configurations (in XML format) "
-                     "to produce a custom diff-like output, or apply such an output as a patch",
+                     "Print the patch between two XML documents, or apply a patch",
                      0);
     crm_exit_t status;
 
     g_option_context_set_description(context, notes);
-    tool_add_group(context, "xml", "Original XML:", "Show original XML options", xml_entries);
-    tool_add_group(context, "operation", "Operation:", "Show operation options", operation_entries);
-    tool_add_group(context, "additional", "Additional Options:", "Show additional options",
+    tool_add_group(context, "xml", "Original XML:", "Help on giving the original", xml_entries);
+    tool_add_group(context, "operation", "Operation:", "Help on comparing and patching", operation_entries);
+    tool_add_group(context, "additional", "Additional Options:", "Help on the other options",
                    additional_entries);
     status = tool_parse(context, &opt.args, argc, argv, VALUE_LETTERS, NULL);
     g_option_context_free(context);

@@ -26,19 +26,22 @@ static struct {
 } opt;
 
 static const GOptionEntry modes[] = {
-    {"check", 'c', 0, G_OPTION_ARG_NONE, &opt.check, "Check whether a rule is in effect", NULL},
+    {"check", 'c', 0, G_OPTION_ARG_NONE, &opt.check,
+     "Report for each --rule whether it applies, has expired or is still to come", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry data[] = {
-    {"xml-text", 'X', 0, G_OPTION_ARG_STRING, &opt.xml, "Use argument for XML (or stdin if '-')", NULL},
+    {"xml-text", 'X', 0, G_OPTION_ARG_STRING, &opt.xml,
+     "Take the CIB from this text, or from standard input for '-' (default: the cluster's)", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry additional[] = {
-    {"date", 'd', 0, G_OPTION_ARG_STRING, &opt.date, "Whether the rule is in effect on a given date", NULL},
+    {"date", 'd', 0, G_OPTION_ARG_STRING, &opt.date, "Evaluate at this ISO 8601 date and time (default: now)",
+     NULL},
     {"rule", 'r', 0, G_OPTION_ARG_STRING_ARRAY, &opt.rules,
-     "The ID of the rule to check (may be specified multiple times)", NULL},
+     "ID of a rule with one date expression; give it once for each rule", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
@@ -233,13 +236,13 @@ static const char notes[] =
 int main(int argc, char **argv)
 {
     GOptionContext *context =
-        tool_context(&opt.args, FORMATS, NULL, "evaluate rules from the Pacemaker configuration", 0);
+        tool_context(&opt.args, FORMATS, NULL, "Tell whether a CIB's date rules apply", 0);
     crm_exit_t status;
 
     g_option_context_set_description(context, notes);
-    tool_add_group(context, "modes", "Modes (mutually exclusive):", "Show modes of operation", modes);
-    tool_add_group(context, "data", "Data:", "Show data options", data);
-    tool_add_group(context, "additional", "Additional Options:", "Show additional options", additional);
+    tool_add_group(context, "modes", "Commands:", "Help on the commands", modes);
+    tool_add_group(context, "data", "Data:", "Help on the CIB to read", data);
+    tool_add_group(context, "additional", "Additional Options:", "Help on the other options", additional);
     status = tool_parse(context, &opt.args, argc, argv, VALUE_LETTERS, NULL);
     g_option_context_free(context);
     if (status != CRM_EX_OK) {

@@ -38,7 +38,7 @@ struct settings {
 
 static void print_help(FILE *out)
 {
-    fprintf(out, "crm_shadow - perform Pacemaker configuration changes in a sandbox\n\n"
+    fprintf(out, "crm_shadow - prepare changes in a copy of the CIB, and commit them together\n\n"
             "Configuration tools work on the copy named in CIB_shadow instead of the live cluster.\n\n"
             "Usage: crm_shadow <query>|<command> [options]\nOptions:\n"
             " -?, --help\t\t\tShow this help\n"

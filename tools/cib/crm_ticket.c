@@ -149,49 +149,51 @@ static gboolean take_value(const gchar *option, const gchar *value, gpointer dat
     {long_name, letter, G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_change, text, NULL}
 
 static const GOptionEntry queries[] = {
-    COMMAND("info", 'l', "Display the information of ticket(s)"),
-    COMMAND("details", 'L', "Display the details of ticket(s)"),
-    COMMAND("raw", 'w', "Display the IDs of ticket(s)"),
-    COMMAND("query-xml", 'q', "Query the XML of ticket(s)"),
-    COMMAND("constraints", 'c', "Display the rsc_ticket constraints that apply to ticket(s)"),
+    COMMAND("info", 'l', "Print for each ticket whether it is granted, and when it last was"),
+    COMMAND("details", 'L', "Like --info, with every attribute of the ticket's state"),
+    COMMAND("raw", 'w', "Print only the tickets' names"),
+    COMMAND("query-xml", 'q', "Print the tickets' state as the CIB stores it"),
+    COMMAND("constraints", 'c', "Print the constraints by which resources depend on tickets"),
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry commands[] = {
-    CHANGE("grant", 'g', "Grant a ticket to this cluster site"),
-    CHANGE("revoke", 'r', "Revoke a ticket from this cluster site"),
-    CHANGE("standby", 's', "Tell this cluster site this ticket is standby"),
-    CHANGE("activate", 'a', "Tell this cluster site this ticket is active"),
+    CHANGE("grant", 'g', "Let this site run the ticket's resources; no other site is asked. Needs --force"),
+    CHANGE("revoke", 'r',
+           "Take the ticket away, so that each constraint's loss-policy applies. Needs --force"),
+    CHANGE("standby", 's', "Stop or demote the ticket's resources in order, without fencing"),
+    CHANGE("activate", 'a', "End --standby"),
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry advanced[] = {
-    {"get-attr", 'G', 0, G_OPTION_ARG_CALLBACK, take_get,
-     "Display the named attribute for a ticket", "ATTRIBUTE"},
+    {"get-attr", 'G', 0, G_OPTION_ARG_CALLBACK, take_get, "Print this attribute of the ticket's state",
+     "ATTRIBUTE"},
     {"set-attr", 'S', 0, G_OPTION_ARG_CALLBACK, take_set,
-     "Set the named attribute for a ticket", "ATTRIBUTE"},
+     "Give this attribute of the ticket's state the value of -v", "ATTRIBUTE"},
     {"delete-attr", 'D', 0, G_OPTION_ARG_CALLBACK, take_delete,
-     "Delete the named attribute for a ticket", "ATTRIBUTE"},
-    COMMAND("cleanup", 'C', "Delete all state of a ticket at this cluster site"),
+     "Remove this attribute from the ticket's state", "ATTRIBUTE"},
+    COMMAND("cleanup", 'C', "Erase the ticket's state from this site's CIB; a granted one needs --force"),
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry additional[] = {
-    {"attr-value", 'v', 0, G_OPTION_ARG_CALLBACK, take_value, "Attribute value to use with -S", "VALUE"},
+    {"attr-value", 'v', 0, G_OPTION_ARG_CALLBACK, take_value, "What --set-attr stores", "VALUE"},
     {"default", 'd', 0, G_OPTION_ARG_STRING, &opt.fallback,
-     "(Advanced) Default attribute value to display if none is found (for use with -G)", "VALUE"},
-    {"force", 'f', 0, G_OPTION_ARG_NONE, &opt.force, "(Advanced) Force the action to be performed", NULL},
-    {"ticket", 't', 0, G_OPTION_ARG_STRING, &opt.ticket, "Ticket ID", "ID"},
+     "What --get-attr prints when the attribute is not set", "VALUE"},
+    {"force", 'f', 0, G_OPTION_ARG_NONE, &opt.force,
+     "Allow granting and revoking, and changes without quorum", NULL},
+    {"ticket", 't', 0, G_OPTION_ARG_STRING, &opt.ticket, "Ticket to work on (default for queries: all)",
+     "ID"},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry deprecated[] = {
-    {"set-name", 'n', 0, G_OPTION_ARG_STRING, &opt.ignored,
-     "(Advanced) ID of the instance_attributes object to change", "ID"},
-    {"nvpair", 'i', 0, G_OPTION_ARG_STRING, &opt.ignored,
-     "(Advanced) ID of the nvpair object to change/delete", "ID"},
+    {"set-name", 'n', 0, G_OPTION_ARG_STRING, &opt.ignored, "Has no effect", "ID"},
+    {"nvpair", 'i', 0, G_OPTION_ARG_STRING, &opt.ignored, "Has no effect", "ID"},
     {"xml-file", 'x', G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_FILENAME, &opt.ignored, NULL, NULL},
-    {"quiet", 'Q', 0, G_OPTION_ARG_NONE, &opt.quiet, "Print only the value on stdout", NULL},
+    {"quiet", 'Q', 0, G_OPTION_ARG_NONE, &opt.quiet, "Has no effect: --get-attr prints only the value anyway",
+     NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
@@ -624,17 +626,16 @@ static crm_exit_t run(output_t *out)
 static void add_options(GOptionContext *context)
 {
     g_option_context_set_description(context, examples);
-    tool_add_group(context, "queries", "Queries:", "Show queries", queries);
-    tool_add_group(context, "commands", "Commands:", "Show command options", commands);
-    tool_add_group(context, "advanced", "Advanced Options:", "Show advanced options", advanced);
-    tool_add_group(context, "additional", "Additional Options:", "Show additional options", additional);
-    tool_add_group(context, "deprecated", "Deprecated Options:", "Show deprecated options", deprecated);
+    tool_add_group(context, "queries", "Queries:", "Help on the queries", queries);
+    tool_add_group(context, "commands", "Commands:", "Help on the commands", commands);
+    tool_add_group(context, "advanced", "Advanced Options:", "Help on a ticket's attributes", advanced);
+    tool_add_group(context, "additional", "Additional Options:", "Help on the other options", additional);
+    tool_add_group(context, "deprecated", "Deprecated Options:", "Help on outdated options", deprecated);
 }
 
 int main(int argc, char **argv)
 {
-    static const char summary[] = "Perform tasks related to cluster tickets\n\n"
-                                  "Allows ticket attributes to be queried, modified and deleted.";
+    static const char summary[] = "Show and change the tickets that let this site run resources";
     GOptionContext *context = tool_context(&opt.args, NULL, NULL, summary, 0);
     crm_exit_t status;
 

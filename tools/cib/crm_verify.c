@@ -31,19 +31,16 @@ struct check {
 };
 
 static const GOptionEntry sources[] = {
-    {"live-check", 'L', 0, G_OPTION_ARG_NONE, &opt.live,
-     "Check the configuration used by the running cluster", NULL},
-    {"xml-file", 'x', 0, G_OPTION_ARG_FILENAME, &opt.file,
-     "Check the configuration in the named file", "FILE"},
-    {"xml-pipe", 'p', 0, G_OPTION_ARG_NONE, &opt.pipe, "Check the configuration piped in via stdin", NULL},
-    {"xml-text", 'X', 0, G_OPTION_ARG_STRING, &opt.text,
-     "Check the configuration in the supplied string", "XML"},
+    {"live-check", 'L', 0, G_OPTION_ARG_NONE, &opt.live, "Take the CIB from the cluster", NULL},
+    {"xml-file", 'x', 0, G_OPTION_ARG_FILENAME, &opt.file, "Read the CIB from FILE", "FILE"},
+    {"xml-pipe", 'p', 0, G_OPTION_ARG_NONE, &opt.pipe, "Read the CIB from standard input", NULL},
+    {"xml-text", 'X', 0, G_OPTION_ARG_STRING, &opt.text, "The argument is the CIB", "XML"},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry additional[] = {
-    {"save-xml", 'S', 0, G_OPTION_ARG_FILENAME, &opt.save,
-     "Save verified XML to named file (most useful with -L)", "FILE"},
+    {"save-xml", 'S', 0, G_OPTION_ARG_FILENAME, &opt.save, "Also write the CIB that was checked to FILE",
+     "FILE"},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
@@ -235,18 +232,16 @@ static const char notes[] =
 int main(int argc, char **argv)
 {
     static const char summary[] =
-        "Check a Pacemaker configuration for errors\n\n"
-        "Check the well-formedness of a complete Pacemaker XML configuration,\n"
-        "its conformance to the configured schema, and the presence of common\n"
-        "misconfigurations. Problems reported as errors must be fixed before the\n"
-        "cluster will work properly. It is left to the administrator to decide\n"
-        "whether to fix problems reported as warnings.";
+        "Find mistakes in a CIB\n\n"
+        "The CIB is validated against its schema and then read as the scheduler reads it.\n"
+        "An error means that part of the configuration cannot take effect; a warning marks\n"
+        "something that is probably not intended. --verbose prints each finding.";
     GOptionContext *context = tool_context(&opt.args, FORMATS, NULL, summary, 0);
     crm_exit_t status;
 
     g_option_context_set_description(context, notes);
-    tool_add_group(context, "data", "Data sources:", "Show data options", sources);
-    tool_add_group(context, "additional", "Additional options:", "Show additional options", additional);
+    tool_add_group(context, "data", "Data sources:", "Help on the CIB to read", sources);
+    tool_add_group(context, "additional", "Additional options:", "Help on the other options", additional);
     status = tool_parse(context, &opt.args, argc, argv, VALUE_LETTERS, NULL);
     g_option_context_free(context);
     if (status != CRM_EX_OK) {

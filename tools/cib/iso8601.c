@@ -34,28 +34,29 @@ static gboolean take_now(const gchar *option, const gchar *value, gpointer data,
 }
 
 static const GOptionEntry commands[] = {
-    {"now", 'n', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_now,
-     "Display the current date/time", NULL},
+    {"now", 'n', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_now, "Use the present moment as --date",
+     NULL},
     {"date", 'd', 0, G_OPTION_ARG_STRING, &opt.date,
-     "Parse an ISO 8601 date/time (for example, '2019-09-24 00:30:00 +01:00' or '2019-040')", "DATE"},
+     "Print this moment in normal form; DATE is like '2031-03-01 14:00:00 +02:00' or '2031-060'", "DATE"},
     {"period", 'p', 0, G_OPTION_ARG_STRING, &opt.period,
-     "Parse an ISO 8601 period (interval) with start time (for example, '2005-040/2005-043')", "PERIOD"},
+     "Print where PERIOD begins and ends; it is like '2031-060/2031-067' or '2031-060/P1W'", "PERIOD"},
     {"duration", 'D', 0, G_OPTION_ARG_STRING, &opt.duration,
-     "Parse an ISO 8601 duration (for example, 'P1M')", "DURATION"},
+     "Print the length of DURATION, such as 'P2DT3H', and with a date when it ends", "DURATION"},
     {"expected", 'E', 0, G_OPTION_ARG_STRING, &opt.expected,
-     "Exit with error status if the date (with -D: the end of the duration) does not match this text. "
-     "Requires: -n or -d", "TEXT"},
+     "With -n or -d: fail unless the date (with -D: the duration's end) prints as TEXT", "TEXT"},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry modifiers[] = {
     {"seconds", 's', 0, G_OPTION_ARG_NONE, &opt.seconds,
-     "Show result as seconds since 0000-001 00:00:00Z", NULL},
+     "Print dates as seconds counted from the start of the calendar", NULL},
     {"epoch", 'S', 0, G_OPTION_ARG_NONE, &opt.epoch,
-     "Show result as seconds since the epoch (1970-001 00:00:00Z)", NULL},
-    {"local", 'L', 0, G_OPTION_ARG_NONE, &opt.local, "Show result as a 'local' date/time", NULL},
-    {"ordinal", 'O', 0, G_OPTION_ARG_NONE, &opt.ordinal, "Show result as an 'ordinal' date/time", NULL},
-    {"week", 'W', 0, G_OPTION_ARG_NONE, &opt.week, "Show result as a 'calendar week' date/time", NULL},
+     "Print dates as Unix time: seconds since 1970 began in UTC", NULL},
+    {"local", 'L', 0, G_OPTION_ARG_NONE, &opt.local,
+     "Keep a date's own offset from UTC (default: convert to UTC)", NULL},
+    {"ordinal", 'O', 0, G_OPTION_ARG_NONE, &opt.ordinal, "Print dates as year and day of the year: 2031-060",
+     NULL},
+    {"week", 'W', 0, G_OPTION_ARG_NONE, &opt.week, "Print dates as year, week and weekday: 2031-W09-6", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
@@ -207,12 +208,12 @@ static const char notes[] =
 int main(int argc, char **argv)
 {
     GOptionContext *context = tool_context(&opt.args, NULL, NULL,
-                                           "Display and parse ISO 8601 dates and times", 0);
+                                           "Convert and add dates and durations as rules read them", 0);
     crm_exit_t status;
 
     g_option_context_set_description(context, notes);
-    tool_add_group(context, "commands", "Commands:", "Show command options", commands);
-    tool_add_group(context, "modifiers", "Output modifiers:", "Show output modifiers", modifiers);
+    tool_add_group(context, "commands", "Commands:", "Help on the commands", commands);
+    tool_add_group(context, "modifiers", "Output modifiers:", "Help on the forms of dates", modifiers);
     status = tool_parse(context, &opt.args, argc, argv, VALUE_LETTERS, NULL);
     g_option_context_free(context);
     if (status != CRM_EX_OK) {

@@ -58,63 +58,62 @@ static void add_commands(GOptionContext *context)
 {
     const GOptionEntry entries[] = {
         {"update", 'U', 0, G_OPTION_ARG_CALLBACK, take_command,
-         "Update attribute's value in pacemaker-attrd. If this causes the value\n"
-         "                              to change, it will also be updated in the cluster configuration.",
+         "Set the attribute to VALUE; the CIB follows after the\n"
+         "                              attribute's delay",
          "VALUE"},
         {"update-both", 'B', 0, G_OPTION_ARG_CALLBACK, take_command,
-         "Update attribute's value and time to wait (dampening) in pacemaker-attrd.\n"
-         "                              Requires -d/--delay",
-         "VALUE"},
+         "Set the attribute to VALUE and its delay to that of --delay", "VALUE"},
         {"update-delay", 'Y', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
-         "Update attribute's dampening in pacemaker-attrd.\n"
-         "                              Requires -d/--delay",
-         NULL},
+         "Keep the value, and change only the delay to that of --delay", NULL},
         {"query", 'Q', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
-         "Query the attribute's value from pacemaker-attrd", NULL},
-        {"delete", 'D', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
-         "Unset attribute from pacemaker-attrd. This sets its value to the empty string.", NULL},
-        {"refresh", 'R', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
-         "(Advanced) Force the pacemaker-attrd daemon to resend all current\n"
-         "                              values to the CIB",
+         "Print the value that pacemaker-attrd holds, which may be\n"
+         "                              newer than the CIB's (the default command)",
          NULL},
+        {"delete", 'D', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
+         "Remove the attribute's value from the node", NULL},
+        {"refresh", 'R', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
+         "Write every attribute to the CIB again, changed or not", NULL},
         {"legacy-update", 'v', G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_CALLBACK, take_command, NULL, NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
 
-    tool_add_group(context, "command", "Command:", "Show command options (mutually exclusive)", entries);
+    tool_add_group(context, "command", "Command:", "Help on the commands; give only one", entries);
 }
 
 static void add_options(GOptionContext *context)
 {
     const GOptionEntry required[] = {
-        {"name", 'n', 0, G_OPTION_ARG_STRING, &options.name, "The attribute's name", "NAME"},
+        {"name", 'n', 0, G_OPTION_ARG_STRING, &options.name,
+         "Attribute to work on; every command but --refresh needs it", "NAME"},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
     const GOptionEntry additional[] = {
         {"delay", 'd', 0, G_OPTION_ARG_STRING, &options.delay,
-         "The time to wait (dampening) in seconds for further changes\n"
-         "                              before sending to the CIB",
+         "Hold a change back from the CIB for this long, so that a\n"
+         "                              flapping value moves nothing (seconds, or with a unit; a new\n"
+         "                              attribute has no delay)",
          "SECONDS"},
-        {"set", 's', 0, G_OPTION_ARG_STRING, &options.set,
-         "(Advanced) The attribute set in which to place the value", "SET"},
+        {"set", 's', 0, G_OPTION_ARG_STRING, &options.set, "ID of the set in the CIB that gets the attribute",
+         "SET"},
         {"node", 'N', 0, G_OPTION_ARG_STRING, &options.node,
-         "Set the attribute for the named node (instead of the local one)", "NODE"},
-        {"all", 'A', 0, G_OPTION_ARG_NONE, &options.all,
-         "Show values of the attribute for all nodes (query only)", NULL},
+         "Node whose attribute it is (default: this node)", "NODE"},
+        {"all", 'A', 0, G_OPTION_ARG_NONE, &options.all, "With --query: print one line for each node", NULL},
         {"lifetime", 'l', 0, G_OPTION_ARG_CALLBACK, take_section,
-         "(Not yet implemented) Lifetime of the node attribute (silently\n"
-         "                              ignored by cluster)",
+         "Has no effect: these attributes last until the node leaves\n"
+         "                              the cluster",
          "SECTION"},
         {"private", 'p', 0, G_OPTION_ARG_NONE, &options.private,
-         "If this creates a new attribute, never write the attribute to CIB", NULL},
+         "Keep a new attribute in pacemaker-attrd only, where the\n"
+         "                              scheduler does not see it",
+         NULL},
         {"section", 'S', G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_CALLBACK, take_section, NULL, NULL},
         {"quiet", 'q', G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_NONE, &options.quiet, NULL, NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
 
-    tool_add_group(context, "required", "Required Arguments:", "Show required arguments", required);
+    tool_add_group(context, "required", "Required Arguments:", "Help on naming the attribute", required);
     add_commands(context);
-    tool_add_group(context, "additional", "Additional Options:", "Show additional options", additional);
+    tool_add_group(context, "additional", "Additional Options:", "Help on the other options", additional);
 }
 
 static void show_value(const char *node, const char *name, const char *value, void *arg)
@@ -205,7 +204,7 @@ static const char notes[] =
 int main(int argc, char **argv)
 {
     GOptionContext *context =
-        tool_context(&options.common, FORMATS, NULL, "query and update Pacemaker node attributes", 0);
+        tool_context(&options.common, FORMATS, NULL, "Set and read transient node attributes", 0);
     g_option_context_set_description(context, notes);
     add_options(context);
 

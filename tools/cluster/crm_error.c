@@ -126,20 +126,18 @@ int main(int argc, char **argv)
 {
     const GOptionEntry entries[] = {
         {"name", 'n', 0, G_OPTION_ARG_NONE, &options.name,
-         "Show error's name with its description (useful for looking for sources of the error in source "
-         "code)",
-         NULL},
+         "Also print the symbolic name, such as CRM_EX_USAGE", NULL},
         {"list", 'l', 0, G_OPTION_ARG_NONE, &options.list,
-         "Show all known errors (enabled by default if no rc is specified)", NULL},
+         "Print every code of the chosen kind (the default without a number)", NULL},
         {"exit", 'X', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, set_meaning,
-         "Interpret as exit code rather than legacy function return value", NULL},
+         "The numbers are exit statuses of commands and daemons", NULL},
         {"rc", 'r', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, set_meaning,
-         "Interpret as return code rather than legacy function return value", NULL},
+         "The numbers are standard return codes (without -r and -X: legacy ones)", NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
     GOptionContext *context =
         tool_context(&options.common, FORMATS, "[-- <rc> [<rc>...]]",
-                     "crm_error - display name or description of a Pacemaker error code", 0);
+                     "crm_error - explain an error number or exit status", 0);
     char **codes = NULL;
 
     g_option_context_set_description(context, notes);

@@ -54,32 +54,35 @@ static void add_options(GOptionContext *context)
 {
     const GOptionEntry commands[] = {
         {"cluster-id", 'i', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
-         "Display this node's cluster id", NULL},
+         "Print the node ID of this node", NULL},
         {"list", 'l', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
-         "Display all known members (past and present) of this cluster", NULL},
+         "Print ID, name and state of each node, lost ones\n"
+         "                                   included",
+         NULL},
         {"name", 'n', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
-         "Display the name used by the cluster for this node", NULL},
+         "Print this node's name, which can differ from its host\n"
+         "                                   name",
+         NULL},
         {"partition", 'p', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
-         "Display the members of this partition", NULL},
+         "Print the names of the nodes in this node's partition", NULL},
         {"quorum", 'q', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
-         "Display a 1 if our partition has quorum, 0 if not", NULL},
+         "Print 1 when this node's partition is quorate, else 0", NULL},
         {"name-for-id", 'N', 0, G_OPTION_ARG_CALLBACK, take_command,
-         "Display the name used by the cluster for the node with the specified ID", "ID"},
+         "Print the name that belongs to the node ID", "ID"},
         {"remove", 'R', 0, G_OPTION_ARG_CALLBACK, take_command,
-         "(Advanced) Remove the (stopped) node with the specified name from Pacemaker's\n"
-         "                           configuration and caches (the node must already have been removed from\n"
-         "                           the underlying cluster stack configuration",
+         "Make the CIB and the daemons forget a node; stop it and\n"
+         "                                   take it out of corosync.conf first. Needs --force",
          "NAME"},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
     const GOptionEntry additional[] = {
-        {"force", 'f', 0, G_OPTION_ARG_NONE, &options.force, NULL, NULL},
+        {"force", 'f', 0, G_OPTION_ARG_NONE, &options.force, "Confirm --remove", NULL},
         {"corosync", 'C', G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_NONE, &options.corosync, NULL, NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
 
-    tool_add_group(context, "commands", "Commands:", "Show command help", commands);
-    tool_add_group(context, "additional", "Additional Options:", "Show additional options", additional);
+    tool_add_group(context, "commands", "Commands:", "Help on the commands", commands);
+    tool_add_group(context, "additional", "Additional Options:", "Help on the other options", additional);
 }
 
 /* ---- questions to the controller ---- */
@@ -405,7 +408,7 @@ static const char notes[] =
 int main(int argc, char **argv)
 {
     GOptionContext *context = tool_context(&options.common, NULL, NULL,
-                                           "crm_node - Tool for displaying low-level node information", 'Q');
+                                           "crm_node - print node names, IDs, membership and quorum", 'Q');
     g_option_context_set_description(context, notes);
     add_options(context);
 

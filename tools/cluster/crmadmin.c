@@ -24,7 +24,7 @@ static struct {
     char *node, *types, *timeout, *ipc_name;
     gboolean bash_export;
     bool health;
-} options = {.common = {.quiet_help = "Display only the essential query information"}};
+} options = {.common = {.quiet_help = "Print only the state or name that was asked for"}};
 
 static output_t *out;
 
@@ -62,20 +62,18 @@ static void add_options(GOptionContext *context)
 {
     const GOptionEntry commands[] = {
         {"status", 'S', 0, G_OPTION_ARG_CALLBACK, take_command,
-         "Display the status of the specified node.\n"
-         "                             Result is state of node's internal finite state\n"
-         "                             machine, which can be useful for debugging",
+         "Print the state of the controller on NODE, such as S_IDLE\n"
+         "                                (the DC, at rest) or S_NOT_DC",
          "NODE"},
         {"pacemakerd", 'P', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
-         "Display the status of local pacemakerd.\n"
-         "                             Result is the state of the sub-daemons watched\n"
-         "                             by pacemakerd.",
+         "Print whether this node's pacemakerd is starting, running\n"
+         "                                or shutting down",
          NULL},
         {"dc_lookup", 'D', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
-         "Display the uname of the node co-ordinating the cluster.", NULL},
+         "Print which node is the Designated Controller (DC)", NULL},
         {"nodes", 'N', G_OPTION_FLAG_OPTIONAL_ARG, G_OPTION_ARG_CALLBACK, take_command,
-         "Display the uname of all member nodes [optionally filtered by type (comma-separated)]\n"
-         "                             Types: all (default), cluster, guest, remote",
+         "List the nodes of the CIB. TYPE is all (the default), or\n"
+         "                                any of cluster, guest and remote with commas between",
          "TYPE"},
         {"health", 'H', G_OPTION_FLAG_NO_ARG | G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_CALLBACK, take_command,
          NULL, NULL},
@@ -83,18 +81,20 @@ static void add_options(GOptionContext *context)
     };
     const GOptionEntry additional[] = {
         {"timeout", 't', 0, G_OPTION_ARG_STRING, &options.timeout,
-         "Time to wait before declaring the operation failed", "TIMESPEC"},
+         "Give up when no answer comes in this time (seconds, or with\n"
+         "                                a unit; default: 30s)",
+         "TIMESPEC"},
         {"bash-export", 'B', 0, G_OPTION_ARG_NONE, &options.bash_export,
-         "Display nodes as shell commands of the form 'export uname=uuid'\n"
-         "                             (valid with -N/--nodes)",
-         NULL},
+         "With --nodes: print a line 'export NAME=ID' for each", NULL},
         {"ipc-name", 'i', 0, G_OPTION_ARG_STRING, &options.ipc_name,
-         "Name to use for ipc instead of 'crmadmin' (with -P/--pacemakerd).", "NAME"},
+         "With --pacemakerd: connect under this client name (default:\n"
+         "                                crmadmin)",
+         "NAME"},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
 
-    tool_add_group(context, "command", "Commands:", "Show command options", commands);
-    tool_add_group(context, "additional", "Additional Options:", "Show additional options", additional);
+    tool_add_group(context, "command", "Commands:", "Help on the commands", commands);
+    tool_add_group(context, "additional", "Additional Options:", "Help on the other options", additional);
     g_option_context_set_description(context, notes);
 }
 
@@ -323,7 +323,7 @@ static long long epoch_seconds(void)
 int main(int argc, char **argv)
 {
     GOptionContext *context =
-        tool_context(&options.common, FORMATS, NULL, "query and manage the Pacemaker controller", 'q');
+        tool_context(&options.common, FORMATS, NULL, "Ask for the DC, the nodes or a daemon's state", 'q');
 
     add_options(context);
 

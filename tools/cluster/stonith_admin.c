@@ -82,136 +82,114 @@ static gboolean take_tolerance(const gchar *name, const gchar *value, gpointer d
 
 static const GOptionEntry definition_options[] = {
     {"register", 'R', 0, G_OPTION_ARG_STRING, &options.register_device,
-     "Register the named stonith device. Requires: --agent.\n"
-     "                                    Optional: --option, --env-option.",
+     "Add a device to this node's fencer, but not to the CIB.\n"
+     "                                    Needs --agent; --option and --env-option give its\n"
+     "                                    parameters",
      "DEVICE"},
     {"deregister", 'D', 0, G_OPTION_ARG_STRING, &options.remove_device,
-     "De-register the named stonith device.", "DEVICE"},
+     "Remove a device from this node's fencer", "DEVICE"},
     {"register-level", 'r', 0, G_OPTION_ARG_STRING, &options.register_level,
-     "Register a stonith level for the named target,\n"
-     "                                    specified as one of NAME, @PATTERN, or ATTR=VALUE.\n"
-     "                                    Requires: --index and one or more --device entries.",
+     "Add the level --index, made of each --device, to the\n"
+     "                                    topology of TARGET: a node's name, @PATTERN for names that\n"
+     "                                    match, or ATTR=VALUE for nodes with that attribute",
      "TARGET"},
     {"deregister-level", 'd', 0, G_OPTION_ARG_STRING, &options.remove_level,
-     "Unregister a stonith level for the named target,\n"
-     "                                    specified as for --register-level. Requires: --index",
-     "TARGET"},
+     "Remove the level --index from the topology of TARGET", "TARGET"},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry queries_options[] = {
-    {"list", 'l', 0, G_OPTION_ARG_STRING, &options.list_for,
-     "List devices that can terminate the specified host.\n"
-     "                                    Optional: --timeout",
+    {"list", 'l', 0, G_OPTION_ARG_STRING, &options.list_for, "Print the devices that are able to fence HOST",
      "HOST"},
     {"list-registered", 'L', 0, G_OPTION_ARG_NONE, &options.registered,
-     "List all registered devices. Optional: --timeout.", NULL},
+     "Print the devices that this node's fencer knows", NULL},
     {"list-installed", 'I', 0, G_OPTION_ARG_NONE, &options.installed,
-     "List all installed devices. Optional: --timeout.", NULL},
+     "Print the fence agents found on this node", NULL},
     {"list-targets", 's', 0, G_OPTION_ARG_STRING, &options.list_targets,
-     "List the targets that can be fenced by the\n"
-     "                                    named device. Optional: --timeout.",
-     "DEVICE"},
+     "Ask DEVICE which machines it controls", "DEVICE"},
     {"metadata", 'M', 0, G_OPTION_ARG_NONE, &options.metadata,
-     "Show agent metadata. Requires: --agent.\n"
-     "                                    Optional: --timeout.",
-     NULL},
+     "Print the XML in which --agent describes itself", NULL},
     {"query", 'Q', 0, G_OPTION_ARG_STRING, &options.query,
-     "Check the named device's status. Optional: --timeout.", "DEVICE"},
+     "Test whether DEVICE answers; the exit status tells", "DEVICE"},
     {"history", 'H', 0, G_OPTION_ARG_STRING, &options.history,
-     "Show last successful fencing operation for named node\n"
-     "                                    (or '*' for all nodes). Optional: --timeout, --cleanup,\n"
-     "                                    --quiet (show only the operation's epoch timestamp),\n"
-     "                                    --verbose (show all recorded and pending operations),\n"
-     "                                    --broadcast (update history from all nodes available).",
+     "Print the latest fencing of NODE ('*': of any node) that\n"
+     "                                    succeeded. With --verbose, print every attempt, failed and\n"
+     "                                    pending ones too; with --quiet, only the time in seconds\n"
+     "                                    since 1970",
      "NODE"},
-    {"last", 'h', 0, G_OPTION_ARG_STRING, &options.last,
-     "Indicate when the named node was last fenced.\n"
-     "                                    Optional: --as-node-id.",
-     "NODE"},
+    {"last", 'h', 0, G_OPTION_ARG_STRING, &options.last, "Print the time of NODE's latest fencing", "NODE"},
     {"validate", 'K', 0, G_OPTION_ARG_NONE, &options.validate,
-     "Validate a fence device configuration.\n"
-     "                                    Requires: --agent. Optional: --option, --env-option,\n"
-     "                                    --quiet (print no output, only return status).",
+     "Have --agent check the parameters from --option and\n"
+     "                                    --env-option. With --quiet, only the exit status tells",
      NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry fencing_options[] = {
-    {"fence", 'F', 0, G_OPTION_ARG_STRING, &options.fence,
-     "Fence named host. Optional: --timeout, --tolerance, --delay.", "HOST"},
+    {"fence", 'F', 0, G_OPTION_ARG_STRING, &options.fence, "Switch HOST off, or cut it from its storage",
+     "HOST"},
     {"unfence", 'U', 0, G_OPTION_ARG_STRING, &options.unfence,
-     "Unfence named host. Optional: --timeout, --tolerance, --delay.", "HOST"},
-    {"reboot", 'B', 0, G_OPTION_ARG_STRING, &options.reboot,
-     "Reboot named host. Optional: --timeout, --tolerance, --delay.", "HOST"},
+     "Switch HOST on, or restore its access to storage", "HOST"},
+    {"reboot", 'B', 0, G_OPTION_ARG_STRING, &options.reboot, "Switch HOST off and on again", "HOST"},
     {"confirm", 'C', 0, G_OPTION_ARG_STRING, &options.confirm,
-     "Tell cluster that named host is now safely down.", "HOST"},
+     "Declare HOST fenced without fencing it. Its resources then\n"
+     "                                    start elsewhere: if it still runs, data can be lost",
+     "HOST"},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry additional_options[] = {
     {"cleanup", 'c', 0, G_OPTION_ARG_NONE, &options.cleanup,
-     "Cleanup wherever appropriate. Requires --history.", NULL},
-    {"broadcast", 'b', 0, G_OPTION_ARG_NONE, &options.broadcast, "Broadcast wherever appropriate.", NULL},
+     "With --history: erase the entries instead of printing", NULL},
+    {"broadcast", 'b', 0, G_OPTION_ARG_NONE, &options.broadcast,
+     "With --history: first collect every node's entries", NULL},
     {"agent", 'a', 0, G_OPTION_ARG_STRING, &options.agent,
-     "The agent to use (for example, fence_xvm;\n"
-     "                                    with --register, --metadata, --validate).",
+     "Fence agent, such as fence_ipmilan, for --register,\n"
+     "                                    --metadata and --validate",
      "AGENT"},
     {"option", 'o', 0, G_OPTION_ARG_CALLBACK, (gpointer)take_option,
-     "Specify a device configuration parameter as NAME=VALUE\n"
-     "                                    (may be specified multiple times; with --register,\n"
-     "                                    --validate).",
+     "NAME=VALUE: a parameter for --register or --validate; give\n"
+     "                                    it once for each",
      "PARAM"},
     {"env-option", 'e', 0, G_OPTION_ARG_CALLBACK, (gpointer)take_env_option,
-     "Specify a device configuration parameter with the\n"
-     "                                    specified name, using the value of the\n"
-     "                                    environment variable of the same name prefixed with\n"
-     "                                    OCF_RESKEY_ (may be specified multiple times;\n"
-     "                                    with --register, --validate).",
+     "Like --option, but PARAM is only the name: the value comes\n"
+     "                                    from $OCF_RESKEY_PARAM, so ps does not show it",
      "PARAM"},
     {"tag", 'T', 0, G_OPTION_ARG_STRING, &options.tag,
-     "Identify fencing operations in logs with the specified\n"
-     "                                    tag; useful when multiple entities might invoke\n"
-     "                                    stonith_admin (used with most commands).",
+     "Client name that the log and the history show (default:\n"
+     "                                    stonith_admin)",
      "TAG"},
     {"device", 'v', 0, G_OPTION_ARG_STRING_ARRAY, &options.devices,
-     "Device ID (with --register-level, device to associate with\n"
-     "                                    a given host and level; may be specified multiple times)\n"
-     "                                    (with --validate, name to use to load CIB secrets).",
+     "With --register-level: a device of the level; give it once\n"
+     "                                    for each. With --validate: the device whose secrets to use",
      "DEVICE"},
     {"index", 'i', 0, G_OPTION_ARG_INT, &options.index,
-     "The stonith level (1-9) (with --register-level,\n"
-     "                                    --deregister-level).",
+     "Number of the level; 1 to 9 are tried in this order\n"
+     "                                    (default: 1)",
      "LEVEL"},
     {"timeout", 't', 0, G_OPTION_ARG_INT, &options.timeout_s,
-     "Operation timeout in seconds (default 120;\n"
-     "                                    used with most commands).",
-     "SECONDS"},
+     "Seconds that the command may take (default: 120)", "SECONDS"},
     {"delay", 'y', 0, G_OPTION_ARG_INT, &options.delay_s,
-     "Apply a fencing delay in seconds. Any static/random delays from\n"
-     "                                    pcmk_delay_base/max will be added, otherwise all\n"
-     "                                    disabled with the value -1\n"
-     "                                    (default 0; with --fence, --reboot, --unfence).",
+     "Seconds to wait before fencing, on top of the device's\n"
+     "                                    pcmk_delay_base and pcmk_delay_max (default: 0); -1 skips\n"
+     "                                    those too",
      "SECONDS"},
     {"as-node-id", 'n', 0, G_OPTION_ARG_NONE, &options.as_node_id,
-     "(Advanced) The supplied node is the corosync node ID\n"
-     "                                    (with --last).",
-     NULL},
+     "With --last: NODE is a number, as in corosync.conf", NULL},
     {"tolerance", 0, 0, G_OPTION_ARG_CALLBACK, (gpointer)take_tolerance,
-     "(Advanced) Do nothing if an equivalent --fence request\n"
-     "                                    succeeded less than this many seconds earlier\n"
-     "                                    (with --fence, --unfence, --reboot).",
+     "Report success at once if the same action on HOST succeeded\n"
+     "                                    within the last SECONDS (default: 0, never)",
      "SECONDS"},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static void add_options(GOptionContext *context)
 {
-    tool_add_group(context, "definition", "Device Definition Commands:", "Show device definition help",
+    tool_add_group(context, "definition", "Devices and levels:", "Help on adding and removing them",
                    definition_options);
-    tool_add_group(context, "queries", "Queries:", "Show query help", queries_options);
-    tool_add_group(context, "fence", "Fencing Commands:", "Show fence help", fencing_options);
-    tool_add_group(context, "additional", "Additional Options:", "Show additional options",
+    tool_add_group(context, "queries", "Queries:", "Help on the queries", queries_options);
+    tool_add_group(context, "fence", "Fencing Commands:", "Help on fencing a node", fencing_options);
+    tool_add_group(context, "additional", "Additional Options:", "Help on the other options",
                    additional_options);
 }
 
@@ -719,7 +697,7 @@ static const char notes[] =
 int main(int argc, char **argv)
 {
     GOptionContext *context = tool_context(&options.common, FORMATS, NULL,
-                                           NAME " - Access the Pacemaker fencing API", 'q');
+                                           NAME " - fence nodes; inspect devices and history", 'q');
     g_option_context_set_description(context, notes);
     options.params = rsc_params_new();
     add_options(context);

@@ -38,7 +38,7 @@ static const char usage[] =
     "\t-a\tAddresses of the node with the given id.\n"
     "\t-H\tShut corosync down on this node.\n"
     "\t\t--force shuts down even if a program objects.\n"
-    "\t-h\tPrint this help.\n";
+    "\t-h\tList these options.\n";
 
 /* ---- nodes ---- */
 

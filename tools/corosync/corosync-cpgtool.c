@@ -23,7 +23,7 @@ static const char usage[] =
     "\t-d\tCharacter between the fields.\n"
     "\t-e\tPrint unprintable characters of group names as they are.\n"
     "\t-n\tOnly the names of the groups.\n"
-    "\t-h\tPrint this help.\n";
+    "\t-h\tList these options.\n";
 
 static corosync_cfg_handle_t cfg;
 static bool raw_names;

@@ -36,7 +36,7 @@ static const char usage[] =
     "     -r / --random-file=<filename> -  Source of random numbers, instead of " RANDOM_FILE ".\n"
     "     -s / --size=<bytes> -  Length of the key, 128 to 4096 bytes; 256 if not given.\n"
     "     -l / --less-secure -  Accepted for compatibility, has no effect.\n"
-    "     -h / --help -  Print this help.\n";
+    "     -h / --help -  List these options.\n";
 
 static void __attribute__((noreturn)) fail(int status, const char *what, const char *file)
 {

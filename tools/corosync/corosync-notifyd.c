@@ -41,7 +41,7 @@ static const char usage[] =
     "          -c     : SNMP community, public if not given (implies -s)\n"
     "          -n     : no names from addresses\n"
     "          -d     : send D-Bus signals on all notifications\n"
-    "          -h     : print this help\n";
+    "          -h     : list these options\n";
 
 static struct {
     bool foreground;

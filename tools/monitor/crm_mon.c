@@ -115,60 +115,60 @@ static gboolean parse_fence_history(const gchar *name, const gchar *value, gpoin
 
 static const GOptionEntry display_options[] = {
     {"include", 'I', 0, G_OPTION_ARG_CALLBACK, parse_sections,
-     "A list of sections to include in the output", "SECTION(s)"},
+     "Add these sections, separated by commas, such as bans,fencing,tickets or all", "SECTION(s)"},
     {"exclude", 'U', 0, G_OPTION_ARG_CALLBACK, parse_sections,
-     "A list of sections to exclude from the output", "SECTION(s)"},
+     "Leave these sections out; --include and --exclude apply in the order given", "SECTION(s)"},
     {"node", 0, 0, G_OPTION_ARG_STRING, &view.only_node,
      "Show only this node, or the nodes with this tag", "NODE"},
     {"resource", 0, 0, G_OPTION_ARG_STRING, &view.only_rsc,
      "Show only this resource, or those with this tag", "RSC"},
     {"group-by-node", 'n', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
-     "Group resources by node", NULL},
+     "List each node with the resources that run on it", NULL},
     {"inactive", 'r', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
-     "Display inactive resources", NULL},
+     "Also list the resources that are stopped", NULL},
     {"failcounts", 'f', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
-     "Display resource fail counts", NULL},
+     "Add how often each resource has failed on each node", NULL},
     {"operations", 'o', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
-     "Display operation history", NULL},
+     "Add the operations recorded for each resource", NULL},
     {"timing-details", 't', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
-     "Display operation history with timing details", NULL},
+     "Like --operations, with when each ran and how long it took", NULL},
     {"tickets", 'c', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
-     "Display cluster tickets", NULL},
+     "Add the tickets and whether this site holds them", NULL},
     {"fence-history", 'm', G_OPTION_FLAG_OPTIONAL_ARG, G_OPTION_ARG_CALLBACK, parse_fence_history,
-     "Show fence history: 0=off, 1=failures and pending (default without option),\n"
-     "2=add successes (default without value for option), 3=show full history without reduction",
+     "Fencing to list: 0 none, 1 failed and pending (the default), 2 or 3 every attempt (as -m alone)",
      "LEVEL"},
     {"neg-locations", 'L', G_OPTION_FLAG_OPTIONAL_ARG, G_OPTION_ARG_CALLBACK, parse_bans,
-     "Display negative location constraints, optionally those whose id begins with PREFIX", "PREFIX"},
+     "Add the constraints that ban resources from nodes, or those whose ID begins with PREFIX", "PREFIX"},
     {"show-node-attributes", 'A', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
-     "Display node attributes", NULL},
-    {"hide-headers", 'D', 0, G_OPTION_ARG_NONE, &options.hide_headers, "Hide all headers", NULL},
+     "Add the attributes of each node", NULL},
+    {"hide-headers", 'D', 0, G_OPTION_ARG_NONE, &options.hide_headers, "Leave out the summary at the top",
+     NULL},
     {"show-detail", 'R', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
-     "Show more details (node ids, clone instances)", NULL},
-    {"brief", 'b', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle, "Brief output", NULL},
+     "Add node IDs and the numbers of clone instances", NULL},
+    {"brief", 'b', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
+     "Count resources by agent instead of listing each", NULL},
     {"pending", 'j', G_OPTION_FLAG_HIDDEN | G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
      "Display pending state", NULL},
     {"simple-status", 's', 0, G_OPTION_ARG_NONE, &options.simple,
-     "Display the cluster status once as a simple one-line output", NULL},
+     "Print one line for a monitoring system such as Nagios, and end", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry mode_options[] = {
     {"interval", 'i', 0, G_OPTION_ARG_STRING, &options.interval,
-     "Update frequency (default is 5 seconds)", "TIMESPEC"},
+     "Time between refreshes, and between attempts to reconnect (default: 5s)", "TIMESPEC"},
     {"one-shot", '1', 0, G_OPTION_ARG_NONE, &options.one_shot,
-     "Display the cluster status once and exit", NULL},
+     "Print the state and end, instead of following it", NULL},
     {"daemonize", 'd', 0, G_OPTION_ARG_NONE, &options.daemonize,
-     "Run in the background as a daemon.\n"
-     "Requires at least one of --output-to and --external-agent.", NULL},
+     "Detach, and keep --output-to current or feed --external-agent; needs one of them", NULL},
     {"pid-file", 'p', 0, G_OPTION_ARG_FILENAME, &options.pid_file,
-     "(Advanced) Daemon pid file location", "FILE"},
+     "With --daemonize: file for the process ID (default: /tmp/ClusterMon.pid)", "FILE"},
     {"external-agent", 'E', 0, G_OPTION_ARG_FILENAME, &options.agent,
-     "A program to run when resource operations take place", "FILE"},
+     "Run FILE for each result of an operation, with the facts in CRM_notify_* variables", "FILE"},
     {"external-recipient", 'e', 0, G_OPTION_ARG_STRING, &options.recipient,
-     "A recipient for your program (told to it as CRM_notify_recipient)", "RCPT"},
+     "What --external-agent gets as CRM_notify_recipient", "RCPT"},
     {"watch-fencing", 'W', 0, G_OPTION_ARG_NONE, &options.watch_fencing,
-     "Listen for fencing events too. For use with --external-agent.", NULL},
+     "Run --external-agent for each fencing as well", NULL},
     {"xml-file", 'x', G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_FILENAME, &options.xml_file,
      "Show the state in this file", "FILE"},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
@@ -732,12 +732,12 @@ int main(int argc, char **argv)
     if (g_str_has_suffix(argv[0], "crm_mon.cgi")) {
         options.web_cgi = TRUE;
     }
-    context = tool_context(&options.args, FORMATS, NULL, "Provides a summary of cluster's current state.\n\n"
-                           "Outputs varying levels of detail in a number of different formats.", 'Q');
+    context = tool_context(&options.args, FORMATS, NULL,
+                           "Show the state of nodes and resources, once or as it changes", 'Q');
     g_option_context_set_description(context, notes);
-    tool_add_group(context, "display", "Display Options:", "Show display options", display_options);
-    tool_add_group(context, "additional", "Additional Options:", "Show additional options", mode_options);
-    tool_add_group(context, "deprecated", "Deprecated Options:", "Show deprecated options",
+    tool_add_group(context, "display", "Display Options:", "Help on choosing what is shown", display_options);
+    tool_add_group(context, "additional", "Additional Options:", "Help on the other options", mode_options);
+    tool_add_group(context, "deprecated", "Deprecated Options:", "Help on outdated options",
                    deprecated_options);
     status = tool_parse(context, &options.args, argc, argv, LETTERS, NULL);
     if (status != CRM_EX_OK) {

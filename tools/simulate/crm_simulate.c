@@ -45,19 +45,23 @@ static gboolean add_what_if(const gchar *option, const gchar *value, gpointer da
 
 static const GOptionEntry operations[] = {
     {"run", 'R', 0, G_OPTION_ARG_NONE, &opt.run,
-     "Process the supplied input and show what actions the cluster will take in response", NULL},
+     "Run the scheduler on the CIB and print the actions it plans", NULL},
     {"simulate", 'S', 0, G_OPTION_ARG_NONE, &opt.simulate,
-     "Like --run, but also simulate taking those actions and show the resulting new status", NULL},
+     "Also play the planned actions through, and print the state after them", NULL},
     {"in-place", 'X', 0, G_OPTION_ARG_NONE, &opt.in_place,
-     "Like --simulate, but also store the results back to the input file", NULL},
-    {"show-attrs", 'A', 0, G_OPTION_ARG_NONE, &opt.attributes, "Show node attributes", NULL},
-    {"show-failcounts", 'c', 0, G_OPTION_ARG_NONE, &opt.failcounts, "Show resource fail counts", NULL},
-    {"show-scores", 's', 0, G_OPTION_ARG_NONE, &opt.scores, "Show allocation scores", NULL},
-    {"show-utilization", 'U', 0, G_OPTION_ARG_NONE, &opt.utilization, "Show utilization information", NULL},
-    {"profile", 'P', 0, G_OPTION_ARG_FILENAME, &opt.profile,
-     "Process all the XML files in the named directory to create profiling data", "DIR"},
+     "Simulate, and overwrite the file of --xml-file with the outcome", NULL},
+    {"show-attrs", 'A', 0, G_OPTION_ARG_NONE, &opt.attributes, "Add the attributes of each node to the state",
+     NULL},
+    {"show-failcounts", 'c', 0, G_OPTION_ARG_NONE, &opt.failcounts,
+     "Add how often each resource has failed to the state", NULL},
+    {"show-scores", 's', 0, G_OPTION_ARG_NONE, &opt.scores, "Print the score of each resource on each node",
+     NULL},
+    {"show-utilization", 'U', 0, G_OPTION_ARG_NONE, &opt.utilization,
+     "Print each node's capacity and what resources take of it", NULL},
+    {"profile", 'P', 0, G_OPTION_ARG_FILENAME, &opt.profile, "Time the scheduler on each *.xml file of DIR",
+     "DIR"},
     {"repeat", 'N', 0, G_OPTION_ARG_INT, &opt.repeat,
-     "With --profile, repeat each test N times and print timings", "N"},
+     "With --profile: schedule each file N times (default: 1)", "N"},
     {"explain", 0, 0, G_OPTION_ARG_STRING, &opt.explain,
      "Show where the scores and actions of the resource come from", "RSC"},
     {"what-if", 0, G_OPTION_FLAG_OPTIONAL_ARG, G_OPTION_ARG_CALLBACK, (gpointer)add_what_if,
@@ -70,46 +74,52 @@ static const GOptionEntry operations[] = {
 };
 
 static const GOptionEntry synthetic[] = {
-    {"node-up", 'u', 0, G_OPTION_ARG_STRING_ARRAY, &opt.up, "Simulate bringing a node online", "NODE"},
-    {"node-down", 'd', 0, G_OPTION_ARG_STRING_ARRAY, &opt.down, "Simulate taking a node offline", "NODE"},
-    {"node-fail", 'f', 0, G_OPTION_ARG_STRING_ARRAY, &opt.fail, "Simulate a node failing", "NODE"},
+    {"node-up", 'u', 0, G_OPTION_ARG_STRING_ARRAY, &opt.up, "Suppose that NODE has joined", "NODE"},
+    {"node-down", 'd', 0, G_OPTION_ARG_STRING_ARRAY, &opt.down,
+     "Suppose that NODE has left after a clean shutdown", "NODE"},
+    {"node-fail", 'f', 0, G_OPTION_ARG_STRING_ARRAY, &opt.fail, "Suppose that NODE was lost without warning",
+     "NODE"},
     {"op-inject", 'i', 0, G_OPTION_ARG_STRING_ARRAY, &opt.inject,
-     "Generate a failure for the cluster to react to in the simulation (RSC_TASK_MS@NODE=RC)", "OPSPEC"},
+     "Suppose that an operation has ended with the exit status RC; OPSPEC is RSC_TASK_MS@NODE=RC", "OPSPEC"},
     {"op-fail", 'F', 0, G_OPTION_ARG_STRING_ARRAY, &opt.op_fail,
-     "If the specified task occurs during the simulation, have it fail (RSC_TASK_MS@NODE=RC)", "OPSPEC"},
-    {"set-datetime", 't', 0, G_OPTION_ARG_STRING, &opt.date, "Set date/time (ISO 8601 format)", "DATETIME"},
+     "Let a planned action end with RC when it is played through; OPSPEC as for --op-inject", "OPSPEC"},
+    {"set-datetime", 't', 0, G_OPTION_ARG_STRING, &opt.date,
+     "Suppose that it is this ISO 8601 date and time, for rules and expiry", "DATETIME"},
     {"quorum", 'q', 0, G_OPTION_ARG_STRING, &opt.quorum,
-     "Set to '1' (or 'true') to indicate cluster has quorum", "QUORUM"},
+     "Suppose that the partition is quorate (true) or is not (false)", "QUORUM"},
     {"watchdog", 'w', 0, G_OPTION_ARG_STRING, &opt.watchdog,
-     "Set to '1' (or 'true') to indicate cluster has an active watchdog device", "DEVICE"},
-    {"ticket-grant", 'g', 0, G_OPTION_ARG_STRING_ARRAY, &opt.grant, "Simulate granting a ticket", "TICKET"},
-    {"ticket-revoke", 'r', 0, G_OPTION_ARG_STRING_ARRAY, &opt.revoke, "Simulate revoking a ticket", "TICKET"},
-    {"ticket-standby", 'b', 0, G_OPTION_ARG_STRING_ARRAY, &opt.standby,
-     "Simulate making a ticket standby", "TICKET"},
+     "Suppose that nodes can fence themselves by watchdog (true) or cannot (false)", "DEVICE"},
+    {"ticket-grant", 'g', 0, G_OPTION_ARG_STRING_ARRAY, &opt.grant, "Suppose that this site holds TICKET",
+     "TICKET"},
+    {"ticket-revoke", 'r', 0, G_OPTION_ARG_STRING_ARRAY, &opt.revoke,
+     "Suppose that this site has lost TICKET", "TICKET"},
+    {"ticket-standby", 'b', 0, G_OPTION_ARG_STRING_ARRAY, &opt.standby, "Suppose that TICKET is in standby",
+     "TICKET"},
     {"ticket-activate", 'e', 0, G_OPTION_ARG_STRING_ARRAY, &opt.activate,
-     "Simulate activating a ticket", "TICKET"},
+     "Suppose that TICKET is out of standby", "TICKET"},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry artifacts[] = {
     {"save-input", 'I', 0, G_OPTION_ARG_FILENAME, &opt.save_input,
-     "Save the input configuration to the named file", "FILE"},
+     "Write the CIB that the scheduler gets to FILE", "FILE"},
     {"save-output", 'O', 0, G_OPTION_ARG_FILENAME, &opt.save_output,
-     "Save the output configuration to the named file", "FILE"},
-    {"save-graph", 'G', 0, G_OPTION_ARG_FILENAME, &opt.graph,
-     "Save the transition graph (XML format) to the named file", "FILE"},
+     "Write the CIB as the simulation leaves it to FILE", "FILE"},
+    {"save-graph", 'G', 0, G_OPTION_ARG_FILENAME, &opt.graph, "Write the planned transition to FILE as XML",
+     "FILE"},
     {"save-dotfile", 'D', 0, G_OPTION_ARG_FILENAME, &opt.dot,
-     "Save the transition graph (DOT format) to the named file", "FILE"},
+     "Write the planned transition to FILE for Graphviz", "FILE"},
     {"all-actions", 'a', 0, G_OPTION_ARG_NONE, &opt.all_actions,
-     "Display all possible actions in DOT graph (even if not part of transition)", NULL},
+     "With --save-dotfile: also draw the actions that need not run", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
 static const GOptionEntry sources[] = {
     {"live-check", 'L', 0, G_OPTION_ARG_NONE, &opt.live,
-     "Connect to CIB manager and use the current CIB contents as input", NULL},
-    {"xml-file", 'x', 0, G_OPTION_ARG_FILENAME, &opt.file, "Retrieve XML from the named file", "FILE"},
-    {"xml-pipe", 'p', 0, G_OPTION_ARG_NONE, &opt.pipe, "Retrieve XML from stdin", NULL},
+     "Take the CIB from the cluster, which is not changed", NULL},
+    {"xml-file", 'x', 0, G_OPTION_ARG_FILENAME, &opt.file,
+     "Read the CIB from FILE, such as a saved scheduler input", "FILE"},
+    {"xml-pipe", 'p', 0, G_OPTION_ARG_NONE, &opt.pipe, "Read the CIB from standard input", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
@@ -640,16 +650,16 @@ static const char notes[] =
 int main(int argc, char **argv)
 {
     GOptionContext *context = tool_context(&opt.args, FORMATS, NULL,
-        "crm_simulate - simulate a Pacemaker cluster's response to events", 'Q');
+        "crm_simulate - show what the cluster would do, without doing it", 'Q');
     crm_exit_t status;
     output_t *out;
 
     g_option_context_set_description(context, notes);
-    tool_add_group(context, "operations", "Operations:", "Show operations options", operations);
-    tool_add_group(context, "synthetic", "Synthetic Cluster Events:", "Show synthetic cluster event options",
+    tool_add_group(context, "operations", "Operations:", "Help on what to calculate and print", operations);
+    tool_add_group(context, "synthetic", "Supposed events:", "Help on supposing failures and changes",
                    synthetic);
-    tool_add_group(context, "artifact", "Artifact Options:", "Show artifact options", artifacts);
-    tool_add_group(context, "source", "Data Source:", "Show data source options", sources);
+    tool_add_group(context, "artifact", "Artifact Options:", "Help on saving CIBs and graphs", artifacts);
+    tool_add_group(context, "source", "Data Source:", "Help on where the CIB comes from", sources);
     status = tool_parse(context, &opt.args, argc, argv, VALUE_LETTERS, NULL);
     g_option_context_free(context);
     if (status != CRM_EX_OK) {
