@@ -44,6 +44,8 @@ VOLATILE = re.compile(r' (cib-last-written|update-origin|update-client|update-us
 NOISE = re.compile(r'\(?\w+(@\w+\.c:\d+)?\)? ?\t| *$|generic plugin load failed')
 
 HELP = re.compile(r'Usage:|\S+ - \w|crm_shadow: |\s*-\S.*--help|corosync-\S+ \[')
+# corosync's usage: the letters are compared, the prose behind them is each stack's own
+OPTION_PROSE = re.compile(r'^(\s+-\w +: ).*')
 
 
 # ---- the commands ----
@@ -244,6 +246,7 @@ def make_cib(oracle, folder):
 def texts(result):
     """What was printed and the errors, without noise. A tool's help, in its own words, is one line here."""
     found = [result[1], [line for line in result[2] if not NOISE.match(line)]]
+    found = [[OPTION_PROSE.sub(r'\1', line) for line in lines] for lines in found]
     for lines in found:
         helps = [number for number, line in enumerate(lines) if HELP.match(line)]
         if helps:

@@ -57,11 +57,11 @@ static void add_options(GOptionContext *context)
          "Print the node ID of this node", NULL},
         {"list", 'l', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
          "Print ID, name and state of each node, lost ones\n"
-         "                                   included",
+         "                           included",
          NULL},
         {"name", 'n', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
          "Print this node's name, which can differ from its host\n"
-         "                                   name",
+         "                           name",
          NULL},
         {"partition", 'p', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
          "Print the names of the nodes in this node's partition", NULL},
@@ -71,7 +71,7 @@ static void add_options(GOptionContext *context)
          "Print the name that belongs to the node ID", "ID"},
         {"remove", 'R', 0, G_OPTION_ARG_CALLBACK, take_command,
          "Make the CIB and the daemons forget a node; stop it and\n"
-         "                                   take it out of corosync.conf first. Needs --force",
+         "                           take it out of corosync.conf first. Needs --force",
          "NAME"},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };

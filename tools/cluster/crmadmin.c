@@ -63,17 +63,17 @@ static void add_options(GOptionContext *context)
     const GOptionEntry commands[] = {
         {"status", 'S', 0, G_OPTION_ARG_CALLBACK, take_command,
          "Print the state of the controller on NODE, such as S_IDLE\n"
-         "                                (the DC, at rest) or S_NOT_DC",
+         "                             (the DC, at rest) or S_NOT_DC",
          "NODE"},
         {"pacemakerd", 'P', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
          "Print whether this node's pacemakerd is starting, running\n"
-         "                                or shutting down",
+         "                             or shutting down",
          NULL},
         {"dc_lookup", 'D', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
          "Print which node is the Designated Controller (DC)", NULL},
         {"nodes", 'N', G_OPTION_FLAG_OPTIONAL_ARG, G_OPTION_ARG_CALLBACK, take_command,
          "List the nodes of the CIB. TYPE is all (the default), or\n"
-         "                                any of cluster, guest and remote with commas between",
+         "                             any of cluster, guest and remote with commas between",
          "TYPE"},
         {"health", 'H', G_OPTION_FLAG_NO_ARG | G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_CALLBACK, take_command,
          NULL, NULL},
@@ -82,13 +82,13 @@ static void add_options(GOptionContext *context)
     const GOptionEntry additional[] = {
         {"timeout", 't', 0, G_OPTION_ARG_STRING, &options.timeout,
          "Give up when no answer comes in this time (seconds, or with\n"
-         "                                a unit; default: 30s)",
+         "                             a unit; default: 30s)",
          "TIMESPEC"},
         {"bash-export", 'B', 0, G_OPTION_ARG_NONE, &options.bash_export,
          "With --nodes: print a line 'export NAME=ID' for each", NULL},
         {"ipc-name", 'i', 0, G_OPTION_ARG_STRING, &options.ipc_name,
          "With --pacemakerd: connect under this client name (default:\n"
-         "                                crmadmin)",
+         "                             crmadmin)",
          "NAME"},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
