@@ -149,7 +149,7 @@ def upstream_descriptions(root, answers):
 def quorate_descriptions(answers):
     found = program_descriptions(*answers)
     # the other man pages are made from help and metadata
-    found['man pages'] = files(from_man, source, 'doc/man/*.[578] doc/man/*.more')
+    found['man pages'] = files(from_man, source, 'doc/man/*.[578] doc/man/*.[578].in doc/man/*.more')
     found['MIBs'] = files(from_mib, source, 'doc/mibs/*')
     found['comments of configuration files'] = files(
         from_comments, source, 'corosync/engine/dist/* agents/alerts/* lrmd/*.service.in '
