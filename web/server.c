@@ -23,6 +23,7 @@
 
 #include "identity/identity.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/tls_policy.h"
 
 #define COOKIE "__Host-quorate"
 #define MAX_CONNECTIONS 1000u
@@ -696,7 +697,7 @@ bool server_start(const struct web_options *options, int keeper_socket)
         MHD_OPTION_LISTEN_SOCKET, fd,
         MHD_OPTION_HTTPS_MEM_CERT, options->certificate,
         MHD_OPTION_HTTPS_MEM_KEY, options->key,
-        MHD_OPTION_HTTPS_PRIORITIES, "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2",
+        MHD_OPTION_HTTPS_PRIORITIES, tls_web_priorities(),
         MHD_OPTION_CONNECTION_LIMIT, MAX_CONNECTIONS,
         MHD_OPTION_PER_IP_CONNECTION_LIMIT, MAX_CONNECTIONS_OF_ONE,
         MHD_OPTION_CONNECTION_TIMEOUT, IDLE_SECONDS,

@@ -8,7 +8,7 @@ web_quorate_web_SOURCES = web/certificate.c web/commands.c web/keeper.c web/main
 web_quorate_web_CPPFLAGS = $(AM_CPPFLAGS) -DWEB_LIBEXEC_DIR='"$(webexecdir)"' -DWEB_PAGE_DIR='"$(webpagedir)"'
 web_quorate_web_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS) $(GNUTLS_CFLAGS) $(MICROHTTPD_CFLAGS) $(SYSTEMD_CFLAGS)
 web_quorate_web_LDADD = pacemaker/common/libaccounts.la pacemaker/common/libpcmkcommon.la $(MICROHTTPD_LIBS) \
-	$(GNUTLS_LIBS) $(SYSTEMD_LIBS) $(GLIB_LIBS)
+	pacemaker/common/libtlspolicy.la $(GNUTLS_LIBS) $(SYSTEMD_LIBS) $(GLIB_LIBS)
 
 webexec_PROGRAMS = web/quorate-web-feed
 web_quorate_web_feed_SOURCES = web/feed.c web/feed.h web/feed_ring.c tools/monitor/crm_mon.h tools/monitor/crm_mon_print.c \

@@ -22,7 +22,7 @@ corosync_net_libnet_la_SOURCES = \
 	corosync/net/net.h corosync/net/net.c corosync/net/transport.h \
 	corosync/net/knet.h corosync/net/knet.c corosync/net/knet_links.c corosync/net/knet_silence.c \
 	corosync/net/knet_stats.c \
-	corosync/net/nozzle.h corosync/net/nozzle.c \
+	corosync/net/nozzle.h corosync/net/nozzle.c corosync/net/nozzle_library.h corosync/net/nozzle_library.c \
 	corosync/net/udp.c corosync/net/spare_pages.c
 corosync_net_libnet_la_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS) $(KNET_CFLAGS) $(NOZZLE_CFLAGS)
 
@@ -49,7 +49,7 @@ corosync_engine_corosync_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS) $(KNET_CFLAGS) $(SYS
 corosync_engine_corosync_LDADD = identity/libidentity.la \
 	corosync/services/libservices.la corosync/client/libcorosync_common.la \
 	corosync/net/libnet.la corosync/engine/libengineconf.la corosync/engine/libsynccore.la \
-	corosync/totem/libtotemcore.la $(QB_LIBS) $(KNET_LIBS) $(NOZZLE_LIBS) $(SYSTEMD_LIBS)
+	corosync/totem/libtotemcore.la $(QB_LIBS) $(KNET_LIBS) $(LTDL_LIBS) $(SYSTEMD_LIBS)
 
 # unit, example configuration, defaults, log rotation; directories of state and configuration
 nodist_systemdsystemunit_DATA += corosync/engine/dist/corosync.service
@@ -64,6 +64,8 @@ install-corosync-folders:
 	$(MKDIR_P) $(DESTDIR)$(sysconfdir)/corosync/uidgid.d $(DESTDIR)$(localstatedir)/lib/corosync \
 		$(DESTDIR)$(localstatedir)/log/corosync
 .PHONY: install-corosync-folders
+
+TESTS += tests/interop/test_loaded_libraries.sh
 
 if HAVE_CMOCKA
 check_PROGRAMS += tests/unit/test_icmap tests/unit/test_corosync_conf tests/unit/test_reload tests/unit/test_ring_id \

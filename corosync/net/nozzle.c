@@ -36,6 +36,8 @@ int nozzle_destination(const unsigned char *frame, ssize_t len, knet_node_id_t *
 
 #ifdef HAVE_LIBNOZZLE
 
+#include "corosync/net/nozzle_library.h"
+
 static void problem(struct net_knet *knet, const char *what, const char *device, const char *reason)
 {
     net_log(&knet->net, false, LOG_ERR, "%s nozzle device %s: %s", what, device, reason);
@@ -114,7 +116,7 @@ static void run_scripts(struct net_knet *knet, uint8_t action, const char *name)
 {
     char *output = NULL;
 
-    if (nozzle_run_updown(knet->nozzle, action, &output) != 0 && output != NULL) {
+    if (libnozzle.run_updown(knet->nozzle, action, &output) != 0 && output != NULL) {
         net_log(&knet->net, false, LOG_INFO, "exec nozzle %s script failed: %s", name, output);
     }
     free(output);
@@ -128,14 +130,14 @@ static void remove_device(struct net_knet *knet)
         return;
     }
     run_scripts(knet, NOZZLE_DOWN, "down");
-    if (nozzle_set_down(knet->nozzle) != 0) {
+    if (libnozzle.set_down(knet->nozzle) != 0) {
         problem(knet, "Can't set down", name, strerror(errno));
     }
     run_scripts(knet, NOZZLE_POSTDOWN, "post-down");
-    if (knet_handle_remove_datafd(knet->handle, nozzle_get_fd(knet->nozzle)) != 0) {
+    if (knet_handle_remove_datafd(knet->handle, libnozzle.get_fd(knet->nozzle)) != 0) {
         problem(knet, "Can't take off the links", name, strerror(errno));
     }
-    if (nozzle_close(knet->nozzle) != 0) {
+    if (libnozzle.close(knet->nozzle) != 0) {
         problem(knet, "Can't close", name, strerror(errno));
     }
     knet->nozzle = NULL;
@@ -145,8 +147,8 @@ static void remove_device(struct net_knet *knet)
 void nozzle_drop(struct net_knet *knet)
 {
     if (knet->nozzle != NULL) {
-        (void)knet_handle_remove_datafd(knet->handle, nozzle_get_fd(knet->nozzle));
-        (void)nozzle_close(knet->nozzle);
+        (void)knet_handle_remove_datafd(knet->handle, libnozzle.get_fd(knet->nozzle));
+        (void)libnozzle.close(knet->nozzle);
         knet->nozzle = NULL;
     }
 }
@@ -156,18 +158,18 @@ static int set_up_device(struct net_knet *knet, const struct net_nozzle *conf, c
                          const char *address)
 {
     int8_t channel = NOZZLE_CHANNEL;
-    int fd = nozzle_get_fd(knet->nozzle);
+    int fd = libnozzle.get_fd(knet->nozzle);
 
-    if (nozzle_set_mac(knet->nozzle, mac) != 0) {
+    if (libnozzle.set_mac(knet->nozzle, mac) != 0) {
         problem(knet, "Unable to set the MAC address of", conf->name, strerror(errno));
         return -1;
     }
-    if (nozzle_add_ip(knet->nozzle, address, conf->ipprefix) != 0) {
+    if (libnozzle.add_ip(knet->nozzle, address, conf->ipprefix) != 0) {
         problem(knet, "Unable to set the IP address of", conf->name, strerror(errno));
         return -1;
     }
     run_scripts(knet, NOZZLE_PREUP, "pre-up");
-    if (nozzle_set_up(knet->nozzle) != 0) {
+    if (libnozzle.set_up(knet->nozzle) != 0) {
         problem(knet, "Unable to set up", conf->name, strerror(errno));
         return -1;
     }
@@ -184,7 +186,12 @@ static void create_device(struct net_knet *knet, const struct net_nozzle *conf, 
 {
     char name[NET_WORD_MAX] = "";
     char address[NET_WORD_MAX];
+    const char *missing = nozzle_library_load();
 
+    if (missing != NULL) {
+        problem(knet, "Unable to open", conf->name, missing);
+        return;
+    }
     net_log(&knet->net, false, LOG_INFO, "nozzle script dir is %s", conf->scripts);
     if (local_address(knet, conf, address) != 0) {
         return;
@@ -194,7 +201,7 @@ static void create_device(struct net_knet *knet, const struct net_nozzle *conf, 
         return;
     }
     snprintf(name, sizeof(name), "%s", conf->name);
-    knet->nozzle = nozzle_open(name, IFNAMSIZ, conf->scripts);
+    knet->nozzle = libnozzle.open(name, IFNAMSIZ, conf->scripts);
     if (knet->nozzle == NULL) {
         problem(knet, "Unable to open", conf->name, strerror(errno));
     } else if (set_up_device(knet, conf, mac, address) != 0) {

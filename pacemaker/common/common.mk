@@ -44,11 +44,25 @@ pacemaker_common_libpcmkcommon_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFL
 pacemaker_common_libpcmkcommon_la_LIBADD = identity/libidentity.la \
 	pacemaker/common/libpcmkpure.la pacemaker/common/libwritten.la $(BZ2_LIBS) $(GLIB_LIBS) $(QB_LIBS) $(UUID_LIBS)
 
+# The system's crypto policy
+noinst_LTLIBRARIES += pacemaker/common/libtlspolicy.la
+pacemaker_common_libtlspolicy_la_SOURCES = pacemaker/common/tls_policy.c pacemaker/common/tls_policy.h
+pacemaker_common_libtlspolicy_la_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS)
+pacemaker_common_libtlspolicy_la_LIBADD = $(GNUTLS_LIBS)
+if HAVE_CMOCKA
+check_PROGRAMS += tests/unit/test_tls_policy
+TESTS += tests/unit/test_tls_policy
+tests_unit_test_tls_policy_SOURCES = tests/unit/test_tls_policy.c
+tests_unit_test_tls_policy_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_tls_policy_LDADD = pacemaker/common/libremotestream.la $(CMOCKA_LIBS)
+endif
+
 # Messages over TCP and TLS
 noinst_LTLIBRARIES += pacemaker/common/libremotestream.la
 pacemaker_common_libremotestream_la_SOURCES = pacemaker/common/remote_stream.c pacemaker/common/remote_stream.h
 pacemaker_common_libremotestream_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
-pacemaker_common_libremotestream_la_LIBADD = pacemaker/common/libpcmkcommon.la $(GNUTLS_LIBS) $(BZ2_LIBS)
+pacemaker_common_libremotestream_la_LIBADD = pacemaker/common/libtlspolicy.la \
+	pacemaker/common/libpcmkcommon.la $(GNUTLS_LIBS) $(BZ2_LIBS)
 
 # Users and their passwords
 noinst_LTLIBRARIES += pacemaker/common/libaccounts.la

@@ -12,6 +12,7 @@
 
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/tls_policy.h"
 #include "pacemaker/common/xml.h"
 
 #define FRAME_MARK 0xBADADBBDu
@@ -73,7 +74,10 @@ char *remote_stream_priorities(const char *credentials)
 {
     const char *base = env_option("tls_priorities");
 
-    return g_strdup_printf("%s:%s", base != NULL && base[0] != '\0' ? base : "NORMAL", credentials);
+    if (base == NULL || base[0] == '\0') {
+        base = tls_system_priorities();
+    }
+    return g_strdup_printf("%s:%s", base, credentials);
 }
 
 /* ---- sending ---- */
