@@ -120,6 +120,7 @@ whole_folders = .ci debian doc packaging tests/conformance tests/lab
 EXTRA_DIST += .gitattributes .gitignore CONTRIBUTING.md autogen.sh demo package \
 	$(filter-out $(CLEANFILES) %.pyc %.log %.trs,$(shell cd $(srcdir) && find $(whole_folders) -type f)) \
 	$(wildcard $(addprefix $(srcdir)/,*/README* */*/README* tests/*.py tests/*.sh tests/*/*.py tests/*/*.sh))
+AM_DISTCHECK_CONFIGURE_FLAGS = --with-systemdsystemunitdir='$${prefix}/lib/systemd/system'
 # In EXTRA_DIST, make would take the script for the target of that name and run the tests.
 dist-hook: dist-check-script
 dist-check-script:

@@ -17,6 +17,7 @@
 #include "pacemaker/common/input.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/xml_error.h"
 
 #define DEPRECATED "pacemaker-next"
 /* The newest that nodes of all generations know: newer ones are checked and kept, not upgraded to. */
@@ -152,7 +153,6 @@ void schema_cleanup(void)
     g_clear_pointer(&schemas, g_ptr_array_unref);
     g_clear_pointer(&quick, rng_free);
     g_clear_pointer(&directory, g_free);
-    xmlRelaxNGCleanupTypes();
 }
 
 static struct schema *schema_at(int index)
@@ -243,7 +243,7 @@ void schema_name_file(xmlNode *cib, const char *path)
     }
 }
 
-static void validator_error(void *data, xmlError *error)
+static void validator_error(void *data, xml_error_t *error)
 {
     const struct reporter *reporter = data;
     char *place, *text;

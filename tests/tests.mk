@@ -6,6 +6,7 @@ dist_check_SCRIPTS += tests/check-pure.sh tests/check-style.sh tests/check-memor
 TESTS += tests/unit/test_run_tests.py
 EXTRA_DIST += tests/run_tests.py tests/unit/test_run_tests.py .ci/expected-skips .eslintrc.json
 EXTRA_DIST += tests/check-pure.forbidden tests/check-lint.exempt .clang-format .clang-tidy
+LONG_TESTS += tests/check-libxml2.sh tests/distcheck.sh
 TESTS += tests/check-dist.sh tests/unit/test_configure.sh
 # the longest first, since two run at a time
 LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_with_debian.py tests/lab/test_remote.py \

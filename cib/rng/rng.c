@@ -163,24 +163,30 @@ static bool take_element(const struct walk *w, const xmlNode *node, uint32_t *st
 
 /* ---- documents ---- */
 
+struct id_search {
+    const xmlDoc *doc;
+    bool foreign;
+};
+
 static void see_foreign_id(void *payload, void *data, const xmlChar *name)
 {
-    const xmlID *id = payload;
-    bool *foreign = data;
+    struct id_search *search = data;
+    /* for an identifier whose attribute is gone, this returns the document */
+    const xmlAttr *attr = xmlGetID((xmlDoc *)search->doc, name);
 
-    (void)name;
-    *foreign = *foreign || id->attr == NULL || id->attr->ns != NULL;
+    (void)payload;
+    search->foreign = search->foreign || attr == NULL || attr->type != XML_ATTRIBUTE_NODE || attr->ns != NULL;
 }
 
 /* Nothing that makes identifiers of its own: a document type, xml:id. */
 static bool is_plain(const xmlDoc *doc)
 {
-    bool foreign = false;
+    struct id_search search = {doc, false};
 
     if (doc->ids != NULL) {
-        xmlHashScan(doc->ids, see_foreign_id, &foreign);
+        xmlHashScan(doc->ids, see_foreign_id, &search);
     }
-    return !foreign && doc->intSubset == NULL && doc->extSubset == NULL;
+    return !search.foreign && doc->intSubset == NULL && doc->extSubset == NULL;
 }
 
 static bool references_exist(const struct walk *w)

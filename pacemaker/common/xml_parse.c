@@ -10,6 +10,7 @@
 #include <libxml/xpath.h>
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml_error.h"
 #include "pacemaker/common/xml_plain.h"
 
 /* Steps one XPath evaluation may take; far beyond any sensible query. */
@@ -74,15 +75,15 @@ static xmlNode *parse_any(const char *text, size_t length, int options, char **e
                                     options | XML_PARSE_COMPACT | XML_PARSE_NOBLANKS | XML_PARSE_NONET |
                                         XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
     const char *problem = doc != NULL ? objection(doc) : "not well-formed";
-    int line = ctxt->lastError.line;
+    const xmlError *last = xmlCtxtGetLastError(ctxt);
 
-    if (problem != NULL && ctxt->lastError.message != NULL) {
-        report(error, line, ctxt->lastError.message);
+    if (problem != NULL && last != NULL && last->message != NULL) {
+        report(error, last->line, last->message);
     } else if (problem != NULL) {
         report(error, 0, problem);
-    } else if (ctxt->lastError.code != XML_ERR_OK && ctxt->lastError.level >= XML_ERR_ERROR) {
-        log_debug("XML text was repaired at line %d: %s", line,
-                  ctxt->lastError.message != NULL ? ctxt->lastError.message : "unknown");
+    } else if (last != NULL && last->level >= XML_ERR_ERROR) {
+        log_debug("XML text was repaired at line %d: %s", last->line,
+                  last->message != NULL ? last->message : "unknown");
     }
     xmlFreeParserCtxt(ctxt);
     if (problem != NULL) {
@@ -188,7 +189,7 @@ struct xpath_result {
     xmlXPathObject *object;
 };
 
-static void ignore_error(void *data, const xmlError *error)
+static void ignore_error(void *data, xml_error_t *error)
 {
     (void)data;
     (void)error;
@@ -207,7 +208,7 @@ xpath_result_t *xpath_eval(xmlNode *node, const char *path, char **error)
     }
     context->node = node;
     context->opLimit = XPATH_MAX_STEPS;
-    context->error = (xmlStructuredErrorFunc)ignore_error;
+    context->error = ignore_error;
     result->context = context;
     result->object = xmlXPathEvalExpression((const xmlChar *)path, context);
     if (result->object == NULL) {

@@ -4,6 +4,7 @@
 #include "config.h"
 #include "pacemaker/common/xml_plain.h"
 
+#include <glib.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -180,7 +181,7 @@ static bool decode_reference(struct reader *r, unsigned char **out)
     if (c == 0) {
         return false;
     }
-    *out += xmlCopyCharMultiByte(*out, (int)c);
+    *out += g_unichar_to_utf8(c, (char *)*out);
     r->at = semicolon + 1;
     return true;
 }

@@ -17,6 +17,7 @@
 
 #include "cib/rng/rng.h"
 #include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml_error.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -46,7 +47,7 @@ static char *given(void *arg, const char *file)
     return strdup(arg);
 }
 
-static void say_nothing(void *arg, xmlError *error)
+static void say_nothing(void *arg, xml_error_t *error)
 {
     (void)arg;
     (void)error;

@@ -15,6 +15,7 @@
 #include "cib/rng/rng.h"
 #include "pacemaker/common/input.h"
 #include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml_error.h"
 
 #define MUTANTS 6000
 #define SMALL 40000u /* bytes of text of a document that is worth changing */
@@ -53,7 +54,7 @@ static char *read_schema(void *arg, const char *file)
     return input_read_file(path);
 }
 
-static void say_nothing(void *arg, xmlError *error)
+static void say_nothing(void *arg, xml_error_t *error)
 {
     (void)arg;
     (void)error;
@@ -668,7 +669,6 @@ static int clean_up(void **state)
     for (size_t i = 0; i < N_SCHEMAS; i++) {
         xmlRelaxNGFree(slow[i]);
     }
-    xmlRelaxNGCleanupTypes();
     g_ptr_array_free(documents, TRUE);
     g_ptr_array_free(elements, TRUE);
     g_ptr_array_free(attributes, TRUE);

@@ -1,0 +1,39 @@
+#!/usr/bin/env bash
+# The sources compile under the rules of gcc 14. They use nothing that libxml2 deprecates, and nothing of GLib
+# that is newer than the version that configure asks for.
+#
+#   check-libxml2.sh [FILE.c...]
+#
+# QUORATE_LIBXML2_INCLUDES: folders, separated by colons, that have libxml/*.h of other versions.
+# The default is the installed version.
+set -u
+build=$(cd "${top_builddir:?}" && pwd)
+cd "${top_srcdir:?}" || exit 99
+
+glib=$(sed -n 's/.*\[glib-2.0 >= \([0-9]*\)\.\([0-9]*\).*/GLIB_VERSION_\1_\2/p' configure.ac)
+read -ra flags < <(sed -nE 's/^(GLIB|QB|GNUTLS|NCURSES|UUID)_CFLAGS =//p' "$build/Makefile" | xargs)
+mapfile -t paths < <(grep -oE -e "-D[A-Z_]+='\"" "$build/Makefile" | sort -u | sed "s/'\"/\"x\"/")
+flags+=("${paths[@]}" -fsyntax-only -std=gnu11 -D_GNU_SOURCE -I"$build" -I. -Iinclude
+    "-DGLIB_VERSION_MIN_REQUIRED=$glib" "-DGLIB_VERSION_MAX_ALLOWED=$glib"
+    "-Werror="{implicit-function-declaration,implicit-int,int-conversion,incompatible-pointer-types}
+    "-Werror="{return-type,discarded-qualifiers,deprecated-declarations})
+sources=("$@")
+[ $# != 0 ] || mapfile -t sources < <(find cib lrmd pacemaker pengine stonithd tests tools web -name '*.c')
+installed=$(pkg-config --variable=includedir libxml-2.0)/libxml2
+IFS=: read -ra folders <<<"${QUORATE_LIBXML2_INCLUDES:-$installed}"
+
+n=0
+for folder in "${folders[@]}"; do
+    n=$((n + 1))
+    version=$(sed -n 's/^#define LIBXML_DOTTED_VERSION "\(.*\)"/\1/p' "$folder/libxml/xmlversion.h")
+    what="${#sources[@]} files compile with libxml2 ${version:-in $folder, where there is none}"
+    said=
+    if [ -n "$version" ] &&
+        said=$(xargs -n 20 -P "$(nproc)" gcc -I"$folder" "${flags[@]}" <<<"${sources[*]}" 2>&1); then
+        echo "ok $n - $what"
+    else
+        echo "not ok $n - $what"
+        grep 'error: ' <<<"$said" | sort -u | head -60 | sed 's/^/# /'
+    fi
+done
+echo "1..$n"
