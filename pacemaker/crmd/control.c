@@ -63,6 +63,7 @@ crmd_t *crmd_new(const struct crmd_settings *settings, peers_t *peers, const str
     c->losses = name_table(g_free);
     c->under_way = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     c->unanswered = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    c->with_lineage = name_table(NULL);
     c->known_nodes = name_table(g_free);
     c->announced = name_table(NULL);
     c->wishes = name_table(NULL);
@@ -103,6 +104,7 @@ void crmd_free(crmd_t *c)
     g_hash_table_destroy(c->losses);
     g_hash_table_destroy(c->under_way);
     g_hash_table_destroy(c->unanswered);
+    g_hash_table_destroy(c->with_lineage);
     g_hash_table_destroy(c->known_nodes);
     g_hash_table_destroy(c->announced);
     g_hash_table_destroy(c->wishes);

@@ -7,6 +7,7 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/alerts.c \
 	pacemaker/crmd/cibcalls.c \
 	pacemaker/crmd/control.c \
+	pacemaker/crmd/dc_version.c \
 	pacemaker/crmd/elect.c \
 	pacemaker/crmd/fencing.c \
 	pacemaker/crmd/former.c \

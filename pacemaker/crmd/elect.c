@@ -133,7 +133,7 @@ void act_election_check(struct crmd *c, const struct fsa_entry *entry)
 static void takeover_options(struct crmd *c)
 {
     cib_set_option(c, "have-watchdog", c->ops.have_watchdog(c->arg) ? "true" : "false", NULL);
-    cib_set_option(c, "dc-version", c->settings.dc_version, NULL);
+    dc_version_takeover(c);
     cib_set_option(c, "cluster-infrastructure", "corosync", NULL);
     if (option_text(c, "cluster-name") == NULL) {
         char *name = c->ops.cluster_name(c->arg);

@@ -202,6 +202,7 @@ static void confirm(struct crmd *c, long long join_id)
     log_debug("Confirming join-%lld: sending local operation history to %s", join_id, c->dc);
     announce_feature_set(c);
     xml_set_int(msg, "join_id", join_id);
+    dc_version_introduce(msg);
     if (!c->first_join_done && !crmd_has(c, F_SHUTDOWN)) {
         struct crmd_attr leaving = {"shutdown", NULL};
 

@@ -498,6 +498,7 @@ void act_join_process_ack(struct crmd *c, const struct fsa_entry *entry)
         return;
     }
     join_phase_set(c, peer, JOIN_CONFIRMED, __func__);
+    dc_version_node_joined(c, name, entry->msg);
     if (same_name(name, c->name)) {
         xmlNode *state XML_AUTO = history_node_state(c, c->local);
 
@@ -515,4 +516,5 @@ void act_join_final(struct crmd *c, const struct fsa_entry *entry)
     (void)entry;
     log_debug("Ensuring DC, quorum and node attributes are up to date");
     update_quorum(c, c->ops.cluster_quorate(c->arg), true);
+    dc_version_join_done(c);
 }

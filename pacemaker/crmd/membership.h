@@ -50,6 +50,12 @@ const char *peer_state_text(const peer_t *peer);
 peer_t *local_peer(struct crmd *c);
 const char *node_uuid(struct crmd *c, const char *name); /* NULL when unknown */
 
+/* ---- dc_version.c ---- */
+void dc_version_introduce(xmlNode *confirmation);
+void dc_version_node_joined(struct crmd *c, const char *name, const xmlNode *confirmation);
+void dc_version_takeover(struct crmd *c);
+void dc_version_join_done(struct crmd *c);
+
 /* ---- join ---- */
 bool join_phase_set(struct crmd *c, peer_t *peer, int phase, const char *why);
 unsigned join_count(struct crmd *c, int phase);

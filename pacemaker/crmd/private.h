@@ -84,6 +84,7 @@ struct crmd {
     /* membership */
     uint64_t peer_seq;
     bool quorate, ever_quorate;
+    GHashTable *with_lineage;           /* DC: names of nodes whose CIB manager keeps a lineage */
     GHashTable *known_nodes;            /* lower-case name -> uuid of the CIB's nodes section */
     GHashTable *gone;                   /* uuids whose process left since the last FSA run */
     bool moves_known;                   /* the last decision was based on live migrations, too */

@@ -22,6 +22,7 @@ struct vnode {
     peers_t *peers;
     xmlNode *cib;
     bool in_group, ended, leaving;
+    bool upstream;
     bool in_ring;               /* although it has no controller */
     int exit_status, group;
     unsigned lives;
@@ -300,6 +301,9 @@ static void op_send(void *arg, const char *to, enum cluster_msg_type type, const
             struct event *event = event_new(node->vc, K_CPG, i, node->id - 1);
 
             event->xml = xml_copy(msg);
+            if (node->upstream) {
+                xml_unset(event->xml, "keeps-lineage");
+            }
             post(node->vc, event);
         }
     }
@@ -1369,6 +1373,11 @@ void vc_monitor_result(vcluster_t *vc, unsigned number, const char *rsc, int rc)
     event->cookie = call;
     event->user_data = g_strdup(strrchr(known, ' ') + 1);
     post(vc, event);
+}
+
+void vc_upstream(vcluster_t *vc, unsigned node, bool upstream)
+{
+    vc->nodes[node - 1].upstream = upstream;
 }
 
 void vc_slow_cib(vcluster_t *vc, unsigned node, unsigned ms)

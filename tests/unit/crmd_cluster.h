@@ -44,6 +44,8 @@ void vc_next_graph(vcluster_t *vc, const char *synapses);
 void vc_operation(vcluster_t *vc, const char *rsc, const char *op, int rc, unsigned delay_ms);
 /* A recurring operation's later result. */
 void vc_monitor_result(vcluster_t *vc, unsigned node, const char *rsc, int rc);
+/* The node does not report that it keeps a lineage. */
+void vc_upstream(vcluster_t *vc, unsigned node, bool upstream);
 /* So long the manager of a node's CIB is busy before it gets what the controller writes. */
 void vc_slow_cib(vcluster_t *vc, unsigned node, unsigned ms);
 /* Whether the executor and the attribute manager of a node answer; its controller is not told. */

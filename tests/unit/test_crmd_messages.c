@@ -430,6 +430,39 @@ static void damaged_graphs_do_no_harm(void **state)
     }
 }
 
+/* A new value raises the epoch, with which an outdated copy could replace that of an upstream node. */
+static void dc_version_changes_when_all_nodes_keep_a_lineage(void **state)
+{
+    static const char option[] = "//nvpair[@name='dc-version']";
+    vcluster_t *vc = vc_new(3, NULL);
+
+    (void)state;
+    vc_configure(vc);
+    vc_upstream(vc, 3, true);
+    vc_start(vc, 1);
+    vc_run(vc, MINUTE);
+    value_is(vc, 1, option, "value", "2.1.5-test");
+    vc_cib_modify(vc, 1, "crm_config", "<nvpair id='cib-bootstrap-options-dc-version' value='other'/>");
+    vc_run(vc, MINUTE);
+    vc_kill_controller(vc, 1);
+    vc_start(vc, 1);
+    for (unsigned node = 2; node <= 3; node++) {
+        vc_run(vc, MINUTE);
+        value_is(vc, 1, option, "value", "other");
+        vc_start(vc, node);
+    }
+    vc_run(vc, MINUTE);
+    value_is(vc, 1, option, "value", "other");
+
+    vc_kill_controller(vc, 3);
+    vc_run(vc, MINUTE);
+    vc_upstream(vc, 3, false);
+    vc_start(vc, 3);
+    vc_run(vc, MINUTE);
+    value_is(vc, 1, option, "value", "2.1.5-test");
+    vc_free(vc);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -441,6 +474,7 @@ int main(void)
         cmocka_unit_test(a_client_fails_a_resource),
         cmocka_unit_test(a_later_failure_is_not_forgotten),
         cmocka_unit_test(a_failure_is_forgotten_only_when_it_is_over),
+        cmocka_unit_test(dc_version_changes_when_all_nodes_keep_a_lineage),
         cmocka_unit_test(damaged_messages_do_no_harm),
         cmocka_unit_test(damaged_graphs_do_no_harm),
     };

@@ -38,11 +38,11 @@ static unsigned change_on(struct world *c, struct host *h)
     return change->acked_at > 0 && change->rc == 0 && host_quorate(h) ? change->number : 0;
 }
 
-/* As after an update of the software: its next DC writes dc-version, and so raises the epoch. */
-static void outdate_dc_version(struct host *h)
+/* As after an update of the software: its next DC writes one of its own options, and so raises the epoch. */
+static void outdate_dc_option(struct host *h)
 {
     xml_foreach(set, options_of(h->disk), "cluster_property_set") {
-        xmlNode *option = xml_find(set, "nvpair", "name", "dc-version");
+        xmlNode *option = xml_find(set, "nvpair", "name", "cluster-infrastructure");
 
         if (option != NULL) {
             xml_set(option, "value", "earlier");
@@ -73,7 +73,7 @@ static bool stop_change_start(struct world *c, const unsigned *stops, const unsi
         stop_in_order(c, &c->host[stops[i]]);
     }
     if (meanwhile == NEW_SOFTWARE) {
-        outdate_dc_version(&c->host[stops[0]]);
+        outdate_dc_option(&c->host[stops[0]]);
     } else if (meanwhile == NEW_DISK) {
         replace_disk(&c->host[stops[1]]);
     }
