@@ -17,6 +17,13 @@ AC_PROG_SED
 AC_PROG_LN_S
 PKG_PROG_PKG_CONFIG
 AM_PATH_PYTHON([3.9])
+AM_CONDITIONAL([CROSS_COMPILING], [test "$cross_compiling" = yes])
+
+# On 32 bits, stat() and readdir() otherwise fail on large files and inode numbers. This is a flag, not a line
+# of config.h, because all files must agree on it.
+AC_MSG_CHECKING([whether file offsets have 64 bits by default])
+AC_COMPILE_IFELSE([AC_LANG_PROGRAM([[#include <sys/types.h>]], [[_Static_assert(sizeof(off_t) == 8, "");]])],
+  [AC_MSG_RESULT([yes])], [AC_MSG_RESULT([no]); CPPFLAGS="$CPPFLAGS -D_FILE_OFFSET_BITS=64"])
 
 # Versions we are interchangeable with; they appear in what clients and peers see.
 AC_DEFINE([COROSYNC_VERSION], ["3.1.7"], [version of corosync whose formats and behaviour we implement])

@@ -19,7 +19,10 @@ generated_mans += doc/man/crm_failcount.8
 generated_mans += doc/man/crm_master.8
 generated_mans += doc/man/crm_report.8
 generated_mans += doc/man/crm_standby.8
+# a cross build cannot run its programs, and goes without the generated pages
+if !CROSS_COMPILING
 nodist_man_MANS += $(generated_mans)
+endif
 CLEANFILES += $(generated_mans)
 doc/man/crm_mon.8: crm_mon$(EXEEXT) $(MAN_FROM_HELP)
 	$(MAKE_MAN) ./crm_mon$(EXEEXT) crm_mon 8 --help-all >$@.new && mv $@.new $@
@@ -77,7 +80,9 @@ generated_metadata_mans = doc/man/fence_legacy.8 doc/man/fence_watchdog.8 \
 	doc/man/pacemaker-controld.7 \
 	doc/man/pacemaker-fenced.7 \
 	doc/man/pacemaker-schedulerd.7
+if !CROSS_COMPILING
 nodist_man_MANS += $(generated_metadata_mans)
+endif
 CLEANFILES += $(generated_metadata_mans)
 doc/man/fence_legacy.8: $(srcdir)/agents/fence/fence_legacy $(MAN_FROM_METADATA)
 	$(AM_V_GEN)$(MKDIR_P) doc/man && $(srcdir)/agents/fence/fence_legacy -o metadata </dev/null | \
