@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <gnutls/crypto.h>
 #include <gnutls/x509.h>
+#include <stdint.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
@@ -28,6 +29,14 @@ static bool write_file(const char *path, const gnutls_datum_t *text, mode_t mode
     return written;
 }
 
+/* A time_t of 32 bits ends in January 2038. */
+static time_t expiration(time_t now)
+{
+    int64_t wanted = now + DAYS * 86400LL;
+
+    return (time_t)wanted == wanted ? (time_t)wanted : INT32_MAX;
+}
+
 static int describe(gnutls_x509_crt_t certificate, gnutls_x509_privkey_t key, const char *host)
 {
     unsigned char serial[16];
@@ -42,7 +51,7 @@ static int describe(gnutls_x509_crt_t certificate, gnutls_x509_privkey_t key, co
     rc = rc < 0 ? rc : gnutls_x509_crt_set_subject_alt_name(certificate, GNUTLS_SAN_DNSNAME, host,
                                                             (unsigned)strlen(host), GNUTLS_FSAN_SET);
     rc = rc < 0 ? rc : gnutls_x509_crt_set_activation_time(certificate, now - 86400);
-    rc = rc < 0 ? rc : gnutls_x509_crt_set_expiration_time(certificate, now + DAYS * 86400L);
+    rc = rc < 0 ? rc : gnutls_x509_crt_set_expiration_time(certificate, expiration(now));
     rc = rc < 0 ? rc : gnutls_x509_crt_set_basic_constraints(certificate, 0, -1);
     rc = rc < 0 ? rc : gnutls_x509_crt_set_key_usage(certificate, GNUTLS_KEY_DIGITAL_SIGNATURE);
     rc = rc < 0 ? rc : gnutls_x509_crt_set_key_purpose_oid(certificate, GNUTLS_KP_TLS_WWW_SERVER, 0);

@@ -33,6 +33,14 @@ settings += web/pam.$(pam_style):$(sysconfdir)/pam.d/quorate-web web/default:$(c
 
 TESTS += tests/unit/test_web_history.py
 LAB_TESTS += tests/lab/test_web.py
+if HAVE_CMOCKA
+check_PROGRAMS += tests/unit/test_web_certificate
+TESTS += tests/unit/test_web_certificate
+tests_unit_test_web_certificate_SOURCES = tests/unit/test_web_certificate.c web/certificate.c
+tests_unit_test_web_certificate_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_web_certificate_LDADD = pacemaker/common/libpcmkcommon.la $(GNUTLS_LIBS) $(GLIB_LIBS) \
+	$(CMOCKA_LIBS)
+endif
 endif
 EXTRA_DIST += web/preview web/history web/quorate-web.service.in web/quorate-web.conf.in tests/lab/browser.py tests/lab/forward.py tests/lab/test_web.py
 EXTRA_DIST += web/default web/pam.debian web/pam.redhat web/pam.suse
