@@ -12,6 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "corosync/engine/low_bytes.h"
+
 struct typed_key {
     const char *key;
     enum icmap_type type;
@@ -182,10 +184,11 @@ static int parse_integer(struct conf_parser *parser, enum icmap_type type, const
     return 0;
 }
 
-/* Little endian: the low bytes of the number are its value in the narrower type. */
 static int store_number(struct conf_parser *parser, const char *key, enum icmap_type type, uint64_t number)
 {
-    return stored(parser, key, icmap_set(parser->map, key, type, &number, icmap_type_size(type)));
+    size_t size = icmap_type_size(type);
+
+    return stored(parser, key, icmap_set(parser->map, key, type, low_bytes(&number, size), size));
 }
 
 static int store_typed(struct conf_parser *parser, const struct typed_key *keys, const char *value)

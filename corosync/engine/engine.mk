@@ -8,7 +8,7 @@ corosync_engine_libsynccore_la_SOURCES = corosync/engine/sync_core.h corosync/en
 # cmap store and configuration: used by the daemon and by tests
 noinst_LTLIBRARIES += corosync/engine/libengineconf.la
 corosync_engine_libengineconf_la_SOURCES = \
-	corosync/engine/icmap.h corosync/engine/icmap.c \
+	corosync/engine/icmap.h corosync/engine/low_bytes.h corosync/engine/icmap.c \
 	corosync/engine/conf_parse.h corosync/engine/conf_parse.c \
 	corosync/engine/conf_digest.h corosync/engine/conf_digest.c \
 	corosync/engine/conf_keys.h corosync/engine/conf_keys.c \

@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "corosync/engine/low_bytes.h"
+
 #define ICMAP_ENTRIES_MAX 1000000u      /* more keys than any client has use for */
 
 union small_value {
@@ -485,11 +487,11 @@ cs_error_t icmap_adjust(struct icmap *map, const char *key, int32_t step)
     if (entry->type < ICMAP_I8 || entry->type > ICMAP_U64) {
         return CS_ERR_INVALID_PARAM;
     }
-    /* little endian: the low bytes of a wider sum are the sum modulo the narrower width */
+    /* the low bytes of a wider sum are the sum modulo the narrower width */
     size = entry->len;
-    memcpy(&value, entry->small.bytes, size);
+    memcpy(low_bytes(&value, size), entry->small.bytes, size);
     value += (uint64_t)(int64_t)step;
-    return icmap_set(map, key, entry->type, &value, size);
+    return icmap_set(map, key, entry->type, low_bytes(&value, size), size);
 }
 
 void icmap_iter_init(struct icmap_iter *iter, const struct icmap *map, const char *prefix)

@@ -736,7 +736,9 @@ static void on_low_descriptors(int32_t not_enough, int32_t available)
 static size_t queue_limit(void)
 {
     long pages = sysconf(_SC_PHYS_PAGES), page_size = sysconf(_SC_PAGESIZE);
-    size_t limit = pages > 0 && page_size > 0 ? (size_t)pages / QUEUE_MEMORY_SHARE * (size_t)page_size : 0;
+    uint64_t memory = pages > 0 && page_size > 0 ? (uint64_t)pages * (uint64_t)page_size : 0;
+    /* a 32-bit process may have less address space than the machine has memory */
+    size_t limit = (memory < SIZE_MAX ? (size_t)memory : SIZE_MAX) / QUEUE_MEMORY_SHARE;
 
     return limit > QUEUE_BYTES_MIN ? limit : QUEUE_BYTES_MIN;
 }

@@ -52,7 +52,7 @@ static void tie_breaker_parse(struct vq *vq, const char *nodes)
         return;
     }
     for (;;) {
-        unsigned long nodeid = strtoul(nodes, &end, 10);
+        unsigned long long nodeid = strtoull(nodes, &end, 10);
 
         if (nodeid == 0 || nodeid > UINT32_MAX || vq->n_tie_breaker_list >= VQ_ATB_LIST_MAX) {
             break;

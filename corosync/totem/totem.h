@@ -19,7 +19,7 @@
  *  - Pause detection (section 7, PAUSE timer) is the driver's: it passes TOTEM_FRAME_STALE with a join that
  *    arrives after it threw away queued datagrams. It restarts PAUSE when a regular confchg arrives.
  *
- * All times are milliseconds. Integers on the wire are little endian; frames of the other byte order are
+ * All times are milliseconds. Integers on the wire are in host order; frames of the other byte order are
  * dropped silently (section 3.5 permits it).
  */
 #ifndef COROSYNC_TOTEM_TOTEM_H

@@ -1,13 +1,13 @@
 /*
  * Byte layouts of totem frames (spec: totem.md sections 3 and 4, 12.1): offsets, sizes and unaligned access.
- * Everything is packed and little endian.
+ * Everything is packed and in the byte order of the host, as the messages of the services inside the frames
+ * are. So the magic number keeps out the nodes whose messages this one would misread.
  */
 #ifndef COROSYNC_TOTEM_WIRE_H
 #define COROSYNC_TOTEM_WIRE_H
 
 #include "totem.h"
 
-#include <endian.h>
 #include <string.h>
 
 #define WIRE_MAGIC              0xC070u
@@ -116,7 +116,7 @@ static inline uint16_t get16(const void *p)
     uint16_t v;
 
     memcpy(&v, p, sizeof(v));
-    return le16toh(v);
+    return v;
 }
 
 static inline uint32_t get32(const void *p)
@@ -124,7 +124,7 @@ static inline uint32_t get32(const void *p)
     uint32_t v;
 
     memcpy(&v, p, sizeof(v));
-    return le32toh(v);
+    return v;
 }
 
 static inline uint64_t get64(const void *p)
@@ -132,24 +132,21 @@ static inline uint64_t get64(const void *p)
     uint64_t v;
 
     memcpy(&v, p, sizeof(v));
-    return le64toh(v);
+    return v;
 }
 
 static inline void put16(void *p, uint16_t v)
 {
-    v = htole16(v);
     memcpy(p, &v, sizeof(v));
 }
 
 static inline void put32(void *p, uint32_t v)
 {
-    v = htole32(v);
     memcpy(p, &v, sizeof(v));
 }
 
 static inline void put64(void *p, uint64_t v)
 {
-    v = htole64(v);
     memcpy(p, &v, sizeof(v));
 }
 

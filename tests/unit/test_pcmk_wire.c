@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "host_order.h"
 #include "pacemaker/cluster/cluster_wire.h"
 #include "pacemaker/common/bz.h"
 #include "pacemaker/common/ipc.h"
@@ -43,12 +44,12 @@ static void test_ipc_plain(void **state)
     const unsigned char *raw = (const unsigned char *)bytes->data;
 
     assert_int_equal(bytes->size, 40 + strlen("<msg filler=\"xxx\"/>") + 1);
-    assert_int_equal(raw[0], 7);
-    assert_int_equal(raw[8], bytes->size);
-    assert_int_equal(raw[24], bytes->size - 40);
-    assert_int_equal(raw[28], 0);
-    assert_int_equal(raw[33], 2);
-    assert_int_equal(raw[36], 1);
+    assert_int_equal(u32_at(raw, 0), 7);
+    assert_int_equal(u32_at(raw, 8), bytes->size);
+    assert_int_equal(u32_at(raw, 24), bytes->size - 40);
+    assert_int_equal(u32_at(raw, 28), 0);
+    assert_int_equal(u32_at(raw, 32), 0x200);
+    assert_int_equal(u32_at(raw, 36), 1);
     assert_string_equal(bytes->data + 40, "<msg filler=\"xxx\"/>");
     assert_int_equal(ipc_decode(bytes->data, bytes->size, &header, &msg), 0);
     assert_int_equal(header.id, 7);
@@ -204,17 +205,17 @@ static void test_cluster_layout(void **state)
     assert_int_equal(bytes->size, 592 + text);
     memcpy(&size, raw + 8, 4);
     assert_int_equal(size, 592 + text);
-    assert_int_equal(raw[16], 1);
-    assert_int_equal(raw[24], 5);
-    assert_int_equal(raw[32], 1);           /* destination id, type, name */
-    assert_int_equal(raw[44], 3);
-    assert_int_equal(raw[48], 2);
+    assert_int_equal(u32_at(raw, 16), 1);
+    assert_int_equal(u32_at(raw, 24), 5);
+    assert_int_equal(u32_at(raw, 32), 1);           /* destination id, type, name */
+    assert_int_equal(u32_at(raw, 44), 3);
+    assert_int_equal(u32_at(raw, 48), 2);
     assert_memory_equal(raw + 52, "n1", 3);
-    assert_int_equal(raw[308], 0);          /* sender id, pid, name */
-    assert_int_equal(raw[312] | raw[313] << 8, 1234);
-    assert_int_equal(raw[324], 2);
+    assert_int_equal(u32_at(raw, 308), 0);          /* sender id, pid, name */
+    assert_int_equal(u32_at(raw, 312), 1234);
+    assert_int_equal(u32_at(raw, 324), 2);
     assert_memory_equal(raw + 328, "n2", 3);
-    assert_int_equal(raw[584], text);
+    assert_int_equal(u32_at(raw, 584), text);
     assert_int_equal(cluster_decoded(bytes, bytes->size, 2, sender), 0);
     assert_string_equal(sender, "n2");
     free(bytes);

@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "host_order.h"
 #include "totem_cluster.h"
 
 #include <errno.h>
@@ -293,7 +294,7 @@ static void test_bad_table(void **state)
     struct cluster *c = ring_with_mtu(1, TOTEM_MAX_FRAME);
     uint8_t p[MCAST_SIZE + 64] = {0};
     uint8_t *pg = p + MCAST_SIZE;
-    static const uint8_t message[] = {1, 0, 1, 0, 'a', 'x'};
+    static const uint8_t message[] = {U16(1), U16(1), 'a', 'x'};
     static const size_t lengths[] = {0, 7, 8, 10, 15, 17};
 
     put_header(p, WIRE_MCAST, WIRE_ORDINARY, 9);

@@ -8,26 +8,27 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "host_order.h"
 #include "totem_cluster.h"
 
 #include <stdlib.h>
 
-#define RING_1_D    0x01, 0, 0, 0, 0x0d, 0, 0, 0, 0, 0, 0, 0
+#define RING_1_D    U32(1), U64(13)
 
 static void test_token(void **state)
 {
     static const uint8_t expected[] = {
-        0x70, 0xc0, 3, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0,        /* header: type 0, from 2 */
-        0x10, 0, 0, 0,                                      /* seq */
-        0x11, 0, 0, 0,                                      /* token_seq */
-        0x0f, 0, 0, 0,                                      /* aru */
-        0x03, 0, 0, 0,                                      /* aru_addr */
+        U16(0xc070), 3, 0, 0, U32(2), U32(0),               /* header: type 0, from 2 */
+        U32(0x10),                                          /* seq */
+        U32(0x11),                                          /* token_seq */
+        U32(0x0f),                                          /* aru */
+        U32(0x03),                                          /* aru_addr */
         RING_1_D,
-        0x07, 0, 0, 0,                                      /* backlog */
-        0x05, 0, 0, 0,                                      /* fcc */
-        0x01, 0, 0, 0,                                      /* retrans_flg */
-        0x01, 0, 0, 0,                                      /* entries */
-        RING_1_D, 0x10, 0, 0, 0,
+        U32(0x07),                                          /* backlog */
+        U32(0x05),                                          /* fcc */
+        U32(0x01),                                          /* retrans_flg */
+        U32(0x01),                                          /* entries */
+        RING_1_D, U32(0x10),
     };
     struct token token = {
         .seq = 16, .token_seq = 17, .aru = 15, .aru_addr = 3, .ring = {1, 13}, .backlog = 7, .fcc = 5,
@@ -54,12 +55,12 @@ static void test_token(void **state)
 static void test_join(void **state)
 {
     static const uint8_t expected[] = {
-        0x70, 0xc0, 3, 3, 0, 2, 0, 0, 0, 0, 0, 0, 0,
-        2, 0, 0, 0,                                         /* system_from */
-        3, 0, 0, 0, 1, 0, 0, 0,                             /* counts */
-        0x0d, 0, 0, 0, 0, 0, 0, 0,                          /* ring_seq */
-        2, 0, 0, 0, 1, 0, 0, 0, 3, 0, 0, 0,                 /* proc */
-        3, 0, 0, 0,                                         /* failed */
+        U16(0xc070), 3, 3, 0, U32(2), U32(0),
+        U32(2),                                             /* system_from */
+        U32(3), U32(1),                                     /* counts */
+        U64(13),                                            /* ring_seq */
+        U32(2), U32(1), U32(3),                             /* proc */
+        U32(3),                                             /* failed */
     };
     static struct join back;
     struct join join = {.from = 2, .ring_seq = 13, .proc = {3, {2, 1, 3}}, .failed = {1, {3}}};
@@ -93,15 +94,15 @@ static void test_join(void **state)
 static void test_commit(void **state)
 {
     static const uint8_t expected[] = {
-        0x70, 0xc0, 3, 4, 0, 1, 0, 0, 0, 0, 0, 0, 0,
-        3, 0, 0, 0,                                         /* token_seq */
+        U16(0xc070), 3, 4, 0, U32(1), U32(0),
+        U32(3),                                             /* token_seq */
         RING_1_D,
-        0, 0, 0, 0,                                         /* retrans_flg */
-        1, 0, 0, 0,                                         /* memb_index */
-        2, 0, 0, 0,                                         /* addr_entries */
-        1, 0, 0, 0, 4, 0, 0, 0,
-        1, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 6, 0, 0, 0, 5, 0, 0, 0, 1, 0, 0, 0,
-        0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0,
+        U32(0),                                             /* retrans_flg */
+        U32(1),                                             /* memb_index */
+        U32(2),                                             /* addr_entries */
+        U32(1), U32(4),
+        U32(1), U64(9), U32(6), U32(5), U32(1),
+        U32(0), U32(0), U32(0), U32(0), U32(0), U32(0),
     };
     static struct commit back, commit = {
         .token_seq = 3, .ring = {1, 13}, .index = 1, .addr = {2, {1, 4}}, .entry = {{{1, 9}, 6, 5, 1}},
@@ -156,17 +157,17 @@ static bool capture_short(uint32_t from, uint32_t to, const uint8_t *frame, size
 static void test_multicast(void **state)
 {
     static const uint8_t expected[] = {
-        0x70, 0xc0, 3, 1, 2, 1, 0, 0, 0, 0, 0, 0, 0,        /* type 1, ordinary */
-        1, 0, 0, 0,                                         /* system_from */
-        1, 0, 0, 0,                                         /* seq */
-        0, 0, 0, 0,                                         /* this_seqno */
-        0x01, 0, 0, 0, 5, 0, 0, 0, 0, 0, 0, 0,              /* ring */
-        0, 0, 0, 0,                                         /* node_id */
-        0, 0, 0, 0,                                         /* guarantee */
-        0, 0, 0, 0, 0, 0, 2, 0,                             /* pg: not fragmented, 2 pieces */
-        7, 0, 8, 0,
-        1, 0, 1, 0, 'a', 'h', 'i',
-        1, 0, 1, 0, 'a', 'y', 'o', 'u',
+        U16(0xc070), 3, 1, 2, U32(1), U32(0),               /* type 1, ordinary */
+        U32(1),                                             /* system_from */
+        U32(1),                                             /* seq */
+        U32(0),                                             /* this_seqno */
+        U32(1), U64(5),                                     /* ring */
+        U32(0),                                             /* node_id */
+        U32(0),                                             /* guarantee */
+        U32(0), 0, 0, U16(2),                               /* pg: not fragmented, 2 pieces */
+        U16(7), U16(8),
+        U16(1), U16(1), 'a', 'h', 'i',
+        U16(1), U16(1), 'a', 'y', 'o', 'u',
     };
     struct cluster *c = cluster_new();
 
@@ -187,10 +188,10 @@ static void test_multicast(void **state)
 static void test_short_frames(void **state)
 {
     static const uint8_t merge[] = {
-        0x70, 0xc0, 3, 2, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0x01, 0, 0, 0, 5, 0, 0, 0, 0, 0, 0, 0,
+        U16(0xc070), 3, 2, 0, U32(1), U32(0), U32(1), U32(1), U64(5),
     };
     static const uint8_t cancel[] = {
-        0x70, 0xc0, 3, 5, 0, 2, 0, 0, 0, 0, 0, 0, 0, 0x01, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0,
+        U16(0xc070), 3, 5, 0, U32(2), U32(0), U32(1), U64(9),
     };
     struct cluster *c = cluster_new();
 
@@ -227,8 +228,7 @@ static void test_header(void **state)
     p[HDR_VERSION] = 2;
     cluster_inject(c, 1, p, 100);
     p[HDR_VERSION] = WIRE_VERSION;
-    p[0] = 0xc0;                                            /* the other byte order */
-    p[1] = 0x70;
+    put16(p + HDR_MAGIC, 0x70c0);                           /* the other byte order */
     cluster_inject(c, 1, p, 100);
     totem_stats(c->node[1].totem, &after);
     assert_memory_equal(&before, &after, sizeof(before));

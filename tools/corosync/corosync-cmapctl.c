@@ -4,6 +4,7 @@
 #include "config.h"
 
 #include <ctype.h>
+#include <endian.h>
 #include <errno.h>
 #include <getopt.h>
 #include <inttypes.h>
@@ -291,19 +292,17 @@ static bool integer_store(cmap_value_types_t type, intmax_t number, uintmax_t po
     size_t bits = shapes[type].size * 8;
     bool is_signed = shapes[type].is_signed;
     intmax_t max = bits == 64 ? INTMAX_MAX : ((intmax_t)1 << (is_signed ? bits - 1 : bits)) - 1;
+    uint64_t wide = is_signed ? (uint64_t)number : positive;
 
     *length = shapes[type].size;
     if (is_signed) {
         if ((!negative && positive > (uintmax_t)max) || (negative && number < -max - 1)) {
             return false;
         }
-        memcpy(out, &number, *length);
-        return true;
-    }
-    if (negative || (bits < 64 && positive > (uintmax_t)max)) {
+    } else if (negative || (bits < 64 && positive > (uintmax_t)max)) {
         return false;
     }
-    memcpy(out, &positive, *length);
+    memcpy(out, (uint8_t *)&wide + (BYTE_ORDER == BIG_ENDIAN ? sizeof(wide) - *length : 0), *length);
     return true;
 }
 

@@ -186,7 +186,7 @@ static uint32_t uptime_ticks(void)
     struct timespec now;
 
     clock_gettime(CLOCK_BOOTTIME, &now);
-    return (uint32_t)(now.tv_sec * 100 + now.tv_nsec / 10000000);
+    return (uint32_t)(now.tv_sec * 100LL + now.tv_nsec / 10000000);
 }
 
 static void put_variables(struct packet *packet, const struct notification *n)
