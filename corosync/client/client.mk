@@ -108,7 +108,8 @@ check_PROGRAMS += tests/unit/test_sam tests/unit/test_client_handle
 TESTS += tests/unit/test_sam tests/unit/test_client_handle
 tests_unit_test_sam_SOURCES = tests/unit/test_sam.c
 tests_unit_test_sam_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_sam_LDADD = corosync/client/libsam.la corosync/client/libcorosync_common.la $(CMOCKA_LIBS)
+tests_unit_test_sam_LDADD = corosync/client/libsam.la corosync/client/libquorum.la corosync/client/libcmap.la \
+	corosync/client/libcorosync_common.la $(CMOCKA_LIBS)
 tests_unit_test_client_handle_SOURCES = tests/unit/test_client_handle.c
 tests_unit_test_client_handle_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_client_handle_LDADD = corosync/client/libclient.la corosync/client/libcorosync_common.la \

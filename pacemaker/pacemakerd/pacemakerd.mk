@@ -14,7 +14,8 @@ pacemakerd_SOURCES = \
 	pacemaker/pacemakerd/service.c pacemaker/pacemakerd/service.h
 pacemakerd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemakerd_LDADD = pacemaker/pacemakerd/liblauncher.la pacemaker/common/libpcmkcommon.la \
-	corosync/client/libcfg.la corosync/client/libcmap.la corosync/client/libcpg.la $(GLIB_LIBS)
+	corosync/client/libcfg.la corosync/client/libcmap.la corosync/client/libcpg.la \
+	corosync/client/libcorosync_common.la $(GLIB_LIBS)
 
 nodist_systemdsystemunit_DATA += pacemaker/pacemakerd/pacemaker.service
 EXTRA_DIST += pacemaker/pacemakerd/pacemaker.service.in

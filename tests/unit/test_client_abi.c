@@ -20,6 +20,7 @@
 #include <corosync/sam.h>
 #include <corosync/votequorum.h>
 
+#define WORD sizeof(void *)
 #define SIZE(type, size) _Static_assert(sizeof(type) == (size), "size of " #type)
 #define AT(type, field, offset) _Static_assert(offsetof(type, field) == (offset), #type "." #field)
 #define VALUE(name, value) _Static_assert((name) == (value), "value of " #name)
@@ -95,14 +96,14 @@ AT(struct cpg_ring_id, seq, 8);
 SIZE(struct cpg_iteration_description_t, 140);
 AT(struct cpg_iteration_description_t, nodeid, 132);
 AT(struct cpg_iteration_description_t, pid, 136);
-SIZE(cpg_callbacks_t, 16);
-AT(cpg_callbacks_t, cpg_confchg_fn, 8);
+SIZE(cpg_callbacks_t, 2 * WORD);
+AT(cpg_callbacks_t, cpg_confchg_fn, WORD);
 SIZE(cpg_model_data_t, 4);
-SIZE(cpg_model_v1_data_t, 40);
-AT(cpg_model_v1_data_t, cpg_deliver_fn, 8);
-AT(cpg_model_v1_data_t, cpg_confchg_fn, 16);
-AT(cpg_model_v1_data_t, cpg_totem_confchg_fn, 24);
-AT(cpg_model_v1_data_t, flags, 32);
+SIZE(cpg_model_v1_data_t, 5 * WORD);
+AT(cpg_model_v1_data_t, cpg_deliver_fn, WORD);
+AT(cpg_model_v1_data_t, cpg_confchg_fn, 2 * WORD);
+AT(cpg_model_v1_data_t, cpg_totem_confchg_fn, 3 * WORD);
+AT(cpg_model_v1_data_t, flags, 4 * WORD);
 VALUE(CPG_MAX_NAME_LENGTH, 128);
 VALUE(CPG_MEMBERS_MAX, 128);
 VALUE(CPG_MODEL_V1, 1);
@@ -126,9 +127,9 @@ VALUE(CPG_ITERATION_ALL, 3);
 SIZE(cmap_handle_t, 8);
 SIZE(cmap_iter_handle_t, 8);
 SIZE(cmap_track_handle_t, 8);
-SIZE(struct cmap_notify_value, 24);
-AT(struct cmap_notify_value, len, 8);
-AT(struct cmap_notify_value, data, 16);
+SIZE(struct cmap_notify_value, 3 * WORD);
+AT(struct cmap_notify_value, len, WORD);
+AT(struct cmap_notify_value, data, 2 * WORD);
 VALUE(CMAP_KEYNAME_MAXLEN, 255);
 VALUE(CMAP_KEYNAME_MINLEN, 3);
 VALUE(CMAP_TRACK_DELETE, 1);
@@ -152,7 +153,7 @@ VALUE(CMAP_MAP_ICMAP, 0);
 VALUE(CMAP_MAP_STATS, 1);
 
 SIZE(corosync_cfg_handle_t, 8);
-SIZE(corosync_cfg_callbacks_t, 8);
+SIZE(corosync_cfg_callbacks_t, WORD);
 SIZE(corosync_cfg_node_address_t, 32);
 AT(corosync_cfg_node_address_t, address, 4);
 SIZE(struct corosync_cfg_node_status_v1, 4176);
@@ -183,13 +184,13 @@ VALUE(COROSYNC_CFG_SHUTDOWN_FLAG_YES, 1);
 SIZE(quorum_handle_t, 8);
 SIZE(struct quorum_ring_id, 16);
 AT(struct quorum_ring_id, seq, 8);
-SIZE(quorum_callbacks_t, 8);
+SIZE(quorum_callbacks_t, WORD);
 SIZE(quorum_model_data_t, 4);
-SIZE(quorum_model_v0_data_t, 16);
-AT(quorum_model_v0_data_t, quorum_notify_fn, 8);
-SIZE(quorum_model_v1_data_t, 24);
-AT(quorum_model_v1_data_t, quorum_notify_fn, 8);
-AT(quorum_model_v1_data_t, nodelist_notify_fn, 16);
+SIZE(quorum_model_v0_data_t, 2 * WORD);
+AT(quorum_model_v0_data_t, quorum_notify_fn, WORD);
+SIZE(quorum_model_v1_data_t, 3 * WORD);
+AT(quorum_model_v1_data_t, quorum_notify_fn, WORD);
+AT(quorum_model_v1_data_t, nodelist_notify_fn, 2 * WORD);
 VALUE(QUORUM_FREE, 0);
 VALUE(QUORUM_SET, 1);
 VALUE(QUORUM_MODEL_V0, 0);
@@ -210,9 +211,9 @@ SIZE(votequorum_node_t, 8);
 AT(votequorum_node_t, state, 4);
 SIZE(votequorum_ring_id_t, 16);
 AT(votequorum_ring_id_t, seq, 8);
-SIZE(votequorum_callbacks_t, 24);
-AT(votequorum_callbacks_t, votequorum_expectedvotes_notify_fn, 8);
-AT(votequorum_callbacks_t, votequorum_nodelist_notify_fn, 16);
+SIZE(votequorum_callbacks_t, 3 * WORD);
+AT(votequorum_callbacks_t, votequorum_expectedvotes_notify_fn, WORD);
+AT(votequorum_callbacks_t, votequorum_nodelist_notify_fn, 2 * WORD);
 VALUE(VOTEQUORUM_INFO_TWONODE, 1);
 VALUE(VOTEQUORUM_INFO_QUORATE, 2);
 VALUE(VOTEQUORUM_INFO_WAIT_FOR_ALL, 4);

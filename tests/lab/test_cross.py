@@ -1,0 +1,112 @@
+#!/usr/bin/env python3
+"""Other processors: 32-bit ARM, big-endian s390x and 64-bit ARM (TAP).
+
+Everything is built with Debian's cross compilers; the unit tests, the scheduler's recorded states and some
+seeds of the simulators then run under qemu-user. The builds stay in the folder cross of the build tree, so
+that a second run compiles only what has changed."""
+import argparse
+import os
+import re
+import shlex
+import sys
+
+import lab as L
+import sysroots
+from tap import expect, run_steps
+
+TOP = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
+TIME = 3600 * L.PATIENCE
+SIMULATIONS = [("tests/sim/totem-sim", "--seed", "1", "--seeds", "10"),
+               ("tests/sim/cluster/cluster-sim", "--seed", "1", "--seeds", "2")]
+
+
+class CrossBuild:
+    def __init__(self, architecture, build):
+        self.architecture, self.sysroot = architecture, None
+        self.dir = os.path.join(os.path.realpath(build), "cross", architecture)
+
+    def run(self, *argv, **options):
+        return L.run("env", "-C", self.dir, "-u", "MAKEFLAGS", "-u", "MAKELEVEL", *argv, timeout=TIME,
+                     **options)
+
+    def make(self, *arguments):
+        p = self.run(*self.sysroot.build_environment(), "make", "-s", *arguments, check=False)
+        errors = re.findall(r".*(?:error|undefined reference|\*\*\*).*", p.stdout)
+        expect(p.returncode == 0, "make failed in %s:\n%s" % (self.dir, "\n".join(errors[:60])))
+        return p.stdout
+
+    def listed(self, variable):
+        return self.make("--eval", "listed: ; @echo $(%s)" % variable, "listed").split()
+
+    def build(self):
+        self.sysroot = sysroots.Sysroot(self.architecture)
+        os.makedirs(self.dir, exist_ok=True)
+        if not os.path.exists(self.dir + "/Makefile"):
+            self.run(*self.sysroot.build_environment(), TOP + "/configure", "--prefix=/usr",
+                     "--sysconfdir=/etc", "--localstatedir=/var", "--libexecdir=/usr/lib", "--enable-web",
+                     "--enable-werror", "CFLAGS=-O0", *self.sysroot.configure_options())
+        self.make("Makefile")       # what its renewal prints must not get into the lists
+        self.make("-k", "-j%d" % os.cpu_count(), "all", *self.listed("check_LTLIBRARIES"),
+                  *self.listed("check_PROGRAMS"))
+
+    def emulated(self, program):
+        """The command that runs a program of the build, with the build's shared libraries."""
+        return [self.dir + "/libtool", "--mode=execute", self.sysroot.qemu, "-L", self.sysroot.target,
+                os.path.join(self.dir, program)]
+
+    def failures(self, name, *argv, build=None):
+        """Run a program that speaks TAP, as `make check` does; returns what it has to complain of."""
+        p = self.run("CMOCKA_MESSAGE_OUTPUT=TAP", "top_srcdir=" + TOP, "top_builddir=" + (build or self.dir),
+                     *argv, check=False)
+        lines = p.stdout.splitlines()
+        passed = [line for line in lines if re.match(r"ok \d", line)]
+        print("# %s: %s: %d passed" % (self.architecture, name, len(passed)), flush=True)
+        if p.returncode == 0 and passed and not any(line.startswith("not ok") for line in lines):
+            return ""
+        rest = [line for line in lines if not line.startswith("ok ")]
+        return "%s ends with status %d:\n%s\n" % (name, p.returncode, "\n".join(rest[-40:]))
+
+    def unit_tests(self):
+        tests = set(self.listed("TESTS"))
+        programs = [p for p in self.listed("check_PROGRAMS") if p in tests and p.startswith("tests/unit/")]
+        expect(programs, "the build has no unit tests")
+        found = "".join(self.failures(p, *self.emulated(p)) for p in programs)
+        expect(not found, found)
+
+    def scheduler(self):
+        """The test finds a script in the place of crm_simulate."""
+        build = self.dir + "/emulated"
+        os.makedirs(build + "/tools", exist_ok=True)
+        with open(build + "/tools/crm_simulate", "w") as f:
+            f.write('#!/bin/sh\nexec %s "$@"\n' % shlex.join(self.emulated("tools/crm_simulate")[2:]))
+        os.chmod(f.name, 0o755)
+        found = self.failures("recorded states", "PCMK_schema_directory=%s/xml" % self.dir, sys.executable,
+                              TOP + "/tests/conformance/scheduler.py", build=build)
+        expect(not found, found)
+
+    def simulators(self):
+        found = "".join(self.failures(p, *self.emulated(p), *options) for p, *options in SIMULATIONS)
+        expect(not found, found)
+
+    def steps(self):
+        return [(self.architecture + ": " + name, step) for name, step in (
+            ("everything compiles without a warning", self.build), ("unit tests", self.unit_tests),
+            ("the scheduler's recorded states", self.scheduler), ("simulators", self.simulators))]
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--build", default=os.environ.get("top_builddir", "build"), help="the build tree")
+    parser.add_argument("--architecture", action="append", choices=list(sysroots.ARCHITECTURES),
+                        help="only this one; may be repeated")
+    parser.add_argument("--only", default="", metavar="PATTERN", help="after the build, only these steps")
+    args = parser.parse_args()
+    steps = []
+    for architecture in args.architecture or sysroots.ARCHITECTURES:
+        build, *rest = CrossBuild(architecture, args.build).steps()
+        steps += [build] + [step for step in rest if re.search(args.only, step[0])]
+    return run_steps(steps)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
