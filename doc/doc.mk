@@ -4,6 +4,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/differences.md \
 	doc/guide.md \
 	doc/performance.md \
+	doc/platforms.md \
 	doc/simulation.md \
 	doc/status.md \
 	doc/examples/counter-agent \
