@@ -68,6 +68,13 @@ static void boot(struct world *c, struct host *h)
     host_power_on(h, us);
 }
 
+static bool has_joined(struct host *h)
+{
+    const char *state = controld_core(h) != NULL ? crmd_state_name(controld_core(h)) : "S_STARTING";
+
+    return strcmp(state, "S_STARTING") != 0 && strcmp(state, "S_PENDING") != 0;
+}
+
 static void work(void *owner, void *data)
 {
     struct world *c = owner;
@@ -78,7 +85,7 @@ static void work(void *owner, void *data)
         return;
     }
     /* a request from before the last boot may strike a node that is at work again: that is a fault */
-    if (daemon_of(h, CONTROLD)->running && c->sim->now < h->powered_at + STALE_REQUEST_US) {
+    if (has_joined(h) && c->sim->now < h->powered_at + STALE_REQUEST_US) {
         c->last_fault_at = c->sim->now;
     }
     if (strcmp(o->action, "on") != 0) {
