@@ -23,6 +23,7 @@ corosync_net_libnet_la_SOURCES = \
 	corosync/net/knet.h corosync/net/knet.c corosync/net/knet_links.c corosync/net/knet_silence.c \
 	corosync/net/knet_stats.c \
 	corosync/net/nozzle.h corosync/net/nozzle.c \
+	corosync/net/paths.h corosync/net/paths.c corosync/net/pieces.c \
 	corosync/net/udp.c corosync/net/spare_pages.c
 corosync_net_libnet_la_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS) $(KNET_CFLAGS) $(NOZZLE_CFLAGS)
 
@@ -80,6 +81,11 @@ tests_unit_test_reload_SOURCES = tests/unit/test_reload.c corosync/engine/reload
 tests_unit_test_reload_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
 tests_unit_test_reload_LDADD = corosync/engine/libengineconf.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS) \
 	$(QB_LIBS)
+check_PROGRAMS += tests/unit/test_net_paths
+TESTS += tests/unit/test_net_paths
+tests_unit_test_net_paths_SOURCES = tests/unit/test_net_paths.c corosync/net/paths.c corosync/net/pieces.c
+tests_unit_test_net_paths_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
+tests_unit_test_net_paths_LDADD = corosync/engine/libengineconf.la $(CMOCKA_LIBS) $(QB_LIBS)
 tests_unit_test_ring_id_SOURCES = tests/unit/test_ring_id.c corosync/engine/ring_id.c
 tests_unit_test_ring_id_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
 tests_unit_test_ring_id_LDADD = $(CMOCKA_LIBS) $(QB_LIBS)
@@ -95,5 +101,6 @@ tests_interop_ipc_damage_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS)
 tests_interop_ipc_damage_LDADD = $(QB_LIBS)
 TESTS += tests/interop/test_daemon.sh tests/interop/test_mixed_ring.sh tests/interop/test_nozzle.sh \
 	tests/interop/test_leaving.sh
+EXTRA_DIST += tests/interop/test_links.py
 EXTRA_DIST += tests/interop/test_leaving.sh tests/interop/test_daemon.sh tests/interop/test_nozzle.sh tests/interop/test_mixed_ring.sh tests/fuzz/fuzz_conf.c tests/fuzz/fuzz_sync.c \
 	tests/fuzz/fuzz_reload.c tests/interop/name_server.py

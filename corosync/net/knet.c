@@ -20,6 +20,7 @@
 
 #include "corosync/net/knet.h"
 #include "corosync/net/nozzle.h"
+#include "corosync/net/paths.h"
 
 #define CHANNEL 0
 #define LINKS_DELAY_NS QB_TIME_NS_IN_MSEC
@@ -120,7 +121,7 @@ static int on_data(int32_t fd, int32_t revents, void *data)
     knet->dropping = false;
     for (int i = 0; i < count && !knet->dropping; i++) {
         if ((knet->batch[i].msg_hdr.msg_flags & MSG_TRUNC) == 0 && knet->batch[i].msg_len > 0) {
-            knet->net.callbacks.recv(knet->net.ctx, knet->iov[i].iov_base, knet->batch[i].msg_len, 0);
+            paths_receive(knet->net.paths, knet->iov[i].iov_base, knet->batch[i].msg_len, 0);
         }
     }
     return 0;
@@ -226,6 +227,11 @@ static void knet_send_all(struct net *net, const void *frame, size_t len)
         return;
     }
     knet_send_frame(knet, frame, len);
+}
+
+static void knet_send_one(struct net *net, uint32_t nodeid, const void *frame, size_t len)
+{
+    knet_send_frame((struct net_knet *)net, frame, len);
 }
 
 /*
@@ -482,7 +488,7 @@ static const struct net_transport_ops knet_ops = {
     .free = knet_free, .send_all = knet_send_all, .send_token = knet_send_token, .flush = knet_flush,
     .reconfigure = knet_reconfigure, .crypto_prepare = knet_crypto_prepare, .crypto_phase = knet_crypto_phase,
     .node_status = knet_node_status, .link_text = knet_link_text, .stats = knet_stats,
-    .stats_clear = knet_stats_clear,
+    .stats_clear = knet_stats_clear, .send_one = knet_send_one, .route = knet_route,
 };
 
 static void ignore_log(void *ctx, bool knet, int priority, const char *text)

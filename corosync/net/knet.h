@@ -83,6 +83,7 @@ bool knet_silence_changed(struct net_knet *knet);
 void knet_silence_free(struct net_knet *knet);
 
 int knet_node_status(struct net *net, uint32_t nodeid, struct net_node_status *status);
+struct net_route knet_route(struct net *net, uint32_t nodeid);
 void knet_link_text(struct net *net, unsigned link, char *text, size_t size);
 void knet_stats(struct net *net, net_stat_fn fn, void *ctx);
 void knet_stats_clear(struct net *net);

@@ -67,6 +67,28 @@ int knet_node_status(struct net *net, uint32_t nodeid, struct net_node_status *s
     return 0;
 }
 
+/* The link is the one that link_mode passive chooses; with the other modes it is one of those in use. */
+struct net_route knet_route(struct net *net, uint32_t nodeid)
+{
+    struct net_knet *knet = (struct net_knet *)net;
+    struct net_route route = {0};
+    unsigned mtu = 0;
+    int best = -1;
+
+    (void)knet_handle_pmtud_get(knet->handle, &mtu);
+    route.packet = mtu;
+    for (unsigned number = 0; number < NET_LINKS; number++) {
+        struct knet_link_status status;
+
+        if (net->conf->links[number].priority > best && knet_has_link(knet, nodeid, number) &&
+            link_status(knet, nodeid, number, &status) == 0 && status.connected) {
+            best = net->conf->links[number].priority;
+            route.link = number;
+        }
+    }
+    return route;
+}
+
 void knet_link_text(struct net *net, unsigned link, char *text, size_t size)
 {
     struct net_knet *knet = (struct net_knet *)net;

@@ -8,7 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "corosync/net/transport.h"
+#include "corosync/net/paths.h"
 
 #define CHOICES_MAX 16
 
@@ -22,9 +22,16 @@ struct net *net_new(const struct net_conf *conf, qb_loop_t *loop, const struct n
     } else {
         net = net_udp_new(conf, loop, err, err_size);
     }
-    if (net != NULL) {
-        net->callbacks = *callbacks;
-        net->ctx = ctx;
+    if (net == NULL) {
+        return NULL;
+    }
+    net->callbacks = *callbacks;
+    net->ctx = ctx;
+    net->paths = paths_new(net);
+    if (net->paths == NULL) {
+        snprintf(err, err_size, "out of memory");
+        net_free(net);
+        return NULL;
     }
     return net;
 }
@@ -32,6 +39,7 @@ struct net *net_new(const struct net_conf *conf, qb_loop_t *loop, const struct n
 void net_free(struct net *net)
 {
     if (net != NULL) {
+        paths_free(net->paths);
         net->ops->free(net);
     }
 }
@@ -39,10 +47,12 @@ void net_free(struct net *net)
 void net_send_all(struct net *net, const void *frame, size_t len)
 {
     net->ops->send_all(net, frame, len);
+    paths_send(net->paths, 0, frame, len);
 }
 
 void net_send_token(struct net *net, uint32_t nodeid, const void *frame, size_t len)
 {
+    paths_send(net->paths, nodeid, frame, len);
     net->ops->send_token(net, nodeid, frame, len);
 }
 
@@ -69,6 +79,7 @@ void net_reconfigure(struct net *net, const struct net_conf *conf)
 {
     net->ops->reconfigure(net, conf);
     net->conf = conf;
+    paths_reconfigure(net->paths);
 }
 
 int net_crypto_prepare(struct net *net, const struct net_crypto *crypto, char *err, size_t err_size)

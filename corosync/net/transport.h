@@ -4,12 +4,24 @@
 #ifndef COROSYNC_NET_TRANSPORT_H
 #define COROSYNC_NET_TRANSPORT_H
 
+#include <endian.h>
+#include <string.h>
+
 #include "corosync/net/net.h"
+
+/* How frames travel to a node at present. */
+struct net_route {
+    unsigned link;
+    uint32_t packet;                    /* bytes of a frame that go into one datagram */
+};
 
 struct net_transport_ops {
     void (*free)(struct net *net);
     void (*send_all)(struct net *net, const void *frame, size_t len);
     void (*send_token)(struct net *net, uint32_t nodeid, const void *frame, size_t len);
+    /* To another node, in order with send_all; before a token that is sent later. */
+    void (*send_one)(struct net *net, uint32_t nodeid, const void *frame, size_t len);
+    struct net_route (*route)(struct net *net, uint32_t nodeid);
     bool (*flush)(struct net *net);
     void (*set_members)(struct net *net, unsigned count);
     void (*check_iface)(struct net *net);
@@ -30,6 +42,7 @@ struct net {
     struct net_callbacks callbacks;
     void *ctx;
     uint32_t send_failures;
+    struct paths *paths;                /* what is received goes through it: paths.h */
 };
 
 struct net *net_knet_new(const struct net_conf *conf, qb_loop_t *loop, char *err, size_t err_size);
@@ -53,7 +66,23 @@ void net_heap_end(void *heap_end);
 
 /* Frame header fields the transports look at (totem.md 3.2). */
 #define NET_OFF_TYPE 3
+#define NET_OFF_NODEID 5
 #define NET_OFF_TARGET 9
+#define NET_OFF_MCAST_SEQ 17
 #define NET_TYPE_MCAST 1
+
+static inline uint32_t net_get32(const unsigned char *field)
+{
+    uint32_t value;
+
+    memcpy(&value, field, sizeof(value));
+    return le32toh(value);
+}
+
+static inline void net_put32(unsigned char *field, uint32_t value)
+{
+    value = htole32(value);
+    memcpy(field, &value, sizeof(value));
+}
 
 #endif

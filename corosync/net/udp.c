@@ -17,7 +17,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
-#include "corosync/net/transport.h"
+#include "corosync/net/paths.h"
 
 #define RECEIVE_BUFFER 136192           /* bytes of 384 nodes' worth of frames */
 #define SOCKET_PRIORITY 6
@@ -221,7 +221,7 @@ static bool receive_one(struct net_udp *udp, int fd, unsigned flags)
         return false;
     }
     if ((message.msg_flags & MSG_TRUNC) == 0 && len > 0 && (fd == udp->self[0] || allowed(udp, &source))) {
-        udp->net.callbacks.recv(udp->net.ctx, udp->buffer, (size_t)len, flags);
+        paths_receive(udp->net.paths, udp->buffer, (size_t)len, flags);
     }
     return true;
 }
@@ -466,7 +466,7 @@ static void udp_free(struct net *net)
 static const struct net_transport_ops udp_ops = {
     .free = udp_free, .send_all = udp_send_all, .send_token = udp_send_token, .flush = udp_flush,
     .set_members = udp_set_members, .check_iface = udp_check_iface, .reconfigure = udp_reconfigure,
-    .node_status = udp_node_status, .link_text = udp_link_text,
+    .node_status = udp_node_status, .link_text = udp_link_text, .send_one = udp_send_token,
 };
 
 struct net *net_udp_new(const struct net_conf *conf, qb_loop_t *loop, char *err, size_t err_size)
