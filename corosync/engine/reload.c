@@ -371,8 +371,6 @@ static int read_next(struct icmap *staging, struct engine_conf *next)
     next->net.nodeid = next->totem.my_id = now->net.nodeid;
     next->net.netmtu = next->totem.netmtu = now->net.netmtu;
     keep_local_addresses(&now->net, &next->net);
-    /* the ping defaults follow the token time that was in force before */
-    totem_conf_ping_defaults(&next->net, &now->totem);
     if (file.waiting != NULL) {
         next->net.crypto = now->net.crypto;     /* see may_wait(); a newer key file is for the next reload */
     } else if (totem_conf_read_crypto(staging, &next->net.crypto, err, sizeof(err)) != 0) {
@@ -387,7 +385,7 @@ static int read_next(struct icmap *staging, struct engine_conf *next)
         log_msg(SUBSYS_CFG, LOG_ERR, "Logging configuration is not valid: %s", reason);
         return -1;
     }
-    memcpy(next->net.link_mode, now->net.link_mode, sizeof(next->net.link_mode));
+    totem_conf_ping_defaults(&next->net, &next->totem);
     keep_udp_link(staging, &now->net, &next->net);
     warn_of_ports(&now->net, &next->net);
     totem_conf_publish_pings(staging, &next->net);
@@ -516,19 +514,6 @@ bool engine_reload_digest(uint64_t *digest)
 
 /* ---- single keys written through cmap ---- */
 
-/* Changing the token time through cmap does not move ping timers that follow it. */
-static void keep_ping_timers(const struct net_conf *now, struct net_conf *next)
-{
-    for (unsigned link = 0; link < NET_LINKS; link++) {
-        if (next->links[link].ping_timeout == 0) {
-            next->links[link].ping_timeout = now->links[link].ping_timeout;
-        }
-        if (next->links[link].ping_interval == 0) {
-            next->links[link].ping_interval = now->links[link].ping_interval;
-        }
-    }
-}
-
 static void on_totem_key(int event, const char *key, const struct icmap_value *new_value,
                          const struct icmap_value *old_value, void *data)
 {
@@ -545,12 +530,12 @@ static void on_totem_key(int event, const char *key, const struct icmap_value *n
     *next = *old;
     totem_conf_read_values(engine.map, next);
     totem_conf_read_links(engine.map, &next->net);
-    keep_ping_timers(&old->net, &next->net);
     if (totem_conf_derive(next, err, sizeof(err)) != 0) {
         log_msg(SUBSYS_TOTEM, LOG_ERR, "new value of %s is not used: %s", key, err);
         free(next);
         return;
     }
+    totem_conf_ping_defaults(&next->net, &next->totem);
     totem_conf_publish(engine.map, next);
     totem_conf_publish_pings(engine.map, &next->net);
     engine.conf = next;

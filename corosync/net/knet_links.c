@@ -115,6 +115,17 @@ static bool host_known(struct net_knet *knet, uint32_t nodeid)
     return known;
 }
 
+static void set_policy(struct net_knet *knet, const struct net_conf *conf, uint32_t nodeid)
+{
+    knet_node_id_t id = (knet_node_id_t)nodeid;
+    uint8_t now = 0;
+
+    if (knet_host_get_policy(knet->handle, id, &now) == 0 && now != policy(conf->link_mode)) {
+        complain(knet, knet_host_set_policy(knet->handle, id, policy(conf->link_mode)),
+                 "knet_host_set_policy", nodeid, 0);
+    }
+}
+
 static void add_host(struct net_knet *knet, const struct net_conf *conf, uint32_t nodeid)
 {
     knet_node_id_t id = (knet_node_id_t)nodeid;
@@ -126,8 +137,7 @@ static void add_host(struct net_knet *knet, const struct net_conf *conf, uint32_
     heap_end = net_heap_begin();
     complain(knet, knet_host_add(knet->handle, id), "knet_host_add", nodeid, 0);
     net_heap_end(heap_end);
-    complain(knet, knet_host_set_policy(knet->handle, id, policy(conf->link_mode)), "knet_host_set_policy",
-             nodeid, 0);
+    set_policy(knet, conf, nodeid);
 }
 
 bool knet_reachable(struct net_knet *knet, uint32_t nodeid)
@@ -290,6 +300,7 @@ static void add_or_update(struct net_knet *knet, const struct net_conf *conf, co
             !knet_has_link(knet, node->nodeid, number)) {
             add_link(knet, conf, node, number);
         } else {
+            set_policy(knet, conf, node->nodeid);
             set_link_values(knet, &conf->links[number], node->nodeid, number);
         }
     }

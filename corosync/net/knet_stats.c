@@ -38,6 +38,24 @@ static int link_status(struct net_knet *knet, uint32_t nodeid, unsigned number,
                                 sizeof(*status));
 }
 
+/*
+ * libknet has one loopback link for this node. Clients learn the node's addresses from its links to a peer;
+ * one without peers shows them here.
+ */
+static void show_own_addresses(const struct net_conf *conf, struct net_node_status *status)
+{
+    const struct net_link_status loopback = status->links[0];
+
+    for (unsigned number = 0; number < NET_LINKS; number++) {
+        status->links[number] = (struct net_link_status){0};
+        if (conf->links[number].configured && net_addr_set(&conf->links[number].local)) {
+            status->links[number] = loopback;
+            net_addr_text(&conf->links[number].local, status->links[number].src);
+            net_addr_text(&conf->links[number].local, status->links[number].dst);
+        }
+    }
+}
+
 int knet_node_status(struct net *net, uint32_t nodeid, struct net_node_status *status)
 {
     struct net_knet *knet = (struct net_knet *)net;
@@ -63,6 +81,9 @@ int knet_node_status(struct net *net, uint32_t nodeid, struct net_node_status *s
         link->mtu = knet_status.mtu;
         snprintf(link->src, sizeof(link->src), "%.63s", knet_status.src_ipaddr);
         snprintf(link->dst, sizeof(link->dst), "%.63s", knet_status.dst_ipaddr);
+    }
+    if (nodeid == net->conf->nodeid && net->conf->node_count == 1) {
+        show_own_addresses(net->conf, status);
     }
     return 0;
 }

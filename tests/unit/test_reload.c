@@ -198,6 +198,21 @@ static void refuse(const char *totem)
     assert_int_equal(engine.conf->totem.token, 3000);
 }
 
+/* A link must fail over before the token is missed, so the default ping times follow the token time. */
+static void test_ping_times(void **state)
+{
+    start(2, "token: 40000");
+    assert_int_equal(reload(2, "token: 1000"), CS_OK);
+    assert_int_equal(engine.conf->net.links[0].ping_timeout, 500);
+    assert_int_equal(engine.conf->net.links[0].ping_interval, 250);
+    runtime_keys_init();
+    assert_int_equal(icmap_set_u32(engine.map, "totem.token", 8000), CS_OK);
+    assert_int_equal(engine.conf->net.links[0].ping_timeout, 4000);
+    assert_int_equal(icmap_set_u32(engine.map, "totem.interface.0.knet_ping_timeout", 700), CS_OK);
+    assert_int_equal(engine.conf->net.links[0].ping_timeout, 700);
+    stop();
+}
+
 /* What the next start would refuse changes nothing now. */
 static void test_refused(void **state)
 {
@@ -306,6 +321,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_default_port), cmocka_unit_test(test_udp),     cmocka_unit_test(test_udpu),
+        cmocka_unit_test(test_ping_times),
         cmocka_unit_test(test_refused),      cmocka_unit_test(test_removed),
         cmocka_unit_test(test_nodeid),       cmocka_unit_test(test_waiting), cmocka_unit_test(test_digest),
     };
