@@ -1,13 +1,13 @@
 /*
  * Finding paths that lose large packets (totem.md 14.8).
  *
- * The problem: such a path passes pings and tokens, so the link counts as connected and the ring stays, but no
- * large frame arrives however often it is sent. libknet takes up to a minute to find the new MTU, and udp and
- * udpu never do.
+ * The problem: such a path passes pings and tokens, so the link counts as connected and the ring stays, but
+ * no large frame arrives however often it is sent. libknet takes up to a minute to find the new MTU, and udp
+ * and udpu never do.
  *
- * The rule: while large frames have to be sent again, each peer gets pairs of probes, a large and a small one.
- * A path is narrow when MISSES small ones were answered and no large one. Large frames then also go to that
- * peer in pieces, until a large probe is answered.
+ * The rule: while large frames have to be sent again, each peer gets pairs of probes, a large and a small
+ * one. A path is narrow when MISSES small ones were answered and no large one. Large frames then also go to
+ * that peer in pieces, until a large probe is answered.
  *
  * Why that is enough: random loss takes small probes too, so it almost never looks like this. A peer that
  * answers knows pieces, and the others never get any. A wrong verdict costs only bandwidth.
@@ -72,8 +72,9 @@ static struct path *path_to(struct paths *paths, uint32_t nodeid)
 
 static struct net_route route_to(struct net *net, uint32_t nodeid)
 {
-    return net->ops->route == NULL ? (struct net_route){.packet = NET_FRAME_MAX}
-                                   : net->ops->route(net, nodeid);
+    const struct net_route one_link = {.packet = NET_FRAME_MAX};
+
+    return net->ops->route == NULL ? one_link : net->ops->route(net, nodeid);
 }
 
 static void send_probe(struct paths *paths, const struct path *path, uint32_t size)

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Daemons on links that lose large packets or one direction, and what a reload and corosync-cfgtool say about
-links. Each daemon has its own network namespace; two bridges join them, and nothing leaves these.
+"""Daemons on links that lose large packets or one direction, link_mode at a reload, and the links of a
+lone node. Each daemon has its own network namespace; two bridges join them, and nothing leaves these.
 
 Speaks TAP."""
 import contextlib
@@ -12,7 +12,7 @@ import sys
 import tempfile
 import time
 
-HERE = os.path.dirname(os.path.abspath(__file__))
+ORACLE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "oracle.sh")
 BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
 PATIENCE = 120
 
@@ -34,7 +34,8 @@ def configuration(nodes, links=1, totem="", absent=0):
     for n in range(1, nodes + absent + 1):
         addresses = "".join(f"ring{link}_addr: 10.9{link}.0.{n}\n" for link in range(links))
         text += "node {\nname: node%d\nnodeid: %d\nquorum_votes: %d\n%s}\n" % (n, n, n <= nodes, addresses)
-    return text + "}\nquorum {\nprovider: corosync_votequorum\n}\nlogging {\nto_stderr: yes\nto_syslog: no\n}\n"
+    text += "}\nquorum {\nprovider: corosync_votequorum\n}\n"
+    return text + "logging {\nto_stderr: yes\nto_syslog: no\n}\n"
 
 
 class Node:
@@ -52,8 +53,8 @@ class Node:
             ip([f"link add {leg} type veth peer name eth{link} netns {holder.pid}",
                 f"link set {leg} master br{link} up"])
             stack.callback(ip, [f"link del {leg}"])
-            ip([f"addr add 10.9{link}.0.{number}/24 dev eth{link}", f"link set eth{link} up", "link set lo up"],
-               *self.enter)
+            ip([f"addr add 10.9{link}.0.{number}/24 dev eth{link}", f"link set eth{link} up"], *self.enter)
+        self.run("ip", "link", "set", "lo", "up")
         self.run("nft", "add table inet t; add chain inet t in { type filter hook input priority 0; }")
 
     def spawn(self, command, **options):
@@ -69,7 +70,7 @@ class Node:
         return self.run(f"{BUILD}/tools/{name}", *arguments)
 
     def start(self, upstream):
-        daemon = [f"{HERE}/oracle.sh", "--run", "corosync"] if upstream else [f"{BUILD}/corosync/engine/corosync"]
+        daemon = [ORACLE, "--run", "corosync"] if upstream else [f"{BUILD}/corosync/engine/corosync"]
         with open(self.log_path, "w", encoding="utf8") as log:
             self.spawn([*self.enter, *daemon, "-f", "-c", self.conf], stdout=log, stderr=log)
 
@@ -111,7 +112,8 @@ def ring(count, text, drop=None, upstream=()):
             yield nodes
         except Exception:
             for node in nodes:
-                print("".join(f"# node {node.number}: {line}\n" for line in node.log().splitlines()[-15:]), end="")
+                for line in node.log().splitlines()[-15:]:
+                    print(f"# node {node.number}: {line}")
             raise
 
 
@@ -171,7 +173,7 @@ def test_cannot_send():
 
 def test_upstream_member():
     """an upstream member ignores promises and probes"""
-    if subprocess.run([f"{HERE}/oracle.sh"], stdout=subprocess.DEVNULL, check=False).returncode != 0:
+    if subprocess.run([ORACLE], stdout=subprocess.DEVNULL, check=False).returncode != 0:
         return " # SKIP no upstream packages"
     with ring(3, configuration(3, absent=13), upstream=[2]) as nodes:
         wait_for("libknet's MTU", lambda: re.findall(r"Global data MTU changed to: (\d{4})", nodes[0].log()))
@@ -215,11 +217,11 @@ def main():
     isolate = ["unshare", "-nmpf", "--mount-proc", "--kill-child"]
     if sys.argv[1:] == ["--inside"]:
         run_all()
-    elif not shutil.which("nft") or subprocess.run([*isolate, "true"], capture_output=True, check=False).returncode:
+    elif not shutil.which("nft") or subprocess.call([*isolate, "true"], stderr=subprocess.DEVNULL) != 0:
         print("1..0 # SKIP needs nft and network namespaces")
     else:
         # it may have to download, which it cannot inside
-        subprocess.run([f"{HERE}/oracle.sh"], stdout=subprocess.DEVNULL, check=False)
+        subprocess.run([ORACLE], stdout=subprocess.DEVNULL, check=False)
         os.execvp(isolate[0], [*isolate, sys.executable, __file__, "--inside"])
 
 
