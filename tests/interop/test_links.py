@@ -165,6 +165,8 @@ def test_udpu():
 def test_cannot_send():
     """a node of a large ring that cannot send gives up the ring early, as the others do"""
     with ring(3, configuration(3, totem="token: 1000\ntoken_coefficient: 1000", absent=60)) as nodes:
+        # only pings reach it, as when libknet has taken the link down, which is slow on a new link
+        nodes[2].drop("iifname eth0 meta length gt 80")
         for node in nodes[:2]:
             node.drop("ip saddr 10.90.0.3")
         # the full times are longer than PATIENCE
