@@ -585,6 +585,7 @@ void ring_link_text(unsigned link, char *text, size_t size)
 void ring_reconfigure(const struct engine_conf *next)
 {
     totem_set_config(ring.totem, &next->totem);
+    on_pause_tick(NULL);                /* the next tick of a longer token time would look like a pause */
     net_reconfigure(ring.net, &next->net);
 }
 

@@ -37,6 +37,7 @@ struct net_knet {
     int fd;                             /* data socket, channel 0 */
     int log_pipe[2];
     qb_loop_timer_handle links_timer;
+    qb_loop_timer_handle new_times_timer;   /* while it runs, ping timeouts do not get shorter */
     bool started;                       /* links have been set up */
     int peer_event;                     /* eventfd: a host became reachable or unreachable */
     qb_loop_timer_handle settle_timer;

@@ -20,6 +20,7 @@
  */
 #define FAST_PING_INTERVAL 100u         /* ms */
 #define FAST_PONG_COUNT 1
+#define NEW_TIMES_NS (600 * 1000000ull) /* libknet looks at its ping timers every 200 ms */
 #define SETTLE_CHECK_NS (250 * 1000000ull)
 #define SETTLE_CHECKS 20
 
@@ -71,6 +72,9 @@ void knet_links_free(struct net_knet *knet)
 {
     struct net_knet_peers *peers = atomic_load(&knet->peers);
 
+    if (knet->new_times_timer != 0) {
+        qb_loop_timer_del(knet->net.loop, knet->new_times_timer);
+    }
     while (peers != NULL) {
         struct net_knet_peers *next = peers->retired;
 
@@ -147,6 +151,25 @@ bool knet_reachable(struct net_knet *knet, uint32_t nodeid)
     return knet_host_get_status(knet->handle, (knet_node_id_t)nodeid, &status) == 0 && status.reachable != 0;
 }
 
+/*
+ * libknet applies a new timeout to the last answer, which is as old as the old interval allowed: a shorter
+ * one would take a sound link down. So it waits until pings at the new interval have been answered.
+ */
+static uint32_t ping_timeout(struct net_knet *knet, const struct net_link *link, uint32_t nodeid,
+                             unsigned number)
+{
+    time_t interval, timeout;
+    unsigned precision;
+
+    if (knet->new_times_timer != 0 &&
+        knet_link_get_ping_timers(knet->handle, (knet_node_id_t)nodeid, (uint8_t)number, &interval, &timeout,
+                                  &precision) == 0 &&
+        timeout > link->ping_timeout) {
+        return (uint32_t)timeout;
+    }
+    return link->ping_timeout;
+}
+
 static void set_link_values(struct net_knet *knet, const struct net_link *link, uint32_t nodeid,
                             unsigned number)
 {
@@ -158,8 +181,8 @@ static void set_link_values(struct net_knet *knet, const struct net_link *link, 
              "knet_link_set_priority", nodeid, number);
     complain(knet,
              knet_link_set_ping_timers(knet->handle, id, link_id,
-                                       fast ? FAST_PING_INTERVAL : link->ping_interval, link->ping_timeout,
-                                       link->ping_precision),
+                                       fast ? FAST_PING_INTERVAL : link->ping_interval,
+                                       ping_timeout(knet, link, nodeid, number), link->ping_precision),
              "knet_link_set_ping_timers", nodeid, number);
     complain(knet, knet_link_set_pong_count(knet->handle, id, link_id,
                                             knet->settling ? FAST_PONG_COUNT : (uint8_t)link->pong_count),
@@ -381,8 +404,31 @@ static void remember(struct net_knet *knet, const struct net_conf *conf)
     knet->applied.node_count = conf->node_count;
 }
 
+static void on_new_times(void *data)
+{
+    struct net_knet *knet = data;
+
+    knet->new_times_timer = 0;
+    for (size_t i = 0; i < knet->applied.node_count; i++) {
+        if (knet->applied.nodes[i].nodeid != knet->applied.nodeid) {
+            knet_links_ping(knet, knet->applied.nodes[i].nodeid);
+        }
+    }
+}
+
+static void delay_new_times(struct net_knet *knet)
+{
+    if (knet->new_times_timer != 0) {
+        qb_loop_timer_del(knet->net.loop, knet->new_times_timer);
+    }
+    qb_loop_timer_add(knet->net.loop, QB_LOOP_MED, NEW_TIMES_NS, knet, on_new_times, &knet->new_times_timer);
+}
+
 void knet_links_apply(struct net_knet *knet, const struct net_conf *conf)
 {
+    if (knet->started) {
+        delay_new_times(knet);
+    }
     for (unsigned number = 0; number < NET_LINKS; number++) {
         const struct net_link *link = &conf->links[number];
         char text[NET_ADDR_TEXT];

@@ -197,6 +197,27 @@ def test_link_mode():
             nodes[0].link_counter(2, link, "tx_data_packets") > before[link] + 20 for link in (0, 1)))
 
 
+def pings_pause(node, seconds):
+    before = node.link_counter(2, 0, "rx_pong_packets")
+    time.sleep(seconds)
+    return node.link_counter(2, 0, "rx_pong_packets") == before
+
+
+def test_shorter_token():
+    """a reload with a much shorter token time takes no link down, and is not taken for a pause"""
+    with ring(2, configuration(2, totem="token: 100000")) as nodes:
+        wait_for("an answer that is older than the new ping timeout", lambda: pings_pause(nodes[0], 2.5))
+        write(nodes[0].conf, configuration(2, totem="token: 4000"))
+        nodes[0].tool("corosync-cfgtool", "-R")
+        answers = nodes[0].link_counter(2, 0, "rx_pong_packets")
+        wait_for("pings", lambda: nodes[0].link_counter(2, 0, "rx_pong_packets") >= answers + 2)
+        rings = nodes[0].log().count("A new membership")
+        nodes[0].tool("corosync-cmapctl", "-s", "runtime.force_gather", "str", "yes")
+        wait_for("a new ring", lambda: nodes[0].log().count("A new membership") > rings)
+        assert not logged(nodes, "is down"), "the links stay up"
+        assert not logged(nodes, "Process pause"), "no pause"
+
+
 def test_lone_node():
     """a lone node shows its address on each link"""
     with ring(1, configuration(1, 2)) as nodes:
