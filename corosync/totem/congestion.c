@@ -8,9 +8,6 @@
  * frames: one of 64 kB does not get through a queue of 40 kB at all. A node starts with a quarter.
  * Other nodes need not do the same.
  *
- * When to give up: a member that gets nothing new while the others wait for it holds them up for
- * fail_recv_const rotations, which can be many minutes. After a few token times it gives up by itself.
- *
  * When this node's clients cannot keep up: the other nodes do not see that, but they keep to the window,
  * the frames of a rotation (9.3). So a node may claim what is left of it as if it had sent so many frames.
  *
@@ -126,20 +123,6 @@ uint32_t rotation_patience(const struct totem *t)
         return t->cfg.token_retransmit;
     }
     return patience;
-}
-
-#define STUCK_TOKENS    4u          /* token times without anything new after which a member gives up */
-
-/* At every accepted token: true when I have been missing something for long and get nothing any more. */
-bool stuck(struct totem *t, const struct token *token)
-{
-    uint64_t now = t->ops->stat_now == NULL ? 0 : t->ops->stat_now(t->ctx);
-
-    if (t->aru != t->aru_seen || t->aru == token->seq) {
-        t->aru_seen = t->aru;
-        t->aru_since = now;
-    }
-    return now - t->aru_since > (uint64_t) STUCK_TOKENS * t->cfg.token;
 }
 
 void totem_hold_back(struct totem *t, bool hold_back)

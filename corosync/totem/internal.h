@@ -133,6 +133,15 @@ struct silence {
     uint32_t cut_off;                       /* looks without a token since those make a quorum */
 };
 
+/* A wait for frames that do not arrive, stall.c. */
+struct stall {
+    uint32_t aru;                           /* my aru ... */
+    uint64_t since;                         /* ... and when it last changed or was complete, ms */
+    uint32_t seq;                           /* of the last token since then */
+    uint64_t bursts;                        /* tokens with a new seq since then */
+    uint64_t forwarded;                     /* ms; when the token last left this node, or is to leave */
+};
+
 struct totem {
     struct totem_config cfg;
     const struct totem_ops *ops;
@@ -174,8 +183,7 @@ struct totem {
     uint32_t pace;                          /* frames I send in a visit, times PACE_UNIT; congestion.c */
     uint32_t pace_seq;                      /* until all have this, the pace is not lowered again */
     uint32_t rotation;                      /* ms a busy token takes to come round, times ROTATION_UNIT */
-    uint32_t aru_seen;                      /* my aru ... */
-    uint64_t aru_since;                     /* ... and when it was last seen to change, ms */
+    struct stall stall;
     bool hold_back;                         /* nobody is to send: I claim what is left of the window ... */
     uint32_t let_through;                   /* ... but for so many frames, at the next visit only */
     bool busy;                              /* at the last visit the token was not to be held */
@@ -232,6 +240,12 @@ static inline bool is_rep(const struct totem *t)
     return t->ring.rep == t->my_id;
 }
 
+/* Monotonic ms; always 0 with a driver that has no clock. */
+static inline uint64_t totem_now(const struct totem *t)
+{
+    return t->ops->stat_now == NULL ? 0 : t->ops->stat_now(t->ctx);
+}
+
 /* log.c */
 void totem_log(struct totem *t, int priority, const char *format, ...) __attribute__((format(printf, 3, 4)));
 
@@ -281,7 +295,7 @@ void cancel_timer(struct totem *t, enum totem_timer timer);
 void arm_token(struct totem *t);
 void cancel_token(struct totem *t);
 void arm_retrans(struct totem *t);
-void arm_retrans_busy(struct totem *t);
+void arm_retrans_busy(struct totem *t, uint32_t delay);
 
 /* gather.c */
 void enter_gather(struct totem *t, enum gather_reason reason);
@@ -323,8 +337,13 @@ uint32_t pace_room(const struct totem *t);
 #define ROTATION_UNIT   16u
 void rotation_measure(struct totem *t, uint32_t ms);
 uint32_t rotation_patience(const struct totem *t);
-bool stuck(struct totem *t, const struct token *token);
 uint32_t claim_window(struct totem *t, uint32_t fcc);
+
+/* stall.c */
+uint32_t stall_delay(struct totem *t);
+void stall_reset(struct totem *t);
+uint64_t stall_patience(const struct totem *t);
+bool stall_gives_up(struct totem *t, const struct token *token);
 
 /* order.c */
 void store_mcast(struct totem *t, struct sort_queue *q, uint32_t seq, struct frame *f);

@@ -88,7 +88,7 @@ void enter_recovery(struct totem *t, struct commit *commit)
     t->retrans_cnt = t->rotation_cnt = 0;
     idle_new_ring(t);
     pace_new_ring(t);
-    t->aru_since = t->ops->stat_now == NULL ? 0 : t->ops->stat_now(t->ctx);
+    stall_reset(t);
     totem_log(t, LOG_DEBUG, "entering RECOVERY state.");
     arm_token(t);
     arm_retrans(t);

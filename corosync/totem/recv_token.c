@@ -238,7 +238,7 @@ static bool update_token_aru(struct totem *t, struct token *token, uint32_t prev
         token->aru_addr = token->aru == token->seq ? 0 : t->my_id;
     }
     t->aru_count = token->aru == prev_aru && token->aru_addr != 0 ? t->aru_count + 1 : 0;
-    if (!stuck(t, token) && (t->aru_count <= t->cfg.fail_recv_const || token->aru_addr != t->my_id)) {
+    if (!stall_gives_up(t, token)) {
         return true;
     }
     totem_log(t, LOG_ERR, "FAILED TO RECEIVE");
@@ -274,7 +274,7 @@ static void call_hook(struct totem *t, enum totem_hook hook)
 
 void recv_token(struct totem *t, struct token *token)
 {
-    uint32_t prev_aru = t->last_aru;
+    uint32_t prev_aru = t->last_aru, delay;
     bool forward;
 
     if (!token_acceptable(t, token)) {
@@ -302,14 +302,17 @@ void recv_token(struct totem *t, struct token *token)
         enter_operational(t);
     }
     save_token(t, token);
-    if (forward) {
+    delay = stall_delay(t);
+    if (delay > 0) {
+        arm_timer(t, TOTEM_TIMER_HOLD, delay);
+    } else if (forward) {
         send_saved_token(t);
     }
     if (t->state == TOTEM_OPERATIONAL) {
         deliver_up_to(t, t->high_seq, false);
     }
     arm_token(t);
-    arm_retrans_busy(t);
+    arm_retrans_busy(t, delay);
     if (is_rep(t) && t->token_held) {
         arm_timer(t, TOTEM_TIMER_HOLD, silence_hold(t));
     }

@@ -37,11 +37,11 @@ void arm_retrans(struct totem *t)
     arm_timer(t, TOTEM_TIMER_RETRANS, t->retrans_wait);
 }
 
-/* The same after a token has passed: sooner when it should be back soon. */
-void arm_retrans_busy(struct totem *t)
+/* The same after a token has passed, or leaves in `delay` ms: sooner when it should be back soon. */
+void arm_retrans_busy(struct totem *t, uint32_t delay)
 {
     t->retrans_wait = rotation_patience(t);
-    arm_timer(t, TOTEM_TIMER_RETRANS, t->retrans_wait);
+    arm_timer(t, TOTEM_TIMER_RETRANS, delay + t->retrans_wait);
 }
 
 /* Also the expiry of HEARTBEAT, and a forced gather. 8.2, first row. */

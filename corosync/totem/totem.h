@@ -192,7 +192,7 @@ struct totem_ops {
     void (*check_iface)(void *ctx);                     /* optional; udp/udpu, token lost when operational */
     void (*level)(void *ctx, enum totem_level level);       /* optional; the level changed */
     void (*log)(void *ctx, int priority, const char *text); /* optional; priority of syslog.h, no newline */
-    /* Optional; monotonic ms, for statistics and for how long a busy token usually takes. */
+    /* Monotonic ms. Without it (NULL) the rules that measure time never apply. */
     uint64_t (*stat_now)(void *ctx);
     /* Optional; whether these members have so many votes that no partition without them can have quorum. */
     bool (*make_quorum)(void *ctx, const uint32_t *members, unsigned count);

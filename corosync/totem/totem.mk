@@ -30,6 +30,7 @@ corosync_totem_libtotemcore_la_SOURCES = \
 	corosync/totem/recv_token.c \
 	corosync/totem/send.c \
 	corosync/totem/silence.c \
+	corosync/totem/stall.c \
 	corosync/totem/stats.c \
 	corosync/totem/timers.c
 

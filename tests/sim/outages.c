@@ -72,3 +72,51 @@ void rebooted_twice(struct sim *s)
         wait_settled(s, 2 * detection_time(s), "after the second reboot");
     }
 }
+
+static uint64_t rings_of(const struct sim_node *n)
+{
+    return n->totem->stats.operational_entered;
+}
+
+/* Node 2 misses messages for so long. No ring forms, the token does not spin, and all arrives afterwards. */
+static void sit_out(struct sim *s, uint64_t seconds)
+{
+    const struct sim_node *n = &s->node[1];
+    uint64_t rings = rings_of(n), tokens = n->totem->stats.orf_token_rx;
+
+    app_send(s, &s->node[0], 4000, false);
+    scenario_advance(s, s->now + seconds * SIM_SECOND, NULL);
+    tokens = n->totem->stats.orf_token_rx - tokens;
+    if (!s->failed && tokens > 100 * seconds) {
+        sim_fail(s, n, "received %llu tokens a second", (unsigned long long)(tokens / seconds));
+    }
+    memset(s->link, 0, sizeof(s->link));
+    s->app_budget = 0;
+    wait_settled(s, SIM_SECOND, "after the loss");
+    if (!s->failed && (rings_of(n) != rings || n->delivered_count != s->n_messages)) {
+        sim_fail(s, n, "was left out of the ring");
+    }
+}
+
+void short_multicast_loss(struct sim *s)
+{
+    start_cluster(s, 3);
+    load(s, 10000);
+    network_drop_multicast(s, &s->node[1], true);
+    sit_out(s, 12);
+}
+
+void short_loss_of_large_frames(struct sim *s)
+{
+    start_cluster(s, 3);
+    load(s, 100000);
+    network_limit_size(s, &s->node[1], 900);
+    sit_out(s, 12);
+}
+
+void loss_in_quiet_ring(struct sim *s)
+{
+    start_cluster(s, 3);
+    network_drop_multicast(s, &s->node[1], true);
+    sit_out(s, 600);
+}

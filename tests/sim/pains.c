@@ -378,6 +378,9 @@ static const struct {
     {"a node that cannot send is left out, and returns", cannot_send},
     {"a node that cannot receive is left out, and returns", cannot_receive},
     {"a node reboots within the token time and loses power again", rebooted_twice},
+    {"12 s without multicast: nobody is left out, and the token slows down", short_multicast_loss},
+    {"and so it is without large frames", short_loss_of_large_frames},
+    {"a quiet ring waits for minutes, as upstream's does", loss_in_quiet_ring},
 };
 
 unsigned pains_count(void)

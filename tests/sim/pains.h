@@ -25,5 +25,8 @@ void option_turned_off(struct sim *s);
 void cannot_send(struct sim *s);
 void cannot_receive(struct sim *s);
 void rebooted_twice(struct sim *s);
+void short_multicast_loss(struct sim *s);
+void short_loss_of_large_frames(struct sim *s);
+void loss_in_quiet_ring(struct sim *s);
 
 #endif
