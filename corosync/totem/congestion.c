@@ -99,8 +99,13 @@ uint32_t pace_room(const struct totem *t)
 
 #define ROTATIONS       4u          /* times round after which a token is missed ... */
 #define SPARE           10u         /* ... and ms more, for the scheduling of processes */
+#define FAST_ROTATION   10u         /* ms at most: in a large ring every rotation may lose a token */
 
-/* Time since the last token, when the ring was busy; a moving average. */
+/*
+ * Time since the last token, when the ring was busy: a moving average, and the fastest recent rotation, which
+ * creeps up until it is undercut. Only the latter says when a token is lost. The average contains the waits
+ * for lost tokens, so with it each loss would make the next one more expensive, up to token_retransmit.
+ */
 void rotation_measure(struct totem *t, uint32_t ms)
 {
     uint32_t longest = t->cfg.token_retransmit;
@@ -109,20 +114,31 @@ void rotation_measure(struct totem *t, uint32_t ms)
         ms = longest;
     }
     t->rotation = t->rotation - t->rotation / 8 + ms * ROTATION_UNIT / 8;
+    if (ms * ROTATION_UNIT <= t->fast_rotation) {
+        t->fast_rotation = ms * ROTATION_UNIT;
+    } else if (t->fast_rotation < FAST_ROTATION * ROTATION_UNIT) {
+        t->fast_rotation++;
+    }
 }
 
-/* How long to wait for the token before the last one is sent again, ms. */
+static uint32_t at_most_token_retransmit(const struct totem *t, uint32_t ms)
+{
+    return t->ops->stat_now == NULL || ms > t->cfg.token_retransmit ? t->cfg.token_retransmit : ms;
+}
+
+/* How long a token that waits nowhere may take to come round, ms. */
+uint32_t rotation_limit(const struct totem *t)
+{
+    return at_most_token_retransmit(t, t->fast_rotation * ROTATIONS / ROTATION_UNIT + SPARE);
+}
+
+/* How long to wait for the token before the last one is sent again for the first time, ms. */
 uint32_t rotation_patience(const struct totem *t)
 {
-    uint32_t patience = t->rotation * ROTATIONS / ROTATION_UNIT + SPARE;
-
-    if (idle_may_wait(t)) {
-        patience += IDLE_LONGEST;
-    }
-    if (t->ops->stat_now == NULL || t->token_held || patience > t->cfg.token_retransmit) {
+    if (t->token_held) {
         return t->cfg.token_retransmit;
     }
-    return patience;
+    return at_most_token_retransmit(t, rotation_limit(t) + (idle_may_wait(t) ? IDLE_LONGEST : 0));
 }
 
 void totem_hold_back(struct totem *t, bool hold_back)

@@ -183,11 +183,12 @@ struct totem {
     uint32_t pace;                          /* frames I send in a visit, times PACE_UNIT; congestion.c */
     uint32_t pace_seq;                      /* until all have this, the pace is not lowered again */
     uint32_t rotation;                      /* ms a busy token takes to come round, times ROTATION_UNIT */
+    uint32_t fast_rotation;                 /* the same at its fastest */
     struct stall stall;
     bool hold_back;                         /* nobody is to send: I claim what is left of the window ... */
     uint32_t let_through;                   /* ... but for so many frames, at the next visit only */
     bool busy;                              /* at the last visit the token was not to be held */
-    uint32_t retrans_wait;                  /* ms RETRANS was armed with last */
+    uint32_t retrans_wait;                  /* ms between two tries to send the token; it grows */
     bool settled;                           /* the last token showed that nobody misses a message */
     bool token_held;
     uint32_t quiet;                         /* visits since a token brought something new, idle.c */
@@ -336,6 +337,7 @@ bool pace_stop(const struct totem *t, const struct token *token);
 uint32_t pace_room(const struct totem *t);
 #define ROTATION_UNIT   16u
 void rotation_measure(struct totem *t, uint32_t ms);
+uint32_t rotation_limit(const struct totem *t);
 uint32_t rotation_patience(const struct totem *t);
 uint32_t claim_window(struct totem *t, uint32_t fcc);
 

@@ -40,8 +40,8 @@ void arm_retrans(struct totem *t)
 /* The same after a token has passed, or leaves in `delay` ms: sooner when it should be back soon. */
 void arm_retrans_busy(struct totem *t, uint32_t delay)
 {
-    t->retrans_wait = rotation_patience(t);
-    arm_timer(t, TOTEM_TIMER_RETRANS, delay + t->retrans_wait);
+    t->retrans_wait = rotation_limit(t);
+    arm_timer(t, TOTEM_TIMER_RETRANS, delay + rotation_patience(t));
 }
 
 /* Also the expiry of HEARTBEAT, and a forced gather. 8.2, first row. */
@@ -73,13 +73,14 @@ void token_lost(struct totem *t)
     }
 }
 
+/* In a ring that runs the wait grows slowly: on a lossy link several losses in a row are common. */
 static void retrans_expired(struct totem *t)
 {
     if (t->state == TOTEM_GATHER) {
         return;
     }
     send_saved_token(t);
-    t->retrans_wait *= 2;
+    t->retrans_wait += t->state == TOTEM_OPERATIONAL ? t->retrans_wait / 4 : t->retrans_wait;
     if (t->retrans_wait > t->cfg.token_retransmit) {
         t->retrans_wait = t->cfg.token_retransmit;
     }

@@ -120,3 +120,24 @@ void loss_in_quiet_ring(struct sim *s)
     network_drop_multicast(s, &s->node[1], true);
     sit_out(s, 600);
 }
+
+/* Each node sends ten messages a second, and each delivers some in every period of three seconds. */
+void heavy_loss(struct sim *s)
+{
+    uint64_t rings;
+
+    start_cluster(s, 5);
+    rings = rings_of(&s->node[0]);
+    s->loss = 30;
+    load(s, 100000);
+    for (unsigned period = 0; period < 100 && !s->failed; period++) {
+        const struct sim_node *n = &s->node[period % s->n_nodes];
+        uint64_t before = n->delivered_count;
+
+        scenario_advance(s, s->now + 3 * SIM_SECOND, NULL);
+        if (!s->failed && (n->delivered_count == before || rings_of(&s->node[0]) != rings)) {
+            sim_fail(s, n, "delivered nothing for 3 s, or a new ring formed");
+        }
+    }
+    sim_note(s, NULL, "%llu messages delivered", (unsigned long long)s->node[0].delivered_count);
+}

@@ -381,6 +381,7 @@ static const struct {
     {"12 s without multicast: nobody is left out, and the token slows down", short_multicast_loss},
     {"and so it is without large frames", short_loss_of_large_frames},
     {"a quiet ring waits for minutes, as upstream's does", loss_in_quiet_ring},
+    {"30 % of all frames are lost: the ring keeps delivering", heavy_loss},
 };
 
 unsigned pains_count(void)

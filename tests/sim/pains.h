@@ -28,5 +28,6 @@ void rebooted_twice(struct sim *s);
 void short_multicast_loss(struct sim *s);
 void short_loss_of_large_frames(struct sim *s);
 void loss_in_quiet_ring(struct sim *s);
+void heavy_loss(struct sim *s);
 
 #endif
