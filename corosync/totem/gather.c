@@ -57,6 +57,10 @@ static void arm_consensus(struct totem *t)
 /* G(reason) */
 void enter_gather(struct totem *t, enum gather_reason reason)
 {
+    if (t->state == TOTEM_OPERATIONAL) {
+        apart_begin(t);
+        t->dispute.from = 0;
+    }
     t->token_discard = true;
     t->originated_token = false;
     node_list_add(&t->proc, t->my_id);
@@ -129,6 +133,8 @@ void consensus_expired(struct totem *t)
 /* A part of the consensus time has passed. */
 void consensus_tick(struct totem *t)
 {
+    bool agreed = consensus_agreed(t);
+
     t->consensus_waited += consensus_part(t);
     if (t->consensus_waited >= t->cfg.consensus) {
         consensus_expired(t);
@@ -138,6 +144,9 @@ void consensus_tick(struct totem *t)
         t->stats.consensus_timeouts++;
         enter_gather(t, GATHER_CONSENSUS_TIMEOUT);
         return;
+    }
+    if (agreed && !consensus_agreed(t)) {
+        t->consensus_waited = 0;                /* all are asked again, and those in COMMIT answer late */
     }
     arm_consensus(t);
 }

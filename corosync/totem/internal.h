@@ -142,6 +142,32 @@ struct stall {
     uint64_t forwarded;                     /* ms; when the token last left this node, or is to leave */
 };
 
+/* Why nodes were left out of the ring, and what follows from that; apart.c. */
+struct apart {
+    uint64_t since;                         /* ms; when this node last left OPERATIONAL */
+    struct node_list heard;                 /* have sent a join since then */
+    struct node_list accused;               /* failed on the word of ... */
+    uint32_t accuser[TOTEM_MAX_NODES];      /* ... the node at the same place here */
+    struct node_list deferred;              /* another member starts the merge with these ... */
+    uint64_t deferred_until;                /* ... ms */
+    struct node_list avoided;               /* only their joins start a merge */
+    struct node_list refused;               /* of these, not even their joins do */
+    struct node_list probed;                /* get merge detects while others are avoided */
+    bool quiet;                             /* the avoided keep a node that I do not hear */
+    uint64_t rest;                          /* ms to stay alone after a failure to receive, 0 = none */
+    uint64_t until;                         /* ms; end of avoiding and of the rest */
+    unsigned pauses;                        /* that ended without curing the cause */
+    unsigned failures;                      /* to receive, each soon after the one before ... */
+    uint64_t failed_at;                     /* ... and the time of the last, ms */
+};
+
+/* The best of the failed lists that contradict each other, dispute.c. */
+struct dispute {
+    uint32_t from;                          /* its sender, 0 = there is none */
+    struct node_list failed;
+    uint64_t since;                         /* ms; when the first of them came */
+};
+
 struct totem {
     struct totem_config cfg;
     const struct totem_ops *ops;
@@ -161,6 +187,8 @@ struct totem {
     bool settling;                          /* installed, but maybe not yet by all members */
     bool failed_to_recv;
     struct silence silence;
+    struct apart apart;
+    struct dispute dispute;
     uint32_t consensus_waited;              /* ms in GATHER since somebody last had news */
     bool join_repeated;                     /* since I entered GATHER */
     bool originated_token;
@@ -262,6 +290,8 @@ size_t join_encode(const struct join *join, uint8_t *p);
 void send_join(struct totem *t);
 void send_leave(struct totem *t);
 void send_merge_detect(struct totem *t);
+void send_merge_detect_to(struct totem *t, uint32_t nodeid);
+void send_mcast(struct totem *t, const struct frame *f);
 void send_hold_cancel(struct totem *t);
 void send_saved_token(struct totem *t);
 void save_token(struct totem *t, const struct token *token);
@@ -340,6 +370,24 @@ void rotation_measure(struct totem *t, uint32_t ms);
 uint32_t rotation_limit(const struct totem *t);
 uint32_t rotation_patience(const struct totem *t);
 uint32_t claim_window(struct totem *t, uint32_t fcc);
+
+/* apart.c */
+void apart_begin(struct totem *t);
+bool apart_waited_long(const struct totem *t);
+void apart_note_join(struct totem *t, const struct join *join);
+void apart_note_foreign(struct totem *t, uint32_t from);
+void apart_accuse(struct totem *t, uint32_t nodeid, uint32_t accuser);
+void apart_excluded(struct totem *t, const struct join *join);
+void apart_refuse(struct totem *t, uint32_t outsider);
+void apart_failed_to_receive(struct totem *t);
+void apart_installed(struct totem *t);
+void apart_expired(struct totem *t);
+bool apart_ignores_join(const struct totem *t, uint32_t from);
+bool apart_ignores_foreign(const struct totem *t, uint32_t from);
+bool apart_is_quiet(const struct totem *t);
+
+/* dispute.c */
+void dispute_judge(struct totem *t, const struct join *join);
 
 /* stall.c */
 uint32_t stall_delay(struct totem *t);

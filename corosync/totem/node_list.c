@@ -69,6 +69,16 @@ bool node_list_subset(const struct node_list *a, const struct node_list *b)
     return true;
 }
 
+bool node_list_overlap(const struct node_list *a, const struct node_list *b)
+{
+    for (unsigned i = 0; i < a->n; i++) {
+        if (node_list_has(b, a->id[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool node_list_same(const struct node_list *a, const struct node_list *b)
 {
     return a->n == b->n && node_list_subset(a, b);

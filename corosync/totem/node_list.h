@@ -20,6 +20,7 @@ void node_list_add_all(struct node_list *l, const struct node_list *more);
 /* out = a minus b, in the order of a. out must be neither of them. */
 void node_list_minus(struct node_list *out, const struct node_list *a, const struct node_list *b);
 bool node_list_subset(const struct node_list *a, const struct node_list *b);
+bool node_list_overlap(const struct node_list *a, const struct node_list *b);
 bool node_list_same(const struct node_list *a, const struct node_list *b);
 void node_list_sort(struct node_list *l);
 /* Smallest id, 0 for an empty list. */

@@ -120,6 +120,7 @@ void enter_operational(struct totem *t)
     adopt_recovery_queue(t);
     log_membership(t, &joined, &left);
     node_list_clear(&t->leave_seen);
+    apart_installed(t);
 
     t->state = TOTEM_OPERATIONAL;
     t->settling = true;

@@ -21,13 +21,22 @@ static bool alone_again(const struct totem *t)
     return t->memb.n == 1 && t->failed.n > 0 && t->proc.n == t->failed.n + 1 && !t->join_repeated;
 }
 
+/*
+ * I have failed to receive, and have said so twice. The others drop me as soon as they hear it, so I must not
+ * stay quorate while I wait for answers that I may not receive either.
+ */
+static bool has_withdrawn(const struct totem *t)
+{
+    return t->failed_to_recv && t->join_repeated;
+}
+
 /* 8.3 step 2: the sender sees the same processors and the same failures. True if that formed a ring. */
 static bool sender_agrees(struct totem *t, const struct join *join)
 {
     if (!join->leave) {
         node_list_add(&t->consensus, join->from);
     }
-    if (t->state != TOTEM_GATHER || !consensus_agreed(t)) {
+    if (t->state != TOTEM_GATHER || !(consensus_agreed(t) || has_withdrawn(t))) {
         return false;
     }
     if (t->failed_to_recv) {
@@ -56,8 +65,9 @@ static void learn(struct totem *t, const struct join *join)
     node_list_add_all(&t->proc, &join->proc);
     if (node_list_has(&join->failed, t->my_id)) {
         node_list_add(&t->failed, join->from);
-    } else if (node_list_has(&t->memb, join->from) && !node_list_has(&t->estranged, join->from)) {
-        node_list_add_all(&t->failed, &join->failed);
+        apart_excluded(t, join);
+    } else {
+        dispute_judge(t, join);
     }
     if (t->state == TOTEM_OPERATIONAL ||
         (t->state == TOTEM_GATHER && t->proc.n + t->failed.n > known)) {
@@ -109,7 +119,7 @@ static bool ignored_when_operational(const struct totem *t, const struct join *j
     bool member = node_list_has(&t->memb, join->from);
 
     return node_list_has(&join->failed, t->my_id) || (member && join->ring_seq < t->ring.seq) ||
-           (!member && t->settling);
+           (!member && (t->settling || apart_ignores_join(t, join->from)));
 }
 
 /*
@@ -141,6 +151,7 @@ void recv_join(struct totem *t, const struct join *join)
     if (has_left_my_ring(t, join)) {
         node_list_add(&t->estranged, join->from);
     }
+    apart_note_join(t, join);
     switch (t->state) {
     case TOTEM_OPERATIONAL:
         if (!ignored_when_operational(t, join)) {

@@ -11,9 +11,10 @@ static bool inner_valid(const uint8_t *p, size_t len)
 
 static void foreign_mcast(struct totem *t, uint32_t from)
 {
+    apart_note_foreign(t, from);
     switch (t->state) {
     case TOTEM_OPERATIONAL:
-        if (!t->settling) {
+        if (!t->settling && !apart_ignores_foreign(t, from)) {
             node_list_add(&t->proc, from);
             enter_gather(t, GATHER_FOREIGN_OPERATIONAL);
         }

@@ -10,9 +10,10 @@ void recv_merge(struct totem *t, const uint8_t *p)
     if (from == 0 || ring_equal(get_ring(p + MERGE_RING), t->ring)) {
         return;
     }
-    if (t->state == TOTEM_OPERATIONAL && t->settling) {
+    if (t->state == TOTEM_OPERATIONAL && (t->settling || apart_ignores_foreign(t, from))) {
         return;
     }
+    apart_note_foreign(t, from);
     if (t->state == TOTEM_OPERATIONAL) {
         node_list_add(&t->proc, from);
         enter_gather(t, GATHER_MERGE_OPERATIONAL);

@@ -122,7 +122,7 @@ static uint32_t serve_retransmits(struct totem *t, struct token *token, uint32_t
             token->rtr[kept++] = token->rtr[i];
             continue;
         }
-        t->ops->send_all(t->ctx, f->data, f->len, 0);
+        send_mcast(t, f);
         t->stats.mcast_retx++;
         resent++;
     }
@@ -176,7 +176,7 @@ static uint32_t send_new(struct totem *t, struct token *token, uint32_t allowed)
             pg_note_sent(t, f);
         }
         store_mcast(t, q, token->seq, f);
-        t->ops->send_all(t->ctx, f->data, f->len, 0);
+        send_mcast(t, f);
         frame_unref(f);
         t->high_seq = token->seq;
         sent++;
@@ -248,6 +248,7 @@ static bool update_token_aru(struct totem *t, struct token *token, uint32_t prev
     t->failed_to_recv = true;
     node_list_add(&t->failed, t->my_id);
     enter_gather(t, GATHER_FAILED_TO_RECEIVE);
+    apart_failed_to_receive(t);
     return false;
 }
 

@@ -1,5 +1,5 @@
 /*
- * Frames the ring protocol sends, other than multicasts and tokens in passing.
+ * Frames the ring protocol sends, other than tokens in passing.
  */
 #include "internal.h"
 
@@ -34,15 +34,36 @@ void send_leave(struct totem *t)
     send_join_frame(t, &join, 0);
 }
 
-void send_merge_detect(struct totem *t)
+static void make_merge_detect(struct totem *t, uint8_t p[MERGE_SIZE])
 {
-    uint8_t p[MERGE_SIZE];
-
     put_header(p, WIRE_MERGE_DETECT, 0, t->my_id);
     put32(p + MERGE_FROM, t->my_id);
     put_ring(p + MERGE_RING, t->ring);
     t->stats.memb_merge_detect_tx++;
+}
+
+void send_merge_detect(struct totem *t)
+{
+    uint8_t p[MERGE_SIZE];
+
+    make_merge_detect(t, p);
     t->ops->send_all(t->ctx, p, sizeof(p), 0);
+}
+
+void send_merge_detect_to(struct totem *t, uint32_t nodeid)
+{
+    uint8_t p[MERGE_SIZE];
+
+    make_merge_detect(t, p);
+    put32(p + HDR_TARGET, nodeid);
+    t->ops->send_token(t->ctx, nodeid, p, sizeof(p));
+}
+
+void send_mcast(struct totem *t, const struct frame *f)
+{
+    if (!apart_is_quiet(t)) {
+        t->ops->send_all(t->ctx, f->data, f->len, 0);
+    }
 }
 
 /* Lets go a token that waits here or elsewhere, 9.7. */

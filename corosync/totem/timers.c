@@ -97,7 +97,7 @@ static void hold_expired(struct totem *t)
 static void merge_expired(struct totem *t)
 {
     t->merge_running = false;
-    if (t->state == TOTEM_OPERATIONAL && is_rep(t)) {
+    if (t->state == TOTEM_OPERATIONAL && is_rep(t) && !apart_is_quiet(t)) {
         send_merge_detect(t);
     }
 }
@@ -126,7 +126,7 @@ void totem_timer_expired(struct totem *t, enum totem_timer timer)
     }
     if (t->idle_waits) {
         idle_release(t);
-        if (timer != TOTEM_TIMER_MERGE && timer != TOTEM_TIMER_SILENCE) {
+        if (timer != TOTEM_TIMER_MERGE && timer != TOTEM_TIMER_SILENCE && timer != TOTEM_TIMER_APART) {
             return;                             /* the token was here: nothing is late */
         }
     }
@@ -157,6 +157,9 @@ void totem_timer_expired(struct totem *t, enum totem_timer timer)
         break;
     case TOTEM_TIMER_SILENCE:
         silence_look(t);
+        break;
+    case TOTEM_TIMER_APART:
+        apart_expired(t);
         break;
     case TOTEM_TIMER_IDLE:
     case TOTEM_TIMER_COUNT:

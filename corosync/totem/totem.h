@@ -64,6 +64,7 @@ enum totem_timer {
     TOTEM_TIMER_HEARTBEAT,
     TOTEM_TIMER_IDLE,
     TOTEM_TIMER_SILENCE,
+    TOTEM_TIMER_APART,
     TOTEM_TIMER_COUNT
 };
 
@@ -171,7 +172,7 @@ struct totem_stats {
 struct totem_ops {
     /* To all nodes including self. delay_max > 0: wait a random time in [0, delay_max] ms first (copy it). */
     void (*send_all)(void *ctx, const void *frame, size_t len, uint32_t delay_max);
-    /* To one node, possibly self. */
+    /* To one node, possibly self: tokens, and a merge detect now and then. */
     void (*send_token)(void *ctx, uint32_t target, const void *frame, size_t len);
 
     void (*arm)(void *ctx, enum totem_timer timer, uint32_t ms);    /* one-shot; arming again restarts */

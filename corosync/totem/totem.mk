@@ -7,11 +7,13 @@ corosync_totem_libtotemcore_la_SOURCES = \
 	corosync/totem/wire.h \
 	corosync/totem/node_list.h corosync/totem/node_list.c \
 	corosync/totem/sort_queue.h corosync/totem/sort_queue.c \
+	corosync/totem/apart.c \
 	corosync/totem/codec.c \
 	corosync/totem/commit.c \
 	corosync/totem/config.c \
 	corosync/totem/congestion.c \
 	corosync/totem/core.c \
+	corosync/totem/dispute.c \
 	corosync/totem/gather.c \
 	corosync/totem/idle.c \
 	corosync/totem/log.c \
@@ -52,6 +54,7 @@ tests_sim_totem_sim_SOURCES = \
 	tests/sim/outages.c \
 	tests/sim/pains.c \
 	tests/sim/pains.h \
+	tests/sim/pairs.c \
 	tests/sim/promptness.c \
 	tests/sim/quorum.c \
 	tests/sim/scenario.c \

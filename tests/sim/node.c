@@ -13,6 +13,7 @@ static struct binding bindings[SIM_MAX_NODES];
 static const char *const type_name[] = {"token", "mcast", "merge", "join", "commit", "cancel"};
 static const char *const timer_name[] = {
     "token", "warn", "retrans", "hold", "merge", "join", "consensus", "heartbeat", "idle", "silence",
+    "apart",
 };
 
 /* A frame in a few words, for the trace. */
@@ -211,6 +212,14 @@ void node_leave(struct sim *s, struct sim_node *n)
     node_stop(s, n);
 }
 
+/* Upstream and older releases try every merge. */
+static void forget_apart(struct sim_node *n)
+{
+    if (n->old) {
+        n->totem->apart = (struct apart) {.since = totem_now(n->totem)};
+    }
+}
+
 void node_frame(struct sim *s, struct sim_node *n, const struct event *e)
 {
     unsigned flags = 0;
@@ -221,6 +230,7 @@ void node_frame(struct sim *s, struct sim_node *n, const struct event *e)
         flags = TOTEM_FRAME_STALE;
     }
     note_frame(s, n, ">", e->packet->data, e->packet->len);
+    forget_apart(n);
     totem_recv(n->totem, e->packet->data, e->packet->len, flags);
     check_step(s, n);
 }
@@ -230,6 +240,7 @@ void node_timer(struct sim *s, struct sim_node *n, const struct event *e)
     n->timer[e->timer].queued = false;
     n->timer[e->timer].armed = false;
     sim_note(s, n, "> timer %s in %s", timer_name[e->timer], totem_state_name(totem_state(n->totem)));
+    forget_apart(n);
     totem_timer_expired(n->totem, (enum totem_timer) e->timer);
     check_step(s, n);
 }

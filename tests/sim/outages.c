@@ -4,14 +4,14 @@
  */
 #include "pains.h"
 
-static void start_cluster(struct sim *s, unsigned nodes)
+void start_cluster(struct sim *s, unsigned nodes)
 {
     good_cluster(s, nodes);
     boot_all(s);
     wait_settled(s, 2 * SIM_SECOND, "at first");
 }
 
-static uint64_t detection_time(const struct sim *s)
+uint64_t detection_time(const struct sim *s)
 {
     return (s->config.token + s->config.consensus) * SIM_MS;
 }
@@ -73,7 +73,7 @@ void rebooted_twice(struct sim *s)
     }
 }
 
-static uint64_t rings_of(const struct sim_node *n)
+uint64_t rings_of(const struct sim_node *n)
 {
     return n->totem->stats.operational_entered;
 }
@@ -140,4 +140,55 @@ void heavy_loss(struct sim *s)
         }
     }
     sim_note(s, NULL, "%llu messages delivered", (unsigned long long)s->node[0].delivered_count);
+}
+
+/* Node 2 has a lasting fault. For most of ten minutes the others work, and few rings form. */
+static void work_without(struct sim *s, uint64_t most_rings, uint64_t rejoin_limit)
+{
+    const struct sim_node *n = &s->node[0];
+    uint64_t rings = rings_of(n);
+    unsigned working = 0;
+
+    for (unsigned second = 0; second < 600 && !s->failed; second++) {
+        uint64_t before = n->delivered_count;
+
+        scenario_advance(s, s->now + SIM_SECOND, NULL);
+        working += n->quorate && n->delivered_count > before;
+    }
+    rings = rings_of(n) - rings;
+    sim_note(s, n, "worked for %u s, in %llu rings", working, (unsigned long long)rings);
+    if (!s->failed && (working < 450 || rings > most_rings)) {
+        sim_fail(s, n, "worked for %u s of 600, in %llu rings", working, (unsigned long long)rings);
+    }
+    memset(s->link, 0, sizeof(s->link));
+    s->app_budget = 0;
+    wait_settled(s, rejoin_limit, "after the fault");
+}
+
+void lasting_multicast_loss(struct sim *s)
+{
+    start_cluster(s, 3);
+    load(s, 10000);
+    network_drop_multicast(s, &s->node[1], true);
+    watch_quorum(s, 30 * SIM_SECOND);
+    expect_quorum_without(s, &s->node[1]);
+    s->app_interval = 100000;
+    work_without(s, 8, detection_time(s));
+}
+
+void deaf_node(struct sim *s)
+{
+    start_cluster(s, 3);
+    load(s, 100000);
+    network_cut_node(s, &s->node[1], false, true);
+    work_without(s, 8, detection_time(s));
+}
+
+/* The frames of the synchronisation are too large as well, so a ring with that node never gets to work. */
+void large_frames_never_arrive(struct sim *s)
+{
+    start_cluster(s, 3);
+    load(s, 100000);
+    network_limit_size(s, &s->node[1], 500);
+    work_without(s, 18, 120 * SIM_SECOND);
 }

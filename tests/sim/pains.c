@@ -382,6 +382,16 @@ static const struct {
     {"and so it is without large frames", short_loss_of_large_frames},
     {"a quiet ring waits for minutes, as upstream's does", loss_in_quiet_ring},
     {"30 % of all frames are lost: the ring keeps delivering", heavy_loss},
+    {"a node that fails to receive loses quorum when the others drop it", lasting_multicast_loss},
+    {"a node that cannot receive does not keep the others from working", deaf_node},
+    {"nor does one that receives no large frames", large_frames_never_arrive},
+    {"two nodes do not reach each other: a stable majority, then the whole ring", pair_cut},
+    {"and so it is when some nodes try every merge", pair_cut_in_mixed_ring},
+    {"and when the nodes start like that", pair_cut_from_the_start},
+    {"and when a node that tries every merge starts like that", pair_cut_when_old_node_starts},
+    {"and when only one direction is cut", pair_cut_one_way},
+    {"the node that was left out takes the place of one that dies", pair_cut_then_power_cut},
+    {"halves that meet again but for one pair form a majority", pair_cut_between_halves},
 };
 
 unsigned pains_count(void)

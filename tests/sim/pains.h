@@ -22,6 +22,9 @@ void late_token(struct sim *s);
 void option_turned_off(struct sim *s);
 
 /* outages.c */
+void start_cluster(struct sim *s, unsigned nodes);
+uint64_t detection_time(const struct sim *s);
+uint64_t rings_of(const struct sim_node *n);
 void cannot_send(struct sim *s);
 void cannot_receive(struct sim *s);
 void rebooted_twice(struct sim *s);
@@ -29,5 +32,18 @@ void short_multicast_loss(struct sim *s);
 void short_loss_of_large_frames(struct sim *s);
 void loss_in_quiet_ring(struct sim *s);
 void heavy_loss(struct sim *s);
+void lasting_multicast_loss(struct sim *s);
+void deaf_node(struct sim *s);
+void large_frames_never_arrive(struct sim *s);
+
+/* pairs.c */
+void watch_quorum(struct sim *s, uint64_t time);
+void pair_cut(struct sim *s);
+void pair_cut_in_mixed_ring(struct sim *s);
+void pair_cut_from_the_start(struct sim *s);
+void pair_cut_when_old_node_starts(struct sim *s);
+void pair_cut_between_halves(struct sim *s);
+void pair_cut_one_way(struct sim *s);
+void pair_cut_then_power_cut(struct sim *s);
 
 #endif

@@ -15,6 +15,7 @@
  *   pains.c     situations in which clusters are known to suffer
  *   outages.c   more of them: partial loss of the network, and quick reboots
  *   lost_nodes.c  more of them: nodes that are lost in large rings
+ *   pairs.c     more of them: two nodes that do not reach each other
  *   scenario.c  from a seed to a cluster and a sequence of faults
  *   main.c      command line, TAP
  */
