@@ -104,3 +104,9 @@ TESTS += tests/interop/test_daemon.sh tests/interop/test_mixed_ring.sh tests/int
 EXTRA_DIST += tests/interop/test_links.py
 EXTRA_DIST += tests/interop/test_leaving.sh tests/interop/test_daemon.sh tests/interop/test_nozzle.sh tests/interop/test_mixed_ring.sh tests/fuzz/fuzz_conf.c tests/fuzz/fuzz_sync.c \
 	tests/fuzz/fuzz_reload.c tests/interop/name_server.py
+
+check_PROGRAMS += tests/unit/test_knet_restart
+TESTS += tests/unit/test_knet_restart
+tests_unit_test_knet_restart_SOURCES = tests/unit/test_knet_restart.c corosync/net/net_conf.c
+tests_unit_test_knet_restart_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS)
+tests_unit_test_knet_restart_LDADD = corosync/net/libnet.la $(QB_LIBS) $(KNET_LIBS) $(NOZZLE_LIBS)

@@ -460,6 +460,9 @@ static void knet_free(struct net *net)
     if (knet->settle_timer != 0) {
         qb_loop_timer_del(net->loop, knet->settle_timer);
     }
+    if (knet->greet_timer != 0) {
+        qb_loop_timer_del(net->loop, knet->greet_timer);
+    }
     knet_silence_free(knet);
     if (knet->handle != NULL) {
         nozzle_drop(knet);

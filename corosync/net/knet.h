@@ -43,6 +43,7 @@ struct net_knet {
     qb_loop_timer_handle settle_timer;
     bool settling;                      /* new links are pinged fast until they are up */
     unsigned settle_checks;             /* left before settling ends anyway */
+    qb_loop_timer_handle greet_timer;   /* while it runs, nodes that have just come are pinged fast */
     bool dropping;                      /* the rest of the batch at hand is stale */
     bool queued;                        /* frames went into the data socket since the last token */
     qb_loop_timer_handle listen_timer;
@@ -71,6 +72,8 @@ void knet_links_init(struct net_knet *knet);
 void knet_links_apply(struct net_knet *knet, const struct net_conf *conf);
 /* A node has come or gone: how often it is pinged depends on that. */
 void knet_links_ping(struct net_knet *knet, uint32_t nodeid);
+/* A node has come: it is pinged fast for a moment longer. */
+void knet_links_greet(struct net_knet *knet);
 /* False also when the link could not be made, for example with a protocol the kernel has not. */
 bool knet_has_link(struct net_knet *knet, uint32_t nodeid, unsigned number);
 bool knet_reachable(struct net_knet *knet, uint32_t nodeid);

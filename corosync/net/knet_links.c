@@ -23,6 +23,7 @@
 #define NEW_TIMES_NS (600 * 1000000ull) /* libknet looks at its ping timers every 200 ms */
 #define SETTLE_CHECK_NS (250 * 1000000ull)
 #define SETTLE_CHECKS 20
+#define GREET_NS (2000 * 1000000ull)
 
 static void complain(struct net_knet *knet, int result, const char *what, uint32_t nodeid, unsigned link)
 {
@@ -175,7 +176,8 @@ static void set_link_values(struct net_knet *knet, const struct net_link *link, 
 {
     knet_node_id_t id = (knet_node_id_t)nodeid;
     uint8_t link_id = (uint8_t)number;
-    bool fast = link->ping_interval > FAST_PING_INTERVAL && (knet->settling || !knet_reachable(knet, nodeid));
+    bool fast = link->ping_interval > FAST_PING_INTERVAL &&
+                (knet->settling || knet->greet_timer != 0 || !knet_reachable(knet, nodeid));
 
     complain(knet, knet_link_set_priority(knet->handle, id, link_id, link->priority),
              "knet_link_set_priority", nodeid, number);
@@ -375,6 +377,29 @@ void knet_links_ping(struct net_knet *knet, uint32_t nodeid)
             set_link_values(knet, &knet->applied.links[number], nodeid, number);
         }
     }
+}
+
+static void end_greeting(void *data)
+{
+    struct net_knet *knet = data;
+
+    knet->greet_timer = 0;
+    for (size_t i = 0; i < knet->heard_count; i++) {
+        knet_links_ping(knet, knet->heard[i].nodeid);
+    }
+}
+
+/*
+ * A peer's libknet learns of a restart from the packet numbers in pings, and misses it if this process ends
+ * before a ping has followed its first frames. It then drops as many frames of the next process as duplicates,
+ * and rings form and break for minutes. So the next pings follow the first frames at once.
+ */
+void knet_links_greet(struct net_knet *knet)
+{
+    if (knet->greet_timer != 0) {
+        qb_loop_timer_del(knet->net.loop, knet->greet_timer);
+    }
+    qb_loop_timer_add(knet->net.loop, QB_LOOP_LOW, GREET_NS, knet, end_greeting, &knet->greet_timer);
 }
 
 static void check_settled(void *data)

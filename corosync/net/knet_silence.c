@@ -146,6 +146,9 @@ bool knet_silence_changed(struct net_knet *knet)
         if (reachable != peer->reachable) {
             peer->reachable = reachable;
             came = came || reachable;
+            if (reachable) {
+                knet_links_greet(knet);
+            }
             if (!knet->settling) {
                 knet_links_ping(knet, peer->nodeid);
             }
