@@ -31,6 +31,10 @@ static void answer(void *owner, void *data)
 {
     struct order *o = data;
 
+    /* a switch that fails is a fault, and the fencer tries again */
+    if (!o->ok) {
+        o->who->host->cluster->last_fault_at = o->who->host->cluster->sim->now;
+    }
     o->done(o->arg, o->ok);
 }
 
