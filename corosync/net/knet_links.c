@@ -391,8 +391,8 @@ static void end_greeting(void *data)
 
 /*
  * A peer's libknet learns of a restart from the packet numbers in pings, and misses it if this process ends
- * before a ping has followed its first frames. It then drops as many frames of the next process as duplicates,
- * and rings form and break for minutes. So the next pings follow the first frames at once.
+ * before a ping has followed its first frames. It then drops as many frames of the next process as
+ * duplicates, and rings form and break. So the next pings follow the first frames at once.
  */
 void knet_links_greet(struct net_knet *knet)
 {

@@ -1,9 +1,9 @@
 /*
  * Whose failed list is adopted (sections 8.3 and 8.10).
  *
- * The problem: two nodes that do not reach each other fail each other at the same moment. If each of the others
- * believes the one that it hears first, the cluster can split into halves. If it believes only members of its
- * own ring, as upstream does, rings that cannot merge whole never form a majority.
+ * The problem: two nodes that do not reach each other fail each other at the same moment. If each of the
+ * others believes the one that it hears first, the cluster can split into halves. If it believes only members
+ * of its own ring, as upstream does, rings that cannot merge whole never form a majority.
  *
  * The rule: late in a round, a list that fails a node which is heard here is not adopted on sight. Such lists
  * are collected for a few join times, and the best is adopted. All who hear both sides choose the same.

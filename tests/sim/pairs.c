@@ -73,7 +73,7 @@ static void expect_stable_majority(struct sim *s, uint64_t time)
     }
 }
 
-/* For so many seconds the same nodes are quorate. The merge is tried again when a pause ends, not more often. */
+/* For so many seconds the same nodes are quorate. The merge is tried again only when a pause ends. */
 static void expect_same_majority(struct sim *s, unsigned seconds)
 {
     bool quorate[SIM_MAX_NODES] = {false};
@@ -104,8 +104,8 @@ static void expect_whole_ring(struct sim *s)
 }
 
 /*
- * Each pair in turn, or each step of the token, in an idle ring and in a busy one. The majority is undisturbed
- * for `stable`.
+ * Each pair in turn, or each step of the token, in an idle ring and in a busy one. The majority is
+ * undisturbed for `stable`.
  */
 static void each_pair(struct sim *s, bool both_ways, uint64_t settling, uint64_t stable)
 {
