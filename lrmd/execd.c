@@ -94,6 +94,7 @@ static void on_service_done(svc_t *svc, svc_result_t *result, void *arg)
     lrmd_op_t *op = arg;
 
     op->data = NULL;
+    execd_note_operation(op, result);
     lrmd_core_ended(op, result);
 }
 
@@ -115,6 +116,7 @@ static void fx_execute(void *arg, lrmd_op_t *op)
         .timeout_ms = op->timeout_ms,
         .params = op->params,
     };
+    execd_note_operation(op, NULL);
     op->data = svc_start(&request, on_service_done, op);
 }
 
@@ -287,6 +289,9 @@ static int register_client(const execd_client_t *client, const xmlNode *request,
         uuid_text(life);
     }
     xml_set(reply, "lrmd_life", life);
+    if (client->remote != NULL) {
+        execd_report_sbd(reply);
+    }
     return rc;
 }
 
@@ -521,6 +526,7 @@ void execd_quit(void)
 
 static void on_sigterm(int signum)
 {
+    execd_expect_sbd_to_stop();
     if (!execd_remote_shutdown()) {
         execd_quit();
     }
@@ -630,5 +636,5 @@ int main(int argc, char **argv)
     g_main_loop_run(mainloop);
     log_notice("Stopping Pacemaker " EXECD_KIND " executor");
     stop_serving();
-    daemon_exit(CRM_EX_OK);
+    daemon_exit(execd_lacks_sbd() ? CRM_EX_FATAL : CRM_EX_OK);
 }

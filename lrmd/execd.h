@@ -33,6 +33,13 @@ void execd_announce_client(const char *id);
 void execd_quit(void);
 /* lrmd_check: compare the watchdog timeout of the cluster with this host's. */
 void execd_check_watchdog(const xmlNode *request);
+bool execd_lacks_sbd(void);                                /* that check failed, and this process ends */
+void execd_expect_sbd_to_stop(void);                       /* together with this process */
+bool execd_serves_sbd(bool connected);                     /* may it ping this process as pacemakerd? */
+void execd_answer_ping(ipc_client_t *client, uint32_t id, uint32_t flags, const xmlNode *request,
+                       bool connected);
+void execd_note_operation(const lrmd_op_t *op, const svc_result_t *result);    /* NULL: it begins */
+void execd_report_sbd(xmlNode *reply);                     /* to a controller that connects */
 
 /* ---- the remote side; the local executor has none of it ---- */
 
@@ -40,6 +47,7 @@ void execd_early(int argc, char **argv);                   /* before anything el
 int execd_remote_start(void);
 void execd_remote_stop(void);
 bool execd_remote_shutdown(void);                          /* true: the end comes later */
+bool execd_remote_probe_connection(void);                  /* each second from now on; false: none */
 void execd_remote_notify(const char *client_id, const xmlNode *msg);
 int execd_remote_set_provider(const execd_client_t *client);
 int execd_remote_forward(const execd_client_t *client, const xmlNode *request);

@@ -22,6 +22,11 @@ bool execd_remote_shutdown(void)
     return false;
 }
 
+bool execd_remote_probe_connection(void)
+{
+    return true;
+}
+
 void execd_remote_notify(const char *client_id, const xmlNode *msg)
 {
 }

@@ -30,7 +30,8 @@ lrmd_pacemaker_execd_SOURCES = \
 	lrmd/execd_local.c \
 	lrmd/execd_watchdog.c
 lrmd_pacemaker_execd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-lrmd_pacemaker_execd_LDADD = lrmd/libexecutorcore.la stonithd/libstonithclient.la lrmd/liblrmdclient.la
+lrmd_pacemaker_execd_LDADD = lrmd/libexecutorcore.la stonithd/libstonithclient.la lrmd/liblrmdclient.la \
+	stonithd/libfencedevice.la
 
 # A scriptable client, for tests
 check_PROGRAMS += tests/interop/lrmd_probe
@@ -62,7 +63,8 @@ pacemaker_remoted_SOURCES = \
 	lrmd/remoted_proxy.c
 pacemaker_remoted_CPPFLAGS = $(AM_CPPFLAGS) -DEXECD_REMOTE
 pacemaker_remoted_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
-pacemaker_remoted_LDADD = lrmd/libexecutorcore.la stonithd/libstonithclient.la lrmd/liblrmdclient.la $(GNUTLS_LIBS)
+pacemaker_remoted_LDADD = lrmd/libexecutorcore.la stonithd/libstonithclient.la lrmd/liblrmdclient.la \
+	stonithd/libfencedevice.la $(GNUTLS_LIBS)
 
 TESTS += tests/interop/test_executor.sh
 dist_check_SCRIPTS += tests/interop/private.sh tests/interop/test_executor.sh

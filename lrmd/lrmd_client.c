@@ -27,6 +27,7 @@ struct lrmd_client {
     char *name;                      /* given at the connect */
     char *token;                     /* given by the executor */
     char *life;                      /* tells the executor's process from earlier ones; NULL = unknown */
+    long long sbd_ms;                /* as in lrmd_event_t */
     ipc_conn_t *ipc;                 /* local */
     char *node, *server;             /* remote */
     int port;
@@ -86,7 +87,8 @@ static void handle_message(lrmd_client_t *client, xmlNode *msg)
 static void connection_event(lrmd_client_t *client, enum lrmd_event_type type, int rc)
 {
     lrmd_event_t event = {
-        .type = type, .connection_rc = rc, .node = client->node, .executor_life = client->life};
+        .type = type, .connection_rc = rc, .node = client->node, .executor_life = client->life,
+        .sbd_ms = client->sbd_ms};
 
     if (client->event != NULL) {
         client->event(client, &event, client->arg);
@@ -211,6 +213,7 @@ static int accept_hello(lrmd_client_t *client, const xmlNode *reply)
         client->token = g_strdup(token);
         g_free(client->life);
         client->life = g_strdup(xml_get(reply, "lrmd_life"));
+        client->sbd_ms = xml_int_or(reply, "lrmd_sbd_timeout", -1);
     }
     return rc;
 }

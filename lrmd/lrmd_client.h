@@ -43,6 +43,7 @@ typedef struct {
     int call_id;                  /* of the (latest merged) lrmd_exec() */
     int connection_rc;            /* LRMD_EVENT_CONNECT: 0 or negative errno */
     const char *executor_life;    /* LRMD_EVENT_CONNECT: the same while that process runs; Debian's: NULL */
+    long long sbd_ms;             /* LRMD_EVENT_CONNECT: timeout of its sbd; 0: none runs; -1: not told */
     int rc;                       /* LRMD_EVENT_REGISTER.. : lrmd_rc; exec: enum ocf_exit */
     int status;                   /* enum exec_status */
     unsigned timeout_ms;

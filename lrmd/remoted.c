@@ -23,6 +23,7 @@
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/watchdog.h"
 #include "pacemaker/common/xml.h"
 
 #define BACKLOG 10
@@ -212,6 +213,9 @@ static gboolean on_connection(gint fd, GIOCondition condition, gpointer data)
     }
     (void)setsockopt(client, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
     (void)setsockopt(client, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof(one));
+    /* sbd must learn of a broken connection well within its own timeout; 0 is the kernel's default */
+    unsigned patience_ms = (unsigned)MIN(sbd_configured_ms() / 2, G_MAXINT);
+    (void)setsockopt(client, IPPROTO_TCP, TCP_USER_TIMEOUT, &patience_ms, sizeof(patience_ms));
     remote_peer_t *peer = g_new0(remote_peer_t, 1);
     uuid_text(id);
     peer->id = g_strdup(id);
@@ -379,6 +383,18 @@ void execd_remote_notify(const char *client_id, const xmlNode *msg)
         }
     }
     g_list_free(copies);
+}
+
+bool execd_remote_probe_connection(void)
+{
+    const remote_peer_t *provider = remoted_provider();
+    int seconds = 1;
+
+    if (provider != NULL) {
+        (void)setsockopt(provider->fd, IPPROTO_TCP, TCP_KEEPIDLE, &seconds, sizeof(seconds));
+        (void)setsockopt(provider->fd, IPPROTO_TCP, TCP_KEEPINTVL, &seconds, sizeof(seconds));
+    }
+    return provider != NULL;
 }
 
 /* ---- shutdown (§13.2) ---- */

@@ -40,11 +40,25 @@ static xmlNode *new_message(const char *op, const char *session)
     return msg;
 }
 
+/* ---- what sbd takes for pacemakerd ---- */
+
+static int on_launcher_accept(ipc_server_t *server, uid_t uid, gid_t gid)
+{
+    return uid == 0 && execd_serves_sbd(remoted_provider() != NULL) ? 0 : -EREMOTEIO;
+}
+
+static void on_ping(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNode *msg)
+{
+    execd_answer_ping(client, id, flags, msg, remoted_provider() != NULL);
+}
+
+static const ipc_server_ops_t launcher_ops = {.accept = on_launcher_accept, .request = on_ping};
+
 /* ---- from here to the cluster ---- */
 
 static int on_accept(ipc_server_t *server, uid_t uid, gid_t gid)
 {
-    if (remoted_provider() == NULL || strcmp(ipc_server_name(server), "pacemakerd") == 0) {
+    if (remoted_provider() == NULL) {
         return -EREMOTEIO;
     }
     return 0;
@@ -174,7 +188,9 @@ int remoted_proxy_start(void)
     int rc = 0;
 
     for (size_t i = 0; i < G_N_ELEMENTS(services); i++) {
-        servers[i] = ipc_server_new(services[i].name, services[i].kind, false, &ops, NULL, &rc);
+        const ipc_server_ops_t *its = strcmp(services[i].name, "pacemakerd") == 0 ? &launcher_ops : &ops;
+
+        servers[i] = ipc_server_new(services[i].name, services[i].kind, false, its, NULL, &rc);
         if (servers[i] == NULL) {
             log_err("Could not create IPC server '%s': %s", services[i].name, pcmk_strerror(rc));
             return rc;

@@ -15,8 +15,10 @@
 #include "pacemaker/common/message.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/tool.h"
+#include "pacemaker/common/watchdog.h"
 #include "pacemaker/common/xml.h"
 #include "stonithd/fenced_options.h"
+#include "stonithd/self_fencing.h"
 
 fenced_t fenced;
 
@@ -232,7 +234,19 @@ bool fenced_watchdog_covers(const char *node)
 
 static unsigned fx_watchdog_s(void *arg, const char *target)
 {
-    return fenced_watchdog_covers(target) ? (unsigned)(fenced.watchdog_ms / 1000) : 0;
+    if (!fenced_watchdog_covers(target)) {
+        return 0;
+    }
+    unsigned seconds = self_fencing_wait_s(fenced.cib, target, sbd_configured_ms());
+
+    if (seconds == 0) {
+        g_autofree char *problem =
+            self_fencing_problem(target, sbd_recorded(fenced.cib, target), fenced.watchdog_ms);
+
+        log_err("%s", problem != NULL ? problem : "A negative stonith-watchdog-timeout needs "
+                                                  "SBD_WATCHDOG_TIMEOUT here to fence an upstream node");
+    }
+    return seconds;
 }
 
 static bool fx_node_has_attribute(void *arg, const char *node, const char *attribute, const char *value)

@@ -23,7 +23,7 @@ typedef struct {
     peers_t *peers;
     ipc_server_t *ipc;
     xmlNode *cib;                        /* our copy, NULL while unknown */
-    long long watchdog_ms;               /* stonith-watchdog-timeout, 0 = no watchdog fencing */
+    long long watchdog_ms;               /* watchdog_timeout_of(), 0 = no watchdog fencing */
     GPtrArray *watchdog_targets;         /* char *; empty = every node */
 } fenced_t;
 

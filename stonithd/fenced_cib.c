@@ -19,6 +19,7 @@
 #include "pacemaker/common/xml.h"
 #include "pacemaker/services/fence_agents.h"
 #include "stonithd/cib_devices.h"
+#include "stonithd/self_fencing.h"
 
 #define CONNECT_ATTEMPTS 5u
 #define QUERY_TIMEOUT_S 120u
@@ -30,18 +31,14 @@ static bool querying, again;             /* a query is under way; the CIB has ch
 
 static void update_watchdog(void)
 {
-    const char *text = cib_option(fenced.cib, "stonith-watchdog-timeout");
-    long long ms = text != NULL ? msec_parse(text) : 0;
+    long long ms = watchdog_timeout_of(fenced.cib);
 
-    if (text != NULL && text[0] == '-') {
-        const char *local = getenv("SBD_WATCHDOG_TIMEOUT");
-        ms = local != NULL ? 2 * msec_parse(local) : 0;
-    }
-    if (ms < 0) {
-        ms = 0;
-    }
     if (ms != fenced.watchdog_ms) {
-        log_notice("New watchdog timeout %llds (was %llds)", ms / 1000, fenced.watchdog_ms / 1000);
+        if (ms < 0) {
+            log_notice("New watchdog timeout: twice the SBD_WATCHDOG_TIMEOUT of the target");
+        } else {
+            log_notice("New watchdog timeout %llds (was %llds)", ms / 1000, fenced.watchdog_ms / 1000);
+        }
         fenced.watchdog_ms = ms;
         if (ms == 0) {
             g_ptr_array_set_size(fenced.watchdog_targets, 0);
@@ -94,7 +91,7 @@ static void update_devices(void)
 
     devices_begin_cib_update();
     cib_devices(fenced.cib, fenced.own_name, current_time(), add_device, &has_watchdog);
-    if (!has_watchdog && fenced.watchdog_ms > 0) {
+    if (!has_watchdog && fenced.watchdog_ms != 0) {
         add_implicit_watchdog();
     }
     devices_end_cib_update();

@@ -533,6 +533,9 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
         } else {
             fail(op, CRM_EX_ERROR, EXEC_TIMEOUT, TIMEOUT_TEXT);
         }
+    } else if (op->watchdog_wait && op->fencing->ops->watchdog_s(op->fencing->arg, op->target) == 0) {
+        op->watchdog_wait = false;
+        fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, "The target's watchdog can no longer be counted on");
     } else if (op->watchdog_wait) {
         log_notice("Self-fencing (%s) by %s for %s assumed complete", op->action, op->target, op_client(op));
         op->watchdog_wait = false;

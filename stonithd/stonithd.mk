@@ -34,7 +34,8 @@ noinst_LTLIBRARIES += stonithd/libfencedevice.la
 PURE_LIBS += stonithd/libfencedevice.la
 stonithd_libfencedevice_la_SOURCES = \
 	stonithd/cib_devices.c stonithd/cib_devices.h \
-	stonithd/device.c stonithd/device.h
+	stonithd/device.c stonithd/device.h \
+	stonithd/self_fencing.c stonithd/self_fencing.h
 stonithd_libfencedevice_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 stonithd_libfencedevice_la_LIBADD = pacemaker/common/libpcmkrules.la $(GLIB_LIBS)
 

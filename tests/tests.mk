@@ -16,5 +16,7 @@ EXTRA_DIST += tests/lab/lab tests/lab/lab.py tests/lab/pains.py tests/lab/cluste
 LAB_TESTS += tests/lab/test_log_lines.py
 LONG_TESTS += tests/lab/test_postgres.py
 EXTRA_DIST += tests/lab/test_postgres.py
+LONG_TESTS += tests/lab/test_watchdog.py
 LONG_TESTS += tests/long.sh tests/lab/test_first_release.py
+EXTRA_DIST += tests/lab/test_watchdog.py
 EXTRA_DIST += tests/long.sh tests/lab/test_first_release.py tests/prepare.sh

@@ -12,9 +12,10 @@
 #include <unistd.h>
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/score.h"
 
-#define SBD_PROGRAM SBINDIR "/sbd"
 #define SBD_PID_FILE "/run/sbd.pid"
+#define SBD_DEFAULT_TIMEOUT_MS 5000
 
 /* One line of a small file, without its newline; false when it cannot be read. */
 static bool read_line(const char *path, char *line, size_t size)
@@ -31,24 +32,25 @@ static bool read_line(const char *path, char *line, size_t size)
     return found;
 }
 
+/* By its name, which any user may read. A zombie has no command line. */
+static bool is_sbd(pid_t pid)
+{
+    char path[64], line[32];
+
+    snprintf(path, sizeof(path), "/proc/%d/comm", (int)pid);
+    if (pid <= 0 || !read_line(path, line, sizeof(line)) || strcmp(line, "sbd") != 0) {
+        return false;
+    }
+    snprintf(path, sizeof(path), "/proc/%d/cmdline", (int)pid);
+    return read_line(path, line, sizeof(line));
+}
+
 static pid_t pid_in_file(void)
 {
-    char line[32], path[64], program[256];
+    char line[32];
+    pid_t pid = read_line(SBD_PID_FILE, line, sizeof(line)) ? (pid_t)strtol(line, NULL, 10) : 0;
 
-    if (!read_line(SBD_PID_FILE, line, sizeof(line))) {
-        return 0;
-    }
-    pid_t pid = (pid_t)strtol(line, NULL, 10);
-
-    snprintf(path, sizeof(path), "/proc/%d/exe", (int)pid);
-
-    ssize_t length = pid > 0 ? readlink(path, program, sizeof(program) - 1) : -1;
-
-    if (length < 0) {
-        return 0;
-    }
-    program[length] = '\0';
-    return strcmp(program, SBD_PROGRAM) == 0 ? pid : 0;
+    return is_sbd(pid) ? pid : 0;
 }
 
 pid_t sbd_pid(void)
@@ -56,6 +58,36 @@ pid_t sbd_pid(void)
     pid_t pid = pid_in_file();
 
     return pid > 0 ? pid : process_find("sbd");
+}
+
+long long sbd_configured_ms(void)
+{
+    long long ms = msec_parse(getenv("SBD_WATCHDOG_TIMEOUT"));
+
+    return ms > 0 ? ms : 0;
+}
+
+/* Otherwise sbd does not reset a node that loses quorum. The option -P overrides the variable. */
+static bool sbd_watches_pacemaker(void)
+{
+    const char *options = getenv("SBD_OPTS");
+
+    return bool_parse(getenv("SBD_PACEMAKER")) != 0 || (options != NULL && strchr(options, 'P') != NULL);
+}
+
+/* Commands such as "sbd list" have the daemon's name, too. So the processes are searched only once, for a
+ * daemon without a pid file that was started before this one, and only where sbd is configured. */
+long long sbd_timeout_ms(void)
+{
+    static pid_t daemon = -1;
+
+    if (!is_sbd(daemon)) {
+        daemon = daemon < 0 && sbd_configured_ms() > 0 ? sbd_pid() : pid_in_file();
+    }
+    if (daemon == 0 || !sbd_watches_pacemaker()) {
+        return 0;
+    }
+    return sbd_configured_ms() > 0 ? sbd_configured_ms() : SBD_DEFAULT_TIMEOUT_MS;
 }
 
 static void sysrq(char key)
@@ -108,4 +140,11 @@ _Noreturn void node_panic(const char *origin)
         }
     }
     daemon_exit(CRM_EX_PANIC);
+}
+
+_Noreturn void node_reset(const char *origin)
+{
+    log_crit("Resetting this node because of %s", origin);
+    stop_kernel();
+    node_panic(origin);
 }

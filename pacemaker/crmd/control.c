@@ -3,6 +3,7 @@
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/watchdog.h"
 
 #define MAX_CIB_ATTEMPTS 30u
 #define MAX_LRM_ATTEMPTS 30u
@@ -74,6 +75,7 @@ crmd_t *crmd_new(const struct crmd_settings *settings, peers_t *peers, const str
     c->action_timers = g_hash_table_new(g_direct_hash, g_direct_equal);
     replace_text(&c->failed_start_offset, INFINITY_TEXT);
     replace_text(&c->failed_stop_offset, INFINITY_TEXT);
+    c->watchdog = watchdog_new();
     fsa_timers_init(c);
     lrm_init(c);
     peers_on_change(peers, peer_changed, c);
@@ -92,6 +94,7 @@ void crmd_free(crmd_t *c)
     remote_clear(c);
     lrm_clear(c);
     alerts_clear(c);
+    watchdog_free(c->watchdog);
     election_free(c->election);
     fsa_clear(c);
     g_queue_free(c->queue);
@@ -435,7 +438,7 @@ void act_exit_0(struct crmd *c, const struct fsa_entry *entry)
         return;
     }
     log_info("Performing A_EXIT_0 - gracefully exiting the controller");
-    crmd_quit(c, CRM_EX_OK);
+    crmd_quit(c, watchdog_made_us_leave(c) ? CRM_EX_FATAL : CRM_EX_OK);
 }
 
 void act_exit_1(struct crmd *c, const struct fsa_entry *entry)

@@ -40,6 +40,7 @@ enum crmd_timer {
     CRMD_TIMER_PE_QUERY,
     CRMD_TIMER_CARRY,
     CRMD_TIMER_RECORD,
+    CRMD_TIMER_WATCHDOG,
     CRMD_TIMER_DYNAMIC,
 };
 
@@ -132,8 +133,8 @@ struct crmd_ops {
     int (*remote_poke)(void *arg, const char *node);
     /* crmd_remote_listens() answers when somebody listens there */
     void (*remote_knock)(void *arg, const char *node, const char *server, int port);
-    /* hand crmd_watchdog_timeout() to the remote node for its own check */
-    void (*remote_check_watchdog)(void *arg, const char *node);
+    /* hand stonith-watchdog-timeout to the remote node for its own check */
+    void (*remote_check_watchdog)(void *arg, const char *node, const char *timeout);
     void (*remote_send)(void *arg, const char *node, const xmlNode *msg);   /* proxy messages */
     /* proxied clients of a remote node: a local IPC connection per session */
     int (*proxy_open)(void *arg, const char *session, const char *channel);
@@ -161,7 +162,7 @@ struct crmd_ops {
     int (*attr_refresh)(void *arg);                    /* write all values to the CIB again */
 
     void (*write_pe_core)(void *arg, const xmlNode *cib);
-    bool (*check_watchdog_timeout)(void *arg, const char *value);  /* false = must not run */
+    long long (*sbd_timeout_ms)(void *arg);            /* of its watchdog; 0: sbd does not run */
     void (*panic)(void *arg);
     void (*quit)(void *arg, int status);               /* the core does nothing after it */
 };
@@ -172,7 +173,6 @@ struct crmd_settings {
     unsigned cib_timeout_s;             /* PCMK_cib_timeout, at least 30 */
     unsigned cores;
     int pid;
-    bool watchdog_in_use;               /* SBD fences this node by watchdog only */
     bool first_life;                    /* no other controller ran since the launcher started */
     bool leaving;                       /* the launcher stops this node; its SIGTERM follows */
 };
@@ -205,6 +205,8 @@ void crmd_exec_lost(crmd_t *c, const char *node);
 void crmd_metadata_done(crmd_t *c, unsigned cookie, const char *text);
 /* life: tells the executor's process from earlier ones there; NULL = unknown. */
 void crmd_remote_connected(crmd_t *c, const char *node, int rc, const char *life);
+/* After it has connected: the timeout of its sbd; 0: sbd does not run there; negative: it does not say. */
+void crmd_remote_sbd(crmd_t *c, const char *node, long long sbd_ms);
 void crmd_remote_poked(crmd_t *c, const char *node);
 void crmd_remote_listens(crmd_t *c, const char *node);
 void crmd_remote_new_client(crmd_t *c, const char *node);
@@ -229,7 +231,6 @@ void crmd_history_synced(crmd_t *c);
 void crmd_load(crmd_t *c, double cib_share, double loadavg);
 
 /* For tests and status questions. */
-const char *crmd_watchdog_timeout(crmd_t *c);          /* the cluster option */
 const char *crmd_state_name(const crmd_t *c);
 const char *crmd_dc(const crmd_t *c);                  /* NULL when unknown */
 bool crmd_is_dc(const crmd_t *c);

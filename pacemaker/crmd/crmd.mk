@@ -40,9 +40,10 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/te_run.c \
 	pacemaker/crmd/throttle.c \
 	pacemaker/crmd/timers.c \
-	pacemaker/crmd/under_way.c
+	pacemaker/crmd/under_way.c \
+	pacemaker/crmd/watchdog.c pacemaker/crmd/watchdog.h
 pacemaker_crmd_libcrmdcore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-pacemaker_crmd_libcrmdcore_la_LIBADD = lrmd/liblrmdevent.la \
+pacemaker_crmd_libcrmdcore_la_LIBADD = lrmd/liblrmdevent.la stonithd/libfencedevice.la \
 	pacemaker/cluster/libpcmkpeers.la pacemaker/common/libpcmkrules.la pacemaker/common/libpcmkpure.la $(GLIB_LIBS)
 
 pcmkdaemon_PROGRAMS += pacemaker/crmd/pacemaker-controld

@@ -1,6 +1,7 @@
 /* Joining as a member: announce, request, confirm (controller.md §3.4, §3.5). */
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
+#include "pacemaker/crmd/watchdog.h"
 
 static void announce(struct crmd *c)
 {
@@ -76,6 +77,7 @@ static void generation_done(struct crmd *c, int call_id, int rc, const xmlNode *
     xml_set_int(msg, "join_id", c->join_query_id);
     xml_set(msg, "crm_feature_set", CRM_FEATURE_SET);
     tell_vanished(c, msg);
+    watchdog_introduce(msg);
     c->ops.cluster_send(c->arg, c->dc, CMSG_CRMD, msg);
 }
 

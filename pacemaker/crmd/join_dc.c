@@ -3,6 +3,7 @@
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/watchdog.h"
 
 const char *join_phase_text(int phase)
 {
@@ -165,6 +166,7 @@ static void make_offer(peer_t *peer, void *arg)
     xmlNode *offer XML_AUTO = dc_message(c, "join_offer", peer->name);
 
     xml_set(offer, "crm_feature_set", CRM_FEATURE_SET);
+    watchdog_introduce(offer);
     log_info("Sending join-%d offer to %s", c->join_id, peer->name);
     c->ops.cluster_send(c->arg, peer->name, CMSG_CRMD, offer);
     join_phase_set(c, peer, JOIN_WELCOMED, __func__);

@@ -1,6 +1,7 @@
 /* Requests to the executor: finding the resource, executing, cancelling (controller.md §5.3, §5.4,
  * §5.6). */
 #include "pacemaker/crmd/executor.h"
+#include "pacemaker/crmd/watchdog.h"
 
 #include <stdlib.h>
 
@@ -439,8 +440,14 @@ static bool record_pending(const struct exec_node *node, const lrmd_event_t *eve
 }
 
 /* Refused without asking the executor: NULL, or why. */
-static const char *refusal(struct crmd *c, const xmlNode *msg, const char *op)
+static const char *refusal(struct crmd *c, const struct exec_node *node, const xmlNode *msg, const char *op)
 {
+    if (same_text(op, "start") && watchdog_bars_remote(c, node->name)) {
+        return "Not attempting start on a node without a suitable sbd";
+    }
+    if (same_text(op, "start")) {
+        watchdog_before_start(c);
+    }
     if (crmd_has(c, F_SHUTDOWN) && same_text(op, "start")) {
         FSA_INTERNAL(c, I_SHUTDOWN);
         return "Not attempting start due to shutdown in progress";
@@ -577,7 +584,7 @@ void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, con
 {
     const xmlNode *data = message_data(msg);
     const char *op = real_reload(c, info, xml_get(data, "operation"));
-    const char *why = refusal(c, msg, op);
+    const char *why = refusal(c, node, msg, op);
     lrmd_event_t event;
     char *key;
 

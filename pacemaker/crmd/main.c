@@ -11,7 +11,6 @@
 #include "pacemaker/common/message.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/tool.h"
-#include "pacemaker/common/watchdog.h"
 #include "pacemaker/crmd/options.h"
 #include "pacemaker/crmd/shell.h"
 
@@ -64,7 +63,6 @@ static void create_core(void)
         .cib_timeout_s = (unsigned)positive_option("cib_timeout"),
         .cores = (unsigned)sysconf(_SC_NPROCESSORS_ONLN),
         .pid = (int)getpid(),
-        .watchdog_in_use = getenv("SBD_WATCHDOG_TIMEOUT") != NULL && sbd_pid() > 0,
         .first_life = bool_parse(env_option("respawned")) != 1,
         .leaving = bool_parse(env_option("leaving")) == 1,
     };

@@ -2,6 +2,7 @@
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/watchdog.h"
 
 #define CONTROLLER_RETURN_MS 3000
 
@@ -367,6 +368,7 @@ void crmd_quorum(crmd_t *c, bool quorate, uint64_t ring_seq)
     if (!c->stopped) {
         peers_foreach(c->peers, note_quorate, c);
         post_membership(c, ring_seq);
+        watchdog_review(c);
     }
 }
 
@@ -454,6 +456,7 @@ static bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
     if (!now) {
         g_hash_table_remove(c->announced, peer->name);
         g_hash_table_remove(c->wishes, peer->name);
+        watchdog_peer_left(c, peer->name);
         c->wishes_from = c->ops.wall(c->arg) + 1;
     }
     if (!now && c->election) {
@@ -582,7 +585,10 @@ static void greet_peer(struct crmd *c, const peer_t *peer, uint32_t old)
 {
     if (!crmd_has(c, F_THE_DC) && (peer->processes & PEER_PROC_CPG) && !(old & PEER_PROC_CPG)
         && peer->name && !same_name(peer->name, c->name) && crmd_has(c, F_HA_CONNECTED)) {
-        send_crmd(c, peer->name, "hello", SYS_CRMD, SYS_CRMD);
+        XML_AUTO xmlNode *hello = message_request("hello", NULL, peer->name, SYS_CRMD, SYS_CRMD, NULL);
+
+        watchdog_introduce(hello);
+        c->ops.cluster_send(c->arg, peer->name, CMSG_CRMD, hello);
     }
 }
 
@@ -646,6 +652,7 @@ void peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer
         dc_peer_changed(c, peer, appeared);
     }
     elect_if_complete(c);
+    watchdog_review(c);
     c->ops.wake_fsa(c->arg);
 }
 

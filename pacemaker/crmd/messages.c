@@ -3,6 +3,7 @@
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/watchdog.h"
 
 static enum cluster_msg_type type_of_system(const char *system)
 {
@@ -229,6 +230,7 @@ void crmd_cluster_message(crmd_t *c, const char *sender, xmlNode *msg)
             peers_set_state(c->peers, peer, PEER_MEMBER, peer->last_seen, c->ops.wall(c->arg));
         }
     }
+    watchdog_peer_message(c, sender, msg);
     if (other_dc(c, sender, msg)) {
         return;
     }

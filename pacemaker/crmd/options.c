@@ -2,6 +2,8 @@
 #include "pacemaker/crmd/transition.h"
 #include "pacemaker/common/nvsets.h"
 #include "pacemaker/crmd/options.h"
+#include "pacemaker/crmd/watchdog.h"
+#include "stonithd/self_fencing.h"
 
 static bool valid_positive(const char *value)
 {
@@ -91,11 +93,6 @@ bool option_true(struct crmd *c, const char *name)
     return bool_true(option_text(c, name));
 }
 
-const char *crmd_watchdog_timeout(crmd_t *c)
-{
-    return option_text(c, "stonith-watchdog-timeout");
-}
-
 static void option_put(void *arg, const char *name, const char *value, bool overwrite)
 {
     GHashTable *options = arg;
@@ -125,14 +122,9 @@ static void options_effects(struct crmd *c)
         election_set_period(c->election, option_ms(c, "election-timeout"));
     }
     throttle_options(c);
-    if (c->settings.watchdog_in_use
-        && !c->ops.check_watchdog_timeout(c->arg, option_text(c, "stonith-watchdog-timeout"))) {
-        log_crit("stonith-watchdog-timeout does not suit this node's watchdog, giving up");
-        crmd_quit(c, CRM_EX_FATAL);
-    }
 }
 
-/* The result of an xpath with two branches is wrapped; with one match it is that element. */
+/* The result of an xpath with several branches is wrapped; with one match it is that element. */
 static xmlNode *result_part(xmlNode *result, const char *name)
 {
     if (result == NULL || xml_is(result, name)) {
@@ -158,6 +150,7 @@ void options_apply(struct crmd *c, const xmlNode *result)
     }
     options_effects(c);
     alerts_read(c, result_part(copy, "alerts"));
+    watchdog_options_read(c, result_part(copy, "nvpair") != NULL);
     crmd_set_flag(c, F_READ_CONFIG);
     c->ops.wake_fsa(c->arg);
 }
@@ -179,8 +172,10 @@ static void config_read_done(struct crmd *c, int call_id, int rc, const xmlNode 
 
 void options_read(struct crmd *c)
 {
-    core_cib_call(c, "cib_query", "/cib/configuration/crm_config | /cib/configuration/alerts", NULL,
-                  CIB_XPATH | CIB_SCOPE_LOCAL, config_read_done, NULL, NULL);
+    core_cib_call(c, "cib_query",
+                  "/cib/configuration/crm_config | /cib/configuration/alerts | "
+                  "/cib/configuration/nodes/node/instance_attributes/nvpair[@name='" SBD_ATTRIBUTE "']",
+                  NULL, CIB_XPATH | CIB_SCOPE_LOCAL, config_read_done, NULL, NULL);
 }
 
 void act_read_config(struct crmd *c, const struct fsa_entry *entry)

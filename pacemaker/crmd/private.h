@@ -51,6 +51,7 @@ enum crmd_flag {
 struct te_action;
 struct te_graph;
 struct exec_node;
+struct watchdog;
 
 typedef void (*core_cib_done_fn)(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data);
 
@@ -141,6 +142,7 @@ struct crmd {
     GList *fence_cleanup;               /* names */
     GHashTable *fence_calls;            /* call id -> transition key */
     GHashTable *fence_lives;            /* node -> our last request to fence it (fencing.c) */
+    struct watchdog *watchdog;          /* watchdog.c */
 
     /* options */
     GHashTable *options;

@@ -1,6 +1,7 @@
 /* Clients on remote nodes: their requests come through the connection we host (controller.md §5.13,
  * messaging.md §8.6). */
 #include "pacemaker/crmd/executor.h"
+#include "pacemaker/crmd/watchdog.h"
 
 #define MAX_SESSIONS 10000u
 #define RELAY_FLAG_RESPONSE 0x200u
@@ -108,9 +109,7 @@ static void session_new(struct crmd *c, const char *node, const char *id, const 
     session->channel = g_strdup(channel);
     session->own = own;
     g_hash_table_replace(c->remote_sessions, g_strdup(id), session);
-    if (!remote_is_guest(c, node)) {
-        c->ops.remote_check_watchdog(c->arg, node);
-    }
+    watchdog_check_remote(c, node);
 }
 
 static void send_ack(struct crmd *c, const struct proxy_session *session, const char *id, const char *msg_id,

@@ -154,29 +154,10 @@ static bool do_have_watchdog(void *arg)
     return sbd_pid() > 0;
 }
 
-static bool do_check_watchdog(void *arg, const char *value)
+static long long do_sbd_timeout(void *arg)
 {
-    const char *sbd = getenv("SBD_WATCHDOG_TIMEOUT");
-    int64_t sbd_ms = sbd ? msec_parse(sbd) : 0;
-    int64_t ms = value ? msec_parse(value) : 0;
-
     (void)arg;
-    if (ms == 0 || ms < -1) {
-        return true;
-    }
-    if (value && value[0] == '-') {
-        return true;
-    }
-    if (sbd_pid() == 0) {
-        log_crit("Shutting down: stonith-watchdog-timeout is configured (%s) but SBD does not run", value);
-        return false;
-    }
-    if (sbd_ms > 0 && ms < sbd_ms) {
-        log_crit("Shutting down: stonith-watchdog-timeout (%s) is shorter than SBD_WATCHDOG_TIMEOUT (%s)",
-                 value, sbd);
-        return false;
-    }
-    return true;
+    return sbd_timeout_ms();
 }
 
 /* ---- load ---- */
@@ -288,7 +269,7 @@ void shell_host_ops(struct crmd_ops *ops)
     ops->timer_start = do_timer_start;
     ops->timer_stop = do_timer_stop;
     ops->have_watchdog = do_have_watchdog;
-    ops->check_watchdog_timeout = do_check_watchdog;
+    ops->sbd_timeout_ms = do_sbd_timeout;
     ops->write_pe_core = do_write_pe_core;
     ops->panic = do_panic;
     ops->quit = do_quit;

@@ -119,13 +119,12 @@ static void do_knock(void *arg, const char *node, const char *server, int port)
     (void)remote_client_knock_async(remote->knock, KNOCK_TIMEOUT_MS);
 }
 
-static void do_check_watchdog(void *arg, const char *node)
+static void do_check_watchdog(void *arg, const char *node, const char *timeout)
 {
-    struct shell *shell = arg;
-    lrmd_client_t *client = shell_remote_client(shell, node);
+    lrmd_client_t *client = shell_remote_client(arg, node);
 
     if (client) {
-        lrmd_check_watchdog(client, crmd_watchdog_timeout(shell->core));
+        lrmd_check_watchdog(client, timeout);
     }
 }
 

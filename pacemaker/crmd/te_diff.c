@@ -1,6 +1,7 @@
 /* Changes of the CIB as the transition engine sees them (controller.md §4.7 "CIB diff handling"). */
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/watchdog.h"
 
 /* Whether to look at the remaining changes of the patch. */
 enum scan { SCAN_ON, SCAN_STOP };
@@ -263,7 +264,7 @@ static bool touches_options(const xmlNode *patchset)
         if (path == NULL) {
             continue;
         }
-        if (strstr(path, "/cib/configuration/crm_config/") || strstr(path, "/cib/configuration/alerts")) {
+        if (strstr(path, "/cib/configuration/crm_config") || strstr(path, "/cib/configuration/alerts")) {
             return true;
         }
         if (strcmp(path, "/cib/configuration") == 0 && same_text(xml_get(change, "operation"), "create")
@@ -335,6 +336,7 @@ void crmd_cib_diff(crmd_t *c, int rc, const xmlNode *patchset)
     if (touches_options(patchset)) {
         options_read(c);
     }
+    watchdog_cib_changed(c, patchset);
     lrm_late_stored(c, patchset);
     if (removes_configuration(patchset)) {
         lrm_check_cleaned(c);

@@ -2,6 +2,7 @@
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/watchdog.h"
 
 struct timer_slot {
     const char *name;
@@ -36,6 +37,7 @@ void fsa_timers_init(struct crmd *c)
         /* most actions end sooner */
         [CRMD_TIMER_CARRY] = {"Decision with actions under way", I_NULL, 200, false},
         [CRMD_TIMER_RECORD] = {"Record of slow monitors", I_NULL, 200, false},
+        [CRMD_TIMER_WATCHDOG] = {"Check of sbd", I_NULL, 1000, false},
     };
 
     c->timers = g_new(struct timer_slot, CRMD_TIMER_DYNAMIC);
@@ -191,6 +193,7 @@ static void other_timer_popped(struct crmd *c, unsigned id)
         case CRMD_TIMER_PE_QUERY: pe_query_retry(c); break;
         case CRMD_TIMER_CARRY: carry_decide(c); break;
         case CRMD_TIMER_RECORD: lrm_record_slow(c); break;
+        case CRMD_TIMER_WATCHDOG: watchdog_tick(c); break;
         default: break;
     }
 }

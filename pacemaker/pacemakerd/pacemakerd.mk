@@ -14,6 +14,7 @@ pacemakerd_SOURCES = \
 	pacemaker/pacemakerd/service.c pacemaker/pacemakerd/service.h
 pacemakerd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemakerd_LDADD = pacemaker/pacemakerd/liblauncher.la pacemaker/common/libpcmkcommon.la \
+	pacemaker/common/libpcmkrules.la \
 	corosync/client/libcfg.la corosync/client/libcmap.la corosync/client/libcpg.la $(GLIB_LIBS)
 
 nodist_systemdsystemunit_DATA += pacemaker/pacemakerd/pacemaker.service

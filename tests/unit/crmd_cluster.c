@@ -706,11 +706,17 @@ static void op_pe_core(void *arg, const xmlNode *cib)
     (void)cib;
 }
 
-static bool op_watchdog_ok(void *arg, const char *value)
+static long long op_no_sbd(void *arg)
 {
     (void)arg;
-    (void)value;
-    return true;
+    return 0;
+}
+
+static void op_remote_check(void *arg, const char *remote, const char *timeout)
+{
+    (void)arg;
+    (void)remote;
+    (void)timeout;
 }
 
 static void op_panic(void *arg)
@@ -777,12 +783,12 @@ static const struct crmd_ops virtual_ops = {
     .remote_knock = op_remote_knock,
     .remote_poke = op_remote_poke,
     .remote_send = op_remote_send,
-    .remote_check_watchdog = op_remote_disconnect,
+    .remote_check_watchdog = op_remote_check,
     .proxy_open = op_proxy_open,
     .proxy_close = op_proxy_close,
     .proxy_send = op_proxy_send,
     .write_pe_core = op_pe_core,
-    .check_watchdog_timeout = op_watchdog_ok,
+    .sbd_timeout_ms = op_no_sbd,
     .panic = op_panic,
     .quit = op_quit,
 };

@@ -730,6 +730,20 @@ static void test_watchdog_stands_in(void **state)
     expect("broadcast reboot of node3: rc=0 status=0\n");
 }
 
+static void test_watchdog_is_withdrawn(void **state)
+{
+    world.watchdog_s = 15;
+    ask("node3", "reboot", 10);
+    answer("node1", "");
+    answer("node2", "");
+    expect("query reboot of node3\ntimer query 12\n"
+           "timer device 15\n");
+    world.watchdog_s = 0;
+    ring(TIMER_DEVICE);
+    expect("broadcast reboot of node3: rc=1 status=10 because The target's watchdog can no longer be counted "
+           "on\n");
+}
+
 static void test_history_is_agreed(void **state)
 {
     XML_AUTO xmlNode *theirs =
@@ -1094,6 +1108,7 @@ int main(void)
         STORY(test_confirmation_by_hand),
         STORY(test_own_fencing_is_relayed),
         STORY(test_watchdog_stands_in),
+        STORY(test_watchdog_is_withdrawn),
         STORY(test_history_is_agreed),
         STORY(test_history_is_trimmed),
         STORY(test_odd_messages),

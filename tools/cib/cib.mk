@@ -23,7 +23,7 @@ tools_crm_shadow_LDADD = cib/libcibclient.la $(XML_LIBS) $(GLIB_LIBS)
 sbin_PROGRAMS += tools/crm_verify
 tools_crm_verify_SOURCES = tools/cib/crm_verify.c tools/cib/cib_source.c tools/cib/cib_source.h
 tools_crm_verify_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tools_crm_verify_LDADD = pengine/libpengine.la cib/libcibclient.la $(XML_LIBS) $(GLIB_LIBS)
+tools_crm_verify_LDADD = pengine/libpengine.la stonithd/libfencedevice.la cib/libcibclient.la $(XML_LIBS) $(GLIB_LIBS)
 
 sbin_PROGRAMS += tools/crm_rule
 tools_crm_rule_SOURCES = tools/cib/crm_rule.c tools/cib/cib_source.c tools/cib/cib_source.h

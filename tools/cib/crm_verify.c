@@ -13,6 +13,7 @@
 #include "pacemaker/common/tool.h"
 #include "pacemaker/common/xml.h"
 #include "pengine/pengine.h"
+#include "stonithd/self_fencing.h"
 #include "tools/cib/cib_source.h"
 
 #define FORMATS "text,xml"
@@ -162,6 +163,17 @@ static void check_content(struct check *c, xmlNode *cib)
     pe_free(s);
 }
 
+/* Only of the running cluster: a shell that checks a change must not be held up by the state of a node. */
+static void check_watchdog(struct check *c, xmlNode *cib)
+{
+    g_autoptr(GPtrArray) problems = self_fencing_problems(cib, (struct iso_now){.epoch = time(NULL)});
+
+    for (guint i = 0; i < problems->len; i++) {
+        c->findings |= PE_CONFIG_WARNING;
+        out_err(c->out, "warning: %s", (const char *)g_ptr_array_index(problems, i));
+    }
+}
+
 static crm_exit_t verdict(const struct check *c)
 {
     const char *hint = opt.args.verbosity > 0 ? "" : "\n-V may provide more details";
@@ -219,6 +231,9 @@ static crm_exit_t run(output_t *out)
     if (status == CRM_EX_OK) {
         if (check_schema(&c, &cib)) {
             check_content(&c, cib);
+        }
+        if (opt.live) {
+            check_watchdog(&c, cib);
         }
         status = verdict(&c);
     }

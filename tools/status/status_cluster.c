@@ -9,6 +9,7 @@
 
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/xml.h"
+#include "stonithd/self_fencing.h"
 
 static const char *yes(bool b)
 {
@@ -234,6 +235,15 @@ static void summary_unsaved(const struct status_view *v)
     }
 }
 
+static void summary_watchdog(const struct status_view *v, int64_t now)
+{
+    g_autoptr(GPtrArray) problems = self_fencing_problems(v->s->cib, (struct iso_now){.epoch = now});
+
+    for (guint i = 0; i < problems->len; i++) {
+        out_info(v->out, "WARNING: %s", (const char *)g_ptr_array_index(problems, i));
+    }
+}
+
 bool status_summary(const struct status_view *v, unsigned parts, int64_t now)
 {
     const char *stack = pe_table_get(&v->s->options, "cluster-infrastructure");
@@ -272,6 +282,7 @@ bool status_summary(const struct status_view *v, unsigned parts, int64_t now)
     }
     if (v->out->kind != OUTPUT_XML) {
         summary_unsaved(v);
+        summary_watchdog(v, now);
     }
     return true;
 }

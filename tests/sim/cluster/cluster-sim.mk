@@ -36,12 +36,14 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/rehearsals.c \
 	tests/sim/cluster/remote.c \
 	tests/sim/cluster/repeats.c \
+	tests/sim/cluster/sbd.c \
 	tests/sim/cluster/scenario.c \
 	tests/sim/cluster/schedulerd.c \
 	tests/sim/cluster/stories.c tests/sim/cluster/stories.h \
 	tests/sim/cluster/stories_changes.c \
 	tests/sim/cluster/stories_remote.c \
 	tests/sim/cluster/stories_restarts.c \
+	tests/sim/cluster/stories_watchdog.c \
 	tests/sim/cluster/sweep.c \
 	tests/sim/cluster/tasks.c \
 	tests/sim/cluster/texts.c tests/sim/cluster/texts.h \

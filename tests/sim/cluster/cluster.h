@@ -9,7 +9,7 @@
  *   execd.c        the executor;    agents.c: services and the agents that manage them
  *   remote.c       remote nodes and the connections to them;    guests.c: those in services of the cluster
  *   attrd.c        the attribute manager
- *   fenced.c       the fencer;      power.c: the switch its agents use
+ *   fenced.c       the fencer;      power.c: the switch its agents use;    sbd.c: watchdogs
  *   schedulerd.c   the scheduler
  *   config.c       the cluster's configuration, from the seed
  *   admin.c        a simulated administrator
@@ -88,6 +88,16 @@ struct remote_line {
     bool cut;                       /* the network between the two hosts, if the remote one is a machine */
 };
 
+struct sbd {
+    unsigned timeout_s;             /* 0: it does not run */
+    uint64_t fed_at;                /* the watchdog */
+    bool watched, had_quorum, killed;
+    bool abandoned;                 /* Pacemaker has ended and left services running */
+    long long cib_version;          /* of the copy that it read last ... */
+    bool unclean;                   /* ... and what that says of this host */
+    unsigned resets;
+};
+
 struct host {
     struct world *cluster;
     struct sim_node *node;          /* its corosync */
@@ -120,6 +130,8 @@ struct host {
     xmlNode *replaced;              /* the last configuration that was kept because another replaced it */
     char container[24];             /* of a guest's: the service that it is; empty: a machine */
     struct remote_line line[HOSTS_MAX];     /* of a remote node's */
+
+    struct sbd sbd;
 
     /* invariants.c */
     uint64_t inquorate_since;       /* 0 = quorate, or no power */
@@ -154,6 +166,12 @@ struct plan {                       /* what a seed or a story chose */
     const char *no_quorum_policy;
     unsigned start_fails, stop_fails, monitor_fails, promote_fails, hangs;    /* per thousand */
     unsigned fence_fails;           /* percent */
+    int watchdog_s;                 /* stonith-watchdog-timeout; hosts have sbd if it is set ... */
+    bool sbd;                       /* ... or with this */
+    bool no_switch;                 /* there is no fence device */
+    bool sbd_varies;                /* hosts that boot during the faults may lack sbd, or have a slow one */
+    unsigned without_sbd, slow_sbd; /* a bit for each host that boots so */
+    unsigned upstream;              /* a bit for each host that records no sbd and counts on every watchdog */
     bool stays_off;                 /* fencing is off, not reboot */
     unsigned boot_ms;               /* how long a fenced host takes to boot, 0 = as it comes */
     unsigned token_ms;              /* of corosync.conf, 0 = as usual */
@@ -371,6 +389,18 @@ typedef void (*switch_done)(void *arg, bool ok);
 /* off, on or reboot of target; the answer comes unless the asking daemon is gone. */
 void power_switch(struct daemon *who, const char *action, const char *target, switch_done done, void *arg,
                   GDestroyNotify free_arg);
+
+/* ---- sbd.c ---- */
+
+void plan_watchdog(struct world *c);
+void plan_pick_watchdog(struct world *c);   /* for some seeds */
+void sbd_boot(struct host *h);
+void sbd_panic(struct host *h);             /* by the watchdog if there is one, else at once */
+void sbd_repair(struct world *c);
+bool sbd_is_record(const xmlNode *data);    /* of a call to the CIB manager */
+void sbd_check_remote(void *controld, const char *node, const char *timeout);
+bool host_has_services(const struct host *h);
+bool host_is_upstream(const struct host *h);
 
 /* ---- config.c, admin.c, faults.c, invariants.c, scenario.c ---- */
 

@@ -251,7 +251,7 @@ static void add_resources(struct world *c, xmlNode *resources)
     xmlNode *node, *meta;
     char id[24];
 
-    if (p->fencing) {
+    if (p->fencing && !p->no_switch) {
         fence_device(c, resources);
     }
     if (p->remote) {
@@ -356,6 +356,12 @@ xmlNode *config_new(struct world *c)
     pair(set, "opt", "no-quorum-policy", p->no_quorum_policy);
     if (p->stays_off) {
         pair(set, "opt", "stonith-action", "off");
+    }
+    if (p->watchdog_s != 0) {
+        char text[16];
+
+        snprintf(text, sizeof text, "%d", p->watchdog_s);
+        pair(set, "opt", "stonith-watchdog-timeout", text);
     }
     pair(set, "opt", "dc-deadtime", "5s");
     pair(set, "opt", "stonith-timeout", "30s");

@@ -155,12 +155,15 @@ static char *on_cluster_name(void *arg)
 
 static bool on_have_watchdog(void *arg)
 {
-    return false;
+    return ((struct daemon *)arg)->host->sbd.timeout_s > 0;
 }
 
 void controld_message(struct daemon *d, peer_t *from, xmlNode *msg)
 {
     if (from->name != NULL) {
+        if (host_is_upstream(host_find(d->host->cluster, from->name))) {
+            xml_set(msg, "sbd-recorded", "false");
+        }
         crmd_cluster_message(d->host->controld->core, from->name, msg);
     }
 }
@@ -182,9 +185,9 @@ static void on_write_pe_core(void *arg, const xmlNode *cib)
 {
 }
 
-static bool on_check_watchdog_timeout(void *arg, const char *value)
+static long long on_sbd_timeout(void *arg)
 {
-    return true;
+    return ((struct daemon *)arg)->host->sbd.timeout_s * 1000LL;
 }
 
 static void on_panic(void *arg)
@@ -214,7 +217,7 @@ static struct crmd_ops ops = {
     .cluster_name = on_cluster_name,
     .have_watchdog = on_have_watchdog,
     .write_pe_core = on_write_pe_core,
-    .check_watchdog_timeout = on_check_watchdog_timeout,
+    .sbd_timeout_ms = on_sbd_timeout,
     .panic = on_panic,
     .quit = on_quit,
 };

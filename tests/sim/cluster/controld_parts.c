@@ -48,10 +48,13 @@ static void cib_failed(void *owner, void *data)
 
 static void on_cib_call(void *arg, const struct crmd_cib_call *call)
 {
+    bool withheld = host_is_upstream(((struct daemon *)arg)->host) && sbd_is_record(call->data);
+    XML_AUTO xmlNode *nothing = withheld ? xml_new("nodes") : NULL;
     int rc = -ENOTCONN;
 
     if (controld_of(arg)->cib) {
-        rc = based_call(arg, call->op, call->host, call->section, call->data, (uint32_t)call->options,
+        rc = based_call(arg, call->op, call->host, call->section, withheld ? nothing : call->data,
+                        (uint32_t)call->options,
                         call->timeout_s, call->want_reply ? cib_done : NULL, GINT_TO_POINTER(call->id), NULL);
     }
     if (rc < 0 && call->want_reply) {
@@ -614,7 +617,7 @@ void controld_ops_parts(struct crmd_ops *ops)
     ops->attr_purge = on_attr_purge;
     ops->attr_refresh = on_attr_refresh;
     remote_ops(ops);
-    ops->remote_check_watchdog = on_remote_name;
+    ops->remote_check_watchdog = sbd_check_remote;
     ops->remote_send = on_remote_send;
     ops->proxy_open = on_proxy_open;
     ops->proxy_close = on_remote_name;

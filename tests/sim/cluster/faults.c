@@ -321,6 +321,7 @@ void faults_end(struct world *c)
     c->sim->loss = 0;
     c->sim->jitter = 300;
     heal(c);
+    sbd_repair(c);
     for (unsigned i = 0; i < c->n + c->remotes; i++) {
         power_back(c, &c->host[i]);
     }

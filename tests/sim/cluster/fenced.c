@@ -10,6 +10,7 @@
 #include "pacemaker/common/results.h"
 #include "stonithd/cib_devices.h"
 #include "stonithd/fenced.h"
+#include "stonithd/self_fencing.h"
 
 #define RETRY_US (500 * SIM_MS)
 #define CIB_TRIES 20u
@@ -96,7 +97,7 @@ void fenced_notify(const char *type, const fence_result_t *result, const xmlNode
 
 bool fenced_watchdog_covers(const char *node)
 {
-    return false;
+    return fenced.cib != NULL && self_fencing_expected(fenced.cib, node, (struct iso_now){0});
 }
 
 /* ---- devices ---- */
@@ -164,6 +165,16 @@ static void add_from_cib(device_t *device, void *arg)
     add(device, true);
 }
 
+/* Whatever hosts the configuration names, each fencer's watchdog device is for its own host alone. */
+static void add_watchdog(struct host *h)
+{
+    GHashTable *params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+
+    g_hash_table_insert(params, g_strdup("pcmk_host_list"),
+                        g_strdup(fenced_watchdog_covers(h->name) ? h->name : "-"));
+    add(device_new(WATCHDOG_DEVICE, "fence_watchdog", "internal", params, false), true);
+}
+
 static void update_devices(struct host *h)
 {
     GPtrArray *devices = h->fenced->devices;
@@ -179,6 +190,9 @@ static void update_devices(struct host *h)
         }
     }
     cib_devices(fenced.cib, h->name, now, add_from_cib, NULL);
+    if (watchdog_timeout_of(fenced.cib) != 0 || devices_find(WATCHDOG_DEVICE) != NULL) {
+        add_watchdog(h);
+    }
     for (guint i = 0; i < before->len; i++) {
         device_t *device = devices_find(g_ptr_array_index(before, i));
 
@@ -206,6 +220,9 @@ int fenced_device_register(struct host *h, const char *id, const char *agent, co
         g_hash_table_insert(copy, g_strdup(name), g_strdup(value));
     }
     add(device_new(id, agent, provider, copy, false), false);
+    if (strcmp(id, WATCHDOG_DEVICE) == 0) {
+        add_watchdog(h);
+    }
     return 0;
 }
 
@@ -294,12 +311,21 @@ static void switched(void *arg, bool ok)
     command_end(command, ok);
 }
 
+static void never(void *owner, void *data)
+{
+}
+
 command_t *command_start(device_t *device, const command_spec_t *spec, command_done_fn done, void *arg)
 {
     command_t *command = g_new(command_t, 1);
 
     *command = (command_t){in_place, g_strdup(device->id), done, arg};
     in_place->fenced->commands = g_list_append(in_place->fenced->commands, command);
+    if (strcmp(device->id, WATCHDOG_DEVICE) == 0) {
+        daemon_exit_soon(present_daemon(), CRM_EX_PANIC);
+        daemon_task(present_daemon(), SIM_SECOND, never, command, command_free);
+        return command;
+    }
     power_switch(present_daemon(), device_real_action(device, spec->action),
                  spec->target != NULL ? spec->target : "", switched, command, command_free);
     return command;
@@ -380,7 +406,17 @@ static bool fx_node_has_attribute(void *arg, const char *node, const char *attri
 
 static unsigned fx_watchdog_s(void *arg, const char *target)
 {
-    return 0;
+    long long own_ms = in_place->sbd.timeout_s * 1000LL;
+
+    if (!fenced_watchdog_covers(target)) {
+        return 0;
+    }
+    if (host_is_upstream(in_place)) {
+        long long ms = watchdog_timeout_of(fenced.cib);
+
+        return (unsigned)((ms < 0 ? 2 * own_ms : ms) / 1000);
+    }
+    return self_fencing_wait_s(fenced.cib, target, own_ms);
 }
 
 static const fencing_ops_t ops = {

@@ -273,8 +273,7 @@ static void on_arm_stop(void *arg, unsigned ms)
 
 static void panic(void *owner, void *data)
 {
-    host_power_off(owner, "panics");
-    host_power_on(owner, 5 * SIM_SECOND);
+    sbd_panic(owner);
 }
 
 static void on_panic(void *arg)
@@ -282,13 +281,22 @@ static void on_panic(void *arg)
     host_task(arg, 0, panic, NULL, NULL);
 }
 
-/* Everything has stopped in good order: the host goes down, and an administrator starts it again. */
+static void drop_launcher(struct host *h);
+
+/* Everything has stopped in good order: the host goes down, and an administrator starts it again. Where
+ * watchdogs are to end them, services that were left behind run on. */
 static void stopped(void *owner, void *data)
 {
     struct host *h = owner;
 
     if (h->node->alive) {
         node_leave(h->cluster->sim, h->node);
+    }
+    if (h->sbd.watched && host_has_services(h)) {
+        note(h, "has left its services running");
+        h->sbd.abandoned = true;
+        drop_launcher(h);
+        return;
     }
     host_power_off(h, "has stopped in good order");
 }
@@ -368,6 +376,7 @@ void host_power_on(struct host *h, uint64_t boot_us)
     h->powered_at = h->cluster->sim->now;
     h->stop_failed_at = h->inquorate_since = 0;
     h->cpu_us = sim_below(h->cluster->sim, 50000);
+    sbd_boot(h);
     host_task(h, boot_us, start_corosync, NULL, NULL);
 }
 

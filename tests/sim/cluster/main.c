@@ -2,7 +2,7 @@
  *
  *   cluster-sim [--seed N] [--seeds COUNT] [--story N] [--nodes N] [--trace] [--inputs FOLDER] [--verbose]
  *               [--sweep N] [--every N] [--point N] [--rehearsals] [--slow SECONDS]
- *               [--guests PERCENT] [--rough | --dense]
+ *               [--guests PERCENT] [--rough | --dense | --watchdog]
  *
  * Runs the stories, one in so many (--every) points of the sweeps, then COUNT seeds from N on (the
  * environment's CLUSTER_SIM_SEEDS is a default for COUNT); with --seed only seeds, with --story or --sweep
@@ -10,7 +10,8 @@
  * seeds. What fails is run again and its last events are told. --inputs keeps what the scheduler was given,
  * named by time in ms, node and transition, for crm_simulate -x. With --slow many agents take up to that
  * long. --guests: how many seeds have a guest node, and how many a bundle; with 0 the others' course is the
- * same. --rough makes small clusters with many faults of few kinds, --dense of many kinds. */
+ * same. --rough makes small clusters with many faults of few kinds, --dense of many kinds. With
+ * --watchdog all clusters of more than two nodes use watchdog fencing. */
 #include "tests/sim/cluster/cluster.h"
 
 #include <errno.h>
@@ -198,7 +199,11 @@ static void report_failure(const struct job *job, const char *reason)
     } else {
         printf("# again: cluster-sim %s--seed %llu --seeds 1 --nodes %u --slow %u --guests %u%s --trace\n",
                job->kind == REHEARSAL ? "--rehearsals " : "", (unsigned long long)job->seed, job->nodes,
-               slow_s, guests, worsen == NULL ? "" : worsen == plan_roughen ? " --rough" : " --dense");
+               slow_s, guests,
+               worsen == NULL            ? ""
+               : worsen == plan_watchdog ? " --watchdog"
+               : worsen == plan_roughen  ? " --rough"
+                                         : " --dense");
     }
 }
 
@@ -294,7 +299,7 @@ static struct options parse_options(int argc, char **argv)
         {"inputs", required_argument, NULL, 'i'}, {"verbose", no_argument, NULL, 'v'},
         {"rehearsals", no_argument, NULL, 'r'}, {"slow", required_argument, NULL, 'l'},
         {"guests", required_argument, NULL, 'g'}, {"rough", no_argument, NULL, 'R'},
-        {"dense", no_argument, NULL, 'D'}, {NULL, 0, NULL, 0},
+        {"dense", no_argument, NULL, 'D'}, {"watchdog", no_argument, NULL, 'W'}, {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
     struct options o = {.first = 1, .story = UINT64_MAX, .sweep = UINT64_MAX, .stories_too = true,
@@ -320,6 +325,7 @@ static struct options parse_options(int argc, char **argv)
         case 'g': guests = (unsigned)number(optarg, "--guests"); break;
         case 'R': worsen = plan_roughen; break;
         case 'D': worsen = plan_thicken; break;
+        case 'W': worsen = plan_watchdog; break;
         case 'v': o.verbose = true; break;
         case 'r':
             o.rehearsals = true;
@@ -334,7 +340,7 @@ static struct options parse_options(int argc, char **argv)
         fprintf(stderr, "usage: cluster-sim [--seed N] [--seeds COUNT] [--story N] [--nodes 2..16]\n"
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
                         "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
-                        "                   [--rough | --dense] [--verbose]\n");
+                        "                   [--rough | --dense | --watchdog] [--verbose]\n");
         exit(2);
     }
     return o;

@@ -241,6 +241,7 @@ static void connect_now(void *owner, void *data)
     /* what it runs is asked for anew */
     remote->history_lost_at = remote->cluster->sim->now;
     crmd_remote_connected(controld_of(d)->core, remote->name, 0, life);
+    crmd_remote_sbd(controld_of(d)->core, remote->name, remote->sbd.timeout_s * 1000LL);
 }
 
 static void on_connect(void *arg, const char *node, const char *server, int port, unsigned timeout_ms)

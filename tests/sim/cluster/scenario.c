@@ -401,6 +401,7 @@ bool cluster_start(struct world *c)
 bool scenario_seed(struct world *c)
 {
     plan_pick(c);
+    plan_pick_watchdog(c);
     if (c->worsen != NULL) {
         c->worsen(c);
     }

@@ -1319,6 +1319,23 @@ static const struct {
      nodes_start_in_every_order_with_a_new_disk, &unfenced},
     {"each of two nodes is changed while the other is stopped", 2, each_node_is_changed_alone, &unfenced},
     {"a node that reboots within the token time is fenced once", 3, reboots_within_the_token_time, &patient},
+    {"the DC is reset by its watchdog after all fencers have restarted", 3, watchdog_resets_the_dc,
+     &self_fencing},
+    {"a node without corosync is reset by its watchdog", 3, watchdog_resets_without_corosync, &self_fencing},
+    {"a node with sbd is missing at a cold start", 3, watchdog_at_a_cold_start, &self_fencing},
+    {"a negative watchdog timeout follows the target's sbd", 3, watchdog_is_slower_on_the_target, &sbd_only},
+    {"an upstream node is reset by its watchdog", 3, watchdog_resets_an_upstream_node, &sbd_only_mixed},
+    {"a remote node is reset by its watchdog", 3, watchdog_resets_a_remote_node, &self_fencing_far},
+    {"watchdog fencing is turned on while a node lacks sbd", 3, sbd_was_forgotten, &sbd_only},
+    {"a node without sbd leaves a mixed cluster in good order", 3, sbd_was_forgotten_beside_upstream,
+     &sbd_only_mixed},
+    {"watchdog fencing is turned on while no node has sbd", 3, sbd_runs_nowhere, &sbd_only},
+    {"a node returns with too slow an sbd", 3, sbd_is_too_slow, &self_fencing},
+    {"sbd stops on a node that runs a service", 3, sbd_stops_later, &self_fencing},
+    {"sbd stops on a node that is cut off", 3, sbd_stops_when_cut_off, &sbd_only},
+    {"a node whose sbd was never seen is not counted on", 3, sbd_was_never_seen, &sbd_only},
+    {"a node that fence_watchdog does not list needs no sbd", 3, sbd_is_not_expected, &sbd_only},
+    {"a remote node returns without sbd", 3, sbd_is_missing_on_a_remote_node, &self_fencing_far},
 };
 
 unsigned stories_count(void)

@@ -48,4 +48,24 @@ bool connection_ends_before_it_is_taken_over(struct world *c);
 bool guest_is_lost(struct world *c);
 bool replica_is_lost(struct world *c);
 
+/* ---- stories_watchdog.c ---- */
+
+extern const struct plan self_fencing, self_fencing_far, sbd_only, sbd_only_mixed;
+
+bool watchdog_resets_the_dc(struct world *c);
+bool watchdog_resets_without_corosync(struct world *c);
+bool watchdog_at_a_cold_start(struct world *c);
+bool watchdog_is_slower_on_the_target(struct world *c);
+bool watchdog_resets_an_upstream_node(struct world *c);
+bool watchdog_resets_a_remote_node(struct world *c);
+bool sbd_was_forgotten(struct world *c);
+bool sbd_was_forgotten_beside_upstream(struct world *c);
+bool sbd_runs_nowhere(struct world *c);
+bool sbd_is_too_slow(struct world *c);
+bool sbd_stops_later(struct world *c);
+bool sbd_stops_when_cut_off(struct world *c);
+bool sbd_was_never_seen(struct world *c);
+bool sbd_is_not_expected(struct world *c);
+bool sbd_is_missing_on_a_remote_node(struct world *c);
+
 #endif

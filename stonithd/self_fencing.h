@@ -1,0 +1,47 @@
+/* Which nodes may be counted on to reset themselves by watchdog (fencer.md §8.11). Pure.
+ *
+ * The evidence is a permanent node attribute that the controllers maintain. As a part of the configuration it
+ * outlasts a change of the DC, a restart of the fencer and a cold start. */
+#ifndef STONITHD_SELF_FENCING_H
+#define STONITHD_SELF_FENCING_H
+
+#include <stdbool.h>
+#include <glib.h>
+#include <libxml/tree.h>
+#include "pacemaker/common/iso8601.h"
+
+#define SBD_ATTRIBUTE "sbd-watchdog-timeout"
+
+/* What is known of a node's sbd: its watchdog timeout in milliseconds, or one of these. */
+enum {
+    SBD_NONE = 0,     /* the node reported that sbd does not run */
+    SBD_UNKNOWN = -1, /* there is no record */
+    SBD_ASSUMED = -2, /* the node cannot report, but took part while watchdog fencing was configured */
+};
+
+/* A value of stonith-watchdog-timeout in milliseconds; 0: off; negative: twice the node's own timeout. */
+long long watchdog_timeout_parse(const char *text);
+long long watchdog_timeout_of(xmlNode *cib);
+/* Has a node with that sbd been reset when the timeout is over? */
+bool sbd_suits(long long sbd, long long timeout_ms);
+
+long long sbd_recorded(xmlNode *cib, const char *node);
+const xmlNode *sbd_record_pair(xmlNode *cib, const char *node); /* its nvpair, or NULL */
+/* The modification of the nodes section that records it. id NULL: a remote node. The caller frees it. */
+xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long long sbd);
+
+/* Calls fn for each node of the nodes section that is not a remote node; is it true for one of them? */
+bool any_cluster_node(xmlNode *cib, bool (*fn)(xmlNode *cib, const char *node, void *arg), void *arg);
+
+/* Would the fencer of some cluster node use watchdog fencing for this node? */
+bool self_fencing_expected(xmlNode *cib, const char *node, struct iso_now now);
+/* Seconds after which the node has certainly reset itself; 0: that is not certain. own_sbd_ms is the local
+ * SBD_WATCHDOG_TIMEOUT, 0 if it is not set. */
+unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long own_sbd_ms);
+/* Why a node with that sbd cannot be counted on, as a sentence; NULL if it can. The caller frees it. */
+char *self_fencing_problem(const char *node, long long sbd, long long timeout_ms);
+/* Those sentences for all nodes that are expected to self-fence. None if no node was ever recorded: that CIB
+ * is not from a cluster with a Quorate controller. */
+GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now);
+
+#endif

@@ -1,0 +1,224 @@
+/* sbd without a disk, and the watchdog that it feeds. It stops feeding when corosync is gone, when quorum is
+ * lost, and when the local CIB shows the node as unclean; on a remote node, when it has services and no
+ * quorate host is connected. A host that does not run cannot feed either. */
+#include "tests/sim/cluster/controld.h"
+
+#include "pengine/pengine.h"
+#include "stonithd/self_fencing.h"
+
+#define LOOK_US (250 * SIM_MS)
+#define USUAL_S 5U
+#define PERCENT_OF_SEEDS 10
+
+/* ---- the configuration ---- */
+
+/* With two nodes or a quorum device sbd needs a disk or much longer timeouts. */
+void plan_watchdog(struct world *c)
+{
+    struct sim *s = c->sim;
+    struct plan *p = &c->plan;
+
+    if (c->n == 2) {
+        return;
+    }
+    p->fencing = true;
+    p->device = false;
+    p->watchdog_s = sim_chance(s, 30) ? -1 : 20;
+    p->no_switch = sim_chance(s, 75);
+    p->sbd_varies = sim_chance(s, 70);
+}
+
+/* Out of a stream of its own, so that the other seeds keep their course. */
+void plan_pick_watchdog(struct world *c)
+{
+    struct sim *s = c->sim;
+    uint64_t others = s->rng;
+
+    s->rng = s->seed * 0x9e3779b97f4a7c15ULL + 13;
+    if (sim_chance(s, PERCENT_OF_SEEDS)) {
+        plan_watchdog(c);
+    }
+    s->rng = others;
+}
+
+static bool uses_sbd(const struct world *c)
+{
+    return c->plan.watchdog_s != 0 || c->plan.sbd;
+}
+
+/* ---- the daemon ---- */
+
+bool host_has_services(const struct host *h)
+{
+    GHashTableIter iter;
+    gpointer service;
+
+    g_hash_table_iter_init(&iter, h->services);
+    while (g_hash_table_iter_next(&iter, NULL, &service)) {
+        if (service_active(service)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* sbd reads the CIB with the scheduler's library. */
+static bool is_unclean(struct host *h)
+{
+    const xmlNode *cib = based_cib(h);
+
+    if (cib == NULL || xml_get(cib, "dc-uuid") == NULL) {
+        return false;
+    }
+    long long version = xml_int_or(cib, "epoch", 0) * 1000000LL + xml_int_or(cib, "num_updates", 0);
+
+    if (version != h->sbd.cib_version) {
+        XML_AUTO xmlNode *copy = xml_copy(cib);
+        struct pe_hooks hooks = {0};
+        struct pe_input input = {.cib = copy, .now = {.epoch = host_wall(h)}, .hooks = &hooks};
+        pe_sched *s = pe_unpack(&input);
+        const pe_node *node = pe_node_by_name(s, h->name);
+
+        h->sbd.cib_version = version;
+        h->sbd.unclean = node != NULL && node->unclean && !node->unseen;
+        pe_free(s);
+    }
+    return h->sbd.unclean;
+}
+
+static bool is_healthy(struct host *h)
+{
+    if (host_is_remote(h)) {
+        struct host *router = remote_router(h);
+
+        return !host_has_services(h) ||
+               (router != NULL && !h->line[router->index].cut && host_quorate(router) &&
+                router->node->paused_until <= h->cluster->sim->now && !is_unclean(router));
+    }
+    h->sbd.had_quorum = h->sbd.had_quorum || host_quorate(h);
+    if (!h->sbd.had_quorum) {
+        return true;
+    }
+    return host_quorate(h) && h->node->paused_until <= h->cluster->sim->now && !is_unclean(h);
+}
+
+static void reset(struct host *h)
+{
+    struct world *c = h->cluster;
+
+    c->fencings++;
+    h->sbd.resets++;
+    host_power_off(h, "is reset by its watchdog");
+    host_power_on(h,
+                  c->plan.boot_ms > 0 ? c->plan.boot_ms * SIM_MS : (5 + sim_below(c->sim, 30)) * SIM_SECOND);
+}
+
+/* A task of the world: the watchdog runs on while its host does not. */
+static void look(void *owner, void *data)
+{
+    struct host *h = data;
+    uint64_t now = h->cluster->sim->now;
+
+    world_task(h->cluster, LOOK_US, look, h, NULL);
+    if (h->power && h->leaving && host_is_remote(h) && remote_router(h) == NULL && !host_has_services(h)) {
+        host_power_off(h, "has stopped in good order");
+    }
+    if (!h->power || h->sbd.timeout_s == 0 || (!h->sbd.killed && is_healthy(h))) {
+        h->sbd.fed_at = now;
+    } else if (now - h->sbd.fed_at >= h->sbd.timeout_s * SIM_SECOND) {
+        reset(h);
+    }
+}
+
+/* Somebody may have disabled sbd or changed its timeout since the last boot. */
+static unsigned timeout_at_boot(struct host *h)
+{
+    static const unsigned choices[] = {0, 0, USUAL_S, USUAL_S, USUAL_S, 10, 10, 30};
+    struct world *c = h->cluster;
+
+    if (c->plan.without_sbd & (1U << h->index)) {
+        return 0;
+    }
+    if (c->chaos && c->plan.sbd_varies) {
+        return choices[sim_below(c->sim, G_N_ELEMENTS(choices))];
+    }
+    return c->plan.slow_sbd & (1U << h->index) ? 30 : USUAL_S;
+}
+
+void sbd_boot(struct host *h)
+{
+    if (!uses_sbd(h->cluster) || host_is_guest(h)) {
+        return;
+    }
+    if (!h->sbd.watched) {
+        world_task(h->cluster, LOOK_US, look, h, NULL);
+    }
+    h->sbd = (struct sbd){
+        .watched = true,
+        .timeout_s = timeout_at_boot(h),
+        .fed_at = h->cluster->sim->now,
+        .resets = h->sbd.resets,
+    };
+    note(h, "the timeout of its sbd is %u s", h->sbd.timeout_s);
+}
+
+void sbd_panic(struct host *h)
+{
+    if (h->sbd.timeout_s > 0) {
+        h->sbd.killed = true;
+    } else {
+        host_power_off(h, "panics");
+        host_power_on(h, 5 * SIM_SECOND);
+    }
+}
+
+/* The administrator enables sbd everywhere, and reboots the hosts on which Pacemaker has given up. */
+void sbd_repair(struct world *c)
+{
+    c->plan.without_sbd = c->plan.slow_sbd = 0;
+    for (unsigned i = 0; uses_sbd(c) && i < c->n + c->remotes; i++) {
+        struct host *h = &c->host[i];
+
+        if (h->power && !host_is_guest(h) && (h->sbd.abandoned || h->sbd.timeout_s == 0 || h->leaving)) {
+            host_power_off(h, "is rebooted by the administrator");
+        }
+    }
+}
+
+/* ---- upstream nodes, as far as watchdog fencing goes ---- */
+
+bool host_is_upstream(const struct host *h)
+{
+    return (h->cluster->plan.upstream & (1U << h->index)) != 0;
+}
+
+bool sbd_is_record(const xmlNode *data)
+{
+    return xml_find_below(data, "nvpair", 4) != NULL &&
+           g_strcmp0(xml_get(xml_find_below(data, "nvpair", 4), "name"), SBD_ATTRIBUTE) == 0;
+}
+
+/* ---- a remote node's executor ---- */
+
+static void remote_asks_to_leave(void *owner, void *data)
+{
+    struct host *remote = data;
+    XML_AUTO xmlNode *msg = xml_new("lrmd_ipc_proxy");
+
+    if (remote_router(remote) == ((struct daemon *)owner)->host) {
+        remote->leaving = true;
+        xml_set(msg, "lrmd_ipc_op", "shutdown_req");
+        xml_set(msg, "lrmd_ipc_session", "0");
+        crmd_remote_proxy(controld_of(owner)->core, remote->name, msg);
+    }
+}
+
+void sbd_check_remote(void *controld, const char *node, const char *timeout)
+{
+    struct host *remote = host_find(((struct daemon *)controld)->host->cluster, node);
+    long long timeout_ms = watchdog_timeout_parse(timeout);
+
+    if (timeout_ms != 0 && !sbd_suits(remote->sbd.timeout_s * 1000LL, timeout_ms)) {
+        daemon_task(controld, SIM_MS, remote_asks_to_leave, remote, NULL);
+    }
+}

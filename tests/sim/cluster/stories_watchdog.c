@@ -1,0 +1,303 @@
+/* Scenarios of watchdog fencing. That no service runs twice is checked throughout. */
+#include "tests/sim/cluster/stories.h"
+
+#include "cib/cib_client.h"
+#include "stonithd/self_fencing.h"
+
+const struct plan self_fencing = {
+    .fencing = true, .no_switch = true, .watchdog_s = 10, .singles = 1, .no_quorum_policy = "stop"};
+const struct plan self_fencing_far = {.fencing = true,
+                                      .no_switch = true,
+                                      .watchdog_s = 10,
+                                      .singles = 1,
+                                      .no_quorum_policy = "stop",
+                                      .remote = true,
+                                      .remote_cuts = true};
+/* Without quorum services go on running, so that only a reset stops them. The option is set later. */
+const struct plan sbd_only = {
+    .fencing = true, .no_switch = true, .sbd = true, .singles = 1, .no_quorum_policy = "freeze"};
+const struct plan sbd_only_mixed = {.fencing = true,
+                                    .no_switch = true,
+                                    .sbd = true,
+                                    .singles = 1,
+                                    .no_quorum_policy = "freeze",
+                                    .upstream = 1U << 0};
+
+/* ---- steps ---- */
+
+static void configure(struct world *c, const char *section, const char *text)
+{
+    XML_AUTO xmlNode *xml = xml_parse(text, NULL);
+    struct host *h = c->host;
+
+    while (!host_quorate(h)) {
+        h++;
+    }
+    based_tool_call(h, CIB_OP_MODIFY, section, xml, CIB_OPT_CAN_CREATE, NULL, NULL);
+}
+
+static void set_timeout(struct world *c, const char *value)
+{
+    g_autofree char *text = g_strdup_printf(
+        "<cluster_property_set id='cib-bootstrap-options'><nvpair id='opt-stonith-watchdog-timeout' "
+        "name='stonith-watchdog-timeout' value='%s'/></cluster_property_set>",
+        value);
+
+    configure(c, "crm_config", text);
+    seconds(c, 10);
+}
+
+/* In good order; the host comes up with the sbd that the plan gives it now. */
+static void restart(struct world *c, struct host *h)
+{
+    host_stop_pacemaker(h);
+    seconds(c, 60);
+    host_power_on(h, SIM_SECOND);
+    seconds(c, 60);
+}
+
+static struct host *without_sbd(struct world *c, struct host *h)
+{
+    c->plan.without_sbd |= 1U << h->index;
+    restart(c, h);
+    return h;
+}
+
+static bool bring(struct world *c, struct host *to)
+{
+    admin_move(dc_of(c), "single1", to->name);
+    seconds(c, 60);
+    return expect(c, host_of(c, "single1") == to, "the service is not where it is wanted");
+}
+
+static bool recovers_from(struct world *c, struct host *lost)
+{
+    isolate(lost);
+    seconds(c, 120);
+    return expect(c, lost->sbd.resets == 1, "the node was not reset once") &&
+           expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != lost,
+                  "the service was not recovered");
+}
+
+static bool stays_on(struct world *c, struct host *lost)
+{
+    isolate(lost);
+    seconds(c, 120);
+    return expect(c, host_of(c, "single1") == lost, "the service has left the node that nothing resets");
+}
+
+static bool is_named(struct world *c, const struct host *asked, const struct host *h)
+{
+    XML_AUTO xmlNode *cib = xml_copy(based_cib(&c->host[asked->index]));
+    g_autoptr(GPtrArray) problems = self_fencing_problems(cib, (struct iso_now){0});
+    bool named = false;
+
+    for (guint i = 0; i < problems->len; i++) {
+        named = named || g_str_has_prefix(g_ptr_array_index(problems, i), h->name);
+    }
+    return expect(c, named, "the tools would not name the node");
+}
+
+static void cold_start_without(struct world *c, const struct host *missing)
+{
+    for (unsigned i = 0; i < c->n; i++) {
+        host_power_off(&c->host[i], "power fails everywhere");
+    }
+    for (unsigned i = 0; i < c->n; i++) {
+        if (i != missing->index) {
+            host_power_on(&c->host[i], SIM_SECOND);
+        }
+    }
+    seconds(c, 120);
+}
+
+/* ---- nodes that have sbd ---- */
+
+bool watchdog_resets_the_dc(struct world *c)
+{
+    struct host *dc = dc_of(c);
+
+    for (unsigned i = 0; i < c->n; i++) {
+        daemon_kill(daemon_of(&c->host[i], FENCED));
+    }
+    return bring(c, dc) && recovers_from(c, dc);
+}
+
+bool watchdog_resets_without_corosync(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!bring(c, h)) {
+        return false;
+    }
+    node_crash(c->sim, h->node);
+    return recovers_from(c, h);
+}
+
+bool watchdog_at_a_cold_start(struct world *c)
+{
+    cold_start_without(c, &c->host[2]);
+    return expect(c, host_of(c, "single1") != NULL, "the missing node has sbd, but holds the cluster up");
+}
+
+/* Twice the fencer's own 5 s would be too short for it. */
+bool watchdog_is_slower_on_the_target(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    c->plan.slow_sbd = 1U << h->index;
+    restart(c, h);
+    set_timeout(c, "-1");
+    return bring(c, h) && recovers_from(c, h);
+}
+
+bool watchdog_resets_an_upstream_node(struct world *c)
+{
+    set_timeout(c, "10");
+    return bring(c, &c->host[0]) && recovers_from(c, &c->host[0]);
+}
+
+bool watchdog_resets_a_remote_node(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    if (!bring(c, far)) {
+        return false;
+    }
+    for (unsigned i = 0; i < c->n; i++) {
+        far->line[i].cut = true;
+    }
+    seconds(c, 200);
+    return expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != far,
+                  "the service was not recovered");
+}
+
+/* ---- nodes that lack it ---- */
+
+bool sbd_was_forgotten(struct world *c)
+{
+    struct host *h = without_sbd(c, not_dc(c));
+
+    if (!bring(c, h)) {
+        return false;
+    }
+    set_timeout(c, "10");
+    return expect(c, h->launcher == NULL, "the node still takes part") && is_named(c, dc_of(c), h) &&
+           stays_on(c, h);
+}
+
+bool sbd_was_forgotten_beside_upstream(struct world *c)
+{
+    struct host *h = without_sbd(c, &c->host[2]);
+
+    if (!bring(c, h)) {
+        return false;
+    }
+    set_timeout(c, "10");
+    seconds(c, 60);
+    return expect(c, h->launcher == NULL && !host_has_services(h), "the node has not left in good order") &&
+           expect(c, host_of(c, "single1") != NULL, "the service runs nowhere");
+}
+
+bool sbd_runs_nowhere(struct world *c)
+{
+    for (unsigned i = 0; i < c->n; i++) {
+        without_sbd(c, &c->host[i]);
+    }
+    set_timeout(c, "10");
+    seconds(c, 60);
+    for (unsigned i = 0; i < c->n; i++) {
+        if (!expect(c, c->host[i].launcher != NULL, "a node has left") ||
+            !is_named(c, dc_of(c), &c->host[i])) {
+            return false;
+        }
+    }
+    return stays_on(c, host_of(c, "single1"));
+}
+
+bool sbd_is_too_slow(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    c->plan.slow_sbd = 1U << h->index;
+    admin_move(dc_of(c), "single1", h->name);
+    restart(c, h);
+    return expect(c, h->launcher == NULL && host_of(c, "single1") != h, "the node takes part") &&
+           is_named(c, dc_of(c), h);
+}
+
+bool sbd_stops_later(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!bring(c, h)) {
+        return false;
+    }
+    h->sbd.timeout_s = 0;
+    seconds(c, 60);
+    return expect(c, h->launcher == NULL && !host_has_services(h), "the node has not left in good order") &&
+           is_named(c, dc_of(c), h);
+}
+
+/* The others never hear of it, so the node must do what its sbd would have done. */
+bool sbd_stops_when_cut_off(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    set_timeout(c, "10");
+    if (!bring(c, h)) {
+        return false;
+    }
+    isolate(h);
+    h->sbd.timeout_s = 0;
+    seconds(c, 120);
+    return expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != h,
+                  "the service was not recovered");
+}
+
+/* It cannot know of the option, so it cannot leave. */
+bool sbd_was_never_seen(struct world *c)
+{
+    struct host *h = without_sbd(c, not_dc(c)), *dc = dc_of(c);
+
+    if (!bring(c, h)) {
+        return false;
+    }
+    XML_AUTO xmlNode *pair = xml_new("nvpair");
+
+    xml_setf(pair, "id", "nodes-%s-" SBD_ATTRIBUTE, h->uuid);
+    isolate(h);
+    seconds(c, 30);
+    based_tool_call(dc, CIB_OP_DELETE, "nodes", pair, 0, NULL, NULL);
+    set_timeout(c, "10");
+    return is_named(c, dc, h) && stays_on(c, h);
+}
+
+bool sbd_is_not_expected(struct world *c)
+{
+    struct host *h = without_sbd(c, &c->host[2]);
+
+    configure(c, "resources",
+              "<primitive id='watchdog' class='stonith' type='fence_watchdog'><instance_attributes id='w'>"
+              "<nvpair id='w-hosts' name='pcmk_host_list' value='node1 node2'/></instance_attributes>"
+              "</primitive>");
+    seconds(c, 10);
+    set_timeout(c, "10");
+    return bring(c, h) && stays_on(c, h);
+}
+
+bool sbd_is_missing_on_a_remote_node(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    if (!bring(c, far)) {
+        return false;
+    }
+    c->plan.without_sbd = 1U << far->index;
+    host_power_off(far, "power fails");
+    host_power_on(far, SIM_SECOND);
+    seconds(c, 200);
+    return expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != far,
+                  "the node runs services") &&
+           is_named(c, dc_of(c), far);
+}
