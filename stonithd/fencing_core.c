@@ -536,6 +536,10 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
     } else if (op->watchdog_wait && op->fencing->ops->watchdog_s(op->fencing->arg, op->target) == 0) {
         op->watchdog_wait = false;
         fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, "The target's watchdog can no longer be counted on");
+    } else if (op->watchdog_wait && op->target_joined) {
+        /* a partition that ends soon enough lets sbd go on feeding the watchdog */
+        op->watchdog_wait = false;
+        fail(op, CRM_EX_ERROR, EXEC_ERROR, "The target came back and may not have been reset");
     } else if (op->watchdog_wait) {
         log_notice("Self-fencing (%s) by %s for %s assumed complete", op->action, op->target, op_client(op));
         op->watchdog_wait = false;
