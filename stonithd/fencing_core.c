@@ -311,6 +311,7 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
     }
     op->state = FENCING_EXEC;
     op->watchdog_wait = watchdog_s > 0;
+    op->reset_ordered = op->watchdog_wait && same_word(peer->host, op->target);
     if (op->watchdog_wait) {
         log_notice("Waiting %us for %s to self-fence (%s) for client %s", watchdog_s, op->target, op->action,
                    op_client(op));
@@ -320,7 +321,9 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
     op_send_execute(op, peer->host, device, op_agent_timeout(op, peer, device));
 }
 
-/* Nobody is left to ask, and every answer is in: maybe the target's watchdog does it. */
+/* Nobody is left to ask, and every answer is in: maybe the target's watchdog does it. sbd resets a member of
+ * the cluster only as long as the CIB shows it unclean, which a new controller there ends; so a target whose
+ * fencer is here is told to reset itself. */
 static void nobody_left(fencing_op_t *op)
 {
     fencing_t *f = op->fencing;
@@ -332,9 +335,13 @@ static void nobody_left(fencing_op_t *op)
         log_notice("Waiting %us for %s to self-fence (%s) for client %s", watchdog_s, op->target, op->action,
                    op_client(op));
         op->state = FENCING_EXEC;
-        op->watchdog_wait = true;
+        op->watchdog_wait = op->only_watchdog = true;
         op_disarm(op, TIMER_DEVICE);
         op_arm(op, TIMER_DEVICE, watchdog_s);
+        op->reset_ordered = f->ops->peer_active(f->arg, op->target);
+        if (op->reset_ordered) {
+            op_send_execute(op, op->target, "watchdog", (int)watchdog_s);
+        }
     } else if (op->state == FENCING_QUERY) {
         log_warn("No peers (out of %u) have devices capable of '%s' targeting %s for client %s", op->replies,
                  op->action, op->target, op_client(op));
@@ -474,6 +481,11 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
         take_late_result(op, from, device, reply);
         return;
     }
+    if (op->only_watchdog && same_word(from, op->target)) {
+        log_warn("%s answered instead of resetting itself: waiting for its sbd", from);
+        op->reset_ordered = false;
+        return;
+    }
     op_disarm(op, TIMER_DEVICE);
     fence_result_from_xml(reply, &result);
     fence_result_copy(&op->result, &result);
@@ -536,10 +548,10 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
     } else if (op->watchdog_wait && op->fencing->ops->watchdog_s(op->fencing->arg, op->target) == 0) {
         op->watchdog_wait = false;
         fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, "The target's watchdog can no longer be counted on");
-    } else if (op->watchdog_wait && op->target_joined) {
-        /* a partition that ends soon enough lets sbd go on feeding the watchdog */
+    } else if (op->watchdog_wait && op->target_joined && !op->reset_ordered) {
+        /* it may have had quorum again before sbd acted, and then still runs its resources */
         op->watchdog_wait = false;
-        fail(op, CRM_EX_ERROR, EXEC_ERROR, "The target came back and may not have been reset");
+        fail(op, CRM_EX_ERROR, EXEC_ERROR, "The target rejoined the cluster, and may not have been reset");
     } else if (op->watchdog_wait) {
         log_notice("Self-fencing (%s) by %s for %s assumed complete", op->action, op->target, op_client(op));
         op->watchdog_wait = false;

@@ -69,6 +69,8 @@ struct fencing_op {
     bool waiting;                        /* for more query replies */
     bool armed[TIMER_COUNT];
     bool watchdog_wait;                  /* the device timer's expiry is success */
+    bool only_watchdog;                  /* and no device is left to try */
+    bool reset_ordered;                  /* the target's own fencer was told to reset its node */
     char *relay_id;                      /* placeholder at the node that relayed this to us */
     fencing_op_t *merged_into;           /* the equal operation whose result is ours */
     GList *merged;                       /* fencing_op_t */

@@ -31,6 +31,7 @@ static struct {
     int delay_max_s;
     int asked_delay_s;                   /* in every request of a client */
     unsigned watchdog_s;
+    const char *lost;                    /* the node without a fencer */
     xmlNode *broadcast;                  /* the last one sent to everybody, to be delivered */
     fencing_op_t *timers[TIMER_COUNT];   /* the operation whose timer runs */
 } world;
@@ -129,7 +130,7 @@ static unsigned w_active(void *arg)
 
 static bool w_peer_active(void *arg, const char *node)
 {
-    return true;
+    return g_strcmp0(node, world.lost) != 0;
 }
 
 static const char *w_other(void *arg)
@@ -720,6 +721,7 @@ static void test_own_fencing_is_relayed(void **state)
 
 static void test_watchdog_stands_in(void **state)
 {
+    world.lost = "node3";
     world.watchdog_s = 15;
     ask("node3", "reboot", 10);
     answer("node1", "");
@@ -730,18 +732,53 @@ static void test_watchdog_stands_in(void **state)
     expect("broadcast reboot of node3: rc=0 status=0\n");
 }
 
-static void test_watchdog_is_withdrawn(void **state)
+static void wait_for_the_watchdog(const char *then)
 {
+    g_autofree char *story =
+        g_strconcat("query reboot of node3\ntimer query 12\ntimer device 15\n", then, NULL);
+
     world.watchdog_s = 15;
     ask("node3", "reboot", 10);
     answer("node1", "");
     answer("node2", "");
-    expect("query reboot of node3\ntimer query 12\n"
-           "timer device 15\n");
+    expect(story);
+}
+
+static void test_watchdog_is_withdrawn(void **state)
+{
+    world.lost = "node3";
+    wait_for_the_watchdog("");
     world.watchdog_s = 0;
     ring(TIMER_DEVICE);
     expect("broadcast reboot of node3: rc=1 status=10 because The target's watchdog can no longer be counted "
            "on\n");
+}
+
+static void test_watchdog_target_that_returns_is_not_fenced(void **state)
+{
+    world.lost = "node3";
+    wait_for_the_watchdog("");
+    fencing_peer_joined(world.fencing, "node3");
+    ring(TIMER_DEVICE);
+    expect("broadcast reboot of node3: rc=1 status=4 because The target rejoined the cluster, and may not "
+           "have been reset\n");
+}
+
+static void test_watchdog_target_that_is_here_is_told_to_reset(void **state)
+{
+    wait_for_the_watchdog("ask node3 to reboot node3 using watchdog within 15\n");
+    fencing_peer_joined(world.fencing, "node3");
+    ring(TIMER_DEVICE);
+    expect("broadcast reboot of node3: rc=0 status=0\n");
+}
+
+static void test_watchdog_target_that_refuses_is_left_to_sbd(void **state)
+{
+    wait_for_the_watchdog("ask node3 to reboot node3 using watchdog within 15\n");
+    done("node3", NULL, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE);
+    expect("");
+    ring(TIMER_DEVICE);
+    expect("broadcast reboot of node3: rc=0 status=0\n");
 }
 
 static void test_history_is_agreed(void **state)
@@ -1109,6 +1146,9 @@ int main(void)
         STORY(test_own_fencing_is_relayed),
         STORY(test_watchdog_stands_in),
         STORY(test_watchdog_is_withdrawn),
+        STORY(test_watchdog_target_that_returns_is_not_fenced),
+        STORY(test_watchdog_target_that_is_here_is_told_to_reset),
+        STORY(test_watchdog_target_that_refuses_is_left_to_sbd),
         STORY(test_history_is_agreed),
         STORY(test_history_is_trimmed),
         STORY(test_odd_messages),

@@ -1322,6 +1322,7 @@ static const struct {
     {"the DC is reset by its watchdog after all fencers have restarted", 3, watchdog_resets_the_dc,
      &self_fencing},
     {"a node without corosync is reset by its watchdog", 3, watchdog_resets_without_corosync, &self_fencing},
+    {"a node has quorum again before its watchdog fires", 3, watchdog_target_returns_in_time, &sbd_only},
     {"a node with sbd is missing at a cold start", 3, watchdog_at_a_cold_start, &self_fencing},
     {"a negative watchdog timeout follows the target's sbd", 3, watchdog_is_slower_on_the_target, &sbd_only},
     {"an upstream node is reset by its watchdog", 3, watchdog_resets_an_upstream_node, &sbd_only_mixed},

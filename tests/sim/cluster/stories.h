@@ -54,6 +54,7 @@ extern const struct plan self_fencing, self_fencing_far, sbd_only, sbd_only_mixe
 
 bool watchdog_resets_the_dc(struct world *c);
 bool watchdog_resets_without_corosync(struct world *c);
+bool watchdog_target_returns_in_time(struct world *c);
 bool watchdog_at_a_cold_start(struct world *c);
 bool watchdog_is_slower_on_the_target(struct world *c);
 bool watchdog_resets_an_upstream_node(struct world *c);

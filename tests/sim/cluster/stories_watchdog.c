@@ -134,6 +134,27 @@ bool watchdog_resets_without_corosync(struct world *c)
     return recovers_from(c, h);
 }
 
+/* The others have begun to wait for its watchdog, which never fires. */
+bool watchdog_target_returns_in_time(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    set_timeout(c, "10");
+    if (!bring(c, h)) {
+        return false;
+    }
+    isolate(h);
+    for (unsigned waited = 0; waited < 60 && host_quorate(h); waited++) {
+        seconds(c, 1);
+    }
+    seconds(c, 1);
+    for (unsigned i = 0; i < c->n; i++) {
+        c->sim->link[h->index][i].cut = c->sim->link[i][h->index].cut = false;
+    }
+    seconds(c, 120);
+    return expect(c, h->sbd.resets == 0 && host_of(c, "single1") == h, "the service has not stayed");
+}
+
 bool watchdog_at_a_cold_start(struct world *c)
 {
     cold_start_without(c, &c->host[2]);
