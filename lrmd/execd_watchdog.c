@@ -34,10 +34,13 @@ static void await_sbd_once(void)
 
 void execd_report_sbd(xmlNode *reply)
 {
+    static long long sbd;
+
     await_sbd_once();
-
-    long long sbd = sbd_timeout_ms();
-
+    /* check_sbd_runs() resets a node whose sbd has ended, so the cluster may go on counting on it */
+    if (check_timer == 0 || sbd_timeout_ms() > 0) {
+        sbd = sbd_timeout_ms();
+    }
     reported = sbd > 0;
     xml_set_int(reply, "lrmd_sbd_timeout", MIN(sbd, G_MAXINT));
 }

@@ -282,7 +282,8 @@ static void begin(command_t *command)
         }
         if (fenced_watchdog_covers(fenced.own_name)) {
             log_crit("Watchdog self-fencing (%s) of this node", command->action);
-            node_panic("fencer");
+            /* at once: a controller that outlived sbd would record that this node has none */
+            node_reset("its fencing by watchdog");
         }
     }
     run_agent(command, command->timeout_s);
