@@ -5,11 +5,13 @@ dist_check_SCRIPTS += tests/check-pure.sh tests/check-style.sh tests/check-memor
     tests/check-layers.py tests/check-lint.py
 EXTRA_DIST += tests/check-pure.forbidden tests/check-lint.exempt .clang-format .clang-tidy
 # the longest first, since two run at a time
+LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py
 LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_with_debian.py tests/lab/test_remote.py \
     tests/lab/test_fencing.py tests/lab/test_first_cluster.py tests/lab/test_migration.py tests/lab/chaos.py \
     tests/lab/test_bundle.py tests/lab/test_guest.py tests/lab/test_systemd_services.py \
     tests/lab/test_repair.py
-EXTRA_DIST += tests/lab/cgroups.py tests/lab/sbd.py
+LONG_TESTS += tests/lab/test_fault_matrix.py
+EXTRA_DIST += tests/lab/cgroups.py tests/lab/sbd.py tests/lab/matrix_cluster.py tests/lab/matrix_faults.py
 EXTRA_DIST += tests/lab/lab tests/lab/lab.py tests/lab/pains.py tests/lab/cluster.py tests/lab/demo.py tests/lab/mixes.py tests/lab/tap.py tests/lab/power.py \
     tests/lab/agents/fence_lab tests/lab/agents/Ledger tests/lab/agents/Chaos tests/lab/agents/VirtualHost tests/lab/agents/podman \
     $(LAB_TESTS)

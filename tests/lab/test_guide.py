@@ -48,6 +48,12 @@ grep '^action=' <<<"$options" | cat - <(printf 'port=%%s\\nipport=%d\\n' "$node"
 """ % POWER_PORT
 
 
+def split_off_sbd(text):
+    """The guide without its section on sbd, and that section, which test_guide_sbd.py types."""
+    section = re.search(r"^### Fencing with sbd\n.*?(?=^##)", text, re.DOTALL | re.MULTILINE).group(0)
+    return text.replace(section, ""), section
+
+
 def commands(text):
     """(section, command) in order; the configuration file is the command's of the editor."""
     section, block, waiting = "", None, ""
@@ -90,7 +96,7 @@ def configuration(text, hosts):
 class Guide:
     def __init__(self, build):
         with open(GUIDE, encoding="utf-8") as f:
-            self.text = f.read()
+            self.text = split_off_sbd(f.read())[0]
         self.lab = L.Lab("t-guide")
         self.lab.down()
         self.lab.create(["ours+shells"] * 3, build)
@@ -169,8 +175,7 @@ class Guide:
         """After all of it the service runs, nothing has failed and nobody was fenced but who was to be."""
         self.c.wait_page(["node1", "node2", "node3"])
         expect("Failed" not in self.c.mon(), "failures:\n" + self.c.mon())
-        # twice, when it is up again before the others miss it
-        expect({(action, name) for _, action, name in self.switch.requests} == {("reboot", "node2")},
+        expect([(action, name) for _, action, name in self.switch.requests] == [("reboot", "node2")],
                "fenced: %s" % self.switch.requests)
 
     def steps(self):

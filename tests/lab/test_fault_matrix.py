@@ -1,0 +1,120 @@
+#!/usr/bin/env python3
+"""The same faults on Quorate and on Debian 12's stack, side by side, with each kind of fencing (TAP).
+
+Quorate must be no worse in seconds with two writers, changes lost, fencings and healthy nodes dropped. The
+tables at the end are those of doc/safety.md. Without options it runs a few cells; as a long test, or with
+--all, all of them.
+"""
+import concurrent.futures
+import os
+import re
+import sys
+import traceback
+
+sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import lab as L                                         # noqa: E402
+import mixes                                            # noqa: E402
+from matrix_cluster import SETUPS, MatrixCluster        # noqa: E402
+from matrix_faults import FAULTS                        # noqa: E402
+from tap import expect, run_steps                       # noqa: E402
+
+STACKS = {"Quorate": "ours+shells", "upstream": "debian"}
+FEW = {"sbd 16": ["cannot send", "corosync killed, cable"], "switch 16": ["failed stop"],
+       "qdevice": ["restart, newest copy last"]}
+MEASURES = {"two_writers": "Seconds with two writers", "lost": "Acknowledged changes lost",
+            "fencings": "Fencings", "dropped": "Healthy nodes dropped", "outage": "Seconds without service"}
+COMPARED = ("two_writers", "lost", "fencings", "dropped")
+
+
+def run_faults(setup, stack, faults, args):
+    """{fault: Result, or the text of what went wrong}. The cluster is used again while it recovers."""
+    name = "t-fm%d%s" % (list(SETUPS).index(setup), stack[0].lower())
+    results, m = {}, None
+    for fault in faults:
+        try:
+            if m is None:
+                m = MatrixCluster(SETUPS[setup], STACKS[stack], args.build, name)
+                m.create()
+            m.prepare()
+            m.begin_measuring()
+            healthy = FAULTS[fault](m)
+            m.recover()
+            results[fault] = m.end_measuring(healthy)
+        except Exception as err:        # the other faults are still to be tried
+            results[fault] = str(err) if isinstance(err, L.LabError) else traceback.format_exc()
+        print("# %s, %s, %s: %s" % (stack, setup, fault, str(results[fault]).splitlines()[0]), flush=True)
+        if m and args.logs:
+            keep_logs(m, os.path.join(args.logs, stack, setup, fault))
+        if m and (isinstance(results[fault], str) or fault == faults[-1]):
+            m.down()
+            m = None
+    return results
+
+
+def keep_logs(m, folder):
+    os.makedirs(folder, exist_ok=True)
+    for h in m.hosts:
+        for log in ("/var/log/corosync/corosync.log", "/var/log/pacemaker/pacemaker.log"):
+            L.run("cp", h.path(log), "%s/%s-%s" % (folder, h.name, os.path.basename(log)), check=False)
+
+
+def compare(quorate, upstream):
+    for stack, result in zip(STACKS, (quorate, upstream)):
+        expect(not isinstance(result, str), "%s: %s" % (stack, result))
+    worse = [MEASURES[x] for x in COMPARED if getattr(quorate, x) > getattr(upstream, x)]
+    expect(not worse, "Quorate is worse in: %s\nQuorate: %s\nupstream: %s" %
+           (", ".join(worse), quorate, upstream))
+
+
+def tables(cells, results):
+    """Markdown: for each measure a table of faults and setups."""
+    def figure(result, measure):
+        if isinstance(result, str):
+            return "?"
+        value = getattr(result, measure)
+        return "%.1f" % value if measure == "two_writers" and value else "%.0f" % value
+
+    for measure, title in MEASURES.items():
+        rows = {fault: [" / ".join(figure(results[setup, stack][fault], measure) for stack in STACKS)
+                        if fault in faults else "" for setup, faults in cells.items()] for fault in FAULTS}
+        rows = {fault: row for fault, row in rows.items() if set(row) - {"", "0 / 0"}}
+        yield "%s, Quorate / upstream%s" % (title, ":" if rows else ": 0 in every cell.")
+        if rows:
+            yield "| fault | %s |" % " | ".join(cells)
+            yield "|---" * (len(cells) + 1) + "|"
+            yield from ("| %s | %s |" % (fault, " | ".join(row)) for fault, row in rows.items())
+
+
+def chosen(args):
+    """{setup: faults}"""
+    if not (args.all or args.setup or args.fault):
+        return FEW
+    faults = [fault for fault in FAULTS if re.search(args.fault or "", fault)]
+    return {setup: faults for setup in SETUPS if faults and re.search(args.setup or "", setup)}
+
+
+def main():
+    parser = mixes.build_parser()
+    parser.add_argument("--all", action="store_true", default="QUORATE_LONG_MINUTES" in os.environ)
+    parser.add_argument("--setup", help="the setups that match this: " + "; ".join(SETUPS))
+    parser.add_argument("--fault", help="the faults that match this: " + "; ".join(FAULTS))
+    parser.add_argument("--jobs", type=int, default=2 * os.cpu_count(), help="clusters at a time")
+    parser.add_argument("--logs", help="a folder for the daemons' logs after each fault")
+    args = parser.parse_args()
+    cells = chosen(args)
+    if not cells:
+        parser.error("no setup and fault match")
+    with concurrent.futures.ProcessPoolExecutor(args.jobs) as pool:
+        runs = {(setup, stack): pool.submit(run_faults, setup, stack, faults, args)
+                for setup, faults in cells.items() for stack in STACKS}
+    results = {key: run.result() for key, run in runs.items()}
+    status = run_steps([("%s, %s: no worse than upstream" % (setup, fault),
+                         lambda s=setup, f=fault: compare(*(results[s, stack][f] for stack in STACKS)))
+                        for setup, faults in cells.items() for fault in faults])
+    for line in tables(cells, results):
+        print("# " + line)
+    return status
+
+
+if __name__ == "__main__":
+    sys.exit(main())
