@@ -9,11 +9,13 @@ EXTRA_DIST += tests/check-pure.forbidden tests/check-lint.exempt .clang-format .
 LONG_TESTS += tests/check-libxml2.sh tests/distcheck.sh
 TESTS += tests/check-dist.sh tests/unit/test_configure.sh
 # the longest first, since two run at a time
+LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py
 LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_with_debian.py tests/lab/test_remote.py \
     tests/lab/test_fencing.py tests/lab/test_first_cluster.py tests/lab/test_migration.py tests/lab/chaos.py \
     tests/lab/test_bundle.py tests/lab/test_guest.py tests/lab/test_systemd_services.py \
     tests/lab/test_repair.py
-EXTRA_DIST += tests/lab/cgroups.py tests/lab/sbd.py
+LONG_TESTS += tests/lab/test_fault_matrix.py
+EXTRA_DIST += tests/lab/cgroups.py tests/lab/sbd.py tests/lab/matrix_cluster.py tests/lab/matrix_faults.py
 EXTRA_DIST += tests/lab/lab tests/lab/lab.py tests/lab/pains.py tests/lab/cluster.py tests/lab/demo.py tests/lab/mixes.py tests/lab/tap.py tests/lab/power.py \
     tests/lab/agents/fence_lab tests/lab/agents/Ledger tests/lab/agents/Chaos tests/lab/agents/VirtualHost tests/lab/agents/podman \
     $(LAB_TESTS)
@@ -22,5 +24,7 @@ LONG_TESTS += tests/lab/test_cross.py
 EXTRA_DIST += tests/unit/host_order.h
 LONG_TESTS += tests/lab/test_postgres.py
 EXTRA_DIST += tests/lab/test_postgres.py
+LONG_TESTS += tests/lab/test_watchdog.py
 LONG_TESTS += tests/long.sh tests/lab/test_first_release.py
+EXTRA_DIST += tests/lab/test_watchdog.py
 EXTRA_DIST += tests/long.sh tests/lab/test_first_release.py tests/prepare.sh

@@ -37,11 +37,13 @@ struct net_knet {
     int fd;                             /* data socket, channel 0 */
     int log_pipe[2];
     qb_loop_timer_handle links_timer;
+    qb_loop_timer_handle new_times_timer;   /* while it runs, ping timeouts do not get shorter */
     bool started;                       /* links have been set up */
     int peer_event;                     /* eventfd: a host became reachable or unreachable */
     qb_loop_timer_handle settle_timer;
     bool settling;                      /* new links are pinged fast until they are up */
     unsigned settle_checks;             /* left before settling ends anyway */
+    qb_loop_timer_handle greet_timer;   /* while it runs, nodes that have just come are pinged fast */
     bool dropping;                      /* the rest of the batch at hand is stale */
     bool queued;                        /* frames went into the data socket since the last token */
     qb_loop_timer_handle listen_timer;
@@ -70,6 +72,8 @@ void knet_links_init(struct net_knet *knet);
 void knet_links_apply(struct net_knet *knet, const struct net_conf *conf);
 /* A node has come or gone: how often it is pinged depends on that. */
 void knet_links_ping(struct net_knet *knet, uint32_t nodeid);
+/* A node has come: it is pinged fast for a moment longer. */
+void knet_links_greet(struct net_knet *knet);
 /* False also when the link could not be made, for example with a protocol the kernel has not. */
 bool knet_has_link(struct net_knet *knet, uint32_t nodeid, unsigned number);
 bool knet_reachable(struct net_knet *knet, uint32_t nodeid);
@@ -83,6 +87,7 @@ bool knet_silence_changed(struct net_knet *knet);
 void knet_silence_free(struct net_knet *knet);
 
 int knet_node_status(struct net *net, uint32_t nodeid, struct net_node_status *status);
+struct net_route knet_route(struct net *net, uint32_t nodeid);
 void knet_link_text(struct net *net, unsigned link, char *text, size_t size);
 void knet_stats(struct net *net, net_stat_fn fn, void *ctx);
 void knet_stats_clear(struct net *net);

@@ -38,6 +38,24 @@ static int link_status(struct net_knet *knet, uint32_t nodeid, unsigned number,
                                 sizeof(*status));
 }
 
+/*
+ * libknet has one loopback link for this node. Clients learn the node's addresses from its links to a peer;
+ * one without peers shows them here.
+ */
+static void show_own_addresses(const struct net_conf *conf, struct net_node_status *status)
+{
+    const struct net_link_status loopback = status->links[0];
+
+    for (unsigned number = 0; number < NET_LINKS; number++) {
+        status->links[number] = (struct net_link_status){0};
+        if (conf->links[number].configured && net_addr_set(&conf->links[number].local)) {
+            status->links[number] = loopback;
+            net_addr_text(&conf->links[number].local, status->links[number].src);
+            net_addr_text(&conf->links[number].local, status->links[number].dst);
+        }
+    }
+}
+
 int knet_node_status(struct net *net, uint32_t nodeid, struct net_node_status *status)
 {
     struct net_knet *knet = (struct net_knet *)net;
@@ -64,7 +82,32 @@ int knet_node_status(struct net *net, uint32_t nodeid, struct net_node_status *s
         snprintf(link->src, sizeof(link->src), "%.63s", knet_status.src_ipaddr);
         snprintf(link->dst, sizeof(link->dst), "%.63s", knet_status.dst_ipaddr);
     }
+    if (nodeid == net->conf->nodeid && net->conf->node_count == 1) {
+        show_own_addresses(net->conf, status);
+    }
     return 0;
+}
+
+/* The link is the one that link_mode passive chooses; with the other modes it is one of those in use. */
+struct net_route knet_route(struct net *net, uint32_t nodeid)
+{
+    struct net_knet *knet = (struct net_knet *)net;
+    struct net_route route = {0};
+    unsigned mtu = 0;
+    int best = -1;
+
+    (void)knet_handle_pmtud_get(knet->handle, &mtu);
+    route.packet = mtu;
+    for (unsigned number = 0; number < NET_LINKS; number++) {
+        struct knet_link_status status;
+
+        if (net->conf->links[number].priority > best && knet_has_link(knet, nodeid, number) &&
+            link_status(knet, nodeid, number, &status) == 0 && status.connected) {
+            best = net->conf->links[number].priority;
+            route.link = number;
+        }
+    }
+    return route;
 }
 
 void knet_link_text(struct net *net, unsigned link, char *text, size_t size)

@@ -8,9 +8,6 @@
  * frames: one of 64 kB does not get through a queue of 40 kB at all. A node starts with a quarter.
  * Other nodes need not do the same.
  *
- * When to give up: a member that gets nothing new while the others wait for it holds them up for
- * fail_recv_const rotations, which can be many minutes. After a few token times it gives up by itself.
- *
  * When this node's clients cannot keep up: the other nodes do not see that, but they keep to the window,
  * the frames of a rotation (9.3). So a node may claim what is left of it as if it had sent so many frames.
  *
@@ -102,8 +99,13 @@ uint32_t pace_room(const struct totem *t)
 
 #define ROTATIONS       4u          /* times round after which a token is missed ... */
 #define SPARE           10u         /* ... and ms more, for the scheduling of processes */
+#define FAST_ROTATION   10u         /* ms at most: in a large ring every rotation may lose a token */
 
-/* Time since the last token, when the ring was busy; a moving average. */
+/*
+ * Time since the last token, when the ring was busy: a moving average, and the fastest recent rotation, which
+ * creeps up until it is undercut. Only the latter says when a token is lost. The average contains the waits
+ * for lost tokens, so with it each loss would make the next one more expensive, up to token_retransmit.
+ */
 void rotation_measure(struct totem *t, uint32_t ms)
 {
     uint32_t longest = t->cfg.token_retransmit;
@@ -112,34 +114,31 @@ void rotation_measure(struct totem *t, uint32_t ms)
         ms = longest;
     }
     t->rotation = t->rotation - t->rotation / 8 + ms * ROTATION_UNIT / 8;
+    if (ms * ROTATION_UNIT <= t->fast_rotation) {
+        t->fast_rotation = ms * ROTATION_UNIT;
+    } else if (t->fast_rotation < FAST_ROTATION * ROTATION_UNIT) {
+        t->fast_rotation++;
+    }
 }
 
-/* How long to wait for the token before the last one is sent again, ms. */
+static uint32_t at_most_token_retransmit(const struct totem *t, uint32_t ms)
+{
+    return t->ops->stat_now == NULL || ms > t->cfg.token_retransmit ? t->cfg.token_retransmit : ms;
+}
+
+/* How long a token that waits nowhere may take to come round, ms. */
+uint32_t rotation_limit(const struct totem *t)
+{
+    return at_most_token_retransmit(t, t->fast_rotation * ROTATIONS / ROTATION_UNIT + SPARE);
+}
+
+/* How long to wait for the token before the last one is sent again for the first time, ms. */
 uint32_t rotation_patience(const struct totem *t)
 {
-    uint32_t patience = t->rotation * ROTATIONS / ROTATION_UNIT + SPARE;
-
-    if (idle_may_wait(t)) {
-        patience += IDLE_LONGEST;
-    }
-    if (t->ops->stat_now == NULL || t->token_held || patience > t->cfg.token_retransmit) {
+    if (t->token_held) {
         return t->cfg.token_retransmit;
     }
-    return patience;
-}
-
-#define STUCK_TOKENS    4u          /* token times without anything new after which a member gives up */
-
-/* At every accepted token: true when I have been missing something for long and get nothing any more. */
-bool stuck(struct totem *t, const struct token *token)
-{
-    uint64_t now = t->ops->stat_now == NULL ? 0 : t->ops->stat_now(t->ctx);
-
-    if (t->aru != t->aru_seen || t->aru == token->seq) {
-        t->aru_seen = t->aru;
-        t->aru_since = now;
-    }
-    return now - t->aru_since > (uint64_t) STUCK_TOKENS * t->cfg.token;
+    return at_most_token_retransmit(t, rotation_limit(t) + (idle_may_wait(t) ? IDLE_LONGEST : 0));
 }
 
 void totem_hold_back(struct totem *t, bool hold_back)

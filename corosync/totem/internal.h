@@ -133,6 +133,41 @@ struct silence {
     uint32_t cut_off;                       /* looks without a token since those make a quorum */
 };
 
+/* A wait for frames that do not arrive, stall.c. */
+struct stall {
+    uint32_t aru;                           /* my aru ... */
+    uint64_t since;                         /* ... and when it last changed or was complete, ms */
+    uint32_t seq;                           /* of the last token since then */
+    uint64_t bursts;                        /* tokens with a new seq since then */
+    uint64_t forwarded;                     /* ms; when the token last left this node, or is to leave */
+};
+
+/* Why nodes were left out of the ring, and what follows from that; apart.c. */
+struct apart {
+    uint64_t since;                         /* ms; when this node last left OPERATIONAL */
+    struct node_list heard;                 /* have sent a join since then */
+    struct node_list accused;               /* failed on the word of ... */
+    uint32_t accuser[TOTEM_MAX_NODES];      /* ... the node at the same place here */
+    struct node_list deferred;              /* another member starts the merge with these ... */
+    uint64_t deferred_until;                /* ... ms */
+    struct node_list avoided;               /* only their joins start a merge */
+    struct node_list refused;               /* of these, not even their joins do */
+    struct node_list probed;                /* get merge detects while others are avoided */
+    bool quiet;                             /* the avoided keep a node that I do not hear */
+    uint64_t rest;                          /* ms to stay alone after a failure to receive, 0 = none */
+    uint64_t until;                         /* ms; end of avoiding and of the rest */
+    unsigned pauses;                        /* that ended without curing the cause */
+    unsigned failures;                      /* to receive, each soon after the one before ... */
+    uint64_t failed_at;                     /* ... and the time of the last, ms */
+};
+
+/* The best of the failed lists that contradict each other, dispute.c. */
+struct dispute {
+    uint32_t from;                          /* its sender, 0 = there is none */
+    struct node_list failed;
+    uint64_t since;                         /* ms; when the first of them came */
+};
+
 struct totem {
     struct totem_config cfg;
     const struct totem_ops *ops;
@@ -152,6 +187,8 @@ struct totem {
     bool settling;                          /* installed, but maybe not yet by all members */
     bool failed_to_recv;
     struct silence silence;
+    struct apart apart;
+    struct dispute dispute;
     uint32_t consensus_waited;              /* ms in GATHER since somebody last had news */
     bool join_repeated;                     /* since I entered GATHER */
     bool originated_token;
@@ -174,12 +211,12 @@ struct totem {
     uint32_t pace;                          /* frames I send in a visit, times PACE_UNIT; congestion.c */
     uint32_t pace_seq;                      /* until all have this, the pace is not lowered again */
     uint32_t rotation;                      /* ms a busy token takes to come round, times ROTATION_UNIT */
-    uint32_t aru_seen;                      /* my aru ... */
-    uint64_t aru_since;                     /* ... and when it was last seen to change, ms */
+    uint32_t fast_rotation;                 /* the same at its fastest */
+    struct stall stall;
     bool hold_back;                         /* nobody is to send: I claim what is left of the window ... */
     uint32_t let_through;                   /* ... but for so many frames, at the next visit only */
     bool busy;                              /* at the last visit the token was not to be held */
-    uint32_t retrans_wait;                  /* ms RETRANS was armed with last */
+    uint32_t retrans_wait;                  /* ms between two tries to send the token; it grows */
     bool settled;                           /* the last token showed that nobody misses a message */
     bool token_held;
     uint32_t quiet;                         /* visits since a token brought something new, idle.c */
@@ -232,6 +269,12 @@ static inline bool is_rep(const struct totem *t)
     return t->ring.rep == t->my_id;
 }
 
+/* Monotonic ms; always 0 with a driver that has no clock. */
+static inline uint64_t totem_now(const struct totem *t)
+{
+    return t->ops->stat_now == NULL ? 0 : t->ops->stat_now(t->ctx);
+}
+
 /* log.c */
 void totem_log(struct totem *t, int priority, const char *format, ...) __attribute__((format(printf, 3, 4)));
 
@@ -247,6 +290,8 @@ size_t join_encode(const struct join *join, uint8_t *p);
 void send_join(struct totem *t);
 void send_leave(struct totem *t);
 void send_merge_detect(struct totem *t);
+void send_merge_detect_to(struct totem *t, uint32_t nodeid);
+void send_mcast(struct totem *t, const struct frame *f);
 void send_hold_cancel(struct totem *t);
 void send_saved_token(struct totem *t);
 void save_token(struct totem *t, const struct token *token);
@@ -281,7 +326,7 @@ void cancel_timer(struct totem *t, enum totem_timer timer);
 void arm_token(struct totem *t);
 void cancel_token(struct totem *t);
 void arm_retrans(struct totem *t);
-void arm_retrans_busy(struct totem *t);
+void arm_retrans_busy(struct totem *t, uint32_t delay);
 
 /* gather.c */
 void enter_gather(struct totem *t, enum gather_reason reason);
@@ -322,9 +367,33 @@ bool pace_stop(const struct totem *t, const struct token *token);
 uint32_t pace_room(const struct totem *t);
 #define ROTATION_UNIT   16u
 void rotation_measure(struct totem *t, uint32_t ms);
+uint32_t rotation_limit(const struct totem *t);
 uint32_t rotation_patience(const struct totem *t);
-bool stuck(struct totem *t, const struct token *token);
 uint32_t claim_window(struct totem *t, uint32_t fcc);
+
+/* apart.c */
+void apart_begin(struct totem *t);
+bool apart_waited_long(const struct totem *t);
+void apart_note_join(struct totem *t, const struct join *join);
+void apart_note_foreign(struct totem *t, uint32_t from);
+void apart_accuse(struct totem *t, uint32_t nodeid, uint32_t accuser);
+void apart_excluded(struct totem *t, const struct join *join);
+void apart_refuse(struct totem *t, uint32_t outsider);
+void apart_failed_to_receive(struct totem *t);
+void apart_installed(struct totem *t);
+void apart_expired(struct totem *t);
+bool apart_ignores_join(const struct totem *t, uint32_t from);
+bool apart_ignores_foreign(const struct totem *t, uint32_t from);
+bool apart_is_quiet(const struct totem *t);
+
+/* dispute.c */
+void dispute_judge(struct totem *t, const struct join *join);
+
+/* stall.c */
+uint32_t stall_delay(struct totem *t);
+void stall_reset(struct totem *t);
+uint64_t stall_patience(const struct totem *t);
+bool stall_gives_up(struct totem *t, const struct token *token);
 
 /* order.c */
 void store_mcast(struct totem *t, struct sort_queue *q, uint32_t seq, struct frame *f);

@@ -122,7 +122,7 @@ static uint32_t serve_retransmits(struct totem *t, struct token *token, uint32_t
             token->rtr[kept++] = token->rtr[i];
             continue;
         }
-        t->ops->send_all(t->ctx, f->data, f->len, 0);
+        send_mcast(t, f);
         t->stats.mcast_retx++;
         resent++;
     }
@@ -176,7 +176,7 @@ static uint32_t send_new(struct totem *t, struct token *token, uint32_t allowed)
             pg_note_sent(t, f);
         }
         store_mcast(t, q, token->seq, f);
-        t->ops->send_all(t->ctx, f->data, f->len, 0);
+        send_mcast(t, f);
         frame_unref(f);
         t->high_seq = token->seq;
         sent++;
@@ -238,7 +238,7 @@ static bool update_token_aru(struct totem *t, struct token *token, uint32_t prev
         token->aru_addr = token->aru == token->seq ? 0 : t->my_id;
     }
     t->aru_count = token->aru == prev_aru && token->aru_addr != 0 ? t->aru_count + 1 : 0;
-    if (!stuck(t, token) && (t->aru_count <= t->cfg.fail_recv_const || token->aru_addr != t->my_id)) {
+    if (!stall_gives_up(t, token)) {
         return true;
     }
     totem_log(t, LOG_ERR, "FAILED TO RECEIVE");
@@ -248,6 +248,7 @@ static bool update_token_aru(struct totem *t, struct token *token, uint32_t prev
     t->failed_to_recv = true;
     node_list_add(&t->failed, t->my_id);
     enter_gather(t, GATHER_FAILED_TO_RECEIVE);
+    apart_failed_to_receive(t);
     return false;
 }
 
@@ -274,7 +275,7 @@ static void call_hook(struct totem *t, enum totem_hook hook)
 
 void recv_token(struct totem *t, struct token *token)
 {
-    uint32_t prev_aru = t->last_aru;
+    uint32_t prev_aru = t->last_aru, delay;
     bool forward;
 
     if (!token_acceptable(t, token)) {
@@ -302,14 +303,17 @@ void recv_token(struct totem *t, struct token *token)
         enter_operational(t);
     }
     save_token(t, token);
-    if (forward) {
+    delay = stall_delay(t);
+    if (delay > 0) {
+        arm_timer(t, TOTEM_TIMER_HOLD, delay);
+    } else if (forward) {
         send_saved_token(t);
     }
     if (t->state == TOTEM_OPERATIONAL) {
         deliver_up_to(t, t->high_seq, false);
     }
     arm_token(t);
-    arm_retrans_busy(t);
+    arm_retrans_busy(t, delay);
     if (is_rep(t) && t->token_held) {
         arm_timer(t, TOTEM_TIMER_HOLD, silence_hold(t));
     }

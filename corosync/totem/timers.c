@@ -37,11 +37,11 @@ void arm_retrans(struct totem *t)
     arm_timer(t, TOTEM_TIMER_RETRANS, t->retrans_wait);
 }
 
-/* The same after a token has passed: sooner when it should be back soon. */
-void arm_retrans_busy(struct totem *t)
+/* The same after a token has passed, or leaves in `delay` ms: sooner when it should be back soon. */
+void arm_retrans_busy(struct totem *t, uint32_t delay)
 {
-    t->retrans_wait = rotation_patience(t);
-    arm_timer(t, TOTEM_TIMER_RETRANS, t->retrans_wait);
+    t->retrans_wait = rotation_limit(t);
+    arm_timer(t, TOTEM_TIMER_RETRANS, delay + rotation_patience(t));
 }
 
 /* Also the expiry of HEARTBEAT, and a forced gather. 8.2, first row. */
@@ -73,13 +73,14 @@ void token_lost(struct totem *t)
     }
 }
 
+/* In a ring that runs the wait grows slowly: on a lossy link several losses in a row are common. */
 static void retrans_expired(struct totem *t)
 {
     if (t->state == TOTEM_GATHER) {
         return;
     }
     send_saved_token(t);
-    t->retrans_wait *= 2;
+    t->retrans_wait += t->state == TOTEM_OPERATIONAL ? t->retrans_wait / 4 : t->retrans_wait;
     if (t->retrans_wait > t->cfg.token_retransmit) {
         t->retrans_wait = t->cfg.token_retransmit;
     }
@@ -96,7 +97,7 @@ static void hold_expired(struct totem *t)
 static void merge_expired(struct totem *t)
 {
     t->merge_running = false;
-    if (t->state == TOTEM_OPERATIONAL && is_rep(t)) {
+    if (t->state == TOTEM_OPERATIONAL && is_rep(t) && !apart_is_quiet(t)) {
         send_merge_detect(t);
     }
 }
@@ -125,7 +126,7 @@ void totem_timer_expired(struct totem *t, enum totem_timer timer)
     }
     if (t->idle_waits) {
         idle_release(t);
-        if (timer != TOTEM_TIMER_MERGE && timer != TOTEM_TIMER_SILENCE) {
+        if (timer != TOTEM_TIMER_MERGE && timer != TOTEM_TIMER_SILENCE && timer != TOTEM_TIMER_APART) {
             return;                             /* the token was here: nothing is late */
         }
     }
@@ -156,6 +157,9 @@ void totem_timer_expired(struct totem *t, enum totem_timer timer)
         break;
     case TOTEM_TIMER_SILENCE:
         silence_look(t);
+        break;
+    case TOTEM_TIMER_APART:
+        apart_expired(t);
         break;
     case TOTEM_TIMER_IDLE:
     case TOTEM_TIMER_COUNT:

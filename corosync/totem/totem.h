@@ -64,6 +64,7 @@ enum totem_timer {
     TOTEM_TIMER_HEARTBEAT,
     TOTEM_TIMER_IDLE,
     TOTEM_TIMER_SILENCE,
+    TOTEM_TIMER_APART,
     TOTEM_TIMER_COUNT
 };
 
@@ -171,7 +172,7 @@ struct totem_stats {
 struct totem_ops {
     /* To all nodes including self. delay_max > 0: wait a random time in [0, delay_max] ms first (copy it). */
     void (*send_all)(void *ctx, const void *frame, size_t len, uint32_t delay_max);
-    /* To one node, possibly self. */
+    /* To one node, possibly self: tokens, and a merge detect now and then. */
     void (*send_token)(void *ctx, uint32_t target, const void *frame, size_t len);
 
     void (*arm)(void *ctx, enum totem_timer timer, uint32_t ms);    /* one-shot; arming again restarts */
@@ -192,7 +193,7 @@ struct totem_ops {
     void (*check_iface)(void *ctx);                     /* optional; udp/udpu, token lost when operational */
     void (*level)(void *ctx, enum totem_level level);       /* optional; the level changed */
     void (*log)(void *ctx, int priority, const char *text); /* optional; priority of syslog.h, no newline */
-    /* Optional; monotonic ms, for statistics and for how long a busy token usually takes. */
+    /* Monotonic ms. Without it (NULL) the rules that measure time never apply. */
     uint64_t (*stat_now)(void *ctx);
     /* Optional; whether these members have so many votes that no partition without them can have quorum. */
     bool (*make_quorum)(void *ctx, const uint32_t *members, unsigned count);

@@ -31,6 +31,10 @@ static void answer(void *owner, void *data)
 {
     struct order *o = data;
 
+    /* a switch that fails is a fault, and the fencer tries again */
+    if (!o->ok) {
+        o->who->host->cluster->last_fault_at = o->who->host->cluster->sim->now;
+    }
     o->done(o->arg, o->ok);
 }
 
@@ -68,6 +72,13 @@ static void boot(struct world *c, struct host *h)
     host_power_on(h, us);
 }
 
+static bool has_joined(struct host *h)
+{
+    const char *state = controld_core(h) != NULL ? crmd_state_name(controld_core(h)) : "S_STARTING";
+
+    return strcmp(state, "S_STARTING") != 0 && strcmp(state, "S_PENDING") != 0;
+}
+
 static void work(void *owner, void *data)
 {
     struct world *c = owner;
@@ -78,7 +89,7 @@ static void work(void *owner, void *data)
         return;
     }
     /* a request from before the last boot may strike a node that is at work again: that is a fault */
-    if (daemon_of(h, CONTROLD)->running && c->sim->now < h->powered_at + STALE_REQUEST_US) {
+    if (has_joined(h) && c->sim->now < h->powered_at + STALE_REQUEST_US) {
         c->last_fault_at = c->sim->now;
     }
     if (strcmp(o->action, "on") != 0) {
