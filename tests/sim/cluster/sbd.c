@@ -178,8 +178,10 @@ void sbd_repair(struct world *c)
     c->plan.without_sbd = c->plan.slow_sbd = 0;
     for (unsigned i = 0; uses_sbd(c) && i < c->n + c->remotes; i++) {
         struct host *h = &c->host[i];
+        bool suits = sbd_suits(h->sbd.timeout_s * 1000LL, c->plan.watchdog_s * 1000LL);
+        bool lacks = h->sbd.timeout_s == 0 || (c->plan.watchdog_s != 0 && !suits);
 
-        if (h->power && !host_is_guest(h) && (h->sbd.abandoned || h->sbd.timeout_s == 0 || h->leaving)) {
+        if (h->power && !host_is_guest(h) && (h->sbd.abandoned || lacks || h->leaving)) {
             host_power_off(h, "is rebooted by the administrator");
         }
     }
