@@ -1,11 +1,11 @@
 # Sourced by ./demo, ./check and .ci/run: packages to build and test with, and the build itself.
 
 build_packages="autoconf automake libtool pkg-config gcc libc6-dev make libqb-dev libknet-dev libnozzle-dev
- libxml2-dev libxslt1-dev libglib2.0-dev libnss3-dev libgnutls28-dev libltdl-dev libsystemd-dev
+ python3 libxml2-dev libglib2.0-dev libgnutls28-dev libltdl-dev libsystemd-dev
  libbz2-dev libncurses-dev uuid-dev libmicrohttpd-dev libpam0g-dev"
 package_packages="build-essential debhelper"
 lab_packages="python3 systemd systemd-container iproute2 nftables curl tar util-linux"
-test_packages="libcmocka-dev bzip2 xz-utils psmisc libxml2-utils xsltproc"
+test_packages="libcmocka-dev libxslt1-dev bzip2 xz-utils psmisc libxml2-utils xsltproc"
 lint_packages="clang-format clang-tidy cppcheck shellcheck pyflakes3 mypy eslint"
 full_packages="clang libclang-rt-dev valgrind debootstrap chromium chromium-driver groff-base man-db
  $package_packages"
