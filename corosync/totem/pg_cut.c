@@ -29,9 +29,9 @@ void pg_note_sent(struct totem *t, const struct frame *f)
  * and ends the throwing away. To all others it is a message to a group that nobody is in. */
 static void send_breaker(struct totem *t)
 {
-    static const uint8_t to_nobody[] = {1, 0, 1, 0, '-'};
+    GROUP_HEADER(to_nobody, "-");
 
-    pg_pack(t, to_nobody, sizeof(to_nobody), TOTEM_AGREED);
+    pg_pack(t, (const uint8_t *)&to_nobody, sizeof(to_nobody), TOTEM_AGREED);
     pg_flush(t);
 }
 

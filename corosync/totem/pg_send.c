@@ -258,8 +258,8 @@ void pg_send_free(struct totem *t)
 /* The message with its group header in front; -EMSGSIZE, or the number of bytes. */
 static ssize_t add_group(enum totem_group group, struct iovec *parts, const struct iovec *iov, unsigned n_iov)
 {
-    static const uint8_t group_a[] = {1, 0, 1, 0, 'a'};
-    static const uint8_t group_sync[] = {1, 0, 4, 0, 's', 'y', 'n', 'c'};
+    GROUP_HEADER(group_a, "a");
+    GROUP_HEADER(group_sync, "sync");
     size_t total = 0;
 
     if (n_iov > TOTEM_MAX_IOV) {
@@ -273,8 +273,8 @@ static ssize_t add_group(enum totem_group group, struct iovec *parts, const stru
         }
     }
     parts[0] = group == TOTEM_GROUP_A
-        ? (struct iovec) {.iov_base = (void *) (uintptr_t) group_a, .iov_len = sizeof(group_a)}
-        : (struct iovec) {.iov_base = (void *) (uintptr_t) group_sync, .iov_len = sizeof(group_sync)};
+        ? (struct iovec) {.iov_base = (void *) (uintptr_t) &group_a, .iov_len = sizeof(group_a)}
+        : (struct iovec) {.iov_base = (void *) (uintptr_t) &group_sync, .iov_len = sizeof(group_sync)};
     return (ssize_t) (total + parts[0].iov_len);
 }
 

@@ -109,6 +109,13 @@ enum wire_sign { SIGN_ANSWERS = 0, SIGN_ASKS = 1 };
 #define PG_COUNT                6
 #define PG_SIZE                 8
 
+/* Defines the header of a message to one group, 12.2 */
+#define GROUP_HEADER(variable, group) \
+    static const struct __attribute__((packed)) { \
+        uint16_t count, length; \
+        char name[sizeof(group) - 1]; \
+    } variable = {1, sizeof(group) - 1, group}
+
 #define WIRE_RING_SIZE          12
 
 static inline uint16_t get16(const void *p)

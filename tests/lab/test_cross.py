@@ -16,6 +16,7 @@ from tap import expect, run_steps
 
 TOP = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
 TIME = 3600 * L.PATIENCE
+TEST_TIME = 600 * L.PATIENCE
 SIMULATIONS = [("tests/sim/totem-sim", "--seed", "1", "--seeds", "10"),
                ("tests/sim/cluster/cluster-sim", "--seed", "1", "--seeds", "2")]
 
@@ -51,13 +52,16 @@ class CrossBuild:
 
     def emulated(self, program):
         """The command that runs a program of the build, with the build's shared libraries."""
-        return [self.dir + "/libtool", "--mode=execute", self.sysroot.qemu, "-L", self.sysroot.target,
-                os.path.join(self.dir, program)]
+        path = os.path.join(self.dir, program)
+        wrapped = os.path.join(os.path.dirname(path), ".libs", os.path.basename(path))      # by libtool
+        return [self.sysroot.qemu, "-L", self.sysroot.target,
+                "-E", "LD_LIBRARY_PATH=%s/corosync/client/.libs" % self.dir,
+                wrapped if os.path.exists(wrapped) else path]
 
     def failures(self, name, *argv, build=None):
         """Run a program that speaks TAP, as `make check` does; returns what it has to complain of."""
         p = self.run("CMOCKA_MESSAGE_OUTPUT=TAP", "top_srcdir=" + TOP, "top_builddir=" + (build or self.dir),
-                     *argv, check=False)
+                     "timeout", str(TEST_TIME), *argv, check=False)
         lines = p.stdout.splitlines()
         passed = [line for line in lines if re.match(r"ok \d", line)]
         print("# %s: %s: %d passed" % (self.architecture, name, len(passed)), flush=True)
@@ -78,7 +82,7 @@ class CrossBuild:
         build = self.dir + "/emulated"
         os.makedirs(build + "/tools", exist_ok=True)
         with open(build + "/tools/crm_simulate", "w") as f:
-            f.write('#!/bin/sh\nexec %s "$@"\n' % shlex.join(self.emulated("tools/crm_simulate")[2:]))
+            f.write('#!/bin/sh\nexec %s "$@"\n' % shlex.join(self.emulated("tools/crm_simulate")))
         os.chmod(f.name, 0o755)
         found = self.failures("recorded states", "PCMK_schema_directory=%s/xml" % self.dir, sys.executable,
                               TOP + "/tests/conformance/scheduler.py", build=build)

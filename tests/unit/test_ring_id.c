@@ -88,7 +88,9 @@ int open(const char *path, int flags, ...)
     return openat(AT_FDCWD, path, flags, 0600);
 }
 
-static bool a_thread_writes(void)
+static unsigned idle_tasks; /* an emulator has a thread of its own */
+
+static unsigned count_tasks(void)
 {
     DIR *tasks = opendir("/proc/self/task");
     unsigned count = 0;
@@ -97,13 +99,13 @@ static bool a_thread_writes(void)
         count++;
     }
     closedir(tasks);
-    return count > 3; /* with . and .. */
+    return count;
 }
 
 static void wait_for_the_disk(void)
 {
     disk_hangs = false;
-    while (a_thread_writes()) {
+    while (count_tasks() > idle_tasks) {
         usleep(1000);
     }
 }
@@ -206,5 +208,6 @@ int main(void)
         cmocka_unit_test(test_damaged),
     };
 
+    idle_tasks = count_tasks();
     return cmocka_run_group_tests_name("ring id", tests, set_up, tear_down);
 }
