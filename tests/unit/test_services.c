@@ -399,7 +399,7 @@ static void keys_are_set_and_read(void **state)
     get.value_len = 0;
     SEND(conn, CMAP_REQ_GET, get);
     assert_int_equal(mock_answers(conn)->response_size, 40);
-    assert_int_equal(mock_answers(conn)->response[24], 4);
+    assert_memory_equal(mock_answers(conn)->response + 24, &(uint64_t){4}, 8);
     mock_disconnect(conn);
 }
 
