@@ -30,3 +30,5 @@ LAB_TESTS += tests/lab/test_packages.py
 LONG_TESTS += tests/lab/test_generations.py tests/lab/test_from_source.py tests/lab/test_quick_check.py
 EXTRA_DIST += tests/lab/roots.py tests/lab/source.py tests/lab/test_generations.py tests/lab/test_from_source.py \
     tests/lab/test_release.py tests/lab/test_quick_check.py
+
+LONG_TESTS += tests/lab/test_rpm.py

@@ -1,0 +1,202 @@
+#!/usr/bin/env python3
+"""The RPM packages, as far as a Debian machine can show them (TAP).
+
+rpmbuild makes them from the tarball of `make dist`, and rpmlint checks them. Lab hosts install them with rpm,
+without dependencies, which only dpkg knows of there. Upstream's packages are a stand-in made here."""
+import argparse
+import glob
+import os
+import shutil
+import sys
+import tempfile
+
+import lab as L
+from cluster import Cluster
+from tap import expect, run_steps
+
+TOP = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
+RPM = TOP + "/packaging/rpm"
+SETTING = "PCMK_logfile=/var/log/pacemaker/chosen.log"
+KEPT = ["/etc/corosync/corosync.conf", "/etc/corosync/authkey", "/var/lib/pacemaker/cib/cib.xml"]
+# macro of a distribution: (what its packages must require, what they must conflict with, the PAM style)
+DISTRIBUTIONS = {"rhel 9": ("nss", "corosynclib", "redhat"), "rhel 10": ("nss", "corosynclib", "redhat"),
+                 "fedora 42": ("nss", "corosynclib", "redhat"),
+                 "suse_version 1600": ("mozilla-nss", "libcpg4", "suse")}
+# It owns what Quorate owns too, and stops and disables its units when it is erased.
+STAND_IN = r"""
+Name: pacemaker
+Version: 2.1.5
+Release: 1
+Summary: stand-in
+License: none
+BuildArch: noarch
+%description
+%install
+cd %{buildroot}
+mkdir -p usr/lib/systemd/system etc/sysconfig var/lib/pacemaker/cib
+echo '# settings' >etc/sysconfig/pacemaker
+for unit in corosync pacemaker; do
+    printf '[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n' \
+        >usr/lib/systemd/system/$unit.service
+done
+%preun
+systemctl disable --now pacemaker corosync
+%files
+/usr/lib/systemd/system/*
+%config(noreplace) /etc/sysconfig/pacemaker
+%dir /var/lib/pacemaker/cib
+"""
+# One transaction, as `dnf install --allowerasing` makes it; the command rpm cannot.
+SWAP = """
+import os, sys, rpm
+transaction = rpm.TransactionSet()
+transaction.setVSFlags(rpm._RPMVSF_NOSIGNATURES)
+package = os.open(sys.argv[1], os.O_RDONLY)
+transaction.addInstall(transaction.hdrFromFdno(package), sys.argv[1], "u")
+transaction.addErase(sys.argv[2])
+transaction.order()
+def notified(what, *_):
+    if what == rpm.RPMCALLBACK_INST_OPEN_FILE:
+        return os.open(sys.argv[1], os.O_RDONLY)
+sys.exit(transaction.run(notified, None))
+"""
+
+
+def query(package, option):
+    return L.run("rpm", "-qp", option, package).stdout.splitlines()
+
+
+def enabled(host):
+    return host.run("systemctl", "is-enabled", "corosync", "pacemaker", check=False).stdout.split()
+
+
+class Packages:
+    def __init__(self, build, work, finished):
+        self.build, self.work, self.finished = build, work, finished
+        self.lab, self.cluster = L.Lab("t-rpm"), None
+
+    def rpmbuild(self, *arguments):
+        L.run("env", "-u", "MAKEFLAGS", "-u", "MAKELEVEL", "rpmbuild", "--nodeps", "--define",
+              "_topdir " + self.work, *arguments, timeout=3600 * L.PATIENCE)
+
+    def package(self, name):
+        found = glob.glob("%s/RPMS/*/%s-[0-9]*.rpm" % (self.work, name))
+        expect(len(found) == 1, "packages %s: %s" % (name, found))
+        return found[0]
+
+    def spec_for_each(self):
+        for macro, (nss, library, pam) in DISTRIBUTIONS.items():
+            def parsed(*options, macro=macro):
+                return L.run("rpmspec", "--define", macro, *options, RPM + "/quorate.spec").stdout
+
+            expect(nss in parsed("-q", "--requires").split(), macro + ": NSS is not required")
+            expect(library in parsed("-q", "--conflicts").split(), macro + ": no conflict with " + library)
+            expect("--with-pam-style=" + pam in parsed("-P"), macro + ": the PAM style is not " + pam)
+
+    def make(self):
+        if self.finished:
+            shutil.copytree(self.finished, self.work + "/RPMS")
+        else:
+            L.run("env", "-u", "MAKEFLAGS", "make", "-s", "-C", self.build, "dist", "XZ_OPT=-0")
+            tarball = max(glob.glob(self.build + "/quorate-*.tar.xz"), key=os.path.getmtime)
+            self.rpmbuild("-tb", shutil.move(tarball, self.work))
+        with open(self.work + "/stand-in.spec", "w") as f:
+            f.write(STAND_IN)
+        self.rpmbuild("-bb", f.name)
+
+    def lint(self):
+        L.run("rpmlint", "--strict", "--rpmlintrc", RPM + "/quorate.rpmlintrc", RPM + "/quorate.spec",
+              *(self.package(name) for name in ("quorate", "quorate-devel", "quorate-web")))
+
+    def relations(self):
+        package = self.package("quorate")
+        requires, provides = query(package, "--requires"), query(package, "--provides")
+        for name in ("corosync = 3.1.7", "pacemaker = 2.1.5", "libcpg.so.4(COROSYNC_CPG_1.0)"):
+            expect(any(p.startswith(name) for p in provides), "it does not provide " + name)
+        expect(not any("stonithd" in p for p in provides), "it offers its partial libstonithd")
+        expect(not query(package, "--obsoletes"), "an update would install it unasked")
+        expect("nss" in requires, "it does not require NSS")
+        expect(not any("nozzle" in r for r in requires), "it requires libnozzle")
+        expect("libnozzle1" in query(package, "--recommends"), "it does not recommend libnozzle")
+
+    def install(self):
+        self.lab.down()
+        self.lab.create(["none"] * 2)
+        self.cluster = c = Cluster(self.lab)
+        c.configure(extra_quorum="    two_node: 1\n    wait_for_all: 0\n")
+        for host in c.hosts:
+            for name in ("quorate", "quorate-web", "pacemaker"):
+                shutil.copy(self.package(name), host.path("/root/%s.rpm" % name))
+        c.boot()
+        first = c.hosts[0]
+        first.sh("rpm -i --nodeps /root/quorate.rpm /root/quorate-web.rpm")
+        expect(enabled(first) == ["disabled"] * 2, "the units are %s" % enabled(first))
+        expect(not first.pids("corosync"), "corosync was started")
+        first.sh("ldconfig -p | grep -F /usr/lib64/quorate/libstonithd.so.26")
+        first.sh("systemctl start corosync pacemaker quorate-web")
+
+    def replace(self):
+        host = self.cluster.hosts[1]
+        host.sh("rpm -i --nodeps /root/pacemaker.rpm && systemctl enable --now corosync pacemaker")
+        host.write("/etc/sysconfig/pacemaker", SETTING + "\n")
+        host.run("/usr/bin/python3", "-c", SWAP, "/root/quorate.rpm", "pacemaker")
+        expect(host.run("rpm", "-q", "pacemaker", check=False).returncode != 0, "the stand-in is still there")
+        expect(enabled(host) == ["enabled"] * 2, "the units are %s" % enabled(host))
+        self.cluster.wait_complete()
+        host.run("test", "-s", SETTING.split("=")[1])
+
+    def serve(self):
+        first, second = self.cluster.hosts
+        self.cluster.load_example(first)
+        self.cluster.wait_page([first.name])
+        first.run("crm_standby", "-v", "on")
+        self.cluster.wait_page([second.name])
+
+    def upgrade(self):
+        host = self.cluster.hosts[1]
+        programs = ("corosync", "pacemakerd", "pacemaker-controld")
+        before = [host.pids(p) for p in programs]
+        said = host.sh("rpm --reinstall --nodeps /root/quorate.rpm").stdout
+        expect(all(before) and [host.pids(p) for p in programs] == before, "daemons were restarted")
+        expect("previous version" in said, "no advice to restart: " + said)
+        expect(SETTING in host.read("/etc/sysconfig/pacemaker"), "the setting is lost")
+        expect(enabled(host) == ["enabled"] * 2, "the units are %s" % enabled(host))
+        self.cluster.wait_page([host.name])
+
+    def erase(self):
+        first, second = self.cluster.hosts
+        first.run("crm_standby", "-v", "off")
+        second.sh("rpm -e --nodeps quorate")
+        expect(not any(second.pids(p) for p in ("corosync", "pacemakerd", "apache2")), "something still runs")
+        self.cluster.wait_page([first.name])
+        second.run("ls", *KEPT, "/etc/sysconfig/pacemaker.rpmsave")
+        links = second.out("find", "/etc/systemd/system", "-name", "corosync*", "-o", "-name", "pacemaker*")
+        expect(not links, "still enabled: " + links)
+
+    def steps(self):
+        return [("the spec has the names of each distribution", self.spec_for_each),
+                ("rpmbuild makes packages from the tarball", self.make),
+                ("rpmlint finds nothing but what quorate.rpmlintrc explains", self.lint),
+                ("what the package provides and requires", self.relations),
+                ("a first installation enables and starts nothing", self.install),
+                ("a node that changes to Quorate keeps its settings, and runs again", self.replace),
+                ("the cluster serves a page and moves it", self.serve),
+                ("an upgrade restarts nothing", self.upgrade),
+                ("erasing hands the resources over and keeps the configuration", self.erase)]
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--build", default=os.environ.get("top_builddir", "build"), help="the build tree")
+    parser.add_argument("--packages", metavar="FOLDER", help="test the packages in rpmbuild's folder RPMS")
+    args = parser.parse_args()
+    with tempfile.TemporaryDirectory(prefix="quorate-rpm.") as work:
+        packages = Packages(args.build, work, args.packages)
+        try:
+            return run_steps(packages.steps())
+        finally:
+            packages.lab.down()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
