@@ -114,7 +114,7 @@ Provides:       pacemaker-schemas
 Conflicts:      pacemaker-schemas
 
 %description
-Quorate keeps services running on exactly one node of a cluster whatever fails:
+Quorate keeps services running on one node of a cluster when others fail:
 it starts, stops, monitors, moves and fences them.
 
 It takes the places of Corosync and Pacemaker, and works with their clients,

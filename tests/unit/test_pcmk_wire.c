@@ -49,7 +49,7 @@ static void test_ipc_plain(void **state)
     assert_int_equal(u32_at(raw, 24), bytes->size - 40);
     assert_int_equal(u32_at(raw, 28), 0);
     assert_int_equal(u32_at(raw, 32), 0x200);
-    assert_int_equal(u32_at(raw, 36), 1);
+    assert_int_equal(raw[36], 1);
     assert_string_equal(bytes->data + 40, "<msg filler=\"xxx\"/>");
     assert_int_equal(ipc_decode(bytes->data, bytes->size, &header, &msg), 0);
     assert_int_equal(header.id, 7);
