@@ -13,7 +13,8 @@
 #include "tests/sim/cluster/texts.h"
 
 #define PAGE ((size_t)4096)
-#define PAGES ((size_t)1 << (sizeof(void *) > 4 ? 19 : 17)) /* 2 GiB, or 512 MiB of a 32-bit address space */
+/* 2 GiB, or 512 MiB of a 32-bit address space */
+#define PAGES ((size_t)1 << (sizeof(void *) > 4 ? 19 : 17))
 #define LARGEST (PAGE / 4) /* what is larger is malloc's */
 
 static char *pages;
