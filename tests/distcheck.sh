@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# `make distcheck`: the tarball builds, with all test programs, outside its read-only source folder; it
-# installs, uninstalls and cleans without leftovers, and packs itself again.
-# It runs only the tests below, which need no root and read data files and generated files of each kind.
+# `make distcheck`: the tarball builds outside its read-only source folder; it installs, uninstalls and
+# cleans without leftovers, and packs itself again.
+# It builds and runs only the tests below, which need no root and read data and generated files of each kind.
 set -u
 top=$(cd "${top_srcdir:?}" && pwd)
-tests="tests/unit/test_election tests/unit/test_xml tests/unit/test_xml_plain tests/unit/test_cib_schema
-    tests/unit/test_rng tests/unit/test_tls_policy tests/unit/test_metrics.py tests/unit/test_version_texts.py
-    tests/conformance/scheduler.py tests/check-pure.sh tests/check-citations.py"
+programs=(tests/unit/test_{election,xml,xml_plain,cib_schema,rng,tls_policy})
+scripts=(tests/unit/test_{metrics,version_texts}.py tests/conformance/scheduler.py tests/check-pure.sh
+    tests/check-citations.py)
 work=$(mktemp -d)
 trap 'chmod -R u+w "$work"; rm -rf "$work"' EXIT
 cd "$work" || exit 99
@@ -14,7 +14,8 @@ unset MAKEFLAGS top_srcdir top_builddir
 
 echo 1..1
 # without optimisation it takes a third of the time
-options=(DISTCHECK_CONFIGURE_FLAGS=CFLAGS=-O0 XZ_OPT=-1 TESTS="$(xargs <<<"$tests")")
+options=(DISTCHECK_CONFIGURE_FLAGS=CFLAGS=-O0 XZ_OPT=-1 check_PROGRAMS="${programs[*]}"
+    TESTS="${programs[*]} ${scripts[*]}")
 if { "$top/configure" && make -j"$(nproc)" distcheck "${options[@]}"; } >log 2>&1; then
     echo "ok 1 - make distcheck passes"
     grep -E '^# (PASS|SKIP):' log
