@@ -112,4 +112,4 @@ check_PROGRAMS += tests/unit/test_knet_restart
 TESTS += tests/unit/test_knet_restart
 tests_unit_test_knet_restart_SOURCES = tests/unit/test_knet_restart.c corosync/net/net_conf.c
 tests_unit_test_knet_restart_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS)
-tests_unit_test_knet_restart_LDADD = corosync/net/libnet.la $(QB_LIBS) $(KNET_LIBS) $(NOZZLE_LIBS)
+tests_unit_test_knet_restart_LDADD = corosync/net/libnet.la $(QB_LIBS) $(KNET_LIBS) $(LTDL_LIBS)

@@ -91,6 +91,8 @@ class MatrixCluster(Fenced):
             sbd.enable(self.hosts)
         if self.setup.fencing == "disk":
             self.victim.run("sbd", "-d", sbd.DISK, "create")
+            for h in self.hosts:        # nodes that start together could take the same slot
+                self.victim.run("sbd", "-d", sbd.DISK, "allocate", h.name)
         self.start_stack(self.survivors[:1])
         first = self.survivors[0]
         first.write("/root/matrix.xml", self.configuration())

@@ -6,6 +6,7 @@ tables at the end are those of doc/safety.md. Without options it runs a few cell
 --all, all of them.
 """
 import concurrent.futures
+import contextlib
 import os
 import re
 import sys
@@ -56,6 +57,8 @@ def keep_logs(m, folder):
     for h in m.hosts:
         for log in ("/var/log/corosync/corosync.log", "/var/log/pacemaker/pacemaker.log"):
             L.run("cp", h.path(log), "%s/%s-%s" % (folder, h.name, os.path.basename(log)), check=False)
+        with contextlib.suppress(L.LabError), open("%s/%s-journal" % (folder, h.name), "w") as journal:
+            journal.write(h.out("journalctl", "-b"))
 
 
 def compare(quorate, upstream):
