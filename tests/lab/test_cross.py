@@ -32,7 +32,7 @@ class CrossBuild:
 
     def make(self, *arguments):
         p = self.run(*self.sysroot.build_environment(), "make", "-s", *arguments, check=False)
-        errors = re.findall(r".*(?:error|undefined reference|\*\*\*).*", p.stdout)
+        errors = re.findall(r".*(?:error:|ld: |undefined reference|\*\*\*).*", p.stdout)
         expect(p.returncode == 0, "make failed in %s:\n%s" % (self.dir, "\n".join(errors[:60])))
         return p.stdout
 
