@@ -321,8 +321,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_default_port), cmocka_unit_test(test_udp),     cmocka_unit_test(test_udpu),
-        cmocka_unit_test(test_ping_times),
-        cmocka_unit_test(test_refused),      cmocka_unit_test(test_removed),
+        cmocka_unit_test(test_ping_times),   cmocka_unit_test(test_refused), cmocka_unit_test(test_removed),
         cmocka_unit_test(test_nodeid),       cmocka_unit_test(test_waiting), cmocka_unit_test(test_digest),
     };
 
