@@ -8,7 +8,7 @@
  *
  * fuzz-sources: cib/acl.c cib/cib_core.c cib/compare.c cib/core_quorum.c cib/core_ring.c cib/core_sync.c
  * fuzz-sources: cib/ops.c cib/patch.c cib/patch1.c cib/patch_apply.c cib/perform.c cib/sections.c
- * fuzz-sources: cib/merge.c cib/track.c cib/version.c
+ * fuzz-sources: cib/merge.c cib/track.c cib/version.c cib/core_lineage.c
  * fuzz-sources: pacemaker/common/log.c pacemaker/common/results.c
  * fuzz-sources: pacemaker/common/xml.c pacemaker/common/xml_parse.c
  * fuzz-sources: pacemaker/common/xml_plain.c pacemaker/common/xml_text.c

@@ -19,6 +19,8 @@
  * fuzz-sources: pacemaker/common/results.c pacemaker/common/rules.c pacemaker/common/score.c
  * fuzz-sources: pacemaker/common/xml.c pacemaker/common/xml_parse.c pacemaker/common/xml_plain.c
  * fuzz-sources: pacemaker/common/xml_text.c lrmd/lrmd_event.c pacemaker/services/params.c
+ * fuzz-sources: pacemaker/crmd/dc_version.c pacemaker/crmd/watchdog.c stonithd/cib_devices.c
+ * fuzz-sources: stonithd/device.c stonithd/self_fencing.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
  * fuzz-flags: -DCRM_FEATURE_SET="3.16.1" -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION -lxml2 -lglib-2.0
  */
