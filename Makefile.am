@@ -65,6 +65,8 @@ AM_TESTS_ENVIRONMENT = CMOCKA_MESSAGE_OUTPUT=TAP; export CMOCKA_MESSAGE_OUTPUT; 
 	top_builddir='$(abs_top_builddir)'; export top_builddir; \
 	PURE_LIBS='$(PURE_LIBS)'; export PURE_LIBS;
 LOG_DRIVER = env AM_TAP_AWK='$(AWK)' $(SHELL) $(top_srcdir)/build-aux/tap-driver.sh
+# cmocka 1.1.5 reports a skipped test as "not ok"
+LOG_COMPILER = bash -o pipefail -c '"$$0" "$$@" | sed "s/^not \(ok [0-9]* . SKIP\)/\1/"'
 TEST_EXTENSIONS = .sh .py
 SH_LOG_DRIVER = $(LOG_DRIVER)
 SH_LOG_COMPILER = bash

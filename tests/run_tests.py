@@ -44,7 +44,7 @@ def read_tap(test: str, output: str, status: int) -> Outcome:
             if plan[1] == "0":
                 outcome.skipped.append(plan[2].strip())
                 planned += 1
-        elif result and result[1]:
+        elif result and result[1] and not SKIP.search(line):       # cmocka's skips begin with "not ok"
             comments = [result[2]]
             outcome.failed.append(comments)
         elif result:

@@ -163,8 +163,8 @@ for kind in ours debian; do
         echo "1..0 # SKIP no namespaces or no Debian packages here"
         exit 0
     elif [ $status != 0 ]; then
-        echo "not ok - $kind daemon: the commands ran (status $status)"
-        sed 's/^/#   /' "$work/stderr"
-    fi >>"$work/results"
+        echo "not ok - $kind daemon: the commands ran (status $status)" >>"$work/results"
+        sed 's/^/#   /' "$work/stderr" >>"$work/results"
+    fi
 done
 awk '/^(not )?ok - / { n++; sub(/ok - /, "ok " n " - ") } { print } END { print "1.." n }' "$work/results"

@@ -272,7 +272,8 @@ damaged 7 "Can't open logfile '$work/no/such' for reason: No such file or direct
 "$here/corosync_node.sh" ours "$here/one_node.conf" "$0" --beside >"$work/results" 2>"$work/stderr"
 status=$?
 if [ $status = 77 ]; then
-    echo "1..$n # no namespaces here: the rest is left out"
+    echo "ok $((n + 1)) - the running daemon # SKIP needs root and namespaces"
+    echo "1..$((n + 1))"
     exit 0
 fi
 echo content >"$work/odd"

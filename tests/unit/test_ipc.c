@@ -158,11 +158,20 @@ static void lost(ipc_conn_t *conn, void *arg)
 
 static bool gone;
 
+/* A client trusts no server of an ordinary user. */
+static ipc_conn_t *connect_as_root(const ipc_conn_ops_t *ops, int *rc)
+{
+    if (geteuid() != 0) {
+        skip();
+    }
+    return ipc_connect(service, 0, ops, &gone, rc);
+}
+
 static ipc_conn_t *open_conn(void)
 {
     static const ipc_conn_ops_t ops = {event, lost};
     int rc = 0;
-    ipc_conn_t *conn = ipc_connect(service, 0, &ops, &gone, &rc);
+    ipc_conn_t *conn = connect_as_root(&ops, &rc);
 
     gone = false;
     events = 0;
@@ -239,7 +248,7 @@ static void test_larger_than_the_buffer(void **state)
 {
     static const ipc_conn_ops_t ops = {large_event, lost};
     int rc = 0;
-    ipc_conn_t *conn = ipc_connect(service, 0, &ops, &gone, &rc);
+    ipc_conn_t *conn = connect_as_root(&ops, &rc);
     XML_AUTO xmlNode *msg = xml_new("large"), *swell = xml_parse("<x swell='3000000'/>", NULL);
     xmlNode *reply = NULL;
     char *text = noise(2500000), *more = noise(3000000);

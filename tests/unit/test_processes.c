@@ -111,6 +111,10 @@ static void nothing_of_ours_is_left_in_an_agent(void **state)
     bool timed_out = true;
 
     assert_int_equal(high, 200);
+    if (setpriority(PRIO_PROCESS, 0, 0) != 0) {
+        close(high);
+        skip();     /* an ordinary user under nice */
+    }
     signal(SIGHUP, SIG_DFL);            /* what shells ignore for a program in the background */
     signal(SIGINT, SIG_DFL);
     signal(SIGQUIT, SIG_DFL);

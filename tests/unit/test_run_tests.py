@@ -18,6 +18,8 @@ CASES = [
     ("a crash after the last result", [GOOD + "; kill -9 $$"], None, "2 passed, 1 failed, 0 skipped"),
     ("skips of results and of whole tests", [SKIPS, "echo '1..0 # SKIP no root'"], None,
      "1 passed, 0 failed, 2 skipped"),
+    ("cmocka's form of a skip", [GOOD, "echo 1..1; echo 'not ok 1 # SKIP a'"], None,
+     "2 passed, 0 failed, 1 skipped"),
     ("a stage without tests", [], None, "0 passed, 1 failed, 0 skipped"),
     ("a stage of skips alone", ["echo '1..0 # SKIP no root'"], None, "0 passed, 1 failed, 1 skipped"),
     ("an expected skip", [SKIPS], "no disk", "1 passed, 0 failed, 1 skipped"),
