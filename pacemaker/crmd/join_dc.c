@@ -326,6 +326,11 @@ void act_join_process_req(struct crmd *c, const struct fsa_entry *entry)
         join_check(c, __func__);
         return;
     }
+    if (fence_voids_join_request(c, peer)) {
+        log_info("Ignoring join-%lld request from %s, which has been fenced since", join_id, name);
+        join_check(c, __func__);
+        return;
+    }
 
     const char *fault = request_fault(peer, generation, version);
 

@@ -142,6 +142,7 @@ bool jobs_allowed(struct crmd *c, const struct te_graph *graph, const struct te_
 
 /* ---- fencing.c ---- */
 bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *action);
+bool fence_voids_join_request(struct crmd *c, const peer_t *peer);
 void fence_update_node(struct crmd *c, const char *target, const char *uuid);
 void fence_cleanup_execute(struct crmd *c);
 void fence_cleanup_purge(struct crmd *c);
