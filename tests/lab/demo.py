@@ -115,7 +115,7 @@ def hints(keep):
    ./demo down                                  remove everything""" % cluster.VIP)
     else:
         print("""   ./demo --keep     the same, and the hosts stay for you to play with
-   ./check           all tests
+   ./check           the main tests
    less README.md    how to install it for real""")
 
 
