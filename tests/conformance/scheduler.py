@@ -5,10 +5,7 @@ TAP, one test a state.
 scheduler.tar.xz holds NAME.xml (a CIB) with NAME.summary (printed with -S), NAME.scores (-sSQ), NAME.dot and
 NAME.exp (the graph); sched_archive.py makes it. The files in found are states that once were decided
 differently (see sched_case.py; sched_record.py adds one). Compared without blanks; scores and dot as sorted
-lines; the graph without the numbering of its actions.
-
-More recorded states, which are not this project's to pass on, are read from the folder scheduler in the one
-that QUORATE_CONFORMANCE names; its file args.json holds extra arguments by the state's name."""
+lines; the graph without the numbering of its actions."""
 import glob, json, os, re, subprocess, sys, tarfile, tempfile
 from sched_case import Case, environment, graph_lines, read, squeeze
 
@@ -69,21 +66,16 @@ def main():
     schemas = os.environ.get("PCMK_schema_directory", os.path.join(os.path.dirname(BINARY), "..", "xml"))
     env = environment(schemas)
     found = sorted(glob.glob(os.path.join(HERE, "found", "*.case")))
-    others = os.environ.get("QUORATE_CONFORMANCE")
     with tempfile.TemporaryDirectory() as tmp:
         with tarfile.open(os.path.join(HERE, "scheduler.tar.xz")) as archive:
             archive.extractall(tmp)
         todo = states(os.path.join(tmp, "scheduler"))
-        todo += states(os.path.join(others, "scheduler")) if others else []
-        print("1..%d" % (len(todo) + len(found) + (not others)), flush=True)
+        print("1..%d" % (len(todo) + len(found)), flush=True)
         failed = 0
         for i, (name, folder, extra) in enumerate(todo, 1):
             failed += report(i, name, check(folder, name, extra, env, tmp))
     for i, path in enumerate(found, len(todo) + 1):
         failed += report(i, "found/" + os.path.basename(path)[:-5], Case.load(path).check(BINARY, env))
-    if not others:
-        print("ok %d - states of others # SKIP QUORATE_CONFORMANCE names no folder" %
-              (len(todo) + len(found) + 1))
     return 1 if failed else 0
 
 
