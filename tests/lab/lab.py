@@ -55,8 +55,8 @@ SAME_PACKAGES = {"debian+schedulerd": "debian"}
 # Our whole stack with Debian's shells on it: what Debian's stack brings, less REPLACED_PACKAGES
 STACK_PACKAGES["ours+shells"] = STACK_PACKAGES["debian"]
 # What of our build such a host has: None is everything
-PARTS = {"ours": None, "ours+shells": None, "ours+postgres": None, "ours-corosync": "corosync",
-         "debian+schedulerd": "schedulerd"}
+PARTS = {"ours": None, "ours+shells": None, "ours+postgres": None, "ours13+shells": None,
+         "ours-corosync": "corosync", "debian+schedulerd": "schedulerd"}
 MASKED = ["systemd-udevd.service", "systemd-udev-trigger.service", "systemd-networkd.service",
           "systemd-resolved.service", "systemd-timesyncd.service", "systemd-modules-load.service",
           "systemd-sysctl.service", "apache2.service", "systemd-update-utmp.service",
@@ -149,6 +149,13 @@ class Lab:
         raise LabError("there is no host %s in lab %s" % (number, self.name))
 
     # ---- layers ---------------------------------------------------------------------------------
+
+    def system_layers(self, stack, say):
+        """The folders of a host's root below our build, upper first."""
+        import debian13         # it needs this module
+        if stack in debian13.STACKS:
+            return debian13.folders(stack, say)
+        return [self.package_layer(stack, say), "/"]
 
     def package_layer(self, stack, say):
         """The directory of a layer with the packages hosts of that stack need; cached as an archive."""
@@ -266,7 +273,7 @@ class Lab:
                 if roots and roots[number - 1]:
                     lowers = roots[number - 1]
                 else:
-                    lowers = [self.package_layer(stack, say), "/"]
+                    lowers = self.system_layers(stack, say)
                     if stack in PARTS:
                         lowers.insert(0, self.stack_layer(build_dir, PARTS[stack]))
                 hosts.append({"number": number, "stack": stack, "lowers": lowers})
@@ -365,7 +372,7 @@ class Host:
                         for h in self.lab.state()["hosts"])
         self.write("/etc/hosts", "127.0.0.1 localhost\n::1 localhost\n" + names)
         self.write("/etc/fstab", "")
-        if self.stack in ("ours", "ours+shells"):
+        if self.stack in ("ours", "ours+shells", "ours13+shells"):
             run("systemd-sysusers", "--root=" + self.root)
             run("systemd-tmpfiles", "--root=" + self.root, "--create", "--exclude-prefix=/dev",
                 "--exclude-prefix=/run",
