@@ -18,6 +18,9 @@ import xml.etree.ElementTree as ET
 from written_states import STATES
 
 ACTIONS = ("rsc_op", "pseudo_event", "crm_event")
+INTEROP = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "interop")
+UPSTREAM = ["bash", os.path.join(INTEROP, "oracle13.sh"), "--run", "crm_simulate"]          # 3.0.0
+OLD_UPSTREAM = ["bash", os.path.join(INTEROP, "oracle.sh"), "--run", "crm_simulate"]        # 2.1.5
 LOGGED = re.compile(r"^\(\w+(@[\w.]+:\d+)?\)\s+(crit|error|warning|notice|info)\w*: ")
 
 
@@ -106,13 +109,15 @@ def environment(schemas=None):
 
 
 def simulate(binary, path, args, env, seconds=120):
-    """Runs BINARY -x PATH ARGS -G -D; the text is what it prints on both channels"""
+    """Runs BINARY -x PATH ARGS -G -D; the text is what it prints on both channels. BINARY is a path or the
+    words of a command."""
+    command = [binary] if isinstance(binary, str) else binary
     with tempfile.TemporaryDirectory() as tmp:
         graph, dot = os.path.join(tmp, "graph"), os.path.join(tmp, "dot")
         try:
-            p = subprocess.run([binary, "-x", path, "-G", graph, "-D", dot] + args, env=env, timeout=seconds,
-                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                               text=True, errors="replace")
+            p = subprocess.run([*command, "-x", path, "-G", graph, "-D", dot, *args], env=env,
+                               timeout=seconds, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                               stderr=subprocess.STDOUT, text=True, errors="replace")
         except subprocess.TimeoutExpired:
             return Result("", "", "", "timeout")
         # names of the files of this run and the time it was made are no part of the result

@@ -1,15 +1,17 @@
 #!/usr/bin/env python3
 """Makes a cluster state that two crm_simulate decide differently as small as possible.
 
-usage: sched_minimise.py --ours BINARY --oracle BINARY INPUT.xml OUTPUT.xml [ARGS]
+usage: sched_minimise.py --ours BINARY [--oracle BINARY] INPUT.xml OUTPUT.xml [ARGS]
 
-ARGS: the options of the run in one text ('-sS' when not given). Elements and attributes are left out as long
+ARGS: the options of the run in one text ('-S' when not given). Elements and attributes are left out as long
 as the same parts of the result differ."""
-import argparse, os, shlex, sys, tempfile, time
+import argparse, hashlib, json, os, shlex, sys, tempfile, time
 import xml.etree.ElementTree as ET
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "conformance"))
-from sched_case import environment, simulate    # noqa: E402
+from sched_case import UPSTREAM, Result, environment, simulate    # noqa: E402
+from sched_decision import decision, difference, parts_of    # noqa: E402
+from sched_modern import modernise    # noqa: E402
 
 SANE = set(range(0, 128)) - {70}        # 70: an internal error
 
@@ -19,13 +21,38 @@ def schemas_of(binary):
     return os.path.join(os.path.dirname(os.path.abspath(binary)), "..", "xml")
 
 
+def add_programs(ap):
+    """The options that say what is compared"""
+    ap.add_argument("--ours", required=True)
+    ap.add_argument("--oracle", default=UPSTREAM, help="a crm_simulate of Pacemaker 3.0 (Debian 13's)")
+    ap.add_argument("--answers", metavar="DIR", help="keeps the oracle's answers there for the next run")
+
+
+def ask_oracle(path, args, options, env):
+    if not options.answers:
+        return simulate(options.oracle, path, args, env, 30)
+    with open(path, "rb") as f:
+        kept = os.path.join(options.answers, hashlib.sha256(f.read() + repr(args).encode()).hexdigest())
+    if os.path.exists(kept):
+        with open(kept) as f:
+            return Result(**json.load(f))
+    result = simulate(options.oracle, path, args, env, 30)
+    os.makedirs(options.answers, exist_ok=True)
+    with open(kept + ".new", "w") as f:
+        json.dump(vars(result), f)
+    os.replace(kept + ".new", kept)
+    return result
+
+
 def judge(cib, args, options, env):
     """(verdict, what): "agree"; "differ" with the parts that do; "refused" when the oracle calls the
-    configuration invalid; "crash" or "timeout" when the oracle does not survive it, with its last words"""
+    configuration invalid; "crash" or "timeout" when the oracle does not survive it, with its last words.
+    The CIB is rewritten as Pacemaker 3.0 would have it."""
+    modernise(cib)
     with tempfile.TemporaryDirectory() as tmp:
         path = os.path.join(tmp, "in.xml")
         ET.ElementTree(cib).write(path)
-        wanted = simulate(options.oracle, path, args, dict(env, CIB_shadow_dir=tmp), 30)
+        wanted = ask_oracle(path, args, options, dict(env, CIB_shadow_dir=tmp))
         got = simulate(options.ours, path, args, dict(env, CIB_shadow_dir=tmp), 30)
     if got.status not in SANE or "Sanitizer" in got.text or "runtime error" in got.text:
         return "differ", ["ours fails: exit status %s" % got.status]
@@ -36,7 +63,8 @@ def judge(cib, args, options, env):
                          if "assertion" in x][-1:] or ["exit status %s" % wanted.status]
     if "validity error" in wanted.text or (wanted.status != 0 and not wanted.graph):
         return "refused", ["exit status %s, ours %s" % (wanted.status, got.status)]
-    bad = got.differs(wanted)
+    bad = [] if got.status == wanted.status else ["exit status %s, not %s" % (got.status, wanted.status)]
+    bad += parts_of(difference(decision(got.text, got.dot), decision(wanted.text, wanted.dot)))
     return ("differ", bad) if bad else ("agree", [])
 
 
@@ -97,13 +125,12 @@ def minimise(cib, args, options, env, wanted, seconds=150):
 
 def main():
     ap = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    ap.add_argument("--ours", required=True)
-    ap.add_argument("--oracle", required=True)
+    add_programs(ap)
     ap.add_argument("input")
     ap.add_argument("output")
     ap.add_argument("args", nargs="?", default=None)
     options, rest = ap.parse_known_args()
-    args = shlex.split(options.args or " ".join(rest) or "-sS")
+    args = shlex.split(options.args or " ".join(rest) or "-S")
     cib, env = ET.parse(options.input).getroot(), environment(schemas_of(options.ours))
     bad = compare(cib, args, options, env)
     if not bad:

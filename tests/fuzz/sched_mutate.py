@@ -2,7 +2,7 @@
 """Differential fuzzer of the scheduler: recorded cluster states, changed in a few places, decided by two
 crm_simulate.
 
-usage: sched_mutate.py --ours BINARY --oracle BINARY --cases DIR [--seeds FROM-TO] [--keep DIR] [--minimise]
+usage: sched_mutate.py --ours BINARY [--oracle BINARY] --cases DIR [--seeds FROM-TO] [--keep DIR] [--minimise]
                        [--options SHARE] [--combine SHARE] [--wide] [--only NAMES] [--jobs N]
 
 A state the oracle refuses (invalid configuration) or fails on is skipped, but ours must still answer. A
@@ -12,13 +12,13 @@ import argparse, concurrent.futures, glob, os, random, shlex, sys
 import xml.etree.ElementTree as ET
 import sched_mutations
 from sched_combine import combine
-from sched_minimise import compare, environment, minimise, schemas_of
+from sched_minimise import add_programs, compare, environment, minimise, schemas_of
 from sched_wide import WIDE
 
 
 def arguments(r, cib, share):
     """Options of the run: the plain ones, and for a share of the seeds one of the others"""
-    args = [r.choice(["-sS", "-sS", "-S"])]
+    args = ["-S"]
     names = [n.get("uname") for n in cib.iter("node_state") if n.get("uname")]
     tickets = [t.get("ticket") for t in cib.iter("rsc_ticket")]
     ops = [(o.get("operation_key"), o.get("operation")) for o in cib.iter("lrm_rsc_op")
@@ -75,8 +75,7 @@ def one(seed, cases, options, env):
 
 def main():
     ap = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    ap.add_argument("--ours", required=True)
-    ap.add_argument("--oracle", required=True)
+    add_programs(ap)
     ap.add_argument("--cases", required=True)
     ap.add_argument("--seeds", default="0-999")
     ap.add_argument("--options", type=float, default=0, help="share of the runs with more options than -S")

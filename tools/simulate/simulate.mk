@@ -14,7 +14,7 @@ TESTS += tests/conformance/scheduler.py tests/interop/test_crm_simulate.py tests
 	tests/unit/test_whatif.py tests/unit/test_remote_migration.py tests/interop/test_scheduler_messages.py
 TESTS += tests/conformance/circles.py
 dist_check_SCRIPTS += tests/conformance/outside.py
-EXTRA_DIST += tests/conformance/sched_decision.py
+EXTRA_DIST += tests/conformance/sched_decision.py tests/conformance/sched_modern.py
 dist_check_SCRIPTS += tests/conformance/circles.py tests/conformance/scheduler.py tests/conformance/sched_record.py \
 	tests/conformance/sched_archive.py \
 	tests/interop/test_crm_simulate.py tests/unit/test_explain.py tests/unit/test_whatif.py \
