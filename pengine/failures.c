@@ -19,7 +19,7 @@ static bool has_regex_characters(const char *name)
     return strpbrk(name, "\\^$*+?()[]{}|.") != NULL;
 }
 
-static bool plain_match(const char *rest, const char *name, bool unique, bool with_op)
+static bool plain_match(const char *rest, const char *name, bool unique, bool bare_too)
 {
     size_t n = strlen(name);
 
@@ -35,11 +35,8 @@ static bool plain_match(const char *rest, const char *name, bool unique, bool wi
         }
         rest += 1 + digits;
     }
-    if (!with_op) {
-        return *rest == '\0';
-    }
     if (*rest != '#') {
-        return false;
+        return bare_too && *rest == '\0';
     }
     n = strlen(rest);
     while (n > 0 && isdigit((unsigned char)rest[n - 1])) {
@@ -48,9 +45,10 @@ static bool plain_match(const char *rest, const char *name, bool unique, bool wi
     return rest[n] != '\0' && n >= 3 && rest[n - 1] == '_';
 }
 
-static bool regex_match(const char *rest, const char *name, bool unique, bool with_op)
+static bool regex_match(const char *rest, const char *name, bool unique, bool bare_too)
 {
-    char *text = g_strdup_printf("^%s%s%s$", name, unique ? "" : "(:[0-9]+)?", with_op ? "#.+_[0-9]+" : "");
+    char *text = g_strdup_printf("^%s%s(#.+_[0-9]+)%s$", name, unique ? "" : "(:[0-9]+)?",
+                                 bare_too ? "?" : "");
     regex_t regex;
     bool match = false;
 
@@ -63,15 +61,15 @@ static bool regex_match(const char *rest, const char *name, bool unique, bool wi
 }
 
 static bool failure_attribute(const char *attr, const char *prefix, const char *name, bool unique,
-                              bool with_op)
+                              bool bare_too)
 {
     size_t n = strlen(prefix);
 
     if (strncmp(attr, prefix, n) != 0) {
         return false;
     }
-    return has_regex_characters(name) ? regex_match(attr + n, name, unique, with_op) :
-        plain_match(attr + n, name, unique, with_op);
+    return has_regex_characters(name) ? regex_match(attr + n, name, unique, bare_too) :
+        plain_match(attr + n, name, unique, bare_too);
 }
 
 /* Parses the node's attributes once: most nodes have no failures at all. */
@@ -139,7 +137,7 @@ static bool blocks_failure(pe_sched *s, pe_rsc *r, pe_node *node, xmlNode *entry
 
 int pe_fail_count(pe_sched *s, pe_rsc *r, pe_node *node, time_t *last_failure, int flags, xmlNode *op)
 {
-    bool with_op = version_compare(s->feature_set, "3.0.13") >= 0;
+    bool bare_too = version_compare(s->feature_set, "3.0.13") < 0;      /* names without #TASK_INTERVAL */
     const char *name;
     int count = 0;
     int64_t last = 0;
@@ -152,9 +150,9 @@ int pe_fail_count(pe_sched *s, pe_rsc *r, pe_node *node, time_t *last_failure, i
         for (uint32_t i = 0; i < node->failures.n; i++) {
             const struct pe_pair *p = &node->failures.pairs[i];
 
-            if (failure_attribute(p->name, "fail-count-", name, r->unique, with_op)) {
+            if (failure_attribute(p->name, "fail-count-", name, r->unique, bare_too)) {
                 count = score_add(count, score_parse(p->value, NULL));
-            } else if (failure_attribute(p->name, "last-failure-", name, r->unique, with_op)) {
+            } else if (failure_attribute(p->name, "last-failure-", name, r->unique, bare_too)) {
                 int64_t when = int_parse(p->value, 0);
 
                 last = when > last ? when : last;

@@ -2,7 +2,7 @@
  * order in which histories are read (scheduler input §8 - §10). */
 #include "pengine/pe.h"
 
-#include <ctype.h>
+#include "pacemaker/common/node_state.h"
 
 /* ---- fencing requests ---- */
 
@@ -114,12 +114,11 @@ static bool text_is(const char *a, const char *b)
 static bool online_without_fencing(pe_sched *s, pe_node *n, xmlNode *state)
 {
     const char *join = xml_get(state, "join");
-    bool in_ccm = bool_true(xml_get(state, "in_ccm"));
 
-    if (!in_ccm) {
+    if (!node_state_is_member(state)) {
         return false;
     }
-    if (text_is(xml_get(state, "crmd"), "online")) {
+    if (node_state_controller_online(state)) {
         return text_is(join, "member");
     }
     if (n->expected_up) {
@@ -128,43 +127,54 @@ static bool online_without_fencing(pe_sched *s, pe_node *n, xmlNode *state)
     return false;
 }
 
+static bool fencing_requested(pe_sched *s, const pe_node *n)
+{
+    const char *text = pe_attr(n, "terminate");
+    long long number;
+
+    if (text == NULL || bool_parse(text) >= 0) {
+        return bool_true(text);
+    }
+    if (!int_scan(text, &number)) {
+        pe_message(s, PE_WARNING, __func__, "Ignoring attribute terminate of %s: '%s' is neither a boolean "
+                   "nor a number", n->name, text);
+    }
+    return number > 0;
+}
+
 static bool online_with_fencing(pe_sched *s, pe_node *n, xmlNode *state)
 {
-    const char *in_ccm = xml_get(state, "in_ccm"), *join = xml_get(state, "join");
-    const char *expected = xml_get(state, "expected"), *terminate = pe_attr(n, "terminate");
-    bool online = bool_true(in_ccm), member = online, crmd = text_is(xml_get(state, "crmd"), "online");
-    bool do_terminate = bool_true(terminate);
+    const char *join = xml_get(state, "join"), *expected = xml_get(state, "expected");
+    long long member_since = node_state_member_since(state, s->now.epoch);
+    bool member = member_since > 0, crmd = node_state_controller_online(state);
 
-    if (terminate != NULL && !do_terminate && isdigit((unsigned char)terminate[0]) && terminate[0] != '0') {
-        do_terminate = true;
-    }
     if (n->shutdown) {
         return crmd;
     }
-    if (in_ccm == NULL) {
+    if (member_since < 0) {
         pe_fence_request(s, n, "peer has not been seen by the cluster", false);
     } else if (text_is(join, "banned")) {
         pe_fence_request(s, n, "peer failed Pacemaker membership criteria", false);
-    } else if (!do_terminate && (expected == NULL || text_is(expected, "down"))) {
+    } else if (fencing_requested(s, n)) {
+        if (member || crmd || !text_is(join, "down")) {
+            pe_fence_request(s, n, "fencing was requested", false);
+        }
+    } else if (expected == NULL || text_is(expected, "down")) {
         if (member || crmd) {
             n->standby = n->pending = true;
         }
-    } else if (do_terminate && text_is(join, "down") && !member && !crmd) {
-        online = false;
     } else if (!member) {
         pe_fence_request(s, n, "peer is no longer part of the cluster", true);
     } else if (!crmd) {
         pe_fence_request(s, n, "peer process is no longer available", false);
-    } else if (do_terminate) {
-        pe_fence_request(s, n, "termination was requested", false);
     } else if (text_is(join, "member")) {
-        return online;
+        return true;
     } else if (text_is(join, "pending") || text_is(join, "down")) {
         n->standby = n->pending = true;
     } else {
         pe_fence_request(s, n, "peer was in an unknown state", false);
     }
-    return online;
+    return member;
 }
 
 static void cluster_node_state(pe_sched *s, pe_node *n, xmlNode *state)
@@ -213,23 +223,28 @@ static pe_node *state_node(pe_sched *s, xmlNode *state)
     const char *id = xml_id(state), *name = xml_get(state, "uname");
     pe_node *n;
 
-    if (id == NULL || name == NULL) {
+    if (id == NULL) {
         return NULL;
     }
     n = pe_node_by_id(s, id);
-    return n != NULL ? n : pe_node_by_name(s, name);
+    return n != NULL || name == NULL ? n : pe_node_by_name(s, name);
+}
+
+/* A node may enter the membership before its name is known; histories refer to nodes by name. */
+static pe_node *history_node(pe_sched *s, xmlNode *state)
+{
+    return xml_get(state, "uname") != NULL ? state_node(s, state) : NULL;
 }
 
 static void report_unused_state(pe_sched *s, const xmlNode *state)
 {
     const char *name = xml_get(state, "uname");
 
-    if (name == NULL || xml_id(state) == NULL) {
-        pe_message(s, PE_WARNING, "unpack_node_state", "Ignoring malformed node_state entry without %s",
-                       xml_id(state) == NULL ? "id" : "uname");
+    if (xml_id(state) == NULL) {
+        pe_message(s, PE_WARNING, "unpack_node_state", "Ignoring malformed node_state entry without id");
     } else {
         pe_config_warn(s, "unpack_node_state", "Ignoring recorded node state for '%s' because it is no "
-                       "longer in the configuration", name);
+                       "longer in the configuration", name != NULL ? name : xml_id(state));
     }
 }
 
@@ -345,7 +360,7 @@ static bool history_pass(pe_sched *s, bool all)
     bool any = false;
 
     xml_foreach(state, s->priv->status, "node_state") {
-        pe_node *n = state_node(s, state);
+        pe_node *n = history_node(s, state);
 
         if (n == NULL || !ready(s, n, all)) {
             continue;
@@ -379,7 +394,7 @@ static void stop_failed_containers(pe_sched *s)
 static void unpack_departures(pe_sched *s)
 {
     xml_foreach(state, s->priv->status, "node_state") {
-        pe_node *n = state_node(s, state);
+        pe_node *n = history_node(s, state);
 
         if (n != NULL && !n->unpacked && !n->online && n->type != PE_REMOTE) {
             pe_unpack_departures(s, n, state);

@@ -7,6 +7,7 @@ pacemaker_common_libpcmkpure_la_SOURCES = \
 	pacemaker/common/log.c pacemaker/common/log.h \
 	pacemaker/common/message.c pacemaker/common/message.h \
 	pacemaker/common/must_hold.h \
+	pacemaker/common/node_state.h \
 	pacemaker/common/op_digest.c pacemaker/common/op_digest.h \
 	pacemaker/common/op_key.c pacemaker/common/op_key.h \
 	pacemaker/common/results.c pacemaker/common/results.h \

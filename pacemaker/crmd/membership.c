@@ -4,6 +4,8 @@
 #include "pacemaker/crmd/transition.h"
 #include "pacemaker/crmd/watchdog.h"
 
+#include "pacemaker/common/node_state.h"
+
 #define CONTROLLER_RETURN_MS 3000
 
 const char *peer_state_text(const peer_t *peer)
@@ -670,7 +672,7 @@ void correct_unseen_states(struct crmd *c, xmlNode *cib)
     xmlNode *status XML_AUTO = xml_new("status");
 
     xml_foreach(state, xml_first(cib, "status"), "node_state") {
-        if (xml_get_true(state, "remote_node") || !xml_get_true(state, "in_ccm") || xml_id(state) == NULL
+        if (xml_get_true(state, "remote_node") || !node_state_is_member(state) || xml_id(state) == NULL
             || !is_absent(c, state)) {
             continue;
         }

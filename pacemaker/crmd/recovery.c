@@ -5,6 +5,8 @@
  * started. Both are for people and their tools; nothing is decided with them. */
 #include "pacemaker/crmd/transition.h"
 
+#include "pacemaker/common/node_state.h"
+
 /* So old a loss is not ours to tell of: another DC has seen to it, of a kind that does not write it down. */
 #define LIMIT_S 3600
 #define SAME_S 5 /* no further apart, two times are those of one loss: each node has its own clock */
@@ -49,7 +51,7 @@ static long long last_start(const xmlNode *status, long long since)
 /* The node is back, or it is certain that it is down. */
 static bool is_settled(const xmlNode *state)
 {
-    return same_text(xml_get(state, "crmd"), "online") || same_text(xml_get(state, "expected"), "down");
+    return node_state_controller_online(state) || same_text(xml_get(state, "expected"), "down");
 }
 
 /* False: its services are still to be recovered. */

@@ -11,6 +11,7 @@
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/transition.h"
 
+#include "pacemaker/common/node_state.h"
 #include "pacemaker/common/op_key.h"
 
 /* So old an entry is one whose result was lost, in seconds. */
@@ -114,8 +115,8 @@ static void read_machines(struct crmd *c, const xmlNode *parent)
 
 static bool may_answer(const xmlNode *state)
 {
-    return xml_get_true(state, "remote_node") ? xml_get_true(state, "in_ccm")
-                                              : same_text(xml_get(state, "crmd"), "online");
+    return xml_get_true(state, "remote_node") ? node_state_is_member(state)
+                                              : node_state_controller_online(state);
 }
 
 void under_way_read(struct crmd *c, xmlNode *cib)
