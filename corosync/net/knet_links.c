@@ -165,7 +165,7 @@ static uint32_t ping_timeout(struct net_knet *knet, const struct net_link *link,
     if (knet->new_times_timer != 0 &&
         knet_link_get_ping_timers(knet->handle, (knet_node_id_t)nodeid, (uint8_t)number, &interval, &timeout,
                                   &precision) == 0 &&
-        timeout > link->ping_timeout) {
+        (int64_t)timeout > link->ping_timeout) {
         return (uint32_t)timeout;
     }
     return link->ping_timeout;
