@@ -45,7 +45,7 @@ static void unassigned_actions(pe_rsc *r)
     }
 }
 
-void pe_drop_assignment(pe_sched *s, pe_rsc *r)
+static void drop_assignment(pe_sched *s, pe_rsc *r)
 {
     pe_node *old = r->assigned;
 
@@ -53,7 +53,6 @@ void pe_drop_assignment(pe_sched *s, pe_rsc *r)
         return;
     }
     r->assigned = NULL;
-    r->provisional = true;
     for (uint32_t i = 0; i < old->assigned.n; i++) {
         if (old->assigned.v[i] == r) {
             memmove(&old->assigned.v[i], &old->assigned.v[i + 1],
@@ -66,23 +65,32 @@ void pe_drop_assignment(pe_sched *s, pe_rsc *r)
     pe_take_utilization(old, r, 1, s);
 }
 
-bool pe_finalise(pe_sched *s, pe_rsc *r, pe_node *node, bool forced)
+void pe_undo_assignment(pe_sched *s, pe_rsc *r)
 {
-    pe_node *old = r->assigned;
+    drop_assignment(s, r);
+    r->provisional = true;
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        pe_undo_assignment(s, r->children.v[i]);
+    }
+}
+
+static void finalise(pe_sched *s, pe_rsc *r, pe_node *node, bool forced, bool final)
+{
     struct pe_entry *e = node == NULL ? NULL : pe_entry_of(&r->allowed, node);
     int score = e != NULL ? e->score : node != NULL ? node->score : 0;
 
     if (!forced && node != NULL &&
         (score < 0 || (!pe_node_available(node, score, false) && !pe_is_guest(node)))) {
-        r->next = ROLE_STOPPED;
         node = NULL;
     }
-    pe_drop_assignment(s, r);
+    drop_assignment(s, r);
     r->provisional = false;
     if (node == NULL) {
-        r->next = ROLE_STOPPED;
-        unassigned_actions(r);
-        return old != NULL;
+        if (final) {
+            r->next = ROLE_STOPPED;
+            unassigned_actions(r);
+        }
+        return;
     }
     r->assigned = node;
     /* forced: the node itself, not the resource's entry */
@@ -96,7 +104,6 @@ bool pe_finalise(pe_sched *s, pe_rsc *r, pe_node *node, bool forced)
     if (s->hooks.utilization != NULL) {
         s->hooks.utilization(s->hooks.arg, "pcmk__finalize_assignment", r, node);
     }
-    return old != node;
 }
 
 bool pe_unassign(pe_sched *s, pe_rsc *r)
@@ -104,7 +111,9 @@ bool pe_unassign(pe_sched *s, pe_rsc *r)
     bool changed = false;
 
     if (r->children.n == 0 || r->variant == PE_PRIMITIVE) {
-        return pe_finalise(s, r, NULL, true);
+        changed = r->assigned != NULL;
+        finalise(s, r, NULL, true, true);
+        return changed;
     }
     for (uint32_t i = 0; i < r->children.n; i++) {
         changed = pe_unassign(s, r->children.v[i]) || changed;
@@ -152,16 +161,13 @@ static pe_node *stay_if_equal(pe_sched *s, const pe_rsc *r, pe_node *current, pe
     return chosen;
 }
 
-static bool choose_node(pe_sched *s, pe_rsc *r, pe_node *prefer)
+static pe_node *choose_node(pe_sched *s, pe_rsc *r, pe_node *prefer)
 {
     pe_node *chosen, *limited, *current;
 
     limited = pe_capacity_limits(s, r);
     if (prefer == NULL) {
         prefer = limited;
-    }
-    if (!r->provisional) {
-        return r->assigned != NULL;
     }
     current = pe_current(r, NULL, NULL);
     chosen = pe_best_node(s, &r->allowed, current);
@@ -170,54 +176,52 @@ static bool choose_node(pe_sched *s, pe_rsc *r, pe_node *prefer)
 
         if (e != NULL && e->score >= r->allowed.e[chosen->index].score &&
             pe_node_available(prefer, e->score, true)) {
-            return pe_finalise(s, r, prefer, false);
+            return prefer;
         }
     }
     if (chosen != NULL && !(r->parent != NULL && pe_is_clone(r->parent) && r->parent->unique)) {
         chosen = stay_if_equal(s, r, current, chosen);
     }
-    return pe_finalise(s, r, chosen, false);
+    return chosen;
 }
 
-static void follow_primaries(pe_sched *s, pe_rsc *r)
+/* A colocation of the promoted role, or an optional anti-colocation, must not cost r its last node. */
+static void follow_primary(pe_sched *s, pe_rsc *r, const pe_colocation *c)
 {
-    for (uint32_t i = 0; i < r->this_with.n; i++) {
-        pe_colocation *c = r->this_with.v[i];
-        bool archived = c->dependent_role == ROLE_PROMOTED || (c->score < 0 && c->score > -SCORE_INF);
-        struct pe_node_table archive = {0};
+    bool revocable = c->dependent_role == ROLE_PROMOTED || (c->score < 0 && !pe_is_mandatory(c));
+    struct pe_saved_table saved = revocable ? pe_node_table_save(&r->allowed) : (struct pe_saved_table){0};
 
-        if (archived) {
-            archive = pe_node_table_copy(s, &r->allowed);
-        }
-        pe_assign(s, c->primary, NULL);
-        pe_apply_colocation(s, r, c->primary, c);
-        if (archived && !pe_any_available(s, &r->allowed, true)) {
-            r->allowed = archive;
-        }
+    if (c->primary->provisional) {
+        pe_assign(s, c->primary, NULL, true);
     }
+    pe_apply_colocation(s, r, c->primary, c);
+    if (revocable && !pe_any_available(s, &r->allowed, true)) {
+        pe_node_table_restore(&saved);
+    }
+    g_free(saved.entries);
 }
 
-static void follow_dependents(pe_sched *s, pe_rsc *r)
+/* The mandatory ones come first, or an optional one could take away the only node that they accept. */
+static void follow_colocations(pe_sched *s, pe_rsc *r)
 {
-    for (uint32_t i = 0; i < r->with_this.n; i++) {
-        pe_colocation *c = r->with_this.v[i];
-        struct pe_node_table before = {0};
+    static const bool mandatory[] = {true, false};
+    struct pe_colocation_vec primaries = pe_colocations(r, PRIMARIES),
+                             dependents = pe_colocations(r, DEPENDENTS);
 
-        if (!pe_influences(c, NULL) || !pe_influences(c, r)) {
-            continue;
+    for (size_t round = 0; round < G_N_ELEMENTS(mandatory); round++) {
+        for (uint32_t i = 0; i < primaries.n; i++) {
+            if (pe_is_mandatory(primaries.v[i]) == mandatory[round]) {
+                follow_primary(s, r, primaries.v[i]);
+            }
         }
-        if (s->hooks.explain != NULL) {
-            before = pe_node_table_copy(s, &r->allowed);
-        }
-        pe_add_colocated(s, c->dependent, &r->allowed, c->node_attr, (float)c->score / (float)SCORE_INF,
-                         AC_ACTIVE);
-        for (uint32_t k = 0; s->hooks.explain != NULL && k < before.n; k++) {
-            if (before.e[k].present && before.e[k].score != r->allowed.e[k].score) {
-                pe_explain(s, r, s->nodes_by_index.v[k], before.e[k].score,
-                           r->allowed.e[k].score - before.e[k].score, r->allowed.e[k].score, c->id);
+        for (uint32_t i = 0; i < dependents.n; i++) {
+            if (pe_is_mandatory(dependents.v[i]) == mandatory[round]) {
+                pe_add_dependent_scores(s, r, dependents.v[i], AC_ACTIVE);
             }
         }
     }
+    g_free(primaries.v);
+    g_free(dependents.v);
 }
 
 static void connection_assigned(pe_rsc *r, pe_sched *s)
@@ -254,12 +258,12 @@ static void freeze_out(pe_sched *s, pe_rsc *r)
     }
 }
 
-pe_node *pe_assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer)
+static pe_node *assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer, bool final)
 {
     bool frozen = !s->quorum && s->no_quorum_policy == QUORUM_FREEZE;
 
     if (r->parent != NULL && !r->parent->assigning) {
-        pe_assign(s, r->parent, prefer);
+        pe_assign(s, r->parent, prefer, final);
     }
     if (!r->provisional) {
         return r->assigned;
@@ -268,8 +272,7 @@ pe_node *pe_assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer)
         return NULL;
     }
     r->assigning = true;
-    follow_primaries(s, r);
-    follow_dependents(s, r);
+    follow_colocations(s, r);
     if (frozen) {
         freeze_out(s, r);
     }
@@ -284,11 +287,11 @@ pe_node *pe_assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer)
     }
     if (!r->managed) {
         r->next = r->role;
-        pe_finalise(s, r, pe_current(r, NULL, NULL), true);
+        finalise(s, r, pe_current(r, NULL, NULL), true, final);
     } else if (s->stop_all) {
-        pe_finalise(s, r, NULL, true);
+        finalise(s, r, NULL, true, final);
     } else if (r->provisional) {
-        choose_node(s, r, prefer);
+        finalise(s, r, choose_node(s, r, prefer), false, final);
     }
     r->assigning = false;
     if (r->is_conn) {
@@ -299,37 +302,7 @@ pe_node *pe_assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer)
 
 /* ---- groups ---- */
 
-/* What holds for the group holds for its first (group with others) or last (others with group) member. Those
- * without influence count for utilization only, so whether they have any is asked where they are used. */
-static void hand_down_colocations(pe_sched *s, pe_rsc *g)
-{
-    pe_rsc *first = g->children.v[0], *last = g->children.v[g->children.n - 1];
-    bool unmanaged = !first->managed;
-
-    for (uint32_t i = 0; i < g->this_with.n; i++) {
-        pe_insert_this_with(s, first, g->this_with.v[i]);
-    }
-    for (uint32_t i = 1; i < g->children.n; i++) {
-        pe_rsc *m = g->children.v[i];
-
-        if (unmanaged) {
-            for (uint32_t k = 0; k < g->this_with.n; k++) {
-                if (g->this_with.v[k]->score >= SCORE_INF) {
-                    pe_insert_this_with(s, m, g->this_with.v[k]);
-                }
-            }
-        } else if (!m->managed) {
-            unmanaged = true;
-        }
-    }
-    g->this_with.n = 0;
-    for (uint32_t i = 0; i < g->with_this.n; i++) {
-        pe_insert_with_this(s, last, g->with_this.v[i]);
-    }
-    g->with_this.n = 0;
-}
-
-pe_node *pe_assign_group(pe_sched *s, pe_rsc *g, pe_node *prefer)
+static pe_node *assign_group(pe_sched *s, pe_rsc *g, pe_node *prefer, bool final)
 {
     pe_node *result = NULL;
 
@@ -345,10 +318,9 @@ pe_node *pe_assign_group(pe_sched *s, pe_rsc *g, pe_node *prefer)
     }
     g->assigning = true;
     g->role = g->children.v[0]->role;
-    hand_down_colocations(s, g);
     pe_show_scores(s, g, "pcmk__group_assign");
     for (uint32_t i = 0; i < g->children.n; i++) {
-        pe_node *n = pe_assign(s, g->children.v[i], prefer);
+        pe_node *n = pe_assign(s, g->children.v[i], prefer, final);
 
         result = result != NULL ? result : n;
     }
@@ -359,13 +331,13 @@ pe_node *pe_assign_group(pe_sched *s, pe_rsc *g, pe_node *prefer)
 
 /* ---- all ---- */
 
-pe_node *pe_assign(pe_sched *s, pe_rsc *r, pe_node *prefer)
+pe_node *pe_assign(pe_sched *s, pe_rsc *r, pe_node *prefer, bool final)
 {
     switch (r->variant) {
-        case PE_GROUP: return pe_assign_group(s, r, prefer);
-        case PE_CLONE: return pe_assign_clone(s, r, prefer);
-        case PE_BUNDLE: return pe_assign_bundle(s, r, prefer);
-        default: return pe_assign_primitive(s, r, prefer);
+        case PE_GROUP: return assign_group(s, r, prefer, final);
+        case PE_CLONE: return pe_assign_clone(s, r, prefer, final);
+        case PE_BUNDLE: return pe_assign_bundle(s, r, prefer, final);
+        default: return assign_primitive(s, r, prefer, final);
     }
 }
 
@@ -386,20 +358,22 @@ static int compare_processing(const void *va, const void *vb, void *arg)
 {
     pe_rsc *a = (pe_rsc *)va, *b = (pe_rsc *)vb;
     struct processing_order *o = arg;
-    struct pe_node_table ta = {0}, tb = {0};
+    struct pe_node_table ta, tb;
     int x, y;
 
     if (a->priority != b->priority) {
         return a->priority > b->priority ? -1 : 1;
     }
-    pe_add_colocated(o->s, a, &ta, NULL, 1, AC_THIS_WITH | AC_FRESH);
-    pe_add_colocated(o->s, b, &tb, NULL, 1, AC_THIS_WITH | AC_FRESH);
+    ta = pe_scores_with_primaries(o->s, a);
+    tb = pe_scores_with_primaries(o->s, b);
     x = score_on(&ta, pe_current(a, NULL, NULL));
     y = score_on(&tb, pe_current(b, NULL, NULL));
     for (uint32_t i = 0; x == y && i < o->n; i++) {
         x = score_on(&ta, o->nodes[i]);
         y = score_on(&tb, o->nodes[i]);
     }
+    g_free(ta.e);
+    g_free(tb.e);
     return x == y ? 0 : x > y ? -1 : 1;
 }
 
@@ -433,12 +407,12 @@ void pe_assign_all(pe_sched *s)
     show_capacities(s, "Original");
     for (uint32_t i = 0; s->have_remotes && i < s->resources.n; i++) {
         if (s->resources.v[i]->is_conn) {
-            pe_assign(s, s->resources.v[i], s->resources.v[i]->partial_target);
+            pe_assign(s, s->resources.v[i], s->resources.v[i]->partial_target, true);
         }
     }
     for (uint32_t i = 0; i < s->resources.n; i++) {
         if (!s->resources.v[i]->is_conn) {
-            pe_assign(s, s->resources.v[i], NULL);
+            pe_assign(s, s->resources.v[i], NULL, true);
         }
     }
     show_capacities(s, "Remaining");

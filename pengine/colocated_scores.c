@@ -1,4 +1,4 @@
-/* Scores that colocation constraints carry from one resource's table to another's (decisions §9.4, §9.5). */
+/* Scores that colocations carry from one resource's table to another's (decisions §9.4). */
 #include "pengine/pe.h"
 #include "pacemaker/common/text.h"
 
@@ -10,89 +10,140 @@ struct span {
     uint32_t from, n;                /* from: index of the first node */
 };
 
-static struct pe_node_table copy_table(const struct pe_node_table *t)
-{
-    struct pe_node_table copy = *t;
+/* One step of a walk along colocations. */
+struct step {
+    const pe_rsc *target;            /* whose table is being made */
+    enum pe_side towards;
+    const pe_colocation *by;         /* NULL: the walk starts here, and the table is this resource's */
+    float factor;
+    unsigned flags;
+};
 
-    copy.e = t->n == 0 ? NULL : g_memdup2(t->e, t->n * sizeof(*t->e));
-    return copy;
+/* ---- what one resource thinks of the nodes ---- */
+
+/* A group's location scores are given to its first member only. Where a later member speaks for itself, it
+ * has to speak for the group, too. Returns false if r is no such member; else *t is to be freed. */
+static bool with_group_locations(const pe_sched *s, const pe_rsc *r, const pe_colocation *c,
+                                 struct pe_node_table *t)
+{
+    const pe_rsc *group = r->parent;
+
+    if (r != c->dependent || !c->is_explicit || group == NULL || group->variant != PE_GROUP ||
+        r == group->children.v[0] || group->locations.n == 0) {
+        return false;
+    }
+    *t = (struct pe_node_table){.e = g_new0(struct pe_entry, s->nodes_by_index.n), .n = s->nodes_by_index.n};
+    for (uint32_t i = 0; i < r->allowed.n; i++) {
+        t->e[i] = r->allowed.e[i];
+    }
+    for (uint32_t i = group->locations.n; i > 0; i--) {
+        const pe_location *location = group->locations.v[i - 1];
+        bool applies = location->role == ROLE_UNKNOWN || location->role == r->next;
+
+        for (uint32_t k = 0; applies && k < location->n_nodes; k++) {
+            struct pe_entry *e = &t->e[location->nodes[k].node->index];
+
+            e->score = score_add(e->present ? e->score : 0, location->nodes[k].score);
+            e->present = true;
+        }
+    }
+    return true;
 }
 
-/* Best score among r's available nodes whose attribute has this value. */
-static int best_matching(pe_sched *s, const pe_rsc *r, const char *attr, const char *value)
+static int usable_score(const struct pe_node_table *t, const pe_node *n)
+{
+    const struct pe_entry *e = pe_entry_of(t, n);
+
+    return e != NULL && pe_node_available(n, 0, false) && e->score > -SCORE_INF ? e->score : -SCORE_INF;
+}
+
+/* Best score in r's table t among the available nodes whose attribute has this value. */
+static int best_matching(const pe_sched *s, const pe_rsc *r, const struct pe_node_table *t,
+                         const pe_colocation *c, const char *value)
 {
     int best = -SCORE_INF;
 
-    for (uint32_t i = 0; i < r->allowed.n; i++) {
-        const struct pe_entry *e = &r->allowed.e[i];
+    for (uint32_t i = 0; i < t->n; i++) {
         const pe_node *n = s->nodes_by_index.v[i];
+        int score = usable_score(t, n);
 
-        if (e->present && e->score > best && pe_node_available(n, e->score, false) &&
-            same_word(value, pe_attr(n, attr))) {
-            best = e->score;
+        if (score > best && same_word(value, pe_colocation_value(c, n, r))) {
+            best = score;
         }
     }
     return best;
 }
 
-static void match(pe_sched *s, struct span *w, const pe_rsc *r, const char *attr, float factor, bool nonneg)
+/* Whether the nodes are told apart by name, and none stands for its host. */
+static bool by_own_name(const pe_sched *s, const pe_rsc *r, const struct step *step)
 {
-    bool by_name = attr == NULL || strcmp(attr, "#uname") == 0;
+    const pe_rsc *const sides[] = {r, step->target};
+
+    for (size_t i = 0; s->have_remotes && i < G_N_ELEMENTS(sides); i++) {
+        if (pe_is_inner_clone(pe_top(sides[i])) || pe_wants_host_attributes(sides[i])) {
+            return false;
+        }
+    }
+    return step->by->node_attr == NULL || strcmp(step->by->node_attr, "#uname") == 0;
+}
+
+/* An anti-colocated dependent that has one node left draws the primary to where it cannot run itself. */
+static bool needs_room(const pe_colocation *c)
+{
+    const struct pe_node_table *t = &c->dependent->allowed;
+    uint32_t left = 0;
+
+    for (uint32_t i = 0; i < t->n; i++) {
+        left += t->e[i].present && t->e[i].score >= 0;
+    }
+    return left == 1 && pe_influences(c, c->primary);
+}
+
+static void add_weighted(struct pe_entry *e, int score, const struct step *step)
+{
+    bool nonneg = (step->flags & AC_NONNEG) != 0;
+    float exact = step->factor * (float)score;
+    int weight = (int)(exact < 0 ? exact - 0.5 : exact + 0.5), sum;
+
+    if (weight == 0 && score != 0) {
+        weight = step->factor > 0 ? 1 : step->factor < 0 ? -1 : 0;
+    }
+    sum = score_add(weight, e->score);
+    if (nonneg && sum < 0 && e->score > 0) {
+        e->score = MARKER;
+    } else if (!(nonneg && sum < 0 && e->score == 0)) {
+        e->score = sum;
+    }
+}
+
+static void match(pe_sched *s, struct span *w, const pe_rsc *r, const struct step *step)
+{
+    const pe_colocation *c = step->by;
+    struct pe_node_table scratch = {0};
+    const struct pe_node_table *t = with_group_locations(s, r, c, &scratch) ? &scratch : &r->allowed;
+    bool by_name = by_own_name(s, r, step), make_room = step->factor < 0 && needs_room(c);
 
     for (uint32_t i = 0; i < w->n; i++) {
-        struct pe_entry *e = &w->e[i];
         const pe_node *n = s->nodes_by_index.v[w->from + i];
-        int score, weight, sum;
-        float exact;
+        int score;
 
-        if (!e->present) {
+        if (!w->e[i].present || w->e[i].score == MARKER) {
             continue;
         }
+        /* remote nodes without status have no attributes, not even a name, and match one another */
         if (by_name && (n->type != PE_REMOTE || pe_attr(n, "#uname") != NULL)) {
-            const struct pe_entry *own = pe_entry_of(&r->allowed, n);
-
-            score = own != NULL && pe_node_available(n, own->score, false) && own->score > -SCORE_INF ?
-                own->score : -SCORE_INF;
+            score = usable_score(t, n);
         } else {
-            /* remote nodes without status have no attributes, not even a name, and match one another */
-            attr = attr == NULL ? "#uname" : attr;
-            score = best_matching(s, r, attr, pe_attr(n, attr));
+            score = best_matching(s, r, t, c, pe_colocation_value(c, n, step->target));
         }
-        if ((factor < 0 && score < 0) || e->score == MARKER) {
-            continue;
-        }
-        exact = factor * (float)score;
-        weight = (int)(exact < 0 ? exact - 0.5 : exact + 0.5);
-        if (weight == 0 && score != 0) {
-            weight = factor > 0 ? 1 : factor < 0 ? -1 : 0;
-        }
-        sum = score_add(weight, e->score);
-        if (nonneg && sum < 0 && e->score > 0) {
-            e->score = MARKER;
-        } else if (!(nonneg && sum < 0 && e->score == 0)) {
-            e->score = sum;
+        if (step->factor >= 0 || score >= 0 || (make_room && c->primary->stickiness < -score)) {
+            add_weighted(&w->e[i], score, step);
         }
     }
+    g_free(scratch.e);
 }
 
-static void carry(pe_sched *s, pe_rsc *r, struct span *t, const char *attr, float factor, unsigned flags);
-
-static void follow(pe_sched *s, pe_rsc *r, struct span *w, float factor, unsigned flags)
-{
-    pe_rsc *holder = r->variant == PE_GROUP && !(flags & AC_THIS_WITH) ? r->children.v[r->children.n - 1] : r;
-    const struct pe_colocation_vec *v = flags & AC_THIS_WITH ? &holder->this_with : &holder->with_this;
-
-    for (uint32_t i = 0; i < v->n; i++) {
-        pe_colocation *c = v->v[i];
-        pe_rsc *other = flags & AC_THIS_WITH ? c->primary : c->dependent;
-        float next = (factor < 0 ? -1.0f : 1.0f) * (float)c->score / (float)SCORE_INF;
-
-        if (!(flags & AC_THIS_WITH) && (!pe_influences(c, NULL) || !pe_influences(c, r))) {
-            continue;
-        }
-        carry(s, other, w, c->node_attr, next, (flags & ~(unsigned)AC_FRESH) | AC_ACTIVE);
-    }
-}
+/* ---- the walk ---- */
 
 /* Ways along colocations may be very long, and where they part and join again very many. */
 static bool may_go_on(pe_sched *s, const pe_rsc *r)
@@ -125,389 +176,122 @@ static bool any_available(const pe_sched *s, const struct span *w)
     return false;
 }
 
-static void carry(pe_sched *s, pe_rsc *r, struct span *t, const char *attr, float factor, unsigned flags)
+static void carry(pe_sched *s, pe_rsc *r, struct span *t, const struct step *step);
+
+static void follow(pe_sched *s, const pe_rsc *r, struct span *w, const struct step *step)
 {
-    bool fresh = (flags & AC_FRESH) != 0, nonneg = (flags & AC_NONNEG) != 0, usable;
+    struct pe_colocation_vec list = pe_colocations(r, step->towards);
+
+    for (uint32_t i = 0; i < list.n; i++) {
+        const pe_colocation *c = list.v[i];
+        float scaled = step->factor * (float)c->score;
+        struct step next = {step->target, step->towards, c, scaled / (float)SCORE_INF, step->flags | AC_ACTIVE};
+
+        if (step->towards == PRIMARIES || pe_influences(c, c->primary)) {
+            carry(s, pe_side_of(c, step->towards), w, &next);
+        }
+    }
+    g_free(list.v);
+}
+
+static void merge(pe_sched *s, const pe_rsc *r, struct span *t, const struct step *step)
+{
     struct span w = *t;
     struct pe_entry one;
+    bool usable;
 
+    w.e = t->n == 1 ? memcpy(&one, t->e, sizeof(one)) : g_memdup2(t->e, t->n * sizeof(*t->e));
+    if (step->by != NULL) {
+        match(s, &w, r, step);
+    }
+    usable = any_available(s, &w);
+    if (usable) {
+        follow(s, r, &w, step);
+    }
+    for (uint32_t i = 0; (usable || !(step->flags & AC_ACTIVE)) && i < w.n; i++) {
+        t->e[i].score = w.e[i].score == MARKER ? 1 : w.e[i].score;
+    }
+    if (w.e != &one) {
+        g_free(w.e);
+    }
+}
+
+/* A group has no say of its own: the member at one end brings its colocations, and leads to the others. */
+static pe_rsc *speaker(pe_rsc *r, bool at_start)
+{
+    return r->variant == PE_GROUP && r->children.n > 0 ? r->children.v[at_start ? r->children.n - 1 : 0] : r;
+}
+
+static void carry(pe_sched *s, pe_rsc *r, struct span *t, const struct step *step)
+{
     if (r->merging || (r->variant == PE_GROUP && r->children.n == 0) || !may_go_on(s, r)) {
         return;
     }
     r->merging = true;
     s->priv->chain_depth++;
-    w.e = t->n == 1 ? memcpy(&one, t->e, sizeof(one)) : g_memdup2(t->e, t->n * sizeof(*t->e));
     if (r->variant == PE_GROUP) {
-        carry(s, r->children.v[fresh ? r->children.n - 1 : 0], &w, attr, factor, flags);
-    } else if (!fresh) {
-        match(s, &w, r, attr, factor, nonneg);
-    }
-    usable = any_available(s, &w);
-    if (usable) {
-        follow(s, r, &w, factor, flags);
-    }
-    if (w.n > 0 && (usable || !(flags & AC_ACTIVE))) {
-        memcpy(t->e, w.e, w.n * sizeof(*w.e));
-        for (uint32_t i = 0; nonneg && i < w.n; i++) {
-            if (w.e[i].present && w.e[i].score == MARKER) {
-                t->e[i].score = 1;
-            }
-        }
-    }
-    if (w.e != &one) {
-        g_free(w.e);
+        carry(s, speaker(r, step->by == NULL), t, step);
+    } else {
+        merge(s, r, t, step);
     }
     r->merging = false;
     s->priv->chain_depth--;
 }
 
-void pe_add_colocated(pe_sched *s, pe_rsc *r, struct pe_node_table *t, const char *attr, float factor,
-                      unsigned flags)
+static void start_along(pe_sched *s, const pe_rsc *target, struct span *t, const pe_colocation *c,
+                        enum pe_side side, unsigned flags)
 {
-    struct span all;
+    struct step first = {target, DEPENDENTS, c, (float)c->score / (float)SCORE_INF, flags};
 
-    if ((flags & AC_FRESH) != 0) {
-        const pe_rsc *first = r;
-
-        while (first->variant == PE_GROUP && first->children.n > 0) {
-            first = first->children.v[first->children.n - 1];
-        }
-        *t = pe_node_table_copy(s, &first->allowed);
-    }
-    all = (struct span){t->e, 0, t->n};
-    carry(s, r, &all, attr, factor, flags);
+    carry(s, pe_side_of(c, side), t, &first);
 }
 
-void pe_add_colocated_on(pe_sched *s, pe_rsc *r, const pe_node *node, struct pe_entry *e, const char *attr,
-                         float factor, unsigned flags)
+void pe_add_dependent_scores(pe_sched *s, pe_rsc *r, const pe_colocation *c, unsigned flags)
 {
-    struct span one = {e, node->index, 1};
+    struct span all = {r->allowed.e, 0, r->allowed.n};
+    struct pe_entry *before;
 
-    carry(s, r, &one, attr, factor, flags);
-}
-
-/* ---- one constraint ---- */
-
-enum pe_coloc_effect pe_colocation_effect(const pe_rsc *dependent, const pe_rsc *primary,
-                                          const pe_colocation *c, bool preview)
-{
-    if (!preview && primary->provisional) {
-        return COLOC_NOTHING;
-    }
-    if (c->dependent_role >= ROLE_UNPROMOTED && dependent->parent != NULL && dependent->parent->promotable &&
-        !dependent->provisional) {
-        return COLOC_ROLE;
-    }
-    if (!preview && !dependent->provisional) {
-        return COLOC_NOTHING;
-    }
-    if (c->score > 0 && ((c->dependent_role != ROLE_UNKNOWN && c->dependent_role != dependent->next) ||
-                         (c->primary_role != ROLE_UNKNOWN && c->primary_role != primary->next))) {
-        return COLOC_NOTHING;
-    }
-    if (c->score < 0 && ((c->dependent_role != ROLE_UNKNOWN && c->dependent_role == dependent->next) ||
-                         (c->primary_role != ROLE_UNKNOWN && c->primary_role == primary->next))) {
-        return COLOC_NOTHING;
-    }
-    return COLOC_LOCATION;
-}
-
-static const char *coloc_attr(const pe_colocation *c, const char *fallback)
-{
-    return c->node_attr != NULL ? c->node_attr : fallback;
-}
-
-static void affect_location(pe_sched *s, pe_rsc *d, const pe_rsc *p, const pe_colocation *c)
-{
-    const char *attr = coloc_attr(c, "#id"), *value = p->assigned == NULL ? NULL : pe_attr(p->assigned, attr);
-    struct pe_node_table w;
-
-    if (p->assigned == NULL && c->score < 0) {
+    if (!pe_influences(c, c->primary)) {
         return;
     }
-    w = copy_table(&d->allowed);
-    for (uint32_t i = 0; i < w.n; i++) {
-        if (!w.e[i].present) {
-            continue;
-        }
-        if (p->assigned == NULL) {
-            w.e[i].score = score_add(-c->score, w.e[i].score);
-        } else if (same_word(pe_attr(s->nodes_by_index.v[i], attr), value)) {
-            if (c->score < SCORE_INF) {
-                w.e[i].score = score_add(c->score, w.e[i].score);
-            }
-        } else if (c->score >= SCORE_INF) {
-            w.e[i].score = score_add(-SCORE_INF, w.e[i].score);
+    before = s->hooks.explain != NULL ? g_memdup2(all.e, all.n * sizeof(*all.e)) : NULL;
+    start_along(s, r, &all, c, DEPENDENTS, flags);
+    for (uint32_t i = 0; before != NULL && i < all.n; i++) {
+        if (before[i].present && before[i].score != all.e[i].score) {
+            pe_explain(s, r, s->nodes_by_index.v[i], before[i].score, all.e[i].score - before[i].score,
+                       all.e[i].score, c->id);
         }
     }
-    if (c->score <= -SCORE_INF || c->score >= SCORE_INF || pe_any_available(s, &w, true)) {
-        for (uint32_t i = 0; s->hooks.explain != NULL && i < w.n; i++) {
-            if (w.e[i].present && w.e[i].score != d->allowed.e[i].score) {
-                pe_explain(s, d, s->nodes_by_index.v[i], d->allowed.e[i].score, c->score, w.e[i].score,
-                           c->id);
-            }
-        }
-        if (w.n > 0) {
-            memcpy(d->allowed.e, w.e, w.n * sizeof(*w.e));
-        }
-    }
-    g_free(w.e);
+    g_free(before);
 }
 
-static void affect_role(pe_rsc *d, const pe_rsc *p, const pe_colocation *c)
+int pe_colocated_score_on(pe_sched *s, const pe_rsc *instance, const pe_node *n)
 {
-    const char *attr = coloc_attr(c, "#id");
-    int score = c->score;
+    /* starts with the node's own score: -INFINITY when it is offline or shuts down */
+    struct pe_entry e = {.score = n->score, .present = true};
+    struct span one = {&e, n->index, 1};
+    struct pe_colocation_vec primaries = pe_colocations(instance, PRIMARIES),
+                             dependents = pe_colocations(instance, DEPENDENTS);
 
-    if (p->assigned == NULL || d->assigned == NULL) {
-        return;
+    for (uint32_t i = 0; i < primaries.n; i++) {
+        start_along(s, instance, &one, primaries.v[i], PRIMARIES, 0);
     }
-    if (!same_word(pe_attr(d->assigned, attr), pe_attr(p->assigned, attr))) {
-        if (c->score >= SCORE_INF && c->dependent_role == ROLE_PROMOTED) {
-            d->priority = -SCORE_INF;
-        }
-        return;
-    }
-    if (c->primary_role != ROLE_UNKNOWN && c->primary_role != p->next) {
-        return;
-    }
-    if (c->dependent_role == ROLE_UNPROMOTED) {
-        score = -score;
-    }
-    d->priority = score_add(score, d->priority);
-}
-
-/* The nodes of some resources; every other node of the dependent is out of the question. */
-struct node_set {
-    int *score;                 /* by node index; of the node where the primary runs */
-    bool *in;
-};
-
-static void limit_to(pe_sched *s, pe_rsc *d, const struct node_set *set, bool add_scores, const char *why)
-{
-    for (uint32_t i = 0; i < s->nodes_by_index.n; i++) {
-        pe_node *n = s->nodes_by_index.v[i];
-        struct pe_entry *e = pe_entry_of(&d->allowed, n);
-
-        if (e == NULL) {
-            if (set->in[i]) {
-                e = pe_entry_add(s, &d->allowed, n);
-                e->score = -SCORE_INF;
-            }
-        } else if (!set->in[i]) {
-            pe_explain(s, d, n, e->score, -SCORE_INF, -SCORE_INF, why);
-            e->score = score_add(e->score, -SCORE_INF);
-        } else if (add_scores) {
-            e->score = score_add(e->score, set->score[i]);
+    for (uint32_t i = 0; i < dependents.n; i++) {
+        if (pe_influences(dependents.v[i], instance)) {
+            start_along(s, instance, &one, dependents.v[i], DEPENDENTS, AC_NONNEG);
         }
     }
+    g_free(primaries.v);
+    g_free(dependents.v);
+    return e.score;
 }
 
-static struct node_set new_set(pe_sched *s)
+struct pe_node_table pe_scores_with_primaries(pe_sched *s, pe_rsc *r)
 {
-    return (struct node_set){g_new0(int, s->nodes_by_index.n), g_new0(bool, s->nodes_by_index.n)};
-}
+    struct pe_node_table t = speaker(r, true)->allowed;
+    struct step start = {r, PRIMARIES, NULL, 1, 0};
 
-static void free_set(struct node_set *set)
-{
-    g_free(set->score);
-    g_free(set->in);
-}
-
-static int location_score(const pe_rsc *r)
-{
-    while (r->variant != PE_PRIMITIVE && r->children.n > 0) {
-        r = r->children.v[0];
-    }
-    return r->assigned != NULL ? r->assigned_score : 0;
-}
-
-static void with_promotable(pe_sched *s, pe_rsc *d, pe_rsc *p, const pe_colocation *c)
-{
-    const char *attr = coloc_attr(c, "#uname");
-    bool limit = c->score >= SCORE_INF &&
-                 (c->dependent_role != ROLE_PROMOTED || c->primary_role != ROLE_PROMOTED);
-    struct node_set set = new_set(s);
-
-    for (uint32_t i = 0; i < p->children.n; i++) {
-        pe_rsc *instance = p->children.v[i];
-        pe_node *n = pe_where_is(instance, WHERE_NEXT);
-
-        if (n == NULL || pe_state(instance, false) != c->primary_role) {
-            continue;
-        }
-        if (c->score < SCORE_INF) {
-            const char *value = pe_attr(n, attr);
-
-            for (uint32_t k = 0; k < d->allowed.n; k++) {
-                struct pe_entry *e = &d->allowed.e[k];
-
-                if (e->present && same_word(pe_attr(s->nodes_by_index.v[k], attr), value)) {
-                    int before = e->score;
-
-                    e->score = score_add(e->score, c->score);
-                    pe_explain(s, d, s->nodes_by_index.v[k], before, c->score, e->score, c->id);
-                }
-            }
-        }
-        if (!set.in[n->index]) {
-            set.in[n->index] = true;
-            set.score[n->index] = location_score(instance);
-        }
-    }
-    if (limit) {
-        limit_to(s, d, &set, true, c->id);
-    }
-    free_set(&set);
-}
-
-static void priority_with_promotable(pe_sched *s, pe_rsc *d, pe_rsc *p, const pe_colocation *c)
-{
-    if (pe_compatible(s, d, p, c->primary_role, false) != NULL) {
-        d->priority = score_add(c->score, d->priority);
-    } else if (c->score >= SCORE_INF) {
-        d->priority = -SCORE_INF;
-    }
-}
-
-static bool interleaves(const pe_rsc *p, const pe_colocation *c)
-{
-    return (c->dependent->variant == PE_CLONE || c->dependent->variant == PE_BUNDLE) &&
-           pe_is_true_meta(c->dependent, "interleave") &&
-           pe_instance_limit(c->dependent) == pe_instance_limit(p);
-}
-
-static void with_compatible(pe_sched *s, pe_rsc *d, pe_rsc *p, pe_colocation *c)
-{
-    pe_rsc *instance = pe_compatible(s, d, p, ROLE_UNKNOWN, false);
-
-    if (instance != NULL) {
-        pe_apply_colocation(s, d, instance, c);
-    } else if (c->score >= SCORE_INF) {
-        pe_message(s, PE_NOTICE,
-                   p->variant == PE_BUNDLE ? "pcmk__bundle_apply_coloc_score" :
-                                             "pcmk__clone_apply_coloc_score",
-                   "Cannot pair %s with instance of %s", d->id, p->id);
-        pe_finalise(s, d, NULL, true);
-    }
-}
-
-static void with_clone(pe_sched *s, pe_rsc *d, pe_rsc *p, pe_colocation *c)
-{
-    struct node_set set;
-
-    if (p->provisional) {
-        return;
-    }
-    if (p->promotable && c->primary_role != ROLE_UNKNOWN && d->provisional) {
-        with_promotable(s, d, p, c);
-        return;
-    }
-    if (p->promotable && c->primary_role != ROLE_UNKNOWN && c->dependent_role == ROLE_PROMOTED) {
-        priority_with_promotable(s, d, p, c);
-        return;
-    }
-    if (interleaves(p, c)) {
-        with_compatible(s, d, p, c);
-        return;
-    }
-    if (c->score < SCORE_INF) {
-        for (uint32_t i = 0; i < p->children.n; i++) {
-            pe_apply_colocation(s, d, p->children.v[i], c);
-        }
-        return;
-    }
-    set = new_set(s);
-    for (uint32_t i = 0; i < p->children.n; i++) {
-        pe_node *n = pe_where_is(p->children.v[i], WHERE_NEXT);
-
-        if (n != NULL && !pe_blocked_somewhere(p->children.v[i])) {
-            set.in[n->index] = true;
-        }
-    }
-    limit_to(s, d, &set, false, c->id);
-    free_set(&set);
-}
-
-static void with_bundle(pe_sched *s, pe_rsc *d, pe_rsc *p, pe_colocation *c)
-{
-    struct node_set set;
-
-    if (p->provisional) {
-        return;
-    }
-    if (c->dependent->variant > PE_GROUP) {
-        with_compatible(s, d, p, c);
-        return;
-    }
-    set = new_set(s);
-    for (uint32_t i = 0; i < p->bundle->n; i++) {
-        struct pe_replica *r = &p->bundle->replicas[i];
-        pe_node *n;
-
-        if (c->score < SCORE_INF) {
-            pe_apply_colocation(s, d, r->container, c);
-            continue;
-        }
-        n = pe_where_is(r->container, WHERE_NEXT);
-        if (n == NULL || pe_blocked_somewhere(r->container) || (c->primary_role >= ROLE_PROMOTED &&
-            (r->child == NULL || r->child->next < ROLE_PROMOTED))) {
-            continue;
-        }
-        set.in[n->index] = true;
-    }
-    if (c->score >= SCORE_INF) {
-        limit_to(s, d, &set, false, c->id);
-    }
-    free_set(&set);
-}
-
-static void with_group(pe_sched *s, pe_rsc *d, pe_rsc *p, pe_colocation *c)
-{
-    if (p->provisional || p->children.n == 0) {
-        return;
-    }
-    if (p->group->colocated) {
-        pe_apply_colocation(s, d, p->children.v[c->score >= SCORE_INF ? p->children.n - 1 : 0], c);
-        return;
-    }
-    if (c->score >= SCORE_INF) {
-        pe_config_error(s, __func__, "%s cannot be colocated mandatorily with the non-colocated group %s",
-                        d->id, p->id);
-        return;
-    }
-    for (uint32_t i = 0; i < p->children.n; i++) {
-        pe_apply_colocation(s, d, p->children.v[i], c);
-    }
-}
-
-void pe_apply_colocation(pe_sched *s, pe_rsc *d, pe_rsc *p, pe_colocation *c)
-{
-    if (d->variant == PE_GROUP) {
-        if (d->children.n == 0) {
-            return;
-        }
-        if (d->group->colocated) {
-            pe_apply_colocation(s, d->children.v[0], p, c);
-        } else if (c->score < SCORE_INF) {
-            for (uint32_t i = 0; i < d->children.n; i++) {
-                pe_apply_colocation(s, d->children.v[i], p, c);
-            }
-        } else {
-            pe_config_error(s, __func__, "The non-colocated group %s cannot be colocated mandatorily with %s",
-                            d->id, p->id);
-        }
-        return;
-    }
-    switch (p->variant) {
-        case PE_GROUP: with_group(s, d, p, c); return;
-        case PE_CLONE: with_clone(s, d, p, c); return;
-        case PE_BUNDLE: with_bundle(s, d, p, c); return;
-        default: break;
-    }
-    switch (pe_colocation_effect(d, p, c, false)) {
-        case COLOC_LOCATION: affect_location(s, d, p, c); break;
-        case COLOC_ROLE: affect_role(d, p, c); break;
-        default: break;
-    }
+    t.e = g_memdup2(t.e, t.n * sizeof(*t.e));
+    carry(s, r, &(struct span){t.e, 0, t.n}, &start);
+    return t;
 }

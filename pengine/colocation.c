@@ -1,65 +1,6 @@
 /* Colocation constraints: unpacking (decisions §3). */
 #include "pengine/pe.h"
 
-static int compare_colocations(const pe_rsc *a, const pe_colocation *x, const pe_rsc *b,
-                               const pe_colocation *y)
-{
-    (void)x;
-    (void)y;
-    if (a->priority != b->priority) {
-        return a->priority > b->priority ? -1 : 1;
-    }
-    if (a->variant != b->variant) {
-        return a->variant > b->variant ? -1 : 1;
-    }
-    if (a->variant == PE_CLONE && a->promotable != b->promotable) {
-        return a->promotable ? -1 : 1;
-    }
-    return strcmp(a->id, b->id);
-}
-
-static void insert(pe_sched *s, struct pe_colocation_vec *v, pe_colocation *c, bool by_primary)
-{
-    uint32_t low = 0, high = v->n;
-
-    while (low < high) {        /* first element that is not smaller: newest first among equals */
-        uint32_t mid = (low + high) / 2;
-        const pe_colocation *other = v->v[mid];
-        const pe_rsc *a = by_primary ? other->primary : other->dependent;
-        const pe_rsc *b = by_primary ? c->primary : c->dependent;
-
-        if (compare_colocations(a, other, b, c) < 0) {
-            low = mid + 1;
-        } else {
-            high = mid;
-        }
-    }
-    PE_PUSH(s, v, c);
-    memmove(&v->v[low + 1], &v->v[low], (v->n - 1 - low) * sizeof(*v->v));
-    v->v[low] = c;
-}
-
-void pe_insert_this_with(pe_sched *s, pe_rsc *r, pe_colocation *c)
-{
-    insert(s, &r->this_with, c, true);
-}
-
-void pe_insert_with_this(pe_sched *s, pe_rsc *r, pe_colocation *c)
-{
-    insert(s, &r->with_this, c, false);
-}
-
-bool pe_influences(const pe_colocation *c, const pe_rsc *r)
-{
-    if (r == NULL) {
-        r = c->primary;
-    }
-    if (c->dependent->nested_ok && !r->failed && r->running.n == 1) {
-        return false;
-    }
-    return c->influence || r->running.n == 0;
-}
-
 /* Mandatory anti-colocation: A must lose its role before B gains it, and the other way round. */
 static void anti_order(pe_sched *s, pe_rsc *first, enum pcmk_role first_role, pe_rsc *then,
                        enum pcmk_role then_role)
@@ -96,8 +37,7 @@ pe_colocation *pe_colocate(pe_sched *s, const char *id, const char *attr, int sc
         .dependent_role = dependent_role == ROLE_STARTED ? ROLE_UNKNOWN : dependent_role,
         .primary_role = primary_role == ROLE_STARTED ? ROLE_UNKNOWN : primary_role, .influence = influence,
     };
-    pe_insert_this_with(s, dependent, c);
-    pe_insert_with_this(s, primary, c);
+    pe_store_colocation(s, c);
     if (score <= -SCORE_INF) {
         anti_order(s, dependent, c->dependent_role, primary, c->primary_role);
         anti_order(s, primary, c->primary_role, dependent, c->dependent_role);
@@ -115,6 +55,19 @@ static bool influence_of(pe_sched *s, xmlNode *xml, const pe_rsc *dependent)
                         "default)", xml_id(xml));
     }
     return value >= 0 ? value == 1 : dependent->critical;
+}
+
+/* One pair of resources of the constraint xml. */
+static void colocate_explicitly(pe_sched *s, xmlNode *xml, const char *id, const char *attr, int score,
+                                pe_rsc *dependent, pe_rsc *primary, enum pcmk_role dependent_role,
+                                enum pcmk_role primary_role)
+{
+    pe_colocation *c = pe_colocate(s, id, attr, score, dependent, primary, dependent_role, primary_role,
+                                   influence_of(s, xml, dependent));
+
+    if (c != NULL) {
+        c->is_explicit = true;
+    }
 }
 
 static pe_rsc *member(pe_sched *s, xmlNode *ref, xmlNode *constraint)
@@ -165,10 +118,8 @@ static void inside_set(pe_sched *s, xmlNode *xml, xmlNode *set, const char *defa
                 return;
             }
             if (last != NULL) {
-                pe_rsc *dependent = grouped ? r : last;
-
-                pe_colocate(s, id, NULL, score, dependent, grouped ? last : r, role, role,
-                            influence_of(s, xml, dependent));
+                colocate_explicitly(s, xml, id, NULL, score, grouped ? r : last, grouped ? last : r, role,
+                                    role);
             }
             last = r;
         }
@@ -193,7 +144,7 @@ static void inside_set(pe_sched *s, xmlNode *xml, xmlNode *set, const char *defa
             }
             with = member(s, earlier, xml);
             if (with != NULL) {
-                pe_colocate(s, id, NULL, score, r, with, role, role, influence_of(s, xml, r));
+                colocate_explicitly(s, xml, id, NULL, score, r, with, role, role);
             }
         }
     }
@@ -241,8 +192,7 @@ static void between_sets(pe_sched *s, xmlNode *xml, xmlNode *set1, xmlNode *set2
             if (primary == NULL) {
                 return;
             }
-            pe_colocate(s, id, NULL, score, dependent, primary, role1, role2,
-                        influence_of(s, xml, dependent));
+            colocate_explicitly(s, xml, id, NULL, score, dependent, primary, role1, role2);
         }
     }
 }
@@ -291,9 +241,9 @@ static void simple(pe_sched *s, xmlNode *xml)
         pe_config_warn(s, "unpack_simple_colocation", "The colocation constraint 'symmetrical' attribute has "
                        "been removed");
     }
-    pe_colocate(s, xml_id(xml), xml_get(xml, "node-attribute"), score_parse(score, NULL), dependent, primary,
-                role_parse(xml_get(xml, "rsc-role")), role_parse(xml_get(xml, "with-rsc-role")),
-                influence_of(s, xml, dependent));
+    colocate_explicitly(s, xml, xml_id(xml), xml_get(xml, "node-attribute"), score_parse(score, NULL),
+                        dependent, primary, role_parse(xml_get(xml, "rsc-role")),
+                        role_parse(xml_get(xml, "with-rsc-role")));
 }
 
 static void move_attribute(xmlNode *from, const char *name, xmlNode *set, const char *as)

@@ -30,6 +30,7 @@ struct pe_colocation {
     int score;
     enum pcmk_role dependent_role, primary_role;
     bool influence;
+    bool is_explicit; /* from the constraints section, not implied by a group, container or bundle */
 };
 
 /* ---- nodes and options ---- */

@@ -71,6 +71,13 @@ static inline struct pe_entry *pe_entry_of(const struct pe_node_table *t, const 
 struct pe_entry *pe_entry_add(pe_sched *s, struct pe_node_table *t, const pe_node *node);
 void pe_entry_remove(struct pe_node_table *t, const pe_node *node);
 struct pe_node_table pe_node_table_copy(pe_sched *s, const struct pe_node_table *t);
+/* A table as it was, to go back to any number of times. */
+struct pe_saved_table {
+    struct pe_node_table *table, was;
+    struct pe_entry *entries;        /* to g_free() */
+};
+struct pe_saved_table pe_node_table_save(struct pe_node_table *t);
+void pe_node_table_restore(const struct pe_saved_table *saved);
 
 /* ---- internal records ---- */
 
@@ -343,9 +350,6 @@ xmlNode *pe_tag_to_set(pe_sched *s, xmlNode *xml, const char *attr, bool convert
 pe_colocation *pe_colocate(pe_sched *s, const char *id, const char *attr, int score, pe_rsc *dependent,
                            pe_rsc *primary, enum pcmk_role dependent_role, enum pcmk_role primary_role,
                            bool influence);
-void pe_insert_this_with(pe_sched *s, pe_rsc *r, pe_colocation *c);
-void pe_insert_with_this(pe_sched *s, pe_rsc *r, pe_colocation *c);
-bool pe_influences(const pe_colocation *c, const pe_rsc *r);
 void pe_order(pe_sched *s, pe_rsc *first, enum pe_task first_task, pe_rsc *then, enum pe_task then_task,
               uint32_t flags);
 void pe_order_full(pe_sched *s, const char *id, pe_rsc *first_rsc, struct pe_keyset *first_key,
@@ -396,34 +400,48 @@ void pe_apply_orderings(pe_sched *s);
 void pe_make_graph(pe_sched *s);
 void pe_summary_log_pass(pe_sched *s);
 
-/* ---- assignment ---- */
-pe_node *pe_assign(pe_sched *s, pe_rsc *r, pe_node *prefer);
-pe_node *pe_assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer);
-pe_node *pe_assign_group(pe_sched *s, pe_rsc *r, pe_node *prefer);
-pe_node *pe_assign_clone(pe_sched *s, pe_rsc *r, pe_node *prefer);
-pe_node *pe_assign_bundle(pe_sched *s, pe_rsc *r, pe_node *prefer);
-bool pe_finalise(pe_sched *s, pe_rsc *r, pe_node *node, bool forced);
-void pe_drop_assignment(pe_sched *s, pe_rsc *r); /* back to undecided; no effect on collective resources */
-int pe_compare_instances(pe_sched *s, const pe_rsc *a, const pe_rsc *b);
-bool pe_unassign(pe_sched *s, pe_rsc *r);       /* forced to none, recursively; whether something changed */
-void pe_add_colocated(pe_sched *s, pe_rsc *r, struct pe_node_table *t, const char *attr, float factor,
-                      unsigned flags);
-/* The same for a table that has nothing but this node's entry. */
-void pe_add_colocated_on(pe_sched *s, pe_rsc *r, const pe_node *node, struct pe_entry *e, const char *attr,
-                         float factor, unsigned flags);
+/* ---- colocations: colocation_lists.c, colocated_scores.c, colocation_apply.c ---- */
+enum pe_side { PRIMARIES, DEPENDENTS };
+static inline pe_rsc *pe_side_of(const pe_colocation *c, enum pe_side side)
+{
+    return side == PRIMARIES ? c->primary : c->dependent;
+}
+static inline bool pe_is_mandatory(const pe_colocation *c)
+{
+    return c->score >= SCORE_INF || c->score <= -SCORE_INF;
+}
+void pe_store_colocation(pe_sched *s, pe_colocation *c);
+/* The colocations that lead from r to its primaries, or to its dependents. The caller g_free()s .v. */
+struct pe_colocation_vec pe_colocations(const pe_rsc *r, enum pe_side side);
+/* Whether the dependent has a say in where r runs, which is the primary or an instance of it. */
+bool pe_influences(const pe_colocation *c, const pe_rsc *r);
+bool pe_wants_host_attributes(const pe_rsc *r);     /* container-attribute-target=host */
+/* The value of c's attribute that n (may be NULL) has for r: a container's node may stand for its host. */
+const char *pe_colocation_value(const pe_colocation *c, const pe_node *n, const pe_rsc *r);
 enum {
-    AC_THIS_WITH = 1,
-    AC_NONNEG = 2,
-    AC_ACTIVE = 4,
-    AC_FRESH = 8 /* there is no table yet: start from r's */
+    AC_NONNEG = 1,                   /* a score that is not negative stays so */
+    AC_ACTIVE = 2,                   /* without effect if no node would be left */
 };
-void pe_apply_colocation(pe_sched *s, pe_rsc *dependent, pe_rsc *primary, pe_colocation *c);
-enum pe_coloc_effect { COLOC_NOTHING, COLOC_LOCATION, COLOC_ROLE };
-enum pe_coloc_effect pe_colocation_effect(const pe_rsc *dependent, const pe_rsc *primary,
-                                          const pe_colocation *c, bool preview);
+/* Adds to r's scores those of c's dependent, and of what depends on that. */
+void pe_add_dependent_scores(pe_sched *s, pe_rsc *r, const pe_colocation *c, unsigned flags);
+/* The score of the node an instance runs on, with what its primaries and dependents think of that node. */
+int pe_colocated_score_on(pe_sched *s, const pe_rsc *instance, const pe_node *n);
+/* A copy of r's scores with those of its primaries added. The caller g_free()s .e. */
+struct pe_node_table pe_scores_with_primaries(pe_sched *s, pe_rsc *r);
+/* Changes the dependent's node scores, or its priority for promotion; returns what was added to the latter. */
+int pe_apply_colocation(pe_sched *s, pe_rsc *dependent, pe_rsc *primary, const pe_colocation *c);
+/* Whether c is about the dependent's node, going by the roles that are known so far. */
+bool pe_colocation_places(const pe_rsc *dependent, const pe_rsc *primary, const pe_colocation *c);
 pe_rsc *pe_compatible(pe_sched *s, pe_rsc *d, pe_rsc *x, enum pcmk_role role, bool current);
-void pe_distribute(pe_sched *s, pe_rsc *r, pe_rsc **children, uint32_t n, pe_node **nodes, uint32_t n_nodes,
-                   int max, int per_node);
+
+/* ---- assignment ----
+ * An assignment that is not final is an attempt: finding no node does not stop the resource. */
+pe_node *pe_assign(pe_sched *s, pe_rsc *r, pe_node *prefer, bool final);
+pe_node *pe_assign_clone(pe_sched *s, pe_rsc *r, pe_node *prefer, bool final);
+pe_node *pe_assign_bundle(pe_sched *s, pe_rsc *r, pe_node *prefer, bool final);
+void pe_undo_assignment(pe_sched *s, pe_rsc *r);    /* back to undecided, members too */
+bool pe_unassign(pe_sched *s, pe_rsc *r);       /* forced to none, recursively; whether something changed */
+int pe_compare_instances(pe_sched *s, const pe_rsc *a, const pe_rsc *b);
 void pe_sort_instances(pe_sched *s, pe_rsc **v, uint32_t n);
 void pe_sort_by_number(pe_rsc **v, uint32_t n);
 int pe_promotion_score(pe_sched *s, pe_rsc *r, pe_node *n, bool *is_default);
@@ -432,7 +450,6 @@ void pe_assign_roles(pe_sched *s, pe_rsc *r);
 void pe_show_scores(pe_sched *s, pe_rsc *r, const char *function);
 pe_node *pe_capacity_limits(pe_sched *s, pe_rsc *r);
 void pe_take_utilization(pe_node *n, pe_rsc *r, int sign, pe_sched *s);
-int pe_instance_limit(const pe_rsc *r);         /* configured instances of a clone or bundle per node */
 
 /* ---- actions of resources ---- */
 void pe_create_actions(pe_sched *s, pe_rsc *r);

@@ -173,7 +173,6 @@ struct pe_group_data {
 
 struct pe_clone_data {
     int max, node_max, promoted_max, promoted_node_max;
-    int node_max_configured;            /* clone-node-max as it was set, also when it cannot be had */
     bool ordered;
     int next_number;                /* number of the next instance */
     xmlNode *child_xml;
@@ -252,7 +251,7 @@ struct pe_rsc {
     bool is_conn;                   /* ocf:pacemaker:remote: the connection to a node */
     bool exclusive;                 /* resource-discovery=exclusive: only where constraints say so */
 
-    struct pe_colocation_vec this_with, with_this;
+    struct pe_colocation_vec this_with, with_this;  /* those that name it; see pe_colocations() */
     struct pe_location_vec locations;
     struct pe_ticket_constraint **tickets;
     uint32_t n_tickets;

@@ -12,7 +12,7 @@ pengine_libpengine_la_SOURCES = \
 	pengine/op_config.c pengine/actions.c \
 	pengine/criteria.c pengine/internal.c pengine/changes.c pengine/circles.c \
 	pengine/colocated_scores.c pengine/assign.c pengine/assign_instances.c pengine/promotable.c \
-	pengine/utilization.c \
+	pengine/colocation_lists.c pengine/colocation_apply.c pengine/instance_order.c pengine/utilization.c \
 	pengine/probes.c pengine/create_actions.c pengine/recurring.c pengine/remote.c pengine/fencing.c \
 	pengine/links.c pengine/propagate.c pengine/probe_order.c \
 	pengine/notify.c pengine/graph.c pengine/graph_xml.c pengine/graph_xml.h \

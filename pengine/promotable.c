@@ -42,11 +42,18 @@ static bool score_applies(pe_sched *s, pe_rsc *r, pe_node *n)
     return pe_known_on(r, n) || pe_runs_on(r, n);
 }
 
+/* A score that is kept on the host is that of the container's next host, as soon as that is known. */
 static const char *score_attribute(pe_sched *s, pe_node *n, const char *name, pe_rsc *r)
 {
+    const pe_rsc *container = pe_node_container(n);
     char *attr = g_strdup_printf("master-%s", name);
-    const char *value = pe_node_attr(s, n, attr, r);
+    const char *value;
 
+    if (container != NULL && !r->provisional && pe_wants_host_attributes(r)) {
+        value = container->assigned != NULL ? pe_attr(container->assigned, attr) : NULL;
+    } else {
+        value = pe_node_attr(s, n, attr, r);
+    }
     g_free(attr);
     return value;
 }
@@ -153,6 +160,7 @@ static void add_promoted_locations(const struct pe_location_vec *v, pe_rsc *inst
 
 static void set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
 {
+    struct pe_colocation_vec primaries;
     enum pcmk_role next;
     bool is_default;
     pe_node *n;
@@ -162,6 +170,7 @@ static void set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
     }
     n = pe_where_is(instance, WHERE_NEXT);
     if (n == NULL) {
+        instance->sort_index = -SCORE_INF;
         return;
     }
     next = pe_state(instance, false);
@@ -182,9 +191,11 @@ static void set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
     }
     add_promoted_locations(&instance->locations, instance, n);
     add_promoted_locations(&r->locations, instance, n);
-    for (uint32_t i = 0; i < instance->this_with.n; i++) {
-        pe_apply_colocation(s, instance, instance->this_with.v[i]->primary, instance->this_with.v[i]);
+    primaries = pe_colocations(instance, PRIMARIES);
+    for (uint32_t i = 0; i < primaries.n; i++) {
+        pe_apply_colocation(s, instance, primaries.v[i]->primary, primaries.v[i]);
     }
+    g_free(primaries.v);
     instance->sort_index = instance->priority;
     if (next == ROLE_PROMOTED) {
         instance->sort_index = SCORE_INF;
@@ -209,24 +220,17 @@ static int by_promotion(const void *va, const void *vb, void *arg)
     return pe_compare_instances(arg, a, b);
 }
 
-static void merge_colocations(pe_sched *s, pe_rsc *r)
+/* The primaries are in the priorities of the instances already. */
+static void add_dependents_of_promoted(pe_sched *s, pe_rsc *r)
 {
-    for (uint32_t i = 0; i < r->this_with.n; i++) {
-        pe_colocation *c = r->this_with.v[i];
+    struct pe_colocation_vec dependents = pe_colocations(r, DEPENDENTS);
 
-        if (c->dependent_role == ROLE_PROMOTED) {
-            pe_add_colocated(s, c->primary, &r->allowed, c->node_attr, (float)c->score / (float)SCORE_INF,
-                             c->score >= SCORE_INF ? 0 : AC_ACTIVE);
+    for (uint32_t i = 0; i < dependents.n; i++) {
+        if (dependents.v[i]->primary_role == ROLE_PROMOTED) {
+            pe_add_dependent_scores(s, r, dependents.v[i], AC_ACTIVE | AC_NONNEG);
         }
     }
-    for (uint32_t i = 0; i < r->with_this.n; i++) {
-        pe_colocation *c = r->with_this.v[i];
-
-        if (c->primary_role == ROLE_PROMOTED && pe_influences(c, NULL)) {
-            pe_add_colocated(s, c->dependent, &r->allowed, c->node_attr, (float)c->score / (float)SCORE_INF,
-                             AC_ACTIVE | AC_NONNEG);
-        }
-    }
+    g_free(dependents.v);
 }
 
 static void sort_for_promotion(pe_sched *s, pe_rsc *r)
@@ -245,7 +249,7 @@ static void sort_for_promotion(pe_sched *s, pe_rsc *r)
             e->score = score_add(instance->sort_index, e->score);
         }
     }
-    merge_colocations(s, r);
+    add_dependents_of_promoted(s, r);
     for (uint32_t i = 0; i < r->n_tickets; i++) {
         const struct pe_ticket_constraint *t = r->tickets[i];
 

@@ -671,31 +671,35 @@ static void block_actions(pe_sched *s, pe_rsc *r, enum pe_task task, const pe_rs
     }
 }
 
+static bool no_child_can(const pe_rsc *r, enum pe_task task)
+{
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        const pe_action *child = pe_find_first(r->children.v[i], task, NULL);
+
+        if (child == NULL || (child->flags & AF_RUNNABLE)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 void pe_block_dependents(pe_sched *s, pe_action *x)
 {
-    pe_rsc *r;
+    struct pe_colocation_vec dependents;
 
     if ((x->flags & AF_RUNNABLE) || x->rsc == NULL || (x->task != TASK_START && x->task != TASK_PROMOTE)) {
         return;
     }
-    r = pe_outer(x->rsc);
-    if (r->with_this.n == 0) {
-        return;
-    }
-    for (uint32_t i = 0; i < r->children.n; i++) {
-        pe_action *child = pe_find_first(r->children.v[i], x->task, NULL);
+    dependents = pe_colocations(pe_outer(x->rsc), DEPENDENTS);
+    if (dependents.n > 0 && no_child_can(pe_outer(x->rsc), x->task)) {
+        for (uint32_t i = 0; i < dependents.n; i++) {
+            const pe_colocation *c = dependents.v[i];
 
-        if (child == NULL || (child->flags & AF_RUNNABLE)) {
-            return;
+            if (c->score >= SCORE_INF && (x->task != TASK_PROMOTE || c->primary_role == ROLE_PROMOTED)) {
+                block_actions(s, c->dependent, c->dependent_role == ROLE_PROMOTED ? TASK_PROMOTE : TASK_START,
+                              x->rsc);
+            }
         }
     }
-    for (uint32_t i = 0; i < r->with_this.n; i++) {
-        const pe_colocation *c = r->with_this.v[i];
-
-        if (c->score < SCORE_INF || (x->task == TASK_PROMOTE && c->primary_role != ROLE_PROMOTED)) {
-            continue;
-        }
-        block_actions(s, c->dependent,
-                      c->dependent_role == ROLE_PROMOTED ? TASK_PROMOTE : TASK_START, x->rsc);
-    }
+    g_free(dependents.v);
 }

@@ -177,3 +177,17 @@ struct pe_node_table pe_node_table_copy(pe_sched *s, const struct pe_node_table 
     }
     return copy;
 }
+
+struct pe_saved_table pe_node_table_save(struct pe_node_table *t)
+{
+    return (struct pe_saved_table){t, *t, g_memdup2(t->e, t->n * sizeof(*t->e))};
+}
+
+/* A table that has grown since goes back to its old entries, which the arena still holds. */
+void pe_node_table_restore(const struct pe_saved_table *saved)
+{
+    *saved->table = saved->was;
+    if (saved->was.n > 0) {
+        memcpy(saved->was.e, saved->entries, saved->was.n * sizeof(*saved->entries));
+    }
+}

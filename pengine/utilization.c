@@ -3,25 +3,38 @@
 
 #include <stdio.h>
 
-static int value_of(const struct pe_table *t, const char *name)
+static int limited(long long value)
 {
-    return (int)int_parse(pe_table_get(t, name), 0);
+    return (int)CLAMP(value, INT32_MIN, INT32_MAX);
 }
 
-/* An attribute that the node does not have only comes into being, as 0. */
-void pe_take_utilization(pe_node *n, pe_rsc *r, int sign, pe_sched *s)
+static int number(const char *text)
+{
+    return limited(int_parse(text, 0));
+}
+
+static int value_of(const struct pe_table *t, const char *name)
+{
+    return number(pe_table_get(t, name));
+}
+
+/* Adds r's utilization to a table, or subtracts it. A value that the table lacks counts as 0. */
+static void add_utilization(pe_sched *s, const pe_rsc *r, int sign, struct pe_table *t)
 {
     for (uint32_t i = 0; i < r->utilization.n; i++) {
         const struct pe_pair *p = &r->utilization.pairs[i];
 
-        if (pe_table_get(&n->utilization, p->name) == NULL) {
-            pe_table_set(s, &n->utilization, p->name, "0");
-        } else if (p->value != NULL) {
-            int value = value_of(&n->utilization, p->name) + sign * (int)int_parse(p->value, 0);
+        if (p->value != NULL) {
+            int value = limited(value_of(t, p->name) + (long long)sign * number(p->value));
 
-            pe_table_set(s, &n->utilization, p->name, pe_printf(s, "%d", value));
+            pe_table_set(s, t, p->name, pe_printf(s, "%d", value));
         }
     }
+}
+
+void pe_take_utilization(pe_node *n, pe_rsc *r, int sign, pe_sched *s)
+{
+    add_utilization(s, r, sign, &n->utilization);
 }
 
 /* ---- sets of colocated resources ---- */
@@ -38,65 +51,48 @@ static bool contains(const struct pe_rsc_vec *v, const pe_rsc *r)
 
 static void colocated_set(pe_sched *s, pe_rsc *r, pe_rsc *origin, struct pe_rsc_vec *set);
 
-static void generic_set(pe_sched *s, pe_rsc *r, pe_rsc *origin, struct pe_rsc_vec *set)
+static void add_colocated(pe_sched *s, pe_rsc *r, pe_rsc *origin, struct pe_rsc_vec *set)
 {
-    if (contains(set, r)) {
-        return;
-    }
-    PE_PUSH(s, set, r);
-    for (uint32_t i = 0; i < r->this_with.n; i++) {
-        pe_colocation *c = r->this_with.v[i];
+    struct pe_colocation_vec primaries = pe_colocations(r, PRIMARIES),
+                             dependents = pe_colocations(r, DEPENDENTS);
 
-        if (c->primary != origin && c->score >= SCORE_INF &&
-            pe_colocation_effect(r, c->primary, c, true) == COLOC_LOCATION) {
+    for (uint32_t i = 0; i < primaries.n; i++) {
+        const pe_colocation *c = primaries.v[i];
+
+        if (c->primary != origin && c->score >= SCORE_INF && pe_colocation_places(r, c->primary, c)) {
             colocated_set(s, c->primary, origin, set);
         }
     }
-    for (uint32_t i = 0; i < r->with_this.n; i++) {
-        pe_colocation *c = r->with_this.v[i];
+    for (uint32_t i = 0; i < dependents.n; i++) {
+        const pe_colocation *c = dependents.v[i];
 
-        if (c->dependent == origin || c->score < SCORE_INF ||
-            (r->variant == PE_CLONE && !pe_is_clone(c->dependent))) {
-            continue;
-        }
-        if (pe_colocation_effect(c->dependent, r, c, true) == COLOC_LOCATION) {
+        if (c->dependent != origin && c->score >= SCORE_INF && (!pe_is_clone(r) || pe_is_clone(c->dependent)) &&
+            pe_colocation_places(c->dependent, r, c)) {
             colocated_set(s, c->dependent, origin, set);
         }
     }
+    g_free(primaries.v);
+    g_free(dependents.v);
 }
 
 static void colocated_set(pe_sched *s, pe_rsc *r, pe_rsc *origin, struct pe_rsc_vec *set)
 {
-    if (s->priv->depth > 2000) {
+    if (s->priv->depth > PE_MAX_CHAIN || contains(set, r)) {
         return;
     }
     s->priv->depth++;
-    if (r->variant == PE_GROUP && !contains(set, r) && r->children.n > 0) {
-        if (r->group->colocated || pe_is_clone(r->parent)) {
-            for (uint32_t i = 0; i < r->children.n; i++) {
-                colocated_set(s, r->children.v[i], origin, set);
-            }
-        } else {
-            colocated_set(s, r->children.v[0], origin, set);
+    PE_PUSH(s, set, r);
+    if (r->variant == PE_GROUP && (r->group->colocated || pe_is_clone(r->parent))) {
+        for (uint32_t i = 0; i < r->children.n; i++) {
+            colocated_set(s, r->children.v[i], origin, set);
         }
+    } else {
+        add_colocated(s, r, origin, set);
     }
-    generic_set(s, r, origin, set);
     s->priv->depth--;
 }
 
 /* ---- needs ---- */
-
-static void add_utilization(pe_sched *s, const pe_rsc *r, struct pe_table *sum)
-{
-    for (uint32_t i = 0; i < r->utilization.n; i++) {
-        const struct pe_pair *p = &r->utilization.pairs[i];
-
-        if (p->value != NULL) {
-            pe_table_set(s, sum, p->name,
-                         pe_printf(s, "%d", value_of(sum, p->name) + (int)int_parse(p->value, 0)));
-        }
-    }
-}
 
 static void add_needs(pe_sched *s, pe_rsc *r, const struct pe_rsc_vec *set, struct pe_table *sum);
 
@@ -148,7 +144,7 @@ static void add_needs(pe_sched *s, pe_rsc *r, const struct pe_rsc_vec *set, stru
             }
             break;
         default:
-            add_utilization(s, r, sum);
+            add_utilization(s, r, 1, sum);
     }
 }
 
@@ -157,7 +153,7 @@ static bool fits(const pe_node *n, const struct pe_table *need)
     for (uint32_t i = 0; i < need->n; i++) {
         const struct pe_pair *p = &need->pairs[i];
 
-        if (p->value != NULL && (int)int_parse(p->value, 0) > value_of(&n->utilization, p->name)) {
+        if (p->value != NULL && number(p->value) > value_of(&n->utilization, p->name)) {
             return false;
         }
     }
