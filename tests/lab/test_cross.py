@@ -47,21 +47,25 @@ class CrossBuild:
                      "--sysconfdir=/etc", "--localstatedir=/var", "--libexecdir=/usr/lib", "--enable-web",
                      "--enable-werror", "CFLAGS=-O0", *self.sysroot.configure_options())
         self.make("Makefile")       # what its renewal prints must not get into the lists
-        self.make("-k", "-j%d" % os.cpu_count(), "all", *self.listed("check_LTLIBRARIES"),
-                  *self.listed("check_PROGRAMS"))
+        # "all" starts a second make, which would build the same libraries at the same time
+        for targets in (["all"], self.listed("check_LTLIBRARIES") + self.listed("check_PROGRAMS")):
+            self.make("-k", "-j%d" % os.cpu_count(), *targets)
 
     def emulated(self, program):
         """The command that runs a program of the build, with the build's shared libraries."""
         path = os.path.join(self.dir, program)
         wrapped = os.path.join(os.path.dirname(path), ".libs", os.path.basename(path))      # by libtool
+        return [*self.emulator(), wrapped if os.path.exists(wrapped) else path]
+
+    def emulator(self):
         return [self.sysroot.qemu, "-L", self.sysroot.target,
-                "-E", "LD_LIBRARY_PATH=%s/corosync/client/.libs" % self.dir,
-                wrapped if os.path.exists(wrapped) else path]
+                "-E", "LD_LIBRARY_PATH=%s/corosync/client/.libs" % self.dir]
 
     def failures(self, name, *argv, build=None):
         """Run a program that speaks TAP, as `make check` does; returns what it has to complain of."""
         p = self.run("CMOCKA_MESSAGE_OUTPUT=TAP", "top_srcdir=" + TOP, "top_builddir=" + (build or self.dir),
-                     "timeout", str(TEST_TIME), *argv, check=False)
+                     "QUORATE_EMULATOR=" + " ".join(self.emulator()), "timeout", str(TEST_TIME), *argv,
+                     check=False)
         lines = p.stdout.splitlines()
         passed = [line for line in lines if re.match(r"ok \d", line)]
         print("# %s: %s: %d passed" % (self.architecture, name, len(passed)), flush=True)
