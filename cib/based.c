@@ -12,6 +12,7 @@
 #include "cib/ops.h"
 #include "cib/schema.h"
 #include "cib/store.h"
+#include "pacemaker/common/cluster_options.h"
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/tool.h"
@@ -23,15 +24,6 @@
 #define COPY_TIMEOUT_MS 2000u
 
 struct based based;
-
-static const struct option_def option_defs[] = {
-    {"enable-acl", NULL, "boolean", NULL, "false", NULL, "Check access control lists",
-     "Whether requests are checked against the access control lists of the configuration"},
-    {"cluster-ipc-limit", NULL, "integer", NULL, "500", NULL,
-     "Messages that may wait for a cluster daemon before it is disconnected",
-     "Raise it if the log reports evicted cluster daemons. As a guide, allow one message for each resource "
-     "on each node."},
-};
 
 /* ---- core operations that belong to the process ---- */
 
@@ -152,9 +144,11 @@ static void write_now(int signum)
 
 static void print_metadata(void)
 {
+    size_t n;
+    g_autofree struct option_def *defs = cluster_options_listed(OPTION_CIB_MANAGER, &n);
+
     option_metadata_print("pacemaker-based", "Options for access to the CIB",
-                          "The CIB manager reads these options from the section crm_config.", option_defs,
-                          G_N_ELEMENTS(option_defs));
+                          "The CIB manager reads these options from the section crm_config.", defs, n);
 }
 
 static unsigned parse_options(int argc, char **argv)

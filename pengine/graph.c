@@ -241,7 +241,7 @@ static void start_graph(pe_sched *s)
 
     s->graph = xml_new("transition_graph");
     xml_set(s->graph, "cluster-delay", pe_option(s, "cluster-delay"));
-    xml_set(s->graph, "stonith-timeout", pe_option(s, "stonith-timeout"));
+    xml_set(s->graph, "stonith-timeout", pe_option(s, "fencing-timeout"));
     xml_set(s->graph, "failed-stop-offset", "INFINITY");
     xml_set(s->graph, "failed-start-offset", s->start_failure_fatal ? "INFINITY" : "1");
     xml_set(s->graph, "batch-limit", pe_option(s, "batch-limit"));

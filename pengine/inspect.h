@@ -3,7 +3,7 @@
 #ifndef PE_INSPECT_H
 #define PE_INSPECT_H
 
-#include "pacemaker/common/option_def.h"
+#include "pacemaker/common/cluster_options.h"
 #include "pengine/pengine.h"
 
 /* ---- constraints ---- */
@@ -36,8 +36,6 @@ struct pe_colocation {
 /* ---- nodes and options ---- */
 
 int pe_compare_node_names(const char *a, const char *b);
-extern const struct option_def pe_options[];
-extern const size_t pe_options_count;
 const char *pe_option(const pe_sched *s, const char *name); /* as configured, or the default */
 
 /* ---- where a resource is ---- */

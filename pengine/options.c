@@ -10,17 +10,20 @@ static const char *option_get(const void *configured, const char *name)
 
 const char *pe_option(const pe_sched *s, const char *name)
 {
-    const struct option_def *def = option_find(pe_options, pe_options_count, name);
+    const struct cluster_option *def = cluster_option_find(name);
+    const struct option_source source = {option_get, &s->options, s->meaning_3_0};
     const char *invalid = NULL;
 
     if (def == NULL) {
         return option_get(&s->options, name);
     }
-    const char *value = option_value(def, option_get, &s->options, &invalid);
+    const char *value = cluster_option_value(def, &source, &invalid);
 
     if (invalid != NULL) {
+        bool by_former_name = def->former_name != NULL && option_get(&s->options, def->name) == NULL;
+
         pe_config_error((pe_sched *)s, "cluster_option_value", "Using default value for cluster option '%s' "
-                        "because '%s' is invalid", name, invalid);
+                        "because '%s' is invalid", by_former_name ? def->former_name : def->name, invalid);
     }
     return value;
 }
@@ -46,7 +49,7 @@ static void quorum_policy(pe_sched *s)
         s->no_quorum_policy = QUORUM_FREEZE;
     } else if (strcasecmp(v, "demote") == 0) {
         s->no_quorum_policy = QUORUM_DEMOTE;
-    } else if (strcasecmp(v, "suicide") == 0) {
+    } else if (quorum_policy_fences(v)) {
         if (!s->stonith_enabled) {
             pe_config_error(s, "unpack_config", "Resetting no-quorum-policy to 'stop' because fencing is "
                             "disabled");
@@ -111,8 +114,9 @@ void pe_unpack_options(pe_sched *s)
     if (ctx.next_change != 0) {
         pe_note_recheck(s, ctx.next_change);
     }
-    s->stonith_enabled = option_bool(s, "stonith-enabled");
-    s->stonith_action = pe_option(s, "stonith-action");
+    s->meaning_3_0 = cib_has_3_0_meaning(s->cib);
+    s->stonith_enabled = option_bool(s, "fencing-enabled");
+    s->stonith_action = pe_option(s, "fencing-action");
     if (strcmp(s->stonith_action, "poweroff") == 0) {
         pe_warn_once(s, PE_ONCE_POWEROFF, "unpack_config", "Support for stonith-action of 'poweroff' is "
                      "deprecated and will be removed in a future release (use 'off' instead)");
@@ -123,6 +127,8 @@ void pe_unpack_options(pe_sched *s)
     s->concurrent_fencing = option_bool(s, "concurrent-fencing");
     s->startup_fencing = s->stonith_enabled && option_bool(s, "startup-fencing");
     s->priority_fencing_delay = option_seconds(s, "priority-fencing-delay");
+    s->node_pending_timeout = option_seconds(s, "node-pending-timeout");
+    s->fence_remote_without_quorum = option_bool(s, "fence-remote-without-quorum");
     s->symmetric = option_bool(s, "symmetric-cluster");
     s->maintenance_mode = option_bool(s, "maintenance-mode");
     s->start_failure_fatal = option_bool(s, "start-failure-is-fatal");
@@ -130,8 +136,8 @@ void pe_unpack_options(pe_sched *s)
     s->shutdown_lock = option_bool(s, "shutdown-lock");
     s->shutdown_lock_limit = option_seconds(s, "shutdown-lock-limit");
     s->stop_all = option_bool(s, "stop-all-resources");
-    s->stop_orphans = option_bool(s, "stop-orphan-resources");
-    s->stop_orphan_actions = option_bool(s, "stop-orphan-actions");
+    s->stop_orphans = option_bool(s, "stop-removed-resources");
+    s->stop_orphan_actions = option_bool(s, "cancel-removed-actions");
     s->remove_after_stop = option_bool(s, "remove-after-stop");
     s->cluster_name = pe_option(s, "cluster-name");
     s->health_strategy = pe_option(s, "node-health-strategy");

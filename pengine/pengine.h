@@ -461,6 +461,9 @@ struct pe_sched {
     int64_t shutdown_lock_limit;    /* seconds */
     const char *stonith_action;
     int64_t priority_fencing_delay; /* seconds */
+    int64_t node_pending_timeout;   /* seconds; 0: never */
+    bool fence_remote_without_quorum;
+    bool meaning_3_0;               /* cib_has_3_0_meaning() */
     enum pe_placement placement;
     const char *health_strategy;
     struct health_scores health;

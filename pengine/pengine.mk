@@ -4,7 +4,7 @@ PURE_LIBS += pengine/libpengine.la
 pengine_libpengine_la_SOURCES = \
 	pengine/pengine.h pengine/inspect.h pengine/pe.h \
 	pengine/stages.c pengine/memory.c pengine/tables.c pengine/keys.c pengine/lookup.c pengine/messages.c \
-	pengine/options.c pengine/option_table.c pengine/nodes.c pengine/remote_nodes.c \
+	pengine/options.c pengine/nodes.c pengine/remote_nodes.c \
 	pengine/resources.c pengine/group.c pengine/clone.c pengine/bundle.c pengine/state.c \
 	pengine/status.c pengine/history.c pengine/history.h pengine/history_order.c pengine/history_find.c \
 	pengine/history_migration.c pengine/history_apply.c pengine/failures.c pengine/digests.c \

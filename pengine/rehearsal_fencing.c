@@ -55,7 +55,7 @@ static void read_topology(fence_paths_t *p)
 fence_paths_t *fence_paths_new(const pe_sched *s)
 {
     fence_paths_t *p = g_new0(fence_paths_t, 1);
-    const char *timeout = cib_option(s->cib, "stonith-watchdog-timeout");
+    const char *timeout = cib_option(s->cib, "fencing-watchdog-timeout");
 
     p->cib = s->cib;
     p->paths = g_array_new(FALSE, FALSE, sizeof(struct path));

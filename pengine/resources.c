@@ -267,6 +267,14 @@ static void unpack_managed(pe_sched *s, pe_rsc *r)
     }
 }
 
+static bool is_unique(const pe_sched *s, const pe_rsc *r)
+{
+    if (s->meaning_3_0 && pe_meta(r, "globally-unique") == NULL) {
+        return int_parse_min(pe_meta(r, "clone-node-max"), 0) > 1;
+    }
+    return pe_is_true_meta(r, "globally-unique");
+}
+
 static void unpack_clone_flags(pe_sched *s, pe_rsc *r)
 {
     pe_rsc *top = pe_top(r);
@@ -275,7 +283,7 @@ static void unpack_clone_flags(pe_sched *s, pe_rsc *r)
         r->unique = true;
         return;
     }
-    r->unique = pe_is_true_meta(r, "globally-unique");
+    r->unique = is_unique(s, r);
     if (pe_is_true_meta(r, "promotable")) {
         r->promotable = true;
     } else if (xml_is(r->xml, "master")) {
@@ -458,6 +466,28 @@ static bool unpack_variant(pe_sched *s, pe_rsc *r)
     }
 }
 
+static int migration_threshold(pe_sched *s, const pe_rsc *r)
+{
+    const char *value = pe_meta(r, "migration-threshold");
+
+    if (!given(value)) {
+        return SCORE_INF;
+    }
+    if (!score_valid(value)) {
+        pe_config_warn(s, "pe__unpack_resource", "Using INFINITY as migration-threshold of %s because '%s' "
+                       "is not a score", r->id, value);
+        return SCORE_INF;
+    }
+    int threshold = score_parse(value, NULL);
+
+    if (threshold >= 0) {
+        return threshold;
+    }
+    pe_warn(s, "pe__unpack_resource", "migration-threshold must be non-negative, using %s instead",
+            s->meaning_3_0 ? "INFINITY" : "1");
+    return s->meaning_3_0 ? SCORE_INF : 1;
+}
+
 static void unpack_scores(pe_sched *s, pe_rsc *r)
 {
     const char *value = pe_meta(r, "resource-stickiness");
@@ -466,15 +496,7 @@ static void unpack_scores(pe_sched *s, pe_rsc *r)
     if (given(value)) {
         r->stickiness = score_parse(value, NULL);
     }
-    value = pe_meta(r, "migration-threshold");
-    r->threshold = SCORE_INF;
-    if (given(value)) {
-        r->threshold = score_parse(value, NULL);
-        if (r->threshold < 0) {
-            pe_warn(s, "pe__unpack_resource", "migration-threshold must be non-negative, using 1 instead");
-            r->threshold = 1;
-        }
-    }
+    r->threshold = migration_threshold(s, r);
 }
 
 /* ---- parameters ---- */

@@ -10,6 +10,7 @@
 #include <time.h>
 
 #include "cib/schema.h"
+#include "pacemaker/common/cluster_options.h"
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/ipc.h"
 #include "pacemaker/common/log.h"
@@ -237,9 +238,11 @@ static void terminate(int signum)
 
 static void print_metadata(void)
 {
+    size_t n;
+    g_autofree struct option_def *defs = cluster_options_listed(OPTION_SCHEDULER, &n);
+
     option_metadata_print("pacemaker-schedulerd", "Options for placement, recovery and fencing",
-                          "The scheduler reads these options from the CIB's section crm_config.",
-                          pe_options, pe_options_count);
+                          "The scheduler reads these options from the CIB's section crm_config.", defs, n);
 }
 
 int main(int argc, char **argv)

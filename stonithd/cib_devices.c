@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "pacemaker/common/cluster_options.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/nvsets.h"
 #include "pacemaker/common/rules.h"
@@ -46,11 +47,24 @@ static const xmlNode *find_nvpair(const xmlNode *node, const char *name, unsigne
     return NULL;
 }
 
+static const char *option_get(const void *config, const char *name)
+{
+    return config != NULL ? xml_get(find_nvpair(config, name, SEARCH_DEPTH), "value") : NULL;
+}
+
 const char *cib_option(xmlNode *cib, const char *name)
 {
-    const xmlNode *config = cib_section(cib, "crm_config");
+    const struct option_source source = {.get = option_get, .configured = cib_section(cib, "crm_config")};
+    const struct cluster_option *option = cluster_option_find(name);
 
-    return config != NULL ? xml_get(find_nvpair(config, name, SEARCH_DEPTH), "value") : NULL;
+    return option != NULL ? cluster_option_configured(option, &source) : option_get(source.configured, name);
+}
+
+const char *cib_option_formerly(xmlNode *cib, const char *name)
+{
+    const struct option_source source = {.get = option_get, .configured = cib_section(cib, "crm_config")};
+
+    return cluster_option_formerly(cluster_option_find(name), &source);
 }
 
 /* ---- the node ---- */

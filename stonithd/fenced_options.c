@@ -11,29 +11,29 @@
 #define ACTIONS 6
 
 static const struct option_def fixed[FIXED] = {
-    {"pcmk_host_argument", NULL, "string", NULL, "port", NULL,
+    {"pcmk_host_argument", "string", NULL, "port", NULL,
      "Advanced use only: the agent's parameter that gets the target's name",
      "Set it for an agent that has neither 'port' nor 'plug'. With none, the target is passed in no such "
      "parameter."},
-    {"pcmk_host_map", NULL, "string", NULL, "", NULL,
+    {"pcmk_host_map", "string", NULL, "", NULL,
      "The device's own name for each node, such as an outlet's number",
      "Entries are NODE:NAME, with semicolons between. With alpha:4;beta:5,6 the agent gets 4 to fence "
      "alpha, and 5,6 to fence beta."},
-    {"pcmk_host_list", NULL, "string", NULL, "", NULL,
+    {"pcmk_host_list", "string", NULL, "", NULL,
      "Nodes the device can fence, for example node1,node2,node3",
      "Together with the nodes of pcmk_host_map, these are the targets when pcmk_host_check is static-list."},
-    {"pcmk_host_check", NULL, "string", NULL, "dynamic-list", NULL,
+    {"pcmk_host_check", "string", NULL, "dynamic-list", NULL,
      "How to find out which machines the device controls",
      "Allowed values: dynamic-list (ask the device with the 'list' command), static-list (pcmk_host_list and "
      "pcmk_host_map), "
      "status (ask the device with the 'status' command), none (it controls every machine)"},
-    {"pcmk_delay_max", NULL, "time", NULL, "0s", NULL, "Upper limit of a random delay before off and reboot",
+    {"pcmk_delay_max", "time", NULL, "0s", NULL, "Upper limit of a random delay before off and reboot",
      "The delay lies between pcmk_delay_base and this time, so that two nodes rarely shoot at once. In "
      "seconds or with a unit."},
-    {"pcmk_delay_base", NULL, "string", NULL, "0s", NULL, "Fixed delay before off and reboot",
+    {"pcmk_delay_base", "string", NULL, "0s", NULL, "Fixed delay before off and reboot",
      "When two nodes race to fence each other, the one whose fencing is delayed survives. Give one time "
      "for all targets, or one for each, as in alpha:10s;beta:0. In seconds or with a unit."},
-    {"pcmk_action_limit", NULL, "integer", NULL, "1", NULL,
+    {"pcmk_action_limit", "integer", NULL, "1", NULL,
      "How many actions may run on the device at the same time",
      "With -1, any number may. The cluster fences several nodes at once only if concurrent-fencing is true."},
 };

@@ -24,7 +24,12 @@ long long watchdog_timeout_parse(const char *text)
 
 long long watchdog_timeout_of(xmlNode *cib)
 {
-    return watchdog_timeout_parse(cib_option(cib, "stonith-watchdog-timeout"));
+    return watchdog_timeout_parse(cib_option(cib, "fencing-watchdog-timeout"));
+}
+
+long long watchdog_timeout_formerly(xmlNode *cib)
+{
+    return watchdog_timeout_parse(cib_option_formerly(cib, "fencing-watchdog-timeout"));
 }
 
 bool sbd_suits(long long sbd, long long timeout_ms)
@@ -149,11 +154,16 @@ static bool fencer_expects(xmlNode *cib, const char *fencer, void *arg)
     return !list->excludes;
 }
 
-bool self_fencing_expected(xmlNode *cib, const char *node, struct iso_now now)
+bool self_fencing_covers(xmlNode *cib, const char *node, struct iso_now now)
 {
     struct host_list list = {.node = node, .now = now};
 
-    return watchdog_timeout_of(cib) != 0 && any_cluster_node(cib, fencer_expects, &list);
+    return any_cluster_node(cib, fencer_expects, &list);
+}
+
+bool self_fencing_expected(xmlNode *cib, const char *node, struct iso_now now)
+{
+    return watchdog_timeout_of(cib) != 0 && self_fencing_covers(cib, node, now);
 }
 
 /* ---- who can be counted on ---- */

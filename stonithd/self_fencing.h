@@ -22,6 +22,8 @@ enum {
 /* A value of stonith-watchdog-timeout in milliseconds; 0: off; negative: twice the node's own timeout. */
 long long watchdog_timeout_parse(const char *text);
 long long watchdog_timeout_of(xmlNode *cib);
+/* The same for a node that knows only the name stonith-watchdog-timeout. */
+long long watchdog_timeout_formerly(xmlNode *cib);
 /* Has a node with that sbd been reset when the timeout is over? */
 bool sbd_suits(long long sbd, long long timeout_ms);
 
@@ -35,6 +37,8 @@ bool any_cluster_node(xmlNode *cib, bool (*fn)(xmlNode *cib, const char *node, v
 
 /* Would the fencer of some cluster node use watchdog fencing for this node? */
 bool self_fencing_expected(xmlNode *cib, const char *node, struct iso_now now);
+/* Whether it would be with any timeout other than 0. */
+bool self_fencing_covers(xmlNode *cib, const char *node, struct iso_now now);
 /* Seconds after which the node has certainly reset itself; 0: that is not certain. own_sbd_ms is the local
  * SBD_WATCHDOG_TIMEOUT, 0 if it is not set. */
 unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long own_sbd_ms);

@@ -75,9 +75,11 @@ noinst_LTLIBRARIES += pacemaker/common/libpcmkrules.la
 PURE_LIBS += pacemaker/common/libpcmkrules.la
 pacemaker_common_libpcmkrules_la_SOURCES = \
 	pacemaker/common/alert_config.c pacemaker/common/alert_config.h \
+	pacemaker/common/cluster_option_table.c \
+	pacemaker/common/cluster_options.c pacemaker/common/cluster_options.h \
 	pacemaker/common/iso8601.c pacemaker/common/iso8601.h \
 	pacemaker/common/nvsets.c pacemaker/common/nvsets.h \
-	pacemaker/common/option_def.c pacemaker/common/option_def.h \
+	pacemaker/common/option_def.h \
 	pacemaker/common/rules.c pacemaker/common/rules.h \
 	pacemaker/common/score.c pacemaker/common/score.h
 pacemaker_common_libpcmkrules_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)

@@ -41,10 +41,12 @@ static void print_choices(const char *choices)
 
 static void print_parameter(const struct option_def *def)
 {
+    g_autofree char *short_desc = g_strconcat(def->mark != NULL ? def->mark : "", def->short_desc, NULL);
+
     printf("    <parameter name=\"%s\">\n", def->name);
     print_description("longdesc", "      ", def->long_desc != NULL ? def->long_desc : def->short_desc,
                       def->values);
-    print_description("shortdesc", "      ", def->short_desc, NULL);
+    print_description("shortdesc", "      ", short_desc, NULL);
     printf("      <content type=\"%s\"", def->type);
     if (def->default_value != NULL) {
         fputs(" default=\"", stdout);

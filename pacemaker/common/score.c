@@ -45,6 +45,18 @@ int score_parse(const char *text, const struct health_scores *health)
     return clip(int_parse(text, 0));
 }
 
+bool score_valid(const char *text)
+{
+    static const struct health_scores words = {1, 1, 1};
+    char *end = NULL;
+
+    if (text == NULL) {
+        return false;
+    }
+    (void)strtoll(text, &end, 10);
+    return end != text || score_parse(text, &words) != 0;
+}
+
 const char *score_text(int score, char out[16])
 {
     if (score >= SCORE_INF) {

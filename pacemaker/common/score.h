@@ -15,6 +15,8 @@ struct health_scores {
 /* Score text: missing 0, [+-]INFINITY, health words (0 without a table),
  * else an integer clipped to +-1000000. */
 int score_parse(const char *text, const struct health_scores *health);
+/* Whether the text is a score: an infinity, a health word, or something that begins with an integer. */
+bool score_valid(const char *text);
 /* "INFINITY", "-INFINITY" or the number; written to out, returned. */
 const char *score_text(int score, char out[16]);
 /* Sum where -INFINITY wins over INFINITY wins over numbers; the result is clipped. */

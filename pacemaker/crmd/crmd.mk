@@ -2,7 +2,7 @@
 noinst_LTLIBRARIES += pacemaker/crmd/libcrmdcore.la
 PURE_LIBS += pacemaker/crmd/libcrmdcore.la
 pacemaker_crmd_libcrmdcore_la_SOURCES = \
-	pacemaker/crmd/core.h pacemaker/crmd/fsa.h pacemaker/crmd/private.h pacemaker/crmd/options.h \
+	pacemaker/crmd/core.h pacemaker/crmd/fsa.h pacemaker/crmd/private.h \
 	pacemaker/crmd/executor.h pacemaker/crmd/membership.h pacemaker/crmd/transition.h \
 	pacemaker/crmd/alerts.c \
 	pacemaker/crmd/cibcalls.c \

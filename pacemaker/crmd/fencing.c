@@ -45,7 +45,7 @@ void fence_reset_count(struct crmd *c, const char *target)
 
 static bool too_many_failures(struct crmd *c, const char *target)
 {
-    int max = score_parse(option_text(c, "stonith-max-attempts"), NULL);
+    int max = score_parse(option_text(c, "fencing-max-attempts"), NULL);
     unsigned most = 0;
     const char *who = target;
     GHashTableIter iter;
@@ -473,7 +473,7 @@ static void fenced_ourselves(struct crmd *c, const struct crmd_fence_event *even
     }
     log_crit("We were allegedly just fenced by %s for %s!", text_or(event->executioner, "the cluster"),
              text_or(event->origin, "unknown"));
-    if (same_name(option_text(c, "fence-reaction"), "panic")) {
+    if (same_name(option_text(c, "fencing-reaction"), "panic")) {
         c->ops.panic(c->arg);
     } else {
         crmd_quit(c, CRM_EX_FATAL);

@@ -9,21 +9,23 @@
 #include <time.h>
 #include <unistd.h>
 #include "identity/identity.h"
+#include "pacemaker/common/cluster_options.h"
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/message.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/tool.h"
-#include "pacemaker/crmd/options.h"
 #include "pacemaker/crmd/shell.h"
 
 static struct shell shell;
 
 static void print_metadata(void)
 {
+    size_t n;
+    g_autofree struct option_def *defs = cluster_options_listed(OPTION_CONTROLLER, &n);
+
     option_metadata_print("pacemaker-controld", "Options for elections, joining, load and fencing",
-                          "The controller reads these options from the CIB's section crm_config.",
-                          crmd_options, crmd_options_count);
+                          "The controller reads these options from the CIB's section crm_config.", defs, n);
 }
 
 static void print_version(void)

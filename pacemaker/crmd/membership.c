@@ -1,5 +1,6 @@
 /* Peers: what corosync says about them and what is written about them (controller.md §2). */
 #include "pacemaker/crmd/membership.h"
+#include "pacemaker/common/cluster_options.h"
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/transition.h"
 #include "pacemaker/crmd/watchdog.h"
@@ -273,9 +274,10 @@ void update_quorum(struct crmd *c, bool quorate, bool force)
 
     c->quorate = quorate;
     c->ever_quorate = c->ever_quorate || quorate;
-    if (!quorate && c->ever_quorate && same_name(option_text(c, "no-quorum-policy"), "suicide")
+    if (!quorate && c->ever_quorate && quorum_policy_fences(option_text(c, "no-quorum-policy"))
         && c->ops.have_watchdog(c->arg)) {
-        log_crit("Quorum lost and no-quorum-policy is suicide: panicking this host");
+        log_crit("Quorum lost and no-quorum-policy is %s: panicking this host",
+                 option_text(c, "no-quorum-policy"));
         c->ops.panic(c->arg);
         return;
     }

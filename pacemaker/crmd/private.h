@@ -269,6 +269,7 @@ void repeat_wishes(struct crmd *c);                    /* the attribute manager 
 void options_read(struct crmd *c);
 void options_apply(struct crmd *c, const xmlNode *result);
 const char *option_text(struct crmd *c, const char *name);
+bool option_is_set(struct crmd *c, const char *name); /* under any of its names */
 unsigned option_ms(struct crmd *c, const char *name);
 bool option_true(struct crmd *c, const char *name);
 

@@ -5,7 +5,8 @@
  *   1. Controllers record each node's sbd in the configuration, and a Quorate fencer counts on no node
  *      without a suitable record.
  *   2. A node without a suitable sbd leaves the cluster, because an upstream fencer counts on every node. It
- *      stays only if it is known that no fencer would count on any cluster node. */
+ *      stays only if it is known that no fencer would count on any cluster node.
+ * Nodes older than Pacemaker 3.0.2 see only the former names of the options. Both rules allow for that. */
 #include "pacemaker/crmd/watchdog.h"
 
 #include "pacemaker/crmd/executor.h"
@@ -32,6 +33,7 @@ struct watchdog {
     bool querying, query_again;
     xmlNode *cib; /* the configuration alone; NULL before the first answer */
     long long timeout_ms, sbd;
+    long long former_timeout_ms; /* what older nodes take for the timeout */
     bool expected;               /* this node is expected to self-fence */
     GHashTable *peers, *remotes; /* name -> struct contact */
     unsigned writes, pause_ticks, joined_ticks;
@@ -89,7 +91,7 @@ static bool in_effect(struct crmd *c)
 {
     xmlNode *cib = c->watchdog->cib;
 
-    if (cib == NULL || bool_parse(cib_option(cib, "stonith-enabled")) == 0) {
+    if (cib == NULL || bool_parse(cib_option(cib, "fencing-enabled")) == 0) {
         return false;
     }
     return any_cluster_node(cib, is_counted_on, NULL) || any_cluster_node(cib, may_count_on_all, c);
@@ -100,9 +102,22 @@ static bool lacks_sbd(const struct watchdog *w)
     return w->expected && !sbd_suits(w->sbd, w->timeout_ms);
 }
 
+/* The new names may turn watchdog fencing off, or allow a slower sbd, without an older fencer knowing. */
+static bool fails_older_fencer(struct crmd *c)
+{
+    const struct watchdog *w = c->watchdog;
+    struct iso_now now = {.epoch = c->ops.wall(c->arg)};
+
+    if (w->former_timeout_ms == 0 || sbd_suits(w->sbd, w->former_timeout_ms) ||
+        bool_parse(cib_option_formerly(w->cib, "fencing-enabled")) == 0) {
+        return false;
+    }
+    return self_fencing_covers(w->cib, c->name, now) && any_cluster_node(w->cib, may_count_on_all, c);
+}
+
 static bool must_leave(struct crmd *c)
 {
-    return c->first_join_done && lacks_sbd(c->watchdog) && in_effect(c);
+    return c->first_join_done && ((lacks_sbd(c->watchdog) && in_effect(c)) || fails_older_fencer(c));
 }
 
 /* Would some fencer count this node as self-fenced if it were lost now? */
@@ -229,11 +244,14 @@ static void record_report(struct crmd *c, const char *node, const char *id, long
     }
 }
 
-/* An upstream controller exits when its node is expected to self-fence and its sbd does not suit. */
+/* An upstream controller exits when its node is expected to self-fence and its sbd does not suit. That it
+ * stays proves nothing about a timeout that it may not see. */
 static void record_survivor(struct crmd *c, const peer_t *peer, const struct contact *contact)
 {
+    bool checked = contact->expected && c->watchdog->former_timeout_ms == c->watchdog->timeout_ms;
+
     if (contact->ticks >= SETTLE_TICKS) {
-        record(c, peer->name, peer->uuid, contact->expected ? SBD_ASSUMED : SBD_UNKNOWN);
+        record(c, peer->name, peer->uuid, checked ? SBD_ASSUMED : SBD_UNKNOWN);
     }
 }
 
@@ -300,7 +318,7 @@ static void send_check(struct crmd *c, const char *name, struct contact *remote)
     remote->told = binds_remote(c, remote);
     remote->current = true;
     c->ops.remote_check_watchdog(
-        c->arg, name, remote->told ? cib_option(c->watchdog->cib, "stonith-watchdog-timeout") : "0");
+        c->arg, name, remote->told ? cib_option(c->watchdog->cib, "fencing-watchdog-timeout") : "0");
 }
 
 /* One that lacks sbd asks to be shut down. That request would be erased with the node's old attributes while
@@ -431,7 +449,7 @@ static void reconsider(struct crmd *c, GHashTable *contacts, bool timeout_change
 
 static bool asks_for_sbd(const struct watchdog *w)
 {
-    return w->expected && bool_parse(cib_option(w->cib, "stonith-enabled")) != 0;
+    return w->expected && bool_parse(cib_option(w->cib, "fencing-enabled")) != 0;
 }
 
 /* When an administrator turns watchdog fencing on and has forgotten sbd on a busy node, its controller exits
@@ -440,18 +458,19 @@ static void take_configuration(struct crmd *c, const xmlNode *configuration)
 {
     struct watchdog *w = c->watchdog;
     bool was_asked = asks_for_sbd(w);
-    long long old_timeout_ms = w->timeout_ms;
+    long long old_timeout_ms = w->timeout_ms, old_former_ms = w->former_timeout_ms;
 
     xml_free(w->cib);
     w->cib = xml_new("cib");
     xml_add_copy(w->cib, configuration);
     w->timeout_ms = watchdog_timeout_of(w->cib);
+    w->former_timeout_ms = watchdog_timeout_formerly(w->cib);
     w->expected = c->name != NULL && is_expected(c, c->name);
     w->sbd = c->ops.sbd_timeout_ms(c->arg);
     if (!was_asked && asks_for_sbd(w)) {
         w->exits_at_once = w->sbd == SBD_NONE && lrm_has_begun(c->local);
     }
-    reconsider(c, w->peers, w->timeout_ms != old_timeout_ms);
+    reconsider(c, w->peers, w->timeout_ms != old_timeout_ms || w->former_timeout_ms != old_former_ms);
     reconsider(c, w->remotes, w->timeout_ms != old_timeout_ms);
 }
 
@@ -485,8 +504,7 @@ static void read_configuration(struct crmd *c)
 
 void watchdog_options_read(struct crmd *c, bool recorded)
 {
-    if (recorded || g_hash_table_contains(c->options, "stonith-watchdog-timeout") ||
-        c->ops.sbd_timeout_ms(c->arg) > 0) {
+    if (recorded || option_is_set(c, "fencing-watchdog-timeout") || c->ops.sbd_timeout_ms(c->arg) > 0) {
         get_involved(c);
     }
 }

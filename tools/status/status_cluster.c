@@ -192,7 +192,7 @@ static void summary_options(const struct status_view *v)
     if (v->out->kind == OUTPUT_XML) {
         char timeout[32], delay[32];
 
-        snprintf(timeout, sizeof(timeout), "%lld", (long long)msec_parse(pe_option(s, "stonith-timeout")));
+        snprintf(timeout, sizeof(timeout), "%lld", (long long)msec_parse(pe_option(s, "fencing-timeout")));
         snprintf(delay, sizeof(delay), "%lld", (long long)s->priority_fencing_delay * 1000);
         out_xml(v->out, "cluster_options", "stonith-enabled", yes(s->stonith_enabled),
                 "symmetric-cluster", yes(s->symmetric),
