@@ -170,7 +170,6 @@ static void set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
     }
     n = pe_where_is(instance, WHERE_NEXT);
     if (n == NULL) {
-        instance->sort_index = -SCORE_INF;
         return;
     }
     next = pe_state(instance, false);
@@ -263,7 +262,9 @@ static void sort_for_promotion(pe_sched *s, pe_rsc *r)
 
         if (!instance->managed && instance->next == ROLE_PROMOTED) {
             instance->sort_index = SCORE_INF;
-        } else if (n != NULL && instance->sort_index >= 0) {
+        } else if (n == NULL) {
+            instance->sort_index = -SCORE_INF;
+        } else if (instance->sort_index >= 0) {
             struct pe_entry *e = pe_entry_of(&r->allowed, n);
 
             if (e != NULL) {
