@@ -109,11 +109,53 @@ output_t *output_new(const char *format, const char *allowed, const char *file, 
 
 /* ---- finishing ---- */
 
+/* Appends the value's first character, which is not ASCII, as a reference; a byte that is not UTF-8 counts
+ * as Latin-1. Returns the rest of the value. */
+static const char *add_reference(xmlAttr *attr, const char *value)
+{
+    gunichar code = g_utf8_get_char_validated(value, -1);
+    bool valid = code <= 0x10ffff && code != 0xfffe && code != 0xffff;
+    char name[16];
+
+    snprintf(name, sizeof(name), "#x%X", valid ? code : (unsigned char)*value);
+    xmlAddChild((xmlNode *)attr, xmlNewCharRef(attr->doc, BAD_CAST name));
+    return valid ? g_utf8_next_char(value) : value + 1;
+}
+
+/* libxml2 2.9 writes what is not ASCII in an attribute as character references; 2.15 copies the bytes, even
+ * those that are not UTF-8. With the references in the tree, the output is the same with both. */
+static void use_references(xmlNode *node)
+{
+    for (xmlAttr *attr = node->properties; attr != NULL; attr = attr->next) {
+        xmlNode *text = attr->children;
+
+        if (text == NULL || text->next != NULL || text->type != XML_TEXT_NODE || text->content == NULL
+            || g_str_is_ascii((const char *)text->content)) {
+            continue;
+        }
+        xmlUnlinkNode(text);
+        for (const char *rest = (const char *)text->content; *rest != '\0';) {
+            int plain = 0;
+
+            while (rest[plain] != '\0' && (unsigned char)rest[plain] < 0x80) {
+                plain++;
+            }
+            xmlAddChild((xmlNode *)attr, xmlNewDocTextLen(attr->doc, BAD_CAST rest, plain));
+            rest = rest[plain] != '\0' ? add_reference(attr, rest + plain) : rest + plain;
+        }
+        xmlFreeNode(text);
+    }
+    xml_foreach(child, node, NULL) {
+        use_references(child);
+    }
+}
+
 /* libxml2's own serialiser: another escaping than the one of messages and the CIB. */
 static void dump(output_t *out)
 {
     xmlBuffer *buffer = xmlBufferCreate();
 
+    use_references(out->priv->root);
     xmlNodeDump(buffer, out->priv->root->doc, out->priv->root, 0, 1);
     fprintf(out->dest, "%s\n", (const char *)xmlBufferContent(buffer));
     xmlBufferFree(buffer);

@@ -91,6 +91,20 @@ static void test_xml(void **state)
            "    </errors>\n  </status>\n</pacemaker-result>\n");
 }
 
+/* The same with every version of libxml2. */
+static void test_attributes_beyond_ascii(void **state)
+{
+    char *text = NULL;
+    size_t size = 0;
+    output_t *out = output_to("xml", &text, &size);
+
+    out->legacy_xml = true;
+    out_xml(out, "node", "a", "1<é€2𝄞", "b", "no\xff UTF-8", NULL);
+    expect(out, CRM_EX_OK, &text,
+           "<crm_mon version=\"2.1.5\">\n"
+           "  <node a=\"1&lt;&#xE9;&#x20AC;2&#x1D11E;\" b=\"no&#xFF; UTF-8\"/>\n</crm_mon>\n");
+}
+
 static void test_simple_xml_lists(void **state)
 {
     char *text = NULL;
@@ -249,7 +263,7 @@ int main(void)
         cmocka_unit_test(test_xml),             cmocka_unit_test(test_simple_xml_lists),
         cmocka_unit_test(test_html),            cmocka_unit_test(test_quiet_and_reset),
         cmocka_unit_test(test_unknown_format),  cmocka_unit_test(test_options),
-        cmocka_unit_test(test_time_format),
+        cmocka_unit_test(test_time_format),     cmocka_unit_test(test_attributes_beyond_ascii),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
