@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """./check --quick, whole, in a git clone on a bare host of the Debian release that this machine does not run
-(TAP).
+(TAP). As in the README's order, the build is first configured as ./demo does it, without cmocka.
 
 --release: of another one."""
 import argparse
@@ -20,7 +20,9 @@ PREPARE = """
 cd /root/quorate
 top=$PWD build_log=/tmp/install.log
 . tests/prepare.sh
-install_packages $build_packages $lab_packages $test_packages $lint_packages
+install_packages $build_packages $lab_packages
+configure_build $top/build
+install_packages $test_packages $lint_packages
 tests/interop/oracle.sh"""
 
 
