@@ -5,6 +5,13 @@ import lab as L
 
 VIP = "10.77.0.100"
 EXAMPLES = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..", "doc", "examples")
+UPSTREAM_CONTROLLERS = ("debian", "debian+schedulerd", "ours-corosync")
+# No fencing, since a node may start later than the short wait ends
+START_OPTIONS = {"dc-deadtime": "5s", "stonith-enabled": "false"}
+FIRST_CIB = """<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0"
+admin_epoch="0"><configuration><crm_config><cluster_property_set id="cib-bootstrap-options">%s
+</cluster_property_set></crm_config><nodes/><resources/><constraints/></configuration><status/></cib>
+""" % "".join('<nvpair id="start-%s" name="%s" value="%s"/>' % (n, n, v) for n, v in START_OPTIONS.items())
 
 
 class Cluster:
@@ -28,6 +35,20 @@ class Cluster:
     def start_stack(hosts):
         for h in hosts:
             h.run("systemctl", "start", "--no-block", "corosync", "pacemaker")
+
+    def form(self):
+        """Start the stack on booted hosts that have no CIB, and wait until the cluster is complete.
+
+        Upstream's controllers would wait 20 s for a DC. Where all hosts run them, they start with a shorter
+        dc-deadtime, and the defaults apply again afterwards. Other clusters start as they are."""
+        shortened = all(h.stack in UPSTREAM_CONTROLLERS for h in self.hosts)
+        for h in self.hosts if shortened else ():
+            h.write("/var/lib/pacemaker/cib/cib.xml", FIRST_CIB, 0o600)
+            h.run("chown", "hacluster:haclient", "/var/lib/pacemaker/cib/cib.xml")
+        self.start_stack(self.hosts)
+        self.wait_complete(timeout=120)
+        for name in START_OPTIONS if shortened else ():
+            self.hosts[0].run("crm_attribute", "-n", name, "-D")
 
     def up_hosts(self):
         return [h for h in self.hosts if h.running()]

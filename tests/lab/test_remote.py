@@ -15,7 +15,7 @@ REMOTE = "remote3"           # the third host's name as a node
 CONNECTION = """<primitive id="remote3" class="ocf" provider="pacemaker" type="remote">
 <instance_attributes id="remote3-ia"><nvpair id="remote3-server" name="server" value="10.77.0.3"/>
 <nvpair id="remote3-reconnect" name="reconnect_interval" value="5s"/></instance_attributes>
-<operations><op id="remote3-monitor" name="monitor" interval="3s" timeout="20s"/></operations></primitive>"""
+<operations><op id="remote3-monitor" name="monitor" interval="3s" timeout="%s"/></operations></primitive>"""
 PREFER = '<rsc_location id="prefer" rsc="ledger" node="remote3" score="5000"/>'
 
 
@@ -50,12 +50,14 @@ class Remote:
         for h in self.members + [self.third]:
             h.wait_booted()
             h.run("chgrp", "haclient", "/etc/pacemaker/authkey", check=False)
-        self.start_stack(self.members + [self.third])
-        f.c.wait_complete()
+        self.start_stack([self.third])
+        f.c.form()
         one = self.members[0]
+        # a dead host is noticed at this timeout; out_of_reach() needs it above the 10 s of a request
+        connection = CONNECTION % ("20s" if self.full else "10s")
         one.write("/root/remote.xml", configuration(
             device("pdu-a", ipport=PORT_A, pcmk_host_map="node1:node1;node2:node2;remote3:node3") +
-            CONNECTION + LEDGER,
+            connection + LEDGER,
             constraints=PREFER, stonith__enabled="true", stonith__timeout="20s"))
         one.run("cibadmin", "-M", "-c", "-o", "configuration", "-x", "/root/remote.xml")
         self.wait_back()

@@ -71,10 +71,9 @@ class Systemd:
             c = Cluster(self.lab)
             c.hosts = [h]
             c.boot()
-            c.start_stack([h])
             self.clusters.append(c)
         for c in self.clusters:
-            c.wait_complete()
+            c.form()
             c.hosts[0].run("crm_attribute", "-n", "stonith-enabled", "-v", "false")
 
     def resources(self, host, xml):

@@ -26,8 +26,7 @@ class Mix:
         self.c = cluster.Cluster(self.lab)
         self.c.configure()
         self.c.boot()
-        self.c.start_stack(self.c.hosts)
-        self.c.wait_complete(timeout=120)
+        self.c.form()
 
     def service(self):
         """Configured through `crm configure` on a host that has Debian's tools."""
