@@ -142,6 +142,26 @@ static void restart_after_probe(pe_sched *s, pe_action *probe, pe_action *after)
     }
 }
 
+/* A probe that cannot run does not block the start of a clone that is active, for that would stop its
+ * instances. Those that do not run yet wait all the same: they may be active where nobody can look. */
+static void block_new_instances(pe_sched *s, pe_action *probe, struct pe_link link)
+{
+    const pe_action *start = link.action;
+
+    if ((probe->flags & AF_RUNNABLE) || (link.flags & LF_RUN_LEFT) || start->task != TASK_START ||
+        !pe_is_clone(start->rsc) || start->rsc != pe_top(probe->rsc)) {
+        return;
+    }
+    for (uint32_t i = start->after.n; i > 0; i--) {
+        pe_action *a = start->after.v[i - 1].action;
+
+        if (a->task == TASK_START && a->rsc != NULL && a->rsc->running.n == 0 &&
+            pe_top(a->rsc) == start->rsc) {
+            pe_link(s, probe, a, LF_SEQ | LF_RUN_LEFT);
+        }
+    }
+}
+
 static void restarts(pe_sched *s, struct pe_rsc_vec *v)
 {
     for (uint32_t i = 0; i < v->n; i++) {
@@ -160,6 +180,7 @@ static void restarts(pe_sched *s, struct pe_rsc_vec *v)
             pe_action *probe = probes->v[k];
 
             for (uint32_t j = probe->after.n; j > 0; j--) {
+                block_new_instances(s, probe, probe->after.v[j - 1]);
                 s->priv->track++;
                 restart_after_probe(s, probe, probe->after.v[j - 1].action);
             }

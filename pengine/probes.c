@@ -74,10 +74,10 @@ static bool probe_primitive(pe_sched *s, pe_rsc *r, pe_node *n)
     } else if (r->role == ROLE_PROMOTED) {
         pe_table_set(s, &probe->meta, "op_target_rc", "8");
     }
-    if ((r->fencedev && s->unfencing_enabled) || !pe_is_clone(after)) {
+    if (!pe_is_clone(after)) {
         after = r;
     }
-    if (!(probe->flags & AF_RUNNABLE) && r->running.n == 0) {
+    if (!(probe->flags & AF_RUNNABLE) && after->running.n == 0) {
         flags |= LF_RUN_LEFT;
     }
     pe_order_full(s, NULL, r, NULL, probe, after, pe_key(s, after, TASK_START), NULL, flags);
@@ -122,7 +122,7 @@ static bool probe_clone(pe_sched *s, pe_rsc *r, pe_node *n)
         pe_sort_by_number(r->children.v, r->children.n);
         r->clone->sorted_by_number = true;
     }
-    if (r->exclusive && e != NULL && e->discover != DISCOVER_EXCLUSIVE) {
+    if (r->exclusive && (e == NULL || e->discover != DISCOVER_EXCLUSIVE)) {
         pe_entry_remove(&r->allowed, n);
         return false;
     }
