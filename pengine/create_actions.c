@@ -429,33 +429,6 @@ void pe_clone_pseudo_actions(pe_sched *s, pe_rsc *r, pe_rsc **children, uint32_t
     }
 }
 
-static pe_action *only_required(pe_rsc *r, enum pe_task task)
-{
-    struct pe_action_vec *v = pe_actions_of(r, task);
-
-    return v->n == 1 && !(v->v[0]->flags & AF_OPTIONAL) ? v->v[0] : NULL;
-}
-
-static void order_instances(pe_sched *s, pe_rsc *r)
-{
-    pe_action *last_stop = NULL, *last_start = NULL;
-
-    pe_sort_by_number(r->children.v, r->children.n);
-    for (uint32_t i = 0; i < r->children.n; i++) {
-        pe_action *stop = only_required(r->children.v[i], TASK_STOP);
-        pe_action *start = only_required(r->children.v[i], TASK_START);
-
-        if (stop != NULL) {
-            pe_link(s, stop, last_stop, LF_SEQ);
-            last_stop = stop;
-        }
-        if (start != NULL) {
-            pe_link(s, last_start, start, LF_SEQ);
-            last_start = start;
-        }
-    }
-}
-
 static void link_notifications(pe_sched *s, const struct pe_clone_data *c)
 {
     struct pe_notify_pseudo *start = c->notify_start, *stop = c->notify_stop;
@@ -510,9 +483,6 @@ static void create_promotion(pe_sched *s, pe_rsc *r)
 static void create_clone(pe_sched *s, pe_rsc *r)
 {
     pe_clone_pseudo_actions(s, r, r->children.v, r->children.n, true);
-    if (r->clone->ordered) {
-        order_instances(s, r);
-    }
     if (r->promotable) {
         create_promotion(s, r);
     }

@@ -178,6 +178,9 @@ static void member_constraints(pe_sched *s, pe_rsc *g, pe_rsc *m, pe_rsc *previo
     } else {
         pe_order(s, previous, TASK_START, m, TASK_START, LF_PULL_THEN | LF_RUN_LEFT);
         pe_order(s, m, TASK_STOP, previous, TASK_STOP, LF_SEQ | LF_RESTART);
+        if (m->running.n > 0 && previous->running.n == 0) {     /* a new member must not start under m */
+            pe_order(s, m, TASK_STOP, previous, TASK_START, LF_PULL_FIRST | LF_RUN_LEFT);
+        }
         if (promotable) {
             pe_order(s, previous, TASK_PROMOTE, m, TASK_PROMOTE, LF_PULL_THEN | LF_RUN_LEFT);
             pe_order(s, m, TASK_DEMOTE, previous, TASK_DEMOTE, LF_SEQ);
@@ -243,10 +246,20 @@ static void promotable(pe_sched *s, pe_rsc *c)
     }
 }
 
+/* With every later instance, since those in between may have nothing to do. The pairs grow with the square of
+ * the instances, so those of a large clone are chained when it is known which act: see links.c. */
+static void order_later_instances(pe_sched *s, pe_rsc *c, uint32_t i)
+{
+    uint32_t end = c->children.n > PE_MAX_PAIRED_INSTANCES ? MIN(i + 2, c->children.n) : c->children.n;
+
+    for (uint32_t k = i + 1; k < end; k++) {
+        pe_order(s, c->children.v[i], TASK_START, c->children.v[k], TASK_START, LF_SEQ);
+        pe_order(s, c->children.v[k], TASK_STOP, c->children.v[i], TASK_STOP, LF_SEQ);
+    }
+}
+
 static void clone_constraints(pe_sched *s, pe_rsc *c)
 {
-    pe_rsc *previous = NULL;
-
     pe_order(s, c, TASK_STOPPED, c, TASK_START, LF_SEQ);
     pe_order(s, c, TASK_START, c, TASK_STARTED, LF_RUN_LEFT);
     pe_order(s, c, TASK_STOP, c, TASK_STOPPED, LF_RUN_LEFT);
@@ -263,15 +276,11 @@ static void clone_constraints(pe_sched *s, pe_rsc *c)
         pe_internal_constraints(s, child);
         pe_order(s, c, TASK_START, child, TASK_START, LF_RUN_LEFT | LF_SHOW_FIRST);
         pe_order(s, child, TASK_START, c, TASK_STARTED, LF_SHOW_THEN);
-        if (c->clone->ordered && previous != NULL) {
-            pe_order(s, previous, TASK_START, child, TASK_START, LF_SEQ);
-        }
         pe_order(s, c, TASK_STOP, child, TASK_STOP, LF_SHOW_FIRST);
         pe_order(s, child, TASK_STOP, c, TASK_STOPPED, LF_SHOW_THEN);
-        if (c->clone->ordered && previous != NULL) {
-            pe_order(s, child, TASK_STOP, previous, TASK_STOP, LF_SEQ);
+        if (c->clone->ordered) {
+            order_later_instances(s, c, i);
         }
-        previous = child;
     }
     if (c->promotable) {
         promotable(s, c);

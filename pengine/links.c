@@ -145,6 +145,49 @@ static void disable_invalid(pe_sched *s, pe_action *then)
     }
 }
 
+/* ---- large ordered clones ---- */
+
+static bool will_run(pe_sched *s, pe_action *a)
+{
+    return (pe_variant_flags(s, a, NULL) & (AF_OPTIONAL | AF_RUNNABLE)) == AF_RUNNABLE;
+}
+
+/* Each instance that starts, or stops, waits for the one before it that does. */
+static void chain_instances(pe_sched *s, const pe_rsc *clone, enum pe_task task)
+{
+    const struct pe_action_vec *previous = NULL;
+    uint32_t n = clone->children.n;
+
+    for (uint32_t i = 0; i < n; i++) {
+        const struct pe_action_vec *v =
+            pe_actions_of(clone->children.v[task == TASK_START ? i : n - 1 - i], task);
+        bool acts = false;
+
+        for (uint32_t k = 0; k < v->n; k++) {
+            if (!will_run(s, v->v[k])) {
+                continue;
+            }
+            acts = true;
+            for (uint32_t j = 0; previous != NULL && j < previous->n; j++) {
+                pe_link(s, previous->v[j], v->v[k], LF_SEQ);
+            }
+            pe_propagate(s, v->v[k]);       /* it waits for the end of a group's action */
+        }
+        previous = acts ? v : previous;
+    }
+}
+
+static void order_large_clone(pe_sched *s, pe_rsc *r)
+{
+    pe_rsc *clone = r->variant == PE_BUNDLE ? r->bundle->child : r;
+
+    if (pe_is_clone(clone) && clone->clone->ordered && clone->children.n > PE_MAX_PAIRED_INSTANCES) {
+        pe_sort_by_number(clone->children.v, clone->children.n);
+        chain_instances(s, clone, TASK_STOP);
+        chain_instances(s, clone, TASK_START);
+    }
+}
+
 /* ---- the stage ---- */
 
 void pe_apply_orderings(pe_sched *s)
@@ -161,6 +204,9 @@ void pe_apply_orderings(pe_sched *s)
     pe_order_probes(s);
     for (uint32_t i = s->actions.n; i > 0; i--) {
         pe_propagate(s, s->actions.v[i - 1]);
+    }
+    for (uint32_t i = 0; i < s->resources.n; i++) {
+        order_large_clone(s, s->resources.v[i]);
     }
     for (uint32_t i = s->actions.n; i > 0; i--) {
         disable_invalid(s, s->actions.v[i - 1]);

@@ -432,7 +432,7 @@ static void between_sets(pe_sched *s, const char *id, const struct order_set *se
     if (strcmp(action1, "stop") == 0 || strcmp(action1, "demote") == 0) {
         require_all = true;
     }
-    flags = order_flags(kind, action2, symmetry);
+    flags = order_flags(kind, action1, symmetry);
     if (!require_all) {
         one_or_more(s, set1, action1, set2, action2, flags);
         return;

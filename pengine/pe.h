@@ -16,6 +16,7 @@
 #define PE_MAX_NODES 65536u          /* nodes of one cluster */
 #define PE_MAX_RESOURCES 4000000u    /* resources including instances */
 #define PE_MAX_INSTANCES 2000        /* instances of one clone */
+#define PE_MAX_PAIRED_INSTANCES 64u  /* instances of an ordered clone that are ordered in all pairs */
 #define PE_MAX_REPLICAS 500          /* replicas of one bundle */
 /* references to tags that the resource sets of one constraint may have, nested included */
 #define PE_MAX_TAG_REFS 10000u

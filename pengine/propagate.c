@@ -174,10 +174,10 @@ static void clear_because(pe_sched *s, pe_action *x, const pe_action *y, uint32_
     if (x->rsc == y->rsc) {
         return;
     }
-    change = flag == AF_OPTIONAL ? "required" : "unrunnable";
-    if (x->reason == NULL || flag == AF_MIG) {
+    change = flag == AF_OPTIONAL ? "required" : flag == AF_MIG ? "unmigrateable" : "unrunnable";
+    if (x->reason == NULL) {
         pe_action_reason(s, x, y->rsc == NULL ? pe_printf(s, "%s %s", change, y->task_text) :
-                         pe_printf(s, "%s %s %s", change, y->rsc->id, y->task_text), flag == AF_MIG);
+                         pe_printf(s, "%s %s %s", change, y->rsc->id, y->task_text), false);
     }
 }
 
@@ -191,7 +191,7 @@ static void asymmetric(pe_sched *s, pe_action *a, pe_action *t)
         return;
     }
     role = pe_state(t->rsc, true);
-    if (role == ROLE_STOPPED && t->task == TASK_STOP) {
+    if (role == ROLE_STOPPED && t->task == TASK_STOP && (t->flags & AF_OPTIONAL)) {
         return;
     }
     if (role >= ROLE_STARTED && t->task == TASK_START && (t->flags & AF_OPTIONAL) && t->node != NULL &&
@@ -344,17 +344,22 @@ static bool can_interleave(const pe_action *a, const pe_action *t)
     return pe_is_true_meta(decides, "interleave");
 }
 
-/* Some actions of a container stand for what it contains. */
-static pe_rsc *acting_instance(const pe_action *whole, pe_rsc *instance, const pe_node *n, bool inside)
+/* The action of an instance; with "inside", of a bundle's container that of the resource it holds. */
+static pe_action *instance_action(const pe_rsc *whole, pe_rsc *instance, enum pe_task task, const pe_node *n,
+                                  bool inside)
 {
-    if (inside && whole->rsc->variant == PE_BUNDLE) {
-        struct pe_replica *p = pe_replica_of_container(whole->rsc, instance);
+    const struct pe_replica *p =
+        inside && whole->variant == PE_BUNDLE ? pe_replica_of_container(whole, instance) : NULL;
 
-        if (p != NULL && p->child != NULL && n != NULL && p->node == n) {
-            return p->child;
-        }
+    if (p != NULL && p->child != NULL) {
+        return pe_find_first(p->child, task, NULL);
     }
-    return instance;
+    return pe_find_first(instance, task, n);
+}
+
+static bool changes_role(enum pe_task task)
+{
+    return task == TASK_PROMOTE || task == TASK_PROMOTED || task == TASK_DEMOTE || task == TASK_DEMOTED;
 }
 
 static int interleave(pe_sched *s, pe_action *a, pe_action *t, const pe_node *n, uint32_t filter,
@@ -373,10 +378,9 @@ static int interleave(pe_sched *s, pe_action *a, pe_action *t, const pe_node *n,
             }
             continue;
         }
-        first_action = pe_find_first(acting_instance(a, first, n, strstr(a->task_text, "stop") != NULL),
-                                     instance_task(a, first), n);
-        then_action = pe_find_first(acting_instance(t, then, n, strstr(t->task_text, "mote") != NULL),
-                                    t->task, n);
+        first_action = instance_action(a->rsc, first, instance_task(a, first), n,
+                                       a->task != TASK_STOP && a->task != TASK_STOPPED);
+        then_action = instance_action(t->rsc, then, t->task, n, changes_role(t->task));
         if (first_action == NULL || then_action == NULL) {
             continue;
         }
@@ -572,7 +576,7 @@ static pe_action *completed_form(pe_sched *s, pe_action *a)
         default:
             return a;
     }
-    if (r->notify && (r->parent == NULL || pe_is_inner_clone(r))) {
+    if (r->notify && (r->variant >= PE_CLONE || pe_bundled(r))) {
         v = &pe_key_text(s, r, pe_printf(s, "%s_confirmed-post_notify_%s_0", r->id, pe_task_text(done)))
                  ->actions;
     } else {
