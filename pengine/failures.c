@@ -229,7 +229,8 @@ static bool parameters_changed(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
 
 /* Whether the service may still be as a recurring monitor found it: nothing was done about it and no monitor
  * has succeeded since. Such a failure does not expire, for the executor tells only changes: nobody would look
- * after the service again. */
+ * after the service again. But if the failure is all that is recorded of that monitor, the monitor is started
+ * again once the failure is forgotten, and reports what it finds. */
 static bool awaits_recovery(pe_sched *s, pe_rsc *r, xmlNode *failure)
 {
     int64_t call = int_parse(xml_get(failure, "call-id"), -1);
@@ -237,6 +238,7 @@ static bool awaits_recovery(pe_sched *s, pe_rsc *r, xmlNode *failure)
     const char *task = xml_get(failure, "operation");
     uint32_t interval = pe_op_interval(failure);
     int rc = pe_history_rc(failure);
+    bool recorded = false;
     enum pcmk_role role;
 
     if (interval == 0 || call < 0 || rc == pe_op_target_rc(failure) || rc == 190 || rc == 191 ||
@@ -250,8 +252,9 @@ static bool awaits_recovery(pe_sched *s, pe_rsc *r, xmlNode *failure)
             (other == call && int_parse(xml_get(op, "last-rc-change"), -1) > changed)) {
             return false;
         }
+        recorded = recorded || (op != failure && pe_op_interval(op) == interval);
     }
-    return true;
+    return recorded;
 }
 
 static bool has_open_failure(pe_sched *s, pe_rsc *r, const xmlNode *lrm_rsc)

@@ -66,7 +66,7 @@ static void unrecoverable(struct evaluation *e, const xmlNode *op, int rc)
 {
     const char *task = xml_get(op, "operation");
 
-    if (strcmp(task, "stop") == 0 && !pe_can_fence(e->s, e->node)) {
+    if (!e->expired && strcmp(task, "stop") == 0 && !pe_can_fence(e->s, e->node)) {
         pe_graph_error(e->s, "check_recoverable", "No further recovery can be attempted for %s because "
                    "%s on %s failed (%s%s%s) at %s | rc=%d id=%s", e->r->id, task, e->node->name,
                    RESULT(rc, op), when(e->s, op), rc, xml_id(op));
@@ -155,15 +155,12 @@ static void update_state(struct evaluation *e, xmlNode *op, int rc)
     }
 }
 
-/* What the configuration wants when the entry's operation fails; its key decides which op that is. */
+/* What the configuration wants when the entry's operation fails. */
 static enum pe_on_fail configured_on_fail(struct evaluation *e, const xmlNode *op, enum pcmk_role *fail_role)
 {
-    const char *rsc, *task, *key = key_of_entry(op);
-    uint32_t interval = pe_op_interval(op);
-    bool own = key != NULL && pe_parse_op_key(e->s, key, &rsc, &task, &interval) &&
-               (strcmp(rsc, e->r->id) == 0 || (e->r->hname != NULL && strcmp(rsc, e->r->hname) == 0));
+    const char *task = xml_get(op, "operation");
 
-    return pe_op_on_fail(e->s, e->r, xml_get(op, "operation"), interval, own ? task : NULL, fail_role);
+    return pe_op_on_fail(e->s, e->r, task, pe_op_interval(op), task, fail_role);
 }
 
 static void report_failure(struct evaluation *e, const xmlNode *op, int rc)
@@ -231,12 +228,11 @@ static void failure(struct evaluation *e, xmlNode *op, int rc)
 /* Result and status as the scheduler understands them. */
 static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int target)
 {
-    const char *task = xml_get(op, "operation");
     bool probe = history_is_probe(op);
 
-    if (strcmp(task, "monitor") == 0 && (*rc == 190 || *rc == 191)) {
+    if (*rc == 190 || *rc == 191) {
         *rc = *rc == 190 ? 0 : 8;
-        if (!e->node->shutdown || e->node->online) {
+        if (!e->expired && (!e->node->shutdown || e->node->online)) {
             record_failure(e, op);
         }
     }
@@ -271,11 +267,14 @@ static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int t
             if (probe && target != 8) {
                 *status = 0;
             }
-            e->r->role = ROLE_PROMOTED;
+            if (!e->expired || target == 8) {
+                e->r->role = ROLE_PROMOTED;
+            }
             break;
-        case 191:
         case 9:
-            e->r->role = ROLE_PROMOTED;
+            if (!e->expired) {
+                e->r->role = ROLE_PROMOTED;
+            }
             *status = 4;
             break;
         case 6:
@@ -319,12 +318,25 @@ static void under_way(struct evaluation *e, const char *task)
     }
 }
 
+/* A failure is recorded under an id of its own, so the entry of the pending operation may stay behind. */
+static bool has_failed_since(const struct evaluation *e, const xmlNode *op)
+{
+    const xmlNode *failed = e->last_failure;
+    int64_t began = int_parse(xml_get(op, "last-rc-change"), -1);
+
+    return failed != NULL && strcmp(xml_get(failed, "operation"), xml_get(op, "operation")) == 0 &&
+           pe_op_interval(failed) == pe_op_interval(op) && began >= 0 &&
+           int_parse(xml_get(failed, "last-rc-change"), -1) >= began;
+}
+
 static void pending(struct evaluation *e, xmlNode *op)
 {
     const char *task = xml_get(op, "operation");
 
     if (bool_true(xml_get(op, "under-way"))) {
         under_way(e, task);
+    } else if (has_failed_since(e, op)) {
+        return;
     }
     if (strcmp(task, "start") == 0) {
         e->r->start_pending = true;
@@ -400,27 +412,28 @@ static void entry(struct evaluation *e, xmlNode *op)
 {
     const char *task = xml_get(op, "operation");
     int rc = pe_history_rc(op), original = rc, status = history_status(op), target = pe_op_target_rc(op);
-    bool expired = false;
 
-    if (task == NULL || xml_id(op) == NULL || strcmp(task, "notify") == 0 || strcmp(task, "meta-data") == 0 ||
-        status < -1 || status > 11) {
+    if (task == NULL || xml_id(op) == NULL) {
+        pe_config_error(e->s, "unpack_rsc_op", "Ignoring a history entry of %s on %s without %s", e->r->id,
+                        e->node->name, task == NULL ? "operation" : "id");
         return;
     }
-    if (status != 7) {
-        expired = pe_check_expired(e->s, e->r, e->node, op);
+    if (strcmp(task, "notify") == 0 || strcmp(task, "meta-data") == 0 || status < -1 || status > 11) {
+        return;
     }
-    if (expired && rc != target && strcmp(task, "start") == 0 && g_str_has_suffix(xml_id(op), "_last_0")) {
+    e->expired = status != 7 && pe_check_expired(e->s, e->r, e->node, op);
+    if (e->expired && rc != target && strcmp(task, "start") == 0 && g_str_has_suffix(xml_id(op), "_last_0")) {
         e->r->role = ROLE_UNKNOWN;      /* this entry replaced the stop that ended what older monitors tell */
     }
     e->maskable = !pe_bundled(e->r) && pe_maskable_probe(op);
     remap(e, op, &rc, &status, target);
-    if (expired && e->maskable && original != target) {
+    if (e->expired && e->maskable && original != target) {
         if (e->r->role <= ROLE_STOPPED) {
             e->r->role = ROLE_UNKNOWN;
         }
         return;
     }
-    if (expired && rc != target) {
+    if (e->expired && rc != target) {
         if (pe_op_interval(op) == 0) {
             return;
         }

@@ -13,6 +13,8 @@ struct evaluation {
     xmlNode *last_failure;
     /* the entry at hand is of a probe that found that the resource cannot run */
     bool maskable;
+    bool expired;           /* the entry at hand is older than the failure timeout */
+    bool move_completed;    /* the transition of a migration from here went on to the stop */
 };
 
 /* ---- history_order.c: attributes and age of entries ---- */
@@ -23,6 +25,7 @@ bool history_is_probe(const xmlNode *op);
 int history_compare(const xmlNode *a, const xmlNode *b, bool same_node_default);
 bool history_surely_later(const xmlNode *a, const xmlNode *b);      /* entries of different nodes */
 bool history_earlier_transition(const xmlNode *a, const xmlNode *b);
+bool history_same_transition(const xmlNode *a, const xmlNode *b);
 
 /* ---- history_find.c: the resource a history belongs to (§11.2, §11.3) ---- */
 

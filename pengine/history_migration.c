@@ -13,7 +13,7 @@ static xmlNode *find_op(struct evaluation *e, const char *task, const char *node
         }
         if (source != NULL) {
             other = xml_get(op, strcmp(task, "migrate_to") == 0 ? "migrate_target" : "migrate_source");
-            if (other == NULL || strcmp(other, source) != 0) {
+            if (other == NULL || strcasecmp(other, source) != 0) {
                 continue;
             }
         }
@@ -119,7 +119,7 @@ static void lost_migration(pe_rsc *r)
 /* An entry of another node's migration, or without names, says nothing. */
 static bool of_this_node(const struct evaluation *e, const char *here, const char *other)
 {
-    return here != NULL && other != NULL && strcmp(here, e->node->name) == 0;
+    return here != NULL && other != NULL && strcasecmp(here, e->node->name) == 0;
 }
 
 /* A guest node whose machine runs, or a remote node that has neither left nor been fenced, though nobody is
@@ -138,7 +138,7 @@ static bool was_completed(struct evaluation *e, const xmlNode *to)
 {
     const xmlNode *stop = find_op(e, "stop", e->node->name, NULL, 0);
 
-    return stop != NULL && !history_earlier_transition(stop, to) && !history_earlier_transition(to, stop);
+    return stop != NULL && history_same_transition(stop, to);
 }
 
 void history_migrate_to_success(struct evaluation *e, xmlNode *op)
@@ -181,6 +181,7 @@ void history_migrate_to_success(struct evaluation *e, xmlNode *op)
         if (source_node != NULL && source_node->online) {
             e->r->partial_target = target_node;
             e->r->partial_source = source_node;
+            e->move_completed = was_completed(e, op);
         }
     } else if (!newer_target && target_node != NULL &&
                (target_node->unclean || (runs_unseen(e, target_node) && !was_completed(e, op)))) {

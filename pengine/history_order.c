@@ -215,6 +215,13 @@ bool history_earlier_transition(const xmlNode *a, const xmlNode *b)
     return int_parse(xml_get(a, "last-rc-change"), -1) < int_parse(xml_get(b, "last-rc-change"), -1);
 }
 
+bool history_same_transition(const xmlNode *a, const xmlNode *b)
+{
+    int order;
+
+    return asked_in_order(a, b, &order) && order == 0;
+}
+
 /* Both are recorded with the second in which they began. */
 static bool began_after_end(const xmlNode *a, const xmlNode *b)
 {
