@@ -80,6 +80,7 @@ static void set_attribute(const struct sim_entry *e, const char *name, const cha
 
 void sim_count_failure(const struct sim_entry *e, pe_attribute_fn attribute, void *arg)
 {
+    bool fatal = strcmp(e->task, "stop") == 0 || (e->start_failure_fatal && strcmp(e->task, "start") == 0);
     char *name, *when;
 
     if (e->rc == 0 || (e->rc == 7 && e->interval == 0)) {
@@ -87,7 +88,7 @@ void sim_count_failure(const struct sim_entry *e, pe_attribute_fn attribute, voi
     }
     name = g_strdup_printf("fail-count-%s#%s_%u", e->shown, e->task, e->interval);
     when = g_strdup_printf("%lld", (long long)e->now);
-    set_attribute(e, name, "value++", attribute, arg);
+    set_attribute(e, name, fatal ? "INFINITY" : "value++", attribute, arg);
     g_free(name);
     name = g_strdup_printf("last-failure-%s#%s_%u", e->shown, e->task, e->interval);
     set_attribute(e, name, when, attribute, arg);
@@ -154,7 +155,7 @@ char *pe_sim_inject_operation(const pe_sched *model, xmlNode *cib, const char *s
             .cib = cib, .index = sim_index_new(), .node = node, .node_id = node_id, .shown = rsc_name,
             .configured = rsc_name, .rsc = r->xml,
             .task = task, .interval = interval, .rc = rc, .target_rc = 0, .now = now,
-            .add_nodes = add_nodes,
+            .start_failure_fatal = model->start_failure_fatal, .add_nodes = add_nodes,
         };
 
         sim_count_failure(&e, attribute, arg);

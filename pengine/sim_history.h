@@ -18,6 +18,7 @@ struct sim_entry {
     const xmlNode *attributes;      /* of the action; NULL when injected */
     int rc, target_rc;
     int64_t now;
+    bool start_failure_fatal;
     bool add_nodes;                 /* see pe_simulation */
 };
 void sim_add_history(const struct sim_entry *e);

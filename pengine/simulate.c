@@ -157,6 +157,7 @@ static void pretend_failure(const struct run *run, const xmlNode *action, const 
         run->sim->event(run->sim->arg, &event);
     }
     counted.shown = name;
+    counted.start_failure_fatal = run->sim->model->start_failure_fatal;
     sim_count_failure(&counted, run->sim->attribute, run->sim->arg);
 }
 

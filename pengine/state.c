@@ -298,14 +298,13 @@ void pe_add_running(pe_sched *s, pe_rsc *r, pe_node *node, bool failed)
         add_node_priority(r, node, failed);
         if (node->maintenance) {
             r->managed = false;
+            r->maint = true;
         }
     }
     if (!r->managed) {
         pe_add_score(s, r, node, SCORE_INF, "not managed, so it stays where it is");
-        if (node->online) {
-            for (pe_rsc *p = r->parent; p != NULL; p = p->parent) {
-                PE_PUSH(s, &p->running, node);
-            }
+        for (pe_rsc *p = r->parent; p != NULL; p = p->parent) {
+            PE_PUSH(s, &p->running, node);
         }
         return;
     }

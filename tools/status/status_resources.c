@@ -237,6 +237,11 @@ static void add_state(struct text *t, const struct status_view *v, pe_rsc *r, co
     }
 }
 
+static const char *unmanaged_word(const pe_rsc *r)
+{
+    return r->maint ? "maintenance" : "unmanaged";
+}
+
 static void add_flags(struct text *t, const struct status_view *v, pe_rsc *r, const pe_node *node)
 {
     bool open = false;
@@ -261,7 +266,7 @@ static void add_flags(struct text *t, const struct status_view *v, pe_rsc *r, co
     if (r->blocked) {
         add_flag(t, &open, "blocked", NULL);
     } else if (!r->managed) {
-        add_flag(t, &open, "unmanaged", NULL);
+        add_flag(t, &open, unmanaged_word(r), NULL);
     }
     if (r->fail_ignored) {
         add_flag(t, &open, "failure ignored", NULL);
@@ -366,7 +371,7 @@ static void group(const struct status_view *v, pe_rsc *r)
         separator = ", ";
     }
     if (!r->managed) {
-        text_add(&t, "%sunmanaged", separator);
+        text_add(&t, "%s%s", separator, unmanaged_word(r));
         separator = ", ";
     }
     if (is_disabled(r)) {
@@ -408,7 +413,7 @@ static void clone_heading(struct clone_text *c)
         const char *word;
     } words[] = {{r->promotable, "promotable"},
                  {r->unique, "unique"},
-                 {!r->managed, "unmanaged"},
+                 {!r->managed, unmanaged_word(r)},
                  {is_disabled(r), "disabled"}};
     bool any = false;
 
@@ -628,9 +633,6 @@ static void clone_rsc(const struct status_view *v, pe_rsc *r)
         case INSTANCE_FULL: {
             struct status_view inside = *v;
 
-            if (child->variant == PE_GROUP && child->running.n == 0 && pe_active(child, false)) {
-                break;          /* active, but it does not know where: unmanaged members on an offline node */
-            }
             clone_heading(&c);
             inside.only.resources = NULL;
             status_resource(&inside, child);
@@ -731,7 +733,8 @@ static void bundle(const struct status_view *v, pe_rsc *r)
         return;
     }
     out_list_begin(v->out, NULL, NULL, "Container bundle%s: %s [%s]%s%s", b->n > 1 ? " set" : "", r->id,
-                   b->image, r->unique ? " (unique)" : "", r->managed ? "" : " (unmanaged)");
+                   b->image, r->unique ? " (unique)" : "",
+                   r->managed ? "" : r->maint ? " (maintenance)" : " (unmanaged)");
     for (uint32_t i = 0; i < b->n; i++) {
         if (!replica_wanted(v, &b->replicas[i])) {
             continue;
