@@ -1,16 +1,13 @@
 #!/usr/bin/env python3
-"""Rules of the scheduler about node states, histories, probes and orderings, one small cluster each. TAP.
-
-With a program as its argument, such as upstream's crm_simulate, the same is asked of that one."""
+"""Rules of the scheduler about node states, histories, probes and orderings, one small cluster each. TAP."""
 import os
 import re
 import subprocess
 import sys
 import tempfile
-import xml.etree.ElementTree as ET
 
-TOOLS = os.path.join(os.environ.get("top_builddir", "."), "tools")
-SIMULATE = sys.argv[1:] or [os.path.join(TOOLS, "crm_simulate")]
+BUILD = os.environ.get("top_builddir", ".")
+SIMULATE = os.path.join(BUILD, "tools", "crm_simulate")
 NOW = 1700000000
 UP = 'in_ccm="true" crmd="online" join="member" expected="member"'
 DOWN = 'in_ccm="false" crmd="offline" join="down" expected="down"'
@@ -75,7 +72,7 @@ def node(number, state=UP, attributes="", **histories):
 
 def cib(resources, nodes, constraints="", options=""):
     options += "" if FENCE in resources else " stonith-enabled=false"
-    return ('<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" '
+    return ('<cib crm_feature_set="3.16.1" validate-with="none" epoch="1" num_updates="0" '
             'admin_epoch="0" have-quorum="1" dc-uuid="1" execution-date="%d"><configuration><crm_config>%s'
             '</crm_config><nodes>%s</nodes><resources>%s</resources><constraints>%s</constraints>'
             '</configuration><status>%s</status></cib>'
@@ -89,16 +86,15 @@ class Decision:
 
     def __init__(self, text, *args):
         with tempfile.TemporaryDirectory() as tmp:
-            path, dot, graph = (os.path.join(tmp, name) for name in ("cib.xml", "dot", "graph"))
+            path, dot = os.path.join(tmp, "cib.xml"), os.path.join(tmp, "dot")
             with open(path, "w") as f:
-                f.write(text.replace("pacemaker-3.9", "none") if len(sys.argv) == 1 else text)
-            run = subprocess.run(SIMULATE + ["-x", path, "-S", "-D", dot, "-G", graph, *args], text=True,
+                f.write(text)
+            run = subprocess.run([SIMULATE, "-x", path, "-S", "-D", dot, *args], text=True,
                                  stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
             self.said = re.sub(r"[ \t]+", " ", run.stdout)
             assert run.returncode == 0, self.said
             with open(dot) as f:
                 lines = f.read()
-            self.graph = ET.parse(graph).getroot()
         self.status = self.said.partition("Transition Summary")[0]
         self.actions = set(re.findall(r'^"([^"]*)" \[ style=bold', lines, re.M))
         self.links = set(re.findall(r'^"([^"]*)" -> "([^"]*)"', lines, re.M))
@@ -278,6 +274,19 @@ def a_stop_after_the_start_of_a_set_needs_that_start():
 
 
 @test
+def an_asymmetric_order_holds_back_a_required_stop_of_what_is_stopped():
+    """A migration has left that stop to be done on its source."""
+    names = 'migrate_source="n1" migrate_target="n2"'
+    nodes = [node(1, a=ABSENT, b=op("migrate_to", 5, id="migrate_to_0", more=names)),
+             node(2, a=ABSENT, b=op("migrate_from", 5, id="migrate_from_0", more=names) + op("stop", 6))]
+    order = '<rsc_order id="o" first="a" then="b" then-action="stop" symmetrical="false"/>'
+    for constraints, stopped in (("", True), (order, False)):
+        d = Decision(cib(primitive("a") + primitive("b", "target-role=Stopped"), nodes,
+                         ban("a", "n1") + ban("a", "n2") + constraints))
+        assert d.does("b_stop_0 n1") == stopped, constraints
+
+
+@test
 def interleaved_bundles_wait_for_what_runs_inside():
     d = Decision(cib(bundle("a", 2) + bundle("b", 2), [node(1), node(2)],
                      '<rsc_order id="o" first="a" then="b"/>'))
@@ -302,7 +311,8 @@ def an_ordered_clone_keeps_its_order_across_an_idle_instance():
 @test
 def the_links_of_a_large_ordered_clone_grow_with_its_size():
     meta = "ordered=true globally-unique=true clone-max=300 clone-node-max=300"
-    d = Decision(cib(parent("clone", "c", meta, primitive("a")), [node(1)], options="enable-startup-probes=0"))
+    clone = parent("clone", "c", meta, primitive("a"))
+    d = Decision(cib(clone, [node(1)], options="enable-startup-probes=false"))
     assert len(d.links) < 4 * 300 and d.orders("a:0_start_0 n1", "a:299_start_0 n1")
 
 
@@ -332,6 +342,20 @@ def maintenance_is_told_from_unmanaged():
     for line in "Started n1 (maintenance)", "Started n2 (unmanaged)", "Clone Set: c [d] (maintenance)":
         assert line in status, line
     assert "e [i] (maintenance)" in Decision(cib(resources, nodes, options="maintenance-mode=true")).status
+
+
+@test
+def a_bundle_with_one_replica_is_banned_from_its_host():
+    running = node(1, **{"e-podman-0": STARTED, "e-0": STARTED})
+    inside = re.sub('"n?3"', '"e-0"', node(3, 'remote_node="true"', **{"e-in": STARTED}))
+    text = cib(bundle("e", 1), [running, node(2)]).replace("</status>", inside + "</status>")
+    with tempfile.NamedTemporaryFile("w+") as f:
+        f.write(text)
+        f.flush()
+        subprocess.run([os.path.join(BUILD, "crm_resource"), "--ban", "-r", "e"], capture_output=True,
+                       env=dict(os.environ, CIB_file=f.name))
+        with open(f.name) as changed:
+            assert 'id="cli-ban-e-on-n1"' in changed.read()
 
 
 @test

@@ -13,6 +13,8 @@ LAB_TESTS += tests/lab/test_rehearsal.py
 TESTS += tests/conformance/scheduler.py tests/interop/test_crm_simulate.py tests/unit/test_explain.py \
 	tests/unit/test_whatif.py tests/unit/test_remote_migration.py tests/interop/test_scheduler_messages.py
 TESTS += tests/conformance/circles.py tests/unit/test_assignment.py
+TESTS += tests/unit/test_scheduler_history_order.py
+dist_check_SCRIPTS += tests/unit/test_scheduler_history_order.py
 dist_check_SCRIPTS += tests/conformance/outside.py
 dist_check_SCRIPTS += tests/unit/test_assignment.py
 EXTRA_DIST += tests/conformance/sched_decision.py tests/conformance/sched_modern.py
