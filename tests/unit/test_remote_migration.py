@@ -215,8 +215,8 @@ def moving_to_moving_machine(arrived):
 
 
 def found_after_moving():
-    """It moved from node1 to node2, whose history was cleaned up."""
-    moved = (op("stop", "last_0", 2, 37, 0, 1700000010)
+    """It moved from node1 to node2 in one transition, and the history there was cleaned up."""
+    moved = (op("stop", "last_0", 2, 36, 0, 1700000010).replace('call-id="36"', 'call-id="37"')
              + op("migrate_to", "migrate_to_0", 2, 36, 0, 1700000009,
                   'migrate_source="node1" migrate_target="node2"'))
     found = op("monitor", "last_0", 3, 40, 0, 1700000030, 'op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"')
