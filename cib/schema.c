@@ -429,6 +429,8 @@ int schema_upgrade(xmlNode *cib, const char *max, bool transform, int *best, sch
 }
 
 #define OLDEST_FOR_SCHEDULING "pacemaker-3.0"
+/* A later one might make it a CIB of Pacemaker 3.0: cib_has_3_0_meaning(). */
+#define NEWEST_OF_SAME_MEANING "pacemaker-3.9"
 
 enum schema_use schema_prepare(xmlNode **cib, schema_report_fn report, void *arg)
 {
@@ -449,7 +451,7 @@ enum schema_use schema_prepare(xmlNode **cib, schema_report_fn report, void *arg
         return SCHEMA_USABLE;
     }
     upgraded = xml_copy(*cib);
-    schema_upgrade(upgraded, NULL, true, &best, report, arg);
+    schema_upgrade(upgraded, NEWEST_OF_SAME_MEANING, true, &best, report, arg);
     if (schema_at_least(xml_get(upgraded, "validate-with"), OLDEST_FOR_SCHEDULING)) {
         xml_free(*cib);
         *cib = upgraded;

@@ -231,7 +231,7 @@ static bool parameters_changed(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
  * has succeeded since. Such a failure does not expire, for the executor tells only changes: nobody would look
  * after the service again. But if the failure is all that is recorded of that monitor, the monitor is started
  * again once the failure is forgotten, and reports what it finds. */
-static bool awaits_recovery(pe_sched *s, pe_rsc *r, xmlNode *failure)
+static bool awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *failure)
 {
     int64_t call = int_parse(xml_get(failure, "call-id"), -1);
     int64_t changed = int_parse(xml_get(failure, "last-rc-change"), -1);
@@ -242,7 +242,7 @@ static bool awaits_recovery(pe_sched *s, pe_rsc *r, xmlNode *failure)
     enum pcmk_role role;
 
     if (interval == 0 || call < 0 || rc == pe_op_target_rc(failure) || rc == 190 || rc == 191 ||
-        pe_op_on_fail(s, r, task, interval, task, &role) == ONFAIL_IGNORE) {
+        pe_op_on_fail(s, r, n, task, interval, task, &role) == ONFAIL_IGNORE) {
         return false;
     }
     xml_foreach(op, failure->parent, "lrm_rsc_op") {
@@ -257,11 +257,11 @@ static bool awaits_recovery(pe_sched *s, pe_rsc *r, xmlNode *failure)
     return recorded;
 }
 
-static bool has_open_failure(pe_sched *s, pe_rsc *r, const xmlNode *lrm_rsc)
+static bool has_open_failure(pe_sched *s, pe_rsc *r, pe_node *n, const xmlNode *lrm_rsc)
 {
     xml_foreach(op, lrm_rsc, "lrm_rsc_op") {
         if (is_last_failure(op)) {
-            return awaits_recovery(s, r, op);
+            return awaits_recovery(s, r, n, op);
         }
     }
     return false;
@@ -287,7 +287,7 @@ bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
         int effective;
 
         if (s->now.epoch >= changed + r->failure_timeout && !has_reconnect_limit(s, r, interval) &&
-            !(last && awaits_recovery(s, r, op))) {
+            !(last && awaits_recovery(s, r, n, op))) {
             expired = true;
         }
         effective = pe_fail_count(s, r, n, &when, PE_FC_EFFECTIVE, op);
@@ -314,7 +314,7 @@ bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
         pe_action *a = pe_clear_failcount(s, r, n, clear);
         pe_node *remote = pe_node_by_name(s, r->id);
 
-        a->needs_recovery = a->needs_recovery || has_open_failure(s, r, op->parent);
+        a->needs_recovery = a->needs_recovery || has_open_failure(s, r, n, op->parent);
         if (s->stonith_enabled && r->reconnect_ms != 0 && remote != NULL) {
             pe_link(s, pe_fence_action(s, remote, NULL, true, NULL, false), a, LF_PULL_THEN);
         }

@@ -114,75 +114,52 @@ static bool rule_holds(pe_sched *s, xmlNode *rule, pe_rsc *r, pe_node *n, const 
     return passes;
 }
 
-static int node_score(pe_sched *s, const char *score, bool raw, pe_node *n, pe_rsc *r)
+/* The role a constraint is limited to. Started and Unpromoted are as good as none. */
+static enum pcmk_role role_filter(const char *text)
 {
-    const char *value;
+    enum pcmk_role role = role_parse(text);
 
-    if (score == NULL || raw) {
-        return score_parse(score, &s->health);
-    }
-    value = pe_node_attr(s, n, score, r);
-    return value == NULL ? -SCORE_INF : score_parse(value, &s->health);
+    return role == ROLE_STARTED || role == ROLE_UNPROMOTED ? ROLE_UNKNOWN : role;
 }
 
-/* The role a constraint is limited to. Started is as good as none, except in a rule. */
-static bool filter_role(const char *text, bool in_rule, enum pcmk_role *role, pe_sched *s, const char *id)
+static bool rule_is_valid(pe_sched *s, xmlNode *rule, const struct rule_context *ctx)
 {
-    *role = ROLE_UNKNOWN;
-    if (text == NULL) {
-        return true;
-    }
-    *role = role_parse(text);
-    if (*role == ROLE_UNKNOWN && strcasecmp(text, "Unknown") != 0) {
-        pe_message(s, PE_ERROR, "text2role", "Unknown role: %s", text);
-        pe_error(s, "unpack_rsc_location", "Invalid constraint %s: Bad role %s", id, text);
+    if (xml_get(rule, "score") == NULL && xml_get(rule, "score-attribute") == NULL) {
+        pe_config_error(s, __func__, "Ignoring location rule '%s' because it has neither score nor "
+                        "score-attribute", xml_id(rule));
         return false;
     }
-    if ((*role == ROLE_STARTED && !in_rule) || *role == ROLE_UNPROMOTED) {
-        *role = ROLE_UNKNOWN;
-    }
-    return true;
+    return pe_constraint_is_valid(s, rule) && rule_operator_valid(rule, ctx);
 }
 
 static void from_rule(pe_sched *s, xmlNode *rule, pe_rsc *r, enum pe_discover discover,
                       const struct pattern_match *match)
 {
     struct rule_context ctx = pe_rule_context(s);
-    const char *score, *op;
-    enum pcmk_role role;
-    char *expanded = NULL;
-    pe_location *c;
-    bool raw = true, any;
 
     rule = rule_dereference(rule, &ctx);
-    if (rule == NULL) {
+    if (rule == NULL || !rule_is_valid(s, rule, &ctx)) {
         return;
     }
-    score = xml_get(rule, "score");
-    if (score == NULL) {
-        score = xml_get(rule, "score-attribute");
-        raw = score == NULL;
-        if (score != NULL && match != NULL) {
-            expanded = rule_expand_submatches(score, match->sub, match->n);
-            score = expanded != NULL ? pe_strdup(s, expanded) : score;
-            free(expanded);
-        }
-    }
-    if (!filter_role(xml_get(rule, "role"), true, &role, s, xml_id(rule))) {
-        return;
-    }
-    op = xml_get(rule, "boolean-op");
-    any = op != NULL && strcasecmp(op, "or") == 0;
-    c = pe_location_new(s, xml_id(rule), r, 0, discover, true, NULL);
-    c->role = role;
-    c->any_order = any;
+    const char *text = xml_get(rule, "score"), *op = xml_get(rule, "boolean-op");
+    const char *attribute = text == NULL ? xml_get(rule, "score-attribute") : NULL;
+    g_autofree char *expanded =
+        match != NULL ? rule_expand_submatches(attribute, match->sub, match->n) : NULL;
+    pe_location *c = pe_location_new(s, xml_id(rule), r, 0, discover, true, NULL);
+    int score = score_parse(text, &s->health);
+
+    attribute = expanded != NULL ? expanded : attribute;
+    c->role = role_filter(xml_get(rule, "role"));
+    c->any_order = op != NULL && strcasecmp(op, "or") == 0;
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         pe_node *n = s->nodes.v[i];
 
-        if (rule_holds(s, rule, r, n, match)) {
-            int value = node_score(s, score, raw, n, r);
-
-            add_node(s, c, n, any ? score_add(n->score, value) : value);
+        if (!rule_holds(s, rule, r, n, match)) {
+            continue;
+        }
+        if (attribute == NULL ||
+            rule_attribute_score(pe_node_attr(s, n, attribute, r), s->meaning_3_0, &s->health, &score)) {
+            add_node(s, c, n, score);
         }
     }
 }
@@ -215,14 +192,12 @@ static void for_rsc(pe_sched *s, xmlNode *xml, pe_rsc *r, const char *role, cons
     score = score != NULL ? score : xml_get(xml, "score");
     role = role != NULL ? role : xml_get(xml, "role");
     if (node != NULL && score != NULL) {
-        enum pcmk_role filter;
-
         n = pe_node_by_name(s, node);
-        if (n == NULL || !filter_role(role, false, &filter, s, xml_id(xml))) {
+        if (n == NULL) {
             return;
         }
         c = pe_location_new(s, xml_id(xml), r, score_parse(score, &s->health), discover, true, n);
-        c->role = filter;
+        c->role = role_filter(role);
         return;
     }
     if (xml_first(xml, "rule") == NULL) {

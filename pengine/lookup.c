@@ -53,9 +53,30 @@ xmlNode *pe_resolve(void *arg, const char *tag, const char *id)
     return found;
 }
 
+/* A rule is evaluated for many nodes and resources, and reported once. */
+static void report_condition(void *arg, const xmlNode *element, const char *attribute)
+{
+    pe_sched *s = arg;
+    const char *id = xml_id(element) != NULL ? xml_id(element) : "without id";
+    const char *value = xml_get(element, attribute);
+
+    if (pe_table_get(&s->priv->invalid_conditions, id) != NULL) {
+        return;
+    }
+    pe_table_add(s, &s->priv->invalid_conditions, pe_strdup(s, id), attribute);
+    if (value == NULL) {
+        pe_config_error(s, __func__, "Treating %s %s as not passing because it has no %s", xml_name(element),
+                        id, attribute);
+    } else {
+        pe_config_error(s, __func__, "Treating %s %s as not passing because '%s' is not valid for %s",
+                        xml_name(element), id, value, attribute);
+    }
+}
+
 struct rule_context pe_rule_context(pe_sched *s)
 {
-    return (struct rule_context){.now = s->now, .resolve = pe_resolve, .resolve_arg = s};
+    return (struct rule_context){.now = s->now, .resolve = pe_resolve, .resolve_arg = s,
+                                 .invalid = report_condition, .invalid_arg = s};
 }
 
 void pe_note_recheck(pe_sched *s, int64_t when)
@@ -68,11 +89,17 @@ void pe_note_recheck(pe_sched *s, int64_t when)
 void pe_unpack_table(pe_sched *s, xmlNode *parent, const char *tag, struct rule_context *ctx, bool overwrite,
                      struct pe_table *table)
 {
-    struct pe_table_target target = {s, table};
+    struct pe_table own = {0};      /* the blocks rank among themselves first, as everywhere */
+    struct pe_table_target target = {s, overwrite ? &own : table};
     struct nvset_sink sink = {pe_table_sink, &target};
 
     ctx->next_change = 0;
-    nvsets_unpack(parent, tag, ctx, NULL, overwrite, &sink);
+    nvsets_unpack(parent, tag, ctx, NULL, false, &sink);
+    for (uint32_t i = 0; i < own.n; i++) {
+        if (own.pairs[i].value != NULL) {
+            pe_table_set(s, table, own.pairs[i].name, own.pairs[i].value);
+        }
+    }
     if (ctx->next_change != 0) {
         pe_note_recheck(s, ctx->next_change);
     }

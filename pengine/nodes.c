@@ -425,6 +425,21 @@ static bool is_of_another_part(const pe_node *n)
     return host != NULL && !host->online;
 }
 
+/* A remote node counts as online once its connection is assigned, but any node out of reach that may hold the
+ * connection may have taken it over. */
+static bool may_be_taken_over(const pe_sched *s, const pe_node *n)
+{
+    if (!pe_is_remote(n) || n->conn == NULL || s->fence_remote_without_quorum) {
+        return false;
+    }
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (!s->nodes.v[i]->online && pe_entry_of(&n->conn->allowed, s->nodes.v[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool pe_can_fence(pe_sched *s, pe_node *n)
 {
     if (pe_is_guest(n)) {
@@ -436,7 +451,7 @@ bool pe_can_fence(pe_sched *s, pe_node *n)
     if (s->quorum || s->no_quorum_policy == QUORUM_IGNORE) {
         return true;
     }
-    if (is_of_another_part(n)) {
+    if (is_of_another_part(n) || may_be_taken_over(s, n)) {
         return false;
     }
     if (n->online) {

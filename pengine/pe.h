@@ -90,6 +90,8 @@ struct pe_opcfg {
      * NULL for the key of another resource */
     const char *op_task;
     xmlNode *op;
+    bool has_rules;     /* in the op's meta_attributes: each node has a configuration of its own ... */
+    pe_node *node;      /* ... and this is the one for that node */
     struct pe_table meta;
 };
 
@@ -148,6 +150,7 @@ struct pe_private {
     uint32_t *link_flags;
     uint32_t link_cap, link_n;
     xmlNode *scratch;                        /* root of the elements made here */
+    struct pe_table invalid_conditions;     /* ids of the parts of rules that have been reported */
     xmlNode *config, *resources, *status;
     struct pe_deferred_check *deferred;
     uint32_t n_deferred, cap_deferred;
@@ -324,6 +327,7 @@ struct pe_digest *pe_digest_of(pe_sched *s, pe_rsc *r, const char *task, uint32_
 char *pe_params_digest(pe_sched *s, const struct pe_table *params);
 
 /* ---- constraints ---- */
+bool pe_constraint_is_valid(pe_sched *s, xmlNode *xml);    /* its roles and scores; reports it if not */
 void pe_unpack_location(pe_sched *s, xmlNode *xml);
 void pe_unpack_colocation(pe_sched *s, xmlNode *xml);
 void pe_unpack_order(pe_sched *s, xmlNode *xml);
@@ -376,9 +380,9 @@ void pe_action_reason(pe_sched *s, pe_action *a, const char *reason, bool overwr
 pe_rsc *pe_contained_connection(const pe_sched *s, const pe_rsc *container);  /* or NULL */
 bool pe_link(pe_sched *s, pe_action *first, pe_action *then, uint32_t flags);
 pe_action *pe_shutdown_action(pe_sched *s, pe_node *n);
-enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, const char *key_task, uint32_t interval,
+enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, pe_node *node, const char *key_task, uint32_t interval,
                               const char *op_task, enum pcmk_role *fail_role);
-struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, const char *key_task, uint32_t interval);
+struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, pe_node *node, const char *key_task, uint32_t interval);
 enum pe_quorum_policy pe_effective_quorum_policy(pe_sched *s, pe_rsc *r);
 struct pe_op *pe_find_op(pe_rsc *r, const char *name, uint32_t interval, bool include_disabled);
 bool pe_is_probe(const char *task, uint32_t interval);

@@ -4,7 +4,7 @@ PURE_LIBS += pengine/libpengine.la
 pengine_libpengine_la_SOURCES = \
 	pengine/pengine.h pengine/inspect.h pengine/pe.h \
 	pengine/stages.c pengine/memory.c pengine/tables.c pengine/keys.c pengine/lookup.c pengine/messages.c \
-	pengine/options.c pengine/nodes.c pengine/remote_nodes.c \
+	pengine/options.c pengine/constraint_check.c pengine/nodes.c pengine/remote_nodes.c \
 	pengine/resources.c pengine/group.c pengine/clone.c pengine/bundle.c pengine/state.c \
 	pengine/status.c pengine/history.c pengine/history.h pengine/history_order.c pengine/history_find.c \
 	pengine/history_migration.c pengine/history_apply.c pengine/failures.c pengine/digests.c \
@@ -55,6 +55,11 @@ check_PROGRAMS += tests/unit/test_rules tests/unit/test_scheduler tests/unit/tes
 	tests/unit/test_scheduler_hostile tests/unit/test_scheduler_messages tests/unit/test_scheduler_under_way
 TESTS += tests/unit/test_rules tests/unit/test_scheduler tests/unit/test_scheduler_cases \
 	tests/unit/test_scheduler_hostile tests/unit/test_scheduler_messages tests/unit/test_scheduler_under_way
+check_PROGRAMS += tests/unit/test_scheduler_config
+TESTS += tests/unit/test_scheduler_config
+tests_unit_test_scheduler_config_SOURCES = tests/unit/test_scheduler_config.c
+tests_unit_test_scheduler_config_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_scheduler_config_LDADD = pengine/libpengine.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_rules_SOURCES = tests/unit/test_rules.c
 tests_unit_test_rules_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_rules_LDADD = pacemaker/common/libpcmkrules.la $(XML_LIBS) $(CMOCKA_LIBS)

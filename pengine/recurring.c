@@ -43,6 +43,11 @@ static bool usable(pe_sched *s, const pe_rsc *r, const struct pe_op *op)
             return false;
         }
     }
+    if (op->role_text != NULL && role_parse(op->role_text) == ROLE_UNKNOWN) {
+        pe_config_error(s, "is_recurring_history", "Ignoring %s because '%s' is not a valid role", op->id,
+                        op->role_text);
+        return false;
+    }
     return !is_duplicate(s, r, op);
 }
 

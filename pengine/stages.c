@@ -147,6 +147,9 @@ void pe_unpack_constraints(pe_sched *s)
                             xml_name(xml));
             continue;
         }
+        if (!pe_constraint_is_valid(s, xml)) {
+            continue;
+        }
         if (lifetime != NULL) {
             bool passed = rules_pass(lifetime, &ctx);
 

@@ -142,6 +142,15 @@ static bool fencing_requested(pe_sched *s, const pe_node *n)
     return number > 0;
 }
 
+static bool pending_too_long(pe_sched *s, long long member_since)
+{
+    if (s->node_pending_timeout <= 0 || member_since > INT64_MAX - s->node_pending_timeout) {
+        return false;
+    }
+    pe_note_recheck(s, member_since + s->node_pending_timeout);
+    return s->now.epoch >= member_since + s->node_pending_timeout;
+}
+
 static bool online_with_fencing(pe_sched *s, pe_node *n, xmlNode *state)
 {
     const char *join = xml_get(state, "join"), *expected = xml_get(state, "expected");
@@ -160,7 +169,9 @@ static bool online_with_fencing(pe_sched *s, pe_node *n, xmlNode *state)
             pe_fence_request(s, n, "fencing was requested", false);
         }
     } else if (expected == NULL || text_is(expected, "down")) {
-        if (member || crmd) {
+        if (member && !crmd && pending_too_long(s, member_since)) {
+            pe_fence_request(s, n, "peer pending timed out on joining the process group", false);
+        } else if (member || crmd) {
             n->standby = n->pending = true;
         }
     } else if (!member) {

@@ -193,15 +193,17 @@ static bool constraint_is_about(const xmlNode *constraint, const char *id)
 static bool rule_score(xmlNode *rule, const view_t *view, int *score)
 {
     struct rule_context ctx = context_of(view);
-    const char *attribute = xml_get(rule, "score-attribute");
+    const char *text = xml_get(rule, "score"), *attribute = xml_get(rule, "score-attribute");
 
     if (!rule_passes(rule, &ctx)) {
         return false;
     }
-    const char *text =
-        attribute != NULL ? look_up((void *)(uintptr_t)view, attribute) : xml_get(rule, "score");
+    if (text == NULL && attribute != NULL) {
+        return rule_attribute_score(look_up((void *)(uintptr_t)view, attribute),
+                                    cib_has_3_0_meaning(view->cib), NULL, score);
+    }
     *score = score_parse(text, NULL);
-    return true;
+    return score_valid(text);
 }
 
 /* Is the resource kept away from this node? Seen for one id: its own, or that of what contains it. */

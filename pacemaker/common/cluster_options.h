@@ -68,7 +68,7 @@ const char *cluster_option_misread(const struct cluster_option *option, const st
 bool quorum_policy_fences(const char *policy);
 
 /* Whether the CIB belongs to Pacemaker 3.0 or later, by its schema or its feature set. That decides the four
- * rules in which a valid configuration has another meaning than before (scheduler input §4.2). */
+ * rules in which a valid configuration has another meaning than before (scheduler input §4.3). */
 bool cib_has_3_0_meaning(const xmlNode *cib);
 
 /* What the metadata of a daemon lists, with the names and types of Pacemaker 2.1.5; free with g_free(). */

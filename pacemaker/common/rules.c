@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <glib.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -62,44 +63,61 @@ static void note_change(struct rule_context *ctx, int64_t when)
     }
 }
 
-/* "N", "A-B", "A-" or "-B" against a value: -1 below, 0 in, 1 above it;
- * an unreadable field does not restrict. */
-static int field_compare(const char *text, int64_t value)
+/* Reports an attribute that is missing or cannot be understood. Always false. */
+static bool reject(const struct rule_context *ctx, const xmlNode *element, const char *attribute)
 {
-    bool has_low = true, has_high = true;
-    long long low, high = 0;
-    char *end;
-
-    if (text == NULL || *text == '\0') {
-        return 0;
+    if (ctx->invalid != NULL) {
+        ctx->invalid(ctx->invalid_arg, element, attribute);
     }
-    low = high = strtoll(*text == '-' ? text + 1 : text, &end, 10);
-    if (end == text || end[-1] == '-') {
-        return 0;
-    }
-    if (*text == '-') {
-        has_low = false;
-    } else if (*end == '-') {
-        has_high = end[1] != '\0';
-        if (has_high) {
-            text = end + 1;
-            high = strtoll(text, &end, 10);
-            if (end == text) {
-                return 0;
-            }
-        } else {
-            end++;
-        }
-    }
-    if (*end != '\0') {
-        return 0;
-    }
-    return has_low && value < low ? -1 : has_high && value > high ? 1 : 0;
+    return false;
 }
 
-static enum rule_date date_spec_check(const xmlNode *spec, const struct iso_now *now)
+/* Whether the attribute is missing or one of the words, which end with NULL. */
+static bool is_known(const struct rule_context *ctx, const xmlNode *element, const char *attribute,
+                     const char *const *words)
 {
-    struct iso_time local = iso_from_epoch(now->epoch, now->offset);
+    const char *value = xml_get(element, attribute);
+
+    for (; value != NULL && *words != NULL; words++) {
+        if (strcasecmp(value, *words) == 0) {
+            return true;
+        }
+    }
+    return value == NULL || reject(ctx, element, attribute);
+}
+
+static bool is_given(const struct rule_context *ctx, const xmlNode *element, const char *attribute)
+{
+    return xml_get(element, attribute) != NULL || reject(ctx, element, attribute);
+}
+
+/* "N", "A-B", "A-" or "-B". */
+static bool range_parse(const char *text, long long *low, long long *high)
+{
+    const char *rest = text;
+    char *end;
+
+    *low = LLONG_MIN;
+    *high = LLONG_MAX;
+    if (*text != '-') {
+        *low = strtoll(text, &end, 10);
+        if (end == text || *end != '-') {
+            *high = *low;
+            return end != text && *end == '\0';
+        }
+        if (end[1] == '\0') {
+            return true;
+        }
+        rest = end;
+    }
+    *high = strtoll(rest + 1, &end, 10);
+    return end != rest + 1 && *end == '\0';
+}
+
+static enum rule_date date_spec_check(const xmlNode *spec, const struct rule_context *ctx)
+{
+    enum rule_date result = RULE_DATE_SATISFIED;
+    struct iso_time local = iso_from_epoch(ctx->now.epoch, ctx->now.offset);
     struct iso_fields f = iso_fields_of(&local);
     const struct {
         const char *name;
@@ -110,17 +128,37 @@ static enum rule_date date_spec_check(const xmlNode *spec, const struct iso_now 
         {"weeks", f.weeks}, {"weekdays", f.weekdays}, {"moon", f.moon},
     };
 
-    if (spec == NULL) {
-        return RULE_DATE_UNDETERMINED;
-    }
     for (size_t i = 0; i < sizeof(fields) / sizeof(fields[0]); i++) {
-        int side = field_compare(xml_get(spec, fields[i].name), fields[i].value);
+        const char *text = xml_get(spec, fields[i].name);
+        long long low, high;
 
-        if (side != 0) {
-            return side < 0 ? RULE_DATE_BEFORE : RULE_DATE_AFTER;
+        if (text == NULL) {
+            continue;
+        }
+        if (!range_parse(text, &low, &high)) {
+            reject(ctx, spec, fields[i].name);
+            return RULE_DATE_UNDETERMINED;
+        }
+        if (result == RULE_DATE_SATISFIED && (fields[i].value < low || fields[i].value > high)) {
+            result = fields[i].value < low ? RULE_DATE_BEFORE : RULE_DATE_AFTER;
         }
     }
-    return RULE_DATE_SATISFIED;
+    return result;
+}
+
+static bool duration_valid(const xmlNode *duration, const struct rule_context *ctx)
+{
+    static const char *const parts[] = {"years", "months", "weeks", "days", "hours", "minutes", "seconds"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(parts); i++) {
+        const char *text = xml_get(duration, parts[i]);
+        long long number;
+
+        if (text != NULL && !int_scan(text, &number)) {
+            return reject(ctx, duration, parts[i]);
+        }
+    }
+    return true;
 }
 
 static int64_t duration_field(const xmlNode *duration, const char *name)
@@ -145,9 +183,6 @@ static struct iso_time add_duration(const struct iso_time *start, const xmlNode 
 static enum rule_date range_check(struct rule_context *ctx, const struct iso_time *start,
                                   const struct iso_time *end)
 {
-    if (start == NULL && end == NULL) {
-        return RULE_DATE_UNDETERMINED;
-    }
     if (start != NULL && ctx->now.epoch < iso_epoch(start)) {
         note_change(ctx, iso_epoch(start));
         return RULE_DATE_BEFORE;
@@ -161,32 +196,57 @@ static enum rule_date range_check(struct rule_context *ctx, const struct iso_tim
     return RULE_DATE_WITHIN;
 }
 
-enum rule_date rule_date_check(xmlNode *expression, struct rule_context *ctx)
+static bool date_of(const xmlNode *expression, const char *attribute, const struct rule_context *ctx,
+                    struct iso_time *date)
 {
-    const char *op = xml_get(expression, "operation");
-    struct iso_time start, end;
-    bool has_start = iso_parse(xml_get(expression, "start"), &ctx->now, &start);
-    bool has_end = iso_parse(xml_get(expression, "end"), &ctx->now, &end);
-    xmlNode *duration = xml_first(expression, "duration");
+    return iso_parse(xml_get(expression, attribute), &ctx->now, date) || reject(ctx, expression, attribute);
+}
 
-    if (has_start && !has_end && duration != NULL) {
+static enum rule_date in_range_check(const xmlNode *expression, struct rule_context *ctx)
+{
+    const xmlNode *duration = xml_first(expression, "duration");
+    bool has_end = xml_get(expression, "end") != NULL;
+    bool has_start = xml_get(expression, "start") != NULL || !has_end; /* one of them is needed */
+    struct iso_time start, end;
+
+    if ((has_start && !date_of(expression, "start", ctx, &start)) ||
+        (has_end && !date_of(expression, "end", ctx, &end))) {
+        return RULE_DATE_UNDETERMINED;
+    }
+    if (!has_end && duration != NULL) {
+        if (!duration_valid(duration, ctx)) {
+            return RULE_DATE_UNDETERMINED;
+        }
         end = add_duration(&start, duration);
         has_end = true;
     }
+    return range_check(ctx, has_start ? &start : NULL, has_end ? &end : NULL);
+}
+
+enum rule_date rule_date_check(xmlNode *expression, struct rule_context *ctx)
+{
+    static const char *const operations[] = {"in_range", "date_spec", "gt", "lt", NULL};
+    const char *op = xml_get(expression, "operation");
+    const xmlNode *spec = xml_first(expression, "date_spec");
+    struct iso_time start, end;
+
+    if (!is_known(ctx, expression, "operation", operations)) {
+        return RULE_DATE_UNDETERMINED;
+    }
     if (op == NULL || strcasecmp(op, "in_range") == 0) {
-        return range_check(ctx, has_start ? &start : NULL, has_end ? &end : NULL);
+        return in_range_check(expression, ctx);
     }
-    if (strcasecmp(op, "date_spec") == 0) {
-        return date_spec_check(xml_first(expression, "date_spec"), &ctx->now);
+    if (strcasecmp(op, "date_spec") == 0 && (spec != NULL || reject(ctx, expression, "date_spec"))) {
+        return date_spec_check(spec, ctx);
     }
-    if (strcasecmp(op, "gt") == 0 && has_start) {
+    if (strcasecmp(op, "gt") == 0 && date_of(expression, "start", ctx, &start)) {
         if (ctx->now.epoch > iso_epoch(&start)) {
             return RULE_DATE_WITHIN;
         }
         note_change(ctx, iso_epoch(&start) + 1);
         return RULE_DATE_BEFORE;
     }
-    if (strcasecmp(op, "lt") == 0 && has_end) {
+    if (strcasecmp(op, "lt") == 0 && date_of(expression, "end", ctx, &end)) {
         if (ctx->now.epoch >= iso_epoch(&end)) {
             return RULE_DATE_AFTER;
         }
@@ -313,6 +373,22 @@ static bool compare_values(const char *left, const char *right, const char *op, 
            (strcasecmp(op, "gt") == 0 && order > 0) || (strcasecmp(op, "gte") == 0 && order >= 0);
 }
 
+static bool expression_valid(const xmlNode *e, const struct rule_context *ctx)
+{
+    static const char *const operations[] = {"defined", "not_defined", "eq", "ne", "lt", "lte", "gt", "gte",
+                                             NULL};
+    static const char *const types[] = {"string", "integer", "number", "version", NULL};
+    static const char *const sources[] = {"literal", "param", "meta", NULL};
+    const char *op = xml_get(e, "operation");
+
+    if (!is_given(ctx, e, "attribute") || !is_given(ctx, e, "operation") ||
+        !is_known(ctx, e, "operation", operations) || !is_known(ctx, e, "type", types) ||
+        !is_known(ctx, e, "value-source", sources)) {
+        return false;
+    }
+    return strcasecmp(op, "defined") == 0 || strcasecmp(op, "not_defined") == 0 || is_given(ctx, e, "value");
+}
+
 static bool attribute_passes(const xmlNode *e, struct rule_context *ctx)
 {
     const char *name = xml_get(e, "attribute"), *op = xml_get(e, "operation");
@@ -320,7 +396,7 @@ static bool attribute_passes(const xmlNode *e, struct rule_context *ctx)
     char *expanded;
     bool passes;
 
-    if (ctx->node_attribute == NULL || name == NULL || op == NULL) {
+    if (ctx->node_attribute == NULL) {
         return false;
     }
     if (value != NULL && source != NULL && ctx->resource != NULL) {
@@ -329,9 +405,6 @@ static bool attribute_passes(const xmlNode *e, struct rule_context *ctx)
         } else if (strcasecmp(source, "meta") == 0 && ctx->meta != NULL) {
             value = ctx->meta(ctx->resource, value);
         }
-    }
-    if (value != NULL && *value == '\0') {
-        value = NULL;
     }
     expanded = rule_expand_submatches(name, ctx->submatches, ctx->n_submatches);
     passes = compare_values(ctx->node_attribute(ctx->node, expanded != NULL ? expanded : name), value, op,
@@ -345,7 +418,7 @@ static bool role_passes(const xmlNode *e, const struct rule_context *ctx)
     const char *op = xml_get(e, "operation");
     enum pcmk_role wanted = role_parse(xml_get(e, "value"));
 
-    if (ctx->role == ROLE_UNKNOWN || op == NULL) {
+    if (ctx->role == ROLE_UNKNOWN) {
         return false;
     }
     if (strcasecmp(op, "defined") == 0) {
@@ -367,8 +440,7 @@ static bool rsc_passes(const xmlNode *e, const struct rule_context *ctx)
     if (!ctx->has_rsc || (class != NULL && (ctx->rsc_class == NULL || strcmp(class, ctx->rsc_class) != 0))) {
         return false;
     }
-    if ((provider == NULL) != (ctx->rsc_provider == NULL) ||
-        (provider != NULL && strcmp(provider, ctx->rsc_provider) != 0)) {
+    if (provider != NULL && (ctx->rsc_provider == NULL || strcmp(provider, ctx->rsc_provider) != 0)) {
         return false;
     }
     return type == NULL || (ctx->rsc_type != NULL && strcmp(type, ctx->rsc_type) == 0);
@@ -385,7 +457,10 @@ static bool op_passes(const xmlNode *e, const struct rule_context *ctx)
         bool valid;
         uint32_t ms = interval_parse(interval, &valid);
 
-        if (!valid || ms != ctx->op_interval) {
+        if (!valid) {
+            return reject(ctx, e, "interval");
+        }
+        if (ms != ctx->op_interval) {
             return false;
         }
     }
@@ -400,9 +475,10 @@ static bool expression_passes(xmlNode *e, struct rule_context *ctx, unsigned dep
         return rule_passes_at(e, ctx, depth + 1);
     }
     if (xml_is(e, "expression")) {
-        const char *name = xml_get(e, "attribute");
-
-        bool about_role = name != NULL && strcasecmp(name, "#role") == 0;
+        if (!expression_valid(e, ctx)) {
+            return false;
+        }
+        bool about_role = strcasecmp(xml_get(e, "attribute"), "#role") == 0;
 
         return about_role ? role_passes(e, ctx) : attribute_passes(e, ctx);
     }
@@ -415,13 +491,20 @@ static bool expression_passes(xmlNode *e, struct rule_context *ctx, unsigned dep
     return xml_is(e, "op_expression") && op_passes(e, ctx);
 }
 
+bool rule_operator_valid(const xmlNode *rule, const struct rule_context *ctx)
+{
+    static const char *const operators[] = {"and", "or", NULL};
+
+    return is_known(ctx, rule, "boolean-op", operators);
+}
+
 static bool rule_passes_at(xmlNode *rule, struct rule_context *ctx, unsigned depth)
 {
     const char *op;
     bool any;
 
     rule = rule_dereference(rule, ctx);
-    if (rule == NULL || depth > RULE_MAX_DEPTH) {
+    if (rule == NULL || depth > RULE_MAX_DEPTH || !rule_operator_valid(rule, ctx)) {
         return false;
     }
     op = xml_get(rule, "boolean-op");
@@ -450,4 +533,10 @@ bool rules_pass(xmlNode *element, struct rule_context *ctx)
         }
     }
     return none;
+}
+
+bool rule_attribute_score(const char *value, bool meaning_3_0, const struct health_scores *health, int *score)
+{
+    *score = value != NULL ? score_parse(value, health) : -SCORE_INF;
+    return !meaning_3_0 || score_valid(value);
 }

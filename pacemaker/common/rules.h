@@ -33,6 +33,9 @@ struct rule_context {
     /* element named tag with that id, for id-ref; NULL function: searched in the element's document */
     xmlNode *(*resolve)(void *arg, const char *tag, const char *id);
     void *resolve_arg;
+    /* told of each condition that cannot be understood, and so does not pass; may be NULL */
+    void (*invalid)(void *arg, const xmlNode *element, const char *attribute);
+    void *invalid_arg;
     /* out: earliest time after now at which a date expression seen changes its value; 0 none */
     int64_t next_change;
 };
@@ -52,6 +55,12 @@ enum rule_date {
     RULE_DATE_UNDETERMINED,     /* the expression is incomplete or unreadable */
 };
 enum rule_date rule_date_check(xmlNode *expression, struct rule_context *ctx);
+/* What a location rule gives a node whose score-attribute has this value (NULL: not set); false: the node is
+ * left out. meaning_3_0: cib_has_3_0_meaning(). */
+bool rule_attribute_score(const char *value, bool meaning_3_0, const struct health_scores *health,
+                          int *score);
+/* Whether the rule's boolean-op is known; reports it otherwise. */
+bool rule_operator_valid(const xmlNode *rule, const struct rule_context *ctx);
 /* Replaces %0..%9 by the submatches; NULL when there is nothing to replace, else malloc'ed text. */
 char *rule_expand_submatches(const char *text, const char *const *submatches, size_t n);
 

@@ -76,8 +76,8 @@ static void warn_of_new_names(struct crmd *c, GHashTable *previous)
         const char *seen = cluster_option_misread(option, &now);
 
         if (seen != NULL && !same_text(seen, cluster_option_misread(option, &before))) {
-            log_warn("sbd and nodes older than Pacemaker 3.0.2 ignore %s and act on %s=%s: set both options to "
-                     "the same value", option->name, option->former_name, seen);
+            log_warn("sbd and nodes older than Pacemaker 3.0.2 ignore %s and act on %s=%s: set both options "
+                     "to the same value", option->name, option->former_name, seen);
         }
     }
     if (same_name(option_get(c->options, "no-quorum-policy"), "fence")

@@ -166,6 +166,58 @@ static void dates_tell_when_they_change(void **state)
                              "<date_spec id='s' months='-10'/></date_expression>"), &ctx));
 }
 
+static void count_invalid(void *count, const xmlNode *element, const char *name)
+{
+    (void)element;
+    (void)name;
+    ++*(size_t *)count;
+}
+
+static void what_cannot_be_understood_does_not_pass(void **state)
+{
+    static const char *const rules[] = {
+        RULE("<date_expression operation='date_spec'><date_spec weekdays='sat'/></date_expression>"),
+        RULE("<date_expression operation='date_spec'><date_spec hours='1,2'/></date_expression>"),
+        RULE("<date_expression operation='date_spec'><date_spec hours='-'/></date_expression>"),
+        RULE("<date_expression operation='in_range' start='2020-01-01' end='soon'/>"),
+        RULE("<date_expression operation='in_range' start='then' end='2030-01-01'/>"),
+        RULE("<date_expression start='2020-01-01'><duration years='50' days='few'/></date_expression>"),
+        RULE("<date_expression operation='after' start='2020-01-01'/>"),
+        RULE("<expression attribute='cpu' operation='ne'/>"),
+        RULE("<expression attribute='cpu' operation='is' value='12'/>"),
+        RULE("<expression attribute='cpu' operation='eq' value='12' type='float'/>"),
+        RULE("<expression attribute='cpu' operation='eq' value='12' value-source='guess'/>"),
+        "<rule id='r' boolean-op='xor'/>",
+    };
+    size_t count = 0;
+    struct rule_context ctx = {
+        .now = now, .node_attribute = attribute, .invalid = count_invalid, .invalid_arg = &count};
+
+    (void)state;
+    for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
+        assert_false(passes(rules[i], &ctx));
+        assert_int_equal(count, i + 1);
+    }
+}
+
+static void an_empty_value_is_a_text(void **state)
+{
+    struct rule_context ctx = {.now = now, .node_attribute = attribute};
+
+    (void)state;
+    assert_false(passes(RULE("<expression attribute='x' operation='eq' value=''/>"), &ctx));
+    assert_true(passes(RULE("<expression attribute='cpu' operation='gt' value='' type='string'/>"), &ctx));
+}
+
+static void a_missing_provider_matches_any(void **state)
+{
+    struct rule_context ctx = {.has_rsc = true, .rsc_class = "ocf", .rsc_provider = "p", .rsc_type = "T"};
+
+    (void)state;
+    assert_true(passes(RULE("<rsc_expression class='ocf' type='T'/>"), &ctx));
+    assert_false(passes(RULE("<rsc_expression provider='q'/>"), &ctx));
+}
+
 static void a_rule_referring_to_itself_fails(void **state)
 {
     struct rule_context ctx = {.now = now};
@@ -182,6 +234,9 @@ int main(void)
         cmocka_unit_test(dates_in_all_forms),
         cmocka_unit_test(calendar_fields),
         cmocka_unit_test(expressions),
+        cmocka_unit_test(what_cannot_be_understood_does_not_pass),
+        cmocka_unit_test(an_empty_value_is_a_text),
+        cmocka_unit_test(a_missing_provider_matches_any),
         cmocka_unit_test(dates_tell_when_they_change),
         cmocka_unit_test(a_rule_referring_to_itself_fails),
     };

@@ -412,7 +412,7 @@ static unsigned fx_watchdog_s(void *arg, const char *target)
         return 0;
     }
     if (host_is_upstream(in_place)) {
-        long long ms = watchdog_timeout_of(fenced.cib);
+        long long ms = watchdog_timeout_formerly(fenced.cib);
 
         return (unsigned)((ms < 0 ? 2 * own_ms : ms) / 1000);
     }

@@ -36,15 +36,19 @@ static void configure(struct world *c, const char *section, const char *text)
     based_tool_call(h, CIB_OP_MODIFY, section, xml, CIB_OPT_CAN_CREATE, NULL, NULL);
 }
 
-static void set_timeout(struct world *c, const char *value)
+static void set_option(struct world *c, const char *name, const char *value)
 {
-    g_autofree char *text = g_strdup_printf(
-        "<cluster_property_set id='cib-bootstrap-options'><nvpair id='opt-stonith-watchdog-timeout' "
-        "name='stonith-watchdog-timeout' value='%s'/></cluster_property_set>",
-        value);
+    g_autofree char *text = g_strdup_printf("<cluster_property_set id='cib-bootstrap-options'><nvpair "
+                                            "id='opt-%s' name='%s' value='%s'/></cluster_property_set>",
+                                            name, name, value);
 
     configure(c, "crm_config", text);
     seconds(c, 10);
+}
+
+static void set_timeout(struct world *c, const char *value)
+{
+    set_option(c, "stonith-watchdog-timeout", value);
 }
 
 /* In good order; the host comes up with the sbd that the plan gives it now. */
@@ -321,4 +325,32 @@ bool sbd_is_missing_on_a_remote_node(struct world *c)
     return expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != far,
                   "the node runs services") &&
            is_named(c, dc_of(c), far);
+}
+
+/* ---- the option's new name, which an upstream node does not see ---- */
+
+bool watchdog_by_its_new_name(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    set_option(c, "fencing-watchdog-timeout", "10");
+    return bring(c, h) && recovers_from(c, h);
+}
+
+bool upstream_has_not_checked_its_sbd(struct world *c)
+{
+    struct host *h = &c->host[0];
+
+    set_option(c, "fencing-watchdog-timeout", "10");
+    return bring(c, h) && is_named(c, &c->host[1], h) && stays_on(c, h);
+}
+
+bool upstream_still_counts_on_the_watchdog(struct world *c)
+{
+    struct host *h = without_sbd(c, &c->host[2]);
+
+    set_option(c, "fencing-watchdog-timeout", "0");
+    set_timeout(c, "10");
+    seconds(c, 60);
+    return expect(c, h->launcher == NULL, "the node without sbd still takes part");
 }
