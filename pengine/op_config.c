@@ -83,6 +83,24 @@ static const char *node_attribute(void *arg, const char *name)
     return pe_attr(arg, name);
 }
 
+/* What the op's rules choose for this node in particular outranks even the op's own attributes. */
+static void apply_node_rules(pe_sched *s, struct pe_opcfg *c, struct rule_context ctx)
+{
+    struct pe_table anywhere = {0}, here = {0};
+
+    pe_unpack_table(s, c->op, "meta_attributes", &ctx, false, &anywhere);
+    ctx.node_attribute = node_attribute;
+    ctx.node = c->node;
+    pe_unpack_table(s, c->op, "meta_attributes", &ctx, false, &here);
+    for (uint32_t i = 0; i < here.n; i++) {
+        const struct pe_pair *p = &here.pairs[i];
+
+        if (p->value != NULL && !same_text(p->value, pe_table_get(&anywhere, p->name))) {
+            pe_table_set(s, &c->meta, p->name, p->value);
+        }
+    }
+}
+
 static void build(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
 {
     struct rule_context ctx = pe_rule_context(s);
@@ -106,12 +124,13 @@ static void build(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
     }
     if (c->op != NULL) {
         c->has_rules = nvsets_have_rules(c->op, "meta_attributes", &ctx);
-        ctx.node_attribute = c->node != NULL ? node_attribute : NULL;
-        ctx.node = c->node;
         pe_unpack_table(s, c->op, "meta_attributes", &ctx, true, &c->meta);
         for (const xmlAttr *a = c->op->properties; a != NULL; a = a->next) {
             pe_table_set(s, &c->meta, (const char *)a->name, xml_get(c->op, (const char *)a->name));
         }
+    }
+    if (c->node != NULL) {
+        apply_node_rules(s, c, ctx);
     }
     pe_table_remove(&c->meta, "id");
     if (c->interval > 0) {

@@ -344,6 +344,8 @@ static void a_timeout_of_zero_is_the_default(void **state)
 static void blocks_of_an_operation_rank_like_others(void **state)
 {
     (void)state;
+    assert_string_equal(
+        start_timeout(DUMMY(OP("name='start' interval='0' timeout='3'", TIMEOUT("9", "1"))), ""), "3000");
     assert_string_equal(start_timeout(START(TIMEOUT("9", "1") TIMEOUT("5", "2")), ""), "1000");
     assert_string_equal(start_timeout(START(TIMEOUT("5", "1") TIMEOUT("5", "2")), ""), "2000");
     assert_string_equal(start_timeout(START(META(PAIR("timeout", "1") PAIR("timeout", "2"))), ""), "1000");
@@ -353,8 +355,8 @@ static void blocks_of_an_operation_rank_like_others(void **state)
 
 static void a_rule_of_an_operation_sees_the_node(void **state)
 {
-    const char *resource = START(BLOCK(
-        "meta_attributes", "9", "<rule id='r'>" IS("c") "</rule>" PAIR("timeout", "300")) TIMEOUT("1", "30"));
+    const char *resource = DUMMY(OP("name='start' interval='0' timeout='30'",
+                                    META("<rule id='r'>" IS("c") "</rule>" PAIR("timeout", "300"))));
 
     (void)state;
     assert_string_equal(start_timeout(resource, RULE("score='100'", IS("c"))), "300000");
