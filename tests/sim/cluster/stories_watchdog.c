@@ -342,7 +342,13 @@ bool upstream_has_not_checked_its_sbd(struct world *c)
     struct host *h = &c->host[0];
 
     set_option(c, "fencing-watchdog-timeout", "10");
-    return bring(c, h) && is_named(c, &c->host[1], h) && stays_on(c, h);
+    if (!bring(c, h) || !is_named(c, &c->host[1], h)) {
+        return false;
+    }
+    isolate(h);
+    seconds(c, 120);
+    return expect(c, host_of(c, "single1") == NULL || host_of(c, "single1") == h,
+                  "the others counted on a watchdog that nobody has checked");
 }
 
 bool upstream_still_counts_on_the_watchdog(struct world *c)
