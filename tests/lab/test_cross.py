@@ -88,8 +88,8 @@ class CrossBuild:
         with open(build + "/tools/crm_simulate", "w") as f:
             f.write('#!/bin/sh\nexec %s "$@"\n' % shlex.join(self.emulated("tools/crm_simulate")))
         os.chmod(f.name, 0o755)
-        found = self.failures("recorded states", "PCMK_schema_directory=%s/xml" % self.dir, sys.executable,
-                              TOP + "/tests/conformance/scheduler.py", build=build)
+        found = self.failures("recorded states", "env", "PCMK_schema_directory=%s/xml" % self.dir,
+                              sys.executable, TOP + "/tests/conformance/scheduler.py", build=build)
         expect(not found, found)
 
     def simulators(self):
