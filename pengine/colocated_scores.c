@@ -184,8 +184,8 @@ static void follow(pe_sched *s, const pe_rsc *r, struct span *w, const struct st
 
     for (uint32_t i = 0; i < list.n; i++) {
         const pe_colocation *c = list.v[i];
-        float scaled = step->factor * (float)c->score;
-        struct step next = {step->target, step->towards, c, scaled / (float)SCORE_INF, step->flags | AC_ACTIVE};
+        float factor = step->factor * (float)c->score / (float)SCORE_INF;
+        struct step next = {step->target, step->towards, c, factor, step->flags | AC_ACTIVE};
 
         if (step->towards == PRIMARIES || pe_influences(c, c->primary)) {
             carry(s, pe_side_of(c, step->towards), w, &next);

@@ -115,11 +115,11 @@ static int with_primitive(pe_sched *s, pe_rsc *d, const pe_rsc *p, const pe_colo
 
 /* What an instance of a clone, or a container of a bundle, must be like to be the partner of another. */
 struct partner {
-    const pe_rsc *of;                /* the clone or bundle */
-    enum pcmk_role role;             /* ROLE_UNKNOWN: any */
+    const pe_rsc *of;    /* the clone or bundle */
+    enum pcmk_role role; /* ROLE_UNKNOWN: any */
     enum pe_where where;
-    const pe_colocation *by_value;   /* its attribute is compared; NULL: the nodes are */
-    bool on_host;                    /* a bundle node stands for its host */
+    const pe_colocation *by_value; /* its attribute is compared; NULL: the nodes are */
+    bool on_host;                  /* a bundle node stands for its host */
 };
 
 static uint32_t n_instances(const pe_rsc *r)
@@ -210,8 +210,8 @@ static int with_partner(pe_sched *s, pe_rsc *d, const pe_rsc *p, const pe_coloca
     }
     if (c->score >= SCORE_INF) {
         pe_message(s, PE_NOTICE,
-                   p->variant == PE_BUNDLE ? "pcmk__bundle_apply_coloc_score" :
-                                             "pcmk__clone_apply_coloc_score",
+                   p->variant == PE_BUNDLE ? "pcmk__bundle_apply_coloc_score"
+                                           : "pcmk__clone_apply_coloc_score",
                    "Cannot pair %s with instance of %s", d->id, p->id);
         pe_unassign(s, d);
     }
@@ -221,7 +221,7 @@ static int with_partner(pe_sched *s, pe_rsc *d, const pe_rsc *p, const pe_coloca
 /* The effect on each node, by index, of a colocation that leaves the dependent only some. For limit_to(). */
 static int *all_forbidden(const pe_sched *s)
 {
-    int *effect = g_new(int, s->nodes_by_index.n);
+    int *effect = g_new0(int, s->nodes_by_index.n);
 
     for (uint32_t i = 0; i < s->nodes_by_index.n; i++) {
         effect[i] = -SCORE_INF;
@@ -277,7 +277,8 @@ static void prefer_role(pe_sched *s, pe_rsc *d, const pe_rsc *p, const pe_coloca
         const char *value = pe_colocation_value(c, n, p);
 
         for (uint32_t k = 0; n != NULL && k < d->allowed.n; k++) {
-            if (d->allowed.e[k].present && same_word(pe_colocation_value(c, s->nodes_by_index.v[k], d), value)) {
+            if (d->allowed.e[k].present &&
+                same_word(pe_colocation_value(c, s->nodes_by_index.v[k], d), value)) {
                 add_score(s, d, k, c->score, c);
             }
         }
@@ -288,7 +289,7 @@ static void require_role(pe_sched *s, pe_rsc *d, const pe_rsc *p, const pe_coloc
 {
     int *effect = all_forbidden(s);
 
-    for (uint32_t i = p->children.n; i > 0; i--) {      /* of several on a node, the first counts */
+    for (uint32_t i = p->children.n; i > 0; i--) { /* of several on a node, the first counts */
         const pe_node *n = node_in_role(p->children.v[i - 1], c->primary_role);
 
         if (n != NULL) {
@@ -396,8 +397,8 @@ int pe_apply_colocation(pe_sched *s, pe_rsc *d, pe_rsc *p, const pe_colocation *
         return 0;
     }
     switch (p->variant) {
-        case PE_PRIMITIVE: return with_primitive(s, d, p, c);
-        case PE_GROUP: return with_group(s, d, p, c);
-        default: return with_instances(s, d, p, c);
+    case PE_PRIMITIVE: return with_primitive(s, d, p, c);
+    case PE_GROUP: return with_group(s, d, p, c);
+    default: return with_instances(s, d, p, c);
     }
 }

@@ -1,8 +1,8 @@
 /* Which colocations count for a resource (decisions §3.1).
  *
- * A colocation is stored with the two resources that it names, and stays there. Those that count for a member,
- * an instance or a container are put together from its own and its ancestors' whenever they are needed, so
- * the answer does not depend on what was assigned before. */
+ * A colocation is stored with the two resources that it names, and stays there. Those that count for a
+ * member, an instance or a container are put together from its own and its ancestors' whenever they are
+ * needed, so the answer does not depend on what was assigned before. */
 #include "pengine/pe.h"
 
 /* ---- order ---- */
@@ -36,22 +36,29 @@ static void sort_last(struct pe_colocation_vec *v, enum pe_side side)
             high = mid;
         }
     }
-    memmove(&v->v[low + 1], &v->v[low], (v->n - 1 - low) * sizeof(*v->v));
+    memmove(&v->v[low + 1], &v->v[low], (v->n - 1 - low) * sizeof(pe_colocation *));
     v->v[low] = c;
+}
+
+static void store(pe_sched *s, struct pe_colocation_vec *v, pe_colocation *c, enum pe_side side)
+{
+    if (v->n == v->cap) {
+        v->v = pe_grow(s, v->v, &v->cap, v->n, sizeof(pe_colocation *));
+    }
+    v->v[v->n++] = c;
+    sort_last(v, side);
 }
 
 void pe_store_colocation(pe_sched *s, pe_colocation *c)
 {
-    PE_PUSH(s, &c->dependent->this_with, c);
-    sort_last(&c->dependent->this_with, PRIMARIES);
-    PE_PUSH(s, &c->primary->with_this, c);
-    sort_last(&c->primary->with_this, DEPENDENTS);
+    store(s, &c->dependent->this_with, c, PRIMARIES);
+    store(s, &c->primary->with_this, c, DEPENDENTS);
 }
 
 /* ---- what counts ---- */
 
 struct gathering {
-    const pe_rsc *x;                /* for whom */
+    const pe_rsc *x; /* for whom */
     enum pe_side side;
     struct pe_colocation_vec found;
 };
@@ -78,7 +85,8 @@ static void add_stored(struct gathering *g, const pe_rsc *r)
     const struct pe_colocation_vec *list = stored(r, g->side);
 
     if (g->found.n == 0 && list->n > 0) {
-        g->found = (struct pe_colocation_vec){g_memdup2(list->v, list->n * sizeof(*list->v)), list->n, list->n};
+        g->found = (struct pe_colocation_vec){g_memdup2(list->v, list->n * sizeof(pe_colocation *)), list->n,
+                                              list->n};
         return;
     }
     for (uint32_t i = 0; i < list->n; i++) {

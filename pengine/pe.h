@@ -433,7 +433,7 @@ void pe_add_dependent_scores(pe_sched *s, pe_rsc *r, const pe_colocation *c, uns
 int pe_colocated_score_on(pe_sched *s, const pe_rsc *instance, const pe_node *n);
 /* A copy of r's scores with those of its primaries added. The caller g_free()s .e. */
 struct pe_node_table pe_scores_with_primaries(pe_sched *s, pe_rsc *r);
-/* Changes the dependent's node scores, or its priority for promotion; returns what was added to the latter. */
+/* Changes the dependent's node scores, or its priority for promotion; returns what that gained. */
 int pe_apply_colocation(pe_sched *s, pe_rsc *dependent, pe_rsc *primary, const pe_colocation *c);
 /* Whether c is about the dependent's node, going by the roles that are known so far. */
 bool pe_colocation_places(const pe_rsc *dependent, const pe_rsc *primary, const pe_colocation *c);

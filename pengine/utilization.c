@@ -66,8 +66,8 @@ static void add_colocated(pe_sched *s, pe_rsc *r, pe_rsc *origin, struct pe_rsc_
     for (uint32_t i = 0; i < dependents.n; i++) {
         const pe_colocation *c = dependents.v[i];
 
-        if (c->dependent != origin && c->score >= SCORE_INF && (!pe_is_clone(r) || pe_is_clone(c->dependent)) &&
-            pe_colocation_places(c->dependent, r, c)) {
+        if (c->dependent != origin && c->score >= SCORE_INF &&
+            (!pe_is_clone(r) || pe_is_clone(c->dependent)) && pe_colocation_places(c->dependent, r, c)) {
             colocated_set(s, c->dependent, origin, set);
         }
     }
