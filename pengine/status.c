@@ -251,11 +251,12 @@ static void report_unused_state(pe_sched *s, const xmlNode *state)
 {
     const char *name = xml_get(state, "uname");
 
-    if (xml_id(state) == NULL) {
-        pe_message(s, PE_WARNING, "unpack_node_state", "Ignoring malformed node_state entry without id");
+    if (name == NULL || xml_id(state) == NULL) {
+        pe_message(s, PE_WARNING, "unpack_node_state", "Ignoring malformed node_state entry without %s",
+                       xml_id(state) == NULL ? "id" : "uname");
     } else {
         pe_config_warn(s, "unpack_node_state", "Ignoring recorded node state for '%s' because it is no "
-                       "longer in the configuration", name != NULL ? name : xml_id(state));
+                       "longer in the configuration", name);
     }
 }
 
