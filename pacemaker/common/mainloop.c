@@ -104,20 +104,15 @@ static bool signal_waits(void)
     return false;
 }
 
-static long long monotonic_ms(void)
-{
-    return g_get_monotonic_time() / 1000;
-}
-
 bool mainloop_pause(unsigned ms)
 {
     struct pollfd wake = {.fd = signal_fd, .events = POLLIN};       /* poll() ignores a negative descriptor */
-    long long end = monotonic_ms() + ms;
+    gint64 left = ms * 1000LL, end = g_get_monotonic_time() + left;     /* microseconds */
     uint64_t noted = 0;
     bool child = false;
 
-    while (!signal_waits() && monotonic_ms() < end) {
-        if (poll(&wake, 1, (int)MIN(end - monotonic_ms(), INT_MAX)) > 0) {
+    for (; !signal_waits() && left > 0; left = end - g_get_monotonic_time()) {
+        if (poll(&wake, 1, (int)MIN((left + 999) / 1000, INT_MAX)) > 0) {
             child = read(signal_fd, &noted, sizeof(noted)) > 0 || child;
         }
     }
