@@ -12,7 +12,8 @@ import sys
 
 EXEMPT = "tests/check-lint.exempt"
 CPPCHECK = ["cppcheck", "--quiet", "--std=c11", "--enable=warning,portability", "--inline-suppr",
-            "--suppress=missingInclude", "--suppress=unknownMacro", "--error-exitcode=1"]
+            "--suppress=missingInclude", "--suppress=unknownMacro", "--error-exitcode=1",
+            "--suppress=normalCheckLevelMaxBranches"]       # no finding: a note on the depth of its analysis
 MYPY = ["mypy", "--strict", "--scripts-are-modules", "--cache-dir=/dev/null"]
 # Older than the checks by mypy and eslint
 UNTYPED = {"tools/cluster/quorate-check", "web/history", "xml/make-schemas.py"} | {

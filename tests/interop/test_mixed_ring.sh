@@ -8,6 +8,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 
 skip() { echo "1..0 # SKIP $1"; exit 0; }
 [ "$(id -u)" = 0 ] || skip "needs root"
+command -v pgrep >/dev/null || skip "no pgrep"
 oracle=$("$here/oracle.sh") && [ -n "$oracle" ] || skip "no Debian packages"
 name=qr$$
 ip netns add "${name}h" 2>/dev/null || skip "no network namespaces"
@@ -63,7 +64,7 @@ for n in 1 2 3; do
     holder=$!
     for _ in $(seq 600); do [ -f "$work/ready$n" ] && break; sleep 0.1; done
     # unshare forks: its child is the first process of the node
-    pgrep -P "$holder" >"$work/holder$n" || cp <(echo "$holder") "$work/holder$n"
+    pgrep -P "$holder" >"$work/holder$n"
 done
 
 on() {

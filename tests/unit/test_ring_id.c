@@ -95,6 +95,9 @@ static unsigned count_tasks(void)
     DIR *tasks = opendir("/proc/self/task");
     unsigned count = 0;
 
+    if (tasks == NULL) {
+        abort();
+    }
     while (readdir(tasks) != NULL) {
         count++;
     }
