@@ -1,27 +1,33 @@
 #!/usr/bin/env python3
 """Makes tests/conformance/scheduler.tar.xz: cluster states of this project's generator, and some written by
-hand (written_states.py), with what the reference's crm_simulate decides about each.
+hand (written_states.py), with what upstream's crm_simulate decides about each.
 
 usage: sched_archive.py [SEED ...]
 
-Records the states of the archive again; with seeds it makes the archive anew of theirs. A state is named
-after what is special in it and its seed. Those that the reference refuses or does not survive are left out,
-and named."""
+Records the states of the archive again; with seeds it makes a new archive of theirs. A state is named after
+what is special in it and its seed. The archive has three folders:
+
+  states      each state as a cluster of Pacemaker 2.1.5 has it
+  scheduler   each as a cluster of 3.0 has it (sched_modern.py), with the decision of 3.0.0
+  old-syntax  the decision of 2.1.5 about those of the first folder that have old syntax or an old meaning,
+              unless 3.0.0 has corrected it: the two must agree about the state of the second folder
+
+States that upstream refuses or does not survive are named, and have no decision."""
 import argparse
 import io
 import os
-import subprocess
 import sys
 import tarfile
 import tempfile
 import xml.etree.ElementTree as ET
 
-from sched_case import environment, read, without_log
+from sched_case import OLD_UPSTREAM, UPSTREAM, environment, simulate, without_log
+from sched_decision import decision
+from sched_modern import modern_text
 from written_states import STATES
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ARCHIVE = os.path.join(HERE, "scheduler.tar.xz")
-REFERENCE = ["bash", os.path.join(HERE, "..", "interop", "oracle.sh"), "--run", "crm_simulate"]
 # from the seldom to the usual; a name has the first two that are there
 SPECIAL = (
     ("bundle", ".//bundle"),
@@ -43,23 +49,6 @@ SPECIAL = (
     ("location", ".//rsc_location"),
     ("primitive", ".//primitive"),
 )
-# Ours decides otherwise on purpose: where the order in which the DC asked contradicts the clocks of the nodes
-# around a live migration, the reference believes the clocks, and starts the service a second time or recovers
-# it for ever (doc/differences.md). So it does where a service moved to a guest node whose state it reads
-# later. And a guest node counts as down for it while its machine is still looked for. Where a service was
-# moving to, the reference stops it before the source is fenced, that is, before it may arrive. And a failure
-# that nothing was done about expires for it, and where a guest node fails while a remote node is yet to be
-# connected, it orders both in a circle. What comes after a service on a node that is yet to be connected does
-# not wait for the connection, nor does a service that is to move there live.
-OTHERWISE = ("migration-capacity-1068", "migration-capacity-3225", "migration-capacity-7065",
-             "migration-capacity-5", "migration-capacity-7386", "remote-migration-7125", "bundle-guest-1847",
-             "guest-migration-3270", "bundle-guest-57", "bundle-ticket-1481", "ticket-guest-6361",
-             "bundle-remote-3723", "bundle-ticket-1229", "bundle-ticket-5634", "bundle-ticket-7600",
-             "bundle-ticket-973", "guest-capacity-8586", "guest-migration-985", "ticket-guest-6356",
-             "ticket-levels-3213", "migration-capacity-3519", "bundle-capacity-6266", "bundle-levels-8359",
-             "bundle-remote-8050", "capacity-promotable-2312", "capacity-promotable-2782",
-             "migration-capacity-6351", "ticket-guest-5855", "bundle-remote-6492", "bundle-guest-1545",
-             "ticket-remote-4368", "ticket-migration-8829", "ticket-remote-750")
 
 
 def generated(seed: int) -> tuple[str, str]:
@@ -76,52 +65,44 @@ def generated(seed: int) -> tuple[str, str]:
     return "%s-%d" % ("-".join(words), seed), ET.tostring(cib, "unicode") + "\n"
 
 
-def archived() -> dict[str, str]:
+def states() -> dict[str, str]:
     """The states of the archive as it is"""
     with tarfile.open(ARCHIVE) as archive:
-        files = {m.name: archive.extractfile(m) for m in archive.getmembers() if m.name.endswith(".xml")}
+        files = {m.name: archive.extractfile(m) for m in archive.getmembers() if m.name.startswith("states/")}
         return {os.path.basename(name)[:-4]: file.read().decode() for name, file in files.items() if file}
 
 
-def decided(text: str, env: dict[str, str]) -> dict[str, str] | None:
-    """What the reference prints and writes, by suffix; None when it decides nothing"""
+def decided(command, text, args):
     with tempfile.TemporaryDirectory() as tmp:
-        env = dict(env, CIB_shadow_dir=tmp)
-        state, dot, graph = (os.path.join(tmp, name) for name in ("state.xml", "dot", "graph"))
-        with open(state, "w") as f:
+        path = os.path.join(tmp, "input.xml")
+        with open(path, "w") as f:
             f.write(text)
+        return simulate(command, path, args, dict(environment(), CIB_shadow_dir=tmp))
 
-        def run(*args: str, errors: int = subprocess.DEVNULL) -> subprocess.CompletedProcess[str]:
-            return subprocess.run(
-                [*REFERENCE, "-x", state, *args],
-                env=env,
-                stdin=subprocess.DEVNULL,
-                timeout=60,
-                stdout=subprocess.PIPE,
-                stderr=errors,
-                text=True,
-                errors="replace",
-            )
 
-        try:
-            summary = run("-S", errors=subprocess.STDOUT)
-            scores = run("-D", dot, "-G", graph, "-sSQ")
-        except subprocess.TimeoutExpired:
-            return None
-        if summary.returncode or scores.returncode or not os.path.exists(graph):
-            return None
-        return {
-            "xml": text,
-            "summary": without_log(summary.stdout),
-            "scores": scores.stdout,
-            "dot": read(dot),
-            "exp": read(graph),
-        }
+def recordings(text: str) -> dict[str, str]:
+    """The files about a state; their names have %s in the place of its name."""
+    modern, old_syntax = modern_text(text)
+    new = decided(UPSTREAM, modern, ["-S"])
+    if not new.graph or new.status not in (0, 1):  # 1: the simulated transition cannot be finished
+        return {}
+    files = {
+        "scheduler/%s.xml": modern,
+        "scheduler/%s.summary": without_log(new.text) + ("exit status 1\n" if new.status else ""),
+        "scheduler/%s.scores": without_log(decided(UPSTREAM, modern, ["-sSQ"]).text),
+        "scheduler/%s.dot": new.dot,
+        "scheduler/%s.exp": new.graph,
+    }
+    old, between = decided(OLD_UPSTREAM, text, ["-S"]), decided(OLD_UPSTREAM, modern, ["-S"])
+    by_old, by_between, by_new = (decision(x.text, x.dot) for x in (old, between, new))
+    if old.graph and (old_syntax or by_old != by_new) and by_between["actions"] == by_new["actions"]:
+        files["old-syntax/%s.dot"] = old.dot
+    return files
 
 
 def add(archive: tarfile.TarFile, name: str, text: str) -> None:
     data = text.encode()
-    entry = tarfile.TarInfo("scheduler/" + name)
+    entry = tarfile.TarInfo(name)
     entry.size = len(data)
     archive.addfile(entry, io.BytesIO(data))
 
@@ -130,19 +111,15 @@ def main() -> None:
     ap = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     ap.add_argument("seed", nargs="*", type=int)
     options = ap.parse_args()
-    states = dict(generated(seed) for seed in options.seed) or archived()
-    states.update((name, make()) for name, make in STATES.items())
-    env = environment()
+    todo = dict(generated(seed) for seed in options.seed) or states()
+    todo.update((name, make()) for name, make in STATES.items())
     with tarfile.open(ARCHIVE + ".new", "w:xz", preset=9) as archive:
-        for name, text in sorted(states.items()):
-            if name in OTHERWISE:
-                continue
-            files = decided(text, env)
-            if files is None:
-                print("%s: the reference decides nothing" % name)
-                continue
-            for suffix, content in files.items():
-                add(archive, "%s.%s" % (name, suffix), content)
+        for name, text in sorted(todo.items()):
+            files = recordings(text)
+            if not files:
+                print("%s: upstream decides nothing" % name)
+            for pattern, content in {"states/%s.xml": text, **files}.items():
+                add(archive, pattern % name, content)
     os.replace(ARCHIVE + ".new", ARCHIVE)
 
 

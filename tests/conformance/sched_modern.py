@@ -3,6 +3,8 @@
 Pacemaker 3.0 has dropped syntax that Quorate keeps, and always applies four changed meanings that Quorate
 applies only to a CIB of such a cluster (doc/differences.md)."""
 
+import xml.etree.ElementTree as ET
+
 FEATURE_SET = "3.20.0"
 TASKS = ("monitor", "start", "stop", "promote", "demote", "migrate_to", "migrate_from")
 
@@ -84,3 +86,10 @@ def modernise(cib):
             entry.attrib.setdefault("on_node", state.get("uname"))
     steps = (drop_elements, change_attributes, change_containers, drop_empty_groups)
     return sorted({name for step in steps for name in step(cib)})
+
+
+def modern_text(text):
+    """The text of the rewritten CIB, and the names of the old syntax that it had."""
+    cib = ET.fromstring(text)
+    old_syntax = modernise(cib)
+    return ET.tostring(cib, "unicode") + "\n", old_syntax

@@ -1,82 +1,74 @@
 #!/usr/bin/env python3
-"""Recorded cluster states: what crm_simulate decides about each must be what was recorded.
-TAP, one test a state.
+"""The project's recorded cluster states: crm_simulate must decide about each what upstream did.
+Speaks TAP, one test a state.
 
-scheduler.tar.xz holds NAME.xml (a CIB) with NAME.summary (printed with -S), NAME.scores (-sSQ), NAME.dot and
-NAME.exp (the graph); sched_archive.py makes it. The files in found are states that once were decided
-differently (see sched_case.py; sched_record.py adds one). Compared without blanks; scores and dot as sorted
-lines; the graph without the numbering of its actions."""
-import glob, json, os, re, subprocess, sys, tarfile, tempfile
-from sched_case import Case, environment, graph_lines, read, squeeze
+  scheduler/NAME    in scheduler.tar.xz (see sched_archive.py), recorded by Pacemaker 3.0.0
+  old-syntax/NAME   there too, recorded by 2.1.5: the actions must be equal
+  found/NAME        states that once were decided differently (see sched_case.py; sched_record.py adds one)
+
+sched_decision.py says what is compared. In a difference, "-" is a line that only upstream has and "+" one
+that only Quorate has. The states that are decided otherwise are in otherwise.list (see sched_listed.py)."""
+
+import functools
+import glob
+import os
+import shlex
+import sys
+import tarfile
+import tempfile
+
+from sched_case import Case, Result, read, simulate, simulate_text
+from sched_decision import decision, detailed_difference, difference
+from sched_modern import modern_text
+from sched_suite import BINARY, ENV, parser, run_cases
 
 HERE = os.path.dirname(os.path.abspath(__file__))
-BINARY = os.path.join(os.environ.get("top_builddir", "."), "tools", "crm_simulate")
-# Ours asks a guest node that moves live what runs there, and does not take one for down while its machine is
-# looked for, or may run on a lost host (doc/differences.md).
-OTHERWISE = {"whitebox-migrate1", "whitebox-ms-ordering", "guest-node-cleanup", "bundle-capacity-8735",
-             "ticket-guest-614"}
-WORDS = [("ocf::", "ocf:"), ("Masters:", "Promoted:"), ("Slaves:", "Unpromoted:"),
-         (" Slave ", " Unpromoted "), (r" Master(?= |\[|$)", " Promoted")]
 
 
-def summary(text):
-    for old, new in WORDS:
-        text = re.sub(old, new, text, flags=re.M)
-    return squeeze(text)
+def check_state(base):
+    summary = read(base + ".summary")
+    status = 1 if summary.endswith("exit status 1\n") else 0
+    wanted = Result(summary + read(base + ".scores"), read(base + ".dot"), read(base + ".exp"), status)
+    got = simulate(BINARY, base + ".xml", ["-S"], ENV)
+    got.text += simulate(BINARY, base + ".xml", ["-sSQ"], ENV).text
+    return detailed_difference(got, wanted)
 
 
-def check(cases, name, extra, env, tmp):
-    base, dot, exp = os.path.join(cases, name), os.path.join(tmp, "dot"), os.path.join(tmp, "exp")
-    for f in (dot, exp):
-        if os.path.exists(f):
-            os.unlink(f)
-    run = dict(stdin=subprocess.DEVNULL, env=env, timeout=600, text=True, errors="replace")
-    plain = subprocess.run([BINARY, "-x", base + ".xml", "-S"], stdout=subprocess.PIPE,
-                           stderr=subprocess.STDOUT, **run)
-    quiet = subprocess.run([BINARY, "-x", base + ".xml", "-D", dot, "-G", exp, "-sSQ"] + extra,
-                           stdout=subprocess.PIPE, stderr=subprocess.PIPE, **run)
-    bad = []
-    if quiet.returncode != 0:
-        bad.append("exit status %d" % quiet.returncode)
-    if summary(plain.stdout) != summary(read(base + ".summary")):
-        bad.append("summary")
-    if sorted(squeeze(quiet.stdout)) != sorted(squeeze(read(base + ".scores"))):
-        bad.append("scores")
-    if set(squeeze(read(dot))) != set(squeeze(read(base + ".dot"))):
-        bad.append("dot")
-    if graph_lines(read(exp)) != graph_lines(read(base + ".exp")):
-        bad.append("graph")
-    return bad
+def check_old_syntax(state, dot):
+    got = simulate(BINARY, state, ["-R"], ENV)
+    return difference(decision("", got.dot), decision("", read(dot)), ["actions"])
 
 
-def report(number, name, bad):
-    print("%s %d - %s%s" % ("not ok" if bad else "ok", number, name,
-                            " # differs: " + ", ".join(bad) if bad else ""), flush=True)
-    return bool(bad)
+def check_found(path):
+    case, lines = Case.load(path), []
+    versions = (case.runs, modern_text(case.cib)[0], ()), (case.old_runs, case.cib, ["scores"])
+    for runs, cib, without in versions:
+        for args, wanted in runs:
+            found = detailed_difference(simulate_text(BINARY, cib, args, ENV), wanted, without)
+            lines += ["%s   with %s" % (line, shlex.join(args)) for line in found]
+    return lines
 
 
-def states(folder):
-    """(name, folder, extra arguments) of each"""
-    extra = json.loads(read(os.path.join(folder, "args.json")) or "{}")
-    names = sorted(f[:-4] for f in os.listdir(folder) if f.endswith(".xml"))
-    return [(name, folder, extra.get(name, [])) for name in names if name not in OTHERWISE]
+def cases(archive):
+    def names(folder, suffix):
+        return sorted(os.path.basename(x)[: -len(suffix)] for x in glob.glob(folder + "/*" + suffix))
+
+    for name in names(archive + "/scheduler", ".xml"):
+        yield "scheduler/" + name, functools.partial(check_state, "%s/scheduler/%s" % (archive, name))
+    for name in names(archive + "/old-syntax", ".dot"):
+        files = "%s/states/%s.xml" % (archive, name), "%s/old-syntax/%s.dot" % (archive, name)
+        yield "old-syntax/" + name, functools.partial(check_old_syntax, *files)
+    for name in names(HERE + "/found", ".case"):
+        yield "found/" + name, functools.partial(check_found, "%s/found/%s.case" % (HERE, name))
 
 
 def main():
-    schemas = os.environ.get("PCMK_schema_directory", os.path.join(os.path.dirname(BINARY), "..", "xml"))
-    env = environment(schemas)
-    found = sorted(glob.glob(os.path.join(HERE, "found", "*.case")))
+    options = parser(__doc__).parse_args()
     with tempfile.TemporaryDirectory() as tmp:
         with tarfile.open(os.path.join(HERE, "scheduler.tar.xz")) as archive:
             archive.extractall(tmp)
-        todo = states(os.path.join(tmp, "scheduler"))
-        print("1..%d" % (len(todo) + len(found)), flush=True)
-        failed = 0
-        for i, (name, folder, extra) in enumerate(todo, 1):
-            failed += report(i, name, check(folder, name, extra, env, tmp))
-    for i, path in enumerate(found, len(todo) + 1):
-        failed += report(i, "found/" + os.path.basename(path)[:-5], Case.load(path).check(BINARY, env))
-    return 1 if failed else 0
+        return run_cases(options, dict(cases(tmp)), "otherwise")
 
 
-sys.exit(main())
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,7 +1,7 @@
 /* The recorded cluster states decided by the library in one process: one after another, and two
  * at a time that take turns at every message and score, so that anything they shared would
- * show. What tests/conformance/scheduler.py compares of crm_simulate is compared here of the
- * library: scores, dot file and graph. */
+ * show. Scores, dot file and graph must be those of crm_simulate in a process of its own, which
+ * tests/conformance/scheduler.py compares with the recorded ones. */
 #include <dirent.h>
 #include <pthread.h>
 #include <setjmp.h>
@@ -230,7 +230,7 @@ static bool same(const char *part, const char *name, char *got, char *wanted)
     return equal;
 }
 
-static bool as_recorded(const struct decision *d, pe_sched *s)
+static bool as_alone(const struct decision *d, pe_sched *s)
 {
     g_autofree char *scores = case_file(d->name, ".scores"), *wanted_dot = case_file(d->name, ".dot");
     g_autofree char *dot = pe_dot(s, false, false);
@@ -259,7 +259,7 @@ static bool decide(struct decision *d)
 
     d->scores = g_string_new(NULL);
     s = pe_schedule(&input);
-    equal = as_recorded(d, s);
+    equal = as_alone(d, s);
     pe_free(s);
     xml_free(cib);
     g_string_free(d->scores, TRUE);
@@ -366,8 +366,13 @@ static void run(char *command)
     g_free(command);
 }
 
-/* Decided otherwise on purpose: see OTHERWISE in tests/conformance/scheduler.py. */
-static const char *const otherwise[] = {"bundle-capacity-8735.xml", "ticket-guest-614.xml", NULL};
+/* Puts what crm_simulate decides about each state in the place of the recorded decision. */
+static void decide_alone(const char *build, const char *cases)
+{
+    run(g_strdup_printf("for x in '%s'/*.xml; do n=${x%%.xml}; '%s/tools/crm_simulate' -x \"$x\" -sQ "
+                        "-D \"$n.dot\" -G \"$n.exp\" >\"$n.scores\" 2>/dev/null || exit; done",
+                        cases, build));
+}
 
 static int unpack(void **state)
 {
@@ -384,11 +389,12 @@ static int unpack(void **state)
     assert_non_null(folder);
     run(g_strdup_printf("tar -xJf '%s' -C '%s'", archive, folder));
     cases = g_build_filename(folder, "scheduler", NULL);
+    decide_alone(build != NULL ? build : ".", cases);
     dir = opendir(cases);
     assert_non_null(dir);
     names = g_ptr_array_new_with_free_func(g_free);
     while ((entry = readdir(dir)) != NULL) {
-        if (g_str_has_suffix(entry->d_name, ".xml") && !g_strv_contains(otherwise, entry->d_name)) {
+        if (g_str_has_suffix(entry->d_name, ".xml")) {
             g_ptr_array_add(names, g_strndup(entry->d_name, strlen(entry->d_name) - 4));
         }
     }

@@ -15,9 +15,12 @@ TESTS += tests/conformance/scheduler.py tests/interop/test_crm_simulate.py tests
 TESTS += tests/conformance/circles.py tests/unit/test_assignment.py
 TESTS += tests/unit/test_scheduler_history_order.py
 dist_check_SCRIPTS += tests/unit/test_scheduler_history_order.py
+TESTS += tests/conformance/outside.py
 dist_check_SCRIPTS += tests/conformance/outside.py
 dist_check_SCRIPTS += tests/unit/test_assignment.py
 EXTRA_DIST += tests/conformance/sched_decision.py tests/conformance/sched_modern.py
+EXTRA_DIST += tests/conformance/sched_listed.py tests/conformance/sched_suite.py
+EXTRA_DIST += tests/conformance/otherwise.list tests/conformance/otherwise.recorded
 dist_check_SCRIPTS += tests/conformance/circles.py tests/conformance/scheduler.py tests/conformance/sched_record.py \
 	tests/conformance/sched_archive.py \
 	tests/interop/test_crm_simulate.py tests/unit/test_explain.py tests/unit/test_whatif.py \
