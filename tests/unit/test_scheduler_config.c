@@ -58,8 +58,12 @@ static void count_error(void *arg, enum pe_severity severity, const char *functi
 static int forget(void **state)
 {
     (void)state;
-    g_clear_pointer(&s, pe_free);
-    g_clear_pointer(&cib, xml_free);
+    if (s != NULL) {
+        pe_free(s);
+    }
+    xml_free(cib);
+    s = NULL;
+    cib = NULL;
     errors = 0;
     return 0;
 }
