@@ -3,8 +3,8 @@
 
 static bool reject(pe_sched *s, const xmlNode *constraint, const char *attribute, const char *value)
 {
-    pe_config_error(s, "pe_constraint_is_valid", "Ignoring %s '%s' because '%s' is not a valid %s",
-                    xml_name(constraint), xml_id(constraint), value, attribute);
+    pe_error(s, "pe_constraint_is_valid", "Ignoring %s '%s' because '%s' is not a valid %s",
+             xml_name(constraint), xml_id(constraint), value, attribute);
     return false;
 }
 
