@@ -1,34 +1,37 @@
 #!/usr/bin/env python3
-"""CPU time of our crm_simulate and of Debian's, side by side: the recorded states in sum, and generated large
-clusters, whose graphs must be equal to the byte. A bench, not a test; exit status 1 when ours takes more than
-half of Debian's time over the recorded states or a graph differs.
+"""CPU time of Quorate's crm_simulate and of upstream's, side by side: the recorded states in sum, and
+generated large clusters, whose graphs must have the same actions and orderings. A bench, not a test; exit
+status 1 when Quorate takes more than half of upstream's time over the recorded states or a graph differs.
 
-usage: sched_speed.py --ours BINARY --oracle BINARY [--sizes 8x40,16x80,...] [--ours-only 32x320,...]
-                      [--no-recorded]"""
-import argparse, os, resource, subprocess, sys, tarfile, tempfile
+usage: sched_speed.py --ours COMMAND --oracle COMMAND [--oracle COMMAND...] [--sizes 8x40,16x80,...]
+                      [--ours-only 32x333,...] [--no-recorded]
+
+An oracle is such as "tests/interop/oracle13.sh --run crm_simulate"."""
+import argparse, os, resource, shlex, subprocess, sys, tarfile, tempfile
+import xml.etree.ElementTree as ET
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 CASES = os.path.join(HERE, "..", "conformance", "scheduler.tar.xz")
 
 
-def cpu(binary, args, env):
+def cpu(command, args, env):
     """Seconds of CPU of one run"""
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
-    subprocess.run([binary] + args, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+    subprocess.run(shlex.split(command) + args, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                    stderr=subprocess.DEVNULL, env=env)
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 
 
-def mean_cpu(binary, args, env):
+def mean_cpu(command, args, env):
     """The mean of enough runs to make a second: the kernel counts in ticks of some milliseconds."""
-    spent = [cpu(binary, args, env)]
+    spent = [cpu(command, args, env)]
     while sum(spent) < 1 and len(spent) < 50:
-        spent.append(cpu(binary, args, env))
+        spent.append(cpu(command, args, env))
     return sum(spent) / len(spent)
 
 
-def recorded(args, env, tmp):
+def recorded(args, oracle, env, tmp):
     with tarfile.open(CASES) as archive:
         archive.extractall(tmp)
     folder = os.path.join(tmp, "scheduler")
@@ -37,55 +40,61 @@ def recorded(args, env, tmp):
     for path in files:      # in turns, so that whatever else the machine does hits both
         run = ["-x", path, "-S", "-G", os.path.join(tmp, "g")]
         ours += cpu(args.ours, run, env)
-        theirs += cpu(args.oracle, run, env)
-    print("%d recorded states: ours %.2f s, Debian's %.2f s of CPU: ratio %.2f" %
-          (len(files), ours, theirs, ours / theirs), flush=True)
+        theirs += cpu(oracle, run, env)
+    print("%d recorded states: Quorate %.2f s, %s %.2f s of CPU: ratio %.2f" %
+          (len(files), ours, oracle, theirs, ours / theirs), flush=True)
     return ours <= theirs / 2
 
 
-def read(path):
-    try:
-        with open(path, "rb") as f:
-            return f.read()
-    except OSError:
+def take_graph(path):
+    """Each action with those that it waits for, whatever their numbers; None without a graph. Removes it."""
+    def name(action):
+        return action.tag, action.get("operation_key"), action.get("on_node", "")
+
+    if not os.path.exists(path):
         return None
+    synapses = ET.parse(path).getroot()
+    os.remove(path)
+    return sorted((name(s.find("action_set/*")), sorted(map(name, s.findall("inputs/trigger/*"))))
+                  for s in synapses)
 
 
-def cluster(size, args, env, tmp, both):
+def cluster(size, args, env, tmp, oracles):
     nodes, groups = size.split("x")
     path = os.path.join(tmp, size + ".xml")
-    graphs = [os.path.join(tmp, size + x) for x in (".ours", ".oracle")]
+    graph = os.path.join(tmp, size + ".graph")
     with open(path, "w") as f:
         subprocess.run([sys.executable, os.path.join(HERE, "sched_cluster.py"), nodes, groups], stdout=f,
                        check=True)
-    ours = mean_cpu(args.ours, ["-x", path, "-S", "-G", graphs[0]], env)
-    if not both:
-        print("%s: ours %.2f s" % (size, ours), flush=True)
-        return read(graphs[0]) is not None
-    theirs = mean_cpu(args.oracle, ["-x", path, "-S", "-G", graphs[1]], env)
-    same = read(graphs[0]) is not None and read(graphs[0]) == read(graphs[1])
-    print("%s: ours %.3f s, Debian's %.2f s: %.0f times faster, graph %s" %
-          (size, ours, theirs, theirs / max(ours, .001), "equal" if same else "DIFFERS"), flush=True)
-    return same
+    run = ["-x", path, "-S", "-G", graph]
+    ours, decided = mean_cpu(args.ours, run, env), take_graph(graph)
+    print("%s: Quorate %.3f s" % (size, ours), flush=True)
+    good = decided is not None
+    for oracle in oracles:
+        theirs, same = mean_cpu(oracle, run, env), take_graph(graph) == decided
+        print("%s: %s %.2f s: Quorate is %.0f times faster, graph %s" %
+              (size, oracle, theirs, theirs / max(ours, .001), "equal" if same else "DIFFERS"), flush=True)
+        good = good and same
+    return good
 
 
 def main():
     ap = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     ap.add_argument("--ours", required=True)
-    ap.add_argument("--oracle", required=True)
+    ap.add_argument("--oracle", required=True, action="append")
     ap.add_argument("--sizes", default="8x40,16x80")
-    ap.add_argument("--ours-only", default="32x320", help="sizes that would take Debian's too long")
+    ap.add_argument("--ours-only", default="32x333", help="sizes that would take upstream too long")
     ap.add_argument("--no-recorded", action="store_true")
     args = ap.parse_args()
     good = True
     with tempfile.TemporaryDirectory() as tmp:
         env = dict(os.environ, LC_ALL="C", TZ="UTC", CIB_shadow_dir=tmp)
-        if not args.no_recorded:
-            good = recorded(args, env, tmp)
+        for oracle in [] if args.no_recorded else args.oracle:
+            good = recorded(args, oracle, env, tmp) and good
         for size in filter(None, args.sizes.split(",")):
-            good = cluster(size, args, env, tmp, True) and good
+            good = cluster(size, args, env, tmp, args.oracle) and good
         for size in filter(None, args.ours_only.split(",")):
-            good = cluster(size, args, env, tmp, False) and good
+            good = cluster(size, args, env, tmp, []) and good
     return 0 if good else 1
 
 
