@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Our crm_simulate and crm_verify beside Debian's: each option on recorded states; what they print and write
-and their exit status must be equal. Speaks TAP.
+and their exit status must be equal. Where Pacemaker has corrected a decision since 2.1.5 (CORRECTED), the
+lines that tell it must be those of Debian 13's 3.0, and all others still those of 2.1.5. Speaks TAP.
 
 usage: test_crm_simulate.py [--all]      --all: every option on every state"""
 import os, re, shlex, subprocess, sys, tempfile
@@ -15,6 +16,15 @@ STATES = ("bundle-order-startup", "bundle-probe-remotes", "group15", "guest-node
           "notify-1", "on_fail_demote2", "ticket-primitive-10", "failcount", "utilization-order4",
           "anon-instance-pending", "bundles", "connection-on-the-move", "promoted-together",
           "failed-and-demoted", "quorum-lost", "fencing-parameters", "agent-changed")
+SCORE = r"(allocation|promotion) score |<(node_weight|promotion_score) "
+ACTION = (r" utilization on |<utilization |(Resource|Pseudo) action: |<(rsc|pseudo)_action |"
+          r"^[ *]*(Start|Promote) ")
+# state: the lines that 3.0 has corrected
+CORRECTED = {
+    "bundles": SCORE,                           # a bundle is assigned once, not anew for each dependent
+    "failed-and-demoted": SCORE,                # an instance without a node is last for promotion
+    "promoted-together": SCORE + "|" + ACTION,  # an instance sees all colocations of its clone
+}
 # {node} {other} {rsc}: the first two nodes and the first primitive of the state
 EVERYWHERE = ("", "-S", "-sS", "-R -U", "-S --output-as=xml", "-sU --output-as=xml", "-A -c", "-SQ")
 SOMEWHERE = (
@@ -142,14 +152,15 @@ def skip(why):
 
 
 def sides(tmp):
-    oracle = os.path.join(HERE, "oracle.sh")
-    if subprocess.run(["bash", oracle], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL).returncode != 0:
+    oracles = [["bash", os.path.join(HERE, name)] for name in ("oracle.sh", "oracle13.sh")]
+    if any(subprocess.run(oracle, capture_output=True).returncode != 0 for oracle in oracles):
         skip("Debian's packages are not available")
     env = {k: v for k, v in os.environ.items() if k not in ("CIB_file", "CIB_shadow", "CIB_user")}
     env.update(LC_ALL="C", TZ="UTC")
     ours = dict(env)
     ours.setdefault("PCMK_schema_directory", os.path.join(BUILD, "xml"))
-    return Side([os.path.join(BUILD, "tools")], ours, tmp), Side(["bash", oracle, "--run"], env, tmp)
+    upstream = [Side(oracle + ["--run"], env, tmp) for oracle in oracles]
+    return Side([os.path.join(BUILD, "tools")], ours, tmp), *upstream
 
 
 def lines_apart(ours, theirs, most):
@@ -169,6 +180,26 @@ def difference(ours, theirs):
         if ours[3].get(name) != theirs[3].get(name):
             a, b = (ours[3].get(name) or "").splitlines(), (theirs[3].get(name) or "").splitlines()
             out += ["file %s" % name] + lines_apart(a, b, 5)
+    return out
+
+
+def split(result, pattern):
+    """The result without the lines of output that match, and those lines in a form common to all versions:
+    without the marks of lists, padding, and the names of upstream's functions"""
+    lines = result[1].splitlines()
+    rest = "\n".join(line for line in lines if not re.search(pattern, line))
+    taken = [" ".join(re.sub(r"^[ *]*|\bpcmk__\w+", "", line).split()).replace("(inactive)", "on none")
+             for line in lines if re.search(pattern, line)]
+    return (result[0], rest, *result[2:]), taken
+
+
+def corrected_difference(ours, old, new, pattern):
+    """Like difference(), with new as the reference for the lines that match and old for all else"""
+    (rest, taken), wanted = split(ours, pattern), split(new, pattern)[1]
+    out = difference(rest, split(old, pattern)[0])
+    if taken != wanted:
+        out += ["corrected lines: Quorate %d, Pacemaker 3.0 %d" % (len(taken), len(wanted))]
+        out += lines_apart(taken, wanted, 6)
     return out
 
 
@@ -195,12 +226,15 @@ def plan(cases, everything):
 def main():
     number = failed = 0
     with tempfile.TemporaryDirectory() as tmp:
-        ours, theirs = sides(tmp)
+        ours, theirs, newer = sides(tmp)
         todo = list(plan(plain_states(tmp), "--all" in sys.argv))
         print("1..%d" % len(todo), flush=True)
         for program, options, files, state in todo:
             args = shlex.split(options)
-            bad = difference(ours.run(program, args, files), theirs.run(program, args, files))
+            results = ours.run(program, args, files), theirs.run(program, args, files)
+            bad = difference(*results)
+            if bad and state in CORRECTED:
+                bad = corrected_difference(*results, newer.run(program, args, files), CORRECTED[state])
             number += 1
             failed += bool(bad)
             result = "not ok" if bad else "ok"

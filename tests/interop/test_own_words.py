@@ -25,6 +25,8 @@ OTHER_TOOLS = ('cibadmin crm_shadow cibsecret crm_failcount crm_master crm_repor
 COROSYNC_TOOLS = ('corosync corosync-cfgtool corosync-cmapctl corosync-cpgtool corosync-keygen '
                   'corosync-notifyd corosync-quorumtool').split()
 DAEMONS = 'pacemaker-based pacemaker-controld pacemaker-fenced pacemaker-schedulerd'.split()
+# options that have the values of Pacemaker 3.0
+NEWER_OPTIONS = ('no-quorum-policy',)
 # GLib and getopt() write these
 LIBRARY_TEXT = re.compile(r'\s+(-[h?], )?--help(-all)?\s+Show (all )?help options|.*: invalid option')
 # the parts of descriptions by which management tools can classify an option
@@ -206,12 +208,25 @@ def interface(root):
     return found
 
 
-def compare_interface(number, theirs, quorate):
+def ask_newer():
+    """The interface of NEWER_OPTIONS in Pacemaker 3.0; None when it is not here."""
+    done = subprocess.run([here + '/oracle13.sh', '--run', 'pacemaker-schedulerd', 'metadata'],
+                          stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600, check=False)
+    if done.returncode == 77:
+        return None
+    root = ET.fromstring(done.stdout)
+    for element in root.iter():     # 3.0 puts a description on a line of its own
+        element.text = (element.text or '').strip()
+    return {name: interface(root)[name] for name in NEWER_OPTIONS}
+
+
+def compare_interface(number, theirs, newer, quorate):
     wrong = []
     for daemon in DAEMONS:
         have = interface(quorate[daemon])
+        upstream = {name: newer.get(name, old) for name, old in interface(theirs[daemon]).items()}
         wrong += [f'{daemon} {name}: {have.get(name)}, upstream {wanted}'
-                  for name, wanted in interface(theirs[daemon]).items() if have.get(name) != wanted]
+                  for name, wanted in upstream.items() if have.get(name) != wanted]
     print(f'{"not ok" if wrong else "ok"} {number} - the options of the daemons have the names, types, '
           'defaults and markers of upstream')
     for line in wrong:
@@ -220,7 +235,8 @@ def compare_interface(number, theirs, quorate):
 
 def main():
     oracle = subprocess.run([here + '/oracle.sh'], capture_output=True, text=True, check=False)
-    if oracle.returncode != 0:
+    newer = ask_newer()
+    if oracle.returncode != 0 or newer is None:
         print("1..0 # SKIP Debian's programs are not here")
         return
     root = oracle.stdout.strip()
@@ -235,7 +251,7 @@ def main():
     print(f'{"not ok" if silent else "ok"} 1 - upstream has descriptions of every kind', *silent)
     for number, (kind, origins) in enumerate(quorate.items(), 2):
         compare(number, kind, origins, upstream)
-    compare_interface(len(quorate) + 2, their_answers[1], answers[1])
+    compare_interface(len(quorate) + 2, their_answers[1], newer, answers[1])
 
 
 main()

@@ -26,8 +26,40 @@ STATES = """
     stop-failure-no-fencing suicide-needed-inquorate target-1 template-coloc-3 ticket-clone-21
     whitebox-start
 """.split()
-# An error of the configuration for ours alone: a primitive without type (doc/differences.md)
-STRICTER = {"schema-bad2"}
+# An error of the configuration that is none for 2.1.5: a primitive without type (doc/differences.md), and
+# those of Pacemaker 3.0 (CORRECTED)
+STRICTER = {"schema-bad2", "loc-rulebad", "h-noop-id"}
+FAILURE = ("(unpack_rsc_op_failure) \twarning: Unexpected result (%s: bad thing) was recorded for start of r "
+           "on a at Sep 13 12:26:40 2020 | rc=%d id=r_last_failure_0")
+ACTION = "(log_list_item) \tnotice: Actions: "
+# Where Quorate decides as Pacemaker 3.0, whose messages have other words: all that must differ from 2.1.5
+CORRECTED = {
+    # a degraded result is the plain one for every task, not for monitors alone
+    ("crm_verify", "h-start190"): ["- " + FAILURE % ("OCF_DEGRADED", 190)],
+    ("crm_verify", "h-start191"): ["- " + FAILURE % ("promoted (degraded)", 191),
+                                   "+ " + FAILURE % ("promoted", 8)],
+    # a history entry without id is an error of the configuration
+    ("crm_verify", "h-noop-id"): [
+        "exit status 78, Debian's 0",
+        "+ (unpack_rsc_op) \terror: Ignoring a history entry of r on a without id",
+        "+ crm_verify: Errors found during check: config not valid"],
+    # so are a role that is no role and a condition that cannot be understood
+    ("crm_verify", "loc-role"): [
+        "- (text2role) \terror: Unknown role: Foo",
+        "- (unpack_rsc_location) \terror: Invalid constraint l: Bad role Foo",
+        "+ (pe_constraint_is_valid) \terror: Ignoring rsc_location 'l' because 'Foo' is not a valid role"],
+    ("crm_verify", "loc-rulebad"): [
+        "exit status 78, Debian's 0",
+        "+ (report_condition) \terror: Treating expression e as not passing because 'foo' is not valid for "
+        "operation",
+        "+ crm_verify: Errors found during check: config not valid"],
+    # an instance sees all colocations of its clone, so two of them change places
+    ("crm_simulate", "promoted-together"): [
+        "- " + ACTION + "Promote    d-p:1   ( Stopped -> Promoted node1 )",
+        "- " + ACTION + "Start      d-p:0   (                     node2 )",
+        "+ " + ACTION + "Promote    d-p:0   ( Stopped -> Promoted node1 )",
+        "+ " + ACTION + "Start      d-p:1   (                     node2 )"],
+}
 VERIFY = ("crm_verify", ["-VV"])
 MESSAGE = re.compile(r"^\(\w+\) \t(crit|error|warning|notice): |^crm_verify: |^-V may|"
                      r"^Schema validation|^Resource ")
@@ -102,7 +134,9 @@ def tools(report, cases, names, programs):
             args = [program, "-x", path] + options
             ours = run([os.path.join(BUILD, "tools", program)] + args[1:], mine)
             theirs = run(oracle + args, env)
-            report.row("%s %s %s" % (program, " ".join(options), name), compare(ours, theirs))
+            found, listed = compare(ours, theirs), CORRECTED.get((program, name), [])
+            bad = [x for x in found if x not in listed] + ["missing: " + x for x in listed if x not in found]
+            report.row("%s %s %s" % (program, " ".join(options), name), bad)
 
 
 def daemons(report, cases, names):
