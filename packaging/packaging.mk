@@ -24,6 +24,8 @@ dist_apischema_DATA = xml/api/api-result.rng xml/api/api-result-2.25.rng
 # For nodes of a Debian cluster: says beforehand what would not work
 dist_sbin_SCRIPTS += tools/cluster/quorate-check
 dist_man_MANS += doc/man/quorate-check.8
+TESTS += tests/interop/test_upgrade_preview.py
+dist_check_SCRIPTS += tests/interop/test_upgrade_preview.py
 
 # The packages on bare hosts
 LAB_TESTS += tests/lab/test_packages.py
