@@ -21,6 +21,10 @@ dist_check_SCRIPTS += tests/unit/test_assignment.py
 EXTRA_DIST += tests/conformance/sched_decision.py tests/conformance/sched_modern.py
 EXTRA_DIST += tests/conformance/sched_listed.py tests/conformance/sched_suite.py
 EXTRA_DIST += tests/conformance/otherwise.list tests/conformance/otherwise.recorded
+TESTS += tests/conformance/upgrade.py
+dist_check_SCRIPTS += tests/conformance/upgrade.py tests/conformance/sched_rest.py
+EXTRA_DIST += tests/conformance/at-rest.tar.xz
+EXTRA_DIST += tests/conformance/corrections.list tests/conformance/corrections.recorded
 dist_check_SCRIPTS += tests/conformance/circles.py tests/conformance/scheduler.py tests/conformance/sched_record.py \
 	tests/conformance/sched_archive.py \
 	tests/interop/test_crm_simulate.py tests/unit/test_explain.py tests/unit/test_whatif.py \
