@@ -1,4 +1,4 @@
-"""Rewrites a cluster state as a cluster of Pacemaker 3.0 would have it, so that both schedulers read the same.
+"""Rewrites a cluster state as a cluster of Pacemaker 3.0 would have it, so that both versions read it alike.
 
 Pacemaker 3.0 has dropped syntax that Quorate keeps, and always applies four changed meanings that Quorate
 applies only to a CIB of such a cluster (doc/differences.md)."""
