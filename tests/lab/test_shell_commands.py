@@ -107,6 +107,7 @@ VOLATILE = (
     (re.compile(r'^waiting for .* to finish .*\n', re.MULTILINE),
      ''),    # crmsh's progress, if it finds the DC at work
     (re.compile("'rehearse-node-loss', "), ''),    # an option that only ours has
+    (re.compile("'(node-pending-timeout|fence-remote-without-quorum)', "), ''),    # newer than 2.1.5
 )
 
 
