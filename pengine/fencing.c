@@ -79,7 +79,7 @@ static void imply_demotes(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *tar
 static void order_arrival(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *target)
 {
     pe_action **stops;
-    uint32_t n = r->arrives_on != NULL && r->pending_node == target
+    uint32_t n = r->arrives_on != NULL && r->arrives_from == target
                      ? pe_find_adopt(s, pe_actions_of(r, TASK_STOP), r->arrives_on, &stops) : 0;
 
     for (uint32_t i = 0; i < n; i++) {

@@ -343,13 +343,9 @@ static void pending(struct evaluation *e, xmlNode *op)
         set_active(e->r);
     } else if (strcmp(task, "promote") == 0) {
         e->r->role = ROLE_PROMOTED;
-    } else if (strcmp(task, "migrate_to") == 0 && e->node->unclean) {
-        pe_node *n = pe_node_by_name(e->s, xml_get(op, "migrate_target"));
-
-        if (n != NULL) {
-            pe_act(e->s, e->r, TASK_STOP, n, false, "its migration source is unclean");
-            e->r->arrives_on = n;
-        }
+    } else if (strcmp(task, "migrate_to") == 0) {
+        e->r->arrives_on = pe_node_by_name(e->s, xml_get(op, "migrate_target"));
+        e->r->arrives_from = e->node;
     }
     if (e->r->pending_task == NULL && !history_is_probe(op)) {
         e->r->pending_task = task;

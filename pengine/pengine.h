@@ -224,7 +224,7 @@ struct pe_rsc {
     uint32_t reconnect_ms;
     const char *pending_task;
     pe_node *pending_node;
-    pe_node *arrives_on;            /* it may, from an unclean node */
+    pe_node *arrives_on, *arrives_from;     /* of a migrate_to that has no result yet */
     enum pe_multiple multiple;
     bool restart_type_restart;
 

@@ -430,6 +430,20 @@ static void fence_guest_out_of_reach(pe_sched *s, pe_node *n)
     }
 }
 
+/* A source that is fenced never reports how its migrate_to ended, so the resource is stopped on the target.
+ * Whether a node is fenced is known only when all histories are read. */
+static void stop_arrivals(pe_sched *s, const struct pe_rsc_vec *resources)
+{
+    for (uint32_t i = 0; i < resources->n; i++) {
+        pe_rsc *r = resources->v[i];
+
+        if (r->arrives_on != NULL && (r->arrives_from->unclean || r->arrives_from->reset_needed)) {
+            pe_act(s, r, TASK_STOP, r->arrives_on, false, "its migration source is unclean");
+        }
+        stop_arrivals(s, &r->children);
+    }
+}
+
 void pe_unpack_status(pe_sched *s)
 {
     xml_foreach(child, s->priv->status, NULL) {
@@ -458,4 +472,5 @@ void pe_unpack_status(pe_sched *s)
         }
         fence_guest_out_of_reach(s, n);
     }
+    stop_arrivals(s, &s->resources);
 }

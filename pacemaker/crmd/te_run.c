@@ -345,7 +345,10 @@ void crmd_run_graph(crmd_t *c)
 
 bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action)
 {
-    return action->type != TE_RSC || (!under_way_blocks(c, graph, action) && jobs_allowed(c, graph, action));
+    if (action->type != TE_RSC) {
+        return !under_way_blocks_shutdown(graph, action);
+    }
+    return !under_way_blocks(c, graph, action) && jobs_allowed(c, graph, action);
 }
 
 void te_stop_timer(struct crmd *c, struct te_action *action)

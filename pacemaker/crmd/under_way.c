@@ -209,6 +209,19 @@ static bool may_be_promoted(struct crmd *c, const char *rsc)
     return found;
 }
 
+static bool is_open_probe_on(struct te_action *action, const void *node)
+{
+    return is_open(action) && same_name(te_node(action), node);
+}
+
+/* A node that has shut down counts as running nothing, so it stays until its probes have answered. One that
+ * finds a resource aborts the transition, and the next one stops that resource first. */
+bool under_way_blocks_shutdown(struct te_graph *graph, const struct te_action *action)
+{
+    return same_text(te_task(action), "do_shutdown") && te_node(action) != NULL
+           && graph_find(graph, is_open_probe_on, te_node(action));
+}
+
 bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_action *action)
 {
     const char *rsc = xml_id(xml_first(action->xml, "primitive")), *node = te_node(action);

@@ -11,7 +11,8 @@
 #include "pacemaker/common/xml.h"
 #include "tests/unit/crmd_story.h"
 
-static void graph_shutdown(vcluster_t *vc, const char *node)
+/* beside: further synapses */
+static void graph_shutdown_beside(vcluster_t *vc, const char *node, const char *beside)
 {
     char *graph = NULL;
 
@@ -20,10 +21,43 @@ static void graph_shutdown(vcluster_t *vc, const char *node)
                  "<synapse id='0'><action_set><crm_event id='1' operation='do_shutdown' "
                  "operation_key='do_shutdown-node%s' on_node='node%s' on_node_uuid='%s'>"
                  "<attributes CRM_meta_op_no_wait='true'/><downed><node id='%s'/></downed></crm_event>"
-                 "</action_set><inputs/></synapse>",
-                 node, node, node, node) > 0);
+                 "</action_set><inputs/></synapse>%s",
+                 node, node, node, node, beside) > 0);
     vc_next_graph(vc, graph);
     free(graph);
+}
+
+static void graph_shutdown(vcluster_t *vc, const char *node)
+{
+    graph_shutdown_beside(vc, node, "");
+}
+
+/* The exit status of node3 after a graph that probes a resource there and shuts the node down. */
+static int leave_beside_probe(int probe_result)
+{
+    vcluster_t *vc = cluster_of(3);
+    char *probe = rsc_op(2, "r", "monitor", 0, 7, "3", "");
+    g_autofree char *synapse =
+        g_strdup_printf("<synapse id='1'><action_set>%s</action_set><inputs/></synapse>", probe);
+    int status;
+
+    vc_shutdown(vc, 3);
+    vc_run(vc, 1000);
+    vc_operation(vc, "r", "monitor", probe_result, 2000);
+    graph_shutdown_beside(vc, "3", synapse);
+    poke(vc, 1);
+    vc_run(vc, MINUTE);
+    status = vc_exit_status(vc, 3);
+    free(probe);
+    vc_free(vc);
+    return status;
+}
+
+static void a_node_leaves_only_when_its_probes_found_nothing(void **state)
+{
+    (void)state;
+    assert_int_equal(leave_beside_probe(7), 0);
+    assert_int_equal(leave_beside_probe(0), -1);
 }
 
 /* The next DC must not take it for one that left in good order, or its services are started a second time. */
@@ -305,6 +339,7 @@ int main(void)
         cmocka_unit_test(the_dc_waits_for_a_controller_that_crashed),
         cmocka_unit_test(the_dc_does_not_wait_for_a_lost_node),
         cmocka_unit_test(a_member_leaves),
+        cmocka_unit_test(a_node_leaves_only_when_its_probes_found_nothing),
         cmocka_unit_test(a_returning_member_stays),
         cmocka_unit_test(a_new_controller_leaves_after_a_stop),
         cmocka_unit_test(a_new_controller_leaves_after_a_demotion),

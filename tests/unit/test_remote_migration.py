@@ -137,6 +137,18 @@ def lost_source():
             + state("node2", CLUSTER_NODE, absent) + "</status></cib>")
 
 
+def lost_guest_source():
+    """It was moving from the guest node, whose connection has failed since, to node1."""
+    moving = (op("start", "last_0", 1, 20, 0, 1700000003)
+              + op("migrate_to", "migrate_to_0", 2, 36, 193, 1700000009,
+                   'migrate_source="guest" migrate_target="node1"').replace('op-status="0"', 'op-status="-1"')
+              .replace('magic="0:', 'magic="-1:'))
+    absent = history("s", "Dummy", op("monitor", "last_0", 1, 5, 7, 1700000002))
+    failed = started("guest", "remote").replace('rc-code="0"', 'rc-code="1"')
+    return (HEAD + state("node1", CLUSTER_NODE, started("vm", "Dummy") + failed + absent)
+            + state("guest", 'remote_node="true"', history("s", "Dummy", moving)) + "</status></cib>")
+
+
 BUNDLE = """<bundle id="box"><docker image="any" replicas="1"/><network control-port="3121"/>
 <primitive id="inside" class="ocf" provider="pacemaker" type="Dummy"/></bundle></resources>"""
 
@@ -376,7 +388,11 @@ def main():
     hosts = waits_for(graph, "far_start_0", stop)
     report(number + 6, hosts == [graph.find("synapse/action_set/" + stop).get("router_node")],
            "a connection that two hosts may have is made anew before it is used", "%s\n%s" % (hosts, said))
-    print("1..%d" % (number + 6))
+    said, graph = graph_of(lost_guest_source())
+    hosts = waits_for(graph, "stonith-guest-reboot", "rsc_op[@operation_key='s_stop_0'][@on_node='node1']")
+    report(number + 7, hosts == ["guest"], "what may still arrive from a guest node is stopped when that is "
+           "down", "%s\n%s" % (hosts, said))
+    print("1..%d" % (number + 7))
 
 
 main()
