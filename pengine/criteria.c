@@ -23,7 +23,7 @@ static void shutdown_lock(pe_sched *s, pe_rsc *r)
         }
         return;
     }
-    if (r->variant != PE_PRIMITIVE || r->fencedev || pe_connects_remote_node(s, r)) {
+    if (r->variant != PE_PRIMITIVE || r->fencedev || r->is_conn) {
         return;
     }
     if (r->lock_node != NULL) {

@@ -301,6 +301,14 @@ static void before_and_after_start(pe_sched *s, pe_rsc *r, const struct notifica
     post_notify(s, r, r->assigned, n);
 }
 
+/* The clone's lists replace the single instance that a fencing notification has named before. */
+static void replace_data(pe_sched *s, pe_action *a, const struct notification *n)
+{
+    for (uint32_t i = 0; i < n->data.n; i++) {
+        pe_table_set(s, &a->meta, n->data.pairs[i].name, n->data.pairs[i].value);
+    }
+}
+
 static void create_for(pe_sched *s, pe_rsc *r, const struct notification *n)
 {
     enum pe_task task = n->pseudo->task;
@@ -317,7 +325,7 @@ static void create_for(pe_sched *s, pe_rsc *r, const struct notification *n)
         if (!(a->flags & AF_OPTIONAL) && a->node != NULL &&
             (a->task == TASK_START || a->task == TASK_STOP || a->task == TASK_PROMOTE ||
              a->task == TASK_DEMOTE)) {
-            pe_table_merge(s, &a->meta, &n->data);
+            replace_data(s, a, n);
         }
     }
     if ((task == TASK_START && n->start.n == 0) || (task == TASK_PROMOTE && n->promote.n == 0) ||

@@ -211,21 +211,29 @@ static const char *demote_on_fail(const pe_rsc *r)
     return NULL;
 }
 
-static const char *on_fail_text(pe_sched *s, pe_rsc *r, const struct pe_opcfg *c)
+static const char *refuse_on_fail(struct pe_opcfg *c, const char *value)
 {
-    const char *value = pe_table_get(&c->meta, "on-fail");
+    c->refused_on_fail = value;
+    pe_table_remove(&c->meta, "on-fail");
+    return NULL;
+}
+
+static const char *on_fail_text(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
+{
+    const char *value = c->refused_on_fail != NULL ? c->refused_on_fail : pe_table_get(&c->meta, "on-fail");
 
     if (strcmp(c->key_task, "stop") == 0 && value != NULL &&
         (strcasecmp(value, "standby") == 0 || strcasecmp(value, "demote") == 0 ||
          strcasecmp(value, "stop") == 0)) {
         pe_config_error(s, "unpack_operation_on_fail", "Resetting 'on-fail' for %s stop action to default "
                         "value because '%s' is not allowed for stop", r->id, value);
-        return NULL;
+        return refuse_on_fail(c, value);
     }
     if (strcmp(c->key_task, "demote") == 0 && value == NULL) {
         return demote_on_fail(r);
     }
     if (strcmp(c->key_task, "lrm_delete") == 0) {
+        pe_table_set(s, &c->meta, "on-fail", "ignore");
         return "ignore";
     }
     if (value != NULL && strcasecmp(value, "demote") == 0 && strcmp(c->key_task, "promote") != 0) {
@@ -235,7 +243,7 @@ static const char *on_fail_text(pe_sched *s, pe_rsc *r, const struct pe_opcfg *c
         if (strcmp(c->key_task, "monitor") != 0 || c->interval == 0 || !promoted_role(role)) {
             pe_config_error(s, "unpack_operation_on_fail", "Resetting 'on-fail' for %s %s action to default "
                             "value because 'demote' is not allowed for it", r->id, c->key_task);
-            return NULL;
+            return refuse_on_fail(c, value);
         }
     }
     return value;

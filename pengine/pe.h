@@ -93,6 +93,7 @@ struct pe_opcfg {
     bool has_rules;     /* in the op's meta_attributes: each node has a configuration of its own ... */
     pe_node *node;      /* ... and this is the one for that node */
     struct pe_table meta;
+    const char *refused_on_fail;        /* configured but not allowed, so no longer in meta */
 };
 
 struct pe_ops {                      /* operations of one configured primitive, shared by its instances */

@@ -2,14 +2,29 @@
  * (scheduler input §3, §7.1, §11.9). */
 #include "pengine/pe.h"
 
+static bool hosts_container(const pe_rsc *bundle, const pe_node *n)
+{
+    for (uint32_t i = 0; i < bundle->bundle->n; i++) {
+        if (pe_runs_on(bundle->bundle->replicas[i].container, n)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 pe_node *pe_current(const pe_rsc *r, unsigned *all, unsigned *clean)
 {
-    pe_node *first_clean = NULL, *preferred = NULL;
-    unsigned n_clean = 0;
+    pe_node *first = NULL, *first_clean = NULL, *preferred = NULL;
+    unsigned n_all = 0, n_clean = 0;
 
     for (uint32_t i = 0; i < r->running.n; i++) {
         pe_node *n = r->running.v[i];
 
+        if (r->variant == PE_BUNDLE && !hosts_container(r, n)) {
+            continue; /* a bundle node, or a host that has only an address or a connection */
+        }
+        n_all++;
+        first = first != NULL ? first : n;
         if (pe_clean(n)) {
             n_clean++;
             first_clean = first_clean != NULL ? first_clean : n;
@@ -19,18 +34,15 @@ pe_node *pe_current(const pe_rsc *r, unsigned *all, unsigned *clean)
         }
     }
     if (all != NULL) {
-        *all = r->running.n;
+        *all = n_all;
     }
     if (clean != NULL) {
         *clean = n_clean;
     }
-    if (r->running.n == 0) {
-        return NULL;
-    }
     if (r->partial_source != NULL) {
-        return preferred != NULL ? preferred : r->running.v[0];
+        return preferred != NULL ? preferred : first;
     }
-    return !r->req_fencing && first_clean != NULL ? first_clean : r->running.v[0];
+    return !r->req_fencing && first_clean != NULL ? first_clean : first;
 }
 
 enum pcmk_role pe_state(const pe_rsc *r, bool current)

@@ -14,10 +14,12 @@ The cases that are decided otherwise are in otherwise.list (see sched_listed.py)
 import functools
 import json
 import os
+import re
 import sys
 
-from sched_case import read, simulate
+from sched_case import read, simulate_text
 from sched_decision import PARTS, decision, difference
+from sched_modern import FEATURE_SET
 from sched_suite import BINARY, ENV, parser, run_cases
 
 FOLDERS = {"scheduler-3.0": PARTS, "newer": PARTS, "newer/small": PARTS, "scheduler": ("actions",)}
@@ -47,8 +49,18 @@ def cases(root):
                 yield folder + "/" + name, extra.get(name, [])
 
 
+def marked(cib):
+    """As the CIB of a 3.0 cluster, to which Quorate applies the meanings that 3.0 has changed."""
+    start = re.search(r"<cib\b[^>]*>", cib)
+    tag = re.sub(r"\scrm_feature_set=(['\"]).*?\1", "", start[0])
+    return cib.replace(start[0], tag.replace("<cib", '<cib crm_feature_set="%s"' % FEATURE_SET), 1)
+
+
 def check(root, case, extra):
-    result = simulate(BINARY, os.path.join(root, case + ".xml"), ["-S", *extra], ENV)
+    cib = read(os.path.join(root, case + ".xml"))
+    if os.path.dirname(case) != "scheduler":
+        cib = marked(cib)
+    result = simulate_text(BINARY, cib, ["-S", *extra], ENV)
     lines = [] if result.status == 0 else ["exit + %s" % result.status]
     parts = FOLDERS[os.path.dirname(case)]
     return lines + difference(decision(result.text, result.dot), recorded(root, case), parts)

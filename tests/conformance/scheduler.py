@@ -44,7 +44,9 @@ def check_found(path):
     versions = (case.runs, modern_text(case.cib)[0], ()), (case.old_runs, case.cib, ["scores"])
     for runs, cib, without in versions:
         for args, wanted in runs:
-            found = detailed_difference(simulate_text(BINARY, cib, args, ENV), wanted, without)
+            # With -U, Quorate prints no headings, as 2.1.5.
+            unmarked = ["status", "summary"] if {"-U", "-sU"} & set(args) else []
+            found = detailed_difference(simulate_text(BINARY, cib, args, ENV), wanted, [*without, *unmarked])
             lines += ["%s   with %s" % (line, shlex.join(args)) for line in found]
     return lines
 
