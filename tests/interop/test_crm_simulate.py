@@ -10,6 +10,7 @@ import xml.etree.ElementTree as ET
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "..", "conformance"))
 from sched_case import plain_states     # noqa: E402
+from sched_modern import modern_text     # noqa: E402
 BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
 # those that are there
 STATES = ("bundle-order-startup", "bundle-probe-remotes", "group15", "guest-node-cleanup", "migrate-fencing",
@@ -19,11 +20,20 @@ STATES = ("bundle-order-startup", "bundle-probe-remotes", "group15", "guest-node
 SCORE = r"(allocation|promotion) score |<(node_weight|promotion_score) "
 ACTION = (r" utilization on |<utilization |(Resource|Pseudo) action: |<(rsc|pseudo)_action |"
           r"^[ *]*(Start|Promote) ")
+FAIL_COUNT = r'<inject_attr name="fail-count-'
+CAPACITY = r"Remaining: |<(cpu|hv_memory)>"
 # state: the lines that 3.0 has corrected
 CORRECTED = {
     "bundles": SCORE,                           # a bundle is assigned once, not anew for each dependent
     "failed-and-demoted": SCORE,                # an instance without a node is last for promotion
     "promoted-together": SCORE + "|" + ACTION,  # an instance sees all colocations of its clone
+    "bundle-order-startup": SCORE,              # as bundles
+    "utilization-order4": SCORE,                # as promoted-together
+    "group15": FAIL_COUNT,                      # a failed stop sets the fail count to INFINITY
+    "ticket-primitive-10": FAIL_COUNT,
+    "guest-node-cleanup": CAPACITY,             # a capacity that the node lacks is reduced at once
+    # as failed-and-demoted; the words for a requested fencing; fail counts of both forms are read
+    "migrate-fencing": SCORE + "|was requested|clear_failcount",
 }
 # {node} {other} {rsc}: the first two nodes and the first primitive of the state
 EVERYWHERE = ("", "-S", "-sS", "-R -U", "-S --output-as=xml", "-sU --output-as=xml", "-A -c", "-SQ")
@@ -234,7 +244,8 @@ def main():
             results = ours.run(program, args, files), theirs.run(program, args, files)
             bad = difference(*results)
             if bad and state in CORRECTED:
-                bad = corrected_difference(*results, newer.run(program, args, files), CORRECTED[state])
+                modern = {"input.xml": modern_text(files["input.xml"])[0]}
+                bad = corrected_difference(*results, newer.run(program, args, modern), CORRECTED[state])
             number += 1
             failed += bool(bad)
             result = "not ok" if bad else "ok"

@@ -32,6 +32,10 @@ STRICTER = {"schema-bad2", "loc-rulebad", "h-noop-id"}
 FAILURE = ("(unpack_rsc_op_failure) \twarning: Unexpected result (%s: bad thing) was recorded for start of r "
            "on a at Sep 13 12:26:40 2020 | rc=%d id=r_last_failure_0")
 ACTION = "(log_list_item) \tnotice: Actions: "
+COMPLETE = ("(pcmk__execute_graph) \tnotice: Transition 0 (Complete=%d, Pending=0, Fired=0, Skipped=0, "
+            "Incomplete=0, Source=crm_simulate): Complete")
+CLEARING = ("(pe__clear_failcount) \tnotice: Clearing failure of ovn-dbs-bundle-%d on controller-%d because "
+            "resource parameters have changed | ovn-dbs-bundle-%d_clear_failcount_0")
 # Where Quorate decides as Pacemaker 3.0, whose messages have other words: all that must differ from 2.1.5
 CORRECTED = {
     # a degraded result is the plain one for every task, not for monitors alone
@@ -53,6 +57,23 @@ CORRECTED = {
         "+ (report_condition) \terror: Treating expression e as not passing because 'foo' is not valid for "
         "operation",
         "+ crm_verify: Errors found during check: config not valid"],
+    # replicas stay where they are, so none is moved and restarted
+    ("crm_simulate", "cancel-behind-moving-remote"): [
+        "- " + ACTION + "Move       ovn-dbs-bundle-1            ( controller-2 -> controller-0 )",
+        "- " + ACTION + "Move       ovn-dbs-bundle-podman-1     ( controller-2 -> controller-0 )",
+        "- " + ACTION + "Restart    ovndb_servers:1             ( Unpromoted -> Promoted ovn-dbs-bundle-1 )"
+        "  due to required ovn-dbs-bundle-podman-1 start",
+        "- " + ACTION + "Start      ip-172.17.1.87              (                            controller-0 )",
+        "- " + ACTION + "Start      ovn-dbs-bundle-0            (      controller-2 )",
+        "- " + ACTION + "Start      ovn-dbs-bundle-podman-0     (      controller-2 )",
+        "- " + COMPLETE % 83,
+        "- " + CLEARING % (0, 0, 0),
+        "- " + CLEARING % (1, 2, 1),
+        "+ " + ACTION + "Promote    ovndb_servers:2             ( Unpromoted -> Promoted ovn-dbs-bundle-2 )",
+        "+ " + ACTION + "Start      ip-172.17.1.87              (                            controller-1 )",
+        "+ " + ACTION + "Start      ovn-dbs-bundle-0            (      controller-0 )",
+        "+ " + ACTION + "Start      ovn-dbs-bundle-podman-0     (      controller-0 )",
+        "+ " + COMPLETE % 63],
     # an instance sees all colocations of its clone, so two of them change places
     ("crm_simulate", "promoted-together"): [
         "- " + ACTION + "Promote    d-p:1   ( Stopped -> Promoted node1 )",
