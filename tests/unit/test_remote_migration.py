@@ -125,12 +125,16 @@ def stopped_by_way_of_another():
             + state("far", 'remote_node="true"', history("s", "Dummy", ops)) + "</status></cib>")
 
 
+def pending_migration(source, target):
+    ends = 'migrate_source="%s" migrate_target="%s"' % (source, target)
+    move = op("migrate_to", "migrate_to_0", 2, 36, 193, 1700000009, ends)
+    return (op("start", "last_0", 1, 20, 0, 1700000003)
+            + move.replace('op-status="0"', 'op-status="-1"').replace('magic="0:', 'magic="-1:'))
+
+
 def lost_source():
     """It was moving from node1 to node2."""
-    moving = (op("start", "last_0", 1, 20, 0, 1700000003)
-              + op("migrate_to", "migrate_to_0", 2, 36, 193, 1700000009,
-                   'migrate_source="node1" migrate_target="node2"').replace('op-status="0"', 'op-status="-1"')
-              .replace('magic="0:', 'magic="-1:'))
+    moving = pending_migration("node1", "node2")
     absent = history("s", "Dummy", op("monitor", "last_0", 1, 5, 7, 1700000002))
     lost = state("node1", CLUSTER_NODE.replace("online", "offline"), history("s", "Dummy", moving))
     return (on_two_nodes("node2") + lost.replace('in_ccm="true"', 'in_ccm="false"')
@@ -139,10 +143,7 @@ def lost_source():
 
 def lost_guest_source():
     """It was moving from the guest node, whose connection has failed since, to node1."""
-    moving = (op("start", "last_0", 1, 20, 0, 1700000003)
-              + op("migrate_to", "migrate_to_0", 2, 36, 193, 1700000009,
-                   'migrate_source="guest" migrate_target="node1"').replace('op-status="0"', 'op-status="-1"')
-              .replace('magic="0:', 'magic="-1:'))
+    moving = pending_migration("guest", "node1")
     absent = history("s", "Dummy", op("monitor", "last_0", 1, 5, 7, 1700000002))
     failed = started("guest", "remote").replace('rc-code="0"', 'rc-code="1"')
     return (HEAD + state("node1", CLUSTER_NODE, started("vm", "Dummy") + failed + absent)
