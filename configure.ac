@@ -28,7 +28,6 @@ AC_COMPILE_IFELSE([AC_LANG_PROGRAM([[#include <sys/types.h>]], [[_Static_assert(
 # Versions we are interchangeable with; they appear in what clients and peers see.
 AC_DEFINE([COROSYNC_VERSION], ["3.1.7"], [version of corosync whose formats and behaviour we implement])
 AC_DEFINE([PACEMAKER_VERSION], ["2.1.5"], [version of pacemaker whose formats and behaviour we implement])
-AC_DEFINE([CRM_FEATURE_SET], ["3.16.1"], [feature set announced to peers])
 
 # doc/platforms.md says what each library is for.
 PKG_CHECK_MODULES([QB], [libqb >= 2.0.5])

@@ -210,8 +210,8 @@ static bool sections_differ(const cib_core_t *core, const xmlNode *a, const xmlN
     if (x == NULL || y == NULL) {
         return x != y;
     }
-    digest_x = xml_digest_v2(x, true);
-    digest_y = xml_digest_v2(y, true);
+    digest_x = xml_digest_v2(x, true, SPELLING_2_1_5);
+    digest_y = xml_digest_v2(y, true, SPELLING_2_1_5);
     differ = strcmp(digest_x, digest_y) != 0;
     free(digest_x);
     free(digest_y);

@@ -55,7 +55,7 @@ static int send_copy(cib_core_t *core, const xmlNode *request, const xmlNode *ci
     xml_set(message, "original_cib_op", xml_get(request, "cib_op"));
     xml_set(message, "cib_update", "true");
     xml_set(message, "crm_feature_set", CRM_FEATURE_SET);
-    digest = cib_digest(cib, CRM_FEATURE_SET);
+    digest = cib_digest(cib, CRM_FEATURE_SET, SPELLING_2_1_5);
     xml_set(message, "digest", digest);
     free(digest);
     if (source != NULL) {
@@ -362,13 +362,13 @@ char *core_configuration_digest(const xmlNode *cib)
 {
     const xmlNode *configuration = xml_first(cib, "configuration");
 
-    return configuration != NULL ? xml_digest_v2(configuration, true) : NULL;
+    return configuration != NULL ? xml_digest_v2(configuration, true, SPELLING_2_1_5) : NULL;
 }
 
 xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request)
 {
     xmlNode *response = xml_new("ping_response"), *copy;
-    char *digest = cib_digest(core->cib, CRM_FEATURE_SET);
+    char *digest = cib_digest(core->cib, CRM_FEATURE_SET, SPELLING_2_1_5);
     struct cib_version own = cib_version_of(core->cib, 0);
 
     xml_set(response, "crm_feature_set", CRM_FEATURE_SET);

@@ -417,7 +417,7 @@ static int check_digest(const struct cib_op_args *args)
     if (expected == NULL) {
         return 0;
     }
-    digest = cib_digest(args->input, features);
+    digest = cib_digest(args->input, features, SPELLING_2_1_5);
     if (g_strcmp0(digest, expected) != 0) {
         log_err("Digest of a received configuration is %s, expected %s", digest, expected);
         rc = -PCMK_ERR_OLD_DATA;

@@ -187,7 +187,7 @@ xmlNode *patch_create(int format, const xmlNode *source, xmlNode *target, bool c
 void patch_add_digest(xmlNode *patch, const xmlNode *source, const xmlNode *target)
 {
     const char *features = patch_format(patch) == 1 ? xml_get(source, "crm_feature_set") : CRM_FEATURE_SET;
-    char *digest = cib_digest(target, features);
+    char *digest = cib_digest(target, features, SPELLING_2_1_5);
 
     xml_set(patch, "digest", digest);
     free(digest);

@@ -448,7 +448,7 @@ static int check_digest(const xmlNode *cib, const xmlNode *patch)
     if (expected == NULL) {
         return 0;
     }
-    digest = cib_digest(cib, xml_get(cib, "crm_feature_set"));
+    digest = cib_digest(cib, xml_get(cib, "crm_feature_set"), SPELLING_2_1_5);
     if (digest == NULL || strcasecmp(digest, expected) != 0) {
         log_info("Digest after a patch is %s, expected %s", digest, expected);
         rc = -PCMK_ERR_DIFF_FAILED;

@@ -98,7 +98,7 @@ static int verify(const xmlNode *cib, const char *signature_file)
         log_warn("No signature %s to check the configuration against", signature_file);
         return 0;
     }
-    actual = xml_digest_v1(cib, false, false);
+    actual = xml_digest_v1(cib, false, false, SPELLING_2_1_5);
     rc = (expected != NULL && strcasecmp(expected, actual) == 0) ? 0 : -PCMK_ERR_CIB_MODIFIED;
     if (rc != 0) {
         log_err("Signature %s is '%.40s', but the configuration's digest is %s", signature_file,
@@ -332,7 +332,8 @@ static int write_new(const char *dir, const xmlNode *cib, uint64_t ring, const c
                      const char *file, const char *signature)
 {
     XML_AUTO xmlNode *content = file_content(cib);
-    char *digest = xml_digest_v1(content, false, false), *text = file_text(content, digest, ring, lineage);
+    char *digest = xml_digest_v1(content, false, false, SPELLING_2_1_5);
+    char *text = file_text(content, digest, ring, lineage);
     char *temp = NULL, *temp_signature = NULL;
     int rc = write_temp(dir, text, &temp);
 
@@ -571,7 +572,7 @@ static int load_file(const char *dir, const char *file, const char *signature, x
 {
     int rc;
     xmlNode *tree = parse_file(file, signature, &rc);
-    char *digest = (tree == NULL) ? NULL : xml_digest_v1(tree, false, false);
+    char *digest = (tree == NULL) ? NULL : xml_digest_v1(tree, false, false, SPELLING_2_1_5);
 
     if (tree != NULL && verify(tree, signature) != 0) {
         rc = finish_interrupted_write(dir, signature, digest) ? 0 : -PCMK_ERR_CIB_MODIFIED;
@@ -637,7 +638,7 @@ char *store_lineage(const char *dir)
     if (store_read(file, &cib) != 0 || (text = read_text(file, &length, &rc)) == NULL) {
         return NULL;
     }
-    digest = xml_digest_v1(cib, false, false);
+    digest = xml_digest_v1(cib, false, false, SPELLING_2_1_5);
     opening = g_strdup_printf(LINEAGE_COMMENT, digest);
     free(digest);
     start = g_strrstr(text, opening);

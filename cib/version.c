@@ -37,40 +37,12 @@ int cib_version_compare(const struct cib_version *a, const struct cib_version *b
     return order != 0 ? order : compare_numbers(a->num_updates, b->num_updates);
 }
 
-/* The number at *text; moves behind the dot that ends the field. */
-static long take_field(const char **text)
-{
-    long value = strtol(*text, NULL, 10);
-
-    while (**text != '\0' && **text != '.') {
-        (*text)++;
-    }
-    if (**text == '.') {
-        (*text)++;
-    }
-    return value;
-}
-
-int feature_set_compare(const char *a, const char *b)
-{
-    a = (a == NULL) ? "" : a;
-    b = (b == NULL) ? "" : b;
-    while (*a != '\0' || *b != '\0') {
-        long field_a = take_field(&a), field_b = take_field(&b);
-
-        if (field_a != field_b) {
-            return field_a < field_b ? -1 : 1;
-        }
-    }
-    return 0;
-}
-
-char *cib_digest(const xmlNode *cib, const char *feature_set)
+char *cib_digest(const xmlNode *cib, const char *feature_set, enum spelling spelling)
 {
     if (feature_set == NULL || feature_set_compare(feature_set, "3.0.5") < 0) {
-        return xml_digest_v1(cib, false, false);
+        return xml_digest_v1(cib, false, false, spelling);
     }
-    return xml_digest_v2(cib, true);
+    return xml_digest_v2(cib, true, spelling);
 }
 
 xmlNode *cib_empty(long long epoch)

@@ -14,11 +14,8 @@ struct cib_version cib_version_of(const xmlNode *node, long long missing);
 /* <0, 0, >0 */
 int cib_version_compare(const struct cib_version *a, const struct cib_version *b);
 
-/* Feature sets and other dotted versions: numeric field by field; NULL counts as "". */
-int feature_set_compare(const char *a, const char *b);
-
-/* Digest of a CIB as peers of that feature set compute it: hex text the caller frees. */
-char *cib_digest(const xmlNode *cib, const char *feature_set);
+/* Digest of a CIB in the format of that feature set: hex text the caller frees. */
+char *cib_digest(const xmlNode *cib, const char *feature_set, enum spelling spelling);
 
 /* A CIB without anything in it, at the given epoch. */
 xmlNode *cib_empty(long long epoch);

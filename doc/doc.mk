@@ -20,6 +20,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/protocol/controller.md \
 	doc/protocol/executor.md \
 	doc/protocol/fencer.md \
+	doc/protocol/generations.md \
 	doc/protocol/messaging.md \
 	doc/protocol/scheduler-decisions.md \
 	doc/protocol/scheduler-input.md \

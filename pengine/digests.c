@@ -15,7 +15,7 @@ char *pe_params_digest(pe_sched *s, const struct pe_table *params)
     for (uint32_t i = 0; i < params->n; i++) {
         pairs[i] = (struct xml_pair){params->pairs[i].name, params->pairs[i].value};
     }
-    hex = op_digest(pairs, params->n);
+    hex = op_digest(pairs, params->n, SPELLING_2_1_5);
     result = pe_strdup(s, hex);
     free(hex);
     if (pairs != small) {

@@ -269,7 +269,7 @@ static void add_attributes(pe_sched *s, xmlNode *xml, pe_action *a)
     struct pe_table t = {0};
     xmlAttr *last = NULL;
 
-    pe_table_add(s, &t, "crm_feature_set", "3.16.1");
+    pe_table_add(s, &t, "crm_feature_set", CRM_FEATURE_SET);
     pe_table_merge(s, &t, &a->extra);
     if (a->rsc != NULL) {
         add_params(s, &t, attributes, a);

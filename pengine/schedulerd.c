@@ -160,7 +160,7 @@ static void calculate(ipc_client_t *client, const xmlNode *request, xmlNode *cib
 {
     struct pe_hooks hooks = {.message = message, .least = pe_least_of(daemon_log_level())};
     struct iso_now now = now_local();
-    char *digest = xml_digest_v2(cib, false);
+    char *digest = xml_digest_v2(cib, false, SPELLING_2_1_5);
     bool repeated = schedulerd.digest != NULL && strcmp(digest, schedulerd.digest) == 0, save_it;
     enum schema_use use;
     xmlNode *prepared = usable(cib, &use), *graph = NULL;

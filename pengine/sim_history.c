@@ -155,7 +155,7 @@ static char *operation_digest(const struct sim_entry *e)
             xml_set(params, xml_get(param, "name"), xml_get(param, "value"));
         }
     }
-    digest = op_digest_element(params);
+    digest = op_digest_element(params, SPELLING_2_1_5);
     xml_free(params);
     return digest;
 }
@@ -180,7 +180,7 @@ static void write_entry(const struct sim_entry *e, xmlNode *history, const char 
     g_free(key);
     xml_set(op, "operation", task);
     xml_set(op, "crm-debug-origin", "crm_simulate");
-    xml_set(op, "crm_feature_set", "3.16.1");
+    xml_set(op, "crm_feature_set", CRM_FEATURE_SET);
     xml_setf(op, "transition-key", "%d:-1:%d:%s", call, e->target_rc, NO_UUID);
     xml_setf(op, "transition-magic", "0:%d;%d:-1:%d:%s", e->rc, call, e->target_rc, NO_UUID);
     xml_set(op, "exit-reason", e->attributes == NULL ? "Simulated action result" : "");

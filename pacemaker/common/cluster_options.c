@@ -179,7 +179,7 @@ bool cib_has_3_0_meaning(const xmlNode *cib)
     bool numbered = schema != NULL && g_str_has_prefix(schema, SCHEMA_PREFIX);
 
     return (numbered && is_at_least(schema + strlen(SCHEMA_PREFIX), "4.0")) ||
-           is_at_least(xml_get(cib, "crm_feature_set"), "3.20.0");
+           generation_has(xml_get(cib, "crm_feature_set"), TRAIT_MEANING_3_0);
 }
 
 static const char *mark_of(const struct cluster_option *option)

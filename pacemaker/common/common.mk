@@ -3,6 +3,7 @@ noinst_LTLIBRARIES += pacemaker/common/libpcmkpure.la
 PURE_LIBS += pacemaker/common/libpcmkpure.la
 pacemaker_common_libpcmkpure_la_SOURCES = \
 	pacemaker/common/bz.c pacemaker/common/bz.h \
+	pacemaker/common/generation.c pacemaker/common/generation.h \
 	pacemaker/common/ipc_wire.c pacemaker/common/ipc_wire.h \
 	pacemaker/common/log.c pacemaker/common/log.h \
 	pacemaker/common/message.c pacemaker/common/message.h \
@@ -91,6 +92,12 @@ TESTS += tests/unit/test_alert_config
 tests_unit_test_alert_config_SOURCES = tests/unit/test_alert_config.c
 tests_unit_test_alert_config_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_alert_config_LDADD = pacemaker/common/libpcmkrules.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+
+check_PROGRAMS += tests/unit/test_generation
+TESTS += tests/unit/test_generation
+tests_unit_test_generation_SOURCES = tests/unit/test_generation.c
+tests_unit_test_generation_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_generation_LDADD = pacemaker/common/libpcmkpure.la $(CMOCKA_LIBS)
 
 check_PROGRAMS += tests/unit/test_op_key tests/unit/test_xml tests/unit/test_xml_plain tests/unit/test_pcmk_wire tests/unit/test_results
 TESTS += tests/unit/test_op_key tests/unit/test_xml tests/unit/test_xml_plain tests/unit/test_pcmk_wire tests/unit/test_results

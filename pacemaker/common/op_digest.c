@@ -28,7 +28,7 @@ static int by_name(const void *a, const void *b)
     return strcmp(((const struct xml_pair *)a)->name, ((const struct xml_pair *)b)->name);
 }
 
-char *op_digest(struct xml_pair *params, size_t n)
+char *op_digest(struct xml_pair *params, size_t n, enum spelling spelling)
 {
     size_t kept = 0;
 
@@ -40,10 +40,10 @@ char *op_digest(struct xml_pair *params, size_t n)
     if (kept > 0) {
         qsort(params, kept, sizeof(*params), by_name);
     }
-    return xml_digest_pairs("parameters", params, kept);
+    return xml_digest_pairs("parameters", params, kept, spelling);
 }
 
-char *op_digest_element(const xmlNode *attributes)
+char *op_digest_element(const xmlNode *attributes, enum spelling spelling)
 {
     GArray *params = g_array_new(FALSE, FALSE, sizeof(struct xml_pair));
     long long interval = 0;
@@ -57,7 +57,7 @@ char *op_digest_element(const xmlNode *attributes)
             g_array_append_vals(params, &(struct xml_pair){name, xml_get(attributes, name)}, 1);
         }
     }
-    digest = op_digest((struct xml_pair *)(void *)params->data, params->len);
+    digest = op_digest((struct xml_pair *)(void *)params->data, params->len, spelling);
     g_array_free(params, TRUE);
     return digest;
 }

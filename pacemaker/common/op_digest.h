@@ -10,8 +10,8 @@
 bool op_param_counts(const char *name, bool recurring);
 
 /* Lower-case hex MD5 the caller frees. Sorts params; those without a value are left out. */
-char *op_digest(struct xml_pair *params, size_t n);
+char *op_digest(struct xml_pair *params, size_t n, enum spelling spelling);
 /* Of those attributes of an element that count, as an action of a graph has them. */
-char *op_digest_element(const xmlNode *attributes);
+char *op_digest_element(const xmlNode *attributes, enum spelling spelling);
 
 #endif

@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <libxml/tree.h>
+#include "pacemaker/common/generation.h"
 
 /* Limits on foreign XML: a message or document beyond them is refused as unparsable. */
 #define XML_MAX_BYTES (512u * 1024 * 1024)
@@ -99,13 +100,17 @@ xmlNode *xpath_get(const xpath_result_t *r, size_t i);   /* element (parent elem
 void xpath_free(xpath_result_t *r);
 
 /* Digests (cib.md, digests): lower-case hex MD5 the caller frees. */
-char *xml_digest_v1(const xmlNode *node, bool sort, bool filter);
-char *xml_digest_v2(const xmlNode *node, bool filter);       /* CIB digests of feature sets >= 3.0.5 */
+char *xml_digest_v1(const xmlNode *node, bool sort, bool filter, enum spelling spelling);
+/* CIB digests of feature sets >= 3.0.5 */
+char *xml_digest_v2(const xmlNode *node, bool filter, enum spelling spelling);
 /* xml_digest_v1() of an element that has these attributes and nothing else. */
 struct xml_pair {
     const char *name, *value;
 };
-char *xml_digest_pairs(const char *element, const struct xml_pair *pairs, size_t n);
+char *xml_digest_pairs(const char *element, const struct xml_pair *pairs, size_t n, enum spelling spelling);
+/* Whether the spelling changes the digests of a value, or of a tree. */
+bool xml_value_spellings_differ(const char *value);
+bool xml_spellings_differ(const xmlNode *node);
 char *md5_hex(const void *data, size_t length);
 
 /* true for "true", "on", "yes", "y", "1" in any case. */

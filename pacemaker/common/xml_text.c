@@ -1,8 +1,8 @@
 /* The two text forms of pacemaker's XML and its digests (cib.md §5, messaging.md §1.8).
  *
- * Both forms and the digests share one escaping of attribute values, except that a digest stops
- * escaping at the first multi-byte character, as the reference does, while texts to be parsed
- * again stay well-formed. */
+ * Both forms and the digests of Pacemaker 2.1.5 share one escaping of attribute values, except that such a
+ * digest stops escaping at the first multi-byte character, while texts to be parsed again stay well-formed.
+ * Pacemaker 2.1.8 has another escaping. */
 #include "config.h"
 
 #include <stdio.h>
@@ -21,6 +21,7 @@ struct form {
     bool pretty;            /* one element a line, indented */
     bool raw_tail;          /* stop escaping at the first multi-byte character of a value */
     bool filter;            /* leave out attributes that differ between equal CIBs */
+    enum spelling spelling;
 };
 
 static void grow(struct text *t, size_t length)
@@ -117,10 +118,30 @@ static const bool as_it_is[256] = {
     [' ' ... '!'] = true, ['#' ... '%'] = true, ['(' ... ';'] = true, ['='] = true, ['?' ... '~'] = true,
 };
 
+static void put_value_2_1_8(struct text *t, const char *value)
+{
+    for (const unsigned char *p = (const unsigned char *)value; *p != '\0'; p++) {
+        char reference[8];
+
+        if (as_it_is[*p] || *p == '\'' || *p >= 0x80) {
+            put(t, (const char *)p, 1);
+        } else if (*p < ' ' || *p == 0x7f) {
+            snprintf(reference, sizeof(reference), "&#x%.2X;", *p);
+            puts_text(t, reference);
+        } else {
+            puts_text(t, entity(*p));
+        }
+    }
+}
+
 static void put_value(struct text *t, const struct form *form, const char *value)
 {
     const unsigned char *p = (const unsigned char *)value;
 
+    if (form->spelling == SPELLING_2_1_8) {
+        put_value_2_1_8(t, value);
+        return;
+    }
     while (*p != '\0') {
         size_t plain = 0;
 
@@ -335,9 +356,9 @@ static char *digest_of(struct text *t)
     return hex;
 }
 
-char *xml_digest_v1(const xmlNode *node, bool sort, bool filter)
+char *xml_digest_v1(const xmlNode *node, bool sort, bool filter, enum spelling spelling)
 {
-    const struct form form = {.raw_tail = true, .filter = filter};
+    const struct form form = {.raw_tail = true, .filter = filter, .spelling = spelling};
     struct text t = {0};
     XML_AUTO xmlNode *sorted = NULL;
 
@@ -352,9 +373,9 @@ char *xml_digest_v1(const xmlNode *node, bool sort, bool filter)
     return digest_of(&t);
 }
 
-char *xml_digest_pairs(const char *element, const struct xml_pair *pairs, size_t n)
+char *xml_digest_pairs(const char *element, const struct xml_pair *pairs, size_t n, enum spelling spelling)
 {
-    const struct form form = {.raw_tail = true};
+    const struct form form = {.raw_tail = true, .spelling = spelling};
     struct text t = {0};
 
     put(&t, " <", 2);
@@ -366,11 +387,46 @@ char *xml_digest_pairs(const char *element, const struct xml_pair *pairs, size_t
     return digest_of(&t);
 }
 
-char *xml_digest_v2(const xmlNode *node, bool filter)
+char *xml_digest_v2(const xmlNode *node, bool filter, enum spelling spelling)
 {
-    char *text = text_of(node, &(struct form){.raw_tail = true, .filter = filter});
+    char *text = text_of(node, &(struct form){.raw_tail = true, .filter = filter, .spelling = spelling});
     char *hex = md5_hex(text, strlen(text));
 
     free(text);
     return hex;
+}
+
+bool xml_value_spellings_differ(const char *value)
+{
+    const unsigned char *p = (const unsigned char *)value;
+    struct text old = {0}, new = {0};
+    bool differ;
+
+    while (as_it_is[*p]) {
+        p++;
+    }
+    if (*p == '\0') {
+        return false;
+    }
+    put_value(&old, &(struct form){.raw_tail = true}, value);
+    put_value_2_1_8(&new, value);
+    differ = g_strcmp0(old.data, new.data) != 0;
+    g_free(old.data);
+    g_free(new.data);
+    return differ;
+}
+
+bool xml_spellings_differ(const xmlNode *node)
+{
+    for (const xmlAttr *attr = node->properties; attr != NULL; attr = attr->next) {
+        if (xml_value_spellings_differ(xml_attr_value(attr))) {
+            return true;
+        }
+    }
+    xml_foreach(child, node, NULL) {
+        if (xml_spellings_differ(child)) {
+            return true;
+        }
+    }
+    return false;
 }

@@ -15,8 +15,6 @@
 #include "pacemaker/cluster/cluster.h"
 #include "pacemaker/cluster/peers.h"
 
-#define CRM_FEATURE_SET "3.16.1"
-
 typedef struct crmd crmd_t;
 
 /* Timers the core arms; ids from CRMD_TIMER_DYNAMIC on are handed out at run time. */

@@ -156,7 +156,7 @@ static void set_digest(xmlNode *op, const char *attribute, GHashTable *params, w
             g_array_append_vals(chosen, &(struct xml_pair){name, value}, 1);
         }
     }
-    digest = op_digest((struct xml_pair *)(void *)chosen->data, chosen->len);
+    digest = op_digest((struct xml_pair *)(void *)chosen->data, chosen->len, SPELLING_2_1_5);
     xml_set(op, attribute, digest);
     free(digest);
     g_array_free(chosen, TRUE);

@@ -7,6 +7,7 @@
  * delivered to all; the values of a node that is present must then be the same everywhere unless its
  * messages are forged.
  *
+ * fuzz-sources: pacemaker/common/generation.c
  * fuzz-sources: pacemaker/attrd/attrd_peer.c pacemaker/attrd/attrd_request.c pacemaker/attrd/attrd_return.c
  * fuzz-sources: pacemaker/attrd/attrd_stale.c pacemaker/attrd/attrd_sync.c pacemaker/attrd/attrd_update.c
  * fuzz-sources: pacemaker/attrd/attrd_values.c pacemaker/attrd/attrd_write.c pacemaker/cluster/election.c

@@ -6,6 +6,7 @@
  * fixed CIB. After every step the tree must still be one, and a patch made from any change must lead back to
  * the changed tree.
  *
+ * fuzz-sources: pacemaker/common/generation.c
  * fuzz-sources: cib/acl.c cib/cib_core.c cib/compare.c cib/core_quorum.c cib/core_ring.c cib/core_sync.c
  * fuzz-sources: cib/ops.c cib/patch.c cib/patch1.c cib/patch_apply.c cib/perform.c cib/sections.c
  * fuzz-sources: cib/merge.c cib/track.c cib/version.c cib/core_lineage.c
@@ -13,7 +14,7 @@
  * fuzz-sources: pacemaker/common/xml.c pacemaker/common/xml_parse.c
  * fuzz-sources: pacemaker/common/xml_plain.c pacemaker/common/xml_text.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
- * fuzz-flags: -DCRM_FEATURE_SET="3.16.1" -lxml2 -lglib-2.0
+ * fuzz-flags: -lxml2 -lglib-2.0
  */
 #include <stdint.h>
 #include <stdlib.h>

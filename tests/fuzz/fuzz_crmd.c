@@ -7,6 +7,7 @@
  * message. A cluster of two controllers must survive all of it without an error of memory or
  * arithmetic, and without running for ever.
  *
+ * fuzz-sources: pacemaker/common/generation.c
  * fuzz-sources: pacemaker/crmd/alerts.c pacemaker/crmd/cibcalls.c pacemaker/crmd/control.c
  * fuzz-sources: pacemaker/crmd/elect.c pacemaker/crmd/f*.c pacemaker/crmd/join*.c pacemaker/crmd/l*.c
  * fuzz-sources: pacemaker/crmd/me*.c pacemaker/crmd/moves.c pacemaker/crmd/options.c
@@ -23,7 +24,7 @@
  * fuzz-sources: pacemaker/crmd/dc_version.c pacemaker/crmd/watchdog.c stonithd/cib_devices.c
  * fuzz-sources: stonithd/device.c stonithd/self_fencing.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
- * fuzz-flags: -DCRM_FEATURE_SET="3.16.1" -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION -lxml2 -lglib-2.0
+ * fuzz-flags: -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION -lxml2 -lglib-2.0
  */
 #include <stdint.h>
 #include <stdlib.h>

@@ -3,6 +3,7 @@
  * process would send them. The first byte chooses the decoder. A message that is accepted must
  * survive being made anew from its tree.
  *
+ * fuzz-sources: pacemaker/common/generation.c
  * fuzz-sources: pacemaker/common/bz.c pacemaker/common/ipc_wire.c pacemaker/common/log.c
  * fuzz-sources: pacemaker/common/xml.c pacemaker/common/xml_parse.c
  * fuzz-sources: pacemaker/common/xml_plain.c pacemaker/common/xml_text.c pacemaker/cluster/cluster_wire.c

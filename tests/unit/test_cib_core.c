@@ -225,10 +225,10 @@ static void expect_story(const char *expected)
 
 static void expect_equal_copies(void)
 {
-    char *first = cib_digest(cib_core_cib(nodes[0].core), CRM_FEATURE_SET);
+    char *first = cib_digest(cib_core_cib(nodes[0].core), CRM_FEATURE_SET, SPELLING_2_1_5);
 
     for (int i = 1; i < NODES; i++) {
-        char *other = cib_digest(cib_core_cib(nodes[i].core), CRM_FEATURE_SET);
+        char *other = cib_digest(cib_core_cib(nodes[i].core), CRM_FEATURE_SET, SPELLING_2_1_5);
 
         assert_string_equal(first, other);
         free(other);
@@ -298,7 +298,7 @@ static void test_status_is_not_written(void **state)
 
 static void test_refused_change_leaves_everything_alone(void **state)
 {
-    char *before = cib_digest(cib_core_cib(nodes[0].core), CRM_FEATURE_SET), *after;
+    char *before = cib_digest(cib_core_cib(nodes[0].core), CRM_FEATURE_SET, SPELLING_2_1_5), *after;
 
     (void)state;
     request(0, CIB_OP_CREATE, "resources", "<bogus id='a'/>", NULL);
@@ -308,7 +308,7 @@ static void test_refused_change_leaves_everything_alone(void **state)
                  "n1 replies to c: cib_create -203\n"
                  "n2 notifies cib_diff_notify cib_create -203\n"
                  "n3 notifies cib_diff_notify cib_create -203\n");
-    after = cib_digest(cib_core_cib(nodes[0].core), CRM_FEATURE_SET);
+    after = cib_digest(cib_core_cib(nodes[0].core), CRM_FEATURE_SET, SPELLING_2_1_5);
     assert_string_equal(before, after);
     free(before);
     free(after);

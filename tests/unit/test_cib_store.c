@@ -125,7 +125,7 @@ static void test_file_and_signature(void **state)
     assert_non_null(strstr(text, "cib-last-written=\""));
     assert_int_equal(strlen(signature), 32);
     assert_int_equal(store_read(path, &cib), 0);
-    digest = xml_digest_v1(cib, false, false);
+    digest = xml_digest_v1(cib, false, false, SPELLING_2_1_5);
     assert_string_equal(digest, signature);
     assert_int_equal(stat(path, &info), 0);
     assert_int_equal(info.st_mode & 0777, 0600);

@@ -33,8 +33,8 @@ static void expect_digests(const char *text, const char *v1, const char *v2)
 {
     XML_AUTO xmlNode *node = parsed(text);
 
-    expect_text(xml_digest_v1(node, false, false), v1);
-    expect_text(xml_digest_v2(node, true), v2);
+    expect_text(xml_digest_v1(node, false, false, SPELLING_2_1_5), v1);
+    expect_text(xml_digest_v2(node, true, SPELLING_2_1_5), v2);
 }
 
 static void test_digests(void **state)
@@ -64,7 +64,7 @@ static void expect_v1(const char *text, const char *v1)
 {
     XML_AUTO xmlNode *node = parsed(text);
 
-    expect_text(xml_digest_v1(node, false, false), v1);
+    expect_text(xml_digest_v1(node, false, false, SPELLING_2_1_5), v1);
 }
 
 /* Escaping in digests ends at the first multi-byte character. */
@@ -82,7 +82,7 @@ static void expect_operation(const char *text, const char *digest)
 {
     XML_AUTO xmlNode *node = parsed(text);
 
-    expect_text(op_digest_element(node), digest);
+    expect_text(op_digest_element(node, SPELLING_2_1_5), digest);
 }
 
 static void test_operation_digests(void **state)

@@ -326,10 +326,10 @@ static crm_exit_t print_digest(const struct settings *settings, const xmlNode *i
     }
     if (settings->action == ACTION_MD5) {
         fprintf(stderr, "Digest: ");
-        digest = xml_digest_v1(input, false, false);
+        digest = xml_digest_v1(input, false, false, SPELLING_2_1_5);
     } else {
         fprintf(stderr, "Versioned (%s) digest: ", features != NULL ? features : "(null)");
-        digest = cib_digest(input, features);
+        digest = cib_digest(input, features, SPELLING_2_1_5);
     }
     printf("%s\n", digest);
     free(digest);

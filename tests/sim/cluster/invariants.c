@@ -322,11 +322,11 @@ static const char *rest_of_histories(struct world *c)
 
 static const char *rest_of_cibs(struct world *c)
 {
-    char *first = cib_digest(based_cib(&c->host[0]), CRM_FEATURE_SET);
+    char *first = cib_digest(based_cib(&c->host[0]), CRM_FEATURE_SET, SPELLING_2_1_5);
     const char *result = NULL;
 
     for (unsigned i = 1; i < c->n && result == NULL; i++) {
-        char *other = cib_digest(based_cib(&c->host[i]), CRM_FEATURE_SET);
+        char *other = cib_digest(based_cib(&c->host[i]), CRM_FEATURE_SET, SPELLING_2_1_5);
 
         if (strcmp(first, other) != 0) {
             result = wrong("the CIB of %s differs from that of node1", c->host[i].name);

@@ -10,8 +10,8 @@
 
 xmlNode *real_parse(const char *text, char **error) __asm__("__real_xml_parse");
 xmlNode *parse_once(const char *text, char **error) __asm__("__wrap_xml_parse");
-char *real_digest(const xmlNode *node, bool filter) __asm__("__real_xml_digest_v2");
-char *digest_once(const xmlNode *node, bool filter) __asm__("__wrap_xml_digest_v2");
+char *real_digest(const xmlNode *node, bool filter, enum spelling spelling) __asm__("__real_xml_digest_v2");
+char *digest_once(const xmlNode *node, bool filter, enum spelling spelling) __asm__("__wrap_xml_digest_v2");
 
 xmlNode *parse_once(const char *text, char **error)
 {
@@ -57,7 +57,7 @@ static uint64_t fingerprint(uint64_t hash, const xmlNode *node)
     return mix(hash, NULL);
 }
 
-char *digest_once(const xmlNode *node, bool filter)
+char *digest_once(const xmlNode *node, bool filter, enum spelling spelling)
 {
     static struct digest {
         uint64_t of;
@@ -67,13 +67,13 @@ char *digest_once(const xmlNode *node, bool filter)
     uint64_t tree;
 
     if (!QUICK_TREES) {
-        return real_digest(node, filter);
+        return real_digest(node, filter, spelling);
     }
-    tree = fingerprint(filter, node);
+    tree = fingerprint(2u * spelling + filter, node);
     known = &digests[tree % KEPT];
     if (known->text == NULL || known->of != tree) {
         g_free(known->text);
-        *known = (struct digest){tree, real_digest(node, filter)};
+        *known = (struct digest){tree, real_digest(node, filter, spelling)};
     }
     return g_strdup(known->text);
 }
