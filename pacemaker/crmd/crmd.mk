@@ -86,6 +86,12 @@ tests_unit_test_crmd_SOURCES = tests/unit/test_crmd.c tests/unit/crmd_story.c te
 tests_unit_test_crmd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_crmd_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 
+check_PROGRAMS += tests/unit/test_crmd_options
+TESTS += tests/unit/test_crmd_options
+tests_unit_test_crmd_options_SOURCES = tests/unit/test_crmd_options.c tests/unit/crmd_story.c
+tests_unit_test_crmd_options_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_crmd_options_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+
 check_PROGRAMS += tests/unit/test_crmd_random
 TESTS += tests/unit/test_crmd_random
 tests_unit_test_crmd_random_SOURCES = tests/unit/test_crmd_random.c

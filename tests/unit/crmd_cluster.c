@@ -76,6 +76,7 @@ struct vcluster {
     GQueue *events;
     GString *story;
     char *next_graph;
+    bool watchdog;
     unsigned scheduler_calls, refreshes, transition;
     xmlNode *scheduler_input;
     GHashTable *outcomes;       /* "rsc op" -> struct outcome */
@@ -95,6 +96,7 @@ static struct vnode *speaking;
 static bool worth_telling(const char *text)
 {
     static const char *const starts[] = {
+        "sbd and nodes older", "Nodes older than",
         "State transition",  "Initiating ",         "Result of ",      "Requesting fencing",
         "Too many failures", "Another DC detected", "Finalizing join", "Rejecting join",
     };
@@ -315,10 +317,11 @@ static char *op_cluster_name(void *arg)
     return strdup("test");
 }
 
-static bool op_no_watchdog(void *arg)
+static bool op_watchdog(void *arg)
 {
-    (void)arg;
-    return false;
+    const struct vnode *node = arg;
+
+    return node->vc->watchdog;
 }
 
 static int op_ok(void *arg)
@@ -754,7 +757,7 @@ static const struct crmd_ops virtual_ops = {
     .cluster_quorate = op_quorate,
     .cluster_send = op_send,
     .cluster_name = op_cluster_name,
-    .have_watchdog = op_no_watchdog,
+    .have_watchdog = op_watchdog,
     .cib_connect = op_ok,
     .cib_disconnect = op_nothing,
     .cib_call = op_cib_call,
@@ -1400,6 +1403,11 @@ void vc_daemons(vcluster_t *vc, unsigned node, bool executor, bool attributes)
 void vc_slow_fencing(vcluster_t *vc, unsigned ms)
 {
     vc->fencing_ms = ms;
+}
+
+void vc_watchdog(vcluster_t *vc, bool present)
+{
+    vc->watchdog = present;
 }
 
 void vc_fencing(vcluster_t *vc, bool works)

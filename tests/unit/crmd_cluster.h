@@ -50,6 +50,8 @@ void vc_upstream(vcluster_t *vc, unsigned node, bool upstream);
 void vc_slow_cib(vcluster_t *vc, unsigned node, unsigned ms);
 /* Whether the executor and the attribute manager of a node answer; its controller is not told. */
 void vc_daemons(vcluster_t *vc, unsigned node, bool executor, bool attributes);
+/* Whether sbd runs on the nodes. */
+void vc_watchdog(vcluster_t *vc, bool present);
 /* Whether fencing works. */
 void vc_fencing(vcluster_t *vc, bool works);
 void vc_slow_fencing(vcluster_t *vc, unsigned ms);     /* its agents answer so long after the power is off */
