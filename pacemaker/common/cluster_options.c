@@ -173,13 +173,65 @@ static bool is_at_least(const char *version, const char *minimum)
     return version != NULL && g_ascii_isdigit(version[0]) && version_compare(version, minimum) >= 0;
 }
 
-bool cib_has_3_0_meaning(const xmlNode *cib)
+static bool has_schema_of_3_0(const xmlNode *cib)
 {
     const char *schema = xml_get(cib, "validate-with");
     bool numbered = schema != NULL && g_str_has_prefix(schema, SCHEMA_PREFIX);
 
-    return (numbered && is_at_least(schema + strlen(SCHEMA_PREFIX), "4.0")) ||
-           generation_has(xml_get(cib, "crm_feature_set"), TRAIT_MEANING_3_0);
+    return numbered && is_at_least(schema + strlen(SCHEMA_PREFIX), "4.0");
+}
+
+bool cib_has_3_0_meaning(const xmlNode *cib)
+{
+    return has_schema_of_3_0(cib) || generation_has(xml_get(cib, "crm_feature_set"), TRAIT_MEANING_3_0);
+}
+
+static bool sets_uniqueness(const xmlNode *set)
+{
+    const char *value = xml_get(xml_find(set, "nvpair", "name", "globally-unique"), "value");
+
+    return value != NULL && strcasecmp(value, "#default") != 0;
+}
+
+/* Whether globally-unique is set wherever this set applies. References and inheritance are not followed: a
+ * feature set that is kept without need changes no decision. */
+static bool comes_with_uniqueness(const xmlNode *set)
+{
+    xml_foreach(other, set->parent, "meta_attributes") {
+        if (sets_uniqueness(other) && (other == set || xml_first(other, "rule") == NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool element_differs_in_3_0(const xmlNode *element)
+{
+    const char *name = xml_get(element, "name"), *value = xml_get(element, "value");
+
+    if (!xml_is(element, "nvpair")) {
+        return xml_is(element, "rule") && xml_get(element, "score-attribute") != NULL;
+    }
+    if (same_text(name, "clone-node-max")) {
+        return int_parse_min(value, 0) > 1 && !comes_with_uniqueness(element->parent);
+    }
+    return same_text(name, "migration-threshold") && score_parse(value, NULL) < 0;
+}
+
+static bool content_differs_in_3_0(const xmlNode *parent)
+{
+    xml_foreach(child, parent, NULL) {
+        if (element_differs_in_3_0(child) || content_differs_in_3_0(child)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool cib_needs_3_0_mark(const xmlNode *cib)
+{
+    return cib_has_3_0_meaning(cib) && !has_schema_of_3_0(cib) &&
+           content_differs_in_3_0(xml_first(cib, "configuration"));
 }
 
 static const char *mark_of(const struct cluster_option *option)

@@ -70,6 +70,9 @@ bool quorum_policy_fences(const char *policy);
 /* Whether the CIB belongs to Pacemaker 3.0 or later, by its schema or its feature set. That decides the four
  * rules in which a valid configuration has another meaning than before (scheduler input §4.3). */
 bool cib_has_3_0_meaning(const xmlNode *cib);
+/* Whether only its feature set gives the CIB that meaning, and a lower one could change what an element of
+ * its configuration means. The default of concurrent-fencing does not count. */
+bool cib_needs_3_0_mark(const xmlNode *cib);
 
 /* What the metadata of a daemon lists, with the names and types of Pacemaker 2.1.5; free with g_free(). */
 struct option_def *cluster_options_listed(enum option_daemon daemon, size_t *n);
