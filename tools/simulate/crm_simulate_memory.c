@@ -1,0 +1,95 @@
+/* Memory for the tree of a large CIB, which lives until the process ends.
+ *
+ * The tree is two or three small blocks an attribute. Cutting them from one pool costs much less than
+ * malloc(), and with attributes next to each other the scheduler finds one in fewer cache lines. libxml2
+ * may free or resize such a block like any other; the pool does not use its room again. */
+#include "config.h"
+#include "tools/simulate/crm_simulate.h"
+
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <libxml/xmlmemory.h>
+
+#include "pacemaker/common/xml.h"
+
+#define SMALLEST_TEXT (256u * 1024)     /* below it there is little to gain */
+#define LONGEST_TEXT (200u << 20)       /* the pool is not made for more */
+#define POOL_PER_BYTE 10u               /* what the tree takes for each byte of text */
+#define RUN (64u * 1024)                /* bytes that blocks of one kind take from the pool at a time */
+#define LARGEST_BLOCK 256u
+
+struct run {
+    char *next;
+    size_t left;
+};
+
+static struct {
+    char *start;
+    size_t size, used;
+    struct run attributes, others;
+} pool;
+
+static bool in_pool(const void *block)
+{
+    return (uintptr_t)block - (uintptr_t)pool.start < pool.size;
+}
+
+/* Large blocks, and all once the pool is used up, come from malloc(). */
+static void *take(size_t size)
+{
+    struct run *run = size == sizeof(xmlAttr) ? &pool.attributes : &pool.others;
+    size_t rounded = (size + 7) & ~(size_t)7;
+
+    if (size == 0 || size > LARGEST_BLOCK) {
+        return malloc(size);
+    }
+    if (run->left < rounded) {
+        if (pool.size - pool.used < RUN) {
+            return malloc(size);
+        }
+        *run = (struct run){pool.start + pool.used, RUN};
+        pool.used += RUN;
+    }
+    run->next += rounded;
+    run->left -= rounded;
+    return run->next - rounded;
+}
+
+static void release(void *block)
+{
+    if (!in_pool(block)) {
+        free(block);
+    }
+}
+
+/* The pool does not know the size of a block, so that some bytes behind it may be copied as well. */
+static void *resize(void *block, size_t size)
+{
+    void *moved;
+
+    if (!in_pool(block)) {
+        return realloc(block, size);
+    }
+    moved = malloc(size);
+    if (moved != NULL) {
+        memcpy(moved, block, MIN(size, MIN(LARGEST_BLOCK, (size_t)(pool.start + pool.size - (char *)block))));
+    }
+    return moved;
+}
+
+xmlNode *sim_parse_cib(const char *text, char **error)
+{
+    size_t length = strnlen(text, LONGEST_TEXT);
+    xmlNode *cib;
+
+    if (pool.start != NULL || length < SMALLEST_TEXT) {
+        return xml_parse_input(text, error);
+    }
+    pool.start = malloc(length * POOL_PER_BYTE);
+    pool.size = pool.start != NULL ? length * POOL_PER_BYTE : 0;
+    xmlMemSetup(release, take, resize, strdup);
+    cib = xml_parse_input(text, error);
+    xmlMemSetup(release, malloc, resize, strdup);
+    return cib;
+}
