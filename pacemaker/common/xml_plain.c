@@ -85,6 +85,17 @@ static void *must(void *pointer)
     return pointer;
 }
 
+/* A node of zeros. It is cleared in halves: for the whole, compilers choose a string instruction that takes
+ * several times as long. */
+static inline void *new_node(size_t size)
+{
+    char *node = must(xmlMalloc(size));
+
+    memset(node, 0, size / 2);
+    memset(node + size / 2, 0, size - size / 2);
+    return node;
+}
+
 /* ---- names ---- */
 
 static struct known *look_up(struct reader *r, const unsigned char *name, uint32_t length, uint32_t hash)
@@ -239,9 +250,8 @@ static unsigned char *decode(struct reader *r, const unsigned char *start, unsig
 static xmlNode *text_node(struct reader *r, xmlNode *parent, unsigned char *content,
                           const unsigned char *from, size_t n)
 {
-    xmlNode *node = must(xmlMalloc(sizeof(*node)));
+    xmlNode *node = new_node(sizeof(*node));
 
-    memset(node, 0, sizeof(*node));
     node->type = XML_TEXT_NODE;
     node->name = xmlStringText;
     node->parent = parent;
@@ -263,6 +273,9 @@ static xmlNode *read_value(struct reader *r, xmlNode *parent)
 
     if (quote != '"' && quote != '\'') {
         return NULL;
+    }
+    while (end - at >= 4 && (kinds[at[0]] & kinds[at[1]] & kinds[at[2]] & kinds[at[3]] & VALUE)) {
+        at += 4;
     }
     while (at < end && ((kinds[*at] & VALUE) || (*at != quote && (*at == '"' || *at == '\'')))) {
         at++;
@@ -297,8 +310,7 @@ static bool read_attribute(struct reader *r, xmlNode *node, xmlAttr **last)
         return false;
     }
     skip_blanks(r);
-    attr = must(xmlMalloc(sizeof(*attr)));
-    memset(attr, 0, sizeof(*attr));
+    attr = new_node(sizeof(*attr));
     attr->type = XML_ATTRIBUTE_NODE;
     attr->name = k->name;
     attr->parent = node;
@@ -348,8 +360,7 @@ static bool start_tag(struct reader *r)
     if (k == NULL || ++r->depth > XML_MAX_DEPTH) {
         return false;
     }
-    node = must(xmlMalloc(sizeof(*node)));
-    memset(node, 0, sizeof(*node));
+    node = new_node(sizeof(*node));
     node->type = XML_ELEMENT_NODE;
     node->name = k->name;
     node->doc = r->doc;
