@@ -83,6 +83,9 @@ static uint32_t instances_flags(pe_sched *s, pe_action *a, pe_rsc *const *childr
             clear_both(a, &result, AF_OPTIONAL);
         }
         runnable = runnable || (flags & AF_RUNNABLE);
+        if (runnable && !(result & AF_OPTIONAL) && children[i]->variant == PE_PRIMITIVE) {
+            break;      /* the result is known, and only groups update their own flags when they are asked */
+        }
     }
     if (!runnable) {
         result &= ~(uint32_t)AF_RUNNABLE;
