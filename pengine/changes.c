@@ -1,7 +1,7 @@
 /* Differences between what ran and what is configured now (decisions §8). */
 #include "pacemaker/common/time_format.h"
 #include "pacemaker/common/text.h"
-#include "pengine/pe.h"
+#include "pengine/history.h"
 
 struct named {
     pe_rsc *r;
@@ -312,6 +312,7 @@ void pe_check_configuration(pe_sched *s)
         xml_foreach(lrm_rsc, list, "lrm_resource") {
             const char *id = xml_id(lrm_rsc);
 
+            history_prefetch(lrm_rsc);
             if (id == NULL || xml_first(lrm_rsc, NULL) == NULL) {
                 continue;
             }

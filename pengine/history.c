@@ -228,8 +228,6 @@ static void failure(struct evaluation *e, xmlNode *op, int rc)
 /* Result and status as the scheduler understands them. */
 static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int target)
 {
-    bool probe = history_is_probe(op);
-
     if (*rc == 190 || *rc == 191) {
         *rc = *rc == 190 ? 0 : 8;
         if (!e->expired && (!e->node->shutdown || e->node->online)) {
@@ -251,12 +249,12 @@ static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int t
     }
     switch (*rc) {
         case 0:
-            if (probe && target == 7) {
+            if (target == 7 && history_is_probe(op)) {
                 *status = 0;
             }
             break;
         case 7:
-            if (probe || target == 7 || !e->r->managed) {
+            if (target == 7 || !e->r->managed || history_is_probe(op)) {
                 *status = 0;
                 e->r->role = ROLE_STOPPED;
                 e->on_fail = ONFAIL_IGNORE;
@@ -264,7 +262,7 @@ static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int t
             }
             break;
         case 8:
-            if (probe && target != 8) {
+            if (target != 8 && history_is_probe(op)) {
                 *status = 0;
             }
             if (!e->expired || target == 8) {
@@ -421,7 +419,7 @@ static void entry(struct evaluation *e, xmlNode *op)
     if (e->expired && rc != target && strcmp(task, "start") == 0 && g_str_has_suffix(xml_id(op), "_last_0")) {
         e->r->role = ROLE_UNKNOWN;      /* this entry replaced the stop that ended what older monitors tell */
     }
-    e->maskable = !pe_bundled(e->r) && pe_maskable_probe(op);
+    e->maskable = history_maskable_probe(op, rc, status) && !pe_bundled(e->r);
     remap(e, op, &rc, &status, target);
     if (e->expired && e->maskable && original != target) {
         if (e->r->role <= ROLE_STOPPED) {
@@ -567,6 +565,7 @@ void pe_unpack_history(pe_sched *s, pe_node *node, xmlNode *state)
     bool orphan_filler = false;
 
     xml_foreach(lrm_rsc, list, "lrm_resource") {
+        history_prefetch(lrm_rsc);
         if (moved_out_of_sight(s, lrm_rsc)) {
             struct pe_late_history late = {node, lrm_rsc};
 

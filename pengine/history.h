@@ -21,11 +21,13 @@ struct evaluation {
 
 int history_status(const xmlNode *op);
 bool history_is_probe(const xmlNode *op);
+bool history_maskable_probe(const xmlNode *op, int rc, int status);     /* rc and status: those of op */
 /* < 0: a is older than b (§11.4); entries that do not say their node are of the same one or not */
 int history_compare(const xmlNode *a, const xmlNode *b, bool same_node_default);
 bool history_surely_later(const xmlNode *a, const xmlNode *b);      /* entries of different nodes */
 bool history_earlier_transition(const xmlNode *a, const xmlNode *b);
 bool history_same_transition(const xmlNode *a, const xmlNode *b);
+void history_prefetch(const xmlNode *lrm_rsc);      /* for who goes through all histories of a node */
 
 /* ---- history_find.c: the resource a history belongs to (§11.2, §11.3) ---- */
 

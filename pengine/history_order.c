@@ -68,11 +68,14 @@ bool history_is_probe(const xmlNode *op)
     return pe_is_probe(xml_get(op, "operation"), pe_op_interval(op));
 }
 
+bool history_maskable_probe(const xmlNode *op, int rc, int status)
+{
+    return (rc == 5 || rc == 2 || status == 7) && history_is_probe(op);
+}
+
 bool pe_maskable_probe(const xmlNode *op)
 {
-    int rc = pe_history_rc(op);
-
-    return (rc == 5 || rc == 2 || history_status(op) == 7) && history_is_probe(op);
+    return history_maskable_probe(op, pe_history_rc(op), history_status(op));
 }
 
 struct entry_key {
@@ -248,6 +251,19 @@ bool history_surely_later(const xmlNode *a, const xmlNode *b)
 static int by_age(const void *a, const void *b, void *arg)
 {
     return history_compare(a, b, true);
+}
+
+/* A large CIB does not fit the processor's cache, and its histories lie in memory much as they follow one
+ * another in the text. So this asks early for about one history, some way behind the one at hand. It is only
+ * a hint: the addresses are not read, and need not be valid. */
+void history_prefetch(const xmlNode *lrm_rsc)
+{
+    enum { AHEAD = 6144, SPAN = 2816, CACHE_LINE = 64 };
+
+    for (uintptr_t at = AHEAD; at < AHEAD + SPAN; at += CACHE_LINE) {
+        __builtin_prefetch((const void *)((uintptr_t)lrm_rsc + at));
+        __builtin_prefetch((const void *)((uintptr_t)lrm_rsc->properties + at));
+    }
 }
 
 int pe_sorted_history(pe_sched *s, xmlNode *lrm_rsc, xmlNode ***out)
