@@ -6,12 +6,14 @@ status 1 when Quorate takes more than half of upstream's time over the recorded 
 usage: sched_speed.py --ours COMMAND --oracle COMMAND [--oracle COMMAND...] [--sizes 8x40,16x80,...]
                       [--ours-only 32x333,...] [--no-recorded]
 
-An oracle is such as "tests/interop/oracle13.sh --run crm_simulate"."""
-import argparse, os, resource, shlex, subprocess, sys, tarfile, tempfile
+An oracle is such as "tests/interop/oracle13.sh --run crm_simulate"; the time of the script before --run is
+not counted. Quorate's command is the installed program, not libtool's script in the build folder."""
+import argparse, os, resource, shlex, shutil, statistics, subprocess, sys, tarfile, tempfile
 import xml.etree.ElementTree as ET
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 CASES = os.path.join(HERE, "..", "conformance", "scheduler.tar.xz")
+ROUNDS = 5
 
 
 def cpu(command, args, env):
@@ -24,11 +26,28 @@ def cpu(command, args, env):
 
 
 def mean_cpu(command, args, env):
-    """The mean of enough runs to make a second: the kernel counts in ticks of some milliseconds."""
+    """The mean of enough runs to make half a second: the kernel may count in ticks of some milliseconds."""
     spent = [cpu(command, args, env)]
-    while sum(spent) < 1 and len(spent) < 50:
+    while sum(spent) < .5 and len(spent) < 25:
         spent.append(cpu(command, args, env))
     return sum(spent) / len(spent)
+
+
+def wrapper_cpu(oracle, env):
+    """What an oracle's script takes before it starts the program. Without --run it does just that much."""
+    script, run, _ = oracle.partition(" --run ")
+    if not run:
+        return 0
+    cpu(script, [], env)        # the first call may fetch packages
+    return mean_cpu(script, [], env)
+
+
+def is_script(command):
+    path = shutil.which(shlex.split(command)[0])
+    if path is None:
+        sys.exit("%s: no such program" % command)
+    with open(path, "rb") as f:
+        return f.read(2) == b"#!"
 
 
 def recorded(args, oracle, env, tmp):
@@ -36,7 +55,7 @@ def recorded(args, oracle, env, tmp):
         archive.extractall(tmp)
     folder = os.path.join(tmp, "scheduler")
     files = sorted(os.path.join(folder, f) for f in os.listdir(folder) if f.endswith(".xml"))
-    ours = theirs = 0.0
+    ours, theirs = 0.0, -len(files) * wrapper_cpu(oracle, env)
     for path in files:      # in turns, so that whatever else the machine does hits both
         run = ["-x", path, "-S", "-G", os.path.join(tmp, "g")]
         ours += cpu(args.ours, run, env)
@@ -67,13 +86,22 @@ def cluster(size, args, env, tmp, oracles):
         subprocess.run([sys.executable, os.path.join(HERE, "sched_cluster.py"), nodes, groups], stdout=f,
                        check=True)
     run = ["-x", path, "-S", "-G", graph]
-    ours, decided = mean_cpu(args.ours, run, env), take_graph(graph)
-    print("%s: Quorate %.3f s" % (size, ours), flush=True)
+    wrappers = {oracle: wrapper_cpu(oracle, env) for oracle in oracles}
+    ours, theirs, graphs = [], {oracle: [] for oracle in oracles}, {}
+    for _ in range(ROUNDS):     # in turns, so that whatever else the machine does hits all
+        ours.append(mean_cpu(args.ours, run, env))
+        decided = take_graph(graph)
+        for oracle in oracles:
+            theirs[oracle].append(mean_cpu(oracle, run, env) - wrappers[oracle])
+            graphs[oracle] = take_graph(graph)
+    print("%s: Quorate %.3f s (%.3f to %.3f)" % (size, statistics.median(ours), min(ours), max(ours)),
+          flush=True)
     good = decided is not None
     for oracle in oracles:
-        theirs, same = mean_cpu(oracle, run, env), take_graph(graph) == decided
-        print("%s: %s %.2f s: Quorate is %.0f times faster, graph %s" %
-              (size, oracle, theirs, theirs / max(ours, .001), "equal" if same else "DIFFERS"), flush=True)
+        ratios, same = [a / max(b, .001) for a, b in zip(theirs[oracle], ours)], graphs[oracle] == decided
+        print("%s: %s %.2f s: Quorate is %.0f times faster (%.0f to %.0f), graph %s" %
+              (size, oracle, statistics.median(theirs[oracle]), statistics.median(ratios), min(ratios),
+               max(ratios), "equal" if same else "DIFFERS"), flush=True)
         good = good and same
     return good
 
@@ -86,6 +114,8 @@ def main():
     ap.add_argument("--ours-only", default="32x333", help="sizes that would take upstream too long")
     ap.add_argument("--no-recorded", action="store_true")
     args = ap.parse_args()
+    if is_script(args.ours):
+        ap.error("--ours %s is a script, whose own time would be counted" % args.ours)
     good = True
     with tempfile.TemporaryDirectory() as tmp:
         env = dict(os.environ, LC_ALL="C", TZ="UTC", CIB_shadow_dir=tmp)
