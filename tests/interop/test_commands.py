@@ -50,25 +50,21 @@ OPTION_PROSE = re.compile(r'^(\s+-\w +: ).*')
 
 # ---- the commands ----
 
-def read_commands(patterns):
+def read_lines(path):
+    with open(path, encoding='utf8') as f:
+        return [line for line in f.read().splitlines() if line and not line.startswith('#')]
+
+
+def select_commands(lines, patterns):
     """{way: [command]} in their order."""
     commands = {way: [] for way in WAYS}
-    with open(here + '/commands/commands.txt', encoding='utf8') as f:
-        for line in f.read().splitlines():
-            if not line or line.startswith('#'):
-                continue
-            ways = [way for way in WAYS if line.startswith(way + ': ')]
-            command = line.split(': ', 1)[1] if ways else line
-            for way in ways or WAYS:
-                if any(re.search(pattern, f'{way}: {command}') for pattern in patterns):
-                    commands[way].append(command)
+    for line in lines:
+        ways = [way for way in WAYS if line.startswith(way + ': ')]
+        command = line.split(': ', 1)[1] if ways else line
+        for way in ways or WAYS:
+            if any(re.search(pattern, f'{way}: {command}') for pattern in patterns):
+                commands[way].append(command)
     return commands
-
-
-def read_differences():
-    """The commands that may differ, each below its reason."""
-    with open(here + '/commands/differences.txt', encoding='utf8') as f:
-        return {line for line in f.read().splitlines() if line and not line.startswith('#')}
 
 
 def tool_of(command):
@@ -91,12 +87,12 @@ def hide_moments(text):
 class Side:
     def __init__(self, name, folder):
         self.folder = folder
-        oracle = os.environ['ORACLE']
         self.env = {'LC_ALL': 'C', 'TZ': 'UTC', 'HOME': folder, 'CIB_shadow_dir': folder, 'EDITOR': 'true',
                     'PCMK_logfile': 'none'}
         if name == 'theirs':
-            libraries = glob.glob(f'{oracle}/usr/lib/*-linux-*') + [f'{oracle}/usr/lib']
-            tools, self.env['PCMK_schema_directory'] = oracle + '/usr/sbin', oracle + '/usr/share/pacemaker'
+            oracle = os.environ['ORACLE']
+            tools, libraries = self.upstream_tools(oracle)
+            self.env['PCMK_schema_directory'] = oracle + '/usr/share/pacemaker'
         else:
             libraries = glob.glob(f'{build}/corosync/client/.libs')
             tools, self.env['PCMK_schema_directory'] = self.own_tools(), build + '/xml'
@@ -106,6 +102,10 @@ class Side:
         with open(folder + '/../cib.xml', encoding='utf8') as f:
             self.cib = f.read()
         self.epoch = 0      # the admin_epoch of the daemon's CIB before a command
+
+    def upstream_tools(self, oracle):
+        """The folder of upstream's programs, and those of their libraries."""
+        return oracle + '/usr/sbin', glob.glob(f'{oracle}/usr/lib/*-linux-*') + [f'{oracle}/usr/lib']
 
     def own_tools(self):
         """The programs of the build tree and the scripts of the source tree, in one folder."""
@@ -223,9 +223,9 @@ class Side:
         return results
 
 
-def one_side(name, folder, patterns):
+def one_side(side, name, folder, commands):
     with open(f'{folder}/{name}.json', 'w', encoding='utf8') as f:
-        json.dump(Side(name, f'{folder}/{name}').run_all(read_commands(patterns)), f)
+        json.dump(side(name, f'{folder}/{name}').run_all(commands), f)
 
 
 # ---- both sides ----
@@ -283,7 +283,7 @@ def run_sides(oracle, folder, patterns):
     sides = []
     for name in ('theirs', 'ours'):
         os.mkdir(f'{folder}/{name}')
-        command = [here + '/private.sh', sys.executable, os.path.abspath(__file__), '--side', name, folder]
+        command = [here + '/private.sh', sys.executable, os.path.abspath(sys.argv[0]), '--side', name, folder]
         sides.append(subprocess.Popen(command + patterns, env=environment))
     statuses = [side.wait() for side in sides]
     if 77 in statuses:
@@ -297,8 +297,8 @@ def run_sides(oracle, folder, patterns):
     return results
 
 
-def report(theirs, ours, full):
-    listed, tools, differing = read_differences(), {}, set()
+def report(theirs, ours, full, listed, more_tests=0):
+    tools, differing = {}, set()
     for key in theirs:
         command = key.split(': ', 1)[1]
         found = compare(theirs[key], ours[key])
@@ -311,7 +311,7 @@ def report(theirs, ours, full):
             runs[1].append(f'{key}: ours ended with {ended}')
         if found and not {command, key} & listed:
             runs[1] += [key] + ['    ' + line[:None if full else 200] for line in found[:None if full else 8]]
-    print(f'1..{len(tools) + 1}')
+    print(f'1..{len(tools) + 1 + more_tests}')
     for number, (tool, (count, lines)) in enumerate(tools.items(), 1):
         print(f'{"not ok" if lines else "ok"} {number} - {count} runs of {tool}')
         for line in lines:
@@ -322,13 +322,15 @@ def report(theirs, ours, full):
     print(f'{"not ok" if gone else "ok"} {len(tools) + 1} - every listed difference is there')
     for command in sorted(gone):
         print(f'#   {command}')
+    return len(tools) + 1
 
 
 def main():
     options, patterns = getopt.getopt(sys.argv[1:], 'f', ['side='])
     options = dict(options)
     if '--side' in options:
-        one_side(options['--side'], patterns[0], patterns[1:])
+        commands = select_commands(read_lines(here + '/commands/commands.txt'), patterns[1:])
+        one_side(Side, options['--side'], patterns[0], commands)
         return
     p = subprocess.run([here + '/oracle.sh'], capture_output=True, text=True)
     if p.returncode != 0:
@@ -340,7 +342,7 @@ def main():
     if results is None:
         print('1..0 # SKIP needs root and namespaces')
         return
-    report(*results, '-f' in options)
+    report(*results, '-f' in options, set(read_lines(here + '/commands/differences.txt')))
 
 
 if __name__ == '__main__':

@@ -47,3 +47,7 @@ TESTS += tests/interop/test_own_words.py
 dist_check_SCRIPTS += tests/interop/test_own_words.py
 dist_check_SCRIPTS += tests/interop/test_commands.py tests/interop/test_tool_output.py tests/interop/test_tool_options.py tests/interop/test_user_tools.py tests/interop/test_damaged_files.py tests/interop/test_scripts.sh
 EXTRA_DIST += tests/interop/commands/cib.xml tests/interop/commands/commands.txt tests/interop/commands/differences.txt
+# one file of cases a subject
+TESTS += tests/interop/test_commands13.py
+dist_check_SCRIPTS += tests/interop/test_commands13.py
+EXTRA_DIST += tests/interop/commands13
