@@ -402,12 +402,12 @@ static void mark_for_reschedule(pe_sched *s, xmlNode *op)
     g_hash_table_insert(s->priv->override, op, (char *)"calculated-failure-timeout");
 }
 
-static void entry(struct evaluation *e, xmlNode *op)
+static void entry(struct evaluation *e, xmlNode *op, const struct history_result *result)
 {
-    const char *task = xml_get(op, "operation");
-    int rc = pe_history_rc(op), original = rc, status = history_status(op), target = pe_op_target_rc(op);
+    const char *task = result->task;
+    int rc = result->rc, original = rc, status = result->status, target = result->target;
 
-    if (task == NULL || xml_id(op) == NULL) {
+    if (task == NULL || result->id == NULL) {
         pe_config_error(e->s, "unpack_rsc_op", "Ignoring a history entry of %s on %s without %s", e->r->id,
                         e->node->name, task == NULL ? "operation" : "id");
         return;
@@ -501,6 +501,7 @@ static pe_rsc *unpack_resource_history(pe_sched *s, pe_node *node, xmlNode *lrm_
     struct evaluation e;
     xmlNode **ops;
     int n, start, stop;
+    bool recurring = false;
     pe_rsc *r;
 
     if (id == NULL || strchr(id, '\n') != NULL) {
@@ -524,10 +525,15 @@ static pe_rsc *unpack_resource_history(pe_sched *s, pe_node *node, xmlNode *lrm_
     saved = r->role;
     r->role = ROLE_UNKNOWN;
     for (int i = 0; i < n; i++) {
-        entry(&e, ops[i]);
+        struct history_result result = history_result(ops[i]);
+
+        entry(&e, ops[i], &result);
+        recurring = recurring || result.recurring;
     }
-    pe_history_limits(s, ops, n, &start, &stop);
-    history_recurring_actions(&e, ops, n, start, stop);
+    if (recurring) {
+        pe_history_limits(s, ops, n, &start, &stop);
+        history_recurring_actions(&e, ops, n, start, stop);
+    }
     history_apply(&e);
 
     if (pe_meta(r, "target-role") != NULL) {

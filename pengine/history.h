@@ -19,6 +19,14 @@ struct evaluation {
 
 /* ---- history_order.c: attributes and age of entries ---- */
 
+/* What is asked of every entry; the numbers as pe_history_rc(), history_status() and pe_op_target_rc(). */
+struct history_result {
+    const char *id, *task;
+    int rc, status, target;
+    bool recurring;
+};
+
+struct history_result history_result(const xmlNode *op);
 int history_status(const xmlNode *op);
 bool history_is_probe(const xmlNode *op);
 bool history_maskable_probe(const xmlNode *op, int rc, int status);     /* rc and status: those of op */

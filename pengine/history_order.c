@@ -6,9 +6,16 @@
 
 #include <stdio.h>
 
+#define NO_STATUS (-2)
+
+static int rc_of(const char *value)
+{
+    return (int)int_parse(value, -1);
+}
+
 int pe_history_rc(const xmlNode *op)
 {
-    return (int)int_parse(xml_get(op, "rc-code"), -1);
+    return rc_of(xml_get(op, "rc-code"));
 }
 
 /* Up to nine digits and a colon; NULL when there is something else. */
@@ -40,12 +47,17 @@ static bool decode_key(const char *key, int *action, int *transition, int *targe
     return true;
 }
 
-int pe_op_target_rc(const xmlNode *op)
+static int target_of(const char *key)
 {
     int action, transition, target;
     const char *uuid;
 
-    return decode_key(xml_get(op, "transition-key"), &action, &transition, &target, &uuid) ? target : -1;
+    return decode_key(key, &action, &transition, &target, &uuid) ? target : -1;
+}
+
+int pe_op_target_rc(const xmlNode *op)
+{
+    return target_of(xml_get(op, "transition-key"));
 }
 
 /* The history records milliseconds. */
@@ -60,7 +72,32 @@ int history_status(const xmlNode *op)
 {
     const char *value = xml_get(op, "op-status");
 
-    return value == NULL ? -2 : (int)int_parse(value, -1);
+    return value == NULL ? NO_STATUS : (int)int_parse(value, -1);
+}
+
+/* One walk along the attributes, where a look-up of each would be most of the time of unpacking. */
+struct history_result history_result(const xmlNode *op)
+{
+    struct history_result result = {.rc = rc_of(NULL), .status = NO_STATUS, .target = target_of(NULL)};
+
+    for (const xmlAttr *a = op->properties; a != NULL; a = a->next) {
+        const char *name = (const char *)a->name;
+
+        if (name[0] == 'i' && strcmp(name, "id") == 0) {
+            result.id = xml_attr_value(a);
+        } else if (name[0] == 'i' && strcmp(name, "interval") == 0) {
+            result.recurring = int_parse(xml_attr_value(a), 0) > 0;
+        } else if (name[0] == 'o' && strcmp(name, "operation") == 0) {
+            result.task = xml_attr_value(a);
+        } else if (name[0] == 'o' && strcmp(name, "op-status") == 0) {
+            result.status = (int)int_parse(xml_attr_value(a), -1);
+        } else if (name[0] == 'r' && strcmp(name, "rc-code") == 0) {
+            result.rc = rc_of(xml_attr_value(a));
+        } else if (name[0] == 't' && strcmp(name, "transition-key") == 0) {
+            result.target = target_of(xml_attr_value(a));
+        }
+    }
+    return result;
 }
 
 bool history_is_probe(const xmlNode *op)
