@@ -1,13 +1,12 @@
 /* Memory for the tree of a large CIB, which lives until the process ends.
  *
  * The tree is two or three small blocks an attribute. Cutting them from one pool costs much less than
- * malloc(), and with attributes next to each other the scheduler finds one in fewer cache lines. libxml2
+ * the heap, and with attributes next to each other the scheduler finds one in fewer cache lines. libxml2
  * may free or resize such a block like any other; the pool does not use its room again. */
 #include "config.h"
 #include "tools/simulate/crm_simulate.h"
 
 #include <stdint.h>
-#include <stdlib.h>
 #include <string.h>
 #include <libxml/xmlmemory.h>
 
@@ -30,23 +29,31 @@ static struct {
     struct run attributes, others;
 } pool;
 
+/* What libxml2 used before. */
+static struct {
+    xmlFreeFunc release;
+    xmlMallocFunc take;
+    xmlReallocFunc resize;
+    xmlStrdupFunc copy;
+} heap;
+
 static bool in_pool(const void *block)
 {
     return (uintptr_t)block - (uintptr_t)pool.start < pool.size;
 }
 
-/* Large blocks, and all once the pool is used up, come from malloc(). */
+/* Large blocks, and all once the pool is used up, come from the heap. */
 static void *take(size_t size)
 {
     struct run *run = size == sizeof(xmlAttr) ? &pool.attributes : &pool.others;
     size_t rounded = (size + 7) & ~(size_t)7;
 
     if (size == 0 || size > LARGEST_BLOCK) {
-        return malloc(size);
+        return heap.take(size);
     }
     if (run->left < rounded) {
         if (pool.size - pool.used < RUN) {
-            return malloc(size);
+            return heap.take(size);
         }
         *run = (struct run){pool.start + pool.used, RUN};
         pool.used += RUN;
@@ -59,7 +66,7 @@ static void *take(size_t size)
 static void release(void *block)
 {
     if (!in_pool(block)) {
-        free(block);
+        heap.release(block);
     }
 }
 
@@ -69,9 +76,9 @@ static void *resize(void *block, size_t size)
     void *moved;
 
     if (!in_pool(block)) {
-        return realloc(block, size);
+        return heap.resize(block, size);
     }
-    moved = malloc(size);
+    moved = heap.take(size);
     if (moved != NULL) {
         memcpy(moved, block, MIN(size, MIN(LARGEST_BLOCK, (size_t)(pool.start + pool.size - (char *)block))));
     }
@@ -86,10 +93,11 @@ xmlNode *sim_parse_cib(const char *text, char **error)
     if (pool.start != NULL || length < SMALLEST_TEXT) {
         return xml_parse_input(text, error);
     }
-    pool.start = malloc(length * POOL_PER_BYTE);
+    pool.start = g_try_malloc(length * POOL_PER_BYTE);
     pool.size = pool.start != NULL ? length * POOL_PER_BYTE : 0;
-    xmlMemSetup(release, take, resize, strdup);
+    xmlMemGet(&heap.release, &heap.take, &heap.resize, &heap.copy);
+    xmlMemSetup(release, take, resize, heap.copy);
     cib = xml_parse_input(text, error);
-    xmlMemSetup(release, malloc, resize, strdup);
+    xmlMemSetup(release, heap.take, resize, heap.copy);
     return cib;
 }
