@@ -12,10 +12,10 @@
 
 #include "pacemaker/common/xml.h"
 
-#define SMALLEST_TEXT (256u * 1024)     /* below it there is little to gain */
-#define LONGEST_TEXT (200u << 20)       /* the pool is not made for more */
-#define POOL_PER_BYTE 10u               /* what the tree takes for each byte of text */
-#define RUN (64u * 1024)                /* bytes that blocks of one kind take from the pool at a time */
+#define SMALLEST_TEXT (256u * 1024) /* below it there is little to gain */
+#define LONGEST_TEXT (200u << 20)   /* the pool is not made for more */
+#define POOL_PER_BYTE 10u           /* what the tree takes for each byte of text */
+#define RUN (64u * 1024)            /* bytes that blocks of one kind take from the pool at a time */
 #define LARGEST_BLOCK 256u
 
 struct run {
