@@ -113,7 +113,7 @@ static bool only_secret(pe_sched *s, const struct pe_digest *d, xmlNode *op)
     const char *secure = xml_get(op, "op-secure-digest");
 
     return s->sanitized && d->rc != DIGEST_MATCH && secure != NULL && d->secure != NULL &&
-           strcmp(secure, d->secure) == 0;
+           pe_digest_matches(s, secure, d->secure, &d->secure_params);
 }
 
 static bool entry_changed(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)

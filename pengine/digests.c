@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include "pacemaker/common/op_digest.h"
 
-char *pe_params_digest(pe_sched *s, const struct pe_table *params)
+static const char *spelled_digest(pe_sched *s, const struct pe_table *params, enum spelling spelling)
 {
     struct xml_pair small[64], *pairs = params->n > 64 ? g_new(struct xml_pair, params->n) : small;
     char *hex, *result;
@@ -15,13 +15,35 @@ char *pe_params_digest(pe_sched *s, const struct pe_table *params)
     for (uint32_t i = 0; i < params->n; i++) {
         pairs[i] = (struct xml_pair){params->pairs[i].name, params->pairs[i].value};
     }
-    hex = op_digest(pairs, params->n, SPELLING_2_1_5);
+    hex = op_digest(pairs, params->n, spelling);
     result = pe_strdup(s, hex);
     free(hex);
     if (pairs != small) {
         g_free(pairs);
     }
     return result;
+}
+
+const char *pe_params_digest(pe_sched *s, const struct pe_table *params)
+{
+    return spelled_digest(s, params, SPELLING_2_1_5);
+}
+
+/* The digest as Pacemaker 2.1.8 and later write it; NULL when that is the same. */
+static const char *newer_digest(pe_sched *s, const struct pe_table *params)
+{
+    for (uint32_t i = 0; i < params->n; i++) {
+        if (params->pairs[i].value != NULL && xml_value_spellings_differ(params->pairs[i].value)) {
+            return spelled_digest(s, params, SPELLING_2_1_8);
+        }
+    }
+    return NULL;
+}
+
+/* Nothing in a history entry says in which spelling its node wrote it, so either counts. */
+bool pe_digest_matches(pe_sched *s, const char *recorded, const char *digest, const struct pe_table *params)
+{
+    return strcmp(recorded, digest) == 0 || g_strcmp0(recorded, newer_digest(s, params)) == 0;
 }
 
 static void add_filtered(pe_sched *s, struct pe_table *to, const struct pe_table *from)
@@ -207,11 +229,12 @@ struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node
     const char *all = xml_get(op, "op-digest");
     struct pe_digest *d = pe_digest_of(s, r, task != NULL ? task : "", interval, node, op, s->sanitized);
 
-    if (d->restart != NULL && restart != NULL && strcmp(d->restart, restart) != 0) {
+    if (d->restart != NULL && restart != NULL
+        && !pe_digest_matches(s, restart, d->restart, &d->restart_params)) {
         d->rc = DIGEST_RESTART;
     } else if (all == NULL) {
         d->rc = DIGEST_UNKNOWN;
-    } else if (strcmp(all, d->all) != 0) {
+    } else if (!pe_digest_matches(s, all, d->all, &d->all_params)) {
         if (!(interval == 0 && d->rc == DIGEST_RESTART)) {
             d->rc = DIGEST_ALL;
         }
@@ -221,29 +244,35 @@ struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node
     return d;
 }
 
+static bool device_listed(const char *list, const pe_rsc *r, const char *agent, const char *digest)
+{
+    g_autofree char *item = digest == NULL ? NULL : g_strdup_printf("%s:%s:%s,", r->id, agent, digest);
+
+    return item != NULL && strstr(list, item) != NULL;
+}
+
 struct pe_digest *pe_fence_digest(pe_sched *s, pe_rsc *r, const char *agent, pe_node *node)
 {
     struct pe_digest *d = pe_digest_of(s, r, "stonith-on", 0, node, NULL, true);
     const char *all = pe_attr(node, "#digests-all"), *secure = pe_attr(node, "#digests-secure");
-    char *item;
 
     if (all == NULL) {
         d->rc = DIGEST_UNKNOWN;
         return d;
     }
-    item = g_strdup_printf("%s:%s:%s,", r->id, agent, d->all);
-    d->rc = strstr(all, item) != NULL ? DIGEST_MATCH : DIGEST_ALL;
-    g_free(item);
+    bool same =
+        device_listed(all, r, agent, d->all) || device_listed(all, r, agent, newer_digest(s, &d->all_params));
+
+    d->rc = same ? DIGEST_MATCH : DIGEST_ALL;
     if (d->rc != DIGEST_MATCH && secure != NULL && d->secure != NULL) {
-        item = g_strdup_printf("%s:%s:%s,", r->id, agent, d->secure);
-        if (strstr(secure, item) != NULL) {
+        if (device_listed(secure, r, agent, d->secure)
+            || device_listed(secure, r, agent, newer_digest(s, &d->secure_params))) {
             d->rc = DIGEST_MATCH;
             if (s->sanitized) {
                 pe_message(s, PE_TOLD, __func__, "Only 'private' parameters to %s for unfencing %s changed",
                            r->id, node->name);
             }
         }
-        g_free(item);
     }
     if (d->rc == DIGEST_ALL && s->sanitized && d->secure != NULL) {
         pe_message(s, PE_TOLD, __func__, "Parameters to %s for unfencing %s changed, try '%s:%s:%s'", r->id,

@@ -325,7 +325,8 @@ struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node
 struct pe_digest *pe_fence_digest(pe_sched *s, pe_rsc *r, const char *agent, pe_node *node);
 struct pe_digest *pe_digest_of(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval, pe_node *node,
                                xmlNode *op, bool secure);
-char *pe_params_digest(pe_sched *s, const struct pe_table *params);
+const char *pe_params_digest(pe_sched *s, const struct pe_table *params);
+bool pe_digest_matches(pe_sched *s, const char *recorded, const char *digest, const struct pe_table *params);
 
 /* ---- constraints ---- */
 bool pe_constraint_is_valid(pe_sched *s, xmlNode *xml);    /* its roles and scores; reports it if not */

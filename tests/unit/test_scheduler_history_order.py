@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Rules of the scheduler about node states, histories, probes and orderings, one small cluster each. TAP."""
+import hashlib
 import os
 import re
 import subprocess
@@ -367,6 +368,16 @@ def injected_failures_count_as_the_controller_counts():
         for how in ("-i", "-F") if task == "start_0" else ("-i",):
             said = Decision(text, how, "a_%s@n1=1" % task).said
             assert "fail-count-a#%s=%s " % (task, count) in said, (task, how)
+
+
+@test
+def a_digest_matches_in_either_spelling():
+    resource = primitive("a").replace("</", pairs("a", "state=it's", "instance_attributes") + "</")
+    for spelled, restarts in (("it&apos;s", False), ("it's", False), ("its", True)):
+        digest = hashlib.md5((' <parameters state="%s"/>\n' % spelled).encode()).hexdigest()
+        for more in ("", 'op-force-restart=" state " op-restart-digest="%s"' % digest):
+            started = re.sub(r'op-digest="\w+"', 'op-digest="%s"' % digest, op("start", 2, more=more))
+            assert Decision(cib(resource, [node(1, a=started)])).does("^a_") == restarts, (spelled, more)
 
 
 def main():
