@@ -15,6 +15,8 @@
 #define DAMPENING_SEC 2         /* after a loss, and the life of a cached CPU time */
 #define STORM_WINDOW_SEC 2
 #define VOTERS_MAX 65536u
+#define FEATURE_SET_SIZE 32
+#define FOLLOWS "quorate-follows"
 
 struct election {
     char *name, *own_name;
@@ -35,6 +37,10 @@ struct election {
     long long storm_start;
     unsigned storm_passes, wins;
     bool storm_reported;
+    GHashTable *foreign;        /* lower-case name -> feature set, of the foreign peers in the group */
+    bool leads_newer;
+    bool contending;            /* we have voted, and neither won nor lost since */
+    char voted_with[FEATURE_SET_SIZE];  /* "" before our first vote */
 };
 
 /* A received vote or no-vote, taken apart. */
@@ -56,6 +62,7 @@ election_t *election_new(const char *name, peers_t *peers, uint32_t own_id, cons
     e->period_ms = period_ms;
     e->ops = ops;
     e->arg = arg;
+    e->foreign = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     return e;
 }
 
@@ -73,6 +80,7 @@ void election_free(election_t *e)
         return;
     }
     drop_votes(e);
+    g_hash_table_destroy(e->foreign);
     free(e->voters);
     free(e->name);
     free(e->own_name);
@@ -151,6 +159,81 @@ static const peer_t *own_peer(const election_t *e)
     return peers_find(e->peers, e->own_id, e->own_name);
 }
 
+/* ---- the feature set of our votes ---- */
+
+void election_introduce(xmlNode *msg)
+{
+    xml_set(msg, FOLLOWS, OWN_FEATURE_SET);
+}
+
+bool election_is_foreign(const xmlNode *msg)
+{
+    return xml_get(msg, FOLLOWS) == NULL;
+}
+
+void election_lead_newer(election_t *e, bool lead)
+{
+    e->leads_newer = lead;
+}
+
+static void forget_generation(election_t *e, const char *name)
+{
+    g_autofree char *key = g_ascii_strdown(name, -1);
+
+    g_hash_table_remove(e->foreign, key);
+}
+
+void election_note_sender(election_t *e, const xmlNode *msg)
+{
+    const char *from = xml_get(msg, "src"), *version = xml_get(msg, "version");
+
+    if (from == NULL || version == NULL || !peer_active(peers_find(e->peers, 0, from))) {
+        return;
+    }
+    if (election_is_foreign(msg)) {
+        g_hash_table_replace(e->foreign, g_ascii_strdown(from, -1), g_strndup(version, FEATURE_SET_SIZE - 1));
+    } else {
+        forget_generation(e, from);
+    }
+}
+
+/* The lowest feature set wins. We tie with the oldest foreign peer, so that a cluster keeps its leader when
+ * one of our nodes joins it, but only with a peer that we could follow. */
+static const char *wanted_feature_set(const election_t *e)
+{
+    const char *lowest = NULL;
+    GHashTableIter iter;
+    gpointer version;
+
+    g_hash_table_iter_init(&iter, e->foreign);
+    while (!e->leads_newer && g_hash_table_iter_next(&iter, NULL, &version)) {
+        if (lowest == NULL || feature_set_compare(version, lowest) < 0) {
+            lowest = version;
+        }
+    }
+    bool newer = feature_set_compare(lowest, CRM_FEATURE_SET) > 0;
+
+    return newer && generation_followed(lowest) ? lowest : CRM_FEATURE_SET;
+}
+
+/* Others judge us by the vote that we sent. If we judged them by a higher number, both sides could lose. */
+static const char *own_feature_set(const election_t *e)
+{
+    return e->contending ? e->voted_with : wanted_feature_set(e);
+}
+
+static void choose_feature_set(election_t *e)
+{
+    const char *wanted = wanted_feature_set(e);
+
+    if (!e->contending || feature_set_compare(wanted, e->voted_with) < 0) {
+        g_strlcpy(e->voted_with, wanted, sizeof(e->voted_with));
+    }
+    e->contending = true;
+}
+
+/* ---- voting and counting ---- */
+
 void election_vote(election_t *e)
 {
     const peer_t *self = own_peer(e);
@@ -167,6 +250,9 @@ void election_vote(election_t *e)
 
     xmlNode *vote = message_request("vote", NULL, NULL, SYS_CRMD, SYS_CRMD, NULL);
 
+    choose_feature_set(e);
+    xml_set(vote, "version", e->voted_with);
+    election_introduce(vote);
     own_age(e, &sec, &usec);
     xml_setf(vote, "election-owner", "%u", (unsigned)e->own_id);
     xml_set_int(vote, "election-id", e->round);
@@ -181,6 +267,7 @@ static void win(election_t *e)
 {
     must_hold(e->state == ELECTION_IN_PROGRESS, "%s is won, and nobody holds it", e->name);
     e->wins++;
+    e->contending = false;
     election_stop_timer(e);
     drop_votes(e);
     e->state = ELECTION_WON;
@@ -218,6 +305,7 @@ void election_peer_lost(election_t *e, const char *name, bool was_leader)
 {
     if (name != NULL) {
         remove_voter(e, name);
+        forget_generation(e, name);
     }
     if (was_leader) {
         e->has_lost = false;
@@ -251,7 +339,7 @@ static bool parse_vote(const xmlNode *msg, struct vote *vote)
 static bool we_are_ahead(election_t *e, const struct vote *vote, const char **reason)
 {
     long long sec = 0, usec = 0;
-    int version = version_compare(vote->version, CRM_FEATURE_SET);
+    int version = version_compare(vote->version, own_feature_set(e));
 
     if (version != 0) {
         *reason = "version";
@@ -288,7 +376,9 @@ static enum election_state lose(election_t *e, const struct vote *vote, long lon
 
     e->has_lost = true;
     e->last_loss = now;
+    e->contending = false;
     election_reset(e);
+    election_introduce(no_vote);
     xml_set(no_vote, "election-owner", vote->owner);
     xml_set_int(no_vote, "election-id", vote->round);
     e->ops->send(e->arg, vote->from, no_vote);
@@ -338,6 +428,7 @@ enum election_state election_count(election_t *e, xmlNode *msg)
     bool ours = self != NULL && self->uuid != NULL && strcmp(self->uuid, vote.owner) == 0;
     bool from_us = strcasecmp(vote.from, e->own_name) == 0;
 
+    election_note_sender(e, msg);
     if (!e->ops->may_win(e->arg)) {
         reason = "not eligible";
     } else if (!peer_active(self)) {

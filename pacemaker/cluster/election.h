@@ -30,6 +30,14 @@ election_t *election_new(const char *name, peers_t *peers, uint32_t own_id, cons
 void election_free(election_t *e);
 void election_set_period(election_t *e, unsigned ms);
 enum election_state election_state(const election_t *e);
+/* Marks a vote or a join message as coming from a node that follows newer generations. A peer whose
+ * messages lack the mark is foreign: upstream, or an earlier release of Quorate (generations.md §2). */
+void election_introduce(xmlNode *msg);
+bool election_is_foreign(const xmlNode *msg);
+/* A message (attribute src set) that shows its sender's generation. election_count() calls it for votes. */
+void election_note_sender(election_t *e, const xmlNode *msg);
+/* Always vote with CRM_FEATURE_SET, and so win against all newer nodes. */
+void election_lead_newer(election_t *e, bool lead);
 void election_vote(election_t *e);                      /* start an election */
 void election_reset(election_t *e);                     /* drop votes, stop the timer */
 void election_stop_timer(election_t *e);

@@ -28,6 +28,8 @@ typedef struct peer {
     unsigned life;               /* counts the losses after which its node came back with another process */
     uint64_t last_seen;          /* membership sequence */
     long long when_lost;         /* epoch seconds, 0 = not lost */
+    long long when_member;       /* controld: epoch seconds, 0 = no member (crmd/node_times.c) */
+    long long when_online;       /* controld: the same for the process group */
     int join_phase;              /* controld's own (crmd/join.h) */
     char *expected;              /* controld: expected state text or NULL */
     void *data;                  /* owner's; freed through peers_new()'s free_data */

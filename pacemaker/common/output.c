@@ -515,7 +515,7 @@ static void features_xml(output_t *out)
     char **features = g_strsplit(BUILD_FEATURES, " ", -1);
 
     out_xml_push(out, "pacemakerd", "version", PACEMAKER_VERSION, "build", quorate_build, "feature_set",
-                 CRM_FEATURE_SET, NULL);
+                 OWN_FEATURE_SET, NULL);
     out_xml_push(out, "features", NULL);
     for (char **feature = features; *feature != NULL; feature++) {
         add_text(out_xml(out, "feature", NULL), *feature);
@@ -545,7 +545,7 @@ void out_version(output_t *out, bool extended)
                 "build", quorate_build, "features", BUILD_FEATURES, NULL);
     } else if (out->kind == OUTPUT_TEXT && extended) {
         fprintf(out->dest, "Pacemaker %s (Build: %s)\n Supporting v%s: %s\n", PACEMAKER_VERSION,
-                quorate_build, CRM_FEATURE_SET, BUILD_FEATURES);
+                quorate_build, OWN_FEATURE_SET, BUILD_FEATURES);
     } else if (out->kind == OUTPUT_TEXT) {
         version_print(out->dest);
     } else if (out->kind == OUTPUT_HTML) {

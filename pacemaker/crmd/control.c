@@ -65,6 +65,7 @@ crmd_t *crmd_new(const struct crmd_settings *settings, peers_t *peers, const str
     c->under_way = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     c->unanswered = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     c->with_lineage = name_table(NULL);
+    c->generations = name_table(g_free);
     c->known_nodes = name_table(g_free);
     c->announced = name_table(NULL);
     c->wishes = name_table(NULL);
@@ -108,6 +109,7 @@ void crmd_free(crmd_t *c)
     g_hash_table_destroy(c->under_way);
     g_hash_table_destroy(c->unanswered);
     g_hash_table_destroy(c->with_lineage);
+    g_hash_table_destroy(c->generations);
     g_hash_table_destroy(c->known_nodes);
     g_hash_table_destroy(c->announced);
     g_hash_table_destroy(c->wishes);
@@ -128,6 +130,8 @@ void crmd_free(crmd_t *c)
     g_free(c->uuid);
     g_free(c->dc);
     g_free(c->dc_version);
+    g_free(c->dialect);
+    g_free(c->mark_limit);
     g_free(c->best_node);
     g_free(c->sched_ref);
     g_free(c->failed_start_offset);

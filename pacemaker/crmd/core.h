@@ -37,6 +37,8 @@ enum crmd_timer {
     CRMD_TIMER_CARRY,
     CRMD_TIMER_RECORD,
     CRMD_TIMER_WATCHDOG,
+    CRMD_TIMER_JOIN_RETRY,
+    CRMD_TIMER_NODE_PENDING,
     CRMD_TIMER_DYNAMIC,
 };
 
@@ -170,6 +172,7 @@ struct crmd_settings {
     unsigned cib_timeout_s;             /* PCMK_cib_timeout, at least 30 */
     unsigned cores;
     int pid;
+    bool lead_newer;                    /* PCMK_lead_newer */
     bool first_life;                    /* no other controller ran since the launcher started */
     bool leaving;                       /* the launcher stops this node; its SIGTERM follows */
 };

@@ -13,8 +13,10 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/former.c \
 	pacemaker/crmd/fsa.c \
 	pacemaker/crmd/fsa_tables.c \
+	pacemaker/crmd/generations.c \
 	pacemaker/crmd/join_client.c \
 	pacemaker/crmd/join_dc.c \
+	pacemaker/crmd/join_sync.c \
 	pacemaker/crmd/lrm.c \
 	pacemaker/crmd/lrm_apart.c \
 	pacemaker/crmd/lrm_delete.c \
@@ -28,6 +30,7 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/membership.c \
 	pacemaker/crmd/messages.c \
 	pacemaker/crmd/moves.c \
+	pacemaker/crmd/node_times.c \
 	pacemaker/crmd/options.c \
 	pacemaker/crmd/pe.c \
 	pacemaker/crmd/recovery.c \

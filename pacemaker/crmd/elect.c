@@ -62,6 +62,7 @@ void elect_init(struct crmd *c)
 
     if (c->election == NULL) {
         c->election = election_new("election-DC", c->peers, c->id, c->name, 60 * 1000, &ops, c);
+        election_lead_newer(c->election, c->settings.lead_newer);
     }
 }
 
@@ -147,17 +148,12 @@ static void takeover_options(struct crmd *c)
 
 void act_dc_takeover(struct crmd *c, const struct fsa_entry *entry)
 {
-    xmlNode *cib XML_AUTO = xml_new("cib");
-
     (void)entry;
     log_info("Taking over DC status for this partition");
     crmd_set_flag(c, F_THE_DC);
     fence_cleanup_execute(c);
     election_reset(c->election);
     core_cib_call(c, "cib_master", NULL, NULL, CIB_SCOPE_LOCAL, NULL, NULL, NULL);
-    xml_set(cib, "crm_feature_set", CRM_FEATURE_SET);
-    core_cib_call(c, "cib_modify", "cib", cib, CIB_QUORUM_OVERRIDE, cib_check_error,
-                  (void *)"Feature set update", NULL);
     takeover_options(c);
     erase_lost_attributes(c);
     options_read(c);

@@ -118,7 +118,7 @@ void lrm_check_cleaned(struct crmd *c);
 
 /* ---- lrm_late.c ---- */
 /* What is recorded after lrm_late_begin(), when our history was told to the DC, ... */
-void lrm_late_begin(struct crmd *c);
+void lrm_late_begin(struct crmd *c, xmlNode *lrm);
 void lrm_late_end(struct crmd *c);
 void lrm_late_note(struct crmd *c, const struct exec_node *node, const struct lrmd_rsc_info *info,
                    const lrmd_event_t *event, long long lock_time);
@@ -146,6 +146,7 @@ void history_add_op(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info 
                     const lrmd_event_t *event, const char *origin);
 /* Whole history of one executor as node_state (join confirm). */
 xmlNode *history_node_state(struct crmd *c, struct exec_node *node);
+void history_respell_remotes(struct crmd *c);
 void history_erase(struct crmd *c, const char *node, const char *rsc_id, const char *user);
 
 /* ---- former.c ---- */
@@ -200,7 +201,7 @@ bool class_has_params(const char *class);
 /* Operation needs the agent's metadata for its digests. */
 bool metadata_wanted(const char *class, const char *op);
 /* The operation's own digest. */
-void digest_add(xmlNode *op, GHashTable *params);
+void digest_add(const struct crmd *c, xmlNode *op, GHashTable *params);
 
 /* ---- remote.c ---- */
 bool remote_is_connection(struct crmd *c, const char *rsc_id); /* a remote connection resource known here */

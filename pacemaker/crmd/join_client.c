@@ -51,6 +51,35 @@ static void tell_vanished(struct crmd *c, xmlNode *msg)
     g_string_free(list, TRUE);
 }
 
+static void query_generation(struct crmd *c);
+
+static void mark_lowered(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
+{
+    if (call_id != c->join_query) {
+        return;
+    }
+    if (rc != 0) {
+        log_warn("Could not lower the CIB's feature set for the DC: %s", pcmk_strerror(rc));
+    }
+    query_generation(c);
+}
+
+/* A foreign DC cannot fetch a CIB whose feature set is above its own, and ours may be the newest copy. */
+static void lower_mark(struct crmd *c, int call_id, int rc, const xmlNode *output, void *limit)
+{
+    if (call_id != c->join_query) {
+        return;
+    }
+    xmlNode *change XML_AUTO = rc == 0 && output ? generations_mark_change(output, limit, false) : NULL;
+
+    if (change == NULL) {
+        query_generation(c);
+        return;
+    }
+    c->join_query =
+        core_cib_call(c, "cib_modify", "cib", change, CIB_QUORUM_OVERRIDE, mark_lowered, NULL, NULL);
+}
+
 static void generation_done(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
 {
     xmlNode *tuple XML_AUTO = xml_new("generation_tuple");
@@ -70,12 +99,18 @@ static void generation_done(struct crmd *c, int call_id, int rc, const xmlNode *
         log_debug("Membership is in flux, not continuing join-%d", c->join_query_id);
         return;
     }
+    if (c->mark_limit && feature_set_compare(xml_get(output, "crm_feature_set"), c->mark_limit) > 0) {
+        c->join_query = core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL, lower_mark,
+                                      g_steal_pointer(&c->mark_limit), g_free);
+        return;
+    }
     xml_copy_attrs(tuple, output);
 
     xmlNode *msg XML_AUTO = message_request("join_request", tuple, c->dc, SYS_DC, SYS_CRMD, NULL);
 
     xml_set_int(msg, "join_id", c->join_query_id);
-    xml_set(msg, "crm_feature_set", CRM_FEATURE_SET);
+    xml_set(msg, "crm_feature_set", OWN_FEATURE_SET);
+    election_introduce(msg);
     tell_vanished(c, msg);
     watchdog_introduce(msg);
     c->ops.cluster_send(c->arg, c->dc, CMSG_CRMD, msg);
@@ -131,6 +166,7 @@ void act_join_request(struct crmd *c, const struct fsa_entry *entry)
     }
     expect_leaving_dc(c, offer);
     c->join_query_id = (int)join_id;
+    replace_text(&c->mark_limit, election_is_foreign(offer) ? xml_get(offer, "crm_feature_set") : NULL);
     if (c->leaves_after_join && !c->first_join_done) {
         c->join_query = former_query(c, NULL, former_known);
     } else {
@@ -174,7 +210,7 @@ static void apply_start_state(struct crmd *c)
 
 static void announce_feature_set(struct crmd *c)
 {
-    struct crmd_attr feature = {"#feature-set", CRM_FEATURE_SET};
+    struct crmd_attr feature = {"#feature-set", OWN_FEATURE_SET};
 
     c->ops.attr_update(c->arg, c->name, false, &feature, 1);
 }
@@ -197,7 +233,8 @@ static void confirm(struct crmd *c, long long join_id)
         return;
     }
 
-    lrm_late_begin(c);
+    lrm_late_begin(c, xml_first(state, "lrm"));
+    history_respell_remotes(c);
 
     xmlNode *msg XML_AUTO = message_request("join_confirm", state, c->dc, SYS_DC, SYS_CRMD, NULL);
 
@@ -205,6 +242,7 @@ static void confirm(struct crmd *c, long long join_id)
     announce_feature_set(c);
     xml_set_int(msg, "join_id", join_id);
     dc_version_introduce(msg);
+    election_introduce(msg);
     if (!c->first_join_done && !crmd_has(c, F_SHUTDOWN)) {
         struct crmd_attr leaving = {"shutdown", NULL};
 
@@ -240,6 +278,9 @@ void act_join_result(struct crmd *c, const struct fsa_entry *entry)
     if (!xml_get_true(msg, "join_ack_nack")) {
         log_err("Shutting down because %s rejected our join request (join-%lld)",
                 text_or(xml_get(msg, "src"), "the DC"), join_id);
+        if (!election_is_foreign(msg) || generation_has(xml_get(msg, "version"), TRAIT_SYNC_POINTS)) {
+            crmd_set_flag(c, F_STAYDOWN);       /* these DCs refuse only for reasons that last */
+        }
         FSA_ERROR(c, I_ERROR);
         return;
     }

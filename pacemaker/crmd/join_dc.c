@@ -140,6 +140,7 @@ static xmlNode *dc_message(struct crmd *c, const char *task, const char *node)
 
     xml_set_int(msg, "join_id", c->join_id);
     xml_set_bool(msg, "dc-leaving", crmd_has(c, F_SHUTDOWN));
+    election_introduce(msg);
     return msg;
 }
 
@@ -198,6 +199,7 @@ void act_join_offer_all(struct crmd *c, const struct fsa_entry *entry)
     log_debug("Starting new join round join-%d", c->join_id);
     peers_foreach(c->peers, forget_phase, c);
     forget_best(c);
+    fsa_timer_halt(c, CRMD_TIMER_JOIN_RETRY);
     crmd_clear_flag(c, F_HAVE_CIB | F_CIB_ASKED);
     set_dc(c, NULL, NULL);
     peers_foreach(c->peers, make_offer, c);
@@ -247,7 +249,7 @@ void act_join_offer_one(struct crmd *c, const struct fsa_entry *entry)
 
 /* ---- requests ---- */
 
-static int generation_compare(const xmlNode *a, const xmlNode *b)
+int join_generation_compare(const xmlNode *a, const xmlNode *b)
 {
     static const char *const parts[] = {"admin_epoch", "epoch", "num_updates"};
 
@@ -262,7 +264,8 @@ static int generation_compare(const xmlNode *a, const xmlNode *b)
     return 0;
 }
 
-static const char *request_fault(const peer_t *peer, const xmlNode *generation, const char *version)
+static const char *request_fault(const struct crmd *c, const peer_t *peer, const xmlNode *generation,
+                                 const char *version)
 {
     if (!peer_active(peer)) {
         return "node is not active";
@@ -276,12 +279,28 @@ static const char *request_fault(const peer_t *peer, const xmlNode *generation, 
     if (!feature_set_ok(CRM_FEATURE_SET, version)) {
         return "its feature set is incompatible";
     }
+    if (generations_cib_refused(c, peer->name)) {
+        return "its CIB is the newest and cannot be used here";
+    }
     return NULL;
+}
+
+static void reject(struct crmd *c, peer_t *peer, const char *fault)
+{
+    log_err("Rejecting join-%d request from node %s because %s", c->join_id, peer->name, fault);
+    join_phase_set(c, peer, JOIN_NACK, __func__);
+    set_expected(c, peer, "banned");
+    if (peer_active(peer)) {            /* else the request is only late, and the node may come back */
+        xmlNode *nack XML_AUTO = dc_message(c, "join_ack_nack", peer->name);
+
+        xml_set(nack, "join_ack_nack", "false");
+        c->ops.cluster_send(c->arg, peer->name, CMSG_CRMD, nack);
+    }
 }
 
 static void consider_generation(struct crmd *c, const char *node, const xmlNode *generation)
 {
-    int compared = c->best_generation ? generation_compare(generation, c->best_generation) : 1;
+    int compared = c->best_generation ? join_generation_compare(generation, c->best_generation) : 1;
 
     if (compared < 0 || (compared == 0 && !same_name(node, c->name))) {
         return;
@@ -332,13 +351,12 @@ void act_join_process_req(struct crmd *c, const struct fsa_entry *entry)
         return;
     }
 
-    const char *fault = request_fault(peer, generation, version);
+    const char *fault = request_fault(c, peer, generation, version);
 
     if (fault) {
-        log_err("Rejecting join-%d request from node %s because %s", c->join_id, name, fault);
-        join_phase_set(c, peer, JOIN_NACK, __func__);
-        set_expected(c, peer, "banned");
+        reject(c, peer, fault);
     } else {
+        generations_note_request(c, name, entry->msg);
         consider_generation(c, name, generation);
         expect_vanished(c, xml_get(entry->msg, "vanished"));
         join_phase_set(c, peer, JOIN_INTEGRATED, __func__);
@@ -381,20 +399,8 @@ static void welcome_peer(peer_t *peer, void *arg)
     c->ops.cluster_send(c->arg, peer->name, CMSG_CRMD, ack);
 }
 
-static void sync_done(struct crmd *c, int call_id, int rc, const xmlNode *output, void *node)
+void join_welcome(struct crmd *c)
 {
-    (void)output;
-    crmd_clear_flag(c, F_CIB_ASKED);
-    if (rc != 0) {
-        log_err("Could not sync the CIB from %s in join-%d: %s | call=%d", (const char *)node, c->join_id,
-                pcmk_strerror(rc), call_id);
-        FSA_ERROR(c, I_ELECTION_DC);
-        return;
-    }
-    if (!crmd_has(c, F_THE_DC) || c->state != S_FINALIZE_JOIN) {
-        log_debug("No longer the DC in S_FINALIZE_JOIN: state %s", fsa_state_name(c->state));
-        return;
-    }
     crmd_set_flag(c, F_HAVE_CIB);
     if (!join_check(c, __func__)) {
         log_debug("Notifying %u nodes of join-%d results", join_count(c, JOIN_INTEGRATED), c->join_id);
@@ -437,10 +443,7 @@ void act_join_finalize(struct crmd *c, const struct fsa_entry *entry)
     } else {
         log_debug("Finalizing join-%d for %u nodes (using our CIB)", c->join_id, integrated);
     }
-
-    struct crmd_cib_call call = {.op = "cib_sync", .host = source, .options = CIB_QUORUM_OVERRIDE};
-
-    core_cib_call_full(c, &call, sync_done, g_strdup(source), g_free);
+    join_sync(c, source);
 }
 
 /* ---- confirmation ---- */

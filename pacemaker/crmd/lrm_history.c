@@ -283,7 +283,7 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
     add_times(c, op, event);
     add_migration(op, event, task);
     if (event->params) {
-        digest_add(op, event->params);
+        digest_add(c, op, event->params);
     }
     g_free(made_key);
     return op;
@@ -470,6 +470,61 @@ xmlNode *history_node_state(struct crmd *c, struct exec_node *node)
         former_add(c, resources);
     }
     return xml_copy(state);
+}
+
+/* ---- digests of remote nodes for a new DC ---- */
+
+static gboolean spellings_differ(gpointer name, gpointer value, gpointer arg)
+{
+    return value != NULL && xml_value_spellings_differ(value);
+}
+
+/* Only the digests change, and only if the CIB has that very result. */
+static void respell(struct crmd *c, const char *node, const struct rsc_history *history,
+                    const lrmd_event_t *record)
+{
+    static const char *const copied[] = {"id", "op-digest", "op-restart-digest", "op-secure-digest"};
+
+    if (record == NULL || record->params == NULL || !g_hash_table_find(record->params, spellings_differ, NULL)
+        || op_failed(record->rc, record->status, event_target_rc(record->user_data))) {
+        return;
+    }
+    xmlNode *resource XML_AUTO = xml_new("lrm_resource");
+    xmlNode *change XML_AUTO = xml_new("lrm_rsc_op");
+
+    dump_record(c, resource, history, record);
+
+    const xmlNode *op = xml_first(resource, "lrm_rsc_op");
+    g_autofree char *path =
+        g_strdup_printf(STATE_PATH "/lrm//lrm_rsc_op[@id='%s' and @transition-magic='%s']", node, xml_id(op),
+                        xml_get(op, "transition-magic"));
+
+    for (size_t i = 0; i < G_N_ELEMENTS(copied); i++) {
+        xml_set(change, copied[i], xml_get(op, copied[i]));
+    }
+    core_cib_call(c, "cib_modify", path, change, CIB_XPATH | CIB_QUORUM_OVERRIDE, NULL, NULL, NULL);
+}
+
+/* A join reports our own history again, but not that of the remote nodes that we are connected to. */
+void history_respell_remotes(struct crmd *c)
+{
+    GHashTableIter nodes, resources;
+    gpointer value;
+
+    g_hash_table_iter_init(&nodes, c->remotes);
+    while (g_hash_table_iter_next(&nodes, NULL, &value)) {
+        const struct exec_node *node = value;
+
+        g_hash_table_iter_init(&resources, node->history);
+        while (node->connected && g_hash_table_iter_next(&resources, NULL, &value)) {
+            const struct rsc_history *history = value;
+
+            respell(c, node->name, history, history->last);
+            for (GList *item = history->recurring; item; item = item->next) {
+                respell(c, node->name, history, item->data);
+            }
+        }
+    }
 }
 
 /* ---- deletion ---- */

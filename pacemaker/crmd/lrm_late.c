@@ -3,6 +3,8 @@
  * So it is recorded again. */
 #include "pacemaker/crmd/executor.h"
 
+#define REPORT_ID "report-id"
+
 struct record {
     struct lrmd_rsc_info info;
     lrmd_event_t *event; /* NULL: forgotten, as asked by user */
@@ -20,14 +22,21 @@ static void record_free(void *data)
     g_free(record);
 }
 
-void lrm_late_begin(struct crmd *c)
+/* A DC that replaces the history in one transaction makes a patch of the differences only. To recognize that
+ * patch, we give the history an attribute that differs from every earlier one. */
+void lrm_late_begin(struct crmd *c, xmlNode *lrm)
 {
     lrm_late_end(c);
+    if (generation_has(c->dialect, TRAIT_TRANSACTIONS)) {
+        c->report_id = g_strdup_printf("%lld-%d", c->ops.mono_ms(c->arg), c->next_call);
+        xml_set(lrm, REPORT_ID, c->report_id);
+    }
     c->late_records = g_ptr_array_new_with_free_func(record_free);
 }
 
 void lrm_late_end(struct crmd *c)
 {
+    g_clear_pointer(&c->report_id, g_free);
     if (c->late_records) {
         g_ptr_array_unref(c->late_records);
         c->late_records = NULL;
@@ -74,7 +83,10 @@ static bool has_our_history(const struct crmd *c, const xmlNode *change)
     char *path;
 
     if (!same_text(xml_get(change, "operation"), "create")) {
-        return false;
+        const xmlNode *lrm = xml_first(xml_first(change, "change-result"), "lrm");
+
+        return c->report_id && same_text(xml_id(lrm), c->uuid) &&
+               same_text(xml_get(lrm, REPORT_ID), c->report_id);
     }
     if (xml_is(created, "node_state")) {
         return same_text(xml_id(created), c->uuid) && xml_first(created, "lrm");

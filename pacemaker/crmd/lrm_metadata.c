@@ -142,8 +142,9 @@ bool class_has_params(const char *class)
 
 typedef bool (*wanted_fn)(const char *name, const void *arg);
 
-static void set_digest(xmlNode *op, const char *attribute, GHashTable *params, wanted_fn wanted,
-                       const void *arg)
+/* A foreign DC knows only its own spelling. A Quorate DC takes both, and leads as 2.1.5. */
+static void set_digest(const struct crmd *c, xmlNode *op, const char *attribute, GHashTable *params,
+                       wanted_fn wanted, const void *arg)
 {
     GArray *chosen = g_array_new(FALSE, FALSE, sizeof(struct xml_pair));
     GHashTableIter iter;
@@ -156,7 +157,7 @@ static void set_digest(xmlNode *op, const char *attribute, GHashTable *params, w
             g_array_append_vals(chosen, &(struct xml_pair){name, value}, 1);
         }
     }
-    digest = op_digest((struct xml_pair *)(void *)chosen->data, chosen->len, SPELLING_2_1_5);
+    digest = op_digest((struct xml_pair *)(void *)chosen->data, chosen->len, generation_spelling(c->dialect));
     xml_set(op, attribute, digest);
     free(digest);
     g_array_free(chosen, TRUE);
@@ -172,11 +173,11 @@ static bool wanted_all(const char *name, const void *recurring)
     return op_param_counts(name, *(const bool *)recurring);
 }
 
-void digest_add(xmlNode *op, GHashTable *params)
+void digest_add(const struct crmd *c, xmlNode *op, GHashTable *params)
 {
     bool recurring = is_recurring(params);
 
-    set_digest(op, "op-digest", params, wanted_all, &recurring);
+    set_digest(c, op, "op-digest", params, wanted_all, &recurring);
 }
 
 struct secure_choice {
@@ -261,18 +262,19 @@ static bool wanted_restart(const char *name, const void *arg)
     return parameter && choice->selects(parameter);
 }
 
-static void add_restart(xmlNode *op, const struct agent_metadata *metadata, GHashTable *params)
+static void add_restart(const struct crmd *c, xmlNode *op, const struct agent_metadata *metadata,
+                        GHashTable *params)
 {
     struct restart_choice choice = {metadata, metadata->reload_agent ? is_not_reloadable : is_unique};
     char *list = parameter_list(metadata, choice.selects);
 
     xml_set(op, "op-force-restart", text_or(list, ""));
-    set_digest(op, "op-restart-digest", params, wanted_restart, &choice);
+    set_digest(c, op, "op-restart-digest", params, wanted_restart, &choice);
     g_free(list);
 }
 
-static void add_secure(xmlNode *op, const struct agent_metadata *metadata, GHashTable *params,
-                       const char *feature_set)
+static void add_secure(const struct crmd *c, xmlNode *op, const struct agent_metadata *metadata,
+                       GHashTable *params, const char *feature_set)
 {
     char *list = parameter_list(metadata, is_private);
 
@@ -281,7 +283,7 @@ static void add_secure(xmlNode *op, const struct agent_metadata *metadata, GHash
                                        version_compare(feature_set, "3.16.0") < 0};
 
         xml_set(op, "op-secure-params", list);
-        set_digest(op, "op-secure-digest", params, wanted_secure, &choice);
+        set_digest(c, op, "op-secure-digest", params, wanted_secure, &choice);
     }
     g_free(list);
 }
@@ -314,7 +316,7 @@ void digests_add(struct crmd *c, xmlNode *op, const struct lrmd_rsc_info *info,
         return;
     }
     if (event->interval_ms == 0 && (metadata->reload_agent || metadata->legacy_reload)) {
-        add_restart(op, metadata, event->params);
+        add_restart(c, op, metadata, event->params);
     }
-    add_secure(op, metadata, event->params, feature_set);
+    add_secure(c, op, metadata, event->params, feature_set);
 }

@@ -71,6 +71,7 @@ static void create_core(void)
         .cib_timeout_s = (unsigned)positive_option("cib_timeout"),
         .cores = (unsigned)sysconf(_SC_NPROCESSORS_ONLN),
         .pid = (int)getpid(),
+        .lead_newer = bool_parse(env_option("lead_newer")) == 1,
         .first_life = bool_parse(env_option("respawned")) != 1,
         .leaving = bool_parse(env_option("leaving")) == 1,
     };

@@ -69,6 +69,7 @@ void set_dc(struct crmd *c, const char *name, const char *version)
     replace_text(&c->dc, name);
     replace_text(&c->dc_version, version);
     if (name) {
+        replace_text(&c->dialect, version);
         g_hash_table_remove_all(c->announced);
     }
     if (name == NULL && last) {
@@ -108,7 +109,6 @@ bool accept_dc(struct crmd *c, const xmlNode *msg)
 xmlNode *node_state_add(struct crmd *c, xmlNode *parent, const peer_t *peer, unsigned flags,
                         const char *source)
 {
-    (void)c;
     if (peer == NULL || peer->state == PEER_UNKNOWN || peer->name == NULL || peer->uuid == NULL) {
         return NULL;
     }
@@ -120,13 +120,8 @@ xmlNode *node_state_add(struct crmd *c, xmlNode *parent, const peer_t *peer, uns
     }
     xml_set(node, "id", peer->uuid);
     xml_set(node, "uname", peer->name);
-    if (flags & UPDATE_CLUSTER) {
-        xml_set_bool(node, "in_ccm", peer->state == PEER_MEMBER);
-    }
+    node_times_write(c, node, peer, flags);
     if (!peer->remote) {
-        if (flags & UPDATE_PEER) {
-            xml_set(node, "crmd", (peer->processes & PEER_PROC_CPG) ? "online" : "offline");
-        }
         if (flags & UPDATE_JOIN) {
             xml_set(node, "join", peer->join_phase > JOIN_NONE ? "member" : "down");
         }
@@ -461,6 +456,7 @@ static bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
         g_hash_table_remove(c->announced, peer->name);
         g_hash_table_remove(c->wishes, peer->name);
         watchdog_peer_left(c, peer->name);
+        generations_peer_left(c, peer->name);
         c->wishes_from = c->ops.wall(c->arg) + 1;
     }
     if (!now && c->election) {
@@ -592,6 +588,7 @@ static void greet_peer(struct crmd *c, const peer_t *peer, uint32_t old)
         XML_AUTO xmlNode *hello = message_request("hello", NULL, peer->name, SYS_CRMD, SYS_CRMD, NULL);
 
         watchdog_introduce(hello);
+        election_introduce(hello);
         c->ops.cluster_send(c->arg, peer->name, CMSG_CRMD, hello);
     }
 }
@@ -624,6 +621,7 @@ void peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer
     if (c->stopped || what == PEER_REMOVED) {
         return;
     }
+    node_times_note(c, peer);
     if (!peer->remote) {
         crmd_set_flag(c, F_PEER_DATA);
         if (what == PEER_PROCESSES) {
@@ -654,6 +652,7 @@ void peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer
     }
     if (crmd_has(c, F_THE_DC)) {
         dc_peer_changed(c, peer, appeared);
+        node_pending_review(c);
     }
     elect_if_complete(c);
     watchdog_review(c);

@@ -56,7 +56,33 @@ void dc_version_node_joined(struct crmd *c, const char *name, const xmlNode *con
 void dc_version_takeover(struct crmd *c);
 void dc_version_join_done(struct crmd *c);
 
+/* ---- generations.c ---- */
+void generations_note_request(struct crmd *c, const char *name, const xmlNode *request);
+void generations_peer_left(struct crmd *c, const char *name);
+/* DC: the lowest feature set among the nodes that it has taken in. */
+const char *generations_oldest(struct crmd *c);
+/* DC: that node's CIB cannot be used here. A foreign node is refused for it until it leaves. */
+void generations_refuse_cib(struct crmd *c, const char *name);
+bool generations_cib_refused(const struct crmd *c, const char *name);
+/* The change of the CIB's feature set that nodes down to limit need; NULL when there is none. */
+xmlNode *generations_mark_change(const xmlNode *cib, const char *limit, bool as_dc);
+
+/* ---- node_times.c ---- */
+void node_times_note(struct crmd *c, peer_t *peer);
+/* Sets in_ccm and crmd, as flags ask, in the form that the DC reads. */
+void node_times_write(struct crmd *c, xmlNode *state, const peer_t *peer, unsigned flags);
+/* DC: brings in_ccm and crmd into its own form, in the scheduler's input and in the CIB. */
+void node_times_convert(struct crmd *c, xmlNode *cib);
+void node_pending_review(struct crmd *c);
+void node_pending_expired(struct crmd *c);
+
+/* ---- join_sync.c ---- */
+void join_sync(struct crmd *c, const char *source); /* then join_welcome() */
+void join_sync_retry(struct crmd *c);
+
 /* ---- join ---- */
+void join_welcome(struct crmd *c);
+int join_generation_compare(const xmlNode *a, const xmlNode *b);
 bool join_phase_set(struct crmd *c, peer_t *peer, int phase, const char *why);
 unsigned join_count(struct crmd *c, int phase);
 bool join_check(struct crmd *c, const char *source);

@@ -34,6 +34,7 @@ void send_crmd(struct crmd *c, const char *node, const char *task, const char *s
 {
     xmlNode *msg XML_AUTO = message_request(task, NULL, node, sys_to, sys_from, NULL);
 
+    election_introduce(msg);
     c->ops.cluster_send(c->arg, node, CMSG_CRMD, msg);
 }
 
@@ -215,6 +216,16 @@ static bool other_dc(struct crmd *c, const char *sender, const xmlNode *msg)
     return true;
 }
 
+/* Other messages may be relayed ones, whose version is that of a tool. */
+static void note_generation(struct crmd *c, const xmlNode *msg)
+{
+    const char *task = text_or(xml_get(msg, "crm_task"), "");
+
+    if (c->election && (g_str_has_prefix(task, "join_") || is_system(task, "hello"))) {
+        election_note_sender(c->election, msg);
+    }
+}
+
 void crmd_cluster_message(crmd_t *c, const char *sender, xmlNode *msg)
 {
     peer_t *peer = sender ? peers_find(c->peers, 0, sender) : NULL;
@@ -231,6 +242,7 @@ void crmd_cluster_message(crmd_t *c, const char *sender, xmlNode *msg)
         }
     }
     watchdog_peer_message(c, sender, msg);
+    note_generation(c, msg);
     if (other_dc(c, sender, msg)) {
         return;
     }
@@ -399,8 +411,8 @@ static void handle_join_offer(struct crmd *c, const xmlNode *msg, enum fsa_cause
 {
     const char *version = text_or(xml_get(msg, "crm_feature_set"), "3.0.14");
 
-    if (!feature_set_ok(version, CRM_FEATURE_SET)) {
-        log_err("Local feature set %s is incompatible with the DC's (%s), staying down", CRM_FEATURE_SET,
+    if (!feature_set_ok(version, OWN_FEATURE_SET)) {
+        log_err("Local feature set %s is incompatible with the DC's (%s), staying down", OWN_FEATURE_SET,
                 version);
         crmd_set_flag(c, F_STAYDOWN);
         crmd_quit(c, CRM_EX_FATAL);

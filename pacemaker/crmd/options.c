@@ -2,6 +2,7 @@
 #include "pacemaker/crmd/transition.h"
 #include "pacemaker/common/cluster_options.h"
 #include "pacemaker/common/nvsets.h"
+#include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/watchdog.h"
 #include "stonithd/self_fencing.h"
 
@@ -99,6 +100,7 @@ static void options_effects(struct crmd *c)
         election_set_period(c->election, option_ms(c, "election-timeout"));
     }
     throttle_options(c);
+    node_pending_review(c);
 }
 
 /* The result of an xpath with several branches is wrapped; with one match it is that element. */

@@ -135,6 +135,8 @@ static void send_to_scheduler(struct crmd *c, const xmlNode *stored)
     }
     refresh_node_caches(c, cib);
     correct_unseen_states(c, cib);
+    node_times_convert(c, cib);
+    node_pending_review(c);
     mark_late_nodes(c, cib);
     remote_mark_unseen(cib);
     under_way_read(c, cib);

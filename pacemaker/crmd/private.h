@@ -76,6 +76,7 @@ struct crmd {
     uint32_t id;
     char *name, *uuid;
     char *dc, *dc_version;
+    char *dialect;                      /* dc_version of the last DC: it outlasts an election */
 
     /* CIB calls on their way */
     int next_call;
@@ -105,6 +106,9 @@ struct crmd {
     uint64_t join_seq, join_seq_raised;
     char *best_node;
     xmlNode *best_generation;
+    unsigned failed_syncs;              /* DC: in a row */
+    GHashTable *generations;            /* DC: node -> what its join request said, see generations.c */
+    char *mark_limit;                   /* of the foreign DC whose offer is being answered, or NULL */
     int join_query, join_query_id;      /* outstanding generation query and the offer it answers */
     bool first_join_done;
     bool leaves_after_join;
@@ -113,6 +117,7 @@ struct crmd {
     GHashTable *announced;              /* names of peers (and ours) that said they have no DC */
     GHashTable *wishes;                 /* names of nodes that want to leave, while nobody takes attributes */
     long long wishes_from;              /* epoch seconds: newer wishes have no earlier time */
+    long long pending_due;              /* epoch seconds at which CRMD_TIMER_NODE_PENDING runs out */
     long long controller_left_at;       /* mono_ms: when a peer's controller last left the group */
 
     /* transition engine */
@@ -154,6 +159,7 @@ struct crmd {
     long long dc_ahead_s;               /* the DC's clock is ahead of ours; 0: they agree */
     GHashTable *remotes;                /* node -> struct exec_node */
     GPtrArray *late_records;            /* since we told the DC our history, until it is in the CIB */
+    char *report_id;                    /* of that history, see lrm_late.c; may be NULL */
     bool check_remotes;                 /* their histories, when all our writes are answered */
     GHashTable *metadata;               /* class:provider:type -> struct agent_metadata */
     GHashTable *waiting;                /* cookie -> struct lrm_waiting */

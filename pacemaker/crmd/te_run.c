@@ -560,7 +560,12 @@ static bool initiate_resource(struct crmd *c, struct te_graph *graph, struct te_
 
     xmlNode *msg XML_AUTO = message_request("lrm_invoke", action->xml, router, SYS_LRMD, SYS_TENGINE, NULL);
     const struct request request = {(char *)router, msg};
+    xmlNode *attributes = xml_first(message_data(msg), "attributes");
 
+    /* agents choose the options of tools by it; the tools of a remote node are of an unknown generation */
+    if (attributes && same_name(router, node)) {
+        xml_set(attributes, "crm_feature_set", generations_oldest(c));
+    }
     jobs_add(c, action, 1);
     if (bool_true(te_meta(action, "CRM_meta_op_no_wait"))) {
         te_confirm(c, action);

@@ -38,6 +38,8 @@ void fsa_timers_init(struct crmd *c)
         [CRMD_TIMER_CARRY] = {"Decision with actions under way", I_NULL, 200, false},
         [CRMD_TIMER_RECORD] = {"Record of slow monitors", I_NULL, 200, false},
         [CRMD_TIMER_WATCHDOG] = {"Check of sbd", I_NULL, 1000, false},
+        [CRMD_TIMER_JOIN_RETRY] = {"Join retry", I_NULL, 0, false},
+        [CRMD_TIMER_NODE_PENDING] = {"Node pending timeout", I_NULL, 0, false},
     };
 
     c->timers = g_new(struct timer_slot, CRMD_TIMER_DYNAMIC);
@@ -194,6 +196,8 @@ static void other_timer_popped(struct crmd *c, unsigned id)
         case CRMD_TIMER_CARRY: carry_decide(c); break;
         case CRMD_TIMER_RECORD: lrm_record_slow(c); break;
         case CRMD_TIMER_WATCHDOG: watchdog_tick(c); break;
+        case CRMD_TIMER_JOIN_RETRY: join_sync_retry(c); break;
+        case CRMD_TIMER_NODE_PENDING: node_pending_expired(c); break;
         default: break;
     }
 }

@@ -22,6 +22,7 @@
  * fuzz-sources: pacemaker/common/xml.c pacemaker/common/xml_parse.c pacemaker/common/xml_plain.c
  * fuzz-sources: pacemaker/common/xml_text.c lrmd/lrmd_event.c pacemaker/services/params.c
  * fuzz-sources: pacemaker/crmd/dc_version.c pacemaker/crmd/watchdog.c stonithd/cib_devices.c
+ * fuzz-sources: pacemaker/crmd/generations.c pacemaker/crmd/node_times.c
  * fuzz-sources: stonithd/device.c stonithd/self_fencing.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
  * fuzz-flags: -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION -lxml2 -lglib-2.0

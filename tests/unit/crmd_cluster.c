@@ -23,6 +23,8 @@ struct vnode {
     xmlNode *cib;
     bool in_group, ended, leaving;
     bool upstream;
+    const char *generation;     /* NULL: its messages are left as they are */
+    int sync_rc;
     bool in_ring;               /* although it has no controller */
     int exit_status, group;
     unsigned lives;
@@ -81,7 +83,7 @@ struct vcluster {
     xmlNode *scheduler_input;
     GHashTable *outcomes;       /* "rsc op" -> struct outcome */
     GHashTable *attributes;     /* "node name" -> value */
-    bool fencing_works, remote_up, configured;
+    bool fencing_works, remote_up, configured, lead_newer;
     unsigned fencing_ms;        /* so long after the power is off its agent answers */
     const char *remote_life;
     uint64_t seq;
@@ -96,7 +98,7 @@ static struct vnode *speaking;
 static bool worth_telling(const char *text)
 {
     static const char *const starts[] = {
-        "sbd and nodes older", "Nodes older than",
+        "sbd and nodes older", "Nodes older than", "Lowering the CIB", "The CIB of ", "Could not sync",
         "State transition",  "Initiating ",         "Result of ",      "Requesting fencing",
         "Too many failures", "Another DC detected", "Finalizing join", "Rejecting join",
     };
@@ -291,6 +293,15 @@ static bool op_quorate(void *arg)
     return group_size(node) * 2 > node->vc->n;
 }
 
+static void disguise(xmlNode *msg, const char *feature_set)
+{
+    xml_unset(msg, "quorate-follows");
+    xml_set(msg, "version", feature_set);
+    if (xml_get(msg, "crm_feature_set")) {
+        xml_set(msg, "crm_feature_set", feature_set);
+    }
+}
+
 static void op_send(void *arg, const char *to, enum cluster_msg_type type, const xmlNode *msg)
 {
     struct vnode *node = arg;
@@ -305,6 +316,9 @@ static void op_send(void *arg, const char *to, enum cluster_msg_type type, const
             event->xml = xml_copy(msg);
             if (node->upstream) {
                 xml_unset(event->xml, "keeps-lineage");
+            }
+            if (node->generation) {
+                disguise(event->xml, node->generation);
             }
             post(node->vc, event);
         }
@@ -887,7 +901,7 @@ static int perform(struct vnode *node, const struct event *event, xmlNode **outp
     return rc;
 }
 
-static void sync_from(struct vnode *requester, const char *host)
+static int sync_from(struct vnode *requester, const char *host)
 {
     vcluster_t *vc = requester->vc;
     struct vnode *source = requester;
@@ -897,12 +911,13 @@ static void sync_from(struct vnode *requester, const char *host)
             source = &vc->nodes[i];
         }
     }
-    for (unsigned i = 0; i < vc->n; i++) {
+    for (unsigned i = 0; i < vc->n && source->sync_rc == 0; i++) {
         if (&vc->nodes[i] != source && reachable(requester, &vc->nodes[i])) {
             xml_free(vc->nodes[i].cib);
             vc->nodes[i].cib = xml_copy(source->cib);
         }
     }
+    return source->sync_rc;
 }
 
 static void deliver_cib_op(struct vnode *node, struct event *event)
@@ -912,7 +927,7 @@ static void deliver_cib_op(struct vnode *node, struct event *event)
 
     reply->call = event->call;
     if (strcmp(event->op, "cib_sync") == 0) {
-        sync_from(node, event->host);
+        reply->rc = sync_from(node, event->host);
     } else if (strcmp(event->op, "cib_query") == 0) {
         reply->rc = perform(node, event, &output);
     } else if (strstr(CIB_LOCAL_OPS, event->op) == NULL) {
@@ -1236,6 +1251,7 @@ static void start(vcluster_t *vc, unsigned number, bool leaving)
     struct crmd_settings settings = {.cib_timeout_s = 30, .cores = 4, .pid = 1, .leaving = leaving};
 
     settings.dc_version = "2.1.5-test";
+    settings.lead_newer = vc->lead_newer;
     node_drop(node);
     node->ended = node->leaving = node->in_ring = false;
     node->exit_status = -1;
@@ -1382,6 +1398,27 @@ void vc_monitor_result(vcluster_t *vc, unsigned number, const char *rsc, int rc)
     event->cookie = call;
     event->user_data = g_strdup(strrchr(known, ' ') + 1);
     post(vc, event);
+}
+
+void vc_generation(vcluster_t *vc, unsigned node, const char *feature_set)
+{
+    vc->nodes[node - 1].generation = feature_set;
+}
+
+void vc_lead_newer(vcluster_t *vc)
+{
+    vc->lead_newer = true;
+}
+
+void vc_sync_result(vcluster_t *vc, unsigned node, int rc)
+{
+    vc->nodes[node - 1].sync_rc = rc;
+}
+
+void vc_start_corosync(vcluster_t *vc, unsigned node)
+{
+    vc->nodes[node - 1].in_ring = true;
+    membership_changed(vc);
 }
 
 void vc_upstream(vcluster_t *vc, unsigned node, bool upstream)

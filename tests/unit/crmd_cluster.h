@@ -46,6 +46,14 @@ void vc_operation(vcluster_t *vc, const char *rsc, const char *op, int rc, unsig
 void vc_monitor_result(vcluster_t *vc, unsigned node, const char *rsc, int rc);
 /* The node does not report that it keeps a lineage. */
 void vc_upstream(vcluster_t *vc, unsigned node, bool upstream);
+/* The node's votes and join messages are those of a foreign node of that feature set. */
+void vc_generation(vcluster_t *vc, unsigned node, const char *feature_set);
+/* PCMK_lead_newer for the controllers that start from now on. */
+void vc_lead_newer(vcluster_t *vc);
+/* The result of every sync from that node; 0: they work. */
+void vc_sync_result(vcluster_t *vc, unsigned node, int rc);
+/* Its corosync starts, and no controller. */
+void vc_start_corosync(vcluster_t *vc, unsigned node);
 /* So long the manager of a node's CIB is busy before it gets what the controller writes. */
 void vc_slow_cib(vcluster_t *vc, unsigned node, unsigned ms);
 /* Whether the executor and the attribute manager of a node answer; its controller is not told. */

@@ -43,7 +43,7 @@ static void one_node_starts_alone(void **state)
     value_is(vc, 1, "//node_state", "join", "member");
     value_is(vc, 1, "//node_state", "crmd", "online");
     value_is(vc, 1, "//nvpair[@name='cluster-name']", "value", "test");
-    assert_string_equal(vc_attribute(vc, "node1", "#feature-set"), "3.16.1");
+    assert_string_equal(vc_attribute(vc, "node1", "#feature-set"), OWN_FEATURE_SET);
     vc_free(vc);
 }
 

@@ -269,6 +269,7 @@ static enum election_state count(struct node *node, xmlNode *msg)
 static void test_version_before_everything(void **state)
 {
     nodes[1].age = 1000;
+    election_lead_newer(nodes[2].election, true);
     assert_int_equal(count(&nodes[1], vote("vote", "n3", "3", "1", "3.9.0")), ELECTION_LOST);
     assert_int_equal(count(&nodes[2], vote("vote", "n1", "1", "1", "3.16.2")), ELECTION_START);
     assert_int_equal(count(&nodes[2], vote("vote", "n1", "1", "1", "3.17")), ELECTION_START);
