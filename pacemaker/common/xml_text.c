@@ -1,7 +1,8 @@
 /* The two text forms of pacemaker's XML and its digests (cib.md §5, messaging.md §1.8).
  *
- * Both forms and the digests of Pacemaker 2.1.5 share one escaping of attribute values, except that such a
- * digest stops escaping at the first multi-byte character, while texts to be parsed again stay well-formed.
+ * Both forms and the digests of Pacemaker 2.1.5 share one escaping of attribute values, with two exceptions.
+ * Such a digest stops escaping at the first multi-byte character, while texts to be parsed again stay
+ * well-formed. And it has substitutes for tabs and line ends, while texts keep them as character references.
  * Pacemaker 2.1.8 has another escaping. */
 #include "config.h"
 
@@ -118,16 +119,27 @@ static const bool as_it_is[256] = {
     [' ' ... '!'] = true, ['#' ... '%'] = true, ['(' ... ';'] = true, ['='] = true, ['?' ... '~'] = true,
 };
 
+static void put_reference(struct text *t, unsigned char byte)
+{
+    char reference[8];
+
+    snprintf(reference, sizeof(reference), "&#x%.2X;", byte);
+    puts_text(t, reference);
+}
+
+/* The control characters that XML can hold. */
+static bool is_xml_control(unsigned char byte)
+{
+    return byte == '\t' || byte == '\n' || byte == '\r' || byte == 0x7f;
+}
+
 static void put_value_2_1_8(struct text *t, const char *value)
 {
     for (const unsigned char *p = (const unsigned char *)value; *p != '\0'; p++) {
-        char reference[8];
-
         if (as_it_is[*p] || *p == '\'' || *p >= 0x80) {
             put(t, (const char *)p, 1);
         } else if (*p < ' ' || *p == 0x7f) {
-            snprintf(reference, sizeof(reference), "&#x%.2X;", *p);
-            puts_text(t, reference);
+            put_reference(t, *p);
         } else {
             puts_text(t, entity(*p));
         }
@@ -156,6 +168,10 @@ static void put_value(struct text *t, const struct form *form, const char *value
         if (form->raw_tail && p[0] >= 0x80 && p[1] >= 0x80) {
             puts_text(t, (const char *)p);
             return;
+        }
+        if (!form->raw_tail && is_xml_control(*p)) {
+            put_reference(t, *p++);
+            continue;
         }
         size_t wide = form->raw_tail ? 0 : multibyte_length(p);
         const char *replacement = entity(*p);

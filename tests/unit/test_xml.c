@@ -115,7 +115,7 @@ static void test_wire_text(void **state)
     xml_set(node, "empty", "");
     xml_set(node, "none", NULL);
     xml_add(node, "b");
-    expect_text(xml_text(node), "<a x=\"&lt;&gt;&quot;&apos;&amp;    \\n\\r\\001~\\177\" "
+    expect_text(xml_text(node), "<a x=\"&lt;&gt;&quot;&apos;&amp;&#x09;&#x0A;&#x0D;\\001~&#x7F;\" "
                                 "u=\"Zoë &quot;x&quot; &amp; y\" empty=\"\"><b/></a>");
 }
 
