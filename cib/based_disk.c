@@ -281,7 +281,7 @@ void based_disk_finish(void)
 static void complete(xmlNode *cib)
 {
     static const char *const versions[] = {"admin_epoch", "epoch", "num_updates"};
-    const char *features = xml_get(cib, "crm_feature_set");
+    g_autofree char *features = g_strdup(xml_get(cib, "crm_feature_set"));
     xmlNode *status;
 
     while (!based.alone && (status = xml_first(cib, "status")) != NULL) {
@@ -296,11 +296,10 @@ static void complete(xmlNode *cib)
         }
     }
     xml_unset(cib, "dc-uuid");                  /* that was then */
-    /* a daemon of a later generation ran here before: with its mark every change would be refused */
-    if (features != NULL && feature_set_compare(features, CRM_FEATURE_SET) > 0) {
+    /* a daemon of a later generation ran here before: older members would refuse a copy with its mark */
+    if (cib_lower_mark(cib, CRM_FEATURE_SET)) {
         log_notice("Taking the configuration of feature set %s as one of ours, %s", features,
                    CRM_FEATURE_SET);
-        xml_set(cib, "crm_feature_set", CRM_FEATURE_SET);
     }
 }
 
@@ -309,6 +308,9 @@ xmlNode *based_disk_load(int *status)
     xmlNode *cib;
 
     *status = store_load(based.dir, &cib);
+    if (*status == -PCMK_ERR_CIB_MODIFIED) {
+        return NULL;
+    }
     if (cib == NULL) {
         log_warn("Continuing with an empty configuration");
         cib = cib_empty(0);

@@ -9,10 +9,10 @@ cib_libcibcore_la_SOURCES = \
 	cib/merge.c cib/ops.c cib/ops.h cib/sections.c \
 	cib/patch.c cib/patch.h cib/patch1.c cib/patch_apply.c \
 	cib/perform.c cib/perform.h \
-	cib/track.c cib/track.h \
+	cib/track.c cib/track.h cib/transaction.c cib/transaction.h \
 	cib/version.c cib/version.h
 cib_libcibcore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-cib_libcibcore_la_LIBADD = pacemaker/common/libpcmkpure.la $(XML_LIBS) $(GLIB_LIBS)
+cib_libcibcore_la_LIBADD = pacemaker/common/libpcmkrules.la $(XML_LIBS) $(GLIB_LIBS)
 
 # A quick check against the schemas
 noinst_LTLIBRARIES += cib/librng.la
@@ -93,9 +93,15 @@ tests_unit_test_cib_confirm_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $
 
 check_PROGRAMS += tests/unit/test_cib_core
 TESTS += tests/unit/test_cib_core
-tests_unit_test_cib_core_SOURCES = tests/unit/test_cib_core.c
+tests_unit_test_cib_core_SOURCES = tests/unit/test_cib_core.c tests/unit/cib_managers.h
 tests_unit_test_cib_core_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_cib_core_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+
+check_PROGRAMS += tests/unit/test_cib_generations
+TESTS += tests/unit/test_cib_generations
+tests_unit_test_cib_generations_SOURCES = tests/unit/test_cib_generations.c tests/unit/cib_managers.h
+tests_unit_test_cib_generations_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_cib_generations_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 
 check_PROGRAMS += tests/unit/test_cib_access
 TESTS += tests/unit/test_cib_access
@@ -130,10 +136,10 @@ endif
 
 TESTS += tests/unit/test_cib_file.sh tests/interop/test_cib_tools.py tests/interop/test_cib_daemon.sh \
 	tests/interop/test_cib_access.py tests/interop/test_cib_access_daemon.py \
-	tests/interop/test_mixed_cib.py tests/interop/test_cib_remote.sh
+	tests/interop/test_mixed_cib.py tests/interop/test_mixed_cib13.py tests/interop/test_cib_remote.sh
 dist_check_SCRIPTS += tests/unit/test_cib_file.sh tests/interop/test_cib_tools.py tests/interop/test_cib_daemon.sh \
 	tests/interop/test_cib_access.py tests/interop/test_cib_access_daemon.py \
-	tests/interop/test_mixed_cib.py tests/interop/test_cib_remote.sh
+	tests/interop/test_mixed_cib.py tests/interop/test_mixed_cib13.py tests/interop/test_cib_remote.sh
 check_PROGRAMS += tests/interop/cib_probe
 tests_interop_cib_probe_SOURCES = tests/interop/cib_probe.c
 tests_interop_cib_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)

@@ -28,6 +28,8 @@ enum cib_call_option {
     CIB_OPT_MIXED_UPDATE    = 0x00000080,  /* modify: delete elements marked __delete__ */
     CIB_OPT_SCOPE_LOCAL     = 0x00000100,
     CIB_OPT_DRYRUN          = 0x00000200,
+    CIB_OPT_TRANSACTION     = 0x00000400,  /* of a request inside a transaction */
+    CIB_OPT_SCORE_UPDATE    = 0x00000800,  /* modify counts NAME++ up; set by the library */
     CIB_OPT_SYNC_CALL       = 0x00001000,  /* set by cib_call() */
     CIB_OPT_NO_MTIME        = 0x00002000,
     CIB_OPT_ZERO_COPY       = 0x00004000,  /* internal */
@@ -48,6 +50,7 @@ enum cib_call_option {
 #define CIB_OP_BUMP         "cib_bump"
 #define CIB_OP_ERASE        "cib_erase"
 #define CIB_OP_UPGRADE      "cib_upgrade"
+#define CIB_OP_COMMIT       "cib_commit_transact"
 #define CIB_OP_SYNC         "cib_sync"          /* host's CIB (own when NULL) to all nodes */
 #define CIB_OP_SYNC_ONE     "cib_sync_one"
 #define CIB_OP_PRIMARY      "cib_master"        /* become primary: the controller that becomes DC */

@@ -9,6 +9,8 @@
 #include "cib/acl.h"
 #include "cib/cib_client.h"
 #include "cib/core_private.h"
+#include "cib/patch.h"
+#include "cib/transaction.h"
 #include "cib/version.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/must_hold.h"
@@ -57,13 +59,6 @@ int cib_core_status(const cib_core_t *core)
     return core->status;
 }
 
-static uint32_t call_options(const xmlNode *request)
-{
-    long long options = 0;
-
-    return xml_get_int(request, "cib_callopt", &options) == 0 ? (uint32_t)options : 0;
-}
-
 bool core_is_me(const cib_core_t *core, const char *node)
 {
     return node != NULL && core->own_name != NULL && strcasecmp(node, core->own_name) == 0;
@@ -90,11 +85,31 @@ xmlNode *core_reply_new(const xmlNode *request, int rc, xmlNode *output)
 void core_reply_to_client(cib_core_t *core, const xmlNode *request, const xmlNode *reply)
 {
     const char *client = xml_get(request, "cib_clientid");
-    uint32_t options = call_options(request);
+    uint32_t options = cib_request_options(request);
 
     if (client != NULL && (options & CIB_OPT_DISCARD_REPLY) == 0) {
         core->ops.reply(core->arg, client, reply, (options & CIB_OPT_SYNC_CALL) != 0);
     }
+}
+
+xmlNode *core_failure_new(const xmlNode *request, const char *why)
+{
+    const xmlNode *input = cib_request_input(request);
+    xmlNode *output = xml_new("failed");
+    xmlNode *entry = xml_add(output, "failed_update");
+
+    xml_set(entry, "id", xml_id(input));
+    xml_set(entry, "object_type", input != NULL ? xml_name(input) : NULL);
+    xml_set(entry, "operation", xml_get(request, "cib_op"));
+    xml_set(entry, "reason", why);
+    return output;
+}
+
+void cib_core_refuse(cib_core_t *core, const xmlNode *request, int rc, const char *why)
+{
+    XML_AUTO xmlNode *reply = core_reply_new(request, rc, core_failure_new(request, why));
+
+    core_reply_to_client(core, request, reply);
 }
 
 static void reply_to_peer(cib_core_t *core, const char *node, xmlNode *reply)
@@ -240,6 +255,8 @@ static void notify_diff(cib_core_t *core, const struct cib_change *change, const
     xml_set(message, "t", "cib_notify");
     xml_set(message, "subt", CIB_NOTIFY_DIFF);
     xml_set(message, "cib_op", change->op);
+    xml_set(message, "cib_clientid", xml_get(change->message, "cib_clientid"));
+    xml_set(message, "cib_clientname", change->client);
     xml_set_int(message, "cib_rc", result->rc);
     xml_set(message, "cib_object_type", change->input != NULL ? xml_name(change->input) : "diff");
     add_generation(core, message, "cib_generation");
@@ -320,8 +337,10 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
                      const struct cib_version *was, unsigned *refreshed)
 {
     bool replace = strcmp(change->op, CIB_OP_REPLACE) == 0, configured = changes_configuration(result);
+    bool commit = strcmp(change->op, CIB_OP_COMMIT) == 0;
     struct cib_version is;
 
+    replace = replace || (commit && transaction_replaces(change->input));
     if (replace && result->patch != NULL && result->in_place) {
         *refreshed = CIB_CHANGED_STATUS;
     } else if (replace && result->patch != NULL) {
@@ -344,8 +363,11 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
     if (configured || is_copy(change)) {
         core_note_ring(core, change->message);
     }
-    if (configured || replace) {
+    if (configured || replace || (commit && !core_same_epoch(was, &is))) {
         core->ops.write(core->arg);
+    }
+    if (commit && result->patch != NULL && core_is_me(core, change->origin)) {
+        core_share_transaction(core, change->client);
     }
     if (result->patch != NULL && patch_touches(result->patch, "/crm_config")) {
         core->ops.options_changed(core->arg);
@@ -432,7 +454,7 @@ struct cib_change core_change_of(const struct cib_op *op, const xmlNode *request
 {
     bool update = xml_get_true(request, "cib_update");
     struct cib_change change = {
-        .op = op->name, .section = xml_get(request, "cib_section"), .options = call_options(request),
+        .op = op->name, .section = xml_get(request, "cib_section"), .options = cib_request_options(request),
         .user = xml_get(request, "cib_user"), .privileged = privileged, .message = request,
         .input = cib_request_input(request), .origin = xml_get(request, "src"),
         .client = xml_get(request, "cib_clientname"),
@@ -491,11 +513,43 @@ static void execute_for_client(cib_core_t *core, const struct cib_op *op, const 
     }
 }
 
+/* Nodes of one spelling would apply a patch whose digest those of the other refuse. So where the two differ,
+ * the digest is checked here and left out. A patch that fails here keeps it, and fails everywhere. */
+static void settle_patch_digest(cib_core_t *core, xmlNode *request)
+{
+    xmlNode *patch = (xmlNode *)cib_request_input(request);
+    XML_AUTO xmlNode *trial = NULL;
+
+    if (xml_get(patch, "digest") == NULL) {
+        return;
+    }
+    trial = xml_copy(core->cib);
+    if (patch_apply(trial, patch, true) == 0 && xml_spellings_differ(trial)) {
+        xml_unset(patch, "digest");
+    }
+}
+
+/* A file that was saved under a later DC would raise the feature set, and older members would refuse it. */
+static void settle_mark(const cib_core_t *core, xmlNode *request)
+{
+    xmlNode *input = (xmlNode *)cib_request_input(request);
+    const char *present = xml_get(core->cib, "crm_feature_set");
+
+    if (xml_is(input, "cib") && generation_followed(xml_get(input, "crm_feature_set"))) {
+        cib_lower_mark(input, feature_set_compare(present, CRM_FEATURE_SET) > 0 ? present : CRM_FEATURE_SET);
+    }
+}
+
 static void forward(cib_core_t *core, const struct cib_op *op, xmlNode *request, const char *host)
 {
     int rc;
 
     xml_set(request, "cib_delegated_from", core->own_name);
+    if (strcmp(op->name, CIB_OP_APPLY_DIFF) == 0) {
+        settle_patch_digest(core, request);
+    } else if (strcmp(op->name, CIB_OP_REPLACE) == 0) {
+        settle_mark(core, request);
+    }
     if (op->modifies && op->fn != NULL) {
         core_tell_epoch(core, request);
     }
@@ -530,6 +584,15 @@ void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
         log_err("Ignoring request for unknown operation %s of client %s", name != NULL ? name : "(none)",
                 xml_get(request, "cib_clientname"));
         return;
+    }
+    if ((cib_request_options(request) & CIB_OPT_TRANSACTION) != 0) {
+        /* some generations would execute it, and others drop it */
+        cib_core_refuse(core, request, -EINVAL,
+                        "The request is marked as part of a transaction, but is in none");
+        return;
+    }
+    if (is_op(op, CIB_OP_COMMIT)) {
+        transaction_adopt(request);
     }
     xml_set(request, "src", core->own_name);
     if (op->modifies && op->fn != NULL && host != NULL) {

@@ -40,13 +40,21 @@ static void pending_free(void *data)
     g_free(pending);
 }
 
+/* A variable that is empty counts as unset. */
+static const char *variable(const char *name)
+{
+    const char *value = getenv(name);
+
+    return value != NULL && *value != '\0' ? value : NULL;
+}
+
 static cib_t *new_object(enum cib_kind kind)
 {
     cib_t *cib = g_new0(cib_t, 1);
 
     cib->kind = kind;
     cib->next_call = 1;
-    cib->user = g_strdup(getenv("CIB_user"));
+    cib->user = g_strdup(variable("CIB_user"));
     cib->subscriptions = g_ptr_array_new_with_free_func(subscription_free);
     cib->pending = g_hash_table_new_full(NULL, NULL, NULL, pending_free);
     return cib;
@@ -75,7 +83,7 @@ static bool is_daemon_user(void)
 
 char *cib_shadow_path(const char *name)
 {
-    const char *dir = getenv("CIB_shadow_dir");
+    const char *dir = variable("CIB_shadow_dir");
     char *home = NULL, *path;
 
     if (dir == NULL && is_daemon_user()) {
@@ -104,7 +112,7 @@ cib_t *cib_new_shadow(const char *name)
 
 cib_t *cib_new_original(void)
 {
-    const char *file = getenv("CIB_file");
+    const char *file = variable("CIB_file");
 
     if (file != NULL) {
         return cib_new_file(file);
@@ -114,9 +122,9 @@ cib_t *cib_new_original(void)
 
 cib_t *cib_new(void)
 {
-    const char *shadow = getenv("CIB_shadow");
+    const char *shadow = variable("CIB_shadow");
 
-    return shadow != NULL && *shadow != '\0' ? cib_new_shadow(shadow) : cib_new_original();
+    return shadow != NULL ? cib_new_shadow(shadow) : cib_new_original();
 }
 
 static void destroy(cib_t *cib)
@@ -210,7 +218,7 @@ void cib_on_lost(cib_t *cib, void (*fn)(cib_t *cib, void *arg), void *arg)
 void cib_set_user(cib_t *cib, const char *user)
 {
     g_free(cib->user);
-    cib->user = g_strdup(user != NULL ? user : getenv("CIB_user"));
+    cib->user = g_strdup(user != NULL ? user : variable("CIB_user"));
 }
 
 /* ---- calls ---- */
@@ -257,11 +265,18 @@ static int check_call(const cib_t *cib, const struct cib_call_args *args)
     return strcmp(args->op, CIB_OP_SECONDARY_ALL) == 0 ? -EPROTONOSUPPORT : 0;
 }
 
+/* From Pacemaker 2.1.8 on a modification counts NAME++ up only when it is asked to. */
+static uint32_t implied_options(const char *op)
+{
+    return g_strcmp0(op, CIB_OP_MODIFY) == 0 ? CIB_OPT_SCORE_UPDATE : 0;
+}
+
 int cib_call(cib_t *cib, const char *op, const char *host, const char *section, const xmlNode *data,
              uint32_t options, unsigned timeout, xmlNode **output)
 {
     struct cib_call_args args = {
-        op, host, section, data, options | CIB_OPT_SYNC_CALL, timeout != 0 ? timeout : CIB_DEFAULT_TIMEOUT,
+        op, host, section, data, options | implied_options(op) | CIB_OPT_SYNC_CALL,
+        timeout != 0 ? timeout : CIB_DEFAULT_TIMEOUT,
     };
     xmlNode *result = NULL;
     int rc = check_call(cib, &args);
@@ -331,7 +346,7 @@ int cib_send(cib_t *cib, const char *op, const char *host, const char *section, 
              uint32_t options, unsigned timeout, cib_done_fn done, void *arg, void (*free_arg)(void *))
 {
     struct cib_call_args args = {
-        op, host, section, data, options & ~(uint32_t)CIB_OPT_SYNC_CALL,
+        op, host, section, data, (options | implied_options(op)) & ~(uint32_t)CIB_OPT_SYNC_CALL,
         timeout != 0 ? timeout : CIB_DEFAULT_TIMEOUT,
     };
     XML_AUTO xmlNode *output = NULL;

@@ -276,7 +276,7 @@ int file_call(cib_t *cib, const struct cib_call_args *args, xmlNode **output)
     struct cib_change change = {
         .op = args->op, .section = args->section,
         .options = args->options | CIB_OPT_NO_MTIME | CIB_OPT_SCOPE_LOCAL,
-        .user = cib->user, .privileged = true,
+        .user = cib->user, .privileged = true, .in_file = true,
         .count_versions = (args->options & CIB_OPT_INHIBIT_BCAST) == 0,
         .input = cib_input_of(args->data, args->section), .client = cib->name,
     };

@@ -43,6 +43,7 @@ struct cib_core {
     bool compares_at_once;          /* a node has joined: no change puts that off */
     struct {
         char digest[64];            /* empty: there is nothing to compare with */
+        char newer_digest[64];      /* in the spelling of Pacemaker 2.1.8 */
         struct cib_version version;
         bool quorate;
     } pinged;                       /* our copy at the last ping's place in the order of messages */
@@ -62,6 +63,8 @@ xmlNode *core_failure_new(const xmlNode *request, const char *why);
 int core_sync(cib_core_t *core, const xmlNode *request, bool to_all);
 /* Our own copy to all was executed with rc: was it too old by then? */
 void core_sync_done(cib_core_t *core, const xmlNode *message, int rc);
+/* A transaction of that local client has changed the document: nodes that ignore transactions get a copy. */
+void core_share_transaction(cib_core_t *core, const char *client);
 void core_ask_for_sync(cib_core_t *core);
 /* For the others: which copy this change is meant for. */
 void core_tell_epoch(const cib_core_t *core, xmlNode *request);

@@ -51,23 +51,3 @@ size_t cib_core_size_after(cib_core_t *core, const xmlNode *request, size_t limi
     cib_result_clear(&result);
     return after > limit ? after : 0;
 }
-
-xmlNode *core_failure_new(const xmlNode *request, const char *why)
-{
-    const xmlNode *input = cib_request_input(request);
-    xmlNode *output = xml_new("failed");
-    xmlNode *entry = xml_add(output, "failed_update");
-
-    xml_set(entry, "id", xml_id(input));
-    xml_set(entry, "object_type", input != NULL ? xml_name(input) : NULL);
-    xml_set(entry, "operation", xml_get(request, "cib_op"));
-    xml_set(entry, "reason", why);
-    return output;
-}
-
-void cib_core_refuse(cib_core_t *core, const xmlNode *request, int rc, const char *why)
-{
-    XML_AUTO xmlNode *reply = core_reply_new(request, rc, core_failure_new(request, why));
-
-    core_reply_to_client(core, request, reply);
-}

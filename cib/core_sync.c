@@ -39,7 +39,6 @@ static int send_copy(cib_core_t *core, const xmlNode *request, const xmlNode *ci
 {
     const char *requester = xml_get(request, "src");
     XML_AUTO xmlNode *message = xml_new("copy");
-    char *digest;
     int rc;
 
     if (core->alone) {
@@ -55,9 +54,11 @@ static int send_copy(cib_core_t *core, const xmlNode *request, const xmlNode *ci
     xml_set(message, "original_cib_op", xml_get(request, "cib_op"));
     xml_set(message, "cib_update", "true");
     xml_set(message, "crm_feature_set", CRM_FEATURE_SET);
-    digest = cib_digest(cib, CRM_FEATURE_SET, SPELLING_2_1_5);
-    xml_set(message, "digest", digest);
-    free(digest);
+    if (!xml_spellings_differ(cib)) {       /* else some receivers would refuse any digest */
+        g_autofree char *digest = cib_digest(cib, CRM_FEATURE_SET, SPELLING_2_1_5);
+
+        xml_set(message, "digest", digest);
+    }
     if (source != NULL) {
         xml_set(message, "cib_lineage", xml_get(source, "cib_lineage"));
     } else {
@@ -82,6 +83,20 @@ static void send_to_all(cib_core_t *core, const xmlNode *cib, const xmlNode *sou
     xml_set(request, "t", "cib");
     xml_set(request, "cib_op", CIB_OP_SYNC);
     send_copy(core, request, cib, source, true);
+}
+
+void core_share_transaction(cib_core_t *core, const char *client)
+{
+    XML_AUTO xmlNode *request = NULL;
+
+    if (generation_has(xml_get(core->cib, "crm_feature_set"), TRAIT_TRANSACTIONS)) {
+        return;
+    }
+    request = xml_new("cib_command");
+    xml_set(request, "t", "cib");
+    xml_set(request, "cib_op", CIB_OP_SYNC);
+    xml_set(request, "cib_clientname", client);
+    core_sync(core, request, true);
 }
 
 #define OVERTAKEN_MAX 5u
@@ -352,7 +367,12 @@ static void remember_own(cib_core_t *core, const xmlNode *request, const char *d
 
     if (core_is_me(core, xml_get(request, "src")) && xml_get_int(request, "cib_ping_id", &sequence) == 0
         && sequence == core->ping_sequence) {
+        g_autofree char *newer =
+            xml_spellings_differ(core->cib) ? cib_digest(core->cib, CRM_FEATURE_SET, SPELLING_2_1_8) : NULL;
+
         g_strlcpy(core->pinged.digest, digest, sizeof(core->pinged.digest));
+        g_strlcpy(core->pinged.newer_digest, newer != NULL ? newer : digest,
+                  sizeof(core->pinged.newer_digest));
         core->pinged.version = cib_version_of(core->cib, 0);
         core->pinged.quorate = core_is_quorate(core);
     }
@@ -368,7 +388,8 @@ char *core_configuration_digest(const xmlNode *cib)
 xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request)
 {
     xmlNode *response = xml_new("ping_response"), *copy;
-    char *digest = cib_digest(core->cib, CRM_FEATURE_SET, SPELLING_2_1_5);
+    enum spelling spelling = generation_spelling(xml_get(request, "crm_feature_set"));
+    char *digest = cib_digest(core->cib, CRM_FEATURE_SET, spelling);
     struct cib_version own = cib_version_of(core->cib, 0);
 
     xml_set(response, "crm_feature_set", CRM_FEATURE_SET);
@@ -470,7 +491,7 @@ void core_ping_result(cib_core_t *core, const xmlNode *message)
         || xml_get_int(response, "cib_ping_id", &sequence) != 0 || sequence != core->ping_sequence) {
         return;
     }
-    if (strcasecmp(core->pinged.digest, digest) != 0) {
+    if (strcasecmp(core->pinged.digest, digest) != 0 && strcasecmp(core->pinged.newer_digest, digest) != 0) {
         settle_difference(core, xml_get(message, "src"), message, response);
     }
 }
@@ -488,6 +509,7 @@ void cib_core_tell_unsaved(cib_core_t *core, long long since)
         return;
     }
     xml_set(request, "t", "cib");
+    xml_set(request, "cib_clientname", "pacemaker-based");      /* a name that a newer DC trusts */
     if (since != 0) {
         xmlNode *change = xml_add(xml_add(request, "cib_calldata"), "node_state");
 
@@ -495,6 +517,7 @@ void cib_core_tell_unsaved(cib_core_t *core, long long since)
         xml_set_int(xml_add(change, "cib_unsaved"), "since", since);
         xml_set(request, "cib_op", CIB_OP_MODIFY);
         xml_set(request, "cib_section", "status");
+        options |= CIB_OPT_SCORE_UPDATE;
     } else {
         char *path = g_strdup_printf("/cib/status/node_state[@id='%s']/cib_unsaved", xml_id(state));
 

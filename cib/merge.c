@@ -46,12 +46,19 @@ static bool counts_up(const char *name, const char *value, const char *old, long
     return true;
 }
 
+static enum counting counting_in(const xmlNode *node)
+{
+    const struct track *track = track_get(node);
+
+    return track != NULL ? track->counting : COUNTS_ALL;
+}
+
 static void merge_attribute(xmlNode *target, const char *name, const char *value)
 {
     const char *old = xml_get(target, name);
     long long sum;
 
-    if (old != NULL && counts_up(name, value, old, &sum)) {
+    if (old != NULL && counts_up(name, value, old, &sum) && counting_in(target) != COUNTS_NONE) {
         track_set_attr_int(target, name, sum);
     } else {
         track_set_attr(target, name, value);
@@ -218,12 +225,16 @@ static void expand(xmlNode *root, bool everywhere)
 
 void tree_expand(xmlNode *root)
 {
-    expand(root, false);
+    if (counting_in(root) == COUNTS_ALL) {
+        expand(root, false);
+    }
 }
 
 void tree_expand_all(xmlNode *root)
 {
-    expand(root, true);
+    if (counting_in(root) == COUNTS_ALL) {
+        expand(root, true);
+    }
 }
 
 void tree_delete_marked(xmlNode *node)

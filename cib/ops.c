@@ -411,34 +411,25 @@ static int check_digest(const struct cib_op_args *args)
 {
     const char *expected = xml_get(args->message, "digest");
     const char *features = xml_get(args->message, "crm_feature_set");
-    char *digest;
-    int rc = 0;
 
-    if (expected == NULL) {
+    if (expected == NULL || cib_has_digest(args->input, features, expected)) {
         return 0;
     }
-    digest = cib_digest(args->input, features, SPELLING_2_1_5);
-    if (g_strcmp0(digest, expected) != 0) {
-        log_err("Digest of a received configuration is %s, expected %s", digest, expected);
-        rc = -PCMK_ERR_OLD_DATA;
-    }
-    free(digest);
-    return rc;
+    log_err("A received configuration does not have its digest, %.40s, in either spelling", expected);
+    return -PCMK_ERR_OLD_DATA;
 }
 
-/* A node of a later generation has led without us and marked the configuration as its own. It is a member of
- * a cluster that we lead, or take part in, as we can: what it has learned meanwhile counts, the mark does
- * not. Refusing its copy, which is the newest, would keep the cluster from ever having a DC again. */
+/* A node of a generation that Quorate cannot follow has led without us and marked the configuration as its
+ * own. What it has learned meanwhile counts, the mark does not. Refusing its copy, which is the newest, would
+ * keep the cluster from ever having a DC again. Any other mark stays: the DC's digest covers it. */
 static void take_over_generation(const struct cib_op_args *args)
 {
-    const char *features = xml_get(args->fresh, "crm_feature_set");
+    const char *features = xml_get(args->input, "crm_feature_set");
 
-    if (xml_get(args->message, "original_cib_op") == NULL || features == NULL
-        || feature_set_compare(features, CRM_FEATURE_SET) <= 0) {
-        return;
+    if (xml_get_true(args->message, "cib_update") && !generation_followed(features)
+        && cib_lower_mark(args->fresh, CRM_FEATURE_SET)) {
+        log_notice("Taking a configuration of feature set %s as one of ours, %s", features, CRM_FEATURE_SET);
     }
-    log_notice("Taking a configuration of feature set %s as one of ours, %s", features, CRM_FEATURE_SET);
-    xml_set(args->fresh, "crm_feature_set", CRM_FEATURE_SET);
 }
 
 static int replace_whole(struct cib_op_args *args)
@@ -611,6 +602,7 @@ static const struct cib_op operations[] = {
     {CIB_OP_SYNC, false, true, NULL},
     {CIB_OP_BUMP, true, true, cib_op_bump},
     {CIB_OP_ERASE, true, true, cib_op_erase},
+    {CIB_OP_COMMIT, true, true, cib_op_commit},
     {CIB_OP_NOOP, false, false, cib_op_noop},
     {CIB_OP_DELETE_ALT, true, true, cib_op_invalid},
     {CIB_OP_UPGRADE, true, true, NULL},

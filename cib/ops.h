@@ -7,7 +7,12 @@
 #include <stdint.h>
 #include "cib/track.h"
 
+struct cib_env;
+struct cib_change;
+
 struct cib_op_args {
+    struct cib_env *env;
+    const struct cib_change *change;    /* of an operation that modifies */
     const char *op;             /* CIB_OP_* */
     const char *section;        /* section name, XPath or NULL */
     uint32_t options;           /* CIB_OPT_* */
@@ -17,6 +22,7 @@ struct cib_op_args {
     xmlNode *fresh;             /* out: a brand-new tree that replaces the current one */
     const xmlNode *was;         /* out: the only part of cib that fresh changes, and */
     xmlNode *is;                /* what it is there; NULL = they may differ anywhere */
+    bool status_only;           /* out: fresh differs in no other section */
     xmlNode *output;            /* out: data of the reply */
 };
 
@@ -41,6 +47,7 @@ int cib_op_replace(struct cib_op_args *args);
 int cib_op_apply_diff(struct cib_op_args *args);
 int cib_op_bump(struct cib_op_args *args);
 int cib_op_erase(struct cib_op_args *args);
+int cib_op_commit(struct cib_op_args *args);
 int cib_op_noop(struct cib_op_args *args);
 int cib_op_invalid(struct cib_op_args *args);
 
@@ -52,6 +59,7 @@ xmlNode *section_parent(xmlNode *cib, const char *section);
 /* The part of a request's payload that is the operation's input; NULL when there is none. */
 const xmlNode *cib_request_input(const xmlNode *message);
 const xmlNode *cib_input_of(const xmlNode *payload, const char *section);
+uint32_t cib_request_options(const xmlNode *message);
 
 /* Update target in place to show everything in update: attributes set ("name++" and "name+=N" counted),
  * children merged by name and id, missing ones created. */

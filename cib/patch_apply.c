@@ -442,19 +442,12 @@ static int patch2_apply(xmlNode *cib, const xmlNode *patch)
 static int check_digest(const xmlNode *cib, const xmlNode *patch)
 {
     const char *expected = xml_get(patch, "digest");
-    char *digest;
-    int rc = 0;
 
-    if (expected == NULL) {
+    if (expected == NULL || cib_has_digest(cib, xml_get(cib, "crm_feature_set"), expected)) {
         return 0;
     }
-    digest = cib_digest(cib, xml_get(cib, "crm_feature_set"), SPELLING_2_1_5);
-    if (digest == NULL || strcasecmp(digest, expected) != 0) {
-        log_info("Digest after a patch is %s, expected %s", digest, expected);
-        rc = -PCMK_ERR_DIFF_FAILED;
-    }
-    free(digest);
-    return rc;
+    log_info("The result of a patch does not have its digest, %.40s, in either spelling", expected);
+    return -PCMK_ERR_DIFF_FAILED;
 }
 
 int patch_apply(xmlNode *cib, const xmlNode *patch, bool check_version)

@@ -20,7 +20,7 @@ static void perform_query(struct cib_env *env, const struct cib_change *change, 
 {
     struct cib_op_args args = {
         .op = change->op, .section = change->section, .options = change->options,
-        .message = change->message, .input = change->input, .cib = current,
+        .message = change->message, .input = change->input, .cib = current, .env = env,
     };
     XML_AUTO xmlNode *filtered = NULL;
 
@@ -70,8 +70,7 @@ static enum reach reach_of(const struct cib_change *change, xmlNode *current)
     const char *features = xml_get(current, "crm_feature_set"), *section = change->section;
 
     if (section == NULL || (change->options & CIB_OPT_DRYRUN) != 0 || acl_applies(current, change->user)
-        || feature_set_compare(features, "3.0.8") <= 0      /* a patch of format 1 needs the old tree */
-        || feature_set_compare(features, CRM_FEATURE_SET) > 0) {    /* refused, see check_guards() */
+        || feature_set_compare(features, "3.0.8") <= 0) {   /* a patch of format 1 needs the old tree */
         return REACHES_ALL;
     }
     if ((change->options & CIB_OPT_XPATH) != 0) {
@@ -123,6 +122,31 @@ static int run_upgrade(struct cib_env *env, const struct cib_change *change, str
     return 0;
 }
 
+static bool is_commit(const struct cib_change *change)
+{
+    return strcmp(change->op, CIB_OP_COMMIT) == 0;
+}
+
+/* The requests inside a transaction are checked one by one. Their sum is not: it includes the counters. */
+static bool checks_access(const struct cib_change *change, const xmlNode *current)
+{
+    return !is_commit(change) && acl_applies(current, change->user);
+}
+
+/* All copies must count as that of the DC does, whose feature set the document has (cib.md §3.6). */
+static enum counting counting_of(const struct cib_change *change, const xmlNode *cib)
+{
+    bool asked = strcmp(change->op, CIB_OP_MODIFY) == 0 && (change->options & CIB_OPT_SCORE_UPDATE) != 0;
+
+    if (is_commit(change)) {
+        return COUNTS_NONE;
+    }
+    if (!generation_has(xml_get(cib, "crm_feature_set"), TRAIT_SCORE_OPTION)) {
+        return COUNTS_ALL;
+    }
+    return asked ? COUNTS_EXISTING : COUNTS_NONE;
+}
+
 /* Some operations make a new tree instead of editing a working copy. */
 static bool makes_new_tree(const struct cib_change *change, const xmlNode *current)
 {
@@ -132,7 +156,7 @@ static bool makes_new_tree(const struct cib_change *change, const xmlNode *curre
             && (xml_is(change->input, "cib") || acl_applies(current, change->user));
     }
     return strcmp(change->op, CIB_OP_APPLY_DIFF) == 0 || strcmp(change->op, CIB_OP_ERASE) == 0
-        || strcmp(change->op, CIB_OP_UPGRADE) == 0;
+        || strcmp(change->op, CIB_OP_UPGRADE) == 0 || is_commit(change);
 }
 
 /* Its marks come from comparing it with the old one. */
@@ -142,26 +166,38 @@ static void track_new_tree(struct cib_env *env, const struct cib_change *change,
     const xmlNode *was = args->was != NULL ? args->was : current;
     xmlNode *fresh = args->fresh, *is = args->was != NULL ? args->is : fresh;
 
-    track_begin(fresh);
-    if (acl_applies(current, change->user)) {
+    track_begin(fresh)->counting = counting_of(change, fresh);
+    if (checks_access(change, current)) {
         acl_mark(env, fresh, current, change->user);
         acl_mark(env, (xmlNode *)current, current, change->user);
     }
     tree_compare(was, is);
     tree_expand_all(is);
-    if (acl_applies(current, change->user)) {
+    if (checks_access(change, current)) {
         acl_unmark((xmlNode *)current);
     }
 }
 
-static int check_guards(const xmlNode *old_root, const xmlNode *cib, bool *stop)
+/* No request may raise the feature set to one that Quorate cannot follow. The disk and another node's copy
+ * bring such a one only where the configuration needs it: cib_lower_mark(). */
+static bool mark_is_refused(const struct cib_change *change, const xmlNode *old_root, const char *features)
+{
+    bool raised = feature_set_compare(features, CRM_FEATURE_SET) > 0
+                  && feature_set_compare(features, xml_get(old_root, "crm_feature_set")) > 0;
+
+    return raised && !generation_followed(features) && !change->in_file
+           && !xml_get_true(change->message, "cib_update");
+}
+
+static int check_guards(const struct cib_change *change, const xmlNode *old_root, const xmlNode *cib,
+                        bool *stop)
 {
     struct cib_version was = cib_version_of(old_root, 0), is = cib_version_of(cib, 0);
     const char *features = xml_get(cib, "crm_feature_set");
 
     *stop = false;
-    if (features != NULL && feature_set_compare(features, CRM_FEATURE_SET) > 0) {
-        log_err("The configuration's feature set %s is newer than ours, %s", features, CRM_FEATURE_SET);
+    if (mark_is_refused(change, old_root, features)) {
+        log_err("The configuration's feature set %s is newer than ours, %s", features, OWN_FEATURE_SET);
         *stop = true;
         return -EPROTONOSUPPORT;
     }
@@ -205,10 +241,13 @@ static void add_digest(struct cib_env *env, const xmlNode *old_root, const struc
     long long now = env->monotonic_seconds != NULL ? env->monotonic_seconds(env->arg) : 0;
     bool due = !result->status_only && now - env->last_digest > DIGEST_INTERVAL;
 
-    if (patch_format(patch) == 1 || due) {
-        patch_add_digest(patch, old_root, cib);
-        env->last_digest = now;
+    if (patch_format(patch) != 1 && !due) {
+        return;
     }
+    if (!xml_spellings_differ(cib)) {       /* a subscriber may know only the other one */
+        patch_add_digest(patch, old_root, cib);
+    }
+    env->last_digest = now;
 }
 
 /* Everything after the operation itself; the tree is tracked. */
@@ -216,7 +255,7 @@ static int finish(struct cib_env *env, const struct cib_change *change, const xm
                   struct cib_result *result)
 {
     bool stop;
-    int rc = check_guards(old_root, cib, &stop);
+    int rc = check_guards(change, old_root, cib, &stop);
 
     if (stop) {
         return rc;
@@ -259,7 +298,7 @@ static void return_rejected(struct cib_env *env, const struct cib_change *change
 static void conclude(struct cib_env *env, const struct cib_change *change, const xmlNode *current,
                      const xmlNode *old_root, xmlNode *tree, struct cib_result *result)
 {
-    if (result->rc == 0 && acl_applies(current, change->user)
+    if (result->rc == 0 && checks_access(change, current)
         && !acl_check_created(env, tree, current, change->user)) {
         result->rc = -EACCES;
     }
@@ -286,6 +325,7 @@ static void perform_new_tree(struct cib_env *env, const struct cib_change *chang
     args->cib = current;
     result->rc = op->fn != NULL ? op->fn(args) : run_upgrade(env, change, args);
     if (result->rc == 0 && args->fresh != NULL) {
+        result->status_only |= args->status_only;
         track_new_tree(env, change, current, args);
         conclude(env, change, current, current, args->fresh, result);
     }
@@ -322,7 +362,7 @@ static void perform_edit(struct cib_env *env, const struct cib_change *change, c
     result->in_place = saved != NULL;
     result->status_only |= reach == REACHES_STATUS;
     args->cib = result->in_place ? current : xml_copy(current);
-    track_begin(args->cib);
+    track_begin(args->cib)->counting = counting_of(change, current);
     if (acl_applies(current, change->user)) {
         acl_mark(env, args->cib, current, change->user);
     }
@@ -339,7 +379,7 @@ static void perform_change(struct cib_env *env, const struct cib_change *change,
 {
     struct cib_op_args args = {
         .op = change->op, .section = change->section, .options = change->options,
-        .message = change->message, .input = change->input,
+        .message = change->message, .input = change->input, .env = env, .change = change,
     };
 
     result->status_only = change->section != NULL && strcmp(change->section, "status") == 0;

@@ -29,6 +29,7 @@ struct cib_change {
     const char *user;           /* NULL, "" = nobody in particular: no access control */
     bool privileged;            /* may execute privileged operations */
     bool count_versions;        /* false for synchronisation between daemons */
+    bool in_file;               /* no cluster has to follow its feature set */
     const xmlNode *message;     /* the request; NULL for none */
     const xmlNode *input;
     const char *origin, *client;    /* for update-origin and update-client */

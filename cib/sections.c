@@ -82,3 +82,10 @@ const xmlNode *cib_request_input(const xmlNode *message)
 
     return cib_input_of(wrapper == NULL ? NULL : tree_first(wrapper), xml_get(message, "cib_section"));
 }
+
+uint32_t cib_request_options(const xmlNode *message)
+{
+    long long options = 0;
+
+    return xml_get_int(message, "cib_callopt", &options) == 0 ? (uint32_t)options : 0;
+}

@@ -29,7 +29,15 @@ struct deleted_node {
     int position;               /* of a comment; -1 for elements */
 };
 
+/* Which values of the form NAME++ and NAME+=N are counted up; the others are stored as text. */
+enum counting {
+    COUNTS_ALL,                 /* from 0 where there was no value */
+    COUNTS_EXISTING,            /* those that are merged into an attribute */
+    COUNTS_NONE,
+};
+
 struct track {
+    enum counting counting;
     bool dirty;                 /* something changed that a patch shows */
     bool lazy;                  /* order of attributes is no change */
     bool acl_marked;            /* permissions are marked all over the tree */

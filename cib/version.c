@@ -3,6 +3,9 @@
 #include "cib/version.h"
 
 #include <stdlib.h>
+#include <strings.h>
+#include <glib.h>
+#include "pacemaker/common/cluster_options.h"
 
 static long long version_field(const xmlNode *node, const char *name, long long missing)
 {
@@ -43,6 +46,29 @@ char *cib_digest(const xmlNode *cib, const char *feature_set, enum spelling spel
         return xml_digest_v1(cib, false, false, spelling);
     }
     return xml_digest_v2(cib, true, spelling);
+}
+
+static bool has_digest_in(const xmlNode *cib, const char *feature_set, enum spelling spelling,
+                          const char *digest)
+{
+    g_autofree char *actual = cib_digest(cib, feature_set, spelling);
+
+    return strcasecmp(actual, digest) == 0;
+}
+
+bool cib_has_digest(const xmlNode *cib, const char *feature_set, const char *digest)
+{
+    return has_digest_in(cib, feature_set, SPELLING_2_1_5, digest)
+           || has_digest_in(cib, feature_set, SPELLING_2_1_8, digest);
+}
+
+bool cib_lower_mark(xmlNode *cib, const char *feature_set)
+{
+    if (feature_set_compare(xml_get(cib, "crm_feature_set"), feature_set) <= 0 || cib_needs_3_0_mark(cib)) {
+        return false;
+    }
+    xml_set(cib, "crm_feature_set", feature_set);
+    return true;
 }
 
 xmlNode *cib_empty(long long epoch)

@@ -16,6 +16,11 @@ int cib_version_compare(const struct cib_version *a, const struct cib_version *b
 
 /* Digest of a CIB in the format of that feature set: hex text the caller frees. */
 char *cib_digest(const xmlNode *cib, const char *feature_set, enum spelling spelling);
+/* Whether that is its digest in either spelling. */
+bool cib_has_digest(const xmlNode *cib, const char *feature_set, const char *digest);
+
+/* Lowers a higher crm_feature_set to this one, unless cib_needs_3_0_mark(). True when it did. */
+bool cib_lower_mark(xmlNode *cib, const char *feature_set);
 
 /* A CIB without anything in it, at the given epoch. */
 xmlNode *cib_empty(long long epoch);

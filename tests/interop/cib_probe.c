@@ -1,11 +1,12 @@
 /* Sends one operation to the local CIB daemon, for tests of what no tool asks for:
- *  cib_probe OPERATION [HOST] */
+ *  cib_probe OPERATION [HOST [XML]] */
 #include "config.h"
 
 #include <stdio.h>
 
 #include "cib/cib_client.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/xml.h"
 
 int main(int argc, char **argv)
 {
@@ -13,7 +14,10 @@ int main(int argc, char **argv)
     int rc = argc < 2 ? -1 : cib_connect(cib, "cib_probe", CIB_CHANNEL_SHM);
 
     if (rc == 0) {
-        rc = cib_call(cib, argv[1], argc > 2 ? argv[2] : NULL, NULL, NULL, 0, 10, NULL);
+        XML_AUTO xmlNode *data = argc > 3 ? xml_parse_input(argv[3], NULL) : NULL;
+
+        rc = cib_call(cib, argv[1], argc > 2 && argv[2][0] != '\0' ? argv[2] : NULL, NULL, data, 0, 10,
+                      NULL);
     }
     printf("%d %s\n", rc, pcmk_strerror(rc));
     cib_free(cib);

@@ -97,4 +97,13 @@ done
 result "files of other systems are read by all tools${wrong:+ (wrong:$wrong)}"
 [[ " $(statuses "$work/text-after-end")" != *" 00 "* ]]
 result "text after the end is refused by all of them"
+"$cibadmin" -a | sed 's/crm_feature_set="[^"]*"/crm_feature_set="3.99.0"/' >"$work/later"
+"$cibadmin" -a >"$CIB_file"
+"$cibadmin" -R -x "$work/later" && change a && grep -q 'crm_feature_set="3.99.0"' "$CIB_file"
+result "a file of any feature set can be changed, and keeps it"
+"$cibadmin" -M -X '<nvpair id="a" value="value++"/>' && grep -q 'name="a" value="2"' "$CIB_file"
+result "the library asks for values to be counted up"
+"$cibadmin" -M -X '<nvpair id="a" value="x&#9;y&#10;z"/>' && change b &&
+    "$cibadmin" -Q | grep -q 'value="x&#x09;y&#x0A;z"'
+result "a tab and a newline in a value are kept"
 echo "1..$n"

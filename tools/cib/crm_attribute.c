@@ -162,7 +162,7 @@ static char *local_node(void)
     if (given != NULL) {
         return g_strdup(given);
     }
-    if (getenv("CIB_file") != NULL) {
+    if (g_strcmp0(getenv("CIB_file"), "") > 0) {
         return g_strdup(g_get_host_name());
     }
     copy = controller_own_node_name("crm_attribute");

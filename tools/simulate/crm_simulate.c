@@ -485,7 +485,7 @@ static enum rehearsal_quorum quorum_left(void)
     if (opt.quorum != NULL) {
         return crm_is_true(opt.quorum) ? REHEARSAL_QUORATE : REHEARSAL_INQUORATE;
     }
-    return opt.live && getenv("CIB_file") == NULL ? live_quorum() : REHEARSAL_COUNT_VOTES;
+    return opt.live && g_strcmp0(getenv("CIB_file"), "") <= 0 ? live_quorum() : REHEARSAL_COUNT_VOTES;
 }
 
 static crm_exit_t what_if(output_t *out, xmlNode *cib, pe_sched *model, const struct iso_now *now)
