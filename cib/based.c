@@ -273,7 +273,7 @@ static void start(void)
     }
     based.node_name = g_strdup(based.alone ? g_get_host_name() : cluster_local_name(based.cluster));
     if (!start_core()) {
-        daemon_exit(CRM_EX_NOINPUT);
+        daemon_exit(CRM_EX_FATAL);      /* a restart would find the same files */
     }
     if (based.alone) {
         serve();

@@ -14,6 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 #include <glib.h>
+#include "cib/version.h"
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
@@ -21,6 +22,7 @@
 #define DIGEST_LENGTH 32
 #define RING_COMMENT "<!-- last changed in ring "
 #define LINEAGE_COMMENT "<!-- lineage of %s: "
+#define SIGNATURE_COMMENT "<!-- signature "
 #define MAX_BACKUP_CANDIDATES 1000u
 
 /* ---- reading ---- */
@@ -89,24 +91,41 @@ static char *read_signature(const char *file, int *rc)
     return text;
 }
 
-static int verify(const xmlNode *cib, const char *signature_file)
+/* The digest in the comment after the document, for g_free(); NULL when there is none. */
+static char *inner_signature(const char *file)
+{
+    size_t length = 0;
+    int rc;
+    g_autofree char *text = read_text(file, &length, &rc);
+    const char *end = text != NULL ? g_strrstr(text, "</cib>") : NULL;
+    const char *comment = end != NULL ? strstr(end, SIGNATURE_COMMENT) : NULL;
+
+    return comment != NULL ? g_strndup(comment + strlen(SIGNATURE_COMMENT), DIGEST_LENGTH) : NULL;
+}
+
+static bool signs(const char *signature, const xmlNode *cib)
+{
+    return signature != NULL && cib_has_digest(cib, NULL, signature);
+}
+
+static int verify(const xmlNode *cib, const char *file, const char *signature_file)
 {
     int rc;
-    char *expected = read_signature(signature_file, &rc), *actual;
+    g_autofree char *expected = read_signature(signature_file, &rc);
 
-    if (expected == NULL && rc == -ENOENT) {
-        log_warn("No signature %s to check the configuration against", signature_file);
-        return 0;
+    if (rc == -ENOENT) {
+        expected = inner_signature(file);
+        if (expected == NULL) {
+            log_warn("No signature %s to check the configuration against", signature_file);
+            return 0;
+        }
     }
-    actual = xml_digest_v1(cib, false, false, SPELLING_2_1_5);
-    rc = (expected != NULL && strcasecmp(expected, actual) == 0) ? 0 : -PCMK_ERR_CIB_MODIFIED;
-    if (rc != 0) {
-        log_err("Signature %s is '%.40s', but the configuration's digest is %s", signature_file,
-                expected != NULL ? expected : "unreadable", actual);
+    if (!signs(expected, cib)) {
+        log_err("The signature in %s is '%.40s', which is not the configuration's digest in either spelling",
+                rc == -ENOENT ? file : signature_file, expected != NULL ? expected : "unreadable");
+        return -PCMK_ERR_CIB_MODIFIED;
     }
-    free(actual);
-    g_free(expected);
-    return rc;
+    return 0;
 }
 
 static int read_and_verify(const char *file, const char *signature_file, xmlNode **cib)
@@ -117,7 +136,7 @@ static int read_and_verify(const char *file, const char *signature_file, xmlNode
     if (*cib == NULL) {
         return rc;
     }
-    rc = verify(*cib, signature_file);
+    rc = verify(*cib, file, signature_file);
     if (rc != 0) {
         xml_free(*cib);
         *cib = NULL;
@@ -274,7 +293,8 @@ static int keep_backup(const char *dir, const char *file, const char *signature)
     return rc == 0 ? 0 : -PCMK_ERR_CIB_BACKUP;
 }
 
-/* What the file holds: everything but the status, counters at rest. */
+/* What the file holds: everything but the status, counters at rest, and a feature set with which every
+ * generation can start. */
 static xmlNode *file_content(const xmlNode *cib)
 {
     xmlNode *copy = xml_copy(cib), *status;
@@ -282,6 +302,7 @@ static xmlNode *file_content(const xmlNode *cib)
     char text[32] = "";
 
     xml_set(copy, "num_updates", "0");
+    cib_lower_mark(copy, CRM_FEATURE_SET);
     if (ctime_r(&now, text) != NULL) {
         xml_set(copy, "cib-last-written", g_strchomp(text));
     }
@@ -291,20 +312,31 @@ static xmlNode *file_content(const xmlNode *cib)
     return copy;
 }
 
-/* Both temporary files become the real ones. The backup comes only now: writes that fail one after the other
- * must not push the older versions out. */
+/* The old signature is gone before the new file is there: no moment shows a pair that does not match. */
+static int replace_unsigned(const char *dir, const char *temp, const char *file, const char *signature)
+{
+    if (unlink(signature) == 0 ? sync_dir(dir) != 0 : errno != ENOENT) {
+        return -1;
+    }
+    return rename(temp, file);
+}
+
+/* The temporary files become the real ones; temp_signature is NULL for a file that holds its signature. The
+ * backup comes only now: writes that fail one after the other must not push the older versions out. */
 static int put_in_place(const char *dir, const char *temp, const char *temp_signature, const char *file,
                         const char *signature)
 {
+    g_autofree char *absent = g_strconcat(temp, ".sig", NULL);
     XML_AUTO xmlNode *check = NULL;
 
-    if (read_and_verify(temp, temp_signature, &check) != 0) {
+    if (read_and_verify(temp, temp_signature != NULL ? temp_signature : absent, &check) != 0) {
         return -PCMK_ERR_CIB_SAVE;
     }
     if (keep_backup(dir, file, signature) != 0) {
         return -PCMK_ERR_CIB_BACKUP;
     }
-    if (rename(temp, file) != 0 || rename(temp_signature, signature) != 0) {
+    if (temp_signature == NULL ? replace_unsigned(dir, temp, file, signature) != 0
+                               : rename(temp, file) != 0 || rename(temp_signature, signature) != 0) {
         log_err("Could not rename the new configuration to %s: %s", file, strerror(errno));
         return -PCMK_ERR_CIB_SAVE;
     }
@@ -328,6 +360,15 @@ static char *file_text(const xmlNode *content, const char *digest, uint64_t ring
     return g_string_free(text, FALSE);
 }
 
+/* Where the spellings differ, one generation of upstream would take any cib.xml.sig for a sign of damage,
+ * while all accept its absence. The signature is then the file's last line. */
+static char *with_signature(char *text, const xmlNode *content)
+{
+    g_autofree char *unsigned_text = text, *digest = xml_digest_v1(content, false, false, SPELLING_2_1_8);
+
+    return g_strdup_printf("%s" SIGNATURE_COMMENT "%s -->\n", unsigned_text, digest);
+}
+
 static int write_new(const char *dir, const xmlNode *cib, uint64_t ring, const char *lineage,
                      const char *file, const char *signature)
 {
@@ -335,9 +376,12 @@ static int write_new(const char *dir, const xmlNode *cib, uint64_t ring, const c
     char *digest = xml_digest_v1(content, false, false, SPELLING_2_1_5);
     char *text = file_text(content, digest, ring, lineage);
     char *temp = NULL, *temp_signature = NULL;
-    int rc = write_temp(dir, text, &temp);
+    bool signed_inside = xml_spellings_differ(content);
+    int rc;
 
-    if (rc == 0) {
+    text = signed_inside ? with_signature(text, content) : text;
+    rc = write_temp(dir, text, &temp);
+    if (rc == 0 && !signed_inside) {
         rc = write_temp(dir, digest, &temp_signature);
     }
     if (rc == 0) {
@@ -413,7 +457,7 @@ static bool is_temp_name(const char *name)
 
 /* Power failed between the two renames: the signature is still under its temporary name. True when one was
  * found and put in place. Other left-overs are removed. */
-static bool finish_interrupted_write(const char *dir, const char *signature, const char *digest)
+static bool finish_interrupted_write(const char *dir, const char *signature, const xmlNode *cib)
 {
     DIR *stream = opendir(dir);
     bool finished = false;
@@ -428,8 +472,7 @@ static bool finish_interrupted_write(const char *dir, const char *signature, con
         }
         path = g_strdup_printf("%s/%s", dir, entry->d_name);
         text = read_signature(path, &rc);
-        if (!finished && digest != NULL && text != NULL && strcasecmp(text, digest) == 0
-            && rename(path, signature) == 0) {
+        if (!finished && cib != NULL && signs(text, cib) && rename(path, signature) == 0) {
             log_notice("Finished the interrupted write of the configuration: %s becomes %s", path, signature);
             finished = (sync_dir(dir) == 0);
         } else {
@@ -516,7 +559,7 @@ static GPtrArray *backup_candidates(const char *dir)
     return candidates;
 }
 
-static xmlNode *newest_backup(const char *dir)
+static xmlNode *newest_backup(const char *dir, char **path)
 {
     GPtrArray *candidates = backup_candidates(dir);
     xmlNode *cib = NULL;
@@ -525,7 +568,7 @@ static xmlNode *newest_backup(const char *dir)
         const struct candidate *candidate = candidates->pdata[i];
 
         if (store_read(candidate->path, &cib) == 0) {
-            log_notice("Using the earlier configuration %s", candidate->path);
+            *path = g_strdup(candidate->path);
         }
     }
     g_ptr_array_free(candidates, TRUE);
@@ -572,20 +615,83 @@ static int load_file(const char *dir, const char *file, const char *signature, x
 {
     int rc;
     xmlNode *tree = parse_file(file, signature, &rc);
-    char *digest = (tree == NULL) ? NULL : xml_digest_v1(tree, false, false, SPELLING_2_1_5);
 
-    if (tree != NULL && verify(tree, signature) != 0) {
-        rc = finish_interrupted_write(dir, signature, digest) ? 0 : -PCMK_ERR_CIB_MODIFIED;
+    if (tree != NULL && verify(tree, file, signature) != 0) {
+        rc = finish_interrupted_write(dir, signature, tree) ? 0 : -PCMK_ERR_CIB_MODIFIED;
     } else {
         finish_interrupted_write(dir, signature, NULL);
     }
-    free(digest);
     if (rc != 0) {
         xml_free(tree);
         tree = NULL;
     }
     *cib = tree;
     return rc;
+}
+
+/* Whether a write was cut off with one of its two renames on disk. It was never acknowledged, and the newest
+ * backup is what it began with: that has either the file's content, or the signature and a lower version. */
+static bool is_torn(const xmlNode *cib, const char *signature, const xmlNode *backup)
+{
+    struct cib_version version = cib_version_of(cib, 0), before = cib_version_of(backup, 0);
+    int rc;
+    g_autofree char *digest = xml_digest_v1(cib, false, false, SPELLING_2_1_8);
+    g_autofree char *expected = read_signature(signature, &rc);
+
+    if (backup == NULL) {
+        return false;
+    }
+    return signs(digest, backup) || (signs(expected, backup) && cib_version_compare(&before, &version) < 0);
+}
+
+/* A whole configuration that does not match its signature may be the newest there is, or may be damaged. To
+ * start with it or without it could both stop services or undo changes, so the administrator decides. */
+static bool needs_decision(const char *file, const char *signature, const xmlNode *backup)
+{
+    size_t length = 0;
+    int rc;
+    g_autofree char *text = read_text(file, &length, &rc);
+    XML_AUTO xmlNode *cib = text != NULL ? xml_parse_strict(text, length, NULL) : NULL;
+
+    if (xml_first(cib, "configuration") == NULL) {
+        return false;
+    }
+    xml_strip_text(cib);
+    return !is_torn(cib, signature, backup);
+}
+
+static void ask_for_decision(const char *file, const char *signature, const char *backup)
+{
+    g_autofree char *inner = inner_signature(file);
+
+    log_crit("Not starting: the configuration %s does not match its signature", file);
+    if (inner != NULL) {
+        log_crit("To use it as it is, run: sed -i '/^" SIGNATURE_COMMENT "/d' %s; rm -f %s", file, signature);
+    } else {
+        log_crit("To use it as it is, run: rm %s", signature);
+    }
+    log_crit("To start with %s instead, until another node has a newer one, run: mv %s %s.rejected; rm -f %s",
+             backup != NULL ? backup : "an empty configuration", file, file, signature);
+}
+
+/* What to do when the file cannot be used, for the reason file_rc. */
+static int fall_back(const char *dir, const char *file, const char *signature, int file_rc, xmlNode **cib)
+{
+    g_autofree char *path = NULL;
+    XML_AUTO xmlNode *backup = newest_backup(dir, &path);
+
+    if (file_rc == -PCMK_ERR_CIB_MODIFIED && needs_decision(file, signature, backup)) {
+        ask_for_decision(file, signature, path);
+        return file_rc;
+    }
+    if (file_rc == -PCMK_ERR_CIB_MODIFIED || file_rc == -PCMK_ERR_CIB_CORRUPT) {
+        set_aside(dir, file, signature);
+    }
+    if (backup != NULL) {
+        log_notice("Using the earlier configuration %s", path);
+    }
+    *cib = g_steal_pointer(&backup);
+    return 0;
 }
 
 int store_load(const char *dir, xmlNode **cib)
@@ -600,11 +706,8 @@ int store_load(const char *dir, xmlNode **cib)
     if (rc == 0) {
         int file_rc = load_file(dir, file, signature, cib);
 
-        if (file_rc == -PCMK_ERR_CIB_MODIFIED || file_rc == -PCMK_ERR_CIB_CORRUPT) {
-            set_aside(dir, file, signature);
-        }
         if (*cib == NULL) {
-            *cib = newest_backup(dir);
+            rc = fall_back(dir, file, signature, file_rc, cib);
         }
     }
     g_free(file);

@@ -15,9 +15,9 @@
 /* Likewise for configurations that were replaced. */
 #define STORE_REPLACED 20
 
-/* Read file and check it against file.sig. 0; -errno when it cannot be read; -PCMK_ERR_CIB_CORRUPT empty or
- * unparsable; -PCMK_ERR_CIB_MODIFIED signature differs (*cib is NULL in all these cases). A missing signature
- * is accepted. */
+/* Read file and check it against file.sig, or without that against the signature in its last line.
+ * 0; -errno when it cannot be read; -PCMK_ERR_CIB_CORRUPT empty or unparsable; -PCMK_ERR_CIB_MODIFIED
+ * signature differs (*cib is NULL in all these cases). A missing signature is accepted. */
 int store_read(const char *file, xmlNode **cib);
 
 /* Write cib as dir/cib.xml, keeping the present version as a backup. 0; -PCMK_ERR_CIB_MODIFIED: the present
@@ -38,7 +38,8 @@ int store_keep_replaced(const char *dir, const xmlNode *cib, char **path);
 
 /* What to start with: the file, or after damage (which is set aside as cib.auto.*) the newest good backup;
  * *cib is NULL when there is none. 0, or -EACCES when file or directory belong to another user than the
- * daemon's. */
+ * daemon's; -PCMK_ERR_CIB_MODIFIED when the file is a whole configuration that does not match its signature:
+ * it stays in place, and the log says what the administrator can do. */
 int store_load(const char *dir, xmlNode **cib);
 
 /* Is dir/cib.xml the file path names? */

@@ -55,7 +55,7 @@ stop() { # signal
     wait $daemon 2>/dev/null
 }
 
-echo "1..25"
+echo "1..28"
 start
 result "starts without a configuration"
 
@@ -218,6 +218,20 @@ ours --md5-sum -x $work/later >$work/cib/cib.xml.sig
 start
 grep -q 'crm_feature_set="3.99.0"' $work/later && ours -B
 result "the configuration that a later generation has left can be changed"
+
+CIB_file='' CIB_shadow='' CIB_user='' ours -Q >/dev/null
+result "variables that are empty count as unset"
+
+# ---- a signature that does not match ----
+ours -M -o resources -X "<primitive id='k11' description=\"the shop's\"/>"
+stop TERM
+sed -i 's/the shop/the ship/' $work/cib/cib.xml
+"$top_builddir/cib/pacemaker-based" -s -r $work/cib
+[ $? = 100 ] && grep -q "Not starting: the configuration $work/cib/cib.xml does not match" $work/log
+result "a whole configuration that does not match its signature stops the start"
+eval "$(sed -n 's/.*To use it as it is, run: //p' $work/log)"
+start && ours -Q | grep -q 'the ship' && ours -M -o resources -X '<primitive id="k11" description="d"/>'
+result "the command in the log makes it start with that configuration"
 
 # ---- more than fits into a message ----
 resource() { # NUMBER: 50 kB that do not compress

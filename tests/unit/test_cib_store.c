@@ -196,14 +196,138 @@ static void test_damaged_file_is_set_aside(void **state)
     }
 }
 
+static void expect_no_start(void)
+{
+    g_autofree char *before = get("cib.xml");
+    xmlNode *cib;
+
+    for (int i = 0; i < 2; i++) {
+        g_autofree char *after = NULL;
+
+        assert_int_equal(store_load(dir, &cib), -PCMK_ERR_CIB_MODIFIED);
+        assert_null(cib);
+        after = get("cib.xml");
+        assert_string_equal(before, after);
+    }
+}
+
+static void edit(const char *old, const char *fresh)
+{
+    g_autofree char *text = get("cib.xml");
+    g_autoptr(GString) edited = g_string_new(text);
+
+    assert_int_equal(g_string_replace(edited, old, fresh, 1), 1);
+    put("cib.xml", edited->str);
+}
+
 static void test_damaged_signature(void **state)
 {
+    g_autofree char *signature = in_dir("cib.xml.sig");
+
     (void)state;
     write_epoch(1);
     write_epoch(2);
     put("cib.xml.sig", "00000000000000000000000000000000");
+    expect_no_start();
+    unlink(signature);
+    assert_int_equal(loaded_epoch(), 2);
+}
+
+static void an_edited_file_is_not_replaced_by_an_older_one(void **state)
+{
+    (void)state;
+    write_epoch(1);
+    write_epoch(2);
+    edit("epoch=\"2\"", "epoch=\"3\"");
+    expect_no_start();
+}
+
+static void a_truncated_file_is_damage(void **state)
+{
+    (void)state;
+    write_epoch(1);
+    write_epoch(2);
+    edit("<constraints/>\n  </configuration>\n</cib>", "");
     assert_int_equal(loaded_epoch(), 1);
-    assert_true(exists_like("cib.auto."));
+}
+
+#define AWKWARD "the shop's\tZo\xc3\xab \"x\"\n"
+
+static xmlNode *awkward_cib(long long epoch)
+{
+    xmlNode *cib = cib_empty(epoch);
+
+    xml_set(xml_add(xml_find_below(cib, "nodes", 2), "node"), "description", AWKWARD);
+    return cib;
+}
+
+static void write_awkward(long long epoch)
+{
+    XML_AUTO xmlNode *cib = awkward_cib(epoch), *loaded = NULL;
+    g_autofree char *lineage = NULL;
+
+    assert_int_equal(store_write_in_ring(dir, cib, 3, "0123456789abcdef+"), 0);
+    assert_int_equal(store_load(dir, &loaded), 0);
+    assert_string_equal(xml_get(xml_find_below(loaded, "node", 3), "description"), AWKWARD);
+    assert_int_equal(store_ring(dir), 3);
+    lineage = store_lineage(dir);
+    assert_string_equal(lineage, "0123456789abcdef+");
+}
+
+/* As Pacemaker 2.1.5 and earlier releases of Quorate sign, and as Pacemaker 3.0 does. */
+static void both_spellings_open_and_move_into_the_file(void **state)
+{
+    (void)state;
+    for (enum spelling spelling = SPELLING_2_1_5; spelling <= SPELLING_2_1_8; spelling++) {
+        XML_AUTO xmlNode *cib = awkward_cib(5);
+        g_autofree char *text = xml_text_pretty(cib), *digest = xml_digest_v1(cib, false, false, spelling);
+
+        put("cib.xml", text);
+        put("cib.xml.sig", digest);
+        assert_int_equal(loaded_epoch(), 5);
+        write_awkward(6);
+        assert_false(exists_like("cib.xml.sig"));
+        put("cib.xml", "");
+        assert_int_equal(loaded_epoch(), 5);
+    }
+    write_awkward(7);
+    write_epoch(8);
+    assert_true(exists_like("cib.xml.sig"));
+    assert_int_equal(loaded_epoch(), 8);
+}
+
+static void the_signature_in_the_file_protects_it(void **state)
+{
+    XML_AUTO xmlNode *cib = cib_empty(5);
+
+    (void)state;
+    write_awkward(1);
+    write_awkward(2);
+    edit("shop", "ship");
+    assert_int_equal(store_write(dir, cib), -PCMK_ERR_CIB_MODIFIED);
+    expect_no_start();
+    edit("<!-- signature ", "<!-- ");
+    assert_int_equal(loaded_epoch(), 2);
+}
+
+static void expect_stored_mark(xmlNode *cib, const char *mark)
+{
+    XML_AUTO xmlNode *loaded = NULL;
+
+    assert_int_equal(store_write(dir, cib), 0);
+    assert_int_equal(store_load(dir, &loaded), 0);
+    assert_string_equal(xml_get(loaded, "crm_feature_set"), mark);
+}
+
+static void the_stored_mark_is_low_unless_the_meaning_needs_it(void **state)
+{
+    XML_AUTO xmlNode *cib = cib_empty(5);
+
+    (void)state;
+    xml_set(cib, "crm_feature_set", "3.20.1");
+    expect_stored_mark(cib, "3.16.1");
+    xml_set(xml_add(xml_find_below(cib, "constraints", 2), "rule"), "score-attribute", "a");
+    expect_stored_mark(cib, "3.20.1");
 }
 
 static void test_damaged_backups_are_skipped(void **state)
@@ -285,6 +409,19 @@ static void test_write_cut_and_new_signature_lost(void **state)
     assert_int_equal(loaded_epoch(), 1);
 }
 
+/* The second rename reached the disk, and the first did not. */
+static void test_write_cut_with_only_the_new_signature(void **state)
+{
+    g_autofree char *old = NULL;
+
+    (void)state;
+    write_epoch(1);
+    old = get("cib.xml");
+    write_epoch(2);
+    put("cib.xml", old);
+    assert_int_equal(loaded_epoch(), 1);
+}
+
 /* The writer is killed at any moment: the start finds the old or the new version, and the next write
  * works. */
 static void test_writer_killed_at_any_moment(void **state)
@@ -299,7 +436,7 @@ static void test_writer_killed_at_any_moment(void **state)
 
         assert_true(pid >= 0);
         if (pid == 0) {
-            XML_AUTO xmlNode *cib = cib_empty(epoch + 1);
+            XML_AUTO xmlNode *cib = i % 2 == 0 ? cib_empty(epoch + 1) : awkward_cib(epoch + 1);
 
             _exit(store_write(dir, cib) != 0);
         }
@@ -309,7 +446,7 @@ static void test_writer_killed_at_any_moment(void **state)
         found = loaded_epoch();
         assert_true(found == epoch || found == epoch + 1);
         epoch = found + 1;
-        write_epoch(epoch);
+        (i % 4 < 2 ? write_epoch : write_awkward)(epoch);
         assert_int_equal(loaded_epoch(), epoch);
     }
 }
@@ -398,6 +535,12 @@ int main(void)
         store_test(test_earlier_versions_are_kept),
         store_test(test_damaged_file_is_set_aside),
         store_test(test_damaged_signature),
+        store_test(an_edited_file_is_not_replaced_by_an_older_one),
+        store_test(a_truncated_file_is_damage),
+        store_test(both_spellings_open_and_move_into_the_file),
+        store_test(the_signature_in_the_file_protects_it),
+        store_test(the_stored_mark_is_low_unless_the_meaning_needs_it),
+        store_test(test_write_cut_with_only_the_new_signature),
         store_test(test_damaged_backups_are_skipped),
         store_test(test_missing_signature_is_accepted),
         store_test(test_file_changed_by_hand_is_not_overwritten),
