@@ -8,7 +8,7 @@
 /* The dialect in which Quorate leads: its offers as DC, and the feature set of a CIB that it makes. */
 #define CRM_FEATURE_SET "3.16.1"
 /* The newest feature set whose promises Quorate keeps. */
-#define OWN_FEATURE_SET "3.16.1"
+#define OWN_FEATURE_SET "3.20.5"
 
 /* How attribute values are escaped in the text of which a digest is taken (cib.md §5). No generation accepts
  * the digests of the other spelling. */

@@ -95,6 +95,12 @@ tests_unit_test_crmd_options_SOURCES = tests/unit/test_crmd_options.c tests/unit
 tests_unit_test_crmd_options_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_crmd_options_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 
+check_PROGRAMS += tests/unit/test_crmd_generations
+TESTS += tests/unit/test_crmd_generations
+tests_unit_test_crmd_generations_SOURCES = tests/unit/test_crmd_generations.c tests/unit/crmd_story.c
+tests_unit_test_crmd_generations_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_crmd_generations_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+
 check_PROGRAMS += tests/unit/test_crmd_random
 TESTS += tests/unit/test_crmd_random
 tests_unit_test_crmd_random_SOURCES = tests/unit/test_crmd_random.c

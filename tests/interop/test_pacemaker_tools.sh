@@ -13,10 +13,12 @@ if [ "${1-}" = --beside ]; then
     mkdir -p "$work"
 
     # values of several nodes come in any order; times change; each has its own help and names its own build
+    # and feature set, which test_version_texts.py checks
     normalize() {
         sed -i -E '/^Usage:/,/^status /{/^Usage:|^status /!d}
             s/last_updated="[^"]*"/last_updated=""/; s/last updated [^)]*/last updated/
             s/^(Written|Implemented) by .*/WHOSE/; s/\(Build: [^ )]+\)/(Build)/
+            s/Supporting v[0-9.]+/Supporting/
             s#request="/[a-z/]*/#request="#' "$1"
         sort -o "$1.sorted" "$1"
     }

@@ -1,43 +1,50 @@
 #!/usr/bin/env python3
-"""One cluster of three generations: our node, one of Debian 12 (pacemaker 2.1.5) and one of Debian 13
-(pacemaker 3.0), each of them as the DC (TAP)."""
+"""One cluster of three generations: Quorate, Pacemaker 2.1.5 (Debian 12) and Pacemaker 3.0.0 (Debian 13),
+each of them as the DC (TAP)."""
 import os
+import re
 import sys
 import time
 
 sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
 import lab as L              # noqa: E402
 import mixes                 # noqa: E402
-import roots                 # noqa: E402
 from tap import expect       # noqa: E402
 from test_fencing import LEDGER, PORT_A, Fenced, device   # noqa: E402
 
 NAME = "t-gener"
-NEWER = ["corosync", "pacemaker", "pacemaker-cli-utils", "python3-minimal", "psmisc"]
 CLONE = '<clone id="%(id)s"><primitive id="%(id)s-one" class="ocf" provider="pacemaker" type="Dummy"/>' \
         '</clone>'
+# Its digests differ between Pacemaker 2.1.7 and 2.1.8
+QUOTED = '''<clone id="quoted" description="the shop's &quot;Zoë&quot; &amp; co">
+<primitive id="quoted-one" class="ocf" provider="pacemaker" type="Dummy"><instance_attributes id="quoted-ia">
+<nvpair id="quoted-state" name="state" value="/run/it's"/><nvpair id="quoted-fake" name="fake" value="ë's"/>
+</instance_attributes><operations><op id="quoted-monitor" name="monitor" interval="10s"/></operations>
+</primitive></clone>'''
 
 
 class Generations:
-    def __init__(self, work, build):
-        self.layer, self.build, self.f = os.path.join(work, "layer"), build, None
+    def __init__(self, build):
+        self.build, self.f = build, None
+
+    def lead_newer(self, value):
+        """From the next start of Quorate's node on."""
+        self.f.c.hosts[0].write("/etc/default/pacemaker", "PCMK_lead_newer=%s\n" % value)
 
     def start(self):
-        newer = roots.bare_root("trixie")
-        with roots.layer(self.layer, newer) as root:
-            roots.apt(root, "update")
-            roots.apt(root, "--no-install-recommends", "install", *NEWER)
-            os.unlink(root + "/etc/corosync/corosync.conf")
-        f = self.f = Fenced(["ours", "debian", "none"], self.build, name=NAME,
-                            roots=[None, None, [self.layer, newer]])
+        f = self.f = Fenced(["ours", "debian", "debian13"], self.build, name=NAME)
+        self.lead_newer("yes")
         f.start(device("pdu-a", ipport=PORT_A) + LEDGER, stonith__enabled="true", stonith__timeout="20s")
         f.settle()
 
     # ---- what must work whoever is the DC ----
 
+    def members(self):
+        return [self.f.by_name(name) for name in self.f.c.online(self.f.c.hosts[0])]
+
     def attributes(self, dc):
         """Each node's own value, read on all."""
-        hosts = self.f.c.up_hosts()
+        hosts = self.members()
         for h in hosts:
             h.run("attrd_updater", "-n", "generation", "-U", dc + "-" + h.name)
         for h in hosts:
@@ -49,7 +56,7 @@ class Generations:
     def moves(self):
         """The service runs on each node in turn."""
         first = self.f.active()
-        for h in [*self.f.others(first), first]:
+        for h in [*(h for h in self.members() if h.name != first.name), first]:
             self.f.c.hosts[0].run("crm_resource", "--move", "-r", "ledger", "-N", h.name)
             self.f.wait_writer([h.name])
             self.f.c.hosts[0].run("crm_resource", "--clear", "-r", "ledger")
@@ -57,12 +64,60 @@ class Generations:
 
     def fencing(self, dc):
         """The host that runs the service, or the one after it, loses its power."""
-        victim = next(h for h in [self.f.active(), *self.f.c.hosts] if h.name != dc)
+        names = [h.name for h in self.members()]
+        victim = next(h for h in [self.f.active(), *self.members()] if h.name != dc)
         since = time.monotonic()
         victim.power_off()
         self.f.wait_writer([h.name for h in self.f.others(victim)])
-        self.f.settle()
+        self.f.settle(names)
         expect(self.f.a.count("reboot", victim.name, since) == 1, "one reboot: %s" % self.f.a.requests)
+
+    def quoted_actions(self, host):
+        """How often the resource with the apostrophes was stopped or reloaded there."""
+        log = host.read("/var/log/pacemaker/pacemaker.log")
+        return len(re.findall(r"Result of (stop|reload|reload-agent) operation for quoted-one", log))
+
+    def quoted_is_left_alone(self, before):
+        """before: host -> quoted_actions(). Each transition would act on a digest of the wrong spelling."""
+        for h in self.members():
+            h.run("crm_attribute", "-n", "poked-by", "-v", h.name)
+            self.f.c.wait_rest()
+        now = {h: self.quoted_actions(h) for h in before}
+        expect(now == before, "stops and reloads: %s" % [(h.name, before[h], now[h]) for h in before])
+        for h in self.members():
+            expect("the shop" in h.out("cibadmin", "-Q", "-o", "resources"), h.name + " lacks the clone")
+
+    def leads_both_spellings(self):
+        ours = self.f.c.hosts[0]
+        ours.run("cibadmin", "-C", "-o", "resources", "-X", QUOTED)
+        L.wait_until(lambda: ours.out("crm_resource", "--locate", "-r", "quoted").count("running on") == 3,
+                     30, "the clone to run on all nodes")
+        self.quoted_is_left_alone({h: 0 for h in self.f.c.hosts})
+
+    def follows_newest(self):
+        """It joins the running DC, which stays it, and takes over without a restart when that leaves."""
+        ours, _, newest = self.f.c.hosts
+        names = [ours.name, newest.name]
+        self.lead_newer("no")
+        ours.run("systemctl", "start", "corosync", "pacemaker")
+        self.f.settle(names)
+        self.quoted_is_left_alone({h: self.quoted_actions(h) for h in (ours, newest)})
+        self.attributes("node3")
+        self.moves()
+        expect(self.f.c.dc(ours) == newest.name, "the DC is " + str(self.f.c.dc(ours)))
+        expect('crmd="online"' not in ours.out("cibadmin", "-Q", "-o", "status"), "words under a DC of 3.0")
+        self.fencing(newest.name)
+        before = {ours: self.quoted_actions(ours)}
+        newest.run("systemctl", "stop", "pacemaker")
+        L.wait_until(lambda: self.f.c.dc(ours) == ours.name, 30, "node1 to be the DC")
+        self.f.c.wait_rest()
+        self.quoted_is_left_alone(before)
+        status = ours.out("cibadmin", "-Q", "-o", "status")
+        expect(not re.search(r' (in_ccm|crmd)="\d', status), "times under a DC of Quorate:\n" + status)
+        newest.run("systemctl", "start", "pacemaker")
+        self.f.settle(names)
+        self.lead_newer("yes")
+        self.newest_alone()
 
     def led_by(self, name):
         """Of the older generation the one whose peer stops becomes the DC, and stays it."""
@@ -84,18 +139,18 @@ class Generations:
 
     def newest_alone(self):
         """It leads when nobody older takes part."""
-        older = self.f.c.hosts[:2]
+        older = self.f.c.hosts[1::-1]      # 2.1.5 must not lead with the apostrophes
         for h in older:
             h.run("systemctl", "stop", "pacemaker")
         newest = self.f.c.hosts[2]
         L.wait_until(lambda: self.f.c.dc(newest) == newest.name, 30, "node3 to be the DC")
         self.f.wait_writer([newest.name])
-        newest.run("crm_attribute", "-n", "cluster-delay", "-v", "61s")
-        self.newest_counts(1)
 
     def older_again(self):
         """What the newest has changed without them is kept, though it has marked the CIB as its own."""
         ours, older, newest = self.f.c.hosts
+        newest.run("crm_attribute", "-n", "cluster-delay", "-v", "61s")
+        self.newest_counts(1)
         newest.run("systemctl", "stop", "pacemaker")
         for h in (ours, older):
             h.run("systemctl", "start", "corosync", "pacemaker")
@@ -136,11 +191,13 @@ class Generations:
 
     def steps(self):
         return [("nodes of three generations form a cluster with a fence device", self.start),
-                ("ours leads: attributes, moves, fencing", lambda: self.led_by("node1")),
-                ("Debian 12's leads: the same", lambda: self.led_by("node2")),
-                ("Debian 13's leads when the older have left", self.newest_alone),
+                ("2.1.5 leads: attributes, moves, fencing", lambda: self.led_by("node2")),
+                ("Quorate leads 2.1.5 and 3.0.0: the same", lambda: self.led_by("node1")),
+                ("apostrophes restart nothing on any of them", self.leads_both_spellings),
+                ("3.0.0 leads when the older have left", self.newest_alone),
+                ("Quorate is a member under 3.0.0, with apostrophes, and takes over", self.follows_newest),
                 ("the older lead again, and keep what was changed", self.older_again),
-                ("ours checks, keeps and carries out what Debian 13's writes in schemas 3.10 and 4.0",
+                ("Quorate checks, keeps and carries out what 3.0.0 writes in schemas 3.10 and 4.0",
                  self.newer_schemas)]
 
     def report(self):
@@ -153,8 +210,7 @@ class Generations:
 
 def main():
     args = mixes.parser().parse_args()
-    with roots.in_memory(os.path.join(L.CACHE, NAME)) as work:
-        return mixes.run(args, NAME, [Generations(work, args.build)], 1)
+    return mixes.run(args, NAME, [Generations(args.build)], 1)
 
 
 if __name__ == "__main__":

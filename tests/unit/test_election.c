@@ -277,6 +277,55 @@ static void test_version_before_everything(void **state)
     expect_story(&story, "n2 > no-vote to n3\nn2 > no-vote to n1\n");
 }
 
+static const char *next_vote(struct node *node)
+{
+    election_vote(node->election);
+    assert_false(election_is_foreign(queue[sent - 1].msg));
+    return xml_get(queue[sent - 1].msg, "version");
+}
+
+static void hear(struct node *node, const char *from, const char *version, bool foreign)
+{
+    xmlNode *msg XML_AUTO = vote("hello", from, "0", "0", version);
+
+    if (!foreign) {
+        election_introduce(msg);
+    }
+    election_note_sender(node->election, msg);
+}
+
+static void test_tie_with_the_oldest_foreign_peer(void **state)
+{
+    hear(&nodes[0], "n2", "3.20.0", true);
+    hear(&nodes[0], "n3", "3.19.6", true);
+    assert_string_equal(next_vote(&nodes[0]), "3.19.6");
+    hear(&nodes[1], "n1", "3.20.0", true);
+    hear(&nodes[1], "n3", "3.16.1", false);
+    assert_string_equal(next_vote(&nodes[1]), "3.20.0");
+    election_peer_lost(nodes[1].election, "n1", false);
+    assert_string_equal(next_vote(&nodes[1]), "3.16.1");
+    /* equal feature sets: the CPU time decides */
+    nodes[2].age = 1;
+    assert_int_equal(count(&nodes[2], vote("vote", "n1", "1", "1", "3.20.0")), ELECTION_LOST);
+}
+
+static void test_no_tie_with_an_unknown_generation(void **state)
+{
+    nodes[2].age = 1;
+    assert_int_equal(count(&nodes[2], vote("vote", "n1", "1", "1", "3.21.0")), ELECTION_START);
+    assert_string_equal(next_vote(&nodes[2]), "3.16.1");
+}
+
+static void test_feature_set_is_not_raised_during_an_election(void **state)
+{
+    nodes[2].age = 1;
+    assert_string_equal(next_vote(&nodes[2]), "3.16.1");
+    assert_int_equal(count(&nodes[2], vote("vote", "n1", "1", "1", "3.20.0")), ELECTION_IN_PROGRESS);
+    assert_string_equal(next_vote(&nodes[2]), "3.16.1");
+    election_timer_expired(nodes[2].election);
+    assert_string_equal(next_vote(&nodes[2]), "3.20.0");
+}
+
 /* Shortly after a loss we do not insist on being better. */
 static void test_dampening(void **state)
 {
@@ -369,6 +418,9 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_timeout, start, stop),
         cmocka_unit_test_setup_teardown(test_alone_and_inactive, start, stop),
         cmocka_unit_test_setup_teardown(test_version_before_everything, start, stop),
+        cmocka_unit_test_setup_teardown(test_tie_with_the_oldest_foreign_peer, start, stop),
+        cmocka_unit_test_setup_teardown(test_no_tie_with_an_unknown_generation, start, stop),
+        cmocka_unit_test_setup_teardown(test_feature_set_is_not_raised_during_an_election, start, stop),
         cmocka_unit_test_setup_teardown(test_dampening, start, stop),
         cmocka_unit_test_setup_teardown(test_one_vote_answers_all_before_it, start, stop),
         cmocka_unit_test_setup_teardown(test_superseded_and_foreign, start, stop),

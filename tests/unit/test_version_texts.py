@@ -59,7 +59,7 @@ def texts():
     row("fence_watchdog -V", seen, TEXT.replace("Pacemaker 2.1.5", "1.0.0"))
     row("pacemaker-controld version", out("pacemaker-controld", "version"), f"CRM Version: 2.1.5 ({WORD})\n")
     seen = out("pacemakerd", "--features")
-    expected = f"Pacemaker 2.1.5 (Build: {WORD})\n Supporting v3.16.1: agent-manpages "
+    expected = f"Pacemaker 2.1.5 (Build: {WORD})\n Supporting v3.20.5: agent-manpages "
     row("pacemakerd --features", seen[: len(expected)], expected)
     seen = out("corosync", "-v").splitlines()[:2]
     row("corosync -v", seen, ["Corosync Cluster Engine, version '3.1.7'", LINE])
@@ -77,7 +77,7 @@ def formats():
     seen = [seen.get(name) for name in ("program", "version", "author", "build")]
     row("--version as XML", seen, ["Pacemaker", "2.1.5", "the Quorate authors", WORD])
     seen = ET.fromstring(out("pacemakerd", "--features", "--output-as=xml")).find("pacemakerd").attrib
-    row("--features as XML", seen, {"version": "2.1.5", "build": WORD, "feature_set": "3.16.1"})
+    row("--features as XML", seen, {"version": "2.1.5", "build": WORD, "feature_set": "3.20.5"})
     seen = re.findall(r"<div>(.*?)</div>", out("crm_mon", "--version", "--output-as=html"))
     row("--version as HTML", seen, ["Program: Pacemaker", "Version: 2.1.5", LINE])
     seen = out("crm_mon", "--output-as=prometheus", CIB_file=SOURCE + "/tests/unit/metrics_cib.xml")
