@@ -374,6 +374,7 @@ static int connect_cluster(void)
     }
     self.core = attrd_new(self.peers, cluster_local_id(self.cluster), cluster_local_name(self.cluster),
                           &core_ops, NULL);
+    attrd_lead_newer(self.core, bool_true(env_option("lead_newer")));
     return 0;
 }
 

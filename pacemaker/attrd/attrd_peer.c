@@ -298,6 +298,11 @@ static long long now(void *arg)
     return a->ops->now(a->arg);
 }
 
+void attrd_lead_newer(attrd_t *a, bool lead)
+{
+    election_lead_newer(a->election, lead);
+}
+
 void attrd_election_timer_expired(attrd_t *a)
 {
     election_timer_expired(a->election);
