@@ -37,7 +37,7 @@ static struct {
     attrd_t *core;
     ipc_server_t *server;
     GHashTable *timers;         /* attribute -> GLib source */
-    guint election_timer, alerts_source;
+    guint election_timer, erase_timer, alerts_source;
     bool stopping;
     crm_exit_t status;
 } self;
@@ -75,17 +75,39 @@ static void write_done(cib_t *cib, int call_id, int rc, xmlNode *output, void *a
     attrd_written(self.core, arg, call_id, rc);
 }
 
-static int write_to_cib(void *arg, const char *attribute, const xmlNode *update, bool mixed, const char *user)
+static int change_cib(const char *op, const char *section, const xmlNode *data, uint32_t options,
+                      const char *attribute, const char *user)
 {
-    uint32_t options = CIB_OPT_QUORUM_OVERRIDE | (mixed ? CIB_OPT_MIXED_UPDATE | CIB_OPT_SCOPE_LOCAL : 0);
-
     cib_set_user(self.cib, user);
 
-    int call = cib_send(self.cib, CIB_OP_MODIFY, NULL, "status", update, options, CIB_TIMEOUT_SEC, write_done,
-                        g_strdup(attribute), g_free);
+    int call = cib_send(self.cib, op, NULL, section, data, options | CIB_OPT_QUORUM_OVERRIDE, CIB_TIMEOUT_SEC,
+                        write_done, g_strdup(attribute), g_free);
 
     cib_set_user(self.cib, NULL);
     return call;
+}
+
+static int write_to_cib(void *arg, const char *attribute, const xmlNode *update, const char *user)
+{
+    return change_cib(CIB_OP_MODIFY, "status", update, 0, attribute, user);
+}
+
+static int remove_from_cib(void *arg, const char *attribute, const char *path, const char *user)
+{
+    return change_cib(CIB_OP_DELETE, path, NULL, CIB_OPT_XPATH | CIB_OPT_MULTIPLE, attribute, user);
+}
+
+static gboolean erase_expired(gpointer data)
+{
+    self.erase_timer = 0;
+    attrd_erase_timer_expired(self.core);
+    return G_SOURCE_REMOVE;
+}
+
+static void arm_erase(void *arg, unsigned ms)
+{
+    g_clear_handle_id(&self.erase_timer, g_source_remove);
+    self.erase_timer = g_timeout_add(ms, erase_expired, NULL);
 }
 
 static gboolean timer_expired(gpointer data)
@@ -356,6 +378,8 @@ static int connect_cluster(void)
     static const attrd_ops_t core_ops = {
         .send = send_to_peers,
         .write = write_to_cib,
+        .remove = remove_from_cib,
+        .arm_erase = arm_erase,
         .arm = arm_timer,
         .cancel = cancel_timer,
         .arm_election = arm_election,
@@ -449,6 +473,7 @@ static void clean_up(void)
 {
     ipc_server_free(self.server);
     cancel_election(NULL);
+    g_clear_handle_id(&self.erase_timer, g_source_remove);
     if (self.alerts_source != 0) {
         g_source_remove(self.alerts_source);
     }

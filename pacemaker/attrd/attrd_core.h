@@ -21,9 +21,11 @@ typedef struct {
     /* To the managers of all nodes (to NULL) or of one; msg is borrowed. */
     void (*send)(void *arg, const char *to, const xmlNode *msg, bool election);
     /* Start an asynchronous modification of the CIB's status section; the number of the call (> 0), whose end
-     * is told to attrd_written(), or a negative errno. mixed: update holds deletions, too. user may be NULL.
-     */
-    int (*write)(void *arg, const char *attribute, const xmlNode *update, bool mixed, const char *user);
+     * is told to attrd_written(), or a negative errno. user may be NULL. */
+    int (*write)(void *arg, const char *attribute, const xmlNode *update, const char *user);
+    /* The same for a deletion of all that an XPath selects. attribute is NULL for those of a whole node. */
+    int (*remove)(void *arg, const char *attribute, const char *path, const char *user);
+    void (*arm_erase)(void *arg, unsigned ms);                      /* (re)start that one timer */
     void (*arm)(void *arg, const char *attribute, unsigned ms);     /* (re)start that attribute's timer */
     void (*cancel)(void *arg, const char *attribute);
     void (*arm_election)(void *arg, unsigned ms);
@@ -63,6 +65,7 @@ void attrd_request(attrd_t *a, xmlNode *request, struct attrd_answer *answer);
 void attrd_peer_message(attrd_t *a, const peer_t *from, xmlNode *msg);
 void attrd_timer_expired(attrd_t *a, const char *attribute);
 void attrd_election_timer_expired(attrd_t *a);
+void attrd_erase_timer_expired(attrd_t *a);
 void attrd_written(attrd_t *a, const char *attribute, int call, int rc);
 /* The CIB's nodes or status section was replaced: what we wrote there may be gone. */
 void attrd_cib_replaced(attrd_t *a);

@@ -98,6 +98,8 @@ void forget_node(attrd_t *a, const char *node)
 
     log_notice("Removing all %s attributes for node %s", name, name);
     g_tree_foreach(a->attributes, drop_value, &forgotten);
+    node_gone(a, name);
+    erase_gone_nodes(a);
     peers_forget_remote(a->peers, name);
     peers_reap(a->peers, 0, name);
     g_free(name);
@@ -129,11 +131,16 @@ void attrd_peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enu
     if (peer->remote) {
         return;
     }
+    if (what == PEER_STATE && peer->state == PEER_MEMBER && peer->name != NULL) {
+        node_back(a, peer->name);
+    }
     if (what == PEER_STATE && peer->state == PEER_MEMBER && attrd_is_writer(a) && peer->id != a->own_id) {
         sync_later(a, peer->name);
     } else if (what == PEER_STATE && peer->state == PEER_LOST) {
         if (peer->name != NULL) {
             node_left(a, peer->name);
+            node_gone(a, peer->name);
+            erase_gone_nodes(a);
         }
         lost_voter(a, peer);
     } else if (what == PEER_PROCESSES && (peer->processes & PEER_PROC_CPG) == 0) {
@@ -275,6 +282,7 @@ static void won(void *arg)
     a->foreign_writer = false;
     now_informed(a);
     sync_later(a, NULL);
+    erase_gone_nodes(a);
     write_attributes(a, true, false);
     a->ops->read_own(a->arg);       /* an earlier writer may have left there what we never heard of */
 }
@@ -328,6 +336,7 @@ attrd_t *attrd_new(peers_t *peers, uint32_t own_id, const char *own_name, const 
     a->arg = arg;
     a->minimum_protocol = -1;
     a->attributes = attributes_new();
+    a->gone = gone_nodes_new();
     a->sync_to = g_ptr_array_new_with_free_func(g_free);
     a->election =
         election_new("election-attrd", peers, own_id, own_name, ELECTION_PERIOD_MS, &election_ops, a);
@@ -347,6 +356,7 @@ void attrd_free(attrd_t *a)
         g_free(a->marks[i].id);
     }
     g_ptr_array_unref(a->sync_to);
+    g_ptr_array_unref(a->gone);
     xml_free(a->in_cib);
     g_free(a->in_cib_mark);
     g_free(a->own_name);

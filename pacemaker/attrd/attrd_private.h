@@ -24,6 +24,7 @@ struct attribute {
     bool timer_running, retry_timer;
     bool changed, unknown_uuid, force_write;
     int call;                   /* CIB call under way, 0 = none */
+    int removal_call, removal_rc;       /* the deletion that went before that call, if any */
     GTree *values;              /* node name, any case -> struct value */
     GTree *left;                /* the same for nodes whose manager is gone, in case only that died */
 };
@@ -71,6 +72,8 @@ struct attrd {
     bool foreign_writer;        /* it had no mark: the writer is not one of ours */
     xmlNode *in_cib;            /* what the CIB has of this node, while we find out whether that is true */
     char *in_cib_mark;          /* then we know */
+    GPtrArray *gone;            /* nodes whose attributes are to be erased from the CIB */
+    unsigned erase_pause;       /* ms until the next attempt */
 };
 
 /* attrd_values.c */
@@ -90,6 +93,7 @@ GPtrArray *node_names(const struct attribute *attribute);
 /* attrd_write.c */
 char *usual_set_id(const char *uuid);            /* ids in the CIB of attributes that were given none */
 char *usual_pair_id(const char *set, const char *name);
+char *xpath_literal(const char *text);
 void write_or_elect(attrd_t *a, struct attribute *attribute);
 void write_attribute(attrd_t *a, struct attribute *attribute, bool ignore_delay);
 void write_attributes(attrd_t *a, bool all, bool ignore_delay);
@@ -116,6 +120,13 @@ void node_left(attrd_t *a, const char *node);
 void node_returned(attrd_t *a, const char *node, bool respawned);
 
 struct attribute *attribute_in_cib(attrd_t *a, const char *uuid, const xmlNode *set, const xmlNode *pair);
+
+/* attrd_erase.c */
+GPtrArray *gone_nodes_new(void);
+void node_gone(attrd_t *a, const char *name);
+void node_back(attrd_t *a, const char *name);
+void erase_gone_nodes(attrd_t *a);                      /* if this is the writer */
+void node_erased(attrd_t *a, int call, int rc);
 
 /* attrd_stale.c */
 void settle_unknown(attrd_t *a, const char *mark);

@@ -77,6 +77,7 @@ void node_returned(attrd_t *a, const char *name, bool respawned)
     if (strcasecmp(name, a->own_name) == 0) {
         return;
     }
+    node_back(a, name);
     g_tree_foreach(a->attributes, settle, &node);
     if (attrd_is_writer(a)) {
         write_attributes(a, false, false);

@@ -16,8 +16,8 @@ struct writing {
     attrd_t *a;
     struct attribute *attribute;
     xmlNode *update;
+    GString *removal;           /* XPath of the values that are unset */
     unsigned values, private_values;
-    bool deletes;
 };
 
 /* XML ids must not contain these. */
@@ -41,11 +41,41 @@ char *usual_pair_id(const char *set, const char *name)
     return sanitized(g_strdup_printf("%s-%s", set, name));
 }
 
+/* XPath has no escapes: an apostrophe needs the other kind of quotes. */
+char *xpath_literal(const char *text)
+{
+    if (strchr(text, '\'') == NULL) {
+        return g_strdup_printf("'%s'", text);
+    }
+    g_auto(GStrv) parts = g_strsplit(text, "'", -1);
+    g_autofree char *joined = g_strjoinv("',\"'\",'", parts);
+
+    return g_strdup_printf("concat('%s')", joined);
+}
+
+/* The pair is found by its name, and in a set of either type: writers of other generations may have given it
+ * another id, or put it into the other set. */
+static void add_removal(struct writing *w, const char *uuid, const char *set)
+{
+    g_autofree char *node = xpath_literal(uuid);
+    g_autofree char *set_id = xpath_literal(set);
+    g_autofree char *name = xpath_literal(w->attribute->name);
+
+    g_string_append_printf(w->removal,
+                           "%s/cib/status/node_state[@id=%s]/transient_attributes/*[@id=%s]/nvpair[@name=%s]",
+                           w->removal->len > 0 ? "|" : "", node, set_id, name);
+}
+
 static void add_update(struct writing *w, const char *uuid, const char *text)
 {
     const struct attribute *attribute = w->attribute;
-    char *set = attribute->set != NULL ? sanitized(g_strdup(attribute->set)) : usual_set_id(uuid);
-    char *key =
+    g_autofree char *set = attribute->set != NULL ? sanitized(g_strdup(attribute->set)) : usual_set_id(uuid);
+
+    if (text == NULL) {
+        add_removal(w, uuid, set);
+        return;
+    }
+    g_autofree char *key =
         attribute->key != NULL ? sanitized(g_strdup(attribute->key)) : usual_pair_id(set, attribute->name);
     xmlNode *node = xml_add(w->update, "node_state");
 
@@ -57,13 +87,7 @@ static void add_update(struct writing *w, const char *uuid, const char *text)
     node = xml_add(node, "nvpair");
     xml_set(node, "id", key);
     xml_set(node, "name", attribute->name);
-    xml_set(node, "value", text != NULL ? text : "");
-    if (text == NULL) {
-        xml_set(node, "__delete__", "value");
-        w->deletes = true;
-    }
-    g_free(set);
-    g_free(key);
+    xml_set(node, "value", text);
 }
 
 static gboolean collect(gpointer key, gpointer data, gpointer arg)
@@ -185,6 +209,25 @@ static bool must_wait(attrd_t *a, struct attribute *attribute, bool ignore_delay
     return attribute->timer_running;
 }
 
+/* A deletion, a modification, or both: the one request that could do both is not known to Pacemaker 3.0.
+ * Returns the number of the last call, or a negative errno. */
+static int send_requests(const struct writing *w)
+{
+    const attrd_t *a = w->a;
+    struct attribute *attribute = w->attribute;
+    int call = 0;
+
+    attribute->removal_call = attribute->removal_rc = 0;
+    if (w->removal->len > 0) {
+        call = a->ops->remove(a->arg, attribute->name, w->removal->str, attribute->user);
+    }
+    if (call < 0 || xml_first(w->update, NULL) == NULL) {
+        return call;
+    }
+    attribute->removal_call = call;
+    return a->ops->write(a->arg, attribute->name, w->update, attribute->user);
+}
+
 void write_attribute(attrd_t *a, struct attribute *attribute, bool ignore_delay)
 {
     struct writing w = {.a = a, .attribute = attribute};
@@ -194,6 +237,7 @@ void write_attribute(attrd_t *a, struct attribute *attribute, bool ignore_delay)
     }
     attribute->changed = attribute->unknown_uuid = attribute->force_write = false;
     w.update = xml_new("status");
+    w.removal = g_string_new("");
     g_tree_foreach(attribute->values, collect, &w);
     if (!attribute->private) {
         g_tree_foreach(attribute->left, collect_ended, &w);
@@ -207,7 +251,7 @@ void write_attribute(attrd_t *a, struct attribute *attribute, bool ignore_delay)
     if (w.values > 0) {
         must_hold(!attribute->private, "the private attribute %s goes to the CIB", attribute->name);
 
-        int call = a->ops->write(a->arg, attribute->name, w.update, w.deletes, attribute->user);
+        int call = send_requests(&w);
 
         if (call > 0) {
             attribute->call = call;
@@ -221,6 +265,7 @@ void write_attribute(attrd_t *a, struct attribute *attribute, bool ignore_delay)
         }
     }
     xml_free(w.update);
+    g_string_free(w.removal, TRUE);
 }
 
 struct all {
@@ -276,9 +321,15 @@ void attrd_written(attrd_t *a, const char *name, int call, int rc)
     struct attribute *attribute = attribute_find(a, name);
 
     attrd_check(a);
+    if (name == NULL) {
+        node_erased(a, call, rc);
+    } else if (attribute != NULL && attribute->removal_call == call) {
+        attribute->removal_rc = rc;
+    }
     if (attribute == NULL || attribute->call != call) {
         return;
     }
+    rc = rc != 0 ? rc : attribute->removal_rc;
     attribute->call = 0;
     if (rc == 0) {
         a->last_call_done = call;

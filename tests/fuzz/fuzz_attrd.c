@@ -7,7 +7,7 @@
  * delivered to all; the values of a node that is present must then be the same everywhere unless its
  * messages are forged.
  *
- * fuzz-sources: pacemaker/common/generation.c
+ * fuzz-sources: pacemaker/common/generation.c pacemaker/attrd/attrd_erase.c
  * fuzz-sources: pacemaker/attrd/attrd_peer.c pacemaker/attrd/attrd_request.c pacemaker/attrd/attrd_return.c
  * fuzz-sources: pacemaker/attrd/attrd_stale.c pacemaker/attrd/attrd_sync.c pacemaker/attrd/attrd_update.c
  * fuzz-sources: pacemaker/attrd/attrd_values.c pacemaker/attrd/attrd_write.c pacemaker/cluster/election.c
@@ -63,12 +63,25 @@ static void send_message(void *arg, const char *to, const xmlNode *msg, bool ele
     }
 }
 
-static int write_update(void *arg, const char *attribute, const xmlNode *update, bool mixed, const char *user)
+static int write_update(void *arg, const char *attribute, const xmlNode *update, const char *user)
 {
     struct node *node = arg;
 
     snprintf(node->written, sizeof(node->written), "%s", attribute);
     return ++node->calls;
+}
+
+/* Whatever the names are, the path must be valid. */
+static int remove_path(void *arg, const char *attribute, const char *path, const char *user)
+{
+    XML_AUTO xmlNode *cib = xml_new("cib");
+    xpath_result_t *matches = xpath_eval(cib, path, NULL);
+
+    if (matches == NULL) {
+        abort();
+    }
+    xpath_free(matches);
+    return write_update(arg, attribute != NULL ? attribute : "", NULL, user);
 }
 
 static void arm(void *arg, const char *attribute, unsigned ms)
@@ -105,6 +118,8 @@ static void read_own(void *arg)
 static const attrd_ops_t ops = {
     .send = send_message,
     .write = write_update,
+    .remove = remove_path,
+    .arm_erase = arm_election,
     .arm = arm,
     .cancel = cancel,
     .arm_election = arm_election,

@@ -9,6 +9,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <cmocka.h>
+#include <glib.h>
 #include "pacemaker/attrd/attrd_core.h"
 #include "pacemaker/common/xml.h"
 #include "tests/unit/story.h"
@@ -28,6 +29,9 @@ struct node {
     int next_call, last_call;
     char last_attribute[64];
     char last_update[2048];
+    char last_path[1024];       /* of a deletion */
+    int erase_call;
+    unsigned erasures, erase_ms;
 };
 
 static struct story story;
@@ -67,13 +71,13 @@ static void shorten(const xmlNode *update, char *text, size_t size)
         const xmlNode *set = xml_first(xml_first(state, "transient_attributes"), "instance_attributes");
         const xmlNode *pair = xml_first(set, "nvpair");
 
-        used +=
-            (size_t)snprintf(text + used, size - used, " %s:%s=%s%s", xml_id(state), xml_id(pair),
-                             xml_get(pair, "value"), xml_get(pair, "__delete__") != NULL ? "(delete)" : "");
+        assert_null(xml_get(pair, "__delete__"));
+        used += (size_t)snprintf(text + used, size - used, " %s:%s=%s", xml_id(state), xml_id(pair),
+                                 xml_get(pair, "value"));
     }
 }
 
-static int write_update(void *arg, const char *attribute, const xmlNode *update, bool mixed, const char *user)
+static int write_update(void *arg, const char *attribute, const xmlNode *update, const char *user)
 {
     struct node *node = arg;
     char text[1024];
@@ -89,6 +93,31 @@ static int write_update(void *arg, const char *attribute, const xmlNode *update,
     tell(&story, "%s writes %s:%s%s%s", node->name, attribute, text, user != NULL ? " as " : "",
          user != NULL ? user : "");
     return node->last_call;
+}
+
+/* That the attributes of a whole node are erased is counted, and no part of the story. */
+static int remove_path(void *arg, const char *attribute, const char *path, const char *user)
+{
+    struct node *node = arg;
+    g_auto(GStrv) parts = g_strsplit(path, "node_state[@id='", -1);
+    g_autoptr(GString) ids = g_string_new("");
+
+    snprintf(node->last_path, sizeof(node->last_path), "%s", path);
+    if (attribute == NULL) {
+        node->erasures++;
+        return node->erase_call = ++node->next_call;
+    }
+    for (char **part = parts + 1; *part != NULL; part++) {
+        g_string_append_printf(ids, " %.*s", (int)strcspn(*part, "'"), *part);
+    }
+    snprintf(node->last_attribute, sizeof(node->last_attribute), "%s", attribute);
+    tell(&story, "%s removes %s:%s", node->name, attribute, ids->str);
+    return node->last_call = ++node->next_call;
+}
+
+static void arm_erase(void *arg, unsigned ms)
+{
+    ((struct node *)arg)->erase_ms = ms;
 }
 
 static void arm(void *arg, const char *attribute, unsigned ms)
@@ -125,8 +154,19 @@ static void read_own(void *arg)
     ((struct node *)arg)->reads++;
 }
 
-static const attrd_ops_t ops = {send_message,    write_update, arm,      cancel,    arm_election,
-                                cancel_election, NULL,         cpu_time, clock_now, read_own};
+static const attrd_ops_t ops = {
+    .send = send_message,
+    .write = write_update,
+    .remove = remove_path,
+    .arm = arm,
+    .cancel = cancel,
+    .arm_erase = arm_erase,
+    .arm_election = arm_election,
+    .cancel_election = cancel_election,
+    .cpu_time = cpu_time,
+    .now = clock_now,
+    .read_own = read_own,
+};
 
 /* ---- the virtual cluster ---- */
 
@@ -377,7 +417,7 @@ static void test_unset_and_private(void **state)
     forget(&story);
     ask(1, "<x task='update' attr_name='a'/>", NULL);
     ask(1, "<x task='update' attr_name='p' attr_value='1' attr_is_private='1'/>", NULL);
-    expect_story(&story, "n1 writes a: 1:status-1-a=(delete)\n");
+    expect_story(&story, "n1 removes a: 1\n");
     shown(1, "a", "n1=-");
     shown(1, "p", "n1=1");
 }
@@ -539,7 +579,7 @@ static void test_old_life_is_removed_from_the_cib(void **state)
     written(1, 0);
     forget(&story);
     join(2);
-    expect_story(&story, "n1 writes a: 2:status-2-a=(delete)\n");
+    expect_story(&story, "n1 removes a: 2\n");
     shown(1, "a", "");
 }
 
@@ -683,8 +723,8 @@ static void test_stale_value_in_the_cib(void **state)
         expect_story(&story, "");
         compare("shutdown", "1700000000");
         deliver();
-        expect_story(&story, writer == 1 ? "n1 writes shutdown: 2:status-2-shutdown=(delete)\n"
-                                         : "n2 writes shutdown: 2:status-2-shutdown=(delete)\n");
+        expect_story(&story, writer == 1 ? "n1 removes shutdown: 2\n"
+                                         : "n2 removes shutdown: 2\n");
         shown_everywhere("shutdown", "n2=-");
         end(NULL);
     }
@@ -703,7 +743,7 @@ static void test_stale_value_and_a_foreign_writer(void **state)
     compare("old", "1");
     deliver();
     nodes[1].up = true;
-    expect_story(&story, "n2 writes old: 2:status-2-old=(delete)\n");
+    expect_story(&story, "n2 removes old: 2\n");
 }
 
 /* The CIB may have a value before the manager of its node has heard of it. */
@@ -854,7 +894,7 @@ static void test_remote_node_goes_down_during_a_write(void **state)
     ask(1, "<x task='peer-remove' attr_host='r1'/>", NULL);
     forget(&story);
     written(1, 0);
-    expect_story(&story, "n1 writes a: r1:status-r1-a=(delete)\n");
+    expect_story(&story, "n1 removes a: r1\n");
     written(1, 0);
     expect_story(&story, "");
 }
@@ -876,7 +916,7 @@ static void test_own_value_takes_priority(void **state)
     ask(1, "<x task='update' attr_name='a' attr_value='1' attr_host='n2' attr_host_id='2'/>", NULL);
     written(1, 0);
     join(2);
-    expect_story(&story, "n1 writes a: 2:status-2-a=1\nn1 writes a: 2:status-2-a=(delete)\n");
+    expect_story(&story, "n1 writes a: 2:status-2-a=1\nn1 removes a: 2\n");
     shown_everywhere("a", "n2=-");
 }
 
@@ -903,6 +943,140 @@ static void test_cib_replaced(void **state)
     forget(&story);
     attrd_cib_replaced(nodes[1].attrd);
     expect_story(&story, "");
+}
+
+/* The ids of the pairs that are left when the last deletion of node id is executed on that node state. */
+static void left_of(uint32_t id, const char *state, const char *sets, const char *expected)
+{
+    g_autofree char *text = g_strdup_printf("<cib><status><node_state %s><transient_attributes>%s"
+                                            "</transient_attributes></node_state></status></cib>",
+                                            state, sets);
+    XML_AUTO xmlNode *cib = xml_parse(text, NULL);
+    const char *path = nodes[id].last_path;
+    g_autofree char *rest = g_strdup_printf(
+        "//nvpair[count(ancestor-or-self::*|%s) = count(ancestor-or-self::*) + count(%s)]", path, path);
+    xpath_result_t *pairs = xpath_eval(cib, rest, NULL);
+    g_autoptr(GString) ids = g_string_new("");
+
+    assert_non_null(pairs);
+    for (size_t i = 0; i < xpath_count(pairs); i++) {
+        g_string_append(ids, xml_id(xpath_get(pairs, i)));
+    }
+    xpath_free(pairs);
+    assert_string_equal(ids->str, expected);
+}
+
+#define PAIRS_AB                                                                                             \
+    "<instance_attributes id='status-2'><nvpair id='A' name='a'/><nvpair id='B' name='b'/>"                  \
+    "</instance_attributes>"
+
+static void test_removal_selects_the_value_alone(void **state)
+{
+    join(2);
+    ask(2, "<x task='update' attr_name='a' attr_value='1'/>", NULL);
+    written(2, 0);
+    ask(2, "<x task='update' attr_name='a'/>", NULL);
+    left_of(2, "id='2'", PAIRS_AB, "B");
+    left_of(2, "id='3'", PAIRS_AB, "AB");
+    left_of(2, "id='2'",
+            "<utilization id='status-2'><nvpair id='U' name='a'/></utilization>"
+            "<utilization id='other'><nvpair id='O' name='a'/></utilization>",
+            "O");
+    ask(2, "<x task='update' attr_name='&apos;]|//*[&quot;' attr_value='1'/>", NULL);
+    written(2, 0);
+    ask(2, "<x task='update' attr_name='&apos;]|//*[&quot;'/>", NULL);
+    left_of(2, "id='2'", PAIRS_AB "<x id='status-2'><nvpair id='Q' name='&apos;]|//*[&quot;'/></x>", "AB");
+}
+
+static void test_failed_removal_is_repeated(void **state)
+{
+    join(1);
+    join(2);
+    set(1, "a", "1");
+    set(2, "a", "2");
+    ask(2, "<x task='update' attr_name='a'/>", NULL);
+    forget(&story);
+    written(1, 0);
+    expect_story(&story, "n1 removes a: 2\nn1 writes a: 1:status-1-a=1\n");
+    attrd_written(nodes[1].attrd, "a", nodes[1].last_call - 1, -ETIME);
+    written(1, 0);
+    expect_story(&story, "n1 waits 2000 ms with a\n");
+    attrd_timer_expired(nodes[1].attrd, "a");
+    expect_story(&story, "n1 removes a: 2\nn1 writes a: 1:status-1-a=1\n");
+}
+
+static void erased(uint32_t id)
+{
+    attrd_written(nodes[id].attrd, NULL, nodes[id].erase_call, 0);
+}
+
+static void test_lost_node_is_erased(void **state)
+{
+    join(1);
+    join(2);
+    join(3);
+    leave(2);
+    assert_int_equal(nodes[1].erasures, 1);
+    assert_int_equal(nodes[3].erasures, 0);
+    left_of(1, "id='2' crmd='offline'", PAIRS_AB, "");
+    left_of(1, "id='2' crmd='0'", PAIRS_AB, "");
+    left_of(1, "id='3' crmd='0'", PAIRS_AB, "AB");
+    /* only its manager died, or it is back */
+    left_of(1, "id='2' crmd='online'", PAIRS_AB, "AB");
+    left_of(1, "id='2' crmd='1700000000'", PAIRS_AB, "AB");
+    erased(1);
+    ask(1, "<x task='update' attr_name='b' attr_value='new' attr_host='n2' attr_host_id='2'/>", NULL);
+    for (unsigned ms = 1000; ms <= 64000; ms *= 4) {
+        assert_int_equal(nodes[1].erase_ms, ms);
+        nodes[1].erase_ms = 0;
+        attrd_erase_timer_expired(nodes[1].attrd);
+        left_of(1, "id='2' crmd='0'", PAIRS_AB, "B");
+        erased(1);
+    }
+    assert_int_equal(nodes[1].erase_ms, 0);
+    assert_int_equal(nodes[1].erasures, 5);
+}
+
+static void test_next_writer_erases(void **state)
+{
+    join(1);
+    join(2);
+    join(3);
+    leave(2);
+    now += 60;
+    leave(1);
+    assert_int_equal(nodes[3].erasures, 2);
+}
+
+static void test_node_returns_during_the_erasure(void **state)
+{
+    join(1);
+    now += 60;
+    join(2);
+    leave(2);
+    join(2);
+    set(2, "a", "1");
+    written(1, 0);
+    forget(&story);
+    erased(1);
+    expect_story(&story, "n1 writes a: 2:status-2-a=1\n");
+    attrd_erase_timer_expired(nodes[1].attrd);
+    assert_int_equal(nodes[1].erasures, 1);
+}
+
+static void test_removed_remote_node_is_erased(void **state)
+{
+    join(1);
+    ask(1, "<x task='update' attr_name='a' attr_value='1' attr_host='r1' attr_is_remote='1'/>", NULL);
+    written(1, 0);
+    ask(1, "<x task='peer-remove' attr_host='r1'/>", NULL);
+    left_of(1, "id='r1' remote_node='true'", PAIRS_AB, "");
+    ask(1, "<x task='update' attr_name='a' attr_value='2' attr_host='r1' attr_is_remote='1'/>", NULL);
+    written(1, 0);
+    forget(&story);
+    erased(1);
+    expect_story(&story, "n1 writes a: r1:status-r1-a=2\n");
+    assert_int_equal(nodes[1].erase_ms, 0);
 }
 
 static void test_shutting_down(void **state)
@@ -1005,6 +1179,12 @@ int main(void)
         TEST(test_replaced_manager_knows_its_node_by_id),
         TEST(test_three_nodes),      TEST(test_late_node_learns),    TEST(test_writer_dies),
         TEST(test_left_over_value),
+        TEST(test_removal_selects_the_value_alone),
+        TEST(test_failed_removal_is_repeated),
+        TEST(test_lost_node_is_erased),
+        TEST(test_next_writer_erases),
+        TEST(test_node_returns_during_the_erasure),
+        TEST(test_removed_remote_node_is_erased),
         TEST(test_manager_is_replaced),
         TEST(test_lone_manager_is_replaced),
         TEST(test_others_know_better_than_the_cib),

@@ -11,7 +11,7 @@
 struct attrd_shell {
     attrd_t *core;
     GHashTable *timers;             /* attribute -> task_id */
-    task_id election;
+    task_id election, erase;
 };
 
 static struct attrd_shell *shell_of(void *arg)
@@ -31,12 +31,30 @@ static void write_done(struct daemon *d, int call, int rc, const xmlNode *output
     attrd_written(d->host->attrd->core, arg, call, rc);
 }
 
-static int on_write(void *arg, const char *attribute, const xmlNode *update, bool mixed, const char *user)
+static int on_write(void *arg, const char *attribute, const xmlNode *update, const char *user)
 {
-    uint32_t options = CIB_OPT_QUORUM_OVERRIDE | (mixed ? CIB_OPT_MIXED_UPDATE | CIB_OPT_SCOPE_LOCAL : 0);
+    return based_call(arg, CIB_OP_MODIFY, NULL, "status", update, CIB_OPT_QUORUM_OVERRIDE, CIB_TIMEOUT_S,
+                      write_done, g_strdup(attribute), g_free);
+}
 
-    return based_call(arg, CIB_OP_MODIFY, NULL, "status", update, options, CIB_TIMEOUT_S, write_done,
+static int on_remove(void *arg, const char *attribute, const char *path, const char *user)
+{
+    uint32_t options = CIB_OPT_QUORUM_OVERRIDE | CIB_OPT_XPATH | CIB_OPT_MULTIPLE;
+
+    return based_call(arg, CIB_OP_DELETE, NULL, path, NULL, options, CIB_TIMEOUT_S, write_done,
                       g_strdup(attribute), g_free);
+}
+
+static void erase_timer(void *owner, void *data)
+{
+    shell_of(owner)->erase = 0;
+    attrd_erase_timer_expired(shell_of(owner)->core);
+}
+
+static void on_arm_erase(void *arg, unsigned ms)
+{
+    task_cancel(shell_of(arg)->erase);
+    shell_of(arg)->erase = daemon_task(arg, ms * SIM_MS, erase_timer, NULL, NULL);
 }
 
 static void timer(void *owner, void *data)
@@ -108,6 +126,8 @@ static const attrd_ops_t ops = {
     .send = on_send, .write = on_write, .arm = on_arm, .cancel = on_cancel, .arm_election = on_arm_election,
     .cancel_election = on_cancel_election, .cpu_time = on_cpu_time, .now = on_now,
     .read_own = compare_own_values,
+    .remove = on_remove,
+    .arm_erase = on_arm_erase,
 };
 
 /* ---- start and end ---- */
