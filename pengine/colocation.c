@@ -160,7 +160,7 @@ static xmlNode *last_ref(xmlNode *set)
     return last;
 }
 
-/* A reference to nothing ends it: pairs before it count. */
+/* A reference to nothing is left out: the other pairs count. */
 static void between_sets(pe_sched *s, xmlNode *xml, xmlNode *set1, xmlNode *set2, int score)
 {
     enum pcmk_role role1 = role_parse(xml_get(set1, "role")), role2 = role_parse(xml_get(set2, "role"));
@@ -180,7 +180,7 @@ static void between_sets(pe_sched *s, xmlNode *xml, xmlNode *set1, xmlNode *set2
         }
         dependent = member(s, ref1, xml);
         if (dependent == NULL) {
-            return;
+            continue;
         }
         xml_foreach(ref2, set2, "resource_ref") {
             pe_rsc *primary;
@@ -189,10 +189,9 @@ static void between_sets(pe_sched *s, xmlNode *xml, xmlNode *set1, xmlNode *set2
                 continue;
             }
             primary = member(s, ref2, xml);
-            if (primary == NULL) {
-                return;
+            if (primary != NULL) {
+                colocate_explicitly(s, xml, id, NULL, score, dependent, primary, role1, role2);
             }
-            colocate_explicitly(s, xml, id, NULL, score, dependent, primary, role1, role2);
         }
     }
 }

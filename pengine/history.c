@@ -415,6 +415,11 @@ static void entry(struct evaluation *e, xmlNode *op, const struct history_result
     if (strcmp(task, "notify") == 0 || strcmp(task, "meta-data") == 0 || status < -1 || status > 11) {
         return;
     }
+    if (status == 1) {
+        pe_error(e->s, "unpack_rsc_op", "Resource history contains cancellation '%s' (%s of %s on %s at %s)",
+                 xml_id(op), task, e->r->id, e->node->name, when(e->s, op));
+        return;
+    }
     e->expired = status != 7 && pe_check_expired(e->s, e->r, e->node, op);
     if (e->expired && rc != target && strcmp(task, "start") == 0 && g_str_has_suffix(xml_id(op), "_last_0")) {
         e->r->role = ROLE_UNKNOWN;      /* this entry replaced the stop that ended what older monitors tell */
@@ -448,10 +453,6 @@ static void entry(struct evaluation *e, xmlNode *op, const struct history_result
         return;
     }
     switch (status) {
-        case 1:
-            pe_error(e->s, "unpack_rsc_op", "Resource history contains cancellation '%s' (%s of %s on "
-                            "%s at %s)", xml_id(op), task, e->r->id, e->node->name, when(e->s, op));
-            break;
         case -1:
             pending(e, op);
             break;

@@ -165,7 +165,7 @@ static uint32_t order_flags(enum order_kind kind, const char *action, enum order
         return LF_SEQ;
     }
     if (kind == KIND_SERIALIZE) {
-        return LF_SEQ | LF_SERIAL;
+        return LF_SERIAL;       /* with LF_SEQ, another ordering of the pair would pass for a duplicate */
     }
     switch (symmetry) {
         case ASYMMETRIC:
