@@ -414,6 +414,21 @@ static bool keeps_quorum(const rehearsal_t *r, uint32_t left)
             (r->members == 2 && left == 1 && r->quorum == REHEARSAL_COUNT_VOTES));
 }
 
+/* As the controller does without quorum (mark_late_nodes()): nothing moves to a node that does not vote in
+ * this partition, remote nodes above all. */
+static void mark_outsiders(const struct attempt *a)
+{
+    xml_foreach(state, xml_first(a->r->work, "status"), "node_state") {
+        const char *name = xml_get(state, "uname");
+        const pe_node *n = name != NULL ? pe_node_by_name(a->r->present, name) : NULL;
+
+        if (n != NULL && (n->type != PE_MEMBER || !n->online || is_lost(a, name))) {
+            touch(a->r, name);
+            xml_set(state, "never-quorate", "true");
+        }
+    }
+}
+
 xmlNode *rehearse(rehearsal_t *r, const struct rehearsal_failure *what)
 {
     struct attempt a = {.r = r, .lost = (const char *const *)what->nodes, .n_lost = what->n_nodes};
@@ -425,5 +440,8 @@ xmlNode *rehearse(rehearsal_t *r, const struct rehearsal_failure *what)
     }
     lose(&a, &left);
     a.quorum = keeps_quorum(r, left);
+    if (!a.quorum) {
+        mark_outsiders(&a);
+    }
     return perform(&a, what);
 }

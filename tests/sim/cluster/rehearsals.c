@@ -10,12 +10,14 @@
 #define QUIET_S 60u
 #define REST_LIMIT_S 1500u
 
-/* Until what just happened was noticed, and the scheduler has had nothing to do for a minute. */
+/* Until what just happened was noticed, which takes the ring its token and consensus timeouts, and the
+ * scheduler has had nothing to do for a minute. */
 static bool wait_for_quiet(struct world *c)
 {
     uint64_t end = c->sim->now + REST_LIMIT_S * SIM_SECOND;
+    uint64_t ring_ms = (uint64_t)c->sim->config.token + c->sim->config.consensus;
 
-    cluster_advance(c, NOTICED_S * SIM_SECOND);
+    cluster_advance(c, NOTICED_S * SIM_SECOND + ring_ms * (SIM_SECOND / 1000));
     do {
         cluster_advance(c, 5 * SIM_SECOND);
         if (!c->sim->failed && c->sim->now - c->last_scheduler_run > QUIET_S * SIM_SECOND) {
