@@ -283,6 +283,10 @@ static xmlNode *perform(struct attempt *a, const struct rehearsal_failure *what)
     a->fates = g_new0(struct fate, n + 1);
     a->unclean = g_new0(bool, a->n_lost + 1);
     xml_set(a->r->work, "have-quorum", a->quorum ? "1" : "0");
+    /* as a DC that has had quorum tells its scheduler: only then does no-quorum-policy=fence count */
+    if (a->r->present->quorum) {
+        xml_set(a->r->work, "no-quorum-panic", a->quorum ? "0" : "1");
+    }
     settled = play(a);
     xml_set(failure, "survives", "true");
     xml_set_bool(failure, "quorum", a->quorum);

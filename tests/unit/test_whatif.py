@@ -155,6 +155,17 @@ def small_clusters():
           {"vm": ("restarts", None, ["a"], "2000"), "job": ("restarts", None, ["g"], "2020")})
     check("when its host fails it moves", fates(r, "a"),
           {"vm": ("moves", None, ["b"], "2000"), "job": ("restarts", None, ["g"], "2020")})
+    far = "<primitive id='g' class='ocf' provider='pacemaker' type='remote'/>"
+    text = cib(THREE, fence_device(*THREE) + far + dummy("job") + dummy("mine"),
+               "<rsc_location id='l' rsc='mine' node='g' score='100'/>", {"no-quorum-policy": "freeze"},
+               running={"a": started("g", 10).replace("Dummy", "remote"), "c": started("mine", 10)})
+    check("without quorum nothing is stopped in order to move to a remote node",
+          fates(ask(text.replace("</status>", guest), "--what-if=a,b"), "a", "b").get("mine"), None)
+    text = cib(THREE, fence_device(*THREE) + dummy("job") + dummy("mine"),
+               "<rsc_order id='o' first='mine' then='job'/>", {"no-quorum-policy": "fence"},
+               running={"a": started("job", 10), "c": started("mine", 10)})
+    check("a node that is fenced for want of quorum loses a service whose stop would wait for ever",
+          fates(ask(text, "--what-if=a,b"), "a", "b").get("mine", ["runs"])[0], "stops")
     unknown = ("nobody", "a,", "link:nobody", "ticket:none", "ticket:")
     check("unknown nodes and tickets are refused", [ask(text, "--what-if=" + x) for x in unknown], [105] * 5)
 
