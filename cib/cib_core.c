@@ -255,10 +255,10 @@ static void notify_diff(cib_core_t *core, const struct cib_change *change, const
     xml_set(message, "t", "cib_notify");
     xml_set(message, "subt", CIB_NOTIFY_DIFF);
     xml_set(message, "cib_op", change->op);
-    xml_set(message, "cib_clientid", xml_get(change->message, "cib_clientid"));
-    xml_set(message, "cib_clientname", change->client);
     xml_set_int(message, "cib_rc", result->rc);
     xml_set(message, "cib_object_type", change->input != NULL ? xml_name(change->input) : "diff");
+    xml_set(message, "cib_clientid", xml_get(change->message, "cib_clientid"));
+    xml_set(message, "cib_clientname", change->client);
     add_generation(core, message, "cib_generation");
     if (change->input != NULL) {
         xml_add_copy(xml_add(message, "cib_update"), change->input);

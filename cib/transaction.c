@@ -88,7 +88,8 @@ int cib_op_commit(struct cib_op_args *args)
         rc = rc != 0 ? rc : execute(args, request);
         if (rc != 0) {
             log_warn("Discarding a transaction because its request %u failed: %s", number, pcmk_strerror(rc));
-            g_clear_pointer(&args->fresh, xml_free);
+            xml_free(args->fresh);
+            args->fresh = NULL;
             return rc;
         }
     }

@@ -142,6 +142,7 @@ grep -q '^-> [0-9]* <[^>]*cib_op="register" cib_clientid="' $work/raw && grep -q
     grep -q 'status="0"' $work/raw
 result "registration and subscription are answered"
 grep -q '^event <notify t="cib_notify" subt="cib_diff_notify" cib_op="cib_bump" cib_rc="0"' $work/raw &&
+    grep -q '^event <notify [^>]* cib_clientid="[^"]*" cib_clientname="raw"' $work/raw &&
     grep -q '^event <cib-reply .*cib_callid="7"' $work/raw
 result "events: reply and notification of a change"
 change() { # number, operation, section, element
@@ -214,7 +215,7 @@ umount $work/cib
 # ---- a later generation ran here before ----
 sed '1s/crm_feature_set="[^"]*"/crm_feature_set="3.99.0"/' $work/cib/cib.xml >$work/later
 cat $work/later >$work/cib/cib.xml
-ours --md5-sum -x $work/later >$work/cib/cib.xml.sig
+ours --md5-sum -x $work/later >$work/cib/cib.xml.sig 2>/dev/null
 start
 grep -q 'crm_feature_set="3.99.0"' $work/later && ours -B
 result "the configuration that a later generation has left can be changed"
