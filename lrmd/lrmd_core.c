@@ -12,6 +12,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml_substitutes.h"
 #include "pacemaker/services/agents.h"
 
 #define OPT_ORIG_ONLY      2u
@@ -110,8 +111,8 @@ static xmlNode *result_message(const lrmd_op_t *op)
     xml_set(msg, "lrmd_rsc_id", op->rsc->id);
     xml_set(msg, "lrmd_rsc_action", op->asked_action);
     xml_set(msg, "lrmd_rsc_userdata_str", op->user_data);
-    xml_set(msg, "lrmd_rsc_exit_reason", op->result.reason);
-    xml_set(msg, "lrmd_rsc_output", output_of(&op->result));
+    xml_set_substituted(msg, "lrmd_rsc_exit_reason", op->result.reason);
+    xml_set_substituted(msg, "lrmd_rsc_output", output_of(&op->result));
     rsc_params_to_xml(msg, op->params);
     return msg;
 }

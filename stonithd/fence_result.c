@@ -9,6 +9,7 @@
 
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml_substitutes.h"
 
 static char *copy(const char *text)
 {
@@ -141,8 +142,8 @@ void fence_result_to_xml(xmlNode *node, const fence_result_t *result)
 {
     xml_set_int(node, "op-status", result->op_status);
     xml_set_int(node, "rc-code", result->exit_status);
-    xml_set(node, "exit-reason", result->exit_reason);
-    xml_set(node, "st_output", result->output);
+    xml_set_substituted(node, "exit-reason", result->exit_reason);
+    xml_set_substituted(node, "st_output", result->output);
     xml_set_int(node, "st_rc", fence_result_legacy(result));
 }
 

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <glib.h>
 #include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml_substitutes.h"
 
 struct text {
     char *data;
@@ -315,6 +316,38 @@ char *xml_escape_value(const char *value)
     put(&t, "", 0);
     put_value(&t, &(struct form){0}, value);
     return t.data;
+}
+
+void xml_set_substituted(xmlNode *node, const char *name, const char *value)
+{
+    struct text t = {0};
+
+    if (value == NULL) {
+        return;
+    }
+    put(&t, "", 0);
+    for (const char *p = value; *p != '\0'; p++) {
+        if (is_xml_control(*p)) {
+            puts_text(&t, *p == 0x7f ? "\\177" : entity(*p));
+        } else {
+            put(&t, p, 1);
+        }
+    }
+    xml_set(node, name, t.data);
+    g_free(t.data);
+}
+
+bool xml_substitutes_change_digest(const char *value)
+{
+    bool raw_tail = false;
+
+    for (const unsigned char *p = (const unsigned char *)value; *p != '\0'; p++) {
+        if (raw_tail && is_xml_control(*p)) {
+            return true;
+        }
+        raw_tail = raw_tail || (p[0] >= 0x80 && p[1] >= 0x80);
+    }
+    return false;
 }
 
 static int compare_names(const void *a, const void *b)
