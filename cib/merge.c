@@ -178,8 +178,13 @@ void tree_merge(xmlNode *target, const xmlNode *update)
 
 xmlNode *tree_create(xmlNode *parent, const xmlNode *object)
 {
-    xmlNode *node = track_add(parent, is_comment(object) ? "comment" : xml_name(object));
+    const struct track *track = track_get(parent);
+    xmlNode *node;
 
+    if (track != NULL && track->as_3_0) {
+        return track_add_copy(parent, object);
+    }
+    node = track_add(parent, is_comment(object) ? "comment" : xml_name(object));
     if (!is_comment(object)) {
         merge_tree(node, object, true);
     }

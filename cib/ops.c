@@ -211,7 +211,7 @@ static int create_one(struct cib_op_args *args, xmlNode *section, child_index_t 
         rc = -EEXIST;
     } else {
         created = tree_create(section, object);
-        if (index != NULL) {
+        if (index != NULL && !is_comment(created)) {
             child_index_append(index, created);
         }
         /* known at once of a user without any permission */
@@ -490,6 +490,7 @@ static xmlNode *replace_element(xmlNode *old, const xmlNode *input)
     if (track_get(old) != NULL) {
         tree_compare(old, copy);
         tree_expand_all(copy);
+        track_child_is_new(copy->parent);
     }
     xmlUnlinkNode(old);
     xmlFreeNode(old);

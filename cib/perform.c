@@ -358,11 +358,14 @@ static void perform_edit(struct cib_env *env, const struct cib_change *change, c
 {
     enum reach reach = reach_of(change, current);
     XML_AUTO xmlNode *saved = reach != REACHES_ALL ? save_before(current, reach) : NULL;
+    struct track *track;
 
     result->in_place = saved != NULL;
     result->status_only |= reach == REACHES_STATUS;
     args->cib = result->in_place ? current : xml_copy(current);
-    track_begin(args->cib)->counting = counting_of(change, current);
+    track = track_begin(args->cib);
+    track->counting = counting_of(change, current);
+    track->as_3_0 = generation_has(xml_get(current, "crm_feature_set"), TRAIT_MEANING_3_0);
     if (acl_applies(current, change->user)) {
         acl_mark(env, args->cib, current, change->user);
     }

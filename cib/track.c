@@ -172,6 +172,16 @@ void track_unset_attr(xmlNode *node, const char *name)
     mark_dirty_up(node);
 }
 
+void track_child_is_new(xmlNode *parent)
+{
+    struct track *track = track_get(parent);
+
+    if (track != NULL && track->as_3_0) {
+        track->dirty = true;
+        mark_dirty_up(parent);
+    }
+}
+
 xmlNode *track_add(xmlNode *parent, const char *name)
 {
     xmlNode *node = xmlNewChild(parent, NULL, (const xmlChar *)name, NULL);
@@ -179,6 +189,7 @@ xmlNode *track_add(xmlNode *parent, const char *name)
     if (track_get(parent) != NULL) {
         mark_set(node, MARK_CREATED | MARK_TOUCHED);
         touch(parent);
+        track_child_is_new(parent);
     }
     return node;
 }
@@ -204,6 +215,7 @@ xmlNode *track_add_copy(xmlNode *parent, const xmlNode *node)
         mark_created_tree(copy);
         track->dirty = true;
         touch(parent);
+        track_child_is_new(parent);
     }
     return copy;
 }

@@ -20,7 +20,7 @@ admin_epoch="0"><configuration><crm_config/><nodes><node id="1" uname="n1" descr
 <resources/><constraints><rsc_location id="l" rsc-pattern="x"><rule id="r" score-attribute="a">
 <expression id="e" attribute="a" operation="defined"/></rule></rsc_location></constraints></configuration>
 </cib>"""
-STEPS = 7
+STEPS = 8
 number = 0
 
 
@@ -106,6 +106,24 @@ def counting():
     return both_have('n="5"', 'made++')
 
 
+def edits():
+    primitive = '<primitive id="p1" class="ocf" provider="p" type="t"/>'
+    commented = '<group id="g"><!-- why --><primitive id="m" class="ocf" provider="p" type="t"/></group>'
+    for edit in (('-M', '-c', '-o', 'nodes', '-X', '<node id="2" uname="n2"/>'),
+                 ('-M', '-X', '<primitive id="p2"><operations/></primitive>'),
+                 ('-M', '-X', '<primitive id="p2"><!-- why --></primitive>'),
+                 ('-C', '-o', 'resources', '-X', commented),
+                 ('-R', '-X', primitive),
+                 ('-R', '-o', 'crm_config', '-X', '<crm_config/>'),
+                 ('-R', '-o', 'status', '-X', '<node_state id="2" uname="n2" join="member"/>'),
+                 ('-R', '-o', 'configuration', '-X', None)):
+        data = edit[-1] or on(1, 'cibadmin', '-Q', '-o', 'configuration')[1]
+        status, output = on(1, 'cibadmin', *edit[:-1], data)
+        if problem := (f'status {status} {output}' if status else both_have()):
+            return f'{edit}: {problem}'
+    return ''
+
+
 def copy_from(node):
     status, output = on(node, PROBE, 'cib_sync', f'n{3 - node}')
     return output if status else both_have(AWKWARD)
@@ -123,6 +141,7 @@ def beside():
     result('both start with the same values and feature set', both_have(AWKWARD, '3.20.0'))
     result('transactions of either leave equal copies and counters', transactions())
     result('values count up alike', counting())
+    result('creations and replacements count alike', edits())
     result("Quorate takes Pacemaker's copy", copy_from(1))
     result("Pacemaker takes Quorate's copy", copy_from(2))
     for node in (1, 2):
