@@ -205,6 +205,37 @@ static int store_typed(struct conf_parser *parser, const struct typed_key *keys,
     return store_number(parser, parser->path, typed->type, number);
 }
 
+/* A number, or a name: csN is the class N, afNM the class N with the drop precedence M. -1: neither. */
+static int dscp_of(const char *value)
+{
+    size_t length = strlen(value);
+    char *end;
+    long number = strtol(value, &end, 10);
+
+    if (strcmp(value, "ef") == 0) {
+        return 46;
+    }
+    if (length == 3 && strncmp(value, "cs", 2) == 0 && strchr("01234567", value[2]) != NULL) {
+        return 8 * (value[2] - '0');
+    }
+    if (length == 4 && strncmp(value, "af", 2) == 0 && strchr("1234", value[2]) != NULL &&
+        strchr("123", value[3]) != NULL) {
+        return 8 * (value[2] - '0') + 2 * (value[3] - '0');
+    }
+    return end != value && *end == '\0' && number >= 0 && number <= 63 ? (int)number : -1;
+}
+
+static int store_dscp(struct conf_parser *parser, const char *value)
+{
+    int dscp = dscp_of(value);
+
+    if (dscp < 0) {
+        return conf_error(parser, "Value of key \"%s\" is expected to be 0..63, cs0..cs7, af11..af43 or ef, "
+                          "but \"%s\" was given", parser->path, value);
+    }
+    return store_number(parser, parser->path, ICMAP_U8, (uint64_t)dscp);
+}
+
 /* "a, b or c" */
 static void join_names(const char *const *names, char *text, size_t size)
 {
@@ -596,6 +627,9 @@ int conf_key(struct conf_parser *parser, enum conf_class section, const char *ke
     case CONF_CLASS_TOTEM:
         if (check_value(parser, value) != 0) {
             return -1;
+        }
+        if (strcmp(parser->path, "totem.ip_dscp") == 0) {
+            return store_dscp(parser, value);
         }
         return store_typed(parser, totem_keys, value);
     case CONF_CLASS_SYSTEM:

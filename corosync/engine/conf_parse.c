@@ -15,6 +15,7 @@
 
 #define LINE_BUFFER 512                 /* longest line with newline and NUL */
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"  /* some editors put it before UTF-8 */
+#define BLANKS " \t\xa0"                /* with the no-break space of ISO 8859-1 */
 
 static int fail_at(const struct conf_parser *parser, char *err, size_t err_size)
 {
@@ -45,12 +46,29 @@ int conf_error(struct conf_parser *parser, const char *format, ...)
     return -1;
 }
 
+/* Whether the last of len bytes completes a character of UTF-8, as 0xA0 does in an "a" with a grave accent. */
+static bool ends_in_sequence(const char *text, size_t len)
+{
+    const unsigned char *end = (const unsigned char *)text + len;
+    size_t following = 0;
+
+    while (following < len && following < 3 && (*(end - following - 1) & 0xc0) == 0x80) {
+        following++;
+    }
+    if (following == 0 || following == len) {
+        return false;
+    }
+    unsigned lead = *(end - following - 1);
+
+    return following == (lead >= 0xf0 ? 3 : lead >= 0xe0 ? 2 : lead >= 0xc2 ? 1 : 0);
+}
+
 /* Cuts trailing characters that are in `set`. */
 static void trim_end(char *text, const char *set)
 {
     size_t len = strlen(text);
 
-    while (len > 0 && strchr(set, text[len - 1]) != NULL) {
+    while (len > 0 && strchr(set, text[len - 1]) != NULL && !ends_in_sequence(text, len)) {
         len--;
     }
     text[len] = '\0';
@@ -58,7 +76,7 @@ static void trim_end(char *text, const char *set)
 
 static char *skip_blanks(char *text)
 {
-    return text + strspn(text, " \t");
+    return text + strspn(text, BLANKS);
 }
 
 /* Appends ".name" to the parser's path; false when it would become too long. */
@@ -80,10 +98,10 @@ static int open_section(struct conf_parser *parser, char *line)
     struct conf_section *section;
     size_t parent_len = strlen(parser->path);
 
-    trim_end(rest, " \t");
+    trim_end(rest, BLANKS);
     *brace = '\0';
     line = skip_blanks(line);
-    trim_end(line, " \t:{");
+    trim_end(line, BLANKS ":{");
     if (line[0] == '\0') {
         return conf_error(parser, "Missing section name before opening bracket '{'");
     }
@@ -105,7 +123,7 @@ static int close_section(struct conf_parser *parser, char *line)
     int result;
 
     line = skip_blanks(line);
-    trim_end(line, " \t");
+    trim_end(line, BLANKS);
     if (strcmp(line, "}") != 0) {
         return conf_error(parser, "Extra characters before or after closing bracket '}'");
     }
@@ -125,10 +143,10 @@ static int key_value(struct conf_parser *parser, char *line)
     size_t path_len = strlen(parser->path);
     int result;
 
-    trim_end(value, " \t");
+    trim_end(value, BLANKS);
     *colon = '\0';
     line = skip_blanks(line);
-    trim_end(line, " \t:{");
+    trim_end(line, BLANKS ":{");
     if (!push_path(parser, line)) {
         return conf_error(parser, "New key makes total cmap path too long");
     }
@@ -184,7 +202,7 @@ static int read_line(struct conf_parser *parser, FILE *stream, char line[LINE_BU
     if (len > 0 && line[len - 1] == '\r') {
         line[len - 1] = '\0';
     }
-    trim_end(line, " \t");
+    trim_end(line, BLANKS);
     return byte == EOF && len == 0 ? 0 : 1;
 }
 

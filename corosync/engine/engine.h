@@ -24,6 +24,7 @@ struct engine {
     struct icmap *map;
     struct engine_conf *conf;           /* in force */
     const char *config_path;
+    const char *lock_path;
     bool foreground;
 };
 

@@ -20,6 +20,7 @@
 #include "identity/identity.h"
 
 #define DEFAULT_CONFIG SYSCONFDIR "/corosync/corosync.conf"
+#define DEFAULT_LOCK_FILE LOCALSTATEDIR "/run/corosync.pid"
 #define DEFAULT_STATE_DIR LOCALSTATEDIR "/lib/corosync"
 #define NAMES_WAIT_S 60                 /* at the start; systemd gives up after 90 s */
 #define NAMES_RETRY_S 2
@@ -43,7 +44,11 @@ const char *engine_state_dir(void)
 {
     const char *dir = icmap_get_string(engine.map, "system.state_dir");
 
-    return dir != NULL ? dir : DEFAULT_STATE_DIR;
+    if (dir != NULL) {
+        return dir;
+    }
+    dir = getenv("STATE_DIRECTORY");
+    return dir != NULL && *dir != '\0' ? dir : DEFAULT_STATE_DIR;
 }
 
 struct icmap *engine_map(void)
@@ -101,6 +106,7 @@ static void usage(void)
     fprintf(stderr, "usage:\n"
                     "        -c     : Read the configuration from the file named next.\n"
                     "        -f     : Stay attached to the terminal; do not fork.\n"
+                    "        -l     : Use the file named next for the process id and the lock.\n"
                     "        -t     : Only check the configuration for errors.\n"
                     "        -v     : Print the version and the features of this build.\n");
 }
@@ -126,7 +132,7 @@ static void parse_options(int argc, char **argv, bool *test)
 {
     int option;
 
-    while ((option = getopt(argc, argv, "c:ftv")) != -1) {
+    while ((option = getopt(argc, argv, "c:fl:tv")) != -1) {
         switch (option) {
         case 'c':
             if (strlen(optarg) >= PATH_MAX) {
@@ -137,6 +143,9 @@ static void parse_options(int argc, char **argv, bool *test)
             break;
         case 'f':
             engine.foreground = true;
+            break;
+        case 'l':
+            engine.lock_path = optarg;
             break;
         case 't':
             *test = true;
@@ -389,6 +398,7 @@ int main(int argc, char **argv)
     bool test = false;
 
     engine.config_path = DEFAULT_CONFIG;
+    engine.lock_path = DEFAULT_LOCK_FILE;
     parse_options(argc, argv, &test);
     catch_crashes();
     make_config_path_absolute();

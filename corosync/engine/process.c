@@ -17,7 +17,6 @@
 #include "corosync/engine/clock.h"
 #include "corosync/engine/engine.h"
 
-#define LOCK_FILE LOCALSTATEDIR "/run/corosync.pid"
 #define STACK_TOUCHED (128u * 1024)     /* bytes */
 #define STACK_STEP 4096u                /* not more than a page */
 #define CGROUP_RT "/sys/fs/cgroup/cpu/cpu.rt_runtime_us"
@@ -224,7 +223,8 @@ static void write_lock_file(void)
     int len = snprintf(text, sizeof(text), "%jd\n", (intmax_t)getpid());
 
     if (ftruncate(lock_fd, 0) != 0 || write(lock_fd, text, (size_t)len) != len) {
-        log_msg(SUBSYS_MAIN, LOG_ERR, "Can't write pid to lock file '%s': %s", LOCK_FILE, strerror(errno));
+        log_msg(SUBSYS_MAIN, LOG_ERR, "Can't write pid to lock file '%s': %s",
+                engine.lock_path, strerror(errno));
         ENGINE_FAIL(ENGINE_EXIT_LOCK);
     }
 }
@@ -233,10 +233,10 @@ void process_take_lock_file(void)
 {
     struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
 
-    lock_fd = open(LOCK_FILE, O_WRONLY | O_CREAT | O_CLOEXEC, 0640);
+    lock_fd = open(engine.lock_path, O_WRONLY | O_CREAT | O_CLOEXEC, 0640);
     if (lock_fd < 0) {
-        log_msg(SUBSYS_MAIN, LOG_ERR, "Corosync Executive couldn't create lock file '%s': %s", LOCK_FILE,
-                strerror(errno));
+        log_msg(SUBSYS_MAIN, LOG_ERR, "Corosync Executive couldn't create lock file '%s': %s",
+                engine.lock_path, strerror(errno));
         ENGINE_FAIL(ENGINE_EXIT_LOCK);
     }
     if (fcntl(lock_fd, F_SETLK, &lock) != 0) {
@@ -244,8 +244,8 @@ void process_take_lock_file(void)
             log_msg(SUBSYS_MAIN, LOG_ERR, "Another Corosync instance is already running.");
             ENGINE_FAIL(ENGINE_EXIT_RUNNING);
         }
-        log_msg(SUBSYS_MAIN, LOG_ERR, "Corosync Executive couldn't acquire lock file '%s': %s", LOCK_FILE,
-                strerror(errno));
+        log_msg(SUBSYS_MAIN, LOG_ERR, "Corosync Executive couldn't acquire lock file '%s': %s",
+                engine.lock_path, strerror(errno));
         ENGINE_FAIL(ENGINE_EXIT_LOCK);
     }
     write_lock_file();
@@ -254,7 +254,7 @@ void process_take_lock_file(void)
 void process_drop_lock_file(void)
 {
     if (lock_fd >= 0) {
-        unlink(LOCK_FILE);
+        unlink(engine.lock_path);
         close(lock_fd);
         lock_fd = -1;
     }

@@ -16,6 +16,7 @@
 #define NAMES_TOKEN_SHARE 5             /* part of the token time that names may take */
 #define NAMES_WAIT_MAX_MS 1000
 #define KEPT_NAMES_MAX 400
+#define ERROR_MESSAGE "config.reload_error_message"
 #define RELOADING "config.totemconfig_reload_in_progress"
 
 /* Keys that keep their value; the second list are prefixes of deletions, in order. */
@@ -23,6 +24,7 @@ static const char *const fixed_keys[] = {
     "totem.version",
     "totem.threads",
     "totem.ip_version",
+    "totem.ip_dscp",
     "totem.rrp_mode",
     "totem.netmtu",
     "totem.interface.ringnumber",
@@ -62,7 +64,7 @@ void reload_mark_read_only(struct icmap *map)
         "totem.crypto_cipher", "totem.crypto_hash", "totem.crypto_model", "totem.keyfile", "totem.key",
         "totem.secauth", "totem.ip_version", "totem.rrp_mode", "totem.transport", "totem.cluster_name",
         "totem.netmtu", "totem.threads", "totem.version", "totem.nodeid", "totem.clear_node_high_bit",
-        "config.reload_in_progress", RELOADING, "nodelist.local_node_pos",
+        "totem.ip_dscp", "config.reload_in_progress", RELOADING, "nodelist.local_node_pos",
     };
 
     for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++) {
@@ -369,6 +371,7 @@ static int read_next(struct icmap *staging, struct engine_conf *next)
     totem_conf_find_scripts(engine.config_path, &next->net);
     next->net.transport = now->net.transport;
     next->net.nodeid = next->totem.my_id = now->net.nodeid;
+    next->net.dscp = now->net.dscp;
     next->net.netmtu = next->totem.netmtu = now->net.netmtu;
     keep_local_addresses(&now->net, &next->net);
     if (file.waiting != NULL) {
@@ -393,17 +396,27 @@ static int read_next(struct icmap *staging, struct engine_conf *next)
     return 0;
 }
 
-static void activate(struct engine_conf *next, bool *crypto_changed)
+/* The last step that can fail, so that keys which libknet refuses change nothing, in cmap either. */
+static int prepare_crypto(const struct engine_conf *next, bool *crypto_changed)
 {
-    struct engine_conf *old = engine.conf;
     char err[TOTEM_CONF_ERROR_MAX];
 
-    *crypto_changed = !crypto_equal(&old->net.crypto, &next->net.crypto);
-    if (*crypto_changed && ring_crypto_prepare(&next->net.crypto, err, sizeof(err)) != 0) {
-        log_msg(SUBSYS_TOTEM, LOG_ERR, "%s: the old keys stay in use", err);
-        next->net.crypto = old->net.crypto;
-        *crypto_changed = false;
+    if (crypto_equal(&engine.conf->net.crypto, &next->net.crypto)) {
+        return 0;
     }
+    if (ring_crypto_prepare(&next->net.crypto, err, sizeof(err)) != 0) {
+        log_msg(SUBSYS_TOTEM, LOG_ERR, "%s: the old keys stay in use", err);
+        (void)icmap_set_string(engine.map, ERROR_MESSAGE, err);
+        return -1;
+    }
+    *crypto_changed = true;
+    return 0;
+}
+
+static void activate(struct engine_conf *next)
+{
+    struct engine_conf *old = engine.conf;
+
     engine.conf = next;
     ring_reconfigure(next);
     net_conf_free(&old->net);
@@ -424,6 +437,9 @@ static cs_error_t reload_from(struct icmap *staging, bool *crypto_changed)
     collect_deletions(staging, deletions);
     keep_fixed(staging);
     result = read_next(staging, next);
+    if (result == 0) {
+        result = prepare_crypto(next, crypto_changed);
+    }
     if (result != 0) {
         net_conf_free(&next->net);
         free(next);
@@ -433,7 +449,7 @@ static cs_error_t reload_from(struct icmap *staging, bool *crypto_changed)
     delete_keys(deletions);
     icmap_free(deletions);
     (void)icmap_set_all(engine.map, staging);
-    activate(next, crypto_changed);
+    activate(next);
     return CS_OK;
 }
 
@@ -474,6 +490,7 @@ cs_error_t engine_reload(uint32_t requested_by, bool *crypto_changed)
     file.waiting = NULL;
     file.parsed = false;
     log_msg(SUBSYS_CFG, LOG_NOTICE, "Config reload requested by node %u", requested_by);
+    (void)icmap_delete(engine.map, ERROR_MESSAGE);
     (void)icmap_set_u8(engine.map, RELOADING, 1);
     if (keys == NULL) {
         return announce_end(CS_ERR_NO_MEMORY);

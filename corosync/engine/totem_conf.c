@@ -100,6 +100,8 @@ void totem_conf_read_values(const struct icmap *map, struct engine_conf *conf)
     totem->detect_silent_nodes = read_yes_no(map, "totem.detect_silent_nodes", true);
     net->downcheck = totem->downcheck;
     net->block_unlisted_ips = read_yes_no(map, "totem.block_unlisted_ips", true);
+    net->dscp = 0;
+    (void)icmap_get_u8(map, "totem.ip_dscp", &net->dscp);
     net->knet_pmtud_interval = 30;
     read_u32(map, "knet_pmtud_interval", false, &net->knet_pmtud_interval);
     net->knet_mtu = net->compression_threshold = 0;

@@ -9,18 +9,23 @@
 #include <string.h>
 #include <syslog.h>
 
+#include "corosync/net/dscp.h"
 #include "corosync/net/knet.h"
 
 #define IPV6_SCOPE 2                    /* what the field's nodes use */
+
+/* ms between two looks of libknet at its ping timers. Its newer versions warn of a shorter interval, and
+ * refuse a shorter timeout. */
+#define KNET_TICK 200u
 
 /*
  * A new link is pinged fast, and one answer is enough, until it is up: a cluster that starts forms its ring
  * at once. A node that is away is pinged fast, too: when it is back the ring forms anew, which takes until
  * everybody can reach it. Only our own pings change, so peers see nothing of it.
  */
-#define FAST_PING_INTERVAL 100u         /* ms */
+#define FAST_PING_INTERVAL KNET_TICK
 #define FAST_PONG_COUNT 1
-#define NEW_TIMES_NS (600 * 1000000ull) /* libknet looks at its ping timers every 200 ms */
+#define NEW_TIMES_NS (KNET_TICK * 3000000ull)
 #define SETTLE_CHECK_NS (250 * 1000000ull)
 #define SETTLE_CHECKS 20
 #define GREET_NS (2000 * 1000000ull)
@@ -171,6 +176,21 @@ static uint32_t ping_timeout(struct net_knet *knet, const struct net_link *link,
     return link->ping_timeout;
 }
 
+/* Times that libknet refuses would leave its defaults in force, which are longer than the token's. */
+static int set_ping_timers(struct net_knet *knet, knet_node_id_t id, uint8_t number, uint32_t interval,
+                           uint32_t timeout, uint32_t precision)
+{
+    int result = knet_link_set_ping_timers(knet->handle, id, number, interval, timeout, precision);
+
+    if (result != 0 && timeout < KNET_TICK) {
+        net_log(&knet->net, false, LOG_WARNING,
+                "libknet refuses a ping timeout of %u ms for node %u link %u: using %u ms", timeout, id, number,
+                KNET_TICK);
+        result = knet_link_set_ping_timers(knet->handle, id, number, interval, KNET_TICK, precision);
+    }
+    return result;
+}
+
 static void set_link_values(struct net_knet *knet, const struct net_link *link, uint32_t nodeid,
                             unsigned number)
 {
@@ -182,9 +202,8 @@ static void set_link_values(struct net_knet *knet, const struct net_link *link, 
     complain(knet, knet_link_set_priority(knet->handle, id, link_id, link->priority),
              "knet_link_set_priority", nodeid, number);
     complain(knet,
-             knet_link_set_ping_timers(knet->handle, id, link_id,
-                                       fast ? FAST_PING_INTERVAL : link->ping_interval,
-                                       ping_timeout(knet, link, nodeid, number), link->ping_precision),
+             set_ping_timers(knet, id, link_id, fast ? FAST_PING_INTERVAL : link->ping_interval,
+                             ping_timeout(knet, link, nodeid, number), link->ping_precision),
              "knet_link_set_ping_timers", nodeid, number);
     complain(knet, knet_link_set_pong_count(knet->handle, id, link_id,
                                             knet->settling ? FAST_PONG_COUNT : (uint8_t)link->pong_count),
@@ -470,6 +489,11 @@ void knet_links_apply(struct net_knet *knet, const struct net_conf *conf)
         if (conf->nodes[i].nodeid != conf->nodeid) {
             add_or_update(knet, conf, &conf->nodes[i]);
         }
+    }
+    int rc = dscp_mark_links(conf);
+
+    if (rc != 0) {
+        net_log(&knet->net, false, LOG_WARNING, "Cannot apply totem.ip_dscp: %s", strerror(-rc));
     }
     publish_peers(knet, conf);
     remember(knet, conf);

@@ -73,6 +73,7 @@ struct net_conf {
     char link_mode[NET_WORD_MAX];
     uint32_t netmtu;                    /* bytes */
     bool block_unlisted_ips;
+    uint8_t dscp;                       /* 0 = packets are not marked */
     uint32_t downcheck;                 /* ms */
     uint32_t silence;                   /* ms without a sign after which a node is reported, 0 = never */
     uint32_t knet_pmtud_interval;       /* s */

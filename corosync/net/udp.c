@@ -17,6 +17,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "corosync/net/dscp.h"
 #include "corosync/net/paths.h"
 
 #define RECEIVE_BUFFER 136192           /* bytes of 384 nodes' worth of frames */
@@ -119,6 +120,7 @@ static int open_socket(struct net_udp *udp, const struct net_addr *addr, uint16_
     }
     net_addr_set_port(&bound, port);
     (void)setsockopt(fd, SOL_SOCKET, SO_PRIORITY, &priority, sizeof(priority));
+    (void)dscp_mark_socket(fd, addr->sa.sa_family, udp->net.conf->dscp);
     (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &size, sizeof(size));
     (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &size, sizeof(size));
     (void)setsockopt(fd, SOL_SOCKET, SO_BROADCAST, &on, sizeof(on));

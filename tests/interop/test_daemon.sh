@@ -228,6 +228,28 @@ if [ "${1-}" = --names ]; then
     exit 0
 fi
 
+# ---- a second daemon with its own lock file, state folder and class of service ----
+if [ "${1-}" = --second ]; then
+    kill "$NODE_PID"
+    wait_for 600 test ! -e /run/corosync.pid
+    mkdir /run/other
+    for transport in knet udpu; do
+        sed "s/knet/$transport\nip_dscp: af41\ntoken: 1000/
+            s/nodelist {/&\nnode {\nring0_addr: 127.0.0.2\nnodeid: 2\n}/" "$here/one_node.conf" >/run/conf
+        STATE_DIRECTORY=/run/other "$corosync" -f -c /run/conf -l /run/other.pid >$NODE_DIR/log2 2>&1 &
+        second=$!
+        wait_for 600 grep -q 'ready to provide service' $NODE_DIR/log2 &&
+            [ "$(cat /run/other.pid)" = $second ] && [ ! -e /run/corosync.pid ] && rm /run/other/ringid_1 &&
+            echo "ok - $transport: -l and STATE_DIRECTORY" || echo "not ok - $transport: -l and STATE_DIRECTORY"
+        ss -Huan --tos src 127.0.0.1 >/run/sockets
+        grep -q 'tos:0x88' /run/sockets && ! grep -v 'tos:0x88' /run/sockets &&
+            echo "ok - $transport: ip_dscp" || echo "not ok - $transport: ip_dscp"
+        kill $second
+        wait $second
+    done
+    exit 0
+fi
+
 # ---- configuration only ----
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -293,6 +315,7 @@ unshare -m --propagation private bash -c 'mount --bind "$1/hosts" /etc/hosts &&
     mount --bind "$1/resolv.conf" /etc/resolv.conf && exec "${@:2}"' - "$work" \
     "$here/corosync_node.sh" ours "$work/names.conf" "$0" --names >>"$work/results" 2>>"$work/stderr"
 "$here/corosync_node.sh" ours "$here/one_node.conf" "$0" --crash >>"$work/results" 2>>"$work/stderr"
+"$here/corosync_node.sh" ours "$here/one_node.conf" "$0" --second >>"$work/results" 2>>"$work/stderr"
 grep -q '^ok' "$work/results" || echo "not ok - the commands ran (status $status)" >>"$work/results"
 grep -q '^not ok' "$work/results" && sed 's/^/#   /' "$work/stderr"
 awk -v n=$n '/^(not )?ok - / { n++; sub(/ok - /, "ok " n " - ") } { print } END { print "1.." n }' \

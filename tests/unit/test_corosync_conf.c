@@ -100,6 +100,43 @@ static void test_encodings(void **state)
                  "\"-1\" was given");
 }
 
+static void test_no_break_space(void **state)
+{
+    struct icmap *map = expect_ok("\xa0sec\xa0{\xa0\n\xa0# comment\n\xa0key\xa0:\xa0value\xa0\xa0\n"
+                                  "word: voil\xc3\xa0\xa0\npair: \xc2\xa0x\n\xa0}\n");
+
+    assert_string_equal(icmap_get_string(map, "sec.key"), "value");
+    assert_string_equal(icmap_get_string(map, "sec.word"), "voil\xc3\xa0");
+    assert_string_equal(icmap_get_string(map, "sec.pair"), "\xc2\xa0x");
+    icmap_free(map);
+}
+
+static void test_dscp(void **state)
+{
+    static const struct {
+        const char *text;
+        int value;
+    } cases[] = {
+        {"0", 0},   {"63", 63}, {"cs0", 0},  {"cs7", 56},  {"af11", 10}, {"af43", 38}, {"ef", 46},
+        {"64", -1}, {"-1", -1}, {"cs8", -1}, {"af14", -1}, {"af51", -1}, {"", -1},     {"4x", -1},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        char text[64], err[CONF_ERROR_MAX] = "";
+        int len = snprintf(text, sizeof(text), "totem {\nip_dscp: %s\n}\n", cases[i].text);
+        struct icmap *map = parse(text, (size_t)len, false, err);
+        uint8_t dscp = 0;
+
+        if (cases[i].value < 0) {
+            assert_non_null(strstr(err, "f:2: Value of key \"totem.ip_dscp\" is expected to be 0..63"));
+        } else {
+            assert_int_equal(icmap_get_u8(map, "totem.ip_dscp", &dscp), CS_OK);
+            assert_int_equal(dscp, cases[i].value);
+        }
+        icmap_free(map);
+    }
+}
+
 static void test_lexical_rules(void **state)
 {
     struct icmap *map =
@@ -345,6 +382,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_structure_errors), cmocka_unit_test(test_lengths),
         cmocka_unit_test(test_encodings),
+        cmocka_unit_test(test_no_break_space),
+        cmocka_unit_test(test_dscp),
         cmocka_unit_test(test_lexical_rules), cmocka_unit_test(test_typed_keys),
         cmocka_unit_test(test_interface_section), cmocka_unit_test(test_value_errors),
         cmocka_unit_test(test_uidgid_file), cmocka_unit_test(test_damaged_files),

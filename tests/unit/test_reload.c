@@ -39,6 +39,10 @@ void ring_reconfigure(const struct engine_conf *next)
 
 int ring_crypto_prepare(const struct net_crypto *crypto, char *err, size_t err_size)
 {
+    if (strcmp(crypto->hash, "md5") == 0) {
+        snprintf(err, err_size, "no md5 here");
+        return -1;
+    }
     return 0;
 }
 
@@ -227,6 +231,20 @@ static void test_refused(void **state)
     stop();
 }
 
+static void test_keys_that_knet_refuses(void **state)
+{
+    char totem[256];
+
+    start(2, "");
+    snprintf(totem, sizeof(totem), "token: 5000\ncrypto_hash: md5\nkey: %0128d", 7);
+    refuse(totem);
+    assert_string_equal(icmap_get_string(engine.map, "config.reload_error_message"), "no md5 here");
+    assert_null(icmap_get_string(engine.map, "totem.crypto_hash"));
+    assert_int_equal(reload(2, ""), CS_OK);
+    assert_null(icmap_get_string(engine.map, "config.reload_error_message"));
+    stop();
+}
+
 /* Another node list, without this node: it keeps its links until it is stopped. */
 static void test_removed(void **state)
 {
@@ -321,7 +339,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_default_port), cmocka_unit_test(test_udp),     cmocka_unit_test(test_udpu),
-        cmocka_unit_test(test_ping_times),   cmocka_unit_test(test_refused), cmocka_unit_test(test_removed),
+        cmocka_unit_test(test_ping_times),   cmocka_unit_test(test_refused),
+        cmocka_unit_test(test_keys_that_knet_refuses), cmocka_unit_test(test_removed),
         cmocka_unit_test(test_nodeid),       cmocka_unit_test(test_waiting), cmocka_unit_test(test_digest),
     };
 

@@ -135,3 +135,18 @@ bool reload_followed(void)
     }
     return followed;
 }
+
+void reload_print_error(void)
+{
+    cmap_handle_t cmap;
+    char *message = NULL;
+
+    if (cmap_initialize(&cmap) != CS_OK) {
+        return;
+    }
+    if (cmap_get_string(cmap, "config.reload_error_message", &message) == CS_OK) {
+        fprintf(stderr, "The reload failed: %s\n", message);
+        free(message);
+    }
+    cmap_finalize(cmap);
+}

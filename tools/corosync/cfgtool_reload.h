@@ -9,4 +9,7 @@
 /* Waits for the nodes' reports and names those that did not follow on stderr. Whether there was none. */
 bool reload_followed(void);
 
+/* Prints on stderr why this node's daemon refused the reload, if it has recorded that. */
+void reload_print_error(void);
+
 #endif

@@ -276,6 +276,7 @@ static int reload(void)
     if (error != CS_OK) {
         fprintf(stderr, "Could not reload configuration. Error %s\n", cs_strerror(error));
         if (error == CS_ERR_INVALID_PARAM) {
+            reload_print_error();
             (void)reload_followed();
         }
         return (int)error;
