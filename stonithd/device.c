@@ -102,6 +102,7 @@ static void parse_map(device_t *device, const char *map)
             name = g_ascii_strdown(begin, p - begin);
             begin = p + 1;
         } else if (*p == '\0' || *p == ';' || *p == ' ' || *p == '\t') {
+            device->incomplete_mappings += name != NULL ? p == begin : p > begin;
             if (name != NULL && g_hash_table_size(device->aliases) < DEVICE_TARGETS_MAX) {
                 char *value = without_backslashes(begin, (size_t)(p - begin));
                 g_ptr_array_add(device->targets, g_strdup(value));
@@ -509,6 +510,11 @@ unsigned device_check_values(const device_t *device)
             log_err("Device %s: %s='%s' %s, so the default is used", device->id, (char *)name, (char *)value,
                     error);
         }
+    }
+    if (device->incomplete_mappings > 0) {
+        errors++;
+        log_err("Device %s: pcmk_host_map='%s' has an entry that is not NODE:PORT; entries are separated by "
+                "semicolons or blanks", device->id, device_param(device, "pcmk_host_map"));
     }
     return errors;
 }

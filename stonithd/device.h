@@ -22,6 +22,7 @@ typedef struct device {
     char *id, *agent, *name_space;       /* name_space NULL = unknown */
     GHashTable *params;
     GHashTable *aliases;                 /* lower-case node -> port (pcmk_host_map) */
+    unsigned incomplete_mappings;        /* its entries without node or port */
     GPtrArray *targets;                  /* char * */
     long long targets_age;               /* epoch seconds of a dynamic list, 0 = none yet */
     bool dynamic_to_status;              /* its list never worked */

@@ -502,6 +502,7 @@ static bool job_run_next(job_t *job)
         };
 
         if (device != NULL) {
+            job->delay_s = MIN(job->delay_s, 0); /* the client's own delay is for the first device */
             command_start(device, &spec, on_job_done, job);
             return true;
         }

@@ -142,6 +142,9 @@ bool op_next_level(fencing_op_t *op, bool empty_ok)
     if (entry == NULL) {
         return false;
     }
+    if (op->level > 0) {
+        drop_requested_delay(op);
+    }
     do {
         op->level++;
     } while (op->level <= TOPOLOGY_LEVEL_MAX
@@ -154,9 +157,6 @@ bool op_next_level(fencing_op_t *op, bool empty_ok)
     const GPtrArray *ids = entry->levels[op->level];
     for (guint i = 0; i < ids->len; i++) {
         op->devices = g_list_append(op->devices, g_strdup(g_ptr_array_index(ids, i)));
-    }
-    if (op->level > 1) {
-        drop_requested_delay(op);
     }
     if (ids->len > 1 && text_is(op->asked_action, "reboot")) {
         log_info("Remapping multiple-device reboot targeting %s | id=%.8s", op->target, op->id);
@@ -283,6 +283,32 @@ static void start_total_timer(fencing_op_t *op, const fencing_peer_t *peer)
     op_report_timeout(op);
 }
 
+static void extend_total_timer(fencing_op_t *op, int total_s)
+{
+    op->total_timeout_s = total_s;
+    op_disarm(op, TIMER_TOTAL);
+    op_arm(op, TIMER_TOTAL, (unsigned)total_s);
+    op_report_timeout(op);
+}
+
+/* Neither the operation nor its clients may give up before a watchdog that takes longer than their timeout,
+ * or every attempt would fail. */
+static void allow_for_watchdog(fencing_op_t *op, unsigned watchdog_s)
+{
+    int allowed_s = op->total_timeout_s > 0 ? op->total_timeout_s : op->base_timeout_s;
+    long long now = 0;
+    long nsec = 0;
+
+    op->fencing->ops->now(op->fencing->arg, &now, &nsec);
+    if (now + watchdog_s < op->created + allowed_s) {
+        return;
+    }
+    extend_total_timer(op, allowed_s + (int)(TIMEOUT_FACTOR * watchdog_s));
+    for (GList *item = op->merged; item != NULL; item = item->next) {
+        extend_total_timer(item->data, op->total_timeout_s);
+    }
+}
+
 /* Seconds after which the target's watchdog will have done it, 0 = that is not how it is fenced now. */
 static unsigned watchdog_wait(const fencing_op_t *op, const fencing_peer_t *peer, const char *device)
 {
@@ -315,6 +341,7 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
     if (op->watchdog_wait) {
         log_notice("Waiting %us for %s to self-fence (%s) for client %s", watchdog_s, op->target, op->action,
                    op_client(op));
+        allow_for_watchdog(op, watchdog_s);
     }
     op_disarm(op, TIMER_DEVICE);
     op_arm(op, TIMER_DEVICE, op->watchdog_wait ? watchdog_s : (unsigned)timeout_s);
@@ -336,6 +363,7 @@ static void nobody_left(fencing_op_t *op)
                    op_client(op));
         op->state = FENCING_EXEC;
         op->watchdog_wait = op->only_watchdog = true;
+        allow_for_watchdog(op, watchdog_s);
         op_disarm(op, TIMER_DEVICE);
         op_arm(op, TIMER_DEVICE, watchdog_s);
         op->reset_ordered = f->ops->peer_active(f->arg, op->target);
@@ -614,7 +642,8 @@ static bool merge(fencing_op_t *op)
         return false;
     }
     if (other->total_timeout_s == 0) {
-        other->total_timeout_s = op->total_timeout_s = (int)(TIMEOUT_FACTOR * op_total_timeout(op, NULL));
+        other->total_timeout_s = op->total_timeout_s =
+            (int)(TIMEOUT_FACTOR * op_total_timeout(op, NULL)) + requested_delay(other);
     }
     log_notice("Merging fencing action '%s' targeting %s originating from client %s with identical request "
                "from %s@%s | "

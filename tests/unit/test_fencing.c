@@ -727,15 +727,66 @@ static void test_watchdog_stands_in(void **state)
     answer("node1", "");
     answer("node2", "");
     expect("query reboot of node3\ntimer query 12\n"
+           "timer total 28\nclient admin.1 may have to wait 28\n"
            "timer device 15\n");
     ring(TIMER_DEVICE);
     expect("broadcast reboot of node3: rc=0 status=0\n");
 }
 
+/* The total timeout would end the operation before the watchdog has had its time. */
+static void test_long_watchdog_extends_the_timeouts(void **state)
+{
+    fence_result_t result = {0};
+
+    world.watchdog_s = 100;
+    level("node3", 1, "a");
+    level("node3", 2, "watchdog");
+    ask("node3", "off", 10);
+    answer("node1", "");
+    answer("node2", "<st_device_id id='a'/><st_device_id id='watchdog'/>");
+    assert_true(request_as("other.2", "node3", "off", 10, 0, 0, &result));
+    world.uuids = 1;
+    g_string_truncate(world.story, 0);
+    done("node2", "a", 1, EXEC_DONE);
+    expect("timer total 144\nclient admin.1 may have to wait 144\n"
+           "timer total 144\nclient other.2 may have to wait 144\n"
+           "timer device 100\n"
+           "ask node2 to off node3 using watchdog within 10\n");
+}
+
+static void test_requested_delay_is_for_the_first_device(void **state)
+{
+    world.asked_delay_s = 20;
+    level("node3", 2, "a");
+    level("node3", 3, "b");
+    ask("node3", "off", 10);
+    answer("node1", "");
+    answer("node2", "<st_device_id id='a'/><st_device_id id='b'/>");
+    expect("query off of node3\ntimer query 12\n"
+           "timer total 44\nclient admin.1 may have to wait 44\n"
+           "timer device 32\n"
+           "ask node2 to off node3 using a within 10\n");
+    done("node2", "a", 1, EXEC_DONE);
+    expect("timer device 12\n"
+           "ask node2 to off node3 using b within 10\n");
+}
+
+static void test_merged_request_waits_for_the_delay(void **state)
+{
+    fence_result_t result = {0};
+
+    world.asked_delay_s = 20;
+    ask("node3", "off", 10);
+    g_string_truncate(world.story, 0);
+    assert_true(request_as("other.2", "node3", "off", 10, 0, 0, &result));
+    expect("timer total 32\nclient other.2 may have to wait 32\n");
+}
+
 static void wait_for_the_watchdog(const char *then)
 {
     g_autofree char *story =
-        g_strconcat("query reboot of node3\ntimer query 12\ntimer device 15\n", then, NULL);
+        g_strconcat("query reboot of node3\ntimer query 12\ntimer total 28\n"
+                    "client admin.1 may have to wait 28\ntimer device 15\n", then, NULL);
 
     world.watchdog_s = 15;
     ask("node3", "reboot", 10);
@@ -883,6 +934,12 @@ static void test_host_map(void **state)
     assert_null(device_alias(d, "node4"));
     assert_true(device_has_target(d, "X") && device_has_target(d, "3"));
     assert_string_equal(device_host_check(d), "static-list");
+    assert_int_equal(device_check_values(d), 0);
+    device_free(d);
+    d = device_new("d", "fence_x", NULL, params("pcmk_host_map", "a:1;\tb:2; c;:4;d:;", NULL), false);
+    assert_string_equal(device_alias(d, "b"), "2");
+    assert_int_equal(d->incomplete_mappings, 3);
+    assert_int_equal(device_check_values(d), 1);
     device_free(d);
 }
 
@@ -1145,6 +1202,9 @@ int main(void)
         STORY(test_confirmation_by_hand),
         STORY(test_own_fencing_is_relayed),
         STORY(test_watchdog_stands_in),
+        STORY(test_long_watchdog_extends_the_timeouts),
+        STORY(test_requested_delay_is_for_the_first_device),
+        STORY(test_merged_request_waits_for_the_delay),
         STORY(test_watchdog_is_withdrawn),
         STORY(test_watchdog_target_that_returns_is_not_fenced),
         STORY(test_watchdog_target_that_is_here_is_told_to_reset),
