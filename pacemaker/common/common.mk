@@ -35,6 +35,7 @@ pacemaker_common_libpcmkcommon_la_SOURCES = \
 	pacemaker/common/ipc_client.c pacemaker/common/ipc.h \
 	pacemaker/common/ipc_internal.h \
 	pacemaker/common/ipc_large.c pacemaker/common/ipc_large.h \
+	pacemaker/common/ipc_parts.c pacemaker/common/ipc_parts.h \
 	pacemaker/common/ipc_server.c \
 	pacemaker/common/mainloop.c pacemaker/common/mainloop.h \
 	pacemaker/common/options.c \
@@ -121,6 +122,11 @@ TESTS += tests/unit/test_ipc tests/unit/test_output tests/unit/test_mainloop
 tests_unit_test_mainloop_SOURCES = tests/unit/test_mainloop.c
 tests_unit_test_mainloop_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(QB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_mainloop_LDADD = pacemaker/common/libpcmkcommon.la $(GLIB_LIBS) $(QB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/test_panic
+TESTS += tests/unit/test_panic
+tests_unit_test_panic_SOURCES = tests/unit/test_panic.c
+tests_unit_test_panic_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_panic_LDADD = pacemaker/common/libpcmkcommon.la pacemaker/common/libpcmkrules.la $(GLIB_LIBS) $(CMOCKA_LIBS)
 tests_unit_test_ipc_SOURCES = tests/unit/test_ipc.c
 tests_unit_test_ipc_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(QB_CFLAGS) $(CMOCKA_CFLAGS) -pthread
 tests_unit_test_ipc_LDADD = pacemaker/common/libpcmkcommon.la $(GLIB_LIBS) $(QB_LIBS) $(CMOCKA_LIBS)

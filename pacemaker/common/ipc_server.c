@@ -14,6 +14,7 @@
 #include "pacemaker/common/ipc.h"
 #include "pacemaker/common/ipc_internal.h"
 #include "pacemaker/common/ipc_large.h"
+#include "pacemaker/common/ipc_parts.h"
 #include "pacemaker/common/ipc_wire.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/mainloop.h"
@@ -21,6 +22,15 @@
 
 #define EVENTS_PER_FLUSH 100u
 #define QUEUE_LIMIT_DEFAULT 500u
+/* A connection's buffer holds about one part, and libqb does not tell when there is room again. */
+#define PART_RETRY_MS 5u
+#define PART_RETRIES_MAX 2000u
+#define RESPONSES_WAITING_MAX 16u
+
+/* How far the first message of a queue has been sent. */
+struct progress {
+    unsigned part, retries;
+};
 
 struct ipc_server {
     char *name;
@@ -40,6 +50,11 @@ struct ipc_client_private {
     unsigned backlog;               /* events left over by the last flush */
     bool knows_large;               /* can fetch what does not fit into a message */
     struct ipc_texts texts;
+    bool heard, in_parts;           /* its first message has shown the framing of ipc_parts.h */
+    struct ipc_assembly assembly;
+    GQueue responses;               /* struct ipc_bytes that wait for room; only with in_parts */
+    guint response_timer;
+    struct progress event, response;
     bool in_request, unwanted;      /* libqb must not lose a connection while it delivers from it */
 };
 
@@ -132,6 +147,7 @@ static void drop_timers(struct ipc_client_private *priv)
         g_source_remove(priv->flush_timer);
         priv->flush_timer = 0;
     }
+    g_clear_handle_id(&priv->response_timer, g_source_remove);
     if (priv->evict_source != 0) {
         g_source_remove(priv->evict_source);
         priv->evict_source = 0;
@@ -167,7 +183,9 @@ static int32_t connection_closed(qb_ipcs_connection_t *c)
     }
     drop_timers(client->priv);
     drop_events(client->priv);
+    g_queue_clear_full(&client->priv->responses, free);
     ipc_texts_clear(&client->priv->texts);
+    ipc_assembly_clear(&client->priv->assembly);
     return 0;
 }
 
@@ -246,6 +264,29 @@ static int decode(ipc_client_t *client, const void *data, size_t size, struct ip
     return *msg != NULL ? 0 : -EBADMSG;
 }
 
+/* -EAGAIN: it was only a part, and is dealt with. */
+static int receive(ipc_client_t *client, const void *data, size_t size, struct ipc_header *header,
+                   xmlNode **msg)
+{
+    struct ipc_client_private *priv = client->priv;
+
+    if (!priv->heard) {
+        priv->heard = true;
+        priv->in_parts = ipc_parts_recognize(data, size);
+    }
+    if (priv->in_parts) {
+        return ipc_parts_receive(&priv->assembly, data, size, IPC_TEXT_MAX, header, msg);
+    }
+    memset(header, 0, sizeof(*header));
+    memcpy(header, data, MIN(size, sizeof(*header)));
+    priv->knows_large = (header->flags & IPC_FLAG_LARGE_CLIENT) != 0;
+    if ((header->flags & (IPC_FLAG_PART | IPC_FLAG_FETCH)) != 0) {
+        exchange_part(client, header, data, size);
+        return -EAGAIN;
+    }
+    return decode(client, data, size, header, msg);
+}
+
 static int32_t message_received(qb_ipcs_connection_t *c, void *data, size_t size)
 {
     ipc_client_t *client = qb_ipcs_context_get(c);
@@ -256,19 +297,16 @@ static int32_t message_received(qb_ipcs_connection_t *c, void *data, size_t size
         g_hash_table_lookup(client->server->clients, client->id) != client) {
         return 0;
     }
-    memset(&header, 0, sizeof(header));
-    memcpy(&header, data, MIN(size, sizeof(header)));
-    client->priv->knows_large = (header.flags & IPC_FLAG_LARGE_CLIENT) != 0;
-    if ((header.flags & (IPC_FLAG_PART | IPC_FLAG_FETCH)) != 0) {
-        exchange_part(client, &header, data, size);
+    int rc = receive(client, data, size, &header, &msg);
+
+    if (rc == -EAGAIN) {
         return 0;
     }
-    int rc = decode(client, data, size, &header, &msg);
-
     if (rc < 0) {
         log_warn("Unusable %s request of %zu bytes from client %s (pid %d): %s", client->server->name, size,
                  client->name != NULL ? client->name : client->id, (int)client->pid,
-                 rc == -EPROTO ? "unsupported protocol version" : "damaged header or payload");
+                 rc == -EPROTO ? "unsupported protocol version" :
+                 rc == -EMSGSIZE ? "its parts are too long together" : "damaged header or payload");
     } else if ((header.flags & IPC_FLAG_PROXIED) != 0) {
         client->proxied = true;
     }
@@ -460,12 +498,83 @@ static void check_backlog(ipc_client_t *client)
                     (int)client->pid, left, (void *)client);
             drop_events(priv);
             priv->backlog = 0;
-            priv->evict_source = g_idle_add(evict, client);
+            if (priv->evict_source == 0) {
+                priv->evict_source = g_idle_add(evict, client);
+            }
             return;
         }
     }
     priv->backlog = left;
     priv->flush_timer = g_timeout_add(left < 5 ? 1000 + 100 * left : 1500, flush_timer_expired, client);
+}
+
+/* Sends a message, or as many of its remaining parts as there is room for. 0 when it is complete. */
+static int transmit(ipc_client_t *client, const struct ipc_bytes *bytes, struct progress *progress,
+                    ssize_t (*send)(qb_ipcs_connection_t *, const void *, size_t))
+{
+    if (!client->priv->in_parts) {
+        ssize_t sent = send(client->priv->qb, bytes->data, bytes->size);
+
+        return sent < 0 ? (int)sent : 0;
+    }
+    size_t buffer = MIN(send_limit(client), IPC_BUFFER_DEFAULT);
+
+    for (; progress->part < ipc_parts_count(bytes, buffer); progress->part++) {
+        g_autofree struct ipc_bytes *part = ipc_parts_cut(bytes, buffer, progress->part);
+        ssize_t sent = send(client->priv->qb, part->data, part->size);
+
+        if (sent < 0) {
+            return (int)sent;
+        }
+        progress->retries = 0;
+    }
+    progress->part = 0;
+    return 0;
+}
+
+static gboolean flush_responses(gpointer data)
+{
+    ipc_client_t *client = data;
+    struct ipc_client_private *priv = client->priv;
+
+    priv->response_timer = 0;
+    while (!g_queue_is_empty(&priv->responses) &&
+           transmit(client, g_queue_peek_head(&priv->responses), &priv->response, qb_ipcs_response_send) == 0) {
+        free(g_queue_pop_head(&priv->responses));
+    }
+    if (g_queue_is_empty(&priv->responses) || priv->evict_source != 0) {
+        return G_SOURCE_REMOVE;
+    }
+    if (priv->response.retries++ < PART_RETRIES_MAX) {
+        priv->response_timer = g_timeout_add(PART_RETRY_MS, flush_responses, client);
+    } else {
+        log_err("Evicting client %s with process ID %d: it does not read its response",
+                client->name != NULL ? client->name : client->id, (int)client->pid);
+        priv->evict_source = g_idle_add(evict, client);
+    }
+    return G_SOURCE_REMOVE;
+}
+
+/* Takes bytes. */
+static int send_response(ipc_client_t *client, struct ipc_bytes *bytes)
+{
+    struct ipc_client_private *priv = client->priv;
+    int rc = 0;
+
+    if (!priv->in_parts) {
+        rc = transmit(client, bytes, &priv->response, qb_ipcs_response_send);
+    } else if (g_hash_table_lookup(client->server->clients, client->id) != client) {
+        rc = -ENOTCONN;
+    } else if (g_queue_get_length(&priv->responses) >= RESPONSES_WAITING_MAX) {
+        rc = -EAGAIN;
+    } else {
+        g_queue_push_tail(&priv->responses, g_steal_pointer(&bytes));
+        if (priv->response_timer == 0) {
+            flush_responses(client);
+        }
+    }
+    free(bytes);
+    return rc;
 }
 
 static void flush_events(ipc_client_t *client)
@@ -475,17 +584,21 @@ static void flush_events(ipc_client_t *client)
 
     for (unsigned sent = 0; sent < EVENTS_PER_FLUSH && (bytes = g_queue_peek_head(&priv->events)) != NULL;
          sent++) {
-        ssize_t rc = qb_ipcs_event_send(priv->qb, bytes->data, bytes->size);
+        int rc = transmit(client, bytes, &priv->event, qb_ipcs_event_send);
 
         if (rc < 0) {
             log_trace("Event of %zu bytes for client %s must wait: %s", bytes->size, client->id,
-                      strerror((int)-rc));
+                      strerror(-rc));
             break;
         }
         free(g_queue_pop_head(&priv->events));
     }
     if (g_queue_is_empty(&priv->events)) {
         priv->backlog = 0;
+        return;
+    }
+    if (priv->event.part > 0 && priv->event.retries++ < PART_RETRIES_MAX) {
+        priv->flush_timer = g_timeout_add(PART_RETRY_MS, flush_timer_expired, client);
         return;
     }
     check_backlog(client);
@@ -495,13 +608,13 @@ static void flush_events(ipc_client_t *client)
 static int encode(ipc_client_t *client, const xmlNode *msg, int32_t id, uint32_t flags,
                   struct ipc_bytes **out)
 {
-    size_t limit = send_limit(client);
+    size_t limit = client->priv->in_parts ? SIZE_MAX : send_limit(client);
     char *text = xml_text(msg);
     size_t length = strlen(text) + 1;
     struct ipc_part part = {.at = (uint32_t)length};
     int rc;
 
-    flags |= IPC_FLAG_LARGE_SERVER;
+    flags |= client->priv->in_parts ? 0 : IPC_FLAG_LARGE_SERVER;
     if (client->priv->knows_large && sizeof(struct ipc_header) + length >= limit) {
         part.text = ipc_texts_hold(&client->priv->texts, text, length);
         if (part.text == 0) {
@@ -556,15 +669,12 @@ static int respond(ipc_client_t *client, uint32_t id, uint32_t flags, const xmlN
     if (rc < 0) {
         return rc;
     }
-    ssize_t sent = qb_ipcs_response_send(client->priv->qb, bytes->data, bytes->size);
-
-    free(bytes);
-    if (sent < 0) {
+    rc = send_response(client, bytes);
+    if (rc < 0) {
         log_warn("Response %u to client %s with process ID %d is lost: %s", (unsigned)id,
-                 client->name != NULL ? client->name : client->id, (int)client->pid, strerror((int)-sent));
-        return (int)sent;
+                 client->name != NULL ? client->name : client->id, (int)client->pid, strerror(-rc));
     }
-    return 0;
+    return rc;
 }
 
 int ipc_respond_or(ipc_client_t *client, uint32_t id, uint32_t flags, const xmlNode *msg,
@@ -591,7 +701,9 @@ int ipc_respond(ipc_client_t *client, uint32_t id, uint32_t flags, const xmlNode
 
 size_t ipc_client_limit(const ipc_client_t *client)
 {
-    return client->priv->knows_large ? SIZE_MAX : send_limit(client) - sizeof(struct ipc_header);
+    bool unlimited = client->priv->knows_large || client->priv->in_parts;
+
+    return unlimited ? SIZE_MAX : send_limit(client) - sizeof(struct ipc_header);
 }
 
 void ipc_ack_full(ipc_client_t *client, uint32_t id, uint32_t flags, const char *name, int status,

@@ -106,13 +106,18 @@ static void sysrq(char key)
 static void stop_kernel(void)
 {
     const char *action = env_option("panic_action");
-    bool crash = action != NULL && (strcmp(action, "crash") == 0 || strcmp(action, "sync-crash") == 0);
+    bool syncs = action != NULL && strncmp(action, "sync-", 5) == 0;
+    const char *how = action == NULL ? "reboot" : syncs ? action + 5 : action;
+    bool off = strcmp(how, "off") == 0;
 
-    log_crit("Rebooting system | action=%s", action != NULL ? action : "reboot");
-    if (action != NULL && strncmp(action, "sync-", 5) == 0) {
+    log_crit("%s system | action=%s", off ? "Powering off" : "Rebooting", action != NULL ? action : "reboot");
+    if (syncs) {
         sync();
     }
-    sysrq(crash ? 'c' : 'b');
+    sysrq(off ? 'o' : strcmp(how, "crash") == 0 ? 'c' : 'b');
+    if (off) { /* sysrq only queues the request */
+        reboot(RB_POWER_OFF);
+    }
     reboot(RB_AUTOBOOT);
 }
 

@@ -3,18 +3,20 @@
  * process would send them. The first byte chooses the decoder. A message that is accepted must
  * survive being made anew from its tree.
  *
- * fuzz-sources: pacemaker/common/generation.c
+ * fuzz-sources: pacemaker/common/generation.c pacemaker/common/ipc_parts.c
  * fuzz-sources: pacemaker/common/bz.c pacemaker/common/ipc_wire.c pacemaker/common/log.c
  * fuzz-sources: pacemaker/common/xml.c pacemaker/common/xml_parse.c
  * fuzz-sources: pacemaker/common/xml_plain.c pacemaker/common/xml_text.c pacemaker/cluster/cluster_wire.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
  * fuzz-flags: -lxml2 -lglib-2.0 -lbz2
  */
+#include <errno.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "pacemaker/cluster/cluster_wire.h"
+#include "pacemaker/common/ipc_parts.h"
 #include "pacemaker/common/ipc_wire.h"
 #include "pacemaker/common/xml.h"
 
@@ -42,6 +44,47 @@ static void try_ipc(const uint8_t *data, size_t size)
     xml_free(copy);
     free(again);
     xml_free(msg);
+}
+
+/* What was accepted is cut into small parts, and only the last of them ends the message. */
+static void cut_and_join(const xmlNode *msg)
+{
+    struct ipc_assembly assembly = {0};
+    struct ipc_header header;
+    struct ipc_bytes *whole = NULL;
+
+    require(ipc_encode(msg, 1, 0, SIZE_MAX, &whole) == 0);
+    for (unsigned i = 0, count = ipc_parts_count(whole, 64); i < count; i++) {
+        struct ipc_bytes *part = ipc_parts_cut(whole, 64, i);
+        xmlNode *copy = NULL;
+        int rc = ipc_parts_receive(&assembly, part->data, part->size, IPC_TEXT_MAX, &header, &copy);
+
+        require(part->size <= 64 && ipc_parts_recognize(part->data, part->size));
+        require((rc == -EAGAIN) == (i + 1 < count));
+        xml_free(copy);
+        free(part);
+    }
+    free(whole);
+}
+
+/* A row of parts, each behind a byte with its length. */
+static void try_ipc_parts(const uint8_t *data, size_t size)
+{
+    const size_t limit = 600;
+    struct ipc_assembly assembly = {0};
+
+    for (size_t at = 0; at < size && data[at] < size - at; at += 1u + data[at]) {
+        struct ipc_header header;
+        xmlNode *msg = NULL;
+        int rc = ipc_parts_receive(&assembly, data + at + 1, data[at], limit, &header, &msg);
+
+        require((rc == 0) == (msg != NULL) && assembly.length < limit);
+        if (msg != NULL) {
+            cut_and_join(msg);
+        }
+        xml_free(msg);
+    }
+    ipc_assembly_clear(&assembly);
 }
 
 static void try_cluster(const uint8_t *data, size_t size)
@@ -72,6 +115,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     if (data[0] % 2 == 0) {
         try_ipc(data + 1, size - 1);
+        try_ipc_parts(data + 1, size - 1);
     } else {
         try_cluster(data + 1, size - 1);
     }

@@ -15,6 +15,7 @@
 #include <qb/qbipcc.h>
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/ipc.h"
+#include "pacemaker/common/ipc_parts.h"
 #include "pacemaker/common/ipc_wire.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml.h"
@@ -297,6 +298,115 @@ static void test_large_for_others(void **state)
     qb_ipcc_disconnect(raw);
 }
 
+/* ---- a client of Pacemaker 3.0.1, written from the offsets in messaging.md §1.4 ---- */
+
+#define PART_ROOM (IPC_BUFFER_DEFAULT - 41)
+
+static uint32_t word_at(const char *message, size_t offset)
+{
+    uint32_t word;
+
+    memcpy(&word, message + offset, sizeof(word));
+    return word;
+}
+
+static void send_part(qb_ipcc_connection_t *raw, uint32_t id, uint32_t flags, uint16_t part, const char *text,
+                      size_t length)
+{
+    uint32_t head[8] = {[0] = id, [2] = length + 41, [6] = length + 1, [7] = flags | IPC_FLAG_CLIENT_RESPONSE};
+    g_autofree char *message = g_malloc0(length + 41);
+    ssize_t sent;
+
+    memcpy(message, head, sizeof(head));
+    message[32] = 1;
+    memcpy(message + 34, &part, sizeof(part));
+    memcpy(message + 40, text, length);
+    while ((sent = qb_ipcc_send(raw, message, length + 41)) == -EAGAIN) {
+        g_usleep(1000);
+    }
+    assert_int_equal(sent, length + 41);
+}
+
+static xmlNode *receive_parts(qb_ipcc_connection_t *raw, unsigned count,
+                              ssize_t (*receive)(qb_ipcc_connection_t *, void *, size_t, int32_t))
+{
+    g_autofree char *message = g_malloc(IPC_BUFFER_DEFAULT);
+    g_autoptr(GString) text = g_string_new(NULL);
+
+    for (unsigned i = 0; i < count; i++) {
+        ssize_t size = receive(raw, message, IPC_BUFFER_DEFAULT, PATIENCE_MS);
+        uint16_t part;
+
+        assert_true(size > 40);
+        memcpy(&part, message + 34, sizeof(part));
+        assert_int_equal(part, i);
+        assert_int_equal(message[32], 1);
+        assert_int_equal(word_at(message, 24), size - 40);
+        assert_int_equal(word_at(message, 28) & 0x180000, count == 1 ? 0 : i + 1 < count ? 0x80000 : 0x180000);
+        assert_int_equal(message[size - 1], '\0');
+        g_string_append(text, message + 40);
+    }
+    return xml_parse_strict(text->str, text->len, NULL);
+}
+
+static void test_parts(void **state)
+{
+    qb_ipcc_connection_t *raw = qb_ipcc_connect(service, IPC_BUFFER_DEFAULT);
+    g_autofree char *filler = g_strnfill(PART_ROOM, 'a'), *expected = noise(400000);
+    static const char begin[] = "<x swell='400000' filler='";
+
+    assert_non_null(raw);
+    send_part(raw, 1, 0x80000, 0, begin, strlen(begin));
+    send_part(raw, 1, 0x80000, 1, filler, PART_ROOM);
+    send_part(raw, 1, 0x180000, 2, "'/>", 3);
+    XML_AUTO xmlNode *reply = receive_parts(raw, 5, qb_ipcc_recv);
+    XML_AUTO xmlNode *notice = receive_parts(raw, 5, qb_ipcc_event_recv);
+
+    assert_string_equal(xml_get(reply, "filler"), filler);
+    assert_string_equal(xml_get(reply, "text"), expected);
+    assert_string_equal(xml_get(notice, "text"), expected);
+    send_part(raw, 2, 0, 0, "<y/>", 4);
+    XML_AUTO xmlNode *small = receive_parts(raw, 1, qb_ipcc_recv);
+
+    assert_true(xml_is(small, "y"));
+    qb_ipcc_disconnect(raw);
+}
+
+/* The request is refused once, and the next one is served. */
+static void test_missing_part(void **state)
+{
+    qb_ipcc_connection_t *raw = qb_ipcc_connect(service, IPC_BUFFER_DEFAULT);
+
+    assert_non_null(raw);
+    send_part(raw, 1, 0x80000, 0, "<x", 2);
+    send_part(raw, 1, 0x80000, 2, " a='b'", 6);
+    send_part(raw, 1, 0x180000, 3, "/>", 2);
+    send_part(raw, 2, 0, 0, "<y/>", 4);
+    XML_AUTO xmlNode *first = receive_parts(raw, 1, qb_ipcc_recv);
+    XML_AUTO xmlNode *second = receive_parts(raw, 1, qb_ipcc_recv);
+
+    assert_true(xml_is(first, "nack") && xml_is(second, "y"));
+    qb_ipcc_disconnect(raw);
+}
+
+static void test_limit_of_parts(void **state)
+{
+    XML_AUTO xmlNode *msg = xml_parse("<x text='more than thirty bytes in all'/>", NULL), *copy = NULL;
+    g_autofree struct ipc_bytes *whole = NULL;
+    struct ipc_assembly assembly = {0};
+    struct ipc_header header;
+
+    assert_int_equal(ipc_encode(msg, 1, 0, SIZE_MAX, &whole), 0);
+    assert_false(ipc_parts_recognize(whole->data, whole->size));
+    for (unsigned i = 0, count = ipc_parts_count(whole, 50); i < count; i++) {
+        g_autofree struct ipc_bytes *part = ipc_parts_cut(whole, 50, i);
+
+        assert_int_equal(ipc_parts_receive(&assembly, part->data, part->size, 30, &header, &copy),
+                         i + 1 < count ? -EAGAIN : -EMSGSIZE);
+        assert_true(assembly.length < 30);
+    }
+}
+
 static void test_late_response(void **state)
 {
     ipc_conn_t *conn = open_conn();
@@ -436,6 +546,7 @@ int main(void)
         TEST(test_late_response), TEST(test_hang_up),     TEST(test_events),   TEST(test_eviction),
         TEST(test_rubbish),       TEST(test_find_and_count), TEST(test_served_already),
         TEST(test_larger_than_the_buffer), TEST(test_large_for_others),
+        TEST(test_parts), TEST(test_missing_part), cmocka_unit_test(test_limit_of_parts),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

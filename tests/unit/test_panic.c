@@ -1,0 +1,74 @@
+/* What PCMK_panic_action asks of the kernel. The source is compiled here with every call that reaches the
+ * machine or another process replaced by a mock. */
+#include "config.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/reboot.h>
+#include <unistd.h>
+#include <glib.h>
+
+static char calls[128];
+
+static int note(const char *call)
+{
+    g_strlcat(calls, call, sizeof(calls));
+    return 0;
+}
+
+static ssize_t mock_write(const char *text, size_t size)
+{
+    const char key[] = {text[0], ' ', '\0'};
+
+    note(key);
+    return (ssize_t)size;
+}
+
+#define open(path, flags) note(strcmp(path, "/proc/sysrq-trigger") == 0 ? "sysrq " : "other file ")
+#define write(fd, text, size) mock_write(text, size)
+#define close(fd) note("")
+#define sync() note("sync ")
+#define reboot(how) note((how) == RB_POWER_OFF ? "off " : "reboot ")
+#define kill(pid, signal) note("kill ")
+#include "pacemaker/common/watchdog.c" /* NOLINT(bugprone-suspicious-include) */
+
+static void expect(const char *action, const char *expected)
+{
+    calls[0] = '\0';
+    if (action != NULL) {
+        setenv("PCMK_panic_action", action, 1);
+    } else {
+        unsetenv("PCMK_panic_action");
+    }
+    stop_kernel();
+    assert_string_equal(calls, expected);
+}
+
+static void test_actions(void **state)
+{
+    expect(NULL, "sysrq b reboot ");
+    expect("nonsense", "sysrq b reboot ");
+    expect("sync-reboot", "sync sysrq b reboot ");
+    expect("crash", "sysrq c reboot ");
+    expect("sync-crash", "sync sysrq c reboot ");
+    /* a node that cannot be powered off must not go on running */
+    expect("off", "sysrq o off reboot ");
+    expect("sync-off", "sync sysrq o off reboot ");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_actions)};
+
+    unsetenv("HA_panic_action");
+    return cmocka_run_group_tests_name("panic", tests, NULL, NULL);
+}
