@@ -29,6 +29,7 @@ cib_libcibstore_la_SOURCES = \
 	cib/env.c cib/env.h \
 	cib/schema.c cib/schema.h \
 	cib/schema_transform.c cib/schema_transform.h cib/schema_to_3_0.c \
+	cib/schema_to_4_0.c cib/schema_to_4_0.h cib/schema_to_4_0_constraints.c cib/schema_references.c \
 	cib/store.c cib/store.h
 cib_libcibstore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 cib_libcibstore_la_LIBADD = cib/libcibcore.la cib/librng.la pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
@@ -114,6 +115,9 @@ TESTS += tests/unit/test_cib_patch
 tests_unit_test_cib_patch_SOURCES = tests/unit/test_cib_patch.c
 tests_unit_test_cib_patch_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_cib_patch_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+
+TESTS += tests/interop/test_schema_upgrade.py
+dist_check_SCRIPTS += tests/interop/test_schema_upgrade.py
 
 check_PROGRAMS += tests/unit/test_cib_schema
 TESTS += tests/unit/test_cib_schema

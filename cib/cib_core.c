@@ -162,7 +162,8 @@ static int start_upgrade(cib_core_t *core, const xmlNode *request, xmlNode **out
 {
     XML_AUTO xmlNode *scratch = xml_copy(core->cib);
     xmlNode *fresh = NULL;
-    int rc = core->env->upgrade != NULL ? core->env->upgrade(core->env->arg, scratch, NULL, &fresh)
+    const char *goal = cib_upgrade_goal_of_cluster(core->cib, core->present);
+    int rc = core->env->upgrade != NULL ? core->env->upgrade(core->env->arg, scratch, goal, &fresh)
         : -EPROTONOSUPPORT;
     const char *schema = xml_get(fresh != NULL ? fresh : scratch, "validate-with");
     const char *origin = xml_get(request, "src");
@@ -601,7 +602,7 @@ void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
         host = NULL;
     }
     if (core->alone && is_op(op, CIB_OP_UPGRADE) && xml_get(request, "cib_schema_max") == NULL) {
-        xml_set(request, "cib_schema_max", CIB_LATEST_SCHEMA);
+        xml_set(request, "cib_schema_max", cib_upgrade_goal(core->cib));
     }
     if (is_local(core, op, host)) {
         execute_for_client(core, op, request, privileged);

@@ -106,7 +106,7 @@ static int run_upgrade(struct cib_env *env, const struct cib_change *change, str
         return -EPROTONOSUPPORT;
     }
     args->fresh = xml_copy(args->cib);
-    rc = env->upgrade(env->arg, args->fresh, max, &upgraded);
+    rc = env->upgrade(env->arg, args->fresh, max != NULL ? max : cib_upgrade_goal(args->cib), &upgraded);
     if (upgraded != NULL) {
         xml_free(args->fresh);
         args->fresh = upgraded;

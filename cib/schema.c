@@ -20,8 +20,9 @@
 #include "pacemaker/common/xml_error.h"
 
 #define DEPRECATED "pacemaker-next"
-/* The newest that nodes of all generations know: newer ones are checked and kept, not upgraded to. */
+/* The newest that nodes of all generations know: an upgrade goes further only when it is asked to. */
 #define NEWEST_SHARED "pacemaker-3.9"
+#define BEFORE_4_0 "pacemaker-3.10"
 
 struct schema {
     char *name;
@@ -203,7 +204,9 @@ struct reporter {
 static void log_report(void *arg, const char *place, const char *text)
 {
     (void)arg;
-    if (*place != '\0') {
+    if (strcmp(place, SCHEMA_WARNING) == 0) {
+        log_warn("%s", text);
+    } else if (*place != '\0') {
         log_as("xml_log", LOG_ERR, "%s", text);
     } else {
         log_as("cli_config_update", LOG_ERR, "%s", text);
@@ -365,11 +368,48 @@ int schema_validate(xmlNode *cib, schema_report_fn report, void *arg)
 
 /* ---- upgrade ---- */
 
-static bool conforms_to(xmlNode *cib, int index, const struct reporter *reporter)
+/* The schemas restrict validate-with to known names only, so it does not have to be changed for the test.
+ * libxml2 gets a copy: it leaves a table of references in the document, which would point to freed attributes
+ * after a transformation. */
+static bool conforms_to(const xmlNode *cib, int index, const struct reporter *reporter)
 {
-    /* the schemas restrict validate-with to known names only, so it does not have to be changed for the
-     * test */
-    return conforms(cib, schema_at(index), reporter);
+    if (surely_conforms(cib, schema_at(index))) {
+        return true;
+    }
+    XML_AUTO xmlNode *copy = xml_copy(cib);
+
+    copy->doc->URL = xmlStrdup(cib->doc->URL);
+    return conforms(copy, schema_at(index), reporter);
+}
+
+static void report_warning(void *arg, const char *text)
+{
+    const struct reporter *reporter = arg;
+
+    reporter->report(reporter->arg, SCHEMA_WARNING, text);
+}
+
+static void report_obstacle(void *arg, const char *place, const char *text)
+{
+    g_autofree char *line = g_strconcat("Cannot transform the configuration for schema 4.0: ", text, NULL);
+
+    (void)place;
+    report_warning(arg, line);
+}
+
+/* Unlike the earlier steps, this one is made even if cib conforms as it is. If it fails, cib is unchanged,
+ * and goes on only if it does conform. */
+static int step_to_4_0(xmlNode *cib, int index, const struct reporter *reporter)
+{
+    struct reporter user = *reporter, obstacles = {report_obstacle, &user};
+    XML_AUTO xmlNode *trial = xml_copy(cib);
+
+    if (schema_to_4_0(trial, NULL, NULL) != 0) {
+        report_obstacle(&user, "", "its references (id-ref) form a circle or are too many");
+    } else if (conforms_to(trial, index + 1, &obstacles)) {
+        return schema_to_4_0(cib, report_warning, &user);
+    }
+    return conforms_to(cib, index + 1, NULL) ? 0 : -PCMK_ERR_SCHEMA_VALIDATION;
 }
 
 /* Bring cib from schema index to the next one. */
@@ -378,6 +418,9 @@ static int upgrade_step(xmlNode *cib, int index, const struct reporter *reporter
     const char *from = schema_name(index);
     int rc;
 
+    if (strcmp(from, BEFORE_4_0) == 0) {
+        return step_to_4_0(cib, index, reporter);
+    }
     if (!schema_has_transform(from) || conforms_to(cib, index + 1, NULL)) {
         return 0;
     }
@@ -396,6 +439,9 @@ int schema_upgrade(xmlNode *cib, const char *max, bool transform, int *best, sch
     int limit = (max == NULL) ? latest : schema_index(max);
     bool accepted = false;
 
+    if (limit > latest && limit < schema_index(DEPRECATED)) {
+        latest = limit;
+    }
     *best = start;
     if (start < 0) {
         start = 0;
@@ -426,6 +472,29 @@ int schema_upgrade(xmlNode *cib, const char *max, bool transform, int *best, sch
         xml_set(cib, "validate-with", schema_name(*best));
     }
     return rc;
+}
+
+static void keep_warning(void *arg, const char *place, const char *text)
+{
+    if (strcmp(place, SCHEMA_WARNING) == 0) {
+        g_ptr_array_add(arg, g_strdup(text));
+    }
+}
+
+void schema_report_upgrade(const xmlNode *cib, const char *reached, schema_report_fn report, void *arg)
+{
+    if (!schema_at_least(reached, BEFORE_4_0)) {
+        return;
+    }
+    g_autoptr(GPtrArray) warnings = g_ptr_array_new_with_free_func(g_free);
+    XML_AUTO xmlNode *copy = xml_copy(cib);
+    int best;
+
+    schema_upgrade(copy, "pacemaker-4.0", true, &best, keep_warning, warnings);
+    /* otherwise a member has held it back, and nothing was dropped */
+    for (guint i = 0; best == schema_index(reached) && i < warnings->len; i++) {
+        report(arg, SCHEMA_WARNING, warnings->pdata[i]);
+    }
 }
 
 #define OLDEST_FOR_SCHEDULING "pacemaker-3.0"

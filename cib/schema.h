@@ -28,11 +28,15 @@ bool schema_at_least(const char *name, const char *least);
  * errors. */
 int schema_validate(xmlNode *cib, schema_report_fn report, void *arg);
 
-/* Upgrade cib in place as far as it conforms, at most to schema max (NULL = latest). With transform false
- * only up to where a transformation would be needed. *best: index reached. 0, -PCMK_ERR_SCHEMA_VALIDATION,
- * -PCMK_ERR_TRANSFORM_FAILED. */
+/* Upgrade cib in place as far as it conforms, at most to schema max (NULL = schema_latest()). With
+ * transform false only up to where a transformation would be needed. *best: index reached. 0,
+ * -PCMK_ERR_SCHEMA_VALIDATION, -PCMK_ERR_TRANSFORM_FAILED. What the step to 4.0 drops, or why it fails, is
+ * reported with the place SCHEMA_WARNING. */
+#define SCHEMA_WARNING "warning: "
 int schema_upgrade(xmlNode *cib, const char *max, bool transform, int *best, schema_report_fn report,
                    void *arg);
+/* Reports the warnings of an upgrade that has brought cib to the schema reached somewhere else. */
+void schema_report_upgrade(const xmlNode *cib, const char *reached, schema_report_fn report, void *arg);
 
 /* Prepares *cib for being scheduled: one of an older schema than 3.0 is replaced by its upgrade, or is
  * unusable. One of "none" or without a schema is unchecked and stays as it is. Reports come as from

@@ -88,3 +88,48 @@ xmlNode *cib_empty(long long epoch)
     xml_add(cib, "status");
     return cib;
 }
+
+/* A CIB that Pacemaker 2.1.5 can read stays one, so that there is a way back. */
+const char *cib_upgrade_goal(const xmlNode *cib)
+{
+    bool beyond_2_1_5 = generation_has(xml_get(cib, "crm_feature_set"), TRAIT_SCHEMA_4_0) ||
+                        g_strcmp0(xml_get(cib, "validate-with"), "pacemaker-3.10") == 0;
+
+    return beyond_2_1_5 ? "pacemaker-4.0" : CIB_LATEST_SCHEMA;
+}
+
+static const char *feature_set_of(const xmlNode *node_state)
+{
+    xml_foreach(set, xml_first(node_state, "transient_attributes"), "instance_attributes") {
+        const char *value = xml_get(xml_find(set, "nvpair", "name", "#feature-set"), "value");
+
+        if (value != NULL) {
+            return value;
+        }
+    }
+    return CRM_FEATURE_SET;
+}
+
+const char *cib_upgrade_goal_of_cluster(const xmlNode *cib, unsigned present)
+{
+    const char *oldest = NULL;
+    unsigned members = 0;
+    bool foreign = false;
+
+    xml_foreach(state, xml_first(cib, "status"), "node_state") {
+        if (g_strcmp0(xml_get(state, "join"), "member") == 0 && !xml_get_true(state, "remote_node")) {
+            const char *theirs = feature_set_of(state);
+
+            members++;
+            foreign = foreign || feature_set_compare(theirs, OWN_FEATURE_SET) != 0;
+            oldest = oldest == NULL || feature_set_compare(theirs, oldest) < 0 ? theirs : oldest;
+        }
+    }
+    if (members == 0 || members < present) { /* a node that has not joined yet may be of any generation */
+        return CIB_LATEST_SCHEMA;
+    }
+    if (!foreign && generation_has(oldest, TRAIT_SCHEMA_4_0)) {
+        return cib_upgrade_goal(cib);
+    }
+    return generation_schema(oldest);
+}

@@ -27,4 +27,9 @@ xmlNode *cib_empty(long long epoch);
 
 #define CIB_LATEST_SCHEMA "pacemaker-3.9"
 
+/* The schema at which an upgrade ends (cib.md §3.8): of a file, and of a running cluster in which so many CIB
+ * managers are present. */
+const char *cib_upgrade_goal(const xmlNode *cib);
+const char *cib_upgrade_goal_of_cluster(const xmlNode *cib, unsigned present);
+
 #endif

@@ -12,6 +12,7 @@
 #include <glib.h>
 #include <libxslt/transform.h>
 #include "cib/schema.h"
+#include "cib/version.h"
 #include "pacemaker/common/results.h"
 
 static unsigned reports;
@@ -187,6 +188,106 @@ static void test_newer_schemas_are_kept(void **state)
     assert_int_equal(schema_upgrade(cib, NULL, true, &best, count_report, NULL), 0);
     assert_string_equal(xml_get(cib, "validate-with"), "pacemaker-4.0");
     assert_int_equal(schema_prepare(&cib, count_report, NULL), SCHEMA_USABLE);
+}
+
+static void collect_warning(void *arg, const char *place, const char *text)
+{
+    assert_string_equal(place, SCHEMA_WARNING);
+    g_string_append_printf(arg, "%s\n", text);
+}
+
+static void test_upgrade_to_4_0(void **state)
+{
+    XML_AUTO xmlNode *cib = cib_with(
+        "pacemaker-3.9",
+        "<crm_config><cluster_property_set id='s'><nvpair id='o' name='remove-after-stop' value='1'/>"
+        "</cluster_property_set></crm_config><nodes/><resources><primitive id='n' class='nagios' type='t'/>"
+        "<bundle id='b'><rkt image='i'/></bundle><master id='m'><primitive id='p' class='lsb' type='t'/>"
+        "</master></resources><constraints><rsc_order id='c' first='n' then='m'/></constraints>");
+    g_autoptr(GString) warnings = g_string_new(NULL), repeated = g_string_new(NULL);
+    int best = -1;
+
+    (void)state;
+    assert_int_equal(schema_upgrade(cib, "pacemaker-3.10", true, &best, collect_warning, warnings), 0);
+    schema_report_upgrade(cib, "pacemaker-3.10", collect_warning, warnings);
+    assert_string_equal(warnings->str, "");
+    schema_report_upgrade(cib, "pacemaker-4.0", collect_warning, repeated);
+    assert_int_equal(schema_upgrade(cib, "pacemaker-4.0", true, &best, collect_warning, warnings), 0);
+    assert_string_equal(xml_get(cib, "validate-with"), "pacemaker-4.0");
+    assert_string_equal(xml_id(xml_find_below(cib, "clone", 3)), "m");
+    assert_string_equal(warnings->str,
+                        "Dropping remove-after-stop (nvpair o) from s: schema 4.0 does not support it\n"
+                        "Dropping primitive n: schema 4.0 does not support the class nagios\n"
+                        "Dropping bundle b: schema 4.0 does not support rkt\n"
+                        "Dropping constraint c, which is about a dropped resource\n");
+    assert_string_equal(repeated->str, warnings->str);
+}
+
+static void test_failed_upgrade_to_4_0_changes_nothing(void **state)
+{
+    static const char *const constraints[][2] = {
+        {"<rsc_location id='l' rsc='t' node='n' score='1'/>", "unknown ID \"t\""},
+        {"<rsc_location id='l' rsc='p'><rule id='r' score='1'><rule id-ref='r'/></rule></rsc_location>",
+         "form a circle"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < G_N_ELEMENTS(constraints); i++) {
+        g_autofree char *text = g_strdup_printf(
+            "<crm_config/><nodes/><resources><template id='t' class='upstart' type='t'/>"
+            "<primitive id='p' class='lsb' type='t'/></resources><constraints>%s</constraints>",
+            constraints[i][0]);
+        XML_AUTO xmlNode *cib = cib_with("pacemaker-3.10", text);
+        g_autofree char *before = xml_text(cib), *after = NULL;
+        g_autoptr(GString) warnings = g_string_new(NULL);
+        int best = -1;
+
+        assert_int_equal(schema_upgrade(cib, "pacemaker-4.0", true, &best, collect_warning, warnings),
+                         -PCMK_ERR_SCHEMA_VALIDATION);
+        after = xml_text(cib);
+        assert_string_equal(after, before);
+        assert_non_null(strstr(warnings->str, constraints[i][1]));
+        assert_null(strstr(warnings->str, "Dropping"));
+    }
+}
+
+static void add_node_state(xmlNode *cib, const char *join, const char *feature_set)
+{
+    xmlNode *node = xml_add(xml_first(cib, "status"), "node_state");
+    xmlNode *pair = xml_add(xml_add(xml_add(node, "transient_attributes"), "instance_attributes"), "nvpair");
+
+    xml_set(node, "join", join);
+    xml_set(pair, "name", feature_set != NULL ? "#feature-set" : "other");
+    xml_set(pair, "value", feature_set);
+}
+
+static void test_how_far_an_upgrade_goes(void **state)
+{
+    static const struct {
+        const char *schema, *mark, *first, *second;
+        unsigned present;
+        const char *of_cluster, *of_file;
+    } cases[] = {
+        {"pacemaker-3.0", "3.16.1", OWN_FEATURE_SET, OWN_FEATURE_SET, 2, "pacemaker-3.9", "pacemaker-3.9"},
+        {"pacemaker-3.0", "3.16.1", "3.20.1", "3.20.0", 2, "pacemaker-4.0", "pacemaker-3.9"},
+        {"pacemaker-3.0", "3.16.1", "3.20.5", "3.19.6", 2, "pacemaker-3.10", "pacemaker-3.9"},
+        {"pacemaker-3.0", "3.20.0", "3.19.0", "3.20.5", 2, "pacemaker-3.9", "pacemaker-4.0"},
+        {"pacemaker-3.10", "3.16.1", "3.20.5", "3.20.5", 2, "pacemaker-4.0", "pacemaker-4.0"},
+        {"pacemaker-3.10", "3.16.1", "3.20.5", NULL, 2, "pacemaker-3.9", "pacemaker-4.0"},
+        {"pacemaker-3.10", "3.16.1", "3.20.5", "3.20.5", 3, "pacemaker-3.9", "pacemaker-4.0"},
+    };
+
+    (void)state;
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        XML_AUTO xmlNode *cib = cib_with(cases[i].schema, EMPTY);
+
+        xml_set(cib, "crm_feature_set", cases[i].mark);
+        add_node_state(cib, "member", cases[i].first);
+        add_node_state(cib, "member", cases[i].second);
+        add_node_state(cib, "down", NULL);
+        assert_string_equal(cib_upgrade_goal_of_cluster(cib, cases[i].present), cases[i].of_cluster);
+        assert_string_equal(cib_upgrade_goal(cib), cases[i].of_file);
+    }
 }
 
 static void test_upgrade_of_access_control(void **state)
@@ -417,6 +518,9 @@ int main(void)
         cmocka_unit_test(test_newer_schemas_are_kept),
         cmocka_unit_test(test_upgrade_of_access_control),
         cmocka_unit_test(test_upgrade_to_3_0),
+        cmocka_unit_test(test_upgrade_to_4_0),
+        cmocka_unit_test(test_failed_upgrade_to_4_0_changes_nothing),
+        cmocka_unit_test(test_how_far_an_upgrade_goes),
         cmocka_unit_test(test_stylesheets_upgrade_alike),
     };
 

@@ -49,7 +49,7 @@ static const struct tool_option options[] = {
     {'$', "version", no_argument, NULL, "Show version information"},
     {'V', "verbose", no_argument, NULL, "Show more of what happens (can be repeated)"},
     {0, NULL, 0, NULL, "Commands (the last one given counts):"},
-    {'u', "upgrade", no_argument, NULL, "Convert the CIB to the newest schema"},
+    {'u', "upgrade", no_argument, NULL, "Convert the CIB to the newest schema that all nodes can read"},
     {'Q', "query", no_argument, NULL, "Print the configuration and status, or a part of it"},
     {'E', "erase", no_argument, NULL, "Erase the whole configuration"},
     {'B', "bump", no_argument, NULL, "Raise the epoch by 1"},
@@ -436,6 +436,25 @@ static bool sees_all(const cib_t *cib, const struct settings *settings)
     return settings->force;
 }
 
+/* NULL when it cannot be had. */
+static xmlNode *query_all(cib_t *cib, const struct settings *settings, unsigned flags)
+{
+    xmlNode *output = NULL;
+
+    if (cib_call(cib, CIB_OP_QUERY, NULL, NULL, NULL, flags, settings->timeout, &output) != 0) {
+        g_clear_pointer(&output, xml_free);
+    }
+    return output;
+}
+
+/* The CIB managers log what an upgrade drops. The user is shown the same, from a copy. */
+static void print_upgrade_warnings(cib_t *cib, const struct settings *settings, const xmlNode *before)
+{
+    XML_AUTO xmlNode *after = query_all(cib, settings, CIB_OPT_NO_CHILDREN);
+
+    schema_report_upgrade(before, xml_get(after, "validate-with"), schema_print, NULL);
+}
+
 static crm_exit_t call(cib_t *cib, const struct settings *settings, xmlNode *input)
 {
     XML_AUTO xmlNode *output = NULL;
@@ -451,8 +470,13 @@ static crm_exit_t call(cib_t *cib, const struct settings *settings, xmlNode *inp
     if (show_access && !sees_all(cib, settings)) {
         return CRM_EX_UNSAFE;
     }
+    XML_AUTO xmlNode *before = strcmp(settings->op, CIB_OP_UPGRADE) == 0 ? query_all(cib, settings, 0) : NULL;
+
     rc = cib_call(cib, settings->op, settings->host, settings->section, input, settings->options,
                   settings->timeout, &output);
+    if (before != NULL && (rc == 0 || rc == -PCMK_ERR_SCHEMA_VALIDATION)) {
+        print_upgrade_warnings(cib, settings, before);
+    }
     if (rc == -PCMK_ERR_SCHEMA_UNCHANGED && strcmp(settings->op, CIB_OP_UPGRADE) == 0) {
         if (cib_is_daemon(cib)) {
             printf("Upgrade unnecessary: %s\n", pcmk_strerror(rc));
