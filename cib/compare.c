@@ -204,7 +204,7 @@ static void compare_attr_order(const xmlNode *old, xmlAttr *attr, xmlNode *fresh
     }
 }
 
-static void compare_attributes(const xmlNode *old, xmlNode *fresh)
+void tree_compare_attributes(const xmlNode *old, xmlNode *fresh)
 {
     GHashTable *skip;
     bool lazy = track_get(fresh)->lazy;
@@ -284,7 +284,7 @@ void tree_compare(const xmlNode *old, xmlNode *fresh)
 {
     struct side before, after;
 
-    compare_attributes(old, fresh);
+    tree_compare_attributes(old, fresh);
     if (old->children == NULL && fresh->children == NULL) {
         return;
     }

@@ -8,5 +8,7 @@
 /* The new tree must be tracked; its tracker's lazy field says whether the order of attributes counts.
  * Both nodes must have the same name. The old tree is only read. */
 void tree_compare(const xmlNode *old, xmlNode *fresh);
+/* The same without their children. */
+void tree_compare_attributes(const xmlNode *old, xmlNode *fresh);
 
 #endif

@@ -159,6 +159,21 @@ static bool makes_new_tree(const struct cib_change *change, const xmlNode *curre
         || strcmp(change->op, CIB_OP_UPGRADE) == 0 || is_commit(change);
 }
 
+/* A comparison takes siblings without an id for moved even in equal trees, which raises the epoch. Upstream
+ * compares after an upgrade only if a transform has run, as the one to 4.0 always does. */
+static bool only_renames_schema(const struct cib_change *change, const xmlNode *was, const xmlNode *is)
+{
+    if (strcmp(change->op, CIB_OP_UPGRADE) != 0 ||
+        g_strcmp0(xml_get(is, "validate-with"), "pacemaker-4.0") == 0) {
+        return false;
+    }
+    const xmlNode *old = xml_first(was, "configuration"), *fresh = xml_first(is, "configuration");
+    g_autofree char *before = old != NULL ? xml_text(old) : NULL;
+    g_autofree char *after = fresh != NULL ? xml_text(fresh) : NULL;
+
+    return g_strcmp0(before, after) == 0;
+}
+
 /* Its marks come from comparing it with the old one. */
 static void track_new_tree(struct cib_env *env, const struct cib_change *change, const xmlNode *current,
                            const struct cib_op_args *args)
@@ -171,7 +186,11 @@ static void track_new_tree(struct cib_env *env, const struct cib_change *change,
         acl_mark(env, fresh, current, change->user);
         acl_mark(env, (xmlNode *)current, current, change->user);
     }
-    tree_compare(was, is);
+    if (only_renames_schema(change, was, is)) {
+        tree_compare_attributes(was, is);
+    } else {
+        tree_compare(was, is);
+    }
     tree_expand_all(is);
     if (checks_access(change, current)) {
         acl_unmark((xmlNode *)current);
