@@ -46,7 +46,7 @@ int conf_error(struct conf_parser *parser, const char *format, ...)
     return -1;
 }
 
-/* Whether the last of len bytes completes a character of UTF-8, as 0xA0 does in an "a" with a grave accent. */
+/* Whether the last of len bytes completes a character of UTF-8, as 0xA0 does in U+00E0. */
 static bool ends_in_sequence(const char *text, size_t len)
 {
     const unsigned char *end = (const unsigned char *)text + len;

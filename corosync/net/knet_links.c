@@ -184,8 +184,8 @@ static int set_ping_timers(struct net_knet *knet, knet_node_id_t id, uint8_t num
 
     if (result != 0 && timeout < KNET_TICK) {
         net_log(&knet->net, false, LOG_WARNING,
-                "libknet refuses a ping timeout of %u ms for node %u link %u: using %u ms", timeout, id, number,
-                KNET_TICK);
+                "libknet refuses a ping timeout of %u ms for node %u link %u: using %u ms", timeout, id,
+                number, KNET_TICK);
         result = knet_link_set_ping_timers(knet->handle, id, number, interval, KNET_TICK, precision);
     }
     return result;

@@ -536,10 +536,11 @@ static gboolean flush_responses(gpointer data)
 {
     ipc_client_t *client = data;
     struct ipc_client_private *priv = client->priv;
+    const struct ipc_bytes *next;
 
     priv->response_timer = 0;
-    while (!g_queue_is_empty(&priv->responses) &&
-           transmit(client, g_queue_peek_head(&priv->responses), &priv->response, qb_ipcs_response_send) == 0) {
+    while ((next = g_queue_peek_head(&priv->responses)) != NULL &&
+           transmit(client, next, &priv->response, qb_ipcs_response_send) == 0) {
         free(g_queue_pop_head(&priv->responses));
     }
     if (g_queue_is_empty(&priv->responses) || priv->evict_source != 0) {

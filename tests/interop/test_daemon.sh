@@ -240,7 +240,8 @@ if [ "${1-}" = --second ]; then
         second=$!
         wait_for 600 grep -q 'ready to provide service' $NODE_DIR/log2 &&
             [ "$(cat /run/other.pid)" = $second ] && [ ! -e /run/corosync.pid ] && rm /run/other/ringid_1 &&
-            echo "ok - $transport: -l and STATE_DIRECTORY" || echo "not ok - $transport: -l and STATE_DIRECTORY"
+            echo "ok - $transport: -l and STATE_DIRECTORY" ||
+            echo "not ok - $transport: -l and STATE_DIRECTORY"
         ss -Huan --tos src 127.0.0.1 >/run/sockets
         grep -q 'tos:0x88' /run/sockets && ! grep -v 'tos:0x88' /run/sockets &&
             echo "ok - $transport: ip_dscp" || echo "not ok - $transport: ip_dscp"

@@ -68,7 +68,8 @@ class Configuration:
         )
 
     def sets(self):
-        return self.some(lambda: self.pairs(self.random.choice(["meta_attributes", "instance_attributes"])), 0, 2)
+        tags = ["meta_attributes", "instance_attributes"]
+        return self.some(lambda: self.pairs(self.random.choice(tags)), 0, 2)
 
     def condition(self):
         if self.chance(0.2):
@@ -130,11 +131,13 @@ class Configuration:
         return self.element(tag, sets + rules + self.lifetime(), **own)
 
     def permission(self):
-        kinds = [k for k in ("resource", "nvpair", "rule", "rsc_location", "meta_attributes") if k in self.ids]
+        wanted = ("resource", "nvpair", "rule", "rsc_location", "meta_attributes")
+        kinds = [kind for kind in wanted if kind in self.ids]
         return self.element("acl_permission", kind="read", reference=self.known(self.random.choice(kinds)))
 
     def level(self):
-        return self.element("fencing-level", index=self.random.choice(["1", "9", "10"]), target="n1", devices="d")
+        index = self.random.choice(["1", "9", "10"])
+        return self.element("fencing-level", index=index, target="n1", devices="d")
 
     def node(self):
         kind = self.random.choice([None, "member", "ping"])
@@ -150,7 +153,8 @@ class Configuration:
 
     def text(self):
         options = self.some(lambda: self.pairs("cluster_property_set"), 0, 2)
-        options += self.element("cluster_property_set", self.some(self.pair, 0, 4), id="cib-bootstrap-options")
+        pairs = self.some(self.pair, 0, 4)
+        options += self.element("cluster_property_set", pairs, id="cib-bootstrap-options")
         template = self.element("template", self.sets(), **self.agent())
         sections = [
             ("crm_config", options),
@@ -176,7 +180,8 @@ def upgrade(command, text):
         file.write(text)
         file.flush()
         environment = dict(os.environ, CIB_file=file.name, PCMK_schema_directory=os.path.join(BUILD, "xml"))
-        done = subprocess.run(command + ["--upgrade", "--force"], env=environment, capture_output=True, text=True)
+        words = command + ["--upgrade", "--force"]
+        done = subprocess.run(words, env=environment, capture_output=True, text=True)
         with open(file.name) as result:
             # Quorate writes an apostrophe in a file as Pacemaker 2.1.5 does
             return "exit status %d\n%s" % (done.returncode, result.read().replace("&apos;", "'")), done.stderr
@@ -213,7 +218,8 @@ def main():
         print("1..0 # SKIP Pacemaker 3.0 is not available")
         return 0
     cases = [(path, of_pacemaker_3_0(path)) for path in options.files] or [
-        ("seed %d" % seed, Configuration(seed).text()) for seed in range(options.seed, options.seed + options.seeds)
+        ("seed %d" % seed, Configuration(seed).text())
+        for seed in range(options.seed, options.seed + options.seeds)
     ]
     print("1..%d" % (len(cases) + 1))
     reached = failed = 0

@@ -313,7 +313,8 @@ static uint32_t word_at(const char *message, size_t offset)
 static void send_part(qb_ipcc_connection_t *raw, uint32_t id, uint32_t flags, uint16_t part, const char *text,
                       size_t length)
 {
-    uint32_t head[8] = {[0] = id, [2] = length + 41, [6] = length + 1, [7] = flags | IPC_FLAG_CLIENT_RESPONSE};
+    uint32_t head[8] = {[0] = id, [2] = length + 41, [6] = length + 1,
+                        [7] = flags | IPC_FLAG_CLIENT_RESPONSE};
     g_autofree char *message = g_malloc0(length + 41);
     ssize_t sent;
 
@@ -342,7 +343,8 @@ static xmlNode *receive_parts(qb_ipcc_connection_t *raw, unsigned count,
         assert_int_equal(part, i);
         assert_int_equal(message[32], 1);
         assert_int_equal(word_at(message, 24), size - 40);
-        assert_int_equal(word_at(message, 28) & 0x180000, count == 1 ? 0 : i + 1 < count ? 0x80000 : 0x180000);
+        assert_int_equal(word_at(message, 28) & 0x180000,
+                         count == 1 ? 0 : i + 1 < count ? 0x80000 : 0x180000);
         assert_int_equal(message[size - 1], '\0');
         g_string_append(text, message + 40);
     }
