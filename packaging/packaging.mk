@@ -19,7 +19,7 @@ EXTRA_DIST += tests/interop/debian_files
 dist_pcmkschema_DATA += xml/upgrade-1.3.xsl xml/upgrade-2.10.xsl
 # pcs checks the tools' output against these
 apischemadir = $(pcmkschemadir)/api
-dist_apischema_DATA = xml/api/api-result.rng xml/api/api-result-2.25.rng
+dist_apischema_DATA = xml/api/api-result.rng xml/api/api-result-2.25.rng xml/api/api-result-2.38.rng
 
 # For nodes of a Debian cluster: says beforehand what would not work
 dist_sbin_SCRIPTS += tools/cluster/quorate-check

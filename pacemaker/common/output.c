@@ -16,7 +16,7 @@
 #include "pacemaker/common/written.h"
 #include "pacemaker/common/xml.h"
 
-#define XML_API_VERSION "2.25"
+#define XML_API_VERSION "2.38"
 #define BUILD_FEATURES \
     "agent-manpages cibsecrets corosync-ge-2 generated-manpages lha monotonic nagios ncurses remote systemd"
 

@@ -23,6 +23,8 @@ import sys
 import tempfile
 import time
 
+import additions
+
 here = os.path.dirname(os.path.abspath(__file__))
 build = os.path.abspath(os.environ.get('top_builddir', '.'))
 source = os.path.dirname(os.path.dirname(here))
@@ -85,6 +87,8 @@ def hide_moments(text):
 # ---- one side, in namespaces of its own ----
 
 class Side:
+    as_upstream = staticmethod(additions.as_2_1_5)
+
     def __init__(self, name, folder):
         self.folder = folder
         self.env = {'LC_ALL': 'C', 'TZ': 'UTC', 'HOME': folder, 'CIB_shadow_dir': folder, 'EDITOR': 'true',
@@ -146,7 +150,7 @@ class Side:
 
     def clean(self, text):
         text = text.decode('utf8', 'replace').replace(self.folder, 'FOLDER')
-        return hide_moments(text).splitlines()
+        return hide_moments(self.as_upstream(text)).splitlines()
 
     def in_file(self, command):
         path = self.folder + '/cib.xml'

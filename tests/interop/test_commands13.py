@@ -22,6 +22,7 @@ import subprocess
 import sys
 import tempfile
 
+import additions
 import test_commands as base
 
 CASES = base.here + '/commands13'
@@ -30,7 +31,6 @@ DAEMONS = {'pacemaker-attrd': 'pacemaker/attrd', 'pacemaker-based': 'cib',
            'pacemaker-controld': 'pacemaker/crmd', 'pacemaker-execd': 'lrmd', 'pacemaker-fenced': 'stonithd',
            'pacemaker-schedulerd': 'pengine', 'pacemakerd': 'pacemaker/pacemakerd'}
 RESULT = re.compile(r'^<pacemaker-result .*?^</pacemaker-result>$', re.DOTALL | re.MULTILINE)
-API_VERSION = re.compile(r'(?<=<pacemaker-result api-version=")[\d.]+')
 INVALID = 'not valid: '
 
 
@@ -45,6 +45,8 @@ def write_script(path, text):
 
 
 class Side(base.Side):
+    as_upstream = staticmethod(additions.as_3_0_0)
+
     def __init__(self, name, folder):
         super().__init__(name, folder)
         self.env['CASES'] = CASES
@@ -74,7 +76,7 @@ class Side(base.Side):
 
     def clean(self, text):
         self.results += RESULT.findall(text.decode('utf8', 'replace'))
-        return [API_VERSION.sub('', line) for line in super().clean(text)]
+        return super().clean(text)
 
     def run(self, command, env):
         """What is wrong with an XML result is added to the errors."""
@@ -86,8 +88,8 @@ class Side(base.Side):
             os.remove(path)
         for result in self.results:
             for schema in self.schemas:
-                p = subprocess.run(['xmllint', '--noout', '--relaxng', schema, '-'], input=result,
-                                   capture_output=True, encoding='utf8')
+                p = subprocess.run(['xmllint', '--noout', '--relaxng', schema, '-'],
+                                   input=self.as_upstream(result), capture_output=True, encoding='utf8')
                 if p.returncode != 0:
                     errors.append(f'{INVALID}{schema}: {p.stderr.splitlines()[0]}')
         return status, out, errors

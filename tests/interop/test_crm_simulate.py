@@ -7,6 +7,8 @@ usage: test_crm_simulate.py [--all]      --all: every option on every state"""
 import os, re, shlex, subprocess, sys, tempfile
 import xml.etree.ElementTree as ET
 
+import additions
+
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "..", "conformance"))
 from sched_case import plain_states     # noqa: E402
@@ -133,6 +135,7 @@ class Side:
     @staticmethod
     def plain(text, program, name=""):
         """Without what differs from run to run: times of now, paths, durations"""
+        text = additions.as_2_1_5(text)
         text = re.sub(r"request=\"\S*" + program, 'request="' + program, text)
         text = re.sub(r"\S*/" + program, program, text)
         text = re.sub(r"[0-9.]+ secs", "N secs", text)

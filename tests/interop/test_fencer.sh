@@ -47,7 +47,8 @@ for kind in "debian debian" "ours debian" "ours ours"; do
         exit 0
     fi
     # a plug-in library Debian's programs look for and the programs' paths
-    sed -E '/^generic plugin load failed/d; s#request="[^ ]*stonith_admin#request="stonith_admin#' \
+    sed -E -e '/^generic plugin load failed/d; s/api-version="[0-9.]*"//' \
+        -e 's#request="[^ ]*stonith_admin#request="stonith_admin#' \
         "$work/${kind/ /-}.raw" \
         >"$work/${kind/ /-}"
 done

@@ -19,7 +19,7 @@ if [ "${1-}" = --beside ]; then
             s/last_updated="[^"]*"/last_updated=""/; s/last updated [^)]*/last updated/
             s/^(Written|Implemented) by .*/WHOSE/; s/\(Build: [^ )]+\)/(Build)/
             s/Supporting v[0-9.]+/Supporting/
-            s#request="/[a-z/]*/#request="#' "$1"
+            s/api-version="[0-9.]*"/api-version=""/; s#request="/[a-z/]*/#request="#' "$1"
         sort -o "$1.sorted" "$1"
     }
 

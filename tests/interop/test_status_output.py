@@ -9,6 +9,8 @@ import subprocess
 import sys
 import tempfile
 
+import additions
+
 here = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, here + '/../conformance')
 from sched_case import STATES, plain_states     # noqa: E402
@@ -27,7 +29,7 @@ FORMS += [('crm_resource', form.split()) for form in (
 
 def clean(text):
     """Without moments, the tool's path and the messages the libraries log."""
-    text = re.sub(r'request="[^"]*"|(Last updated: ).*|<last_update [^>]*>', '', text)
+    text = re.sub(r'request="[^"]*"|(Last updated: ).*|<last_update [^>]*>', '', additions.as_2_1_5(text))
     noise = re.compile(r'\(\w+\) |Schema validation of|.* validity error : ')
     return [line for line in text.splitlines() if not noise.match(line)]
 

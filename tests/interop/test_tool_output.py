@@ -10,6 +10,8 @@ import subprocess
 import sys
 import tempfile
 
+import additions
+
 here = os.path.dirname(os.path.abspath(__file__))
 build = os.path.abspath(os.environ.get('top_builddir', '.'))
 environment = dict(os.environ, TZ='UTC', LC_ALL='C.UTF-8')
@@ -79,7 +81,7 @@ def result(good, name, details=''):
 def clean(text):
     """Without moments, the tool's path, the reference's messages about itself, names of its functions, and
     the line in which ours say what is wrong with a text that they cannot parse."""
-    text = re.sub(r'request="\S*/', 'request="', text)
+    text = re.sub(r'request="\S*/', 'request="', additions.as_2_1_5(text))
     text = re.sub(r'(cib-last-written|last-granted)="(\w{3} [^"]*|1[789]\d{8})"', r'\1=""', text)
     text = re.sub(r'(?m)^(Written|Implemented) by .*', 'WHOSE', text)
     noise = re.compile(r'\((unpack_resources|log_assertion_as)\)|Schema validation of|'

@@ -10,6 +10,8 @@ import shutil
 import sys
 
 sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+sys.path.insert(1, os.path.join(sys.path[0], "..", "interop"))
+from additions import as_2_1_5            # noqa: E402
 import lab as L                           # noqa: E402
 import mixes                              # noqa: E402
 import roots                              # noqa: E402
@@ -99,7 +101,8 @@ class FirstRelease(Migration):
     def both(self, host, command):
         """The output of a program of the first release, and of the present one."""
         old = "%s/usr/bin:%s/usr/sbin:$PATH" % (FOLDER, FOLDER)
-        return [[line for line in host.sh(script, check=False).stdout.splitlines() if not VARY.search(line)]
+        return [[line for line in as_2_1_5(host.sh(script, check=False).stdout).splitlines()
+                 if not VARY.search(line)]
                 for script in ("PATH=%s LD_LIBRARY_PATH=$(echo %s/usr/lib/*-linux-gnu) %s; echo status $?"
                                % (old, FOLDER, command), command + "; echo status $?")]
 

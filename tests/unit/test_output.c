@@ -81,7 +81,7 @@ static void test_xml(void **state)
     describe(out);
     out_err(out, "bad & worse");
     expect(out, CRM_EX_NOSUCH, &text,
-           "<pacemaker-result api-version=\"2.25\" request=\"tool --output-as=xml 'it\\'s a test'\">\n"
+           "<pacemaker-result api-version=\"2.38\" request=\"tool --output-as=xml 'it\\'s a test'\">\n"
            "  <list name=\"active resources\" count=\"2\">\n    <item>a &lt; b</item>\n"
            "    <list name=\"inner list\" count=\"1\">\n      <item name=\"name\">text</item>\n    </list>\n "
            " </list>\n"

@@ -50,4 +50,4 @@ EXTRA_DIST += tests/interop/commands/cib.xml tests/interop/commands/commands.txt
 # one file of cases a subject
 TESTS += tests/interop/test_commands13.py
 dist_check_SCRIPTS += tests/interop/test_commands13.py
-EXTRA_DIST += tests/interop/commands13
+EXTRA_DIST += tests/interop/commands13 tests/interop/additions.py

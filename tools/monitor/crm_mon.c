@@ -62,6 +62,7 @@ static const struct {
     {"--timing-details", "-t", MON_OPERATIONS, SHOW_TIMING}, {"--tickets", "-c", MON_TICKETS, 0},
     {"--show-node-attributes", "-A", MON_ATTRIBUTES, 0}, {"--show-detail", "-R", 0, SHOW_DETAIL},
     {"--brief", "-b", 0, SHOW_BRIEF}, {"--pending", "-j", 0, SHOW_PENDING},
+    {"--show-description", "", 0, SHOW_DESCRIPTION},
 };
 
 static gboolean parse_toggle(const gchar *name, const gchar *value, gpointer user, GError **error)
@@ -145,6 +146,8 @@ static const GOptionEntry display_options[] = {
      NULL},
     {"show-detail", 'R', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
      "Add node IDs and the numbers of clone instances", NULL},
+    {"show-description", 0, G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
+     "Add the description of each resource that has one", NULL},
     {"brief", 'b', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
      "Count resources by agent instead of listing each", NULL},
     {"pending", 'j', G_OPTION_FLAG_HIDDEN | G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,

@@ -167,6 +167,18 @@ static void print_launcher(output_t *out, const struct mon_data *data)
     }
 }
 
+/* The node that bears this host's name, or NULL. The controller is not asked: the status is needed most when
+ * it does not answer. */
+static const char *local_node(const pe_sched *s)
+{
+    const char *host = g_get_host_name();
+    g_autofree char *short_name = g_strndup(host, strcspn(host, "."));
+    const pe_node *node = pe_node_by_name(s, host);
+
+    node = node != NULL ? node : pe_node_by_name(s, short_name);
+    return node != NULL ? node->name : NULL;
+}
+
 /* Prints sections with an empty line between those that printed something. */
 struct printer {
     struct status_view v;
@@ -317,6 +329,13 @@ void mon_print(output_t *out, const struct mon_view *view, const struct mon_data
         .view = view, .data = data,
     };
 
+    if (data->live) {
+        p.v.local_node = local_node(s);
+        p.v.launcher_state = data->have_launcher ? data->launcher.state : NULL;
+    }
+    if (data->on_remote_node) {
+        p.v.launcher_state = "remote";
+    }
     print_launcher(out, data);
     print_sections(&p);
     g_free(nodes);

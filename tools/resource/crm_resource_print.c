@@ -16,7 +16,9 @@ static struct status_view view_of(struct res *r, unsigned show)
 
 crm_exit_t res_cmd_list(struct res *r)
 {
-    struct status_view v = view_of(r, SHOW_INACTIVE | SHOW_RSC_ONLY);
+    /* text has the descriptions of primitives in the form of Pacemaker 2.1.5 */
+    unsigned descriptions = r->out->kind == OUTPUT_XML ? SHOW_DESCRIPTION : 0;
+    struct status_view v = view_of(r, SHOW_INACTIVE | SHOW_RSC_ONLY | descriptions);
 
     r->out->simple_lists = true;
     status_resources(&v, true);

@@ -17,6 +17,7 @@ enum status_show {
     SHOW_PENDING = 1 << 4,         /* "Starting" and the like */
     SHOW_TIMING = 1 << 5,          /* operation history with times */
     SHOW_RSC_ONLY = 1 << 6,        /* a resource by itself, without its node (below a node) */
+    SHOW_DESCRIPTION = 1 << 7,     /* the descriptions of resources */
 };
 
 /* What to limit the output to; NULL lists mean everything. Names compare in any case. */
@@ -30,6 +31,8 @@ struct status_view {
     pe_sched *s;
     unsigned show;                 /* enum status_show */
     struct status_filter only;
+    const char *launcher_state;    /* of a live cluster, for XML; else NULL */
+    const char *local_node;        /* likewise */
 };
 
 enum status_part {

@@ -130,7 +130,7 @@ static void summary_times(const struct status_view *v, int64_t now)
 
     status_time_text(now, text);
     if (v->out->kind == OUTPUT_XML) {
-        out_xml(v->out, "last_update", "time", text, NULL);
+        out_xml(v->out, "last_update", "time", text, "origin", v->local_node, NULL);
         out_xml(v->out, "last_change", "time", changed != NULL ? changed : "",
                 "user", user != NULL ? user : "", "client", client != NULL ? client : "",
                 "origin", origin != NULL ? origin : "", NULL);
@@ -198,7 +198,8 @@ static void summary_options(const struct status_view *v)
                 "symmetric-cluster", yes(s->symmetric),
                 "no-quorum-policy", quorum_policies[s->no_quorum_policy].xml,
                 "maintenance-mode", yes(s->maintenance_mode), "stop-all-resources", yes(s->stop_all),
-                "stonith-timeout-ms", timeout, "priority-fencing-delay-ms", delay, NULL);
+                "stonith-timeout-ms", timeout, "priority-fencing-delay-ms", delay,
+                "fencing-enabled", yes(s->stonith_enabled), "fencing-timeout-ms", timeout, NULL);
         return;
     }
     out_list_item(v->out, NULL, "STONITH of failed nodes %s", s->stonith_enabled ? "enabled" : "disabled");
@@ -258,7 +259,8 @@ bool status_summary(const struct status_view *v, unsigned parts, int64_t now)
     out_list_begin(v->out, NULL, NULL, "Cluster Summary");
     if ((parts & PART_STACK) != 0) {
         if (v->out->kind == OUTPUT_XML) {
-            out_xml(v->out, "stack", "type", stack != NULL ? stack : "unknown", NULL);
+            out_xml(v->out, "stack", "type", stack != NULL ? stack : "unknown",
+                    "pacemakerd-state", v->launcher_state, NULL);
         } else {
             summary_item(v, "Stack", stack != NULL ? stack : "unknown");
         }

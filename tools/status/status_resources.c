@@ -36,6 +36,15 @@ static void add_flag(struct text *t, bool *open, const char *fmt, const char *va
     }
 }
 
+static void add_description(struct text *t, const struct status_view *v, const pe_rsc *r)
+{
+    const char *description = xml_get(r->xml, "description");
+
+    if ((v->show & SHOW_DESCRIPTION) != 0 && description != NULL) {
+        text_add(t, " (%s)", description);
+    }
+}
+
 /* ---- questions ---- */
 
 static bool name_in(const char *const *list, const char *name)
@@ -287,7 +296,8 @@ char *status_primitive_text(const struct status_view *v, pe_rsc *r, const char *
     free(agent);
     add_state(&t, v, r, node);
     add_flags(&t, v, r, node);
-    if ((v->show & SHOW_RSC_ONLY) != 0 || several) {
+    add_description(&t, v, r);
+    if ((v->show & SHOW_DESCRIPTION) == 0 && ((v->show & SHOW_RSC_ONLY) != 0 || several)) {
         const char *description = xml_get(r->xml, "description");
 
         if (description != NULL) {
@@ -379,6 +389,7 @@ static void group(const struct status_view *v, pe_rsc *r)
         separator = ", ";
     }
     text_add(&t, *separator == ',' ? ")" : "");
+    add_description(&t, v, r);
     out_list_begin(v->out, NULL, NULL, "%s", t.s);
     free(t.s);
     if ((v->show & SHOW_BRIEF) != 0) {
@@ -429,6 +440,7 @@ static void clone_heading(struct clone_text *c)
         }
     }
     text_add(&t, any ? ")" : "");
+    add_description(&t, c->v, r);
     out_list_begin(c->v->out, NULL, NULL, "%s", t.s);
     free(t.s);
 }
@@ -725,6 +737,7 @@ static void bundle(const struct status_view *v, pe_rsc *r)
 {
     const struct pe_bundle_data *b = r->bundle;
     bool any = b->n == 0;
+    struct text t = {NULL};
 
     for (uint32_t i = 0; i < b->n; i++) {
         any = any || replica_wanted(v, &b->replicas[i]);
@@ -732,9 +745,14 @@ static void bundle(const struct status_view *v, pe_rsc *r)
     if (!any) {
         return;
     }
-    out_list_begin(v->out, NULL, NULL, "Container bundle%s: %s [%s]%s%s", b->n > 1 ? " set" : "", r->id,
-                   b->image, r->unique ? " (unique)" : "",
-                   r->managed ? "" : r->maint ? " (maintenance)" : " (unmanaged)");
+    text_add(&t, "Container bundle%s: %s [%s]%s", b->n > 1 ? " set" : "", r->id, b->image,
+             r->unique ? " (unique)" : "");
+    if (!r->managed) {
+        text_add(&t, " (%s)", unmanaged_word(r));
+    }
+    add_description(&t, v, r);
+    out_list_begin(v->out, NULL, NULL, "%s", t.s);
+    free(t.s);
     for (uint32_t i = 0; i < b->n; i++) {
         if (!replica_wanted(v, &b->replicas[i])) {
             continue;

@@ -12,6 +12,11 @@ static const char *yes(bool b)
     return b ? "true" : "false";
 }
 
+static const char *description(const struct status_view *v, const pe_rsc *r)
+{
+    return (v->show & (SHOW_DESCRIPTION | SHOW_DETAIL)) != 0 ? xml_get(r->xml, "description") : NULL;
+}
+
 static bool wanted_child(const struct status_view *v, pe_rsc *r)
 {
     return status_rsc_wanted(v, r) && ((v->show & SHOW_INACTIVE) != 0 || pe_active(r, false)) &&
@@ -27,10 +32,11 @@ static void primitive_xml(const struct status_view *v, pe_rsc *r)
     out_xml_push(v->out, "resource", "id", rsc_shown_name(r), "resource_agent", agent,
                  "role", displayed_state(v, r), "target_role", pe_meta(r, "target-role"),
                  "active", yes(pe_active(r, true)), "orphaned", yes(r->orphan), "blocked", yes(r->blocked),
-                 "managed", yes(r->managed), "failed", yes(r->failed),
+                 "maintenance", yes(r->maint), "managed", yes(r->managed), "failed", yes(r->failed),
                  "failure_ignored", yes(r->fail_ignored), "nodes_running_on", count,
                  "pending", (v->show & SHOW_PENDING) != 0 && monitor_pending(r) ? "Monitoring" : NULL,
-                 "locked_to", r->lock_node != NULL ? r->lock_node->name : NULL, NULL);
+                 "locked_to", r->lock_node != NULL ? r->lock_node->name : NULL,
+                 "description", description(v, r), "removed", yes(r->orphan), NULL);
     for (uint32_t i = 0; i < r->running.n; i++) {
         const pe_node *n = r->running.v[i];
 
@@ -69,8 +75,9 @@ static void group_xml(const struct status_view *v, pe_rsc *r)
     char count[16];
 
     snprintf(count, sizeof(count), "%u", r->children.n);
-    out_xml_push(v->out, "group", "id", r->id, "number_resources", count, "managed", yes(r->managed),
-                 "disabled", yes(disabled(r)), NULL);
+    out_xml_push(v->out, "group", "id", r->id, "number_resources", count, "maintenance", yes(r->maint),
+                 "managed", yes(r->managed), "disabled", yes(disabled(r)), "description", description(v, r),
+                 NULL);
     children_xml(v, r);
     out_xml_pop(v->out);
 }
@@ -86,8 +93,9 @@ static const char *clone_target_role(const pe_rsc *r)
 static void clone_xml(const struct status_view *v, pe_rsc *r)
 {
     out_xml_push(v->out, "clone", "id", r->id, "multi_state", yes(r->promotable), "unique", yes(r->unique),
-                 "managed", yes(r->managed), "disabled", yes(disabled(r)), "failed", yes(r->failed),
-                 "failure_ignored", yes(r->fail_ignored), "target_role", clone_target_role(r), NULL);
+                 "maintenance", yes(r->maint), "managed", yes(r->managed), "disabled", yes(disabled(r)),
+                 "failed", yes(r->failed), "failure_ignored", yes(r->fail_ignored),
+                 "target_role", clone_target_role(r), "description", description(v, r), NULL);
     children_xml(v, r);
     out_xml_pop(v->out);
 }
@@ -97,7 +105,8 @@ static void bundle_xml(const struct status_view *v, pe_rsc *r)
     const struct pe_bundle_data *b = r->bundle;
 
     out_xml_push(v->out, "bundle", "id", r->id, "type", b->agent, "image", b->image, "unique", yes(r->unique),
-                 "managed", yes(r->managed), "failed", yes(r->failed), NULL);
+                 "maintenance", yes(r->maint), "managed", yes(r->managed), "failed", yes(r->failed),
+                 "description", description(v, r), NULL);
     for (uint32_t i = 0; i < b->n; i++) {
         const struct pe_replica *p = &b->replicas[i];
         pe_rsc *const parts[] = {p->ip, p->child, p->container, p->remote};

@@ -1,0 +1,26 @@
+"""What later versions of Pacemaker added to XML results, taken out for a comparison with an earlier one."""
+import re
+
+API_VERSION = re.compile(r'(?<=<pacemaker-result api-version=")[\d.]+')
+# element: its new attributes
+AFTER_3_0_0 = {'resource|resource_history': 'removed',
+               'cluster_options': 'fencing-enabled|fencing-timeout-ms'}
+AFTER_2_1_5 = {'resource|group|clone|bundle': 'maintenance|description', 'stack': 'pacemakerd-state',
+               'last_update': 'origin'}
+# The configuration has elements of the same names, and with descriptions; only the status says "managed"
+STATUS_ONLY = {'resource|group|clone|bundle': '(?=[^>]* managed=")'}
+
+
+def without(additions, text):
+    for elements, attributes in additions.items():
+        text = re.sub(f'<(?:{elements}){STATUS_ONLY.get(elements, "")} [^>]*',
+                      lambda tag, names=attributes: re.sub(f' (?:{names})="[^"]*"', '', tag[0]), text)
+    return text
+
+
+def as_3_0_0(text):
+    return without(AFTER_3_0_0, text)
+
+
+def as_2_1_5(text):
+    return API_VERSION.sub('2.25', without(AFTER_2_1_5, as_3_0_0(text)))
