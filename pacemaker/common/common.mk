@@ -29,7 +29,7 @@ pacemaker_common_libwritten_la_SOURCES = pacemaker/common/written.c pacemaker/co
 noinst_LTLIBRARIES += pacemaker/common/libpcmkcommon.la
 pacemaker_common_libpcmkcommon_la_SOURCES = \
 	pacemaker/common/daemon.c pacemaker/common/daemon.h \
-	pacemaker/common/daemon_args.c \
+	pacemaker/common/daemon_args.c pacemaker/common/daemon_args.h \
 	pacemaker/common/daemon_log.c \
 	pacemaker/common/input.c pacemaker/common/input.h \
 	pacemaker/common/ipc_client.c pacemaker/common/ipc.h \

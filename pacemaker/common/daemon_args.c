@@ -6,8 +6,31 @@
 #include <string.h>
 
 #include "pacemaker/common/daemon.h"
-#include "pacemaker/common/output.h"
+#include "pacemaker/common/daemon_args.h"
 #include "pacemaker/common/tool.h"
+
+#define FORMATS "text,xml"
+
+static output_t *output;
+
+output_t *daemon_output(void)
+{
+    return output;
+}
+
+static void print_version(void)
+{
+    out_version(output, false);
+}
+
+static _Noreturn void answer(const struct tool_args *args, void (*print)(void))
+{
+    output = tool_output(args, FORMATS);
+    print();
+    output_finish(output, CRM_EX_OK, true);
+    output_free(output);
+    exit(CRM_EX_OK);
+}
 
 static _Noreturn void refuse(GOptionContext *context, const char *word)
 {
@@ -16,13 +39,13 @@ static _Noreturn void refuse(GOptionContext *context, const char *word)
     exit(CRM_EX_USAGE);
 }
 
-static void print_and_exit(GOptionContext *context, const struct daemon_command *commands, const char *word)
+static void print_and_exit(GOptionContext *context, const struct tool_args *args,
+                           const struct daemon_command *commands, const char *word)
 {
     for (const struct daemon_command *command = commands; command != NULL && command->word != NULL;
          command++) {
         if (strcmp(command->word, word) == 0) {
-            command->print();
-            exit(CRM_EX_OK);
+            answer(args, command->print);
         }
     }
     refuse(context, word);
@@ -55,7 +78,8 @@ unsigned daemon_parse(int argc, char **argv, const char *summary, const GOptionE
 {
     struct tool_args args = {.is_daemon = true};
     char **words = NULL;
-    GOptionContext *context = tool_context(&args, NULL, commands != NULL ? "[metadata]" : NULL, summary, 0);
+    GOptionContext *context =
+        tool_context(&args, FORMATS, commands != NULL ? "[metadata]" : NULL, summary, 0);
 
     GString *letters = g_string_new(NULL);
 
@@ -69,11 +93,10 @@ unsigned daemon_parse(int argc, char **argv, const char *summary, const GOptionE
         exit(CRM_EX_USAGE);
     }
     if (args.version) {
-        version_print(stdout);
-        exit(CRM_EX_OK);
+        answer(&args, print_version);
     }
     if (words[0] != NULL) {
-        print_and_exit(context, commands, words[0]);
+        print_and_exit(context, &args, commands, words[0]);
     }
 
     unsigned verbosity = args.verbosity;

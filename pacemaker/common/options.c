@@ -5,73 +5,75 @@
 #include <stdlib.h>
 #include <string.h>
 #include "pacemaker/common/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/written.h"
+#include "pacemaker/common/daemon_args.h"
 #include "pacemaker/common/xml.h"
 
-static void print_escaped(const char *text)
+static void print_escaped(GString *to, const char *text)
 {
     char *escaped = xml_escape_value(text != NULL ? text : "");
 
-    fputs(escaped, stdout);
+    g_string_append(to, escaped);
     free(escaped);
 }
 
-static void print_description(const char *element, const char *indent, const char *text, const char *choices)
+static void print_description(GString *to, const char *element, const char *indent, const char *text,
+                              const char *choices)
 {
-    printf("%s<%s lang=\"en\">", indent, element);
-    print_escaped(text);
+    g_string_append_printf(to, "%s<%s lang=\"en\">", indent, element);
+    print_escaped(to, text);
     if (choices != NULL) {
-        printf("  Allowed values: %s", choices);
+        g_string_append_printf(to, "  Allowed values: %s", choices);
     }
-    printf("</%s>\n", element);
+    g_string_append_printf(to, "</%s>\n", element);
 }
 
-static void print_choices(const char *choices)
+static void print_choices(GString *to, const char *choices)
 {
     char **words = g_strsplit(choices, ", ", -1);
 
-    fputs(">\n", stdout);
+    g_string_append(to, ">\n");
     for (char **word = words; *word != NULL; word++) {
-        printf("        <option value=\"%s\" />\n", *word);
+        g_string_append_printf(to, "        <option value=\"%s\" />\n", *word);
     }
-    fputs("      </content>\n", stdout);
+    g_string_append(to, "      </content>\n");
     g_strfreev(words);
 }
 
-static void print_parameter(const struct option_def *def)
+static void print_parameter(GString *to, const struct option_def *def)
 {
     g_autofree char *short_desc = g_strconcat(def->mark != NULL ? def->mark : "", def->short_desc, NULL);
 
-    printf("    <parameter name=\"%s\">\n", def->name);
-    print_description("longdesc", "      ", def->long_desc != NULL ? def->long_desc : def->short_desc,
+    g_string_append_printf(to, "    <parameter name=\"%s\">\n", def->name);
+    print_description(to, "longdesc", "      ", def->long_desc != NULL ? def->long_desc : def->short_desc,
                       def->values);
-    print_description("shortdesc", "      ", short_desc, NULL);
-    printf("      <content type=\"%s\"", def->type);
+    print_description(to, "shortdesc", "      ", short_desc, NULL);
+    g_string_append_printf(to, "      <content type=\"%s\"", def->type);
     if (def->default_value != NULL) {
-        fputs(" default=\"", stdout);
-        print_escaped(def->default_value);
-        fputs("\"", stdout);
+        g_string_append(to, " default=\"");
+        print_escaped(to, def->default_value);
+        g_string_append(to, "\"");
     }
     if (def->values != NULL && strcmp(def->type, "select") == 0) {
-        print_choices(def->values);
+        print_choices(to, def->values);
     } else {
-        fputs("/>\n", stdout);
+        g_string_append(to, "/>\n");
     }
-    fputs("    </parameter>\n", stdout);
+    g_string_append(to, "    </parameter>\n");
 }
 
 void option_metadata_print(const char *name, const char *short_desc, const char *long_desc,
                            const struct option_def *defs, size_t n)
 {
-    written_check_at_exit(CRM_EX_IOERR);
-    printf("<?xml version=\"1.0\"?>\n<resource-agent name=\"%s\" version=\"%s\">\n", name, PACEMAKER_VERSION);
-    printf("  <version>1.1</version>\n");
-    print_description("longdesc", "  ", long_desc, NULL);
-    print_description("shortdesc", "  ", short_desc, NULL);
-    printf("  <parameters>\n");
+    g_autoptr(GString) to = g_string_new("<?xml version=\"1.0\"?>\n");
+
+    g_string_append_printf(to, "<resource-agent name=\"%s\" version=\"%s\">\n", name, PACEMAKER_VERSION);
+    g_string_append_printf(to, "  <version>1.1</version>\n");
+    print_description(to, "longdesc", "  ", long_desc, NULL);
+    print_description(to, "shortdesc", "  ", short_desc, NULL);
+    g_string_append_printf(to, "  <parameters>\n");
     for (size_t i = 0; i < n; i++) {
-        print_parameter(&defs[i]);
+        print_parameter(to, &defs[i]);
     }
-    printf("  </parameters>\n</resource-agent>\n");
+    g_string_append_printf(to, "  </parameters>\n</resource-agent>\n");
+    out_xml_block(daemon_output(), "metadata", to->str);
 }

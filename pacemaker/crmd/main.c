@@ -11,6 +11,7 @@
 #include "identity/identity.h"
 #include "pacemaker/common/cluster_options.h"
 #include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon_args.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/message.h"
 #include "pacemaker/common/score.h"
@@ -30,7 +31,7 @@ static void print_metadata(void)
 
 static void print_version(void)
 {
-    printf("CRM Version: %s (%s)\n", PACEMAKER_VERSION, quorate_build);
+    out_info(daemon_output(), "CRM Version: %s (%s)", PACEMAKER_VERSION, quorate_build);
 }
 
 static void require_writable(const char *folder)
