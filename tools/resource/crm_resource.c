@@ -60,7 +60,8 @@ static const struct command commands[] = {
     {"query-xml-raw", 'w', res_cmd_query_raw, NEED_CIB | NEED_RSC | ANY_INSTANCE,
      "Print the resource's XML as the CIB stores it", NULL, false},
     {"get-parameter", 'g', res_cmd_get_parameter, NEED_CIB | NEED_RSC | NEED_ARGUMENT | ANY_INSTANCE,
-     "Print the value of the resource's parameter PARAM; see also --meta and --utilization", "PARAM", false},
+     "Print the value of the resource's parameter PARAM; see also --meta, --utilization and --element",
+     "PARAM", false},
     {"get-property", 'G', res_cmd_get_property,
      NEED_CIB | NEED_RSC | NEED_ARGUMENT | NOT_IN_HELP | ANY_INSTANCE, NULL,
      "PROPERTY", false},
@@ -157,14 +158,15 @@ static gboolean add_parameter(const gchar *name, const gchar *value, gpointer us
     return TRUE;
 }
 
-/* Of --meta and --utilization the last one counts. */
+/* Of --meta, --utilization and --element the last one counts. */
 static gboolean choose_set(const gchar *name, const gchar *value, gpointer user, GError **error)
 {
     (void)value;
     (void)user;
     (void)error;
     res.o.meta = strcmp(name, "-m") == 0 || strcmp(name, "--meta") == 0;
-    res.o.utilization = !res.o.meta;
+    res.o.in_element = strcmp(name, "--element") == 0;
+    res.o.utilization = !res.o.meta && !res.o.in_element;
     return TRUE;
 }
 
@@ -208,6 +210,8 @@ static const GOptionEntry additional_entries[] = {
      "Make -g, -p and -d work on a meta-attribute, such as target-role", NULL},
     {"utilization", 'z', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, choose_set,
      "Make -g, -p and -d work on what the resource uses of a node's capacity", NULL},
+    {"element", 0, G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, choose_set,
+     "Make -g, -p and -d work on the resource's own XML tag, as for its description", NULL},
     {"recursive", 0, 0, G_OPTION_ARG_NONE, &res.o.recursive,
      "Follow colocation chains (with --constraints, -p -m)", NULL},
     {"force", 'f', 0, G_OPTION_ARG_NONE, &res.o.force,

@@ -16,6 +16,7 @@ struct res_options {
     char *timeout_text, *xml_file;
     char *argument;                /* of the command */
     gboolean promoted, force, expired, recursive, meta, utilization;
+    bool in_element;               /* --element */
     char *agent_class, *agent_provider, *agent_type;
     char **parameters;             /* NAME=VALUE, of --option */
     unsigned timeout_ms;

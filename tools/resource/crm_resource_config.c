@@ -60,15 +60,24 @@ static const pe_rsc *configured_on(struct res *r, const char *change)
     return top;
 }
 
+static const char *value_in_effect(struct res *r, const char *name)
+{
+    if (r->o.in_element) {
+        return xml_get(r->rsc->xml, name);
+    }
+    if (r->o.utilization) {
+        return pe_table_get(&r->rsc->utilization, name);
+    }
+    if (r->o.meta) {
+        return pe_meta(r->rsc, name);
+    }
+    return pe_table_get(pe_params(r->s, r->rsc, r->rsc->running.n > 0 ? r->rsc->running.v[0] : NULL), name);
+}
+
 crm_exit_t res_cmd_get_parameter(struct res *r)
 {
     const char *name = r->o.argument;
-    const char *value =
-        r->o.utilization ?
-            pe_table_get(&r->rsc->utilization, name) :
-        r->o.meta ?
-            pe_meta(r->rsc, name) :
-            pe_table_get(pe_params(r->s, r->rsc, r->rsc->running.n > 0 ? r->rsc->running.v[0] : NULL), name);
+    const char *value = value_in_effect(r, name);
 
     if (value == NULL) {
         out_err(r->out, "Attribute '%s' not found for '%s'", name,
@@ -212,6 +221,77 @@ static int write_recursive(struct res *r, const pe_rsc *rsc, const char *value, 
     return rc;
 }
 
+/* An element's path as patches have it; g_free(). */
+static char *patch_path(const xmlNode *element)
+{
+    GString *path = g_string_new(NULL);
+
+    for (; element != NULL && element->type == XML_ELEMENT_NODE; element = element->parent) {
+        const char *id = xml_id(element);
+        g_autofree char *step = id != NULL ? g_strdup_printf("/%s[@id='%s']", xml_name(element), id)
+                                           : g_strdup_printf("/%s", xml_name(element));
+
+        g_string_prepend(path, step);
+    }
+    return g_string_free(path, FALSE);
+}
+
+/* The CIB has no call that removes one attribute, and a replacement of the whole resource would undo what
+ * others have changed inside it since the query. A patch leaves the element's children alone. */
+static int remove_from_element(struct res *r, const char *name)
+{
+    const xmlNode *element = res_configured(r, r->rsc);
+
+    if (xml_get(element, name) == NULL) {
+        return 0;
+    }
+    g_autofree char *path = patch_path(element);
+    xmlNode *patch XML_AUTO = xml_new("diff");
+    xmlNode *change = xml_add(patch, "change");
+    xmlNode *unset = xml_add(xml_add(change, "change-list"), "change-attr");
+    xmlNode *result = xml_add(xml_add(change, "change-result"), xml_name(element));
+
+    xml_set(patch, "format", "2");
+    xml_set(change, "operation", "modify");
+    xml_set(change, "path", path);
+    xml_set(unset, "name", name);
+    xml_set(unset, "operation", "unset");
+    xml_copy_attrs(result, element);
+    xml_unset(result, name);
+    return cib_call(r->cib, CIB_OP_APPLY_DIFF, NULL, NULL, patch, 0, 0, NULL);
+}
+
+/* --element: set (value not NULL) or remove an attribute of the resource's own element. */
+static crm_exit_t write_element(struct res *r, const char *value)
+{
+    const char *name = r->o.argument;
+    int rc;
+
+    if (xmlValidateName(BAD_CAST name, 0) != 0) {
+        out_tool_err(r->out, "'%s' cannot be the name of an XML attribute", name);
+        return CRM_EX_CONFIG;
+    }
+    if (strcmp(name, "id") == 0) {
+        out_tool_err(r->out, "The id of a resource cannot be changed");
+        return value != NULL ? CRM_EX_NOSUCH : CRM_EX_CONFIG;
+    }
+    if (value != NULL) {
+        xmlNode *change XML_AUTO = xml_new(xml_name(r->rsc->xml));
+
+        xml_set(change, "id", xml_id(r->rsc->xml));
+        xml_set(change, name, value);
+        rc = cib_modify(r->cib, "resources", change, 0);
+    } else {
+        rc = remove_from_element(r, name);
+    }
+    if (rc == 0 && value != NULL) {
+        out_info(r->out, "Set attribute: name=%s value=%s", name, value);
+    } else if (rc == 0) {
+        out_info(r->out, "Deleted attribute: %s", name);
+    }
+    return pcmk_rc_to_exit(rc);
+}
+
 static crm_exit_t write_parameter(struct res *r, const char *value)
 {
     GHashTable *seen;
@@ -221,6 +301,9 @@ static crm_exit_t write_parameter(struct res *r, const char *value)
         out_tool_err(r->out, "'%s' is a part of '%s' and has no configuration of its own", r->o.resource,
                      outermost(r->rsc)->id);
         return CRM_EX_NOSUCH;
+    }
+    if (r->o.in_element) {
+        return write_element(r, value);
     }
     seen = g_hash_table_new(NULL, NULL);
     if (r->o.recursive) {
