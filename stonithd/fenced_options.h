@@ -2,6 +2,10 @@
 #ifndef STONITHD_FENCED_OPTIONS_H
 #define STONITHD_FENCED_OPTIONS_H
 
+#include "pacemaker/common/option_list.h"
+
+extern const struct option_list fence_device_options;
+
 void fenced_print_metadata(void);
 
 #endif

@@ -48,10 +48,9 @@ stonithd_pacemaker_fenced_SOURCES = \
 	stonithd/fenced_exec.c \
 	stonithd/fenced_local.c \
 	stonithd/fenced_metadata.c \
-	stonithd/fenced_options.c stonithd/fenced_options.h \
 	stonithd/fenced_peers.c
 stonithd_pacemaker_fenced_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-stonithd_pacemaker_fenced_LDADD = \
+stonithd_pacemaker_fenced_LDADD = stonithd/libfencedoptions.la \
 	stonithd/libfencingcore.la stonithd/libfencedevice.la stonithd/libstonithclient.la \
 	cib/libcibclient.la pacemaker/cluster/libpcmkcluster.la
 
@@ -67,3 +66,8 @@ TESTS += tests/interop/test_fencer.sh tests/interop/test_fencer_agents.sh tests/
 dist_check_SCRIPTS += tests/interop/test_fencer.sh tests/interop/test_fencer_agents.sh \
 	tests/interop/test_fencer_peers.sh
 EXTRA_DIST += tests/interop/fencer_commands.sh tests/interop/fencer_peers_commands.sh
+
+# For the fencer's metadata and for crm_resource --list-options
+noinst_LTLIBRARIES += stonithd/libfencedoptions.la
+stonithd_libfencedoptions_la_SOURCES = stonithd/fenced_options.c stonithd/fenced_options.h
+stonithd_libfencedoptions_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)

@@ -242,25 +242,29 @@ static const char *mark_of(const struct cluster_option *option)
     return (option->flags & OPTION_ADVANCED) != 0 ? "*** Advanced Use Only *** " : NULL;
 }
 
+struct option_def cluster_option_def(const struct cluster_option *option)
+{
+    bool as_string = (option->flags & OPTION_LISTED_AS_STRING) != 0;
+
+    return (struct option_def){
+        .name = name_before_3_0_2(option),
+        .type = as_string ? "string" : basic_type(option),
+        .values = as_string ? NULL : option->values,
+        .default_value = option->default_value,
+        .mark = mark_of(option),
+        .short_desc = option->short_desc,
+        .long_desc = option->long_desc,
+    };
+}
+
 struct option_def *cluster_options_listed(enum option_daemon daemon, size_t *n)
 {
     struct option_def *defs = g_new(struct option_def, cluster_options_count);
 
     *n = 0;
     for (size_t i = 0; i < cluster_options_count; i++) {
-        const struct cluster_option *option = &cluster_options[i];
-        bool as_string = (option->flags & OPTION_LISTED_AS_STRING) != 0;
-
-        if ((option->listed_by & daemon) != 0) {
-            defs[(*n)++] = (struct option_def){
-                .name = name_before_3_0_2(option),
-                .type = as_string ? "string" : basic_type(option),
-                .values = as_string ? NULL : option->values,
-                .default_value = option->default_value,
-                .mark = mark_of(option),
-                .short_desc = option->short_desc,
-                .long_desc = option->long_desc,
-            };
+        if ((cluster_options[i].listed_by & daemon) != 0) {
+            defs[(*n)++] = cluster_option_def(&cluster_options[i]);
         }
     }
     return defs;

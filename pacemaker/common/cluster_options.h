@@ -21,8 +21,13 @@ enum option_flag {
     OPTION_GENERATED = 1 << 1, /* the cluster writes it */
     OPTION_DEPRECATED = 1 << 2,
     OPTION_LISTED_AS_STRING = 1 << 3, /* a "select" whose values a daemon's metadata does not list */
+    /* Where --list-options, which follows Pacemaker 3.0, differs from a daemon's metadata: */
+    OPTION_COMMON_IN_LIST = 1 << 4, /* not advanced */
+    OPTION_DEPRECATED_IN_LIST = 1 << 5,
+    OPTION_NO_DEFAULT_IN_LIST = 1 << 6,
 };
 
+/* It also describes the meta-attributes of resources and the parameters of fence devices. */
 struct cluster_option {
     const char *name;
     const char *former_name; /* the only one that sbd and Pacemaker before 3.0.2 know; NULL: not renamed */
@@ -30,7 +35,8 @@ struct cluster_option {
     /* "boolean", "duration", "timeout", "integer", "nonnegative_integer", "score", "percentage", "select",
      * "version" or "string" */
     const char *type;
-    const char *values; /* of a "select", separated by ", " */
+    const char *values;         /* of a "select", separated by ", " */
+    const char *values_in_list; /* those that --list-options offers; NULL: all */
     const char *default_value;
     const char *default_in_3_0;       /* where cib_has_3_0_meaning(); NULL: the same */
     bool (*valid)(const char *value); /* NULL: what the type allows */
@@ -74,7 +80,9 @@ bool cib_has_3_0_meaning(const xmlNode *cib);
  * its configuration means. The default of concurrent-fencing does not count. */
 bool cib_needs_3_0_mark(const xmlNode *cib);
 
-/* What the metadata of a daemon lists, with the names and types of Pacemaker 2.1.5; free with g_free(). */
+/* An option as the metadata of a daemon has it, with the name and type of Pacemaker 2.1.5. */
+struct option_def cluster_option_def(const struct cluster_option *option);
+/* All that the metadata of a daemon lists; free with g_free(). */
 struct option_def *cluster_options_listed(enum option_daemon daemon, size_t *n);
 
 bool option_is_integer(const char *value); /* or an infinity */

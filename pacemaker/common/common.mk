@@ -47,6 +47,11 @@ pacemaker_common_libpcmkcommon_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFL
 pacemaker_common_libpcmkcommon_la_LIBADD = identity/libidentity.la \
 	pacemaker/common/libpcmkpure.la pacemaker/common/libwritten.la $(BZ2_LIBS) $(GLIB_LIBS) $(QB_LIBS) $(UUID_LIBS)
 
+# --list-options; a program that uses it links libpcmkcommon.la and libpcmkrules.la, too
+noinst_LTLIBRARIES += pacemaker/common/liboptionlist.la
+pacemaker_common_liboptionlist_la_SOURCES = pacemaker/common/option_list.c pacemaker/common/option_list.h
+pacemaker_common_liboptionlist_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+
 # The system's crypto policy
 noinst_LTLIBRARIES += pacemaker/common/libtlspolicy.la
 pacemaker_common_libtlspolicy_la_SOURCES = pacemaker/common/tls_policy.c pacemaker/common/tls_policy.h

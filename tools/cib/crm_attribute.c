@@ -14,13 +14,14 @@
 #include "pacemaker/attrd/attrd_client.h"
 #include "pacemaker/cluster/cluster.h"
 #include "pacemaker/common/daemon.h"
+#include "pacemaker/common/option_list.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/tool.h"
 #include "pacemaker/common/xml.h"
 #include "tools/cluster/controller_client.h"
 
 #define FORMATS "text,xml"
-#define VALUE_LETTERS "NUPdilnstvp:"
+#define VALUE_LETTERS "LNUPdilnstvp:"
 
 enum command { COMMAND_QUERY, COMMAND_UPDATE, COMMAND_DELETE };
 
@@ -29,6 +30,8 @@ static struct {
     enum command command;
     char *name, *pattern, *id, *set, *value, *fallback, *lifetime, *node, *section;
     gboolean utilization, promotion, ignored;
+    char *list;                     /* --list-options */
+    gboolean all;
 } opt;
 
 /* What is worked on, after all defaults. */
@@ -75,6 +78,8 @@ static gboolean take_promotion(const gchar *option, const gchar *value, gpointer
 }
 
 static const GOptionEntry selecting[] = {
+    {"all", 'a', 0, G_OPTION_ARG_NONE, &opt.all,
+     "Make --list-options print the advanced and the deprecated ones too; XML always has them", NULL},
     {"id", 'i', 0, G_OPTION_ARG_STRING, &opt.id, "(Advanced) Work on the instance with this XML ID",
      "XML_ID"},
     {"name", 'n', 0, G_OPTION_ARG_STRING, &opt.name,
@@ -90,6 +95,8 @@ static const GOptionEntry selecting[] = {
 };
 
 static const GOptionEntry commands[] = {
+    {"list-options", 'L', 0, G_OPTION_ARG_STRING, &opt.list,
+     "Describe the options of a kind, which must be cluster; no CIB is needed", "TYPE"},
     {"delete", 'D', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command, "Remove it from the CIB",
      NULL},
     {"query", 'G', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command,
@@ -676,6 +683,16 @@ static crm_exit_t run(struct target *target)
     return written != 0 && status == CRM_EX_OK ? pcmk_rc_to_exit(written) : status;
 }
 
+static crm_exit_t list_options(output_t *out)
+{
+    if (strcmp(opt.list, "cluster") != 0) {
+        out_tool_err(out, "Invalid --list-options value '%s'. Allowed values: cluster", opt.list);
+        return CRM_EX_USAGE;
+    }
+    option_list_cluster(out, opt.all);
+    return CRM_EX_OK;
+}
+
 static const char notes[] =
     "Examples:\n"
     "\n"
@@ -705,6 +722,8 @@ int main(int argc, char **argv)
     target.out = tool_output(&opt.args, FORMATS);
     if (opt.args.version) {
         out_version(target.out, false);
+    } else if (opt.list != NULL) {
+        status = list_options(target.out);
     } else {
         target.out->quiet = opt.args.quiet;
         status = run(&target);

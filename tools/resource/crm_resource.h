@@ -15,7 +15,7 @@ struct res_options {
     char *resource, *node, *operation, *interval, *value, *set, *prop_id, *lifetime, *element;
     char *timeout_text, *xml_file;
     char *argument;                /* of the command */
-    gboolean promoted, force, expired, recursive, meta, utilization;
+    gboolean promoted, force, expired, recursive, meta, utilization, all;
     bool in_element;               /* --element */
     char *agent_class, *agent_provider, *agent_type;
     char **parameters;             /* NAME=VALUE, of --option */
@@ -37,6 +37,7 @@ struct res {
 crm_exit_t res_cmd_list(struct res *r);
 crm_exit_t res_cmd_list_ids(struct res *r);
 crm_exit_t res_cmd_list_cts(struct res *r);
+crm_exit_t res_cmd_list_options(struct res *r);
 crm_exit_t res_cmd_operations(struct res *r);
 crm_exit_t res_cmd_all_operations(struct res *r);
 crm_exit_t res_cmd_locate(struct res *r);

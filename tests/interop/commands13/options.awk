@@ -1,0 +1,17 @@
+# One line for each option of --list-options, text or XML, without its descriptions. Left out are the options
+# that Pacemaker 3.0.0 does not have, and the default of concurrent-fencing.
+function flush() {
+    if (name == "concurrent-fencing")
+        sub(/default[=:] ?"[a-z]*"/, "", facts)
+    if (name != "" && name !~ /^(fencing-.*|.*-removed-.*|fence-remote-without-quorum|remove-after-stop)$/ &&
+        name != "rehearse-node-loss")
+        print group name facts
+    name = facts = ""
+}
+/<resource-agent / { print $2 }
+/<parameter / { split($0, quoted, "\""); name = quoted[2] }
+/<(parameter |deprecated|content |option )/ { facts = facts $0 }
+/<\/parameter>/ { flush() }
+/^  \* [A-Z]+ OPTIONS/ { group = $0 }
+/^ +\* Possible values/ { facts = facts $0; flush() }
+name == "" && match($0, /^ +\* [a-z_-]+:/) { name = $2; sub(/:/, "", name); facts = " at " RLENGTH }
