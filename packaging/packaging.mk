@@ -24,8 +24,12 @@ dist_apischema_DATA = xml/api/api-result.rng xml/api/api-result-2.25.rng xml/api
 # For nodes of a Debian cluster: says beforehand what would not work
 dist_sbin_SCRIPTS += tools/cluster/quorate-check
 dist_man_MANS += doc/man/quorate-check.8
-TESTS += tests/interop/test_upgrade_preview.py
-dist_check_SCRIPTS += tests/interop/test_upgrade_preview.py
+pcmkdaemon_PROGRAMS += tools/quorate-check-generations
+tools_quorate_check_generations_SOURCES = tools/cluster/check_generations.c
+tools_quorate_check_generations_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+tools_quorate_check_generations_LDADD = pacemaker/common/libpcmkrules.la pacemaker/common/libpcmkcommon.la $(GLIB_LIBS)
+TESTS += tests/interop/test_upgrade_preview.py tests/unit/test_check_generations.py
+dist_check_SCRIPTS += tests/interop/test_upgrade_preview.py tests/unit/test_check_generations.py
 
 # The packages on bare hosts
 LAB_TESTS += tests/lab/test_packages.py

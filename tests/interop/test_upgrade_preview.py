@@ -53,6 +53,9 @@ def unpack(root):
     for name in ("crm_simulate", "crm_verify"):
         write(os.path.join(programs, name), '#!/bin/sh\nexec %s/tools/%s "$@"\n' % (BUILD, name), 0o755)
     shutil.copy(CHECK, programs)
+    helper = "quorate-check-generations"
+    os.makedirs(os.path.join(root, "usr", "lib", "pacemaker"))
+    os.symlink(os.path.join(BUILD, "tools", helper), os.path.join(root, "usr", "lib", "pacemaker", helper))
     os.makedirs(os.path.join(root, "usr", "share"))
     os.symlink(os.path.join(BUILD, "xml"), os.path.join(root, "usr", "share", "pacemaker"))
     return programs
