@@ -37,4 +37,7 @@ LONG_TESTS += tests/lab/test_generations.py tests/lab/test_from_source.py tests/
 EXTRA_DIST += tests/lab/roots.py tests/lab/source.py tests/lab/test_generations.py tests/lab/test_from_source.py \
     tests/lab/test_release.py tests/lab/test_quick_check.py
 
+LONG_TESTS += tests/lab/test_round_trip.py
+EXTRA_DIST += tests/lab/test_round_trip.py
+
 LONG_TESTS += tests/lab/test_rpm.py

@@ -33,7 +33,7 @@ NOT_TYPED = {
     "cibadmin -M -c -o configuration -x FILE": "the same service again; test_first_cluster.py loads it",
     "stonith_admin --confirm NODE": "only for a node that is certainly off",
 }
-SECTIONS_NOT_TYPED = {"7": "test_migration.py does it"}
+SECTIONS_NOT_TYPED = {"7": "test_round_trip.py and test_release.py do it"}
 # typed on each node, and once for each node
 EVERY_NODE = ("corosync -t", "systemctl enable", "systemctl disable")
 FOR_EVERY_NODE = ("crm configure primitive power-", "crm configure location power-")

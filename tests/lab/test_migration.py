@@ -45,11 +45,14 @@ class Migration:
         self.c.boot()
         self.c.start_stack(self.c.hosts)
         self.c.wait_complete(timeout=120)
-        self.c.load_example(self.c.hosts[1])
-        self.c.wait_page(["node1"])
+        self.load()
         self.before = self.configuration()
         self.user = User(self.c)
         self.user.start()
+
+    def load(self):
+        self.c.load_example(self.c.hosts[1])
+        self.c.wait_page(["node1"])
 
     def configuration(self):
         """Resources and constraints, the same on every node."""
