@@ -629,24 +629,17 @@ static int load_file(const char *dir, const char *file, const char *signature, x
     return rc;
 }
 
-/* Whether a write was cut off with one of its two renames on disk. It was never acknowledged, and the newest
- * backup is what it began with: that has either the file's content, or the signature and a lower version. */
-static bool is_torn(const xmlNode *cib, const char *signature, const xmlNode *backup)
+/* So it is after a write of which only the new signature reached the disk. */
+static bool has_same_content(const xmlNode *cib, const xmlNode *backup)
 {
-    struct cib_version version = cib_version_of(cib, 0), before = cib_version_of(backup, 0);
-    int rc;
     g_autofree char *digest = xml_digest_v1(cib, false, false, SPELLING_2_1_8);
-    g_autofree char *expected = read_signature(signature, &rc);
 
-    if (backup == NULL) {
-        return false;
-    }
-    return signs(digest, backup) || (signs(expected, backup) && cib_version_compare(&before, &version) < 0);
+    return backup != NULL && signs(digest, backup);
 }
 
 /* A whole configuration that does not match its signature may be the newest there is, or may be damaged. To
  * start with it or without it could both stop services or undo changes, so the administrator decides. */
-static bool needs_decision(const char *file, const char *signature, const xmlNode *backup)
+static bool needs_decision(const char *file, const xmlNode *backup)
 {
     size_t length = 0;
     int rc;
@@ -657,7 +650,7 @@ static bool needs_decision(const char *file, const char *signature, const xmlNod
         return false;
     }
     xml_strip_text(cib);
-    return !is_torn(cib, signature, backup);
+    return !has_same_content(cib, backup);
 }
 
 static void ask_for_decision(const char *file, const char *signature, const char *backup)
@@ -680,7 +673,7 @@ static int fall_back(const char *dir, const char *file, const char *signature, i
     g_autofree char *path = NULL;
     XML_AUTO xmlNode *backup = newest_backup(dir, &path);
 
-    if (file_rc == -PCMK_ERR_CIB_MODIFIED && needs_decision(file, signature, backup)) {
+    if (file_rc == -PCMK_ERR_CIB_MODIFIED && needs_decision(file, backup)) {
         ask_for_decision(file, signature, path);
         return file_rc;
     }

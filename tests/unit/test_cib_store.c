@@ -242,6 +242,21 @@ static void an_edited_file_is_not_replaced_by_an_older_one(void **state)
     expect_no_start();
 }
 
+/* Two writes in one second make equal files, so the signature is also that of the newest backup. */
+static void an_edited_file_is_not_replaced_by_what_it_was(void **state)
+{
+    g_autofree char *text = NULL, *signature = NULL;
+
+    (void)state;
+    write_epoch(2);
+    text = get("cib.xml");
+    signature = get("cib.xml.sig");
+    put("cib-1.raw", text);
+    put("cib-1.raw.sig", signature);
+    edit("epoch=\"2\"", "epoch=\"3\"");
+    expect_no_start();
+}
+
 static void a_truncated_file_is_damage(void **state)
 {
     (void)state;
@@ -406,7 +421,7 @@ static void test_write_cut_and_new_signature_lost(void **state)
     write_epoch(2);
     put("cib.xml.sig", old_signature);
     g_free(old_signature);
-    assert_int_equal(loaded_epoch(), 1);
+    expect_no_start();
 }
 
 /* The second rename reached the disk, and the first did not. */
@@ -536,6 +551,7 @@ int main(void)
         store_test(test_damaged_file_is_set_aside),
         store_test(test_damaged_signature),
         store_test(an_edited_file_is_not_replaced_by_an_older_one),
+        store_test(an_edited_file_is_not_replaced_by_what_it_was),
         store_test(a_truncated_file_is_damage),
         store_test(both_spellings_open_and_move_into_the_file),
         store_test(the_signature_in_the_file_protects_it),
