@@ -15,6 +15,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/xml_substitutes.h"
 
 cib_core_t *cib_core_new(const char *own_name, const struct cib_core_ops *ops, void *arg, struct cib_env *env,
                          xmlNode *cib, int status)
@@ -541,6 +542,44 @@ static void settle_mark(const cib_core_t *core, xmlNode *request)
     }
 }
 
+static void collect_lossy(xmlNode *node, GPtrArray *attributes)
+{
+    for (xmlAttr *attr = node->properties; attr != NULL; attr = attr->next) {
+        if (xml_substitutes_change_digest(xml_attr_value(attr))) {
+            g_ptr_array_add(attributes, attr);
+        }
+    }
+    xml_foreach(child, node, NULL) {
+        collect_lossy(child, attributes);
+    }
+}
+
+/* Members that write substitutes could not store the CIB any more with some values (cib.md §5.1). Where there
+ * may be such members, a new value of that kind gets the substitutes here. One that the CIB has stays: to
+ * change it could restart a resource. */
+static void settle_values(const cib_core_t *core, xmlNode *request)
+{
+    g_autoptr(GPtrArray) given = g_ptr_array_new(), present = g_ptr_array_new();
+    g_autoptr(GHashTable) known = NULL;
+
+    collect_lossy(request, given);
+    if (given->len == 0 || generation_has(xml_get(core->cib, "crm_feature_set"), TRAIT_NEW_SPELLING)) {
+        return;
+    }
+    collect_lossy(core->cib, present);
+    known = g_hash_table_new(g_str_hash, g_str_equal);
+    for (guint i = 0; i < present->len; i++) {
+        g_hash_table_add(known, (char *)xml_attr_value(present->pdata[i]));
+    }
+    for (guint i = 0; i < given->len; i++) {
+        const xmlAttr *attr = given->pdata[i];
+
+        if (!g_hash_table_contains(known, xml_attr_value(attr))) {
+            xml_set_substituted(attr->parent, (const char *)attr->name, xml_attr_value(attr));
+        }
+    }
+}
+
 static void forward(cib_core_t *core, const struct cib_op *op, xmlNode *request, const char *host)
 {
     int rc;
@@ -552,6 +591,7 @@ static void forward(cib_core_t *core, const struct cib_op *op, xmlNode *request,
         settle_mark(core, request);
     }
     if (op->modifies && op->fn != NULL) {
+        settle_values(core, request);
         core_tell_epoch(core, request);
     }
     rc = core->ops.send(core->arg, host, request);

@@ -207,6 +207,25 @@ static void tabs_and_line_ends_survive_and_keep_the_old_digest(void **state)
     assert_true(cib_has_digest(received, CRM_FEATURE_SET, digest));
 }
 
+static void expect_description(const char *given, const char *stored)
+{
+    g_autofree char *data = g_strdup_printf("<primitive id='a' description='%s'/>", given);
+
+    call(CIB_OP_REPLACE, "resources", data, NULL, 0);
+    assert_string_equal(xml_get(xml_find_below(cib_of(2), "primitive", 3), "description"), stored);
+    expect_equal_copies();
+}
+
+static void no_new_value_keeps_an_old_member_from_storing(void **state)
+{
+    start_all(CRM_FEATURE_SET, "<primitive id='a' description='Zoë&#10;x'/>");
+    expect_description("Zoë&#10;x", "Zoë\nx");
+    expect_description("Zoë&#10;y&#9;z", "Zoë\\ny    z");
+    expect_description("x&#10;Zoë", "x\nZoë");
+    start_all("3.19.5", "<primitive id='a'/>");
+    expect_description("Zoë&#10;y", "Zoë\ny");
+}
+
 /* ---- transactions ---- */
 
 static void a_transaction_counts_each_request_and_itself(void **state)
@@ -436,6 +455,7 @@ int main(void)
         story_test(a_patch_is_checked_and_travels_without_its_digest),
         story_test(a_notification_has_a_digest_only_where_all_agree_on_it),
         story_test(tabs_and_line_ends_survive_and_keep_the_old_digest),
+        story_test(no_new_value_keeps_an_old_member_from_storing),
         story_test(a_transaction_counts_each_request_and_itself),
         story_test(a_transaction_on_the_configuration_is_written_and_leaves_a_mark),
         story_test(the_first_failure_undoes_a_transaction),
