@@ -144,6 +144,8 @@ TESTS += tests/unit/test_cib_file.sh tests/interop/test_cib_tools.py tests/inter
 dist_check_SCRIPTS += tests/unit/test_cib_file.sh tests/interop/test_cib_tools.py tests/interop/test_cib_daemon.sh \
 	tests/interop/test_cib_access.py tests/interop/test_cib_access_daemon.py \
 	tests/interop/test_mixed_cib.py tests/interop/test_mixed_cib13.py tests/interop/test_cib_remote.sh
+LONG_TESTS += tests/interop/test_stored_cib.sh
+dist_check_SCRIPTS += tests/interop/test_stored_cib.sh
 check_PROGRAMS += tests/interop/cib_probe
 tests_interop_cib_probe_SOURCES = tests/interop/cib_probe.c
 tests_interop_cib_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
