@@ -15,8 +15,9 @@ from test_fencing import LEDGER, PORT_A, Fenced, device   # noqa: E402
 NAME = "t-gener"
 CLONE = '<clone id="%(id)s"><primitive id="%(id)s-one" class="ocf" provider="pacemaker" type="Dummy"/>' \
         '</clone>'
-# Its digests differ between Pacemaker 2.1.7 and 2.1.8
-QUOTED = '''<clone id="quoted" description="the shop's &quot;Zoë&quot; &amp; co">
+# Its digests differ between Pacemaker 2.1.7 and 2.1.8. 2.1.5 escapes nothing after a letter outside ASCII,
+# and then cannot read its own XML: so the quotes come before that letter.
+QUOTED = '''<clone id="quoted" description="the shop's &quot;db&quot; &amp; Zoë">
 <primitive id="quoted-one" class="ocf" provider="pacemaker" type="Dummy"><instance_attributes id="quoted-ia">
 <nvpair id="quoted-state" name="state" value="/run/it's"/><nvpair id="quoted-fake" name="fake" value="ë's"/>
 </instance_attributes><operations><op id="quoted-monitor" name="monitor" interval="10s"/></operations>
@@ -93,6 +94,7 @@ class Generations:
         L.wait_until(lambda: ours.out("crm_resource", "--locate", "-r", "quoted").count("running on") == 3,
                      30, "the clone to run on all nodes")
         self.quoted_is_left_alone({h: 0 for h in self.f.c.hosts})
+        self.f.settle()
 
     def follows_newest(self):
         """It joins the running DC, which stays it, and takes over without a restart when that leaves."""
@@ -117,6 +119,40 @@ class Generations:
         newest.run("systemctl", "start", "pacemaker")
         self.f.settle(names)
         self.lead_newer("yes")
+        self.newest_alone()
+
+    def marked(self, hosts, feature_set):
+        for h in hosts:
+            L.wait_until(lambda h=h: 'crm_feature_set="%s"' % feature_set in h.out(
+                "cibadmin", "-Q", "-l", "--no-children"), 30, "feature set %s on %s" % (feature_set, h.name))
+
+    def keeps_mark(self):
+        """A negative migration-threshold has its meaning by the CIB's feature set. The copy that has it is on
+        the node of 3.0, and has the apostrophes."""
+        ours, older, newest = self.f.c.hosts
+        newest.run("crm_resource", "-r", "quoted", "--meta", "-p", "migration-threshold", "-v", "-1")
+        self.newest_counts(1)
+        newest.run("systemctl", "stop", "pacemaker")
+        ours.run("systemctl", "start", "pacemaker")
+        L.wait_until(lambda: self.f.c.dc(ours) == ours.name, 60, "node1 to be the DC")
+        newest.run("systemctl", "start", "pacemaker")
+        self.f.c.wait_complete([ours.name, newest.name])        # nothing starts while node2 is pending
+        expect(self.f.c.dc(ours) == ours.name, "the DC is " + str(self.f.c.dc(ours)))
+        self.marked([ours, newest], "3.20.0")
+        newest.run("systemctl", "stop", "pacemaker")
+        ours.run("systemctl", "restart", "pacemaker")
+        self.f.c.wait_complete([ours.name])
+        self.marked([ours], "3.20.0")
+        log = ours.read("/var/log/pacemaker/pacemaker.log")
+        expect("does not match its digest" not in log and "Lowering" not in log, "see node1's log")
+        for h in (newest, older):
+            h.run("systemctl", "start", "corosync", "pacemaker")
+        self.f.settle()
+        self.marked(self.f.c.hosts, "3.16.1")
+        expect("Lowering the CIB's feature set from 3.20.0 to 3.16.1" in
+               ours.read("/var/log/pacemaker/pacemaker.log"), "no warning")
+        ours.run("cibadmin", "-D", "-o", "resources", "-X", '<clone id="quoted"/>')     # 2.1.5 may lead again
+        self.f.settle()
         self.newest_alone()
 
     def led_by(self, name):
@@ -150,7 +186,7 @@ class Generations:
         """What the newest has changed without them is kept, though it has marked the CIB as its own."""
         ours, older, newest = self.f.c.hosts
         newest.run("crm_attribute", "-n", "cluster-delay", "-v", "61s")
-        self.newest_counts(1)
+        self.newest_counts(2)
         newest.run("systemctl", "stop", "pacemaker")
         for h in (ours, older):
             h.run("systemctl", "start", "corosync", "pacemaker")
@@ -168,7 +204,7 @@ class Generations:
         ours, older, newest = self.f.c.hosts
         ours.run("crm_attribute", "-n", "startup-fencing", "-v", "false")
         older.run("systemctl", "stop", "pacemaker", "corosync")
-        for admin_epoch, schema in enumerate(("pacemaker-3.10", "pacemaker-4.0"), 2):
+        for admin_epoch, schema in enumerate(("pacemaker-3.10", "pacemaker-4.0"), 3):
             ours.run("systemctl", "stop", "pacemaker")
             L.wait_until(lambda: self.f.c.dc(newest) == newest.name, 30, "node3 to be the DC")
             newest.run("cibadmin", "-M", "-X", '<cib validate-with="%s"/>' % schema)
@@ -196,6 +232,7 @@ class Generations:
                 ("apostrophes restart nothing on any of them", self.leads_both_spellings),
                 ("3.0.0 leads when the older have left", self.newest_alone),
                 ("Quorate is a member under 3.0.0, with apostrophes, and takes over", self.follows_newest),
+                ("a feature set that the CIB needs is kept until 2.1.5 joins", self.keeps_mark),
                 ("the older lead again, and keep what was changed", self.older_again),
                 ("Quorate checks, keeps and carries out what 3.0.0 writes in schemas 3.10 and 4.0",
                  self.newer_schemas)]
