@@ -117,6 +117,8 @@ void fence_update_node(struct crmd *c, const char *target, const char *uuid)
     }
     if (peer->remote) {
         xml_setf(state, "node_fenced", "%lld", c->ops.wall(c->arg));
+        /* Its connection's failure can expire only now, and reconnect_interval may have passed already. */
+        c->recheck_by = c->ops.wall(c->arg);
     }
     core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_SCOPE_LOCAL | CIB_CAN_CREATE,
                   update_done, NULL, NULL);

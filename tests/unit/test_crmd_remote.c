@@ -620,6 +620,28 @@ static void a_remote_node_is_fenced_that_only_the_configuration_names(void **sta
     vc_free(vc);
 }
 
+/* The connection's failure expires only when the node is fenced. If reconnect_interval has passed before and
+ * the connection's stop is recent, the graph clears nothing and names no time at which to look again. */
+static void the_scheduler_is_asked_again_after_a_remote_node_was_fenced(void **state)
+{
+    vcluster_t *vc = cluster_of(2);
+
+    vc_cib_modify(vc, 1, "resources", "<primitive id='far' class='ocf' provider='pacemaker' type='remote'/>");
+    vc_run(vc, 4000);
+
+    unsigned calls = vc_scheduler_calls(vc);
+
+    vc_next_graph(vc, "<synapse id='0'><action_set><crm_event id='1' operation='stonith' "
+                      "operation_key='stonith-far-reboot' on_node='far' on_node_uuid='far'>"
+                      "<attributes CRM_meta_stonith_action='reboot'/><downed><node id='far'/></downed>"
+                      "</crm_event></action_set><inputs/></synapse>");
+    poke(vc, 1);
+    vc_run(vc, MINUTE);
+    assert_non_null(vc_cib_get(vc, 1, "//node_state[@id='far']", "node_fenced"));
+    assert_int_equal(vc_scheduler_calls(vc), calls + 2);
+    vc_free(vc);
+}
+
 /* Its record has replaced that of the stop. Without both, the old monitor would say that the service runs. */
 static void a_start_behind_it_is_refused_after_it_was_recorded(void **state)
 {
@@ -762,6 +784,7 @@ int main(void)
         cmocka_unit_test(a_move_is_looked_for_when_another_part_takes_the_connection),
         cmocka_unit_test(a_moving_service_is_not_forgotten_early),
         cmocka_unit_test(a_remote_node_is_fenced_that_only_the_configuration_names),
+        cmocka_unit_test(the_scheduler_is_asked_again_after_a_remote_node_was_fenced),
         cmocka_unit_test(what_never_happened_there_is_forgotten),
         cmocka_unit_test(a_node_is_in_use_until_it_is_known_to_be_empty),
         cmocka_unit_test(a_start_behind_it_is_refused_after_it_was_recorded),
