@@ -15,6 +15,7 @@
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/remote_stream.h"
+#include "pacemaker/common/tls_session.h"
 #include "pacemaker/common/xml.h"
 
 #define BACKLOG 10
@@ -41,7 +42,6 @@ static struct {
     bool tls;
     guint source;
 } listeners[2] = {{.fd = -1, .tls = true}, {.fd = -1}};
-static gnutls_anon_server_credentials_t credentials;
 static GList *clients;
 
 /* ---- the end ---- */
@@ -261,7 +261,9 @@ static gboolean on_handshake(gint fd, GIOCondition condition, gpointer data)
     }
     r->input = 0;
     if (rc < 0) {
-        log_warn("TLS handshake with a remote client failed: %s", gnutls_strerror(rc));
+        g_autofree char *reason = tls_handshake_failure(r->stream.session, rc);
+
+        log_warn("TLS handshake with a remote client failed: %s", reason);
         drop(r);
         return G_SOURCE_REMOVE;
     }
@@ -272,24 +274,6 @@ static gboolean on_handshake(gint fd, GIOCondition condition, gpointer data)
 }
 
 /* ---- connections ---- */
-
-static gnutls_session_t new_session(int fd)
-{
-    char *priorities = remote_stream_priorities("+ANON-ECDH:+ANON-DH");
-    gnutls_session_t session = NULL;
-
-    if (gnutls_init(&session, GNUTLS_SERVER | GNUTLS_NONBLOCK) < 0 ||
-        gnutls_priority_set_direct(session, priorities, NULL) < 0) {
-        log_err("TLS for remote clients cannot be set up with the priorities '%s'", priorities);
-        gnutls_deinit(session);
-        session = NULL;
-    } else {
-        gnutls_credentials_set(session, GNUTLS_CRD_ANON, credentials);
-        gnutls_transport_set_int(session, fd);
-    }
-    g_free(priorities);
-    return session;
-}
 
 static bool room_for_more(void)
 {
@@ -306,14 +290,20 @@ static gboolean on_connection(gint fd, GIOCondition condition, gpointer data)
     bool tls = GPOINTER_TO_INT(data);
     int client = accept4(fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK), one = 1;
     gnutls_session_t session = NULL;
+    g_autofree char *reason = NULL;
     struct remote *r;
 
     (void)condition;
     if (client < 0) {
         return G_SOURCE_CONTINUE;
     }
-    if (based.stopping || !room_for_more() || (tls && (session = new_session(client)) == NULL)) {
+    if (based.stopping || !room_for_more()) {
         log_warn("Refusing a remote client: %u are connected", g_list_length(clients));
+        close(client);
+        return G_SOURCE_CONTINUE;
+    }
+    if (tls && tls_session_new(TLS_CIB_SERVER, client, NULL, &session, &reason) < 0) {
+        log_err("Refusing a remote client: %s", reason);
         close(client);
         return G_SOURCE_CONTINUE;
     }
@@ -370,9 +360,12 @@ void based_remote_start(const xmlNode *cib)
             log_err("%s=\"%s\" is no TCP port", names[i], xml_get(cib, names[i]));
             continue;
         }
-        if (listeners[i].tls && credentials == NULL) {
-            gnutls_anon_allocate_server_credentials(&credentials);
-            gnutls_anon_set_server_known_dh_params(credentials, GNUTLS_SEC_PARAM_MEDIUM);
+        if (listeners[i].tls) {
+            if (tls_server_check(TLS_CIB_SERVER) < 0) {
+                log_err("Not listening for remote clients on port %lld: TLS cannot be set up", port);
+                continue;
+            }
+            tls_watch_certificate(TLS_CIB_SERVER);
         }
         listeners[i].fd = open_listener((int)port);
         if (listeners[i].fd < 0) {
@@ -396,10 +389,6 @@ void based_remote_stop(void)
     }
     while (clients != NULL) {
         drop(clients->data);
-    }
-    if (credentials != NULL) {
-        gnutls_anon_free_server_credentials(credentials);
-        credentials = NULL;
     }
 }
 

@@ -18,6 +18,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/remote_stream.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/tls_session.h"
 #include "pacemaker/common/xml.h"
 
 #define CONNECT_TIMEOUT_MS 5000u
@@ -31,7 +32,6 @@ struct end {
 
 struct cib_remote {
     struct end command, callback;
-    gnutls_anon_client_credentials_t credentials; /* NULL: clear text */
     guint source;
 };
 
@@ -139,17 +139,17 @@ static int open_socket(const struct target *t)
     return fd;
 }
 
-static int start_tls(struct cib_remote *r, struct end *end)
+static int start_tls(struct end *end, const struct target *t)
 {
-    char *priorities = remote_stream_priorities("+ANON-ECDH:+ANON-DH");
     gint64 limit = limit_in(CONNECT_TIMEOUT_MS);
     gnutls_session_t session = NULL;
-    int rc = gnutls_init(&session, GNUTLS_CLIENT | GNUTLS_NONBLOCK);
+    g_autofree char *reason = NULL;
+    int rc = tls_session_new(TLS_CIB_CLIENT, end->fd, t->user, &session, &reason);
 
-    rc = rc < 0 ? rc : gnutls_priority_set_direct(session, priorities, NULL);
-    g_free(priorities);
-    gnutls_credentials_set(session, GNUTLS_CRD_ANON, r->credentials);
-    gnutls_transport_set_int(session, end->fd);
+    if (rc < 0) {
+        fprintf(stderr, "%s\n", reason);
+        return -EINVAL;
+    }
     remote_stream_init(&end->stream, session);
     while (rc == 0 && (rc = gnutls_handshake(session)) < 0 && !gnutls_error_is_fatal(rc)) {
         bool writing = gnutls_record_get_direction(session) == 1;
@@ -157,8 +157,11 @@ static int start_tls(struct cib_remote *r, struct end *end)
         rc = wait_for(end->fd, writing ? POLLOUT : POLLIN, limit) == 0 ? 0 : GNUTLS_E_TIMEDOUT;
     }
     if (rc < 0) {
-        fprintf(stderr, "The connection cannot be encrypted: %s (CIB_encrypted=false for a port without)\n",
-                gnutls_strerror(rc));
+        bool has_tls = rc == GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR || rc == GNUTLS_E_FATAL_ALERT_RECEIVED;
+
+        reason = tls_handshake_failure(session, rc);
+        fprintf(stderr, "The connection cannot be encrypted: %s%s\n", reason,
+                has_tls ? "" : " (CIB_encrypted=false for a port without)");
         return -EPROTO;
     }
     return 0;
@@ -199,7 +202,10 @@ static int login(struct end *end, const struct target *t, char **token)
         answer = receive(end, limit_in(LOGIN_TIMEOUT_MS), &rc);
     }
     if (answer == NULL || g_strcmp0(xml_get(answer, "cib_op"), "register") != 0) {
-        fprintf(stderr, "%s does not let %s in\n", t->server, t->user);
+        const char *refusal = remote_stream_refusal(&end->stream);
+
+        fprintf(stderr, "%s does not let %s in%s%s\n", t->server, t->user, refusal != NULL ? ": " : "",
+                refusal != NULL ? refusal : "");
         return -EACCES;
     }
     g_free(*token);
@@ -216,7 +222,7 @@ static int open_end(cib_t *cib, struct end *end, const struct target *t)
         return -ENOTCONN;
     }
     if (t->encrypted) {
-        rc = start_tls(cib->remote, end);
+        rc = start_tls(end, t);
     } else {
         remote_stream_init_clear(&end->stream, end->fd);
         rc = 0;
@@ -230,7 +236,7 @@ static int introduce(cib_t *cib)
 {
     XML_AUTO xmlNode *request = xml_new("cib_command");
 
-    if (cib->remote->credentials == NULL) {
+    if (cib->remote->command.stream.session == NULL) {
         return 0;
     }
     xml_set(request, "t", "cib");
@@ -238,6 +244,15 @@ static int introduce(cib_t *cib)
     xml_set(request, "cib_async_id", cib->token);
     xml_set(request, "cib_clientname", cib->name);
     return remote_stream_send(&cib->remote->command.stream, request, SEND_TIMEOUT_MS);
+}
+
+static void warn_of_certificate(void)
+{
+    g_autofree char *warning = tls_certificate_warning(TLS_CIB_CLIENT);
+
+    if (warning != NULL) {
+        fprintf(stderr, "warning: %s\n", warning);
+    }
 }
 
 int remote_connect(cib_t *cib)
@@ -250,10 +265,10 @@ int remote_connect(cib_t *cib)
     }
     cib->remote = g_new0(struct cib_remote, 1);
     cib->remote->command.fd = cib->remote->callback.fd = -1;
-    if (target.encrypted) {
-        gnutls_anon_allocate_client_credentials(&cib->remote->credentials);
-    }
     rc = open_end(cib, &cib->remote->command, &target);
+    if (rc != -EINVAL) { /* else the settings were refused, with their fault */
+        warn_of_certificate();
+    }
     rc = rc != 0 ? rc : open_end(cib, &cib->remote->callback, &target);
     rc = rc != 0 ? rc : introduce(cib);
     if (rc == 0 && cib->attached) {
@@ -286,9 +301,6 @@ void remote_disconnect(cib_t *cib)
     }
     close_end(&r->command);
     close_end(&r->callback);
-    if (r->credentials != NULL) {
-        gnutls_anon_free_client_credentials(r->credentials);
-    }
     g_free(r);
     g_clear_pointer(&cib->token, g_free);
 }

@@ -3,7 +3,7 @@
 noinst_LTLIBRARIES += lrmd/liblrmdclient.la
 lrmd_liblrmdclient_la_SOURCES = \
 	lrmd/lrmd_client.c \
-	lrmd/lrmd_remote.c lrmd/lrmd_remote.h \
+	lrmd/lrmd_remote.h \
 	lrmd/lrmd_remote_client.c
 lrmd_liblrmdclient_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
 lrmd_liblrmdclient_la_LIBADD = lrmd/liblrmdevent.la pacemaker/services/libservices.la pacemaker/common/libremotestream.la $(GNUTLS_LIBS)
@@ -68,6 +68,8 @@ pacemaker_remoted_LDADD = lrmd/libexecutorcore.la stonithd/libstonithclient.la l
 
 TESTS += tests/interop/test_executor.sh
 dist_check_SCRIPTS += tests/interop/private.sh tests/interop/test_executor.sh
+TESTS += tests/interop/test_tls.py
+dist_check_SCRIPTS += tests/interop/test_tls.py
 EXTRA_DIST += tests/interop/executor_agent tests/interop/executor.scenario
 
 nodist_systemdsystemunit_DATA += lrmd/pacemaker_remote.service

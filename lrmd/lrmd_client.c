@@ -27,7 +27,8 @@ struct lrmd_client {
     char *name;                      /* given at the connect */
     char *token;                     /* given by the executor */
     char *life;                      /* tells the executor's process from earlier ones; NULL = unknown */
-    long long sbd_ms;                /* as in lrmd_event_t */
+    char *start_state;               /* these three as in lrmd_event_t */
+    long long uptime_s, sbd_ms;
     ipc_conn_t *ipc;                 /* local */
     char *node, *server;             /* remote */
     int port;
@@ -88,7 +89,8 @@ static void connection_event(lrmd_client_t *client, enum lrmd_event_type type, i
 {
     lrmd_event_t event = {
         .type = type, .connection_rc = rc, .node = client->node, .executor_life = client->life,
-        .sbd_ms = client->sbd_ms};
+        .start_state = client->start_state, .uptime_s = client->uptime_s, .sbd_ms = client->sbd_ms,
+        .exit_reason = client->remote != NULL ? remote_client_failure(client->remote) : NULL};
 
     if (client->event != NULL) {
         client->event(client, &event, client->arg);
@@ -152,6 +154,7 @@ void lrmd_client_free(lrmd_client_t *client)
         lrmd_disconnect(client);
         g_free(client->name);
         g_free(client->life);
+        g_free(client->start_state);
         g_free(client->node);
         g_free(client->server);
         g_free(client);
@@ -213,6 +216,9 @@ static int accept_hello(lrmd_client_t *client, const xmlNode *reply)
         client->token = g_strdup(token);
         g_free(client->life);
         client->life = g_strdup(xml_get(reply, "lrmd_life"));
+        g_free(client->start_state);
+        client->start_state = g_strdup(xml_get(reply, "node_start_state"));
+        client->uptime_s = xml_int_or(reply, "uptime", 0);
         client->sbd_ms = xml_int_or(reply, "lrmd_sbd_timeout", -1);
     }
     return rc;

@@ -43,6 +43,8 @@ typedef struct {
     int call_id;                  /* of the (latest merged) lrmd_exec() */
     int connection_rc;            /* LRMD_EVENT_CONNECT: 0 or negative errno */
     const char *executor_life;    /* LRMD_EVENT_CONNECT: the same while that process runs; Debian's: NULL */
+    const char *start_state;      /* LRMD_EVENT_CONNECT: its PCMK_node_start_state, or NULL */
+    long long uptime_s;           /* LRMD_EVENT_CONNECT: how long it has run; 0: not told */
     long long sbd_ms;             /* LRMD_EVENT_CONNECT: timeout of its sbd; 0: none runs; -1: not told */
     int rc;                       /* LRMD_EVENT_REGISTER.. : lrmd_rc; exec: enum ocf_exit */
     int status;                   /* enum exec_status */
@@ -54,7 +56,7 @@ typedef struct {
     long long rcchange_time;      /* epoch seconds, 0 = never changed */
     unsigned exec_time_ms;
     unsigned queue_time_ms;
-    const char *exit_reason;
+    const char *exit_reason;      /* also of LRMD_EVENT_CONNECT: why TLS failed */
     const char *output;
     GHashTable *params;           /* char * -> char *; parameters as passed, NULL for other events */
     const xmlNode *xml;           /* the notification itself, NULL for CONNECT and DISCONNECT */

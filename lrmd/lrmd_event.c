@@ -46,7 +46,7 @@ lrmd_event_t *lrmd_event_keep(const lrmd_event_t *event)
     kept->user_data = g_strdup(event->user_data);
     kept->exit_reason = g_strdup(event->exit_reason);
     kept->params = event->params != NULL ? rsc_params_copy(event->params) : NULL;
-    kept->executor_life = kept->output = NULL;
+    kept->executor_life = kept->start_state = kept->output = NULL;
     kept->xml = NULL;
     return kept;
 }

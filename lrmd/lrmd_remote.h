@@ -1,5 +1,5 @@
-/* Messages over TLS between the cluster and pacemaker-remoted (executor.md §13; messaging.md §8): the key,
- * and the side of the client. GLib main loop. */
+/* Messages over TLS between the cluster and pacemaker-remoted (executor.md §13; messaging.md §8):
+ * the side of the client. GLib main loop. */
 #ifndef LRMD_REMOTE_H
 #define LRMD_REMOTE_H
 
@@ -8,13 +8,6 @@
 #include <libxml/tree.h>
 
 #include "pacemaker/common/remote_stream.h"
-
-/* The shared key (cached for a minute). 0 or negative errno, logged. */
-int remote_load_key(gnutls_datum_t *key);
-/* Priority string for PSK. g_free(). */
-char *remote_priorities(void);
-
-/* ---- client ---- */
 
 typedef struct remote_client remote_client_t;
 
@@ -34,6 +27,8 @@ int remote_client_connect_async(remote_client_t *client, unsigned timeout_ms);
  * It is closed before ready() is called. */
 int remote_client_knock_async(remote_client_t *client, unsigned timeout_ms);
 bool remote_client_alive(const remote_client_t *client);
+/* Why TLS failed in the last attempt to connect; NULL: it did not. */
+const char *remote_client_failure(const remote_client_t *client);
 int remote_client_call(remote_client_t *client, const xmlNode *msg, xmlNode **reply);
 int remote_client_send(remote_client_t *client, const xmlNode *msg);     /* the answer is discarded */
 

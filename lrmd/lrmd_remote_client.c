@@ -15,6 +15,7 @@
 #include <glib-unix.h>
 
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/tls_session.h"
 #include "pacemaker/common/xml.h"
 
 #define REPLY_TIMEOUT_MS 10000u
@@ -31,7 +32,7 @@ struct remote_client {
     enum phase phase;
     bool knocking;                   /* it ends with the TCP connection */
     int fd;                          /* -1 = none */
-    gnutls_psk_client_credentials_t credentials;
+    char *failure;                   /* of TLS, or NULL */
     remote_stream_t stream;
     long long last_id;               /* of our requests */
     unsigned discard;                /* answers to come that nobody waits for */
@@ -69,10 +70,6 @@ static void disconnect(remote_client_t *c)
     remove_source(&c->timer);
     remove_source(&c->idle);
     remote_stream_clear(&c->stream);
-    if (c->credentials != NULL) {
-        gnutls_psk_free_client_credentials(c->credentials);
-        c->credentials = NULL;
-    }
     if (c->fd >= 0) {
         close(c->fd);
         c->fd = -1;
@@ -92,6 +89,7 @@ static void leave(remote_client_t *c)
 {
     if (--c->busy == 0 && c->freed) {
         g_free(c->server);
+        g_free(c->failure);
         g_free(c);
     }
 }
@@ -107,6 +105,11 @@ void remote_client_free(remote_client_t *client)
 bool remote_client_alive(const remote_client_t *client)
 {
     return client->phase == PHASE_READY;
+}
+
+const char *remote_client_failure(const remote_client_t *client)
+{
+    return client->failure;
 }
 
 /* ---- connecting ---- */
@@ -167,28 +170,16 @@ static int next_address(remote_client_t *c, bool first)
 
 static int start_tls(remote_client_t *c)
 {
-    gnutls_datum_t key = {0};
     gnutls_session_t session = NULL;
-    int rc = remote_load_key(&key);
+    int rc = tls_session_new(TLS_NODE_CLIENT, c->fd, NULL, &session, &c->failure);
 
     if (rc < 0) {
+        log_err("Cannot connect to remote node %s: %s", c->server, c->failure);
         return rc;
     }
-    char *priorities = remote_priorities();
-    gnutls_psk_allocate_client_credentials(&c->credentials);
-    gnutls_psk_set_client_credentials(c->credentials, "lrmd", &key, GNUTLS_PSK_KEY_RAW);
-    gnutls_free(key.data);
-    gnutls_init(&session, GNUTLS_CLIENT | GNUTLS_NONBLOCK);
-    if (gnutls_priority_set_direct(session, priorities, NULL) < 0) {
-        log_err("TLS priorities '%s' are invalid", priorities);
-        rc = -EINVAL;
-    }
-    g_free(priorities);
-    gnutls_credentials_set(session, GNUTLS_CRD_PSK, c->credentials);
-    gnutls_transport_set_int(session, c->fd);
     remote_stream_init(&c->stream, session);
     c->phase = PHASE_TLS;
-    return rc;
+    return 0;
 }
 
 /* One step further after the socket became ready. 0: connected; 1: wait on (*writing says for what); else
@@ -214,7 +205,8 @@ static int advance(remote_client_t *c, bool *writing)
         return 1;
     }
     if (rc < 0) {
-        log_warn("TLS handshake with remote node %s failed: %s", c->server, gnutls_strerror(rc));
+        c->failure = tls_handshake_failure(c->stream.session, rc);
+        log_warn("TLS handshake with remote node %s failed: %s", c->server, c->failure);
         return -EPROTO;
     }
     c->phase = PHASE_READY;
@@ -224,6 +216,7 @@ static int advance(remote_client_t *c, bool *writing)
 static int begin(remote_client_t *c)
 {
     disconnect(c);
+    g_clear_pointer(&c->failure, g_free);
     int rc = resolve(c);
     return rc < 0 ? rc : next_address(c, true);
 }
@@ -482,7 +475,10 @@ int remote_client_call(remote_client_t *client, const xmlNode *msg, xmlNode **re
         client->idle = g_idle_add(on_idle, client);
     }
     if (rc < 0 && client->phase == PHASE_READY) {
-        log_warn("Remote node %s did not answer: %s", client->server, strerror(-rc));
+        g_free(client->failure);
+        client->failure = g_strdup(remote_stream_refusal(&client->stream));
+        log_warn("Remote node %s did not answer: %s", client->server,
+                 client->failure != NULL ? client->failure : strerror(-rc));
         disconnect(client);          /* a late reply would confuse: start over */
         client->idle = g_idle_add(on_idle_lost, client);
     }

@@ -23,6 +23,7 @@
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/tls_session.h"
 #include "pacemaker/common/watchdog.h"
 #include "pacemaker/common/xml.h"
 
@@ -44,7 +45,6 @@ struct remote_peer {
 
 static int listener = -1;
 static guint listener_source;
-static gnutls_psk_server_credentials_t credentials;
 static GList *peers;                 /* remote_peer_t; providers that came last first */
 static bool shutting_down, acknowledged;
 static guint shutdown_timer;
@@ -162,7 +162,9 @@ static gboolean on_handshake(gint fd, GIOCondition condition, gpointer data)
     }
     peer->source = 0;
     if (rc < 0) {
-        log_err("TLS handshake with remote client failed: %s", gnutls_strerror(rc));
+        g_autofree char *reason = tls_handshake_failure(peer->stream.session, rc);
+
+        log_err("TLS handshake with remote client failed: %s", reason);
         peer_lost(peer);
         return G_SOURCE_REMOVE;
     }
@@ -177,37 +179,21 @@ static gboolean on_handshake(gint fd, GIOCondition condition, gpointer data)
 
 /* ---- listening ---- */
 
-static gnutls_session_t new_session(int fd)
-{
-    gnutls_session_t session = NULL;
-    char *priorities = remote_priorities();
-
-    if (gnutls_init(&session, GNUTLS_SERVER | GNUTLS_NONBLOCK) < 0) {
-        session = NULL;
-    } else if (gnutls_priority_set_direct(session, priorities, NULL) < 0) {
-        log_err("TLS priorities '%s' are invalid", priorities);
-        gnutls_deinit(session);
-        session = NULL;
-    } else {
-        gnutls_credentials_set(session, GNUTLS_CRD_PSK, credentials);
-        gnutls_transport_set_int(session, fd);
-    }
-    g_free(priorities);
-    return session;
-}
-
 static gboolean on_connection(gint fd, GIOCondition condition, gpointer data)
 {
     int client = accept4(fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
     gnutls_session_t session = NULL;
+    g_autofree char *reason = NULL;
     char id[37];
     int one = 1;
 
     if (client < 0) {
         return G_SOURCE_CONTINUE;
     }
-    if (shutting_down || g_list_length(peers) >= CLIENTS_MAX || (session = new_session(client)) == NULL) {
-        log_warn("Refusing a connection of the cluster");
+    if (shutting_down || g_list_length(peers) >= CLIENTS_MAX
+        || tls_session_new(TLS_NODE_SERVER, client, NULL, &session, &reason) < 0) {
+        log_warn("Refusing a connection of the cluster: %s",
+                 reason != NULL ? reason : shutting_down ? "shutting down" : "too many connections");
         close(client);
         return G_SOURCE_CONTINUE;
     }
@@ -225,12 +211,6 @@ static gboolean on_connection(gint fd, GIOCondition condition, gpointer data)
     peer->timer = g_timeout_add(HANDSHAKE_TIMEOUT_MS, on_handshake_timeout, peer);
     peer->source = g_unix_fd_add(client, G_IO_IN | G_IO_HUP | G_IO_ERR, on_handshake, peer);
     return G_SOURCE_CONTINUE;
-}
-
-/* The key of any client: we do not look at the name. */
-static int on_psk(gnutls_session_t session, const char *username, gnutls_datum_t *key)
-{
-    return remote_load_key(key) < 0 ? -1 : 0;
 }
 
 static int bind_address(const struct addrinfo *address)
@@ -277,35 +257,17 @@ static int open_listener(const char *host, const char *port)
     return fd;
 }
 
-static void init_tls(void)
-{
-    unsigned bits = gnutls_sec_param_to_pk_bits(GNUTLS_PK_DH, GNUTLS_SEC_PARAM_NORMAL);
-    const char *min = env_option("dh_min_bits"), *max = env_option("dh_max_bits");
-
-    if (min != NULL && atoi(min) > 0 && bits < (unsigned)atoi(min)) {
-        bits = (unsigned)atoi(min);
-    }
-    if (max != NULL && atoi(max) > 0 && bits > (unsigned)atoi(max)) {
-        bits = (unsigned)atoi(max);
-    }
-    gnutls_global_init();
-    gnutls_psk_allocate_server_credentials(&credentials);
-    gnutls_psk_set_server_credentials_function(credentials, on_psk);
-    /* a well-known group of that strength: generating one takes many seconds and gains nothing */
-    if (gnutls_psk_set_server_known_dh_params(credentials,
-                                              bits >= 3072 ? GNUTLS_SEC_PARAM_HIGH : GNUTLS_SEC_PARAM_MEDIUM)
-        < 0) {
-        log_warn("No Diffie-Hellman parameters of %u bits", bits);
-    }
-}
-
 /* ---- what execd.c calls ---- */
 
 int execd_remote_start(void)
 {
     const char *port = env_option("remote_port"), *address = env_option("remote_address");
+    int rc = tls_server_check(TLS_NODE_SERVER);
 
-    init_tls();
+    if (rc < 0) {
+        return rc;
+    }
+    tls_watch_certificate(TLS_NODE_SERVER);
     listener = open_listener(address, port != NULL && atoi(port) > 0 ? port : "3121");
     if (listener < 0) {
         return listener;
@@ -342,8 +304,6 @@ void execd_remote_stop(void)
         peer_free(peer);
     }
     remoted_proxy_stop();
-    gnutls_psk_free_server_credentials(credentials);
-    gnutls_global_deinit();
 }
 
 remote_peer_t *remoted_provider(void)

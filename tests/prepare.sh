@@ -5,7 +5,7 @@ build_packages="autoconf automake libtool pkg-config gcc libc6-dev make libqb-de
  libbz2-dev libncurses-dev uuid-dev libmicrohttpd-dev libpam0g-dev"
 package_packages="build-essential debhelper"
 lab_packages="python3 systemd systemd-container iproute2 nftables curl tar util-linux"
-test_packages="libcmocka-dev libxslt1-dev bzip2 xz-utils procps psmisc libxml2-utils xsltproc"
+test_packages="libcmocka-dev libxslt1-dev bzip2 xz-utils procps psmisc libxml2-utils xsltproc openssl"
 lint_packages="clang-format clang-tidy cppcheck shellcheck pyflakes3 mypy eslint"
 full_packages="clang libclang-rt-dev valgrind debootstrap chromium chromium-driver groff-base man-db
  $package_packages"

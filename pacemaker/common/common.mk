@@ -67,7 +67,9 @@ endif
 
 # Messages over TCP and TLS
 noinst_LTLIBRARIES += pacemaker/common/libremotestream.la
-pacemaker_common_libremotestream_la_SOURCES = pacemaker/common/remote_stream.c pacemaker/common/remote_stream.h
+pacemaker_common_libremotestream_la_SOURCES = pacemaker/common/remote_stream.c pacemaker/common/remote_stream.h \
+	pacemaker/common/tls_keys.c pacemaker/common/tls_keys.h \
+	pacemaker/common/tls_session.c pacemaker/common/tls_session.h
 pacemaker_common_libremotestream_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
 pacemaker_common_libremotestream_la_LIBADD = pacemaker/common/libtlspolicy.la \
 	pacemaker/common/libpcmkcommon.la $(GNUTLS_LIBS) $(BZ2_LIBS)

@@ -10,9 +10,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/tls_policy.h"
+#include "pacemaker/common/tls_session.h"
 #include "pacemaker/common/xml.h"
 
 #define FRAME_MARK 0xBADADBBDu
@@ -59,7 +58,7 @@ void remote_stream_clear(remote_stream_t *stream)
 {
     if (stream->session != NULL) {
         gnutls_bye(stream->session, GNUTLS_SHUT_WR);
-        gnutls_deinit(stream->session);
+        tls_session_free(stream->session);
         stream->session = NULL;
     }
     if (stream->input != NULL) {
@@ -68,16 +67,7 @@ void remote_stream_clear(remote_stream_t *stream)
     }
     g_queue_clear_full(&stream->output, record_free);
     stream->queued = 0;
-}
-
-char *remote_stream_priorities(const char *credentials)
-{
-    const char *base = env_option("tls_priorities");
-
-    if (base == NULL || base[0] == '\0') {
-        base = tls_system_priorities();
-    }
-    return g_strdup_printf("%s:%s", base, credentials);
+    g_clear_pointer(&stream->refusal, g_free);
 }
 
 /* ---- sending ---- */
@@ -182,6 +172,9 @@ static ssize_t get(remote_stream_t *stream, void *buffer, size_t size)
     do {
         n = gnutls_record_recv(stream->session, buffer, size);
     } while (n == GNUTLS_E_INTERRUPTED || n == GNUTLS_E_REHANDSHAKE);
+    if (n == GNUTLS_E_FATAL_ALERT_RECEIVED && stream->refusal == NULL) {
+        stream->refusal = tls_alert_reason(stream->session);
+    }
     return n > 0 ? n : n == 0 || gnutls_error_is_fatal((int)n) ? -ENOTCONN : 0;
 }
 
@@ -201,6 +194,17 @@ int remote_stream_read(remote_stream_t *stream)
         }
     }
     return stream->input != NULL ? 0 : -ENOTCONN;
+}
+
+const char *remote_stream_refusal(remote_stream_t *stream)
+{
+    char byte;
+
+    /* A send can fail before the alert was read. */
+    if (stream->session != NULL && stream->refusal == NULL) {
+        (void)get(stream, &byte, 1);
+    }
+    return stream->refusal;
 }
 
 static void swap_frame(struct frame *frame)

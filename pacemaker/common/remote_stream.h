@@ -13,12 +13,13 @@
 
 /* One end of a connection. Owned by its user; zero-initialised. */
 typedef struct {
-    gnutls_session_t session; /* NULL: clear text */
+    gnutls_session_t session; /* from tls_session_new(); NULL: clear text */
     int fd;                   /* clear text only */
     GByteArray *input;        /* bytes of the message being received; NULL: closed */
     GQueue output;            /* records to be sent */
     size_t queued;            /* bytes in there */
     uint32_t limit;           /* largest message accepted, bytes */
+    char *refusal;            /* the reason in the peer's TLS alert; NULL: none came */
 } remote_stream_t;
 
 void remote_stream_init(remote_stream_t *stream, gnutls_session_t session);
@@ -37,7 +38,7 @@ int remote_stream_read(remote_stream_t *stream);
 /* Take the next whole message, NULL when there is none yet; *error is set when the input is no message. */
 xmlNode *remote_stream_next(remote_stream_t *stream, int *error);
 
-/* Priority string for these key exchanges. g_free(). */
-char *remote_stream_priorities(const char *credentials);
+/* For a connection that is given up: the reason that the peer gave, or NULL. Valid until it is cleared. */
+const char *remote_stream_refusal(remote_stream_t *stream);
 
 #endif

@@ -204,7 +204,7 @@ void crmd_exec_result(crmd_t *c, const lrmd_event_t *event);
 void crmd_exec_lost(crmd_t *c, const char *node);
 void crmd_metadata_done(crmd_t *c, unsigned cookie, const char *text);
 /* life: tells the executor's process from earlier ones there; NULL = unknown. */
-void crmd_remote_connected(crmd_t *c, const char *node, int rc, const char *life);
+void crmd_remote_connected(crmd_t *c, const char *node, const lrmd_event_t *event);
 /* After it has connected: the timeout of its sbd; 0: sbd does not run there; negative: it does not say. */
 void crmd_remote_sbd(crmd_t *c, const char *node, long long sbd_ms);
 void crmd_remote_poked(crmd_t *c, const char *node);

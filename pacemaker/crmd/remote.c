@@ -760,10 +760,11 @@ static bool is_connecting(const struct remote_conn *conn)
                || strcmp(conn->current->action, "migrate_from") == 0);
 }
 
-void crmd_remote_connected(crmd_t *c, const char *name, int rc, const char *life)
+void crmd_remote_connected(crmd_t *c, const char *name, const lrmd_event_t *event)
 {
     struct exec_node *node = remote_find(c, name);
     struct remote_conn *conn = node ? node->remote : NULL;
+    int rc = event->connection_rc;
 
     if (c->stopped || conn == NULL || !is_connecting(conn)) {
         return;
@@ -773,14 +774,16 @@ void crmd_remote_connected(crmd_t *c, const char *name, int rc, const char *life
         node->connected = true;
         conn->active = true;
         conn->dropped = false;
-        replace_text(&conn->life, life);
+        replace_text(&conn->life, event->executor_life);
         finish(c, conn, OCF_OK, EXEC_DONE, NULL);
     } else if (rc == -ENOKEY || rc == -EKEYREJECTED) {
-        finish(c, conn, OCF_INVALID_PARAM, EXEC_ERROR, pcmk_strerror(rc));
+        finish(c, conn, OCF_INVALID_PARAM, EXEC_ERROR, text_or(event->exit_reason, pcmk_strerror(rc)));
     } else if (time_left(c, conn->current) > MIN_RETRY_LEFT_MS) {
         log_info("Could not connect to Pacemaker Remote node %s, will retry: %s", name, pcmk_strerror(rc));
         conn->retrying = true;
         arm(c, &conn->timer, RETRY_DELAY_MS);
+    } else if (event->exit_reason) {
+        finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_ERROR, event->exit_reason);
     } else {
         char *reason = g_strdup_printf("%s without enough time to retry", pcmk_strerror(rc));
 

@@ -31,8 +31,7 @@ void shell_executor_event(lrmd_client_t *client, const lrmd_event_t *event, void
         return;
     }
     if (event->type == LRMD_EVENT_CONNECT && event->node) {
-        crmd_remote_connected(shell->core, event->node, event->connection_rc,
-                              event->executor_life);
+        crmd_remote_connected(shell->core, event->node, event);
         crmd_remote_sbd(shell->core, event->node, event->sbd_ms);
         return;
     }

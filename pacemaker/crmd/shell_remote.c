@@ -5,6 +5,7 @@
 #include "lrmd/lrmd_remote.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/tls_session.h"
 #include "pacemaker/common/xml.h"
 
 #define RELAY_TIMEOUT_MS 5000
@@ -41,6 +42,7 @@ static void remote_free(gpointer data)
 
 GHashTable *shell_remotes_new(void)
 {
+    tls_watch_certificate(TLS_NODE_CLIENT);
     return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, remote_free);
 }
 
@@ -56,7 +58,7 @@ static gboolean tell_failure(gpointer data)
     struct remote *remote = data;
 
     remote->idle = 0;
-    crmd_remote_connected(remote->shell->core, remote->node, remote->rc, NULL);
+    crmd_remote_connected(remote->shell->core, remote->node, &(lrmd_event_t){.connection_rc = remote->rc});
     return G_SOURCE_REMOVE;
 }
 

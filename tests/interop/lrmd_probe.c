@@ -6,6 +6,7 @@
  * INTERVAL TIMEOUT DELAY OPTIONS [NAME=VALUE]... cancel RSC ACTION INTERVAL          poke        recurring
  * [RSC]      alert ID PATH TIMEOUT [NAME=VALUE]... wait MS                             events N MS (wait
  * until N more events came, at most MS) metadata CLASS PROVIDER|- TYPE      disconnect
+ * begin NAME HOST PORT (connect without waiting: an event follows)
  *
  * and prints each result and each event, one a line. */
 #include "config.h"
@@ -36,6 +37,11 @@ static void on_event(lrmd_client_t *c, const lrmd_event_t *event, void *arg)
     } else {
         printf("event %s rc=%d\n", event->type == LRMD_EVENT_DISCONNECT ? "disconnect" : "connect",
                event->connection_rc);
+    }
+    if (event->type == LRMD_EVENT_CONNECT) {
+        printf("hello uptime=%lld start_state=%s reason=%s\n", event->uptime_s,
+               event->start_state != NULL ? event->start_state : "-",
+               event->exit_reason != NULL ? event->exit_reason : "-");
     }
 }
 
@@ -116,7 +122,7 @@ static int do_connect(char **w, int n)
     if (strcmp(w[0], "provide") == 0) {
         lrmd_set_proxy(client, on_proxy, NULL);
     }
-    return lrmd_connect(client, w[1], 0);
+    return strcmp(w[0], "begin") == 0 ? lrmd_connect_async(client, w[1], 0) : lrmd_connect(client, w[1], 0);
 }
 
 static int do_exec(char **w, int n)
@@ -179,7 +185,8 @@ static int do_metadata(char **w, int n)
 
 static int run(char **w, int n)
 {
-    if ((strcmp(w[0], "connect") == 0 && n >= 2) || (strcmp(w[0], "provide") == 0 && n >= 4)) {
+    if ((strcmp(w[0], "connect") == 0 && n >= 2) || (strcmp(w[0], "provide") == 0 && n >= 4)
+        || (strcmp(w[0], "begin") == 0 && n >= 4)) {
         return do_connect(w, n);
     } else if (strcmp(w[0], "register") == 0 && n >= 5) {
         return lrmd_register_rsc(client, w[1], w[2], provider(w[3]), w[4], number(n > 5 ? w[5] : NULL));

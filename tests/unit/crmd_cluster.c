@@ -85,7 +85,7 @@ struct vcluster {
     GHashTable *attributes;     /* "node name" -> value */
     bool fencing_works, remote_up, configured, lead_newer;
     unsigned fencing_ms;        /* so long after the power is off its agent answers */
-    const char *remote_life;
+    lrmd_event_t remote_hello;
     uint64_t seq;
     struct cib_env env;
 };
@@ -1036,7 +1036,8 @@ static void deliver(vcluster_t *vc, struct event *event)
             } else if (event->action) {
                 crmd_remote_poked(node->core, event->rsc);
             } else {
-                crmd_remote_connected(node->core, event->rsc, event->rc, vc->remote_life);
+                vc->remote_hello.connection_rc = event->rc;
+                crmd_remote_connected(node->core, event->rsc, &vc->remote_hello);
             }
             break;
     }
@@ -1468,7 +1469,12 @@ void vc_fence_by_hand(vcluster_t *vc, unsigned node)
 
 void vc_remote_life(vcluster_t *vc, const char *life)
 {
-    vc->remote_life = life;
+    vc->remote_hello.executor_life = life;
+}
+
+lrmd_event_t *vc_remote_hello(vcluster_t *vc)
+{
+    return &vc->remote_hello;
 }
 
 void vc_remote(vcluster_t *vc, bool up)

@@ -69,6 +69,7 @@ void vc_fence_by_hand(vcluster_t *vc, unsigned node);
 /* Whether remote nodes can be reached; a message of a remote node's proxy. */
 void vc_remote(vcluster_t *vc, bool up);
 void vc_remote_life(vcluster_t *vc, const char *life);         /* what their executors say of themselves */
+lrmd_event_t *vc_remote_hello(vcluster_t *vc);                 /* the rest of it, to be changed */
 void vc_remote_message(vcluster_t *vc, unsigned node, const char *remote, const char *xml);
 
 /* Narration since the last call; the caller frees it. */

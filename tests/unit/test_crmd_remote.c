@@ -371,6 +371,20 @@ static void attributes_outlive_a_connection(void **state)
     vc_free(vc);
 }
 
+static void a_refused_certificate_is_the_exit_reason(void **state)
+{
+    static const char failure[] = "//lrm_rsc_op[@id='far_last_failure_0']";
+    vcluster_t *vc = cluster_of(2);
+
+    (void)state;
+    vc_remote_hello(vc)->exit_reason = "The peer's certificate is revoked (CN=far)";
+    graph_connection(vc, "start", 0);
+    value_is(vc, 1, failure, "exit-reason", NULL);
+    vc_run(vc, 20000);
+    value_is(vc, 1, failure, "exit-reason", "The peer's certificate is revoked (CN=far)");
+    vc_free(vc);
+}
+
 /* The connection moves while the node behind it is restarted: what ran there is not taken for running. */
 static void a_node_restarts_while_its_connection_moves(void **state)
 {
@@ -778,6 +792,7 @@ int main(void)
         cmocka_unit_test(nothing_begins_behind_it_before_the_cib_knows),
         cmocka_unit_test(a_move_to_another_part_is_looked_for),
         cmocka_unit_test(attributes_outlive_a_connection),
+        cmocka_unit_test(a_refused_certificate_is_the_exit_reason),
         cmocka_unit_test(a_stopped_remote_node_returns),
         cmocka_unit_test(what_a_stopped_connection_leaves),
         cmocka_unit_test(a_service_is_forgotten_while_it_moves_away),

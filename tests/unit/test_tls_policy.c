@@ -13,8 +13,8 @@
 
 #include <cmocka.h>
 
-#include "pacemaker/common/remote_stream.h"
 #include "pacemaker/common/tls_policy.h"
+#include "pacemaker/common/tls_session.h"
 
 #define STRICT_POLICY "[priorities]\nSYSTEM=NORMAL:-VERS-ALL:+VERS-TLS1.3:-CIPHER-ALL:+AES-256-GCM\n"
 /* The form that update-crypto-policies writes since EL 9 */
@@ -29,7 +29,7 @@ static char *program;
 /* In the new process: the versions and ciphers that the priorities of this user of TLS allow. */
 static int print_allowed(const char *user)
 {
-    g_autofree char *remote = remote_stream_priorities("+DHE-PSK:+PSK");
+    g_autofree char *remote = tls_session_priorities("+DHE-PSK:+PSK");
     gnutls_priority_t priorities;
     const unsigned *list;
 

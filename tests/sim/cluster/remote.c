@@ -203,7 +203,8 @@ static void new_client(void *owner, void *data)
 
 static void connect_times_out(void *owner, void *data)
 {
-    crmd_remote_connected(controld_of(owner)->core, ((struct host *)data)->name, -ETIMEDOUT, NULL);
+    crmd_remote_connected(controld_of(owner)->core, ((struct host *)data)->name,
+                          &(lrmd_event_t){.connection_rc = -ETIMEDOUT});
 }
 
 static void connect_now(void *owner, void *data)
@@ -221,8 +222,9 @@ static void connect_now(void *owner, void *data)
         return;
     }
     if (!remote->daemon[EXECD].serving) {
-        crmd_remote_connected(controld_of(d)->core, remote->name, remote->power ? -ECONNREFUSED : -ETIMEDOUT,
-                              NULL);
+        lrmd_event_t failure = {.connection_rc = remote->power ? -ECONNREFUSED : -ETIMEDOUT};
+
+        crmd_remote_connected(controld_of(d)->core, remote->name, &failure);
         return;
     }
     if (remote_router(remote) == NULL) {
@@ -240,7 +242,7 @@ static void connect_now(void *owner, void *data)
     snprintf(life, sizeof life, "life-%u", remote->daemon[EXECD].life);
     /* what it runs is asked for anew */
     remote->history_lost_at = remote->cluster->sim->now;
-    crmd_remote_connected(controld_of(d)->core, remote->name, 0, life);
+    crmd_remote_connected(controld_of(d)->core, remote->name, &(lrmd_event_t){.executor_life = life});
     crmd_remote_sbd(controld_of(d)->core, remote->name, remote->sbd.timeout_s * 1000LL);
 }
 
