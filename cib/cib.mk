@@ -30,6 +30,7 @@ cib_libcibstore_la_SOURCES = \
 	cib/schema.c cib/schema.h \
 	cib/schema_transform.c cib/schema_transform.h cib/schema_to_3_0.c \
 	cib/schema_to_4_0.c cib/schema_to_4_0.h cib/schema_to_4_0_constraints.c cib/schema_references.c \
+	cib/schema_files.c cib/schema_files.h \
 	cib/store.c cib/store.h
 cib_libcibstore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 cib_libcibstore_la_LIBADD = cib/libcibcore.la cib/librng.la pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
@@ -136,6 +137,12 @@ TESTS += tests/unit/test_cib_store
 tests_unit_test_cib_store_SOURCES = tests/unit/test_cib_store.c
 tests_unit_test_cib_store_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_cib_store_LDADD = cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+
+check_PROGRAMS += tests/unit/test_schema_files
+TESTS += tests/unit/test_schema_files
+tests_unit_test_schema_files_SOURCES = tests/unit/test_schema_files.c
+tests_unit_test_schema_files_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_schema_files_LDADD = cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 endif
 
 TESTS += tests/unit/test_cib_file.sh tests/interop/test_cib_tools.py tests/interop/test_cib_daemon.sh \

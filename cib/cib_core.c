@@ -10,6 +10,7 @@
 #include "cib/cib_client.h"
 #include "cib/core_private.h"
 #include "cib/patch.h"
+#include "cib/schema_files.h"
 #include "cib/transaction.h"
 #include "cib/version.h"
 #include "pacemaker/common/log.h"
@@ -209,6 +210,11 @@ static bool manager_operation(cib_core_t *core, const char *op, const xmlNode *r
     } else if (strcmp(op, CIB_OP_PING) == 0) {
         *output = core_ping_response(core, request);
         *rc = 0;
+    } else if (strcmp(op, CIB_OP_SCHEMAS) == 0) {
+        const char *known = xml_get(xml_first(xml_first(request, "cib_calldata"), NULL), "version");
+
+        *output = core->env->schemas_after != NULL ? core->env->schemas_after(known) : NULL;
+        *rc = *output != NULL ? 0 : -EPROTO;
     } else {
         return false;
     }
@@ -610,7 +616,8 @@ static bool is_op(const struct cib_op *op, const char *name)
 /* Which requests are executed here and now; the others when the process group delivers them. */
 static bool is_local(const cib_core_t *core, const struct cib_op *op, const char *host)
 {
-    if (core->alone || is_op(op, CIB_OP_PRIMARY) || is_op(op, CIB_OP_SECONDARY)) {
+    if (core->alone || is_op(op, CIB_OP_PRIMARY) || is_op(op, CIB_OP_SECONDARY) ||
+        is_op(op, CIB_OP_SCHEMAS)) {
         return true;
     }
     return !op->modifies && (host == NULL || *host == '\0' || core_is_me(core, host));

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 #include "cib/schema.h"
+#include "cib/schema_files.h"
 #include "pacemaker/common/results.h"
 
 static schema_report_fn reporter(void *arg)
@@ -77,6 +78,7 @@ void cib_env_init(struct cib_env *env, bool verbose)
     env->validate = validate;
     env->upgrade = upgrade;
     env->schema_at_least = at_least;
+    env->schemas_after = schema_files_after;
     env->time_text = time_text;
     env->monotonic_seconds = monotonic_seconds;
     env->user_in_group = user_in_group;

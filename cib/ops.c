@@ -9,6 +9,7 @@
 #include "cib/cib_client.h"
 #include "cib/compare.h"
 #include "cib/patch.h"
+#include "cib/schema_files.h"
 #include "cib/version.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
@@ -614,6 +615,7 @@ static const struct cib_op operations[] = {
     {CIB_OP_IS_PRIMARY, false, true, NULL},
     {CIB_OP_SHUTDOWN, false, true, NULL},
     {CIB_OP_PING, false, false, NULL},
+    {CIB_OP_SCHEMAS, false, false, NULL},
 };
 
 const struct cib_op *cib_op_find(const char *name)

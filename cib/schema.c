@@ -27,6 +27,7 @@
 struct schema {
     char *name;
     unsigned major, minor;
+    bool fetched;                   /* it is in schema_remote_directory() */
     bool tried;                     /* loading was tried */
     xmlRelaxNG *rng;                /* NULL: not loaded, unusable, or "none" */
 };
@@ -64,7 +65,14 @@ static char *directory_beside_program(void)
     return found;
 }
 
-static const char *schema_directory(void)
+const char *schema_remote_directory(void)
+{
+    const char *dir = env_option("remote_schema_directory");
+
+    return dir != NULL && *dir != '\0' ? dir : LOCALSTATEDIR "/lib/pacemaker/schemas";
+}
+
+const char *schema_directory(void)
 {
     const char *dir = getenv("PCMK_schema_directory");
 
@@ -118,6 +126,26 @@ static bool is_schema_file(const char *file, unsigned *major, unsigned *minor)
     return sscanf(file, "pacemaker-%3u.%3u.rng%n", major, minor, &end) == 2 && end > 0 && file[end] == '\0';
 }
 
+/* What a remote node got from its cluster counts only if it is newer than all that are installed. */
+static void add_fetched(void)
+{
+    g_autoptr(GDir) dir = schemas->len > 0 ? g_dir_open(schema_remote_directory(), 0, NULL) : NULL;
+    const struct schema *newest = dir != NULL ? schemas->pdata[schemas->len - 1] : NULL;
+    const char *file;
+
+    while (dir != NULL && (file = g_dir_read_name(dir)) != NULL) {
+        struct schema found = {0}, *pointer = &found;
+
+        if (is_schema_file(file, &found.major, &found.minor) && by_version(&pointer, &newest) > 0) {
+            g_autofree char *name = g_strndup(file, strlen(file) - strlen(".rng"));
+
+            add_schema(name, found.major, found.minor);
+            ((struct schema *)schemas->pdata[schemas->len - 1])->fetched = true;
+        }
+    }
+    g_ptr_array_sort(schemas, by_version);
+}
+
 static void load_names(void)
 {
     DIR *stream;
@@ -145,6 +173,7 @@ static void load_names(void)
         closedir(stream);
     }
     g_ptr_array_sort(schemas, by_version);
+    add_fetched();
     add_schema(DEPRECATED, 0, 0);
     add_schema("none", 0, 0);
 }
@@ -271,7 +300,8 @@ static xmlRelaxNG *load_schema(struct schema *schema)
         return schema->rng;
     }
     schema->tried = true;
-    file = g_strdup_printf("%s/%s.rng", schema_directory(), schema->name);
+    file = g_strdup_printf("%s/%s.rng", schema->fetched ? schema_remote_directory() : schema_directory(),
+                           schema->name);
     parser = xmlRelaxNGNewParserCtxt(file);
     if (parser != NULL) {
         xmlRelaxNGSetParserStructuredErrors(parser, validator_error, &reporter);
@@ -317,7 +347,7 @@ static bool conforms(const xmlNode *cib, struct schema *schema, const struct rep
         log_as("validate_with", LOG_WARNING,
                "The " DEPRECATED " schema is deprecated and will be removed in a future release.");
     }
-    if (strcmp(schema->name, "none") == 0 || surely_conforms(cib, schema)) {
+    if (strcmp(schema->name, "none") == 0 || (!schema->fetched && surely_conforms(cib, schema))) {
         return true;
     }
     rng = load_schema(schema);

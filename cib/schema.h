@@ -16,6 +16,10 @@ void schema_print(void *arg, const char *place, const char *text);
 /* The file that messages about cib tell; one that is packed is not told. */
 void schema_name_file(xmlNode *cib, const char *path);
 
+const char *schema_directory(void);
+/* Where a remote node keeps the newer schemas of its cluster: PCMK_remote_schema_directory. */
+const char *schema_remote_directory(void);
+
 /* Index of a schema name in upgrade order (any case), -1 when unknown. "none" is the last, after
  * "pacemaker-next". */
 int schema_index(const char *name);

@@ -269,6 +269,7 @@ static int exec_alert(const xmlNode *request)
 /* ---- requests ---- */
 
 static char life[37];                /* tells clients this process from those before it */
+static gint64 started_at;            /* monotonic, microseconds */
 
 static int register_client(const execd_client_t *client, const xmlNode *request, xmlNode *reply)
 {
@@ -280,7 +281,7 @@ static int register_client(const execd_client_t *client, const xmlNode *request,
                 version != NULL ? version : "(none)");
         rc = -EPROTO;
     } else if (xml_get_true(request, "lrmd_is_ipc_provider")) {
-        rc = execd_remote_set_provider(client);
+        rc = execd_remote_set_provider(client, version);
     }
     xml_set(reply, "lrmd_op", "register");
     xml_set(reply, "lrmd_clientid", client->id);
@@ -289,7 +290,9 @@ static int register_client(const execd_client_t *client, const xmlNode *request,
         uuid_text(life);
     }
     xml_set(reply, "lrmd_life", life);
+    xml_set_int(reply, "uptime", (g_get_monotonic_time() - started_at) / G_USEC_PER_SEC);
     if (client->remote != NULL) {
+        xml_set(reply, "node_start_state", env_option("node_start_state"));
         execd_report_sbd(reply);
     }
     return rc;
@@ -591,6 +594,7 @@ static void start_serving(void)
 {
     int rc = 0;
 
+    started_at = g_get_monotonic_time();
     timers = g_hash_table_new_full(NULL, NULL, NULL, timer_free);
     core = lrmd_core_new(&effects, NULL);
     execd_fence_init(core);

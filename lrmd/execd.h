@@ -49,7 +49,7 @@ void execd_remote_stop(void);
 bool execd_remote_shutdown(void);                          /* true: the end comes later */
 bool execd_remote_probe_connection(void);                  /* each second from now on; false: none */
 void execd_remote_notify(const char *client_id, const xmlNode *msg);
-int execd_remote_set_provider(const execd_client_t *client);
+int execd_remote_set_provider(const execd_client_t *client, const char *protocol);
 int execd_remote_forward(const execd_client_t *client, const xmlNode *request);
 
 #endif

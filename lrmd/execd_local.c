@@ -31,7 +31,7 @@ void execd_remote_notify(const char *client_id, const xmlNode *msg)
 {
 }
 
-int execd_remote_set_provider(const execd_client_t *client)
+int execd_remote_set_provider(const execd_client_t *client, const char *protocol)
 {
     return -EPROTONOSUPPORT;
 }

@@ -60,11 +60,12 @@ pacemaker_remoted_SOURCES = \
 	lrmd/execd_watchdog.c \
 	lrmd/remoted.c lrmd/remoted.h \
 	lrmd/remoted_init.c \
-	lrmd/remoted_proxy.c
+	lrmd/remoted_proxy.c \
+	lrmd/remoted_schemas.c
 pacemaker_remoted_CPPFLAGS = $(AM_CPPFLAGS) -DEXECD_REMOTE
 pacemaker_remoted_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
 pacemaker_remoted_LDADD = lrmd/libexecutorcore.la stonithd/libstonithclient.la lrmd/liblrmdclient.la \
-	stonithd/libfencedevice.la $(GNUTLS_LIBS)
+	stonithd/libfencedevice.la cib/libcibstore.la $(GNUTLS_LIBS)
 
 TESTS += tests/interop/test_executor.sh
 dist_check_SCRIPTS += tests/interop/private.sh tests/interop/test_executor.sh

@@ -11,7 +11,7 @@
 #include <glib.h>
 #include <libxml/tree.h>
 
-#define LRMD_PROTOCOL_VERSION "1.1"
+#define LRMD_PROTOCOL_VERSION "1.2"
 #define LRMD_DEFAULT_PORT 3121
 
 /* Call options (lrmd_callopt). */

@@ -27,6 +27,7 @@
 #include "pacemaker/common/watchdog.h"
 #include "pacemaker/common/xml.h"
 
+#define PROTOCOL_WITH_SCHEMAS "1.2"
 #define BACKLOG 10
 #define HANDSHAKE_TIMEOUT_MS 10000u
 #define SEND_TIMEOUT_MS 5000u
@@ -318,7 +319,7 @@ remote_peer_t *remoted_provider(void)
     return NULL;
 }
 
-int execd_remote_set_provider(const execd_client_t *client)
+int execd_remote_set_provider(const execd_client_t *client, const char *protocol)
 {
     remote_peer_t *peer = client->remote;
 
@@ -328,6 +329,9 @@ int execd_remote_set_provider(const execd_client_t *client)
     peer->provider = true;
     peers = g_list_remove(peers, peer);
     peers = g_list_prepend(peers, peer);
+    if (feature_set_compare(protocol, PROTOCOL_WITH_SCHEMAS) >= 0) {
+        remoted_schemas_fetch(peer);
+    }
     return 0;
 }
 

@@ -14,8 +14,15 @@ int remoted_notify_peer(remote_peer_t *peer, const xmlNode *msg);
 /* The cluster answered to our wish to end. */
 void remoted_shutdown_answer(bool ack);
 
+xmlNode *remoted_proxy_message(const char *op, const char *session);
 int remoted_proxy_start(void);                           /* 0 or negative errno */
 void remoted_proxy_stop(void);
 void remoted_proxy_provider_lost(remote_peer_t *peer);   /* its clients are disconnected */
+
+/* remoted_schemas.c */
+void remoted_schemas_fetch(remote_peer_t *provider);
+void remoted_schemas_provider_lost(const remote_peer_t *provider);
+/* What the cluster sent for a session (NULL: its end); false: it is another one's. */
+bool remoted_schemas_message(const char *session, const xmlNode *payload);
 
 #endif

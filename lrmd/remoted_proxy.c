@@ -31,7 +31,7 @@ static const struct {
 static ipc_server_t *servers[G_N_ELEMENTS(services)];
 static bool stopping;
 
-static xmlNode *new_message(const char *op, const char *session)
+xmlNode *remoted_proxy_message(const char *op, const char *session)
 {
     xmlNode *msg = xml_new("lrmd_ipc_proxy");
 
@@ -90,7 +90,7 @@ static void on_request(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNod
     if (msg == NULL || session->provider == NULL) {
         return;
     }
-    XML_AUTO xmlNode *out = new_message("request", client->id);
+    XML_AUTO xmlNode *out = remoted_proxy_message("request", client->id);
     xml_set(out, "lrmd_ipc_client", client->name);
     xml_set(out, "lrmd_ipc_user", client->user);
     xml_set_int(out, "lrmd_ipc_msg_id", id);
@@ -104,7 +104,7 @@ static void on_closed(ipc_client_t *client)
     session_t *session = client->data;
 
     if (session != NULL && session->provider != NULL && !stopping) {
-        XML_AUTO xmlNode *msg = new_message("destroy", client->id);
+        XML_AUTO xmlNode *msg = remoted_proxy_message("destroy", client->id);
         remoted_notify_peer(session->provider, msg);
     }
     g_free(session);
@@ -161,10 +161,13 @@ int execd_remote_forward(const execd_client_t *from, const xmlNode *msg)
         remoted_shutdown_answer(strcmp(op, "shutdown_ack") == 0);
         return 0;
     }
+    if (remoted_schemas_message(id, payload)) {
+        return 0;
+    }
     ipc_client_t *client = find_session(id);
     if (client == NULL) {
         if (from->remote != NULL && id != NULL) {
-            XML_AUTO xmlNode *destroy = new_message("destroy", id);
+            XML_AUTO xmlNode *destroy = remoted_proxy_message("destroy", id);
             remoted_notify_peer(from->remote, destroy);
         }
         return 0;
@@ -228,6 +231,7 @@ static void collect_client(ipc_client_t *client, void *arg)
 
 void remoted_proxy_provider_lost(remote_peer_t *peer)
 {
+    remoted_schemas_provider_lost(peer);
     for (size_t i = 0; i < G_N_ELEMENTS(servers); i++) {
         collect_t collect = {peer, g_ptr_array_new_with_free_func(g_free)};
 

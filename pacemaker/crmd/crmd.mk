@@ -35,6 +35,7 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/pe.c \
 	pacemaker/crmd/recovery.c \
 	pacemaker/crmd/remote.c \
+	pacemaker/crmd/remote_hosts.c pacemaker/crmd/remote_hosts.h \
 	pacemaker/crmd/remote_proxy.c \
 	pacemaker/crmd/te_carry.c \
 	pacemaker/crmd/te_number.c \

@@ -176,9 +176,9 @@ void act_join_request(struct crmd *c, const struct fsa_entry *entry)
 }
 
 /* PCMK_node_start_state: the permanent standby attribute (§6.4). */
-static void apply_start_state(struct crmd *c)
+void apply_start_state(struct crmd *c, const char *remote, const char *wanted)
 {
-    const char *wanted = c->settings.node_start_state;
+    const char *name = text_or(remote, c->name), *uuid = text_or(remote, c->uuid);
     const char *standby = NULL;
 
     if (wanted == NULL || strcasecmp(wanted, "default") == 0) {
@@ -189,19 +189,21 @@ static void apply_start_state(struct crmd *c)
     } else if (strcasecmp(wanted, "online") == 0) {
         standby = "off";
     } else {
-        log_warn("Unrecognized start state '%s', using 'default' (%s)", wanted, c->name);
+        log_warn("Unrecognized start state '%s', using 'default' (%s)", wanted, name);
         return;
     }
-    log_notice("Forcing node %s into %s state", c->name, wanted);
+    log_notice("Forcing node %s into %s state", name, wanted);
 
     xmlNode *nodes XML_AUTO = xml_new("nodes");
     xmlNode *node = xml_add(nodes, "node");
     xmlNode *set = xml_add(node, "instance_attributes");
     xmlNode *pair = xml_add(set, "nvpair");
 
-    xml_set(node, "id", c->uuid);
-    xml_setf(set, "id", "nodes-%s", c->uuid);
-    xml_setf(pair, "id", "nodes-%s-standby", c->uuid);
+    xml_set(node, "id", uuid);
+    xml_set(node, "uname", remote);
+    xml_set(node, "type", remote ? "remote" : NULL);
+    xml_setf(set, "id", "nodes-%s", uuid);
+    xml_setf(pair, "id", "nodes-%s-standby", uuid);
     xml_set(pair, "name", "standby");
     xml_set(pair, "value", standby);
     core_cib_call(c, "cib_modify", "nodes", nodes, CIB_QUORUM_OVERRIDE, cib_check_error,
@@ -252,7 +254,7 @@ static void confirm(struct crmd *c, long long join_id)
         } else {
             /* what an earlier controller wanted, and others still remember, would make us leave again */
             c->ops.attr_update(c->arg, c->name, false, &leaving, 1);
-            apply_start_state(c);
+            apply_start_state(c, NULL, c->settings.node_start_state);
             /* if only the controller was lost here, the DC has erased values that the attribute manager still
              * has */
             c->ops.attr_refresh(c->arg);

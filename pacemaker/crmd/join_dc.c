@@ -2,6 +2,7 @@
  * §3.8). */
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
+#include "pacemaker/crmd/remote_hosts.h"
 #include "pacemaker/crmd/transition.h"
 #include "pacemaker/crmd/watchdog.h"
 
@@ -393,6 +394,7 @@ static void welcome_peer(peer_t *peer, void *arg)
     xmlNode *ack XML_AUTO = dc_message(c, "join_ack_nack", peer->name);
 
     xml_set(ack, "join_ack_nack", "true");
+    remote_hosts_add_to_welcome(c, ack);
     log_debug("join-%d: ACK'ing join request from %s", c->join_id, peer->name);
     join_phase_set(c, peer, JOIN_FINALIZED, __func__);
     set_expected(c, peer, "member");

@@ -33,6 +33,7 @@ void lrm_init(struct crmd *c)
 {
     c->local = exec_node_new(NULL);
     c->remotes = name_table((GDestroyNotify)lrm_node_free);
+    c->remote_hosts = name_table(g_free);
     c->metadata = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, metadata_free);
     c->waiting = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, lrm_waiting_free);
 }
@@ -43,6 +44,7 @@ void lrm_clear(struct crmd *c)
     g_hash_table_destroy(c->waiting);
     g_hash_table_destroy(c->metadata);
     g_hash_table_destroy(c->remotes);
+    g_hash_table_destroy(c->remote_hosts);
     lrm_node_free(c->local);
 }
 

@@ -89,6 +89,7 @@ bool join_check(struct crmd *c, const char *source);
 const char *join_phase_text(int phase);
 void join_log_unfinished(struct crmd *c);
 void join_count_check(struct crmd *c);
+void apply_start_state(struct crmd *c, const char *remote, const char *wanted); /* NULL: this node */
 bool feature_set_ok(const char *dc, const char *joiner);
 
 /* ---- elect.c ---- */

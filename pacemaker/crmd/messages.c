@@ -2,6 +2,7 @@
  * (controller.md §0.4-§0.6, §8). */
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
+#include "pacemaker/crmd/remote_hosts.h"
 #include "pacemaker/crmd/transition.h"
 #include "pacemaker/crmd/watchdog.h"
 
@@ -243,6 +244,7 @@ void crmd_cluster_message(crmd_t *c, const char *sender, xmlNode *msg)
     }
     watchdog_peer_message(c, sender, msg);
     note_generation(c, msg);
+    remote_hosts_learn(c, msg);
     if (other_dc(c, sender, msg)) {
         return;
     }
@@ -506,7 +508,7 @@ static bool handle_cluster_request(struct crmd *c, xmlNode *msg, enum fsa_cause 
         handle_clear_failcount(c, msg);
     } else if (is_system(task, "maintenance_nodes")) {
         remote_record_maintenance(c, message_data(msg));
-    } else if (!is_system(task, "noop")) {
+    } else if (!is_system(task, "noop") && !is_system(task, "remote_state")) {
         return false;
     }
     return true;

@@ -160,6 +160,7 @@ struct crmd {
     GHashTable *remotes;                /* node -> struct exec_node */
     GPtrArray *late_records;            /* since we told the DC our history, until it is in the CIB */
     char *report_id;                    /* of that history, see lrm_late.c; may be NULL */
+    GHashTable *remote_hosts;           /* remote node -> the node that holds its connection */
     bool check_remotes;                 /* their histories, when all our writes are answered */
     GHashTable *metadata;               /* class:provider:type -> struct agent_metadata */
     GHashTable *waiting;                /* cookie -> struct lrm_waiting */

@@ -2,6 +2,7 @@
  * what they mean for the node behind the connection (controller.md §5.13). */
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
+#include "pacemaker/crmd/remote_hosts.h"
 
 #define CONNECT_TIMEOUT_MS 10000u
 #define MIN_RETRY_LEFT_MS 3000
@@ -43,6 +44,8 @@ struct remote_conn {
     int port;
     char *life;                 /* of the executor there; NULL = unknown */
     char *last_life;            /* ... that the CIB has its node's attributes from */
+    char *start_state;          /* what that executor asks for; NULL = nothing */
+    long long uptime_s;         /* ... and how long it had run when it was connected; 0 = unknown */
 };
 
 bool remote_agent(const struct lrmd_rsc_info *info)
@@ -122,6 +125,7 @@ static void conn_free(struct crmd *c, struct remote_conn *conn)
     g_free(conn->server);
     g_free(conn->life);
     g_free(conn->last_life);
+    g_free(conn->start_state);
     g_free(conn);
 }
 
@@ -172,6 +176,8 @@ void remote_clear(struct crmd *c)
 
 /* ---- the node behind it ---- */
 
+/* It goes to all nodes, which note the host, but is for the DC: the others of Pacemaker 2.1.5 would log an
+ * error. */
 static void tell_dc(struct crmd *c, const char *node, bool up)
 {
     xmlNode *msg XML_AUTO = NULL;
@@ -180,10 +186,11 @@ static void tell_dc(struct crmd *c, const char *node, bool up)
         log_warn("No DC to tell that remote node %s is %s", node, up ? "up" : "down");
         return;
     }
-    msg = message_request("remote_state", NULL, c->dc, SYS_DC, SYS_CRMD, NULL);
+    msg = message_request("remote_state", NULL, NULL, SYS_DC, SYS_CRMD, NULL);
     xml_set(msg, "id", node);
     xml_set_bool(msg, "in_ccm", up);
-    c->ops.cluster_send(c->arg, c->dc, CMSG_CRMD, msg);
+    xml_set(msg, "connection_host", up ? c->name : NULL);
+    c->ops.cluster_send(c->arg, NULL, CMSG_CRMD, msg);
 }
 
 /* What is NULL stays as it is. */
@@ -207,11 +214,20 @@ static void set_remote_state(struct crmd *c, const char *name, enum peer_state s
     peers_set_state(c->peers, peers_get_remote(c->peers, name), state, 0, c->ops.wall(c->arg));
 }
 
+/* Is it the executor that the node's attributes came from? Upstream's tells only its uptime. */
+static bool is_same_executor(struct crmd *c, const char *name, const struct remote_conn *conn)
+{
+    if (conn->life && conn->last_life && *conn->last_life != '\0') {
+        return same_text(conn->life, conn->last_life);
+    }
+    return remote_outlived_host(c, name, conn->uptime_s);
+}
+
 /* What resources run there is found out anew; what is known of the node stays while its executor does. */
 static void remote_node_up(struct crmd *c, const char *name, const struct remote_conn *conn)
 {
     bool locked = option_true(c, "shutdown-lock");
-    bool same = conn->life && same_text(conn->life, conn->last_life);
+    bool same = is_same_executor(c, name, conn);
     struct crmd_attr probed = {"probe_complete", NULL};
 
     log_info("Announcing Pacemaker Remote node %s", name);
@@ -219,6 +235,7 @@ static void remote_node_up(struct crmd *c, const char *name, const struct remote
         log_info("Keeping the attributes of %s: only the connection was away", name);
         erase_node_state(c, name, locked ? STATE_LRM_UNLOCKED : STATE_LRM, CIB_SCOPE_LOCAL);
     } else {
+        apply_start_state(c, name, conn->start_state);
         c->ops.attr_purge(c->arg, name);
         erase_node_state(c, name, locked ? STATE_ALL_UNLOCKED : STATE_ALL, CIB_SCOPE_LOCAL);
     }
@@ -379,6 +396,7 @@ static void node_effect(struct crmd *c, struct exec_node *node, const struct rem
             remote_node_up(c, node->name, node->remote);
         } else {
             set_remote_state(c, node->name, PEER_MEMBER);
+            tell_dc(c, node->name, true);
             forget_ended_monitors(c, node->name);
         }
     } else if (strcmp(cmd->action, "stop") == 0) {
@@ -775,6 +793,8 @@ void crmd_remote_connected(crmd_t *c, const char *name, const lrmd_event_t *even
         conn->active = true;
         conn->dropped = false;
         replace_text(&conn->life, event->executor_life);
+        replace_text(&conn->start_state, event->start_state);
+        conn->uptime_s = event->uptime_s;
         finish(c, conn, OCF_OK, EXEC_DONE, NULL);
     } else if (rc == -ENOKEY || rc == -EKEYREJECTED) {
         finish(c, conn, OCF_INVALID_PARAM, EXEC_ERROR, text_or(event->exit_reason, pcmk_strerror(rc)));

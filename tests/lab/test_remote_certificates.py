@@ -21,6 +21,9 @@ RESOURCES = """<primitive id="far" class="ocf" provider="pacemaker" type="remote
 <op id="far-monitor" name="monitor" interval="10s" timeout="30s"/></operations></primitive>
 <primitive id="service" class="ocf" provider="pacemaker" type="Dummy"/>"""
 ONLY_THERE = '<rsc_location id="there" rsc="service" node="node1" score="-INFINITY"/>'
+NEWEST = "pacemaker-4.9"            # only the cluster has it
+ADD_NEWEST = """cd /usr/share/pacemaker && cp pacemaker-4.0.rng {0}.rng &&
+sed -i 's|<value>pacemaker-4.0</value>|&<value>{0}</value>|' *.rng""".format(NEWEST)
 REASONS = {"expired": "has expired", "revoked": "is revoked", "foreign": "is not from a trusted authority"}
 
 
@@ -67,6 +70,7 @@ class Pair:
             h.start()
         for h in hosts:
             h.wait_booted()
+        self.member.run("sh", "-c", ADD_NEWEST)
         self.remote.run("systemctl", "restart", "pacemaker_remote")
         self.member.run("systemctl", "start", "corosync", "pacemaker")
         self.shows("Online: [ node1 ]")
@@ -81,18 +85,25 @@ class Pair:
         expect("Started far" in self.remote.out("crm_mon", "-1"), "crm_mon on the remote node")
 
     def schemas(self):
-        done = "schema files" if self.remote.stack == "ours" else "Fetching extra schema files completed"
-        L.wait_until(lambda: done in self.remote.out("cat", LOG), 60, "'%s' in the remote node's log" % done)
+        L.wait_until(lambda: self.remote.run("test", "-s", "/var/lib/pacemaker/schemas/%s.rng" % NEWEST,
+                                             check=False).returncode == 0, 60, "the schema that it lacks")
+        self.member.run("cibadmin", "-M", "-X", '<cib validate-with="%s"/>' % NEWEST)
+        L.wait_until(lambda: self.remote.run("crm_verify", "-L", check=False).returncode == 0, 60,
+                     "crm_verify on the remote node")
+        self.remote.run("rm", "-r", "/var/lib/pacemaker/schemas")
+        expect(self.remote.run("crm_verify", "-L", check=False).returncode != 0, "it needs no fetched schema")
 
     def refuses(self):
-        """Quorate's end is shown the bad certificates. A remote daemon of upstream reads its files once."""
+        """Quorate's end is shown the bad certificates. A remote daemon of upstream reads its files once.
+        Upstream's controller never ends a start that is refused under TLS 1.3 (messaging.md §8.2)."""
         judge, other = sorted((self.member, self.remote), key=lambda h: h.stack != "ours")
+        if judge is self.remote:
+            judge.run("sh", "-c", "echo PCMK_tls_priorities=NORMAL:-VERS-TLS1.3 >>/etc/default/pacemaker")
         for name, reason in REASONS.items():
             self.enable("Stopped")
             self.shows("RemoteOFFLINE: [ far ]")
             self.install(other, name)
-            if other is self.remote:
-                other.run("systemctl", "restart", "pacemaker_remote")
+            self.remote.run("systemctl", "restart", "pacemaker_remote")
             self.member.run("crm_resource", "--cleanup")
             self.enable("Started")
             text = "certificate %s (CN=%s)" % (reason, name)
@@ -101,8 +112,8 @@ class Pair:
 
     def steps(self):
         steps = [("it connects and starts in standby", self.start), ("it runs a service", self.serves),
-                 ("it asks for schemas", self.schemas), ("bad certificates are refused", self.refuses),
-                 ("the hosts are removed", self.down)]
+                 ("its tools use the cluster's schemas", self.schemas),
+                 ("bad certificates are refused", self.refuses), ("the hosts are removed", self.down)]
         return [(self.what + ": " + name, step) for name, step in steps]
 
     def report(self):

@@ -430,6 +430,74 @@ static vcluster_t *connected_by_node2(void)
     return vc;
 }
 
+static void the_start_state_holds_once_for_each_executor(void **state)
+{
+    static const char standby[] = "//nodes/node[@uname='far'][@type='remote']//nvpair[@name='standby']";
+    vcluster_t *vc = cluster_of(2);
+
+    (void)state;
+    vc_remote(vc, true);
+    vc_remote_life(vc, "first");
+    vc_remote_hello(vc)->start_state = "standby";
+    graph_connection(vc, "start", 0);
+    value_is(vc, 1, standby, "value", "on");
+    vc_cib_modify(vc, 1, "nodes", "<nvpair id='nodes-far-standby' value='off'/>");
+    graph_connection(vc, "stop", 0);
+    graph_connection(vc, "start", 0);
+    value_is(vc, 1, standby, "value", "off");
+    vc_remote_life(vc, "second");
+    graph_connection(vc, "stop", 0);
+    graph_connection(vc, "start", 0);
+    value_is(vc, 1, standby, "value", "on");
+    vc_free(vc);
+}
+
+/* node2 gets the connection by that operation and is lost; a minute later node3, which is not the DC and may
+ * have joined late, connects to an executor that tells only its uptime. */
+static bool attributes_outlive_the_host(const char *op, bool late, long long uptime_s)
+{
+    vcluster_t *vc = cluster_of(3);
+
+    vc_remote(vc, true);
+    if (late) {
+        vc_shutdown(vc, 3);
+        vc_run(vc, 10000);
+    }
+    order_on(vc, 2, "", op, 0);
+    vc_run(vc, 4000);
+    vc_cib_modify(vc, 1, "status",
+                  "<status><node_state id='far' uname='far'><transient_attributes id='far'>"
+                  "<instance_attributes id='status-far'><nvpair id='colour' name='colour' value='blue'/>"
+                  "</instance_attributes></transient_attributes></node_state></status>");
+    if (late) {
+        vc_start(vc, 3);
+    }
+    vc_run(vc, 10000);
+    vc_crash(vc, 2);
+    vc_run(vc, 60000);
+    value_is(vc, 1, "//nvpair[@id='colour']", "value", "blue");
+    vc_remote_hello(vc)->uptime_s = uptime_s;
+    order_on(vc, 3, "", "start", 0);
+    vc_run(vc, 4000);
+    value_is(vc, 1, "//node_state[@id='3']//lrm_resource[@id='far']", "type", "remote");
+
+    bool kept = vc_cib_get(vc, 1, "//nvpair[@id='colour']", "value") != NULL;
+
+    vc_free(vc);
+    return kept;
+}
+
+static void attributes_stay_if_the_executor_is_older_than_the_loss(void **state)
+{
+    (void)state;
+    assert_true(attributes_outlive_the_host("start", false, 100));
+    assert_true(attributes_outlive_the_host("start", true, 100));
+    assert_true(attributes_outlive_the_host("migrate_from", false, 100));
+    assert_false(attributes_outlive_the_host("start", false, 65)); /* started just before it was noticed */
+    assert_false(attributes_outlive_the_host("start", false, 0));
+    assert_false(attributes_outlive_the_host("monitor", false, 100)); /* no host is known */
+}
+
 /* Its host may be lost at any moment, and nobody else would know that a service was starting behind it. */
 static void nothing_begins_behind_it_before_the_cib_knows(void **state)
 {
@@ -793,6 +861,8 @@ int main(void)
         cmocka_unit_test(a_move_to_another_part_is_looked_for),
         cmocka_unit_test(attributes_outlive_a_connection),
         cmocka_unit_test(a_refused_certificate_is_the_exit_reason),
+        cmocka_unit_test(the_start_state_holds_once_for_each_executor),
+        cmocka_unit_test(attributes_stay_if_the_executor_is_older_than_the_loss),
         cmocka_unit_test(a_stopped_remote_node_returns),
         cmocka_unit_test(what_a_stopped_connection_leaves),
         cmocka_unit_test(a_service_is_forgotten_while_it_moves_away),
