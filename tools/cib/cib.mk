@@ -1,6 +1,7 @@
 # Tools that read and change the CIB
 sbin_PROGRAMS += tools/cibadmin
-tools_cibadmin_SOURCES = tools/cib/cibadmin.c tools/cib/access_view.c tools/cib/access_view.h
+tools_cibadmin_SOURCES = tools/cib/cibadmin.c tools/cib/access_view.c tools/cib/access_view.h \
+	tools/cib/print.c tools/cib/print.h
 tools_cibadmin_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tools_cibadmin_LDADD = cib/libcibclient.la $(XML_LIBS) $(GLIB_LIBS)
 
@@ -12,12 +13,13 @@ tools_crm_attribute_LDADD = pacemaker/common/liboptionlist.la pacemaker/common/l
 	pacemaker/cluster/libpcmkcluster.la $(XML_LIBS) $(GLIB_LIBS)
 
 sbin_PROGRAMS += tools/crm_diff
-tools_crm_diff_SOURCES = tools/cib/crm_diff.c
+tools_crm_diff_SOURCES = tools/cib/crm_diff.c tools/cib/print.c tools/cib/print.h
 tools_crm_diff_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tools_crm_diff_LDADD = cib/libcibcore.la pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
 
 sbin_PROGRAMS += tools/crm_shadow
-tools_crm_shadow_SOURCES = tools/cib/crm_shadow.c tools/cib/patch_text.c tools/cib/patch_text.h
+tools_crm_shadow_SOURCES = tools/cib/crm_shadow.c tools/cib/patch_text.c tools/cib/patch_text.h \
+	tools/cib/print.c tools/cib/print.h
 tools_crm_shadow_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tools_crm_shadow_LDADD = cib/libcibclient.la $(XML_LIBS) $(GLIB_LIBS)
 
@@ -39,7 +41,8 @@ tools_iso8601_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS)
 tools_iso8601_LDADD = pacemaker/common/libpcmkrules.la pacemaker/common/libpcmkcommon.la $(GLIB_LIBS)
 
 sbin_PROGRAMS += tools/crm_ticket
-tools_crm_ticket_SOURCES = tools/cib/crm_ticket.c
+tools_crm_ticket_SOURCES = tools/cib/crm_ticket.c tools/cib/ticket_xml.c tools/cib/ticket_xml.h \
+	tools/cib/print.c tools/cib/print.h
 tools_crm_ticket_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tools_crm_ticket_LDADD = cib/libcibclient.la pacemaker/common/libpcmkrules.la $(XML_LIBS) $(GLIB_LIBS)
 
@@ -48,6 +51,8 @@ TESTS += tests/interop/test_own_words.py
 dist_check_SCRIPTS += tests/interop/test_own_words.py
 dist_check_SCRIPTS += tests/interop/test_commands.py tests/interop/test_tool_output.py tests/interop/test_tool_options.py tests/interop/test_user_tools.py tests/interop/test_damaged_files.py tests/interop/test_scripts.sh
 EXTRA_DIST += tests/interop/commands/cib.xml tests/interop/commands/commands.txt tests/interop/commands/differences.txt
+TESTS += tests/unit/test_xml_results.py
+dist_check_SCRIPTS += tests/unit/test_xml_results.py
 # one file of cases a subject
 TESTS += tests/interop/test_commands13.py
 dist_check_SCRIPTS += tests/interop/test_commands13.py

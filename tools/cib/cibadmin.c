@@ -17,12 +17,15 @@
 #include "pacemaker/common/input.h"
 #include "pacemaker/common/output.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/tool.h"
 #include "pacemaker/common/written.h"
 #include "pacemaker/common/xml.h"
 #include "tools/cib/access_view.h"
+#include "tools/cib/print.h"
 
 #define DEFAULT_TIMEOUT 30u
 
+enum { OPTION_SCORE = 256, OPTION_OUTPUT_AS, OPTION_OUTPUT_TO };     /* they have no letter */
 enum action { ACTION_NONE, ACTION_CALL, ACTION_EMPTY, ACTION_MD5, ACTION_MD5_VERSIONED };
 
 struct settings {
@@ -33,12 +36,14 @@ struct settings {
     bool standard_input, force, dangerous, sync;
     bool usage_error;
     uint32_t options;
-    unsigned timeout, verbosity;
+    unsigned timeout;
     enum access_format access;
+    struct tool_args args;
+    output_t *out;
 };
 
 struct tool_option {
-    char short_name;
+    int short_name;
     const char *long_name;
     int argument;                   /* no_argument, required_argument, optional_argument */
     const char *value, *help;       /* help NULL: hidden; a heading has no short_name */
@@ -72,8 +77,14 @@ static const struct tool_option options[] = {
     {'s', "sync-call", no_argument, NULL, "Wait for the call to complete"},
     {'l', "local", no_argument, NULL, "Use the local node's copy (for queries)"},
     {'c', "allow-create", no_argument, NULL, "Let --modify create what does not exist"},
+    {OPTION_SCORE, "score", no_argument, NULL,
+     "With --modify: count NAME=\"NAME++\" and NAME=\"NAME+=N\" up from the old value, as is the default"},
     {'n', "no-children", no_argument, NULL, "Print an object without its children"},
     {'N', "node", required_argument, "=name", "Send the command to that node"},
+    {OPTION_OUTPUT_AS, "output-as", required_argument, "=format",
+     "Print text (default) or xml; with this option the command defaults to --query"},
+    {OPTION_OUTPUT_TO, "output-to", required_argument, "=file",
+     "Write to that file instead of standard output"},
     {0, NULL, 0, NULL, "Data:"},
     {'X', "xml-text", required_argument, "=text", "XML from the command line"},
     {'x', "xml-file", required_argument, "=file", "XML from a file"},
@@ -85,6 +96,9 @@ static const struct tool_option options[] = {
     {'e', "node-path", no_argument, NULL, "Print the paths of the objects --xpath matches"},
     {'h', "host", required_argument, NULL, NULL},
     {'b', "no-bcast", no_argument, NULL, NULL},
+    /* abbreviations of --scope that --score would make ambiguous */
+    {'o', "sc", required_argument, NULL, NULL},
+    {'o', "sco", required_argument, NULL, NULL},
 };
 
 static void print_help(FILE *out)
@@ -97,8 +111,11 @@ static void print_help(FILE *out)
         if (option->short_name == 0) {
             fprintf(out, "\n%s\n", option->help);
         } else if (option->help != NULL) {
-            fprintf(out, " -%c, --%s%s\t\t%s\n", option->short_name, option->long_name,
-                    option->value != NULL ? option->value : "", option->help);
+            if (option->short_name < OPTION_SCORE) {
+                fprintf(out, " -%c,", option->short_name);
+            }
+            fprintf(out, " --%s%s\t\t%s\n", option->long_name, option->value != NULL ? option->value : "",
+                    option->help);
         }
     }
     fprintf(out, "\nExamples:\n"
@@ -165,7 +182,11 @@ static bool take_command(struct settings *settings, int letter)
 static void take_option(struct settings *settings, int letter, const char *value)
 {
     switch (letter) {
-    case 'V': settings->verbosity++; break;
+    case 'V': settings->args.verbosity++; break;
+    case '$': settings->args.version = true; break;
+    case OPTION_OUTPUT_AS: settings->args.output_as = (char *)value; break;
+    case OPTION_OUTPUT_TO: settings->args.output_to = (char *)value; break;
+    case OPTION_SCORE: break;       /* the library asks for it with every modify */
     case 'a': settings->action = ACTION_EMPTY; break;
     case '5': settings->action = ACTION_MD5; break;
     case '6': settings->action = ACTION_MD5_VERSIONED; break;
@@ -210,7 +231,9 @@ static void parse_options(struct settings *settings, int argc, char **argv)
         if (options[i].short_name != 0) {
             long_options[count++] = (struct option){options[i].long_name, options[i].argument, NULL,
                                                     options[i].short_name};
-            g_string_append_c(letters, options[i].short_name);
+        }
+        if (options[i].short_name != 0 && options[i].short_name < OPTION_SCORE) {
+            g_string_append_c(letters, (char)options[i].short_name);
             g_string_append(letters, options[i].argument == no_argument ? "" :
                             options[i].argument == required_argument ? ":" : "::");
         }
@@ -225,33 +248,23 @@ static void parse_options(struct settings *settings, int argc, char **argv)
         } else if (letter == '?') {
             print_help(stdout);
             exit(CRM_EX_OK);
-        } else if (letter == '$') {
-            version_print(stdout);
-            exit(CRM_EX_OK);
         } else if (!take_command(settings, letter)) {
             take_option(settings, letter, optarg);
         }
     }
     g_string_free(letters, TRUE);
-    if (settings->action == ACTION_EMPTY || optind >= argc) {
-        return;
+    if (settings->action == ACTION_NONE && settings->args.output_as != NULL) {
+        command(settings, CIB_OP_QUERY);
     }
-    printf("non-option ARGV-elements: ");
-    for (int i = optind; i < argc; i++) {
-        printf("%s ", argv[i]);
-    }
-    printf("\n");
-    settings->usage_error = true;
 }
 
 /* ---- input and output ---- */
 
-/* The XML given, NULL when none was. Ends the program when it cannot be read. */
-static xmlNode *read_input(const struct settings *settings)
+/* *input stays NULL when no XML was given. */
+static crm_exit_t read_input(const struct settings *settings, xmlNode **input)
 {
     const char *source = settings->file;
     char *text = NULL, *error = NULL;
-    xmlNode *input = NULL;
 
     if (settings->file != NULL) {
         text = input_read_file(settings->file);
@@ -262,29 +275,26 @@ static xmlNode *read_input(const struct settings *settings)
         source = "STDIN";
         text = input_read_stream(stdin);
     } else {
-        return NULL;
+        return CRM_EX_OK;
     }
     if (text != NULL) {
-        input = xml_parse_input(text, &error);
+        *input = xml_parse_input(text, &error);
     }
     free(text);
-    if (input == NULL) {
-        fprintf(stderr, "Couldn't parse input from %s.\n", source);
+    if (*input == NULL) {
+        out_err(settings->out, "Couldn't parse input from %s.", source);
         if (error != NULL) {
-            fprintf(stderr, "%s\n", error);
+            out_err(settings->out, "%s", error);
         }
         free(error);
-        exit(CRM_EX_CONFIG);
+        return CRM_EX_CONFIG;
     }
-    return input;
+    return CRM_EX_OK;
 }
 
-static void print_xml(const xmlNode *node)
+static void print_schema_message(void *out, const char *place, const char *text)
 {
-    char *text = xml_text_pretty(node);
-
-    fputs(text, stdout);
-    free(text);
+    out_err(out, "%s%s", place, text);
 }
 
 static void print_output(const struct settings *settings, const xmlNode *output)
@@ -295,43 +305,48 @@ static void print_output(const struct settings *settings, const xmlNode *output)
     if ((settings->options & CIB_OPT_XPATH_ADDRESS) != 0 && strcmp(settings->op, CIB_OP_QUERY) == 0
         && xml_is(output, "xpath-query")) {
         xml_foreach(match, output, "xpath-query-path") {
-            printf("%s\n", xml_id(match));
+            out_info(settings->out, "%s", xml_id(match));
+            out_xml_copy(settings->out, match);
         }
         return;
     }
-    print_xml(output);
+    print_document(settings->out, "output", output);
 }
 
 /* ---- commands ---- */
 
-static crm_exit_t print_empty(const char *schema)
+static crm_exit_t print_empty(output_t *out, const char *schema)
 {
     XML_AUTO xmlNode *cib = cib_empty(1);
 
     if (schema != NULL) {
         xml_set(cib, "validate-with", schema);
     }
-    print_xml(cib);
+    print_document(out, "output", cib);
     return CRM_EX_OK;
 }
 
 static crm_exit_t print_digest(const struct settings *settings, const xmlNode *input)
 {
     const char *features = xml_get(input, "crm_feature_set");
+    bool as_text = settings->out->kind == OUTPUT_TEXT;
     char *digest;
 
     if (input == NULL) {
-        fprintf(stderr, "Please supply XML to process with -X, -x or -p\n");
+        out_err(settings->out, "Please supply XML to process with -X, -x or -p");
         return CRM_EX_USAGE;
     }
     if (settings->action == ACTION_MD5) {
-        fprintf(stderr, "Digest: ");
+        fputs(as_text ? "Digest: " : "", stderr);
         digest = xml_digest_v1(input, false, false, SPELLING_2_1_5);
     } else {
-        fprintf(stderr, "Versioned (%s) digest: ", features != NULL ? features : "(null)");
+        if (as_text) {
+            fprintf(stderr, "Versioned (%s) digest: ", features != NULL ? features : "(null)");
+        }
         digest = cib_digest(input, features, SPELLING_2_1_5);
     }
-    printf("%s\n", digest);
+    out_info(settings->out, "%s", digest);
+    out_xml(settings->out, "md5-sum", "digest", digest, NULL);
     free(digest);
     return CRM_EX_OK;
 }
@@ -347,9 +362,9 @@ static void complete_replacement(const struct settings *settings, xmlNode *input
 static void print_failure(const cib_t *cib, const struct settings *settings, int rc)
 {
     if (settings->sync || !cib_is_daemon(cib)) {
-        fprintf(stderr, "Call failed: %s\n", pcmk_strerror(rc));
+        out_err(settings->out, "Call failed: %s", pcmk_strerror(rc));
     } else {
-        fprintf(stderr, "Call %s failed: %s\n", settings->op, pcmk_strerror(rc));
+        out_err(settings->out, "Call %s failed: %s", settings->op, pcmk_strerror(rc));
     }
 }
 
@@ -357,7 +372,7 @@ static void print_access(const struct settings *settings, xmlNode *output)
 {
     char *text = access_view(output, settings->user, settings->access);
 
-    fputs(text, stdout);
+    out_xml_block(settings->out, "output", text);
     g_free(text);
 }
 
@@ -410,14 +425,16 @@ static bool is_refused(cib_t *cib, const struct settings *settings, const xmlNod
     if (counting != NULL) {
         const char *id = xml_id(counting->parent), *name = (const char *)counting->name;
 
-        fprintf(stderr, "%s of <%s id=\"%s\"> cannot be counted up: --replace removes the old value, use "
-                "--modify\n", name, xml_name(counting->parent), id != NULL ? id : "");
+        out_err(settings->out,
+                "%s of <%s id=\"%s\"> cannot be counted up: --replace removes the old value, use "
+                "--modify", name, xml_name(counting->parent), id != NULL ? id : "");
         return true;
     }
     if ((replaces || strcmp(settings->op, CIB_OP_DELETE) == 0) && (settings->options & CIB_OPT_XPATH) != 0 &&
         selects_parts(cib, settings)) {
-        fprintf(stderr, "--xpath '%s' must select elements: attributes and text are deleted and replaced "
-                "with their element only\n", settings->section);
+        out_err(settings->out,
+                "--xpath '%s' must select elements: attributes and text are deleted and replaced "
+                "with their element only", settings->section);
         return true;
     }
     return false;
@@ -431,7 +448,7 @@ static bool sees_all(const cib_t *cib, const struct settings *settings)
     if (!cib_is_daemon(cib) || !acl_binds(own)) {
         return true;
     }
-    fprintf(stderr, "The access of %s is judged on what %s may read, and there may be more%s\n",
+    out_err(settings->out, "The access of %s is judged on what %s may read, and there may be more%s",
             settings->user, own, settings->force ? "" : ": use --force to see it all the same");
     return settings->force;
 }
@@ -452,7 +469,7 @@ static void print_upgrade_warnings(cib_t *cib, const struct settings *settings, 
 {
     XML_AUTO xmlNode *after = query_all(cib, settings, CIB_OPT_NO_CHILDREN);
 
-    schema_report_upgrade(before, xml_get(after, "validate-with"), schema_print, NULL);
+    schema_report_upgrade(before, xml_get(after, "validate-with"), print_schema_message, settings->out);
 }
 
 static crm_exit_t call(cib_t *cib, const struct settings *settings, xmlNode *input)
@@ -479,7 +496,7 @@ static crm_exit_t call(cib_t *cib, const struct settings *settings, xmlNode *inp
     }
     if (rc == -PCMK_ERR_SCHEMA_UNCHANGED && strcmp(settings->op, CIB_OP_UPGRADE) == 0) {
         if (cib_is_daemon(cib)) {
-            printf("Upgrade unnecessary: %s\n", pcmk_strerror(rc));
+            out_info(settings->out, "Upgrade unnecessary: %s", pcmk_strerror(rc));
         }
         return CRM_EX_OK;
     }
@@ -487,7 +504,7 @@ static crm_exit_t call(cib_t *cib, const struct settings *settings, xmlNode *inp
         print_failure(cib, settings, rc);
     }
     if (rc == -PCMK_ERR_SCHEMA_VALIDATION && output != NULL && cib_is_daemon(cib)) {
-        schema_validate(output, schema_print, NULL);
+        schema_validate(output, print_schema_message, settings->out);
     }
     if (rc == 0 && show_access) {
         print_access(settings, output);
@@ -504,59 +521,83 @@ static crm_exit_t connect_and_run(const struct settings *settings, xmlNode *inpu
     crm_exit_t status;
 
     if (rc != 0) {
-        fprintf(stderr, "Could not connect to the CIB: %s\n", pcmk_strerror(rc));
-        fprintf(stderr, "Init failed, could not perform requested operations\n");
+        out_err(settings->out, "Could not connect to the CIB: %s", pcmk_strerror(rc));
+        out_err(settings->out, "Init failed, could not perform requested operations");
         cib_free(cib);
         return pcmk_rc_to_exit(rc);
     }
     status = call(cib, settings, input);
     written = cib_disconnect(cib);
     if (written != 0) {
-        fprintf(stderr, "Could not save the configuration: %s\n", pcmk_strerror(written));
+        out_err(settings->out, "Could not save the configuration: %s", pcmk_strerror(written));
         status = pcmk_rc_to_exit(written);
     }
     cib_free(cib);
     return status;
 }
 
-static crm_exit_t check_settings(const struct settings *settings)
+static crm_exit_t check_settings(const struct settings *settings, char *const *rest)
 {
-    if (settings->usage_error || settings->action == ACTION_NONE) {
+    bool stray = settings->action != ACTION_EMPTY && print_stray_words(settings->out, rest);
+
+    if (stray || settings->usage_error || settings->action == ACTION_NONE) {
         print_help(stderr);
         return CRM_EX_USAGE;
     }
     if (settings->access != ACCESS_NONE && settings->user == NULL) {
-        fprintf(stderr, "The supplied command requires -U user specified.\n");
+        out_err(settings->out, "The supplied command requires -U user specified.");
         return CRM_EX_USAGE;
     }
     if (settings->action == ACTION_CALL && settings->dangerous && !settings->force) {
-        fprintf(
-            stderr,
-            "The supplied command is considered dangerous.  To prevent accidental destruction of the cluster,"
-            " the --force flag is required in order to proceed.\n");
+        out_err(settings->out,
+                "The supplied command is considered dangerous.  To prevent accidental destruction of the "
+                "cluster, the --force flag is required in order to proceed.");
         return CRM_EX_UNSAFE;
     }
     return CRM_EX_OK;
 }
 
+/* rest: the words that belong to no option. */
+static crm_exit_t run(const struct settings *settings, char *const *rest)
+{
+    XML_AUTO xmlNode *input = NULL;
+    crm_exit_t status;
+
+    if (settings->args.version) {
+        out_version(settings->out, false);
+        return CRM_EX_OK;
+    }
+    status = check_settings(settings, rest);
+    if (status != CRM_EX_OK) {
+        return status;
+    }
+    if (settings->action == ACTION_EMPTY) {
+        return print_empty(settings->out, *rest);
+    }
+    status = read_input(settings, &input);
+    if (status != CRM_EX_OK) {
+        return status;
+    }
+    return settings->action == ACTION_CALL ? connect_and_run(settings, input) : print_digest(settings, input);
+}
+
 int main(int argc, char **argv)
 {
-    struct settings settings = {.timeout = DEFAULT_TIMEOUT};
-    xmlNode *input = NULL;
+    /* getopt_long() reorders the words */
+    struct settings settings = {.timeout = DEFAULT_TIMEOUT, .args.argv = g_strdupv(argv)};
     crm_exit_t status;
 
     written_check_at_exit(CRM_EX_IOERR);
     parse_options(&settings, argc, argv);
-    tool_log_init("cibadmin", settings.verbosity);
-    status = check_settings(&settings);
-    if (status == CRM_EX_OK && settings.action == ACTION_EMPTY) {
-        status = print_empty(optind < argc ? argv[optind] : NULL);
-    } else if (status == CRM_EX_OK) {
-        input = read_input(&settings);
-        status = settings.action == ACTION_CALL ? connect_and_run(&settings, input)
-            : print_digest(&settings, input);
+    tool_log_init("cibadmin", settings.args.verbosity);
+    settings.out = tool_output(&settings.args, "text,xml");
+    if (settings.out->kind == OUTPUT_XML && settings.access == ACCESS_COLOR) {
+        settings.access = ACCESS_TEXT;      /* XML cannot hold a terminal's escape character */
     }
-    xml_free(input);
+    status = run(&settings, argv + optind);
+    output_finish(settings.out, status, true);
+    output_free(settings.out);
+    g_strfreev(settings.args.argv);
     schema_cleanup();
     daemon_exit(status);
 }

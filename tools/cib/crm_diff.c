@@ -13,7 +13,9 @@
 #include "pacemaker/common/output.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/tool.h"
+#include "tools/cib/print.h"
 
+#define FORMATS "text,xml"
 #define VALUE_LETTERS "nopNO"
 
 static struct {
@@ -47,8 +49,8 @@ static const GOptionEntry additional_entries[] = {
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
-/* The document from whichever source is given. Ends the program when it cannot be read. */
-static xmlNode *read_document(const char *file, const char *given, const char *which)
+/* The document from whichever source is given. NULL when it cannot be read. */
+static xmlNode *read_document(output_t *out, const char *file, const char *given, const char *which)
 {
     char *text = NULL, *error = NULL;
     xmlNode *root = NULL;
@@ -66,34 +68,26 @@ static xmlNode *read_document(const char *file, const char *given, const char *w
     }
     free(text);
     if (root == NULL) {
-        fprintf(stderr, "Could not parse the %s XML fragment\n", which);
+        out_err(out, "Could not parse the %s XML fragment", which);
         if (error != NULL) {
-            fprintf(stderr, "%s\n", error);
+            out_err(out, "%s", error);
         }
         free(error);
-        exit(CRM_EX_DATAERR);
+        return NULL;
     }
     tree_strip(root);
     return root;
 }
 
-static void print_xml(const xmlNode *node)
-{
-    char *text = xml_text_pretty(node);
-
-    fputs(text, stdout);
-    free(text);
-}
-
-static crm_exit_t apply(xmlNode *original, const xmlNode *patch)
+static crm_exit_t apply(output_t *out, xmlNode *original, const xmlNode *patch)
 {
     int rc = patch_apply(original, patch, opt.as_cib);
 
     if (rc != 0) {
-        fprintf(stderr, "Could not apply patch: %s\n", pcmk_strerror(rc));
+        out_err(out, "Could not apply patch: %s", pcmk_strerror(rc));
         return pcmk_rc_to_exit(rc);
     }
-    print_xml(original);
+    print_document(out, "updated", original);
     return CRM_EX_OK;
 }
 
@@ -106,13 +100,12 @@ static void forget_versions(const xmlNode *original, xmlNode *fresh)
     }
 }
 
-static crm_exit_t compare(const xmlNode *original, xmlNode *fresh)
+static crm_exit_t compare(output_t *out, const xmlNode *original, xmlNode *fresh)
 {
     XML_AUTO xmlNode *patch = NULL;
 
     if (strcmp(xml_name(original), xml_name(fresh)) != 0 || g_strcmp0(xml_id(original), xml_id(fresh)) != 0) {
-        fprintf(stderr,
-                "Could not compare %s with %s: the outermost elements must have the same name and id\n",
+        out_err(out, "Could not compare %s with %s: the outermost elements must have the same name and id",
                 xml_name(original), xml_name(fresh));
         return CRM_EX_DATAERR;
     }
@@ -134,24 +127,31 @@ static crm_exit_t compare(const xmlNode *original, xmlNode *fresh)
     } else if (opt.no_version) {
         xml_free(xml_first(patch, "version"));
     }
-    print_xml(patch);
+    print_document(out, "xml-patchset", patch);
     return CRM_EX_ERROR;
 }
 
-static crm_exit_t run(void)
+static crm_exit_t run(output_t *out)
 {
     XML_AUTO xmlNode *original = NULL, *other = NULL;
 
     if (opt.no_version && opt.as_cib) {
-        fprintf(stderr, "error: -u/--no-version incompatible with -c/--cib\n");
+        out_err(out, "error: -u/--no-version incompatible with -c/--cib");
         return CRM_EX_USAGE;
     }
     if (opt.no_version && opt.patch_file != NULL) {
-        fprintf(stderr, "warning: -u/--no-version ignored with -p/--patch\n");
+        out_err(out, "warning: -u/--no-version ignored with -p/--patch");
     }
-    original = read_document(opt.original_file, opt.original_text, "first");
-    other = read_document(opt.patch_file != NULL ? opt.patch_file : opt.new_file, opt.new_text, "second");
-    return opt.patch_file != NULL ? apply(original, other) : compare(original, other);
+    original = read_document(out, opt.original_file, opt.original_text, "first");
+    if (original != NULL) {
+        const char *file = opt.patch_file != NULL ? opt.patch_file : opt.new_file;
+
+        other = read_document(out, file, opt.new_text, "second");
+    }
+    if (other == NULL) {
+        return CRM_EX_DATAERR;
+    }
+    return opt.patch_file != NULL ? apply(out, original, other) : compare(out, original, other);
 }
 
 static const char notes[] =
@@ -164,7 +164,7 @@ static const char notes[] =
 int main(int argc, char **argv)
 {
     GOptionContext *context =
-        tool_context(&opt.args, NULL, NULL,
+        tool_context(&opt.args, FORMATS, NULL,
                      "Print the patch between two XML documents, or apply a patch",
                      0);
     crm_exit_t status;
@@ -179,11 +179,7 @@ int main(int argc, char **argv)
     if (status != CRM_EX_OK) {
         return status;
     }
-    if (opt.args.version) {
-        version_print(stdout);
-        return CRM_EX_OK;
-    }
-    status = run();
+    status = tool_run(&opt.args, FORMATS, run);
     tool_args_clear(&opt.args);
     daemon_exit(status);
 }

@@ -18,20 +18,25 @@
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/output.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/tool.h"
 #include "pacemaker/common/written.h"
 #include "pacemaker/common/xml.h"
 #include "tools/cib/patch_text.h"
+#include "tools/cib/print.h"
 
 #define FORCE_HINT                                                                                           \
     "To prevent accidental destruction of the cluster, the --force flag is required in order to proceed."
 #define PROMPT_NAME_MAX 40
+
+enum { OPTION_OUTPUT_AS = 256, OPTION_OUTPUT_TO };
 
 struct settings {
     char command;                   /* option letter, 0 = none */
     const char *name;               /* of the copy, for commands that name one */
     const char *schema;
     bool force, batch, all, usage_error;
-    unsigned verbosity;
+    struct tool_args args;
+    output_t *out;
 };
 
 /* ---- options ---- */
@@ -61,7 +66,9 @@ static void print_help(FILE *out)
             " -f, --force\t\t\tDo it although it is dangerous\n"
             " -b, --batch\t\t\tDo not start a shell\n"
             " -a, --all\t\t\tCommit the status too\n"
-            " -v, --validate-with=schema\tSchema of an empty copy\n\n"
+            " -v, --validate-with=schema\tSchema of an empty copy\n"
+            " --output-as=format\t\tPrint text (default) or xml, which implies --batch\n"
+            " --output-to=file\t\tWrite to that file instead of standard output\n\n"
             "Examples:\n"
             "  crm_shadow -c try            copy the configuration, and a shell that works on the copy\n"
             "  crm_shadow -d                what has changed in it\n"
@@ -87,20 +94,22 @@ static const struct option long_options[] = {
     {"batch", no_argument, NULL, 'b'},
     {"all", no_argument, NULL, 'a'},
     {"validate-with", required_argument, NULL, 'v'},
+    {"output-as", required_argument, NULL, OPTION_OUTPUT_AS},
+    {"output-to", required_argument, NULL, OPTION_OUTPUT_TO},
     {NULL, 0, NULL, 0},
 };
 
 static void take_option(struct settings *settings, int letter)
 {
     switch (letter) {
-    case 'V': settings->verbosity++; break;
+    case 'V': settings->args.verbosity++; break;
     case 'f': settings->force = true; break;
     case 'b': settings->batch = true; break;
     case 'a': settings->all = true; break;
     case 'v': settings->schema = optarg; break;
-    case '$':
-        version_print(stdout);
-        exit(CRM_EX_OK);
+    case '$': settings->args.version = true; break;
+    case OPTION_OUTPUT_AS: settings->args.output_as = optarg; break;
+    case OPTION_OUTPUT_TO: settings->args.output_to = optarg; break;
     case '?':
         settings->usage_error = true;
         break;
@@ -126,33 +135,25 @@ static void parse_options(struct settings *settings, int argc, char **argv)
         }
         take_option(settings, letter);
     }
-    if (optind < argc) {
-        printf("non-option ARGV-elements: ");
-        for (int i = optind; i < argc; i++) {
-            printf("%s ", argv[i]);
-        }
-        printf("\n");
-        settings->usage_error = true;
-    }
 }
 
 /* ---- copies ---- */
 
-static int save(const char *file, const xmlNode *tree)
+static int save(output_t *out, const char *file, const xmlNode *tree)
 {
     char *text = xml_text_pretty(tree);
     GError *error = NULL;
     bool saved = g_file_set_contents_full(file, text, -1, G_FILE_SET_CONTENTS_CONSISTENT, 0600, &error);
 
     if (!saved) {
-        fprintf(stderr, "Could not write %s: %s\n", file, error->message);
+        out_err(out, "Could not write %s: %s", file, error->message);
         g_error_free(error);
     }
     free(text);
     return saved ? 0 : -EIO;
 }
 
-static xmlNode *load(const char *file)
+static xmlNode *load(output_t *out, const char *file)
 {
     char *text = NULL, *error = NULL;
     xmlNode *tree = NULL;
@@ -161,7 +162,7 @@ static xmlNode *load(const char *file)
         tree = xml_parse_input(text, &error);
     }
     if (tree == NULL) {
-        fprintf(stderr, "Could not read shadow file %s: %s\n", file, error != NULL ? error : strerror(errno));
+        out_err(out, "Could not read shadow file %s: %s", file, error != NULL ? error : strerror(errno));
     } else {
         tree_strip(tree);
     }
@@ -170,32 +171,35 @@ static xmlNode *load(const char *file)
     return tree;
 }
 
-/* The configuration all copies are made from, whatever copy is active. */
-static cib_t *connect_live(void)
+/* The configuration all copies are made from, whatever copy is active. NULL with *status. */
+static cib_t *connect_live(output_t *out, crm_exit_t *status)
 {
     cib_t *cib = cib_new_original();
     int rc = cib_connect(cib, program_name(), CIB_CHANNEL_RW);
 
     if (rc != 0) {
-        fprintf(stderr, "Could not connect to CIB: %s\n", pcmk_strerror(rc));
-        cib_free(cib);
-        exit((int)pcmk_rc_to_exit(rc));
+        out_err(out, "Could not connect to CIB: %s", pcmk_strerror(rc));
+        g_clear_pointer(&cib, cib_free);
     }
+    *status = pcmk_rc_to_exit(rc);
     return cib;
 }
 
-static xmlNode *query_live(void)
+static crm_exit_t query_live(output_t *out, xmlNode **tree)
 {
-    cib_t *cib = connect_live();
-    xmlNode *tree = NULL;
-    int rc = cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &tree);
+    crm_exit_t status;
+    cib_t *cib = connect_live(out, &status);
+
+    if (cib == NULL) {
+        return status;
+    }
+    int rc = cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, tree);
 
     cib_free(cib);
     if (rc != 0) {
-        fprintf(stderr, "Could not query the CIB: %s\n", pcmk_strerror(rc));
-        exit((int)pcmk_rc_to_exit(rc));
+        out_err(out, "Could not query the CIB: %s", pcmk_strerror(rc));
     }
-    return tree;
+    return pcmk_rc_to_exit(rc);
 }
 
 /* ---- the shell that works on a copy ---- */
@@ -205,19 +209,31 @@ static char *prompt_for(const char *name)
     return g_strdup_printf("shadow[%.*s] # ", PROMPT_NAME_MAX, name);
 }
 
+static void instruct(output_t *out, const char *what, const char *command)
+{
+    g_autofree char *text = g_strdup_printf("%s\n  %s", what, command);
+
+    out_info(out, "%s", text);
+    xmlNodeAddContent(out_xml(out, "instruction", NULL), (const xmlChar *)text);
+}
+
 static void announce(const struct settings *settings, const char *what)
 {
+    output_t *out = settings->out;
     const char *shell = getenv("SHELL");
     char *prompt;
 
-    printf("Setting up shadow instance\n");
-    if (settings->batch || shell == NULL) {
-        printf("%s\n  CIB_shadow=%s ; export CIB_shadow\n", what, settings->name);
+    out_info(out, "Setting up shadow instance");
+    if (settings->batch || shell == NULL || out->kind == OUTPUT_XML) {
+        g_autofree char *command = g_strdup_printf("CIB_shadow=%s ; export CIB_shadow", settings->name);
+
+        instruct(out, what, command);
         return;
     }
     prompt = prompt_for(settings->name);
-    printf("Type Ctrl-D to exit the crm_shadow shell\n");
-    fflush(stdout);
+    out_info(out, "Type Ctrl-D to exit the crm_shadow shell");
+    fflush(out->dest);
+    g_unsetenv("OCF_OUTPUT_FORMAT");        /* output_new() has set it, for agents */
     g_setenv("PS1", prompt, TRUE);
     g_setenv("CIB_shadow", settings->name, TRUE);
     g_free(prompt);
@@ -226,7 +242,7 @@ static void announce(const struct settings *settings, const char *what)
     } else {
         execl(shell, shell, NULL);
     }
-    fprintf(stderr, "Failed to launch shell '%s': %s\n", shell, strerror(errno));
+    out_err(out, "Failed to launch shell '%s': %s", shell, strerror(errno));
 }
 
 static void announce_end(const struct settings *settings)
@@ -234,11 +250,12 @@ static void announce_end(const struct settings *settings)
     const char *shown = getenv("PS1");
     char *prompt = prompt_for(settings->name);
 
-    if (shown != NULL && strcmp(shown, prompt) == 0) {
-        printf("Now type Ctrl-D to exit the crm_shadow shell\n");
+    if (shown != NULL && strcmp(shown, prompt) == 0 && settings->out->kind != OUTPUT_XML) {
+        out_info(settings->out, "Now type Ctrl-D to exit the crm_shadow shell");
     } else {
-        printf("Please remember to unset the CIB_shadow variable by pasting the following into your shell:\n"
-               "  unset CIB_shadow\n");
+        instruct(settings->out,
+                 "Please remember to unset the CIB_shadow variable by pasting the following into your shell:",
+                 "unset CIB_shadow");
     }
     g_free(prompt);
 }
@@ -248,17 +265,21 @@ static void announce_end(const struct settings *settings)
 static crm_exit_t create(const struct settings *settings, const char *file)
 {
     XML_AUTO xmlNode *tree = NULL;
+    crm_exit_t status = CRM_EX_OK;
 
     if (settings->command == 'e') {
         tree = cib_empty(0);
         if (settings->schema != NULL) {
             xml_set(tree, "validate-with", settings->schema);
         }
-        printf("Created new %s configuration\n", xml_get(tree, "validate-with"));
+        out_info(settings->out, "Created new %s configuration", xml_get(tree, "validate-with"));
     } else {
-        tree = query_live();
+        status = query_live(settings->out, &tree);
     }
-    if (save(file, tree) != 0) {
+    if (status != CRM_EX_OK) {
+        return status;
+    }
+    if (save(settings->out, file, tree) != 0) {
         return CRM_EX_CANTCREAT;
     }
     announce(settings,
@@ -268,26 +289,32 @@ static crm_exit_t create(const struct settings *settings, const char *file)
 
 static crm_exit_t commit(const struct settings *settings, const char *file)
 {
-    XML_AUTO xmlNode *tree = load(file);
+    XML_AUTO xmlNode *tree = load(settings->out, file);
     const xmlNode *input = (tree == NULL || settings->all) ? tree : xml_first(tree, "configuration");
+    crm_exit_t status;
     cib_t *cib;
     int rc;
 
     if (input == NULL) {
         return CRM_EX_NOINPUT;
     }
-    cib = connect_live();
+    cib = connect_live(settings->out, &status);
+    if (cib == NULL) {
+        return status;
+    }
     rc = cib_replace(cib, settings->all ? NULL : "configuration", input, 0);
     if (rc == 0) {
         rc = cib_disconnect(cib);
     }
     cib_free(cib);
     if (rc != 0) {
-        fprintf(stderr, "Could not commit shadow instance '%s' to the CIB: %s\n", settings->name,
+        out_err(settings->out, "Could not commit shadow instance '%s' to the CIB: %s", settings->name,
                 pcmk_strerror(rc));
         return pcmk_rc_to_exit(rc);
     }
-    announce_end(settings);
+    if (settings->out->kind != OUTPUT_XML) {
+        announce_end(settings);
+    }
     return CRM_EX_OK;
 }
 
@@ -296,17 +323,22 @@ static crm_exit_t delete(const struct settings *settings, const char *file)
     if (unlink(file) != 0 && errno != ENOENT) {
         int rc = errno;
 
-        fprintf(stderr, "Could not remove shadow instance '%s': %s\n", settings->name, strerror(rc));
+        out_err(settings->out, "Could not remove shadow instance '%s': %s", settings->name, strerror(rc));
         return pcmk_rc_to_exit(-rc);
     }
     announce_end(settings);
     return CRM_EX_OK;
 }
 
-static crm_exit_t diff(const char *file)
+static crm_exit_t diff(output_t *out, const char *name, const char *file)
 {
-    XML_AUTO xmlNode *live = query_live(), *tree = load(file), *patch = NULL;
+    XML_AUTO xmlNode *live = NULL, *tree = NULL, *patch = NULL;
+    crm_exit_t status = query_live(out, &live);
 
+    if (status != CRM_EX_OK) {
+        return status;
+    }
+    tree = load(out, file);
     if (tree == NULL) {
         return CRM_EX_NOINPUT;
     }
@@ -314,21 +346,24 @@ static crm_exit_t diff(const char *file)
     tree_compare(live, tree);
     patch = patch_create(2, live, tree, false, NULL);
     track_end(tree);
-    if (patch == NULL) {
-        return CRM_EX_OK;
+    out_xml_push(out, "shadow", "instance", name, NULL);
+    if (patch != NULL && out->kind == OUTPUT_TEXT) {
+        patch_text_print(out->dest, patch);
+    } else if (patch != NULL) {
+        print_document(out, "xml-patchset", patch);
     }
-    patch_text_print(stdout, patch);
-    return CRM_EX_ERROR;
+    out_xml_pop(out);
+    return patch != NULL ? CRM_EX_ERROR : CRM_EX_OK;
 }
 
-static crm_exit_t edit(const char *file)
+static crm_exit_t edit(output_t *out, const char *file)
 {
     char *editor = g_strdup(getenv("EDITOR"));
     int status = -1;
     pid_t pid;
 
     if (editor == NULL) {
-        fprintf(stderr, "No value for EDITOR defined\n");
+        out_err(out, "No value for EDITOR defined");
         return CRM_EX_NOT_CONFIGURED;
     }
     pid = fork();
@@ -344,28 +379,35 @@ static crm_exit_t edit(const char *file)
     return WIFEXITED(status) ? (crm_exit_t)WEXITSTATUS(status) : CRM_EX_ERROR;
 }
 
-static crm_exit_t display(const char *file)
+static crm_exit_t display(output_t *out, const char *name, const char *file)
 {
-    XML_AUTO xmlNode *tree = load(file);
-    char *text;
+    XML_AUTO xmlNode *tree = load(out, file);
 
     if (tree == NULL) {
         return CRM_EX_NOINPUT;
     }
-    text = xml_text_pretty(tree);
-    fputs(text, stdout);
-    free(text);
+    out_xml_push(out, "shadow", "instance", name, NULL);
+    print_document(out, "content", tree);
+    out_xml_pop(out);
+    return CRM_EX_OK;
+}
+
+/* file: NULL when only the name is asked for. */
+static crm_exit_t identify(output_t *out, const char *name, const char *file)
+{
+    out_info(out, "%s", file != NULL ? file : name);
+    out_xml(out, "shadow", "instance", name, "file", file, NULL);
     return CRM_EX_OK;
 }
 
 static crm_exit_t run(const struct settings *settings, const char *file)
 {
     switch (settings->command) {
-    case 'w': printf("%s\n", settings->name); return CRM_EX_OK;
-    case 'F': printf("%s\n", file); return CRM_EX_OK;
-    case 'p': return display(file);
-    case 'E': return edit(file);
-    case 'd': return diff(file);
+    case 'w': return identify(settings->out, settings->name, NULL);
+    case 'F': return identify(settings->out, settings->name, file);
+    case 'p': return display(settings->out, settings->name, file);
+    case 'E': return edit(settings->out, file);
+    case 'd': return diff(settings->out, settings->name, file);
     case 'C': return commit(settings, file);
     case 'D': return delete(settings, file);
     case 's':
@@ -390,20 +432,19 @@ static crm_exit_t check_name(struct settings *settings)
     if (is_one_of(settings->command, "wpEdF")) {
         settings->name = active;
         if (active == NULL) {
-            fprintf(stderr, "No active shadow configuration defined\n");
+            out_err(settings->out, "No active shadow configuration defined");
             return CRM_EX_NOSUCH;
         }
         return CRM_EX_OK;
     }
     if (settings->name == NULL || *settings->name == '\0' || strchr(settings->name, '/') != NULL) {
-        fprintf(stderr, "No shadow instance provided\n");
+        out_err(settings->out, "No shadow instance provided");
         return CRM_EX_NOSUCH;
     }
     if (!is_one_of(settings->command, "sc") && active != NULL && strcmp(active, settings->name) != 0
         && !settings->force) {
-        fprintf(stderr,
-                "The supplied shadow instance (%s) is not the same as the active one (%s).\n  " FORCE_HINT
-                "\n",
+        out_err(settings->out,
+                "The supplied shadow instance (%s) is not the same as the active one (%s).\n  " FORCE_HINT,
                 settings->name, active);
         return CRM_EX_USAGE;
     }
@@ -413,7 +454,7 @@ static crm_exit_t check_name(struct settings *settings)
 static crm_exit_t check_danger(const struct settings *settings)
 {
     if (is_one_of(settings->command, "CD") && !settings->force) {
-        fprintf(stderr, "The supplied command is considered dangerous.  " FORCE_HINT "\n");
+        out_err(settings->out, "The supplied command is considered dangerous.  " FORCE_HINT);
         return CRM_EX_USAGE;
     }
     return CRM_EX_OK;
@@ -426,41 +467,53 @@ static crm_exit_t check_file(const struct settings *settings, const char *file)
     int error = errno;
 
     if (is_one_of(settings->command, "ce") && exists && !settings->force) {
-        fprintf(stderr, "A shadow instance '%s' already exists.\n  " FORCE_HINT "\n", settings->name);
+        out_err(settings->out, "A shadow instance '%s' already exists.\n  " FORCE_HINT, settings->name);
         return CRM_EX_CANTCREAT;
     }
     if (!exists && is_one_of(settings->command, "pEdFCsr")) {
-        fprintf(stderr, "Could not access shadow instance '%s': %s\n", settings->name, strerror(error));
+        out_err(settings->out, "Could not access shadow instance '%s': %s", settings->name, strerror(error));
         return CRM_EX_NOSUCH;
     }
     return CRM_EX_OK;
 }
 
+static crm_exit_t check_and_run(struct settings *settings, char *const *rest)
+{
+    g_autofree char *file = NULL;
+    crm_exit_t status;
+
+    if (settings->args.version) {
+        out_version(settings->out, false);
+        return CRM_EX_OK;
+    }
+    if (print_stray_words(settings->out, rest) || settings->usage_error || settings->command == 0) {
+        print_help(stderr);
+        return CRM_EX_USAGE;
+    }
+    status = check_name(settings);
+    if (status == CRM_EX_OK) {
+        status = check_danger(settings);
+    }
+    if (status == CRM_EX_OK) {
+        file = cib_shadow_path(settings->name);
+        status = check_file(settings, file);
+    }
+    return status == CRM_EX_OK ? run(settings, file) : status;
+}
+
 int main(int argc, char **argv)
 {
-    struct settings settings = {0};
-    char *file = NULL;
+    struct settings settings = {.args.argv = g_strdupv(argv)};      /* getopt_long() reorders them */
     crm_exit_t status;
 
     written_check_at_exit(CRM_EX_IOERR);
     parse_options(&settings, argc, argv);
-    tool_log_init("crm_shadow", settings.verbosity);
-    if (settings.usage_error || settings.command == 0) {
-        print_help(stderr);
-        return CRM_EX_USAGE;
-    }
-    status = check_name(&settings);
-    if (status == CRM_EX_OK) {
-        status = check_danger(&settings);
-    }
-    if (status == CRM_EX_OK) {
-        file = cib_shadow_path(settings.name);
-        status = check_file(&settings, file);
-    }
-    if (status == CRM_EX_OK) {
-        status = run(&settings, file);
-    }
-    g_free(file);
+    tool_log_init("crm_shadow", settings.args.verbosity);
+    settings.out = tool_output(&settings.args, "text,xml");
+    status = check_and_run(&settings, argv + optind);
+    output_finish(settings.out, status, true);
+    output_free(settings.out);
+    g_strfreev(settings.args.argv);
     schema_cleanup();
     daemon_exit(status);
 }

@@ -15,7 +15,10 @@
 #include "pacemaker/common/table_order.h"
 #include "pacemaker/common/tool.h"
 #include "pacemaker/common/xml.h"
+#include "tools/cib/print.h"
+#include "tools/cib/ticket_xml.h"
 
+#define FORMATS "text,xml"
 #define VALUE_LETTERS "dintvxCDGS"
 #define NO_STANDBY "         "      /* as wide as "[standby]" */
 
@@ -314,9 +317,14 @@ static char *details_text(const xmlNode *state)
 static void print_ticket(const struct site *site, const char *id, const xmlNode *state)
 {
     const char *last_granted = xml_get(state, "last-granted");
-    GString *line = g_string_new(id);
+    GString *line;
     char when[32];
 
+    if (site->out->kind == OUTPUT_XML) {
+        ticket_xml_summary(site->out, id, state, last_granted != NULL ? time_text(last_granted, when) : NULL);
+        return;
+    }
+    line = g_string_new(id);
     if (opt.command != 'w') {
         g_string_append_printf(line, "\t%s %s", xml_get_true(state, "granted") ? "granted" : "revoked",
                                xml_get_true(state, "standby") ? "[standby]" : NO_STANDBY);
@@ -331,7 +339,7 @@ static void print_ticket(const struct site *site, const char *id, const xmlNode 
     } else if (opt.command == 'l' && last_granted != NULL) {
         g_string_append_printf(line, " last-granted='%s'", time_text(last_granted, when));
     }
-    fprintf(site->out->dest, "%s\n", line->str);
+    out_info(site->out, "%s", line->str);
     g_string_free(line, TRUE);
 }
 
@@ -362,7 +370,7 @@ static void print_xml(const struct site *site, const char *heading, const xmlNod
 {
     char *text = xml_text_pretty(xml);
 
-    fprintf(site->out->dest, "%s XML:\n\n%s", heading, text != NULL ? text : "");
+    out_indented(site->out, "%s XML:\n\n%s", heading, text != NULL ? text : "");
     free(text);
 }
 
@@ -374,6 +382,7 @@ static crm_exit_t show_state_xml(const struct site *site)
         return fail_rc(site, -ENXIO, "Could not query ticket XML");
     }
     print_xml(site, "State", found);
+    ticket_xml_states(site->out, found);
     return CRM_EX_OK;
 }
 
@@ -394,6 +403,7 @@ static crm_exit_t show_constraints(const struct site *site)
         return fail_rc(site, -ENXIO, "Could not show ticket constraints");
     }
     print_xml(site, "Constraints", n == 1 ? only : found);
+    ticket_xml_constraints(site->out, found);
     return CRM_EX_OK;
 }
 
@@ -411,7 +421,8 @@ static crm_exit_t show_attribute(const struct site *site)
     if (value == NULL) {
         return CRM_EX_NOSUCH;
     }
-    fprintf(site->out->dest, "%s\n", value);
+    out_info(site->out, "%s", value);
+    ticket_xml_attribute(site->out, opt.ticket, opt.get, value);
     return CRM_EX_OK;
 }
 
@@ -424,22 +435,22 @@ static uint32_t call_options(void)
 
 static void warn_before_grant(const struct site *site)
 {
-    fprintf(site->out->dest,
-            "This command cannot help you verify whether '%s' has been already granted elsewhere.\n"
-            "If you really want to grant '%s' to this site now, and you know what you are doing,\n"
-            "please specify --force.\n", opt.ticket, opt.ticket);
+    print_objection(site->out,
+                    "This command cannot help you verify whether '%s' has been already granted elsewhere.\n"
+                    "If you really want to grant '%s' to this site now, and you know what you are doing,\n"
+                    "please specify --force.", opt.ticket, opt.ticket);
 }
 
 static void warn_before_revoke(const struct site *site)
 {
-    fprintf(site->out->dest,
-            "Revoking '%s' can trigger the specified 'loss-policy'(s) relating to '%s'.\n\n"
-            "You can check that with:\ncrm_ticket --ticket %s --constraints\n\n"
-            "Otherwise before revoking '%s', you may want to make '%s' standby with:\n"
-            "crm_ticket --ticket %s --standby\n\n"
-            "If you really want to revoke '%s' from this site now, and you know what you are doing,\n"
-            "please specify --force.\n",
-            opt.ticket, opt.ticket, opt.ticket, opt.ticket, opt.ticket, opt.ticket, opt.ticket);
+    print_objection(site->out,
+                    "Revoking '%s' can trigger the specified 'loss-policy'(s) relating to '%s'.\n\n"
+                    "You can check that with:\ncrm_ticket --ticket %s --constraints\n\n"
+                    "Otherwise before revoking '%s', you may want to make '%s' standby with:\n"
+                    "crm_ticket --ticket %s --standby\n\n"
+                    "If you really want to revoke '%s' from this site now, and you know what you are doing,\n"
+                    "please specify --force.",
+                    opt.ticket, opt.ticket, opt.ticket, opt.ticket, opt.ticket, opt.ticket, opt.ticket);
 }
 
 static crm_exit_t clean_up(const struct site *site)
@@ -466,7 +477,7 @@ static crm_exit_t clean_up(const struct site *site)
     if (rc != 0) {
         return fail_rc(site, rc, "Could not clean up ticket");
     }
-    fprintf(site->out->dest, "Cleaned up %s\n", opt.ticket);
+    out_info(site->out, "Cleaned up %s", opt.ticket);
     return CRM_EX_OK;
 }
 
@@ -565,7 +576,7 @@ static crm_exit_t modify(const struct site *site)
     }
     rc = write_state(site, ticket_state(site));
     if (rc == -PCMK_ERR_NO_QUORUM && !opt.force) {
-        fprintf(site->out->dest, "Use --force to ignore quorum\n");
+        print_objection(site->out, "Use --force to ignore quorum");
     }
     return rc == 0 ? CRM_EX_OK : fail_rc(site, rc, "Could not modify ticket");
 }
@@ -636,7 +647,7 @@ static void add_options(GOptionContext *context)
 int main(int argc, char **argv)
 {
     static const char summary[] = "Show and change the tickets that let this site run resources";
-    GOptionContext *context = tool_context(&opt.args, NULL, NULL, summary, 0);
+    GOptionContext *context = tool_context(&opt.args, FORMATS, NULL, summary, 0);
     crm_exit_t status;
 
     opt.sets = g_hash_table_new_full(table_order_hash, g_str_equal, g_free, g_free);
@@ -645,7 +656,7 @@ int main(int argc, char **argv)
     status = tool_parse(context, &opt.args, argc, argv, VALUE_LETTERS, NULL);
     g_option_context_free(context);
     if (status == CRM_EX_OK) {
-        status = tool_run(&opt.args, "text", run);
+        status = tool_run(&opt.args, FORMATS, run);
     }
     g_hash_table_destroy(opt.sets);
     g_ptr_array_free(opt.deletes, TRUE);

@@ -23,12 +23,13 @@ static struct {
     struct tool_args args;
     gboolean live, pipe;
     char *file, *text, *save;
-} opt;
+} opt = {.args.quiet_help = "Leave out the summary: the exit status gives the result"};
 
 /* What the checks found (enum pe_finding), and where to say it. */
 struct check {
     output_t *out;
     unsigned findings;
+    GPtrArray *reasons;     /* errors and warnings, for the XML result of a check that fails */
 };
 
 static const GOptionEntry sources[] = {
@@ -47,14 +48,29 @@ static const GOptionEntry additional[] = {
 
 static void message(void *arg, enum pe_severity severity, const char *function, const char *text)
 {
-    (void)arg;
+    struct check *c = arg;
+
     pe_log(severity, function, text);
+    if (severity <= PE_WARNING) {
+        const char *level = severity == PE_WARNING ? "warning" : "error";
+
+        g_ptr_array_add(c->reasons, g_strdup_printf("%s: %s", level, text));
+    }
 }
 
 static void error(struct check *c, const char *text)
 {
     c->findings |= PE_CONFIG_ERROR;
     log_as("main", LOG_ERR, "%s", text);
+    g_ptr_array_add(c->reasons, g_strconcat("error: ", text, NULL));
+}
+
+static void schema_message(void *arg, const char *place, const char *text)
+{
+    struct check *c = arg;
+
+    schema_print(NULL, place, text);
+    g_ptr_array_add(c->reasons, g_strconcat("error: ", place, text, NULL));
 }
 
 /* ---- input ---- */
@@ -122,11 +138,11 @@ static xmlNode *read_input(output_t *out, crm_exit_t *status)
 /* Is it worth scheduling? */
 static bool check_schema(struct check *c, xmlNode **cib)
 {
-    if (schema_validate(*cib, schema_print, NULL) < 0) {
+    if (schema_validate(*cib, schema_message, c) < 0) {
         error(c, "CIB did not pass schema validation");
         return false;
     }
-    switch (schema_prepare(cib, schema_print, NULL)) {
+    switch (schema_prepare(cib, schema_message, c)) {
     case SCHEMA_UNCHECKED:
         out_err(c->out, SCHEMA_DISABLED);
         return true;
@@ -142,12 +158,13 @@ static bool check_schema(struct check *c, xmlNode **cib)
  * The shells check the changes of their users that way. */
 static void check_content(struct check *c, xmlNode *cib)
 {
-    struct pe_hooks hooks = {.message = message, .least = pe_least_of(daemon_log_level())};
+    struct pe_hooks hooks = {.message = message, .arg = c};
     time_t now = time(NULL);
     struct pe_input input = {.cib = cib, .now = {.epoch = now}, .hooks = &hooks};
     pe_sched *s;
     struct tm tm;
 
+    hooks.least = pe_least_of(MAX(daemon_log_level(), LOG_WARNING));
     localtime_r(&now, &tm);
     input.now.offset = (int32_t)tm.tm_gmtoff;
     s = pe_unpack(&input);
@@ -171,6 +188,22 @@ static void check_watchdog(struct check *c, xmlNode *cib)
     }
 }
 
+/* The scheduler also warns of the cluster's state: without a finding of that severity, none is a reason. */
+static void add_reasons(const struct check *c)
+{
+    for (guint i = 0; i < c->reasons->len; i++) {
+        const char *reason = g_ptr_array_index(c->reasons, i);
+
+        if (c->findings & (g_str_has_prefix(reason, "warning") ? PE_CONFIG_WARNING : PE_CONFIG_ERROR)) {
+            out_err(c->out, "%s", reason);
+        }
+    }
+    if (!c->out->quiet) {
+        out_err(c->out, "Configuration invalid (with %s)",
+                c->findings & PE_CONFIG_ERROR ? "errors" : "warnings");
+    }
+}
+
 static crm_exit_t verdict(const struct check *c)
 {
     const char *hint = opt.args.verbosity > 0 ? "" : "\n-V may provide more details";
@@ -180,10 +213,11 @@ static crm_exit_t verdict(const struct check *c)
     if ((c->findings & (PE_CONFIG_ERROR | PE_CONFIG_WARNING)) == 0) {
         return CRM_EX_OK;
     }
-    if (c->out->kind == OUTPUT_XML) {       /* no part of the document */
+    if (c->out->kind == OUTPUT_XML) {
+        add_reasons(c);
+    }
+    if (!c->out->quiet && c->out->kind != OUTPUT_NONE) {
         fprintf(stderr, "crm_verify: %s%s\n", what, hint);
-    } else {
-        out_tool_err(c->out, "%s%s", what, hint);
     }
     return CRM_EX_CONFIG;
 }
@@ -204,7 +238,8 @@ static crm_exit_t save(output_t *out, const xmlNode *cib)
 
 static crm_exit_t run(output_t *out)
 {
-    struct check c = {.out = out};
+    g_autoptr(GPtrArray) reasons = g_ptr_array_new_with_free_func(g_free);
+    struct check c = {.out = out, .reasons = reasons};
     crm_exit_t status = CRM_EX_OK;
     xmlNode *cib;
 
@@ -250,8 +285,9 @@ int main(int argc, char **argv)
         "Find mistakes in a CIB\n\n"
         "The CIB is validated against its schema and then read as the scheduler reads it.\n"
         "An error means that part of the configuration cannot take effect; a warning marks\n"
-        "something that is probably not intended. --verbose prints each finding.";
-    GOptionContext *context = tool_context(&opt.args, FORMATS, NULL, summary, 0);
+        "something that is probably not intended. --verbose prints each finding;\n"
+        "--output-as=xml lists them all when the check fails.";
+    GOptionContext *context = tool_context(&opt.args, FORMATS, NULL, summary, 'q');
     crm_exit_t status;
 
     g_option_context_set_description(context, notes);

@@ -12,6 +12,7 @@
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/tool.h"
 
+#define FORMATS "text,xml"
 #define VALUE_LETTERS "dpDE"
 #define SECONDS_BEFORE_EPOCH INT64_C(62135596800)   /* from the start of year 1 */
 #define TEXT_SIZE 48
@@ -137,6 +138,12 @@ static crm_exit_t invalid(output_t *out, const char *what, const char *text)
     return CRM_EX_INVALID_PARAM;
 }
 
+static void show(output_t *out, const char *element, const char *label, const char *text)
+{
+    out_info(out, "%s: %s", label, text);
+    xmlNodeAddContent(out_xml(out, element, NULL), (const xmlChar *)text);
+}
+
 /* start: the date given with -d, or now. */
 static crm_exit_t show_date(output_t *out, const struct iso_now *now, struct iso_time *start)
 {
@@ -147,9 +154,9 @@ static crm_exit_t show_date(output_t *out, const struct iso_now *now, struct iso
         return CRM_EX_OK;
     }
     if (strcmp(opt.date, "now") == 0) {
-        out_info(out, "Current date/time: %s", date_text(start, text));
+        show(out, "date", "Current date/time", date_text(start, text));
     } else if (iso_parse(opt.date, now, start)) {
-        out_info(out, "Date: %s", date_text(start, text));
+        show(out, "date", "Date", date_text(start, text));
     } else {
         return invalid(out, "date/time", opt.date);
     }
@@ -161,6 +168,10 @@ static void show_period(output_t *out, const struct iso_time *from, const struct
     char begin[TEXT_SIZE], end[TEXT_SIZE];
 
     out_info(out, "Period: %s to %s", date_text(from, begin), date_text(to, end));
+    out_xml_push(out, "period", NULL);
+    xmlNodeAddContent(out_xml(out, "start", NULL), (const xmlChar *)begin);
+    xmlNodeAddContent(out_xml(out, "end", NULL), (const xmlChar *)end);
+    out_xml_pop(out);
 }
 
 static crm_exit_t run(output_t *out)
@@ -181,7 +192,7 @@ static crm_exit_t run(output_t *out)
             return invalid(out, "duration", opt.duration);
         }
         words = duration_text(&length);
-        out_info(out, "Duration: %s", words);
+        show(out, "duration", "Duration", words);
         g_free(words);
     }
     if (opt.period != NULL) {
@@ -192,7 +203,7 @@ static crm_exit_t run(output_t *out)
     }
     if (opt.date != NULL && opt.duration != NULL) {
         start = iso_add(&start, &length);
-        out_info(out, "Duration ends at: %s", date_text(&start, text));
+        show(out, "duration_ends", "Duration ends at", date_text(&start, text));
     }
     return opt.date == NULL || opt.expected == NULL || strcmp(date_text(&start, text), opt.expected) == 0
         ? CRM_EX_OK : CRM_EX_ERROR;
@@ -207,7 +218,7 @@ static const char notes[] =
 
 int main(int argc, char **argv)
 {
-    GOptionContext *context = tool_context(&opt.args, NULL, NULL,
+    GOptionContext *context = tool_context(&opt.args, FORMATS, NULL,
                                            "Convert and add dates and durations as rules read them", 0);
     crm_exit_t status;
 
@@ -219,7 +230,7 @@ int main(int argc, char **argv)
     if (status != CRM_EX_OK) {
         return status;
     }
-    status = tool_run(&opt.args, "text", run);
+    status = tool_run(&opt.args, FORMATS, run);
     tool_args_clear(&opt.args);
     daemon_exit(status);
 }
