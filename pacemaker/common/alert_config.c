@@ -69,8 +69,8 @@ static void apply_selection(struct alert *alert, const xmlNode *select)
     alert->attributes = selected_attributes(attributes);
 }
 
-/* Options of an alert or, above them, of its recipient. */
-static void apply_options(struct alert *alert, xmlNode *element, int64_t now)
+/* Options of an alert or, above them, of its recipient. False: they switch it off. */
+static bool apply_options(struct alert *alert, xmlNode *element, int64_t now)
 {
     GHashTable *meta = new_table();
     const xmlNode *select = xml_first(element, "select");
@@ -79,6 +79,8 @@ static void apply_options(struct alert *alert, xmlNode *element, int64_t now)
 
     const char *timeout = g_hash_table_lookup(meta, "timeout");
     const char *format = g_hash_table_lookup(meta, "timestamp-format");
+    const char *enabled = g_hash_table_lookup(meta, "enabled");
+    bool is_enabled = enabled == NULL || bool_true(enabled);
 
     if (timeout != NULL) {
         int64_t ms = msec_parse(timeout);
@@ -94,8 +96,10 @@ static void apply_options(struct alert *alert, xmlNode *element, int64_t now)
         apply_selection(alert, select);
     }
     g_hash_table_unref(meta);
+    return is_enabled;
 }
 
+/* NULL when the alert or the recipient is disabled. */
 static struct alert *alert_new(xmlNode *element, xmlNode *recipient, int64_t now)
 {
     struct alert *alert = g_new0(struct alert, 1);
@@ -109,9 +113,9 @@ static struct alert *alert_new(xmlNode *element, xmlNode *recipient, int64_t now
         .kinds = ALERT_NODE | ALERT_FENCING | ALERT_RESOURCE,
         .environment = new_table(),
     };
-    apply_options(alert, element, now);
-    if (recipient != NULL) {
-        apply_options(alert, recipient, now);
+    if (!apply_options(alert, element, now) || (recipient != NULL && !apply_options(alert, recipient, now))) {
+        alert_free(alert);
+        return NULL;
     }
     return alert;
 }
@@ -132,7 +136,11 @@ GPtrArray *alerts_parse(const xmlNode *alerts, int64_t now)
                 log_err("Ignoring alerts beyond the first %u", ALERTS_MAX);
                 return list;
             }
-            g_ptr_array_add(list, alert_new(element, recipient, now));
+            struct alert *alert = alert_new(element, recipient, now);
+
+            if (alert != NULL) {
+                g_ptr_array_add(list, alert);
+            }
             recipient = xml_next(recipient, "recipient");
         } while (recipient != NULL);
     }

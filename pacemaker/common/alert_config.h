@@ -23,7 +23,7 @@ struct alert {
 };
 
 /* Of an <alerts> element (NULL: none): list of struct alert, freed by g_ptr_array_unref(). now: epoch
- * seconds, for rules. */
+ * seconds, for rules. Disabled alerts and recipients are left out. */
 GPtrArray *alerts_parse(const xmlNode *alerts, int64_t now);
 bool alert_wants_attribute(const struct alert *alert, const char *attribute);
 

@@ -59,6 +59,29 @@ static void test_recipient_has_the_last_word(void **state)
     g_ptr_array_unref(list);
 }
 
+#define ENABLED(value)                                                                                       \
+    "<meta_attributes id='m'><nvpair id='e' name='enabled' value='" value "'/></meta_attributes>"
+
+static void test_disabled_ones_are_left_out(void **state)
+{
+    GPtrArray *list =
+        parse("<alerts><alert id='off' path='/a'>" ENABLED("false") "<recipient id='r' value='r'>" ENABLED(
+            "true") "</recipient></alert>"
+                    "<alert id='odd' path='/a'>" ENABLED(
+                        "maybe") "</alert>"
+                                 "<alert id='nobody' path='/a'>"
+                                 "<recipient id='s' value='s'>" ENABLED(
+                                     "0") "</recipient></alert>"
+                                          "<alert id='on' path='/a'>" ENABLED("yes") "<recipient id='t' value='t'>" ENABLED(
+                                              "off") "</recipient>"
+                                                     "<recipient id='u' value='u'/></alert></alerts>");
+
+    (void)state;
+    assert_int_equal(list->len, 1);
+    assert_string_equal(((struct alert *)list->pdata[0])->recipient, "u");
+    g_ptr_array_unref(list);
+}
+
 static void test_selected_attributes(void **state)
 {
     GPtrArray *list =
@@ -92,6 +115,7 @@ int main(void)
     static const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_plain_alert_hears_all_but_attributes),
         cmocka_unit_test(test_recipient_has_the_last_word),
+        cmocka_unit_test(test_disabled_ones_are_left_out),
         cmocka_unit_test(test_selected_attributes),
         cmocka_unit_test(test_incomplete_ones_are_ignored),
     };
