@@ -233,9 +233,9 @@ static int do_relay(void *arg, const char *id, const xmlNode *msg, uint32_t flag
         return -ENOTCONN;
     }
     if (reply) {
-        return ipc_call(session->conn, msg, flags & ~IPC_FLAG_PROXIED, RELAY_TIMEOUT_MS, reply);
+        return ipc_call(session->conn, msg, flags, RELAY_TIMEOUT_MS, reply);
     }
-    return ipc_send(session->conn, msg, flags & ~IPC_FLAG_PROXIED);
+    return ipc_send(session->conn, msg, flags);
 }
 
 GHashTable *shell_proxies_new(void)

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/xml.h"
 #include "tests/unit/crmd_story.h"
 
 static bool tells(vcluster_t *vc, const char *text)
@@ -88,6 +89,22 @@ static void it_comes(vcluster_t *vc)
                  "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     value_is(vc, 1, "//node_state[@id='far']", "in_ccm", "true");
     value_is(vc, 1, "//node_state[@id='far']", "remote_node", "true");
+}
+
+static void its_client_waits_for_a_sync_point(vcluster_t *vc)
+{
+    XML_AUTO xmlNode *ack = xml_new("ack");
+
+    vc_remote_message(vc, 1, "far",
+                      "<lrmd_ipc_proxy lrmd_ipc_op='new' lrmd_ipc_server='attrd' lrmd_ipc_session='s0'/>");
+    vc_remote_message(vc, 1, "far",
+                      "<lrmd_ipc_proxy lrmd_ipc_op='request' lrmd_ipc_session='s0' lrmd_ipc_user='u' "
+                      "lrmd_ipc_msg_id='6' lrmd_ipc_msg_flags='768'><lrmd_ipc_msg><x task='update' "
+                      "attr_name='a' attr_sync_point='cluster'/></lrmd_ipc_msg></lrmd_ipc_proxy>");
+    story_is(vc, "node1 relays update for far\n");
+    crmd_proxy_event(vc_core(vc, 1), "s0", ack);
+    crmd_proxy_event(vc_core(vc, 1), "s0", ack);
+    story_is(vc, "node1 tells far: response\n");
 }
 
 static void its_clients_are_served(vcluster_t *vc)
@@ -170,6 +187,7 @@ static void a_remote_node_comes_and_goes(void **state)
 
     (void)state;
     it_comes(vc);
+    its_client_waits_for_a_sync_point(vc);
     its_clients_are_served(vc);
     it_is_lost_and_goes(vc);
     vc_free(vc);
