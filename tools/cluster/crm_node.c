@@ -18,6 +18,8 @@
 #include "pacemaker/common/xml.h"
 #include "tools/cluster/controller_client.h"
 
+#define FORMATS "text,xml"
+
 static struct {
     struct tool_args common;
     char command;               /* option letter, 0 = none */
@@ -114,6 +116,17 @@ static crm_exit_t ask(const char *task, int id, const char *expected, xmlNode **
     return CRM_EX_OK;
 }
 
+/* name NULL: the id is what was asked for. Beside a name the id is 0, as in Pacemaker 3.0. */
+static void show_node(long long id, const char *name)
+{
+    g_autofree char *number = g_strdup_printf("%lld", id);
+
+    out_xml(out, "node-info", "nodeid", number, "uname", name, NULL);
+    if (out->kind == OUTPUT_TEXT) {
+        fprintf(out->dest, "%s\n", name != NULL ? name : number);
+    }
+}
+
 static crm_exit_t show_own(const char *attribute)
 {
     XML_AUTO xmlNode *answer = NULL;
@@ -129,7 +142,13 @@ static crm_exit_t show_own(const char *attribute)
         out_err(out, "Node is not known to cluster");
         return CRM_EX_NOHOST;
     }
-    printf("%s\n", text);
+    if (strcmp(attribute, "uname") == 0) {
+        show_node(0, text);
+    } else if (out->kind == OUTPUT_TEXT) {
+        fprintf(out->dest, "%s\n", text);       /* a remote node's id is its name */
+    } else {
+        show_node(xml_get_unsigned(data, "id"), NULL);
+    }
     return CRM_EX_OK;
 }
 
@@ -144,7 +163,10 @@ static crm_exit_t show_quorum(void)
     }
     bool quorum = xml_get_true(data, "have-quorum");
 
-    printf("%d\n", quorum ? 1 : 0);
+    out_xml(out, "cluster-info", "quorum", quorum ? "true" : "false", NULL);
+    if (out->kind == OUTPUT_TEXT) {
+        fprintf(out->dest, "%d\n", quorum ? 1 : 0);
+    }
     return quorum ? CRM_EX_OK : CRM_EX_QUORUM;
 }
 
@@ -161,7 +183,7 @@ static crm_exit_t show_name_of_id(void)
         out_err(out, "Node is not known to cluster");
         return CRM_EX_NOHOST;
     }
-    printf("%s\n", xml_get(data, "uname"));
+    show_node(0, xml_get(data, "uname"));
     return CRM_EX_OK;
 }
 
@@ -209,18 +231,25 @@ static crm_exit_t list_nodes(bool partition)
     xml_foreach(node, data, "node") {
         nodes = g_list_insert_sorted(nodes, node, compare_nodes);
     }
+    out_xml_push(out, "nodes", NULL);
     for (GList *item = nodes; item != NULL; item = item->next) {
         const char *name = xml_get(item->data, "uname"), *state = xml_get(item->data, "in_ccm");
 
-        if (!partition) {
-            printf("%s %s %s\n", xml_get(item->data, "id"), name != NULL ? name : "",
-                   state != NULL ? state : "");
-        } else if (state != NULL && strcmp(state, "member") == 0) {
-            printf("%s ", name != NULL ? name : "");
+        if (partition && g_strcmp0(state, "member") != 0) {
+            continue;
+        }
+        if (out->kind != OUTPUT_TEXT) {
+            out_xml(out, "node", "id", xml_get(item->data, "id"), "name", name, "state", state, NULL);
+        } else if (partition) {
+            fprintf(out->dest, "%s ", name != NULL ? name : "");
+        } else {
+            fprintf(out->dest, "%s %s %s\n", xml_get(item->data, "id"), name != NULL ? name : "",
+                    state != NULL ? state : "");
         }
     }
-    if (partition) {
-        printf("\n");
+    out_xml_pop(out);
+    if (partition && out->kind == OUTPUT_TEXT) {
+        fprintf(out->dest, "\n");
     }
     g_list_free(nodes);
     return CRM_EX_OK;
@@ -360,7 +389,7 @@ static crm_exit_t show_own_name(void)
     const char *name = getenv("OCF_RESKEY_CRM_meta_on_node");
 
     if (name != NULL) {
-        printf("%s\n", name);
+        show_node(0, name);
         return CRM_EX_OK;
     }
     return show_own("uname");
@@ -407,7 +436,7 @@ static const char notes[] =
 
 int main(int argc, char **argv)
 {
-    GOptionContext *context = tool_context(&options.common, NULL, NULL,
+    GOptionContext *context = tool_context(&options.common, FORMATS, NULL,
                                            "crm_node - print node names, IDs, membership and quorum", 'Q');
     g_option_context_set_description(context, notes);
     add_options(context);
@@ -416,7 +445,7 @@ int main(int argc, char **argv)
 
     if (rc == CRM_EX_OK) {
         message_set_clock(epoch_seconds);
-        out = tool_output(&options.common, NULL);
+        out = tool_output(&options.common, FORMATS);
         rc = run(context);
         output_finish(out, rc, true);
         output_free(out);
