@@ -37,10 +37,19 @@ static struct {
     attrd_t *core;
     ipc_server_t *server;
     GHashTable *timers;         /* attribute -> GLib source */
+    GHashTable *waiting;        /* call -> struct waiting */
     guint election_timer, erase_timer, alerts_source;
     bool stopping;
     crm_exit_t status;
 } self;
+
+/* A request that is acknowledged at its sync point. The client may be gone by then. */
+struct waiting {
+    int call;
+    char *client;
+    uint32_t id, flags;
+    guint timer;
+};
 
 static void stop(crm_exit_t status)
 {
@@ -159,6 +168,44 @@ static void arm_election(void *arg, unsigned ms)
 {
     cancel_election(arg);
     self.election_timer = g_timeout_add(ms, election_expired, NULL);
+}
+
+static void waiting_free(gpointer data)
+{
+    struct waiting *waiting = data;
+
+    g_clear_handle_id(&waiting->timer, g_source_remove);
+    g_free(waiting->client);
+    g_free(waiting);
+}
+
+static void answer_waiting(void *arg, int call, crm_exit_t status)
+{
+    const struct waiting *waiting = g_hash_table_lookup(self.waiting, &call);
+    ipc_client_t *client = waiting != NULL ? ipc_server_find(self.server, waiting->client) : NULL;
+
+    if (client != NULL) {
+        ipc_ack_full(client, waiting->id, waiting->flags, "ack", (int)status, ATTRD_PROTOCOL_VERSION);
+    }
+    g_hash_table_remove(self.waiting, &call);
+}
+
+static gboolean wait_expired(gpointer data)
+{
+    struct waiting *waiting = data;
+
+    waiting->timer = 0;
+    attrd_wait_expired(self.core, waiting->call);
+    return G_SOURCE_REMOVE;
+}
+
+static void answer_later(const ipc_client_t *client, uint32_t id, uint32_t flags, int call)
+{
+    struct waiting *waiting = g_new0(struct waiting, 1);
+
+    *waiting = (struct waiting){.call = call, .client = g_strdup(client->id), .id = id, .flags = flags};
+    waiting->timer = g_timeout_add(ATTRD_WAIT_MS, wait_expired, waiting);
+    g_hash_table_replace(self.waiting, &waiting->call, waiting);
 }
 
 static void send_alert(void *arg, const char *node, uint32_t node_id, const char *attribute,
@@ -316,6 +363,7 @@ static int accept_client(ipc_server_t *server, uid_t uid, gid_t gid)
 static void client_request(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNode *msg)
 {
     struct attrd_answer answer = {.kind = ATTRD_ANSWER_NONE};
+    bool wants_ack = (flags & (IPC_FLAG_CLIENT_RESPONSE | IPC_FLAG_PROXIED)) != 0;
 
     if (msg == NULL) {
         ipc_ack_full(client, id, flags, "ack", CRM_EX_PROTOCOL, ATTRD_PROTOCOL_VERSION);
@@ -326,9 +374,11 @@ static void client_request(ipc_client_t *client, uint32_t id, uint32_t flags, xm
     if (answer.kind == ATTRD_ANSWER_REPLY) {
         ipc_respond(client, id, flags, answer.reply);
         xml_free(answer.reply);
+    } else if (answer.kind == ATTRD_ANSWER_LATER) {
+        answer_later(client, id, flags, answer.call);
     } else if (answer.kind == ATTRD_ANSWER_ACK_ALWAYS ||
-               (answer.kind == ATTRD_ANSWER_ACK && (flags & IPC_FLAG_CLIENT_RESPONSE) != 0)) {
-        ipc_ack_full(client, id, flags, "ack", CRM_EX_INDETERMINATE, ATTRD_PROTOCOL_VERSION);
+               (answer.kind == ATTRD_ANSWER_ACK && wants_ack)) {
+        ipc_ack_full(client, id, flags, "ack", (int)answer.status, ATTRD_PROTOCOL_VERSION);
     }
 }
 
@@ -388,6 +438,7 @@ static int connect_cluster(void)
         .cpu_time = cpu_time,
         .now = monotonic_seconds,
         .read_own = compare_own_values,
+        .answer = answer_waiting,
     };
     int rc = 0;
 
@@ -471,6 +522,7 @@ static int start(void)
 
 static void clean_up(void)
 {
+    g_hash_table_remove_all(self.waiting);
     ipc_server_free(self.server);
     cancel_election(NULL);
     g_clear_handle_id(&self.erase_timer, g_source_remove);
@@ -485,6 +537,7 @@ static void clean_up(void)
         peers_free(self.peers);
     }
     g_hash_table_destroy(self.timers);
+    g_hash_table_destroy(self.waiting);
     g_main_loop_unref(self.loop);
 }
 
@@ -501,6 +554,7 @@ int main(int argc, char **argv)
     message_set_clock(epoch_seconds);
     self.loop = g_main_loop_new(NULL, FALSE);
     self.timers = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    self.waiting = g_hash_table_new_full(g_int_hash, g_int_equal, NULL, waiting_free);
     mainloop_add_signal(SIGTERM, terminate);
     int rc = start();
 

@@ -16,6 +16,7 @@ pacemaker_attrd_libattrdcore_la_SOURCES = \
 	pacemaker/attrd/attrd_sync.c \
 	pacemaker/attrd/attrd_update.c \
 	pacemaker/attrd/attrd_values.c \
+	pacemaker/attrd/attrd_wait.c \
 	pacemaker/attrd/attrd_write.c
 pacemaker_attrd_libattrdcore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemaker_attrd_libattrdcore_la_LIBADD = pacemaker/cluster/libpcmkpeers.la $(GLIB_LIBS)
@@ -37,4 +38,6 @@ endif
 
 TESTS += tests/interop/test_pacemaker_tools.sh tests/interop/test_mixed_attributes.sh
 dist_check_SCRIPTS += tests/interop/test_pacemaker_tools.sh tests/interop/test_mixed_attributes.sh tests/interop/pcmk_host.sh
+LONG_TESTS += tests/interop/test_mixed_attributes13.py
+dist_check_SCRIPTS += tests/interop/test_mixed_attributes13.py
 EXTRA_DIST += tests/fuzz/fuzz_attrd.c

@@ -11,6 +11,7 @@
 #include "pacemaker/common/xml.h"
 
 #define SERVICE "attrd"
+#define SYNC_POINT_TIMEOUT_MS 20000     /* the manager gives up after 15 s */
 
 static ipc_conn_t *conn;
 
@@ -31,12 +32,14 @@ static xmlNode *new_request(const char *task, const char *user)
     return request;
 }
 
-/* Send and wait for the answer, reconnecting once when the manager was restarted. Frees request. */
+/* Send and wait for the answer, reconnecting once when the manager was restarted. A request with a sync
+ * point is not repeated: it may have been applied while we waited, and may count up. Frees request. */
 static int call(xmlNode *request, xmlNode **reply)
 {
+    bool waits = xml_get(request, "attr_sync_point") != NULL;
     int rc = -ENOTCONN;
 
-    for (unsigned try = 0; try < 2 && rc == -ENOTCONN; try++) {
+    for (unsigned try = 0; try < (waits ? 1 : 2) && rc == -ENOTCONN; try++) {
         if (conn != NULL && !ipc_conn_alive(conn)) {
             attrd_client_close();
         }
@@ -46,7 +49,7 @@ static int call(xmlNode *request, xmlNode **reply)
         if (conn == NULL) {
             break;
         }
-        rc = ipc_call(conn, request, 0, 0, reply);
+        rc = ipc_call(conn, request, 0, waits ? SYNC_POINT_TIMEOUT_MS : 0, reply);
     }
     if (rc < 0) {
         log_debug("Request %s to the attribute manager failed: %s", xml_get(request, "task"),
@@ -66,11 +69,38 @@ static int call_acked(xmlNode *request)
     long long status = CRM_EX_INDETERMINATE;
     int rc = call(request, &reply);
 
-    if (rc == 0 && xml_is(reply, "ack") && xml_get_int(reply, "status", &status) == 0 &&
-        status == CRM_EX_PROTOCOL) {
-        return -EPROTO;
+    if (rc != 0) {
+        return rc;
     }
-    return rc;
+    if (xml_is(reply, "nack")) {
+        return -ECOMM;          /* from the node that relays for a remote node */
+    }
+    xml_get_int(reply, "status", &status);
+    switch (status) {
+        case CRM_EX_PROTOCOL:
+            return -EPROTO;
+        case CRM_EX_TIMEOUT:
+            return -ETIMEDOUT;
+        case CRM_EX_INVALID_PARAM:
+            return -EINVAL;
+        case CRM_EX_NOSUCH:
+            return -ENXIO;
+        case CRM_EX_UNAVAILABLE:
+            return -EBUSY;
+        default:
+            return 0;
+    }
+}
+
+int attrd_wait_flag(const char *until)
+{
+    if (strcmp(until, "local") == 0) {
+        return ATTRD_WAIT_LOCAL;
+    }
+    if (strcmp(until, "cluster") == 0) {
+        return ATTRD_WAIT_CLUSTER;
+    }
+    return strcmp(until, "no") == 0 ? ATTRD_NONE : -EINVAL;
 }
 
 int attrd_client_update(const struct attrd_update *update)
@@ -92,6 +122,10 @@ int attrd_client_update(const struct attrd_update *update)
         xml_set(request, "attr_dampening", update->dampen);
     }
     xml_set(request, "attr_set", update->set);
+    xml_set(request, "attr_set_type", (update->flags & ATTRD_UTILIZATION) != 0 ? "utilization" : NULL);
+    if ((update->flags & (ATTRD_WAIT_LOCAL | ATTRD_WAIT_CLUSTER)) != 0) {
+        xml_set(request, "attr_sync_point", (update->flags & ATTRD_WAIT_CLUSTER) != 0 ? "cluster" : "local");
+    }
     xml_set(request, "attr_host", update->node);
     xml_set_int(request, "attr_is_remote", (update->flags & ATTRD_REMOTE) != 0);
     xml_set_int(request, "attr_is_private", (update->flags & ATTRD_PRIVATE) != 0);

@@ -2,8 +2,9 @@
  *
  * One connection a process, made at the first call and remade after a loss. Calls wait for the
  * manager's acknowledgement (at most 5 s), which only says that the request was accepted; values
- * arrive in the CIB later. All return 0 or a negative errno: -ENOTCONN / -ECONNREFUSED manager not
- * running, -EINVAL bad arguments, -ETIMEDOUT no answer. */
+ * arrive in the CIB later. An update with a sync point waits for that (at most 20 s). All return 0 or a
+ * negative errno: -ENOTCONN / -ECONNREFUSED manager not running, -EINVAL bad arguments, -ETIMEDOUT no
+ * answer, or no confirmation. */
 #ifndef PCMK_ATTRD_CLIENT_H
 #define PCMK_ATTRD_CLIENT_H
 
@@ -16,6 +17,9 @@ enum attrd_flags {
     ATTRD_BOTH = 4,             /* set the dampening together with the value (update-both) */
     ATTRD_DELAY = 8,            /* set only the dampening (update-delay) */
     ATTRD_PATTERN = 16,         /* name is an extended regular expression of existing attributes */
+    ATTRD_UTILIZATION = 32,     /* new attribute goes into a utilization set */
+    ATTRD_WAIT_LOCAL = 64,      /* return when a query on this node shows the update */
+    ATTRD_WAIT_CLUSTER = 128,   /* ... on every node that can confirm it */
 };
 
 struct attrd_update {
@@ -27,6 +31,10 @@ struct attrd_update {
     const char *user;           /* acl user, or NULL */
     unsigned flags;
 };
+
+/* The flag for "no", "local" or "cluster", the values of --wait; -EINVAL for another text. */
+int attrd_wait_flag(const char *until);
+#define ATTRD_WAIT_USAGE "--wait= must be one of 'no', 'local', 'cluster'"
 
 int attrd_client_update(const struct attrd_update *update);
 /* The common case: value (NULL = unset) of name on node (NULL = local). */

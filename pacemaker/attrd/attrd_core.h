@@ -11,9 +11,12 @@
 #include <stdint.h>
 #include <libxml/tree.h>
 #include "pacemaker/cluster/peers.h"
+#include "pacemaker/common/results.h"
 
-#define ATTRD_PROTOCOL_VERSION "4"
+#define ATTRD_PROTOCOL_VERSION "7"
 #define ATTRD_ATTRIBUTES_MAX 100000u    /* names; further ones are refused */
+#define ATTRD_WAITS_MAX 1024u           /* requests that wait for a sync point; likewise */
+#define ATTRD_WAIT_MS 15000u
 
 typedef struct attrd attrd_t;
 
@@ -35,6 +38,8 @@ typedef struct {
     void (*cpu_time)(void *arg, long long *sec, long long *usec);   /* of this process */
     long long (*now)(void *arg);                                    /* monotonic seconds */
     void (*read_own)(void *arg);        /* the CIB is to be asked for what attrd_compare() gets */
+    /* Acknowledge the request that got ATTRD_ANSWER_LATER with that call; once for each. */
+    void (*answer)(void *arg, int call, crm_exit_t status);
 } attrd_ops_t;
 
 /* peers must outlive the core. */
@@ -52,11 +57,14 @@ enum attrd_answer_kind {
     ATTRD_ANSWER_ACK,           /* if the client asked for one */
     ATTRD_ANSWER_ACK_ALWAYS,
     ATTRD_ANSWER_REPLY,         /* reply is the caller's */
+    ATTRD_ANSWER_LATER,         /* through ops; call attrd_wait_expired() after ATTRD_WAIT_MS */
 };
 
 struct attrd_answer {
     enum attrd_answer_kind kind;
     xmlNode *reply;
+    crm_exit_t status;          /* of an acknowledgement */
+    int call;                   /* of a later one, > 0 */
 };
 
 /* A client's request; its attributes may be changed. */
@@ -66,6 +74,7 @@ void attrd_peer_message(attrd_t *a, const peer_t *from, xmlNode *msg);
 void attrd_timer_expired(attrd_t *a, const char *attribute);
 void attrd_election_timer_expired(attrd_t *a);
 void attrd_erase_timer_expired(attrd_t *a);
+void attrd_wait_expired(attrd_t *a, int call);
 void attrd_written(attrd_t *a, const char *attribute, int call, int rc);
 /* The CIB's nodes or status section was replaced: what we wrote there may be gone. */
 void attrd_cib_replaced(attrd_t *a);

@@ -173,8 +173,8 @@ static gboolean write_again(gpointer key, gpointer data, gpointer arg)
     const struct search *search = arg;
     const struct value *value = value_find(attribute, search->gone->name);
 
-    if (value != NULL && value->current != NULL && !attribute->private
-        && (search->gone->back || value->as_of > search->gone->position)) {
+    if (value != NULL && value->current != NULL && !attribute->private &&
+        (search->gone->back || value->as_of > search->gone->position)) {
         write_attribute(search->a, attribute, true);
     }
     return FALSE;

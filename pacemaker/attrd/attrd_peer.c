@@ -6,15 +6,21 @@
 #include "pacemaker/attrd/attrd_private.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/must_hold.h"
+#include "pacemaker/common/score.h"
 #include "pacemaker/common/xml.h"
 
 #define ELECTION_PERIOD_MS 120000
+#define PROTOCOL_NAME_IDS 7
 
 void send_message(attrd_t *a, const char *to, xmlNode *msg)
 {
     xml_set(msg, "t", "attrd");
     xml_set(msg, "attr_version", ATTRD_PROTOCOL_VERSION);
     xml_set_int(msg, "attr_writer", election_state(a->election));
+    election_introduce(msg);
+    if (xml_get(msg, "confirm") == NULL && g_strcmp0(xml_get(msg, "task"), "confirm") != 0) {
+        xml_set(msg, "confirm", "false");
+    }
     a->ops->send(a->arg, to, msg, false);
 }
 
@@ -91,7 +97,7 @@ static gboolean drop_value(gpointer key, gpointer data, gpointer arg)
     return FALSE;
 }
 
-void forget_node(attrd_t *a, const char *node)
+static void forget_node(attrd_t *a, const char *node, bool reap)
 {
     char *name = g_strdup(node);
     struct forgotten forgotten = {a, name};
@@ -100,8 +106,10 @@ void forget_node(attrd_t *a, const char *node)
     g_tree_foreach(a->attributes, drop_value, &forgotten);
     node_gone(a, name);
     erase_gone_nodes(a);
-    peers_forget_remote(a->peers, name);
-    peers_reap(a->peers, 0, name);
+    if (reap) {
+        peers_forget_remote(a->peers, name);
+        peers_reap(a->peers, 0, name);
+    }
     g_free(name);
 }
 
@@ -146,6 +154,7 @@ void attrd_peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enu
     } else if (what == PEER_PROCESSES && (peer->processes & PEER_PROC_CPG) == 0) {
         lost_voter(a, peer);
     }
+    review_waits(a);
 }
 
 /* ---- messages ---- */
@@ -222,6 +231,13 @@ void attrd_peer_message(attrd_t *a, const peer_t *from, xmlNode *msg)
     if (a->shutting_down) {
         return;
     }
+    if (g_strcmp0(task, "confirm") == 0) {
+        handle_confirmation(a, from, msg);
+        return;
+    }
+    if (election_is_foreign(msg) && int_parse(xml_get(msg, "attr_version"), 0) >= PROTOCOL_NAME_IDS) {
+        a->name_ids = true;
+    }
     a->position++;
     if (task == NULL) {
         log_warn("Ignoring a message without task from %s", from->name != NULL ? from->name : "unknown peer");
@@ -241,11 +257,12 @@ void attrd_peer_message(attrd_t *a, const peer_t *from, xmlNode *msg)
     } else if (strcmp(task, "clear-failure") == 0) {
         handle_clear_failure(a, from, msg);
     } else if (strcmp(task, "peer-remove") == 0 && node != NULL) {
-        forget_node(a, node);
+        forget_node(a, node, xml_get(msg, "reap") == NULL || xml_get_true(msg, "reap"));
     } else if (strcmp(task, "flush") != 0) {
         log_err("Processing peer message from %s: unknown task %s",
                 from->name != NULL ? from->name : "unknown peer", task);
     }
+    message_processed(a, from, msg);
     attrd_check(a);
 }
 
@@ -337,6 +354,7 @@ attrd_t *attrd_new(peers_t *peers, uint32_t own_id, const char *own_name, const 
     a->minimum_protocol = -1;
     a->attributes = attributes_new();
     a->gone = gone_nodes_new();
+    a->waits = waits_new();
     a->sync_to = g_ptr_array_new_with_free_func(g_free);
     a->election =
         election_new("election-attrd", peers, own_id, own_name, ELECTION_PERIOD_MS, &election_ops, a);
@@ -357,6 +375,7 @@ void attrd_free(attrd_t *a)
     }
     g_ptr_array_unref(a->sync_to);
     g_ptr_array_unref(a->gone);
+    g_ptr_array_unref(a->waits);
     xml_free(a->in_cib);
     g_free(a->in_cib_mark);
     g_free(a->own_name);

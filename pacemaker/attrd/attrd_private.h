@@ -20,6 +20,7 @@ struct value {
 struct attribute {
     char *name, *set, *key, *user;      /* the last three NULL when not given */
     bool private;
+    bool utilization;           /* the type of its set; else instance_attributes */
     unsigned dampening;         /* ms */
     bool timer_running, retry_timer;
     bool changed, unknown_uuid, force_write;
@@ -74,6 +75,9 @@ struct attrd {
     char *in_cib_mark;          /* then we know */
     GPtrArray *gone;            /* nodes whose attributes are to be erased from the CIB */
     unsigned erase_pause;       /* ms until the next attempt */
+    GPtrArray *waits;           /* requests that wait for a sync point */
+    int last_wait;              /* its call number, 0 = none yet */
+    bool name_ids;              /* a manager of Pacemaker 3.0 has spoken: make ids as it does */
 };
 
 /* attrd_values.c */
@@ -91,8 +95,8 @@ void value_to_xml(xmlNode *parent, const struct attribute *attribute, const stru
 GPtrArray *node_names(const struct attribute *attribute);
 
 /* attrd_write.c */
-char *usual_set_id(const char *uuid);            /* ids in the CIB of attributes that were given none */
-char *usual_pair_id(const char *set, const char *name);
+/* Is id what a writer of some generation makes of PREFIX-NAME for an attribute that was given none? */
+bool is_usual_id(const char *id, const char *prefix, const char *name);
 char *xpath_literal(const char *text);
 void write_or_elect(attrd_t *a, struct attribute *attribute);
 void write_attribute(attrd_t *a, struct attribute *attribute, bool ignore_delay);
@@ -102,7 +106,6 @@ void write_attributes(attrd_t *a, bool all, bool ignore_delay);
 void attrd_check(const attrd_t *a);              /* what holds between two events */
 void send_message(attrd_t *a, const char *to, xmlNode *msg);
 void elect_if_needed(attrd_t *a);
-void forget_node(attrd_t *a, const char *node);
 void attrd_peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer_state old_state,
                   uint32_t old_processes, void *arg);
 
@@ -119,6 +122,7 @@ void set_writer(attrd_t *a, const char *name);
 void node_left(attrd_t *a, const char *node);
 void node_returned(attrd_t *a, const char *node, bool respawned);
 
+bool is_attribute_set(const xmlNode *element);
 struct attribute *attribute_in_cib(attrd_t *a, const char *uuid, const xmlNode *set, const xmlNode *pair);
 
 /* attrd_erase.c */
@@ -127,6 +131,15 @@ void node_gone(attrd_t *a, const char *name);
 void node_back(attrd_t *a, const char *name);
 void erase_gone_nodes(attrd_t *a);                      /* if this is the writer */
 void node_erased(attrd_t *a, int call, int rc);
+
+/* attrd_wait.c */
+enum sync_point { SYNC_NONE, SYNC_LOCAL, SYNC_CLUSTER };
+
+GPtrArray *waits_new(void);
+int wait_for(attrd_t *a, enum sync_point point, xmlNode *msg);      /* before msg is sent; the call */
+void message_processed(attrd_t *a, const peer_t *from, const xmlNode *msg);
+void handle_confirmation(attrd_t *a, const peer_t *from, const xmlNode *msg);
+void review_waits(attrd_t *a);                          /* a peer has left, or told its protocol */
 
 /* attrd_stale.c */
 void settle_unknown(attrd_t *a, const char *mark);

@@ -10,13 +10,37 @@
 #define PROTOCOL_CLEAR_FAILURE 2
 #define PROTOCOL_BATCH 4
 
-/* Fill in the node and the arithmetic of one update; false when it cannot be done. */
-static bool complete_update(attrd_t *a, xmlNode *update)
+/* A request while it is processed. Its last message is held back to carry the sync point: whoever has
+ * processed that one has processed all. */
+struct request {
+    attrd_t *a;
+    xmlNode *last;
+    crm_exit_t refusal;         /* of any part; CRM_EX_OK = none */
+};
+
+static void send_last(struct request *r)
 {
+    if (r->last != NULL) {
+        send_message(r->a, NULL, r->last);
+        g_clear_pointer(&r->last, xml_free);
+    }
+}
+
+static void broadcast(struct request *r, const xmlNode *msg)
+{
+    send_last(r);
+    r->last = xml_copy(msg);
+}
+
+/* Fill in the node and the arithmetic of one update; false when it cannot be done. */
+static bool complete_update(struct request *r, xmlNode *update)
+{
+    const attrd_t *a = r->a;
     const char *name = xml_get(update, "attr_name"), *task = xml_get(update, "task");
 
     if (name == NULL) {
         log_err("Ignoring an update without attribute name or pattern");
+        r->refusal = CRM_EX_INVALID_PARAM;
         return false;
     }
     if (xml_get(update, "attr_host") == NULL) {
@@ -25,6 +49,7 @@ static bool complete_update(attrd_t *a, xmlNode *update)
     }
     if (task != NULL && strcmp(task, "update-delay") == 0 && attribute_find(a, name) == NULL) {
         log_err("Could not set the delay of %s: attribute does not exist", name);
+        r->refusal = CRM_EX_NOSUCH;
         return false;
     }
     const char *text = xml_get(update, "attr_value");
@@ -41,37 +66,49 @@ static bool complete_update(attrd_t *a, xmlNode *update)
     return true;
 }
 
-static void update_matching(attrd_t *a, xmlNode *update, const char *pattern)
+/* as_it_is: an update without a node is for all nodes, not for this one. */
+static void update_matching(struct request *r, const xmlNode *update, const char *pattern, bool as_it_is)
 {
-    GPtrArray *names = attributes_matching(a, pattern);
+    GPtrArray *names = attributes_matching(r->a, pattern);
 
     if (names == NULL) {
         log_err("Ignoring an update with invalid pattern '%s'", pattern);
+        r->refusal = CRM_EX_INVALID_PARAM;
         return;
     }
     for (guint i = 0; i < names->len; i++) {
-        xml_set(update, "attr_name", names->pdata[i]);
-        send_message(a, NULL, update);
+        XML_AUTO xmlNode *match = xml_copy(update);
+
+        xml_set(match, "attr_name", names->pdata[i]);
+        if (as_it_is || complete_update(r, match)) {
+            broadcast(r, match);
+        }
     }
     g_ptr_array_free(names, TRUE);
 }
 
-static void update_single(attrd_t *a, xmlNode *update)
+static bool has_pattern(const xmlNode *update)
 {
-    const char *pattern = xml_get(update, "attr_regex");
+    return xml_get(update, "attr_name") == NULL && xml_get(update, "attr_regex") != NULL;
+}
 
-    if (xml_get(update, "attr_name") == NULL && pattern != NULL) {
-        update_matching(a, update, pattern);
-    } else if (complete_update(a, update)) {
-        send_message(a, NULL, update);
+static void update_single(struct request *r, xmlNode *update)
+{
+    if (has_pattern(update)) {
+        update_matching(r, update, xml_get(update, "attr_regex"), false);
+    } else if (complete_update(r, update)) {
+        broadcast(r, update);
     }
 }
 
-static void update_batch(attrd_t *a, xmlNode *request)
+static void update_batch(struct request *r, xmlNode *request)
 {
-    bool whole = a->minimum_protocol >= PROTOCOL_BATCH;
+    bool whole = r->a->minimum_protocol >= PROTOCOL_BATCH;
     xmlNode *next = NULL;
 
+    xml_foreach(part, request, "op") {
+        whole = whole && !has_pattern(part);
+    }
     for (xmlNode *part = xml_first(request, "op"); part != NULL; part = next) {
         const char *task = xml_get(part, "task");
 
@@ -85,20 +122,20 @@ static void update_batch(attrd_t *a, xmlNode *request)
                     xml_set(single, (const char *)attr->name, xml_get(request, (const char *)attr->name));
                 }
             }
-            update_single(a, single);
-        } else if (!complete_update(a, part)) {
+            update_single(r, single);
+        } else if (!complete_update(r, part)) {
             xml_free(part);
         }
     }
     if (whole && xml_first(request, "op") != NULL) {
-        send_message(a, NULL, request);
+        broadcast(r, request);
     }
 }
 
-static void clear_failure(attrd_t *a, xmlNode *request)
+static void clear_failure(struct request *r, xmlNode *request)
 {
-    if (a->minimum_protocol >= PROTOCOL_CLEAR_FAILURE) {
-        send_message(a, NULL, request);
+    if (r->a->minimum_protocol >= PROTOCOL_CLEAR_FAILURE) {
+        broadcast(r, request);
         return;
     }
     /* older managers only know updates */
@@ -110,8 +147,51 @@ static void clear_failure(attrd_t *a, xmlNode *request)
     xml_set(request, "attr_regex", pattern);
     xml_unset(request, "attr_name");
     xml_unset(request, "attr_value");
+    update_matching(r, request, pattern, true);
     g_free(pattern);
-    update_single(a, request);
+}
+
+/* The widest sync point of a request and its parts. Peers get only what wait_for() adds. */
+static enum sync_point take_sync_point(xmlNode *element)
+{
+    const char *text = xml_get(element, "attr_sync_point");
+    enum sync_point point = g_strcmp0(text, "cluster") == 0 ? SYNC_CLUSTER
+                            : g_strcmp0(text, "local") == 0 ? SYNC_LOCAL
+                                                            : SYNC_NONE;
+
+    xml_unset(element, "attr_sync_point");
+    xml_unset(element, "call-id");
+    xml_unset(element, "confirm");
+    xml_foreach(part, element, "op") {
+        enum sync_point inner = take_sync_point(part);
+
+        point = MAX(point, inner);
+    }
+    return point;
+}
+
+/* Only a client that waits learns of a refusal: to others the acknowledgement means "received". */
+static void change(attrd_t *a, xmlNode *request, enum sync_point point, struct attrd_answer *answer)
+{
+    struct request r = {.a = a};
+
+    if (point != SYNC_NONE && a->waits->len >= ATTRD_WAITS_MAX) {
+        log_err("Refusing an update with a sync point: %u are waiting already", ATTRD_WAITS_MAX);
+        r.refusal = CRM_EX_UNAVAILABLE;
+    } else if (strcmp(xml_get(request, "task"), "clear-failure") == 0) {
+        clear_failure(&r, request);
+    } else if (xml_first(request, "op") != NULL) {
+        update_batch(&r, request);
+    } else {
+        update_single(&r, request);
+    }
+    if (point != SYNC_NONE && r.refusal != CRM_EX_OK) {
+        answer->status = r.refusal;
+    } else if (point != SYNC_NONE && r.last != NULL) {
+        answer->kind = ATTRD_ANSWER_LATER;
+        answer->call = wait_for(a, point, r.last);
+    }
+    send_last(&r);
 }
 
 static void peer_remove(attrd_t *a, xmlNode *request)
@@ -176,21 +256,18 @@ static xmlNode *query(attrd_t *a, const xmlNode *request)
 void attrd_request(attrd_t *a, xmlNode *request, struct attrd_answer *answer)
 {
     const char *task = xml_get(request, "task");
+    enum sync_point point = take_sync_point(request);
 
     attrd_check(a);
-    *answer = (struct attrd_answer){.kind = ATTRD_ANSWER_ACK};
+    *answer = (struct attrd_answer){.kind = ATTRD_ANSWER_ACK, .status = CRM_EX_INDETERMINATE};
     if (task == NULL) {
         answer->kind = ATTRD_ANSWER_NONE;
     } else if (strcmp(task, "update") == 0 || strcmp(task, "update-both") == 0 ||
                strcmp(task, "update-delay") == 0) {
         answer->kind = ATTRD_ANSWER_ACK_ALWAYS;
-        if (xml_first(request, "op") != NULL) {
-            update_batch(a, request);
-        } else {
-            update_single(a, request);
-        }
+        change(a, request, point, answer);
     } else if (strcmp(task, "clear-failure") == 0) {
-        clear_failure(a, request);
+        change(a, request, point, answer);
     } else if (strcmp(task, "peer-remove") == 0) {
         peer_remove(a, request);
     } else if (strcmp(task, "refresh") == 0) {

@@ -89,6 +89,11 @@ void node_returned(attrd_t *a, const char *name, bool respawned)
 
 /* ---- what the CIB says ---- */
 
+bool is_attribute_set(const xmlNode *element)
+{
+    return xml_is(element, "instance_attributes") || xml_is(element, "utilization");
+}
+
 /* The attribute of a pair there; created when need be. NULL: there are too many, or ids are missing. */
 struct attribute *attribute_in_cib(attrd_t *a, const char *uuid, const xmlNode *set, const xmlNode *pair)
 {
@@ -99,14 +104,11 @@ struct attribute *attribute_in_cib(attrd_t *a, const char *uuid, const xmlNode *
         return attribute;
     }
     XML_AUTO xmlNode *msg = xml_new("attribute");
-    char *usual_set = usual_set_id(uuid);
-    char *usual_key = usual_pair_id(xml_id(set), name);
 
     xml_set(msg, "attr_name", name);
-    xml_set(msg, "attr_set", strcmp(xml_id(set), usual_set) != 0 ? xml_id(set) : NULL);
-    xml_set(msg, "attr_key", strcmp(xml_id(pair), usual_key) != 0 ? xml_id(pair) : NULL);
-    g_free(usual_set);
-    g_free(usual_key);
+    xml_set(msg, "attr_set", is_usual_id(xml_id(set), "status", uuid) ? NULL : xml_id(set));
+    xml_set(msg, "attr_set_type", (const char *)set->name);
+    xml_set(msg, "attr_key", is_usual_id(xml_id(pair), xml_id(set), name) ? NULL : xml_id(pair));
     return attribute_create(a, msg);
 }
 
@@ -148,8 +150,8 @@ void attrd_recover(attrd_t *a, const xmlNode *status)
             || (strcasecmp(node, a->own_name) != 0 && !xml_get_true(state, "remote_node"))) {
             continue;
         }
-        xml_foreach(set, xml_first(state, "transient_attributes"), "instance_attributes") {
-            xml_foreach(pair, set, "nvpair") {
+        xml_foreach(set, xml_first(state, "transient_attributes"), NULL) {
+            xml_foreach(pair, is_attribute_set(set) ? set : NULL, "nvpair") {
                 take_value(a, state, set, pair);
             }
         }

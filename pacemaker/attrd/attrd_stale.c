@@ -19,8 +19,8 @@ static bool is_known(const attrd_t *a, const xmlNode *pair)
 
 static bool knows_all(const attrd_t *a, const xmlNode *transient)
 {
-    xml_foreach(set, transient, "instance_attributes") {
-        xml_foreach(pair, set, "nvpair") {
+    xml_foreach(set, transient, NULL) {
+        xml_foreach(pair, is_attribute_set(set) ? set : NULL, "nvpair") {
             if (!is_known(a, pair)) {
                 return false;
             }
@@ -82,8 +82,8 @@ void settle_unknown(attrd_t *a, const char *mark)
 
     xml_set(sync, "task", "sync-response");
     xml_set(sync, "attr_as_of", mark);
-    xml_foreach(set, a->in_cib, "instance_attributes") {
-        xml_foreach(pair, set, "nvpair") {
+    xml_foreach(set, a->in_cib, NULL) {
+        xml_foreach(pair, is_attribute_set(set) ? set : NULL, "nvpair") {
             if (!is_known(a, pair)) {
                 settle(a, set, pair, sync);
             }

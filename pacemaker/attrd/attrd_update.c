@@ -69,6 +69,10 @@ static void learn_node_id(attrd_t *a, struct value *value, const xmlNode *msg)
 {
     long long id = 0;
 
+    /* From Pacemaker 3.0.1 it is the XML id: a remote node's name, which may look like a number. */
+    if (is_one(msg, "attr_is_remote")) {
+        return;
+    }
     if (value->remote || value->node_id != 0 || xml_get_int(msg, "attr_host_id", &id) != 0 || id <= 0 ||
         id > UINT32_MAX) {
         return;

@@ -76,6 +76,7 @@ struct attribute *attribute_create(attrd_t *a, const xmlNode *msg)
     attribute->key = g_strdup(xml_get(msg, "attr_key"));
     attribute->user = g_strdup(xml_get(msg, "attr_user"));
     attribute->private = xml_get_int(msg, "attr_is_private", &private) == 0 && private != 0;
+    attribute->utilization = g_strcmp0(xml_get(msg, "attr_set_type"), "utilization") == 0;
     attribute->dampening = dampening_of(msg);
     attribute->values = g_tree_new_full(compare_nodes, NULL, NULL, value_free);
     attribute->left = g_tree_new_full(compare_nodes, NULL, NULL, value_free);
@@ -154,7 +155,8 @@ static gboolean match_name(gpointer key, gpointer value, gpointer data)
 {
     struct match *match = data;
 
-    if (regexec(&match->regex, key, 0, NULL, 0) == 0) {
+    /* a wide pattern must not change what the managers know of each other */
+    if (regexec(&match->regex, key, 0, NULL, 0) == 0 && strcmp(key, PROTOCOL_ATTRIBUTE) != 0) {
         g_ptr_array_add(match->names, g_strdup(key));
     }
     return FALSE;
@@ -180,10 +182,13 @@ void value_to_xml(xmlNode *parent, const struct attribute *attribute, const stru
 
     xml_set(node, "attr_name", attribute->name);
     xml_set(node, "attr_set", attribute->set);
+    xml_set(node, "attr_set_type", attribute->utilization ? "utilization" : NULL);
     xml_set(node, "attr_key", attribute->key);
     xml_set(node, "attr_user", attribute->user);
     xml_set(node, "attr_host", value->node);
-    xml_set_int(node, "attr_host_id", value->node_id);
+    if (value->node_id != 0) {      /* Pacemaker 3.0.1 would take 0 for the node's XML id */
+        xml_set_int(node, "attr_host_id", value->node_id);
+    }
     if (value->remote) {
         xml_set_int(node, "attr_is_remote", 1);
     }

@@ -20,25 +20,58 @@ struct writing {
     unsigned values, private_values;
 };
 
-/* XML ids must not contain these. */
-static char *sanitized(char *id)
+/* XML 1.0, productions 4 and 4a */
+static bool is_name_character(gunichar c, bool first)
 {
-    for (char *c = id; *c != '\0'; c++) {
-        if (*c == ':' || *c == '#') {
-            *c = '.';
+    static const struct {
+        gunichar low, high;
+        bool first;
+    } ranges[] = {
+        {'A', 'Z', true},       {'a', 'z', true},        {'_', '_', true},       {'0', '9', false},
+        {'-', '.', false},      {0xB7, 0xB7, false},     {0xC0, 0xD6, true},     {0xD8, 0xF6, true},
+        {0xF8, 0x2FF, true},    {0x300, 0x36F, false},   {0x370, 0x37D, true},   {0x37F, 0x1FFF, true},
+        {0x200C, 0x200D, true}, {0x203F, 0x2040, false}, {0x2070, 0x218F, true}, {0x2C00, 0x2FEF, true},
+        {0x3001, 0xD7FF, true}, {0xF900, 0xFDCF, true},  {0xFDF0, 0xFFFD, true}, {0x10000, 0xEFFFF, true},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(ranges); i++) {
+        if (c >= ranges[i].low && c <= ranges[i].high) {
+            return ranges[i].first || !first;
         }
+    }
+    return false;
+}
+
+/* Pacemaker 2.1.5 replaces only ':' and '#' in an id. Pacemaker 3.0 makes an XML name of it (as_name), which
+ * gives "a b" and "a/b" the same id; Quorate does so only in its company. */
+static char *sanitized(char *id, bool as_name)
+{
+    char *c = as_name ? id : g_strdelimit(id, ":#", '.');
+
+    while (as_name && *c != '\0') {
+        gunichar letter = g_utf8_get_char_validated(c, -1);
+        size_t size = g_unichar_validate(letter) ? (size_t)(g_utf8_next_char(c) - c) : 1;
+
+        if (!is_name_character(letter, c == id)) {
+            memset(c, c == id ? '_' : '.', size);
+        }
+        c += size;
     }
     return id;
 }
 
-char *usual_set_id(const char *uuid)
+/* The id that was given, else PREFIX-NAME. */
+static char *make_id(const char *given, const char *prefix, const char *name, bool as_name)
 {
-    return sanitized(g_strdup_printf("status-%s", uuid));
+    return sanitized(given != NULL ? g_strdup(given) : g_strdup_printf("%s-%s", prefix, name), as_name);
 }
 
-char *usual_pair_id(const char *set, const char *name)
+bool is_usual_id(const char *id, const char *prefix, const char *name)
 {
-    return sanitized(g_strdup_printf("%s-%s", set, name));
+    g_autofree char *plain = make_id(NULL, prefix, name, false);
+    g_autofree char *as_name = make_id(NULL, prefix, name, true);
+
+    return strcmp(id, plain) == 0 || strcmp(id, as_name) == 0;
 }
 
 /* XPath has no escapes: an apostrophe needs the other kind of quotes. */
@@ -54,35 +87,48 @@ char *xpath_literal(const char *text)
 }
 
 /* The pair is found by its name, and in a set of either type: writers of other generations may have given it
- * another id, or put it into the other set. */
-static void add_removal(struct writing *w, const char *uuid, const char *set)
+ * another id, or put it into the other set. kept: the id of a pair that stays, or NULL. */
+static void add_removal(struct writing *w, const char *uuid, const char *set, const char *kept)
 {
     g_autofree char *node = xpath_literal(uuid);
     g_autofree char *set_id = xpath_literal(set);
     g_autofree char *name = xpath_literal(w->attribute->name);
+    g_autofree char *kept_id = kept != NULL ? xpath_literal(kept) : NULL;
 
     g_string_append_printf(w->removal,
                            "%s/cib/status/node_state[@id=%s]/transient_attributes/*[@id=%s]/nvpair[@name=%s]",
                            w->removal->len > 0 ? "|" : "", node, set_id, name);
+    if (kept_id != NULL) {
+        g_string_append_printf(w->removal, "[@id!=%s]", kept_id);
+    }
 }
 
 static void add_update(struct writing *w, const char *uuid, const char *text)
 {
     const struct attribute *attribute = w->attribute;
-    g_autofree char *set = attribute->set != NULL ? sanitized(g_strdup(attribute->set)) : usual_set_id(uuid);
+    bool as_name = w->a->name_ids;
+    g_autofree char *set = make_id(attribute->set, "status", uuid, as_name);
+    g_autofree char *key = make_id(attribute->key, set, attribute->name, as_name);
+    g_autofree char *other_set = make_id(attribute->set, "status", uuid, !as_name);
+    g_autofree char *other_key = make_id(attribute->key, set, attribute->name, !as_name);
 
+    /* What another writer left under the other ids could hide the value. */
+    if (strcmp(set, other_set) != 0) {
+        add_removal(w, uuid, other_set, NULL);
+    }
     if (text == NULL) {
-        add_removal(w, uuid, set);
+        add_removal(w, uuid, set, NULL);
         return;
     }
-    g_autofree char *key =
-        attribute->key != NULL ? sanitized(g_strdup(attribute->key)) : usual_pair_id(set, attribute->name);
+    if (strcmp(key, other_key) != 0) {
+        add_removal(w, uuid, set, key);
+    }
     xmlNode *node = xml_add(w->update, "node_state");
 
     xml_set(node, "id", uuid);
     node = xml_add(node, "transient_attributes");
     xml_set(node, "id", uuid);
-    node = xml_add(node, "instance_attributes");
+    node = xml_add(node, attribute->utilization ? "utilization" : "instance_attributes");
     xml_set(node, "id", set);
     node = xml_add(node, "nvpair");
     xml_set(node, "id", key);

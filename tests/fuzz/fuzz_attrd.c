@@ -7,7 +7,7 @@
  * delivered to all; the values of a node that is present must then be the same everywhere unless its
  * messages are forged.
  *
- * fuzz-sources: pacemaker/common/generation.c pacemaker/attrd/attrd_erase.c
+ * fuzz-sources: pacemaker/common/generation.c pacemaker/attrd/attrd_erase.c pacemaker/attrd/attrd_wait.c
  * fuzz-sources: pacemaker/attrd/attrd_peer.c pacemaker/attrd/attrd_request.c pacemaker/attrd/attrd_return.c
  * fuzz-sources: pacemaker/attrd/attrd_stale.c pacemaker/attrd/attrd_sync.c pacemaker/attrd/attrd_update.c
  * fuzz-sources: pacemaker/attrd/attrd_values.c pacemaker/attrd/attrd_write.c pacemaker/cluster/election.c
@@ -115,7 +115,12 @@ static void read_own(void *arg)
 {
 }
 
+static void answer_client(void *arg, int call, crm_exit_t status)
+{
+}
+
 static const attrd_ops_t ops = {
+    .answer = answer_client,
     .send = send_message,
     .write = write_update,
     .remove = remove_path,

@@ -59,22 +59,22 @@ static void test_recipient_has_the_last_word(void **state)
     g_ptr_array_unref(list);
 }
 
-#define ENABLED(value)                                                                                       \
-    "<meta_attributes id='m'><nvpair id='e' name='enabled' value='" value "'/></meta_attributes>"
-
 static void test_disabled_ones_are_left_out(void **state)
 {
     GPtrArray *list =
-        parse("<alerts><alert id='off' path='/a'>" ENABLED("false") "<recipient id='r' value='r'>" ENABLED(
-            "true") "</recipient></alert>"
-                    "<alert id='odd' path='/a'>" ENABLED(
-                        "maybe") "</alert>"
-                                 "<alert id='nobody' path='/a'>"
-                                 "<recipient id='s' value='s'>" ENABLED(
-                                     "0") "</recipient></alert>"
-                                          "<alert id='on' path='/a'>" ENABLED("yes") "<recipient id='t' value='t'>" ENABLED(
-                                              "off") "</recipient>"
-                                                     "<recipient id='u' value='u'/></alert></alerts>");
+        parse("<alerts><alert id='off' path='/a'>"
+              "<meta_attributes id='m1'><nvpair id='e1' name='enabled' value='false'/></meta_attributes>"
+              "<recipient id='r' value='r'>"
+              "<meta_attributes id='m2'><nvpair id='e2' name='enabled' value='true'/></meta_attributes>"
+              "</recipient></alert><alert id='odd' path='/a'>"
+              "<meta_attributes id='m3'><nvpair id='e3' name='enabled' value='maybe'/></meta_attributes>"
+              "</alert><alert id='nobody' path='/a'><recipient id='s' value='s'>"
+              "<meta_attributes id='m4'><nvpair id='e4' name='enabled' value='0'/></meta_attributes>"
+              "</recipient></alert><alert id='on' path='/a'>"
+              "<meta_attributes id='m5'><nvpair id='e5' name='enabled' value='yes'/></meta_attributes>"
+              "<recipient id='t' value='t'>"
+              "<meta_attributes id='m6'><nvpair id='e6' name='enabled' value='off'/></meta_attributes>"
+              "</recipient><recipient id='u' value='u'/></alert></alerts>");
 
     (void)state;
     assert_int_equal(list->len, 1);

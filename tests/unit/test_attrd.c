@@ -32,6 +32,7 @@ struct node {
     char last_path[1024];       /* of a deletion */
     int erase_call;
     unsigned erasures, erase_ms;
+    bool stalled;               /* gets no messages */
 };
 
 static struct story story;
@@ -68,7 +69,7 @@ static void shorten(const xmlNode *update, char *text, size_t size)
 
     text[0] = '\0';
     xml_foreach(state, update, "node_state") {
-        const xmlNode *set = xml_first(xml_first(state, "transient_attributes"), "instance_attributes");
+        const xmlNode *set = xml_first(xml_first(state, "transient_attributes"), NULL);
         const xmlNode *pair = xml_first(set, "nvpair");
 
         assert_null(xml_get(pair, "__delete__"));
@@ -154,7 +155,13 @@ static void read_own(void *arg)
     ((struct node *)arg)->reads++;
 }
 
+static void answer_client(void *arg, int call, crm_exit_t status)
+{
+    tell(&story, "%s answers %d", ((struct node *)arg)->name, (int)status);
+}
+
 static const attrd_ops_t ops = {
+    .answer = answer_client,
     .send = send_message,
     .write = write_update,
     .remove = remove_path,
@@ -178,7 +185,7 @@ static void deliver(void)
         for (uint32_t id = 1; id <= NODES; id++) {
             struct node *node = &nodes[id];
 
-            if (!node->up || node->partition != queue[delivered].partition ||
+            if (!node->up || node->stalled || node->partition != queue[delivered].partition ||
                 (queue[delivered].to[0] != '\0' && strcmp(queue[delivered].to, node->name) != 0)) {
                 continue;
             }
@@ -450,7 +457,7 @@ static void test_three_nodes(void **state)
     /* all nodes' values are in each write */
     expect_story(&story, "n1 writes a: 2:status-2-a=z 3:status-3-a=y\n");
     shown_everywhere("a", "n2=z n3=y");
-    shown_everywhere("#attrd-protocol", "n1=4 n2=4 n3=4");
+    shown_everywhere("#attrd-protocol", "n1=7 n2=7 n3=7");
 }
 
 /* A refresh makes every node write. n2's write is older than n1's, and may end later. */
@@ -869,6 +876,252 @@ static void test_batch(void **state)
     ask(2, "<x task='update'><op/></x>", NULL);
 }
 
+/* A message of node id that no manager of Quorate has made. */
+static void say(uint32_t id, const char *text)
+{
+    XML_AUTO xmlNode *msg = xml_parse(text, NULL);
+
+    assert_non_null(msg);
+    send_message(&nodes[id], NULL, msg, false);
+    deliver();
+}
+
+static void confirm(uint32_t id, int call)
+{
+    g_autofree char *text = g_strdup_printf("<x task='confirm' call-id='%d'/>", call);
+
+    say(id, text);
+}
+
+/* A private update with a sync point on node 1; nothing is delivered yet. */
+static struct attrd_answer begin_waiting(const char *point)
+{
+    XML_AUTO xmlNode *request =
+        xml_parse("<x task='update' attr_name='w' attr_value='1' attr_is_private='1'/>", NULL);
+    struct attrd_answer answer;
+
+    xml_set(request, "attr_sync_point", point);
+    attrd_request(nodes[1].attrd, request, &answer);
+    return answer;
+}
+
+static int wait_on(const char *point)
+{
+    struct attrd_answer answer = begin_waiting(point);
+
+    assert_int_equal(answer.kind, ATTRD_ANSWER_LATER);
+    deliver();
+    return answer.call;
+}
+
+static void join_all(void)
+{
+    for (uint32_t id = 1; id <= NODES; id++) {
+        join(id);
+    }
+}
+
+static void test_local_sync_point(void **state)
+{
+    join_all();
+    nodes[2].stalled = true;
+
+    int call = begin_waiting("local").call;
+    g_autofree char *alike = g_strdup_printf("<x task='flush' call-id='%d'/>", call);
+    XML_AUTO xmlNode *of_a_peer = xml_parse(alike, NULL);
+
+    attrd_peer_message(nodes[1].attrd, peers_find(nodes[1].peers, 3, NULL), of_a_peer);
+    expect_story(&story, "");
+    deliver();
+    expect_story(&story, "n1 answers 112\n");
+    shown(1, "w", "n1=1");
+    attrd_wait_expired(nodes[1].attrd, call);
+    expect_story(&story, "");
+}
+
+static void test_cluster_sync_point(void **state)
+{
+    join_all();
+    wait_on("cluster");
+    expect_story(&story, "n1 answers 112\n");
+    shown_everywhere("w", "n1=1");
+    nodes[3].stalled = true;
+
+    int call = wait_on("cluster");
+
+    confirm(2, call);
+    confirm(3, call - 1);
+    expect_story(&story, "");
+    confirm(3, call);
+    expect_story(&story, "n1 answers 112\n");
+}
+
+static void test_sync_point_times_out(void **state)
+{
+    join_all();
+    nodes[3].stalled = true;
+
+    int call = wait_on("cluster");
+
+    attrd_wait_expired(nodes[1].attrd, call);
+    confirm(3, call);
+    expect_story(&story, "n1 answers 124\n");
+}
+
+static void test_peer_that_leaves_is_not_waited_for(void **state)
+{
+    join_all();
+    nodes[3].stalled = true;
+    wait_on("cluster");
+    expect_story(&story, "");
+    leave(3);
+    expect_story(&story, "n1 answers 112\n");
+}
+
+static void test_newcomer_is_not_waited_for(void **state)
+{
+    join(1);
+    join(2);
+    nodes[2].stalled = true;
+
+    int call = wait_on("cluster");
+
+    join(3);
+    confirm(2, call);
+    expect_story(&story, "n1 answers 112\n");
+}
+
+static void test_old_peer_is_not_waited_for(void **state)
+{
+    join_all();
+    nodes[3].stalled = true;
+    say(3, "<x task='update' attr_name='#attrd-protocol' attr_host='n3'/>");
+    wait_on("cluster");
+    expect_story(&story, "");
+    say(3, "<x task='update' attr_name='#attrd-protocol' attr_host='n3' attr_value='4'/>");
+    expect_story(&story, "n1 answers 112\n");
+    ask(1, "<x task='update' attr_regex='.' attr_value='9'/>", NULL);
+    wait_on("cluster");
+    expect_story(&story, "n1 answers 112\n");
+}
+
+static void test_confirmation_for_an_earlier_process(void **state)
+{
+    join(1);
+
+    int earlier = wait_on("cluster");
+
+    leave(1);
+    now++;
+    join_all();
+    forget(&story);
+    nodes[3].stalled = true;
+    wait_on("cluster");
+    confirm(3, earlier);
+    expect_story(&story, "");
+}
+
+static void test_sync_points_of_other_requests(void **state)
+{
+    static const char *const texts[] = {
+        "<x task='update' attr_regex='^fail' attr_value='2' attr_sync_point='cluster'/>",
+        "<x task='update'><op attr_regex='^fail' attr_value='3' attr_sync_point='cluster'/></x>",
+        "<x task='update'><op attr_name='fail-count-a' attr_value='4' attr_sync_point='local'/></x>",
+        "<x task='clear-failure' attr_sync_point='cluster'/>",
+    };
+    static const char *const values[] = {"n1=2", "n1=3", "n1=3", "n1=-"};
+
+    join_all();
+    ask(1, "<x task='update' attr_name='fail-count-a' attr_value='1' attr_is_private='1'/>", NULL);
+    ask(1, "<x task='update' attr_name='fail-count-b' attr_value='1' attr_is_private='1'/>", NULL);
+    for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
+        assert_int_equal(ask(1, texts[i], NULL), ATTRD_ANSWER_LATER);
+        expect_story(&story, "n1 answers 112\n");
+        shown_everywhere("fail-count-b", values[i]);
+    }
+}
+
+static void test_nothing_to_wait_for(void **state)
+{
+    static const struct {
+        const char *text;
+        crm_exit_t status;
+    } cases[] = {
+        {"<x task='update' attr_regex='^none' attr_sync_point='cluster'/>", CRM_EX_INDETERMINATE},
+        {"<x task='update' attr_regex='(' attr_sync_point='local'/>", CRM_EX_INVALID_PARAM},
+        {"<x task='update-delay' attr_name='none' attr_sync_point='local'/>", CRM_EX_NOSUCH},
+        {"<x task='update-delay' attr_name='none'/>", CRM_EX_INDETERMINATE},
+    };
+
+    join(1);
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        XML_AUTO xmlNode *request = xml_parse(cases[i].text, NULL);
+        struct attrd_answer answer;
+
+        attrd_request(nodes[1].attrd, request, &answer);
+        assert_int_equal(answer.kind, ATTRD_ANSWER_ACK_ALWAYS);
+        assert_int_equal(answer.status, cases[i].status);
+    }
+}
+
+static void test_waits_have_a_limit(void **state)
+{
+    join(1);
+    for (unsigned i = 0; i < ATTRD_WAITS_MAX; i++) {
+        assert_int_equal(begin_waiting("local").kind, ATTRD_ANSWER_LATER);
+    }
+    unsigned before = sent;
+
+    assert_int_equal(begin_waiting("local").status, CRM_EX_UNAVAILABLE);
+    assert_int_equal(sent, before);
+}
+
+static void test_set_type(void **state)
+{
+    static const char utilization[] = "<utilization id=\"status-2\"><nvpair id=\"status-2-u\" name=\"u\"";
+
+    join(1);
+    ask(1, "<x task='update' attr_name='u' attr_value='1' attr_set_type='utilization'/>", NULL);
+    join(2);
+    leave(1);
+    written(2, 0);
+    ask(2, "<x task='update' attr_name='u' attr_value='2' attr_set_type='instance_attributes'/>", NULL);
+    assert_non_null(strstr(nodes[2].last_update, utilization));
+    leave(2);
+    join_with(2, "<status><node_state id='2' uname='n2'><transient_attributes id='2'>"
+                 "<utilization id='status-2'><nvpair id='status-2-u' name='u' value='2'/></utilization>"
+                 "</transient_attributes></node_state></status>");
+    shown(2, "u", "n2=2");
+    assert_non_null(strstr(nodes[2].last_update, utilization));
+}
+
+static void test_ids_beside_pacemaker_3(void **state)
+{
+    join(1);
+    join(2);
+    set(1, "a b€×ö", "1");
+    expect_story(&story, "n1 removes a b€×ö: 1\nn1 writes a b€×ö: 1:status-1-a b€×ö=1\n");
+    written(1, 0);
+    say(2, "<x task='update' attr_version='7' attr_name='a b€×ö' attr_host='n1' attr_value='2'/>");
+    expect_story(&story, "n1 removes a b€×ö: 1\nn1 writes a b€×ö: 1:status-1-a.b€..ö=2\n");
+    assert_non_null(strstr(nodes[1].last_path, "[@name='a b€×ö'][@id!='status-1-a.b€..ö']"));
+    ask(1, "<x task='update' attr_name='c' attr_value='1' attr_set='1st'/>", NULL);
+    expect_story(&story, "n1 removes c: 1\nn1 writes c: 1:_st-c=1\n");
+    assert_non_null(strstr(nodes[1].last_path, "*[@id='1st']/nvpair[@name='c']"));
+}
+
+static void test_removal_without_reap(void **state)
+{
+    join(1);
+    join(2);
+    ask(1, "<x task='update' attr_name='a' attr_value='1' attr_host='r1' attr_is_remote='1'/>", NULL);
+    ask(2, "<x task='peer-remove' attr_host='r1' reap='false'/>", NULL);
+    shown_everywhere("a", "");
+    assert_non_null(peers_find_remote(nodes[1].peers, "r1"));
+    ask(2, "<x task='peer-remove' attr_host='r1' reap='true'/>", NULL);
+    assert_null(peers_find_remote(nodes[1].peers, "r1"));
+}
+
 static void test_remote_node(void **state)
 {
     join(1);
@@ -1111,7 +1364,7 @@ static void test_queries(void **state)
                      ATTRD_ANSWER_REPLY);
     assert_string_equal(xml_get(xml_first(reply, "node"), "attr_host"), "n1");
     assert_string_equal(xml_get(xml_first(reply, "node"), "attr_value"), "1");
-    assert_string_equal(xml_get(reply, "attr_version"), "4");
+    assert_string_equal(xml_get(reply, "attr_version"), "7");
     xml_free(reply);
     ask(1, "<x task='query' attr_name='a' attr_host='n7'/>", &reply);
     assert_string_equal(xml_get(xml_first(reply, "node"), "attr_host"), "n7");
@@ -1179,6 +1432,19 @@ int main(void)
         TEST(test_replaced_manager_knows_its_node_by_id),
         TEST(test_three_nodes),      TEST(test_late_node_learns),    TEST(test_writer_dies),
         TEST(test_left_over_value),
+        TEST(test_local_sync_point),
+        TEST(test_cluster_sync_point),
+        TEST(test_sync_point_times_out),
+        TEST(test_peer_that_leaves_is_not_waited_for),
+        TEST(test_newcomer_is_not_waited_for),
+        TEST(test_old_peer_is_not_waited_for),
+        TEST(test_confirmation_for_an_earlier_process),
+        TEST(test_sync_points_of_other_requests),
+        TEST(test_nothing_to_wait_for),
+        TEST(test_waits_have_a_limit),
+        TEST(test_set_type),
+        TEST(test_ids_beside_pacemaker_3),
+        TEST(test_removal_without_reap),
         TEST(test_removal_selects_the_value_alone),
         TEST(test_failed_removal_is_repeated),
         TEST(test_lost_node_is_erased),

@@ -21,7 +21,7 @@
 #include "tools/cluster/controller_client.h"
 
 #define FORMATS "text,xml"
-#define VALUE_LETTERS "LNUPdilnstvp:"
+#define VALUE_LETTERS "LNUPWdilnstvp:"
 
 enum command { COMMAND_QUERY, COMMAND_UPDATE, COMMAND_DELETE };
 
@@ -29,6 +29,7 @@ static struct {
     struct tool_args args;
     enum command command;
     char *name, *pattern, *id, *set, *value, *fallback, *lifetime, *node, *section;
+    int wait;                       /* enum attrd_flags */
     gboolean utilization, promotion, ignored;
     char *list;                     /* --list-options */
     gboolean all;
@@ -66,6 +67,15 @@ static gboolean take_command(const gchar *option, const gchar *value, gpointer d
     return TRUE;
 }
 
+static gboolean take_wait(const gchar *option, const gchar *value, gpointer data, GError **error)
+{
+    opt.wait = attrd_wait_flag(value);
+    if (opt.wait < 0) {
+        g_set_error_literal(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE, ATTRD_WAIT_USAGE);
+    }
+    return opt.wait >= 0;
+}
+
 static gboolean take_promotion(const gchar *option, const gchar *value, gpointer data, GError **error)
 {
     (void)option;
@@ -85,7 +95,7 @@ static const GOptionEntry selecting[] = {
     {"name", 'n', 0, G_OPTION_ARG_STRING, &opt.name,
      "Attribute or option to work on (optional for queries: all that match)", "NAME"},
     {"pattern", 'P', 0, G_OPTION_ARG_STRING, &opt.pattern,
-     "Every attribute whose name matches this regular expression; -v and -D then need -l reboot", "PATTERN"},
+     "Every attribute whose name matches this regular expression", "PATTERN"},
     {"promotion", 'p', G_OPTION_FLAG_OPTIONAL_ARG, G_OPTION_ARG_CALLBACK, take_promotion,
      "Promotion score of this resource, or of the one in OCF_RESOURCE_INSTANCE; lifetime defaults to reboot",
      "RESOURCE"},
@@ -115,6 +125,11 @@ static const GOptionEntry additional[] = {
      "NODE"},
     {"type", 't', 0, G_OPTION_ARG_STRING, &opt.section,
      "Part of the configuration: crm_config, rsc_defaults, op_defaults, tickets", "SECTION"},
+    {"score", 0, 0, G_OPTION_ARG_NONE, &opt.ignored,
+     "Count up for -v value++ and -v value+=N, which is done without this option too", NULL},
+    {"wait", 'W', 0, G_OPTION_ARG_CALLBACK, take_wait,
+     "With -l reboot, return once the attribute manager has the change: no (default), local or cluster",
+     "UNTIL"},
     {"utilization", 'z', 0, G_OPTION_ARG_NONE, &opt.utilization, "A utilization attribute of the node", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
@@ -517,6 +532,9 @@ static int change(const struct target *target,
     }
     found = g_ptr_array_new();
     rc = find_attributes(target, &tree, found);
+    if (rc == -ENXIO && strcmp(target->section, "status") != 0) {
+        rc = 0;
+    }
     for (guint i = 0; i < found->len && rc == 0; i++) {
         rc = change_one(target, xml_id(found->pdata[i]), xml_get(found->pdata[i], "name"));
     }
@@ -551,7 +569,8 @@ static int tell_manager(const struct target *target)
         .name = opt.pattern != NULL ? opt.pattern : target->name,
         .value = opt.command == COMMAND_DELETE ? NULL : opt.value,
         .set = opt.set,
-        .flags = (opt.pattern != NULL ? ATTRD_PATTERN : 0) | (target->remote ? ATTRD_REMOTE : 0),
+        .flags = (opt.pattern != NULL ? ATTRD_PATTERN : 0) | (target->remote ? ATTRD_REMOTE : 0)
+                 | (opt.utilization ? ATTRD_UTILIZATION : 0) | (unsigned)opt.wait,
     };
 
     int rc = attrd_client_update(&update);
@@ -568,8 +587,13 @@ static int tell_manager(const struct target *target)
 
 static int run_command(struct target *target)
 {
-    if (goes_to_manager(target) && tell_manager(target) == 0) {
-        return 0;
+    if (goes_to_manager(target)) {
+        int rc = tell_manager(target);
+
+        /* writing to the CIB is no substitute for a sync point that a running manager did not reach */
+        if (rc == 0 || (opt.wait != ATTRD_NONE && rc != -ECONNREFUSED)) {
+            return rc;
+        }
     }
     switch (opt.command) {
     case COMMAND_UPDATE:
@@ -604,10 +628,9 @@ static crm_exit_t check_options(struct target *target)
         target->name = g_strdup(opt.name);
     }
     target->section = choose_section();
-    if (opt.pattern != NULL && opt.command != COMMAND_QUERY && strcmp(target->section, "status") != 0) {
-        return fail(target->out, CRM_EX_USAGE,
-                    "Error: pattern can only be used with query, or with till-reboot update "
-                    "or delete");
+    if (opt.pattern != NULL && target->name != NULL && opt.command != COMMAND_QUERY
+        && strcmp(target->section, "status") != 0) {
+        return fail(target->out, CRM_EX_USAGE, "Error: --name and --pattern cannot be used at the same time");
     }
     if (opt.pattern == NULL && target->name == NULL && opt.command != COMMAND_QUERY) {
         return fail(target->out, CRM_EX_USAGE, opt.command == COMMAND_DELETE

@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include <errno.h>
+#include <regex.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,8 +15,9 @@
 static struct {
     struct tool_args common;
     char command;               /* option letter; the last one given wins */
-    char *name, *value, *delay, *set, *node;
-    gboolean all, private, quiet;
+    char *name, *pattern, *value, *delay, *set, *node;
+    gboolean all, private, utilization, quiet;
+    int wait;                   /* enum attrd_flags */
 } options = {.command = 'Q'};
 
 static output_t *out;
@@ -54,6 +56,15 @@ static gboolean take_section(const gchar *option, const gchar *value, gpointer d
     return TRUE;
 }
 
+static gboolean take_wait(const gchar *option, const gchar *value, gpointer data, GError **error)
+{
+    options.wait = attrd_wait_flag(value);
+    if (options.wait < 0) {
+        g_set_error_literal(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE, ATTRD_WAIT_USAGE);
+    }
+    return options.wait >= 0;
+}
+
 static void add_commands(GOptionContext *context)
 {
     const GOptionEntry entries[] = {
@@ -84,7 +95,13 @@ static void add_options(GOptionContext *context)
 {
     const GOptionEntry required[] = {
         {"name", 'n', 0, G_OPTION_ARG_STRING, &options.name,
-         "Attribute to work on; every command but --refresh needs it", "NAME"},
+         "Attribute to work on; every command but --refresh needs it,\n"
+         "                              or --pattern",
+         "NAME"},
+        {"pattern", 'P', 0, G_OPTION_ARG_STRING, &options.pattern,
+         "Change every existing attribute whose name matches this\n"
+         "                              regular expression, in place of --name",
+         "PATTERN"},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
     const GOptionEntry additional[] = {
@@ -106,6 +123,13 @@ static void add_options(GOptionContext *context)
          "Keep a new attribute in pacemaker-attrd only, where the\n"
          "                              scheduler does not see it",
          NULL},
+        {"wait", 'W', 0, G_OPTION_ARG_CALLBACK, take_wait,
+         "When to return: no (at once; the default), local (when a\n"
+         "                              query on this node shows the change) or cluster (when one\n"
+         "                              on any node does)",
+         "UNTIL"},
+        {"utilization", 'z', 0, G_OPTION_ARG_NONE, &options.utilization,
+         "Put a new attribute into a utilization set", NULL},
         {"section", 'S', G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_CALLBACK, take_section, NULL, NULL},
         {"quiet", 'q', G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_NONE, &options.quiet, NULL, NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
@@ -150,8 +174,10 @@ static crm_exit_t query(void)
 /* The texts for what is not given are part of a message that scripts look for. */
 static crm_exit_t updated(int rc)
 {
+    const char *name = options.pattern != NULL ? options.pattern : options.name;
+
     if (rc < 0) {
-        out_tool_err(out, "Could not update %s=%s: %s (%d)", options.name != NULL ? options.name : "(null)",
+        out_tool_err(out, "Could not update %s=%s: %s (%d)", name != NULL ? name : "(null)",
                      options.value != NULL ? options.value : "(null)", pcmk_strerror(rc), -rc);
     }
     return pcmk_rc_to_exit(rc);
@@ -161,18 +187,36 @@ static crm_exit_t update(void)
 {
     const struct attrd_update request = {
         .node = attrd_default_node(options.node),
-        .name = options.name,
+        .name = options.pattern != NULL ? options.pattern : options.name,
         .value = options.command == 'D' ? NULL : options.value,
         .dampen = options.delay,
         .set = options.set,
         .flags = (options.command == 'B' ? ATTRD_BOTH : options.command == 'Y' ? ATTRD_DELAY : 0) |
-                 (options.private ? ATTRD_PRIVATE : 0),
+                 (options.private ? ATTRD_PRIVATE : 0) | (options.pattern != NULL ? ATTRD_PATTERN : 0) |
+                 (options.utilization ? ATTRD_UTILIZATION : 0) | (unsigned)options.wait,
     };
 
     if (options.delay == NULL && (options.command == 'B' || options.command == 'Y')) {
         out_info(out, "Warning: '%c' command given without required --delay", options.command);
     }
     return updated(attrd_client_update(&request));
+}
+
+static bool check_pattern(void)
+{
+    regex_t regex;
+
+    if (options.name != NULL) {
+        out_tool_err(out, "Error: --name and --pattern cannot be used at the same time");
+    } else if (options.command == 'Q' || options.command == 'R') {
+        out_tool_err(out, "Error: pattern can only be used with delete or update");
+    } else if (regcomp(&regex, options.pattern, REG_EXTENDED | REG_NOSUB) != 0) {
+        out_tool_err(out, "Error: --pattern '%s' is not a valid regular expression", options.pattern);
+    } else {
+        regfree(&regex);
+        return true;
+    }
+    return false;
 }
 
 static crm_exit_t run(void)
@@ -184,10 +228,13 @@ static crm_exit_t run(void)
     if (tool_refuse_elsewhere(out)) {
         return CRM_EX_DISCONNECT;
     }
+    if (options.pattern != NULL && !check_pattern()) {
+        return CRM_EX_USAGE;
+    }
     if (options.command == 'R') {
         return updated(attrd_client_refresh());
     }
-    if (options.name == NULL) {
+    if (options.name == NULL && options.pattern == NULL) {
         out_tool_err(out, "Command requires --name argument");
         return CRM_EX_USAGE;
     }
@@ -208,7 +255,7 @@ int main(int argc, char **argv)
     g_option_context_set_description(context, notes);
     add_options(context);
 
-    crm_exit_t rc = tool_parse(context, &options.common, argc, argv, "dlnsvBNUS", NULL);
+    crm_exit_t rc = tool_parse(context, &options.common, argc, argv, "dlnsvBNPUSW", NULL);
 
     g_option_context_free(context);
     if (rc != CRM_EX_OK) {
