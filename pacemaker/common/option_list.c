@@ -170,7 +170,7 @@ void option_list_print(output_t *out, const struct option_list *list, bool all)
  * listed too, since pcs sets only what is listed. */
 void option_list_cluster(output_t *out, bool all)
 {
-    g_autofree struct cluster_option *options = g_new(struct cluster_option, 2 * cluster_options_count);
+    struct cluster_option *options = g_new(struct cluster_option, 2 * cluster_options_count);
     g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
     struct option_list list = {
         .name = "cluster-options",
@@ -198,4 +198,5 @@ void option_list_cluster(output_t *out, bool all)
         options[list.n++] = option;
     }
     option_list_print(out, &list, all);
+    g_free(options);
 }
