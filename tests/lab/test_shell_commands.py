@@ -106,23 +106,22 @@ VOLATILE = (
     (re.compile(r'\d\d:\d\d:\d\d(\.\d+)?( [\d-]+)?'), 'TIME'),
     (re.compile(r'^waiting for .* to finish .*\n', re.MULTILINE),
      ''),    # crmsh's progress, if it finds the DC at work
+)
+NEWER_OPTIONS = (
     (re.compile("'rehearse-node-loss', "), ''),    # an option that only ours has
     (re.compile("'(node-pending-timeout|fence-remote-without-quorum)', "), ''),    # newer than 2.1.5
 )
 
 
-def clean(text):
-    for pattern, replacement in VOLATILE:
-        text = pattern.sub(replacement, text)
-    return text
-
-
 class Pair:
     """A cluster of two hosts on each stack."""
+    LABS = {"ours+shells": "t-shell-o", "debian": "t-shell-d"}      # by stack, Quorate first
+    ROWS = ROWS
+    RULES = VOLATILE + NEWER_OPTIONS
 
     def __init__(self, build, rows):
         self.build, self.rows = build, rows
-        self.labs = {"ours+shells": L.Lab("t-shell-o"), "debian": L.Lab("t-shell-d")}
+        self.labs = {stack: L.Lab(name) for stack, name in self.LABS.items()}
         self.clusters = {}
 
     def start(self):
@@ -141,13 +140,17 @@ class Pair:
                 '<node id="%d" uname="%s"/>' % (h.number, h.name) for h in c.hosts))
             c.wait_rest()
 
-    @staticmethod
-    def answer(c, command):
+    def clean(self, text):
+        for pattern, replacement in self.RULES:
+            text = pattern.sub(replacement, text)
+        return text
+
+    def answer(self, c, command):
         """What the command prints when the cluster is at rest: it must not matter when a client looks."""
         p = c.hosts[0].sh("cd /root; TERM=dumb LC_ALL=C timeout 400 %s </dev/null 2>&1" % command,
                           check=False)
         c.wait_rest()
-        return clean("exit status %d\n%s" % (p.returncode, p.stdout)).splitlines()
+        return self.clean("exit status %d\n%s" % (p.returncode, p.stdout)).splitlines()
 
     def row(self, commands):
         details = []
@@ -167,16 +170,16 @@ class Pair:
     def steps(self):
         rows = [("%s, %d commands" % (name, len(commands.strip().splitlines())),
                  lambda commands=commands: self.row(commands))
-                for name, commands in ROWS if self.rows in name]
+                for name, commands in self.ROWS if self.rows in name]
         return [("two clusters", self.start), *rows, ("both end", self.stop)]
 
 
-def main():
+def main(kind=Pair):
     parser = argparse.ArgumentParser()
     parser.add_argument("--rows", default="", help="only rows whose name contains this")
     parser.add_argument("--build", default=os.environ.get("top_builddir", "."))
     arguments = parser.parse_args()
-    pair = Pair(os.path.abspath(arguments.build), arguments.rows)
+    pair = kind(os.path.abspath(arguments.build), arguments.rows)
     try:
         return run_steps(pair.steps())
     finally:
