@@ -142,6 +142,8 @@ DIFFERENT = (
     (r"^crm_verify: Errors found during check: config not valid$", "Configuration invalid (with errors)"),
     # a new CIB of Quorate is one that Pacemaker 2.1.5 can read
     (r'(crm_feature_set|validate-with)="[^"]*"', r"\1"),
+    # the order of the nodes
+    (r"(^Cleaned up .*\n)+", lambda lines: "".join(sorted(lines[0].splitlines(keepends=True)))),
     # the lab installs Quorate without its packages, so nothing enables the units
     (r"^(  (corosync|pacemaker): active/)(en|dis)abled$", r"\1"),
 )
