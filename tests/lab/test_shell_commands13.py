@@ -139,6 +139,7 @@ DIFFERENT = (
     (r"(until the constraint is removed)\.$", r"\1"),
     (r"^Status of pacemakerd: 'Pacemaker is running'.*\n| \(Pacemaker is running\)$", ""),
     (r"^element \w+: validity error : ", ""),
+    (r"^(scope=\w+) +", r"\1 "),
     (r"^crm_verify: Errors found during check: config not valid$", "Configuration invalid (with errors)"),
     # a new CIB of Quorate is one that Pacemaker 2.1.5 can read
     (r'(crm_feature_set|validate-with)="[^"]*"', r"\1"),
