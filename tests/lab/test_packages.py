@@ -226,7 +226,7 @@ class Packages:
         self.went_well()
 
     def all_to_ours(self):
-        """Ours does not join a cluster that pacemaker 3.0 leads."""
+        """With the whole cluster stopped; test_round_trip.py moves Debian 13 node by node."""
         self.c.hosts[0].run("pcs", "cluster", "stop", "--all")
         said = [h.out(*INSTALL, "/packages/newer.deb", timeout=900) for h in self.c.hosts]
         for h, text in zip(self.c.hosts, said):
