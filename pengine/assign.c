@@ -253,7 +253,7 @@ static void freeze_out(pe_sched *s, pe_rsc *r)
     }
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         if ((stays || s->nodes.v[i]->never_quorate) && !pe_runs_on(r, s->nodes.v[i])) {
-            pe_ban(s, r, s->nodes.v[i], "quorum freeze");
+            pe_ban(s, r, s->nodes.v[i], WHY_FREEZE);
         }
     }
 }
@@ -277,7 +277,7 @@ static pe_node *assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer, bool f
         freeze_out(s, r);
     }
     if (r->next == ROLE_STOPPED) {
-        pe_ban(s, r, NULL, "it is to be stopped");
+        pe_ban(s, r, NULL, WHY_TO_BE_STOPPED);
     } else if (r->next > r->role && frozen) {
         r->next = r->role;
     }

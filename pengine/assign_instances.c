@@ -3,7 +3,7 @@
 
 /* ---- placing one instance ---- */
 
-static void set_entry_tree(pe_sched *s, pe_rsc *r, pe_node *n, int score, const char *why)
+static void set_entry_tree(pe_sched *s, pe_rsc *r, pe_node *n, int score, enum pe_why why)
 {
     struct pe_entry *e = pe_entry_of(&r->allowed, n);
 
@@ -26,16 +26,15 @@ static void restrict_to_parent(pe_sched *s, pe_rsc *parent, pe_rsc *child, int p
             continue;
         }
         if (!pe_node_available(n, e->score, false) || child->orphan) {
-            set_entry_tree(s, child, n, -SCORE_INF,
-                           child->orphan ? "orphaned instance" : "node not available");
+            set_entry_tree(s, child, n, -SCORE_INF, child->orphan ? WHY_ORPHAN_INSTANCE : WHY_UNAVAILABLE);
         } else if (p == NULL) {
             pe_message(s, PE_WARNING, "can_run_instance", "%s cannot run on %s: node not allowed", child->id,
                        n->name);
-            set_entry_tree(s, child, n, -SCORE_INF, "not allowed there");
+            set_entry_tree(s, child, n, -SCORE_INF, WHY_PARENT_NOT_ALLOWED);
         } else if (p->count >= per_node) {
-            set_entry_tree(s, child, n, -SCORE_INF, "enough instances there");
+            set_entry_tree(s, child, n, -SCORE_INF, WHY_ENOUGH_THERE);
         } else if (p->score < 0) {
-            set_entry_tree(s, child, n, -SCORE_INF, "the whole is not wanted there");
+            set_entry_tree(s, child, n, -SCORE_INF, WHY_PARENT_BANNED);
         }
     }
 }
@@ -158,7 +157,7 @@ static void distribute(pe_sched *s, pe_rsc *r, pe_rsc **children, uint32_t n, in
             continue;
         }
         if (d.placed >= max) {
-            pe_ban(s, children[i], NULL, "enough instances run");
+            pe_ban(s, children[i], NULL, WHY_ENOUGH);
         } else if (place(s, &d, children[i], NULL, true) != NULL) {
             d.placed++;
         }

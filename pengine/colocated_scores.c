@@ -254,12 +254,12 @@ void pe_add_dependent_scores(pe_sched *s, pe_rsc *r, const pe_colocation *c, uns
     if (!pe_influences(c, c->primary)) {
         return;
     }
-    before = s->hooks.explain != NULL ? g_memdup2(all.e, all.n * sizeof(*all.e)) : NULL;
+    before = s->keep_notes ? g_memdup2(all.e, all.n * sizeof(*all.e)) : NULL;
     start_along(s, r, &all, c, DEPENDENTS, flags);
     for (uint32_t i = 0; before != NULL && i < all.n; i++) {
         if (before[i].present && before[i].score != all.e[i].score) {
-            pe_explain(s, r, s->nodes_by_index.v[i], before[i].score, all.e[i].score - before[i].score,
-                       all.e[i].score, c->id);
+            pe_explain_colocation(s, r, s->nodes_by_index.v[i], before[i].score,
+                                  all.e[i].score - before[i].score, all.e[i].score, WHY_DEPENDENT, c);
         }
     }
     g_free(before);

@@ -39,7 +39,7 @@ static void add_score(pe_sched *s, pe_rsc *d, uint32_t node, int score, const pe
 
     e->score = score_add(score, before);
     if (e->score != before) {
-        pe_explain(s, d, s->nodes_by_index.v[node], before, score, e->score, c->id);
+        pe_explain_colocation(s, d, s->nodes_by_index.v[node], before, score, e->score, WHY_PRIMARY, c);
     }
 }
 
@@ -213,6 +213,7 @@ static int with_partner(pe_sched *s, pe_rsc *d, const pe_rsc *p, const pe_coloca
                    p->variant == PE_BUNDLE ? "pcmk__bundle_apply_coloc_score"
                                            : "pcmk__clone_apply_coloc_score",
                    "Cannot pair %s with instance of %s", d->id, p->id);
+        pe_explain_no_node(s, d, &(struct pe_note){.why = WHY_PRIMARY, .colocation = c});
         pe_unassign(s, d);
     }
     return 0;

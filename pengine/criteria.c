@@ -43,7 +43,7 @@ static void shutdown_lock(pe_sched *s, pe_rsc *r)
     }
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         if (strcasecmp(s->nodes.v[i]->name, r->lock_node->name) != 0) {
-            pe_ban(s, r, s->nodes.v[i], "locked to a node that shuts down");
+            pe_ban(s, r, s->nodes.v[i], WHY_LOCKED);
         }
     }
 }
@@ -58,7 +58,7 @@ static void stickiness(pe_sched *s, pe_rsc *r)
     }
     if (r->managed && r->stickiness >= 1 && r->running.n == 1 &&
         (s->symmetric || pe_entry_of(&r->allowed, r->running.v[0]) != NULL)) {
-        pe_add_score(s, r, r->running.v[0], r->stickiness, "resource-stickiness");
+        pe_add_score(s, r, r->running.v[0], r->stickiness, WHY_STICKINESS);
     }
 }
 
@@ -92,7 +92,7 @@ static void threshold(pe_sched *s, pe_rsc *r, pe_node *n)
     }
     if (pe_newest(pe_actions_of(r, TASK_CLEAR_FAILCOUNT), n) == NULL &&
         pe_threshold_reached(s, r, n, &banned)) {
-        pe_ban(s, banned, n, "migration-threshold reached there");
+        pe_ban(s, banned, n, WHY_THRESHOLD);
     }
 }
 
@@ -108,7 +108,7 @@ static void exclusive_discovery(pe_sched *s, pe_rsc *r, pe_node *n)
     }
     e = pe_entry_of(&r->allowed, n);
     if (e != NULL && e->discover != DISCOVER_EXCLUSIVE) {
-        pe_explain(s, r, n, e->score, -SCORE_INF, -SCORE_INF, "exclusive discovery");
+        pe_explain(s, r, n, e->score, -SCORE_INF, -SCORE_INF, WHY_EXCLUSIVE);
         e->score = -SCORE_INF;
     }
 }

@@ -192,7 +192,7 @@ static void failure(struct evaluation *e, xmlNode *op, int rc)
         e->on_fail = on_fail;
     }
     if (strcmp(task, "stop") == 0) {
-        pe_ban(e->s, r, e->node, "its stop failed there");
+        pe_ban(e->s, r, e->node, WHY_STOP_FAILED);
     } else if (strcmp(task, "migrate_to") == 0) {
         history_migrate_to_failure(e, op);
     } else if (strcmp(task, "migrate_from") == 0) {
@@ -221,7 +221,7 @@ static void failure(struct evaluation *e, xmlNode *op, int rc)
 
         pe_message(e->s, PE_NOTICE, "unpack_rsc_op_failure", "%s will not be started under current "
                    "conditions", r->id);
-        pe_rebuild_allowed(e->s, pe_is_clone(top) && !r->unique ? top : r);
+        pe_rebuild_allowed(e->s, pe_is_clone(top) && !r->unique ? top : r, WHY_ON_FAIL_STOP);
     }
 }
 
@@ -375,11 +375,11 @@ static void error_entry(struct evaluation *e, xmlNode *op, int rc, int status, i
         pe_message(e->s, rc == 5 ? PE_NOTICE : PE_ERROR, "unpack_rsc_op", "Preventing %s from restarting on "
                    "%s because of hard failure (%s%s%s)| rc=%d id=%s", fail_parent(e->r)->id, e->node->name,
                    RESULT(rc, op), rc, xml_id(op));
-        pe_ban(e->s, fail_parent(e->r), e->node, "a hard error there");
+        pe_ban(e->s, fail_parent(e->r), e->node, WHY_HARD_ERROR);
     } else if (status == 6) {
         pe_message(e->s, PE_ERROR, "unpack_rsc_op", "Preventing %s from restarting anywhere because of fatal "
                    "failure (%s%s%s) | rc=%d id=%s", fail_parent(e->r)->id, RESULT(rc, op), rc, xml_id(op));
-        pe_ban(e->s, fail_parent(e->r), NULL, "a fatal error");
+        pe_ban(e->s, fail_parent(e->r), NULL, WHY_FATAL_ERROR);
     }
 }
 
@@ -390,7 +390,7 @@ static void not_installed(struct evaluation *e, xmlNode *op, int rc)
     if (configured_on_fail(e, op, &fail_role) == ONFAIL_IGNORE) {
         e->on_fail = ONFAIL_MIGRATE;
     }
-    pe_ban(e->s, fail_parent(e->r), e->node, "not installed there");
+    pe_ban(e->s, fail_parent(e->r), e->node, WHY_NOT_INSTALLED);
     failure(e, op, rc);
 }
 
@@ -449,7 +449,7 @@ static void entry(struct evaluation *e, xmlNode *op, const struct history_result
                    "running'", ocf_exit_str(original), e->r->id, e->node->name);
         update_state(e, op, target);
         record_failure(e, op);
-        pe_ban(e->s, fail_parent(e->r), e->node, "a probe says it cannot run there");
+        pe_ban(e->s, fail_parent(e->r), e->node, WHY_PROBE);
         return;
     }
     switch (status) {

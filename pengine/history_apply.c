@@ -113,7 +113,7 @@ static void act_on_failure(struct evaluation *e)
             r->blocked = true;
             break;
         case ONFAIL_MIGRATE:
-            pe_ban(s, r, e->node, "it failed there and on-fail is migrate");
+            pe_ban(s, r, e->node, WHY_ON_FAIL_MIGRATE);
             break;
         case ONFAIL_STOP:
             r->next = ROLE_STOPPED;

@@ -138,7 +138,7 @@ pe_rsc *history_orphan(pe_sched *s, const char *id, xmlNode *lrm_rsc)
     if (!s->stop_orphans) {
         r->managed = false;
     } else {
-        pe_ban(s, r, NULL, "orphaned resources do not run");
+        pe_ban(s, r, NULL, WHY_ORPHAN);
     }
     return r;
 }

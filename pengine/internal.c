@@ -13,7 +13,7 @@ pe_rsc *pe_contained_connection(const pe_sched *s, const pe_rsc *container)
     return NULL;
 }
 
-static void ban_remote_nodes(pe_sched *s, pe_rsc *r, const char *why)
+static void ban_remote_nodes(pe_sched *s, pe_rsc *r, enum pe_why why)
 {
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         struct pe_entry *e = pe_own_entry(s, &r->allowed, s->nodes.v[i]);
@@ -31,7 +31,7 @@ static void container_constraints(pe_sched *s, pe_rsc *r)
 
     if (r->is_conn) {
         if (!r->nested_ok) {
-            ban_remote_nodes(s, container, "guests are not nested");
+            ban_remote_nodes(s, container, WHY_NOT_NESTED);
         }
         pe_order(s, container, TASK_MONITOR, r, TASK_STOP, LF_SEQ);
     } else if (container->is_conn) {
@@ -44,8 +44,7 @@ static void container_constraints(pe_sched *s, pe_rsc *r)
             struct pe_entry *e = pe_own_entry(s, &r->allowed, s->nodes.v[i]);
 
             if (e != NULL && s->nodes.v[i]->conn != remote) {
-                pe_explain(s, r, s->nodes.v[i], e->score, -SCORE_INF, -SCORE_INF,
-                           "runs in its container only");
+                pe_explain(s, r, s->nodes.v[i], e->score, -SCORE_INF, -SCORE_INF, WHY_CONTAINER_ONLY);
                 e->score = -SCORE_INF;
             }
         }
@@ -135,7 +134,7 @@ static void primitive(pe_sched *s, pe_rsc *r)
         container_constraints(s, r);
     }
     if (r->is_conn || r->fencedev) {
-        ban_remote_nodes(s, r, "does not run on remote nodes");
+        ban_remote_nodes(s, r, WHY_NOT_ON_REMOTE);
     }
 }
 

@@ -308,17 +308,18 @@ static void apply_here(pe_sched *s, pe_rsc *r, const pe_location *c, bool zero)
     for (uint32_t i = 0; i < c->n_nodes; i++) {
         const struct pe_location_node *from = &c->nodes[i];
         struct pe_entry *e = pe_entry_of(&r->allowed, from->node);
-        int score = zero ? 0 : from->score;
+        int score = zero ? 0 : from->score, before = e != NULL ? e->score : 0;
+        struct pe_note *note;
 
         if (e == NULL) {
             e = pe_entry_add(s, &r->allowed, from->node);
             e->score = score;
-            pe_explain(s, r, from->node, 0, score, e->score, c->id);
         } else {
-            int before = e->score;
-
             e->score = score_add(e->score, score);
-            pe_explain(s, r, from->node, before, score, e->score, c->id);
+        }
+        note = pe_explain(s, r, from->node, before, score, e->score, WHY_LOCATION);
+        if (note != NULL) {
+            note->source = c->id;
         }
         if (e->discover < c->discover) {
             e->discover = (uint8_t)c->discover;

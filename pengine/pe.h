@@ -299,13 +299,18 @@ bool pe_needs_uname_addr(const pe_rsc *r);
 /* ---- state.c: location and state of resources ---- */
 pe_node *pe_location_of(const pe_rsc *r, struct pe_node_vec *list, enum pe_where where, pe_sched *s);
 void pe_set_known(pe_sched *s, pe_rsc *r, const pe_node *n);
-void pe_add_score(pe_sched *s, pe_rsc *r, pe_node *n, int score, const char *why);
-void pe_add_score_all(pe_sched *s, pe_rsc *r, int score, const char *why);
-void pe_ban(pe_sched *s, pe_rsc *r, pe_node *node, const char *why);       /* node NULL: everywhere */
+void pe_add_score(pe_sched *s, pe_rsc *r, pe_node *n, int score, enum pe_why why);
+void pe_add_score_all(pe_sched *s, pe_rsc *r, int score, enum pe_why why);
+void pe_ban(pe_sched *s, pe_rsc *r, pe_node *node, enum pe_why why);       /* node NULL: everywhere */
 void pe_add_running(pe_sched *s, pe_rsc *r, pe_node *node, bool failed);
-void pe_rebuild_allowed(pe_sched *s, pe_rsc *r);
-void pe_explain(pe_sched *s, const pe_rsc *r, const pe_node *n, int before, int added, int after,
-                const char *why);
+void pe_rebuild_allowed(pe_sched *s, pe_rsc *r, enum pe_why why);
+/* Notes a contribution to r's score on n. Returns the note, for the details that some have, or NULL. */
+struct pe_note *pe_explain(pe_sched *s, pe_rsc *r, const pe_node *n, int before, int added, int after,
+                           enum pe_why why);
+void pe_explain_colocation(pe_sched *s, pe_rsc *r, const pe_node *n, int before, int added, int after,
+                           enum pe_why why, const pe_colocation *c);
+/* Notes why r and its members get no node, whatever their scores are. */
+void pe_explain_no_node(pe_sched *s, pe_rsc *r, const struct pe_note *note);
 
 /* ---- status.c, history.c, failures.c, digests.c ---- */
 void pe_unpack_status(pe_sched *s);

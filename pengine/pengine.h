@@ -17,6 +17,7 @@
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/rules.h"
 #include "pacemaker/common/score.h"
+#include "pengine/notes.h"
 
 typedef struct pe_sched pe_sched;
 typedef struct pe_node pe_node;
@@ -105,6 +106,7 @@ struct pe_entry {
 struct pe_node_table {
     struct pe_entry *e;             /* indexed by node->index */
     uint32_t n, next_seq;
+    struct pe_notes notes;          /* how the scores came about; taken back with them */
 };
 
 /* ---- resources ---- */
@@ -267,6 +269,7 @@ struct pe_rsc {
     struct pe_node_vec running;     /* may hold duplicates for collective resources */
     struct pe_node_table known;     /* nodes where the state is known */
     struct pe_node_table allowed;
+    struct pe_notes promotion;      /* of an instance: how its priority for promotion came about */
     enum pcmk_role role, next;
     struct pe_table meta;
     struct pe_table utilization;
@@ -401,9 +404,6 @@ struct pe_hooks {
     void (*promotion_score)(void *arg, const pe_rsc *rsc, const pe_node *node, int score);
     void (*capacity)(void *arg, const char *comment, const pe_node *node);
     void (*utilization)(void *arg, const char *function, const pe_rsc *rsc, const pe_node *node);
-    /* one contribution to a resource's score on a node, for explanations */
-    void (*explain)(void *arg, const pe_rsc *rsc, const pe_node *node, int before, int added, int after,
-                    const char *why);
     void *arg;
 };
 
@@ -413,6 +413,7 @@ struct pe_input {
     struct iso_now now;
     bool sanitized;                 /* secure digests are honoured (crm_simulate on files) */
     bool sort_lists;                /* crm_simulate: true */
+    bool keep_notes;                /* for a diagnosis */
     int transition_id;
     const struct pe_hooks *hooks;   /* copied; NULL: none */
     /* enum pe_once of what was said before and is not repeated; NULL: nothing was */
@@ -444,6 +445,7 @@ struct pe_sched {
     xmlNode *cib;
     struct iso_now now;
     bool sanitized, sort_lists;
+    bool keep_notes;                /* may be switched off between the stages */
     /* set between unpacking and deciding: what runs is known to be as it is configured, so the recorded
      * parameters need no comparison (pe_all_as_configured) */
     bool as_configured;
@@ -522,9 +524,6 @@ int64_t pe_cib_time(const xmlNode *cib);
 /* Whether nothing that runs has to be changed because its definition changed since it was started. For a
  * cluster that is not to be decided: it leaves actions behind. */
 bool pe_all_as_configured(pe_sched *s);
-/* What was noted with a change of a score (pe_hooks.explain) in words: constraints are called what they are.
- * To g_free(). */
-char *pe_why_text(const pe_sched *s, const char *why);
 
 /* ---- questions about an unpacked cluster ---- */
 

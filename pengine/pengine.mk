@@ -2,7 +2,7 @@
 noinst_LTLIBRARIES += pengine/libpengine.la
 PURE_LIBS += pengine/libpengine.la
 pengine_libpengine_la_SOURCES = \
-	pengine/pengine.h pengine/inspect.h pengine/pe.h \
+	pengine/pengine.h pengine/inspect.h pengine/notes.h pengine/pe.h \
 	pengine/stages.c pengine/memory.c pengine/tables.c pengine/keys.c pengine/lookup.c pengine/messages.c \
 	pengine/options.c pengine/constraint_check.c pengine/nodes.c pengine/remote_nodes.c \
 	pengine/resources.c pengine/group.c pengine/clone.c pengine/bundle.c pengine/state.c \
@@ -18,29 +18,41 @@ pengine_libpengine_la_SOURCES = \
 	pengine/notify.c pengine/graph.c pengine/graph_xml.c pengine/graph_xml.h \
 	pengine/summary.c pengine/summary.h pengine/dot.c pengine/dot.h \
 	pengine/simulate.c pengine/simulate.h pengine/sim_history.c pengine/sim_history.h \
-	pengine/sim_index.c pengine/sim_index.h pengine/inject.c pengine/why.c
+	pengine/sim_index.c pengine/sim_index.h pengine/inject.c
 pengine_libpengine_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pengine_libpengine_la_LIBADD = pacemaker/common/libpcmkrules.la $(GLIB_LIBS) $(XML_LIBS)
+
+# Why is it as it is?
+noinst_LTLIBRARIES += pengine/libdiagnosis.la
+PURE_LIBS += pengine/libdiagnosis.la
+pengine_libdiagnosis_la_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosis/parts.h \
+	pengine/diagnosis/diagnosis.c pengine/diagnosis/inquiry.c pengine/diagnosis/outlook.c \
+	pengine/diagnosis/stopped.c pengine/diagnosis/bans.c pengine/diagnosis/constraints.c \
+	pengine/diagnosis/failures.c pengine/diagnosis/settings.c pengine/diagnosis/nodes.c \
+	pengine/diagnosis/actions.c pengine/diagnosis/promotion.c pengine/diagnosis/sentences.c \
+	pengine/diagnosis/report.c pengine/diagnosis/fence_paths.c pengine/diagnosis/fence_paths.h
+pengine_libdiagnosis_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+DIAGNOSIS_LIBS = pengine/libdiagnosis.la pengine/libpengine.la stonithd/libfencedevice.la \
+	stonithd/libfencingcore.la
 
 # What would the cluster do if a node failed now?
 noinst_LTLIBRARIES += pengine/librehearsal.la
 PURE_LIBS += pengine/librehearsal.la
-pengine_librehearsal_la_SOURCES = pengine/rehearsal.c pengine/rehearsal.h pengine/rehearsal_parts.h \
-	pengine/rehearsal_play.c pengine/rehearsal_rest.c pengine/rehearsal_services.c pengine/rehearsal_fencing.c pengine/rehearsal_reason.c
+pengine_librehearsal_la_SOURCES = pengine/rehearsal/rehearsal.c pengine/rehearsal/rehearsal.h pengine/rehearsal/rehearsal_parts.h \
+	pengine/rehearsal/rehearsal_play.c pengine/rehearsal/rehearsal_rest.c pengine/rehearsal/rehearsal_services.c
 pengine_librehearsal_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-REHEARSAL_LIBS = pengine/librehearsal.la pengine/libpengine.la stonithd/libfencedevice.la \
-	stonithd/libfencingcore.la
+REHEARSAL_LIBS = pengine/librehearsal.la $(DIAGNOSIS_LIBS)
 
 noinst_LTLIBRARIES += pengine/liblivequorum.la
-pengine_liblivequorum_la_SOURCES = pengine/live_quorum.c pengine/live_quorum.h
+pengine_liblivequorum_la_SOURCES = pengine/rehearsal/live_quorum.c pengine/rehearsal/live_quorum.h
 pengine_liblivequorum_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pengine_liblivequorum_la_LIBADD = corosync/client/libvotequorum.la corosync/client/libcorosync_common.la
 
 # The daemon
 pcmkdaemon_PROGRAMS += pacemaker-schedulerd
 legacy_links += pacemaker-schedulerd:pengine
-pacemaker_schedulerd_SOURCES = pengine/schedulerd.c \
-	pengine/schedulerd_rehearsal.c pengine/schedulerd_rehearsal.h pengine/saved_inputs.c pengine/saved_inputs.h
+pacemaker_schedulerd_SOURCES = pengine/daemon/schedulerd.c \
+	pengine/daemon/schedulerd_rehearsal.c pengine/daemon/schedulerd_rehearsal.h pengine/daemon/saved_inputs.c pengine/daemon/saved_inputs.h
 pacemaker_schedulerd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemaker_schedulerd_LDADD = $(REHEARSAL_LIBS) pengine/liblivequorum.la cib/libcibclient.la pacemaker/attrd/libattrdclient.la \
 	pacemaker/common/libpcmkcommon.la $(BZ2_LIBS) $(XML_LIBS) $(GLIB_LIBS)
@@ -80,3 +92,11 @@ tests_unit_test_scheduler_cases_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAG
 tests_unit_test_scheduler_cases_LDADD = pengine/libpengine.la cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) \
 	$(CMOCKA_LIBS) -lpthread
 endif
+
+check_PROGRAMS += tests/unit/diagnosis_probe
+tests_unit_diagnosis_probe_SOURCES = tests/unit/diagnosis_probe.c
+tests_unit_diagnosis_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+tests_unit_diagnosis_probe_LDADD = $(DIAGNOSIS_LIBS) pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
+TESTS += tests/unit/test_diagnosis.py tests/unit/test_diagnosis_states.py
+dist_check_SCRIPTS += tests/unit/test_diagnosis.py tests/unit/test_diagnosis_states.py
+EXTRA_DIST += tests/unit/small_cibs.py

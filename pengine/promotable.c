@@ -124,7 +124,7 @@ void pe_add_promotion_scores(pe_sched *s, pe_rsc *r)
             }
             before = e->score;
             e->score = score_add(e->score, score);
-            pe_explain(s, child, n, before, score, e->score, "promotion score");
+            pe_explain(s, child, n, before, score, e->score, WHY_PROMOTION_SCORE);
             if (score > child->priority) {
                 child->priority = score;
             }
@@ -144,14 +144,28 @@ static void unpromoted_role(pe_rsc *r)
     }
 }
 
-static void add_promoted_locations(const struct pe_location_vec *v, pe_rsc *instance, const pe_node *n)
+/* The instance's priority has just been changed from note.before. */
+static void note_priority(pe_sched *s, pe_rsc *instance, struct pe_note note)
+{
+    note.after = instance->priority;
+    if (s->keep_notes) {
+        PE_PUSH(s, &instance->promotion, note);
+    }
+}
+
+static void add_promoted_locations(pe_sched *s, const struct pe_location_vec *v, pe_rsc *instance,
+                                   const pe_node *n)
 {
     for (uint32_t i = v->n; i > 0; i--) {
         const pe_location *c = v->v[i - 1];
 
         for (uint32_t k = 0; c->role == ROLE_PROMOTED && k < c->n_nodes; k++) {
             if (c->nodes[k].node == n) {
+                struct pe_note note = {WHY_LOCATION, instance->priority, c->nodes[k].score, .node = n,
+                                       .source = c->id};
+
                 instance->priority = score_add(c->nodes[k].score, instance->priority);
+                note_priority(s, instance, note);
                 break;
             }
         }
@@ -173,6 +187,7 @@ static void set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
         return;
     }
     next = pe_state(instance, false);
+    instance->promotion.n = 0;
     switch (next) {
         case ROLE_STARTED:
         case ROLE_UNKNOWN:
@@ -180,19 +195,27 @@ static void set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
             if (is_default) {
                 instance->priority = -1;
             }
+            note_priority(s, instance,
+                          (struct pe_note){WHY_PROMOTION_SCORE, 0, instance->priority, .node = n});
             break;
         case ROLE_UNPROMOTED:
         case ROLE_STOPPED:
             instance->priority = -SCORE_INF;
+            note_priority(s, instance, (struct pe_note){WHY_TO_BE_STOPPED, 0, -SCORE_INF, .node = n});
             break;
         default:
             break;
     }
-    add_promoted_locations(&instance->locations, instance, n);
-    add_promoted_locations(&r->locations, instance, n);
+    add_promoted_locations(s, &instance->locations, instance, n);
+    add_promoted_locations(s, &r->locations, instance, n);
     primaries = pe_colocations(instance, PRIMARIES);
     for (uint32_t i = 0; i < primaries.n; i++) {
-        pe_apply_colocation(s, instance, primaries.v[i]->primary, primaries.v[i]);
+        struct pe_note note = {WHY_PRIMARY, instance->priority, .node = n, .colocation = primaries.v[i]};
+
+        note.added = pe_apply_colocation(s, instance, primaries.v[i]->primary, primaries.v[i]);
+        if (instance->priority != note.before) {
+            note_priority(s, instance, note);
+        }
     }
     g_free(primaries.v);
     instance->sort_index = instance->priority;
@@ -245,7 +268,10 @@ static void sort_for_promotion(pe_sched *s, pe_rsc *r)
         struct pe_entry *e = n == NULL ? NULL : pe_entry_of(&r->allowed, n);
 
         if (e != NULL && instance->sort_index >= 0) {
+            int before = e->score;
+
             e->score = score_add(instance->sort_index, e->score);
+            pe_explain(s, r, n, before, instance->sort_index, e->score, WHY_PROMOTION_SCORE);
         }
     }
     add_dependents_of_promoted(s, r);
@@ -253,7 +279,7 @@ static void sort_for_promotion(pe_sched *s, pe_rsc *r)
         const struct pe_ticket_constraint *t = r->tickets[i];
 
         if (t->role == ROLE_PROMOTED && (!t->ticket->granted || t->ticket->standby)) {
-            pe_ban(s, r, NULL, "the ticket for promotion is missing");
+            pe_ban(s, r, NULL, WHY_TICKET_PROMOTION);
         }
     }
     for (uint32_t i = 0; i < r->children.n; i++) {

@@ -377,6 +377,7 @@ static int interleave(pe_sched *s, pe_action *a, pe_action *t, const pe_node *n,
 
         if (first == NULL) {
             if (!current && (type == LF_RUN_LEFT || type == LF_PULL_THEN) && pe_unassign(s, then)) {
+                pe_explain_no_node(s, then, &(struct pe_note){.why = WHY_NO_PARTNER, .other = a->rsc});
                 changed |= CHANGED_THEN;
             }
             continue;

@@ -16,6 +16,7 @@ static void prepare(pe_sched *s, const struct pe_input *input)
     s->now = input->now;
     s->sanitized = input->sanitized;
     s->sort_lists = input->sort_lists;
+    s->keep_notes = input->keep_notes;
     s->transition_id = input->transition_id;
     if (input->hooks != NULL) {
         s->hooks = *input->hooks;

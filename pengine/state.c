@@ -208,15 +208,40 @@ void pe_set_known(pe_sched *s, pe_rsc *r, const pe_node *n)
     pe_entry_add(s, &r->known, n);
 }
 
-void pe_explain(pe_sched *s, const pe_rsc *r, const pe_node *n, int before, int added, int after,
-                const char *why)
+struct pe_note *pe_explain(pe_sched *s, pe_rsc *r, const pe_node *n, int before, int added, int after,
+                           enum pe_why why)
 {
-    if (s->hooks.explain != NULL) {
-        s->hooks.explain(s->hooks.arg, r, n, before, added, after, why);
+    struct pe_notes *notes = &r->allowed.notes;
+
+    if (!s->keep_notes) {
+        return NULL;
+    }
+    PE_PUSH(s, notes, ((struct pe_note){why, before, added, after, .node = n}));
+    return &notes->v[notes->n - 1];
+}
+
+void pe_explain_colocation(pe_sched *s, pe_rsc *r, const pe_node *n, int before, int added, int after,
+                           enum pe_why why, const pe_colocation *c)
+{
+    struct pe_note *note = pe_explain(s, r, n, before, added, after, why);
+
+    if (note != NULL) {
+        note->colocation = c;
     }
 }
 
-void pe_add_score(pe_sched *s, pe_rsc *r, pe_node *n, int score, const char *why)
+void pe_explain_no_node(pe_sched *s, pe_rsc *r, const struct pe_note *note)
+{
+    if (!s->keep_notes) {
+        return;
+    }
+    PE_PUSH(s, &r->allowed.notes, *note);
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        pe_explain_no_node(s, r->children.v[i], note);
+    }
+}
+
+void pe_add_score(pe_sched *s, pe_rsc *r, pe_node *n, int score, enum pe_why why)
 {
     struct pe_entry *e;
     int before;
@@ -236,7 +261,7 @@ static void drop_assignments(pe_sched *s, pe_rsc *r)
     r->assigned = NULL;
 }
 
-void pe_add_score_all(pe_sched *s, pe_rsc *r, int score, const char *why)
+void pe_add_score_all(pe_sched *s, pe_rsc *r, int score, enum pe_why why)
 {
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         pe_add_score(s, r, s->nodes.v[i], score, why);
@@ -246,7 +271,7 @@ void pe_add_score_all(pe_sched *s, pe_rsc *r, int score, const char *why)
     }
 }
 
-void pe_ban(pe_sched *s, pe_rsc *r, pe_node *node, const char *why)
+void pe_ban(pe_sched *s, pe_rsc *r, pe_node *node, enum pe_why why)
 {
     if (node != NULL) {
         pe_add_score(s, r, node, -SCORE_INF, why);
@@ -255,13 +280,14 @@ void pe_ban(pe_sched *s, pe_rsc *r, pe_node *node, const char *why)
     }
 }
 
-void pe_rebuild_allowed(pe_sched *s, pe_rsc *r)
+void pe_rebuild_allowed(pe_sched *s, pe_rsc *r, enum pe_why why)
 {
     r->allowed = (struct pe_node_table){0};
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         struct pe_entry *e = pe_entry_add(s, &r->allowed, s->nodes.v[i]);
 
         e->score = -SCORE_INF;
+        pe_explain(s, r, s->nodes.v[i], 0, -SCORE_INF, -SCORE_INF, why);
     }
 }
 
@@ -314,7 +340,7 @@ void pe_add_running(pe_sched *s, pe_rsc *r, pe_node *node, bool failed)
         }
     }
     if (!r->managed) {
-        pe_add_score(s, r, node, SCORE_INF, "not managed, so it stays where it is");
+        pe_add_score(s, r, node, SCORE_INF, WHY_UNMANAGED);
         for (pe_rsc *p = r->parent; p != NULL; p = p->parent) {
             PE_PUSH(s, &p->running, node);
         }
@@ -326,7 +352,7 @@ void pe_add_running(pe_sched *s, pe_rsc *r, pe_node *node, bool failed)
         pe_current(r, &all, &clean);
         if ((r->req_fencing ? all : clean) > 1) {
             if (r->multiple == MULTIPLE_STOP_ONLY) {
-                pe_rebuild_allowed(s, r);
+                pe_rebuild_allowed(s, r, WHY_MULTIPLE_ACTIVE);
             } else if (r->multiple == MULTIPLE_BLOCK) {
                 block_multiple(r);
             }

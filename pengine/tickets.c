@@ -10,18 +10,18 @@ static void lost(pe_sched *s, pe_rsc *r, const struct pe_ticket_constraint *c)
 {
     switch (c->policy) {
         case LOSS_STOP:
-            pe_ban(s, r, NULL, "its ticket is not granted");
+            pe_ban(s, r, NULL, WHY_TICKET);
             break;
         case LOSS_DEMOTE:
             if (c->role != ROLE_PROMOTED) {
-                pe_ban(s, r, NULL, "its ticket is not granted");
+                pe_ban(s, r, NULL, WHY_TICKET);
             }
             break;
         case LOSS_FENCE:
             if (wrong_role(r, c->role)) {
                 return;
             }
-            pe_ban(s, r, NULL, "its ticket is not granted");
+            pe_ban(s, r, NULL, WHY_TICKET);
             for (uint32_t i = 0; i < r->running.n; i++) {
                 pe_fence_request(s, r->running.v[i], "deadman ticket was lost", false);
             }
@@ -52,7 +52,7 @@ static void apply(pe_sched *s, pe_rsc *r, const struct pe_ticket_constraint *c)
     if (!c->ticket->granted && r->running.n > 0) {
         lost(s, r, c);
     } else if (c->role != ROLE_PROMOTED || c->policy == LOSS_STOP) {
-        pe_ban(s, r, NULL, c->ticket->granted ? "its ticket is in standby" : "its ticket is not granted");
+        pe_ban(s, r, NULL, c->ticket->granted ? WHY_TICKET_STANDBY : WHY_TICKET);
     }
 }
 

@@ -200,7 +200,7 @@ pe_node *pe_capacity_limits(pe_sched *s, pe_rsc *r)
 
         if (pe_own_entry(s, &r->allowed, n) != NULL && pe_entry_available(&r->allowed, n, true) &&
             !fits(n, any_fits ? &need : &r->utilization)) {
-            pe_ban(s, r, n, "not enough capacity");
+            pe_ban(s, r, n, WHY_CAPACITY);
         }
     }
     return any_fits ? NULL : most;

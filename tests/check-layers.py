@@ -45,7 +45,7 @@ def wrong_includes(top: Path, folders: dict[str, Folder], sources: list[str]) ->
                 continue
             if there not in folders[here].uses:
                 wrong.append(f"{source}: {here} does not use {there} ({header})")
-            elif not folders[there].offers(header):
+            elif not here.startswith(there + "/") and not folders[there].offers(header):
                 wrong.append(f"{source}: {there} does not offer {header}")
     return wrong
 

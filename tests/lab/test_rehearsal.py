@@ -87,7 +87,7 @@ class Rehearsal:
         self.c.wait_complete()
         self.c.wait_rest()
         told = one.out("crm_simulate", "--what-if")
-        expect("web stays down: the remaining nodes have no quorum" in told, told)
+        expect("web stays down: the partition has no quorum" in told, told)
         one.run("crm_attribute", "-n", "rehearse-node-loss", "-v", "true")
         self.wait_line("NOT all services survive the loss of any one node")
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "pacemaker/common/xml.h"
+#include "pengine/diagnosis/diagnosis.h"
 #include "pengine/inspect.h"
 #include "tools/status/status.h"
 
@@ -484,7 +485,7 @@ void res_show_checks(struct res *r, const pe_rsc *rsc)
     } else if (target == ROLE_UNPROMOTED) {
         out_list_item(r->out, "check", "Configuration specifies '%s' should not be promoted", id);
     }
-    if (!rsc->managed) {
+    if (!rsc->managed && !rsc->blocked) {
         out_list_item(r->out, "check",
                       "Configuration prevents cluster from stopping or starting unmanaged '%s'", id);
     }
@@ -494,15 +495,38 @@ void res_show_checks(struct res *r, const pe_rsc *rsc)
     }
 }
 
-static void why_one(struct res *r, const pe_rsc *rsc, const pe_node *where)
+/* Inside an element that is open, or as lines of text where something is amiss. */
+static void show_finding(struct res *r, const struct diagnosis_finding *f, xmlNode *parent)
+{
+    if (f != NULL && parent != NULL) {
+        diagnosis_add_finding(parent, f);
+    } else if (f != NULL && f->state > DIAGNOSIS_PROMOTED) {
+        g_autofree char *text = diagnosis_text(f);
+        g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+
+        for (size_t i = 0; lines[i] != NULL; i++) {
+            out_list_item(r->out, "diagnosis", "%s", lines[i]);
+        }
+    }
+}
+
+/* The name that the user gave may stand for all instances of a clone. */
+static const struct diagnosis_finding *finding_of(struct res *r, diagnosis_t *d, const pe_rsc *rsc)
+{
+    return diagnosis_of_resource(d, rsc == r->rsc ? r->o.resource : rsc->id);
+}
+
+static void why_one(struct res *r, diagnosis_t *d, const pe_rsc *rsc, const pe_node *where)
 {
     bool running = where != NULL ? pe_runs_on(rsc, where) : rsc->running.n > 0;
     const char *host = where != NULL ? where->name : running ? rsc->running.v[0]->name : NULL;
 
     if (r->out->kind == OUTPUT_XML) {
-        out_xml_push(r->out, "resource", "id", rsc->id, "running", running ? "true" : "false",
-                     "host", where != NULL ? host : NULL, NULL);
+        xmlNode *xml = out_xml_push(r->out, "resource", "id", rsc->id, "running", running ? "true" : "false",
+                                    "host", where != NULL ? host : NULL, NULL);
+
         res_show_checks(r, rsc);
+        show_finding(r, finding_of(r, d, rsc), xml);
         out_xml_pop(r->out);
         return;
     }
@@ -513,10 +537,11 @@ static void why_one(struct res *r, const pe_rsc *rsc, const pe_node *where)
         out_list_item(r->out, "reason", "Resource %s is %srunning", rsc->id, running ? "" : "not ");
     }
     res_show_checks(r, rsc);
+    show_finding(r, finding_of(r, d, rsc), NULL);
 }
 
 /* All resources, or what runs on the node that was named. */
-static void why_all(struct res *r)
+static void why_all(struct res *r, diagnosis_t *d)
 {
     const struct pe_rsc_vec *list = r->node != NULL ? &r->node->running : &r->s->resources;
 
@@ -525,7 +550,7 @@ static void why_all(struct res *r)
         out_xml_push(r->out, "resources", NULL);
     }
     for (uint32_t i = 0; i < list->n; i++) {
-        why_one(r, list->v[i], r->node);
+        why_one(r, d, list->v[i], r->node);
     }
     if (r->out->kind == OUTPUT_XML) {
         out_xml_pop(r->out);
@@ -535,17 +560,24 @@ static void why_all(struct res *r)
 
 crm_exit_t res_cmd_why(struct res *r)
 {
+    diagnosis_t *d = diagnosis_new(&(struct pe_input){.cib = r->doc, .now = r->s->now});
+
     if (r->rsc == NULL) {
-        why_all(r);
+        why_all(r, d);
     } else if (r->out->kind != OUTPUT_XML) {
-        why_one(r, r->rsc, r->node);
+        why_one(r, d, r->rsc, r->node);
     } else {
         bool there = r->node != NULL && pe_runs_on(r->rsc, r->node);
+        xmlNode *xml = out_xml_push(r->out, "reason", "running_on", there ? r->node->name : NULL, "running",
+                                    r->node != NULL ? NULL : r->rsc->running.n > 0 ? "true" : "false", NULL);
 
-        out_xml_push(r->out, "reason", "running_on", there ? r->node->name : NULL, "running",
-                     r->node != NULL ? NULL : r->rsc->running.n > 0 ? "true" : "false", NULL);
         res_show_checks(r, r->rsc);
+        show_finding(r, finding_of(r, d, r->rsc), xml);
         out_xml_pop(r->out);
     }
+    if (r->node != NULL && r->out->kind != OUTPUT_XML) {
+        show_finding(r, diagnosis_of_node(d, r->node->name), NULL);
+    }
+    diagnosis_free(d);
     return CRM_EX_OK;
 }

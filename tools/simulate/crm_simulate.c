@@ -14,7 +14,7 @@
 #include "pacemaker/common/tool.h"
 #include "pacemaker/common/xml.h"
 #include "pengine/dot.h"
-#include "pengine/live_quorum.h"
+#include "pengine/rehearsal/live_quorum.h"
 #include "pengine/simulate.h"
 #include "tools/status/status.h"
 
@@ -510,7 +510,8 @@ static crm_exit_t run(output_t *out)
     bool process = opt.run || opt.simulate || opt.scores || opt.utilization || opt.graph != NULL ||
                    opt.dot != NULL || opt.explain != NULL;
     struct pe_hooks hooks = sim_hooks(&p);
-    struct pe_input input = {.sanitized = !opt.live, .sort_lists = true, .hooks = &hooks, .said = &said};
+    struct pe_input input = {.sanitized = !opt.live, .sort_lists = true, .hooks = &hooks, .said = &said,
+                             .keep_notes = opt.explain != NULL};
     crm_exit_t rc = CRM_EX_OK;
     xmlNode *cib = sim_read_cib(out, opt.pipe ? "-" : opt.file, opt.live, p.quiet, &rc);
     pe_sched *model;
@@ -521,7 +522,6 @@ static crm_exit_t run(output_t *out)
     kept_cib = cib;
     effective_time(out, cib, !p.quiet, &input.now);
     input.cib = cib;
-    sim_explain_start(&p);
     model = pe_unpack(&input);
     if (!p.quiet) {
         show_current(&p, model);
@@ -536,7 +536,6 @@ static crm_exit_t run(output_t *out)
         if (!ok) {
             return CRM_EX_NOSUCH;
         }
-        sim_explain_start(&p);
         effective_time(out, cib, !p.quiet, &input.now);
     }
     rc = save_cib(out, opt.save_input, cib);

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include "pacemaker/common/output.h"
 #include "pengine/pengine.h"
-#include "pengine/rehearsal.h"
+#include "pengine/rehearsal/rehearsal.h"
 
 /* What the printing functions need to know. */
 struct sim_print {
@@ -13,7 +13,7 @@ struct sim_print {
     bool scores, utilization, quiet;
     bool deciding;                      /* notices are shown with scores or utilization only */
     const char *explain;                /* resource to explain, or NULL */
-    struct explanation *notes;          /* crm_simulate_explain.c */
+    struct diagnosis *diagnosis;        /* while it is explained */
     bool executed;                      /* something was done in the simulation */
 };
 
@@ -49,10 +49,6 @@ struct sim_what_if {
 crm_exit_t sim_what_if(output_t *out, const struct sim_what_if *question);
 
 /* crm_simulate_explain.c */
-void sim_explain_start(struct sim_print *p);
 void sim_explain_print(struct sim_print *p, pe_sched *s);
-void sim_explain_note(struct sim_print *p, const pe_rsc *r, const pe_node *n, int before, int added,
-                      int after, const char *why);
-void sim_explain_assigned(struct sim_print *p, const pe_rsc *r, const pe_node *n);
 
 #endif

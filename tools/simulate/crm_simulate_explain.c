@@ -8,70 +8,7 @@
 #include <glib.h>
 
 #include "pacemaker/common/xml.h"
-
-struct explained {
-    const pe_rsc *rsc;
-    const pe_node *node;
-    int before, added, after;
-    char *why;
-};
-
-struct explanation {
-    struct explained *v;
-    size_t n, cap;
-};
-
-static bool concerns(const char *wanted, const pe_rsc *r)
-{
-    for (; r != NULL; r = r->parent) {
-        if (strcmp(r->id, wanted) == 0 || strcmp(xml_id(r->xml) != NULL ? xml_id(r->xml) : "", wanted) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void forget(struct sim_print *p)
-{
-    for (size_t i = 0; p->notes != NULL && i < p->notes->n; i++) {
-        free(p->notes->v[i].why);
-    }
-    if (p->notes != NULL) {
-        free(p->notes->v);
-        free(p->notes);
-        p->notes = NULL;
-    }
-}
-
-void sim_explain_start(struct sim_print *p)
-{
-    forget(p);
-    if (p->explain != NULL) {
-        p->notes = g_malloc0(sizeof(*p->notes));
-    }
-}
-
-void sim_explain_note(struct sim_print *p, const pe_rsc *r, const pe_node *n, int before, int added,
-                      int after, const char *why)
-{
-    struct explanation *e = p->notes;
-
-    if (e == NULL || !concerns(p->explain, r)) {
-        return;
-    }
-    if (e->n == e->cap) {
-        e->cap = e->cap == 0 ? 64 : e->cap * 2;
-        e->v = g_realloc(e->v, e->cap * sizeof(*e->v));
-    }
-    e->v[e->n++] = (struct explained){r, n, before, added, after, g_strdup(why != NULL ? why : "constraint")};
-}
-
-void sim_explain_assigned(struct sim_print *p, const pe_rsc *r, const pe_node *n)
-{
-    (void)p;
-    (void)r;
-    (void)n;
-}
+#include "pengine/diagnosis/diagnosis.h"
 
 /* Why a node cannot run resources; NULL when it can. */
 static const char *unavailable(const pe_node *n)
@@ -101,35 +38,42 @@ static const struct pe_entry *entry_of(const pe_rsc *r, const pe_node *n)
     return n->index < r->allowed.n && r->allowed.e[n->index].present ? &r->allowed.e[n->index] : NULL;
 }
 
-/* One line a contribution: SCORE BEFORE -> AFTER: why.
- * Between two of them a step may have been taken back. */
-static void print_contributions(struct sim_print *p, const pe_sched *s, const pe_rsc *r, const pe_node *n,
-                                int final)
+static void print_note(struct sim_print *p, const pe_rsc *r, const struct pe_note *note, int before,
+                       int after)
 {
-    const struct explanation *e = p->notes;
     char from[16], to[16];
+
+    out_list_item(p->out, NULL, "%s -> %s: %s", score_text(before, from), score_text(after, to),
+                  diagnosis_of_note(p->diagnosis, r, note));
+}
+
+/* The scheduler notes nothing where a score only says which nodes are there, and which belong to a bundle. */
+static void print_gap(struct sim_print *p, const pe_node *n, int before, int after)
+{
+    char from[16], to[16];
+
+    if (before != after) {
+        out_list_item(p->out, NULL, "%s -> %s: %s", score_text(before, from), score_text(after, to),
+                      pe_is_bundle_node(n) ? "the node is there for one replica of its bundle alone"
+                                           : "the score that the node gives to everything");
+    }
+}
+
+/* One line a contribution: SCORE BEFORE -> AFTER: why. */
+static void print_contributions(struct sim_print *p, const pe_rsc *r, const pe_node *n, int final)
+{
     int score = 0;
 
-    for (size_t k = 0; k < e->n; k++) {
-        char *why;
+    for (uint32_t k = 0; k < r->allowed.notes.n; k++) {
+        const struct pe_note *note = &r->allowed.notes.v[k];
 
-        if (e->v[k].rsc != r || e->v[k].node != n) {
-            continue;
+        if (note->node == n) {
+            print_gap(p, n, score, note->before);
+            print_note(p, r, note, note->before, note->after);
+            score = note->after;
         }
-        if (e->v[k].before != score) {
-            out_list_item(p->out, NULL, "%s -> %s: as it was before the last attempts to place it",
-                          score_text(score, from), score_text(e->v[k].before, to));
-        }
-        why = pe_why_text(s, e->v[k].why);
-        out_list_item(p->out, NULL, "%s -> %s: %s", score_text(e->v[k].before, from),
-                      score_text(e->v[k].after, to), why);
-        g_free(why);
-        score = e->v[k].after;
     }
-    if (score != final) {
-        out_list_item(p->out, NULL, "%s -> %s: as it was before the last attempts to place it",
-                      score_text(score, from), score_text(final, to));
-    }
+    print_gap(p, n, score, final);
 }
 
 static void print_scores(struct sim_print *p, const pe_sched *s, const pe_rsc *r)
@@ -146,7 +90,7 @@ static void print_scores(struct sim_print *p, const pe_sched *s, const pe_rsc *r
                        state != NULL ? " (node is " : "", state != NULL ? state : "",
                        state != NULL ? ")" : "");
         if (entry != NULL) {
-            print_contributions(p, s, r, n, entry->score);
+            print_contributions(p, r, n, entry->score);
         }
         out_list_end(p->out);
     }
@@ -175,23 +119,14 @@ static void print_rival(struct sim_print *p, const pe_rsc *r, const pe_node *n, 
     }
 }
 
-static const char *why_nowhere(const pe_rsc *r)
-{
-    if (!r->managed) {
-        return "it is not managed and not active";
-    }
-    if (r->orphan) {
-        return "it is no longer configured";
-    }
-    return "it is to be stopped, or no available node has a score of 0 or more";
-}
-
 static void print_choice(struct sim_print *p, const pe_sched *s, const pe_rsc *r)
 {
     char text[16];
 
     if (r->assigned == NULL) {
-        out_list_item(p->out, NULL, "%s runs nowhere: %s", r->id, why_nowhere(r));
+        const struct diagnosis_finding *f = diagnosis_of_resource(p->diagnosis, r->id);
+
+        out_list_item(p->out, NULL, "%s runs nowhere: %s", r->id, f->reason != NULL ? f->reason : f->text);
         return;
     }
     out_list_begin(p->out, NULL, NULL, "%s is placed on %s with score %s, role %s%s", r->id,
@@ -208,17 +143,44 @@ static void print_choice(struct sim_print *p, const pe_sched *s, const pe_rsc *r
     out_list_end(p->out);
 }
 
+/* An instance that may be promoted at all is ranked with what its clone thinks of the node. */
+static void print_promotion_parts(struct sim_print *p, const pe_rsc *r, const pe_node *n)
+{
+    const struct pe_notes *of_clone = &r->parent->allowed.notes;
+    int score = 0;
+
+    for (uint32_t k = 0; k < r->promotion.n; k++) {
+        print_note(p, r, &r->promotion.v[k], score, r->promotion.v[k].after);
+        score = r->promotion.v[k].after;
+    }
+    for (uint32_t k = 0; pe_noted_score(&r->promotion) >= 0 && k < of_clone->n; k++) {
+        const struct pe_note *note = &of_clone->v[k];
+
+        if (note->node == n && note->why != WHY_PROMOTION_SCORE) {
+            print_note(p, r->parent, note, score, score_add(score, note->added));
+            score = score_add(score, note->added);
+        }
+    }
+}
+
 /* Of a promotable instance: the score that decided its role. */
 static void print_role(struct sim_print *p, const pe_rsc *r)
 {
+    const struct diagnosis_finding *f;
     char text[16];
 
-    if (r->parent != NULL && r->parent->variant == PE_CLONE && r->parent->promotable) {
-        out_list_item(p->out, NULL,
-                      "%s has promotion score %s; at most %d of its clone are promoted, so it is to be %s",
-                      r->id, score_text(r->sort_index, text), r->parent->clone->promoted_max,
-                      role_text(r->next));
+    if (r->parent == NULL || r->parent->variant != PE_CLONE || !r->parent->promotable ||
+        r->promotion.n == 0) {
+        return;
     }
+    f = diagnosis_of_resource(p->diagnosis, r->id);
+    out_list_begin(p->out, NULL, NULL, "%s has promotion score %s, so it is to be %s", r->id,
+                   score_text(r->sort_index, text), role_text(pe_state(r, false)));
+    print_promotion_parts(p, r, r->promotion.v[0].node);
+    if (pe_state(r, false) != ROLE_PROMOTED && f->reason != NULL) {
+        out_list_item(p->out, NULL, "not promoted: %s", f->reason);
+    }
+    out_list_end(p->out);
 }
 
 static void print_actions(struct sim_print *p, const pe_rsc *r)
@@ -288,12 +250,25 @@ static bool configured(const xmlNode *parent, const char *id)
     return false;
 }
 
+static void print_finding(struct sim_print *p)
+{
+    const struct diagnosis_finding *f = diagnosis_of_resource(p->diagnosis, p->explain);
+    g_autofree char *text = f != NULL ? diagnosis_text(f) : NULL;
+    g_auto(GStrv) lines = g_strsplit(text != NULL ? text : "", "\n", -1);
+
+    for (size_t i = 0; lines[i] != NULL; i++) {
+        out_list_item(p->out, NULL, "%s", lines[i]);
+    }
+}
+
 void sim_explain_print(struct sim_print *p, pe_sched *s)
 {
     bool found = false, simple = p->out->simple_lists;
 
     p->out->simple_lists = false;       /* sentences are no names for elements */
     out_list_begin(p->out, NULL, NULL, "Explanation of %s", p->explain);
+    p->diagnosis = diagnosis_of_decision(s);
+    print_finding(p);
     find_and_print(p, s, &s->resources, &found);
     if (!found && configured(xml_first(xml_first(s->cib, "configuration"), "resources"), p->explain)) {
         out_list_item(p->out, NULL, "%s is ignored because its configuration is invalid: "
@@ -303,5 +278,6 @@ void sim_explain_print(struct sim_print *p, pe_sched *s)
     }
     out_list_end(p->out);
     p->out->simple_lists = simple;
-    forget(p);
+    diagnosis_free(p->diagnosis);
+    p->diagnosis = NULL;
 }

@@ -162,10 +162,6 @@ static void print_utilization(void *arg, const char *function, const pe_rsc *r, 
     struct sim_print *p = arg;
     char *text;
 
-    if (!p->utilization) {
-        sim_explain_assigned(p, r, n);
-        return;
-    }
     if (p->out->kind == OUTPUT_XML) {
         text = values(&r->utilization, out_xml(p->out, "utilization", "resource", r->id, "node", n->name,
                                                "function", function, NULL));
@@ -174,7 +170,6 @@ static void print_utilization(void *arg, const char *function, const pe_rsc *r, 
         out_list_item(p->out, NULL, "%s: %s utilization on %s:%s", function, r->id, n->name, text);
     }
     free(text);
-    sim_explain_assigned(p, r, n);
 }
 
 static void print_message(void *arg, enum pe_severity severity, const char *function, const char *text)
@@ -188,20 +183,13 @@ static void print_message(void *arg, enum pe_severity severity, const char *func
     }
 }
 
-static void note(void *arg, const pe_rsc *r, const pe_node *n, int before, int added, int after,
-                 const char *why)
-{
-    sim_explain_note(arg, r, n, before, added, after, why);
-}
-
 struct pe_hooks sim_hooks(struct sim_print *p)
 {
     return (struct pe_hooks){
         .message = print_message, .least = pe_least_of(daemon_log_level()), .arg = p,
         .score = p->scores ? print_score : NULL, .promotion_score = p->scores ? print_promotion : NULL,
         .capacity = p->utilization ? print_capacity : NULL,
-        .utilization = p->utilization || p->explain != NULL ? print_utilization : NULL,
-        .explain = p->explain != NULL ? note : NULL,
+        .utilization = p->utilization ? print_utilization : NULL,
     };
 }
 

@@ -6,7 +6,7 @@
 #include <glib.h>
 
 #include "pacemaker/common/xml.h"
-#include "pengine/rehearsal_run.h"
+#include "pengine/rehearsal/rehearsal_run.h"
 
 #define TABLE_WIDTH 110u /* wider tables are continued below */
 

@@ -3,7 +3,7 @@
 #include "tests/sim/cluster/cluster.h"
 
 #include <string.h>
-#include "pengine/rehearsal.h"
+#include "pengine/rehearsal/rehearsal.h"
 
 #define ACTS_MAX 12u
 #define NOTICED_S 30u

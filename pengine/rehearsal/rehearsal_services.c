@@ -1,5 +1,5 @@
 /* Services: the resources users care for, where their instances run, and what became of them. */
-#include "pengine/rehearsal_parts.h"
+#include "pengine/rehearsal/rehearsal_parts.h"
 
 #include <string.h>
 

@@ -19,8 +19,8 @@
 #include "pacemaker/common/tool.h"
 #include "pacemaker/common/xml.h"
 #include "pengine/pe.h"
-#include "pengine/saved_inputs.h"
-#include "pengine/schedulerd_rehearsal.h"
+#include "pengine/daemon/saved_inputs.h"
+#include "pengine/daemon/schedulerd_rehearsal.h"
 
 #define OLDEST_SCHEMA "pacemaker-3.0"     /* older configurations are upgraded before they are looked at */
 

@@ -1,6 +1,6 @@
 /* Numbered series of saved scheduler inputs. */
 #include "config.h"
-#include "pengine/saved_inputs.h"
+#include "pengine/daemon/saved_inputs.h"
 
 #include <bzlib.h>
 #include <errno.h>

@@ -1,5 +1,5 @@
 #include "config.h"
-#include "pengine/live_quorum.h"
+#include "pengine/rehearsal/live_quorum.h"
 
 #include <corosync/votequorum.h>
 

@@ -1,12 +1,12 @@
 /* The rehearsal of a cluster: what is prepared once, and the report. */
-#include "pengine/rehearsal.h"
+#include "pengine/rehearsal/rehearsal.h"
 
 #include <string.h>
 
 #include "pacemaker/common/op_key.h"
 #include "pacemaker/common/xml.h"
 #include "pengine/pe.h"
-#include "pengine/rehearsal_parts.h"
+#include "pengine/rehearsal/rehearsal_parts.h"
 
 #define TEXT_OF_TWO_NODES "Of two nodes the survivor keeps quorum (two_node in corosync.conf)"
 

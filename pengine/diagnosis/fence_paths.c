@@ -1,7 +1,8 @@
 /* Who can fence whom, as the fencers would find out: each uses the devices that the configuration lets its
  * node use. */
-#include "pengine/rehearsal_parts.h"
+#include "pengine/diagnosis/fence_paths.h"
 
+#include <glib.h>
 #include <string.h>
 #include <strings.h>
 

@@ -1,10 +1,11 @@
 /* One failure from its beginning until the cluster is at rest. All are played in one CIB: each begins with
  * putting back what the one before has changed. */
-#include "pengine/rehearsal_parts.h"
+#include "pengine/rehearsal/rehearsal_parts.h"
 
 #include <string.h>
 
 #include "pacemaker/common/xml.h"
+#include "pengine/diagnosis/diagnosis.h"
 #include "pengine/pe.h"
 #include "pengine/simulate.h"
 
@@ -144,8 +145,30 @@ static bool look(struct attempt *a, const pe_sched *s)
     return down;
 }
 
-static void explain(struct attempt *a, const pe_sched *s, const GArray *bans)
+/* The few kinds that the attribute "reason" has always had, by the causes that the diagnosis finds. */
+static const char *kind_of(const struct diagnosis_finding *f)
 {
+    static const char *const kinds[][2] = {
+        {"no-quorum", "no-quorum"},  {"cannot-fence", "no-fencing"},    {"no-fence-device", "no-fencing"},
+        {"unmanaged", "unmanaged"},  {"maintenance", "unmanaged"},      {"maintenance-mode", "unmanaged"},
+        {"colocation", "dependency"}, {"order", "dependency"},          {"capacity", "no-capacity"},
+        {"ticket", "ticket"},        {"ticket-standby", "ticket"},
+    };
+
+    for (size_t k = 0; k < G_N_ELEMENTS(kinds); k++) {
+        for (size_t i = 0; i < f->n_causes; i++) {
+            if (strcmp(f->causes[i].code, kinds[k][0]) == 0) {
+                return kinds[k][1];
+            }
+        }
+    }
+    return "no-node";
+}
+
+static void explain(struct attempt *a, pe_sched *s)
+{
+    diagnosis_t *d = diagnosis_of_decision(s);
+
     for (guint i = 0; i < a->r->services->len; i++) {
         struct fate *fate = &a->fates[i];
 
@@ -153,10 +176,13 @@ static void explain(struct attempt *a, const pe_sched *s, const GArray *bans)
         fate->reason = NULL;
         if (outcome(a, i) == OUTCOME_STOPS) {
             const char *id = ((pe_rsc *)g_ptr_array_index(a->r->services, i))->id;
+            const struct diagnosis_finding *f = diagnosis_of_resource(d, id);
 
-            fate->reason = reason_of(s, pe_rsc_by_id(s, id), bans, &fate->code);
+            fate->reason = g_strdup(f->reason);
+            fate->code = kind_of(f);
         }
     }
+    diagnosis_free(d);
 }
 
 /* Connections to remote nodes that are lost cannot be made anywhere. A guest the cluster starts again. */
@@ -166,7 +192,7 @@ static void cut_connections(const struct attempt *a, pe_sched *s)
         pe_node *n = pe_node_by_name(s, a->lost[i]);
 
         if (n != NULL && n->conn != NULL && !pe_is_guest(n)) {
-            pe_ban(s, n->conn, NULL, "the remote node is lost");
+            pe_ban(s, n->conn, NULL, WHY_REMOTE_LOST);
         }
     }
 }
@@ -174,7 +200,8 @@ static void cut_connections(const struct attempt *a, pe_sched *s)
 /* Decides and executes once. */
 static void play_round(struct attempt *a, bool first)
 {
-    struct pe_input input = {.cib = a->r->work, .now = a->r->now, .sanitized = a->r->sanitized};
+    struct pe_input input = {.cib = a->r->work, .now = a->r->now, .sanitized = a->r->sanitized,
+                             .keep_notes = !first};
     pe_sched *s = pe_unpack(&input);
     struct pe_simulation sim = {
         .cib = a->r->work,
@@ -187,27 +214,22 @@ static void play_round(struct attempt *a, bool first)
         .ends_at_connections = true,
         .arg = a,
     };
-    GArray *bans = g_array_new(FALSE, FALSE, sizeof(struct ban));
     bool down = !first && look(a, s);
 
     s->startup_probes = false;
     s->as_configured = a->r->as_configured;
-    if (down) {
-        reason_note_bans(s, bans);
-    }
+    s->keep_notes = down;
     cut_connections(a, s);
     pe_place(s);
     a->moved = false;
     if (!first && !down && rest_is_certain(s)) {
-        g_array_unref(bans);
         pe_free(s);
         return;
     }
     pe_plan(s);
     if (down) {
-        explain(a, s, bans);
+        explain(a, s);
     }
-    g_array_unref(bans);
     a->elapsed = a->latest;
     sim.graph = s->graph;
     pe_simulate(&sim);

@@ -1,7 +1,7 @@
 /* Rehearses many failures in processes that answer in XML through pipes. Few processes: each uses its memory
  * again from one failure to the next, while new memory costs as much as deciding. */
 #include "config.h"
-#include "pengine/rehearsal_run.h"
+#include "pengine/rehearsal/rehearsal_run.h"
 
 #include <errno.h>
 #include <glib.h>

@@ -1,11 +1,11 @@
-/* What the files of the rehearsal share: services and where they run, who can fence whom, and why something
- * stays down. */
+/* What the files of the rehearsal share: services and where they run. */
 #ifndef PE_REHEARSAL_PARTS_H
 #define PE_REHEARSAL_PARTS_H
 
 #include <glib.h>
+#include "pengine/diagnosis/fence_paths.h"
 #include "pengine/pengine.h"
-#include "pengine/rehearsal.h"
+#include "pengine/rehearsal/rehearsal.h"
 
 /* ---- rehearsal_services.c ---- */
 
@@ -42,31 +42,6 @@ enum outcome outcome_of(const pe_rsc *service, const struct places *before, cons
  * pe_rsc *, in order of the configuration; the caller's. */
 GPtrArray *services_of(const pe_sched *s);
 const char *service_kind(const pe_rsc *service);
-
-/* ---- rehearsal_fencing.c ---- */
-
-typedef struct fence_paths fence_paths_t;
-/* Which nodes could use which fence devices. s: the unpacked cluster. */
-fence_paths_t *fence_paths_new(const pe_sched *s);
-void fence_paths_free(fence_paths_t *p);
-/* Whether one of the other nodes can fence the target; lost: nodes that are not there to do it. */
-bool fence_possible(const fence_paths_t *p, const char *target, const char *const *lost, size_t n_lost);
-/* A device that does not tell in the configuration which nodes it fences; NULL: each does. */
-const char *fence_untold_device(const fence_paths_t *p);
-
-/* ---- rehearsal_reason.c ---- */
-
-/* What took a node from a resource while the cluster decided. */
-struct ban {
-    const pe_rsc *rsc;
-    const pe_node *node;
-    const char *why;
-};
-/* Makes the cluster note each ban in a GArray of struct ban; before pe_decide(). */
-void reason_note_bans(pe_sched *s, GArray *bans);
-/* Why the service stays down in a cluster that has decided. Returns a part of a sentence for people, to
- * g_free(); *code names the kind. */
-char *reason_of(const pe_sched *s, const pe_rsc *service, const GArray *bans, const char **code);
 
 /* ---- rehearsal_rest.c ---- */
 

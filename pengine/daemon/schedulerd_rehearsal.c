@@ -2,7 +2,7 @@
  * ended as soon as there is something to decide. It reads the CIB itself: the controller asks for no decision
  * when a transition has gone as planned. */
 #include "config.h"
-#include "pengine/schedulerd_rehearsal.h"
+#include "pengine/daemon/schedulerd_rehearsal.h"
 
 #include <errno.h>
 #include <glib.h>
@@ -20,8 +20,8 @@
 #include "pacemaker/attrd/attrd_client.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml.h"
-#include "pengine/live_quorum.h"
-#include "pengine/rehearsal.h"
+#include "pengine/rehearsal/live_quorum.h"
+#include "pengine/rehearsal/rehearsal.h"
 #include "pengine/summary.h"
 
 #define ATTRIBUTE "survives-node-loss"

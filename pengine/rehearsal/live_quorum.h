@@ -2,7 +2,7 @@
 #ifndef PE_LIVE_QUORUM_H
 #define PE_LIVE_QUORUM_H
 
-#include "pengine/rehearsal.h"
+#include "pengine/rehearsal/rehearsal.h"
 
 /* REHEARSAL_MAJORITY only where it makes a difference: with two nodes and without two_node. */
 enum rehearsal_quorum live_quorum(void);

@@ -3,7 +3,7 @@
 #ifndef PE_REHEARSAL_RUN_H
 #define PE_REHEARSAL_RUN_H
 
-#include "pengine/rehearsal.h"
+#include "pengine/rehearsal/rehearsal.h"
 
 /* Adds a <failure> for each to the report, in their order. workers: processes at a time, at least 1. False:
  * one of them failed. */

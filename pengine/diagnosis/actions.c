@@ -1,0 +1,141 @@
+/* Why an action that the scheduler wants cannot be executed. */
+#include "pengine/diagnosis/parts.h"
+
+#define LINKS_THAT_BLOCK (LF_RUN_LEFT | LF_PROBE | LF_RESTART | LF_ASYM | LF_ANY_OF)
+
+static void why_action(struct inquiry *q, const pe_rsc *r, const pe_action *a);
+
+/* Whether other is neither r nor a part of it, nor the clone or group around it. */
+static bool is_another(const pe_rsc *r, const pe_rsc *other)
+{
+    return other != NULL && !is_within(r, other) && !is_within(other, r);
+}
+
+static void why_earlier(struct inquiry *q, const pe_rsc *r, const pe_action *first)
+{
+    enum pe_task task = pe_task_uncompleted(first->task);
+
+    if (first->task == TASK_STONITH && first->node != NULL && !node_can_run(first->node)) {
+        why_unavailable(q, first->node);
+    } else if (first->task == TASK_MONITOR && first->node != NULL && !node_can_run(first->node)) {
+        tell(q, (struct clause){"probe", .rsc = first->rsc, .node = first->node, .step = true,
+                                .says = "has yet to be probed on"});
+        why_unavailable(q, first->node);
+    } else if (!is_another(r, first->rsc)) {
+        why_action(q, r, first);
+    } else {
+        unsigned roots = q->roots;
+
+        why_ordered_after(q, r, first->rsc, task);
+        if (q->roots == roots) {
+            why_action(q, first->rsc, first);
+        }
+    }
+}
+
+static bool blocks(const struct pe_link *link)
+{
+    const pe_action *first = link->action;
+    bool not_needed = link->flags == LF_RESTART && (first->flags & AF_OPTIONAL);
+
+    return (link->flags & LINKS_THAT_BLOCK) && !(first->flags & AF_RUNNABLE) && !not_needed;
+}
+
+/* Unfencing and live migration also hold an action back through weaker links, and through later actions. */
+static void why_otherwise_linked(struct inquiry *q, const pe_rsc *r, const pe_action *a, unsigned roots)
+{
+    for (uint32_t i = 0; q->roots == roots && i < a->before.n + a->after.n; i++) {
+        bool later = i >= a->before.n;
+        const struct pe_link *link = later ? &a->after.v[i - a->before.n] : &a->before.v[i];
+        uint32_t kinds = later ? LF_PULL_FIRST | LF_PULL_FIRST_MIG : LF_PULL_THEN | LF_PULL_THEN_NODE;
+
+        if ((link->flags & kinds) && !(link->action->flags & AF_RUNNABLE)) {
+            why_earlier(q, r, link->action);
+        }
+    }
+}
+
+static void why_action(struct inquiry *q, const pe_rsc *r, const pe_action *a)
+{
+    const pe_sched *s = q->s;
+    const pe_node *n = a->flags & AF_PSEUDO ? NULL : a->node;
+    unsigned roots = q->roots;
+
+    if (!ask(q, ASK_UNRUNNABLE, a, NULL)) {
+        return;
+    }
+    if (a->needs != NEEDS_NOTHING && !s->quorum && s->no_quorum_policy != QUORUM_IGNORE) {
+        why_no_quorum(q);
+    } else if (n != NULL && (!pe_clean(n) || n->pending || (n->conn != NULL && !will_serve(n->conn)))) {
+        if (a->task == TASK_STOP && a->rsc != NULL) {
+            tell(q, (struct clause){"on-lost-node", .rsc = a->rsc, .node = n, .step = true,
+                                    .says = "may still be active on"});
+        }
+        why_unavailable(q, n);
+    } else if (a->rsc != NULL && a->rsc->variant == PE_PRIMITIVE && !a->rsc->managed) {
+        why_unmanaged(q, a->rsc);
+    }
+    for (uint32_t i = 0; q->roots == roots && i < a->before.n; i++) {
+        if (blocks(&a->before.v[i])) {
+            why_earlier(q, r, a->before.v[i].action);
+        }
+    }
+    why_otherwise_linked(q, r, a, roots);
+    /* that of a group or clone stands for those of its members */
+    for (uint32_t i = 0; q->roots == roots && a->rsc != NULL && i < a->rsc->children.n; i++) {
+        const pe_action *part = pe_find_first(a->rsc->children.v[i], pe_task_uncompleted(a->task), NULL);
+
+        if (part != NULL && !(part->flags & AF_RUNNABLE)) {
+            why_earlier(q, r, part);
+        }
+    }
+    answered(q);
+}
+
+static void why_primaries(struct inquiry *q, const pe_rsc *r)
+{
+    unsigned roots = q->roots;
+
+    for (const pe_rsc *part = r; part != NULL && q->roots == roots; part = part->parent) {
+        for (uint32_t i = 0; i < part->this_with.n && q->roots == roots; i++) {
+            why_primary_is_missing(q, r, part->this_with.v[i]);
+        }
+    }
+}
+
+/* A mandatory ordering whose first action does not even exist leaves no link behind. */
+static void why_first_is_missing(struct inquiry *q, const pe_rsc *r)
+{
+    unsigned roots = q->roots;
+
+    for (uint32_t i = 0; i < q->s->n_orderings && q->roots == roots; i++) {
+        const pe_ordering *o = q->s->orderings[i];
+
+        if (o->id != NULL && (o->flags & (LF_PULL_THEN | LF_RUN_LEFT)) && is_within(r, o->then_rsc) &&
+            is_another(r, o->first_rsc) && o->first_key != NULL) {
+            bool promotion = strstr(o->first_key->key + strlen(o->first_rsc->id), "_promote") != NULL;
+
+            if (promotion ? !will_be_promoted(o->first_rsc) : !will_serve(o->first_rsc)) {
+                why_ordered_after(q, r, o->first_rsc, promotion ? TASK_PROMOTE : TASK_START);
+            }
+        }
+    }
+}
+
+void why_unrunnable(struct inquiry *q, const pe_rsc *r, const pe_action *a)
+{
+    unsigned roots = q->roots;
+
+    if (a != NULL) {
+        why_action(q, r, a);
+    }
+    if (q->roots == roots) {
+        why_primaries(q, r);
+    }
+    if (q->roots == roots) {
+        why_first_is_missing(q, r);
+    }
+    if (q->roots == roots && !q->s->quorum && q->s->no_quorum_policy != QUORUM_IGNORE) {
+        why_no_quorum(q);
+    }
+}

@@ -1,0 +1,244 @@
+/* Why a resource got no node: for each node, what took it away. */
+#include "pengine/diagnosis/parts.h"
+
+static void why_no_capacity(struct inquiry *q, const pe_rsc *r, const pe_node *n)
+{
+    for (uint32_t i = 0; i < r->utilization.n; i++) {
+        const struct pe_pair *need = &r->utilization.pairs[i];
+
+        if (int_parse(need->value, 0) > int_parse(pe_table_get(&n->utilization, need->name), 0)) {
+            tell(q, (struct clause){"capacity", need->name, .rsc = r, .node = n,
+                                    .says = pe_printf(q->s, "needs more %s (%s) than is free on", need->name,
+                                                      need->value)});
+            return;
+        }
+    }
+    tell(q, (struct clause){"capacity", .rsc = r, .node = n,
+                            .says = "does not fit, with the resources that must run with it, on"});
+}
+
+static void why_locked(struct inquiry *q, const pe_rsc *r)
+{
+    tell(q, (struct clause){"shutdown-lock", "shutdown-lock", .rsc = r, .node = r->lock_node,
+                            .says = "is locked to", .after = " until that node is back (shutdown-lock)"});
+    offer(q, "To let it start elsewhere", "crm_resource", "--refresh", "-r", r->id, "-N", r->lock_node->name,
+          NULL);
+}
+
+/* Those that the scheduler's rules have for every such resource, or that the configuration asks for. */
+static bool why_by_design(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
+{
+    static const struct clause clauses[WHY_COUNT] = {
+        [WHY_EXCLUSIVE] = {"exclusive-discovery", .says = "may not run on",
+                           .after = " (a constraint has resource-discovery=exclusive for other nodes)"},
+        [WHY_NOT_NESTED] = {"remote-node", .says = "holds a guest node, and so may not run on"},
+        [WHY_NOT_ON_REMOTE] = {"remote-node", .says = "runs on cluster nodes only, not on"},
+        [WHY_CONTAINER_ONLY] = {"container", .says = "runs in its container only, not on"},
+        [WHY_ENOUGH_THERE] = {"enough-instances", .says = "has all the instances that are allowed on"},
+    };
+    struct clause clause = clauses[note->why];
+
+    if (clause.code != NULL) {
+        clause.rsc = r;
+        clause.node = note->node;
+        clause.intended = true;
+        tell(q, clause);
+    }
+    return clause.code != NULL;
+}
+
+void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
+{
+    if (why_by_design(q, r, note)) {
+        return;
+    }
+    switch (note->why) {
+    case WHY_LOCATION: why_location(q, r, note, false); break;
+    case WHY_THRESHOLD: why_fail_count(q, r, note->node); break;
+    case WHY_STOP_FAILED:
+    case WHY_HARD_ERROR:
+    case WHY_NOT_INSTALLED:
+    case WHY_PROBE:
+    case WHY_ON_FAIL_MIGRATE:
+        if (!why_failed(q, r, note->node)) {
+            why_fail_count(q, r, note->node);
+        }
+        break;
+    case WHY_FATAL_ERROR:
+    case WHY_ON_FAIL_STOP:
+        why_failed(q, r, NULL);
+        tell(q, (struct clause){"failure-stops", .rsc = r,
+                                .says = note->why == WHY_FATAL_ERROR
+                                            ? "is started nowhere after such an error"
+                                            : "stays stopped after a failure (on-fail)"});
+        offer(q, "When that is fixed", "crm_resource", "--cleanup", "-r", name_of(q->s, r), NULL);
+        break;
+    case WHY_MULTIPLE_ACTIVE:
+        tell(q, (struct clause){"multiple-active", "multiple-active", .rsc = r,
+                                .says = "is active on several nodes, and multiple-active is stop_only"});
+        break;
+    case WHY_TICKET:
+    case WHY_TICKET_STANDBY:
+    case WHY_TICKET_PROMOTION: why_ticket(q, r); break;
+    case WHY_FREEZE: why_no_quorum(q); break;
+    case WHY_LOCKED: why_locked(q, r); break;
+    case WHY_CAPACITY: why_no_capacity(q, r, note->node); break;
+    case WHY_REMOTE_LOST:
+        tell(q, (struct clause){"node-lost", .rsc = r, .says = "connects to a node that is lost"});
+        break;
+    case WHY_PARENT_BANNED:
+    case WHY_PARENT_NOT_ALLOWED:
+        why_not_on(q, r->parent->variant == PE_GROUP ? r->parent->parent : r->parent, note->node);
+        break;
+    default: break;
+    }
+}
+
+static bool bans(const struct pe_note *note, const pe_node *n)
+{
+    return note->node == n && note->added < 0 && note->why != WHY_UNAVAILABLE;
+}
+
+static bool is_intended_since(const struct inquiry *q, unsigned roots)
+{
+    return q->roots > roots && q->latest < q->clauses->len && clause_at(q, q->latest)->intended;
+}
+
+/* A ban that the configuration asks for is all there is to say about a node. */
+static bool why_own_bans(struct inquiry *q, const pe_rsc *r, const pe_node *n)
+{
+    const struct pe_notes *notes = &r->allowed.notes;
+
+    for (uint32_t i = 0; i < notes->n; i++) {
+        unsigned roots = q->roots;
+
+        if (bans(&notes->v[i], n) && notes->v[i].colocation == NULL) {
+            why_banned(q, r, &notes->v[i]);
+            if (is_intended_since(q, roots)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void why_node_is_out(struct inquiry *q, const pe_rsc *r, const pe_node *n)
+{
+    const struct pe_entry *entry = pe_entry_of(&r->allowed, n);
+    const struct pe_notes *notes = &r->allowed.notes;
+    unsigned roots = q->roots;
+
+    if (entry == NULL) {
+        tell(q, (struct clause){"opt-in", "symmetric-cluster", .rsc = r, .node = n, .intended = true,
+                                .says = "has no location constraint that lets it run on",
+                                .after = " (symmetric-cluster is false)"});
+        return;
+    }
+    if (entry->score < 0 && why_own_bans(q, r, n)) {
+        return;
+    }
+    if (!node_can_run(n)) {
+        why_unavailable(q, n);
+        return;
+    }
+    for (uint32_t i = 0; q->roots == roots && entry->score < 0 && i < notes->n; i++) {
+        if (bans(&notes->v[i], n) && notes->v[i].colocation != NULL) {
+            why_colocation(q, r, &notes->v[i]);
+        }
+    }
+    if (q->roots == roots && entry->score < 0 && n->score < 0) {
+        tell(q, (struct clause){"node-score", .node = n, .says = "has a negative score",
+                                .say = "have a negative score", .intended = true});
+    }
+}
+
+void why_not_on(struct inquiry *q, const pe_rsc *r, const pe_node *n)
+{
+    if (r != NULL && ask(q, ASK_NOT_ON, r, n)) {
+        why_node_is_out(q, r, n);
+        answered(q);
+    }
+}
+
+/* ---- all nodes ---- */
+
+/* A failure, or the shutdown of its remote node, made the scheduler stop it before it looked for a node. */
+static void why_to_be_stopped(struct inquiry *q, const pe_rsc *r)
+{
+    const pe_node *remote = r->is_conn ? pe_node_by_name(q->s, r->id) : NULL;
+
+    if (remote != NULL && pe_shutdown_requested(remote)) {
+        tell(q, (struct clause){"shutdown", .node = remote, .says = "is shutting down", .intended = true});
+    } else if (r->reconnect_ms != 0 && why_failed(q, r, NULL)) {
+        tell(q, (struct clause){"reconnect", "reconnect_interval", .rsc = r,
+                                .says = "is tried again after its reconnect_interval"});
+    } else {
+        why_banned(q, r, &(struct pe_note){.why = WHY_ON_FAIL_STOP});
+    }
+}
+
+/* What holds for every node, so that the single ones do not matter. */
+static bool why_nowhere(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
+{
+    if (note->why == WHY_NO_PARTNER) {
+        why_ordered_after(q, r, note->other, TASK_START);
+    } else if (note->why == WHY_TO_BE_STOPPED) {
+        why_to_be_stopped(q, r);
+    } else if (note->why == WHY_ENOUGH || note->why == WHY_ORPHAN_INSTANCE) {
+        tell(q, (struct clause){"enough-instances", .rsc = r, .intended = true,
+                                .says = "has all the instances that are configured"});
+    } else if (note->why == WHY_FATAL_ERROR || note->why == WHY_ON_FAIL_STOP || note->why == WHY_TICKET ||
+               note->why == WHY_TICKET_STANDBY || note->why == WHY_MULTIPLE_ACTIVE ||
+               note->why == WHY_REMOTE_LOST) {
+        why_banned(q, r, note);
+    } else if (note->why == WHY_PRIMARY && note->node == NULL) {
+        why_colocation(q, r, note);
+    } else {
+        return note->why == WHY_PRIMARY && note->added < 0 && why_primary_is_missing(q, r, note->colocation);
+    }
+    return true;
+}
+
+/* What a bundle contains has one node, and runs when that does. */
+static const pe_node *bundle_node_of(const pe_rsc *r)
+{
+    const pe_rsc *bundle = pe_bundle_of(r);
+
+    for (uint32_t i = 0; bundle != NULL && i < bundle->bundle->n; i++) {
+        if (bundle->bundle->replicas[i].child == r) {
+            return bundle->bundle->replicas[i].node;
+        }
+    }
+    return NULL;
+}
+
+void why_unassigned(struct inquiry *q, const pe_rsc *r)
+{
+    const pe_node *only = bundle_node_of(r);
+    const pe_colocation *tried = NULL;
+    bool any = false;
+
+    for (uint32_t i = 0; i < r->allowed.notes.n; i++) {
+        const struct pe_note *note = &r->allowed.notes.v[i];
+
+        if ((note->colocation == NULL || note->colocation != tried || note->node == NULL) &&
+            why_nowhere(q, r, note)) {
+            return;
+        }
+        tried = note->why == WHY_PRIMARY && note->added < 0 ? note->colocation : NULL;
+    }
+    /* the nodes that could run something have more to tell */
+    for (int available = 1; available >= 0; available--) {
+        for (uint32_t i = 0; i < q->s->nodes.n; i++) {
+            const pe_node *n = q->s->nodes.v[i];
+
+            if ((only != NULL ? n == only : !pe_is_bundle_node(n)) && node_can_run(n) == available) {
+                why_not_on(q, r, n);
+                any = true;
+            }
+        }
+    }
+    if (!any) {
+        tell(q, (struct clause){"no-nodes", .says = "the cluster has no nodes"});
+    }
+}

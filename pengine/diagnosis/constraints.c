@@ -1,0 +1,320 @@
+/* Causes that are constraints: locations and their rules, tickets, colocations and orderings. */
+#include "pengine/diagnosis/parts.h"
+
+#define FACTS_MAX 4u /* attributes of one rule that are told */
+
+static void index_parts(GHashTable *index, xmlNode *parent)
+{
+    xml_foreach(part, parent, NULL) {
+        if (xml_id(part) != NULL && !xml_is(part, "resource_ref")) {
+            g_hash_table_insert(index, (char *)xml_id(part), part);
+        }
+        index_parts(index, part);
+    }
+}
+
+const xmlNode *constraint_part(diagnosis_t *d, const char *id)
+{
+    if (d->constraints == NULL) {
+        d->constraints = g_hash_table_new(g_str_hash, g_str_equal);
+        index_parts(d->constraints, xml_first(xml_first(d->s->cib, "configuration"), "constraints"));
+    }
+    return id != NULL ? g_hash_table_lookup(d->constraints, id) : NULL;
+}
+
+const xmlNode *constraint_around(const xmlNode *part)
+{
+    while (part != NULL && !xml_is(part->parent, "constraints")) {
+        part = part->parent;
+    }
+    return part;
+}
+
+/* ---- locations ---- */
+
+/* The node attributes that a rule asks for, but for the built-in ones. */
+static void collect_attributes(const xmlNode *rule, GPtrArray *names)
+{
+    const char *name = xml_get(rule, xml_is(rule, "rule") ? "score-attribute" : "attribute");
+
+    if (name != NULL && name[0] != '#' && names->len < FACTS_MAX &&
+        !g_ptr_array_find_with_equal_func(names, name, g_str_equal, NULL)) {
+        g_ptr_array_add(names, (char *)name);
+    }
+    xml_foreach(part, rule, NULL) {
+        collect_attributes(part, names);
+    }
+}
+
+const char *rule_facts(diagnosis_t *d, const xmlNode *rule, const pe_node *n)
+{
+    g_autoptr(GPtrArray) facts = g_ptr_array_new();
+
+    collect_attributes(rule, facts);
+    for (guint i = 0; i < facts->len; i++) {
+        const char *name = facts->pdata[i], *value = pe_attr(n, name);
+
+        facts->pdata[i] = pe_printf(d->s, "%s is %s", name, value != NULL ? value : "not defined");
+    }
+    return facts->len > 0 ? pe_printf(d->s, "where %s", list_text(d->s, facts)) : NULL;
+}
+
+/* An attribute that some node has in the configuration describes the nodes; others report their state. */
+static bool is_permanent_somewhere(const pe_sched *s, const char *name)
+{
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (pe_attr(s->nodes.v[i], name) != NULL && !is_transient(s->nodes.v[i], name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void judge_rule(struct inquiry *q, const xmlNode *rule, struct clause *clause)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+
+    collect_attributes(rule, names);
+    clause->code = "rule";
+    for (guint i = 0; i < names->len; i++) {
+        if (pe_attr(clause->node, names->pdata[i]) == NULL) {
+            clause->code = "attribute-missing";
+        }
+        clause->intended = clause->intended && is_permanent_somewhere(q->s, names->pdata[i]);
+    }
+}
+
+static void why_leftover(struct inquiry *q, const xmlNode *constraint, struct clause clause, bool of_drbd)
+{
+    const char *rsc = xml_get(constraint, "rsc");
+
+    clause.code = of_drbd ? "drbd-fence" : "leftover-ban";
+    clause.intended = false;
+    clause.after = pe_printf(q->s, " (constraint %s, left by %s)", clause.source,
+                             of_drbd ? "DRBD's fence handler" : "a move or ban");
+    tell(q, clause);
+    if (of_drbd) {
+        offer(q, "Only if DRBD's data is up to date there", "cibadmin", "--delete", "--xml-text",
+              pe_printf(q->s, "<rsc_location id=\"%s\"/>", clause.source), NULL);
+    } else if (rsc != NULL) {
+        offer(q, NULL, "crm_resource", "--clear", "-r", rsc, NULL);
+    }
+}
+
+void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note, bool of_promotion)
+{
+    const xmlNode *part = constraint_part(q->d, note->source), *constraint = constraint_around(part);
+    struct clause clause = {"location", .rsc = r, .node = note->node, .intended = true};
+    const char *facts = NULL;
+
+    if (constraint == NULL && g_strcmp0(note->source, q->s->health_strategy) == 0) {
+        why_unhealthy(q, note->node);
+        return;
+    }
+    clause.source = constraint != NULL ? xml_id(constraint) : note->source;
+    clause.says = of_promotion ? "may not be promoted on" : "may not run on";
+    if (constraint != NULL &&
+        (g_str_has_prefix(clause.source, "cli-ban-") || g_str_has_prefix(clause.source, "cli-standby-") ||
+         g_str_has_prefix(clause.source, "drbd-fence-by-handler-"))) {
+        why_leftover(q, constraint, clause, clause.source[0] == 'd');
+        return;
+    }
+    if (xml_is(part, "rule")) {
+        judge_rule(q, part, &clause);
+        facts = rule_facts(q->d, part, note->node);
+    }
+    clause.after = pe_printf(q->s, "%s%s (location constraint %s)", facts != NULL ? ", " : "",
+                             facts != NULL ? facts : "", clause.source);
+    tell(q, clause);
+}
+
+/* ---- tickets ---- */
+
+void why_ticket(struct inquiry *q, const pe_rsc *r)
+{
+    for (const pe_rsc *holder = r; holder != NULL; holder = holder->parent) {
+        for (uint32_t i = 0; i < holder->n_tickets; i++) {
+            const pe_ticket *t = holder->tickets[i]->ticket;
+
+            if (t->granted && !t->standby) {
+                continue;
+            }
+            tell(q, (struct clause){t->granted ? "ticket-standby" : "ticket", t->id, .rsc = r,
+                                    .says = pe_printf(q->s, "needs the ticket %s, which is %s", t->id,
+                                                      t->granted ? "in standby" : "not granted")});
+            if (t->granted) {
+                offer(q, NULL, "crm_ticket", "--ticket", t->id, "--activate", NULL);
+            } else {
+                offer(q, "Only if no other site holds it", "crm_ticket", "--ticket", t->id, "--grant",
+                      "--force", NULL);
+            }
+        }
+    }
+}
+
+/* ---- colocations ---- */
+
+static const char *primary_text(pe_sched *s, const pe_colocation *c)
+{
+    const char *name = name_of(s, c->primary);
+
+    if (c->primary_role == ROLE_PROMOTED) {
+        return pe_printf(s, "the promoted instance of %s", name);
+    }
+    return c->primary_role == ROLE_UNPROMOTED ? pe_printf(s, "an unpromoted instance of %s", name) : name;
+}
+
+static struct clause colocation_step(pe_sched *s, const pe_rsc *r, const pe_colocation *c)
+{
+    struct clause clause = {"colocation", c->id, .rsc = r, .leads_to = c->primary, .step = true};
+    const char *must = c->score >= SCORE_INF   ? "must"
+                       : c->score > 0          ? "should"
+                       : c->score > -SCORE_INF ? "should not"
+                                               : "must not";
+
+    if (c->is_explicit) {
+        clause.says =
+            pe_printf(s, "%s %s with %s (colocation %s)", must,
+                      c->dependent_role == ROLE_PROMOTED ? "be promoted" : "run", primary_text(s, c), c->id);
+    } else if (r->parent != NULL && r->parent->variant == PE_GROUP && c->primary->parent == r->parent) {
+        clause.code = "group";
+        clause.source = name_of(s, r->parent);
+        clause.says = pe_printf(s, "follows %s (group %s)", name_of(s, c->primary), clause.source);
+    } else {
+        clause.code = "container";
+        clause.source = NULL;
+        clause.says = pe_printf(s, "needs %s", name_of(s, c->primary));
+    }
+    return clause;
+}
+
+/* Of the members of a group before r, the first that stays stopped: a long group is one step. */
+static const pe_rsc *first_stopped_before(const pe_rsc *r, const pe_rsc *previous)
+{
+    for (uint32_t i = 0; r->parent->children.v[i] != previous; i++) {
+        if (!will_serve(r->parent->children.v[i])) {
+            return r->parent->children.v[i];
+        }
+    }
+    return previous;
+}
+
+bool why_primary_is_missing(struct inquiry *q, const pe_rsc *r, const pe_colocation *c)
+{
+    const pe_rsc *clone = c->primary_role == ROLE_PROMOTED ? promotable_of(c->primary) : NULL;
+    pe_colocation told = *c;
+
+    if (c->score < SCORE_INF || (clone != NULL ? will_be_promoted(clone) : will_serve(c->primary))) {
+        return false;
+    }
+    if (!c->is_explicit && r->parent != NULL && r->parent->variant == PE_GROUP &&
+        c->primary->parent == r->parent) {
+        told.primary = (pe_rsc *)first_stopped_before(r, c->primary);
+    }
+    tell(q, colocation_step(q->s, r, &told));
+    if (clone != NULL && will_serve(clone)) {
+        why_unpromoted(q, clone);
+    } else {
+        why_stopped(q, told.primary);
+    }
+    return true;
+}
+
+/* The nodes where the primary will be, in the role that the colocation asks for. */
+static const char *primary_places(pe_sched *s, const pe_colocation *c)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    bool many = c->primary->variant == PE_CLONE || c->primary->variant == PE_BUNDLE;
+
+    for (uint32_t i = 0; i < (many ? instances_of(c->primary) : 1); i++) {
+        const pe_rsc *leaf = first_leaf(many ? instance_of(c->primary, i) : c->primary);
+        const pe_node *n = leaf->assigned;
+
+        n = n != NULL && pe_is_bundle_node(n) ? pe_node_container(n)->assigned : n;
+        if (n != NULL && (c->primary_role < ROLE_UNPROMOTED || leaf->next == c->primary_role) &&
+            !g_ptr_array_find(names, n->name, NULL)) {
+            g_ptr_array_add(names, (char *)n->name);
+        }
+    }
+    return names->len > 0 ? list_text(s, names) : "no node";
+}
+
+/* An instance that got no node knows why the clone or bundle has none on a certain one. */
+static const pe_rsc *spare_instance(const pe_rsc *r)
+{
+    for (uint32_t i = 0; (r->variant == PE_CLONE || r->variant == PE_BUNDLE) && i < instances_of(r); i++) {
+        const pe_rsc *leaf =
+            r->variant == PE_BUNDLE ? r->bundle->replicas[i].container : first_leaf(r->children.v[i]);
+
+        if (leaf->assigned == NULL && !leaf->orphan && leaf->managed) {
+            return leaf;
+        }
+    }
+    return NULL;
+}
+
+void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
+{
+    const pe_colocation *c = note->colocation;
+    const pe_rsc *spare =
+        c->score > 0 && c->primary_role < ROLE_UNPROMOTED ? spare_instance(c->primary) : NULL;
+    struct clause clause = colocation_step(q->s, r, c);
+    unsigned roots = q->roots;
+
+    if (note->why == WHY_DEPENDENT) {
+        tell(q, (struct clause){
+                    "dependent", c->id, .rsc = r, .node = note->node, .says = "is kept from",
+                    .after = pe_printf(q->s, " by %s (colocation %s)", name_of(q->s, c->dependent), c->id),
+                    .intended = true});
+        return;
+    }
+    if (why_primary_is_missing(q, r, c)) {
+        return;
+    }
+    if (spare != NULL) {
+        tell(q, clause);
+        if (note->node != NULL) {
+            why_not_on(q, spare, note->node);
+        } else {
+            why_stopped(q, spare);
+        }
+    }
+    if (q->roots == roots) {
+        clause.says = pe_printf(q->s, "%s, which is placed on %s", clause.says, primary_places(q->s, c));
+        clause.step = false;
+        clause.intended = true;
+        tell(q, clause);
+    }
+}
+
+/* ---- orderings ---- */
+
+static const char *ordering_between(const pe_sched *s, const pe_rsc *first, const pe_rsc *then)
+{
+    for (uint32_t i = 0; i < s->n_orderings; i++) {
+        const pe_ordering *o = s->orderings[i];
+
+        if (o->id != NULL && o->first_rsc != NULL && o->then_rsc != NULL &&
+            ((is_within(first, o->first_rsc) && is_within(then, o->then_rsc)) ||
+             (is_within(o->first_rsc, first) && is_within(then, o->then_rsc)))) {
+            return o->id;
+        }
+    }
+    return NULL;
+}
+
+void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pe_task task)
+{
+    const char *id = ordering_between(q->s, first, r), *name = name_of(q->s, first);
+    const char *what = task == TASK_START ? name : pe_printf(q->s, "the %s of %s", pe_task_text(task), name);
+
+    tell(q, (struct clause){"order", id, .rsc = r, .leads_to = first, .step = true,
+                            .says = id != NULL ? pe_printf(q->s, "waits for %s (ordering %s)", what, id)
+                                               : pe_printf(q->s, "waits for %s", what)});
+    if (task == TASK_PROMOTE && will_serve(first)) {
+        why_unpromoted(q, first->variant == PE_BUNDLE && promotable_of(first) != NULL ? promotable_of(first)
+                                                                                      : first);
+    } else if (task == TASK_START || task == TASK_PROMOTE) {
+        why_stopped(q, first);
+    }
+}

@@ -1,0 +1,386 @@
+/* Findings: the state of a resource or node, and which questions are asked about it. */
+#include "pengine/diagnosis/parts.h"
+
+diagnosis_t *diagnosis_of_decision(pe_sched *s)
+{
+    diagnosis_t *d = g_new0(diagnosis_t, 1);
+
+    d->s = s;
+    d->findings = g_hash_table_new(NULL, NULL);
+    return d;
+}
+
+diagnosis_t *diagnosis_new(const struct pe_input *input)
+{
+    struct pe_input noted = *input;
+    diagnosis_t *d;
+
+    noted.keep_notes = true;
+    d = diagnosis_of_decision(pe_schedule(&noted));
+    d->owns_model = true;
+    return d;
+}
+
+void diagnosis_free(diagnosis_t *d)
+{
+    if (d == NULL) {
+        return;
+    }
+    if (d->fencing != NULL) {
+        fence_paths_free(d->fencing);
+    }
+    if (d->constraints != NULL) {
+        g_hash_table_unref(d->constraints);
+    }
+    g_hash_table_unref(d->findings);
+    if (d->owns_model) {
+        pe_free(d->s);
+    }
+    g_free(d);
+}
+
+pe_sched *diagnosis_model(const diagnosis_t *d)
+{
+    return d->s;
+}
+
+/* ---- from an inquiry to a finding ---- */
+
+static bool has_fault(const struct inquiry *q)
+{
+    for (guint i = 0; i < q->clauses->len; i++) {
+        if (!clause_at(q, i)->step && !clause_at(q, i)->intended) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Questions that lead in a circle end without a root. */
+static void close_circle(struct inquiry *q, const pe_rsc *r)
+{
+    if (q->roots > 0) {
+        return;
+    }
+    tell(q, (struct clause){q->clauses->len > 0 ? "circle" : "unknown", .rsc = q->clauses->len > 0 ? NULL : r,
+                            .says = q->clauses->len > 0
+                                        ? "these constraints form a circle, or contradict each other"
+                                        : "is held back for a reason that is not known"});
+}
+
+static void keep_causes(const struct inquiry *q, struct diagnosis_finding *f)
+{
+    struct diagnosis_cause *causes = pe_alloc(q->s, (q->clauses->len + 1) * sizeof(*causes));
+    struct diagnosis_remedy *remedies = pe_alloc(q->s, (q->remedies->len + 1) * sizeof(*remedies));
+
+    for (guint i = 0; i < q->clauses->len; i++) {
+        const struct clause *c = clause_at(q, i);
+
+        causes[i] = (struct diagnosis_cause){
+            .code = c->code,
+            .resource = c->rsc != NULL ? name_of(q->s, c->rsc) : NULL,
+            .node = c->node != NULL ? c->node->name : NULL,
+            .source = c->source,
+            .text = clause_text(q->s, c),
+            .evidence = c->evidence,
+            .root = !c->step,
+            .intended = c->intended,
+        };
+    }
+    for (guint i = 0; i < q->remedies->len; i++) {
+        remedies[i] = g_array_index(q->remedies, struct diagnosis_remedy, i);
+    }
+    f->causes = causes;
+    f->n_causes = q->clauses->len;
+    f->remedies = remedies;
+    f->n_remedies = q->remedies->len;
+}
+
+/* is: what follows the subject's name in the first sentence. */
+static void conclude(struct inquiry *q, struct diagnosis_finding *f, const char *is, const pe_rsc *r,
+                     const pe_node *n)
+{
+    bool well = f->state <= DIAGNOSIS_PROMOTED && (r == NULL || r->clone_number < 0);
+
+    keep_causes(q, f);
+    f->reason = reason_text(q, r, n);
+    f->text = f->reason == NULL || well ? pe_printf(q->s, "%s %s.", f->subject, is)
+                                        : pe_printf(q->s, "%s %s: %s.", f->subject, is, f->reason);
+    g_hash_table_insert(q->d->findings, r != NULL ? (void *)r : (void *)n, f);
+    inquiry_end(q);
+}
+
+/* ---- resources ---- */
+
+/* What the primitives of a resource are like; the spare instances of a clone do not count. */
+struct census {
+    const pe_rsc *blocked, *unmanaged;
+    unsigned enabled, to_serve, starting, stopping;
+    GPtrArray *nodes, *promoted_on; /* names */
+};
+
+static void add_name(GPtrArray *names, const pe_node *n)
+{
+    const pe_node *host = pe_is_bundle_node(n) ? pe_current(pe_node_container(n), NULL, NULL) : NULL;
+    const char *name = (host != NULL ? host : n)->name;
+
+    if (!g_ptr_array_find(names, name, NULL)) {
+        g_ptr_array_add(names, (char *)name);
+    }
+}
+
+static void count_primitive(const pe_sched *s, const pe_rsc *r, struct census *c)
+{
+    const pe_node *n = serving_node(r);
+    bool will = will_serve(r);
+
+    c->blocked = c->blocked == NULL && r->blocked ? r : c->blocked;
+    c->unmanaged = c->unmanaged == NULL && !r->managed ? r : c->unmanaged;
+    if (n != NULL) {
+        add_name(c->nodes, n);
+    }
+    if (is_promoted(r)) {
+        add_name(c->promoted_on, n);
+    }
+    if (is_disabled(s, r)) {
+
+        return;
+    }
+    c->enabled++;
+    c->to_serve += will;
+    c->starting += n == NULL && will;
+    c->stopping += n != NULL && !will;
+}
+
+static void count(const pe_sched *s, const pe_rsc *r, struct census *c)
+{
+    if (r->variant == PE_PRIMITIVE) {
+        count_primitive(s, r, c);
+    }
+    for (uint32_t i = 0; i < instances_of(r); i++) {
+        const pe_rsc *part = instance_of(r, i);
+
+        count(s, part, c);
+        if (r->variant == PE_BUNDLE && r->bundle->replicas[i].container->blocked) {
+            c->blocked = r->bundle->replicas[i].container;
+        }
+        /* members behind one that is disabled are meant to stop with it */
+        if (r->variant == PE_GROUP && is_disabled(s, part) && !part->orphan && i + 1 < r->children.n &&
+            !will_serve(r->children.v[i + 1]) && !r->children.v[i + 1]->blocked) {
+            return;
+        }
+    }
+}
+
+/* As serves(), but a group does not need the members from a disabled one on. */
+static bool works(const pe_sched *s, const pe_rsc *r)
+{
+    bool any = r->variant == PE_PRIMITIVE && serves(r);
+
+    for (uint32_t i = 0; i < instances_of(r); i++) {
+        bool one = works(s, instance_of(r, i));
+
+        if (r->variant == PE_GROUP && !one) {
+            return any && is_disabled(s, r->children.v[i]);
+        }
+        any = any || one;
+    }
+    return any;
+}
+
+static void ask_promotion(struct inquiry *q, const pe_rsc *r, struct diagnosis_finding *f)
+{
+    const pe_rsc *clone = promotable_of(r);
+    int promoted = 0, to_promote = 0;
+
+    if (clone == NULL) {
+        if (pe_is_clone(pe_top(r)) && pe_top(r)->promotable && will_serve(r) && !will_be_promoted(r)) {
+            why_unpromoted(q, r);
+        }
+        return;
+    }
+    for (uint32_t i = 0; i < clone->children.n; i++) {
+        promoted += is_promoted(clone->children.v[i]);
+        to_promote += will_be_promoted(clone->children.v[i]);
+    }
+    f->lacks_promoted =
+        promoted == 0 && clone->clone->promoted_max > 0 && pe_target_role(first_leaf(clone)) == ROLE_UNKNOWN;
+    if (to_promote < clone->clone->promoted_max || to_promote == 0) {
+        why_unpromoted(q, clone);
+    }
+    for (uint32_t i = 0; promoted < to_promote && i < clone->children.n; i++) {
+        const pe_rsc *instance = clone->children.v[i];
+
+        if (will_be_promoted(instance) && !is_promoted(instance)) {
+            tell(q, (struct clause){"promoting", .rsc = instance, .node = first_leaf(instance)->assigned,
+                                    .says = "is about to be promoted on"});
+        }
+    }
+}
+
+static const char *running_text(pe_sched *s, const struct census *c)
+{
+    if (c->promoted_on->len == 0) {
+        return pe_printf(s, "is running on %s", list_text(s, c->nodes));
+    }
+    return pe_printf(s, "is running on %s, promoted on %s", list_text(s, c->nodes),
+                     list_text(s, c->promoted_on));
+}
+
+/* Of a resource that should run and is managed; returns what the first sentence says of it. */
+static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census *c,
+                         struct diagnosis_finding *f)
+{
+    bool many = r->variant == PE_CLONE || r->variant == PE_BUNDLE, stays = c->to_serve == c->enabled;
+
+    ask_promotion(q, r, f);
+    if (!stays || c->enabled == 0) {
+        why_stopped(q, r);
+        close_circle(q, r);
+    }
+    if (c->starting > 0 && (many || stays)) {
+        why_not_yet(q, r);
+    }
+    if (f->lacks_promoted) {
+        close_circle(q, r);
+    }
+
+    if (!f->active) {
+        close_circle(q, r);
+        f->state = has_code(q, "cannot-fence") ? DIAGNOSIS_BLOCKED : DIAGNOSIS_DOWN;
+        f->recovering = f->state == DIAGNOSIS_DOWN && (many ? c->to_serve > 0 : stays);
+        return f->state == DIAGNOSIS_DOWN ? "is down" : "is blocked";
+    }
+    f->state = DIAGNOSIS_DEGRADED;
+    if (!many && c->stopping > 0) {
+        return "is running, but is to be stopped";
+    }
+    if (f->lacks_promoted) {
+        f->recovering = will_be_promoted(r) && !has_code(q, "cannot-fence");
+        return "has no promoted instance";
+    }
+    if (many && (has_fault(q) || c->to_serve == 0)) {
+        f->recovering = stays;
+        return "is degraded";
+    }
+    f->state = c->promoted_on->len > 0 ? DIAGNOSIS_PROMOTED : DIAGNOSIS_RUNNING;
+    return running_text(q->s, c);
+}
+
+static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const struct census *c,
+                                  struct diagnosis_finding *f)
+{
+    f->active = works(q->s, r);
+    f->should_run = c->enabled > 0;
+    if (c->blocked != NULL) {
+        f->state = DIAGNOSIS_BLOCKED;
+        f->lacks_promoted = promotable_of(r) != NULL && c->promoted_on->len == 0;
+        why_blocked(q, c->blocked);
+        return "is blocked";
+    }
+    if (c->enabled == 0 && (c->unmanaged == NULL || c->nodes->len == 0)) {
+        f->state = DIAGNOSIS_DISABLED;
+        why_stopped(q, r);
+        return c->nodes->len > 0 ? "is disabled, and about to be stopped" : "is disabled";
+    }
+    if (c->unmanaged == NULL || (lacks_fence_device(q->s) && !f->active)) {
+        return judge(q, r, c, f);
+    }
+    f->state = DIAGNOSIS_UNMANAGED;
+    f->lacks_promoted = promotable_of(r) != NULL && c->promoted_on->len == 0;
+    why_unmanaged(q, c->unmanaged);
+    if (!f->active) {
+        why_stopped(q, r);
+    }
+    return f->active ? "is running, but is not managed" : "is not running, and is not managed";
+}
+
+static const pe_rsc *configured_as(const struct pe_rsc_vec *list, const char *id)
+{
+    for (uint32_t i = 0; i < list->n; i++) {
+        const pe_rsc *r = list->v[i], *inner = r->variant == PE_BUNDLE ? r->bundle->child : r;
+
+        if (g_strcmp0(xml_id(r->xml), id) == 0 || (inner != NULL && configured_as(&inner->children, id))) {
+            return pe_outer(r);
+        }
+    }
+    return NULL;
+}
+
+/* The name that all instances of a clone share stands for the clone. */
+static const pe_rsc *resource_named(pe_sched *s, const char *id)
+{
+    const pe_rsc *r = pe_rsc_by_id(s, id);
+
+    return r != NULL && strcmp(r->id, id) == 0 ? r : configured_as(&s->resources, id);
+}
+
+const struct diagnosis_finding *diagnosis_of_resource(diagnosis_t *d, const char *id)
+{
+    const pe_rsc *r = resource_named(d->s, id);
+    struct diagnosis_finding *f = r != NULL ? g_hash_table_lookup(d->findings, r) : NULL;
+    struct census census = {0};
+    struct inquiry q;
+
+    if (r == NULL || f != NULL) {
+        return f;
+    }
+    f = pe_alloc(d->s, sizeof(*f));
+    f->subject = r->id;
+    census.nodes = g_ptr_array_new();
+    census.promoted_on = g_ptr_array_new();
+    count(d->s, r, &census);
+    inquiry_begin(&q, d);
+    conclude(&q, f, judge_resource(&q, r, &census, f), r, NULL);
+    g_ptr_array_unref(census.nodes);
+    g_ptr_array_unref(census.promoted_on);
+    return f;
+}
+
+/* ---- nodes ---- */
+
+static const char *judge_node(struct inquiry *q, const pe_node *n, struct diagnosis_finding *f)
+{
+    f->active = pe_clean(n) && !n->pending && (n->conn == NULL || serves(n->conn));
+    f->should_run = n->type != PE_PING && (n->conn == NULL || !is_disabled(q->s, n->conn));
+    if (!node_can_run(n)) {
+        why_unavailable(q, n);
+    } else if (!f->active) {
+        why_not_yet(q, n->conn);
+        f->recovering = true;
+    } else if (pe_node_health(q->s, n) < 0) {
+        why_unhealthy(q, n);
+    }
+    if (!f->active) {
+        f->state = has_code(q, "cannot-fence") ? DIAGNOSIS_BLOCKED
+                   : f->should_run             ? DIAGNOSIS_DOWN
+                                               : DIAGNOSIS_DISABLED;
+        return "runs no resources";
+    }
+    if (q->clauses->len == 0) {
+        return "is online";
+    }
+    if (n->maintenance) {
+        f->state = DIAGNOSIS_UNMANAGED;
+        return "is not managed";
+    }
+    f->state = (n->standby && !n->standby_onfail) || n->shutdown ? DIAGNOSIS_DISABLED : DIAGNOSIS_DEGRADED;
+    return "takes no resources";
+}
+
+const struct diagnosis_finding *diagnosis_of_node(diagnosis_t *d, const char *name)
+{
+    const pe_node *n = pe_node_by_name(d->s, name);
+    struct diagnosis_finding *f = n != NULL ? g_hash_table_lookup(d->findings, n) : NULL;
+    struct inquiry q;
+
+    if (n == NULL || f != NULL) {
+        return f;
+    }
+    f = pe_alloc(d->s, sizeof(*f));
+    f->subject = n->name;
+    f->of_node = true;
+    inquiry_begin(&q, d);
+    conclude(&q, f, judge_node(&q, n, f), NULL, n);
+    return f;
+}

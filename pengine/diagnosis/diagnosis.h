@@ -1,0 +1,88 @@
+/* The diagnosis: for any resource or node its state, the root cause, the evidence and the remedy. Every tool
+ * that says why takes it from here. Pure. */
+#ifndef PE_DIAGNOSIS_H
+#define PE_DIAGNOSIS_H
+
+#include <glib.h>
+
+#include "pengine/pengine.h"
+
+typedef struct diagnosis diagnosis_t;
+
+/* As things are now; the later, the worse. */
+enum diagnosis_state {
+    DIAGNOSIS_RUNNING,   /* of a node: online */
+    DIAGNOSIS_PROMOTED,  /* promotable, and all that should be promoted is */
+    DIAGNOSIS_DISABLED,  /* stopped on purpose; of a node: in standby, or shutting down */
+    DIAGNOSIS_UNMANAGED, /* the cluster leaves it alone, whether it runs or not */
+    DIAGNOSIS_DEGRADED, /* it runs, but lacks instances or its promotion, or is to be stopped */
+    DIAGNOSIS_DOWN,     /* it should run and does not */
+    DIAGNOSIS_BLOCKED,  /* the cluster cannot go on with it: a stop or fencing has failed */
+    DIAGNOSIS_STATES
+};
+
+/* One step from the subject towards the root cause. */
+struct diagnosis_cause {
+    const char *code;     /* stable, such as "colocation", "start-failed" or "no-quorum" */
+    const char *resource; /* that the step is about, or NULL */
+    const char *node;     /* NULL: any */
+    const char *source;   /* id of the constraint, or name of the option, attribute or ticket; or NULL */
+    const char *text;     /* a clause without a full stop */
+    const char *evidence; /* the agent's own words, or NULL */
+    bool root;            /* false: a step, such as a dependency, that leads to the next cause */
+    bool intended;        /* the configuration asks for it, and nothing is wrong */
+};
+
+struct diagnosis_remedy {
+    const char *when;    /* such as "When that is fixed", or NULL */
+    const char *command; /* quoted for a shell */
+    size_t cause;        /* index of the first cause that it removes */
+};
+
+struct diagnosis_finding {
+    const char *subject;
+    bool of_node;
+    enum diagnosis_state state;
+    bool should_run;     /* false: disabled, or removed from the configuration */
+    bool active;         /* at least one instance runs; of a group, all members */
+    bool lacks_promoted; /* an instance should be promoted, and none is */
+    bool recovering;     /* the next transition cures it */
+    const char *text;    /* full sentences, without the remedies */
+    const char *reason;  /* the part of that after "NAME is STATE: "; NULL: there are no causes */
+    const struct diagnosis_cause *causes;
+    size_t n_causes;
+    const struct diagnosis_remedy *remedies;
+    size_t n_remedies;
+};
+
+/* Decides on the input's CIB, which must outlive the diagnosis. */
+diagnosis_t *diagnosis_new(const struct pe_input *input);
+/* For a caller that has decided by itself, with pe_input.keep_notes. The working set stays the caller's, and
+ * must outlive the diagnosis. */
+diagnosis_t *diagnosis_of_decision(pe_sched *s);
+void diagnosis_free(diagnosis_t *d);
+/* The working set that the diagnosis is of. */
+pe_sched *diagnosis_model(const diagnosis_t *d);
+
+/* Findings are made when first asked for, and live as long as the diagnosis. NULL: no such subject. */
+const struct diagnosis_finding *diagnosis_of_resource(diagnosis_t *d, const char *id);
+const struct diagnosis_finding *diagnosis_of_node(diagnosis_t *d, const char *name);
+/* The findings of all top-level resources and of all nodes but those of bundles, the worst first. The array
+ * is the caller's. */
+GPtrArray *diagnosis_all(diagnosis_t *d);
+
+/* What was noted with a change of a score, in words. Lives as long as the diagnosis. */
+const char *diagnosis_of_note(diagnosis_t *d, const pe_rsc *r, const struct pe_note *note);
+
+/* "running", "promoted", "disabled", "unmanaged", "degraded", "down", "blocked" */
+const char *diagnosis_state_name(enum diagnosis_state state);
+/* The finding's text and then its remedies, one a line, without a last newline. To g_free(). */
+char *diagnosis_text(const struct diagnosis_finding *finding);
+/* Adds <finding kind="resource|node" id state should-run active lacks-promoted recovering text> to parent,
+ * with its causes and remedies inside (doc/diagnosis.md). */
+xmlNode *diagnosis_add_finding(xmlNode *parent, const struct diagnosis_finding *finding);
+/* diagnosis_all() as a <diagnosis> element, the caller's. Its attributes count the resources in each state,
+ * by the state's name. */
+xmlNode *diagnosis_report(diagnosis_t *d);
+
+#endif

@@ -1,0 +1,153 @@
+/* Why a node runs nothing. */
+#include "pengine/diagnosis/parts.h"
+
+bool is_transient(const pe_node *n, const char *attribute)
+{
+    xml_foreach(set, xml_first(n->state, "transient_attributes"), "instance_attributes") {
+        if (xml_find(set, "nvpair", "name", attribute) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool node_can_run(const pe_node *n)
+{
+    return pe_node_available(n, 0, false) && !n->pending && (n->conn == NULL || will_serve(n->conn));
+}
+
+static bool has_fence_path(diagnosis_t *d, const pe_node *n)
+{
+    if (d->fencing == NULL) {
+        d->fencing = fence_paths_new(d->s);
+    }
+    return fence_possible(d->fencing, n->name, NULL, 0);
+}
+
+static bool may_be_fenced(pe_sched *s, const pe_node *n)
+{
+    struct pe_hooks hooks = s->hooks;
+    bool may;
+
+    s->hooks = (struct pe_hooks){0}; /* the scheduler has logged what there is to log */
+    may = pe_can_fence(s, (pe_node *)n);
+    s->hooks = hooks;
+    return may;
+}
+
+bool can_be_fenced(diagnosis_t *d, const pe_node *n)
+{
+    return may_be_fenced(d->s, n) && (pe_is_guest(n) || has_fence_path(d, n));
+}
+
+static void why_unclean(struct inquiry *q, const pe_node *n)
+{
+    const pe_sched *s = q->s;
+
+    if (can_be_fenced(q->d, n)) {
+        tell(q,
+             (struct clause){"fencing", .node = n, .says = "has to be fenced", .say = "have to be fenced"});
+        return;
+    }
+    tell(q,
+         (struct clause){"cannot-fence", .node = n, .says = "is unclean and cannot be fenced",
+                         .say = "are unclean and cannot be fenced",
+                         .after = pe_is_guest(n)            ? " (neither can its host)"
+                                  : !s->stonith_enabled     ? " (stonith-enabled is false)"
+                                  : !s->fence_device_exists ? " (there is no fence device)"
+                                  : !may_be_fenced(q->s, n) ? " (without quorum)"
+                                                            : " (no remaining node has a device for that)"});
+    if (!pe_is_guest(n) && s->quorum && s->stonith_enabled) {
+        offer(q, "Only if it is switched off for certain", "stonith_admin", "--confirm", n->name, NULL);
+    }
+}
+
+static void tell_attribute(struct inquiry *q, const pe_node *n, const char *name)
+{
+    const xmlNode *nodes = xml_first(xml_first(q->s->cib, "configuration"), "nodes");
+    bool transient = is_transient(n, name);
+    struct setting now = {transient ? xml_first(n->state, "transient_attributes")
+                                    : xml_find(nodes, "node", "id", n->id),
+                          "instance_attributes", name, pe_attr(n, name)};
+
+    tell(q, (struct clause){pe_printf(q->s, "node-%s", name), name, .node = n,
+                            .says = pe_printf(q->s, "is in %s", name),
+                            .say = pe_printf(q->s, "are in %s", name)});
+    offer_setting(q, &now,
+                  (const char *[]){"crm_attribute", "-N", n->name, "-n", name, "-l",
+                                   transient ? "reboot" : "forever", "-v", "off", NULL});
+}
+
+static void why_standby_after_failure(struct inquiry *q, const pe_node *n)
+{
+    tell(q, (struct clause){"standby-on-fail", "on-fail", .node = n,
+                            .says = "is in standby after a failure (on-fail is standby)",
+                            .say = "are in standby after a failure (on-fail is standby)"});
+    offer(q, "When that is fixed", "crm_resource", "--cleanup", "-N", n->name, NULL);
+}
+
+static void why_node(struct inquiry *q, const pe_node *n)
+{
+    const pe_rsc *holder = n->conn != NULL && n->conn->container != NULL && !will_serve(n->conn->container)
+                               ? n->conn->container
+                               : n->conn;
+
+    /* nothing waits for the fencing of a remote node on which nothing is known to run */
+    if (n->unclean && (n->conn == NULL || (!pe_is_guest(n) && n->running.n > 0))) {
+        why_unclean(q, n);
+    } else if (n->conn != NULL && !will_serve(n->conn)) {
+        tell(q, (struct clause){"connection", .node = n, .leads_to = holder, .step = true,
+                                .says = pe_printf(q->s, "needs the resource %s", name_of(q->s, holder))});
+        why_stopped(q, holder);
+    } else if (n->unclean) {
+        why_unclean(q, n);
+    } else if (n->pending) {
+        tell(q, (struct clause){"node-pending", .node = n, .says = "is up, but its controller has not joined",
+                                .say = "are up, but their controllers have not joined"});
+    } else if (n->type == PE_PING) {
+        tell(q, (struct clause){"ping-node", .node = n, .says = "only votes", .say = "only vote",
+                                .intended = true});
+    } else if (!n->online) {
+        tell(q, (struct clause){"node-offline", .node = n, .says = "is offline", .say = "are offline"});
+    } else if (n->shutdown) {
+        tell(q,
+             (struct clause){"shutdown", .node = n, .says = "is shutting down", .say = "are shutting down"});
+    } else if (n->standby_onfail) {
+        why_standby_after_failure(q, n);
+    } else if (n->standby && !n->maintenance) {
+        tell_attribute(q, n, "standby");
+    } else if (n->maintenance && n->conn != NULL && !bool_true(pe_attr(n, "maintenance"))) {
+        why_unmanaged(q, n->conn);
+    } else if (n->maintenance) {
+        tell_attribute(q, n, "maintenance");
+    }
+}
+
+void why_unavailable(struct inquiry *q, const pe_node *n)
+{
+    if (ask(q, ASK_NODE, n, NULL)) {
+        why_node(q, n);
+        answered(q);
+    } else {
+        q->roots++; /* it has been told */
+    }
+}
+
+void why_unhealthy(struct inquiry *q, const pe_node *n)
+{
+    g_autoptr(GPtrArray) facts = g_ptr_array_new();
+
+    for (uint32_t i = 0; i < n->attrs.n; i++) {
+        const struct pe_pair *p = &n->attrs.pairs[i];
+
+        if (p->value != NULL && g_str_has_prefix(p->name, "#health") &&
+            score_parse(p->value, &q->s->health) < 0) {
+            g_ptr_array_add(facts, pe_printf(q->s, "%s is %s", p->name, p->value));
+        }
+    }
+    tell(q,
+         (struct clause){"node-health", "node-health-strategy", .node = n, .says = "is unhealthy",
+                         .say = "are unhealthy",
+                         .after = pe_printf(q->s, " (%s)",
+                                            facts->len > 0 ? list_text(q->s, facts) : "node-health-base")});
+}

@@ -1,0 +1,128 @@
+/* What runs now, and what will run when the transition that was decided is done. */
+#include "pengine/diagnosis/parts.h"
+
+uint32_t instances_of(const pe_rsc *r)
+{
+    return r->variant == PE_BUNDLE ? r->bundle->n : r->children.n;
+}
+
+const pe_rsc *instance_of(const pe_rsc *r, uint32_t i)
+{
+    const struct pe_replica *replica = r->variant == PE_BUNDLE ? &r->bundle->replicas[i] : NULL;
+
+    if (replica == NULL) {
+        return r->children.v[i];
+    }
+    return replica->child != NULL ? replica->child : replica->container;
+}
+
+const pe_rsc *promotable_of(const pe_rsc *r)
+{
+    const pe_rsc *clone = r->variant == PE_BUNDLE ? r->bundle->child : r;
+
+    return pe_is_clone(clone) && clone->promotable ? clone : NULL;
+}
+
+const pe_rsc *first_leaf(const pe_rsc *r)
+{
+    while (r->variant != PE_PRIMITIVE && instances_of(r) > 0) {
+        r = instance_of(r, 0);
+    }
+    return r;
+}
+
+bool is_within(const pe_rsc *r, const pe_rsc *ancestor)
+{
+    while (r != NULL && r != ancestor) {
+        r = r->parent;
+    }
+    return r != NULL;
+}
+
+/* Asks the primitives of r: all members of a group must agree, and one instance of a clone or bundle. */
+static bool holds(const pe_rsc *r, bool (*of_primitive)(const pe_rsc *))
+{
+    bool all = r->variant == PE_GROUP;
+
+    if (r->variant == PE_PRIMITIVE) {
+        return of_primitive(r);
+    }
+    for (uint32_t i = 0; i < instances_of(r); i++) {
+        if (holds(instance_of(r, i), of_primitive) != all) {
+            return !all;
+        }
+    }
+    return all && r->children.n > 0;
+}
+
+const pe_node *serving_node(const pe_rsc *r)
+{
+    if (r->role <= ROLE_STOPPED || r->failed || r->supposed || r->start_pending || r->blocked) {
+        return NULL;
+    }
+    for (uint32_t i = 0; i < r->running.n; i++) {
+        if (pe_clean(r->running.v[i])) {
+            return r->running.v[i];
+        }
+    }
+    return NULL;
+}
+
+static bool primitive_serves(const pe_rsc *r)
+{
+    return serving_node(r) != NULL;
+}
+
+static bool is_executed(const pe_action *a)
+{
+    return a != NULL && (a->flags & (AF_RUNNABLE | AF_OPTIONAL)) == AF_RUNNABLE;
+}
+
+/* The action is executed, or it is not needed because nothing undoes what it did. */
+static bool ends_with(const pe_rsc *r, enum pe_task task, enum pe_task undoing, bool is_so)
+{
+    if (is_executed(pe_find_first((pe_rsc *)r, task, r->assigned))) {
+        return true;
+    }
+    return is_so && !is_executed(pe_find_first((pe_rsc *)r, undoing, r->assigned));
+}
+
+static bool primitive_will_serve(const pe_rsc *r)
+{
+    bool there = r->assigned != NULL && pe_runs_on(r, r->assigned) && pe_clean(r->assigned) &&
+                 (primitive_serves(r) || r->start_pending || (r->failed && !r->stop_wanted && r->managed));
+
+    return r->assigned != NULL && r->next > ROLE_STOPPED && ends_with(r, TASK_START, TASK_STOP, there);
+}
+
+static bool primitive_is_promoted(const pe_rsc *r)
+{
+    return r->role == ROLE_PROMOTED && primitive_serves(r);
+}
+
+static bool primitive_will_be_promoted(const pe_rsc *r)
+{
+    return r->next == ROLE_PROMOTED && primitive_will_serve(r) &&
+           ends_with(r, TASK_PROMOTE, TASK_DEMOTE,
+                     primitive_is_promoted(r) && serving_node(r) == r->assigned);
+}
+
+bool serves(const pe_rsc *r)
+{
+    return holds(r, primitive_serves);
+}
+
+bool will_serve(const pe_rsc *r)
+{
+    return holds(r, primitive_will_serve);
+}
+
+bool is_promoted(const pe_rsc *r)
+{
+    return holds(r, primitive_is_promoted);
+}
+
+bool will_be_promoted(const pe_rsc *r)
+{
+    return holds(r, primitive_will_be_promoted);
+}

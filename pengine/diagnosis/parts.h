@@ -1,0 +1,162 @@
+/* What the files of the diagnosis share. An inquiry starts at its subject and asks "why" until it comes to
+ * causes that have none in the cluster; each why_*() adds the clauses that answer one such question. */
+#ifndef PE_DIAGNOSIS_PARTS_H
+#define PE_DIAGNOSIS_PARTS_H
+
+#include <glib.h>
+
+#include "pengine/diagnosis/diagnosis.h"
+#include "pengine/diagnosis/fence_paths.h"
+#include "pengine/pe.h"
+
+struct diagnosis {
+    pe_sched *s;
+    bool owns_model;
+    GHashTable *findings;    /* pe_rsc or pe_node -> struct diagnosis_finding, in the arena */
+    GHashTable *constraints; /* id of a constraint, or of a rule in it -> that element; made when needed */
+    fence_paths_t *fencing;  /* made when needed */
+};
+
+/* A cause, with the parts that sentences are made of. By what is set, it reads:
+ *   rsc and node    "RSC says NODES after"
+ *   rsc             "RSC says"
+ *   node            "NODES says", or "NODES say"
+ *   neither         "says"
+ * Clauses that differ only in their node are told as one. */
+struct clause {
+    const char *code, *source, *evidence;
+    const pe_rsc *rsc;
+    const pe_node *node;
+    const char *says, *say, *after;
+    const pe_rsc *leads_to; /* of a step: the resource that it names last */
+    bool step, intended;
+};
+
+struct inquiry {
+    diagnosis_t *d;
+    pe_sched *s;
+    GArray *clauses;  /* struct clause */
+    GArray *remedies; /* struct diagnosis_remedy */
+    GHashTable *asked;
+    unsigned depth;
+    unsigned roots; /* found so far, repeated ones included */
+    guint latest;   /* index of the clause that was told last */
+};
+
+/* ---- inquiry.c ---- */
+
+void inquiry_begin(struct inquiry *q, diagnosis_t *d);
+void inquiry_end(struct inquiry *q);
+void tell(struct inquiry *q, struct clause clause);
+static inline const struct clause *clause_at(const struct inquiry *q, guint i)
+{
+    return &g_array_index(q->clauses, struct clause, i);
+}
+bool has_code(const struct inquiry *q, const char *code);
+/* A command that removes the cause that was told last. Both lists end with NULL; more may be NULL. */
+void offer_words(struct inquiry *q, const char *when, const char *const *words, const char *const *more);
+#define offer(q, when, ...) offer_words((q), (when), (const char *[]){__VA_ARGS__}, NULL)
+
+enum question { ASK_STOPPED, ASK_UNPROMOTED, ASK_NOT_ON, ASK_UNRUNNABLE, ASK_NODE, ASK_UNMANAGED };
+/* False: this has been asked before, or the chain is too long. True must be followed by answered(). */
+bool ask(struct inquiry *q, enum question what, const void *about, const pe_node *node);
+void answered(struct inquiry *q);
+
+/* As users know it: without the number of an anonymous instance. */
+const char *name_of(pe_sched *s, const pe_rsc *r);
+
+/* ---- outlook.c: what runs now, and what will when the transition is done ---- */
+
+/* The node where a primitive does its work now, or NULL. */
+const pe_node *serving_node(const pe_rsc *r);
+bool serves(const pe_rsc *r);     /* a group: all members; a clone or bundle: one instance */
+bool will_serve(const pe_rsc *r); /* likewise */
+bool is_promoted(const pe_rsc *r);
+bool will_be_promoted(const pe_rsc *r);
+/* The instances of a clone, or what makes each replica of a bundle useful: its primitive or container. */
+uint32_t instances_of(const pe_rsc *r);
+const pe_rsc *instance_of(const pe_rsc *r, uint32_t i);
+/* The promotable clone that r is, or that the bundle r contains; or NULL. */
+const pe_rsc *promotable_of(const pe_rsc *r);
+const pe_rsc *first_leaf(const pe_rsc *r);
+bool is_within(const pe_rsc *r, const pe_rsc *ancestor); /* or is that itself */
+
+/* ---- stopped.c ---- */
+
+void why_stopped(struct inquiry *q, const pe_rsc *r);
+/* Of one that does not serve now, and that the transition starts. */
+void why_not_yet(struct inquiry *q, const pe_rsc *r);
+
+/* ---- bans.c ---- */
+
+void why_not_on(struct inquiry *q, const pe_rsc *r, const pe_node *n);
+void why_unassigned(struct inquiry *q, const pe_rsc *r);
+/* Of a negative score that is no colocation's. */
+void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note);
+
+/* ---- constraints.c ---- */
+
+/* The constraint or rule of that id, or NULL. */
+const xmlNode *constraint_part(diagnosis_t *d, const char *id);
+const xmlNode *constraint_around(const xmlNode *part);
+void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note, bool of_promotion);
+/* "where pingd is not defined", or NULL for a constraint that does not ask for attributes of the node. */
+const char *rule_facts(diagnosis_t *d, const xmlNode *rule, const pe_node *n);
+void why_ticket(struct inquiry *q, const pe_rsc *r);
+/* r depends on a primary that does not run, or not in the role. False: the primary does. */
+bool why_primary_is_missing(struct inquiry *q, const pe_rsc *r, const pe_colocation *c);
+/* The colocation keeps r from the node, or from being promoted there. */
+void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *note);
+void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pe_task task);
+
+/* ---- failures.c ---- */
+
+/* Failed operations of r, or of the clone that it is an anonymous instance of. n NULL: anywhere. False:
+ * there are none. */
+bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n);
+void why_fail_count(struct inquiry *q, const pe_rsc *r, const pe_node *n);
+void why_blocked(struct inquiry *q, const pe_rsc *r);
+
+/* ---- settings.c ---- */
+
+/* A value in one of the sets of an element. */
+struct setting {
+    const xmlNode *parent;
+    const char *set, *name, *value;
+};
+/* Offers the command that changes it; with the id of the pair, where several sets have the name. */
+void offer_setting(struct inquiry *q, const struct setting *now, const char *const *command);
+bool is_disabled(const pe_sched *s, const pe_rsc *r);
+void why_disabled(struct inquiry *q, const pe_rsc *r);
+void why_target_role(struct inquiry *q, const pe_rsc *r);
+bool lacks_fence_device(const pe_sched *s);
+void why_unmanaged(struct inquiry *q, const pe_rsc *r);
+void why_no_quorum(struct inquiry *q);
+
+/* ---- nodes.c ---- */
+
+bool node_can_run(const pe_node *n);
+void why_unavailable(struct inquiry *q, const pe_node *n);
+bool can_be_fenced(diagnosis_t *d, const pe_node *n);
+bool is_transient(const pe_node *n, const char *attribute);
+void why_unhealthy(struct inquiry *q, const pe_node *n);
+
+/* ---- actions.c ---- */
+
+void why_unrunnable(struct inquiry *q, const pe_rsc *r, const pe_action *a);
+
+/* ---- promotion.c ---- */
+
+/* Of a promotable clone, or one of its instances. */
+void why_unpromoted(struct inquiry *q, const pe_rsc *r);
+const char *promotion_attribute(pe_sched *s, const pe_rsc *instance);
+
+/* ---- sentences.c ---- */
+
+/* "a", "a and b", "a, b and c"; long lists end with "and 7 more". */
+const char *list_text(pe_sched *s, const GPtrArray *names);
+const char *clause_text(pe_sched *s, const struct clause *c);
+/* All clauses as they follow "SUBJECT is down: ", without a last full stop. subject: a pe_rsc or pe_node. */
+const char *reason_text(const struct inquiry *q, const pe_rsc *rsc, const pe_node *node);
+
+#endif

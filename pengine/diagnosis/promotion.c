@@ -1,0 +1,146 @@
+/* Why an instance that runs is not promoted. */
+#include "pengine/diagnosis/parts.h"
+
+const char *promotion_attribute(pe_sched *s, const pe_rsc *instance)
+{
+    return pe_printf(s, "master-%s", name_of(s, first_leaf(instance)));
+}
+
+static void why_score(struct inquiry *q, const pe_rsc *instance, const struct pe_note *note)
+{
+    const char *attribute = promotion_attribute(q->s, instance);
+    struct clause clause = {"promotion-score", attribute, .rsc = instance, .node = note->node};
+    char text[16];
+    bool missing;
+
+    pe_promotion_score(q->s, (pe_rsc *)instance, (pe_node *)note->node, &missing);
+    if (missing) {
+        clause.code = "no-promotion-score";
+        clause.says = "has no promotion score on";
+        clause.after = pe_printf(q->s, " (its agent has not set the attribute %s)", attribute);
+    } else {
+        clause.says = pe_printf(q->s, "has the promotion score %s on", score_text(note->after, text));
+        clause.after = pe_printf(q->s, " (attribute %s), and a negative one is never promoted", attribute);
+    }
+    tell(q, clause);
+}
+
+/* Its next role was settled before the scores were looked at. */
+static void why_role(struct inquiry *q, const pe_rsc *instance)
+{
+    if (pe_target_role(first_leaf(instance)) == ROLE_UNPROMOTED) {
+        why_target_role(q, first_leaf(instance));
+    } else if (!first_leaf(instance)->managed) {
+        why_unmanaged(q, first_leaf(instance));
+    } else if (!why_failed(q, instance, NULL) && !q->s->quorum) {
+        why_no_quorum(q);
+    }
+}
+
+static void why_negative(struct inquiry *q, const pe_rsc *instance, const struct pe_notes *notes,
+                         const pe_node *n)
+{
+    for (uint32_t i = 0; i < notes->n; i++) {
+        const struct pe_note *note = &notes->v[i];
+
+        if (note->node != n || note->added >= 0) {
+            continue;
+        }
+        if (note->why == WHY_PROMOTION_SCORE) {
+            why_score(q, instance, note);
+        } else if (note->why == WHY_TO_BE_STOPPED) {
+            why_role(q, instance);
+        } else if (note->why == WHY_LOCATION) {
+            why_location(q, instance, note, true);
+        } else if (note->colocation != NULL) {
+            why_colocation(q, instance, note);
+        } else {
+            why_banned(q, instance, note);
+        }
+    }
+}
+
+static void why_pending_nodes(struct inquiry *q, const pe_rsc *clone)
+{
+    for (uint32_t i = 0; i < q->s->nodes.n; i++) {
+        const pe_node *n = q->s->nodes.v[i];
+
+        if (n->pending && !n->unclean) {
+            tell(q, (struct clause){"probe", .rsc = clone, .node = n, .says = "may be promoted already on",
+                                    .step = true});
+            why_unavailable(q, n);
+        }
+    }
+}
+
+static void why_not_chosen(struct inquiry *q, const pe_rsc *instance, const pe_node *n)
+{
+    const pe_rsc *clone = pe_top(instance);
+    const struct pe_entry *entry = pe_entry_of(&clone->allowed, n);
+
+    if (clone->clone->n_promoted >= clone->clone->promoted_max) {
+        tell(q, (struct clause){"enough-promoted", "promoted-max", .rsc = clone, .intended = true,
+                                .says = pe_printf(q->s, "has as many promoted instances as it may (%d)",
+                                                  clone->clone->promoted_max)});
+    } else if (!first_leaf(instance)->managed) {
+        why_unmanaged(q, first_leaf(instance));
+    } else if (instance->sort_index < 0 || pe_noted_score(&instance->promotion) < 0) {
+        why_negative(q, instance,
+                     pe_noted_score(&instance->promotion) < 0 ? &instance->promotion : &clone->allowed.notes,
+                     n);
+    } else if (!node_can_run(n)) {
+        why_unavailable(q, n);
+    } else if (!q->s->quorum && q->s->no_quorum_policy != QUORUM_IGNORE) {
+        why_no_quorum(q);
+    } else if (entry != NULL && entry->count >= clone->clone->promoted_node_max) {
+        tell(q, (struct clause){"enough-promoted", "promoted-node-max", .rsc = clone, .node = n,
+                                .says = "has as many promoted instances as it may on", .intended = true});
+    } else if (entry == NULL) {
+        why_not_on(q, clone, n);
+    } else {
+        why_pending_nodes(q, clone);
+    }
+}
+
+static void why_instance(struct inquiry *q, const pe_rsc *instance)
+{
+    const pe_rsc *leaf = first_leaf(instance);
+    unsigned roots = q->roots;
+
+    if (!will_serve(instance)) {
+        why_stopped(q, instance);
+        return;
+    }
+    for (uint32_t i = 0; instance->variant == PE_GROUP && will_be_promoted(leaf) && i < instance->children.n;
+         i++) {
+        leaf = instance->children.v[i];
+    }
+    if (leaf->next == ROLE_PROMOTED) {
+        why_unrunnable(q, leaf, pe_find_first((pe_rsc *)leaf, TASK_PROMOTE, leaf->assigned));
+        return;
+    }
+    why_not_chosen(q, instance, leaf->assigned);
+    if (q->roots == roots) {
+        why_role(q, instance);
+    }
+}
+
+void why_unpromoted(struct inquiry *q, const pe_rsc *r)
+{
+    if (!pe_top(r)->promotable || !pe_is_clone(pe_top(r))) {
+        tell(q, (struct clause){"not-promotable", .rsc = r, .says = "is not promotable"});
+        return;
+    }
+    if (!ask(q, ASK_UNPROMOTED, r, NULL)) {
+        return;
+    }
+    if (r->variant != PE_CLONE) {
+        why_instance(q, r->parent == pe_top(r) ? r : r->parent);
+    }
+    for (uint32_t i = 0; r->variant == PE_CLONE && i < r->children.n; i++) {
+        if (will_serve(r->children.v[i]) && !will_be_promoted(r->children.v[i])) {
+            why_instance(q, r->children.v[i]);
+        }
+    }
+    answered(q);
+}

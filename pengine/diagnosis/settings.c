@@ -1,0 +1,142 @@
+/* Causes that are cluster options and meta-attributes. */
+#include "pengine/diagnosis/parts.h"
+
+static bool has_own_meta(const pe_rsc *r, const char *name)
+{
+    xml_foreach(set, r->xml, "meta_attributes") {
+        if (xml_first(set, "rule") == NULL && xml_find(set, "nvpair", "name", name) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whose meta-attribute counts for r. One that comes from the defaults is best set on the outermost. */
+static const pe_rsc *holder_of(const pe_rsc *r, const char *name)
+{
+    if (pe_bundle_of(r) != NULL && (r->is_conn || !pe_is_inner_clone(pe_top(r)) || !has_own_meta(r, name))) {
+        return pe_outer(r); /* its other parts are not in the configuration */
+    }
+    while (r->parent != NULL && !has_own_meta(r, name) &&
+           g_strcmp0(pe_meta(r, name), pe_meta(r->parent, name)) == 0) {
+        r = r->parent;
+    }
+    return r;
+}
+
+void offer_setting(struct inquiry *q, const struct setting *now, const char *const *command)
+{
+    g_autoptr(GPtrArray) pairs = g_ptr_array_new();
+
+    xml_foreach(set, now->parent, now->set) {
+        xml_foreach(pair, set, "nvpair") {
+            if (g_strcmp0(xml_get(pair, "name"), now->name) == 0) {
+                g_ptr_array_add(pairs, pair);
+            }
+        }
+    }
+    if (pairs->len <= 1) {
+        offer_words(q, NULL, command, NULL);
+        return;
+    }
+    for (guint i = 0; i < pairs->len; i++) {
+        if (g_strcmp0(xml_get(pairs->pdata[i], "value"), now->value) == 0) {
+            offer_words(q, NULL, command, (const char *[]){"-i", xml_id(pairs->pdata[i]), NULL});
+        }
+    }
+}
+
+static void tell_meta(struct inquiry *q, const pe_rsc *r, const char *code, const char *name,
+                      const char *cure)
+{
+    const pe_rsc *holder = holder_of(r, name);
+    const xmlNode *xml = (holder->is_conn && holder->container != NULL ? holder->container : holder)->xml;
+
+    tell(q, (struct clause){code, name, .rsc = holder, .intended = true,
+                            .says = pe_printf(q->s, "has %s=%s", name, pe_meta(r, name))});
+    offer_setting(
+        q, &(struct setting){xml, "meta_attributes", name, pe_meta(r, name)},
+        (const char *[]){"crm_resource", "-r", xml_id(xml), "--meta", "-p", name, "-v", cure, NULL});
+}
+
+static void tell_option(struct inquiry *q, const char *name)
+{
+    struct setting now = {xml_first(xml_first(q->s->cib, "configuration"), "crm_config"),
+                          "cluster_property_set", name, pe_option(q->s, name)};
+
+    tell(q, (struct clause){name, name, .says = pe_printf(q->s, "the cluster option %s is on", name),
+                            .intended = true});
+    offer_setting(q, &now, (const char *[]){"crm_attribute", "-n", name, "-v", "false", NULL});
+}
+
+bool is_disabled(const pe_sched *s, const pe_rsc *r)
+{
+    return r->orphan || pe_target_role(r) == ROLE_STOPPED || (s->stop_all && r->managed);
+}
+
+void why_target_role(struct inquiry *q, const pe_rsc *r)
+{
+    tell_meta(q, r, "target-role", "target-role", "Started");
+}
+
+void why_disabled(struct inquiry *q, const pe_rsc *r)
+{
+    if (r->orphan) {
+        tell(q, (struct clause){"removed", .rsc = r, .intended = true,
+                                .says = r->parent != NULL ? "is an instance more than are configured"
+                                                          : "is no longer configured"});
+    } else if (pe_target_role(r) == ROLE_STOPPED) {
+        why_target_role(q, r);
+    } else {
+        tell_option(q, "stop-all-resources");
+    }
+}
+
+bool lacks_fence_device(const pe_sched *s)
+{
+    return s->stonith_enabled && !s->fence_device_exists;
+}
+
+static bool why_node_maintenance(struct inquiry *q, const pe_rsc *r)
+{
+    for (uint32_t i = 0; i < r->running.n; i++) {
+        if (r->running.v[i]->maintenance) {
+            why_unavailable(q, r->running.v[i]);
+            return true;
+        }
+    }
+    return false;
+}
+
+void why_unmanaged(struct inquiry *q, const pe_rsc *r)
+{
+    if (!ask(q, ASK_UNMANAGED, r, NULL)) {
+        return;
+    }
+    if (r->blocked) {
+        why_blocked(q, r);
+    } else if (q->s->maintenance_mode) {
+        tell_option(q, "maintenance-mode");
+    } else if (pe_is_true_meta(r, "maintenance")) {
+        tell_meta(q, r, "maintenance", "maintenance", "false");
+    } else if (bool_parse(pe_meta(r, "is-managed")) == 0) {
+        tell_meta(q, r, "unmanaged", "is-managed", "true");
+    } else if (lacks_fence_device(q->s)) {
+        tell(q,
+             (struct clause){"no-fence-device", .says = "fencing is enabled and there is no fence device, so "
+                                                        "the cluster starts and stops nothing until one is "
+                                                        "configured or stonith-enabled is false"});
+    } else if (r->orphan && !q->s->stop_orphans) {
+        why_disabled(q, r);
+    } else if (!why_node_maintenance(q, r) && pe_meta(r, "is-managed") != NULL) {
+        tell_meta(q, r, "unmanaged", "is-managed", "true");
+    }
+    answered(q);
+}
+
+void why_no_quorum(struct inquiry *q)
+{
+    tell(q, (struct clause){"no-quorum", "no-quorum-policy",
+                            .says = pe_printf(q->s, "the partition has no quorum (no-quorum-policy is %s)",
+                                              pe_option(q->s, "no-quorum-policy"))});
+}

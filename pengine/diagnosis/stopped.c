@@ -1,0 +1,149 @@
+/* Why a resource does not run, by its kind. */
+#include "pengine/diagnosis/parts.h"
+
+/* ---- it stays stopped ---- */
+
+static void why_primitive(struct inquiry *q, const pe_rsc *r)
+{
+    const pe_action *start = r->assigned != NULL ? pe_find_first((pe_rsc *)r, TASK_START, r->assigned) : NULL;
+
+    if (r->blocked) {
+        why_blocked(q, r);
+    } else if (is_disabled(q->s, r)) {
+        why_disabled(q, r);
+    } else if (!r->managed) {
+        why_failed(q, r, NULL);
+        why_unmanaged(q, r);
+    } else if (r->assigned == NULL) {
+        why_unassigned(q, r);
+    } else {
+        why_unrunnable(q, r, start);
+    }
+}
+
+/* The members after the first that stays stopped depend on it, if the group is a usual one. */
+static void why_group(struct inquiry *q, const pe_rsc *group)
+{
+    if (group->children.n == 0) {
+        tell(q, (struct clause){"empty", .rsc = group, .says = "has no members", .intended = true});
+    }
+    for (uint32_t i = 0; i < group->children.n; i++) {
+        if (!will_serve(group->children.v[i])) {
+            why_stopped(q, group->children.v[i]);
+            if (group->group->colocated || group->group->ordered) {
+                return;
+            }
+        }
+    }
+}
+
+/* Anonymous instances that got no node are all alike. */
+static void why_instances(struct inquiry *q, const pe_rsc *r)
+{
+    bool asked = false, any = false;
+
+    for (uint32_t i = 0; i < instances_of(r); i++) {
+        const pe_rsc *instance = instance_of(r, i), *leaf = first_leaf(instance);
+        bool like_others = r->variant == PE_CLONE && !r->unique && leaf->assigned == NULL &&
+                           leaf->running.n == 0 && leaf->managed;
+
+        if (instance->orphan) {
+            continue;
+        }
+        any = true;
+        if (!will_serve(instance) && !(like_others && asked)) {
+            why_stopped(q, instance);
+            asked = asked || like_others;
+        }
+    }
+    if (!any) {
+        tell(q, (struct clause){"no-instances", .rsc = r, .says = "is configured to have no instances",
+                                .intended = true});
+    }
+}
+
+void why_stopped(struct inquiry *q, const pe_rsc *r)
+{
+    if (!ask(q, ASK_STOPPED, r, NULL)) {
+        return;
+    }
+    switch (r->variant) {
+    case PE_PRIMITIVE: why_primitive(q, r); break;
+    case PE_GROUP: why_group(q, r); break;
+    default: why_instances(q, r);
+    }
+    answered(q);
+}
+
+/* ---- it is about to start ---- */
+
+/* The nodes whose fencing the action waits for, through however many others. */
+static void why_fencing_comes_first(struct inquiry *q, const pe_action *a)
+{
+    g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL);
+    g_autoptr(GPtrArray) open = g_ptr_array_new();
+
+    for (g_ptr_array_add(open, (void *)a); open->len > 0;) {
+        a = g_ptr_array_remove_index(open, open->len - 1);
+        if (a->task == TASK_STONITH && a->node != NULL && a->node->unclean) {
+            why_unavailable(q, a->node);
+        }
+        for (uint32_t i = 0; i < a->n_inputs; i++) {
+            if (a->inputs[i].accepted && g_hash_table_add(seen, a->inputs[i].action)) {
+                g_ptr_array_add(open, a->inputs[i].action);
+            }
+        }
+    }
+}
+
+static bool any_unclean(const pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (s->nodes.v[i]->unclean) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void why_primitive_not_yet(struct inquiry *q, const pe_rsc *r)
+{
+    const pe_action *start = pe_find_first((pe_rsc *)r, TASK_START, r->assigned);
+
+    if (r->failed) {
+        why_failed(q, r, NULL);
+    }
+    for (uint32_t i = 0; i < r->running.n; i++) {
+        if (r->running.v[i]->unclean) {
+            tell(q, (struct clause){"on-lost-node", .rsc = r, .says = "was active on",
+                                    .node = r->running.v[i], .step = true});
+            why_unavailable(q, r->running.v[i]);
+        }
+    }
+    if (start != NULL && any_unclean(q->s)) {
+        why_fencing_comes_first(q, start);
+    }
+    if (!has_code(q, "cannot-fence")) {
+        tell(q,
+             (struct clause){"starting", .rsc = r, .node = r->assigned,
+                             .says = r->start_pending ? "is being started on" : "is about to be started on"});
+    }
+}
+
+void why_not_yet(struct inquiry *q, const pe_rsc *r)
+{
+    if (r->variant == PE_PRIMITIVE) {
+        why_primitive_not_yet(q, r);
+        return;
+    }
+    for (uint32_t i = 0; i < instances_of(r); i++) {
+        const pe_rsc *part = instance_of(r, i);
+
+        if (!serves(part) && will_serve(part)) {
+            why_not_yet(q, part);
+            if (r->variant == PE_GROUP) {
+                return;
+            }
+        }
+    }
+}
