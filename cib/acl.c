@@ -262,6 +262,47 @@ bool acl_check_created(struct cib_env *env, xmlNode *tree, const xmlNode *config
     return check_created(track, tree);
 }
 
+static bool is_within(const xmlNode *node, const xmlNode *around)
+{
+    while (node != NULL && node != around) {
+        node = node->parent;
+    }
+    return node != NULL;
+}
+
+static bool reaches(xmlNode *tree, const struct acl_entry *entry, const xmlNode *part)
+{
+    char *error = NULL;
+    xpath_result_t *matches = xpath_eval(tree, entry->xpath, &error);
+    bool any = false;
+
+    for (size_t i = 0; i < xpath_count(matches) && !any; i++) {
+        const xmlNode *match = xpath_get(matches, i);
+
+        any = is_within(match, part) || is_within(part, match);
+    }
+    xpath_free(matches);
+    free(error);
+    return any;
+}
+
+bool acl_might_write(struct cib_env *env, xmlNode *view, const char *user, const xmlNode *part)
+{
+    if (!acl_applies(view, user)) {
+        return true;
+    }
+    g_autoptr(GPtrArray) entries = entries_for(env, view, user);
+
+    for (guint i = 0; i < entries->len; i++) {
+        const struct acl_entry *entry = entries->pdata[i];
+
+        if (entry->mark == MARK_ACL_WRITE && (part == NULL || reaches(view, entry, part))) {
+            return true;
+        }
+    }
+    return entries->len == 0;
+}
+
 /* ---- reading ---- */
 
 /* Remove what the user may not read of node; true when something readable is left (node itself then

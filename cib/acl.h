@@ -20,4 +20,8 @@ xmlNode *acl_filtered_copy(struct cib_env *env, const xmlNode *tree, const xmlNo
 /* After an operation: were all edits allowed, created elements included? */
 bool acl_check_created(struct cib_env *env, xmlNode *tree, const xmlNode *config, const char *user);
 
+/* For what is offered to a user, from the user's own view of the CIB: false when the permissions there give
+ * no right to write in part (NULL: anywhere). true when the view hides them. */
+bool acl_might_write(struct cib_env *env, xmlNode *view, const char *user, const xmlNode *part);
+
 #endif

@@ -179,6 +179,7 @@ static void print_state(output_t *out)
     }
     out_xml(out, "connection", "state", rc == 0 ? "up" : "down", "error", rc == 0 ? NULL : pcmk_strerror(rc),
             NULL);
+    feed_print_rights(out, data.cib, rc);
     if (rc == 0) {
         if (data.live) {
             read_fencing();

@@ -11,7 +11,7 @@ web_quorate_web_LDADD = pacemaker/common/libaccounts.la pacemaker/common/libpcmk
 	pacemaker/common/libtlspolicy.la $(GNUTLS_LIBS) $(SYSTEMD_LIBS) $(GLIB_LIBS)
 
 webexec_PROGRAMS = web/quorate-web-feed
-web_quorate_web_feed_SOURCES = web/feed.c web/feed.h web/feed_ring.c tools/monitor/crm_mon.h tools/monitor/crm_mon_print.c \
+web_quorate_web_feed_SOURCES = web/feed.c web/feed.h web/feed_rights.c web/feed_ring.c tools/monitor/crm_mon.h tools/monitor/crm_mon_print.c \
 	tools/monitor/launcher.c tools/monitor/launcher.h
 web_quorate_web_feed_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS)
 web_quorate_web_feed_LDADD = tools/libstatus.la tools/libcontrollerclient.la cib/libcibclient.la corosync/client/libcmap.la \
