@@ -33,12 +33,51 @@ static void why_earlier(struct inquiry *q, const pe_rsc *r, const pe_action *fir
     }
 }
 
+/* The flags of a group's or clone's action do not always show what its members cannot do. */
+static bool cannot_run(const pe_action *a)
+{
+    bool of_collective = a->rsc != NULL && a->rsc->variant != PE_PRIMITIVE;
+
+    return !(a->flags & AF_RUNNABLE) || (of_collective && a->task == TASK_STARTED && !will_serve(a->rsc)) ||
+           (of_collective && a->task == TASK_PROMOTED && !will_be_promoted(a->rsc));
+}
+
 static bool blocks(const struct pe_link *link)
 {
     const pe_action *first = link->action;
     bool not_needed = link->flags == LF_RESTART && (first->flags & AF_OPTIONAL);
 
-    return (link->flags & LINKS_THAT_BLOCK) && !(first->flags & AF_RUNNABLE) && !not_needed;
+    return (link->flags & LINKS_THAT_BLOCK) && cannot_run(first) && !not_needed;
+}
+
+static void why_linked(struct inquiry *q, const pe_rsc *r, const pe_action *a, unsigned roots)
+{
+    for (uint32_t i = 0; a != NULL && q->roots == roots && i < a->before.n; i++) {
+        if (blocks(&a->before.v[i])) {
+            why_earlier(q, r, a->before.v[i].action);
+        }
+    }
+}
+
+/* A mandatory ordering whose first action does not even exist leaves no link behind. */
+static void why_first_is_missing(struct inquiry *q, const pe_rsc *r, const pe_action *a, unsigned roots)
+{
+    for (uint32_t i = 0; i < q->s->n_orderings && q->roots == roots; i++) {
+        const pe_ordering *o = q->s->orderings[i];
+        const char *first, *task;
+        uint32_t interval;
+
+        if (!(o->flags & LF_PULL_THEN) || o->then_key == NULL || o->then_key->key != a->key ||
+            o->first_key == NULL || o->first_key->actions.n > 0 ||
+            !pe_parse_op_key(q->s, o->first_key->key, &first, &task, &interval)) {
+            continue;
+        }
+        why_ordered_after(q, r, o->first_rsc, pe_task_uncompleted(pe_task_of(task)));
+        if (q->roots == roots) {
+            tell(q, (struct clause){"order", o->id, .rsc = o->first_rsc,
+                                    .says = pe_printf(q->s, "has no action %s to wait for", task)});
+        }
+    }
 }
 
 /* Unfencing and live migration also hold an action back through weaker links, and through later actions. */
@@ -75,11 +114,12 @@ static void why_action(struct inquiry *q, const pe_rsc *r, const pe_action *a)
     } else if (a->rsc != NULL && a->rsc->variant == PE_PRIMITIVE && !a->rsc->managed) {
         why_unmanaged(q, a->rsc);
     }
-    for (uint32_t i = 0; q->roots == roots && i < a->before.n; i++) {
-        if (blocks(&a->before.v[i])) {
-            why_earlier(q, r, a->before.v[i].action);
-        }
+    why_linked(q, r, a, roots);
+    /* what a group or clone is ordered after holds its members back directly */
+    for (pe_rsc *around = a->rsc != NULL ? a->rsc->parent : NULL; around != NULL; around = around->parent) {
+        why_linked(q, r, pe_find_first(around, a->task, NULL), roots);
     }
+    why_first_is_missing(q, r, a, roots);
     why_otherwise_linked(q, r, a, roots);
     /* that of a group or clone stands for those of its members */
     for (uint32_t i = 0; q->roots == roots && a->rsc != NULL && i < a->rsc->children.n; i++) {
@@ -103,25 +143,6 @@ static void why_primaries(struct inquiry *q, const pe_rsc *r)
     }
 }
 
-/* A mandatory ordering whose first action does not even exist leaves no link behind. */
-static void why_first_is_missing(struct inquiry *q, const pe_rsc *r)
-{
-    unsigned roots = q->roots;
-
-    for (uint32_t i = 0; i < q->s->n_orderings && q->roots == roots; i++) {
-        const pe_ordering *o = q->s->orderings[i];
-
-        if (o->id != NULL && (o->flags & (LF_PULL_THEN | LF_RUN_LEFT)) && is_within(r, o->then_rsc) &&
-            is_another(r, o->first_rsc) && o->first_key != NULL) {
-            bool promotion = strstr(o->first_key->key + strlen(o->first_rsc->id), "_promote") != NULL;
-
-            if (promotion ? !will_be_promoted(o->first_rsc) : !will_serve(o->first_rsc)) {
-                why_ordered_after(q, r, o->first_rsc, promotion ? TASK_PROMOTE : TASK_START);
-            }
-        }
-    }
-}
-
 void why_unrunnable(struct inquiry *q, const pe_rsc *r, const pe_action *a)
 {
     unsigned roots = q->roots;
@@ -131,9 +152,6 @@ void why_unrunnable(struct inquiry *q, const pe_rsc *r, const pe_action *a)
     }
     if (q->roots == roots) {
         why_primaries(q, r);
-    }
-    if (q->roots == roots) {
-        why_first_is_missing(q, r);
     }
     if (q->roots == roots && !q->s->quorum && q->s->no_quorum_policy != QUORUM_IGNORE) {
         why_no_quorum(q);

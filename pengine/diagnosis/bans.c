@@ -180,6 +180,8 @@ static void why_to_be_stopped(struct inquiry *q, const pe_rsc *r)
 /* What holds for every node, so that the single ones do not matter. */
 static bool why_nowhere(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
 {
+    unsigned roots = q->roots;
+
     if (note->why == WHY_NO_PARTNER) {
         why_ordered_after(q, r, note->other, TASK_START);
     } else if (note->why == WHY_TO_BE_STOPPED) {
@@ -194,7 +196,8 @@ static bool why_nowhere(struct inquiry *q, const pe_rsc *r, const struct pe_note
     } else if (note->why == WHY_PRIMARY && note->node == NULL) {
         why_colocation(q, r, note);
     } else {
-        return note->why == WHY_PRIMARY && note->added < 0 && why_primary_is_missing(q, r, note->colocation);
+        return note->why == WHY_PRIMARY && note->added < 0 &&
+               why_primary_is_missing(q, r, note->colocation) && q->roots > roots;
     }
     return true;
 }

@@ -59,8 +59,10 @@ static bool has_fault(const struct inquiry *q)
 /* Questions that lead in a circle end without a root. */
 static void close_circle(struct inquiry *q, const pe_rsc *r)
 {
-    if (q->roots > 0) {
-        return;
+    for (guint i = 0; i < q->clauses->len; i++) {
+        if (!clause_at(q, i)->step) {
+            return;
+        }
     }
     tell(q, (struct clause){q->clauses->len > 0 ? "circle" : "unknown", .rsc = q->clauses->len > 0 ? NULL : r,
                             .says = q->clauses->len > 0
@@ -139,7 +141,7 @@ static void count_primitive(const pe_sched *s, const pe_rsc *r, struct census *c
     if (n != NULL) {
         add_name(c->nodes, n);
     }
-    if (is_promoted(r)) {
+    if (n != NULL && is_promoted(r)) {
         add_name(c->promoted_on, n);
     }
     if (is_disabled(s, r)) {
@@ -234,7 +236,7 @@ static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census
     bool many = r->variant == PE_CLONE || r->variant == PE_BUNDLE, stays = c->to_serve == c->enabled;
 
     ask_promotion(q, r, f);
-    if (!stays || c->enabled == 0) {
+    if (!stays || !will_serve(r)) {
         why_stopped(q, r);
         close_circle(q, r);
     }
@@ -345,6 +347,7 @@ static const char *judge_node(struct inquiry *q, const pe_node *n, struct diagno
     f->should_run = n->type != PE_PING && (n->conn == NULL || !is_disabled(q->s, n->conn));
     if (!node_can_run(n)) {
         why_unavailable(q, n);
+        close_circle(q, n->conn);
     } else if (!f->active) {
         why_not_yet(q, n->conn);
         f->recovering = true;

@@ -15,9 +15,9 @@ enum diagnosis_state {
     DIAGNOSIS_PROMOTED,  /* promotable, and all that should be promoted is */
     DIAGNOSIS_DISABLED,  /* stopped on purpose; of a node: in standby, or shutting down */
     DIAGNOSIS_UNMANAGED, /* the cluster leaves it alone, whether it runs or not */
-    DIAGNOSIS_DEGRADED, /* it runs, but lacks instances or its promotion, or is to be stopped */
-    DIAGNOSIS_DOWN,     /* it should run and does not */
-    DIAGNOSIS_BLOCKED,  /* the cluster cannot go on with it: a stop or fencing has failed */
+    DIAGNOSIS_DEGRADED,  /* it runs, but lacks instances or its promotion, or is to be stopped */
+    DIAGNOSIS_DOWN,      /* it should run and does not */
+    DIAGNOSIS_BLOCKED,   /* the cluster cannot go on with it: a stop or fencing has failed */
     DIAGNOSIS_STATES
 };
 

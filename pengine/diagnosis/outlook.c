@@ -87,12 +87,20 @@ static bool ends_with(const pe_rsc *r, enum pe_task task, enum pe_task undoing, 
     return is_so && !is_executed(pe_find_first((pe_rsc *)r, undoing, r->assigned));
 }
 
+bool is_stopped_everywhere_first(const pe_rsc *r)
+{
+    const pe_action *start = r->stop_unexpected ? pe_find_first((pe_rsc *)r, TASK_START, r->assigned) : NULL;
+
+    return start != NULL && (start->flags & AF_PSEUDO) && r->assigned != NULL && !pe_runs_on(r, r->assigned);
+}
+
 static bool primitive_will_serve(const pe_rsc *r)
 {
     bool there = r->assigned != NULL && pe_runs_on(r, r->assigned) && pe_clean(r->assigned) &&
                  (primitive_serves(r) || r->start_pending || (r->failed && !r->stop_wanted && r->managed));
 
-    return r->assigned != NULL && r->next > ROLE_STOPPED && ends_with(r, TASK_START, TASK_STOP, there);
+    return r->assigned != NULL && r->next > ROLE_STOPPED && !is_stopped_everywhere_first(r) &&
+           ends_with(r, TASK_START, TASK_STOP, there);
 }
 
 static bool primitive_is_promoted(const pe_rsc *r)

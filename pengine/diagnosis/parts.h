@@ -71,6 +71,8 @@ const char *name_of(pe_sched *s, const pe_rsc *r);
 const pe_node *serving_node(const pe_rsc *r);
 bool serves(const pe_rsc *r);     /* a group: all members; a clone or bundle: one instance */
 bool will_serve(const pe_rsc *r); /* likewise */
+/* With multiple-active=stop_unexpected and another node than those it is on; a later transition starts it. */
+bool is_stopped_everywhere_first(const pe_rsc *r);
 bool is_promoted(const pe_rsc *r);
 bool will_be_promoted(const pe_rsc *r);
 /* The instances of a clone, or what makes each replica of a bundle useful: its primitive or container. */

@@ -25,13 +25,23 @@ static void why_score(struct inquiry *q, const pe_rsc *instance, const struct pe
     tell(q, clause);
 }
 
+static const pe_rsc *unmanaged_part(const pe_rsc *instance)
+{
+    for (uint32_t i = 0; i < instance->children.n; i++) {
+        if (!instance->children.v[i]->managed) {
+            return instance->children.v[i];
+        }
+    }
+    return instance->variant == PE_PRIMITIVE && !instance->managed ? instance : NULL;
+}
+
 /* Its next role was settled before the scores were looked at. */
 static void why_role(struct inquiry *q, const pe_rsc *instance)
 {
     if (pe_target_role(first_leaf(instance)) == ROLE_UNPROMOTED) {
         why_target_role(q, first_leaf(instance));
-    } else if (!first_leaf(instance)->managed) {
-        why_unmanaged(q, first_leaf(instance));
+    } else if (unmanaged_part(instance) != NULL) {
+        why_unmanaged(q, unmanaged_part(instance));
     } else if (!why_failed(q, instance, NULL) && !q->s->quorum) {
         why_no_quorum(q);
     }
@@ -82,8 +92,8 @@ static void why_not_chosen(struct inquiry *q, const pe_rsc *instance, const pe_n
         tell(q, (struct clause){"enough-promoted", "promoted-max", .rsc = clone, .intended = true,
                                 .says = pe_printf(q->s, "has as many promoted instances as it may (%d)",
                                                   clone->clone->promoted_max)});
-    } else if (!first_leaf(instance)->managed) {
-        why_unmanaged(q, first_leaf(instance));
+    } else if (unmanaged_part(instance) != NULL) {
+        why_unmanaged(q, unmanaged_part(instance));
     } else if (instance->sort_index < 0 || pe_noted_score(&instance->promotion) < 0) {
         why_negative(q, instance,
                      pe_noted_score(&instance->promotion) < 0 ? &instance->promotion : &clone->allowed.notes,

@@ -16,6 +16,10 @@ static void why_primitive(struct inquiry *q, const pe_rsc *r)
         why_unmanaged(q, r);
     } else if (r->assigned == NULL) {
         why_unassigned(q, r);
+    } else if (is_stopped_everywhere_first(r)) {
+        tell(q, (struct clause){
+                    "multiple-active", "multiple-active", .rsc = r,
+                    .says = "is active on several nodes, and is stopped on all before it starts again"});
     } else {
         why_unrunnable(q, r, start);
     }
