@@ -39,7 +39,8 @@ DIAGNOSIS_LIBS = pengine/libdiagnosis.la pengine/libpengine.la stonithd/libfence
 noinst_LTLIBRARIES += pengine/librehearsal.la
 PURE_LIBS += pengine/librehearsal.la
 pengine_librehearsal_la_SOURCES = pengine/rehearsal/rehearsal.c pengine/rehearsal/rehearsal.h pengine/rehearsal/rehearsal_parts.h \
-	pengine/rehearsal/rehearsal_play.c pengine/rehearsal/rehearsal_rest.c pengine/rehearsal/rehearsal_services.c
+	pengine/rehearsal/rehearsal_play.c pengine/rehearsal/rehearsal_rest.c pengine/rehearsal/rehearsal_services.c \
+	pengine/rehearsal/rehearsal_now.c pengine/rehearsal/rehearsal_risks.c pengine/rehearsal/rehearsal_settle.c
 pengine_librehearsal_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 REHEARSAL_LIBS = pengine/librehearsal.la $(DIAGNOSIS_LIBS)
 

@@ -27,6 +27,7 @@
 #define ATTRIBUTE "survives-node-loss"
 #define PAUSE_FACTOR 3   /* it rests so much longer than it works: a quarter of a processor */
 #define SETTLE_SECONDS 2 /* between a decision, or a look at a busy cluster, and the next look */
+#define PATIENCE 15      /* looks at a busy cluster until "true" is taken back */
 enum { SURVIVES = 0, DOES_NOT = 1, FAILED = 2, NOT_WANTED = 3 }; /* exit status of the process */
 
 static struct {
@@ -92,34 +93,6 @@ static bool can_tell(const pe_sched *s)
     return s->quorum || s->no_quorum_policy == QUORUM_IGNORE;
 }
 
-/* The cluster as it is once nothing is left to do and nothing under way; NULL: nobody tells. */
-static pe_sched *wait_for_rest(struct pe_input *input)
-{
-    cib_t *cib = cib_new_daemon();
-
-    if (cib_connect(cib, "pacemaker-schedulerd", CIB_CHANNEL_RO) != 0) {
-        return NULL;
-    }
-    for (;;) {
-        int64_t before = used_ns();
-        pe_sched *s;
-
-        if (cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &input->cib) != 0 ||
-            schema_prepare(&input->cib, NULL, NULL) == SCHEMA_UNUSABLE) {
-            return NULL;
-        }
-        input->now.epoch = time(NULL);
-        s = pe_schedule(input);
-        rest(used_ns() - before);
-        if (pe_at_rest(s)) {
-            return s;
-        }
-        pe_free(s);
-        xml_free(input->cib);
-        sleep(SETTLE_SECONDS);
-    }
-}
-
 /* The answer is the DC's. What others have was theirs when they were DC. Nothing is written that is there:
  * each change of the CIB makes the cluster decide again. */
 static bool publish(pe_sched *s, const char *value)
@@ -135,6 +108,38 @@ static bool publish(pe_sched *s, const char *value)
         }
     }
     return ok;
+}
+
+/* The cluster as it is once nothing is left to do and nothing under way; NULL: nobody tells. */
+static pe_sched *wait_for_rest(struct pe_input *input)
+{
+    cib_t *cib = cib_new_daemon();
+
+    if (cib_connect(cib, "pacemaker-schedulerd", CIB_CHANNEL_RO) != 0) {
+        return NULL;
+    }
+    for (unsigned looks = 1;; looks++) {
+        int64_t before = used_ns();
+        pe_sched *s;
+
+        if (cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &input->cib) != 0 ||
+            schema_prepare(&input->cib, NULL, NULL) == SCHEMA_UNUSABLE) {
+            return NULL;
+        }
+        input->now.epoch = time(NULL);
+        s = pe_schedule(input);
+        rest(used_ns() - before);
+        if (pe_at_rest(s)) {
+            return s;
+        }
+        /* a cluster whose fencing keeps failing never comes to rest */
+        if (looks >= PATIENCE && s->dc != NULL && crm_is_true(pe_attr(s->dc, ATTRIBUTE))) {
+            (void)publish(s, NULL);
+        }
+        pe_free(s);
+        xml_free(input->cib);
+        sleep(SETTLE_SECONDS);
+    }
 }
 
 static int work(void)
@@ -156,7 +161,7 @@ static int work(void)
     present.quorum = live_quorum();
     r = rehearsal_new(&present);
     rest(used_ns() - before);
-    survives = survives_each(r);
+    survives = !rehearsal_down_now(r) && survives_each(r);
     if (!publish(s, survives ? "true" : "false")) {
         return FAILED;
     }

@@ -100,44 +100,55 @@ static bool is_lost(const char *node, const char *const *lost, size_t n_lost)
     return false;
 }
 
-/* With that device, or with any (id NULL). */
-static bool reaches(const fence_paths_t *p, const char *id, const char *target, const char *const *lost,
-                    size_t n_lost)
+/* Adds that device, or any (id NULL), if it reaches the target. */
+static bool reaches(const fence_paths_t *p, const char *id, const struct fence_request *request,
+                    GPtrArray *devices)
 {
     for (guint i = 0; i < p->paths->len; i++) {
         const struct path *path = &g_array_index(p->paths, struct path, i);
 
-        if ((id == NULL || strcmp(id, path->device->id) == 0) && !is_lost(path->node, lost, n_lost) &&
-            (!tells_targets(path->device) || device_has_target(path->device, target) ||
-             device_alias(path->device, target) != NULL)) {
+        if ((id == NULL || strcmp(id, path->device->id) == 0) &&
+            !is_lost(path->node, request->lost, request->n_lost) &&
+            (!tells_targets(path->device) || device_has_target(path->device, request->target) ||
+             device_alias(path->device, request->target) != NULL) &&
+            (request->usable == NULL || request->usable(request->arg, path->device->id, path->node))) {
+            g_ptr_array_add(devices, path->device);
             return true;
         }
     }
     return false;
 }
 
+GPtrArray *fence_devices(const fence_paths_t *p, const struct fence_request *request)
+{
+    const topology_entry_t *entry = topology_find(p->topology, request->target);
+    GPtrArray *devices = g_ptr_array_new();
+    bool found = entry == NULL && reaches(p, NULL, request, devices);
+
+    for (unsigned i = 1; entry != NULL && !found && i <= TOPOLOGY_LEVEL_MAX; i++) {
+        const GPtrArray *level = entry->levels[i];
+
+        found = level != NULL && level->len > 0;
+        for (guint k = 0; found && k < level->len; k++) {
+            found = reaches(p, g_ptr_array_index(level, k), request, devices);
+        }
+        if (!found) {
+            g_ptr_array_set_size(devices, 0);
+        }
+    }
+    if (!found && !p->watchdog) {
+        g_ptr_array_unref(devices);
+        return NULL;
+    }
+    return devices;
+}
+
 bool fence_possible(const fence_paths_t *p, const char *target, const char *const *lost, size_t n_lost)
 {
-    const topology_entry_t *entry = topology_find(p->topology, target);
+    struct fence_request request = {target, lost, n_lost, NULL, NULL};
+    g_autoptr(GPtrArray) devices = fence_devices(p, &request);
 
-    if (p->watchdog) {
-        return true;
-    }
-    if (entry == NULL) {
-        return reaches(p, NULL, target, lost, n_lost);
-    }
-    for (unsigned i = 1; i <= TOPOLOGY_LEVEL_MAX; i++) {
-        const GPtrArray *level = entry->levels[i];
-        bool all = level != NULL && level->len > 0;
-
-        for (guint k = 0; all && k < level->len; k++) {
-            all = reaches(p, g_ptr_array_index(level, k), target, lost, n_lost);
-        }
-        if (all) {
-            return true;
-        }
-    }
-    return false;
+    return devices != NULL;
 }
 
 const char *fence_untold_device(const fence_paths_t *p)

@@ -2,7 +2,10 @@
 #ifndef PE_FENCE_PATHS_H
 #define PE_FENCE_PATHS_H
 
+#include <glib.h>
+
 #include "pengine/pengine.h"
+#include "stonithd/device.h"
 
 typedef struct fence_paths fence_paths_t;
 /* Which nodes could use which fence devices. s: the unpacked cluster. */
@@ -10,6 +13,17 @@ fence_paths_t *fence_paths_new(const pe_sched *s);
 void fence_paths_free(fence_paths_t *p);
 /* Whether one of the other nodes can fence the target; lost: nodes that are not there to do it. */
 bool fence_possible(const fence_paths_t *p, const char *target, const char *const *lost, size_t n_lost);
+
+struct fence_request {
+    const char *target;
+    const char *const *lost;
+    size_t n_lost;
+    bool (*usable)(void *arg, const char *device, const char *node); /* by that node; NULL: each is */
+    void *arg;
+};
+/* The devices (const device_t *) that would do it: one, or all of a level; none if the target's watchdog has
+ * to. NULL: it cannot be fenced. The array is the caller's. */
+GPtrArray *fence_devices(const fence_paths_t *p, const struct fence_request *request);
 /* A device that does not tell in the configuration which nodes it fences; NULL: each does. */
 const char *fence_untold_device(const fence_paths_t *p);
 

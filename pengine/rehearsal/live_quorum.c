@@ -18,6 +18,10 @@ enum rehearsal_quorum live_quorum(void)
         rc = votequorum_getinfo(handle, 0, &info);
         votequorum_finalize(handle);
     }
+    if (rc == CS_OK && (info.flags & VOTEQUORUM_INFO_TWONODE) == 0 &&
+        (info.flags & (VOTEQUORUM_INFO_AUTO_TIE_BREAKER | VOTEQUORUM_INFO_QDEVICE_REGISTERED)) != 0) {
+        return REHEARSAL_TIE_BREAKER;
+    }
     return rc == CS_OK && info.node_expected_votes == 2 && (info.flags & HELP) == 0 ? REHEARSAL_MAJORITY
                                                                                     : REHEARSAL_COUNT_VOTES;
 }

@@ -4,7 +4,8 @@
 
 #include "pengine/rehearsal/rehearsal.h"
 
-/* REHEARSAL_MAJORITY only where it makes a difference: with two nodes and without two_node. */
+/* REHEARSAL_MAJORITY only where it makes a difference: with two nodes and without two_node.
+ * REHEARSAL_TIE_BREAKER with a quorum device or auto_tie_breaker. */
 enum rehearsal_quorum live_quorum(void);
 
 #endif

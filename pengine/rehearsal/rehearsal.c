@@ -172,11 +172,15 @@ rehearsal_t *rehearsal_new(const struct rehearsal_input *input)
     rehearsal_t *r = g_new0(rehearsal_t, 1);
     struct pe_input present = {.cib = input->cib, .now = input->now, .sanitized = input->sanitized};
 
-    r->cib = input->cib;
+    r->settled = input->may_settle && records_nothing(input->cib);
+    r->cib = present.cib = r->settled ? settled_copy(input) : input->cib;
     r->now = input->now;
     r->sanitized = input->sanitized;
     r->quorum = input->quorum;
-    r->present = input->model != NULL ? input->model : pe_unpack(&present);
+    r->present = input->model != NULL && !r->settled ? input->model : pe_unpack(&present);
+    if (input->model != NULL && r->settled) {
+        pe_free(input->model);
+    }
     r->present->hooks = (struct pe_hooks){0}; /* whoever made it has said what there is to say */
     r->durations = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     r->fencing = fence_paths_new(r->present);
@@ -190,6 +194,7 @@ rehearsal_t *rehearsal_new(const struct rehearsal_input *input)
     prepare_states(r);
     xmlNodeSetName(xml_add_copy(r->work, r->states), BAD_CAST "status");
     r->touched = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    look_at_present(r);
     return r;
 }
 
@@ -211,7 +216,12 @@ void rehearsal_free(rehearsal_t *r)
     g_hash_table_unref(r->touched);
     fence_paths_free(r->fencing);
     xml_free(r->work);
+    xml_free(r->findings);
+    g_free(r->conditions);
     pe_free(r->present);
+    if (r->settled) {
+        xml_free(r->cib);
+    }
     g_free(r);
 }
 
@@ -285,16 +295,38 @@ static void assume(xmlNode *report, const char *text)
     xml_set(xml_add(report, "assumption"), "text", text);
 }
 
-xmlNode *rehearsal_report(const rehearsal_t *r)
+/* One without which the answer would be misread. */
+static void assume_notably(xmlNode *report, const char *code, const char *text)
 {
-    xmlNode *report = xml_new("rehearsal");
+    xmlNode *assumption = xml_add(report, "assumption");
+
+    xml_set(assumption, "text", text);
+    xml_set(assumption, "code", code);
+}
+
+static void add_assumptions(const rehearsal_t *r, xmlNode *report)
+{
     const char *untold = fence_untold_device(r->fencing);
 
-    xml_set(report, "survives", "true");
+    if (r->settled) {
+        assume_notably(report, "no-status",
+                       "The CIB records no operations: nodes are up unless it says otherwise, the cluster "
+                       "has started what it can, and each instance may be promoted");
+    }
+    if (!r->present->stonith_enabled) {
+        assume_notably(report, "no-fencing",
+                       "Nothing fences (stonith-enabled is false): a node that is lost is believed to be "
+                       "off. If it is not, its services run twice");
+    }
     if (r->quorum == REHEARSAL_MAJORITY) {
         assume(report, "One of two nodes has no quorum (two_node is not set in corosync.conf)");
-    } else if (r->quorum == REHEARSAL_COUNT_VOTES) {
+    } else if (r->quorum == REHEARSAL_TIE_BREAKER && r->members == 2) {
+        assume(report, "Of two nodes the survivor keeps quorum (by a quorum device or auto_tie_breaker)");
+    } else if (r->quorum == REHEARSAL_COUNT_VOTES || r->quorum == REHEARSAL_TIE_BREAKER) {
         assume(report, r->members == 2 ? TEXT_OF_TWO_NODES : "Each node has one vote");
+    }
+    if (r->present->stonith_enabled) {
+        assume(report, "A fence device works unless it has failed");
     }
     if (untold != NULL) {
         char *text =
@@ -307,13 +339,25 @@ xmlNode *rehearsal_report(const rehearsal_t *r)
                    "cluster starts them");
     assume(report, "Durations are those of earlier starts and stops; noticing the failure and fencing come "
                    "before");
+}
+
+xmlNode *rehearsal_report(const rehearsal_t *r)
+{
+    xmlNode *report = xml_new("rehearsal");
+
+    xml_set_bool(report, "survives", !rehearsal_down_now(r));
+    add_assumptions(r, report);
     for (guint i = 0; i < r->services->len; i++) {
         const pe_rsc *service = g_ptr_array_index(r->services, i);
         xmlNode *xml = xml_add(report, "service");
 
         xml_set(xml, "id", service->id);
         xml_set(xml, "kind", service_kind(service));
+        xml_set(xml, "now", condition_text(r->conditions[i]));
         places_add_xml(xml, &r->places[i]);
+    }
+    xml_foreach(finding, r->findings, "finding") {
+        xml_add_copy(report, finding);
     }
     return report;
 }

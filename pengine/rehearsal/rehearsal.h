@@ -16,6 +16,7 @@ typedef struct rehearsal rehearsal_t;
 enum rehearsal_quorum {
     REHEARSAL_COUNT_VOTES, /* one of two nodes keeps it */
     REHEARSAL_MAJORITY,    /* one of two nodes does not */
+    REHEARSAL_TIE_BREAKER, /* one of two nodes keeps it, but never both: a quorum device, for example */
     REHEARSAL_QUORATE,
     REHEARSAL_INQUORATE
 };
@@ -26,9 +27,13 @@ struct rehearsal_input {
     struct iso_now now;
     bool sanitized;               /* as pe_input.sanitized */
     enum rehearsal_quorum quorum; /* of what is left after a failure */
+    bool may_settle;              /* no running cluster's: if it records nothing, start everything first */
 };
 rehearsal_t *rehearsal_new(const struct rehearsal_input *input);
 void rehearsal_free(rehearsal_t *r);
+
+/* Whether a service that should run is down already, and the cluster is not about to start it. */
+bool rehearsal_down_now(const rehearsal_t *r);
 
 /* Nodes that may fail: members that are online, in order of their names. */
 size_t rehearsal_nodes(const rehearsal_t *r);
@@ -42,7 +47,8 @@ struct rehearsal_failure {
     const char **nodes;
     size_t n_nodes;
     const char *ticket; /* NULL: the nodes */
-    bool link;          /* the nodes are lost because the network parted them from the others */
+    bool split;         /* the nodes are lost because the network parted them from the others, and live on */
+    bool link;          /* the report names that failure by the link */
     const char **side;  /* that, as the user named the parts: some nodes on one side; none: each is alone */
     size_t n_side;
 };
@@ -54,8 +60,8 @@ bool rehearsal_two_nodes(const rehearsal_t *r);
 /* Returns a <failure> element, the caller's (crm_simulate(8) describes it). */
 xmlNode *rehearse(rehearsal_t *r, const struct rehearsal_failure *failure);
 
-/* A <rehearsal> element with the assumptions and the services as they run now; the caller adds failures to it
- * with rehearsal_add(). */
+/* A <rehearsal> element with the assumptions, the services as they run now, and the findings of what is down;
+ * the caller adds failures to it with rehearsal_add(). */
 xmlNode *rehearsal_report(const rehearsal_t *r);
 /* Takes failure. */
 void rehearsal_add(xmlNode *report, xmlNode *failure);

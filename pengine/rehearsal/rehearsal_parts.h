@@ -3,9 +3,12 @@
 #define PE_REHEARSAL_PARTS_H
 
 #include <glib.h>
+#include "pengine/diagnosis/diagnosis.h"
 #include "pengine/diagnosis/fence_paths.h"
 #include "pengine/pengine.h"
 #include "pengine/rehearsal/rehearsal.h"
+
+#define ROUNDS_MAX 12u /* decisions until the cluster must have come to rest */
 
 /* ---- rehearsal_services.c ---- */
 
@@ -33,6 +36,7 @@ enum outcome {
     OUTCOME_REDUCED,
     OUTCOME_STOPS,
     OUTCOME_STARTS,
+    OUTCOME_DISABLED, /* it stops, wholly or in part, as it would without the failure */
 };
 const char *outcome_text(enum outcome outcome);
 enum outcome outcome_of(const pe_rsc *service, const struct places *before, const struct places *after,
@@ -49,10 +53,41 @@ const char *service_kind(const pe_rsc *service);
  * without its plan. */
 bool rest_is_certain(const pe_sched *s);
 
+/* ---- rehearsal_settle.c ---- */
+
+/* Whether the status has no history of any resource. */
+bool records_nothing(const xmlNode *cib);
+/* The CIB once its nodes are up and have started what they can; the caller's. */
+xmlNode *settled_copy(const struct rehearsal_input *input);
+
+/* ---- rehearsal_now.c ---- */
+
+/* Of a service before anything fails. */
+enum condition { CONDITION_SERVES, CONDITION_DISABLED, CONDITION_STARTING, CONDITION_DOWN };
+/* NULL for one that serves. */
+const char *condition_text(enum condition condition);
+bool any_enabled(const rehearsal_t *r);
+/* Sets conditions and findings; all else is prepared. */
+void look_at_present(rehearsal_t *r);
+/* It should run or be promoted, and is not. */
+bool finding_is_down(const struct diagnosis_finding *f);
+/* Of a service of which less runs than before: whether that is what its target roles ask for. */
+bool lost_only_disabled(const pe_rsc *service, const struct diagnosis_finding *f);
+/* An element, the caller's, around the <finding> about a failure that has not happened. */
+xmlNode *supposed_finding(const struct diagnosis_finding *f);
+
+/* ---- rehearsal_risks.c: each adds <risk> elements to a <failure> ---- */
+
+void risks_of_fencing(const rehearsal_t *r, const struct rehearsal_failure *what, xmlNode *failure);
+/* number: of the service, from 0; after: where the nodes that remain run it. */
+void risk_of_running_twice(const rehearsal_t *r, const struct rehearsal_failure *what, guint number,
+                           const struct places *after, xmlNode *failure);
+
 /* ---- rehearsal.c: what is prepared once, for rehearsal_play.c ---- */
 
 struct rehearsal {
     xmlNode *cib;
+    bool settled; /* cib is a settled_copy() */
     struct iso_now now;
     bool sanitized;
     enum rehearsal_quorum quorum;
@@ -64,6 +99,8 @@ struct rehearsal {
     struct places *places;    /* of each service */
     GHashTable *numbers;      /* id of a service -> its number, from 1 */
     GHashTable *durations;    /* "RSC TASK" -> ms, the longest that is recorded */
+    enum condition *conditions; /* of each service */
+    xmlNode *findings;          /* around those of the services and fence devices that are down */
     fence_paths_t *fencing;
     xmlNode *work;       /* a CIB: the configuration, and the status that failures are played in */
     xmlNode *states;     /* in work, under another name: what the status begins with */

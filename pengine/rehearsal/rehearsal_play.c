@@ -9,7 +9,6 @@
 #include "pengine/pe.h"
 #include "pengine/simulate.h"
 
-#define ROUNDS_MAX 12u /* decisions until the cluster must have come to rest */
 /* so often in a row all is found where it was: then what is still done is what the simulation leaves no trace
  * of, such as unfencing */
 #define STILL_ENOUGH 2u
@@ -28,6 +27,8 @@ struct fate {
     uint32_t done; /* ms from the beginning until it is complete, 0: not known */
     char *reason;  /* why it is down, with its code; or NULL */
     const char *code;
+    xmlNode *finding;     /* with the reason: supposed_finding() */
+    enum outcome verdict; /* where the diagnosis knows better than the places; else OUTCOME_NONE */
 };
 
 struct attempt {
@@ -114,10 +115,28 @@ static void account_steps(struct attempt *a, const pe_sched *s)
     g_array_set_size(a->steps, 0);
 }
 
-static enum outcome outcome(const struct attempt *a, guint i)
+static enum outcome outcome_by_places(const struct attempt *a, guint i)
 {
     return outcome_of(g_ptr_array_index(a->r->services, i), &a->r->places[i], &a->fates[i].places,
                       a->fates[i].interrupted);
+}
+
+static enum outcome outcome(const struct attempt *a, guint i)
+{
+    return a->fates[i].verdict != OUTCOME_NONE ? a->fates[i].verdict : outcome_by_places(a, i);
+}
+
+/* Where a service that was about to start has to be, its places before do not tell. */
+static bool may_be_down(const struct attempt *a, guint i)
+{
+    return a->r->conditions[i] == CONDITION_STARTING || outcome_by_places(a, i) == OUTCOME_STOPS;
+}
+
+static void forget_reason(struct fate *fate)
+{
+    g_clear_pointer(&fate->reason, g_free);
+    g_clear_pointer(&fate->finding, xml_free);
+    fate->verdict = OUTCOME_NONE;
 }
 
 /* Where everything is now; whether something stays down unless this round changes it. */
@@ -133,7 +152,8 @@ static bool look(struct attempt *a, const pe_sched *s)
         same = same && a->fates[i].places.v != NULL && places_equal(&a->fates[i].places, &now);
         places_free(&a->fates[i].places);
         a->fates[i].places = now;
-        down = down || outcome(a, i) == OUTCOME_STOPS;
+        forget_reason(&a->fates[i]);
+        down = down || may_be_down(a, i);
     }
     for (size_t i = 0; i < a->n_lost; i++) {
         const pe_node *n = pe_node_by_name(s, a->lost[i]);
@@ -170,16 +190,18 @@ static void explain(struct attempt *a, pe_sched *s)
     diagnosis_t *d = diagnosis_of_decision(s);
 
     for (guint i = 0; i < a->r->services->len; i++) {
+        const pe_rsc *service = g_ptr_array_index(a->r->services, i);
+        const struct diagnosis_finding *f = may_be_down(a, i) ? diagnosis_of_resource(d, service->id) : NULL;
+        bool fewer = f != NULL && outcome_by_places(a, i) == OUTCOME_STOPS;
         struct fate *fate = &a->fates[i];
 
-        g_free(fate->reason);
-        fate->reason = NULL;
-        if (outcome(a, i) == OUTCOME_STOPS) {
-            const char *id = ((pe_rsc *)g_ptr_array_index(a->r->services, i))->id;
-            const struct diagnosis_finding *f = diagnosis_of_resource(d, id);
-
+        if (fewer && lost_only_disabled(service, f)) {
+            fate->verdict = OUTCOME_DISABLED;
+        } else if (fewer || (f != NULL && finding_is_down(f))) {
+            fate->verdict = OUTCOME_STOPS;
             fate->reason = g_strdup(f->reason);
             fate->code = kind_of(f);
+            fate->finding = supposed_finding(f);
         }
     }
     diagnosis_free(d);
@@ -268,6 +290,9 @@ static void report_service(const struct attempt *a, guint i, xmlNode *failure)
         xml_set_int(xml, "duration", fate->done);
     }
     places_add_xml(xml, &fate->places);
+    if (fate->finding != NULL) {
+        xml_add_copy(failure, xml_first(fate->finding, "finding"));
+    }
 }
 
 static void report_link(const struct rehearsal_failure *what, xmlNode *failure)
@@ -320,10 +345,15 @@ static xmlNode *perform(struct attempt *a, const struct rehearsal_failure *what)
     if (what->ticket != NULL) {
         xml_set(xml_add(failure, "revoked"), "ticket", what->ticket);
     }
+    risks_of_fencing(a->r, what, failure);
     for (guint i = 0; i < n; i++) {
         report_service(a, i, failure);
+        risk_of_running_twice(a->r, what, i, &a->fates[i].places, failure);
         places_free(&a->fates[i].places);
-        g_free(a->fates[i].reason);
+        forget_reason(&a->fates[i]);
+    }
+    if (xml_first(failure, "risk") != NULL && any_enabled(a->r)) {
+        xml_set(failure, "survives", "false");
     }
     g_free(a->fates);
     g_free(a->unclean);
@@ -437,7 +467,7 @@ static bool keeps_quorum(const rehearsal_t *r, uint32_t left)
     }
     return r->present->quorum &&
            (left == r->online || left * 2 > r->members ||
-            (r->members == 2 && left == 1 && r->quorum == REHEARSAL_COUNT_VOTES));
+            (r->members == 2 && left == 1 && r->quorum != REHEARSAL_MAJORITY));
 }
 
 /* As the controller does without quorum (mark_late_nodes()): nothing moves to a node that does not vote in

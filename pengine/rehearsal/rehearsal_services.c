@@ -208,6 +208,7 @@ const char *outcome_text(enum outcome outcome)
     static const char *const texts[] = {
         [OUTCOME_NONE] = "none",       [OUTCOME_MOVES] = "moves", [OUTCOME_RESTARTS] = "restarts",
         [OUTCOME_REDUCED] = "reduced", [OUTCOME_STOPS] = "stops", [OUTCOME_STARTS] = "starts",
+        [OUTCOME_DISABLED] = "disabled",
     };
 
     return texts[outcome];

@@ -22,11 +22,13 @@ CONFIG = """<configuration><crm_config><cluster_property_set id="cib-bootstrap-o
 <alerts><alert id="tell" path="/usr/local/bin/tell"><select><select_attributes>
 <attribute id="tell-a" name="survives-node-loss"/></select_attributes></select></alert>
 </alerts></configuration>"""
+NOWHERE = """<rsc_location id="nowhere" rsc="web"><rule id="nowhere-r" score="-INFINITY">
+<expression id="nowhere-e" attribute="#uname" operation="defined"/></rule></rsc_location>"""
 
 
 class Rehearsal:
-    def __init__(self, build):
-        self.lab = L.Lab("t-rehearsal")
+    def __init__(self, build, name="t-rehearsal"):
+        self.lab = L.Lab(name)
         self.lab.down()
         self.lab.create(["ours", "ours"], build)
         self.c = cluster.Cluster(self.lab)
@@ -47,6 +49,15 @@ class Rehearsal:
         self.c.wait_complete()
         self.c.hosts[0].run("cibadmin", "--modify", "--allow-create", "-X", CONFIG)
         self.wait_line("all services survive the loss of any one node")
+
+    def down_already(self):
+        one = self.c.hosts[0]
+        one.run("cibadmin", "--create", "--scope", "constraints", "-X", NOWHERE)
+        self.wait_line("NOT all services survive the loss of any one node")
+        one.run("cibadmin", "--delete", "-X", '<rsc_location id="nowhere"/>')
+        self.wait_line("all services survive the loss of any one node (if it is really off")
+        for h in self.c.hosts:
+            h.sh("rm -f " + TOLD)
 
     def holder(self):
         out = self.c.hosts[0].run("crm_resource", "--locate", "-r", "web").stdout
@@ -71,7 +82,7 @@ class Rehearsal:
         expect("is NOT running" in out, out)
 
     def taken_back(self):
-        L.wait_until(lambda: "Rehearsal: " in self.c.mon(), 90, self.c.mon)
+        self.wait_line("NOT all services survive the loss of any one node")
         self.c.up_hosts()[0].run("crm_attribute", "-n", "rehearse-node-loss", "-D")
         L.wait_until(lambda: "Rehearsal: " not in self.c.mon(), 90, self.c.mon)
 
@@ -93,6 +104,7 @@ class Rehearsal:
 
     def steps(self):
         return [("crm_mon says that all services survive the loss of any one node", self.survives),
+                ("a service that is down already does not survive", self.down_already),
                 ("crm_mon and an alert say when a service may run on one node only", self.survives_no_more),
                 ("that node's power is cut, and the service stays down", self.really),
                 ("without the option there is no answer any more", self.taken_back),

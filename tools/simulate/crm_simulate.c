@@ -480,12 +480,17 @@ static crm_exit_t save_in_place(output_t *out, const xmlNode *cib)
  * and freeing a large CIB takes as long as deciding it. */
 static xmlNode *volatile kept_cib;       /* volatile: nothing reads it but who looks for leaks */
 
+static bool asks_cluster(void)
+{
+    return opt.live && g_strcmp0(getenv("CIB_file"), "") <= 0;
+}
+
 static enum rehearsal_quorum quorum_left(void)
 {
     if (opt.quorum != NULL) {
         return crm_is_true(opt.quorum) ? REHEARSAL_QUORATE : REHEARSAL_INQUORATE;
     }
-    return opt.live && g_strcmp0(getenv("CIB_file"), "") <= 0 ? live_quorum() : REHEARSAL_COUNT_VOTES;
+    return asks_cluster() ? live_quorum() : REHEARSAL_COUNT_VOTES;
 }
 
 static crm_exit_t what_if(output_t *out, xmlNode *cib, pe_sched *model, const struct iso_now *now)
@@ -493,6 +498,7 @@ static crm_exit_t what_if(output_t *out, xmlNode *cib, pe_sched *model, const st
     struct sim_what_if question = {
         .cib = cib, .model = model, .now = *now, .sanitized = !opt.live, .quorum = quorum_left(),
         .table = opt.args.verbosity > 0,
+        .may_settle = !asks_cluster() || g_strcmp0(getenv("CIB_shadow"), "") > 0,
     };
 
     g_ptr_array_add(opt.what_if, NULL);

@@ -44,6 +44,7 @@ struct sim_what_if {
     bool sanitized;
     char **wanted;
     enum rehearsal_quorum quorum;
+    bool may_settle;
     bool table;                         /* of all services and failures, too */
 };
 crm_exit_t sim_what_if(output_t *out, const struct sim_what_if *question);

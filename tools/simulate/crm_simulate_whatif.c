@@ -99,7 +99,12 @@ static bool one_link(output_t *out, const rehearsal_t *r, const char *list, GArr
         return false;
     }
     if (rehearsal_two_nodes(r)) {
+        guint first = failures->len;
+
         all_nodes(r, failures);
+        for (guint i = first; i < failures->len; i++) {
+            g_array_index(failures, struct rehearsal_failure, i).split = true;
+        }
         g_ptr_array_unref(side);
         return true;
     }
@@ -107,7 +112,7 @@ static bool one_link(output_t *out, const rehearsal_t *r, const char *list, GArr
     add_failure(failures, (const char *const *)lost->pdata, lost->len, NULL);
     g_ptr_array_unref(lost);
     failure = &g_array_index(failures, struct rehearsal_failure, failures->len - 1);
-    failure->link = true;
+    failure->split = failure->link = true;
     failure->n_side = side->len;
     failure->side = (const char **)g_ptr_array_free(side, FALSE);
     return true;
@@ -169,28 +174,109 @@ static const char *verb_of(const xmlNode *failure)
     return xml_first(failure, "revoked") != NULL ? "is revoked" : several ? "fail" : "fails";
 }
 
-static char *places_text(const xmlNode *service)
+/* role NULL: any */
+static char *places_text(const xmlNode *service, const char *role)
 {
     GString *text = g_string_new(NULL);
 
     xml_foreach(place, service, "place") {
-        g_string_append_printf(text, "%s%s", text->len > 0 ? "," : "", xml_get(place, "node"));
+        if (role == NULL || g_strcmp0(xml_get(place, "role"), role) == 0) {
+            g_string_append_printf(text, "%s%s", text->len > 0 ? "," : "", xml_get(place, "node"));
+        }
     }
     return g_string_free(text, FALSE);
 }
 
+/* Takes line. Many services have the same remedy: told has those that were printed. */
+static void print_once(output_t *out, GHashTable *told, char *line)
+{
+    if (g_hash_table_add(told, line)) {
+        out_list_item(out, NULL, "%s", line);
+    }
+}
+
+static void print_remedies(output_t *out, GHashTable *told, const xmlNode *finding)
+{
+    xml_foreach(remedy, finding, "remedy") {
+        const char *when = xml_get(remedy, "when");
+
+        print_once(out, told,
+                   g_strdup_printf("%s: %s", when != NULL ? when : "To change that",
+                                   xml_get(remedy, "command")));
+    }
+}
+
+static void print_present(output_t *out, const xmlNode *report)
+{
+    g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+
+    if (xml_first(report, "finding") == NULL) {
+        return;
+    }
+    out_list_begin(out, NULL, NULL, "Down now");
+    xml_foreach(finding, report, "finding") {
+        out_list_item(out, NULL, "%s", xml_get(finding, "text"));
+        print_remedies(out, told, finding);
+    }
+    out_list_end(out);
+}
+
+/* Its finding follows a service that stops. */
+static const xmlNode *finding_of(const xmlNode *service)
+{
+    const xmlNode *next = xml_next(service, NULL);
+
+    return xml_is(next, "finding") ? next : NULL;
+}
+
+static bool only_lacks_promoted(const xmlNode *finding)
+{
+    return xml_get_true(finding, "active") && xml_get_true(finding, "lacks-promoted");
+}
+
+static void print_loss(output_t *out, const xmlNode *service)
+{
+    g_autofree char *places = places_text(service, NULL);
+
+    if (only_lacks_promoted(finding_of(service))) {
+        out_list_item(out, NULL, "%s keeps running on %s, but is not promoted: %s", xml_id(service), places,
+                      xml_get(service, "text"));
+    } else {
+        out_list_item(out, NULL, "%s stays down: %s", xml_id(service), xml_get(service, "text"));
+    }
+}
+
 static void print_losses(output_t *out, const xmlNode *failure)
 {
+    g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     char *name = name_of(failure);
 
     out_list_begin(out, NULL, NULL, "%s %s", name, verb_of(failure));
+    xml_foreach(risk, failure, "risk") {
+        out_list_item(out, NULL, "%s", xml_get(risk, "text"));
+    }
     xml_foreach(service, failure, "service") {
         if (strcmp(xml_get(service, "outcome"), "stops") == 0) {
-            out_list_item(out, NULL, "%s stays down: %s", xml_id(service), xml_get(service, "text"));
+            print_loss(out, service);
+            print_remedies(out, told, finding_of(service));
+        }
+    }
+    xml_foreach(risk, failure, "risk") {
+        if (xml_get(risk, "remedy") != NULL) {
+            print_once(out, told, g_strdup(xml_get(risk, "remedy")));
         }
     }
     out_list_end(out);
     g_free(name);
+}
+
+static void print_failures(output_t *out, const xmlNode *report)
+{
+    xml_foreach(failure, report, "failure") {
+        if (!xml_get_true(failure, "survives") || xml_first(failure, "risk") != NULL) {
+            print_losses(out, failure);
+        }
+    }
 }
 
 static void print_verdict(output_t *out, const xmlNode *report, const char *event)
@@ -198,16 +284,36 @@ static void print_verdict(output_t *out, const xmlNode *report, const char *even
     if (xml_first(report, "failure") == NULL) {
         out_info(out, "No node is online that could fail");
     } else if (xml_get_true(report, "survives")) {
-        out_info(out, "All services survive %s", event);
+        out_info(out, "All services survive %s%s", event,
+                 xml_find(report, "service", "now", "starting") != NULL ? ", once they have started" : "");
+        if (xml_find_below(report, "risk", 2) != NULL) {
+            out_list_begin(out, NULL, NULL, "None is enabled. Before you enable one");
+            print_failures(out, report);
+            out_list_end(out);
+        }
     } else {
         out_list_begin(out, NULL, NULL, "Not all services survive %s", event);
-        xml_foreach(failure, report, "failure") {
-            if (!xml_get_true(failure, "survives")) {
-                print_losses(out, failure);
-            }
+        if (xml_find(report, "failure", "survives", "false") == NULL) {
+            out_list_item(out, NULL, "What is down now is the only loss");
         }
+        print_failures(out, report);
         out_list_end(out);
     }
+}
+
+static void print_assumptions(output_t *out, const xmlNode *report, bool all)
+{
+    if (!all && xml_get(xml_first(report, "assumption"), "code") == NULL) {
+        return; /* the notable ones come first */
+    }
+    out_spacer(out);
+    out_list_begin(out, NULL, NULL, "Assumptions");
+    xml_foreach(assumption, report, "assumption") {
+        if (all || xml_get(assumption, "code") != NULL) {
+            out_list_item(out, NULL, "%s", xml_get(assumption, "text"));
+        }
+    }
+    out_list_end(out);
 }
 
 /* ---- the table: services by failures ---- */
@@ -221,10 +327,19 @@ struct column {
 static char *cell(const xmlNode *service)
 {
     const char *outcome = xml_get(service, "outcome");
+    bool where = outcome == NULL || strcmp(outcome, "moves") == 0 || strcmp(outcome, "starts") == 0;
+    g_autofree char *places = places_text(service, NULL), *promoted = places_text(service, "Promoted");
 
-    return outcome == NULL || strcmp(outcome, "moves") == 0 || strcmp(outcome, "starts") == 0
-               ? places_text(service)
-               : g_strdup(strcmp(outcome, "stops") == 0 ? "DOWN" : outcome);
+    if (g_strcmp0(outcome, "stops") == 0) {
+        return g_strdup(only_lacks_promoted(finding_of(service)) ? "NOT PROMOTED" : "DOWN");
+    }
+    if (*promoted != '\0') {
+        return g_strdup_printf("%s (promoted: %s)", where ? places : outcome, promoted);
+    }
+    if (g_strcmp0(xml_get(service, "now"), "down") == 0) {
+        return *places == '\0' ? g_strdup("DOWN") : g_strdup_printf("%s (DOWN)", places);
+    }
+    return g_strdup(where ? places : outcome);
 }
 
 /* failure NULL: where the services run now */
@@ -312,12 +427,6 @@ static void print_table(output_t *out, const xmlNode *report)
     }
     print_columns(out, columns, names.cells->len);
     g_array_unref(columns);
-    out_spacer(out);
-    out_list_begin(out, NULL, NULL, "Assumptions");
-    xml_foreach(assumption, report, "assumption") {
-        out_list_item(out, NULL, "%s", xml_get(assumption, "text"));
-    }
-    out_list_end(out);
 }
 
 /* ---- the question ---- */
@@ -338,6 +447,7 @@ crm_exit_t sim_what_if(output_t *out, const struct sim_what_if *question)
         .now = question->now,
         .sanitized = question->sanitized,
         .quorum = question->quorum,
+        .may_settle = question->may_settle,
     };
     rehearsal_t *r = rehearsal_new(&input);
     GArray *failures = g_array_new(FALSE, FALSE, sizeof(struct rehearsal_failure));
@@ -356,10 +466,12 @@ crm_exit_t sim_what_if(output_t *out, const struct sim_what_if *question)
     if (rc == CRM_EX_OK && out->kind == OUTPUT_XML) {
         out_xml_copy(out, report);
     } else if (rc == CRM_EX_OK) {
+        print_present(out, report);
         print_verdict(out, report, event_text(question->wanted));
         if (question->table) {
             print_table(out, report);
         }
+        print_assumptions(out, report, question->table);
     }
     xml_free(report);
     g_array_unref(failures);

@@ -8,10 +8,12 @@ tools_crm_simulate_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tools_crm_simulate_LDADD = tools/libstatus.la $(REHEARSAL_LIBS) pengine/liblivequorum.la cib/libcibclient.la $(XML_LIBS) $(GLIB_LIBS)
 
 LAB_TESTS += tests/lab/test_rehearsal.py
+LONG_TESTS += tests/lab/test_rehearsal_busy.py
+EXTRA_DIST += tests/lab/test_rehearsal_busy.py
 
 # Recorded decisions; the fuzzer and the benchmark's generator need an oracle and are run by hand
 TESTS += tests/conformance/scheduler.py tests/interop/test_crm_simulate.py tests/unit/test_explain.py \
-	tests/unit/test_whatif.py tests/unit/test_remote_migration.py tests/interop/test_scheduler_messages.py
+	tests/unit/test_whatif.py tests/unit/test_whatif_findings.py tests/unit/test_remote_migration.py tests/interop/test_scheduler_messages.py
 TESTS += tests/conformance/circles.py tests/unit/test_assignment.py
 TESTS += tests/unit/test_scheduler_history_order.py
 dist_check_SCRIPTS += tests/unit/test_scheduler_history_order.py
@@ -30,6 +32,7 @@ EXTRA_DIST += tests/conformance/corrections.list tests/conformance/corrections.r
 dist_check_SCRIPTS += tests/conformance/circles.py tests/conformance/scheduler.py tests/conformance/sched_record.py \
 	tests/conformance/sched_archive.py \
 	tests/interop/test_crm_simulate.py tests/unit/test_explain.py tests/unit/test_whatif.py \
+	tests/unit/test_whatif_findings.py \
 	tests/unit/test_remote_migration.py \
 	tests/interop/test_scheduler_messages.py
 EXTRA_DIST += tests/conformance/scheduler.tar.xz tests/conformance/sched_case.py \

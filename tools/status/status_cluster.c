@@ -114,9 +114,11 @@ static void summary_rehearsal(const struct status_view *v)
     const char *survives = v->s->dc != NULL ? pe_attr(v->s->dc, "survives-node-loss") : NULL;
 
     if (survives != NULL && v->out->kind != OUTPUT_XML) {
-        out_list_item(v->out, "Rehearsal", "%s", crm_is_true(survives) ?
+        out_list_item(v->out, "Rehearsal", "%s%s", crm_is_true(survives) ?
                       "all services survive the loss of any one node" :
-                      "NOT all services survive the loss of any one node (see crm_simulate --what-if)");
+                      "NOT all services survive the loss of any one node (see crm_simulate --what-if)",
+                      crm_is_true(survives) && !v->s->stonith_enabled ?
+                      " (if it is really off: nothing fences)" : "");
     }
 }
 

@@ -2,14 +2,19 @@
 import {h, sign, run, listed, lasting, plural} from "/dom.js";
 import {cluster} from "/cluster.js";
 
-const signs = {moves: "working", restarts: "working", reduced: "paused", stops: "failed", starts: "started"};
-const verbs = {moves: "moves to", restarts: "restarts on", reduced: "goes on with fewer", stops: "stays down", starts: "starts on"};
+const signs = {moves: "working", restarts: "working", reduced: "paused", stops: "failed", starts: "started", disabled: "paused"};
+const verbs = {moves: "moves to", restarts: "restarts on", reduced: "goes on with fewer", stops: "stays down", starts: "starts on",
+    disabled: "is disabled anyway"};
 const get = (element, name) => element.getAttribute(name) ?? "";
 let last = null;              // the rehearsal that is shown
 let rehearsed = "";           // what ran where then
 let present = new Map();      // id: the service as it is now
 const byId = parent => new Map([...parent.querySelectorAll(":scope > service")].map(service => [get(service, "id"), service]));
 const placesOf = service => [...service.querySelectorAll("place")].map(place => get(place, "node"));
+
+const textsOf = (parent, name) => [...parent.querySelectorAll(":scope > " + name)].map(element => get(element, "text"));
+const downNow = () => [...present.values()].filter(service => get(service, "now") === "down").map(service => get(service, "id"));
+const note = (name, ...words) => h("li", sign(name), h("span", words));
 
 const promotedOn = service => [...service.querySelectorAll("place[role=Promoted]")].map(place => get(place, "node"));
 
@@ -31,7 +36,8 @@ function told(service) {
 export function ifItFails(node) {
     const failure = [...last?.querySelectorAll(":scope > failure") ?? []].find(f => failureName(f) === node);
     const services = [...failure?.querySelectorAll(":scope > service") ?? []];
-    return failure && h("section", h("h3", "If it fails now"), services.length ? h("ul.decided", services.map(service => {
+    return failure && h("section", h("h3", "If it fails now"),
+        failure.querySelector("risk") && h("ul.decided", textsOf(failure, "risk").map(text => note("warning", text))), services.length ? h("ul.decided", services.map(service => {
         const [words, more] = told(service);
         return h("li", sign(signs[get(service, "outcome")]), h("span", h("strong", get(service, "id")), " " + words, more && h("span.soft", " " + more)));
     })) : h("p", "Nothing changes for the services."));
@@ -52,8 +58,17 @@ function failureName(failure) {
 }
 
 function where(service) {
-    const nodes = [...new Set(placesOf(service))];
-    return nodes.length > 4 ? "on " + plural(nodes.length, "node") : nodes.length ? "on " + listed(nodes) : "down now";
+    const nodes = [...new Set(placesOf(service))], promoted = promotedOn(service), now = get(service, "now");
+    if (!nodes.length) return now === "down" ? "down now" : now === "starting" ? "about to start" : "disabled";
+    return "on " + (nodes.length > 4 ? plural(nodes.length, "node") : listed(nodes)) +
+        (promoted.length ? ", promoted on " + listed(promoted) : now === "down" ? ", but does not serve" : "");
+}
+
+/** The sign and the words at the head of a failure's column. */
+function summary(failure) {
+    const survives = get(failure, "survives") === "true", well = survives && !downNow().length;
+    return [sign(well ? "started" : survives ? "warning" : "failed"), h("span.words", get(failure, "quorum") === "false" ? "no quorum"
+        : well ? "all survive" : survives ? "no further loss" : "not all survive")];
 }
 
 function table(rehearsal) {
@@ -62,8 +77,7 @@ function table(rehearsal) {
     return h("table.services.rehearsal" + (failures.length > 6 ? ".many" : ""),
         h("thead", h("tr", h("th.corner", "If this fails:"), failures.map(failure => h("th", {scope: "col"}, h("a.node",
             {href: failure.querySelectorAll("lost").length === 1 && "#what-if/node/" + encodeURIComponent(failureName(failure))},
-            h("span.name", failureName(failure)), h("span.about", sign(get(failure, "survives") === "true" ? "started" : "failed"),
-                h("span.words", get(failure, "quorum") === "false" ? "no quorum" : get(failure, "survives") === "true" ? "all survive" : "not all survive"))))))),
+            h("span.name", failureName(failure)), h("span.about", summary(failure))))))),
         h("tbody", [...present.values()].map(service => h("tr", h("th", {scope: "row"}, h("div.service", h("span.fold"),
             h("a", {href: "#what-if/service/" + encodeURIComponent(get(service, "id"))}, h("span.name", get(service, "id")),
                 h("span.kind", where(service))))),
@@ -71,9 +85,18 @@ function table(rehearsal) {
 }
 
 function verdict(bad) {
-    if (!bad.length) return "All services survive each of these failures";
-    return bad.length > 2 ? bad.length + " of these failures would leave services down"
-        : "Services would stay down without " + bad.map(failureName).join(", or without ");
+    const down = downNow(), now = down.length > 3 ? down.length + " services" : listed(down);
+    const first = down.length ? now + (down.length === 1 ? " is" : " are") + " down already. " : "";
+    if (!bad.length) return first ? first + "These failures would cost nothing more" : "All services survive each of these failures";
+    return first + (bad.length > 2 ? bad.length + " of these failures would leave services down"
+        : "Services would stay down without " + bad.map(failureName).join(", or without "));
+}
+
+/** What is down now, and what would go wrong with fencing; each once. */
+function findings(rehearsal) {
+    const risks = new Set(textsOf(rehearsal, "failure > risk"));
+    return h("ul.notes", textsOf(rehearsal, "finding").map(text => note("failed", text)), [...risks].map(text => note("warning", text + ".")),
+        textsOf(rehearsal, "assumption[code]").map(text => note("warning", text + ".")));
 }
 
 const running = () => JSON.stringify([cluster.nodes.map(node => node.state), cluster.services.map(service => service.places)]);
@@ -89,9 +112,9 @@ async function load(main, command) {
         const rehearsal = last = xml.querySelector("rehearsal");
         present = byId(rehearsal);
         const bad = [...rehearsal.querySelectorAll(":scope > failure[survives=false]")];
-        const assumptions = [...rehearsal.querySelectorAll("assumption")].map(a => get(a, "text") + ".");
-        place.replaceChildren(h("p.verdict", sign(bad.length ? "warning" : "started"), h("strong", verdict(bad))),
-            h("div.scroll", table(rehearsal)), assumptions.length ? h("p.soft", "Assumed: " + assumptions.join(" ")) : "");
+        const assumptions = [...rehearsal.querySelectorAll("assumption:not([code])")].map(a => get(a, "text") + ".");
+        place.replaceChildren(h("p.verdict", sign(get(rehearsal, "survives") === "true" ? "started" : "warning"), h("strong", verdict(bad))),
+            findings(rehearsal), h("div.scroll", table(rehearsal)), assumptions.length ? h("p.soft", "Assumed: " + assumptions.join(" ")) : "");
         dispatchEvent(new Event("hashchange"));       // details of a node may be open
     } catch (error) {
         place.replaceChildren(h("p.problem", error.message));

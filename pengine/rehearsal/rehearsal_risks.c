@@ -1,0 +1,257 @@
+/* What goes wrong in a failure although the scheduler plans a recovery: fencing that is impossible or likely
+ * to fail, nodes that fence each other, and services that run twice because nothing fences. */
+#include "pengine/rehearsal/rehearsal_parts.h"
+
+#include <string.h>
+
+#include "pacemaker/common/xml.h"
+#include "pengine/pe.h"
+#include "stonithd/device.h"
+
+/* Takes text. */
+static xmlNode *add_risk(xmlNode *failure, const char *code, char *text, const char *remedy)
+{
+    xmlNode *risk = xml_add(failure, "risk");
+
+    xml_set(risk, "code", code);
+    xml_set(risk, "text", text);
+    xml_set(risk, "remedy", remedy);
+    g_free(text);
+    return risk;
+}
+
+static bool is_lost(const struct rehearsal_failure *what, const char *node)
+{
+    for (size_t i = 0; i < what->n_nodes; i++) {
+        if (strcmp(what->nodes[i], node) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- fencing that fails ---- */
+
+/* A fencer also uses a device that has failed, but will probably get the same answer. A failure counts on the
+ * node that has given the device up, and everywhere if the device runs nowhere since. node NULL: on each. */
+static bool is_sound(void *arg, const char *id, const char *node)
+{
+    pe_sched *s = arg;
+    pe_rsc *device = pe_rsc_by_id(s, id);
+    bool runs = device != NULL && pe_top(device)->running.n > 0 && !device->failed;
+
+    for (uint32_t i = 0; device != NULL && i < s->nodes.n; i++) {
+        bool counts = !runs || node == NULL || strcmp(s->nodes.v[i]->name, node) == 0;
+        int failures = counts ? pe_fail_count(s, device, s->nodes.v[i], NULL, PE_FC_EFFECTIVE, NULL) : 0;
+
+        if (failures > 0 && (!runs || (device->threshold > 0 && failures >= device->threshold))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void add_failed_device(const rehearsal_t *r, const struct fence_request *request,
+                              const GPtrArray *devices, xmlNode *failure)
+{
+    const char *id = ((const device_t *)devices->pdata[0])->id;
+    g_autofree char *remedy = NULL;
+
+    /* of a level of the topology, one may be enough to spoil it */
+    for (guint i = 1; i < devices->len && is_sound(r->present, id, NULL); i++) {
+        id = ((const device_t *)devices->pdata[i])->id;
+    }
+    remedy = g_strdup_printf("When the device works again: crm_resource --cleanup -r %s", id);
+    xml_set(add_risk(failure, "device-failed",
+                     g_strdup_printf("Fencing %s will probably fail: the device %s has failed, and %s has no "
+                                     "other that works",
+                                     request->target, id, request->target),
+                     remedy),
+            "node", request->target);
+}
+
+static void check_fencing(const rehearsal_t *r, const struct rehearsal_failure *what, const pe_node *n,
+                          xmlNode *failure)
+{
+    struct fence_request request = {n->name, (const char *const *)what->nodes, what->n_nodes, NULL, NULL};
+    g_autoptr(GPtrArray) configured = fence_devices(r->fencing, &request);
+    g_autoptr(GPtrArray) sound = NULL;
+
+    if (configured == NULL) {
+        g_autofree char *remedy =
+            g_strdup_printf("Configure a fence device for %s that the other nodes may use", n->name);
+
+        xml_set(add_risk(failure, "cannot-fence",
+                         g_strdup_printf("%s cannot be fenced: once it is lost, nothing is started or "
+                                         "recovered any more",
+                                         n->name),
+                         remedy),
+                "node", n->name);
+        return;
+    }
+    request.usable = is_sound;
+    request.arg = r->present;
+    sound = fence_devices(r->fencing, &request);
+    if (sound == NULL) {
+        add_failed_device(r, &request, configured, failure);
+    }
+}
+
+/* ---- both sides go on ---- */
+
+static bool both_go_on(const rehearsal_t *r)
+{
+    return r->present->no_quorum_policy == QUORUM_IGNORE ||
+           (rehearsal_two_nodes(r) && r->quorum == REHEARSAL_COUNT_VOTES);
+}
+
+/* Seconds until the target is switched off. -1: there is no race for it, since the delay is random, or no
+ * device cuts its power. */
+static int64_t fixed_delay(const rehearsal_t *r, const pe_node *target)
+{
+    struct fence_request request = {target->name, &target->name, 1, NULL, NULL};
+    g_autoptr(GPtrArray) devices = fence_devices(r->fencing, &request);
+    const device_t *device = devices != NULL && devices->len > 0 ? devices->pdata[0] : NULL;
+    int base, max;
+
+    if (device == NULL || device->automatic_unfencing) {
+        return -1;
+    }
+    device_delays(device, "off", target->name, &base, &max);
+    return max > base ? -1 : max + CLAMP(int_parse(device_param(device, "delay"), 0), 0, INT32_MAX);
+}
+
+static bool would_race(const rehearsal_t *r, const pe_node *one, const pe_node *other)
+{
+    int64_t delay = fixed_delay(r, one);
+
+    if (r->present->priority_fencing_delay > 0 && one->priority != other->priority) {
+        return false;
+    }
+    return delay >= 0 && delay == fixed_delay(r, other);
+}
+
+static void check_race(const rehearsal_t *r, const struct rehearsal_failure *what, xmlNode *failure)
+{
+    for (size_t i = 0; i < what->n_nodes; i++) {
+        const pe_node *lost = pe_node_by_name(r->present, what->nodes[i]);
+
+        for (guint k = 0; lost->type == PE_MEMBER && k < r->nodes->len; k++) {
+            const pe_node *other = r->nodes->pdata[k];
+
+            if (other->type == PE_MEMBER && !is_lost(what, other->name) && would_race(r, lost, other)) {
+                add_risk(failure, "fence-race",
+                         g_strdup_printf("%s and %s may switch each other off: both go on, and neither is "
+                                         "fenced later than the other",
+                                         lost->name, other->name),
+                         "Set pcmk_delay_base for one of them, or priority-fencing-delay together with a "
+                         "priority for the main resource");
+                return;
+            }
+        }
+    }
+}
+
+void risks_of_fencing(const rehearsal_t *r, const struct rehearsal_failure *what, xmlNode *failure)
+{
+    size_t members = 0;
+
+    for (size_t i = 0; i < what->n_nodes; i++) {
+        members += pe_node_by_name(r->present, what->nodes[i])->type == PE_MEMBER;
+    }
+    /* where no node is left, none would fence */
+    for (size_t i = 0; r->present->stonith_enabled && members < r->online && i < what->n_nodes; i++) {
+        const pe_node *n = pe_node_by_name(r->present, what->nodes[i]);
+
+        if (n->type == PE_MEMBER || (pe_is_remote(n) && n->running.n > 0)) {
+            check_fencing(r, what, n, failure);
+        }
+    }
+    if (!what->split || members == 0 || !both_go_on(r)) {
+        return;
+    }
+    if (r->present->stonith_enabled) {
+        check_race(r, what, failure);
+    } else if (!rehearsal_two_nodes(r)) {
+        /* of two nodes both sides are played, and name their services */
+        add_risk(failure, "split-brain",
+                 g_strdup("Each side would start all services that may run there, since no-quorum-policy is "
+                          "ignore and nothing fences"),
+                 NULL);
+    }
+}
+
+/* ---- services that run twice ---- */
+
+/* Instances of an anonymous clone are meant to run in many places, unless they are promoted. */
+static bool is_single(const pe_rsc *service, const struct place *place)
+{
+    return service->variant <= PE_GROUP || place->role == ROLE_PROMOTED ||
+           (service->variant == PE_CLONE && service->unique);
+}
+
+static bool has_place(const struct places *places, const struct place *place)
+{
+    for (guint i = 0; i < places->v->len; i++) {
+        const struct place *known = &g_array_index(places->v, struct place, i);
+
+        if (known->node == place->node && known->role == place->role) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A place of these that the others lack, on a lost node or on one that remains; or NULL. */
+static const struct place *only_in(const struct places *these, const struct places *others,
+                                   const pe_rsc *service, const struct rehearsal_failure *what, bool lost)
+{
+    for (guint i = 0; i < these->v->len; i++) {
+        const struct place *place = &g_array_index(these->v, struct place, i);
+
+        if (is_single(service, place) && is_lost(what, place->node) == lost && !has_place(others, place)) {
+            return place;
+        }
+    }
+    return NULL;
+}
+
+static const pe_rsc *file_system_of(const pe_rsc *r)
+{
+    const pe_rsc *found = r->variant == PE_PRIMITIVE && g_strcmp0(r->type, "Filesystem") == 0 ? r : NULL;
+
+    for (uint32_t i = 0; found == NULL && r->variant == PE_GROUP && i < r->children.n; i++) {
+        found = file_system_of(r->children.v[i]);
+    }
+    return found;
+}
+
+void risk_of_running_twice(const rehearsal_t *r, const struct rehearsal_failure *what, guint number,
+                           const struct places *after, xmlNode *failure)
+{
+    const pe_rsc *service = r->services->pdata[number], *mount = file_system_of(service);
+    const struct place *old, *new;
+    GString *text;
+
+    if (!what->split || r->present->stonith_enabled) {
+        return;
+    }
+    old = only_in(&r->places[number], after, service, what, true);
+    new = only_in(after, &r->places[number], service, what, false);
+    if (old == NULL || new == NULL) {
+        return;
+    }
+    text = g_string_new(NULL);
+    g_string_printf(text, "%s would %s on both %s and %s", service->id,
+                    old->role == ROLE_PROMOTED ? "be promoted" : "run", old->node, new->node);
+    if (!both_go_on(r) && r->present->no_quorum_policy != QUORUM_FREEZE) {
+        g_string_append_printf(text, " until %s has stopped it", old->node);
+    }
+    if (mount != NULL) {
+        g_string_append_printf(text, ", and %s be mounted twice", mount->id);
+    }
+    g_string_append(text, ", since nothing fences");
+    xml_set(add_risk(failure, "runs-twice", g_string_free(text, FALSE),
+                     "Configure a fence device, then: crm_attribute -n stonith-enabled -v true"),
+            "service", service->id);
+}

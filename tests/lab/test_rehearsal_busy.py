@@ -1,0 +1,53 @@
+"""A cluster that does not come to rest takes back its answer that all services survive (TAP)."""
+import argparse
+import os
+import sys
+
+sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import lab as L              # noqa: E402
+from source import TOP       # noqa: E402
+from tap import run_steps    # noqa: E402
+from test_rehearsal import Rehearsal   # noqa: E402
+
+SLOW = """<primitive id="slow" class="ocf" provider="pacemaker" type="Slow"><operations>
+<op id="slow-start" name="start" interval="0" timeout="600s"/></operations></primitive>"""
+AGENT = """#!/bin/sh
+case $1 in
+meta-data) exec "$(dirname "$0")/Dummy" meta-data ;;
+start) until [ -e /tmp/go-on ]; do sleep 1; done; touch /run/slow ;;
+stop) rm -f /run/slow ;;
+monitor) [ -e /run/slow ] || exit 7 ;;
+esac
+"""
+
+
+class Busy(Rehearsal):
+    def taken_back_while_busy(self):
+        for h in self.c.hosts:
+            h.write("/usr/lib/ocf/resource.d/pacemaker/Slow", AGENT, 0o755)
+        self.c.hosts[0].run("cibadmin", "--create", "--scope", "resources", "-X", SLOW)
+        L.wait_until(lambda: "Rehearsal: " not in self.c.mon(), 120, self.c.mon)
+
+    def given_again(self):
+        for h in self.c.hosts:
+            h.sh("touch /tmp/go-on")
+        self.wait_line("all services survive the loss of any one node")
+
+    def steps(self):
+        return [("all services survive", self.survives),
+                ("the answer is taken back while a start does not end", self.taken_back_while_busy),
+                ("it is given again at rest", self.given_again)]
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--build", default=os.path.join(TOP, "build", "installed"))
+    busy = Busy(parser.parse_args().build, "t-rehbusy")
+    try:
+        return run_steps(busy.steps(), busy.c.mon)
+    finally:
+        busy.lab.down()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
