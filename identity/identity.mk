@@ -4,6 +4,11 @@ identity_libidentity_la_SOURCES = identity/identity.c identity/identity.h
 EXTRA_DIST += identity/print-commit.sh identity/exported-commit
 print_commit = $(SHELL) $(srcdir)/identity/print-commit.sh $(srcdir)
 
+# The known name that is nearest to a misspelt one
+noinst_LTLIBRARIES += identity/libnearestname.la
+PURE_LIBS += identity/libnearestname.la
+identity_libnearestname_la_SOURCES = identity/nearest_name.c identity/nearest_name.h
+
 # Every run of make looks at the commit; the file changes only when the commit has.
 BUILT_SOURCES += identity/stamp.h
 CLEANFILES += identity/stamp.h

@@ -38,6 +38,8 @@ struct conf_parser {
     struct icmap *map;
     const char *file;
     const struct conf_choices *choices;
+    struct conf_notes *notes;           /* NULL: nobody wants them */
+    struct icmap *seen;                 /* of conf_lint.c; only with notes */
     unsigned line;                      /* 1-based */
     char path[ICMAP_KEY_MAX + 1];       /* components joined with '.' */
     unsigned depth;

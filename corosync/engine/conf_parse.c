@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 
 #include "corosync/engine/conf_keys.h"
+#include "corosync/engine/conf_lint.h"
 
 #define LINE_BUFFER 512                 /* longest line with newline and NUL */
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"  /* some editors put it before UTF-8 */
@@ -111,6 +112,7 @@ static int open_section(struct conf_parser *parser, char *line)
     if (!push_path(parser, line) || parser->depth + 1 >= CONF_DEPTH_MAX) {
         return conf_error(parser, "Start of section makes total cmap path too long");
     }
+    conf_lint_section(parser, line);
     section = &parser->sections[++parser->depth];
     section->parent_path_len = parent_len;
     section->class = conf_section_class(parser, parser->sections[parser->depth - 1].class, line);
@@ -130,6 +132,7 @@ static int close_section(struct conf_parser *parser, char *line)
     if (parser->depth == 0) {
         return conf_error(parser, "Unexpected closing brace");
     }
+    conf_lint_section_end(parser);
     result = conf_section_end(parser, section->class, parser->sections[parser->depth - 1].class);
     parser->path[section->parent_path_len] = '\0';
     parser->depth--;
@@ -150,6 +153,7 @@ static int key_value(struct conf_parser *parser, char *line)
     if (!push_path(parser, line)) {
         return conf_error(parser, "New key makes total cmap path too long");
     }
+    conf_lint_key(parser, line, value);
     result = conf_key(parser, parser->sections[parser->depth].class, line, value);
     parser->path[path_len] = '\0';
     return result;
@@ -229,7 +233,8 @@ static int parse_lines(struct conf_parser *parser, FILE *stream)
 }
 
 int conf_parse_stream(struct icmap *map, FILE *stream, const char *name, bool uidgid_only,
-                      const struct conf_choices *choices, char *err, size_t err_size)
+                      const struct conf_choices *choices, struct conf_notes *notes, char *err,
+                      size_t err_size)
 {
     struct conf_parser *parser = calloc(1, sizeof(*parser));
     int result;
@@ -241,18 +246,22 @@ int conf_parse_stream(struct icmap *map, FILE *stream, const char *name, bool ui
     parser->map = map;
     parser->file = name;
     parser->choices = choices;
+    parser->seen = notes != NULL ? icmap_new() : NULL;
+    parser->notes = parser->seen != NULL ? notes : NULL;
     parser->sections[0].class = uidgid_only ? CONF_CLASS_UIDGID_FILE : CONF_CLASS_TOP;
     result = parse_lines(parser, stream);
     if (result != 0) {
         fail_at(parser, err, err_size);
     }
     conf_keys_free(parser);
+    icmap_free(parser->seen);
     free(parser);
     return result;
 }
 
 static int parse_file(struct icmap *map, const char *path, bool uidgid_only,
-                      const struct conf_choices *choices, char *err, size_t err_size)
+                      const struct conf_choices *choices, struct conf_notes *notes, char *err,
+                      size_t err_size)
 {
     FILE *stream = fopen(path, "re");
     int result;
@@ -261,7 +270,7 @@ static int parse_file(struct icmap *map, const char *path, bool uidgid_only,
         snprintf(err, err_size, "Can't read file %s: %s", path, strerror(errno));
         return -1;
     }
-    result = conf_parse_stream(map, stream, path, uidgid_only, choices, err, err_size);
+    result = conf_parse_stream(map, stream, path, uidgid_only, choices, notes, err, err_size);
     fclose(stream);
     return result;
 }
@@ -284,22 +293,22 @@ static int parse_uidgid_dir(struct icmap *map, const char *directory, const stru
             continue;
         }
         if (stat(path, &status) == 0 && S_ISREG(status.st_mode)) {
-            result = parse_file(map, path, true, choices, err, err_size);
+            result = parse_file(map, path, true, choices, NULL, err, err_size);
         }
     }
     closedir(dir);
     return result;
 }
 
-int conf_load(struct icmap *map, const char *path, const struct conf_choices *choices, char *err,
-              size_t err_size)
+int conf_load(struct icmap *map, const char *path, const struct conf_choices *choices,
+              struct conf_notes *notes, char *err, size_t err_size)
 {
     char directory[PATH_MAX];
     const char *slash = strrchr(path, '/');
     int dir_len = slash == NULL ? 1 : (int)(slash - path);
     const char *dir_name = slash == NULL ? "." : path;
 
-    if (parse_file(map, path, false, choices, err, err_size) != 0) {
+    if (parse_file(map, path, false, choices, notes, err, err_size) != 0) {
         return -1;
     }
     if (snprintf(directory, sizeof(directory), "%.*s/uidgid.d", dir_len, dir_name) >=

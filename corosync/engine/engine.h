@@ -121,11 +121,21 @@ void backlog_stop(void);
 /* ---- members.c: runtime.members. ---- */
 
 void members_update(const uint32_t *left, size_t left_count, const uint32_t *joined, size_t joined_count);
+/* At the start: says what to compare if no other node is met for a while. */
+void members_expect_others(void);
+
+/* ---- conf_log.c: probable mistakes in the configuration ---- */
+
+void conf_log_notes(const struct conf_notes *notes);
+/* Checks engine.conf as a whole. */
+void conf_log_mistakes(void);
 
 /* ---- logconf.c ---- */
 
 /* Before the configuration is read: stderr and syslog. */
 void log_early(void);
+/* From now on notices and worse go to stderr, whatever logging.* says. */
+void log_insist_on_stderr(void);
 /* Read logging.* and log that way from now on; 0, or -1 with the reason. */
 int log_configure(const struct icmap *map, const char **reason);
 /* Whether log_configure would take it; new log files are opened. */

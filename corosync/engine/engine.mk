@@ -12,10 +12,14 @@ corosync_engine_libengineconf_la_SOURCES = \
 	corosync/engine/conf_parse.h corosync/engine/conf_parse.c \
 	corosync/engine/conf_digest.h corosync/engine/conf_digest.c \
 	corosync/engine/conf_keys.h corosync/engine/conf_keys.c \
+	corosync/engine/conf_lint.h corosync/engine/conf_lint.c \
+	corosync/engine/conf_check.h corosync/engine/conf_check.c \
+	corosync/engine/conf_notes.h corosync/engine/conf_notes.c \
 	corosync/engine/local_node.c \
 	corosync/engine/deadline.h corosync/engine/names.h corosync/engine/names.c \
 	corosync/engine/totem_conf.h corosync/engine/totem_conf.c corosync/engine/totem_validate.c \
 	corosync/net/net_conf.h corosync/net/net_conf.c
+corosync_engine_libengineconf_la_LIBADD = identity/libnearestname.la
 
 noinst_LTLIBRARIES += corosync/net/libnet.la
 corosync_net_libnet_la_SOURCES = \
@@ -35,6 +39,7 @@ corosync_engine_corosync_SOURCES = \
 	corosync/engine/main.c \
 	corosync/engine/backlog.c \
 	corosync/engine/clock.h corosync/engine/clock.c \
+	corosync/engine/conf_log.c \
 	corosync/engine/ipc.c \
 	corosync/engine/leftovers.c \
 	corosync/engine/loader.c \
@@ -68,6 +73,8 @@ install-corosync-folders:
 .PHONY: install-corosync-folders
 
 TESTS += tests/interop/test_loaded_libraries.sh
+TESTS += tests/unit/test_conf_mistakes.py
+dist_check_SCRIPTS += tests/unit/test_conf_mistakes.py
 
 if HAVE_CMOCKA
 check_PROGRAMS += tests/unit/test_icmap tests/unit/test_corosync_conf tests/unit/test_reload tests/unit/test_ring_id \
@@ -80,7 +87,7 @@ tests_unit_test_icmap_LDADD = corosync/engine/libengineconf.la corosync/totem/li
 tests_unit_test_corosync_conf_SOURCES = tests/unit/test_corosync_conf.c
 tests_unit_test_corosync_conf_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_corosync_conf_LDADD = corosync/engine/libengineconf.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS)
-tests_unit_test_reload_SOURCES = tests/unit/test_reload.c corosync/engine/reload.c
+tests_unit_test_reload_SOURCES = tests/unit/test_reload.c corosync/engine/reload.c corosync/engine/conf_log.c
 tests_unit_test_reload_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
 tests_unit_test_reload_LDADD = corosync/engine/libengineconf.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS) \
 	$(QB_LIBS)

@@ -188,3 +188,18 @@ int totem_conf_find_local(const struct icmap *map, uint32_t running_id)
     freeifaddrs(list);
     return position;
 }
+
+bool totem_conf_lacks_address(const struct net_addr *addr)
+{
+    struct ifaddrs *list = NULL;
+    bool found = false;
+
+    if (getifaddrs(&list) != 0) {
+        return false;
+    }
+    for (const struct ifaddrs *item = list; item != NULL && !found; item = item->ifa_next) {
+        found = usable(item) && same_address(&addr->sa, item->ifa_addr);
+    }
+    freeifaddrs(list);
+    return !found;
+}

@@ -63,6 +63,7 @@ static struct {
     struct log_settings settings;
     struct log_file *files;
     bool blackbox_on;
+    bool insist_on_stderr;
     bool thread;                        /* the log thread runs: targets may be handed to it */
     char reason[512];
 } logging;
@@ -104,9 +105,10 @@ static void filter(struct qb_log_callsite *callsite)
     const struct subsys_log *log = &logging.settings.subsys[subsys];
     int priority = callsite->priority;
     bool in_file = log->to_logfile && priority <= limit(log, log->logfile_priority);
+    bool on_stderr = logging.settings.to_stderr && priority <= limit(log, log->logfile_priority);
 
     set_target(callsite, QB_LOG_SYSLOG, priority <= limit(log, log->syslog_priority));
-    set_target(callsite, QB_LOG_STDERR, priority <= limit(log, log->logfile_priority));
+    set_target(callsite, QB_LOG_STDERR, on_stderr || (logging.insist_on_stderr && priority <= LOG_NOTICE));
     set_target(callsite, QB_LOG_BLACKBOX, priority <= (subsys == SUBSYS_QB ? LOG_DEBUG : LOG_TRACE));
     for (const struct log_file *file = logging.files; file != NULL; file = file->next) {
         set_target(callsite, file->target, in_file && file->target == log->file);
@@ -141,7 +143,7 @@ static void apply(void)
     set_formats(settings);
     qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_FACILITY, settings->facility);
     qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_ENABLED, settings->to_syslog);
-    qb_log_ctl(QB_LOG_STDERR, QB_LOG_CONF_ENABLED, settings->to_stderr);
+    qb_log_ctl(QB_LOG_STDERR, QB_LOG_CONF_ENABLED, settings->to_stderr || logging.insist_on_stderr);
     for (const struct log_file *file = logging.files; file != NULL; file = file->next) {
         bool used = false;
 
@@ -173,6 +175,11 @@ void log_early(void)
     qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_PRIORITY_BUMP, LOG_INFO - LOG_DEBUG);
     set_defaults(&logging.settings);
     apply();
+}
+
+void log_insist_on_stderr(void)
+{
+    logging.insist_on_stderr = true;
 }
 
 /* ---- reading logging.* ---- */

@@ -219,7 +219,16 @@ static void watch_signals(void)
 
 /* ---- start ---- */
 
-static void load_configuration(void)
+/* For an error that comes before the log is set up. */
+static void print_notes(const struct conf_notes *notes)
+{
+    for (size_t i = 0; i < notes->count; i++) {
+        fprintf(stderr, "%s\n", notes->items[i].text);
+        syslog(notes->items[i].priority, "%s", notes->items[i].text);
+    }
+}
+
+static void load_configuration(struct conf_notes *notes)
 {
     struct conf_choices choices = engine_conf_choices();
     char err[CONF_ERROR_MAX];
@@ -231,7 +240,8 @@ static void load_configuration(void)
         exit(ENGINE_EXIT_ICMAP);
     }
     reload_mark_read_only(engine.map);
-    if (conf_load(engine.map, engine.config_path, &choices, err, sizeof(err)) != 0) {
+    if (conf_load(engine.map, engine.config_path, &choices, notes, err, sizeof(err)) != 0) {
+        print_notes(notes);
         fprintf(stderr, "%s\n", err);
         syslog(LOG_ERR, "%s", err);
         exit(ENGINE_EXIT_CONFIG);
@@ -242,6 +252,7 @@ static void load_configuration(void)
     }
     log_early();
     if (log_configure(engine.map, &reason) != 0) {
+        print_notes(notes);
         fprintf(stderr, "parse error in config: %s.\n", reason);
         syslog(LOG_ERR, "parse error in config: %s.", reason);
         exit(ENGINE_EXIT_LOG_CONFIG);
@@ -335,6 +346,7 @@ static void read_totem(bool test)
         ENGINE_FAIL(ENGINE_EXIT_CONFIG);
     }
     log_warnings(&warnings);
+    conf_log_mistakes();
     totem_conf_find_scripts(engine.config_path, &engine.conf->net);
     if (totem_conf_validate(engine.map, false, engine.conf, &plain, err, sizeof(err)) != 0) {
         if (plain) {
@@ -389,12 +401,14 @@ static void run(void)
     }
     runtime_keys_init();
     stats_run();
+    members_expect_others();
     qb_loop_run(engine.loop);
     finish();
 }
 
 int main(int argc, char **argv)
 {
+    static struct conf_notes notes;
     bool test = false;
 
     engine.config_path = DEFAULT_CONFIG;
@@ -402,12 +416,16 @@ int main(int argc, char **argv)
     parse_options(argc, argv, &test);
     catch_crashes();
     make_config_path_absolute();
-    load_configuration();
+    if (test) {
+        log_insist_on_stderr();
+    }
+    load_configuration(&notes);
     if (!test) {
         log_msg(SUBSYS_MAIN, LOG_NOTICE, "This is %s", quorate_identity);
         log_msg(SUBSYS_MAIN, LOG_NOTICE, "Corosync Cluster Engine %s starting up", COROSYNC_VERSION);
         log_msg(SUBSYS_MAIN, LOG_INFO, "Corosync built-in features: %s", FEATURES);
     }
+    conf_log_notes(&notes);
     enter_state_dir();
     read_totem(test);
     if (test) {

@@ -8,6 +8,8 @@
 
 #include "corosync/engine/engine.h"
 
+#define ALONE_S 10                      /* nodes that run have met by then */
+
 static void set_status(uint32_t nodeid, const char *status)
 {
     char key[ICMAP_KEY_MAX + 1];
@@ -122,4 +124,39 @@ size_t engine_ring_status(struct engine_ring_status *out, size_t max)
         }
     }
     return count;
+}
+
+static bool has_met(uint32_t nodeid)
+{
+    char key[ICMAP_KEY_MAX + 1];
+
+    snprintf(key, sizeof(key), "runtime.members.%u.status", nodeid);
+    return icmap_get_string(engine.map, key) != NULL;
+}
+
+/* A node with another port or key in its file cannot be told from one that is off. */
+static void report_if_alone(void *data)
+{
+    const struct net_conf *net = &engine.conf->net;
+
+    for (size_t i = 0; i < net->node_count; i++) {
+        if (net->nodes[i].nodeid != net->nodeid && has_met(net->nodes[i].nodeid)) {
+            return;
+        }
+    }
+    for (unsigned link = 0; link < NET_LINKS && net->node_count > 1; link++) {
+        char addr[NET_ADDR_TEXT];
+
+        if (net->links[link].configured && net_addr_set(&net->links[link].local)) {
+            log_msg(SUBSYS_TOTEM, LOG_NOTICE,
+                    "No other node has joined in %d s on link %u (%s, port %u). If corosync runs there, "
+                    "compare mcastport, transport, encryption and authkey, and check the firewall.",
+                    ALONE_S, link, net_addr_text(&net->links[link].local, addr), net->links[link].port);
+        }
+    }
+}
+
+void members_expect_others(void)
+{
+    (void)engine_timer_add(ALONE_S * 1000, report_if_alone, NULL);
 }

@@ -450,6 +450,7 @@ static cs_error_t reload_from(struct icmap *staging, bool *crypto_changed)
     icmap_free(deletions);
     (void)icmap_set_all(engine.map, staging);
     activate(next);
+    conf_log_mistakes();
     return CS_OK;
 }
 
@@ -483,7 +484,9 @@ cs_error_t engine_reload(uint32_t requested_by, bool *crypto_changed)
 {
     struct icmap *keys = icmap_new();
     struct conf_choices choices = engine_conf_choices();
+    struct conf_notes notes = {0};
     char err[CONF_ERROR_MAX];
+    int result;
 
     *crypto_changed = false;
     icmap_free(file.waiting);
@@ -495,7 +498,9 @@ cs_error_t engine_reload(uint32_t requested_by, bool *crypto_changed)
     if (keys == NULL) {
         return announce_end(CS_ERR_NO_MEMORY);
     }
-    if (conf_load(keys, engine.config_path, &choices, err, sizeof(err)) != 0) {
+    result = conf_load(keys, engine.config_path, &choices, &notes, err, sizeof(err));
+    conf_log_notes(&notes);
+    if (result != 0) {
         log_msg(SUBSYS_CFG, LOG_ERR, "Unable to reload config file: %s", err);
         icmap_free(keys);
         return announce_end(CS_ERR_INVALID_PARAM);

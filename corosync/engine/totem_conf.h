@@ -70,4 +70,7 @@ void totem_conf_publish_pings(struct icmap *map, const struct net_conf *net);
  */
 int totem_conf_find_local(const struct icmap *map, uint32_t running_id);
 
+/* Whether it is certain that no interface of this machine has the address. */
+bool totem_conf_lacks_address(const struct net_addr *addr);
+
 #endif

@@ -268,6 +268,21 @@ const char *vq_config_apply(struct vq *vq, const struct vq_config *config, bool 
     return NULL;
 }
 
+static void publish_nothing(void *ctx, enum vq_value value, uint32_t number)
+{
+}
+
+const char *vq_config_try(const struct vq_config *config, uint32_t nodeid,
+                          void (*log)(void *ctx, int priority, const char *text))
+{
+    const struct vq_ops ops = {.publish = publish_nothing, .log = log};
+    struct vq *vq = vq_new(nodeid, &ops);
+    const char *error = vq != NULL ? vq_config_apply(vq, config, false) : NULL;
+
+    vq_free(vq);
+    return error;
+}
+
 void vq_reconfigure(struct vq *vq, const struct vq_config *config)
 {
     uint32_t votes = vq_us(vq)->votes;

@@ -111,6 +111,9 @@ void vq_free(struct vq *vq);
 
 /* Begin work. NULL, or the text (static) of an error in the configuration. */
 const char *vq_start(struct vq *vq, const struct vq_config *config);
+/* What vq_start would log and return, without starting anything. */
+const char *vq_config_try(const struct vq_config *config, uint32_t nodeid,
+                          void (*log)(void *ctx, int priority, const char *text));
 /* The configuration changed. */
 void vq_reconfigure(struct vq *vq, const struct vq_config *config);
 /* quorum.cancel_wait_for_all was set. */

@@ -132,6 +132,11 @@ static void warn_of_splits(const struct vq_config *config)
     told = votes;
 }
 
+static void log_warning(void *ctx, int priority, const char *text)
+{
+    log_msg(SUBSYS_VOTEQ, LOG_WARNING, "%s", text);
+}
+
 void vq_config_check(void)
 {
     const char *provider = icmap_get_string(engine_map(), "quorum.provider");
@@ -139,6 +144,11 @@ void vq_config_check(void)
 
     if (provider != NULL && strcmp(provider, "corosync_votequorum") == 0) {
         vq_config_read(&config);
+        const char *error = vq_config_try(&config, engine_nodeid(), log_warning);
+
+        if (error != NULL) {
+            log_msg(SUBSYS_VOTEQ, LOG_WARNING, "The daemon cannot start: %s", error);
+        }
     }
 }
 

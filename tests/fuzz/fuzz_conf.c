@@ -4,6 +4,7 @@
  *
  * fuzz-sources: corosync/engine/conf_parse.c corosync/engine/conf_keys.c corosync/engine/icmap.c
  * fuzz-sources: corosync/engine/totem_conf.c corosync/engine/totem_validate.c corosync/engine/local_node.c
+ * fuzz-sources: corosync/engine/conf_lint.c corosync/engine/conf_notes.c identity/nearest_name.c
  * fuzz-sources: corosync/engine/names.c
  * fuzz-sources: corosync/net/net_conf.c corosync/totem/[a-z]*.c
  * fuzz-flags: -DSYSCONFDIR="/etc"
@@ -38,6 +39,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+    struct conf_notes notes = {0};
     char err[CONF_ERROR_MAX];
     struct icmap *map;
     FILE *stream;
@@ -50,7 +52,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (map == NULL || stream == NULL) {
         abort();
     }
-    if (conf_parse_stream(map, stream, "fuzz", (data[0] & 1) != 0, &choices, err, sizeof(err)) == 0) {
+    if (conf_parse_stream(map, stream, "fuzz", (data[0] & 1) != 0, &choices, &notes, err, sizeof(err)) == 0) {
         struct engine_conf *conf = calloc(1, sizeof(*conf));
 
         totem_conf_read_values(map, conf);

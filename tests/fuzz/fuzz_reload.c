@@ -5,6 +5,8 @@
  *
  * fuzz-sources: corosync/engine/conf_parse.c corosync/engine/conf_keys.c corosync/engine/icmap.c
  * fuzz-sources: corosync/engine/totem_conf.c corosync/engine/totem_validate.c corosync/engine/local_node.c
+ * fuzz-sources: corosync/engine/conf_lint.c corosync/engine/conf_notes.c identity/nearest_name.c
+ * fuzz-sources: corosync/engine/conf_check.c corosync/engine/conf_log.c
  * fuzz-sources: corosync/engine/names.c corosync/engine/conf_digest.c
  * fuzz-sources: corosync/engine/reload.c corosync/net/net_conf.c corosync/totem/[a-z]*.c
  * fuzz-flags: -DSYSCONFDIR="/etc" -lqb -ldl
@@ -107,7 +109,7 @@ static bool start(const char *key_path)
     char err[CONF_ERROR_MAX];
     bool plain;
 
-    if (conf_load(engine.map, engine.config_path, &choices, err, sizeof(err)) != 0) {
+    if (conf_load(engine.map, engine.config_path, &choices, NULL, err, sizeof(err)) != 0) {
         return false;
     }
     (void)icmap_set_string(engine.map, "totem.keyfile", key_path);

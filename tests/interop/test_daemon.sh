@@ -211,6 +211,12 @@ if [ "${1-}" = --names ]; then
     echo '127.0.0.2 third.test' >>/etc/hosts
     wait_for 600 value nodelist.node.0.ring0_addr "(str) = third.test"
     result "the file of that reload takes effect when the name is known"
+    sed -i 's/version: 2/&\ntokn: 1/' $NODE_DIR/corosync.conf
+    reload
+    wait_for 600 grep -q "'tokn' is unknown" $NODE_DIR/log
+    result "a reload names a misspelt key"
+    wait_for 600 grep -q 'No other node has joined.*port 5405.*mcastport' $NODE_DIR/log
+    result "a node that stays alone names its port"
 
     kill "$NODE_PID"
     wait_for 600 test ! -e /run/corosync.pid

@@ -27,7 +27,7 @@ static struct icmap *parse(const char *text, size_t len, bool uidgid_only, char 
     err[0] = '\0';
     assert_non_null(map);
     assert_non_null(stream);
-    conf_parse_stream(map, stream, "f", uidgid_only, &choices, err, CONF_ERROR_MAX);
+    conf_parse_stream(map, stream, "f", uidgid_only, &choices, NULL, err, CONF_ERROR_MAX);
     fclose(stream);
     return map;
 }

@@ -106,7 +106,7 @@ static void start(unsigned nodes, const char *totem)
     engine.conf = calloc(1, sizeof(*engine.conf));
     assert_non_null(engine.map);
     assert_non_null(engine.conf);
-    assert_int_equal(conf_load(engine.map, path, &choices, err, sizeof(err)), 0);
+    assert_int_equal(conf_load(engine.map, path, &choices, NULL, err, sizeof(err)), 0);
     (void)totem_conf_read(engine.map, false, engine.conf, &warnings, err, sizeof(err));
     assert_string_equal(err, "");
     (void)totem_conf_validate(engine.map, false, engine.conf, &plain, err, sizeof(err));
