@@ -16,6 +16,7 @@
 #include "pacemaker/services/fence_agents.h"
 #include "pacemaker/services/proc.h"
 #include "pacemaker/services/services.h"
+#include "stonithd/agent_error.h"
 
 #define QUEUE_MAX 10000u                 /* commands of one device */
 #define RETRY_PAUSE_S 1u
@@ -33,6 +34,7 @@ struct command {
     bool merged;
     guint timer;
     proc_t *proc;
+    GHashTable *params;                  /* what the last run got, with the secrets; or NULL */
     command_done_fn done;
     void *arg;
 };
@@ -65,6 +67,7 @@ static void command_free(command_t *command)
     if (command->timer != 0) {
         g_source_remove(command->timer);
     }
+    g_clear_pointer(&command->params, g_hash_table_unref);
     g_free(command->action);
     g_free(command->target);
     g_free(command->client_id);
@@ -180,7 +183,9 @@ static void set_result(const command_t *command, const proc_result_t *run, int t
         g_snprintf(reason, sizeof(reason), "Fence agent interrupted by %s signal", strsignal(run->signo));
         fence_result_set(result, CRM_EX_ERROR, EXEC_ERROR, reason);
     } else {
-        fence_result_set(result, run->exit_status, EXEC_DONE, NULL);
+        g_autofree char *line = agent_error_line(run->err, command->device->params, command->params);
+
+        fence_result_set(result, run->exit_status, EXEC_DONE, run->exit_status != 0 ? line : NULL);
     }
     result->output = run->out[0] != '\0' ? g_strdup(run->out) : NULL;
     result->errors = run->err[0] != '\0' ? g_strdup(run->err) : NULL;
@@ -246,6 +251,8 @@ static void run_agent(command_t *command, int timeout_s)
         .output_max = strcmp(action, "list") == 0 ? DEVICE_LIST_MAX : 0};
     struct stat st;
     command->attempts++;
+    g_clear_pointer(&command->params, g_hash_table_unref);
+    command->params = g_hash_table_ref(params);
     command->proc =
         stat(path, &st) < 0 ? (error = errno, NULL) : proc_start(&spec, on_agent_done, command, &error);
     if (command->proc == NULL) {

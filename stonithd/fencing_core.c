@@ -375,7 +375,7 @@ static void nobody_left(fencing_op_t *op)
                  op->action, op->target, op_client(op));
         fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, NULL);
     } else if (op_uses_topology(op)) {
-        fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, NULL);
+        fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, op->result.exit_reason);   /* of an earlier level */
     } else {
         log_info("No peers can '%s' %s any more", op->action, op->target);
         op->state = FENCING_FAILED;
@@ -400,7 +400,10 @@ void op_continue(fencing_op_t *op, fencing_peer_t *preferred)
                  op_device(op), op->target);
         next_device(op);
     } else if (!op->armed[TIMER_QUERY] && !op_has_all_replies(op)) {
-        fail(op, CRM_EX_ERROR, EXEC_TIMEOUT, "All nodes failed, or are unable, to fence target");
+        g_autofree char *reason =
+            g_strjoin(": ", "All nodes failed, or are unable, to fence target", op->result.exit_reason, NULL);
+
+        fail(op, CRM_EX_ERROR, EXEC_TIMEOUT, reason);
     } else if (op_has_all_replies(op)) {
         nobody_left(op);
     } else {

@@ -33,6 +33,7 @@ stonithd_libfencingcore_la_LIBADD = stonithd/libfenceresult.la
 noinst_LTLIBRARIES += stonithd/libfencedevice.la
 PURE_LIBS += stonithd/libfencedevice.la
 stonithd_libfencedevice_la_SOURCES = \
+	stonithd/agent_error.c stonithd/agent_error.h \
 	stonithd/cib_devices.c stonithd/cib_devices.h \
 	stonithd/device.c stonithd/device.h \
 	stonithd/self_fencing.c stonithd/self_fencing.h
@@ -60,6 +61,11 @@ TESTS += tests/unit/test_fencing
 tests_unit_test_fencing_SOURCES = tests/unit/test_fencing.c
 tests_unit_test_fencing_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_fencing_LDADD = stonithd/libfencingcore.la stonithd/libfencedevice.la $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/test_agent_error
+TESTS += tests/unit/test_agent_error
+tests_unit_test_agent_error_SOURCES = tests/unit/test_agent_error.c
+tests_unit_test_agent_error_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_agent_error_LDADD = stonithd/libfencedevice.la $(GLIB_LIBS) $(CMOCKA_LIBS)
 endif
 
 TESTS += tests/interop/test_fencer.sh tests/interop/test_fencer_agents.sh tests/interop/test_fencer_peers.sh

@@ -55,6 +55,11 @@ run -F n$n -t 30
 together history
 run -H '*' -V
 run -H x1
+if [ "$kind" = ours ]; then
+    echo "> (Quorate's short history)"
+    "$top_builddir/stonith_admin" -H y3 2>"$shared/errors$n" | sed 's/^/out: /'
+    sed 's/^/err: /' "$shared/errors$n"
+fi
 run -h 2 --as-node-id
 run -h 99 --as-node-id
 together clean

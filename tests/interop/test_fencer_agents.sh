@@ -46,7 +46,7 @@ until admin -L; do
     sleep 0.1
 done
 
-echo 1..5
+echo 1..6
 admin -R quick -a fence_dummy -o pcmk_host_list=node1
 for i in $(seq $SLOW); do
     admin -R slow$i -a fence_slow$i -o pcmk_host_list=other$i || break
@@ -62,6 +62,19 @@ result $? "a slow device fences once its metadata is known"
 admin -R many -a fence_slow1
 admin -F machine-60000 -t 60
 result $? "the last of 60,000 machines is fenced"
+cat >/usr/sbin/fence_refused <<'END'
+#!/bin/sh
+input=$(cat)
+case "$input" in
+*action=off*) printf 'trying\nERROR: %s was refused\n\n' "$(echo "$input" | grep ^password=)" >&2; exit 1 ;;
+esac
+echo "$input" | /usr/sbin/fence_dummy
+END
+chmod 755 /usr/sbin/fence_refused
+admin -D many
+admin -R refused -a fence_refused -o pcmk_host_list=node2 -o password=tiger -o pcmk_off_retries=1
+! admin -F node2 -t 60 && grep -qF '(ERROR: password=**** was refused)' "$PRIVATE_DIR/output"
+result $? "a failure shows the agent's last error line, without the password"
 kill $fencer
 wait $fencer
 result $? "the fencer is still the same and ends in order"

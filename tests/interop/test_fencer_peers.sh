@@ -118,6 +118,7 @@ for pair in "debian debian" "ours ours" "ours debian" "debian ours"; do
     fi
     sed -E "/^generic plugin load failed/d
             s/(stonith_admin|pacemaker-fenced)\.[0-9]+/\1.PID/; s/'20[^']*'/'TIME'/
+            s/ \(fence_dummy: [a-z]+ of [^ ]* fails as configured\)//
             s/(last fenced at:) .*/\1 TIME/" \
         "$work/${pair/ /-}.raw" >"$work/${pair/ /-}"
 done
@@ -140,8 +141,15 @@ def blocks(path):
     return order, {n: sorted(l) if "-H" in n.split() else l for n, l in found.items()}
 
 order, reference = blocks(sys.argv[1] + "/debian-debian")
-print(f"1..{3 * len(order)}")
-n = 0
+print(f"1..{3 * len(order) + 2}")
+# only Quorate reports the agent's error line, which is left out of the comparison below
+_, raw = blocks(sys.argv[1] + "/debian-ours.raw")
+told = "fails as configured" in "".join(raw.get("n1: -F y3 -t 30", []))
+print("ok" if told else "not ok", "1 - upstream's fencer and tool pass on the agent's error line")
+short = [l for l in raw.get("n2: (Quorate's short history)", []) if "y3" in l]
+told = len(short) == 1 and short[0].startswith("err: ") and "fails as configured" in short[0]
+print("ok" if told else "not ok", "2 - the short history has the failure, on standard error only")
+n = 2
 for pair in ("ours-ours", "ours-debian", "debian-ours"):
     _, mine = blocks(sys.argv[1] + "/" + pair)
     for name in order:

@@ -252,7 +252,7 @@ static void answer(const char *from, const char *devices)
     g_free(text);
 }
 
-static void done(const char *from, const char *device, int rc, int status)
+static void done_because(const char *from, const char *device, int rc, int status, const char *reason)
 {
     XML_AUTO xmlNode *msg = xml_new("st-reply");
 
@@ -261,7 +261,13 @@ static void done(const char *from, const char *device, int rc, int status)
     xml_set(msg, "st_device_id", device);
     xml_set_int(msg, "rc-code", rc);
     xml_set_int(msg, "op-status", status);
+    xml_set(msg, "exit-reason", reason);
     fencing_on_exec_reply(world.fencing, from, msg);
+}
+
+static void done(const char *from, const char *device, int rc, int status)
+{
+    done_because(from, device, rc, status, NULL);
 }
 
 /* Everybody gets the result, we too. */
@@ -550,6 +556,29 @@ static void test_levels(void **state)
            "ask node2 to off node3 using c within 5\n");
     done("node2", "c", 0, EXEC_DONE);
     expect("broadcast off of node3: rc=0 status=0\n");
+}
+
+static void test_reason_outlives_a_level_without_devices(void **state)
+{
+    level("node3", 1, "a");
+    level("node3", 2, "b");
+    ask("node3", "off", 5);
+    answer("node1", "");
+    answer("node2", "<st_device_id id='a'/>");
+    g_string_truncate(world.story, 0);
+    done_because("node2", "a", 1, EXEC_DONE, "no power");
+    expect("broadcast off of node3: rc=1 status=10 because no power\n");
+}
+
+static void test_reason_outlives_a_silent_peer(void **state)
+{
+    ask("node3", "off", 5);
+    answer("node2", "<st_device_id id='a'/>");
+    ring(TIMER_QUERY);
+    g_string_truncate(world.story, 0);
+    done_because("node2", "a", 1, EXEC_DONE, "no power");
+    expect("broadcast off of node3: rc=1 status=2 because All nodes failed, or are unable, to fence target: "
+           "no power\n");
 }
 
 static const char *const two_devices =
@@ -1192,6 +1221,8 @@ int main(void)
         STORY(test_no_delay_in_any_level),
         STORY(test_target_is_asked_last),
         STORY(test_levels),
+        STORY(test_reason_outlives_a_level_without_devices),
+        STORY(test_reason_outlives_a_silent_peer),
         STORY(test_reboot_becomes_off_and_on),
         STORY(test_reboot_stays_off),
         STORY(test_unfencing_waits_for_all_answers),

@@ -469,7 +469,7 @@ static int cmd_confirm(void)
 
 /* ---- history ---- */
 
-static void print_event(const stonith_history_t *event, const GPtrArray *all, bool every)
+static char *event_text(const stonith_history_t *event, const GPtrArray *all, bool every)
 {
     char when[48];
     const char *later = stonith_later_success(event, all);
@@ -494,8 +494,7 @@ static void print_event(const stonith_history_t *event, const GPtrArray *all, bo
     if (later != NULL) {
         g_string_append_printf(text, " (a later attempt from %s succeeded)", later);
     }
-    out_list_item(out, NULL, "%s", text->str);
-    g_string_free(text, TRUE);
+    return g_string_free(text, FALSE);
 }
 
 static void event_xml(const stonith_history_t *event)
@@ -521,7 +520,28 @@ static void show_event(const stonith_history_t *event, const GPtrArray *all, boo
     } else if (options.common.quiet) {
         out_list_item(out, NULL, "%lld", event->completed);
     } else {
-        print_event(event, all, every);
+        g_autofree char *text = event_text(event, all, every);
+
+        out_list_item(out, NULL, "%s", text);
+    }
+}
+
+/* The last attempt of each action and target, if it failed. It goes to standard error, because scripts take
+ * an event in the short history for a success. */
+static void report_failed_attempts(const GPtrArray *all)
+{
+    g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+
+    for (guint i = 0; i < all->len; i++) {
+        const stonith_history_t *event = g_ptr_array_index(all, i);
+        bool ended = event->state == FENCING_DONE || event->state == FENCING_FAILED;
+
+        if (ended && g_hash_table_add(seen, g_strdup_printf("%s %s", event->action, event->target))
+            && event->state == FENCING_FAILED) {
+            g_autofree char *text = event_text(event, all, false);
+
+            out_tool_err(out, "warning: %s", text);
+        }
     }
 }
 
@@ -564,6 +584,9 @@ static int cmd_history(void)
         }
     }
     out_list_end(out);
+    if (!every && out->kind == OUTPUT_TEXT && !options.common.quiet) {
+        report_failed_attempts(list);
+    }
     g_ptr_array_unref(list);
     return 0;
 }
