@@ -396,20 +396,26 @@ enum pass_result graph_pass(struct crmd *c, struct te_graph *graph, int batch_li
     return graph->fired ? PASS_ACTIVE : PASS_PENDING;
 }
 
-void graph_log_summary(const struct te_graph *graph, enum pass_result result)
-{
 #define SUMMARY "Transition %d (Complete=%u, Pending=%u, Fired=%u, Skipped=%u, Incomplete=%u, Source=%s): %s"
 #define VALUES                                                                                    \
     graph->id, graph->completed, graph->pending, graph->fired, graph->skipped, graph->incomplete, \
         text_or(graph->source, "none")
+
+void graph_log_summary(const struct te_graph *graph, enum pass_result result)
+{
     switch (result) {
         case PASS_TERMINATED: log_warn(SUMMARY, VALUES, "Terminated"); break;
         case PASS_COMPLETE: log_notice(SUMMARY, VALUES, graph->skipped ? "Stopped" : "Complete"); break;
         case PASS_ACTIVE: log_debug(SUMMARY, VALUES, "In-progress"); break;
         case PASS_PENDING: log_debug(SUMMARY, VALUES, "Pending"); break;
     }
-#undef SUMMARY
-#undef VALUES
+}
+
+void graph_log_given_up(struct te_graph *graph)
+{
+    count_states(graph);
+    graph->incomplete = graph->synapses->len - graph->completed - graph->pending;
+    log_notice(SUMMARY, VALUES, "Stopped");
 }
 
 /* ---- confirmation ---- */

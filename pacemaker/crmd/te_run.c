@@ -24,6 +24,9 @@ bool te_state_idle(const struct crmd *c)
 
 static void graph_install(struct crmd *c, struct te_graph *graph)
 {
+    if (c->graph && !c->graph->complete) {
+        graph_log_given_up(c->graph);
+    }
     graph_free(c->graph);
     c->graph = graph;
     jobs_reset(c);

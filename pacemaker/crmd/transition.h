@@ -66,6 +66,8 @@ enum pass_result graph_pass(struct crmd *c, struct te_graph *graph, int batch_li
                             const struct graph_fns *fns);
 void graph_update(struct te_graph *graph, const struct te_action *action);
 void graph_log_summary(const struct te_graph *graph, enum pass_result result);
+/* The closing line of a graph that is given up before it is complete. */
+void graph_log_given_up(struct te_graph *graph);
 const char *te_meta(const struct te_action *action, const char *name); /* attribute of <attributes> */
 const char *te_task(const struct te_action *action);
 const char *te_key(const struct te_action *action);

@@ -1100,6 +1100,8 @@ static void an_action_under_way_goes_on_in_the_next_graph(void **state)
     (void)state;
     story_is(vc, "node1 Transition 2 aborted by poke-1 doing modify poke=3: Configuration change\n"
              "node1 Transition 2 goes on as 3\n"
+             "node1 Transition 2 (Complete=0, Pending=1, Fired=0, Skipped=0, Incomplete=1, "
+             "Source=input): Stopped\n"
              "node1 Initiating start operation s_start_0 on node2\n"
              "node2 Result of start operation for s on node2: ok\n"
              "node1 Transition 3 action 8 (s_start_0 on node2) confirmed: ok\n"
@@ -1121,6 +1123,8 @@ static void a_start_that_is_not_wanted_ends_before_the_stop(void **state)
     (void)state;
     story_is(vc, "node1 Transition 2 aborted by poke-1 doing modify poke=3: Configuration change\n"
              "node1 Transition 2 goes on as 3\n"
+             "node1 Transition 2 (Complete=0, Pending=1, Fired=0, Skipped=0, Incomplete=1, "
+             "Source=input): Stopped\n"
              "node1 Initiating start operation s_start_0 on node2\n"
              "node2 Result of start operation for s on node2: ok\n"
              "node1 Transition 3 action 8 (s_start_0 on node2) confirmed: ok\n"
