@@ -118,6 +118,15 @@ def shadow(env, folder):
         p.returncode == 0 and 'uname="n2"' in after, after)
 
 
+def tickets(env, folder):
+    path = folder + "/ticket.xml"
+    with open(path, "w") as f:
+        f.write(CIB.replace("<constraints/>",
+                            '<constraints><rsc_ticket id="t" rsc="web" ticket="site"/></constraints>'))
+    p = run("crm_mon -1 --tickets", dict(env, CIB_file=path))
+    row("crm_mon --tickets has a ticket that was never granted", re.search(r"site:\s+revoked", p.stdout), p)
+
+
 def own_attributes(env, folder):
     """What a resource has from its template or group is neither changed nor written into it."""
     path = folder + "/inherited.xml"
@@ -271,6 +280,7 @@ def main():
         any_locale(env)
         logging(env)
         shadow(env, folder)
+        tickets(env, folder)
         own_attributes(env, folder)
         failcount(env)
         times(env)

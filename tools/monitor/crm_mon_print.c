@@ -322,7 +322,7 @@ static void print_sections(struct printer *p)
 void mon_print(output_t *out, const struct mon_view *view, const struct mon_data *data)
 {
     struct pe_input input = input_of(data);
-    pe_sched *s = unpack(&input, (view->sections & MON_BANS) != 0);
+    pe_sched *s = unpack(&input, (view->sections & (MON_BANS | MON_TICKETS)) != 0);
     const char **nodes = names_of(s, view->only_node), **resources = names_of(s, view->only_rsc);
     struct printer p = {
         .v = {.out = out, .s = s, .show = view->show, .only = {.nodes = nodes, .resources = resources}},
