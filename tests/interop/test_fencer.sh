@@ -46,7 +46,8 @@ for kind in "debian debian" "ours debian" "ours ours"; do
         echo "1..0 # SKIP needs root and namespaces"
         exit 0
     fi
-    # a plug-in library Debian's programs look for and the programs' paths; Quorate adds the agent's error line
+    # a plug-in library Debian's programs look for and the programs' paths;
+    # Quorate adds the agent's error line
     sed -E -e '/^generic plugin load failed/d; s/api-version="[0-9.]*"//' \
         -e 's#request="[^ ]*stonith_admin#request="stonith_admin#' \
         -e 's/ \(fence_dummy: [a-z]+ of [^ ]* fails as configured\)//' \

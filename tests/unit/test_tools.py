@@ -268,7 +268,7 @@ def terminal(env):
 
 
 def main():
-    print("1..18")
+    print("1..19")
     with tempfile.TemporaryDirectory() as folder:
         path = folder + "/cib.xml"
         with open(path, "w") as f:
