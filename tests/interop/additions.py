@@ -1,4 +1,4 @@
-"""What later versions of Pacemaker added to XML results, taken out for a comparison with an earlier one."""
+"""What later versions of Pacemaker, and Quorate, add to results; taken out for a comparison."""
 import re
 
 API_VERSION = re.compile(r'(?<=<pacemaker-result api-version=")[\d.]+')
@@ -9,6 +9,11 @@ AFTER_2_1_5 = {'resource|group|clone|bundle': 'maintenance|description', 'stack'
                'last_update': 'origin'}
 # The configuration has elements of the same names, and with descriptions; only the status says "managed"
 STATUS_ONLY = {'resource|group|clone|bundle': '(?=[^>]* managed=")'}
+# What the diagnosis adds to crm_resource --why: an element, or a sentence and its remedies
+FINDING = re.compile(r'^ *<finding [^>]*/>\n|^ *<finding .*\n(?: *<(?:cause|remedy) .*\n)* *</finding>\n|'
+                     r'^\S+ (?:is disabled|is down|is blocked|is degraded|is [a-z, ]*not managed|'
+                     r'is running, but|has no promoted|\w+ no resources)[^:\n]*: .*\.\n'
+                     r'(?:(?:To change|When|Only if) [^:\n]*: .*\n)*', re.MULTILINE)
 
 
 def without(additions, text):
@@ -19,7 +24,7 @@ def without(additions, text):
 
 
 def as_3_0_0(text):
-    return without(AFTER_3_0_0, text)
+    return without(AFTER_3_0_0, FINDING.sub('', text))
 
 
 def as_2_1_5(text):
