@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "pacemaker/common/tool.h"
+#include <locale.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -181,6 +182,20 @@ static void tell_ignored(char **words)
     }
 }
 
+/* GLib converts arguments from the locale's character set. Names are UTF-8 in every locale, as in the CIB. */
+static bool parse_as_utf8(GOptionContext *context, char ***words, GError **error)
+{
+    locale_t utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
+    locale_t before = uselocale(utf8);
+    bool parsed = g_option_context_parse_strv(context, words, error);
+
+    if (utf8 != (locale_t)0) {
+        uselocale(before);
+        freelocale(utf8);
+    }
+    return parsed;
+}
+
 crm_exit_t tool_parse(GOptionContext *context, struct tool_args *args, int argc, char **argv,
                       const char *letters, char ***rest)
 {
@@ -189,7 +204,7 @@ crm_exit_t tool_parse(GOptionContext *context, struct tool_args *args, int argc,
 
     args->argv = g_strdupv(argv);
     parsing = args;
-    if (!g_option_context_parse_strv(context, &words, &error)) {
+    if (!parse_as_utf8(context, &words, &error)) {
         fprintf(stderr, "%s: %s\n", program_name(), error->message);
         g_clear_error(&error);
         g_strfreev(words);
