@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#define PREVIEW WEB_LIBEXEC_DIR "/quorate-web-preview"
+#define ACTION WEB_LIBEXEC_DIR "/quorate-web-action"
 #define MAX_LINE 12
 
 /* "%1" and "%2" in a word stand for the arguments. A command whose name begins with "do-" changes the
@@ -23,24 +23,27 @@ static const struct command {
     {"transition", 1, {WEB_LIBEXEC_DIR "/quorate-web-history", "%1"}},
     {"what-if", 0, {"crm_simulate", "--live-check", "--what-if", "--output-as=xml"}},
     {"what-if-pairs", 0, {"crm_simulate", "--live-check", "--what-if=pairs", "--output-as=xml"}},
+    {"masked-configuration", 0, {WEB_LIBEXEC_DIR "/quorate-web-feed", "--configuration"}},
+    {"advice", 0, {"crm_verify", "--live-check", "--output-as=xml"}},
 
-    {"do-node-standby", 1, {"crm_attribute", "--node=%1", "--name=standby", "--update=on"}},
-    {"do-node-active", 1, {"crm_attribute", "--node=%1", "--name=standby", "--delete"}},
-    {"do-node-maintenance", 1, {"crm_attribute", "--node=%1", "--name=maintenance", "--update=true"}},
-    {"do-node-managed", 1, {"crm_attribute", "--node=%1", "--name=maintenance", "--delete"}},
-    {"do-cluster-maintenance", 0, {"crm_attribute", "--name=maintenance-mode", "--update=true"}},
-    {"do-cluster-managed", 0, {"crm_attribute", "--name=maintenance-mode", "--delete"}},
-    {"do-stop", 1, {"crm_resource", "--resource=%1", "--meta", "--set-parameter=target-role",
-                    "--parameter-value=Stopped"}},
-    {"do-start", 1, {"crm_resource", "--resource=%1", "--meta", "--set-parameter=target-role",
-                     "--parameter-value=Started"}},
-    {"do-maintenance", 1, {"crm_resource", "--resource=%1", "--meta", "--set-parameter=maintenance",
-                           "--parameter-value=true"}},
-    {"do-managed", 1, {"crm_resource", "--resource=%1", "--meta", "--delete-parameter=maintenance"}},
-    {"do-move", 2, {"crm_resource", "--resource=%1", "--move", "--node=%2"}},
-    {"do-move-away", 2, {"crm_resource", "--resource=%1", "--ban", "--node=%2"}},
-    {"do-clear", 1, {"crm_resource", "--resource=%1", "--clear"}},
-    {"do-cleanup", 1, {"crm_resource", "--resource=%1", "--cleanup"}},
+    {"do-node-standby", 1, {ACTION, "node-standby", "%1"}},
+    {"do-node-active", 1, {ACTION, "node-active", "%1"}},
+    {"do-node-maintenance", 1, {ACTION, "node-maintenance", "%1"}},
+    {"do-node-managed", 1, {ACTION, "node-managed", "%1"}},
+    {"do-confirm-fencing", 1, {ACTION, "confirm-fencing", "%1"}},
+    {"do-cluster-maintenance", 0, {ACTION, "cluster-maintenance"}},
+    {"do-cluster-managed", 0, {ACTION, "cluster-managed"}},
+    {"do-stop", 1, {ACTION, "stop", "%1"}},
+    {"do-start", 1, {ACTION, "start", "%1"}},
+    {"do-restart", 1, {ACTION, "restart", "%1"}},
+    {"do-maintenance", 1, {ACTION, "maintenance", "%1"}},
+    {"do-managed", 1, {ACTION, "managed", "%1"}},
+    {"do-move", 2, {ACTION, "move", "%1", "%2"}},
+    {"do-move-away", 2, {ACTION, "move-away", "%1", "%2"}},
+    {"do-relocate", 2, {ACTION, "relocate", "%1", "%2"}},
+    {"do-switch", 2, {ACTION, "switch", "%1", "%2"}},
+    {"do-clear", 1, {ACTION, "clear", "%1"}},
+    {"do-cleanup", 1, {ACTION, "cleanup", "%1"}},
 };
 
 static const struct command *find(const char *name)
@@ -92,11 +95,11 @@ char **command_line(const char *name, const char *const *arguments)
         }
     }
     line = g_ptr_array_new();
-    if (preview) {
-        g_ptr_array_add(line, g_strdup(PREVIEW));
-    }
     for (unsigned i = 0; i < MAX_LINE && command->line[i] != NULL; i++) {
         g_ptr_array_add(line, fill(command->line[i], arguments));
+    }
+    if (preview) {
+        g_ptr_array_insert(line, 1, g_strdup("--preview"));
     }
     g_ptr_array_add(line, NULL);
     return (char **)g_ptr_array_free(line, FALSE);

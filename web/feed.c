@@ -2,12 +2,19 @@
  *
  * A line "KEY<TAB>XML" is a part that is new or another one now, "KEY" one that is gone; an empty line ends
  * what belongs together. KEY is SECTION for a section's own attributes, SECTION/NUMBER for what is in it.
- * It reads the cluster with the rights of its user, when the CIB tells of a change, and takes a tenth of a
- * processor at most. Ends with its reader. */
+ * It reads the cluster with the rights of its user, when the CIB tells of a change, and rests ten times as
+ * long as that took, up to four seconds. Ends with its reader.
+ *
+ * While the CIB manager and corosync answer, the part "age" comes every two seconds: for how many
+ * milliseconds a change has been waiting to be read. The page takes silence for a loss.
+ *
+ * With --configuration it prints the configuration once instead, without secrets. */
 #include "config.h"
 #include "web/feed.h"
 
+#include <errno.h>
 #include <glib-unix.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -21,10 +28,12 @@
 #define GATHER_MS 100                /* changes come in bursts */
 #define SHARE 10                     /* reading takes one part in this many of the time */
 #define RING_SECONDS 2               /* corosync's links and votes are looked at this often */
+#define ANSWER_SECONDS 10
+#define MAX_REST_US 4000000          /* a longer pause would turn the page grey */
 
 static struct mon_view view = {
     .sections = MON_SUMMARY | MON_OPTIONS | MON_NODES | MON_RESOURCES | MON_ATTRIBUTES | MON_FAILURES |
-                MON_FENCING | MON_TICKETS | MON_BANS,
+                MON_FAILCOUNTS | MON_FENCING | MON_TICKETS | MON_BANS,
     .show = SHOW_PENDING | SHOW_INACTIVE,
 };
 static struct mon_data data;
@@ -33,6 +42,7 @@ static stonith_client_t *fencer, *fencing_events;
 static GHashTable *told;             /* key: XML as last printed */
 static char *ring;                   /* votes and links as last seen */
 static guint timer;
+static int64_t waiting_since;        /* monotonic µs: when the timer was set */
 static int64_t rest_until;           /* monotonic µs: no reading before */
 
 /* ---- telling ---- */
@@ -114,6 +124,7 @@ static void schedule(void)
     int64_t wait = (rest_until - g_get_monotonic_time()) / 1000;
 
     if (timer == 0) {
+        waiting_since = g_get_monotonic_time();
         timer = g_timeout_add(wait > GATHER_MS ? (guint)wait : GATHER_MS, refresh, NULL);
     }
 }
@@ -188,6 +199,7 @@ static void print_state(output_t *out)
         }
         mon_print(out, &view, &data);
         print_moves(out);
+        feed_print_diagnosis(out, data.cib);
     }
     xml_free(data.cib);
     data.cib = NULL;
@@ -206,7 +218,7 @@ static gboolean refresh(gpointer unused)
         tell(out_xml_parent(out));
         output_free(out);
     }
-    rest_until = g_get_monotonic_time() + (g_get_monotonic_time() - begin) * SHARE;
+    rest_until = g_get_monotonic_time() + MIN((g_get_monotonic_time() - begin) * SHARE, MAX_REST_US);
     return G_SOURCE_REMOVE;
 }
 
@@ -231,19 +243,57 @@ static gboolean look_at_ring(gpointer unused)
     return G_SOURCE_CONTINUE;
 }
 
+/* A daemon that hangs sends no notifications. The call then blocks, and no age is printed. */
+static gboolean tell_age(gpointer unused)
+{
+    if (data.live && cib_connected(cib) &&
+        cib_call(cib, CIB_OP_NOOP, NULL, NULL, NULL, CIB_OPT_SCOPE_LOCAL, ANSWER_SECONDS, NULL) == -ETIME) {
+        cib_lost(cib, NULL);
+        return G_SOURCE_CONTINUE;
+    }
+    printf("age\t<age ms=\"%" PRId64 "\"/>\n\n",
+           timer != 0 ? (g_get_monotonic_time() - waiting_since) / 1000 : 0);
+    fflush(stdout);
+    return G_SOURCE_CONTINUE;
+}
+
+static int print_configuration(void)
+{
+    g_autofree char *text = NULL;
+    XML_AUTO xmlNode *whole = NULL, *shown = NULL;
+    int rc = cib_connect(cib, program_name(), CIB_CHANNEL_RO);
+
+    if (rc == 0) {
+        rc = cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &whole);
+    }
+    cib_free(cib);
+    if (rc != 0) {
+        fprintf(stderr, "Cannot read the configuration: %s\n", pcmk_strerror(rc));
+        return pcmk_rc_to_exit(rc);
+    }
+    shown = feed_configuration(whole);
+    text = xml_text(shown);
+    puts(text);
+    return 0;
+}
+
 static gboolean reader_gone(gint fd, GIOCondition condition, gpointer loop)
 {
     g_main_loop_quit(loop);
     return G_SOURCE_REMOVE;
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
-    GMainLoop *loop = g_main_loop_new(NULL, FALSE);
+    GMainLoop *loop;
 
     tool_log_init("quorate-web-feed", 0);
-    told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free);
     cib = cib_new();
+    if (argc == 2 && strcmp(argv[1], "--configuration") == 0) {
+        return print_configuration();
+    }
+    loop = g_main_loop_new(NULL, FALSE);
+    told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free);
     cib_on_lost(cib, cib_lost, NULL);
     data.live = cib_is_daemon(cib);
     fencer = stonith_client_new(NULL, NULL);
@@ -253,6 +303,7 @@ int main(void)
     if (data.live) {
         g_timeout_add_seconds(RING_SECONDS, look_at_ring, NULL);
     }
+    g_timeout_add_seconds(RING_SECONDS, tell_age, NULL);
     g_main_loop_run(loop);
 
     stonith_client_free(fencer);

@@ -13,4 +13,11 @@ void feed_print_ring(output_t *out);
  * cib (NULL: nothing) and rc from a query. The daemons decide, and may refuse what is offered. */
 void feed_print_rights(output_t *out, xmlNode *cib, int rc);
 
+/* Add <diagnosis>, <members> with the findings of the members of groups, and <cluster>: its name, the
+ * configuration's version, and whether this user sees all its sections. */
+void feed_print_diagnosis(output_t *out, xmlNode *cib);
+
+/* The sections that the page shows, with secrets masked. The caller's. */
+xmlNode *feed_configuration(const xmlNode *cib);
+
 #endif

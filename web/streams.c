@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <glib-unix.h>
+#include <inttypes.h>
 #include <microhttpd.h>
 #include <string.h>
 #include <unistd.h>
@@ -24,6 +25,7 @@ struct feed {
     GQueue streams;                  /* struct stream */
     int fd;                          /* -1: not running */
     guint watch;
+    int64_t heard;                   /* monotonic µs: its last line */
 };
 
 struct stream {
@@ -73,6 +75,7 @@ static void take_line(struct feed *feed, char *line)
 {
     char *tab = strchr(line, '\t');
 
+    feed->heard = g_get_monotonic_time();
     if (*line == '\0') {
         g_string_append_c(feed->batch, '\n');
         for (GList *l = feed->streams.head; l != NULL; l = l->next) {
@@ -199,7 +202,8 @@ struct MHD_Response *stream_open(struct MHD_Connection *connection, const char *
         while (g_hash_table_iter_next(&all, NULL, (gpointer *)&line)) {
             g_string_append_printf(stream->waiting, "data: %s\n", line);
         }
-        g_string_append_c(stream->waiting, '\n');
+        g_string_append_printf(stream->waiting, "data: age\t<age ms=\"%" PRId64 "\"/>\n\n",
+                               (g_get_monotonic_time() - stream->feed->heard) / 1000);
     }
     g_queue_push_tail(&stream->feed->streams, stream);
     return MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, 32768, give, stream, stream_free);

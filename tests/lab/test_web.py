@@ -82,8 +82,8 @@ class Client:
 
 
 class Web:
-    def __init__(self, build):
-        self.lab = L.Lab("t-web")
+    def __init__(self, build, name="t-web"):
+        self.lab = L.Lab(name)
         self.lab.down()
         self.lab.create(["ours"] * 3, build)
         self.c = cluster.Cluster(self.lab)
@@ -182,11 +182,11 @@ class Web:
 
     # ---- with one ----
 
-    def open_page(self, host):
+    def open_page(self, host, user="ada"):
         b = self.browser
         b.open("https://%s:%d/" % (host.addresses[0], PORT))
         b.wait("document.querySelector('[name=password]')", "the login form")
-        b.type("[name=user]", "ada")
+        b.type("[name=user]", user)
         b.type("[name=password]", "secret")
         b.press("Enter")
 
@@ -228,10 +228,12 @@ class Web:
     def change_elsewhere(self):
         """What somebody is about to click stays the same element."""
         b = self.browser
-        b.script("window.row = document.querySelector('tbody tr')")
+        b.script("window.row = document.querySelector('tbody tr[data-id=vip]')")
         self.one.run("crm_standby", "-v", "on", "-N", "node3")
         self.wait_in("thead", "standby")
         expect(b.script("window.row.isConnected"), "the row of a service that did not change is another one")
+        self.wait_in(".counts", "1 degraded")
+        self.wait_in("tbody tr", "ping-clone")        # problems come first
         self.one.run("crm_standby", "-D", "-N", "node3")
         self.c.wait_rest()
         b.wait("!document.querySelector('thead').innerText.includes('standby')", "node3 to be back")
@@ -258,6 +260,10 @@ class Web:
         b = self.browser
         b.click("tbody a .name", "vip")
         b.click("#detail button", "Move…")
+        self.wait_in("dialog .preview", "Without a constraint it would leave")
+        expect(b.script("document.querySelector('dialog button.primary').disabled"), "it is offered")
+        b.click("dialog button", "Cancel")
+        b.click("#detail button", "Move and pin…")
         b.wait("document.querySelector('dialog .decided')", "the preview")
         b.click("dialog button.primary")
         self.wait_in(".notes", "vip was moved by hand and goes to node")
@@ -350,6 +356,10 @@ class Web:
         expect(self.cell("web", lost) == "not known, the node is lost", self.cell("web", lost))
         b.click("thead a .name", lost)
         expect("stonith_admin --reboot " + lost in b.text("#detail"), b.text("#detail"))
+        b.click("#detail button", "Confirm that it is off")
+        self.wait_in("dialog .commands", "stonith_admin --confirm=" + lost)
+        expect(b.script("document.querySelector('dialog button.primary').disabled"), "no question is asked")
+        b.click("dialog button", "Cancel")
         b.press("Escape")
 
     def power_failure(self):
@@ -383,6 +393,28 @@ class Web:
         # the cluster may have tried again, with success: the last try of a kind is told
         for event in ("node1 could not be fenced", self.home.name + " was fenced"):
             expect(event in told, told)
+
+    def read_only(self):
+        b = self.browser
+        b.open("https://%s:%d/" % (self.one.addresses[0], PORT))
+        b.wait("document.querySelector('.user button')", "the page")
+        b.script("document.querySelector('.user button').click()")       # the page is loaded again
+        b.wait("document.querySelector('[name=password]')", "the login form")
+        self.open_page(self.one, "bob")
+        self.wait_in(".tools", "Read-only")
+        b.click("tbody a .name", "web")
+        self.wait_in("#detail .reason", "web is")
+        expect(not b.script("document.querySelector('.actions button, .mode button')"), b.said())
+
+    def own_node_dies(self):
+        b = self.browser
+        expect(not b.script("document.querySelector('.old')"), "grey too early: " + b.said())
+        self.one.power_off()
+        self.wait_in(".status", "No answer from node1")
+        expect(b.script("document.querySelector('.old .services')"), "the table is not grey")
+        expect(b.script("document.title").startswith("! "), b.script("document.title"))
+        links = b.script("[...document.querySelectorAll('.status a')].map(e => e.href)")
+        expect(links == ["https://node%d:%d/" % (n, PORT) for n in (2, 3)], str(links))
 
     def close(self):
         self.switch.close()
@@ -419,6 +451,8 @@ def main():
             ("browser: nobody says that services run on a lost host that is not fenced", t.not_fenced),
             ("browser: it is fenced, and the service goes where the rehearsal said", t.power_failure),
             ("browser: metrics and the timeline tell how long services were away", t.history),
+            ("browser: a read-only user is offered no action", t.read_only),
+            ("browser: the page turns grey when its own node loses power", t.own_node_dies),
         ], lambda: t.c.mon() + t.one.run("journalctl", "-u", "quorate-web", "-n", "30", check=False).stdout)
     finally:
         t.close()

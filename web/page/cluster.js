@@ -6,30 +6,39 @@ let source = null;
 let quorate = true;           // without quorum nobody here knows what the others run
 
 export let cluster = null;    // null until the first answer
-export let connected = false;
+
+const STALE_MS = 7e3;         // the feed speaks every two seconds
+let connected = false;
+let current = {wall: Date.now(), steady: performance.now()};     // when the data was last known to be true
+let opened = 0, wasStale = false;
+
+/** In ms. One clock stands still while the computer sleeps, and the other can be set. */
+export const age = () => Math.max(Date.now() - current.wall, performance.now() - current.steady);
+export const stale = () => Boolean(cluster && !connected) || age() > STALE_MS;
 
 export function onChange(watcher) {
     watchers.add(watcher);
 }
 
 function take(text, all) {
+    let changed = all;
     if (all) parts.clear();
+    parts.delete("age");
     for (const line of text.split("\n")) {
         const tab = line.indexOf("\t");
         if (tab < 0) parts.delete(line);
         else parts.set(line.slice(0, tab), new DOMParser().parseFromString(line.slice(tab + 1), "text/xml").documentElement);
+        changed ||= !line.startsWith("age\t");
     }
-    refresh();
-}
-
-function refresh() {
-    clearTimeout(settling);
-    cluster = model();
-    if (settle(cluster.services)) settling = setTimeout(refresh, SETTLE_MS);
-    tellAll();
+    const behind = Number(get(parts.get("age"), "ms"));
+    current = {wall: Date.now() - behind, steady: performance.now() - behind};
+    connected = true;
+    if (changed) cluster = model();
+    if (changed || wasStale) tellAll();
 }
 
 function tellAll() {
+    wasStale = stale();
     for (const watcher of watchers) watcher();
 }
 
@@ -42,6 +51,18 @@ function section(name) {
 
 const yes = (element, name) => element.getAttribute(name) === "true";
 const get = (element, name) => element?.getAttribute(name) ?? "";
+
+const attributesOf = element => Object.fromEntries([...element.attributes].map(({name, value}) => [name, value]));
+let findings = new Map();     // "KIND/ID": what the diagnosis says
+
+function readFinding(element) {
+    return [get(element, "kind") + "/" + get(element, "id"), {
+        state: get(element, "state"), text: get(element, "text"), active: yes(element, "active"),
+        lacksPromoted: yes(element, "lacks-promoted"), recovering: yes(element, "recovering"),
+        causes: [...element.querySelectorAll("cause")].map(attributesOf),
+        remedies: [...element.querySelectorAll("remedy")].map(attributesOf),
+    }];
+}
 
 function nodeState(node) {
     if (yes(node, "unclean")) return ["failed", !quorate ? "not seen from here" : (yes(node, "online") ? "" : "lost: ") + "waits for fencing"];
@@ -61,7 +82,7 @@ function readNodes(links) {
         const id = get(node, "id");
         return {
             id, state, words, name: get(node, "name"), dc: yes(node, "is_dc"), online: yes(node, "online"),
-            unclean: yes(node, "unclean"),
+            unclean: yes(node, "unclean"), finding: findings.get("node/" + get(node, "name")),
             type: get(node, "type"), standby: yes(node, "standby"), maintenance: yes(node, "maintenance"),
             running: Number(get(node, "resources_running")),
             links: links.filter(link => get(link, "node") === id)
@@ -93,11 +114,14 @@ function readService(element, inherited = {}) {
     const unmanaged = inherited.unmanaged || element.getAttribute("managed") === "false";
     const targetRole = get(element, "target_role") || inherited.targetRole;
     const off = targetRole === "Stopped" || yes(element, "disabled") || inherited.off;
-    const down = {unmanaged, targetRole, off};
+    const finding = findings.get("resource/" + get(element, "id"));
+    const down = {unmanaged, targetRole, off, implicit: inherited.implicit || kind === "bundle",
+                  cloned: inherited.cloned || kind === "clone" || kind === "bundle", around: finding ?? inherited.around};
     const service = {id: get(element, "id"), kind, unmanaged, off, agent: get(element, "resource_agent"),
-                     orphan: yes(element, "orphaned"), children: [], places: []};
+                     orphan: yes(element, "orphaned"), children: [], places: [],
+                     finding, around: inherited.around, implicit: inherited.implicit, cloned: down.cloned};
     if (kind === "primitive") {
-        service.places = readPlaces(element, inherited);
+        service.places = readPlaces(element, inherited).map(place => ({...place, resource: service.id.replace(/:\d+$/, "")}));
     } else {
         const inner = kind === "bundle" ? [...element.querySelectorAll(":scope > replica > *")] : [...element.children];
         const children = inner.filter(child => ["resource", "group", "clone", "bundle"].includes(child.localName))
@@ -106,6 +130,7 @@ function readService(element, inherited = {}) {
         service.children = kind === "group" || kind === "bundle" ? children : merge(children);
     }
     service.fencing = service.agent.startsWith("stonith:");
+    service.switches = yes(element, "multi_state");
     service.promotable = yes(element, "multi_state") && !["Unpromoted", "Slave"].includes(targetRole);
     Object.assign(service, judge(service));
     return service;
@@ -130,15 +155,37 @@ function merge(children) {
     return all.length === 1 && all[0].kind === "primitive" ? [] : all;
 }
 
-/** One state for the whole: the worst that matters. */
+/** The diagnosis has the state. The places add what is under way, and stand in for it inside clones. */
 function judge(service) {
+    const seen = judgePlaces(service), finding = service.finding;
+    if (!finding || seen.waits) return seen;
+    if (finding.state === "blocked") return {state: "down", words: "blocked"};
+    if (seen.state === "working") return seen;
+    if (finding.recovering) {
+        return {state: "working", words: seen.state === "failed" ? "Recovering" : finding.lacksPromoted && finding.active ? "Promoting" : "Starting"};
+    }
+    switch (finding.state) {
+    case "running": case "promoted":
+        return seen.state === "failed" ? seen : {state: finding.state === "running" ? "started" : "promoted", words: "running"};
+    case "disabled":
+        return service.places.some(place => place.node) ? {state: "working", words: "Stopping"} : {state: "off", words: "disabled"};
+    case "unmanaged":
+        return {state: "paused", words: finding.active ? "not managed" : "stopped, not managed"};
+    case "degraded":
+        return {state: "degraded", words: finding.lacksPromoted ? "none is promoted" : "degraded"};
+    default:
+        return {state: "down", words: "down"};
+    }
+}
+
+function judgePlaces(service) {
     const any = state => service.places.some(place => place.state === state);
     const here = service.places.filter(place => place.node && place.state !== "unknown");
     const complete = service.kind === "clone" ? here.length > 0 : here.length === service.places.length;
     if (any("failed")) return {state: "failed", words: "failed"};
     if (any("working")) return {state: "working", words: service.places.find(place => place.state === "working").words};
     if (!complete && any("unknown")) return {state: "down", words: quorate ? "waits for fencing" : "not known here", waits: true};
-    if (!complete && service.off) return {state: "off", words: "switched off"};
+    if (!complete && service.off) return {state: "off", words: "disabled"};
     if (!complete) return {state: "down", words: here.length ? "partly down" : "down"};
     if (any("paused")) return {state: "paused", words: "not managed"};
     if (service.promotable && !any("promoted")) return {state: "down", words: "none is promoted"};
@@ -158,24 +205,11 @@ function said(text) {
     return text.replace(/&(lt|gt|quot|apos|amp);/g, (all, name) => characters[name]).replace(/\\n/g, "\n");
 }
 
-const SETTLE_MS = 10e3;
-const fine = new Map();       // id: when the service was last not down
-let settling = 0;
-
-/** Between two steps a service is down for a moment: that is no trouble yet. */
-function settle(services) {
-    const now = performance.now();
-    let soon = false;
-    for (const service of services) {
-        soon = settle(service.children) || soon;
-        if (service.state !== "down" || service.waits || cluster.failures.some(failure => failure.op_key?.startsWith(service.id + "_"))) {
-            fine.set(service.id, now);
-        } else if (now - fine.get(service.id) < SETTLE_MS) {
-            Object.assign(service, {state: "working", words: "Changing"});
-            soon = true;
-        }
-    }
-    return soon;
+function readFailCounts(node) {
+    const number = text => Number(text) >= 1e6 ? "INFINITY" : text;
+    return [...node.querySelectorAll("resource_history[fail-count]")].map(history => ({
+        resource: get(history, "id").replace(/:\d+$/, ""), node: get(node, "name"), count: number(get(history, "fail-count")),
+        limit: number(get(history, "migration-threshold")), last: get(history, "last-failure")}));
 }
 
 function model() {
@@ -184,7 +218,13 @@ function model() {
     const connection = parts.get("connection");
     quorate = get(summary.cluster_options, "no-quorum-policy") === "ignore" ||
         (ring?.hasAttribute("quorate") ? yes(ring, "quorate") : get(summary.current_dc, "with_quorum") === "true");
+    findings = new Map([...section("diagnosis"), ...section("members")].map(readFinding));
+    const about = parts.get("cluster");
     return {
+        name: get(about, "name"), version: get(about, "admin_epoch") + "." + get(about, "epoch"),
+        whole: get(about, "sees-all-sections") === "true",
+        mayChange: get(parts.get("rights"), "configure") === "true", mayWriteStatus: get(parts.get("rights"), "cleanup") === "true",
+        failCounts: section("node_history").flatMap(readFailCounts),
         up: get(connection, "state") === "up", error: get(connection, "error"),
         nodes: readNodes(section("ring")), services: section("resources").map(element => readService(element)),
         dc: get(summary.current_dc, "name"), quorate,
@@ -215,8 +255,9 @@ export function findService(id, among = cluster?.services ?? []) {
 export function open() {
     if (source) return;
     source = new EventSource("/events");
-    source.addEventListener("all", event => { connected = true; take(event.data, true); });
-    source.addEventListener("message", event => { connected = true; take(event.data, false); });
+    opened = performance.now();
+    source.addEventListener("all", event => take(event.data, true));
+    source.addEventListener("message", event => take(event.data, false));
     source.addEventListener("error", async () => {
         connected = false;
         tellAll();
@@ -234,6 +275,15 @@ export function close() {
     source?.close();
     source = null;
 }
+
+// A server that has lost its power closes no connection: only its silence tells.
+setInterval(() => {
+    if (stale() !== wasStale) tellAll();
+    if (source && stale() && performance.now() - opened > 2 * STALE_MS) {
+        close();
+        open();
+    }
+}, 500);
 
 // Browsers allow few connections to a server: pages nobody looks at give theirs back.
 let leaving = 0;

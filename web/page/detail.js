@@ -1,32 +1,27 @@
 // A service or a node: how it is, why, and what can be done about it.
 import {h, sign, run, listed, lasting, plural, clock, update} from "/dom.js";
 import {cluster, findService} from "/cluster.js";
-import {offer} from "/do.js";
+import {offer, mayAct, remedies} from "/do.js";
 import {ifItFails} from "/whatif.js";
 
 let shown = "", facts = null;     // what was asked for last, and the part that live changes redraw
 
-const words = {started: "Runs", promoted: "Runs", working: "Changing", failed: "Failed", down: "Down", off: "Switched off",
-               paused: "Runs, but the cluster does not manage it"};
+let explainedState = "";          // the state that the explanation is of
 
-function placesText(service) {
-    const here = service.places.filter(place => place.node);
-    if (!here.length) return service.off ? "It is switched off: the cluster keeps it stopped." : "It runs nowhere.";
-    if (service.waits) {
-        const lost = listed([...new Set(here.filter(place => place.state === "unknown").map(place => place.node))]);
-        if (!cluster.quorate) return "It ran on " + lost + ", which is not seen from here, and may still run there.";
-        return "It ran on " + lost + ", which is lost. It may still run there, so it starts elsewhere only after " + lost + " has been fenced.";
-    }
-    const promoted = here.filter(place => place.state === "promoted").map(place => place.node);
-    const names = cluster.nodes.map(node => node.name).filter(name => here.some(place => place.node === name));
-    return "On " + listed(names) + (promoted.length ? "; promoted on " + listed(promoted) : "") + ".";
+/** The finding's sentences and remedies. Without quorum, nobody is shown the way to fence those who may have it. */
+function findingParts(finding) {
+    return finding ? [h("p.reason", finding.text), remedies(finding.remedies.filter(remedy => cluster.quorate || !remedy.command.startsWith("stonith_admin")))] : [];
 }
 
-function failuresOf(service) {
-    const ids = new Set([service.id, ...service.children.map(child => child.id)]);
-    return cluster.failures.filter(failure => [...ids].some(id => failure.op_key?.startsWith(id + "_") ||
-        failure.op_key?.startsWith(id + ":")));
+function lostText(service) {
+    const lost = listed([...new Set(service.places.filter(place => place.state === "unknown").map(place => place.node))]);
+    return "It ran on " + lost + ", which is not seen from here, and may still run there.";
 }
+
+const idsOf = service => [service.id, ...service.places.map(place => place.resource)];
+const failCountsOf = service => cluster.failCounts.filter(item => idsOf(service).includes(item.resource));
+const failuresOf = service => cluster.failures.filter(failure =>
+    idsOf(service).includes(failure.op_key?.replace(/(:\d+)?_(migrate_)?[^_]+_\d+$/, "")));
 
 function failureItem(failure) {
     const task = failure.task ?? failure.op_key;
@@ -36,27 +31,41 @@ function failureItem(failure) {
 }
 
 function serviceFacts(service) {
-    const failures = failuresOf(service);
+    const failures = failuresOf(service), counts = failCountsOf(service);
     const bans = cluster.bans.filter(ban => ban.resource === service.id);
     return [
-        h("p.lead", sign({down: "failed", off: "stopped"}[service.state] ?? service.state), h("strong", words[service.state] ?? service.words)),
-        h("p", placesText(service)),
-        failures.length > 0 && h("section", h("h3", "What failed"), h("ul.failures", failures.map(failureItem)),
-            h("p.soft", "Mend what the agent complains about, then clean up: the cluster forgets the failure and tries again.")),
+        h("p.lead", sign({down: "failed", off: "stopped", degraded: "warning"}[service.state] ?? service.state), h("strong", service.words)),
+        service.waits && !cluster.quorate && h("p", lostText(service)),
+        ...findingParts(service.finding ?? service.around),
+        counts.length > 0 && h("section", h("h3", "Fail counts"), h("ul", counts.map(item => h("li", item.resource + " on " + item.node + ": " + item.count,
+            item.limit !== "INFINITY" && h("span.soft", " (moves away at " + item.limit + ")"))))),
+        failures.length > 0 && h("section", h("h3", "What failed"), h("ul.failures", failures.map(failureItem))),
         bans.length > 0 && h("section", h("h3", "Kept away"), h("ul", bans.map(ban => h("li", "from " + ban.node + ", by the constraint " + ban.id)))),
     ];
 }
 
+/** Only what can have an effect: a button for a setting of the service itself needs that setting as the cause. */
 function serviceActions(service) {
-    const here = service.places.find(place => place.node)?.node;
-    const others = cluster.nodes.filter(node => node.online && node.name !== here && !node.standby).map(node => node.name);
-    const one = service.kind !== "clone" && service.kind !== "bundle";
+    const finding = service.finding ?? service.around, because = (...codes) => finding?.causes.some(cause => codes.includes(cause.code));
+    const managed = !service.unmanaged && service.state !== "paused", off = service.finding ? finding.state === "disabled" : service.off;
+    const places = service.places.filter(place => place.node && place.state !== "unknown"), runs = managed && !off && places.length > 0;
+    const others = cluster.nodes.filter(node => node.online && !node.standby && !node.maintenance && !node.unclean &&
+        !places.some(place => place.node === node.name)).map(node => node.name);
+    const replicas = places.filter(place => place.state === "started").map(place => place.node).sort();
+    const moves = runs && !service.cloned && others.length > 0, id = [service.id];
+    const cleanup = cluster.mayWriteStatus && (failuresOf(service).length > 0 || failCountsOf(service).length > 0) && offer("Clean up", "cleanup", id);
+    if (service.implicit || service.orphan) return [cleanup];
     return [
-        service.off ? offer("Start", "start", [service.id]) : offer("Stop", "stop", [service.id]),
-        failuresOf(service).length > 0 && offer("Clean up", "cleanup", [service.id]),
-        one && here && others.length > 0 && offer("Move", "move", [service.id], {label: "To", values: others}),
-        cluster.moves.some(move => move.resource === service.id) && offer("Let it go where it likes", "clear", [service.id]),
-        service.unmanaged ? offer("Manage again", "managed", [service.id]) : offer("Leave alone", "maintenance", [service.id]),
+        cleanup,
+        off ? (service.off || because("target-role")) && !because("stop-all-resources") && offer("Start", "start", id) : managed && offer("Stop", "stop", id),
+        runs && service.finding && offer("Restart", "restart", id),
+        runs && service.switches && replicas.length > 0 && places.some(place => place.state === "promoted") &&
+            offer("Switch the primary", "switch", id, {label: "To", values: replicas}),
+        moves && offer("Move", "relocate", id, {label: "To", values: others}),
+        moves && offer("Move and pin", "move", id, {label: "To", values: others}),
+        cluster.moves.some(move => move.resource === service.id) && offer("Let it go where it likes", "clear", id),
+        managed ? offer("Leave alone", "maintenance", id)
+            : !because("maintenance-mode", "node-maintenance", "no-fence-device") && offer("Manage again", "managed", id),
     ];
 }
 
@@ -68,6 +77,8 @@ function nodeFacts(node) {
     const fencing = cluster.fencing.filter(event => event.target === node.name).slice(0, 5);
     return [
         h("p.lead", sign(node.state), h("strong", node.words), node.dc && " and leads the cluster (DC)"),
+        ...(node.finding?.causes.length && !node.unclean ? findingParts(node.finding) : []),
+        node.unclean && node.finding && h("p.reason", node.finding.text),
         node.unclean && !cluster.quorate && h("p", "This side has no quorum. The services may run on the other: look there before you do anything."),
         node.unclean && cluster.quorate && h("section", h("h3", "What to do"),
             h("p", "Its services start elsewhere only when it is certain that it is off. Look at its fence device, then let the cluster try again:"),
@@ -84,6 +95,7 @@ function nodeFacts(node) {
 
 function nodeActions(node) {
     return [
+        node.unclean && !node.online && cluster.quorate && cluster.mayWriteStatus && offer("Confirm that it is off", "confirm-fencing", [node.name]),
         node.standby ? offer("Take services again", "node-active", [node.name]) : offer("Standby: move its services away", "node-standby", [node.name]),
         node.maintenance ? offer("Manage its services again", "node-managed", [node.name]) : offer("Maintenance: leave its services alone", "node-maintenance", [node.name]),
     ];
@@ -97,9 +109,10 @@ const MOST_OPEN = 16;         // scores that are shown without being asked for
 
 /** The explanation is a list of lists: a heading for each node, below it what its score is made of. What was decided
  * comes first, many scores that led to it are folded. */
-function explained(xml) {
+function explained(xml, finding) {
     const entries = [...xml.querySelector("list > list")?.parentElement.children ?? []].map(entry => entry.localName === "list"
-        ? [entry.getAttribute("name"), [...entry.children].map(item => item.textContent)] : [entry.textContent, []]);
+        ? [entry.getAttribute("name"), [...entry.children].map(item => item.textContent)] : [entry.textContent, []])
+        .filter(([text]) => text !== finding?.text && !finding?.remedies.some(remedy => text.endsWith(remedy.command)));
     const scores = entries.filter(([text]) => /^(score of|action) /i.test(text) && !text.endsWith("not considered"));
     const items = (all, most, item) => [...all.slice(0, most).map(item), all.length > most && h("li", "and " + (all.length - most) + " more")];
     const list = some => h("ul.scores", items(some, MOST_TOLD, ([text, parts]) =>
@@ -108,11 +121,15 @@ function explained(xml) {
         scores.length > 0 && h("details", {open: scores.length <= MOST_OPEN}, h("summary", "Scores and actions"), list(scores))) : null;
 }
 
-async function askWhy(place, id) {
+async function askWhy(place, id, finding) {
+    const asked = explainedState;
     place.replaceChildren(h("p.soft", "Asking the scheduler…"));
+    await new Promise(resolve => setTimeout(resolve, 150));       // changes come in bursts
+    if (asked !== explainedState) return;
     try {
         const {xml, text} = await run("explain", id);
-        const part = xml && !xml.querySelector("parsererror") ? explained(xml) : null;
+        if (asked !== explainedState) return;
+        const part = xml && !xml.querySelector("parsererror") ? explained(xml, finding) : null;
         place.replaceChildren(part ?? h("pre", text.trim()));
     } catch (error) {
         place.replaceChildren(h("p.problem", error.message));
@@ -137,17 +154,22 @@ export function showDetail(panel, kind, id, view) {
         return;
     }
     if (shown !== key) {
-        const why = h("div.why");
-        facts = [h("div.facts"), h("div.actions")];
+        facts = [h("div.facts"), h("div.actions"), h("div.why")];
+        explainedState = "";
         panel.replaceChildren(head(id, view, service?.agent || service?.kind), facts[0], h("section", h("h3", "Do"), facts[1]),
-            service ? h("section", h("h3", "Why there"), why) : "");
-        if (service) askWhy(why, id);
+            service ? h("section", h("h3", "How the scheduler decides"), facts[2]) : "");
         panel.scrollTop = 0;
         if (shown === "" || matchMedia("(max-width: 900px)").matches) panel.querySelector(".close").focus({preventScroll: false});
     }
     shown = key;
     update(facts[0], (service ? serviceFacts(service) : [view === "what-if" && ifItFails(node.name), ...nodeFacts(node)]).filter(Boolean));
-    const actions = (service ? serviceActions(service) : nodeActions(node)).filter(Boolean);
+    const state = service && JSON.stringify([key, cluster.version, (service.finding ?? service.around)?.text, service.places]);
+    if (service && state !== explainedState) {
+        explainedState = state;
+        askWhy(facts[2], id, service.finding);
+    }
+    const actions = !mayAct() ? [] : (service ? serviceActions(service) : nodeActions(node)).filter(Boolean);
+    facts[1].parentElement.hidden = actions.length === 0;
     const now = actions.map(action => action.dataset.key).join();
     if (facts[1].dataset.now !== now) {
         facts[1].dataset.now = now;

@@ -1,5 +1,20 @@
 // Doing something: first what would follow, then the question, then the deed.
 import {h, sign, run, plural} from "/dom.js";
+import {cluster, stale} from "/cluster.js";
+
+export const mayAct = () => cluster.mayChange && !stale();
+
+/** The commands that the diagnosis offers. */
+export function remedies(list) {
+    return list.length > 0 && h("ul.remedies", list.map(remedy => h("li", h("span.soft", (remedy.when ?? "To change that") + ": "), h("code", remedy.command))));
+}
+
+const explanations = {
+    restart: "This is the first half; then all of it starts again.",
+    relocate: "The constraint is removed when the move is complete.",
+    switch: "The constraint is removed when the switch is complete. The agent's promotion scores then decide whether it lasts.",
+    move: "A constraint keeps it there until you let it go.",
+};
 
 /** A button for a command of the server; choice: {label, values} for one more argument. */
 export function offer(title, command, args, choice) {
@@ -42,38 +57,70 @@ function ask(title, command, args, choice) {
     const select = choice && h("select", choice.values.map(value => h("option", value)));
     const all = () => select ? [...args, select.value] : args;
     const go = h("button.primary", {disabled: true, click: act}, title);
+    const commands = h("section.commands", {hidden: true}), busy = h("p.soft", {role: "status"});
+    const sure = command === "confirm-fencing" && h("input", {type: "checkbox", change: enable});
+    const cancel = h("button", {click: () => dialog.close()}, "Cancel");
+    let ready = false;
     const dialog = h("dialog", {close: () => dialog.remove()},
         h("h2", args[0] ?? "All services"), h("p", title), select && h("label", choice.label + " ", select),
-        h("h3", "What the cluster would do"), preview, problem,
-        h("div.buttons", h("button", {click: () => dialog.close()}, "Cancel"), go));
+        h("h3", "What the cluster would do"), preview, commands,
+        sure && h("label.lost", sure, " I have made sure that " + args[0] + " is switched off. If it still runs, its services will run twice and can destroy their data."),
+        busy, problem,
+        h("div.buttons", cancel, go));
+
+    function enable() {
+        go.disabled = !ready || (sure && !sure.checked);
+    }
+
+    function show(xml) {
+        const text = name => [...xml.querySelectorAll(":scope > " + name)].map(element => element.getAttribute("text")).join("\n");
+        const lost = command === "restart" ? [] : lostServices(xml);
+        const parts = text("refusal") ? [h("p.lost", sign("warning"), text("refusal"))]
+            : text("no-preview") ? [h("p.problem", "No preview: " + text("no-preview"))]
+            : [decided(xml), explanations[command] && h("p.soft", explanations[command]),
+                lost.length > 0 && h("p.lost", sign("warning"), plural(lost.length, "service") + " would run nowhere: " + lost.join(", "))];
+        preview.replaceChildren(...parts.filter(Boolean));
+        commands.replaceChildren(h("h3", "On the command line"), h("pre", text("command")));
+        commands.hidden = !text("command") || Boolean(text("refusal"));
+        ready = !text("refusal");
+    }
 
     async function look() {
         const asked = all().join();
-        go.disabled = true;
+        ready = false;
+        enable();
+        commands.hidden = true;
         preview.replaceChildren(h("p.soft", "Simulating…"));
         try {
             const {xml} = await run("preview-" + command, ...all());
             if (asked !== all().join()) return;
-            const lost = lostServices(xml);
-            const stays = command === "move" && !xml.querySelector("actions > rsc_action:not([action=noop])");
-            preview.replaceChildren(stays ? h("p.lost", sign("warning"), "It would not move: it may not run on " + select.value + ".") : decided(xml),
-                ...(lost.length ? [h("p.lost", sign("warning"), plural(lost.length, "service") + " would run nowhere: " + lost.join(", "))] : []));
+            show(xml);
         } catch (error) {
+            if (asked !== all().join()) return;
             preview.replaceChildren(h("p.problem", "No preview: " + error.message));
+            ready = true;
         }
-        go.disabled = false;
+        enable();
         if (document.activeElement !== select) go.focus();
     }
 
     async function act() {
-        go.disabled = true;
-        problem.textContent = "";
+        problem.textContent = stale() ? "The page has lost its server. Nothing was done." : "";
+        if (stale()) return;
+        ready = false;
+        enable();
+        busy.textContent = "Under way. Closing this window does not stop it.";
+        cancel.textContent = "Close";
         try {
             await run("do-" + command, ...all());
             dialog.close();
         } catch (error) {
             problem.textContent = error.message;
-            go.disabled = false;
+            busy.textContent = "";
+            ready = true;
+            enable();
+            if (!dialog.isConnected) document.body.append(dialog);
+            if (!dialog.open) dialog.showModal();
         }
     }
 

@@ -23,9 +23,16 @@ export function h(selector, ...rest) {
 
 /** Change only what looks different: a click on the rest is not lost, and a screen reader does not repeat it. */
 export function update(parent, elements) {
-    const old = [...parent.children];
-    if (old.length !== elements.length) parent.replaceChildren(...elements);
-    else elements.forEach((element, i) => old[i].isEqualNode(element) || old[i].replaceWith(element));
+    const key = (element, i) => element.dataset?.id ?? i;
+    const old = new Map([...parent.children].map((element, i) => [key(element, i), element]));
+    const next = elements.map((element, i) => old.get(key(element, i))?.isEqualNode(element) ? old.get(key(element, i)) : element);
+    const kept = new Set(next);
+    for (const element of [...parent.children]) if (!kept.has(element)) element.remove();
+    let place = parent.firstElementChild;
+    for (const element of next) {
+        if (element === place) place = place.nextElementSibling;
+        else parent.insertBefore(element, place);
+    }
 }
 
 /** One of the signs drawn in index.html; the words are for those who do not see it. */
@@ -65,7 +72,7 @@ export async function run(command, ...args) {
         ? new DOMParser().parseFromString(printed, "text/xml").documentElement : null;
     const said = [...(xml?.querySelectorAll("status errors error") ?? [])].map(e => e.textContent);
     const problem = [...said, ...errors].join("\n").trim();
-    if (Number(status) !== 0) throw new Error(problem || "The command ended with status " + status + ".");
+    if (Number(status) !== 0) throw Object.assign(new Error(problem || "The command ended with status " + status + "."), {xml});
     return {xml, errors: problem, text: printed};
 }
 

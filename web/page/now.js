@@ -1,62 +1,20 @@
 // Now: services as rows, nodes as columns.
 import {h, sign, plural, listed, clock, timeOf, update} from "/dom.js";
 import {cluster} from "/cluster.js";
-import {offer} from "/do.js";
+import {inMaintenance, isDown} from "/headline.js";
+import {offer, mayAct, remedies} from "/do.js";
 
 const opened = new Set();     // ids of groups and clones that are unfolded
 let wanted = "", onlyTroubled = false;
-const bad = ["failed", "down"];
+const MOST_PROBLEMS = 4, MOST_NOTES = 8;
 const DAY_MS = 86400e3;
 
 const all = services => services.flatMap(service => [service, ...all(service.children)]);
-const leaf = service => service.kind !== "group";
 
-const named = services => services.length > 3 ? plural(services.length, "service") : listed(services.map(service => service.id));
-
-/** "Stopping web, starting vip and mail" */
-function underWay(services) {
-    const tasks = [...new Set(services.map(service => service.words))];
-    return tasks.map((task, i) => (i ? task.toLowerCase() : task) + " " + named(services.filter(service => service.words === task))).join(", ");
-}
-
-const inMaintenance = c => c.options?.getAttribute("maintenance-mode") === "true";
-
-/** The state of everything in one line: [class, sentence, more]. */
-export function headline(c) {
-    if (!c) return ["working", "Asking the cluster", ""];
-    if (c.error === "Permission denied") return ["bad", "You may not see this cluster", "Its access control lists (ACLs) give you no rights."];
-    if (!c.up) return ["bad", "The cluster does not run on this node", "Start pacemaker here, or look at the page of another node."];
-    const services = c.services.filter(service => !service.orphan && !service.fencing);
-    const troubled = services.filter(service => bad.includes(service.state));
-    const working = services.filter(service => service.state === "working");
-    const lost = c.nodes.filter(node => !node.online || node.state === "failed");
-    const waiting = troubled.filter(service => service.waits);
-    const counts = plural(c.nodes.length - lost.length, "node") + " of " + c.nodes.length + " online" +
-        (c.dc ? ", led by " + c.dc : "");
-    if (!c.quorate) {
-        return ["bad", c.options?.getAttribute("no-quorum-policy") === "freeze" ? "No quorum: nothing is started on this side"
-            : "No quorum: services are stopped on this side", counts];
-    }
-    if (!c.dc) return ["working", "The nodes agree on who leads", counts];
-    if (inMaintenance(c)) {
-        return ["warning", "Maintenance: the cluster looks on and changes nothing", counts];
-    }
-    if (waiting.length) {
-        const unclean = listed(c.nodes.filter(node => node.unclean).map(node => node.name));
-        return c.fencing.some(event => event.status === "pending")
-            ? ["working", "Fencing " + unclean + "; then " + named(waiting) + " can start elsewhere", counts]
-            : ["bad", named(waiting) + (waiting.length === 1 ? " is" : " are") + " down until " + unclean + " is fenced", counts];
-    }
-    if (working.length) return ["working", underWay(working), counts];
-    if (troubled.length) return ["bad", troubled.length === 1 ? troubled[0].id + ": " + troubled[0].words
-        : named(troubled) + " need attention", counts];
-    if (lost.length) return ["warning", "All services run; " + listed(lost.map(node => node.name)) +
-        (lost.length === 1 ? " is" : " are") + " away", counts];
-    const devices = c.services.filter(service => service.fencing && bad.includes(service.state));
-    if (devices.length) return ["warning", "All services run, but nodes cannot be fenced by " + named(devices), counts];
-    return services.length ? ["good", "All " + plural(services.length, "service") + (services.length === 1 ? " runs" : " run"), counts]
-        : ["good", "No services are configured", counts];
-}
+/** Problems first; otherwise in the order of the configuration. */
+const rank = service => isDown(service) ? 0 : service.state === "degraded" ? (service.finding.lacksPromoted ? 1 : 2) :
+    service.state === "paused" || (service.state === "working" && service.finding?.state === "down") ? 3 : 4;
+const worstFirst = services => [...services].sort((a, b) => rank(a) - rank(b));
 
 function linkWords(node) {
     const up = node.links.filter(link => link.up).length;
@@ -87,14 +45,14 @@ function whereWords(service) {
     const names = cluster.nodes.map(node => node.name)
         .filter(name => service.places.some(place => place.node === name && place.state !== "unknown"));
     const shown = names.length > 4 ? plural(names.length, "node") : listed(names);
-    return service.state === "down" || service.state === "off" ? service.words : "on " + shown;
+    return service.state === "down" || service.state === "off" ? service.words : shown ? "on " + shown : "";
 }
 
 function row(service, depth, nodes) {
     const folds = service.children.length > 0;
     const open = opened.has(service.id) || (wanted && folds);
     const fold = () => { opened.has(service.id) ? opened.delete(service.id) : opened.add(service.id); redraw(); };
-    const mark = bad.includes(service.state) ? "failed" : service.state === "off" ? "stopped" : null;
+    const mark = isDown(service) ? "failed" : {off: "stopped", degraded: "warning", paused: "paused", working: "working"}[service.state];
     return h("tr." + service.state, {"data-id": service.id},
         h("th", {scope: "row"}, h("div.service", {"data-depth": Math.min(depth, 4)},
             folds ? h("button.fold", {click: fold, "aria-expanded": String(open), "aria-label": "Parts of " + service.id}, "›")
@@ -125,11 +83,27 @@ function fencingWords(event) {
     return "failed" + (event.completed ? " at " + clock(event.completed) : "") + (event["exit-reason"] ? ": " + event["exit-reason"] : "");
 }
 
+/** told: the commands that an item above has offered. */
+function problemItem(kind, id, finding, severe, told) {
+    const fresh = finding.remedies.filter(remedy => !told.has(remedy.command)).slice(0, 2);
+    fresh.forEach(remedy => told.add(remedy.command));
+    return h("li.finding" + (severe ? ".severe" : ""), sign(severe ? "failed" : "warning"), h("div",
+        h("p", h("a", {href: "#now/" + kind + "/" + encodeURIComponent(id)}, id), finding.text.slice(id.length)), remedies(fresh)));
+}
+
 /** What a user should look at first, each with the way to its page. */
 function notes() {
-    const items = [];
+    const troubled = worstFirst(cluster.services.filter(service => service.finding && rank(service) < 3));
+    const lost = cluster.quorate ? cluster.nodes.filter(node => node.finding?.state === "blocked") : [];
+    const problems = [...lost.map(node => ["node", node.name, node.finding, true]),
+        ...troubled.map(service => ["service", service.id, service.finding, rank(service) < 2])];
+    const first = problems.slice(0, MOST_PROBLEMS), told = new Set();
+    const items = first.map(problem => problemItem(...problem, told));
+    const causes = first.flatMap(([, , finding]) => finding.causes);
+    if (problems.length > first.length) items.push(h("li.soft", problems.length - first.length + " more problems are at the top of the table."));
     for (const failure of cluster.failures) {
         const [, id, task] = /^(.*)_([^_]+)_\d+$/.exec(failure.op_key) ?? [null, failure.op_key ?? failure.id, failure.task];
+        if (causes.some(cause => cause.resource === id && cause.node === failure.node && cause.evidence === failure.exitreason)) continue;
         items.push(h("li", sign("failed"), h("a", {href: "#now/service/" + encodeURIComponent(id)}, id), (task === "monitor" ? " failed its check on " : " failed to " + task + " on ") +
             failure.node + ": ", h("q", failure.exitreason && failure.exitreason !== "none" ? failure.exitreason : failure.exitstatus)));
     }
@@ -164,18 +138,20 @@ let main = null;
 function redraw() {
     const list = main.querySelector(".services");
     const nodes = cluster.nodes;
-    const services = cluster.services.filter(service => !service.fencing && matches(service));
-    const devices = cluster.services.filter(service => service.fencing && matches(service));
+    const services = worstFirst(cluster.services.filter(service => !service.fencing && matches(service)));
+    const devices = worstFirst(cluster.services.filter(service => service.fencing && matches(service)));
     const focused = document.activeElement, place = focused.closest(".services, .notes");
     list.classList.toggle("many", nodes.length > 6);
     update(list.tHead.rows[0], [h("th.corner", plural(services.length, "service")), ...nodes.map(nodeHead)]);
     update(list.tBodies[0], [...rows(services, 0, nodes),
         ...(devices.length ? [h("tr.title", h("th", {colspan: nodes.length + 1}, "Fence devices"))] : []), ...rows(devices, 0, nodes)]);
-    const mode = inMaintenance(cluster) ? offer("End the maintenance", "cluster-managed", []) : offer("Maintenance", "cluster-maintenance", []);
+    const mode = !mayAct() ? h("span.soft", {"data-key": String(cluster.mayChange)}, cluster.mayChange ? "" : "Read-only")
+        : inMaintenance(cluster) ? offer("End the maintenance", "cluster-managed", []) : offer("Maintenance", "cluster-maintenance", []);
     const shown = main.querySelector(".mode");
     if (shown.firstChild?.dataset.key !== mode.dataset.key) shown.replaceChildren(mode);
     const noted = notes();
-    update(main.querySelector(".notes"), [...noted.slice(0, 8), ...(noted.length > 8 ? [h("li", "and " + (noted.length - 8) + " more")] : [])]);
+    update(main.querySelector(".notes"), [...noted.slice(0, MOST_NOTES),
+        ...(noted.length > MOST_NOTES ? [h("li", "and " + (noted.length - MOST_NOTES) + " more")] : [])]);
     if (place && !focused.isConnected) {
         const same = name => element => element.getAttribute(name) === focused.getAttribute(name);
         [...place.querySelectorAll(focused.localName)].filter(same("href")).find(same("aria-label"))?.focus();

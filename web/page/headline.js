@@ -1,0 +1,95 @@
+// The state of the whole cluster in one line, and the counts behind it.
+import {plural, listed} from "/dom.js";
+
+const named = services => services.length > 3 ? plural(services.length, "service")
+    : listed(services.map(service => service.id));
+const are = list => list.length === 1 ? " is " : " are ";
+const names = nodes => nodes.length > 4 ? plural(nodes.length, "node") : listed(nodes.map(node => node.name));
+
+export const option = (c, name) => c.options ? c.options.getAttribute(name) : null;
+export const inMaintenance = c => option(c, "maintenance-mode") === "true";
+export const isDown = service => service.state === "down" || service.state === "failed";
+
+const ownServices = c =>
+    c.services.filter(service => !service.fencing && (!service.orphan || isDown(service)));
+
+/** [[state, number, word]...], the worst first, without zeros. */
+export function counts(c) {
+    const kinds = [["down", "down", "down", "failed"], ["degraded", "degraded", "degraded"],
+                   ["working", "changing", "working"], ["paused", "not managed", "paused"],
+                   ["started", "running", "started", "promoted"], ["off", "disabled", "off"]];
+    const services = ownServices(c);
+    return kinds.map(([state, word, ...states]) =>
+        [state, services.filter(service => states.includes(service.state)).length,
+         word]).filter(([, n]) => n > 0);
+}
+
+/** "Stopping web, starting vip and mail" */
+function underWay(services) {
+    const tasks = [...new Set(services.map(service => service.words))];
+    return tasks.map((task, i) => (i ? task.toLowerCase() : task) + " " +
+        named(services.filter(service => service.words === task))).join(", ");
+}
+
+function ofTheCluster(c) {
+    if (!c.whole) return ["warning", "You may see only a part of this cluster, too little to tell its state"];
+    if (!c.quorate) {
+        return ["bad", option(c, "no-quorum-policy") === "freeze"
+            ? "No quorum: nothing is started on this side" : "No quorum: services are stopped on this side"];
+    }
+    if (!c.dc) return ["working", "The nodes agree on who leads"];
+    return inMaintenance(c) ? ["warning", "Maintenance: the cluster looks on and changes nothing"] : null;
+}
+
+function ofTroubles(c, services) {
+    const within = state => services.filter(service => service.state === state);
+    const down = services.filter(service => isDown(service) && !service.waits);
+    const waiting = services.filter(service => service.waits);
+    const unpromoted = within("degraded").filter(service => service.finding.lacksPromoted);
+    if (waiting.length) {
+        const unclean = names(c.nodes.filter(node => node.unclean));
+        return c.fencing.some(event => event.status === "pending") && !down.length
+            ? ["working", "Fencing " + unclean + "; then " + named(waiting) + " can start elsewhere"]
+            : ["bad", named(waiting) + are(waiting) + "down until " + unclean + " is fenced"];
+    }
+    if (down.length) return ["bad", named(down) + are(down) + (down.length === 1 ? down[0].words : "down")];
+    if (unpromoted.length) return ["bad", "No instance of " + named(unpromoted) + " is promoted"];
+    if (within("working").length) return ["working", underWay(within("working"))];
+    for (const [state, words] of [["degraded", "degraded"], ["paused", "not managed"]]) {
+        if (within(state).length) return ["warning", named(within(state)) + are(within(state)) + words];
+    }
+    return null;
+}
+
+function ofRunning(c, services) {
+    const off = services.filter(service => service.state === "off"), running = services.length - off.length;
+    const run = plural(running, "service") + (running === 1 ? " runs" : " run");
+    const all = !services.length ? "No services are configured" : !running ? "No service runs"
+        : off.length ? run + ", " + off.length + are(off) + "disabled" : "All " + run;
+    const away = c.nodes.filter(node => node.finding && ["down", "blocked"].includes(node.finding.state));
+    const ailing = c.nodes.filter(node => node.state === "failed" || node.state === "warning");
+    const devices = c.services.filter(service =>
+        service.fencing && (isDown(service) || service.state === "off"));
+    if (away.length) return ["warning", all + "; " + names(away) + are(away) + "away"];
+    if (ailing.length) return ["warning", all + "; " + names(ailing) + are(ailing) + "in trouble"];
+    if (devices.length) return ["warning", all + ", but fencing by " + named(devices) + " is not available"];
+    return [off.length && !running ? "warning" : "good", all];
+}
+
+/** [class, sentence, more] */
+export function headline(c) {
+    if (!c) return ["working", "Asking the cluster", ""];
+    if (c.error === "Permission denied") {
+        return ["bad", "You may not see this cluster", "Its access control lists (ACLs) give you no rights."];
+    }
+    if (!c.up) {
+        return ["bad", "The cluster does not run on this node",
+                "Start pacemaker here, or look at the page of another node."];
+    }
+    const services = ownServices(c);
+    const online = c.nodes.filter(node => node.online && !node.unclean);
+    const standby = online.filter(n => n.standby);
+    return [...ofTheCluster(c) || ofTroubles(c, services) || ofRunning(c, services),
+            plural(online.length, "node") + " of " + c.nodes.length + " online" +
+            (standby.length ? ", " + standby.length + " in standby" : "") + (c.dc ? ", led by " + c.dc : "")];
+}
