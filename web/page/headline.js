@@ -47,10 +47,10 @@ function ofTroubles(c, services) {
     const waiting = services.filter(service => service.waits);
     const unpromoted = within("degraded").filter(service => service.finding.lacksPromoted);
     if (waiting.length) {
-        const unclean = names(c.nodes.filter(node => node.unclean));
+        const lost = c.nodes.filter(node => node.unclean), unclean = names(lost);
         return c.fencing.some(event => event.status === "pending") && !down.length
             ? ["working", "Fencing " + unclean + "; then " + named(waiting) + " can start elsewhere"]
-            : ["bad", named(waiting) + are(waiting) + "down until " + unclean + " is fenced"];
+            : ["bad", named(waiting) + are(waiting) + "down until " + unclean + are(lost) + "fenced"];
     }
     if (down.length) return ["bad", named(down) + are(down) + (down.length === 1 ? down[0].words : "down")];
     if (unpromoted.length) return ["bad", "No instance of " + named(unpromoted) + " is promoted"];
