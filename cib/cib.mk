@@ -28,7 +28,7 @@ noinst_LTLIBRARIES += cib/libcibstore.la
 cib_libcibstore_la_SOURCES = \
 	cib/env.c cib/env.h \
 	cib/schema.c cib/schema.h \
-	cib/schema_transform.c cib/schema_transform.h cib/schema_to_3_0.c \
+	cib/schema_transform.c cib/schema_transform.h cib/schema_to_3_0.c cib/removed_options.h \
 	cib/schema_to_4_0.c cib/schema_to_4_0.h cib/schema_to_4_0_constraints.c cib/schema_references.c \
 	cib/schema_files.c cib/schema_files.h \
 	cib/store.c cib/store.h

@@ -6,6 +6,8 @@
 #include <string.h>
 #include <glib.h>
 
+#include "cib/removed_options.h"
+
 #define NEW_ID "_2TO3_"
 
 struct renamed {
@@ -93,6 +95,22 @@ static const struct renamed *find(const struct renamed *table, const char *name)
         }
     }
     return NULL;
+}
+
+bool removed_option_find(const char *name, struct removed_option *found)
+{
+    static const struct renamed *const tables[] = {options, rsc_defaults, op_defaults};
+    static const char *const sections[] = {NULL, "rsc_defaults", "op_defaults"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(tables); i++) {
+        const struct renamed *entry = find(tables[i], name);
+
+        if (entry != NULL) {
+            *found = (struct removed_option){entry->to, sections[i]};
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool has(const char *const *list, const char *text)

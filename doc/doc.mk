@@ -5,7 +5,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/guide.md \
 	doc/performance.md \
 	doc/platforms.md \
-	doc/diagnosis.md doc/safety.md \
+	doc/advice.md doc/diagnosis.md doc/safety.md \
 	doc/simulation.md doc/web-view.png \
 	doc/status.md \
 	doc/examples/counter-agent \

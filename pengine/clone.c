@@ -67,7 +67,7 @@ bool pe_unpack_clone(pe_sched *s, pe_rsc *r)
     c->max = limit(s, r, "clone-max", NULL, s->nodes.n > 1 ? (int)s->nodes.n : 1);
     c->ordered = pe_is_true_meta(r, "ordered");
     if (!r->unique && c->node_max > 1) {
-        pe_config_error(s, "clone_unpack", "Ignoring promoted-max for %s because anonymous clones support "
+        pe_config_error(s, "clone_unpack", "Ignoring clone-node-max for %s because anonymous clones support "
                         "only one instance per node", r->id);
         c->node_max = 1;
     }

@@ -35,6 +35,25 @@ pengine_libdiagnosis_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 DIAGNOSIS_LIBS = pengine/libdiagnosis.la pengine/libpengine.la stonithd/libfencedevice.la \
 	stonithd/libfencingcore.la
 
+# Which mistakes will hurt?
+noinst_LTLIBRARIES += pengine/libadvice.la
+PURE_LIBS += pengine/libadvice.la
+pengine_libadvice_la_SOURCES = pengine/advice/advice.h pengine/advice/parts.h pengine/advice/advice.c \
+	pengine/advice/nearest.c pengine/advice/resources.c pengine/advice/names.c pengine/advice/values.c \
+	pengine/advice/parameters.c pengine/advice/operations.c pengine/advice/agents.c \
+	pengine/advice/locations.c pengine/advice/dependencies.c pengine/advice/fencing.c \
+	pengine/advice/leftovers.c
+pengine_libadvice_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+ADVICE_LIBS = pengine/libadvice.la $(DIAGNOSIS_LIBS) stonithd/libfencedoptions.la \
+	pacemaker/common/liboptionlist.la cib/libcibclient.la
+
+check_PROGRAMS += tests/unit/advice_probe
+tests_unit_advice_probe_SOURCES = tests/unit/advice_probe.c
+tests_unit_advice_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+tests_unit_advice_probe_LDADD = $(ADVICE_LIBS) $(XML_LIBS) $(GLIB_LIBS)
+TESTS += tests/unit/test_advice.py
+dist_check_SCRIPTS += tests/unit/test_advice.py
+
 # What would the cluster do if a node failed now?
 noinst_LTLIBRARIES += pengine/librehearsal.la
 PURE_LIBS += pengine/librehearsal.la

@@ -49,7 +49,8 @@ pacemaker_common_libpcmkcommon_la_LIBADD = identity/libidentity.la \
 
 # --list-options; a program that uses it links libpcmkcommon.la and libpcmkrules.la, too
 noinst_LTLIBRARIES += pacemaker/common/liboptionlist.la
-pacemaker_common_liboptionlist_la_SOURCES = pacemaker/common/option_list.c pacemaker/common/option_list.h
+pacemaker_common_liboptionlist_la_SOURCES = pacemaker/common/option_list.c pacemaker/common/option_list.h \
+	pacemaker/common/meta_options.c pacemaker/common/meta_options.h
 pacemaker_common_liboptionlist_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 
 # The system's crypto policy

@@ -14,7 +14,7 @@ pacemaker_services_libservices_la_SOURCES = \
 	pacemaker/services/systemd_bus.c pacemaker/services/systemd_bus.h \
 	pacemaker/services/systemd_dropin.c pacemaker/services/systemd_dropin.h \
 	pacemaker/services/systemd_unit.c pacemaker/services/systemd_unit.h \
-	pacemaker/services/systemd_list.c \
+	pacemaker/services/systemd_list.c pacemaker/services/systemd_settings.h \
 	pacemaker/services/fence_agents.c pacemaker/services/fence_agents.h
 pacemaker_services_libservices_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(SYSTEMD_CFLAGS) \
 	-DNAGIOS_DIR='"$(nagiosplugindir)"' -DPLUGIN_DIR='"$(stonithplugindir)"'

@@ -8,6 +8,7 @@
 #include <systemd/sd-daemon.h>
 
 #include "pacemaker/services/systemd_bus.h"
+#include "pacemaker/services/systemd_settings.h"
 
 #define UNITS_MAX       100000u
 #define PATIENCE_US     10000000u     /* for one answer */
@@ -26,28 +27,65 @@ static sd_bus_message *answer_of(sd_bus_message *call, bool *open)
     return reply;
 }
 
-/* A string property of a unit; g_free(), NULL when it cannot be had. open: as above. */
-static char *unit_property(const char *agent, const char *property, bool *open)
+/* The answer to a question for a property of a unit, or NULL. open: as above. */
+static sd_bus_message *ask_unit(const char *agent, const char *interface, const char *property, bool *open)
 {
     char *unit = systemd_unit_name(agent, true);
-    char *path = NULL, *value = NULL;
-    const char *text = NULL;
+    char *path = NULL;
     sd_bus_message *call = NULL;
 
     if (systemd_bus() != NULL && sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path) >= 0) {
         call = systemd_call(path, "org.freedesktop.DBus.Properties", "Get");
     }
     if (call != NULL) {
-        (void)sd_bus_message_append(call, "ss", SYSTEMD_UNIT, property);
+        (void)sd_bus_message_append(call, "ss", interface, property);
     }
-    sd_bus_message *reply = answer_of(call, open);
+    free(path);
+    g_free(unit);
+    return answer_of(call, open);
+}
+
+/* A string property of a unit; g_free(), NULL when it cannot be had. */
+static char *unit_property(const char *agent, const char *property, bool *open)
+{
+    sd_bus_message *reply = ask_unit(agent, SYSTEMD_UNIT, property, open);
+    const char *text = NULL;
+    char *value = NULL;
+
     if (reply != NULL && sd_bus_message_read(reply, "v", "s", &text) > 0) {
         value = g_strdup(text);
     }
     sd_bus_message_unref(reply);
-    free(path);
-    g_free(unit);
     return value;
+}
+
+static uint64_t service_timeout(const char *agent, const char *property)
+{
+    bool open = false;
+    sd_bus_message *reply = ask_unit(agent, SYSTEMD_SERVICE, property, &open);
+    uint64_t us = 0;
+
+    if (reply != NULL && sd_bus_message_read(reply, "v", "t", &us) <= 0) {
+        us = 0;
+    }
+    sd_bus_message_unref(reply);
+    return us == UINT64_MAX ? 0 : us;
+}
+
+bool systemd_unit_settings(const char *agent, struct unit_settings *settings)
+{
+    bool open = false;
+    g_autofree char *load = unit_property(agent, "LoadState", &open);
+
+    if (g_strcmp0(load, "loaded") != 0) {
+        return false;
+    }
+    g_autofree char *state = unit_property(agent, "UnitFileState", &open);
+
+    settings->enabled = g_strcmp0(state, "enabled") == 0;
+    settings->start_us = service_timeout(agent, "TimeoutStartUSec");
+    settings->stop_us = service_timeout(agent, "TimeoutStopUSec");
+    return true;
 }
 
 bool systemd_unit_exists(const char *agent)

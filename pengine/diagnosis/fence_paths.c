@@ -53,7 +53,7 @@ static void read_topology(fence_paths_t *p)
     }
 }
 
-fence_paths_t *fence_paths_new(const pe_sched *s)
+static fence_paths_t *paths_of(const pe_sched *s, bool also_absent)
 {
     fence_paths_t *p = g_new0(fence_paths_t, 1);
     const char *timeout = cib_option(s->cib, "fencing-watchdog-timeout");
@@ -67,11 +67,21 @@ fence_paths_t *fence_paths_new(const pe_sched *s)
         const pe_node *n = s->nodes.v[i];
         struct collector c = {p, n->name};
 
-        if (n->type == PE_MEMBER && n->online && !n->unclean) {
+        if (n->type == PE_MEMBER && (also_absent || (n->online && !n->unclean))) {
             cib_devices(s->cib, n->name, s->now, add_device, &c);
         }
     }
     return p;
+}
+
+fence_paths_t *fence_paths_new(const pe_sched *s)
+{
+    return paths_of(s, false);
+}
+
+fence_paths_t *fence_paths_as_configured(const pe_sched *s)
+{
+    return paths_of(s, true);
 }
 
 void fence_paths_free(fence_paths_t *p)

@@ -10,6 +10,8 @@
 typedef struct fence_paths fence_paths_t;
 /* Which nodes could use which fence devices. s: the unpacked cluster. */
 fence_paths_t *fence_paths_new(const pe_sched *s);
+/* The same if all cluster nodes were online. */
+fence_paths_t *fence_paths_as_configured(const pe_sched *s);
 void fence_paths_free(fence_paths_t *p);
 /* Whether one of the other nodes can fence the target; lost: nodes that are not there to do it. */
 bool fence_possible(const fence_paths_t *p, const char *target, const char *const *lost, size_t n_lost);

@@ -14,6 +14,8 @@ FINDING = re.compile(r'^ *<finding [^>]*/>\n|^ *<finding .*\n(?: *<(?:cause|reme
                      r'^\S+ (?:is disabled|is down|is blocked|is degraded|is [a-z, ]*not managed|'
                      r'is running, but|has no promoted|\w+ no resources)[^:\n]*: .*\.\n'
                      r'(?:(?:To change|When|Only if) [^:\n]*: .*\n)*', re.MULTILINE)
+# Quorate's own, in text and in XML; tests/unit/test_advice.py checks it
+ADVICE = re.compile(r'(?m)^(advice \[.*| *<advice .*/>)\n')
 
 
 def without(additions, text):
@@ -24,7 +26,7 @@ def without(additions, text):
 
 
 def as_3_0_0(text):
-    return without(AFTER_3_0_0, FINDING.sub('', text))
+    return without(AFTER_3_0_0, FINDING.sub('', ADVICE.sub('', text)))
 
 
 def as_2_1_5(text):

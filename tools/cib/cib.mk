@@ -24,9 +24,11 @@ tools_crm_shadow_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tools_crm_shadow_LDADD = cib/libcibclient.la $(XML_LIBS) $(GLIB_LIBS)
 
 sbin_PROGRAMS += tools/crm_verify
-tools_crm_verify_SOURCES = tools/cib/crm_verify.c tools/cib/cib_source.c tools/cib/cib_source.h
+tools_crm_verify_SOURCES = tools/cib/crm_verify.c tools/cib/cib_source.c tools/cib/cib_source.h \
+	tools/cib/verify_host.c tools/cib/verify_host.h
 tools_crm_verify_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tools_crm_verify_LDADD = pengine/libpengine.la stonithd/libfencedevice.la cib/libcibclient.la $(XML_LIBS) $(GLIB_LIBS)
+tools_crm_verify_LDADD = $(ADVICE_LIBS) pacemaker/services/libservices.la corosync/client/libvotequorum.la \
+	corosync/client/libcorosync_common.la $(XML_LIBS) $(GLIB_LIBS)
 
 sbin_PROGRAMS += tools/crm_rule
 tools_crm_rule_SOURCES = tools/cib/crm_rule.c tools/cib/cib_source.c tools/cib/cib_source.h

@@ -15,6 +15,7 @@
 #include "pengine/pengine.h"
 #include "stonithd/self_fencing.h"
 #include "tools/cib/cib_source.h"
+#include "tools/cib/verify_host.h"
 
 #define FORMATS "text,xml"
 #define VALUE_LETTERS "xXS"
@@ -22,7 +23,7 @@
 static struct {
     struct tool_args args;
     gboolean live, pipe;
-    char *file, *text, *save;
+    char *file, *text, *save, *silence;
 } opt = {.args.quiet_help = "Leave out the summary: the exit status gives the result"};
 
 /* What the checks found (enum pe_finding), and where to say it. */
@@ -43,6 +44,8 @@ static const GOptionEntry sources[] = {
 static const GOptionEntry additional[] = {
     {"save-xml", 'S', 0, G_OPTION_ARG_FILENAME, &opt.save, "Also write the CIB that was checked to FILE",
      "FILE"},
+    {"silence", 0, 0, G_OPTION_ARG_STRING, &opt.silence,
+     "Leave out this advice: ID or ID:SUBJECT, separated by commas", "LIST"},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
@@ -154,6 +157,35 @@ static bool check_schema(struct check *c, xmlNode **cib)
     }
 }
 
+/* crmsh takes each line of standard error for a warning or an error, so advice goes to standard output. With
+ * -VV a value that is not understood is a warning as well, as upstream. s: see advice_input. */
+static void give_advice(struct check *c, xmlNode *cib, pe_sched *s)
+{
+    struct advice_input input = {.cib = cib, .model = s, .silenced = opt.silence};
+
+    if (c->out->kind != OUTPUT_XML && opt.args.verbosity == 0) {
+        return;
+    }
+    /* The shells send each change through a pipe, and must not wait for agents. */
+    if (opt.live || (opt.file != NULL && !opt.pipe && opt.text == NULL)) {
+        input.host = verify_host(s);
+    }
+    g_autoptr(GPtrArray) all = advice_for(&input);
+
+    for (guint i = 0; i < all->len; i++) {
+        const struct advice *a = g_ptr_array_index(all, i);
+
+        out_xml(c->out, "advice", "id", a->id, "subject", a->subject, "text", a->text, "remedy", a->remedy,
+                NULL);
+        if (c->out->kind == OUTPUT_TEXT) {
+            out_info(c->out, "advice [%s:%s]: %s Type: %s", a->id, a->subject, a->text, a->remedy);
+            if (opt.args.verbosity > 1 && strcmp(a->id, "bad-value") == 0) {
+                out_err(c->out, "warning: %s", a->text);
+            }
+        }
+    }
+}
+
 /* A cluster without a status is none that runs: its configuration is read, but nothing is decided for it.
  * The shells check the changes of their users that way. */
 static void check_content(struct check *c, xmlNode *cib)
@@ -174,6 +206,7 @@ static void check_content(struct check *c, xmlNode *cib)
         pe_unpack_constraints(s);
     }
     c->findings |= s->findings;
+    give_advice(c, cib, s);
     pe_free(s);
 }
 
@@ -263,6 +296,8 @@ static crm_exit_t run(output_t *out)
     if (status == CRM_EX_OK) {
         if (check_schema(&c, &cib)) {
             check_content(&c, cib);
+        } else {
+            give_advice(&c, cib, NULL);
         }
         if (opt.live) {
             check_watchdog(&c, cib);
@@ -274,6 +309,24 @@ static crm_exit_t run(output_t *out)
 }
 
 static const char notes[] =
+    "Advice:\n"
+    "\n"
+    "With --verbose, and in XML, likely mistakes in a valid CIB are named, each with its\n"
+    "consequence and a command. Advice never changes the exit status. With --live-check or\n"
+    "--xml-file the installed agents are asked for their metadata; on a node of the cluster\n"
+    "also systemd and corosync. --silence and the cluster property silenced-advice take\n"
+    "these ids, alone or as ID:SUBJECT:\n"
+    "\n"
+    "  names         unknown-name misplaced-name removed-option bad-value\n"
+    "  agents        unknown-parameter missing-parameter agent-missing unit-enabled\n"
+    "  operations    no-monitor no-promoted-monitor short-timeout near-timeout unit-timeout\n"
+    "  locations     leftover-ban leftover-move unknown-node unset-attribute\n"
+    "  dependencies  colocation-without-order order-without-colocation\n"
+    "                colocation-without-role order-without-role not-interleaved\n"
+    "  fencing       no-fencing quorum-ignored node-without-device device-only-on-target\n"
+    "                fence-race watchdog-without-sbd\n"
+    "  leftovers     maintenance unmanaged standby old-failure\n"
+    "\n"
     "Examples:\n"
     "\n"
     "  crm_verify -LV             check the configuration of the cluster\n"

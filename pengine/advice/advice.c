@@ -1,0 +1,191 @@
+/* Collects the advice of all subjects, and leaves out what is silenced. */
+#include "pengine/advice/parts.h"
+
+#define PLAIN_IN_SHELL G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-_.:/@=,+%"
+
+static const char *keep(struct adviser *a, char *text)
+{
+    const char *kept = g_string_chunk_insert(a->texts, text);
+
+    g_free(text);
+    return kept;
+}
+
+const char *words(struct adviser *a, const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    char *text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    return keep(a, text);
+}
+
+const char *command(struct adviser *a, const char *program, ...)
+{
+    GString *line = g_string_new(program);
+    va_list arguments;
+
+    va_start(arguments, program);
+    for (const char *word; (word = va_arg(arguments, const char *)) != NULL;) {
+        bool plain = word[0] != '\0' && word[strspn(word, PLAIN_IN_SHELL)] == '\0';
+        g_autofree char *quoted = plain ? NULL : g_shell_quote(word);
+
+        g_string_append_printf(line, " %s", plain ? word : quoted);
+    }
+    va_end(arguments);
+    return keep(a, g_string_free(line, FALSE));
+}
+
+const char *edit(struct adviser *a, enum edit how, const char *format, ...)
+{
+    static const char *const programs[] = {
+        [EDIT_MODIFY] = "cibadmin --modify",
+        [EDIT_EXTEND] = "cibadmin --modify --allow-create -o resources",
+        [EDIT_DELETE] = "cibadmin --delete",
+        [EDIT_ADD_CONSTRAINT] = "cibadmin --create -o constraints",
+    };
+    va_list arguments;
+
+    va_start(arguments, format);
+    g_autofree char *xml = g_markup_vprintf_escaped(format, arguments);
+    va_end(arguments);
+    return command(a, programs[how], "--xml-text", xml, (char *)NULL);
+}
+
+const char *renaming(struct adviser *a, const xmlNode *pair, const char *name)
+{
+    return edit(a, EDIT_MODIFY, "<nvpair id=\"%s\" name=\"%s\"/>", xml_id(pair), name);
+}
+
+const char *deletion(struct adviser *a, const xmlNode *element)
+{
+    return edit(a, EDIT_DELETE, "<%s id=\"%s\"/>", xml_name(element), xml_id(element));
+}
+
+const char *time_words(struct adviser *a, uint64_t ms)
+{
+    return ms % 1000 == 0 ? words(a, "%llus", (unsigned long long)ms / 1000)
+                          : words(a, "%llums", (unsigned long long)ms);
+}
+
+const char *promoted_word(const struct adviser *a)
+{
+    const char *schema = xml_get(a->cib, "validate-with");
+    const char *version = schema != NULL ? strpbrk(schema, G_CSET_DIGITS) : NULL;
+
+    return version != NULL && version_compare(version, "3.7") < 0 ? "Master" : "Promoted";
+}
+
+/* A value of the configuration must not break the line, or steer the terminal. */
+static char *one_line(char *text)
+{
+    for (char *c = text; *c != '\0'; c++) {
+        if (g_ascii_iscntrl(*c)) {
+            *c = '?';
+        }
+    }
+    return text;
+}
+
+void advise(struct adviser *a, const char *id, const char *subject, const char *remedy, const char *format,
+            ...)
+{
+    va_list arguments;
+
+    if (g_hash_table_contains(a->silenced, id) ||
+        g_hash_table_contains(a->silenced, words(a, "%s:%s", id, subject))) {
+        return;
+    }
+    if (a->s == NULL) {
+        remedy = "$EDITOR FILE"; /* no tool opens a CIB that violates its schema */
+    }
+    va_start(arguments, format);
+    g_autofree char *text = one_line(g_strdup_vprintf(format, arguments));
+    va_end(arguments);
+    if (!g_hash_table_contains(a->said, text)) {
+        struct advice *advice = g_new(struct advice, 1);
+
+        *advice = (struct advice){id, one_line(g_strdup(subject)), g_steal_pointer(&text),
+                                  one_line(g_strdup(remedy))};
+        g_hash_table_add(a->said, advice->text);
+        g_ptr_array_add(a->found, advice);
+    }
+}
+
+static void free_advice(void *data)
+{
+    struct advice *advice = data;
+
+    g_free(advice->subject);
+    g_free(advice->text);
+    g_free(advice->remedy);
+    g_free(advice);
+}
+
+static void silence(struct adviser *a, const char *list)
+{
+    g_auto(GStrv) entries = g_strsplit_set(list != NULL ? list : "", ", \t\n", -1);
+
+    for (char **entry = entries; *entry != NULL; entry++) {
+        g_hash_table_add(a->silenced, g_string_chunk_insert(a->texts, *entry));
+    }
+}
+
+static void advise_on_model(struct adviser *a)
+{
+    struct pe_hooks hooks = a->s->hooks;
+    unsigned findings = a->s->findings;
+
+    /* The scheduler has said what it has to say; questions to it must not add to that. */
+    a->s->hooks.message = NULL;
+    for (uint32_t i = 0; i < a->s->nodes.n; i++) {
+        if (a->s->nodes.v[i]->type == PE_MEMBER) {
+            g_ptr_array_add(a->members, a->s->nodes.v[i]);
+        }
+    }
+    collect_primitives(a);
+    advise_on_fencing(a);
+    advise_on_agents(a);
+    advise_on_parameters(a);
+    advise_on_locations(a);
+    advise_on_dependencies(a);
+    advise_on_leftovers(a);
+    advise_on_operations(a);
+    a->s->hooks = hooks;
+    a->s->findings = findings;
+}
+
+GPtrArray *advice_for(const struct advice_input *input)
+{
+    struct adviser a = {
+        .cib = input->cib,
+        .s = input->model,
+        .host = &input->host,
+        .found = g_ptr_array_new_with_free_func(free_advice),
+        .said = g_hash_table_new(g_str_hash, g_str_equal),
+        .silenced = g_hash_table_new(g_str_hash, g_str_equal),
+        .metadata = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, (GDestroyNotify)xml_free),
+        .primitives = g_ptr_array_new(),
+        .members = g_ptr_array_new(),
+        .histories = g_array_new(FALSE, FALSE, sizeof(struct history)),
+        .texts = g_string_chunk_new(4096),
+    };
+
+    silence(&a, input->silenced);
+    xml_foreach(set, cib_section(a.cib, "crm_config"), "cluster_property_set") {
+        silence(&a, xml_get(xml_find(set, "nvpair", "name", ADVICE_SILENCED), "value"));
+    }
+    advise_on_names(&a);
+    if (a.s != NULL) {
+        advise_on_model(&a);
+    }
+    g_hash_table_unref(a.said);
+    g_hash_table_unref(a.silenced);
+    g_hash_table_unref(a.metadata);
+    g_ptr_array_unref(a.primitives);
+    g_ptr_array_unref(a.members);
+    g_array_unref(a.histories);
+    g_string_chunk_free(a.texts);
+    return a.found;
+}

@@ -1,0 +1,51 @@
+/* Advice: mistakes in a configuration that is valid, named before they hurt (doc/advice.md). Pure: what only
+ * a node knows comes in through callbacks. */
+#ifndef PE_ADVICE_H
+#define PE_ADVICE_H
+
+#include <glib.h>
+
+#include "pengine/pengine.h"
+
+struct advice {
+    const char *id; /* stable, such as "no-monitor" */
+    char *subject;  /* a resource, node, constraint or option */
+    char *text;     /* the place and the consequence, in full sentences */
+    char *remedy;   /* a command, quoted for a shell; words in capitals are for the user to fill in */
+};
+
+struct advice_unit {
+    bool enabled;               /* systemd starts it at boot */
+    uint64_t start_ms, stop_ms; /* how long systemd waits for it; 0: unknown, or without limit */
+};
+
+/* The machine that asks. Each callback may be NULL. An agent is given by a primitive that uses it. */
+struct advice_host {
+    const char *node; /* its name in the cluster; NULL: it is no node, and only its metadata counts */
+    /* The agent's metadata, to free(); NULL: there is none. Called once for each agent. */
+    char *(*metadata)(void *arg, const pe_rsc *r);
+    bool (*installed)(void *arg, const pe_rsc *r);
+    /* The installed agents of its class and provider, to g_strfreev(). */
+    char **(*agents)(void *arg, const pe_rsc *r);
+    bool (*unit)(void *arg, const char *name, struct advice_unit *unit); /* false: unknown */
+    /* Whether it is certain that only one of two nodes keeps quorum when they lose each other. */
+    bool (*quorum_decides)(void *arg);
+    void *arg;
+};
+
+struct advice_input {
+    xmlNode *cib;
+    /* The CIB with its constraints read, decided or not. NULL for a CIB that violates its schema: only its
+     * names and values are looked at. */
+    pe_sched *model;
+    struct advice_host host;
+    const char *silenced; /* ID or ID:SUBJECT, separated by commas or blanks; NULL: only what the CIB lists */
+};
+
+/* The cluster property with such a list. */
+#define ADVICE_SILENCED "silenced-advice"
+
+/* struct advice, in an array that frees them. */
+GPtrArray *advice_for(const struct advice_input *input);
+
+#endif

@@ -1,0 +1,244 @@
+/* Fencing that is off where data needs it, that cannot reach a node, or that both nodes win. */
+#include "pengine/advice/parts.h"
+
+#include "pengine/diagnosis/fence_paths.h"
+#include "stonithd/self_fencing.h"
+
+/* The command that sets a cluster option under the name that the CIB uses for it. */
+static const char *set_option(struct adviser *a, const char *name, const char *value)
+{
+    const char *former = cluster_option_find(name)->former_name;
+
+    xml_foreach(set, cib_section(a->cib, "crm_config"), "cluster_property_set") {
+        if (xml_find(set, "nvpair", "name", name) != NULL) {
+            former = NULL;
+        }
+    }
+    return command(a, "crm_attribute", "-n", former != NULL ? former : name, "-v", value, NULL);
+}
+
+static bool is_harmed_by_two(struct adviser *a, pe_rsc *r)
+{
+    static const char *const harmless[] = {"nfs",  "nfs4",  "cifs", "smbfs",   "glusterfs",
+                                           "ceph", "tmpfs", "none", "overlay", NULL};
+
+    if (!is_storage(r)) {
+        return false;
+    }
+    const char *type = pe_table_get(pe_params(a->s, r, NULL), "fstype");
+
+    return type == NULL || !g_strv_contains(harmless, type);
+}
+
+static void check_without_fencing(struct adviser *a)
+{
+    for (guint i = 0; i < a->primitives->len; i++) {
+        pe_rsc *r = g_ptr_array_index(a->primitives, i);
+        const pe_rsc *top = pe_top(r);
+        bool promotable = pe_is_clone(top) && top->promotable;
+
+        if (promotable || is_harmed_by_two(a, r)) {
+            const char *id = configured_id(promotable ? pe_outer(r) : r);
+
+            advise(
+                a, "no-fencing", id, set_option(a, "fencing-enabled", "true"),
+                "Fencing is off: when a node hangs or the network fails, %s can be %s, which destroys data. "
+                "Configure a fence device first.",
+                id, promotable ? "promoted on two nodes" : "written by two nodes that ignore each other");
+        }
+    }
+}
+
+/* The target's name with another domain in a device's list, and the command that corrects it. */
+static const char *misspelt_target(struct adviser *a, const char *target, const char **remedy)
+{
+    for (guint i = 0; i < a->primitives->len; i++) {
+        pe_rsc *r = g_ptr_array_index(a->primitives, i);
+        const char *list = r->fencedev ? pe_table_get(pe_params(a->s, r, NULL), "pcmk_host_list") : NULL;
+        g_auto(GStrv) names = g_strsplit_set(list != NULL ? list : "", " ,;\t", -1);
+
+        for (char **name = names; *name != NULL; name++) {
+            struct nearest nearest = {.wrong = *name};
+
+            consider_host(&nearest, target);
+            /* A name that is merely similar may be another machine, which the device would switch off. */
+            if (nearest.name != NULL && nearest.distance == 0 && pe_node_by_name(a->s, *name) == NULL) {
+                const char *hint = words(a, " The pcmk_host_list of %s has %s.", configured_id(r), *name);
+
+                g_free(*name);
+                *name = g_strdup(target);
+                g_autofree char *corrected = g_strjoinv(" ", names);
+
+                *remedy = command(a, "crm_resource", "-r", configured_id(r), "-p", "pcmk_host_list", "-v",
+                                  corrected, NULL);
+                return hint;
+            }
+        }
+    }
+    return "";
+}
+
+/* The devices that one node has for another. */
+struct reach {
+    struct adviser *a;
+    const char *target;
+    const char *device; /* the first; NULL: there is none */
+    int delay_s;        /* its delay */
+    bool varies;        /* by chance, or from device to device */
+};
+
+static void note_device(device_t *device, void *arg)
+{
+    struct reach *reach = arg;
+    int base, max;
+
+    if (!same_text(device_host_check(device), "static-list") || device_has_target(device, reach->target) ||
+        device_alias(device, reach->target) != NULL) {
+        device_delays(device, "reboot", reach->target, &base, &max);
+        int delay = MIN(base, max) + int_parse_min(device_param(device, "delay"), 0) % 86400;
+
+        reach->varies = reach->varies || max > base || (reach->device != NULL && delay != reach->delay_s);
+        if (reach->device == NULL) {
+            reach->device = words(reach->a, "%s", device->id);
+            reach->delay_s = delay;
+        }
+    }
+    device_free(device);
+}
+
+static struct reach reach_of(struct adviser *a, const pe_node *from, const pe_node *target)
+{
+    struct reach reach = {.a = a, .target = target->name};
+
+    cib_devices(a->cib, from->name, a->s->now, note_device, &reach);
+    return reach;
+}
+
+/* A constraint that bans the device from another node than its target, or NULL. */
+static const char *ban_of(struct adviser *a, const char *device, const pe_node *target)
+{
+    xml_foreach(constraint, cib_section(a->cib, "constraints"), "rsc_location") {
+        const char *node = xml_get(constraint, "node");
+
+        if (same_text(xml_get(constraint, "rsc"), device) && node != NULL && !same_name(node, target->name) &&
+            score_parse(xml_get(constraint, "score"), NULL) < 0) {
+            return xml_id(constraint);
+        }
+    }
+    return NULL;
+}
+
+static void report_unreachable(struct adviser *a, const fence_paths_t *paths, const pe_node *n)
+{
+    static const char outcome[] = "once it is lost, it stays UNCLEAN and nothing is recovered";
+    const char *device = reach_of(a, n, n).device;
+
+    if (device != NULL && fence_possible(paths, n->name, NULL, 0)) {
+        const char *ban = ban_of(a, device, n);
+
+        advise(a, "device-only-on-target", n->name,
+               ban != NULL ? edit(a, EDIT_DELETE, "<rsc_location id=\"%s\"/>", ban)
+                           : command(a, "crm_resource", "--constraints", "-r", device, NULL),
+               "Only %s itself may use %s, which fences it%s: %s.", n->name, device,
+               ban != NULL ? words(a, " (constraint %s)", ban) : "", outcome);
+    } else {
+        const char *remedy =
+            command(a, "crm_resource", "-r", "DEVICE", "-p", "pcmk_host_list", "-v", n->name, NULL);
+        const char *hint = misspelt_target(a, n->name, &remedy);
+
+        advise(a, "node-without-device", n->name, remedy, "No device can fence %s: %s.%s", n->name, outcome,
+               hint);
+    }
+}
+
+static void check_reach(struct adviser *a)
+{
+    fence_paths_t *paths = fence_paths_as_configured(a->s);
+
+    for (uint32_t i = 0; i < a->s->nodes.n; i++) {
+        const pe_node *n = a->s->nodes.v[i];
+        bool needs_device = n->type == PE_MEMBER ? a->members->len > 1 : pe_is_remote(n) && n->conn != NULL;
+
+        if (needs_device && !fence_possible(paths, n->name, &n->name, 1)) {
+            report_unreachable(a, paths, n);
+        }
+    }
+    fence_paths_free(paths);
+}
+
+static bool priority_decides(const struct adviser *a)
+{
+    for (guint i = 0; a->s->priority_fencing_delay > 0 && i < a->primitives->len; i++) {
+        if (((const pe_rsc *)g_ptr_array_index(a->primitives, i))->priority != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void check_race(struct adviser *a)
+{
+    const pe_node *one = g_ptr_array_index(a->members, 0), *other = g_ptr_array_index(a->members, 1);
+    struct reach of_one = reach_of(a, other, one), of_other = reach_of(a, one, other);
+    const struct advice_host *host = a->host;
+
+    if (of_one.device == NULL || of_other.device == NULL || of_one.varies || of_other.varies ||
+        of_one.delay_s != of_other.delay_s || priority_decides(a) || same_text(of_one.device, "watchdog")) {
+        return;
+    }
+    if (a->s->no_quorum_policy != QUORUM_IGNORE && host->node != NULL && host->quorum_decides != NULL &&
+        host->quorum_decides(host->arg)) {
+        return;
+    }
+    const char *delay = words(a, "%ds", of_one.delay_s + 10);
+
+    if (same_text(of_one.device, of_other.device)) {
+        delay = words(a, "%s:%s", one->name, delay);
+    }
+    advise(
+        a, "fence-race", of_one.device,
+        command(a, "crm_resource", "-r", of_one.device, "-p", "pcmk_delay_base", "-v", delay, NULL),
+        "%s and %s fence each other equally fast: when the network between them fails and no quorum device "
+        "decides, both may be switched off. A delay lets %s win.",
+        one->name, other->name, one->name);
+}
+
+static void check_watchdog(struct adviser *a)
+{
+    g_autoptr(GPtrArray) problems = self_fencing_problems(a->cib, a->s->now);
+    const char *remedy = set_option(a, "fencing-watchdog-timeout", "0");
+
+    if (problems->len == 0 && watchdog_timeout_of(a->cib) != 0 &&
+        bool_parse(cib_option(a->cib, "have-watchdog")) == 0) {
+        g_ptr_array_add(problems,
+                        g_strdup("stonith-watchdog-timeout is set, but the cluster has found no sbd, "
+                                 "so no node can be fenced by watchdog"));
+    }
+    for (guint i = 0; i < problems->len; i++) {
+        advise(a, "watchdog-without-sbd", "stonith-watchdog-timeout", remedy,
+               "%s. Set up sbd, or switch watchdog fencing off.", (char *)g_ptr_array_index(problems, i));
+    }
+}
+
+void advise_on_fencing(struct adviser *a)
+{
+    if (a->s->no_quorum_policy == QUORUM_IGNORE && a->members->len > 2) {
+        advise(a, "quorum-ignored", "no-quorum-policy", set_option(a, "no-quorum-policy", "stop"),
+               "no-quorum-policy is ignore with %u nodes: a node that is cut off %s.", a->members->len,
+               a->s->stonith_enabled ? "may fence all the others" : "starts every service a second time");
+    }
+    if (!a->s->stonith_enabled) {
+        if (a->members->len > 1) {
+            check_without_fencing(a);
+        }
+        return;
+    }
+    check_watchdog(a);
+    /* That there is no device at all is an error of the scheduler's. */
+    if (a->s->fence_device_exists && a->members->len > 0) {
+        check_reach(a);
+    }
+    if (a->members->len == 2) {
+        check_race(a);
+    }
+}

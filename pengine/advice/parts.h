@@ -1,0 +1,83 @@
+/* What the files of pengine/advice share. */
+#ifndef PE_ADVICE_PARTS_H
+#define PE_ADVICE_PARTS_H
+
+#include "pacemaker/common/cluster_options.h"
+#include "pacemaker/common/text.h"
+#include "pacemaker/common/xml.h"
+#include "pengine/advice/advice.h"
+#include "pengine/pe.h"
+#include "stonithd/cib_devices.h"
+
+/* What a node has recorded of a resource. */
+struct history {
+    pe_rsc *rsc;
+    const pe_node *node;
+    const xmlNode *xml;
+};
+
+struct adviser {
+    xmlNode *cib;
+    pe_sched *s; /* NULL: see advice_input */
+    const struct advice_host *host;
+    GPtrArray *found;      /* struct advice */
+    GHashTable *said;      /* their texts */
+    GHashTable *silenced;  /* ID and ID:SUBJECT */
+    GHashTable *metadata;  /* agent -> xmlNode, or NULL */
+    GPtrArray *primitives; /* pe_rsc: the configured ones; of a clone, the first instance */
+    GPtrArray *members;    /* pe_node: the cluster nodes */
+    GArray *histories;     /* struct history, of those primitives */
+    GStringChunk *texts;
+};
+
+/* ---- advice.c; the texts live as long as the adviser ---- */
+
+void advise(struct adviser *a, const char *id, const char *subject, const char *remedy, const char *format,
+            ...) G_GNUC_PRINTF(5, 6);
+const char *words(struct adviser *a, const char *format, ...) G_GNUC_PRINTF(2, 3);
+const char *command(struct adviser *a, const char *program, ...) G_GNUC_NULL_TERMINATED;
+/* A call of cibadmin with XML text, in which the arguments are escaped. */
+enum edit { EDIT_MODIFY, EDIT_EXTEND, EDIT_DELETE, EDIT_ADD_CONSTRAINT };
+const char *edit(struct adviser *a, enum edit how, const char *format, ...) G_GNUC_PRINTF(3, 4);
+const char *renaming(struct adviser *a, const xmlNode *pair, const char *name);
+const char *deletion(struct adviser *a, const xmlNode *element);
+const char *time_words(struct adviser *a, uint64_t ms);
+const char *promoted_word(const struct adviser *a); /* as the CIB's schema spells the role */
+
+/* ---- nearest.c ---- */
+
+/* Finds the known name that a wrong one was probably meant to be. */
+struct nearest {
+    const char *wrong, *name; /* name NULL: none is near enough */
+    unsigned distance;
+};
+void consider(struct nearest *n, const char *known);
+/* For host names, which also differ by a domain. */
+void consider_host(struct nearest *n, const char *known);
+
+/* ---- resources.c ---- */
+
+void collect_primitives(struct adviser *a); /* and their histories */
+const char *configured_id(const pe_rsc *r);
+const char *agent_of(struct adviser *a, const pe_rsc *r);
+const xmlNode *metadata_of(struct adviser *a, const pe_rsc *r); /* NULL: not known */
+bool is_storage(const pe_rsc *r); /* a file system or a volume, or a clone or group of nothing else */
+/* False: location constraints keep it from that node. */
+bool may_run_on(const struct adviser *a, const pe_rsc *r, const pe_node *n);
+
+/* ---- one file for each subject ---- */
+
+void advise_on_names(struct adviser *a);
+/* place: as in "the meta-attribute priority of web". of_cluster: it is a cluster option. */
+void advise_on_value(struct adviser *a, const xmlNode *pair, const struct cluster_option *option,
+                     const char *subject, const char *place, bool of_cluster);
+void advise_on_times_of_op(struct adviser *a, const xmlNode *op, const char *subject);
+void advise_on_parameters(struct adviser *a);
+void advise_on_operations(struct adviser *a);
+void advise_on_agents(struct adviser *a);
+void advise_on_locations(struct adviser *a);
+void advise_on_dependencies(struct adviser *a);
+void advise_on_fencing(struct adviser *a);
+void advise_on_leftovers(struct adviser *a);
+
+#endif

@@ -1,0 +1,93 @@
+/* Asks the agents, systemd and corosync of this machine (verify_host.h). */
+#include "config.h"
+
+#include "tools/cib/verify_host.h"
+
+#include <corosync/votequorum.h>
+#include <string.h>
+
+#include "pacemaker/services/agents.h"
+#include "pacemaker/services/systemd_settings.h"
+
+#define METADATA_TIMEOUT_MS 5000u
+#define ALL_METADATA_US (30LL * G_USEC_PER_SEC) /* after that no more agents are asked */
+
+static bool installed(void *arg, const pe_rsc *r)
+{
+    (void)arg;
+    return rsc_agent_exists(r->class, r->provider, r->type);
+}
+
+/* A file from anywhere may be checked: it must not name a program outside the folders of the agents. */
+static bool is_plain(const char *name)
+{
+    return name == NULL || (strchr(name, '/') == NULL && name[0] != '.');
+}
+
+static char *metadata(void *arg, const pe_rsc *r)
+{
+    static gint64 spent_us;
+    gint64 begin = g_get_monotonic_time();
+    char *text = NULL;
+
+    if (spent_us < ALL_METADATA_US && is_plain(r->provider) && is_plain(r->type) &&
+        (!r->fencedev || g_str_has_prefix(r->type, "fence_")) && installed(arg, r)) {
+        (void)rsc_get_metadata(r->class, r->provider, r->type, NULL, METADATA_TIMEOUT_MS, &text);
+    }
+    spent_us += g_get_monotonic_time() - begin;
+    return text;
+}
+
+static char **agents(void *arg, const pe_rsc *r)
+{
+    (void)arg;
+    return rsc_list_agents(r->class, r->provider);
+}
+
+static bool unit(void *arg, const char *name, struct advice_unit *unit)
+{
+    struct unit_settings settings;
+
+    (void)arg;
+    if (!systemd_unit_settings(name, &settings)) {
+        return false;
+    }
+    *unit = (struct advice_unit){settings.enabled, settings.start_us / 1000, settings.stop_us / 1000};
+    return true;
+}
+
+static bool quorum_decides(void *arg)
+{
+    struct votequorum_info info = {0};
+    votequorum_handle_t handle;
+    cs_error_t rc = votequorum_initialize(&handle, NULL);
+
+    (void)arg;
+    if (rc == CS_OK) {
+        rc = votequorum_getinfo(handle, 0, &info);
+        votequorum_finalize(handle);
+    }
+    return rc == CS_OK && (info.flags & VOTEQUORUM_INFO_TWONODE) == 0 && info.quorum > 1;
+}
+
+static const char *own_node(const pe_sched *s)
+{
+    const char *name = g_get_host_name();
+    g_autofree char *without_domain = g_strndup(name, strcspn(name, "."));
+    const pe_node *n = pe_node_by_name(s, name);
+
+    n = n != NULL ? n : pe_node_by_name(s, without_domain);
+    return n != NULL ? n->name : NULL;
+}
+
+struct advice_host verify_host(const pe_sched *s)
+{
+    return (struct advice_host){
+        .node = s != NULL ? own_node(s) : NULL,
+        .metadata = metadata,
+        .installed = installed,
+        .agents = agents,
+        .unit = unit,
+        .quorum_decides = quorum_decides,
+    };
+}
