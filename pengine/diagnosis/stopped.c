@@ -127,7 +127,13 @@ static void why_primitive_not_yet(struct inquiry *q, const pe_rsc *r)
     if (start != NULL && any_unclean(q->s)) {
         why_fencing_comes_first(q, start);
     }
-    if (!has_code(q, "cannot-fence")) {
+    if (has_code(q, "cannot-fence")) {
+        return;
+    }
+    if (has_code(q, "fencing")) {
+        tell(q, (struct clause){"starting", .rsc = r, .node = r->assigned, .says = "can start on",
+                                .after = " only when that has succeeded"});
+    } else {
         tell(q,
              (struct clause){"starting", .rsc = r, .node = r->assigned,
                              .says = r->start_pending ? "is being started on" : "is about to be started on"});

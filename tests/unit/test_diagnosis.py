@@ -158,7 +158,8 @@ def the_cluster():
         "To change that: crm_attribute -n maintenance-mode -v false")
     text = lost(cluster(THREE, dummy("vip"), running={"a": started("vip", 1)}), "a")
     why("a node that is yet to be fenced", text, "vip",
-        "vip is down: it was active on a, which has to be fenced. vip is about to be started on c.")
+        "vip is down: it was active on a, which has to be fenced. vip can start on c only when that "
+        "has succeeded.")
     check("that is a recovery", state(text, "vip"), "down should-run recovering")
     text = text.replace("value='a b c'", "value='b c'")
     why("a node that no device can fence", text, "vip",
