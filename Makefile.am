@@ -98,6 +98,7 @@ include tools/status/status.mk
 include tools/monitor/monitor.mk
 include tools/resource/resource.mk
 include tools/metrics/metrics.mk
+include tools/incidents/incidents.mk
 include doc/doc.mk
 include doc/man/generated.mk
 include packaging/packaging.mk

@@ -126,10 +126,14 @@ static void notify(lrmd_op_t *op)
         log_debug("Nothing new of %s of %s: nobody is told", op->asked_action, op->rsc->id);
         return;
     }
-    log_info("%s %s of %s (call %d, interval %ums): %s (%s%s%s)", op->cancelled ? "Cancelled" : "Finished",
-             op->asked_action, op->rsc->id, op->call_id, op->interval_ms, ocf_exit_str(op->result.rc),
-             exec_status_str(op->result.status), op->result.reason != NULL ? ": " : "",
-             op->result.reason != NULL ? op->result.reason : "");
+    /* crmsh's "history" looks for "finished - rsc:" and "executing - rsc:" */
+    log_info("%s %s of %s (call %d, interval %ums): %s (%s%s%s) | %s - rsc:%s action:%s call_id:%d "
+             "exit-code:%d",
+             op->cancelled ? "Cancelled" : "Finished", op->asked_action, op->rsc->id, op->call_id,
+             op->interval_ms, ocf_exit_str(op->result.rc), exec_status_str(op->result.status),
+             op->result.reason != NULL ? ": " : "", op->result.reason != NULL ? op->result.reason : "",
+             op->cancelled ? "cancelled" : "finished", op->rsc->id, op->asked_action, op->call_id,
+             op->result.rc);
     op->notified = true;
     op->notified_rc = op->result.rc;
     op->notified_status = op->result.status;
@@ -198,7 +202,11 @@ static void execute(lrmd_op_t *op)
     g_assert(op->rsc->fencing || executing_op(op->rsc) == NULL);
     op->blocked = false;
     op->executing = true;
-    log_debug("Executing %s of %s (call %d)", op->action, op->rsc->id, op->call_id);
+    if (op->interval_ms == 0 && strcmp(op->asked_action, "monitor") != 0) {
+        log_info("executing - rsc:%s action:%s call_id:%d", op->rsc->id, op->action, op->call_id);
+    } else {
+        log_debug("Executing %s of %s (call %d)", op->action, op->rsc->id, op->call_id);
+    }
     core->ops->execute(core->arg, op);
 }
 

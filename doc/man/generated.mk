@@ -7,6 +7,7 @@ generated_mans += doc/man/crm_mon.8
 generated_mans += doc/man/crm_resource.8
 generated_mans += doc/man/crm_attribute.8
 generated_mans += doc/man/crm_diff.8
+generated_mans += doc/man/crm_incidents.8
 generated_mans += doc/man/crm_rule.8
 generated_mans += doc/man/crm_simulate.8
 generated_mans += doc/man/crm_ticket.8
@@ -32,6 +33,8 @@ doc/man/crm_attribute.8: tools/crm_attribute$(EXEEXT) $(MAN_FROM_HELP)
 	$(MAKE_MAN) ./tools/crm_attribute$(EXEEXT) crm_attribute 8 --help-all >$@.new && mv $@.new $@
 doc/man/crm_diff.8: tools/crm_diff$(EXEEXT) $(MAN_FROM_HELP)
 	$(MAKE_MAN) ./tools/crm_diff$(EXEEXT) crm_diff 8 --help-all >$@.new && mv $@.new $@
+doc/man/crm_incidents.8: tools/crm_incidents$(EXEEXT) $(MAN_FROM_HELP)
+	$(MAKE_MAN) ./tools/crm_incidents$(EXEEXT) crm_incidents 8 --help-all >$@.new && mv $@.new $@
 doc/man/crm_rule.8: tools/crm_rule$(EXEEXT) $(MAN_FROM_HELP)
 	$(MAKE_MAN) ./tools/crm_rule$(EXEEXT) crm_rule 8 --help-all >$@.new && mv $@.new $@
 EXTRA_DIST += doc/man/crm_simulate.more

@@ -278,6 +278,7 @@ fi
 %{ocf_dir}/resource.d/pacemaker/
 %{systemd_dir}/corosync*.service
 %{systemd_dir}/pacemaker*.service
+%{systemd_dir}/quorate-incidents.service
 %{sysusers_dir}/quorate.conf
 %{tmpfiles_dir}/quorate.conf
 %{_datadir}/pacemaker/

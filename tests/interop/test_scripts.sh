@@ -93,6 +93,18 @@ check 'another node is asked through the command given' "$tools/cluster/crm_repo
     -e "$work/rsh" -f \
     "$since" "$work/far"
 check 'and gives its files' test -s "$work/far/n9/cib.xml"
+echo "$(date '+%b %e %H:%M:%S') n1 pacemaker-controld notice: Node n2 state is now lost" \
+    >>"$CRM_REPORT_ROOT/var/log/pacemaker/pacemaker.log"
+mkdir "$state/incidents"
+echo "<lost at='$(date +%s)' node='n2'/>" >"$state/incidents/events-v1"
+echo "<change at='$(date +%s)'><part text='changed pin of primitive p from 1 to PRIVATE'/></change>" \
+    >"$state/incidents/changes-v1"
+check 'a report with events' "$tools/cluster/crm_report" -S -d -f "$since" -p pin "$work/events"
+check 'events.txt has them and no other line' gives 'is now lost' grep -oE 'is now lost|shown' \
+    "$work/events/events.txt"
+check 'the incidents are in it' grep -q 'n2 was lost' "$work/events/$(uname -n)/incidents.txt"
+check 'without the values that -p names' grep -qxF '    changed pin of primitive p: ****' \
+    "$work/events/$(uname -n)/incidents.txt"
 check 'a start time is needed' ends 64 "$tools/cluster/crm_report" -S
 check 'a bad time is refused' ends 1 "$tools/cluster/crm_report" -S -f yesteryear
 echo "1..$n"

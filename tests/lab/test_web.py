@@ -104,6 +104,7 @@ class Web:
             host.run("chmod", "755", "/usr/lib/ocf/resource.d/lab/Grumble")
             with open(os.path.join(AGENTS, "fence_lab")) as agent:
                 host.write("/usr/sbin/fence_lab", agent.read(), 0o755)
+            host.run("systemctl", "enable", "quorate-incidents")
             for user, groups in (("ada", "haclient"), ("bob", "haclient"), ("eve", "users")):
                 host.run("useradd", "-G", groups, user)
                 host.sh("echo %s:secret | chpasswd" % user)
@@ -388,8 +389,8 @@ class Web:
             b.wait("document.querySelector('.services')", "the page of " + leader.name)
         b.press("3")
         b.wait("document.querySelector('.timeline')", "the timeline")
-        told = b.text(".timeline")
-        expect(re.search(self.home.name + " .*; services were up again after ", told), told)
+        told = b.text("main")
+        expect(re.search("services were up again after .*?%s was lost" % self.home.name, told, re.S), told)
         # the cluster may have tried again, with success: the last try of a kind is told
         for event in ("node1 could not be fenced", self.home.name + " was fenced"):
             expect(event in told, told)

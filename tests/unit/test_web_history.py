@@ -38,12 +38,14 @@ def history(saved, now):
         with open(folder + "/cib.xml", "w", encoding="utf-8") as f:
             f.write(now)
         env = dict(os.environ, QUORATE_SCHEDULER_DIR=folder, CIB_file=folder + "/cib.xml",
+                   QUORATE_INCIDENTS_DIR=folder,
                    PCMK_schema_directory=BUILD + "/xml",
                    PATH="%s:%s/tools:%s" % (BUILD, BUILD, os.environ["PATH"]))
         p = subprocess.run([sys.executable, HISTORY], env=env, capture_output=True, text=True, timeout=60,
                            check=True)
     return [(int(t.get("at")), [c.text for c in t.iterfind("cause")],
-             [d.get("task") for d in t.iterfind("done")], t.get("took")) for t in ET.fromstring(p.stdout)]
+             [d.get("task") for d in t.iterfind("done")], t.get("took"))
+            for t in ET.fromstring(p.stdout).iterfind("transition")]
 
 
 def row(number, name, seen, wanted):

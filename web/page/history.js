@@ -1,23 +1,20 @@
-// What happened: the scheduler's saved states, told as a timeline.
+// What happened: incidents, planned activity and changes of the configuration, as crm_incidents lists them.
 import {h, sign, run, lasting, plural} from "/dom.js";
-import {cluster} from "/cluster.js";
 import {decided} from "/do.js";
 
-const signs = {lost: "failed", failed: "failed", joined: "started", fenced: "started", changed: "paused", attribute: "paused"};
-const done = {start: "started", stop: "stopped", promote: "promoted", demote: "demoted", migrate_to: "sent off live", migrate_from: "arrived live",
-              notify: "notified"};
+const signs = {"lost": "failed", "failed": "failed", "fencing-failed": "failed", "no-quorum": "warning",
+               "fenced": "warning", "joined": "started", "left": "paused"};
+const done = {start: "started", stop: "stopped", promote: "promoted", demote: "demoted",
+              migrate_to: "sent off live", migrate_from: "arrived live", reload: "reloaded"};
+const views = {"Everything": () => true, "Incidents": name => name === "incident",
+               "Changes": name => name === "change"};
+const SLACK_S = 2;      // between a decision and what it leads to, by two clocks
+const MOST_DECISIONS = 5;
 
-function doneWords(action) {
-    const task = action.getAttribute("task");
-    return action.getAttribute("failed") === "true" ? "failed to " + task.replace("_", " ") : done[task] ?? task;
-}
-
-function causeItem(cause) {
-    const recovered = Number(cause.getAttribute("recovered"));
-    return h("li", sign(signs[cause.getAttribute("kind")]), cause.textContent +
-        (recovered > 0 ? "; services were up again after " + lasting(recovered * 1000) : ""));
-}
-
+const number = (element, name) => Number(element.getAttribute(name));
+const text = element => element.getAttribute("text");
+const all = (element, name) => [...element.children].filter(child => child.tagName === name);
+const dateOf = entry => new Date(number(entry, entry.tagName === "gap" ? "end" : "at") * 1000);
 const dayOf = date => date.toLocaleDateString(undefined, {weekday: "long", day: "numeric", month: "long"});
 
 async function showDecision(event, file) {
@@ -32,48 +29,88 @@ async function showDecision(event, file) {
     }
 }
 
-function item(transition) {
-    const get = name => transition.getAttribute(name);
-    const at = new Date(Number(get("at")) * 1000);
-    const causes = [...transition.querySelectorAll("cause")];
-    const actions = [...transition.querySelectorAll("done")].filter(action => action.getAttribute("task") !== "notify");
-    const troubled = causes.some(cause => ["lost", "failed"].includes(cause.getAttribute("kind")));
-    return h("li.event" + (troubled ? ".troubled" : ""),
-        h("time", {datetime: at.toISOString()}, at.toLocaleTimeString()),
-        h("div", h("ul.causes", causes.length ? causes.map(causeItem)
-            : h("li", sign("paused"), get("file") ? "Looked at the cluster again" : "Decided by the node that led then")),
-        actions.length > 0 && h("ul.done", actions.map(action => h("li" + (action.getAttribute("failed") === "true" ? ".problem" : ""),
-            h("strong", action.getAttribute("resource")), " " + doneWords(action) + " on " + action.getAttribute("node"),
-            h("span.soft", " " + lasting(Number(action.getAttribute("took"))))))),
-        get("file") && h("details", {toggle: event => showDecision(event, get("file"))}, h("summary", "What was decided"), h("div", "…"))),
-        h("span.took", get("took") ? "took " + lasting(Number(get("took"))) : ""));
+function more(entry, name, what) {
+    return number(entry, name) > 0 && h("li.soft", "and " + number(entry, name) + " more " + what);
 }
 
-async function load(main) {
-    const place = h("div", h("p.soft", "Reading the saved states…"));
-    main.replaceChildren(h("div.tools", h("p.soft", "What was noticed, and what was done then. The latest is first."),
-        h("button", {click: () => load(main)}, "Read again")), place);
+function troubleItem(trouble) {
+    const count = number(trouble, "count");
+    return h("li", sign(signs[trouble.getAttribute("kind")] ?? "warning"),
+        text(trouble) + (count > 1 ? " (" + count + " times)" : ""));
+}
+
+function actions(entry) {
+    const listed = all(entry, "action");
+    const line = action => h("li", h("strong", action.getAttribute("resource")),
+        " " + (done[action.getAttribute("task")] ?? action.getAttribute("task")),
+        " on " + action.getAttribute("node"), h("span.soft", " " + lasting(number(action, "took"))));
+    const list = h("ul.done", listed.map(line), more(entry, "more-actions", "that succeeded"));
+    const count = listed.length + number(entry, "more-actions");
+    if (count === 0 || entry.tagName === "activity") return count > 0 && list;
+    return h("details", h("summary", plural(count, "action")), list);
+}
+
+/** The scheduler's inputs are on the node that was DC. */
+function decisions(entry, saved) {
+    const during = saved.filter(transition => number(transition, "at") >= number(entry, "at") - SLACK_S &&
+                                              number(transition, "at") <= number(entry, "end"));
+    return during.reverse().slice(0, MOST_DECISIONS).map(transition => h("details",
+        {toggle: event => showDecision(event, transition.getAttribute("file"))},
+        h("summary", "What was decided at " + dateOf(transition).toLocaleTimeString()), h("div", "…")));
+}
+
+function item(entry, saved) {
+    const kind = entry.tagName;
+    const troubles = all(entry, "trouble");
+    const lines = [...all(entry, "service"), ...all(entry, "part")];
+    return h("li.event." + kind + (kind === "incident" ? ".troubled" : ""),
+        h("time", {datetime: dateOf(entry).toISOString()}, dateOf(entry).toLocaleTimeString()),
+        h("div", h(kind === "incident" ? "strong" : kind === "change" ? "p" : "p.soft", text(entry)),
+            troubles.length > 0 && h("ul.causes", troubles.map(troubleItem)),
+            lines.length > 0 && h("ul.effects", lines.map(line => h("li", text(line))),
+                more(entry, "more-services", "services"), more(entry, "more", "differences")),
+            actions(entry), ["incident", "activity"].includes(kind) && decisions(entry, saved)));
+}
+
+function timeline(history, view) {
+    const list = history.querySelector("incidents");
+    if (list.hasAttribute("error")) return [h("p.problem", list.getAttribute("error"))];
+    const saved = all(history, "transition").filter(transition => transition.hasAttribute("file"));
+    const entries = [...list.children].filter(entry => entry.tagName === "gap" || views[view](entry.tagName));
+    const days = new Map();
+    for (const entry of entries.filter(one => !one.hasAttribute("open"))) {
+        const day = dayOf(dateOf(entry));
+        days.set(day, [...(days.get(day) ?? []), item(entry, saved)]);
+    }
+    const notes = entries.filter(entry => entry.hasAttribute("open")).map(text);
+    if (number(list, "damaged") > 0) {
+        notes.push("The record has " + plural(number(list, "damaged"), "damaged line") + ".");
+    }
+    return [...notes.map(note => h("p.note", sign("warning"), note)),
+            ...[...days].flatMap(([day, items]) => [h("h2.day", day), h("ol.timeline", items)]),
+            number(list, "omitted") > 0 ? h("p.soft", "crm_incidents --limit lists older entries.") : ""];
+}
+
+async function load(main, view) {
+    const place = h("div", h("p.soft", "Reading the record…"));
+    let history = null;
+    const buttons = Object.keys(views).map(name => h("button", {click: () => show(name)}, name));
+    function show(name) {
+        view = name;
+        buttons.forEach(button => button.setAttribute("aria-pressed", button.textContent === view));
+        if (history) place.replaceChildren(...timeline(history, view));
+    }
+    main.replaceChildren(h("div.tools", h("p.soft", "The latest is first. crm_incidents prints the same."),
+        buttons, h("button", {click: () => load(main, view)}, "Read again")), place);
+    show(view);
     try {
-        const {xml} = await run("history");
-        const transitions = [...xml.querySelectorAll("transition")];
-        const days = new Map();
-        for (const transition of transitions) {
-            const day = dayOf(new Date(Number(transition.getAttribute("at")) * 1000));
-            days.set(day, [...(days.get(day) ?? []), transition]);
-        }
-        const self = cluster.nodes.find(node => node.id === cluster.self);
-        const elsewhere = cluster.dc && self && self.name !== cluster.dc;
-        place.replaceChildren(
-            elsewhere ? h("p.note", sign("warning"), "Only the node that leads saves what was noticed and decided. Now that is " + cluster.dc + ": ",
-                h("a", {href: "https://" + cluster.dc + ":" + (location.port || 443) + "/#history"}, "look there"), " for all of the latest.") : "",
-            ...[...days].flatMap(([day, list]) => [h("h2.day", day), h("ol.timeline", list.map(item))]),
-            transitions.length ? "" : h("p", cluster.up ? "Nothing has happened yet." : "Nothing can be read here."));
-        place.dataset.count = plural(transitions.length, "transition");
+        history = (await run("history")).xml;
+        show(view);
     } catch (error) {
         place.replaceChildren(h("p.problem", error.message));
     }
 }
 
 export function showHistory(main, fresh) {
-    if (fresh) load(main);
+    if (fresh) load(main, "Everything");
 }

@@ -1,0 +1,183 @@
+"""The record of incidents on lab hosts: the DC loses its power, and a browser reads the incident from another
+node; the nodes agree, the one that was away says so, ACLs hold, and a full disk harms nothing (TAP)."""
+import argparse
+import os
+import sys
+import xml.etree.ElementTree as ET
+
+sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import browser as B          # noqa: E402
+import lab as L              # noqa: E402
+import cluster               # noqa: E402
+from power import PowerSwitch       # noqa: E402
+from tap import expect, run_steps   # noqa: E402
+
+AGENTS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "agents")
+FOLDER = "/var/lib/pacemaker/incidents"
+SWITCH_PORT = 7001
+CONFIGURATION = """<configuration><crm_config><cluster_property_set id="cib-bootstrap-options">
+<nvpair id="acl" name="enable-acl" value="true"/></cluster_property_set></crm_config><resources>
+<primitive id="power" class="stonith" type="fence_lab"><instance_attributes id="power-options">
+<nvpair id="power-port" name="ipport" value="%d"/></instance_attributes></primitive>
+<primitive id="db" class="ocf" provider="pacemaker" type="Dummy">
+<instance_attributes id="db-options"><nvpair id="db-passwd" name="passwd" value="TOPSECRET"/>
+</instance_attributes><meta_attributes id="db-meta"><nvpair id="db-stays" name="resource-stickiness"
+value="1000"/></meta_attributes><operations><op id="db-monitor" name="monitor" interval="1s"/></operations>
+</primitive></resources>
+<constraints><rsc_location id="db-on-dc" rsc="db" node="%s" score="100"/></constraints><acls>
+<acl_role id="looks"><acl_permission id="looks-all" kind="read" xpath="/cib"/></acl_role>
+<acl_role id="not-db"><acl_permission id="hide-db" kind="deny" reference="db"/></acl_role>
+<acl_target id="ada"><role id="looks"/></acl_target>
+<acl_target id="bob"><role id="looks"/><role id="not-db"/></acl_target></acls></configuration>"""
+
+
+def listed(host):
+    return ET.fromstring(host.out("crm_incidents", "--output-as=xml")).find("incidents")
+
+
+def wait_told(host, *texts):
+    L.wait_until(lambda: all(text in host.out("crm_incidents") for text in texts), 90,
+                 lambda: "%s to list %s:\n%s" % (host.name, texts, host.out("crm_incidents")))
+
+
+class Incidents:
+    def __init__(self, build, screenshot):
+        self.screenshot, self.browser = screenshot, None
+        self.lab = L.Lab("t-incidents")
+        self.lab.down()
+        self.lab.create(["ours+shells"] * 3, build)
+        self.c = cluster.Cluster(self.lab)
+        self.switch = PowerSwitch(self.lab, SWITCH_PORT, lambda hosts: None)
+
+    def start(self):
+        self.c.configure()
+        self.c.boot()
+        for host in self.c.hosts:
+            with open(os.path.join(AGENTS, "fence_lab")) as agent:
+                host.write("/usr/sbin/fence_lab", agent.read(), 0o755)
+            host.run("systemctl", "enable", "quorate-incidents")
+            for user in ("ada", "bob", "eve"):
+                host.sh("useradd -G haclient %s && echo %s:secret | chpasswd" % (user, user))
+        self.c.start_stack(self.c.hosts)
+        self.c.wait_complete()
+        self.dc = self.c.by_name(self.c.dc())
+        self.one, self.two = (host for host in self.c.hosts if host is not self.dc)
+        for host in self.c.hosts:
+            wait_told(host, "record of incidents begins")
+        self.one.run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
+                     CONFIGURATION % (SWITCH_PORT, self.dc.name))
+        self.c.wait_rest()
+        self.one.run("crm_resource", "-r", "db", "-p", "passwd", "-v", "TOPSECRET2")
+        self.c.wait_rest()
+
+    def changes(self):
+        for host in self.c.hosts:
+            wait_told(host, "by root with cibadmin on " + self.one.name, "added rsc_location db-on-dc",
+                      "changed passwd of primitive db: ****")
+            expect("TOPSECRET" not in host.sh("cat %s/*s-v1" % FOLDER).stdout, "a secret is on the disk")
+
+    def dc_dies(self):
+        name = self.dc.name
+        self.dc.power_off()
+        for host in (self.one, self.two):
+            wait_told(host, name + " was lost", name + " was fenced (reboot)",
+                      "reason: peer is no longer part of the cluster", "moved from " + name)
+
+        def seen(host):
+            return [(e.get("at"), e.get("text")) for e in listed(host).find("incident").iter()]
+        L.wait_until(lambda: seen(self.one) == seen(self.two), 60,
+                     lambda: "the same incident:\n%s\n%s" % (seen(self.one), seen(self.two)))
+
+    def in_browser(self):
+        self.c.wait_rest()
+        host = self.one if self.c.dc(self.one) != self.one.name else self.two
+        host.run("systemctl", "start", "quorate-web")
+        self.browser = b = B.Browser(self.lab)
+        b.look(1300, 950)
+        b.open("https://%s:7630/#history" % host.addresses[0])
+        b.wait("document.querySelector('[name=password]')", "the login form")
+        b.type("[name=user]", "ada")
+        b.type("[name=password]", "secret")
+        b.press("Enter")
+        b.wait("document.querySelector('.incident')", "the incident")
+        if self.screenshot:
+            b.screenshot(self.screenshot)
+        for text in ("services were up again after", self.dc.name + " was fenced", "db was down for"):
+            expect(text in b.text(".incident"), b.text(".incident"))
+        b.click("button", "Changes")
+        b.wait("!document.querySelector('.incident') && document.querySelector('.change')", "only changes")
+
+    def was_away(self):
+        L.wait_until(lambda: self.dc.running() and self.dc.booted(), 90, "the old DC to boot")
+        self.c.start_stack([self.dc])
+        self.c.wait_complete()
+        wait_told(self.dc, "This node recorded nothing for", self.dc.name + " was lost",
+                  self.dc.name + " was fenced", "not recorded in full", "added rsc_location db-on-dc")
+
+    def rights(self):
+        def status(user, *command):
+            return self.one.run("runuser", "-u", user, "--", *command, check=False).returncode
+        seen = [status(user, "/usr/sbin/crm_incidents") for user in ("ada", "bob", "eve")]
+        expect(seen == [0, 4, 4], "all, a part and nothing of the CIB: %s" % seen)
+        expect(status("eve", "cat", FOLDER + "/events-v1") != 0, "the file is open to the group")
+
+    def full_disk(self):
+        self.c.wait_rest()
+        host = self.two
+        host.sh("systemctl stop quorate-incidents && cp -a {0} /root/kept && "
+                "mount -t tmpfs -o size=256k tmpfs {0} && cp -a /root/kept/. {0} && "
+                "(cat /dev/zero >{0}/filling; systemctl start quorate-incidents)".format(FOLDER))
+        pid = host.out("systemctl", "show", "-P", "MainPID", "quorate-incidents")
+        for count in range(16):     # more than the last block of the file has room for
+            host.run("crm_attribute", "--name", "note", "--update", "%d-%s" % (count, "x" * 250))
+        L.wait_until(lambda: "Cannot write the record" in host.out("journalctl", "-u", "quorate-incidents"),
+                     60, "the recorder to log that the disk is full")
+        host.run("rm", FOLDER + "/filling")
+        for other in self.c.hosts:
+            other.sh("rm -f /run/Dummy-db.state /run/resource-agents/Dummy-db.state")
+        wait_told(host, "monitor of db on", "started again on", "This node recorded nothing for")
+        expect(pid == host.out("systemctl", "show", "-P", "MainPID", "quorate-incidents"), "it has crashed")
+
+    def report(self):
+        host = self.c.by_name(self.one.out("crm_resource", "-r", "db", "-W", "-Q").strip())
+        host.run("crm_report", "-S", "-d", "-f", "1 hour ago", "/root/report")
+        expect("state is now lost" in host.read("/root/report/events.txt"), "events.txt lacks the loss")
+        expect("was fenced" in host.read("/root/report/%s/incidents.txt" % host.name), "no incidents.txt")
+        told = host.run("crm", "history", input="source /root/report\nresource db\n", check=False)
+        for text in ("executing - rsc:db action:start", "finished - rsc:db action:start"):
+            expect(text in told.stdout, told.stdout + told.stderr)
+
+    def lists(self):
+        return "\n".join("%s:\n%s" % (host.name, host.run("crm_incidents", check=False).stdout)
+                         for host in self.c.up_hosts())
+
+    def close(self):
+        self.switch.close()
+        if self.browser:
+            self.browser.close()
+        self.lab.down()
+
+
+def main():
+    ap = argparse.ArgumentParser(description=__doc__)
+    ap.add_argument("--build", required=True)
+    ap.add_argument("--screenshot", help="file for a picture of the page")
+    args = ap.parse_args()
+    t = Incidents(args.build, args.screenshot)
+    try:
+        return run_steps([
+            ("a cluster of three, whose recorders start with it", t.start),
+            ("every node lists who changed what, without secrets", t.changes),
+            ("the DC loses its power: the others list the same incident", t.dc_dies),
+            ("browser: a node that never was DC shows it", t.in_browser),
+            ("the old DC says that it has a gap, and fills it from what the cluster remembers", t.was_away),
+            ("only those who may read the whole CIB may read the list", t.rights),
+            ("the recorder goes on after a full disk", t.full_disk),
+            ("crm_report has events and incidents, and crm history finds the executor's lines", t.report),
+        ], t.lists)
+    finally:
+        t.close()
+
+
+if __name__ == "__main__":
+    sys.exit(main())

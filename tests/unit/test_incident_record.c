@@ -1,0 +1,226 @@
+/* The record of incidents: what patches mean, the size on the disk, a full disk, and who may read it. */
+#include "config.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <glib/gstdio.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/resource.h>
+
+#include "cib/patch.h"
+#include "tools/incidents/record.h"
+
+#define OP(task, call, rc, at)                                                                               \
+    "<lrm_rsc_op id='db_" task "' operation='" task "' call-id='" #call "' rc-code='" #rc "' op-status='0' " \
+    "interval='0' last-rc-change='" #at "' exec-time='0' transition-key='1:1:0:x'/>"
+#define DB(ops) "<lrm_resource id='db' class='ocf' provider='pacemaker' type='Dummy'>" ops "</lrm_resource>"
+#define UP "in_ccm='true' crmd='online' join='member' expected='member'"
+#define ON_A "/cib/status/node_state[@id='1']"
+#define DB_ON_A ON_A "/lrm[@id='1']/lrm_resources/lrm_resource[@id='db']"
+
+static const char cluster[] =
+    "<cib crm_feature_set='3.16.1' validate-with='pacemaker-3.9' epoch='1' have-quorum='1' dc-uuid='2'>"
+    "<configuration><crm_config><cluster_property_set id='o'><nvpair id='acl' name='enable-acl' "
+    "value='true'/></cluster_property_set></crm_config>"
+    "<nodes><node id='1' uname='a'/><node id='2' uname='b'/></nodes><resources>"
+    "<primitive id='db' class='ocf' provider='pacemaker' type='Dummy'/>"
+    "<primitive id='power' class='stonith' type='fence_dummy'/></resources><constraints/><acls>"
+    "<acl_role id='all'><acl_permission id='p1' kind='read' xpath='/cib'/></acl_role>"
+    "<acl_role id='no-db'><acl_permission id='p2' kind='deny' reference='db'/></acl_role>"
+    "<acl_target id='bob'><role id='all'/></acl_target>"
+    "<acl_target id='cy'><role id='all'/><role id='no-db'/></acl_target></acls></configuration><status>"
+    "<node_state id='1' uname='a' " UP "><lrm id='1'><lrm_resources>" DB(OP("start", 1, 0, 10))
+    "</lrm_resources></lrm></node_state><node_state id='2' uname='b' " UP "/></status></cib>";
+
+/* Each event as "KIND NODE AT;", with the reason of a fencing. */
+static void note(void *text, const xmlNode *event)
+{
+    const char *node = xml_get(event, "node"), *why = xml_get(event, "why");
+
+    g_string_append_printf(text, "%s %s %s%s%s;", xml_name(event), node != NULL ? node : "-",
+                           xml_get(event, "at"), why != NULL ? " " : "", why != NULL ? why : "");
+}
+
+static struct {
+    xmlNode *cib;
+    observer_t *observer;
+    GString *told;
+    char *folder;
+} t;
+
+static int set_up(void **state)
+{
+    t.cib = xml_parse(cluster, NULL);
+    t.told = g_string_new(NULL);
+    t.observer = observer_new(note, t.told);
+    t.folder = g_dir_make_tmp("incidents-XXXXXX", NULL);
+    observer_since(t.observer, 50);
+    observer_see_all(t.observer, t.cib, 60);
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    g_autoptr(GDir) dir = g_dir_open(t.folder, 0, NULL);
+
+    for (const char *name; (name = g_dir_read_name(dir)) != NULL;) {
+        g_autofree char *path = g_build_filename(t.folder, name, NULL);
+
+        g_unlink(path);
+    }
+    g_rmdir(t.folder);
+    g_free(t.folder);
+    observer_free(t.observer);
+    g_string_free(t.told, TRUE);
+    xml_free(t.cib);
+    return 0;
+}
+
+static void expect_told(const char *events)
+{
+    assert_string_equal(t.told->str, events);
+    g_string_truncate(t.told, 0);
+}
+
+static void patch(const char *operation, const char *path, const char *inner)
+{
+    g_autofree char *text = g_strdup_printf(
+        "<diff format='2'><change operation='%s' path=\"%s\" position='0'>%s</change></diff>", operation, path,
+        inner);
+    XML_AUTO xmlNode *diff = xml_parse(text, NULL);
+
+    assert_int_equal(patch_apply(t.cib, diff, false), 0);
+    observer_see_patch(t.observer, t.cib, diff, 100);
+}
+
+static void fence_a(void)
+{
+    stonith_history_t fencing = {(char *)"a", (char *)"reboot", .client = (char *)"pacemaker-controld.7",
+                                 .completed = 110, .state = FENCING_DONE};
+    g_autoptr(GPtrArray) history = g_ptr_array_new();
+
+    g_ptr_array_add(history, &fencing);
+    observer_see_fencing(t.observer, t.cib, history, 110);
+    observer_see_fencing(t.observer, t.cib, history, 111);
+}
+
+static void test_fencing_keeps_its_reason_when_the_cib_has_lost_it(void **state)
+{
+    expect_told("");
+    patch("create", DB_ON_A, OP("stop", 2, 1, 90));
+    expect_told("failed a 90;down a 90;down a 90;");
+    patch("delete", ON_A "/lrm[@id='1']", "");
+    fence_a();
+    expect_told("fencing a 110 db failed there;");
+}
+
+static void test_node_is_lost_and_its_service_moves(void **state)
+{
+    patch("modify", ON_A,
+          "<change-list/><change-result><node_state id='1' uname='a' in_ccm='false' crmd='offline' "
+          "join='down' expected='member'/></change-result>");
+    expect_told("lost a 100;down a 100;");
+    fence_a();
+    expect_told("fencing a 110 peer is no longer part of the cluster;");
+    patch("create", "/cib/status/node_state[@id='2']",
+          "<lrm id='2'><lrm_resources>" DB(OP("start", 1, 0, 112)) "</lrm_resources></lrm>");
+    expect_told("done b 112;up b 112;");
+}
+
+/* That keeps the cost of a patch apart from the number of resources. */
+static void test_only_what_a_patch_touches_is_looked_at(void **state)
+{
+    xml_set(xml_find_below(t.cib, "lrm_rsc_op", 9), "rc-code", "1");
+    xml_set(xml_find_below(t.cib, "primitive", 9), "type", "Stateful");
+    patch("create", ON_A, "<transient_attributes id='1'/>");
+    expect_told("");
+    patch("create", "/cib/configuration/constraints", "<rsc_location id='ban'/>");
+    expect_told("change - 100;");
+}
+
+static void add(record_t *record, const char *kind, long long at, size_t size)
+{
+    XML_AUTO xmlNode *event = xml_new(kind);
+    g_autofree char *filling = g_strnfill(size, 'x');
+
+    xml_set_int(event, "at", at);
+    xml_set(event, "filling", filling);
+    record_add(record, event);
+}
+
+static int read_back(long long now)
+{
+    int files[RECORD_FILES], damaged;
+
+    assert_int_equal(record_open(t.folder, files), 0);
+    damaged = record_read(t.folder, files, now, note, t.told);
+    record_close(files);
+    return damaged;
+}
+
+static void test_changes_stay_within_their_size_and_push_no_incident_out(void **state)
+{
+    record_t *record = record_new(t.folder);
+
+    add(record, "lost", 1, 0);
+    for (int at = 2; at <= 9; at++) {
+        add(record, "change", at, RECORD_CHANGES_BYTES / 3);
+    }
+    record_tick(record, 10);
+    record_free(record);
+    assert_int_equal(read_back(10), 0);
+    expect_told("lost - 1;gap - 0;change - 6;change - 7;gap - 0;change - 8;change - 9;");
+}
+
+static void test_full_disk_becomes_a_gap(void **state)
+{
+    record_t *record = record_new(t.folder);
+    struct rlimit usual;
+
+    record_tick(record, 100);
+    getrlimit(RLIMIT_FSIZE, &usual);
+    signal(SIGXFSZ, SIG_IGN);
+    setrlimit(RLIMIT_FSIZE, &(struct rlimit){40, usual.rlim_max});
+    add(record, "lost", 105, 100);
+    record_tick(record, 200);
+    setrlimit(RLIMIT_FSIZE, &usual);
+    assert_int_equal(read_back(200), 0);
+    expect_told("gap - 0;gap - 100;");
+
+    record_tick(record, 300);
+    add(record, "joined", 301, 0);
+    record_free(record);
+    assert_int_equal(read_back(302), 1);
+    expect_told("gap - 0;gap - 100;joined - 301;");
+}
+
+static void test_readers_need_the_whole_cib(void **state)
+{
+    assert_true(access_granted(t.cib, "bob"));
+    assert_false(access_granted(t.cib, "cy"));
+    assert_false(access_granted(t.cib, "eve"));
+    xml_set(xml_find_below(t.cib, "nvpair", 9), "value", "false");
+    assert_true(access_granted(t.cib, "eve"));
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(test_fencing_keeps_its_reason_when_the_cib_has_lost_it),
+        TEST(test_node_is_lost_and_its_service_moves),
+        TEST(test_only_what_a_patch_touches_is_looked_at),
+        TEST(test_changes_stay_within_their_size_and_push_no_incident_out),
+        TEST(test_full_disk_becomes_a_gap),
+        TEST(test_readers_need_the_whole_cib),
+    };
+
+    cmocka_set_message_output(CM_OUTPUT_TAP);
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,58 @@
+/* From changes of the CIB to events, and from events to the list of incidents (doc/incidents.md). Pure.
+ *
+ * An event is an XML element with the attribute "at", in epoch seconds. */
+#ifndef TOOLS_INCIDENTS_H
+#define TOOLS_INCIDENTS_H
+
+#include <glib.h>
+
+#include "pacemaker/common/xml.h"
+#include "stonithd/stonith_client.h"
+
+/* The event stays the caller's. */
+typedef void (*event_fn)(void *arg, const xmlNode *event);
+
+/* ---- observer.c: what a change of the CIB means ---- */
+
+typedef struct observer observer_t;
+
+observer_t *observer_new(event_fn emit, void *arg);
+void observer_free(observer_t *o);
+/* What the cluster remembers of the time before this is no event. */
+void observer_since(observer_t *o, long long since);
+/* Looks at all of a CIB. The first one gives events only for what the cluster remembers. */
+void observer_see_all(observer_t *o, xmlNode *cib, long long now);
+/* Looks only at what the patch has changed; the CIB has it applied. */
+void observer_see_patch(observer_t *o, xmlNode *cib, const xmlNode *patch, long long now);
+/* The fencer's history, of stonith_history_t. cib may be NULL. */
+void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history, long long now);
+
+/* ---- changes.c ---- */
+
+/* <change> with a <part> for each difference from the configuration `before` to that of the CIB, without
+ * secrets; NULL: there is none worth a record. */
+xmlNode *change_event(const xmlNode *before, const xmlNode *cib, long long now);
+/* Sets an attribute to a text from outside, cut short and without control characters. NULL sets nothing. */
+void event_set_text(xmlNode *event, const char *name, const char *text);
+
+static inline long long event_number(const xmlNode *event, const char *name)
+{
+    long long value = 0;
+
+    /* the limit keeps sums of times from overflowing */
+    return xml_get_int(event, name, &value) == 0 ? CLAMP(value, -1, 1LL << 40) : 0;
+}
+
+/* ---- list.c: events, in the order of their recording, become entries ---- */
+
+typedef struct incident_list incident_list_t;
+
+incident_list_t *incident_list_new(void);
+void incident_list_free(incident_list_t *list);
+/* An event_fn. */
+void incident_list_add(void *list, const xmlNode *event);
+/* <incidents>, the caller's: what ended between the two times or reaches into them, the latest first, and at
+ * most `limit` of each kind. */
+xmlNode *incident_list_report(const incident_list_t *list, long long from, long long to, unsigned limit);
+
+#endif

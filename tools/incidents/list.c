@@ -1,0 +1,494 @@
+/* Groups events into incidents and planned activity, and reports them with the changes and the gaps. Pure. */
+#include "config.h"
+#include "tools/incidents/incidents.h"
+
+#include <stdlib.h>
+
+#include "pacemaker/common/text.h"
+
+#define QUIET_S 30    /* without an event: the next one begins another entry */
+#define STUCK_S 3600  /* the same, for an event about what the incident has not recovered yet */
+#define NOTICED_S 300 /* a loss is in the CIB at most so long after the controllers saw it */
+#define CLOCKS_S 30   /* by which the times of two nodes in the CIB may differ */
+#define RECENT 50     /* entries that a late event may belong to */
+#define MAX_ACTIONS 40
+#define MAX_SERVICES 100
+
+/* The time without a service, or without its promoted instance, within one entry. */
+struct outage {
+    struct entry *entry;
+    struct outage *earlier; /* of another entry, and still open when this one began */
+    char *resource, *from, *to;
+    bool promoted, open;
+    long long first, since, seconds;
+};
+
+struct entry {
+    bool incident;
+    long long at, end;
+    long long remembered; /* the outage by the DC's note, of a loss that was not observed; -1: none */
+    xmlNode *xml;         /* <trouble> and <action> */
+    unsigned actions;
+    GHashTable *troubles; /* by text */
+    GHashTable *outages;  /* by role and resource */
+};
+
+struct incident_list {
+    GPtrArray *entries, *changes, *gaps;
+    GHashTable *open;     /* outages by role and resource */
+    GHashTable *unfenced; /* entries by the node that was lost */
+    GHashTable *known;    /* events: after a restart the recorder may repeat some */
+    struct entry *last;   /* of the latest event, which the "down" after it belongs to; or NULL */
+};
+
+static void outage_free(gpointer data)
+{
+    struct outage *outage = data;
+
+    g_free(outage->resource);
+    g_free(outage->from);
+    g_free(outage->to);
+    g_free(outage);
+}
+
+static void entry_free(gpointer data)
+{
+    struct entry *e = data;
+
+    xml_free(e->xml);
+    g_hash_table_unref(e->troubles);
+    g_hash_table_unref(e->outages);
+    g_free(e);
+}
+
+incident_list_t *incident_list_new(void)
+{
+    incident_list_t *list = g_new0(incident_list_t, 1);
+
+    list->entries = g_ptr_array_new_with_free_func(entry_free);
+    list->changes = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
+    list->gaps = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
+    list->open = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    list->unfenced = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    list->known = g_hash_table_new_full(g_str_hash, g_str_equal, free, NULL);
+    return list;
+}
+
+void incident_list_free(incident_list_t *list)
+{
+    g_ptr_array_unref(list->entries);
+    g_ptr_array_unref(list->changes);
+    g_ptr_array_unref(list->gaps);
+    g_hash_table_unref(list->open);
+    g_hash_table_unref(list->unfenced);
+    g_hash_table_unref(list->known);
+    g_free(list);
+}
+
+static const char *text_of(const xmlNode *event, const char *name)
+{
+    return xml_get(event, name) != NULL ? xml_get(event, name) : "";
+}
+
+/* ---- which entry an event belongs to ---- */
+
+static char *outage_key(const xmlNode *event, bool promoted)
+{
+    return g_strconcat(promoted ? "promoted " : "started ", text_of(event, "resource"), NULL);
+}
+
+static struct entry *stuck_entry(const incident_list_t *list, const xmlNode *event)
+{
+    struct entry *e = NULL;
+
+    if (xml_is(event, "fencing")) {
+        e = g_hash_table_lookup(list->unfenced, text_of(event, "node"));
+    }
+    for (int promoted = 0; promoted <= 1 && e == NULL; promoted++) {
+        g_autofree char *key = outage_key(event, promoted);
+        const struct outage *outage = g_hash_table_lookup(list->open, key);
+
+        e = outage != NULL && outage->entry->incident ? outage->entry : NULL;
+    }
+    return e != NULL && llabs(event_number(event, "at") - e->end) <= STUCK_S ? e : NULL;
+}
+
+static struct entry *recent_entry(const incident_list_t *list, long long at, long long end, bool incident)
+{
+    for (unsigned i = list->entries->len; i > 0 && i + RECENT > list->entries->len; i--) {
+        struct entry *e = list->entries->pdata[i - 1];
+        /* what was done before the trouble is no part of it */
+        long long begin = e->incident && !incident ? e->at : e->at - QUIET_S;
+
+        if ((e->incident || !incident) && end >= begin && at <= e->end + QUIET_S) {
+            return e;
+        }
+    }
+    return NULL;
+}
+
+static struct entry *entry_for(incident_list_t *list, const xmlNode *event, bool incident)
+{
+    long long at = event_number(event, "at"), end = at + event_number(event, "took") / 1000;
+    struct entry *e = stuck_entry(list, event);
+
+    e = e != NULL ? e : recent_entry(list, at, end, incident);
+    if (e == NULL) {
+        e = g_new(struct entry, 1);
+        *e = (struct entry){incident, at, end, -1, .xml = xml_new(incident ? "incident" : "activity")};
+        e->troubles = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+        e->outages = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, outage_free);
+        g_ptr_array_add(list->entries, e);
+    }
+    e->at = incident || !e->incident ? MIN(e->at, at) : e->at;
+    e->end = MAX(e->end, end);
+    list->last = e;
+    return e;
+}
+
+/* ---- events ---- */
+
+/* Takes the text. The same text again is counted. */
+static void add_trouble(struct entry *e, const xmlNode *event, const char *kind, char *text)
+{
+    xmlNode *trouble = g_hash_table_lookup(e->troubles, text);
+
+    if (trouble == NULL) {
+        trouble = xml_add(e->xml, "trouble");
+        xml_set(trouble, "kind", kind);
+        xml_set(trouble, "at", xml_get(event, "at"));
+        xml_set(trouble, "node", xml_get(event, "node"));
+        xml_set(trouble, "resource", xml_get(event, "resource"));
+        xml_set(trouble, "text", text);
+    }
+    xml_set_int(trouble, "count", event_number(trouble, "count") + 1);
+    g_hash_table_insert(e->troubles, text, trouble);
+}
+
+static void add_failure(incident_list_t *list, const xmlNode *event)
+{
+    const char *reason = xml_get(event, "reason");
+    struct entry *e = entry_for(list, event, true);
+
+    add_trouble(e, event, "failed",
+                g_strdup_printf("%s of %s on %s failed (%s)%s%s", text_of(event, "task"),
+                                text_of(event, "resource"), text_of(event, "node"), text_of(event, "result"),
+                                reason != NULL ? ": " : "", text_of(event, "reason")));
+    if (same_text(xml_get(event, "task"), "stop")) {
+        g_hash_table_insert(list->unfenced, g_strdup(text_of(event, "node")), e);
+    }
+}
+
+static void add_action(incident_list_t *list, const xmlNode *event)
+{
+    struct entry *e = entry_for(list, event, false);
+
+    if (++e->actions <= MAX_ACTIONS) {
+        xmlNode *action = xml_add(e->xml, "action");
+
+        xml_copy_attrs(action, event);
+        xml_unset(action, "call");
+    }
+}
+
+static void add_loss(incident_list_t *list, const xmlNode *event)
+{
+    struct entry *e = entry_for(list, event, true);
+
+    add_trouble(e, event, "lost", g_strdup_printf("%s was lost", text_of(event, "node")));
+    g_hash_table_insert(list->unfenced, g_strdup(text_of(event, "node")), e);
+}
+
+static void add_membership(incident_list_t *list, const xmlNode *event)
+{
+    g_hash_table_remove(list->unfenced, text_of(event, "node"));
+    add_trouble(entry_for(list, event, false), event, xml_name(event),
+                g_strdup_printf("%s %s the cluster", text_of(event, "node"), xml_name(event)));
+}
+
+static void add_no_quorum(incident_list_t *list, const xmlNode *event)
+{
+    add_trouble(entry_for(list, event, true), event, "no-quorum",
+                g_strdup("this partition lost quorum; what another one did meanwhile may be missing here"));
+}
+
+static void add_fencing(incident_list_t *list, const xmlNode *event)
+{
+    bool failed = xml_get_true(event, "failed"), on = same_text(xml_get(event, "action"), "on");
+    GString *text = g_string_new(text_of(event, "node"));
+
+    g_string_append_printf(text, " %s %s", failed ? "could not be" : "was", on ? "unfenced" : "fenced");
+    if (!on) {
+        g_string_append_printf(text, " (%s)", text_of(event, "action"));
+    }
+    if (!failed && xml_get(event, "by") != NULL) {
+        g_string_append_printf(text, " by %s", xml_get(event, "by"));
+    }
+    if (xml_get(event, "reason") != NULL) {
+        g_string_append_printf(text, ": %s", xml_get(event, "reason"));
+    }
+    if (xml_get(event, "client") != NULL) {
+        const char *client = xml_get(event, "client"); /* NAME.PID */
+
+        g_string_append_printf(text, "; requested by %.*s on %s", (int)strcspn(client, "."), client,
+                               text_of(event, "origin"));
+    } else if (xml_get(event, "why") != NULL) {
+        g_string_append_printf(text, "; reason: %s", xml_get(event, "why"));
+    }
+    add_trouble(entry_for(list, event, failed || !on), event, failed ? "fencing-failed" : "fenced",
+                g_string_free(text, FALSE));
+    if (!failed) {
+        g_hash_table_remove(list->unfenced, text_of(event, "node"));
+    }
+}
+
+/* The loss of a DC reaches the CIB only after an election. The DC's note has the time when the controllers
+ * saw it, and that is the same on every node. */
+static void move_loss(struct entry *e, xmlNode *trouble, long long at)
+{
+    long long noticed = event_number(trouble, "at");
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, e->outages);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        struct outage *outage = value;
+
+        if (outage->first != noticed || !same_text(outage->from, xml_get(trouble, "node"))) {
+            continue;
+        }
+        if (outage->open && outage->since == noticed) {
+            outage->since = at;
+        } else {
+            outage->seconds = MAX(0, outage->seconds + noticed - at);
+        }
+        outage->first = at;
+    }
+    xml_set_int(trouble, "at", at);
+    e->at = e->at == noticed ? at : MIN(e->at, at);
+}
+
+static void add_recovery(incident_list_t *list, const xmlNode *event)
+{
+    g_autofree char *text = g_strdup_printf("%s was lost", text_of(event, "node"));
+    long long at = event_number(event, "at");
+
+    for (unsigned i = list->entries->len; i > 0 && i + RECENT > list->entries->len; i--) {
+        struct entry *e = list->entries->pdata[i - 1];
+        xmlNode *trouble = g_hash_table_lookup(e->troubles, text);
+
+        if (trouble != NULL && at <= e->end + CLOCKS_S && at >= event_number(trouble, "at") - NOTICED_S) {
+            if (event_number(trouble, "count") == 1) {
+                move_loss(e, trouble, at);
+            }
+            return;
+        }
+    }
+    add_loss(list, event);
+    list->last->remembered = event_number(event, "took") / 1000;
+}
+
+static void add_down(incident_list_t *list, const xmlNode *event)
+{
+    bool promoted = xml_get(event, "role") != NULL;
+    g_autofree char *key = outage_key(event, promoted);
+    struct outage *open = g_hash_table_lookup(list->open, key), *outage;
+    long long since = event_number(event, "at");
+    struct entry *e = list->last;
+
+    if (e != NULL && since > e->end + QUIET_S) { /* a probe has found it, and that is no event */
+        e = entry_for(list, event, false);
+    }
+    outage = e != NULL ? g_hash_table_lookup(e->outages, key) : NULL;
+    if (e == NULL || (outage != NULL && outage->open)) {
+        return;
+    }
+    /* a move whose start fails: the outage has begun with the planned stop */
+    bool goes_on = open != NULL && !open->entry->incident && since - open->entry->end <= QUIET_S;
+
+    if (outage == NULL) {
+        outage = g_new(struct outage, 1);
+        *outage = (struct outage){e, NULL, g_strdup(text_of(event, "resource")),
+                                  g_strdup(goes_on ? open->from : text_of(event, "node")),
+                                  .promoted = promoted, .first = since};
+        g_hash_table_insert(e->outages, g_strdup(key), outage);
+    }
+    outage->open = true;
+    outage->since = goes_on ? open->since : since;
+    outage->earlier = goes_on ? open->earlier : open;
+    g_hash_table_insert(list->open, g_strdup(key), outage);
+    if (goes_on) {
+        g_hash_table_remove(open->entry->outages, key);
+    }
+}
+
+static void add_up(incident_list_t *list, const xmlNode *event)
+{
+    g_autofree char *key = outage_key(event, xml_get(event, "role") != NULL);
+    struct outage *outage = g_hash_table_lookup(list->open, key);
+    long long at = event_number(event, "at");
+
+    for (; outage != NULL; outage = g_steal_pointer(&outage->earlier)) {
+        outage->open = false;
+        outage->seconds += MAX(0, at - outage->since);
+        outage->since = at;
+        g_free(outage->to);
+        outage->to = g_strdup(text_of(event, "node"));
+    }
+    g_hash_table_remove(list->open, key);
+}
+
+static void add_change(incident_list_t *list, const xmlNode *event)
+{
+    g_ptr_array_add(list->changes, xml_copy(event));
+}
+
+static void add_gap(incident_list_t *list, const xmlNode *event)
+{
+    g_ptr_array_add(list->gaps, xml_copy(event));
+}
+
+void incident_list_add(void *arg, const xmlNode *event)
+{
+    static const struct {
+        const char *name;
+        void (*add)(incident_list_t *list, const xmlNode *event);
+        bool remembered; /* by the cluster, so that it can come twice */
+    } kinds[] = {
+        {"done", add_action, true},     {"failed", add_failure, true},    {"down", add_down, false},
+        {"up", add_up, false},          {"lost", add_loss, false},        {"left", add_membership, false},
+        {"fencing", add_fencing, true}, {"recovery", add_recovery, true}, {"joined", add_membership, false},
+        {"change", add_change, false},  {"gap", add_gap, false},          {"no-quorum", add_no_quorum, false},
+    };
+    incident_list_t *list = arg;
+
+    for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++) {
+        if (!xml_is(event, kinds[i].name)) {
+            continue;
+        }
+        if (kinds[i].remembered) {
+            XML_AUTO xmlNode *plain = xml_copy(event);
+
+            xml_unset(plain, "why");
+            if (!g_hash_table_add(list->known, xml_text(plain))) {
+                list->last = NULL;
+                return;
+            }
+        }
+        kinds[i].add(list, event);
+    }
+}
+
+/* ---- the report ---- */
+
+static int worst_first(gconstpointer a, gconstpointer b)
+{
+    const struct outage *x = a, *y = b;
+
+    if (x->open != y->open) {
+        return y->open - x->open;
+    }
+    if (x->seconds != y->seconds) {
+        return x->seconds < y->seconds ? 1 : -1;
+    }
+    return same_text(x->resource, y->resource) ? x->promoted - y->promoted : strcmp(x->resource, y->resource);
+}
+
+static bool meets_gap(const incident_list_t *list, long long at, long long end)
+{
+    for (unsigned i = 0; i < list->gaps->len; i++) {
+        const xmlNode *gap = list->gaps->pdata[i];
+
+        if (xml_get(gap, "only") == NULL && at < event_number(gap, "end") && end >= event_number(gap, "at")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static xmlNode *entry_report(const incident_list_t *list, const struct entry *e)
+{
+    g_autoptr(GList) outages = g_list_sort(g_hash_table_get_values(e->outages), worst_first);
+    xmlNode *report = xml_copy(e->xml);
+    long long longest = e->remembered, end = e->end;
+    unsigned count = 0, open = 0;
+
+    for (const GList *i = outages; i != NULL; i = i->next) {
+        const struct outage *outage = i->data;
+
+        open += outage->open;
+        longest = outage->open ? longest : MAX(longest, outage->seconds);
+        end = MAX(end, outage->since);
+        if (++count <= MAX_SERVICES) {
+            xmlNode *service = xml_add(report, "service");
+
+            xml_set(service, "id", outage->resource);
+            xml_set(service, "role", outage->promoted ? "promoted" : NULL);
+            xml_set(service, "from", outage->from);
+            if (!outage->open) {
+                xml_set(service, "to", outage->to);
+                xml_set_int(service, "outage", outage->seconds);
+            }
+        }
+    }
+    xml_set_int(report, "at", e->at);
+    xml_set_int(report, "end", e->incident ? end : e->end);
+    if (longest >= 0) {
+        xml_set_int(report, "outage", longest);
+    }
+    xml_set_int(report, "not-back", open);
+    xml_set_int(report, "more-services", count > MAX_SERVICES ? count - MAX_SERVICES : 0);
+    xml_set_int(report, "more-actions", e->actions > MAX_ACTIONS ? e->actions - MAX_ACTIONS : 0);
+    xml_set_bool(report, "partial", meets_gap(list, e->at, open > 0 && e->incident ? G_MAXINT64 : end));
+    return report;
+}
+
+/* A gap stands above what the cluster remembers of it. */
+static long long place_of(const xmlNode *item)
+{
+    return event_number(item, xml_is(item, "gap") ? "end" : "at");
+}
+
+static int later_first(gconstpointer a, gconstpointer b)
+{
+    long long x = place_of(*(xmlNode *const *)a), y = place_of(*(xmlNode *const *)b);
+
+    return (x < y) - (x > y);
+}
+
+xmlNode *incident_list_report(const incident_list_t *list, long long from, long long to, unsigned limit)
+{
+    g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
+    g_autoptr(GHashTable) counts = g_hash_table_new(g_str_hash, g_str_equal);
+    xmlNode *report = xml_new("incidents");
+    unsigned omitted = 0;
+
+    /* the sort is stable: of one second, the activity stands above the change that led to it */
+    for (unsigned i = list->entries->len; i > 0; i--) {
+        g_ptr_array_add(all, entry_report(list, list->entries->pdata[i - 1]));
+    }
+    for (unsigned i = list->changes->len; i > 0; i--) {
+        g_ptr_array_add(all, xml_copy(list->changes->pdata[i - 1]));
+    }
+    for (unsigned i = list->gaps->len; i > 0; i--) {
+        g_ptr_array_add(all, xml_copy(list->gaps->pdata[i - 1]));
+    }
+    g_ptr_array_sort(all, later_first);
+    for (unsigned i = 0; i < all->len; i++) {
+        const xmlNode *item = all->pdata[i];
+        unsigned count = GPOINTER_TO_UINT(g_hash_table_lookup(counts, xml_name(item)));
+        long long at = event_number(item, "at");
+
+        if (at > to || MAX(at, event_number(item, "end")) < from) {
+            continue;
+        }
+        if (count < limit) {
+            xml_add_copy(report, item);
+            g_hash_table_insert(counts, (gpointer)xml_name(item), GUINT_TO_POINTER(count + 1));
+        } else {
+            omitted++;
+        }
+    }
+    xml_set_int(report, "omitted", omitted);
+    return report;
+}

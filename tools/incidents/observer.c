@@ -1,0 +1,593 @@
+/* Turns what changes in the CIB and in the fencer's history into events. Pure.
+ *
+ * The observer follows the role of each resource on each node from the results of operations, so a patch
+ * costs as much as what it touches. The scheduler is asked only why a node is to be fenced. */
+#include "config.h"
+#include "tools/incidents/incidents.h"
+
+#include "cib/patch.h"
+#include "pacemaker/common/node_state.h"
+#include "pacemaker/common/results.h"
+#include "pengine/pengine.h"
+
+#define FORGET_S (24LL * 3600) /* a stopped resource that the status has not had for so long */
+
+enum role { STOPPED, STARTED, PROMOTED };
+
+struct node {
+    bool known, present, leaving;
+    long long lost;     /* the DC's note of its latest loss */
+    char *why_fenced;   /* as the scheduler says; NULL: it does not ask for that */
+    GHashTable *places; /* by resource */
+};
+
+/* A resource on a node. */
+struct place {
+    enum role role;
+    enum role when_lost; /* holds again if the node comes back with the same history */
+    bool is_service;     /* not a fence device */
+    long long seen;
+    char *results; /* signatures of the results in its history */
+};
+
+struct observer {
+    event_fn emit;
+    void *arg;
+    long long since, now;
+    GHashTable *nodes;               /* by name */
+    GHashTable *instances[PROMOTED]; /* by resource: how many are started at least, and how many promoted */
+    GHashTable *fencings;            /* signatures of the finished ones in the fencer's history */
+    xmlNode *configuration;
+    long long epoch;
+    int quorum; /* -1: unknown */
+    bool fencing_likely;
+};
+
+/* A result that has not been seen before. */
+struct result {
+    const char *node, *resource;
+    struct place *place;
+    const xmlNode *op;
+    long long at, call;
+};
+
+static void place_free(gpointer data)
+{
+    g_free(((struct place *)data)->results);
+    g_free(data);
+}
+
+static void node_free(gpointer data)
+{
+    struct node *n = data;
+
+    g_hash_table_unref(n->places);
+    g_free(n->why_fenced);
+    g_free(n);
+}
+
+static GHashTable *by_name(GDestroyNotify free_value)
+{
+    return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free_value);
+}
+
+observer_t *observer_new(event_fn emit, void *arg)
+{
+    observer_t *o = g_new(observer_t, 1);
+
+    *o = (observer_t){.emit = emit, .arg = arg, .quorum = -1, .nodes = by_name(node_free)};
+    o->instances[0] = by_name(NULL);
+    o->instances[1] = by_name(NULL);
+    o->fencings = by_name(NULL);
+    return o;
+}
+
+void observer_free(observer_t *o)
+{
+    if (o != NULL) {
+        g_hash_table_unref(o->nodes);
+        g_hash_table_unref(o->instances[0]);
+        g_hash_table_unref(o->instances[1]);
+        g_hash_table_unref(o->fencings);
+        xml_free(o->configuration);
+        g_free(o);
+    }
+}
+
+void observer_since(observer_t *o, long long since)
+{
+    o->since = since;
+}
+
+static struct node *node_named(observer_t *o, const char *name)
+{
+    struct node *n = g_hash_table_lookup(o->nodes, name);
+
+    if (n == NULL) {
+        n = g_new0(struct node, 1);
+        n->places = by_name(place_free);
+        g_hash_table_insert(o->nodes, g_strdup(name), n);
+    }
+    return n;
+}
+
+static xmlNode *event_new(const char *kind, long long at, const char *node, const char *resource)
+{
+    xmlNode *event = xml_new(kind);
+
+    xml_set_int(event, "at", at);
+    event_set_text(event, "node", node);
+    event_set_text(event, "resource", resource);
+    return event;
+}
+
+/* Takes the event. */
+static void emit(observer_t *o, xmlNode *event)
+{
+    if (event_number(event, "at") + event_number(event, "took") / 1000 >= o->since) {
+        o->emit(o->arg, event);
+    }
+    xml_free(event);
+}
+
+/* ---- roles ---- */
+
+static int instances(const observer_t *o, const char *resource, enum role role)
+{
+    return GPOINTER_TO_INT(g_hash_table_lookup(o->instances[role - STARTED], resource));
+}
+
+static void tell_service(observer_t *o, const char *kind, const struct result *r, enum role role,
+                         long long at)
+{
+    if (r->place->is_service) {
+        xmlNode *event = event_new(kind, at, r->node, r->resource);
+
+        xml_set(event, "role", role == PROMOTED ? "promoted" : NULL);
+        emit(o, event);
+    }
+}
+
+/* A service is down from when its last instance begins to go, and up when the first one has come. */
+static void set_role(observer_t *o, const struct result *r, enum role role, bool tell)
+{
+    for (enum role level = STARTED; level <= PROMOTED; level++) {
+        int step = (role >= level) - (r->place->role >= level);
+        int count = instances(o, r->resource, level) + step;
+
+        if (step == 0) {
+            continue;
+        }
+        if (count == 0) {
+            g_hash_table_remove(o->instances[level - STARTED], r->resource);
+        } else {
+            g_hash_table_insert(o->instances[level - STARTED], g_strdup(r->resource), GINT_TO_POINTER(count));
+        }
+        if (tell && count == 0) {
+            tell_service(o, "down", r, level, r->at);
+        } else if (tell && count == 1 && step > 0) {
+            tell_service(o, "up", r, level, r->at + event_number(r->op, "exec-time") / 1000);
+        }
+    }
+    r->place->role = role;
+}
+
+/* ---- results of operations ---- */
+
+static bool is_task(const xmlNode *op, const char *task)
+{
+    return same_text(xml_get(op, "operation"), task);
+}
+
+static bool is_probe(const xmlNode *op)
+{
+    return is_task(op, "monitor") && event_number(op, "interval") == 0;
+}
+
+/* A degraded service still runs. */
+static long long plain_rc(const xmlNode *op)
+{
+    long long rc = event_number(op, "rc-code");
+
+    return rc == OCF_DEGRADED ? OCF_OK : rc == OCF_DEGRADED_PROMOTED ? OCF_RUNNING_PROMOTED : rc;
+}
+
+static bool has_failed(const xmlNode *op)
+{
+    g_auto(GStrv) key = g_strsplit(xml_get(op, "transition-key") != NULL ? xml_get(op, "transition-key") : "",
+                                   ":", 4);
+    long long rc = plain_rc(op), status = event_number(op, "op-status");
+
+    if (is_probe(op)) { /* whatever it finds is an answer, also that the software is not there */
+        return rc != OCF_OK && rc != OCF_NOT_RUNNING && rc != OCF_RUNNING_PROMOTED && rc != OCF_NOT_INSTALLED;
+    }
+    return status != EXEC_DONE || rc != (g_strv_length(key) == 4 ? int_parse(key[2], 0) : OCF_OK);
+}
+
+static enum role role_after(const xmlNode *op, enum role before)
+{
+    if (is_task(op, "monitor")) {
+        bool done = event_number(op, "op-status") == EXEC_DONE || is_probe(op);
+
+        return !done ? STOPPED : plain_rc(op) == OCF_OK ? STARTED
+               : plain_rc(op) == OCF_RUNNING_PROMOTED   ? PROMOTED
+                                                        : STOPPED;
+    }
+    if (has_failed(op) || is_task(op, "stop")) {
+        return STOPPED;
+    }
+    if (is_task(op, "start") || is_task(op, "migrate_from")) {
+        return STARTED;
+    }
+    return is_task(op, "promote") ? PROMOTED : is_task(op, "demote") ? MIN(before, STARTED) : before;
+}
+
+static void tell_result(observer_t *o, const struct result *r, bool failed)
+{
+    xmlNode *event = event_new(failed ? "failed" : "done", r->at, r->node, r->resource);
+    int status = xml_int_or(r->op, "op-status", EXEC_DONE);
+
+    event_set_text(event, "task", is_probe(r->op) ? "probe" : xml_get(r->op, "operation"));
+    xml_set_int(event, "took", event_number(r->op, "exec-time"));
+    xml_set_int(event, "call", r->call);
+    if (failed) {
+        xml_set(event, "result",
+                status != EXEC_DONE && status != EXEC_ERROR ? exec_status_str(status)
+                                                            : ocf_exit_str(xml_int_or(r->op, "rc-code", 1)));
+        event_set_text(event, "reason", xml_get(r->op, "exit-reason"));
+    }
+    emit(o, event);
+}
+
+static void take_result(observer_t *o, const struct result *r)
+{
+    bool failed = has_failed(r->op);
+
+    if (failed || !(is_task(r->op, "monitor") || is_task(r->op, "notify"))) {
+        tell_result(o, r, failed);
+    }
+    if (is_task(r->op, "notify")) {
+        return;
+    }
+    set_role(o, r, role_after(r->op, r->place->role), true);
+    if (failed && !is_probe(r->op)) {
+        /* it may have gone down before: by a planned stop, or unobserved */
+        enum role wanted = is_task(r->op, "promote") ? PROMOTED : STARTED;
+
+        if (instances(o, r->resource, wanted) == 0) {
+            tell_service(o, "down", r, wanted, r->at);
+        }
+        o->fencing_likely = o->fencing_likely || is_task(r->op, "stop");
+    }
+}
+
+static int earlier_first(gconstpointer a, gconstpointer b)
+{
+    const struct result *x = a, *y = b;
+
+    return x->at != y->at ? (x->at > y->at) - (x->at < y->at) : (x->call > y->call) - (x->call < y->call);
+}
+
+/* The history is written again whenever a node joins or a DC is elected, and has a failure twice: so a result
+ * is known by what it says, not by where it stands. */
+static void see_resource(observer_t *o, const char *node, const xmlNode *history, GArray *fresh)
+{
+    struct node *n = node_named(o, node);
+    struct result r = {.node = node, .resource = xml_id(history), .at = o->now};
+    unsigned fresh_before = fresh->len;
+
+    if (r.resource == NULL || !n->present) {
+        return;
+    }
+    r.place = g_hash_table_lookup(n->places, r.resource);
+    if (r.place == NULL) {
+        r.place = g_new0(struct place, 1);
+        r.place->results = g_strdup("");
+        g_hash_table_insert(n->places, g_strdup(r.resource), r.place);
+    }
+    GString *results = g_string_new(NULL);
+
+    xml_foreach(op, history, "lrm_rsc_op") {
+        long long status = event_number(op, "op-status");
+        struct result found = {node, r.resource, r.place, op, event_number(op, "last-rc-change"),
+                               event_number(op, "call-id")};
+        char signature[80];
+
+        g_snprintf(signature, sizeof(signature), "<%lld %lld %lld>", found.call, found.at,
+                   event_number(op, "rc-code"));
+        if (status == EXEC_PENDING || status == EXEC_CANCELLED || strstr(results->str, signature) != NULL) {
+            continue;
+        }
+        g_string_append(results, signature);
+        if (strstr(r.place->results, signature) == NULL) {
+            found.at = found.at > 0 ? found.at : o->now;
+            g_array_append_val(fresh, found);
+        }
+    }
+    if (r.place->when_lost != STOPPED && fresh->len == fresh_before && results->len > 0) {
+        set_role(o, &r, r.place->when_lost, true);
+    }
+    r.place->when_lost = STOPPED;
+    r.place->is_service = !same_text(xml_get(history, "class"), "stonith");
+    r.place->seen = o->now;
+    g_free(r.place->results);
+    r.place->results = g_string_free(results, FALSE);
+}
+
+/* ---- nodes ---- */
+
+static const char *name_of(const xmlNode *state)
+{
+    return xml_get(state, "uname") != NULL ? xml_get(state, "uname") : xml_id(state);
+}
+
+static void see_resources(observer_t *o, const xmlNode *state, GArray *fresh)
+{
+    xml_foreach(history, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
+        see_resource(o, name_of(state), history, fresh);
+    }
+}
+
+static int by_text(gconstpointer a, gconstpointer b)
+{
+    return strcmp(a, b);
+}
+
+/* A node that shuts down says so before it goes. Fencing marks it as expected to be down only afterwards. */
+static void node_gone(observer_t *o, const char *name, struct node *n, bool may_go)
+{
+    g_autoptr(GList) resources = g_list_sort(g_hash_table_get_keys(n->places), by_text);
+    bool busy = false;
+
+    for (const GList *i = resources; i != NULL; i = i->next) {
+        busy = busy || ((struct place *)g_hash_table_lookup(n->places, i->data))->role != STOPPED;
+    }
+    bool in_order = n->why_fenced == NULL && (n->leaving || (may_go && !busy));
+
+    emit(o, event_new(in_order ? "left" : "lost", o->now, name, NULL));
+    for (const GList *i = resources; i != NULL; i = i->next) {
+        struct result r = {name, i->data, g_hash_table_lookup(n->places, i->data), .at = o->now};
+
+        r.place->when_lost = r.place->role;
+        set_role(o, &r, STOPPED, !in_order);
+    }
+    o->fencing_likely = o->fencing_likely || !in_order;
+}
+
+static void see_node(observer_t *o, const xmlNode *state)
+{
+    const char *name = name_of(state);
+    struct node *n = node_named(o, name);
+    bool remote = xml_get_true(state, "remote_node");
+    bool leaving = same_text(xml_get(state, "expected"), "down");
+    bool stopped = !remote && !node_state_controller_online(state) && (leaving || !n->present);
+    bool present = node_state_is_member(state) && !stopped;
+    long long lost = event_number(state, "lost");
+
+    if (node_state_member_since(state, 1) < 0) {
+        return;
+    }
+    if (n->present && !present) {
+        node_gone(o, name, n, leaving || remote);
+    } else if (n->known && !n->present && present) {
+        emit(o, event_new("joined", o->now, name, NULL));
+        g_clear_pointer(&n->why_fenced, g_free);
+    }
+    if (lost > 0 && lost != n->lost) {
+        xmlNode *event = event_new("recovery", lost, name, NULL);
+
+        xml_set_int(event, "took", 1000 * MAX(0, event_number(state, "recovered") - lost));
+        emit(o, event);
+        n->lost = lost;
+    }
+    n->known = true;
+    n->present = present;
+    n->leaving = leaving;
+}
+
+/* ---- fencing ---- */
+
+static void ask_why_fenced(observer_t *o, xmlNode *cib)
+{
+    pe_sched *s = pe_unpack(&(struct pe_input){.cib = cib, .now = {.epoch = o->now}});
+
+    for (uint32_t i = 0; s != NULL && i < s->actions.n; i++) {
+        const pe_action *a = s->actions.v[i];
+
+        if (a->task == TASK_STONITH && a->node != NULL && a->node->unclean && a->reason != NULL) {
+            struct node *n = node_named(o, a->node->name);
+
+            n->why_fenced = n->why_fenced != NULL ? n->why_fenced : g_strdup(a->reason);
+        }
+    }
+    pe_free(s);
+}
+
+static bool by_controller(const stonith_history_t *f)
+{
+    return f->client != NULL &&
+           (g_str_has_prefix(f->client, "pacemaker-controld") || g_str_has_prefix(f->client, "crmd"));
+}
+
+static void tell_fencing(observer_t *o, const stonith_history_t *f)
+{
+    xmlNode *event = event_new("fencing", f->completed, f->target, NULL);
+
+    event_set_text(event, "action", f->action);
+    xml_set_bool(event, "failed", f->state != FENCING_DONE);
+    event_set_text(event, "by", f->delegate);
+    event_set_text(event, "reason", f->state != FENCING_DONE ? f->result.exit_reason : NULL);
+    if (!by_controller(f)) {
+        event_set_text(event, "client", f->client);
+        event_set_text(event, "origin", f->origin);
+    } else if (!same_text(f->action, "on")) {
+        event_set_text(event, "why", node_named(o, f->target)->why_fenced);
+    }
+    emit(o, event);
+}
+
+void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history, long long now)
+{
+    GHashTable *finished = by_name(NULL);
+    bool asked = cib == NULL;
+
+    o->now = now;
+    for (unsigned i = history->len; i > 0; i--) {
+        const stonith_history_t *f = history->pdata[i - 1];
+
+        if (f->target == NULL) {
+            continue;
+        }
+        g_autofree char *signature =
+            g_strdup_printf("%s %lld %ld %d", f->target, f->completed, f->completed_nsec, f->state);
+        bool is_new = !g_hash_table_contains(o->fencings, signature);
+
+        if (is_new && !asked && by_controller(f) && node_named(o, f->target)->why_fenced == NULL) {
+            ask_why_fenced(o, cib);
+            asked = true;
+        }
+        if (f->state == FENCING_DONE || f->state == FENCING_FAILED) {
+            if (is_new) {
+                tell_fencing(o, f);
+            }
+            g_hash_table_add(finished, g_steal_pointer(&signature));
+        }
+    }
+    g_hash_table_unref(o->fencings);
+    o->fencings = finished;
+}
+
+/* ---- the CIB ---- */
+
+static void see_configuration(observer_t *o, const xmlNode *cib)
+{
+    const xmlNode *configuration = xml_first(cib, "configuration");
+    long long epoch = event_number(cib, "epoch");
+
+    if (configuration == NULL) {
+        return;
+    }
+    xmlNode *change = o->configuration != NULL ? change_event(o->configuration, cib, o->now) : NULL;
+
+    if (change != NULL) {
+        xml_set(change, "several", epoch != o->epoch + 1 ? "true" : NULL);
+        emit(o, change);
+    }
+    xml_free(o->configuration);
+    o->configuration = xml_copy(configuration);
+    o->epoch = epoch;
+}
+
+static void see_members(observer_t *o, const xmlNode *cib)
+{
+    int quorum = bool_parse(xml_get(cib, "have-quorum"));
+
+    xml_foreach(state, xml_first(cib, "status"), "node_state") {
+        if (name_of(state) != NULL) {
+            see_node(o, state);
+        }
+    }
+    if (quorum == 0 && o->quorum == 1) {
+        emit(o, event_new("no-quorum", o->now, NULL, NULL));
+    }
+    o->quorum = quorum;
+}
+
+static void take_results(observer_t *o, xmlNode *cib, GArray *fresh)
+{
+    g_array_sort(fresh, earlier_first);
+    for (unsigned i = 0; i < fresh->len; i++) {
+        take_result(o, &g_array_index(fresh, struct result, i));
+    }
+    if (o->fencing_likely) { /* once it is fenced, the CIB does not say why */
+        ask_why_fenced(o, cib);
+        o->fencing_likely = false;
+    }
+}
+
+static gboolean is_forgotten(gpointer name, gpointer value, gpointer observer)
+{
+    const struct place *place = value;
+
+    return place->role == STOPPED && place->seen < ((observer_t *)observer)->now - FORGET_S;
+}
+
+void observer_see_all(observer_t *o, xmlNode *cib, long long now)
+{
+    g_autoptr(GArray) fresh = g_array_new(FALSE, FALSE, sizeof(struct result));
+    GHashTableIter iter;
+    gpointer n;
+
+    o->now = now;
+    see_configuration(o, cib);
+    see_members(o, cib);
+    xml_foreach(state, xml_first(cib, "status"), "node_state") {
+        if (name_of(state) != NULL) {
+            see_resources(o, state, fresh);
+        }
+    }
+    take_results(o, cib, fresh);
+    g_hash_table_iter_init(&iter, o->nodes);
+    while (g_hash_table_iter_next(&iter, NULL, &n)) {
+        g_hash_table_foreach_remove(((struct node *)n)->places, is_forgotten, o);
+    }
+}
+
+/* The id in the step "/NAME[@id='ID']" of a change's path, or that of the NAME which it creates; or NULL. */
+static char *id_in_change(const xmlNode *change, const char *name)
+{
+    g_autofree char *step = g_strdup_printf("/%s[@id='", name);
+    const char *id = strstr(xml_get(change, "path"), step);
+
+    if (id == NULL) {
+        return g_strdup(xml_id(xml_first(change, name)));
+    }
+    id += strlen(step);
+    return g_strndup(id, strcspn(id, "'"));
+}
+
+static void see_status_change(observer_t *o, const xmlNode *status, const xmlNode *change, GArray *fresh)
+{
+    g_autofree char *node = id_in_change(change, "node_state");
+    g_autofree char *resource = id_in_change(change, "lrm_resource");
+    const xmlNode *state = node != NULL ? xml_find(status, "node_state", "id", node) : NULL;
+
+    if (state == NULL || name_of(state) == NULL) {
+        return;
+    }
+    if (resource != NULL) {
+        const xmlNode *resources = xml_first(xml_first(state, "lrm"), "lrm_resources");
+
+        see_resource(o, name_of(state), xml_find(resources, "lrm_resource", "id", resource), fresh);
+    } else if (xml_find_below(change, "lrm_resource", 4) != NULL) {
+        see_resources(o, state, fresh);
+    }
+}
+
+void observer_see_patch(observer_t *o, xmlNode *cib, const xmlNode *patch, long long now)
+{
+    g_autoptr(GArray) fresh = g_array_new(FALSE, FALSE, sizeof(struct result));
+    bool configured = false, whole = patch_format(patch) != 2;
+
+    xml_foreach(change, patch, "change") {
+        const char *path = xml_get(change, "path");
+
+        whole = whole || path == NULL || (strlen(path) <= strlen("/cib") &&
+                                          !same_text(xml_get(change, "operation"), "modify"));
+        configured = configured || (path != NULL && g_str_has_prefix(path, "/cib/configuration"));
+    }
+    if (whole) {
+        observer_see_all(o, cib, now);
+        return;
+    }
+    o->now = now;
+    if (configured) {
+        see_configuration(o, cib);
+    }
+    o->epoch = event_number(cib, "epoch");
+    see_members(o, cib);
+    xml_foreach(change, patch, "change") {
+        see_status_change(o, xml_first(cib, "status"), change, fresh);
+    }
+    take_results(o, cib, fresh);
+}

@@ -1,0 +1,62 @@
+/* A node's record of events: its files, the process that writes them, and who may read them
+ * (doc/incidents.md). */
+#ifndef TOOLS_INCIDENTS_RECORD_H
+#define TOOLS_INCIDENTS_RECORD_H
+
+#include "tools/incidents/incidents.h"
+
+#define RECORD_TICK_S 10
+/* Each series has two files of at most this size. */
+#define RECORD_EVENTS_BYTES (8L * 1024 * 1024)
+#define RECORD_CHANGES_BYTES (2L * 1024 * 1024)
+
+/* In the order of reading. */
+enum record_file { RECORD_OLD_EVENTS, RECORD_EVENTS, RECORD_OLD_CHANGES, RECORD_CHANGES, RECORD_FILES };
+
+/* ---- record.c: writing ---- */
+
+typedef struct record record_t;
+
+record_t *record_new(const char *folder);
+void record_free(record_t *r);
+/* An event_fn. What cannot be written becomes part of a gap. */
+void record_add(void *record, const xmlNode *event);
+/* Until when the record is complete; 0: there is none. */
+long long record_complete_until(const char *folder);
+/* Nothing has been observed since the last tick. */
+void record_interrupt(record_t *r);
+/* Everything up to now has been observed: ends a gap, and brings the files to the disk. */
+void record_tick(record_t *r, long long now);
+
+/* ---- record.c: reading ---- */
+
+/* -1 for a file that is not there. On failure none is open. */
+int record_open(const char *folder, int files[RECORD_FILES]);
+void record_close(const int files[RECORD_FILES]);
+/* All events, with the gaps before and after them. Returns the number of damaged lines, or a negative
+ * errno. */
+int record_read(const char *folder, const int files[RECORD_FILES], long long now, event_fn fn, void *arg);
+
+/* ---- access.c: the files are the recorder's alone, and it hands them to those who may read them ---- */
+
+/* May the user read all of that CIB? */
+bool access_granted(const xmlNode *cib, const char *user);
+/* The listening socket, or a negative errno. */
+int access_listen(const char *folder);
+/* Answers one reader, and never waits. cib NULL: the permissions are unknown. */
+void access_answer(int listener, const char *folder, const xmlNode *cib);
+/* As record_open(). -EACCES: the ACLs say no; -ENOTCONN: nobody can tell. */
+int access_ask(const char *folder, int files[RECORD_FILES]);
+
+/* ---- recorder.c ---- */
+
+/* Records until it is told to end. 0, or a negative errno when it cannot begin. */
+int recorder_run(const char *folder);
+
+/* ---- replay.c ---- */
+
+/* For a node without a record: the events that follow from the scheduler's saved inputs and from what the
+ * cluster remembers. */
+int replay_inputs(const char *folder, long long now, event_fn fn, void *arg);
+
+#endif

@@ -1,0 +1,198 @@
+/* The process that keeps a node's record. It is a read-only client of the CIB manager and the fencer, like
+ * crm_mon: no daemon waits for it, and one that it cannot keep up with drops it. */
+#include "config.h"
+#include "tools/incidents/record.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <glib-unix.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include "cib/cib_client.h"
+#include "cib/patch.h"
+#include "pacemaker/common/results.h"
+
+#define CLIENT "crm_incidents"
+#define CALL_S 10
+#define WHOLE_S 3600 /* between two looks at the whole copy, which forget removed resources */
+
+static struct {
+    const char *folder;
+    record_t *record;
+    observer_t *observer; /* NULL: not connected */
+    cib_t *cib;
+    stonith_client_t *fencer, *fencer_events;
+    xmlNode *copy;
+    bool copy_in_doubt, fencing_unread;
+    guint fencing_source;
+    unsigned seconds;
+} self;
+
+static long long now(void)
+{
+    return g_get_real_time() / G_USEC_PER_SEC;
+}
+
+static void disconnect(cib_t *cib, void *arg)
+{
+    cib_disconnect(cib);
+    g_clear_pointer(&self.copy, xml_free);
+    g_clear_pointer(&self.observer, observer_free);
+    record_interrupt(self.record);
+}
+
+/* Patches that were under way when the copy was read are too old for it: one that fits shows it to be right. */
+static void cib_changed(cib_t *cib, const char *event, xmlNode *message, void *arg)
+{
+    int rc = 0;
+    const xmlNode *patch = cib_notify_patch(message, &rc);
+
+    if (rc < 0 || patch == NULL || self.copy == NULL) {
+        return;
+    }
+    rc = patch_apply(self.copy, patch, true);
+    self.copy_in_doubt = rc != 0;
+    if (rc == 0) {
+        observer_see_patch(self.observer, self.copy, patch, now());
+    } else if (rc != -PCMK_ERR_OLD_DATA) {
+        g_clear_pointer(&self.copy, xml_free);
+    }
+}
+
+static void read_cib(void)
+{
+    xmlNode *copy = NULL;
+
+    if (!cib_connected(self.cib) &&
+        (cib_connect(self.cib, CLIENT, CIB_CHANNEL_RO) != 0 || cib_attach(self.cib) != 0 ||
+         cib_subscribe(self.cib, CIB_NOTIFY_DIFF, cib_changed, NULL) != 0)) {
+        disconnect(self.cib, NULL);
+        return;
+    }
+    if (cib_call(self.cib, CIB_OP_QUERY, NULL, NULL, NULL, CIB_OPT_SCOPE_LOCAL, CALL_S, &copy) != 0 ||
+        copy == NULL) {
+        xml_free(copy);
+        disconnect(self.cib, NULL);
+        return;
+    }
+    if (self.observer == NULL) {
+        self.observer = observer_new(record_add, self.record);
+        observer_since(self.observer, MIN(record_complete_until(self.folder), now()));
+        self.fencing_unread = true;
+        self.seconds = 0;
+    }
+    xml_free(self.copy);
+    self.copy = copy;
+    self.copy_in_doubt = false;
+    observer_see_all(self.observer, copy, now());
+}
+
+static gboolean read_fencing(gpointer unused)
+{
+    g_autoptr(GPtrArray) history = NULL;
+
+    self.fencing_source = 0;
+    if (self.observer != NULL &&
+        (stonith_connected(self.fencer) || stonith_connect(self.fencer, CLIENT, false) == 0)) {
+        if (stonith_history(self.fencer, ST_OPT_SYNC_CALL, NULL, CALL_S, &history) != 0) {
+            stonith_disconnect(self.fencer);
+            return G_SOURCE_REMOVE;
+        }
+        self.fencing_unread = false;
+    }
+    if (history != NULL && self.observer != NULL) {
+        stonith_history_sort(history);
+        observer_see_fencing(self.observer, self.copy, history, now());
+    }
+    return G_SOURCE_REMOVE;
+}
+
+static void fencing_changed(stonith_client_t *client, const stonith_event_t *event, void *arg)
+{
+    self.fencing_unread = true;
+    if (self.fencing_source == 0) {
+        self.fencing_source = g_timeout_add(0, read_fencing, NULL);
+    }
+}
+
+static gboolean each_second(gpointer unused)
+{
+    if (self.copy == NULL || self.copy_in_doubt) {
+        read_cib();
+    }
+    if (self.copy == NULL) {
+        return G_SOURCE_CONTINUE;
+    }
+    if (!stonith_connected(self.fencer_events) && stonith_connect(self.fencer_events, CLIENT, true) == 0) {
+        stonith_subscribe(self.fencer_events, ST_NOTIFY_FENCE, true);
+        stonith_subscribe(self.fencer_events, ST_NOTIFY_HISTORY, true);
+        stonith_subscribe(self.fencer_events, ST_NOTIFY_HISTORY_SYNCED, true);
+        self.fencing_unread = true;
+    }
+    if (self.fencing_unread) {
+        fencing_changed(NULL, NULL, NULL);
+    }
+    if (self.seconds % RECORD_TICK_S == 0) {
+        if (now() < record_complete_until(self.folder)) { /* the clock was set back */
+            observer_since(self.observer, 0);
+        }
+        record_tick(self.record, now());
+    }
+    if (++self.seconds % WHOLE_S == 0) {
+        observer_see_all(self.observer, self.copy, now());
+    }
+    return G_SOURCE_CONTINUE;
+}
+
+static gboolean reader_came(gint listener, GIOCondition condition, gpointer unused)
+{
+    access_answer(listener, self.folder, self.copy);
+    return G_SOURCE_CONTINUE;
+}
+
+static gboolean quit(gpointer loop)
+{
+    g_main_loop_quit(loop);
+    return G_SOURCE_CONTINUE;
+}
+
+static void serve(int listener)
+{
+    g_autoptr(GMainLoop) loop = g_main_loop_new(NULL, FALSE);
+
+    self.record = record_new(self.folder);
+    self.cib = cib_new_daemon();
+    self.fencer = stonith_client_new(NULL, NULL);
+    self.fencer_events = stonith_client_new(fencing_changed, NULL);
+    cib_on_lost(self.cib, disconnect, NULL);
+    g_unix_fd_add(listener, G_IO_IN, reader_came, NULL);
+    g_unix_signal_add(SIGTERM, quit, loop);
+    g_unix_signal_add(SIGINT, quit, loop);
+    g_timeout_add(1000, each_second, NULL);
+    each_second(NULL);
+    g_main_loop_run(loop);
+
+    disconnect(self.cib, NULL);
+    cib_free(self.cib);
+    stonith_client_free(self.fencer);
+    stonith_client_free(self.fencer_events);
+    record_free(self.record);
+}
+
+int recorder_run(const char *folder)
+{
+    int lock = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC), listener;
+
+    if (lock < 0) {
+        return -errno;
+    }
+    listener = flock(lock, LOCK_EX | LOCK_NB) < 0 ? -EBUSY : access_listen(folder);
+    if (listener >= 0) {
+        self.folder = folder;
+        serve(listener);
+        close(listener);
+    }
+    close(lock);
+    return MIN(listener, 0);
+}
