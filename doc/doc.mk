@@ -3,6 +3,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/architecture.md \
 	doc/differences.md \
 	doc/guide.md \
+	doc/incidents.md \
 	doc/performance.md \
 	doc/platforms.md \
 	doc/advice.md doc/diagnosis.md doc/safety.md \
