@@ -3,6 +3,7 @@ node; the nodes agree, the one that was away says so, ACLs hold, and a full disk
 import argparse
 import os
 import sys
+import time
 import xml.etree.ElementTree as ET
 
 sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
@@ -72,13 +73,15 @@ class Incidents:
 
     def changes(self):
         for host in self.c.hosts:
-            wait_told(host, "by root with cibadmin on " + self.one.name, "added rsc_location db-on-dc",
-                      "changed passwd of primitive db: ****")
+            wait_told(host, "by root with cibadmin on %s\n    added enable-acl" % self.one.name,
+                      "by root with crm_resource on %s\n    changed passwd of primitive db: ****" %
+                      self.one.name, "added rsc_location db-on-dc")
             expect("TOPSECRET" not in host.sh("cat %s/*s-v1" % FOLDER).stdout, "a secret is on the disk")
 
     def dc_dies(self):
         name = self.dc.name
         self.dc.power_off()
+        died = time.time()
         for host in (self.one, self.two):
             wait_told(host, name + " was lost", name + " was fenced (reboot)",
                       "reason: peer is no longer part of the cluster", "moved from " + name)
@@ -87,6 +90,9 @@ class Incidents:
             return [(e.get("at"), e.get("text")) for e in listed(host).find("incident").iter()]
         L.wait_until(lambda: seen(self.one) == seen(self.two), 60,
                      lambda: "the same incident:\n%s\n%s" % (seen(self.one), seen(self.two)))
+        db = listed(self.one).find("incident/service")
+        expect(int(db.get("outage-at-most")) > int(db.get("outage")), "the token timeout is left out")
+        print("# noticed after %d s: %s" % (int(seen(self.one)[0][0]) - died, db.get("text")))
 
     def in_browser(self):
         self.c.wait_rest()
@@ -135,7 +141,8 @@ class Incidents:
         host.run("rm", FOLDER + "/filling")
         for other in self.c.hosts:
             other.sh("rm -f /run/Dummy-db.state /run/resource-agents/Dummy-db.state")
-        wait_told(host, "monitor of db on", "started again on", "This node recorded nothing for")
+        wait_told(host, "monitor of db on", "This node recorded nothing for")
+        self.c.wait_rest()
         expect(pid == host.out("systemctl", "show", "-P", "MainPID", "quorate-incidents"), "it has crashed")
 
     def report(self):

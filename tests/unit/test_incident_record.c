@@ -24,7 +24,8 @@
 #define DB_ON_A ON_A "/lrm[@id='1']/lrm_resources/lrm_resource[@id='db']"
 
 static const char cluster[] =
-    "<cib crm_feature_set='3.16.1' validate-with='pacemaker-3.9' epoch='1' have-quorum='1' dc-uuid='2'>"
+    "<cib crm_feature_set='3.16.1' validate-with='pacemaker-3.9' epoch='1' update-user='bob' "
+    "have-quorum='1' dc-uuid='2'>"
     "<configuration><crm_config><cluster_property_set id='o'><nvpair id='acl' name='enable-acl' "
     "value='true'/></cluster_property_set></crm_config>"
     "<nodes><node id='1' uname='a'/><node id='2' uname='b'/></nodes><resources>"
@@ -34,14 +35,16 @@ static const char cluster[] =
     "<acl_role id='no-db'><acl_permission id='p2' kind='deny' reference='db'/></acl_role>"
     "<acl_target id='bob'><role id='all'/></acl_target>"
     "<acl_target id='cy'><role id='all'/><role id='no-db'/></acl_target></acls></configuration><status>"
-    "<node_state id='1' uname='a' " UP "><lrm id='1'><lrm_resources>" DB(OP("start", 1, 0, 10))
-    "</lrm_resources></lrm></node_state><node_state id='2' uname='b' " UP "/></status></cib>";
+    "<node_state id='1' uname='a' " UP "><lrm id='1'><lrm_resources>" DB(
+        OP("start", 1, 0, 10)) "</lrm_resources></lrm></node_state><node_state id='2' uname='b' " UP
+                               "/></status></cib>";
 
-/* Each event as "KIND NODE AT;", with the reason of a fencing. */
+/* Each event as "KIND NODE AT;", with a fencing's reason, a change's user, or the seconds unnoticed. */
 static void note(void *text, const xmlNode *event)
 {
     const char *node = xml_get(event, "node"), *why = xml_get(event, "why");
 
+    why = why != NULL ? why : xml_get(event, xml_is(event, "change") ? "user" : "unnoticed");
     g_string_append_printf(text, "%s %s %s%s%s;", xml_name(event), node != NULL ? node : "-",
                            xml_get(event, "at"), why != NULL ? " " : "", why != NULL ? why : "");
 }
@@ -60,6 +63,7 @@ static int set_up(void **state)
     t.observer = observer_new(note, t.told);
     t.folder = g_dir_make_tmp("incidents-XXXXXX", NULL);
     observer_since(t.observer, 50);
+    observer_noticing(t.observer, 8);
     observer_see_all(t.observer, t.cib, 60);
     return 0;
 }
@@ -89,13 +93,14 @@ static void expect_told(const char *events)
 
 static void patch(const char *operation, const char *path, const char *inner)
 {
-    g_autofree char *text = g_strdup_printf(
-        "<diff format='2'><change operation='%s' path=\"%s\" position='0'>%s</change></diff>", operation, path,
-        inner);
+    g_autofree char *text =
+        g_strdup_printf("<diff format='2'><change operation='%s' path=\"%s\" position='0'>%s</change></diff>",
+                        operation, path, inner);
     XML_AUTO xmlNode *diff = xml_parse(text, NULL);
+    XML_AUTO xmlNode *author = xml_parse("<generation_tuple update-user='ada'/>", NULL);
 
     assert_int_equal(patch_apply(t.cib, diff, false), 0);
-    observer_see_patch(t.observer, t.cib, diff, 100);
+    observer_see_patch(t.observer, t.cib, diff, author, 100);
 }
 
 static void fence_a(void)
@@ -124,7 +129,7 @@ static void test_node_is_lost_and_its_service_moves(void **state)
     patch("modify", ON_A,
           "<change-list/><change-result><node_state id='1' uname='a' in_ccm='false' crmd='offline' "
           "join='down' expected='member'/></change-result>");
-    expect_told("lost a 100;down a 100;");
+    expect_told("lost a 100;down a 100 8;");
     fence_a();
     expect_told("fencing a 110 peer is no longer part of the cluster;");
     patch("create", "/cib/status/node_state[@id='2']",
@@ -140,7 +145,7 @@ static void test_only_what_a_patch_touches_is_looked_at(void **state)
     patch("create", ON_A, "<transient_attributes id='1'/>");
     expect_told("");
     patch("create", "/cib/configuration/constraints", "<rsc_location id='ban'/>");
-    expect_told("change - 100;");
+    expect_told("change - 100 ada;");
 }
 
 static void add(record_t *record, const char *kind, long long at, size_t size)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""crm_incidents, word for word: from a series of CIBs, as on a node without a record, and from a record. TAP."""
+"""crm_incidents, word for word: from a series of CIBs, and from a record. TAP."""
 import bz2
 import os
 import subprocess
@@ -80,9 +80,9 @@ def failures():
              state(9, ran("db", "stop", 6))]
     night += [state(60 * i, ran("db", "start", 8, took=3), lag=i) for i in range(1, 81)]
     row("80 changes of an attribute push no failure out", told("incident", *night),
-        ["Incident: services were up again after 7 s",
+        ["Incident: services were up again after 7 s to 17 s",
          "monitor of db on a failed (not running): disk is full",
-         "db was down for 7 s and started again on a"])
+         "db was down for 7 s to 17 s and started again on a"])
     row("the web view's route has it, too",
         "disk is full" in run([sys.executable, HISTORY], night).stdout, True)
 
@@ -106,7 +106,8 @@ def failures():
          "db was down for 12 s and started again on a"])
     row("a service that is repaired the next morning was down all night",
         told("incident", RUNS, state(5, ran("db", "monitor", 4, 7)),
-             state(30010, ran("db", "start", 30003)))[0], "Incident: services were up again after 8 h 20 min")
+             state(30010, ran("db", "start", 30003)))[0],
+        "Incident: services were up again after 8 h 20 min")
     row("names need not be ASCII",
         told("incident", state(0), state(5, ran("café", "start", 1, 1, reason="fermé")))[1],
         "start of café on a failed (error): fermé")

@@ -64,8 +64,8 @@ static bool is_set(const xmlNode *element)
 static void append_name(GString *text, const xmlNode *element)
 {
     if (xml_is(element, "nvpair")) {
-        g_string_append_printf(text, "%s of ", xml_get(element, "name") != NULL ? xml_get(element, "name")
-                                                                                : "a value");
+        g_string_append_printf(text, "%s of ",
+                               xml_get(element, "name") != NULL ? xml_get(element, "name") : "a value");
         element = element->parent;
     }
     if (is_set(element)) {

@@ -38,9 +38,6 @@ static const GOptionEntry options[] = {
 
 static const char *length_text(long long seconds, char out[48])
 {
-    if (seconds < 1) {
-        return "under 1 s";
-    }
     if (seconds < 120) {
         g_snprintf(out, 48, "%lld s", seconds);
     } else if (seconds < 7200) {
@@ -51,12 +48,23 @@ static const char *length_text(long long seconds, char out[48])
     return out;
 }
 
+/* Nobody knows when a fault began that a monitor or the token timeout has found. To g_free(). */
+static char *outage_text(const xmlNode *element)
+{
+    long long least = event_number(element, "outage"), most = event_number(element, "outage-at-most");
+    char room[2][48];
+
+    if (strcmp(length_text(least, room[0]), length_text(most, room[1])) != 0) {
+        return g_strdup_printf("%s to %s", room[0], room[1]);
+    }
+    return g_strdup(least > 0 ? room[0] : "about 1 s or less");
+}
+
 static void word_service(xmlNode *service, bool incident)
 {
     const char *id = xml_id(service), *from = xml_get(service, "from"), *to = xml_get(service, "to");
     bool promoted = xml_get(service, "role") != NULL;
-    char room[48];
-    const char *length = length_text(event_number(service, "outage"), room);
+    g_autofree char *length = outage_text(service);
 
     if (to == NULL && incident) {
         xml_setf(service, "text", "%s has not %s since", id, promoted ? "been promoted" : "run");
@@ -77,13 +85,12 @@ static void word_entry(xmlNode *entry)
     bool incident = xml_is(entry, "incident"), partial = xml_get_true(entry, "partial");
     long long open = event_number(entry, "not-back");
     GString *text = g_string_new(incident ? "Incident" : "Planned activity");
-    char room[48];
+    g_autofree char *length = outage_text(entry);
 
     if (incident && open > 0) {
         g_string_append(text, ": not all services are back");
     } else if (incident && xml_get(entry, "outage") != NULL) {
-        g_string_append_printf(text, ": services were up again after %s",
-                               length_text(event_number(entry, "outage"), room));
+        g_string_append_printf(text, ": services were up again after %s", length);
     } else if (incident && !partial) {
         g_string_append(text, ": no service went down");
     }
@@ -106,8 +113,9 @@ static void word_gap(xmlNode *gap)
     char room[48];
 
     if (xml_get_true(gap, "open")) {
-        xml_setf(gap, "text", "This node is not recording: it needs a running cluster, disk space, and "
-                              "\"systemctl enable --now quorate-incidents\".");
+        xml_setf(gap, "text",
+                 "This node is not recording: it needs a running cluster, disk space, and "
+                 "\"systemctl enable --now quorate-incidents\".");
     } else if (xml_get(gap, "only") != NULL) {
         xml_set(gap, "text", "This node keeps no earlier changes of the configuration.");
     } else if (event_number(gap, "at") == 0) {

@@ -20,10 +20,14 @@ observer_t *observer_new(event_fn emit, void *arg);
 void observer_free(observer_t *o);
 /* What the cluster remembers of the time before this is no event. */
 void observer_since(observer_t *o, long long since);
+/* How long corosync takes at most to notice the loss of a node. */
+void observer_noticing(observer_t *o, long long seconds);
 /* Looks at all of a CIB. The first one gives events only for what the cluster remembers. */
 void observer_see_all(observer_t *o, xmlNode *cib, long long now);
-/* Looks only at what the patch has changed; the CIB has it applied. */
-void observer_see_patch(observer_t *o, xmlNode *cib, const xmlNode *patch, long long now);
+/* Looks only at what the patch has changed; the CIB has it applied. A patch does not say who made it: the CIB
+ * gets that from author, the notification's copy of the root element. */
+void observer_see_patch(observer_t *o, xmlNode *cib, const xmlNode *patch, const xmlNode *author,
+                        long long now);
 /* The fencer's history, of stonith_history_t. cib may be NULL. */
 void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history, long long now);
 

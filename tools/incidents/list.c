@@ -20,13 +20,14 @@ struct outage {
     struct outage *earlier; /* of another entry, and still open when this one began */
     char *resource, *from, *to;
     bool promoted, open;
-    long long first, since, seconds;
+    long long first, since, seconds, unnoticed;
 };
 
 struct entry {
     bool incident;
     long long at, end;
     long long remembered; /* the outage by the DC's note, of a loss that was not observed; -1: none */
+    long long unnoticed;  /* and how much longer that may have been */
     xmlNode *xml;         /* <trouble> and <action> */
     unsigned actions;
     GHashTable *troubles; /* by text */
@@ -141,7 +142,8 @@ static struct entry *entry_for(incident_list_t *list, const xmlNode *event, bool
         g_ptr_array_add(list->entries, e);
     }
     e->at = incident || !e->incident ? MIN(e->at, at) : e->at;
-    e->end = MAX(e->end, end);
+    /* a node that comes back does not keep the incident open for the next trouble */
+    e->end = e->incident && xml_is(event, "joined") ? e->end : MAX(e->end, end);
     list->last = e;
     return e;
 }
@@ -286,6 +288,7 @@ static void add_recovery(incident_list_t *list, const xmlNode *event)
     }
     add_loss(list, event);
     list->last->remembered = event_number(event, "took") / 1000;
+    list->last->unnoticed = event_number(event, "unnoticed");
 }
 
 static void add_down(incident_list_t *list, const xmlNode *event)
@@ -308,12 +311,16 @@ static void add_down(incident_list_t *list, const xmlNode *event)
 
     if (outage == NULL) {
         outage = g_new(struct outage, 1);
-        *outage = (struct outage){e, NULL, g_strdup(text_of(event, "resource")),
+        *outage = (struct outage){e,
+                                  NULL,
+                                  g_strdup(text_of(event, "resource")),
                                   g_strdup(goes_on ? open->from : text_of(event, "node")),
-                                  .promoted = promoted, .first = since};
+                                  .promoted = promoted,
+                                  .first = since};
         g_hash_table_insert(e->outages, g_strdup(key), outage);
     }
     outage->open = true;
+    outage->unnoticed += event_number(event, "unnoticed");
     outage->since = goes_on ? open->since : since;
     outage->earlier = goes_on ? open->earlier : open;
     g_hash_table_insert(list->open, g_strdup(key), outage);
@@ -410,7 +417,7 @@ static xmlNode *entry_report(const incident_list_t *list, const struct entry *e)
 {
     g_autoptr(GList) outages = g_list_sort(g_hash_table_get_values(e->outages), worst_first);
     xmlNode *report = xml_copy(e->xml);
-    long long longest = e->remembered, end = e->end;
+    long long longest = e->remembered, at_most = e->remembered + e->unnoticed, end = e->end;
     unsigned count = 0, open = 0;
 
     for (const GList *i = outages; i != NULL; i = i->next) {
@@ -418,6 +425,7 @@ static xmlNode *entry_report(const incident_list_t *list, const struct entry *e)
 
         open += outage->open;
         longest = outage->open ? longest : MAX(longest, outage->seconds);
+        at_most = outage->open ? at_most : MAX(at_most, outage->seconds + outage->unnoticed);
         end = MAX(end, outage->since);
         if (++count <= MAX_SERVICES) {
             xmlNode *service = xml_add(report, "service");
@@ -428,6 +436,7 @@ static xmlNode *entry_report(const incident_list_t *list, const struct entry *e)
             if (!outage->open) {
                 xml_set(service, "to", outage->to);
                 xml_set_int(service, "outage", outage->seconds);
+                xml_set_int(service, "outage-at-most", outage->seconds + outage->unnoticed);
             }
         }
     }
@@ -435,6 +444,7 @@ static xmlNode *entry_report(const incident_list_t *list, const struct entry *e)
     xml_set_int(report, "end", e->incident ? end : e->end);
     if (longest >= 0) {
         xml_set_int(report, "outage", longest);
+        xml_set_int(report, "outage-at-most", at_most);
     }
     xml_set_int(report, "not-back", open);
     xml_set_int(report, "more-services", count > MAX_SERVICES ? count - MAX_SERVICES : 0);

@@ -33,7 +33,7 @@ struct place {
 struct observer {
     event_fn emit;
     void *arg;
-    long long since, now;
+    long long since, now, noticing;
     GHashTable *nodes;               /* by name */
     GHashTable *instances[PROMOTED]; /* by resource: how many are started at least, and how many promoted */
     GHashTable *fencings;            /* signatures of the finished ones in the fencer's history */
@@ -49,6 +49,7 @@ struct result {
     struct place *place;
     const xmlNode *op;
     long long at, call;
+    long long unnoticed; /* the service may have been down for so many seconds before */
 };
 
 static void place_free(gpointer data)
@@ -99,6 +100,11 @@ void observer_since(observer_t *o, long long since)
     o->since = since;
 }
 
+void observer_noticing(observer_t *o, long long seconds)
+{
+    o->noticing = seconds;
+}
+
 static struct node *node_named(observer_t *o, const char *name)
 {
     struct node *n = g_hash_table_lookup(o->nodes, name);
@@ -144,6 +150,9 @@ static void tell_service(observer_t *o, const char *kind, const struct result *r
         xmlNode *event = event_new(kind, at, r->node, r->resource);
 
         xml_set(event, "role", role == PROMOTED ? "promoted" : NULL);
+        if (r->unnoticed > 0 && same_text(kind, "down")) {
+            xml_set_int(event, "unnoticed", r->unnoticed);
+        }
         emit(o, event);
     }
 }
@@ -194,8 +203,8 @@ static long long plain_rc(const xmlNode *op)
 
 static bool has_failed(const xmlNode *op)
 {
-    g_auto(GStrv) key = g_strsplit(xml_get(op, "transition-key") != NULL ? xml_get(op, "transition-key") : "",
-                                   ":", 4);
+    const char *text = xml_get(op, "transition-key");
+    g_auto(GStrv) key = g_strsplit(text != NULL ? text : "", ":", 4);
     long long rc = plain_rc(op), status = event_number(op, "op-status");
 
     if (is_probe(op)) { /* whatever it finds is an answer, also that the software is not there */
@@ -207,11 +216,10 @@ static bool has_failed(const xmlNode *op)
 static enum role role_after(const xmlNode *op, enum role before)
 {
     if (is_task(op, "monitor")) {
-        bool done = event_number(op, "op-status") == EXEC_DONE || is_probe(op);
-
-        return !done ? STOPPED : plain_rc(op) == OCF_OK ? STARTED
-               : plain_rc(op) == OCF_RUNNING_PROMOTED   ? PROMOTED
-                                                        : STOPPED;
+        if (event_number(op, "op-status") != EXEC_DONE && !is_probe(op)) {
+            return STOPPED;
+        }
+        return plain_rc(op) == OCF_OK ? STARTED : plain_rc(op) == OCF_RUNNING_PROMOTED ? PROMOTED : STOPPED;
     }
     if (has_failed(op) || is_task(op, "stop")) {
         return STOPPED;
@@ -289,10 +297,11 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
 
     xml_foreach(op, history, "lrm_rsc_op") {
         long long status = event_number(op, "op-status");
-        struct result found = {node, r.resource, r.place, op, event_number(op, "last-rc-change"),
-                               event_number(op, "call-id")};
+        struct result found = {node, r.resource, r.place, op, .at = event_number(op, "last-rc-change")};
         char signature[80];
 
+        found.call = event_number(op, "call-id");
+        found.unnoticed = event_number(op, "interval") / 1000;
         g_snprintf(signature, sizeof(signature), "<%lld %lld %lld>", found.call, found.at,
                    event_number(op, "rc-code"));
         if (status == EXEC_PENDING || status == EXEC_CANCELLED || strstr(results->str, signature) != NULL) {
@@ -334,7 +343,7 @@ static int by_text(gconstpointer a, gconstpointer b)
 }
 
 /* A node that shuts down says so before it goes. Fencing marks it as expected to be down only afterwards. */
-static void node_gone(observer_t *o, const char *name, struct node *n, bool may_go)
+static void node_gone(observer_t *o, const char *name, struct node *n, bool may_go, long long unnoticed)
 {
     g_autoptr(GList) resources = g_list_sort(g_hash_table_get_keys(n->places), by_text);
     bool busy = false;
@@ -348,6 +357,7 @@ static void node_gone(observer_t *o, const char *name, struct node *n, bool may_
     for (const GList *i = resources; i != NULL; i = i->next) {
         struct result r = {name, i->data, g_hash_table_lookup(n->places, i->data), .at = o->now};
 
+        r.unnoticed = unnoticed;
         r.place->when_lost = r.place->role;
         set_role(o, &r, STOPPED, !in_order);
     }
@@ -368,7 +378,7 @@ static void see_node(observer_t *o, const xmlNode *state)
         return;
     }
     if (n->present && !present) {
-        node_gone(o, name, n, leaving || remote);
+        node_gone(o, name, n, leaving || remote, remote ? 0 : o->noticing);
     } else if (n->known && !n->present && present) {
         emit(o, event_new("joined", o->now, name, NULL));
         g_clear_pointer(&n->why_fenced, g_free);
@@ -377,6 +387,7 @@ static void see_node(observer_t *o, const xmlNode *state)
         xmlNode *event = event_new("recovery", lost, name, NULL);
 
         xml_set_int(event, "took", 1000 * MAX(0, event_number(state, "recovered") - lost));
+        xml_set_int(event, "unnoticed", o->noticing);
         emit(o, event);
         n->lost = lost;
     }
@@ -564,16 +575,22 @@ static void see_status_change(observer_t *o, const xmlNode *status, const xmlNod
     }
 }
 
-void observer_see_patch(observer_t *o, xmlNode *cib, const xmlNode *patch, long long now)
+void observer_see_patch(observer_t *o, xmlNode *cib, const xmlNode *patch, const xmlNode *author,
+                        long long now)
 {
+    static const char *const stamps[] = {"update-user", "update-client", "update-origin"};
     g_autoptr(GArray) fresh = g_array_new(FALSE, FALSE, sizeof(struct result));
     bool configured = false, whole = patch_format(patch) != 2;
 
+    for (size_t i = 0; i < G_N_ELEMENTS(stamps); i++) {
+        xml_unset(cib, stamps[i]);
+        xml_set(cib, stamps[i], xml_get(author, stamps[i]));
+    }
     xml_foreach(change, patch, "change") {
         const char *path = xml_get(change, "path");
+        bool of_section = same_text(path, "/cib") && !same_text(xml_get(change, "operation"), "modify");
 
-        whole = whole || path == NULL || (strlen(path) <= strlen("/cib") &&
-                                          !same_text(xml_get(change, "operation"), "modify"));
+        whole = whole || path == NULL || of_section;
         configured = configured || (path != NULL && g_str_has_prefix(path, "/cib/configuration"));
     }
     if (whole) {

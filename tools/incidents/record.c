@@ -173,7 +173,7 @@ static int mark_complete(const record_t *r, long long now)
     return rc;
 }
 
-/* The mark moves only when all before it is on the disk. Whatever ends the recording, the gap begins there. */
+/* The mark moves only when all before it is on the disk. Any gap begins there. */
 void record_tick(record_t *r, long long now)
 {
     if (r->interrupted) {

@@ -11,6 +11,7 @@
 
 #include "cib/cib_client.h"
 #include "cib/patch.h"
+#include "corosync/cmap.h"
 #include "pacemaker/common/results.h"
 
 #define CLIENT "crm_incidents"
@@ -34,15 +35,22 @@ static long long now(void)
     return g_get_real_time() / G_USEC_PER_SEC;
 }
 
+static void drop_copy(void)
+{
+    xml_free(self.copy);
+    self.copy = NULL;
+}
+
 static void disconnect(cib_t *cib, void *arg)
 {
     cib_disconnect(cib);
-    g_clear_pointer(&self.copy, xml_free);
-    g_clear_pointer(&self.observer, observer_free);
+    drop_copy();
+    observer_free(self.observer);
+    self.observer = NULL;
     record_interrupt(self.record);
 }
 
-/* Patches that were under way when the copy was read are too old for it: one that fits shows it to be right. */
+/* Patches that were under way when the copy was read are too old for it: one that fits ends the doubt. */
 static void cib_changed(cib_t *cib, const char *event, xmlNode *message, void *arg)
 {
     int rc = 0;
@@ -54,10 +62,27 @@ static void cib_changed(cib_t *cib, const char *event, xmlNode *message, void *a
     rc = patch_apply(self.copy, patch, true);
     self.copy_in_doubt = rc != 0;
     if (rc == 0) {
-        observer_see_patch(self.observer, self.copy, patch, now());
+        const xmlNode *author = xml_first(xml_first(message, "cib_generation"), NULL);
+
+        observer_see_patch(self.observer, self.copy, patch, author, now());
     } else if (rc != -PCMK_ERR_OLD_DATA) {
-        g_clear_pointer(&self.copy, xml_free);
+        drop_copy();
     }
+}
+
+static void see_all(void)
+{
+    cmap_handle_t map;
+    uint32_t token_ms, consensus_ms;
+
+    if (cmap_initialize(&map) == CS_OK) {
+        if (cmap_get_uint32(map, "runtime.config.totem.token", &token_ms) == CS_OK &&
+            cmap_get_uint32(map, "runtime.config.totem.consensus", &consensus_ms) == CS_OK) {
+            observer_noticing(self.observer, ((long long)token_ms + consensus_ms + 999) / 1000);
+        }
+        cmap_finalize(map);
+    }
+    observer_see_all(self.observer, self.copy, now());
 }
 
 static void read_cib(void)
@@ -85,7 +110,7 @@ static void read_cib(void)
     xml_free(self.copy);
     self.copy = copy;
     self.copy_in_doubt = false;
-    observer_see_all(self.observer, copy, now());
+    see_all();
 }
 
 static gboolean read_fencing(gpointer unused)
@@ -140,7 +165,7 @@ static gboolean each_second(gpointer unused)
         record_tick(self.record, now());
     }
     if (++self.seconds % WHOLE_S == 0) {
-        observer_see_all(self.observer, self.copy, now());
+        see_all();
     }
     return G_SOURCE_CONTINUE;
 }
