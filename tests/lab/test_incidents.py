@@ -3,7 +3,6 @@ node; the nodes agree, the one that was away says so, ACLs hold, and a full disk
 import argparse
 import os
 import sys
-import time
 import xml.etree.ElementTree as ET
 
 sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
@@ -81,7 +80,6 @@ class Incidents:
     def dc_dies(self):
         name = self.dc.name
         self.dc.power_off()
-        died = time.time()
         for host in (self.one, self.two):
             wait_told(host, name + " was lost", name + " was fenced (reboot)",
                       "reason: peer is no longer part of the cluster", "moved from " + name)
@@ -92,7 +90,6 @@ class Incidents:
                      lambda: "the same incident:\n%s\n%s" % (seen(self.one), seen(self.two)))
         db = listed(self.one).find("incident/service")
         expect(int(db.get("outage-at-most")) > int(db.get("outage")), "the token timeout is left out")
-        print("# noticed after %d s: %s" % (int(seen(self.one)[0][0]) - died, db.get("text")))
 
     def in_browser(self):
         self.c.wait_rest()
@@ -152,7 +149,7 @@ class Incidents:
         expect("was fenced" in host.read("/root/report/%s/incidents.txt" % host.name), "no incidents.txt")
         told = host.run("crm", "history", input="source /root/report\nresource db\n", check=False)
         for text in ("executing - rsc:db action:start", "finished - rsc:db action:start"):
-            expect(text in told.stdout, told.stdout + told.stderr)
+            expect(text in told.stdout, told.stdout)
 
     def lists(self):
         return "\n".join("%s:\n%s" % (host.name, host.run("crm_incidents", check=False).stdout)

@@ -387,10 +387,14 @@ class Web:
         if leader is not self.one:
             self.open_page(leader)
             b.wait("document.querySelector('.services')", "the page of " + leader.name)
+        outage = re.compile(r"web was down for \d.* to \d")       # a range: the loss took time to be noticed
+        L.wait_until(lambda: outage.search(leader.out("crm_incidents")), 60,
+                     lambda: "the outage to be recorded: " + leader.out("crm_incidents"))
         b.press("3")
         b.wait("document.querySelector('.timeline')", "the timeline")
         told = b.text("main")
-        expect(re.search("services were up again after .*?%s was lost" % self.home.name, told, re.S), told)
+        expect(outage.search(told) and self.home.name + " was lost" in told, told)
+        expect(re.search(r"by ada with crm_attribute on node1\s+added standby of node", told), told)
         # the cluster may have tried again, with success: the last try of a kind is told
         for event in ("node1 could not be fenced", self.home.name + " was fenced"):
             expect(event in told, told)
