@@ -62,7 +62,7 @@ static int set_up(void **state)
     t.told = g_string_new(NULL);
     t.observer = observer_new(note, t.told);
     t.folder = g_dir_make_tmp("incidents-XXXXXX", NULL);
-    observer_since(t.observer, 50);
+    observer_since(t.observer, 50, 60);
     observer_noticing(t.observer, 8);
     observer_see_all(t.observer, t.cib, 60);
     return 0;

@@ -177,6 +177,8 @@ def records():
         ("Incident: services were up again after 6 min 43 s (partial)",
          ["This node recorded nothing for the 8 min 10 s before this. Only what the cluster remembers is "
           "listed; another node may have more."]))
+    row("a loss that only another partition saw is not listed",
+        told("incident", record=recorded('<recovery at="1000" node="b" took="0" watched="true"/>')), [])
     row("a record that nobody keeps says so",
         told("gap[@open]", record={"events-v1": ""})[0].split(":")[0], "This node is not recording")
     row("damaged lines are counted, and the rest is read",

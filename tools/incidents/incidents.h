@@ -18,8 +18,8 @@ typedef struct observer observer_t;
 
 observer_t *observer_new(event_fn emit, void *arg);
 void observer_free(observer_t *o);
-/* What the cluster remembers of the time before this is no event. */
-void observer_since(observer_t *o, long long since);
+/* What the cluster remembers of the time before `since` is no event. From now on it sees every change. */
+void observer_since(observer_t *o, long long since, long long now);
 /* How long corosync takes at most to notice the loss of a node. */
 void observer_noticing(observer_t *o, long long seconds);
 /* Looks at all of a CIB. The first one gives events only for what the cluster remembers. */

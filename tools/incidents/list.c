@@ -286,6 +286,9 @@ static void add_recovery(incident_list_t *list, const xmlNode *event)
             return;
         }
     }
+    if (xml_get_true(event, "watched")) { /* the note is of a DC that was in another partition then */
+        return;
+    }
     add_loss(list, event);
     list->last->remembered = event_number(event, "took") / 1000;
     list->last->unnoticed = event_number(event, "unnoticed");

@@ -34,6 +34,7 @@ struct observer {
     event_fn emit;
     void *arg;
     long long since, now, noticing;
+    long long watching;              /* since when it sees every change; 0: it does not */
     GHashTable *nodes;               /* by name */
     GHashTable *instances[PROMOTED]; /* by resource: how many are started at least, and how many promoted */
     GHashTable *fencings;            /* signatures of the finished ones in the fencer's history */
@@ -95,8 +96,9 @@ void observer_free(observer_t *o)
     }
 }
 
-void observer_since(observer_t *o, long long since)
+void observer_since(observer_t *o, long long since, long long now)
 {
+    o->watching = now;
     o->since = since;
 }
 
@@ -388,6 +390,7 @@ static void see_node(observer_t *o, const xmlNode *state)
 
         xml_set_int(event, "took", 1000 * MAX(0, event_number(state, "recovered") - lost));
         xml_set_int(event, "unnoticed", o->noticing);
+        xml_set(event, "watched", o->watching > 0 && lost >= o->watching ? "true" : NULL);
         emit(o, event);
         n->lost = lost;
     }

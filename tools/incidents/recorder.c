@@ -103,7 +103,7 @@ static void read_cib(void)
     }
     if (self.observer == NULL) {
         self.observer = observer_new(record_add, self.record);
-        observer_since(self.observer, MIN(record_complete_until(self.folder), now()));
+        observer_since(self.observer, MIN(record_complete_until(self.folder), now()), now());
         self.fencing_unread = true;
         self.seconds = 0;
     }
@@ -160,7 +160,7 @@ static gboolean each_second(gpointer unused)
     }
     if (self.seconds % RECORD_TICK_S == 0) {
         if (now() < record_complete_until(self.folder)) { /* the clock was set back */
-            observer_since(self.observer, 0);
+            observer_since(self.observer, 0, now());
         }
         record_tick(self.record, now());
     }
