@@ -99,7 +99,7 @@ mkdir "$state/incidents"
 echo "<lost at='$(date +%s)' node='n2'/>" >"$state/incidents/events-v1"
 echo "<change at='$(date +%s)'><part text='changed pin of primitive p from 1 to PRIVATE'/></change>" \
     >"$state/incidents/changes-v1"
-PATH=$top_builddir/tools:$PATH check 'a report with events' \
+PATH=$(realpath "${top_builddir:-.}")/tools:$PATH check 'a report with events' \
     "$tools/cluster/crm_report" -S -d -f "$since" -p pin "$work/events"
 check 'events.txt has them and no other line' gives 'is now lost' grep -oE 'is now lost|shown' \
     "$work/events/events.txt"
