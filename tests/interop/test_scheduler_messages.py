@@ -42,6 +42,10 @@ CORRECTED = {
     ("crm_verify", "h-start190"): ["- " + FAILURE % ("OCF_DEGRADED", 190)],
     ("crm_verify", "h-start191"): ["- " + FAILURE % ("promoted (degraded)", 191),
                                    "+ " + FAILURE % ("promoted", 8)],
+    # the meta-attribute that is ignored is named, not another one
+    ("crm_verify", "clone-nodemax"): [
+        "%s (clone_unpack) \terror: Ignoring %s for c because anonymous clones support only one instance "
+        "per node" % change for change in (("-", "promoted-max"), ("+", "clone-node-max"))],
     # a history entry without id is an error of the configuration
     ("crm_verify", "h-noop-id"): [
         "exit status 78, Debian's 0",

@@ -326,6 +326,7 @@ def the_command():
     check("-VV warns of values", said(with_meta("priority", "hi&#10;gh"), "-VV"),
           (0, ["bad-value:web"], 'warning: The meta-attribute priority of web is "hi?gh", which is not '
            'understood: it counts as 0.\n'))
+    check("and of nothing else", said(cluster("", devices=device("alpha", action="off")), "-VV")[2], "")
     twice = cluster(clone("c", WEB, **{"clone-node-max": 2}))
     check("clone-node-max is named", "Ignoring clone-node-max for c" in said(twice, "-V")[2], True)
     with open(SOURCE + "/doc/advice.md") as f:

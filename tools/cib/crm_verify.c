@@ -170,8 +170,11 @@ static void give_advice(struct check *c, xmlNode *cib, pe_sched *s)
     if (opt.live || (opt.file != NULL && !opt.pipe && opt.text == NULL)) {
         input.host = verify_host(s);
     }
+    /* What the fencer's code or an agent logs on the way is no finding of the check. */
+    log_sink_fn sink = log_set_sink(NULL);
     g_autoptr(GPtrArray) all = advice_for(&input);
 
+    log_set_sink(sink);
     for (guint i = 0; i < all->len; i++) {
         const struct advice *a = g_ptr_array_index(all, i);
 
