@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "cib/cib_client.h"
+#include "pacemaker/attrd/attrd_access.h"
 #include "pacemaker/attrd/attrd_alerts.h"
 #include "pacemaker/attrd/attrd_core.h"
 #include "pacemaker/cluster/cluster.h"
@@ -360,25 +361,59 @@ static int accept_client(ipc_server_t *server, uid_t uid, gid_t gid)
     return self.stopping ? -EPERM : 0;
 }
 
-static void client_request(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNode *msg)
+static bool wants_ack(uint32_t flags)
+{
+    return (flags & (IPC_FLAG_CLIENT_RESPONSE | IPC_FLAG_PROXIED)) != 0;
+}
+
+/* client NULL: it has gone meanwhile. */
+static void answer_request(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNode *msg)
 {
     struct attrd_answer answer = {.kind = ATTRD_ANSWER_NONE};
-    bool wants_ack = (flags & (IPC_FLAG_CLIENT_RESPONSE | IPC_FLAG_PROXIED)) != 0;
 
-    if (msg == NULL) {
-        ipc_ack_full(client, id, flags, "ack", CRM_EX_PROTOCOL, ATTRD_PROTOCOL_VERSION);
-        return;
-    }
-    ipc_stamp_user(client, msg, "attr_user");
     attrd_request(self.core, msg, &answer);
-    if (answer.kind == ATTRD_ANSWER_REPLY) {
+    if (client == NULL && answer.kind == ATTRD_ANSWER_LATER) {
+        attrd_wait_expired(self.core, answer.call);
+    } else if (client == NULL) {
+        xml_free(answer.reply);
+    } else if (answer.kind == ATTRD_ANSWER_REPLY) {
         ipc_respond(client, id, flags, answer.reply);
         xml_free(answer.reply);
     } else if (answer.kind == ATTRD_ANSWER_LATER) {
         answer_later(client, id, flags, answer.call);
     } else if (answer.kind == ATTRD_ANSWER_ACK_ALWAYS ||
-               (answer.kind == ATTRD_ANSWER_ACK && wants_ack)) {
+               (answer.kind == ATTRD_ANSWER_ACK && wants_ack(flags))) {
         ipc_ack_full(client, id, flags, "ack", (int)answer.status, ATTRD_PROTOCOL_VERSION);
+    }
+}
+
+static void access_checked(xmlNode *msg, crm_exit_t status, void *arg)
+{
+    struct waiting *waiting = arg;
+    ipc_client_t *client = self.stopping ? NULL : ipc_server_find(self.server, waiting->client);
+
+    if (status == CRM_EX_OK && !self.stopping) {
+        answer_request(client, waiting->id, waiting->flags, msg);
+    } else if (client != NULL && wants_ack(waiting->flags)) {
+        ipc_ack_full(client, waiting->id, waiting->flags, "ack", (int)status, ATTRD_PROTOCOL_VERSION);
+    }
+    waiting_free(waiting);
+}
+
+static void client_request(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNode *msg)
+{
+    if (msg == NULL) {
+        ipc_ack_full(client, id, flags, "ack", CRM_EX_PROTOCOL, ATTRD_PROTOCOL_VERSION);
+        return;
+    }
+    ipc_stamp_user(client, msg, "attr_user");
+    if (attrd_access_matters(msg)) {
+        struct waiting *waiting = g_new0(struct waiting, 1);
+
+        *waiting = (struct waiting){.client = g_strdup(client->id), .id = id, .flags = flags};
+        attrd_access_check(self.cib, cluster_local_name(self.cluster), msg, access_checked, waiting);
+    } else {
+        answer_request(client, id, flags, msg);
     }
 }
 

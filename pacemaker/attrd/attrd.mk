@@ -23,7 +23,8 @@ pacemaker_attrd_libattrdcore_la_LIBADD = pacemaker/cluster/libpcmkpeers.la $(GLI
 
 pcmkdaemon_PROGRAMS += pacemaker-attrd
 legacy_links += pacemaker-attrd:attrd
-pacemaker_attrd_SOURCES = pacemaker/attrd/attrd.c pacemaker/attrd/attrd_alerts.c pacemaker/attrd/attrd_alerts.h
+pacemaker_attrd_SOURCES = pacemaker/attrd/attrd.c pacemaker/attrd/attrd_alerts.c pacemaker/attrd/attrd_alerts.h \
+	pacemaker/attrd/attrd_access.c pacemaker/attrd/attrd_access.h
 pacemaker_attrd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemaker_attrd_LDADD = pacemaker/attrd/libattrdcore.la cib/libcibclient.la pacemaker/cluster/libpcmkcluster.la \
 	pacemaker/common/libpcmkrules.la $(GLIB_LIBS)
@@ -34,6 +35,11 @@ TESTS += tests/unit/test_attrd
 tests_unit_test_attrd_SOURCES = tests/unit/test_attrd.c tests/unit/story.h
 tests_unit_test_attrd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_attrd_LDADD = pacemaker/attrd/libattrdcore.la pacemaker/common/libpcmkrules.la $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/test_attrd_access
+TESTS += tests/unit/test_attrd_access
+tests_unit_test_attrd_access_SOURCES = tests/unit/test_attrd_access.c pacemaker/attrd/attrd_access.c
+tests_unit_test_attrd_access_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_attrd_access_LDADD = cib/libcibclient.la $(GLIB_LIBS) $(CMOCKA_LIBS)
 endif
 
 TESTS += tests/interop/test_pacemaker_tools.sh tests/interop/test_mixed_attributes.sh

@@ -85,6 +85,8 @@ static int call_acked(xmlNode *request)
             return -EINVAL;
         case CRM_EX_NOSUCH:
             return -ENXIO;
+        case CRM_EX_INSUFFICIENT_PRIV:
+            return -EACCES;
         case CRM_EX_UNAVAILABLE:
             return -EBUSY;
         default:

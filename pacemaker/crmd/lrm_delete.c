@@ -222,22 +222,24 @@ static void may_delete(struct crmd *c, int call_id, int rc, const xmlNode *outpu
     }
 }
 
+/* A dry run of deleting the resource's history (rsc_id NULL: that of each resource) as the requesting user. */
 static void try_as_user(struct crmd *c, const xmlNode *msg, const char *node, const char *rsc_id,
-                        bool cib_only)
+                        bool cib_only, core_cib_done_fn then)
 {
     struct checked_delete *checked = g_new0(struct checked_delete, 1);
-    char *xpath = g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource[@id='%s']",
-                                  text_or(node, c->name), rsc_id);
+    g_autofree char *which = rsc_id ? g_strdup_printf("[@id='%s']", rsc_id) : g_strdup("");
+    char *xpath =
+        g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource%s", text_or(node, c->name), which);
     struct crmd_cib_call call = {
         .op = "cib_delete", .section = xpath, .user = xml_get(msg, "crm_user"),
-        .options = CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_DRYRUN,
+        .options = CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE | CIB_DRYRUN,
     };
 
     checked->node = g_strdup(node);
     checked->rsc_id = g_strdup(rsc_id);
     checked->msg = xml_copy(msg);
     checked->cib_only = cib_only;
-    core_cib_call_full(c, &call, may_delete, checked, checked_free);
+    core_cib_call_full(c, &call, then, checked, checked_free);
     g_free(xpath);
 }
 
@@ -256,7 +258,7 @@ void lrm_delete(struct crmd *c, struct exec_node *node, const xmlNode *msg, cons
     if (privileged_user(xml_get(msg, "crm_user"))) {
         unregister(c, node, msg, rsc_id);
     } else {
-        try_as_user(c, msg, node->name, rsc_id, false);
+        try_as_user(c, msg, node->name, rsc_id, false, may_delete);
     }
 }
 
@@ -272,7 +274,7 @@ void lrm_delete_cib_only(struct crmd *c, const xmlNode *msg)
     } else if (privileged_user(user)) {
         delete_from_cib(c, msg, node, rsc_id, NULL);
     } else {
-        try_as_user(c, msg, node, rsc_id, true);
+        try_as_user(c, msg, node, rsc_id, true, may_delete);
     }
 }
 
@@ -362,9 +364,27 @@ void lrm_look_again(struct crmd *c, struct exec_node *node)
     lrm_ask_configured(c, node, NULL, NULL, look_again);
 }
 
+static void may_reprobe(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
+{
+    const struct checked_delete *checked = data;
+    struct exec_node *node = lrm_node_find(c, checked->node);
+
+    if (rc < 0 && rc != -ENXIO) {
+        log_err("Not probing %s again for %s: %s", text_or(checked->node, c->name),
+                xml_get(checked->msg, "crm_user"), pcmk_strerror(rc));
+        answer(c, node, checked->msg, "all", rc);
+    } else if (node) {
+        lrm_ask_configured(c, node, checked->msg, NULL, reprobe);
+    }
+}
+
 void lrm_reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg)
 {
-    lrm_ask_configured(c, node, msg, NULL, reprobe);
+    if (privileged_user(xml_get(msg, "crm_user"))) {
+        lrm_ask_configured(c, node, msg, NULL, reprobe);
+    } else {
+        try_as_user(c, msg, node->name, NULL, false, may_reprobe);
+    }
 }
 
 /* ---- pretend a failure ---- */

@@ -58,7 +58,7 @@ struct event {
     unsigned to, from;
     xmlNode *xml;
     struct crmd_cib_call call;
-    char *op, *section, *host;
+    char *op, *section, *host, *user;
     int rc;
     /* executor */
     char *rsc, *action, *user_data;
@@ -171,6 +171,7 @@ static void event_free(struct event *event)
     g_free(event->op);
     g_free(event->section);
     g_free(event->host);
+    g_free(event->user);
     g_free(event->rsc);
     g_free(event->action);
     g_free(event->user_data);
@@ -373,6 +374,7 @@ static void op_cib_call(void *arg, const struct crmd_cib_call *call)
     event->op = g_strdup(call->op);
     event->section = g_strdup(call->section);
     event->host = g_strdup(call->host);
+    event->user = g_strdup(call->user);
     event->xml = call->data ? xml_copy(call->data) : NULL;
     post(node->vc, event);
 }
@@ -875,6 +877,7 @@ static int perform(struct vnode *node, const struct event *event, xmlNode **outp
         .op = event->op,
         .section = event->section,
         .options = (uint32_t)event->call.options,
+        .user = event->user,
         .privileged = true,
         .count_versions = true,
         .input = event->xml,
@@ -886,6 +889,10 @@ static int perform(struct vnode *node, const struct event *event, xmlNode **outp
 
     cib_perform(&node->vc->env, &change, node->cib, &result);
     rc = result.rc;
+    if ((change.options & CIB_DRYRUN) != 0) {
+        cib_result_clear(&result);
+        return rc;
+    }
     if (rc == 0 && result.cib) {
         xmlNode *old = node->cib;
 

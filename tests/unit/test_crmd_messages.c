@@ -175,6 +175,39 @@ static void a_client_fails_a_resource(void **state)
     vc_free(vc);
 }
 
+static void probe_again_as(vcluster_t *vc, const char *user)
+{
+    g_autofree char *request = g_strdup_printf(
+        "<m t='crmd' subt='request' reference='r' crm_task='probe_again' crm_sys_to='crmd' crm_user='%s' "
+        "crm_host_to='node2'><crm_xml><data_for_probe_again on_node='node2'/></crm_xml></m>", user);
+
+    vc_inject(vc, 1, NULL, request);
+    vc_run(vc, 5000);
+}
+
+static void a_refresh_needs_the_right_to_delete_the_history(void **state)
+{
+    vcluster_t *vc = cluster_of(2);
+
+    graph_start_and_monitor(vc, "r", "2");
+    poke(vc, 1);
+    vc_run(vc, 5000);
+    vc_cib_modify(vc, 1, "configuration",
+                  "<configuration><crm_config><cluster_property_set id='acl'><nvpair id='acl-on' "
+                  "name='enable-acl' value='true'/></cluster_property_set></crm_config><acls>"
+                  "<acl_role id='reads'><acl_permission id='p' kind='read' xpath='/cib'/></acl_role>"
+                  "<acl_role id='cleans'><acl_permission id='q' kind='write' xpath='//lrm'/></acl_role>"
+                  "<acl_target id='viewer'><role id='reads'/></acl_target>"
+                  "<acl_target id='operator'><role id='cleans'/></acl_target></acls></configuration>");
+    vc_run(vc, 5000);
+    probe_again_as(vc, "viewer");
+    value_is(vc, 1, "//lrm_resource[@id='r']", "id", "r");
+    assert_non_null(vc_client_reply(vc, 1));
+    probe_again_as(vc, "operator");
+    value_is(vc, 1, "//lrm_resource[@id='r']", "id", NULL);
+    vc_free(vc);
+}
+
 /* The monitor of r on node2 has found that it does not run. */
 static vcluster_t *cluster_with_a_failure(void)
 {
@@ -472,6 +505,7 @@ int main(void)
         cmocka_unit_test(a_client_cleans_up_what_a_probe_found),
         cmocka_unit_test(a_client_cleans_up_what_has_moved),
         cmocka_unit_test(a_client_fails_a_resource),
+        cmocka_unit_test(a_refresh_needs_the_right_to_delete_the_history),
         cmocka_unit_test(a_later_failure_is_not_forgotten),
         cmocka_unit_test(a_failure_is_forgotten_only_when_it_is_over),
         cmocka_unit_test(dc_version_changes_when_all_nodes_keep_a_lineage),

@@ -24,7 +24,17 @@ struct controller_client {
     const char *reference;      /* of the request under way */
     xmlNode *answer;
     unsigned messages;          /* received so far, answers of calls not counted */
+    bool refused;               /* one of them says that the user lacks the right */
 };
+
+static bool is_refusal(const xmlNode *msg)
+{
+    const xmlNode *resources = xml_first(xml_first(message_data(msg), "lrm"), "lrm_resources");
+    const xmlNode *result = xml_first(xml_first(resources, "lrm_resource"), "lrm_rsc_op");
+    long long rc = OCF_OK;
+
+    return xml_get_int(result, "rc-code", &rc) == 0 && rc == OCF_INSUFFICIENT_PRIV;
+}
 
 static void event(ipc_conn_t *conn, xmlNode *msg, void *arg)
 {
@@ -36,6 +46,7 @@ static void event(ipc_conn_t *conn, xmlNode *msg, void *arg)
         client->answer = xml_copy(msg);
     } else if (xml_get(msg, "crm_task") != NULL) {
         client->messages++;
+        client->refused = client->refused || is_refusal(msg);
     }
 }
 
@@ -188,7 +199,7 @@ int controller_wait(controller_client_t *client, unsigned count, int timeout_ms,
             return rc;
         }
     }
-    return 0;
+    return client->refused ? -EACCES : 0;
 }
 
 static char *ask_own_name(controller_client_t *client)

@@ -28,7 +28,7 @@ char *controller_own_node_name(const char *client_name);
 int controller_tell(controller_client_t *client, const xmlNode *request);
 /* Requests sent with controller_tell() whose answers come later as messages of their own: wait for count of
  * them, calling got() with how many are still missing after each. -ETIMEDOUT when none comes for timeout_ms,
- * -ENOTCONN. */
+ * -ENOTCONN; -EACCES when an answer says that the user may not do that. */
 int controller_wait(controller_client_t *client, unsigned count, int timeout_ms,
                     void (*got)(unsigned missing, void *arg), void *arg);
 

@@ -171,6 +171,9 @@ static crm_exit_t wait_replies(struct forget *f)
     if (rc == -ETIMEDOUT) {
         out_tool_err(f->r->out, "Aborting because no messages received in %d seconds",
                      REPLY_TIMEOUT_MS / 1000);
+    } else if (rc == -EACCES) {
+        out_tool_err(f->r->out, "The controller has refused the request of user %s: %s", g_get_user_name(),
+                     pcmk_strerror(rc));
     }
     return pcmk_rc_to_exit(rc);
 }
@@ -290,7 +293,9 @@ crm_exit_t res_cmd_refresh(struct res *r)
                  r->node != NULL ? r->node->name : "all nodes");
     } else {
         rc = clear_failures(r, NULL, NULL);
-        if (rc == 0) {
+        if (rc != 0) {
+            out_tool_err(r->out, "Unable to clean up all failures: %s", pcmk_strerror(rc));
+        } else {
             rc = controller_reprobe(f.controller, r->node != NULL ? r->node->name : NULL,
                                     r->node != NULL ? router_of(r->node) : NULL);
             f.replies += rc == 0;

@@ -1,0 +1,19 @@
+/* Access control for the attribute manager's clients. An attribute is written to the CIB in the name of the
+ * user who created it, so the CIB manager never sees who changes it later. It is asked beforehand. */
+#ifndef ATTRD_ACCESS_H
+#define ATTRD_ACCESS_H
+
+#include "cib/cib_client.h"
+#include "pacemaker/common/results.h"
+
+/* Whether the request changes values, and comes from a user whom access control lists can limit. */
+bool attrd_access_matters(const xmlNode *request);
+
+/* status: CRM_EX_OK, CRM_EX_INSUFFICIENT_PRIV, or CRM_EX_UNAVAILABLE when there was no answer. */
+typedef void (*attrd_access_fn)(xmlNode *request, crm_exit_t status, void *arg);
+
+/* Calls done once, perhaps at once, with a copy of the request. */
+void attrd_access_check(cib_t *cib, const char *own_node, const xmlNode *request, attrd_access_fn done,
+                        void *arg);
+
+#endif

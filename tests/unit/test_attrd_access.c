@@ -1,0 +1,114 @@
+/* Who may clear fail counts and change attributes, asked of a CIB in a file. */
+#include "config.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+#include <glib.h>
+
+#include "pacemaker/attrd/attrd_access.h"
+#include "pacemaker/common/xml.h"
+
+#define CIB                                                                                                  \
+    "<cib validate-with='none' crm_feature_set='3.16.1' admin_epoch='0' epoch='1' num_updates='0'>"          \
+    "<configuration><crm_config><cluster_property_set id='o'><nvpair id='acl' name='enable-acl' "            \
+    "value='%s'/></cluster_property_set></crm_config><nodes/><resources/><constraints/><acls>"               \
+    "<acl_role id='r'><acl_permission id='reads' kind='read' xpath='/cib'/>"                                 \
+    "<acl_permission id='writes' kind='write' xpath=\"%s\"/></acl_role>"                                     \
+    "<acl_target id='user'><role id='r'/></acl_target></acls></configuration><status>"                       \
+    "<node_state id='1' uname='Alpha'><transient_attributes id='1'><instance_attributes id='s'>"             \
+    "<nvpair id='f' name='fail-count-web#start_0' value='1'/></instance_attributes></transient_attributes>"  \
+    "<lrm id='1'><lrm_resources><lrm_resource id='web'/><lrm_resource id='db'/></lrm_resources></lrm>"       \
+    "</node_state></status></cib>"
+#define NOTHING "/nothing"
+#define CLEAN(more) "<r task='clear-failure' " more "/>"
+#define UPDATE(more) "<r task='update' " more "/>"
+
+static void keep_status(xmlNode *request, crm_exit_t status, void *result)
+{
+    *(crm_exit_t *)result = status;
+}
+
+static bool may(const char *enabled, const char *writes, const char *request_text)
+{
+    g_autofree char *text = g_strdup_printf(CIB, enabled, writes), *file = NULL;
+    XML_AUTO xmlNode *request = xml_parse(request_text, NULL);
+    crm_exit_t status = CRM_EX_ERROR;
+    cib_t *cib;
+
+    close(g_file_open_tmp(NULL, &file, NULL));
+    assert_true(g_file_set_contents_full(file, text, -1, G_FILE_SET_CONTENTS_NONE, 0600, NULL));
+    cib = cib_new_file(file);
+    assert_int_equal(cib_connect(cib, "test", CIB_CHANNEL_RW), 0);
+    xml_set(request, "attr_user", "user");
+    assert_true(attrd_access_matters(request));
+    attrd_access_check(cib, "alpha", request, keep_status, &status);
+    cib_free(cib);
+    unlink(file);
+    assert_true(status == CRM_EX_OK || status == CRM_EX_INSUFFICIENT_PRIV);
+    return status == CRM_EX_OK;
+}
+
+static void a_reader_clears_no_fail_count(void **state)
+{
+    static const char *const requests[] = {
+        CLEAN(""),
+        CLEAN("attr_host='ALPHA' attr_resource='web'"),
+        CLEAN("attr_resource='never-probed'"),
+        CLEAN("attr_resource=\"it's\""),
+        UPDATE("attr_name='fail-count-web#start_0'"),
+        UPDATE("attr_regex='^fail'"),
+        "<r task='update'><op attr_name='new'/><op attr_name='fail-count-web#start_0'/></r>",
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(requests); i++) {
+        assert_false(may("true", NOTHING, requests[i]));
+        assert_false(may("true", "/cib/configuration", requests[i]));
+        assert_true(may("true", "/cib/status", requests[i]));
+        assert_true(may("false", NOTHING, requests[i]));
+    }
+}
+
+static void the_right_to_one_resource_is_enough_for_it(void **state)
+{
+    static const char *const rights[] = {"//lrm_resource[@id='web']", "//nvpair[@id='f']"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(rights); i++) {
+        assert_true(may("true", rights[i], CLEAN("attr_host='alpha' attr_resource='web'")));
+        assert_false(may("true", rights[i], CLEAN("attr_host='alpha' attr_resource='db'")));
+    }
+}
+
+static void what_is_not_in_the_cib_needs_no_right(void **state)
+{
+    assert_true(may("true", NOTHING, UPDATE("attr_name='mine' attr_is_private='1'")));
+}
+
+static void daemons_and_queries_wait_for_no_check(void **state)
+{
+    static const char *const requests[] = {CLEAN("attr_user='root'"), UPDATE("attr_user='hacluster'"),
+                                           "<r task='query' attr_user='user'/>", "<r attr_user='user'/>"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(requests); i++) {
+        XML_AUTO xmlNode *request = xml_parse(requests[i], NULL);
+
+        assert_false(attrd_access_matters(request));
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_reader_clears_no_fail_count),
+        cmocka_unit_test(the_right_to_one_resource_is_enough_for_it),
+        cmocka_unit_test(what_is_not_in_the_cib_needs_no_right),
+        cmocka_unit_test(daemons_and_queries_wait_for_no_check),
+    };
+
+    cmocka_set_message_output(CM_OUTPUT_TAP);
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
