@@ -190,6 +190,14 @@ static bool works(const pe_sched *s, const pe_rsc *r)
     return any;
 }
 
+static bool wants_promoted(const pe_rsc *r)
+{
+    const pe_rsc *clone = promotable_of(r);
+
+    return clone != NULL && clone->clone->promoted_max > 0 &&
+           pe_target_role(first_leaf(clone)) == ROLE_UNKNOWN;
+}
+
 static void ask_promotion(struct inquiry *q, const pe_rsc *r, struct diagnosis_finding *f)
 {
     const pe_rsc *clone = promotable_of(r);
@@ -205,8 +213,7 @@ static void ask_promotion(struct inquiry *q, const pe_rsc *r, struct diagnosis_f
         promoted += is_promoted(clone->children.v[i]);
         to_promote += will_be_promoted(clone->children.v[i]);
     }
-    f->lacks_promoted =
-        promoted == 0 && clone->clone->promoted_max > 0 && pe_target_role(first_leaf(clone)) == ROLE_UNKNOWN;
+    f->lacks_promoted = promoted == 0 && wants_promoted(r);
     if (to_promote < clone->clone->promoted_max || to_promote == 0) {
         why_unpromoted(q, clone);
     }
@@ -276,7 +283,7 @@ static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const stru
     f->should_run = c->enabled > 0;
     if (c->blocked != NULL) {
         f->state = DIAGNOSIS_BLOCKED;
-        f->lacks_promoted = promotable_of(r) != NULL && c->promoted_on->len == 0;
+        f->lacks_promoted = wants_promoted(r) && c->promoted_on->len == 0;
         why_blocked(q, c->blocked);
         return "is blocked";
     }
@@ -289,7 +296,7 @@ static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const stru
         return judge(q, r, c, f);
     }
     f->state = DIAGNOSIS_UNMANAGED;
-    f->lacks_promoted = promotable_of(r) != NULL && c->promoted_on->len == 0;
+    f->lacks_promoted = wants_promoted(r) && c->promoted_on->len == 0;
     why_unmanaged(q, c->unmanaged);
     if (!f->active) {
         why_stopped(q, r);

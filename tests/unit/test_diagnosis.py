@@ -206,7 +206,8 @@ def states():
     why("nothing is added where all is well", text, "ip")
 
 
-for part in failures, constraints, the_cluster, promotion, states:
-    part()
-print("1..%d" % len(results))
-sys.exit(not all(results))
+if __name__ == "__main__":
+    for part in failures, constraints, the_cluster, promotion, states:
+        part()
+    print("1..%d" % len(results))
+    sys.exit(not all(results))
