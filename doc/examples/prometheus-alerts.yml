@@ -41,6 +41,21 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Node {{ $labels.node }} could not be fenced'
+      # For the next two, choose a time in which your slowest service starts and is promoted.
+      - alert: ClusterServiceDown
+        expr: max by (resource) (ha_cluster_pacemaker_resource_down) == 1
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.resource }} should run and does not'
+          description: 'The cause: crm_resource --why -r {{ $labels.resource }}'
+      - alert: ClusterNoPromotedInstance
+        expr: max by (resource) (ha_cluster_pacemaker_resource_lacks_promoted) == 1
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.resource }} has no promoted instance'
+          description: 'The cause: crm_resource --why -r {{ $labels.resource }}'
       - alert: ClusterResourceFailed
         expr: max by (resource, node) (ha_cluster_pacemaker_resources{status=~"failed|blocked"}) == 1
         for: 1m

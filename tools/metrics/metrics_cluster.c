@@ -178,9 +178,9 @@ void metrics_cluster(metrics_t *m, xmlNode *cib)
 
     if (cib != NULL) {
         localtime_r(&now, &tm);
-        s = pe_unpack(&(struct pe_input){
-            .cib = cib, .now = {.epoch = now, .offset = (int32_t)tm.tm_gmtoff},
-        });
+        const struct pe_input input = {.cib = cib, .now = {.epoch = now, .offset = (int32_t)tm.tm_gmtoff}};
+
+        s = pe_unpack(&input);
         collect_options(m, s);
         collect_constraints(m, s);
         for (uint32_t i = 0; i < s->nodes.n; i++) {
@@ -193,6 +193,7 @@ void metrics_cluster(metrics_t *m, xmlNode *cib)
         }
         metrics_history(m, s);
         pe_free(s);
+        metrics_diagnosis(m, &input);
     }
     metrics_collected(m, "pacemaker", started, cib != NULL);
 }

@@ -3,8 +3,10 @@
 #include "tools/metrics/metrics.h"
 #include "tools/metrics/metrics_program.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define SBD_CONFIG CONFIGDIR "/sbd"
 #define DEVICES_MAX 16
@@ -46,6 +48,12 @@ static void collect_timeout(metrics_t *m, const char *device, const char *header
     g_free(label);
 }
 
+/* Disks are root's. That another user cannot open one says nothing of the disk. */
+static bool is_forbidden(const char *device)
+{
+    return access(device, R_OK | W_OK) != 0 && (errno == EACCES || errno == EPERM);
+}
+
 void metrics_sbd(metrics_t *m)
 {
     static const struct metric_family state = {
@@ -58,9 +66,12 @@ void metrics_sbd(metrics_t *m)
 
     for (char **device = devices; device != NULL && *device != NULL; device++) {
         const char *const argv[] = {program, "-d", g_strstrip(*device), "dump", NULL};
-        char *header = **device != '\0' ? program_output(argv) : NULL;
+        bool forbidden = is_forbidden(*device);
+        char *header = **device != '\0' && !forbidden ? program_output(argv) : NULL;
 
-        if (**device != '\0') {
+        if (forbidden) {
+            metric_set(m, &state, 1, "device", *device, "status", "unknown", NULL);
+        } else if (**device != '\0') {
             metric_set(m, &state, 1, "device", *device,
                        "status", header != NULL ? "healthy" : "unhealthy", NULL);
             all = all && header != NULL;

@@ -116,7 +116,7 @@ static gboolean parse_fence_history(const gchar *name, const gchar *value, gpoin
 
 static const GOptionEntry display_options[] = {
     {"include", 'I', 0, G_OPTION_ARG_CALLBACK, parse_sections,
-     "Add these sections, separated by commas, such as bans,fencing,tickets or all", "SECTION(s)"},
+     "Add these sections, separated by commas, such as bans,fencing,tickets,diagnosis or all", "SECTION(s)"},
     {"exclude", 'U', 0, G_OPTION_ARG_CALLBACK, parse_sections,
      "Leave these sections out; --include and --exclude apply in the order given", "SECTION(s)"},
     {"node", 0, 0, G_OPTION_ARG_STRING, &view.only_node,
@@ -717,6 +717,7 @@ static const char notes[] =
     "Examples:\n"
     "\n"
     "  crm_mon -1rf                 the state once, with stopped resources and failures\n"
+    "  crm_mon -1 -I diagnosis      with the cause of whatever is amiss (not part of \"all\")\n"
     "  crm_mon -n -i 2s             follow it, node by node\n"
     "  crm_mon -1 --output-as=xml   for programs\n"
     "  crm_mon --output-as=prometheus\n"

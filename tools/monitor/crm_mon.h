@@ -29,6 +29,7 @@ enum mon_section {
     MON_FENCE_PENDING = 1 << 14,
     MON_TICKETS = 1 << 15,
     MON_BANS = 1 << 16,
+    MON_DIAGNOSIS = 1 << 17,       /* on request only: upstream's "all" has no such section */
 };
 #define MON_SUMMARY (MON_STACK | MON_DC | MON_TIMES | MON_COUNTS | MON_MAINT)
 #define MON_FENCING (MON_FENCE_FAILED | MON_FENCE_SUCCEEDED | MON_FENCE_PENDING)
@@ -65,6 +66,8 @@ const char *mon_sections_help(void);
 
 /* Print everything the view has. */
 void mon_print(output_t *out, const struct mon_view *view, const struct mon_data *data);
+/* The section "diagnosis": the findings of the nodes and resources that the view is limited to. */
+void mon_print_diagnosis(const struct status_view *v, const struct pe_input *input);
 /* The one line of --simple-status. */
 void mon_print_simple(output_t *out, const struct mon_data *data);
 

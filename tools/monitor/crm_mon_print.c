@@ -19,6 +19,7 @@ static const struct {
     {"bans", MON_BANS},
     {"counts", MON_COUNTS},
     {"dc", MON_DC},
+    {"diagnosis", MON_DIAGNOSIS},
     {"failcounts", MON_FAILCOUNTS},
     {"failures", MON_FAILURES},
     {"fencing", MON_FENCING},
@@ -38,9 +39,9 @@ static const struct {
 
 const char *mon_sections_help(void)
 {
-    return "all attributes bans[:PREFIX] counts dc default failcounts failures fencing fencing-failed "
-           "fencing-pending fencing-succeeded maint-mode nodes none operations options resources stack "
-           "summary tickets times";
+    return "all attributes bans[:PREFIX] counts dc default diagnosis failcounts failures fencing "
+           "fencing-failed fencing-pending fencing-succeeded maint-mode nodes none operations options "
+           "resources stack summary tickets times";
 }
 
 static unsigned section_mask(const char *word, bool xml, bool *known)
@@ -338,6 +339,10 @@ void mon_print(output_t *out, const struct mon_view *view, const struct mon_data
     }
     print_launcher(out, data);
     print_sections(&p);
+    if ((view->sections & MON_DIAGNOSIS) != 0) {
+        section(&p);
+        mon_print_diagnosis(&p.v, &input);
+    }
     g_free(nodes);
     g_free(resources);
     pe_free(s);

@@ -1,0 +1,115 @@
+/* crm_mon: the section "diagnosis". */
+#include "config.h"
+#include "tools/monitor/crm_mon.h"
+
+#include "pacemaker/common/xml.h"
+#include "pengine/diagnosis/diagnosis.h"
+
+static void add_named(GPtrArray *findings, diagnosis_t *d, const char *const *names,
+                      const struct diagnosis_finding *(*find)(diagnosis_t *d, const char *name))
+{
+    for (; names != NULL && *names != NULL; names++) {
+        const struct diagnosis_finding *f = find(d, *names);
+
+        if (f != NULL) {
+            g_ptr_array_add(findings, (gpointer)f);
+        }
+    }
+}
+
+/* A resource that is down is on no node, so --node does not hide it. */
+static GPtrArray *chosen(const struct status_view *v, diagnosis_t *d)
+{
+    g_autoptr(GPtrArray) all = diagnosis_all(d);
+    GPtrArray *findings = g_ptr_array_new();
+
+    add_named(findings, d, v->only.resources, diagnosis_of_resource);
+    add_named(findings, d, v->only.nodes, diagnosis_of_node);
+    for (guint i = 0; i < all->len; i++) {
+        const struct diagnosis_finding *f = all->pdata[i];
+
+        if ((f->of_node ? v->only.nodes : v->only.resources) == NULL) {
+            g_ptr_array_add(findings, all->pdata[i]);
+        }
+    }
+    return findings;
+}
+
+static void count_resources(const GPtrArray *findings, unsigned counts[DIAGNOSIS_STATES])
+{
+    for (guint i = 0; i < findings->len; i++) {
+        const struct diagnosis_finding *f = findings->pdata[i];
+
+        counts[f->state] += !f->of_node;
+    }
+}
+
+static void print_xml(output_t *out, const GPtrArray *findings)
+{
+    xmlNode *report = out_xml(out, "diagnosis", NULL);
+    unsigned counts[DIAGNOSIS_STATES] = {0};
+
+    count_resources(findings, counts);
+    for (int state = 0; state < DIAGNOSIS_STATES; state++) {
+        xml_set_int(report, diagnosis_state_name((enum diagnosis_state)state), counts[state]);
+    }
+    for (guint i = 0; i < findings->len; i++) {
+        diagnosis_add_finding(report, findings->pdata[i]);
+    }
+}
+
+static void print_counts(output_t *out, const GPtrArray *findings)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    unsigned counts[DIAGNOSIS_STATES] = {0};
+
+    count_resources(findings, counts);
+    for (int state = DIAGNOSIS_STATES - 1; state >= 0; state--) {
+        if (counts[state] > 0) {
+            g_string_append_printf(text, "%s%u %s", text->len > 0 ? ", " : "", counts[state],
+                                   diagnosis_state_name((enum diagnosis_state)state));
+        }
+    }
+    out_list_item(out, NULL, "Resources: %s", text->len > 0 ? text->str : "none");
+}
+
+/* The first line of a finding's text, and its remedies below it. */
+static void print_finding(output_t *out, const struct diagnosis_finding *f)
+{
+    g_autofree char *text = diagnosis_text(f);
+    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+
+    out_list_item(out, NULL, "%s", lines[0]);
+    out_list_begin(out, NULL, NULL, NULL);
+    for (char **line = lines + 1; *line != NULL; line++) {
+        out_list_item(out, NULL, "%s", *line);
+    }
+    out_list_end(out);
+}
+
+static void print_list(output_t *out, const GPtrArray *findings)
+{
+    out_list_begin(out, NULL, NULL, "Diagnosis");
+    print_counts(out, findings);
+    for (guint i = 0; i < findings->len; i++) {
+        const struct diagnosis_finding *f = findings->pdata[i];
+
+        if (f->state > DIAGNOSIS_PROMOTED) {
+            print_finding(out, f);
+        }
+    }
+    out_list_end(out);
+}
+
+void mon_print_diagnosis(const struct status_view *v, const struct pe_input *input)
+{
+    diagnosis_t *d = diagnosis_new(input);
+    g_autoptr(GPtrArray) findings = chosen(v, d);
+
+    if (v->out->kind == OUTPUT_XML) {
+        print_xml(v->out, findings);
+    } else {
+        print_list(v->out, findings);
+    }
+    diagnosis_free(d);
+}
