@@ -1,11 +1,10 @@
-/* The keeper: passwords, sessions, and commands started as the users who have logged in. */
+/* The keeper: the server's requests, and commands started as the users who have logged in. */
 #include "config.h"
 #include "web/web.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <glib-unix.h>
-#include <gnutls/crypto.h>
 #include <grp.h>
 #include <pwd.h>
 #include <signal.h>
@@ -20,124 +19,14 @@
 #include "pacemaker/common/accounts.h"
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/results.h"
 
-#define MAX_LOGINS 4u                /* passwords checked at a time: PAM waits after a wrong one */
 #define MAX_COMMANDS 64u             /* running at a time, of all users */
 #define COMMAND_SECONDS "120"        /* all but the feed */
 #define MAX_ERRORS 4096              /* bytes of what a command prints on stderr */
 
-struct session {
-    char *user;
-    int64_t until;                   /* monotonic µs */
-};
-
-struct login {
-    char *user;
-    int answer;                      /* descriptor */
-};
-
-static GHashTable *sessions;         /* token: struct session */
-static unsigned logins, running;
+static unsigned running;
 static GMainLoop *loop;
-
-static void session_free(void *data)
-{
-    struct session *session = data;
-
-    g_free(session->user);
-    g_free(session);
-}
-
-/* ---- passwords ---- */
-
-/* In a process of its own. */
-static enum login_result check_password(const char *user, const char *password, const char *address)
-{
-    if (!account_has_password("quorate-web", user, password, address)) {
-        return LOGIN_WRONG;
-    }
-    return account_is_member(user) ? LOGIN_OK : LOGIN_NOT_MEMBER;
-}
-
-static char *new_token(void)
-{
-    unsigned char secret[TOKEN_LENGTH / 2];
-    char *token = g_malloc(TOKEN_LENGTH + 1);
-
-    if (gnutls_rnd(GNUTLS_RND_KEY, secret, sizeof(secret)) != 0) {
-        abort();
-    }
-    for (unsigned i = 0; i < sizeof(secret); i++) {
-        snprintf(token + 2 * i, 3, "%02x", secret[i]);
-    }
-    return token;
-}
-
-static gboolean is_over(gpointer token, gpointer session, gpointer now)
-{
-    return ((struct session *)session)->until < *(int64_t *)now;
-}
-
-static void open_session(const char *user, GString *answer)
-{
-    struct session *session = g_new0(struct session, 1);
-    char *token = new_token();
-
-    session->user = g_strdup(user);
-    session->until = g_get_monotonic_time() + (int64_t)SESSION_SECONDS * G_USEC_PER_SEC;
-    g_string_append(answer, token);
-    g_hash_table_insert(sessions, token, session);
-}
-
-static void password_checked(pid_t pid, gint status, gpointer data)
-{
-    struct login *login = data;
-    enum login_result result = WIFEXITED(status) ? (enum login_result)WEXITSTATUS(status) : LOGIN_WRONG;
-    GString *answer = g_string_new(NULL);
-
-    if (result == LOGIN_OK && g_hash_table_size(sessions) >= MAX_SESSIONS) {
-        result = LOGIN_BUSY;
-    }
-    g_string_append_c(answer, (char)result);
-    if (result == LOGIN_OK) {
-        open_session(login->user, answer);
-    }
-    log_notice("Login of %s: %s", login->user, result == LOGIN_OK ? "welcome" :
-               result == LOGIN_NOT_MEMBER ? "not a member of " DAEMON_GROUP : "refused");
-    if (write(login->answer, answer->str, answer->len) < 0) {
-        log_info("Nobody waits for the login of %s", login->user);
-    }
-    close(login->answer);
-    g_string_free(answer, TRUE);
-    g_free(login->user);
-    g_free(login);
-    logins--;
-}
-
-static void log_in(const char *user, const char *password, const char *address, int answer)
-{
-    struct login *login;
-    pid_t pid;
-    int64_t now = g_get_monotonic_time();
-
-    g_hash_table_foreach_remove(sessions, is_over, &now);
-    pid = logins < MAX_LOGINS ? process_fork() : -1;
-    if (pid == 0) {
-        _exit(check_password(user, password, address));
-    }
-    if (pid < 0) {
-        if (write(answer, (char[]){LOGIN_BUSY}, 1) < 0) {
-            log_info("Nobody waits for the login of %s", user);
-        }
-        close(answer);
-        return;
-    }
-    login = g_new0(struct login, 1);
-    login->user = g_strdup(user);
-    login->answer = answer;
-    logins++;
-    g_child_watch_add(pid, password_checked, login);
-}
 
 /* ---- commands ---- */
 
@@ -180,17 +69,23 @@ static void print_end(int answer, int errors, int status)
 }
 
 /* In a process of its own, as root still. */
-static int run_as(const char *user, char **line, int answer, bool feed)
+static int run_as(const char *user, const char *name, char **line, int answer)
 {
     const char *limited[24] = {"timeout", "--kill-after=5", COMMAND_SECONDS};
     int errors = memfd_create("errors", MFD_CLOEXEC), status = 0;
+    const char *problem;
     pid_t pid;
 
     if (!become(user) || errors < 0) {
         dprintf(answer, "%c126\n%s may not use the cluster any more", 0, user);
         return 1;
     }
-    if (feed) {
+    problem = access_problem(user, name);
+    if (problem != NULL) {
+        dprintf(answer, "%c%d\n%s", 0, CRM_EX_INSUFFICIENT_PRIV, problem);
+        return 1;
+    }
+    if (strcmp(name, "feed") == 0) {
         run_program(line, answer, STDERR_FILENO);
     }
     for (unsigned i = 0; line[i] != NULL && i + 4 < G_N_ELEMENTS(limited); i++) {
@@ -214,26 +109,26 @@ static void command_ended(pid_t pid, gint status, gpointer unused)
 
 static void run(const char *token, const char *name, const char *const *arguments, int answer)
 {
-    const struct session *session = g_hash_table_lookup(sessions, token);
+    const char *user = login_user(token);
     char **line = command_line(name, arguments);
     const char *problem = NULL;
     pid_t pid;
 
-    if (session == NULL || session->until < g_get_monotonic_time()) {
+    if (user == NULL) {
         problem = "126\nlog in first";
     } else if (line == NULL) {
         problem = "64\nno such command, or not with such arguments";
     } else if (running >= MAX_COMMANDS || (pid = process_fork()) < 0) {
         problem = "75\ntoo much is running: try again soon";
     } else if (pid == 0) {
-        _exit(run_as(session->user, line, answer, strcmp(name, "feed") == 0));
+        _exit(run_as(user, name, line, answer));
     } else {
         running++;
         g_child_watch_add(pid, command_ended, NULL);
         if (g_str_has_prefix(name, "do-")) {
             char *text = g_strjoinv(" ", line);
 
-            log_notice("%s: %s", session->user, text);
+            log_notice("%s: %s", user, text);
             g_free(text);
         }
     }
@@ -269,12 +164,12 @@ static ssize_t receive(int socket, char *text, size_t size, int *descriptor)
 static void serve(char **words, unsigned n, int answer)
 {
     if (n == 4 && strcmp(words[0], "login") == 0) {
-        log_in(words[1], words[2], words[3], answer);
+        login_begin(words[1], words[2], words[3], answer);
     } else if (n >= 3 && strcmp(words[0], "run") == 0) {
         run(words[1], words[2], (const char *const *)words + 3, answer);
     } else {
         if (n == 2 && strcmp(words[0], "logout") == 0) {
-            g_hash_table_remove(sessions, words[1]);
+            login_end(words[1]);
         }
         close(answer);
     }
@@ -305,13 +200,13 @@ static gboolean request_came(gint socket, GIOCondition condition, gpointer unuse
 
 void keeper_run(int socket)
 {
-    sessions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, session_free);
+    logins_start(socket);
     loop = g_main_loop_new(NULL, FALSE);
     signal(SIGPIPE, SIG_IGN);
     g_unix_fd_add(socket, G_IO_IN | G_IO_HUP, request_came, NULL);
     g_main_loop_run(loop);
     g_main_loop_unref(loop);
-    g_hash_table_unref(sessions);
+    logins_stop();
 }
 
 /* ---- the server's end ---- */

@@ -75,10 +75,11 @@ static gboolean keeper_gone(gint fd, GIOCondition condition, gpointer loop)
 static int serve(const struct web_options *web, int keeper)
 {
     GMainLoop *loop = g_main_loop_new(NULL, FALSE);
+    int listener = server_listen(web);    /* ports below 1024 are root's */
 
     prctl(PR_SET_PDEATHSIG, SIGTERM);
     signal(SIGPIPE, SIG_IGN);
-    if (!drop_rights() || !server_start(web, keeper)) {
+    if (listener < 0 || !drop_rights() || !server_start(web, listener, keeper)) {
         return CRM_EX_ERROR;
     }
     explicit_bzero(web->key, strlen(web->key));

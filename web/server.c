@@ -226,6 +226,18 @@ static gboolean end_sessions(gpointer unused)
     return G_SOURCE_CONTINUE;
 }
 
+static gboolean session_withdrawn(gint fd, GIOCondition condition, gpointer unused)
+{
+    char token[TOKEN_LENGTH + 1] = "";
+    ssize_t length = recv(fd, token, TOKEN_LENGTH, MSG_DONTWAIT);
+
+    if (length > 0) {
+        streams_close(token);
+        g_hash_table_remove(sessions, token);
+    }
+    return length != 0;
+}
+
 /* A page of another site can make a browser send a request with our cookie, but not with this header. */
 static bool is_from_page(struct MHD_Connection *connection, const struct session *session)
 {
@@ -655,7 +667,7 @@ static int try_address(const struct addrinfo *address)
 }
 
 /* IPv6 first: such a socket takes IPv4, too. */
-static int listen_at(const struct web_options *options)
+int server_listen(const struct web_options *options)
 {
     struct addrinfo hints = {.ai_flags = AI_PASSIVE, .ai_socktype = SOCK_STREAM}, *all = NULL;
     char port[16];
@@ -680,21 +692,18 @@ static int listen_at(const struct web_options *options)
     return fd;
 }
 
-bool server_start(const struct web_options *options, int keeper_socket)
+bool server_start(const struct web_options *options, int listener, int keeper_socket)
 {
-    int fd;
-
     keeper = keeper_socket;
     sessions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, session_free);
     failures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     scrapers = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    fd = load_files(options->pages) ? listen_at(options) : -1;
-    if (fd < 0) {
+    if (!load_files(options->pages)) {
         return false;
     }
     daemon_ = MHD_start_daemon(
         MHD_USE_EPOLL | MHD_USE_TLS | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, handle, NULL,
-        MHD_OPTION_LISTEN_SOCKET, fd,
+        MHD_OPTION_LISTEN_SOCKET, listener,
         MHD_OPTION_HTTPS_MEM_CERT, options->certificate,
         MHD_OPTION_HTTPS_MEM_KEY, options->key,
         MHD_OPTION_HTTPS_PRIORITIES, tls_web_priorities(),
@@ -706,11 +715,12 @@ bool server_start(const struct web_options *options, int keeper_socket)
         MHD_OPTION_END);
     if (daemon_ == NULL) {
         log_err("Cannot start the HTTPS server: do certificate and key fit?");
-        close(fd);
+        close(listener);
         return false;
     }
     attach();
     streams_start(keeper_socket);
+    g_unix_fd_add(keeper_socket, G_IO_IN, session_withdrawn, NULL);
     g_timeout_add_seconds(60, end_sessions, NULL);
     return true;
 }

@@ -31,8 +31,24 @@ void keeper_run(int socket);
  *   login USER PASSWORD ADDRESS      an enum login_result
  *   logout TOKEN                     nothing
  *   run TOKEN COMMAND ARGUMENT...    what it prints; a 0 byte, its exit status, a newline, its errors
- * Returns the descriptor to read from, or a negative errno. */
+ * Returns the descriptor to read from, or a negative errno. The other way, the socket carries the tokens of
+ * sessions that the keeper has ended. */
 int keeper_ask(int socket, const char *const *words);
+
+/* ---- logins.c: in the keeper ---- */
+
+void logins_start(int server);
+void logins_stop(void);
+/* Checks the password, writes the result to answer, and closes that. */
+void login_begin(const char *user, const char *password, const char *address, int answer);
+void login_end(const char *token);
+/* NULL: there is no such session, or no longer. */
+const char *login_user(const char *token);
+
+/* ---- access.c ---- */
+
+/* In a process that has become the user: why the command is refused, or NULL. */
+const char *access_problem(const char *user, const char *command);
 
 /* ---- commands.c ---- */
 
@@ -54,7 +70,9 @@ struct web_options {
     char *certificate, *key;         /* texts */
 };
 
-bool server_start(const struct web_options *options, int keeper);
+/* The socket that browsers connect to; -1: logged why. */
+int server_listen(const struct web_options *options);
+bool server_start(const struct web_options *options, int listener, int keeper);
 
 struct MHD_Connection;
 /* Go on with a suspended connection. */

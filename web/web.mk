@@ -4,15 +4,16 @@ webexecdir = $(libexecdir)/quorate-web
 webpagedir = $(datadir)/quorate/web
 
 sbin_PROGRAMS += web/quorate-web
-web_quorate_web_SOURCES = web/certificate.c web/commands.c web/keeper.c web/main.c web/server.c web/streams.c web/web.h
+web_quorate_web_SOURCES = web/access.c web/certificate.c web/commands.c web/keeper.c web/logins.c web/main.c \
+	web/server.c web/streams.c web/web.h
 web_quorate_web_CPPFLAGS = $(AM_CPPFLAGS) -DWEB_LIBEXEC_DIR='"$(webexecdir)"' -DWEB_PAGE_DIR='"$(webpagedir)"'
 web_quorate_web_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS) $(GNUTLS_CFLAGS) $(MICROHTTPD_CFLAGS) $(SYSTEMD_CFLAGS)
-web_quorate_web_LDADD = pacemaker/common/libaccounts.la pacemaker/common/libpcmkcommon.la $(MICROHTTPD_LIBS) \
+web_quorate_web_LDADD = cib/libcibclient.la pacemaker/common/libaccounts.la pacemaker/common/libpcmkcommon.la $(MICROHTTPD_LIBS) \
 	pacemaker/common/libtlspolicy.la $(GNUTLS_LIBS) $(SYSTEMD_LIBS) $(GLIB_LIBS)
 
 webexec_PROGRAMS = web/quorate-web-feed
 web_quorate_web_feed_SOURCES = web/feed.c web/feed.h web/feed_rights.c web/feed_ring.c web/feed_configuration.c web/feed_diagnosis.c \
-	tools/monitor/crm_mon.h tools/monitor/crm_mon_print.c \
+	tools/monitor/crm_mon.h tools/monitor/crm_mon_diagnosis.c tools/monitor/crm_mon_print.c \
 	tools/monitor/launcher.c tools/monitor/launcher.h
 web_quorate_web_feed_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS)
 web_quorate_web_feed_LDADD = $(DIAGNOSIS_LIBS) tools/libstatus.la tools/libcontrollerclient.la cib/libcibclient.la corosync/client/libcmap.la \
@@ -37,6 +38,8 @@ TESTS += tests/unit/test_web_page.py
 dist_check_SCRIPTS += tests/unit/test_web_page.py
 LAB_TESTS += tests/lab/test_web.py
 LONG_TESTS += tests/lab/test_web_actions.py
+LONG_TESTS += tests/lab/test_rights.py
+EXTRA_DIST += tests/lab/test_rights.py
 if HAVE_CMOCKA
 check_PROGRAMS += tests/unit/test_web_certificate
 TESTS += tests/unit/test_web_certificate

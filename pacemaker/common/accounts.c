@@ -46,16 +46,17 @@ static int answer(int n, const struct pam_message **messages, struct pam_respons
     return PAM_SUCCESS;
 }
 
-bool account_has_password(const char *service, const char *user, const char *password, const char *address)
+/* password NULL: the account alone is checked. */
+static bool ask_pam(const char *service, const char *user, const char *password, const char *address)
 {
-    const struct pam_conv conversation = {answer, (void *)password};
+    const struct pam_conv conversation = {answer, (void *)(password != NULL ? password : "")};
     pam_handle_t *pam = NULL;
     int rc = pam_start(service, user, &conversation, &pam);
 
     if (rc == PAM_SUCCESS && address != NULL) {
         rc = pam_set_item(pam, PAM_RHOST, address);
     }
-    if (rc == PAM_SUCCESS) {
+    if (rc == PAM_SUCCESS && password != NULL) {
         rc = pam_authenticate(pam, PAM_SILENT | PAM_DISALLOW_NULL_AUTHTOK);
     }
     if (rc == PAM_SUCCESS) {
@@ -63,4 +64,14 @@ bool account_has_password(const char *service, const char *user, const char *pas
     }
     pam_end(pam, rc);
     return rc == PAM_SUCCESS;
+}
+
+bool account_has_password(const char *service, const char *user, const char *password, const char *address)
+{
+    return password != NULL && ask_pam(service, user, password, address);
+}
+
+bool account_is_valid(const char *service, const char *user, const char *address)
+{
+    return ask_pam(service, user, NULL, address);
 }

@@ -1,0 +1,55 @@
+/* The commands that no daemon checks against the access control lists: the CIB manager is asked first. */
+#include "config.h"
+#include "web/web.h"
+
+#include <string.h>
+
+#include "cib/acl.h"
+#include "cib/cib_client.h"
+#include "pacemaker/common/xml.h"
+
+#define ANSWER_SECONDS 30u
+
+static bool is_allowed(const char *op, const char *path, uint32_t options)
+{
+    XML_AUTO xmlNode *output = NULL;
+    cib_t *cib = cib_new_daemon();
+    int rc = cib_connect(cib, "quorate-web", CIB_CHANNEL_RW);
+
+    if (rc == 0) {
+        rc = cib_call(cib, op, NULL, path, NULL, options | CIB_OPT_XPATH, ANSWER_SECONDS, &output);
+    }
+    cib_free(cib);
+    return rc == 0;
+}
+
+/* The attributes of the root are hidden from a user who may read only parts of the CIB. */
+static bool may_read_cib(void)
+{
+    return is_allowed(CIB_OP_QUERY, "/cib[@epoch]", CIB_OPT_NO_CHILDREN | CIB_OPT_SCOPE_LOCAL);
+}
+
+static bool may_write_status(void)
+{
+    return is_allowed(CIB_OP_DELETE, "/cib/status/node_state",
+                      CIB_OPT_MULTIPLE | CIB_OPT_DRYRUN | CIB_OPT_QUORUM_OVERRIDE);
+}
+
+const char *access_problem(const char *user, const char *command)
+{
+    bool reads_files = g_str_has_prefix(command, "history") || g_str_has_prefix(command, "incident") ||
+                       strcmp(command, "transition") == 0;
+
+    if (!acl_binds(user)) {
+        return NULL;
+    }
+    if (reads_files && !may_read_cib()) {
+        return "The history is for users who may read /cib. You may not, or the cluster is stopped here.";
+    }
+    /* the fencer believes every member of the group */
+    if (strcmp(command, "do-confirm-fencing") == 0 && !may_write_status()) {
+        return "Fencing is confirmed by users who may write /cib/status. You may not, or the cluster is "
+               "stopped here.";
+    }
+    return NULL;
+}
