@@ -124,6 +124,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'SBD device {{ $labels.device }} of {{ $labels.instance }} cannot be read'
+      - alert: ClusterMetricsMissing
+        expr: up{job="quorate"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} gives no metrics: without them, no other rule fires'
       - alert: ClusterMetricsIncomplete
         expr: ha_cluster_scrape_success == 0
         for: 5m

@@ -11,9 +11,12 @@ import cluster               # noqa: E402
 import test_web              # noqa: E402
 from tap import expect, run_steps   # noqa: E402
 
+# what ends a login
+CHANGES = {"locked": "passwd -l %s", "expired": "chage -E 1 %s", "left": "gpasswd -d %s haclient",
+           "renewed": "echo %s:other | chpasswd"}
 READS = '<acl_permission id="%s-reads" kind="read" xpath="/cib"/>'
-WRITES = {"viewer": None, "operator": "/cib/status", "owner": "//lrm_resource[@id='café']",
-          "author": "/cib/configuration"}
+WRITES = {"operator": "/cib/status", "owner": "//lrm_resource[@id='café']", "author": "/cib/configuration",
+          **dict.fromkeys(["viewer", *CHANGES])}
 ACLS = "".join(
     '<acl_role id="%s-role">%s%s</acl_role><acl_target id="%s"><role id="%s-role"/></acl_target>' %
     (user, READS % user,
@@ -29,9 +32,6 @@ CONFIGURATION = """<configuration><crm_config><cluster_property_set id="options"
 COUNT = "fail-count-café#asyncmon_0"
 CLEANUPS = ("crm_resource --cleanup -r café", "crm_resource --cleanup", "crm_resource --refresh -r café",
             "crm_resource --refresh", "crm_resource --refresh -N node2")
-# what ends a login
-CHANGES = {"locked": "passwd -l %s", "expired": "chage -E 1 %s", "left": "gpasswd -d %s haclient",
-           "renewed": "echo %s:other | chpasswd"}
 
 
 class Rights:
@@ -53,14 +53,14 @@ class Rights:
         for host in everyone:
             host.wait_booted()
             host.sh("chgrp haclient /etc/pacemaker/authkey; for u in %s stranger; do "
-                    "useradd -N -G haclient $u; done" % " ".join([*WRITES, *CHANGES]))
+                    "useradd -N -G haclient $u; done" % " ".join(WRITES))
         self.remote.run("systemctl", "start", "pacemaker_remote")
         self.c.start_stack(self.c.hosts)
         self.one.sh("for u in %s stranger hacluster; do echo $u:secret; done | chpasswd; "
                     "install -m 600 /dev/null /dev/sbd; echo SBD_DEVICE=/dev/sbd > /etc/default/sbd; "
                     "ln -s /bin/false /usr/local/sbin/sbd; "
                     "echo QUORATE_WEB_OPTIONS=--port=443 > /etc/default/quorate-web; "
-                    "systemctl start quorate-web" % " ".join([*WRITES, *CHANGES]))
+                    "systemctl start quorate-web" % " ".join(WRITES))
         test_web.PORT = 443
         self.c.wait_complete()
         self.one.run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
@@ -143,7 +143,7 @@ class Rights:
     def history(self):
         for user, wanted in (("stranger", 4), ("viewer", 0), ("hacluster", 0)):
             status, text = self.client(user).run("history")
-            expect(status == wanted and ("caf" in text) == (wanted == 0), "%s: %d %s" % (user, status, text))
+            expect(status == wanted and ("node" in text) == (wanted == 0), "%s: %d %s" % (user, status, text))
 
     def confirmation(self):
         for user, refused in (("viewer", True), ("author", True), ("operator", False)):

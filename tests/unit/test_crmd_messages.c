@@ -201,10 +201,10 @@ static void a_refresh_needs_the_right_to_delete_the_history(void **state)
                   "<acl_target id='operator'><role id='cleans'/></acl_target></acls></configuration>");
     vc_run(vc, 5000);
     probe_again_as(vc, "viewer");
-    value_is(vc, 1, "//lrm_resource[@id='r']", "id", "r");
+    value_is(vc, 1, "//lrm_rsc_op[@id='r_last_0']", "operation", "start");
     assert_non_null(vc_client_reply(vc, 1));
     probe_again_as(vc, "operator");
-    value_is(vc, 1, "//lrm_resource[@id='r']", "id", NULL);
+    value_is(vc, 1, "//lrm_rsc_op[@id='r_last_0']", "operation", "monitor");
     vc_free(vc);
 }
 
