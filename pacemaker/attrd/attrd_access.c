@@ -57,7 +57,7 @@ static char *state_path(const char *node)
         "/cib/status/node_state[translate(@uname, '" G_CSET_A_2_Z "', '" G_CSET_a_2_z "')='%s']", small);
 }
 
-/* What is not in the CIB matches nothing: private attributes, and new ones, which are written as this user. */
+/* What is not in the CIB matches nothing: private attributes, and new ones (written as this user). */
 static void add_update(GString *path, const xmlNode *update, const char *default_node)
 {
     const char *node = xml_get(update, "attr_host"), *name = xml_get(update, "attr_name");

@@ -222,7 +222,7 @@ static void may_delete(struct crmd *c, int call_id, int rc, const xmlNode *outpu
     }
 }
 
-/* A dry run of deleting the resource's history (rsc_id NULL: that of each resource) as the requesting user. */
+/* A dry run of deleting the resource's history (rsc_id NULL: that of all) as the requesting user. */
 static void try_as_user(struct crmd *c, const xmlNode *msg, const char *node, const char *rsc_id,
                         bool cib_only, core_cib_done_fn then)
 {

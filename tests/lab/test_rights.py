@@ -119,7 +119,8 @@ class Rights:
 
     def refusals(self):
         self.fail()
-        for line in CLEANUPS + ("crm_resource --fail -r café -N node2", "attrd_updater -D -N node2 -n " + COUNT,
+        for line in CLEANUPS + ("crm_resource --fail -r café -N node2",
+                                "attrd_updater -D -N node2 -n " + COUNT,
                                 "crm_attribute -l reboot -D -N node2 -n " + COUNT):
             self.is_refused("viewer", line)
         self.is_refused("author", CLEANUPS[0])
@@ -158,7 +159,8 @@ class Rights:
             text = self.one.sh("setpriv --reuid %s --regid=haclient --init-groups "
                                "$(find /usr/lib* -maxdepth 3 -name quorate-web-feed) | grep -m 1 ^rights" %
                                user).stdout
-            expect('read="%s" configure="%s" cleanup="%s"' % tuple(wanted.split()) in text, user + ": " + text)
+            expect('read="%s" configure="%s" cleanup="%s"' % tuple(wanted.split()) in text,
+                   user + ": " + text)
 
     def names(self):
         status, text = self.client("viewer").run("why", "café")
@@ -171,7 +173,8 @@ class Rights:
 
     def logins_end(self):
         for user in CHANGES:
-            L.wait_until(lambda: self.clients[user].ask("GET", "/session")[0] == 401, 60, "the logout of " + user)
+            L.wait_until(lambda: self.clients[user].ask("GET", "/session")[0] == 401, 60,
+                         "the logout of " + user)
             expect(self.scrape(user)[0] in (401, 403), "the metrics for " + user)
         expect(self.clients["viewer"].run("why", "café")[0] == 0 and self.scrape("viewer")[0] == 200,
                "a sound account is logged out")

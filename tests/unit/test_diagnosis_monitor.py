@@ -29,8 +29,8 @@ def alerts(text):
 
 def database(**values):
     return DB.replace("</meta_attributes>", "".join(
-        "<nvpair id='db-%s' name='%s' value='%s'/>" % (n, n.replace("_", "-"), v) for n, v in values.items()) +
-        "</meta_attributes>")
+        "<nvpair id='db-%s' name='%s' value='%s'/>" % (n, n.replace("_", "-"), v)
+        for n, v in values.items()) + "</meta_attributes>")
 
 
 def rules():
@@ -40,7 +40,8 @@ def rules():
     check("of a service that is down and one that is disabled, the first fires",
           alerts(small(dummy("web") + off, ban("x", "web", "a") + ban("y", "web", "b"))), [(down, "web")])
     check("replicas without a primary fire, and so does the address that needs one",
-          alerts(small(DB + dummy("vip"), VIP_WITH_DB, **replicas)), [(down, "vip"), (unpromoted, "db-clone")])
+          alerts(small(DB + dummy("vip"), VIP_WITH_DB, **replicas)),
+          [(down, "vip"), (unpromoted, "db-clone")])
     check("a sound database fires nothing", alerts(small(
         DB + dummy("vip"), VIP_WITH_DB, a=promoted("db") + started("vip", 1), b=started("db", 1))), [])
     for what, text in (
@@ -51,10 +52,12 @@ def rules():
             ("one that is not to be promoted", small(database(target_role="Unpromoted"), **replicas)),
             ("the same in maintenance",
              small(database(target_role="Unpromoted", maintenance="true"), **replicas)),
-            ("stop-all-resources", small(DB + dummy("web"), options={"stop-all-resources": "true", **NO_FENCING})),
+            ("stop-all-resources",
+             small(DB + dummy("web"), options={"stop-all-resources": "true", **NO_FENCING})),
             ("a group with a disabled last member",
              small("<group id='g'>%s</group>" % (dummy("web") + off), a=started("web", 1))),
-            ("a group with a disabled first member", small("<group id='g'>%s</group>" % (off + dummy("web"))))):
+            ("a group with a disabled first member",
+             small("<group id='g'>%s</group>" % (off + dummy("web"))))):
         check(what + " fires nothing", alerts(text), [])
     check("a dead service fires though it is unmanaged", alerts(small(meta("web", "is-managed", "false"))),
           [(down, "web")])
@@ -80,11 +83,12 @@ def section():
     lines = run(text, "crm_mon", "-1", "--include=none,diagnosis").splitlines()
     check("the text has the counts, then the worst with its remedy", lines[:4], [
         "Diagnosis:", "  * Resources: 1 down, 1 disabled, 1 running",
-        '  * café is down: it lacks its agent, or something that the agent needs, on a and b: "no <modprobe>".',
+        '  * café is down: it lacks its agent, or something that the agent needs, on a and b: '
+        '"no <modprobe>".',
         "    * When that is fixed: crm_resource --refresh -r 'café'"])
     check("HTML has it, escaped",
-          'a and b: "no &lt;modprobe&gt;".' in run(text, "crm_mon", "-1", "-I", "diagnosis", "--output-as=html"),
-          True)
+          'a and b: "no &lt;modprobe&gt;".' in
+          run(text, "crm_mon", "-1", "-I", "diagnosis", "--output-as=html"), True)
 
     def found(*options):
         xml = ET.fromstring(run(text, "crm_mon", "--output-as=xml", "-I", "diagnosis", *options))
