@@ -17,7 +17,7 @@
  * fuzz-sources: cib/patch1.c cib/patch_apply.c cib/perform.c cib/sections.c cib/track.c cib/version.c
  * fuzz-sources: cib/transaction.c
  * fuzz-sources: pacemaker/common/alert_config.c pacemaker/common/iso8601.c pacemaker/common/log.c
- * fuzz-sources: pacemaker/common/message.c pacemaker/common/nvsets.c pacemaker/common/op*_*.c
+ * fuzz-sources: pacemaker/common/message.c pacemaker/common/nvsets.c pacemaker/common/op_*.c
  * fuzz-sources: pacemaker/common/cluster_option*.c
  * fuzz-sources: pacemaker/common/results.c pacemaker/common/rules.c pacemaker/common/score.c
  * fuzz-sources: pacemaker/common/xml.c pacemaker/common/xml_parse.c pacemaker/common/xml_plain.c
