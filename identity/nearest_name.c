@@ -17,8 +17,8 @@ static int folded(char c)
     return c == '-' ? '_' : c;
 }
 
-/* Whether so many edits turn a into b. It recurses once for each edit. */
-static bool within(const char *a, const char *b, unsigned edits)
+/* It recurses once for each edit. */
+bool names_within(const char *a, const char *b, unsigned edits)
 {
     while (*a != '\0' && folded(*a) == folded(*b)) {
         a++;
@@ -32,8 +32,8 @@ static bool within(const char *a, const char *b, unsigned edits)
     }
     bool swapped = folded(a[0]) == folded(b[1]) && folded(a[1]) == folded(b[0]);
 
-    return within(a + 1, b, edits - 1) || within(a, b + 1, edits - 1) || within(a + 1, b + 1, edits - 1) ||
-           (swapped && within(a + 2, b + 2, edits - 1));
+    return names_within(a + 1, b, edits - 1) || names_within(a, b + 1, edits - 1) ||
+           names_within(a + 1, b + 1, edits - 1) || (swapped && names_within(a + 2, b + 2, edits - 1));
 }
 
 const char *nearest_name(const char *name, const char *const *known)
@@ -42,7 +42,7 @@ const char *nearest_name(const char *name, const char *const *known)
 
     for (unsigned edits = 0; edits <= limit; edits++) {
         for (size_t i = 0; known[i] != NULL; i++) {
-            if (within(name, known[i], edits)) {
+            if (names_within(name, known[i], edits)) {
                 return known[i];
             }
         }

@@ -44,7 +44,7 @@ pengine_libadvice_la_SOURCES = pengine/advice/advice.h pengine/advice/parts.h pe
 	pengine/advice/locations.c pengine/advice/dependencies.c pengine/advice/fencing.c \
 	pengine/advice/leftovers.c
 pengine_libadvice_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-ADVICE_LIBS = pengine/libadvice.la $(DIAGNOSIS_LIBS) stonithd/libfencedoptions.la \
+ADVICE_LIBS = pengine/libadvice.la identity/libnearestname.la $(DIAGNOSIS_LIBS) stonithd/libfencedoptions.la \
 	pacemaker/common/liboptionlist.la cib/libcibclient.la
 
 check_PROGRAMS += tests/unit/advice_probe

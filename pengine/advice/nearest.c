@@ -1,34 +1,7 @@
 /* Which known name a misspelt one was meant to be. */
 #include "pengine/advice/parts.h"
 
-#define NAME_MAX_LENGTH 64
-
-static bool alike(char x, char y)
-{
-    return g_ascii_tolower(x == '_' ? '-' : x) == g_ascii_tolower(y == '_' ? '-' : y);
-}
-
-/* How many letters have to be added, removed, changed or swapped with their neighbour. */
-static unsigned edits(const char *x, size_t nx, const char *y, size_t ny)
-{
-    unsigned d[NAME_MAX_LENGTH + 1][NAME_MAX_LENGTH + 1];
-
-    for (size_t i = 0; i <= nx; i++) {
-        for (size_t k = 0; k <= ny; k++) {
-            if (i == 0 || k == 0) {
-                d[i][k] = (unsigned)(i + k);
-                continue;
-            }
-            unsigned changed = d[i - 1][k - 1] + !alike(x[i - 1], y[k - 1]);
-
-            d[i][k] = MIN(changed, MIN(d[i - 1][k], d[i][k - 1]) + 1);
-            if (i > 1 && k > 1 && alike(x[i - 1], y[k - 2]) && alike(x[i - 2], y[k - 1])) {
-                d[i][k] = MIN(d[i][k], d[i - 2][k - 2] + 1);
-            }
-        }
-    }
-    return d[nx][ny];
-}
+#include "identity/nearest_name.h"
 
 static void offer(struct nearest *n, const char *known, unsigned distance)
 {
@@ -43,15 +16,13 @@ void consider(struct nearest *n, const char *known)
     if (known == NULL) {
         return;
     }
-    size_t nx = strlen(n->wrong), ny = strlen(known);
     /* Short names are near each other by chance. */
-    unsigned allowed = (ny >= 4) + (ny >= 9);
+    unsigned allowed = (strlen(known) >= 4) + (strlen(known) >= 9);
 
-    if (MAX(nx, ny) <= NAME_MAX_LENGTH && MAX(nx, ny) - MIN(nx, ny) <= allowed) {
-        unsigned distance = edits(n->wrong, nx, known, ny);
-
-        if (distance <= allowed) {
-            offer(n, known, distance);
+    for (unsigned edits = 0; edits <= allowed; edits++) {
+        if (names_within(n->wrong, known, edits)) {
+            offer(n, known, edits);
+            return;
         }
     }
 }
