@@ -3,6 +3,7 @@
 #include "pacemaker/common/text.h"
 
 #define MARKER (-100000000)      /* a node preferred by nobody, but not forbidden (nonneg) */
+#define FEW_NODES 64u            /* whose entries are kept on the stack */
 
 /* Entries of some nodes in a row: of a whole table, or of one node. */
 struct span {
@@ -127,7 +128,7 @@ static void match(pe_sched *s, struct span *w, const pe_rsc *r, const struct ste
         const pe_node *n = s->nodes_by_index.v[w->from + i];
         int score;
 
-        if (!w->e[i].present || w->e[i].score == MARKER) {
+        if (!w->e[i].present || w->e[i].score <= -SCORE_INF) {      /* nothing changes that, or MARKER */
             continue;
         }
         /* remote nodes without status have no attributes, not even a name, and match one another */
@@ -136,7 +137,7 @@ static void match(pe_sched *s, struct span *w, const pe_rsc *r, const struct ste
         } else {
             score = best_matching(s, r, t, c, pe_colocation_value(c, n, step->target));
         }
-        if (step->factor >= 0 || score >= 0 || (make_room && c->primary->stickiness < -score)) {
+        if (score != 0 && (step->factor >= 0 || score > 0 || (make_room && c->primary->stickiness < -score))) {
             add_weighted(&w->e[i], score, step);
         }
     }
@@ -194,25 +195,37 @@ static void follow(pe_sched *s, const pe_rsc *r, struct span *w, const struct st
     g_free(list.v);
 }
 
-static void merge(pe_sched *s, const pe_rsc *r, struct span *t, const struct step *step)
+/* Adds what r thinks. False: no node is left, and with AC_ACTIVE the scores are as they were. */
+static bool add_opinion(pe_sched *s, const pe_rsc *r, struct span *t, const struct step *step)
 {
-    struct span w = *t;
-    struct pe_entry one;
+    struct pe_entry few[FEW_NODES], *before = t->n <= FEW_NODES ? few : g_new(struct pe_entry, t->n);
     bool usable;
 
-    w.e = t->n == 1 ? memcpy(&one, t->e, sizeof(one)) : g_memdup2(t->e, t->n * sizeof(*t->e));
+    for (uint32_t i = 0; i < t->n; i++) {
+        before[i] = t->e[i];
+    }
     if (step->by != NULL) {
-        match(s, &w, r, step);
+        match(s, t, r, step);
     }
-    usable = any_available(s, &w);
-    if (usable) {
-        follow(s, r, &w, step);
+    usable = any_available(s, t);
+    for (uint32_t i = 0; !usable && (step->flags & AC_ACTIVE) && i < t->n; i++) {
+        t->e[i] = before[i];
     }
-    for (uint32_t i = 0; (usable || !(step->flags & AC_ACTIVE)) && i < w.n; i++) {
-        t->e[i].score = w.e[i].score == MARKER ? 1 : w.e[i].score;
+    if (before != few) {
+        g_free(before);
     }
-    if (w.e != &one) {
-        g_free(w.e);
+    return usable;
+}
+
+static void merge(pe_sched *s, const pe_rsc *r, struct span *t, const struct step *step)
+{
+    if (add_opinion(s, r, t, step)) {
+        follow(s, r, t, step);
+    } else if (step->flags & AC_ACTIVE) {
+        return;
+    }
+    for (uint32_t i = 0; (step->flags & AC_NONNEG) && i < t->n; i++) {
+        t->e[i].score = t->e[i].score == MARKER ? 1 : t->e[i].score;
     }
 }
 
@@ -246,23 +259,26 @@ static void start_along(pe_sched *s, const pe_rsc *target, struct span *t, const
     carry(s, pe_side_of(c, side), t, &first);
 }
 
+/* The walk works on a copy, since it may come back to r and ask for its scores. */
 void pe_add_dependent_scores(pe_sched *s, pe_rsc *r, const pe_colocation *c, unsigned flags)
 {
-    struct span all = {r->allowed.e, 0, r->allowed.n};
-    struct pe_entry *before;
+    struct span all = {NULL, 0, r->allowed.n};
 
     if (!pe_influences(c, c->primary)) {
         return;
     }
-    before = s->keep_notes ? g_memdup2(all.e, all.n * sizeof(*all.e)) : NULL;
+    all.e = g_memdup2(r->allowed.e, all.n * sizeof(*all.e));
     start_along(s, r, &all, c, DEPENDENTS, flags);
-    for (uint32_t i = 0; before != NULL && i < all.n; i++) {
-        if (before[i].present && before[i].score != all.e[i].score) {
-            pe_explain_colocation(s, r, s->nodes_by_index.v[i], before[i].score,
-                                  all.e[i].score - before[i].score, all.e[i].score, WHY_DEPENDENT, c);
+    for (uint32_t i = 0; i < all.n; i++) {
+        int before = r->allowed.e[i].score, after = all.e[i].score;
+
+        if (before != after) {
+            r->allowed.e[i].score = after;
+            pe_explain_colocation(s, r, s->nodes_by_index.v[i], before, after - before, after, WHY_DEPENDENT,
+                                  c);
         }
     }
-    g_free(before);
+    g_free(all.e);
 }
 
 int pe_colocated_score_on(pe_sched *s, const pe_rsc *instance, const pe_node *n)
