@@ -30,6 +30,11 @@ MOVING = cib(primitive("web"), STATUS, BAN % "", nodes=2)
 # Pacemaker 2.1.5 and earlier releases of Quorate ignore a rule with this role.
 CORRECTED = cib(primitive("web"), STATUS, BAN % ' role="Started"', nodes=2)
 
+STORED = """<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"><configuration>
+<crm_config/><nodes><node id="1" uname="node1"/></nodes><resources>
+<primitive id="power" class="stonith" type="fence_dummy"/></resources><constraints/></configuration>
+<status/></cib>"""
+
 NOTHING = ["ok decisions: nothing would be moved, stopped or started now"]
 SAME = ["ok decisions: the same as the installed scheduler's; 1 changes are due"]
 DIFFERENT = "problem decisions: Quorate would do something else now than the installed scheduler:"
@@ -61,8 +66,8 @@ def unpack(root):
     return programs
 
 
-def decisions(tmp, programs, state, scheduler):
-    """The lines about decisions on a node whose cluster has this state; scheduler: its crm_simulate as a line
+def report(tmp, programs, state, scheduler):
+    """The lines of the check on a node whose cluster has this state; scheduler: its crm_simulate as a line
     of shell, None when the package is installed already."""
     stack = tempfile.mkdtemp(dir=tmp)
     write(os.path.join(stack, "cibadmin"), "#!/bin/sh\ncat <<'END'\n%sEND\n" % (state.strip() + "\n"), 0o755)
@@ -72,7 +77,11 @@ def decisions(tmp, programs, state, scheduler):
     env["PCMK_schema_directory"] = stack  # the installed schemas are of no use to the new programs
     command = [sys.executable, os.path.join(programs, "quorate-check"), "--corosync-conf", stack + "/none"]
     output = subprocess.run(command, env=env, stdout=subprocess.PIPE, text=True, check=False).stdout
-    lines = [" ".join(line.split()) for line in output.splitlines()]
+    return [" ".join(line.split()) for line in output.splitlines()]
+
+
+def decisions(tmp, programs, state, scheduler):
+    lines = report(tmp, programs, state, scheduler)
     first = next(k for k, line in enumerate(lines) if "decisions:" in line)
     return lines[first : next(k for k, line in enumerate(lines) if "agents:" in line)]
 
@@ -110,7 +119,7 @@ def main():
     failed = 0
     with tempfile.TemporaryDirectory() as tmp:
         programs, todo = unpack(tmp), scenarios(tmp)
-        print("1..%d" % len(todo))
+        print("1..%d" % (len(todo) + 1))
         for number, (name, state, scheduler, wanted, needs) in enumerate(todo, 1):
             if needs and not is_available(needs):
                 print("ok %d - %s # SKIP Debian's packages are not available" % (number, name))
@@ -120,7 +129,9 @@ def main():
             print("%s %d - %s" % ("ok" if got == wanted else "not ok", number, name))
             if got != wanted:
                 print("".join("#   %s\n" % line for line in got), end="")
-    return 1 if failed else 0
+        valid = "ok configuration: valid" in report(tmp, programs, STORED, None)
+        print("%s %d - a stored CIB with fencing is valid" % ("ok" if valid else "not ok", len(todo) + 1))
+    return 1 if failed or not valid else 0
 
 
 if __name__ == "__main__":
