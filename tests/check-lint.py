@@ -9,6 +9,7 @@ import re
 import shutil
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 
 EXEMPT = "tests/check-lint.exempt"
 CPPCHECK = ["cppcheck", "--quiet", "--std=c11", "--enable=warning,portability", "--inline-suppr",
@@ -82,22 +83,26 @@ def main(names):
     sources = [name for name in files["c"] if name.endswith(".c")]
     shipped = [name for name in files["python"] if not name.startswith("tests/") and name not in UNTYPED]
     scripts = [name for name in files["javascript"] if name not in UNTYPED]
+    flags = compiler_flags(build)
     checks = (
-        ("clang-format", files["c"], ["clang-format", "--dry-run", "-Werror"] + files["c"]),
-        ("clang-tidy", sources, ["clang-tidy", "--quiet"] + sources + ["--"] + compiler_flags(build)),
-        ("cppcheck", sources, CPPCHECK + sources),
-        ("shellcheck", files["shell"], ["shellcheck", "-x", "-S", "warning"] + files["shell"]),
-        ("pyflakes3", files["python"], ["pyflakes3"] + files["python"]),
-        ("mypy", shipped, MYPY + shipped),
-        ("eslint", scripts, ESLINT + scripts),
+        ("clang-format", files["c"], [["clang-format", "--dry-run", "-Werror"] + files["c"]]),
+        ("clang-tidy", sources, [["clang-tidy", "--quiet", name, "--"] + flags for name in sources]),
+        ("cppcheck", sources, [CPPCHECK + sources]),
+        ("shellcheck", files["shell"], [["shellcheck", "-x", "-S", "warning"] + files["shell"]]),
+        ("pyflakes3", files["python"], [["pyflakes3"] + files["python"]]),
+        ("mypy", shipped, [MYPY + shipped]),
+        ("eslint", scripts, [ESLINT + scripts]),
     )
+    pool = ThreadPoolExecutor(os.cpu_count())
+    runs = {tool: [pool.submit(complaints, command) for command in commands if wanted and shutil.which(tool)]
+            for tool, wanted, commands in reversed(checks)}     # the single long runs before the many short
     failed = False
     print("1..%d" % len(checks))
-    for number, (tool, wanted, command) in enumerate(checks, 1):
+    for number, (tool, wanted, _) in enumerate(checks, 1):
         if shutil.which(tool) is None:
             print("ok %d - %s # SKIP not installed" % (number, tool))
             continue
-        lines = complaints(command) if wanted else []
+        lines = [line for run in runs[tool] for line in run.result()]
         print("%sok %d - %s finds nothing in %d files" % ("not " if lines else "", number, tool, len(wanted)))
         for line in lines[:60]:
             print("#  ", line)
