@@ -151,7 +151,7 @@ static bool is_beside_the_point(const struct clause *c)
 
 const char *reason_text(const struct inquiry *q, const pe_rsc *rsc, const pe_node *node)
 {
-    g_autofree bool *done = g_new0(bool, q->clauses->len + 1);
+    bool *done = pe_alloc(q->s, (q->clauses->len + 1) * sizeof(*done));
     g_autoptr(GString) text = g_string_new(NULL);
     struct writer w = {.q = q, .rsc = rsc, .node = node, .text = text, .done = done};
     bool others = false;

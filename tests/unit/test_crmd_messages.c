@@ -179,7 +179,8 @@ static void probe_again_as(vcluster_t *vc, const char *user)
 {
     g_autofree char *request = g_strdup_printf(
         "<m t='crmd' subt='request' reference='r' crm_task='probe_again' crm_sys_to='crmd' crm_user='%s' "
-        "crm_host_to='node2'><crm_xml><data_for_probe_again on_node='node2'/></crm_xml></m>", user);
+        "crm_host_to='node2'><crm_xml><data_for_probe_again on_node='node2'/></crm_xml></m>",
+        user);
 
     vc_inject(vc, 1, NULL, request);
     vc_run(vc, 5000);
