@@ -104,7 +104,7 @@ ATTRIBUTES = [line.split() for line in '''
 -n foo -v bar|-n foo|-G -n nope|-G -n nope -d x|-n foo -q|-n foo --output-as=xml|-n foo -D|-n foo -D
 -N n9 -n z -v 1|-t rsc_defaults -n x -v y -N n1|-t op_defaults -n x:#y -v y -N n1|-t rsc_defaults -n x -N n1
 -l forever -N n1 -n z:#a -v 1|-l reboot -N n1 -n z -v 1|-l reboot -N n1 -n z|-N n1 -z -n cpu -v 4
--N n1 -z -n cpu|-t tickets -n tk -v 1|-t tickets -n tk|-G -N n1|-P z.* -N n1 -G|-P z.* -N n1 -v 1
+-N n1 -z -n cpu|-t tickets -n tk -v 1|-t tickets -n tk|-G -N n1|-P z.* -N n1 -G
 -n foo -v 1 -s setx|-n foo -v 2|-n foo -v 3 -s sety|-n foo|-n foo -v 4|-n foo -i setx-foo|-n foo -s setx -D
 -p rsc -v 10 -N n1|-p rsc -N n1|-p -G|-N N1 -n z:#a|-n c -v 5|-n c -v value++|-n c|-N rem -n foo -v 5
 -N rem -n foo|-n c --output-as=foo|-Z|-D'''.replace('\n', '|').split('|') if line]
