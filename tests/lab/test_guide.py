@@ -27,6 +27,7 @@ PACKAGES = "test_packages.py does it, on bare hosts"
 NOT_TYPED = {
     "apt install ": PACKAGES,
     "passwd hacluster": PACKAGES,
+    "passwd monitor": "it asks for the password; test_rights.py sets one",
     "systemctl enable --now pcsd": PACKAGES,
     "pcs ": PACKAGES,
     "export CIB_server": "test_cib_remote.sh does it",
@@ -62,7 +63,7 @@ def commands(text):
             section = line[3:].split(".")[0]
         if line.startswith("    ") and block != "file":
             if block is None:
-                block = "file" if line.endswith("{") else "commands"
+                block = "file" if line.endswith("{") or re.match(r" +(\w+:|PCMK_\w+=)", line) else "commands"
             if block == "commands":
                 waiting += re.sub(r" {2,}#.*", "", line).strip()
                 if waiting.endswith("\\"):
