@@ -208,6 +208,7 @@ void process_expect_memory(size_t bytes)
         return;
     }
     mallopt(M_TRIM_THRESHOLD, INT_MAX);                 /* what is freed at the heap's end stays */
+    mallopt(M_MXFAST, 0);                               /* merging freed nodes later costs more */
     mallopt(M_MMAP_MAX, 0);                             /* from the heap, however much it is */
     block = g_try_malloc(bytes);
     mallopt(M_MMAP_MAX, USUAL_MMAP_MAX);
