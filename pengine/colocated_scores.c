@@ -137,7 +137,8 @@ static void match(pe_sched *s, struct span *w, const pe_rsc *r, const struct ste
         } else {
             score = best_matching(s, r, t, c, pe_colocation_value(c, n, step->target));
         }
-        if (score != 0 && (step->factor >= 0 || score > 0 || (make_room && c->primary->stickiness < -score))) {
+        if (score != 0 &&
+            (step->factor >= 0 || score > 0 || (make_room && c->primary->stickiness < -score))) {
             add_weighted(&w->e[i], score, step);
         }
     }
