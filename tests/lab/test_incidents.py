@@ -147,9 +147,6 @@ class Incidents:
         host.run("crm_report", "-S", "-d", "-f", "1 hour ago", "/root/report")
         expect("state is now lost" in host.read("/root/report/events.txt"), "events.txt lacks the loss")
         expect("was fenced" in host.read("/root/report/%s/incidents.txt" % host.name), "no incidents.txt")
-        told = host.run("crm", "history", input="source /root/report\nresource db\n", check=False)
-        for text in ("executing - rsc:db action:start", "finished - rsc:db action:start"):
-            expect(text in told.stdout, told.stdout)
 
     def lists(self):
         return "\n".join("%s:\n%s" % (host.name, host.run("crm_incidents", check=False).stdout)
@@ -160,6 +157,28 @@ class Incidents:
         if self.browser:
             self.browser.close()
         self.lab.down()
+
+
+def crm_history(build):
+    """On Debian 13: crmsh 4.4 reads neither milliseconds nor the executor's name since Pacemaker 2."""
+    lab = L.Lab("t-history")
+    lab.down()
+    try:
+        lab.create(["ours13+shells"], build)
+        c = cluster.Cluster(lab)
+        c.configure()
+        c.boot()
+        c.start_stack(c.hosts)
+        c.wait_complete()
+        host = c.hosts[0]
+        host.sh("crm_attribute -n stonith-enabled -v false && crm configure primitive db ocf:pacemaker:Dummy")
+        c.wait_rest()
+        host.run("crm_report", "-S", "-d", "-f", "1 hour ago", "/root/report")
+        told = host.run("crm", "history", input="source /root/report\nresource db\n", check=False)
+        for text in ("executing - rsc:db action:start", "finished - rsc:db action:start"):
+            expect(text in told.stdout, told.stdout)
+    finally:
+        lab.down()
 
 
 def main():
@@ -177,7 +196,8 @@ def main():
             ("the old DC says that it has a gap, and fills it from what the cluster remembers", t.was_away),
             ("only those who may read the whole CIB may read the list", t.rights),
             ("the recorder goes on after a full disk", t.full_disk),
-            ("crm_report has events and incidents, and crm history finds the executor's lines", t.report),
+            ("crm_report has events and incidents", t.report),
+            ("crm history finds the executor's lines in a report", lambda: crm_history(args.build)),
         ], t.lists)
     finally:
         t.close()

@@ -91,6 +91,7 @@ crm configure clone c d3 meta interleave=true
 crm configure primitive s ocf:pacemaker:Stateful op monitor interval=11s role=Promoted \
 op monitor interval=12s role=Unpromoted
 crm configure clone m s meta promotable=true
+crm configure location lp m role=Promoted 1000: node1
 crm configure colocation co inf: g c
 crm configure order o Mandatory: c g
 crm configure show
@@ -122,7 +123,7 @@ crm node attribute node1 set colour blue
 crm node attribute node1 show colour
 crm node utilization node1 set cpu 8
 crm configure save /root/saved
-crm --force configure delete m s c d3 co o l2 d1 d2 g d4
+crm --force configure delete lp m s c d3 co o l2 d1 d2 g d4
 crm configure show
 crm configure nosuch"""),
 )
