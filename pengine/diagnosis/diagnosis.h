@@ -71,6 +71,9 @@ const struct diagnosis_finding *diagnosis_of_node(diagnosis_t *d, const char *na
  * is the caller's. */
 GPtrArray *diagnosis_all(diagnosis_t *d);
 
+/* For g_ptr_array_sort(): resources in the order of the configuration. */
+int by_configuration(gconstpointer a, gconstpointer b);
+
 /* What was noted with a change of a score, in words. Lives as long as the diagnosis. */
 const char *diagnosis_of_note(diagnosis_t *d, const pe_rsc *r, const struct pe_note *note);
 

@@ -37,13 +37,15 @@ bool has_code(const struct inquiry *q, const char *code)
     return false;
 }
 
+bool same_name_of(pe_sched *s, const pe_rsc *a, const pe_rsc *b)
+{
+    return a == b || (a != NULL && b != NULL && strcmp(name_of(s, a), name_of(s, b)) == 0);
+}
+
 static bool same_clause(pe_sched *s, const struct clause *a, const struct clause *b)
 {
-    if (a->node != b->node || strcmp(a->says, b->says) != 0 || g_strcmp0(a->after, b->after) != 0) {
-        return false;
-    }
-    return a->rsc == b->rsc ||
-           (a->rsc != NULL && b->rsc != NULL && strcmp(name_of(s, a->rsc), name_of(s, b->rsc)) == 0);
+    return a->node == b->node && strcmp(a->says, b->says) == 0 && g_strcmp0(a->after, b->after) == 0 &&
+           same_name_of(s, a->rsc, b->rsc);
 }
 
 void tell(struct inquiry *q, struct clause clause)

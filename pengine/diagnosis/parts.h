@@ -64,6 +64,7 @@ void answered(struct inquiry *q);
 
 /* As users know it: without the number of an anonymous instance. */
 const char *name_of(pe_sched *s, const pe_rsc *r);
+bool same_name_of(pe_sched *s, const pe_rsc *a, const pe_rsc *b);
 
 /* ---- outlook.c: what runs now, and what will when the transition is done ---- */
 

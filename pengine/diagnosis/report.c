@@ -65,7 +65,7 @@ xmlNode *diagnosis_add_finding(xmlNode *parent, const struct diagnosis_finding *
     return xml;
 }
 
-static int by_serial(gconstpointer a, gconstpointer b)
+int by_configuration(gconstpointer a, gconstpointer b)
 {
     const pe_rsc *x = *(const pe_rsc *const *)a, *y = *(const pe_rsc *const *)b;
 
@@ -83,7 +83,7 @@ GPtrArray *diagnosis_all(diagnosis_t *d)
             g_ptr_array_add(resources, s->resources.v[i]);
         }
     }
-    g_ptr_array_sort(resources, by_serial);
+    g_ptr_array_sort(resources, by_configuration);
     for (guint i = 0; i < resources->len; i++) {
         g_ptr_array_add(found, (void *)diagnosis_of_resource(d, ((pe_rsc *)resources->pdata[i])->id));
     }

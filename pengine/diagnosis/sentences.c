@@ -65,11 +65,6 @@ const char *clause_text(pe_sched *s, const struct clause *c)
     return one_line(s, text);
 }
 
-static bool same_name_of(pe_sched *s, const pe_rsc *a, const pe_rsc *b)
-{
-    return a == b || (a != NULL && b != NULL && strcmp(name_of(s, a), name_of(s, b)) == 0);
-}
-
 static bool differ_in_node_only(pe_sched *s, const struct clause *a, const struct clause *b)
 {
     return a->node != NULL && b->node != NULL && (a->rsc != NULL || a->say != NULL) &&

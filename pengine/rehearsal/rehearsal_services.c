@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "pacemaker/common/xml.h"
+#include "pengine/diagnosis/diagnosis.h"
 
 /* ---- which ---- */
 
@@ -17,13 +18,6 @@ static bool is_infrastructure(const pe_rsc *r)
     return r->variant != PE_BUNDLE && (r->children.n > 0 || r->fencedev || r->is_conn);
 }
 
-static int by_serial(gconstpointer a, gconstpointer b)
-{
-    const pe_rsc *x = *(const pe_rsc *const *)a, *y = *(const pe_rsc *const *)b;
-
-    return x->serial < y->serial ? -1 : x->serial > y->serial;
-}
-
 GPtrArray *services_of(const pe_sched *s)
 {
     GPtrArray *services = g_ptr_array_new();
@@ -35,7 +29,7 @@ GPtrArray *services_of(const pe_sched *s)
             g_ptr_array_add(services, r);
         }
     }
-    g_ptr_array_sort(services, by_serial);
+    g_ptr_array_sort(services, by_configuration);
     return services;
 }
 
