@@ -96,6 +96,31 @@ void check_boot(struct sim *s, struct sim_node *n)
     }
 }
 
+static bool is_later_ring_of(const struct sim_node *n, struct totem_ring ring, uint64_t above)
+{
+    return ring.rep == n->id && ring.seq > above;
+}
+
+bool check_forget_rings(struct sim *s, const struct sim_node *n, uint64_t above)
+{
+    for (unsigned i = 0; i < s->n_nodes; i++) {
+        const struct sim_node *other = &s->node[i];
+
+        if (other->alive && other->installed != NULL && is_later_ring_of(n, other->installed->ring, above)) {
+            return false;
+        }
+    }
+    for (unsigned i = 0; i < 256; i++) {
+        for (struct ring_info *r = s->rings[i]; r != NULL; r = r->next) {
+            r->ring.rep = is_later_ring_of(n, r->ring, above) ? 0 : r->ring.rep;
+        }
+    }
+    for (uint32_t i = 0; i < s->wire_capacity; i++) {
+        s->wire[i].ring.rep = is_later_ring_of(n, s->wire[i].ring, above) ? 0 : s->wire[i].ring.rep;
+    }
+    return true;
+}
+
 /* ---- frames ---- */
 
 static uint32_t digest(const uint8_t *p, size_t len)

@@ -398,6 +398,9 @@ struct binding *node_binding(struct sim *s, struct sim_node *n);
 
 /* check.c */
 void check_boot(struct sim *s, struct sim_node *n);
+/* The node has lost its ring number, and may give its later rings' identities to others. False, and nothing
+ * is forgotten, while some node is still in one of them. */
+bool check_forget_rings(struct sim *s, const struct sim_node *n, uint64_t above);
 void check_wire(struct sim *s, struct sim_node *n, const uint8_t *frame, size_t len);
 void check_confchg(struct sim *s, struct sim_node *n, const struct totem_confchg *change);
 void check_message(struct sim *s, struct sim_node *n, uint32_t id);

@@ -1,8 +1,8 @@
-/* The CIB manager: the real core, a modelled disk, and the connections of its clients.
+/* The CIB manager: the real core, its writer, and the connections of its clients.
  *
- * The disk: one write at a time takes a moment; what it writes is the CIB when it began. A reply to a change
- * goes on when the change is on disk, as in cib/based_disk.c. When the power fails the last finished write is
- * what the next start finds. */
+ * One write at a time goes to the disk (disks.c); what it writes is the CIB when it began. A reply to a
+ * change goes on when the change is on disk, and a write that fails is tried again, as in
+ * cib/based_disk.c. */
 #include "tests/sim/cluster/cluster.h"
 
 #include <errno.h>
@@ -14,8 +14,7 @@
 #define JOIN_RETRY_US (200 * SIM_MS)
 #define LEAVE_LIMIT_US (10 * SIM_SECOND)
 #define COPY_LIMIT_US (2 * SIM_SECOND)
-#define WRITE_MIN_US (1 * SIM_MS)
-#define WRITE_SPREAD_US (30 * SIM_MS)
+#define RETRY_MAX_S 60u
 
 struct held_reply {
     char *client;
@@ -41,8 +40,8 @@ struct based {
     task_id digest_timer, confirm_timer;
     bool in_event, wanted, writing;
     bool leaving;
-    uint64_t event_start, changes, in_writer, ring_in_writer;
-    char *lineage_in_writer;
+    uint64_t event_start, changes, in_writer;
+    unsigned retry_s;               /* 0: the last write worked */
     GQueue held;
     GHashTable *calls;              /* client text:id -> struct pending_call */
     int next_call;
@@ -163,26 +162,36 @@ static void held_free(gpointer data)
 
 static void start_writer(struct daemon *d);
 
-static void written(void *owner, void *data)
-{
-    struct daemon *d = owner;
-    struct based *b = d->host->based;
-    struct held_reply *held;
-    xmlNode **image = data;
+static void start_wanted(void *owner, void *data);
 
-    xml_free(d->host->disk);
-    d->host->disk = *image;
-    d->host->disk_ring = b->ring_in_writer;
-    g_free(d->host->disk_lineage);
-    d->host->disk_lineage = g_steal_pointer(&b->lineage_in_writer);
-    *image = NULL;
-    b->writing = false;
+static void release_replies(struct based *b, bool saved)
+{
+    struct held_reply *held;
+
     while ((held = g_queue_peek_head(&b->held)) != NULL && held->change <= b->in_writer) {
+        if (!saved && g_str_has_prefix(held->client, "tool") && xml_int_or(held->reply, "cib_rc", 0) == 0) {
+            xml_set_int(held->reply, "cib_rc", -PCMK_ERR_CIB_SAVE);
+        }
         confirm_reply(b->confirm, held->client, held->reply, true, true);
         held_free(g_queue_pop_head(&b->held));
     }
-    confirm_written(b->confirm, b->in_writer, true);
-    if (b->wanted) {
+}
+
+static void written(struct daemon *d, bool saved)
+{
+    struct based *b = d->host->based;
+
+    b->writing = false;
+    release_replies(b, saved);
+    confirm_written(b->confirm, saved ? b->in_writer : b->changes, saved);
+    if (saved != (b->retry_s == 0)) {
+        cib_core_tell_unsaved(b->core, saved ? 0 : host_wall(d->host));
+    }
+    b->retry_s = saved ? 0 : CLAMP(2 * b->retry_s, 1, RETRY_MAX_S);
+    if (!saved) {
+        b->wanted = true;
+        daemon_task(d, b->retry_s * SIM_SECOND, start_wanted, NULL, NULL);
+    } else if (b->wanted) {
         start_writer(d);
     }
 }
@@ -190,12 +199,6 @@ static void written(void *owner, void *data)
 static void free_tree(gpointer data)
 {
     xml_free(data);
-}
-
-static void free_image(gpointer data)
-{
-    xml_free(*(xmlNode **)data);
-    g_free(data);
 }
 
 /* The status is not written. */
@@ -208,20 +211,25 @@ static xmlNode *image_of(const xmlNode *cib)
     return image;
 }
 
+/* What cib/store.c writes as comments after the document is in attributes here. */
+static xmlNode *stamped_image(const struct based *b)
+{
+    xmlNode *image = image_of(cib_core_cib(b->core));
+    g_autofree char *lineage = cib_core_lineage(b->core);
+
+    xml_set_int(image, "stored-ring", (long long)cib_core_changed_in(b->core));
+    xml_set(image, "stored-lineage", lineage);
+    return image;
+}
+
 static void start_writer(struct daemon *d)
 {
     struct based *b = d->host->based;
-    unsigned slow_ms = d->host->cluster->plan.disk_ms;
-    xmlNode **image = g_new(xmlNode *, 1);
 
     b->wanted = false;
     b->writing = true;
     b->in_writer = b->changes;
-    b->ring_in_writer = cib_core_changed_in(b->core);
-    b->lineage_in_writer = cib_core_lineage(b->core);
-    *image = image_of(cib_core_cib(b->core));
-    daemon_task(d, WRITE_MIN_US + sim_below(d->host->cluster->sim, WRITE_SPREAD_US + slow_ms * SIM_MS),
-                written, image, free_image);
+    disk_write(d, stamped_image(b), written);
 }
 
 static void start_wanted(void *owner, void *data)
@@ -239,7 +247,7 @@ static void on_write(void *arg)
     struct based *b = d->host->based;
 
     b->changes++;
-    if (!b->wanted && !b->writing) {
+    if ((!b->wanted || b->retry_s > 0) && !b->writing) {
         daemon_task(d, 0, start_wanted, NULL, NULL);
     }
     b->wanted = true;
@@ -397,8 +405,10 @@ static long long monotonic_seconds(void *arg)
 /* What a start does to the document from disk (cib/based_disk.c). */
 static xmlNode *load(struct host *h)
 {
-    xmlNode *cib = h->disk != NULL ? xml_copy(h->disk) : cib_empty(0);
+    xmlNode *cib = disk_read(h) != NULL ? xml_copy(disk_read(h)) : cib_empty(0);
 
+    xml_unset(cib, "stored-ring");
+    xml_unset(cib, "stored-lineage");
     xml_free(xml_first(cib, "status"));
     xml_add(cib, "status");
     xml_unset(cib, "dc-uuid");
@@ -418,16 +428,17 @@ static void begin(void *owner, void *data)
 {
     struct daemon *d = owner;
     struct based *b = d->host->based;
+    const xmlNode *file = disk_read(d->host);
 
     if (!group_ready(d->host) || !group_join(d, true)) {
         daemon_task(d, JOIN_RETRY_US, begin, NULL, NULL);
         return;
     }
-    note(d->host, "its disk holds CIB %s.%s.%s", xml_get(d->host->disk, "admin_epoch"),
-         xml_get(d->host->disk, "epoch"), xml_get(d->host->disk, "num_updates"));
+    note(d->host, "its disk holds CIB %s.%s.%s", xml_get(file, "admin_epoch"), xml_get(file, "epoch"),
+         xml_get(file, "num_updates"));
     b->core = cib_core_new(d->host->name, &ops, d, &b->env, load(d->host), 0);
-    cib_core_set_changed_in(b->core, d->host->disk_ring);
-    cib_core_set_lineage(b->core, d->host->disk_lineage);
+    cib_core_set_changed_in(b->core, (uint64_t)xml_int_or(file, "stored-ring", 0));
+    cib_core_set_lineage(b->core, xml_get(file, "stored-lineage"));
     b->confirm = confirm_new(d->host->name, &confirm_ops, d);
     on_write(d);
     daemon_task(d, COPY_LIMIT_US, serve_anyway, NULL, NULL);
@@ -503,7 +514,6 @@ void based_stop(struct daemon *d)
     confirm_free(b->confirm);
     peers_free(d->peers);
     d->peers = NULL;
-    g_free(b->lineage_in_writer);
     g_free(b);
     d->host->based = NULL;
     last_one_ends(d->host->cluster);
@@ -522,11 +532,7 @@ void based_terminate(struct daemon *d)
     b->leaving = true;
     /* what is not written yet is written before the end */
     if (b->core != NULL && (b->wanted || b->writing)) {
-        xml_free(d->host->disk);
-        d->host->disk = image_of(cib_core_cib(b->core));
-        d->host->disk_ring = cib_core_changed_in(b->core);
-        g_free(d->host->disk_lineage);
-        d->host->disk_lineage = cib_core_lineage(b->core);
+        disk_write_now(d->host, stamped_image(b));
     }
     if (b->core == NULL || peers_active_count(d->peers) < 2 || cib_core_leave(b->core) != 0) {
         daemon_exit_soon(d, CRM_EX_OK);

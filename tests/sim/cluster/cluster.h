@@ -4,7 +4,7 @@
  *   tasks.c        what happens later, and to whom
  *   host.c         power, corosync, launcher; daemons that start and end
  *   groups.c       process groups and membership: from corosync to the daemons and back
- *   based.c        the CIB manager, its disk, and its clients
+ *   based.c        the CIB manager and its clients;  disks.c: what it writes to
  *   controld.c     the controller;  controld_parts.c: what it wants of the other daemons
  *   execd.c        the executor;    agents.c: services and the agents that manage them
  *   remote.c       remote nodes and the connections to them;    guests.c: those in services of the cluster
@@ -98,6 +98,8 @@ struct sbd {
     unsigned resets;
 };
 
+enum disk_health { DISK_GOOD, DISK_SLOW, DISK_STALLED, DISK_FULL, DISK_FAILING };
+
 struct host {
     struct world *cluster;
     struct sim_node *node;          /* its corosync */
@@ -124,9 +126,11 @@ struct host {
     struct fenced_shell *fenced;
     int scheduler_transition;
     GHashTable *services;           /* name -> struct service; what really runs here */
-    xmlNode *disk;                  /* cib.xml as a restart would find it ... */
-    uint64_t disk_ring;             /* ... and the ring that it names */
-    char *disk_lineage;             /* ... and its lineage */
+    xmlNode *disk;                  /* cib.xml as it is synced ... */
+    xmlNode *unsynced;              /* ... and a newer one that is not, or NULL */
+    enum disk_health disk_health;
+    uint64_t synced_ring;           /* corosync's number when the disk ceased to sync it */
+    bool ring_unsynced;             /* the power failed in that state */
     xmlNode *replaced;              /* the last configuration that was kept because another replaced it */
     char container[24];             /* of a guest's: the service that it is; empty: a machine */
     struct remote_line line[HOSTS_MAX];     /* of a remote node's */
@@ -180,6 +184,7 @@ struct plan {                       /* what a seed or a story chose */
     unsigned start_s, monitor_s, move_s;    /* how long a start, a monitor and a move take, 0 = as it comes */
     unsigned spread_us;             /* how much longer than usual a message between daemons may take */
     unsigned disk_ms;               /* a write of the CIB takes up to this, 0 = as usual */
+    bool disks;                     /* disks have faults, and sync a while after they write */
     bool migration;                 /* single resources can be migrated live */
     unsigned threshold;             /* migration-threshold, 0 = not set */
     bool failure_timeout, start_not_fatal, failures_fence;
@@ -327,6 +332,21 @@ void execd_last_client_gone(struct host *h);                    /* of a remote n
 void execd_fencer_lost(struct host *h);
 bool execd_monitors(const struct host *h, const char *rsc);     /* with a recurring operation */
 #define EXECD_LOCAL_CLIENT "crmd"
+
+/* ---- disks.c ---- */
+
+typedef void (*disk_done)(struct daemon *d, bool saved);
+/* Both take the image. done is not called if the daemon ends first. */
+void disk_write(struct daemon *d, xmlNode *image, disk_done done);
+void disk_write_now(struct host *h, xmlNode *image);
+const xmlNode *disk_read(const struct host *h);         /* NULL: there is no file */
+void disk_set_health(struct host *h, enum disk_health health);
+void disk_power_off(struct host *h);
+void disk_power_on(struct host *h);
+void disk_replace(struct host *h);                      /* by an empty one, while the host is off */
+void disks_start_faults(struct world *c);
+void disks_repair(struct world *c);
+void plan_disks(struct world *c);
 
 /* ---- remote.c ---- */
 

@@ -201,7 +201,7 @@ void fault_random(struct world *c)
     case 0:
     case 1:
         if (p->power) {
-            sim_chance(c->sim, 6) ? all_fail(c) : power_fails(c, some_host(c));
+            sim_chance(c->sim, p->disks ? 35 : 6) ? all_fail(c) : power_fails(c, some_host(c));
         }
         break;
     case 2:
@@ -312,6 +312,7 @@ void faults_start(struct world *c)
     if (c->plan.admin) {
         world_task(c, 0, next_act, NULL, NULL);
     }
+    disks_start_faults(c);
 }
 
 void faults_end(struct world *c)
@@ -322,6 +323,7 @@ void faults_end(struct world *c)
     c->sim->jitter = 300;
     heal(c);
     sbd_repair(c);
+    disks_repair(c);
     for (unsigned i = 0; i < c->n + c->remotes; i++) {
         power_back(c, &c->host[i]);
     }

@@ -376,6 +376,7 @@ void host_power_on(struct host *h, uint64_t boot_us)
     h->powered_at = h->cluster->sim->now;
     h->stop_failed_at = h->inquorate_since = 0;
     h->cpu_us = sim_below(h->cluster->sim, 50000);
+    disk_power_on(h);
     sbd_boot(h);
     host_task(h, boot_us, start_corosync, NULL, NULL);
 }
@@ -402,6 +403,7 @@ void host_power_off(struct host *h, const char *why)
         end_process(&h->daemon[i], 0, SIGKILL, false);
     }
     services_power_off(h);
+    disk_power_off(h);
     if (h->node->alive) {
         node_crash(h->cluster->sim, h->node);
     }
@@ -447,5 +449,4 @@ void host_free(struct host *h)
     g_hash_table_destroy(h->services);
     xml_free(h->disk);
     xml_free(h->replaced);
-    g_free(h->disk_lineage);
 }

@@ -2,7 +2,7 @@
  *
  *   cluster-sim [--seed N] [--seeds COUNT] [--story N] [--nodes N] [--trace] [--inputs FOLDER] [--verbose]
  *               [--sweep N] [--every N] [--point N] [--rehearsals] [--slow SECONDS]
- *               [--guests PERCENT] [--rough | --dense | --watchdog]
+ *               [--guests PERCENT] [--rough | --dense | --watchdog | --disks]
  *
  * Runs the stories, one in so many (--every) points of the sweeps, then COUNT seeds from N on (the
  * environment's CLUSTER_SIM_SEEDS is a default for COUNT); with --seed only seeds, with --story or --sweep
@@ -11,7 +11,8 @@
  * named by time in ms, node and transition, for crm_simulate -x. With --slow many agents take up to that
  * long. --guests: how many seeds have a guest node, and how many a bundle; with 0 the others' course is the
  * same. --rough makes small clusters with many faults of few kinds, --dense of many kinds. With
- * --watchdog all clusters of more than two nodes use watchdog fencing. */
+ * --watchdog all clusters of more than two nodes use watchdog fencing. With --disks, disks are slow, full
+ * or failing while the configuration is changed often. */
 #include "tests/sim/cluster/cluster.h"
 
 #include <errno.h>
@@ -202,6 +203,7 @@ static void report_failure(const struct job *job, const char *reason)
                slow_s, guests,
                worsen == NULL            ? ""
                : worsen == plan_watchdog ? " --watchdog"
+               : worsen == plan_disks    ? " --disks"
                : worsen == plan_roughen  ? " --rough"
                                          : " --dense");
     }
@@ -299,7 +301,8 @@ static struct options parse_options(int argc, char **argv)
         {"inputs", required_argument, NULL, 'i'}, {"verbose", no_argument, NULL, 'v'},
         {"rehearsals", no_argument, NULL, 'r'}, {"slow", required_argument, NULL, 'l'},
         {"guests", required_argument, NULL, 'g'}, {"rough", no_argument, NULL, 'R'},
-        {"dense", no_argument, NULL, 'D'}, {"watchdog", no_argument, NULL, 'W'}, {NULL, 0, NULL, 0},
+        {"dense", no_argument, NULL, 'D'}, {"watchdog", no_argument, NULL, 'W'},
+        {"disks", no_argument, NULL, 'd'}, {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
     struct options o = {.first = 1, .story = UINT64_MAX, .sweep = UINT64_MAX, .stories_too = true,
@@ -326,6 +329,7 @@ static struct options parse_options(int argc, char **argv)
         case 'R': worsen = plan_roughen; break;
         case 'D': worsen = plan_thicken; break;
         case 'W': worsen = plan_watchdog; break;
+        case 'd': worsen = plan_disks; break;
         case 'v': o.verbose = true; break;
         case 'r':
             o.rehearsals = true;
@@ -340,7 +344,7 @@ static struct options parse_options(int argc, char **argv)
         fprintf(stderr, "usage: cluster-sim [--seed N] [--seeds COUNT] [--story N] [--nodes 2..16]\n"
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
                         "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
-                        "                   [--rough | --dense | --watchdog] [--verbose]\n");
+                        "                   [--rough | --dense | --watchdog | --disks] [--verbose]\n");
         exit(2);
     }
     return o;

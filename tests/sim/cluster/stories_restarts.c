@@ -50,14 +50,6 @@ static void outdate_dc_option(struct host *h)
     }
 }
 
-static void replace_disk(struct host *h)
-{
-    xml_free(h->disk);
-    h->disk = NULL;
-    g_clear_pointer(&h->disk_lineage, g_free);
-    h->disk_ring = 0;
-}
-
 enum meanwhile { NOTHING, NEW_SOFTWARE, NEW_DISK };
 
 /* The first to stop misses a change. Each host starts when those before it have come to rest. */
@@ -75,7 +67,7 @@ static bool stop_change_start(struct world *c, const unsigned *stops, const unsi
     if (meanwhile == NEW_SOFTWARE) {
         outdate_dc_option(&c->host[stops[0]]);
     } else if (meanwhile == NEW_DISK) {
-        replace_disk(&c->host[stops[1]]);
+        disk_replace(&c->host[stops[1]]);
     }
     for (unsigned i = 0; i < hosts; i++) {
         host_power_on(&c->host[starts[i]], SIM_SECOND);
