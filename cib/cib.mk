@@ -6,6 +6,7 @@ cib_libcibcore_la_SOURCES = \
 	cib/cib_core.c cib/cib_core.h cib/core_private.h cib/core_quorum.c \
 	cib/core_lineage.c cib/core_ring.c cib/core_size.c cib/core_sync.c \
 	cib/compare.c cib/compare.h cib/confirm.c cib/confirm.h \
+	cib/id_index.c cib/id_index.h cib/id_path.c \
 	cib/merge.c cib/ops.c cib/ops.h cib/sections.c \
 	cib/patch.c cib/patch.h cib/patch1.c cib/patch_apply.c \
 	cib/perform.c cib/perform.h \
@@ -110,6 +111,12 @@ TESTS += tests/unit/test_cib_access
 tests_unit_test_cib_access_SOURCES = tests/unit/test_cib_access.c
 tests_unit_test_cib_access_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_cib_access_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+
+check_PROGRAMS += tests/unit/test_cib_index
+TESTS += tests/unit/test_cib_index
+tests_unit_test_cib_index_SOURCES = tests/unit/test_cib_index.c
+tests_unit_test_cib_index_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_cib_index_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 
 check_PROGRAMS += tests/unit/test_cib_patch
 TESTS += tests/unit/test_cib_patch

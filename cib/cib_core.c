@@ -28,6 +28,7 @@ cib_core_t *cib_core_new(const char *own_name, const struct cib_core_ops *ops, v
     core->arg = arg;
     core->env = env;
     core->cib = cib;
+    core->index = id_index_new();
     core->status = status;
     core_quorum_init(core);
     core_begin_lineage(core, cib);
@@ -37,6 +38,7 @@ cib_core_t *cib_core_new(const char *own_name, const struct cib_core_ops *ops, v
 void cib_core_free(cib_core_t *core)
 {
     xml_free(core->cib);
+    id_index_free(core->index);
     g_free(core->own_name);
     g_free(core);
 }
@@ -477,6 +479,7 @@ static void execute_on_document(cib_core_t *core, const struct cib_op *op, const
 {
     struct cib_change change = core_change_of(op, request, privileged);
 
+    change.index = core->index;
     if (op->modifies) {
         execute_change(core, &change, result);
     } else {

@@ -22,6 +22,7 @@ struct cib_core {
     void *arg;
     struct cib_env *env;
     xmlNode *cib;
+    id_index_t *index;              /* of cib, for cib_perform() */
     int status;                     /* 0, or why the configuration cannot be used */
     bool primary, alone, leaving;
     bool in_touch;                  /* has heard of the others, or asked one for its copy */

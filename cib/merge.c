@@ -196,19 +196,38 @@ static bool same_element(const xmlNode *a, const xmlNode *b)
     return strcmp(xml_name(a), xml_name(b)) == 0 && g_strcmp0(xml_id(a), xml_id(b)) == 0;
 }
 
-xmlNode *tree_find_same(xmlNode *node, const xmlNode *wanted)
+static xmlNode *search_same(xmlNode *node, const xmlNode *wanted)
 {
     if (same_element(node, wanted)) {
         return node;
     }
     xml_foreach(child, node, NULL) {
-        xmlNode *found = tree_find_same(child, wanted);
+        xmlNode *found = search_same(child, wanted);
 
         if (found != NULL) {
             return found;
         }
     }
     return NULL;
+}
+
+static bool is_same_below(const xmlNode *node, const void *arg)
+{
+    const struct tree_search *search = arg;
+
+    return same_element(node, search->wanted) && tree_is_below(node, search->top);
+}
+
+xmlNode *tree_find_same(xmlNode *node, const xmlNode *wanted)
+{
+    const struct tree_search search = {node, wanted};
+    xmlNode *found;
+
+    if (!same_element(node, wanted)
+        && id_index_find(track_index(node), xml_id(wanted), is_same_below, &search, &found)) {
+        return found;
+    }
+    return search_same(node, wanted);
 }
 
 static void expand(xmlNode *root, bool everywhere)
@@ -223,8 +242,16 @@ static void expand(xmlNode *root, bool everywhere)
             track_set_attr_int(root, attr_name(attr), sum);
         }
     }
-    xml_foreach(child, root, NULL) {
-        expand(child, everywhere);
+    if (everywhere) {
+        xml_foreach(child, root, NULL) {
+            expand(child, true);
+        }
+        return;
+    }
+    for (struct touched_walk walk = touched_first(root); walk.node != NULL; touched_next(&walk)) {
+        if (walk.node->type == XML_ELEMENT_NODE) {
+            expand(walk.node, false);
+        }
     }
 }
 

@@ -19,15 +19,17 @@ static bool has_option(const struct cib_op_args *args, uint32_t option)
     return (args->options & option) != 0;
 }
 
-/* Matches of the request's XPath; NULL (logged) for an invalid one. */
-static xpath_result_t *section_matches(const struct cib_op_args *args)
+/* Matches of the request's XPath; none (logged) for an invalid one. */
+static GPtrArray *section_matches(const struct cib_op_args *args)
 {
     char *error = NULL;
-    xpath_result_t *matches = xpath_eval(args->cib, args->section != NULL ? args->section : "", &error);
+    GPtrArray *matches =
+        id_index_xpath(args->index, args->cib, args->section != NULL ? args->section : "", &error);
 
     if (matches == NULL) {
         log_notice("Invalid XPath expression '%s': %s", args->section, error);
         free(error);
+        return g_ptr_array_new();
     }
     return matches;
 }
@@ -58,12 +60,12 @@ static void add_match(xmlNode *output, const struct cib_op_args *args, const xml
 
 static int query_xpath(struct cib_op_args *args)
 {
-    xpath_result_t *matches = section_matches(args);
-    size_t count = xpath_count(matches);
+    g_autoptr(GPtrArray) matches = section_matches(args);
+    size_t count = matches->len;
     bool wrap = count > 1 || has_option(args, CIB_OPT_XPATH_ADDRESS);
 
     for (size_t i = 0; i < count; i++) {
-        const xmlNode *match = xpath_get(matches, i);
+        const xmlNode *match = matches->pdata[i];
 
         if (match == NULL) {
             continue;
@@ -75,7 +77,6 @@ static int query_xpath(struct cib_op_args *args)
             args->output = has_option(args, CIB_OPT_NO_CHILDREN) ? shallow_copy(match) : xml_copy(match);
         }
     }
-    xpath_free(matches);
     return args->output == NULL ? -ENXIO : 0;
 }
 
@@ -98,12 +99,12 @@ int cib_op_query(struct cib_op_args *args)
 
 static int modify_xpath(struct cib_op_args *args)
 {
-    xpath_result_t *matches = section_matches(args);
-    size_t count = xpath_count(matches);
+    g_autoptr(GPtrArray) matches = section_matches(args);
+    size_t count = matches->len;
     int rc = -ENXIO;
 
     for (size_t i = 0; i < count; i++) {
-        xmlNode *match = xpath_get(matches, i);
+        xmlNode *match = matches->pdata[i];
         xmlNode *target = (match == NULL) ? NULL : tree_find_same(match, args->input);
 
         if (target == NULL) {
@@ -116,7 +117,6 @@ static int modify_xpath(struct cib_op_args *args)
             break;
         }
     }
-    xpath_free(matches);
     return rc;
 }
 
@@ -284,15 +284,24 @@ static bool attributes_match(const xmlNode *node, const xmlNode *wanted)
     return true;
 }
 
+static bool is_to_delete(const xmlNode *node, const xmlNode *wanted)
+{
+    return strcasecmp(xml_name(node), xml_name(wanted)) == 0 && attributes_match(node, wanted);
+}
+
+static bool is_to_delete_below(const xmlNode *node, const void *arg)
+{
+    const struct tree_search *search = arg;
+
+    return is_to_delete(node, search->wanted) && tree_is_below(node, search->top);
+}
+
 /* Depth-first below node. */
 static xmlNode *find_to_delete(xmlNode *node, const xmlNode *wanted)
 {
     xml_foreach(child, node, NULL) {
-        xmlNode *found = child;
+        xmlNode *found = is_to_delete(child, wanted) ? child : find_to_delete(child, wanted);
 
-        if (strcasecmp(xml_name(child), xml_name(wanted)) != 0 || !attributes_match(child, wanted)) {
-            found = find_to_delete(child, wanted);
-        }
         if (found != NULL) {
             return found;
         }
@@ -302,8 +311,12 @@ static xmlNode *find_to_delete(xmlNode *node, const xmlNode *wanted)
 
 static void delete_one(xmlNode *section, const xmlNode *wanted)
 {
-    xmlNode *node = find_to_delete(section, wanted);
+    const struct tree_search search = {section, wanted};
+    xmlNode *node;
 
+    if (!id_index_find(track_index(section), xml_id(wanted), is_to_delete_below, &search, &node)) {
+        node = find_to_delete(section, wanted);
+    }
     if (node != NULL) {
         track_delete(node);
     }
@@ -344,16 +357,16 @@ static bool is_below(const xmlNode *node, GHashTable *set)
  * unless all are wanted. */
 static GPtrArray *outermost_matches(struct cib_op_args *args)
 {
-    xpath_result_t *matches = section_matches(args);
+    g_autoptr(GPtrArray) matches = section_matches(args);
     GPtrArray *outermost = g_ptr_array_new();
     GHashTable *set = g_hash_table_new(NULL, NULL);
-    size_t count = xpath_count(matches);
+    size_t count = matches->len;
 
     if (count > 1 && !has_option(args, CIB_OPT_MULTIPLE)) {
         count = 1;
     }
     for (size_t i = 0; i < count; i++) {
-        xmlNode *match = xpath_get(matches, i);
+        xmlNode *match = matches->pdata[i];
 
         if (match != NULL && !g_hash_table_contains(set, match) && !is_below(match, set)) {
             g_hash_table_add(set, match);
@@ -361,7 +374,6 @@ static GPtrArray *outermost_matches(struct cib_op_args *args)
         }
     }
     g_hash_table_destroy(set);
-    xpath_free(matches);
     return outermost;
 }
 
@@ -485,6 +497,7 @@ static xmlNode *replace_element(xmlNode *old, const xmlNode *input)
         track_add_copy(parent, input);
         return NULL;
     }
+    id_index_forget(old);
     copy = xmlDocCopyNode((xmlNode *)input, old->doc, 1);
     tree_strip(copy);
     xmlAddNextSibling(old, copy);

@@ -19,6 +19,7 @@ struct cib_op_args {
     const xmlNode *message;     /* the whole request; NULL for none */
     const xmlNode *input;       /* payload or NULL */
     xmlNode *cib;               /* the tracked working copy, or the current tree, which is only read */
+    id_index_t *index;          /* of cib, or NULL */
     xmlNode *fresh;             /* out: a brand-new tree that replaces the current one */
     const xmlNode *was;         /* out: the only part of cib that fresh changes, and */
     xmlNode *is;                /* what it is there; NULL = they may differ anywhere */
@@ -66,6 +67,10 @@ uint32_t cib_request_options(const xmlNode *message);
 void tree_merge(xmlNode *target, const xmlNode *update);
 /* Create a child of parent like object (a comment becomes an element of that name, as in the reference). */
 xmlNode *tree_create(xmlNode *parent, const xmlNode *object);
+/* For id_index_find(): something like wanted below top. */
+struct tree_search {
+    const xmlNode *top, *wanted;
+};
 /* First element of node and below with the name and id of wanted (both without id also match). */
 xmlNode *tree_find_same(xmlNode *node, const xmlNode *wanted);
 /* Count "name++"/"name+=N" values that were stored literally, in what changed or everywhere. */

@@ -101,14 +101,14 @@ static void add_creation(xmlNode *patch, const char *parent_path, int position, 
     xmlAddChild(change, xmlDocCopyNode((xmlNode *)node, change->doc, 1));
 }
 
-/* path is that of node's parent and is left as it was. */
-static void add_changes(xmlNode *patch, GString *path, const xmlNode *node, int position)
+/* path is that of the node's parent and is left as it was. */
+static void add_changes(xmlNode *patch, GString *path, struct touched_walk *at)
 {
+    const xmlNode *node = at->node;
     gsize parent_length = path->len;
-    int index = 0;
 
     if (marked(node, MARK_CREATED)) {
-        add_creation(patch, path->str, position, node);
+        add_creation(patch, path->str, touched_position(at), node);
         return;
     }
     if (!marked(node, MARK_TOUCHED)) {
@@ -117,12 +117,12 @@ static void add_changes(xmlNode *patch, GString *path, const xmlNode *node, int 
     node_path_append(path, node);
     if (node->type == XML_ELEMENT_NODE) {
         add_attribute_changes(patch, path->str, node);
-        for (xmlNode *child = tree_first(node); child != NULL; child = tree_next(child)) {
-            add_changes(patch, path, child, index++);
+        for (struct touched_walk walk = touched_first(node); walk.node != NULL; touched_next(&walk)) {
+            add_changes(patch, path, &walk);
         }
     }
     if (marked(node, MARK_MOVED)) {
-        add_change(patch, "move", path->str, position);
+        add_change(patch, "move", path->str, touched_position(at));
     }
     g_string_truncate(path, parent_length);
 }
@@ -137,7 +137,7 @@ static xmlNode *patch2_create(const xmlNode *source, const xmlNode *target)
     add_version(version, "source", source);
     add_version(version, "target", target);
     add_deletions(patch, track_get(target));
-    add_changes(patch, path, target, 0);
+    add_changes(patch, path, &(struct touched_walk){.node = (xmlNode *)target});
     g_string_free(path, TRUE);
     return patch;
 }

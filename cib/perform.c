@@ -31,6 +31,8 @@ static void perform_query(struct cib_env *env, const struct cib_change *change, 
             return;
         }
         args.cib = filtered;
+    } else if (change->index != NULL) {
+        args.index = id_index_use(change->index, current);
     }
     result->rc = op->fn(&args);
     result->output = args.output;
@@ -48,20 +50,20 @@ enum reach {
 /* Also when nothing matches. */
 static bool all_in_status(const struct cib_change *change, xmlNode *current)
 {
-    xpath_result_t *matches = xpath_eval(current, change->section, NULL);
+    g_autoptr(GPtrArray) matches =
+        id_index_xpath(id_index_use(change->index, current), current, change->section, NULL);
     const xmlNode *status = section_find(current, "status");
-    size_t count = xpath_count(matches);
+    size_t count = matches != NULL ? matches->len : 0;
     bool all = status != NULL;
 
     for (size_t i = 0; all && i < count; i++) {
-        const xmlNode *match = xpath_get(matches, i);
+        const xmlNode *match = matches->pdata[i];
 
         while (match != NULL && match->parent != status) {
             match = match->parent;
         }
         all = match != NULL;
     }
-    xpath_free(matches);
     return all;
 }
 
@@ -365,6 +367,7 @@ static void undo(xmlNode *cib, xmlNode *saved)
 {
     xmlNode *edited = xml_first(cib, "configuration");
 
+    id_index_forget(cib);
     xmlFreePropList(cib->properties);
     cib->properties = NULL;
     xml_copy_attrs(cib, saved);
@@ -382,7 +385,9 @@ static void perform_edit(struct cib_env *env, const struct cib_change *change, c
     result->in_place = saved != NULL;
     result->status_only |= reach == REACHES_STATUS;
     args->cib = result->in_place ? current : xml_copy(current);
+    args->index = result->in_place ? id_index_use(change->index, current) : NULL;
     track = track_begin(args->cib);
+    track->index = args->index;
     track->counting = counting_of(change, current);
     track->as_3_0 = generation_has(xml_get(current, "crm_feature_set"), TRAIT_MEANING_3_0);
     if (acl_applies(current, change->user)) {

@@ -35,6 +35,7 @@ struct cib_change {
     const xmlNode *message;     /* the request; NULL for none */
     const xmlNode *input;
     const char *origin, *client;    /* for update-origin and update-client */
+    id_index_t *index;          /* the caller's, to keep between operations on its document; or NULL */
 };
 
 struct cib_result {

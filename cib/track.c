@@ -19,6 +19,7 @@ struct track *track_begin(xmlNode *root)
 
     track_end(root);
     track->deleted = g_ptr_array_new_with_free_func(deleted_node_free);
+    track->touched = g_hash_table_new_full(NULL, NULL, NULL, g_free);
     root->doc->_private = track;
     return track;
 }
@@ -27,6 +28,102 @@ struct track *track_get(const xmlNode *node)
 {
     return node->doc != NULL ? node->doc->_private : NULL;
 }
+
+id_index_t *track_index(const xmlNode *node)
+{
+    const struct track *track = track_get(node);
+
+    return track != NULL ? track->index : NULL;
+}
+
+/* ---- touched children ---- */
+
+struct touched_children {
+    xmlNode *any;
+    unsigned count;
+};
+
+/* The children of what is created are not noted: all of them are touched. */
+static void mark_touched(xmlNode *node)
+{
+    const struct track *track = track_get(node);
+    struct touched_children *children;
+
+    if (marked(node, MARK_TOUCHED)) {
+        return;
+    }
+    mark_set(node, MARK_TOUCHED);
+    if (track->touched == NULL || node->parent->type != XML_ELEMENT_NODE
+        || marked(node->parent, MARK_CREATED)) {
+        return;
+    }
+    children = g_hash_table_lookup(track->touched, node->parent);
+    if (children == NULL) {
+        children = g_new0(struct touched_children, 1);
+        g_hash_table_insert(track->touched, node->parent, children);
+    }
+    children->any = node;
+    children->count++;
+}
+
+/* Looks to both sides of the one that is known until it has seen all. */
+static xmlNode *first_touched(const struct touched_children *children)
+{
+    xmlNode *first = children->any, *before = first->prev, *after = first->next;
+
+    for (unsigned seen = 1; seen < children->count && before != NULL; before = before->prev) {
+        if (marked(before, MARK_TOUCHED)) {
+            first = before;
+            seen++;
+        }
+        if (after != NULL) {
+            seen += marked(after, MARK_TOUCHED);
+            after = after->next;
+        }
+    }
+    return first;
+}
+
+static void skip_untouched(struct touched_walk *walk)
+{
+    while (walk->node != NULL && !marked(walk->node, MARK_TOUCHED)) {
+        walk->node = tree_next(walk->node);
+        walk->position += (walk->position >= 0);
+    }
+}
+
+struct touched_walk touched_first(const xmlNode *parent)
+{
+    const struct track *track = track_get(parent);
+    const struct touched_children *children;
+
+    if (track == NULL || track->touched == NULL || marked(parent, MARK_CREATED)) {
+        struct touched_walk walk = {tree_first(parent), G_MAXUINT, 0};
+
+        skip_untouched(&walk);
+        return walk;
+    }
+    children = g_hash_table_lookup(track->touched, parent);
+    return children != NULL ? (struct touched_walk){first_touched(children), children->count - 1, -1}
+                            : (struct touched_walk){NULL, 0, -1};
+}
+
+void touched_next(struct touched_walk *walk)
+{
+    walk->node = walk->left-- > 0 ? tree_next(walk->node) : NULL;
+    walk->position += (walk->position >= 0);
+    skip_untouched(walk);
+}
+
+int touched_position(struct touched_walk *walk)
+{
+    if (walk->position < 0) {
+        walk->position = id_index_position(track_index(walk->node), walk->node);
+    }
+    return walk->position;
+}
+
+/* ---- marks ---- */
 
 static void accept_attributes(xmlNode *node)
 {
@@ -42,17 +139,22 @@ static void accept_attributes(xmlNode *node)
 
 static void accept_marks(xmlNode *node, bool all)
 {
-    bool descend = all || marked(node, MARK_TOUCHED | MARK_CREATED);
-
-    if (!descend) {
+    all = all || marked(node, MARK_CREATED);
+    if (!all && !marked(node, MARK_TOUCHED)) {
         return;
     }
     if (node->type == XML_ELEMENT_NODE) {
         accept_attributes(node);
     }
     node->_private = NULL;
-    for (xmlNode *child = tree_first(node); child != NULL; child = tree_next(child)) {
-        accept_marks(child, all || marked(child, MARK_CREATED));
+    if (all) {
+        for (xmlNode *child = tree_first(node); child != NULL; child = tree_next(child)) {
+            accept_marks(child, true);
+        }
+        return;
+    }
+    for (struct touched_walk walk = touched_first(node); walk.node != NULL; touched_next(&walk)) {
+        accept_marks(walk.node, false);
     }
 }
 
@@ -65,6 +167,7 @@ void track_end(xmlNode *root)
     }
     accept_marks(root, track->acl_marked);
     g_ptr_array_free(track->deleted, TRUE);
+    g_clear_pointer(&track->touched, g_hash_table_destroy);
     g_free(track);
     root->doc->_private = NULL;
 }
@@ -73,7 +176,7 @@ static void touch(xmlNode *node)
 {
     for (; node != NULL && node->type == XML_ELEMENT_NODE && !marked(node, MARK_TOUCHED);
          node = node->parent) {
-        mark_set(node, MARK_TOUCHED);
+        mark_touched(node);
     }
 }
 
@@ -83,7 +186,8 @@ static void mark_dirty_up(xmlNode *node)
         if ((marks_of(node) & (MARK_DIRTY | MARK_TOUCHED)) == (MARK_DIRTY | MARK_TOUCHED)) {
             break;
         }
-        mark_set(node, MARK_DIRTY | MARK_TOUCHED);
+        mark_touched(node);
+        mark_set(node, MARK_DIRTY);
     }
 }
 
@@ -141,6 +245,11 @@ void track_set_attr(xmlNode *node, const char *name, const char *value)
     if (track == NULL || attr == NULL) {
         return;
     }
+    if (strcmp(name, "id") == 0 && fresh) {
+        id_index_named(track->index, node);
+    } else if (strcmp(name, "id") == 0) {
+        id_index_forget(node);
+    }
     mark_clear(attr, MARK_DELETED);
     mark_set(attr, MARK_DIRTY | (fresh ? MARK_CREATED : 0));
     track->dirty = true;
@@ -167,6 +276,9 @@ void track_unset_attr(xmlNode *node, const char *name)
         xmlRemoveProp(attr);
         return;
     }
+    if (strcmp(name, "id") == 0) {
+        id_index_forget(node);
+    }
     mark_set(attr, MARK_DELETED | MARK_DIRTY);
     track->dirty = true;
     mark_dirty_up(node);
@@ -187,7 +299,9 @@ xmlNode *track_add(xmlNode *parent, const char *name)
     xmlNode *node = xmlNewChild(parent, NULL, (const xmlChar *)name, NULL);
 
     if (track_get(parent) != NULL) {
-        mark_set(node, MARK_CREATED | MARK_TOUCHED);
+        id_index_added(track_index(parent), node);
+        mark_touched(node);
+        mark_set(node, MARK_CREATED);
         touch(parent);
         track_child_is_new(parent);
     }
@@ -196,7 +310,8 @@ xmlNode *track_add(xmlNode *parent, const char *name)
 
 static void mark_created_tree(xmlNode *node)
 {
-    mark_set(node, MARK_CREATED | MARK_TOUCHED);
+    mark_touched(node);
+    mark_set(node, MARK_CREATED);
     for (xmlNode *child = tree_first(node); child != NULL; child = tree_next(child)) {
         mark_created_tree(child);
     }
@@ -212,6 +327,7 @@ xmlNode *track_add_copy(xmlNode *parent, const xmlNode *node)
     }
     xmlAddChild(parent, copy);
     if (track != NULL) {
+        id_index_added(track->index, copy);
         mark_created_tree(copy);
         track->dirty = true;
         touch(parent);
@@ -275,6 +391,10 @@ void track_delete(xmlNode *node)
             return;
         }
     }
+    if (track != NULL && marked(node, MARK_TOUCHED)) {
+        g_clear_pointer(&track->touched, g_hash_table_destroy);
+    }
+    id_index_removing(track_index(node), node);
     xmlUnlinkNode(node);
     xmlFreeNode(node);
 }
@@ -471,13 +591,35 @@ bool child_has_comment(const xmlNode *parent)
     return child != NULL;
 }
 
+/* Among so many children a walk is as quick as the index. */
+#define FEW_CHILDREN 8
+
+struct wanted_child {
+    const xmlNode *parent;
+    const char *name, *id;
+};
+
+static bool is_wanted_child(const xmlNode *node, const void *arg)
+{
+    const struct wanted_child *wanted = arg;
+
+    return node->parent == wanted->parent && xml_is(node, wanted->name)
+           && (wanted->id == NULL || g_strcmp0(wanted->id, xml_id(node)) == 0);
+}
+
 xmlNode *child_find(const xmlNode *parent, const char *name, const char *id)
 {
-    xml_foreach(child, parent, name) {
-        const char *child_id = xml_id(child);
+    const struct wanted_child wanted = {parent, name, id};
+    unsigned seen = 0;
+    xmlNode *found;
 
-        if (id == NULL || (child_id != NULL && strcmp(id, child_id) == 0)) {
+    xml_foreach(child, parent, NULL) {
+        if (is_wanted_child(child, &wanted)) {
             return child;
+        }
+        if (++seen == FEW_CHILDREN
+            && id_index_find(track_index(parent), id, is_wanted_child, &wanted, &found)) {
+            return found;
         }
     }
     return NULL;

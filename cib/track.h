@@ -10,6 +10,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <glib.h>
+#include "cib/id_index.h"
 #include "pacemaker/common/xml.h"
 
 enum mark {
@@ -46,6 +47,8 @@ struct track {
     bool acl_denied;            /* an edit was refused: the operation must fail */
     bool acl_empty;             /* no entry at all applies to the user */
     GPtrArray *deleted;         /* struct deleted_node, in order of deletion */
+    id_index_t *index;          /* of this document, kept up to date by the edits; or NULL */
+    GHashTable *touched;        /* parent -> where its touched children are; NULL: not known */
 };
 
 /* Marks of a node or attribute (both libxml2 structs begin with _private). */
@@ -108,6 +111,20 @@ void track_mark_moved(xmlNode *node);
 void track_attr_changed(xmlNode *node, xmlAttr *attr, unsigned bits);
 void track_record_deleted(struct track *track, const xmlNode *node, int position);
 
+/* The children with MARK_TOUCHED in document order, without a walk along all the others:
+ *     for (struct touched_walk walk = touched_first(parent); walk.node != NULL; touched_next(&walk)) */
+struct touched_walk {
+    xmlNode *node;
+    unsigned left;              /* at most so many follow */
+    int position;               /* of node; -1 until touched_position() is asked */
+};
+struct touched_walk touched_first(const xmlNode *parent);
+void touched_next(struct touched_walk *walk);
+int touched_position(struct touched_walk *walk);    /* among elements and comments */
+
+/* The index of a tracked document, or NULL. */
+id_index_t *track_index(const xmlNode *node);
+
 /* Does the tracker hold a configuration change (cib.md §2.2)? */
 bool track_config_changed(const xmlNode *root);
 
@@ -141,7 +158,7 @@ void child_index_free(child_index_t *index);       /* NULL allowed */
 /* Is there a comment, or an element of that name? */
 bool child_has_comment(const xmlNode *parent);
 
-/* The same without an index: linear. */
+/* The same without such an index: linear, unless the document has track_index(). */
 xmlNode *child_find(const xmlNode *parent, const char *name, const char *id);
 
 #endif

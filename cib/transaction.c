@@ -55,6 +55,7 @@ static int execute(struct cib_op_args *args, const xmlNode *request)
     change.message = request;
     change.input = cib_request_input(request);
     change.count_versions = true;
+    change.index = NULL; /* it stays with the live document */
     cib_perform(args->env, &change, args->fresh, &result);
     if (result.rc == 0 && result.cib != NULL && (change.options & CIB_OPT_DRYRUN) == 0) {
         xml_free(args->fresh);

@@ -9,6 +9,7 @@
  * fuzz-sources: pacemaker/common/generation.c
  * fuzz-sources: cib/acl.c cib/cib_core.c cib/compare.c cib/core_quorum.c cib/core_ring.c cib/core_sync.c
  * fuzz-sources: cib/ops.c cib/patch.c cib/patch1.c cib/patch_apply.c cib/perform.c cib/sections.c
+ * fuzz-sources: cib/id_index.c cib/id_path.c
  * fuzz-sources: cib/merge.c cib/track.c cib/version.c cib/core_lineage.c cib/transaction.c
  * fuzz-sources: pacemaker/common/cluster_option*.c pacemaker/common/score.c pacemaker/common/iso8601.c
  * fuzz-sources: pacemaker/common/log.c pacemaker/common/results.c

@@ -15,7 +15,7 @@
  * fuzz-sources: pacemaker/crmd/t*.c tests/unit/crmd_cluster.c pacemaker/cluster/election.c
  * fuzz-sources: pacemaker/cluster/peers.c cib/acl.c cib/compare.c cib/merge.c cib/ops.c cib/patch.c
  * fuzz-sources: cib/patch1.c cib/patch_apply.c cib/perform.c cib/sections.c cib/track.c cib/version.c
- * fuzz-sources: cib/transaction.c
+ * fuzz-sources: cib/transaction.c cib/id_index.c cib/id_path.c
  * fuzz-sources: pacemaker/common/alert_config.c pacemaker/common/iso8601.c pacemaker/common/log.c
  * fuzz-sources: pacemaker/common/message.c pacemaker/common/nvsets.c pacemaker/common/op_*.c
  * fuzz-sources: pacemaker/common/cluster_option*.c
