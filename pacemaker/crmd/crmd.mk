@@ -41,6 +41,7 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/te_number.c \
 	pacemaker/crmd/te_diff.c \
 	pacemaker/crmd/te_graph.c \
+	pacemaker/crmd/te_pass.c \
 	pacemaker/crmd/te_results.c \
 	pacemaker/crmd/te_run.c \
 	pacemaker/crmd/throttle.c \
@@ -101,6 +102,13 @@ TESTS += tests/unit/test_crmd_generations
 tests_unit_test_crmd_generations_SOURCES = tests/unit/test_crmd_generations.c tests/unit/crmd_story.c
 tests_unit_test_crmd_generations_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_crmd_generations_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+
+check_PROGRAMS += tests/unit/test_crmd_cost
+TESTS += tests/unit/test_crmd_cost
+tests_unit_test_crmd_cost_SOURCES = tests/unit/test_crmd_cost.c tests/unit/crmd_story.c
+tests_unit_test_crmd_cost_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_crmd_cost_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_get,--wrap=cib_perform
+tests_unit_test_crmd_cost_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 
 check_PROGRAMS += tests/unit/test_crmd_random
 TESTS += tests/unit/test_crmd_random

@@ -212,7 +212,7 @@ static bool wants_stop(struct te_graph *graph, const struct te_action *old)
 {
     struct wanted stop = {rsc_of(old), te_node_uuid(old), "stop", 0};
 
-    return graph_find(graph, is_wanted, &stop) != NULL;
+    return graph_find_of(graph, stop.rsc, is_wanted, &stop) != NULL;
 }
 
 /* While a service moves live only times tell which history is right, and clocks differ: nothing else that is
@@ -249,7 +249,7 @@ static bool match(struct te_graph *graph, struct te_action *old, struct pair *pa
     if (!stop && wants_stop(graph, old)) {
         return start;
     }
-    pair->new = graph_find(graph, is_wanted, &same);
+    pair->new = graph_find_of(graph, same.rsc, is_wanted, &same);
     if (pair->new == NULL || pair->new->synapse->actions->len != 1) {
         return false;
     }
@@ -317,6 +317,8 @@ static void take_over(struct crmd *c, struct te_graph *graph, struct te_action *
 {
     action->sent_as = carry_key(c, c->graph, old);
     action->executed = action->synapse->executed = true;
+    graph_sort_in(graph, action->synapse);
+    g_ptr_array_add(graph->carried, action);
     if (old->timer) {
         action->timer = old->timer;
         g_hash_table_replace(c->action_timers, GUINT_TO_POINTER(old->timer), action);
@@ -353,7 +355,7 @@ static bool was_sent_as(struct te_action *action, const void *key)
 
 struct te_action *carry_find(struct te_graph *graph, const char *key)
 {
-    return graph_find(graph, was_sent_as, key);
+    return actions_find(graph->carried, was_sent_as, key);
 }
 
 static bool is_leftover_of(struct te_action *action, const void *arg)
@@ -366,5 +368,5 @@ static bool is_leftover_of(struct te_action *action, const void *arg)
 
 bool carry_blocks(struct te_graph *graph, const struct te_action *action)
 {
-    return graph_find(graph, is_leftover_of, action) != NULL;
+    return actions_find(graph->carried, is_leftover_of, action) != NULL;
 }

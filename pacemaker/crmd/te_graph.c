@@ -1,5 +1,4 @@
-/* The transition graph: reading it, one execution pass, confirmation of its actions (controller.md §4.2,
- * §4.3). */
+/* The transition graph: reading it, and finding its actions (controller.md §4.2). */
 #include "pacemaker/crmd/transition.h"
 
 const char *te_meta(const struct te_action *action, const char *name)
@@ -83,7 +82,6 @@ static struct te_action *action_parse(xmlNode *xml, struct te_synapse *synapse)
     action->synapse = synapse;
     action->timeout_ms = meta_ms(action, "CRM_meta_timeout") + meta_ms(action, "CRM_meta_start_delay");
     action->interval_ms = meta_ms(action, "CRM_meta_interval");
-    action->can_fail = bool_true(te_meta(action, "CRM_meta_can_fail"));
     return action;
 }
 
@@ -104,6 +102,31 @@ static void synapse_free(gpointer data)
     g_free(synapse);
 }
 
+static void list_add(GHashTable *lists, const void *key, struct te_action *action)
+{
+    GPtrArray *list = g_hash_table_lookup(lists, key);
+
+    if (list == NULL) {
+        list = g_ptr_array_sized_new(1);
+        g_hash_table_insert(lists, (gpointer)key, list);
+    }
+    g_ptr_array_add(list, action);
+}
+
+static void list_action(struct te_graph *graph, struct te_action *action)
+{
+    const char *rsc = xml_id(xml_first(action->xml, "primitive"));
+    const char *key = xml_get(action->xml, "operation_key");
+
+    list_add(graph->by_id, &action->id, action);
+    if (rsc) {
+        list_add(graph->by_resource, rsc, action);
+    }
+    if (key) {
+        list_add(graph->by_key, key, action);
+    }
+}
+
 static bool synapse_parse(struct te_graph *graph, xmlNode *xml, unsigned *count)
 {
     struct te_synapse *synapse = g_new0(struct te_synapse, 1);
@@ -119,6 +142,7 @@ static bool synapse_parse(struct te_graph *graph, xmlNode *xml, unsigned *count)
 
             if (action) {
                 g_ptr_array_add(synapse->actions, action);
+                list_action(graph, action);
                 (*count)++;
             }
         }
@@ -130,12 +154,22 @@ static bool synapse_parse(struct te_graph *graph, xmlNode *xml, unsigned *count)
 
                 if (input) {
                     g_ptr_array_add(synapse->inputs, input);
+                    list_add(graph->inputs_by_id, &input->id, input);
                     (*count)++;
                 }
             }
         }
     }
+    synapse->number = graph->synapses->len;
+    synapse->open_inputs = synapse->inputs->len;
+    graph->in_state[SYNAPSE_WAITING]++;
+    graph_sort_in(graph, synapse);
     return *count <= MAX_GRAPH_ACTIONS;
+}
+
+static GHashTable *lists_new(GHashFunc hash, GEqualFunc equal)
+{
+    return g_hash_table_new_full(hash, equal, NULL, (GDestroyNotify)g_ptr_array_unref);
 }
 
 static struct te_graph *graph_new(void)
@@ -146,6 +180,13 @@ static struct te_graph *graph_new(void)
     graph->migration_limit = -1;
     graph->completion = DONE_DONE;
     graph->synapses = g_ptr_array_new_with_free_func(synapse_free);
+    graph->ready = synapse_tree_new();
+    graph->lanes = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_tree_unref);
+    graph->by_id = lists_new(g_int_hash, g_int_equal);
+    graph->inputs_by_id = lists_new(g_int_hash, g_int_equal);
+    graph->by_resource = lists_new(g_str_hash, g_str_equal);
+    graph->by_key = lists_new(g_str_hash, g_str_equal);
+    graph->carried = g_ptr_array_new();
     return graph;
 }
 
@@ -244,6 +285,14 @@ void graph_free(struct te_graph *graph)
     if (graph == NULL) {
         return;
     }
+    g_tree_unref(graph->ready);
+    g_hash_table_destroy(graph->lanes);
+    g_hash_table_destroy(graph->by_id);
+    g_hash_table_destroy(graph->inputs_by_id);
+    g_hash_table_destroy(graph->by_resource);
+    g_hash_table_destroy(graph->by_key);
+    g_ptr_array_unref(graph->carried);
+    g_clear_pointer(&graph->machine_probes, g_ptr_array_unref);
     g_ptr_array_free(graph->synapses, TRUE);
     xml_free(graph->xml);
     g_free(graph->source);
@@ -262,203 +311,41 @@ void graph_foreach(struct te_graph *graph, void (*fn)(struct te_action *action, 
     }
 }
 
-struct te_action *graph_find(struct te_graph *graph, te_match_fn match, const void *arg)
+struct te_action *actions_find(const GPtrArray *actions, te_match_fn match, const void *arg)
 {
-    for (guint i = 0; i < graph->synapses->len; i++) {
-        struct te_synapse *synapse = g_ptr_array_index(graph->synapses, i);
-
-        for (guint j = 0; j < synapse->actions->len; j++) {
-            struct te_action *action = g_ptr_array_index(synapse->actions, j);
-
-            if (match(action, arg)) {
-                return action;
-            }
+    for (guint i = 0; actions && i < actions->len; i++) {
+        if (match(g_ptr_array_index(actions, i), arg)) {
+            return g_ptr_array_index(actions, i);
         }
     }
     return NULL;
 }
 
-/* ---- execution ---- */
-
-static bool inputs_satisfied(const struct te_synapse *synapse)
+struct te_action *graph_find(struct te_graph *graph, te_match_fn match, const void *arg)
 {
-    for (guint i = 0; i < synapse->inputs->len; i++) {
-        const struct te_action *input = g_ptr_array_index(synapse->inputs, i);
+    struct te_action *found = NULL;
 
-        if (!input->confirmed || (input->failed && !input->can_fail)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static bool should_fire(struct crmd *c, struct te_graph *graph, const struct te_synapse *synapse,
-                        const struct graph_fns *fns)
-{
-    if (synapse->executed || !inputs_satisfied(synapse)) {
-        return false;
-    }
-    for (guint i = 0; i < synapse->actions->len; i++) {
-        struct te_action *action = g_ptr_array_index(synapse->actions, i);
-
-        if (action->type == TE_PSEUDO) {
-            continue;
-        }
-        if (synapse->priority < graph->abort_priority) {
-            log_trace("Skipping synapse %d: aborting", synapse->id);
-            graph->skipped++;
-            return false;
-        }
-        if (!fns->allowed(c, graph, action)) {
-            return false;
-        }
-    }
-    return true;
-}
-
-static bool fire(struct crmd *c, struct te_graph *graph, struct te_synapse *synapse,
-                 const struct graph_fns *fns)
-{
-    synapse->executed = true;
-    synapse->confirmed = synapse->actions->len == 0;
-    for (guint i = 0; i < synapse->actions->len; i++) {
-        struct te_action *action = g_ptr_array_index(synapse->actions, i);
-
-        action->executed = true;
-        if (!fns->initiate(c, graph, action)) {
-            log_err("Failed initiating action %d (%s) in synapse %d", action->id,
-                    text_or(te_key(action), "?"), synapse->id);
-            synapse->confirmed = true;
-            action->confirmed = true;
-            action->failed = true;
-            return false;
-        }
-    }
-    return true;
-}
-
-static void count_states(struct te_graph *graph)
-{
-    graph->completed = graph->pending = graph->fired = graph->skipped = graph->incomplete = 0;
-    for (guint i = 0; i < graph->synapses->len; i++) {
+    for (guint i = 0; found == NULL && i < graph->synapses->len; i++) {
         const struct te_synapse *synapse = g_ptr_array_index(graph->synapses, i);
 
-        if (synapse->confirmed) {
-            graph->completed++;
-        } else if (!synapse->failed && synapse->executed) {
-            graph->pending++;
-        }
+        found = actions_find(synapse->actions, match, arg);
     }
+    return found;
 }
 
-static void try_synapse(struct crmd *c, struct te_graph *graph, struct te_synapse *synapse,
-                        const struct graph_fns *fns)
+struct te_action *graph_action(struct te_graph *graph, int id)
 {
-    if (!should_fire(c, graph, synapse, fns)) {
-        graph->incomplete++;
-        return;
-    }
-    graph->fired++;
-    if (!fire(c, graph, synapse, fns)) {
-        graph->fired--;
-        graph->abort_priority = SCORE_INF;
-        graph->incomplete++;
-    }
-    if (!synapse->confirmed) {
-        graph->pending++;
-    }
+    const GPtrArray *actions = g_hash_table_lookup(graph->by_id, &id);
+
+    return actions ? g_ptr_array_index(actions, 0) : NULL;
 }
 
-enum pass_result graph_pass(struct crmd *c, struct te_graph *graph, int batch_limit,
-                            const struct graph_fns *fns)
+struct te_action *graph_find_of(struct te_graph *graph, const char *rsc, te_match_fn match, const void *arg)
 {
-    count_states(graph);
-    for (guint i = 0; i < graph->synapses->len; i++) {
-        struct te_synapse *synapse = g_ptr_array_index(graph->synapses, i);
-
-        if (batch_limit > 0 && graph->pending >= (unsigned)batch_limit) {
-            log_debug("Throttling output: batch limit (%d) reached", batch_limit);
-            break;
-        }
-        if (synapse->failed) {
-            graph->skipped++;
-        } else if (!synapse->confirmed && !synapse->executed) {
-            try_synapse(c, graph, synapse, fns);
-        }
-    }
-    if (graph->pending == 0 && graph->fired == 0) {
-        graph->complete = true;
-        if (graph->incomplete != 0 && graph->abort_priority <= 0) {
-            return PASS_TERMINATED;
-        }
-        return PASS_COMPLETE;
-    }
-    return graph->fired ? PASS_ACTIVE : PASS_PENDING;
+    return rsc ? actions_find(g_hash_table_lookup(graph->by_resource, rsc), match, arg) : NULL;
 }
 
-#define SUMMARY "Transition %d (Complete=%u, Pending=%u, Fired=%u, Skipped=%u, Incomplete=%u, Source=%s): %s"
-#define VALUES                                                                                    \
-    graph->id, graph->completed, graph->pending, graph->fired, graph->skipped, graph->incomplete, \
-        text_or(graph->source, "none")
-
-void graph_log_summary(const struct te_graph *graph, enum pass_result result)
+struct te_action *graph_find_key(struct te_graph *graph, const char *key, te_match_fn match, const void *arg)
 {
-    switch (result) {
-        case PASS_TERMINATED: log_warn(SUMMARY, VALUES, "Terminated"); break;
-        case PASS_COMPLETE: log_notice(SUMMARY, VALUES, graph->skipped ? "Stopped" : "Complete"); break;
-        case PASS_ACTIVE: log_debug(SUMMARY, VALUES, "In-progress"); break;
-        case PASS_PENDING: log_debug(SUMMARY, VALUES, "Pending"); break;
-    }
-}
-
-void graph_log_given_up(struct te_graph *graph)
-{
-    count_states(graph);
-    graph->incomplete = graph->synapses->len - graph->completed - graph->pending;
-    log_notice(SUMMARY, VALUES, "Stopped");
-}
-
-/* ---- confirmation ---- */
-
-static void confirm_executed(struct te_synapse *synapse, const struct te_action *done)
-{
-    bool all = true;
-
-    for (guint i = 0; i < synapse->actions->len; i++) {
-        struct te_action *action = g_ptr_array_index(synapse->actions, i);
-
-        if (action->id == done->id) {
-            action->confirmed = true;
-        }
-        all = all && action->confirmed;
-    }
-    synapse->confirmed = synapse->confirmed || all;
-}
-
-static void confirm_input(struct te_synapse *synapse, const struct te_action *done)
-{
-    for (guint i = 0; i < synapse->inputs->len; i++) {
-        struct te_action *input = g_ptr_array_index(synapse->inputs, i);
-
-        if (input->id == done->id) {
-            input->confirmed = true;
-        }
-    }
-}
-
-/* A finished action confirms its own synapse and, unless it failed, the inputs of those that wait for it. */
-void graph_update(struct te_graph *graph, const struct te_action *action)
-{
-    for (guint i = 0; i < graph->synapses->len; i++) {
-        struct te_synapse *synapse = g_ptr_array_index(graph->synapses, i);
-
-        if (synapse->confirmed || synapse->failed) {
-            continue;
-        }
-        if (synapse->executed) {
-            confirm_executed(synapse, action);
-        } else if (!action->failed || synapse->priority >= SCORE_INF) {
-            confirm_input(synapse, action);
-        }
-    }
+    return key ? actions_find(g_hash_table_lookup(graph->by_key, key), match, arg) : NULL;
 }

@@ -83,11 +83,6 @@ static void update_failcount(struct crmd *c, const xmlNode *op, const char *node
 
 /* ---- one result ---- */
 
-static bool has_id(struct te_action *action, const void *id)
-{
-    return action->id == *(const int *)id;
-}
-
 struct cancel_match {
     const char *key, *uuid;
 };
@@ -105,7 +100,7 @@ static bool is_cancel_of(struct te_action *action, const void *arg)
 bool te_confirm_cancel(struct crmd *c, const char *key, const char *uuid)
 {
     struct cancel_match match = {key, uuid};
-    struct te_action *cancel = c->graph ? graph_find(c->graph, is_cancel_of, &match) : NULL;
+    struct te_action *cancel = c->graph ? graph_find_key(c->graph, key, is_cancel_of, &match) : NULL;
 
     if (cancel == NULL) {
         return false;
@@ -214,7 +209,7 @@ static bool classify(struct crmd *c, struct result *r, bool *forced)
         abort_for_result(c, r, SCORE_INF, r->interval_ms != 0 ? "Change in recurring result"
                          : r->transition != c->graph->id ? "Old event" : "Inactive graph");
     } else {
-        return result_of_graph(c, r, graph_find(c->graph, has_id, &r->action));
+        return result_of_graph(c, r, graph_action(c->graph, r->action));
     }
     return true;
 }

@@ -267,3 +267,14 @@ bool jobs_allowed(struct crmd *c, const struct te_graph *graph, const struct te_
     }
     return job_allowed(c, graph, action, router ? router : te_node(action));
 }
+
+char *jobs_lane(const struct te_action *action)
+{
+    const char *router = xml_get(action->xml, "router_node");
+
+    if (router == NULL && is_migration(action)) {
+        return g_strdup_printf("between\n%s\n%s", text_or(te_meta(action, "CRM_meta_migrate_source"), ""),
+                               text_or(te_meta(action, "CRM_meta_migrate_target"), ""));
+    }
+    return g_strconcat(is_migration(action) ? "move\n" : "job\n", text_or(router, te_node(action)), NULL);
+}

@@ -19,11 +19,13 @@ struct te_action {
     unsigned timeout_ms; /* CRM_meta_timeout + CRM_meta_start_delay */
     unsigned interval_ms;
     unsigned timer; /* running timer's id, 0 = none */
-    bool executed, confirmed, failed, can_fail, sent_update, counted;
+    bool executed, confirmed, failed, sent_update, counted;
     char *sent_as; /* its transition key when an earlier graph sent it, or NULL */
     bool decided;  /* the decision asked for knows that it is under way */
     bool leftover; /* of an earlier graph, and not wanted any more */
 };
+
+enum synapse_state { SYNAPSE_WAITING, SYNAPSE_READY, SYNAPSE_UNDER_WAY, SYNAPSE_CONFIRMED, SYNAPSE_FAILED };
 
 struct te_synapse {
     int id;
@@ -31,6 +33,10 @@ struct te_synapse {
     bool executed, confirmed, failed;
     GPtrArray *actions; /* of struct te_action, owned */
     GPtrArray *inputs;  /* of struct te_action, owned */
+    unsigned number;    /* its place in the graph, from 1 */
+    unsigned open_inputs;
+    enum synapse_state state; /* follows the flags: see graph_sort_in() */
+    GTree *lane;              /* the one of graph->lanes that has it while it is ready */
 };
 
 struct te_graph {
@@ -47,6 +53,13 @@ struct te_graph {
     int batch_limit, migration_limit;
     unsigned completed, pending, fired, skipped, incomplete;
     GPtrArray *synapses; /* of struct te_synapse, owned */
+    unsigned in_state[SYNAPSE_FAILED + 1];
+    GTree *ready;      /* synapses by number */
+    GHashTable *lanes; /* the same again, in one tree for each jobs_lane() */
+    /* These have a GPtrArray of struct te_action for each key, in the order of the graph. */
+    GHashTable *by_id, *inputs_by_id, *by_resource, *by_key;
+    GPtrArray *carried;        /* the actions with sent_as */
+    GPtrArray *machine_probes; /* see under_way.c; NULL until it is needed */
 };
 
 enum pass_result { PASS_ACTIVE, PASS_PENDING, PASS_COMPLETE, PASS_TERMINATED };
@@ -65,6 +78,9 @@ struct graph_fns {
 enum pass_result graph_pass(struct crmd *c, struct te_graph *graph, int batch_limit,
                             const struct graph_fns *fns);
 void graph_update(struct te_graph *graph, const struct te_action *action);
+/* Call when the synapse is new, or one of its flags has changed; graph_update() does so for the action's. */
+void graph_sort_in(struct te_graph *graph, struct te_synapse *synapse);
+GTree *synapse_tree_new(void);
 void graph_log_summary(const struct te_graph *graph, enum pass_result result);
 /* The closing line of a graph that is given up before it is complete. */
 void graph_log_given_up(struct te_graph *graph);
@@ -77,6 +93,11 @@ const char *te_router(struct crmd *c, const struct te_action *action);
 /* First action in document order that matches. */
 typedef bool (*te_match_fn)(struct te_action *action, const void *arg);
 struct te_action *graph_find(struct te_graph *graph, te_match_fn match, const void *arg);
+/* The same without a walk through the graph, among the actions with that id, resource or operation_key. */
+struct te_action *graph_action(struct te_graph *graph, int id);
+struct te_action *graph_find_of(struct te_graph *graph, const char *rsc, te_match_fn match, const void *arg);
+struct te_action *graph_find_key(struct te_graph *graph, const char *key, te_match_fn match, const void *arg);
+struct te_action *actions_find(const GPtrArray *actions, te_match_fn match, const void *arg); /* NULL: none */
 void graph_foreach(struct te_graph *graph, void (*fn)(struct te_action *action, void *arg), void *arg);
 
 /* ---- te ---- */
@@ -141,6 +162,8 @@ int throttle_job_limit(struct crmd *c, const char *node);
 void jobs_add(struct crmd *c, const struct te_action *action, int delta);
 void jobs_reset(struct crmd *c);
 bool jobs_allowed(struct crmd *c, const struct te_graph *graph, const struct te_action *action);
+/* A text that is equal for actions of which jobs_allowed() always says the same; the caller frees it. */
+char *jobs_lane(const struct te_action *action);
 
 /* ---- fencing.c ---- */
 bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *action);

@@ -122,6 +122,9 @@ static bool may_answer(const xmlNode *state)
 void under_way_read(struct crmd *c, xmlNode *cib)
 {
     g_hash_table_remove_all(c->under_way);
+    if (c->graph) {
+        g_clear_pointer(&c->graph->machine_probes, g_ptr_array_unref);
+    }
     c->moves_known = false;
     read_machines(c, xml_first(xml_first(cib, "configuration"), "resources"));
     xml_foreach(state, xml_first(cib, "status"), "node_state") {
@@ -151,11 +154,29 @@ static bool is_open_probe(struct te_action *action, const void *rsc)
     return is_open(action) && same_text(xml_id(xml_first(action->xml, "primitive")), rsc);
 }
 
-static bool is_open_probe_of_machine(struct te_action *action, const void *c)
+static void list_machine_probe(struct te_action *action, void *arg)
 {
-    const char *rsc = is_open(action) ? xml_id(xml_first(action->xml, "primitive")) : NULL;
+    const struct crmd *c = arg;
+    const char *rsc = xml_id(xml_first(action->xml, "primitive"));
 
-    return rsc && is_known(c, machine_key(rsc));
+    if (rsc && same_text(te_task(action), "monitor") && is_known(c, machine_key(rsc))) {
+        g_ptr_array_add(c->graph->machine_probes, action);
+    }
+}
+
+/* Every start asks this, so the graph is searched only once. */
+static bool probes_machines(struct crmd *c)
+{
+    if (c->graph->machine_probes == NULL) {
+        c->graph->machine_probes = g_ptr_array_new();
+        graph_foreach(c->graph, list_machine_probe, c);
+    }
+    for (guint i = 0; i < c->graph->machine_probes->len; i++) {
+        if (is_open(g_ptr_array_index(c->graph->machine_probes, i))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 struct probe {
@@ -232,7 +253,7 @@ bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_ac
     if (same_text(te_task(action), "monitor") && action->interval_ms == 0) {
         return is_known(c, target_key(node, rsc))
                || (g_hash_table_size(c->unended_moves) > 0
-                   && graph_find(graph, is_open_probe_of_source, &(struct probe){c, rsc, node}));
+                   && graph_find_of(graph, rsc, is_open_probe_of_source, &(struct probe){c, rsc, node}));
     }
     /* what is being stopped is not to be forgotten before it is known whether it has stopped */
     bool forgets = same_text(te_task(action), "delete"), promotes = same_text(te_task(action), "promote");
@@ -240,7 +261,7 @@ bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_ac
     if (!changes_state(te_task(action)) && !forgets) {
         return false;
     }
-    if (promotes && graph_find(graph, is_open_probe, rsc)) {
+    if (promotes && graph_find_of(graph, rsc, is_open_probe, rsc)) {
         log_debug("%s on %s waits for probes", te_key(action), node);
         return true;
     }
@@ -249,7 +270,7 @@ bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_ac
                   te_key(action), node);
         return true;
     }
-    if (same_text(te_task(action), "start") && graph_find(graph, is_open_probe_of_machine, c)) {
+    if (same_text(te_task(action), "start") && probes_machines(c)) {
         log_debug("%s on %s waits for probes of virtual machines", te_key(action), node);
         return true;
     }
