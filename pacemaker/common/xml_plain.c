@@ -19,6 +19,7 @@
 #define SLOTS 1024u                 /* of the hash table over them, a power of two */
 #define MAX_NAME 255u               /* bytes of a name */
 #define MAX_VALUE (1u << 20)        /* bytes of an attribute's value */
+#define SHARED_BITS 12u             /* of the index of the values that are remembered */
 #define LINE_MAX_KEPT 65535u        /* what a node's line field holds */
 
 /* A name of an element or attribute. */
@@ -29,8 +30,17 @@ struct known {
     struct known *next;             /* the name that came after it last time: documents repeat themselves */
 };
 
+/* A value that later attributes may share. */
+struct shared {
+    const unsigned char *text;      /* where it was read */
+    size_t length;
+    xmlNode *node;
+};
+
 struct reader {
     const unsigned char *at, *end;
+    xml_lasting_fn lasting;
+    struct shared *shared;          /* by hash, the newest of each; NULL: values are not shared */
     xmlDoc *doc;
     xmlNode *open;                  /* the innermost element that is not closed yet, or NULL */
     unsigned depth, line;
@@ -265,6 +275,37 @@ static xmlNode *text_node(struct reader *r, xmlNode *parent, unsigned char *cont
     return node;
 }
 
+/* Values of a CIB differ near their beginning or their end. */
+static size_t value_hash(const unsigned char *text, size_t n)
+{
+    uint64_t head = 0, tail = 0;
+
+    if (n >= sizeof(head)) {
+        memcpy(&head, text, sizeof(head));
+        memcpy(&tail, text + n - sizeof(tail), sizeof(tail));
+    } else {
+        for (size_t i = 0; i < n; i++) {
+            head = head << 8 | text[i];
+        }
+    }
+    return (size_t)(((head + n) * 0x9e3779b97f4a7c15u + tail * 0xc2b2ae3d27d4eb4fu) >> (64 - SHARED_BITS));
+}
+
+static xmlNode *shared_text_node(struct reader *r, xmlNode *parent, const unsigned char *text, size_t n)
+{
+    struct shared *known = &r->shared[value_hash(text, n)];
+    xmlNode *node;
+
+    if (known->node != NULL && known->length == n && memcmp(known->text, text, n) == 0) {
+        return known->node;
+    }
+    node = text_node(r, parent, NULL, text, n);
+    if (r->lasting(node) && r->lasting(node->content)) {
+        *known = (struct shared){text, n, node};
+    }
+    return node;
+}
+
 /* From the opening quote over the closing one. */
 static xmlNode *read_value(struct reader *r, xmlNode *parent)
 {
@@ -291,6 +332,9 @@ static xmlNode *read_value(struct reader *r, xmlNode *parent)
         }
     }
     r->at++;
+    if (r->shared != NULL && decoded == NULL) {
+        return shared_text_node(r, parent, start, (size_t)(at - start));
+    }
     return text_node(r, parent, decoded, start, (size_t)(at - start));
 }
 
@@ -447,13 +491,16 @@ static bool read_head(struct reader *r)
     return true;
 }
 
-xmlDoc *xml_read_plain(const char *text, size_t length)
+xmlDoc *xml_read_plain(const char *text, size_t length, xml_lasting_fn lasting)
 {
+    g_autofree struct shared *shared = lasting != NULL ? g_new0(struct shared, 1u << SHARED_BITS) : NULL;
     struct reader r;
     bool ok;
 
     r.at = (const unsigned char *)text;
     r.end = r.at + length;
+    r.lasting = lasting;
+    r.shared = shared;
     r.open = NULL;
     r.depth = 0;
     r.line = 1;

@@ -42,7 +42,7 @@ static void write_and_read_again(const xmlNode *root)
 
 static void compare_readers(const char *text, size_t size)
 {
-    xmlDoc *quick = xml_read_plain(text, size);
+    xmlDoc *quick = xml_read_plain(text, size, NULL);
 
     if (quick == NULL) {
         return;

@@ -11,6 +11,7 @@
 #include <libxml/xmlmemory.h>
 
 #include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml_lasting.h"
 
 #define SMALLEST_TEXT (256u * 1024) /* below it there is little to gain */
 #define LONGEST_TEXT (200u << 20)   /* the pool is not made for more */
@@ -97,7 +98,7 @@ xmlNode *sim_parse_cib(const char *text, char **error)
     pool.size = pool.start != NULL ? length * POOL_PER_BYTE : 0;
     xmlMemGet(&heap.release, &heap.take, &heap.resize, &heap.copy);
     xmlMemSetup(release, take, resize, heap.copy);
-    cib = xml_parse_input(text, error);
+    cib = xml_parse_lasting(text, in_pool, error);
     xmlMemSetup(release, heap.take, resize, heap.copy);
     return cib;
 }
