@@ -18,6 +18,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/remote_stream.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/tls_library.h"
 #include "pacemaker/common/tls_session.h"
 #include "pacemaker/common/xml.h"
 
@@ -151,8 +152,8 @@ static int start_tls(struct end *end, const struct target *t)
         return -EINVAL;
     }
     remote_stream_init(&end->stream, session);
-    while (rc == 0 && (rc = gnutls_handshake(session)) < 0 && !gnutls_error_is_fatal(rc)) {
-        bool writing = gnutls_record_get_direction(session) == 1;
+    while (rc == 0 && (rc = gnutls()->handshake(session)) < 0 && !gnutls()->error_is_fatal(rc)) {
+        bool writing = gnutls()->record_get_direction(session) == 1;
 
         rc = wait_for(end->fd, writing ? POLLOUT : POLLIN, limit) == 0 ? 0 : GNUTLS_E_TIMEDOUT;
     }

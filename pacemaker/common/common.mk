@@ -53,17 +53,18 @@ pacemaker_common_liboptionlist_la_SOURCES = pacemaker/common/option_list.c pacem
 	pacemaker/common/meta_options.c pacemaker/common/meta_options.h
 pacemaker_common_liboptionlist_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 
-# The system's crypto policy
+# GnuTLS, and the system's crypto policy
 noinst_LTLIBRARIES += pacemaker/common/libtlspolicy.la
-pacemaker_common_libtlspolicy_la_SOURCES = pacemaker/common/tls_policy.c pacemaker/common/tls_policy.h
+pacemaker_common_libtlspolicy_la_SOURCES = pacemaker/common/tls_policy.c pacemaker/common/tls_policy.h \
+	pacemaker/common/tls_library.c pacemaker/common/tls_library.h
 pacemaker_common_libtlspolicy_la_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS)
-pacemaker_common_libtlspolicy_la_LIBADD = $(GNUTLS_LIBS)
+pacemaker_common_libtlspolicy_la_LIBADD = -ldl -lpthread
 if HAVE_CMOCKA
 check_PROGRAMS += tests/unit/test_tls_policy
 TESTS += tests/unit/test_tls_policy
 tests_unit_test_tls_policy_SOURCES = tests/unit/test_tls_policy.c
 tests_unit_test_tls_policy_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_tls_policy_LDADD = pacemaker/common/libremotestream.la $(CMOCKA_LIBS)
+tests_unit_test_tls_policy_LDADD = pacemaker/common/libremotestream.la $(GNUTLS_LIBS) $(CMOCKA_LIBS)
 endif
 
 # Messages over TCP and TLS
@@ -73,7 +74,7 @@ pacemaker_common_libremotestream_la_SOURCES = pacemaker/common/remote_stream.c p
 	pacemaker/common/tls_session.c pacemaker/common/tls_session.h
 pacemaker_common_libremotestream_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
 pacemaker_common_libremotestream_la_LIBADD = pacemaker/common/libtlspolicy.la \
-	pacemaker/common/libpcmkcommon.la $(GNUTLS_LIBS) $(BZ2_LIBS)
+	pacemaker/common/libpcmkcommon.la $(BZ2_LIBS)
 
 # Users and their passwords
 noinst_LTLIBRARIES += pacemaker/common/libaccounts.la

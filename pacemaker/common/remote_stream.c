@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/tls_library.h"
 #include "pacemaker/common/tls_session.h"
 #include "pacemaker/common/xml.h"
 
@@ -57,7 +58,7 @@ static void record_free(gpointer data)
 void remote_stream_clear(remote_stream_t *stream)
 {
     if (stream->session != NULL) {
-        gnutls_bye(stream->session, GNUTLS_SHUT_WR);
+        gnutls()->bye(stream->session, GNUTLS_SHUT_WR);
         tls_session_free(stream->session);
         stream->session = NULL;
     }
@@ -81,9 +82,9 @@ static ssize_t put(const remote_stream_t *stream, const void *data, size_t lengt
         n = send(stream->fd, data, length, MSG_NOSIGNAL | MSG_DONTWAIT);
         return n >= 0 ? n : errno == EAGAIN || errno == EINTR ? 0 : -ENOTCONN;
     }
-    n = gnutls_record_send(stream->session, data, length);
+    n = gnutls()->record_send(stream->session, data, length);
     if (n < 0 && n != GNUTLS_E_AGAIN && n != GNUTLS_E_INTERRUPTED) {
-        log_info("Cannot send to remote peer: %s", gnutls_strerror((int)n));
+        log_info("Cannot send to remote peer: %s", gnutls()->strerror((int)n));
         return -ENOTCONN;
     }
     return MAX(n, 0);
@@ -152,7 +153,7 @@ int remote_stream_send(remote_stream_t *stream, const xmlNode *msg, unsigned tim
         struct pollfd fd = {.events = POLLOUT};
         gint64 left = (limit - g_get_monotonic_time()) / 1000;
 
-        fd.fd = stream->session != NULL ? gnutls_transport_get_int(stream->session) : stream->fd;
+        fd.fd = stream->session != NULL ? gnutls()->transport_get_int(stream->session) : stream->fd;
         rc = left > 0 && poll(&fd, 1, (int)left) > 0 ? 0 : -ETIMEDOUT;
     }
     return rc;
@@ -170,12 +171,12 @@ static ssize_t get(remote_stream_t *stream, void *buffer, size_t size)
         return n > 0 ? n : n < 0 && (errno == EAGAIN || errno == EINTR) ? 0 : -ENOTCONN;
     }
     do {
-        n = gnutls_record_recv(stream->session, buffer, size);
+        n = gnutls()->record_recv(stream->session, buffer, size);
     } while (n == GNUTLS_E_INTERRUPTED || n == GNUTLS_E_REHANDSHAKE);
     if (n == GNUTLS_E_FATAL_ALERT_RECEIVED && stream->refusal == NULL) {
         stream->refusal = tls_alert_reason(stream->session);
     }
-    return n > 0 ? n : n == 0 || gnutls_error_is_fatal((int)n) ? -ENOTCONN : 0;
+    return n > 0 ? n : n == 0 || gnutls()->error_is_fatal((int)n) ? -ENOTCONN : 0;
 }
 
 int remote_stream_read(remote_stream_t *stream)

@@ -4,7 +4,6 @@
 #include "pacemaker/common/tls_keys.h"
 
 #include <errno.h>
-#include <gnutls/gnutls.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
@@ -13,6 +12,7 @@
 
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/tls_library.h"
 
 #define KEY_CACHE_US (60LL * G_USEC_PER_SEC)
 #define KEY_MAX_BYTES 65536u
@@ -86,10 +86,10 @@ static GBytes *decode_key(GBytes *content)
     }
     gnutls_datum_t hex = {(unsigned char *)(uintptr_t)text, (unsigned)size};
 
-    if (size == 0 || gnutls_hex_decode2(&hex, &key) < 0) {
+    if (size == 0 || gnutls()->hex_decode2(&hex, &key) < 0) {
         return g_bytes_ref(content);
     }
-    return g_bytes_new_with_free_func(key.data, key.size, gnutls_free, key.data);
+    return g_bytes_new_with_free_func(key.data, key.size, gnutls()->free, key.data);
 }
 
 GBytes *tls_client_key(const char *path, char **reason)

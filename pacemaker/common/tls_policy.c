@@ -3,8 +3,9 @@
 
 #include "pacemaker/common/tls_policy.h"
 
-#include <gnutls/gnutls.h>
 #include <stdbool.h>
+
+#include "pacemaker/common/tls_library.h"
 
 /* Only removes: adding TLS 1.2 would bring it back where the policy forbids it. */
 #define WITHOUT_OLD_VERSIONS ":-VERS-SSL3.0:-VERS-TLS1.0:-VERS-TLS1.1"
@@ -12,10 +13,10 @@
 static bool system_has_policy(void)
 {
     gnutls_priority_t priorities;
-    int rc = gnutls_priority_init(&priorities, "@SYSTEM", NULL);
+    int rc = gnutls()->priority_init(&priorities, "@SYSTEM", NULL);
 
     if (rc == GNUTLS_E_SUCCESS) {
-        gnutls_priority_deinit(priorities);
+        gnutls()->priority_deinit(priorities);
     }
     /* A policy that allows nothing fails with another error, and is a policy all the same. */
     return rc != GNUTLS_E_INVALID_REQUEST;

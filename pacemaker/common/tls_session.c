@@ -4,7 +4,6 @@
 #include "pacemaker/common/tls_session.h"
 
 #include <errno.h>
-#include <gnutls/x509.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdlib.h>
@@ -15,6 +14,7 @@
 #include "pacemaker/common/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/tls_keys.h"
+#include "pacemaker/common/tls_library.h"
 #include "pacemaker/common/tls_policy.h"
 
 #define CIB_CREDENTIALS SYSCONFDIR "/pacemaker/cib-credentials"
@@ -98,24 +98,24 @@ static char *load_certificates(struct credentials *own, const struct settings *s
             return unusable(settings, file, strerror(errno));
         }
     }
-    if (gnutls_certificate_allocate_credentials(&own->certificate) < 0) {
+    if (gnutls()->certificate_allocate_credentials(&own->certificate) < 0) {
         return g_strdup(strerror(ENOMEM));
     }
-    rc = gnutls_certificate_set_x509_trust_file(own->certificate, paths[FILE_CA], GNUTLS_X509_FMT_PEM);
+    rc = gnutls()->certificate_set_x509_trust_file(own->certificate, paths[FILE_CA], GNUTLS_X509_FMT_PEM);
     if (rc <= 0) {
         return unusable(settings, FILE_CA, "it holds no certificate in PEM format");
     }
-    if (paths[FILE_CRL] != NULL &&
-        gnutls_certificate_set_x509_crl_file(own->certificate, paths[FILE_CRL], GNUTLS_X509_FMT_PEM) <= 0) {
+    if (paths[FILE_CRL] != NULL && gnutls()->certificate_set_x509_crl_file(own->certificate, paths[FILE_CRL],
+                                                                           GNUTLS_X509_FMT_PEM) <= 0) {
         return unusable(settings, FILE_CRL, "it holds no revocation list in PEM format");
     }
-    rc = gnutls_certificate_set_x509_key_file2(own->certificate, paths[FILE_CERT], paths[FILE_KEY],
-                                               GNUTLS_X509_FMT_PEM, NULL, GNUTLS_PKCS_PLAIN);
+    rc = gnutls()->certificate_set_x509_key_file2(own->certificate, paths[FILE_CERT], paths[FILE_KEY],
+                                                  GNUTLS_X509_FMT_PEM, NULL, GNUTLS_PKCS_PLAIN);
     if (rc < 0) {
         return g_strdup_printf("Certificate %s with key %s cannot be used: %s", paths[FILE_CERT],
-                               paths[FILE_KEY], gnutls_strerror(rc));
+                               paths[FILE_KEY], gnutls()->strerror(rc));
     }
-    (void)gnutls_certificate_set_known_dh_params(own->certificate, GNUTLS_SEC_PARAM_MEDIUM);
+    (void)gnutls()->certificate_set_known_dh_params(own->certificate, GNUTLS_SEC_PARAM_MEDIUM);
     return NULL;
 }
 
@@ -130,7 +130,7 @@ static int bounded(int bits, const char *min, const char *max)
 /* A well-known group of the wanted strength: generating one takes many seconds and gains nothing. */
 static gnutls_sec_param_t dh_strength(void)
 {
-    int usual = (int)gnutls_sec_param_to_pk_bits(GNUTLS_PK_DH, GNUTLS_SEC_PARAM_NORMAL);
+    int usual = (int)gnutls()->sec_param_to_pk_bits(GNUTLS_PK_DH, GNUTLS_SEC_PARAM_NORMAL);
     int bits = bounded(usual, env_option("dh_min_bits"), env_option("dh_max_bits"));
 
     return bits >= 3072 ? GNUTLS_SEC_PARAM_HIGH : GNUTLS_SEC_PARAM_MEDIUM;
@@ -149,7 +149,7 @@ static int on_node_key(gnutls_session_t session, const char *username, gnutls_da
         return -1;
     }
     datum->size = (unsigned)g_bytes_get_size(key);
-    datum->data = gnutls_malloc(datum->size);
+    datum->data = gnutls()->allocate(datum->size);
     if (datum->data == NULL) {
         return -1;
     }
@@ -172,15 +172,15 @@ static char *load_server_keys(struct credentials *own, const char *path)
     if (fault != NULL) {
         return fault;
     }
-    int rc = gnutls_psk_allocate_server_credentials(&own->key_server);
+    int rc = gnutls()->psk_allocate_server_credentials(&own->key_server);
 
     if (rc == 0 && path != NULL) {
-        rc = gnutls_psk_set_server_credentials_file(own->key_server, path);
+        rc = gnutls()->psk_set_server_credentials_file(own->key_server, path);
     } else if (rc == 0) {
-        gnutls_psk_set_server_credentials_function(own->key_server, on_node_key);
+        gnutls()->psk_set_server_credentials_function(own->key_server, on_node_key);
     }
-    rc = rc < 0 ? rc : gnutls_psk_set_server_known_dh_params(own->key_server, dh_strength());
-    return rc < 0 ? g_strdup(gnutls_strerror(rc)) : NULL;
+    rc = rc < 0 ? rc : gnutls()->psk_set_server_known_dh_params(own->key_server, dh_strength());
+    return rc < 0 ? g_strdup(gnutls()->strerror(rc)) : NULL;
 }
 
 /* path: NULL for the key of remote nodes. */
@@ -195,25 +195,25 @@ static char *load_client_key(struct credentials *own, const char *identity, cons
     }
     gnutls_datum_t datum = {(unsigned char *)(uintptr_t)g_bytes_get_data(key, NULL),
                             (unsigned)g_bytes_get_size(key)};
-    int rc = gnutls_psk_allocate_client_credentials(&own->key_client);
+    int rc = gnutls()->psk_allocate_client_credentials(&own->key_client);
 
     if (rc == 0) {
-        rc = gnutls_psk_set_client_credentials(own->key_client, identity, &datum, GNUTLS_PSK_KEY_RAW);
+        rc = gnutls()->psk_set_client_credentials(own->key_client, identity, &datum, GNUTLS_PSK_KEY_RAW);
     }
-    return rc < 0 ? g_strdup(gnutls_strerror(rc)) : NULL;
+    return rc < 0 ? g_strdup(gnutls()->strerror(rc)) : NULL;
 }
 
 static char *load_anonymous(struct credentials *own, bool server)
 {
-    int rc = server ? gnutls_anon_allocate_server_credentials(&own->anonymous_server)
-                    : gnutls_anon_allocate_client_credentials(&own->anonymous_client);
+    int rc = server ? gnutls()->anon_allocate_server_credentials(&own->anonymous_server)
+                    : gnutls()->anon_allocate_client_credentials(&own->anonymous_client);
 
     own->method = "anonymous TLS";
     own->exchanges = "+ANON-ECDH:+ANON-DH";
     if (rc == 0 && server) {
-        rc = gnutls_anon_set_server_known_dh_params(own->anonymous_server, GNUTLS_SEC_PARAM_MEDIUM);
+        rc = gnutls()->anon_set_server_known_dh_params(own->anonymous_server, GNUTLS_SEC_PARAM_MEDIUM);
     }
-    return rc < 0 ? g_strdup(gnutls_strerror(rc)) : NULL;
+    return rc < 0 ? g_strdup(gnutls()->strerror(rc)) : NULL;
 }
 
 /* Incomplete settings leave a shared key in use, as upstream: refusing it would cut off remote nodes that
@@ -246,19 +246,19 @@ static char *load_credentials(struct credentials *own, enum tls_end end, const c
 static void credentials_free(struct credentials *own)
 {
     if (own->certificate != NULL) {
-        gnutls_certificate_free_credentials(own->certificate);
+        gnutls()->certificate_free_credentials(own->certificate);
     }
     if (own->key_server != NULL) {
-        gnutls_psk_free_server_credentials(own->key_server);
+        gnutls()->psk_free_server_credentials(own->key_server);
     }
     if (own->key_client != NULL) {
-        gnutls_psk_free_client_credentials(own->key_client);
+        gnutls()->psk_free_client_credentials(own->key_client);
     }
     if (own->anonymous_server != NULL) {
-        gnutls_anon_free_server_credentials(own->anonymous_server);
+        gnutls()->anon_free_server_credentials(own->anonymous_server);
     }
     if (own->anonymous_client != NULL) {
-        gnutls_anon_free_client_credentials(own->anonymous_client);
+        gnutls()->anon_free_client_credentials(own->anonymous_client);
     }
     g_free(own);
 }
@@ -281,17 +281,17 @@ static int set_credentials(gnutls_session_t session, const struct credentials *o
     void *anonymous = server ? (void *)own->anonymous_server : (void *)own->anonymous_client;
 
     if (own->certificate == NULL) {
-        return key != NULL ? gnutls_credentials_set(session, GNUTLS_CRD_PSK, key)
-                           : gnutls_credentials_set(session, GNUTLS_CRD_ANON, anonymous);
+        return key != NULL ? gnutls()->credentials_set(session, GNUTLS_CRD_PSK, key)
+                           : gnutls()->credentials_set(session, GNUTLS_CRD_ANON, anonymous);
     }
-    gnutls_session_set_verify_cert(session, NULL, 0);
+    gnutls()->session_set_verify_cert(session, NULL, 0);
     if (server) {
-        gnutls_certificate_server_set_request(session, GNUTLS_CERT_REQUIRE);
+        gnutls()->certificate_server_set_request(session, GNUTLS_CERT_REQUIRE);
         /* A client that is told the authorities withholds another one's certificate, and with it the reason
          * why it is refused. */
-        gnutls_certificate_send_x509_rdn_sequence(session, 1);
+        gnutls()->certificate_send_x509_rdn_sequence(session, 1);
     }
-    return gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, own->certificate);
+    return gnutls()->credentials_set(session, GNUTLS_CRD_CERTIFICATE, own->certificate);
 }
 
 int tls_session_new(enum tls_end end, int fd, const char *user, gnutls_session_t *session, char **reason)
@@ -301,7 +301,7 @@ int tls_session_new(enum tls_end end, int fd, const char *user, gnutls_session_t
 
     *session = NULL;
     *reason = load_credentials(own, end, user);
-    if (*reason == NULL && gnutls_init(session, side | GNUTLS_NONBLOCK | GNUTLS_NO_SIGNAL) < 0) {
+    if (*reason == NULL && gnutls()->init(session, side | GNUTLS_NONBLOCK | GNUTLS_NO_SIGNAL) < 0) {
         *session = NULL;
         *reason = g_strdup(strerror(ENOMEM));
     }
@@ -310,25 +310,25 @@ int tls_session_new(enum tls_end end, int fd, const char *user, gnutls_session_t
         return -ENOKEY;
     }
     g_autofree char *priorities = tls_session_priorities(own->exchanges);
-    int rc = gnutls_priority_set_direct(*session, priorities, NULL);
+    int rc = gnutls()->priority_set_direct(*session, priorities, NULL);
 
-    gnutls_session_set_ptr(*session, own);
+    gnutls()->session_set_ptr(*session, own);
     rc = rc < 0 ? rc : set_credentials(*session, own, is_server(end));
     if (rc < 0) {
-        *reason = g_strdup_printf("TLS priorities '%s' are invalid: %s", priorities, gnutls_strerror(rc));
+        *reason = g_strdup_printf("TLS priorities '%s' are invalid: %s", priorities, gnutls()->strerror(rc));
         tls_session_free(*session);
         *session = NULL;
         return -EINVAL;
     }
-    gnutls_transport_set_int(*session, fd);
+    gnutls()->transport_set_int2(*session, fd, fd);
     return 0;
 }
 
 void tls_session_free(gnutls_session_t session)
 {
-    struct credentials *own = gnutls_session_get_ptr(session);
+    struct credentials *own = gnutls()->session_get_ptr(session);
 
-    gnutls_deinit(session);
+    gnutls()->deinit(session);
     credentials_free(own);
 }
 
@@ -343,7 +343,7 @@ int tls_server_check(enum tls_end end)
         return rc;
     }
     log_info("TLS clients are accepted with %s",
-             ((const struct credentials *)gnutls_session_get_ptr(session))->method);
+             ((const struct credentials *)gnutls()->session_get_ptr(session))->method);
     tls_session_free(session);
     return 0;
 }
@@ -371,9 +371,9 @@ static gnutls_x509_crt_t parse_certificate(const gnutls_datum_t *der)
 {
     gnutls_x509_crt_t certificate = NULL;
 
-    if (gnutls_x509_crt_init(&certificate) == 0 &&
-        gnutls_x509_crt_import(certificate, der, GNUTLS_X509_FMT_DER) < 0) {
-        gnutls_x509_crt_deinit(certificate);
+    if (gnutls()->x509_crt_init(&certificate) == 0 &&
+        gnutls()->x509_crt_import(certificate, der, GNUTLS_X509_FMT_DER) < 0) {
+        gnutls()->x509_crt_deinit(certificate);
         return NULL;
     }
     return certificate;
@@ -383,45 +383,45 @@ static gnutls_x509_crt_t parse_certificate(const gnutls_datum_t *der)
 static char *peer_subject(gnutls_session_t session)
 {
     unsigned count = 0;
-    const gnutls_datum_t *chain = gnutls_certificate_get_peers(session, &count);
+    const gnutls_datum_t *chain = gnutls()->certificate_get_peers(session, &count);
     gnutls_x509_crt_t certificate = chain != NULL && count > 0 ? parse_certificate(chain) : NULL;
     gnutls_datum_t name = {0};
-    bool named = certificate != NULL && gnutls_x509_crt_get_dn3(certificate, &name, 0) == 0;
+    bool named = certificate != NULL && gnutls()->x509_crt_get_dn3(certificate, &name, 0) == 0;
     char *subject = named ? g_strndup((char *)name.data, MIN(name.size, 64)) : g_strdup("no subject");
 
     for (char *c = subject; *c != '\0'; c++) {
         *c = g_ascii_isprint(*c) ? *c : '?';
     }
-    gnutls_free(name.data);
+    gnutls()->free(name.data);
     if (certificate != NULL) {
-        gnutls_x509_crt_deinit(certificate);
+        gnutls()->x509_crt_deinit(certificate);
     }
     return subject;
 }
 
 static char *refuse_certificate(gnutls_session_t session)
 {
-    unsigned status = gnutls_session_get_verify_cert_status(session) | GNUTLS_CERT_INVALID;
+    unsigned status = gnutls()->session_get_verify_cert_status(session) | GNUTLS_CERT_INVALID;
     g_autofree char *subject = peer_subject(session);
     const struct fault *fault = faults;
 
     while ((status & fault->status) == 0) {
         fault++;
     }
-    (void)gnutls_alert_send(session, GNUTLS_AL_FATAL, fault->alert);
+    (void)gnutls()->alert_send(session, GNUTLS_AL_FATAL, fault->alert);
     return g_strdup_printf("The peer's certificate %s (%s)", fault->text, subject);
 }
 
 static char *with_method(gnutls_session_t session, const char *text)
 {
-    const struct credentials *own = gnutls_session_get_ptr(session);
+    const struct credentials *own = gnutls()->session_get_ptr(session);
 
     return g_strdup_printf("%s (this end uses %s)", text, own->method);
 }
 
 char *tls_alert_reason(gnutls_session_t session)
 {
-    const char *name = gnutls_alert_get_name(gnutls_alert_get(session));
+    const char *name = gnutls()->alert_get_name(gnutls()->alert_get(session));
     g_autofree char *text = g_strdup_printf("The peer refused: %s", name != NULL ? name : "unknown alert");
 
     return with_method(session, text);
@@ -435,8 +435,8 @@ char *tls_handshake_failure(gnutls_session_t session, int error)
     if (error == GNUTLS_E_FATAL_ALERT_RECEIVED) {
         return tls_alert_reason(session);
     }
-    (void)gnutls_alert_send_appropriate(session, error);
-    return with_method(session, gnutls_strerror(error));
+    (void)gnutls()->alert_send_appropriate(session, error);
+    return with_method(session, gnutls()->strerror(error));
 }
 
 /* ---- the own certificate ---- */
@@ -445,12 +445,12 @@ static char *expiry_warning(const struct credentials *own, const char *path)
 {
     gnutls_datum_t der = {0};
     gnutls_x509_crt_t certificate =
-        gnutls_certificate_get_crt_raw(own->certificate, 0, 0, &der) == 0 ? parse_certificate(&der) : NULL;
-    time_t end = certificate != NULL ? gnutls_x509_crt_get_expiration_time(certificate) : -1;
+        gnutls()->certificate_get_crt_raw(own->certificate, 0, 0, &der) == 0 ? parse_certificate(&der) : NULL;
+    time_t end = certificate != NULL ? gnutls()->x509_crt_get_expiration_time(certificate) : -1;
     time_t now = time(NULL);
 
     if (certificate != NULL) {
-        gnutls_x509_crt_deinit(certificate);
+        gnutls()->x509_crt_deinit(certificate);
     }
     if (end == -1 || end - now > (time_t)WARNING_DAYS * DAY_S) {
         return NULL;
