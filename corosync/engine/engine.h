@@ -140,8 +140,8 @@ void log_insist_on_stderr(void);
 int log_configure(const struct icmap *map, const char **reason);
 /* Whether log_configure would take it; new log files are opened. */
 int log_check(const struct icmap *map, const char **reason);
-/* Follow changes of logging.*; start the log thread. 0 or -1. */
-int log_run(bool realtime);
+/* Follow changes of logging.*; start the log threads. 0 or -1. */
+int log_run(void);
 void log_end(void);
 /* Blackbox: (re)create the ring buffer, write it to a file. */
 void log_blackbox_start(void);
@@ -163,8 +163,7 @@ void reload_mark_read_only(struct icmap *map);
 /* ---- process.c ---- */
 
 void process_move_to_root_cgroup(const struct icmap *map);
-/* Returns whether the process got a real-time policy. */
-bool process_set_priority(const struct icmap *map);
+void process_set_priority(const struct icmap *map);
 void process_daemonize(void);
 void process_lock_memory(void);
 void process_take_lock_file(void);

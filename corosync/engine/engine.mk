@@ -43,6 +43,7 @@ corosync_engine_corosync_SOURCES = \
 	corosync/engine/ipc.c \
 	corosync/engine/leftovers.c \
 	corosync/engine/loader.c \
+	corosync/engine/log_writer.h corosync/engine/log_writer.c \
 	corosync/engine/logconf.c \
 	corosync/engine/members.c \
 	corosync/engine/process.c \

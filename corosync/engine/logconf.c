@@ -4,8 +4,8 @@
 #include "config.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <limits.h>
-#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,10 +17,12 @@
 #include <qb/qblog.h>
 
 #include "corosync/engine/engine.h"
+#include "corosync/engine/log_writer.h"
 
 #define BLACKBOX_SIZE (8192 * 1024)
 #define LIBQB_TAG_BIT 31                /* libqb marks its own messages with this tag */
 #define FORMAT_MAX 128
+#define LAST_LINES_S 2                  /* for the writers, when the process ends */
 
 enum debug { DEBUG_OFF, DEBUG_ON, DEBUG_TRACE };
 enum timestamp { TIMESTAMP_OFF, TIMESTAMP_ON, TIMESTAMP_HIRES };
@@ -56,15 +58,18 @@ static const char *const subsys_names[SUBSYS_COUNT] = {
 struct log_file {
     struct log_file *next;
     int target;
+    struct log_writer writer;
     char path[];
 };
 
 static struct {
     struct log_settings settings;
     struct log_file *files;
+    int syslog;                         /* libqb target */
+    struct log_writer syslog_writer;
     bool blackbox_on;
     bool insist_on_stderr;
-    bool thread;                        /* the log thread runs: targets may be handed to it */
+    bool thread;                        /* writers have threads */
     char reason[512];
 } logging;
 
@@ -107,7 +112,7 @@ static void filter(struct qb_log_callsite *callsite)
     bool in_file = log->to_logfile && priority <= limit(log, log->logfile_priority);
     bool on_stderr = logging.settings.to_stderr && priority <= limit(log, log->logfile_priority);
 
-    set_target(callsite, QB_LOG_SYSLOG, priority <= limit(log, log->syslog_priority));
+    set_target(callsite, logging.syslog, priority <= limit(log, log->syslog_priority));
     set_target(callsite, QB_LOG_STDERR, on_stderr || (logging.insist_on_stderr && priority <= LOG_NOTICE));
     set_target(callsite, QB_LOG_BLACKBOX, priority <= (subsys == SUBSYS_QB ? LOG_DEBUG : LOG_TRACE));
     for (const struct log_file *file = logging.files; file != NULL; file = file->next) {
@@ -130,7 +135,7 @@ static void set_formats(const struct log_settings *settings)
              stamp[0] != '\0' ? " " : "", place);
     snprintf(syslog_format, sizeof(syslog_format), " [%%6g] %s%%b", place);
     qb_log_format_set(QB_LOG_STDERR, stderr_format);
-    qb_log_format_set(QB_LOG_SYSLOG, syslog_format);
+    qb_log_format_set(logging.syslog, syslog_format);
     for (const struct log_file *file = logging.files; file != NULL; file = file->next) {
         qb_log_format_set(file->target, file_format);
     }
@@ -141,8 +146,7 @@ static void apply(void)
     const struct log_settings *settings = &logging.settings;
 
     set_formats(settings);
-    qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_FACILITY, settings->facility);
-    qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_ENABLED, settings->to_syslog);
+    qb_log_ctl(logging.syslog, QB_LOG_CONF_ENABLED, settings->to_syslog);
     qb_log_ctl(QB_LOG_STDERR, QB_LOG_CONF_ENABLED, settings->to_stderr || logging.insist_on_stderr);
     for (const struct log_file *file = logging.files; file != NULL; file = file->next) {
         bool used = false;
@@ -168,11 +172,25 @@ static void set_defaults(struct log_settings *settings)
     }
 }
 
+/* Syslog gets debug messages as info, and trace messages as debug. */
+static void put_line(int32_t target, struct qb_log_callsite *callsite, struct timespec *when,
+                     const char *text)
+{
+    int priority = callsite->priority > LOG_INFO ? callsite->priority - 1 : callsite->priority;
+    char line[QB_LOG_MAX_LEN] = "";
+
+    qb_log_target_format(target, callsite, when, text, line);
+    log_writer_put(qb_log_target_user_data_get(target), logging.settings.facility | priority, line);
+}
+
 void log_early(void)
 {
     qb_log_init("corosync", LOG_DAEMON, LOG_INFO);
     qb_log_tags_stringify_fn_set(tag_name);
-    qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_PRIORITY_BUMP, LOG_INFO - LOG_DEBUG);
+    qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_ENABLED, QB_FALSE);
+    openlog("corosync", LOG_PID, LOG_DAEMON);
+    logging.syslog_writer.fd = LOG_WRITER_SYSLOG;
+    logging.syslog = qb_log_custom_open(put_line, NULL, NULL, &logging.syslog_writer);
     set_defaults(&logging.settings);
     apply();
 }
@@ -269,9 +287,35 @@ static int read_facility(const struct icmap *map, const char *path, int *out)
     return *out < 0 ? bad("unknown syslog facility specified", "") : 0;
 }
 
+static int open_log(const char *path)
+{
+    return open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
+}
+
+/* 0 or a negative errno. */
+static int open_target(struct log_file *file)
+{
+    int result;
+
+    file->writer.fd = open_log(file->path);
+    if (file->writer.fd < 0) {
+        return -errno;
+    }
+    file->target = qb_log_custom_open(put_line, NULL, NULL, &file->writer);
+    result = file->target < 0 ? file->target : logging.thread ? log_writer_start(&file->writer) : 0;
+    if (result < 0 && file->target >= 0) {
+        qb_log_custom_close(file->target);
+    }
+    if (result < 0) {
+        close(file->writer.fd);
+    }
+    return result;
+}
+
 static int file_target(const char *path, int *target)
 {
     struct log_file *file;
+    int result;
 
     for (file = logging.files; file != NULL; file = file->next) {
         if (strcmp(file->path, path) == 0) {
@@ -279,23 +323,21 @@ static int file_target(const char *path, int *target)
             return 0;
         }
     }
-    *target = qb_log_file_open(path);
-    if (*target < 0) {
-        snprintf(logging.reason, sizeof(logging.reason), "Can't open logfile '%s' for reason: %s (%d)", path,
-                 strerror(-*target), -*target);
-        return -1;
-    }
     file = calloc(1, sizeof(*file) + strlen(path) + 1);
     if (file == NULL) {
         return bad("no memory for a log file", "");
     }
     strcpy(file->path, path);
-    file->target = *target;
+    result = open_target(file);
+    if (result < 0) {
+        snprintf(logging.reason, sizeof(logging.reason), "Can't open logfile '%s' for reason: %s (%d)", path,
+                 strerror(-result), -result);
+        free(file);
+        return -1;
+    }
+    *target = file->target;
     file->next = logging.files;
     logging.files = file;
-    if (logging.thread) {
-        qb_log_ctl(*target, QB_LOG_CONF_THREADED, QB_TRUE);
-    }
     return 0;
 }
 
@@ -439,18 +481,16 @@ static void on_logging_change(int event, const char *key, const struct icmap_val
     }
 }
 
-int log_run(bool realtime)
+int log_run(void)
 {
-    if (realtime) {
-        (void)qb_log_thread_priority_set(SCHED_RR, sched_get_priority_max(SCHED_RR));
-    }
-    if (qb_log_thread_start() != 0) {
+    if (log_writer_start(&logging.syslog_writer) != 0) {
         return -1;
     }
     logging.thread = true;
-    qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_THREADED, QB_TRUE);
-    for (const struct log_file *file = logging.files; file != NULL; file = file->next) {
-        qb_log_ctl(file->target, QB_LOG_CONF_THREADED, QB_TRUE);
+    for (struct log_file *file = logging.files; file != NULL; file = file->next) {
+        if (log_writer_start(&file->writer) != 0) {
+            return -1;
+        }
     }
     (void)icmap_track_add(engine.map, "logging.", ICMAP_TRACK_ADD | ICMAP_TRACK_MODIFY | ICMAP_TRACK_DELETE |
                           ICMAP_TRACK_PREFIX, on_logging_change, NULL, NULL);
@@ -459,24 +499,30 @@ int log_run(bool realtime)
     return 0;
 }
 
+/* The files stay in memory: a thread may still wait for one. */
 void log_end(void)
 {
-    qb_log_fini();
-    while (logging.files != NULL) {
-        struct log_file *file = logging.files;
+    struct timespec deadline;
 
-        logging.files = file->next;
-        free(file);
+    qb_log_fini();
+    clock_gettime(CLOCK_REALTIME, &deadline);
+    deadline.tv_sec += LAST_LINES_S;
+    for (struct log_file *file = logging.files; file != NULL; file = file->next) {
+        log_writer_stop(&file->writer, &deadline);
     }
+    log_writer_stop(&logging.syslog_writer, &deadline);
 }
 
 void engine_reopen_logs(void)
 {
     for (const struct log_file *file = logging.files; file != NULL; file = file->next) {
-        int result = qb_log_file_reopen(file->target, NULL);
+        int fd = open_log(file->path);
 
-        if (result < 0) {
-            log_msg(SUBSYS_MAIN, LOG_ERR, "Can't reopen log file %s: %s", file->path, strerror(-result));
+        if (fd < 0 || dup3(fd, file->writer.fd, O_CLOEXEC) < 0) {
+            log_msg(SUBSYS_MAIN, LOG_ERR, "Can't reopen log file %s: %s", file->path, strerror(errno));
+        }
+        if (fd >= 0) {
+            close(fd);
         }
     }
 }

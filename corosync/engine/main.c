@@ -33,7 +33,6 @@
 struct engine engine;
 
 static bool shutting_down;
-static bool realtime;                   /* the process has a real-time policy */
 
 struct conf_choices engine_conf_choices(void)
 {
@@ -364,7 +363,7 @@ static void read_totem(bool test)
 static void become_daemon(void)
 {
     process_move_to_root_cgroup(engine.map);
-    realtime = process_set_priority(engine.map);
+    process_set_priority(engine.map);
     if (!engine.foreground) {
         process_daemonize();
     }
@@ -395,7 +394,7 @@ static void run(void)
     }
     /* the transport has given back what it does not use; from here on pages stay */
     process_lock_memory();
-    if (log_run(realtime) != 0) {
+    if (log_run() != 0) {
         log_msg(SUBSYS_MAIN, LOG_ERR, "Can't start logging thread");
         ENGINE_FAIL(ENGINE_EXIT_LOG_CONFIG);
     }

@@ -67,15 +67,15 @@ static bool set_realtime(void)
     return sched_setscheduler(0, SCHED_RR, &param) == 0;
 }
 
-static bool set_sched_rr(bool retry_in_root_cgroup)
+static void set_sched_rr(bool retry_in_root_cgroup)
 {
     if (set_realtime()) {
-        return true;
+        return;
     }
     if (retry_in_root_cgroup) {
         move_to_root_cgroup();
         if (set_realtime()) {
-            return true;
+            return;
         }
     }
     log_msg(SUBSYS_MAIN, LOG_WARNING, "Could not set SCHED_RR at priority %d: %s (%d)",
@@ -84,7 +84,6 @@ static bool set_sched_rr(bool retry_in_root_cgroup)
         log_msg(SUBSYS_MAIN, LOG_WARNING, "Could not set priority %d: %s (%d)", INT_MIN, strerror(errno),
                 errno);
     }
-    return false;
 }
 
 static void set_nice(const char *text)
@@ -110,19 +109,17 @@ static void set_nice(const char *text)
     }
 }
 
-bool process_set_priority(const struct icmap *map)
+void process_set_priority(const struct icmap *map)
 {
     const char *sched_rr = icmap_get_string(map, "system.sched_rr");
     const char *cgroup = icmap_get_string(map, "system.move_to_root_cgroup");
     const char *priority = icmap_get_string(map, "system.priority");
 
     if (sched_rr == NULL || strcmp(sched_rr, "no") != 0) {
-        return set_sched_rr(cgroup == NULL || strcmp(cgroup, "auto") == 0);
-    }
-    if (priority != NULL) {
+        set_sched_rr(cgroup == NULL || strcmp(cgroup, "auto") == 0);
+    } else if (priority != NULL) {
         set_nice(priority);
     }
-    return false;
 }
 
 static void redirect_stdio(void)

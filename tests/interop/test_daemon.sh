@@ -257,6 +257,30 @@ if [ "${1-}" = --second ]; then
     exit 0
 fi
 
+# ---- a log file that takes nothing: a full pipe ----
+if [ "${1-}" = --logs ]; then
+    result() {
+        [ $? = 0 ] && echo "ok - $1" || echo "not ok - $1"
+    }
+    export LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs
+    cmapctl() { timeout 20 "$top_builddir/tools/corosync-cmapctl" "$@"; }
+    cause_a_line() { cmapctl -s totem.token u32 "$1"; }
+    mkfifo /run/stuck && exec 3<>/run/stuck
+    dd if=/dev/zero of=/run/stuck bs=1 oflag=nonblock 2>/dev/null
+    cmapctl -s logging.logfile str /run/stuck && cmapctl -s logging.to_logfile str yes &&
+        cause_a_line 1 && cause_a_line 2 && cause_a_line 3 && cmapctl -g totem.version >/dev/null
+    result "a log that takes nothing does not stop the daemon"
+    cat <&3 >/run/late &
+    reader=$!
+    wait_for 600 grep -aq '(3 ms) may not be less than' /run/late
+    result "it gets the lines later"
+    rm /run/stuck && "$top_builddir/tools/corosync-cfgtool" -L >/dev/null && cause_a_line 4 &&
+        wait_for 600 grep -q " \[$NODE_PID\] .* corosync error   \[[A-Z ]*\] .*(4 ms) may not be" /run/stuck
+    result "log files are opened again on request"
+    kill $reader
+    exit 0
+fi
+
 # ---- configuration only ----
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -323,6 +347,7 @@ unshare -m --propagation private bash -c 'mount --bind "$1/hosts" /etc/hosts &&
     "$here/corosync_node.sh" ours "$work/names.conf" "$0" --names >>"$work/results" 2>>"$work/stderr"
 "$here/corosync_node.sh" ours "$here/one_node.conf" "$0" --crash >>"$work/results" 2>>"$work/stderr"
 "$here/corosync_node.sh" ours "$here/one_node.conf" "$0" --second >>"$work/results" 2>>"$work/stderr"
+"$here/corosync_node.sh" ours "$here/one_node.conf" "$0" --logs >>"$work/results" 2>>"$work/stderr"
 grep -q '^ok' "$work/results" || echo "not ok - the commands ran (status $status)" >>"$work/results"
 grep -q '^not ok' "$work/results" && sed 's/^/#   /' "$work/stderr"
 awk -v n=$n '/^(not )?ok - / { n++; sub(/ok - /, "ok " n " - ") } { print } END { print "1.." n }' \
