@@ -21,7 +21,8 @@
 #include "stonithd/cib_devices.h"
 #include "stonithd/self_fencing.h"
 
-#define CONNECT_ATTEMPTS 5u
+#define CONNECT_ATTEMPTS 240u           /* two minutes, as the attribute manager waits */
+#define PAUSE_MS 500u
 #define QUERY_TIMEOUT_S 120u
 
 static cib_t *cib;
@@ -255,7 +256,7 @@ int fenced_cib_start(void)
     int rc = -ENOTCONN;
 
     cib = cib_new_daemon();
-    for (unsigned i = 0; rc < 0 && i < CONNECT_ATTEMPTS && mainloop_pause(i * 1000); i++) {
+    for (unsigned i = 0; rc < 0 && i < CONNECT_ATTEMPTS && mainloop_pause(i > 0 ? PAUSE_MS : 0); i++) {
         rc = cib_connect(cib, "stonithd", CIB_CHANNEL_RW);
     }
     if (rc >= 0) {

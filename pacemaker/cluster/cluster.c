@@ -17,7 +17,8 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml.h"
 
-#define CONNECT_TRIES 30
+#define CONNECT_PAUSE_MS 250u   /* corosync takes no requests while a ring forms ... */
+#define CONNECT_TRIES 1860u     /* ... and gets as long as upstream gives it */
 #define MESSAGES_PER_FLUSH 200u
 #define EVENTS_PER_DISPATCH 50u
 
@@ -290,7 +291,7 @@ static cs_error_t initialize(cluster_t *cluster)
 
     for (unsigned try = 1; try <= CONNECT_TRIES; try++) {
         rc = cpg_model_initialize(&cluster->cpg, CPG_MODEL_V1, (cpg_model_data_t *)&model, cluster);
-        if (!again(rc) || !mainloop_pause(try * 1000)) {
+        if (!again(rc) || !mainloop_pause(CONNECT_PAUSE_MS)) {
             break;
         }
     }
@@ -304,7 +305,7 @@ static cs_error_t local_get(cluster_t *cluster)
 
     for (unsigned try = 1; try <= CONNECT_TRIES; try++) {
         rc = cpg_local_get(cluster->cpg, &id);
-        if (!again(rc) || !mainloop_pause(try * 1000)) {
+        if (!again(rc) || !mainloop_pause(CONNECT_PAUSE_MS)) {
             break;
         }
     }
@@ -322,7 +323,7 @@ static cs_error_t join(cluster_t *cluster)
     name.length = (uint32_t)length + 1;     /* with the NUL */
     for (unsigned try = 1; try <= CONNECT_TRIES; try++) {
         rc = cpg_join(cluster->cpg, &name);
-        if (!again(rc) || !mainloop_pause(try * 1000)) {
+        if (!again(rc) || !mainloop_pause(CONNECT_PAUSE_MS)) {
             break;
         }
     }

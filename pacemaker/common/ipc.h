@@ -90,8 +90,9 @@ typedef struct {
  * NULL and *rc: -ECONNREFUSED not running, -EAGAIN busy, -EACCES, -ECONNABORTED not our daemon. */
 ipc_conn_t *ipc_connect(const char *service, size_t buffer, const ipc_conn_ops_t *ops, void *arg, int *rc);
 /* The process that serves, if it is ours to trust: does it answer within limit_ms? 0, or -EAGAIN,
- * with its id in *pid and its user in *uid; or another errno of ipc_connect(). */
-int ipc_probe(const char *service, int limit_ms, pid_t *pid, uid_t *uid);
+ * with its id in *pid and its user in *uid; or another errno of ipc_connect(). After -EAGAIN the request
+ * stays in *waiting (at first NULL), and the next call waits for the answer to that one. */
+int ipc_probe(const char *service, ipc_conn_t **waiting, int limit_ms, pid_t *pid, uid_t *uid);
 /* Is there a process that serves this name already? */
 bool ipc_is_served(const char *service);
 void ipc_disconnect(ipc_conn_t *conn);                 /* frees; no closed() callback */

@@ -28,6 +28,7 @@ struct ipc_conn {
     const ipc_conn_ops_t *ops;
     void *arg;
     qb_ipcc_connection_t *qb;
+    int connecting;                     /* where the answer to the connection request comes */
     char *buffer;
     size_t buffer_size;
     pid_t server_pid;
@@ -88,43 +89,66 @@ static int check_server(ipc_conn_t *conn, int fd)
     return -ECONNABORTED;
 }
 
-/* Connect within limit ms; libqb's connect() alone would wait for a hanging server without end. */
-static int connect_qb(ipc_conn_t *conn, size_t size, int limit)
+/* libqb's connect() alone would wait for a hanging server without end. */
+static int begin_connecting(ipc_conn_t *conn, size_t size)
 {
-    int fd = -1;
-
-    conn->qb = qb_ipcc_connect_async(conn->service, size, &fd);
+    conn->qb = qb_ipcc_connect_async(conn->service, size, &conn->connecting);
     if (conn->qb == NULL) {
         return errno != 0 ? -errno : -ECONNREFUSED;
     }
-    int rc = check_server(conn, fd);
+    int rc = check_server(conn, conn->connecting);
 
-    if (rc == 0) {
-        struct pollfd poller = {.fd = fd, .events = POLLIN};
-
-        do {
-            rc = poll(&poller, 1, limit);
-        } while (rc < 0 && errno == EINTR);
-        rc = rc < 0 ? -errno : rc == 0 ? -EAGAIN : 0;
-    }
     if (rc < 0) {
         qb_ipcc_disconnect(conn->qb);
-        return rc;
     }
-    /* on failure libqb has released the connection */
-    return qb_ipcc_connect_continue(conn->qb);
+    return rc;
 }
 
-int ipc_probe(const char *service, int limit_ms, pid_t *pid, uid_t *uid)
+/* -ETIME: no answer within limit ms. After another failure libqb has released the connection. */
+static int finish_connecting(ipc_conn_t *conn, int limit)
 {
-    ipc_conn_t conn = {.service = (char *)service};
-    int rc = connect_qb(&conn, ipc_buffer_size(), limit_ms);
+    struct pollfd poller = {.fd = conn->connecting, .events = POLLIN};
+    int ready = 0;
 
-    *pid = conn.server_pid;
-    *uid = conn.server_uid;
-    if (rc == 0) {
-        qb_ipcc_disconnect(conn.qb);
+    do {
+        ready = poll(&poller, 1, limit);
+    } while (ready < 0 && errno == EINTR);
+    return ready <= 0 ? -ETIME : qb_ipcc_connect_continue(conn->qb);
+}
+
+static int connect_qb(ipc_conn_t *conn, size_t size, int limit)
+{
+    int rc = begin_connecting(conn, size);
+
+    rc = rc == 0 ? finish_connecting(conn, limit) : rc;
+    if (rc == -ETIME) {
+        qb_ipcc_disconnect(conn->qb);
     }
+    return rc == -ETIME ? -EAGAIN : rc;
+}
+
+int ipc_probe(const char *service, ipc_conn_t **waiting, int limit_ms, pid_t *pid, uid_t *uid)
+{
+    ipc_conn_t *conn = g_steal_pointer(waiting);
+    int rc = 0;
+
+    if (conn == NULL) {
+        conn = g_new0(ipc_conn_t, 1);
+        conn->service = g_strdup(service);
+        rc = begin_connecting(conn, ipc_buffer_size());
+    }
+    rc = rc == 0 ? finish_connecting(conn, limit_ms) : rc;
+    *pid = conn->server_pid;
+    *uid = conn->server_uid;
+    if (rc == -ETIME) {
+        *waiting = conn;
+        return -EAGAIN;
+    }
+    if (rc == 0) {
+        qb_ipcc_disconnect(conn->qb);
+    }
+    g_free(conn->service);
+    g_free(conn);
     return rc;
 }
 

@@ -192,6 +192,29 @@ void host_stop_corosync(void)
 /* ---- daemons ---- */
 
 static process_t daemons[CHILDREN];          /* those that the launcher knows */
+static ipc_conn_t *unanswered[CHILDREN];     /* the check that each still owes an answer to */
+static struct look {
+    gint64 at_ms;
+    struct process_usage usage;
+} looks[CHILDREN];                           /* when each last answered, was started or was looked at */
+
+static void look_at(unsigned child)
+{
+    looks[child] = (struct look){g_get_monotonic_time() / 1000, process_usage(&daemons[child])};
+}
+
+struct activity host_child_activity(unsigned child)
+{
+    const struct look before = looks[child], *now = &looks[child];
+
+    look_at(child);
+    return (struct activity){
+        .runnable = now->usage.runnable,
+        .slept_again = now->usage.sleeps > before.usage.sleeps,
+        .percent = (unsigned)(100 * MAX(now->usage.cpu_ms - before.usage.cpu_ms, 0)
+                              / MAX(now->at_ms - before.at_ms, 1)),
+    };
+}
 
 static void become_daemon_user(bool as_root)
 {
@@ -236,6 +259,8 @@ pid_t host_start_child(unsigned child)
         log_err("Could not start %s: %s", child_defs[child].name, strerror(errno));
     } else {
         process_remember(&daemons[child], pid);
+        g_clear_pointer(&unanswered[child], ipc_disconnect);
+        look_at(child);
     }
     return pid;
 }
@@ -253,7 +278,9 @@ enum check_result host_check_child(unsigned child, pid_t *pid)
     const struct child_def *def = &child_defs[child];
     pid_t server = 0;
     uid_t user = 0;
-    int rc = ipc_probe(def->endpoint, CHECK_LIMIT_MS, &server, &user);
+    ipc_conn_t **earlier = &unanswered[child];
+    bool late = *earlier != NULL && ipc_probe(def->endpoint, earlier, 0, &server, &user) == 0;
+    int rc = ipc_probe(def->endpoint, earlier, CHECK_LIMIT_MS, &server, &user);
     bool hangs = rc == -EAGAIN && server > 0 && *pid == 0;      /* in the way of any daemon that we start */
 
     if (rc == 0 || hangs) {
@@ -261,12 +288,16 @@ enum check_result host_check_child(unsigned child, pid_t *pid)
             process_remember(&daemons[child], server);
             *pid = server;
         }
+        look_at(child);
         return !may_serve(def, user) ? CHECK_UNAUTHORIZED : hangs ? CHECK_PID_ONLY : CHECK_OK;
     }
     if (rc == -ECONNABORTED) {
         return CHECK_UNAUTHORIZED;
     }
-    return *pid > 0 && process_runs(&daemons[child]) ? CHECK_PID_ONLY : CHECK_GONE;
+    if (*pid <= 0 || !process_runs(&daemons[child])) {
+        return CHECK_GONE;
+    }
+    return late ? CHECK_LATE : CHECK_PID_ONLY;
 }
 
 void host_signal_child(unsigned child, int signum)

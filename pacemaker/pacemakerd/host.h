@@ -23,6 +23,7 @@ void host_stop_corosync(void);              /* at once, without asking anybody *
 
 pid_t host_start_child(unsigned child);     /* -1 on failure */
 enum check_result host_check_child(unsigned child, pid_t *pid);
+struct activity host_child_activity(unsigned child);
 /* Never reaches another program that has the daemon's process id now. */
 void host_signal_child(unsigned child, int signum);
 

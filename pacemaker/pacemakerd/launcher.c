@@ -23,7 +23,8 @@ struct child {
     bool respawn;
     bool wait_cluster;          /* start when corosync is back */
     bool yielded;               /* another process serves its end-point; tolerated once */
-    unsigned restarts, failures;
+    bool served;                /* it has answered a check */
+    unsigned restarts, failures, excuses;
 };
 
 struct launcher {
@@ -98,8 +99,8 @@ static void start_child(launcher_t *l, unsigned i)
     struct child *child = &l->children[i];
     pid_t pid = l->ops->start(l->arg, i);
 
-    child->wait_cluster = child->adopted = false;
-    child->failures = 0;
+    child->wait_cluster = child->adopted = child->served = false;
+    child->failures = child->excuses = 0;
     child->pid = pid > 0 ? pid : 0;
     if (pid > 0) {
         log_info("Forked process %d for subdaemon %s", (int)pid, child_defs[i].name);
@@ -119,7 +120,7 @@ int launcher_adopt(launcher_t *l)
             case CHECK_PID_ONLY:        /* hangs: the checks will see whether for ever */
                 log_notice("Tracking existing %s process %d", child_defs[i].name, (int)pid);
                 child->pid = pid;
-                child->adopted = true;
+                child->adopted = child->served = true;
                 found++;
                 break;
             case CHECK_UNAUTHORIZED:
@@ -369,10 +370,40 @@ static void give_up(launcher_t *l)
     l->ops->down(l->arg, true);
 }
 
+static void has_answered(struct child *child)
+{
+    child->served = true;
+    child->failures = child->excuses = 0;
+}
+
+/* Killing a daemon that is merely slow adds a start and a join to the load that made it slow. One that is
+ * stopped or deadlocked is neither runnable nor wakes up, and one that spins uses a processor: these have
+ * no excuse. NULL: none. */
+static const char *excuse_of(launcher_t *l, unsigned i)
+{
+    const struct child *child = &l->children[i];
+    struct activity activity = l->ops->activity(l->arg, i);
+
+    if (child->excuses >= CHECK_EXCUSES_MAX || activity.percent >= STARVED_PERCENT) {
+        return NULL;
+    }
+    if (activity.runnable) {
+        return "it waits for a processor";
+    }
+    return !child->served && activity.slept_again ? "it is starting and waits for other daemons" : NULL;
+}
+
 static void not_answering(launcher_t *l, unsigned i)
 {
     struct child *child = &l->children[i];
+    const char *excuse = excuse_of(l, i);
 
+    if (excuse != NULL) {
+        log_notice("%s[%d] does not answer yet: %s", child_defs[i].name, (int)child->pid, excuse);
+        child->excuses++;
+        progress(l);
+        return;
+    }
     if (++child->failures >= CHECK_FAILURES_MAX) {
         log_crit("%s[%d] is unresponsive to ipc after %u tries: killing it", child_defs[i].name,
                  (int)child->pid, child->failures);
@@ -398,8 +429,12 @@ static void check_child(launcher_t *l, unsigned i)
                 child->pid = pid;           /* an adopted one may have been replaced by somebody else */
                 child->adopted = true;
             }
-            child->failures = 0;
+            has_answered(child);
             progress(l);
+            break;
+        case CHECK_LATE:
+            has_answered(child);
+            not_answering(l, i);
             break;
         case CHECK_PID_ONLY:
             not_answering(l, i);

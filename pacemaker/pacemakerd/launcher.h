@@ -8,6 +8,8 @@
 
 #define CHILDREN 6u
 #define CHECK_FAILURES_MAX 5u           /* at this many in a row a hanging daemon is killed */
+#define CHECK_EXCUSES_MAX 50u           /* failed checks that do not count: five minutes or more */
+#define STARVED_PERCENT 10u             /* of a processor */
 #define RESTARTS_MAX 100u
 #define STOP_LIMIT_MS 180000u           /* a daemon but the controller gets to stop */
 
@@ -35,9 +37,17 @@ enum check_result {
     CHECK_OK,                   /* a process of the right user answers */
     /* nobody answers, but the daemon's process (or one that has its end-point) exists */
     CHECK_PID_ONLY,
+    CHECK_LATE,                 /* the same, but it has answered an earlier check since the last one */
     CHECK_GONE,
     CHECK_UNAUTHORIZED,         /* another user's process answers */
     CHECK_ERROR,
+};
+
+/* What a daemon's process did since it was last looked at. */
+struct activity {
+    bool runnable;              /* now: it runs or waits for a processor */
+    bool slept_again;           /* it has woken up and gone to sleep */
+    unsigned percent;           /* of a processor that it used */
 };
 
 typedef struct launcher launcher_t;
@@ -52,6 +62,7 @@ typedef struct {
     void (*panic)(void *arg);
     void (*down)(void *arg, bool fatal);                        /* everything has stopped, or cannot go on */
     long long (*now)(void *arg);                                /* epoch seconds */
+    struct activity (*activity)(void *arg, unsigned child);     /* of one that does not answer */
 } launcher_ops_t;
 
 launcher_t *launcher_new(bool fail_fast, const launcher_ops_t *ops, void *arg);

@@ -58,6 +58,11 @@ static enum check_result check_child(void *arg, unsigned child, pid_t *pid)
     return host_check_child(child, pid);
 }
 
+static struct activity child_activity(void *arg, unsigned child)
+{
+    return host_child_activity(child);
+}
+
 static void kill_child(void *arg, unsigned child, pid_t pid, int signum)
 {
     host_signal_child(child, signum);
@@ -324,6 +329,7 @@ static crm_exit_t start(void)
         .panic = panic,
         .down = down,
         .now = now,
+        .activity = child_activity,
     };
     static const service_ops_t service_ops = {
         .start = start_children, .shut_down = shut_down, .sbd_done = sbd_read_down};

@@ -11,10 +11,17 @@ typedef struct {
     unsigned long long started;      /* clock ticks since boot, to know it by without a pidfd */
 } process_t;
 
+struct process_usage {
+    bool runnable;                   /* it runs or waits for a processor */
+    long long cpu_ms;
+    long long sleeps;                /* how often it has given the processor up to wait */
+};
+
 /* The process that has this id now. */
 void process_remember(process_t *process, pid_t pid);
 void process_forget(process_t *process);
 bool process_runs(const process_t *process);
+struct process_usage process_usage(const process_t *process);       /* all 0 when unknown */
 /* 0, or -ESRCH when it has ended, whoever has its id now. */
 int process_signal(const process_t *process, int signum);
 

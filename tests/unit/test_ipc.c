@@ -539,6 +539,27 @@ static void test_served_already(void **state)
     assert_int_equal(daemon_start_status(-EACCES), CRM_EX_FATAL);
 }
 
+/* The request of a probe outlasts the probe's patience. */
+static void test_late_answer_to_a_probe(void **state)
+{
+    ipc_conn_t *waiting = NULL, *first = NULL;
+    pid_t pid = 0;
+    uid_t uid = 0;
+
+    if (geteuid() != 0) {
+        skip();
+    }
+    g_idle_add(quit, NULL);
+    pthread_join(thread, NULL);
+    assert_int_equal(ipc_probe(service, &waiting, 1, &pid, &uid), -EAGAIN);
+    first = waiting;
+    assert_int_equal(ipc_probe(service, &waiting, 1, &pid, &uid), -EAGAIN);
+    assert_true(waiting != NULL && waiting == first && pid == getpid());
+    assert_int_equal(pthread_create(&thread, NULL, serve, NULL), 0);
+    assert_int_equal(ipc_probe(service, &waiting, PATIENCE_MS, &pid, &uid), 0);
+    assert_null(waiting);
+}
+
 #define TEST(fn) cmocka_unit_test_setup_teardown(fn, start, stop)
 
 int main(void)
@@ -549,6 +570,7 @@ int main(void)
         TEST(test_rubbish),       TEST(test_find_and_count), TEST(test_served_already),
         TEST(test_larger_than_the_buffer), TEST(test_large_for_others),
         TEST(test_parts), TEST(test_missing_part), cmocka_unit_test(test_limit_of_parts),
+        TEST(test_late_answer_to_a_probe),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -15,6 +15,7 @@ static pid_t serving[CHILDREN];             /* who answers at the end-points, 0 
 static enum check_result results[CHILDREN]; /* CHECK_GONE = by serving[] */
 static bool cluster, no_fork;
 static long long moment;
+static struct activity doing;               /* of a daemon that does not answer */
 
 static pid_t start_child(void *arg, unsigned child)
 {
@@ -67,7 +68,13 @@ static long long now(void *arg)
     return moment;
 }
 
-static const launcher_ops_t ops = {start_child, check, kill_child, cluster_up, arm_stop, panic, down, now};
+static struct activity activity(void *arg, unsigned child)
+{
+    return doing;
+}
+
+static const launcher_ops_t ops = {start_child, check, kill_child, cluster_up, arm_stop, panic, down, now,
+                                   activity};
 
 static int begin(void **state)
 {
@@ -76,6 +83,7 @@ static int begin(void **state)
     cluster = true;
     no_fork = false;
     moment = 1000;
+    doing = (struct activity){0};
     for (unsigned i = 0; i < CHILDREN; i++) {
         serving[i] = 0;
         results[i] = CHECK_GONE;
@@ -370,6 +378,66 @@ static void test_hanging_daemon(void **state)
     assert_int_equal(launcher_progress(l), 2000);
 }
 
+static void check_all(unsigned times)
+{
+    for (unsigned i = 0; i < times * CHILDREN; i++) {
+        launcher_tick(l);
+    }
+}
+
+static void killed_at_check(unsigned number)
+{
+    check_all(number - 1);
+    expect_story(&story, "");
+    check_all(1);
+    expect_story(&story, "signal 9 to pacemaker-based (11)\n");
+}
+
+static void test_a_spinning_daemon_is_killed(void **state)
+{
+    started();
+    results[0] = CHECK_PID_ONLY;
+    doing = (struct activity){.runnable = true, .slept_again = true, .percent = STARVED_PERCENT};
+    killed_at_check(CHECK_FAILURES_MAX);
+}
+
+static void test_a_starved_daemon_gets_time(void **state)
+{
+    started();
+    check_all(1);
+    results[0] = CHECK_PID_ONLY;
+    doing.runnable = true;
+    moment = 2000;
+    launcher_tick(l);
+    assert_int_equal(launcher_progress(l), 2000);       /* sbd looks at it */
+    for (unsigned i = 1; i < CHILDREN; i++) {
+        launcher_tick(l);
+    }
+    killed_at_check(CHECK_EXCUSES_MAX + CHECK_FAILURES_MAX - 1);
+}
+
+static void test_a_daemon_that_answers_late_is_killed_only_when_it_stops(void **state)
+{
+    started();
+    doing = (struct activity){.runnable = true, .percent = 100};
+    results[0] = CHECK_LATE;
+    check_all(2 * CHECK_EXCUSES_MAX);
+    results[0] = CHECK_PID_ONLY;
+    killed_at_check(CHECK_FAILURES_MAX - 1);
+}
+
+static void test_only_a_starting_daemon_may_wait_for_others(void **state)
+{
+    started();
+    results[0] = CHECK_PID_ONLY;
+    doing.slept_again = true;
+    check_all(CHECK_EXCUSES_MAX - 1);
+    results[0] = CHECK_OK;
+    check_all(1);
+    results[0] = CHECK_PID_ONLY;
+    killed_at_check(CHECK_FAILURES_MAX);
+}
+
 /* A daemon of an earlier launcher has the end-point and does not answer:
  * none is started beside it, it is killed. */
 static void test_hanging_daemon_of_before(void **state)
@@ -446,7 +514,9 @@ int main(void)
         TEST(test_the_controller_stops_with_the_help_of_the_others),
         TEST(test_a_controller_that_gave_up_is_replaced), TEST(test_controllers_are_replaced_for_a_while),
         TEST(test_a_new_controller_that_hangs_is_ended), TEST(test_a_new_controller_needs_corosync),
-        TEST(test_no_new_controller_after_a_fatal_error),
+        TEST(test_no_new_controller_after_a_fatal_error), TEST(test_a_spinning_daemon_is_killed),
+        TEST(test_a_starved_daemon_gets_time), TEST(test_only_a_starting_daemon_may_wait_for_others),
+        TEST(test_a_daemon_that_answers_late_is_killed_only_when_it_stops),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

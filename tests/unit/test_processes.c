@@ -240,12 +240,44 @@ static void descriptors_close_without_close_range(void **state)
     }
 }
 
+static void a_process_that_spins_is_told_from_one_that_is_stopped(void **state)
+{
+    process_t process = {0};
+    pid_t pid = fork();
+    int status = 0;
+
+    while (pid == 0) {
+        getppid();
+    }
+    process_remember(&process, pid);
+    struct process_usage spinning = process_usage(&process);
+
+    for (int i = 0; i < 6000 && !(spinning.runnable && spinning.cpu_ms > 0); i++) {
+        usleep(10000);
+        spinning = process_usage(&process);
+    }
+    kill(pid, SIGSTOP);
+    waitpid(pid, &status, WUNTRACED);
+    struct process_usage stopped = process_usage(&process);
+
+    for (int i = 0; i < 6000 && stopped.sleeps <= spinning.sleeps; i++) {
+        usleep(10000);
+        stopped = process_usage(&process);
+    }
+    kill(pid, SIGKILL);
+    waitpid(pid, &status, 0);
+    process_forget(&process);
+    assert_true(spinning.runnable && spinning.cpu_ms > 0);
+    assert_true(!stopped.runnable && stopped.sleeps > spinning.sleeps);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_time_out_ends_the_process_group_and_no_server),
         cmocka_unit_test(what_an_earlier_run_started_lives_on),
         cmocka_unit_test(an_id_that_is_used_again_is_another_process),
+        cmocka_unit_test(a_process_that_spins_is_told_from_one_that_is_stopped),
         cmocka_unit_test(descriptors_close_without_close_range),
         cmocka_unit_test(nothing_of_ours_is_left_in_an_agent),
     };
