@@ -580,12 +580,7 @@ static void on_peer_changed(peers_t *peers, enum peer_change what, peer_t *peer,
         fencing_peer_joined(fenced.core, peer->name);
     }
     if (what != PEER_PROCESSES && what != PEER_REMOVED && !peer->remote && fenced.cluster != NULL) {
-        XML_AUTO xmlNode *poke = xml_new("stonith_command");
-
-        xml_set(poke, "__name__", "stonith_command");
-        xml_set(poke, "t", "stonith-ng");
-        xml_set(poke, "st_op", "poke");
-        fenced_send(NULL, poke);
+        fenced_poke();
     }
 }
 

@@ -15,6 +15,7 @@
 
 typedef struct {
     char *own_name;
+    bool poke_under_way;                 /* ours has not come back yet */
     bool stand_alone;                    /* without cluster */
     bool without_cib;
     bool stopping;
@@ -56,6 +57,7 @@ const char *fenced_node_name(void *arg, unsigned id);
 unsigned fenced_node_id(const char *name);
 
 void fenced_peer_message(peer_t *from, xmlNode *msg);
+void fenced_poke(void);                  /* lets the peers learn our name */
 void fenced_broadcast_history(void);
 void fenced_forget_node(const xmlNode *request);                          /* rm_node_cache */
 

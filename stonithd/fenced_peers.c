@@ -123,6 +123,21 @@ static bool is_reply(const xmlNode *msg)
     return xml_is(msg, "st-reply") || xml_find_below(msg, "st-reply", 8) != NULL;
 }
 
+/* One serves every peer that joins the group before it is delivered. */
+void fenced_poke(void)
+{
+    if (fenced.poke_under_way) {
+        return;
+    }
+    XML_AUTO xmlNode *poke = xml_new("stonith_command");
+
+    xml_set(poke, "__name__", "stonith_command");
+    xml_set(poke, "t", "stonith-ng");
+    xml_set(poke, "st_op", "poke");
+    fenced.poke_under_way = true;
+    fenced_send(NULL, poke);
+}
+
 static void send_history(const xmlNode *history)
 {
     XML_AUTO xmlNode *msg = xml_new("stonith_command");
@@ -208,7 +223,9 @@ static void peer_request(const char *from, xmlNode *msg, const char *op)
         peer_history(from, msg);
     } else if (strcmp(op, "rm_node_cache") == 0) {
         fenced_forget_node(msg);
-    } else if (strcmp(op, "poke") != 0) {
+    } else if (strcmp(op, "poke") == 0) {
+        fenced.poke_under_way = fenced.poke_under_way && strcasecmp(from, fenced.own_name) != 0;
+    } else {
         log_warn("Ignoring unknown request '%s' of %s", op, from);
     }
 }

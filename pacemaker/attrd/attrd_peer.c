@@ -10,6 +10,7 @@
 #include "pacemaker/common/xml.h"
 
 #define ELECTION_PERIOD_MS 120000
+#define AWAIT_WRITER_MS 2000
 #define PROTOCOL_NAME_IDS 7
 
 void send_message(attrd_t *a, const char *to, xmlNode *msg)
@@ -50,11 +51,29 @@ void attrd_check(const attrd_t *a)
               "%u nodes wait for values that nobody is about to send", a->sync_to->len);
 }
 
+static bool needs_election(const attrd_t *a)
+{
+    return a->writer == NULL && election_state(a->election) != ELECTION_IN_PROGRESS && !a->shutting_down;
+}
+
+static void start_election(attrd_t *a)
+{
+    log_info("Starting an election to determine the writer");
+    election_vote(a->election);
+}
+
+/* A manager that starts among others first waits for the list that a writer sends to each newcomer. All
+ * nodes answer a vote, so a vote of each newcomer would take the square of their number in messages. */
 void elect_if_needed(attrd_t *a)
 {
-    if (a->writer == NULL && election_state(a->election) != ELECTION_IN_PROGRESS && !a->shutting_down) {
-        log_info("Starting an election to determine the writer");
-        election_vote(a->election);
+    bool newcomer = !a->informed && election_state(a->election) == ELECTION_START
+                    && peers_active_count(a->peers) > 1;
+
+    if (needs_election(a) && !newcomer) {
+        start_election(a);
+    } else if (needs_election(a) && !a->awaits_writer) {
+        a->awaits_writer = true;
+        a->ops->arm_election(a->arg, AWAIT_WRITER_MS);
     }
 }
 
@@ -330,7 +349,11 @@ void attrd_lead_newer(attrd_t *a, bool lead)
 
 void attrd_election_timer_expired(attrd_t *a)
 {
-    election_timer_expired(a->election);
+    if (election_state(a->election) == ELECTION_IN_PROGRESS) {
+        election_timer_expired(a->election);
+    } else if (needs_election(a)) {
+        start_election(a);
+    }
 }
 
 attrd_t *attrd_new(peers_t *peers, uint32_t own_id, const char *own_name, const attrd_ops_t *ops, void *arg)

@@ -70,6 +70,7 @@ struct attrd {
     bool mark_under_way, sync_all;
     GPtrArray *sync_to;         /* char *: nodes that wait for a sync */
     bool informed;              /* we got the writer's list, or are the writer */
+    bool awaits_writer;         /* we have just started, and have put off our vote */
     bool foreign_writer;        /* it had no mark: the writer is not one of ours */
     xmlNode *in_cib;            /* what the CIB has of this node, while we find out whether that is true */
     char *in_cib_mark;          /* then we know */

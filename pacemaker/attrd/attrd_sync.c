@@ -257,6 +257,9 @@ void handle_sync(attrd_t *a, const peer_t *from, xmlNode *msg)
     if (list && snapshot != NULL) {
         drop_unseen(a, &origin);
     }
+    if (list && a->foreign_writer && a->awaits_writer && election_state(a->election) == ELECTION_START) {
+        election_vote(a->election);     /* between generations the election decides who writes */
+    }
     if (list) {
         now_informed(a);
     }

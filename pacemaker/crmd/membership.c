@@ -581,15 +581,18 @@ static void dc_peer_changed(struct crmd *c, peer_t *peer, bool appeared)
     }
 }
 
+/* One hello to all serves every peer that joins the group before it is delivered. */
 static void greet_peer(struct crmd *c, const peer_t *peer, uint32_t old)
 {
     if (!crmd_has(c, F_THE_DC) && (peer->processes & PEER_PROC_CPG) && !(old & PEER_PROC_CPG)
-        && peer->name && !same_name(peer->name, c->name) && crmd_has(c, F_HA_CONNECTED)) {
-        XML_AUTO xmlNode *hello = message_request("hello", NULL, peer->name, SYS_CRMD, SYS_CRMD, NULL);
+        && peer->name && !same_name(peer->name, c->name) && crmd_has(c, F_HA_CONNECTED)
+        && !c->hello_under_way) {
+        XML_AUTO xmlNode *hello = message_request("hello", NULL, NULL, SYS_CRMD, SYS_CRMD, NULL);
 
         watchdog_introduce(hello);
         election_introduce(hello);
-        c->ops.cluster_send(c->arg, peer->name, CMSG_CRMD, hello);
+        c->hello_under_way = true;
+        c->ops.cluster_send(c->arg, NULL, CMSG_CRMD, hello);
     }
 }
 

@@ -242,6 +242,9 @@ void crmd_cluster_message(crmd_t *c, const char *sender, xmlNode *msg)
             peers_set_state(c->peers, peer, PEER_MEMBER, peer->last_seen, c->ops.wall(c->arg));
         }
     }
+    if (same_name(sender, c->name) && is_system(xml_get(msg, "crm_task"), "hello")) {
+        c->hello_under_way = false;
+    }
     watchdog_peer_message(c, sender, msg);
     note_generation(c, msg);
     remote_hosts_learn(c, msg);

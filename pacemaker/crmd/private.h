@@ -114,6 +114,7 @@ struct crmd {
     bool leaves_after_join;
     bool signal_expected;               /* SIGTERM will say what we know already */
     xmlNode *former_history;            /* see former.c; may be NULL */
+    bool hello_under_way;               /* ours has not come back yet */
     GHashTable *announced;              /* names of peers (and ours) that said they have no DC */
     GHashTable *wishes;                 /* names of nodes that want to leave, while nobody takes attributes */
     long long wishes_from;              /* epoch seconds: newer wishes have no earlier time */

@@ -460,6 +460,31 @@ static void test_three_nodes(void **state)
     shown_everywhere("#attrd-protocol", "n1=7 n2=7 n3=7");
 }
 
+static void test_newcomer_calls_no_election(void **state)
+{
+    join(1);
+    unsigned before = sent;
+
+    join(2);
+    attrd_election_timer_expired(nodes[2].attrd);
+    for (unsigned i = before; i < sent; i++) {
+        assert_null(xml_get(queue[i].msg, "crm_task"));
+    }
+    assert_string_equal(attrd_writer(nodes[2].attrd), "n1");
+}
+
+static void test_newcomers_without_a_writer_elect_one(void **state)
+{
+    start_with(1, NULL);
+    start_with(2, NULL);
+    deliver();
+    set(2, "a", "1");
+    expect_story(&story, "");
+    attrd_election_timer_expired(nodes[2].attrd);
+    deliver();
+    expect_story(&story, "n1 writes a: 2:status-2-a=1\n");
+}
+
 /* A refresh makes every node write. n2's write is older than n1's, and may end later. */
 static void test_an_old_write_is_made_good(void **state)
 {
@@ -1130,8 +1155,6 @@ static void test_remote_node(void **state)
     written(1, 0);
     join(2);
     shown(2, "a", "r1=1");
-    /* the new node called an election, and its winner writes everything */
-    expect_story(&story, "n1 writes a: r1:status-r1-a=1\n");
     assert_non_null(peers_find_remote(nodes[2].peers, "r1"));
     assert_int_equal(ask(2, "<x task='peer-remove' attr_host='r1'/>", NULL), ATTRD_ANSWER_ACK);
     shown_everywhere("a", "");
@@ -1430,6 +1453,7 @@ int main(void)
         TEST(test_dampening),        TEST(test_unset_and_private),   TEST(test_arithmetic),
         TEST(test_an_old_write_is_made_good),
         TEST(test_replaced_manager_knows_its_node_by_id),
+        TEST(test_newcomer_calls_no_election), TEST(test_newcomers_without_a_writer_elect_one),
         TEST(test_three_nodes),      TEST(test_late_node_learns),    TEST(test_writer_dies),
         TEST(test_left_over_value),
         TEST(test_local_sync_point),

@@ -48,6 +48,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/sweep.c \
 	tests/sim/cluster/tasks.c \
 	tests/sim/cluster/texts.c tests/sim/cluster/texts.h \
+	tests/sim/cluster/traffic.c \
 	tests/sim/cluster/trees.c \
 	stonithd/fenced_local.c \
 	stonithd/fenced_peers.c

@@ -17,6 +17,7 @@
  *   invariants.c   what must hold;  graphs.c: of what the scheduler decides
  *   scenario.c     a seed's run;  stories*.c: named runs;  main.c: command line, TAP
  *   sweep.c        one fault at every moment
+ *   traffic.c      the messages of a start, by the number of nodes
  *   rehearsals.c   what the rehearsal says and what really happens
  *   trees.c        quick XML trees;  texts.c: their names and values;  memory.c: their memory
  *   repeats.c      what all hosts do alike is done once
@@ -35,7 +36,8 @@
 #include "pacemaker/crmd/core.h"
 #include "pacemaker/pacemakerd/launcher.h"
 
-#define HOSTS_MAX 16u               /* of the cluster; those of remote nodes come after them */
+#define HOSTS_MAX 32u               /* of the cluster; those of remote nodes come after them */
+#define SEED_HOSTS_MAX 16u          /* unless more are asked for */
 #define REMOTES_MAX 4u
 #define REMOTE_NAME "far"           /* a machine */
 #define GUEST_NAME "guest"          /* a virtual machine: the resource "vm" */
@@ -178,6 +180,7 @@ struct plan {                       /* what a seed or a story chose */
     unsigned upstream;              /* a bit for each host that records no sbd and counts on every watchdog */
     bool stays_off;                 /* fencing is off, not reboot */
     unsigned boot_ms;               /* how long a fenced host takes to boot, 0 = as it comes */
+    unsigned stagger_ms;            /* hosts start one after the other, so far apart; 0 = within 5 s */
     unsigned token_ms;              /* of corosync.conf, 0 = as usual */
     unsigned network_late_ms;       /* a rebooted host runs alone so long, and starts its daemons */
     unsigned switch_waits_ms;       /* the power switch answers so much later than it acts */
@@ -360,6 +363,11 @@ void remote_notify(struct host *remote, const char *client, const xmlNode *msg);
 xmlNode *remote_call(struct daemon *controld, const char *node, const char *op, const xmlNode *data,
                      unsigned options);
 void remote_ops(struct crmd_ops *ops);
+
+/* ---- traffic.c ---- */
+
+void traffic_count(const struct daemon *d, const xmlNode *msg, size_t bytes);     /* to its group */
+bool traffic_of_start(struct world *c, bool staggered);
 
 /* ---- guests.c ---- */
 

@@ -75,7 +75,7 @@ void plan_pick(struct world *c)
     p->pauses = sim_chance(s, 30);
     p->device = c->n % 2 == 0 && sim_chance(s, 40);
     p->ticket = p->singles > 1 && sim_chance(s, 30);
-    p->remote = c->n < HOSTS_MAX && sim_chance(s, 30);
+    p->remote = c->n < SEED_HOSTS_MAX && sim_chance(s, 30);
     p->switch_waits_ms = sim_chance(s, 60) ? 0 : (unsigned)sim_below(s, 20000);
     p->boot_ms = sim_chance(s, 70) ? 0 : (unsigned)(200 + sim_below(s, 3000));
     pick_guests(c);
@@ -89,7 +89,7 @@ void plan_roughen(struct world *c)
     struct plan *p = &c->plan;
 
     p->admin = p->power = p->daemon_kills = p->corosync_kills = p->partitions = p->clocks = p->pauses = true;
-    p->remote = c->n < HOSTS_MAX && sim_chance(s, 60);
+    p->remote = c->n < SEED_HOSTS_MAX && sim_chance(s, 60);
     p->migration = sim_chance(s, 50);
     p->fault_interval_ms = (unsigned)(1500 + sim_below(s, 10000));
     p->chaos_s = (unsigned)(40 + sim_below(s, 120));
@@ -113,7 +113,7 @@ void plan_thicken(struct world *c)
     p->admin = p->daemon_kills = p->partitions = true;
     p->pauses = sim_chance(s, 50);
     p->clocks = sim_chance(s, 40);
-    p->remote = c->n < HOSTS_MAX && sim_chance(s, 50);
+    p->remote = c->n < SEED_HOSTS_MAX && sim_chance(s, 50);
     p->migration = sim_chance(s, 70);
     p->fault_interval_ms = (unsigned)(800 + sim_below(s, 5000));
     p->chaos_s = (unsigned)(60 + sim_below(s, 200));

@@ -497,13 +497,9 @@ static void on_peer_changed(peers_t *peers, enum peer_change what, peer_t *peer,
         && enter(d->host) != NULL && fenced.core != NULL) {
         fencing_peer_joined(fenced.core, peer->name);
     }
-    if (what != PEER_PROCESSES && what != PEER_REMOVED && !peer->remote && d->connected) {
-        XML_AUTO xmlNode *poke = xml_new("stonith_command");
-
-        xml_set(poke, "__name__", "stonith_command");
-        xml_set(poke, "t", "stonith-ng");
-        xml_set(poke, "st_op", "poke");
-        group_send(d, NULL, CMSG_STONITH_NG, poke);
+    if (what != PEER_PROCESSES && what != PEER_REMOVED && !peer->remote && d->connected
+        && enter(d->host) != NULL) {
+        fenced_poke();
     }
 }
 

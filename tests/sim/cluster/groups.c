@@ -316,6 +316,7 @@ void group_send(struct daemon *d, const char *to, enum cluster_msg_type type, co
                                                       peer != NULL ? peer->id : 0,
                                                       peer != NULL ? peer->name : NULL, type, d->host->name,
                                                       handlers[d->part].type));
+    traffic_count(d, msg, ((const struct cluster_bytes *)g_queue_peek_tail(&d->outbox))->size);
     flush_after(d, channel_delay(d->host, (int)d->part, COROSYNC));
 }
 

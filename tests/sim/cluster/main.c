@@ -2,7 +2,7 @@
  *
  *   cluster-sim [--seed N] [--seeds COUNT] [--story N] [--nodes N] [--trace] [--inputs FOLDER] [--verbose]
  *               [--sweep N] [--every N] [--point N] [--rehearsals] [--slow SECONDS]
- *               [--guests PERCENT] [--rough | --dense | --watchdog | --disks]
+ *               [--guests PERCENT] [--rough | --dense | --watchdog | --disks] [--starts]
  *
  * Runs the stories, one in so many (--every) points of the sweeps, then COUNT seeds from N on (the
  * environment's CLUSTER_SIM_SEEDS is a default for COUNT); with --seed only seeds, with --story or --sweep
@@ -12,7 +12,7 @@
  * long. --guests: how many seeds have a guest node, and how many a bundle; with 0 the others' course is the
  * same. --rough makes small clusters with many faults of few kinds, --dense of many kinds. With
  * --watchdog all clusters of more than two nodes use watchdog fencing. With --disks, disks are slow, full
- * or failing while the configuration is changed often. */
+ * or failing while the configuration is changed often. --starts only counts the messages of a start. */
 #include "tests/sim/cluster/cluster.h"
 
 #include <errno.h>
@@ -31,10 +31,12 @@
 #define DEFAULT_SEEDS 10u
 #define DEFAULT_EVERY 2003u
 #define REHEARSALS 10u
+#define STARTING_HOSTS 8u
 #else
 #define DEFAULT_SEEDS 70u
 #define DEFAULT_EVERY 101u
 #define REHEARSALS 60u
+#define STARTING_HOSTS HOSTS_MAX
 #endif
 
 static const char *inputs;
@@ -71,7 +73,7 @@ void sim_note(struct sim *s, const struct sim_node *n, const char *format, ...)
 
 /* What to run: a seed, a story, or a sweep. */
 struct job {
-    enum { SEED, STORY, SWEEP, REHEARSAL } kind;
+    enum { SEED, STORY, SWEEP, REHEARSAL, START } kind;
     unsigned number, nodes;             /* nodes of a seed, 0 = as the seed has it */
     uint64_t seed;
     struct sweep_points points;
@@ -105,6 +107,7 @@ static void perform(const struct job *job, bool trace, struct outcome *o)
     cluster_init(c, s, job->nodes);
     o->ok = job->kind == STORY ? story_run(c, job->number)
             : job->kind == SWEEP ? sweep_run(c, job->number, &job->points)
+            : job->kind == START ? traffic_of_start(c, job->number == 1)
             : job->kind == REHEARSAL ? rehearsal_run(c) : scenario_seed(c);
     o->points = c->points;
     g_strlcpy(o->reason, s->reason, sizeof o->reason);
@@ -247,6 +250,22 @@ static bool run_sweep(unsigned sweep, const struct sweep_points *points, unsigne
     return ok;
 }
 
+/* Two tests: the hosts start together, and one after the other. */
+static bool run_starts(unsigned nodes, unsigned test, bool trace)
+{
+    bool all = true;
+
+    for (unsigned staggered = 0; staggered < 2; staggered++) {
+        struct job job = {.kind = START, .number = staggered, .nodes = nodes, .seed = 1};
+        struct outcome o = run(&job, trace ? ALL_EVENTS : QUIET);
+
+        printf("%sok %u - %u nodes start %s with few messages%s%s\n", o.ok ? "" : "not ", test + staggered,
+               nodes, staggered ? "one after the other" : "together", o.ok ? "" : ": ", o.reason);
+        all = all && o.ok;
+    }
+    return all;
+}
+
 static bool run_twice(uint64_t seed, unsigned nodes, unsigned test)
 {
     struct job job = {.nodes = nodes, .seed = seed};
@@ -288,7 +307,7 @@ static uint64_t number(const char *text, const char *what)
 struct options {
     uint64_t first, count, nodes, story, sweep;     /* story, sweep UINT64_MAX: all */
     struct sweep_points points;
-    bool trace, verbose, stories_too, rehearsals;
+    bool trace, verbose, stories_too, rehearsals, starts;
 };
 
 static struct options parse_options(int argc, char **argv)
@@ -302,7 +321,7 @@ static struct options parse_options(int argc, char **argv)
         {"rehearsals", no_argument, NULL, 'r'}, {"slow", required_argument, NULL, 'l'},
         {"guests", required_argument, NULL, 'g'}, {"rough", no_argument, NULL, 'R'},
         {"dense", no_argument, NULL, 'D'}, {"watchdog", no_argument, NULL, 'W'},
-        {"disks", no_argument, NULL, 'd'}, {NULL, 0, NULL, 0},
+        {"disks", no_argument, NULL, 'd'}, {"starts", no_argument, NULL, 'A'}, {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
     struct options o = {.first = 1, .story = UINT64_MAX, .sweep = UINT64_MAX, .stories_too = true,
@@ -330,6 +349,7 @@ static struct options parse_options(int argc, char **argv)
         case 'D': worsen = plan_thicken; break;
         case 'W': worsen = plan_watchdog; break;
         case 'd': worsen = plan_disks; break;
+        case 'A': o.starts = true; break;
         case 'v': o.verbose = true; break;
         case 'r':
             o.rehearsals = true;
@@ -341,10 +361,10 @@ static struct options parse_options(int argc, char **argv)
     if (o.nodes > HOSTS_MAX || o.nodes == 1 || optind < argc
         || (o.story != UINT64_MAX && o.story >= stories_count()) || o.points.every == 0
         || (o.sweep != UINT64_MAX && o.sweep >= sweeps_count())) {
-        fprintf(stderr, "usage: cluster-sim [--seed N] [--seeds COUNT] [--story N] [--nodes 2..16]\n"
+        fprintf(stderr, "usage: cluster-sim [--seed N] [--seeds COUNT] [--story N] [--nodes 2..32]\n"
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
                         "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
-                        "                   [--rough | --dense | --watchdog | --disks] [--verbose]\n");
+                        "                   [--rough | --dense | --watchdog | --disks] [--starts] [--verbose]\n");
         exit(2);
     }
     return o;
@@ -357,7 +377,7 @@ static bool run_all(const struct options *o)
     int of = o->rehearsals ? REHEARSAL : SEED;
     bool all = true;
 
-    printf("1..%llu\n", (unsigned long long)(stories + (stories > 0 ? sweeps_count() + 1 : 0)
+    printf("1..%llu\n", (unsigned long long)(stories + (stories > 0 ? sweeps_count() + 3 : 0)
                                              + (rehearsals + SEEDS_PER_TEST - 1) / SEEDS_PER_TEST
                                              + (o->count + SEEDS_PER_TEST - 1) / SEEDS_PER_TEST));
     for (unsigned story = 0; story < stories; story++) {
@@ -368,6 +388,8 @@ static bool run_all(const struct options *o)
     }
     if (stories > 0) {
         all = run_twice(o->first, (unsigned)o->nodes, ++test) && all;
+        all = run_starts(STARTING_HOSTS, test + 1, o->trace) && all;
+        test += 2;
     }
     for (uint64_t seed = 1; seed <= rehearsals; seed += SEEDS_PER_TEST) {
         uint64_t last = MIN(seed + SEEDS_PER_TEST - 1, rehearsals);
@@ -394,6 +416,9 @@ int main(int argc, char **argv)
     } else if (o.sweep != UINT64_MAX) {
         printf("1..1\n");
         all = run_sweep((unsigned)o.sweep, &o.points, 1, o.trace);
+    } else if (o.starts) {
+        printf("1..2\n");
+        all = run_starts(o.nodes > 0 ? (unsigned)o.nodes : HOSTS_MAX, 1, o.trace);
     } else {
         all = run_all(&o);
     }

@@ -113,7 +113,7 @@ static unsigned pick_size(struct sim *s)
     if (dice < 75) {
         return dice < 20 ? 2 : 3;
     }
-    return (unsigned)(dice < 97 ? 4 + sim_below(s, 3) : 7 + sim_below(s, HOSTS_MAX - 6));
+    return (unsigned)(dice < 97 ? 4 + sim_below(s, 3) : 7 + sim_below(s, SEED_HOSTS_MAX - 6));
 }
 
 void cluster_init(struct world *c, struct sim *s, unsigned nodes)
@@ -252,7 +252,8 @@ static void power_on_all(struct world *c)
 {
     for (unsigned i = 0; i < c->n + c->remotes; i++) {
         if (!c->host[i].power && !host_is_guest(&c->host[i])) {
-            host_power_on(&c->host[i], sim_below(c->sim, 5 * SIM_SECOND));
+            host_power_on(&c->host[i], c->plan.stagger_ms > 0 ? i * c->plan.stagger_ms * SIM_MS
+                                                              : sim_below(c->sim, 5 * SIM_SECOND));
         }
     }
 }
