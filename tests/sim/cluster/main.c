@@ -364,7 +364,8 @@ static struct options parse_options(int argc, char **argv)
         fprintf(stderr, "usage: cluster-sim [--seed N] [--seeds COUNT] [--story N] [--nodes 2..32]\n"
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
                         "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
-                        "                   [--rough | --dense | --watchdog | --disks] [--starts] [--verbose]\n");
+                        "                   [--rough | --dense | --watchdog | --disks] [--starts]\n"
+                        "                   [--verbose]\n");
         exit(2);
     }
     return o;
