@@ -209,13 +209,15 @@ void act_join_offer_all(struct crmd *c, const struct fsa_entry *entry)
 }
 
 /* The DC's own generation must be counted in every round, or an older CIB of the newcomer looks like the best
- * one: its synchronisation is refused and costs an election. */
+ * one: its synchronisation is refused and costs an election. The answer to a second offer would come after
+ * the round, and begin another. */
 static void offer_to_self(struct crmd *c)
 {
     peer_t *self = local_peer(c);
 
-    join_phase_set(c, self, JOIN_NONE, __func__);
-    make_offer(self, c);
+    if (self->join_phase != JOIN_WELCOMED) {
+        make_offer(self, c);
+    }
 }
 
 void act_join_offer_one(struct crmd *c, const struct fsa_entry *entry)
@@ -410,6 +412,26 @@ void join_welcome(struct crmd *c)
     }
 }
 
+/* Nodes read their versions at different moments, so in a busy cluster the last to answer seems to have the
+ * best copy. It has only if ours is still behind it now. */
+static void own_version_known(struct crmd *c, int call_id, int rc, const xmlNode *own, void *join_id)
+{
+    if (!crmd_has(c, F_THE_DC) || c->state != S_FINALIZE_JOIN || c->join_id != GPOINTER_TO_INT(join_id)) {
+        return;
+    }
+    if (rc == 0 && own != NULL) {
+        consider_generation(c, c->name, own);
+    }
+    if (same_name(c->best_node, c->name)) {
+        crmd_set_flag(c, F_HAVE_CIB);
+        join_sync(c, c->name);
+        return;
+    }
+    log_notice("Restarting the join: the copy of %s may lack the history of nodes that are in already",
+               c->best_node);
+    FSA_INTERNAL(c, I_ELECTION);
+}
+
 void act_join_finalize(struct crmd *c, const struct fsa_entry *entry)
 {
     unsigned integrated = join_count(c, JOIN_INTEGRATED);
@@ -428,9 +450,8 @@ void act_join_finalize(struct crmd *c, const struct fsa_entry *entry)
     if (c->best_node == NULL || same_name(c->best_node, c->name)) {
         crmd_set_flag(c, F_HAVE_CIB);
     } else if (join_count(c, JOIN_CONFIRMED) > 0) {
-        log_notice("Restarting the join: the copy of %s may lack the history of nodes that are in already",
-                   c->best_node);
-        FSA_INTERNAL(c, I_ELECTION);
+        core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL | CIB_NO_CHILDREN, own_version_known,
+                      GINT_TO_POINTER(c->join_id), NULL);
         return;
     }
     if (!crmd_has(c, F_HAVE_CIB)) {

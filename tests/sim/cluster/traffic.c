@@ -17,7 +17,8 @@ static const struct limit {
     const char *kinds; /* whose names begin so */
     unsigned per_node;
 } limits[] = {
-    {"attrd", 20}, {"fenced", 20}, {"controld hello", 20}, {"controld", 100}, {"based", 120},
+    {"attrd", 20},         {"fenced", 20},    {"controld hello", 20},
+    {"controld join", 10}, {"controld", 100}, {"based", 120},
 };
 static struct count totals[G_N_ELEMENTS(limits)];
 
