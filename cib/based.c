@@ -44,6 +44,22 @@ static void arm_digest_timer(void *arg, unsigned ms)
     based.digest_timer = g_timeout_add(ms, digest_timer_fired, NULL);
 }
 
+static gboolean timer_fired(gpointer data)
+{
+    guint *timer = data;
+
+    *timer = 0;
+    cib_core_timer(based.core, (enum cib_timer)(timer - based.timers));
+    return G_SOURCE_REMOVE;
+}
+
+static void arm_timer(void *arg, enum cib_timer timer, unsigned ms)
+{
+    (void)arg;
+    g_clear_handle_id(&based.timers[timer], g_source_remove);
+    based.timers[timer] = g_timeout_add(ms, timer_fired, &based.timers[timer]);
+}
+
 static void options_changed(void *arg)
 {
     const xmlNode *config = xml_first(xml_first(cib_core_cib(based.core), "configuration"), "crm_config");
@@ -74,29 +90,10 @@ static const struct cib_core_ops core_ops = {
     .write = based_disk_write,
     .keep_replaced = based_disk_keep_replaced,
     .arm_digest_timer = arm_digest_timer,
+    .arm_timer = arm_timer,
+    .votes = based_votes,
     .options_changed = options_changed,
     .may_leave = may_leave,
-};
-
-static gboolean confirm_timer_fired(gpointer data)
-{
-    (void)data;
-    based.confirm_timer = 0;
-    confirm_timer(based.confirm);
-    return G_SOURCE_REMOVE;
-}
-
-static void arm_confirm_timer(void *arg, unsigned ms)
-{
-    (void)arg;
-    g_clear_handle_id(&based.confirm_timer, g_source_remove);
-    based.confirm_timer = g_timeout_add(ms, confirm_timer_fired, NULL);
-}
-
-static const struct confirm_ops confirm_ops = {
-    .reply = based_ipc_deliver,
-    .send = based_send,
-    .arm_timer = arm_confirm_timer,
 };
 
 /* ---- stopping ---- */
@@ -174,7 +171,9 @@ static unsigned parse_options(int argc, char **argv)
 
 static void remove_timers(void)
 {
-    g_clear_handle_id(&based.confirm_timer, g_source_remove);
+    for (int i = 0; i < CIB_TIMERS; i++) {
+        g_clear_handle_id(&based.timers[i], g_source_remove);
+    }
     if (based.digest_timer != 0) {
         g_source_remove(based.digest_timer);
     }
@@ -197,7 +196,7 @@ static void clean_up(void)
     }
     peers_free(based.peers);
     cib_core_free(based.core);
-    confirm_free(based.confirm);
+    based_votes_finish();
     g_main_loop_unref(based.loop);
     g_free(based.node_name);
     g_free(based.ipc_limit);
@@ -209,15 +208,13 @@ static bool start_core(void)
 {
     int status;
     xmlNode *cib = based_disk_load(&status);
-    g_autofree char *lineage = store_lineage(based.dir);
+    g_autofree char *stamp = store_stamp(based.dir);
 
     if (cib == NULL) {
         return false;
     }
     based.core = cib_core_new(based.node_name, &core_ops, NULL, &based.env, cib, status);
-    cib_core_set_changed_in(based.core, store_ring(based.dir));
-    cib_core_set_lineage(based.core, lineage);
-    based.confirm = confirm_new(based.node_name, &confirm_ops, NULL);
+    cib_core_set_stamp(based.core, stamp);
     cib_core_set_alone(based.core, based.alone);
     options_changed(NULL);
     if (status == 0) {

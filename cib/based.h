@@ -6,14 +6,12 @@
 #include <stdbool.h>
 #include <glib.h>
 #include "cib/cib_core.h"
-#include "cib/confirm.h"
 #include "pacemaker/cluster/cluster.h"
 #include "pacemaker/common/ipc.h"
 #include "pacemaker/common/results.h"
 
 struct based {
     cib_core_t *core;
-    confirm_t *confirm;
     struct cib_env env;
     cluster_t *cluster;             /* NULL when stand-alone */
     peers_t *peers;
@@ -22,7 +20,7 @@ struct based {
     char *node_name;
     bool alone, stopping, serving;
     crm_exit_t exit_status;
-    guint digest_timer, leave_timer, serve_timer, confirm_timer;
+    guint digest_timer, leave_timer, serve_timer, timers[CIB_TIMERS];
     char *ipc_limit;                /* cluster-ipc-limit, NULL = default */
 };
 
@@ -63,12 +61,15 @@ void based_disk_keep_replaced(void *arg, const xmlNode *cib, const char *by);   
 void based_disk_finish(void);               /* write what is outstanding now, waiting for it */
 /* Around handling one message: replies to what it changed wait until the change is on disk. */
 void based_disk_begin_event(void);
-/* The number of the last change that it made, if that is about to be written; else 0. */
-uint64_t based_disk_end_event(void);
+void based_disk_end_event(void);
 bool based_disk_hold_reply(const char *client_id, const xmlNode *reply, bool sync);
 
 /* based_peers.c */
 int based_peers_start(void);
 int based_send(void *arg, const char *node, const xmlNode *message);
+
+/* based_votes.c */
+void based_votes(void *arg, struct cib_votes *votes);      /* core operation */
+void based_votes_finish(void);
 
 #endif

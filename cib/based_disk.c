@@ -37,6 +37,7 @@ static guint retry_timer;
 static bool wanted;                 /* something to write that the running child does not have */
 static pid_t writer;                /* 0 = none */
 static unsigned long long changes, in_writer, written;
+static uint64_t core_in_writer;     /* in_writer, as the core counts */
 static bool start_pending;          /* the main loop starts a writer next */
 static bool in_event;
 static unsigned long long event_start;      /* value of changes when the present event began */
@@ -64,7 +65,7 @@ static void release_replies(unsigned long long up_to, bool saved)
             && !based_ipc_is_daemon(reply->client_id)) {
             xml_set_int(reply->reply, "cib_rc", -PCMK_ERR_CIB_SAVE);
         }
-        confirm_reply(based.confirm, reply->client_id, reply->reply, reply->sync, true);
+        based_ipc_deliver(NULL, reply->client_id, reply->reply, reply->sync);
         held_free(reply);
     }
     if (held.length == 0 && hold_timer != 0) {
@@ -80,7 +81,7 @@ static gboolean hold_timed_out(gpointer data)
     if (failing_since == 0) {
         log_warn("The disk is slow: %u replies go out before their changes are written", held.length);
     }
-    release_replies(changes, failing_since == 0);
+    release_replies(changes, false);
     return G_SOURCE_REMOVE;
 }
 
@@ -90,10 +91,9 @@ void based_disk_begin_event(void)
     event_start = changes;
 }
 
-uint64_t based_disk_end_event(void)
+void based_disk_end_event(void)
 {
     in_event = false;
-    return changes != event_start && failing_since == 0 ? changes : 0;
 }
 
 bool based_disk_hold_reply(const char *client_id, const xmlNode *reply, bool sync)
@@ -130,9 +130,9 @@ static int exit_code(int rc)
 
 static int write_now(void)
 {
-    g_autofree char *lineage = cib_core_lineage(based.core);
+    g_autofree char *stamp = cib_core_stamp(based.core);
 
-    return store_write_in_ring(based.dir, cib_core_cib(based.core), cib_core_changed_in(based.core), lineage);
+    return store_write_stamped(based.dir, cib_core_cib(based.core), stamp);
 }
 
 static void start_writer(void);
@@ -165,7 +165,6 @@ static void write_failed(const char *why)
     } else if (now - failing_since > HOLD_LIMIT_MS * G_TIME_SPAN_MILLISECOND) {
         release_replies(in_writer, false);
     }
-    confirm_written(based.confirm, changes, false);
     wanted = true;
     if (retry_timer == 0) {
         retry_timer = g_timeout_add_seconds(retry_seconds, try_again, NULL);
@@ -181,7 +180,7 @@ static void write_succeeded(void)
     failing_since = 0;
     written = in_writer;
     release_replies(written, true);
-    confirm_written(based.confirm, written, true);
+    cib_core_written(based.core, core_in_writer);
     cib_core_tell_unsaved(based.core, 0);
 }
 
@@ -210,6 +209,7 @@ static void start_writer(void)
 
     wanted = false;
     in_writer = changes;
+    core_in_writer = cib_core_writes(based.core);
     pid = fork();
     if (pid == 0) {
         /* only files from here on: connections belong to the parent */

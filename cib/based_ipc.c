@@ -219,7 +219,7 @@ static void handle_request(ipc_client_t *ipc, uint32_t id, uint32_t flags, xmlNo
         return;
     }
     if (!is_daemon(ipc)) {
-        confirm_ask(based.confirm, request);
+        cib_core_ask(based.core, request);
     }
     based_disk_begin_event();
     cib_core_request(based.core, request, privileged);
@@ -310,7 +310,7 @@ void based_reply(void *arg, const char *client_id, const xmlNode *reply, bool sy
 {
     (void)arg;
     if (!based_disk_hold_reply(client_id, reply, sync)) {
-        confirm_reply(based.confirm, client_id, reply, sync, false);
+        based_ipc_deliver(NULL, client_id, reply, sync);
     }
 }
 

@@ -14,22 +14,13 @@ static void on_message(cluster_t *cluster, peer_t *from, xmlNode *message, void 
 
     (void)cluster;
     (void)arg;
-    if (based.core == NULL || confirm_take(based.confirm, name, message, cib_core_cib(based.core))) {
+    if (based.core == NULL) {
         return;
     }
     based_disk_begin_event();
     cib_core_peer_message(based.core, name, message);
-    confirm_executed(based.confirm, name, message, based_disk_end_event());
+    based_disk_end_event();
     based_serve_if_current();
-}
-
-static void on_ring(cluster_t *cluster, uint64_t ring_seq, void *arg)
-{
-    (void)cluster;
-    (void)arg;
-    if (based.core != NULL) {
-        cib_core_ring_formed(based.core, ring_seq);
-    }
 }
 
 static gboolean all_met(gpointer data)
@@ -63,17 +54,8 @@ static void on_peer_change(peers_t *peers, enum peer_change what, peer_t *peer, 
                  peer->name != NULL ? peer->name : "");
         based_stop(CRM_EX_OK);
     }
-    if (based.core != NULL) {
-        cib_core_peers_present(based.core, peers_active_count(peers));
-        confirm_peers_present(based.confirm, peers_active_count(peers));
-    }
     if (what == PEER_PROCESSES && based.core != NULL) {
-        bool joined = (peer->processes & PEER_PROC_CPG) != 0;
-
-        if (joined && peer->name != NULL) {
-            cib_core_peer_joined(based.core, peer->name);
-        }
-        (joined ? confirm_peer_joined : confirm_peer_left)(based.confirm, peer->name);
+        cib_core_peer_changed(based.core, peer->name, (peer->processes & PEER_PROC_CPG) != 0);
     }
     if (!based.serving) {
         g_idle_add(all_met, NULL);      /* after the members that are told together */
@@ -82,7 +64,7 @@ static void on_peer_change(peers_t *peers, enum peer_change what, peer_t *peer, 
 
 int based_peers_start(void)
 {
-    static const cluster_ops_t ops = {.message = on_message, .lost = on_lost, .ring = on_ring};
+    static const cluster_ops_t ops = {.message = on_message, .lost = on_lost};
     int rc = 0;
 
     peers_on_change(based.peers, on_peer_change, NULL);

@@ -3,9 +3,9 @@ noinst_LTLIBRARIES += cib/libcibcore.la
 PURE_LIBS += cib/libcibcore.la
 cib_libcibcore_la_SOURCES = \
 	cib/acl.c cib/acl.h \
-	cib/cib_core.c cib/cib_core.h cib/core_private.h cib/core_quorum.c \
-	cib/core_lineage.c cib/core_ring.c cib/core_size.c cib/core_sync.c \
-	cib/compare.c cib/compare.h cib/confirm.c cib/confirm.h \
+	cib/cib_core.c cib/cib_core.h cib/core_private.h cib/core_commit.c \
+	cib/core_exchange.c cib/core_stamp.c cib/core_size.c cib/core_sync.c \
+	cib/compare.c cib/compare.h cib/stamp.c cib/stamp.h \
 	cib/id_index.c cib/id_index.h cib/id_path.c \
 	cib/merge.c cib/ops.c cib/ops.h cib/sections.c \
 	cib/patch.c cib/patch.h cib/patch1.c cib/patch_apply.c \
@@ -47,10 +47,12 @@ cib_libcibclient_la_LIBADD = pacemaker/common/libremotestream.la cib/libcibstore
 pcmkdaemon_PROGRAMS += cib/pacemaker-based
 legacy_links += pacemaker-based:cib
 cib_pacemaker_based_SOURCES = \
-	cib/based.c cib/based.h cib/based_disk.c cib/based_ipc.c cib/based_peers.c cib/based_remote.c cib/login.c cib/login.h
+	cib/based.c cib/based.h cib/based_disk.c cib/based_ipc.c cib/based_peers.c cib/based_remote.c \
+	cib/based_votes.c cib/login.c cib/login.h
 cib_pacemaker_based_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
 cib_pacemaker_based_LDADD = \
-	pacemaker/common/libremotestream.la pacemaker/common/libaccounts.la $(GNUTLS_LIBS) cib/libcibstore.la pacemaker/cluster/libpcmkcluster.la pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
+	pacemaker/common/libremotestream.la pacemaker/common/libaccounts.la $(GNUTLS_LIBS) cib/libcibstore.la pacemaker/cluster/libpcmkcluster.la pacemaker/common/libpcmkcommon.la \
+	corosync/client/libvotequorum.la corosync/client/libcmap.la $(XML_LIBS) $(GLIB_LIBS)
 
 # Schemas: written by a script, one file a version and component
 schema_files = \
@@ -88,11 +90,17 @@ xml/schemas.stamp: xml/make-schemas.py
 $(schema_files): xml/schemas.stamp
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_cib_confirm
-TESTS += tests/unit/test_cib_confirm
-tests_unit_test_cib_confirm_SOURCES = tests/unit/test_cib_confirm.c
-tests_unit_test_cib_confirm_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_cib_confirm_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/test_cib_term_cases
+TESTS += tests/unit/test_cib_term_cases
+tests_unit_test_cib_term_cases_SOURCES = tests/unit/test_cib_term_cases.c
+tests_unit_test_cib_term_cases_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_cib_term_cases_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+
+check_PROGRAMS += tests/unit/test_cib_terms
+TESTS += tests/unit/test_cib_terms
+tests_unit_test_cib_terms_SOURCES = tests/unit/test_cib_terms.c tests/unit/cib_managers.h
+tests_unit_test_cib_terms_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_cib_terms_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 
 check_PROGRAMS += tests/unit/test_cib_core
 TESTS += tests/unit/test_cib_core

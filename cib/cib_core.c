@@ -30,13 +30,18 @@ cib_core_t *cib_core_new(const char *own_name, const struct cib_core_ops *ops, v
     core->cib = cib;
     core->index = id_index_new();
     core->status = status;
-    core_quorum_init(core);
-    core_begin_lineage(core, cib);
+    if (xml_get(cib, "have-quorum") != NULL) {
+        xml_set(cib, "have-quorum", "0");       /* that was then; the DC tells */
+    }
+    core_stamp_init(core);
+    exchange_init(&core->exchange);
     return core;
 }
 
 void cib_core_free(cib_core_t *core)
 {
+    commit_clear(core);
+    exchange_clear(&core->exchange);
     xml_free(core->cib);
     id_index_free(core->index);
     g_free(core->own_name);
@@ -66,6 +71,36 @@ int cib_core_status(const cib_core_t *core)
 bool core_is_me(const cib_core_t *core, const char *node)
 {
     return node != NULL && core->own_name != NULL && strcasecmp(node, core->own_name) == 0;
+}
+
+/* A manager whose configuration cannot be used has nothing to offer, and counts as one without stamps. */
+int core_send(cib_core_t *core, const char *node, xmlNode *message)
+{
+    if (core->status == 0) {
+        xml_set(message, "cib_stamps", "true");
+    }
+    return core->ops.send(core->arg, node, message);
+}
+
+xmlNode *core_noop_new(void)
+{
+    xmlNode *message = xml_new("cib_command");
+
+    xml_set(message, "t", "cib");
+    xml_set(message, "cib_op", CIB_OP_NOOP);
+    xml_set_int(message, "cib_callopt", CIB_OPT_DISCARD_REPLY);
+    return message;
+}
+
+void core_write(cib_core_t *core)
+{
+    core->writes++;
+    core->ops.write(core->arg);
+}
+
+void cib_core_timer(cib_core_t *core, enum cib_timer timer)
+{
+    (timer == CIB_TIMER_EXCHANGE ? exchange_timer : commit_timer)(core);
 }
 
 /* ---- replies ---- */
@@ -122,7 +157,7 @@ static void reply_to_peer(cib_core_t *core, const char *node, xmlNode *reply)
         return;
     }
     xml_set(reply, "cib_isreplyto", node);
-    core->ops.send(core->arg, node, reply);
+    core_send(core, node, reply);
 }
 
 /* ---- operations that concern the manager, not the document ---- */
@@ -132,7 +167,6 @@ static int become_primary(cib_core_t *core)
     if (!core->primary) {
         log_info("This node's configuration is now the primary copy");
         core->primary = true;
-        core_compare_if_meeting(core);
     }
     return 0;
 }
@@ -183,11 +217,11 @@ static int start_upgrade(cib_core_t *core, const xmlNode *request, xmlNode **out
     xml_set(message, "cib_callid", xml_get(request, "cib_callid"));
     if (rc == 0) {
         xml_set(message, "cib_schema_max", schema);
-        rc = core->ops.send(core->arg, NULL, message);
+        rc = core_send(core, NULL, message);
     } else if (origin != NULL && !core_is_me(core, origin)) {
         xml_set(message, "cib_isreplyto", origin);
         xml_set_int(message, "cib_upgrade_rc", rc);
-        core->ops.send(core->arg, origin, message);
+        core_send(core, origin, message);
     }
     xml_free(fresh);
     return rc;
@@ -206,7 +240,7 @@ static bool manager_operation(cib_core_t *core, const char *op, const xmlNode *r
     } else if (strcmp(op, CIB_OP_SYNC) == 0) {
         *rc = core_sync(core, request, true);
     } else if (strcmp(op, CIB_OP_SYNC_ONE) == 0) {
-        *rc = core_answer(core, request);
+        *rc = core_sync(core, request, false);
     } else if (strcmp(op, CIB_OP_SHUTDOWN) == 0) {
         *rc = leave_request(core, request);
     } else if (strcmp(op, CIB_OP_PING) == 0) {
@@ -333,21 +367,12 @@ static bool is_copy(const struct cib_change *change)
     return strcmp(change->op, CIB_OP_REPLACE) == 0 && xml_get_true(change->message, "cib_update");
 }
 
-/* A higher admin_epoch is the administrator's way to make a configuration count: no quorum outweighs it. */
-static void mark_change(cib_core_t *core, const struct cib_change *change, const struct cib_version *was)
-{
-    bool quorate = core_changed_with_quorum(core);
-    bool overrides = cib_version_of(core->cib, 0).admin_epoch > was->admin_epoch;
-
-    core_mark_change(core, change->message, quorate || overrides);
-}
-
 /* A successful change becomes the present state; refreshed tells which sections a replacement changed. */
 static void activate(cib_core_t *core, const struct cib_change *change, struct cib_result *result,
                      const struct cib_version *was, unsigned *refreshed)
 {
     bool replace = strcmp(change->op, CIB_OP_REPLACE) == 0, configured = changes_configuration(result);
-    bool commit = strcmp(change->op, CIB_OP_COMMIT) == 0;
+    bool commit = strcmp(change->op, CIB_OP_COMMIT) == 0, stamped;
     struct cib_version is;
 
     replace = replace || (commit && transaction_replaces(change->input));
@@ -367,14 +392,16 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
         result->cib = NULL;
     }
     is = cib_version_of(core->cib, 0);
-    if (!is_copy(change) && (configured || !core_same_epoch(was, &is))) {
-        mark_change(core, change, was);
+    stamped = !is_copy(change) && (configured || !core_same_epoch(was, &is)) &&
+              core_is_administrator(change->message);
+    if (stamped) {
+        core_stamp_change(core, change->message);
     }
-    if (configured || is_copy(change)) {
-        core_note_ring(core, change->message);
+    if (stamped || configured || replace || (commit && !core_same_epoch(was, &is))) {
+        core_write(core);
     }
-    if (configured || replace || (commit && !core_same_epoch(was, &is))) {
-        core->ops.write(core->arg);
+    if (is_copy(change)) {
+        commit_replaced(core);
     }
     if (commit && result->patch != NULL && core_is_me(core, change->origin)) {
         core_share_transaction(core, change->client);
@@ -432,7 +459,7 @@ static void execute_change(cib_core_t *core, const struct cib_change *change, st
         result->rc = -PCMK_ERR_DIFF_RESYNC;
         return;
     }
-    if (is_copy(change) && core_weigh(core, change->message) == OURS_COUNTS) {
+    if (is_copy(change) && core->exchange.phase != PHASE_COPYING && core_outranks(core, change->message)) {
         log_info("Not taking the copy of %s: it lacks changes that count", change->origin);
         *result = (struct cib_result){.rc = -PCMK_ERR_OLD_DATA};
         return;
@@ -510,6 +537,13 @@ static xmlNode *execute(cib_core_t *core, const struct cib_op *op, const xmlNode
     result.output = NULL;
     cib_result_clear(&result);
     return reply;
+}
+
+int core_execute_copy(cib_core_t *core, const xmlNode *message)
+{
+    XML_AUTO xmlNode *reply = execute(core, cib_op_find(CIB_OP_REPLACE), message, true);
+
+    return xml_int_or(reply, "cib_rc", 0);
 }
 
 /* ---- requests of local clients ---- */
@@ -601,9 +635,11 @@ static void forward(cib_core_t *core, const struct cib_op *op, xmlNode *request,
     }
     if (op->modifies && op->fn != NULL) {
         settle_values(core, request);
-        core_tell_epoch(core, request);
+        if (core_is_administrator(request) && !section_is_status(xml_get(request, "cib_section"))) {
+            commit_name_term(core, request);
+        }
     }
-    rc = core->ops.send(core->arg, host, request);
+    rc = core_send(core, host, request);
     if (rc != 0) {
         XML_AUTO xmlNode *reply = core_reply_new(request, rc, NULL);
 
@@ -628,6 +664,7 @@ static bool is_local(const cib_core_t *core, const struct cib_op *op, const char
 
 void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
 {
+    static const char *const managers_only[] = {"cib_exchange", "cib_confirmation", "cib_stamp", "cib_term"};
     const char *name = xml_get(request, "cib_op"), *host = xml_get(request, "cib_host");
     const struct cib_op *op = cib_op_find(name);
 
@@ -646,6 +683,9 @@ void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
         transaction_adopt(request);
     }
     xml_set(request, "src", core->own_name);
+    for (size_t i = 0; i < G_N_ELEMENTS(managers_only); i++) {
+        xml_unset(request, managers_only[i]);
+    }
     if (op->modifies && op->fn != NULL && host != NULL) {
         /* changed by one node alone the copies would differ, and nobody would reply */
         xml_unset(request, "cib_host");
@@ -723,19 +763,18 @@ static void execute_for_peer(cib_core_t *core, const struct cib_op *op, xmlNode 
                              const struct peer_plan *plan)
 {
     bool mine = core_is_me(core, xml_get(message, "cib_delegated_from"));
+    uint64_t mark = core->stamp.mark;
+    struct cib_version was = cib_version_of(core->cib, 0);
     XML_AUTO xmlNode *reply = execute(core, op, message, true);
+    struct cib_version is = cib_version_of(core->cib, 0);
+    enum effect effect = cib_version_compare(&was, &is) != 0 ? EFFECT_STATUS : EFFECT_NONE;
 
-    if (reply == NULL) {
+    effect = core->stamp.mark != mark ? EFFECT_CONFIGURATION : effect;
+    if (reply == NULL || commit_executed(core, message, reply, effect)) {
         return;
     }
     if (strcmp(op->name, CIB_OP_REPLACE) == 0 && xml_get_true(message, "cib_update")) {
-        long long rc = 0;
-
-        xml_get_int(reply, "cib_rc", &rc);
-        core_copy_came(core, message, (int)rc);
-        if (core_is_me(core, from)) {
-            core_sync_done(core, message, (int)rc);
-        }
+        core_copy_came(core, message, xml_int_or(reply, "cib_rc", 0));
     }
     if (plan->reply_to_peer && !core_is_me(core, from)) {
         reply_to_peer(core, from, reply);
@@ -747,27 +786,33 @@ static void execute_for_peer(cib_core_t *core, const struct cib_op *op, xmlNode 
     }
 }
 
-void cib_core_peer_message(cib_core_t *core, const char *from, xmlNode *message)
+void core_deliver(cib_core_t *core, xmlNode *message)
 {
-    const char *name = xml_get(message, "cib_op");
+    const char *name = xml_get(message, "cib_op"), *from = xml_get(message, "src");
     const struct cib_op *op = cib_op_find(name);
     struct peer_plan plan = {0};
 
-    core->in_touch = true;
     if (op == NULL) {
         log_err("Ignoring message for unknown operation %s from %s", name != NULL ? name : "(none)",
                 from != NULL ? from : "an unknown node");
         return;
     }
-    if (from != NULL) {
-        xml_set(message, "src", from);
+    if (exchange_take(core, message) || commit_take(core, message)) {
+        return;
     }
     plan_message(core, op, message, &plan);
     if (plan.pass_on) {
         core_reply_to_client(core, message, message);
-    } else if (plan.execute && core_is_outdated(core, message)) {
-        core_leave_out(core, message);
-    } else if (plan.execute && !core_settle_twins(core, message)) {
+    } else if (plan.execute) {
         execute_for_peer(core, op, message, from, &plan);
+    }
+}
+
+void cib_core_peer_message(cib_core_t *core, const char *from, xmlNode *message)
+{
+    xml_unset(message, "src");
+    xml_set(message, "src", from);
+    if (!exchange_defers(core, message)) {
+        core_deliver(core, message);
     }
 }

@@ -2,18 +2,46 @@
 #ifndef CIB_CORE_PRIVATE_H
 #define CIB_CORE_PRIVATE_H
 
+#include <glib.h>
 #include "cib/cib_core.h"
+#include "cib/stamp.h"
 #include "cib/version.h"
 
-/* Changes by administrators that a copy remembers. */
-#define LINEAGE_MAX 64u
+/* What a CIB manager is known to speak. */
+enum dialect {
+    DIALECT_UNKNOWN,  /* it has sent nothing yet */
+    DIALECT_PLAIN,    /* upstream, or the first release */
+    DIALECT_CONFIRMS, /* a release that confirms changes, but keeps no stamp */
+    DIALECT_STAMPS,
+};
 
-struct lineage {
-    struct lineage_mark {
-        uint64_t hash;
-        bool quorate;               /* the change was made with quorum */
-    } marks[LINEAGE_MAX];           /* oldest first */
-    unsigned count;                 /* at least 1 */
+/* A CIB manager in the process group. */
+struct member {
+    char *name;
+    enum dialect dialect;
+    unsigned votes;
+};
+
+enum phase {
+    PHASE_OUT,        /* this manager has no part in the present term */
+    PHASE_COLLECTING, /* offers */
+    PHASE_COPYING,    /* the winner's copy is on its way here; other messages wait */
+    PHASE_SETTLED,
+};
+
+struct exchange {
+    enum phase phase;
+    GPtrArray *members; /* struct member: those whose names are known, this one included */
+    GArray *offers;     /* struct offer, in the order of delivery; their names are the members' */
+    const char *winner;
+    struct term term;
+    unsigned total;       /* votes of all configured nodes */
+    bool open;            /* a majority has promised the term on disk */
+    bool offer_under_way; /* this manager's own */
+    bool probed, closing; /* it has sent the pings, and the message that ends the exchange */
+    bool joined;          /* somebody has, since the last exchange ended */
+    unsigned retries;     /* in a row, for a copy that did not come or was too old */
+    GQueue deferred;      /* messages */
 };
 
 struct cib_core {
@@ -25,33 +53,44 @@ struct cib_core {
     id_index_t *index;              /* of cib, for cib_perform() */
     int status;                     /* 0, or why the configuration cannot be used */
     bool primary, alone, leaving;
-    bool in_touch;                  /* has heard of the others, or asked one for its copy */
-    bool awaits_copy;               /* ... and that one has not answered yet */
-    struct cib_version asked;       /* ours when we asked */
-    struct lineage lineage;
-    char owed_by[256];              /* who is to send us a configuration that counts more than ours */
-    uint64_t ring;                  /* number of the present one; 0 = unknown */
-    uint64_t changed_in;            /* that in which most nodes last changed this configuration, likewise */
     unsigned present;               /* active peers, ourselves included */
-    struct {
-        bool quorate;               /* whether our part had quorum before it met the others ... */
-        long long until;            /* ... which counts so long, by the monotonic clock */
-        bool shared;                /* our copy has gone to all since */
-    } before;
+
+    struct stamp stamp;
+    struct past past;
+    long long promised;
+    struct exchange exchange;
+    bool in_touch;                  /* an exchange has ended since the start */
+    bool awaits_copy;               /* ... after which a peer without stamps was asked for its copy */
+    struct cib_version asked;       /* ours when we asked */
+
+    uint64_t writes, written;       /* asked of the disk, and on it */
+    GQueue calls, owed;             /* core_commit.c */
+    uint64_t rounds, timed_round;   /* the last one, and the one that the timer runs for */
+    uint64_t durable_mark;          /* of the last change that was acknowledged here */
+
     unsigned sync_in_progress;      /* 0, or 1 + patches refused since the request for synchronisation */
     long long ping_sequence;        /* of the last ping sent, from 1 */
-    bool left_out;                  /* a change that may be of the configuration, since the last copy came */
     bool compares_at_once;          /* a node has joined: no change puts that off */
     struct {
         char digest[64];            /* empty: there is nothing to compare with */
         char newer_digest[64];      /* in the spelling of Pacemaker 2.1.8 */
         struct cib_version version;
-        bool quorate;
     } pinged;                       /* our copy at the last ping's place in the order of messages */
     unsigned overtaken;             /* copies of ours in a row that changes under way made too old */
 };
 
+/* ---- cib_core.c ---- */
+
 bool core_is_me(const cib_core_t *core, const char *node);
+/* As ops.send; the message is marked as that of a manager with stamps. */
+int core_send(cib_core_t *core, const char *node, xmlNode *message);
+/* A message that does nothing for who does not know its other attributes. */
+xmlNode *core_noop_new(void);
+void core_write(cib_core_t *core);
+/* A message of the process group whose turn has come. */
+void core_deliver(cib_core_t *core, xmlNode *message);
+/* Replaces the document by the message's copy: 0, or why not. */
+int core_execute_copy(cib_core_t *core, const xmlNode *message);
 /* What a request asks for; it points into the request. */
 struct cib_change core_change_of(const struct cib_op *op, const xmlNode *request, bool privileged);
 /* Unless the client wants no reply. */
@@ -60,72 +99,73 @@ xmlNode *core_reply_new(const xmlNode *request, int rc, xmlNode *output);      /
 /* The output of a reply that tells people why a change failed. */
 xmlNode *core_failure_new(const xmlNode *request, const char *why);
 
+/* ---- core_sync.c ---- */
+
+/* A message with cib, which has this manager's stamp. */
+xmlNode *core_copy_new(const cib_core_t *core, const xmlNode *cib);
 /* Send the whole CIB to all nodes or to the request's sender. */
 int core_sync(cib_core_t *core, const xmlNode *request, bool to_all);
-/* Our own copy to all was executed with rc: was it too old by then? */
-void core_sync_done(cib_core_t *core, const xmlNode *message, int rc);
 /* A transaction of that local client has changed the document: nodes that ignore transactions get a copy. */
 void core_share_transaction(cib_core_t *core, const char *client);
 void core_ask_for_sync(cib_core_t *core);
-/* For the others: which copy this change is meant for. */
-void core_tell_epoch(const cib_core_t *core, xmlNode *request);
-/* Another node's change is meant for a newer copy than ours. Without quorum, ours would only seem as new if
- * we made it, too. */
-bool core_is_outdated(const cib_core_t *core, const xmlNode *message);
-/* A copy was executed with rc. If it is the one that we asked for when we started, and ours is newer,
- * everybody needs that. */
+/* At the start, of a peer that takes no part in exchanges. */
+void core_ask_for_copy(cib_core_t *core, const char *node);
+/* A copy that is none of an exchange was executed with rc. */
 void core_copy_came(cib_core_t *core, const xmlNode *message, int rc);
-/* Who has just started and asks for our copy gets it, or we get his configuration. */
-int core_answer(cib_core_t *core, const xmlNode *request);
+void core_ping(cib_core_t *core, const char *node, long long id);
 xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request);
 /* The answer of a node to our ping. */
 void core_ping_result(cib_core_t *core, const xmlNode *message);
-void core_leave_out(cib_core_t *core, const xmlNode *message);      /* for our copy is outdated */
 void core_compare_later(cib_core_t *core);      /* when changes have ceased */
-void core_compare_if_meeting(cib_core_t *core);
-
-/* The copy that we asked for when we started has come, and is not executed yet. True: it is not to be, for
- * the later configuration of the two has gone to all. */
-bool core_settle_twins(cib_core_t *core, const xmlNode *message);
+void core_compare_at_once(cib_core_t *core);
 bool core_same_epoch(const struct cib_version *a, const struct cib_version *b);
-char *core_configuration_digest(const xmlNode *cib);    /* NULL when it has none */
 
-/* ---- core_lineage.c ---- */
+/* ---- core_stamp.c ---- */
 
-enum verdict { VERSIONS_DECIDE, OURS_COUNTS, THEIRS_COUNTS };
-
-void core_begin_lineage(cib_core_t *core, const xmlNode *cib);      /* whose past is not known */
-void core_tell_lineage(const cib_core_t *core, xmlNode *message);
-/* That request has changed the configuration. What the daemons change leaves no mark. */
-void core_mark_change(cib_core_t *core, const xmlNode *request, bool quorate);
-/* Our configuration against that of the message's sender. One counts, whatever its version, if it alone has
- * changes that the other lacks, or if it alone has such changes that were made with quorum. */
-enum verdict core_weigh(const cib_core_t *core, const xmlNode *message);
-/* The message's copy is about to replace ours, which is kept if changes may go with it. */
+void core_stamp_init(cib_core_t *core);
+bool core_is_administrator(const xmlNode *request);
+/* That request of an administrator has changed the configuration. */
+void core_stamp_change(cib_core_t *core, const xmlNode *request);
+/* The configuration is known to have the change that left this mark. */
+bool core_has_mark(const cib_core_t *core, uint64_t mark);
+/* The message's copy has other changes than this manager's, and loses against it. */
+bool core_outranks(const cib_core_t *core, const xmlNode *message);
+/* The message's copy is about to replace the document, which is kept if changes may go with it. */
 void core_follow_copy(cib_core_t *core, const xmlNode *message, const xmlNode *copy);
 
-/* ---- core_ring.c ---- */
+/* ---- core_exchange.c ---- */
 
-bool core_configurations_differ(const xmlNode *a, const xmlNode *b);
-void core_tell_ring(const cib_core_t *core, xmlNode *message);
-/* The configuration was changed, or replaced by a copy, as that message asks. */
-void core_note_ring(cib_core_t *core, const xmlNode *message);
-/* The message's copy is from a part without quorum, and has another configuration of our epoch: the later
- * one with its status, under the next epoch; *ours tells which. NULL when versions decide, or decide
- * right. */
-xmlNode *core_later_of_twins(cib_core_t *core, const xmlNode *message, bool *ours);
+void exchange_init(struct exchange *exchange);
+void exchange_clear(struct exchange *exchange);
+struct member *exchange_member(const cib_core_t *core, const char *node);
+/* What that member has offered in the present exchange, or NULL. */
+const struct offer *exchange_offer(const cib_core_t *core, const char *node);
+/* This manager and that one are both in the present term. */
+bool exchange_shares_term(const cib_core_t *core, const char *node);
+/* Asks all for a new exchange. */
+void exchange_again(cib_core_t *core);
+/* True: the message waits for the winner's copy, or was that copy. */
+bool exchange_defers(cib_core_t *core, xmlNode *message);
+/* True: the message was one of an exchange. */
+bool exchange_take(cib_core_t *core, const xmlNode *message);
+void exchange_timer(cib_core_t *core);
 
-/* ---- core_quorum.c ---- */
+/* ---- core_commit.c ---- */
 
-unsigned core_count_nodes(const xmlNode *cib);  /* configured cluster nodes */
-
-/* When parts of the cluster meet, the document of either may say at once that there is quorum: this tells who
- * had it before. */
-bool core_is_quorate(const cib_core_t *core);
-bool core_is_meeting(const cib_core_t *core);   /* nodes have come, or left, a moment ago */
-void core_quorum_init(cib_core_t *core);
-void core_remember_quorum(cib_core_t *core, bool quorate);
-/* After a change of the configuration: was it made with quorum? */
-bool core_changed_with_quorum(cib_core_t *core);
+/* An administrator's request is about to be sent: it names the term, if changes can be committed in it. */
+void commit_name_term(cib_core_t *core, xmlNode *request);
+/* The request was executed; if it names the present term, the stamp gets that. */
+void commit_stamp(cib_core_t *core, const xmlNode *request);
+/* True: the message was one about commits, or a change that is refused. */
+bool commit_take(cib_core_t *core, const xmlNode *message);
+enum effect { EFFECT_NONE, EFFECT_STATUS, EFFECT_CONFIGURATION };
+/* A request was executed. True: its reply waits for the disks. */
+bool commit_executed(cib_core_t *core, const xmlNode *request, const xmlNode *reply, enum effect effect);
+/* Answers the calls that can be, and begins the rounds that the others need. */
+void commit_review(cib_core_t *core);
+/* A copy has replaced the document. */
+void commit_replaced(cib_core_t *core);
+void commit_timer(cib_core_t *core);
+void commit_clear(cib_core_t *core);
 
 #endif

@@ -15,17 +15,16 @@
 static void copy_routing(xmlNode *to, const xmlNode *request)
 {
     static const char *const names[] = {
-        "__name__",           "t",
-        "cib_clientid",       "cib_callopt",
-        "cib_callid",         "cib_op",
+        "__name__",           "cib_clientid",
+        "cib_callopt",        "cib_callid",
         "cib_isreplyto",      "cib_section",
         "cib_host",           "cib_rc",
         "cib_delegated_from", "cib_object",
         "cib_object_type",    "cib_existing_object",
         "cib_seen",           "cib_timeout",
-        "cib_async_id",       "cib_update",
-        "cib_clientname",     "cib_user",
-        "cib_notify_type",    "cib_notify_activate",
+        "cib_async_id",       "cib_clientname",
+        "cib_user",           "cib_notify_type",
+        "cib_notify_activate",
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
@@ -33,25 +32,14 @@ static void copy_routing(xmlNode *to, const xmlNode *request)
     }
 }
 
-/* source: the message that brought cib's configuration; NULL when that is ours. */
-static int send_copy(cib_core_t *core, const xmlNode *request, const xmlNode *cib, const xmlNode *source,
-                     bool to_all)
+xmlNode *core_copy_new(const cib_core_t *core, const xmlNode *cib)
 {
-    const char *requester = xml_get(request, "src");
-    XML_AUTO xmlNode *message = xml_new("copy");
-    int rc;
+    xmlNode *message = xml_new("copy");
+    g_autofree char *stamp = cib_core_stamp(core);
 
-    if (core->alone) {
-        return 0;
-    }
-    copy_routing(message, request);
-    xml_set(message, "cib_isreplyto", requester);
-    if (to_all) {
-        xml_unset(message, "cib_host");
-        core->before.shared = true;
-    }
+    xml_set(message, "t", "cib");
     xml_set(message, "cib_op", CIB_OP_REPLACE);
-    xml_set(message, "original_cib_op", xml_get(request, "cib_op"));
+    xml_set(message, "original_cib_op", CIB_OP_SYNC);
     xml_set(message, "cib_update", "true");
     xml_set(message, "crm_feature_set", CRM_FEATURE_SET);
     if (!xml_spellings_differ(cib)) {       /* else some receivers would refuse any digest */
@@ -59,51 +47,51 @@ static int send_copy(cib_core_t *core, const xmlNode *request, const xmlNode *ci
 
         xml_set(message, "digest", digest);
     }
-    if (source != NULL) {
-        xml_set(message, "cib_lineage", xml_get(source, "cib_lineage"));
-    } else {
-        core_tell_lineage(core, message);
-    }
-    core_tell_ring(core, message);
+    xml_set(message, "cib_stamp", stamp);
     xml_add_copy(xml_add(message, "cib_calldata"), cib);
-    log_info("Sending our configuration to %s", to_all || requester == NULL ? "all nodes" : requester);
-    rc = core->ops.send(core->arg, to_all ? NULL : requester, message);
-    return rc == 0 ? 0 : -ENOTCONN;
+    return message;
 }
 
 int core_sync(cib_core_t *core, const xmlNode *request, bool to_all)
 {
-    return send_copy(core, request, core->cib, NULL, to_all);
+    const char *requester = xml_get(request, "src");
+    XML_AUTO xmlNode *message = NULL;
+
+    if (core->alone) {
+        return 0;
+    }
+    message = core_copy_new(core, core->cib);
+    copy_routing(message, request);
+    xml_set(message, "cib_isreplyto", requester);
+    if (to_all) {
+        xml_unset(message, "cib_host");
+    }
+    xml_set(message, "original_cib_op", xml_get(request, "cib_op"));
+    log_info("Sending our configuration to %s", to_all || requester == NULL ? "all nodes" : requester);
+    return core_send(core, to_all ? NULL : requester, message) == 0 ? 0 : -ENOTCONN;
 }
 
-static void send_to_all(cib_core_t *core, const xmlNode *cib, const xmlNode *source)
+static void send_to_all(cib_core_t *core, const char *client)
 {
     XML_AUTO xmlNode *request = xml_new("cib_command");
 
-    xml_set(request, "t", "cib");
     xml_set(request, "cib_op", CIB_OP_SYNC);
-    send_copy(core, request, cib, source, true);
+    xml_set(request, "cib_clientname", client);
+    core_sync(core, request, true);
 }
 
 void core_share_transaction(cib_core_t *core, const char *client)
 {
-    XML_AUTO xmlNode *request = NULL;
-
-    if (generation_has(xml_get(core->cib, "crm_feature_set"), TRAIT_TRANSACTIONS)) {
-        return;
+    if (!generation_has(xml_get(core->cib, "crm_feature_set"), TRAIT_TRANSACTIONS)) {
+        send_to_all(core, client);
     }
-    request = xml_new("cib_command");
-    xml_set(request, "t", "cib");
-    xml_set(request, "cib_op", CIB_OP_SYNC);
-    xml_set(request, "cib_clientname", client);
-    core_sync(core, request, true);
 }
 
 #define OVERTAKEN_MAX 5u
 
 /* A change that was under way when we sent our copy comes before it. Every node has made that change on what
  * it had, and refuses our copy as older: their documents would differ under one version. */
-void core_sync_done(cib_core_t *core, const xmlNode *message, int rc)
+static void send_again_if_overtaken(cib_core_t *core, const xmlNode *message, int rc)
 {
     const char *original = xml_get(message, "original_cib_op");
 
@@ -129,7 +117,7 @@ void core_ask_for_sync(cib_core_t *core)
     xml_set(message, "t", "cib");
     xml_set(message, "cib_op", CIB_OP_SYNC_ONE);
     xml_set(message, "cib_delegated_from", core->own_name);
-    core->ops.send(core->arg, NULL, message);
+    core_send(core, NULL, message);
 }
 
 /* For its copy: op tells whether to us or to all. */
@@ -141,116 +129,16 @@ static void ask_node(cib_core_t *core, const char *op, const char *node)
     xml_set(request, "cib_op", op);
     xml_set(request, "cib_host", node);
     xml_set(request, "cib_delegated_from", core->own_name);
-    core_tell_lineage(core, request);
-    core->ops.send(core->arg, node, request);
-}
-
-/* Also who becomes primary only now: the primary of a part without quorum leaves it to us. */
-void core_compare_if_meeting(cib_core_t *core)
-{
-    if (core->primary && core_is_meeting(core)) {
-        core->compares_at_once = true;
-        core->ops.arm_digest_timer(core->arg, 0);
-    }
+    core_send(core, node, request);
 }
 
 /* What the disk remembers is old: without the status of the others, and changes of the meantime would only be
- * added to it. A copy that counts as newer replaces it at once, not when the controllers have joined.
- * So it is where two parts of the cluster meet: a change that means nothing to one of them would count in the
- * other, whose copy would seem the newer one in the end. Both have a primary that compares. */
-void cib_core_peer_joined(cib_core_t *core, const char *node)
+ * added to it. A copy that counts as newer replaces it at once, not when the controllers have joined. */
+void core_ask_for_copy(cib_core_t *core, const char *node)
 {
-    if (core_is_me(core, node)) {
-        return;
-    }
-    core_remember_quorum(core, core_is_quorate(core));
-    core_compare_if_meeting(core);
-    if (!core->in_touch && !core->alone) {
-        core->in_touch = core->awaits_copy = true;
-        core->asked = cib_version_of(core->cib, 0);
-        ask_node(core, CIB_OP_SYNC_ONE, node);
-    }
-}
-
-static void claim_configuration(cib_core_t *core, const char *node)
-{
-    log_notice("Node %s has changes of the configuration that are missing here: asking for them", node);
-    g_strlcpy(core->owed_by, node, sizeof(core->owed_by));
+    core->awaits_copy = true;
+    core->asked = cib_version_of(core->cib, 0);
     ask_node(core, CIB_OP_SYNC_ONE, node);
-}
-
-int core_answer(cib_core_t *core, const xmlNode *request)
-{
-    const char *node = xml_get(request, "src");
-
-    if (node == NULL || core_weigh(core, request) != THEIRS_COUNTS) {
-        return core_sync(core, request, false);
-    }
-    claim_configuration(core, node);
-    return 0;
-}
-
-/* The copy's configuration under an epoch above ours. A node that has just started has no status to keep. */
-static xmlNode *with_configuration(const cib_core_t *core, const xmlNode *copy)
-{
-    const xmlNode *running = core->awaits_copy ? copy : core->cib;
-    struct cib_version own = cib_version_of(core->cib, 0);
-    xmlNode *cib = xml_new("cib");
-
-    xml_copy_attrs(cib, copy);
-    xml_set(cib, "have-quorum", xml_get(running, "have-quorum"));
-    xml_set(cib, "dc-uuid", xml_get(running, "dc-uuid"));
-    xml_set_int(cib, "admin_epoch", own.admin_epoch);
-    xml_set_int(cib, "epoch", own.epoch + 1);
-    xml_set_int(cib, "num_updates", 0);
-    xml_add_copy(cib, xml_first(copy, "configuration"));
-    xml_add_copy(cib, xml_first(running, "status"));
-    return cib;
-}
-
-/* A copy for this node alone was executed with rc. True: its configuration counts, and has gone to all. */
-static bool take_owed(cib_core_t *core, const xmlNode *message, const xmlNode *copy, int rc)
-{
-    const char *node = xml_get(message, "src");
-    bool owed = node != NULL && strcasecmp(core->owed_by, node) == 0;
-    XML_AUTO xmlNode *cib = NULL;
-
-    if (!core_is_me(core, xml_get(message, "cib_isreplyto"))) {
-        return false;
-    }
-    if (owed) {
-        core->owed_by[0] = '\0';
-    }
-    if (rc == 0 && owed) {
-        core->awaits_copy = false;
-        send_to_all(core, core->cib, NULL);
-        return true;
-    }
-    if (rc != -PCMK_ERR_OLD_DATA || core_weigh(core, message) != THEIRS_COUNTS
-        || xml_first(copy, "configuration") == NULL) {
-        return false;
-    }
-    cib = with_configuration(core, copy);
-    core_note_ring(core, message);
-    send_to_all(core, cib, message);
-    return true;
-}
-
-bool core_settle_twins(cib_core_t *core, const xmlNode *message)
-{
-    XML_AUTO xmlNode *cib = NULL;
-    bool ours = false;
-
-    if (!core->awaits_copy || !xml_get_true(message, "cib_update")
-        || !core_is_me(core, xml_get(message, "cib_isreplyto"))) {
-        return false;
-    }
-    cib = core_later_of_twins(core, message, &ours);
-    if (cib != NULL) {
-        core->owed_by[0] = '\0';
-        send_to_all(core, cib, ours ? NULL : message);
-    }
-    return cib != NULL;
 }
 
 bool core_same_epoch(const struct cib_version *a, const struct cib_version *b)
@@ -258,80 +146,25 @@ bool core_same_epoch(const struct cib_version *a, const struct cib_version *b)
     return a->admin_epoch == b->admin_epoch && a->epoch == b->epoch;
 }
 
-/* Ours counted more changes, but not of the configuration. */
-static bool has_authority(const cib_core_t *core, const xmlNode *message, const xmlNode *copy)
-{
-    struct cib_version own = cib_version_of(core->cib, 0), other = cib_version_of(copy, 0);
-
-    return xml_get_true(copy, "have-quorum") && core_same_epoch(&own, &other)
-           && core_weigh(core, message) != OURS_COUNTS;
-}
-
+/* If it is the copy that we asked for when we started, and ours is newer, everybody needs that. */
 void core_copy_came(cib_core_t *core, const xmlNode *message, int rc)
 {
-    const xmlNode *copy = xml_first(xml_first(message, "cib_calldata"), NULL);
     const char *from = xml_get(message, "src");
-    struct cib_version theirs = cib_version_of(copy, 0);
+    struct cib_version theirs = cib_version_of(xml_first(xml_first(message, "cib_calldata"), NULL), 0);
 
-    if (rc == 0 && !core_is_me(core, from)) {
-        core->before.until = 0;     /* whether our copy had quorum says nothing of this one */
-    }
-    if (rc == 0 && core->left_out) {
-        core->left_out = false;
-        ask_node(core, CIB_OP_SYNC_ONE, from);      /* this one may have been sent before that change */
-    }
-    if (take_owed(core, message, copy, rc)) {
-        return;
+    if (core_is_me(core, from)) {
+        send_again_if_overtaken(core, message, rc);
     }
     if (rc != -PCMK_ERR_OLD_DATA) {
         core->awaits_copy = false;
-        return;
+    } else if (!core->awaits_copy || !core_is_me(core, xml_get(message, "cib_isreplyto"))) {
+        return;         /* what somebody else asked for says nothing */
+    } else if (cib_version_compare(&theirs, &core->asked) >= 0) {
+        ask_node(core, CIB_OP_SYNC_ONE, from);      /* only a change since we asked made ours newer */
+    } else {
+        core->awaits_copy = false;
+        send_to_all(core, NULL);
     }
-    if (!core_is_me(core, xml_get(message, "cib_isreplyto")) || has_authority(core, message, copy)) {
-        return;         /* what somebody else asked for says nothing, and a primary overrules us */
-    }
-    if (core->awaits_copy && cib_version_compare(&theirs, &core->asked) >= 0) {
-        ask_node(core, CIB_OP_SYNC_ONE, from);
-        return;         /* only a change since we asked made ours newer, and theirs has that by now */
-    }
-    if (core->awaits_copy) {
-        send_to_all(core, core->cib, NULL);
-    }
-    core->awaits_copy = false;
-}
-
-bool cib_core_awaits_copy(const cib_core_t *core)
-{
-    return core->awaits_copy;
-}
-
-void core_tell_epoch(const cib_core_t *core, xmlNode *request)
-{
-    struct cib_version own = cib_version_of(core->cib, 0);
-
-    xml_set_int(request, "cib_admin_epoch", own.admin_epoch);
-    xml_set_int(request, "cib_epoch", own.epoch);
-}
-
-bool core_is_outdated(const cib_core_t *core, const xmlNode *message)
-{
-    struct cib_version own = cib_version_of(core->cib, 0), theirs = {0};
-
-    if (core_is_me(core, xml_get(message, "src")) || core_is_quorate(core)
-        || xml_get_int(message, "cib_admin_epoch", &theirs.admin_epoch) != 0
-        || xml_get_int(message, "cib_epoch", &theirs.epoch) != 0) {
-        return false;
-    }
-    own.num_updates = 0;
-    return cib_version_compare(&theirs, &own) > 0;
-}
-
-void core_leave_out(cib_core_t *core, const xmlNode *message)
-{
-    if (!section_is_status(xml_get(message, "cib_section"))) {
-        core->left_out = true;
-    }
-    core_compare_later(core);
 }
 
 /* ---- digests ---- */
@@ -343,21 +176,32 @@ void core_compare_later(cib_core_t *core)
     }
 }
 
-void cib_core_digest_timer(cib_core_t *core)
+/* Where two partitions meet, a change that means nothing to one of them would count in the other, whose copy
+ * would seem the newer one in the end. */
+void core_compare_at_once(cib_core_t *core)
 {
-    XML_AUTO xmlNode *ping = NULL;
+    core->compares_at_once = true;
+    core->ops.arm_digest_timer(core->arg, 0);
+}
 
-    core->compares_at_once = false;
-    if (!core->primary || core->alone) {
-        return;
-    }
-    ping = xml_new("ping");
-    core->ping_sequence++;
+void core_ping(cib_core_t *core, const char *node, long long id)
+{
+    XML_AUTO xmlNode *ping = xml_new("ping");
+
     xml_set(ping, "t", "cib");
     xml_set(ping, "cib_op", CIB_OP_PING);
-    xml_set_int(ping, "cib_ping_id", core->ping_sequence);
+    xml_set(ping, "cib_host", node);
+    xml_set_int(ping, "cib_ping_id", id);
     xml_set(ping, "crm_feature_set", CRM_FEATURE_SET);
-    core->ops.send(core->arg, NULL, ping);
+    core_send(core, node, ping);
+}
+
+void cib_core_digest_timer(cib_core_t *core)
+{
+    core->compares_at_once = false;
+    if (core->primary && !core->alone) {
+        core_ping(core, NULL, ++core->ping_sequence);
+    }
 }
 
 /* All nodes answer for the same place in the order of messages, so what comes later makes no difference. */
@@ -366,7 +210,7 @@ static void remember_own(cib_core_t *core, const xmlNode *request, const char *d
     long long sequence = 0;
 
     if (core_is_me(core, xml_get(request, "src")) && xml_get_int(request, "cib_ping_id", &sequence) == 0
-        && sequence == core->ping_sequence) {
+        && sequence > 0 && sequence == core->ping_sequence) {
         g_autofree char *newer =
             xml_spellings_differ(core->cib) ? cib_digest(core->cib, CRM_FEATURE_SET, SPELLING_2_1_8) : NULL;
 
@@ -374,20 +218,12 @@ static void remember_own(cib_core_t *core, const xmlNode *request, const char *d
         g_strlcpy(core->pinged.newer_digest, newer != NULL ? newer : digest,
                   sizeof(core->pinged.newer_digest));
         core->pinged.version = cib_version_of(core->cib, 0);
-        core->pinged.quorate = core_is_quorate(core);
     }
-}
-
-char *core_configuration_digest(const xmlNode *cib)
-{
-    const xmlNode *configuration = xml_first(cib, "configuration");
-
-    return configuration != NULL ? xml_digest_v2(configuration, true, SPELLING_2_1_5) : NULL;
 }
 
 xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request)
 {
-    xmlNode *response = xml_new("ping_response"), *copy;
+    xmlNode *response = xml_new("ping_response");
     enum spelling spelling = generation_spelling(xml_get(request, "crm_feature_set"));
     char *digest = cib_digest(core->cib, CRM_FEATURE_SET, spelling);
     struct cib_version own = cib_version_of(core->cib, 0);
@@ -396,88 +232,30 @@ xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request)
     xml_set(response, "digest", digest);
     xml_set(response, "cib_ping_id", xml_get(request, "cib_ping_id"));
     xml_set_bool(response, "cib_current", core->primary || !core->awaits_copy);
-    copy = xml_add(xml_add(response, "cib_calldata"), "cib");
-    xml_copy_attrs(copy, core->cib);
-    xml_set(copy, "have-quorum", core_is_quorate(core) ? "1" : "0");
-    if (!core_is_quorate(core)) {
-        g_autofree char *configuration = core_configuration_digest(core->cib);
-
-        xml_set(response, "cib_configuration_digest", configuration);
-        /* an earlier release overrules every epoch above this one */
-        xml_setf(response, "cib_parted_epoch", "%lld.%lld", own.admin_epoch, own.epoch);
-    }
-    core_tell_lineage(core, response);
+    /* the primary of an earlier release overrules every epoch above this one */
+    xml_setf(response, "cib_parted_epoch", "%lld.%lld", own.admin_epoch, own.epoch);
+    xml_copy_attrs(xml_add(xml_add(response, "cib_calldata"), "cib"), core->cib);
     remember_own(core, request, digest);
     free(digest);
     return response;
 }
 
-/* More changes of the status than can be under way. The nodes tell theirs anew when they have met. */
-#define LEAD 1000
-
-/* Our copy shall count as newer than another. */
-static void overrule(cib_core_t *core, const struct cib_version *other)
-{
-    XML_AUTO xmlNode *copy = xml_copy(core->cib);
-    struct cib_version own = cib_version_of(core->cib, 0);
-    const struct cib_version *newest = cib_version_compare(&own, other) > 0 ? &own : other;
-
-    xml_set_int(copy, "admin_epoch", newest->admin_epoch);
-    xml_set_int(copy, "epoch", newest->epoch);
-    xml_set_int(copy, "num_updates", newest->num_updates + LEAD);
-    send_to_all(core, copy, NULL);
-}
-
-/* Both parts have changed their configuration equally often. A plain copy would not do: changes of the status
- * overtake it, and the wrong configuration may soon have the higher version. */
-static bool is_tied(const cib_core_t *core, const xmlNode *response, const struct cib_version *other)
-{
-    const char *theirs = xml_get(response, "cib_configuration_digest");
-    g_autofree char *ours = NULL;
-
-    if (theirs == NULL || !core->pinged.quorate || !core_same_epoch(&core->pinged.version, other)) {
-        return false;
-    }
-    ours = core_configuration_digest(core->cib);
-    return g_strcmp0(ours, theirs) != 0;
-}
-
-/* Everybody shall have the copy that counts, under the highest version: an older copy would be refused. Where
- * the lineages do not say which that is, the higher epoch counts, and of copies of one epoch that of a
- * primary with quorum. */
+/* Everybody shall have the copy of the highest version: an older one would be refused. */
 static void settle_difference(cib_core_t *core, const char *node, const xmlNode *message,
                               const xmlNode *response)
 {
     const xmlNode *remote = xml_first(xml_first(response, "cib_calldata"), NULL);
     struct cib_version own = core->pinged.version, other = cib_version_of(remote, 0);
-    enum verdict verdict = node != NULL ? core_weigh(core, response) : VERSIONS_DECIDE;
-    bool newer = node != NULL && (cib_version_compare(&other, &own) > 0 || is_tied(core, response, &other));
-    bool only_they_have_quorum = xml_get_true(response, "cib_current") && xml_get_true(remote, "have-quorum")
-                                 && !core->pinged.quorate;
-    bool wins_tie = verdict == VERSIONS_DECIDE && core->pinged.quorate && core_same_epoch(&own, &other);
-    bool overruled = verdict == OURS_COUNTS || wins_tie;
+    bool newer = node != NULL && cib_version_compare(&other, &own) > 0;
 
-    if (verdict == THEIRS_COUNTS && cib_version_compare(&other, &own) <= 0) {
-        core->pinged.digest[0] = '\0';
-        claim_configuration(core, node);
-        return;
-    }
-    if (only_they_have_quorum && !newer && verdict == VERSIONS_DECIDE) {
-        return;         /* its primary decides */
-    }
     log_notice("Configuration %lld.%lld.%lld of node %s differs from ours, %lld.%lld.%lld: %s",
                other.admin_epoch, other.epoch, other.num_updates, node != NULL ? node : "(unknown)",
-               own.admin_epoch, own.epoch, own.num_updates,
-               !newer ? "sending it a copy" : overruled ? "replacing it" : "taking it");
-    if (!newer) {
-        core_sync(core, message, false);    /* without changes under way, after which we compare again */
-        return;
-    }
-    core->pinged.digest[0] = '\0';      /* one copy is enough */
-    if (overruled) {
-        overrule(core, &other);
-    } else {
+               own.admin_epoch, own.epoch, own.num_updates, newer ? "taking it" : "sending it a copy");
+    if (newer) {
+        core->pinged.digest[0] = '\0';      /* one copy is enough */
         ask_node(core, CIB_OP_SYNC, node);
+    } else {
+        core_sync(core, message, false);    /* without changes under way, after which we compare again */
     }
 }
 
@@ -487,7 +265,7 @@ void core_ping_result(cib_core_t *core, const xmlNode *message)
     const char *digest = xml_get(response, "digest");
     long long sequence = 0;
 
-    if (digest == NULL || core->pinged.digest[0] == '\0'
+    if (digest == NULL || core->pinged.digest[0] == '\0' || core->exchange.phase == PHASE_COLLECTING
         || xml_get_int(response, "cib_ping_id", &sequence) != 0 || sequence != core->ping_sequence) {
         return;
     }
@@ -539,5 +317,5 @@ int cib_core_leave(cib_core_t *core)
     xml_set(message, "t", "cib");
     xml_set(message, "cib_op", CIB_OP_SHUTDOWN);
     core->leaving = true;
-    return core->ops.send(core->arg, NULL, message);
+    return core_send(core, NULL, message);
 }

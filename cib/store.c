@@ -20,8 +20,7 @@
 #include "pacemaker/common/results.h"
 
 #define DIGEST_LENGTH 32
-#define RING_COMMENT "<!-- last changed in ring "
-#define LINEAGE_COMMENT "<!-- lineage of %s: "
+#define STAMP_COMMENT "<!-- stamp of %s: "
 #define SIGNATURE_COMMENT "<!-- signature "
 #define MAX_BACKUP_CANDIDATES 1000u
 
@@ -343,18 +342,15 @@ static int put_in_place(const char *dir, const char *temp, const char *temp_sign
     return sync_dir(dir) == 0 ? 0 : -PCMK_ERR_CIB_SAVE;
 }
 
-/* The comments are outside the document: no schema, digest or earlier version sees them. The lineage names
+/* The comments are outside the document: no schema, digest or earlier version sees them. The stamp names
  * the document's digest, and so does not hold for one that was edited by hand. */
-static char *file_text(const xmlNode *content, const char *digest, uint64_t ring, const char *lineage)
+static char *file_text(const xmlNode *content, const char *digest, const char *stamp)
 {
     char *document = xml_text_pretty(content);
     GString *text = g_string_new(document);
 
-    if (ring != 0) {
-        g_string_append_printf(text, RING_COMMENT "%" G_GUINT64_FORMAT " -->\n", ring);
-    }
-    if (lineage != NULL) {
-        g_string_append_printf(text, LINEAGE_COMMENT "%s -->\n", digest, lineage);
+    if (stamp != NULL) {
+        g_string_append_printf(text, STAMP_COMMENT "%s -->\n", digest, stamp);
     }
     free(document);
     return g_string_free(text, FALSE);
@@ -369,12 +365,12 @@ static char *with_signature(char *text, const xmlNode *content)
     return g_strdup_printf("%s" SIGNATURE_COMMENT "%s -->\n", unsigned_text, digest);
 }
 
-static int write_new(const char *dir, const xmlNode *cib, uint64_t ring, const char *lineage,
-                     const char *file, const char *signature)
+static int write_new(const char *dir, const xmlNode *cib, const char *stamp, const char *file,
+                     const char *signature)
 {
     XML_AUTO xmlNode *content = file_content(cib);
     char *digest = xml_digest_v1(content, false, false, SPELLING_2_1_5);
-    char *text = file_text(content, digest, ring, lineage);
+    char *text = file_text(content, digest, stamp);
     char *temp = NULL, *temp_signature = NULL;
     bool signed_inside = xml_spellings_differ(content);
     int rc;
@@ -404,10 +400,10 @@ static int write_new(const char *dir, const xmlNode *cib, uint64_t ring, const c
 
 int store_write(const char *dir, const xmlNode *cib)
 {
-    return store_write_in_ring(dir, cib, 0, NULL);
+    return store_write_stamped(dir, cib, NULL);
 }
 
-int store_write_in_ring(const char *dir, const xmlNode *cib, uint64_t ring, const char *lineage)
+int store_write_stamped(const char *dir, const xmlNode *cib, const char *stamp)
 {
     char *file = g_strconcat(dir, "/cib.xml", NULL), *signature = g_strconcat(file, ".sig", NULL);
     mode_t mask = umask(026);
@@ -418,7 +414,7 @@ int store_write_in_ring(const char *dir, const xmlNode *cib, uint64_t ring, cons
         log_err("%s was manually modified while the cluster was active: not replacing it", file);
         rc = -PCMK_ERR_CIB_MODIFIED;
     } else {
-        rc = write_new(dir, cib, ring, lineage, file, signature);
+        rc = write_new(dir, cib, stamp, file, signature);
     }
     umask(mask);
     g_free(file);
@@ -432,7 +428,7 @@ int store_keep_replaced(const char *dir, const xmlNode *cib, char **path)
     g_autofree char *counter = g_strdup_printf("%s/cib.replaced.last", dir), *temp = NULL;
     unsigned number = backup_number(counter) % STORE_REPLACED;
     XML_AUTO xmlNode *content = file_content(cib);
-    g_autofree char *text = file_text(content, NULL, 0, NULL);
+    g_autofree char *text = file_text(content, NULL, NULL);
     int rc = write_temp(dir, text, &temp);
 
     *path = g_strdup_printf("%s/cib.replaced.%u.xml", dir, number);
@@ -708,21 +704,7 @@ int store_load(const char *dir, xmlNode **cib)
     return rc;
 }
 
-uint64_t store_ring(const char *dir)
-{
-    g_autofree char *file = g_strconcat(dir, "/cib.xml", NULL);
-    size_t length = 0;
-    int rc;
-    g_autofree char *text = read_text(file, &length, &rc);
-    const char *end = text != NULL ? g_strrstr(text, "</cib>") : NULL;
-    const char *comment = end != NULL ? strstr(end, RING_COMMENT) : NULL;
-    char *rest = NULL;
-    gint64 ring = comment != NULL ? g_ascii_strtoll(comment + strlen(RING_COMMENT), &rest, 10) : 0;
-
-    return ring > 0 && ring < G_MAXINT64 && g_str_has_prefix(rest, " -->") ? (uint64_t)ring : 0;
-}
-
-char *store_lineage(const char *dir)
+char *store_stamp(const char *dir)
 {
     g_autofree char *file = g_strconcat(dir, "/cib.xml", NULL), *text = NULL, *opening = NULL;
     XML_AUTO xmlNode *cib = NULL;
@@ -735,7 +717,7 @@ char *store_lineage(const char *dir)
         return NULL;
     }
     digest = xml_digest_v1(cib, false, false, SPELLING_2_1_5);
-    opening = g_strdup_printf(LINEAGE_COMMENT, digest);
+    opening = g_strdup_printf(STAMP_COMMENT, digest);
     free(digest);
     start = g_strrstr(text, opening);
     end = start != NULL ? strstr(start + strlen(opening), " -->") : NULL;

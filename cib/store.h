@@ -24,13 +24,10 @@ int store_read(const char *file, xmlNode **cib);
  * file was changed by somebody else, nothing was written; -PCMK_ERR_CIB_BACKUP, -PCMK_ERR_CIB_SAVE. */
 int store_write(const char *dir, const xmlNode *cib);
 
-/* The same, with comments after the document: the ring in which it was last changed, unless that is 0, and
- * its lineage, unless that is NULL. */
-int store_write_in_ring(const char *dir, const xmlNode *cib, uint64_t ring, const char *lineage);
-/* What dir/cib.xml says of the ring, or 0. */
-uint64_t store_ring(const char *dir);
-/* ... and of the lineage, for g_free(); NULL also when the document was edited since. */
-char *store_lineage(const char *dir);
+/* The same, with its stamp in a comment after the document, unless that is NULL. */
+int store_write_stamped(const char *dir, const xmlNode *cib, const char *stamp);
+/* The stamp of dir/cib.xml, for g_free(); NULL when it has none, or the document was edited since. */
+char *store_stamp(const char *dir);
 
 /* Keep a configuration that another one replaces as dir/cib.replaced.N.xml; *path, for g_free(), names the
  * file. 0 or negative errno. */

@@ -142,17 +142,6 @@ static void group_changed(cpg_handle_t handle, const struct cpg_name *group,
     }
 }
 
-static void ring_formed(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t count, const uint32_t *members)
-{
-    cluster_t *cluster = cluster_of(handle);
-
-    (void)count;
-    (void)members;
-    if (cluster != NULL && !cluster->freed && cluster->ops->ring != NULL) {
-        cluster->ops->ring(cluster, ring.seq, cluster->arg);
-    }
-}
-
 static gboolean cpg_ready(gint fd, GIOCondition condition, gpointer data)
 {
     cluster_t *cluster = data;
@@ -285,8 +274,7 @@ static bool again(cs_error_t rc)
 static cs_error_t initialize(cluster_t *cluster)
 {
     cpg_model_v1_data_t model = {
-        .model = CPG_MODEL_V1, .cpg_deliver_fn = deliver, .cpg_confchg_fn = group_changed,
-        .cpg_totem_confchg_fn = ring_formed, .flags = CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF};
+        .model = CPG_MODEL_V1, .cpg_deliver_fn = deliver, .cpg_confchg_fn = group_changed};
     cs_error_t rc = CS_OK;
 
     for (unsigned try = 1; try <= CONNECT_TRIES; try++) {

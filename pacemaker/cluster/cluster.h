@@ -27,8 +27,6 @@ typedef struct {
     void (*lost)(cluster_t *cluster, void *arg);         /* corosync connection gone or we were evicted */
     /* Quorum and membership from corosync, only after cluster_track_quorum(). */
     void (*quorum)(cluster_t *cluster, bool quorate, uint64_t ring_seq, void *arg);   /* may be NULL */
-    /* The present ring, then each new one, in its place among the messages; may be NULL. */
-    void (*ring)(cluster_t *cluster, uint64_t ring_seq, void *arg);
 } cluster_ops_t;
 
 /* Connect and join group (e.g. "cib"). Retries as specified. NULL and *rc negative errno on failure.

@@ -1,9 +1,9 @@
 /* When the DC writes the option dc-version (controller.md §3.3).
  *
  * A new value raises the epoch. If a node that has missed a change writes one while it is alone, its copy of
- * the CIB catches up with the newer one and can replace it. Lineages prevent that, but only between nodes
+ * the CIB catches up with the newer one and can replace it. Stamps prevent that, but only between nodes
  * that keep them; an upstream DC also overwrites any value but its own. So a value is replaced only when
- * every node of the cluster has reported that it keeps a lineage. */
+ * every node of the cluster has reported that it keeps one, with the lineage of its changes. */
 #include "pacemaker/crmd/membership.h"
 
 #define KEEPS_LINEAGE "keeps-lineage"

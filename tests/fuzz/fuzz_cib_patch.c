@@ -7,10 +7,10 @@
  * the changed tree.
  *
  * fuzz-sources: pacemaker/common/generation.c
- * fuzz-sources: cib/acl.c cib/cib_core.c cib/compare.c cib/core_quorum.c cib/core_ring.c cib/core_sync.c
+ * fuzz-sources: cib/acl.c cib/cib_core.c cib/compare.c cib/core_commit.c cib/core_stamp.c cib/core_sync.c
  * fuzz-sources: cib/ops.c cib/patch.c cib/patch1.c cib/patch_apply.c cib/perform.c cib/sections.c
+ * fuzz-sources: cib/merge.c cib/track.c cib/version.c cib/core_exchange.c cib/stamp.c cib/transaction.c
  * fuzz-sources: cib/id_index.c cib/id_path.c
- * fuzz-sources: cib/merge.c cib/track.c cib/version.c cib/core_lineage.c cib/transaction.c
  * fuzz-sources: pacemaker/common/cluster_option*.c pacemaker/common/score.c pacemaker/common/iso8601.c
  * fuzz-sources: pacemaker/common/log.c pacemaker/common/results.c
  * fuzz-sources: pacemaker/common/xml.c pacemaker/common/xml_parse.c
@@ -68,6 +68,14 @@ static void arm(void *arg, unsigned ms)
 }
 
 /* Whatever a change did: the patch between before and after leads from one to the other. */
+static void arm_timer(void *arg, enum cib_timer timer, unsigned ms)
+{
+}
+
+static void votes(void *arg, struct cib_votes *found)
+{
+}
+
 static void check_patch(const xmlNode *before, const xmlNode *after)
 {
     XML_AUTO xmlNode *from = xml_copy(before), *to = xml_copy(after), *patch = NULL;
@@ -115,6 +123,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     static const struct cib_core_ops ops = {
         .reply = reply, .send = send_message, .notify = notify, .write = nothing, .arm_digest_timer = arm,
         .options_changed = nothing, .may_leave = nothing, .keep_replaced = keep,
+        .arm_timer = arm_timer, .votes = votes,
     };
     struct cib_env env = {0};
     XML_AUTO xmlNode *input = NULL, *cib = xml_parse_strict(fixed_cib, sizeof(fixed_cib) - 1, NULL);

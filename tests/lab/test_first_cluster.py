@@ -72,9 +72,9 @@ class Scenario:
                          lambda line=line: "%r in crm_mon -1:\n%s" % (line, self.c.mon(self.two)))
 
     def confirmed(self):
-        """A change waits for a second disk; peers that hang only delay it."""
-        def change(value):
-            self.one.run("crm_attribute", "-n", "confirmed", "-v", value, timeout=120)
+        """A change waits for a second disk, and fails without one."""
+        def change(value, check=True):
+            return self.one.run("crm_attribute", "-n", "confirmed", "-v", value, timeout=120, check=check)
 
         def signal_peers(name):
             for h in (self.two, self.three):
@@ -82,16 +82,16 @@ class Scenario:
         change("by-most")
         expect(any("by-most" in h.out("cat", "/var/lib/pacemaker/cib/cib.xml")
                    for h in (self.two, self.three)), "the change is on one disk only")
-        expect("</cib>\n<!-- last changed in ring " in self.one.out("cat", "/var/lib/pacemaker/cib/cib.xml"),
-               "the file does not name the ring")
+        expect("</cib>\n<!-- stamp of " in self.one.out("cat", "/var/lib/pacemaker/cib/cib.xml"),
+               "the file has no stamp")
         signal_peers("-STOP")
         try:
-            change("by-one")
+            done = change("by-one", check=False)
         finally:
             signal_peers("-CONT")
-        log = self.one.out("cat", "/var/log/pacemaker/pacemaker.log")
-        for name in ("node2", "node3"):
-            expect("Node %s is slow to write the configuration" % name in log, name + " was not waited for")
+        expect(done.returncode != 0 and "in effect, but not known to be durable" in done.stdout,
+               "crm_attribute ended with %d: %s" % (done.returncode, done.stdout))
+        change("by-one")
         self.settle(page_from=["node1"])
 
     def power_failure(self):

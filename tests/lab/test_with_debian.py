@@ -84,7 +84,7 @@ class Mix:
         folder = "/var/lib/pacemaker/cib"
         ours.run("crm_attribute", "-n", "stored-by", "-v", "ours")
         files = {name: ours.read(folder + "/" + name) for name in ("cib.xml", "cib.xml.sig")}
-        expect("<!-- last changed in ring " in files["cib.xml"], "the file does not name the ring")
+        expect("<!-- stamp of " in files["cib.xml"], "the file has no stamp")
         for h in self.c.hosts:
             h.power_off()
         debian.boot()

@@ -26,6 +26,7 @@ struct node {
     struct cib_env env;
     bool timer;
     unsigned timer_ms;
+    struct cib_votes votes;
 };
 
 struct letter {
@@ -39,6 +40,8 @@ static GQueue group = G_QUEUE_INIT;
 static GString *story;
 static xmlNode *notified; /* the last notification of a change */
 static bool cut[NODES];   /* the node does not get what is sent to all */
+static bool waits_for_disks; /* the replies to changes, as those for a tool */
+static int last_call;
 
 static void tell(const struct node *node, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
@@ -106,6 +109,15 @@ static void on_timer(void *arg, unsigned ms)
     ((struct node *)arg)->timer = true;
 }
 
+static void on_arm_timer(void *arg, enum cib_timer timer, unsigned ms)
+{
+}
+
+static void on_votes(void *arg, struct cib_votes *votes)
+{
+    *votes = ((struct node *)arg)->votes;
+}
+
 static void on_options(void *arg)
 {
     tell(arg, "reads its options again");
@@ -122,6 +134,8 @@ static const struct cib_core_ops ops = {
     .notify = on_notify,
     .write = on_write,
     .arm_digest_timer = on_timer,
+    .arm_timer = on_arm_timer,
+    .votes = on_votes,
     .options_changed = on_options,
     .may_leave = on_may_leave,
     .keep_replaced = on_keep_replaced,
@@ -216,18 +230,11 @@ static void request(int node, const char *op, const char *section, const char *d
     assert_non_null(message);
     xml_set(message, "cib_section", section);
     g_free(text);
+    if (waits_for_disks) {
+        xml_set_int(message, "cib_callid", ++last_call);
+        cib_core_ask(nodes[node].core, message);
+    }
     cib_core_request(nodes[node].core, message, true);
-}
-
-/* With the document that it has. */
-static inline void restart(int node)
-{
-    xmlNode *cib = xml_copy(cib_core_cib(nodes[node].core));
-    g_autofree char *lineage = cib_core_lineage(nodes[node].core);
-
-    cib_core_free(nodes[node].core);
-    nodes[node].core = cib_core_new(nodes[node].name, &ops, &nodes[node], &nodes[node].env, cib, 0);
-    cib_core_set_lineage(nodes[node].core, lineage);
 }
 
 static inline void expect_story(const char *expected)

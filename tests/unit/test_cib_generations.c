@@ -249,13 +249,13 @@ static void a_transaction_counts_each_request_and_itself(void **state)
 
 static void a_transaction_on_the_configuration_is_written_and_leaves_a_mark(void **state)
 {
-    g_autofree char *lineage = NULL;
+    g_autofree char *stamp = NULL;
 
     start_all("3.20.0", NULL);
     call(CIB_OP_COMMIT, "status", TRANSACTION(NEW_RESOURCE("a") NEW_RESOURCE("b")), NULL, 0);
     assert_non_null(strstr(story->str, "n1 writes 0.4.0\nn1 notifies"));
-    lineage = cib_core_lineage(nodes[2].core);
-    assert_int_equal(strlen(lineage), 2 * strlen("0123456789abcdef+"));
+    stamp = cib_core_stamp(nodes[2].core);
+    assert_true(g_str_has_prefix(stamp, "0 0 foreign 0 0 0 4 1 "));
     call(CIB_OP_COMMIT, NULL, TRANSACTION(INNER("cib_replace", "nodes", 0, "<nodes><node id='1'/></nodes>")),
          NULL, 0);
     assert_non_null(strstr(story->str, "n3 notifies cib_refresh_notify"));
@@ -369,10 +369,15 @@ static void changes_name_their_client(void **state)
 /* Pacemaker 3.0.2 does not answer cib_sync_one. */
 static void the_copy_of_the_join_ends_the_wait_for_an_answer(void **state)
 {
-    XML_AUTO xmlNode *cib = cib_with(CRM_FEATURE_SET, 5, NULL);
+    XML_AUTO xmlNode *cib = cib_with(CRM_FEATURE_SET, 5, NULL), *noop = parse("<x cib_op='noop'/>");
 
-    cib_core_peer_joined(nodes[0].core, "other");
+    cut[1] = cut[2] = true;
+    cib_core_peer_changed(nodes[0].core, "n1", true);
+    cib_core_peer_changed(nodes[0].core, "other", true);
+    cib_core_peer_message(nodes[0].core, "other", noop);
     deliver();
+    assert_non_null(strstr(story->str, "n1 sends cib_sync_one to other"));
+    cut[1] = cut[2] = false;
     assert_true(cib_core_awaits_copy(nodes[0].core));
     call(CIB_OP_BUMP, NULL, NULL, NULL, 0);
     receive_copy(cib, NULL);

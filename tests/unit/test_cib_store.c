@@ -276,17 +276,18 @@ static xmlNode *awkward_cib(long long epoch)
     return cib;
 }
 
+#define STAMP "4 4 majority 7 6 2 6 2 1f 2e"
+
 static void write_awkward(long long epoch)
 {
     XML_AUTO xmlNode *cib = awkward_cib(epoch), *loaded = NULL;
-    g_autofree char *lineage = NULL;
+    g_autofree char *stamp = NULL;
 
-    assert_int_equal(store_write_in_ring(dir, cib, 3, "0123456789abcdef+"), 0);
+    assert_int_equal(store_write_stamped(dir, cib, STAMP), 0);
     assert_int_equal(store_load(dir, &loaded), 0);
     assert_string_equal(xml_get(xml_find_below(loaded, "node", 3), "description"), AWKWARD);
-    assert_int_equal(store_ring(dir), 3);
-    lineage = store_lineage(dir);
-    assert_string_equal(lineage, "0123456789abcdef+");
+    stamp = store_stamp(dir);
+    assert_string_equal(stamp, STAMP);
 }
 
 /* As Pacemaker 2.1.5 and earlier releases of Quorate sign, and as Pacemaker 3.0 does. */
@@ -477,45 +478,49 @@ static void test_directory_missing(void **state)
     assert_true(store_write("/nonexistent/cib", cib) < 0);
 }
 
-/* A file without it, as earlier versions and the original write them, is as good. */
-static void the_ring_is_kept_with_the_document(void **state)
+/* The comments with which earlier versions followed the document say nothing any more. */
+static void a_file_with_a_ring_or_a_lineage_opens_and_gets_a_stamp(void **state)
 {
-    XML_AUTO xmlNode *cib = cib_empty(7);
+    XML_AUTO xmlNode *cib = NULL;
+    g_autofree char *file = in_dir("cib.xml"), *signature = in_dir("cib.xml.sig");
+    g_autofree char *text = NULL, *digest = NULL, *earlier = NULL, *stamp = NULL;
 
     (void)state;
-    assert_int_equal(store_ring(dir), 0);
     write_epoch(6);
-    assert_int_equal(store_ring(dir), 0);
-    assert_int_equal(store_write_in_ring(dir, cib, 5000000000, NULL), 0);
-    assert_int_equal(loaded_epoch(), 7);
-    assert_int_equal(store_ring(dir), 5000000000);
-    write_epoch(8);
-    assert_int_equal(loaded_epoch(), 8);
-    assert_int_equal(store_ring(dir), 0);
+    assert_true(g_file_get_contents(file, &text, NULL, NULL));
+    assert_true(g_file_get_contents(signature, &digest, NULL, NULL));
+    earlier = g_strdup_printf("%s<!-- last changed in ring 12 -->\n<!-- lineage of %s: 0123456789abcdef+ -->\n",
+                              text, digest);
+    assert_true(g_file_set_contents(file, earlier, -1, NULL));
+    assert_int_equal(store_load(dir, &cib), 0);
+    assert_null(store_stamp(dir));
+    assert_int_equal(store_write_stamped(dir, cib, STAMP), 0);
+    assert_int_equal(loaded_epoch(), 6);
+    stamp = store_stamp(dir);
+    assert_string_equal(stamp, STAMP);
 }
 
-static void the_lineage_holds_until_the_file_is_edited(void **state)
+static void the_stamp_holds_until_the_file_is_edited(void **state)
 {
     XML_AUTO xmlNode *cib = cib_empty(7);
     g_autofree char *file = in_dir("cib.xml"), *signature = in_dir("cib.xml.sig");
-    g_autofree char *lineage = NULL, *text = NULL;
+    g_autofree char *stamp = NULL, *text = NULL;
 
     (void)state;
-    assert_null(store_lineage(dir));
+    assert_null(store_stamp(dir));
     write_epoch(6);
-    assert_null(store_lineage(dir));
-    assert_int_equal(store_write_in_ring(dir, cib, 3, "0123456789abcdef+"), 0);
+    assert_null(store_stamp(dir));
+    assert_int_equal(store_write_stamped(dir, cib, STAMP), 0);
     assert_int_equal(loaded_epoch(), 7);
-    assert_int_equal(store_ring(dir), 3);
-    lineage = store_lineage(dir);
-    assert_string_equal(lineage, "0123456789abcdef+");
+    stamp = store_stamp(dir);
+    assert_string_equal(stamp, STAMP);
 
     assert_true(g_file_get_contents(file, &text, NULL, NULL));
     strstr(text, " epoch=\"7")[strlen(" epoch=\"")] = '9';
     assert_true(g_file_set_contents(file, text, -1, NULL));
     assert_int_equal(unlink(signature), 0);
     assert_int_equal(loaded_epoch(), 9);
-    assert_null(store_lineage(dir));
+    assert_null(store_stamp(dir));
 }
 
 static void the_last_replaced_configurations_are_kept(void **state)
@@ -564,8 +569,8 @@ int main(void)
         store_test(test_write_cut_between_renames),
         store_test(test_write_cut_and_new_signature_lost),
         store_test(test_writer_killed_at_any_moment),
-        store_test(the_ring_is_kept_with_the_document),
-        store_test(the_lineage_holds_until_the_file_is_edited),
+        store_test(a_file_with_a_ring_or_a_lineage_opens_and_gets_a_stamp),
+        store_test(the_stamp_holds_until_the_file_is_edited),
         store_test(the_last_replaced_configurations_are_kept),
         store_test(test_directory_missing),
     };

@@ -6,8 +6,8 @@
 #include "tests/sim/cluster/cluster.h"
 
 #include <errno.h>
+#include <corosync/votequorum.h>
 #include "cib/cib_client.h"
-#include "cib/confirm.h"
 #include "cib/version.h"
 #include "pacemaker/common/results.h"
 
@@ -35,12 +35,11 @@ struct pending_call {
 
 struct based {
     cib_core_t *core;
-    confirm_t *confirm;
     struct cib_env env;
-    task_id digest_timer, confirm_timer;
+    task_id digest_timer, timers[CIB_TIMERS];
     bool in_event, wanted, writing;
     bool leaving;
-    uint64_t event_start, changes, in_writer;
+    uint64_t event_start, changes, in_writer, core_in_writer;
     unsigned retry_s;               /* 0: the last write worked */
     GQueue held;
     GHashTable *calls;              /* client text:id -> struct pending_call */
@@ -164,15 +163,16 @@ static void start_writer(struct daemon *d);
 
 static void start_wanted(void *owner, void *data);
 
-static void release_replies(struct based *b, bool saved)
+static void release_replies(struct daemon *d, bool saved)
 {
+    struct based *b = d->host->based;
     struct held_reply *held;
 
     while ((held = g_queue_peek_head(&b->held)) != NULL && held->change <= b->in_writer) {
         if (!saved && g_str_has_prefix(held->client, "tool") && xml_int_or(held->reply, "cib_rc", 0) == 0) {
             xml_set_int(held->reply, "cib_rc", -PCMK_ERR_CIB_SAVE);
         }
-        confirm_reply(b->confirm, held->client, held->reply, true, true);
+        deliver(d, held->client, held->reply, true);
         held_free(g_queue_pop_head(&b->held));
     }
 }
@@ -182,8 +182,10 @@ static void written(struct daemon *d, bool saved)
     struct based *b = d->host->based;
 
     b->writing = false;
-    release_replies(b, saved);
-    confirm_written(b->confirm, saved ? b->in_writer : b->changes, saved);
+    release_replies(d, saved);
+    if (saved) {
+        cib_core_written(b->core, b->core_in_writer);
+    }
     if (saved != (b->retry_s == 0)) {
         cib_core_tell_unsaved(b->core, saved ? 0 : host_wall(d->host));
     }
@@ -215,10 +217,9 @@ static xmlNode *image_of(const xmlNode *cib)
 static xmlNode *stamped_image(const struct based *b)
 {
     xmlNode *image = image_of(cib_core_cib(b->core));
-    g_autofree char *lineage = cib_core_lineage(b->core);
+    g_autofree char *stamp = cib_core_stamp(b->core);
 
-    xml_set_int(image, "stored-ring", (long long)cib_core_changed_in(b->core));
-    xml_set(image, "stored-lineage", lineage);
+    xml_set(image, "stored-stamp", stamp);
     return image;
 }
 
@@ -229,6 +230,7 @@ static void start_writer(struct daemon *d)
     b->wanted = false;
     b->writing = true;
     b->in_writer = b->changes;
+    b->core_in_writer = cib_core_writes(b->core);
     disk_write(d, stamped_image(b), written);
 }
 
@@ -262,7 +264,7 @@ static void on_reply(void *arg, const char *client, const xmlNode *reply, bool s
     struct held_reply *held;
 
     if (!b->in_event || b->changes == b->event_start) {
-        confirm_reply(b->confirm, client, reply, sync, false);
+        deliver(d, client, reply, sync);
         return;
     }
     held = g_new(struct held_reply, 1);
@@ -362,30 +364,46 @@ static void on_may_leave(void *arg)
     daemon_exit_soon(arg, CRM_EX_OK);
 }
 
+static void timer_fired(void *owner, void *data)
+{
+    struct based *b = ((struct daemon *)owner)->host->based;
+    task_id *timer = data;
+
+    *timer = 0;
+    cib_core_timer(b->core, (enum cib_timer)(timer - b->timers));
+}
+
+static void on_arm_timer(void *arg, enum cib_timer timer, unsigned ms)
+{
+    struct daemon *d = arg;
+    task_id *id = &d->host->based->timers[timer];
+
+    task_cancel(*id);
+    *id = daemon_task(d, ms * SIM_MS, timer_fired, id, NULL);
+}
+
+/* As cib/based_votes.c. */
+static void on_votes(void *arg, struct cib_votes *votes)
+{
+    struct host *h = ((struct daemon *)arg)->host;
+    struct vq_info info;
+
+    if (!h->node->alive || vq_get_info(h->node->vq, 0, &info) != CS_OK) {
+        return;
+    }
+    *votes = (struct cib_votes){
+        .own = info.votes,
+        .total = h->cluster->n,
+        .in_ring = info.total_votes - (info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE ? info.qdevice_votes : 0),
+        .spare = info.total_votes - MIN(info.quorum, info.total_votes),
+        .quorate = vq_quorate(h->node->vq),
+    };
+}
+
 static const struct cib_core_ops ops = {
     .reply = on_reply, .send = on_send, .notify = on_notify, .write = on_write,
     .arm_digest_timer = on_arm_digest_timer, .options_changed = on_options_changed, .may_leave = on_may_leave,
-    .keep_replaced = on_keep_replaced,
-};
-
-static void confirm_timer_fired(void *owner, void *data)
-{
-    struct based *b = ((struct daemon *)owner)->host->based;
-
-    b->confirm_timer = 0;
-    confirm_timer(b->confirm);
-}
-
-static void on_arm_confirm_timer(void *arg, unsigned ms)
-{
-    struct daemon *d = arg;
-
-    task_cancel(d->host->based->confirm_timer);
-    d->host->based->confirm_timer = daemon_task(d, ms * SIM_MS, confirm_timer_fired, NULL, NULL);
-}
-
-static const struct confirm_ops confirm_ops = {
-    .reply = deliver, .send = on_send, .arm_timer = on_arm_confirm_timer,
+    .keep_replaced = on_keep_replaced, .arm_timer = on_arm_timer, .votes = on_votes,
 };
 
 /* ---- the world as operations see it ---- */
@@ -407,8 +425,7 @@ static xmlNode *load(struct host *h)
 {
     xmlNode *cib = disk_read(h) != NULL ? xml_copy(disk_read(h)) : cib_empty(0);
 
-    xml_unset(cib, "stored-ring");
-    xml_unset(cib, "stored-lineage");
+    xml_unset(cib, "stored-stamp");
     xml_free(xml_first(cib, "status"));
     xml_add(cib, "status");
     xml_unset(cib, "dc-uuid");
@@ -437,9 +454,7 @@ static void begin(void *owner, void *data)
     note(d->host, "its disk holds CIB %s.%s.%s", xml_get(file, "admin_epoch"), xml_get(file, "epoch"),
          xml_get(file, "num_updates"));
     b->core = cib_core_new(d->host->name, &ops, d, &b->env, load(d->host), 0);
-    cib_core_set_changed_in(b->core, (uint64_t)xml_int_or(file, "stored-ring", 0));
-    cib_core_set_lineage(b->core, xml_get(file, "stored-lineage"));
-    b->confirm = confirm_new(d->host->name, &confirm_ops, d);
+    cib_core_set_stamp(b->core, xml_get(file, "stored-stamp"));
     on_write(d);
     daemon_task(d, COPY_LIMIT_US, serve_anyway, NULL, NULL);
 }
@@ -463,17 +478,8 @@ static void on_peer_change(peers_t *peers, enum peer_change what, peer_t *peer, 
     if (what == PEER_PROCESSES && d->host->based->leaving && peers_active_count(peers) < 2) {
         daemon_exit_soon(d, CRM_EX_OK);
     }
-    if (d->host->based->core != NULL) {
-        cib_core_peers_present(d->host->based->core, peers_active_count(peers));
-        confirm_peers_present(d->host->based->confirm, peers_active_count(peers));
-    }
     if (what == PEER_PROCESSES && d->host->based->core != NULL) {
-        bool joined = (peer->processes & PEER_PROC_CPG) != 0;
-
-        if (joined && peer->name != NULL) {
-            cib_core_peer_joined(d->host->based->core, peer->name);
-        }
-        (joined ? confirm_peer_joined : confirm_peer_left)(d->host->based->confirm, peer->name);
+        cib_core_peer_changed(d->host->based->core, peer->name, (peer->processes & PEER_PROC_CPG) != 0);
     }
     daemon_task(d, 0, serve_if_current, NULL, NULL);
 }
@@ -511,7 +517,6 @@ void based_stop(struct daemon *d)
     if (b->core != NULL) {
         cib_core_free(b->core);
     }
-    confirm_free(b->confirm);
     peers_free(d->peers);
     d->peers = NULL;
     g_free(b);
@@ -543,25 +548,17 @@ void based_terminate(struct daemon *d)
 
 /* ---- events ---- */
 
-void based_ring(struct daemon *d, uint64_t ring)
-{
-    if (d->host->based->core != NULL) {
-        cib_core_ring_formed(d->host->based->core, ring);
-    }
-}
-
 void based_message(struct daemon *d, peer_t *from, xmlNode *msg)
 {
     struct based *b = d->host->based;
 
-    if (b->core == NULL || confirm_take(b->confirm, from->name, msg, cib_core_cib(b->core))) {
+    if (b->core == NULL) {
         return;
     }
     b->in_event = true;
     b->event_start = b->changes;
     cib_core_peer_message(b->core, from->name, msg);
     b->in_event = false;
-    confirm_executed(b->confirm, from->name, msg, b->changes != b->event_start ? b->changes : 0);
     serve_if_current(d, NULL);
 }
 
@@ -673,7 +670,7 @@ bool based_tool_call(struct host *h, const char *op, const char *section, const 
     g_hash_table_insert(b->calls, g_strdup_printf("%s:%d", name, call->id), call);
     request = request_new(name, call->id, op, NULL, section, data, options | CIB_OPT_SYNC_CALL);
     xml_set(request, "cib_clientname", "cibadmin");
-    confirm_ask(b->confirm, request);
+    cib_core_ask(b->core, request);
     daemon_post(daemon_based(h), TOOL, take_request, request, free_tree);
     return true;
 }

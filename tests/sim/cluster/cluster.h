@@ -295,7 +295,6 @@ void group_quorum(struct sim *s, struct sim_node *n, bool quorate, const uint32_
 void based_start(struct daemon *d);
 void based_stop(struct daemon *d);
 void based_terminate(struct daemon *d);     /* SIGTERM */
-void based_ring(struct daemon *d, uint64_t ring);
 void based_message(struct daemon *d, peer_t *from, xmlNode *msg);
 const xmlNode *based_cib(struct host *h);   /* NULL: does not run */
 

@@ -136,19 +136,9 @@ static void on_change(void *ctx, struct cpg_conn *conn, const struct cpg_change 
     daemon_post(conn->user, COROSYNC, take_change, l, g_free);
 }
 
-static void take_ring(void *owner, void *data)
-{
-    based_ring(owner, *(const uint64_t *)data);
-}
-
 static void on_totem_conf(void *ctx, struct cpg_conn *conn, const struct totem_ring *ring,
                           const uint32_t *members, size_t count)
 {
-    struct daemon *d = conn->user;
-
-    if (d->part == BASED) {
-        daemon_post(d, COROSYNC, take_ring, g_memdup2(&ring->seq, sizeof ring->seq), g_free);
-    }
 }
 
 static int on_send(void *ctx, const struct iovec *iov, unsigned n_iov)

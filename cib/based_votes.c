@@ -1,0 +1,87 @@
+/* pacemaker-based: what corosync knows of the votes. */
+#include "config.h"
+#include "cib/based.h"
+
+#include <stdlib.h>
+#include <corosync/cmap.h>
+#include <corosync/votequorum.h>
+#include "cib/stamp.h"
+#include "pacemaker/common/log.h"
+
+/* Entries looked at in the nodelist. */
+#define NODES_MAX 1024u
+/* So long the nodelist is not read again: exchanges come in bursts. */
+#define FRESH_US (5 * G_TIME_SPAN_SECOND)
+
+static votequorum_handle_t votequorum;
+static struct {
+    gint64 read_at;    /* monotonic microseconds */
+    unsigned expected; /* votes at that time */
+    unsigned votes;
+    uint32_t hash; /* of the cluster's name and its nodes, in any order */
+} nodelist;
+
+static void read_nodelist(unsigned expected)
+{
+    cmap_handle_t map = 0;
+    char *name = NULL;
+
+    if (cmap_initialize(&map) != CS_OK) {
+        return;
+    }
+    (void)cmap_get_string(map, "totem.cluster_name", &name);
+    nodelist.read_at = g_get_monotonic_time();
+    nodelist.expected = expected;
+    nodelist.votes = 0;
+    nodelist.hash = (uint32_t)stamp_hash(0, name);
+    for (unsigned i = 0; i < NODES_MAX; i++) {
+        char key[CMAP_KEYNAME_MAXLEN + 1];
+        uint32_t id = 0, votes = 1;
+
+        g_snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", i);
+        if (cmap_get_uint32(map, key, &id) != CS_OK) {
+            break;
+        }
+        g_snprintf(key, sizeof(key), "nodelist.node.%u.quorum_votes", i);
+        (void)cmap_get_uint32(map, key, &votes);
+        g_snprintf(key, sizeof(key), "%u %u", id, votes);
+        nodelist.votes += votes;
+        nodelist.hash += (uint32_t)stamp_hash(0, key);
+    }
+    free(name);
+    cmap_finalize(map);
+}
+
+/* The expected votes shrink with last_man_standing and by hand; the nodelist does not. */
+void based_votes(void *arg, struct cib_votes *votes)
+{
+    struct votequorum_info info = {0};
+    cs_error_t rc = votequorum != 0 ? CS_OK : votequorum_initialize(&votequorum, NULL);
+
+    (void)arg;
+    rc = rc == CS_OK ? votequorum_getinfo(votequorum, 0, &info) : rc;
+    if (rc != CS_OK) {
+        log_info("Could not ask votequorum (error %d): this node's votes do not count", (int)rc);
+        return;
+    }
+    if (info.highest_expected != nodelist.expected || g_get_monotonic_time() > nodelist.read_at + FRESH_US) {
+        read_nodelist(info.highest_expected);
+    }
+    bool device_votes = (info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE) != 0;
+
+    *votes = (struct cib_votes){
+        .own = info.node_votes,
+        .total = MAX(nodelist.votes, info.highest_expected - MIN(info.qdevice_votes, info.highest_expected)),
+        .in_ring = info.total_votes - (device_votes ? MIN(info.qdevice_votes, info.total_votes) : 0),
+        .spare = info.total_votes - MIN(info.quorum, info.total_votes),
+        .nodelist = nodelist.hash,
+        .quorate = (info.flags & VOTEQUORUM_INFO_QUORATE) != 0,
+    };
+}
+
+void based_votes_finish(void)
+{
+    if (votequorum != 0) {
+        votequorum_finalize(votequorum);
+    }
+}
