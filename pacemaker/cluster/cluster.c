@@ -109,7 +109,7 @@ static void deliver(cpg_handle_t handle, const struct cpg_name *group, uint32_t 
 static char *name_of(void *arg, uint32_t id)
 {
     (void)arg;
-    return cluster_name_of_id(id, 1);
+    return cluster_peer_name(id);
 }
 
 struct group_view cluster_view(const cluster_t *cluster)

@@ -28,8 +28,8 @@ struct cluster {
     bool tracking, quorate;
 };
 
-/* As cluster_node_name(), with so many attempts to connect, a growing number of seconds apart. */
-char *cluster_name_of_id(uint32_t id, unsigned tries);
+/* As cluster_node_name(), but without waiting for corosync, and from a node list up to 10 s old. */
+char *cluster_peer_name(uint32_t id);
 /* Load every node of corosync's nodelist into the peers; 0 or negative errno. */
 int cluster_load_nodelist(peers_t *peers);
 void cluster_quorum_stop(cluster_t *cluster);

@@ -14,6 +14,7 @@
 #include "pacemaker/common/log.h"
 
 #define CONNECT_TRIES 5
+#define NAMES_LIFE_US (10LL * G_USEC_PER_SEC)
 #define NODES_MAX 1024u         /* entries looked at in the nodelist */
 
 static int connect_map(cmap_handle_t *handle, unsigned tries)
@@ -87,16 +88,11 @@ static uint32_t local_id(void)
 
 char *cluster_node_name(uint32_t id)
 {
-    return cluster_name_of_id(id, CONNECT_TRIES);
-}
-
-char *cluster_name_of_id(uint32_t id, unsigned tries)
-{
     cmap_handle_t handle = 0;
     char *name = NULL;
     uint32_t entry = 0;
 
-    if (connect_map(&handle, tries) < 0) {
+    if (connect_map(&handle, CONNECT_TRIES) < 0) {
         return NULL;
     }
     if (id == 0) {
@@ -110,6 +106,38 @@ char *cluster_name_of_id(uint32_t id, unsigned tries)
     }
     cmap_finalize(handle);
     return name;
+}
+
+static void read_names(GHashTable *names)
+{
+    cmap_handle_t handle = 0;
+    uint32_t id = 0;
+
+    g_hash_table_remove_all(names);
+    if (connect_map(&handle, 1) < 0) {
+        return;
+    }
+    for (unsigned i = 0; i < NODES_MAX && entry_id(handle, i, &id); i++) {
+        g_hash_table_insert(names, GUINT_TO_POINTER(id), entry_name(handle, i));
+    }
+    cmap_finalize(handle);
+}
+
+/* A connection to the map costs corosync megabytes of fresh memory: peers that come together share one. */
+char *cluster_peer_name(uint32_t id)
+{
+    static GHashTable *names;
+    static gint64 read_at;
+
+    if (names == NULL) {
+        names = g_hash_table_new_full(NULL, NULL, NULL, free);
+    }
+    if (g_hash_table_lookup(names, GUINT_TO_POINTER(id)) == NULL
+        || g_get_monotonic_time() - read_at > NAMES_LIFE_US) {
+        read_names(names);
+        read_at = g_get_monotonic_time();
+    }
+    return g_strdup(g_hash_table_lookup(names, GUINT_TO_POINTER(id)));
 }
 
 char *cluster_name(void)
