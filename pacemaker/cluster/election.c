@@ -13,6 +13,7 @@
 #include "pacemaker/common/xml.h"
 
 #define DAMPENING_SEC 2         /* after a loss, and the life of a cached CPU time */
+#define SLOW_ELECTION_SEC 10    /* after a loss, the CPU time stays what it was */
 #define STORM_WINDOW_SEC 2
 #define VOTERS_MAX 65536u
 #define FEATURE_SET_SIZE 32
@@ -140,12 +141,14 @@ static void remove_voter(election_t *e, const char *name)
     }
 }
 
-/* Our CPU time: kept while it is asked for often, so that an election does not change its own outcome. */
+/* Our CPU time: kept while an election may be going on, which would otherwise change its own outcome again
+ * and again where nodes are slow. */
 static void own_age(election_t *e, long long *sec, long long *usec)
 {
     long long now = e->ops->now(e->arg);
+    bool electing = e->contending || (e->has_lost && now <= e->last_loss + SLOW_ELECTION_SEC);
 
-    if (!e->age_known || now > e->age_expiry) {
+    if (!e->age_known || (now > e->age_expiry && !electing)) {
         e->ops->cpu_time(e->arg, &e->age_sec, &e->age_usec);
         e->age_known = true;
     }
@@ -250,10 +253,10 @@ void election_vote(election_t *e)
 
     xmlNode *vote = message_request("vote", NULL, NULL, SYS_CRMD, SYS_CRMD, NULL);
 
+    own_age(e, &sec, &usec);
     choose_feature_set(e);
     xml_set(vote, "version", e->voted_with);
     election_introduce(vote);
-    own_age(e, &sec, &usec);
     xml_setf(vote, "election-owner", "%u", (unsigned)e->own_id);
     xml_set_int(vote, "election-id", e->round);
     xml_set_int(vote, "election-age-sec", sec);

@@ -98,6 +98,19 @@ static void election_lost(struct crmd *c)
     }
 }
 
+static gint is_not_election(gconstpointer entry, gconstpointer unused)
+{
+    return ((const struct fsa_entry *)entry)->input != I_ELECTION;
+}
+
+/* A busy controller finds several votes in its queue, and its own goes out behind them. One answers them
+ * all. With one for each, slow nodes would keep each other voting, and all others answering. */
+static bool is_about_to_vote(struct crmd *c)
+{
+    return election_state(c->election) == ELECTION_START
+           && g_queue_find_custom(c->queue, NULL, is_not_election) != NULL;
+}
+
 void act_election_count(struct crmd *c, const struct fsa_entry *entry)
 {
     if (entry->msg == NULL || c->election == NULL) {
@@ -110,10 +123,14 @@ void act_election_count(struct crmd *c, const struct fsa_entry *entry)
         }
         return;
     }
+    bool about_to_vote = is_about_to_vote(c);
+
     switch (election_count(c->election, entry->msg)) {
         case ELECTION_START:
             election_reset(c->election);
-            FSA_INTERNAL(c, I_ELECTION);
+            if (!about_to_vote) {
+                FSA_INTERNAL(c, I_ELECTION);
+            }
             break;
         case ELECTION_LOST:
             election_lost(c);

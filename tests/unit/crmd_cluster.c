@@ -79,7 +79,7 @@ struct vcluster {
     GString *story;
     char *next_graph;
     bool watchdog;
-    unsigned scheduler_calls, refreshes, transition;
+    unsigned scheduler_calls, refreshes, votes, transition;
     xmlNode *scheduler_input;
     GHashTable *outcomes;       /* "rsc op" -> struct outcome */
     GHashTable *attributes;     /* "node name" -> value */
@@ -308,6 +308,7 @@ static void op_send(void *arg, const char *to, enum cluster_msg_type type, const
     struct vnode *node = arg;
 
     (void)type;
+    node->vc->votes += g_strcmp0(xml_get(msg, "crm_task"), "vote") == 0;
     for (unsigned i = 0; i < node->vc->n; i++) {
         struct vnode *other = &node->vc->nodes[i];
 
@@ -1514,6 +1515,11 @@ void vc_forget(vcluster_t *vc)
 unsigned vc_scheduler_calls(const vcluster_t *vc)
 {
     return vc->scheduler_calls;
+}
+
+unsigned vc_votes(const vcluster_t *vc)
+{
+    return vc->votes;
 }
 
 unsigned vc_refreshes(const vcluster_t *vc)

@@ -78,6 +78,7 @@ void vc_forget(vcluster_t *vc);
 unsigned vc_scheduler_calls(const vcluster_t *vc);
 /* Like vc_cib_get(), of what the scheduler was given last. */
 const char *vc_scheduler_given(vcluster_t *vc, const char *xpath, const char *attribute);
+unsigned vc_votes(const vcluster_t *vc);                /* that all nodes have sent */
 unsigned vc_refreshes(const vcluster_t *vc);            /* so often all attributes were to be written again */
 const char *vc_attribute(vcluster_t *vc, const char *node, const char *name);
 /* Hand a message of a peer (or, sender NULL, of a local client) to a node as it is. */

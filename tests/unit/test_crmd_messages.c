@@ -289,6 +289,32 @@ static void a_failure_is_forgotten_only_when_it_is_over(void **state)
     vc_free(vc);
 }
 
+static unsigned votes_in_answer_to(unsigned waiting)
+{
+    vcluster_t *vc = cluster_of(2);
+
+    vc_run(vc, 30000);
+    unsigned votes = vc_votes(vc);
+
+    for (unsigned i = 0; i < waiting; i++) {
+        vc_inject(vc, 1, "node2",
+                  "<m t='crmd' version='3.99.0' subt='request' reference='r' crm_task='vote' "
+                  "crm_sys_to='crmd' crm_sys_from='crmd' quorate-follows='3.99.0' election-owner='2' "
+                  "election-id='0' election-age-sec='0' election-age-nano-sec='0'/>");
+    }
+    vc_run(vc, 5000);
+    votes = vc_votes(vc) - votes;
+    assert_string_equal(dc_of(vc, 2), "node1");
+    vc_free(vc);
+    return votes;
+}
+
+static void a_busy_controller_answers_all_waiting_votes_with_one(void **state)
+{
+    assert_int_equal(votes_in_answer_to(1), 1);
+    assert_int_equal(votes_in_answer_to(10), 1);
+}
+
 /* Every message a controller understands, whole; each attribute and element is then left out in turn. */
 static const char *const known_messages[] = {
     "<m t='crmd' version='3.16.1' subt='request' reference='r' crm_task='join_announce' crm_sys_to='dc' "
@@ -510,6 +536,7 @@ int main(void)
         cmocka_unit_test(a_later_failure_is_not_forgotten),
         cmocka_unit_test(a_failure_is_forgotten_only_when_it_is_over),
         cmocka_unit_test(dc_version_changes_when_all_nodes_keep_a_lineage),
+        cmocka_unit_test(a_busy_controller_answers_all_waiting_votes_with_one),
         cmocka_unit_test(damaged_messages_do_no_harm),
         cmocka_unit_test(damaged_graphs_do_no_harm),
     };

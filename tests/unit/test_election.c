@@ -340,6 +340,18 @@ static void test_dampening(void **state)
     assert_int_equal(count(&nodes[0], vote("vote", "n2", "2", "3", "3.16.1")), ELECTION_START);
 }
 
+/* Slow nodes would overtake each other again and again. */
+static void test_cpu_time_stands_still_during_a_slow_election(void **state)
+{
+    nodes[0].age = 1;
+    assert_int_equal(count(&nodes[0], vote("vote", "n2", "2", "1", "3.16.1")), ELECTION_LOST);
+    nodes[0].age = 1000000;
+    now += 5;
+    assert_int_equal(count(&nodes[0], vote("vote", "n2", "2", "2", "3.16.1")), ELECTION_LOST);
+    now += 11;
+    assert_int_equal(count(&nodes[0], vote("vote", "n2", "2", "3", "3.16.1")), ELECTION_START);
+}
+
 /* Else many nodes that vote at once would never come to an end. */
 static void test_one_vote_answers_all_before_it(void **state)
 {
@@ -421,6 +433,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_tie_with_the_oldest_foreign_peer, start, stop),
         cmocka_unit_test_setup_teardown(test_no_tie_with_an_unknown_generation, start, stop),
         cmocka_unit_test_setup_teardown(test_feature_set_is_not_raised_during_an_election, start, stop),
+        cmocka_unit_test_setup_teardown(test_cpu_time_stands_still_during_a_slow_election, start, stop),
         cmocka_unit_test_setup_teardown(test_dampening, start, stop),
         cmocka_unit_test_setup_teardown(test_one_vote_answers_all_before_it, start, stop),
         cmocka_unit_test_setup_teardown(test_superseded_and_foreign, start, stop),
