@@ -76,12 +76,17 @@ unsigned core_cib_outstanding(const struct crmd *c)
 void cib_calls_clear(struct crmd *c)
 {
     g_clear_pointer(&c->calls, g_hash_table_destroy);
+    c->pe_query = 0;
+    c->superseded.count = 0;
 }
 
 void crmd_cib_reply(crmd_t *c, int call_id, int rc, const xmlNode *output)
 {
     struct cib_pending *pending = c->calls ? g_hash_table_lookup(c->calls, GINT_TO_POINTER(call_id)) : NULL;
 
+    if (!c->stopped) {
+        pe_query_answered(c, call_id);
+    }
     if (pending == NULL || c->stopped) {
         return;
     }

@@ -49,9 +49,28 @@ void sched_clear_expected(struct crmd *c)
     fsa_timer_halt(c, CRMD_TIMER_SCHEDULER);
 }
 
+/* The CIB manager answers superseded queries, too. Without a limit a burst of n failures would have it send
+ * the whole document n times, and do nothing else for that long. */
+#define MAX_SUPERSEDED_QUERIES 8u
+
+void pe_query_answered(struct crmd *c, int call_id)
+{
+    bool is_current = c->pe_query != 0 && call_id == c->pe_query;
+
+    if (c->superseded.count > 0 && (is_current || call_id == c->superseded.last)) {
+        c->superseded.count = 0;
+        if (c->superseded.holds_query) {
+            pe_query_retry(c);
+        }
+    }
+}
+
 void pe_query_forget(struct crmd *c)
 {
+    c->superseded.holds_query = false;
     if (c->pe_query) {
+        c->superseded.count++;
+        c->superseded.last = c->pe_query;
         core_cib_forget(c, c->pe_query);
         c->pe_query = 0;
     }
@@ -249,6 +268,11 @@ void act_pe_invoke(struct crmd *c, const struct fsa_entry *entry)
     if (wait_ms > 0) {
         log_info("Waiting up to %ums for a lost controller to return", wait_ms);
         fsa_timer_run_for(c, CRMD_TIMER_PE_QUERY, wait_ms);
+        return;
+    }
+    if (c->superseded.count >= MAX_SUPERSEDED_QUERIES) {
+        log_debug("Waiting for the answers to superseded queries");
+        c->superseded.holds_query = true;
         return;
     }
     c->pe_query = core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL, query_done, NULL, NULL);

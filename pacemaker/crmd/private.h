@@ -127,6 +127,11 @@ struct crmd {
     struct te_graph *graph;
     char *sched_ref;                    /* reference of the expected scheduler reply */
     int pe_query;                       /* outstanding CIB query for the scheduler */
+    struct {                            /* earlier ones, until the last of them is answered */
+        unsigned count;
+        int last;
+        bool holds_query;               /* the next one is sent then */
+    } superseded;
     /* monotonic ms of the first attempt to connect that failed, 0 = none */
     long long sched_missing_since;
     xmlNode *sched_reply;               /* reply waiting for TE_INVOKE */

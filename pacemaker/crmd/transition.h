@@ -126,6 +126,7 @@ void sched_clear_expected(struct crmd *c);
 void pe_query_retry(struct crmd *c);
 void pe_query_ready(struct crmd *c);
 void pe_query_forget(struct crmd *c);
+void pe_query_answered(struct crmd *c, int call_id); /* any call, forgotten or not */
 
 /* ---- te_number.c ---- */
 void te_number_read(struct crmd *c, const xmlNode *cib); /* go on after what the histories show */

@@ -9,7 +9,7 @@
 #include "cib/perform.h"
 #include "tests/unit/crmd_story.h"
 
-static unsigned long reads;
+static unsigned long reads, whole_queries;
 
 __typeof__(xml_get) real_get __asm__("__real_xml_get");
 __typeof__(xml_get) counted_get __asm__("__wrap_xml_get");
@@ -28,6 +28,7 @@ void uncounted_perform(struct cib_env *env, const struct cib_change *change, xml
 {
     unsigned long before = reads;
 
+    whole_queries += g_str_equal(change->op, "cib_query") && change->section == NULL;
     real_perform(env, change, current, result);
     reads = before;
 }
@@ -77,9 +78,33 @@ static void test_ten_times_the_resources_are_ten_times_the_work(void **state)
     assert_in_range(many, 5 * few + 1, 11 * few);
 }
 
+/* Each change makes the DC decide again, and the last decision knows all of them. */
+static void test_a_burst_of_changes_is_not_a_burst_of_queries(void **state)
+{
+    vcluster_t *vc = cluster_of(3);
+
+    (void)state;
+    vc_slow_cib(vc, 1, 500);
+    whole_queries = 0;
+    for (unsigned i = 0; i < 50; i++) {
+        g_autofree char *rsc = g_strdup_printf("<primitive id='r%u' class='ocf' type='Dummy'/>", i);
+
+        vc_cib_modify(vc, 1, "resources", rsc);
+        vc_run(vc, 2);
+    }
+    vc_run(vc, MINUTE);
+    assert_in_range(whole_queries, 1, 10);
+    assert_non_null(vc_scheduler_given(vc, "//primitive[@id='r49']", "type"));
+    state_is(vc, 1, "S_IDLE");
+    vc_free(vc);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_ten_times_the_resources_are_ten_times_the_work)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_ten_times_the_resources_are_ten_times_the_work),
+        cmocka_unit_test(test_a_burst_of_changes_is_not_a_burst_of_queries),
+    };
 
     cmocka_set_message_output(CM_OUTPUT_TAP);
     return cmocka_run_group_tests(tests, NULL, NULL);
