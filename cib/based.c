@@ -3,6 +3,7 @@
 #include "cib/based.h"
 
 #include <errno.h>
+#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -262,6 +263,7 @@ static gboolean serve_anyway(gpointer data)
 static void start(void)
 {
     cib_env_init(&based.env, false);
+    based.env.only_sends_output = true;
     based.peers = peers_new(true, NULL);
     int rc = based.alone ? 0 : based_peers_start();
 
@@ -290,6 +292,7 @@ int main(int argc, char **argv)
         log_crit("Could not use directory %s: %s", based.dir, strerror(errno));
         daemon_exit(CRM_EX_FATAL);
     }
+    mallopt(M_MXFAST, 0);       /* merging the nodes of a large tree long after it was freed costs more */
     based.loop = g_main_loop_new(NULL, FALSE);
     mainloop_add_signal(SIGTERM, terminate);
     mainloop_add_signal(SIGINT, terminate);

@@ -9,10 +9,12 @@
 #include "cib/cib_client.h"
 #include "cib/compare.h"
 #include "cib/patch.h"
+#include "cib/perform.h"
 #include "cib/schema_files.h"
 #include "cib/version.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/xml_written.h"
 
 static bool has_option(const struct cib_op_args *args, uint32_t option)
 {
@@ -36,10 +38,14 @@ static GPtrArray *section_matches(const struct cib_op_args *args)
 
 /* ---- query ---- */
 
-static xmlNode *shallow_copy(const xmlNode *node)
+static xmlNode *output_of(const struct cib_op_args *args, const xmlNode *node)
 {
-    xmlNode *copy = xml_new(xml_name(node));
+    xmlNode *copy;
 
+    if (!has_option(args, CIB_OPT_NO_CHILDREN)) {
+        return args->env->only_sends_output ? xml_copy_written(node) : xml_copy(node);
+    }
+    copy = xml_new(xml_name(node));
     xml_copy_attrs(copy, node);
     return copy;
 }
@@ -74,7 +80,7 @@ static int query_xpath(struct cib_op_args *args)
             args->output = (args->output == NULL) ? xml_new("xpath-query") : args->output;
             add_match(args->output, args, match);
         } else {
-            args->output = has_option(args, CIB_OPT_NO_CHILDREN) ? shallow_copy(match) : xml_copy(match);
+            args->output = output_of(args, match);
         }
     }
     return args->output == NULL ? -ENXIO : 0;
@@ -91,7 +97,7 @@ int cib_op_query(struct cib_op_args *args)
     if (match == NULL) {
         return -ENXIO;
     }
-    args->output = has_option(args, CIB_OPT_NO_CHILDREN) ? shallow_copy(match) : xml_copy(match);
+    args->output = output_of(args, match);
     return 0;
 }
 

@@ -22,6 +22,7 @@ struct cib_env {
     long long (*monotonic_seconds)(void *arg);
     /* Is user a supplementary member of group? */
     bool (*user_in_group)(void *arg, const char *user, const char *group);
+    bool only_sends_output;     /* nobody looks into what a query gives: see xml_copy_written() */
     long long last_digest;      /* when a patch last got a digest, monotonic seconds; 0 = never */
 };
 

@@ -18,7 +18,7 @@ pacemaker_common_libpcmkpure_la_SOURCES = \
 	pacemaker/common/xml.c pacemaker/common/xml.h \
 	pacemaker/common/xml_parse.c pacemaker/common/xml_lasting.h \
 	pacemaker/common/xml_plain.c pacemaker/common/xml_plain.h pacemaker/common/xml_error.h \
-	pacemaker/common/xml_text.c pacemaker/common/xml_substitutes.h
+	pacemaker/common/xml_text.c pacemaker/common/xml_substitutes.h pacemaker/common/xml_written.h
 pacemaker_common_libpcmkpure_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemaker_common_libpcmkpure_la_LIBADD = $(XML_LIBS) $(GLIB_LIBS) $(BZ2_LIBS)
 

@@ -12,6 +12,10 @@
 #include <glib.h>
 #include "pacemaker/common/xml.h"
 #include "pacemaker/common/xml_substitutes.h"
+#include "pacemaker/common/xml_written.h"
+
+/* The processing instruction that holds text from xml_copy_written(). No parser accepts this name. */
+#define WRITTEN "#written"
 
 struct text {
     char *data;
@@ -285,6 +289,11 @@ static void put_node(struct text *t, const struct form *form, unsigned depth, co
         case XML_CDATA_SECTION_NODE:
             put_wrapped(t, form, depth, "<![CDATA[", node->content, "]]>");
             break;
+        case XML_PI_NODE:
+            if (strcmp(xml_name(node), WRITTEN) == 0) {
+                puts_text(t, (const char *)node->content);
+            }
+            break;
         default:
             break;
     }
@@ -302,6 +311,29 @@ static char *text_of(const xmlNode *node, const struct form *form)
 char *xml_text(const xmlNode *node)
 {
     return text_of(node, &(struct form){0});
+}
+
+xmlNode *xml_copy_written(const xmlNode *node)
+{
+    xmlNode *copy, *written;
+    struct text t = {0};
+
+    if (node->children == NULL) {
+        return xml_copy(node);
+    }
+    put(&t, "", 0);
+    for (const xmlNode *child = node->children; child != NULL; child = child->next) {
+        put_node(&t, &(struct form){0}, 0, child);
+    }
+    copy = xml_new(xml_name(node));
+    xml_copy_attrs(copy, node);
+    written = xmlNewDocPI(copy->doc, (const xmlChar *)WRITTEN, (const xmlChar *)t.data);
+    if (written == NULL || written->content == NULL) {
+        abort();
+    }
+    xmlAddChild(copy, written);
+    free(t.data);
+    return copy;
 }
 
 char *xml_text_pretty(const xmlNode *node)

@@ -61,11 +61,12 @@ static int validate(void *arg, xmlNode *cib)
     return child_find(section_find(cib, "resources"), "primitive", "r3") != NULL ? -1 : 0;
 }
 
-/* Returns the result, the output and the patch as text. The follower, if any, gets the patch. */
+/* Returns the result, the output and the patch as text. The follower, if any, gets the patch. With an index
+ * it goes as in the daemon. */
 static char *perform(xmlNode **cib, id_index_t *index, const struct request *request, xmlNode *follower)
 {
     XML_AUTO xmlNode *input = request->input != NULL ? parse(request->input) : NULL;
-    struct cib_env env = {.validate = validate};
+    struct cib_env env = {.validate = validate, .only_sends_output = index != NULL};
     struct cib_change change = {.op = request->op,
                                 .section = request->section,
                                 .options = request->options,
@@ -115,6 +116,7 @@ static const struct request patterns[] = {
     {CIB_OP_MODIFY, HISTORY "//lrm_rsc_op[@id='o#']", CIB_OPT_XPATH, "<lrm_rsc_op id='o$' c='#'/>"},
     {CIB_OP_MODIFY, "resources", CIB_OPT_CAN_CREATE, "<primitive id='r#' type='#'/>"},
     {CIB_OP_DELETE, "resources", 0, "<primitive id='r#'/>"},
+    {CIB_OP_QUERY, NULL, 0, NULL},
     {CIB_OP_QUERY, "//primitive[@id='r#']", CIB_OPT_XPATH, NULL},
     {CIB_OP_QUERY, "//lrm_resource[@id='r#']", CIB_OPT_XPATH, NULL},
     {CIB_OP_QUERY, "/cib/status/node_state/lrm//lrm_resource[@id='r#']", CIB_OPT_XPATH, NULL},
