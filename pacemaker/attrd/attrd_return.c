@@ -82,7 +82,7 @@ void node_returned(attrd_t *a, const char *name, bool respawned)
     if (attrd_is_writer(a)) {
         write_attributes(a, false, false);
         if (respawned) {
-            sync_later(a, name);
+            sync_later(a, NULL);    /* managers that started meanwhile had nothing to keep aside */
         }
     }
 }

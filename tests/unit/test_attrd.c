@@ -473,6 +473,17 @@ static void test_newcomer_calls_no_election(void **state)
     assert_string_equal(attrd_writer(nodes[2].attrd), "n1");
 }
 
+static void test_newcomer_learns_the_values_of_a_manager_that_returns(void **state)
+{
+    join(1);
+    join(2);
+    set(2, "a", "1");
+    leave(2);
+    join(3);
+    join_with(2, "<status/>");
+    shown_everywhere("a", "n2=1");
+}
+
 static void test_newcomers_without_a_writer_elect_one(void **state)
 {
     start_with(1, NULL);
@@ -1454,6 +1465,7 @@ int main(void)
         TEST(test_an_old_write_is_made_good),
         TEST(test_replaced_manager_knows_its_node_by_id),
         TEST(test_newcomer_calls_no_election), TEST(test_newcomers_without_a_writer_elect_one),
+        TEST(test_newcomer_learns_the_values_of_a_manager_that_returns),
         TEST(test_three_nodes),      TEST(test_late_node_learns),    TEST(test_writer_dies),
         TEST(test_left_over_value),
         TEST(test_local_sync_point),
