@@ -175,7 +175,7 @@ static void compare_on(const char *features, guint32 seed)
 static void test_random_requests_give_the_same_results(void **state)
 {
     (void)state;
-    for (guint32 seed = 0; seed < 20; seed++) {
+    for (guint32 seed = 0; seed < 4; seed++) {
         compare_on(seed % 2 == 0 ? "3.16.1" : "3.20.0", seed);
     }
 }

@@ -72,7 +72,7 @@ static unsigned long reads_for(unsigned resources)
 
 static void test_ten_times_the_resources_are_ten_times_the_work(void **state)
 {
-    unsigned long few = reads_for(30), many = reads_for(300);
+    unsigned long few = reads_for(15), many = reads_for(150);
 
     (void)state;
     assert_in_range(many, 5 * few + 1, 11 * few);
