@@ -21,32 +21,40 @@ static struct {
     uint32_t hash; /* of the cluster's name and its nodes, in any order */
 } nodelist;
 
+/* What was read before stays unless all can be read now. */
 static void read_nodelist(unsigned expected)
 {
     cmap_handle_t map = 0;
     char *name = NULL;
+    unsigned sum = 0;
+    uint32_t hash;
+    cs_error_t rc;
 
     if (cmap_initialize(&map) != CS_OK) {
         return;
     }
-    (void)cmap_get_string(map, "totem.cluster_name", &name);
-    nodelist.read_at = g_get_monotonic_time();
-    nodelist.expected = expected;
-    nodelist.votes = 0;
-    nodelist.hash = (uint32_t)stamp_hash(0, name);
-    for (unsigned i = 0; i < NODES_MAX; i++) {
+    rc = cmap_get_string(map, "totem.cluster_name", &name);
+    rc = rc == CS_ERR_NOT_EXIST ? CS_OK : rc;
+    hash = (uint32_t)stamp_hash(0, name);
+    for (unsigned i = 0; i < NODES_MAX && rc == CS_OK; i++) {
         char key[CMAP_KEYNAME_MAXLEN + 1];
         uint32_t id = 0, votes = 1;
 
         g_snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", i);
-        if (cmap_get_uint32(map, key, &id) != CS_OK) {
-            break;
+        rc = cmap_get_uint32(map, key, &id);
+        if (rc == CS_OK) {
+            g_snprintf(key, sizeof(key), "nodelist.node.%u.quorum_votes", i);
+            rc = cmap_get_uint32(map, key, &votes) == CS_ERR_TRY_AGAIN ? CS_ERR_TRY_AGAIN : CS_OK;
+            g_snprintf(key, sizeof(key), "%u %u", id, votes);
+            sum += votes;
+            hash += (uint32_t)stamp_hash(0, key);
         }
-        g_snprintf(key, sizeof(key), "nodelist.node.%u.quorum_votes", i);
-        (void)cmap_get_uint32(map, key, &votes);
-        g_snprintf(key, sizeof(key), "%u %u", id, votes);
-        nodelist.votes += votes;
-        nodelist.hash += (uint32_t)stamp_hash(0, key);
+    }
+    if (rc == CS_ERR_NOT_EXIST) {
+        nodelist.read_at = g_get_monotonic_time();
+        nodelist.expected = expected;
+        nodelist.votes = sum;
+        nodelist.hash = hash;
     }
     free(name);
     cmap_finalize(map);

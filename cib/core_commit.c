@@ -337,9 +337,8 @@ void commit_replaced(cib_core_t *core)
 
         next = item->next;
         if (!core_has_mark(core, call->mark)) {
-            fail(
-                core, call, -PCMK_ERR_NO_QUORUM,
-                "The change was made, but another node's configuration has replaced this one, and may lack it");
+            fail(core, call, -PCMK_ERR_NO_QUORUM,
+                 "The change was made, but another node's copy has replaced this one and may lack it");
         }
     }
     commit_review(core);

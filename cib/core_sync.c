@@ -90,12 +90,14 @@ void core_share_transaction(cib_core_t *core, const char *client)
 #define OVERTAKEN_MAX 5u
 
 /* A change that was under way when we sent our copy comes before it. Every node has made that change on what
- * it had, and refuses our copy as older: their documents would differ under one version. */
+ * it had, and refuses our copy as older: their documents would differ under one version, unless an
+ * exchange among all of them has made them equal before. */
 static void send_again_if_overtaken(cib_core_t *core, const xmlNode *message, int rc)
 {
     const char *original = xml_get(message, "original_cib_op");
+    bool all_equal = core->exchange.phase == PHASE_SETTLED && core->exchange.offers->len >= core->present;
 
-    if (original == NULL || strcmp(original, CIB_OP_SYNC) != 0) {
+    if (all_equal || original == NULL || strcmp(original, CIB_OP_SYNC) != 0) {
         return;
     }
     if (rc != -PCMK_ERR_OLD_DATA || core->overtaken >= OVERTAKEN_MAX) {

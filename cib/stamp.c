@@ -24,8 +24,8 @@ static int order_places(const struct place *a, const struct place *b)
     return a->epoch != b->epoch ? order(a->epoch, b->epoch) : order(a->count, b->count);
 }
 
-/* A later term has heard of all that an earlier majority acknowledged, and a later majority also of all that a
- * half did. Nothing of the kind holds between other quorums, or for another list of nodes. */
+/* A later term has heard of all that an earlier majority acknowledged, and a later majority also of all
+ * that a half did. Nothing of the kind holds between other quorums, or for another list of nodes. */
 static int order_terms(const struct term *a, const struct term *b)
 {
     const struct term *earlier = a->number < b->number ? a : b, *later = earlier == a ? b : a;

@@ -489,7 +489,8 @@ static void a_file_with_a_ring_or_a_lineage_opens_and_gets_a_stamp(void **state)
     write_epoch(6);
     assert_true(g_file_get_contents(file, &text, NULL, NULL));
     assert_true(g_file_get_contents(signature, &digest, NULL, NULL));
-    earlier = g_strdup_printf("%s<!-- last changed in ring 12 -->\n<!-- lineage of %s: 0123456789abcdef+ -->\n",
+    earlier = g_strdup_printf("%s<!-- last changed in ring 12 -->\n"
+                              "<!-- lineage of %s: 0123456789abcdef+ -->\n",
                               text, digest);
     assert_true(g_file_set_contents(file, earlier, -1, NULL));
     assert_int_equal(store_load(dir, &cib), 0);

@@ -109,7 +109,7 @@ static int latest_epoch(const struct state *s, unsigned changes)
     return latest;
 }
 
-/* Where quorums share a disk, every majority goes on with all that was acknowledged. Elsewhere an acknowledged
+/* Where quorums share a disk, every majority keeps all that was acknowledged. Elsewhere an acknowledged
  * change loses only against another change with quorum whose epoch is no lower, as it does upstream. */
 static bool keeps_all(const struct state *s, unsigned members, unsigned winner)
 {
@@ -311,7 +311,7 @@ static gboolean same_state(gconstpointer a, gconstpointer b)
     return memcmp(a, b, sizeof(struct state)) == 0;
 }
 
-/* Nodes differ in nothing but their state. What befalls one outside the group can wait until that has ended. */
+/* Nodes differ in nothing but their state. Events of one outside the group can wait for its end. */
 static void explore(struct state s)
 {
     unsigned group = 0;

@@ -444,6 +444,17 @@ static void the_status_of_the_majority_stays(void **state)
     expect_equal_copies();
 }
 
+static void an_overtaken_copy_is_not_repeated_among_equals(void **state)
+{
+    cluster_of("123", 2);
+    create(1, "status", "s");
+    request(0, CIB_OP_SYNC, NULL, NULL, NULL);
+    forget();
+    deliver();
+    assert_false(told("sends cib_replace"));
+    expect_equal_copies();
+}
+
 static void a_copy_that_does_not_come_is_asked_for_again(void **state)
 {
     cluster_of("123", 2);
@@ -539,7 +550,7 @@ static void work_alone(int node, const char *changes)
     }
 }
 
-/* Both have the configuration of the winner, whoever has restarted; the other one's is kept if it is to be. */
+/* Both have the configuration of the winner, whoever has restarted. kept: the other one's is saved. */
 static void expect_winner(const char *on_n1, const char *on_n2, int winner, bool kept)
 {
     for (int restarts = 0; restarts < 4; restarts++) {
@@ -666,6 +677,7 @@ int main(void)
         terms_test(a_newcomer_gets_the_copy_and_what_overtakes_it),
         terms_test(a_newcomer_brings_its_configuration_and_the_status_stays),
         terms_test(the_status_of_the_majority_stays),
+        terms_test(an_overtaken_copy_is_not_repeated_among_equals),
         terms_test(a_copy_that_does_not_come_is_asked_for_again),
         terms_test(a_later_term_beats_a_higher_epoch),
         terms_test(the_terms_of_another_cluster_do_not_count),

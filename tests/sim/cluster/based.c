@@ -394,7 +394,8 @@ static void on_votes(void *arg, struct cib_votes *votes)
     *votes = (struct cib_votes){
         .own = info.votes,
         .total = h->cluster->n,
-        .in_ring = info.total_votes - (info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE ? info.qdevice_votes : 0),
+        .in_ring =
+            info.total_votes - (info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE ? info.qdevice_votes : 0),
         .spare = info.total_votes - MIN(info.quorum, info.total_votes),
         .quorate = vq_quorate(h->node->vq),
     };
