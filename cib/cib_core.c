@@ -397,7 +397,7 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
     if (stamped) {
         core_stamp_change(core, change->message);
     }
-    if (stamped || configured || replace || (commit && !core_same_epoch(was, &is))) {
+    if ((stamped && !core->alone) || configured || replace || (commit && !core_same_epoch(was, &is))) {
         core_write(core);
     }
     if (is_copy(change)) {

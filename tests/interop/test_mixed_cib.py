@@ -71,7 +71,9 @@ def story(seed, count):
     on(1, 'cibadmin', '-M', '-X', '<cib validate-with="none"/>')
     for step in range(count):
         node = r.r.choice([1, 2])
-        arguments = r.operation(on(node, 'cibadmin', '-Q', '-l')[1])
+        # each node takes the time from its own clock: to put it back would be a change on only one of them
+        present = re.sub(r' cib-last-written="[^"]*"', '', on(node, 'cibadmin', '-Q', '-l')[1])
+        arguments = r.operation(present)
         if arguments[0] == '-Q':
             continue
         tool = r.r.choice(['cibadmin', 'cibadmin', '/opt/debian/sbin/cibadmin' if node == 1 else 'cibadmin'])
