@@ -32,3 +32,5 @@ LONG_TESTS += tests/lab/test_watchdog.py
 LONG_TESTS += tests/long.sh tests/lab/test_first_release.py
 EXTRA_DIST += tests/lab/test_watchdog.py
 EXTRA_DIST += tests/long.sh tests/lab/test_first_release.py tests/prepare.sh
+LONG_TESTS += tests/lab/test_upgrade_changes.py tests/lab/test_full_disks.py
+EXTRA_DIST += tests/lab/test_upgrade_changes.py tests/lab/test_full_disks.py tests/lab/changes.py

@@ -11,6 +11,27 @@ from tap import expect
 
 TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
 BUILD_TIME = 3600 * L.PATIENCE      # seconds; four minutes on two quiet cores
+INSTALL = """
+. tests/prepare.sh
+top=$PWD build_log=$PWD/build.log
+configure_build build
+make_in build
+make_in build install DESTDIR="$1"
+"""
+
+
+def installed_release(commit, work):
+    """The folder into which that release is installed, built from this repository's history. It is below
+    work, or below $RELEASES, where later runs find it."""
+    installed = os.path.join(os.path.abspath(os.environ.get("RELEASES") or work), commit, "installed")
+    if not os.path.isdir(installed):
+        source = os.path.join(work, "source-" + commit)
+        os.makedirs(source)
+        L.run("sh", "-ec", 'git -C "$0" archive "$1" | tar -x -C "$2"', TOP, commit, source)
+        L.run("bash", "-ec", 'cd "$0"' + INSTALL, source, installed + ".new", timeout=BUILD_TIME)
+        os.rename(installed + ".new", installed)
+        shutil.rmtree(source)
+    return installed
 
 
 def start_service(lab, roots_of_host):

@@ -6,7 +6,6 @@ tools of the first release work with the new daemons, and programs made with its
 libraries."""
 import os
 import re
-import shutil
 import sys
 
 sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
@@ -15,20 +14,13 @@ from additions import as_2_1_5            # noqa: E402
 import lab as L                           # noqa: E402
 import mixes                              # noqa: E402
 import roots                              # noqa: E402
-from source import BUILD_TIME, TOP        # noqa: E402
+from source import TOP, installed_release  # noqa: E402
 from tap import expect, run_steps         # noqa: E402
 from test_migration import Migration      # noqa: E402
 
 NAME = "t-first"
 FIRST = "e4b239d"
 FOLDER = "/opt/first"           # where the hosts have its tools and libraries
-BUILD = """
-. tests/prepare.sh
-top=$PWD build_log=$PWD/build.log
-configure_build build
-make_in build
-make_in build install DESTDIR="$1"
-"""
 TOOLS = ("cibadmin -Q -o configuration", "crm_mon -1", "crm_mon -1 --output-as=xml -r", "crm_resource -l",
          "crm_resource -W -r web", "crm_node -l", "crm_node -q", "crm_attribute -n stonith-enabled -Q",
          "attrd_updater -n first -U 7", "attrd_updater -n first -Q", "crmadmin -D", "stonith_admin -L",
@@ -39,17 +31,14 @@ VARY = re.compile("[Ll]ast updated|<last_update|<pacemaker-result")
 class FirstRelease(Migration):
     def __init__(self, build, work):
         super().__init__(build, NAME)
-        self.work, self.installed = work, os.path.join(work, "installed")
+        self.work, self.installed = work, None
         self.decisions, self.stored = {}, {}
 
     def make(self):
-        """From this repository's history."""
-        source = os.path.join(self.work, "source")
-        os.makedirs(source)
-        L.run("sh", "-ec", 'git -C "$0" archive "$1" | tar -x -C "$2"', TOP, FIRST, source)
-        L.run("bash", "-ec", 'cd "$0"' + BUILD, source, self.installed, timeout=BUILD_TIME)
-        self.compile(os.path.join(source, "tests", "interop", "api_calls.c"))
-        shutil.rmtree(source)
+        self.installed = installed_release(FIRST, self.work)
+        program = "tests/interop/api_calls.c"
+        L.run("sh", "-ec", 'git -C "$0" archive "$1" "$2" | tar -x -C "$3"', TOP, FIRST, program, self.work)
+        self.compile(os.path.join(self.work, program))
 
     def compile(self, program):
         """A program of its time, which calls all of corosync's libraries."""
