@@ -3,11 +3,11 @@
 # as long of fuzzing every target in turn; status display and messages of the scheduler on all recorded
 # states; as long of chaos in the lab, half of it with fencing devices; each point of the simulated clusters'
 # sweeps; the commands that are compared with Debian's, with a CIB daemon; as long of simulated clusters with
-# rough faults, and with dense ones (TAP).
+# rough faults, with dense ones, and with faults of disks (TAP).
 set -u
 minutes=${QUORATE_LONG_MINUTES:-60}
 : "${top_builddir:?}" "${top_srcdir:?}"
-echo "1..10"
+echo "1..11"
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 failed=0
@@ -81,4 +81,5 @@ else
 fi
 simulate 9 cluster/cluster-sim 50 "clusters with rough faults" --rough
 simulate 10 cluster/cluster-sim 50 "clusters with dense faults" --dense
+simulate 11 cluster/cluster-sim 50 "clusters with faults of disks" --disks
 [ $failed = 0 ]

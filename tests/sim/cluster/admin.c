@@ -5,47 +5,24 @@
 #include "cib/cib_client.h"
 #include "pacemaker/common/message.h"
 
-/* What was changed in a part without quorum counts the epoch as the other part does: when they meet either
- * may win. */
-static void changed(struct host *h, int rc, uint64_t asked_at)
+static void modified(struct host *h, int rc, const xmlNode *output, void *arg)
 {
-    struct world *c = h->cluster;
-
-    if (rc == 0 && !host_quorate(h)) {
-        c->rival_at = c->rival_at > 0 ? MIN(c->rival_at, asked_at) : asked_at;
-        invariants_rival(h);
+    changes_call_ends(h);
+    if (arg != NULL) {
+        note(h, "change %u: result %d", ((struct change *)arg)->number, rc);
+        change_answered(h, arg, rc);
     }
 }
 
-static void modified(struct host *h, int rc, const xmlNode *output, void *asked_at)
+/* change: NULL for one that cannot be found again. */
+static bool call(struct host *h, const char *op, const char *section, const xmlNode *data, uint32_t options,
+                 struct change *change)
 {
-    changed(h, rc, (uintptr_t)asked_at);
-}
-
-/* A host that did not run for a while still believes in a ring that the others have left. */
-static bool is_left_behind(const struct host *h)
-{
-    const struct world *c = h->cluster;
-    unsigned mates = 0;
-
-    for (unsigned i = 0; i < c->n; i++) {
-        mates += c->host[i].node->alive && c->host[i].node->installed == h->node->installed;
+    if (!based_tool_call(h, op, section, data, options, modified, change)) {
+        return false;
     }
-    return 2 * mates < c->n;
-}
-
-static void acknowledged(struct host *h, int rc, const xmlNode *output, void *arg)
-{
-    struct change *change = arg;
-
-    change->rc = rc;
-    change->acked_at = h->cluster->sim->now;
-    change->on_most_disks = invariants_on_most_disks(h->cluster, change);
-    /* of two nodes, both may be quorate for a moment: the one that will be fenced does not count */
-    change->counts = rc == 0 && change->settled && host_quorate(h) && !is_left_behind(h)
-                     && (h->cluster->n > 2 || h->node->installed->members.n == 2);
-    changed(h, rc, change->asked_at);
-    note(h, "change %u: result %d", change->number, rc);
+    changes_call_begins(h);
+    return true;
 }
 
 /* A change that can be found again in the CIB. */
@@ -61,35 +38,32 @@ static xmlNode *change_xml(unsigned number)
     return set;
 }
 
-/* Most nodes have the same DC as this one. Before that copies are not equal, and one of them will replace the
- * others: corosync may be quorate while the CIB manager of the node with the newest copy has not started. */
-static bool is_settled(struct world *c, struct host *h)
+static const struct change *ask_for_change(struct host *h, unsigned number)
 {
-    const char *dc = controld_core(h) != NULL ? crmd_dc(controld_core(h)) : NULL;
-    unsigned count = 0;
-
-    for (unsigned i = 0; i < c->n && dc != NULL; i++) {
-        crmd_t *other = controld_core(&c->host[i]);
-
-        count += other != NULL && crmd_dc(other) != NULL && strcmp(crmd_dc(other), dc) == 0;
-    }
-    return count > c->n / 2;
-}
-
-void admin_change(struct world *c, struct host *h)
-{
+    struct world *c = h->cluster;
     struct change *change = g_new0(struct change, 1);
     XML_AUTO xmlNode *set = NULL;
 
-    change->number = c->changes->len + 1;
+    change->number = number;
     change->host = h->index;
     change->asked_at = c->sim->now;
-    change->settled = is_settled(c, h);
     g_ptr_array_add(c->changes, change);
     set = change_xml(change->number);
-    if (based_tool_call(h, CIB_OP_MODIFY, "crm_config", set, CIB_OPT_CAN_CREATE, acknowledged, change)) {
+    if (call(h, CIB_OP_MODIFY, "crm_config", set, CIB_OPT_CAN_CREATE, change)) {
         note(h, "administrator: change %u", change->number);
+        change_asked(h, change);
     }
+    return change;
+}
+
+const struct change *admin_change(struct world *c, struct host *h)
+{
+    return ask_for_change(h, c->changes->len + 1);
+}
+
+const struct change *admin_repeat(struct host *h, const struct change *change)
+{
+    return ask_for_change(h, change->number);
 }
 
 static void modify(struct host *h, const char *section, const char *text)
@@ -97,8 +71,7 @@ static void modify(struct host *h, const char *section, const char *text)
     XML_AUTO xmlNode *xml = xml_parse(text, NULL);
 
     note(h, "administrator: %s", text);
-    based_tool_call(h, CIB_OP_MODIFY, section, xml, CIB_OPT_CAN_CREATE, modified,
-                    (void *)(uintptr_t)h->cluster->sim->now);
+    call(h, CIB_OP_MODIFY, section, xml, CIB_OPT_CAN_CREATE, NULL);
 }
 
 void admin_standby(struct host *h, const char *node, bool on)
@@ -171,8 +144,7 @@ void admin_fence(struct host *h, const char *node)
 static void remove_object(struct host *h, const char *xpath)
 {
     note(h, "administrator: delete %s", xpath);
-    based_tool_call(h, CIB_OP_DELETE, xpath, NULL, CIB_OPT_XPATH | CIB_OPT_MULTIPLE, modified,
-                    (void *)(uintptr_t)h->cluster->sim->now);
+    call(h, CIB_OP_DELETE, xpath, NULL, CIB_OPT_XPATH | CIB_OPT_MULTIPLE, NULL);
 }
 
 void admin_role(struct host *h, const char *rsc, const char *role)
@@ -218,8 +190,7 @@ static void query_done(struct host *h, int rc, const xmlNode *output, void *arg)
 {
     if (rc == 0 && output != NULL) {
         note(h, "administrator: replaces section %s by what it is", (const char *)arg);
-        based_tool_call(h, CIB_OP_REPLACE, arg, output, CIB_OPT_NONE, modified,
-                        (void *)(uintptr_t)h->cluster->sim->now);
+        call(h, CIB_OP_REPLACE, arg, output, CIB_OPT_NONE, NULL);
     }
 }
 
@@ -346,7 +317,18 @@ void admin_act(struct world *c)
     struct host *h = some_host(c);
     char rsc[24], name[32], value[16];
 
-    if (!host_quorate(h) || h->node->paused_until > c->sim->now || !daemon_of(h, BASED)->serving) {
+    if (h->node->paused_until > c->sim->now || !daemon_of(h, BASED)->serving) {
+        return;
+    }
+    if (c->plan.disks && c->changes->len > 0 && sim_chance(c->sim, 10)) {
+        admin_repeat(h, g_ptr_array_index(c->changes, c->changes->len - 1));
+        return;
+    }
+    if (c->plan.disks && sim_chance(c->sim, 70)) {
+        admin_change(c, h);
+        return;
+    }
+    if (!host_quorate(h)) {
         return;                     /* who changes a part without quorum asks for conflicts */
     }
     snprintf(rsc, sizeof rsc, "single%u", (unsigned)(1 + sim_below(c->sim, c->plan.singles)));

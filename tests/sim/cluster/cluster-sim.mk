@@ -19,6 +19,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/agents.c \
 	tests/sim/cluster/attrd.c \
 	tests/sim/cluster/based.c \
+	tests/sim/cluster/changes.c \
 	tests/sim/cluster/config.c \
 	tests/sim/cluster/controld.c \
 	tests/sim/cluster/controld_parts.c \
@@ -42,6 +43,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/schedulerd.c \
 	tests/sim/cluster/stories.c tests/sim/cluster/stories.h \
 	tests/sim/cluster/stories_changes.c \
+	tests/sim/cluster/stories_disks.c \
 	tests/sim/cluster/stories_remote.c \
 	tests/sim/cluster/stories_restarts.c \
 	tests/sim/cluster/stories_watchdog.c \

@@ -14,7 +14,7 @@
  *   config.c       the cluster's configuration, from the seed
  *   admin.c        a simulated administrator
  *   faults.c       what goes wrong
- *   invariants.c   what must hold;  graphs.c: of what the scheduler decides
+ *   invariants.c   what must hold;  graphs.c: of what the scheduler decides;  changes.c: of the CIB's changes
  *   scenario.c     a seed's run;  stories*.c: named runs;  main.c: command line, TAP
  *   sweep.c        one fault at every moment
  *   traffic.c      the messages of a start, by the number of nodes
@@ -130,6 +130,7 @@ struct host {
     GHashTable *services;           /* name -> struct service; what really runs here */
     xmlNode *disk;                  /* cib.xml as it is synced ... */
     xmlNode *unsynced;              /* ... and a newer one that is not, or NULL */
+    uint32_t last_write;            /* the life of a CIB manager that has written before its end */
     enum disk_health disk_health;
     uint64_t synced_ring;           /* corosync's number when the disk ceased to sync it */
     bool ring_unsynced;             /* the power failed in that state */
@@ -138,6 +139,8 @@ struct host {
     struct remote_line line[HOSTS_MAX];     /* of a remote node's */
 
     struct sbd sbd;
+    bool corosync_only;             /* Pacemaker waits to be started */
+    unsigned open_calls;            /* of the administrator, without an answer */
 
     /* invariants.c */
     uint64_t inquorate_since;       /* 0 = quorate, or no power */
@@ -151,10 +154,11 @@ struct change {
     unsigned host;                  /* whose client asked */
     uint64_t asked_at, acked_at;    /* 0 = not */
     int rc;
-    bool settled;                   /* there was a DC when it was asked for */
-    bool on_most_disks;             /* when it was acknowledged */
-    bool counts;                    /* acknowledged by a quorate part that lived on: must never be lost */
-    bool doubtful;                  /* the node went away or lost its quorum then */
+    uint32_t manager;               /* the life of the CIB manager that was asked; 0 = none took it */
+    bool with_quorum;               /* when it was asked for, and when it arrived there */
+    uint32_t disks;                 /* a bit for each that had it synced when it was answered */
+    bool all_have_met;              /* by then, each disk has been part of a majority */
+    bool counts;                    /* it succeeded with quorum: it must not be lost */
 };
 
 /* Sides of the die that picks a fault. */
@@ -220,7 +224,8 @@ struct world {
     uint64_t trail;                 /* of all events so far: equal runs have equal trails */
 
     GPtrArray *changes;             /* struct change */
-    uint64_t rival_at;              /* since when a part without quorum has changes of its own, 0 = never */
+    bool all_have_met;
+    GPtrArray *halves;              /* changes.c */
     uint64_t scheduler_runs, last_scheduler_run;
     uint64_t fencings, starts;
     uint64_t last_fault_at;         /* of those that come at random */
@@ -340,7 +345,7 @@ bool execd_monitors(const struct host *h, const char *rsc);     /* with a recurr
 typedef void (*disk_done)(struct daemon *d, bool saved);
 /* Both take the image. done is not called if the daemon ends first. */
 void disk_write(struct daemon *d, xmlNode *image, disk_done done);
-void disk_write_now(struct host *h, xmlNode *image);
+void disk_write_now(struct host *h, xmlNode *image);    /* no write of that daemon follows */
 const xmlNode *disk_read(const struct host *h);         /* NULL: there is no file */
 void disk_set_health(struct host *h, enum disk_health health);
 void disk_power_off(struct host *h);
@@ -429,7 +434,7 @@ void sbd_check_remote(void *controld, const char *node, const char *timeout);
 bool host_has_services(const struct host *h);
 bool host_is_upstream(const struct host *h);
 
-/* ---- config.c, admin.c, faults.c, invariants.c, scenario.c ---- */
+/* ---- config.c, admin.c, faults.c, invariants.c ---- */
 
 void plan_pick(struct world *c);
 void plan_roughen(struct world *c);
@@ -437,7 +442,8 @@ void plan_thicken(struct world *c);
 xmlNode *config_new(struct world *c);
 
 void admin_act(struct world *c);          /* something at random */
-void admin_change(struct world *c, struct host *h);
+const struct change *admin_change(struct world *c, struct host *h);
+const struct change *admin_repeat(struct host *h, const struct change *change);
 void admin_cleanup(struct world *c, struct host *h);
 void admin_refresh(struct host *h, const char *node);   /* all that runs there is looked for anew */
 void admin_standby(struct host *h, const char *node, bool on);
@@ -459,14 +465,23 @@ void fault_random(struct world *c);
 void invariants_service_changed(struct host *h, const struct service *service, enum service_state old);
 void invariants_graph(struct host *h, const xmlNode *graph);
 void invariants_tick(struct world *c);
-bool invariants_on_most_disks(const struct world *c, const struct change *change);
-void invariants_host_gone(struct host *h);
-void invariants_rival(struct host *h);      /* an administrator's change was made there without quorum */
-void invariants_quorum_lost(struct host *h);
 /* NULL when everything is as it should be at rest, else what is not. moving: the scheduler had work
  * lately. */
 const char *invariants_rest(struct world *c, bool *moving);
-bool invariants_changes_kept(struct world *c);
+
+/* ---- changes.c ---- */
+
+bool change_is_in(const xmlNode *cib, const struct change *change);
+bool change_is_on_most_disks(const struct world *c, const struct change *change);   /* when it was answered */
+void change_asked(struct host *h, struct change *change);
+void change_answered(struct host *h, struct change *change, int rc);
+/* Of every modification by the administrator. */
+void changes_call_begins(struct host *h);
+void changes_call_ends(struct host *h);
+void changes_quorum(struct host *h);        /* corosync has news of it */
+bool changes_are_kept(struct world *c);     /* at rest */
+
+/* ---- scenario.c, stories.c, sweep.c, rehearsals.c ---- */
 
 void cluster_init(struct world *c, struct sim *s, unsigned nodes);
 void cluster_end(struct world *c);

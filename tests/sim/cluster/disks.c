@@ -64,6 +64,10 @@ static void write_step(void *owner, void *data)
     struct write *write = data;
     xmlNode *image = g_steal_pointer(&write->image);
 
+    if (h->last_write == d->life) {
+        xml_free(image);
+        return;
+    }
     if (h->disk_health == DISK_STALLED) {
         daemon_task(d, STALL_POLL_US, write_step, write_new(image, write->done), write_free);
         return;
@@ -98,6 +102,7 @@ void disk_write_now(struct host *h, xmlNode *image)
     }
     replace_file(h, image);
     sync_file(h);
+    h->last_write = daemon_of(h, BASED)->life;
 }
 
 const xmlNode *disk_read(const struct host *h)
@@ -200,6 +205,7 @@ void plan_disks(struct world *c)
     struct plan *p = &c->plan;
 
     p->disks = p->admin = p->power = p->partitions = p->daemon_kills = true;
+    p->counted = sim_chance(s, 70);
     p->singles = 1;
     p->group = p->ordering = p->clone = p->promotable = p->ticket = false;
     p->remote = p->guest = p->bundle = false;

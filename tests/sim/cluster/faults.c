@@ -278,7 +278,7 @@ static void next_act(void *owner, void *data)
 
     if (c->chaos) {
         admin_act(c);
-        world_task(c, sim_below(c->sim, 10 * SIM_SECOND), next_act, NULL, NULL);
+        world_task(c, sim_below(c->sim, (c->plan.disks ? 3 : 10) * SIM_SECOND), next_act, NULL, NULL);
     }
 }
 

@@ -361,9 +361,7 @@ void group_quorum(struct sim *s, struct sim_node *n, bool quorate, const uint32_
     struct host *h = host_of(s, n);
     struct daemon *d = daemon_of(h, CONTROLD);
 
-    if (!quorate) {
-        invariants_quorum_lost(h);
-    }
+    changes_quorum(h);
     if (count > 0 && d->running && d->connected) {
         tell_quorum(d, quorate, members, count, ring->seq);
     }

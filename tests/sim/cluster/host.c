@@ -337,7 +337,7 @@ static void start_launcher(void *owner, void *data)
     if (h->launcher != NULL) {
         return;
     }
-    if (!group_ready(h)) {
+    if (!group_ready(h) || h->corosync_only) {
         host_task(h, COROSYNC_POLL_US, start_launcher, NULL, NULL);
         return;
     }
@@ -397,7 +397,6 @@ void host_power_off(struct host *h, const char *why)
     h->power = false;
     h->boot++;
     h->lost_power_at = h->cluster->sim->now;
-    invariants_host_gone(h);
     drop_launcher(h);
     for (unsigned i = 0; i < PARTS; i++) {
         end_process(&h->daemon[i], 0, SIGKILL, false);

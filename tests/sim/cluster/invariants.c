@@ -4,7 +4,6 @@
 #include <stdarg.h>
 #include "cib/version.h"
 
-#define SETTLE_US (3 * SIM_SECOND)          /* a change is everywhere that long after its acknowledgement */
 #define INQUORATE_LIMIT_US (400 * SIM_SECOND)
 #define TWO_DCS_LIMIT_US (90 * SIM_SECOND)
 #define QUIET_US (60 * SIM_SECOND)
@@ -97,56 +96,6 @@ void invariants_service_changed(struct host *h, const struct service *service, e
     }
 }
 
-static bool has_change(const xmlNode *cib, const struct change *change)
-{
-    const xmlNode *options = xml_first(xml_first(cib, "configuration"), "crm_config");
-    char id[24];
-
-    snprintf(id, sizeof id, "change-%u", change->number);
-    return xml_find(xml_find(options, "cluster_property_set", "id", "changes"), "nvpair", "id", id) != NULL;
-}
-
-bool invariants_on_most_disks(const struct world *c, const struct change *change)
-{
-    unsigned disks = 0;
-
-    for (unsigned i = 0; i < c->n; i++) {
-        disks += has_change(c->host[i].disk, change);
-    }
-    return 2 * disks > c->n;
-}
-
-/* A change that only half of the nodes have may go with the one that was asked. */
-void invariants_host_gone(struct host *h)
-{
-    for (guint i = 0; i < h->cluster->changes->len; i++) {
-        struct change *change = g_ptr_array_index(h->cluster->changes, i);
-
-        change->doubtful |= change->host == h->index && !change->on_most_disks
-                            && h->cluster->sim->now < change->acked_at + SETTLE_US;
-    }
-}
-
-/* A change that it was asked for may be made without quorum, and be acknowledged when that is back. */
-void invariants_quorum_lost(struct host *h)
-{
-    for (guint i = 0; i < h->cluster->changes->len; i++) {
-        struct change *change = g_ptr_array_index(h->cluster->changes, i);
-
-        change->doubtful |= change->host == h->index && change->acked_at == 0;
-    }
-}
-
-/* Its copy may win, without what it had missed until then. */
-void invariants_rival(struct host *h)
-{
-    for (guint i = 0; i < h->cluster->changes->len; i++) {
-        struct change *change = g_ptr_array_index(h->cluster->changes, i);
-
-        change->doubtful |= !has_change(based_cib(h), change);
-    }
-}
-
 /* ---- every second ---- */
 
 static const char *running_service(struct host *h)
@@ -183,30 +132,6 @@ static void check_quorum(struct host *h)
     }
 }
 
-/* Of two nodes both keep their quorum: they were split already, and the other never got it. */
-static bool is_of_one_half(struct world *c, const struct change *change)
-{
-    const struct host *other = &c->host[change->host == 0];
-
-    return c->n == 2 && c->host[change->host].node->installed->members.n == 1
-           && !has_change(other->disk, change);
-}
-
-/* A node whose partners are gone believes in its quorum until the ring has noticed. */
-static void check_doubts(struct world *c)
-{
-    uint64_t noticed = SETTLE_US + (c->sim->config.token + c->sim->config.consensus) * SIM_MS;
-
-    for (guint i = 0; i < c->changes->len; i++) {
-        struct change *change = g_ptr_array_index(c->changes, i);
-
-        if (change->acked_at > 0 && !change->on_most_disks && c->sim->now < change->acked_at + noticed
-            && (!host_quorate(&c->host[change->host]) || is_of_one_half(c, change))) {
-            change->doubtful = true;
-        }
-    }
-}
-
 static bool is_dc(struct host *h)
 {
     return h->power && h->node->alive && controld_core(h) != NULL && crmd_is_dc(controld_core(h));
@@ -236,7 +161,6 @@ void invariants_tick(struct world *c)
     for (unsigned i = 0; i < c->n; i++) {
         check_quorum(&c->host[i]);
     }
-    check_doubts(c);
     check_dcs(c);
 }
 
@@ -520,28 +444,4 @@ const char *invariants_rest(struct world *c, bool *moving)
         }
     }
     return NULL;
-}
-
-bool invariants_changes_kept(struct world *c)
-{
-    for (guint i = 0; i < c->changes->len; i++) {
-        const struct change *change = g_ptr_array_index(c->changes, i);
-        char path[100];
-        xpath_result_t *found;
-        bool there;
-
-        if (!change->counts || change->doubtful || (c->rival_at > 0 && change->acked_at >= c->rival_at)) {
-            continue;
-        }
-        snprintf(path, sizeof path, "//nvpair[@id='change-%u']", change->number);
-        found = xpath_eval((xmlNode *)(uintptr_t)based_cib(&c->host[0]), path, NULL);
-        there = found != NULL && xpath_count(found) == 1;
-        xpath_free(found);
-        if (!there) {
-            cluster_fail(c, &c->host[change->host], "change %u, acknowledged at %llu ms, is lost",
-                         change->number, (unsigned long long)(change->acked_at / SIM_MS));
-            return false;
-        }
-    }
-    return true;
 }

@@ -128,6 +128,7 @@ void cluster_init(struct world *c, struct sim *s, unsigned nodes)
     }
     s->n_nodes = c->n;
     c->changes = g_ptr_array_new_with_free_func(g_free);
+    c->halves = g_ptr_array_new_with_free_func(g_free);
     tasks_init();
     present = c;
     log_set_sink(sink);
@@ -158,6 +159,7 @@ void cluster_end(struct world *c)
     events_free(c->sim);
     tasks_end();
     g_ptr_array_unref(c->changes);
+    g_ptr_array_unref(c->halves);
     log_set_sink(NULL);
     message_set_clock(NULL);
     present = NULL;
@@ -413,12 +415,12 @@ bool scenario_seed(struct world *c)
     }
     faults_start(c);
     cluster_advance(c, c->plan.chaos_s * SIM_SECOND);
-    if (c->sim->failed || !cluster_calm(c) || !invariants_changes_kept(c)) {
+    if (c->sim->failed || !cluster_calm(c) || !changes_are_kept(c)) {
         return false;
     }
     if (sim_chance(c->sim, 30)) {
         power_cycle(c);
-        return wait_for_rest(c, START_LIMIT_S, "after power failed everywhere") && invariants_changes_kept(c);
+        return wait_for_rest(c, START_LIMIT_S, "after power failed everywhere") && changes_are_kept(c);
     }
     return !c->sim->failed;
 }

@@ -1318,6 +1318,24 @@ static const struct {
     {"three nodes stop and start in every order around a change, one with a new disk", 3,
      nodes_start_in_every_order_with_a_new_disk, &unfenced},
     {"each of two nodes is changed while the other is stopped", 2, each_node_is_changed_alone, &unfenced},
+    {"the peers' disks are slow, and then the only one with a change is lost", 3,
+     peers_are_slow_and_a_disk_is_lost, &unfenced},
+    {"one disk is full, and then most are", 3, disks_are_full, &unfenced},
+    {"two nodes acknowledge what both disks have", 2, one_of_two_disks_is_slow, &unfenced},
+    {"the power of all nodes fails during changes", 3, power_fails_during_changes, &unfenced},
+    {"a copy of a higher epoch has grown apart", 3, higher_epoch_has_grown_apart, &unfenced},
+    {"a power failure takes the ring's number back", 3, ring_numbers_are_lost, &unfenced},
+    {"a CIB manager is asked for a change before it has met the others", 3,
+     manager_has_not_met_the_others, &unfenced},
+    {"a partition without quorum makes more changes than the others", 3,
+     partition_without_quorum_is_changed, &unfenced},
+    {"a stale node has quorum alone by two_node", 2, stale_node_has_quorum_alone, &unfenced},
+    {"a stale node has quorum alone by a quorum device", 2, stale_node_has_quorum_alone, &judged_unfenced},
+    {"a stale node has quorum with one whose disk is new", 3,
+     stale_node_has_quorum_with_a_new_disk, &unfenced},
+    {"a copy has grown apart in a half with the quorum device's vote", 4, half_has_grown_apart,
+     &judged_unfenced},
+    {"a change that has failed is repeated on each node", 3, failed_change_is_repeated_elsewhere, &unfenced},
     {"a node that reboots within the token time is fenced once", 3, reboots_within_the_token_time, &patient},
     {"the DC is reset by its watchdog after all fencers have restarted", 3, watchdog_resets_the_dc,
      &self_fencing},
@@ -1360,5 +1378,5 @@ unsigned stories_nodes(unsigned story)
 bool story_run(struct world *c, unsigned story)
 {
     return start(c, stories[story].plan) && stories[story].run(c) && !c->sim->failed && cluster_calm(c)
-           && invariants_changes_kept(c);
+           && changes_are_kept(c);
 }

@@ -22,6 +22,21 @@ bool change_is_not_heard(struct world *c);
 bool change_outlives_its_node(struct world *c);
 bool two_changes_have_one_epoch(struct world *c);
 
+/* ---- stories_disks.c ---- */
+
+bool peers_are_slow_and_a_disk_is_lost(struct world *c);
+bool disks_are_full(struct world *c);
+bool failed_change_is_repeated_elsewhere(struct world *c);
+bool one_of_two_disks_is_slow(struct world *c);
+bool power_fails_during_changes(struct world *c);
+bool higher_epoch_has_grown_apart(struct world *c);
+bool half_has_grown_apart(struct world *c);
+bool ring_numbers_are_lost(struct world *c);
+bool manager_has_not_met_the_others(struct world *c);
+bool partition_without_quorum_is_changed(struct world *c);
+bool stale_node_has_quorum_alone(struct world *c);
+bool stale_node_has_quorum_with_a_new_disk(struct world *c);
+
 /* ---- stories_restarts.c ---- */
 
 bool nodes_stop_and_start_in_every_order(struct world *c);

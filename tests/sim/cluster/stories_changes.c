@@ -35,7 +35,7 @@ bool change_outlives_its_node(struct world *c)
     for (unsigned round = 0; round < 12; round++) {
         admin_change(c, &c->host[round % c->n]);
         await_answer(c);
-        if (!expect(c, last_change(c)->counts && last_change(c)->on_most_disks,
+        if (!expect(c, last_change(c)->counts && change_is_on_most_disks(c, last_change(c)),
                     "the change is acknowledged before most nodes have written it")) {
             return false;
         }
@@ -84,7 +84,7 @@ bool two_changes_have_one_epoch(struct world *c)
     admin_change(c, dc_of(c)); /* the first only creates, and has no new epoch */
     await_answer(c);
     c->plan.disk_ms = 2000;
-    for (unsigned round = 0; round < 6 && invariants_changes_kept(c); round++) {
+    for (unsigned round = 0; round < 6 && changes_are_kept(c); round++) {
         struct host *alone = alone_with_a_change(c), *one, *other;
 
         if (alone == NULL) {

@@ -1,0 +1,219 @@
+/* What must hold of the changes that an administrator asks for.
+ *
+ * Success on a node that had quorum is a promise: the change is synced on most disks at that moment, is in
+ * every copy that acknowledges a later one, and is on all disks in the end. Where half of the nodes can have
+ * quorum (two_node, a quorum device), half of the disks suffice. Such a change may be lost, but only to
+ * another one that an administrator made with quorum in the other half. */
+#include "tests/sim/cluster/cluster.h"
+
+#include "cib/stamp.h"
+
+/* An administrator was at work in a quorate partition of half of the nodes. */
+struct half {
+    uint32_t hosts; /* a bit for each */
+    uint64_t at;
+};
+
+bool change_is_in(const xmlNode *cib, const struct change *change)
+{
+    const xmlNode *options = xml_first(xml_first(cib, "configuration"), "crm_config");
+    char id[24];
+
+    snprintf(id, sizeof id, "change-%u", change->number);
+    return xml_find(xml_find(options, "cluster_property_set", "id", "changes"), "nvpair", "id", id) != NULL;
+}
+
+static uint32_t disks_with(const struct world *c, const struct change *change)
+{
+    uint32_t disks = 0;
+
+    for (unsigned i = 0; i < c->n; i++) {
+        disks |= (uint32_t)change_is_in(c->host[i].disk, change) << i;
+    }
+    return disks;
+}
+
+static unsigned count(uint32_t hosts)
+{
+    return (unsigned)__builtin_popcount(hosts);
+}
+
+static unsigned disks_needed(const struct world *c)
+{
+    return c->n == 2 || c->plan.device ? c->n / 2 : c->n / 2 + 1;
+}
+
+bool change_is_on_most_disks(const struct world *c, const struct change *change)
+{
+    return 2 * count(change->disks) > c->n;
+}
+
+/* ---- halves ---- */
+
+static void note_half(struct host *h)
+{
+    struct world *c = h->cluster;
+    struct half half = {.at = c->sim->now};
+
+    for (unsigned i = 0; i < h->node->vote_members.n; i++) {
+        half.hosts |= 1u << (h->node->vote_members.id[i] - 1);
+    }
+    if (host_quorate(h) && 2 * count(half.hosts) <= c->n) {
+        g_ptr_array_add(c->halves, g_memdup2(&half, sizeof half));
+    }
+}
+
+/* A change on most disks shows that the halves have agreed on one copy. */
+static bool agreed_between(const struct world *c, uint64_t one, uint64_t other)
+{
+    for (guint i = 0; i < c->changes->len; i++) {
+        const struct change *change = g_ptr_array_index(c->changes, i);
+
+        if (change->counts && change_is_on_most_disks(c, change) && change->asked_at > MIN(one, other) &&
+            change->acked_at < MAX(one, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_rival(const struct world *c, const struct change *change)
+{
+    for (guint i = 0; i < c->halves->len && !change_is_on_most_disks(c, change); i++) {
+        const struct half *half = g_ptr_array_index(c->halves, i);
+
+        if ((half->hosts & change->disks) == 0 && !agreed_between(c, half->at, change->acked_at)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- events ---- */
+
+void changes_call_begins(struct host *h)
+{
+    h->open_calls++;
+    note_half(h);
+}
+
+void changes_call_ends(struct host *h)
+{
+    h->open_calls--;
+}
+
+void changes_quorum(struct host *h)
+{
+    if (h->open_calls > 0) {
+        note_half(h);
+    }
+}
+
+/* While a new ring waits for the quorum device, votequorum knows more than it has announced. */
+static bool has_quorum(const struct host *h)
+{
+    return host_quorate(h) && vq_quorate(h->node->vq);
+}
+
+static void arrives(void *owner, void *data)
+{
+    struct change *change = data;
+
+    change->with_quorum = change->with_quorum && has_quorum(owner);
+}
+
+void change_asked(struct host *h, struct change *change)
+{
+    change->manager = daemon_of(h, BASED)->life;
+    change->with_quorum = has_quorum(h);
+    host_task(h, h->channel[TOOL][BASED] - h->cluster->sim->now, arrives, change, NULL);
+}
+
+/* Until then some disk is new or has no stamp, and its epoch counts as upstream. */
+static bool all_have_met(struct world *c)
+{
+    unsigned met = 0;
+
+    for (unsigned i = 0; i < c->n; i++) {
+        struct stamp stamp;
+        long long promised = 0;
+
+        met += stamp_parse(xml_get(c->host[i].disk, "stored-stamp"), &promised, &stamp, NULL) && promised > 0;
+    }
+    c->all_have_met = c->all_have_met || met == c->n || !c->plan.early;
+    return c->all_have_met;
+}
+
+static bool is_lost(struct host *h, const xmlNode *cib, const struct change *change, const char *where)
+{
+    if (change_is_in(cib, change)) {
+        return false;
+    }
+    cluster_fail(h->cluster, h, "change %u, acknowledged by node%u at %llu ms, is lost: it is not %s",
+                 change->number, change->host + 1, (unsigned long long)(change->acked_at / SIM_MS), where);
+    return true;
+}
+
+static void check_earlier_ones(struct host *h, const struct change *later)
+{
+    struct world *c = h->cluster;
+
+    for (guint i = 0; i < c->changes->len; i++) {
+        const struct change *change = g_ptr_array_index(c->changes, i);
+
+        if (change->counts && change->all_have_met && change->acked_at < later->asked_at &&
+            change_is_on_most_disks(c, change) &&
+            is_lost(h, based_cib(h), change, "in a copy that acknowledges a later one")) {
+            return;
+        }
+    }
+}
+
+void change_answered(struct host *h, struct change *change, int rc)
+{
+    struct world *c = h->cluster;
+
+    change->rc = rc;
+    change->acked_at = c->sim->now;
+    change->disks = disks_with(c, change);
+    change->all_have_met = all_have_met(c);
+    change->counts = rc == 0 && change->with_quorum;
+    if (change->counts && count(change->disks) < disks_needed(c)) {
+        cluster_fail(c, h, "change %u is acknowledged while it is on %u of %u disks", change->number,
+                     count(change->disks), c->n);
+    } else if (change->counts) {
+        check_earlier_ones(h, change);
+    }
+}
+
+/* ---- at rest ---- */
+
+static bool is_kept(struct world *c, const struct change *change)
+{
+    for (unsigned i = 0; i < c->n; i++) {
+        struct host *h = &c->host[i];
+
+        if (is_lost(h, based_cib(h), change, "in this node's CIB") ||
+            is_lost(h, h->disk, change, "on this node's disk")) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool changes_are_kept(struct world *c)
+{
+    for (guint i = 0; i < c->changes->len; i++) {
+        const struct change *change = g_ptr_array_index(c->changes, i);
+        struct host *h = &c->host[change->host];
+
+        if (change->acked_at == 0 && change->manager == daemon_of(h, BASED)->life) {
+            cluster_fail(c, h, "change %u is never answered", change->number);
+            return false;
+        }
+        if (change->counts && change->all_have_met && !has_rival(c, change) && !is_kept(c, change)) {
+            return false;
+        }
+    }
+    return true;
+}
