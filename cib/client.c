@@ -271,6 +271,16 @@ static uint32_t implied_options(const char *op)
     return g_strcmp0(op, CIB_OP_MODIFY) == 0 ? CIB_OPT_SCORE_UPDATE : 0;
 }
 
+/* The texts of these results say neither that the change may be in effect, nor why it is not durable. */
+static void explain_doubt(int rc, const xmlNode *result)
+{
+    const char *reason = xml_get(xml_first(result, "failed_update"), "reason");
+
+    if ((rc == -PCMK_ERR_NO_QUORUM || rc == -PCMK_ERR_CIB_SAVE) && reason != NULL) {
+        fprintf(stderr, "%s\n", reason);
+    }
+}
+
 int cib_call(cib_t *cib, const char *op, const char *host, const char *section, const xmlNode *data,
              uint32_t options, unsigned timeout, xmlNode **output)
 {
@@ -285,6 +295,7 @@ int cib_call(cib_t *cib, const char *op, const char *host, const char *section, 
         rc = file_call(cib, &args, &result);
     } else if (rc == 0) {
         rc = (cib->kind == CIB_KIND_REMOTE ? remote_call : daemon_call)(cib, &args, &result);
+        explain_doubt(rc, result);
     }
     if (output != NULL) {
         *output = result;

@@ -3,7 +3,6 @@
 #include "cib/client_private.h"
 
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "pacemaker/common/log.h"
@@ -31,17 +30,6 @@ void cib_handle_event(cib_t *cib, xmlNode *msg)
         rc = 0;
     }
     cib_call_over(cib, (int)call_id, (int)rc, xml_first(xml_first(msg, "cib_calldata"), NULL));
-}
-
-/* The text of these codes does not say whether the change was made. Only tools get them, and every tool must
- * pass that on. */
-static void explain_doubt(long long rc, const xmlNode *output)
-{
-    const char *reason = xml_get(xml_first(output, "failed_update"), "reason");
-
-    if ((rc == -PCMK_ERR_NO_QUORUM || rc == -PCMK_ERR_CIB_SAVE) && reason != NULL) {
-        fprintf(stderr, "%s\n", reason);
-    }
 }
 
 static void on_event(ipc_conn_t *conn, xmlNode *msg, void *arg)
@@ -203,7 +191,6 @@ int daemon_call(cib_t *cib, const struct cib_call_args *args, xmlNode **output)
             result = -EPROTO;
         }
         *output = (data == NULL) ? NULL : xml_copy(data);
-        explain_doubt(result, data);
     } else {
         log_err("Reply to call %d of the CIB daemon is for call %lld", call_id, reply_id);
         result = -ENOMSG;

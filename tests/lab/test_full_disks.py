@@ -11,7 +11,7 @@ from changes import FOLDER, Changes       # noqa: E402
 from tap import expect, run_steps         # noqa: E402
 
 NAME = "t-disks"
-NOT_DURABLE = "disk"
+NOT_DURABLE = "in effect, but not known to be durable: too few nodes have written it to disk"
 
 
 class FullDisks(Changes):
