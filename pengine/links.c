@@ -205,6 +205,7 @@ void pe_apply_orderings(pe_sched *s)
     for (uint32_t i = s->actions.n; i > 0; i--) {
         pe_propagate(s, s->actions.v[i - 1]);
     }
+    pe_block_for_claims(s);
     for (uint32_t i = 0; i < s->resources.n; i++) {
         order_large_clone(s, s->resources.v[i]);
     }

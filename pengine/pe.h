@@ -479,6 +479,14 @@ pe_action *pe_schedule_cancel(pe_sched *s, pe_rsc *r, const char *task, uint32_t
 void pe_schedule_reload(pe_sched *s, pe_rsc *r, pe_node *n);
 void pe_deferred_checks(pe_sched *s);
 bool pe_probe(pe_sched *s, pe_rsc *r, pe_node *n);
+pe_action *pe_probe_action(pe_sched *s, pe_rsc *r, pe_node *n);     /* whatever is known there */
+bool pe_guest_allows_probe(pe_sched *s, pe_rsc *r, const pe_node *n);
+
+/* ---- claims.c, in the order of the stages ---- */
+void pe_unpack_claims(pe_sched *s);
+void pe_fence_for_claims(pe_sched *s);
+void pe_probe_for_claims(pe_sched *s);
+void pe_block_for_claims(pe_sched *s);
 /* Is it still to be looked for on a node that is up, and whose controller has never joined? */
 bool pe_may_be_on_pending_node(pe_sched *s, pe_rsc *clone);
 
@@ -499,6 +507,7 @@ enum pe_remote_state pe_remote_state(const pe_node *n);
 /* ---- propagation ---- */
 void pe_propagate(pe_sched *s, pe_action *a);
 uint32_t pe_variant_flags(pe_sched *s, pe_action *a, const pe_node *node);
+void pe_block_action(pe_sched *s, pe_action *a);    /* and all that needs it */
 void pe_block_dependents(pe_sched *s, pe_action *a);
 void pe_order_probes(pe_sched *s);
 bool pe_input_accepted(pe_sched *s, pe_action *then, struct pe_link *l);

@@ -440,6 +440,15 @@ struct pe_ticket {
     xmlNode *xml;
 };
 
+/* A claim that the history does not account for: the resource's state there is unknown (doc/claims.md). */
+struct pe_doubt {
+    const xmlNode *claim;
+    pe_rsc *rsc;
+    pe_node *node;                  /* that of the claim, or the source of its migration */
+    pe_action *answer;              /* the probe or stop that is planned there, or NULL */
+};
+bool pe_doubt_needs_fencing(const struct pe_doubt *doubt);      /* nobody can probe there now */
+
 struct pe_sched {
     struct pe_arena *arena;
     xmlNode *cib;
@@ -488,6 +497,10 @@ struct pe_sched {
     uint32_t n_tickets, cap_tickets;
     struct pe_failed_op *failed;
     uint32_t n_failed, cap_failed;
+    struct {
+        struct pe_doubt *v;
+        uint32_t n, cap;
+    } doubts;
     int n_disabled, n_blocked, n_instances;
     int64_t recheck_by;             /* epoch seconds, 0 none */
 

@@ -6,6 +6,7 @@ pengine_libpengine_la_SOURCES = \
 	pengine/stages.c pengine/memory.c pengine/tables.c pengine/keys.c pengine/lookup.c pengine/messages.c \
 	pengine/options.c pengine/constraint_check.c pengine/nodes.c pengine/remote_nodes.c \
 	pengine/resources.c pengine/group.c pengine/clone.c pengine/bundle.c pengine/state.c \
+	pengine/claims.c \
 	pengine/status.c pengine/history.c pengine/history.h pengine/history_order.c pengine/history_find.c \
 	pengine/history_migration.c pengine/history_apply.c pengine/failures.c pengine/digests.c \
 	pengine/tags.c pengine/location.c pengine/colocation.c pengine/ordering.c pengine/tickets.c \
@@ -117,6 +118,8 @@ check_PROGRAMS += tests/unit/diagnosis_probe
 tests_unit_diagnosis_probe_SOURCES = tests/unit/diagnosis_probe.c
 tests_unit_diagnosis_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tests_unit_diagnosis_probe_LDADD = $(DIAGNOSIS_LIBS) pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
+TESTS += tests/unit/test_claims.py
+dist_check_SCRIPTS += tests/unit/test_claims.py
 TESTS += tests/unit/test_diagnosis.py tests/unit/test_diagnosis_states.py
 dist_check_SCRIPTS += tests/unit/test_diagnosis.py tests/unit/test_diagnosis_states.py
 EXTRA_DIST += tests/unit/small_cibs.py

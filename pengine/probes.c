@@ -19,7 +19,7 @@ static void order_guest(pe_sched *s, pe_rsc *guest, enum pe_task task, pe_rsc *r
 
 /* A guest node can be probed only while its guest stays up. It does when it moves live: it is asked before
  * that, or, when nobody is connected to it, after that. */
-static bool guest_allows(pe_sched *s, pe_rsc *r, const pe_node *n)
+bool pe_guest_allows_probe(pe_sched *s, pe_rsc *r, const pe_node *n)
 {
     pe_rsc *guest = n->conn->container;
 
@@ -54,18 +54,15 @@ static bool may_probe(pe_sched *s, pe_rsc *r, pe_node *n)
     if ((e != NULL ? (enum pe_discover)e->discover : n->discover) == DISCOVER_NEVER) {
         return false;
     }
-    return !guest || guest_allows(s, r, n);
+    return !guest || pe_guest_allows_probe(s, r, n);
 }
 
-static bool probe_primitive(pe_sched *s, pe_rsc *r, pe_node *n)
+pe_action *pe_probe_action(pe_sched *s, pe_rsc *r, pe_node *n)
 {
     pe_rsc *after = pe_top(r);
     uint32_t flags = LF_SEQ;
     pe_action *probe;
 
-    if (!may_probe(s, r, n)) {
-        return false;
-    }
     probe = pe_act(s, r, TASK_MONITOR, n, false, "its state on the node is not known");
     probe->flags &= ~(uint32_t)AF_OPTIONAL;
     pe_order_unfence(s, r, n, probe, LF_SEQ);
@@ -82,7 +79,12 @@ static bool probe_primitive(pe_sched *s, pe_rsc *r, pe_node *n)
     }
     pe_order_full(s, NULL, r, NULL, probe, after, pe_key(s, after, TASK_START), NULL, flags);
     pe_order_full(s, NULL, r, NULL, probe, after, pe_key(s, after, TASK_RELOAD), NULL, LF_SEQ);
-    return true;
+    return probe;
+}
+
+static bool probe_primitive(pe_sched *s, pe_rsc *r, pe_node *n)
+{
+    return may_probe(s, r, n) && pe_probe_action(s, r, n) != NULL;
 }
 
 static bool known_anywhere(const pe_rsc *r, const pe_node *n)

@@ -660,6 +660,14 @@ void pe_propagate(pe_sched *s, pe_action *t)
     }
 }
 
+void pe_block_action(pe_sched *s, pe_action *a)
+{
+    a->flags &= ~(uint32_t)AF_RUNNABLE;
+    pe_block_dependents(s, a);
+    pe_propagate(s, a);
+    propagate_after(s, a);
+}
+
 /* ---- colocation dependents of what cannot run ---- */
 
 static void block_actions(pe_sched *s, pe_rsc *r, enum pe_task task, const pe_rsc *because)

@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "pacemaker/common/op_digest.h"
+#include "pacemaker/common/text.h"
 #include "pengine/simulate.h"
 
 #define NO_UUID "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx"
@@ -45,10 +46,23 @@ xmlNode *sim_touch_node(xmlNode *cib, const char *node, const char *id, bool add
     return node_state(cib, node, id);
 }
 
+/* Its own claims are released, and the migrations from there have ended. */
+static void release_claims(const xmlNode *status, const char *node)
+{
+    xml_foreach(claim, xml_first(status, "claims"), "claim") {
+        if (same_name(xml_get(claim, "node"), node)) {
+            xml_set_bool(claim, "released", true);
+        } else if (same_name(xml_get(claim, "from"), node)) {
+            xml_unset(claim, "from");
+        }
+    }
+}
+
 void sim_node_lost(xmlNode *state)
 {
     xmlNode *child;
 
+    release_claims(state->parent, xml_get(state, "uname"));
     xml_set(state, "in_ccm", "false");
     xml_set(state, "crmd", "offline");
     xml_set(state, "join", "down");

@@ -124,6 +124,7 @@ pe_sched *pe_unpack(const struct pe_input *input)
     pe_unpack_resources(s);
     unpack_tags(s);
     pe_unpack_status(s);
+    pe_unpack_claims(s);
     for (uint32_t i = 0; i < s->resources.n; i++) {
         count(s, s->resources.v[i]);
     }

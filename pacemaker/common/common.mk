@@ -149,4 +149,4 @@ tests_unit_test_daemon_log_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(
 tests_unit_test_daemon_log_LDADD = pacemaker/common/libpcmkcommon.la $(CMOCKA_LIBS)
 endif
 
-EXTRA_DIST += tests/fuzz/fuzz_xml.c pacemaker/common/transition_uuid.h
+EXTRA_DIST += tests/fuzz/fuzz_xml.c pacemaker/common/transition_uuid.h pacemaker/common/claim.h

@@ -1,5 +1,6 @@
 /* The controller's life: creation, connections at start, orderly shutdown, exit (controller.md §0.3, §6.1).
  */
+#include "pacemaker/crmd/claims.h"
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/transition.h"
@@ -77,6 +78,7 @@ crmd_t *crmd_new(const struct crmd_settings *settings, peers_t *peers, const str
     c->action_timers = g_hash_table_new(g_direct_hash, g_direct_equal);
     replace_text(&c->failed_start_offset, INFINITY_TEXT);
     replace_text(&c->failed_stop_offset, INFINITY_TEXT);
+    c->claims = claims_new();
     c->watchdog = watchdog_new();
     fsa_timers_init(c);
     lrm_init(c);
@@ -96,6 +98,7 @@ void crmd_free(crmd_t *c)
     remote_clear(c);
     lrm_clear(c);
     alerts_clear(c);
+    claims_free(c->claims);
     watchdog_free(c->watchdog);
     election_free(c->election);
     fsa_clear(c);

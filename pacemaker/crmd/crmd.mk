@@ -6,6 +6,7 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/executor.h pacemaker/crmd/membership.h pacemaker/crmd/transition.h \
 	pacemaker/crmd/alerts.c \
 	pacemaker/crmd/cibcalls.c \
+	pacemaker/crmd/claims.c pacemaker/crmd/claims.h pacemaker/crmd/claims_table.c \
 	pacemaker/crmd/control.c \
 	pacemaker/crmd/dc_version.c \
 	pacemaker/crmd/elect.c \
@@ -81,6 +82,11 @@ TESTS += tests/unit/test_crmd tests/unit/test_crmd_messages tests/unit/test_crmd
 tests_unit_test_crmd_messages_SOURCES = tests/unit/test_crmd_messages.c tests/unit/crmd_story.c tests/unit/crmd_story.h
 tests_unit_test_crmd_messages_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_crmd_messages_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+check_PROGRAMS += tests/unit/test_crmd_claims
+TESTS += tests/unit/test_crmd_claims
+tests_unit_test_crmd_claims_SOURCES = tests/unit/test_crmd_claims.c tests/unit/crmd_story.c tests/unit/crmd_story.h
+tests_unit_test_crmd_claims_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_test_crmd_claims_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 tests_unit_test_crmd_leaving_SOURCES = tests/unit/test_crmd_leaving.c tests/unit/crmd_story.c tests/unit/crmd_story.h
 tests_unit_test_crmd_leaving_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_test_crmd_leaving_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)

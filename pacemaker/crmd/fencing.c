@@ -1,4 +1,5 @@
 /* Fencing as the transition engine and the controllers see it (controller.md §4.9). */
+#include "pacemaker/crmd/claims.h"
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/transition.h"
@@ -122,6 +123,7 @@ void fence_update_node(struct crmd *c, const char *target, const char *uuid)
     }
     core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_SCOPE_LOCAL | CIB_CAN_CREATE,
                   update_done, NULL, NULL);
+    claims_release_stored(c, peer->name);
     moves_save_and_erase(c, peer->name);
 }
 

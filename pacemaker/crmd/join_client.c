@@ -1,4 +1,5 @@
 /* Joining as a member: announce, request, confirm (controller.md §3.4, §3.5). */
+#include "pacemaker/crmd/claims.h"
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/watchdog.h"
@@ -243,6 +244,7 @@ static void confirm(struct crmd *c, long long join_id)
     log_debug("Confirming join-%lld: sending local operation history to %s", join_id, c->dc);
     announce_feature_set(c);
     xml_set_int(msg, "join_id", join_id);
+    claims_report(c, msg);
     dc_version_introduce(msg);
     election_introduce(msg);
     if (!c->first_join_done && !crmd_has(c, F_SHUTDOWN)) {
@@ -294,6 +296,7 @@ void act_join_result(struct crmd *c, const struct fsa_entry *entry)
         return;
     }
     expect_leaving_dc(c, msg);
+    claims_joined(c, msg);
     lrm_apart_forget(c);
     confirm(c, join_id);
 }

@@ -1,5 +1,6 @@
 /* Taking members in as the DC: offers, requests, synchronisation, acknowledgement (controller.md §3.7,
  * §3.8). */
+#include "pacemaker/crmd/claims.h"
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/remote_hosts.h"
@@ -397,6 +398,7 @@ static void welcome_peer(peer_t *peer, void *arg)
 
     xml_set(ack, "join_ack_nack", "true");
     remote_hosts_add_to_welcome(c, ack);
+    claims_announce(ack);
     log_debug("join-%d: ACK'ing join request from %s", c->join_id, peer->name);
     join_phase_set(c, peer, JOIN_FINALIZED, __func__);
     set_expected(c, peer, "member");
@@ -532,6 +534,7 @@ void act_join_process_ack(struct crmd *c, const struct fsa_entry *entry)
     }
     join_phase_set(c, peer, JOIN_CONFIRMED, __func__);
     dc_version_node_joined(c, name, entry->msg);
+    claims_merge(c, entry->msg);
     if (same_name(name, c->name)) {
         xmlNode *state XML_AUTO = history_node_state(c, c->local);
 

@@ -1,4 +1,5 @@
 /* Peers: what corosync says about them and what is written about them (controller.md §2). */
+#include "pacemaker/crmd/claims.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/common/cluster_options.h"
 #include "pacemaker/crmd/executor.h"
@@ -284,6 +285,7 @@ void update_quorum(struct crmd *c, bool quorate, bool force)
 
     xml_set(cib, "have-quorum", quorate ? "1" : "0");
     xml_set(cib, "dc-uuid", c->uuid);
+    claims_take_over(c, cib);
     log_debug("Updating quorum status to %s", quorate ? "true" : "false");
     core_cib_call(c, "cib_modify", "cib", cib, CIB_SCOPE_LOCAL | CIB_QUORUM_OVERRIDE, cib_check_error,
              (void *)"Quorum update", NULL);

@@ -1,4 +1,5 @@
 /* From "something changed" to a graph: asking the scheduler (controller.md §4.1). */
+#include "pacemaker/crmd/claims.h"
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/transition.h"
@@ -160,6 +161,7 @@ static void send_to_scheduler(struct crmd *c, const xmlNode *stored)
     remote_mark_unseen(cib);
     under_way_read(c, cib);
     te_number_read(c, cib);
+    claims_review(c, cib);
     xml_set_int(msg, "next-transition", c->next_transition);
     xml_set(cib, "dc-uuid", c->uuid);
     xml_set(cib, "have-quorum", c->quorate ? "1" : "0");

@@ -48,6 +48,7 @@ enum crmd_flag {
     F_ST_CONNECTED = 1u << 18,
 };
 
+struct claims;
 struct te_action;
 struct te_graph;
 struct exec_node;
@@ -125,6 +126,7 @@ struct crmd {
     char te_uuid[37];
     int next_transition;                /* number of the next one, at least */
     struct te_graph *graph;
+    struct claims *claims;              /* claims.h */
     char *sched_ref;                    /* reference of the expected scheduler reply */
     int pe_query;                       /* outstanding CIB query for the scheduler */
     struct {                            /* earlier ones, until the last of them is answered */

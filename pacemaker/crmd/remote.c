@@ -1,5 +1,6 @@
 /* Connections to remote nodes, run as resources of the pseudo agent ocf:pacemaker:remote: its operations and
  * what they mean for the node behind the connection (controller.md §5.13). */
+#include "pacemaker/crmd/claims.h"
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/remote_hosts.h"
@@ -286,6 +287,7 @@ void remote_assume_unused(struct crmd *c, const char *node)
 
 void remote_guest_down(struct crmd *c, const char *node)
 {
+    claims_node_fenced(c, node);
     remote_node_down(c, node, KEEP_NOTHING, false);
 }
 

@@ -1,4 +1,5 @@
 /* Changes of the CIB as the transition engine sees them (controller.md §4.7 "CIB diff handling"). */
+#include "pacemaker/crmd/claims.h"
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/transition.h"
 #include "pacemaker/crmd/watchdog.h"
@@ -226,7 +227,7 @@ static enum scan process_change(struct crmd *c, const xmlNode *change)
     const char *path = xml_get(change, "path");
     const xmlNode *element;
 
-    if (op == NULL || path == NULL) {
+    if (op == NULL || path == NULL || g_str_has_prefix(path, "/cib/status/claims")) {
         return SCAN_ON;
     }
     if (same_text(op, "move") && strstr(path, "/cib/configuration/resources") == NULL) {
@@ -235,6 +236,9 @@ static enum scan process_change(struct crmd *c, const xmlNode *change)
     element = change_element(change, op);
     if (element == NULL && (same_text(op, "create") || same_text(op, "modify"))) {
         return SCAN_ON;         /* a comment */
+    }
+    if (xml_is(element, "claims")) {
+        return SCAN_ON;
     }
     if (strstr(path, "/cib/configuration")) {
         abort_by_change(c, op, element, path, "Configuration change");
@@ -337,6 +341,7 @@ void crmd_cib_diff(crmd_t *c, int rc, const xmlNode *patchset)
         options_read(c);
     }
     watchdog_cib_changed(c, patchset);
+    claims_cib_changed(c, patchset);
     lrm_late_stored(c, patchset);
     if (removes_configuration(patchset)) {
         lrm_check_cleaned(c);

@@ -9,17 +9,22 @@
 /* A number that no cluster reaches, though a damaged history may show it. */
 #define LIMIT 900000000
 
-/* The first number that is certainly later than that key's; 0 when it says nothing. */
-static int after(const struct crmd *c, const char *key)
+void te_number_pass(struct crmd *c, int transition, bool own)
+{
+    if (transition <= LIMIT) {
+        c->next_transition = MAX(c->next_transition, transition + (own ? 1 : GAP));
+    }
+}
+
+static void pass_key(struct crmd *c, const char *key)
 {
     int action, transition, target_rc;
     char uuid[64];
 
-    if (parse_transition_key(key, &action, &transition, &target_rc, uuid) != 0 || transition > LIMIT ||
-        !transition_uuid_is_marked(uuid)) {
-        return 0;
+    if (parse_transition_key(key, &action, &transition, &target_rc, uuid) == 0 &&
+        transition_uuid_is_marked(uuid)) {
+        te_number_pass(c, transition, strcmp(uuid, c->te_uuid) == 0);
     }
-    return transition + (strcmp(uuid, c->te_uuid) == 0 ? 1 : GAP);
 }
 
 void te_number_read(struct crmd *c, const xmlNode *cib)
@@ -27,7 +32,7 @@ void te_number_read(struct crmd *c, const xmlNode *cib)
     xml_foreach(state, xml_first(cib, "status"), "node_state") {
         xml_foreach(resource, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
             xml_foreach(op, resource, "lrm_rsc_op") {
-                c->next_transition = MAX(c->next_transition, after(c, xml_get(op, "transition-key")));
+                pass_key(c, xml_get(op, "transition-key"));
             }
         }
     }

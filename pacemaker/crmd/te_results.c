@@ -1,5 +1,6 @@
 /* Results of operations as the transition engine sees them: classification, confirmation, fail counts
  * (controller.md §4.7, §4.8). */
+#include "pacemaker/crmd/claims.h"
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/transition.h"
 
@@ -268,6 +269,9 @@ void te_process_result(struct crmd *c, const xmlNode *op, const char *node)
     }
     if (!classify(c, &r, &forced)) {
         return;
+    }
+    if (r.name && strcmp(r.uuid, c->te_uuid) == 0) {
+        claims_result(c, op, r.name);
     }
     if (r.name && r.status == EXEC_DONE) {
         moves_answered(c, op, r.name);

@@ -2,6 +2,7 @@
  * §4.7). */
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/transition_uuid.h"
+#include "pacemaker/crmd/claims.h"
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/transition.h"
@@ -96,6 +97,7 @@ static void begin_graph(struct crmd *c)
         replace_text(&c->failed_start_offset, offset);
     }
     c->recheck_by = int_parse(xml_get(graph->xml, "recheck-by"), 0);
+    claims_graph_begins(c);
     te_trigger(c);
 }
 
@@ -334,6 +336,11 @@ void crmd_run_graph(crmd_t *c)
     if (c->stopped || c->graph == NULL) {
         return;
     }
+    if (c->graph->complete) {
+        claims_graph_ends(c);
+    } else if (c->claims->made > c->claims->sent) {
+        claims_write(c);
+    }
     graph_log_summary(c->graph, result);
     if (result == PASS_ACTIVE) {
         te_trigger(c);
@@ -351,7 +358,14 @@ bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action
     if (action->type != TE_RSC) {
         return !under_way_blocks_shutdown(graph, action);
     }
-    return !under_way_blocks(c, graph, action) && jobs_allowed(c, graph, action);
+    if (under_way_blocks(c, graph, action) || !jobs_allowed(c, graph, action)) {
+        return false;
+    }
+    if (!claims_allow(c, action)) {
+        graph->claiming = true;
+        return false;
+    }
+    return true;
 }
 
 void te_stop_timer(struct crmd *c, struct te_action *action)
@@ -556,6 +570,7 @@ static bool initiate_resource(struct crmd *c, struct te_graph *graph, struct te_
     char *key = carry_key(c, graph, action);
     bool local = same_name(router, c->name);
 
+    claims_action_sent(c, action);
     xml_set(action->xml, "transition-key", key);
     g_free(key);
     log_notice("Initiating %s operation %s %son %s | action %d", te_task(action), te_key(action),

@@ -48,6 +48,7 @@ struct te_graph {
     enum completion completion;
     char *reason;
     bool undecided; /* something changed since the last decision was asked for */
+    bool claiming;  /* an action of this pass waits for the CIB to have its claim */
     bool deciding;  /* aborted, and a new one is asked for while actions are under way */
     unsigned network_delay_ms, stonith_timeout_ms;
     int batch_limit, migration_limit;
@@ -130,6 +131,7 @@ void pe_query_answered(struct crmd *c, int call_id); /* any call, forgotten or n
 
 /* ---- te_number.c ---- */
 void te_number_read(struct crmd *c, const xmlNode *cib); /* go on after what the histories show */
+void te_number_pass(struct crmd *c, int transition, bool own); /* and after that one */
 void te_number_graph(struct crmd *c, struct te_graph *graph);
 
 /* ---- moves.c ---- */

@@ -114,6 +114,9 @@ static void why_action(struct inquiry *q, const pe_rsc *r, const pe_action *a)
     } else if (a->rsc != NULL && a->rsc->variant == PE_PRIMITIVE && !a->rsc->managed) {
         why_unmanaged(q, a->rsc);
     }
+    if (q->roots == roots && a->rsc != NULL && a->rsc->variant == PE_PRIMITIVE) {
+        why_claimed(q, a->rsc);
+    }
     why_linked(q, r, a, roots);
     /* what a group or clone is ordered after holds its members back directly */
     for (pe_rsc *around = a->rsc != NULL ? a->rsc->parent : NULL; around != NULL; around = around->parent) {

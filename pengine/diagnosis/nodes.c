@@ -133,6 +133,25 @@ void why_unavailable(struct inquiry *q, const pe_node *n)
     }
 }
 
+void why_claimed(struct inquiry *q, const pe_rsc *r)
+{
+    for (uint32_t i = 0; i < q->s->doubts.n; i++) {
+        const struct pe_doubt *doubt = &q->s->doubts.v[i];
+        const pe_node *n = doubt->node;
+        bool lost = pe_doubt_needs_fencing(doubt);
+
+        if (!same_name_of(q->s, doubt->rsc, r) || !(lost || n->pending)) {
+            continue;
+        }
+        tell(q, (struct clause){"claim", xml_id(doubt->claim), .rsc = r, .node = n,
+                                .says = "has a claim, so it may still be active on"});
+        if (lost && !(n->unclean && can_be_fenced(q->d, n))) {
+            offer(q, "Only if it is switched off for certain", "stonith_admin", "--confirm", n->name, NULL);
+        }
+        why_unavailable(q, n);
+    }
+}
+
 void why_unhealthy(struct inquiry *q, const pe_node *n)
 {
     g_autoptr(GPtrArray) facts = g_ptr_array_new();

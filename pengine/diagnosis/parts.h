@@ -142,6 +142,8 @@ bool node_can_run(const pe_node *n);
 void why_unavailable(struct inquiry *q, const pe_node *n);
 bool can_be_fenced(diagnosis_t *d, const pe_node *n);
 bool is_transient(const pe_node *n, const char *attribute);
+/* The claims for r on nodes that nobody can probe. */
+void why_claimed(struct inquiry *q, const pe_rsc *r);
 void why_unhealthy(struct inquiry *q, const pe_node *n);
 
 /* ---- actions.c ---- */

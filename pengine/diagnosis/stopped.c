@@ -124,6 +124,7 @@ static void why_primitive_not_yet(struct inquiry *q, const pe_rsc *r)
             why_unavailable(q, r->running.v[i]);
         }
     }
+    why_claimed(q, r);
     if (start != NULL && any_unclean(q->s)) {
         why_fencing_comes_first(q, start);
     }

@@ -124,12 +124,27 @@ static void add_state(rehearsal_t *r, const xmlNode *original)
     }
 }
 
+/* The other claims say what the history says, and are released when that changes. */
+static void add_doubted_claims(rehearsal_t *r, const xmlNode *original)
+{
+    xmlNode *claims = xml_add(r->states, "claims");
+
+    xml_copy_attrs(claims, original);
+    for (uint32_t i = 0; i < r->present->doubts.n; i++) {
+        if (i == 0 || r->present->doubts.v[i].claim != r->present->doubts.v[i - 1].claim) {
+            xml_add_copy(claims, r->present->doubts.v[i].claim);
+        }
+    }
+}
+
 static void prepare_states(rehearsal_t *r)
 {
     r->states = xml_add(r->work, "states");
     xml_foreach(part, xml_first(r->cib, "status"), NULL) {
         if (xml_is(part, "node_state")) {
             add_state(r, part);
+        } else if (xml_is(part, "claims")) {
+            add_doubted_claims(r, part);
         } else {
             xml_add_copy(r->states, part);
         }

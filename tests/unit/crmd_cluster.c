@@ -318,6 +318,7 @@ static void op_send(void *arg, const char *to, enum cluster_msg_type type, const
             event->xml = xml_copy(msg);
             if (node->upstream) {
                 xml_unset(event->xml, "keeps-lineage");
+                xml_unset(event->xml, "keeps-claims");
             }
             if (node->generation) {
                 disguise(event->xml, node->generation);

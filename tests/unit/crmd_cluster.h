@@ -44,7 +44,7 @@ void vc_next_graph(vcluster_t *vc, const char *synapses);
 void vc_operation(vcluster_t *vc, const char *rsc, const char *op, int rc, unsigned delay_ms);
 /* A recurring operation's later result. */
 void vc_monitor_result(vcluster_t *vc, unsigned node, const char *rsc, int rc);
-/* The node does not report that it keeps a lineage. */
+/* The node does not report that it keeps a lineage, or claims. */
 void vc_upstream(vcluster_t *vc, unsigned node, bool upstream);
 /* The node's votes and join messages are those of a foreign node of that feature set. */
 void vc_generation(vcluster_t *vc, unsigned node, const char *feature_set);

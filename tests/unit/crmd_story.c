@@ -131,3 +131,20 @@ void history_of_r(vcluster_t *vc, const char *node, const char *op, int transiti
     g_free(text);
     g_free(entry);
 }
+
+void configure(vcluster_t *vc, const char *rsc)
+{
+    g_autofree char *text = g_strdup_printf("<primitive id='%s' class='ocf' type='Dummy'/>", rsc);
+
+    vc_cib_modify(vc, 1, "resources", text);
+    vc_run(vc, 5000);
+}
+
+bool is_claimed(vcluster_t *vc, unsigned dc, const char *rsc, const char *node)
+{
+    g_autofree char *xpath = g_strdup_printf("//claim[@rsc='%s'][@node='%s']", rsc, node);
+
+    poke(vc, dc);
+    vc_run(vc, 5000);
+    return vc_scheduler_given(vc, xpath, "id") != NULL;
+}

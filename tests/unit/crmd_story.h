@@ -28,5 +28,9 @@ void next_action(vcluster_t *vc, char *action);
 void graph_start_and_monitor(vcluster_t *vc, const char *rsc, const char *node);
 /* The history of r on a node, as an earlier DC's transition left it. */
 void history_of_r(vcluster_t *vc, const char *node, const char *op, int transition, const char *more);
+/* Put a primitive into the configuration. */
+void configure(vcluster_t *vc, const char *rsc);
+/* Whether the scheduler gets a claim for the resource on that node when the DC decides now. */
+bool is_claimed(vcluster_t *vc, unsigned dc, const char *rsc, const char *node);
 
 #endif

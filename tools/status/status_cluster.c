@@ -247,6 +247,31 @@ static void summary_watchdog(const struct status_view *v, int64_t now)
     }
 }
 
+/* Claims that keep resources from starting, once for each node (doc/claims.md). */
+static void summary_claims(const struct status_view *v)
+{
+    for (uint32_t i = 0; i < v->s->nodes.n && v->s->doubts.n > 0; i++) {
+        const pe_node *n = v->s->nodes.v[i];
+        g_autoptr(GString) names = g_string_new(NULL);
+        const char *last = "";
+
+        for (uint32_t k = 0; k < v->s->doubts.n; k++) {
+            const struct pe_doubt *doubt = &v->s->doubts.v[k];
+            const char *name = xml_get(doubt->claim, "rsc");
+
+            if (doubt->node == n && pe_doubt_needs_fencing(doubt) && strcmp(name, last) != 0) {
+                g_string_append_printf(names, "%s%s", names->len > 0 ? ", " : "", name);
+                last = name;
+            }
+        }
+        if (names->len > 0) {
+            out_info(v->out, "WARNING: %s may still be active on %s, which has to return or be fenced first "
+                     "(only if it is off for certain: stonith_admin --confirm %s)", names->str, n->name,
+                     n->name);
+        }
+    }
+}
+
 bool status_summary(const struct status_view *v, unsigned parts, int64_t now)
 {
     const char *stack = pe_table_get(&v->s->options, "cluster-infrastructure");
@@ -287,6 +312,7 @@ bool status_summary(const struct status_view *v, unsigned parts, int64_t now)
     if (v->out->kind != OUTPUT_XML) {
         summary_unsaved(v);
         summary_watchdog(v, now);
+        summary_claims(v);
     }
     return true;
 }

@@ -20,6 +20,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/attrd.c \
 	tests/sim/cluster/based.c \
 	tests/sim/cluster/changes.c \
+	tests/sim/cluster/claims.c tests/sim/cluster/claims.h \
 	tests/sim/cluster/config.c \
 	tests/sim/cluster/controld.c \
 	tests/sim/cluster/controld_parts.c \

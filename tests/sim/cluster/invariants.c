@@ -3,6 +3,7 @@
 
 #include <stdarg.h>
 #include "cib/version.h"
+#include "tests/sim/cluster/claims.h"
 
 #define INQUORATE_LIMIT_US (400 * SIM_SECOND)
 #define TWO_DCS_LIMIT_US (90 * SIM_SECOND)
@@ -429,7 +430,7 @@ const char *invariants_rest(struct world *c, bool *moving)
 {
     const char *(*const rests[])(struct world *) = {    /* what takes long to find out comes last */
         rest_of_daemons, rest_of_controllers, rest_of_remote, rest_of_services, rest_of_monitors,
-        rest_of_attributes, rest_of_histories, rest_of_cibs,
+        rest_of_attributes, rest_of_histories, claims_at_rest, rest_of_cibs,
     };
 
     *moving = c->sim->now - c->last_scheduler_run < QUIET_US;

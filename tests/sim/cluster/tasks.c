@@ -1,4 +1,5 @@
 /* What happens later: calls that are due at a moment of virtual time, unless their owner is gone by then. */
+#include "tests/sim/cluster/claims.h"
 #include "tests/sim/cluster/cluster.h"
 
 #define CHANNEL_MIN_US 20u
@@ -107,6 +108,7 @@ void task_run(struct world *c, struct task *task)
         if (task->daemon != NULL && c->chaos) {
             faults_after_event(task->daemon);
         }
+        claims_check(c, task->daemon);
         c->speaker = NULL;
         c->speaking_host = NULL;
     }

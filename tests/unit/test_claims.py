@@ -1,0 +1,93 @@
+#!/usr/bin/env python3
+"""What the scheduler makes of claims (doc/claims.md), and how the tools show one that blocks. TAP."""
+import re, sys, tempfile
+from small_cibs import dummy, pairs, started
+from test_diagnosis import DB, THREE, check, cluster, results, run, why
+
+OWN_KEY = "1:%d:7:00000000-0000-8000-8000-000000000000"
+
+
+def absent(rsc, transition=3):
+    """A probe of that transition has not found it."""
+    text = started(rsc, 1).replace("start", "monitor").replace("rc-code='0'", "rc-code='7'")
+    return re.sub("transition-key='[^']*'", "transition-key='%s'" % (OWN_KEY % transition), text)
+
+
+def claim(text, rsc, node, more="", dc="1"):
+    return text.replace("</status>", "<claims dc='%s'><claim id='c' rsc='%s' node='%s' transition='5' %s/>"
+                        "</claims></status>" % (dc, rsc, node, more))
+
+
+def left(text, node):
+    """In good order"""
+    return text.replace("uname='%s' in_ccm='true' crmd='online' join='member' expected='member'" % node,
+                        "uname='%s' in_ccm='false' crmd='offline' join='down' expected='down'" % node)
+
+
+def steps(text, rsc, *more):
+    """What is done about the resource, and who is fenced, in order"""
+    said = run(text, "tools/crm_simulate", "-S", *more)
+    found = re.findall(r"Resource action: %s\S* +(\w+) on (\w+)|(Fencing) (\w+)" % rsc, said)
+    return [" ".join(filter(None, words)) for words in found]
+
+
+def web(on_c=3, **more):
+    return cluster(THREE, dummy("web"), "<rsc_location id='l' rsc='web' node='a' score='9'/>",
+                   running={"a": absent("web"), "b": absent("web"), "c": absent("web", on_c)}, **more)
+
+
+def the_rule():
+    check("without a claim the history is believed", steps(web(), "web"), ["start a"])
+    check("a claimed node is probed first", steps(claim(web(), "web", "c"), "web"), ["monitor c", "start a"])
+    check("a probe of the claim's own transition does not count", steps(claim(web(5), "web", "c"), "web"),
+          ["monitor c", "start a"])
+    check("a later one does", steps(claim(web(6), "web", "c"), "web"), ["start a"])
+    check("not before a migration has ended", sorted(steps(claim(web(6), "web", "c", "from='b'"), "web")[:2]),
+          ["monitor b", "monitor c"])
+    check("a node that cannot be probed is fenced", steps(left(claim(web(), "web", "c"), "c"), "web"),
+          ["Fencing c", "start a"])
+    unfenced = web(options={"stonith-enabled": "false"})
+    check("not without fencing", steps(left(claim(unfenced, "web", "c"), "c"), "web"), ["start a"])
+    for what, more, dc in ("released", "released='true'", "1"), ("of an earlier DC", "", "2"):
+        check("a claim that is %s does not count" % what,
+              steps(left(claim(web(), "web", "c", more, dc), "c"), "web"), ["start a"])
+    check("nor do those for what is not configured",
+          [steps(claim(web(), rsc, node), "web") for rsc, node in (("gone", "c"), ("web", "d"))],
+          [["start a"]] * 2)
+
+
+def promotion():
+    text = cluster(THREE, DB, "", {"a": {"master-db": "10"}}, running={n: started("db", 1) for n in THREE})
+    check("an instance that may be promoted is probed before another is",
+          steps(claim(text, "db", "c", "role='Promoted'"), "db"), ["monitor c", "promote a"])
+    check("one that is only claimed as active is not", steps(claim(text, "db", "c"), "db"), ["promote a"])
+
+
+def simulated_events():
+    text = left(claim(web(), "web", "c"), "c")
+    check("a node that is said to be down is not fenced", steps(text, "web", "--node-down", "c"), ["start a"])
+    for before in text, claim(web(), "web", "c"):
+        with tempfile.NamedTemporaryFile("r") as after:
+            steps(before, "web", "--save-output", after.name)
+            check("nothing is left to do after the transition", steps(after.read(), "web"), [])
+
+
+def a_claim_that_blocks():
+    maintained = web(node_inner={"c": pairs("instance_attributes", "m", {"maintenance": "true"})})
+    text = left(claim(maintained, "web", "c"), "c")
+    check("a node in maintenance is not fenced, and nothing starts", steps(text, "web"), [])
+    why("the diagnosis names it", text, "web",
+        "web is down: it has a claim, so it may still be active on c. c is offline.",
+        "Only if it is switched off for certain: stonith_admin --confirm c")
+    check("so does crm_mon", [line for line in run(text, "crm_mon", "-1").splitlines() if "WARNING" in line],
+          ["WARNING: web may still be active on c, which has to return or be fenced first (only if it is off "
+           "for certain: stonith_admin --confirm c)"])
+    check("which says nothing of one that a probe will settle",
+          "WARNING" in run(claim(web(), "web", "c"), "crm_mon", "-1"), False)
+
+
+if __name__ == "__main__":
+    for part in the_rule, promotion, simulated_events, a_claim_that_blocks:
+        part()
+    print("1..%d" % len(results))
+    sys.exit(not all(results))
