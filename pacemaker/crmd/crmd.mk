@@ -19,7 +19,6 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/join_dc.c \
 	pacemaker/crmd/join_sync.c \
 	pacemaker/crmd/lrm.c \
-	pacemaker/crmd/lrm_apart.c \
 	pacemaker/crmd/lrm_delete.c \
 	pacemaker/crmd/lrm_history.c \
 	pacemaker/crmd/lrm_late.c \

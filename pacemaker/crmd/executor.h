@@ -184,10 +184,6 @@ void moves_answered(struct crmd *c, const xmlNode *op, const char *source);
 /* What it was asked may not have reached it. */
 void moves_target_returned(struct crmd *c, const char *node);
 
-/* ---- lrm_apart.c ---- */
-void lrm_apart_check(struct crmd *c);  /* a node was lost */
-void lrm_apart_forget(struct crmd *c); /* before the history is told */
-
 /* ---- lrm_metadata.c ---- */
 struct agent_metadata;
 struct agent_metadata *metadata_parse(const char *text, const char *class);

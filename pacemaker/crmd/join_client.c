@@ -297,6 +297,5 @@ void act_join_result(struct crmd *c, const struct fsa_entry *entry)
     }
     expect_leaving_dc(c, msg);
     claims_joined(c, msg);
-    lrm_apart_forget(c);
     confirm(c, join_id);
 }

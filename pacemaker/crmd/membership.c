@@ -470,9 +470,6 @@ static bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
     if (!now) {
         process_left(c, peer);
         c->controller_left_at = c->ops.mono_ms(c->arg);
-        if (peer->went_dark) {
-            lrm_apart_check(c);
-        }
         return true;
     }
     moves_target_returned(c, peer->name);

@@ -779,30 +779,6 @@ static void a_target_returns_after_a_move(void **state)
     }
 }
 
-/* A service may have come to it, and nobody is left who knew. Not so where nothing moves live. */
-static void a_node_that_was_apart_is_asked_again(void **state)
-{
-    static const int split[] = {1, 1, 2}, whole[] = {1, 1, 1};
-
-    (void)state;
-    for (int live = 0; live < 2; live++) {
-        vcluster_t *vc = cluster_that_probed_r();
-
-        if (live) {
-            vc_cib_modify(vc, 1, "resources",
-                          "<primitive id='r'><meta_attributes id='m'><nvpair id='a' name='allow-migrate' "
-                          "value='true'/></meta_attributes></primitive>");
-        }
-        vc_run(vc, 1000);
-        vc_partition(vc, split);
-        vc_run(vc, MINUTE);
-        vc_partition(vc, whole);
-        vc_run(vc, MINUTE);
-        value_is(vc, 1, "//node_state[@id='3']//lrm_resource[@id='r']", "id", live ? NULL : "r");
-        vc_free(vc);
-    }
-}
-
 /* Who knew that it moved was cut off, and forgot it: nobody could ask the target. */
 static void a_source_forgets_a_move_out_of_reach(void **state)
 {
@@ -1547,7 +1523,6 @@ int main(void)
         cmocka_unit_test(a_node_is_lost_twice),
         cmocka_unit_test(attributes_of_a_running_node_are_written_again),
         cmocka_unit_test(a_recovery_waits_for_fencing),
-        cmocka_unit_test(a_node_that_was_apart_is_asked_again),
         cmocka_unit_test(what_another_dc_asked_for_is_planned_with),
         cmocka_unit_test(only_its_own_dc_is_obeyed),
     };
