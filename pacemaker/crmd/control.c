@@ -58,9 +58,6 @@ crmd_t *crmd_new(const struct crmd_settings *settings, peers_t *peers, const str
     c->state = S_STARTING;
     c->queue = g_queue_new();
     c->gone = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    c->lost_moves = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    c->asked_to_forget = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    c->unended_moves = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     c->quorate_with = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     c->losses = name_table(g_free);
     c->under_way = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -104,9 +101,6 @@ void crmd_free(crmd_t *c)
     fsa_clear(c);
     g_queue_free(c->queue);
     g_hash_table_destroy(c->gone);
-    g_hash_table_destroy(c->lost_moves);
-    g_hash_table_destroy(c->asked_to_forget);
-    g_hash_table_destroy(c->unended_moves);
     g_hash_table_destroy(c->quorate_with);
     g_hash_table_destroy(c->losses);
     g_hash_table_destroy(c->under_way);

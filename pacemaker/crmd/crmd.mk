@@ -29,7 +29,6 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/lrm_waiting.c \
 	pacemaker/crmd/membership.c \
 	pacemaker/crmd/messages.c \
-	pacemaker/crmd/moves.c \
 	pacemaker/crmd/node_times.c \
 	pacemaker/crmd/options.c \
 	pacemaker/crmd/pe.c \

@@ -159,31 +159,6 @@ void former_add(const struct crmd *c, xmlNode *resources); /* those that are not
 bool former_overlooked(const struct crmd *c);
 char *op_key_text(const char *rsc, const char *op, unsigned interval_ms);
 
-/* ---- moves.c ---- */
-/* The history of node is about to be replaced by state (arg, taken) or erased (NULL): first see to it that no
- * live migration is forgotten with it. What follows, if anything, is done by then. */
-typedef void (*moves_then_fn)(struct crmd *c, const char *node, xmlNode *state);
-void moves_save(struct crmd *c, const char *node, xmlNode *state, moves_then_fn then);
-void moves_save_and_erase(struct crmd *c, const char *node); /* all of the node's state */
-/* As moves_save(), for one resource of which only the CIB knows. */
-void moves_save_one(struct crmd *c, const char *node, const char *rsc_id);
-/* The resource, whose last operation was op, is about to be forgotten on source. */
-void moves_forget(struct crmd *c, const struct exec_node *source, const struct lrmd_rsc_info *info,
-                  const char *op, GHashTable *params);
-/* The connection to a remote source is lost. Its move may still end, on a target that is out of reach: that
- * belongs to another part of the cluster, whose copy of the CIB may count later. */
-void moves_unanswered(struct crmd *c, const struct exec_node *source, const char *rsc_id, const char *op,
-                      GHashTable *params);
-/* The result of an operation that no transition waits for: the target may have been asked too early, or has
- * forgotten. */
-void moves_result(struct crmd *c, const xmlNode *op, const char *source);
-void moves_under_way(struct crmd *c, const char *source, const char *rsc_id, const char *target);
-/* Its target, until the source has answered anything about the resource; else NULL. */
-const char *moves_unended(const struct crmd *c, const char *source, const char *rsc_id);
-void moves_answered(struct crmd *c, const xmlNode *op, const char *source);
-/* What it was asked may not have reached it. */
-void moves_target_returned(struct crmd *c, const char *node);
-
 /* ---- lrm_metadata.c ---- */
 struct agent_metadata;
 struct agent_metadata *metadata_parse(const char *text, const char *class);

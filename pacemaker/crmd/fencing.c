@@ -124,7 +124,7 @@ void fence_update_node(struct crmd *c, const char *target, const char *uuid)
     core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_SCOPE_LOCAL | CIB_CAN_CREATE,
                   update_done, NULL, NULL);
     claims_release_stored(c, peer->name);
-    moves_save_and_erase(c, peer->name);
+    erase_node_state(c, peer->name, STATE_ALL, CIB_SCOPE_LOCAL);
 }
 
 static GList *cleanup_find(const struct crmd *c, const char *target)

@@ -487,24 +487,13 @@ static void history_stored(struct crmd *c, int call_id, int rc, const xmlNode *o
     join_check(c, __func__);
 }
 
-/* Who died meanwhile may still run what its old history says, and the new one may not show yet. */
-static void replace_history(struct crmd *c, const char *node, xmlNode *state)
+static void store_history(struct crmd *c, const char *node, const xmlNode *state)
 {
     bool locked = option_true(c, "shutdown-lock");
-    peer_t *peer = peers_find(c->peers, 0, node);
 
-    if (peer == NULL || peer->join_phase != JOIN_CONFIRMED) {
-        log_info("Keeping the history of %s, which left before it was replaced", node);
-        return;
-    }
     erase_node_state(c, node, locked ? STATE_LRM_UNLOCKED : STATE_LRM, CIB_SCOPE_LOCAL);
     core_cib_call(c, "cib_modify", "status", state, CIB_SCOPE_LOCAL | CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE,
                   history_stored, g_strdup(node), g_free);
-}
-
-static void store_history(struct crmd *c, const char *node, const xmlNode *state)
-{
-    moves_save(c, node, xml_copy(state), replace_history);
 }
 
 void act_join_process_ack(struct crmd *c, const struct fsa_entry *entry)

@@ -50,25 +50,11 @@ static gboolean changes(gpointer key, gpointer value, gpointer rsc_id)
     return pending_of(key, value, rsc_id) && strcmp(((struct pending_op *)value)->op_type, "monitor") != 0;
 }
 
-/* That a monitor failed after a live migration is no wonder. */
-static const lrmd_event_t *last_change(const struct rsc_history *history)
-{
-    bool moved = history->last && same_text(history->last->op_type, "migrate_to");
-
-    return moved ? history->last : history_latest(history);
-}
-
 static void forget_resource(struct crmd *c, struct exec_node *node, const char *rsc_id, const char *user)
 {
     const struct rsc_history *history = g_hash_table_lookup(node->history, rsc_id);
-    const lrmd_event_t *last = history ? last_change(history) : NULL;
 
     log_info("Removing resource %s from memory and history of %s", rsc_id, text_or(node->name, c->name));
-    if (last) {
-        moves_forget(c, node, &history->info, last->op_type, last->params);
-    } else {
-        moves_save_one(c, text_or(node->name, c->name), rsc_id);
-    }
     if (history && !remote_is_connection(c, rsc_id)
         && (lrm_may_be_left(history) || g_hash_table_find(node->pending, changes, (gpointer)rsc_id))) {
         gpointer id, kept;
@@ -198,7 +184,6 @@ static void checked_free(void *data)
 static void delete_from_cib(struct crmd *c, const xmlNode *msg, const char *node, const char *rsc_id,
                             const char *user)
 {
-    moves_save_one(c, node, rsc_id);
     history_erase(c, node, rsc_id, user);
     answer(c, lrm_node_find(c, node), msg, rsc_id, 0);
 }
@@ -295,9 +280,6 @@ static void probe_orphans(struct crmd *c, struct exec_node *node)
 /* What is left of its history then are orphans. */
 static void reprobe_node(struct crmd *c, struct exec_node *node, const xmlNode *resources)
 {
-    if (node->name || !c->first_join_done) {    /* the CIB may know more than we do */
-        moves_save(c, text_or(node->name, c->name), NULL, NULL);
-    }
     reprobe_resources(c, node, resources);
     erase_node_state(c, text_or(node->name, c->name), STATE_LRM, CIB_SCOPE_LOCAL);
     probe_orphans(c, node);

@@ -270,11 +270,6 @@ void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_
         g_hash_table_remove(node->pending, id);
     }
     if (event.rsc_deleted && !is_moving_away(node, event.rsc_id)) {
-        const struct lrmd_rsc_info unregistered = {.id = (char *)event.rsc_id};
-
-        if (info == NULL) {
-            moves_forget(c, node, &unregistered, event.op_type, event.params);
-        }
         lrm_resource_deleted(c, node, event.rsc_id);
     }
     lrmd_rsc_info_clear(&found);
@@ -420,7 +415,6 @@ void lrm_drop_pending(struct crmd *c, struct exec_node *node)
         };
 
         if (!has_reported(node, op)) {
-            moves_unanswered(c, node, op->info.id, op->op_type, op->params);
             lrm_handle_result(c, node, &event, op);
         }
     }

@@ -79,7 +79,6 @@ static void history_read(struct crmd *c, int call_id, int rc, const xmlNode *out
     if ((rc == 0 || rc == -ENXIO) && node && node->connected && is_stale(c, node, rc == 0 ? output : NULL)) {
         log_notice("What the CIB has of remote node %s is not what happened there: looking again",
                    node->name);
-        moves_save(c, node->name, NULL, NULL);
         lrm_look_again(c, node);
     }
 }

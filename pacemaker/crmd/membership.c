@@ -472,7 +472,6 @@ static bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
         c->controller_left_at = c->ops.mono_ms(c->arg);
         return true;
     }
-    moves_target_returned(c, peer->name);
     if (crmd_has(c, F_THE_DC) || c->dc == NULL) {
         fsa_timer_run(c, CRMD_TIMER_FENCE_SYNC_SHORT);
     }

@@ -92,9 +92,6 @@ struct crmd {
     GHashTable *gone;                   /* uuids whose process left since the last FSA run */
     bool moves_known;                   /* the last decision was based on live migrations, too */
     bool looked_again;                  /* it was made because probes may have changed what they mean */
-    GHashTable *lost_moves;             /* "NODE\nRSC" -> join, or 0: see moves.c */
-    GHashTable *asked_to_forget;        /* the same: asked by us, and again when the node returns */
-    GHashTable *unended_moves;          /* "SOURCE\nRSC" -> target, of those from remote nodes: moves.c */
     GHashTable *quorate_with;           /* nodes that have been here since there was quorum */
     GHashTable *losses;                 /* node -> long long, epoch seconds, see recovery.c */
     GHashTable *under_way;              /* "RSC" and "NODE\nRSC", see under_way.c */

@@ -258,11 +258,7 @@ static void remote_node_down(struct crmd *c, const char *name, enum remote_keeps
         c->ops.attr_update(c->arg, name, true, &leaving, 1);
     } else {
         c->ops.attr_purge(c->arg, name);
-        if (keeps == KEEP_HISTORY) {
-            erase_node_state(c, name, STATE_ATTRS, CIB_SCOPE_LOCAL);
-        } else {
-            moves_save_and_erase(c, name);
-        }
+        erase_node_state(c, name, keeps == KEEP_HISTORY ? STATE_ATTRS : STATE_ALL, CIB_SCOPE_LOCAL);
     }
     set_remote_state(c, name, PEER_LOST);
     tell_dc(c, name, false);
@@ -394,7 +390,6 @@ static void node_effect(struct crmd *c, struct exec_node *node, const struct rem
     } else if (strcmp(cmd->action, "migrate_from") == 0) {
         if (was_restarted(node->remote)) {
             log_notice("Remote node %s was restarted while its connection moved", node->name);
-            moves_save(c, node->name, NULL, NULL);
             remote_node_up(c, node->name, node->remote);
         } else {
             set_remote_state(c, node->name, PEER_MEMBER);
@@ -623,9 +618,6 @@ static void run_command(struct crmd *c, struct exec_node *node)
         stop_knocking(c, conn);
         conn->guest = g_hash_table_lookup(conn->current->params, "CRM_meta_container") != NULL;
         read_last_life(c, node);
-        if (strcmp(action, "start") == 0) {
-            moves_save(c, node->name, NULL, NULL);      /* the history is erased when it is connected */
-        }
         connect_now(c, node);
     } else if (strcmp(action, "monitor") == 0) {
         run_monitor(c, node);
@@ -853,7 +845,6 @@ void crmd_remote_new_client(crmd_t *c, const char *name)
     }
     if (conn->takeover != TAKEOVER_EXPECTED) {
         log_err("Disconnecting from Pacemaker Remote node %s due to unexpected client takeover", name);
-        moves_save(c, name, NULL, NULL);        /* another part of the cluster may replace its history */
         disconnect(c, node);
         remote_lost(c, name);
         return;

@@ -197,7 +197,6 @@ static bool classify(struct crmd *c, struct result *r, bool *forced)
         *forced = true;
         abort_for_result(c, r, SCORE_INF, "Unexpected event");
     } else if (r->action < 0 || !ours) {
-        moves_result(c, r->op, r->name);
         abort_for_result(c, r, SCORE_INF, "Foreign event");
     } else if (earlier) {
         return result_of_graph(c, r, earlier);
@@ -206,7 +205,6 @@ static bool classify(struct crmd *c, struct result *r, bool *forced)
             te_confirm_cancel(c, xml_get(r->op, "operation_key"), r->node);
             return false;
         }
-        moves_result(c, r->op, r->name);
         abort_for_result(c, r, SCORE_INF, r->interval_ms != 0 ? "Change in recurring result"
                          : r->transition != c->graph->id ? "Old event" : "Inactive graph");
     } else {
@@ -272,9 +270,6 @@ void te_process_result(struct crmd *c, const xmlNode *op, const char *node)
     }
     if (r.name && strcmp(r.uuid, c->te_uuid) == 0) {
         claims_result(c, op, r.name);
-    }
-    if (r.name && r.status == EXEC_DONE) {
-        moves_answered(c, op, r.name);
     }
     if (r.name && r.status != EXEC_INVALID) {
         update_failcount(c, op, r.name, r.rc, r.target_rc, forced, r.ignore);

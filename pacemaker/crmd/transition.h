@@ -134,9 +134,6 @@ void te_number_read(struct crmd *c, const xmlNode *cib); /* go on after what the
 void te_number_pass(struct crmd *c, int transition, bool own); /* and after that one */
 void te_number_graph(struct crmd *c, struct te_graph *graph);
 
-/* ---- moves.c ---- */
-void moves_lost(struct crmd *c, const struct te_action *action); /* with the node that was to do it */
-
 /* ---- te_carry.c: deciding anew while actions are under way ---- */
 void carry_consider(struct crmd *c); /* the graph waits for actions */
 void carry_decide(struct crmd *c);

@@ -73,9 +73,6 @@ static void read_resource(struct crmd *c, const char *node, xmlNode *resource)
         if (xml_get(op, "migrate_target")) {
             g_hash_table_add(c->under_way, target_key(xml_get(op, "migrate_target"), xml_id(resource)));
         }
-        if (move && xml_get(op, "migrate_target")) {
-            moves_under_way(c, node, xml_id(resource), xml_get(op, "migrate_target"));
-        }
     }
 }
 
@@ -179,21 +176,6 @@ static bool probes_machines(struct crmd *c)
     return false;
 }
 
-struct probe {
-    const struct crmd *c;
-    const char *rsc, *node;
-};
-
-static bool is_open_probe_of_source(struct te_action *action, const void *arg)
-{
-    const struct probe *probe = arg;
-    const char *source = is_open_probe(action, probe->rsc) ? te_node(action) : NULL;
-
-    /* not when each may have been moving to the other */
-    return source && same_name(moves_unended(probe->c, source, probe->rsc), probe->node)
-           && moves_unended(probe->c, probe->node, probe->rsc) == NULL;
-}
-
 void under_way_lost(struct crmd *c, const struct te_action *action)
 {
     const char *rsc = xml_id(xml_first(action->xml, "primitive")), *node = te_node(action);
@@ -251,9 +233,7 @@ bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_ac
         return false;
     }
     if (same_text(te_task(action), "monitor") && action->interval_ms == 0) {
-        return is_known(c, target_key(node, rsc))
-               || (g_hash_table_size(c->unended_moves) > 0
-                   && graph_find_of(graph, rsc, is_open_probe_of_source, &(struct probe){c, rsc, node}));
+        return is_known(c, target_key(node, rsc));
     }
     /* what is being stopped is not to be forgotten before it is known whether it has stopped */
     bool forgets = same_text(te_task(action), "delete"), promotes = same_text(te_task(action), "promote");

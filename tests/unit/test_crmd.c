@@ -727,20 +727,17 @@ static void a_resource_is_forgotten_during_a_join(void **state)
     }
 }
 
-/* The stop was asked for later, but came first: the target is asked again. A stop of before says nothing. */
+/* The stop was requested later, but may have come first. The migration is that of an earlier DC. */
 static void a_move_ends_after_a_stop_on_its_target(void **state)
 {
-    const char *moved = "migrate_source='node2' migrate_target='node3'";
+    vcluster_t *vc = cluster_of(3);
 
     (void)state;
-    for (int stopped = 4; stopped <= 6; stopped += 2) {
-        vcluster_t *vc = cluster_of(3);
-
-        history_of_r(vc, "3", "stop", stopped, "");
-        history_of_r(vc, "2", "migrate_to", 5, moved);
-        value_is(vc, 1, "//node_state[@id='3']//lrm_resource[@id='r']", "id", stopped > 5 ? NULL : "r");
-        vc_free(vc);
-    }
+    history_of_r(vc, "3", "stop", 6, "");
+    assert_false(is_claimed(vc, 1, "r", "node3"));
+    history_of_r(vc, "2", "migrate_to", 5, "migrate_source='node2' migrate_target='node3'");
+    assert_true(is_claimed(vc, 1, "r", "node3"));
+    vc_free(vc);
 }
 
 /* A node that joins tells of moves of long ago: the service has left the target since. */
@@ -758,15 +755,14 @@ static void an_old_move_says_nothing(void **state)
 /* It was out of reach when the service was to arrive, and returns with what it knew before: "not running". */
 static void a_target_returns_after_a_move(void **state)
 {
-    static const char known[] = "//node_state[@id='3']//lrm_resource[@id='r']";
     static const int split[] = {1, 1, 2}, whole[] = {1, 1, 1};
 
     (void)state;
     for (int moved = 0; moved < 2; moved++) {
         vcluster_t *vc = cluster_that_probed_r();
 
-        vc_operation(vc, "r", "migrate_from", -1, 0);
-        next_action(vc, moved ? rsc_op(1, "r", "migrate_from", 0, 0, "3", "CRM_meta_migrate_target='node3'")
+        vc_operation(vc, "r", "migrate_to", -1, 0);
+        next_action(vc, moved ? rsc_op(1, "r", "migrate_to", 0, 0, "2", "CRM_meta_migrate_target='node3'")
                               : rsc_op(1, "x", "start", 0, 0, "1", ""));
         poke(vc, 1);
         vc_run(vc, 1000);
@@ -774,7 +770,7 @@ static void a_target_returns_after_a_move(void **state)
         vc_run(vc, MINUTE);
         vc_partition(vc, whole);
         vc_run(vc, MINUTE);
-        value_is(vc, 1, known, "id", moved ? NULL : "r");
+        assert_int_equal(is_claimed(vc, 1, "r", "node3"), moved);
         vc_free(vc);
     }
 }
@@ -782,7 +778,6 @@ static void a_target_returns_after_a_move(void **state)
 /* Who knew that it moved was cut off, and forgot it: nobody could ask the target. */
 static void a_source_forgets_a_move_out_of_reach(void **state)
 {
-    static const char known[] = "//node_state[@id='3']//lrm_resource[@id='r']";
     static const int split[] = {1, 2, 1}, whole[] = {1, 1, 1};
 
     (void)state;
@@ -800,15 +795,14 @@ static void a_source_forgets_a_move_out_of_reach(void **state)
         vc_run(vc, 1000);
         vc_partition(vc, whole);
         vc_run(vc, MINUTE);
-        value_is(vc, 1, known, "id", forgotten ? NULL : "r");
+        assert_true(is_claimed(vc, 1, "r", "node3"));
         vc_free(vc);
     }
 }
 
-/* The source was lost, so the target forgot what it knew, and was asked anew: that counts in later joins. */
+/* The source was lost, so the target was probed again: that counts in later joins. */
 static void a_target_that_was_asked_again_is_believed(void **state)
 {
-    static const char known[] = "//node_state[@id='3']//lrm_resource[@id='r']";
     static const int split[] = {1, 1, 2}, whole[] = {1, 1, 1};
     vcluster_t *vc = cluster_that_probed_r();
 
@@ -820,17 +814,16 @@ static void a_target_that_was_asked_again_is_believed(void **state)
     vc_run(vc, MINUTE);
     vc_start(vc, 2);
     vc_run(vc, MINUTE);
-    value_is(vc, 1, known, "id", NULL);
-    vc_operation(vc, "r", "monitor", 0, 50);
+    assert_true(is_claimed(vc, 1, "r", "node3"));
     next_action(vc, rsc_op(1, "r", "monitor", 0, 7, "3", ""));
     poke(vc, 1);
     vc_run(vc, 5000);
-    value_is(vc, 1, known, "id", "r");
+    assert_false(is_claimed(vc, 1, "r", "node3"));
     vc_partition(vc, split);
     vc_run(vc, MINUTE);
     vc_partition(vc, whole);
     vc_run(vc, MINUTE);
-    value_is(vc, 1, known, "id", "r");
+    assert_false(is_claimed(vc, 1, "r", "node3"));
     vc_free(vc);
 }
 

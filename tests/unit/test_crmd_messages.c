@@ -146,9 +146,9 @@ static void a_client_cleans_up_what_has_moved(void **state)
     vc_run(vc, 5000);
     vc_monitor_result(vc, 2, "r", 7);
     vc_run(vc, 5000);
-    value_is(vc, 1, "//node_state[@id='1']//lrm_resource[@id='r']", "id", "r");
     clean_up(vc);
-    value_is(vc, 1, "//node_state[@id='1']//lrm_resource[@id='r']", "id", NULL);
+    value_is(vc, 1, "//node_state[@id='2']//lrm_resource[@id='r']", "id", NULL);
+    assert_true(is_claimed(vc, 1, "r", "node1"));
     g_free(graph);
     free(monitor);
     free(move);

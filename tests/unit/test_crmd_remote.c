@@ -567,7 +567,7 @@ static void a_move_to_another_part_is_looked_for(void **state)
         vc_run(vc, 4000);
         vc_partition(vc, whole);
         vc_run(vc, MINUTE);
-        value_is(vc, 1, known, "id", moves ? NULL : "db");
+        assert_int_equal(is_claimed(vc, 1, "db", "node3"), moves);
         free(asked);
         g_free(probe);
         free(move);
@@ -617,7 +617,7 @@ static void db_is_known_on(vcluster_t *vc, const char *id, const char *node)
  * must be looked for: what is recorded there is older. */
 static void a_service_is_forgotten_while_it_moves_away(void **state)
 {
-    static const char target[] = "//node_state[@id='2']//lrm_resource[@id='db']";
+    char *move = action_behind_it("node1", "migrate_to", 0, "CRM_meta_migrate_target='node2'");
     GHashTable *params = g_hash_table_new(g_str_hash, g_str_equal);
     const lrmd_event_t moved = {
         .node = "far",
@@ -636,11 +636,13 @@ static void a_service_is_forgotten_while_it_moves_away(void **state)
     vc_remote(vc, true);
     graph_connection(vc, "start", 0);
     db_is_known_on(vc, "2", "node2");
-    vc_run(vc, 1000);
-    value_is(vc, 1, target, "type", "Dummy");
+    vc_operation(vc, "db", "migrate_to", -1, 0);
+    order_beside(vc, move, "monitor", 5000);
+    vc_run(vc, 4000);
     crmd_exec_result(vc_core(vc, 1), &moved);
-    vc_run(vc, 1000);
-    value_is(vc, 1, target, "type", NULL);
+    vc_run(vc, 2 * MINUTE);
+    assert_true(is_claimed(vc, 1, "db", "node2"));
+    free(move);
     vc_free(vc);
     g_hash_table_destroy(params);
 }
@@ -648,7 +650,6 @@ static void a_service_is_forgotten_while_it_moves_away(void **state)
 /* The history behind it, which alone tells of the move, may lose against that of who has taken it. */
 static void a_move_is_looked_for_when_another_part_takes_the_connection(void **state)
 {
-    static const char target[] = "//node_state[@id='2']//lrm_resource[@id='db']";
     char *move = action_behind_it("node1", "migrate_to", 0,
                                   "CRM_meta_migrate_source='far' CRM_meta_migrate_target='node2'");
     vcluster_t *vc = cluster_of(2);
@@ -659,10 +660,10 @@ static void a_move_is_looked_for_when_another_part_takes_the_connection(void **s
     db_is_known_on(vc, "2", "node2");
     order_beside(vc, move, "monitor", 5000);
     vc_run(vc, 4000);
-    value_is(vc, 1, target, "type", "Dummy");
     crmd_remote_new_client(vc_core(vc, 1), "far");
-    vc_run(vc, 1000);
-    value_is(vc, 1, target, "type", NULL);
+    graph_connection(vc, "start", 0);
+    value_is(vc, 1, "//node_state[@id='far']//lrm_resource", "id", NULL);
+    assert_true(is_claimed(vc, 1, "db", "node2"));
     free(move);
     vc_free(vc);
 }
