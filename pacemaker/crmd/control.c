@@ -61,7 +61,6 @@ crmd_t *crmd_new(const struct crmd_settings *settings, peers_t *peers, const str
     c->quorate_with = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     c->losses = name_table(g_free);
     c->under_way = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    c->unanswered = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     c->with_lineage = name_table(NULL);
     c->generations = name_table(g_free);
     c->known_nodes = name_table(g_free);
@@ -104,7 +103,6 @@ void crmd_free(crmd_t *c)
     g_hash_table_destroy(c->quorate_with);
     g_hash_table_destroy(c->losses);
     g_hash_table_destroy(c->under_way);
-    g_hash_table_destroy(c->unanswered);
     g_hash_table_destroy(c->with_lineage);
     g_hash_table_destroy(c->generations);
     g_hash_table_destroy(c->known_nodes);

@@ -95,7 +95,6 @@ struct crmd {
     GHashTable *quorate_with;           /* nodes that have been here since there was quorum */
     GHashTable *losses;                 /* node -> long long, epoch seconds, see recovery.c */
     GHashTable *under_way;              /* "RSC" and "NODE\nRSC", see under_way.c */
-    GHashTable *unanswered;             /* probes that nobody answers any more -> node, see there */
 
     /* election and join */
     election_t *election;

@@ -727,7 +727,6 @@ void te_fail_incompletable(struct crmd *c, const char *uuid)
                 action->failed = true;
                 synapse->failed = true;
                 te_stop_timer(c, action);
-                under_way_lost(c, action);
                 log_notice("Action %d (%s) was pending on %s (offline)", action->id,
                            text_or(te_key(action), "?"), text_or(te_node(action), "?"));
                 graph_update(c->graph, action);

@@ -180,7 +180,5 @@ void fence_connect(struct crmd *c);
 void under_way_read(struct crmd *c, xmlNode *cib); /* what the scheduler is given */
 bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_action *action);
 bool under_way_blocks_shutdown(struct te_graph *graph, const struct te_action *action);
-/* The action was sent, and the controller it was sent to is gone. */
-void under_way_lost(struct crmd *c, const struct te_action *action);
 
 #endif

@@ -176,42 +176,6 @@ static bool probes_machines(struct crmd *c)
     return false;
 }
 
-void under_way_lost(struct crmd *c, const struct te_action *action)
-{
-    const char *rsc = xml_id(xml_first(action->xml, "primitive")), *node = te_node(action);
-
-    if (rsc && node && action->executed && action->interval_ms == 0
-        && same_text(te_task(action), "monitor")) {
-        char *clone = promotion_key(rsc);
-
-        g_hash_table_replace(c->unanswered, g_strdup_printf("%s\n%s", clone, node), g_strdup(node));
-        g_free(clone);
-    }
-}
-
-/* Whether an instance may be promoted on a node that had been asked, and whose controller is gone since. When
- * it is back it is asked again; a node that is gone, too, is no matter of ours. */
-static bool may_be_promoted(struct crmd *c, const char *rsc)
-{
-    char *clone = promotion_key(rsc);
-    GHashTableIter iter;
-    gpointer key, node;
-    bool found = false;
-
-    g_hash_table_iter_init(&iter, c->unanswered);
-    while (g_hash_table_iter_next(&iter, &key, &node)) {
-        const peer_t *peer = peers_find(c->peers, 0, node);
-
-        if (peer == NULL || peer->state != PEER_MEMBER || peer_active(peer)) {
-            g_hash_table_iter_remove(&iter);
-        } else if (g_str_has_prefix(key, clone)) {
-            found = true;
-        }
-    }
-    g_free(clone);
-    return found;
-}
-
 static bool is_open_probe_on(struct te_action *action, const void *node)
 {
     return is_open(action) && same_name(te_node(action), node);
@@ -243,11 +207,6 @@ bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_ac
     }
     if (promotes && graph_find_of(graph, rsc, is_open_probe, rsc)) {
         log_debug("%s on %s waits for probes", te_key(action), node);
-        return true;
-    }
-    if (promotes && may_be_promoted(c, rsc)) {
-        log_debug("%s on %s waits for a controller that has not said whether one is promoted there",
-                  te_key(action), node);
         return true;
     }
     if (same_text(te_task(action), "start") && probes_machines(c)) {
