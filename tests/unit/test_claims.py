@@ -2,7 +2,7 @@
 """What the scheduler makes of claims (doc/claims.md), and how the tools show one that blocks. TAP."""
 import re, sys, tempfile
 from small_cibs import dummy, pairs, started
-from test_diagnosis import DB, THREE, check, cluster, results, run, why
+from test_diagnosis import DB, THREE, check, cluster, lost, results, run, why
 
 OWN_KEY = "1:%d:7:00000000-0000-8000-8000-000000000000"
 
@@ -56,6 +56,29 @@ def the_rule():
           [["start a"]] * 2)
 
 
+def without_quorum():
+    """The failure of migrate_from on a remote node has expired, so its history says "not running" again."""
+    def with_migration(history, task, rc):
+        return history.replace("</lrm_resource>", (
+            "<lrm_rsc_op id='web_%s_0' operation_key='web_%s_0' operation='%s' transition-key='%s' "
+            "call-id='8' rc-code='%d' op-status='0' interval='0' last-rc-change='1700000009' "
+            "migrate_source='a' migrate_target='far'/></lrm_resource>" %
+            (task, task, task, OWN_KEY.replace(":7:", ":0:") % 5, rc)))
+
+    connection = started("far", 1).replace("Dummy", "remote").replace("start", "stop")
+    text = cluster(THREE, dummy("web", pairs("meta_attributes", "m", {"failure-timeout": "60s"})) +
+                   "<primitive id='far' class='ocf' provider='pacemaker' type='remote'/>",
+                   running={"a": with_migration(started("web", 1), "migrate_to", 0) + connection},
+                   options={"no-quorum-policy": "freeze"})
+    text = lost(lost(text, "b"), "c").replace("have-quorum='1'", "have-quorum='0'").replace(
+        "</status>",
+        "<node_state id='far' uname='far' remote_node='true' in_ccm='false' never-quorate='true'>"
+        "<lrm id='far'><lrm_resources>%s</lrm_resources></lrm></node_state></status>" %
+        with_migration(absent("web"), "migrate_from", 1))
+    check("a frozen partition does not recover what may have migrated out of its reach",
+          [steps(text, "web"), steps(claim(text, "web", "far"), "web")], [["stop a", "start a"], ["stop a"]])
+
+
 def promotion():
     text = cluster(THREE, DB, "", {"a": {"master-db": "10"}}, running={n: started("db", 1) for n in THREE})
     check("an instance that may be promoted is probed before another is",
@@ -87,7 +110,7 @@ def a_claim_that_blocks():
 
 
 if __name__ == "__main__":
-    for part in the_rule, promotion, simulated_events, a_claim_that_blocks:
+    for part in the_rule, without_quorum, promotion, simulated_events, a_claim_that_blocks:
         part()
     print("1..%d" % len(results))
     sys.exit(not all(results))
