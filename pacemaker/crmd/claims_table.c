@@ -289,6 +289,7 @@ static void stored_read(struct crmd *c, int call_id, int rc, const xmlNode *outp
 {
     if (rc == 0 && (fenced != NULL || c->claims->kept)) {
         learn_all(c, output);
+        learn_all(c, xml_first(c->claims->update, "claims"));
     }
     if (rc == 0 && fenced != NULL) {
         claims_node_fenced(c, fenced);
@@ -317,32 +318,24 @@ void claims_announce(xmlNode *welcome)
     xml_set_bool(welcome, "keeps-claims", true);
 }
 
+/* The CIB is read again each time: a node that was apart, or a DC, may have missed releases. */
 void claims_joined(struct crmd *c, const xmlNode *welcome)
 {
-    bool kept = xml_get_true(welcome, "keeps-claims");
-
-    if (!kept) {
-        forget_all(c->claims);
-    } else if (!c->claims->kept) {
+    c->claims->kept = xml_get_true(welcome, "keeps-claims");
+    if (c->claims->kept) {
         read_stored(c, NULL);
+    } else {
+        forget_all(c->claims);
     }
-    c->claims->kept = kept;
 }
 
-/* Another member reports its own claims. If it has lost them, it has lost its history too, and is probed. */
 void claims_report(struct crmd *c, xmlNode *confirmation)
 {
     g_autoptr(GPtrArray) all = claims_all(c);
-    xmlNode *claims = NULL;
+    xmlNode *claims = all->len > 0 && !crmd_has(c, F_THE_DC) ? xml_add(confirmation, "claims") : NULL;
 
-    for (guint i = 0; i < all->len && !crmd_has(c, F_THE_DC); i++) {
-        const struct claim *claim = all->pdata[i];
-        const peer_t *peer = peers_find(c->peers, 0, claim->node);
-
-        if (claim->from != NULL || peer == NULL || !peer_active(peer) || same_name(claim->node, c->name)) {
-            claims = claims != NULL ? claims : xml_add(confirmation, "claims");
-            claim_add_xml(claims, claim);
-        }
+    for (guint i = 0; claims != NULL && i < all->len; i++) {
+        claim_add_xml(claims, all->pdata[i]);
     }
 }
 

@@ -199,6 +199,22 @@ static void a_join_brings_no_released_claim_back(void **state)
     vc_free(vc);
 }
 
+/* Node2 was a DC of its own when the claim was released. */
+static void a_node_learns_of_the_releases_it_has_missed(void **state)
+{
+    static const int split[] = {1, 2, 1}, whole[] = {1, 1, 1};
+    vcluster_t *vc = cluster_with_r_on("3");
+
+    vc_partition(vc, split);
+    vc_run(vc, MINUTE);
+    run_action(vc, "stop", 0, "3", "");
+    assert_true(crmd_has_claim(vc_core(vc, 2), "r", "node3", false));
+    vc_partition(vc, whole);
+    vc_run(vc, MINUTE);
+    assert_false(crmd_has_claim(vc_core(vc, 2), "r", "node3", false));
+    vc_free(vc);
+}
+
 /* Such a DC has written its uuid, and may have fenced the node since. */
 static void a_dc_without_claims_voids_them(void **state)
 {
@@ -247,6 +263,7 @@ int main(void)
         cmocka_unit_test(the_target_is_believed_when_the_migration_has_ended),
         cmocka_unit_test(a_join_brings_a_claim_back),
         cmocka_unit_test(a_join_brings_no_released_claim_back),
+        cmocka_unit_test(a_node_learns_of_the_releases_it_has_missed),
         cmocka_unit_test(a_dc_without_claims_voids_them),
         cmocka_unit_test(released_claims_do_not_pile_up),
     };
