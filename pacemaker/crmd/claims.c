@@ -337,6 +337,16 @@ static bool has_ended(struct review *review, const struct claim *claim)
                                      !option_true(review->c, "fencing-enabled"));
 }
 
+/* A node that has joined may bring entries from another partition, whose higher numbers do not prove that
+ * they are later. It can be probed again. */
+static bool may_be_from_apart(const struct review *review, const struct claim *claim, const xmlNode *op)
+{
+    const char *key = text_or(xml_get(op, "transition-key"), "");
+    bool both_own = claim->serial > 0 && strstr(key, review->c->te_uuid) != NULL;
+
+    return !both_own && is_reachable(g_hash_table_lookup(review->states, claim->node));
+}
+
 static void review_claim(struct review *review, struct claim *claim)
 {
     struct crmd *c = review->c;
@@ -351,10 +361,15 @@ static void review_claim(struct review *review, struct claim *claim)
         return;
     }
     xml_foreach(op, history, "lrm_rsc_op") {
-        if (releases(op, claim)) {
-            claim_release(c, claim, xml_get(op, "operation"));
-            return;
+        if (!releases(op, claim)) {
+            continue;
         }
+        if (may_be_from_apart(review, claim, op)) {
+            renew(c, claim, NULL, "it is replaced");
+        } else {
+            claim_release(c, claim, xml_get(op, "operation"));
+        }
+        return;
     }
 }
 
