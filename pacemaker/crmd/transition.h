@@ -130,7 +130,7 @@ void pe_query_forget(struct crmd *c);
 void pe_query_answered(struct crmd *c, int call_id); /* any call, forgotten or not */
 
 /* ---- te_number.c ---- */
-void te_number_read(struct crmd *c, const xmlNode *cib); /* go on after what the histories show */
+void te_number_read(struct crmd *c, const xmlNode *cib);       /* go on after what the histories show */
 void te_number_pass(struct crmd *c, int transition, bool own); /* and after that one */
 void te_number_graph(struct crmd *c, struct te_graph *graph);
 
