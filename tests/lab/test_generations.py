@@ -80,8 +80,11 @@ class Generations:
 
     def quoted_is_left_alone(self, before):
         """before: host -> quoted_actions(). Each transition would act on a digest of the wrong spelling."""
-        for h in self.members():
-            h.run("crm_attribute", "-n", "poked-by", "-v", h.name)
+        members = self.members()
+        for h in members:
+            poked = h.run("crm_attribute", "-n", "poked-by", "-v", h.name, check=len(members) > 1)
+            expect(len(members) > 1 or (poked.returncode != 0 and "not known to be durable" in poked.stdout),
+                   "one disk of three has the change, and crm_attribute says: " + poked.stdout)
             self.f.c.wait_rest()
         now = {h: self.quoted_actions(h) for h in before}
         expect(now == before, "stops and reloads: %s" % [(h.name, before[h], now[h]) for h in before])
