@@ -24,12 +24,15 @@ static int order_places(const struct place *a, const struct place *b)
     return a->epoch != b->epoch ? order(a->epoch, b->epoch) : order(a->count, b->count);
 }
 
-/* A later term has heard of all that an earlier majority acknowledged, and a later majority also of all
- * that a half did. Nothing of the kind holds between other quorums, or for another list of nodes. */
+/* A later term has heard of all that an earlier majority acknowledged. It has heard of all that a half did
+ * if the copy was committed by a majority since. Nothing of the kind holds between other quorums, or for
+ * another list of nodes. */
 static int order_terms(const struct term *a, const struct term *b)
 {
     const struct term *earlier = a->number < b->number ? a : b, *later = earlier == a ? b : a;
-    bool heard = earlier->kind == TERM_MAJORITY || (earlier->kind == TERM_HALF && later->number % 2 == 0);
+    bool majority_since =
+        later->number % 2 == 0 || (later->kind == TERM_HALF && later->after > earlier->number);
+    bool heard = earlier->kind == TERM_MAJORITY || (earlier->kind == TERM_HALF && majority_since);
 
     return heard && a->nodelist == b->nodelist ? order(a->number, b->number) : 0;
 }
@@ -107,12 +110,12 @@ struct term stamp_next_term(const struct offer *offers, size_t count, const stru
         witnesses = present;
     }
     if (total > 0 && 2 * witnesses > total) {
-        return (struct term){last - last % 2 + 2, TERM_MAJORITY, nodelist};
+        return (struct term){last - last % 2 + 2, TERM_MAJORITY, nodelist, 0};
     }
     if (total > 0 && 2 * witnesses == total) {
-        return (struct term){last - last % 2 + 1, TERM_HALF, nodelist};
+        return (struct term){last - last % 2 + 1, TERM_HALF, nodelist, 0};
     }
-    return (struct term){winner->term.number, TERM_QUORUM, nodelist};
+    return (struct term){winner->term.number, TERM_QUORUM, nodelist, 0};
 }
 
 /* The copy's own term stays: to gain quorum is no reason to outrank anybody. A foreign copy that a majority
@@ -124,7 +127,7 @@ void stamp_enter_term(struct stamp *stamp, long long *promised, const struct ter
     }
     *promised = term->number;
     if (stamp->term.kind == TERM_FOREIGN) {
-        stamp_commit(stamp, &(struct term){stamp->term.number, TERM_QUORUM, term->nodelist}, epoch);
+        stamp_commit(stamp, &(struct term){stamp->term.number, TERM_QUORUM, term->nodelist, 0}, epoch);
     }
 }
 
@@ -139,7 +142,12 @@ void stamp_commit(struct stamp *stamp, const struct term *term, long long epoch)
     if (stamp->term.kind == TERM_FOREIGN) {
         stamp->changed.epoch = epoch; /* its last change may be as late as that */
     }
+    long long after = stamp->term.kind == TERM_MAJORITY ? stamp->term.number
+                      : stamp->term.kind == TERM_HALF   ? stamp->term.after
+                                                        : 0;
+
     stamp->term = *term;
+    stamp->term.after = term->kind == TERM_HALF ? after : 0;
     stamp->committed = stamp->changed;
 }
 
@@ -165,10 +173,13 @@ char *stamp_text(long long promised, const struct stamp *stamp, const struct pas
 {
     GString *text = g_string_new(NULL);
 
-    g_string_printf(text, "%lld %lld %s %" PRIx32 " %lld %lld %lld %lld %" PRIx64, promised,
-                    stamp->term.number, kind_names[stamp->term.kind], stamp->term.nodelist,
-                    stamp->committed.epoch, stamp->committed.count, stamp->changed.epoch,
-                    stamp->changed.count, stamp->mark);
+    g_string_printf(text, "%lld %lld %s", promised, stamp->term.number, kind_names[stamp->term.kind]);
+    if (stamp->term.kind == TERM_HALF) {
+        g_string_append_printf(text, ":%lld", stamp->term.after);
+    }
+    g_string_append_printf(text, " %" PRIx32 " %lld %lld %lld %lld %" PRIx64, stamp->term.nodelist,
+                           stamp->committed.epoch, stamp->committed.count, stamp->changed.epoch,
+                           stamp->changed.count, stamp->mark);
     for (unsigned i = 0; past != NULL && i < STAMP_MARKS && past->marks[i] != 0; i++) {
         g_string_append_printf(text, " %" PRIx64, past->marks[i]);
     }
@@ -195,13 +206,17 @@ static bool read_hash(const char *word, uint64_t max, uint64_t *hash)
 
 static bool read_term(char *const *words, struct term *term)
 {
-    long long number;
+    g_auto(GStrv) parts = g_strsplit(words[1], ":", 2);
+    long long number, after = 0;
     uint64_t nodelist;
 
+    if (parts[0] == NULL || (parts[1] != NULL && !read_number(parts[1], NUMBER_MAX, &after))) {
+        return false;
+    }
     for (size_t kind = 0; kind < G_N_ELEMENTS(kind_names); kind++) {
-        if (g_str_equal(words[1], kind_names[kind]) && read_number(words[0], NUMBER_MAX, &number) &&
+        if (g_str_equal(parts[0], kind_names[kind]) && read_number(words[0], NUMBER_MAX, &number) &&
             read_hash(words[2], UINT32_MAX, &nodelist)) {
-            *term = (struct term){number, (enum term_kind)kind, (uint32_t)nodelist};
+            *term = (struct term){number, (enum term_kind)kind, (uint32_t)nodelist, after};
             return true;
         }
     }

@@ -22,6 +22,7 @@ struct term {
     long long number; /* even for a majority */
     enum term_kind kind;
     uint32_t nodelist; /* hash of the nodes that could vote */
+    long long after;   /* of a half: the last majority's term in which the copy was committed */
 };
 
 /* Of a change by an administrator. The count orders changes that leave the epoch alone. */

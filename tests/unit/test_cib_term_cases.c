@@ -34,7 +34,7 @@ static struct world {
 
 /* A copy with its stamp, in bytes; changes is a set, and serves as the mark. */
 struct copy {
-    uint8_t promised, term, kind, committed[2], changed[2], epoch, changes;
+    uint8_t promised, term, kind, after, committed[2], changed[2], epoch, changes;
 };
 
 struct node {
@@ -56,7 +56,7 @@ static bool lost;
 
 static struct stamp stamp_of(const struct copy *copy)
 {
-    return (struct stamp){.term = {copy->term, copy->kind, 0},
+    return (struct stamp){.term = {copy->term, copy->kind, 0, copy->after},
                           .committed = {copy->committed[0], copy->committed[1]},
                           .changed = {copy->changed[0], copy->changed[1]},
                           .mark = copy->changes};
@@ -66,6 +66,7 @@ static void set_stamp(struct copy *copy, const struct stamp *stamp)
 {
     copy->term = stamp->term.number;
     copy->kind = stamp->term.kind;
+    copy->after = stamp->term.after;
     copy->committed[0] = stamp->committed.epoch;
     copy->committed[1] = stamp->committed.count;
     copy->changed[0] = stamp->changed.epoch;
@@ -135,7 +136,7 @@ static void explore(struct state s);
 
 static void commit(struct state *s)
 {
-    struct term term = {s->term, s->kind, 0};
+    struct term term = {s->term, s->kind, 0, 0};
 
     s->in_term = s->quorate && (s->open || s->kind != TERM_MAJORITY);
     s->confirmations = 0;
@@ -170,7 +171,7 @@ static void exchange(struct state s, unsigned members, unsigned winner, bool quo
     }
     term = stamp_next_term(offers, count, &stamp);
     if (world.flaw == QUORUM_RAISES_TERM && quorate) {
-        term = (struct term){MAX(term.number, copy.term) + 2, TERM_MAJORITY, 0};
+        term = (struct term){MAX(term.number, copy.term) + 2, TERM_MAJORITY, 0, 0};
         stamp_commit(&stamp, &term, copy.epoch);
     }
     for (unsigned i = 0; i < world.nodes; i++) {

@@ -490,8 +490,8 @@ static void a_later_term_beats_a_higher_epoch(void **state)
 
 static void the_terms_of_another_cluster_do_not_count(void **state)
 {
-    struct offer member = {.stamp = {{4, TERM_MAJORITY, 1}, {90, 5}, {90, 5}, 1}};
-    struct offer stranger = {.stamp = {{60, TERM_MAJORITY, 2}, {3, 1}, {3, 1}, 2}};
+    struct offer member = {.stamp = {{4, TERM_MAJORITY, 1, 0}, {90, 5}, {90, 5}, 1}};
+    struct offer stranger = {.stamp = {{60, TERM_MAJORITY, 2, 0}, {3, 1}, {3, 1}, 2}};
 
     assert_true(stamp_compare(&member, &stranger) > 0);
     stranger.stamp.term.nodelist = 1;
@@ -500,12 +500,14 @@ static void the_terms_of_another_cluster_do_not_count(void **state)
 
 static void a_later_majority_has_heard_of_a_half_but_the_other_half_has_not(void **state)
 {
-    struct offer half = {.stamp = {{3, TERM_HALF, 1}, {90, 9}, {90, 9}, 1}};
-    struct offer later = {.stamp = {{4, TERM_MAJORITY, 1}, {83, 2}, {83, 2}, 2}};
+    struct offer half = {.stamp = {{3, TERM_HALF, 1, 0}, {90, 9}, {90, 9}, 1}};
+    struct offer later = {.stamp = {{4, TERM_MAJORITY, 1, 0}, {83, 2}, {83, 2}, 2}};
 
     assert_true(stamp_compare(&half, &later) < 0);
-    later.stamp.term = (struct term){5, TERM_HALF, 1};
+    later.stamp.term = (struct term){5, TERM_HALF, 1, 0};
     assert_true(stamp_compare(&half, &later) > 0);
+    later.stamp.term.after = 4;
+    assert_true(stamp_compare(&half, &later) < 0);
 }
 
 /* n1 comes from an earlier release, and is asked for what it has already. */

@@ -1335,6 +1335,8 @@ static const struct {
      stale_node_has_quorum_with_a_new_disk, &unfenced},
     {"a copy has grown apart in a half with the quorum device's vote", 4, half_has_grown_apart,
      &judged_unfenced},
+    {"a copy that has grown apart in a half meets a later half", 4, half_meets_an_earlier_half,
+     &judged_unfenced},
     {"a change that has failed is repeated on each node", 3, failed_change_is_repeated_elsewhere, &unfenced},
     {"a node that reboots within the token time is fenced once", 3, reboots_within_the_token_time, &patient},
     {"the DC is reset by its watchdog after all fencers have restarted", 3, watchdog_resets_the_dc,

@@ -31,6 +31,7 @@ bool one_of_two_disks_is_slow(struct world *c);
 bool power_fails_during_changes(struct world *c);
 bool higher_epoch_has_grown_apart(struct world *c);
 bool half_has_grown_apart(struct world *c);
+bool half_meets_an_earlier_half(struct world *c);
 bool ring_numbers_are_lost(struct world *c);
 bool manager_has_not_met_the_others(struct world *c);
 bool partition_without_quorum_is_changed(struct world *c);

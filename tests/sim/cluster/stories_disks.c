@@ -209,6 +209,24 @@ bool half_has_grown_apart(struct world *c)
     return succeeds(c, &h[1]);
 }
 
+/* The majority's change is carried by a later half when it meets the copy of the earlier one. */
+bool half_meets_an_earlier_half(struct world *c)
+{
+    struct host *h = c->host;
+
+    if (!half_has_grown_apart(c)) {
+        return false;
+    }
+    host_power_off(&h[3], "power fails");
+    seconds(c, 60);
+    if (!succeeds(c, &h[1])) {
+        return false;
+    }
+    blackout(c);
+    boot(&h[0], &h[1]);
+    return succeeds(c, &h[1]);
+}
+
 /* The first node's unacknowledged change was made in a later ring than the others can remember. */
 static bool rings_repeat(struct world *c, struct host *one, struct host *two, struct host *three)
 {
