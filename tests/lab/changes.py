@@ -28,15 +28,8 @@ class Changes:
         for name, value in cluster.START_OPTIONS.items():
             self.hosts[0].run("crm_attribute", "-n", name, "-v", value)
 
-    def sees(self, host, hosts):
-        """By XML, since the first release's text has another form while versions are mixed."""
-        status = self.c.mon(host, "--output-as=xml")
-        online = re.findall(r'<node name="(\w+)" id="\d+" online="true"', status)
-        return 'with_quorum="true"' in status and sorted(online) == sorted(h.name for h in hosts)
-
     def wait_for(self, hosts):
-        L.wait_until(lambda: all(self.sees(h, hosts) for h in hosts), 120,
-                     "%s to be online with quorum" % " ".join(h.name for h in hosts), interval=0.5)
+        self.c.wait_complete([h.name for h in hosts], timeout=120)
 
     def ask(self, host):
         """What the command has answered."""

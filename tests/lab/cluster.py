@@ -1,5 +1,6 @@
 """The web cluster of the demo, as steps that the demo and the lab tests share."""
 import os
+import re
 
 import lab as L
 
@@ -61,10 +62,12 @@ class Cluster:
 
     def online(self, host):
         """Names crm_mon on that host shows online."""
-        for line in self.mon(host).splitlines():
+        status = self.mon(host)
+        for line in status.splitlines():
             if "* Online: [" in line:
                 return line.split("[", 1)[1].split("]", 1)[0].split()
-        return []
+        # The first release gives each node a line while versions are mixed
+        return re.findall(r"(?m)\* Node (\S+): online, feature set ", status)
 
     def dc(self, host=None):
         """Name of the DC as this host sees it, or the first whose stack answers; or None."""
