@@ -123,7 +123,31 @@ static char *rehearsed(struct world *c, const xmlNode *service)
     return g_string_free(text, FALSE);
 }
 
-static bool compare(struct world *c, const xmlNode *cib, const xmlNode *report, const xmlNode *failure)
+static unsigned occurrences(const char *text, char sign)
+{
+    unsigned n = 0;
+
+    for (; *text != '\0'; text++) {
+        n += *text == sign;
+    }
+    return n;
+}
+
+/* A connection that is made again interrupts the transition, at a moment that nobody can foresee. The moves
+ * that have begun by then decide where services without stickiness end. */
+static bool holds_connection(struct world *c, const struct host *h)
+{
+    for (unsigned i = c->n; i < c->n + c->remotes; i++) {
+        if (remote_router(&c->host[i]) == h) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* anywhere: only the numbers of instances, and of promoted ones, have to agree. */
+static bool compare(struct world *c, const xmlNode *cib, const xmlNode *report, const xmlNode *failure,
+                    bool anywhere)
 {
     const xmlNode *resources = xml_first(xml_first(cib, "configuration"), "resources");
 
@@ -131,8 +155,10 @@ static bool compare(struct world *c, const xmlNode *cib, const xmlNode *report, 
         const xmlNode *fate = failure != NULL ? xml_find(failure, "service", "id", xml_id(service)) : NULL;
         char *told = rehearsed(c, fate != NULL ? fate : service);
         char *is = really(c, xml_find(resources, NULL, "id", xml_id(service)));
+        bool as_many = occurrences(told, ' ') == occurrences(is, ' ')
+                       && occurrences(told, '*') == occurrences(is, '*');
 
-        if (strcmp(told, is) != 0) {
+        if (anywhere ? !as_many : strcmp(told, is) != 0) {
             cluster_fail(c, NULL, "%s: %s runs on [%s ], not on [%s ]",
                          failure != NULL ? "rehearsed" : "before", xml_id(service), is, told);
         }
@@ -165,11 +191,13 @@ static bool rehearse_and_do(struct world *c, struct host *dc)
 
     if (rehearsal_find_node(r, h->name) == NULL) {
         cluster_fail(c, h, "the rehearsal does not know the node");
-    } else if (compare(c, cib, report, NULL)) {
+    } else if (compare(c, cib, report, NULL, false)) {
+        bool interrupted = holds_connection(c, h);
+
         fate = rehearse(r, &failure);
         host_power_off(h, "power fails, as it was rehearsed");
         if (wait_for_quiet(c)) {
-            compare(c, cib, report, fate);
+            compare(c, cib, report, fate, interrupted);
         }
     }
     rehearsal_free(r);
