@@ -93,7 +93,7 @@ static xmlNode *parse_any(const char *text, size_t length, int options, char **e
     return xmlDocGetRootElement(doc);
 }
 
-static xmlNode *parse(const char *text, size_t length, int options, xml_lasting_fn lasting, char **error)
+static xmlNode *parse(const char *text, size_t length, int options, char **error)
 {
     xmlDoc *plain;
 
@@ -108,18 +108,18 @@ static xmlNode *parse(const char *text, size_t length, int options, xml_lasting_
         report(error, 0, "text is too long");
         return NULL;
     }
-    plain = xml_read_plain(text, length, lasting);
+    plain = xml_read_plain(text, length, NULL);
     return plain != NULL ? xmlDocGetRootElement(plain) : parse_any(text, length, options, error);
 }
 
 xmlNode *xml_parse(const char *text, char **error)
 {
-    return parse(text, text != NULL ? strlen(text) : 0, XML_PARSE_RECOVER, NULL, error);
+    return parse(text, text != NULL ? strlen(text) : 0, XML_PARSE_RECOVER, error);
 }
 
 xmlNode *xml_parse_strict(const char *text, size_t length, char **error)
 {
-    return parse(text, length, 0, NULL, error);
+    return parse(text, length, 0, error);
 }
 
 static bool is_xml_char(char c)
@@ -151,25 +151,34 @@ static char *without_control_characters(const char *text)
 
 xmlNode *xml_parse_input(const char *text, char **error)
 {
-    return xml_parse_lasting(text, NULL, error);
-}
-
-xmlNode *xml_parse_lasting(const char *text, xml_lasting_fn lasting, char **error)
-{
-    xmlNode *root = parse(text, text != NULL ? strlen(text) : 0, 0, lasting, error);
+    xmlNode *root = parse(text, text != NULL ? strlen(text) : 0, 0, error);
     char *clean = root == NULL && text != NULL ? without_control_characters(text) : NULL;
 
     if (clean != NULL) {
         if (error != NULL) {
             free(*error);
         }
-        root = parse(clean, strlen(clean), 0, lasting, error);
+        root = parse(clean, strlen(clean), 0, error);
         free(clean);
     }
     if (root != NULL) {
         xml_strip_text(root);
     }
     return root;
+}
+
+xmlNode *xml_parse_lasting(const char *text, xml_lasting_fn lasting, char **error)
+{
+    size_t length = strlen(text);
+    xmlDoc *plain = length <= XML_MAX_BYTES ? xml_read_plain(text, length, lasting) : NULL;
+
+    if (plain == NULL) {
+        return xml_parse_input(text, error);
+    }
+    if (error != NULL) {
+        *error = NULL;
+    }
+    return xmlDocGetRootElement(plain);
 }
 
 void xml_strip_text(xmlNode *node)

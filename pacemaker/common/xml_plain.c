@@ -32,7 +32,7 @@ struct known {
 
 /* A value that later attributes may share. */
 struct shared {
-    const unsigned char *text;      /* where it was read */
+    uint64_t head, tail;            /* its first and last bytes, where the values of a CIB differ */
     size_t length;
     xmlNode *node;
 };
@@ -275,35 +275,36 @@ static xmlNode *text_node(struct reader *r, xmlNode *parent, unsigned char *cont
     return node;
 }
 
-/* Values of a CIB differ near their beginning or their end. */
-static size_t value_hash(const unsigned char *text, size_t n)
+static struct shared ends_of(const unsigned char *text, size_t n)
 {
-    uint64_t head = 0, tail = 0;
+    struct shared value = {.length = n};
 
-    if (n >= sizeof(head)) {
-        memcpy(&head, text, sizeof(head));
-        memcpy(&tail, text + n - sizeof(tail), sizeof(tail));
+    if (n >= sizeof(value.head)) {
+        memcpy(&value.head, text, sizeof(value.head));
+        memcpy(&value.tail, text + n - sizeof(value.tail), sizeof(value.tail));
     } else {
         for (size_t i = 0; i < n; i++) {
-            head = head << 8 | text[i];
+            value.head = value.head << 8 | text[i];
         }
     }
-    return (size_t)(((head + n) * 0x9e3779b97f4a7c15u + tail * 0xc2b2ae3d27d4eb4fu) >> (64 - SHARED_BITS));
+    return value;
 }
 
 static xmlNode *shared_text_node(struct reader *r, xmlNode *parent, const unsigned char *text, size_t n)
 {
-    struct shared *known = &r->shared[value_hash(text, n)];
-    xmlNode *node;
+    struct shared value = ends_of(text, n);
+    uint64_t hash = (value.head + n) * 0x9e3779b97f4a7c15u + value.tail * 0xc2b2ae3d27d4eb4fu;
+    struct shared *known = &r->shared[hash >> (64 - SHARED_BITS)];
 
-    if (known->node != NULL && known->length == n && memcmp(known->text, text, n) == 0) {
+    if (known->node != NULL && known->length == n && known->head == value.head && known->tail == value.tail &&
+        (n <= sizeof(value.head) + sizeof(value.tail) || memcmp(known->node->content, text, n) == 0)) {
         return known->node;
     }
-    node = text_node(r, parent, NULL, text, n);
-    if (r->lasting(node) && r->lasting(node->content)) {
-        *known = (struct shared){text, n, node};
+    value.node = text_node(r, parent, NULL, text, n);
+    if (r->lasting(value.node) && r->lasting(value.node->content)) {
+        *known = value;
     }
-    return node;
+    return value.node;
 }
 
 /* From the opening quote over the closing one. */
@@ -462,7 +463,8 @@ static bool read_elements(struct reader *r)
         if (!more(r) || *r->at != '/') {
             ok = start_tag(r);
         } else {
-            if (r->at - 1 > blank && r->open->children == NULL) {       /* the only blanks that count */
+            /* the only blanks that count */
+            if (r->at - 1 > blank && r->open->children == NULL && r->lasting == NULL) {
                 append(r->open, text_node(r, r->open, NULL, blank, (size_t)(r->at - 1 - blank)));
             }
             r->at++;
