@@ -84,6 +84,7 @@ void based_votes(void *arg, struct cib_votes *votes)
         .spare = info.total_votes - MIN(info.quorum, info.total_votes),
         .nodelist = nodelist.hash,
         .quorate = (info.flags & VOTEQUORUM_INFO_QUORATE) != 0,
+        .device = info.qdevice_votes > 0,
     };
 }
 

@@ -29,6 +29,7 @@ struct cib_votes {
     unsigned spare;                 /* how many the partition could lose and keep quorum */
     uint32_t nodelist;              /* hash of the configured nodes */
     bool quorate;
+    bool device;                    /* a quorum device has votes, cast or not */
 };
 
 enum cib_notify_bit {               /* of cib_change_section */

@@ -92,14 +92,16 @@ enum quorum {
     QUORUM_OF_MANAGERS,
 };
 
+/* Nobody has quorum beside a majority, unless a quorum device gives it to fewer nodes. */
 static enum quorum ask_for_quorum(const cib_core_t *core)
 {
+    bool majority = core->exchange.phase == PHASE_SETTLED && core->exchange.term.kind == TERM_MAJORITY;
     struct cib_votes votes = {0};
 
-    if (core->exchange.phase == PHASE_SETTLED && core->exchange.term.kind == TERM_MAJORITY) {
+    core->ops.votes(core->arg, &votes);
+    if (majority && (votes.quorate || !votes.device)) {
         return QUORUM_OF_MANAGERS;
     }
-    core->ops.votes(core->arg, &votes);
     if (!votes.quorate) {
         return QUORUM_NONE;
     }

@@ -80,8 +80,8 @@ static void announce(const char *set, unsigned in_ring)
         if (cut[i]) {
             continue;
         }
-        nodes[i].votes =
-            (struct cib_votes){1, total, in_ring, in_ring - MIN(quorum, in_ring), 7, in_ring >= quorum};
+        nodes[i].votes = (struct cib_votes){
+            1, total, in_ring, in_ring - MIN(quorum, in_ring), 7, in_ring >= quorum, false};
         cib_core_peer_changed(nodes[i].core, "passing", true); /* the same nodes may form a new group */
         cib_core_peer_changed(nodes[i].core, "passing", false);
         for (int j = 0; j < NODES; j++) {
@@ -510,6 +510,28 @@ static void a_later_majority_has_heard_of_a_half_but_the_other_half_has_not(void
     assert_true(stamp_compare(&half, &later) < 0);
 }
 
+/* As the algorithm lms does, the device has two votes of five, and gives them to n3. */
+static void a_majority_without_quorum_loses_against_the_devices_choice(void **state)
+{
+    cluster_of("123", 2);
+    form("12");
+    for (int i = 0; i < 2; i++) {
+        nodes[i].votes.device = true;
+        nodes[i].votes.quorate = false;
+    }
+    change("12", "without-1");
+    change("12", "without-2");
+    quorum = 1;
+    form("3");
+    change("3", "with-quorum");
+    form("123");
+    for (int i = 0; i < 3; i++) {
+        g_autofree char *has = xml_text(cib_core_cib(nodes[i].core));
+
+        assert_non_null(strstr(has, "with-quorum"));
+    }
+}
+
 /* n1 comes from an earlier release, and is asked for what it has already. */
 static void a_file_without_a_stamp_keeps_its_epoch(void **state)
 {
@@ -684,6 +706,7 @@ int main(void)
         terms_test(a_later_term_beats_a_higher_epoch),
         terms_test(the_terms_of_another_cluster_do_not_count),
         terms_test(a_later_majority_has_heard_of_a_half_but_the_other_half_has_not),
+        terms_test(a_majority_without_quorum_loses_against_the_devices_choice),
         terms_test(a_file_without_a_stamp_keeps_its_epoch),
         terms_test(who_changed_nothing_never_wins),
         terms_test(changes_with_quorum_outweigh_those_without),

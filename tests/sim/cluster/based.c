@@ -398,6 +398,7 @@ static void on_votes(void *arg, struct cib_votes *votes)
             info.total_votes - (info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE ? info.qdevice_votes : 0),
         .spare = info.total_votes - MIN(info.quorum, info.total_votes),
         .quorate = vq_quorate(h->node->vq),
+        .device = info.qdevice_votes > 0,
     };
 }
 
