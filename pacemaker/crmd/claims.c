@@ -414,9 +414,10 @@ static void claim_found(struct crmd *c, const xmlNode *history, const char *node
     const char *task = text_or(xml_get(op, "operation"), "");
     int rc = xml_int_or(op, "rc-code", OCF_UNKNOWN), requested;
     bool probed = strcmp(task, "monitor") == 0 && xml_int_or(op, "op-status", EXEC_PENDING) == EXEC_DONE;
-    bool promoted =
-        strcmp(task, "promote") == 0 || (probed && (rc == OCF_RUNNING_PROMOTED || rc == OCF_FAILED_PROMOTED));
-    bool active = promoted || (probed && (rc == OCF_OK || rc == OCF_UNKNOWN_ERROR)) ||
+    bool found_promoted =
+        rc == OCF_RUNNING_PROMOTED || rc == OCF_FAILED_PROMOTED || rc == OCF_DEGRADED_PROMOTED;
+    bool promoted = strcmp(task, "promote") == 0 || (probed && found_promoted);
+    bool active = promoted || (probed && (rc == OCF_OK || rc == OCF_UNKNOWN_ERROR || rc == OCF_DEGRADED)) ||
                   strcmp(task, "start") == 0 || strcmp(task, "demote") == 0 ||
                   g_str_has_prefix(task, "migrate_");
     struct claim found = {.rsc = (char *)xml_id(history), .node = (char *)node};

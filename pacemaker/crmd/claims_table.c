@@ -236,6 +236,7 @@ static void written(struct crmd *c, int call_id, int rc, const xmlNode *output, 
     cib_check_error(c, call_id, rc, output, (void *)"Update of claims");
     if (rc < 0) {
         te_abort(c, SCORE_INF, DONE_RESTART, "Claims not recorded", NULL);
+        return;
     }
     if (GPOINTER_TO_UINT(serial) > c->claims->stored) {
         c->claims->stored = GPOINTER_TO_UINT(serial);

@@ -113,13 +113,20 @@ static void a_demotion_releases_the_promotion_alone(void **state)
 
 static void what_a_probe_finds_is_claimed(void **state)
 {
-    vcluster_t *vc = cluster_of(3);
+    static const struct {
+        int rc;
+        const char *role;
+    } cases[] = {{0, NULL}, {190, NULL}, {8, "Promoted"}, {191, "Promoted"}};
 
-    configure(vc, "r");
-    run_action(vc, "monitor", 8, "3", "");
-    assert_true(is_claimed(vc, 1, "r", "node3"));
-    value_is(vc, 2, ON_NODE3 "[@role]", "role", "Promoted");
-    vc_free(vc);
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        vcluster_t *vc = cluster_of(3);
+
+        configure(vc, "r");
+        run_action(vc, "monitor", cases[i].rc, "3", "");
+        assert_true(is_claimed(vc, 1, "r", "node3"));
+        value_is(vc, 2, ON_NODE3 "[@role]", "role", cases[i].role);
+        vc_free(vc);
+    }
 }
 
 /* That is stonith_admin --confirm, too. */
