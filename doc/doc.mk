@@ -2,9 +2,11 @@
 nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/architecture.md \
 	doc/claims.md \
+	doc/compatibility.md \
 	doc/differences.md \
 	doc/guide.md \
 	doc/incidents.md \
+	doc/limits.md \
 	doc/performance.md \
 	doc/platforms.md \
 	doc/advice.md doc/diagnosis.md doc/safety.md doc/terms.md \
