@@ -1,6 +1,6 @@
 /*
  * The ring's sequence number on disk (totem.md 5.2): no ring may get the identity of an earlier one, not even
- * after all nodes were down, and the order of CIB copies depends on it (cib/core_ring.c).
+ * after all nodes were down.
  *
  * So a number is synced before a ring uses it. To keep a slow disk out of the ring's way, the file holds a
  * reservation: a number that is some rings ahead, which a thread raises after each new ring. A daemon that

@@ -10,7 +10,7 @@
  * fuzz-sources: pacemaker/common/generation.c
  * fuzz-sources: pacemaker/crmd/alerts.c pacemaker/crmd/cibcalls.c pacemaker/crmd/control.c
  * fuzz-sources: pacemaker/crmd/elect.c pacemaker/crmd/f*.c pacemaker/crmd/join*.c pacemaker/crmd/l*.c
- * fuzz-sources: pacemaker/crmd/me*.c pacemaker/crmd/moves.c pacemaker/crmd/options.c
+ * fuzz-sources: pacemaker/crmd/me*.c pacemaker/crmd/claims*.c pacemaker/crmd/options.c
  * fuzz-sources: pacemaker/crmd/pe.c pacemaker/crmd/re*.c pacemaker/crmd/under_way.c
  * fuzz-sources: pacemaker/crmd/t*.c tests/unit/crmd_cluster.c pacemaker/cluster/election.c
  * fuzz-sources: pacemaker/cluster/peers.c cib/acl.c cib/compare.c cib/merge.c cib/ops.c cib/patch.c
