@@ -38,8 +38,8 @@ struct letter {
 static struct node nodes[NODES];
 static GQueue group = G_QUEUE_INIT;
 static GString *story;
-static xmlNode *notified; /* the last notification of a change */
-static bool cut[NODES];   /* the node does not get what is sent to all */
+static xmlNode *notified;    /* the last notification of a change */
+static bool cut[NODES];      /* the node does not get what is sent to all */
 static bool waits_for_disks; /* the replies to changes, as those for a tool */
 static int last_call;
 
