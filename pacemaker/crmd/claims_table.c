@@ -44,6 +44,7 @@ struct claims *claims_new(void)
 
     claims->places = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     claims->migrating = g_ptr_array_new();
+    claims->releasing = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     return claims;
 }
 
@@ -52,6 +53,7 @@ void claims_free(struct claims *claims)
     forget_all(claims);
     g_hash_table_destroy(claims->places);
     g_ptr_array_unref(claims->migrating);
+    g_hash_table_destroy(claims->releasing);
     g_free(claims);
 }
 
@@ -161,7 +163,8 @@ struct claim *claim_learn(struct crmd *c, const xmlNode *xml)
     for (; known != NULL && strcmp(known->id, xml_id(xml)) != 0; known = known->next) {
         others++;
     }
-    if (!claim_is_valid(xml) || claim_is_released(xml)) {
+    if (!claim_is_valid(xml) || claim_is_released(xml) ||
+        g_hash_table_contains(c->claims->releasing, xml_id(xml))) {
         if (known != NULL) {
             forget(c, known);
         }
@@ -228,12 +231,16 @@ void claim_release(struct crmd *c, struct claim *claim, const char *why)
     log_debug("Releasing the claim for %s%s on %s: %s | transition=%d", claim->rsc,
               claim->promoted ? " as promoted" : "", claim->node, why, claim->transition);
     xml_set_bool(add_to_update(c, claim), "released", true);
+    g_hash_table_add(c->claims->releasing, g_strdup(claim->id));
     forget(c, claim);
 }
 
 static void written(struct crmd *c, int call_id, int rc, const xmlNode *output, void *serial)
 {
     cib_check_error(c, call_id, rc, output, (void *)"Update of claims");
+    if (--c->claims->writes == 0 && c->claims->update == NULL) {
+        g_hash_table_remove_all(c->claims->releasing);
+    }
     if (rc < 0) {
         te_abort(c, SCORE_INF, DONE_RESTART, "Claims not recorded", NULL);
         return;
@@ -252,6 +259,7 @@ void claims_write(struct crmd *c)
 
     if (update != NULL) {
         c->claims->sent = c->claims->made;
+        c->claims->writes++;
         xml_set(xml_first(update, "claims"), "dc", crmd_has(c, F_THE_DC) ? c->uuid : NULL);
         core_cib_call(c, "cib_modify", "status", update, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE, written,
                       GUINT_TO_POINTER(c->claims->made), NULL);
