@@ -23,8 +23,8 @@ struct claims {
     xmlNode *update;             /* <status> with what is yet to be written, or NULL */
     unsigned made, sent, stored; /* the last serial that was made, sent to the CIB, and confirmed by it */
     bool kept;                   /* by the DC that was joined last */
-    /* Ids of the claims whose release is on its way to the CIB, and the writes that are. A query or a peer can
-     * still report such a claim, and must not bring it back. */
+    /* Ids of the claims whose release is on its way to the CIB, and the writes that are. A query or a peer
+     * can still report such a claim, and must not bring it back. */
     GHashTable *releasing;
     unsigned writes;
 };
