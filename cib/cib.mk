@@ -2,16 +2,16 @@
 noinst_LTLIBRARIES += cib/libcibcore.la
 PURE_LIBS += cib/libcibcore.la
 cib_libcibcore_la_SOURCES = \
-	cib/acl.c cib/acl.h \
-	cib/cib_core.c cib/cib_core.h cib/core_private.h cib/core_commit.c \
-	cib/core_exchange.c cib/core_stamp.c cib/core_size.c cib/core_sync.c \
-	cib/compare.c cib/compare.h cib/stamp.c cib/stamp.h \
-	cib/id_index.c cib/id_index.h cib/id_path.c \
-	cib/merge.c cib/ops.c cib/ops.h cib/sections.c \
-	cib/patch.c cib/patch.h cib/patch1.c cib/patch_apply.c \
-	cib/perform.c cib/perform.h \
-	cib/track.c cib/track.h cib/transaction.c cib/transaction.h \
-	cib/version.c cib/version.h
+	cib/document/acl.c cib/document/acl.h \
+	cib/replication/cib_core.c cib/replication/cib_core.h cib/replication/core_private.h cib/replication/core_commit.c \
+	cib/replication/core_exchange.c cib/replication/core_stamp.c cib/replication/core_size.c cib/replication/core_sync.c \
+	cib/document/compare.c cib/document/compare.h cib/replication/stamp.c cib/replication/stamp.h \
+	cib/document/id_index.c cib/document/id_index.h cib/document/id_path.c \
+	cib/document/merge.c cib/document/ops.c cib/document/ops.h cib/document/sections.c \
+	cib/document/patch.c cib/document/patch.h cib/document/patch1.c cib/document/patch_apply.c \
+	cib/document/perform.c cib/document/perform.h \
+	cib/document/track.c cib/document/track.h cib/document/transaction.c cib/document/transaction.h \
+	cib/document/version.c cib/document/version.h
 cib_libcibcore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 cib_libcibcore_la_LIBADD = pacemaker/common/libpcmkrules.la $(XML_LIBS) $(GLIB_LIBS)
 
@@ -27,19 +27,19 @@ cib_librng_la_LIBADD = pacemaker/common/libpcmkpure.la $(XML_LIBS) $(GLIB_LIBS)
 # Schemas, files and the real world
 noinst_LTLIBRARIES += cib/libcibstore.la
 cib_libcibstore_la_SOURCES = \
-	cib/env.c cib/env.h \
-	cib/schema.c cib/schema.h \
-	cib/schema_transform.c cib/schema_transform.h cib/schema_to_3_0.c cib/removed_options.h \
-	cib/schema_to_4_0.c cib/schema_to_4_0.h cib/schema_to_4_0_constraints.c cib/schema_references.c \
-	cib/schema_files.c cib/schema_files.h \
-	cib/store.c cib/store.h
+	cib/document/env.c cib/document/env.h \
+	cib/schema/schema.c cib/schema/schema.h \
+	cib/schema/schema_transform.c cib/schema/schema_transform.h cib/schema/schema_to_3_0.c cib/schema/removed_options.h \
+	cib/schema/schema_to_4_0.c cib/schema/schema_to_4_0.h cib/schema/schema_to_4_0_constraints.c cib/schema/schema_references.c \
+	cib/schema/schema_files.c cib/schema/schema_files.h \
+	cib/document/store.c cib/document/store.h
 cib_libcibstore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 cib_libcibstore_la_LIBADD = cib/libcibcore.la cib/librng.la pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
 
 # What daemons and tools use to talk to the CIB
 noinst_LTLIBRARIES += cib/libcibclient.la
 cib_libcibclient_la_SOURCES = \
-	cib/cib_client.h cib/client.c cib/client_daemon.c cib/client_file.c cib/client_private.h cib/client_remote.c
+	cib/cib_client.h cib/client/client.c cib/client/client_daemon.c cib/client/client_file.c cib/client/client_private.h cib/client/client_remote.c
 cib_libcibclient_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
 cib_libcibclient_la_LIBADD = pacemaker/common/libremotestream.la cib/libcibstore.la pacemaker/common/libpcmkcommon.la $(BZ2_LIBS) $(XML_LIBS) $(GLIB_LIBS)
 
@@ -47,8 +47,8 @@ cib_libcibclient_la_LIBADD = pacemaker/common/libremotestream.la cib/libcibstore
 pcmkdaemon_PROGRAMS += cib/pacemaker-based
 legacy_links += pacemaker-based:cib
 cib_pacemaker_based_SOURCES = \
-	cib/based.c cib/based.h cib/based_disk.c cib/based_ipc.c cib/based_peers.c cib/based_remote.c \
-	cib/based_votes.c cib/login.c cib/login.h
+	cib/daemon/based.c cib/daemon/based.h cib/daemon/based_disk.c cib/daemon/based_ipc.c cib/daemon/based_peers.c cib/daemon/based_remote.c \
+	cib/daemon/based_votes.c cib/daemon/login.c cib/daemon/login.h
 cib_pacemaker_based_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
 cib_pacemaker_based_LDADD = \
 	pacemaker/common/libremotestream.la pacemaker/common/libaccounts.la $(GNUTLS_LIBS) cib/libcibstore.la pacemaker/cluster/libpcmkcluster.la pacemaker/common/libpcmkcommon.la \

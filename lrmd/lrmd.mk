@@ -2,33 +2,33 @@
 
 noinst_LTLIBRARIES += lrmd/liblrmdclient.la
 lrmd_liblrmdclient_la_SOURCES = \
-	lrmd/lrmd_client.c \
-	lrmd/lrmd_remote.h \
-	lrmd/lrmd_remote_client.c
+	lrmd/client/lrmd_client.c \
+	lrmd/client/lrmd_remote.h \
+	lrmd/client/lrmd_remote_client.c
 lrmd_liblrmdclient_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
 lrmd_liblrmdclient_la_LIBADD = lrmd/liblrmdevent.la pacemaker/services/libservices.la pacemaker/common/libremotestream.la $(GNUTLS_LIBS)
 
 # Results as clients have them
 noinst_LTLIBRARIES += lrmd/liblrmdevent.la
 PURE_LIBS += lrmd/liblrmdevent.la
-lrmd_liblrmdevent_la_SOURCES = lrmd/lrmd_event.c lrmd/lrmd_client.h
+lrmd_liblrmdevent_la_SOURCES = lrmd/client/lrmd_event.c lrmd/client/lrmd_client.h
 lrmd_liblrmdevent_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 lrmd_liblrmdevent_la_LIBADD = pacemaker/services/libagentdata.la
 
 # Queues of operations
 noinst_LTLIBRARIES += lrmd/libexecutorcore.la
 PURE_LIBS += lrmd/libexecutorcore.la
-lrmd_libexecutorcore_la_SOURCES = lrmd/lrmd_core.c lrmd/lrmd_core.h
+lrmd_libexecutorcore_la_SOURCES = lrmd/core/lrmd_core.c lrmd/core/lrmd_core.h
 lrmd_libexecutorcore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 lrmd_libexecutorcore_la_LIBADD = pacemaker/services/libagentdata.la
 
 pcmkdaemon_PROGRAMS += lrmd/pacemaker-execd
 legacy_links += pacemaker-execd:lrmd
 lrmd_pacemaker_execd_SOURCES = \
-	lrmd/execd.c lrmd/execd.h \
-	lrmd/execd_fence.c lrmd/execd_fence.h \
-	lrmd/execd_local.c \
-	lrmd/execd_watchdog.c
+	lrmd/daemon/execd.c lrmd/daemon/execd.h \
+	lrmd/daemon/execd_fence.c lrmd/daemon/execd_fence.h \
+	lrmd/daemon/execd_local.c \
+	lrmd/daemon/execd_watchdog.c
 lrmd_pacemaker_execd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 lrmd_pacemaker_execd_LDADD = lrmd/libexecutorcore.la stonithd/libstonithclient.la lrmd/liblrmdclient.la \
 	stonithd/libfencedevice.la
@@ -55,13 +55,13 @@ tests_interop_ipc_raw_LDADD = pacemaker/common/libpcmkcommon.la
 
 sbin_PROGRAMS += pacemaker-remoted
 pacemaker_remoted_SOURCES = \
-	lrmd/execd.c lrmd/execd.h \
-	lrmd/execd_fence.c lrmd/execd_fence.h \
-	lrmd/execd_watchdog.c \
-	lrmd/remoted.c lrmd/remoted.h \
-	lrmd/remoted_init.c \
-	lrmd/remoted_proxy.c \
-	lrmd/remoted_schemas.c
+	lrmd/daemon/execd.c lrmd/daemon/execd.h \
+	lrmd/daemon/execd_fence.c lrmd/daemon/execd_fence.h \
+	lrmd/daemon/execd_watchdog.c \
+	lrmd/daemon/remoted.c lrmd/daemon/remoted.h \
+	lrmd/daemon/remoted_init.c \
+	lrmd/daemon/remoted_proxy.c \
+	lrmd/daemon/remoted_schemas.c
 pacemaker_remoted_CPPFLAGS = $(AM_CPPFLAGS) -DEXECD_REMOTE
 pacemaker_remoted_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
 pacemaker_remoted_LDADD = lrmd/libexecutorcore.la stonithd/libstonithclient.la lrmd/liblrmdclient.la \

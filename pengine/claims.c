@@ -1,7 +1,7 @@
 /* The scheduler's rule for claims (doc/claims.md): where the history does not account for a claim, the state
  * of the resource on that node is unknown. The node is probed if it can be reached, and else fenced. Starts
  * and promotions wait for that. */
-#include "pacemaker/common/claim.h"
+#include "pacemaker/common/config/claim.h"
 #include "pengine/history.h"
 
 /* ---- which claims are in doubt ---- */

@@ -7,10 +7,10 @@
 #include <string.h>
 #include <strings.h>
 
-#include "pacemaker/common/nvsets.h"
-#include "pacemaker/common/rules.h"
+#include "pacemaker/common/config/nvsets.h"
+#include "pacemaker/common/config/rules.h"
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/inspect.h"
 
 #define PE_MAX_NODES 65536u          /* nodes of one cluster */

@@ -15,7 +15,7 @@
 #include <libxml/tree.h>
 
 #include "pacemaker/common/iso8601.h"
-#include "pacemaker/common/rules.h"
+#include "pacemaker/common/config/rules.h"
 #include "pacemaker/common/score.h"
 #include "pengine/notes.h"
 

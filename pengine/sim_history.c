@@ -6,7 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "pacemaker/common/op_digest.h"
+#include "pacemaker/common/config/op_digest.h"
 #include "pacemaker/common/text.h"
 #include "pengine/simulate.h"
 

@@ -3,7 +3,7 @@
 
 #include <glib.h>
 
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 struct list {
     GHashTable *ids;                /* id -> struct sim_found */

@@ -8,7 +8,7 @@
 #include <strings.h>
 
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/pe.h"
 #include "pengine/sim_history.h"
 

@@ -2,7 +2,7 @@
  * order in which histories are read (scheduler input §8 - §10). */
 #include "pengine/pe.h"
 
-#include "pacemaker/common/node_state.h"
+#include "pacemaker/common/config/node_state.h"
 
 /* ---- fencing requests ---- */
 

@@ -2,7 +2,7 @@
 # Pacemaker's library of the same name, which sbd may need whole, can be installed too and then takes precedence.
 fencelibdir = $(libdir)/quorate
 fencelib_LTLIBRARIES = stonithd/libstonithd.la
-stonithd_libstonithd_la_SOURCES = stonithd/libstonithd.c stonithd/libstonithd.h
+stonithd_libstonithd_la_SOURCES = stonithd/client/libstonithd.c stonithd/client/libstonithd.h
 stonithd_libstonithd_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 # The client library is linked whole, and has the objects of libpcmkpure once for each of its parts.
 stonithd_libstonithd_la_LDFLAGS = $(AM_LDFLAGS) -no-undefined -version-info 26:0:0 -Wl,--as-needed \

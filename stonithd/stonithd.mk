@@ -3,15 +3,15 @@
 # What a fencing command's result is; used by the fencer and its clients
 noinst_LTLIBRARIES += stonithd/libfenceresult.la
 PURE_LIBS += stonithd/libfenceresult.la
-stonithd_libfenceresult_la_SOURCES = stonithd/fence_result.c stonithd/stonith_client.h
+stonithd_libfenceresult_la_SOURCES = stonithd/client/fence_result.c stonithd/client/stonith_client.h
 stonithd_libfenceresult_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 stonithd_libfenceresult_la_LIBADD = pacemaker/common/libpcmkpure.la
 
 noinst_LTLIBRARIES += stonithd/libstonithclient.la
 stonithd_libstonithclient_la_SOURCES = \
-	stonithd/stonith_calls.c \
-	stonithd/stonith_client.c stonithd/stonith_client.h \
-	stonithd/stonith_internal.h
+	stonithd/client/stonith_calls.c \
+	stonithd/client/stonith_client.c stonithd/client/stonith_client.h \
+	stonithd/client/stonith_internal.h
 stonithd_libstonithclient_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
 stonithd_libstonithclient_la_LIBADD = stonithd/libfenceresult.la pacemaker/services/libservices.la
 
@@ -19,13 +19,13 @@ stonithd_libstonithclient_la_LIBADD = stonithd/libfenceresult.la pacemaker/servi
 noinst_LTLIBRARIES += stonithd/libfencingcore.la
 PURE_LIBS += stonithd/libfencingcore.la
 stonithd_libfencingcore_la_SOURCES = \
-	stonithd/fencing_core.c stonithd/fencing_core.h \
-	stonithd/fencing_history.c \
-	stonithd/fencing_internal.h \
-	stonithd/fencing_messages.c \
-	stonithd/fencing_op.c \
-	stonithd/fencing_peers.c \
-	stonithd/topology.c stonithd/topology.h
+	stonithd/core/fencing_core.c stonithd/core/fencing_core.h \
+	stonithd/core/fencing_history.c \
+	stonithd/core/fencing_internal.h \
+	stonithd/core/fencing_messages.c \
+	stonithd/core/fencing_op.c \
+	stonithd/core/fencing_peers.c \
+	stonithd/devices/topology.c stonithd/devices/topology.h
 stonithd_libfencingcore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 stonithd_libfencingcore_la_LIBADD = stonithd/libfenceresult.la
 
@@ -33,23 +33,23 @@ stonithd_libfencingcore_la_LIBADD = stonithd/libfenceresult.la
 noinst_LTLIBRARIES += stonithd/libfencedevice.la
 PURE_LIBS += stonithd/libfencedevice.la
 stonithd_libfencedevice_la_SOURCES = \
-	stonithd/agent_error.c stonithd/agent_error.h \
-	stonithd/cib_devices.c stonithd/cib_devices.h \
-	stonithd/device.c stonithd/device.h \
-	stonithd/self_fencing.c stonithd/self_fencing.h
+	stonithd/daemon/agent_error.c stonithd/daemon/agent_error.h \
+	stonithd/devices/cib_devices.c stonithd/devices/cib_devices.h \
+	stonithd/devices/device.c stonithd/devices/device.h \
+	stonithd/devices/self_fencing.c stonithd/devices/self_fencing.h
 stonithd_libfencedevice_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 stonithd_libfencedevice_la_LIBADD = pacemaker/common/libpcmkrules.la $(GLIB_LIBS)
 
 pcmkdaemon_PROGRAMS += stonithd/pacemaker-fenced
 legacy_links += pacemaker-fenced:stonithd
 stonithd_pacemaker_fenced_SOURCES = \
-	stonithd/fenced.c stonithd/fenced.h \
-	stonithd/fenced_cib.c \
-	stonithd/fenced_devices.c \
-	stonithd/fenced_exec.c \
-	stonithd/fenced_local.c \
-	stonithd/fenced_metadata.c \
-	stonithd/fenced_peers.c
+	stonithd/daemon/fenced.c stonithd/daemon/fenced.h \
+	stonithd/daemon/fenced_cib.c \
+	stonithd/daemon/fenced_devices.c \
+	stonithd/daemon/fenced_exec.c \
+	stonithd/daemon/fenced_local.c \
+	stonithd/daemon/fenced_metadata.c \
+	stonithd/daemon/fenced_peers.c
 stonithd_pacemaker_fenced_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 stonithd_pacemaker_fenced_LDADD = stonithd/libfencedoptions.la \
 	stonithd/libfencingcore.la stonithd/libfencedevice.la stonithd/libstonithclient.la \
@@ -75,5 +75,5 @@ EXTRA_DIST += tests/interop/fencer_commands.sh tests/interop/fencer_peers_comman
 
 # For the fencer's metadata and for crm_resource --list-options
 noinst_LTLIBRARIES += stonithd/libfencedoptions.la
-stonithd_libfencedoptions_la_SOURCES = stonithd/fenced_options.c stonithd/fenced_options.h
+stonithd_libfencedoptions_la_SOURCES = stonithd/daemon/fenced_options.c stonithd/daemon/fenced_options.h
 stonithd_libfencedoptions_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)

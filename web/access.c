@@ -4,9 +4,9 @@
 
 #include <string.h>
 
-#include "cib/acl.h"
+#include "cib/document/acl.h"
 #include "cib/cib_client.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define ANSWER_SECONDS 30u
 

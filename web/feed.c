@@ -20,9 +20,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/xml.h"
-#include "stonithd/stonith_client.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/xml/xml.h"
+#include "stonithd/client/stonith_client.h"
 #include "tools/monitor/crm_mon.h"
 
 #define GATHER_MS 100                /* changes come in bursts */

@@ -3,7 +3,7 @@
 #ifndef WEB_FEED_H
 #define WEB_FEED_H
 
-#include "pacemaker/common/output.h"
+#include "pacemaker/common/output/output.h"
 
 /* Add <ring>: votes and links as corosync on this node has them,
  * or an attribute error when it cannot be asked. */

@@ -5,7 +5,7 @@
 #include <glib.h>
 #include <string.h>
 
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define MASK "********"
 #define SECRET_WORDS "pass|pwd|secret|token|credential|community|key(?![a-z])|auth(?![a-z])"

@@ -4,7 +4,7 @@
 
 #include <time.h>
 
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
 
 static void add_members(xmlNode *members, diagnosis_t *d, const xmlNode *resources)

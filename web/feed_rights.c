@@ -4,9 +4,9 @@
 
 #include <errno.h>
 
-#include "cib/acl.h"
-#include "cib/env.h"
-#include "pacemaker/common/xml.h"
+#include "cib/document/acl.h"
+#include "cib/document/env.h"
+#include "pacemaker/common/xml/xml.h"
 
 static const char *truth(bool value)
 {

@@ -16,8 +16,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "pacemaker/common/accounts.h"
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/accounts.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 

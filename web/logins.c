@@ -12,8 +12,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "pacemaker/common/accounts.h"
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/accounts.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
 
 #define PAM_SERVICE_NAME "quorate-web"

@@ -17,9 +17,9 @@
 #include <unistd.h>
 
 #include "identity/identity.h"
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/tool.h"
+#include "pacemaker/common/command/tool.h"
 
 #define STATE_DIR LOCALSTATEDIR "/lib/quorate-web"
 

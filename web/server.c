@@ -23,7 +23,7 @@
 
 #include "identity/identity.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/tls_policy.h"
+#include "pacemaker/common/tls/tls_policy.h"
 
 #define COOKIE "__Host-quorate"
 #define MAX_CONNECTIONS 1000u

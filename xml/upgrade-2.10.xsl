@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- The configuration's syntax of schema 3.0 instead of 2.10: options and parameters have one name each, defaults
      stand in sections of their own, operations require nothing.
-     For libraries that look for it beside the schemas; our own programs have the same rules in cib/schema_to_3_0.c. -->
+     For libraries that look for it beside the schemas; our own programs have the same rules in cib/schema/schema_to_3_0.c. -->
 <xsl:stylesheet version="1.0" xmlns:xsl="http://www.w3.org/1999/XSL/Transform">
   <xsl:output method="xml" encoding="UTF-8" indent="yes"/>
   <xsl:strip-space elements="*"/>

@@ -4,7 +4,7 @@
 #include "cib/rng/rng_private.h"
 
 #include <string.h>
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define SURE_DIGITS 18u /* longer numbers are not judged here */
 #define XSD "http://www.w3.org/2001/XMLSchema-datatypes"

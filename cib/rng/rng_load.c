@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define RELAX_NG "http://relaxng.org/ns/structure/1.0"
 

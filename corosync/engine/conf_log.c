@@ -3,7 +3,7 @@
  */
 #include "config.h"
 
-#include "corosync/engine/conf_check.h"
+#include "corosync/engine/conf/conf_check.h"
 #include "corosync/engine/engine.h"
 
 void conf_log_notes(const struct conf_notes *notes)

@@ -6,9 +6,9 @@
 
 #include <qb/qbloop.h>
 
-#include "corosync/engine/conf_parse.h"
+#include "corosync/engine/conf/conf_parse.h"
 #include "corosync/engine/service.h"
-#include "corosync/engine/totem_conf.h"
+#include "corosync/engine/conf/totem_conf.h"
 #include "corosync/net/net.h"
 
 /* Exit statuses (config-and-tools.md 6.4). */

@@ -8,16 +8,16 @@ corosync_engine_libsynccore_la_SOURCES = corosync/engine/sync_core.h corosync/en
 # cmap store and configuration: used by the daemon and by tests
 noinst_LTLIBRARIES += corosync/engine/libengineconf.la
 corosync_engine_libengineconf_la_SOURCES = \
-	corosync/engine/icmap.h corosync/engine/low_bytes.h corosync/engine/icmap.c \
-	corosync/engine/conf_parse.h corosync/engine/conf_parse.c \
-	corosync/engine/conf_digest.h corosync/engine/conf_digest.c \
-	corosync/engine/conf_keys.h corosync/engine/conf_keys.c \
-	corosync/engine/conf_lint.h corosync/engine/conf_lint.c \
-	corosync/engine/conf_check.h corosync/engine/conf_check.c \
-	corosync/engine/conf_notes.h corosync/engine/conf_notes.c \
-	corosync/engine/local_node.c \
-	corosync/engine/deadline.h corosync/engine/names.h corosync/engine/names.c \
-	corosync/engine/totem_conf.h corosync/engine/totem_conf.c corosync/engine/totem_validate.c \
+	corosync/engine/conf/icmap.h corosync/engine/conf/low_bytes.h corosync/engine/conf/icmap.c \
+	corosync/engine/conf/conf_parse.h corosync/engine/conf/conf_parse.c \
+	corosync/engine/conf/conf_digest.h corosync/engine/conf/conf_digest.c \
+	corosync/engine/conf/conf_keys.h corosync/engine/conf/conf_keys.c \
+	corosync/engine/conf/conf_lint.h corosync/engine/conf/conf_lint.c \
+	corosync/engine/conf/conf_check.h corosync/engine/conf/conf_check.c \
+	corosync/engine/conf/conf_notes.h corosync/engine/conf/conf_notes.c \
+	corosync/engine/conf/local_node.c \
+	corosync/engine/conf/deadline.h corosync/engine/conf/names.h corosync/engine/conf/names.c \
+	corosync/engine/conf/totem_conf.h corosync/engine/conf/totem_conf.c corosync/engine/conf/totem_validate.c \
 	corosync/net/net_conf.h corosync/net/net_conf.c
 corosync_engine_libengineconf_la_LIBADD = identity/libnearestname.la
 

@@ -15,7 +15,7 @@
 
 #include "corosync/engine/clock.h"
 #include "corosync/engine/engine.h"
-#include "corosync/engine/names.h"
+#include "corosync/engine/conf/names.h"
 #include "corosync/net/net.h"
 #include "identity/identity.h"
 

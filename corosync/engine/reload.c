@@ -9,9 +9,9 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "corosync/engine/conf_digest.h"
+#include "corosync/engine/conf/conf_digest.h"
 #include "corosync/engine/engine.h"
-#include "corosync/engine/names.h"
+#include "corosync/engine/conf/names.h"
 
 #define NAMES_TOKEN_SHARE 5             /* part of the token time that names may take */
 #define NAMES_WAIT_MAX_MS 1000

@@ -23,7 +23,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "corosync/engine/deadline.h"
+#include "corosync/engine/conf/deadline.h"
 #include "corosync/engine/engine.h"
 
 #define RUNTIME_DIR LOCALSTATEDIR "/run"

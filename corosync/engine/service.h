@@ -19,7 +19,7 @@
 
 #include <corosync/corotypes.h>
 
-#include "corosync/engine/icmap.h"
+#include "corosync/engine/conf/icmap.h"
 #include "corosync/engine/log.h"
 #include "corosync/totem/totem.h"
 

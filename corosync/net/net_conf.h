@@ -1,6 +1,6 @@
 /*
  * What the transports need to know: links, nodes, addresses, encryption. Filled from cmap by
- * corosync/engine/totem_conf.c, used by every transport. Specification: totem.md 2, 5, 14.
+ * corosync/engine/conf/totem_conf.c, used by every transport. Specification: totem.md 2, 5, 14.
  */
 #ifndef COROSYNC_NET_NET_CONF_H
 #define COROSYNC_NET_NET_CONF_H

@@ -6,9 +6,9 @@
 #include <errno.h>
 #include <string.h>
 
-#include "cib/acl.h"
+#include "cib/document/acl.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define TRIALS_MAX 1000u /* under way at a time */
 #define TRIAL_SECONDS 10u

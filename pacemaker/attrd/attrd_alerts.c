@@ -8,13 +8,13 @@
 #include <sys/time.h>
 #include <time.h>
 #include <glib.h>
-#include "pacemaker/common/alert_config.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/ipc.h"
+#include "pacemaker/common/config/alert_config.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/message.h"
+#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/time_format.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define OPTION_NOTIFY_ORIGINATOR "2"    /* the executor tells the outcome to nobody else */
 

@@ -5,10 +5,10 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/ipc.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define SERVICE "attrd"
 #define SYNC_POINT_TIMEOUT_MS 20000     /* the manager gives up after 15 s */

@@ -7,7 +7,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define ELECTION_PERIOD_MS 120000
 #define AWAIT_WRITER_MS 2000

@@ -5,7 +5,7 @@
 #include <strings.h>
 #include "pacemaker/attrd/attrd_private.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define PROTOCOL_CLEAR_FAILURE 2
 #define PROTOCOL_BATCH 4

@@ -7,7 +7,7 @@
 #include <strings.h>
 #include "pacemaker/attrd/attrd_private.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 struct node {
     attrd_t *a;

@@ -7,7 +7,7 @@
 #include <string.h>
 #include "pacemaker/attrd/attrd_private.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 static bool is_known(const attrd_t *a, const xmlNode *pair)
 {

@@ -6,7 +6,7 @@
 #include "pacemaker/attrd/attrd_private.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/text.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 bool is_us(const attrd_t *a, const peer_t *from)
 {

@@ -7,7 +7,7 @@
 #include "pacemaker/attrd/attrd_private.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 static bool is_one(const xmlNode *msg, const char *name)
 {

@@ -9,7 +9,7 @@
 #include "pacemaker/attrd/attrd_private.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 static gint compare_exact(gconstpointer a, gconstpointer b, gpointer data)
 {

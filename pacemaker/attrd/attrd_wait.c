@@ -7,7 +7,7 @@
 #include "pacemaker/attrd/attrd_private.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define PROTOCOL_CONFIRM 5
 #define CALLS_PER_SECOND 1000

@@ -7,7 +7,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define RETRY_MS 2000
 

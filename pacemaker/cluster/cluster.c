@@ -13,9 +13,9 @@
 #include <unistd.h>
 #include "pacemaker/cluster/cluster_internal.h"
 #include "pacemaker/cluster/cluster_wire.h"
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define CONNECT_PAUSE_MS 250u   /* corosync takes no requests while a ring forms ... */
 #define CONNECT_TRIES 1860u     /* ... and gets as long as upstream gives it */

@@ -10,7 +10,7 @@
 #include <unistd.h>
 #include <corosync/cmap.h>
 #include "pacemaker/cluster/cluster_internal.h"
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
 
 #define CONNECT_TRIES 5

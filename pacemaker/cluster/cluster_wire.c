@@ -8,9 +8,9 @@
 #include <string.h>
 #include <strings.h>
 #include "pacemaker/cluster/cluster.h"
-#include "pacemaker/common/bz.h"
+#include "pacemaker/common/ipc/bz.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define HEADER_OK 1     /* CS_OK */
 

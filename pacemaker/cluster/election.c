@@ -7,10 +7,10 @@
 #include <string.h>
 #include <strings.h>
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/message.h"
+#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define DAMPENING_SEC 2         /* after a loss, and the life of a cached CPU time */
 #define SLOW_ELECTION_SEC 10    /* after a loss, the CPU time stays what it was */

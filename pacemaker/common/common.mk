@@ -2,23 +2,23 @@
 noinst_LTLIBRARIES += pacemaker/common/libpcmkpure.la
 PURE_LIBS += pacemaker/common/libpcmkpure.la
 pacemaker_common_libpcmkpure_la_SOURCES = \
-	pacemaker/common/bz.c pacemaker/common/bz.h \
+	pacemaker/common/ipc/bz.c pacemaker/common/ipc/bz.h \
 	pacemaker/common/generation.c pacemaker/common/generation.h \
-	pacemaker/common/ipc_wire.c pacemaker/common/ipc_wire.h \
+	pacemaker/common/ipc/ipc_wire.c pacemaker/common/ipc/ipc_wire.h \
 	pacemaker/common/log.c pacemaker/common/log.h \
-	pacemaker/common/message.c pacemaker/common/message.h \
+	pacemaker/common/xml/message.c pacemaker/common/xml/message.h \
 	pacemaker/common/must_hold.h \
-	pacemaker/common/node_state.h \
-	pacemaker/common/op_digest.c pacemaker/common/op_digest.h \
+	pacemaker/common/config/node_state.h \
+	pacemaker/common/config/op_digest.c pacemaker/common/config/op_digest.h \
 	pacemaker/common/op_key.c pacemaker/common/op_key.h \
 	pacemaker/common/results.c pacemaker/common/results.h \
 	pacemaker/common/table_order.h \
 	pacemaker/common/text.h \
 	pacemaker/common/time_format.c pacemaker/common/time_format.h \
-	pacemaker/common/xml.c pacemaker/common/xml.h \
-	pacemaker/common/xml_parse.c pacemaker/common/xml_lasting.h \
-	pacemaker/common/xml_plain.c pacemaker/common/xml_plain.h pacemaker/common/xml_error.h \
-	pacemaker/common/xml_text.c pacemaker/common/xml_substitutes.h pacemaker/common/xml_written.h
+	pacemaker/common/xml/xml.c pacemaker/common/xml/xml.h \
+	pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_lasting.h \
+	pacemaker/common/xml/xml_plain.c pacemaker/common/xml/xml_plain.h pacemaker/common/xml/xml_error.h \
+	pacemaker/common/xml/xml_text.c pacemaker/common/xml/xml_substitutes.h pacemaker/common/xml/xml_written.h
 pacemaker_common_libpcmkpure_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemaker_common_libpcmkpure_la_LIBADD = $(XML_LIBS) $(GLIB_LIBS) $(BZ2_LIBS)
 
@@ -28,35 +28,35 @@ pacemaker_common_libwritten_la_SOURCES = pacemaker/common/written.c pacemaker/co
 
 noinst_LTLIBRARIES += pacemaker/common/libpcmkcommon.la
 pacemaker_common_libpcmkcommon_la_SOURCES = \
-	pacemaker/common/daemon.c pacemaker/common/daemon.h \
-	pacemaker/common/daemon_args.c pacemaker/common/daemon_args.h \
-	pacemaker/common/daemon_log.c \
-	pacemaker/common/input.c pacemaker/common/input.h \
-	pacemaker/common/ipc_client.c pacemaker/common/ipc.h \
-	pacemaker/common/ipc_internal.h \
-	pacemaker/common/ipc_large.c pacemaker/common/ipc_large.h \
-	pacemaker/common/ipc_parts.c pacemaker/common/ipc_parts.h \
-	pacemaker/common/ipc_server.c \
-	pacemaker/common/mainloop.c pacemaker/common/mainloop.h \
-	pacemaker/common/options.c \
-	pacemaker/common/output.c pacemaker/common/output.h pacemaker/common/output_private.h pacemaker/common/output_style.h \
-	pacemaker/common/output_list.c \
-	pacemaker/common/tool.c pacemaker/common/tool.h \
-	pacemaker/common/watchdog.c pacemaker/common/watchdog.h
+	pacemaker/common/daemon/daemon.c pacemaker/common/daemon/daemon.h \
+	pacemaker/common/command/daemon_args.c pacemaker/common/command/daemon_args.h \
+	pacemaker/common/daemon/daemon_log.c \
+	pacemaker/common/xml/input.c pacemaker/common/xml/input.h \
+	pacemaker/common/ipc/ipc_client.c pacemaker/common/ipc/ipc.h \
+	pacemaker/common/ipc/ipc_internal.h \
+	pacemaker/common/ipc/ipc_large.c pacemaker/common/ipc/ipc_large.h \
+	pacemaker/common/ipc/ipc_parts.c pacemaker/common/ipc/ipc_parts.h \
+	pacemaker/common/ipc/ipc_server.c \
+	pacemaker/common/daemon/mainloop.c pacemaker/common/daemon/mainloop.h \
+	pacemaker/common/command/options.c \
+	pacemaker/common/output/output.c pacemaker/common/output/output.h pacemaker/common/output/output_private.h pacemaker/common/output/output_style.h \
+	pacemaker/common/output/output_list.c \
+	pacemaker/common/command/tool.c pacemaker/common/command/tool.h \
+	pacemaker/common/daemon/watchdog.c pacemaker/common/daemon/watchdog.h
 pacemaker_common_libpcmkcommon_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(QB_CFLAGS) $(UUID_CFLAGS)
 pacemaker_common_libpcmkcommon_la_LIBADD = identity/libidentity.la \
 	pacemaker/common/libpcmkpure.la pacemaker/common/libwritten.la $(BZ2_LIBS) $(GLIB_LIBS) $(QB_LIBS) $(UUID_LIBS)
 
 # --list-options; a program that uses it links libpcmkcommon.la and libpcmkrules.la, too
 noinst_LTLIBRARIES += pacemaker/common/liboptionlist.la
-pacemaker_common_liboptionlist_la_SOURCES = pacemaker/common/option_list.c pacemaker/common/option_list.h \
-	pacemaker/common/meta_options.c pacemaker/common/meta_options.h
+pacemaker_common_liboptionlist_la_SOURCES = pacemaker/common/output/option_list.c pacemaker/common/output/option_list.h \
+	pacemaker/common/output/meta_options.c pacemaker/common/output/meta_options.h
 pacemaker_common_liboptionlist_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 
 # GnuTLS, and the system's crypto policy
 noinst_LTLIBRARIES += pacemaker/common/libtlspolicy.la
-pacemaker_common_libtlspolicy_la_SOURCES = pacemaker/common/tls_policy.c pacemaker/common/tls_policy.h \
-	pacemaker/common/tls_library.c pacemaker/common/tls_library.h
+pacemaker_common_libtlspolicy_la_SOURCES = pacemaker/common/tls/tls_policy.c pacemaker/common/tls/tls_policy.h \
+	pacemaker/common/tls/tls_library.c pacemaker/common/tls/tls_library.h
 pacemaker_common_libtlspolicy_la_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS)
 pacemaker_common_libtlspolicy_la_LIBADD = -ldl -lpthread
 if HAVE_CMOCKA
@@ -69,29 +69,29 @@ endif
 
 # Messages over TCP and TLS
 noinst_LTLIBRARIES += pacemaker/common/libremotestream.la
-pacemaker_common_libremotestream_la_SOURCES = pacemaker/common/remote_stream.c pacemaker/common/remote_stream.h \
-	pacemaker/common/tls_keys.c pacemaker/common/tls_keys.h \
-	pacemaker/common/tls_session.c pacemaker/common/tls_session.h
+pacemaker_common_libremotestream_la_SOURCES = pacemaker/common/tls/remote_stream.c pacemaker/common/tls/remote_stream.h \
+	pacemaker/common/tls/tls_keys.c pacemaker/common/tls/tls_keys.h \
+	pacemaker/common/tls/tls_session.c pacemaker/common/tls/tls_session.h
 pacemaker_common_libremotestream_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
 pacemaker_common_libremotestream_la_LIBADD = pacemaker/common/libtlspolicy.la \
 	pacemaker/common/libpcmkcommon.la $(BZ2_LIBS)
 
 # Users and their passwords
 noinst_LTLIBRARIES += pacemaker/common/libaccounts.la
-pacemaker_common_libaccounts_la_SOURCES = pacemaker/common/accounts.c pacemaker/common/accounts.h
+pacemaker_common_libaccounts_la_SOURCES = pacemaker/common/daemon/accounts.c pacemaker/common/daemon/accounts.h
 pacemaker_common_libaccounts_la_LIBADD = $(PAM_LIBS)
 
 # Scores, times, rules and name/value blocks of the CIB
 noinst_LTLIBRARIES += pacemaker/common/libpcmkrules.la
 PURE_LIBS += pacemaker/common/libpcmkrules.la
 pacemaker_common_libpcmkrules_la_SOURCES = \
-	pacemaker/common/alert_config.c pacemaker/common/alert_config.h \
-	pacemaker/common/cluster_option_table.c \
-	pacemaker/common/cluster_options.c pacemaker/common/cluster_options.h \
+	pacemaker/common/config/alert_config.c pacemaker/common/config/alert_config.h \
+	pacemaker/common/config/cluster_option_table.c \
+	pacemaker/common/config/cluster_options.c pacemaker/common/config/cluster_options.h \
 	pacemaker/common/iso8601.c pacemaker/common/iso8601.h \
-	pacemaker/common/nvsets.c pacemaker/common/nvsets.h \
-	pacemaker/common/option_def.h \
-	pacemaker/common/rules.c pacemaker/common/rules.h \
+	pacemaker/common/config/nvsets.c pacemaker/common/config/nvsets.h \
+	pacemaker/common/config/option_def.h \
+	pacemaker/common/config/rules.c pacemaker/common/config/rules.h \
 	pacemaker/common/score.c pacemaker/common/score.h
 pacemaker_common_libpcmkrules_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemaker_common_libpcmkrules_la_LIBADD = pacemaker/common/libpcmkpure.la
@@ -149,4 +149,4 @@ tests_unit_test_daemon_log_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(
 tests_unit_test_daemon_log_LDADD = pacemaker/common/libpcmkcommon.la $(CMOCKA_LIBS)
 endif
 
-EXTRA_DIST += tests/fuzz/fuzz_xml.c pacemaker/common/transition_uuid.h pacemaker/common/claim.h
+EXTRA_DIST += tests/fuzz/fuzz_xml.c pacemaker/common/transition_uuid.h pacemaker/common/config/claim.h

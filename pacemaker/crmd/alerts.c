@@ -1,7 +1,7 @@
 /* Telling administrators' agents what happened (controller.md §7). */
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
-#include "pacemaker/common/alert_config.h"
+#include "pacemaker/common/config/alert_config.h"
 
 void alerts_clear(struct crmd *c)
 {

@@ -1,8 +1,8 @@
 /* When the DC makes and releases claims. The rules have the numbers of doc/claims.md. */
 #include "pacemaker/crmd/claims.h"
-#include "pacemaker/common/claim.h"
+#include "pacemaker/common/config/claim.h"
 #include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/node_state.h"
+#include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/op_key.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/transition.h"

@@ -1,7 +1,7 @@
 /* Where claims are kept. The DC writes them to the CIB, and every controller remembers those it sees there
  * until it sees them released. A claim that merely disappears, as when the CIB is replaced, is still
  * remembered, and the next join brings it back to the DC. So the copies of all partitions merge by union. */
-#include "pacemaker/common/claim.h"
+#include "pacemaker/common/config/claim.h"
 #include "pacemaker/crmd/claims.h"
 #include "pacemaker/crmd/transition.h"
 

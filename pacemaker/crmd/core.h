@@ -11,7 +11,7 @@
 #include <stdint.h>
 #include <glib.h>
 #include <libxml/tree.h>
-#include "lrmd/lrmd_client.h"
+#include "lrmd/client/lrmd_client.h"
 #include "pacemaker/cluster/cluster.h"
 #include "pacemaker/cluster/peers.h"
 

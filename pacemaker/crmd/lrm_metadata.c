@@ -1,6 +1,6 @@
 /* What agents say about their parameters, and the digests built from it (controller.md §5.8). */
 #include "pacemaker/crmd/executor.h"
-#include "pacemaker/common/op_digest.h"
+#include "pacemaker/common/config/op_digest.h"
 
 #define MAX_PARAMETERS 10000u
 

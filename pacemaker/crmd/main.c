@@ -10,13 +10,13 @@
 #include <time.h>
 #include <unistd.h>
 #include "identity/identity.h"
-#include "pacemaker/common/cluster_options.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/daemon_args.h"
+#include "pacemaker/common/config/cluster_options.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/command/daemon_args.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/message.h"
+#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/tool.h"
+#include "pacemaker/common/command/tool.h"
 #include "pacemaker/crmd/shell.h"
 
 static struct shell shell;

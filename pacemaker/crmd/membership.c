@@ -1,12 +1,12 @@
 /* Peers: what corosync says about them and what is written about them (controller.md §2). */
 #include "pacemaker/crmd/claims.h"
 #include "pacemaker/crmd/membership.h"
-#include "pacemaker/common/cluster_options.h"
+#include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/transition.h"
 #include "pacemaker/crmd/watchdog.h"
 
-#include "pacemaker/common/node_state.h"
+#include "pacemaker/common/config/node_state.h"
 
 #define CONTROLLER_RETURN_MS 3000
 

@@ -1,10 +1,10 @@
 /* The controller's cluster options: reading, defaults, effects (controller.md §9). */
 #include "pacemaker/crmd/transition.h"
-#include "pacemaker/common/cluster_options.h"
-#include "pacemaker/common/nvsets.h"
+#include "pacemaker/common/config/cluster_options.h"
+#include "pacemaker/common/config/nvsets.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/watchdog.h"
-#include "stonithd/self_fencing.h"
+#include "stonithd/devices/self_fencing.h"
 
 static const char *option_get(const void *configured, const char *name)
 {

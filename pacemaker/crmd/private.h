@@ -11,11 +11,11 @@
 #include <strings.h>
 #include "pacemaker/cluster/election.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/message.h"
+#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pacemaker/crmd/core.h"
 #include "pacemaker/crmd/fsa.h"
 

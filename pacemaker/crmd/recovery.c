@@ -5,7 +5,7 @@
  * started. Both are for people and their tools; nothing is decided with them. */
 #include "pacemaker/crmd/transition.h"
 
-#include "pacemaker/common/node_state.h"
+#include "pacemaker/common/config/node_state.h"
 
 /* So old a loss is not ours to tell of: another DC has seen to it, of a kind that does not write it down. */
 #define LIMIT_S 3600

@@ -4,11 +4,11 @@
 
 #include <glib.h>
 #include "cib/cib_client.h"
-#include "lrmd/lrmd_client.h"
+#include "lrmd/client/lrmd_client.h"
 #include "pacemaker/cluster/cluster.h"
-#include "pacemaker/common/ipc.h"
+#include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/crmd/core.h"
-#include "stonithd/stonith_client.h"
+#include "stonithd/client/stonith_client.h"
 
 struct shell {
     crmd_t *core;

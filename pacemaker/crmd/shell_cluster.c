@@ -5,7 +5,7 @@
 
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 static void on_message(cluster_t *cluster, peer_t *from, xmlNode *msg, void *arg)
 {

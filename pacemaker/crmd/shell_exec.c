@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 #include <glib-unix.h>
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/services/agents.h"

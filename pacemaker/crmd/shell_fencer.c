@@ -5,7 +5,7 @@
 #include <string.h>
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define CLIENT_NAME "pacemaker-controld"
 #define HISTORY_SYNC_TIMEOUT_S 5u

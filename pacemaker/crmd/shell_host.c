@@ -11,13 +11,13 @@
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/time_format.h"
-#include "pacemaker/common/watchdog.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/daemon/watchdog.h"
+#include "pacemaker/common/xml/xml.h"
 
 /* ---- clocks ---- */
 

@@ -4,10 +4,10 @@
 #include <errno.h>
 #include "pacemaker/attrd/attrd_client.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/message.h"
+#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define SCHEDULER_BUFFER (5u * 1024 * 1024)
 

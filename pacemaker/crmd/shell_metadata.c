@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <glib-unix.h>
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/services/agents.h"
 #include "pacemaker/services/services.h"

@@ -2,11 +2,11 @@
 #include "pacemaker/crmd/shell.h"
 
 #include <errno.h>
-#include "lrmd/lrmd_remote.h"
+#include "lrmd/client/lrmd_remote.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/tls_session.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/tls/tls_session.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define RELAY_TIMEOUT_MS 5000
 #define KNOCK_TIMEOUT_MS 4000u

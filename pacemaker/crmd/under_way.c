@@ -11,7 +11,7 @@
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/transition.h"
 
-#include "pacemaker/common/node_state.h"
+#include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/op_key.h"
 
 /* So old an entry is one whose result was lost, in seconds. */

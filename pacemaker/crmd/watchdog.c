@@ -10,8 +10,8 @@
 #include "pacemaker/crmd/watchdog.h"
 
 #include "pacemaker/crmd/executor.h"
-#include "stonithd/cib_devices.h"
-#include "stonithd/self_fencing.h"
+#include "stonithd/devices/cib_devices.h"
+#include "stonithd/devices/self_fencing.h"
 
 #define INTRODUCTION "sbd-recorded"
 #define SETTLE_TICKS 3U  /* by then a node has made its own check, or has been asked to probe */

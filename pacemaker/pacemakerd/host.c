@@ -15,8 +15,8 @@
 #include <corosync/cfg.h>
 #include <corosync/cmap.h>
 #include <corosync/cpg.h>
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/ipc.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/pacemakerd/process.h"
 

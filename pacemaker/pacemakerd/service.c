@@ -7,12 +7,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "pacemaker/common/ipc.h"
+#include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/message.h"
+#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/watchdog.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/daemon/watchdog.h"
+#include "pacemaker/common/xml/xml.h"
 
 static ipc_server_t *server;
 static launcher_t *launcher;

@@ -13,7 +13,7 @@
 
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pacemaker/services/services.h"
 
 #define DEFAULT_TIMEOUT_S 120u

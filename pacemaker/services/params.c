@@ -5,7 +5,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 GHashTable *rsc_params_new(void)
 {

@@ -18,7 +18,7 @@
 #include <glib.h>
 #include <glib-unix.h>
 
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
 
 #define KILL_PATIENCE_MS 5000u     /* after SIGKILL, until we complain */

@@ -2,7 +2,7 @@
 #include "pengine/advice/parts.h"
 
 #include "pengine/diagnosis/fence_paths.h"
-#include "stonithd/self_fencing.h"
+#include "stonithd/devices/self_fencing.h"
 
 /* The command that sets a cluster option under the name that the CIB uses for it. */
 static const char *set_option(struct adviser *a, const char *name, const char *value)

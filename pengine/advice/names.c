@@ -2,9 +2,9 @@
  * of their own in the same sets, so a name that resembles no known one is left alone. */
 #include "pengine/advice/parts.h"
 
-#include "cib/removed_options.h"
-#include "pacemaker/common/meta_options.h"
-#include "stonithd/fenced_options.h"
+#include "cib/schema/removed_options.h"
+#include "pacemaker/common/output/meta_options.h"
+#include "stonithd/daemon/fenced_options.h"
 
 enum kind { OF_CLUSTER, OF_RESOURCE, OF_OPERATION, OF_DEVICE, KINDS };
 

@@ -1,7 +1,7 @@
 /* The parameters of a resource against its agent's metadata. */
 #include "pengine/advice/parts.h"
 
-#include "pacemaker/common/meta_options.h"
+#include "pacemaker/common/output/meta_options.h"
 
 /* The cluster or the agents' shell library reads it; or it is judged with the names of options. */
 static bool is_for_others(const pe_rsc *r, const char *name)

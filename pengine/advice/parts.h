@@ -2,12 +2,12 @@
 #ifndef PE_ADVICE_PARTS_H
 #define PE_ADVICE_PARTS_H
 
-#include "pacemaker/common/cluster_options.h"
+#include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/text.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/advice/advice.h"
 #include "pengine/pe.h"
-#include "stonithd/cib_devices.h"
+#include "stonithd/devices/cib_devices.h"
 
 /* What a node has recorded of a resource. */
 struct history {

@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define BLOCK_100K 5
 #define WORK_FACTOR 30

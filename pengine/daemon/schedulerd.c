@@ -9,15 +9,15 @@
 #include <string.h>
 #include <time.h>
 
-#include "cib/schema.h"
-#include "pacemaker/common/cluster_options.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/ipc.h"
+#include "cib/schema/schema.h"
+#include "pacemaker/common/config/cluster_options.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/message.h"
+#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/tool.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/pe.h"
 #include "pengine/daemon/saved_inputs.h"
 #include "pengine/daemon/schedulerd_rehearsal.h"

@@ -16,10 +16,10 @@
 #include <unistd.h>
 
 #include "cib/cib_client.h"
-#include "cib/schema.h"
+#include "cib/schema/schema.h"
 #include "pacemaker/attrd/attrd_client.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/rehearsal/live_quorum.h"
 #include "pengine/rehearsal/rehearsal.h"
 #include "pengine/summary.h"

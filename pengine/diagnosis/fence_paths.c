@@ -7,9 +7,9 @@
 #include <strings.h>
 
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml.h"
-#include "stonithd/cib_devices.h"
-#include "stonithd/topology.h"
+#include "pacemaker/common/xml/xml.h"
+#include "stonithd/devices/cib_devices.h"
+#include "stonithd/devices/topology.h"
 
 struct path {
     device_t *device;

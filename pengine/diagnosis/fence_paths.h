@@ -5,7 +5,7 @@
 #include <glib.h>
 
 #include "pengine/pengine.h"
-#include "stonithd/device.h"
+#include "stonithd/devices/device.h"
 
 typedef struct fence_paths fence_paths_t;
 /* Which nodes could use which fence devices. s: the unpacked cluster. */

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "pacemaker/common/op_key.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/pe.h"
 #include "pengine/rehearsal/rehearsal_parts.h"
 

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/pe.h"
 #include "pengine/simulate.h"

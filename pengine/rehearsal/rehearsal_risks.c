@@ -4,9 +4,9 @@
 
 #include <string.h>
 
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/pe.h"
-#include "stonithd/device.h"
+#include "stonithd/devices/device.h"
 
 /* Takes text. */
 static xmlNode *add_risk(xmlNode *failure, const char *code, char *text, const char *remedy)

@@ -11,10 +11,10 @@
  * fuzz-sources: pacemaker/attrd/attrd_peer.c pacemaker/attrd/attrd_request.c pacemaker/attrd/attrd_return.c
  * fuzz-sources: pacemaker/attrd/attrd_stale.c pacemaker/attrd/attrd_sync.c pacemaker/attrd/attrd_update.c
  * fuzz-sources: pacemaker/attrd/attrd_values.c pacemaker/attrd/attrd_write.c pacemaker/cluster/election.c
- * fuzz-sources: pacemaker/cluster/peers.c pacemaker/common/log.c
- * fuzz-sources: pacemaker/common/message.c pacemaker/common/results.c pacemaker/common/score.c
- * fuzz-sources: pacemaker/common/iso8601.c pacemaker/common/xml.c pacemaker/common/xml_parse.c
- * fuzz-sources: pacemaker/common/xml_plain.c pacemaker/common/xml_text.c
+ * fuzz-sources: pacemaker/cluster/peers.c pacemaker/common/log.c pacemaker/common/xml/message.c
+ * fuzz-sources: pacemaker/common/results.c pacemaker/common/score.c pacemaker/common/iso8601.c
+ * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
+ * fuzz-sources: pacemaker/common/xml/xml_text.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
  * fuzz-flags: -lxml2 -lglib-2.0
  */
@@ -24,7 +24,7 @@
 #include <string.h>
 
 #include "pacemaker/attrd/attrd_core.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define NODES 3u
 #define INPUT_MAX 16384u

@@ -6,15 +6,16 @@
  * fixed CIB. After every step the tree must still be one, and a patch made from any change must lead back to
  * the changed tree.
  *
- * fuzz-sources: pacemaker/common/generation.c
- * fuzz-sources: cib/acl.c cib/cib_core.c cib/compare.c cib/core_commit.c cib/core_stamp.c cib/core_sync.c
- * fuzz-sources: cib/ops.c cib/patch.c cib/patch1.c cib/patch_apply.c cib/perform.c cib/sections.c
- * fuzz-sources: cib/merge.c cib/track.c cib/version.c cib/core_exchange.c cib/stamp.c cib/transaction.c
- * fuzz-sources: cib/id_index.c cib/id_path.c
- * fuzz-sources: pacemaker/common/cluster_option*.c pacemaker/common/score.c pacemaker/common/iso8601.c
- * fuzz-sources: pacemaker/common/log.c pacemaker/common/results.c
- * fuzz-sources: pacemaker/common/xml.c pacemaker/common/xml_parse.c
- * fuzz-sources: pacemaker/common/xml_plain.c pacemaker/common/xml_text.c
+ * fuzz-sources: pacemaker/common/generation.c cib/document/acl.c cib/replication/cib_core.c
+ * fuzz-sources: cib/document/compare.c cib/replication/core_commit.c cib/replication/core_stamp.c
+ * fuzz-sources: cib/replication/core_sync.c cib/document/ops.c cib/document/patch.c cib/document/patch1.c
+ * fuzz-sources: cib/document/patch_apply.c cib/document/perform.c cib/document/sections.c
+ * fuzz-sources: cib/document/merge.c cib/document/track.c cib/document/version.c
+ * fuzz-sources: cib/replication/core_exchange.c cib/replication/stamp.c cib/document/transaction.c
+ * fuzz-sources: cib/document/id_index.c cib/document/id_path.c pacemaker/common/config/cluster_option*.c
+ * fuzz-sources: pacemaker/common/score.c pacemaker/common/iso8601.c pacemaker/common/log.c
+ * fuzz-sources: pacemaker/common/results.c pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c
+ * fuzz-sources: pacemaker/common/xml/xml_plain.c pacemaker/common/xml/xml_text.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
  * fuzz-flags: -lxml2 -lglib-2.0
  */
@@ -22,9 +23,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cib/cib_core.h"
-#include "cib/compare.h"
-#include "cib/patch.h"
+#include "cib/replication/cib_core.h"
+#include "cib/document/compare.h"
+#include "cib/document/patch.h"
 
 #define INPUT_MAX 65536u
 #define STEPS_MAX 50u

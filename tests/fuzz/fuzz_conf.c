@@ -2,19 +2,19 @@
  * Feeds the parser of corosync.conf and of uidgid.d files; what it accepts must be a consistent map from
  * which the timers can be derived.
  *
- * fuzz-sources: corosync/engine/conf_parse.c corosync/engine/conf_keys.c corosync/engine/icmap.c
- * fuzz-sources: corosync/engine/totem_conf.c corosync/engine/totem_validate.c corosync/engine/local_node.c
- * fuzz-sources: corosync/engine/conf_lint.c corosync/engine/conf_notes.c identity/nearest_name.c
- * fuzz-sources: corosync/engine/names.c
- * fuzz-sources: corosync/net/net_conf.c corosync/totem/[a-z]*.c
+ * fuzz-sources: corosync/engine/conf/conf_parse.c corosync/engine/conf/conf_keys.c
+ * fuzz-sources: corosync/engine/conf/icmap.c corosync/engine/conf/totem_conf.c
+ * fuzz-sources: corosync/engine/conf/totem_validate.c corosync/engine/conf/local_node.c
+ * fuzz-sources: corosync/engine/conf/conf_lint.c corosync/engine/conf/conf_notes.c identity/nearest_name.c
+ * fuzz-sources: corosync/engine/conf/names.c corosync/net/net_conf.c corosync/totem/[a-z]*.c
  * fuzz-flags: -DSYSCONFDIR="/etc"
  */
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "corosync/engine/conf_parse.h"
-#include "corosync/engine/totem_conf.h"
+#include "corosync/engine/conf/conf_parse.h"
+#include "corosync/engine/conf/totem_conf.h"
 
 static const char *const models[] = {"nss", "openssl", "zlib", NULL};
 static const struct conf_choices choices = {models, models};

@@ -7,24 +7,24 @@
  * message. A cluster of two controllers must survive all of it without an error of memory or
  * arithmetic, and without running for ever.
  *
- * fuzz-sources: pacemaker/common/generation.c
- * fuzz-sources: pacemaker/crmd/alerts.c pacemaker/crmd/cibcalls.c pacemaker/crmd/control.c
- * fuzz-sources: pacemaker/crmd/elect.c pacemaker/crmd/f*.c pacemaker/crmd/join*.c pacemaker/crmd/l*.c
- * fuzz-sources: pacemaker/crmd/me*.c pacemaker/crmd/claims*.c pacemaker/crmd/options.c
- * fuzz-sources: pacemaker/crmd/pe.c pacemaker/crmd/re*.c pacemaker/crmd/under_way.c
- * fuzz-sources: pacemaker/crmd/t*.c tests/unit/crmd_cluster.c pacemaker/cluster/election.c
- * fuzz-sources: pacemaker/cluster/peers.c cib/acl.c cib/compare.c cib/merge.c cib/ops.c cib/patch.c
- * fuzz-sources: cib/patch1.c cib/patch_apply.c cib/perform.c cib/sections.c cib/track.c cib/version.c
- * fuzz-sources: cib/transaction.c cib/id_index.c cib/id_path.c
- * fuzz-sources: pacemaker/common/alert_config.c pacemaker/common/iso8601.c pacemaker/common/log.c
- * fuzz-sources: pacemaker/common/message.c pacemaker/common/nvsets.c pacemaker/common/op_*.c
- * fuzz-sources: pacemaker/common/cluster_option*.c
- * fuzz-sources: pacemaker/common/results.c pacemaker/common/rules.c pacemaker/common/score.c
- * fuzz-sources: pacemaker/common/xml.c pacemaker/common/xml_parse.c pacemaker/common/xml_plain.c
- * fuzz-sources: pacemaker/common/xml_text.c lrmd/lrmd_event.c pacemaker/services/params.c
- * fuzz-sources: pacemaker/crmd/dc_version.c pacemaker/crmd/watchdog.c stonithd/cib_devices.c
- * fuzz-sources: pacemaker/crmd/generations.c pacemaker/crmd/node_times.c
- * fuzz-sources: stonithd/device.c stonithd/self_fencing.c
+ * fuzz-sources: pacemaker/common/generation.c pacemaker/crmd/alerts.c pacemaker/crmd/cibcalls.c
+ * fuzz-sources: pacemaker/crmd/control.c pacemaker/crmd/elect.c pacemaker/crmd/f*.c pacemaker/crmd/join*.c
+ * fuzz-sources: pacemaker/crmd/l*.c pacemaker/crmd/me*.c pacemaker/crmd/claims*.c pacemaker/crmd/options.c
+ * fuzz-sources: pacemaker/crmd/pe.c pacemaker/crmd/re*.c pacemaker/crmd/under_way.c pacemaker/crmd/t*.c
+ * fuzz-sources: tests/unit/crmd_cluster.c pacemaker/cluster/election.c pacemaker/cluster/peers.c
+ * fuzz-sources: cib/document/acl.c cib/document/compare.c cib/document/merge.c cib/document/ops.c
+ * fuzz-sources: cib/document/patch.c cib/document/patch1.c cib/document/patch_apply.c cib/document/perform.c
+ * fuzz-sources: cib/document/sections.c cib/document/track.c cib/document/version.c
+ * fuzz-sources: cib/document/transaction.c cib/document/id_index.c cib/document/id_path.c
+ * fuzz-sources: pacemaker/common/config/alert_config.c pacemaker/common/iso8601.c pacemaker/common/log.c
+ * fuzz-sources: pacemaker/common/xml/message.c pacemaker/common/config/nvsets.c pacemaker/common/op_key.c
+ * fuzz-sources: pacemaker/common/config/op_digest.c pacemaker/common/config/cluster_option*.c
+ * fuzz-sources: pacemaker/common/results.c pacemaker/common/config/rules.c pacemaker/common/score.c
+ * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
+ * fuzz-sources: pacemaker/common/xml/xml_text.c lrmd/client/lrmd_event.c pacemaker/services/params.c
+ * fuzz-sources: pacemaker/crmd/dc_version.c pacemaker/crmd/watchdog.c stonithd/devices/cib_devices.c
+ * fuzz-sources: pacemaker/crmd/generations.c pacemaker/crmd/node_times.c stonithd/devices/device.c
+ * fuzz-sources: stonithd/devices/self_fencing.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
  * fuzz-flags: -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION -lxml2 -lglib-2.0
  */
@@ -33,7 +33,7 @@
 #include <string.h>
 
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tests/unit/crmd_cluster.h"
 
 #define INPUT_MAX 65536u

@@ -3,10 +3,10 @@
  * process would send them. The first byte chooses the decoder. A message that is accepted must
  * survive being made anew from its tree.
  *
- * fuzz-sources: pacemaker/common/generation.c pacemaker/common/ipc_parts.c
- * fuzz-sources: pacemaker/common/bz.c pacemaker/common/ipc_wire.c pacemaker/common/log.c
- * fuzz-sources: pacemaker/common/xml.c pacemaker/common/xml_parse.c
- * fuzz-sources: pacemaker/common/xml_plain.c pacemaker/common/xml_text.c pacemaker/cluster/cluster_wire.c
+ * fuzz-sources: pacemaker/common/generation.c pacemaker/common/ipc/ipc_parts.c pacemaker/common/ipc/bz.c
+ * fuzz-sources: pacemaker/common/ipc/ipc_wire.c pacemaker/common/log.c pacemaker/common/xml/xml.c
+ * fuzz-sources: pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
+ * fuzz-sources: pacemaker/common/xml/xml_text.c pacemaker/cluster/cluster_wire.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
  * fuzz-flags: -lxml2 -lglib-2.0 -lbz2
  */
@@ -16,9 +16,9 @@
 #include <string.h>
 
 #include "pacemaker/cluster/cluster_wire.h"
-#include "pacemaker/common/ipc_parts.h"
-#include "pacemaker/common/ipc_wire.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/ipc/ipc_parts.h"
+#include "pacemaker/common/ipc/ipc_wire.h"
+#include "pacemaker/common/xml/xml.h"
 
 static void require(int condition)
 {

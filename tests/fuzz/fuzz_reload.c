@@ -3,12 +3,13 @@
  * daemon's own reload code ends, its flags are reset, and what is in force afterwards is consistent. Input:
  * two bytes with the length of the key, the key, the first configuration, a form feed, the second one.
  *
- * fuzz-sources: corosync/engine/conf_parse.c corosync/engine/conf_keys.c corosync/engine/icmap.c
- * fuzz-sources: corosync/engine/totem_conf.c corosync/engine/totem_validate.c corosync/engine/local_node.c
- * fuzz-sources: corosync/engine/conf_lint.c corosync/engine/conf_notes.c identity/nearest_name.c
- * fuzz-sources: corosync/engine/conf_check.c corosync/engine/conf_log.c
- * fuzz-sources: corosync/engine/names.c corosync/engine/conf_digest.c
- * fuzz-sources: corosync/engine/reload.c corosync/net/net_conf.c corosync/totem/[a-z]*.c
+ * fuzz-sources: corosync/engine/conf/conf_parse.c corosync/engine/conf/conf_keys.c
+ * fuzz-sources: corosync/engine/conf/icmap.c corosync/engine/conf/totem_conf.c
+ * fuzz-sources: corosync/engine/conf/totem_validate.c corosync/engine/conf/local_node.c
+ * fuzz-sources: corosync/engine/conf/conf_lint.c corosync/engine/conf/conf_notes.c identity/nearest_name.c
+ * fuzz-sources: corosync/engine/conf/conf_check.c corosync/engine/conf_log.c corosync/engine/conf/names.c
+ * fuzz-sources: corosync/engine/conf/conf_digest.c corosync/engine/reload.c corosync/net/net_conf.c
+ * fuzz-sources: corosync/totem/[a-z]*.c
  * fuzz-flags: -DSYSCONFDIR="/etc" -lqb -ldl
  */
 #include <dlfcn.h>

@@ -3,10 +3,10 @@
  * a schema like those of the CIB is valid for libxml2, and no schema makes it stumble. The first byte says
  * which it is.
  *
- * fuzz-sources: cib/rng/rng.c cib/rng/rng_data.c cib/rng/rng_derive.c
- * fuzz-sources: cib/rng/rng_load.c cib/rng/rng_pattern.c
- * fuzz-sources: pacemaker/common/log.c pacemaker/common/xml.c
- * fuzz-sources: pacemaker/common/xml_parse.c pacemaker/common/xml_plain.c pacemaker/common/xml_text.c
+ * fuzz-sources: cib/rng/rng.c cib/rng/rng_data.c cib/rng/rng_derive.c cib/rng/rng_load.c
+ * fuzz-sources: cib/rng/rng_pattern.c pacemaker/common/log.c pacemaker/common/xml/xml.c
+ * fuzz-sources: pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
+ * fuzz-sources: pacemaker/common/xml/xml_text.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
  * fuzz-flags: -lxml2 -lglib-2.0
  */
@@ -16,8 +16,8 @@
 #include <libxml/relaxng.h>
 
 #include "cib/rng/rng.h"
-#include "pacemaker/common/xml.h"
-#include "pacemaker/common/xml_error.h"
+#include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/xml/xml_error.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

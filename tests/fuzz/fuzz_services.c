@@ -5,7 +5,7 @@
  * connection, a byte with the function, two bytes of length, and that many bytes of message.
  * Most messages are cut or filled to a size that their handler takes.
  *
- * fuzz-sources: tests/unit/engine_mock.c corosync/services/*.c corosync/engine/icmap.c
+ * fuzz-sources: tests/unit/engine_mock.c corosync/services/*.c corosync/engine/conf/icmap.c
  * fuzz-sources: corosync/client/common.c
  * fuzz-flags: -DLOCALSTATEDIR="/var" -lqb
  */

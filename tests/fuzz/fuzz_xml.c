@@ -2,8 +2,8 @@
  * Feeds the readers of XML with text from anywhere: what the quick reader takes is well-formed for libxml2
  * and the same tree, and can be written and read again.
  *
- * fuzz-sources: pacemaker/common/log.c pacemaker/common/xml.c
- * fuzz-sources: pacemaker/common/xml_parse.c pacemaker/common/xml_plain.c pacemaker/common/xml_text.c
+ * fuzz-sources: pacemaker/common/log.c pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c
+ * fuzz-sources: pacemaker/common/xml/xml_plain.c pacemaker/common/xml/xml_text.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
  * fuzz-flags: -lxml2 -lglib-2.0
  */
@@ -12,8 +12,8 @@
 #include <string.h>
 #include <libxml/parser.h>
 
-#include "pacemaker/common/xml.h"
-#include "pacemaker/common/xml_plain.h"
+#include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/xml/xml_plain.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

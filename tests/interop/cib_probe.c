@@ -6,7 +6,7 @@
 
 #include "cib/cib_client.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 int main(int argc, char **argv)
 {

@@ -17,9 +17,9 @@
 #include <string.h>
 #include <glib.h>
 
-#include "lrmd/lrmd_client.h"
+#include "lrmd/client/lrmd_client.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pacemaker/services/agents.h"
 
 #define WORDS_MAX 64

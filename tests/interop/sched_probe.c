@@ -8,10 +8,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "pacemaker/common/input.h"
-#include "pacemaker/common/ipc.h"
-#include "pacemaker/common/message.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/input.h"
+#include "pacemaker/common/ipc/ipc.h"
+#include "pacemaker/common/xml/message.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define LIMIT_MS 60000
 

@@ -14,8 +14,8 @@
 #include <string.h>
 #include <glib.h>
 #include "cib/cib_client.h"
-#include "cib/cib_core.h"
-#include "cib/version.h"
+#include "cib/replication/cib_core.h"
+#include "cib/document/version.h"
 #include "pacemaker/common/results.h"
 
 #define NODES 3

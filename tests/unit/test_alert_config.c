@@ -8,8 +8,8 @@
 
 #include <cmocka.h>
 
-#include "pacemaker/common/alert_config.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/config/alert_config.h"
+#include "pacemaker/common/xml/xml.h"
 
 static GPtrArray *parse(const char *text)
 {

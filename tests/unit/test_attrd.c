@@ -11,7 +11,7 @@
 #include <cmocka.h>
 #include <glib.h>
 #include "pacemaker/attrd/attrd_core.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tests/unit/story.h"
 
 #define NODES 3

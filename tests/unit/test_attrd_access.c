@@ -11,7 +11,7 @@
 #include <glib.h>
 
 #include "pacemaker/attrd/attrd_access.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define CIB                                                                                                  \
     "<cib validate-with='none' crm_feature_set='3.16.1' admin_epoch='0' epoch='1' num_updates='0'>"          \

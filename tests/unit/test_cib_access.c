@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "cib/cib_client.h"
-#include "cib/perform.h"
+#include "cib/document/perform.h"
 #include "pacemaker/common/results.h"
 
 static const char document[] =

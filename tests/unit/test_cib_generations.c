@@ -1,9 +1,9 @@
 /* The CIB manager among peers of later generations: digests, transactions, counting up, the feature set. */
 #include "config.h"
 
-#include "cib/patch.h"
-#include "cib/transaction.h"
-#include "pacemaker/common/cluster_options.h"
+#include "cib/document/patch.h"
+#include "cib/document/transaction.h"
+#include "pacemaker/common/config/cluster_options.h"
 #include "tests/unit/cib_managers.h"
 
 #define APOSTROPHE "<primitive id='a' description=\"the shop's\"/>"

@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "cib/cib_client.h"
-#include "cib/patch.h"
-#include "cib/perform.h"
+#include "cib/document/patch.h"
+#include "cib/document/perform.h"
 
 #define HISTORY "/cib/status/node_state[@uname='n1']"
 #define RESULT(resources)                                                                                    \

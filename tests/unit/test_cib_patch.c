@@ -12,8 +12,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <glib.h>
-#include "cib/compare.h"
-#include "cib/patch.h"
+#include "cib/document/compare.h"
+#include "cib/document/patch.h"
 #include "pacemaker/common/results.h"
 
 static xmlNode *tree(const char *text)

@@ -11,8 +11,8 @@
 #include <string.h>
 #include <glib.h>
 #include <libxslt/transform.h>
-#include "cib/schema.h"
-#include "cib/version.h"
+#include "cib/schema/schema.h"
+#include "cib/document/version.h"
 #include "pacemaker/common/results.h"
 
 static unsigned reports;

@@ -18,8 +18,8 @@
 #include <unistd.h>
 #include <glib.h>
 #include <glib/gstdio.h>
-#include "cib/store.h"
-#include "cib/version.h"
+#include "cib/document/store.h"
+#include "cib/document/version.h"
 #include "pacemaker/common/results.h"
 
 static char dir[64];

@@ -1,5 +1,6 @@
 /* An exhaustive model of terms (doc/terms.md): every order of exchanges, changes, writes and crashes up to a
- * bound, over the functions of cib/stamp.c. It also shows that a change is lost when a rule is weakened.
+ * bound, over the functions of cib/replication/stamp.c. It also shows that a change is lost when a rule is
+ * weakened.
  *
  * Partitions that exist at the same time do not affect each other, so the model has them one after the other.
  * EXCHANGES, CHANGES and ODD_EPOCHS in the environment raise the bounds. */
@@ -14,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <glib.h>
-#include "cib/stamp.h"
+#include "cib/replication/stamp.h"
 
 #define MAX_NODES 3
 #define MAX_CHANGES 8

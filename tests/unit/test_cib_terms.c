@@ -2,7 +2,7 @@
  * part and restart. Sets of nodes are written as their digits. */
 #include "config.h"
 
-#include "cib/stamp.h"
+#include "cib/replication/stamp.h"
 #include "tests/unit/cib_managers.h"
 
 #define SUCCESS "replies to c: cib_create 0"

@@ -11,8 +11,8 @@
 
 #include <cmocka.h>
 
-#include "corosync/engine/conf_parse.h"
-#include "corosync/engine/totem_conf.h"
+#include "corosync/engine/conf/conf_parse.h"
+#include "corosync/engine/conf/totem_conf.h"
 
 static const char *const crypto_models[] = {"nss", "openssl", NULL};
 static const char *const compression_models[] = {"zlib", "lz4", NULL};

@@ -5,7 +5,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <cmocka.h>
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tests/unit/crmd_story.h"
 
 #define ON_NODE3 "//claim[@rsc='r'][@node='node3'][not(@released)]"

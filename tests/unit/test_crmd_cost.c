@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 #include <cmocka.h>
-#include "cib/perform.h"
+#include "cib/document/perform.h"
 #include "tests/unit/crmd_story.h"
 
 static unsigned long reads, whole_queries;

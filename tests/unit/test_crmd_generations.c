@@ -8,7 +8,7 @@
 #include <cmocka.h>
 #include <glib.h>
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tests/unit/crmd_story.h"
 
 #define STATE(id) "//node_state[@id='" id "']"

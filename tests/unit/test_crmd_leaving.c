@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tests/unit/crmd_story.h"
 
 /* beside: further synapses */

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tests/unit/crmd_story.h"
 
 static bool tells(vcluster_t *vc, const char *text)

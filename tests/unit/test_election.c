@@ -12,7 +12,7 @@
 #include <cmocka.h>
 #include "pacemaker/cluster/election.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tests/unit/story.h"
 
 #define NODES 3

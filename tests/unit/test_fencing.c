@@ -12,12 +12,12 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "pacemaker/common/message.h"
+#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml.h"
-#include "stonithd/cib_devices.h"
-#include "stonithd/device.h"
-#include "stonithd/fencing_core.h"
+#include "pacemaker/common/xml/xml.h"
+#include "stonithd/devices/cib_devices.h"
+#include "stonithd/devices/device.h"
+#include "stonithd/core/fencing_core.h"
 
 /* ---- a world: we are node1 of as many fencers as a story says ---- */
 

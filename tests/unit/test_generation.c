@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include <cmocka.h>
 #include <glib.h>
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 static void test_traits_begin_with_their_release(void **state)
 {

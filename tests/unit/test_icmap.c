@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "corosync/engine/icmap.h"
+#include "corosync/engine/conf/icmap.h"
 
 static int setup(void **state)
 {

@@ -12,7 +12,7 @@
 #include <string.h>
 #include <sys/resource.h>
 
-#include "cib/patch.h"
+#include "cib/document/patch.h"
 #include "tools/incidents/record.h"
 
 #define OP(task, call, rc, at)                                                                               \

@@ -13,12 +13,12 @@
 #include <pthread.h>
 #include <unistd.h>
 #include <qb/qbipcc.h>
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/ipc.h"
-#include "pacemaker/common/ipc_parts.h"
-#include "pacemaker/common/ipc_wire.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/ipc/ipc.h"
+#include "pacemaker/common/ipc/ipc_parts.h"
+#include "pacemaker/common/ipc/ipc_wire.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define FLOOD 700u
 #define PATIENCE_MS 600000 /* under valgrind on a busy machine a call takes longer than the default */

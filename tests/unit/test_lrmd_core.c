@@ -12,9 +12,9 @@
 #include <strings.h>
 #include <cmocka.h>
 
-#include "lrmd/lrmd_core.h"
+#include "lrmd/core/lrmd_core.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define BOOT 5000            /* the clock when a story begins, ms */
 

@@ -9,7 +9,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include <glib.h>
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/daemon.h"
 
 static unsigned handled;
 

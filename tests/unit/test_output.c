@@ -9,10 +9,10 @@
 #include <string.h>
 #include <time.h>
 #include <cmocka.h>
-#include "pacemaker/common/output.h"
+#include "pacemaker/common/output/output.h"
 #include "pacemaker/common/time_format.h"
-#include "pacemaker/common/tool.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/xml/xml.h"
 
 static char *words[] = {"tool", "--output-as=xml", "it's a test", NULL};
 

@@ -39,7 +39,7 @@ static ssize_t mock_write(const char *text, size_t size)
 #define sync() note("sync ")
 #define reboot(how) note((how) == RB_POWER_OFF ? "off " : "reboot ")
 #define kill(pid, signal) note("kill ")
-#include "pacemaker/common/watchdog.c" /* NOLINT(bugprone-suspicious-include) */
+#include "pacemaker/common/daemon/watchdog.c" /* NOLINT(bugprone-suspicious-include) */
 
 static void expect(const char *action, const char *expected)
 {

@@ -10,10 +10,10 @@
 #include <cmocka.h>
 #include "host_order.h"
 #include "pacemaker/cluster/cluster_wire.h"
-#include "pacemaker/common/bz.h"
-#include "pacemaker/common/ipc.h"
-#include "pacemaker/common/ipc_wire.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/ipc/bz.h"
+#include "pacemaker/common/ipc/ipc.h"
+#include "pacemaker/common/ipc/ipc_wire.h"
+#include "pacemaker/common/xml/xml.h"
 
 static xmlNode *sample(size_t filler)
 {

@@ -22,7 +22,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/pacemakerd/process.h"
 #include "pacemaker/services/proc.h"
 

@@ -13,9 +13,9 @@
 #include <libxml/relaxng.h>
 
 #include "cib/rng/rng.h"
-#include "pacemaker/common/input.h"
-#include "pacemaker/common/xml.h"
-#include "pacemaker/common/xml_error.h"
+#include "pacemaker/common/xml/input.h"
+#include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/xml/xml_error.h"
 
 #define MUTANTS 6000
 #define SMALL 40000u /* bytes of text of a document that is worth changing */

@@ -8,9 +8,9 @@
 #include <cmocka.h>
 
 #include "pacemaker/common/iso8601.h"
-#include "pacemaker/common/rules.h"
+#include "pacemaker/common/config/rules.h"
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 static const struct iso_now now = {.epoch = 1700000000, .offset = 3600};     /* 2023-11-14 22:13:20Z */
 

@@ -16,8 +16,8 @@
 #include <cmocka.h>
 #include <glib.h>
 
-#include "cib/schema.h"
-#include "pacemaker/common/xml.h"
+#include "cib/schema/schema.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/dot.h"
 #include "pengine/pengine.h"
 

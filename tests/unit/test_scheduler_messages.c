@@ -11,7 +11,7 @@
 #include <glib.h>
 
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/pengine.h"
 
 #define OPTION(name, value)                                                         \

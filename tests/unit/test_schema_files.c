@@ -13,8 +13,8 @@
 
 #include <cmocka.h>
 
-#include "cib/schema.h"
-#include "cib/schema_files.h"
+#include "cib/schema/schema.h"
+#include "cib/schema/schema_files.h"
 
 static char *work, *installed, *fetched;
 

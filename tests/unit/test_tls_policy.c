@@ -13,8 +13,8 @@
 
 #include <cmocka.h>
 
-#include "pacemaker/common/tls_policy.h"
-#include "pacemaker/common/tls_session.h"
+#include "pacemaker/common/tls/tls_policy.h"
+#include "pacemaker/common/tls/tls_session.h"
 
 #define STRICT_POLICY "[priorities]\nSYSTEM=NORMAL:-VERS-ALL:+VERS-TLS1.3:-CIPHER-ALL:+AES-256-GCM\n"
 /* The form that update-crypto-policies writes since EL 9 */

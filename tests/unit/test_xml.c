@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "pacemaker/common/op_digest.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/config/op_digest.h"
+#include "pacemaker/common/xml/xml.h"
 
 static xmlNode *parsed(const char *text)
 {

@@ -9,8 +9,8 @@
 #include <cmocka.h>
 #include <libxml/parser.h>
 
-#include "pacemaker/common/xml.h"
-#include "pacemaker/common/xml_plain.h"
+#include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/xml/xml_plain.h"
 
 /* NULL unless it is well-formed without repair. */
 static xmlDoc *by_libxml2(const char *text, size_t length)

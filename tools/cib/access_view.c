@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <glib.h>
-#include "cib/acl.h"
-#include "cib/env.h"
+#include "cib/document/acl.h"
+#include "cib/document/env.h"
 
 #define NAMESPACE "http://clusterlabs.org/ns/pacemaker/access/"
 

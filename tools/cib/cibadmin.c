@@ -9,17 +9,17 @@
 #include <strings.h>
 #include <unistd.h>
 #include <glib.h>
-#include "cib/acl.h"
+#include "cib/document/acl.h"
 #include "cib/cib_client.h"
-#include "cib/schema.h"
-#include "cib/version.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/input.h"
-#include "pacemaker/common/output.h"
+#include "cib/schema/schema.h"
+#include "cib/document/version.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/xml/input.h"
+#include "pacemaker/common/output/output.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/tool.h"
+#include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/written.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tools/cib/access_view.h"
 #include "tools/cib/print.h"
 

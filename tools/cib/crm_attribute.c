@@ -10,14 +10,14 @@
 #include <strings.h>
 #include <glib.h>
 #include "cib/cib_client.h"
-#include "cib/schema.h"
+#include "cib/schema/schema.h"
 #include "pacemaker/attrd/attrd_client.h"
 #include "pacemaker/cluster/cluster.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/option_list.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/output/option_list.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/tool.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tools/cluster/controller_client.h"
 
 #define FORMATS "text,xml"

@@ -6,13 +6,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <glib.h>
-#include "cib/compare.h"
-#include "cib/patch.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/input.h"
-#include "pacemaker/common/output.h"
+#include "cib/document/compare.h"
+#include "cib/document/patch.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/xml/input.h"
+#include "pacemaker/common/output/output.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/tool.h"
+#include "pacemaker/common/command/tool.h"
 #include "tools/cib/print.h"
 
 #define FORMATS "text,xml"

@@ -7,12 +7,12 @@
 #include <strings.h>
 #include <time.h>
 
-#include "cib/schema.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/input.h"
-#include "pacemaker/common/rules.h"
-#include "pacemaker/common/tool.h"
-#include "pacemaker/common/xml.h"
+#include "cib/schema/schema.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/xml/input.h"
+#include "pacemaker/common/config/rules.h"
+#include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tools/cib/cib_source.h"
 
 #define FORMATS "text,xml"

@@ -12,15 +12,15 @@
 #include <glib.h>
 #include <glib/gstdio.h>
 #include "cib/cib_client.h"
-#include "cib/compare.h"
-#include "cib/patch.h"
-#include "cib/schema.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/output.h"
+#include "cib/document/compare.h"
+#include "cib/document/patch.h"
+#include "cib/schema/schema.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/output/output.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/tool.h"
+#include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/written.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tools/cib/patch_text.h"
 #include "tools/cib/print.h"
 

@@ -9,12 +9,12 @@
 #include <libxml/parser.h>
 
 #include "cib/cib_client.h"
-#include "cib/schema.h"
-#include "pacemaker/common/daemon.h"
+#include "cib/schema/schema.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/table_order.h"
-#include "pacemaker/common/tool.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tools/cib/print.h"
 #include "tools/cib/ticket_xml.h"
 

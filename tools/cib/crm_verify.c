@@ -6,14 +6,14 @@
 #include <string.h>
 #include <time.h>
 
-#include "cib/schema.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/input.h"
+#include "cib/schema/schema.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/xml/input.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/tool.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/pengine.h"
-#include "stonithd/self_fencing.h"
+#include "stonithd/devices/self_fencing.h"
 #include "tools/cib/cib_source.h"
 #include "tools/cib/verify_host.h"
 

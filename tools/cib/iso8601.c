@@ -8,9 +8,9 @@
 #include <string.h>
 #include <time.h>
 
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/iso8601.h"
-#include "pacemaker/common/tool.h"
+#include "pacemaker/common/command/tool.h"
 
 #define FORMATS "text,xml"
 #define VALUE_LETTERS "dpDE"

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <glib.h>
-#include "cib/patch.h"
+#include "cib/document/patch.h"
 
 static void print_versions(FILE *out, const xmlNode *patch)
 {

@@ -4,7 +4,7 @@
 #include "tools/cib/ticket_xml.h"
 #include <glib.h>
 #include "pacemaker/common/table_order.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 static xmlNode *tickets_of(output_t *out)
 {

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "pacemaker/attrd/attrd_client.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/tool.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/command/tool.h"
 
 #define FORMATS "text,xml"
 

@@ -10,11 +10,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "pacemaker/common/cluster_options.h"
+#include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define MAX_VALUES_LISTED 20u
 

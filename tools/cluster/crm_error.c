@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/tool.h"
+#include "pacemaker/common/command/tool.h"
 
 #define FORMATS "text,xml"
 

@@ -7,11 +7,11 @@
 #include <string.h>
 #include <time.h>
 #include "cib/cib_client.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/message.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/tool.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tools/cluster/controller_client.h"
 
 #define FORMATS "text,xml"

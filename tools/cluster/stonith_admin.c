@@ -11,12 +11,12 @@
 #include <glib.h>
 
 #include "pacemaker/services/agents.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/output.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/output/output.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/tool.h"
-#include "stonithd/stonith_client.h"
+#include "pacemaker/common/command/tool.h"
+#include "stonithd/client/stonith_client.h"
 
 #define NAME "stonith_admin"
 #define FORMATS "text,html,xml"

@@ -12,8 +12,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "cib/acl.h"
-#include "cib/env.h"
+#include "cib/document/acl.h"
+#include "cib/document/env.h"
 
 #define PATIENCE_S 20
 

@@ -6,10 +6,10 @@
 #include <string.h>
 #include <time.h>
 
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/text.h"
-#include "pacemaker/common/tool.h"
+#include "pacemaker/common/command/tool.h"
 
 #define FORMATS "text,xml"
 #define DEFAULT_LIMIT 200

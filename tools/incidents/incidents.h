@@ -6,8 +6,8 @@
 
 #include <glib.h>
 
-#include "pacemaker/common/xml.h"
-#include "stonithd/stonith_client.h"
+#include "pacemaker/common/xml/xml.h"
+#include "stonithd/client/stonith_client.h"
 
 /* The event stays the caller's. */
 typedef void (*event_fn)(void *arg, const xmlNode *event);

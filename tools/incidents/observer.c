@@ -5,8 +5,8 @@
 #include "config.h"
 #include "tools/incidents/incidents.h"
 
-#include "cib/patch.h"
-#include "pacemaker/common/node_state.h"
+#include "cib/document/patch.h"
+#include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
 #include "pengine/pengine.h"
 

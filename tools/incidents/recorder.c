@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "cib/cib_client.h"
-#include "cib/patch.h"
+#include "cib/document/patch.h"
 #include "corosync/cmap.h"
 #include "pacemaker/common/results.h"
 

@@ -8,9 +8,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "cib/acl.h"
+#include "cib/document/acl.h"
 #include "cib/cib_client.h"
-#include "pacemaker/common/input.h"
+#include "pacemaker/common/xml/input.h"
 
 /* The latest inputs, as far as they are read in a few seconds. */
 #define MAX_INPUTS 1000

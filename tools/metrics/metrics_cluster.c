@@ -6,7 +6,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "stonithd/stonith_client.h"
+#include "stonithd/client/stonith_client.h"
 #include "tools/metrics/metrics_internal.h"
 
 /* ---- the cluster as a whole ---- */

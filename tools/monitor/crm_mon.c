@@ -11,11 +11,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "pacemaker/common/daemon.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/score.h"
-#include "pacemaker/common/xml.h"
-#include "stonithd/stonith_client.h"
+#include "pacemaker/common/xml/xml.h"
+#include "stonithd/client/stonith_client.h"
 
 #define FORMATS "console,text,html,xml,prometheus,none"
 #define LETTERS "ehimpxEILU"

@@ -12,7 +12,7 @@
 
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 
 #define MAX_NODE_ID 64
 

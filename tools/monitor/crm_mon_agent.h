@@ -5,7 +5,7 @@
 
 #include <libxml/tree.h>
 
-#include "stonithd/stonith_client.h"
+#include "stonithd/client/stonith_client.h"
 
 /* What the program is told (variables CRM_notify_NAME); NULL is told as "". */
 struct mon_event {

@@ -2,7 +2,7 @@
 #include "config.h"
 #include "tools/monitor/crm_mon.h"
 
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
 
 static void add_named(GPtrArray *findings, diagnosis_t *d, const char *const *names,

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "pacemaker/common/tool.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/inspect.h"
 #include "tools/status/status_fencing.h"
 

@@ -5,8 +5,8 @@
 #include <glib.h>
 #include <unistd.h>
 
-#include "pacemaker/common/message.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/message.h"
+#include "pacemaker/common/xml/xml.h"
 
 static int send_with(controller_client_t *client, const char *task, const char *router, const xmlNode *data)
 {

@@ -8,8 +8,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "lrmd/lrmd_client.h"
-#include "pacemaker/common/daemon.h"
+#include "lrmd/client/lrmd_client.h"
+#include "pacemaker/common/daemon/daemon.h"
 
 #define FORMATS "text,xml,none"
 #define LETTERS "GHINSTdginpstuvx"

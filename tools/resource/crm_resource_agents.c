@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lrmd/lrmd_client.h"
+#include "lrmd/client/lrmd_client.h"
 #include "pacemaker/services/agents.h"
 #include "pacemaker/services/services.h"
 

@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "pacemaker/common/meta_options.h"
-#include "stonithd/fenced_options.h"
+#include "pacemaker/common/output/meta_options.h"
+#include "stonithd/daemon/fenced_options.h"
 
 crm_exit_t res_cmd_list_options(struct res *r)
 {

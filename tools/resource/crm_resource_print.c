@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/inspect.h"
 #include "tools/status/status.h"

@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 #include "pacemaker/attrd/attrd_client.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/inspect.h"
 #include "pengine/summary.h"
 #include "tools/resource/controller_rsc.h"

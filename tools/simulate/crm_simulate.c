@@ -9,10 +9,10 @@
 #include <time.h>
 
 #include "cib/cib_client.h"
-#include "cib/schema.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/tool.h"
-#include "pacemaker/common/xml.h"
+#include "cib/schema/schema.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/dot.h"
 #include "pengine/rehearsal/live_quorum.h"
 #include "pengine/simulate.h"

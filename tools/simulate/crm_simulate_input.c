@@ -8,10 +8,10 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "cib/schema.h"
-#include "pacemaker/common/daemon.h"
-#include "pacemaker/common/input.h"
-#include "pacemaker/common/xml.h"
+#include "cib/schema/schema.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/xml/input.h"
+#include "pacemaker/common/xml/xml.h"
 #include "tools/cib/cib_source.h"
 
 #define MEMORY_PER_BYTE 16      /* what a CIB and its calculation take for each byte of text, rounded up */

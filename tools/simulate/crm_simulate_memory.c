@@ -10,8 +10,8 @@
 #include <string.h>
 #include <libxml/xmlmemory.h>
 
-#include "pacemaker/common/xml.h"
-#include "pacemaker/common/xml_lasting.h"
+#include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/xml/xml_lasting.h"
 
 #define SMALLEST_TEXT (256u * 1024) /* below it there is little to gain */
 #define LONGEST_TEXT (200u << 20)   /* the pool is not made for more */

@@ -8,8 +8,8 @@
 #include <glib.h>
 
 #include "pacemaker/common/iso8601.h"
-#include "pacemaker/common/xml.h"
-#include "stonithd/self_fencing.h"
+#include "pacemaker/common/xml/xml.h"
+#include "stonithd/devices/self_fencing.h"
 
 static const char *yes(bool b)
 {

@@ -2,7 +2,7 @@
 #ifndef TOOLS_STATUS_FENCING_H
 #define TOOLS_STATUS_FENCING_H
 
-#include "stonithd/stonith_client.h"
+#include "stonithd/client/stonith_client.h"
 #include "tools/status/status.h"
 
 enum { FENCING_SHOW_FAILED = 1, FENCING_SHOW_PENDING = 2, FENCING_SHOW_SUCCEEDED = 4 };

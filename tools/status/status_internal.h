@@ -3,7 +3,7 @@
 #define TOOLS_STATUS_INTERNAL_H
 
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/inspect.h"
 #include "tools/status/status.h"
 

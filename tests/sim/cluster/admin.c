@@ -3,7 +3,7 @@
 #include "tests/sim/cluster/cluster.h"
 
 #include "cib/cib_client.h"
-#include "pacemaker/common/message.h"
+#include "pacemaker/common/xml/message.h"
 
 static void modified(struct host *h, int rc, const xmlNode *output, void *arg)
 {

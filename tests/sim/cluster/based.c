@@ -2,13 +2,13 @@
  *
  * One write at a time goes to the disk (disks.c); what it writes is the CIB when it began. A reply to a
  * change goes on when the change is on disk, and a write that fails is tried again, as in
- * cib/based_disk.c. */
+ * cib/daemon/based_disk.c. */
 #include "tests/sim/cluster/cluster.h"
 
 #include <errno.h>
 #include <corosync/votequorum.h>
 #include "cib/cib_client.h"
-#include "cib/version.h"
+#include "cib/document/version.h"
 #include "pacemaker/common/results.h"
 
 #define JOIN_RETRY_US (200 * SIM_MS)
@@ -213,7 +213,7 @@ static xmlNode *image_of(const xmlNode *cib)
     return image;
 }
 
-/* What cib/store.c writes as comments after the document is in attributes here. */
+/* What cib/document/store.c writes as comments after the document is in attributes here. */
 static xmlNode *stamped_image(const struct based *b)
 {
     xmlNode *image = image_of(cib_core_cib(b->core));
@@ -382,7 +382,7 @@ static void on_arm_timer(void *arg, enum cib_timer timer, unsigned ms)
     *id = daemon_task(d, ms * SIM_MS, timer_fired, id, NULL);
 }
 
-/* As cib/based_votes.c. */
+/* As cib/daemon/based_votes.c. */
 static void on_votes(void *arg, struct cib_votes *votes)
 {
     struct host *h = ((struct daemon *)arg)->host;
@@ -422,7 +422,7 @@ static long long monotonic_seconds(void *arg)
 
 /* ---- start and end ---- */
 
-/* What a start does to the document from disk (cib/based_disk.c). */
+/* What a start does to the document from disk (cib/daemon/based_disk.c). */
 static xmlNode *load(struct host *h)
 {
     xmlNode *cib = disk_read(h) != NULL ? xml_copy(disk_read(h)) : cib_empty(0);

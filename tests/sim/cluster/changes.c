@@ -6,7 +6,7 @@
  * another one that an administrator made with quorum in the other half. */
 #include "tests/sim/cluster/cluster.h"
 
-#include "cib/stamp.h"
+#include "cib/replication/stamp.h"
 
 /* An administrator was at work in a quorate partition of half of the nodes. */
 struct half {

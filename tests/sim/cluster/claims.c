@@ -3,8 +3,8 @@
  * lost, whether or not a second start follows. */
 #include "tests/sim/cluster/claims.h"
 
-#include "pacemaker/common/claim.h"
-#include "pacemaker/common/node_state.h"
+#include "pacemaker/common/config/claim.h"
+#include "pacemaker/common/config/node_state.h"
 
 static bool cib_has_claim(const xmlNode *cib, const char *rsc, const char *node, bool promoted)
 {

@@ -53,8 +53,8 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/texts.c tests/sim/cluster/texts.h \
 	tests/sim/cluster/traffic.c \
 	tests/sim/cluster/trees.c \
-	stonithd/fenced_local.c \
-	stonithd/fenced_peers.c
+	stonithd/daemon/fenced_local.c \
+	stonithd/daemon/fenced_peers.c
 tests_sim_cluster_cluster_sim_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
 tests_sim_cluster_cluster_sim_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tests_sim_cluster_cluster_sim_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_parse,--wrap=xml_digest_v2

@@ -28,11 +28,11 @@
 #include <glib.h>
 #include <libxml/tree.h>
 #include "tests/sim/sim.h"
-#include "cib/cib_core.h"
-#include "lrmd/lrmd_core.h"
+#include "cib/replication/cib_core.h"
+#include "lrmd/core/lrmd_core.h"
 #include "pacemaker/attrd/attrd_core.h"
 #include "pacemaker/cluster/cluster.h"
-#include "pacemaker/common/xml.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pacemaker/crmd/core.h"
 #include "pacemaker/pacemakerd/launcher.h"
 

@@ -3,11 +3,11 @@
 
 #include <errno.h>
 #include "cib/cib_client.h"
-#include "lrmd/lrmd_client.h"
-#include "pacemaker/common/message.h"
+#include "lrmd/client/lrmd_client.h"
+#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/services/agents.h"
-#include "stonithd/stonith_client.h"
+#include "stonithd/client/stonith_client.h"
 
 #define FENCER_RETRY_US (2 * SIM_SECOND)
 #define ATTRD_RETRY_US (500 * SIM_MS)

@@ -2,8 +2,8 @@
 #include "tests/sim/cluster/cluster.h"
 
 #include <errno.h>
-#include "lrmd/lrmd_client.h"
-#include "pacemaker/common/message.h"
+#include "lrmd/client/lrmd_client.h"
+#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
 
 #define FENCER_RETRY_US (2 * SIM_SECOND)

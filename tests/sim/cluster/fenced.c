@@ -1,16 +1,16 @@
-/* The fencer: the real core, the real search for devices and handling of peers (stonithd/fenced_local.c,
- * fenced_peers.c), with devices whose agents use the power switch.
+/* The fencer: the real core, the real search for devices and handling of peers
+ * (stonithd/daemon/fenced_local.c, fenced_peers.c), with devices whose agents use the power switch.
  *
  * Those two files know one fencer a process: its state is put in place before each event. */
 #include "tests/sim/cluster/cluster.h"
 
 #include <errno.h>
 #include "cib/cib_client.h"
-#include "pacemaker/common/message.h"
+#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
-#include "stonithd/cib_devices.h"
-#include "stonithd/fenced.h"
-#include "stonithd/self_fencing.h"
+#include "stonithd/devices/cib_devices.h"
+#include "stonithd/daemon/fenced.h"
+#include "stonithd/devices/self_fencing.h"
 
 #define RETRY_US (500 * SIM_MS)
 #define CIB_TRIES 20u

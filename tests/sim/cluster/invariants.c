@@ -2,7 +2,7 @@
 #include "tests/sim/cluster/cluster.h"
 
 #include <stdarg.h>
-#include "cib/version.h"
+#include "cib/document/version.h"
 #include "tests/sim/cluster/claims.h"
 
 #define INQUORATE_LIMIT_US (400 * SIM_SECOND)

@@ -4,7 +4,7 @@
 #include "tests/sim/cluster/controld.h"
 
 #include "pengine/pengine.h"
-#include "stonithd/self_fencing.h"
+#include "stonithd/devices/self_fencing.h"
 
 #define LOOK_US (250 * SIM_MS)
 #define USUAL_S 5U

@@ -3,7 +3,7 @@
 
 #include <stdarg.h>
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/message.h"
+#include "pacemaker/common/xml/message.h"
 
 #define START_LIMIT_S 300u
 #define CALM_LIMIT_S 1800u

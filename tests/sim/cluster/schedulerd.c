@@ -1,7 +1,7 @@
 /* The scheduler: the real library behind a message. */
 #include "tests/sim/cluster/cluster.h"
 
-#include "pacemaker/common/message.h"
+#include "pacemaker/common/xml/message.h"
 #include "pengine/pengine.h"
 
 #define THINKING_MIN_US (1 * SIM_MS)

@@ -2,7 +2,7 @@
 #include "tests/sim/cluster/stories.h"
 
 #include "cib/cib_client.h"
-#include "stonithd/self_fencing.h"
+#include "stonithd/devices/self_fencing.h"
 
 const struct plan self_fencing = {
     .fencing = true, .no_switch = true, .watchdog_s = 10, .singles = 1, .no_quorum_policy = "stop"};

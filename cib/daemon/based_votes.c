@@ -1,0 +1,96 @@
+/* pacemaker-based: what corosync knows of the votes. */
+#include "config.h"
+#include "cib/daemon/based.h"
+
+#include <stdlib.h>
+#include <corosync/cmap.h>
+#include <corosync/votequorum.h>
+#include "cib/replication/stamp.h"
+#include "pacemaker/common/log.h"
+
+/* Entries looked at in the nodelist. */
+#define NODES_MAX 1024u
+/* So long the nodelist is not read again: exchanges come in bursts. */
+#define FRESH_US (5 * G_TIME_SPAN_SECOND)
+
+static votequorum_handle_t votequorum;
+static struct {
+    gint64 read_at;    /* monotonic microseconds */
+    unsigned expected; /* votes at that time */
+    unsigned votes;
+    uint32_t hash; /* of the cluster's name and its nodes, in any order */
+} nodelist;
+
+/* What was read before stays unless all can be read now. */
+static void read_nodelist(unsigned expected)
+{
+    cmap_handle_t map = 0;
+    char *name = NULL;
+    unsigned sum = 0;
+    uint32_t hash;
+    cs_error_t rc;
+
+    if (cmap_initialize(&map) != CS_OK) {
+        return;
+    }
+    rc = cmap_get_string(map, "totem.cluster_name", &name);
+    rc = rc == CS_ERR_NOT_EXIST ? CS_OK : rc;
+    hash = (uint32_t)stamp_hash(0, name);
+    for (unsigned i = 0; i < NODES_MAX && rc == CS_OK; i++) {
+        char key[CMAP_KEYNAME_MAXLEN + 1];
+        uint32_t id = 0, votes = 1;
+
+        g_snprintf(key, sizeof(key), "nodelist.node.%u.nodeid", i);
+        rc = cmap_get_uint32(map, key, &id);
+        if (rc == CS_OK) {
+            g_snprintf(key, sizeof(key), "nodelist.node.%u.quorum_votes", i);
+            rc = cmap_get_uint32(map, key, &votes) == CS_ERR_TRY_AGAIN ? CS_ERR_TRY_AGAIN : CS_OK;
+            g_snprintf(key, sizeof(key), "%u %u", id, votes);
+            sum += votes;
+            hash += (uint32_t)stamp_hash(0, key);
+        }
+    }
+    if (rc == CS_ERR_NOT_EXIST) {
+        nodelist.read_at = g_get_monotonic_time();
+        nodelist.expected = expected;
+        nodelist.votes = sum;
+        nodelist.hash = hash;
+    }
+    free(name);
+    cmap_finalize(map);
+}
+
+/* The expected votes shrink with last_man_standing and by hand; the nodelist does not. */
+void based_votes(void *arg, struct cib_votes *votes)
+{
+    struct votequorum_info info = {0};
+    cs_error_t rc = votequorum != 0 ? CS_OK : votequorum_initialize(&votequorum, NULL);
+
+    (void)arg;
+    rc = rc == CS_OK ? votequorum_getinfo(votequorum, 0, &info) : rc;
+    if (rc != CS_OK) {
+        log_info("Could not ask votequorum (error %d): this node's votes do not count", (int)rc);
+        return;
+    }
+    if (info.highest_expected != nodelist.expected || g_get_monotonic_time() > nodelist.read_at + FRESH_US) {
+        read_nodelist(info.highest_expected);
+    }
+    bool device_votes = (info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE) != 0;
+
+    *votes = (struct cib_votes){
+        .own = info.node_votes,
+        .total = MAX(nodelist.votes, info.highest_expected - MIN(info.qdevice_votes, info.highest_expected)),
+        .in_ring = info.total_votes - (device_votes ? MIN(info.qdevice_votes, info.total_votes) : 0),
+        .spare = info.total_votes - MIN(info.quorum, info.total_votes),
+        .nodelist = nodelist.hash,
+        .quorate = (info.flags & VOTEQUORUM_INFO_QUORATE) != 0,
+        .device = info.qdevice_votes > 0,
+    };
+}
+
+void based_votes_finish(void)
+{
+    if (votequorum != 0) {
+        votequorum_finalize(votequorum);
+    }
+}

@@ -1,0 +1,171 @@
+/* A remote node's part in watchdog fencing (controller.md §9.4). */
+#include "config.h"
+#include "lrmd/daemon/execd.h"
+
+#include <time.h>
+
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/log.h"
+#include "pacemaker/common/xml/message.h"
+#include "pacemaker/common/daemon/watchdog.h"
+#include "pacemaker/common/xml/xml.h"
+#include "stonithd/devices/self_fencing.h"
+
+#define CHECK_INTERVAL_MS 1000U
+#define START_POLLS 20U
+#define START_POLL_US 100000U
+
+static bool reported; /* the cluster was told that sbd runs here */
+static bool checked, lacking, stopping;
+static guint check_timer;
+static GHashTable *active; /* ids of the resources that are not known to be stopped */
+
+/* systemd starts sbd at the same time as this daemon. It cannot be ordered before: its start is complete
+ * only when it has found this daemon. */
+static void await_sbd_once(void)
+{
+    static unsigned polls;
+
+    for (; polls < START_POLLS && sbd_configured_ms() > 0 && sbd_pid() == 0; polls++) {
+        g_usleep(START_POLL_US);
+    }
+    polls = START_POLLS;
+}
+
+void execd_report_sbd(xmlNode *reply)
+{
+    static long long sbd;
+
+    await_sbd_once();
+    /* check_sbd_runs() resets a node whose sbd has ended, so the cluster may go on counting on it */
+    if (check_timer == 0 || sbd_timeout_ms() > 0) {
+        sbd = sbd_timeout_ms();
+    }
+    reported = sbd > 0;
+    xml_set_int(reply, "lrmd_sbd_timeout", MIN(sbd, G_MAXINT));
+}
+
+bool execd_lacks_sbd(void)
+{
+    return lacking;
+}
+
+void execd_expect_sbd_to_stop(void)
+{
+    stopping = true;
+}
+
+/* An upstream controller sends the timeout only when a client connects, which sbd does after its ping. */
+bool execd_serves_sbd(bool connected)
+{
+    return check_timer != 0 || (connected && reported && !checked);
+}
+
+static bool has_resources(void)
+{
+    return active != NULL && g_hash_table_size(active) > 0;
+}
+
+void execd_note_operation(const lrmd_op_t *op, const svc_result_t *result)
+{
+    bool is_stop = g_str_equal(op->asked_action, "stop");
+    bool is_probe = g_str_equal(op->asked_action, "monitor") && op->interval_ms == 0;
+    bool done = result != NULL && result->status == EXEC_DONE;
+    bool absent = done && (result->rc == OCF_NOT_RUNNING || result->rc == OCF_NOT_INSTALLED);
+
+    if (active == NULL) {
+        active = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    }
+    if ((is_stop && done && result->rc == OCF_OK) || ((is_stop || is_probe) && absent)) {
+        g_hash_table_remove(active, op->rsc->id);
+    } else if (result != NULL || !is_probe) {
+        g_hash_table_add(active, g_strdup(op->rsc->id));
+    }
+}
+
+/* sbd watches the cluster only after pacemakerd has answered its ping. Upstream refuses that connection on a
+ * remote node, where sbd then feeds the watchdog whatever happens to the cluster. A node that is
+ * disconnected after all its resources have stopped counts as shut down, and is not reset. */
+void execd_answer_ping(ipc_client_t *client, uint32_t id, uint32_t flags, const xmlNode *request,
+                       bool connected)
+{
+    bool down = !connected && !has_resources();
+
+    if (g_strcmp0(xml_get(request, "crm_task"), "ping") != 0) {
+        ipc_ack(client, id, flags, "ack", CRM_EX_INVALID_PARAM);
+        return;
+    }
+    XML_AUTO xmlNode *data = xml_new("ping_response");
+
+    xml_set(data, "crm_subsystem", xml_get(request, "crm_sys_to"));
+    xml_set(data, "pacemakerd_state", down ? "shutdown_complete" : "running");
+    xml_set_int(data, "crm-timestamp", time(NULL));
+    xml_set(data, "result", "ok");
+
+    XML_AUTO xmlNode *reply = message_reply(request, data);
+
+    ipc_ack(client, id, flags, "ack", CRM_EX_INDETERMINATE);
+    ipc_send_event(client, reply);
+}
+
+/* sbd begins to watch the cluster some seconds after each connection, when resources may run already. If the
+ * connection breaks before that, sbd waits for ever. */
+static void check_connection(void)
+{
+    static long long alone_ms;
+
+    alone_ms = execd_remote_probe_connection() || !has_resources() ? 0 : alone_ms + CHECK_INTERVAL_MS;
+    if (alone_ms > MAX(sbd_timeout_ms(), CHECK_INTERVAL_MS)) {
+        node_reset("the loss of the cluster while it counts on this node's watchdog");
+    }
+}
+
+/* An sbd that is stopped disarms the watchdog. The cluster may already be waiting for this node to reset
+ * itself, and cannot be told otherwise. When systemd stops both, this daemon may be the second to hear of
+ * it. */
+static gboolean check_sbd_runs(gpointer data)
+{
+    static bool missed_before;
+    bool missed = !stopping && sbd_timeout_ms() == 0;
+
+    if (missed && missed_before) {
+        node_panic("the end of sbd while the cluster counts on its watchdog");
+    }
+    missed_before = missed;
+    check_connection();
+    return G_SOURCE_CONTINUE;
+}
+
+/* Resources that were left running would be started elsewhere by a cluster that counts on the watchdog. */
+static void leave(long long sbd, long long timeout_ms)
+{
+    g_autofree char *problem = self_fencing_problem("This node", sbd, timeout_ms);
+
+    if (lacking) {
+        return;
+    }
+    lacking = true;
+    log_crit("Shutting down: %s", problem);
+    if (!execd_remote_shutdown()) {
+        daemon_exit(CRM_EX_FATAL);
+    }
+}
+
+void execd_check_watchdog(const xmlNode *request)
+{
+    const xmlNode *data = xml_first(xml_first(request, "lrmd_calldata"), NULL);
+    long long timeout_ms = watchdog_timeout_parse(xml_get(data, "lrmd_watchdog"));
+    long long sbd = sbd_timeout_ms();
+
+    checked = true;
+    if (timeout_ms == 0) {
+        g_clear_handle_id(&check_timer, g_source_remove);
+        return;
+    }
+    if (check_timer == 0 && (reported || sbd > 0)) {
+        check_timer = g_timeout_add(CHECK_INTERVAL_MS, check_sbd_runs, NULL);
+    }
+    if (!sbd_suits(sbd, timeout_ms)) {
+        leave(sbd, timeout_ms);
+    }
+}

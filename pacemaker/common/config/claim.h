@@ -1,0 +1,72 @@
+/* Claims in the CIB's status, as the controller and the scheduler both read them (doc/claims.md):
+ *
+ *   <claims dc="1"><claim id=".." rsc="db" node="b" transition="412" [role="Promoted"] [from="a"]/></claims>
+ *
+ * One with released="true" counts no more. It stays for a while, so that no older copy revives it. */
+#ifndef PCMK_CLAIM_H
+#define PCMK_CLAIM_H
+
+#include <glib.h>
+#include <limits.h>
+
+#include "pacemaker/common/results.h"
+#include "pacemaker/common/score.h"
+#include "pacemaker/common/text.h"
+#include "pacemaker/common/transition_uuid.h"
+#include "pacemaker/common/xml/xml.h"
+
+/* NULL: there are none, or a DC that does not keep them has taken over since they were written. */
+static inline xmlNode *claims_of(const xmlNode *cib)
+{
+    xmlNode *claims = xml_first(xml_first(cib, "status"), "claims");
+
+    return claims != NULL && same_text(xml_get(claims, "dc"), xml_get(cib, "dc-uuid")) ? claims : NULL;
+}
+
+static inline bool claim_is_valid(const xmlNode *claim)
+{
+    return xml_id(claim) != NULL && xml_get(claim, "rsc") != NULL && xml_get(claim, "node") != NULL;
+}
+
+static inline bool claim_is_released(const xmlNode *claim)
+{
+    return xml_get_true(claim, "released");
+}
+
+static inline bool claim_is_for_promotion(const xmlNode *claim)
+{
+    return same_text(xml_get(claim, "role"), "Promoted");
+}
+
+/* The transition that requested a history entry's operation, comparable with that of a claim. -1: unknown.
+ * What crm_simulate records is later than every claim. */
+static inline int claim_transition_of(const xmlNode *op)
+{
+    const char *key = xml_get(op, "transition-key");
+    const char *number = key != NULL ? strchr(key, ':') : NULL;
+
+    if (same_text(xml_get(op, "crm-debug-origin"), "crm_simulate")) {
+        return INT_MAX;
+    }
+    if (number == NULL || !transition_uuid_is_marked(strrchr(key, ':') + 1)) {
+        return -1;
+    }
+    return (int)CLAMP(int_leading(number + 1, -1), -1, INT_MAX - 1);
+}
+
+/* Whether an entry of a migration's source shows that the migration of that transition has ended. An executor
+ * runs one operation of a resource at a time, so its answer to any later request does. */
+static inline bool claim_migration_ended(const xmlNode *op, int transition)
+{
+    int status = xml_int_or(op, "op-status", EXEC_PENDING), requested = claim_transition_of(op);
+    bool from_executor = status == EXEC_DONE || ((status == EXEC_TIMEOUT || status == EXEC_ERROR) &&
+                                                 xml_int_or(op, "call-id", -1) > 0);
+
+    if (!from_executor || xml_int_or(op, "interval", 0) != 0) {
+        return false;
+    }
+    return requested > transition ||
+           (requested == transition && same_text(xml_get(op, "operation"), "migrate_to"));
+}
+
+#endif

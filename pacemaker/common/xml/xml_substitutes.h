@@ -1,0 +1,13 @@
+/* The substitutes that Pacemaker 2.1.5 writes for tabs and line ends in attribute values (cib.md §5.1). */
+#ifndef PCMK_XML_SUBSTITUTES_H
+#define PCMK_XML_SUBSTITUTES_H
+
+#include "pacemaker/common/xml/xml.h"
+
+/* As xml_set(), with those substitutes: for text that its readers expect in one line. */
+void xml_set_substituted(xmlNode *node, const char *name, const char *value);
+/* Whether the substitutes change the value's digest in the spelling of 2.1.5. A node that writes them can
+ * neither store nor send a CIB with such a value. */
+bool xml_substitutes_change_digest(const char *value);
+
+#endif

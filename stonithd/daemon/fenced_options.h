@@ -1,0 +1,11 @@
+/* Instance attributes every fence device takes from the cluster (fencer.md §12). */
+#ifndef STONITHD_FENCED_OPTIONS_H
+#define STONITHD_FENCED_OPTIONS_H
+
+#include "pacemaker/common/output/option_list.h"
+
+extern const struct option_list fence_device_options;
+
+void fenced_print_metadata(void);
+
+#endif

@@ -1,0 +1,249 @@
+/* Which nodes may be counted on to reset themselves by watchdog (self_fencing.h). */
+#include "config.h"
+#include "stonithd/devices/self_fencing.h"
+
+#include <string.h>
+
+#include "pacemaker/common/score.h"
+#include "pacemaker/common/text.h"
+#include "pacemaker/common/xml/xml.h"
+#include "pacemaker/services/fence_agents.h"
+#include "stonithd/devices/cib_devices.h"
+
+#define TIMEOUT_MAX_MS 1000000000LL
+
+long long watchdog_timeout_parse(const char *text)
+{
+    long long ms = msec_parse(text);
+
+    if (text != NULL && text[0] == '-' && ms != 0) {
+        return -1;
+    }
+    return CLAMP(ms, 0, TIMEOUT_MAX_MS);
+}
+
+long long watchdog_timeout_of(xmlNode *cib)
+{
+    return watchdog_timeout_parse(cib_option(cib, "fencing-watchdog-timeout"));
+}
+
+long long watchdog_timeout_formerly(xmlNode *cib)
+{
+    return watchdog_timeout_parse(cib_option_formerly(cib, "fencing-watchdog-timeout"));
+}
+
+bool sbd_suits(long long sbd, long long timeout_ms)
+{
+    return sbd == SBD_ASSUMED || (sbd > 0 && (timeout_ms < 0 || sbd <= timeout_ms));
+}
+
+/* ---- records ---- */
+
+static const xmlNode *node_entry(xmlNode *cib, const char *name)
+{
+    xml_foreach(node, cib_section(cib, "nodes"), "node") {
+        if (same_word(xml_get(node, "uname"), name)) {
+            return node;
+        }
+    }
+    return NULL;
+}
+
+static const xmlNode *pair_of(const xmlNode *entry)
+{
+    xml_foreach(set, entry, "instance_attributes") {
+        const xmlNode *pair = xml_find(set, "nvpair", "name", SBD_ATTRIBUTE);
+
+        if (pair != NULL) {
+            return pair;
+        }
+    }
+    return NULL;
+}
+
+const xmlNode *sbd_record_pair(xmlNode *cib, const char *node)
+{
+    return pair_of(node_entry(cib, node));
+}
+
+long long sbd_recorded(xmlNode *cib, const char *node)
+{
+    const char *value = xml_get(sbd_record_pair(cib, node), "value");
+    long long ms = msec_parse(value);
+
+    if (same_word(value, "none")) {
+        return SBD_NONE;
+    }
+    if (same_word(value, "assumed")) {
+        return SBD_ASSUMED;
+    }
+    return ms > 0 ? ms : SBD_UNKNOWN;
+}
+
+static char *sbd_text(long long sbd)
+{
+    if (sbd <= 0) {
+        return g_strdup(sbd == SBD_ASSUMED ? "assumed" : "none");
+    }
+    return sbd % 1000 == 0 ? g_strdup_printf("%llds", sbd / 1000) : g_strdup_printf("%lldms", sbd);
+}
+
+xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long long sbd)
+{
+    const xmlNode *entry = node_entry(cib, node), *old = pair_of(entry);
+    xmlNode *nodes = xml_new("nodes"), *update = xml_add(nodes, "node");
+    xmlNode *set = xml_add(update, "instance_attributes"), *pair = xml_add(set, "nvpair");
+    g_autofree char *value = sbd_text(sbd);
+
+    if (entry != NULL) {
+        xml_copy_attrs(update, entry);
+    } else {
+        xml_set(update, "id", id != NULL ? id : node);
+        xml_set(update, "uname", node);
+        xml_set(update, "type", id != NULL ? NULL : "remote");
+    }
+    if (old != NULL) {
+        xml_set(set, "id", xml_id(old->parent));
+        xml_set(pair, "id", xml_id(old));
+    } else {
+        xml_setf(set, "id", "nodes-%s", xml_id(update));
+        xml_setf(pair, "id", "nodes-%s-" SBD_ATTRIBUTE, xml_id(update));
+    }
+    xml_set(pair, "name", SBD_ATTRIBUTE);
+    xml_set(pair, "value", value);
+    return nodes;
+}
+
+bool any_cluster_node(xmlNode *cib, bool (*fn)(xmlNode *cib, const char *node, void *arg), void *arg)
+{
+    xml_foreach(node, cib_section(cib, "nodes"), "node") {
+        const char *name = xml_get(node, "uname");
+
+        if (name != NULL && !same_word(xml_get(node, "type"), "remote") && fn(cib, name, arg)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- who is expected to self-fence ---- */
+
+struct host_list {
+    const char *node;
+    struct iso_now now;
+    bool excludes; /* the node is not in it */
+};
+
+static void read_host_list(device_t *device, void *arg)
+{
+    struct host_list *list = arg;
+
+    if (strcmp(device->id, "watchdog") == 0 && strcmp(device->agent, FENCE_WATCHDOG_AGENT) == 0) {
+        list->excludes = device->targets->len > 0 && !device_has_target(device, list->node);
+    }
+    device_free(device);
+}
+
+/* A fencer that may not use the configured device has the implicit one, which stands for all nodes. */
+static bool fencer_expects(xmlNode *cib, const char *fencer, void *arg)
+{
+    struct host_list *list = arg;
+
+    list->excludes = false;
+    cib_devices(cib, fencer, list->now, read_host_list, list);
+    return !list->excludes;
+}
+
+bool self_fencing_covers(xmlNode *cib, const char *node, struct iso_now now)
+{
+    struct host_list list = {.node = node, .now = now};
+
+    return any_cluster_node(cib, fencer_expects, &list);
+}
+
+bool self_fencing_expected(xmlNode *cib, const char *node, struct iso_now now)
+{
+    return watchdog_timeout_of(cib) != 0 && self_fencing_covers(cib, node, now);
+}
+
+/* ---- who can be counted on ---- */
+
+static bool is_recorded(xmlNode *cib, const char *node, void *arg)
+{
+    return sbd_recorded(cib, node) != SBD_UNKNOWN;
+}
+
+/* The names of the remote nodes that are machines: guests are fenced by stopping their containers. */
+static GPtrArray *remote_nodes(xmlNode *cib)
+{
+    GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
+    xpath_result_t *found = xpath_eval(
+        cib, "configuration/resources//primitive[@provider='pacemaker'][@type='remote'][@id]", NULL);
+
+    for (size_t i = 0; found != NULL && i < xpath_count(found); i++) {
+        g_ptr_array_add(names, g_strdup(xml_id(xpath_get(found, i))));
+    }
+    xpath_free(found);
+    return names;
+}
+
+unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long own_sbd_ms)
+{
+    long long timeout_ms = watchdog_timeout_of(cib), sbd = sbd_recorded(cib, node);
+
+    if (timeout_ms == 0 || !sbd_suits(sbd, timeout_ms)) {
+        return 0;
+    }
+    if (timeout_ms < 0) {
+        long long longer = MAX(sbd, own_sbd_ms); /* never sooner than upstream, which knows only its own */
+
+        timeout_ms = 2 * CLAMP(longer, 0, TIMEOUT_MAX_MS);
+    }
+    return (unsigned)((timeout_ms + 999) / 1000);
+}
+
+char *self_fencing_problem(const char *node, long long sbd, long long timeout_ms)
+{
+    if (sbd_suits(sbd, timeout_ms)) {
+        return NULL;
+    }
+    g_autofree char *own = sbd_text(sbd), *limit = sbd_text(timeout_ms);
+
+    if (sbd > 0) {
+        return g_strdup_printf("%s cannot be fenced by watchdog: its SBD_WATCHDOG_TIMEOUT (%s) is longer "
+                               "than stonith-watchdog-timeout (%s)",
+                               node, own, limit);
+    }
+    return g_strdup_printf(
+        "%s cannot be fenced by watchdog: stonith-watchdog-timeout is set, but sbd %s", node,
+        sbd == SBD_NONE ? "does not run there or does not watch Pacemaker" : "was never seen running there");
+}
+
+static bool add_name(xmlNode *cib, const char *node, void *names)
+{
+    g_ptr_array_add(names, g_strdup(node));
+    return false;
+}
+
+GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now)
+{
+    GPtrArray *problems = g_ptr_array_new_with_free_func(g_free);
+    long long timeout_ms = watchdog_timeout_of(cib);
+
+    if (timeout_ms == 0 || !any_cluster_node(cib, is_recorded, NULL)) {
+        return problems;
+    }
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+
+    any_cluster_node(cib, add_name, names);
+    g_ptr_array_extend_and_steal(names, remote_nodes(cib));
+    for (guint i = 0; i < names->len; i++) {
+        const char *node = g_ptr_array_index(names, i);
+        long long sbd = sbd_recorded(cib, node);
+
+        if (!sbd_suits(sbd, timeout_ms) && self_fencing_expected(cib, node, now)) {
+            g_ptr_array_add(problems, self_fencing_problem(node, sbd, timeout_ms));
+        }
+    }
+    return problems;
+}
