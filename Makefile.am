@@ -118,11 +118,12 @@ install-settings:
 	    test -e $$place || { $(MKDIR_P) $${place%/*} && $(INSTALL_DATA) $(srcdir)/$${pair%%:*} $$place; } || exit 1; \
 	done
 
-# The tarball has every tracked file (tests/check-dist.sh). Folders without compiled code go in whole.
+# The tarball has every tracked file (tests/lint/check-dist.sh). Folders without compiled code go in whole.
 whole_folders = .ci debian doc packaging tests/conformance tests/lab
 EXTRA_DIST += .gitattributes .gitignore CONTRIBUTING.md autogen.sh demo package \
 	$(filter-out $(CLEANFILES) %.pyc %.log %.trs,$(shell cd $(srcdir) && find $(whole_folders) -type f)) \
-	$(wildcard $(addprefix $(srcdir)/,*/README* */*/README* tests/*.py tests/*.sh tests/*/*.py tests/*/*.sh))
+	$(wildcard $(addprefix $(srcdir)/,*/README* */*/README* tests/*.py tests/*.sh tests/*/*.py tests/*/*.sh \
+	    tests/*/*/*.py tests/*/*/*.sh))
 AM_DISTCHECK_CONFIGURE_FLAGS = --with-systemdsystemunitdir='$${prefix}/lib/systemd/system'
 # In EXTRA_DIST, make would take the script for the target of that name and run the tests.
 dist-hook: dist-check-script

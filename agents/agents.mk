@@ -23,5 +23,5 @@ dist_alerts_DATA += \
 	agents/alerts/alert_smtp.sh.sample \
 	agents/alerts/alert_snmp.sh.sample
 
-TESTS += tests/unit/test_agents.sh
-dist_check_SCRIPTS += tests/unit/test_agents.sh
+TESTS += tests/unit/agents/test_agents.sh
+dist_check_SCRIPTS += tests/unit/agents/test_agents.sh

@@ -90,89 +90,89 @@ xml/schemas.stamp: xml/make-schemas.py
 $(schema_files): xml/schemas.stamp
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_cib_term_cases
-TESTS += tests/unit/test_cib_term_cases
-tests_unit_test_cib_term_cases_SOURCES = tests/unit/test_cib_term_cases.c
-tests_unit_test_cib_term_cases_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_cib_term_cases_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/cib/test_cib_term_cases
+TESTS += tests/unit/cib/test_cib_term_cases
+tests_unit_cib_test_cib_term_cases_SOURCES = tests/unit/cib/test_cib_term_cases.c
+tests_unit_cib_test_cib_term_cases_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_cib_test_cib_term_cases_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/test_cib_terms
-TESTS += tests/unit/test_cib_terms
-tests_unit_test_cib_terms_SOURCES = tests/unit/test_cib_terms.c tests/unit/cib_managers.h
-tests_unit_test_cib_terms_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_cib_terms_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/cib/test_cib_terms
+TESTS += tests/unit/cib/test_cib_terms
+tests_unit_cib_test_cib_terms_SOURCES = tests/unit/cib/test_cib_terms.c tests/unit/cib/cib_managers.h
+tests_unit_cib_test_cib_terms_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_cib_test_cib_terms_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/test_cib_core
-TESTS += tests/unit/test_cib_core
-tests_unit_test_cib_core_SOURCES = tests/unit/test_cib_core.c tests/unit/cib_managers.h
-tests_unit_test_cib_core_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_cib_core_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/cib/test_cib_core
+TESTS += tests/unit/cib/test_cib_core
+tests_unit_cib_test_cib_core_SOURCES = tests/unit/cib/test_cib_core.c tests/unit/cib/cib_managers.h
+tests_unit_cib_test_cib_core_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_cib_test_cib_core_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/test_cib_generations
-TESTS += tests/unit/test_cib_generations
-tests_unit_test_cib_generations_SOURCES = tests/unit/test_cib_generations.c tests/unit/cib_managers.h
-tests_unit_test_cib_generations_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_cib_generations_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/cib/test_cib_generations
+TESTS += tests/unit/cib/test_cib_generations
+tests_unit_cib_test_cib_generations_SOURCES = tests/unit/cib/test_cib_generations.c tests/unit/cib/cib_managers.h
+tests_unit_cib_test_cib_generations_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_cib_test_cib_generations_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/test_cib_access
-TESTS += tests/unit/test_cib_access
-tests_unit_test_cib_access_SOURCES = tests/unit/test_cib_access.c
-tests_unit_test_cib_access_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_cib_access_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/cib/test_cib_access
+TESTS += tests/unit/cib/test_cib_access
+tests_unit_cib_test_cib_access_SOURCES = tests/unit/cib/test_cib_access.c
+tests_unit_cib_test_cib_access_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_cib_test_cib_access_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/test_cib_index
-TESTS += tests/unit/test_cib_index
-tests_unit_test_cib_index_SOURCES = tests/unit/test_cib_index.c
-tests_unit_test_cib_index_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_cib_index_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/cib/test_cib_index
+TESTS += tests/unit/cib/test_cib_index
+tests_unit_cib_test_cib_index_SOURCES = tests/unit/cib/test_cib_index.c
+tests_unit_cib_test_cib_index_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_cib_test_cib_index_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/test_cib_patch
-TESTS += tests/unit/test_cib_patch
-tests_unit_test_cib_patch_SOURCES = tests/unit/test_cib_patch.c
-tests_unit_test_cib_patch_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_cib_patch_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/cib/test_cib_patch
+TESTS += tests/unit/cib/test_cib_patch
+tests_unit_cib_test_cib_patch_SOURCES = tests/unit/cib/test_cib_patch.c
+tests_unit_cib_test_cib_patch_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_cib_test_cib_patch_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 
-TESTS += tests/interop/test_schema_upgrade.py
-dist_check_SCRIPTS += tests/interop/test_schema_upgrade.py
+TESTS += tests/interop/cib/test_schema_upgrade.py
+dist_check_SCRIPTS += tests/interop/cib/test_schema_upgrade.py
 
-check_PROGRAMS += tests/unit/test_cib_schema
-TESTS += tests/unit/test_cib_schema
-tests_unit_test_cib_schema_SOURCES = tests/unit/test_cib_schema.c
-tests_unit_test_cib_schema_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(XSLT_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_cib_schema_LDADD = cib/libcibstore.la $(XSLT_LIBS) $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/cib/test_cib_schema
+TESTS += tests/unit/cib/test_cib_schema
+tests_unit_cib_test_cib_schema_SOURCES = tests/unit/cib/test_cib_schema.c
+tests_unit_cib_test_cib_schema_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(XSLT_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_cib_test_cib_schema_LDADD = cib/libcibstore.la $(XSLT_LIBS) $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/test_rng
-TESTS += tests/unit/test_rng
-tests_unit_test_rng_SOURCES = tests/unit/test_rng.c
-tests_unit_test_rng_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_rng_LDADD = cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/cib/test_rng
+TESTS += tests/unit/cib/test_rng
+tests_unit_cib_test_rng_SOURCES = tests/unit/cib/test_rng.c
+tests_unit_cib_test_rng_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_cib_test_rng_LDADD = cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/test_cib_store
-TESTS += tests/unit/test_cib_store
-tests_unit_test_cib_store_SOURCES = tests/unit/test_cib_store.c
-tests_unit_test_cib_store_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_cib_store_LDADD = cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/cib/test_cib_store
+TESTS += tests/unit/cib/test_cib_store
+tests_unit_cib_test_cib_store_SOURCES = tests/unit/cib/test_cib_store.c
+tests_unit_cib_test_cib_store_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_cib_test_cib_store_LDADD = cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/test_schema_files
-TESTS += tests/unit/test_schema_files
-tests_unit_test_schema_files_SOURCES = tests/unit/test_schema_files.c
-tests_unit_test_schema_files_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_schema_files_LDADD = cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/cib/test_schema_files
+TESTS += tests/unit/cib/test_schema_files
+tests_unit_cib_test_schema_files_SOURCES = tests/unit/cib/test_schema_files.c
+tests_unit_cib_test_schema_files_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_cib_test_schema_files_LDADD = cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
 endif
 
-TESTS += tests/unit/test_cib_file.sh tests/interop/test_cib_tools.py tests/interop/test_cib_daemon.sh \
-	tests/interop/test_cib_access.py tests/interop/test_cib_access_daemon.py \
-	tests/interop/test_mixed_cib.py tests/interop/test_mixed_cib13.py tests/interop/test_cib_remote.sh
-dist_check_SCRIPTS += tests/unit/test_cib_file.sh tests/interop/test_cib_tools.py tests/interop/test_cib_daemon.sh \
-	tests/interop/test_cib_access.py tests/interop/test_cib_access_daemon.py \
-	tests/interop/test_mixed_cib.py tests/interop/test_mixed_cib13.py tests/interop/test_cib_remote.sh
-LONG_TESTS += tests/interop/test_stored_cib.sh
-dist_check_SCRIPTS += tests/interop/test_stored_cib.sh
-check_PROGRAMS += tests/interop/cib_probe
-tests_interop_cib_probe_SOURCES = tests/interop/cib_probe.c
-tests_interop_cib_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tests_interop_cib_probe_LDADD = cib/libcibclient.la
-EXTRA_DIST += tests/interop/cib_access.py tests/interop/cib_random.py tests/fuzz/fuzz_cib_patch.c tests/fuzz/fuzz_rng.c
+TESTS += tests/unit/cib/test_cib_file.sh tests/interop/cib/test_cib_tools.py tests/interop/cib/test_cib_daemon.sh \
+	tests/interop/cib/test_cib_access.py tests/interop/cib/test_cib_access_daemon.py \
+	tests/interop/cib/test_mixed_cib.py tests/interop/cib/test_mixed_cib13.py tests/interop/cib/test_cib_remote.sh
+dist_check_SCRIPTS += tests/unit/cib/test_cib_file.sh tests/interop/cib/test_cib_tools.py tests/interop/cib/test_cib_daemon.sh \
+	tests/interop/cib/test_cib_access.py tests/interop/cib/test_cib_access_daemon.py \
+	tests/interop/cib/test_mixed_cib.py tests/interop/cib/test_mixed_cib13.py tests/interop/cib/test_cib_remote.sh
+LONG_TESTS += tests/interop/cib/test_stored_cib.sh
+dist_check_SCRIPTS += tests/interop/cib/test_stored_cib.sh
+check_PROGRAMS += tests/interop/cib/cib_probe
+tests_interop_cib_cib_probe_SOURCES = tests/interop/cib/cib_probe.c
+tests_interop_cib_cib_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+tests_interop_cib_cib_probe_LDADD = cib/libcibclient.la
+EXTRA_DIST += tests/interop/cib/cib_access.py tests/interop/cib/cib_random.py tests/fuzz/fuzz_cib_patch.c tests/fuzz/fuzz_rng.c
 
 sharepkgconfigdir = $(datadir)/pkgconfig
 nodist_sharepkgconfig_DATA = cib/pacemaker-schemas.pc

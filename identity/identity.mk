@@ -22,5 +22,5 @@ dist-commit:
 	rm -f $(distdir)/identity/exported-commit && $(print_commit) >$(distdir)/identity/exported-commit
 .PHONY: look-at-commit dist-commit
 
-TESTS += tests/unit/test_version_texts.py
-dist_check_SCRIPTS += tests/unit/test_version_texts.py
+TESTS += tests/unit/identity/test_version_texts.py
+dist_check_SCRIPTS += tests/unit/identity/test_version_texts.py

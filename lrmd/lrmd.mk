@@ -34,24 +34,24 @@ lrmd_pacemaker_execd_LDADD = lrmd/libexecutorcore.la stonithd/libstonithclient.l
 	stonithd/libfencedevice.la
 
 # A scriptable client, for tests
-check_PROGRAMS += tests/interop/lrmd_probe
-tests_interop_lrmd_probe_SOURCES = tests/interop/lrmd_probe.c
-tests_interop_lrmd_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tests_interop_lrmd_probe_LDADD = lrmd/liblrmdclient.la
+check_PROGRAMS += tests/interop/lrmd/lrmd_probe
+tests_interop_lrmd_lrmd_probe_SOURCES = tests/interop/lrmd/lrmd_probe.c
+tests_interop_lrmd_lrmd_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+tests_interop_lrmd_lrmd_probe_LDADD = lrmd/liblrmdclient.la
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_lrmd_core
-TESTS += tests/unit/test_lrmd_core
-tests_unit_test_lrmd_core_SOURCES = tests/unit/test_lrmd_core.c
-tests_unit_test_lrmd_core_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_lrmd_core_LDADD = lrmd/libexecutorcore.la $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/lrmd/test_lrmd_core
+TESTS += tests/unit/lrmd/test_lrmd_core
+tests_unit_lrmd_test_lrmd_core_SOURCES = tests/unit/lrmd/test_lrmd_core.c
+tests_unit_lrmd_test_lrmd_core_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_lrmd_test_lrmd_core_LDADD = lrmd/libexecutorcore.la $(CMOCKA_LIBS)
 endif
 
 # Sends requests no client would make, for tests
-check_PROGRAMS += tests/interop/ipc_raw
-tests_interop_ipc_raw_SOURCES = tests/interop/ipc_raw.c
-tests_interop_ipc_raw_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tests_interop_ipc_raw_LDADD = pacemaker/common/libpcmkcommon.la
+check_PROGRAMS += tests/interop/lrmd/ipc_raw
+tests_interop_lrmd_ipc_raw_SOURCES = tests/interop/lrmd/ipc_raw.c
+tests_interop_lrmd_ipc_raw_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+tests_interop_lrmd_ipc_raw_LDADD = pacemaker/common/libpcmkcommon.la
 
 sbin_PROGRAMS += pacemaker-remoted
 pacemaker_remoted_SOURCES = \
@@ -67,11 +67,11 @@ pacemaker_remoted_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CF
 pacemaker_remoted_LDADD = lrmd/libexecutorcore.la stonithd/libstonithclient.la lrmd/liblrmdclient.la \
 	stonithd/libfencedevice.la cib/libcibstore.la $(GNUTLS_LIBS)
 
-TESTS += tests/interop/test_executor.sh
-dist_check_SCRIPTS += tests/interop/private.sh tests/interop/test_executor.sh
-TESTS += tests/interop/test_tls.py
-dist_check_SCRIPTS += tests/interop/test_tls.py
-EXTRA_DIST += tests/interop/executor_agent tests/interop/executor.scenario
+TESTS += tests/interop/lrmd/test_executor.sh
+dist_check_SCRIPTS += tests/interop/private.sh tests/interop/lrmd/test_executor.sh
+TESTS += tests/interop/lrmd/test_tls.py
+dist_check_SCRIPTS += tests/interop/lrmd/test_tls.py
+EXTRA_DIST += tests/interop/lrmd/executor_agent tests/interop/lrmd/executor.scenario
 
 nodist_systemdsystemunit_DATA += lrmd/pacemaker_remote.service
 EXTRA_DIST += lrmd/pacemaker_remote.service.in

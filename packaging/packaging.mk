@@ -11,9 +11,9 @@ packaging/sysusers.d/quorate.conf: packaging/sysusers.conf.in Makefile
 packaging/tmpfiles.d/quorate.conf: packaging/tmpfiles.conf.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(do_subst) < $< > $@.tmp && mv $@.tmp $@
 
-TESTS += tests/interop/test_files.sh
-dist_check_SCRIPTS += tests/interop/test_files.sh
-EXTRA_DIST += tests/interop/debian_files
+TESTS += tests/interop/packaging/test_files.sh
+dist_check_SCRIPTS += tests/interop/packaging/test_files.sh
+EXTRA_DIST += tests/interop/packaging/debian_files
 
 # What Debian's libraries look for beside the schemas: without it they refuse every configuration
 dist_pcmkschema_DATA += xml/upgrade-1.3.xsl xml/upgrade-2.10.xsl
@@ -28,8 +28,8 @@ pcmkdaemon_PROGRAMS += tools/quorate-check-generations
 tools_quorate_check_generations_SOURCES = tools/cluster/check_generations.c
 tools_quorate_check_generations_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tools_quorate_check_generations_LDADD = pacemaker/common/libpcmkrules.la pacemaker/common/libpcmkcommon.la $(GLIB_LIBS)
-TESTS += tests/interop/test_upgrade_preview.py tests/unit/test_check_generations.py
-dist_check_SCRIPTS += tests/interop/test_upgrade_preview.py tests/unit/test_check_generations.py
+TESTS += tests/interop/tools/test_upgrade_preview.py tests/unit/tools/test_check_generations.py
+dist_check_SCRIPTS += tests/interop/tools/test_upgrade_preview.py tests/unit/tools/test_check_generations.py
 
 # The packages on bare hosts
 LAB_TESTS += tests/lab/test_packages.py

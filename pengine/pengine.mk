@@ -48,12 +48,12 @@ pengine_libadvice_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 ADVICE_LIBS = pengine/libadvice.la identity/libnearestname.la $(DIAGNOSIS_LIBS) stonithd/libfencedoptions.la \
 	pacemaker/common/liboptionlist.la cib/libcibclient.la
 
-check_PROGRAMS += tests/unit/advice_probe
-tests_unit_advice_probe_SOURCES = tests/unit/advice_probe.c
-tests_unit_advice_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tests_unit_advice_probe_LDADD = $(ADVICE_LIBS) $(XML_LIBS) $(GLIB_LIBS)
-TESTS += tests/unit/test_advice.py
-dist_check_SCRIPTS += tests/unit/test_advice.py
+check_PROGRAMS += tests/unit/pengine/advice_probe
+tests_unit_pengine_advice_probe_SOURCES = tests/unit/pengine/advice_probe.c
+tests_unit_pengine_advice_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+tests_unit_pengine_advice_probe_LDADD = $(ADVICE_LIBS) $(XML_LIBS) $(GLIB_LIBS)
+TESTS += tests/unit/pengine/test_advice.py
+dist_check_SCRIPTS += tests/unit/pengine/test_advice.py
 
 # What would the cluster do if a node failed now?
 noinst_LTLIBRARIES += pengine/librehearsal.la
@@ -78,48 +78,48 @@ pacemaker_schedulerd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemaker_schedulerd_LDADD = $(REHEARSAL_LIBS) pengine/liblivequorum.la cib/libcibclient.la pacemaker/attrd/libattrdclient.la \
 	pacemaker/common/libpcmkcommon.la $(BZ2_LIBS) $(XML_LIBS) $(GLIB_LIBS)
 
-check_PROGRAMS += tests/interop/sched_probe
-tests_interop_sched_probe_SOURCES = tests/interop/sched_probe.c
-tests_interop_sched_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tests_interop_sched_probe_LDADD = pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
+check_PROGRAMS += tests/interop/pengine/sched_probe
+tests_interop_pengine_sched_probe_SOURCES = tests/interop/pengine/sched_probe.c
+tests_interop_pengine_sched_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+tests_interop_pengine_sched_probe_LDADD = pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_rules tests/unit/test_scheduler tests/unit/test_scheduler_cases \
-	tests/unit/test_scheduler_hostile tests/unit/test_scheduler_messages tests/unit/test_scheduler_under_way
-TESTS += tests/unit/test_rules tests/unit/test_scheduler tests/unit/test_scheduler_cases \
-	tests/unit/test_scheduler_hostile tests/unit/test_scheduler_messages tests/unit/test_scheduler_under_way
-check_PROGRAMS += tests/unit/test_scheduler_config
-TESTS += tests/unit/test_scheduler_config
-tests_unit_test_scheduler_config_SOURCES = tests/unit/test_scheduler_config.c
-tests_unit_test_scheduler_config_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_scheduler_config_LDADD = pengine/libpengine.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
-tests_unit_test_rules_SOURCES = tests/unit/test_rules.c
-tests_unit_test_rules_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_rules_LDADD = pacemaker/common/libpcmkrules.la $(XML_LIBS) $(CMOCKA_LIBS)
-tests_unit_test_scheduler_SOURCES = tests/unit/test_scheduler.c
-tests_unit_test_scheduler_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_scheduler_LDADD = pengine/libpengine.la $(XML_LIBS) $(CMOCKA_LIBS)
-tests_unit_test_scheduler_under_way_SOURCES = tests/unit/test_scheduler_under_way.c
-tests_unit_test_scheduler_under_way_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_scheduler_under_way_LDADD = pengine/libpengine.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
-tests_unit_test_scheduler_messages_SOURCES = tests/unit/test_scheduler_messages.c
-tests_unit_test_scheduler_messages_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_scheduler_messages_LDADD = pengine/libpengine.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
-tests_unit_test_scheduler_hostile_SOURCES = tests/unit/test_scheduler_hostile.c
-tests_unit_test_scheduler_hostile_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_scheduler_hostile_LDADD = pengine/libpengine.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
-tests_unit_test_scheduler_cases_SOURCES = tests/unit/test_scheduler_cases.c
-tests_unit_test_scheduler_cases_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_scheduler_cases_LDADD = pengine/libpengine.la cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) \
+check_PROGRAMS += tests/unit/pacemaker/test_rules tests/unit/pengine/test_scheduler tests/unit/pengine/test_scheduler_cases \
+	tests/unit/pengine/test_scheduler_hostile tests/unit/pengine/test_scheduler_messages tests/unit/pengine/test_scheduler_under_way
+TESTS += tests/unit/pacemaker/test_rules tests/unit/pengine/test_scheduler tests/unit/pengine/test_scheduler_cases \
+	tests/unit/pengine/test_scheduler_hostile tests/unit/pengine/test_scheduler_messages tests/unit/pengine/test_scheduler_under_way
+check_PROGRAMS += tests/unit/pengine/test_scheduler_config
+TESTS += tests/unit/pengine/test_scheduler_config
+tests_unit_pengine_test_scheduler_config_SOURCES = tests/unit/pengine/test_scheduler_config.c
+tests_unit_pengine_test_scheduler_config_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pengine_test_scheduler_config_LDADD = pengine/libpengine.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+tests_unit_pacemaker_test_rules_SOURCES = tests/unit/pacemaker/test_rules.c
+tests_unit_pacemaker_test_rules_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_rules_LDADD = pacemaker/common/libpcmkrules.la $(XML_LIBS) $(CMOCKA_LIBS)
+tests_unit_pengine_test_scheduler_SOURCES = tests/unit/pengine/test_scheduler.c
+tests_unit_pengine_test_scheduler_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pengine_test_scheduler_LDADD = pengine/libpengine.la $(XML_LIBS) $(CMOCKA_LIBS)
+tests_unit_pengine_test_scheduler_under_way_SOURCES = tests/unit/pengine/test_scheduler_under_way.c
+tests_unit_pengine_test_scheduler_under_way_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pengine_test_scheduler_under_way_LDADD = pengine/libpengine.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+tests_unit_pengine_test_scheduler_messages_SOURCES = tests/unit/pengine/test_scheduler_messages.c
+tests_unit_pengine_test_scheduler_messages_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pengine_test_scheduler_messages_LDADD = pengine/libpengine.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+tests_unit_pengine_test_scheduler_hostile_SOURCES = tests/unit/pengine/test_scheduler_hostile.c
+tests_unit_pengine_test_scheduler_hostile_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pengine_test_scheduler_hostile_LDADD = pengine/libpengine.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+tests_unit_pengine_test_scheduler_cases_SOURCES = tests/unit/pengine/test_scheduler_cases.c
+tests_unit_pengine_test_scheduler_cases_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pengine_test_scheduler_cases_LDADD = pengine/libpengine.la cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) \
 	$(CMOCKA_LIBS) -lpthread
 endif
 
-check_PROGRAMS += tests/unit/diagnosis_probe
-tests_unit_diagnosis_probe_SOURCES = tests/unit/diagnosis_probe.c
-tests_unit_diagnosis_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tests_unit_diagnosis_probe_LDADD = $(DIAGNOSIS_LIBS) pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
-TESTS += tests/unit/test_claims.py
-dist_check_SCRIPTS += tests/unit/test_claims.py
-TESTS += tests/unit/test_diagnosis.py tests/unit/test_diagnosis_states.py
-dist_check_SCRIPTS += tests/unit/test_diagnosis.py tests/unit/test_diagnosis_states.py
+check_PROGRAMS += tests/unit/pengine/diagnosis_probe
+tests_unit_pengine_diagnosis_probe_SOURCES = tests/unit/pengine/diagnosis_probe.c
+tests_unit_pengine_diagnosis_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+tests_unit_pengine_diagnosis_probe_LDADD = $(DIAGNOSIS_LIBS) pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
+TESTS += tests/unit/pengine/test_claims.py
+dist_check_SCRIPTS += tests/unit/pengine/test_claims.py
+TESTS += tests/unit/pengine/test_diagnosis.py tests/unit/pengine/test_diagnosis_states.py
+dist_check_SCRIPTS += tests/unit/pengine/test_diagnosis.py tests/unit/pengine/test_diagnosis_states.py
 EXTRA_DIST += tests/unit/small_cibs.py

@@ -56,22 +56,22 @@ stonithd_pacemaker_fenced_LDADD = stonithd/libfencedoptions.la \
 	cib/libcibclient.la pacemaker/cluster/libpcmkcluster.la
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_fencing
-TESTS += tests/unit/test_fencing
-tests_unit_test_fencing_SOURCES = tests/unit/test_fencing.c
-tests_unit_test_fencing_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_fencing_LDADD = stonithd/libfencingcore.la stonithd/libfencedevice.la $(CMOCKA_LIBS)
-check_PROGRAMS += tests/unit/test_agent_error
-TESTS += tests/unit/test_agent_error
-tests_unit_test_agent_error_SOURCES = tests/unit/test_agent_error.c
-tests_unit_test_agent_error_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_agent_error_LDADD = stonithd/libfencedevice.la $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/stonithd/test_fencing
+TESTS += tests/unit/stonithd/test_fencing
+tests_unit_stonithd_test_fencing_SOURCES = tests/unit/stonithd/test_fencing.c
+tests_unit_stonithd_test_fencing_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_stonithd_test_fencing_LDADD = stonithd/libfencingcore.la stonithd/libfencedevice.la $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/stonithd/test_agent_error
+TESTS += tests/unit/stonithd/test_agent_error
+tests_unit_stonithd_test_agent_error_SOURCES = tests/unit/stonithd/test_agent_error.c
+tests_unit_stonithd_test_agent_error_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_stonithd_test_agent_error_LDADD = stonithd/libfencedevice.la $(GLIB_LIBS) $(CMOCKA_LIBS)
 endif
 
-TESTS += tests/interop/test_fencer.sh tests/interop/test_fencer_agents.sh tests/interop/test_fencer_peers.sh
-dist_check_SCRIPTS += tests/interop/test_fencer.sh tests/interop/test_fencer_agents.sh \
-	tests/interop/test_fencer_peers.sh
-EXTRA_DIST += tests/interop/fencer_commands.sh tests/interop/fencer_peers_commands.sh
+TESTS += tests/interop/stonithd/test_fencer.sh tests/interop/stonithd/test_fencer_agents.sh tests/interop/stonithd/test_fencer_peers.sh
+dist_check_SCRIPTS += tests/interop/stonithd/test_fencer.sh tests/interop/stonithd/test_fencer_agents.sh \
+	tests/interop/stonithd/test_fencer_peers.sh
+EXTRA_DIST += tests/interop/stonithd/fencer_commands.sh tests/interop/stonithd/fencer_peers_commands.sh
 
 # For the fencer's metadata and for crm_resource --list-options
 noinst_LTLIBRARIES += stonithd/libfencedoptions.la

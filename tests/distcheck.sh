@@ -4,9 +4,10 @@
 # It builds and runs only the tests below, which need no root and read data and generated files of each kind.
 set -u
 top=$(cd "${top_srcdir:?}" && pwd)
-programs=(tests/unit/test_{election,xml,xml_plain,cib_schema,rng,tls_policy})
-scripts=(tests/unit/test_{metrics,version_texts}.py tests/conformance/scheduler.py tests/check-pure.sh
-    tests/check-citations.py)
+programs=(tests/unit/pacemaker/test_{election,xml,xml_plain,tls_policy} tests/unit/cib/test_{cib_schema,rng})
+scripts=(tests/unit/tools/test_metrics.py tests/unit/identity/test_version_texts.py
+    tests/conformance/scheduler.py tests/lint/check-pure.sh
+    tests/lint/check-citations.py)
 work=$(mktemp -d)
 trap 'chmod -R u+w "$work"; rm -rf "$work"' EXIT
 cd "$work" || exit 99

@@ -26,7 +26,7 @@ simulate() {
     echo "not ok $1 - simulated $4"
     failed=1
 }
-simulate 1 totem-sim 500 rings
+simulate 1 totem/totem-sim 500 rings
 simulate 2 cluster/cluster-sim 50 clusters
 
 targets=$(ls "$top_srcdir"/tests/fuzz/fuzz_*.c | wc -l)
@@ -38,7 +38,7 @@ else
     failed=1
 fi
 
-if STATUS_STEP=1 "$top_srcdir/tests/interop/test_status_output.py" >"$log" 2>&1 &&
+if STATUS_STEP=1 "$top_srcdir/tests/interop/tools/test_status_output.py" >"$log" 2>&1 &&
     ! grep -q '^not ok' "$log"; then
     echo "ok 4 - crm_mon and crm_resource on all recorded states"
 else
@@ -56,7 +56,7 @@ else
     failed=1
 fi
 
-if "$top_srcdir/tests/interop/test_scheduler_messages.py" --all >"$log" 2>&1; then
+if "$top_srcdir/tests/interop/pengine/test_scheduler_messages.py" --all >"$log" 2>&1; then
     echo "ok 6 - the scheduler's messages on all recorded states"
 else
     sed 's/^/# /' "$log"
@@ -72,7 +72,8 @@ else
     failed=1
 fi
 
-if "$top_srcdir/tests/interop/test_commands.py" '^live: ' >"$log" 2>&1 && ! grep -q '^not ok' "$log"; then
+if "$top_srcdir/tests/interop/tools/test_commands.py" '^live: ' >"$log" 2>&1 &&
+    ! grep -q '^not ok' "$log"; then
     echo "ok 8 - commands with a CIB daemon are the same as Debian's"
 else
     sed 's/^/# /' "$log"

@@ -1,13 +1,13 @@
 # Tests that belong to no single folder
-TESTS += tests/check-pure.sh tests/check-style.sh tests/check-memory.sh tests/check-citations.py tests/check-layers.py \
-    tests/check-lint.py
-dist_check_SCRIPTS += tests/check-pure.sh tests/check-style.sh tests/check-memory.sh tests/check-citations.py \
-    tests/check-layers.py tests/check-lint.py
+TESTS += tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-memory.sh tests/lint/check-citations.py tests/lint/check-layers.py \
+    tests/lint/check-lint.py
+dist_check_SCRIPTS += tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-memory.sh tests/lint/check-citations.py \
+    tests/lint/check-layers.py tests/lint/check-lint.py
 TESTS += tests/unit/test_run_tests.py
 EXTRA_DIST += tests/run_tests.py tests/unit/test_run_tests.py .ci/expected-skips .eslintrc.json
-EXTRA_DIST += tests/check-pure.forbidden tests/check-lint.exempt .clang-format .clang-tidy
-LONG_TESTS += tests/check-libxml2.sh tests/distcheck.sh
-TESTS += tests/check-dist.sh tests/unit/test_configure.sh
+EXTRA_DIST += tests/lint/check-pure.forbidden tests/lint/check-lint.exempt .clang-format .clang-tidy
+LONG_TESTS += tests/lint/check-libxml2.sh tests/distcheck.sh
+TESTS += tests/lint/check-dist.sh tests/unit/test_configure.sh
 # the longest first, since two run at a time
 LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py
 LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_with_debian.py tests/lab/test_remote.py \

@@ -33,23 +33,23 @@ nodist_sysusers_DATA += web/quorate-web.conf
 CLEANFILES += doc/man/quorate-web.8 web/quorate-web.service web/quorate-web.conf
 settings += web/pam.$(pam_style):$(sysconfdir)/pam.d/quorate-web web/default:$(configdir)/quorate-web
 
-TESTS += tests/unit/test_web_history.py
-TESTS += tests/unit/test_web_page.py
-dist_check_SCRIPTS += tests/unit/test_web_page.py
+TESTS += tests/unit/web/test_web_history.py
+TESTS += tests/unit/web/test_web_page.py
+dist_check_SCRIPTS += tests/unit/web/test_web_page.py
 LAB_TESTS += tests/lab/test_web.py
 LONG_TESTS += tests/lab/test_web_actions.py
 LONG_TESTS += tests/lab/test_rights.py
 EXTRA_DIST += tests/lab/test_rights.py
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_web_certificate
-TESTS += tests/unit/test_web_certificate
-tests_unit_test_web_certificate_SOURCES = tests/unit/test_web_certificate.c web/certificate.c
-tests_unit_test_web_certificate_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_web_certificate_LDADD = pacemaker/common/libpcmkcommon.la $(GNUTLS_LIBS) $(GLIB_LIBS) \
+check_PROGRAMS += tests/unit/web/test_web_certificate
+TESTS += tests/unit/web/test_web_certificate
+tests_unit_web_test_web_certificate_SOURCES = tests/unit/web/test_web_certificate.c web/certificate.c
+tests_unit_web_test_web_certificate_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_web_test_web_certificate_LDADD = pacemaker/common/libpcmkcommon.la $(GNUTLS_LIBS) $(GLIB_LIBS) \
 	$(CMOCKA_LIBS)
 endif
 endif
 EXTRA_DIST += web/action web/history web/quorate-web.service.in web/quorate-web.conf.in tests/lab/browser.py tests/lab/forward.py tests/lab/test_web.py \
 	tests/lab/test_web_actions.py
 EXTRA_DIST += web/default web/pam.debian web/pam.redhat web/pam.suse
-dist_check_SCRIPTS += tests/unit/test_web_history.py
+dist_check_SCRIPTS += tests/unit/web/test_web_history.py

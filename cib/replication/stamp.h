@@ -1,5 +1,5 @@
 /* The rules that decide which configuration wins, and when a change is durable (doc/terms.md). Pure, and
- * without state: tests/unit/test_cib_term_cases.c explores these very functions. */
+ * without state: tests/unit/cib/test_cib_term_cases.c explores these very functions. */
 #ifndef CIB_STAMP_H
 #define CIB_STAMP_H
 

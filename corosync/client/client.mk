@@ -79,39 +79,39 @@ TESTS += corosync/client/check-abi.sh
 EXTRA_DIST += corosync/client/abi.list
 
 # Programs of the interoperability tests and measurements
-noinst_PROGRAMS += tests/interop/api_calls tests/interop/cpg_traffic tests/interop/cpg_slow tests/bench/cpg_speed \
-	tests/interop/client_signals tests/interop/cpg_watch
-tests_interop_cpg_watch_SOURCES = tests/interop/cpg_watch.c
-tests_interop_cpg_watch_LDADD = corosync/client/libcpg.la corosync/client/libcorosync_common.la
-tests_interop_client_signals_SOURCES = tests/interop/client_signals.c
-tests_interop_client_signals_LDADD = corosync/client/libcpg.la corosync/client/libcmap.la corosync/client/libcfg.la \
+noinst_PROGRAMS += tests/interop/corosync/api_calls tests/interop/corosync/cpg_traffic tests/interop/corosync/cpg_slow tests/bench/cpg_speed \
+	tests/interop/corosync/client_signals tests/interop/corosync/cpg_watch
+tests_interop_corosync_cpg_watch_SOURCES = tests/interop/corosync/cpg_watch.c
+tests_interop_corosync_cpg_watch_LDADD = corosync/client/libcpg.la corosync/client/libcorosync_common.la
+tests_interop_corosync_client_signals_SOURCES = tests/interop/corosync/client_signals.c
+tests_interop_corosync_client_signals_LDADD = corosync/client/libcpg.la corosync/client/libcmap.la corosync/client/libcfg.la \
 	corosync/client/libquorum.la corosync/client/libvotequorum.la corosync/client/libcorosync_common.la
-tests_interop_api_calls_SOURCES = tests/interop/api_calls.c
-tests_interop_api_calls_LDADD = corosync/client/libcpg.la corosync/client/libcmap.la corosync/client/libcfg.la \
+tests_interop_corosync_api_calls_SOURCES = tests/interop/corosync/api_calls.c
+tests_interop_corosync_api_calls_LDADD = corosync/client/libcpg.la corosync/client/libcmap.la corosync/client/libcfg.la \
 	corosync/client/libquorum.la corosync/client/libvotequorum.la corosync/client/libcorosync_common.la
-tests_interop_cpg_traffic_SOURCES = tests/interop/cpg_traffic.c
-tests_interop_cpg_traffic_LDADD = corosync/client/libcpg.la corosync/client/libcorosync_common.la
-tests_interop_cpg_slow_SOURCES = tests/interop/cpg_slow.c
-tests_interop_cpg_slow_LDADD = corosync/client/libcpg.la corosync/client/libcorosync_common.la
+tests_interop_corosync_cpg_traffic_SOURCES = tests/interop/corosync/cpg_traffic.c
+tests_interop_corosync_cpg_traffic_LDADD = corosync/client/libcpg.la corosync/client/libcorosync_common.la
+tests_interop_corosync_cpg_slow_SOURCES = tests/interop/corosync/cpg_slow.c
+tests_interop_corosync_cpg_slow_LDADD = corosync/client/libcpg.la corosync/client/libcorosync_common.la
 tests_bench_cpg_speed_SOURCES = tests/bench/cpg_speed.c
 tests_bench_cpg_speed_LDADD = corosync/client/libcpg.la corosync/client/libcorosync_common.la
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_client_abi
-TESTS += tests/unit/test_client_abi
-tests_unit_test_client_abi_SOURCES = tests/unit/test_client_abi.c
-tests_unit_test_client_abi_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
-tests_unit_test_client_abi_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_client_abi_LDADD = corosync/client/libcorosync_common.la $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/corosync/test_client_abi
+TESTS += tests/unit/corosync/test_client_abi
+tests_unit_corosync_test_client_abi_SOURCES = tests/unit/corosync/test_client_abi.c
+tests_unit_corosync_test_client_abi_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
+tests_unit_corosync_test_client_abi_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_client_abi_LDADD = corosync/client/libcorosync_common.la $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/test_sam tests/unit/test_client_handle
-TESTS += tests/unit/test_sam tests/unit/test_client_handle
-tests_unit_test_sam_SOURCES = tests/unit/test_sam.c
-tests_unit_test_sam_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_sam_LDADD = corosync/client/libsam.la corosync/client/libquorum.la corosync/client/libcmap.la \
+check_PROGRAMS += tests/unit/corosync/test_sam tests/unit/corosync/test_client_handle
+TESTS += tests/unit/corosync/test_sam tests/unit/corosync/test_client_handle
+tests_unit_corosync_test_sam_SOURCES = tests/unit/corosync/test_sam.c
+tests_unit_corosync_test_sam_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_sam_LDADD = corosync/client/libsam.la corosync/client/libquorum.la corosync/client/libcmap.la \
 	corosync/client/libcorosync_common.la $(CMOCKA_LIBS)
-tests_unit_test_client_handle_SOURCES = tests/unit/test_client_handle.c
-tests_unit_test_client_handle_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_client_handle_LDADD = corosync/client/libclient.la corosync/client/libcorosync_common.la \
+tests_unit_corosync_test_client_handle_SOURCES = tests/unit/corosync/test_client_handle.c
+tests_unit_corosync_test_client_handle_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_client_handle_LDADD = corosync/client/libclient.la corosync/client/libcorosync_common.la \
 	$(QB_LIBS) $(CMOCKA_LIBS)
 endif

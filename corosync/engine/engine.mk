@@ -73,52 +73,52 @@ install-corosync-folders:
 		$(DESTDIR)$(localstatedir)/log/corosync
 .PHONY: install-corosync-folders
 
-TESTS += tests/interop/test_loaded_libraries.sh
-TESTS += tests/unit/test_conf_mistakes.py
-dist_check_SCRIPTS += tests/unit/test_conf_mistakes.py
+TESTS += tests/interop/corosync/test_loaded_libraries.sh
+TESTS += tests/unit/corosync/test_conf_mistakes.py
+dist_check_SCRIPTS += tests/unit/corosync/test_conf_mistakes.py
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_icmap tests/unit/test_corosync_conf tests/unit/test_reload tests/unit/test_ring_id \
-	tests/unit/test_sync_core
-TESTS += tests/unit/test_icmap tests/unit/test_corosync_conf tests/unit/test_reload tests/unit/test_ring_id \
-	tests/unit/test_sync_core
-tests_unit_test_icmap_SOURCES = tests/unit/test_icmap.c
-tests_unit_test_icmap_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_icmap_LDADD = corosync/engine/libengineconf.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS)
-tests_unit_test_corosync_conf_SOURCES = tests/unit/test_corosync_conf.c
-tests_unit_test_corosync_conf_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_corosync_conf_LDADD = corosync/engine/libengineconf.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS)
-tests_unit_test_reload_SOURCES = tests/unit/test_reload.c corosync/engine/reload.c corosync/engine/conf_log.c
-tests_unit_test_reload_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
-tests_unit_test_reload_LDADD = corosync/engine/libengineconf.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS) \
+check_PROGRAMS += tests/unit/corosync/test_icmap tests/unit/corosync/test_corosync_conf tests/unit/corosync/test_reload tests/unit/corosync/test_ring_id \
+	tests/unit/corosync/test_sync_core
+TESTS += tests/unit/corosync/test_icmap tests/unit/corosync/test_corosync_conf tests/unit/corosync/test_reload tests/unit/corosync/test_ring_id \
+	tests/unit/corosync/test_sync_core
+tests_unit_corosync_test_icmap_SOURCES = tests/unit/corosync/test_icmap.c
+tests_unit_corosync_test_icmap_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_icmap_LDADD = corosync/engine/libengineconf.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS)
+tests_unit_corosync_test_corosync_conf_SOURCES = tests/unit/corosync/test_corosync_conf.c
+tests_unit_corosync_test_corosync_conf_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_corosync_conf_LDADD = corosync/engine/libengineconf.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS)
+tests_unit_corosync_test_reload_SOURCES = tests/unit/corosync/test_reload.c corosync/engine/reload.c corosync/engine/conf_log.c
+tests_unit_corosync_test_reload_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
+tests_unit_corosync_test_reload_LDADD = corosync/engine/libengineconf.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS) \
 	$(QB_LIBS)
-check_PROGRAMS += tests/unit/test_net_paths
-TESTS += tests/unit/test_net_paths
-tests_unit_test_net_paths_SOURCES = tests/unit/test_net_paths.c corosync/net/paths.c corosync/net/pieces.c
-tests_unit_test_net_paths_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
-tests_unit_test_net_paths_LDADD = corosync/engine/libengineconf.la $(CMOCKA_LIBS) $(QB_LIBS)
-tests_unit_test_ring_id_SOURCES = tests/unit/test_ring_id.c corosync/engine/ring_id.c
-tests_unit_test_ring_id_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
-tests_unit_test_ring_id_LDADD = $(CMOCKA_LIBS) $(QB_LIBS)
-tests_unit_test_sync_core_SOURCES = tests/unit/test_sync_core.c
-tests_unit_test_sync_core_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_sync_core_LDADD = corosync/engine/libsynccore.la $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/corosync/test_net_paths
+TESTS += tests/unit/corosync/test_net_paths
+tests_unit_corosync_test_net_paths_SOURCES = tests/unit/corosync/test_net_paths.c corosync/net/paths.c corosync/net/pieces.c
+tests_unit_corosync_test_net_paths_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
+tests_unit_corosync_test_net_paths_LDADD = corosync/engine/libengineconf.la $(CMOCKA_LIBS) $(QB_LIBS)
+tests_unit_corosync_test_ring_id_SOURCES = tests/unit/corosync/test_ring_id.c corosync/engine/ring_id.c
+tests_unit_corosync_test_ring_id_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
+tests_unit_corosync_test_ring_id_LDADD = $(CMOCKA_LIBS) $(QB_LIBS)
+tests_unit_corosync_test_sync_core_SOURCES = tests/unit/corosync/test_sync_core.c
+tests_unit_corosync_test_sync_core_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_sync_core_LDADD = corosync/engine/libsynccore.la $(CMOCKA_LIBS)
 endif
 
 # the daemon as a process, and rings of our daemons and Debian's
-noinst_PROGRAMS += tests/interop/ipc_damage
-tests_interop_ipc_damage_SOURCES = tests/interop/ipc_damage.c
-tests_interop_ipc_damage_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS)
-tests_interop_ipc_damage_LDADD = $(QB_LIBS)
-TESTS += tests/interop/test_daemon.sh tests/interop/test_mixed_ring.sh tests/interop/test_nozzle.sh \
-	tests/interop/test_leaving.sh
-TESTS += tests/interop/test_links.py
-EXTRA_DIST += tests/interop/test_links.py
-EXTRA_DIST += tests/interop/test_leaving.sh tests/interop/test_daemon.sh tests/interop/test_nozzle.sh tests/interop/test_mixed_ring.sh tests/fuzz/fuzz_conf.c tests/fuzz/fuzz_sync.c \
-	tests/fuzz/fuzz_reload.c tests/interop/name_server.py
+noinst_PROGRAMS += tests/interop/corosync/ipc_damage
+tests_interop_corosync_ipc_damage_SOURCES = tests/interop/corosync/ipc_damage.c
+tests_interop_corosync_ipc_damage_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS)
+tests_interop_corosync_ipc_damage_LDADD = $(QB_LIBS)
+TESTS += tests/interop/corosync/test_daemon.sh tests/interop/corosync/test_mixed_ring.sh tests/interop/corosync/test_nozzle.sh \
+	tests/interop/corosync/test_leaving.sh
+TESTS += tests/interop/corosync/test_links.py
+EXTRA_DIST += tests/interop/corosync/test_links.py
+EXTRA_DIST += tests/interop/corosync/test_leaving.sh tests/interop/corosync/test_daemon.sh tests/interop/corosync/test_nozzle.sh tests/interop/corosync/test_mixed_ring.sh tests/fuzz/fuzz_conf.c tests/fuzz/fuzz_sync.c \
+	tests/fuzz/fuzz_reload.c tests/interop/corosync/name_server.py
 
-check_PROGRAMS += tests/unit/test_knet_restart
-TESTS += tests/unit/test_knet_restart
-tests_unit_test_knet_restart_SOURCES = tests/unit/test_knet_restart.c corosync/net/net_conf.c
-tests_unit_test_knet_restart_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS)
-tests_unit_test_knet_restart_LDADD = corosync/net/libnet.la $(QB_LIBS) $(KNET_LIBS) $(LTDL_LIBS)
+check_PROGRAMS += tests/unit/corosync/test_knet_restart
+TESTS += tests/unit/corosync/test_knet_restart
+tests_unit_corosync_test_knet_restart_SOURCES = tests/unit/corosync/test_knet_restart.c corosync/net/net_conf.c
+tests_unit_corosync_test_knet_restart_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS)
+tests_unit_corosync_test_knet_restart_LDADD = corosync/net/libnet.la $(QB_LIBS) $(KNET_LIBS) $(LTDL_LIBS)

@@ -31,26 +31,26 @@ corosync_services_libservices_la_LIBADD = corosync/services/libcpgcore.la \
 	corosync/services/libvotequorumcore.la
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_votequorum tests/unit/test_cpg
-TESTS += tests/unit/test_votequorum tests/unit/test_cpg
-tests_unit_test_votequorum_SOURCES = tests/unit/test_votequorum.c
-tests_unit_test_votequorum_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_votequorum_LDADD = corosync/services/libvotequorumcore.la $(CMOCKA_LIBS)
-tests_unit_test_cpg_SOURCES = tests/unit/test_cpg.c
-tests_unit_test_cpg_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_cpg_LDADD = corosync/services/libcpgcore.la $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/corosync/test_votequorum tests/unit/corosync/test_cpg
+TESTS += tests/unit/corosync/test_votequorum tests/unit/corosync/test_cpg
+tests_unit_corosync_test_votequorum_SOURCES = tests/unit/corosync/test_votequorum.c
+tests_unit_corosync_test_votequorum_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_votequorum_LDADD = corosync/services/libvotequorumcore.la $(CMOCKA_LIBS)
+tests_unit_corosync_test_cpg_SOURCES = tests/unit/corosync/test_cpg.c
+tests_unit_corosync_test_cpg_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_cpg_LDADD = corosync/services/libcpgcore.la $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/test_wd_timeout
-TESTS += tests/unit/test_wd_timeout
-tests_unit_test_wd_timeout_SOURCES = tests/unit/test_wd_timeout.c corosync/services/wd_timeout.c
-tests_unit_test_wd_timeout_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_wd_timeout_LDADD = $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/corosync/test_wd_timeout
+TESTS += tests/unit/corosync/test_wd_timeout
+tests_unit_corosync_test_wd_timeout_SOURCES = tests/unit/corosync/test_wd_timeout.c corosync/services/wd_timeout.c
+tests_unit_corosync_test_wd_timeout_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_wd_timeout_LDADD = $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/test_services
-TESTS += tests/unit/test_services
-tests_unit_test_services_SOURCES = tests/unit/test_services.c tests/unit/engine_mock.c tests/unit/engine_mock.h
-tests_unit_test_services_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
-tests_unit_test_services_LDADD = corosync/services/libservices.la corosync/engine/libengineconf.la \
+check_PROGRAMS += tests/unit/corosync/test_services
+TESTS += tests/unit/corosync/test_services
+tests_unit_corosync_test_services_SOURCES = tests/unit/corosync/test_services.c tests/unit/corosync/engine_mock.c tests/unit/corosync/engine_mock.h
+tests_unit_corosync_test_services_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
+tests_unit_corosync_test_services_LDADD = corosync/services/libservices.la corosync/engine/libengineconf.la \
 	corosync/client/libcorosync_common.la $(QB_LIBS) $(CMOCKA_LIBS)
 endif
 

@@ -36,32 +36,32 @@ corosync_totem_libtotemcore_la_SOURCES = \
 	corosync/totem/stats.c \
 	corosync/totem/timers.c
 
-# A cluster in one process, tests/sim/sim.h
-check_PROGRAMS += tests/sim/totem-sim
-TESTS += tests/sim/totem-sim
-tests_sim_totem_sim_SOURCES = \
-	tests/sim/sim.h \
-	tests/sim/app.c \
-	tests/sim/check.c \
-	tests/sim/device.c \
-	tests/sim/events.c \
-	tests/sim/groups.c \
-	tests/sim/layers.c \
-	tests/sim/lost_nodes.c \
-	tests/sim/main.c \
-	tests/sim/network.c \
-	tests/sim/node.c \
-	tests/sim/outages.c \
-	tests/sim/pains.c \
-	tests/sim/pains.h \
-	tests/sim/pairs.c \
-	tests/sim/promptness.c \
-	tests/sim/quorum.c \
-	tests/sim/scenario.c \
-	tests/sim/silence.c \
-	tests/sim/trace.c
-tests_sim_totem_sim_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
-tests_sim_totem_sim_LDADD = \
+# A cluster in one process, tests/sim/totem/sim.h
+check_PROGRAMS += tests/sim/totem/totem-sim
+TESTS += tests/sim/totem/totem-sim
+tests_sim_totem_totem_sim_SOURCES = \
+	tests/sim/totem/sim.h \
+	tests/sim/totem/app.c \
+	tests/sim/totem/check.c \
+	tests/sim/totem/device.c \
+	tests/sim/totem/events.c \
+	tests/sim/totem/groups.c \
+	tests/sim/totem/layers.c \
+	tests/sim/totem/lost_nodes.c \
+	tests/sim/totem/main.c \
+	tests/sim/totem/network.c \
+	tests/sim/totem/node.c \
+	tests/sim/totem/outages.c \
+	tests/sim/totem/pains.c \
+	tests/sim/totem/pains.h \
+	tests/sim/totem/pairs.c \
+	tests/sim/totem/promptness.c \
+	tests/sim/totem/quorum.c \
+	tests/sim/totem/scenario.c \
+	tests/sim/totem/silence.c \
+	tests/sim/totem/trace.c
+tests_sim_totem_totem_sim_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
+tests_sim_totem_totem_sim_LDADD = \
 	corosync/engine/libsynccore.la \
 	corosync/services/libcpgcore.la \
 	corosync/services/libvotequorumcore.la \
@@ -69,29 +69,29 @@ tests_sim_totem_sim_LDADD = \
 
 if HAVE_CMOCKA
 check_LTLIBRARIES += tests/unit/libtotemcluster.la
-tests_unit_libtotemcluster_la_SOURCES = tests/unit/totem_cluster.h tests/unit/totem_cluster.c
+tests_unit_libtotemcluster_la_SOURCES = tests/unit/corosync/totem_cluster.h tests/unit/corosync/totem_cluster.c
 tests_unit_libtotemcluster_la_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 totem_test_libs = tests/unit/libtotemcluster.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/test_totem_config tests/unit/test_totem_pg tests/unit/test_totem_queue \
-	tests/unit/test_totem_story tests/unit/test_totem_wire
-TESTS += tests/unit/test_totem_config tests/unit/test_totem_pg tests/unit/test_totem_queue \
-	tests/unit/test_totem_story tests/unit/test_totem_wire
-tests_unit_test_totem_config_SOURCES = tests/unit/test_totem_config.c
-tests_unit_test_totem_config_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_totem_config_LDADD = $(totem_test_libs)
-tests_unit_test_totem_pg_SOURCES = tests/unit/test_totem_pg.c
-tests_unit_test_totem_pg_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_totem_pg_LDADD = $(totem_test_libs)
-tests_unit_test_totem_queue_SOURCES = tests/unit/test_totem_queue.c
-tests_unit_test_totem_queue_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_totem_queue_LDADD = $(totem_test_libs)
-tests_unit_test_totem_story_SOURCES = tests/unit/test_totem_story.c
-tests_unit_test_totem_story_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_totem_story_LDADD = $(totem_test_libs)
-tests_unit_test_totem_wire_SOURCES = tests/unit/test_totem_wire.c
-tests_unit_test_totem_wire_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_totem_wire_LDADD = $(totem_test_libs)
+check_PROGRAMS += tests/unit/corosync/test_totem_config tests/unit/corosync/test_totem_pg tests/unit/corosync/test_totem_queue \
+	tests/unit/corosync/test_totem_story tests/unit/corosync/test_totem_wire
+TESTS += tests/unit/corosync/test_totem_config tests/unit/corosync/test_totem_pg tests/unit/corosync/test_totem_queue \
+	tests/unit/corosync/test_totem_story tests/unit/corosync/test_totem_wire
+tests_unit_corosync_test_totem_config_SOURCES = tests/unit/corosync/test_totem_config.c
+tests_unit_corosync_test_totem_config_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_totem_config_LDADD = $(totem_test_libs)
+tests_unit_corosync_test_totem_pg_SOURCES = tests/unit/corosync/test_totem_pg.c
+tests_unit_corosync_test_totem_pg_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_totem_pg_LDADD = $(totem_test_libs)
+tests_unit_corosync_test_totem_queue_SOURCES = tests/unit/corosync/test_totem_queue.c
+tests_unit_corosync_test_totem_queue_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_totem_queue_LDADD = $(totem_test_libs)
+tests_unit_corosync_test_totem_story_SOURCES = tests/unit/corosync/test_totem_story.c
+tests_unit_corosync_test_totem_story_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_totem_story_LDADD = $(totem_test_libs)
+tests_unit_corosync_test_totem_wire_SOURCES = tests/unit/corosync/test_totem_wire.c
+tests_unit_corosync_test_totem_wire_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_corosync_test_totem_wire_LDADD = $(totem_test_libs)
 endif
 
 # Speed of the core alone

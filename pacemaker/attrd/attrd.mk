@@ -30,20 +30,20 @@ pacemaker_attrd_LDADD = pacemaker/attrd/libattrdcore.la cib/libcibclient.la pace
 	pacemaker/common/libpcmkrules.la $(GLIB_LIBS)
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_attrd
-TESTS += tests/unit/test_attrd
-tests_unit_test_attrd_SOURCES = tests/unit/test_attrd.c tests/unit/story.h
-tests_unit_test_attrd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_attrd_LDADD = pacemaker/attrd/libattrdcore.la pacemaker/common/libpcmkrules.la $(GLIB_LIBS) $(CMOCKA_LIBS)
-check_PROGRAMS += tests/unit/test_attrd_access
-TESTS += tests/unit/test_attrd_access
-tests_unit_test_attrd_access_SOURCES = tests/unit/test_attrd_access.c pacemaker/attrd/attrd_access.c
-tests_unit_test_attrd_access_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_attrd_access_LDADD = cib/libcibclient.la $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/pacemaker/test_attrd
+TESTS += tests/unit/pacemaker/test_attrd
+tests_unit_pacemaker_test_attrd_SOURCES = tests/unit/pacemaker/test_attrd.c tests/unit/pacemaker/story.h
+tests_unit_pacemaker_test_attrd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_attrd_LDADD = pacemaker/attrd/libattrdcore.la pacemaker/common/libpcmkrules.la $(GLIB_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/pacemaker/test_attrd_access
+TESTS += tests/unit/pacemaker/test_attrd_access
+tests_unit_pacemaker_test_attrd_access_SOURCES = tests/unit/pacemaker/test_attrd_access.c pacemaker/attrd/attrd_access.c
+tests_unit_pacemaker_test_attrd_access_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_attrd_access_LDADD = cib/libcibclient.la $(GLIB_LIBS) $(CMOCKA_LIBS)
 endif
 
-TESTS += tests/interop/test_pacemaker_tools.sh tests/interop/test_mixed_attributes.sh
-dist_check_SCRIPTS += tests/interop/test_pacemaker_tools.sh tests/interop/test_mixed_attributes.sh tests/interop/pcmk_host.sh
-LONG_TESTS += tests/interop/test_mixed_attributes13.py
-dist_check_SCRIPTS += tests/interop/test_mixed_attributes13.py
+TESTS += tests/interop/pacemaker/test_pacemaker_tools.sh tests/interop/pacemaker/test_mixed_attributes.sh
+dist_check_SCRIPTS += tests/interop/pacemaker/test_pacemaker_tools.sh tests/interop/pacemaker/test_mixed_attributes.sh tests/interop/pcmk_host.sh
+LONG_TESTS += tests/interop/pacemaker/test_mixed_attributes13.py
+dist_check_SCRIPTS += tests/interop/pacemaker/test_mixed_attributes13.py
 EXTRA_DIST += tests/fuzz/fuzz_attrd.c

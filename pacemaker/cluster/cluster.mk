@@ -22,12 +22,12 @@ pacemaker_cluster_libpcmkcluster_la_LIBADD = \
 	corosync/client/libcpg.la corosync/client/libcmap.la corosync/client/libquorum.la $(GLIB_LIBS)
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_peers tests/unit/test_election
-TESTS += tests/unit/test_peers tests/unit/test_election
-tests_unit_test_peers_SOURCES = tests/unit/test_peers.c tests/unit/story.h
-tests_unit_test_peers_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_peers_LDADD = pacemaker/cluster/libpcmkpeers.la $(CMOCKA_LIBS)
-tests_unit_test_election_SOURCES = tests/unit/test_election.c tests/unit/story.h
-tests_unit_test_election_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_election_LDADD = pacemaker/cluster/libpcmkpeers.la $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/pacemaker/test_peers tests/unit/pacemaker/test_election
+TESTS += tests/unit/pacemaker/test_peers tests/unit/pacemaker/test_election
+tests_unit_pacemaker_test_peers_SOURCES = tests/unit/pacemaker/test_peers.c tests/unit/pacemaker/story.h
+tests_unit_pacemaker_test_peers_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_peers_LDADD = pacemaker/cluster/libpcmkpeers.la $(CMOCKA_LIBS)
+tests_unit_pacemaker_test_election_SOURCES = tests/unit/pacemaker/test_election.c tests/unit/pacemaker/story.h
+tests_unit_pacemaker_test_election_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_election_LDADD = pacemaker/cluster/libpcmkpeers.la $(CMOCKA_LIBS)
 endif

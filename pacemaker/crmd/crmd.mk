@@ -71,59 +71,59 @@ pacemaker_crmd_pacemaker_controld_LDADD = \
 
 if HAVE_CMOCKA
 check_LTLIBRARIES += tests/unit/libcrmdcluster.la
-tests_unit_libcrmdcluster_la_SOURCES = tests/unit/crmd_cluster.c tests/unit/crmd_cluster.h
+tests_unit_libcrmdcluster_la_SOURCES = tests/unit/pacemaker/crmd_cluster.c tests/unit/pacemaker/crmd_cluster.h
 tests_unit_libcrmdcluster_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tests_unit_libcrmdcluster_la_LIBADD = pacemaker/crmd/libcrmdcore.la cib/libcibcore.la
 
-check_PROGRAMS += tests/unit/test_crmd tests/unit/test_crmd_messages tests/unit/test_crmd_leaving tests/unit/test_crmd_remote
-TESTS += tests/unit/test_crmd tests/unit/test_crmd_messages tests/unit/test_crmd_leaving tests/unit/test_crmd_remote
-tests_unit_test_crmd_messages_SOURCES = tests/unit/test_crmd_messages.c tests/unit/crmd_story.c tests/unit/crmd_story.h
-tests_unit_test_crmd_messages_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_crmd_messages_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
-check_PROGRAMS += tests/unit/test_crmd_claims
-TESTS += tests/unit/test_crmd_claims
-tests_unit_test_crmd_claims_SOURCES = tests/unit/test_crmd_claims.c tests/unit/crmd_story.c tests/unit/crmd_story.h
-tests_unit_test_crmd_claims_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_crmd_claims_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
-tests_unit_test_crmd_leaving_SOURCES = tests/unit/test_crmd_leaving.c tests/unit/crmd_story.c tests/unit/crmd_story.h
-tests_unit_test_crmd_leaving_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_crmd_leaving_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
-tests_unit_test_crmd_remote_SOURCES = tests/unit/test_crmd_remote.c tests/unit/crmd_story.c tests/unit/crmd_story.h
-tests_unit_test_crmd_remote_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_crmd_remote_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
-tests_unit_test_crmd_SOURCES = tests/unit/test_crmd.c tests/unit/crmd_story.c tests/unit/crmd_story.h
-tests_unit_test_crmd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_crmd_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+check_PROGRAMS += tests/unit/pacemaker/test_crmd tests/unit/pacemaker/test_crmd_messages tests/unit/pacemaker/test_crmd_leaving tests/unit/pacemaker/test_crmd_remote
+TESTS += tests/unit/pacemaker/test_crmd tests/unit/pacemaker/test_crmd_messages tests/unit/pacemaker/test_crmd_leaving tests/unit/pacemaker/test_crmd_remote
+tests_unit_pacemaker_test_crmd_messages_SOURCES = tests/unit/pacemaker/test_crmd_messages.c tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
+tests_unit_pacemaker_test_crmd_messages_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_crmd_messages_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+check_PROGRAMS += tests/unit/pacemaker/test_crmd_claims
+TESTS += tests/unit/pacemaker/test_crmd_claims
+tests_unit_pacemaker_test_crmd_claims_SOURCES = tests/unit/pacemaker/test_crmd_claims.c tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
+tests_unit_pacemaker_test_crmd_claims_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_crmd_claims_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+tests_unit_pacemaker_test_crmd_leaving_SOURCES = tests/unit/pacemaker/test_crmd_leaving.c tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
+tests_unit_pacemaker_test_crmd_leaving_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_crmd_leaving_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+tests_unit_pacemaker_test_crmd_remote_SOURCES = tests/unit/pacemaker/test_crmd_remote.c tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
+tests_unit_pacemaker_test_crmd_remote_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_crmd_remote_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+tests_unit_pacemaker_test_crmd_SOURCES = tests/unit/pacemaker/test_crmd.c tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
+tests_unit_pacemaker_test_crmd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_crmd_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 
-check_PROGRAMS += tests/unit/test_crmd_options
-TESTS += tests/unit/test_crmd_options
-tests_unit_test_crmd_options_SOURCES = tests/unit/test_crmd_options.c tests/unit/crmd_story.c
-tests_unit_test_crmd_options_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_crmd_options_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+check_PROGRAMS += tests/unit/pacemaker/test_crmd_options
+TESTS += tests/unit/pacemaker/test_crmd_options
+tests_unit_pacemaker_test_crmd_options_SOURCES = tests/unit/pacemaker/test_crmd_options.c tests/unit/pacemaker/crmd_story.c
+tests_unit_pacemaker_test_crmd_options_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_crmd_options_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 
-check_PROGRAMS += tests/unit/test_crmd_generations
-TESTS += tests/unit/test_crmd_generations
-tests_unit_test_crmd_generations_SOURCES = tests/unit/test_crmd_generations.c tests/unit/crmd_story.c
-tests_unit_test_crmd_generations_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_crmd_generations_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+check_PROGRAMS += tests/unit/pacemaker/test_crmd_generations
+TESTS += tests/unit/pacemaker/test_crmd_generations
+tests_unit_pacemaker_test_crmd_generations_SOURCES = tests/unit/pacemaker/test_crmd_generations.c tests/unit/pacemaker/crmd_story.c
+tests_unit_pacemaker_test_crmd_generations_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_crmd_generations_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 
-check_PROGRAMS += tests/unit/test_crmd_cost
-TESTS += tests/unit/test_crmd_cost
-tests_unit_test_crmd_cost_SOURCES = tests/unit/test_crmd_cost.c tests/unit/crmd_story.c
-tests_unit_test_crmd_cost_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_crmd_cost_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_get,--wrap=cib_perform
-tests_unit_test_crmd_cost_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+check_PROGRAMS += tests/unit/pacemaker/test_crmd_cost
+TESTS += tests/unit/pacemaker/test_crmd_cost
+tests_unit_pacemaker_test_crmd_cost_SOURCES = tests/unit/pacemaker/test_crmd_cost.c tests/unit/pacemaker/crmd_story.c
+tests_unit_pacemaker_test_crmd_cost_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_crmd_cost_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_get,--wrap=cib_perform
+tests_unit_pacemaker_test_crmd_cost_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 
-check_PROGRAMS += tests/unit/test_crmd_random
-TESTS += tests/unit/test_crmd_random
-tests_unit_test_crmd_random_SOURCES = tests/unit/test_crmd_random.c
-tests_unit_test_crmd_random_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_crmd_random_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+check_PROGRAMS += tests/unit/pacemaker/test_crmd_random
+TESTS += tests/unit/pacemaker/test_crmd_random
+tests_unit_pacemaker_test_crmd_random_SOURCES = tests/unit/pacemaker/test_crmd_random.c
+tests_unit_pacemaker_test_crmd_random_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_crmd_random_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 
-check_PROGRAMS += tests/unit/test_agent_metadata
-TESTS += tests/unit/test_agent_metadata
-tests_unit_test_agent_metadata_SOURCES = tests/unit/test_agent_metadata.c pacemaker/crmd/shell_metadata.c
-tests_unit_test_agent_metadata_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_agent_metadata_LDADD = pacemaker/common/libpcmkcommon.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+check_PROGRAMS += tests/unit/pacemaker/test_agent_metadata
+TESTS += tests/unit/pacemaker/test_agent_metadata
+tests_unit_pacemaker_test_agent_metadata_SOURCES = tests/unit/pacemaker/test_agent_metadata.c pacemaker/crmd/shell_metadata.c
+tests_unit_pacemaker_test_agent_metadata_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_agent_metadata_LDADD = pacemaker/common/libpcmkcommon.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 endif
 EXTRA_DIST += pacemaker/crmd/README.md tests/fuzz/fuzz_crmd.c

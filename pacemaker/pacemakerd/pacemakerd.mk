@@ -28,9 +28,9 @@ nodist_man_MANS += doc/man/pacemakerd.8
 CLEANFILES += doc/man/pacemakerd.8
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_launcher
-TESTS += tests/unit/test_launcher
-tests_unit_test_launcher_SOURCES = tests/unit/test_launcher.c tests/unit/story.h
-tests_unit_test_launcher_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_launcher_LDADD = pacemaker/pacemakerd/liblauncher.la $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/pacemaker/test_launcher
+TESTS += tests/unit/pacemaker/test_launcher
+tests_unit_pacemaker_test_launcher_SOURCES = tests/unit/pacemaker/test_launcher.c tests/unit/pacemaker/story.h
+tests_unit_pacemaker_test_launcher_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_launcher_LDADD = pacemaker/pacemakerd/liblauncher.la $(CMOCKA_LIBS)
 endif

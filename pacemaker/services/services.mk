@@ -21,10 +21,10 @@ pacemaker_services_libservices_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFL
 pacemaker_services_libservices_la_LIBADD = pacemaker/services/libagentdata.la pacemaker/common/libpcmkcommon.la $(GLIB_LIBS) $(SYSTEMD_LIBS)
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_processes
-TESTS += tests/unit/test_processes
-tests_unit_test_processes_SOURCES = tests/unit/test_processes.c \
+check_PROGRAMS += tests/unit/pacemaker/test_processes
+TESTS += tests/unit/pacemaker/test_processes
+tests_unit_pacemaker_test_processes_SOURCES = tests/unit/pacemaker/test_processes.c \
 	pacemaker/pacemakerd/process.c pacemaker/pacemakerd/process.h
-tests_unit_test_processes_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_processes_LDADD = pacemaker/services/libservices.la $(CMOCKA_LIBS)
+tests_unit_pacemaker_test_processes_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_processes_LDADD = pacemaker/services/libservices.la $(CMOCKA_LIBS)
 endif

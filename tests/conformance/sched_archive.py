@@ -16,7 +16,6 @@ States that upstream refuses or does not survive are named, and have no decision
 import argparse
 import io
 import os
-import sys
 import tarfile
 import tempfile
 import xml.etree.ElementTree as ET
@@ -53,7 +52,6 @@ SPECIAL = (
 
 def generated(seed: int) -> tuple[str, str]:
     """Name and text of the state of a seed"""
-    sys.path.insert(0, os.path.join(HERE, "..", "fuzz"))
     import sched_mutations
     from sched_states import Gen
 

@@ -11,7 +11,7 @@
  * fuzz-sources: pacemaker/crmd/control.c pacemaker/crmd/elect.c pacemaker/crmd/f*.c pacemaker/crmd/join*.c
  * fuzz-sources: pacemaker/crmd/l*.c pacemaker/crmd/me*.c pacemaker/crmd/claims*.c pacemaker/crmd/options.c
  * fuzz-sources: pacemaker/crmd/pe.c pacemaker/crmd/re*.c pacemaker/crmd/under_way.c pacemaker/crmd/t*.c
- * fuzz-sources: tests/unit/crmd_cluster.c pacemaker/cluster/election.c pacemaker/cluster/peers.c
+ * fuzz-sources: tests/unit/pacemaker/crmd_cluster.c pacemaker/cluster/election.c pacemaker/cluster/peers.c
  * fuzz-sources: cib/document/acl.c cib/document/compare.c cib/document/merge.c cib/document/ops.c
  * fuzz-sources: cib/document/patch.c cib/document/patch1.c cib/document/patch_apply.c cib/document/perform.c
  * fuzz-sources: cib/document/sections.c cib/document/track.c cib/document/version.c
@@ -34,7 +34,7 @@
 
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/xml/xml.h"
-#include "tests/unit/crmd_cluster.h"
+#include "tests/unit/pacemaker/crmd_cluster.h"
 
 #define INPUT_MAX 65536u
 #define STEPS_MAX 40u

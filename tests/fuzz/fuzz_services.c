@@ -5,7 +5,7 @@
  * connection, a byte with the function, two bytes of length, and that many bytes of message.
  * Most messages are cut or filled to a size that their handler takes.
  *
- * fuzz-sources: tests/unit/engine_mock.c corosync/services/*.c corosync/engine/conf/icmap.c
+ * fuzz-sources: tests/unit/corosync/engine_mock.c corosync/services/*.c corosync/engine/conf/icmap.c
  * fuzz-sources: corosync/client/common.c
  * fuzz-flags: -DLOCALSTATEDIR="/var" -lqb
  */
@@ -14,7 +14,7 @@
 #include <string.h>
 
 #include "corosync/services/services.h"
-#include "tests/unit/engine_mock.h"
+#include "tests/unit/corosync/engine_mock.h"
 
 #define CONNS 4 /* of each service */
 #define STEPS_MAX 200

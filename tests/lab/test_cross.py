@@ -17,7 +17,7 @@ from tap import expect, run_steps
 TOP = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
 TIME = 3600 * L.PATIENCE
 TEST_TIME = 600 * L.PATIENCE
-SIMULATIONS = [("tests/sim/totem-sim", "--seed", "1", "--seeds", "10"),
+SIMULATIONS = [("tests/sim/totem/totem-sim", "--seed", "1", "--seeds", "10"),
                ("tests/sim/cluster/cluster-sim", "--seed", "1", "--seeds", "2")]
 
 

@@ -9,7 +9,7 @@ import re
 import sys
 
 sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-sys.path.insert(1, os.path.join(sys.path[0], "..", "interop"))
+sys.path.insert(1, os.path.join(sys.path[0], "../interop/tools"))
 from additions import as_2_1_5            # noqa: E402
 import lab as L                           # noqa: E402
 import mixes                              # noqa: E402
@@ -36,7 +36,7 @@ class FirstRelease(Migration):
 
     def make(self):
         self.installed = installed_release(FIRST, self.work)
-        program = "tests/interop/api_calls.c"
+        program = "tests/interop/api_calls.c"       # where that release has it
         L.run("sh", "-ec", 'git -C "$0" archive "$1" "$2" | tar -x -C "$3"', TOP, FIRST, program, self.work)
         self.compile(os.path.join(self.work, program))
 

@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 HERE = os.path.dirname(os.path.realpath(__file__))
-sys.path[:0] = [HERE, HERE + "/../unit"]
+sys.path[:0] = [HERE, HERE + "/../unit/tools"]
 import lab as L              # noqa: E402
 import cluster               # noqa: E402
 from tap import expect, run_steps   # noqa: E402

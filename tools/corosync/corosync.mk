@@ -33,10 +33,10 @@ EXTRA_DIST += tools/corosync/corosync-blackbox.in
 CLEANFILES += tools/corosync/corosync-blackbox
 
 # Our tools and libraries beside Debian's, on both daemons
-TESTS += tests/interop/test_corosync_api.sh tests/interop/test_corosync_tools.sh tests/interop/test_qdevice.sh tests/interop/test_notifyd.sh
-dist_check_SCRIPTS += tests/interop/test_corosync_api.sh tests/interop/test_corosync_tools.sh tests/interop/test_qdevice.sh tests/interop/test_notifyd.sh tests/interop/snmp_traps.py \
+TESTS += tests/interop/corosync/test_corosync_api.sh tests/interop/tools/test_corosync_tools.sh tests/interop/corosync/test_qdevice.sh tests/interop/tools/test_notifyd.sh
+dist_check_SCRIPTS += tests/interop/corosync/test_corosync_api.sh tests/interop/tools/test_corosync_tools.sh tests/interop/corosync/test_qdevice.sh tests/interop/tools/test_notifyd.sh tests/interop/tools/snmp_traps.py \
 	tests/interop/corosync_node.sh
-EXTRA_DIST += tests/interop/one_node.conf tests/interop/qdevice.conf
+EXTRA_DIST += tests/interop/one_node.conf tests/interop/corosync/qdevice.conf
 
 dist_man_MANS += doc/man/corosync.8 doc/man/corosync.conf.5 doc/man/corosync-blackbox.8 doc/man/corosync-cfgtool.8 doc/man/corosync-cmapctl.8 \
 	doc/man/corosync-cpgtool.8 doc/man/corosync-keygen.8 doc/man/corosync-notifyd.8 \

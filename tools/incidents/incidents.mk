@@ -18,14 +18,14 @@ nodist_systemdsystemunit_DATA += tools/incidents/quorate-incidents.service
 EXTRA_DIST += tools/incidents/quorate-incidents.service.in
 CLEANFILES += tools/incidents/quorate-incidents.service
 
-TESTS += tests/unit/test_incidents.py
-dist_check_SCRIPTS += tests/unit/test_incidents.py
+TESTS += tests/unit/tools/test_incidents.py
+dist_check_SCRIPTS += tests/unit/tools/test_incidents.py
 LONG_TESTS += tests/lab/test_incidents.py
 EXTRA_DIST += tests/lab/test_incidents.py
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/test_incident_record
-TESTS += tests/unit/test_incident_record
-tests_unit_test_incident_record_SOURCES = tests/unit/test_incident_record.c
-tests_unit_test_incident_record_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_test_incident_record_LDADD = $(INCIDENTS_LIBS) $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/tools/test_incident_record
+TESTS += tests/unit/tools/test_incident_record
+tests_unit_tools_test_incident_record_SOURCES = tests/unit/tools/test_incident_record.c
+tests_unit_tools_test_incident_record_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_tools_test_incident_record_LDADD = $(INCIDENTS_LIBS) $(CMOCKA_LIBS)
 endif

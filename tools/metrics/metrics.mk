@@ -6,6 +6,6 @@ tools_libmetrics_la_SOURCES = tools/metrics/metrics.h tools/metrics/metrics_inte
 tools_libmetrics_la_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS) -DCONFIGDIR='"$(configdir)"'
 tools_libmetrics_la_LIBADD = tools/libstatus.la corosync/client/libvotequorum.la corosync/client/libcfg.la \
 	corosync/client/libcmap.la -lm
-TESTS += tests/unit/test_metrics.py tests/unit/test_diagnosis_monitor.py
-dist_check_SCRIPTS += tests/unit/test_metrics.py tests/unit/test_diagnosis_monitor.py
-EXTRA_DIST += tests/unit/metrics_cib.xml
+TESTS += tests/unit/tools/test_metrics.py tests/unit/tools/test_diagnosis_monitor.py
+dist_check_SCRIPTS += tests/unit/tools/test_metrics.py tests/unit/tools/test_diagnosis_monitor.py
+EXTRA_DIST += tests/unit/tools/metrics_cib.xml

@@ -12,16 +12,16 @@ LONG_TESTS += tests/lab/test_rehearsal_busy.py
 EXTRA_DIST += tests/lab/test_rehearsal_busy.py
 
 # Recorded decisions; the fuzzer and the benchmark's generator need an oracle and are run by hand
-TESTS += tests/conformance/scheduler.py tests/interop/test_crm_simulate.py tests/unit/test_explain.py \
-	tests/unit/test_whatif.py tests/unit/test_whatif_findings.py tests/unit/test_remote_migration.py tests/interop/test_scheduler_messages.py
-TESTS += tests/conformance/circles.py tests/unit/test_assignment.py
-TESTS += tests/unit/test_scheduler_history_order.py
-dist_check_SCRIPTS += tests/unit/test_scheduler_history_order.py
+TESTS += tests/conformance/scheduler.py tests/interop/tools/test_crm_simulate.py tests/unit/pengine/test_explain.py \
+	tests/unit/pengine/test_whatif.py tests/unit/pengine/test_whatif_findings.py tests/unit/pengine/test_remote_migration.py tests/interop/pengine/test_scheduler_messages.py
+TESTS += tests/conformance/circles.py tests/unit/pengine/test_assignment.py
+TESTS += tests/unit/pengine/test_scheduler_history_order.py
+dist_check_SCRIPTS += tests/unit/pengine/test_scheduler_history_order.py
 TESTS += tests/conformance/outside.py
 dist_check_SCRIPTS += tests/conformance/outside.py
-dist_check_SCRIPTS += tests/unit/test_assignment.py
-TESTS += tests/unit/test_simulate_large_input.py
-dist_check_SCRIPTS += tests/unit/test_simulate_large_input.py
+dist_check_SCRIPTS += tests/unit/pengine/test_assignment.py
+TESTS += tests/unit/tools/test_simulate_large_input.py
+dist_check_SCRIPTS += tests/unit/tools/test_simulate_large_input.py
 EXTRA_DIST += tests/conformance/sched_decision.py tests/conformance/sched_modern.py
 EXTRA_DIST += tests/conformance/sched_listed.py tests/conformance/sched_suite.py
 EXTRA_DIST += tests/conformance/otherwise.list tests/conformance/otherwise.recorded
@@ -31,13 +31,13 @@ EXTRA_DIST += tests/conformance/at-rest.tar.xz
 EXTRA_DIST += tests/conformance/corrections.list tests/conformance/corrections.recorded
 dist_check_SCRIPTS += tests/conformance/circles.py tests/conformance/scheduler.py tests/conformance/sched_record.py \
 	tests/conformance/sched_archive.py \
-	tests/interop/test_crm_simulate.py tests/unit/test_explain.py tests/unit/test_whatif.py \
-	tests/unit/test_whatif_findings.py \
-	tests/unit/test_remote_migration.py \
-	tests/interop/test_scheduler_messages.py
+	tests/interop/tools/test_crm_simulate.py tests/unit/pengine/test_explain.py tests/unit/pengine/test_whatif.py \
+	tests/unit/pengine/test_whatif_findings.py \
+	tests/unit/pengine/test_remote_migration.py \
+	tests/interop/pengine/test_scheduler_messages.py
 EXTRA_DIST += tests/conformance/scheduler.tar.xz tests/conformance/sched_case.py \
 	tests/conformance/written_states.py tests/conformance/found tests/conformance/circles
-EXTRA_DIST += tests/fuzz/sched_fuzz.py tests/fuzz/sched_states.py tests/fuzz/sched_kinds.py
-EXTRA_DIST += tests/fuzz/sched_mutate.py tests/fuzz/sched_mutations.py tests/fuzz/sched_minimise.py
-EXTRA_DIST += tests/interop/scheduler_bad_input.py
+EXTRA_DIST += tests/conformance/sched_fuzz.py tests/conformance/sched_states.py tests/conformance/sched_kinds.py
+EXTRA_DIST += tests/conformance/sched_mutate.py tests/conformance/sched_mutations.py tests/conformance/sched_minimise.py
+EXTRA_DIST += tests/interop/pengine/scheduler_bad_input.py
 EXTRA_DIST += tests/bench/sched_cluster.py tests/bench/sched_speed.py

@@ -8,5 +8,5 @@ tools_libstatus_la_LIBADD = pengine/libpengine.la stonithd/libstonithclient.la s
 	pacemaker/common/libpcmkcommon.la
 
 # STATUS_STEP=1 compares all recorded states
-TESTS += tests/interop/test_status_output.py
-dist_check_SCRIPTS += tests/interop/test_status_output.py
+TESTS += tests/interop/tools/test_status_output.py
+dist_check_SCRIPTS += tests/interop/tools/test_status_output.py

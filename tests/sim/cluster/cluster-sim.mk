@@ -2,18 +2,18 @@
 check_PROGRAMS += tests/sim/cluster/cluster-sim
 TESTS += tests/sim/cluster/cluster-sim
 tests_sim_cluster_cluster_sim_SOURCES = \
-	tests/sim/sim.h \
-	tests/sim/app.c \
-	tests/sim/check.c \
-	tests/sim/device.c \
-	tests/sim/events.c \
-	tests/sim/layers.c \
-	tests/sim/network.c \
-	tests/sim/node.c \
-	tests/sim/promptness.c \
-	tests/sim/quorum.c \
-	tests/sim/silence.c \
-	tests/sim/trace.c \
+	tests/sim/totem/sim.h \
+	tests/sim/totem/app.c \
+	tests/sim/totem/check.c \
+	tests/sim/totem/device.c \
+	tests/sim/totem/events.c \
+	tests/sim/totem/layers.c \
+	tests/sim/totem/network.c \
+	tests/sim/totem/node.c \
+	tests/sim/totem/promptness.c \
+	tests/sim/totem/quorum.c \
+	tests/sim/totem/silence.c \
+	tests/sim/totem/trace.c \
 	tests/sim/cluster/cluster.h tests/sim/cluster/controld.h \
 	tests/sim/cluster/admin.c \
 	tests/sim/cluster/agents.c \

@@ -27,7 +27,7 @@
 
 #include <glib.h>
 #include <libxml/tree.h>
-#include "tests/sim/sim.h"
+#include "tests/sim/totem/sim.h"
 #include "cib/replication/cib_core.h"
 #include "lrmd/core/lrmd_core.h"
 #include "pacemaker/attrd/attrd_core.h"

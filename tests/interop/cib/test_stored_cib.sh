@@ -1,0 +1,177 @@
+#!/usr/bin/env bash
+# The CIB's folder goes from an earlier release of Quorate, Pacemaker 2.1.5 or Pacemaker 3.0 to this version
+# and back, with values that they spell differently. The releases are built from the repository's history,
+# into $RELEASES if that is set. Speaks TAP.
+set -u
+here=$(cd "$(dirname "$0")" && pwd)
+top_builddir=$(cd "${top_builddir:?}" && pwd)
+export top_builddir
+releases=(e4b239d 12271e2)
+
+# Only the CIB manager, with this build's settings and corosync libraries.
+build_release() ( # commit, folder
+    set -e
+    shopt -s nullglob
+    mkdir -p "$2"
+    git -C "$here/../../.." archive "$1" cib pacemaker include corosync | tar -x -C "$2"
+    cd "$2"
+    corosync=$top_builddir/corosync/client/.libs
+    read -ra flags <<<"$(pkg-config --cflags libxml-2.0 glib-2.0 libqb)"
+    read -ra libraries <<<"$(pkg-config --libs libxml-2.0 glib-2.0 libqb gnutls uuid)"
+    gcc -w -c -I. -Iinclude -I"$top_builddir" "${flags[@]}" -DSYSCONFDIR='"/etc"' -DLOCALSTATEDIR='"/var"' \
+        -DSBINDIR='"/usr/sbin"' -DDATADIR='"/usr/share"' -DPCMK_DAEMON_DIR='"/usr/lib/pacemaker"' \
+        -DPCMK_SCHEMA_DIR='"/usr/share/pacemaker"' -DOCF_ROOT='"/usr/lib/ocf"' \
+        -DCRM_FEATURE_SET='"3.16.1"' cib/*.c cib/*/*.c pacemaker/{common,cluster}/*.c
+    ar rcs all.a ./*.o
+    gcc -o pacemaker-based based.o all.a "${libraries[@]}" -lbz2 -lm -lpam -lcpg -lcmap -lquorum \
+        -lcorosync_common -L"$corosync" -Wl,-rpath,"$corosync"
+)
+
+if [ "${1-}" != --inside ]; then
+    if ! "$here/../oracle.sh" >/dev/null || ! "$here/../oracle13.sh" >/dev/null; then
+        echo "1..0 # SKIP Debian's packages cannot be had"
+        exit 0
+    fi
+    if [ -z "${RELEASES-}" ]; then
+        RELEASES=$(mktemp -d)
+        trap 'rm -rf "$RELEASES"' EXIT
+    fi
+    for release in "${releases[@]}"; do
+        [ -x "$RELEASES/$release/pacemaker-based" ] || build_release "$release" "$RELEASES/$release"
+    done
+    RELEASES=$RELEASES "$here/../private.sh" bash "$0" --inside
+    exit
+fi
+
+dir=/var/lib/pacemaker/cib
+export PCMK_schema_directory=$top_builddir/xml PCMK_logfile=/var/log/pacemaker/cib.log
+unset CIB_file CIB_shadow
+chown -R hacluster:haclient /var/log/pacemaker /var/lib/pacemaker
+
+number=0
+result() { # name; the status before decides
+    local status=$?
+    number=$((number + 1))
+    if [ $status = 0 ]; then
+        echo "ok $number - $1"
+    else
+        echo "not ok $number - $1"
+        { tail -n 8 $PCMK_logfile; cat $dir/cib.xml; } | sed 's/^/#   /'
+    fi
+}
+
+cibadmin() { "$top_builddir/tools/cibadmin" "$@"; }
+configuration() { cibadmin -Q -o configuration; }
+
+eventually() {
+    for _ in $(seq 600); do
+        "$@" >/dev/null 2>&1 && return 0
+        kill -0 "$daemon" || return 1
+        sleep 0.1
+    done
+    return 1
+}
+
+inode() { stat -c %i $dir/cib.xml 2>/dev/null; }
+written_since() { [ "$(inode)" != "$1" ] && ! compgen -G "$dir/cib.??????"; }
+
+# The daemons write the configuration when they have started; that of 3.0.0 does so only in a cluster.
+start() { # version
+    local old
+    old=$(inode)
+    running=$1
+    case $1 in
+    present) "$top_builddir/cib/pacemaker-based" -s -r $dir & ;;
+    2.1.5) "$here/../oracle.sh" --run ../lib/pacemaker/pacemaker-based -s -w -r $dir 2>/dev/null & ;;
+    3.0.0) "$here/../oracle13.sh" --run pacemaker-based -s -r $dir 2>/dev/null & ;;
+    *) "$RELEASES/$1/pacemaker-based" -s -r $dir & ;;
+    esac
+    daemon=$!
+    eventually configuration && { [ "$1" = 3.0.0 ] || eventually written_since "$old"; }
+}
+
+stop() {
+    kill "$daemon"
+    wait "$daemon"
+}
+
+# Without a cluster upstream's daemon takes no change. Its cibadmin then writes and signs the same file.
+add() { # id, description
+    local oracle old
+    local request=(-C -o resources -X "<primitive id='$1' class='lsb' type='t' description=\"$2\"/>")
+    case $running in
+    2.1.5) oracle=oracle.sh ;;
+    3.0.0) oracle=oracle13.sh ;;
+    *)
+        old=$(inode)
+        cibadmin "${request[@]}" && eventually written_since "$old"
+        return
+        ;;
+    esac
+    stop
+    CIB_file=$dir/cib.xml "$here/$oracle" --run cibadmin "${request[@]}" && start "$running" &&
+        configuration | grep -q "id=\"$1\""
+}
+
+remove() { cibadmin -D -X "<primitive id='$1'/>"; }
+has() { [ "$(configuration)" = "$1" ] && ! compgen -G "$dir/cib.auto.*" >/dev/null; }
+
+# With only that version of the history left, this version starts from it.
+opens_backup() { # file
+    local status
+    mv $dir $dir.whole && install -d -o hacluster -g haclient -m 750 $dir && cp -a "$dir.whole/$1"* $dir &&
+        start present && grep -q "Using the earlier configuration $dir/$1" $PCMK_logfile &&
+        has "$(CIB_file=$dir.whole/$1 configuration)"
+    status=$?
+    stop
+    rm -rf $dir && mv $dir.whole $dir
+    return $status
+}
+
+opens_history() {
+    local file
+    for file in "$dir"/cib-*.raw; do
+        opens_backup "${file##*/}" || return 1
+    done
+}
+
+echo "1..$((5 * (${#releases[@]} + 2)))"
+for version in "${releases[@]}" 2.1.5 3.0.0; do
+    rm -rf $dir $PCMK_logfile
+    install -d -o hacluster -g haclient -m 750 $dir
+    cibadmin --empty >$dir/cib.xml
+    chown hacluster:haclient $dir/cib.xml
+    awkward="&amp; Zo&#235;'s &quot;x&quot;"
+    [ "$version" != 2.1.5 ] || awkward="&amp; Zo&#235;'s"        # it cannot store the quotes there
+
+    start "$version" && add a "the shop's" && add b 'one&#9;two&#10;three' && add c "$awkward"
+    stop
+    # what that version itself makes of its file
+    start "$version" && before=$(configuration) && [ -s $dir/cib.xml.sig ] &&
+        [ "$(grep -c '<primitive' <<<"$before")" = 3 ]
+    result "$version stores and signs"
+    stop
+    history=$(sha256sum $dir/cib-*.raw*)
+
+    opens_history
+    result "every file of its history opens"
+
+    start present && has "$before" && add e "it's&#9;new" && sha256sum --quiet -c <<<"$history" &&
+        [ ! -e $dir/cib.xml.sig ] && tail -n 1 $dir/cib.xml | grep -q '^<!-- signature '
+    result "its configuration opens whole, and the signature moves into the file"
+    before=$(configuration)
+    stop
+
+    # the older versions send their substitute for the tab
+    [ "$version" = 3.0.0 ] || before=${before//'&#x09;'/    }
+    start "$version" && has "$before" && add f plain
+    result "$version starts from such a file, and writes the next"
+    stop
+
+    start present && remove a && remove b && remove c && remove e && add g plain && [ -s $dir/cib.xml.sig ] &&
+        before=$(configuration)
+    stop
+    start "$version" && has "$before" && add h plain
+    result "$version starts from a file with cib.xml.sig, and writes the next"
+    stop
+done

@@ -1,0 +1,251 @@
+#!/usr/bin/env python3
+"""Daemons on links that lose large packets or one direction, link_mode at a reload, and the links of a
+lone node. Each daemon has its own network namespace; two bridges join them, and nothing leaves these.
+
+Speaks TAP."""
+import contextlib
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+
+ORACLE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../oracle.sh")
+BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
+PATIENCE = 120
+
+
+def wait_for(what, condition):
+    end = time.monotonic() + PATIENCE
+    while not condition():
+        assert time.monotonic() < end, what
+        time.sleep(0.1)
+
+
+def ip(commands, *enter):
+    subprocess.run([*enter, "ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
+
+
+def configuration(nodes, links=1, totem="", absent=0):
+    """The absent nodes have no votes. They make the token time long."""
+    text = "totem {\nversion: 2\ncluster_name: links\n%s\n}\nnodelist {\n" % totem
+    for n in range(1, nodes + absent + 1):
+        addresses = "".join(f"ring{link}_addr: 10.9{link}.0.{n}\n" for link in range(links))
+        text += "node {\nname: node%d\nnodeid: %d\nquorum_votes: %d\n%s}\n" % (n, n, n <= nodes, addresses)
+    text += "}\nquorum {\nprovider: corosync_votequorum\n}\n"
+    return text + "logging {\nto_stderr: yes\nto_syslog: no\n}\n"
+
+
+class Node:
+    def __init__(self, number, folder, stack):
+        self.number, self.stack = number, stack
+        self.conf, self.log_path = f"{folder}/conf", f"{folder}/log{number}"
+        holder = self.spawn(["unshare", "-nmu", "--propagation", "private", "sh", "-ec", f"""
+            for folder in /run /dev/shm /var/lib; do mount -t tmpfs tmpfs $folder; done
+            mkdir /var/lib/corosync; hostname node{number}; echo; exec sleep infinity"""],
+                            stdout=subprocess.PIPE)
+        assert holder.stdout.readline(), "no namespaces"
+        self.enter = ["nsenter", "-t", str(holder.pid), "-n", "-m", "-u"]
+        for link in (0, 1):
+            leg = f"leg{holder.pid}.{link}"
+            ip([f"link add {leg} type veth peer name eth{link} netns {holder.pid}",
+                f"link set {leg} master br{link} up"])
+            stack.callback(ip, [f"link del {leg}"])
+            ip([f"addr add 10.9{link}.0.{number}/24 dev eth{link}", f"link set eth{link} up"], *self.enter)
+        self.run("ip", "link", "set", "lo", "up")
+        self.run("nft", "add table inet t; add chain inet t in { type filter hook input priority 0; }")
+
+    def spawn(self, command, **options):
+        process = self.stack.enter_context(subprocess.Popen(command, text=True, **options))
+        self.stack.callback(process.kill)
+        return process
+
+    def run(self, *command):
+        return subprocess.run([*self.enter, *command], text=True, check=True, stdout=subprocess.PIPE,
+                              timeout=PATIENCE).stdout
+
+    def tool(self, name, *arguments):
+        return self.run(f"{BUILD}/tools/{name}", *arguments)
+
+    def start(self, upstream):
+        daemon = [ORACLE, "--run", "corosync"] if upstream else [f"{BUILD}/corosync/engine/corosync"]
+        with open(self.log_path, "w", encoding="utf8") as log:
+            self.spawn([*self.enter, *daemon, "-f", "-c", self.conf], stdout=log, stderr=log)
+
+    def drop(self, match):
+        self.run("nft", f"add rule inet t in {match} drop")
+
+    def heal(self):
+        self.run("nft", "flush chain inet t in")
+
+    def log(self):
+        with open(self.log_path, encoding="utf8", errors="replace") as log:
+            return log.read()
+
+    def members(self):
+        lists = re.findall(r"\] Members\[\d+\]:([ \d]*)", self.log())
+        return [int(n) for n in lists[-1].split()] if lists else []
+
+    def link_counter(self, peer, link, name):
+        key = f"stats.knet.node{peer}.link{link}.{name}"
+        return int(self.tool("corosync-cmapctl", "-m", "stats", "-g", key).split()[-1])
+
+
+def write(path, text):
+    with open(path, "w", encoding="utf8") as file:
+        file.write(text)
+
+
+@contextlib.contextmanager
+def ring(count, text, drop=None, upstream=()):
+    with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stack:
+        write(f"{folder}/conf", text)
+        nodes = [Node(number, folder, stack) for number in range(1, count + 1)]
+        for node in nodes:
+            if drop:
+                node.drop(drop)
+            node.start(node.number in upstream)
+        try:
+            wait_for("one ring", lambda: all(len(node.members()) == count for node in nodes))
+            yield nodes
+        except Exception:
+            for node in nodes:
+                for line in node.log().splitlines()[-15:]:
+                    print(f"# node {node.number}: {line}")
+            raise
+
+
+def traffic(nodes):
+    """Each node sends messages of up to 20 kB, and all receive all of them in the same order."""
+    command = [f"{BUILD}/tests/interop/corosync/cpg_traffic", "group", str(len(nodes)), "30", "1000", "20000"]
+    clients = [node.spawn([*node.enter, *command], stdout=subprocess.PIPE) for node in nodes]
+    orders = {client.communicate(timeout=PATIENCE)[0] for client in clients}
+    assert len(orders) == 1 and "order" in min(orders), orders
+
+
+def logged(nodes, text):
+    return any(text in node.log() for node in nodes)
+
+
+def large_packets_vanish(links):
+    # libknet would find the new MTU by itself in the end, and hide a failure
+    with ring(3, configuration(3, links, "knet_pmtud_interval: 3600")) as nodes:
+        wait_for("libknet's MTU", lambda: all(
+            re.findall(r"Global data MTU changed to: (\d{4})", node.log()) for node in nodes))
+        rings = [node.log().count("A new membership") for node in nodes]
+        nodes[1].drop("iifname eth0 meta length gt 900")
+        traffic(nodes)
+        assert logged(nodes, "Link 0 to node 2 loses packets"), "the log names link and peer"
+        assert not logged(nodes, "to node 1 loses") and not logged(nodes, "to node 3 loses"), "and no other"
+        nodes[1].heal()
+        wait_for("the link is sound", lambda: logged(nodes, "Link 0 to node 2 carries packets"))
+        traffic(nodes)
+        assert rings == [node.log().count("A new membership") for node in nodes], "the ring stays"
+
+
+def test_one_of_two_links():
+    """large packets vanish on one of two links, and pass again"""
+    large_packets_vanish(2)
+
+
+def test_single_link():
+    """large packets vanish on the only link, and pass again"""
+    large_packets_vanish(1)
+
+
+def test_udpu():
+    """udpu forms a ring and delivers on a path with an MTU of 1400"""
+    with ring(3, configuration(3, totem="transport: udpu"), drop="iifname eth0 meta length gt 1400") as nodes:
+        traffic(nodes)
+        assert logged(nodes, "loses packets")
+
+
+def test_cannot_send():
+    """a node of a large ring that cannot send gives up the ring early, as the others do"""
+    with ring(3, configuration(3, totem="token: 1000\ntoken_coefficient: 1000", absent=60)) as nodes:
+        # only pings reach it, as when libknet has taken the link down, which is slow on a new link
+        nodes[2].drop("iifname eth0 meta length gt 80")
+        for node in nodes[:2]:
+            node.drop("ip saddr 10.90.0.3")
+        # the full times are longer than PATIENCE
+        wait_for("two partitions", lambda: [node.members() for node in nodes] == [[1, 2], [1, 2], [3]])
+
+
+def test_upstream_member():
+    """an upstream member ignores promises and probes"""
+    if subprocess.run([ORACLE], stdout=subprocess.DEVNULL, check=False).returncode != 0:
+        return " # SKIP no upstream packages"
+    with ring(3, configuration(3, absent=13), upstream=[2]) as nodes:
+        wait_for("libknet's MTU", lambda: re.findall(r"Global data MTU changed to: (\d{4})", nodes[0].log()))
+        nodes[2].drop("ip saddr 10.90.0.1 meta length gt 900")
+        nodes[0].drop("ip saddr 10.90.0.3 meta length gt 900")
+        traffic(nodes)
+        assert not re.search(r"(?i)\[TOTEM *\].*(ignoring|invalid|wrong|too short)", nodes[1].log())
+    return ""
+
+
+def test_link_mode():
+    """link_mode takes effect at a reload"""
+    with ring(2, configuration(2, 2)) as nodes:
+        wait_for("both links", lambda: all(nodes[0].link_counter(2, link, "connected") for link in (0, 1)))
+        write(nodes[0].conf, configuration(2, 2, "link_mode: active"))
+        nodes[0].tool("corosync-cfgtool", "-R")
+        before = [nodes[0].link_counter(2, link, "tx_data_packets") for link in (0, 1)]
+        wait_for("data on both links", lambda: all(
+            nodes[0].link_counter(2, link, "tx_data_packets") > before[link] + 20 for link in (0, 1)))
+
+
+def pings_pause(node, seconds):
+    before = node.link_counter(2, 0, "rx_pong_packets")
+    time.sleep(seconds)
+    return node.link_counter(2, 0, "rx_pong_packets") == before
+
+
+def test_shorter_token():
+    """a reload with a much shorter token time takes no link down, and is not taken for a pause"""
+    with ring(2, configuration(2, totem="token: 100000")) as nodes:
+        wait_for("an answer that is older than the new ping timeout", lambda: pings_pause(nodes[0], 2.5))
+        write(nodes[0].conf, configuration(2, totem="token: 4000"))
+        nodes[0].tool("corosync-cfgtool", "-R")
+        answers = nodes[0].link_counter(2, 0, "rx_pong_packets")
+        wait_for("pings", lambda: nodes[0].link_counter(2, 0, "rx_pong_packets") >= answers + 2)
+        rings = nodes[0].log().count("A new membership")
+        nodes[0].tool("corosync-cmapctl", "-s", "runtime.force_gather", "str", "yes")
+        wait_for("a new ring", lambda: nodes[0].log().count("A new membership") > rings)
+        assert not logged(nodes, "is down"), "the links stay up"
+        assert not logged(nodes, "Process pause"), "no pause"
+
+
+def test_lone_node():
+    """a lone node shows its address on each link"""
+    with ring(1, configuration(1, 2)) as nodes:
+        shown = nodes[0].tool("corosync-cfgtool", "-s")
+        assert re.findall(r"addr\s*= (\S+)", shown) == ["10.90.0.1", "10.91.0.1"], shown
+
+
+def run_all():
+    ip([f"link add br{link} up type bridge" for link in (0, 1)])
+    tests = [test for name, test in globals().items() if name.startswith("test_")]
+    print(f"1..{len(tests)}")
+    for number, test in enumerate(tests, 1):
+        try:
+            print(f"ok {number} - {test.__doc__}{test() or ''}", flush=True)
+        except (AssertionError, subprocess.SubprocessError) as error:
+            print(f"not ok {number} - {test.__doc__}\n# {error!r}", flush=True)
+
+
+def main():
+    isolate = ["unshare", "-nmpf", "--mount-proc", "--kill-child"]
+    if sys.argv[1:] == ["--inside"]:
+        run_all()
+    elif not shutil.which("nft") or subprocess.call([*isolate, "true"], stderr=subprocess.DEVNULL) != 0:
+        print("1..0 # SKIP needs nft and network namespaces")
+    else:
+        # it may have to download, which it cannot inside
+        subprocess.run([ORACLE], stdout=subprocess.DEVNULL, check=False)
+        os.execvp(isolate[0], [*isolate, sys.executable, __file__, "--inside"])
+
+
+main()

@@ -1,0 +1,218 @@
+#!/usr/bin/env python3
+"""Certificates and shared keys at all four ends (messaging.md §8.2), also with Pacemaker 3.0 as the peer of
+the remote CIB. In namespaces of its own. Speaks TAP."""
+import contextlib
+import os
+import shutil
+import subprocess
+import sys
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+sys.path.insert(0, HERE + "/../../lab")
+from certificates import Certificates   # noqa: E402
+from lab import wait_until              # noqa: E402
+from tap import expect, run_steps       # noqa: E402
+
+BUILD = os.path.abspath(os.environ["top_builddir"])
+WORK = os.environ.get("PRIVATE_DIR", "")
+LOG = "/var/log/pacemaker/pacemaker.log"
+UPSTREAM = [HERE + "/../oracle13.sh", "--run"]
+CREDENTIALS = "/etc/pacemaker/cib-credentials"
+CIB = """<cib validate-with="pacemaker-3.7" crm_feature_set="3.16.1" epoch="1" num_updates="0" admin_epoch="0"
+remote-tls-port="5560"><configuration><crm_config/><nodes/><resources/><constraints/></configuration>
+<status/></cib>"""
+# certificate: what the refusing end says, and what the other one learns
+REFUSALS = {"expired": ("certificate has expired (CN=expired)", "Certificate is expired"),
+            "revoked": ("certificate is revoked (CN=revoked)", "Certificate was revoked"),
+            "foreign": ("certificate is not from a trusted authority (CN=foreign)", "CA is unknown"),
+            "early": ("certificate is not valid yet (CN=early)", "Certificate is bad")}
+certificates = None
+
+
+def write(path, text, mode=0o644, owner="root"):
+    with open(path, "w") as f:
+        f.write(text)
+    os.chmod(path, mode)
+    shutil.chown(path, owner)
+
+
+def log():
+    with open(LOG) as f:
+        return f.read()
+
+
+def logged(text):
+    wait_until(lambda: text in log(), 60, "'%s' in the log" % text, 0.02)
+
+
+def says(text, wanted):
+    expect(wanted in text, "no '%s' in: %s" % (wanted, text))
+
+
+def run(command, settings, text=""):
+    return subprocess.run(command, env={**os.environ, **settings}, input=text, text=True, timeout=120,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
+
+
+@contextlib.contextmanager
+def daemon(command, settings, ready):
+    write(LOG, "", 0o666)
+    process = subprocess.Popen(command, env={**os.environ, "PCMK_logfile": LOG, **settings})
+    try:
+        logged(ready)
+        yield
+    finally:
+        process.terminate()
+        process.wait()
+
+
+def remoted(settings):
+    return daemon([BUILD + "/pacemaker-remoted"], settings, "accepting connections")
+
+
+def connect(settings):
+    return run([BUILD + "/tests/interop/lrmd/lrmd_probe"], settings,
+               "begin test 127.0.0.1 3121\nevents 1 60000\n")
+
+
+def based(settings):
+    folder = WORK + "/cib"
+    shutil.rmtree(folder, ignore_errors=True)
+    os.mkdir(folder)
+    shutil.chown(folder, "hacluster")
+    write(folder + "/cib.xml", CIB, owner="hacluster")
+    return daemon([BUILD + "/cib/pacemaker-based", "-s", "-r", folder], settings, "has started")
+
+
+def query(settings, program=(BUILD + "/tools/cibadmin",)):
+    return run([*program, "-Q"], {"CIB_server": "127.0.0.1", "CIB_port": "5560", "CIB_user": "hacluster",
+                                  "CIB_passwd": "secret", "CIB_encrypted": "true", **settings})
+
+
+def without(settings, name):
+    return {**settings, name: ""}
+
+
+def remote_node_judges_the_cluster():
+    with remoted(certificates.settings("server")):
+        says(connect(certificates.settings("client")), "connect rc=0")
+        for name, (reason, alert) in REFUSALS.items():
+            says(connect(certificates.settings(name)), "reason=The peer refused: " + alert)
+            logged(reason)
+        says(connect({}), "(this end uses a shared key)")
+        logged("(this end uses certificates)")
+        expect(log().count("Remote client connected") == 1, "a refused client got in")
+
+
+def cluster_judges_the_remote_node():
+    for name, (reason, alert) in REFUSALS.items():
+        with remoted(certificates.settings(name)):
+            says(connect(certificates.settings("client")), "reason=The peer's " + reason)
+            logged(alert)
+    with remoted({}):
+        says(connect(certificates.settings("client")), "(this end uses certificates)")
+        says(connect({}), "connect rc=0")
+
+
+def revocation_needs_no_restart():
+    settings = certificates.settings("server")
+    shutil.copy(certificates.other + "/crl.pem", WORK + "/crl.pem")
+    with remoted({**settings, "PCMK_crl_file": WORK + "/crl.pem"}):
+        says(connect(certificates.settings("revoked")), "connect rc=0")
+        shutil.copy(settings["PCMK_crl_file"], WORK + "/crl.pem")
+        says(connect(certificates.settings("revoked")), "revoked")
+
+
+def unusable_files_are_errors():
+    write(WORK + "/junk", "junk\n")
+    with remoted({}):
+        for variable in certificates.settings("client"):
+            for path in (WORK + "/missing", WORK + "/junk"):
+                text = connect({**certificates.settings("client"), variable: path})
+                says(text, path)
+                says(text, "cannot be used")
+    run([BUILD + "/pacemaker-remoted"],
+        {**certificates.settings("server"), "PCMK_ca_file": "/missing", "PCMK_logfile": LOG})
+    logged("PCMK_ca_file=/missing cannot be used: No such file")
+
+
+def warnings():
+    with remoted(certificates.settings("ending")):
+        logged("ending.pem will expire on")
+    with remoted(without(certificates.settings("server"), "PCMK_key_file")):
+        logged("PCMK_key_file is not set: certificates are not used")
+        says(connect({}), "connect rc=0")
+
+
+def cib_judges_its_clients():
+    with based(certificates.settings("server")):
+        says(query(certificates.settings("client", "CIB_")), "<cib ")
+        says(query(certificates.settings("ending", "CIB_")), "will expire on")
+        says(query({**certificates.settings("client", "CIB_"), "CIB_user": "root"}), "does not let root in")
+        for name, (reason, alert) in REFUSALS.items():
+            says(query(certificates.settings(name, "CIB_")), alert)
+            logged(reason)
+        says(query({}), "(this end uses anonymous TLS)")
+
+
+def client_judges_the_cib():
+    for name, (reason, _) in REFUSALS.items():
+        with based(certificates.settings(name)):
+            says(query(certificates.settings("client", "CIB_")), reason)
+
+
+def never_anonymous_by_mistake():
+    with based({}):
+        says(query(certificates.settings("client", "CIB_")), "cannot be encrypted")
+        says(query(without(certificates.settings("client", "CIB_"), "CIB_cert_file")),
+             "CIB_cert_file is not set: anonymous TLS is not used")
+    with based(without(certificates.settings("server"), "PCMK_ca_file")):
+        logged("PCMK_ca_file is not set: anonymous TLS is not used")
+        says(query({}), "Connection refused")
+
+
+def cib_with_shared_keys():
+    key, client = "6b" * 32, {"CIB_key_file": WORK + "/key"}
+    write(CREDENTIALS, "hacluster:%s\n" % key, 0o600)
+    with based({}):
+        for text, mode, wanted in ((key + "\n", 0o600, "<cib "), ("k" * 32, 0o600, "<cib "),
+                                   ("00" * 32, 0o600, "cannot be encrypted"), ("", 0o600, "must have 1 to"),
+                                   (key, 0o640, "no permissions for group or others")):
+            write(client["CIB_key_file"], text, mode)
+            says(query(client), wanted)
+        says(query({}), "cannot be encrypted")
+    write(CREDENTIALS, "hacluster:%s\n" % key, 0o600, "hacluster")
+    with based({}):
+        logged("cib-credentials must belong to user root")       # stand-alone, it stays root
+        says(query({}), "Connection refused")
+    os.unlink(CREDENTIALS)
+
+
+def cib_with_upstream():
+    with based(certificates.settings("server")):
+        says(query(certificates.settings("client", "CIB_"), UPSTREAM + ["cibadmin"]), "<cib ")
+        query(certificates.settings("revoked", "CIB_"), UPSTREAM + ["cibadmin"])
+        logged(REFUSALS["revoked"][0])
+
+
+def main():
+    global certificates
+    if not WORK:
+        status = subprocess.run([HERE + "/../private.sh", sys.executable,
+                                 os.path.abspath(__file__)]).returncode
+        if status == 77:
+            print("1..0 # SKIP needs root and namespaces")
+        return 0 if status == 77 else status
+    os.environ["PCMK_schema_directory"] = BUILD + "/xml"
+    subprocess.run("usermod -s /bin/sh hacluster && echo hacluster:secret | chpasswd && mkdir /etc/pacemaker"
+                   " && chown hacluster /var/log/pacemaker /var/lib/pacemaker/*", shell=True, check=True)
+    write("/etc/pacemaker/authkey", "a shared key")
+    certificates = Certificates(WORK)
+    steps = [remote_node_judges_the_cluster, cluster_judges_the_remote_node, revocation_needs_no_restart,
+             unusable_files_are_errors, warnings, cib_judges_its_clients, client_judges_the_cib,
+             never_anonymous_by_mistake, cib_with_shared_keys, cib_with_upstream]
+    return run_steps([(step.__name__.replace("_", " "), step) for step in steps], lambda: log()[-2000:])
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,33 @@
+"""What later versions of Pacemaker, and Quorate, add to results; taken out for a comparison."""
+import re
+
+API_VERSION = re.compile(r'(?<=<pacemaker-result api-version=")[\d.]+')
+# element: its new attributes
+AFTER_3_0_0 = {'resource|resource_history': 'removed',
+               'cluster_options': 'fencing-enabled|fencing-timeout-ms'}
+AFTER_2_1_5 = {'resource|group|clone|bundle': 'maintenance|description', 'stack': 'pacemakerd-state',
+               'last_update': 'origin'}
+# The configuration has elements of the same names, and with descriptions; only the status says "managed"
+STATUS_ONLY = {'resource|group|clone|bundle': '(?=[^>]* managed=")'}
+# What the diagnosis adds to crm_resource --why: an element, or a sentence and its remedies
+FINDING = re.compile(r'^ *<finding [^>]*/>\n|^ *<finding .*\n(?: *<(?:cause|remedy) .*\n)* *</finding>\n|'
+                     r'^\S+ (?:is disabled|is down|is blocked|is degraded|is [a-z, ]*not managed|'
+                     r'is running, but|has no promoted|\w+ no resources)[^:\n]*: .*\.\n'
+                     r'(?:(?:To change|When|Only if) [^:\n]*: .*\n)*', re.MULTILINE)
+# Quorate's own, in text and in XML; tests/unit/pengine/test_advice.py checks it
+ADVICE = re.compile(r'(?m)^(advice \[.*| *<advice .*/>)\n')
+
+
+def without(additions, text):
+    for elements, attributes in additions.items():
+        text = re.sub(f'<(?:{elements}){STATUS_ONLY.get(elements, "")} [^>]*',
+                      lambda tag, names=attributes: re.sub(f' (?:{names})="[^"]*"', '', tag[0]), text)
+    return text
+
+
+def as_3_0_0(text):
+    return without(AFTER_3_0_0, FINDING.sub('', ADVICE.sub('', text)))
+
+
+def as_2_1_5(text):
+    return API_VERSION.sub('2.25', without(AFTER_2_1_5, as_3_0_0(text)))

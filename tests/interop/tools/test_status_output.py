@@ -1,0 +1,101 @@
+#!/usr/bin/env python3
+"""Our crm_mon and crm_resource beside Debian's on the recorded cluster states: what they print must be equal.
+
+Every STATUS_STEP-th state is shown in every form (default 40; 1: all). Speaks TAP, one test a form."""
+import glob
+import os
+import re
+import subprocess
+import sys
+import tempfile
+
+import additions
+
+here = os.path.dirname(os.path.abspath(__file__))
+sys.path.insert(0, here + '/../../conformance')
+from sched_case import STATES, plain_states     # noqa: E402
+from written_states import cib, node_state, primitive    # noqa: E402
+
+build = os.path.abspath(os.environ.get('top_builddir', '.'))
+step = int(os.environ.get('STATUS_STEP', '40'))
+FORMS = [('crm_mon', form.split()) for form in (
+    '-1', '-1 -r', '-1 -r -R -A -f -c -L', '-1 -o -t', '-1 -n', '-1 -n -r -f', '-1 -b', '-1 -b -r',
+    '-1 -n -b', '-1 -D -Q', '-1 --output-as=xml', '-1 -n --output-as=xml',
+    # of each state its middle resource, which is often a member or an instance, and its first node
+    '-1 -r --resource=RSC', '-1 --resource=RSC --output-as=xml', '-1 -R --include=all --node=NODE')]
+FORMS += [('crm_resource', form.split()) for form in (
+    '-L', '-l', '-o', '-L --output-as=xml')]
+
+
+def clean(text):
+    """Without moments, the tool's path and the messages the libraries log."""
+    text = re.sub(r'request="[^"]*"|(Last updated: ).*|<last_update [^>]*>', '', additions.as_2_1_5(text))
+    noise = re.compile(r'\(\w+\) |Schema validation of|.* validity error : ')
+    return [line for line in text.splitlines() if not noise.match(line)]
+
+
+def of_state(form, state):
+    """The options with names of this state."""
+    with open(state, encoding='utf8', errors='replace') as f:
+        text = f.read()
+    resources = re.findall(r'<primitive [^>]*?\bid="([^"]+)', text)
+    if re.search(r'name="globally[-_]unique" value="(true|yes|1)', text):
+        resources = []      # Debian's takes the plain name for the first instance alone, ours for all
+    nodes = re.findall(r'\buname="([^"]+)', text)
+    return [word.replace('=RSC', '=' + (resources[len(resources) // 2] if resources else 'none'))
+            .replace('=NODE', '=' + (nodes[0] if nodes else 'none')) for word in form]
+
+
+def run(program, arguments, state, schemas, libraries=None):
+    env = dict(os.environ, CIB_file=state, TZ='UTC', LC_ALL='C.UTF-8', PCMK_schema_directory=schemas)
+    if libraries:
+        env['LD_LIBRARY_PATH'] = libraries
+    p = subprocess.run([program] + arguments, env=env, stdin=subprocess.DEVNULL, capture_output=True,
+                       timeout=600)
+    return p.returncode, clean(p.stdout.decode('utf8', 'replace')), clean(p.stderr.decode('utf8', 'replace'))
+
+
+def first_difference(theirs, ours):
+    for a, b in zip(theirs[1] + theirs[2] + ['end'], ours[1] + ours[2] + ['end']):
+        if a != b:
+            return f'theirs: {a}\nours:   {b}'
+    return f'theirs: {theirs[0]} {theirs[2]}\nours:   {ours[0]} {ours[2]}'
+
+
+def generations():
+    """A cluster whose nodes have different feature sets."""
+    sets = {'#feature-set': '3.16.1'}, {'#feature-set': '3.20.0'}, {}
+    return cib(primitive('w'), ''.join(node_state(k, attributes=pairs) for k, pairs in enumerate(sets, 1)))
+
+
+def main():
+    p = subprocess.run([here + '/../oracle.sh'], capture_output=True, text=True)
+    oracle = p.stdout.strip()
+    if p.returncode != 0:
+        print("1..0 # SKIP Debian's packages cannot be had")
+        return
+    libraries = os.pathsep.join(glob.glob(f'{oracle}/usr/lib/*-linux-*') + [f'{oracle}/usr/lib'])
+    with tempfile.TemporaryDirectory(prefix='status-output.') as folder:
+        with open(plain_states(folder) + '/generations.xml', 'w', encoding='utf8') as f:
+            f.write(generations())
+        every = sorted(glob.glob(folder + '/scheduler/*.xml'))
+        written = [path for path in every if os.path.basename(path)[:-4] in [*STATES, 'generations']]
+        states = written + [path for path in every if path not in written][::step]
+        print(f'1..{len(FORMS)}')
+        for number, (tool, form) in enumerate(FORMS, 1):
+            bad, details = [], ''
+            for state in states:
+                options = of_state(form, state)
+                theirs = run(f'{oracle}/usr/sbin/{tool}', options, state, f'{oracle}/usr/share/pacemaker',
+                             libraries)
+                ours = run(f'{build}/{tool}', options, state, f'{build}/xml')
+                if theirs != ours:
+                    bad.append(os.path.basename(state))
+                    details = details or first_difference(theirs, ours)
+            name = f'{len(states)} states: {tool} {" ".join(form)}'
+            print(f'{"not ok" if bad else "ok"} {number} - {name}', flush=True)
+            for line in (details + '\n' + ' '.join(bad)).splitlines() if bad else []:
+                print('#   ' + line[:300])
+
+
+main()

@@ -1,0 +1,118 @@
+#!/usr/bin/env python3
+"""What the scheduler makes of claims (doc/claims.md), and how the tools show one that blocks. TAP."""
+import os
+import re, sys, tempfile
+sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from small_cibs import dummy, pairs, started
+from test_diagnosis import DB, THREE, check, cluster, lost, results, run, why
+
+OWN_KEY = "1:%d:7:00000000-0000-8000-8000-000000000000"
+
+
+def absent(rsc, transition=3):
+    """A probe of that transition has not found it."""
+    text = started(rsc, 1).replace("start", "monitor").replace("rc-code='0'", "rc-code='7'")
+    return re.sub("transition-key='[^']*'", "transition-key='%s'" % (OWN_KEY % transition), text)
+
+
+def claim(text, rsc, node, more="", dc="1"):
+    return text.replace("</status>", "<claims dc='%s'><claim id='c' rsc='%s' node='%s' transition='5' %s/>"
+                        "</claims></status>" % (dc, rsc, node, more))
+
+
+def left(text, node):
+    """In good order"""
+    return text.replace("uname='%s' in_ccm='true' crmd='online' join='member' expected='member'" % node,
+                        "uname='%s' in_ccm='false' crmd='offline' join='down' expected='down'" % node)
+
+
+def steps(text, rsc, *more):
+    """What is done about the resource, and who is fenced, in order"""
+    said = run(text, "tools/crm_simulate", "-S", *more)
+    found = re.findall(r"Resource action: %s\S* +(\w+) on (\w+)|(Fencing) (\w+)" % rsc, said)
+    return [" ".join(filter(None, words)) for words in found]
+
+
+def web(on_c=3, **more):
+    return cluster(THREE, dummy("web"), "<rsc_location id='l' rsc='web' node='a' score='9'/>",
+                   running={"a": absent("web"), "b": absent("web"), "c": absent("web", on_c)}, **more)
+
+
+def the_rule():
+    check("without a claim the history is believed", steps(web(), "web"), ["start a"])
+    check("a claimed node is probed first", steps(claim(web(), "web", "c"), "web"), ["monitor c", "start a"])
+    check("a probe of the claim's own transition does not count", steps(claim(web(5), "web", "c"), "web"),
+          ["monitor c", "start a"])
+    check("a later one does", steps(claim(web(6), "web", "c"), "web"), ["start a"])
+    check("not before a migration has ended", sorted(steps(claim(web(6), "web", "c", "from='b'"), "web")[:2]),
+          ["monitor b", "monitor c"])
+    check("a node that cannot be probed is fenced", steps(left(claim(web(), "web", "c"), "c"), "web"),
+          ["Fencing c", "start a"])
+    unfenced = web(options={"stonith-enabled": "false"})
+    check("not without fencing", steps(left(claim(unfenced, "web", "c"), "c"), "web"), ["start a"])
+    for what, more, dc in ("released", "released='true'", "1"), ("of an earlier DC", "", "2"):
+        check("a claim that is %s does not count" % what,
+              steps(left(claim(web(), "web", "c", more, dc), "c"), "web"), ["start a"])
+    check("nor do those for what is not configured",
+          [steps(claim(web(), rsc, node), "web") for rsc, node in (("gone", "c"), ("web", "d"))],
+          [["start a"]] * 2)
+
+
+def without_quorum():
+    """The failure of migrate_from on a remote node has expired, so its history says "not running" again."""
+    def with_migration(history, task, rc):
+        return history.replace("</lrm_resource>", (
+            "<lrm_rsc_op id='web_%s_0' operation_key='web_%s_0' operation='%s' transition-key='%s' "
+            "call-id='8' rc-code='%d' op-status='0' interval='0' last-rc-change='1700000009' "
+            "migrate_source='a' migrate_target='far'/></lrm_resource>" %
+            (task, task, task, OWN_KEY.replace(":7:", ":0:") % 5, rc)))
+
+    connection = started("far", 1).replace("Dummy", "remote").replace("start", "stop")
+    text = cluster(THREE, dummy("web", pairs("meta_attributes", "m", {"failure-timeout": "60s"})) +
+                   "<primitive id='far' class='ocf' provider='pacemaker' type='remote'/>",
+                   running={"a": with_migration(started("web", 1), "migrate_to", 0) + connection},
+                   options={"no-quorum-policy": "freeze"})
+    text = lost(lost(text, "b"), "c").replace("have-quorum='1'", "have-quorum='0'").replace(
+        "</status>",
+        "<node_state id='far' uname='far' remote_node='true' in_ccm='false' never-quorate='true'>"
+        "<lrm id='far'><lrm_resources>%s</lrm_resources></lrm></node_state></status>" %
+        with_migration(absent("web"), "migrate_from", 1))
+    check("a frozen partition does not recover what may have migrated out of its reach",
+          [steps(text, "web"), steps(claim(text, "web", "far"), "web")], [["stop a", "start a"], ["stop a"]])
+
+
+def promotion():
+    text = cluster(THREE, DB, "", {"a": {"master-db": "10"}}, running={n: started("db", 1) for n in THREE})
+    check("an instance that may be promoted is probed before another is",
+          steps(claim(text, "db", "c", "role='Promoted'"), "db"), ["monitor c", "promote a"])
+    check("one that is only claimed as active is not", steps(claim(text, "db", "c"), "db"), ["promote a"])
+
+
+def simulated_events():
+    text = left(claim(web(), "web", "c"), "c")
+    check("a node that is said to be down is not fenced", steps(text, "web", "--node-down", "c"), ["start a"])
+    for before in text, claim(web(), "web", "c"):
+        with tempfile.NamedTemporaryFile("r") as after:
+            steps(before, "web", "--save-output", after.name)
+            check("nothing is left to do after the transition", steps(after.read(), "web"), [])
+
+
+def a_claim_that_blocks():
+    maintained = web(node_inner={"c": pairs("instance_attributes", "m", {"maintenance": "true"})})
+    text = left(claim(maintained, "web", "c"), "c")
+    check("a node in maintenance is not fenced, and nothing starts", steps(text, "web"), [])
+    why("the diagnosis names it", text, "web",
+        "web is down: it has a claim, so it may still be active on c. c is offline.",
+        "Only if it is switched off for certain: stonith_admin --confirm c")
+    check("so does crm_mon", [line for line in run(text, "crm_mon", "-1").splitlines() if "WARNING" in line],
+          ["WARNING: web may still be active on c, which has to return or be fenced first (only if it is off "
+           "for certain: stonith_admin --confirm c)"])
+    check("which says nothing of one that a probe will settle",
+          "WARNING" in run(claim(web(), "web", "c"), "crm_mon", "-1"), False)
+
+
+if __name__ == "__main__":
+    for part in the_rule, without_quorum, promotion, simulated_events, a_claim_that_blocks:
+        part()
+    print("1..%d" % len(results))
+    sys.exit(not all(results))

@@ -1,0 +1,230 @@
+#!/usr/bin/env python3
+"""crm_simulate --what-if says "All services survive" only when that is so: what is down now, fencing that
+would fail, splits, promotion, and a CIB without status. TAP."""
+import hashlib
+import os
+import re
+import subprocess
+import sys
+import xml.etree.ElementTree as ET
+
+sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from small_cibs import KEY, NO_PARAMETERS, cib, dummy, fence_device, pairs, started
+
+BINARY = os.path.join(os.environ.get("top_builddir", "."), "tools", "crm_simulate")
+TWO, THREE = ["a", "b"], ["a", "b", "c"]
+ALL, NOT_ALL = "All services survive", "Not all services survive"
+JOB_ON_A = {"a": started("job", 1)}
+DB = "<clone id='db-clone'>%s%s</clone>" % (pairs("meta_attributes", "m", {"promotable": 1}), dummy("db"))
+VIP_WITH_DB = ("<rsc_colocation id='vip-with-db' rsc='vip' with-rsc='db-clone' with-rsc-role='Promoted' "
+               "score='INFINITY'/>")
+NO_FENCING = {"stonith-enabled": "false"}
+DUMMY = "class='ocf' provider='pacemaker' type='Dummy'"
+PB_DIGEST = hashlib.md5(b' <parameters pcmk_host_list="b"/>\n').hexdigest()
+results = []
+
+
+def simulate(text, *args):
+    return subprocess.run([BINARY, "-p", *args], input=text, capture_output=True, text=True,
+                          check=True).stdout
+
+
+def says(what, text, args, *parts, never=()):
+    """The parts are in the answer, in this order; the XML has the same verdict."""
+    answer = simulate(text, *args.split())
+    report = ET.fromstring(simulate(text, "--output-as=xml", *args.split())).find("rehearsal")
+    good = (re.search(".*".join(map(re.escape, parts)), answer, re.S) is not None
+            and not any(word in answer for word in never)
+            and (report.get("survives") == "true") == (ALL in answer))
+    results.append(good)
+    print("%s %d - %s" % ("ok" if good else "not ok", len(results), what))
+    if not good:
+        print("".join("#   %s\n" % line for line in answer.splitlines()), end="")
+
+
+def failed(rsc, task, rc, reason=""):
+    """pb is the device for b"""
+    digest = PB_DIGEST if rsc == "pb" else NO_PARAMETERS
+    agent = "class='stonith' type='fence_dummy'" if rsc == "pb" else DUMMY
+    return ("<lrm_resource id='%s' %s><lrm_rsc_op "
+            "id='%s_last_failure_0' operation_key='%s_%s_0' operation='%s' transition-key='%s' call-id='6' "
+            "rc-code='%d' op-status='0' interval='0' exit-reason='%s' op-digest='%s'/></lrm_resource>" %
+            (rsc, agent, rsc, rsc, task, task, KEY % (7 if task == "monitor" else 0), rc, reason, digest))
+
+
+def ban(name, rsc, node, more=""):
+    return "<rsc_location id='%s' rsc='%s' node='%s' score='-INFINITY' %s/>" % (name, rsc, node, more)
+
+
+def meta(rsc, name, value):
+    return dummy(rsc, pairs("meta_attributes", rsc + "-m", {name: value}))
+
+
+def device(name, target, **parameters):
+    return ("<primitive id='%s' class='stonith' type='fence_dummy'>%s</primitive>" %
+            (name, pairs("instance_attributes", name + "-p", dict(parameters, pcmk_host_list=target))))
+
+
+def with_attribute(text, name, *values):
+    """A value for each node from the first on, in the status; None: not there"""
+    for number, value in enumerate(values, 1):
+        history = "<lrm id='%d'>" % number
+        if value is not None:
+            text = text.replace(history, "<transient_attributes id='%d'><instance_attributes id='t%d'>"
+                                "<nvpair id='t%d-v' name='%s' value='%s'/></instance_attributes>"
+                                "</transient_attributes>%s" % (number, number, number, name, value, history))
+    return text
+
+
+def with_failed_start(rsc, resources, history=""):
+    text = cib(TWO, resources, running={"a": failed(rsc, "start", 1) + history, "b": failed(rsc, "start", 1)})
+    return with_attribute(text, "fail-count-%s#start_0" % rsc, "INFINITY", "INFINITY")
+
+
+def database(*scores, constraints="", primary=True):
+    running = {node: started("db", 1) for node in THREE}
+    if primary:
+        running["a"] = running["a"].replace("start", "promote") + started("vip", 1)
+    text = cib(THREE, fence_device(*THREE) + DB + dummy("vip"), VIP_WITH_DB + constraints, running=running)
+    return with_attribute(text, "master-db", *scores)
+
+
+def down_now():
+    both, idle = fence_device(*TWO), {"a": started("other", 1)}
+    says("a sound cluster", cib(TWO, both + dummy("job"), running=JOB_ON_A), "--what-if", ALL,
+         never=["Down now", "Assumptions"])
+    bans = ban("cli-ban-job-on-a", "job", "a") + ban("cli-ban-job-on-b", "job", "b")
+    says("banned everywhere", cib(TWO, both + dummy("job") + dummy("other"), bans, running=idle), "--what-if",
+         "Down now", "job is down", "cli-ban-job-on-a", "crm_resource --clear -r job", NOT_ALL)
+    says("failed on both", with_failed_start("job", both + dummy("job")), "--what-if",
+         "Down now", "failed to start on a and b", "crm_resource --cleanup -r job", NOT_ALL)
+    says("no fence device", cib(TWO, dummy("job") + dummy("other"), running=idle), "--what-if",
+         "Down now", "job is down", "no fence device", NOT_ALL)
+    missing = failed("fs", "monitor", 5, "no modprobe")
+    says("not installed", cib(TWO, both + dummy("fs"), running={"a": missing, "b": missing}), "--what-if",
+         "Down now", "fs is down", "no modprobe", NOT_ALL)
+    says("nobody is promoted", database(-1, -1, -1, primary=False), "--what-if",
+         "Down now", "db-clone has no promoted instance", "vip is down", NOT_ALL)
+    says("what is about to start survives", cib(TWO, both + dummy("job") + dummy("other"), running=idle),
+         "--what-if", "job is down", "about to be started", ALL, "once they have started")
+    text = cib(TWO, both + dummy("job") + dummy("other"), ban("x", "job", "b"), running=idle)
+    says("... unless it needs the node that fails", text, "--what-if", NOT_ALL, "a fails", "job stays down",
+         never=["b fails"])
+    says("what waits for fencing is down", cib(THREE, fence_device(*THREE) + dummy("job"), running=JOB_ON_A),
+         "-f a -q 1 --what-if", "Down now", "has to be fenced", NOT_ALL)
+
+
+def on_purpose():
+    both, stopped = fence_device(*TWO), meta("job", "target-role", "Stopped")
+    says("what was disabled is no loss", cib(TWO, both + stopped, running=JOB_ON_A), "--what-if -V",
+         ALL, "job", "disabled", never=["DOWN"])
+    group, running = "<group id='g'>%s%s</group>" % (dummy("ip"), stopped), started("ip", 1) + JOB_ON_A["a"]
+    says("nor is a disabled member", cib(TWO, both + group, running={"a": running}), "--what-if", ALL)
+    says("... but the rest of its group is",
+         cib(TWO, both + group, ban("x", "g", "b"), running={"a": running}),
+         "--what-if", NOT_ALL, "a fails", "g stays down", never=["b fails"])
+    defaults = "<rsc_defaults>%s</rsc_defaults>" % pairs("meta_attributes", "d", {"target-role": "Stopped"})
+    text = cib(TWO, both + dummy("job"), running=JOB_ON_A)
+    says("all is disabled, the fence device too", text.replace("</constraints>", "</constraints>" + defaults),
+         "--what-if", ALL, "None is enabled", "a cannot be fenced", never=["stays down"])
+    says("maintenance-mode", cib(TWO, both + dummy("job"), "", {"maintenance-mode": "true"}, JOB_ON_A),
+         "--what-if", NOT_ALL, "maintenance-mode is on", "crm_attribute -n maintenance-mode -v false",
+         never=["cannot be fenced"])
+
+
+def fencing():
+    text = cib(TWO, fence_device("a") + dummy("job"), running=JOB_ON_A)
+    says("an idle node without a device", text, "--what-if", NOT_ALL, "b fails", "b cannot be fenced",
+         never=["a fails"])
+    says("nobody is told to confirm the fencing of a node that lives", text.replace("value='a'", "value='b'"),
+         "--what-if", NOT_ALL, "job stays down", never=["--confirm"])
+    devices = device("pa", "a") + device("pb", "b") + dummy("job")
+    says("the only device has failed", with_failed_start("pb", devices, started("job", 1)), "--what-if",
+         "Down now", "pb is down", NOT_ALL, "Fencing b will probably fail", "--cleanup -r pb",
+         never=["a fails"])
+    text = with_failed_start("pb", devices + device("spare", "b"), started("job", 1))
+    says("one of two devices has failed", text, "--what-if", "Down now", "pb is down", ALL)
+    level = "<fencing-topology><fencing-level id='l' target='b' index='1' devices='spare,pb'/>"
+    says("... and its level needs both", text.replace("</configuration>", level + "</fencing-topology>"
+                                                      "</configuration>"),
+         "--what-if", NOT_ALL, "the device pb has failed")
+    text = cib(TWO, devices, running={"a": failed("pb", "start", 1) + started("job", 1),
+                                      "b": started("pb", 1)})
+    says("a device works only on its target", with_attribute(text, "fail-count-pb#start_0", "INFINITY"),
+         "--what-if", NOT_ALL, "Fencing b will probably fail")
+
+
+def races():
+    def two(options=None, job=None, **delay):
+        return cib(TWO, device("pa", "a", **delay) + device("pb", "b") + (job or dummy("job")), "", options,
+                   JOB_ON_A)
+
+    says("a fence race", two(), "--what-if=link:", NOT_ALL, "a and b may switch each other off",
+         "pcmk_delay_base", "priority-fencing-delay")
+    says("a node that dies does not race", two(), "--what-if", ALL)
+    says("nor does one without quorum", two(), "--what-if=link: --quorum=1", ALL)
+    for name in ("pcmk_delay_base", "pcmk_delay_max", "delay"):
+        says(name + " decides the race", two(**{name: 5}), "--what-if=link:", ALL)
+    says("the same delay for both does not",
+         cib(TWO, device("p", "a b", pcmk_delay_base=5) + dummy("job"), running=JOB_ON_A), "--what-if=link:",
+         "switch each other off")
+    by_priority = {"priority-fencing-delay": "15s"}
+    says("a priority decides it", two(by_priority, meta("job", "priority", 1)), "--what-if=link:", ALL)
+    says("the option alone does not", two(by_priority), "--what-if=link:", "switch each other off")
+    for policy, verdict in (("stop", ALL), ("ignore", "switch each other off")):
+        says("three nodes with no-quorum-policy=" + policy,
+             cib(THREE, fence_device(*THREE) + dummy("job"), "", {"no-quorum-policy": policy}, JOB_ON_A),
+             "--what-if=link:a", verdict)
+
+
+def without_fencing():
+    site = "<group id='site'>%s%s</group>" % (dummy("data"), dummy("vip"))
+    text = cib(TWO, site, "", NO_FENCING, {"a": started("data", 1) + started("vip", 1)})
+    text = text.replace("Dummy", "Filesystem")
+    says("a shared disk", text, "--what-if=link:", NOT_ALL,
+         "site would run on both a and b, and data be mounted twice", "Assumptions", "Nothing fences")
+    says("each answer names the assumption", text, "--what-if", ALL, "Assumptions", "Nothing fences")
+    says("a minority stops, but nobody waits for that", cib(THREE, dummy("job"), "", NO_FENCING, JOB_ON_A),
+         "--what-if=link:a", NOT_ALL, "job would run on both a and b until a has stopped it")
+    says("a minority that ignores quorum starts everything",
+         cib(THREE, dummy("job"), "", dict(NO_FENCING, **{"no-quorum-policy": "ignore"}), JOB_ON_A),
+         "--what-if=link:c", NOT_ALL, "Each side would start all services")
+    text = database(9, 5, 1).replace("<cluster_property_set id='opt'>", "<cluster_property_set id='opt'>"
+                                     "<nvpair id='f' name='stonith-enabled' value='false'/>")
+    says("two primaries", text, "--what-if=link:a", "db-clone would be promoted on both a and b")
+    says("a replica that is cut off is no second one", text, "--what-if=link:c", ALL)
+
+
+def promotion():
+    says("who is and who would be promoted", database(9, 1, 5), "--what-if=a -V",
+         ALL, "db-clone", "a,b,c (promoted: a)", "reduced (promoted: c)")
+    says("replicas that are not in sync", database(9, -1000, -1000), "--what-if", NOT_ALL,
+         "db-clone keeps running on b,c, but is not promoted", "-1000 on b and c", "master-db")
+    for prefix in ("cli-ban-db-clone-on-", "drbd-fence-by-handler-r0-"):
+        bans = "".join(ban(prefix + node, "db-clone", node, "role='Promoted'") for node in "bc")
+        says("replicas with " + prefix, database(9, 5, 5, constraints=bans), "--what-if", NOT_ALL,
+             "is not promoted", prefix + "b", prefix + "c")
+
+
+def without_status():
+    def on_disk(*args):
+        return re.sub("<status>.*</status>", "<status/>", cib(*args)).replace(
+            " have-quorum='1' dc-uuid='1'", "")
+
+    text = on_disk(TWO, fence_device(*TWO) + dummy("job"), ban("x", "job", "a"))
+    for args in ("--what-if", "-u a -u b -q 1 --what-if"):
+        says("no status, " + args, text, args, NOT_ALL, "b fails", "job stays down", "records no operations",
+             never=["Down now", "a fails"])
+    says("no status, and a node is down", text, "-d b --what-if", "Down now", "job is down", NOT_ALL)
+    disk = fence_device(*TWO).replace("</primitive>", pairs("meta_attributes", "u", {"provides": "unfencing"})
+                                      + "</primitive>")
+    says("no status, and nodes are unfenced once", on_disk(TWO, disk + dummy("job")), "--what-if -V", ALL,
+         never=["restarts"])
+    says("no status, and a promotable clone", on_disk(THREE, fence_device(*THREE) + DB + dummy("vip"),
+                                                      VIP_WITH_DB), "--what-if -V", ALL, "(promoted: a)")
+
+
+for test in (down_now, on_purpose, fencing, races, without_fencing, promotion, without_status):
+    test()
+print("1..%d" % len(results))
+sys.exit(0 if all(results) else 1)

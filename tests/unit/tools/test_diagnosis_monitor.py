@@ -1,0 +1,115 @@
+#!/usr/bin/env python3
+"""The diagnosis in crm_mon: its section, its metrics, and which of the example alert rules fire. TAP."""
+import os
+import re, sys
+import xml.etree.ElementTree as ET
+sys.path[1:1] = [os.path.join(sys.path[0], folder) for folder in ("..", "../pengine")]
+from small_cibs import cib, dummy, started
+from test_diagnosis import DB, TWO, VIP_WITH_DB, ban, check, failed, meta, promoted, results, run
+from test_metrics import parse, queries
+
+RULES = ("ClusterServiceDown", "ClusterNoPromotedInstance")
+NO_FENCING = {"stonith-enabled": "false"}
+
+
+def small(resources, constraints="", options=NO_FENCING, **running):
+    return cib(TWO, resources, constraints, options, running)
+
+
+def samples(text):
+    return parse(run(text, "crm_mon", "--output-as=prometheus"))[1]
+
+
+def alerts(text):
+    """(rule, resource) of what fires"""
+    now, fired = samples(text), []
+    for rule in RULES:
+        metric = re.fullmatch(r"max by \(resource\) \((\w+)\) == 1\n", dict(queries())[rule])[1]
+        fired += sorted((rule, dict(k)["resource"]) for k, v in now.get(metric, {}).items() if v == 1)
+    return fired
+
+
+def database(**values):
+    return DB.replace("</meta_attributes>", "".join(
+        "<nvpair id='db-%s' name='%s' value='%s'/>" % (n, n.replace("_", "-"), v)
+        for n, v in values.items()) + "</meta_attributes>")
+
+
+def rules():
+    down, unpromoted = RULES
+    replicas = {"a": started("db", 1), "b": started("db", 1)}
+    off = meta("off", "target-role", "Stopped")
+    check("of a service that is down and one that is disabled, the first fires",
+          alerts(small(dummy("web") + off, ban("x", "web", "a") + ban("y", "web", "b"))), [(down, "web")])
+    check("replicas without a primary fire, and so does the address that needs one",
+          alerts(small(DB + dummy("vip"), VIP_WITH_DB, **replicas)),
+          [(down, "vip"), (unpromoted, "db-clone")])
+    check("a sound database fires nothing", alerts(small(
+        DB + dummy("vip"), VIP_WITH_DB, a=promoted("db") + started("vip", 1), b=started("db", 1))), [])
+    for what, text in (
+            ("a disabled database", small(database(target_role="Stopped"))),
+            ("one that is still to be stopped", small(database(target_role="Stopped"), **replicas)),
+            ("one that is disabled and unmanaged",
+             small(database(target_role="Stopped", is_managed="false"), **replicas)),
+            ("one that is not to be promoted", small(database(target_role="Unpromoted"), **replicas)),
+            ("the same in maintenance",
+             small(database(target_role="Unpromoted", maintenance="true"), **replicas)),
+            ("stop-all-resources",
+             small(DB + dummy("web"), options={"stop-all-resources": "true", **NO_FENCING})),
+            ("a group with a disabled last member",
+             small("<group id='g'>%s</group>" % (dummy("web") + off), a=started("web", 1))),
+            ("a group with a disabled first member",
+             small("<group id='g'>%s</group>" % (off + dummy("web"))))):
+        check(what + " fires nothing", alerts(text), [])
+    check("a dead service fires though it is unmanaged", alerts(small(meta("web", "is-managed", "false"))),
+          [(down, "web")])
+
+
+def troubled():
+    missing = failed("café", "monitor", 5, "no &lt;modprobe&gt;")
+    return small(dummy("café") + dummy("web") + meta("off", "target-role", "Stopped"),
+                 a=missing + started("web", 1), b=missing)
+
+
+def labels():
+    now = samples(troubled())
+    check("each resource has one state",
+          sorted(tuple(v for _, v in k) for k in now["ha_cluster_pacemaker_resource_state"]),
+          [("café", "down"), ("off", "disabled"), ("web", "running")])
+    check("what is down has its cause", list(now["ha_cluster_pacemaker_resource_cause"]),
+          [(("cause", "not-installed"), ("resource", "café"))])
+
+
+def section():
+    text = troubled()
+    lines = run(text, "crm_mon", "-1", "--include=none,diagnosis").splitlines()
+    check("the text has the counts, then the worst with its remedy", lines[:4], [
+        "Diagnosis:", "  * Resources: 1 down, 1 disabled, 1 running",
+        '  * café is down: it lacks its agent, or something that the agent needs, on a and b: '
+        '"no <modprobe>".',
+        "    * When that is fixed: crm_resource --refresh -r 'café'"])
+    check("HTML has it, escaped",
+          'a and b: "no &lt;modprobe&gt;".' in
+          run(text, "crm_mon", "-1", "-I", "diagnosis", "--output-as=html"), True)
+
+    def found(*options):
+        xml = ET.fromstring(run(text, "crm_mon", "--output-as=xml", "-I", "diagnosis", *options))
+        return xml.find("diagnosis").get("down"), [f.get("id") for f in xml.iterfind("diagnosis/finding")]
+
+    check("XML has every finding, the worst first", (found()[0], found()[1][:2], sorted(found()[1])),
+          ("1", ["café", "off"], ["a", "b", "café", "off", "web"]))
+    check("--resource and --node limit it, with a name that is not ASCII",
+          found("--resource=café", "--node=b"), ("1", ["café", "b"]))
+    for form in ("text", "html", "xml"):
+        said = [run(text, "crm_mon", "-1", "--output-as=" + form, *more) for more in ([], ["--include=all"])]
+        check(form + ": neither the default nor \"all\" has it", ["iagnosis" in s or not s for s in said],
+              [False, False])
+    check("crm_resource takes such a name, too",
+          "café is down" in run(text, "crm_resource", "--why", "--resource=café"), True)
+
+
+if __name__ == "__main__":
+    for part in (rules, labels, section):
+        part()
+    print("1..%d" % len(results))
+    sys.exit(not all(results))

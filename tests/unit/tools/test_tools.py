@@ -1,0 +1,296 @@
+#!/usr/bin/env python3
+"""What all tools do alike, on a CIB file and without a cluster: output that cannot be written is an error,
+the logging variables are obeyed, and crm_mon does not outlive its terminal. Speaks TAP."""
+import os
+import pty
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+
+BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
+SOURCE = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
+PRIVATE = SOURCE + "/tests/interop/private.sh"
+CIB = """<cib validate-with="pacemaker-3.7" crm_feature_set="3.16.1" epoch="1" num_updates="0"
+ admin_epoch="0">
+<configuration><crm_config><cluster_property_set id="o">
+<nvpair id="o-s" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
+<nodes><node id="1" uname="n1"/></nodes>
+<resources><primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/></resources><constraints/>
+</configuration>
+<status><node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member"/></status>
+</cib>
+"""
+# one that prints for each way in which the tools print
+PRINTING = """
+    crm_mon -1 | crm_mon -1 --output-as=xml | crm_mon -1 --output-as=html | crm_resource -l | cibadmin -Q |
+    cibadmin -a | crm_node --version | crm_simulate -LS | crm_verify -LV --output-as=xml | crm_ticket --help |
+    crm_attribute -n stonith-enabled -G | crm_diff --version | crm_error 1 | crm_rule --version |
+    crm_shadow --help | crmadmin --version | stonith_admin --version | attrd_updater --version | iso8601 -n |
+    corosync-cfgtool -h | corosync-cmapctl -h | corosync-quorumtool -h | pacemakerd --features |
+    pacemaker-schedulerd metadata | pacemaker-controld metadata | pacemaker-based metadata |
+    pacemaker-fenced metadata""".split("|")
+failed = number = 0
+
+
+def row(name, good, seen=""):
+    global failed, number
+    number += 1
+    failed += not good
+    print("%sok %d - %s" % ("" if good else "not ", number, name), flush=True)
+    for line in str(seen).splitlines() if not good else []:
+        print("#   " + line)
+
+
+def program(name):
+    folders = (".", "tools", "web", "pengine", "cib", "stonithd", "pacemaker/pacemakerd", "pacemaker/crmd")
+    found = [p for p in (os.path.join(BUILD, f, name) for f in folders) if os.path.isfile(p)]
+    return found[0] if found else None
+
+
+def run(command, env, stdout=subprocess.PIPE):
+    words = command.split()
+    return subprocess.run([program(words[0]) or words[0]] + words[1:], env=env, stdin=subprocess.DEVNULL,
+                          stdout=stdout, stderr=subprocess.PIPE, text=True, timeout=300)
+
+
+def examples(env):
+    """Each tool's help has examples, and they use options that it lists."""
+    tools = sorted({c.split()[0] for c in PRINTING} - {"pacemaker-" + d for d in (
+        "schedulerd", "controld", "based", "fenced")})
+    wrong = []
+    for tool in (t for t in tools if not t.startswith("corosync-")):
+        text = run(tool + (" --help" if tool in ("cibadmin", "crm_shadow") else " --help-all"), env).stdout
+        help_text, _, shown = text.partition("Examples:")
+        options = re.findall(r"(?m)^\s+%s( .*?)(?:   .*)?$" % tool, shown)
+        wrong += [tool + ": no example"] if not options else []
+        typed = " ".join(option.split("|")[0] for option in options)
+        for option in re.findall(r" (--[a-z][a-z-]*|-[A-Za-z]|-\d(?!\d))", typed):
+            if not re.search(r"(?m)^\s+.*%s\b" % re.escape(option), help_text):
+                wrong.append(tool + ": " + option)
+    row("the help of each tool has examples with options it lists", not wrong, "\n".join(wrong))
+
+
+def any_locale(env):
+    """Help that the C locale can show (what it cannot becomes a question mark)."""
+    tools = [t for t in ("quorate-web", "crm_mon", "crm_resource") if program(t)]
+    wrong = [t for t in tools if "[OPTION]..." not in run(t + " --help", dict(env, LC_ALL="C")).stdout]
+    row("help can be read in the C locale: " + " ".join(tools), tools and not wrong, "\n".join(wrong))
+
+
+def full(env):
+    """Each tool that prints something says that it could not."""
+    silent = []
+    with open("/dev/full", "w") as device:
+        for command in (" ".join(c.split()) for c in PRINTING):
+            p = run(command, env, device)
+            if p.returncode == 0 or "Could not write all of the output" not in p.stderr:
+                silent.append("%s: status %d, %s" % (command, p.returncode, p.stderr))
+    row("a full device is an error for each of %d commands" % len(PRINTING), not silent, "\n".join(silent))
+    p = run("crm_mon -1 --output-to=/dev/full", env)
+    row("and so is a full file of --output-to", p.returncode == 74 and "/dev/full" in p.stderr, p)
+
+
+def logging(env):
+    def lines(**more):
+        p = run("crm_simulate -S -L", dict(env, **more))
+        return p.stderr.splitlines()
+    row("nothing on standard error by default", lines() == [], lines())
+    debug = lines(PCMK_stderr="1", PCMK_debug="yes")
+    row("PCMK_stderr and PCMK_debug: the debug log on standard error",
+        any("\tdebug: " in x for x in debug), debug)
+    row("PCMK_stderr for another program only", lines(PCMK_stderr="other", PCMK_debug="yes") == [])
+    tagged = lines(PCMK_stderr="1", PCMK_trace_tags="db,web")
+    row("PCMK_trace_tags: all that is said of a resource, and only that",
+        tagged and all(re.search(r"\bweb\b", x) for x in tagged), tagged)
+
+
+def shadow(env, folder):
+    path = folder + "/shadow.try"
+    with open(path, "w") as f:
+        f.write(CIB)
+    env = dict(env, CIB_shadow="try", CIB_shadow_dir=folder)
+    p = run("crm_simulate -L --in-place -u n2", env)
+    with open(path) as f:
+        after = f.read()
+    row("crm_simulate -L --in-place writes to the shadow CIB",
+        p.returncode == 0 and 'uname="n2"' in after, after)
+
+
+def tickets(env, folder):
+    path = folder + "/ticket.xml"
+    with open(path, "w") as f:
+        f.write(CIB.replace("<constraints/>",
+                            '<constraints><rsc_ticket id="t" rsc="web" ticket="site"/></constraints>'))
+    p = run("crm_mon -1 --tickets", dict(env, CIB_file=path))
+    row("crm_mon --tickets has a ticket that was never granted", re.search(r"site:\s+revoked", p.stdout), p)
+
+
+def own_attributes(env, folder):
+    """What a resource has from its template or group is neither changed nor written into it."""
+    path = folder + "/inherited.xml"
+    dummy = 'class="ocf" provider="pacemaker" type="Dummy"'
+    role = ('<meta_attributes id="%s-m"><nvpair id="%s-r" name="target-role" value="Started"/>'
+            '</meta_attributes>')
+    resources = (f'<template id="t" {dummy}>{role % ("t", "t")}</template><primitive id="web" template="t"/>'
+                 f'<group id="g">{role % ("g", "g")}<primitive id="member" {dummy}/></group>')
+    ran = "".join(f'<lrm_resource id="{name}" {dummy}><lrm_rsc_op id="{name}_last_0" operation="start" '
+                  'call-id="5" rc-code="0" op-status="0" interval="0" transition-key="1:1:0:x"/>'
+                  '</lrm_resource>'
+                  for name in ("web", "member"))
+    text = re.sub("<primitive [^>]*>", resources, CIB).replace(
+        'expected="member"/>',
+        f'expected="member"><lrm id="1"><lrm_resources>{ran}</lrm_resources></lrm></node_state>')
+    wrong = []
+    for command in ("-m -r web -d target-role", "-m -r web -p target-role -v Stopped",
+                    "--restart -r web -T 1s", "--restart -r member -T 1s"):
+        with open(path, "w") as f:
+            f.write(text)
+        p = run("crm_resource " + command, dict(env, CIB_file=path))
+        with open(path) as f:
+            pairs = re.findall('<nvpair id="([^"]*)" name="target-role" value="([^"]*)"', f.read())
+        own = [("web-meta_attributes-target-role", "Stopped")] if "Stopped" in command else []
+        restarts = "Waiting for 1 resources to stop" in p.stdout
+        if sorted(pairs) != sorted(own + [("t-r", "Started"), ("g-r", "Started")]) or \
+                restarts != ("--restart" in command):
+            wrong.append("%s: %s %s" % (command, pairs, p))
+    row("crm_resource changes and restores a resource's own attributes alone", not wrong, "\n".join(wrong))
+
+
+def failcount(env):
+    """The fail count of an operation is that of its interval, in whatever form it is given."""
+    env = dict(env, PATH=":".join((BUILD, BUILD + "/tools", env["PATH"])))
+    wrong = []
+    for interval, name in (("0", "0"), ("90", "90000"), ("1500ms", "1500"), ("2min", "120000"),
+                           ("PT1M30S", "90000"), ("P1DT1H", "90000000"), ("10x", None), ("P1X", None),
+                           ("nonsense", None)):
+        p = run(f"sh {SOURCE}/tools/cib/crm_failcount -G -r web -N n1 -n monitor -I {interval}", env)
+        expected = f"scope=status  name=fail-count-web#monitor_{name} value=0\n" if name else ""
+        refused = p.returncode == 64 and f"invalid interval '{interval}'" in p.stderr
+        if p.stdout != expected or refused != (name is None):
+            wrong.append(str(p))
+    row("crm_failcount understands intervals, and refuses what is none", not wrong, "\n".join(wrong))
+
+
+def times(env):
+    """Time options take what the help says, and nothing else."""
+    good = ("crm_mon -1 -i 2min", "crm_mon -1 -i PT1M30S", "crm_mon -1 -i P1D", "crmadmin -N -t PT5S",
+            "crm_resource -C -r web -n monitor -I PT10S")
+    bad = ("crm_mon -1 -i 1x", "crm_mon -1 -i P1X", "crmadmin -N -t soon",
+           "crm_resource -C -r web -n monitor -I often")
+    wrong = [p for p in (run(command, env) for command in good) if p.returncode != 0]
+    wrong += [p for p in (run(command, env) for command in bad)
+              if p.returncode == 0 or p.args[-1] not in p.stderr]
+    row("times: numbers with a unit and ISO 8601 periods", not wrong, wrong)
+
+
+def quiet(env):
+    p = run("stonith_admin --validate -a fence_nope --quiet", env)
+    row("stonith_admin --validate --quiet only returns a status",
+        (p.returncode, p.stdout + p.stderr) == (105, ""), p)
+
+
+def in_private(env, name, script, programs, good):
+    """A script in namespaces of its own, where it finds the programs as $0, $1 ..."""
+    env = {k: v for k, v in dict(env, CIB=CIB).items() if k != "CIB_file"}
+    p = subprocess.run(["bash", PRIVATE, "bash", "-c", script] + [program(x) for x in programs], env=env,
+                       stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
+    if p.returncode == 77:
+        row(name + " # SKIP no namespaces here", True)
+    else:
+        row(name, good(p.stdout + p.stderr), p)
+
+
+def remote_node(env):
+    """There is no launcher to ask on a remote node."""
+    name = "crmadmin -P says once what a remote node lacks"
+    script = """mkdir -p /etc/pacemaker; echo key >/etc/pacemaker/authkey
+        "$0" >/dev/null 2>&1 & daemon=$!
+        until "$1" -P 2>&1 | grep -q 'Remote I/O'; do sleep 0.1; done
+        "$1" -P; kill $daemon; wait $daemon"""
+    in_private(env, name, script, ("pacemaker-remoted", "crmadmin"),
+               lambda text: text == "error: Command failed: Remote I/O error\n")
+
+
+def live_cib(env):
+    """With a CIB manager, and no other daemon."""
+    start = """mkdir /run/cib; printf '%s' "$CIB" >/run/cib/cib.xml; chown -R hacluster:haclient /run/cib
+        echo ann:x:7001:7001::/:/bin/false >>/etc/passwd
+        "$0" -s -r /run/cib >/dev/null 2>&1 & daemon=$!
+        until "$1" -Q >/dev/null 2>&1; do sleep 0.1; done
+        exec 2>&1
+        """
+    in_private(dict(env, CIB_shadow=""), "crm_attribute asks the attribute manager when CIB_shadow is empty",
+               start + '"$2" -N n1 -t status -n x -v 1; kill $daemon',
+               ("pacemaker-based", "cibadmin", "crm_attribute"), lambda text: "Could not update x=1" in text)
+    show = """setpriv --reuid=7001 --regid=7001 --groups=$(getent group haclient | cut -d: -f3) \
+        "$1" -Q -Stext -U bob"""
+    in_private(env, "cibadmin --show-access warns who may not see everything",
+               f"{start}{show}; echo $?; {show} --force 2>&1 | grep -e access -e DENIED; kill $daemon",
+               ("pacemaker-based", "cibadmin"), lambda text: re.fullmatch(
+                   "The access of bob .*--force.*\n107\nThe access of bob .*more\n.*DENIED.*\n", text))
+
+
+def another_cluster(env):
+    """What needs more than the CIB is refused before any daemon is asked; none runs here that could be."""
+    env = {k: v for k, v in dict(env, CIB_server="localhost", CIB_port="1").items() if k != "CIB_file"}
+    wrong = []
+    for command in ("attrd_updater -n x -U 1", "attrd_updater -n x -D", "crm_node -R n1 --force",
+                    "crm_node -l", "crmadmin -D", "stonith_admin --reboot n1", "stonith_admin --confirm n1"):
+        p = run(command, env)
+        if p.returncode == 0 or "names another cluster" not in p.stderr:
+            wrong.append("%s: status %d, %s" % (command, p.returncode, p.stderr))
+    row("what is meant for another cluster is not done to this one", not wrong, "\n".join(wrong))
+
+
+def terminal(env):
+    """It waits for a cluster on a terminal that is taken away, with SIGHUP ignored as under nohup."""
+    name = "crm_mon ends with its terminal"
+    env = {k: v for k, v in dict(env, TERM="xterm").items() if k != "CIB_file"}
+    pid, fd = pty.fork()
+    if pid == 0:
+        signal.signal(signal.SIGHUP, signal.SIG_IGN)
+        os.execvpe("bash", ["bash", PRIVATE, program("crm_mon")], env)
+    seen = b""
+    while b"Waiting until cluster" not in seen:
+        try:
+            seen += os.read(fd, 4096)
+        except OSError:                     # it has ended
+            status = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
+            row(name + (" # SKIP no namespaces here" if status == 77 else ""), status == 77, seen)
+            return
+    os.close(fd)
+    signal.alarm(120)                       # else the test ends here, and fails
+    os.waitpid(pid, 0)
+    signal.alarm(0)
+    row(name, True)
+
+
+def main():
+    print("1..19")
+    with tempfile.TemporaryDirectory() as folder:
+        path = folder + "/cib.xml"
+        with open(path, "w") as f:
+            f.write(CIB)
+        env = {k: v for k, v in os.environ.items() if not k.startswith(("CIB_", "PCMK_", "HA_"))}
+        env.update(CIB_file=path, LC_ALL="C", PCMK_schema_directory=BUILD + "/xml")
+        full(env)
+        examples(env)
+        any_locale(env)
+        logging(env)
+        shadow(env, folder)
+        tickets(env, folder)
+        own_attributes(env, folder)
+        failcount(env)
+        times(env)
+        quiet(env)
+        remote_node(env)
+        live_cib(env)
+        another_cluster(env)
+        terminal(env)
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
