@@ -1,8 +1,8 @@
 # Tests that belong to no single folder
-TESTS += tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-memory.sh tests/lint/check-citations.py tests/lint/check-layers.py \
-    tests/lint/check-lint.py
-dist_check_SCRIPTS += tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-memory.sh tests/lint/check-citations.py \
-    tests/lint/check-layers.py tests/lint/check-lint.py
+lint_tests = tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-memory.sh \
+    tests/lint/check-citations.py tests/lint/check-layers.py tests/lint/check-calls.py tests/lint/check-lint.py
+TESTS += $(lint_tests)
+dist_check_SCRIPTS += $(lint_tests)
 TESTS += tests/unit/test_run_tests.py
 EXTRA_DIST += tests/run_tests.py tests/unit/test_run_tests.py .ci/expected-skips .eslintrc.json
 EXTRA_DIST += tests/lint/check-pure.forbidden tests/lint/check-lint.exempt .clang-format .clang-tidy

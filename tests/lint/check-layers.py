@@ -1,56 +1,61 @@
 #!/usr/bin/env python3
-"""Every #include goes the way that the table in doc/architecture.md allows; the ways make no circle."""
+"""Every #include goes the way that the tables in doc/architecture.md allow, the ways make no cycle, and no
+folder is crowded."""
 from __future__ import annotations
 
-import fnmatch
 import os
 import re
 import sys
-from pathlib import Path
+from collections import Counter
 
-TABLE = "## Who may call what"
+import layers
+from layers import TOP, Folder
+
 INCLUDE = re.compile(r'^#include "([^"]+)/([^"/]+)"', re.MULTILINE)
+MOST_SOURCES = 40
+FOLDERS = layers.folders()
+ORDERS = layers.orders()
+PARENTS = {path: folder for folder, order in ORDERS.items() for path in order}
 
 
-class Folder:
-    """What one row of the table says."""
-
-    def __init__(self, uses: str, offers: str) -> None:
-        self.uses = re.findall(r"`([^`]+)`", uses)
-        self.all_but = offers.strip().startswith("all but")
-        self.patterns = re.findall(r"`([^`]+)`", offers)
-
-    def offers(self, header: str) -> bool:
-        named = any(fnmatch.fnmatch(header, pattern) for pattern in self.patterns)
-        return named != self.all_but
+def fault_inside(folder: str, here: str, there: str) -> str | None:
+    """Between the sub-folders of one folder. The headers directly in the folder are open to all of them."""
+    order = ORDERS.get(folder, [])
+    if there in (here, folder) or (here in order and order.index(there) < order.index(here)):
+        return None
+    return f"{there} does not come before {here}"
 
 
-def read_table(text: str) -> dict[str, Folder]:
-    """The rows of the section's table."""
-    section = text.split(TABLE, 1)[1].split("\n## ", 1)[0]
-    rows = re.findall(r"^\| `([^`]+)` \|(.*?)\|(.*?)\|$", section, re.MULTILINE)
-    return {folder: Folder(uses, offers) for folder, uses, offers in rows}
+def fault_of(here: str, there: str, header: str) -> str | None:
+    """Why a file in `here` may not include a header of `there`, if so."""
+    user, used = PARENTS.get(here, here), PARENTS.get(there, there)
+    if there == "corosync":  # "corosync/cmap.h" and the like: the installed headers
+        return None
+    if user == used:
+        return fault_inside(user, here, there)
+    if used not in FOLDERS[user].uses:
+        return f"{user} does not use {used}"
+    if not user.startswith(used + "/") and not FOLDERS[used].offers(header):
+        return f"{used} does not offer it"
+    return None
 
 
-def wrong_includes(top: Path, folders: dict[str, Folder], sources: list[str]) -> list[str]:
-    """A sentence for each #include that the table does not allow."""
+def wrong_includes(sources: list[str]) -> list[str]:
+    """A sentence for each #include that the tables do not allow."""
     wrong = []
     for source in sources:
         here = os.path.dirname(source)
-        if here not in folders:
-            wrong.append(f"{source}: {here}/ is not in the table")
+        if here not in FOLDERS and here not in PARENTS:
+            wrong.append(f"{source}: {here}/ is in no table")
             continue
-        for there, header in INCLUDE.findall((top / source).read_text()):
-            if there in (here, "corosync"):  # "corosync/cmap.h" and the like: the installed headers
-                continue
-            if there not in folders[here].uses:
-                wrong.append(f"{source}: {here} does not use {there} ({header})")
-            elif not here.startswith(there + "/") and not folders[there].offers(header):
-                wrong.append(f"{source}: {there} does not offer {header}")
+        for there, header in INCLUDE.findall((TOP / source).read_text()):
+            fault = fault_of(here, there, header)
+            if fault is not None:
+                wrong.append(f"{source} includes {there}/{header}: {fault}")
     return wrong
 
 
-def circle(folders: dict[str, Folder]) -> list[str]:
+def cycle(folders: dict[str, Folder]) -> list[str]:
     """The folders of which each uses another of them; none when all arrows go one way."""
     left = dict(folders)
     while True:
@@ -62,23 +67,19 @@ def circle(folders: dict[str, Folder]) -> list[str]:
 
 
 def main() -> int:
-    top = Path(os.environ.get("top_srcdir", "."))
-    folders = read_table((top / "doc/architecture.md").read_text())
-    rooms = sorted({folder.split("/")[0] for folder in folders})
-    sources = sorted(str(path.relative_to(top)) for room in rooms for path in (top / room).rglob("*.[ch]"))
-    used = {use for folder in folders.values() for use in folder.uses}
-    unknown = [f"{use} is not in the table" for use in sorted(used - folders.keys())]
-    results = [
-        ("the table names its folders", unknown),
-        (f"{len(sources)} files include only what the table allows", wrong_includes(top, folders, sources)),
-        ("the arrows make no circle", circle(folders)),
-    ]
-    print(f"1..{len(results)}")
-    for number, (name, faults) in enumerate(results, 1):
-        print(f"{'not ok' if faults else 'ok'} {number} - {name}")
-        for fault in faults:
-            print(f"# {fault}")
-    return 1 if any(faults for _, faults in results) else 0
+    rooms = sorted({folder.split("/")[0] for folder in FOLDERS})
+    sources = sorted(str(path.relative_to(TOP)) for room in rooms for path in (TOP / room).rglob("*.[ch]"))
+    named = {use for folder in FOLDERS.values() for use in folder.uses} | ORDERS.keys()
+    sizes = Counter(map(os.path.dirname, sources))
+    unknown = [f"{name} has no row" for name in sorted(named - FOLDERS.keys())]
+    unknown += [f"{name} has no sources" for name in PARENTS if name not in sizes]
+    return layers.report([
+        ("the tables name their folders", unknown),
+        (f"{len(sources)} files include only what the tables allow", wrong_includes(sources)),
+        ("the folders use each other in no cycle", cycle(FOLDERS)),
+        (f"no folder has more than {MOST_SOURCES} sources and headers",
+         [f"{folder} has {size}" for folder, size in sizes.items() if size > MOST_SOURCES]),
+    ])
 
 
 if __name__ == "__main__":

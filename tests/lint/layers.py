@@ -1,0 +1,53 @@
+"""The two tables of doc/architecture.md that say which folder may use which."""
+from __future__ import annotations
+
+import fnmatch
+import os
+import re
+from pathlib import Path
+
+TOP = Path(os.environ.get("top_srcdir", "."))
+
+
+class Folder:
+    """What one row of the table "Who may call what" says."""
+
+    def __init__(self, uses: str, offers: str) -> None:
+        self.uses = names(uses)
+        self.all_but = offers.strip().startswith("all but")
+        self.patterns = names(offers)
+
+    def offers(self, header: str) -> bool:
+        named = any(fnmatch.fnmatch(header, pattern) for pattern in self.patterns)
+        return named != self.all_but
+
+
+def names(cell: str) -> list[str]:
+    return re.findall(r"`([^`]+)`", cell)
+
+
+def rows(heading: str) -> list[tuple[str, list[str]]]:
+    """The folder and the other cells of each row of the table under a heading."""
+    text = (TOP / "doc/architecture.md").read_text()
+    section = re.split(r"\n#+ ", re.split(rf"\n#+ {heading}\n", text, maxsplit=1)[1], maxsplit=1)[0]
+    return [(folder, rest.split("|")) for folder, rest in re.findall(r"(?m)^\| `([^`]+)` \|(.*)\|$", section)]
+
+
+def folders() -> dict[str, Folder]:
+    return {folder: Folder(*cells) for folder, cells in rows("Who may call what")}
+
+
+def orders() -> dict[str, list[str]]:
+    """For each folder that has sub-folders, their paths from the lowest to the highest."""
+    return {folder: [os.path.normpath(f"{folder}/{name}") for name in names(cells[0])]
+            for folder, cells in rows("Sub-folders")}
+
+
+def report(results: list[tuple[str, list[str]]]) -> int:
+    """Prints each test's name and faults as TAP, and returns the exit status."""
+    print(f"1..{len(results)}")
+    for number, (name, faults) in enumerate(results, 1):
+        print(f"{'not ok' if faults else 'ok'} {number} - {name}")
+        for fault in faults:
+            print(f"# {fault}")
+    return 1 if any(faults for _, faults in results) else 0
