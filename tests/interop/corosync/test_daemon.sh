@@ -13,6 +13,14 @@ wait_for() {
     until "$@"; do [ $((tries -= 1)) -gt 0 ] && sleep 0.1 || return 1; done
 }
 
+# start_second OPTION...: another daemon, with its process id in $second. Its log is emptied first: the child
+# would do that only when it gets to run, and until then the lines of the daemon before would be found.
+start_second() {
+    : >$NODE_DIR/log2
+    "$corosync" -f "$@" >>$NODE_DIR/log2 2>&1 &
+    second=$!
+}
+
 # ---- beside the daemon ----
 if [ "${1-}" = --beside ]; then
     export LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs
@@ -152,8 +160,7 @@ if [ "${1-}" = --crash ]; then
     result "a daemon that is killed leaves its flight recorder"
     mount --bind $NODE_DIR/state $NODE_DIR/state
     mount -o remount,bind,ro $NODE_DIR/state
-    "$corosync" -f -c $NODE_DIR/corosync.conf >$NODE_DIR/log2 2>&1 &
-    second=$!
+    start_second -c $NODE_DIR/corosync.conf
     wait_for 600 grep -q 'ready to provide service' $NODE_DIR/log2
     result "the next one starts with a state folder that cannot be written" || sed 's/^/#   /' $NODE_DIR/log2
     [ ! -e "/dev/shm/qb-corosync-$old-blackbox-data" ] && [ ! -e "/dev/shm/qb-$old-1-20-aaaaaa" ]
@@ -225,8 +232,7 @@ if [ "${1-}" = --names ]; then
     timeout 30 "$corosync" -t -c $NODE_DIR/corosync.conf >$NODE_DIR/log2 2>&1
     [ $? = 8 ]
     result "a test of the file does not wait for a name"
-    "$corosync" -f -c $NODE_DIR/corosync.conf >$NODE_DIR/log2 2>&1 &
-    second=$!
+    start_second -c $NODE_DIR/corosync.conf
     wait_for 600 grep -q "Cannot resolve the name 'late.test'" $NODE_DIR/log2 &&
         echo '127.0.0.2 late.test' >>/etc/hosts &&
         wait_for 600 grep -q 'ready to provide service' $NODE_DIR/log2 && ! grep -q bindnetaddr $NODE_DIR/log2
@@ -244,8 +250,7 @@ if [ "${1-}" = --second ]; then
     for transport in knet udpu; do
         sed "s/knet/$transport\nip_dscp: af41\ntoken: 1000/
             s/nodelist {/&\nnode {\nring0_addr: 127.0.0.2\nnodeid: 2\n}/" "$here/../one_node.conf" >/run/conf
-        STATE_DIRECTORY=/run/other "$corosync" -f -c /run/conf -l /run/other.pid >$NODE_DIR/log2 2>&1 &
-        second=$!
+        STATE_DIRECTORY=/run/other start_second -c /run/conf -l /run/other.pid
         wait_for 600 grep -q 'ready to provide service' $NODE_DIR/log2 &&
             [ "$(cat /run/other.pid)" = $second ] && [ ! -e /run/corosync.pid ] && rm /run/other/ringid_1 &&
             echo "ok - $transport: -l and STATE_DIRECTORY" ||
