@@ -106,4 +106,6 @@ result "the library asks for values to be counted up"
 "$cibadmin" -M -X '<nvpair id="a" value="x&#9;y&#10;z"/>' && change b &&
     "$cibadmin" -Q | grep -q 'value="x&#x09;y&#x0A;z"'
 result "a tab and a newline in a value are kept"
+(unset PCMK_schema_directory && change c && ! "$cibadmin" -C -o resources -X '<nonsense id="n"/>' 2>/dev/null)
+result "a tool that is not installed, and not told where the schemas are, finds those of the build tree"
 echo "1..$n"
