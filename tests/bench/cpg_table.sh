@@ -1,17 +1,16 @@
 #!/usr/bin/env bash
-# Process group messages per second of our daemon and Debian's: three nodes in network namespaces on this
-# machine, aes256/sha256, one link; node 1 sends as fast as it can, all receive.
+# Process group messages per second of Quorate and of Debian 12 and 13: three nodes in network namespaces on
+# this machine, aes256/sha256, one link; node 1 sends as fast as it can, all receive.
 #
 #   tests/bench/cpg_table.sh [--seconds N] [--rounds N] [--realtime] [SIZE...]
 #
-# Default: one round of 3 seconds for each of 64 ... 1000000 bytes. In a round Debian's come first, then ours;
+# Default: one round of 3 seconds for each of 64 ... 1000000 bytes. In a round the stacks take turns;
 # messages and times of all rounds are added. --realtime runs the clients with real-time priority, as the
 # daemons do: almost as if nothing else ran on the machine, which stands still meanwhile.
 #
-# Prints a table: bytes, messages per second of ours and of Debian's, their ratio; then the CPU time a message
-# takes of the three daemons together and of the sending client, in microseconds, and the ratio of the
-# daemons' (which depends less on what else the machine does). Needs root and a build (top_builddir, default:
-# build).
+# Prints a table: bytes; messages per second of each stack; then the CPU time that a message takes of the
+# three daemons together (which depends less on what else the machine does) and of the sending client, in
+# microseconds. Needs root and a build (top_builddir, default: build).
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 top_builddir=${top_builddir:-$here/../../build}
@@ -30,6 +29,7 @@ done
 sizes=("$@")
 [ ${#sizes[@]} = 0 ] && sizes=(64 320 1600 8000 40000 200000 1000000)
 oracle=$("$here/../interop/oracle.sh") || { echo "no Debian packages" >&2; exit 77; }
+oracle13=$("$here/../interop/oracle13.sh") || { echo "no packages of Debian 13" >&2; exit 77; }
 name=qb$$
 work=$(mktemp -d)
 programs=$top_builddir/tests/bench/.libs
@@ -65,7 +65,7 @@ head -c 256 /dev/urandom >"$work/key"
     printf '}\n'
 } >"$work/conf"
 
-# nodes_start ours|debian
+# nodes_start ours|debian|debian13
 nodes_start() {
     for n in 1 2 3; do
         ip netns add "$name$n"
@@ -85,6 +85,8 @@ nodes_start() {
         pgrep -P "$holder" >"$work/holder$n"
         if [ "$1" = ours ]; then
             on $n "$top_builddir/corosync/engine/corosync" -f -c "$work/conf" >"$work/log$n" 2>&1 &
+        elif [ "$1" = debian13 ]; then
+            on $n "$here/../interop/oracle13.sh" --run corosync -f -c "$work/conf" >"$work/log$n" 2>&1 &
         else
             on $n env QUORATE_ORACLE="$oracle" "$here/../interop/oracle.sh" --run corosync -f \
                 -c "$work/conf" >"$work/log$n" 2>&1 &
@@ -116,11 +118,13 @@ ticks() {
     done | awk '{ sum += $14 + $15 } END { print sum }'
 }
 
-# measure ours|debian: a line "bytes messages/s MB/s messages client-us ticks" for each size
+# measure ours|debian|debian13: a line "bytes messages/s MB/s messages client-us ticks" for each size
 measure() {
     nodes_start "$1" || exit 1
     if [ "$1" = ours ]; then
         client=$libraries
+    elif [ "$1" = debian13 ]; then
+        client=$(dirname "$(find -L "$oracle13" -name libcpg.so.4 | head -1)")
     else
         client=$(dirname "$(find -L "$oracle" -name libcpg.so.4 | head -1)")
     fi
@@ -138,7 +142,7 @@ measure() {
 }
 
 for _ in $(seq "$rounds"); do
-    for kind in debian ours; do
+    for kind in debian debian13 ours; do
         measure $kind >"$work/measured" || exit 1
         sed "s/^/$kind /" "$work/measured"
     done
@@ -156,13 +160,14 @@ awk -v hz="$(getconf CLK_TCK)" '
         ticks[$1, $2] += $7
     }
     END {
-        printf "%8s | %9s %9s %6s | %9s %9s %6s | %9s %9s\n", "bytes", "ours/s", "Debian/s", "ratio",
-               "ours us", "Debian us", "ratio", "client us", "Debian us"
+        stacks = "   Quorate Debian 12 Debian 13"
+        printf "%8s |%30s |%30s |%30s\n", "", "messages/s", "daemons, us", "client, us"
+        printf "%8s |%s |%s |%s\n", "bytes", stacks, stacks, stacks
         for (i = 1; i <= n; i++) {
             size = order[i]
-            printf "%8d | %9d %9d %6.2f | %9.1f %9.1f %6.2f | %9.1f %9.1f\n",
-                   size, rate("ours"), rate("debian"), ratio(rate("ours"), rate("debian")),
-                   daemons("ours"), daemons("debian"), ratio(daemons("debian"), daemons("ours")),
-                   client("ours"), client("debian")
+            printf "%8d | %9d %9d %9d | %9.1f %9.1f %9.1f | %9.1f %9.1f %9.1f\n",
+                   size, rate("ours"), rate("debian"), rate("debian13"),
+                   daemons("ours"), daemons("debian"), daemons("debian13"),
+                   client("ours"), client("debian"), client("debian13")
         }
     }' "$work/lines"

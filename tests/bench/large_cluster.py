@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Large clusters of full nodes on lab hosts, Quorate beside Debian's stack: a table. Needs root.
+"""Large clusters of full nodes on lab hosts, Quorate beside upstream: a table. Needs root.
 
-usage: large_cluster.py --build DIR [--nodes 16,32] [--resources 100] [--stacks ours,debian]
+usage: large_cluster.py --build DIR [--nodes 16,32] [--resources 100] [--stacks ours,debian,debian13]
                         [--limit SECONDS] [--logs FOLDER]
 
 Each cluster starts for the first time, with default settings, on hosts that have booted. It gets its
@@ -23,9 +23,9 @@ import xml.etree.ElementTree as ET
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lab"))
 import lab as L              # noqa: E402
 import cluster               # noqa: E402
+import stacks                # noqa: E402
 
 NAME = "b-large"
-TITLES = {"ours": "Quorate", "debian": "Debian"}
 DAEMONS = ["corosync", "pacemakerd", "pacemaker-based", "pacemaker-fenced", "pacemaker-execd",
            "pacemaker-attrd", "pacemaker-schedulerd", "pacemaker-controld"]
 BY_COMM = {name[:15]: name for name in DAEMONS}
@@ -238,9 +238,9 @@ def cell(figures, name):
 
 
 def print_table(results):
-    print("%-48s%s" % ("", "".join("%12s" % ("%s %d" % (TITLES.get(s, s), n)) for s, n in results)))
+    print("%-48s%s" % ("", "".join("%14s" % ("%s %d" % (stacks.TITLES[s], n)) for s, n in results)))
     for name in max(results.values(), key=len):
-        print("%-48s%s" % (name, "".join("%12s" % cell(figures, name) for figures in results.values())))
+        print("%-48s%s" % (name, "".join("%14s" % cell(figures, name) for figures in results.values())))
 
 
 def main():
@@ -248,13 +248,13 @@ def main():
     ap.add_argument("--build", required=True, help="where Quorate is installed")
     ap.add_argument("--nodes", default=[16, 32], type=lambda text: [int(n) for n in text.split(",")])
     ap.add_argument("--resources", type=int, default=100)
-    ap.add_argument("--stacks", default="ours,debian")
+    stacks.add_option(ap)
     ap.add_argument("--limit", type=int, default=600, help="seconds for each cluster (default: 600)")
     ap.add_argument("--logs", help="keep the hosts' logs in this folder")
     args = ap.parse_args()
     if not all(3 <= n <= 32 for n in args.nodes) or args.resources < max(args.nodes):
         ap.error("a cluster needs 3 to 32 nodes, and at least as many resources")
-    print_table({(stack, n): measure(stack, n, args) for stack in args.stacks.split(",") for n in args.nodes})
+    print_table({(stack, n): measure(stack, n, args) for stack in args.stacks for n in args.nodes})
 
 
 if __name__ == "__main__":

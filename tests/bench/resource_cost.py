@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Processor time of each daemon for few and for many resources on three lab hosts, and the ratio.
 
-usage: resource_cost.py --build DIR [--resources 120,1200] [--stacks ours,debian] [--limit SECONDS]
-                        [--dummy] [--watch] [--name LAB]
+usage: resource_cost.py --build DIR [--resources 120,1200] [--stacks ours,debian,debian13]
+                        [--limit SECONDS] [--dummy] [--watch] [--name LAB]
 
 Each size gets a new cluster. The resources, in groups of three, are loaded in one change, probed, started
 and monitored; then one host goes to standby and its resources move. A figure is the processor time of that
@@ -24,8 +24,8 @@ sys.path[:0] = [HERE, os.path.join(HERE, "..", "lab")]
 import lab as L  # noqa: E402
 import cluster  # noqa: E402
 import cluster_table  # noqa: E402
+import stacks  # noqa: E402
 
-NAMES = {"ours": "Quorate", "debian": "2.1.5", "debian13": "3.0.0"}
 DAEMONS = [daemon for daemon in cluster_table.DAEMONS if daemon != "pacemakerd"]
 QUORATE_LIMIT = 1800
 AGENT = """#!/bin/sh
@@ -108,7 +108,7 @@ class Run:
             self.lab.down()
         print(
             "%s, %d resources: %s after %d s"
-            % (NAMES[self.stack], 3 * self.groups, "done" if done else "given up", time.monotonic() - begin),
+            % (stacks.TITLES[self.stack], 3 * self.groups, "done" if done else "given up", time.monotonic() - begin),
             file=sys.stderr,
         )
         return figures, done
@@ -130,22 +130,19 @@ def main():
     ap = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     ap.add_argument("--build", required=True)
     ap.add_argument("--resources", default="120,1200")
-    ap.add_argument("--stacks", default="ours,debian")
+    stacks.add_option(ap)
     ap.add_argument("--limit", type=int, default=120)
     ap.add_argument("--dummy", action="store_true")
     ap.add_argument("--watch", action="store_true")
     ap.add_argument("--name", default="b-cost")
     args = ap.parse_args()
     few, many = (int(number) for number in args.resources.split(","))
-    stacks = args.stacks.split(",")
-    if not set(stacks) <= set(NAMES):
-        ap.error("--stacks takes " + ", ".join(NAMES))
     results = [
         (measure(stack, few, 3 if stack == "ours" else 1, args), measure(stack, many, 1, args))
-        for stack in stacks
+        for stack in args.stacks
     ]
-    heads = ["%s, %d | %d | ratio" % (NAMES[stack], few, many) for stack in stacks]
-    print("| seconds | %s |\n|---|%s" % (" | ".join(heads), "---|" * 3 * len(stacks)))
+    heads = ["%s, %d | %d | ratio" % (stacks.TITLES[stack], few, many) for stack in args.stacks]
+    print("| seconds | %s |\n|---|%s" % (" | ".join(heads), "---|" * 3 * len(args.stacks)))
     for daemon in DAEMONS:
         row = [cell for result in results for cell in cells(daemon, *result)]
         print("| %s | %s |" % (daemon, " | ".join(row)))

@@ -2,9 +2,10 @@
 """Rings of many corosync daemons on this machine: how long until they are one ring, until the others know
 that one was killed, and until it is back.
 
-usage: ring_size.py [--debian SHARE] [--key "TEXT"] [--no-return] NODES...     default: 3 16
+usage: ring_size.py [--debian SHARE] [--upstream debian|debian13] [--key "TEXT"] [--no-return] NODES...
 
-Ours is the one of $top_builddir. With --debian 1 all daemons are Debian's, with 2 every second, and so on.
+NODES are 3 and 16 by default. Quorate's daemon is the one of $top_builddir. With --debian 1 all daemons are
+upstream's (of Debian 12, or as --upstream says), with 2 every second, and so on.
 --key adds a line to the totem section. With --no-return the one that was killed stays away.
 The daemons have network namespaces of their own, joined by a bridge from which nothing leaves, and are killed
 at the end. Needs root.
@@ -19,8 +20,8 @@ import sys
 import tempfile
 import time
 
-HERE = os.path.dirname(os.path.realpath(__file__))
-ORACLE = os.path.join(HERE, "..", "interop", "oracle.sh")
+from stacks import ORACLES
+
 LIMIT = 120             # seconds for each of the three
 
 
@@ -79,10 +80,10 @@ def wait(daemons, members):
     return "%.1f s" % (time.monotonic() - start)
 
 
-def measure(count, share, key, returns):
+def measure(count, share, oracle, key, returns):
     folder = tempfile.mkdtemp()
     ours = os.path.join(os.environ["top_builddir"], "corosync/engine/corosync")
-    daemons = [Daemon(folder, i, ORACLE + " --run corosync" if share and i % share == 0 else ours)
+    daemons = [Daemon(folder, i, oracle + " --run corosync" if share and i % share == 0 else ours)
                for i in range(1, count + 1)]
     started = []
     try:
@@ -112,6 +113,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--debian", type=int, default=0, metavar="SHARE")
+    parser.add_argument("--upstream", choices=ORACLES, default="debian")
     parser.add_argument("--key", default="")
     parser.add_argument("--no-return", action="store_true")
     parser.add_argument("nodes", nargs="*", type=int)
@@ -123,7 +125,7 @@ def main():
     run("ip", "link", "set", "bridge", "up")
     print("nodes    one ring  one killed     it joins")
     for count in args.nodes or [3, 16]:
-        measure(count, args.debian, args.key, not args.no_return)
+        measure(count, args.debian, ORACLES[args.upstream], args.key, not args.no_return)
 
 
 if __name__ == "__main__":

@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
-"""What users feel of a cluster is how long a service is away: all times that make it up, ours and Debian's.
+"""What users feel of a cluster is how long a service is away: the times that make it up, beside upstream.
 
 usage: service_times.py [--build DIR] [--minutes N] [--rings 3,16,32,48] [--resources N]
+                        [--stacks ours,debian,debian13]
 
 Everything runs on this machine, in lab hosts and network namespaces: rings of many corosync daemons, a power
 cut and a failure in a cluster of three hosts, many resources started at once. Progress is told on standard
 error, the table comes at the end on standard output, as doc/performance.md has it. A part that fails is tried
-once more at the end. After --minutes (default: 12) it ends, and what was not reached is missing from the
+once more at the end. After --minutes (default: 24) it ends, and what was not reached is missing from the
 table. Without --build the tree in $top_builddir (default: build) is installed
 into a folder of its own first. Needs root, and a machine that does nothing else: seconds depend on it,
 processor time less."""
@@ -23,9 +24,9 @@ HERE = os.path.dirname(os.path.realpath(__file__))
 sys.path[:0] = [HERE, os.path.join(HERE, "..", "lab")]
 import lab as L              # noqa: E402
 import cluster_table         # noqa: E402
+import stacks                # noqa: E402
 import start_failover        # noqa: E402
 
-STACKS = ["ours", "debian"]
 BEGIN = time.monotonic()
 
 
@@ -44,17 +45,19 @@ def time_is_up(signum, frame):
 class Table:
     """Figures by row and stack, in the order in which the rows are first named."""
 
-    def __init__(self, rows):
+    def __init__(self, rows, columns):
+        self.columns = columns
         self.rows = {row: {} for row in rows}
 
     def note(self, row, stack, seconds, at_least=False):
         self.rows[row][stack] = "%s%.1f" % ("> " if at_least else "", seconds)
-        say("%s: %s: %s s" % (stack, row, self.rows[row][stack]))
+        say("%s: %s: %s" % (stack, row, self.rows[row][stack]))
 
     def print(self):
-        print("| seconds | ours | Debian's |\n|---|---|---|", flush=True)
+        titles = [stacks.TITLES[stack] for stack in self.columns]
+        print("| seconds | %s |\n|---|%s" % (" | ".join(titles), "---|" * len(titles)), flush=True)
         for row, figures in self.rows.items():
-            print("| %s | %s |" % (row, " | ".join(figures.get(stack, "") for stack in STACKS)))
+            print("| %s | %s |" % (row, " | ".join(figures.get(stack, "") for stack in self.columns)))
 
 
 STARTED = "first start of three hosts: there is a DC"
@@ -64,13 +67,15 @@ ELSEWHERE = "membership known: service up elsewhere"
 REPAIRED = "a service fails while another takes 30 s to start: repaired"
 MANY = "%d resources probed, started and monitored on three hosts"
 CPU = "processor time of the three corosync meanwhile"
+MEMORY = "memory of one host's daemons then (PSS), MB"
+RING_MEMORY = "of which corosync, MB"
 
 
 def ring(table, stack, nodes):
     """ring_size.py makes a network of its own, so it is a process of its own."""
     command = [sys.executable, os.path.join(HERE, "ring_size.py"), "--no-return", str(nodes)]
-    p = subprocess.Popen(command + (["--debian", "1"] if stack == "debian" else []), stdout=subprocess.PIPE,
-                         text=True, start_new_session=True)
+    command += [] if stack == "ours" else ["--debian", "1", "--upstream", stack]
+    p = subprocess.Popen(command, stdout=subprocess.PIPE, text=True, start_new_session=True)
     try:
         found = re.findall(r"(over )?([\d.]+) s", p.communicate()[0])
     except TimeIsUp:
@@ -100,7 +105,10 @@ def many(table, stack, args):
         run.start()
         before = run.usage()["corosync"][0]
         table.note(MANY % run.resources, stack, run.load())
-        table.note(CPU, stack, run.usage()["corosync"][0] - before)
+        usage = run.usage()
+        table.note(CPU, stack, usage["corosync"][0] - before)
+        table.note(MEMORY, stack, sum(kb for _, kb in usage.values()) / 1024 / len(run.c.hosts))
+        table.note(RING_MEMORY, stack, usage["corosync"][1] / 1024 / len(run.c.hosts))
     finally:
         run.lab.down()
 
@@ -127,9 +135,9 @@ def install(build):
 def measure(table, args, rings):
     """What takes longest comes last."""
     parts = []
-    for stack in STACKS:
+    for stack in args.stacks:
         parts += [(many, table, stack, args), (failures, table, stack, args.build)]
-    parts += [(ring, table, stack, nodes) for nodes in rings for stack in STACKS]
+    parts += [(ring, table, stack, nodes) for nodes in rings for stack in args.stacks]
     failed = [part for part in parts if not attempt(part)]
     for part in failed:
         attempt(part)
@@ -138,9 +146,10 @@ def measure(table, args, rings):
 def main():
     ap = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     ap.add_argument("--build")
-    ap.add_argument("--minutes", type=int, default=12)
+    ap.add_argument("--minutes", type=int, default=24)
     ap.add_argument("--rings", default="3,16,32,48")
-    ap.add_argument("--resources", type=int, default=120)
+    ap.add_argument("--resources", type=int, default=240)
+    stacks.add_option(ap)
     args = ap.parse_args()
     rings = [int(n) for n in args.rings.split(",") if n]
     args.groups = args.resources // 3
@@ -149,7 +158,7 @@ def main():
     args.build = args.build or install(tree)
     cluster_table.NAME = start_failover.NAME = "b-times"
     table = Table([LOST % n for n in rings] + [FORMED % n for n in rings] +
-                  [STARTED, ELSEWHERE, REPAIRED, MANY % (3 * args.groups), CPU])
+                  [STARTED, ELSEWHERE, REPAIRED, MANY % (3 * args.groups), CPU, MEMORY, RING_MEMORY], args.stacks)
     for number in (signal.SIGALRM, signal.SIGTERM):
         signal.signal(number, time_is_up)
     signal.alarm(60 * args.minutes)

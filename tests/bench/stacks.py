@@ -1,0 +1,19 @@
+"""The stacks that the benchmarks compare, by the lab's names for them."""
+import argparse
+import os
+
+INTEROP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "interop")
+TITLES = {"ours": "Quorate", "debian": "Debian 12", "debian13": "Debian 13"}
+ORACLES = {"debian": os.path.join(INTEROP, "oracle.sh"), "debian13": os.path.join(INTEROP, "oracle13.sh")}
+
+
+def parse(text):
+    names = text.split(",")
+    for name in names:
+        if name not in TITLES:
+            raise argparse.ArgumentTypeError("%r is none of %s" % (name, ", ".join(TITLES)))
+    return names
+
+
+def add_option(parser):
+    parser.add_argument("--stacks", type=parse, default=list(TITLES), help="default: " + ",".join(TITLES))
