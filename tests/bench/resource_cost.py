@@ -108,7 +108,8 @@ class Run:
             self.lab.down()
         print(
             "%s, %d resources: %s after %d s"
-            % (stacks.TITLES[self.stack], 3 * self.groups, "done" if done else "given up", time.monotonic() - begin),
+            % (stacks.TITLES[self.stack], 3 * self.groups, "done" if done else "given up",
+               time.monotonic() - begin),
             file=sys.stderr,
         )
         return figures, done

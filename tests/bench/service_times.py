@@ -158,7 +158,8 @@ def main():
     args.build = args.build or install(tree)
     cluster_table.NAME = start_failover.NAME = "b-times"
     table = Table([LOST % n for n in rings] + [FORMED % n for n in rings] +
-                  [STARTED, ELSEWHERE, REPAIRED, MANY % (3 * args.groups), CPU, MEMORY, RING_MEMORY], args.stacks)
+                  [STARTED, ELSEWHERE, REPAIRED, MANY % (3 * args.groups), CPU, MEMORY, RING_MEMORY],
+                  args.stacks)
     for number in (signal.SIGALRM, signal.SIGTERM):
         signal.signal(number, time_is_up)
     signal.alarm(60 * args.minutes)
