@@ -1,7 +1,7 @@
 /* Attributes of history entries, their order,
  * and where the current activity begins (scheduler input §11.4, §11.7). */
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/transition_uuid.h"
+#include "pacemaker/common/transition_key.h"
 #include "pengine/history.h"
 
 #include <stdio.h>
@@ -18,41 +18,9 @@ int pe_history_rc(const xmlNode *op)
     return rc_of(xml_get(op, "rc-code"));
 }
 
-/* Up to nine digits and a colon; NULL when there is something else. */
-static const char *plain_number(const char *text, int *value)
-{
-    int digits = 0;
-
-    for (*value = 0; digits < 9 && text[digits] >= '0' && text[digits] <= '9'; digits++) {
-        *value = *value * 10 + (text[digits] - '0');
-    }
-    return digits > 0 && text[digits] == ':' ? text + digits + 1 : NULL;
-}
-
-static bool decode_key(const char *key, int *action, int *transition, int *target, const char **uuid)
-{
-    const char *at = key == NULL ? NULL : plain_number(key, action);
-    int used = 0;
-
-    at = at == NULL ? NULL : plain_number(at, transition);
-    at = at == NULL ? NULL : plain_number(at, target);
-    if (at != NULL) {           /* what every key looks like */
-        *uuid = at;
-        return true;
-    }
-    if (key == NULL || sscanf(key, "%d:%d:%d:%n", action, transition, target, &used) != 3 || used == 0) {
-        return false;
-    }
-    *uuid = key + used;
-    return true;
-}
-
 static int target_of(const char *key)
 {
-    int action, transition, target;
-    const char *uuid;
-
-    return decode_key(key, &action, &transition, &target, &uuid) ? target : -1;
+    return transition_key_target_rc(key, -1);
 }
 
 int pe_op_target_rc(const xmlNode *op)
@@ -145,20 +113,16 @@ static struct entry_key entry_key(const xmlNode *op)
     return key;
 }
 
-static bool decode_magic(const char *magic, int *transition, const char **uuid)
+static bool decode_magic(const char *magic, struct transition_key *key)
 {
-    int status, rc, action, target, used = 0, items;
+    int numbers = 0;
+    const char *text = magic != NULL ? transition_magic_key(magic, &numbers) : NULL;
 
-    if (magic == NULL) {
-        return false;
-    }
-    items = sscanf(magic, "%d:%d;%n", &status, &rc, &used);
-    if (used == 0) {
+    if (magic != NULL && text == NULL) {
         log_as("decode_transition_magic", LOG_WARNING,
-               "Transition information '%s' incomplete (%d of 3 expected items)", magic,
-               items < 0 ? 0 : items);
+               "Transition information '%s' incomplete (%d of 3 expected items)", magic, numbers);
     }
-    return items == 2 && used > 0 && decode_key(magic + used, &action, transition, &target, uuid);
+    return transition_key_parse(text, key);
 }
 
 static int compare_changed(const struct entry_key *a, const struct entry_key *b)
@@ -173,16 +137,15 @@ static int compare_changed(const struct entry_key *a, const struct entry_key *b)
 
 static int compare_pending(const struct entry_key *a, const struct entry_key *b)
 {
-    int transition_a, transition_b;
-    const char *uuid_a, *uuid_b;
+    struct transition_key x, y;
 
-    if (!decode_magic(a->magic, &transition_a, &uuid_a) || !decode_magic(b->magic, &transition_b, &uuid_b)) {
+    if (!decode_magic(a->magic, &x) || !decode_magic(b->magic, &y)) {
         return 0;
     }
-    if (strcmp(uuid_a, uuid_b) != 0 || transition_a == transition_b) {
+    if (!transition_key_is_from(&x, y.uuid) || x.transition == y.transition) {
         return a->call == -1 ? 1 : b->call == -1 ? -1 : 0;
     }
-    if ((transition_a >= 0 && transition_a < transition_b) || transition_b == -1) {
+    if ((x.transition >= 0 && x.transition < y.transition) || y.transition == -1) {
         return -1;
     }
     return 1;
@@ -203,17 +166,10 @@ static bool has_same_counter(const xmlNode *a, const xmlNode *b, const char *nod
     return strcasecmp(node_a, node_b) == 0 && (a->parent == b->parent || state_of(a) == state_of(b));
 }
 
-/* The numbers of the transitions tell, whatever the clocks of the nodes say: see transitions_in_order(). */
+/* The numbers of the transitions tell, whatever the clocks of the nodes say. */
 static bool asked_in_order(const xmlNode *a, const xmlNode *b, int *order)
 {
-    int action, transition_a, transition_b, target;
-    const char *uuid_a, *uuid_b;
-
-    if (!decode_key(xml_get(a, "transition-key"), &action, &transition_a, &target, &uuid_a)
-        || !decode_key(xml_get(b, "transition-key"), &action, &transition_b, &target, &uuid_b)) {
-        return false;
-    }
-    return transitions_in_order(transition_a, uuid_a, transition_b, uuid_b, order);
+    return transition_keys_in_order(xml_get(a, "transition-key"), xml_get(b, "transition-key"), order);
 }
 
 /* Negative when a is older than b. */

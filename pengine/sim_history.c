@@ -8,9 +8,8 @@
 
 #include "pacemaker/common/config/op_digest.h"
 #include "pacemaker/common/text.h"
+#include "pacemaker/common/transition_key.h"
 #include "pengine/simulate.h"
-
-#define NO_UUID "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx"
 
 const xmlNode *sim_find_node_state(xmlNode *cib, const char *node)
 {
@@ -195,8 +194,12 @@ static void write_entry(const struct sim_entry *e, xmlNode *history, const char 
     xml_set(op, "operation", task);
     xml_set(op, "crm-debug-origin", "crm_simulate");
     xml_set(op, "crm_feature_set", CRM_FEATURE_SET);
-    xml_setf(op, "transition-key", "%d:-1:%d:%s", call, e->target_rc, NO_UUID);
-    xml_setf(op, "transition-magic", "0:%d;%d:-1:%d:%s", e->rc, call, e->target_rc, NO_UUID);
+
+    g_autofree char *transition = transition_key_text(call, -1, e->target_rc, TRANSITION_NO_UUID);
+    g_autofree char *magic = transition_magic_text(0, e->rc, transition);
+
+    xml_set(op, "transition-key", transition);
+    xml_set(op, "transition-magic", magic);
     xml_set(op, "exit-reason", e->attributes == NULL ? "Simulated action result" : "");
     xml_set_int(op, "call-id", call);
     xml_set_int(op, "rc-code", e->rc);

@@ -111,6 +111,11 @@ tests_unit_pacemaker_test_generation_LDADD = pacemaker/common/libpcmkpure.la $(C
 
 check_PROGRAMS += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml tests/unit/pacemaker/test_xml_plain tests/unit/pacemaker/test_pcmk_wire tests/unit/pacemaker/test_results
 TESTS += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml tests/unit/pacemaker/test_xml_plain tests/unit/pacemaker/test_pcmk_wire tests/unit/pacemaker/test_results
+check_PROGRAMS += tests/unit/pacemaker/test_transition_key
+TESTS += tests/unit/pacemaker/test_transition_key
+tests_unit_pacemaker_test_transition_key_SOURCES = tests/unit/pacemaker/test_transition_key.c
+tests_unit_pacemaker_test_transition_key_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_transition_key_LDADD = $(GLIB_LIBS) $(CMOCKA_LIBS)
 tests_unit_pacemaker_test_op_key_SOURCES = tests/unit/pacemaker/test_op_key.c
 tests_unit_pacemaker_test_op_key_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_pacemaker_test_op_key_LDADD = pacemaker/common/libpcmkpure.la $(CMOCKA_LIBS)
@@ -149,4 +154,4 @@ tests_unit_pacemaker_test_daemon_log_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_
 tests_unit_pacemaker_test_daemon_log_LDADD = pacemaker/common/libpcmkcommon.la $(CMOCKA_LIBS)
 endif
 
-EXTRA_DIST += tests/fuzz/fuzz_xml.c pacemaker/common/transition_uuid.h pacemaker/common/config/claim.h
+EXTRA_DIST += tests/fuzz/fuzz_xml.c pacemaker/common/transition_key.h pacemaker/common/config/claim.h

@@ -3,6 +3,7 @@
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
 #include "pacemaker/crmd/transition.h"
+#include "pacemaker/common/transition_key.h"
 
 void fence_connect(struct crmd *c)
 {
@@ -288,7 +289,7 @@ bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *act
     }
     remember_life(c, target, graph->id);
     g_hash_table_insert(c->fence_calls, GINT_TO_POINTER(call_id),
-                        g_strdup_printf("%d:%d:0:%-*s", action->id, graph->id, 36, c->te_uuid));
+                        transition_key_text(action->id, graph->id, 0, c->te_uuid));
     return true;
 }
 
@@ -297,19 +298,18 @@ static bool is_fencing_with_id(struct te_action *action, const void *id)
     return action->id == *(const int *)id && same_text(te_task(action), "stonith");
 }
 
-static struct te_action *action_of_call(struct crmd *c, const char *key)
+static struct te_action *action_of_call(struct crmd *c, const char *text)
 {
-    int id, transition, target_rc;
-    char uuid[64];
+    struct transition_key key;
 
     if (!crmd_has(c, F_THE_DC) || c->graph == NULL || c->graph->complete
-        || parse_transition_key(key, &id, &transition, &target_rc, uuid) != 0) {
+        || !transition_key_parse(text, &key)) {
         return NULL;
     }
-    if (transition != c->graph->id || strcmp(uuid, c->te_uuid) != 0) {
+    if (key.transition != c->graph->id || !transition_key_is_from(&key, c->te_uuid)) {
         return NULL;
     }
-    return graph_find(c->graph, is_fencing_with_id, &id);
+    return graph_find(c->graph, is_fencing_with_id, &key.action);
 }
 
 static void set_attr(struct crmd *c, const char *node, const char *name, const char *value)

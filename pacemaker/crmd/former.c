@@ -4,6 +4,7 @@
  * started. The DC then forgets what the earlier controller did, and looks for it anew; but it may give the
  * node its leave before it has the answers. So the new controller says what the CIB knew. */
 #include "pacemaker/crmd/executor.h"
+#include "pacemaker/common/transition_key.h"
 
 bool former_may_run(const struct crmd *c)
 {
@@ -68,14 +69,15 @@ static void write_as_running(xmlNode *op, const char *rsc_id)
     const char *was = text_or(xml_get(op, "operation"), "");
     const char *task = strcmp(was, "promote") == 0 || strcmp(was, "demote") == 0 ? "promote" : "start";
     char *key = op_key_text(rsc_id, task, 0);
+    g_autofree char *magic =
+        transition_magic_text(EXEC_DONE, OCF_OK, text_or(xml_get(op, "transition-key"), ""));
 
     xml_set(op, "operation", task);
     xml_set(op, "operation_key", key);
     xml_set(op, "exit-reason", "");
     xml_set_int(op, "rc-code", OCF_OK);
     xml_set_int(op, "op-status", EXEC_DONE);
-    xml_setf(op, "transition-magic", "%d:%d;%s", EXEC_DONE, OCF_OK,
-             text_or(xml_get(op, "transition-key"), ""));
+    xml_set(op, "transition-magic", magic);
     g_free(key);
 }
 

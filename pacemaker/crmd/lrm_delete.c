@@ -1,6 +1,6 @@
 /* Forgetting resources and failures: cleanup, refresh, fail (controller.md §5.9, §5.11). */
 #include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/common/transition_key.h"
 
 static bool privileged_user(const char *user)
 {
@@ -418,7 +418,7 @@ static bool failed_again(const struct rsc_history *history, const char *key)
     int order;
 
     return history != NULL && history->failed != NULL
-        && asked_in_order(history->failed->user_data, key, &order) && order >= 0;
+        && transition_keys_in_order(history->failed->user_data, key, &order) && order >= 0;
 }
 
 /* Whether the monitor that failed goes on, and has found nothing better since. The executor tells only

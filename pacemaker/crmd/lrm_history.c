@@ -2,7 +2,7 @@
  * §5.7). */
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/common/transition_key.h"
 
 char *op_key_text(const char *rsc, const char *op, unsigned interval_ms)
 {
@@ -121,7 +121,7 @@ static void remember_move(struct rsc_history *history, const lrmd_event_t *event
 
     if (move || strcmp(event->op_type, "start") == 0 || strcmp(event->op_type, "migrate_from") == 0
         || (strcmp(event->op_type, "stop") == 0 && history->moved
-            && asked_in_order(history->moved->user_data, event->user_data, &order) && order == 0)) {
+            && transition_keys_in_order(history->moved->user_data, event->user_data, &order) && order == 0)) {
         lrmd_event_free(history->moved);
         history->moved = move && event->rc == OCF_OK ? lrmd_event_keep(event) : NULL;
     }
@@ -257,6 +257,7 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
     int rc = notify_done ? OCF_OK : event->rc;
     int status = notify_done ? EXEC_DONE : event->status;
     char *made_key = NULL;
+    g_autofree char *magic = NULL;
     const char *transition = event->user_data;
 
     if (op == NULL) {
@@ -264,7 +265,7 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
     }
     if (transition == NULL) {
         /* nobody asked for it, so anything but success is a failure */
-        made_key = g_strdup_printf("%d:-1:%d:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx", event->call_id, OCF_OK);
+        made_key = transition_key_text(event->call_id, -1, OCF_OK, TRANSITION_NO_UUID);
         transition = made_key;
     }
     xml_set(op, "id", id);
@@ -273,7 +274,8 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
     xml_set(op, "crm-debug-origin", origin);
     xml_set(op, "crm_feature_set", event_feature_set(c, event));
     xml_set(op, "transition-key", transition);
-    xml_setf(op, "transition-magic", "%d:%d;%s", status, rc, transition);
+    magic = transition_magic_text(status, rc, transition);
+    xml_set(op, "transition-magic", magic);
     xml_set(op, "exit-reason", failed && event->exit_reason ? event->exit_reason : "");
     xml_set(op, "on_node", c->name);
     xml_set_int(op, "call-id", event->call_id);

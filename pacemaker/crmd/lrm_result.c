@@ -1,6 +1,6 @@
 /* Results of operations: recording, acknowledging, bookkeeping (controller.md §5.2, §5.5, §5.12). */
 #include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/common/transition_key.h"
 
 bool op_recordable(const char *op)
 {
@@ -29,10 +29,7 @@ bool op_failed(int rc, int status, int target_rc)
 
 int event_target_rc(const char *key)
 {
-    int action, transition, target_rc = 0;
-    char uuid[64];
-
-    return parse_transition_key(key, &action, &transition, &target_rc, uuid) == 0 ? target_rc : 0;
+    return transition_key_target_rc(key, 0);
 }
 
 /* ---- direct acknowledgement ---- */

@@ -10,6 +10,7 @@
  * for each other in ways that the history does not tell. While such an action is under way, or when the new
  * graph does not know one, the old graph ends first. */
 #include "pacemaker/crmd/transition.h"
+#include "pacemaker/common/transition_key.h"
 
 static bool awaited(const struct te_action *action)
 {
@@ -113,8 +114,8 @@ char *carry_key(const struct crmd *c, const struct te_graph *graph, const struct
     if (action->sent_as) {
         return g_strdup(action->sent_as);
     }
-    return g_strdup_printf("%d:%d:%d:%-*s", action->id, graph->id,
-                           (int)int_parse(te_meta(action, "CRM_meta_op_target_rc"), 0), 36, c->te_uuid);
+    return transition_key_text(action->id, graph->id,
+                               (int)int_parse(te_meta(action, "CRM_meta_op_target_rc"), 0), c->te_uuid);
 }
 
 static xmlNode *recorded(struct crmd *c, const xmlNode *cib, const struct te_action *action)

@@ -1,8 +1,8 @@
 /* Numbers of transitions. They go on when another node becomes the DC or the scheduler starts anew, so that
- * the histories of all nodes tell what was asked for first (pacemaker/common/transition_uuid.h). */
+ * the histories of all nodes tell what was asked for first (pacemaker/common/transition_key.h). */
 #include "pacemaker/crmd/transition.h"
 
-#include "pacemaker/common/transition_uuid.h"
+#include "pacemaker/common/transition_key.h"
 
 /* What the DC before us asked for last may be recorded only later. */
 #define GAP 10
@@ -16,14 +16,12 @@ void te_number_pass(struct crmd *c, int transition, bool own)
     }
 }
 
-static void pass_key(struct crmd *c, const char *key)
+static void pass_key(struct crmd *c, const char *text)
 {
-    int action, transition, target_rc;
-    char uuid[64];
+    struct transition_key key;
 
-    if (parse_transition_key(key, &action, &transition, &target_rc, uuid) == 0 &&
-        transition_uuid_is_marked(uuid)) {
-        te_number_pass(c, transition, strcmp(uuid, c->te_uuid) == 0);
+    if (transition_key_parse(text, &key) && transition_uuid_is_marked(key.uuid)) {
+        te_number_pass(c, key.transition, transition_key_is_from(&key, c->te_uuid));
     }
 }
 

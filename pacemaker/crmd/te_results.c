@@ -5,28 +5,7 @@
 #include "pacemaker/crmd/transition.h"
 
 #include "pacemaker/common/op_key.h"
-#include "pacemaker/common/transition_uuid.h"
-
-/* ACTION:TRANSITION:TARGETRC:UUID */
-int parse_transition_key(const char *key, int *action, int *transition, int *target_rc, char uuid[64])
-{
-    int used = 0;
-
-    if (key == NULL || sscanf(key, "%d:%d:%d:%63s%n", action, transition, target_rc, uuid, &used) != 4) {
-        return -EINVAL;
-    }
-    return 0;
-}
-
-bool asked_in_order(const char *key_a, const char *key_b, int *order)
-{
-    int action, transition_a, transition_b, target_rc;
-    char uuid_a[64], uuid_b[64];
-
-    return parse_transition_key(key_a, &action, &transition_a, &target_rc, uuid_a) == 0
-        && parse_transition_key(key_b, &action, &transition_b, &target_rc, uuid_b) == 0
-        && transitions_in_order(transition_a, uuid_a, transition_b, uuid_b, order);
-}
+#include "pacemaker/common/transition_key.h"
 
 /* ---- fail counts ---- */
 
@@ -118,8 +97,7 @@ struct result {
     const char *name;
     const char *key;
     int rc, status, call_id;
-    int action, transition, target_rc;
-    char uuid[64];
+    struct transition_key asked;        /* the parts of key */
     long long interval_ms;
     bool ignore;
 };
@@ -137,7 +115,8 @@ static void abort_for_result(struct crmd *c, const struct result *r, int priorit
 /* What runs by itself since may fail while the transition that began it still goes on. */
 static bool failed_since(const struct te_action *action, const struct result *r)
 {
-    return r->interval_ms != 0 && !action->failed && r->status != EXEC_CANCELLED && r->rc != r->target_rc;
+    return r->interval_ms != 0 && !action->failed && r->status != EXEC_CANCELLED
+           && r->rc != r->asked.target_rc;
 }
 
 /* The result belongs to the running transition: confirm its action. False: nothing more to do. */
@@ -155,12 +134,12 @@ static bool result_of_graph(struct crmd *c, struct result *r, struct te_action *
         return true;
     }
     if (action->confirmed) {
-        log_debug("Action %d was already confirmed", r->action);
+        log_debug("Action %d was already confirmed", r->asked.action);
         return false;
     }
     if (same_text(te_meta(action, "CRM_meta_on_fail"), "ignore")) {
         r->ignore = true;
-    } else if (r->rc != r->target_rc) {
+    } else if (r->rc != r->asked.target_rc) {
         action->failed = true;
     }
     te_confirm(c, action);
@@ -187,28 +166,28 @@ static bool seen_before(struct crmd *c, const struct result *r)
 /* Decide what the result means (§4.7 step 4). False: it is of no further interest. */
 static bool classify(struct crmd *c, struct result *r, bool *forced)
 {
-    bool ours = strcmp(r->uuid, c->te_uuid) == 0;
+    bool ours = transition_key_is_from(&r->asked, c->te_uuid);
     struct te_action *earlier = c->graph->complete ? NULL : carry_find(c->graph, r->key);
 
-    if (r->transition == -1) {
+    if (r->asked.transition == -1) {
         if (seen_before(c, r)) {
             return false;
         }
         *forced = true;
         abort_for_result(c, r, SCORE_INF, "Unexpected event");
-    } else if (r->action < 0 || !ours) {
+    } else if (r->asked.action < 0 || !ours) {
         abort_for_result(c, r, SCORE_INF, "Foreign event");
     } else if (earlier) {
         return result_of_graph(c, r, earlier);
-    } else if (r->transition != c->graph->id || c->graph->complete) {
+    } else if (r->asked.transition != c->graph->id || c->graph->complete) {
         if (r->interval_ms != 0 && r->status == EXEC_CANCELLED) {
             te_confirm_cancel(c, xml_get(r->op, "operation_key"), r->node);
             return false;
         }
         abort_for_result(c, r, SCORE_INF, r->interval_ms != 0 ? "Change in recurring result"
-                         : r->transition != c->graph->id ? "Old event" : "Inactive graph");
+                         : r->asked.transition != c->graph->id ? "Old event" : "Inactive graph");
     } else {
-        return result_of_graph(c, r, graph_action(c->graph, r->action));
+        return result_of_graph(c, r, graph_action(c->graph, r->asked.action));
     }
     return true;
 }
@@ -219,15 +198,15 @@ static void log_result(const struct result *r)
     const char *reason = xml_get(r->op, "exit-reason");
     bool has_reason = reason && reason[0];
 
-    if (r->rc == r->target_rc) {
-        log_info("Transition %d action %d (%s on %s) confirmed: %s | rc=%d call-id=%d", r->transition,
-                 r->action, key, text_or(r->name, r->node), ocf_exit_str(r->rc), r->rc, r->call_id);
+    if (r->rc == r->asked.target_rc) {
+        log_info("Transition %d action %d (%s on %s) confirmed: %s | rc=%d call-id=%d", r->asked.transition,
+                 r->asked.action, key, text_or(r->name, r->node), ocf_exit_str(r->rc), r->rc, r->call_id);
     } else {
         log_notice("Transition %d action %d (%s on %s): expected '%s' but got '%s'%s%s%s | target-rc=%d "
                    "rc=%d call-id=%d",
-                   r->transition, r->action, key, text_or(r->name, r->node), ocf_exit_str(r->target_rc),
-                   ocf_exit_str(r->rc), has_reason ? " (" : "", has_reason ? reason : "",
-                   has_reason ? ")" : "", r->target_rc, r->rc, r->call_id);
+                   r->asked.transition, r->asked.action, key, text_or(r->name, r->node),
+                   ocf_exit_str(r->asked.target_rc), ocf_exit_str(r->rc), has_reason ? " (" : "",
+                   has_reason ? reason : "", has_reason ? ")" : "", r->asked.target_rc, r->rc, r->call_id);
     }
 }
 
@@ -261,18 +240,18 @@ void te_process_result(struct crmd *c, const xmlNode *op, const char *node)
     r.rc = mapped_rc((int)int_parse(xml_get(op, "rc-code"), OCF_UNKNOWN_ERROR));
     r.call_id = (int)int_parse(xml_get(op, "call-id"), 0);
     r.interval_ms = int_parse(xml_get(op, "interval"), 0);
-    if (parse_transition_key(r.key, &r.action, &r.transition, &r.target_rc, r.uuid) != 0) {
+    if (!transition_key_parse(r.key, &r.asked) || r.asked.uuid[0] == '\0') {
         abort_for_result(c, &r, SCORE_INF, "Bad event");
         return;
     }
     if (!classify(c, &r, &forced)) {
         return;
     }
-    if (r.name && strcmp(r.uuid, c->te_uuid) == 0) {
+    if (r.name && transition_key_is_from(&r.asked, c->te_uuid)) {
         claims_result(c, op, r.name);
     }
     if (r.name && r.status != EXEC_INVALID) {
-        update_failcount(c, op, r.name, r.rc, r.target_rc, forced, r.ignore);
+        update_failcount(c, op, r.name, r.rc, r.asked.target_rc, forced, r.ignore);
     }
     log_result(&r);
 }

@@ -1,7 +1,7 @@
 /* Running the transition: initiating actions, timers, aborts, completion (controller.md §4.3, §4.4, §4.6,
  * §4.7). */
 #include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/transition_uuid.h"
+#include "pacemaker/common/transition_key.h"
 #include "pacemaker/crmd/claims.h"
 #include "pacemaker/crmd/executor.h"
 #include "pacemaker/crmd/membership.h"

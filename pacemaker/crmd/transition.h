@@ -121,8 +121,6 @@ void te_drop_graph(struct crmd *c);
 void te_delayed_abort(struct crmd *c, const char *text, unsigned ms);
 void te_delayed_abort_fire(struct crmd *c);
 bool te_state_idle(const struct crmd *c); /* states in which nothing is executed */
-int parse_transition_key(const char *key, int *action, int *transition, int *target_rc, char uuid[64]);
-bool asked_in_order(const char *key_a, const char *key_b, int *order); /* see transitions_in_order() */
 void sched_clear_expected(struct crmd *c);
 void pe_query_retry(struct crmd *c);
 void pe_query_ready(struct crmd *c);

@@ -8,6 +8,7 @@
 #include "cib/document/patch.h"
 #include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/transition_key.h"
 #include "pengine/pengine.h"
 
 #define FORGET_S (24LL * 3600) /* a stopped resource that the status has not had for so long */
@@ -205,14 +206,12 @@ static long long plain_rc(const xmlNode *op)
 
 static bool has_failed(const xmlNode *op)
 {
-    const char *text = xml_get(op, "transition-key");
-    g_auto(GStrv) key = g_strsplit(text != NULL ? text : "", ":", 4);
     long long rc = plain_rc(op), status = event_number(op, "op-status");
 
     if (is_probe(op)) { /* whatever it finds is an answer, also that the software is not there */
         return rc != OCF_OK && rc != OCF_NOT_RUNNING && rc != OCF_RUNNING_PROMOTED && rc != OCF_NOT_INSTALLED;
     }
-    return status != EXEC_DONE || rc != (g_strv_length(key) == 4 ? int_parse(key[2], 0) : OCF_OK);
+    return status != EXEC_DONE || rc != transition_key_target_rc(xml_get(op, "transition-key"), OCF_OK);
 }
 
 static enum role role_after(const xmlNode *op, enum role before)

@@ -1,6 +1,7 @@
 /* Metrics of the history of operations. */
 #include "config.h"
 #include "tools/metrics/metrics_internal.h"
+#include "pacemaker/common/transition_key.h"
 
 #include <string.h>
 
@@ -122,18 +123,15 @@ static void collect_failures(metrics_t *m, pe_sched *s)
 
 #define BREAK_MAX 60               /* seconds */
 
-/* The resource, and which transition an operation was part of, or one before that: the second and fourth part
- * of "ACTION:TRANSITION:EXPECTED:UUID". */
+/* The resource, and which transition an operation was part of, or one before that. */
 static char *stop_key(const char *rsc, const xmlNode *op, unsigned before)
 {
-    const char *key = xml_get(op, "transition-key");
-    char **parts = g_strsplit(key != NULL ? key : "", ":", 4), *name = NULL;
+    struct transition_key key;
 
-    if (g_strv_length(parts) == 4) {
-        name = g_strdup_printf("%s %lld:%s", rsc, (long long)int_parse(parts[1], 0) - before, parts[3]);
+    if (!transition_key_parse(xml_get(op, "transition-key"), &key)) {
+        return g_strdup(rsc);
     }
-    g_strfreev(parts);
-    return name != NULL ? name : g_strdup(rsc);
+    return g_strdup_printf("%s %lld:%s", rsc, (long long)key.transition - before, key.uuid);
 }
 
 struct stop {

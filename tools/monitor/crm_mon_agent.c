@@ -13,6 +13,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/transition_key.h"
 
 #define MAX_NODE_ID 64
 
@@ -109,13 +110,9 @@ static int number(const xmlNode *op, const char *name, int fallback)
     return xml_get_int(op, name, &value) == 0 ? (int)value : fallback;
 }
 
-/* The result that was wanted, from "ACTION:TRANSITION:RC:UUID". */
 static int target_rc(const xmlNode *op)
 {
-    const char *key = xml_get(op, "transition-key");
-    int action, transition, rc;
-
-    return key != NULL && sscanf(key, "%d:%d:%d:", &action, &transition, &rc) == 3 ? rc : -1;
+    return transition_key_target_rc(xml_get(op, "transition-key"), -1);
 }
 
 /* The resource in RSC_TASK_INTERVAL, malloc'ed. */

@@ -7,6 +7,7 @@
 
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/transition_key.h"
 
 static int send_with(controller_client_t *client, const char *task, const char *router, const xmlNode *data)
 {
@@ -20,9 +21,10 @@ static int resource_request(controller_client_t *client, const char *task, const
                             const char *router, const struct controller_rsc *rsc)
 {
     xmlNode *data XML_AUTO = xml_new("rsc_op");
+    g_autofree char *key = transition_key_text(0, (int)getpid(), 0, "xxxxxxxx-xrsc-opxx-xcrm-resourcexxxx");
     xmlNode *primitive, *attributes;
 
-    xml_setf(data, "transition-key", "0:%d:0:xxxxxxxx-xrsc-opxx-xcrm-resourcexxxx", (int)getpid());
+    xml_set(data, "transition-key", key);
     xml_set(data, "on_node", node);
     if (g_ascii_strcasecmp(router, node) != 0) {
         xml_set(data, "router_node", router);

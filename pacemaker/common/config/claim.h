@@ -12,7 +12,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
-#include "pacemaker/common/transition_uuid.h"
+#include "pacemaker/common/transition_key.h"
 #include "pacemaker/common/xml/xml.h"
 
 /* NULL: there are none, or a DC that does not keep them has taken over since they were written. */
@@ -42,16 +42,15 @@ static inline bool claim_is_for_promotion(const xmlNode *claim)
  * What crm_simulate records is later than every claim. */
 static inline int claim_transition_of(const xmlNode *op)
 {
-    const char *key = xml_get(op, "transition-key");
-    const char *number = key != NULL ? strchr(key, ':') : NULL;
+    struct transition_key key;
 
     if (same_text(xml_get(op, "crm-debug-origin"), "crm_simulate")) {
         return INT_MAX;
     }
-    if (number == NULL || !transition_uuid_is_marked(strrchr(key, ':') + 1)) {
+    if (!transition_key_parse(xml_get(op, "transition-key"), &key) || !transition_uuid_is_marked(key.uuid)) {
         return -1;
     }
-    return (int)CLAMP(int_leading(number + 1, -1), -1, INT_MAX - 1);
+    return CLAMP(key.transition, -1, INT_MAX - 1);
 }
 
 /* Whether an entry of a migration's source shows that the migration of that transition has ended. An executor
