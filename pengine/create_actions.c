@@ -193,27 +193,6 @@ void pe_migration_actions(pe_sched *s, pe_rsc *r, pe_node *current, bool partial
 
 /* ---- primitives ---- */
 
-/* The target's machine starts when the source was asked for it through its next connection, and that waits
- * until the service has left. */
-static bool waits_for_itself(const pe_node *source, const pe_node *target)
-{
-    return pe_is_remote(source) && source->conn != NULL && source->conn->running.n > 0 &&
-           source->conn->assigned != NULL && !pe_runs_on(source->conn, source->conn->assigned) &&
-           pe_is_guest(target) && target->conn->container->running.n == 0;
-}
-
-static bool can_migrate(const pe_rsc *r, const pe_node *current)
-{
-    return r->migratable && r->managed && !r->failed && !r->start_pending && !r->stop_under_way &&
-           current != NULL && !current->unclean && r->assigned != NULL && !r->assigned->unclean &&
-           !waits_for_itself(current, r->assigned);
-}
-
-bool pe_moves_live(const pe_rsc *r)
-{
-    return r->assigned != NULL && !pe_runs_on(r, r->assigned) && can_migrate(r, pe_current(r, NULL, NULL));
-}
-
 static bool multiply_active(pe_rsc *r)
 {
     switch (r->multiple) {
@@ -263,7 +242,7 @@ static void create_primitive(pe_sched *s, pe_rsc *r)
     }
     moving = current != NULL && r->assigned != NULL && current != r->assigned && r->next >= ROLE_STARTED;
     if (moving) {
-        migrate = can_migrate(r, current);
+        migrate = pe_can_migrate(r, current);
         need_stop = true;
     }
     if (r->partial_source != NULL && r->partial_target != NULL && migrate && all == 2 &&

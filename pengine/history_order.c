@@ -28,14 +28,6 @@ int pe_op_target_rc(const xmlNode *op)
     return target_of(xml_get(op, "transition-key"));
 }
 
-/* The history records milliseconds. */
-uint32_t pe_op_interval(const xmlNode *op)
-{
-    long long ms = int_parse(xml_get(op, "interval"), 0);
-
-    return ms < 0 ? 0 : ms > UINT32_MAX ? UINT32_MAX : (uint32_t)ms;
-}
-
 int history_status(const xmlNode *op)
 {
     const char *value = xml_get(op, "op-status");

@@ -3,16 +3,6 @@
 
 /* ---- primitives ---- */
 
-pe_rsc *pe_contained_connection(const pe_sched *s, const pe_rsc *container)
-{
-    for (uint32_t i = 0; s->have_remotes && i < container->fillers.n; i++) {
-        if (container->fillers.v[i]->is_conn) {
-            return container->fillers.v[i];
-        }
-    }
-    return NULL;
-}
-
 static void ban_remote_nodes(pe_sched *s, pe_rsc *r, enum pe_why why)
 {
     for (uint32_t i = 0; i < s->nodes.n; i++) {

@@ -329,3 +329,11 @@ enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, pe_node *node, const char 
     }
     return result;
 }
+
+/* The history records milliseconds. */
+uint32_t pe_op_interval(const xmlNode *op)
+{
+    long long ms = int_parse(xml_get(op, "interval"), 0);
+
+    return ms < 0 ? 0 : ms > UINT32_MAX ? UINT32_MAX : (uint32_t)ms;
+}

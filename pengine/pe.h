@@ -284,6 +284,7 @@ void pe_link_connection(pe_sched *s, pe_rsc *conn);
 void pe_register_rsc(pe_sched *s, pe_rsc *r);
 void pe_set_hname(pe_sched *s, pe_rsc *r, const char *name);
 bool pe_connects_remote_node(pe_sched *s, const pe_rsc *r);     /* connection whose node is (yet) no guest */
+bool pe_params_have_rules(pe_sched *s, pe_rsc *r);
 bool pe_is_true_meta(const pe_rsc *r, const char *name);
 void pe_set_tree(pe_rsc *r, size_t flag_offset, bool value);
 #define PE_SET_TREE(r, field, value) pe_set_tree((r), offsetof(pe_rsc, field), (value))
@@ -465,6 +466,7 @@ void pe_take_utilization(pe_node *n, pe_rsc *r, int sign, pe_sched *s);
 
 /* ---- actions of resources ---- */
 void pe_create_actions(pe_sched *s, pe_rsc *r);
+bool pe_can_migrate(const pe_rsc *r, const pe_node *current);
 bool pe_moves_live(const pe_rsc *r);            /* unless what must wait for it says otherwise */
 /* Of a guest node that is about to move live: it is made where the connection is before. */
 bool pe_probes_before_move(const pe_action *a);
@@ -480,6 +482,8 @@ void pe_schedule_reload(pe_sched *s, pe_rsc *r, pe_node *n);
 void pe_deferred_checks(pe_sched *s);
 bool pe_probe(pe_sched *s, pe_rsc *r, pe_node *n);
 pe_action *pe_probe_action(pe_sched *s, pe_rsc *r, pe_node *n);     /* whatever is known there */
+bool pe_may_probe(pe_sched *s, pe_rsc *r, pe_node *n);
+bool pe_known_anywhere(const pe_rsc *r, const pe_node *n);     /* r or one of its members */
 bool pe_guest_allows_probe(pe_sched *s, pe_rsc *r, const pe_node *n);
 
 /* ---- claims.c, in the order of the stages ---- */

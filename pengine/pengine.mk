@@ -6,7 +6,8 @@ pengine_libpengine_la_SOURCES = \
 	pengine/stages.c pengine/memory.c pengine/tables.c pengine/keys.c pengine/lookup.c pengine/messages.c \
 	pengine/options.c pengine/constraint_check.c pengine/nodes.c pengine/remote_nodes.c \
 	pengine/resources.c pengine/group.c pengine/clone.c pengine/bundle.c pengine/state.c \
-	pengine/claims.c \
+	pengine/claims.c pengine/node_config.c pengine/properties.c pengine/fence_request.c \
+	pengine/ordering_list.c pengine/discovery.c pengine/eligible.c \
 	pengine/status.c pengine/history.c pengine/history.h pengine/history_order.c pengine/history_find.c \
 	pengine/history_migration.c pengine/history_apply.c pengine/failures.c pengine/digests.c \
 	pengine/tags.c pengine/location.c pengine/colocation.c pengine/ordering.c pengine/tickets.c \

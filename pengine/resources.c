@@ -5,52 +5,6 @@
 #include <limits.h>
 #include <stdlib.h>
 
-pe_rsc *pe_top(const pe_rsc *r)
-{
-    while (r->parent != NULL && r->parent->variant != PE_BUNDLE) {
-        r = r->parent;
-    }
-    return (pe_rsc *)r;
-}
-
-pe_rsc *pe_outer(const pe_rsc *r)
-{
-    while (r->parent != NULL) {
-        r = r->parent;
-    }
-    return (pe_rsc *)r;
-}
-
-bool pe_bundled(const pe_rsc *r)
-{
-    return pe_top(r)->parent != NULL;
-}
-
-bool pe_is_anonymous_clone(const pe_rsc *r)
-{
-    return pe_is_clone(r) && !r->unique;
-}
-
-bool pe_is_inner_clone(const pe_rsc *r)
-{
-    return pe_is_clone(r) && r->parent != NULL && r->parent->variant == PE_BUNDLE;
-}
-
-const char *pe_meta(const pe_rsc *r, const char *name)
-{
-    return pe_table_get(&r->meta, name);
-}
-
-bool pe_is_true_meta(const pe_rsc *r, const char *name)
-{
-    return bool_true(pe_meta(r, name));
-}
-
-bool pe_is_guest_conn(const pe_rsc *r)
-{
-    return r->is_conn && pe_meta(r, "container") != NULL;
-}
-
 /* Configured without a container, and its node is no cluster node; it may not exist (yet):
  * orphans, members of groups. */
 static bool is_remote_conn(const pe_sched *s, const pe_rsc *r)
@@ -62,13 +16,6 @@ static bool is_remote_conn(const pe_sched *s, const pe_rsc *r)
     }
     n = pe_node_by_name(s, r->id);
     return n == NULL || pe_is_remote(n);
-}
-
-bool pe_connects_remote_node(pe_sched *s, const pe_rsc *r)
-{
-    const pe_node *n = r->is_conn ? pe_node_by_name(s, r->id) : NULL;
-
-    return n != NULL && pe_is_remote(n);
 }
 
 void pe_set_tree(pe_rsc *r, size_t flag_offset, bool value)
@@ -499,56 +446,6 @@ static void unpack_scores(pe_sched *s, pe_rsc *r)
     r->threshold = migration_threshold(s, r);
 }
 
-/* ---- parameters ---- */
-
-static bool params_have_rules(pe_sched *s, pe_rsc *r)
-{
-    struct rule_context ctx = pe_rule_context(s);
-
-    if (r->params_have_rules == 0) {
-        r->params_have_rules = nvsets_have_rules(s->rsc_defaults, "instance_attributes", &ctx) ? 2 : 1;
-        for (const pe_rsc *p = r; p != NULL; p = p->parent) {
-            if (nvsets_have_rules(p->xml, "instance_attributes", &ctx)) {
-                r->params_have_rules = 2;
-            }
-        }
-    }
-    return r->params_have_rules == 2;
-}
-
-static const char *node_attribute(void *arg, const char *name)
-{
-    return pe_attr(arg, name);
-}
-
-const struct pe_table *pe_params(pe_sched *s, pe_rsc *r, pe_node *node)
-{
-    struct rule_context ctx = pe_rule_context(s);
-    struct pe_params *p;
-
-    if (node != NULL && !params_have_rules(s, r)) {
-        node = NULL;
-    }
-    for (p = r->params; p != NULL; p = p->next) {
-        if (p->node == node) {
-            return &p->table;
-        }
-    }
-    p = pe_alloc(s, sizeof(*p));
-    p->node = node;
-    if (node != NULL) {
-        ctx.node_attribute = node_attribute;
-        ctx.node = node;
-    }
-    for (const pe_rsc *from = r; from != NULL; from = from->parent) {
-        pe_unpack_table(s, from->xml, "instance_attributes", &ctx, false, &p->table);
-    }
-    pe_unpack_table(s, s->rsc_defaults, "instance_attributes", &ctx, false, &p->table);
-    p->next = r->params;
-    r->params = p;
-    return &p->table;
-}
-
 /* ---- one resource ---- */
 
 /* No agent can be asked about it, and what was never answered would be asked again for ever. */
@@ -641,7 +538,7 @@ pe_rsc *pe_unpack_rsc(pe_sched *s, xmlNode *xml, pe_rsc *parent, int clone_numbe
             r->next = target;
         }
     }
-    if (params_have_rules(s, r)) {
+    if (pe_params_have_rules(s, r)) {
         pe_params(s, r, NULL);      /* a rule that will change decides when to look again, used or not */
     }
     if (!unpack_variant(s, r)) {

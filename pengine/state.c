@@ -362,3 +362,24 @@ void pe_add_running(pe_sched *s, pe_rsc *r, pe_node *node, bool failed)
         pe_add_running(s, r->parent, node, false);
     }
 }
+
+/* The target's machine starts when the source was asked for it through its next connection, and that waits
+ * until the service has left. */
+static bool waits_for_itself(const pe_node *source, const pe_node *target)
+{
+    return pe_is_remote(source) && source->conn != NULL && source->conn->running.n > 0 &&
+           source->conn->assigned != NULL && !pe_runs_on(source->conn, source->conn->assigned) &&
+           pe_is_guest(target) && target->conn->container->running.n == 0;
+}
+
+bool pe_can_migrate(const pe_rsc *r, const pe_node *current)
+{
+    return r->migratable && r->managed && !r->failed && !r->start_pending && !r->stop_under_way &&
+           current != NULL && !current->unclean && r->assigned != NULL && !r->assigned->unclean &&
+           !waits_for_itself(current, r->assigned);
+}
+
+bool pe_moves_live(const pe_rsc *r)
+{
+    return r->assigned != NULL && !pe_runs_on(r, r->assigned) && pe_can_migrate(r, pe_current(r, NULL, NULL));
+}
