@@ -2,25 +2,25 @@
 noinst_LTLIBRARIES += pengine/libpengine.la
 PURE_LIBS += pengine/libpengine.la
 pengine_libpengine_la_SOURCES = \
-	pengine/pengine.h pengine/inspect.h pengine/notes.h pengine/pe.h \
-	pengine/stages.c pengine/memory.c pengine/tables.c pengine/keys.c pengine/lookup.c pengine/messages.c \
-	pengine/options.c pengine/constraint_check.c pengine/nodes.c pengine/remote_nodes.c \
-	pengine/resources.c pengine/group.c pengine/clone.c pengine/bundle.c pengine/state.c \
-	pengine/claims.c pengine/node_config.c pengine/properties.c pengine/fence_request.c \
-	pengine/ordering_list.c pengine/discovery.c pengine/eligible.c \
-	pengine/status.c pengine/history.c pengine/history.h pengine/history_order.c pengine/history_find.c \
-	pengine/history_migration.c pengine/history_apply.c pengine/failures.c pengine/digests.c \
-	pengine/tags.c pengine/location.c pengine/colocation.c pengine/ordering.c pengine/tickets.c \
-	pengine/op_config.c pengine/actions.c \
-	pengine/criteria.c pengine/internal.c pengine/changes.c pengine/circles.c \
-	pengine/colocated_scores.c pengine/assign.c pengine/assign_instances.c pengine/promotable.c \
-	pengine/colocation_lists.c pengine/colocation_apply.c pengine/instance_order.c pengine/utilization.c \
-	pengine/probes.c pengine/create_actions.c pengine/recurring.c pengine/remote.c pengine/fencing.c \
-	pengine/links.c pengine/propagate.c pengine/probe_order.c \
-	pengine/notify.c pengine/graph.c pengine/graph_xml.c pengine/graph_xml.h \
-	pengine/summary.c pengine/summary.h pengine/dot.c pengine/dot.h \
-	pengine/simulate.c pengine/simulate.h pengine/sim_history.c pengine/sim_history.h \
-	pengine/sim_index.c pengine/sim_index.h pengine/inject.c
+	pengine/pengine.h pengine/inspect.h pengine/notes.h pengine/model/pe.h \
+	pengine/stages.c pengine/model/memory.c pengine/model/tables.c pengine/model/keys.c pengine/model/lookup.c pengine/model/messages.c \
+	pengine/model/options.c pengine/unpack/constraint_check.c pengine/model/nodes.c pengine/unpack/remote_nodes.c \
+	pengine/unpack/resources.c pengine/unpack/group.c pengine/unpack/clone.c pengine/unpack/bundle.c pengine/model/state.c \
+	pengine/actions/claims.c pengine/unpack/node_config.c pengine/model/properties.c pengine/model/fence_request.c \
+	pengine/model/ordering_list.c pengine/assign/discovery.c pengine/actions/eligible.c \
+	pengine/unpack/status.c pengine/unpack/history.c pengine/unpack/history.h pengine/unpack/history_order.c pengine/unpack/history_find.c \
+	pengine/unpack/history_migration.c pengine/unpack/history_apply.c pengine/unpack/failures.c pengine/model/digests.c \
+	pengine/unpack/tags.c pengine/unpack/location.c pengine/unpack/colocation.c pengine/unpack/ordering.c pengine/unpack/tickets.c \
+	pengine/model/op_config.c pengine/model/actions.c \
+	pengine/assign/criteria.c pengine/actions/internal.c pengine/actions/changes.c pengine/actions/circles.c \
+	pengine/assign/colocated_scores.c pengine/assign/assign.c pengine/assign/assign_instances.c pengine/assign/promotable.c \
+	pengine/model/colocation_lists.c pengine/assign/colocation_apply.c pengine/assign/instance_order.c pengine/assign/utilization.c \
+	pengine/actions/probes.c pengine/actions/create_actions.c pengine/actions/recurring.c pengine/actions/remote.c pengine/actions/fencing.c \
+	pengine/actions/links.c pengine/actions/propagate.c pengine/actions/probe_order.c \
+	pengine/actions/notify.c pengine/graph/graph.c pengine/graph/graph_xml.c pengine/graph/graph_xml.h \
+	pengine/graph/summary.c pengine/summary.h pengine/graph/dot.c pengine/dot.h \
+	pengine/simulate/simulate.c pengine/simulate.h pengine/simulate/sim_history.c pengine/simulate/sim_history.h \
+	pengine/simulate/sim_index.c pengine/simulate/sim_index.h pengine/simulate/inject.c
 pengine_libpengine_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pengine_libpengine_la_LIBADD = pacemaker/common/libpcmkrules.la $(GLIB_LIBS) $(XML_LIBS)
 

@@ -1,5 +1,5 @@
 /* One calculation from beginning to end: unpacking, then the stages in their order (decisions §1). */
-#include "pengine/pe.h"
+#include "pengine/model/pe.h"
 
 #include "pacemaker/common/must_hold.h"
 

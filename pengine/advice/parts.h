@@ -6,7 +6,7 @@
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/advice/advice.h"
-#include "pengine/pe.h"
+#include "pengine/model/pe.h"
 #include "stonithd/devices/cib_devices.h"
 
 /* What a node has recorded of a resource. */

@@ -18,7 +18,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/xml/xml.h"
-#include "pengine/pe.h"
+#include "pengine/model/pe.h"
 #include "pengine/daemon/saved_inputs.h"
 #include "pengine/daemon/schedulerd_rehearsal.h"
 

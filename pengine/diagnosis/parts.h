@@ -7,7 +7,7 @@
 
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/diagnosis/fence_paths.h"
-#include "pengine/pe.h"
+#include "pengine/model/pe.h"
 
 struct diagnosis {
     pe_sched *s;

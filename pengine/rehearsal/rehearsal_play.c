@@ -6,7 +6,7 @@
 
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
-#include "pengine/pe.h"
+#include "pengine/model/pe.h"
 #include "pengine/simulate.h"
 
 /* so often in a row all is found where it was: then what is still done is what the simulation leaves no trace

@@ -2,7 +2,7 @@
  * it is, and nothing makes others wait for it, the plan has no moves and need not be made. */
 #include "pengine/rehearsal/rehearsal_parts.h"
 
-#include "pengine/pe.h"
+#include "pengine/model/pe.h"
 
 static bool nothing_required(const pe_sched *s)
 {

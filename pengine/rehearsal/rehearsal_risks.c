@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "pacemaker/common/xml/xml.h"
-#include "pengine/pe.h"
+#include "pengine/model/pe.h"
 #include "stonithd/devices/device.h"
 
 /* Takes text. */

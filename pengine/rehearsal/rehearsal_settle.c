@@ -3,7 +3,7 @@
 #include "pengine/rehearsal/rehearsal_parts.h"
 
 #include "pacemaker/common/xml/xml.h"
-#include "pengine/pe.h"
+#include "pengine/model/pe.h"
 #include "pengine/simulate.h"
 
 bool records_nothing(const xmlNode *cib)

@@ -1,0 +1,140 @@
+/* Actions that wait for each other.
+ *
+ * What happens on a remote node waits for its connection, which is a resource that waits for others. Orders
+ * that are right one by one can so close a circle, and nothing in or behind it would ever be done. Some
+ * orders only spare a service some of its time down: in a circle, one of these gives way. */
+#include "pengine/model/pe.h"
+
+/* What is lost without an order, the least first. */
+enum loss {
+    NOTHING,       /* the two actions do not need each other */
+    STOPS_EARLY,   /* a service stops before it is known that its next node can be reached */
+    STOPS_UNASKED, /* ... before it is known what runs on a remote node */
+    ASKS_LATER,    /* a node is asked through its next connection */
+    INDISPENSABLE,
+};
+
+enum visit { UNSEEN, ON_PATH, DONE };
+
+/* An action on the path, which waits for the next one by this input. */
+struct step {
+    pe_action *action;
+    uint32_t input;
+};
+
+struct search {
+    struct step *path;
+    uint32_t length;
+    uint8_t *visit; /* by serial */
+};
+
+static bool takes_down(const pe_action *a)
+{
+    return a->task == TASK_STOP || a->task == TASK_STOPPED || a->task == TASK_DEMOTE ||
+           a->task == TASK_DEMOTED || a->task == TASK_MIGRATE_TO;
+}
+
+static enum loss loss_without(const struct step *step)
+{
+    const struct pe_link *link = &step->action->inputs[step->input];
+    const pe_action *first = link->action, *then = step->action;
+
+    if (first->task == TASK_STONITH && (first->flags & AF_PSEUDO) && then->task == TASK_START &&
+        then->rsc != NULL && then->rsc->is_conn && then->rsc->container == NULL) {
+        return NOTHING; /* the connection to a remote node never ran in that guest */
+    }
+    if (first->task == TASK_START && first->rsc != NULL && first->rsc->is_conn &&
+        then->task == TASK_CLEAR_FAILCOUNT) {
+        return NOTHING; /* controllers do that without the node */
+    }
+    if (first->rsc == NULL || first->rsc == then->rsc || !takes_down(then) || (link->flags & LF_RUN_LEFT)) {
+        return INDISPENSABLE;
+    }
+    if (takes_down(first) && (first->flags & AF_PSEUDO) && first->node != NULL && first->node->conn != NULL &&
+        first->node->conn == then->rsc) {
+        return NOTHING;
+    }
+    if (first->task == TASK_START && first->rsc->is_conn) {
+        return STOPS_EARLY;
+    }
+    if (first->task == TASK_MONITOR && first->interval == 0 && first->node != NULL &&
+        first->node->conn != NULL) {
+        return first->node->conn != then->rsc ? STOPS_UNASKED : ASKS_LATER;
+    }
+    return INDISPENSABLE;
+}
+
+static void give_way(const struct step *step)
+{
+    struct pe_link *link = &step->action->inputs[step->input];
+
+    link->flags = LF_NONE;
+    link->accepted = false;
+    xml_foreach(trigger, step->action->triggers, "trigger") {
+        if (xml_int_or(xml_first(trigger, NULL), "id", -1) == link->action->id) {
+            xml_free(trigger);
+            return;
+        }
+    }
+}
+
+static void enter(struct search *search, pe_action *a)
+{
+    search->visit[a->serial] = ON_PATH;
+    search->path[search->length++] = (struct step){a, 0};
+}
+
+/* The end of the path waits for an action on it. The search goes on behind the order that gave way. */
+static void open_circle(struct search *search, const pe_action *begin)
+{
+    struct step *step = &search->path[search->length - 1], *weakest = step;
+
+    while (step > search->path && step->action != begin) {
+        step--;
+        weakest = loss_without(step) < loss_without(weakest) ? step : weakest;
+    }
+    if (loss_without(weakest) != INDISPENSABLE) {
+        give_way(weakest);
+    }
+    while (&search->path[search->length - 1] != weakest) {
+        search->visit[search->path[--search->length].action->serial] = UNSEEN;
+    }
+    weakest->input++;
+}
+
+static void take_step(struct search *search)
+{
+    struct step *step = &search->path[search->length - 1];
+    const struct pe_link *link;
+
+    if (step->input == step->action->n_inputs) {
+        search->visit[step->action->serial] = DONE;
+        search->length--;
+        return;
+    }
+    link = &step->action->inputs[step->input];
+    if (!link->accepted || search->visit[link->action->serial] == DONE) {
+        step->input++;
+    } else if (search->visit[link->action->serial] == ON_PATH) {
+        open_circle(search, link->action);
+    } else {
+        enter(search, link->action);
+    }
+}
+
+void pe_open_circles(pe_sched *s)
+{
+    size_t n = (size_t)s->priv->action_serial + 1;
+    struct search search = {.path = g_new0(struct step, n), .visit = g_new0(uint8_t, n)};
+
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        if (search.visit[s->actions.v[i]->serial] == UNSEEN) {
+            enter(&search, s->actions.v[i]);
+        }
+        while (search.length > 0) {
+            take_step(&search);
+        }
+    }
+    g_free(search.visit);
+    g_free(search.path);
+}

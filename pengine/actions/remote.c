@@ -1,0 +1,285 @@
+/* Actions on remote and guest nodes wait for the connection (decisions §11). */
+#include "pengine/model/pe.h"
+
+/* Several hosts may have the connection, and only one has: it is of no use before it was made anew. */
+bool pe_host_in_doubt(const pe_rsc *connection)
+{
+    return connection->container == NULL && connection->managed && connection->running.n > 1;
+}
+
+enum pe_remote_state pe_remote_state(const pe_node *n)
+{
+    const pe_rsc *c = n->conn;
+    pe_node *host = pe_current(c, NULL, NULL);
+
+    if (c->next == ROLE_STOPPED || c->assigned == NULL) {
+        if (host != NULL && host->unclean) {
+            return REMOTE_FAILED;
+        }
+        if (!c->failed) {
+            return REMOTE_STOPPED;
+        }
+        if (c->next == ROLE_STOPPED && c->reconnect_ms != 0 && n->was_fenced && !pe_shutdown_requested(n)) {
+            return REMOTE_UNKNOWN;
+        }
+        return REMOTE_FAILED;
+    }
+    if (host == NULL) {
+        return REMOTE_UNKNOWN;
+    }
+    if (host->unclean || !host->online || (c->failed && !n->unclean)) {
+        return REMOTE_RESTING;
+    }
+    if (pe_host_in_doubt(c) || (c->running.n > 1 && c->partial_target != NULL)) {
+        return REMOTE_RESTING;
+    }
+    return REMOTE_ALIVE;
+}
+
+/* The connection is stopped because it could not be made. Services may run there that nobody has looked for.
+ */
+static bool is_abandoned(pe_sched *s, const pe_node *n)
+{
+    if (!(n->in_use || n->use_unknown) || n->was_fenced || !s->stonith_enabled ||
+        pe_remote_state(n) != REMOTE_STOPPED) {
+        return false;
+    }
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (pe_fail_count(s, n->conn, s->nodes.v[i], NULL, 0, NULL) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void pe_fence_if_unreachable(pe_sched *s, pe_node *n)
+{
+    if (pe_remote_state(n) != REMOTE_FAILED && !is_abandoned(s, n)) {
+        return;
+    }
+    pe_fence_request(s, n, "the connection is unrecoverable", false);
+    if (n->use_unknown) {
+        pe_table_set(s, &pe_fence_action(s, n, NULL, true, NULL, false)->meta, "unseen", "true");
+    }
+}
+
+static void after_start(pe_sched *s, pe_rsc *x, pe_action *a, uint32_t extra)
+{
+    if (x != NULL && a != NULL) {
+        pe_order_full(s, NULL, x, pe_key(s, x, TASK_START), NULL, a->rsc, NULL, a,
+                      LF_KEEP | LF_RUN_LEFT | extra);
+    }
+}
+
+static void before_stop(pe_sched *s, pe_action *a, pe_rsc *x, uint32_t extra)
+{
+    if (x != NULL && a != NULL) {
+        pe_order_full(s, NULL, a->rsc, NULL, a, x, pe_key(s, x, TASK_STOP), NULL, LF_KEEP | extra);
+    }
+}
+
+static enum pe_task effective_task(const pe_action *a)
+{
+    return a->task == TASK_MIGRATE_TO || a->task == TASK_MIGRATE_FROM ? TASK_STOP : a->task;
+}
+
+static bool known_task(enum pe_task t)
+{
+    switch (t) {
+        case TASK_OTHER:
+        case TASK_CANCEL:
+        case TASK_DELETE:
+        case TASK_MIGRATE_TO:
+        case TASK_MIGRATE_FROM:
+        case TASK_RELOAD:
+        case TASK_CLEAR_FAILCOUNT:
+        case TASK_LRM_DELETE:
+            return false;
+        default:
+            return true;
+    }
+}
+
+bool pe_probes_before_move(const pe_action *a)
+{
+    const pe_rsc *connection = a->node->conn;
+
+    return a->task == TASK_MONITOR && a->interval == 0 && connection->container != NULL &&
+           connection->running.n > 0 && !connection->failed && pe_moves_live(connection->container);
+}
+
+/* Its machine goes on, so that nothing can be asked for in it before it is connected again. */
+static bool is_reconnected(const pe_rsc *connection)
+{
+    const pe_action *stop = pe_find_first(connection->container, TASK_STOP, NULL);
+
+    return (connection->failed || connection->running.n == 0) && connection->assigned != NULL &&
+           connection->next != ROLE_STOPPED && connection->container->running.n > 0 &&
+           (stop == NULL || (stop->flags & AF_OPTIONAL) || connection->container->partial_target != NULL ||
+            pe_moves_live(connection->container));
+}
+
+static void order_guest_action(pe_sched *s, pe_action *a)
+{
+    pe_rsc *c = a->node->conn, *container = c->container;
+
+    if (container->failed) {
+        pe_fence_request(s, a->node, "container failed", false);
+    }
+    switch (effective_task(a)) {
+        case TASK_START:
+        case TASK_PROMOTE:
+            after_start(s, container, a, LF_PULL_THEN);
+            after_start(s, c, a, 0);
+            break;
+        case TASK_STOP:
+        case TASK_DEMOTE:
+            if (!container->failed && is_reconnected(c)) {
+                after_start(s, c, a, 0);
+            } else if (!container->failed) {
+                before_stop(s, a, c, 0);
+            }
+            break;
+        default:
+            if (a->interval > 0) {
+                if (known_task(a->task)) {
+                    after_start(s, c, a, LF_PULL_THEN);
+                }
+            } else if (pe_probes_before_move(a)) {
+                before_stop(s, a, c, 0);
+            } else {
+                after_start(s, c, a, 0);
+            }
+    }
+}
+
+static void order_remote_other(pe_sched *s, pe_action *a, enum pe_remote_state state)
+{
+    pe_rsc *c = a->node->conn;
+
+    if (a->interval > 0) {
+        after_start(s, c, a, LF_PULL_THEN);
+        return;
+    }
+    if (a->task == TASK_MONITOR && state == REMOTE_FAILED) {
+        pe_fence_request(s, a->node, "resources are in unknown state and connection is unrecoverable", false);
+    }
+    if (c->running.n > 0 && state == REMOTE_STOPPED) {
+        before_stop(s, a, c, LF_RUN_LEFT);
+    } else {
+        after_start(s, c, a, 0);
+    }
+}
+
+static void order_remote_action(pe_sched *s, pe_action *a)
+{
+    pe_rsc *c = a->node->conn;
+    enum pe_remote_state state = pe_remote_state(a->node);
+
+    switch (effective_task(a)) {
+        case TASK_START:
+        case TASK_PROMOTE:
+            after_start(s, c, a, state == REMOTE_FAILED ? LF_PULL_THEN : 0);
+            break;
+        case TASK_STOP:
+            if (state == REMOTE_ALIVE) {
+                before_stop(s, a, c, LF_PULL_FIRST);
+            } else if (state == REMOTE_FAILED) {
+                pe_fence_request(s, a->node, "resources are active but connection is unrecoverable", false);
+            } else if (c->next == ROLE_STOPPED) {
+                before_stop(s, a, c, LF_PULL_FIRST);
+            } else {
+                after_start(s, c, a, 0);
+            }
+            break;
+        case TASK_DEMOTE:
+            if (state == REMOTE_RESTING || state == REMOTE_UNKNOWN) {
+                after_start(s, c, a, 0);
+            }
+            break;
+        default:
+            order_remote_other(s, a, state);
+    }
+}
+
+/* A move away from a remote node stops there only after the new connection is up. */
+static void order_moves(pe_sched *s, pe_action *start)
+{
+    pe_rsc *r = start->rsc;
+
+    for (uint32_t i = r->actions.n; i > 0; i--) {
+        pe_action *other = r->actions.v[i - 1];
+
+        if (other->task == TASK_STOP && other->node != NULL && other->node != start->node) {
+            pe_order_full(s, NULL, start->node->conn, pe_key(s, start->node->conn, TASK_START), NULL, r, NULL,
+                          other, LF_SEQ);
+        }
+    }
+}
+
+/* Nobody could tell the target what comes, nor ask it what has come. */
+static void move_after_connection(pe_sched *s, pe_action *migrate_to)
+{
+    const pe_node *target = migrate_to->rsc->assigned;
+
+    if (target != NULL && target->conn != NULL) {
+        after_start(s, target->conn, migrate_to, 0);
+    }
+}
+
+/* A service is thought to run on a remote node that is yet to be connected. What starts after it waits for
+ * the connection: only then it shows whether it does. */
+void pe_order_after_connection(pe_sched *s, pe_action *start)
+{
+    pe_rsc *conn = start->node != NULL ? start->node->conn : NULL;
+    pe_action *connect;
+
+    if (start->task != TASK_START || !(start->flags & AF_OPTIONAL) || start->rsc == NULL || conn == NULL ||
+        (conn->role == ROLE_STARTED && !conn->failed && !conn->start_pending)) {
+        return;
+    }
+    connect = pe_find_first(conn, TASK_START, NULL);
+    for (uint32_t i = 0; connect != NULL && i < start->after.n; i++) {
+        pe_action *then = start->after.v[i].action;
+
+        if (then->task == TASK_START && then->rsc != start->rsc && then->rsc != conn &&
+            !then->rsc->fencedev && start->after.v[i].flags != LF_NONE) {
+            pe_link(s, connect, then, LF_SEQ);
+        }
+    }
+}
+
+void pe_order_remote_actions(pe_sched *s)
+{
+    if (!s->have_remotes) {
+        return;
+    }
+    for (uint32_t i = s->actions.n; i > 0; i--) {
+        pe_action *a = s->actions.v[i - 1];
+
+        if (a->rsc == NULL) {
+            continue;
+        }
+        if (a->rsc->is_conn && a->task == TASK_CLEAR_FAILCOUNT) {
+            pe_order_full(s, NULL, a->rsc, NULL, a, a->rsc, pe_key(s, a->rsc, TASK_START), NULL, LF_SEQ);
+            continue;
+        }
+        if (a->task == TASK_MIGRATE_TO) {
+            move_after_connection(s, a);
+        }
+        if (a->node == NULL || a->node->type != PE_REMOTE || (a->flags & AF_PSEUDO) ||
+            a->node->conn == NULL) {
+            continue;
+        }
+        if (a->task == TASK_START) {
+            order_moves(s, a);
+        }
+        if (a->task == TASK_MIGRATE_FROM && a->rsc->partial_target == NULL) {
+            after_start(s, a->node->conn, a, 0);        /* as its first half: move_after_connection() */
+        } else if (a->node->conn->container != NULL) {
+            order_guest_action(s, a);
+        } else {
+            order_remote_action(s, a);
+        }
+    }
+}

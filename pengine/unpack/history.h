@@ -1,0 +1,57 @@
+/* Inside of the evaluation of operation histories (scheduler input §11); for pengine/history*.c only. */
+#ifndef PENGINE_HISTORY_H
+#define PENGINE_HISTORY_H
+
+#include "pengine/model/pe.h"
+
+/* The evaluation of one lrm_resource. */
+struct evaluation {
+    pe_sched *s;
+    pe_rsc *r;
+    pe_node *node;
+    enum pe_on_fail on_fail;
+    xmlNode *last_failure;
+    /* the entry at hand is of a probe that found that the resource cannot run */
+    bool maskable;
+    bool expired;           /* the entry at hand is older than the failure timeout */
+    bool move_completed;    /* the transition of a migration from here went on to the stop */
+};
+
+/* ---- history_order.c: attributes and age of entries ---- */
+
+/* What is asked of every entry; the numbers as pe_history_rc(), history_status() and pe_op_target_rc(). */
+struct history_result {
+    const char *id, *task;
+    int rc, status, target;
+    bool recurring;
+};
+
+struct history_result history_result(const xmlNode *op);
+int history_status(const xmlNode *op);
+bool history_is_probe(const xmlNode *op);
+bool history_maskable_probe(const xmlNode *op, int rc, int status);     /* rc and status: those of op */
+/* < 0: a is older than b (§11.4); entries that do not say their node are of the same one or not */
+int history_compare(const xmlNode *a, const xmlNode *b, bool same_node_default);
+bool history_surely_later(const xmlNode *a, const xmlNode *b);      /* entries of different nodes */
+bool history_earlier_transition(const xmlNode *a, const xmlNode *b);
+bool history_same_transition(const xmlNode *a, const xmlNode *b);
+void history_prefetch(const xmlNode *lrm_rsc);      /* for who goes through all histories of a node */
+
+/* ---- history_find.c: the resource a history belongs to (§11.2, §11.3) ---- */
+
+pe_rsc *history_find_resource(pe_sched *s, pe_node *node, const char *id);
+pe_rsc *history_orphan(pe_sched *s, const char *id, xmlNode *lrm_rsc);
+void history_connect_fillers(pe_sched *s, xmlNode *list);
+
+/* ---- history_migration.c: migrations (§11.6) ---- */
+
+void history_migrate_to_success(struct evaluation *e, xmlNode *op);
+void history_migrate_to_failure(struct evaluation *e, xmlNode *op);
+void history_migrate_from_failure(struct evaluation *e, xmlNode *op);
+
+/* ---- history_apply.c: what follows from all entries together (§11.8, §11.9) ---- */
+
+void history_recurring_actions(struct evaluation *e, xmlNode **ops, int n, int start, int stop);
+void history_apply(struct evaluation *e);
+
+#endif
