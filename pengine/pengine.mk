@@ -1,26 +1,35 @@
 # The scheduler: a pure library from CIB to transition graph
 noinst_LTLIBRARIES += pengine/libpengine.la
 PURE_LIBS += pengine/libpengine.la
+EXTRA_DIST += pengine/README.md
 pengine_libpengine_la_SOURCES = \
-	pengine/pengine.h pengine/inspect.h pengine/notes.h pengine/model/pe.h \
-	pengine/stages.c pengine/model/memory.c pengine/model/tables.c pengine/model/keys.c pengine/model/lookup.c pengine/model/messages.c \
-	pengine/model/options.c pengine/unpack/constraint_check.c pengine/model/nodes.c pengine/unpack/remote_nodes.c \
-	pengine/unpack/resources.c pengine/unpack/group.c pengine/unpack/clone.c pengine/unpack/bundle.c pengine/model/state.c \
-	pengine/actions/claims.c pengine/unpack/node_config.c pengine/model/properties.c pengine/model/fence_request.c \
-	pengine/model/ordering_list.c pengine/assign/discovery.c pengine/actions/eligible.c \
-	pengine/unpack/status.c pengine/unpack/history.c pengine/unpack/history.h pengine/unpack/history_order.c pengine/unpack/history_find.c \
-	pengine/unpack/history_migration.c pengine/unpack/history_apply.c pengine/unpack/failures.c pengine/model/digests.c \
-	pengine/unpack/tags.c pengine/unpack/location.c pengine/unpack/colocation.c pengine/unpack/ordering.c pengine/unpack/tickets.c \
-	pengine/model/op_config.c pengine/model/actions.c \
-	pengine/assign/criteria.c pengine/actions/internal.c pengine/actions/changes.c pengine/actions/circles.c \
-	pengine/assign/colocated_scores.c pengine/assign/assign.c pengine/assign/assign_instances.c pengine/assign/promotable.c \
-	pengine/model/colocation_lists.c pengine/assign/colocation_apply.c pengine/assign/instance_order.c pengine/assign/utilization.c \
-	pengine/actions/probes.c pengine/actions/create_actions.c pengine/actions/recurring.c pengine/actions/remote.c pengine/actions/fencing.c \
+	pengine/pengine.h pengine/inspect.h pengine/notes.h pengine/simulate.h pengine/summary.h \
+	pengine/dot.h pengine/stages.c \
+	pengine/model/pe.h pengine/model/memory.c pengine/model/tables.c pengine/model/keys.c \
+	pengine/model/lookup.c pengine/model/messages.c pengine/model/options.c pengine/model/nodes.c \
+	pengine/model/properties.c pengine/model/state.c pengine/model/colocation_lists.c \
+	pengine/model/ordering_list.c pengine/model/actions.c pengine/model/fence_request.c \
+	pengine/model/op_config.c pengine/model/digests.c \
+	pengine/unpack/history.h pengine/unpack/unpack.h pengine/unpack/node_config.c \
+	pengine/unpack/remote_nodes.c pengine/unpack/resources.c pengine/unpack/group.c \
+	pengine/unpack/clone.c pengine/unpack/bundle.c pengine/unpack/status.c pengine/unpack/history.c \
+	pengine/unpack/history_apply.c pengine/unpack/history_find.c pengine/unpack/history_migration.c \
+	pengine/unpack/history_order.c pengine/unpack/failures.c pengine/unpack/constraint_check.c \
+	pengine/unpack/tags.c pengine/unpack/location.c pengine/unpack/colocation.c \
+	pengine/unpack/ordering.c pengine/unpack/tickets.c \
+	pengine/assign/assign.h pengine/assign/criteria.c pengine/assign/assign.c \
+	pengine/assign/assign_instances.c pengine/assign/instance_order.c pengine/assign/colocated_scores.c \
+	pengine/assign/colocation_apply.c pengine/assign/promotable.c pengine/assign/discovery.c \
+	pengine/assign/utilization.c \
+	pengine/actions/actions.h pengine/actions/internal.c pengine/actions/changes.c \
+	pengine/actions/create_actions.c pengine/actions/recurring.c pengine/actions/probes.c \
+	pengine/actions/claims.c pengine/actions/remote.c pengine/actions/fencing.c pengine/actions/notify.c \
 	pengine/actions/links.c pengine/actions/propagate.c pengine/actions/probe_order.c \
-	pengine/actions/notify.c pengine/graph/graph.c pengine/graph/graph_xml.c pengine/graph/graph_xml.h \
-	pengine/graph/summary.c pengine/summary.h pengine/graph/dot.c pengine/dot.h \
-	pengine/simulate/simulate.c pengine/simulate.h pengine/simulate/sim_history.c pengine/simulate/sim_history.h \
-	pengine/simulate/sim_index.c pengine/simulate/sim_index.h pengine/simulate/inject.c
+	pengine/actions/circles.c pengine/actions/eligible.c \
+	pengine/graph/graph.h pengine/graph/graph_xml.h pengine/graph/graph.c pengine/graph/graph_xml.c \
+	pengine/graph/dot.c pengine/graph/summary.c \
+	pengine/simulate/sim_history.h pengine/simulate/sim_index.h pengine/simulate/simulate.c \
+	pengine/simulate/sim_history.c pengine/simulate/sim_index.c pengine/simulate/inject.c
 pengine_libpengine_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pengine_libpengine_la_LIBADD = pacemaker/common/libpcmkrules.la $(GLIB_LIBS) $(XML_LIBS)
 

@@ -1,5 +1,5 @@
 /* One calculation from beginning to end: unpacking, then the stages in their order (decisions §1). */
-#include "pengine/model/pe.h"
+#include "pengine/graph/graph.h"
 
 #include "pacemaker/common/must_hold.h"
 

@@ -1,6 +1,7 @@
 /* Differences between what ran and what is configured now (decisions §8). */
 #include "pacemaker/common/time_format.h"
 #include "pacemaker/common/text.h"
+#include "pengine/actions/actions.h"
 #include "pengine/unpack/history.h"
 
 struct named {

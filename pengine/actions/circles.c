@@ -3,7 +3,7 @@
  * What happens on a remote node waits for its connection, which is a resource that waits for others. Orders
  * that are right one by one can so close a circle, and nothing in or behind it would ever be done. Some
  * orders only spare a service some of its time down: in a circle, one of these gives way. */
-#include "pengine/model/pe.h"
+#include "pengine/actions/actions.h"
 
 /* What is lost without an order, the least first. */
 enum loss {

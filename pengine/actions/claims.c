@@ -2,6 +2,7 @@
  * of the resource on that node is unknown. The node is probed if it can be reached, and else fenced. Starts
  * and promotions wait for that. */
 #include "pacemaker/common/config/claim.h"
+#include "pengine/actions/actions.h"
 #include "pengine/unpack/history.h"
 
 /* ---- which claims are in doubt ---- */

@@ -1,5 +1,5 @@
 /* Actions that take resources from their current state to the wanted one (decisions §10.3, §10.4, §10.6). */
-#include "pengine/model/pe.h"
+#include "pengine/actions/actions.h"
 
 /* ---- single steps ---- */
 

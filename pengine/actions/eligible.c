@@ -1,5 +1,5 @@
 /* Which actions and links are eligible for the transition graph (decisions §14.1 - §14.3). */
-#include "pengine/model/pe.h"
+#include "pengine/actions/actions.h"
 
 bool pe_eligible(pe_sched *s, const pe_action *a)
 {

@@ -1,5 +1,5 @@
 /* Fencing and shutdown of nodes, and what they mean for resources (decisions §12). */
-#include "pengine/model/pe.h"
+#include "pengine/actions/actions.h"
 
 static bool managed_exists(const struct pe_rsc_vec *v)
 {

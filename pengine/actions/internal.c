@@ -1,5 +1,5 @@
 /* Constraints every resource brings with it (decisions §7). */
-#include "pengine/model/pe.h"
+#include "pengine/actions/actions.h"
 
 /* ---- primitives ---- */
 

@@ -1,5 +1,5 @@
 /* Orderings become links between actions (decisions §13.1, §13.7), in the order the stage prescribes. */
-#include "pengine/model/pe.h"
+#include "pengine/actions/actions.h"
 
 /* ---- orderings to links ---- */
 

@@ -1,5 +1,5 @@
 /* Notifications of clones: pseudo actions, data, and the notify actions of instances (decisions §15). */
-#include "pengine/model/pe.h"
+#include "pengine/actions/actions.h"
 
 #include <stdlib.h>
 

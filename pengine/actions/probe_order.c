@@ -1,5 +1,5 @@
 /* Probes come before what could disturb or depend on them (decisions §13.6). */
-#include "pengine/model/pe.h"
+#include "pengine/actions/actions.h"
 
 /* What is undone before the action is done: the stops of what starts, the demotions of what is promoted. */
 static const struct pe_action_vec *undone_before(const pe_action *a)

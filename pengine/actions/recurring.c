@@ -1,6 +1,6 @@
 /* Recurring operations (decisions §10.5). */
 #include "pacemaker/common/time_format.h"
-#include "pengine/model/pe.h"
+#include "pengine/actions/actions.h"
 
 static pe_action *cancel(pe_sched *s, pe_rsc *r, const struct pe_op *op, pe_node *n)
 {

@@ -1,5 +1,5 @@
 /* Actions on remote and guest nodes wait for the connection (decisions §11). */
-#include "pengine/model/pe.h"
+#include "pengine/actions/actions.h"
 
 /* Several hosts may have the connection, and only one has: it is of no use before it was made anew. */
 bool pe_host_in_doubt(const pe_rsc *connection)

@@ -1,5 +1,5 @@
 /* Choosing nodes: the order of resources, primitives, groups (decisions §9.1, §9.3, §9.7). */
-#include "pengine/model/pe.h"
+#include "pengine/assign/assign.h"
 
 /* ---- score output ---- */
 

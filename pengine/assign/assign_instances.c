@@ -1,5 +1,5 @@
 /* Placing the instances of clones and bundles (decisions §9.6, §9.7). */
-#include "pengine/model/pe.h"
+#include "pengine/assign/assign.h"
 
 /* ---- placing one instance ---- */
 

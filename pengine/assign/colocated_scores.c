@@ -1,5 +1,5 @@
 /* Scores that colocations carry from one resource's table to another's (decisions §9.4). */
-#include "pengine/model/pe.h"
+#include "pengine/assign/assign.h"
 #include "pacemaker/common/text.h"
 
 #define MARKER (-100000000)      /* a node preferred by nobody, but not forbidden (nonneg) */

@@ -1,5 +1,5 @@
 /* What one colocation does to its dependent once the primary is assigned (decisions §9.5, §9.9). */
-#include "pengine/model/pe.h"
+#include "pengine/assign/assign.h"
 #include "pacemaker/common/text.h"
 
 /* ---- with a primitive ---- */

@@ -1,6 +1,6 @@
 /* Node criteria: shutdown locks, locations, stickiness, failure thresholds,
  * exclusive discovery (decisions §6). */
-#include "pengine/model/pe.h"
+#include "pengine/assign/assign.h"
 
 static int64_t shutdown_time(pe_sched *s, const pe_node *n)
 {

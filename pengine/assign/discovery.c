@@ -1,5 +1,5 @@
 /* Where a resource may be probed (decisions §10.2). The choice of instances to promote depends on it. */
-#include "pengine/model/pe.h"
+#include "pengine/assign/assign.h"
 
 /* A virtual machine that is a node runs on no other such node; a bundle's container may. */
 static bool never_on_guests(const pe_rsc *r)

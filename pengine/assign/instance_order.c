@@ -1,5 +1,5 @@
 /* The order in which the instances of a clone or bundle get their nodes (decisions §9.6). */
-#include "pengine/model/pe.h"
+#include "pengine/assign/assign.h"
 
 static int instance_number(const pe_rsc *r)
 {

@@ -1,5 +1,5 @@
 /* Promotion: scores and choice of the instances to promote (decisions §9.6). */
-#include "pengine/model/pe.h"
+#include "pengine/assign/assign.h"
 
 /* ---- promotion scores ---- */
 

@@ -1,5 +1,5 @@
 /* Utilization: what a resource and those colocated with it need, and where it fits (decisions §9.8). */
-#include "pengine/model/pe.h"
+#include "pengine/assign/assign.h"
 
 #include <stdio.h>
 

@@ -7,7 +7,7 @@
 
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/diagnosis/fence_paths.h"
-#include "pengine/model/pe.h"
+#include "pengine/assign/assign.h"
 
 struct diagnosis {
     pe_sched *s;

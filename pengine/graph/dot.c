@@ -1,5 +1,5 @@
 /* The graph in GraphViz's language (decisions §16.6). */
-#include "pengine/model/pe.h"
+#include "pengine/graph/graph.h"
 
 #include "pengine/dot.h"
 

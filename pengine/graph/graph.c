@@ -1,5 +1,5 @@
 /* The transition graph: its synapses and their inputs, in their order (decisions §14.1 - §14.3). */
-#include "pengine/model/pe.h"
+#include "pengine/graph/graph.h"
 
 #include "pengine/graph/graph_xml.h"
 

@@ -1,5 +1,5 @@
 /* One action of the transition graph as XML (decisions §14.4). */
-#include "pengine/model/pe.h"
+#include "pengine/graph/graph.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* The transition summary: what will happen to nodes and resources (decisions §16.3). */
-#include "pengine/model/pe.h"
+#include "pengine/graph/graph.h"
 
 #include "pengine/summary.h"
 

@@ -1,5 +1,5 @@
-/* What the files of the scheduler share among themselves: memory, lists,
- * and the functions of each concern. */
+/* What all stages of the scheduler share: memory, tables, messages, and the questions and changes that apply
+ * to its nodes, resources and actions. */
 #ifndef PE_INTERNAL_H
 #define PE_INTERNAL_H
 
@@ -229,14 +229,9 @@ xmlNode *pe_history_of(pe_sched *s, const char *node, const char *rsc);
 void pe_unpack_options(pe_sched *s);
 
 /* ---- nodes.c ---- */
-pe_node *pe_node_new(pe_sched *s, const char *id, const char *name, enum pe_node_type type,
-                     const char *score);
 /* The entry under the node's id; NULL also when it is about another node with that id.
  * For walks through all nodes. */
 struct pe_entry *pe_own_entry(const pe_sched *s, const struct pe_node_table *t, const pe_node *n);
-void pe_unpack_nodes(pe_sched *s);
-void pe_node_startup_fencing(pe_sched *s, pe_node *n);
-void pe_node_attributes(pe_sched *s, pe_node *n, xmlNode *element, bool overwrite);
 static inline bool pe_node_available(const pe_node *n, int score, bool consider_score)
 {
     return n->online && !n->shutdown && !n->unclean && !n->standby && !n->maintenance &&
@@ -267,37 +262,19 @@ static inline bool pe_clean(const pe_node *n)
 /* container-attribute-target */
 const char *pe_node_attr(pe_sched *s, pe_node *n, const char *name, pe_rsc *r);
 
-/* ---- resources.c and one file a variant ---- */
-pe_rsc *pe_unpack_rsc(pe_sched *s, xmlNode *xml, pe_rsc *parent, int clone_number);
-bool pe_unpack_group(pe_sched *s, pe_rsc *r);
-bool pe_unpack_clone(pe_sched *s, pe_rsc *r);
-bool pe_unpack_bundle(pe_sched *s, pe_rsc *r);
-pe_rsc *pe_clone_instance(pe_sched *s, pe_rsc *clone);
-void pe_unpack_resources(pe_sched *s);
-void pe_unpack_remote_nodes(pe_sched *s);
-bool pe_is_connection_xml(const xmlNode *xml);      /* a primitive of ocf:pacemaker:remote */
-xmlNode *pe_make_connection_xml(pe_sched *s, const char *name, const char *container, const char *migratable,
-                                const char *managed, const char *start_timeout, const char *server,
-                                const char *port);
-void pe_link_containers(pe_sched *s);
-void pe_link_connection(pe_sched *s, pe_rsc *conn);
-void pe_register_rsc(pe_sched *s, pe_rsc *r);
-void pe_set_hname(pe_sched *s, pe_rsc *r, const char *name);
+/* ---- properties.c ---- */
 bool pe_connects_remote_node(pe_sched *s, const pe_rsc *r);     /* connection whose node is (yet) no guest */
 bool pe_params_have_rules(pe_sched *s, pe_rsc *r);
 bool pe_is_true_meta(const pe_rsc *r, const char *name);
-void pe_set_tree(pe_rsc *r, size_t flag_offset, bool value);
-#define PE_SET_TREE(r, field, value) pe_set_tree((r), offsetof(pe_rsc, field), (value))
 pe_rsc *pe_bundle_of(const pe_rsc *r);      /* bundle r is part of, or NULL */
 struct pe_replica *pe_replica_of_container(const pe_rsc *bundle, const pe_rsc *container);
 struct pe_replica *pe_replica_on_node(const pe_rsc *bundle, const pe_node *node);
 bool pe_is_inner_clone(const pe_rsc *r);    /* clone inside a bundle */
-const char *pe_config_id(pe_sched *s, const pe_rsc *r);   /* configured id without instance number */
-pe_rsc *pe_find_member(pe_sched *s, pe_rsc *root, const char *base);
 const char *pe_remote_addr(pe_sched *s, pe_rsc *r, struct pe_table *params);
 bool pe_needs_uname_addr(const pe_rsc *r);
+pe_rsc *pe_contained_connection(const pe_sched *s, const pe_rsc *container);  /* or NULL */
 
-/* ---- state.c: location and state of resources ---- */
+/* ---- state.c ---- */
 pe_node *pe_location_of(const pe_rsc *r, struct pe_node_vec *list, enum pe_where where, pe_sched *s);
 void pe_set_known(pe_sched *s, pe_rsc *r, const pe_node *n);
 void pe_add_score(pe_sched *s, pe_rsc *r, pe_node *n, int score, enum pe_why why);
@@ -312,57 +289,29 @@ void pe_explain_colocation(pe_sched *s, pe_rsc *r, const pe_node *n, int before,
                            enum pe_why why, const pe_colocation *c);
 /* Notes why r and its members get no node, whatever their scores are. */
 void pe_explain_no_node(pe_sched *s, pe_rsc *r, const struct pe_note *note);
+bool pe_can_migrate(const pe_rsc *r, const pe_node *current);
+bool pe_moves_live(const pe_rsc *r);            /* unless what must wait for it says otherwise */
 
-/* ---- status.c, history.c, failures.c, digests.c ---- */
-void pe_unpack_status(pe_sched *s);
-bool pe_shutdown_requested(const pe_node *n);     /* its attribute "shutdown" says so */
-void pe_unpack_history(pe_sched *s, pe_node *node, xmlNode *state);
-void pe_unpack_departures(pe_sched *s, pe_node *node, xmlNode *state);
-void pe_unpack_late_history(pe_sched *s);   /* what had to wait for the histories of connections */
-bool pe_is_connected(const pe_rsc *connection);         /* and its machine, if it has one, runs */
-void pe_remote_online(pe_node *n);          /* whether a remote or guest node is up, by its connection */
-void pe_fence_request(pe_sched *s, pe_node *n, const char *reason, bool priority);
-bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op);
-pe_action *pe_clear_failcount(pe_sched *s, pe_rsc *r, pe_node *n, const char *reason);
-int pe_history_rc(const xmlNode *op);
-int pe_op_target_rc(const xmlNode *op);
-const char *pe_op_restart_digest(pe_sched *s, xmlNode *op);
-struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node *node);
-struct pe_digest *pe_fence_digest(pe_sched *s, pe_rsc *r, const char *agent, pe_node *node);
-struct pe_digest *pe_digest_of(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval, pe_node *node,
-                               xmlNode *op, bool secure);
-const char *pe_params_digest(pe_sched *s, const struct pe_table *params);
-bool pe_digest_matches(pe_sched *s, const char *recorded, const char *digest, const struct pe_table *params);
+/* ---- colocation_lists.c ---- */
+enum pe_side { PRIMARIES, DEPENDENTS };
+static inline pe_rsc *pe_side_of(const pe_colocation *c, enum pe_side side)
+{
+    return side == PRIMARIES ? c->primary : c->dependent;
+}
+static inline bool pe_is_mandatory(const pe_colocation *c)
+{
+    return c->score >= SCORE_INF || c->score <= -SCORE_INF;
+}
+void pe_store_colocation(pe_sched *s, pe_colocation *c);
+/* The colocations that lead from r to its primaries, or to its dependents. The caller g_free()s .v. */
+struct pe_colocation_vec pe_colocations(const pe_rsc *r, enum pe_side side);
+/* Whether the dependent has a say in where r runs, which is the primary or an instance of it. */
+bool pe_influences(const pe_colocation *c, const pe_rsc *r);
+bool pe_wants_host_attributes(const pe_rsc *r);     /* container-attribute-target=host */
+/* The value of c's attribute that n (may be NULL) has for r: a container's node may stand for its host. */
+const char *pe_colocation_value(const pe_colocation *c, const pe_node *n, const pe_rsc *r);
 
-/* ---- constraints ---- */
-bool pe_constraint_is_valid(pe_sched *s, xmlNode *xml);    /* its roles and scores; reports it if not */
-void pe_unpack_location(pe_sched *s, xmlNode *xml);
-void pe_unpack_colocation(pe_sched *s, xmlNode *xml);
-void pe_unpack_order(pe_sched *s, xmlNode *xml);
-void pe_unpack_ticket(pe_sched *s, xmlNode *xml);
-pe_ticket *pe_ticket_get(pe_sched *s, const char *id, bool create);
-void pe_node_health_locations(pe_sched *s);
-pe_location *pe_location_new(pe_sched *s, const char *id, pe_rsc *r, int score, enum pe_discover discover,
-                             bool has_discover, pe_node *node);
-void pe_apply_location(pe_sched *s, pe_rsc *r, pe_location *c);
-/* Replaces references to tags: returns the element to use (expanded copy or xml itself). */
-xmlNode *pe_expand_tag_sets(pe_sched *s, xmlNode *xml);
-struct pe_tag *pe_tag_find(pe_sched *s, const char *id);
-void pe_tag_add(pe_sched *s, GHashTable *templates, const char *tag, const char *ref);
-/* Whether a constraint may relate a times b pairs of members of its sets; says so when not. */
-bool pe_pairs_allowed(pe_sched *s, const char *id, uint32_t a, uint32_t b);
-pe_rsc *pe_constraint_rsc(pe_sched *s, const char *id);
-/* Says, under that name, that a constraint, or a member of a set in it, names nothing that is there. */
-void pe_unknown_name(pe_sched *s, const char *function, const xmlNode *constraint, const char *name);
-void pe_unknown_member(pe_sched *s, const char *function, const xmlNode *constraint, const xmlNode *set,
-                       const xmlNode *ref);
-/* Whether it is the name of a resource, template or tag. */
-bool pe_refers_to_something(pe_sched *s, const char *id);
-xmlNode *pe_tag_to_set(pe_sched *s, xmlNode *xml, const char *attr, bool convert_plain);
-
-pe_colocation *pe_colocate(pe_sched *s, const char *id, const char *attr, int score, pe_rsc *dependent,
-                           pe_rsc *primary, enum pcmk_role dependent_role, enum pcmk_role primary_role,
-                           bool influence);
+/* ---- ordering_list.c ---- */
 void pe_order(pe_sched *s, pe_rsc *first, enum pe_task first_task, pe_rsc *then, enum pe_task then_task,
               uint32_t flags);
 void pe_order_full(pe_sched *s, const char *id, pe_rsc *first_rsc, struct pe_keyset *first_key,
@@ -385,137 +334,27 @@ pe_action *pe_fence_action(pe_sched *s, pe_node *n, const char *op, bool optiona
 void pe_trigger_unfencing(pe_sched *s, pe_rsc *r, pe_node *n, const char *reason, pe_action *dependency);
 void pe_order_unfence(pe_sched *s, pe_rsc *r, pe_node *n, pe_action *a, uint32_t flags);
 void pe_action_reason(pe_sched *s, pe_action *a, const char *reason, bool overwrite);
-pe_rsc *pe_contained_connection(const pe_sched *s, const pe_rsc *container);  /* or NULL */
 bool pe_link(pe_sched *s, pe_action *first, pe_action *then, uint32_t flags);
 pe_action *pe_shutdown_action(pe_sched *s, pe_node *n);
+enum pe_quorum_policy pe_effective_quorum_policy(pe_sched *s, pe_rsc *r);
+
+/* ---- fence_request.c ---- */
+void pe_fence_request(pe_sched *s, pe_node *n, const char *reason, bool priority);
+
+/* ---- op_config.c ---- */
 enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, pe_node *node, const char *key_task, uint32_t interval,
                               const char *op_task, enum pcmk_role *fail_role);
 struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, pe_node *node, const char *key_task, uint32_t interval);
-enum pe_quorum_policy pe_effective_quorum_policy(pe_sched *s, pe_rsc *r);
 struct pe_op *pe_find_op(pe_rsc *r, const char *name, uint32_t interval, bool include_disabled);
 bool pe_is_probe(const char *task, uint32_t interval);
-pe_action *pe_action_start_only(pe_rsc *r);
 
-/* ---- stages ---- */
-void pe_node_criteria(pe_sched *s);
-bool pe_threshold_reached(pe_sched *s, pe_rsc *r, pe_node *n, pe_rsc **banned);
-void pe_internal_constraints(pe_sched *s, pe_rsc *r);
-void pe_check_configuration(pe_sched *s);
-void pe_assign_all(pe_sched *s);
-void pe_create_all_actions(pe_sched *s);
-void pe_create_probes(pe_sched *s);
-void pe_order_remote_actions(pe_sched *s);
-bool pe_host_in_doubt(const pe_rsc *connection);
-void pe_fence_if_unreachable(pe_sched *s, pe_node *remote);     /* one that is offline */
-void pe_order_after_connection(pe_sched *s, pe_action *start);
-void pe_fence_and_shutdown(pe_sched *s);
-void pe_apply_orderings(pe_sched *s);
-void pe_make_graph(pe_sched *s);
-void pe_summary_log_pass(pe_sched *s);
-
-/* ---- colocations: colocation_lists.c, colocated_scores.c, colocation_apply.c ---- */
-enum pe_side { PRIMARIES, DEPENDENTS };
-static inline pe_rsc *pe_side_of(const pe_colocation *c, enum pe_side side)
-{
-    return side == PRIMARIES ? c->primary : c->dependent;
-}
-static inline bool pe_is_mandatory(const pe_colocation *c)
-{
-    return c->score >= SCORE_INF || c->score <= -SCORE_INF;
-}
-void pe_store_colocation(pe_sched *s, pe_colocation *c);
-/* The colocations that lead from r to its primaries, or to its dependents. The caller g_free()s .v. */
-struct pe_colocation_vec pe_colocations(const pe_rsc *r, enum pe_side side);
-/* Whether the dependent has a say in where r runs, which is the primary or an instance of it. */
-bool pe_influences(const pe_colocation *c, const pe_rsc *r);
-bool pe_wants_host_attributes(const pe_rsc *r);     /* container-attribute-target=host */
-/* The value of c's attribute that n (may be NULL) has for r: a container's node may stand for its host. */
-const char *pe_colocation_value(const pe_colocation *c, const pe_node *n, const pe_rsc *r);
-enum {
-    AC_NONNEG = 1,                   /* a score that is not negative stays so */
-    AC_ACTIVE = 2,                   /* without effect if no node would be left */
-};
-/* Adds to r's scores those of c's dependent, and of what depends on that. */
-void pe_add_dependent_scores(pe_sched *s, pe_rsc *r, const pe_colocation *c, unsigned flags);
-/* The score of the node an instance runs on, with what its primaries and dependents think of that node. */
-int pe_colocated_score_on(pe_sched *s, const pe_rsc *instance, const pe_node *n);
-/* A copy of r's scores with those of its primaries added. The caller g_free()s .e. */
-struct pe_node_table pe_scores_with_primaries(pe_sched *s, pe_rsc *r);
-/* Changes the dependent's node scores, or its priority for promotion; returns what that gained. */
-int pe_apply_colocation(pe_sched *s, pe_rsc *dependent, pe_rsc *primary, const pe_colocation *c);
-/* Whether c is about the dependent's node, going by the roles that are known so far. */
-bool pe_colocation_places(const pe_rsc *dependent, const pe_rsc *primary, const pe_colocation *c);
-pe_rsc *pe_compatible(pe_sched *s, pe_rsc *d, pe_rsc *x, enum pcmk_role role, bool current);
-
-/* ---- assignment ----
- * An assignment that is not final is an attempt: finding no node does not stop the resource. */
-pe_node *pe_assign(pe_sched *s, pe_rsc *r, pe_node *prefer, bool final);
-pe_node *pe_assign_clone(pe_sched *s, pe_rsc *r, pe_node *prefer, bool final);
-pe_node *pe_assign_bundle(pe_sched *s, pe_rsc *r, pe_node *prefer, bool final);
-void pe_undo_assignment(pe_sched *s, pe_rsc *r);    /* back to undecided, members too */
-bool pe_unassign(pe_sched *s, pe_rsc *r);       /* forced to none, recursively; whether something changed */
-int pe_compare_instances(pe_sched *s, const pe_rsc *a, const pe_rsc *b);
-void pe_sort_instances(pe_sched *s, pe_rsc **v, uint32_t n);
-void pe_sort_by_number(pe_rsc **v, uint32_t n);
-int pe_promotion_score(pe_sched *s, pe_rsc *r, pe_node *n, bool *is_default);
-void pe_add_promotion_scores(pe_sched *s, pe_rsc *r);
-void pe_assign_roles(pe_sched *s, pe_rsc *r);
-void pe_show_scores(pe_sched *s, pe_rsc *r, const char *function);
-pe_node *pe_capacity_limits(pe_sched *s, pe_rsc *r);
-void pe_take_utilization(pe_node *n, pe_rsc *r, int sign, pe_sched *s);
-
-/* ---- actions of resources ---- */
-void pe_create_actions(pe_sched *s, pe_rsc *r);
-bool pe_can_migrate(const pe_rsc *r, const pe_node *current);
-bool pe_moves_live(const pe_rsc *r);            /* unless what must wait for it says otherwise */
-/* Of a guest node that is about to move live: it is made where the connection is before. */
-bool pe_probes_before_move(const pe_action *a);
-void pe_recurring_actions(pe_sched *s, pe_rsc *r);
-void pe_migration_actions(pe_sched *s, pe_rsc *r, pe_node *current, bool partial);
-void pe_clone_actions(pe_sched *s, pe_rsc *r);
-void pe_clone_pseudo_actions(pe_sched *s, pe_rsc *r, pe_rsc **children, uint32_t n, bool notify);
-void pe_bundle_actions(pe_sched *s, pe_rsc *r);
-void pe_schedule_cleanup(pe_sched *s, pe_rsc *r, pe_node *n, bool optional);
-pe_action *pe_schedule_cancel(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval, pe_node *n,
-                              const char *call);
-void pe_schedule_reload(pe_sched *s, pe_rsc *r, pe_node *n);
-void pe_deferred_checks(pe_sched *s);
-bool pe_probe(pe_sched *s, pe_rsc *r, pe_node *n);
-pe_action *pe_probe_action(pe_sched *s, pe_rsc *r, pe_node *n);     /* whatever is known there */
-bool pe_may_probe(pe_sched *s, pe_rsc *r, pe_node *n);
-bool pe_known_anywhere(const pe_rsc *r, const pe_node *n);     /* r or one of its members */
-bool pe_guest_allows_probe(pe_sched *s, pe_rsc *r, const pe_node *n);
-
-/* ---- claims.c, in the order of the stages ---- */
-void pe_unpack_claims(pe_sched *s);
-void pe_fence_for_claims(pe_sched *s);
-void pe_probe_for_claims(pe_sched *s);
-void pe_block_for_claims(pe_sched *s);
-/* Is it still to be looked for on a node that is up, and whose controller has never joined? */
-bool pe_may_be_on_pending_node(pe_sched *s, pe_rsc *clone);
-
-/* ---- notifications: notify.c ---- */
-struct pe_notify_pseudo *pe_notify_pseudo(pe_sched *s, pe_rsc *clone, enum pe_task task, pe_action *action,
-                                          pe_action *done);
-struct pe_notify_pseudo {
-    pe_action *pre, *pre_done, *post, *post_done;
-    enum pe_task task;
-};
-void pe_notifications(pe_sched *s, pe_rsc *clone, struct pe_notify_pseudo *n);
-void pe_fencing_notifications(pe_sched *s, pe_rsc *r, pe_action *fence, pe_action *stop);
-
-/* ---- remote.c ---- */
-enum pe_remote_state { REMOTE_UNKNOWN, REMOTE_ALIVE, REMOTE_RESTING, REMOTE_FAILED, REMOTE_STOPPED };
-enum pe_remote_state pe_remote_state(const pe_node *n);
-
-/* ---- propagation ---- */
-void pe_propagate(pe_sched *s, pe_action *a);
-uint32_t pe_variant_flags(pe_sched *s, pe_action *a, const pe_node *node);
-void pe_block_action(pe_sched *s, pe_action *a);    /* and all that needs it */
-void pe_block_dependents(pe_sched *s, pe_action *a);
-void pe_order_probes(pe_sched *s);
-bool pe_input_accepted(pe_sched *s, pe_action *then, struct pe_link *l);
-void pe_open_circles(pe_sched *s);       /* circles.c */
-bool pe_eligible(pe_sched *s, const pe_action *a);
+/* ---- digests.c ---- */
+const char *pe_op_restart_digest(pe_sched *s, xmlNode *op);
+struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node *node);
+struct pe_digest *pe_fence_digest(pe_sched *s, pe_rsc *r, const char *agent, pe_node *node);
+struct pe_digest *pe_digest_of(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval, pe_node *node,
+                               xmlNode *op, bool secure);
+const char *pe_params_digest(pe_sched *s, const struct pe_table *params);
+bool pe_digest_matches(pe_sched *s, const char *recorded, const char *digest, const struct pe_table *params);
 
 #endif

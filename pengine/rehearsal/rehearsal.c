@@ -5,7 +5,7 @@
 
 #include "pacemaker/common/op_key.h"
 #include "pacemaker/common/xml/xml.h"
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 #include "pengine/rehearsal/rehearsal_parts.h"
 
 #define TEXT_OF_TWO_NODES "Of two nodes the survivor keeps quorum (two_node in corosync.conf)"

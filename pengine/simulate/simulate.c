@@ -9,7 +9,7 @@
 
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/xml/xml.h"
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 #include "pengine/simulate/sim_history.h"
 
 struct synapse {

@@ -1,5 +1,5 @@
 /* Bundles: unpacking, and the resources they imply (scheduler input §7.5). */
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* Clones: unpacking and instances (scheduler input §7.4). */
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 static const char *first_of(const pe_rsc *r, const char *name, const char *legacy)
 {

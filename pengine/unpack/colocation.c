@@ -1,5 +1,5 @@
 /* Colocation constraints: unpacking (decisions §3). */
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 /* Mandatory anti-colocation: A must lose its role before B gains it, and the other way round. */
 static void anti_order(pe_sched *s, pe_rsc *first, enum pcmk_role first_role, pe_rsc *then,

@@ -1,5 +1,5 @@
 /* Fail counts and the expiry of failures (scheduler input §11.10, §12). */
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 #include <ctype.h>
 #include <regex.h>

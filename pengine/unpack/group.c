@@ -1,5 +1,5 @@
 /* Groups: unpacking (scheduler input §7.3). */
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 static const char *group_flag(pe_sched *s, const pe_rsc *r, const char *name, enum pe_once once)
 {

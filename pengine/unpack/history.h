@@ -1,8 +1,8 @@
-/* Inside of the evaluation of operation histories (scheduler input §11); for pengine/history*.c only. */
+/* Inside of the evaluation of operation histories (scheduler input §11). */
 #ifndef PENGINE_HISTORY_H
 #define PENGINE_HISTORY_H
 
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 /* The evaluation of one lrm_resource. */
 struct evaluation {

@@ -1,5 +1,5 @@
 /* Location constraints: unpacking and application (decisions §2, §6). */
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 #include <regex.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* Nodes: creation, and the attributes that the configuration gives them (scheduler input §6). */
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 /* Tables of nodes are keyed by id: of several nodes with one id (a cluster node's id may be a guest's name)
  * all share the entry, which stands for the one that comes first in the list of nodes. */

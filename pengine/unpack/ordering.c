@@ -1,5 +1,5 @@
 /* Order constraints: unpacking (decisions §4). */
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 /* ---- kinds ---- */
 

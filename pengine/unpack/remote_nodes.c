@@ -1,5 +1,5 @@
 /* Remote and guest nodes: implied by resources, and linked to them (scheduler input §6.3 - §6.5). */
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 static void add_nvpair(xmlNode *block, pe_sched *s, const char *name, const char *value)
 {

@@ -1,5 +1,5 @@
 /* Resources: what all kinds have in common when unpacked (scheduler input §7.1, §7.2). */
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 #include <ctype.h>
 #include <limits.h>

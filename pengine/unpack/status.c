@@ -1,6 +1,6 @@
 /* The status section: tickets, state of nodes,
  * order in which histories are read (scheduler input §8 - §10). */
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 #include "pacemaker/common/config/node_state.h"
 

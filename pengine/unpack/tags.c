@@ -1,5 +1,5 @@
 /* Tags and templates in constraints (decisions §2.3). */
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 void pe_tag_add(pe_sched *s, GHashTable *templates, const char *id, const char *ref)
 {

@@ -1,5 +1,5 @@
 /* Ticket constraints (decisions §5). */
-#include "pengine/model/pe.h"
+#include "pengine/unpack/unpack.h"
 
 static bool wrong_role(const pe_rsc *r, enum pcmk_role role)
 {

@@ -1,0 +1,80 @@
+/* The third stage of the scheduler: the actions that lead to the chosen state, and their order. */
+#ifndef PE_ACTIONS_H
+#define PE_ACTIONS_H
+
+#include "pengine/assign/assign.h"
+
+/* ---- internal.c ---- */
+void pe_internal_constraints(pe_sched *s, pe_rsc *r);
+
+/* ---- changes.c ---- */
+void pe_check_configuration(pe_sched *s);
+void pe_schedule_cleanup(pe_sched *s, pe_rsc *r, pe_node *n, bool optional);
+pe_action *pe_schedule_cancel(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval, pe_node *n,
+                              const char *call);
+void pe_schedule_reload(pe_sched *s, pe_rsc *r, pe_node *n);
+void pe_deferred_checks(pe_sched *s);
+
+/* ---- create_actions.c ---- */
+void pe_create_all_actions(pe_sched *s);
+void pe_create_actions(pe_sched *s, pe_rsc *r);
+void pe_migration_actions(pe_sched *s, pe_rsc *r, pe_node *current, bool partial);
+void pe_clone_pseudo_actions(pe_sched *s, pe_rsc *r, pe_rsc **children, uint32_t n, bool notify);
+
+/* ---- recurring.c ---- */
+void pe_recurring_actions(pe_sched *s, pe_rsc *r);
+
+/* ---- probes.c ---- */
+void pe_create_probes(pe_sched *s);
+bool pe_probe(pe_sched *s, pe_rsc *r, pe_node *n);
+pe_action *pe_probe_action(pe_sched *s, pe_rsc *r, pe_node *n); /* whatever is known there */
+
+/* ---- claims.c ---- */
+void pe_unpack_claims(pe_sched *s);
+void pe_fence_for_claims(pe_sched *s);
+void pe_probe_for_claims(pe_sched *s);
+void pe_block_for_claims(pe_sched *s);
+
+/* ---- remote.c ---- */
+void pe_order_remote_actions(pe_sched *s);
+bool pe_host_in_doubt(const pe_rsc *connection);
+void pe_fence_if_unreachable(pe_sched *s, pe_node *remote); /* one that is offline */
+void pe_order_after_connection(pe_sched *s, pe_action *start);
+/* Of a guest node that is about to move live: it is made where the connection is before. */
+bool pe_probes_before_move(const pe_action *a);
+enum pe_remote_state { REMOTE_UNKNOWN, REMOTE_ALIVE, REMOTE_RESTING, REMOTE_FAILED, REMOTE_STOPPED };
+enum pe_remote_state pe_remote_state(const pe_node *n);
+
+/* ---- fencing.c ---- */
+void pe_fence_and_shutdown(pe_sched *s);
+
+/* ---- notify.c ---- */
+struct pe_notify_pseudo *pe_notify_pseudo(pe_sched *s, pe_rsc *clone, enum pe_task task, pe_action *action,
+                                          pe_action *done);
+struct pe_notify_pseudo {
+    pe_action *pre, *pre_done, *post, *post_done;
+    enum pe_task task;
+};
+void pe_notifications(pe_sched *s, pe_rsc *clone, struct pe_notify_pseudo *n);
+void pe_fencing_notifications(pe_sched *s, pe_rsc *r, pe_action *fence, pe_action *stop);
+
+/* ---- links.c ---- */
+void pe_apply_orderings(pe_sched *s);
+
+/* ---- propagate.c ---- */
+void pe_propagate(pe_sched *s, pe_action *a);
+uint32_t pe_variant_flags(pe_sched *s, pe_action *a, const pe_node *node);
+void pe_block_action(pe_sched *s, pe_action *a); /* and all that needs it */
+void pe_block_dependents(pe_sched *s, pe_action *a);
+
+/* ---- probe_order.c ---- */
+void pe_order_probes(pe_sched *s);
+
+/* ---- circles.c ---- */
+void pe_open_circles(pe_sched *s);
+
+/* ---- eligible.c ---- */
+bool pe_input_accepted(pe_sched *s, pe_action *then, struct pe_link *l);
+bool pe_eligible(pe_sched *s, const pe_action *a);
+
+#endif
