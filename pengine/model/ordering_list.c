@@ -6,7 +6,7 @@ static pe_ordering *append(pe_sched *s)
     pe_ordering *o = pe_alloc(s, sizeof(*o));
 
     if (s->n_orderings == s->cap_orderings) {
-        s->orderings = pe_grow(s, s->orderings, &s->cap_orderings, s->n_orderings, sizeof(*s->orderings));
+        s->orderings = pe_grow(s, s->orderings, &s->cap_orderings, s->n_orderings, sizeof(pe_ordering *));
     }
     s->orderings[s->n_orderings++] = o;
     return o;

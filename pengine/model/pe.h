@@ -42,7 +42,7 @@ void *pe_grow(pe_sched *s, void *old, uint32_t *cap, uint32_t n, size_t size); /
 #define PE_PUSH(s, vec, item)                                                                      \
     do {                                                                                           \
         if ((vec)->n == (vec)->cap) {                                                              \
-            (vec)->v = pe_grow((s), (vec)->v, &(vec)->cap, (vec)->n, sizeof(*(vec)->v));           \
+            (vec)->v = pe_grow((s), (vec)->v, &(vec)->cap, (vec)->n, sizeof(__typeof__(*(vec)->v))); \
         }                                                                                          \
         (vec)->v[(vec)->n++] = (item);                                                             \
     } while (0)

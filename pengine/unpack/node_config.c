@@ -58,7 +58,7 @@ pe_node *pe_node_new(pe_sched *s, const char *id, const char *name, enum pe_node
         }
     }
     PE_PUSH(s, &s->nodes, n);
-    memmove(&s->nodes.v[at + 1], &s->nodes.v[at], (s->nodes.n - 1 - at) * sizeof(*s->nodes.v));
+    memmove(&s->nodes.v[at + 1], &s->nodes.v[at], (s->nodes.n - 1 - at) * sizeof(pe_node *));
     s->nodes.v[at] = n;
     return n;
 }
