@@ -5,6 +5,9 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/compatibility.md \
 	doc/differences.md \
 	doc/guide.md \
+	doc/guide/agents.md doc/guide/migration.md doc/guide/monitoring.md doc/guide/operation.md \
+	doc/guide/postgresql.md doc/guide/quorum-device.md doc/guide/remote-access.md doc/guide/sbd.md \
+	doc/guide/troubleshooting.md \
 	doc/incidents.md \
 	doc/limits.md \
 	doc/performance.md \

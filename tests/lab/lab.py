@@ -38,7 +38,7 @@ STACK_PACKAGES = {
     # Debian's whole stack: the peer and the oracle
     "debian": ["corosync", "pacemaker", "pacemaker-cli-utils", "crmsh", "pcs", "fence-agents",
                "corosync-qdevice", "corosync-qnetd"],
-    "ours+postgres": ["postgresql"],
+    "ours+postgres": ["postgresql", "resource-agents-paf", "crmsh"],
     # a remote node of Debian's
     "debian-remote": ["pacemaker-remote", "pacemaker-cli-utils"],
     # Debian's pacemaker and tools on our corosync and its libraries
@@ -175,7 +175,7 @@ class Lab:
                 say("installing %s into a layer of the lab hosts (once)" %
                     " ".join(packages[:2] + STACK_PACKAGES[stack][:3]))
                 self.build_package_layer(kind, packages, archive,
-                                         REPLACED_PACKAGES if stack == "ours+shells" else [])
+                                         REPLACED_PACKAGES if stack.startswith("ours+") else [])
                 # layers of an earlier state of this machine are of no use
                 for old in os.listdir(CACHE):
                     of_kind = old.startswith(kind + "-") and old[len(kind) + 1:].count("-") == 0
@@ -372,7 +372,7 @@ class Host:
                         for h in self.lab.state()["hosts"])
         self.write("/etc/hosts", "127.0.0.1 localhost\n::1 localhost\n" + names)
         self.write("/etc/fstab", "")
-        if self.stack in ("ours", "ours+shells", "ours13+shells"):
+        if self.stack in ("ours", "ours+shells", "ours+postgres", "ours13+shells"):
             run("systemd-sysusers", "--root=" + self.root)
             run("systemd-tmpfiles", "--root=" + self.root, "--create", "--exclude-prefix=/dev",
                 "--exclude-prefix=/run",

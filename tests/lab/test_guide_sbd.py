@@ -1,19 +1,18 @@
 #!/usr/bin/env python3
-"""The guide's section on sbd: each command in its order on three hosts, and each fencing in it resets the
+"""The guide's recipe for sbd: each command in its order on three hosts, and each fencing in it resets the
 node that it names (TAP)."""
 import os
-import re
 import sys
 
 sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
 import cluster                                                      # noqa: E402
+import guide                                                        # noqa: E402
 import lab as L                                                     # noqa: E402
 import mixes                                                        # noqa: E402
 import sbd                                                          # noqa: E402
 from tap import expect, run_steps                                   # noqa: E402
-from test_guide import GUIDE, NAMES, Guide, commands, split_off_sbd  # noqa: E402
 
-IN_THE_LAB = {**NAMES, "/dev/watchdog": "/dev/null", "/dev/disk/by-id/shared": sbd.DISK}
+IN_THE_LAB = {**guide.NAMES, "/dev/watchdog": "/dev/null", "/dev/disk/by-id/shared": sbd.DISK}
 SETTINGS = "/etc/default/sbd"
 
 
@@ -32,35 +31,32 @@ class Section:
         """The host is booted only when the command has ended, as with a real machine's self-test."""
         victim = self.c.by_name(command.split()[-1])
         self.c.wait_rest()
-        Guide.type_at(self.one, command)
+        guide.type_at(self.one, command)
         expect(self.c.up_hosts() == [h for h in self.c.hosts if h is not victim],
                "only %s must be down; up are %s" % (victim.name, [h.name for h in self.c.up_hosts()]))
         victim.boot()
         self.c.start_stack([victim])
         self.c.wait_complete()
 
-    def type(self, command):
-        for pattern, name in IN_THE_LAB.items():
-            command = re.sub(pattern, name, command)
+    def type(self, typed):
+        command = guide.in_the_lab(typed.text, IN_THE_LAB)
         if command == "apt install sbd":
             sbd.install(self.c.hosts)
         elif command.startswith("$EDITOR"):
             expect(command.split()[1] == SETTINGS, "sbd reads " + SETTINGS)
-        elif command.startswith("SBD_"):
+            added = guide.in_the_lab("\n".join(typed.lines), IN_THE_LAB)
             for h in self.c.hosts:
-                h.write(SETTINGS, h.read(SETTINGS) + command + "\n")
+                h.write(SETTINGS, h.read(SETTINGS) + added + "\n")
         elif command.startswith("stonith_admin --reboot"):
             self.fence(command)
         else:
-            for h in self.c.hosts if command.startswith("systemctl") else [self.one]:
-                Guide.type_at(h, command)
+            for h in self.c.hosts if typed.where == "every node" else [self.one]:
+                guide.type_at(h, command)
                 self.c.wait_complete()
 
     def steps(self):
-        with open(GUIDE, encoding="utf-8") as f:
-            section = split_off_sbd(f.read())[1]
         return [("three hosts are a cluster", self.start)] + [
-            (command, lambda command=command: self.type(command)) for _, command in commands(section)]
+            (typed.text, lambda typed=typed: self.type(typed)) for typed in guide.commands("guide/sbd.md")]
 
 
 def main():

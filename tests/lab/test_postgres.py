@@ -1,87 +1,46 @@
 #!/usr/bin/env python3
 """PostgreSQL with synchronous streaming replication under PAF, through failovers with power fencing (TAP).
 
-Three hosts run the database. A fourth commits numbered rows through the virtual address and records each
-commit that was acknowledged. After every fault all recorded rows must be in the primary, and at no time may
-two hosts run a primary. That is judged by the hosts' processes and disks, not by what the cluster reports.
+Three hosts run the database, set up by the commands of the guide's recipe. A fourth commits numbered rows
+through the virtual address and records each commit that was acknowledged. After every fault all recorded rows
+must be in the primary, and at no time may two hosts run a primary. That is judged by the hosts' processes and
+disks, not by what the cluster reports.
 """
 import argparse
 import glob
 import os
-import subprocess
 import sys
-import tempfile
 import threading
 
 sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import guide  # noqa: E402
 import lab as L  # noqa: E402
 import test_fencing as F  # noqa: E402
 from tap import expect, run_steps  # noqa: E402
 
 NAME = "t-postgres"
 ADDRESS = L.NET[0] + ".100"
-DATA = "/var/lib/postgresql/cluster"
-AS_POSTGRES = ("runuser", "-u", "postgres", "--", "env", "-C", "/")
+APPLICATION = "postgresql://app:secret@%s/app" % ADDRESS
+SETUP = ["Install", "Set up replication", "Hand it to the cluster"]
+FAILOVER, REBUILD = "Test a failover", "Rebuild a former primary"
 
-SETTINGS = """listen_addresses = '*'
-shared_buffers = 16MB
-wal_keep_size = 128MB
-hot_standby_feedback = on
-synchronous_standby_names = 'ANY 1 (*)'
-wal_retrieve_retry_interval = 1s
-wal_receiver_timeout = 10s
-unix_socket_directories = '/tmp'
-hba_file = '/etc/postgresql/access.conf'
-include '/etc/postgresql/host.conf'
-"""
-STANDBY = "primary_conninfo = 'host={address} application_name={name} connect_timeout=2'\n"
-# PAF requires that a host cannot replicate from itself
-ACCESS = """local all postgres trust
-host replication postgres {own}/32 reject
-host replication postgres {address}/32 reject
-host replication postgres {net}.0/24 trust
-host all postgres {net}.0/24 trust
-"""
 # psql ends at the first error, so it echoes a number only after that row's commit was acknowledged
 WRITER = """#!/bin/bash
 for ((session = 1; ; session++)); do
     for ((row = session * 1000000; ; row++)); do
         printf 'insert into ledger values (%d);\\n\\\\echo %d\\n' $row $row || break
         sleep 0.1
-    done | stdbuf -oL {bin}/psql -qX -v ON_ERROR_STOP=1 "host={address} user=postgres connect_timeout=2 \\
-        tcp_user_timeout=3000 keepalives_idle=2 keepalives_interval=1" >>/shared/acknowledged
+    done | stdbuf -oL psql -qX -v ON_ERROR_STOP=1 "{application}?connect_timeout=2&tcp_user_timeout=3000&\\
+keepalives_idle=2&keepalives_interval=1" >>/shared/acknowledged
     sleep 0.3
 done
 """
-RESOURCES = """<clone id="db-clone"><meta_attributes id="db-clone-ma">{meta}</meta_attributes>
-<primitive id="db" class="ocf" provider="heartbeat" type="pgsqlms">
-<instance_attributes id="db-ia">{database}</instance_attributes><operations>
-<op id="db-primary" name="monitor" interval="10s" timeout="90s" role="Promoted"/>
-<op id="db-standby" name="monitor" interval="11s" timeout="90s" role="Unpromoted"/>
-{operations}</operations></primitive></clone>
-<primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2">
-<instance_attributes id="address-ia">{address}</instance_attributes></primitive>"""
-CONSTRAINTS = """<rsc_colocation id="with-primary" rsc="address" with-rsc="db-clone" with-rsc-role="Promoted"
-score="INFINITY"/>
-<rsc_order id="up" first="db-clone" first-action="promote" then="address" then-action="start"
-symmetrical="false"/>
-<rsc_order id="down" first="db-clone" first-action="demote" then="address" then-action="stop"
-symmetrical="false"/>"""
-
-
-def install_paf(hosts):
-    """Only its files: the package would bring upstream's Pacemaker along."""
-    with tempfile.TemporaryDirectory() as folder:
-        subprocess.run(["apt-get", "-q", "download", "resource-agents-paf"], cwd=folder, check=True,
-                       capture_output=True)
-        for host in hosts:
-            L.run("dpkg-deb", "-x", glob.glob(folder + "/*.deb")[0], host.path("/"))
 
 
 def is_primary(host):
     """A server runs there, and not in recovery. The file is read before and after the processes, since a
     host may be copied or promoted meanwhile."""
-    signal = host.path(DATA + "/standby.signal")
+    signal = glob.glob(host.path("/var/lib/postgresql/[0-9]*"))[0] + "/main/standby.signal"
     try:
         return (not os.path.exists(signal) and host.run("pidof", "postgres", check=False).returncode == 0
                 and not os.path.exists(signal))
@@ -96,8 +55,8 @@ class Database:
         self.c = self.f.c
         self.client = self.c.hosts.pop()
         self.hosts = self.c.hosts
-        programs = max(glob.glob(self.client.path("/usr/lib/postgresql/*/bin")))
-        self.bin = programs[programs.index("/usr/lib/postgresql"):]
+        version = max(os.listdir(self.client.path("/usr/lib/postgresql")))
+        self.recipe = guide.Recipe("guide/postgresql.md", self.hosts, {r"\b15(?=[ /])": version})
         self.split_brains = set()
         self.over = threading.Event()
         self.watcher = threading.Thread(target=self.watch)
@@ -123,9 +82,10 @@ class Database:
     def acknowledged(self):
         return self.f.text("acknowledged").split("\n")[:-1]
 
-    def sql(self, host, query, check=True):
-        return host.run(self.bin + "/psql", "-h", "/tmp", "-U", "postgres", "-XAtc", query,
-                        check=check).stdout.split()
+    @staticmethod
+    def sql(host, query):
+        return host.run("runuser", "-u", "postgres", "--", "env", "-C", "/", "psql", "-XAtc", query,
+                        "app").stdout.split()
 
     def report(self):
         return "\n".join(self.c.mon(h, "-Afr") for h in self.hosts if h.running())
@@ -162,68 +122,53 @@ class Database:
 
     # ---- setting up ----
 
-    def copy_primary_to(self, host):
-        host.run("rm", "-rf", DATA)
-        host.run(*AS_POSTGRES, self.bin + "/pg_basebackup", "-h", ADDRESS, "-D", DATA, "-c", "fast", "-N")
-        host.run(*AS_POSTGRES, "touch", DATA + "/standby.signal")
-
-    def create_databases(self):
-        first = self.hosts[0]
-        for h in self.hosts:
-            h.write("/etc/postgresql/access.conf",
-                    ACCESS.format(own=h.addresses[0], address=ADDRESS, net=L.NET[0]))
-            h.write("/etc/postgresql/host.conf", STANDBY.format(address=ADDRESS, name=h.name))
-        first.run(*AS_POSTGRES, self.bin + "/initdb", "-N", "--locale=C", DATA)
-        with open(first.path(DATA + "/postgresql.conf"), "a") as f:
-            f.write(SETTINGS)
-        first.run(*AS_POSTGRES, self.bin + "/pg_ctl", "-D", DATA, "-l", "/tmp/first.log", "start")
-        first.run("ip", "addr", "add", ADDRESS + "/24", "dev", "eth0")
-        self.sql(first, "set synchronous_commit = local; create table ledger (number bigint primary key)")
-        for h in self.hosts[1:]:
-            self.copy_primary_to(h)
-        first.run("ip", "addr", "del", ADDRESS + "/24", "dev", "eth0")
-        first.run(*AS_POSTGRES, self.bin + "/pg_ctl", "-D", DATA, "stop")
-
-    def configure_cluster(self):
-        resources = F.device("power", ipport=F.PORT_A) + RESOURCES.format(
-            meta=F.pairs("db-clone", promotable="true", notify="true", resource__stickiness=10),
-            database=F.pairs("db", bindir=self.bin, pgdata=DATA, pghost="/tmp"),
-            operations="".join('<op id="db-%s" name="%s" interval="0" timeout="120s"/>' % (name, name)
-                               for name in ("start", "stop", "promote", "demote", "notify")),
-            address=F.pairs("address", ip=ADDRESS, cidr_netmask=24))
-        self.hosts[0].write("/root/database.xml", F.configuration(resources, constraints=CONSTRAINTS))
-        self.hosts[0].run("cibadmin", "-M", "-c", "-o", "configuration", "-x", "/root/database.xml")
-
     def start(self):
-        install_paf(self.hosts)
+        headings = self.recipe.headings()
+        expect(headings == SETUP + [FAILOVER, REBUILD], "the recipe has the sections %s" % headings)
         self.c.boot()
         self.client.boot()
-        self.create_databases()
-        self.watcher.start()
         self.c.start_stack(self.hosts)
         self.c.wait_complete()
-        self.configure_cluster()
-        self.client.write("/root/writer", WRITER.format(bin=self.bin, address=ADDRESS), 0o755)
+        self.hosts[0].run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
+                          F.configuration(F.device("power", ipport=F.PORT_A)))
+        for heading in SETUP:
+            for command in self.recipe.section(heading):
+                self.recipe.type(command)
+        self.watcher.start()
+        self.wait(lambda: guide.has_address(self.hosts[0]), "the address on the first host")
+        self.client.run("psql", APPLICATION, "-c", "create table ledger (number bigint primary key)")
+        self.client.write("/root/writer", WRITER.format(application=APPLICATION), 0o755)
         self.client.run("systemd-run", "-p", "IgnoreSIGPIPE=no", "/root/writer")
         self.verify()
+        advice = self.hosts[0].out("crm_verify", "-LV")
+        expect("db" not in advice, "crm_verify faults the recipe:\n" + advice)
 
     # ---- faults ----
 
-    def fail_over(self, fault):
+    def fail_over(self, fault, after_failover=lambda: None):
         """The primary's host suffers the fault, is fenced once, and returns as a standby."""
         old = self.wait_commits()
         reboots = self.f.a.count("reboot", old.name)
         fault(old)
         self.wait_commits(not_on=old)
         expect(self.f.a.count("reboot", old.name) > reboots, "a standby was promoted without fencing")
+        after_failover()
         self.wait(lambda: not any(t.is_alive() for t in self.f.a.booting), old.name + " to boot")
-        self.copy_primary_to(old)
-        self.c.start_stack([old])
+        for command in self.recipe.section(REBUILD):
+            self.recipe.type(command, {r"\balpha\b": old.name})
         self.verify()
         expect(self.f.a.count("reboot", old.name) == reboots + 1, old.name + " was fenced more than once")
 
     def power_fails(self):
-        self.fail_over(lambda host: host.power_off())
+        """The recipe's own test."""
+        commit, crash, read = self.recipe.section(FAILOVER)
+        expect(self.recipe.hosts_of(crash) == self.primaries(), "the recipe does not crash the primary")
+
+        def row_is_kept():
+            output = self.recipe.type(read)
+            expect("committed and kept" in output, "the recipe's row is lost:\n" + output)
+        self.recipe.type(commit)
+        self.fail_over(lambda host: host.power_off(), row_is_kept)
 
     def cable_is_pulled(self):
         self.fail_over(lambda host: host.cut())
@@ -265,7 +210,7 @@ def main():
         raise
     try:
         return run_steps([
-            ("a primary and two standbys start, and commits are acknowledged", db.start),
+            ("the recipe starts a primary and two standbys, and commits are acknowledged", db.start),
             ("the primary's power fails", db.power_fails),
             ("the primary's cable is pulled", db.cable_is_pulled),
             ("corosync hangs on the primary", db.corosync_hangs),

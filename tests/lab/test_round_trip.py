@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Three nodes with a web service and fencing move to Quorate's packages and back, one after the other, by the
-commands in section 7 of the guide (TAP). They come from Debian 13, from Debian 12 and from release 12271e2.
+commands of doc/guide/migration.md (TAP). They come from Debian 13, from Debian 12 and from release 12271e2.
 Parameters and descriptions have characters that these versions spell differently in their digests."""
 import argparse
 import collections
@@ -16,11 +16,11 @@ import lab as L                                 # noqa: E402
 import cluster                                  # noqa: E402
 import debian13                                 # noqa: E402
 import roots                                    # noqa: E402
+from guide import commands                      # noqa: E402
 from power import PowerSwitch                   # noqa: E402
 from source import BUILD_TIME, TOP, Source      # noqa: E402
 from tap import expect, run_steps               # noqa: E402
 from test_fencing import PORT_A, device         # noqa: E402
-from test_guide import GUIDE, commands          # noqa: E402
 from test_migration import Migration            # noqa: E402
 from test_packages import DEBIANS, INSTALL, SERVICE   # noqa: E402
 
@@ -45,9 +45,8 @@ ORIGINS = {
 
 
 def guide(first, count=1):
-    """So many commands of section 7, from the first that begins with this."""
-    with open(GUIDE, encoding="utf-8") as f:
-        typed = [command for section, command in commands(f.read()) if section == "7"]
+    """So many commands of the page, from the first that begins with this."""
+    typed = [command.text for command in commands("guide/migration.md")]
     at = next(k for k, command in enumerate(typed) if command.startswith(first))
     return typed[at:at + count]
 

@@ -1,0 +1,146 @@
+"""Reads the commands of the administrator's guide, doc/guide.md and doc/guide, and types them on lab hosts.
+
+A command is each line of an indented block, and each `program with arguments` in the text or in the second
+column of a table. A line "# on ..." names the hosts for the rest of its block. Lines that are indented below
+"$EDITOR FILE" are added to that file. A block that shows a whole file has no commands.
+"""
+import collections
+import os
+import re
+
+import cluster
+import lab as L
+from tap import expect
+
+HERE = os.path.dirname(os.path.realpath(__file__))
+DOC = os.path.join(HERE, "..", "..", "doc")
+# page -> the test that types it
+PAGES = {
+    "guide.md": "test_guide.py",
+    "guide/operation.md": "test_guide.py",
+    "guide/monitoring.md": "test_guide.py",
+    "guide/remote-access.md": "test_guide.py",
+    "guide/agents.md": "test_guide.py",
+    "guide/troubleshooting.md": "test_guide.py",
+    "guide/migration.md": "test_round_trip.py",
+    "guide/sbd.md": "test_guide_sbd.py",
+    "guide/quorum-device.md": "test_guide_qdevice.py",
+    "guide/postgresql.md": "test_postgres.py",
+}
+# of the guide -> of the lab
+NAMES = {r"\balpha\b": "node1", r"\bbeta\b": "node2", r"\bgamma\b": "node3",
+         r"192\.168\.1\.": L.NET[0] + "."}
+PROGRAM = re.compile(r"(crm\w*|cibadmin|stonith_admin|corosync\S*|systemctl|journalctl) \S")
+FILE = re.compile(r".*\{\n| +(\w+:|PCMK_\w+=)")
+POWER_PORT = 7001
+
+# Stands in for the machine's management board: it passes its requests to the lab's power switch
+BOARD = """#!/bin/bash
+[ $# = 0 ] || exec /usr/sbin/fence_ipmilan.real "$@"
+options=$(cat)
+grep -q '^action=\\(metadata\\|validate-all\\)' <<<"$options" &&
+    exec /usr/sbin/fence_ipmilan.real <<<"$options"
+node=$(sed -n 's/^nodename=//p' <<<"$options")
+grep '^action=' <<<"$options" | cat - <(printf 'port=%%s\\nipport=%d\\n' "$node") | /usr/sbin/fence_lab
+""" % POWER_PORT
+
+# section: the heading above it; where: the words after "# on", or ""; lines: what the editor adds
+Command = collections.namedtuple("Command", "section text where lines")
+
+
+def read(page):
+    with open(os.path.join(DOC, page), encoding="utf-8") as f:
+        return f.read()
+
+
+def block_commands(section, block):
+    where, found = "", []
+    for line in re.sub(r"\\\n +", "", block).splitlines():
+        if line.startswith("    # on "):
+            where = line[len("    # on "):]
+        elif line.startswith(" " * 8):
+            found[-1].lines.append(line.strip())
+        elif line:
+            found.append(Command(section, re.sub(r" {2,}#.*", "", line).strip(), where, []))
+    return found
+
+
+def commands(page):
+    """The commands of a page, in order."""
+    section, found = "", []
+    for block, line in re.findall(r"(?m)^(    .*\n(?:    .*\n|\n)*)|^(.+)", read(page)):
+        if line.startswith("#"):
+            section = line.lstrip("# ")
+        elif line:
+            spans = re.findall(r"`([^`]+)`", line.split("|")[2] if line.startswith("|") else line)
+            found += [Command(section, span, "", []) for span in spans if PROGRAM.match(span)]
+        elif not FILE.match(block):
+            found += block_commands(section, block)
+    expect(found, page + " has no commands")
+    return found
+
+
+def in_the_lab(text, names):
+    for pattern, name in names.items():
+        text = re.sub(pattern, name, text)
+    return text
+
+
+def type_at(host, command, keys=""):
+    """Its output; it must succeed. keys: what the user enters at its prompts."""
+    p = host.run("env", "-C", "/root", "TERM=dumb", "timeout", "300", "bash", "-c", command, check=False,
+                 input=keys)
+    expect(p.returncode == 0,
+           "%s: `%s` ends with %d:\n%s" % (host.name, command, p.returncode, p.stdout[-3000:]))
+    return p.stdout
+
+
+def install_boards(hosts):
+    """The guide's fence_ipmilan reaches the power switch at POWER_PORT."""
+    with open(os.path.join(HERE, "agents", "fence_lab"), encoding="utf-8") as f:
+        agent = f.read()
+    for h in hosts:
+        h.write("/usr/sbin/fence_lab", agent, 0o755)
+        os.rename(h.path("/usr/sbin/fence_ipmilan"), h.path("/usr/sbin/fence_ipmilan.real"))
+        h.write("/usr/sbin/fence_ipmilan", BOARD, 0o755)
+
+
+class Recipe:
+    """A page that says on which hosts each command is typed. The lab's hosts have its packages already."""
+
+    def __init__(self, page, hosts, names=None):
+        self.commands, self.hosts, self.names = commands(page), hosts, {**NAMES, **(names or {})}
+
+    def headings(self):
+        return list(dict.fromkeys(command.section for command in self.commands))
+
+    def section(self, heading):
+        found = [c for c in self.commands if c.section == heading]
+        expect(found, "no commands below the heading " + heading)
+        return found
+
+    def hosts_of(self, command, names=None):
+        if command.where == "every node":
+            return self.hosts
+        by_name = {h.name: h for h in self.hosts}
+        where = in_the_lab(command.where or "alpha", {**self.names, **(names or {})})
+        return [by_name[name] for name in re.split(", | and ", where)]
+
+    def type(self, command, names=None):
+        """Its output on the last of its hosts. names: replacements for this command alone."""
+        output, names = "", {**self.names, **(names or {})}
+        text = in_the_lab(command.text, names)
+        words = text.split()
+        for h in self.hosts_of(command, names):
+            if words[:2] == ["apt", "install"]:
+                h.run("dpkg-query", "-s", *[w for w in words[2:] if w[0].isalpha()])
+            elif words[0] == "$EDITOR":
+                with open(h.path(words[1]), "a", encoding="utf-8") as f:
+                    f.writelines(in_the_lab(line, names) + "\n" for line in command.lines)
+            else:
+                output = type_at(h, text, "secret\n" * 2)
+        return output
+
+
+def has_address(host):
+    return cluster.VIP + "/" in host.out("ip", "-o", "-4", "addr", "show")
