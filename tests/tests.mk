@@ -1,6 +1,7 @@
 # Tests that belong to no single folder
 lint_tests = tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-memory.sh \
-    tests/lint/check-citations.py tests/lint/check-layers.py tests/lint/check-calls.py tests/lint/check-lint.py
+    tests/lint/check-citations.py tests/lint/check-layers.py tests/lint/check-calls.py tests/lint/check-lint.py \
+    tests/lint/check-links.py
 TESTS += $(lint_tests)
 dist_check_SCRIPTS += $(lint_tests)
 TESTS += tests/unit/test_run_tests.py

@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
-"""Fails when a comment or page cites a section that doc/protocol does not have, or a page links to a file
-that is not there.
+"""Fails when a comment or page cites a section that doc/protocol does not have.
 
 Which short name means which page, and which page a section without a name belongs to, is read from the tables
 of doc/protocol/README.md."""
@@ -11,8 +10,6 @@ import sys
 
 PAGES = "doc/protocol"
 SOURCES = re.compile(r"\.(c|h|py|sh|mk)$|(^|/)(README(\.md)?|[^./]+)$")
-CODE = re.compile(r"`[^`]*`")
-LINK = re.compile(r"\]\(([^)#:\s]+)(?:#[^)]*)?\)")
 NUMBER = r"[A-Z]?\d+(?:\.\d+)*"
 GAP = r"(?:\s|\n\s*(?:\*|#)\s)"                 # a citation may go on in the next line of its comment
 LIST = rf"§?{NUMBER}(?:,?{GAP}+(?:(?:and|to|-|–){GAP}+)?§?{NUMBER}|[-–]§?{NUMBER})*"
@@ -88,16 +85,6 @@ def check_citations(root, files):
     return wrong
 
 
-def check_links(root, files):
-    wrong = []
-    for path in files:
-        if path.endswith(".md"):
-            for link in LINK.findall(CODE.sub("", read(os.path.join(root, path)))):
-                if not os.path.exists(os.path.join(root, os.path.dirname(path), link)):
-                    wrong.append(f"{path}: links to {link}")
-    return wrong
-
-
 def main():
     root = os.environ.get("top_srcdir", ".")
     files = tracked(root)
@@ -105,16 +92,12 @@ def main():
         print("1..0 # SKIP not a git checkout")
         return 0
     files = [path for path in files if os.path.isfile(os.path.join(root, path))]
-    failed = 0
-    print("1..2")
-    for number, (what, wrong) in enumerate((
-            ("every cited section is in " + PAGES, check_citations(root, files)),
-            ("links between pages lead to files", check_links(root, files))), 1):
-        print(f"{'not ' if wrong else ''}ok {number} - {what}")
-        for line in wrong:
-            print("#  ", line)
-        failed |= bool(wrong)
-    return int(failed)
+    wrong = check_citations(root, files)
+    print("1..1")
+    print(f"{'not ' if wrong else ''}ok 1 - every cited section is in {PAGES}")
+    for line in wrong:
+        print("#  ", line)
+    return int(bool(wrong))
 
 
 if __name__ == "__main__":
