@@ -49,6 +49,7 @@ tests_sim_totem_totem_sim_SOURCES = \
 	tests/sim/totem/layers.c \
 	tests/sim/totem/lost_nodes.c \
 	tests/sim/totem/main.c \
+	tests/sim/totem/names.h \
 	tests/sim/totem/network.c \
 	tests/sim/totem/node.c \
 	tests/sim/totem/outages.c \

@@ -8,6 +8,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/totem/device.c \
 	tests/sim/totem/events.c \
 	tests/sim/totem/layers.c \
+	tests/sim/totem/names.h \
 	tests/sim/totem/network.c \
 	tests/sim/totem/node.c \
 	tests/sim/totem/promptness.c \
@@ -41,13 +42,19 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/repeats.c \
 	tests/sim/cluster/sbd.c \
 	tests/sim/cluster/scenario.c \
+	tests/sim/cluster/scenarios/cib.c \
+	tests/sim/cluster/scenarios/common.c tests/sim/cluster/scenarios/common.h \
+	tests/sim/cluster/scenarios/daemons.c \
+	tests/sim/cluster/scenarios/disks.c \
+	tests/sim/cluster/scenarios/fencing.c \
+	tests/sim/cluster/scenarios/migration.c \
+	tests/sim/cluster/scenarios/remote.c \
+	tests/sim/cluster/scenarios/resources.c \
+	tests/sim/cluster/scenarios/restarts.c \
+	tests/sim/cluster/scenarios/scenarios.c tests/sim/cluster/scenarios/scenarios.h \
+	tests/sim/cluster/scenarios/shutdown.c \
+	tests/sim/cluster/scenarios/watchdog.c \
 	tests/sim/cluster/schedulerd.c \
-	tests/sim/cluster/stories.c tests/sim/cluster/stories.h \
-	tests/sim/cluster/stories_changes.c \
-	tests/sim/cluster/stories_disks.c \
-	tests/sim/cluster/stories_remote.c \
-	tests/sim/cluster/stories_restarts.c \
-	tests/sim/cluster/stories_watchdog.c \
 	tests/sim/cluster/sweep.c \
 	tests/sim/cluster/tasks.c \
 	tests/sim/cluster/texts.c tests/sim/cluster/texts.h \
@@ -70,4 +77,5 @@ tests_sim_cluster_cluster_sim_LDADD = \
 	lrmd/libexecutorcore.la \
 	$(REHEARSAL_LIBS) \
 	$(XML_LIBS) $(GLIB_LIBS)
+TESTS += tests/sim/test_names.sh
 EXTRA_DIST += doc/simulation.md

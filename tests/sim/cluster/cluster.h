@@ -15,7 +15,7 @@
  *   admin.c        a simulated administrator
  *   faults.c       what goes wrong
  *   invariants.c   what must hold;  graphs.c: of what the scheduler decides;  changes.c: of the CIB's changes
- *   scenario.c     a seed's run;  stories*.c: named runs;  main.c: command line, TAP
+ *   scenario.c     a seed's run;  scenarios/: named runs;  main.c: command line, TAP
  *   sweep.c        one fault at every moment
  *   traffic.c      the messages of a start, by the number of nodes
  *   rehearsals.c   what the rehearsal says and what really happens
@@ -164,7 +164,7 @@ struct change {
 /* Sides of the die that picks a fault. */
 enum { FAULT_SPLIT = 3, FAULT_HEAL, FAULTS = 16 };
 
-struct plan {                       /* what a seed or a story chose */
+struct plan {                       /* what a seed or a scenario chose */
     bool fencing, promotable, clone, group, ordering;
     bool device;                    /* a quorum device votes, too */
     bool remote;                    /* there is a remote node */
@@ -481,7 +481,7 @@ void changes_call_ends(struct host *h);
 void changes_quorum(struct host *h);        /* corosync has news of it */
 bool changes_are_kept(struct world *c);     /* at rest */
 
-/* ---- scenario.c, stories.c, sweep.c, rehearsals.c ---- */
+/* ---- scenario.c, sweep.c, rehearsals.c ---- */
 
 void cluster_init(struct world *c, struct sim *s, unsigned nodes);
 void cluster_end(struct world *c);
@@ -491,10 +491,6 @@ bool cluster_start(struct world *c);
 /* Faults are over: repair, start and tidy everything, and wait until it is at rest. */
 bool cluster_calm(struct world *c);
 bool scenario_seed(struct world *c);
-unsigned stories_count(void);
-const char *stories_name(unsigned story);
-unsigned stories_nodes(unsigned story);
-bool story_run(struct world *c, unsigned story);
 unsigned sweeps_count(void);
 const char *sweeps_name(unsigned sweep);
 struct sweep_points {

@@ -1,13 +1,14 @@
 /* cluster-sim: command line and report.
  *
- *   cluster-sim [--seed N] [--seeds COUNT] [--story N] [--nodes N] [--trace] [--inputs FOLDER] [--verbose]
- *               [--sweep N] [--every N] [--point N] [--rehearsals] [--slow SECONDS]
+ *   cluster-sim [--seed N] [--seeds COUNT] [--scenario NAME] [--list] [--nodes N] [--trace] [--verbose]
+ *               [--inputs FOLDER] [--sweep N] [--every N] [--point N] [--rehearsals] [--slow SECONDS]
  *               [--guests PERCENT] [--rough | --dense | --watchdog | --disks] [--starts]
  *
- * Runs the stories, one in so many (--every) points of the sweeps, then COUNT seeds from N on (the
- * environment's CLUSTER_SIM_SEEDS is a default for COUNT); with --seed only seeds, with --story or --sweep
- * only that one; with --rehearsals seeds of those instead. Speaks TAP, one test for a story, a sweep and ten
- * seeds. What fails is run again and its last events are told. --inputs keeps what the scheduler was given,
+ * Runs the scenarios, one in so many (--every) points of the sweeps, then COUNT seeds from N on (the
+ * environment's CLUSTER_SIM_SEEDS is a default for COUNT); with --seed only seeds, with --scenario only that
+ * scenario or subject, with --sweep only that sweep; with --rehearsals seeds of those instead. --list prints
+ * the scenarios. Speaks TAP, one test for a scenario, a sweep and ten seeds.
+ * What fails is run again and its last events are told. --inputs keeps what the scheduler was given,
  * named by time in ms, node and transition, for crm_simulate -x. With --slow many agents take up to that
  * long. --guests: how many seeds have a guest node, and how many a bundle; with 0 the others' course is the
  * same. --rough makes small clusters with many faults of few kinds, --dense of many kinds. With
@@ -25,6 +26,8 @@
 #include <time.h>
 #include <unistd.h>
 #include "tests/sim/cluster/memory.h"
+#include "tests/sim/cluster/scenarios/scenarios.h"
+#include "tests/sim/totem/names.h"
 
 #define SEEDS_PER_TEST 10u
 #ifdef __SANITIZE_ADDRESS__
@@ -71,11 +74,12 @@ void sim_note(struct sim *s, const struct sim_node *n, const char *format, ...)
     trace_line(stdout, line);
 }
 
-/* What to run: a seed, a story, or a sweep. */
+/* What to run: a seed, a scenario, or a sweep. */
 struct job {
-    enum { SEED, STORY, SWEEP, REHEARSAL, START } kind;
+    enum { SEED, SCENARIO, SWEEP, REHEARSAL, START } kind;
     unsigned number, nodes;             /* nodes of a seed, 0 = as the seed has it */
     uint64_t seed;
+    const struct scenario *scenario;
     struct sweep_points points;
 };
 
@@ -105,7 +109,7 @@ static void perform(const struct job *job, bool trace, struct outcome *o)
     c->guests = guests;
     c->worsen = worsen;
     cluster_init(c, s, job->nodes);
-    o->ok = job->kind == STORY ? story_run(c, job->number)
+    o->ok = job->kind == SCENARIO ? scenario_play(c, job->scenario)
             : job->kind == SWEEP ? sweep_run(c, job->number, &job->points)
             : job->kind == START ? traffic_of_start(c, job->number == 1)
             : job->kind == REHEARSAL ? rehearsal_run(c) : scenario_seed(c);
@@ -183,23 +187,19 @@ static const char *job_name(const struct job *job)
 {
     static char name[64];
 
-    if (job->kind == STORY || job->kind == SWEEP) {
-        return job->kind == STORY ? stories_name(job->number) : sweeps_name(job->number);
+    if (job->kind == SCENARIO || job->kind == SWEEP) {
+        return job->kind == SCENARIO ? job->scenario->name : sweeps_name(job->number);
     }
     snprintf(name, sizeof name, "seed %llu", (unsigned long long)job->seed);
     return name;
 }
 
-static void report_failure(const struct job *job, const char *reason)
+static void print_command(const struct job *job)
 {
-    struct outcome again;
+    if (job->kind == SCENARIO) {
+        g_autofree char *slow = slow_s > 0 ? g_strdup_printf(" --slow %u", slow_s) : g_strdup("");
 
-    printf("# %s: %s\n", job_name(job), reason);
-    again = run(job, LAST_EVENTS);
-    printf("# %s: %s%s\n", job_name(job), again.reason,
-           strcmp(again.reason, reason) == 0 ? "" : " (NOT the same when run again)");
-    if (job->kind == STORY) {
-        printf("# again: cluster-sim --story %u --trace\n", job->number);
+        printf("# again: cluster-sim --scenario %s%s --trace\n", job->scenario->name, slow);
     } else {
         printf("# again: cluster-sim %s--seed %llu --seeds 1 --nodes %u --slow %u --guests %u%s --trace\n",
                job->kind == REHEARSAL ? "--rehearsals " : "", (unsigned long long)job->seed, job->nodes,
@@ -210,6 +210,16 @@ static void report_failure(const struct job *job, const char *reason)
                : worsen == plan_roughen  ? " --rough"
                                          : " --dense");
     }
+}
+
+static void report_failure(const struct job *job, const char *reason)
+{
+    struct outcome again;
+
+    printf("# %s: %s\n", job_name(job), reason);
+    again = run(job, LAST_EVENTS);
+    printf("# %s: %s%s\n", job_name(job), again.reason,
+           strcmp(again.reason, reason) == 0 ? "" : " (NOT the same when run again)");
 }
 
 static bool run_and_report(const struct job *job, bool trace)
@@ -225,17 +235,36 @@ static bool run_and_report(const struct job *job, bool trace)
     } else {
         report_failure(job, o.reason);
     }
+    if (job->kind != SWEEP) {           /* a sweep prints the options for each point that failed */
+        print_command(job);
+    }
     return false;
 }
 
-static bool run_story(unsigned story, unsigned test, bool trace)
+/* They are the first tests. */
+static bool run_scenarios(const GPtrArray *scenarios, bool trace)
 {
-    struct job job = {.kind = STORY, .number = story, .nodes = stories_nodes(story), .seed = story + 1};
-    bool ok = run_and_report(&job, trace);
+    bool all = true;
 
-    printf("%sok %u - %s\n", ok ? "" : "not ", test, stories_name(story));
-    fflush(stdout);
-    return ok;
+    for (guint i = 0; i < scenarios->len; i++) {
+        const struct scenario *one = g_ptr_array_index(scenarios, i);
+        struct job job = {.kind = SCENARIO, .scenario = one, .nodes = one->nodes, .seed = one->seed};
+        bool ok = run_and_report(&job, trace);
+
+        printf("%sok %u - %s: %s\n", ok ? "" : "not ", i + 1, one->name, one->description);
+        fflush(stdout);
+        all = all && ok;
+    }
+    return all;
+}
+
+static void list_scenarios(const GPtrArray *scenarios)
+{
+    for (guint i = 0; i < scenarios->len; i++) {
+        const struct scenario *one = g_ptr_array_index(scenarios, i);
+
+        name_list(one->name, one->description);
+    }
 }
 
 static bool run_sweep(unsigned sweep, const struct sweep_points *points, unsigned test, bool trace)
@@ -305,26 +334,28 @@ static uint64_t number(const char *text, const char *what)
 }
 
 struct options {
-    uint64_t first, count, nodes, story, sweep;     /* story, sweep UINT64_MAX: all */
+    uint64_t first, count, nodes, sweep;    /* sweep UINT64_MAX: all */
+    const char *scenario;                   /* or a subject; NULL: all */
     struct sweep_points points;
-    bool trace, verbose, stories_too, rehearsals, starts;
+    bool trace, verbose, scenarios_too, rehearsals, starts, list;
 };
 
 static struct options parse_options(int argc, char **argv)
 {
     static const struct option names[] = {
         {"seed", required_argument, NULL, 's'}, {"seeds", required_argument, NULL, 'n'},
-        {"nodes", required_argument, NULL, 'N'}, {"story", required_argument, NULL, 'S'},
+        {"nodes", required_argument, NULL, 'N'}, {"scenario", required_argument, NULL, 'S'},
         {"sweep", required_argument, NULL, 'w'}, {"every", required_argument, NULL, 'e'},
         {"point", required_argument, NULL, 'p'}, {"trace", no_argument, NULL, 't'},
         {"inputs", required_argument, NULL, 'i'}, {"verbose", no_argument, NULL, 'v'},
         {"rehearsals", no_argument, NULL, 'r'}, {"slow", required_argument, NULL, 'l'},
         {"guests", required_argument, NULL, 'g'}, {"rough", no_argument, NULL, 'R'},
         {"dense", no_argument, NULL, 'D'}, {"watchdog", no_argument, NULL, 'W'},
-        {"disks", no_argument, NULL, 'd'}, {"starts", no_argument, NULL, 'A'}, {NULL, 0, NULL, 0},
+        {"disks", no_argument, NULL, 'd'}, {"starts", no_argument, NULL, 'A'},
+        {"list", no_argument, NULL, 'L'}, {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
-    struct options o = {.first = 1, .story = UINT64_MAX, .sweep = UINT64_MAX, .stories_too = true,
+    struct options o = {.first = 1, .sweep = UINT64_MAX, .scenarios_too = true,
                         .points = {.every = DEFAULT_EVERY, .only = -1},
                         .count = env != NULL ? number(env, "CLUSTER_SIM_SEEDS") : DEFAULT_SEEDS};
     int option;
@@ -333,9 +364,10 @@ static struct options parse_options(int argc, char **argv)
         switch (option) {
         case 's':
             o.first = number(optarg, "--seed");
-            o.stories_too = false;
+            o.scenarios_too = false;
             break;
-        case 'S': o.story = number(optarg, "--story"); break;
+        case 'S': o.scenario = optarg; break;
+        case 'L': o.list = true; break;
         case 'w': o.sweep = number(optarg, "--sweep"); break;
         case 'e': o.points.every = (unsigned)number(optarg, "--every"); break;
         case 'p': o.points.only = (int)number(optarg, "--point"); break;
@@ -353,41 +385,40 @@ static struct options parse_options(int argc, char **argv)
         case 'v': o.verbose = true; break;
         case 'r':
             o.rehearsals = true;
-            o.stories_too = false;
+            o.scenarios_too = false;
             break;
         default: o.nodes = HOSTS_MAX + 1; break;
         }
     }
-    if (o.nodes > HOSTS_MAX || o.nodes == 1 || optind < argc
-        || (o.story != UINT64_MAX && o.story >= stories_count()) || o.points.every == 0
+    if (o.nodes > HOSTS_MAX || o.nodes == 1 || optind < argc || o.points.every == 0
         || (o.sweep != UINT64_MAX && o.sweep >= sweeps_count())) {
-        fprintf(stderr, "usage: cluster-sim [--seed N] [--seeds COUNT] [--story N] [--nodes 2..32]\n"
+        fprintf(stderr, "usage: cluster-sim [--seed N] [--seeds COUNT] [--scenario NAME] [--list]\n"
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
                         "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
                         "                   [--rough | --dense | --watchdog | --disks] [--starts]\n"
-                        "                   [--verbose]\n");
+                        "                   [--nodes 2..32] [--verbose]\n");
         exit(2);
     }
     return o;
 }
 
-static bool run_all(const struct options *o)
+static bool run_all(const struct options *o, const GPtrArray *scenarios)
 {
-    unsigned test = 0, stories = o->stories_too ? stories_count() : 0;
-    uint64_t rehearsals = stories > 0 ? REHEARSALS : 0;
+    unsigned test = o->scenarios_too ? scenarios->len : 0;
+    uint64_t rehearsals = o->scenarios_too ? REHEARSALS : 0;
     int of = o->rehearsals ? REHEARSAL : SEED;
     bool all = true;
 
-    printf("1..%llu\n", (unsigned long long)(stories + (stories > 0 ? sweeps_count() + 3 : 0)
+    printf("1..%llu\n", (unsigned long long)(test + (o->scenarios_too ? sweeps_count() + 3 : 0)
                                              + (rehearsals + SEEDS_PER_TEST - 1) / SEEDS_PER_TEST
                                              + (o->count + SEEDS_PER_TEST - 1) / SEEDS_PER_TEST));
-    for (unsigned story = 0; story < stories; story++) {
-        all = run_story(story, ++test, o->trace) && all;
+    if (o->scenarios_too) {
+        all = run_scenarios(scenarios, o->trace);
     }
-    for (unsigned sweep = 0; sweep < sweeps_count() && stories > 0; sweep++) {
+    for (unsigned sweep = 0; sweep < sweeps_count() && o->scenarios_too; sweep++) {
         all = run_sweep(sweep, &o->points, ++test, o->trace) && all;
     }
-    if (stories > 0) {
+    if (o->scenarios_too) {
         all = run_twice(o->first, (unsigned)o->nodes, ++test) && all;
         all = run_starts(STARTING_HOSTS, test + 1, o->trace) && all;
         test += 2;
@@ -408,12 +439,20 @@ static bool run_all(const struct options *o)
 int main(int argc, char **argv)
 {
     struct options o = parse_options(argc, argv);
+    g_autoptr(GPtrArray) scenarios = scenarios_select(o.scenario);
     bool all;
 
+    if (scenarios->len == 0) {
+        name_refuse("cluster-sim", o.scenario);
+    }
+    if (o.list) {
+        list_scenarios(scenarios);
+        return 0;
+    }
     memory_init();
-    if (o.story != UINT64_MAX) {
-        printf("1..1\n");
-        all = run_story((unsigned)o.story, 1, o.trace);
+    if (o.scenario != NULL) {
+        printf("1..%u\n", scenarios->len);
+        all = run_scenarios(scenarios, o.trace);
     } else if (o.sweep != UINT64_MAX) {
         printf("1..1\n");
         all = run_sweep((unsigned)o.sweep, &o.points, 1, o.trace);
@@ -421,7 +460,7 @@ int main(int argc, char **argv)
         printf("1..2\n");
         all = run_starts(o.nodes > 0 ? (unsigned)o.nodes : HOSTS_MAX, 1, o.trace);
     } else {
-        all = run_all(&o);
+        all = run_all(&o, scenarios);
     }
     if (o.verbose) {
         printf("# %llu events, %llu s of virtual time, %llu service starts, %llu fencings, %llu schedules, "

@@ -1,17 +1,19 @@
 /*
  * totem-sim: command line and report.
  *
- *   totem-sim [--seed N] [--seeds COUNT] [--nodes N] [--pain N] [--trace] [--verbose]
+ *   totem-sim [--seed N] [--seeds COUNT] [--nodes N] [--scenario NAME] [--list] [--trace] [--verbose]
  *
- * Runs the known pains, then COUNT seeds from N on (default: 5000 from 1, 1000 with sanitizers; the
- * environment's SIM_SEEDS is another default for COUNT). With --seed only seeds, with --pain only that one.
- * Speaks TAP, one test a pain and a hundred seeds. What fails is run again with its story on standard output.
+ * Runs the scenarios, then COUNT seeds from N on (default: 5000 from 1, 1000 with sanitizers; the
+ * environment's SIM_SEEDS is another default for COUNT). With --seed only seeds, with --scenario only that
+ * scenario or subject. --list prints the scenarios. Speaks TAP, one test for a scenario and for a hundred
+ * seeds. What fails is run again with its last events on standard output.
  */
 #include "sim.h"
 
 #include <getopt.h>
 #include <stdarg.h>
 #include <time.h>
+#include "names.h"
 
 #define SEEDS_PER_TEST  100
 #ifdef __SANITIZE_ADDRESS__
@@ -99,8 +101,12 @@ static void report_failure(const struct job *job, const char *reason)
     trace_tell();
     printf("# %s: %s%s\n", job_name(job), again,
            strcmp(again, reason) == 0 ? "" : " (NOT the same when run again)");
+}
+
+static void print_command(const struct job *job)
+{
     if (job->is_pain) {
-        printf("# again: totem-sim --pain %u --trace\n", job->pain);
+        printf("# again: totem-sim --scenario %s --trace\n", pains_name(job->pain));
     } else {
         printf("# again: totem-sim --seed %llu --seeds 1 --nodes %u --trace\n",
                (unsigned long long) job->seed,
@@ -122,6 +128,7 @@ static bool run_and_report(const struct job *job, bool trace)
     } else {
         report_failure(job, reason);
     }
+    print_command(job);
     return false;
 }
 
@@ -130,7 +137,7 @@ static bool run_pain(unsigned pain, unsigned test, bool trace)
     struct job job = {.is_pain = true, .pain = pain};
     bool ok = run_and_report(&job, trace);
 
-    printf("%sok %u - %s\n", ok ? "" : "not ", test, pains_name(pain));
+    printf("%sok %u - %s: %s\n", ok ? "" : "not ", test, pains_name(pain), pains_description(pain));
     fflush(stdout);
     return ok;
 }
@@ -150,12 +157,33 @@ static bool run_seeds(uint64_t first, uint64_t last, unsigned nodes, unsigned te
     return ok;
 }
 
-static bool run_all_pains(unsigned *test, bool trace)
+static unsigned count_pains(const char *wanted)
+{
+    unsigned count = 0;
+
+    for (unsigned pain = 0; pain < pains_count(); pain++) {
+        count += name_is_selected(pains_name(pain), wanted);
+    }
+    return count;
+}
+
+static void list_pains(const char *wanted)
+{
+    for (unsigned pain = 0; pain < pains_count(); pain++) {
+        if (name_is_selected(pains_name(pain), wanted)) {
+            name_list(pains_name(pain), pains_description(pain));
+        }
+    }
+}
+
+static bool run_pains(const char *wanted, unsigned *test, bool trace)
 {
     bool ok = true;
 
     for (unsigned pain = 0; pain < pains_count(); pain++) {
-        ok = run_pain(pain, ++*test, trace) && ok;
+        if (name_is_selected(pains_name(pain), wanted)) {
+            ok = run_pain(pain, ++*test, trace) && ok;
+        }
     }
     return ok;
 }
@@ -190,7 +218,8 @@ static uint64_t number(const char *text, const char *what)
 static void usage(void)
 {
     fprintf(stderr,
-            "usage: totem-sim [--seed N] [--seeds COUNT] [--nodes N] [--pain N] [--trace] [--verbose]\n");
+            "usage: totem-sim [--seed N] [--seeds COUNT] [--nodes N] [--scenario NAME] [--list]\n"
+            "                 [--trace] [--verbose]\n");
     exit(2);
 }
 
@@ -198,13 +227,13 @@ int main(int argc, char **argv)
 {
     static const struct option options[] = {
         {"seed", required_argument, NULL, 's'}, {"seeds", required_argument, NULL, 'n'},
-        {"nodes", required_argument, NULL, 'N'}, {"pain", required_argument, NULL, 'p'},
-        {"trace", no_argument, NULL, 't'}, {"verbose", no_argument, NULL, 'v'}, {NULL, 0, NULL, 0},
+        {"nodes", required_argument, NULL, 'N'}, {"scenario", required_argument, NULL, 'p'},
+        {"trace", no_argument, NULL, 't'}, {"verbose", no_argument, NULL, 'v'},
+        {"list", no_argument, NULL, 'L'}, {NULL, 0, NULL, 0},
     };
-    const char *env = getenv("SIM_SEEDS");
-    uint64_t first = 1, count = env == NULL ? DEFAULT_SEEDS : number(env, "SIM_SEEDS"), nodes = 0,
-        pain = UINT64_MAX;
-    bool trace = false, verbose = false, pains_too = true, ok = true;
+    const char *env = getenv("SIM_SEEDS"), *wanted = NULL;
+    uint64_t first = 1, count = env == NULL ? DEFAULT_SEEDS : number(env, "SIM_SEEDS"), nodes = 0;
+    bool trace = false, verbose = false, list = false, pains_too = true, ok = true;
     unsigned test = 0;
     int c;
 
@@ -221,7 +250,10 @@ int main(int argc, char **argv)
             nodes = number(optarg, "--nodes");
             break;
         case 'p':
-            pain = number(optarg, "--pain");
+            wanted = optarg;
+            break;
+        case 'L':
+            list = true;
             break;
         case 't':
             trace = true;
@@ -233,16 +265,21 @@ int main(int argc, char **argv)
             usage();
         }
     }
-    if (nodes > SIM_MAX_NODES || (pain != UINT64_MAX && pain >= pains_count())) {
+    if (nodes > SIM_MAX_NODES || optind < argc) {
         usage();
     }
-    if (pain != UINT64_MAX) {
-        printf("1..1\n");
-        ok = run_pain((unsigned) pain, 1, trace);
+    if (count_pains(wanted) == 0) {
+        name_refuse("totem-sim", wanted);
+    }
+    if (list) {
+        list_pains(wanted);
+    } else if (wanted != NULL) {
+        printf("1..%u\n", count_pains(wanted));
+        ok = run_pains(wanted, &test, trace);
     } else {
         printf("1..%llu\n", (unsigned long long) ((pains_too ? pains_count() : 0) +
                                                  (count + SEEDS_PER_TEST - 1) / SEEDS_PER_TEST));
-        ok = !pains_too || run_all_pains(&test, trace);
+        ok = !pains_too || run_pains(NULL, &test, trace);
         ok = run_all_seeds(first, count, (unsigned) nodes, &test, trace) && ok;
     }
     if (verbose) {

@@ -355,43 +355,56 @@ static void cold_start(struct sim *s)
 }
 
 static const struct {
-    const char *name;
+    const char *name;                   /* SUBJECT/CASE */
     void (*run)(struct sim *s);
+    const char *description;
 } pains[] = {
-    {"a slow link under load: the others stay together", slow_link},
-    {"frames never reach a node: the others go on", blocked_link},
-    {"the last message is lost: it is sent again at once", last_message_lost},
-    {"a node starts under load: it joins soon", join_under_load},
-    {"a storm of joins on a cold start settles", storm_of_joins},
-    {"a link that loses frames: few lines in the log", lossy_link},
-    {"three nodes form a ring within a second", cold_start},
-    {"48 nodes whose connections come up one by one are soon a ring", many_start},
-    {"a lost node of 48 is noticed as soon as one of 3", one_lost},
-    {"and so is the representative", representative_lost},
-    {"and so are many at once", rack_lost},
-    {"a lost node loses quorum when it is left out, whatever it still hears", lost_with_short_times},
-    {"a node that has not promised the short times gets the full ones", lost_with_full_times},
-    {"a minority loses quorum early also where the others promise nothing", lost_beside_earlier_release},
-    {"a slow token does not break a ring whose members hear each other", late_token},
-    {"a reload that turns detect_silent_nodes off takes effect at once", option_turned_off},
-    {"a node that another one does not hear is not lost", unheard},
-    {"a node that cannot send is left out, and returns", cannot_send},
-    {"a node that cannot receive is left out, and returns", cannot_receive},
-    {"a node reboots within the token time and loses power again", rebooted_twice},
-    {"12 s without multicast: nobody is left out, and the token slows down", short_multicast_loss},
-    {"and so it is without large frames", short_loss_of_large_frames},
-    {"a quiet ring waits for minutes, as upstream's does", loss_in_quiet_ring},
-    {"30 % of all frames are lost: the ring keeps delivering", heavy_loss},
-    {"a node that fails to receive loses quorum when the others drop it", lasting_multicast_loss},
-    {"a node that cannot receive does not keep the others from working", deaf_node},
-    {"nor does one that receives no large frames", large_frames_never_arrive},
-    {"two nodes do not reach each other: a stable majority, then the whole ring", pair_cut},
-    {"and so it is when some nodes try every merge", pair_cut_in_mixed_ring},
-    {"and when the nodes start like that", pair_cut_from_the_start},
-    {"and when a node that tries every merge starts like that", pair_cut_when_old_node_starts},
-    {"and when only one direction is cut", pair_cut_one_way},
-    {"the node that was left out takes the place of one that dies", pair_cut_then_power_cut},
-    {"halves that meet again but for one pair form a majority", pair_cut_between_halves},
+    {"start/under-load", join_under_load, "a node starts under load: it joins soon"},
+    {"start/storm-of-joins", storm_of_joins, "a storm of joins on a cold start settles"},
+    {"start/three-nodes", cold_start, "three nodes form a ring within a second"},
+    {"start/48-nodes", many_start, "48 nodes whose connections come up one by one are soon a ring"},
+    {"links/slow", slow_link, "a slow link under load: the others stay together"},
+    {"links/blocked", blocked_link, "frames never reach a node: the others go on"},
+    {"links/last-message-lost", last_message_lost, "the last message is lost: it is sent again at once"},
+    {"links/lossy", lossy_link, "a link that loses frames: few lines in the log"},
+    {"lost/one-of-48", one_lost, "a lost node of 48 is noticed as soon as one of 3"},
+    {"lost/representative", representative_lost,
+     "a lost representative of 48 nodes is noticed as soon as one of 3"},
+    {"lost/many", rack_lost, "many of 48 nodes that are lost at once are noticed as soon as one of 3"},
+    {"lost/short-times", lost_with_short_times,
+     "a lost node loses quorum when it is left out, whatever it still hears"},
+    {"lost/full-times", lost_with_full_times,
+     "a node that has not promised the short times gets the full ones"},
+    {"lost/beside-earlier-release", lost_beside_earlier_release,
+     "a minority loses quorum early also where the others promise nothing"},
+    {"lost/late-token", late_token, "a slow token does not break a ring whose members hear each other"},
+    {"lost/option-turned-off", option_turned_off,
+     "a reload that turns detect_silent_nodes off takes effect at once"},
+    {"lost/unheard", unheard, "a node that another one does not hear is not lost"},
+    {"outages/cannot-send", cannot_send, "a node that cannot send is left out, and returns"},
+    {"outages/cannot-receive", cannot_receive, "a node that cannot receive is left out, and returns"},
+    {"outages/rebooted-twice", rebooted_twice, "a node reboots within the token time and loses power again"},
+    {"outages/short-multicast-loss", short_multicast_loss,
+     "12 s without multicast: nobody is left out, and the token slows down"},
+    {"outages/short-large-frame-loss", short_loss_of_large_frames,
+     "a short loss of large frames: nobody is left out, and the token slows down"},
+    {"outages/quiet-ring", loss_in_quiet_ring, "a quiet ring waits for minutes, as upstream's does"},
+    {"outages/heavy-loss", heavy_loss, "30 % of all frames are lost: the ring keeps delivering"},
+    {"outages/lasting-multicast-loss", lasting_multicast_loss,
+     "a node that fails to receive loses quorum when the others drop it"},
+    {"outages/deaf-node", deaf_node, "a node that cannot receive does not keep the others from working"},
+    {"outages/no-large-frames", large_frames_never_arrive,
+     "a node that receives no large frames does not keep the others from working"},
+    {"pairs/cut", pair_cut, "two nodes do not reach each other: a stable majority, then the whole ring"},
+    {"pairs/mixed-ring", pair_cut_in_mixed_ring, "a pair is cut while some nodes try every merge"},
+    {"pairs/from-the-start", pair_cut_from_the_start, "a pair is cut when the nodes start"},
+    {"pairs/old-node-starts", pair_cut_when_old_node_starts,
+     "a pair is cut when a node that tries every merge starts"},
+    {"pairs/one-way", pair_cut_one_way, "a pair is cut in one direction only"},
+    {"pairs/then-power-cut", pair_cut_then_power_cut,
+     "the node that was left out takes the place of one that dies"},
+    {"pairs/between-halves", pair_cut_between_halves,
+     "halves that meet again but for one pair form a majority"},
 };
 
 unsigned pains_count(void)
@@ -402,6 +415,11 @@ unsigned pains_count(void)
 const char *pains_name(unsigned pain)
 {
     return pains[pain].name;
+}
+
+const char *pains_description(unsigned pain)
+{
+    return pains[pain].description;
 }
 
 bool pains_run(struct sim *s, unsigned pain)

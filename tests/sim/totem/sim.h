@@ -422,6 +422,7 @@ void scenario_end(struct sim *s);
 /* pains.c */
 unsigned pains_count(void);
 const char *pains_name(unsigned pain);
+const char *pains_description(unsigned pain);
 /* False when it hurts (s->reason says how). */
 bool pains_run(struct sim *s, unsigned pain);
 

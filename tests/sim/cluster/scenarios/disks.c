@@ -1,6 +1,6 @@
-/* Scenarios of changes while disks are slow or full, or the power fails; stories.c has their plans and names.
- * changes.c checks every acknowledgement, and in the end that no acknowledged change is lost. */
-#include "tests/sim/cluster/stories.h"
+/* Scenarios of changes while disks are slow or full, or the power fails. ../changes.c checks every
+ * acknowledgement, and in the end that no acknowledged change is lost. */
+#include "tests/sim/cluster/scenarios/common.h"
 
 #define ANSWER_LIMIT_S 120u /* of the tools */
 
@@ -91,7 +91,7 @@ static bool only_disk_is_lost(struct world *c, struct host *one, struct host *tw
     return succeeds(c, two);
 }
 
-bool peers_are_slow_and_a_disk_is_lost(struct world *c)
+static bool peers_are_slow_and_a_disk_is_lost(struct world *c)
 {
     return in_each_role(c, only_disk_is_lost);
 }
@@ -110,13 +110,13 @@ static bool disks_fill_up(struct world *c, struct host *one, struct host *two, s
     return succeeds(c, one);
 }
 
-bool disks_are_full(struct world *c)
+static bool disks_are_full(struct world *c)
 {
     return in_each_role(c, disks_fill_up);
 }
 
 /* The second command changes nothing, but its success would be taken for that of the change. */
-bool failed_change_is_repeated_elsewhere(struct world *c)
+static bool failed_change_is_repeated_elsewhere(struct world *c)
 {
     const struct change *change;
 
@@ -138,7 +138,7 @@ bool failed_change_is_repeated_elsewhere(struct world *c)
 }
 
 /* One vote is a quorum here, but the survivor of the two must have the change. */
-bool one_of_two_disks_is_slow(struct world *c)
+static bool one_of_two_disks_is_slow(struct world *c)
 {
     c->plan.disk_ms = 1500;
     for (unsigned round = 0; round < 12; round++) {
@@ -154,7 +154,7 @@ bool one_of_two_disks_is_slow(struct world *c)
 /* ---- power failures ---- */
 
 /* At moments between the request and the last sync. Two start again and are changed before the third does. */
-bool power_fails_during_changes(struct world *c)
+static bool power_fails_during_changes(struct world *c)
 {
     c->plan.disks = true;
     for (unsigned round = 0; round < 24; round++) {
@@ -186,14 +186,14 @@ static bool grows_apart(struct world *c, struct host *one, struct host *two, str
     return succeeds(c, one);
 }
 
-bool higher_epoch_has_grown_apart(struct world *c)
+static bool higher_epoch_has_grown_apart(struct world *c)
 {
     return in_each_role(c, grows_apart);
 }
 
 /* Two of four hosts have the device's vote. Three others are a majority later, and have all that the two have
  * acknowledged. */
-bool half_has_grown_apart(struct world *c)
+static bool half_has_grown_apart(struct world *c)
 {
     struct host *h = c->host;
 
@@ -210,7 +210,7 @@ bool half_has_grown_apart(struct world *c)
 }
 
 /* The majority's change is carried by a later half when it meets the copy of the earlier one. */
-bool half_meets_an_earlier_half(struct world *c)
+static bool half_meets_an_earlier_half(struct world *c)
 {
     struct host *h = c->host;
 
@@ -245,7 +245,7 @@ static bool rings_repeat(struct world *c, struct host *one, struct host *two, st
     return succeeds(c, two);
 }
 
-bool ring_numbers_are_lost(struct world *c)
+static bool ring_numbers_are_lost(struct world *c)
 {
     return in_each_role(c, rings_repeat);
 }
@@ -271,7 +271,7 @@ static bool is_changed_before_meeting(struct world *c, struct host *one, struct 
     return refused && succeeds(c, one);
 }
 
-bool manager_has_not_met_the_others(struct world *c)
+static bool manager_has_not_met_the_others(struct world *c)
 {
     return in_each_role(c, is_changed_before_meeting);
 }
@@ -295,13 +295,13 @@ static bool is_changed_without_quorum(struct world *c, struct host *one, struct 
     return succeeds(c, one);
 }
 
-bool partition_without_quorum_is_changed(struct world *c)
+static bool partition_without_quorum_is_changed(struct world *c)
 {
     return in_each_role(c, is_changed_without_quorum);
 }
 
 /* It has quorum alone several times before the other node returns. */
-bool stale_node_has_quorum_alone(struct world *c)
+static bool stale_node_has_quorum_alone(struct world *c)
 {
     c->sim->votes.wait_for_all = false;
     for (unsigned round = 0; round < 4; round++) {
@@ -346,7 +346,38 @@ static bool meets_an_empty_disk(struct world *c, struct host *one, struct host *
     return expect(c, host_quorate(one), "the two have no quorum");
 }
 
-bool stale_node_has_quorum_with_a_new_disk(struct world *c)
+static bool stale_node_has_quorum_with_a_new_disk(struct world *c)
 {
     return in_each_role(c, meets_an_empty_disk);
 }
+
+const struct scenario disks_scenarios[] = {
+    {"disks/only-copy-lost", 75, 3, &unfenced, peers_are_slow_and_a_disk_is_lost,
+     "the peers' disks are slow, and then the only one with a change is lost"},
+    {"disks/full", 76, 3, &unfenced, disks_are_full, "one disk is full, and then most are"},
+    {"disks/two-nodes", 77, 2, &unfenced, one_of_two_disks_is_slow,
+     "two nodes acknowledge what both disks have"},
+    {"disks/power-fails", 78, 3, &unfenced, power_fails_during_changes,
+     "the power of all nodes fails during changes"},
+    {"disks/higher-epoch", 79, 3, &unfenced, higher_epoch_has_grown_apart,
+     "a copy with a higher epoch has diverged"},
+    {"disks/ring-number-lost", 80, 3, &unfenced, ring_numbers_are_lost,
+     "a power failure takes the ring number back"},
+    {"disks/change-before-meeting", 81, 3, &unfenced, manager_has_not_met_the_others,
+     "a CIB manager is asked for a change before it has met the others"},
+    {"disks/changes-without-quorum", 82, 3, &unfenced, partition_without_quorum_is_changed,
+     "a partition without quorum makes more changes than the others"},
+    {"disks/stale-two-node", 83, 2, &unfenced, stale_node_has_quorum_alone,
+     "a stale node has quorum alone by two_node"},
+    {"disks/stale-qdevice", 84, 2, &judged_unfenced, stale_node_has_quorum_alone,
+     "a stale node has quorum alone by a quorum device"},
+    {"disks/stale-with-new-disk", 85, 3, &unfenced, stale_node_has_quorum_with_a_new_disk,
+     "a stale node has quorum with one whose disk is new"},
+    {"disks/half-diverged", 86, 4, &judged_unfenced, half_has_grown_apart,
+     "a copy has diverged in a half with the quorum device's vote"},
+    {"disks/half-meets-half", 87, 4, &judged_unfenced, half_meets_an_earlier_half,
+     "a copy that has diverged in a half meets a later half"},
+    {"disks/failed-change-repeated", 88, 3, &unfenced, failed_change_is_repeated_elsewhere,
+     "a change that has failed is repeated on each node"},
+    {NULL},
+};

@@ -1,5 +1,9 @@
-/* Scenarios of nodes that stop and start, or reboot; stories.c has their plans and names. */
-#include "tests/sim/cluster/stories.h"
+/* Scenarios of nodes that stop and start, or reboot. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+/* A token time as in clouds. */
+static const struct plan patient = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .token_ms = 10000, .network_late_ms = 600};
 
 /* ---- stops and starts around a change of the configuration ---- */
 
@@ -100,19 +104,19 @@ static void do_not_wait_for_all(struct world *c)
     c->sim->votes.wait_for_all = false;
 }
 
-bool nodes_stop_and_start_in_every_order(struct world *c)
+static bool nodes_stop_and_start_in_every_order(struct world *c)
 {
     do_not_wait_for_all(c);
     return in_every_order(c, NOTHING) && in_every_order(c, NEW_SOFTWARE);
 }
 
-bool nodes_start_in_every_order_with_a_new_disk(struct world *c)
+static bool nodes_start_in_every_order_with_a_new_disk(struct world *c)
 {
     return in_every_order(c, NEW_DISK);
 }
 
 /* Both had quorum, and one change must go: that of the lower epoch, as upstream. */
-bool each_node_is_changed_alone(struct world *c)
+static bool each_node_is_changed_alone(struct world *c)
 {
     struct host *first = &c->host[0], *second = &c->host[1];
     unsigned winner, loser;
@@ -160,7 +164,7 @@ static bool is_fenced_once(struct world *c, struct host *h, bool by_administrato
            expect(c, host_of(c, "single1") != NULL, "the service runs nowhere") && cluster_calm(c);
 }
 
-bool reboots_within_the_token_time(struct world *c)
+static bool reboots_within_the_token_time(struct world *c)
 {
     for (unsigned round = 0; round < 12; round++) {
         c->plan.boot_ms = 1000 + 600 * round;
@@ -170,3 +174,19 @@ bool reboots_within_the_token_time(struct world *c)
     }
     return true;
 }
+
+const struct scenario restarts_scenarios[] = {
+    {"restarts/two-nodes", 70, 2, &unfenced, nodes_stop_and_start_in_every_order,
+     "two nodes stop and start in every order around a change"},
+    {"restarts/two-nodes-qdevice", 71, 2, &judged_unfenced, nodes_stop_and_start_in_every_order,
+     "two nodes with a quorum device stop and start in every order around a change"},
+    {"restarts/three-nodes", 72, 3, &unfenced, nodes_stop_and_start_in_every_order,
+     "three nodes stop and start in every order around a change"},
+    {"restarts/new-disk", 73, 3, &unfenced, nodes_start_in_every_order_with_a_new_disk,
+     "three nodes stop and start in every order around a change, one with a new disk"},
+    {"restarts/each-changed-alone", 74, 2, &unfenced, each_node_is_changed_alone,
+     "each of two nodes is changed while the other is stopped"},
+    {"restarts/within-token-time", 89, 3, &patient, reboots_within_the_token_time,
+     "a node that reboots within the token time is fenced once"},
+    {NULL},
+};

@@ -1,8 +1,60 @@
-/* The stories of remote nodes, guests and bundles; stories.c has their plans and names. */
-#include "tests/sim/cluster/stories.h"
+/* Scenarios of remote nodes, guest nodes and bundles. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+static const struct plan with_remote = {
+    .fencing = true, .singles = 2, .no_quorum_policy = "stop", .remote = true};
+
+/* While there is chaos, fencing fails. */
+static const struct plan with_remote_out_of_reach = {.fencing = true,
+                                                     .singles = 1,
+                                                     .no_quorum_policy = "stop",
+                                                     .remote = true,
+                                                     .remote_cuts = true,
+                                                     .fence_fails = 100};
+
+static const struct plan with_remote_unfenced = {.fencing = true,
+                                                 .singles = 1,
+                                                 .no_quorum_policy = "stop",
+                                                 .remote = true,
+                                                 .remote_cuts = true,
+                                                 .remote_unfenced = true};
+
+static const struct plan with_remote_first = {.singles = 1,
+                                              .group = true,
+                                              .ordering = true,
+                                              .no_quorum_policy = "stop",
+                                              .remote = true,
+                                              .remote_cuts = true};
+
+static const struct plan with_remote_frozen = {.singles = 2, .no_quorum_policy = "freeze", .remote = true};
+
+static const struct plan with_guests = {
+    .fencing = true, .singles = 2, .no_quorum_policy = "stop", .guest = true, .bundle = true};
+
+static const struct plan moving_far = {.fencing = true,
+                                       .singles = 1,
+                                       .migration = true,
+                                       .no_quorum_policy = "stop",
+                                       .start_s = 15,
+                                       .remote = true,
+                                       .guest = true};
+
+static const struct plan moving_far_slowly = {.fencing = true,
+                                              .singles = 1,
+                                              .migration = true,
+                                              .no_quorum_policy = "stop",
+                                              .move_s = 15,
+                                              .remote = true};
+
+static const struct plan moving_slowly_to_a_guest = {.fencing = true,
+                                                     .singles = 1,
+                                                     .migration = true,
+                                                     .no_quorum_policy = "stop",
+                                                     .move_s = 15,
+                                                     .guest = true};
 
 /* First the host with the connection is lost, which moves while the service goes on; then the node itself. */
-bool remote_node_is_lost(struct world *c)
+static bool remote_node_is_lost(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME);
     uint64_t before;
@@ -34,7 +86,7 @@ static const xmlNode *history_of(struct host *h, const char *node, const char *r
 
 /* The host of the connection had erased what was known of the remote node, and was lost before it had asked
  * again. When nobody could connect, one attempt to fence it was all: the service was started elsewhere. */
-bool remote_node_is_out_of_reach(struct world *c)
+static bool remote_node_is_out_of_reach(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME), *router;
     uint64_t before;
@@ -72,7 +124,7 @@ static void start_anew_without(struct world *c, struct host *remote)
 }
 
 /* The same happened when the cluster had started anew, and knew nothing of it at all. */
-bool remote_node_is_out_of_reach_at_the_start(struct world *c)
+static bool remote_node_is_out_of_reach_at_the_start(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME);
 
@@ -84,7 +136,7 @@ bool remote_node_is_out_of_reach_at_the_start(struct world *c)
 }
 
 /* But services do not wait for ever for one that was never seen, and that nothing can fence. */
-bool remote_node_without_a_device_is_off(struct world *c)
+static bool remote_node_without_a_device_is_off(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME);
 
@@ -96,7 +148,7 @@ bool remote_node_without_a_device_is_off(struct world *c)
 
 /* No node reaches another, and the one with the newest configuration is not the one that has stopped the
  * service on the remote node: in its copy it still ran there, and nobody started it again. */
-bool remote_history_from_another_part(struct world *c)
+static bool remote_history_from_another_part(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME), *apart;
 
@@ -124,7 +176,7 @@ bool remote_history_from_another_part(struct world *c)
 
 /* The host of the connection is cut off, and stops the service. The others have begun to connect when it is
  * back: the connection counted as made and the service as running, and what comes after it was started. */
-bool remote_history_is_old_while_connecting(struct world *c)
+static bool remote_history_is_old_while_connecting(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME), *router, *other;
 
@@ -152,7 +204,7 @@ bool remote_history_is_old_while_connecting(struct world *c)
 }
 
 /* The part with quorum fences this node, but not the remote one, and takes the service for stopped there. */
-bool frozen_part_has_a_remote_node(struct world *c)
+static bool frozen_part_has_a_remote_node(struct world *c)
 {
     struct host *router = remote_router(host_find(c, REMOTE_NAME));
 
@@ -172,7 +224,7 @@ bool frozen_part_has_a_remote_node(struct world *c)
 
 /* It had moved live from a remote node to a guest whose state was not known yet when the remote node's
  * history was read: it was started on the remote node again, and stayed on the guest. */
-bool moves_to_a_guest(struct world *c)
+static bool moves_to_a_guest(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME), *guest = host_find(c, GUEST_NAME);
 
@@ -185,7 +237,7 @@ bool moves_to_a_guest(struct world *c)
 
 /* Only the source's history told that the service had arrived, so the guest was not taken for lost: a stop
  * was sent through the failed connection, where it could only fail. */
-bool moves_to_a_guest_whose_connection_fails(struct world *c)
+static bool moves_to_a_guest_whose_connection_fails(struct world *c)
 {
     struct host *guest = host_find(c, GUEST_NAME);
 
@@ -208,7 +260,7 @@ bool moves_to_a_guest_whose_connection_fails(struct world *c)
 
 /* The next host that connects to the remote node finds out anew what runs there. With what was erased for
  * that went the only trace of the move: the service was started on the remote node again. */
-bool connection_moves_after_a_service(struct world *c)
+static bool connection_moves_after_a_service(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME), *router, *target;
 
@@ -230,7 +282,7 @@ bool connection_moves_after_a_service(struct world *c)
 
 /* The target was asked when the connection had been made anew, long before the service came; and nobody was
  * connected when it did. It was started a second time. */
-bool move_outlasts_two_connections(struct world *c)
+static bool move_outlasts_two_connections(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME), *dc = dc_of(c), *router = not_dc(c);
 
@@ -251,7 +303,7 @@ bool move_outlasts_two_connections(struct world *c)
 }
 
 /* The host of the connection did not look for the service where it had gone: on itself. */
-bool refreshed_after_a_service_moved(struct world *c)
+static bool refreshed_after_a_service_moved(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME), *router;
 
@@ -272,8 +324,8 @@ bool refreshed_after_a_service_moved(struct world *c)
 }
 
 /* The executor ended the monitors of the host that had given its connection away, and nobody asked again: the
- * service was unwatched for good (seed 810006715). */
-bool monitors_outlast_their_connection(struct world *c)
+ * service was unwatched for good. */
+static bool monitors_outlast_their_connection(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME), *next = third(c, remote_router(remote), NULL);
 
@@ -286,7 +338,7 @@ bool monitors_outlast_their_connection(struct world *c)
 }
 
 /* Monitors do end with the last connection. Its controller dies, each time a little later in the move. */
-bool connection_ends_before_it_is_taken_over(struct world *c)
+static bool connection_ends_before_it_is_taken_over(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME);
     bool watched = true;
@@ -307,7 +359,7 @@ bool connection_ends_before_it_is_taken_over(struct world *c)
 }
 
 /* Once the guest's service runs there, first the guest dies by itself, then with its host. */
-bool guest_is_lost(struct world *c)
+static bool guest_is_lost(struct world *c)
 {
     struct host *guest = host_find(c, GUEST_NAME);
 
@@ -327,7 +379,7 @@ bool guest_is_lost(struct world *c)
 }
 
 /* The container ends with its executor; then its host does. */
-bool replica_is_lost(struct world *c)
+static bool replica_is_lost(struct world *c)
 {
     struct host *replica = host_find(c, "box-0");
 
@@ -341,3 +393,39 @@ bool replica_is_lost(struct world *c)
     seconds(c, 120);
     return expect(c, service_active(service_find(replica, "worker")), "the replica is not there again");
 }
+
+const struct scenario remote_scenarios[] = {
+    {"remote/lost", 35, 3, &with_remote, remote_node_is_lost,
+     "a remote node and the host of its connection are lost"},
+    {"remote/history-from-partition", 36, 3, &with_remote_frozen, remote_history_from_another_part,
+     "the history of a remote node comes from another partition"},
+    {"remote/migration-to-guest", 38, 3, &moving_far, moves_to_a_guest,
+     "a service has migrated from a remote node to a guest node"},
+    {"remote/guest-lost", 39, 3, &with_guests, guest_is_lost, "a guest node is lost, and then its host"},
+    {"remote/replica-lost", 40, 3, &with_guests, replica_is_lost,
+     "a replica of a bundle is lost, and then its host"},
+    {"remote/migration-connection-lost", 42, 3, &moving_far, connection_moves_after_a_service,
+     "a service has migrated from a remote node when the host of its connection is lost"},
+    {"remote/migration-refreshed", 43, 3, &moving_far, refreshed_after_a_service_moved,
+     "a service has migrated from a remote node that is refreshed"},
+    {"remote/migration-two-connections", 52, 3, &moving_far_slowly, move_outlasts_two_connections,
+     "a live migration from a remote node outlasts two connections"},
+    {"remote/frozen-partition", 53, 3, &with_remote_frozen, frozen_part_has_a_remote_node,
+     "a partition without quorum moves nothing to a remote node"},
+    {"remote/unreachable", 56, 3, &with_remote_out_of_reach, remote_node_is_out_of_reach,
+     "a remote node whose state is unknown is unreachable"},
+    {"remote/unreachable-at-start", 60, 3, &with_remote_out_of_reach,
+     remote_node_is_out_of_reach_at_the_start, "a remote node is unreachable when the cluster starts"},
+    {"remote/off-without-device", 61, 3, &with_remote_unfenced, remote_node_without_a_device_is_off,
+     "a remote node that nothing can fence is off when the cluster starts"},
+    {"remote/monitors-after-move", 65, 3, &with_remote, monitors_outlast_their_connection,
+     "a service on a remote node is monitored after its connection has moved"},
+    {"remote/ends-before-takeover", 66, 3, &with_remote, connection_ends_before_it_is_taken_over,
+     "a connection ends just before another host takes it over"},
+    {"remote/guest-connection-fails", 68, 3, &moving_slowly_to_a_guest,
+     moves_to_a_guest_whose_connection_fails,
+     "a guest node's connection fails while a service migrates there"},
+    {"remote/ordering-while-connecting", 69, 3, &with_remote_first, remote_history_is_old_while_connecting,
+     "a resource ordered after one on a remote node waits for the pending connection"},
+    {NULL},
+};

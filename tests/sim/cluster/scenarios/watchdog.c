@@ -1,27 +1,27 @@
 /* Scenarios of watchdog fencing. That no service runs twice is checked throughout. */
-#include "tests/sim/cluster/stories.h"
+#include "tests/sim/cluster/scenarios/common.h"
 
 #include "cib/cib_client.h"
 #include "stonithd/devices/self_fencing.h"
 
-const struct plan self_fencing = {
+static const struct plan self_fencing = {
     .fencing = true, .no_switch = true, .watchdog_s = 10, .singles = 1, .no_quorum_policy = "stop"};
-const struct plan self_fencing_far = {.fencing = true,
-                                      .no_switch = true,
-                                      .watchdog_s = 10,
-                                      .singles = 1,
-                                      .no_quorum_policy = "stop",
-                                      .remote = true,
-                                      .remote_cuts = true};
+static const struct plan self_fencing_far = {.fencing = true,
+                                             .no_switch = true,
+                                             .watchdog_s = 10,
+                                             .singles = 1,
+                                             .no_quorum_policy = "stop",
+                                             .remote = true,
+                                             .remote_cuts = true};
 /* Without quorum services go on running, so that only a reset stops them. The option is set later. */
-const struct plan sbd_only = {
+static const struct plan sbd_only = {
     .fencing = true, .no_switch = true, .sbd = true, .singles = 1, .no_quorum_policy = "freeze"};
-const struct plan sbd_only_mixed = {.fencing = true,
-                                    .no_switch = true,
-                                    .sbd = true,
-                                    .singles = 1,
-                                    .no_quorum_policy = "freeze",
-                                    .upstream = 1U << 0};
+static const struct plan sbd_only_mixed = {.fencing = true,
+                                           .no_switch = true,
+                                           .sbd = true,
+                                           .singles = 1,
+                                           .no_quorum_policy = "freeze",
+                                           .upstream = 1U << 0};
 
 /* ---- steps ---- */
 
@@ -117,7 +117,7 @@ static void cold_start_without(struct world *c, const struct host *missing)
 
 /* ---- nodes that have sbd ---- */
 
-bool watchdog_resets_the_dc(struct world *c)
+static bool watchdog_resets_the_dc(struct world *c)
 {
     struct host *dc = dc_of(c);
 
@@ -127,7 +127,7 @@ bool watchdog_resets_the_dc(struct world *c)
     return bring(c, dc) && recovers_from(c, dc);
 }
 
-bool watchdog_resets_without_corosync(struct world *c)
+static bool watchdog_resets_without_corosync(struct world *c)
 {
     struct host *h = not_dc(c);
 
@@ -139,7 +139,7 @@ bool watchdog_resets_without_corosync(struct world *c)
 }
 
 /* The others have begun to wait for its watchdog, which never fires. */
-bool watchdog_target_returns_in_time(struct world *c)
+static bool watchdog_target_returns_in_time(struct world *c)
 {
     struct host *h = not_dc(c);
 
@@ -159,14 +159,14 @@ bool watchdog_target_returns_in_time(struct world *c)
     return expect(c, h->sbd.resets == 0 && host_of(c, "single1") == h, "the service has not stayed");
 }
 
-bool watchdog_at_a_cold_start(struct world *c)
+static bool watchdog_at_a_cold_start(struct world *c)
 {
     cold_start_without(c, &c->host[2]);
     return expect(c, host_of(c, "single1") != NULL, "the missing node has sbd, but holds the cluster up");
 }
 
 /* Twice the fencer's own 5 s would be too short for it. */
-bool watchdog_is_slower_on_the_target(struct world *c)
+static bool watchdog_is_slower_on_the_target(struct world *c)
 {
     struct host *h = not_dc(c);
 
@@ -176,13 +176,13 @@ bool watchdog_is_slower_on_the_target(struct world *c)
     return bring(c, h) && recovers_from(c, h);
 }
 
-bool watchdog_resets_an_upstream_node(struct world *c)
+static bool watchdog_resets_an_upstream_node(struct world *c)
 {
     set_timeout(c, "10");
     return bring(c, &c->host[0]) && recovers_from(c, &c->host[0]);
 }
 
-bool watchdog_resets_a_remote_node(struct world *c)
+static bool watchdog_resets_a_remote_node(struct world *c)
 {
     struct host *far = host_find(c, REMOTE_NAME);
 
@@ -199,7 +199,7 @@ bool watchdog_resets_a_remote_node(struct world *c)
 
 /* ---- nodes that lack it ---- */
 
-bool sbd_was_forgotten(struct world *c)
+static bool sbd_was_forgotten(struct world *c)
 {
     struct host *h = without_sbd(c, not_dc(c));
 
@@ -211,7 +211,7 @@ bool sbd_was_forgotten(struct world *c)
            stays_on(c, h);
 }
 
-bool sbd_was_forgotten_beside_upstream(struct world *c)
+static bool sbd_was_forgotten_beside_upstream(struct world *c)
 {
     struct host *h = without_sbd(c, &c->host[2]);
 
@@ -224,7 +224,7 @@ bool sbd_was_forgotten_beside_upstream(struct world *c)
            expect(c, host_of(c, "single1") != NULL, "the service runs nowhere");
 }
 
-bool sbd_runs_nowhere(struct world *c)
+static bool sbd_runs_nowhere(struct world *c)
 {
     for (unsigned i = 0; i < c->n; i++) {
         without_sbd(c, &c->host[i]);
@@ -240,7 +240,7 @@ bool sbd_runs_nowhere(struct world *c)
     return stays_on(c, host_of(c, "single1"));
 }
 
-bool sbd_is_too_slow(struct world *c)
+static bool sbd_is_too_slow(struct world *c)
 {
     struct host *h = not_dc(c);
 
@@ -251,7 +251,7 @@ bool sbd_is_too_slow(struct world *c)
            is_named(c, dc_of(c), h);
 }
 
-bool sbd_stops_later(struct world *c)
+static bool sbd_stops_later(struct world *c)
 {
     struct host *h = not_dc(c);
 
@@ -265,7 +265,7 @@ bool sbd_stops_later(struct world *c)
 }
 
 /* The others never hear of it, so the node must do what its sbd would have done. */
-bool sbd_stops_when_cut_off(struct world *c)
+static bool sbd_stops_when_cut_off(struct world *c)
 {
     struct host *h = not_dc(c);
 
@@ -281,7 +281,7 @@ bool sbd_stops_when_cut_off(struct world *c)
 }
 
 /* It cannot know of the option, so it cannot leave. */
-bool sbd_was_never_seen(struct world *c)
+static bool sbd_was_never_seen(struct world *c)
 {
     struct host *h = without_sbd(c, not_dc(c)), *dc = dc_of(c);
 
@@ -298,7 +298,7 @@ bool sbd_was_never_seen(struct world *c)
     return is_named(c, dc, h) && stays_on(c, h);
 }
 
-bool sbd_is_not_expected(struct world *c)
+static bool sbd_is_not_expected(struct world *c)
 {
     struct host *h = without_sbd(c, &c->host[2]);
 
@@ -311,7 +311,7 @@ bool sbd_is_not_expected(struct world *c)
     return bring(c, h) && stays_on(c, h);
 }
 
-bool sbd_is_missing_on_a_remote_node(struct world *c)
+static bool sbd_is_missing_on_a_remote_node(struct world *c)
 {
     struct host *far = host_find(c, REMOTE_NAME);
 
@@ -329,7 +329,7 @@ bool sbd_is_missing_on_a_remote_node(struct world *c)
 
 /* ---- the option's new name, which an upstream node does not see ---- */
 
-bool watchdog_by_its_new_name(struct world *c)
+static bool watchdog_by_its_new_name(struct world *c)
 {
     struct host *h = not_dc(c);
 
@@ -337,7 +337,7 @@ bool watchdog_by_its_new_name(struct world *c)
     return bring(c, h) && recovers_from(c, h);
 }
 
-bool upstream_has_not_checked_its_sbd(struct world *c)
+static bool upstream_has_not_checked_its_sbd(struct world *c)
 {
     struct host *h = &c->host[0];
 
@@ -351,7 +351,7 @@ bool upstream_has_not_checked_its_sbd(struct world *c)
                   "the others counted on a watchdog that nobody has checked");
 }
 
-bool upstream_still_counts_on_the_watchdog(struct world *c)
+static bool upstream_still_counts_on_the_watchdog(struct world *c)
 {
     struct host *h = without_sbd(c, &c->host[2]);
 
@@ -360,3 +360,43 @@ bool upstream_still_counts_on_the_watchdog(struct world *c)
     seconds(c, 60);
     return expect(c, h->launcher == NULL, "the node without sbd still takes part");
 }
+
+const struct scenario watchdog_scenarios[] = {
+    {"watchdog/dc", 90, 3, &self_fencing, watchdog_resets_the_dc,
+     "the DC is reset by its watchdog after all fencers have restarted"},
+    {"watchdog/no-corosync", 91, 3, &self_fencing, watchdog_resets_without_corosync,
+     "a node without corosync is reset by its watchdog"},
+    {"watchdog/quorum-returns", 92, 3, &sbd_only, watchdog_target_returns_in_time,
+     "a node has quorum again before its watchdog fires"},
+    {"watchdog/cold-start", 93, 3, &self_fencing, watchdog_at_a_cold_start,
+     "a node with sbd is missing at a cold start"},
+    {"watchdog/negative-timeout", 94, 3, &sbd_only, watchdog_is_slower_on_the_target,
+     "a negative watchdog timeout follows the target's sbd"},
+    {"watchdog/new-option-name", 95, 3, &sbd_only, watchdog_by_its_new_name,
+     "watchdog fencing is configured by the option's new name"},
+    {"watchdog/upstream-new-name", 96, 3, &sbd_only_mixed, upstream_has_not_checked_its_sbd,
+     "an upstream node does not see the option's new name"},
+    {"watchdog/upstream-former-name", 97, 3, &sbd_only_mixed, upstream_still_counts_on_the_watchdog,
+     "an upstream node sees only the option's former name"},
+    {"watchdog/upstream-node", 98, 3, &sbd_only_mixed, watchdog_resets_an_upstream_node,
+     "an upstream node is reset by its watchdog"},
+    {"watchdog/remote-node", 99, 3, &self_fencing_far, watchdog_resets_a_remote_node,
+     "a remote node is reset by its watchdog"},
+    {"watchdog/sbd-missing", 100, 3, &sbd_only, sbd_was_forgotten,
+     "watchdog fencing is turned on while a node lacks sbd"},
+    {"watchdog/sbd-missing-mixed", 101, 3, &sbd_only_mixed, sbd_was_forgotten_beside_upstream,
+     "a node without sbd leaves a mixed cluster cleanly"},
+    {"watchdog/sbd-nowhere", 102, 3, &sbd_only, sbd_runs_nowhere,
+     "watchdog fencing is turned on while no node has sbd"},
+    {"watchdog/sbd-too-slow", 103, 3, &self_fencing, sbd_is_too_slow, "a node returns with too slow an sbd"},
+    {"watchdog/sbd-stops", 104, 3, &self_fencing, sbd_stops_later, "sbd stops on a node that runs a service"},
+    {"watchdog/sbd-stops-cut-off", 105, 3, &sbd_only, sbd_stops_when_cut_off,
+     "sbd stops on a node that is cut off"},
+    {"watchdog/sbd-never-seen", 106, 3, &sbd_only, sbd_was_never_seen,
+     "watchdog fencing is not used for a node whose sbd was never seen"},
+    {"watchdog/sbd-not-needed", 107, 3, &sbd_only, sbd_is_not_expected,
+     "a node that fence_watchdog does not list needs no sbd"},
+    {"watchdog/sbd-missing-remote", 108, 3, &self_fencing_far, sbd_is_missing_on_a_remote_node,
+     "a remote node returns without sbd"},
+    {NULL},
+};

@@ -1,0 +1,48 @@
+/* What the files of scenarios share. */
+#ifndef TESTS_SIM_CLUSTER_SCENARIOS_COMMON_H
+#define TESTS_SIM_CLUSTER_SCENARIOS_COMMON_H
+
+#include "tests/sim/cluster/scenarios/scenarios.h"
+
+/* ---- one table for each subject, in the file of that name ---- */
+
+extern const struct scenario cib_scenarios[], daemons_scenarios[], disks_scenarios[], fencing_scenarios[],
+    migration_scenarios[], remote_scenarios[], resources_scenarios[], restarts_scenarios[],
+    shutdown_scenarios[], watchdog_scenarios[];
+
+/* ---- plans ---- */
+
+extern const struct plan plain;           /* fencing, and resources of each kind */
+extern const struct plan unfenced;        /* no fencing, so a failed stop is left to the administrator */
+extern const struct plan moving;          /* single1 can be migrated live, and takes 15 s to start */
+extern const struct plan quick;           /* a fenced host is up again before the others miss it */
+extern const struct plan judged_unfenced; /* a quorum device, and no fencing */
+
+/* ---- steps ---- */
+
+void seconds(struct world *c, unsigned s); /* lets virtual time pass */
+void isolate(const struct host *h);        /* cuts its links to the other cluster nodes */
+/* Migrates single1 live, and returns when it is active on the target, before its stop on the source. */
+bool move(struct world *c, struct host *to);
+/* Asks for single1 on that host, and expects it there 200 s later. */
+bool fetch(struct world *c, struct host *to);
+
+/* Fails the run unless ok. It is inline so that the static analyzer sees that it returns ok. */
+static inline bool expect(struct world *c, bool ok, const char *what)
+{
+    if (!ok && !c->sim->failed) {
+        cluster_fail(c, NULL, "%s", what);
+    }
+    return ok;
+}
+
+/* ---- hosts ---- */
+
+struct host *dc_of(struct world *c); /* or NULL */
+struct host *not_dc(struct world *c);
+struct host *host_of(struct world *c, const char *name); /* where that service is active, or NULL */
+struct host *host_of_promoted(struct world *c);          /* or NULL */
+struct host *third(struct world *c, const struct host *a, const struct host *b); /* neither a nor b */
+bool has_joined(struct world *c, struct host *h); /* it follows a DC, in a ring of all nodes */
+
+#endif

@@ -1,0 +1,137 @@
+/* Scenarios of daemons that die while their node keeps running. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+/* A promotable service that takes long to say whether it runs. */
+static const struct plan pensive = {
+    .fencing = true, .promotable = true, .singles = 1, .no_quorum_policy = "stop", .monitor_s = 8};
+
+/* A controller dies, and the next one does before the agents have said what runs there, while the node stops.
+ * An instance was once promoted elsewhere, too; and the node did not stop, for its attribute manager did not
+ * know that it was to. */
+static bool forgotten_twice(struct world *c)
+{
+    struct host *h = host_of_promoted(c);
+
+    if (h == dc_of(c)) {
+        not_dc(c)->cpu_us = 100 * SIM_SECOND;
+        daemon_kill(daemon_of(h, CONTROLD)); /* another DC is elected */
+        seconds(c, 60);
+    }
+    if (!expect(c, h != NULL && h != dc_of(c), "the DC is where the database is promoted")) {
+        return false;
+    }
+    daemon_kill(daemon_of(h, CONTROLD));
+    seconds(c, 7);
+    host_stop_pacemaker(h);
+    seconds(c, 1);
+    host_kill_corosync(h);
+    for (unsigned i = 0; i < 120 && h->power; i++) {
+        seconds(c, 1);
+    }
+    return expect(c, !h->power, "the node did not stop");
+}
+
+/* A new DC whose scheduler is not there for a moment once began the join anew without a pause until it
+ * was. */
+static bool scheduler_is_away(struct world *c)
+{
+    struct host *h = not_dc(c);
+    uint64_t before = c->offers;
+
+    h->cpu_us = 100 * SIM_SECOND;
+    daemon_kill(daemon_of(dc_of(c), CONTROLD));
+    for (unsigned i = 0; i < 80 && !c->sim->failed; i++) {
+        daemon_kill(daemon_of(h, SCHEDULERD));
+        cluster_advance(c, i % 2 == 0 ? SIM_MS : 20 * SIM_MS);
+    }
+    seconds(c, 60);
+    return expect(c, dc_of(c) != NULL && c->offers < before + 5 * c->n,
+                  "the join began anew again and again");
+}
+
+static bool every_daemon_dies(struct world *c)
+{
+    for (unsigned i = 0; i < c->n; i++) {
+        for (unsigned part = 0; part < PARTS; part++) {
+            daemon_kill(&c->host[i].daemon[part]);
+            seconds(c, 45);
+        }
+    }
+    return true;
+}
+
+/* The new DC did not ask for the start that is under way, and asked another node for one. */
+static bool dc_dies_in_a_start(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = third(c, dc, NULL);
+
+    admin_role(dc, "single1", "Stopped");
+    admin_move(dc, "single1", h->name);
+    seconds(c, 60);
+    admin_role(dc, "single1", "Started");
+    for (unsigned i = 0; i < 20000 && host_of(c, "single1") == NULL; i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    admin_move(h, "single1", third(c, dc, h)->name);
+    daemon_kill(daemon_of(dc, CONTROLD));
+    seconds(c, 60);
+    return fetch(c, third(c, dc, h));
+}
+
+/* All forgot the status, and the host of the promoted instance did not come back to tell: it counted as one
+ * that is just starting, and another instance was promoted. */
+static bool promoted_on_a_pending_node(struct world *c)
+{
+    struct host *promoted = host_of_promoted(c);
+
+    for (unsigned i = 0; i < c->n; i++) {
+        daemon_kill(daemon_of(&c->host[i], BASED));
+    }
+    for (unsigned i = 0; i < 30000; i++) {
+        cluster_advance(c, SIM_MS);
+        if (daemon_of(promoted, CONTROLD)->running) {
+            daemon_kill(daemon_of(promoted, CONTROLD));
+        }
+    }
+    host_power_off(promoted, "is switched off, for its launcher has given up");
+    return true;
+}
+
+/* A node that had started alone met the one with the services, whose controller died before it had joined.
+ * When that node was lost, too, it counted as one that had never run anything. */
+static bool dies_when_it_is_met(struct world *c)
+{
+    struct host *active = host_of(c, "single1"), *other = third(c, active, NULL);
+
+    host_power_off(other, "power fails");
+    isolate(other);
+    seconds(c, 90);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    for (unsigned i = 0; i < 600000 && !host_quorate(other); i++) {
+        cluster_advance(c, SIM_MS / 10);
+    }
+    for (unsigned i = 0; i < 100; i++) {
+        if (daemon_of(active, BASED)->running) {
+            daemon_kill(daemon_of(active, BASED));
+        }
+        cluster_advance(c, SIM_MS);
+    }
+    active->node->paused_at = c->sim->now;
+    active->node->paused_until = c->sim->now + 60 * SIM_SECOND;
+    seconds(c, 70);
+    return true;
+}
+
+const struct scenario daemons_scenarios[] = {
+    {"daemons/scheduler-away", 4, 3, &plain, scheduler_is_away, "the scheduler of a new DC is away"},
+    {"daemons/each-dies", 7, 3, &plain, every_daemon_dies, "each daemon of each node dies"},
+    {"daemons/dc-dies-during-start", 17, 3, &moving, dc_dies_in_a_start,
+     "the DC dies while a service starts"},
+    {"daemons/controller-dies-twice", 49, 3, &pensive, forgotten_twice,
+     "a controller dies twice where a service is promoted"},
+    {"daemons/promoted-on-pending-node", 57, 3, &plain, promoted_on_a_pending_node,
+     "a service is promoted on a node that has not joined"},
+    {"daemons/dies-before-join", 59, 2, &quick, dies_when_it_is_met,
+     "a controller from another partition dies before it has joined"},
+    {NULL},
+};

@@ -1,0 +1,197 @@
+/* Scenarios of nodes that are lost, fenced, or back before their fencing is confirmed. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+/* Messages between the daemons of a host take long. */
+static const struct plan busy = {
+    .fencing = true, .singles = 2, .no_quorum_policy = "stop", .spread_us = 200000};
+
+/* Hosts that are up again before their fence agent has answered. */
+static const struct plan hasty = {
+    .fencing = true, .singles = 2, .no_quorum_policy = "stop", .boot_ms = 5000, .switch_waits_ms = 12000};
+
+static const struct plan very_hasty = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .boot_ms = 5000, .switch_waits_ms = 25000};
+
+/* A quorum device has the vote that decides. */
+static const struct plan judged = {
+    .fencing = true, .singles = 2, .no_quorum_policy = "stop", .device = true, .stays_off = true};
+
+/* The DC's host loses its power: its services run elsewhere, after it was fenced. */
+static bool dc_dies(struct world *c)
+{
+    struct host *h = dc_of(c);
+    uint64_t before = c->fencings;
+
+    host_power_off(h, "power fails");
+    seconds(c, 120);
+    return expect(c, c->fencings > before, "the DC was not fenced");
+}
+
+/* An administrator reboots a node that is back at once. */
+static bool returns_at_once(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    admin_fence(dc_of(c), h->name);
+    seconds(c, 90);
+    return expect(c, c->fencings == 1, "the node was fenced again");
+}
+
+/* It was told that it had been fenced, and stopped until somebody started it by hand. */
+static bool returns_before_the_answer(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    host_power_off(h, "power fails");
+    seconds(c, 120);
+    return expect(c, c->fencings == 1, "the node was not fenced once") &&
+           expect(c, has_joined(c, h), "the node does not serve");
+}
+
+static bool reboots_before_the_answer(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    admin_fence(dc_of(c), h->name);
+    seconds(c, 120);
+    return expect(c, c->fencings == 1, "the node was not fenced once") &&
+           expect(c, has_joined(c, h), "the node does not serve");
+}
+
+/* The next DC knows nothing of that fencing, and gives the node a service. When it is lost again the old
+ * answer once counted, also for the new request: the service was started a second time. */
+static bool lost_again_before_the_answer(struct world *c)
+{
+    struct host *h = not_dc(c), *dc = dc_of(c);
+
+    admin_move(dc, "single1", h->name);
+    seconds(c, 30);
+    admin_fence(dc, h->name);
+    seconds(c, 10);
+    daemon_kill(daemon_of(dc, CONTROLD));
+    seconds(c, 8);
+    if (!expect(c, c->fencings == 1 && host_of(c, "single1") == h, "the node does not serve again")) {
+        return false;
+    }
+    isolate(h);
+    h->node->paused_until = c->sim->now + 60 * SIM_SECOND;
+    seconds(c, 120);
+    return expect(c, c->fencings == 2, "the node was not fenced anew");
+}
+
+/* Two of five: what the second one ran is started only after it was fenced, too. */
+static bool lost_with_the_dc(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = not_dc(c);
+
+    host_power_off(dc, "power fails");
+    host_power_off(h, "power fails");
+    seconds(c, 120);
+    return expect(c, c->fencings >= 2, "not both nodes were fenced");
+}
+
+/* One of two nodes comes back, knows of no status, and loses the other before there is a DC again. It once
+ * took it for one that had left in good order, and started its services beside it. */
+static bool lost_without_a_dc(struct world *c)
+{
+    struct host *h = not_dc(c), *other = dc_of(c);
+
+    host_stop_pacemaker(h);
+    seconds(c, 60);
+    host_power_on(h, SIM_SECOND);
+    for (unsigned i = 0; i < 60000 && controld_core(h) == NULL; i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    daemon_kill(daemon_of(other, CONTROLD));
+    seconds(c, 3);
+    if (!expect(c, controld_core(h) && controld_core(other) && dc_of(c) == NULL, "there is a DC")) {
+        return false;
+    }
+    c->sim->link[0][1].cut = c->sim->link[1][0].cut = true;
+    seconds(c, 120);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    return expect(c, c->fencings >= 1, "nobody was fenced");
+}
+
+/* Two nodes have met, but their controllers have not when the network fails. Each once took the other for one
+ * that does nothing, and both started all services. */
+static bool split_while_starting(struct world *c)
+{
+    for (unsigned i = 0; i < 2; i++) {
+        host_power_off(&c->host[i], "power fails");
+        host_power_on(&c->host[i], SIM_SECOND);
+    }
+    for (unsigned i = 0; i < 60000 && (!controld_core(&c->host[0]) || !controld_core(&c->host[1])); i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    c->sim->link[0][1].cut = c->sim->link[1][0].cut = true;
+    seconds(c, 120);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    return expect(c, c->fencings >= 1, "nobody was fenced");
+}
+
+/* The DC does not run for a while. The next one came back only then, and took it for one that had left in
+ * good order. The old DC is in standby, so that no history of a service gives another reason to fence it. */
+static bool lost_unseen_by_the_next_dc(struct world *c)
+{
+    struct host *dc = dc_of(c), *next = third(c, dc, NULL), *witness = third(c, dc, next);
+    bool known = false;
+    uint64_t before;
+
+    admin_standby(dc, dc->name, true);
+    seconds(c, 60);
+    c->chaos = true; /* the old DC shall not get the next one fenced */
+    c->plan.fence_fails = 1000;
+    host_kill_corosync(next);
+    cluster_advance(c, 1150 * SIM_MS);
+    daemon_kill(daemon_of(witness, BASED));
+    for (unsigned i = 0; i < 60000 && !known; i++) {
+        cluster_advance(c, SIM_MS);
+        known = controld_core(witness) && strcmp(crmd_state_name(controld_core(witness)), "S_PENDING") == 0 &&
+                crmd_dc(controld_core(witness)) != NULL;
+    }
+    c->chaos = false;
+    before = c->fencings;
+    dc->node->paused_at = c->sim->now;
+    dc->node->paused_until = c->sim->now + 60 * SIM_SECOND;
+    for (unsigned i = 0; i < 60000 && controld_core(next) == NULL; i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    next->cpu_us = 100 * SIM_SECOND;
+    seconds(c, 30);
+    return expect(c, known && dc_of(c) == next, "the node that never met the DC is not the next one") &&
+           expect(c, c->fencings > before, "the lost DC was not fenced");
+}
+
+static bool halves_with_a_device(struct world *c)
+{
+    struct sim *s = c->sim;
+
+    s->link[0][1].cut = s->link[1][0].cut = true;
+    seconds(c, 120);
+    memset(s->link, 0, sizeof s->link);
+    return expect(c, c->host[0].power != c->host[1].power, "not exactly one of the two was fenced") &&
+           expect(c, host_quorate(&c->host[c->host[1].power]), "the one that is left has no quorum") &&
+           expect(c, host_of(c, "single1") && host_of(c, "single2"), "a service does not run");
+}
+
+const struct scenario fencing_scenarios[] = {
+    {"fencing/dc-power-fails", 2, 3, &plain, dc_dies, "the DC's power fails"},
+    {"fencing/back-at-once", 19, 3, &quick, returns_at_once,
+     "a node that is back at once is not fenced again"},
+    {"fencing/lost-returns-early", 20, 3, &hasty, returns_before_the_answer,
+     "a node that was lost returns before its fence agent answers"},
+    {"fencing/rebooted-returns-early", 21, 3, &hasty, reboots_before_the_answer,
+     "a node that is rebooted returns before its fence agent answers"},
+    {"fencing/lost-with-dc", 22, 5, &plain, lost_with_the_dc, "a node is lost with the DC"},
+    {"fencing/lost-without-dc", 23, 2, &plain, lost_without_a_dc, "a node is lost while there is no DC"},
+    {"fencing/split-at-start", 24, 2, &plain, split_while_starting,
+     "two nodes are split while their controllers start"},
+    {"fencing/dc-never-met", 25, 3, &busy, lost_unseen_by_the_next_dc,
+     "a DC is lost that the next one never met"},
+    {"fencing/split-with-qdevice", 34, 2, &judged, halves_with_a_device,
+     "two nodes with a quorum device are split"},
+    {"fencing/lost-again-early", 51, 3, &very_hasty, lost_again_before_the_answer,
+     "a rebooted node is lost again before its fence agent answers"},
+    {NULL},
+};

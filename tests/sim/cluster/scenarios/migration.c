@@ -1,0 +1,288 @@
+/* Scenarios of live migration between cluster nodes; remote.c has those with remote and guest nodes. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+static const struct plan moving_unfenced = {
+    .singles = 1, .migration = true, .no_quorum_policy = "stop", .start_s = 15};
+
+static const struct plan two_moving_unfenced = {
+    .singles = 2, .migration = true, .no_quorum_policy = "stop", .start_s = 18, .move_s = 2};
+
+static const struct plan moving_slowly = {
+    .fencing = true, .singles = 1, .migration = true, .no_quorum_policy = "stop", .move_s = 15};
+
+/* Only the source's history told that the service had moved; it was erased, and the service started again. */
+static bool source_forgets(struct world *c)
+{
+    struct host *source = host_of(c, "single1"), *target = third(c, source, dc_of(c));
+
+    if (!move(c, target)) {
+        return false;
+    }
+    daemon_kill(daemon_of(source, CONTROLD));
+    return fetch(c, third(c, source, target));
+}
+
+static bool source_is_fenced(struct world *c)
+{
+    struct host *source = third(c, dc_of(c), host_of(c, "single1")), *target = third(c, source, dc_of(c));
+
+    if (!move(c, source)) {
+        return false;
+    }
+    seconds(c, 60);
+    if (!move(c, target)) {
+        return false;
+    }
+    admin_move(dc_of(c), "single1", third(c, source, target)->name);
+    cluster_advance(c, 5 * SIM_MS);
+    host_power_off(source, "power fails");
+    return fetch(c, third(c, source, target));
+}
+
+static bool knows_of_move(struct host *h, const struct host *to)
+{
+    char *path = g_strdup_printf("//lrm_rsc_op[@operation='migrate_to'][@op-status='0']"
+                                 "[@migrate_target='%s']",
+                                 to->name);
+    xpath_result_t *found = xpath_eval((xmlNode *)based_cib(h), path, NULL);
+    bool known = xpath_count(found) > 0;
+
+    xpath_free(found);
+    g_free(path);
+    return known;
+}
+
+/* The first move took two transitions, and seemed unfinished when all rejoined: they forgot what was known of
+ * the DC, where it had come to. But it had already moved on, and now the DC was out of reach. */
+static bool moves_on(struct world *c)
+{
+    struct host *dc = dc_of(c), *source = third(c, dc, NULL), *target = third(c, dc, source);
+
+    if (host_of(c, "single1") != source && !move(c, source)) {
+        return false;
+    }
+    seconds(c, 60);
+    if (!move(c, dc)) {
+        return false;
+    }
+    admin_change(c, dc);
+    seconds(c, 60);
+    if (!move(c, target)) {
+        return false;
+    }
+    for (unsigned i = 0; i < 1000 && !knows_of_move(target, target); i++) {
+        cluster_advance(c, SIM_MS / 10);
+    }
+    isolate(dc);
+    return fetch(c, &c->host[c->n - 1] == dc ? &c->host[c->n - 2] : &c->host[c->n - 1]);
+}
+
+/* The arrival of the first move was taken for that of the last one. */
+static bool moves_again(struct world *c)
+{
+    struct host *source = host_of(c, "single1"), *target = third(c, source, NULL);
+
+    for (unsigned i = 0; i < 2; i++) {
+        if (!move(c, target)) {
+            return false;
+        }
+        seconds(c, 60);
+        if (!move(c, source)) {
+            return false;
+        }
+        seconds(c, 60);
+    }
+    return move(c, target) && fetch(c, third(c, source, target));
+}
+
+/* A clean-up erased the source's history, which alone told that the service had moved: it was started there
+ * again. */
+static bool source_is_cleaned_up(struct world *c)
+{
+    struct host *source = host_of(c, "single1"), *target;
+
+    service_die(source, "single1");
+    seconds(c, 60);
+    source = host_of(c, "single1");
+    target = third(c, source, dc_of(c));
+    if (!move(c, target)) {
+        return false;
+    }
+    admin_move(dc_of(c), "single1", third(c, source, target)->name);
+    cluster_advance(c, 5 * SIM_MS);
+    admin_cleanup(c, source);
+    return fetch(c, third(c, source, target));
+}
+
+/* "Not running" is what the target had said long before, but by its clock that was after the move. */
+static bool clocks_differ(struct world *c)
+{
+    struct host *source = host_of(c, "single1"), *target = third(c, source, dc_of(c));
+
+    source->wall_offset -= 900;
+    target->wall_offset += 900;
+    if (!move(c, target)) {
+        return false;
+    }
+    admin_move(dc_of(c), "single1", third(c, source, target)->name);
+    cluster_advance(c, 5 * SIM_MS);
+    return fetch(c, third(c, source, target));
+}
+
+static bool move_on_meanwhile(struct world *c, struct host *target, unsigned after_ms)
+{
+    struct host *source = host_of(c, "single1");
+
+    admin_move(dc_of(c), "single1", target->name);
+    cluster_advance(c, after_ms * SIM_MS);
+    return fetch(c, third(c, source, target));
+}
+
+/* ... or in the very transition that moved it, which is given up meanwhile. */
+static bool clocks_differ_after_a_probe(struct world *c)
+{
+    struct host *source = host_of(c, "single1"), *target = third(c, source, dc_of(c));
+
+    source->wall_offset -= 900;
+    target->wall_offset += 900;
+    admin_refresh(target, target->name);
+    return move_on_meanwhile(c, target, 120);
+}
+
+/* ... or it had said so to another DC, or to the same before its controller died. */
+static bool clocks_differ_for_the_next_dc(struct world *c)
+{
+    struct host *old = dc_of(c), *source = host_of(c, "single1"), *target = third(c, old, source);
+
+    daemon_kill(daemon_of(old, CONTROLD));
+    seconds(c, 60);
+    source->wall_offset -= 900;
+    target->wall_offset += 900;
+    return move_on_meanwhile(c, target, 40);
+}
+
+/* Two halves without quorum. One stops the service before it has come there, and the other forgets where it
+ * went: its controllers die one after the other. */
+static bool arrives_after_its_stop(struct world *c)
+{
+    struct host *source = host_of(c, "single1"), *target = third(c, source, NULL);
+    struct host *beside = third(c, source, target);
+
+    admin_move(dc_of(c), "single1", target->name);
+    seconds(c, 2);
+    for (unsigned i = 0; i < c->n; i++) {
+        for (unsigned k = 0; k < c->n; k++) {
+            bool here = &c->host[i] == source || &c->host[i] == beside;
+
+            c->sim->link[i][k].cut = here != (&c->host[k] == source || &c->host[k] == beside);
+        }
+    }
+    seconds(c, 60);
+    if (!expect(c, host_of(c, "single1") == target, "the service has not come to its target")) {
+        return false;
+    }
+    daemon_kill(daemon_of(beside, CONTROLD));
+    seconds(c, 20);
+    daemon_kill(daemon_of(source, CONTROLD));
+    seconds(c, 3);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    for (unsigned i = 0; i < 60000 && !host_quorate(source); i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    admin_move(source, "single1", source->name);
+    return true;
+}
+
+/* Its new controller, which had not joined yet, knew of no move, and erased the CIB's record of it. */
+static bool source_is_refreshed_before_it_joins(struct world *c)
+{
+    struct host *source = host_of(c, "single1"), *target = third(c, source, dc_of(c));
+
+    if (!move(c, target)) {
+        return false;
+    }
+    admin_move(target, "single1", third(c, source, target)->name);
+    daemon_kill(daemon_of(source, CONTROLD));
+    while (!c->sim->failed && (controld_core(source) == NULL || !daemon_of(source, CONTROLD)->serving)) {
+        cluster_advance(c, SIM_MS / 10);
+    }
+    admin_refresh(source, source->name);
+    return fetch(c, third(c, source, target));
+}
+
+/* The first half of a live move; the rest waits for another service to start, and for a new decision. */
+static void begin_to_move(struct world *c, struct host *to)
+{
+    admin_role(dc_of(c), "single2", "Stopped");
+    seconds(c, 30);
+    admin_role(dc_of(c), "single2", "Started");
+    admin_move(dc_of(c), "single1", to->name);
+    seconds(c, 1);
+    admin_change(c, dc_of(c));
+    seconds(c, 2);
+}
+
+/* It might have come to a node after its stop there, so what that node told when it returned was dropped:
+ * also that the service had moved on from there. It was started a second time. */
+static bool moves_on_from_a_doubted_node(struct world *c)
+{
+    struct host *doubted = &c->host[3], *source = &c->host[1]; /* in the order of the status */
+
+    admin_move(dc_of(c), "single2", dc_of(c)->name);
+    admin_move(dc_of(c), "single1", source->name);
+    seconds(c, 60);
+    begin_to_move(c, doubted);
+    seconds(c, 60);
+    begin_to_move(c, &c->host[2]);
+    isolate(doubted);
+    seconds(c, 8);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    return fetch(c, source);
+}
+
+/* The record of the move reached its CIB alone. The service left all the same, and the others, who had fenced
+ * the DC, started it again. */
+static bool cut_off_before_its_move(struct world *c)
+{
+    struct host *dc = dc_of(c), *target = not_dc(c);
+    uint64_t decisions;
+
+    if (!fetch(c, dc)) {
+        return false;
+    }
+    decisions = c->scheduler_runs;
+    admin_move(dc, "single1", target->name);
+    while (c->scheduler_runs == decisions && !c->sim->failed) {
+        cluster_advance(c, 100);
+    }
+    isolate(dc);
+    return fetch(c, third(c, dc, target));
+}
+
+const struct scenario migration_scenarios[] = {
+    {"migration/source-controller-dies", 9, 4, &moving, source_forgets,
+     "a service has migrated when its source's controller dies"},
+    {"migration/source-fenced", 10, 4, &moving, source_is_fenced,
+     "a service has migrated when its source is fenced"},
+    {"migration/onward-from-isolated-dc", 11, 5, &moving_unfenced, moves_on,
+     "a service has migrated onward from a DC that is cut off"},
+    {"migration/source-cleaned-up", 12, 4, &moving, source_is_cleaned_up,
+     "a service has migrated when its source is cleaned up"},
+    {"migration/clock-ahead", 13, 4, &moving, clocks_differ,
+     "a service has migrated to a node whose clock is ahead"},
+    {"migration/clock-ahead-just-probed", 14, 4, &moving, clocks_differ_after_a_probe,
+     "a service has migrated to a node whose clock is ahead and that was just probed"},
+    {"migration/clock-ahead-new-dc", 15, 4, &moving, clocks_differ_for_the_next_dc,
+     "a service has migrated to a node whose clock is ahead and that another DC had probed"},
+    {"migration/back-and-forth", 16, 3, &moving, moves_again,
+     "a service migrates back and forth several times"},
+    {"migration/arrives-after-stop", 50, 4, &moving_slowly, arrives_after_its_stop,
+     "a service arrives on its target after another partition has stopped it there"},
+    {"migration/dc-cut-off", 54, 3, &moving, cut_off_before_its_move,
+     "a DC that is cut off starts no live migration"},
+    {"migration/onward-from-doubted-node", 58, 4, &two_moving_unfenced, moves_on_from_a_doubted_node,
+     "a service has migrated onward from a node whose history is in doubt"},
+    {"migration/source-refreshed", 62, 4, &moving, source_is_refreshed_before_it_joins,
+     "a service has migrated when its source is refreshed before it has joined"},
+    {NULL},
+};

@@ -1,0 +1,231 @@
+/* Scenarios of resources that fail, or are refreshed, cleaned up or removed. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+/* Services that take long to start. */
+static const struct plan slow = {.fencing = true, .singles = 2, .no_quorum_policy = "stop", .start_s = 15};
+
+/* Failures expire after a minute. */
+static const struct plan forgiving = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .start_s = 15, .failure_timeout = true};
+
+static const struct plan forgiving_far = {.fencing = true,
+                                          .singles = 1,
+                                          .no_quorum_policy = "stop",
+                                          .start_s = 15,
+                                          .failure_timeout = true,
+                                          .remote = true};
+
+static const struct plan with_ticket = {
+    .fencing = true, .singles = 2, .no_quorum_policy = "stop", .ticket = true};
+
+static bool is_starting(struct world *c, const char *name)
+{
+    struct host *h = host_of(c, name);
+
+    return h != NULL && service_find(h, name)->state == SERVICE_STARTING;
+}
+
+/* What failed once stayed down until all that was under way had ended. */
+static bool fails_while_another_starts(struct world *c)
+{
+    admin_role(dc_of(c), "single2", "Stopped");
+    seconds(c, 60);
+    admin_role(dc_of(c), "single2", "Started");
+    seconds(c, 1);
+    if (!expect(c, host_of(c, "single1") && is_starting(c, "single2"), "the services are not there")) {
+        return false;
+    }
+    service_die(host_of(c, "single1"), "single1");
+    seconds(c, 13); /* a monitor sees it after 10 s at most, the start takes 15 s */
+    return expect(c, is_starting(c, "single2") && is_starting(c, "single1"),
+                  "the repair of a service waits for the start of another");
+}
+
+/* A removed resource could not be stopped. The clean-up that was to have it stopped made all forget it. */
+static bool removed_and_cleaned_up(struct world *c)
+{
+    struct host *h;
+
+    admin_extra(dc_of(c), true);
+    seconds(c, 60);
+    h = host_of(c, "extra");
+    c->chaos = true;
+    c->plan.stop_fails = 1000;
+    admin_extra(dc_of(c), false);
+    seconds(c, 60);
+    c->chaos = false;
+    if (!expect(c, h != NULL && h->stop_failed_at > 0, "the resource did not fail to stop")) {
+        return false;
+    }
+    admin_cleanup(c, dc_of(c));
+    seconds(c, 60);
+    return expect(c, host_of(c, "extra") == NULL, "the resource that was removed still runs");
+}
+
+static struct host *where_active(struct world *c, const char *name)
+{
+    for (unsigned i = 0; i < c->n; i++) {
+        if (service_active(service_find(&c->host[i], name))) {
+            return &c->host[i];
+        }
+    }
+    return NULL;
+}
+
+/* What failed to start and to stop may run all the same, and nobody stopped it any more. */
+static bool removed_after_it_failed(struct world *c)
+{
+    c->chaos = true;
+    c->plan.start_fails = c->plan.stop_fails = 1000;
+    admin_extra(dc_of(c), true);
+    seconds(c, 60);
+    for (unsigned i = 0; i < 10 && where_active(c, "extra") == NULL; i++) {
+        admin_cleanup(c, dc_of(c)); /* the next start may fail half way */
+        seconds(c, 60);
+    }
+    c->chaos = false;
+    if (!expect(c, where_active(c, "extra") != NULL, "each failed start left nothing")) {
+        return false;
+    }
+    admin_extra(dc_of(c), false);
+    seconds(c, 10);
+    admin_cleanup(c, dc_of(c));
+    seconds(c, 60);
+    return expect(c, where_active(c, "extra") == NULL, "the resource that was removed still runs");
+}
+
+/* It was still starting when it was refreshed and removed: the refresh, which waited for the start, made all
+ * forget what then ran. */
+static bool removed_while_it_starts(struct world *c)
+{
+    struct host *h = NULL;
+
+    admin_extra(dc_of(c), true);
+    for (unsigned i = 0; i < 30 && h == NULL; i++) {
+        seconds(c, 1);
+        h = where_active(c, "extra");
+    }
+    if (!expect(c, h != NULL, "the resource does not start")) {
+        return false;
+    }
+    admin_refresh(dc_of(c), h->name);
+    seconds(c, 1);
+    admin_extra(dc_of(c), false);
+    seconds(c, 60);
+    return expect(c, !service_active(service_find(h, "extra")), "the resource that was removed still runs");
+}
+
+/* There was no DC to look for it before it was removed. */
+static bool removed_after_a_refresh(struct world *c)
+{
+    struct host *h;
+
+    admin_move(dc_of(c), "single1", dc_of(c)->name);
+    admin_extra(dc_of(c), true);
+    seconds(c, 30);
+    h = where_active(c, "extra");
+    if (!expect(c, h != NULL && h != dc_of(c), "the resource does not start beside the DC")) {
+        return false;
+    }
+    daemon_kill(daemon_of(dc_of(c), CONTROLD));
+    admin_refresh(h, h->name);
+    cluster_advance(c, 30 * SIM_MS);
+    admin_extra(h, false);
+    seconds(c, 60);
+    return expect(c, !service_active(service_find(h, "extra")), "the resource that was removed still runs");
+}
+
+/* No agent is named for it, so each probe failed, was not recorded, and was asked for again at once. */
+static bool resource_without_agent(struct world *c)
+{
+    uint64_t before;
+
+    admin_role(dc_of(c), "incomplete", "Stopped");
+    before = c->scheduler_runs;
+    seconds(c, 60);
+    return expect(c, c->scheduler_runs < before + 5, "the scheduler is asked again and again");
+}
+
+/* By the DC's clock its failure had expired when it was recorded, so that the service was probed again. */
+static bool probe_fails_in_the_past(struct world *c)
+{
+    struct host *h = host_of(c, "single1");
+    uint64_t before;
+
+    h->wall_offset -= 900;
+    c->plan.monitor_fails = 1000;
+    c->chaos = true;
+    admin_refresh(dc_of(c), h->name);
+    seconds(c, 20);
+    before = c->scheduler_runs;
+    seconds(c, 60);
+    c->chaos = false;
+    return expect(c, c->scheduler_runs < before + 30, "the scheduler is asked again and again");
+}
+
+static bool probe_fails_in_the_past_of_a_remote_node(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    seconds(c, 60);
+    return expect(c, host_of(c, "single1") == remote, "the service did not move") &&
+           probe_fails_in_the_past(c);
+}
+
+/* The executor did not know it any more when its agent's metadata had been read: the controller gave up. */
+static bool refreshed_before_it_starts(struct world *c)
+{
+    struct host *h = host_of(c, "single1");
+    unsigned life = daemon_of(h, CONTROLD)->life;
+
+    for (unsigned ms = 20; ms <= 200; ms += 20) {
+        admin_role(h, "single1", "Stopped");
+        seconds(c, 20);
+        admin_role(h, "single1", "Started");
+        cluster_advance(c, ms * SIM_MS);
+        admin_refresh(h, h->name);
+        seconds(c, 20);
+    }
+    return expect(c, daemon_of(h, CONTROLD)->life == life, "the controller ended");
+}
+
+/* What is granted outlives the DC, and what is revoked stops. */
+static bool ticket_comes_and_goes(struct world *c)
+{
+    if (!expect(c, host_of(c, "single2") == NULL, "the service runs without its ticket")) {
+        return false;
+    }
+    admin_ticket(dc_of(c), true);
+    seconds(c, 60);
+    host_power_off(dc_of(c), "power fails");
+    seconds(c, 120);
+    if (!expect(c, host_of(c, "single2") != NULL, "the service does not run with its ticket")) {
+        return false;
+    }
+    admin_ticket(dc_of(c), false);
+    seconds(c, 60);
+    return expect(c, host_of(c, "single2") == NULL, "the service runs though its ticket was revoked");
+}
+
+const struct scenario resources_scenarios[] = {
+    {"resources/recovery-during-start", 18, 3, &slow, fails_while_another_starts,
+     "a service is recovered while another starts"},
+    {"resources/removed-stop-failed", 26, 3, &unfenced, removed_and_cleaned_up,
+     "a removed resource that failed to stop is cleaned up"},
+    {"resources/removed-start-failed", 27, 3, &unfenced, removed_after_it_failed,
+     "a resource that fails to start and stop is removed and cleaned up"},
+    {"resources/removed-while-starting", 28, 3, &slow, removed_while_it_starts,
+     "a resource is refreshed and removed while it starts"},
+    {"resources/removed-before-probe", 29, 3, &plain, removed_after_a_refresh,
+     "a resource is removed after a refresh, before it is probed"},
+    {"resources/no-agent", 30, 3, &plain, resource_without_agent, "a resource names no agent"},
+    {"resources/probe-clock-behind", 31, 3, &forgiving, probe_fails_in_the_past,
+     "a probe fails on a node whose clock is behind"},
+    {"resources/remote-probe-clock-behind", 32, 3, &forgiving_far, probe_fails_in_the_past_of_a_remote_node,
+     "a probe fails on a remote node whose clock is behind"},
+    {"resources/refresh-before-start", 33, 3, &plain, refreshed_before_it_starts,
+     "a resource is refreshed when it is about to start"},
+    {"resources/ticket", 41, 3, &with_ticket, ticket_comes_and_goes, "a ticket is granted and revoked"},
+    {NULL},
+};

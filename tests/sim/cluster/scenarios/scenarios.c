@@ -1,0 +1,29 @@
+/* The list of subjects, and the frame in which every scenario runs. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+#include "tests/sim/totem/names.h"
+
+static const struct scenario *const subjects[] = {
+    cib_scenarios,    daemons_scenarios,   disks_scenarios,    fencing_scenarios,  migration_scenarios,
+    remote_scenarios, resources_scenarios, restarts_scenarios, shutdown_scenarios, watchdog_scenarios,
+};
+
+GPtrArray *scenarios_select(const char *wanted)
+{
+    GPtrArray *selected = g_ptr_array_new();
+
+    for (size_t i = 0; i < G_N_ELEMENTS(subjects); i++) {
+        for (const struct scenario *scenario = subjects[i]; scenario->name != NULL; scenario++) {
+            if (name_is_selected(scenario->name, wanted)) {
+                g_ptr_array_add(selected, (gpointer)scenario);
+            }
+        }
+    }
+    return selected;
+}
+
+bool scenario_play(struct world *c, const struct scenario *scenario)
+{
+    c->plan = *scenario->plan;
+    return cluster_start(c) && scenario->run(c) && !c->sim->failed && cluster_calm(c) && changes_are_kept(c);
+}

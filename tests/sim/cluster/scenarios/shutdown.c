@@ -1,0 +1,182 @@
+/* Scenarios of nodes that shut down. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+static const struct plan unfenced_and_busy = {.singles = 1, .no_quorum_policy = "stop", .spread_us = 200000};
+
+static const struct plan frozen = {.singles = 1, .no_quorum_policy = "freeze"};
+
+/* The DC dies while another node is stopping, and that one becomes the DC. It once expected itself down
+ * before its wish to stop was in the CIB, and its promoted instance was promoted elsewhere, too. */
+static bool stopping_node_becomes_dc(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = host_of_promoted(c);
+
+    if (h == dc) {
+        h = not_dc(c);
+        daemon_kill(daemon_of(dc, CONTROLD)); /* another DC is elected */
+        h->cpu_us = 20 * SIM_SECOND;
+        seconds(c, 60);
+        h = dc;
+        dc = dc_of(c);
+    }
+    if (!expect(c, h != NULL && dc != NULL && h != dc, "the DC is where the database is promoted")) {
+        return false;
+    }
+    h->cpu_us = 100 * SIM_SECOND;
+    host_power_off(dc, "power fails");
+    host_stop_pacemaker(h);
+    seconds(c, 120);
+    return expect(c, !h->power, "the node did not stop");
+}
+
+static bool rolling_stop(struct world *c)
+{
+    for (unsigned i = 0; i < c->n; i++) {
+        host_stop_pacemaker(&c->host[i]);
+        seconds(c, 60);
+        if (!expect(c, !c->host[i].power, "an orderly stop takes more than a minute")) {
+            return false;
+        }
+        host_power_on(&c->host[i], SIM_SECOND);
+        seconds(c, 60);
+    }
+    return expect(c, c->fencings == 0, "a node that stopped in good order was fenced");
+}
+
+/* The attribute manager wrote once more that a node wants to leave when it had left. It was sent away when it
+ * came back, and stayed down. */
+static bool returns_with_an_old_wish(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    host_stop_pacemaker(h);
+    seconds(c, 60);
+    admin_wish(dc_of(c), h);
+    seconds(c, 10);
+    host_power_on(h, SIM_SECOND);
+    seconds(c, 60);
+    return expect(c, has_joined(c, h), "the node does not serve");
+}
+
+/* A daemon of a node that is asked to stop dies after so long. False: its service was not stopped. */
+static bool leaves_without(struct world *c, struct host *h, enum part part, unsigned after_ms)
+{
+    bool active = true;
+
+    cluster_advance(c, after_ms * SIM_MS);
+    daemon_kill(daemon_of(h, part));
+    for (unsigned i = 0; i < 120000 && h->power && !c->sim->failed; i++) {
+        active = service_active(service_find(h, "single1"));
+        cluster_advance(c, SIM_MS);
+    }
+    return expect(c, !h->power, "the node did not stop") &&
+           expect(c, !active, "the service still ran when the node had stopped");
+}
+
+static bool stops_without(struct world *c, struct host *h, enum part part, unsigned after_ms)
+{
+    admin_move(h, "single1", h->name);
+    seconds(c, 90);
+    if (!expect(c, host_of(c, "single1") == h, "the service does not run where it is wanted")) {
+        return false;
+    }
+    host_stop_pacemaker(h);
+    if (!leaves_without(c, h, part, after_ms)) {
+        return false;
+    }
+    seconds(c, 30);
+    if (!expect(c, host_of(c, "single1") != NULL, "the service runs nowhere")) {
+        return false;
+    }
+    host_power_on(h, SIM_SECOND);
+    seconds(c, 60);
+    return true;
+}
+
+/* The controller gives up with the daemons that it needs, and its services once ran on: without fencing they
+ * were started a second time elsewhere. */
+static bool stops_though_daemons_die(struct world *c)
+{
+    static const enum part needed[] = {BASED, EXECD, CONTROLD};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(needed); i++) {
+        if (!stops_without(c, not_dc(c), needed[i], 2) || !stops_without(c, not_dc(c), needed[i], 30) ||
+            !stops_without(c, dc_of(c), needed[i], 2) || !stops_without(c, dc_of(c), needed[i], 30)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool all_stop_without(struct world *c, enum part part, unsigned after_ms)
+{
+    struct host *h = host_of(c, "single1");
+
+    for (unsigned i = 0; i < c->n; i++) {
+        host_stop_pacemaker(&c->host[i]);
+    }
+    if (!leaves_without(c, h, part, after_ms)) {
+        return false;
+    }
+    seconds(c, 60);
+    for (unsigned i = 0; i < c->n; i++) {
+        if (!expect(c, !c->host[i].power, "not all nodes stopped")) {
+            return false;
+        }
+        host_power_on(&c->host[i], SIM_SECOND);
+    }
+    seconds(c, 90);
+    return expect(c, host_of(c, "single1") != NULL, "the service runs nowhere");
+}
+
+static bool all_stop_though_daemons_die(struct world *c)
+{
+    static const enum part needed[] = {BASED, EXECD, CONTROLD};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(needed); i++) {
+        if (!all_stop_without(c, needed[i], 2) || !all_stop_without(c, needed[i], 30)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Nobody else is left, and there is no quorum. */
+static bool last_stops_though_daemons_die(struct world *c)
+{
+    static const enum part needed[] = {BASED, EXECD, CONTROLD};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(needed); i++) {
+        struct host *h = host_of(c, "single1");
+
+        for (unsigned other = 0; other < c->n; other++) {
+            if (&c->host[other] != h) {
+                host_stop_pacemaker(&c->host[other]);
+            }
+        }
+        seconds(c, 60);
+        if (!expect(c, h->power && !host_quorate(h) && host_of(c, "single1") == h,
+                    "the service has stopped") ||
+            !all_stop_without(c, needed[i], 2)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+const struct scenario shutdown_scenarios[] = {
+    {"shutdown/stopping-node-becomes-dc", 3, 3, &plain, stopping_node_becomes_dc,
+     "a stopping node becomes the DC"},
+    {"shutdown/rolling-restart", 8, 4, &plain, rolling_stop, "a rolling stop and start fences nobody"},
+    {"shutdown/stale-request", 44, 3, &plain, returns_with_an_old_wish,
+     "a shutdown request from before a node's restart is ignored"},
+    {"shutdown/daemons-die", 45, 3, &unfenced, stops_though_daemons_die,
+     "a node shuts down cleanly though its daemons die"},
+    {"shutdown/daemons-die-busy", 46, 3, &unfenced_and_busy, stops_though_daemons_die,
+     "a busy node shuts down cleanly though its daemons die"},
+    {"shutdown/all-nodes", 47, 3, &unfenced, all_stop_though_daemons_die,
+     "all nodes shut down cleanly though daemons die"},
+    {"shutdown/last-node", 48, 3, &frozen, last_stops_though_daemons_die,
+     "the last node shuts down cleanly though its daemons die"},
+    {NULL},
+};
