@@ -1,18 +1,17 @@
 /* Telling administrators' agents what happened (controller.md §7). */
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/membership.h"
+#include "pacemaker/crmd/executor_private.h"
 #include "pacemaker/common/config/alert_config.h"
 
 void alerts_clear(struct crmd *c)
 {
-    g_clear_pointer(&c->alerts, g_ptr_array_unref);
+    g_clear_pointer(&c->lrm->alerts, g_ptr_array_unref);
 }
 
 void alerts_read(struct crmd *c, const xmlNode *alerts)
 {
     alerts_clear(c);
     if (xml_first(alerts, "alert")) {
-        c->alerts = alerts_parse(alerts, c->ops.wall(c->arg));
+        c->lrm->alerts = alerts_parse(alerts, c->ops.wall(c->arg));
     }
 }
 
@@ -41,8 +40,8 @@ static void send_alert(struct crmd *c, const struct alert *alert, const char *ki
 
 static void send_all(struct crmd *c, enum alert_kind kind, const char *name, GHashTable *details)
 {
-    for (guint i = 0; i < c->alerts->len && c->local->connected; i++) {
-        const struct alert *alert = g_ptr_array_index(c->alerts, i);
+    for (guint i = 0; i < c->lrm->alerts->len && c->lrm->local->connected; i++) {
+        const struct alert *alert = g_ptr_array_index(c->lrm->alerts, i);
 
         if (alert->kinds & kind) {
             send_alert(c, alert, name, details);
@@ -60,7 +59,7 @@ void alert_node(struct crmd *c, const peer_t *peer)
 {
     GHashTable *details;
 
-    if (c->alerts == NULL) {
+    if (c->lrm->alerts == NULL) {
         return;
     }
     details = details_new();
@@ -75,7 +74,7 @@ void alert_resource(struct crmd *c, const char *node, const lrmd_event_t *event)
     GHashTable *details;
     int target_rc = event_target_rc(event->user_data);
 
-    if (c->alerts == NULL || same_text(event->op_type, "meta-data")) {
+    if (c->lrm->alerts == NULL || same_text(event->op_type, "meta-data")) {
         return;
     }
     if (event->interval_ms == 0 && event->rc == target_rc && same_text(event->op_type, "monitor")) {
@@ -103,7 +102,7 @@ void alert_fencing(struct crmd *c, const struct crmd_fence_event *event)
     GHashTable *details;
     char *text;
 
-    if (c->alerts == NULL) {
+    if (c->lrm->alerts == NULL) {
         return;
     }
     text = g_strdup_printf(

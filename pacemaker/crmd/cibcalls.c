@@ -1,7 +1,5 @@
 /* The core's calls to the CIB manager: numbering, callbacks, and the few writes many files need. */
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/base.h"
 
 struct cib_pending {
     core_cib_done_fn done;
@@ -76,19 +74,14 @@ unsigned core_cib_outstanding(const struct crmd *c)
 void cib_calls_clear(struct crmd *c)
 {
     g_clear_pointer(&c->calls, g_hash_table_destroy);
-    c->pe_query = 0;
-    c->superseded.count = 0;
 }
 
-void crmd_cib_reply(crmd_t *c, int call_id, int rc, const xmlNode *output)
+bool core_cib_answer(struct crmd *c, int call_id, int rc, const xmlNode *output)
 {
     struct cib_pending *pending = c->calls ? g_hash_table_lookup(c->calls, GINT_TO_POINTER(call_id)) : NULL;
 
-    if (!c->stopped) {
-        pe_query_answered(c, call_id);
-    }
     if (pending == NULL || c->stopped) {
-        return;
+        return false;
     }
     /* the call counts as outstanding while its callback runs (§4.1 step 3) */
     struct cib_pending copy = *pending;
@@ -99,11 +92,7 @@ void crmd_cib_reply(crmd_t *c, int call_id, int rc, const xmlNode *output)
         copy.free_arg(copy.arg);
     }
     core_cib_forget(c, call_id);
-    if (core_cib_outstanding(c) == 0) {
-        pe_query_ready(c);
-        lrm_check_remotes(c);
-    }
-    c->ops.wake_fsa(c->arg);
+    return true;
 }
 
 void cib_check_error(struct crmd *c, int call_id, int rc, const xmlNode *output, void *what)
@@ -115,42 +104,6 @@ void cib_check_error(struct crmd *c, int call_id, int rc, const xmlNode *output,
     }
     log_err("%s failed: %s | call=%d", (const char *)what, pcmk_strerror(rc), call_id);
     FSA_ERROR(c, I_ERROR);
-}
-
-static void erase_done(struct crmd *c, int call_id, int rc, const xmlNode *output, void *xpath)
-{
-    (void)c;
-    (void)output;
-    if (rc >= 0) {
-        log_info("Deletion of %s: %s | call=%d", (const char *)xpath, "OK", call_id);
-    } else {
-        log_warn("Deletion of %s failed: %s | call=%d", (const char *)xpath, pcmk_strerror(rc), call_id);
-    }
-}
-
-#define UNLOCKED_PATH STATE_PATH "//lrm_rsc_op|" STATE_PATH "//lrm_resource[not(@shutdown-lock)]"
-
-void erase_node_state(struct crmd *c, const char *node, enum state_section what, int extra_options)
-{
-    /* the attribute manager names nodes by their id only: before a DC has written a node's state that is
-     * all there is */
-    g_autofree char *state = g_strdup_printf("/cib/status/node_state[@uname='%s' or @id='%s']", node,
-                                             text_or(node_uuid(c, node), node));
-    char *xpath = NULL;
-
-    switch (what) {
-        case STATE_LRM: xpath = g_strdup_printf(STATE_PATH "/lrm", node); break;
-        case STATE_LRM_UNLOCKED: xpath = g_strdup_printf(UNLOCKED_PATH, node, node); break;
-        case STATE_ATTRS: xpath = g_strdup_printf("%s/transient_attributes", state); break;
-        case STATE_ALL: xpath = g_strdup_printf("%s/*", state); break;
-        case STATE_ALL_UNLOCKED:
-            xpath = g_strdup_printf(UNLOCKED_PATH "|%s/transient_attributes", node, node, state);
-            break;
-    }
-    log_info("Deleting %s", xpath);
-    core_cib_call(c, "cib_delete", xpath, NULL,
-                  CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE | extra_options, erase_done, xpath,
-                  g_free);
 }
 
 /* ---- quorum that is not only believed in ---- */

@@ -4,8 +4,6 @@
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/op_key.h"
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/transition.h"
 
 /* So many released claims stay in the CIB: always, and while a lost node may still remember them. */
 #define RELEASED_KEPT 100u
@@ -21,7 +19,7 @@ static bool needs_claims(const xmlNode *rsc)
 /* All that has been requested so far has this number or a lower one. */
 static int last_transition(const struct crmd *c)
 {
-    return c->next_transition - 1;
+    return c->te->next_transition - 1;
 }
 
 /* ---- rule 1: claim first ---- */
@@ -38,7 +36,7 @@ static bool claim_for(const struct crmd *c, const struct te_action *action, stru
         .node = (char *)(migrates ? te_meta(action, "CRM_meta_migrate_target") : te_node(action)),
         .from = (char *)(migrates ? te_node(action) : NULL),
         .promoted = same_text(task, "promote"),
-        .transition = c->graph->id,
+        .transition = c->te->graph->id,
     };
     return action->type == TE_RSC && (migrates || wanted->promoted || same_text(task, "start")) &&
            wanted->node != NULL && needs_claims(rsc);
@@ -67,7 +65,7 @@ bool claims_allow(struct crmd *c, const struct te_action *action)
         claim = claim_make(c, &wanted);
         claim->unused = true;
     }
-    return claim->serial <= c->claims->stored;
+    return claim->serial <= c->te->claims->stored;
 }
 
 /* Not for a remote node: it may never be connected, and would be fenced for the claim if the DC were lost.
@@ -82,7 +80,7 @@ static void claim_ahead(struct te_action *action, void *c)
 
 void claims_graph_begins(struct crmd *c)
 {
-    graph_foreach(c->graph, claim_ahead, c);
+    graph_foreach(c->te->graph, claim_ahead, c);
 }
 
 void claims_action_sent(struct crmd *c, const struct te_action *action)
@@ -91,7 +89,7 @@ void claims_action_sent(struct crmd *c, const struct te_action *action)
 
     if (claim_for(c, action, &wanted)) {
         claim = find_own(c, &wanted);
-        must_hold(claim != NULL && claim->serial <= c->claims->stored,
+        must_hold(claim != NULL && claim->serial <= c->te->claims->stored,
                   "%s is sent before the CIB has a claim for %s on %s", text_or(te_key(action), "?"),
                   wanted.rsc, wanted.node);
         claim->unused = false;
@@ -161,7 +159,7 @@ static void renew(struct crmd *c, struct claim *claim, const char *from, const c
 /* op NULL: the source is fenced. Returns whether a migration has ended. */
 static bool end_migrations(struct crmd *c, const char *source, const char *rsc, const xmlNode *op)
 {
-    g_autoptr(GPtrArray) all = g_ptr_array_copy(c->claims->migrating, NULL, NULL);
+    g_autoptr(GPtrArray) all = g_ptr_array_copy(c->te->claims->migrating, NULL, NULL);
     bool any = false;
 
     for (guint i = 0; i < all->len; i++) {
@@ -217,7 +215,7 @@ void claims_node_fenced(struct crmd *c, const char *node)
         }
     }
     /* else the next DC finds that the source is gone */
-    if (crmd_has(c, F_THE_DC) && c->graph != NULL && !c->graph->complete &&
+    if (crmd_has(c, F_THE_DC) && c->te->graph != NULL && !c->te->graph->complete &&
         end_migrations(c, node, NULL, NULL)) {
         decide_again(c);
     }
@@ -302,7 +300,7 @@ static unsigned merge_stored(struct crmd *c, const xmlNode *stored)
             te_number_pass(c, claim->transition, claim->serial > 0);
         }
     }
-    xml_foreach(xml, xml_first(c->claims->update, "claims"), "claim") {
+    xml_foreach(xml, xml_first(c->te->claims->update, "claims"), "claim") {
         struct claim *claim = claim_learn(c, xml);
 
         if (claim != NULL) {
@@ -342,7 +340,7 @@ static bool has_ended(struct review *review, const struct claim *claim)
 static bool may_be_from_apart(const struct review *review, const struct claim *claim, const xmlNode *op)
 {
     const char *key = text_or(xml_get(op, "transition-key"), "");
-    bool both_own = claim->serial > 0 && strstr(key, review->c->te_uuid) != NULL;
+    bool both_own = claim->serial > 0 && strstr(key, review->c->te->uuid) != NULL;
 
     return !both_own && is_reachable(g_hash_table_lookup(review->states, claim->node));
 }

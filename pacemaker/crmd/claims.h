@@ -3,7 +3,7 @@
 #ifndef PCMK_CRMD_CLAIMS_H
 #define PCMK_CRMD_CLAIMS_H
 
-#include "pacemaker/crmd/private.h"
+#include "pacemaker/crmd/transition_private.h"
 
 struct claim {
     char *id, *rsc, *node;
@@ -40,14 +40,7 @@ void claim_release(struct crmd *c, struct claim *claim, const char *why);
 struct claim *claim_learn(struct crmd *c, const xmlNode *xml); /* NULL: it is released, or no claim */
 void claim_add_xml(xmlNode *parent, const struct claim *claim);
 void claims_write(struct crmd *c); /* all that was made or released since the last time, in one change */
-void claims_cib_changed(struct crmd *c, const xmlNode *patchset);
 void claims_release_stored(struct crmd *c, const char *node); /* also those that only the CIB has */
-/* The DC writes its uuid with this change of the <cib> element. */
-void claims_take_over(struct crmd *c, xmlNode *cib);
-void claims_announce(xmlNode *welcome);
-void claims_joined(struct crmd *c, const xmlNode *welcome);
-void claims_report(struct crmd *c, xmlNode *confirmation);
-void claims_merge(struct crmd *c, const xmlNode *confirmation);
 
 /* ---- claims.c ---- */
 /* Bring the claims up to date with the CIB that the scheduler is about to get, and put them into it. */

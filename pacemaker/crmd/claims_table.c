@@ -3,7 +3,6 @@
  * remembered, and the next join brings it back to the DC. So the copies of all partitions merge by union. */
 #include "pacemaker/common/config/claim.h"
 #include "pacemaker/crmd/claims.h"
-#include "pacemaker/crmd/transition.h"
 
 #define CLAIMS_PATH "/cib/status/claims"
 #define MAX_PLACES 1000000u
@@ -71,7 +70,7 @@ struct claim *claims_at(const struct crmd *c, const char *rsc, const char *node)
 {
     g_autofree char *key = place_key(rsc, node);
 
-    return g_hash_table_lookup(c->claims->places, key);
+    return g_hash_table_lookup(c->te->claims->places, key);
 }
 
 bool crmd_has_claim(const crmd_t *c, const char *rsc, const char *node, bool promoted)
@@ -98,7 +97,7 @@ GPtrArray *claims_all(const struct crmd *c)
     GHashTableIter iter;
     gpointer first;
 
-    g_hash_table_iter_init(&iter, c->claims->places);
+    g_hash_table_iter_init(&iter, c->te->claims->places);
     while (g_hash_table_iter_next(&iter, NULL, &first)) {
         for (struct claim *claim = first; claim != NULL; claim = claim->next) {
             g_ptr_array_add(all, claim);
@@ -121,9 +120,9 @@ static struct claim *remember(struct crmd *c, const char *id, const struct claim
         .transition = like->transition,
         .next = claims_at(c, like->rsc, like->node),
     };
-    g_hash_table_insert(c->claims->places, place_key(claim->rsc, claim->node), claim);
+    g_hash_table_insert(c->te->claims->places, place_key(claim->rsc, claim->node), claim);
     if (claim->from != NULL) {
-        g_ptr_array_add(c->claims->migrating, claim);
+        g_ptr_array_add(c->te->claims->migrating, claim);
     }
     return claim;
 }
@@ -131,19 +130,19 @@ static struct claim *remember(struct crmd *c, const char *id, const struct claim
 static void forget(struct crmd *c, struct claim *claim)
 {
     g_autofree char *key = place_key(claim->rsc, claim->node);
-    struct claim *first = g_hash_table_lookup(c->claims->places, key), **link = &first;
+    struct claim *first = g_hash_table_lookup(c->te->claims->places, key), **link = &first;
 
     while (*link != claim) {
         link = &(*link)->next;
     }
     *link = claim->next;
     if (first != NULL) {
-        g_hash_table_insert(c->claims->places, g_steal_pointer(&key), first);
+        g_hash_table_insert(c->te->claims->places, g_steal_pointer(&key), first);
     } else {
-        g_hash_table_remove(c->claims->places, key);
+        g_hash_table_remove(c->te->claims->places, key);
     }
     if (claim->from != NULL) {
-        g_ptr_array_remove(c->claims->migrating, claim);
+        g_ptr_array_remove(c->te->claims->migrating, claim);
     }
     claim_free(claim);
 }
@@ -164,14 +163,14 @@ struct claim *claim_learn(struct crmd *c, const xmlNode *xml)
         others++;
     }
     if (!claim_is_valid(xml) || claim_is_released(xml) ||
-        g_hash_table_contains(c->claims->releasing, xml_id(xml))) {
+        g_hash_table_contains(c->te->claims->releasing, xml_id(xml))) {
         if (known != NULL) {
             forget(c, known);
         }
         return NULL;
     }
     if (known == NULL &&
-        (others >= MAX_CLAIMS_OF_PLACE || g_hash_table_size(c->claims->places) >= MAX_PLACES)) {
+        (others >= MAX_CLAIMS_OF_PLACE || g_hash_table_size(c->te->claims->places) >= MAX_PLACES)) {
         log_warn("Ignoring claim %s for %s on %s: there are too many", xml_id(xml), like.rsc, like.node);
         return NULL;
     }
@@ -203,24 +202,24 @@ static xmlNode *add_to_update(struct crmd *c, const struct claim *claim)
 {
     xmlNode *claims;
 
-    if (c->claims->update == NULL) {
-        c->claims->update = xml_new("status");
-        xml_add(c->claims->update, "claims");
+    if (c->te->claims->update == NULL) {
+        c->te->claims->update = xml_new("status");
+        xml_add(c->te->claims->update, "claims");
     }
-    claims = xml_first(c->claims->update, "claims");
+    claims = xml_first(c->te->claims->update, "claims");
     claim_add_xml(claims, claim);
     return claims->last;
 }
 
 struct claim *claim_make(struct crmd *c, const struct claim *like)
 {
-    g_autofree char *id = g_strdup_printf("claim-%.8s-%u", c->te_uuid, ++c->claims->made);
+    g_autofree char *id = g_strdup_printf("claim-%.8s-%u", c->te->uuid, ++c->te->claims->made);
     struct claim *claim = remember(c, id, like);
 
     log_debug("Claiming %s%s on %s | transition=%d from=%s", claim->rsc,
               claim->promoted ? " as promoted" : "", claim->node, claim->transition,
               text_or(claim->from, "none"));
-    claim->serial = c->claims->made;
+    claim->serial = c->te->claims->made;
     claim->counted = true;
     add_to_update(c, claim);
     return claim;
@@ -231,23 +230,23 @@ void claim_release(struct crmd *c, struct claim *claim, const char *why)
     log_debug("Releasing the claim for %s%s on %s: %s | transition=%d", claim->rsc,
               claim->promoted ? " as promoted" : "", claim->node, why, claim->transition);
     xml_set_bool(add_to_update(c, claim), "released", true);
-    g_hash_table_add(c->claims->releasing, g_strdup(claim->id));
+    g_hash_table_add(c->te->claims->releasing, g_strdup(claim->id));
     forget(c, claim);
 }
 
 static void written(struct crmd *c, int call_id, int rc, const xmlNode *output, void *serial)
 {
     cib_check_error(c, call_id, rc, output, (void *)"Update of claims");
-    if (--c->claims->writes == 0 && c->claims->update == NULL) {
-        g_hash_table_remove_all(c->claims->releasing);
+    if (--c->te->claims->writes == 0 && c->te->claims->update == NULL) {
+        g_hash_table_remove_all(c->te->claims->releasing);
     }
     if (rc < 0) {
         te_abort(c, SCORE_INF, DONE_RESTART, "Claims not recorded", NULL);
         return;
     }
-    if (GPOINTER_TO_UINT(serial) > c->claims->stored) {
-        c->claims->stored = GPOINTER_TO_UINT(serial);
-        if (c->graph != NULL && !c->graph->complete) {
+    if (GPOINTER_TO_UINT(serial) > c->te->claims->stored) {
+        c->te->claims->stored = GPOINTER_TO_UINT(serial);
+        if (c->te->graph != NULL && !c->te->graph->complete) {
             te_trigger(c);
         }
     }
@@ -255,14 +254,14 @@ static void written(struct crmd *c, int call_id, int rc, const xmlNode *output, 
 
 void claims_write(struct crmd *c)
 {
-    xmlNode *update XML_AUTO = g_steal_pointer(&c->claims->update);
+    xmlNode *update XML_AUTO = g_steal_pointer(&c->te->claims->update);
 
     if (update != NULL) {
-        c->claims->sent = c->claims->made;
-        c->claims->writes++;
+        c->te->claims->sent = c->te->claims->made;
+        c->te->claims->writes++;
         xml_set(xml_first(update, "claims"), "dc", crmd_has(c, F_THE_DC) ? c->uuid : NULL);
         core_cib_call(c, "cib_modify", "status", update, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE, written,
-                      GUINT_TO_POINTER(c->claims->made), NULL);
+                      GUINT_TO_POINTER(c->te->claims->made), NULL);
     }
 }
 
@@ -279,7 +278,7 @@ void claims_take_over(struct crmd *c, xmlNode *cib)
 
 void claims_cib_changed(struct crmd *c, const xmlNode *patchset)
 {
-    if (!c->claims->kept || crmd_has(c, F_THE_DC)) { /* the DC reads them before each decision */
+    if (!c->te->claims->kept || crmd_has(c, F_THE_DC)) { /* the DC reads them before each decision */
         return;
     }
     xml_foreach(change, patchset, "change") {
@@ -296,9 +295,9 @@ void claims_cib_changed(struct crmd *c, const xmlNode *patchset)
 
 static void stored_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *fenced)
 {
-    if (rc == 0 && (fenced != NULL || c->claims->kept)) {
+    if (rc == 0 && (fenced != NULL || c->te->claims->kept)) {
         learn_all(c, output);
-        learn_all(c, xml_first(c->claims->update, "claims"));
+        learn_all(c, xml_first(c->te->claims->update, "claims"));
     }
     if (rc == 0 && fenced != NULL) {
         claims_node_fenced(c, fenced);
@@ -313,7 +312,7 @@ static void read_stored(struct crmd *c, const char *fenced)
 
 void claims_release_stored(struct crmd *c, const char *node)
 {
-    if (c->claims->kept) {
+    if (c->te->claims->kept) {
         claims_node_fenced(c, node);
     } else {
         read_stored(c, node);
@@ -330,11 +329,11 @@ void claims_announce(xmlNode *welcome)
 /* The CIB is read again each time: a node that was apart, or a DC, may have missed releases. */
 void claims_joined(struct crmd *c, const xmlNode *welcome)
 {
-    c->claims->kept = xml_get_true(welcome, "keeps-claims");
-    if (c->claims->kept) {
+    c->te->claims->kept = xml_get_true(welcome, "keeps-claims");
+    if (c->te->claims->kept) {
         read_stored(c, NULL);
     } else {
-        forget_all(c->claims);
+        forget_all(c->te->claims);
     }
 }
 

@@ -2,21 +2,35 @@
 noinst_LTLIBRARIES += pacemaker/crmd/libcrmdcore.la
 PURE_LIBS += pacemaker/crmd/libcrmdcore.la
 pacemaker_crmd_libcrmdcore_la_SOURCES = \
-	pacemaker/crmd/core.h pacemaker/crmd/fsa.h pacemaker/crmd/private.h \
-	pacemaker/crmd/executor.h pacemaker/crmd/membership.h pacemaker/crmd/transition.h \
 	pacemaker/crmd/alerts.c \
+	pacemaker/crmd/base.c \
+	pacemaker/crmd/base.h \
+	pacemaker/crmd/cib_events.c \
 	pacemaker/crmd/cibcalls.c \
-	pacemaker/crmd/claims.c pacemaker/crmd/claims.h pacemaker/crmd/claims_table.c \
+	pacemaker/crmd/claims.c \
+	pacemaker/crmd/claims.h \
+	pacemaker/crmd/claims_table.c \
+	pacemaker/crmd/configuration.c \
 	pacemaker/crmd/control.c \
+	pacemaker/crmd/core.h \
+	pacemaker/crmd/dc_role.c \
 	pacemaker/crmd/dc_version.c \
 	pacemaker/crmd/elect.c \
+	pacemaker/crmd/executor.h \
+	pacemaker/crmd/executor_private.h \
 	pacemaker/crmd/fencing.c \
 	pacemaker/crmd/former.c \
 	pacemaker/crmd/fsa.c \
+	pacemaker/crmd/fsa.h \
+	pacemaker/crmd/fsa_private.h \
 	pacemaker/crmd/fsa_tables.c \
 	pacemaker/crmd/generations.c \
+	pacemaker/crmd/inputs.c \
+	pacemaker/crmd/join.h \
 	pacemaker/crmd/join_client.c \
 	pacemaker/crmd/join_dc.c \
+	pacemaker/crmd/join_phases.c \
+	pacemaker/crmd/join_private.h \
 	pacemaker/crmd/join_sync.c \
 	pacemaker/crmd/lrm.c \
 	pacemaker/crmd/lrm_delete.c \
@@ -24,29 +38,37 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/lrm_late.c \
 	pacemaker/crmd/lrm_metadata.c \
 	pacemaker/crmd/lrm_orphans.c \
-	pacemaker/crmd/lrm_stale.c \
 	pacemaker/crmd/lrm_result.c \
+	pacemaker/crmd/lrm_stale.c \
 	pacemaker/crmd/lrm_waiting.c \
 	pacemaker/crmd/membership.c \
+	pacemaker/crmd/membership.h \
+	pacemaker/crmd/membership_private.h \
 	pacemaker/crmd/messages.c \
 	pacemaker/crmd/node_times.c \
 	pacemaker/crmd/options.c \
 	pacemaker/crmd/pe.c \
+	pacemaker/crmd/peer_events.c \
 	pacemaker/crmd/recovery.c \
 	pacemaker/crmd/remote.c \
-	pacemaker/crmd/remote_hosts.c pacemaker/crmd/remote_hosts.h \
+	pacemaker/crmd/remote_hosts.c \
 	pacemaker/crmd/remote_proxy.c \
+	pacemaker/crmd/send.c \
 	pacemaker/crmd/te_carry.c \
-	pacemaker/crmd/te_number.c \
 	pacemaker/crmd/te_diff.c \
 	pacemaker/crmd/te_graph.c \
+	pacemaker/crmd/te_number.c \
 	pacemaker/crmd/te_pass.c \
 	pacemaker/crmd/te_results.c \
 	pacemaker/crmd/te_run.c \
 	pacemaker/crmd/throttle.c \
+	pacemaker/crmd/timeouts.c \
 	pacemaker/crmd/timers.c \
+	pacemaker/crmd/transition.h \
+	pacemaker/crmd/transition_private.h \
 	pacemaker/crmd/under_way.c \
-	pacemaker/crmd/watchdog.c pacemaker/crmd/watchdog.h
+	pacemaker/crmd/watchdog.c \
+	pacemaker/crmd/wishes.c
 pacemaker_crmd_libcrmdcore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemaker_crmd_libcrmdcore_la_LIBADD = lrmd/liblrmdevent.la stonithd/libfencedevice.la \
 	pacemaker/cluster/libpcmkpeers.la pacemaker/common/libpcmkrules.la pacemaker/common/libpcmkpure.la $(GLIB_LIBS)

@@ -4,7 +4,7 @@
  * the CIB catches up with the newer one and can replace it. Stamps prevent that, but only between nodes
  * that keep them; an upstream DC also overwrites any value but its own. So a value is replaced only when
  * every node of the cluster has reported that it keeps one, with the lineage of its changes. */
-#include "pacemaker/crmd/membership.h"
+#include "pacemaker/crmd/membership_private.h"
 
 #define KEEPS_LINEAGE "keeps-lineage"
 
@@ -16,15 +16,15 @@ void dc_version_introduce(xmlNode *confirmation)
 void dc_version_node_joined(struct crmd *c, const char *name, const xmlNode *confirmation)
 {
     if (xml_get_true(confirmation, KEEPS_LINEAGE)) {
-        g_hash_table_add(c->with_lineage, g_strdup(name));
+        g_hash_table_add(c->members->with_lineage, g_strdup(name));
     } else {
-        g_hash_table_remove(c->with_lineage, name);
+        g_hash_table_remove(c->members->with_lineage, name);
     }
 }
 
 void dc_version_takeover(struct crmd *c)
 {
-    g_hash_table_remove_all(c->with_lineage);
+    g_hash_table_remove_all(c->members->with_lineage);
     if (same_text(option_text(c, "dc-version"), "none")) {
         cib_set_option(c, "dc-version", c->settings.dc_version, NULL);
     }
@@ -47,7 +47,7 @@ static void count_node(peer_t *peer, void *arg)
 
 void dc_version_join_done(struct crmd *c)
 {
-    struct census census = {c->with_lineage, 0};
+    struct census census = {c->members->with_lineage, 0};
 
     peers_foreach(c->peers, count_node, &census);
     if (census.others == 0 && !same_text(option_text(c, "dc-version"), c->settings.dc_version)) {

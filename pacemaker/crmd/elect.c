@@ -1,7 +1,6 @@
-/* The DC's election, takeover and release (controller.md §3.1-§3.3). The election itself is
+/* The DC's election, and what its winner writes (controller.md §3.1-§3.3). The election itself is
  * pacemaker/cluster's. */
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/membership_private.h"
 
 static void elect_send(void *arg, const char *to_name, xmlNode *msg)
 {
@@ -60,9 +59,42 @@ void elect_init(struct crmd *c)
         .now = elect_now,
     };
 
-    if (c->election == NULL) {
-        c->election = election_new("election-DC", c->peers, c->id, c->name, 60 * 1000, &ops, c);
-        election_lead_newer(c->election, c->settings.lead_newer);
+    if (c->members->election == NULL) {
+        c->members->election = election_new("election-DC", c->peers, c->id, c->name, 60 * 1000, &ops, c);
+        election_lead_newer(c->members->election, c->settings.lead_newer);
+    }
+}
+
+void elect_options(struct crmd *c)
+{
+    if (c->members->election) {
+        election_set_period(c->members->election, option_ms(c, "election-timeout"));
+    }
+}
+
+void elect_stop_timer(struct crmd *c)
+{
+    if (c->members->election) {
+        election_stop_timer(c->members->election);
+    }
+}
+
+void elect_timer_expired(struct crmd *c)
+{
+    election_timer_expired(c->members->election);
+}
+
+void elect_note_sender(struct crmd *c, const xmlNode *msg)
+{
+    if (c->members->election) {
+        election_note_sender(c->members->election, msg);
+    }
+}
+
+void elect_peer_lost(struct crmd *c, const char *name)
+{
+    if (c->members->election) {
+        election_peer_lost(c->members->election, name, same_name(name, c->dc));
     }
 }
 
@@ -83,7 +115,7 @@ void act_election_vote(struct crmd *c, const struct fsa_entry *entry)
             FSA_INTERNAL(c, crmd_has(c, F_THE_DC) ? I_RELEASE_DC : I_PENDING);
             return;
         default:
-            election_vote(c->election);
+            election_vote(c->members->election);
     }
 }
 
@@ -98,22 +130,16 @@ static void election_lost(struct crmd *c)
     }
 }
 
-static gint is_not_election(gconstpointer entry, gconstpointer unused)
-{
-    return ((const struct fsa_entry *)entry)->input != I_ELECTION;
-}
-
 /* A busy controller finds several votes in its queue, and its own goes out behind them. One answers them
  * all. With one for each, slow nodes would keep each other voting, and all others answering. */
 static bool is_about_to_vote(struct crmd *c)
 {
-    return election_state(c->election) == ELECTION_START
-           && g_queue_find_custom(c->queue, NULL, is_not_election) != NULL;
+    return election_state(c->members->election) == ELECTION_START && fsa_is_queued(c, I_ELECTION);
 }
 
 void act_election_count(struct crmd *c, const struct fsa_entry *entry)
 {
-    if (entry->msg == NULL || c->election == NULL) {
+    if (entry->msg == NULL || c->members->election == NULL) {
         return;
     }
     if (!crmd_has(c, F_MEMBERSHIP)) {
@@ -125,9 +151,9 @@ void act_election_count(struct crmd *c, const struct fsa_entry *entry)
     }
     bool about_to_vote = is_about_to_vote(c);
 
-    switch (election_count(c->election, entry->msg)) {
+    switch (election_count(c->members->election, entry->msg)) {
         case ELECTION_START:
-            election_reset(c->election);
+            election_reset(c->members->election);
             if (!about_to_vote) {
                 FSA_INTERNAL(c, I_ELECTION);
             }
@@ -144,7 +170,7 @@ void act_election_check(struct crmd *c, const struct fsa_entry *entry)
 {
     (void)entry;
     if (c->state == S_ELECTION) {
-        election_check(c->election);
+        election_check(c->members->election);
     }
 }
 
@@ -163,17 +189,12 @@ static void takeover_options(struct crmd *c)
     }
 }
 
-void act_dc_takeover(struct crmd *c, const struct fsa_entry *entry)
+void elect_take_over(struct crmd *c)
 {
-    (void)entry;
-    log_info("Taking over DC status for this partition");
-    crmd_set_flag(c, F_THE_DC);
-    fence_cleanup_execute(c);
-    election_reset(c->election);
+    election_reset(c->members->election);
     core_cib_call(c, "cib_master", NULL, NULL, CIB_SCOPE_LOCAL, NULL, NULL, NULL);
     takeover_options(c);
     erase_lost_attributes(c);
-    options_read(c);
 }
 
 /* ---- a first start does not wait for a DC that cannot be there ----
@@ -198,7 +219,7 @@ static void check_presence(peer_t *peer, void *arg)
     }
     presence->configured++;
     if (!peer_active(peer) || peer->name == NULL
-        || !g_hash_table_contains(presence->c->announced, peer->name)) {
+        || !g_hash_table_contains(presence->c->members->announced, peer->name)) {
         presence->complete = false;
     }
 }
@@ -207,14 +228,15 @@ void elect_if_complete(struct crmd *c)
 {
     struct presence presence = {c, 0, true};
 
-    if (c->state != S_PENDING || c->dc || crmd_has(c, F_SHUTDOWN) || g_hash_table_size(c->announced) == 0) {
+    if (c->state != S_PENDING || c->dc || crmd_has(c, F_SHUTDOWN)
+        || g_hash_table_size(c->members->announced) == 0) {
         return;
     }
     peers_foreach(c->peers, check_presence, &presence);
     if (presence.configured > 0 && presence.complete) {
         log_notice("All %u configured nodes are here and none is the DC: electing one now",
                    presence.configured);
-        g_hash_table_remove_all(c->announced);
+        g_hash_table_remove_all(c->members->announced);
         FSA_INTERNAL(c, I_ELECTION);
     }
 }
@@ -222,34 +244,8 @@ void elect_if_complete(struct crmd *c)
 void elect_announced(struct crmd *c, const char *name)
 {
     if (c->dc == NULL && peers_find(c->peers, 0, name)) {
-        g_hash_table_add(c->announced, g_strdup(name));
+        g_hash_table_add(c->members->announced, g_strdup(name));
         elect_if_complete(c);
         c->ops.wake_fsa(c->arg);
     }
-}
-
-void act_dc_release(struct crmd *c, const struct fsa_entry *entry)
-{
-    (void)entry;
-    if (!crmd_has(c, F_THE_DC)) {
-        return;
-    }
-    log_info("DC role released");
-    crmd_clear_flag(c, F_THE_DC);
-    sched_clear_expected(c);
-}
-
-void act_dc_released(struct crmd *c, const struct fsa_entry *entry)
-{
-    (void)entry;
-    if (crmd_has(c, F_SHUTDOWN)) {
-        xmlNode *update XML_AUTO = xml_new("status");
-        peer_t *self = local_peer(c);
-
-        set_expected(c, self, "down");
-        if (node_state_add(c, update, self, UPDATE_EXPECTED, __func__)) {
-            core_cib_call(c, "cib_modify", "status", update, CIB_QUORUM_OVERRIDE, NULL, NULL, NULL);
-        }
-    }
-    FSA_INTERNAL(c, I_RELEASE_SUCCESS);
 }

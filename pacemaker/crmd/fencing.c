@@ -1,8 +1,6 @@
 /* Fencing as the transition engine and the controllers see it (controller.md §4.9). */
 #include "pacemaker/crmd/claims.h"
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/transition_private.h"
 #include "pacemaker/common/transition_key.h"
 
 void fence_connect(struct crmd *c)
@@ -32,17 +30,17 @@ void crmd_history_synced(crmd_t *c)
 
 static unsigned failures(const struct crmd *c, const char *target)
 {
-    return GPOINTER_TO_UINT(g_hash_table_lookup(c->fence_failures, target));
+    return GPOINTER_TO_UINT(g_hash_table_lookup(c->te->fence_failures, target));
 }
 
 static void count_failure(struct crmd *c, const char *target)
 {
-    g_hash_table_replace(c->fence_failures, g_strdup(target), GUINT_TO_POINTER(failures(c, target) + 1));
+    g_hash_table_replace(c->te->fence_failures, g_strdup(target), GUINT_TO_POINTER(failures(c, target) + 1));
 }
 
 void fence_reset_count(struct crmd *c, const char *target)
 {
-    g_hash_table_remove(c->fence_failures, target);
+    g_hash_table_remove(c->te->fence_failures, target);
 }
 
 static bool too_many_failures(struct crmd *c, const char *target)
@@ -56,7 +54,7 @@ static bool too_many_failures(struct crmd *c, const char *target)
     if (target) {
         most = failures(c, target);
     } else {
-        g_hash_table_iter_init(&iter, c->fence_failures);
+        g_hash_table_iter_init(&iter, c->te->fence_failures);
         while (g_hash_table_iter_next(&iter, &name, &count)) {
             if (GPOINTER_TO_UINT(count) > most) {
                 most = GPOINTER_TO_UINT(count);
@@ -120,7 +118,7 @@ void fence_update_node(struct crmd *c, const char *target, const char *uuid)
     if (peer->remote) {
         xml_setf(state, "node_fenced", "%lld", c->ops.wall(c->arg));
         /* Its connection's failure can expire only now, and reconnect_interval may have passed already. */
-        c->recheck_by = c->ops.wall(c->arg);
+        c->te->recheck_by = c->ops.wall(c->arg);
     }
     core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_SCOPE_LOCAL | CIB_CAN_CREATE,
                   update_done, NULL, NULL);
@@ -130,7 +128,7 @@ void fence_update_node(struct crmd *c, const char *target, const char *uuid)
 
 static GList *cleanup_find(const struct crmd *c, const char *target)
 {
-    for (GList *item = c->fence_cleanup; item; item = item->next) {
+    for (GList *item = c->te->fence_cleanup; item; item = item->next) {
         if (same_name(item->data, target)) {
             return item;
         }
@@ -141,7 +139,7 @@ static GList *cleanup_find(const struct crmd *c, const char *target)
 static void cleanup_add(struct crmd *c, const char *target)
 {
     if (cleanup_find(c, target) == NULL) {
-        c->fence_cleanup = g_list_append(c->fence_cleanup, g_strdup(target));
+        c->te->fence_cleanup = g_list_append(c->te->fence_cleanup, g_strdup(target));
     }
 }
 
@@ -151,19 +149,19 @@ void fence_cleanup_remove(struct crmd *c, const char *target)
 
     if (item) {
         g_free(item->data);
-        c->fence_cleanup = g_list_delete_link(c->fence_cleanup, item);
+        c->te->fence_cleanup = g_list_delete_link(c->te->fence_cleanup, item);
     }
 }
 
 void fence_cleanup_purge(struct crmd *c)
 {
-    g_list_free_full(c->fence_cleanup, g_free);
-    c->fence_cleanup = NULL;
+    g_list_free_full(c->te->fence_cleanup, g_free);
+    c->te->fence_cleanup = NULL;
 }
 
 void fence_cleanup_execute(struct crmd *c)
 {
-    for (GList *item = c->fence_cleanup; item; item = item->next) {
+    for (GList *item = c->te->fence_cleanup; item; item = item->next) {
         log_info("Marking %s, target of a previous fencing action, as clean", (const char *)item->data);
         fence_update_node(c, item->data, node_uuid(c, item->data));
     }
@@ -185,12 +183,12 @@ struct fence_request {
 static void remember_life(struct crmd *c, const char *target, int transition)
 {
     const peer_t *peer = peers_find(c->peers, 0, target);
-    const struct fence_request *last = g_hash_table_lookup(c->fence_lives, target);
+    const struct fence_request *last = g_hash_table_lookup(c->te->fence_lives, target);
     struct fence_request request = {
         .life = peer ? peer->life : 0, .transition = transition, .repeated = last && last->to_repeat,
     };
 
-    g_hash_table_replace(c->fence_lives, g_strdup(target), g_memdup2(&request, sizeof request));
+    g_hash_table_replace(c->te->fence_lives, g_strdup(target), g_memdup2(&request, sizeof request));
 }
 
 /* A node that reboots within the token time is back before the answer, which waits for the next ring. While
@@ -201,12 +199,12 @@ static void remember_life(struct crmd *c, const char *target, int transition)
 static bool count_as_reboot(struct crmd *c, const char *target)
 {
     const peer_t *peer = peers_find(c->peers, 0, target);
-    struct fence_request *request = g_hash_table_lookup(c->fence_lives, target);
+    struct fence_request *request = g_hash_table_lookup(c->te->fence_lives, target);
 
     if (peer == NULL || request == NULL || request->doubted) {
         return false;
     }
-    bool same_transition = crmd_has(c, F_THE_DC) && c->graph && c->graph->id == request->transition;
+    bool same_transition = crmd_has(c, F_THE_DC) && c->te->graph && c->te->graph->id == request->transition;
 
     if (!request->rebooted && same_transition && request->life != peer->life) {
         log_notice("Node %s has started again since its fencing was requested, and has run nothing: it "
@@ -224,10 +222,10 @@ static bool count_as_reboot(struct crmd *c, const char *target)
  * the transition, is from before the fencing. With it the node would be fenced again when it is missed. */
 bool fence_voids_join_request(struct crmd *c, const peer_t *peer)
 {
-    const struct fence_request *request = g_hash_table_lookup(c->fence_lives, peer->name);
+    const struct fence_request *request = g_hash_table_lookup(c->te->fence_lives, peer->name);
 
-    return request != NULL && request->rebooted && c->graph != NULL && c->graph->id == request->transition
-           && peer->join_phase == JOIN_NONE;
+    return request != NULL && request->rebooted && c->te->graph != NULL
+           && c->te->graph->id == request->transition && peer->join_phase == JOIN_NONE;
 }
 
 /* A fence agent may answer when the node has long been up again, and may run services. If it is lost by then
@@ -236,7 +234,7 @@ bool fence_voids_join_request(struct crmd *c, const peer_t *peer)
 static bool has_lived_since(struct crmd *c, const char *target)
 {
     const peer_t *peer = peers_find(c->peers, 0, target);
-    struct fence_request *request = g_hash_table_lookup(c->fence_lives, target);
+    struct fence_request *request = g_hash_table_lookup(c->te->fence_lives, target);
     bool lost = peer && (peer->went_dark || peer->state != PEER_MEMBER);
 
     if (peer == NULL || request == NULL || request->life == peer->life) {
@@ -288,8 +286,8 @@ bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *act
         return false;
     }
     remember_life(c, target, graph->id);
-    g_hash_table_insert(c->fence_calls, GINT_TO_POINTER(call_id),
-                        transition_key_text(action->id, graph->id, 0, c->te_uuid));
+    g_hash_table_insert(c->te->fence_calls, GINT_TO_POINTER(call_id),
+                        transition_key_text(action->id, graph->id, 0, c->te->uuid));
     return true;
 }
 
@@ -302,14 +300,14 @@ static struct te_action *action_of_call(struct crmd *c, const char *text)
 {
     struct transition_key key;
 
-    if (!crmd_has(c, F_THE_DC) || c->graph == NULL || c->graph->complete
+    if (!crmd_has(c, F_THE_DC) || c->te->graph == NULL || c->te->graph->complete
         || !transition_key_parse(text, &key)) {
         return NULL;
     }
-    if (key.transition != c->graph->id || !transition_key_is_from(&key, c->te_uuid)) {
+    if (key.transition != c->te->graph->id || !transition_key_is_from(&key, c->te->uuid)) {
         return NULL;
     }
-    return graph_find(c->graph, is_fencing_with_id, &key.action);
+    return graph_find(c->te->graph, is_fencing_with_id, &key.action);
 }
 
 static void set_attr(struct crmd *c, const char *node, const char *name, const char *value)
@@ -375,7 +373,8 @@ void crmd_fence_result(crmd_t *c, int call_id, int exit_status, int status, cons
     struct te_action *action;
 
     if (c->stopped
-        || !g_hash_table_steal_extended(c->fence_calls, GINT_TO_POINTER(call_id), NULL, (gpointer *)&key)) {
+        || !g_hash_table_steal_extended(c->te->fence_calls, GINT_TO_POINTER(call_id), NULL,
+                                        (gpointer *)&key)) {
         return;
     }
     action = action_of_call(c, key);
@@ -392,7 +391,7 @@ void crmd_fence_result(crmd_t *c, int call_id, int exit_status, int status, cons
     } else {
         fencing_failed(c, action, target, status, reason);
     }
-    graph_update(c->graph, action);
+    graph_update(c->te->graph, action);
     te_trigger(c);
     g_free(key);
 }
@@ -418,13 +417,13 @@ void fence_fail_pending(struct crmd *c)
 {
     struct pending_fencing pending = {c, false};
 
-    if (c->graph == NULL || c->graph->complete) {
+    if (c->te->graph == NULL || c->te->graph->complete) {
         return;
     }
-    graph_foreach(c->graph, fail_fencing, &pending);
+    graph_foreach(c->te->graph, fail_fencing, &pending);
     if (pending.any) {
-        for (guint i = 0; i < c->graph->synapses->len; i++) {
-            struct te_synapse *synapse = g_ptr_array_index(c->graph->synapses, i);
+        for (guint i = 0; i < c->te->graph->synapses->len; i++) {
+            struct te_synapse *synapse = g_ptr_array_index(c->te->graph->synapses, i);
 
             for (guint j = 0; j < synapse->actions->len; j++) {
                 struct te_action *action = g_ptr_array_index(synapse->actions, j);
@@ -450,7 +449,7 @@ void crmd_fencer_lost(crmd_t *c)
     }
     log_ipc_lost("stonith-ng");
     log_crit("Fencing daemon connection failed");
-    g_hash_table_remove_all(c->fence_calls);
+    g_hash_table_remove_all(c->te->fence_calls);
     if (crmd_has(c, F_THE_DC)) {
         fence_fail_pending(c);
         te_trigger(c);
@@ -464,7 +463,7 @@ void crmd_fencer_lost(crmd_t *c)
  * controller makes them take it in again. */
 static bool fenced_before_our_time(const struct crmd *c)
 {
-    return c->settings.first_life && !lrm_has_begun(c->local);
+    return c->settings.first_life && !lrm_has_begun(c);
 }
 
 static void fenced_ourselves(struct crmd *c, const struct crmd_fence_event *event)

@@ -3,13 +3,8 @@
  * Only a DC stops services in order, so a node that is to stop has to join first when its controller has just
  * started. The DC then forgets what the earlier controller did, and looks for it anew; but it may give the
  * node its leave before it has the answers. So the new controller says what the CIB knew. */
-#include "pacemaker/crmd/executor.h"
+#include "pacemaker/crmd/executor_private.h"
 #include "pacemaker/common/transition_key.h"
-
-bool former_may_run(const struct crmd *c)
-{
-    return (c->settings.leaving || !c->settings.first_life) && !c->first_join_done;
-}
 
 int former_query(struct crmd *c, const char *host, core_cib_done_fn done)
 {
@@ -28,8 +23,8 @@ int former_query(struct crmd *c, const char *host, core_cib_done_fn done)
 
 void former_keep(struct crmd *c, const xmlNode *history)
 {
-    xml_free(c->former_history);
-    c->former_history = xml_copy(history);
+    xml_free(c->lrm->former_history);
+    c->lrm->former_history = xml_copy(history);
 }
 
 /* What recurred has ended with its controller. */
@@ -125,7 +120,7 @@ static void add_last(xmlNode *resources, const xmlNode *former, const xmlNode *l
 /* One entry a resource, which comes before all that follow: a new executor counts its calls anew. */
 void former_add(const struct crmd *c, xmlNode *resources)
 {
-    xml_foreach(former, xml_first(c->former_history, "lrm_resources"), "lrm_resource") {
+    xml_foreach(former, xml_first(c->lrm->former_history, "lrm_resources"), "lrm_resource") {
         const xmlNode *last = last_action(former);
 
         if (last && !tells_absence(last) && !is_connection(former)) {
@@ -139,10 +134,10 @@ bool former_overlooked(const struct crmd *c)
     GHashTableIter iter;
     gpointer value;
 
-    if (!c->leaves_after_join || c->former_history) {
+    if (!c->leaves_after_join || c->lrm->former_history) {
         return false;
     }
-    g_hash_table_iter_init(&iter, c->local->history);
+    g_hash_table_iter_init(&iter, c->lrm->local->history);
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         const lrmd_event_t *latest = history_latest(value);
 

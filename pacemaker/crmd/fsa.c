@@ -1,12 +1,11 @@
-/* The engine of the state machine: queue, pending actions, stalls and what happens on entering a
- * state (controller.md §1.4-§1.6). */
+/* The engine of the state machine: it runs the queued inputs and their actions, and knows what happens on
+ * entering a state (controller.md §1.4-§1.6). */
 #include "pacemaker/common/must_hold.h"
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/fsa_private.h"
 
 static const struct {
     unsigned bit;
-    fsa_action_fn run;
+    void (*run)(struct crmd *c, const struct fsa_entry *entry);
 } handlers[] = {
     {AB_EXIT_1, act_exit_1},
     {AB_STARTUP, act_startup},
@@ -56,117 +55,6 @@ static const struct {
 #define STARTUP_ACTIONS                                                                            \
     (A_STARTUP | A_CIB_START | A_LRM_CONNECT | A_HA_CONNECT | A_READCONFIG | A_STARTED | A_CL_JOIN_QUERY)
 
-static struct fsa_entry *entry_new(enum fsa_cause cause, enum fsa_input input, const xmlNode *msg,
-                                   const char *origin)
-{
-    struct fsa_entry *entry = g_new0(struct fsa_entry, 1);
-
-    entry->cause = cause;
-    entry->input = input;
-    entry->origin = origin;
-    entry->msg = msg ? xml_copy(msg) : NULL;
-    return entry;
-}
-
-static void entry_free(struct fsa_entry *entry)
-{
-    xml_free(entry->msg);
-    g_free(entry);
-}
-
-static void wake(struct crmd *c)
-{
-    if (!c->stopped) {
-        c->ops.wake_fsa(c->arg);
-    }
-}
-
-static bool queue_full(struct crmd *c, const struct fsa_entry *entry)
-{
-    if (g_queue_get_length(c->queue) < MAX_QUEUE) {
-        return false;
-    }
-    log_err("Dropping input %s from %s: %u inputs are waiting", fsa_input_name(entry->input), entry->origin,
-            MAX_QUEUE);
-    return true;
-}
-
-void fsa_append(struct crmd *c, enum fsa_cause cause, enum fsa_input input, const xmlNode *msg,
-                const char *origin)
-{
-    fsa_append_actions(c, cause, 0, msg, origin);
-    struct fsa_entry *entry = g_queue_peek_tail(c->queue);
-
-    if (entry) {
-        entry->input = input;
-    }
-}
-
-void fsa_append_actions(struct crmd *c, enum fsa_cause cause, uint64_t actions, const xmlNode *msg,
-                        const char *origin)
-{
-    struct fsa_entry *entry = entry_new(cause, I_NULL, msg, origin);
-
-    entry->actions = actions;
-    if (queue_full(c, entry)) {
-        entry_free(entry);
-        return;
-    }
-    g_queue_push_tail(c->queue, entry);
-    wake(c);
-}
-
-void fsa_prepend(struct crmd *c, enum fsa_cause cause, enum fsa_input input, const xmlNode *msg,
-                 const char *origin)
-{
-    g_queue_push_head(c->queue, entry_new(cause, input, msg, origin));
-    wake(c);
-}
-
-void fsa_error(struct crmd *c, enum fsa_cause cause, enum fsa_input input, const xmlNode *msg,
-               const char *origin)
-{
-    if (c->actions) {
-        struct fsa_entry *saved = entry_new(cause, I_NULL, c->current ? c->current->msg : NULL, origin);
-
-        saved->actions = c->actions;
-        c->actions = 0;
-        g_queue_push_head(c->queue, saved);
-    }
-    fsa_prepend(c, cause, input, msg, origin);
-}
-
-void fsa_add_actions(struct crmd *c, uint64_t actions)
-{
-    c->actions |= actions;
-    wake(c);
-}
-
-void fsa_stall(struct crmd *c, const struct fsa_entry *entry, uint64_t action)
-{
-    c->stall = true;
-    c->actions |= action;
-    if (entry == NULL || entry->msg == NULL) {
-        return;
-    }
-
-    struct fsa_entry *waiting = entry_new(entry->cause, I_WAIT_FOR_EVENT, entry->msg, entry->origin);
-
-    waiting->actions = c->actions;
-    c->actions = 0;
-    g_queue_push_tail(c->queue, waiting);
-}
-
-void fsa_clear(struct crmd *c)
-{
-    struct fsa_entry *entry;
-
-    while ((entry = g_queue_pop_head(c->queue)) != NULL) {
-        entry_free(entry);
-    }
-    c->actions = 0;
-}
-
 static void log_input(const struct crmd *c, uint64_t actions, const struct fsa_entry *entry)
 {
     const char *input = fsa_input_name(entry->input);
@@ -205,8 +93,8 @@ static void log_transition(enum fsa_state from, enum fsa_state to, const struct 
 /* Timers and actions that depend on which state was left and entered (§1.6, row "any"). */
 static void enter_any_state(struct crmd *c, enum fsa_state from, enum fsa_state to)
 {
-    if (c->election && to != S_ELECTION && from != S_RELEASE_DC) {
-        election_stop_timer(c->election);
+    if (to != S_ELECTION && from != S_RELEASE_DC) {
+        elect_stop_timer(c);
     }
     c->actions |= to == S_INTEGRATION ? A_INTEGRATE_TIMER_START : A_INTEGRATE_TIMER_STOP;
     c->actions |= to == S_FINALIZE_JOIN ? A_FINALIZE_TIMER_START : A_FINALIZE_TIMER_STOP;
@@ -235,12 +123,12 @@ static void enter_state(struct crmd *c, enum fsa_state to, const struct fsa_entr
             set_dc(c, NULL, NULL);
             break;
         case S_NOT_DC:
-            c->election_pops = 0;
+            c->machine->election_pops = 0;
             fence_cleanup_purge(c);
             c->actions |= crmd_has(c, F_SHUTDOWN) ? A_SHUTDOWN_REQ : 0;
             break;
         case S_POLICY_ENGINE:
-            c->election_pops = 0;
+            c->machine->election_pops = 0;
             join_count_check(c);
             break;
         case S_FINALIZE_JOIN:
@@ -347,7 +235,7 @@ static void run_entry(struct crmd *c, struct fsa_entry *entry)
     change_state(c, entry);
     run_pending_actions(c, entry);
     c->current = NULL;
-    entry_free(entry);
+    fsa_entry_free(entry);
 }
 
 /* What holds whenever the machine rests, with nothing left to do: who follows a DC, or has none, is none. */
@@ -364,15 +252,15 @@ static void check(const struct crmd *c)
 
 void crmd_run_fsa(struct crmd *c)
 {
-    if (c->in_fsa || c->stopped) {
+    if (c->machine->in_fsa || c->stopped) {
         return;
     }
     check(c);
-    c->in_fsa = true;
+    c->machine->in_fsa = true;
     c->stall = false;
-    g_hash_table_remove_all(c->gone);
+    forget_gone(c);
     if (g_queue_is_empty(c->queue) && c->actions) {
-        g_queue_push_tail(c->queue, entry_new(C_FSA_INTERNAL, I_NULL, NULL, __func__));
+        g_queue_push_tail(c->queue, fsa_entry_new(C_FSA_INTERNAL, I_NULL, NULL, __func__));
     }
     while (!c->stall && !c->stopped) {
         struct fsa_entry *entry = g_queue_pop_head(c->queue);
@@ -382,6 +270,6 @@ void crmd_run_fsa(struct crmd *c)
         }
         run_entry(c, entry);
     }
-    c->in_fsa = false;
+    c->machine->in_fsa = false;
     check(c);
 }

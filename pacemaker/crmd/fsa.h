@@ -1,5 +1,4 @@
-/* The controller's finite state machine: states, inputs, actions and the engine that runs them
- * (controller.md §1). Part of the pure core; only files of this folder include it. */
+/* The controller's finite state machine: states, inputs, actions and their queue (controller.md §1). */
 #ifndef PCMK_CRMD_FSA_H
 #define PCMK_CRMD_FSA_H
 
@@ -194,6 +193,10 @@ const char *fsa_state_name(enum fsa_state state);
 const char *fsa_input_name(enum fsa_input input);
 const char *fsa_cause_name(enum fsa_cause cause);
 
+struct fsa_entry *fsa_entry_new(enum fsa_cause cause, enum fsa_input input, const xmlNode *msg,
+                                const char *origin);
+void fsa_entry_free(struct fsa_entry *entry);
+
 /* Queue an input at the end, at the head, or as an error (pending actions are saved behind it).
  * msg is copied. The machine is woken. */
 void fsa_append(struct crmd *c, enum fsa_cause cause, enum fsa_input input, const xmlNode *msg,
@@ -209,6 +212,7 @@ void fsa_append_actions(struct crmd *c, enum fsa_cause cause, uint64_t actions, 
 void fsa_add_actions(struct crmd *c, uint64_t actions);
 /* Called by an action that cannot run yet: it is kept and the machine stops until it is woken again. */
 void fsa_stall(struct crmd *c, const struct fsa_entry *entry, uint64_t action);
+bool fsa_is_queued(const struct crmd *c, enum fsa_input input);
 /* Drop everything queued (at the end). */
 void fsa_clear(struct crmd *c);
 

@@ -1,7 +1,7 @@
 /* The feature sets of the nodes that a DC has taken in, and the feature set of the CIB, its mark
  * (generations.md §3, §4). */
 #include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/crmd/membership.h"
+#include "pacemaker/crmd/membership_private.h"
 
 struct member {
     char feature_set[32];
@@ -14,12 +14,12 @@ void generations_note_request(struct crmd *c, const char *name, const xmlNode *r
 
     g_strlcpy(member->feature_set, xml_get(request, "crm_feature_set"), sizeof(member->feature_set));
     member->foreign = election_is_foreign(request);
-    g_hash_table_replace(c->generations, g_strdup(name), member);
+    g_hash_table_replace(c->members->generations, g_strdup(name), member);
 }
 
 void generations_peer_left(struct crmd *c, const char *name)
 {
-    g_hash_table_remove(c->generations, name);
+    g_hash_table_remove(c->members->generations, name);
 }
 
 const char *generations_oldest(struct crmd *c)
@@ -28,7 +28,7 @@ const char *generations_oldest(struct crmd *c)
     GHashTableIter iter;
     gpointer value;
 
-    g_hash_table_iter_init(&iter, c->generations);
+    g_hash_table_iter_init(&iter, c->members->generations);
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         const struct member *member = value;
 
@@ -41,7 +41,7 @@ const char *generations_oldest(struct crmd *c)
 
 void generations_refuse_cib(struct crmd *c, const char *name)
 {
-    struct member *member = g_hash_table_lookup(c->generations, name);
+    struct member *member = g_hash_table_lookup(c->members->generations, name);
 
     if (member != NULL) {
         member->cib_refused = member->foreign;
@@ -50,7 +50,7 @@ void generations_refuse_cib(struct crmd *c, const char *name)
 
 bool generations_cib_refused(const struct crmd *c, const char *name)
 {
-    const struct member *member = g_hash_table_lookup(c->generations, name);
+    const struct member *member = g_hash_table_lookup(c->members->generations, name);
 
     return member != NULL && member->cib_refused;
 }

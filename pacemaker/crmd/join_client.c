@@ -1,8 +1,5 @@
 /* Joining as a member: announce, request, confirm (controller.md §3.4, §3.5). */
-#include "pacemaker/crmd/claims.h"
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/watchdog.h"
+#include "pacemaker/crmd/join_private.h"
 
 static void announce(struct crmd *c)
 {
@@ -56,7 +53,7 @@ static void query_generation(struct crmd *c);
 
 static void mark_lowered(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
 {
-    if (call_id != c->join_query) {
+    if (call_id != c->join->query) {
         return;
     }
     if (rc != 0) {
@@ -68,7 +65,7 @@ static void mark_lowered(struct crmd *c, int call_id, int rc, const xmlNode *out
 /* A foreign DC cannot fetch a CIB whose feature set is above its own, and ours may be the newest copy. */
 static void lower_mark(struct crmd *c, int call_id, int rc, const xmlNode *output, void *limit)
 {
-    if (call_id != c->join_query) {
+    if (call_id != c->join->query) {
         return;
     }
     xmlNode *change XML_AUTO = rc == 0 && output ? generations_mark_change(output, limit, false) : NULL;
@@ -77,7 +74,7 @@ static void lower_mark(struct crmd *c, int call_id, int rc, const xmlNode *outpu
         query_generation(c);
         return;
     }
-    c->join_query =
+    c->join->query =
         core_cib_call(c, "cib_modify", "cib", change, CIB_QUORUM_OVERRIDE, mark_lowered, NULL, NULL);
 }
 
@@ -86,30 +83,31 @@ static void generation_done(struct crmd *c, int call_id, int rc, const xmlNode *
     xmlNode *tuple XML_AUTO = xml_new("generation_tuple");
 
     (void)data;
-    if (call_id != c->join_query) {
+    if (call_id != c->join->query) {
         return;
     }
-    c->join_query = 0;
+    c->join->query = 0;
     if (rc != 0 || output == NULL) {
-        log_err("Could not retrieve the CIB's version for join-%d: %s | call=%d", c->join_query_id,
+        log_err("Could not retrieve the CIB's version for join-%d: %s | call=%d", c->join->query_id,
                 pcmk_strerror(rc), call_id);
         FSA_ERROR(c, I_ERROR);
         return;
     }
     if (c->dc == NULL) {
-        log_debug("Membership is in flux, not continuing join-%d", c->join_query_id);
+        log_debug("Membership is in flux, not continuing join-%d", c->join->query_id);
         return;
     }
-    if (c->mark_limit && feature_set_compare(xml_get(output, "crm_feature_set"), c->mark_limit) > 0) {
-        c->join_query = core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL, lower_mark,
-                                      g_steal_pointer(&c->mark_limit), g_free);
+    if (c->join->mark_limit
+        && feature_set_compare(xml_get(output, "crm_feature_set"), c->join->mark_limit) > 0) {
+        c->join->query = core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL, lower_mark,
+                                      g_steal_pointer(&c->join->mark_limit), g_free);
         return;
     }
     xml_copy_attrs(tuple, output);
 
     xmlNode *msg XML_AUTO = message_request("join_request", tuple, c->dc, SYS_DC, SYS_CRMD, NULL);
 
-    xml_set_int(msg, "join_id", c->join_query_id);
+    xml_set_int(msg, "join_id", c->join->query_id);
     xml_set(msg, "crm_feature_set", OWN_FEATURE_SET);
     election_introduce(msg);
     tell_vanished(c, msg);
@@ -131,19 +129,19 @@ static void expect_leaving_dc(struct crmd *c, const xmlNode *msg)
 
 static void query_generation(struct crmd *c)
 {
-    c->join_query = core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL | CIB_NO_CHILDREN,
+    c->join->query = core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL | CIB_NO_CHILDREN,
                                   generation_done, NULL, NULL);
 }
 
 static void former_known(struct crmd *c, int call_id, int rc, const xmlNode *output, void *host)
 {
-    if (call_id != c->join_query) {
+    if (call_id != c->join->query) {
         return;
     }
     if (rc == 0 && output) {
         former_keep(c, output);
     } else if (host == NULL && c->dc) {         /* our CIB manager may be as new as we are */
-        c->join_query = former_query(c, c->dc, former_known);
+        c->join->query = former_query(c, c->dc, former_known);
         return;
     }
     query_generation(c);
@@ -158,57 +156,22 @@ void act_join_request(struct crmd *c, const struct fsa_entry *entry)
         log_warn("Ignoring join offer without join_id");
         return;
     }
-    if (c->join_query) {
-        core_cib_forget(c, c->join_query);
-        c->join_query = 0;
+    if (c->join->query) {
+        core_cib_forget(c, c->join->query);
+        c->join->query = 0;
     }
     if (!accept_dc(c, offer)) {
         return;
     }
     expect_leaving_dc(c, offer);
-    c->join_query_id = (int)join_id;
-    replace_text(&c->mark_limit, election_is_foreign(offer) ? xml_get(offer, "crm_feature_set") : NULL);
+    c->join->query_id = (int)join_id;
+    replace_text(&c->join->mark_limit, election_is_foreign(offer) ? xml_get(offer, "crm_feature_set") : NULL);
     if (c->leaves_after_join && !c->first_join_done) {
-        c->join_query = former_query(c, NULL, former_known);
+        c->join->query = former_query(c, NULL, former_known);
     } else {
         query_generation(c);
     }
     fsa_timer_halt(c, CRMD_TIMER_ELECTION_TRIGGER);
-}
-
-/* PCMK_node_start_state: the permanent standby attribute (§6.4). */
-void apply_start_state(struct crmd *c, const char *remote, const char *wanted)
-{
-    const char *name = text_or(remote, c->name), *uuid = text_or(remote, c->uuid);
-    const char *standby = NULL;
-
-    if (wanted == NULL || strcasecmp(wanted, "default") == 0) {
-        return;
-    }
-    if (strcasecmp(wanted, "standby") == 0) {
-        standby = "on";
-    } else if (strcasecmp(wanted, "online") == 0) {
-        standby = "off";
-    } else {
-        log_warn("Unrecognized start state '%s', using 'default' (%s)", wanted, name);
-        return;
-    }
-    log_notice("Forcing node %s into %s state", name, wanted);
-
-    xmlNode *nodes XML_AUTO = xml_new("nodes");
-    xmlNode *node = xml_add(nodes, "node");
-    xmlNode *set = xml_add(node, "instance_attributes");
-    xmlNode *pair = xml_add(set, "nvpair");
-
-    xml_set(node, "id", uuid);
-    xml_set(node, "uname", remote);
-    xml_set(node, "type", remote ? "remote" : NULL);
-    xml_setf(set, "id", "nodes-%s", uuid);
-    xml_setf(pair, "id", "nodes-%s-standby", uuid);
-    xml_set(pair, "name", "standby");
-    xml_set(pair, "value", standby);
-    core_cib_call(c, "cib_modify", "nodes", nodes, CIB_QUORUM_OVERRIDE, cib_check_error,
-                  (void *)"Start state update", NULL);
 }
 
 static void announce_feature_set(struct crmd *c)
@@ -228,7 +191,7 @@ void crmd_attrd_restarted(crmd_t *c)
 
 static void confirm(struct crmd *c, long long join_id)
 {
-    xmlNode *state XML_AUTO = history_node_state(c, c->local);
+    xmlNode *state XML_AUTO = history_node_state(c);
 
     if (state == NULL) {
         log_err("Could not send our resource history: it is not available");
@@ -263,8 +226,7 @@ static void confirm(struct crmd *c, long long join_id)
         }
     }
     c->ops.cluster_send(c->arg, c->dc, CMSG_CRMD, msg);
-    c->check_remotes = true;
-    lrm_check_remotes(c);
+    lrm_doubt_remotes(c);
     if (!crmd_has(c, F_THE_DC)) {
         fsa_prepend(c, C_FSA_INTERNAL, I_NOT_DC, NULL, __func__);
     }

@@ -1,62 +1,18 @@
 /* Taking members in as the DC: offers, requests, synchronisation, acknowledgement (controller.md §3.7,
  * §3.8). */
-#include "pacemaker/crmd/claims.h"
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/remote_hosts.h"
-#include "pacemaker/crmd/transition.h"
-#include "pacemaker/crmd/watchdog.h"
+#include "pacemaker/crmd/join_private.h"
 
-const char *join_phase_text(int phase)
+struct join *join_new(void)
 {
-    switch (phase) {
-        case JOIN_NACK: return "nack";
-        case JOIN_NONE: return "none";
-        case JOIN_WELCOMED: return "welcomed";
-        case JOIN_INTEGRATED: return "integrated";
-        case JOIN_FINALIZED: return "finalized";
-        case JOIN_CONFIRMED: return "confirmed";
-        default: return "invalid";
-    }
+    return g_new0(struct join, 1);
 }
 
-/* Phases only ever go back to none or one step forward. */
-bool join_phase_set(struct crmd *c, peer_t *peer, int phase, const char *why)
+void join_free(struct join *join)
 {
-    int last = peer->join_phase;
-
-    if (phase == last || peer->remote) {
-        return true;
-    }
-    if (phase > JOIN_NONE && phase != last + 1) {
-        log_warn("Rejecting join-%d phase update for node %s because can't go from %s to %s (%s)", c->join_id,
-                 text_or(peer->name, "unknown"), join_phase_text(last), join_phase_text(phase), why);
-        return false;
-    }
-    peer->join_phase = phase;
-    log_trace("Node %s join-%d phase is now %s (was %s) by %s", text_or(peer->name, "unknown"), c->join_id,
-              join_phase_text(phase), join_phase_text(last), why);
-    return true;
-}
-
-struct phase_count {
-    int phase;
-    unsigned count;
-};
-
-static void count_phase(peer_t *peer, void *arg)
-{
-    struct phase_count *count = arg;
-
-    count->count += peer->join_phase == count->phase;
-}
-
-unsigned join_count(struct crmd *c, int phase)
-{
-    struct phase_count count = {phase, 0};
-
-    peers_foreach(c->peers, count_phase, &count);
-    return count.count;
+    xml_free(join->best_generation);
+    g_free(join->best_node);
+    g_free(join->mark_limit);
+    g_free(join);
 }
 
 bool feature_set_ok(const char *dc, const char *joiner)
@@ -94,7 +50,7 @@ void join_count_check(struct crmd *c)
     } else if (confirmed > active) {
         log_err("The cluster has %u confirmed nodes but only %u active ones", confirmed, active);
         FSA_INTERNAL(c, I_ELECTION);
-    } else if (confirmed < active && c->join_seq != c->peer_seq) {
+    } else if (confirmed < active && c->join->seq != c->peer_seq) {
         log_info("New nodes appeared during the join");
         fsa_prepend(c, C_FSA_INTERNAL, I_NODE_JOIN, NULL, __func__);
     } else if (confirmed < active) {
@@ -104,18 +60,18 @@ void join_count_check(struct crmd *c)
 
 bool join_check(struct crmd *c, const char *source)
 {
-    if (c->join_seq != c->peer_seq) {
-        if (c->peer_seq > c->join_seq_raised) {
-            log_debug("%s: membership changed during join-%d: %" PRIu64 " -> %" PRIu64, source, c->join_id,
-                      c->join_seq, c->peer_seq);
-            c->join_seq_raised = c->peer_seq;
+    if (c->join->seq != c->peer_seq) {
+        if (c->peer_seq > c->join->seq_raised) {
+            log_debug("%s: membership changed during join-%d: %" PRIu64 " -> %" PRIu64, source, join_round(c),
+                      c->join->seq, c->peer_seq);
+            c->join->seq_raised = c->peer_seq;
             fsa_prepend(c, C_FSA_INTERNAL, I_NODE_JOIN, NULL, __func__);
         }
         return false;
     }
     if (c->state == S_INTEGRATION) {
         if (join_count(c, JOIN_WELCOMED) == 0) {
-            log_debug("join-%d: Integration of %u peers complete (%s)", c->join_id,
+            log_debug("join-%d: Integration of %u peers complete (%s)", join_round(c),
                       join_count(c, JOIN_INTEGRATED), source);
             fsa_prepend(c, C_FSA_INTERNAL, I_INTEGRATED, NULL, __func__);
             return true;
@@ -126,7 +82,7 @@ bool join_check(struct crmd *c, const char *source)
         }
         if (join_count(c, JOIN_WELCOMED) == 0 && join_count(c, JOIN_INTEGRATED) == 0
             && join_count(c, JOIN_FINALIZED) == 0) {
-            log_debug("join-%d: Complete (%s)", c->join_id, source);
+            log_debug("join-%d: Complete (%s)", join_round(c), source);
             fsa_append(c, C_FSA_INTERNAL, I_FINALIZED, NULL, __func__);
             return true;
         }
@@ -140,7 +96,7 @@ static xmlNode *dc_message(struct crmd *c, const char *task, const char *node)
 {
     xmlNode *msg = message_request(task, NULL, node, SYS_CRMD, SYS_DC, NULL);
 
-    xml_set_int(msg, "join_id", c->join_id);
+    xml_set_int(msg, "join_id", join_round(c));
     xml_set_bool(msg, "dc-leaving", crmd_has(c, F_SHUTDOWN));
     election_introduce(msg);
     return msg;
@@ -151,7 +107,7 @@ static void make_offer(peer_t *peer, void *arg)
     struct crmd *c = arg;
 
     if (!peer_active(peer)) {
-        log_info("Not making join-%d offer to inactive node %s", c->join_id,
+        log_info("Not making join-%d offer to inactive node %s", join_round(c),
                  text_or(peer->name, "with unknown name"));
         if (peer->expected == NULL && peer->state == PEER_LOST) {
             /* whose controller we never met may have started it since, alone like us */
@@ -160,17 +116,17 @@ static void make_offer(peer_t *peer, void *arg)
         return;
     }
     if (peer->name == NULL) {
-        log_info("Not making join-%d offer to node %u with unknown name", c->join_id, peer->id);
+        log_info("Not making join-%d offer to node %u with unknown name", join_round(c), peer->id);
         return;
     }
-    c->join_seq = c->peer_seq;
+    c->join->seq = c->peer_seq;
     join_phase_set(c, peer, JOIN_NONE, __func__);
 
     xmlNode *offer XML_AUTO = dc_message(c, "join_offer", peer->name);
 
     xml_set(offer, "crm_feature_set", CRM_FEATURE_SET);
     watchdog_introduce(offer);
-    log_info("Sending join-%d offer to %s", c->join_id, peer->name);
+    log_info("Sending join-%d offer to %s", join_round(c), peer->name);
     c->ops.cluster_send(c->arg, peer->name, CMSG_CRMD, offer);
     join_phase_set(c, peer, JOIN_WELCOMED, __func__);
 }
@@ -189,23 +145,23 @@ static void forget_phase(peer_t *peer, void *arg)
 
 static void forget_best(struct crmd *c)
 {
-    g_clear_pointer(&c->best_node, g_free);
-    xml_free(c->best_generation);
-    c->best_generation = NULL;
+    g_clear_pointer(&c->join->best_node, g_free);
+    xml_free(c->join->best_generation);
+    c->join->best_generation = NULL;
 }
 
 void act_join_offer_all(struct crmd *c, const struct fsa_entry *entry)
 {
     (void)entry;
-    c->join_id = c->join_id == INT32_MAX ? 1 : c->join_id + 1;
-    log_debug("Starting new join round join-%d", c->join_id);
+    join_round_next(c);
+    log_debug("Starting new join round join-%d", join_round(c));
     peers_foreach(c->peers, forget_phase, c);
     forget_best(c);
     fsa_timer_halt(c, CRMD_TIMER_JOIN_RETRY);
     crmd_clear_flag(c, F_HAVE_CIB | F_CIB_ASKED);
     set_dc(c, NULL, NULL);
     peers_foreach(c->peers, make_offer, c);
-    log_info("Waiting on join-%d requests from %u outstanding nodes", c->join_id,
+    log_info("Waiting on join-%d requests from %u outstanding nodes", join_round(c),
              join_count(c, JOIN_WELCOMED));
 }
 
@@ -227,9 +183,10 @@ void act_join_offer_one(struct crmd *c, const struct fsa_entry *entry)
     peer_t *peer = name ? peers_find(c->peers, 0, name) : NULL;
 
     if (entry->msg == NULL) {
-        log_info("Making join-%d offers to any unconfirmed nodes because an unknown node joined", c->join_id);
+        log_info("Making join-%d offers to any unconfirmed nodes because an unknown node joined",
+                 join_round(c));
         /* who only left needs no offer; waiting for an answer to none would never end */
-        c->join_seq = c->peer_seq;
+        c->join->seq = c->peer_seq;
         peers_foreach(c->peers, make_offer_if_new, c);
         if (join_count(c, JOIN_WELCOMED) > 0) {
             offer_to_self(c);
@@ -238,7 +195,7 @@ void act_join_offer_one(struct crmd *c, const struct fsa_entry *entry)
         return;
     }
     if (peer == NULL) {
-        log_err("Can't make join-%d offer because the sender is not known", c->join_id);
+        log_err("Can't make join-%d offer because the sender is not known", join_round(c));
         return;
     }
     join_phase_set(c, peer, JOIN_NONE, __func__);
@@ -247,7 +204,7 @@ void act_join_offer_one(struct crmd *c, const struct fsa_entry *entry)
         offer_to_self(c);
     }
     te_abort(c, SCORE_INF, DONE_RESTART, "Node join", NULL);
-    log_debug("Waiting on join-%d requests from %u outstanding nodes", c->join_id,
+    log_debug("Waiting on join-%d requests from %u outstanding nodes", join_round(c),
               join_count(c, JOIN_WELCOMED));
 }
 
@@ -291,7 +248,7 @@ static const char *request_fault(const struct crmd *c, const peer_t *peer, const
 
 static void reject(struct crmd *c, peer_t *peer, const char *fault)
 {
-    log_err("Rejecting join-%d request from node %s because %s", c->join_id, peer->name, fault);
+    log_err("Rejecting join-%d request from node %s because %s", join_round(c), peer->name, fault);
     join_phase_set(c, peer, JOIN_NACK, __func__);
     set_expected(c, peer, "banned");
     if (peer_active(peer)) {            /* else the request is only late, and the node may come back */
@@ -304,14 +261,15 @@ static void reject(struct crmd *c, peer_t *peer, const char *fault)
 
 static void consider_generation(struct crmd *c, const char *node, const xmlNode *generation)
 {
-    int compared = c->best_generation ? join_generation_compare(generation, c->best_generation) : 1;
+    int compared =
+        c->join->best_generation ? join_generation_compare(generation, c->join->best_generation) : 1;
 
     if (compared < 0 || (compared == 0 && !same_name(node, c->name))) {
         return;
     }
-    replace_text(&c->best_node, node);
-    xml_free(c->best_generation);
-    c->best_generation = xml_copy(generation);
+    replace_text(&c->join->best_node, node);
+    xml_free(c->join->best_generation);
+    c->join->best_generation = xml_copy(generation);
 }
 
 /* Nodes that the sender saw vanish, by id. What we did not see ourselves we took for an orderly leave. */
@@ -344,8 +302,9 @@ void act_join_process_req(struct crmd *c, const struct fsa_entry *entry)
         return;
     }
     xml_get_int(entry->msg, "join_id", &join_id);
-    if (join_id != c->join_id) {
-        log_debug("Ignoring join-%lld request from %s because we are on join-%d", join_id, name, c->join_id);
+    if (join_id != join_round(c)) {
+        log_debug("Ignoring join-%lld request from %s because we are on join-%d", join_id, name,
+                  join_round(c));
         join_check(c, __func__);
         return;
     }
@@ -366,9 +325,9 @@ void act_join_process_req(struct crmd *c, const struct fsa_entry *entry)
         join_phase_set(c, peer, JOIN_INTEGRATED, __func__);
         set_expected(c, peer, "member");
     }
-    log_debug("%u nodes currently integrated in join-%d", join_count(c, JOIN_INTEGRATED), c->join_id);
+    log_debug("%u nodes currently integrated in join-%d", join_count(c, JOIN_INTEGRATED), join_round(c));
     if (!join_check(c, __func__)) {
-        log_debug("join-%d: Still waiting on %u outstanding offers", c->join_id,
+        log_debug("join-%d: Still waiting on %u outstanding offers", join_round(c),
                   join_count(c, JOIN_WELCOMED));
     }
 }
@@ -399,7 +358,7 @@ static void welcome_peer(peer_t *peer, void *arg)
     xml_set(ack, "join_ack_nack", "true");
     remote_hosts_add_to_welcome(c, ack);
     claims_announce(ack);
-    log_debug("join-%d: ACK'ing join request from %s", c->join_id, peer->name);
+    log_debug("join-%d: ACK'ing join request from %s", join_round(c), peer->name);
     join_phase_set(c, peer, JOIN_FINALIZED, __func__);
     set_expected(c, peer, "member");
     c->ops.cluster_send(c->arg, peer->name, CMSG_CRMD, ack);
@@ -409,7 +368,7 @@ void join_welcome(struct crmd *c)
 {
     crmd_set_flag(c, F_HAVE_CIB);
     if (!join_check(c, __func__)) {
-        log_debug("Notifying %u nodes of join-%d results", join_count(c, JOIN_INTEGRATED), c->join_id);
+        log_debug("Notifying %u nodes of join-%d results", join_count(c, JOIN_INTEGRATED), join_round(c));
         peers_foreach(c->peers, welcome_peer, c);
     }
 }
@@ -418,19 +377,19 @@ void join_welcome(struct crmd *c)
  * best copy. It has only if ours is still behind it now. */
 static void own_version_known(struct crmd *c, int call_id, int rc, const xmlNode *own, void *join_id)
 {
-    if (!crmd_has(c, F_THE_DC) || c->state != S_FINALIZE_JOIN || c->join_id != GPOINTER_TO_INT(join_id)) {
+    if (!crmd_has(c, F_THE_DC) || c->state != S_FINALIZE_JOIN || join_round(c) != GPOINTER_TO_INT(join_id)) {
         return;
     }
     if (rc == 0 && own != NULL) {
         consider_generation(c, c->name, own);
     }
-    if (same_name(c->best_node, c->name)) {
+    if (same_name(c->join->best_node, c->name)) {
         crmd_set_flag(c, F_HAVE_CIB);
         join_sync(c, c->name);
         return;
     }
     log_notice("Restarting the join: the copy of %s may lack the history of nodes that are in already",
-               c->best_node);
+               c->join->best_node);
     FSA_INTERNAL(c, I_ELECTION);
 }
 
@@ -441,7 +400,7 @@ void act_join_finalize(struct crmd *c, const struct fsa_entry *entry)
 
     (void)entry;
     if (join_count(c, JOIN_WELCOMED)) {
-        log_debug("Waiting on join-%d requests from %u nodes", c->join_id, join_count(c, JOIN_WELCOMED));
+        log_debug("Waiting on join-%d requests from %u nodes", join_round(c), join_count(c, JOIN_WELCOMED));
         return;
     }
     if (integrated == 0) {
@@ -449,24 +408,24 @@ void act_join_finalize(struct crmd *c, const struct fsa_entry *entry)
         return;
     }
     crmd_clear_flag(c, F_HAVE_CIB);
-    if (c->best_node == NULL || same_name(c->best_node, c->name)) {
+    if (c->join->best_node == NULL || same_name(c->join->best_node, c->name)) {
         crmd_set_flag(c, F_HAVE_CIB);
     } else if (join_count(c, JOIN_CONFIRMED) > 0) {
         core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL | CIB_NO_CHILDREN, own_version_known,
-                      GINT_TO_POINTER(c->join_id), NULL);
+                      GINT_TO_POINTER(join_round(c)), NULL);
         return;
     }
     if (!crmd_has(c, F_HAVE_CIB)) {
-        char *text = xml_text(c->best_generation);
+        char *text = xml_text(c->join->best_generation);
 
-        source = c->best_node;
+        source = c->join->best_node;
         crmd_set_flag(c, F_CIB_ASKED);
-        log_notice("Finalizing join-%d for %u node%s (sync'ing CIB from %s)", c->join_id, integrated,
+        log_notice("Finalizing join-%d for %u node%s (sync'ing CIB from %s)", join_round(c), integrated,
                    integrated == 1 ? "" : "s", source);
         log_notice("Requested CIB version: %s", text);
         free(text);
     } else {
-        log_debug("Finalizing join-%d for %u nodes (using our CIB)", c->join_id, integrated);
+        log_debug("Finalizing join-%d for %u nodes (using our CIB)", join_round(c), integrated);
     }
     join_sync(c, source);
 }
@@ -477,12 +436,12 @@ static void history_stored(struct crmd *c, int call_id, int rc, const xmlNode *o
 {
     (void)output;
     if (rc < 0) {
-        log_err("join-%d node history update for %s failed: %s | call=%d", c->join_id, (const char *)node,
+        log_err("join-%d node history update for %s failed: %s | call=%d", join_round(c), (const char *)node,
                 pcmk_strerror(rc), call_id);
         FSA_ERROR(c, I_ERROR);
         return;
     }
-    log_debug("join-%d node history update for %s complete | call=%d", c->join_id, (const char *)node,
+    log_debug("join-%d node history update for %s complete | call=%d", join_round(c), (const char *)node,
               call_id);
     join_check(c, __func__);
 }
@@ -515,9 +474,9 @@ void act_join_process_ack(struct crmd *c, const struct fsa_entry *entry)
                  join_phase_text(peer->join_phase));
         return;
     }
-    if (join_id != c->join_id) {
+    if (join_id != join_round(c)) {
         log_err("Rejecting join-%lld confirmation from %s because currently on join-%d", join_id, name,
-                c->join_id);
+                join_round(c));
         join_phase_set(c, peer, JOIN_NACK, __func__);
         return;
     }
@@ -525,21 +484,13 @@ void act_join_process_ack(struct crmd *c, const struct fsa_entry *entry)
     dc_version_node_joined(c, name, entry->msg);
     claims_merge(c, entry->msg);
     if (same_name(name, c->name)) {
-        xmlNode *state XML_AUTO = history_node_state(c, c->local);
+        xmlNode *state XML_AUTO = history_node_state(c);
 
         store_history(c, name, state);
     } else if (xml_is(message_data(entry->msg), "node_state")) {
         store_history(c, name, message_data(entry->msg));
     } else {
-        log_warn("join-%d confirmation from %s has no node history", c->join_id, name);
+        log_warn("join-%d confirmation from %s has no node history", join_round(c), name);
         join_check(c, __func__);
     }
-}
-
-void act_join_final(struct crmd *c, const struct fsa_entry *entry)
-{
-    (void)entry;
-    log_debug("Ensuring DC, quorum and node attributes are up to date");
-    update_quorum(c, c->ops.cluster_quorate(c->arg), true);
-    dc_version_join_done(c);
 }

@@ -1,6 +1,6 @@
 /* The step of a join in which all nodes get the best CIB, with a feature set that all can take
  * (controller.md §3.8, generations.md §4). */
-#include "pacemaker/crmd/membership.h"
+#include "pacemaker/crmd/join_private.h"
 
 /* A change that overtakes the copy can make a sync fail, so the first failures are retried at once. */
 #define PROMPT_RETRIES 2u
@@ -36,13 +36,13 @@ static void free_offered(void *offered)
 
 static void log_failure(struct crmd *c, int call_id, int rc, const char *source)
 {
-    bool ambiguous = rc == -PCMK_ERR_OLD_DATA && c->best_generation && same_name(source, c->best_node) &&
-                     !same_name(source, c->name);
+    bool ambiguous = rc == -PCMK_ERR_OLD_DATA && c->join->best_generation &&
+                     same_name(source, c->join->best_node) && !same_name(source, c->name);
 
-    log_err("Could not sync the CIB from %s in join-%d: %s | call=%d", source, c->join_id,
+    log_err("Could not sync the CIB from %s in join-%d: %s | call=%d", source, join_round(c),
             ambiguous ? "The copy was refused" : pcmk_strerror(rc), call_id);
     if (ambiguous) {
-        xmlNode *offered = xml_copy(c->best_generation);
+        xmlNode *offered = xml_copy(c->join->best_generation);
 
         xml_set(offered, "uname", source);
         core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL | CIB_NO_CHILDREN, name_cause, offered,
@@ -52,14 +52,14 @@ static void log_failure(struct crmd *c, int call_id, int rc, const char *source)
 
 static void retry(struct crmd *c)
 {
-    if (++c->failed_syncs <= PROMPT_RETRIES || !finalizing(c)) {
+    if (++c->join->failed_syncs <= PROMPT_RETRIES || !finalizing(c)) {
         FSA_ERROR(c, I_ELECTION_DC);
         return;
     }
-    unsigned doublings = MIN(c->failed_syncs - PROMPT_RETRIES - 1, 8u);
+    unsigned doublings = MIN(c->join->failed_syncs - PROMPT_RETRIES - 1, 8u);
     unsigned ms = MIN(FIRST_PAUSE_MS << doublings, LONGEST_PAUSE_MS);
 
-    log_warn("The join has failed %u times in a row: trying again in %us", c->failed_syncs, ms / 1000);
+    log_warn("The join has failed %u times in a row: trying again in %us", c->join->failed_syncs, ms / 1000);
     fsa_timer_run_for(c, CRMD_TIMER_JOIN_RETRY, ms);
 }
 
@@ -89,7 +89,7 @@ static bool synced(struct crmd *c, int call_id, int rc, const char *source)
 
 static void finish(struct crmd *c)
 {
-    c->failed_syncs = 0;
+    c->join->failed_syncs = 0;
     fsa_timer_halt(c, CRMD_TIMER_JOIN_RETRY);
     join_welcome(c);
 }
@@ -138,7 +138,7 @@ static void first_sync_done(struct crmd *c, int call_id, int rc, const xmlNode *
     if (!synced(c, call_id, rc, source)) {
         return;
     }
-    if (same_text(xml_get(c->best_generation, "crm_feature_set"), CRM_FEATURE_SET)) {
+    if (same_text(xml_get(c->join->best_generation, "crm_feature_set"), CRM_FEATURE_SET)) {
         finish(c);
     } else {
         core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL, settle_mark, NULL, NULL);

@@ -1,7 +1,6 @@
 /* Requests to the executor: finding the resource, executing, cancelling (controller.md §5.3, §5.4,
  * §5.6). */
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/watchdog.h"
+#include "pacemaker/crmd/executor_private.h"
 
 #include <stdlib.h>
 
@@ -29,23 +28,31 @@ void lrm_node_free(struct exec_node *node)
     g_free(node);
 }
 
-void lrm_init(struct crmd *c)
+void lrm_init(struct crmd *c, lrm_answer_fn answer)
 {
-    c->local = exec_node_new(NULL);
-    c->remotes = name_table((GDestroyNotify)lrm_node_free);
-    c->remote_hosts = name_table(g_free);
-    c->metadata = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, metadata_free);
-    c->waiting = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, lrm_waiting_free);
+    c->lrm = g_new0(struct executor, 1);
+    c->lrm->answer = answer;
+    c->lrm->watchdog = watchdog_new();
+    c->lrm->local = exec_node_new(NULL);
+    c->lrm->remotes = name_table((GDestroyNotify)lrm_node_free);
+    c->lrm->remote_hosts = name_table(g_free);
+    c->lrm->metadata = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, metadata_free);
+    c->lrm->waiting = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, lrm_waiting_free);
 }
 
 void lrm_clear(struct crmd *c)
 {
+    remote_clear(c);
     lrm_late_end(c);
-    g_hash_table_destroy(c->waiting);
-    g_hash_table_destroy(c->metadata);
-    g_hash_table_destroy(c->remotes);
-    g_hash_table_destroy(c->remote_hosts);
-    lrm_node_free(c->local);
+    alerts_clear(c);
+    watchdog_free(c->lrm->watchdog);
+    xml_free(c->lrm->former_history);
+    g_hash_table_destroy(c->lrm->waiting);
+    g_hash_table_destroy(c->lrm->metadata);
+    g_hash_table_destroy(c->lrm->remotes);
+    g_hash_table_destroy(c->lrm->remote_hosts);
+    lrm_node_free(c->lrm->local);
+    g_clear_pointer(&c->lrm, g_free);
 }
 
 struct exec_node *lrm_node_add(struct crmd *c, const char *name)
@@ -54,7 +61,7 @@ struct exec_node *lrm_node_add(struct crmd *c, const char *name)
 
     if (node == NULL) {
         node = exec_node_new(name);
-        g_hash_table_insert(c->remotes, g_strdup(name), node);
+        g_hash_table_insert(c->lrm->remotes, g_strdup(name), node);
     }
     return node;
 }
@@ -62,9 +69,9 @@ struct exec_node *lrm_node_add(struct crmd *c, const char *name)
 struct exec_node *lrm_node_find(struct crmd *c, const char *node)
 {
     if (node == NULL || same_name(node, c->name)) {
-        return c->local;
+        return c->lrm->local;
     }
-    return g_hash_table_lookup(c->remotes, node);
+    return g_hash_table_lookup(c->lrm->remotes, node);
 }
 
 /* ---- the executor, or the pseudo agent for remote connections ---- */
@@ -74,7 +81,7 @@ static int rsc_lookup(struct crmd *c, struct exec_node *node, const char *id, st
     if (id == NULL) {
         return -ENODEV;
     }
-    if (node == c->local && remote_is_connection(c, id)) {
+    if (node == c->lrm->local && remote_is_connection(c, id)) {
         *info = (struct lrmd_rsc_info){
             .id = g_strdup(id), .class = g_strdup("ocf"), .provider = g_strdup("pacemaker"),
             .type = g_strdup("remote"),
@@ -112,7 +119,7 @@ static bool ends_with_executor(struct crmd *c, const struct exec_node *node, int
     if (rc == -ENOTCONN) {
         crmd_exec_lost(c, node->name);
     }
-    return rc == -ENOTCONN && node == c->local;
+    return rc == -ENOTCONN && node == c->lrm->local;
 }
 
 /* Find the resource of a request, registering it if allowed. 0, -ENODEV unknown, -EINVAL malformed,
@@ -266,7 +273,7 @@ void lrm_fake_result(struct crmd *c, struct exec_node *node, const xmlNode *msg,
     const char *rsc_id = xml_id(xml_first(data, "primitive"));
     const char *op = xml_get(data, "operation");
     lrmd_event_t event;
-    struct exec_node *target = node ? node : c->local;
+    struct exec_node *target = node ? node : c->lrm->local;
     const struct rsc_history *history;
 
     if (rsc_id == NULL || op == NULL) {
@@ -532,7 +539,7 @@ static void start_operation(struct crmd *c, struct exec_node *node, const xmlNod
         log_err("Could not initiate %s action for resource %s on %s: %s", event->op_type, info->id,
                 text_or(node->name, c->name), pcmk_strerror(call_id));
         lrm_fake_result(c, node, msg, OCF_UNKNOWN_ERROR, EXEC_NOT_CONNECTED, pcmk_strerror(call_id));
-        if (node == c->local && !remote_agent(info)) {
+        if (node == c->lrm->local && !remote_agent(info)) {
             FSA_INTERNAL(c, I_FAIL);
         }
         return;
@@ -690,7 +697,7 @@ void lrm_foreach_pending(struct crmd *c, struct exec_node *node, lrm_pending_fn 
             tell_started(c, node, pending, fn, arg);
         }
     }
-    g_hash_table_iter_init(&iter, c->waiting);
+    g_hash_table_iter_init(&iter, c->lrm->waiting);
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         if (same_text(((struct lrm_waiting *)value)->node, node->name)) {
             tell_waiting(c, node, value, fn, arg);
@@ -709,8 +716,8 @@ void lrm_foreach_node(struct crmd *c, void (*fn)(struct crmd *c, struct exec_nod
     GHashTableIter iter;
     gpointer node;
 
-    fn(c, c->local);
-    g_hash_table_iter_init(&iter, c->remotes);
+    fn(c, c->lrm->local);
+    g_hash_table_iter_init(&iter, c->lrm->remotes);
     while (g_hash_table_iter_next(&iter, NULL, &node)) {
         fn(c, node);
     }
@@ -773,7 +780,7 @@ static void operation_request(struct crmd *c, struct exec_node *node, const xmlN
         default:
             lrm_fake_result(c, node, msg, OCF_INVALID_PARAM, EXEC_ERROR,
                             "Could not register resource with executor");
-            if (node == c->local) {
+            if (node == c->lrm->local) {
                 FSA_INTERNAL(c, I_FAIL);
             }
             break;
@@ -796,7 +803,7 @@ static void compare_clocks(struct crmd *c, const xmlNode *msg)
 
     if (reference && sscanf(reference, "-" SYS_TENGINE "-%lld-", &made) == 1 && made > 0) {
         ahead = made - c->ops.wall(c->arg);
-        c->dc_ahead_s = llabs(ahead) > CLOCKS_AGREE_S ? ahead : 0;
+        c->lrm->dc_ahead_s = llabs(ahead) > CLOCKS_AGREE_S ? ahead : 0;
     }
 }
 

@@ -1,5 +1,5 @@
 /* Forgetting resources and failures: cleanup, refresh, fail (controller.md §5.9, §5.11). */
-#include "pacemaker/crmd/executor.h"
+#include "pacemaker/crmd/executor_private.h"
 #include "pacemaker/common/transition_key.h"
 
 static bool privileged_user(const char *user)
@@ -329,7 +329,7 @@ static void reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg, 
         xmlNode *reply XML_AUTO =
             message_request("lrm_invoke", NULL, xml_get(msg, "src"), from, SYS_LRMD, c->uuid);
 
-        relay_message(c, reply, true);
+        c->lrm->answer(c, reply);
     }
 }
 

@@ -1,7 +1,6 @@
 /* What a node did with its resources: memory of results and their form in the CIB (controller.md §5.1,
  * §5.7). */
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/membership.h"
+#include "pacemaker/crmd/executor_private.h"
 #include "pacemaker/common/transition_key.h"
 
 char *op_key_text(const char *rsc, const char *op, unsigned interval_ms)
@@ -228,7 +227,7 @@ static void add_times(const struct crmd *c, xmlNode *op, const lrmd_event_t *eve
     }
     xml_set_int(op, "last-rc-change",
                 (event->interval_ms > 0 && event->rcchange_time > 0 ? event->rcchange_time : event->run_time)
-                + c->dc_ahead_s);
+                + c->lrm->dc_ahead_s);
     xml_set_int(op, "exec-time", event->exec_time_ms);
     xml_set_int(op, "queue-time", event->queue_time_ms);
 }
@@ -357,8 +356,8 @@ static void write_done(struct crmd *c, int call_id, int rc, const xmlNode *outpu
     } else {
         log_warn("Resource update %d failed: (rc=%d) %s", call_id, rc, pcmk_strerror(rc));
     }
-    if (call_id == c->last_history_call) {
-        c->last_history_call = 0;
+    if (call_id == c->lrm->last_history_call) {
+        c->lrm->last_history_call = 0;
         c->ops.wake_fsa(c->arg);
     }
     if (cookie) {
@@ -392,7 +391,7 @@ static void write_entry(struct crmd *c, struct exec_node *node, const struct lrm
     }
     history_add_op(c, resource, info, event, "do_update_resource");
     lrm_late_note(c, node, info, event, lock_time);
-    c->last_history_call =
+    c->lrm->last_history_call =
         core_cib_call(c, "cib_modify", "status", status, options | CIB_CAN_CREATE, write_done,
                       GUINT_TO_POINTER(cookie), NULL);
 }
@@ -407,6 +406,11 @@ void history_write_first(struct crmd *c, struct exec_node *node, const struct lr
                          const lrmd_event_t *event, unsigned cookie)
 {
     write_entry(c, node, info, event, 0, cookie);
+}
+
+int history_unanswered_call(const struct crmd *c)
+{
+    return c->lrm->last_history_call;
 }
 
 /* ---- the whole history at join ---- */
@@ -449,8 +453,9 @@ static void dump_pending(struct crmd *c, const struct lrmd_rsc_info *info,
     history_add_op(c, resource, info, event, "build_active_RAs");
 }
 
-xmlNode *history_node_state(struct crmd *c, struct exec_node *node)
+xmlNode *history_node_state(struct crmd *c)
 {
+    struct exec_node *node = c->lrm->local;
     xmlNode *parent XML_AUTO = xml_new("status");
     xmlNode *state = node_state_add(c, parent, local_peer(c), UPDATE_CLUSTER | UPDATE_PEER, __func__);
     GList *names;
@@ -513,7 +518,7 @@ void history_respell_remotes(struct crmd *c)
     GHashTableIter nodes, resources;
     gpointer value;
 
-    g_hash_table_iter_init(&nodes, c->remotes);
+    g_hash_table_iter_init(&nodes, c->lrm->remotes);
     while (g_hash_table_iter_next(&nodes, NULL, &value)) {
         const struct exec_node *node = value;
 

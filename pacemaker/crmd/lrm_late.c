@@ -1,7 +1,7 @@
 /* When we join, the DC replaces our history in the CIB by what we tell it. What is recorded from then on
  * until it has done so would be undone: a result, that an operation begins, or that a resource is forgotten.
  * So it is recorded again. */
-#include "pacemaker/crmd/executor.h"
+#include "pacemaker/crmd/executor_private.h"
 
 #define REPORT_ID "report-id"
 
@@ -28,18 +28,18 @@ void lrm_late_begin(struct crmd *c, xmlNode *lrm)
 {
     lrm_late_end(c);
     if (generation_has(c->dialect, TRAIT_TRANSACTIONS)) {
-        c->report_id = g_strdup_printf("%lld-%d", c->ops.mono_ms(c->arg), c->next_call);
-        xml_set(lrm, REPORT_ID, c->report_id);
+        c->lrm->report_id = g_strdup_printf("%lld-%d", c->ops.mono_ms(c->arg), c->next_call);
+        xml_set(lrm, REPORT_ID, c->lrm->report_id);
     }
-    c->late_records = g_ptr_array_new_with_free_func(record_free);
+    c->lrm->late_records = g_ptr_array_new_with_free_func(record_free);
 }
 
 void lrm_late_end(struct crmd *c)
 {
-    g_clear_pointer(&c->report_id, g_free);
-    if (c->late_records) {
-        g_ptr_array_unref(c->late_records);
-        c->late_records = NULL;
+    g_clear_pointer(&c->lrm->report_id, g_free);
+    if (c->lrm->late_records) {
+        g_ptr_array_unref(c->lrm->late_records);
+        c->lrm->late_records = NULL;
     }
 }
 
@@ -48,32 +48,32 @@ void lrm_late_note(struct crmd *c, const struct exec_node *node, const struct lr
 {
     struct record *record;
 
-    if (c->late_records == NULL || node != c->local || info == NULL) {
+    if (c->lrm->late_records == NULL || node != c->lrm->local || info == NULL) {
         return;
     }
     record = g_new(struct record, 1);
     *record = (struct record){lrmd_rsc_info_copy(info), lrmd_event_keep(event), NULL, lock_time};
-    g_ptr_array_add(c->late_records, record);
+    g_ptr_array_add(c->lrm->late_records, record);
 }
 
 void lrm_late_forget(struct crmd *c, const char *node, const char *rsc_id, const char *user)
 {
     struct record *forgotten;
 
-    if (c->late_records == NULL || !same_name(node, c->name)) {
+    if (c->lrm->late_records == NULL || !same_name(node, c->name)) {
         return;
     }
-    for (guint i = c->late_records->len; i > 0; i--) {
-        const struct record *record = c->late_records->pdata[i - 1];
+    for (guint i = c->lrm->late_records->len; i > 0; i--) {
+        const struct record *record = c->lrm->late_records->pdata[i - 1];
 
         if (same_text(record->info.id, rsc_id)) {
-            g_ptr_array_remove_index(c->late_records, i - 1);
+            g_ptr_array_remove_index(c->lrm->late_records, i - 1);
         }
     }
     forgotten = g_new0(struct record, 1);
     forgotten->info.id = g_strdup(rsc_id);
     forgotten->user = g_strdup(user);
-    g_ptr_array_add(c->late_records, forgotten);
+    g_ptr_array_add(c->lrm->late_records, forgotten);
 }
 
 static bool has_our_history(const struct crmd *c, const xmlNode *change)
@@ -85,8 +85,8 @@ static bool has_our_history(const struct crmd *c, const xmlNode *change)
     if (!same_text(xml_get(change, "operation"), "create")) {
         const xmlNode *lrm = xml_first(xml_first(change, "change-result"), "lrm");
 
-        return c->report_id && same_text(xml_id(lrm), c->uuid) &&
-               same_text(xml_get(lrm, REPORT_ID), c->report_id);
+        return c->lrm->report_id && same_text(xml_id(lrm), c->uuid) &&
+               same_text(xml_get(lrm, REPORT_ID), c->lrm->report_id);
     }
     if (xml_is(created, "node_state")) {
         return same_text(xml_id(created), c->uuid) && xml_first(created, "lrm");
@@ -99,18 +99,18 @@ static bool has_our_history(const struct crmd *c, const xmlNode *change)
 
 void lrm_late_stored(struct crmd *c, const xmlNode *patchset)
 {
-    GPtrArray *records = c->late_records;
+    GPtrArray *records = c->lrm->late_records;
 
     xml_foreach(change, records ? patchset : NULL, "change") {
         if (!has_our_history(c, change)) {
             continue;
         }
-        c->late_records = NULL;
+        c->lrm->late_records = NULL;
         for (guint i = 0; i < records->len; i++) {
             const struct record *record = records->pdata[i];
 
             if (record->event) {
-                history_write(c, c->local, &record->info, record->event, record->lock_time);
+                history_write(c, c->lrm->local, &record->info, record->event, record->lock_time);
             } else {
                 history_erase(c, c->name, record->info.id, record->user);
             }

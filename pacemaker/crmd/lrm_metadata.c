@@ -1,5 +1,5 @@
 /* What agents say about their parameters, and the digests built from it (controller.md §5.8). */
-#include "pacemaker/crmd/executor.h"
+#include "pacemaker/crmd/executor_private.h"
 #include "pacemaker/common/config/op_digest.h"
 
 #define MAX_PARAMETERS 10000u
@@ -110,7 +110,7 @@ static char *metadata_key(const struct lrmd_rsc_info *info)
 const struct agent_metadata *metadata_find(struct crmd *c, const struct lrmd_rsc_info *info)
 {
     char *key = metadata_key(info);
-    const struct agent_metadata *metadata = g_hash_table_lookup(c->metadata, key);
+    const struct agent_metadata *metadata = g_hash_table_lookup(c->lrm->metadata, key);
 
     g_free(key);
     return metadata;
@@ -121,7 +121,7 @@ void metadata_store(struct crmd *c, const struct lrmd_rsc_info *info, const char
     struct agent_metadata *metadata = metadata_parse(text, info->class);
 
     if (metadata) {
-        g_hash_table_replace(c->metadata, metadata_key(info), metadata);
+        g_hash_table_replace(c->lrm->metadata, metadata_key(info), metadata);
     } else {
         log_warn("Metadata of %s:%s:%s could not be parsed", info->class, text_or(info->provider, ""),
                  info->type);

@@ -1,6 +1,6 @@
 /* Cleaning up what may run here but is not configured any more. The DC asks agents only about what is
  * configured, so what is merely forgotten would run for ever: this node asks the agent itself. */
-#include "pacemaker/crmd/executor.h"
+#include "pacemaker/crmd/executor_private.h"
 
 #define PROBE_KEY "0:0:7:00000000-0000-0000-0000-000000000000"
 #define PROBE_TIMEOUT_MS 20000u

@@ -1,5 +1,5 @@
 /* Results of operations: recording, acknowledging, bookkeeping (controller.md §5.2, §5.5, §5.12). */
-#include "pacemaker/crmd/executor.h"
+#include "pacemaker/crmd/executor_private.h"
 #include "pacemaker/common/transition_key.h"
 
 bool op_recordable(const char *op)
@@ -55,7 +55,7 @@ void lrm_direct_ack(struct crmd *c, const char *to_host, const char *to_sys, con
 
     log_debug("ACK'ing resource op %s_%s_%u from %s: %s", event->rsc_id, event->op_type, event->interval_ms,
               text_or(event->user_data, "nobody"), text_or(xml_get(msg, "reference"), ""));
-    relay_message(c, msg, true);
+    c->lrm->answer(c, msg);
 }
 
 /* ---- a result ---- */
@@ -128,7 +128,7 @@ static int record_result(struct crmd *c, struct exec_node *node, const struct lr
     }
     if (op_recordable(event->op_type) && info) {
         history_write(c, node, info, event, pending ? pending->lock_time : 0);
-        return c->last_history_call;
+        return c->lrm->last_history_call;
     }
     if (op_recordable(event->op_type)) {
         if (event->rsc_deleted) {
@@ -311,8 +311,9 @@ bool lrm_may_run(const struct rsc_history *history)
     return true;
 }
 
-bool lrm_has_begun(const struct exec_node *node)
+bool lrm_has_begun(const struct crmd *c)
 {
+    const struct exec_node *node = c->lrm->local;
     GHashTableIter iter;
     gpointer value;
 
@@ -352,8 +353,9 @@ static void cancel_all_recurring(struct crmd *c, struct exec_node *node)
 }
 
 /* Whether the executor may be left: nothing but what is lost anyway is still running there. */
-bool lrm_verify_stopped(struct crmd *c, struct exec_node *node)
+bool lrm_verify_stopped(struct crmd *c)
 {
+    struct exec_node *node = c->lrm->local;
     unsigned pending, active = 0;
     GHashTableIter iter;
     gpointer value;
@@ -418,6 +420,17 @@ void lrm_drop_pending(struct crmd *c, struct exec_node *node)
     g_hash_table_destroy(pending);
 }
 
+void lrm_connected(struct crmd *c)
+{
+    c->lrm->local->connected = true;
+}
+
+void lrm_disconnected(struct crmd *c)
+{
+    lrm_drop_pending(c, c->lrm->local);
+    c->lrm->local->connected = false;
+}
+
 void crmd_exec_lost(crmd_t *c, const char *node)
 {
     struct exec_node *target = lrm_node_find(c, node);
@@ -425,7 +438,7 @@ void crmd_exec_lost(crmd_t *c, const char *node)
     if (c->stopped || target == NULL || !target->connected) {
         return;
     }
-    if (target == c->local) {
+    if (target == c->lrm->local) {
         if (!crmd_has(c, F_LRM_CONNECTED)) {
             return;
         }

@@ -1,6 +1,6 @@
 /* When parts of a cluster meet again, one part's CIB is taken by all. Each node sends its own history anew,
  * but that of a remote node may be older than what happened there: who has the connection looks again. */
-#include "pacemaker/crmd/executor.h"
+#include "pacemaker/crmd/executor_private.h"
 
 /* An executor that has started again uses the same numbers for its calls. */
 static bool has_result(const xmlNode *resource, const lrmd_event_t *result)
@@ -73,7 +73,7 @@ static bool is_stale(struct crmd *c, struct exec_node *node, const xmlNode *stat
 
 static void history_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *name)
 {
-    struct exec_node *node = g_hash_table_lookup(c->remotes, name);
+    struct exec_node *node = g_hash_table_lookup(c->lrm->remotes, name);
 
     (void)call_id;
     if ((rc == 0 || rc == -ENXIO) && node && node->connected && is_stale(c, node, rc == 0 ? output : NULL)) {
@@ -88,11 +88,11 @@ void lrm_check_remotes(struct crmd *c)
     GHashTableIter iter;
     gpointer value;
 
-    if (!c->check_remotes || core_cib_outstanding(c) > 0) {
+    if (!c->lrm->check_remotes || core_cib_outstanding(c) > 0) {
         return;
     }
-    c->check_remotes = false;
-    g_hash_table_iter_init(&iter, c->remotes);
+    c->lrm->check_remotes = false;
+    g_hash_table_iter_init(&iter, c->lrm->remotes);
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         const struct exec_node *node = value;
 
@@ -104,4 +104,10 @@ void lrm_check_remotes(struct crmd *c)
             g_free(xpath);
         }
     }
+}
+
+void lrm_doubt_remotes(struct crmd *c)
+{
+    c->lrm->check_remotes = true;
+    lrm_check_remotes(c);
 }

@@ -1,6 +1,6 @@
 /* Operations that were asked for and are not begun yet: the agent's metadata is being read, or the CIB does
  * not know of them and must (see must_be_known()). */
-#include "pacemaker/crmd/executor.h"
+#include "pacemaker/crmd/executor_private.h"
 
 /* The DC waits longer than that for any result. One that it no longer waits for must not begin. */
 #define RECORD_LIMIT_S 20
@@ -22,9 +22,9 @@ unsigned lrm_put_off(struct crmd *c, const struct exec_node *node, const xmlNode
 
     *waiting = (struct lrm_waiting){g_strdup(node->name), xml_copy(msg), lrmd_rsc_info_copy(info),
                                     c->ops.wall(c->arg)};
-    c->next_cookie++;
-    g_hash_table_insert(c->waiting, GUINT_TO_POINTER(c->next_cookie), waiting);
-    return c->next_cookie;
+    c->lrm->next_cookie++;
+    g_hash_table_insert(c->lrm->waiting, GUINT_TO_POINTER(c->lrm->next_cookie), waiting);
+    return c->lrm->next_cookie;
 }
 
 void lrm_count_witnesses(const struct crmd *c, xmlNode *msg)
@@ -41,7 +41,7 @@ static struct lrm_waiting *take(struct crmd *c, unsigned cookie)
 {
     struct lrm_waiting *waiting = NULL;
 
-    g_hash_table_steal_extended(c->waiting, GUINT_TO_POINTER(cookie), NULL, (gpointer *)&waiting);
+    g_hash_table_steal_extended(c->lrm->waiting, GUINT_TO_POINTER(cookie), NULL, (gpointer *)&waiting);
     return waiting;
 }
 

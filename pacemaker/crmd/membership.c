@@ -1,14 +1,36 @@
 /* Peers: what corosync says about them and what is written about them (controller.md §2). */
-#include "pacemaker/crmd/claims.h"
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/transition.h"
-#include "pacemaker/crmd/watchdog.h"
+#include "pacemaker/crmd/membership_private.h"
 
 #include "pacemaker/common/config/node_state.h"
 
 #define CONTROLLER_RETURN_MS 3000
+
+struct membership *membership_new(void)
+{
+    struct membership *members = g_new0(struct membership, 1);
+
+    members->gone = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    members->quorate_with = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    members->with_lineage = name_table(NULL);
+    members->generations = name_table(g_free);
+    members->known_nodes = name_table(g_free);
+    members->announced = name_table(NULL);
+    members->wishes = name_table(NULL);
+    return members;
+}
+
+void membership_free(struct membership *members)
+{
+    election_free(members->election);
+    g_hash_table_destroy(members->gone);
+    g_hash_table_destroy(members->quorate_with);
+    g_hash_table_destroy(members->with_lineage);
+    g_hash_table_destroy(members->generations);
+    g_hash_table_destroy(members->known_nodes);
+    g_hash_table_destroy(members->announced);
+    g_hash_table_destroy(members->wishes);
+    g_free(members);
+}
 
 const char *peer_state_text(const peer_t *peer)
 {
@@ -34,7 +56,7 @@ const char *node_uuid(struct crmd *c, const char *name)
     if (peer && peer->uuid) {
         return peer->uuid;
     }
-    return name ? g_hash_table_lookup(c->known_nodes, name) : NULL;
+    return name ? g_hash_table_lookup(c->members->known_nodes, name) : NULL;
 }
 
 void set_expected(struct crmd *c, peer_t *peer, const char *expected)
@@ -71,7 +93,7 @@ void set_dc(struct crmd *c, const char *name, const char *version)
     replace_text(&c->dc_version, version);
     if (name) {
         replace_text(&c->dialect, version);
-        g_hash_table_remove_all(c->announced);
+        g_hash_table_remove_all(c->members->announced);
     }
     if (name == NULL && last) {
         log_info("Unset DC (was %s)", last);
@@ -230,20 +252,75 @@ void write_node_states(struct crmd *c, unsigned flags, const char *source)
              cib_check_error, (void *)"Update of node states", NULL);
 }
 
-void crmd_cib_replaced(crmd_t *c, int change_section)
+static void erase_done(struct crmd *c, int call_id, int rc, const xmlNode *output, void *xpath)
 {
-    if (c->stopped || !crmd_has(c, F_THE_DC)) {
+    (void)c;
+    (void)output;
+    if (rc >= 0) {
+        log_info("Deletion of %s: %s | call=%d", (const char *)xpath, "OK", call_id);
+    } else {
+        log_warn("Deletion of %s failed: %s | call=%d", (const char *)xpath, pcmk_strerror(rc), call_id);
+    }
+}
+
+#define UNLOCKED_PATH STATE_PATH "//lrm_rsc_op|" STATE_PATH "//lrm_resource[not(@shutdown-lock)]"
+
+void erase_node_state(struct crmd *c, const char *node, enum state_section what, int extra_options)
+{
+    /* the attribute manager names nodes by their id only: before a DC has written a node's state that is
+     * all there is */
+    g_autofree char *state = g_strdup_printf("/cib/status/node_state[@uname='%s' or @id='%s']", node,
+                                             text_or(node_uuid(c, node), node));
+    char *xpath = NULL;
+
+    switch (what) {
+        case STATE_LRM: xpath = g_strdup_printf(STATE_PATH "/lrm", node); break;
+        case STATE_LRM_UNLOCKED: xpath = g_strdup_printf(UNLOCKED_PATH, node, node); break;
+        case STATE_ATTRS: xpath = g_strdup_printf("%s/transient_attributes", state); break;
+        case STATE_ALL: xpath = g_strdup_printf("%s/*", state); break;
+        case STATE_ALL_UNLOCKED:
+            xpath = g_strdup_printf(UNLOCKED_PATH "|%s/transient_attributes", node, node, state);
+            break;
+    }
+    log_info("Deleting %s", xpath);
+    core_cib_call(c, "cib_delete", xpath, NULL,
+                  CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE | extra_options, erase_done, xpath,
+                  g_free);
+}
+
+/* PCMK_node_start_state: the permanent standby attribute (§6.4). */
+void apply_start_state(struct crmd *c, const char *remote, const char *wanted)
+{
+    const char *name = text_or(remote, c->name), *uuid = text_or(remote, c->uuid);
+    const char *standby = NULL;
+
+    if (wanted == NULL || strcasecmp(wanted, "default") == 0) {
         return;
     }
-    if (c->state == S_FINALIZE_JOIN && crmd_has(c, F_CIB_ASKED)) {
-        log_debug("The CIB was replaced by the sync we asked for");
+    if (strcasecmp(wanted, "standby") == 0) {
+        standby = "on";
+    } else if (strcasecmp(wanted, "online") == 0) {
+        standby = "off";
+    } else {
+        log_warn("Unrecognized start state '%s', using 'default' (%s)", wanted, name);
         return;
     }
-    if (change_section < 0 || (change_section & (1 | 4))) {
-        log_notice("Updating all attributes and restarting the join after the CIB was replaced");
-        write_node_states(c, UPDATE_ALL, __func__);
-        FSA_INTERNAL(c, I_ELECTION);
-    }
+    log_notice("Forcing node %s into %s state", name, wanted);
+
+    xmlNode *nodes XML_AUTO = xml_new("nodes");
+    xmlNode *node = xml_add(nodes, "node");
+    xmlNode *set = xml_add(node, "instance_attributes");
+    xmlNode *pair = xml_add(set, "nvpair");
+
+    xml_set(node, "id", uuid);
+    xml_set(node, "uname", remote);
+    xml_set(node, "type", remote ? "remote" : NULL);
+    xml_setf(set, "id", "nodes-%s", uuid);
+    xml_setf(pair, "id", "nodes-%s-standby", uuid);
+    xml_set(pair, "name", "standby");
+    xml_set(pair, "value", standby);
+    core_cib_call(c, "cib_modify", "nodes", nodes, CIB_QUORUM_OVERRIDE, cib_check_error,
+                  (void *)"Start state update", NULL);
 }
 
 /* ---- quorum and membership ---- */
@@ -264,77 +341,6 @@ void erase_lost_attributes(struct crmd *c)
     }
 }
 
-void update_quorum(struct crmd *c, bool quorate, bool force)
-{
-    bool changed = quorate != c->quorate;
-
-    c->quorate = quorate;
-    c->ever_quorate = c->ever_quorate || quorate;
-    if (!quorate && c->ever_quorate && quorum_policy_fences(option_text(c, "no-quorum-policy"))
-        && c->ops.have_watchdog(c->arg)) {
-        log_crit("Quorum lost and no-quorum-policy is %s: panicking this host",
-                 option_text(c, "no-quorum-policy"));
-        c->ops.panic(c->arg);
-        return;
-    }
-    if (!crmd_has(c, F_THE_DC) || !(force || changed)) {
-        return;
-    }
-
-    xmlNode *cib XML_AUTO = xml_new("cib");
-
-    xml_set(cib, "have-quorum", quorate ? "1" : "0");
-    xml_set(cib, "dc-uuid", c->uuid);
-    claims_take_over(c, cib);
-    log_debug("Updating quorum status to %s", quorate ? "true" : "false");
-    core_cib_call(c, "cib_modify", "cib", cib, CIB_SCOPE_LOCAL | CIB_QUORUM_OVERRIDE, cib_check_error,
-             (void *)"Quorum update", NULL);
-    if (!changed) {
-        return;
-    }
-    if (quorate) {
-        erase_lost_attributes(c);
-        te_delayed_abort(c, "Quorum gained", 5000);
-    } else {
-        te_abort(c, SCORE_INF, DONE_RESTART, "Quorum lost", NULL);
-    }
-}
-
-static void check_lost_peer(peer_t *peer, void *arg)
-{
-    struct crmd *c = arg;
-
-    if (peer_active(peer)) {
-        return;
-    }
-    join_phase_set(c, peer, JOIN_NONE, __func__);
-    if (same_name(peer->name, c->name)) {
-        log_err("We're not part of the cluster anymore");
-        fsa_append(c, C_FSA_INTERNAL, I_ERROR, NULL, __func__);
-    } else if (!crmd_has(c, F_THE_DC) && c->dc && same_name(peer->name, c->dc)) {
-        log_warn("Our DC node (%s) left the cluster", peer->name);
-        fsa_append(c, C_FSA_INTERNAL, I_ELECTION, NULL, __func__);
-    }
-    if (c->state == S_INTEGRATION || c->state == S_FINALIZE_JOIN) {
-        join_check(c, __func__);
-    }
-    if (peer->uuid) {
-        te_fail_incompletable(c, peer->uuid);
-    }
-}
-
-static void post_membership(struct crmd *c, uint64_t sequence)
-{
-    c->peer_seq = sequence;
-    peers_foreach(c->peers, check_lost_peer, c);
-    crmd_set_flag(c, F_MEMBERSHIP);
-    if (crmd_has(c, F_THE_DC)) {
-        write_node_states(c, UPDATE_CLUSTER | UPDATE_PEER | UPDATE_EXPECTED, __func__);
-    }
-    fsa_add_actions(c, A_ELECTION_CHECK);
-    send_noop(c);
-}
-
 static void note_quorate(peer_t *peer, void *arg)
 {
     struct crmd *c = arg;
@@ -343,10 +349,15 @@ static void note_quorate(peer_t *peer, void *arg)
         return;
     }
     if (peer->state != PEER_MEMBER) {
-        g_hash_table_remove(c->quorate_with, peer->name);
+        g_hash_table_remove(c->members->quorate_with, peer->name);
     } else if (c->quorate) {
-        g_hash_table_add(c->quorate_with, g_strdup(peer->name));
+        g_hash_table_add(c->members->quorate_with, g_strdup(peer->name));
     }
+}
+
+void note_quorate_peers(struct crmd *c)
+{
+    peers_foreach(c->peers, note_quorate, c);
 }
 
 void mark_late_nodes(struct crmd *c, xmlNode *cib)
@@ -354,22 +365,9 @@ void mark_late_nodes(struct crmd *c, xmlNode *cib)
     xml_foreach(state, c->quorate ? NULL : xml_first(cib, "status"), "node_state") {
         const char *name = xml_get(state, "uname");
 
-        if (name && !g_hash_table_contains(c->quorate_with, name)) {
+        if (name && !g_hash_table_contains(c->members->quorate_with, name)) {
             xml_set(state, "never-quorate", "true");
         }
-    }
-}
-
-void crmd_quorum(crmd_t *c, bool quorate, uint64_t ring_seq)
-{
-    if (c->stopped) {
-        return;
-    }
-    update_quorum(c, quorate, false);
-    if (!c->stopped) {
-        peers_foreach(c->peers, note_quorate, c);
-        post_membership(c, ring_seq);
-        watchdog_review(c);
     }
 }
 
@@ -377,7 +375,12 @@ void crmd_quorum(crmd_t *c, bool quorate, uint64_t ring_seq)
 
 static void remember_gone(struct crmd *c, const peer_t *peer)
 {
-    g_hash_table_add(c->gone, g_strdup(peer->name));
+    g_hash_table_add(c->members->gone, g_strdup(peer->name));
+}
+
+void forget_gone(struct crmd *c)
+{
+    g_hash_table_remove_all(c->members->gone);
 }
 
 /* Peers that left together with the DC in one configuration change, before the DC's turn came. */
@@ -386,11 +389,11 @@ static void erase_gone(struct crmd *c)
     GHashTableIter iter;
     gpointer name;
 
-    g_hash_table_iter_init(&iter, c->gone);
+    g_hash_table_iter_init(&iter, c->members->gone);
     while (g_hash_table_iter_next(&iter, &name, NULL)) {
         erase_node_state(c, name, STATE_ATTRS, CIB_SCOPE_LOCAL);
     }
-    g_hash_table_remove_all(c->gone);
+    g_hash_table_remove_all(c->members->gone);
 }
 
 /* Is there nobody but us who might erase a node's attributes? The DC may have left just now, too. */
@@ -435,7 +438,7 @@ static void find_missing_controller(peer_t *peer, void *arg)
  * Quorate is faster in both, so its DC waits, and does not fence a node that upstream would take back. */
 unsigned missing_controller_wait_ms(struct crmd *c)
 {
-    long long left = c->controller_left_at + CONTROLLER_RETURN_MS - c->ops.mono_ms(c->arg);
+    long long left = c->members->controller_left_at + CONTROLLER_RETURN_MS - c->ops.mono_ms(c->arg);
     bool found = false;
 
     if (left > 0) {
@@ -445,7 +448,7 @@ unsigned missing_controller_wait_ms(struct crmd *c)
 }
 
 /* The process bit changed. False: no further consequence. */
-static bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
+bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
 {
     bool now = (peer->processes & PEER_PROC_CPG) != 0;
 
@@ -455,21 +458,20 @@ static bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
     log_info("Node %s is %s a peer | DC=%s old=%#07x new=%#07x", peer->name, now ? "now" : "no longer",
              text_or(c->dc, "<none>"), old, peer->processes);
     if (!now) {
-        g_hash_table_remove(c->announced, peer->name);
-        g_hash_table_remove(c->wishes, peer->name);
-        watchdog_peer_left(c, peer->name);
+        g_hash_table_remove(c->members->announced, peer->name);
+        g_hash_table_remove(c->members->wishes, peer->name);
         generations_peer_left(c, peer->name);
-        c->wishes_from = c->ops.wall(c->arg) + 1;
+        wishes_renew(c);
     }
-    if (!now && c->election) {
-        election_peer_lost(c->election, peer->name, same_name(peer->name, c->dc));
+    if (!now) {
+        elect_peer_lost(c, peer->name);
     }
     if (!crmd_has(c, F_CIB_CONNECTED) || c->state == S_STOPPING) {
         return false;
     }
     if (!now) {
         process_left(c, peer);
-        c->controller_left_at = c->ops.mono_ms(c->arg);
+        c->members->controller_left_at = c->ops.mono_ms(c->arg);
         return true;
     }
     if (crmd_has(c, F_THE_DC) || c->dc == NULL) {
@@ -478,127 +480,11 @@ static bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
     return true;
 }
 
-static bool state_changed(struct crmd *c, peer_t *peer, enum peer_state old)
-{
-    static const char *const words[] = {"unset", "member", "lost"};
-
-    log_info("%s node %s is now %s (was %s)", peer->remote ? "Remote" : "Cluster", peer->name,
-             text_or(peer_state_text(peer), "unset"), words[old]);
-    if (peer->state == PEER_MEMBER) {
-        if (!peer->remote) {
-            fence_cleanup_remove(c, peer->name);
-        }
-    } else if (!peer->remote && c->election) {
-        election_peer_lost(c->election, peer->name, same_name(peer->name, c->dc));
-    }
-    alert_node(c, peer);
-    return peer->state == PEER_MEMBER;
-}
-
-static int alive_score(const peer_t *peer)
-{
-    if (peer->remote) {
-        return peer->state == PEER_MEMBER ? 1 : -1;
-    }
-    if (peer_active(peer)) {
-        return 1;
-    }
-    return peer->state != PEER_MEMBER && !(peer->processes & PEER_PROC_CPG) ? -1 : 0;
-}
-
-static unsigned orderly_down(struct crmd *c, peer_t *peer, struct te_action *down, int alive)
-{
-    unsigned flags = 0;
-
-    if (!peer->remote) {
-        flags = UPDATE_JOIN | UPDATE_EXPECTED;
-        join_phase_set(c, peer, JOIN_NONE, __func__);
-        set_expected(c, peer, "down");
-        join_check(c, __func__);
-    }
-    if (alive < 0) {
-        log_info("do_shutdown of peer %s is complete | action=%d", peer->name, down->id);
-        te_confirm(c, down);
-        te_trigger(c);
-    } else {
-        log_info("do_shutdown of peer %s in progress", peer->name);
-    }
-    return flags;
-}
-
-static void unexpected_down(struct crmd *c, peer_t *peer)
-{
-    if (c->graph && c->graph->id >= 0) {
-        log_warn("Stonith/shutdown of node %s was not expected", peer->name);
-    } else {
-        log_info("Stonith/shutdown of node %s is unknown to the current DC", peer->name);
-    }
-    if (!peer->remote) {
-        join_phase_set(c, peer, JOIN_NONE, __func__);
-        join_check(c, __func__);
-    }
-    te_abort(c, SCORE_INF, DONE_RESTART, "Node failure", NULL);
-    if (peer->uuid) {
-        te_fail_incompletable(c, peer->uuid);
-    }
-}
-
-/* What the DC does about any change of a peer. */
-static void dc_peer_changed(struct crmd *c, peer_t *peer, bool appeared)
-{
-    struct te_action *down = peer->uuid ? te_find_downed(c, peer->uuid) : NULL;
-    int alive = alive_score(peer);
-    unsigned flags = UPDATE_PEER;
-
-    if (appeared && alive > 0 && !peer->remote) {
-        fsa_prepend(c, C_FSA_INTERNAL, I_NODE_JOIN, NULL, "peer_update_callback");
-    }
-    if (down) {
-        const char *task = te_task(down);
-
-        if (same_text(task, "stonith")) {
-            log_info("Node return implies fencing of %s is in progress or done", peer->name);
-        } else if (!appeared && same_text(task, "do_shutdown")) {
-            flags |= orderly_down(c, peer, down, alive);
-        }
-    } else if (!appeared) {
-        unexpected_down(c, peer);
-    }
-    if (peer->remote) {
-        flags |= UPDATE_CLUSTER;
-        if (appeared) {
-            te_abort(c, SCORE_INF, DONE_RESTART, "Pacemaker Remote node integrated", NULL);
-        }
-    }
-
-    xmlNode *status XML_AUTO = xml_new("status");
-
-    if (node_state_add(c, status, peer, flags, "peer_update_callback")) {
-        core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE,
-                      cib_check_error, (void *)"Update of a node state", NULL);
-    }
-}
-
-/* One hello to all serves every peer that joins the group before it is delivered. */
-static void greet_peer(struct crmd *c, const peer_t *peer, uint32_t old)
-{
-    if (!crmd_has(c, F_THE_DC) && (peer->processes & PEER_PROC_CPG) && !(old & PEER_PROC_CPG)
-        && peer->name && !same_name(peer->name, c->name) && crmd_has(c, F_HA_CONNECTED)
-        && !c->hello_under_way) {
-        XML_AUTO xmlNode *hello = message_request("hello", NULL, NULL, SYS_CRMD, SYS_CRMD, NULL);
-
-        watchdog_introduce(hello);
-        election_introduce(hello);
-        c->hello_under_way = true;
-        c->ops.cluster_send(c->arg, NULL, CMSG_CRMD, hello);
-    }
-}
-
 /* What is expected of a peer is the DC's to know. Who was lost with its node before a DC had taken it in, or
  * while there was none, counts as a member that has to be fenced, and not as one that left in good order: it
  * may have been a DC itself. Nor has one that only wanted to leave, or whose controller came from another
  * part of the cluster and ends before it is taken in. */
-static void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared)
+void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared)
 {
     bool unmet = peer->expected == NULL && (crmd_has(c, F_THE_DC) || c->dc == NULL);
 
@@ -610,54 +496,6 @@ static void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared)
     } else if (!appeared && (peer->went_dark ? unmet || peer->wants_down : unmet && peer->ran_apart)) {
         set_expected(c, peer, "member");
     }
-}
-
-void peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer_state old_state,
-                  uint32_t old_processes, void *arg)
-{
-    struct crmd *c = arg;
-    bool appeared = false;
-
-    (void)peers;
-    if (c->stopped || what == PEER_REMOVED) {
-        return;
-    }
-    node_times_note(c, peer);
-    if (!peer->remote) {
-        crmd_set_flag(c, F_PEER_DATA);
-        if (what == PEER_PROCESSES) {
-            greet_peer(c, peer, old_processes);
-        }
-    }
-    if (peer->name == NULL) {
-        return;
-    }
-    switch (what) {
-        case PEER_NAME:
-            log_info("%s node %s is now known", peer->remote ? "Remote" : "Cluster", peer->name);
-            return;
-        case PEER_STATE:
-            appeared = state_changed(c, peer, old_state);
-            break;
-        default:
-            if (!processes_changed(c, peer, old_processes)) {
-                c->ops.wake_fsa(c->arg);
-                return;
-            }
-            appeared = (peer->processes & PEER_PROC_CPG) != 0;
-            break;
-    }
-    expect_of_unmet(c, peer, appeared);
-    if (!appeared) {
-        recovery_node_lost(c, peer);
-    }
-    if (crmd_has(c, F_THE_DC)) {
-        dc_peer_changed(c, peer, appeared);
-        node_pending_review(c);
-    }
-    elect_if_complete(c);
-    watchdog_review(c);
-    c->ops.wake_fsa(c->arg);
 }
 
 /* ---- nodes lost unseen ---- */
@@ -695,7 +533,7 @@ void correct_unseen_states(struct crmd *c, xmlNode *cib)
 bool node_known(const struct crmd *c, const char *name)
 {
     return peers_find(c->peers, 0, name) || peers_find_remote(c->peers, name)
-           || g_hash_table_contains(c->known_nodes, name);
+           || g_hash_table_contains(c->members->known_nodes, name);
 }
 
 static void remember_remote(struct crmd *c, xmlNode *cib, const char *xpath, const char *attribute)
@@ -718,12 +556,12 @@ void refresh_node_caches(struct crmd *c, xmlNode *cib)
 {
     const xmlNode *configuration = xml_first(cib, "configuration");
 
-    g_hash_table_remove_all(c->known_nodes);
+    g_hash_table_remove_all(c->members->known_nodes);
     xml_foreach(node, xml_first(configuration, "nodes"), "node") {
         const char *name = xml_get(node, "uname");
 
         if (name && xml_id(node)) {
-            g_hash_table_replace(c->known_nodes, g_strdup(name), g_strdup(xml_id(node)));
+            g_hash_table_replace(c->members->known_nodes, g_strdup(name), g_strdup(xml_id(node)));
         }
     }
     remember_remote(c, cib, "status/node_state[@remote_node='true']", "uname");

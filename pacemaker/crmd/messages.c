@@ -1,84 +1,10 @@
 /* Messages of controllers and clients: filter, routing, and the requests a controller answers itself
  * (controller.md §0.4-§0.6, §8). */
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/remote_hosts.h"
-#include "pacemaker/crmd/transition.h"
-#include "pacemaker/crmd/watchdog.h"
-
-static enum cluster_msg_type type_of_system(const char *system)
-{
-    static const struct {
-        const char *name;
-        enum cluster_msg_type type;
-    } types[] = {
-        {"lrmd", CMSG_LRMD}, {"cib", CMSG_CIB}, {"attrd", CMSG_ATTRD}, {"stonithd", CMSG_STONITHD},
-        {"tengine", CMSG_TE}, {"pengine", CMSG_PE}, {"stonith-ng", CMSG_STONITH_NG},
-    };
-
-    for (size_t i = 0; system && i < sizeof types / sizeof types[0]; i++) {
-        if (strcmp(types[i].name, system) == 0) {
-            return types[i].type;
-        }
-    }
-    return CMSG_CRMD;
-}
-
-void send_to_peer(struct crmd *c, const char *node, const xmlNode *msg)
-{
-    if (crmd_has(c, F_HA_CONNECTED)) {
-        c->ops.cluster_send(c->arg, node, type_of_system(xml_get(msg, "crm_sys_to")), msg);
-    }
-}
-
-void send_crmd(struct crmd *c, const char *node, const char *task, const char *sys_to, const char *sys_from)
-{
-    xmlNode *msg XML_AUTO = message_request(task, NULL, node, sys_to, sys_from, NULL);
-
-    election_introduce(msg);
-    c->ops.cluster_send(c->arg, node, CMSG_CRMD, msg);
-}
-
-void send_noop(struct crmd *c)
-{
-    send_crmd(c, NULL, "noop", SYS_CRMD, crmd_has(c, F_THE_DC) ? SYS_DC : SYS_CRMD);
-}
-
-void send_shutdown_req(struct crmd *c)
-{
-    if (crmd_has(c, F_HA_CONNECTED)) {
-        send_crmd(c, NULL, "req_shutdown", SYS_CRMD, SYS_CRMD);
-    }
-}
-
-/* The attribute manager still has the wish of a controller that was lost, and would not write the same time
- * again for the next one. */
-void update_attr_shutdown(struct crmd *c, const char *node)
-{
-    char *now = g_strdup_printf("%lld", MAX(c->ops.wall(c->arg), c->wishes_from));
-    struct crmd_attr attr = {"shutdown", now};
-
-    if (c->ops.attr_update(c->arg, node, peers_find_remote(c->peers, node) != NULL, &attr, 1) < 0) {
-        g_hash_table_add(c->wishes, g_strdup(node));    /* until it is back */
-    }
-    g_free(now);
-}
-
-void repeat_wishes(struct crmd *c)
-{
-    GHashTable *wishes = c->wishes;
-    GHashTableIter iter;
-    gpointer node;
-
-    c->wishes = name_table(NULL);
-    g_hash_table_iter_init(&iter, wishes);
-    while (crmd_has(c, F_THE_DC) && g_hash_table_iter_next(&iter, &node, NULL)) {
-        update_attr_shutdown(c, node);
-    }
-    g_hash_table_destroy(wishes);
-}
+#include "pacemaker/crmd/fsa_private.h"
 
 /* ---- routing ---- */
+
+static void handle_message(struct crmd *c, xmlNode *msg, enum fsa_cause cause);
 
 static bool is_system(const char *system, const char *a)
 {
@@ -164,7 +90,7 @@ static void deliver_locally(struct crmd *c, xmlNode *msg)
 }
 
 /* Pass a message on. False: it is for this controller itself. */
-bool relay_message(struct crmd *c, xmlNode *msg, bool local)
+static bool relay_message(struct crmd *c, xmlNode *msg, bool local)
 {
     const char *to = xml_get(msg, "crm_sys_to");
 
@@ -187,6 +113,11 @@ bool relay_message(struct crmd *c, xmlNode *msg, bool local)
     }
     deliver_locally(c, msg);
     return true;
+}
+
+void relay_answer(struct crmd *c, xmlNode *msg)
+{
+    relay_message(c, msg, true);
 }
 
 void act_route(struct crmd *c, const struct fsa_entry *entry)
@@ -222,8 +153,8 @@ static void note_generation(struct crmd *c, const xmlNode *msg)
 {
     const char *task = text_or(xml_get(msg, "crm_task"), "");
 
-    if (c->election && (g_str_has_prefix(task, "join_") || is_system(task, "hello"))) {
-        election_note_sender(c->election, msg);
+    if (g_str_has_prefix(task, "join_") || is_system(task, "hello")) {
+        elect_note_sender(c, msg);
     }
 }
 
@@ -243,7 +174,7 @@ void crmd_cluster_message(crmd_t *c, const char *sender, xmlNode *msg)
         }
     }
     if (same_name(sender, c->name) && is_system(xml_get(msg, "crm_task"), "hello")) {
-        c->hello_under_way = false;
+        c->machine->hello_under_way = false;
     }
     watchdog_peer_message(c, sender, msg);
     note_generation(c, msg);
@@ -267,6 +198,15 @@ void crmd_ipc_request(crmd_t *c, const char *client_id, xmlNode *msg)
     }
     xml_set(msg, "crm_sys_from", client_id);
     route(c, msg, C_IPC_MESSAGE);
+}
+
+void crmd_remote_proxy(crmd_t *c, const char *node, xmlNode *msg)
+{
+    xmlNode *request XML_AUTO = remote_proxy_message(c, node, msg);
+
+    if (request) {
+        crmd_ipc_request(c, xml_get(msg, "lrmd_ipc_session"), request);
+    }
 }
 
 /* ---- requests answered here ---- */
@@ -398,7 +338,7 @@ static void handle_do_shutdown(struct crmd *c, const xmlNode *msg)
                  c->dc);
         return;
     }
-    if (!crmd_has(c, F_SHUTDOWN) && c->settings.first_life && !lrm_has_begun(c->local)) {
+    if (!crmd_has(c, F_SHUTDOWN) && c->settings.first_life && !lrm_has_begun(c)) {
         /* the attribute manager wrote it once more when the node had left */
         log_notice("%s sends us away, but only an earlier life of this node wanted to leave: joining anew",
                    text_or(from, "The DC"));
@@ -541,7 +481,7 @@ static bool handle_client_request(struct crmd *c, xmlNode *msg, enum fsa_cause c
 }
 
 /* A message addressed to this controller (§0.6). */
-void handle_message(struct crmd *c, xmlNode *msg, enum fsa_cause cause)
+static void handle_message(struct crmd *c, xmlNode *msg, enum fsa_cause cause)
 {
     const char *kind = xml_get(msg, "subt");
     const char *task = xml_get(msg, "crm_task");

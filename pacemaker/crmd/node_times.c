@@ -4,8 +4,7 @@
  * linked with Pacemaker 2.1.5 takes a time for "offline". The exception is a node whose controller has not
  * come yet. The scheduler needs to know since when, and to those readers that node is offline anyway. */
 #include "pacemaker/common/config/node_state.h"
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/membership_private.h"
 
 /* In place of the time: a member whose controller was here and has left. It is not waited for. */
 #define CONTROLLER_LEFT 1
@@ -150,11 +149,11 @@ void node_pending_review(struct crmd *c)
     if (next.timeout > 0) {
         peers_foreach(c->peers, find_deadline, &next);
     }
-    if (next.left > 0 && next.now + next.left < c->pending_due) {
+    if (next.left > 0 && next.now + next.left < c->members->pending_due) {
         fsa_timer_halt(c, CRMD_TIMER_NODE_PENDING);
     }
     if (next.left > 0 && !fsa_timer_running(c, CRMD_TIMER_NODE_PENDING)) {
-        c->pending_due = next.now + next.left;
+        c->members->pending_due = next.now + next.left;
         fsa_timer_run_for(c, CRMD_TIMER_NODE_PENDING, (unsigned)MIN(next.left, next.timeout) * 1000);
     }
 }
@@ -164,13 +163,10 @@ static void find_awaited(peer_t *peer, void *found)
     *(bool *)found = *(bool *)found || awaits_controller(peer);
 }
 
-void node_pending_expired(struct crmd *c)
+bool node_pending_any(struct crmd *c)
 {
     bool found = false;
 
     peers_foreach(c->peers, find_awaited, &found);
-    if (found && pending_timeout(c) > 0) {
-        te_abort(c, SCORE_INF, DONE_RESTART, "Node pending timeout", NULL);
-    }
-    node_pending_review(c);
+    return found && pending_timeout(c) > 0;
 }

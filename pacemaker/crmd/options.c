@@ -1,10 +1,7 @@
-/* The controller's cluster options: reading, defaults, effects (controller.md §9). */
-#include "pacemaker/crmd/transition.h"
+/* The controller's cluster options: their values and defaults (controller.md §9). */
+#include "pacemaker/crmd/base.h"
 #include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/config/nvsets.h"
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/watchdog.h"
-#include "stonithd/devices/self_fencing.h"
 
 static const char *option_get(const void *configured, const char *name)
 {
@@ -88,39 +85,8 @@ static void warn_of_new_names(struct crmd *c, GHashTable *previous)
     }
 }
 
-static void options_effects(struct crmd *c)
+void options_replace(struct crmd *c, xmlNode *config)
 {
-    fsa_timers_set(c, CRMD_TIMER_ELECTION_TRIGGER, option_ms(c, "dc-deadtime"));
-    fsa_timers_set(c, CRMD_TIMER_INTEGRATION, option_ms(c, "join-integration-timeout"));
-    fsa_timers_set(c, CRMD_TIMER_FINALIZATION, option_ms(c, "join-finalization-timeout"));
-    fsa_timers_set(c, CRMD_TIMER_TRANSITION, option_ms(c, "transition-delay"));
-    fsa_timers_set(c, CRMD_TIMER_ESCALATION, option_ms(c, "shutdown-escalation"));
-    fsa_timers_set(c, CRMD_TIMER_RECHECK, option_ms(c, "cluster-recheck-interval"));
-    if (c->election) {
-        election_set_period(c->election, option_ms(c, "election-timeout"));
-    }
-    throttle_options(c);
-    node_pending_review(c);
-}
-
-/* The result of an xpath with several branches is wrapped; with one match it is that element. */
-static xmlNode *result_part(xmlNode *result, const char *name)
-{
-    if (result == NULL || xml_is(result, name)) {
-        return result;
-    }
-    xmlNode *part = xml_first(result, name);
-
-    if (part == NULL && xml_is(result, "cib")) {
-        part = xml_first(xml_first(result, "configuration"), name);
-    }
-    return part;
-}
-
-void options_apply(struct crmd *c, const xmlNode *result)
-{
-    xmlNode *copy XML_AUTO = result ? xml_copy(result) : NULL;
-    xmlNode *config = result_part(copy, "crm_config");
     g_autoptr(GHashTable) previous = c->options;
 
     c->options = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
@@ -128,39 +94,4 @@ void options_apply(struct crmd *c, const xmlNode *result)
         options_unpack(c, config);
     }
     warn_of_new_names(c, previous);
-    options_effects(c);
-    alerts_read(c, result_part(copy, "alerts"));
-    watchdog_options_read(c, result_part(copy, "nvpair") != NULL);
-    crmd_set_flag(c, F_READ_CONFIG);
-    c->ops.wake_fsa(c->arg);
-}
-
-static void config_read_done(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
-{
-    (void)data;
-    if (rc == 0 || rc == -ENXIO) {
-        options_apply(c, rc == 0 ? output : NULL);
-        return;
-    }
-    log_err("Local CIB query for the configuration failed: %s | call=%d", pcmk_strerror(rc), call_id);
-    FSA_ERROR(c, I_ERROR);
-    if (rc == -EACCES || rc == -PCMK_ERR_SCHEMA_VALIDATION) {
-        log_err("The cluster is mis-configured - shutting down and staying down");
-        crmd_set_flag(c, F_STAYDOWN);
-    }
-}
-
-void options_read(struct crmd *c)
-{
-    core_cib_call(c, "cib_query",
-                  "/cib/configuration/crm_config | /cib/configuration/alerts | "
-                  "/cib/configuration/nodes/node/instance_attributes/nvpair[@name='" SBD_ATTRIBUTE "']",
-                  NULL, CIB_XPATH | CIB_SCOPE_LOCAL, config_read_done, NULL, NULL);
-}
-
-void act_read_config(struct crmd *c, const struct fsa_entry *entry)
-{
-    (void)entry;
-    throttle_init(c);
-    options_read(c);
 }

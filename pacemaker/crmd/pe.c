@@ -1,8 +1,6 @@
 /* From "something changed" to a graph: asking the scheduler (controller.md §4.1). */
 #include "pacemaker/crmd/claims.h"
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/transition_private.h"
 
 #define MAX_SCHEDULER_ABSENCE_MS 60000
 
@@ -14,13 +12,13 @@ void act_pe_start(struct crmd *c, const struct fsa_entry *entry)
     crmd_set_flag(c, F_PE_REQUIRED);
     if (c->ops.sched_connect(c->arg) == 0) {
         crmd_set_flag(c, F_PE_CONNECTED);
-        c->sched_missing_since = 0;
+        c->te->sched_missing_since = 0;
         return;
     }
-    if (c->sched_missing_since == 0) {
-        c->sched_missing_since = c->ops.mono_ms(c->arg);
+    if (c->te->sched_missing_since == 0) {
+        c->te->sched_missing_since = c->ops.mono_ms(c->arg);
     }
-    if (c->ops.mono_ms(c->arg) - c->sched_missing_since < MAX_SCHEDULER_ABSENCE_MS) {
+    if (c->ops.mono_ms(c->arg) - c->te->sched_missing_since < MAX_SCHEDULER_ABSENCE_MS) {
         /* it is just being started again: a failure now would begin the join anew, again and again */
         log_warn("Could not connect to the scheduler, will retry");
         fsa_timer_run(c, CRMD_TIMER_WAIT);
@@ -28,7 +26,7 @@ void act_pe_start(struct crmd *c, const struct fsa_entry *entry)
         return;
     }
     log_err("Could not connect to the scheduler");
-    c->sched_missing_since = 0;
+    c->te->sched_missing_since = 0;
     FSA_INTERNAL(c, I_FAIL);
 }
 
@@ -46,7 +44,7 @@ void act_pe_stop(struct crmd *c, const struct fsa_entry *entry)
 
 void sched_clear_expected(struct crmd *c)
 {
-    g_clear_pointer(&c->sched_ref, g_free);
+    g_clear_pointer(&c->te->sched_ref, g_free);
     fsa_timer_halt(c, CRMD_TIMER_SCHEDULER);
 }
 
@@ -56,11 +54,11 @@ void sched_clear_expected(struct crmd *c)
 
 void pe_query_answered(struct crmd *c, int call_id)
 {
-    bool is_current = c->pe_query != 0 && call_id == c->pe_query;
+    bool is_current = c->te->pe_query != 0 && call_id == c->te->pe_query;
 
-    if (c->superseded.count > 0 && (is_current || call_id == c->superseded.last)) {
-        c->superseded.count = 0;
-        if (c->superseded.holds_query) {
+    if (c->te->superseded.count > 0 && (is_current || call_id == c->te->superseded.last)) {
+        c->te->superseded.count = 0;
+        if (c->te->superseded.holds_query) {
             pe_query_retry(c);
         }
     }
@@ -68,14 +66,20 @@ void pe_query_answered(struct crmd *c, int call_id)
 
 void pe_query_forget(struct crmd *c)
 {
-    c->superseded.holds_query = false;
-    if (c->pe_query) {
-        c->superseded.count++;
-        c->superseded.last = c->pe_query;
-        core_cib_forget(c, c->pe_query);
-        c->pe_query = 0;
+    c->te->superseded.holds_query = false;
+    if (c->te->pe_query) {
+        c->te->superseded.count++;
+        c->te->superseded.last = c->te->pe_query;
+        core_cib_forget(c, c->te->pe_query);
+        c->te->pe_query = 0;
     }
     fsa_timer_halt(c, CRMD_TIMER_PE_QUERY);
+}
+
+void pe_queries_dropped(struct crmd *c)
+{
+    c->te->pe_query = 0;
+    c->te->superseded.count = 0;
 }
 
 static void save_core(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
@@ -162,7 +166,7 @@ static void send_to_scheduler(struct crmd *c, const xmlNode *stored)
     under_way_read(c, cib);
     te_number_read(c, cib);
     claims_review(c, cib);
-    xml_set_int(msg, "next-transition", c->next_transition);
+    xml_set_int(msg, "next-transition", c->te->next_transition);
     xml_set(cib, "dc-uuid", c->uuid);
     xml_set(cib, "have-quorum", c->quorate ? "1" : "0");
     force_option(cib, "have-watchdog", c->ops.have_watchdog(c->arg) ? "true" : "false");
@@ -178,37 +182,37 @@ static void send_to_scheduler(struct crmd *c, const xmlNode *stored)
         FSA_ERROR(c, I_ERROR);
         return;
     }
-    replace_text(&c->sched_ref, xml_get(msg, "reference"));
+    replace_text(&c->te->sched_ref, xml_get(msg, "reference"));
     fsa_timer_run(c, CRMD_TIMER_SCHEDULER);
-    log_debug("Invoking the scheduler: query=%d ref=%s seq=%" PRIu64 " quorate=%d", c->pe_query,
-              c->sched_ref, c->peer_seq, c->quorate);
+    log_debug("Invoking the scheduler: query=%d ref=%s seq=%" PRIu64 " quorate=%d", c->te->pe_query,
+              c->te->sched_ref, c->peer_seq, c->quorate);
 }
 
 static void query_done(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
 {
     (void)data;
-    if (call_id != c->pe_query) {
+    if (call_id != c->te->pe_query) {
         return;
     }
     if (rc != 0 || output == NULL) {
         log_err("Could not retrieve the CIB: %s | call=%d", pcmk_strerror(rc), call_id);
-        c->pe_query = 0;
+        c->te->pe_query = 0;
         FSA_ERROR(c, I_ERROR);
         return;
     }
     if (!crmd_has(c, F_THE_DC) || !crmd_has(c, F_PE_CONNECTED) || !decision_wanted(c)) {
         log_debug("No need to invoke the scheduler in state %s", fsa_state_name(c->state));
-        c->pe_query = 0;
+        c->te->pe_query = 0;
         return;
     }
     if (core_cib_outstanding(c) > 1) {
         log_debug("Re-asking for the CIB: %u other peer updates still pending", core_cib_outstanding(c) - 1);
-        c->pe_query = 0;
+        c->te->pe_query = 0;
         fsa_timer_run(c, CRMD_TIMER_PE_QUERY);
         return;
     }
     send_to_scheduler(c, output);
-    c->pe_query = 0;
+    c->te->pe_query = 0;
 }
 
 void pe_query_retry(struct crmd *c)
@@ -272,13 +276,13 @@ void act_pe_invoke(struct crmd *c, const struct fsa_entry *entry)
         fsa_timer_run_for(c, CRMD_TIMER_PE_QUERY, wait_ms);
         return;
     }
-    if (c->superseded.count >= MAX_SUPERSEDED_QUERIES) {
+    if (c->te->superseded.count >= MAX_SUPERSEDED_QUERIES) {
         log_debug("Waiting for the answers to superseded queries");
-        c->superseded.holds_query = true;
+        c->te->superseded.holds_query = true;
         return;
     }
-    c->pe_query = core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL, query_done, NULL, NULL);
-    log_debug("Query %d: requesting the current CIB: %s", c->pe_query, fsa_state_name(c->state));
+    c->te->pe_query = core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL, query_done, NULL, NULL);
+    log_debug("Query %d: requesting the current CIB: %s", c->te->pe_query, fsa_state_name(c->state));
 }
 
 void crmd_sched_reply(crmd_t *c, const xmlNode *msg)
@@ -289,12 +293,28 @@ void crmd_sched_reply(crmd_t *c, const xmlNode *msg)
         || !same_text(xml_get(msg, "subt"), "response")) {
         return;
     }
-    if (!crmd_has(c, F_THE_DC) || ref == NULL || !same_text(ref, c->sched_ref)) {
+    if (!crmd_has(c, F_THE_DC) || ref == NULL || !same_text(ref, c->te->sched_ref)) {
         log_info("%s calculation is obsolete", text_or(ref, "unnamed"));
         return;
     }
     fsa_timer_halt(c, CRMD_TIMER_SCHEDULER);
-    xml_free(c->sched_reply);
-    c->sched_reply = xml_copy(msg);
+    xml_free(c->te->sched_reply);
+    c->te->sched_reply = xml_copy(msg);
     fsa_append(c, C_IPC_MESSAGE, I_PE_SUCCESS, NULL, "handle_response");
+}
+
+/* The period is the interval, or the time until the scheduler wants to look again when that is sooner. */
+void recheck_timer_run(struct crmd *c)
+{
+    unsigned ms = fsa_timer_period(c, CRMD_TIMER_RECHECK);
+
+    if (c->te->recheck_by > 0 && ms > 0) {
+        long long left = (c->te->recheck_by - c->ops.wall(c->arg)) * 1000;
+
+        if (left < 500) {
+            left = 500;
+        }
+        ms = left < (long long)ms ? (unsigned)left : ms;
+    }
+    fsa_timer_run_for(c, CRMD_TIMER_RECHECK, ms);
 }

@@ -3,7 +3,7 @@
  * Every controller remembers when it lost a node, since any of them may lead afterwards. The DC under which
  * the cluster comes to rest again writes that time into the node's state, and when the last service had
  * started. Both are for people and their tools; nothing is decided with them. */
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/transition_private.h"
 
 #include "pacemaker/common/config/node_state.h"
 
@@ -13,11 +13,11 @@
 
 void recovery_node_lost(struct crmd *c, const peer_t *peer)
 {
-    if (!peer->remote && peer->went_dark && !g_hash_table_contains(c->losses, peer->name)) {
+    if (!peer->remote && peer->went_dark && !g_hash_table_contains(c->te->losses, peer->name)) {
         long long *since = g_new(long long, 1);
 
         *since = c->ops.wall(c->arg);
-        g_hash_table_insert(c->losses, g_strdup(peer->name), since);
+        g_hash_table_insert(c->te->losses, g_strdup(peer->name), since);
     }
 }
 
@@ -64,7 +64,7 @@ static bool write_recovery(struct crmd *c, const xmlNode *status, const char *na
         int_parse(xml_get(state, "lost"), 0) + SAME_S >= since) {
         return true;
     }
-    if (g_hash_table_contains(c->fence_failures, name) && !is_settled(state)) {
+    if (g_hash_table_contains(c->te->fence_failures, name) && !is_settled(state)) {
         return false;
     }
     last = last_start(status, since);
@@ -92,7 +92,7 @@ static void status_read(struct crmd *c, int call_id, int rc, const xmlNode *outp
     if (rc != 0 || output == NULL || c->state != S_IDLE || !c->quorate) {
         return; /* there will be another rest */
     }
-    g_hash_table_iter_init(&iter, c->losses);
+    g_hash_table_iter_init(&iter, c->te->losses);
     while (g_hash_table_iter_next(&iter, &name, &since)) {
         if (write_recovery(c, output, name, *(long long *)since)) {
             g_hash_table_iter_remove(&iter);
@@ -102,7 +102,7 @@ static void status_read(struct crmd *c, int call_id, int rc, const xmlNode *outp
 
 void recovery_at_rest(struct crmd *c)
 {
-    if (g_hash_table_size(c->losses) > 0) {
+    if (g_hash_table_size(c->te->losses) > 0) {
         core_cib_call(c, "cib_query", "status", NULL, CIB_SCOPE_LOCAL, status_read, NULL, NULL);
     }
 }

@@ -1,9 +1,6 @@
 /* Connections to remote nodes, run as resources of the pseudo agent ocf:pacemaker:remote: its operations and
  * what they mean for the node behind the connection (controller.md §5.13). */
-#include "pacemaker/crmd/claims.h"
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/remote_hosts.h"
+#include "pacemaker/crmd/executor_private.h"
 
 #define CONNECT_TIMEOUT_MS 10000u
 #define MIN_RETRY_LEFT_MS 3000
@@ -57,12 +54,12 @@ bool remote_agent(const struct lrmd_rsc_info *info)
 
 bool remote_is_connection(struct crmd *c, const char *rsc_id)
 {
-    return rsc_id && g_hash_table_contains(c->remotes, rsc_id);
+    return rsc_id && g_hash_table_contains(c->lrm->remotes, rsc_id);
 }
 
 static struct exec_node *remote_find(struct crmd *c, const char *name)
 {
-    return name ? g_hash_table_lookup(c->remotes, name) : NULL;
+    return name ? g_hash_table_lookup(c->lrm->remotes, name) : NULL;
 }
 
 static void cmd_free(void *data)
@@ -158,7 +155,7 @@ void remote_unregister(struct crmd *c, const char *rsc_id)
 
     if (node) {
         remote_remove(c, node);
-        g_hash_table_remove(c->remotes, rsc_id);
+        g_hash_table_remove(c->lrm->remotes, rsc_id);
     }
 }
 
@@ -167,11 +164,11 @@ void remote_clear(struct crmd *c)
     GHashTableIter iter;
     gpointer node;
 
-    g_hash_table_iter_init(&iter, c->remotes);
+    g_hash_table_iter_init(&iter, c->lrm->remotes);
     while (g_hash_table_iter_next(&iter, NULL, &node)) {
         remote_remove(c, node);
     }
-    g_hash_table_remove_all(c->remotes);
+    g_hash_table_remove_all(c->lrm->remotes);
     proxy_clear(c);
 }
 
@@ -283,7 +280,6 @@ void remote_assume_unused(struct crmd *c, const char *node)
 
 void remote_guest_down(struct crmd *c, const char *node)
 {
-    claims_node_fenced(c, node);
     remote_node_down(c, node, KEEP_NOTHING, false);
 }
 
@@ -443,7 +439,7 @@ static void report(struct crmd *c, struct exec_node *node, const struct remote_c
     };
 
     node_effect(c, node, cmd);
-    lrm_handle_result(c, c->local, &event, NULL);
+    lrm_handle_result(c, c->lrm->local, &event, NULL);
 }
 
 static void set_result(struct remote_cmd *cmd, int rc, int status, const char *reason)
@@ -685,7 +681,7 @@ static int merge_monitor(struct crmd *c, struct remote_conn *conn, struct remote
     replace_text(&cmd->user_data, user_data);
     if (cmd->reported) {
         cmd->reported = false;
-        cmd->call_id = ++c->remote_call_id;
+        cmd->call_id = ++c->lrm->remote_call_id;
     }
     if (g_list_find(conn->recurring, cmd)) {
         disarm(c, &cmd->timer);
@@ -721,7 +717,7 @@ int remote_exec(struct crmd *c, const char *rsc_id, const char *action, const ch
     cmd->user_data = g_strdup(user_data);
     cmd->interval_ms = interval_ms;
     cmd->timeout_ms = timeout_ms;
-    cmd->call_id = ++c->remote_call_id;
+    cmd->call_id = ++c->lrm->remote_call_id;
     cmd->queued_ms = c->ops.mono_ms(c->arg) + start_delay_ms;
     cmd->params = params ? g_hash_table_ref(params) : g_hash_table_new(g_str_hash, g_str_equal);
     if (start_delay_ms) {
@@ -889,20 +885,20 @@ static void lost_in_maintenance(struct crmd *c, struct exec_node *node)
         .op_type = "stop",
         .run_time = c->ops.wall(c->arg),
         .rcchange_time = c->ops.wall(c->arg),
-        .call_id = ++c->remote_call_id,
+        .call_id = ++c->lrm->remote_call_id,
     };
 
     lrm_drop_pending(c, node);
     conn->active = false;
     drop_list(c, &conn->recurring);
     remote_node_down(c, node->name, conn->life ? KEEP_ATTRS_TOO : KEEP_HISTORY, !conn->guest);
-    lrm_handle_result(c, c->local, &event, NULL);
+    lrm_handle_result(c, c->lrm->local, &event, NULL);
 }
 
 /* Only the last failure is on record, and only that of a recurring monitor has the node fenced. */
 static bool failure_is_told(struct crmd *c, const struct remote_conn *conn)
 {
-    const struct rsc_history *history = history_get(c->local, conn->rsc_id, NULL);
+    const struct rsc_history *history = history_get(c->lrm->local, conn->rsc_id, NULL);
 
     return conn->failed_call != 0
         && (conn->done || (history && history->failed && history->failed->call_id == conn->failed_call));
@@ -916,7 +912,7 @@ static void fail_connection(struct crmd *c, struct remote_conn *conn)
         struct remote_cmd *cmd = g_new0(struct remote_cmd, 1);
 
         cmd->action = g_strdup("monitor");
-        cmd->call_id = ++c->remote_call_id;
+        cmd->call_id = ++c->lrm->remote_call_id;
         cmd->queued_ms = c->ops.mono_ms(c->arg);
         conn->recurring = g_list_append(NULL, cmd);
     }
@@ -1029,7 +1025,7 @@ bool remote_timer(struct crmd *c, unsigned id)
     GHashTableIter iter;
     gpointer value;
 
-    g_hash_table_iter_init(&iter, c->remotes);
+    g_hash_table_iter_init(&iter, c->lrm->remotes);
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         struct exec_node *node = value;
         struct remote_conn *conn = node->remote;

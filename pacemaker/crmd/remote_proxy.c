@@ -1,7 +1,6 @@
 /* Clients on remote nodes: their requests come through the connection we host (controller.md §5.13,
  * messaging.md §8.6). */
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/watchdog.h"
+#include "pacemaker/crmd/executor_private.h"
 
 #define MAX_SESSIONS 10000u
 #define RELAY_FLAG_PROXIED 0x100u       /* the server responds with an event */
@@ -26,7 +25,7 @@ static void session_free(void *data)
 
 static struct proxy_session *session_find(struct crmd *c, const char *id)
 {
-    return c->remote_sessions && id ? g_hash_table_lookup(c->remote_sessions, id) : NULL;
+    return c->lrm->remote_sessions && id ? g_hash_table_lookup(c->lrm->remote_sessions, id) : NULL;
 }
 
 static xmlNode *proxy_message(const char *op, const char *session)
@@ -63,12 +62,12 @@ static void session_end(struct crmd *c, const char *id, bool tell)
     if (tell) {
         send_payload(c, session->node, id, "destroy", NULL, NULL);
     }
-    g_hash_table_remove(c->remote_sessions, id);
+    g_hash_table_remove(c->lrm->remote_sessions, id);
 }
 
 void proxy_clear(struct crmd *c)
 {
-    g_clear_pointer(&c->remote_sessions, g_hash_table_destroy);
+    g_clear_pointer(&c->lrm->remote_sessions, g_hash_table_destroy);
 }
 
 void proxy_close_node(struct crmd *c, const char *node)
@@ -76,10 +75,10 @@ void proxy_close_node(struct crmd *c, const char *node)
     GHashTableIter iter;
     gpointer id, value;
 
-    if (c->remote_sessions == NULL) {
+    if (c->lrm->remote_sessions == NULL) {
         return;
     }
-    g_hash_table_iter_init(&iter, c->remote_sessions);
+    g_hash_table_iter_init(&iter, c->lrm->remote_sessions);
     while (g_hash_table_iter_next(&iter, &id, &value)) {
         const struct proxy_session *session = value;
 
@@ -97,10 +96,10 @@ static void session_new(struct crmd *c, const char *node, const char *id, const 
     struct proxy_session *session;
     bool own = same_text(channel, "crmd");
 
-    if (c->remote_sessions == NULL) {
-        c->remote_sessions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, session_free);
+    if (c->lrm->remote_sessions == NULL) {
+        c->lrm->remote_sessions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, session_free);
     }
-    if (channel == NULL || g_hash_table_size(c->remote_sessions) >= MAX_SESSIONS
+    if (channel == NULL || g_hash_table_size(c->lrm->remote_sessions) >= MAX_SESSIONS
         || (!own && c->ops.proxy_open(c->arg, id, channel) < 0)) {
         log_err("Could not open a %s connection for a client on %s", text_or(channel, "nameless"), node);
         send_payload(c, node, id, "destroy", NULL, NULL);
@@ -110,7 +109,7 @@ static void session_new(struct crmd *c, const char *node, const char *id, const 
     session->node = g_strdup(node);
     session->channel = g_strdup(channel);
     session->own = own;
-    g_hash_table_replace(c->remote_sessions, g_strdup(id), session);
+    g_hash_table_replace(c->lrm->remote_sessions, g_strdup(id), session);
     watchdog_check_remote(c, node);
 }
 
@@ -127,7 +126,7 @@ static void send_ack(struct crmd *c, const struct proxy_session *session, const 
     send_payload(c, session->node, id, "response", msg_id, ack);
 }
 
-static void request_for_us(struct crmd *c, const struct proxy_session *session, const char *id,
+static void accept_for_us(struct crmd *c, const struct proxy_session *session, const char *id,
                            const char *msg_id, long long flags, xmlNode *request)
 {
     if (same_text(xml_get(request, "crm_task"), "node-info") && xml_get(request, "id") == NULL
@@ -137,7 +136,6 @@ static void request_for_us(struct crmd *c, const struct proxy_session *session, 
     if (flags & RELAY_FLAG_RESPONSE) {
         send_ack(c, session, id, msg_id, "ack", 0);
     }
-    crmd_ipc_request(c, id, request);
 }
 
 static bool is_attr_update(const xmlNode *request)
@@ -192,7 +190,8 @@ static void request_relay(struct crmd *c, struct proxy_session *session, const c
     xml_free(reply);
 }
 
-static void session_request(struct crmd *c, const char *node, const char *id, const xmlNode *msg)
+/* Returns the request if it is for this controller. */
+static xmlNode *session_request(struct crmd *c, const char *node, const char *id, const xmlNode *msg)
 {
     struct proxy_session *session = session_find(c, id);
     const xmlNode *payload = xml_first(xml_first(msg, "lrmd_ipc_msg"), NULL);
@@ -203,20 +202,21 @@ static void session_request(struct crmd *c, const char *node, const char *id, co
 
     if (session == NULL) {
         send_payload(c, node, id, "destroy", NULL, NULL);
-        return;
+        return NULL;
     }
     if (request == NULL) {
         log_warn("Ignoring empty request of a client on %s", node);
-        return;
+        return NULL;
     }
     xml_set(request, "acl_role", "pacemaker-remote");
     xml_set(request, "acl_target", user);
     if (session->own) {
         xml_set(request, "crm_user", user);
-        request_for_us(c, session, id, msg_id, flags, request);
-    } else {
-        request_relay(c, session, id, msg_id, flags, request);
+        accept_for_us(c, session, id, msg_id, flags, request);
+        return g_steal_pointer(&request);
     }
+    request_relay(c, session, id, msg_id, flags, request);
+    return NULL;
 }
 
 static void shutdown_request(struct crmd *c, const char *name)
@@ -233,25 +233,26 @@ static void shutdown_request(struct crmd *c, const char *name)
     send_payload(c, name, "0", refuse ? "shutdown_nack" : "shutdown_ack", NULL, NULL);
 }
 
-void crmd_remote_proxy(crmd_t *c, const char *node, xmlNode *msg)
+xmlNode *remote_proxy_message(struct crmd *c, const char *node, const xmlNode *msg)
 {
     const char *op = xml_get(msg, "lrmd_ipc_op");
     const char *id = xml_get(msg, "lrmd_ipc_session");
 
     if (c->stopped || op == NULL || id == NULL) {
-        return;
+        return NULL;
     }
     if (same_text(op, "shutdown_req")) {
         shutdown_request(c, node);
     } else if (same_text(op, "new")) {
         session_new(c, node, id, xml_get(msg, "lrmd_ipc_server"));
     } else if (same_text(op, "request")) {
-        session_request(c, node, id, msg);
+        return session_request(c, node, id, msg);
     } else if (same_text(op, "destroy")) {
         session_end(c, id, false);
     } else {
         log_warn("Ignoring unknown proxy operation '%s' from %s", op, node);
     }
+    return NULL;
 }
 
 /* A server's message for a proxied client. */

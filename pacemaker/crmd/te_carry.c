@@ -9,7 +9,7 @@
  * Not everything can be taken over: fencing, live migrations, promotions and what clones are notified of wait
  * for each other in ways that the history does not tell. While such an action is under way, or when the new
  * graph does not know one, the old graph ends first. */
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/transition_private.h"
 #include "pacemaker/common/transition_key.h"
 
 static bool awaited(const struct te_action *action)
@@ -59,50 +59,50 @@ static bool is_awaited(struct te_action *action, const void *arg)
 
 static bool may_decide(struct crmd *c)
 {
-    const struct te_graph *graph = c->graph;
+    const struct te_graph *graph = c->te->graph;
 
     return graph && !graph->complete && graph->abort_priority > 0 && graph->completion == DONE_RESTART &&
            c->state == S_TRANSITION_ENGINE && crmd_has(c, F_THE_DC) && crmd_has(c, F_PE_CONNECTED) &&
-           fsa_timer_period(c, CRMD_TIMER_TRANSITION) == 0 && graph_find(c->graph, is_awaited, NULL) &&
-           graph_find(c->graph, is_obstacle, NULL) == NULL;
+           fsa_timer_period(c, CRMD_TIMER_TRANSITION) == 0 && graph_find(c->te->graph, is_awaited, NULL) &&
+           graph_find(c->te->graph, is_obstacle, NULL) == NULL;
 }
 
 bool carry_deciding(const struct crmd *c)
 {
-    return c->state == S_TRANSITION_ENGINE && c->graph && c->graph->deciding;
+    return c->state == S_TRANSITION_ENGINE && c->te->graph && c->te->graph->deciding;
 }
 
 void carry_forget(struct crmd *c)
 {
-    if (c->graph->deciding) {
-        c->graph->deciding = false;
+    if (c->te->graph->deciding) {
+        c->te->graph->deciding = false;
         pe_query_forget(c);
         sched_clear_expected(c);
-        xml_free(c->sched_reply);
-        c->sched_reply = NULL;
+        xml_free(c->te->sched_reply);
+        c->te->sched_reply = NULL;
     }
 }
 
 void carry_consider(struct crmd *c)
 {
-    if (c->graph->undecided && !c->graph->deciding && may_decide(c)) {
+    if (c->te->graph->undecided && !c->te->graph->deciding && may_decide(c)) {
         fsa_timer_run(c, CRMD_TIMER_CARRY);
     }
 }
 
 void carry_decide(struct crmd *c)
 {
-    if (c->graph && c->graph->undecided && !c->graph->deciding && may_decide(c)) {
-        c->graph->undecided = false;
-        c->graph->deciding = true;
+    if (c->te->graph && c->te->graph->undecided && !c->te->graph->deciding && may_decide(c)) {
+        c->te->graph->undecided = false;
+        c->te->graph->deciding = true;
         fsa_add_actions(c, A_PE_INVOKE);
     }
 }
 
 void carry_recorded(struct crmd *c)
 {
-    if (!c->graph->complete && c->graph->abort_priority > 0) {
-        c->graph->undecided = true;
+    if (!c->te->graph->complete && c->te->graph->abort_priority > 0) {
+        c->te->graph->undecided = true;
         te_trigger(c);
     }
 }
@@ -115,14 +115,14 @@ char *carry_key(const struct crmd *c, const struct te_graph *graph, const struct
         return g_strdup(action->sent_as);
     }
     return transition_key_text(action->id, graph->id,
-                               (int)int_parse(te_meta(action, "CRM_meta_op_target_rc"), 0), c->te_uuid);
+                               (int)int_parse(te_meta(action, "CRM_meta_op_target_rc"), 0), c->te->uuid);
 }
 
 static xmlNode *recorded(struct crmd *c, const xmlNode *cib, const struct te_action *action)
 {
     xmlNode *state = xml_find(xml_first(cib, "status"), "node_state", "id", te_node_uuid(action));
     xmlNode *resources = xml_first(xml_first(state, "lrm"), "lrm_resources");
-    char *key = carry_key(c, c->graph, action);
+    char *key = carry_key(c, c->te->graph, action);
     xmlNode *op = xml_find(xml_find(resources, "lrm_resource", "id", rsc_of(action)), "lrm_rsc_op",
                            "transition-key", key);
 
@@ -178,12 +178,12 @@ bool carry_mark(struct crmd *c, xmlNode *cib)
     struct marking marking = {c, cib, true};
 
     if (may_decide(c)) {
-        graph_foreach(c->graph, mark, &marking);
+        graph_foreach(c->te->graph, mark, &marking);
         if (marking.complete) {
             return true;
         }
     }
-    c->graph->deciding = false;
+    c->te->graph->deciding = false;
     te_trigger(c);
     return false;
 }
@@ -316,13 +316,13 @@ static struct te_action *add_leftover(struct te_graph *graph, const struct te_ac
 
 static void take_over(struct crmd *c, struct te_graph *graph, struct te_action *old, struct te_action *action)
 {
-    action->sent_as = carry_key(c, c->graph, old);
+    action->sent_as = carry_key(c, c->te->graph, old);
     action->executed = action->synapse->executed = true;
     graph_sort_in(graph, action->synapse);
     g_ptr_array_add(graph->carried, action);
     if (old->timer) {
         action->timer = old->timer;
-        g_hash_table_replace(c->action_timers, GUINT_TO_POINTER(old->timer), action);
+        g_hash_table_replace(c->te->action_timers, GUINT_TO_POINTER(old->timer), action);
         old->timer = 0;
     }
     log_debug("%s on %s stays under way | action %d", te_key(action), te_node(action), action->id);

@@ -1,8 +1,5 @@
 /* Changes of the CIB as the transition engine sees them (controller.md §4.7 "CIB diff handling"). */
-#include "pacemaker/crmd/claims.h"
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/transition.h"
-#include "pacemaker/crmd/watchdog.h"
+#include "pacemaker/crmd/transition_private.h"
 
 /* Whether to look at the remaining changes of the patch. */
 enum scan { SCAN_ON, SCAN_STOP };
@@ -91,7 +88,7 @@ static void process_resources(struct crmd *c, const xmlNode *resources, const ch
     const xmlNode *first = xml_first(resources, "lrm_resource");
 
     /* a whole history at once cannot be the answer to something we asked for */
-    if (c->graph && c->graph->pending == 0 && first && xml_next(first, "lrm_resource")) {
+    if (c->te->graph && c->te->graph->pending == 0 && first && xml_next(first, "lrm_resource")) {
         te_abort(c, SCORE_INF, DONE_RESTART, "History refresh", NULL);
         return;
     }
@@ -260,95 +257,18 @@ static enum scan process_change(struct crmd *c, const xmlNode *change)
     return SCAN_ON;
 }
 
-static bool touches_options(const xmlNode *patchset)
-{
-    xml_foreach(change, patchset, "change") {
-        const char *path = xml_get(change, "path");
-
-        if (path == NULL) {
-            continue;
-        }
-        if (strstr(path, "/cib/configuration/crm_config") || strstr(path, "/cib/configuration/alerts")) {
-            return true;
-        }
-        if (strcmp(path, "/cib/configuration") == 0 && same_text(xml_get(change, "operation"), "create")
-            && (xml_is(xml_first(change, NULL), "alerts") || xml_is(xml_first(change, NULL), "crm_config"))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool removes_configuration(const xmlNode *patchset)
-{
-    xml_foreach(change, patchset, "change") {
-        if (same_text(xml_get(change, "operation"), "delete")
-            && g_str_has_prefix(text_or(xml_get(change, "path"), ""), "/cib/configuration")) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Something below the state of our node whose path ends like that. */
-static bool removes_ours(const struct crmd *c, const xmlNode *patchset, const char *ending)
-{
-    char *state = g_strdup_printf("/cib/status/node_state[@id='%s']/", text_or(c->uuid, ""));
-    bool removed = false;
-
-    xml_foreach(change, patchset, "change") {
-        const char *path = text_or(xml_get(change, "path"), "");
-
-        removed = removed || (same_text(xml_get(change, "operation"), "delete")
-                              && g_str_has_prefix(path, state) && g_str_has_suffix(path, ending));
-    }
-    g_free(state);
-    return removed;
-}
-
-/* A DC that took us for lost has erased values that the attribute manager still has. And one that has just
- * started does not know what the DC had noted for our node before. */
-static void mind_our_attributes(struct crmd *c, const xmlNode *patchset)
-{
-    char *all = g_strdup_printf("/transient_attributes[@id='%s']", text_or(c->uuid, ""));
-
-    if (removes_ours(c, patchset, all)) {
-        log_notice("Our attributes were erased: having them written again");
-        c->ops.attr_refresh(c->arg);
-    } else if (crmd_has(c, F_SHUTDOWN) && c->dc && removes_ours(c, patchset, "-shutdown']")) {
-        log_notice("Asking the DC (%s) again to let us leave: it got lost", c->dc);
-        send_shutdown_req(c);
-    }
-    g_free(all);
-}
-
 /* Where the engine is interested in changes at all. */
 static bool te_listens(const struct crmd *c)
 {
-    if (!crmd_has(c, F_TE_CONNECTED) || c->graph == NULL) {
+    if (!crmd_has(c, F_TE_CONNECTED) || c->te->graph == NULL) {
         return false;
     }
-    return !c->graph->complete || c->state == S_IDLE || c->state == S_TRANSITION_ENGINE
+    return !c->te->graph->complete || c->state == S_IDLE || c->state == S_TRANSITION_ENGINE
            || c->state == S_POLICY_ENGINE;
 }
 
-void crmd_cib_diff(crmd_t *c, int rc, const xmlNode *patchset)
+void te_cib_changed(struct crmd *c, const xmlNode *patchset)
 {
-    if (c->stopped || rc < 0 || patchset == NULL) {
-        return;
-    }
-    if (touches_options(patchset)) {
-        options_read(c);
-    }
-    watchdog_cib_changed(c, patchset);
-    claims_cib_changed(c, patchset);
-    lrm_late_stored(c, patchset);
-    if (removes_configuration(patchset)) {
-        lrm_check_cleaned(c);
-    }
-    if (c->first_join_done && c->state != S_STOPPING) {
-        mind_our_attributes(c, patchset);
-    }
     if (!te_listens(c)) {
         return;
     }

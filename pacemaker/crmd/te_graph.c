@@ -1,5 +1,10 @@
 /* The transition graph: reading it, and finding its actions (controller.md §4.2). */
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/transition_private.h"
+
+int te_id(const struct te_action *action)
+{
+    return action->id;
+}
 
 const char *te_meta(const struct te_action *action, const char *name)
 {

@@ -1,6 +1,6 @@
 /* Numbers of transitions. They go on when another node becomes the DC or the scheduler starts anew, so that
  * the histories of all nodes tell what was asked for first (pacemaker/common/transition_key.h). */
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/transition_private.h"
 
 #include "pacemaker/common/transition_key.h"
 
@@ -12,7 +12,7 @@
 void te_number_pass(struct crmd *c, int transition, bool own)
 {
     if (transition <= LIMIT) {
-        c->next_transition = MAX(c->next_transition, transition + (own ? 1 : GAP));
+        c->te->next_transition = MAX(c->te->next_transition, transition + (own ? 1 : GAP));
     }
 }
 
@@ -21,7 +21,7 @@ static void pass_key(struct crmd *c, const char *text)
     struct transition_key key;
 
     if (transition_key_parse(text, &key) && transition_uuid_is_marked(key.uuid)) {
-        te_number_pass(c, key.transition, transition_key_is_from(&key, c->te_uuid));
+        te_number_pass(c, key.transition, transition_key_is_from(&key, c->te->uuid));
     }
 }
 
@@ -38,6 +38,6 @@ void te_number_read(struct crmd *c, const xmlNode *cib)
 
 void te_number_graph(struct crmd *c, struct te_graph *graph)
 {
-    graph->id = MAX(graph->id, c->next_transition);
-    c->next_transition = graph->id + 1;
+    graph->id = MAX(graph->id, c->te->next_transition);
+    c->te->next_transition = graph->id + 1;
 }

@@ -4,7 +4,7 @@
  * it must not look at all of them. It looks at those whose inputs are confirmed, and these stand in lanes:
  * all in one lane count against the same job limit, so that one question settles them while a node is
  * busy. */
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/transition_private.h"
 
 /* ---- states and lanes ---- */
 

@@ -1,8 +1,7 @@
 /* Results of operations as the transition engine sees them: classification, confirmation, fail counts
  * (controller.md §4.7, §4.8). */
 #include "pacemaker/crmd/claims.h"
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/transition_private.h"
 
 #include "pacemaker/common/op_key.h"
 #include "pacemaker/common/transition_key.h"
@@ -14,9 +13,9 @@ static const char *failure_value(struct crmd *c, const char *op, unsigned interv
     const char *value = NULL;
 
     if (same_text(op, "start")) {
-        value = c->failed_start_offset;
+        value = c->te->failed_start_offset;
     } else if (same_text(op, "stop")) {
-        value = c->failed_stop_offset;
+        value = c->te->failed_stop_offset;
     } else if (interval_ms > 0 || same_text(op, "promote") || same_text(op, "demote") || forced) {
         return "value++";
     }
@@ -80,7 +79,7 @@ static bool is_cancel_of(struct te_action *action, const void *arg)
 bool te_confirm_cancel(struct crmd *c, const char *key, const char *uuid)
 {
     struct cancel_match match = {key, uuid};
-    struct te_action *cancel = c->graph ? graph_find_key(c->graph, key, is_cancel_of, &match) : NULL;
+    struct te_action *cancel = c->te->graph ? graph_find_key(c->te->graph, key, is_cancel_of, &match) : NULL;
 
     if (cancel == NULL) {
         return false;
@@ -156,9 +155,9 @@ static bool seen_before(struct crmd *c, const struct result *r)
 {
     char *same = g_strdup_printf("%s %s %d %s %s", r->node, text_or(xml_get(r->op, "operation_key"), ""),
                                  r->call_id, r->key, text_or(xml_get(r->op, "last-rc-change"), ""));
-    bool seen = same_text(same, c->last_unexpected);
+    bool seen = same_text(same, c->te->last_unexpected);
 
-    replace_text(&c->last_unexpected, same);
+    replace_text(&c->te->last_unexpected, same);
     g_free(same);
     return seen;
 }
@@ -166,8 +165,8 @@ static bool seen_before(struct crmd *c, const struct result *r)
 /* Decide what the result means (§4.7 step 4). False: it is of no further interest. */
 static bool classify(struct crmd *c, struct result *r, bool *forced)
 {
-    bool ours = transition_key_is_from(&r->asked, c->te_uuid);
-    struct te_action *earlier = c->graph->complete ? NULL : carry_find(c->graph, r->key);
+    bool ours = transition_key_is_from(&r->asked, c->te->uuid);
+    struct te_action *earlier = c->te->graph->complete ? NULL : carry_find(c->te->graph, r->key);
 
     if (r->asked.transition == -1) {
         if (seen_before(c, r)) {
@@ -179,15 +178,15 @@ static bool classify(struct crmd *c, struct result *r, bool *forced)
         abort_for_result(c, r, SCORE_INF, "Foreign event");
     } else if (earlier) {
         return result_of_graph(c, r, earlier);
-    } else if (r->asked.transition != c->graph->id || c->graph->complete) {
+    } else if (r->asked.transition != c->te->graph->id || c->te->graph->complete) {
         if (r->interval_ms != 0 && r->status == EXEC_CANCELLED) {
             te_confirm_cancel(c, xml_get(r->op, "operation_key"), r->node);
             return false;
         }
         abort_for_result(c, r, SCORE_INF, r->interval_ms != 0 ? "Change in recurring result"
-                         : r->asked.transition != c->graph->id ? "Old event" : "Inactive graph");
+                         : r->asked.transition != c->te->graph->id ? "Old event" : "Inactive graph");
     } else {
-        return result_of_graph(c, r, graph_action(c->graph, r->asked.action));
+        return result_of_graph(c, r, graph_action(c->te->graph, r->asked.action));
     }
     return true;
 }
@@ -229,7 +228,7 @@ void te_process_result(struct crmd *c, const xmlNode *op, const char *node)
     bool forced = false;
 
     r.key = xml_get(op, "transition-key");
-    if (r.key == NULL || c->graph == NULL) {
+    if (r.key == NULL || c->te->graph == NULL) {
         return;
     }
     r.status = (int)int_parse(xml_get(op, "op-status"), EXEC_DONE);
@@ -247,7 +246,7 @@ void te_process_result(struct crmd *c, const xmlNode *op, const char *node)
     if (!classify(c, &r, &forced)) {
         return;
     }
-    if (r.name && transition_key_is_from(&r.asked, c->te_uuid)) {
+    if (r.name && transition_key_is_from(&r.asked, c->te->uuid)) {
         claims_result(c, op, r.name);
     }
     if (r.name && r.status != EXEC_INVALID) {

@@ -3,9 +3,7 @@
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/transition_key.h"
 #include "pacemaker/crmd/claims.h"
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/membership.h"
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/transition_private.h"
 
 bool te_state_idle(const struct crmd *c)
 {
@@ -21,15 +19,62 @@ bool te_state_idle(const struct crmd *c)
     }
 }
 
+bool te_has_run(const struct crmd *c)
+{
+    return c->te->graph && c->te->graph->id >= 0;
+}
+
 /* ---- the engine's life ---- */
+
+void te_init(struct crmd *c)
+{
+    struct transition *te = g_new0(struct transition, 1);
+
+    te->claims = claims_new();
+    te->losses = name_table(g_free);
+    te->under_way = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    te->jobs = name_table(g_free);
+    te->throttle = name_table(g_free);
+    te->fence_failures = name_table(NULL);
+    te->fence_calls = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, g_free);
+    te->fence_lives = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    te->action_timers = g_hash_table_new(g_direct_hash, g_direct_equal);
+    te->failed_start_offset = g_strdup(INFINITY_TEXT);
+    te->failed_stop_offset = g_strdup(INFINITY_TEXT);
+    c->te = te;
+}
+
+void te_clear(struct crmd *c)
+{
+    struct transition *te = g_steal_pointer(&c->te);
+
+    graph_free(te->graph);
+    claims_free(te->claims);
+    g_hash_table_destroy(te->losses);
+    g_hash_table_destroy(te->under_way);
+    g_hash_table_destroy(te->jobs);
+    g_hash_table_destroy(te->throttle);
+    g_hash_table_destroy(te->fence_failures);
+    g_hash_table_destroy(te->fence_calls);
+    g_hash_table_destroy(te->fence_lives);
+    g_hash_table_destroy(te->action_timers);
+    g_list_free_full(te->fence_cleanup, g_free);
+    xml_free(te->sched_reply);
+    g_free(te->sched_ref);
+    g_free(te->failed_start_offset);
+    g_free(te->failed_stop_offset);
+    g_free(te->delayed_abort);
+    g_free(te->last_unexpected);
+    g_free(te);
+}
 
 static void graph_install(struct crmd *c, struct te_graph *graph)
 {
-    if (c->graph && !c->graph->complete) {
-        graph_log_given_up(c->graph);
+    if (c->te->graph && !c->te->graph->complete) {
+        graph_log_given_up(c->te->graph);
     }
-    graph_free(c->graph);
-    c->graph = graph;
+    graph_free(c->te->graph);
+    c->te->graph = graph;
     jobs_reset(c);
 }
 
@@ -38,19 +83,19 @@ static void graph_replace(struct crmd *c, struct te_graph *graph)
     GHashTableIter iter;
     gpointer id;
 
-    g_hash_table_iter_init(&iter, c->action_timers);
+    g_hash_table_iter_init(&iter, c->te->action_timers);
     while (g_hash_table_iter_next(&iter, &id, NULL)) {
         c->ops.timer_stop(c->arg, GPOINTER_TO_UINT(id));
     }
-    g_hash_table_remove_all(c->action_timers);
+    g_hash_table_remove_all(c->te->action_timers);
     graph_install(c, graph);
 }
 
 void te_drop_graph(struct crmd *c)
 {
     if (c->stopped) {
-        graph_free(c->graph);
-        c->graph = NULL;
+        graph_free(c->te->graph);
+        c->te->graph = NULL;
         return;
     }
     graph_replace(c, NULL);
@@ -59,10 +104,10 @@ void te_drop_graph(struct crmd *c)
 void act_te_start(struct crmd *c, const struct fsa_entry *entry)
 {
     (void)entry;
-    if (c->te_uuid[0] == '\0') {
-        c->ops.uuid(c->arg, c->te_uuid);
-        transition_uuid_mark(c->te_uuid);
-        log_info("Registering transition engine UUID: %s", c->te_uuid);
+    if (c->te->uuid[0] == '\0') {
+        c->ops.uuid(c->arg, c->te->uuid);
+        transition_uuid_mark(c->te->uuid);
+        log_info("Registering transition engine UUID: %s", c->te->uuid);
     }
     graph_replace(c, graph_blank());
     crmd_set_flag(c, F_TE_CONNECTED);
@@ -84,19 +129,19 @@ void te_trigger(struct crmd *c)
 
 static void begin_graph(struct crmd *c)
 {
-    const struct te_graph *graph = c->graph;
+    const struct te_graph *graph = c->te->graph;
     const char *offset = xml_get(graph->xml, "failed-stop-offset");
 
     log_info("Processing graph %d (ref=%s) derived from %s", graph->id,
-             text_or(xml_get(c->sched_reply, "reference"), "none"), graph->source);
+             text_or(xml_get(c->te->sched_reply, "reference"), "none"), graph->source);
     if (offset) {
-        replace_text(&c->failed_stop_offset, offset);
+        replace_text(&c->te->failed_stop_offset, offset);
     }
     offset = xml_get(graph->xml, "failed-start-offset");
     if (offset) {
-        replace_text(&c->failed_start_offset, offset);
+        replace_text(&c->te->failed_start_offset, offset);
     }
-    c->recheck_by = int_parse(xml_get(graph->xml, "recheck-by"), 0);
+    c->te->recheck_by = int_parse(xml_get(graph->xml, "recheck-by"), 0);
     claims_graph_begins(c);
     te_trigger(c);
 }
@@ -111,18 +156,19 @@ static void count_job(struct te_action *action, void *arg)
 /* The old graph was aborted and its actions are still under way: they go on in the new one, or it goes on. */
 static void continue_with_new_graph(struct crmd *c)
 {
-    const char *source = xml_get(c->sched_reply, "crm-tgraph-in");
-    struct te_graph *graph = graph_parse(message_data(c->sched_reply), source);
-    GArray *pairs = graph ? carry_match(c->graph, graph) : NULL;
+    const char *source = xml_get(c->te->sched_reply, "crm-tgraph-in");
+    struct te_graph *graph = graph_parse(message_data(c->te->sched_reply), source);
+    GArray *pairs = graph ? carry_match(c->te->graph, graph) : NULL;
 
-    c->graph->deciding = false;
+    c->te->graph->deciding = false;
     if (pairs == NULL) {
         graph_free(graph);
         te_trigger(c);
         return;
     }
     te_number_graph(c, graph);
-    log_notice("Transition %d goes on as %d | actions under way: %u", c->graph->id, graph->id, pairs->len);
+    log_notice("Transition %d goes on as %d | actions under way: %u", c->te->graph->id, graph->id,
+               pairs->len);
     carry_over(c, graph, pairs);
     graph_install(c, graph);
     graph_foreach(graph, count_job, c);
@@ -131,11 +177,11 @@ static void continue_with_new_graph(struct crmd *c)
 
 static void run_new_graph(struct crmd *c)
 {
-    const xmlNode *reply = c->sched_reply;
+    const xmlNode *reply = c->te->sched_reply;
     const char *ref = xml_get(reply, "reference");
     const char *source = xml_get(reply, "crm-tgraph-in");
 
-    if (!same_text(c->sched_ref, ref)) {
+    if (!same_text(c->te->sched_ref, ref)) {
         te_abort(c, SCORE_INF, DONE_RESTART, "Transition Redundant", NULL);
     }
     if (fsa_timer_running(c, CRMD_TIMER_TRANSITION)) {
@@ -157,27 +203,27 @@ static void run_new_graph(struct crmd *c)
 void act_te_invoke(struct crmd *c, const struct fsa_entry *entry)
 {
     (void)entry;
-    if (!crmd_has(c, F_THE_DC) || c->sched_reply == NULL) {
+    if (!crmd_has(c, F_THE_DC) || c->te->sched_reply == NULL) {
         log_info("No need to invoke the transition engine in state %s", fsa_state_name(c->state));
         return;
     }
     if (carry_deciding(c)) {
         continue_with_new_graph(c);
-    } else if (c->graph && !c->graph->complete) {
+    } else if (c->te->graph && !c->te->graph->complete) {
         log_info("Another transition is already active");
         te_abort(c, SCORE_INF, DONE_RESTART, "Transition Active", NULL);
         return;
     } else {
         run_new_graph(c);
     }
-    xml_free(c->sched_reply);
-    c->sched_reply = NULL;
+    xml_free(c->te->sched_reply);
+    c->te->sched_reply = NULL;
 }
 
 void act_te_halt(struct crmd *c, const struct fsa_entry *entry)
 {
     te_abort(c, SCORE_INF, DONE_WAIT, "Peer Halt", NULL);
-    if (c->graph && !c->graph->complete) {
+    if (c->te->graph && !c->te->graph->complete) {
         fsa_stall(c, entry, A_TE_HALT);
     }
 }
@@ -219,15 +265,15 @@ static void log_abort(const struct te_graph *graph, const char *text, const char
 
 void te_abort(struct crmd *c, int priority, enum completion completion, const char *text, const char *detail)
 {
-    if (c->graph == NULL || te_state_idle(c)) {
+    if (c->te->graph == NULL || te_state_idle(c)) {
         log_debug("Ignoring abort (%s) in state %s", text, fsa_state_name(c->state));
         return;
     }
     fsa_timer_halt(c, CRMD_TIMER_DELAYED_ABORT);
-    g_clear_pointer(&c->delayed_abort, g_free);
+    g_clear_pointer(&c->te->delayed_abort, g_free);
     sched_clear_expected(c);
-    if (c->graph->complete) {
-        log_abort(c->graph, text, detail, false);
+    if (c->te->graph->complete) {
+        log_abort(c->te->graph, text, detail, false);
         if (fsa_timer_period(c, CRMD_TIMER_TRANSITION) > 0) {
             fsa_timer_halt(c, CRMD_TIMER_TRANSITION);
             fsa_timer_run(c, CRMD_TIMER_TRANSITION);
@@ -236,24 +282,24 @@ void te_abort(struct crmd *c, int priority, enum completion completion, const ch
         }
         return;
     }
-    log_abort(c->graph, text, detail, raise_abort(c->graph, priority, completion, text));
+    log_abort(c->te->graph, text, detail, raise_abort(c->te->graph, priority, completion, text));
     carry_forget(c);
-    c->graph->undecided = true;
+    c->te->graph->undecided = true;
     te_trigger(c);
 }
 
 void te_delayed_abort(struct crmd *c, const char *text, unsigned ms)
 {
-    replace_text(&c->delayed_abort, text);
+    replace_text(&c->te->delayed_abort, text);
     fsa_timer_halt(c, CRMD_TIMER_DELAYED_ABORT);
     fsa_timer_run_for(c, CRMD_TIMER_DELAYED_ABORT, ms);
 }
 
 void te_delayed_abort_fire(struct crmd *c)
 {
-    char *text = c->delayed_abort;
+    char *text = c->te->delayed_abort;
 
-    c->delayed_abort = NULL;
+    c->te->delayed_abort = NULL;
     if (text) {
         te_abort(c, SCORE_INF, DONE_RESTART, text, NULL);
     }
@@ -273,8 +319,9 @@ static bool has_probed(struct te_action *action, const void *arg)
  * never did. Once is enough. */
 static bool look_again(struct crmd *c)
 {
-    c->looked_again = !c->looked_again && c->moves_known && graph_find(c->graph, has_probed, NULL);
-    return c->looked_again;
+    c->te->looked_again =
+        !c->te->looked_again && c->te->moves_known && graph_find(c->te->graph, has_probed, NULL);
+    return c->te->looked_again;
 }
 
 static void completed_in_transition(struct crmd *c, enum completion completion)
@@ -297,7 +344,7 @@ static void completed_in_transition(struct crmd *c, enum completion completion)
 void te_graph_complete(struct crmd *c)
 {
     static const char *const words[] = {"done", "stop", "restart", "shutdown"};
-    struct te_graph *graph = c->graph;
+    struct te_graph *graph = c->te->graph;
     enum completion completion = graph->completion;
 
     carry_forget(c);
@@ -325,23 +372,23 @@ void crmd_run_graph(crmd_t *c)
     static const struct graph_fns fns = {te_allowed, te_initiate};
     enum pass_result result;
 
-    if (c->stopped || c->graph == NULL || te_state_idle(c)) {
+    if (c->stopped || c->te->graph == NULL || te_state_idle(c)) {
         return;
     }
-    if (c->graph->complete) {
+    if (c->te->graph->complete) {
         te_graph_complete(c);
         return;
     }
-    result = graph_pass(c, c->graph, throttle_batch_limit(c, c->graph->batch_limit), &fns);
-    if (c->stopped || c->graph == NULL) {
+    result = graph_pass(c, c->te->graph, throttle_batch_limit(c, c->te->graph->batch_limit), &fns);
+    if (c->stopped || c->te->graph == NULL) {
         return;
     }
-    if (c->graph->complete) {
+    if (c->te->graph->complete) {
         claims_graph_ends(c);
-    } else if (c->claims->made > c->claims->sent) {
+    } else if (c->te->claims->made > c->te->claims->sent) {
         claims_write(c);
     }
-    graph_log_summary(c->graph, result);
+    graph_log_summary(c->te->graph, result);
     if (result == PASS_ACTIVE) {
         te_trigger(c);
     } else if (result == PASS_PENDING) {
@@ -372,7 +419,7 @@ void te_stop_timer(struct crmd *c, struct te_action *action)
 {
     if (action->timer) {
         c->ops.timer_stop(c->arg, action->timer);
-        g_hash_table_remove(c->action_timers, GUINT_TO_POINTER(action->timer));
+        g_hash_table_remove(c->te->action_timers, GUINT_TO_POINTER(action->timer));
         action->timer = 0;
     }
 }
@@ -383,7 +430,7 @@ static void start_timer(struct crmd *c, const struct te_graph *graph, struct te_
 
     ms += graph->network_delay_ms;
     action->timer = dynamic_timer(c);
-    g_hash_table_insert(c->action_timers, GUINT_TO_POINTER(action->timer), action);
+    g_hash_table_insert(c->te->action_timers, GUINT_TO_POINTER(action->timer), action);
     c->ops.timer_start(c->arg, action->timer, ms > INT32_MAX ? INT32_MAX : (unsigned)ms);
 }
 
@@ -394,8 +441,8 @@ void te_confirm(struct crmd *c, struct te_action *action)
     }
     te_stop_timer(c, action);
     action->confirmed = true;
-    c->graph->undecided = true;
-    graph_update(c->graph, action);
+    c->te->graph->undecided = true;
+    graph_update(c->te->graph, action);
     te_trigger(c);
 }
 
@@ -462,7 +509,7 @@ static bool record_action(struct crmd *c, const struct te_action *action, int st
         return false;
     }
 
-    char *key = carry_key(c, c->graph, action);
+    char *key = carry_key(c, c->te->graph, action);
     GHashTable *params = status == EXEC_PENDING ? request_params(action->xml) : NULL;
     struct lrmd_rsc_info info = {
         .id = (char *)(long_id ? long_id : rsc), .class = (char *)xml_get(primitive, "class"),
@@ -550,6 +597,7 @@ static void initiate_pseudo(struct crmd *c, struct te_action *action)
         const xmlNode *node = xml_first(downed, "node");
 
         if (node && xml_next(node, "node") == NULL && xml_id(node)) {
+            claims_node_fenced(c, xml_id(node));
             remote_guest_down(c, xml_id(node));
         }
     }
@@ -672,22 +720,22 @@ static void record_lost(struct crmd *c, const struct te_action *action)
 
 void te_action_timeout(struct crmd *c, unsigned timer)
 {
-    struct te_action *action = g_hash_table_lookup(c->action_timers, GUINT_TO_POINTER(timer));
+    struct te_action *action = g_hash_table_lookup(c->te->action_timers, GUINT_TO_POINTER(timer));
 
-    if (action == NULL || c->graph == NULL) {
+    if (action == NULL || c->te->graph == NULL) {
         return;
     }
-    g_hash_table_remove(c->action_timers, GUINT_TO_POINTER(timer));
+    g_hash_table_remove(c->te->action_timers, GUINT_TO_POINTER(timer));
     action->timer = 0;
-    if (c->graph->complete) {
+    if (c->te->graph->complete) {
         log_notice("Node %s did not send %s result (via %s) within %ums after the transition was complete",
                    text_or(te_node(action), "?"), text_or(te_task(action), "?"),
-                   text_or(te_router(c, action), "?"), action->timeout_ms + c->graph->network_delay_ms);
+                   text_or(te_router(c, action), "?"), action->timeout_ms + c->te->graph->network_delay_ms);
         return;
     }
     log_err("Node %s did not send %s result (via %s) within %ums (action timeout plus cluster-delay)",
             text_or(te_node(action), "?"), text_or(te_task(action), "?"), text_or(te_router(c, action), "?"),
-            action->timeout_ms + c->graph->network_delay_ms);
+            action->timeout_ms + c->te->graph->network_delay_ms);
     action->failed = true;
     te_confirm(c, action);
     te_abort(c, SCORE_INF, DONE_RESTART, "Action lost", NULL);
@@ -714,11 +762,11 @@ void te_fail_incompletable(struct crmd *c, const char *uuid)
 {
     bool any = false;
 
-    if (c->graph == NULL || c->graph->complete) {
+    if (c->te->graph == NULL || c->te->graph->complete) {
         return;
     }
-    for (guint i = 0; i < c->graph->synapses->len; i++) {
-        struct te_synapse *synapse = g_ptr_array_index(c->graph->synapses, i);
+    for (guint i = 0; i < c->te->graph->synapses->len; i++) {
+        struct te_synapse *synapse = g_ptr_array_index(c->te->graph->synapses, i);
 
         for (guint j = 0; j < synapse->actions->len && !synapse->confirmed && !synapse->failed; j++) {
             struct te_action *action = g_ptr_array_index(synapse->actions, j);
@@ -729,7 +777,7 @@ void te_fail_incompletable(struct crmd *c, const char *uuid)
                 te_stop_timer(c, action);
                 log_notice("Action %d (%s) was pending on %s (offline)", action->id,
                            text_or(te_key(action), "?"), text_or(te_node(action), "?"));
-                graph_update(c->graph, action);
+                graph_update(c->te->graph, action);
                 any = true;
             }
         }
@@ -754,5 +802,5 @@ static bool downs(struct te_action *action, const void *uuid)
 
 struct te_action *te_find_downed(struct crmd *c, const char *uuid)
 {
-    return c->graph && uuid ? graph_find(c->graph, downs, uuid) : NULL;
+    return c->te->graph && uuid ? graph_find(c->te->graph, downs, uuid) : NULL;
 }

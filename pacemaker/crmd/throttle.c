@@ -1,5 +1,5 @@
 /* How much at once: load of the nodes, jobs per node, batch limit (controller.md §4.5). */
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/transition_private.h"
 
 enum throttle_mode {
     MODE_NONE = 0,
@@ -46,8 +46,8 @@ static enum throttle_mode mode_from(int number)
 
 void throttle_init(struct crmd *c)
 {
-    c->job_max = 2 * (int)c->settings.cores;
-    c->own_mode = -1;
+    c->te->job_max = 2 * (int)c->settings.cores;
+    c->te->own_mode = -1;
     fsa_timer_run(c, CRMD_TIMER_THROTTLE);
 }
 
@@ -58,7 +58,7 @@ void throttle_options(struct crmd *c)
     if (limit <= 0) {
         limit = (int)int_parse(option_text(c, "node-action-limit"), 0);
     }
-    c->job_max = limit > 0 ? limit : 2 * (int)c->settings.cores;
+    c->te->job_max = limit > 0 ? limit : 2 * (int)c->settings.cores;
 }
 
 /* Percent, with or without the sign. */
@@ -113,17 +113,17 @@ void crmd_load(crmd_t *c, double cib_share, double loadavg)
     cib = cib_mode(c, cib_share);
     mode = cpu_mode(c, loadavg);
     mode = cib > mode ? cib : mode;
-    if ((int)mode == c->own_mode) {
+    if ((int)mode == c->te->own_mode) {
         return;
     }
     log_info("New throttle mode: %s load (was %s)", mode_name(mode),
-             c->own_mode < 0 ? "undetermined" : mode_name(mode_from(c->own_mode)));
-    c->own_mode = (int)mode;
+             c->te->own_mode < 0 ? "undetermined" : mode_name(mode_from(c->te->own_mode)));
+    c->te->own_mode = (int)mode;
 
     xmlNode *msg XML_AUTO = message_request("throttle", NULL, NULL, SYS_CRMD, SYS_CRMD, NULL);
 
     xml_set_int(msg, "crm-limit-mode", mode);
-    xml_set_int(msg, "crm-limit-max", c->job_max);
+    xml_set_int(msg, "crm-limit-max", c->te->job_max);
     c->ops.cluster_send(c->arg, NULL, CMSG_CRMD, msg);
 }
 
@@ -138,24 +138,24 @@ void throttle_message(struct crmd *c, const xmlNode *msg)
         log_warn("Ignoring throttle message without %s", node ? "mode or maximum" : "sender");
         return;
     }
-    record = g_hash_table_lookup(c->throttle, node);
+    record = g_hash_table_lookup(c->te->throttle, node);
     if (record == NULL) {
         record = g_new0(struct throttle_record, 1);
-        g_hash_table_insert(c->throttle, g_strdup(node), record);
+        g_hash_table_insert(c->te->throttle, g_strdup(node), record);
     }
     record->mode = mode_from(mode > INT32_MAX ? INT32_MAX : mode < 0 ? 0 : (int)mode);
     record->max = max > INT32_MAX ? INT32_MAX : max < 0 ? 0 : (int)max;
     log_debug("Node %s has %s load and supports at most %d jobs", node, mode_name(record->mode), record->max);
-    if (crmd_has(c, F_THE_DC) && c->graph && !c->graph->complete) {
+    if (crmd_has(c, F_THE_DC) && c->te->graph && !c->te->graph->complete) {
         te_trigger(c);
     }
 }
 
 int throttle_job_limit(struct crmd *c, const char *node)
 {
-    const struct throttle_record *record = node ? g_hash_table_lookup(c->throttle, node) : NULL;
+    const struct throttle_record *record = node ? g_hash_table_lookup(c->te->throttle, node) : NULL;
     enum throttle_mode mode = record ? record->mode : MODE_LOW;
-    int max = record ? record->max : c->job_max;
+    int max = record ? record->max : c->te->job_max;
 
     switch (mode) {
         case MODE_NONE: break;
@@ -177,7 +177,7 @@ int throttle_batch_limit(struct crmd *c, int limit)
     GHashTableIter iter;
     gpointer value;
 
-    g_hash_table_iter_init(&iter, c->throttle);
+    g_hash_table_iter_init(&iter, c->te->throttle);
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         const struct throttle_record *record = value;
 
@@ -192,11 +192,11 @@ int throttle_batch_limit(struct crmd *c, int limit)
 
 static struct node_jobs *jobs_of(struct crmd *c, const char *node)
 {
-    struct node_jobs *jobs = g_hash_table_lookup(c->jobs, node);
+    struct node_jobs *jobs = g_hash_table_lookup(c->te->jobs, node);
 
     if (jobs == NULL) {
         jobs = g_new0(struct node_jobs, 1);
-        g_hash_table_insert(c->jobs, g_strdup(node), jobs);
+        g_hash_table_insert(c->te->jobs, g_strdup(node), jobs);
     }
     return jobs;
 }
@@ -230,13 +230,13 @@ void jobs_add(struct crmd *c, const struct te_action *action, int delta)
 
 void jobs_reset(struct crmd *c)
 {
-    g_hash_table_remove_all(c->jobs);
+    g_hash_table_remove_all(c->te->jobs);
 }
 
 static bool job_allowed(struct crmd *c, const struct te_graph *graph, const struct te_action *action,
                         const char *node)
 {
-    const struct node_jobs *jobs = node ? g_hash_table_lookup(c->jobs, node) : NULL;
+    const struct node_jobs *jobs = node ? g_hash_table_lookup(c->te->jobs, node) : NULL;
     int limit;
 
     if (node == NULL) {

@@ -1,182 +1,74 @@
-/* The transition engine: graphs, what is under way of them, fencing, and how much may run at once. */
+/* The transition engine: asking the scheduler, running its graphs, claims, fencing, and job limits. */
 #ifndef PCMK_CRMD_TRANSITION_H
 #define PCMK_CRMD_TRANSITION_H
 
-#include "pacemaker/crmd/private.h"
+#include "pacemaker/crmd/base.h"
 
 /* What follows when a graph is complete; a stronger one replaces a weaker one. */
 enum completion { DONE_DONE, DONE_WAIT, DONE_RESTART, DONE_SHUTDOWN };
 
-enum te_type { TE_PSEUDO, TE_RSC, TE_CRM };
+struct te_action;
 
-struct te_synapse;
+void te_init(struct crmd *c);
+void te_clear(struct crmd *c);
 
-struct te_action {
-    int id;
-    enum te_type type;
-    xmlNode *xml; /* within graph->xml */
-    struct te_synapse *synapse;
-    unsigned timeout_ms; /* CRM_meta_timeout + CRM_meta_start_delay */
-    unsigned interval_ms;
-    unsigned timer; /* running timer's id, 0 = none */
-    bool executed, confirmed, failed, sent_update, counted;
-    char *sent_as; /* its transition key when an earlier graph sent it, or NULL */
-    bool decided;  /* the decision asked for knows that it is under way */
-    bool leftover; /* of an earlier graph, and not wanted any more */
-};
-
-enum synapse_state { SYNAPSE_WAITING, SYNAPSE_READY, SYNAPSE_UNDER_WAY, SYNAPSE_CONFIRMED, SYNAPSE_FAILED };
-
-struct te_synapse {
-    int id;
-    int priority;
-    bool executed, confirmed, failed;
-    GPtrArray *actions; /* of struct te_action, owned */
-    GPtrArray *inputs;  /* of struct te_action, owned */
-    unsigned number;    /* its place in the graph, from 1 */
-    unsigned open_inputs;
-    enum synapse_state state; /* follows the flags: see graph_sort_in() */
-    GTree *lane;              /* the one of graph->lanes that has it while it is ready */
-};
-
-struct te_graph {
-    int id;
-    xmlNode *xml; /* own copy; the actions point into it */
-    char *source; /* file the scheduler saved its input in */
-    bool complete;
-    int abort_priority;
-    enum completion completion;
-    char *reason;
-    bool undecided; /* something changed since the last decision was asked for */
-    bool claiming;  /* an action of this pass waits for the CIB to have its claim */
-    bool deciding;  /* aborted, and a new one is asked for while actions are under way */
-    unsigned network_delay_ms, stonith_timeout_ms;
-    int batch_limit, migration_limit;
-    unsigned completed, pending, fired, skipped, incomplete;
-    GPtrArray *synapses; /* of struct te_synapse, owned */
-    unsigned in_state[SYNAPSE_FAILED + 1];
-    GTree *ready;      /* synapses by number */
-    GHashTable *lanes; /* the same again, in one tree for each jobs_lane() */
-    /* These have a GPtrArray of struct te_action for each key, in the order of the graph. */
-    GHashTable *by_id, *inputs_by_id, *by_resource, *by_key;
-    GPtrArray *carried;        /* the actions with sent_as */
-    GPtrArray *machine_probes; /* see under_way.c; NULL until it is needed */
-};
-
-enum pass_result { PASS_ACTIVE, PASS_PENDING, PASS_COMPLETE, PASS_TERMINATED };
-
-/* ---- graph ---- */
-struct te_graph *graph_parse(const xmlNode *xml, const char *source); /* NULL on nonsense */
-struct te_graph *graph_blank(void);
-void graph_free(struct te_graph *graph);
-/* A copy of the action alone in a synapse, with an id of its own. */
-struct te_action *graph_add(struct te_graph *graph, const xmlNode *action, int priority);
-/* What a pass may do; initiate returns false when the action could not be started. */
-struct graph_fns {
-    bool (*allowed)(struct crmd *c, struct te_graph *graph, struct te_action *action);
-    bool (*initiate)(struct crmd *c, struct te_graph *graph, struct te_action *action);
-};
-enum pass_result graph_pass(struct crmd *c, struct te_graph *graph, int batch_limit,
-                            const struct graph_fns *fns);
-void graph_update(struct te_graph *graph, const struct te_action *action);
-/* Call when the synapse is new, or one of its flags has changed; graph_update() does so for the action's. */
-void graph_sort_in(struct te_graph *graph, struct te_synapse *synapse);
-GTree *synapse_tree_new(void);
-void graph_log_summary(const struct te_graph *graph, enum pass_result result);
-/* The closing line of a graph that is given up before it is complete. */
-void graph_log_given_up(struct te_graph *graph);
-const char *te_meta(const struct te_action *action, const char *name); /* attribute of <attributes> */
-const char *te_task(const struct te_action *action);
-const char *te_key(const struct te_action *action);
-const char *te_node(const struct te_action *action);
-const char *te_node_uuid(const struct te_action *action);
-const char *te_router(struct crmd *c, const struct te_action *action);
-/* First action in document order that matches. */
-typedef bool (*te_match_fn)(struct te_action *action, const void *arg);
-struct te_action *graph_find(struct te_graph *graph, te_match_fn match, const void *arg);
-/* The same without a walk through the graph, among the actions with that id, resource or operation_key. */
-struct te_action *graph_action(struct te_graph *graph, int id);
-struct te_action *graph_find_of(struct te_graph *graph, const char *rsc, te_match_fn match, const void *arg);
-struct te_action *graph_find_key(struct te_graph *graph, const char *key, te_match_fn match, const void *arg);
-struct te_action *actions_find(const GPtrArray *actions, te_match_fn match, const void *arg); /* NULL: none */
-void graph_foreach(struct te_graph *graph, void (*fn)(struct te_action *action, void *arg), void *arg);
-
-/* ---- te ---- */
-/* detail: text between "aborted" and ": text" with its leading blank, or NULL. */
-void te_abort(struct crmd *c, int priority, enum completion completion, const char *text, const char *detail);
-void te_trigger(struct crmd *c);
-void te_confirm(struct crmd *c, struct te_action *action); /* stop timer, confirm, update the graph */
-void te_stop_timer(struct crmd *c, struct te_action *action);
-bool te_initiate(struct crmd *c, struct te_graph *graph, struct te_action *action);
-bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action);
-void te_action_timeout(struct crmd *c, unsigned timer);
-void te_fail_incompletable(struct crmd *c, const char *uuid);
-struct te_action *te_find_downed(struct crmd *c, const char *uuid);
-void te_process_result(struct crmd *c, const xmlNode *op, const char *node);
-void te_process_message(struct crmd *c, const xmlNode *msg);
-bool te_confirm_cancel(struct crmd *c, const char *key, const char *uuid);
-const char *name_of_uuid(struct crmd *c, const char *uuid);
-void te_graph_complete(struct crmd *c);
-void te_drop_graph(struct crmd *c);
-void te_delayed_abort(struct crmd *c, const char *text, unsigned ms);
-void te_delayed_abort_fire(struct crmd *c);
-bool te_state_idle(const struct crmd *c); /* states in which nothing is executed */
+/* ---- the scheduler ---- */
+void act_pe_start(struct crmd *c, const struct fsa_entry *entry);
+void act_pe_stop(struct crmd *c, const struct fsa_entry *entry);
+void act_pe_invoke(struct crmd *c, const struct fsa_entry *entry);
 void sched_clear_expected(struct crmd *c);
 void pe_query_retry(struct crmd *c);
 void pe_query_ready(struct crmd *c);
-void pe_query_forget(struct crmd *c);
 void pe_query_answered(struct crmd *c, int call_id); /* any call, forgotten or not */
-
-/* ---- te_number.c ---- */
-void te_number_read(struct crmd *c, const xmlNode *cib);       /* go on after what the histories show */
-void te_number_pass(struct crmd *c, int transition, bool own); /* and after that one */
-void te_number_graph(struct crmd *c, struct te_graph *graph);
-
-/* ---- te_carry.c: deciding anew while actions are under way ---- */
-void carry_consider(struct crmd *c); /* the graph waits for actions */
+void pe_queries_dropped(struct crmd *c);             /* with the connection to the CIB manager */
+void recheck_timer_run(struct crmd *c);
 void carry_decide(struct crmd *c);
-void carry_recorded(struct crmd *c); /* the CIB tells of another pending operation */
-bool carry_deciding(const struct crmd *c);
-void carry_forget(struct crmd *c); /* the decision asked for is of no use any more */
-/* Tell the scheduler what is under way; false: not now. */
-bool carry_mark(struct crmd *c, xmlNode *cib);
-/* What each action under way is in the new graph; NULL: the old graph has to end first. */
-GArray *carry_match(struct te_graph *old, struct te_graph *graph);
-void carry_over(struct crmd *c, struct te_graph *graph, GArray *pairs); /* takes pairs */
-char *carry_key(const struct crmd *c, const struct te_graph *graph, const struct te_action *action);
-struct te_action *carry_find(struct te_graph *graph, const char *key); /* sent with this transition key */
-bool carry_blocks(struct te_graph *graph, const struct te_action *action);
 
-/* ---- recovery.c ---- */
+/* ---- the running transition ---- */
+void act_te_start(struct crmd *c, const struct fsa_entry *entry);
+void act_te_stop(struct crmd *c, const struct fsa_entry *entry);
+void act_te_invoke(struct crmd *c, const struct fsa_entry *entry);
+void act_te_halt(struct crmd *c, const struct fsa_entry *entry);
+void act_te_cancel(struct crmd *c, const struct fsa_entry *entry);
+bool te_has_run(const struct crmd *c); /* a graph of the scheduler, since this node became the DC */
+void te_trigger(struct crmd *c);
+/* detail: text between "aborted" and ": text" with its leading blank, or NULL. */
+void te_abort(struct crmd *c, int priority, enum completion completion, const char *text, const char *detail);
+void te_delayed_abort(struct crmd *c, const char *text, unsigned ms);
+void te_delayed_abort_fire(struct crmd *c);
+void te_action_timeout(struct crmd *c, unsigned timer);
+void te_process_message(struct crmd *c, const xmlNode *msg);
+void te_cib_changed(struct crmd *c, const xmlNode *patchset);
+
+/* ---- nodes that go down ---- */
+void te_fail_incompletable(struct crmd *c, const char *uuid);
+struct te_action *te_find_downed(struct crmd *c, const char *uuid);
+int te_id(const struct te_action *action);
+const char *te_task(const struct te_action *action);
+void te_confirm(struct crmd *c, struct te_action *action);   /* stop timer, confirm, update the graph */
 void recovery_node_lost(struct crmd *c, const peer_t *peer); /* or its process: only the former counts */
 void recovery_at_rest(struct crmd *c);
 
-/* ---- throttle.c ---- */
-void throttle_init(struct crmd *c);
-void throttle_options(struct crmd *c);
-void throttle_message(struct crmd *c, const xmlNode *msg);
-int throttle_batch_limit(struct crmd *c, int limit);
-int throttle_job_limit(struct crmd *c, const char *node);
-void jobs_add(struct crmd *c, const struct te_action *action, int delta);
-void jobs_reset(struct crmd *c);
-bool jobs_allowed(struct crmd *c, const struct te_graph *graph, const struct te_action *action);
-/* A text that is equal for actions of which jobs_allowed() always says the same; the caller frees it. */
-char *jobs_lane(const struct te_action *action);
+/* ---- claims ---- */
+void claims_cib_changed(struct crmd *c, const xmlNode *patchset);
+/* The DC writes its uuid with this change of the <cib> element. */
+void claims_take_over(struct crmd *c, xmlNode *cib);
+void claims_announce(xmlNode *welcome);
+void claims_joined(struct crmd *c, const xmlNode *welcome);
+void claims_report(struct crmd *c, xmlNode *confirmation);
+void claims_merge(struct crmd *c, const xmlNode *confirmation);
 
-/* ---- fencing.c ---- */
-bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *action);
+/* ---- fencing ---- */
+void fence_connect(struct crmd *c);
 bool fence_voids_join_request(struct crmd *c, const peer_t *peer);
-void fence_update_node(struct crmd *c, const char *target, const char *uuid);
 void fence_cleanup_execute(struct crmd *c);
 void fence_cleanup_purge(struct crmd *c);
 void fence_cleanup_remove(struct crmd *c, const char *target);
 void fence_reset_count(struct crmd *c, const char *target);
-void fence_fail_pending(struct crmd *c);
-void fence_connect(struct crmd *c);
 
-/* ---- under_way.c ---- */
-void under_way_read(struct crmd *c, xmlNode *cib); /* what the scheduler is given */
-bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_action *action);
-bool under_way_blocks_shutdown(struct te_graph *graph, const struct te_action *action);
+/* ---- job limits ---- */
+void throttle_init(struct crmd *c);
+void throttle_options(struct crmd *c);
+void throttle_message(struct crmd *c, const xmlNode *msg);
 
 #endif

@@ -8,8 +8,7 @@
  * the history of their nodes: until they end, their resource is left alone, and no instance of its clone is
  * promoted while another one changes its role. Their result aborts the transition, and the scheduler decides
  * with it. */
-#include "pacemaker/crmd/executor.h"
-#include "pacemaker/crmd/transition.h"
+#include "pacemaker/crmd/transition_private.h"
 
 #include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/op_key.h"
@@ -56,7 +55,7 @@ static void read_resource(struct crmd *c, const char *node, xmlNode *resource)
         bool move = same_text(xml_get(op, "operation"), "migrate_to");
         long long limit = move ? MOVE_LIMIT_S : LIMIT_S;
 
-        c->moves_known = c->moves_known || move;
+        c->te->moves_known = c->te->moves_known || move;
 
         if (int_parse(xml_get(op, "op-status"), EXEC_DONE) != EXEC_PENDING
             || !changes_state(xml_get(op, "operation")) || since < now - limit || since > now + limit
@@ -65,20 +64,20 @@ static void read_resource(struct crmd *c, const char *node, xmlNode *resource)
         }
         log_info("%s of %s is under way on %s", xml_get(op, "operation"), xml_id(resource), node);
         xml_set(op, "under-way", "true");       /* what depends on it is to wait, too */
-        g_hash_table_add(c->under_way, g_strdup(xml_id(resource)));
-        g_hash_table_add(c->under_way, instance_key(node, xml_id(resource)));
+        g_hash_table_add(c->te->under_way, g_strdup(xml_id(resource)));
+        g_hash_table_add(c->te->under_way, instance_key(node, xml_id(resource)));
         if (same_text(xml_get(op, "operation"), "demote") || same_text(xml_get(op, "operation"), "promote")) {
-            g_hash_table_add(c->under_way, promotion_key(xml_id(resource)));
+            g_hash_table_add(c->te->under_way, promotion_key(xml_id(resource)));
         }
         if (xml_get(op, "migrate_target")) {
-            g_hash_table_add(c->under_way, target_key(xml_get(op, "migrate_target"), xml_id(resource)));
+            g_hash_table_add(c->te->under_way, target_key(xml_get(op, "migrate_target"), xml_id(resource)));
         }
     }
 }
 
 static bool is_known(const struct crmd *c, char *key)
 {
-    bool known = g_hash_table_contains(c->under_way, key);
+    bool known = g_hash_table_contains(c->te->under_way, key);
 
     g_free(key);
     return known;
@@ -103,7 +102,7 @@ static void read_machines(struct crmd *c, const xmlNode *parent)
 {
     xml_foreach(rsc, parent, NULL) {
         if (xml_id(rsc) && xml_is(rsc, "primitive") && has_remote_node(rsc)) {
-            g_hash_table_add(c->under_way, machine_key(xml_id(rsc)));
+            g_hash_table_add(c->te->under_way, machine_key(xml_id(rsc)));
         } else if (xml_is(rsc, "group")) {
             read_machines(c, rsc);
         }
@@ -118,11 +117,11 @@ static bool may_answer(const xmlNode *state)
 
 void under_way_read(struct crmd *c, xmlNode *cib)
 {
-    g_hash_table_remove_all(c->under_way);
-    if (c->graph) {
-        g_clear_pointer(&c->graph->machine_probes, g_ptr_array_unref);
+    g_hash_table_remove_all(c->te->under_way);
+    if (c->te->graph) {
+        g_clear_pointer(&c->te->graph->machine_probes, g_ptr_array_unref);
     }
-    c->moves_known = false;
+    c->te->moves_known = false;
     read_machines(c, xml_first(xml_first(cib, "configuration"), "resources"));
     xml_foreach(state, xml_first(cib, "status"), "node_state") {
         const char *node = xml_get(state, "uname");
@@ -157,19 +156,19 @@ static void list_machine_probe(struct te_action *action, void *arg)
     const char *rsc = xml_id(xml_first(action->xml, "primitive"));
 
     if (rsc && same_text(te_task(action), "monitor") && is_known(c, machine_key(rsc))) {
-        g_ptr_array_add(c->graph->machine_probes, action);
+        g_ptr_array_add(c->te->graph->machine_probes, action);
     }
 }
 
 /* Every start asks this, so the graph is searched only once. */
 static bool probes_machines(struct crmd *c)
 {
-    if (c->graph->machine_probes == NULL) {
-        c->graph->machine_probes = g_ptr_array_new();
-        graph_foreach(c->graph, list_machine_probe, c);
+    if (c->te->graph->machine_probes == NULL) {
+        c->te->graph->machine_probes = g_ptr_array_new();
+        graph_foreach(c->te->graph, list_machine_probe, c);
     }
-    for (guint i = 0; i < c->graph->machine_probes->len; i++) {
-        if (is_open(g_ptr_array_index(c->graph->machine_probes, i))) {
+    for (guint i = 0; i < c->te->graph->machine_probes->len; i++) {
+        if (is_open(g_ptr_array_index(c->te->graph->machine_probes, i))) {
             return true;
         }
     }

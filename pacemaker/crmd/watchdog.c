@@ -7,9 +7,8 @@
  *   2. A node without a suitable sbd leaves the cluster, because an upstream fencer counts on every node. It
  *      stays only if it is known that no fencer would count on any cluster node.
  * Nodes older than Pacemaker 3.0.2 see only the former names of the options. Both rules allow for that. */
-#include "pacemaker/crmd/watchdog.h"
+#include "pacemaker/crmd/executor_private.h"
 
-#include "pacemaker/crmd/executor.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"
 
@@ -64,7 +63,7 @@ static bool is_expected(struct crmd *c, const char *node)
 {
     struct iso_now now = {.epoch = c->ops.wall(c->arg)};
 
-    return c->watchdog->cib != NULL && self_fencing_expected(c->watchdog->cib, node, now);
+    return c->lrm->watchdog->cib != NULL && self_fencing_expected(c->lrm->watchdog->cib, node, now);
 }
 
 /* ---- whether this node may take part ---- */
@@ -78,7 +77,7 @@ static bool is_counted_on(xmlNode *cib, const char *node, void *arg)
 static bool may_count_on_all(xmlNode *cib, const char *node, void *arg)
 {
     const struct crmd *c = arg;
-    const struct contact *peer = g_hash_table_lookup(c->watchdog->peers, node);
+    const struct contact *peer = g_hash_table_lookup(c->lrm->watchdog->peers, node);
 
     if (same_name(node, c->name)) {
         return false;
@@ -89,7 +88,7 @@ static bool may_count_on_all(xmlNode *cib, const char *node, void *arg)
 /* Does some fencer count on the watchdog of some cluster node? */
 static bool in_effect(struct crmd *c)
 {
-    xmlNode *cib = c->watchdog->cib;
+    xmlNode *cib = c->lrm->watchdog->cib;
 
     if (cib == NULL || bool_parse(cib_option(cib, "fencing-enabled")) == 0) {
         return false;
@@ -105,7 +104,7 @@ static bool lacks_sbd(const struct watchdog *w)
 /* The new names may turn watchdog fencing off, or allow a slower sbd, without an older fencer knowing. */
 static bool fails_older_fencer(struct crmd *c)
 {
-    const struct watchdog *w = c->watchdog;
+    const struct watchdog *w = c->lrm->watchdog;
     struct iso_now now = {.epoch = c->ops.wall(c->arg)};
 
     if (w->former_timeout_ms == 0 || sbd_suits(w->sbd, w->former_timeout_ms) ||
@@ -117,13 +116,13 @@ static bool fails_older_fencer(struct crmd *c)
 
 static bool must_leave(struct crmd *c)
 {
-    return c->first_join_done && ((lacks_sbd(c->watchdog) && in_effect(c)) || fails_older_fencer(c));
+    return c->first_join_done && ((lacks_sbd(c->lrm->watchdog) && in_effect(c)) || fails_older_fencer(c));
 }
 
 /* Would some fencer count this node as self-fenced if it were lost now? */
 static bool is_exposed(struct crmd *c)
 {
-    xmlNode *cib = c->watchdog->cib;
+    xmlNode *cib = c->lrm->watchdog->cib;
 
     return is_counted_on(cib, c->name, NULL) || any_cluster_node(cib, may_count_on_all, c);
 }
@@ -148,9 +147,9 @@ static void leave(struct crmd *c)
     }
     log_crit("Shutting down: this node must not run resources without a suitable sbd");
     if (c->quorate) {
-        record(c, c->name, c->uuid, c->watchdog->sbd); /* there may be no later chance */
+        record(c, c->name, c->uuid, c->lrm->watchdog->sbd); /* there may be no later chance */
     }
-    c->watchdog->leaving = true;
+    c->lrm->watchdog->leaving = true;
     /* what the last probes find is left to one more controller: former_overlooked() */
     c->leaves_after_join = c->settings.first_life;
     c->signal_expected = true;
@@ -159,7 +158,7 @@ static void leave(struct crmd *c)
 
 static void warn_once(struct crmd *c)
 {
-    struct watchdog *w = c->watchdog;
+    struct watchdog *w = c->lrm->watchdog;
 
     if (lacks_sbd(w) && !w->warned) {
         g_autofree char *problem = self_fencing_problem(c->name, w->sbd, w->timeout_ms);
@@ -172,9 +171,9 @@ static void warn_once(struct crmd *c)
 /* Rule 2. Only a node that is counted on in error, and can no longer say so, resets itself. */
 static void enforce(struct crmd *c)
 {
-    struct watchdog *w = c->watchdog;
-    bool runs_resources = lrm_has_begun(c->local);
-    bool probed = w->joined_ticks >= SETTLE_TICKS && g_hash_table_size(c->local->pending) == 0;
+    struct watchdog *w = c->lrm->watchdog;
+    bool runs_resources = lrm_has_begun(c);
+    bool probed = w->joined_ticks >= SETTLE_TICKS && g_hash_table_size(c->lrm->local->pending) == 0;
 
     warn_once(c);
     if (!must_leave(c)) {
@@ -202,24 +201,24 @@ void watchdog_before_start(struct crmd *c)
 
 bool watchdog_made_us_leave(const struct crmd *c)
 {
-    return c->watchdog->leaving;
+    return c->lrm->watchdog->leaving;
 }
 
 /* ---- records ---- */
 
 static void written(struct crmd *c, int call_id, int rc, const xmlNode *output, void *node)
 {
-    c->watchdog->writes--;
+    c->lrm->watchdog->writes--;
     if (rc < 0) {
         log_warn("Could not record the state of sbd on %s: %s", (const char *)node, pcmk_strerror(rc));
-        c->watchdog->pause_ticks = RETRY_TICKS;
+        c->lrm->watchdog->pause_ticks = RETRY_TICKS;
     }
 }
 
 /* id NULL: a remote node. */
 static void record(struct crmd *c, const char *node, const char *id, long long sbd)
 {
-    struct watchdog *w = c->watchdog;
+    struct watchdog *w = c->lrm->watchdog;
     bool remove = sbd == SBD_UNKNOWN;
 
     if (sbd_recorded(w->cib, node) == sbd) {
@@ -237,7 +236,7 @@ static void record(struct crmd *c, const char *node, const char *id, long long s
 /* Without sbd, the option and an earlier record there is nothing to say. */
 static void record_report(struct crmd *c, const char *node, const char *id, long long sbd)
 {
-    struct watchdog *w = c->watchdog;
+    struct watchdog *w = c->lrm->watchdog;
 
     if (sbd > 0 || w->timeout_ms != 0 || sbd_recorded(w->cib, node) != SBD_UNKNOWN) {
         record(c, node, id, sbd);
@@ -248,7 +247,7 @@ static void record_report(struct crmd *c, const char *node, const char *id, long
  * stays proves nothing about a timeout that it may not see. */
 static void record_survivor(struct crmd *c, const peer_t *peer, const struct contact *contact)
 {
-    bool checked = contact->expected && c->watchdog->former_timeout_ms == c->watchdog->timeout_ms;
+    bool checked = contact->expected && c->lrm->watchdog->former_timeout_ms == c->lrm->watchdog->timeout_ms;
 
     if (contact->ticks >= SETTLE_TICKS) {
         record(c, peer->name, peer->uuid, checked ? SBD_ASSUMED : SBD_UNKNOWN);
@@ -261,7 +260,7 @@ static void record_remote(struct crmd *c, const char *name, const struct contact
 {
     if (remote->sbd != SBD_UNKNOWN) {
         record_report(c, name, NULL, remote->sbd);
-    } else if (sbd_recorded(c->watchdog->cib, name) != SBD_ASSUMED) {
+    } else if (sbd_recorded(c->lrm->watchdog->cib, name) != SBD_ASSUMED) {
         record(c, name, NULL, SBD_UNKNOWN);
     }
 }
@@ -269,7 +268,7 @@ static void record_remote(struct crmd *c, const char *name, const struct contact
 /* Rule 1. A record is a change of the configuration, so only a member of a quorate partition makes one. */
 static void update_records(struct crmd *c)
 {
-    struct watchdog *w = c->watchdog;
+    struct watchdog *w = c->lrm->watchdog;
     bool member = c->state == S_NOT_DC || c->state == S_IDLE || c->state == S_POLICY_ENGINE ||
                   c->state == S_TRANSITION_ENGINE;
     GHashTableIter iter;
@@ -304,7 +303,7 @@ static gboolean is_disconnected(gpointer name, gpointer contact, gpointer c)
 
 static bool is_known_to_lack(const struct crmd *c, const struct contact *remote)
 {
-    return remote->sbd != SBD_UNKNOWN && !sbd_suits(remote->sbd, c->watchdog->timeout_ms);
+    return remote->sbd != SBD_UNKNOWN && !sbd_suits(remote->sbd, c->lrm->watchdog->timeout_ms);
 }
 
 /* A remote node leaves when it is given a timeout that its sbd does not suit: rule 2 holds for it, too. */
@@ -318,7 +317,7 @@ static void send_check(struct crmd *c, const char *name, struct contact *remote)
     remote->told = binds_remote(c, remote);
     remote->current = true;
     c->ops.remote_check_watchdog(
-        c->arg, name, remote->told ? cib_option(c->watchdog->cib, "fencing-watchdog-timeout") : "0");
+        c->arg, name, remote->told ? cib_option(c->lrm->watchdog->cib, "fencing-watchdog-timeout") : "0");
 }
 
 /* One that lacks sbd asks to be shut down. That request would be erased with the node's old attributes while
@@ -330,7 +329,7 @@ static bool may_check(const struct crmd *c, const struct contact *remote)
 
 bool watchdog_bars_remote(struct crmd *c, const char *name)
 {
-    struct contact *remote = name != NULL ? g_hash_table_lookup(c->watchdog->remotes, name) : NULL;
+    struct contact *remote = name != NULL ? g_hash_table_lookup(c->lrm->watchdog->remotes, name) : NULL;
     bool barred = remote != NULL && is_known_to_lack(c, remote) && binds_remote(c, remote);
 
     if (barred && !remote->told) {
@@ -341,7 +340,7 @@ bool watchdog_bars_remote(struct crmd *c, const char *name)
 
 void watchdog_check_remote(struct crmd *c, const char *name)
 {
-    struct contact *remote = g_hash_table_lookup(c->watchdog->remotes, name);
+    struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, name);
 
     if (remote != NULL && may_check(c, remote)) {
         send_check(c, name, remote);
@@ -353,7 +352,7 @@ static void check_remotes(struct crmd *c)
     GHashTableIter iter;
     gpointer name, value;
 
-    g_hash_table_iter_init(&iter, c->watchdog->remotes);
+    g_hash_table_iter_init(&iter, c->lrm->watchdog->remotes);
     while (g_hash_table_iter_next(&iter, &name, &value)) {
         const struct contact *remote = value;
         bool ready = remote->sbd != SBD_UNKNOWN || remote->ticks >= STARTUP_TICKS;
@@ -366,8 +365,8 @@ static void check_remotes(struct crmd *c)
 
 static void get_involved(struct crmd *c)
 {
-    if (!c->watchdog->involved) {
-        c->watchdog->involved = true;
+    if (!c->lrm->watchdog->involved) {
+        c->lrm->watchdog->involved = true;
         read_configuration(c);
         fsa_timer_run(c, CRMD_TIMER_WATCHDOG);
     }
@@ -381,7 +380,7 @@ void crmd_remote_sbd(crmd_t *c, const char *name, long long sbd_ms)
         return;
     }
     remote.expected = is_expected(c, name);
-    g_hash_table_replace(c->watchdog->remotes, g_strdup(name), g_memdup2(&remote, sizeof remote));
+    g_hash_table_replace(c->lrm->watchdog->remotes, g_strdup(name), g_memdup2(&remote, sizeof remote));
     if (remote.sbd > 0) {
         get_involved(c);
     }
@@ -400,24 +399,24 @@ void watchdog_peer_message(struct crmd *c, const char *sender, const xmlNode *ms
     const char *task = xml_get(msg, "crm_task");
     bool first = same_text(task, "hello") || same_text(task, "join_offer") || same_text(task, "join_request");
 
-    if (first && !same_name(sender, c->name) && !g_hash_table_contains(c->watchdog->peers, sender)) {
+    if (first && !same_name(sender, c->name) && !g_hash_table_contains(c->lrm->watchdog->peers, sender)) {
         struct contact peer = {.reports = xml_get_true(msg, INTRODUCTION)};
 
         peer.expected = is_expected(c, sender);
-        g_hash_table_insert(c->watchdog->peers, g_strdup(sender), g_memdup2(&peer, sizeof peer));
+        g_hash_table_insert(c->lrm->watchdog->peers, g_strdup(sender), g_memdup2(&peer, sizeof peer));
     }
 }
 
 void watchdog_peer_left(struct crmd *c, const char *name)
 {
-    g_hash_table_remove(c->watchdog->peers, name);
+    g_hash_table_remove(c->lrm->watchdog->peers, name);
 }
 
 /* ---- events ---- */
 
 void watchdog_review(struct crmd *c)
 {
-    struct watchdog *w = c->watchdog;
+    struct watchdog *w = c->lrm->watchdog;
 
     if (w->cib == NULL || c->stopped || c->name == NULL || !crmd_has(c, F_CIB_CONNECTED)) {
         return;
@@ -456,7 +455,7 @@ static bool asks_for_sbd(const struct watchdog *w)
  * and leaves the resources running, as upstream's does; but only if no fencer will count on that node. */
 static void take_configuration(struct crmd *c, const xmlNode *configuration)
 {
-    struct watchdog *w = c->watchdog;
+    struct watchdog *w = c->lrm->watchdog;
     bool was_asked = asks_for_sbd(w);
     long long old_timeout_ms = w->timeout_ms, old_former_ms = w->former_timeout_ms;
 
@@ -468,7 +467,7 @@ static void take_configuration(struct crmd *c, const xmlNode *configuration)
     w->expected = c->name != NULL && is_expected(c, c->name);
     w->sbd = c->ops.sbd_timeout_ms(c->arg);
     if (!was_asked && asks_for_sbd(w)) {
-        w->exits_at_once = w->sbd == SBD_NONE && lrm_has_begun(c->local);
+        w->exits_at_once = w->sbd == SBD_NONE && lrm_has_begun(c);
     }
     reconsider(c, w->peers, w->timeout_ms != old_timeout_ms || w->former_timeout_ms != old_former_ms);
     reconsider(c, w->remotes, w->timeout_ms != old_timeout_ms);
@@ -476,7 +475,7 @@ static void take_configuration(struct crmd *c, const xmlNode *configuration)
 
 static void configuration_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
 {
-    struct watchdog *w = c->watchdog;
+    struct watchdog *w = c->lrm->watchdog;
 
     w->querying = false;
     if (rc != 0 || !xml_is(output, "configuration")) {
@@ -493,7 +492,7 @@ static void configuration_read(struct crmd *c, int call_id, int rc, const xmlNod
 
 static void read_configuration(struct crmd *c)
 {
-    struct watchdog *w = c->watchdog;
+    struct watchdog *w = c->lrm->watchdog;
 
     w->query_again = w->querying;
     if (!w->querying) {
@@ -511,7 +510,7 @@ void watchdog_options_read(struct crmd *c, bool recorded)
 
 void watchdog_cib_changed(struct crmd *c, const xmlNode *patchset)
 {
-    if (c->watchdog->involved && cib_patch_matters(patchset)) {
+    if (c->lrm->watchdog->involved && cib_patch_matters(patchset)) {
         read_configuration(c);
     }
 }
@@ -525,7 +524,7 @@ static void count_tick(gpointer name, gpointer value, gpointer arg)
 
 void watchdog_tick(struct crmd *c)
 {
-    struct watchdog *w = c->watchdog;
+    struct watchdog *w = c->lrm->watchdog;
 
     fsa_timer_run(c, CRMD_TIMER_WATCHDOG);
     g_hash_table_foreach(w->peers, count_tick, NULL);

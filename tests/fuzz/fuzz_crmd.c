@@ -7,10 +7,9 @@
  * message. A cluster of two controllers must survive all of it without an error of memory or
  * arithmetic, and without running for ever.
  *
- * fuzz-sources: pacemaker/common/generation.c pacemaker/crmd/alerts.c pacemaker/crmd/cibcalls.c
- * fuzz-sources: pacemaker/crmd/control.c pacemaker/crmd/elect.c pacemaker/crmd/f*.c pacemaker/crmd/join*.c
- * fuzz-sources: pacemaker/crmd/l*.c pacemaker/crmd/me*.c pacemaker/crmd/claims*.c pacemaker/crmd/options.c
- * fuzz-sources: pacemaker/crmd/pe.c pacemaker/crmd/re*.c pacemaker/crmd/under_way.c pacemaker/crmd/t*.c
+ * fuzz-sources: pacemaker/crmd/[a-l]*.c pacemaker/crmd/me*.c pacemaker/crmd/[n-r]*.c
+ * fuzz-sources: pacemaker/crmd/send.c pacemaker/crmd/[t-z]*.c
+ * fuzz-sources: pacemaker/common/generation.c
  * fuzz-sources: tests/unit/pacemaker/crmd_cluster.c pacemaker/cluster/election.c pacemaker/cluster/peers.c
  * fuzz-sources: cib/document/acl.c cib/document/compare.c cib/document/merge.c cib/document/ops.c
  * fuzz-sources: cib/document/patch.c cib/document/patch1.c cib/document/patch_apply.c cib/document/perform.c
@@ -22,8 +21,8 @@
  * fuzz-sources: pacemaker/common/results.c pacemaker/common/config/rules.c pacemaker/common/score.c
  * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
  * fuzz-sources: pacemaker/common/xml/xml_text.c lrmd/client/lrmd_event.c pacemaker/services/params.c
- * fuzz-sources: pacemaker/crmd/dc_version.c pacemaker/crmd/watchdog.c stonithd/devices/cib_devices.c
- * fuzz-sources: pacemaker/crmd/generations.c pacemaker/crmd/node_times.c stonithd/devices/device.c
+ * fuzz-sources: stonithd/devices/cib_devices.c
+ * fuzz-sources: stonithd/devices/device.c
  * fuzz-sources: stonithd/devices/self_fencing.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
  * fuzz-flags: -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION -lxml2 -lglib-2.0
