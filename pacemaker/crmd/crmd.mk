@@ -2,73 +2,73 @@
 noinst_LTLIBRARIES += pacemaker/crmd/libcrmdcore.la
 PURE_LIBS += pacemaker/crmd/libcrmdcore.la
 pacemaker_crmd_libcrmdcore_la_SOURCES = \
-	pacemaker/crmd/alerts.c \
-	pacemaker/crmd/base.c \
-	pacemaker/crmd/base.h \
-	pacemaker/crmd/cib_events.c \
-	pacemaker/crmd/cibcalls.c \
-	pacemaker/crmd/claims.c \
-	pacemaker/crmd/claims.h \
-	pacemaker/crmd/claims_table.c \
-	pacemaker/crmd/configuration.c \
-	pacemaker/crmd/control.c \
 	pacemaker/crmd/core.h \
-	pacemaker/crmd/dc_role.c \
-	pacemaker/crmd/dc_version.c \
-	pacemaker/crmd/elect.c \
-	pacemaker/crmd/executor.h \
-	pacemaker/crmd/executor_private.h \
-	pacemaker/crmd/fencing.c \
-	pacemaker/crmd/former.c \
-	pacemaker/crmd/fsa.c \
-	pacemaker/crmd/fsa.h \
-	pacemaker/crmd/fsa_private.h \
-	pacemaker/crmd/fsa_tables.c \
-	pacemaker/crmd/generations.c \
-	pacemaker/crmd/inputs.c \
-	pacemaker/crmd/join.h \
-	pacemaker/crmd/join_client.c \
-	pacemaker/crmd/join_dc.c \
-	pacemaker/crmd/join_phases.c \
-	pacemaker/crmd/join_private.h \
-	pacemaker/crmd/join_sync.c \
-	pacemaker/crmd/lrm.c \
-	pacemaker/crmd/lrm_delete.c \
-	pacemaker/crmd/lrm_history.c \
-	pacemaker/crmd/lrm_late.c \
-	pacemaker/crmd/lrm_metadata.c \
-	pacemaker/crmd/lrm_orphans.c \
-	pacemaker/crmd/lrm_result.c \
-	pacemaker/crmd/lrm_stale.c \
-	pacemaker/crmd/lrm_waiting.c \
-	pacemaker/crmd/membership.c \
-	pacemaker/crmd/membership.h \
-	pacemaker/crmd/membership_private.h \
-	pacemaker/crmd/messages.c \
-	pacemaker/crmd/node_times.c \
-	pacemaker/crmd/options.c \
-	pacemaker/crmd/pe.c \
-	pacemaker/crmd/peer_events.c \
-	pacemaker/crmd/recovery.c \
-	pacemaker/crmd/remote.c \
-	pacemaker/crmd/remote_hosts.c \
-	pacemaker/crmd/remote_proxy.c \
-	pacemaker/crmd/send.c \
-	pacemaker/crmd/te_carry.c \
-	pacemaker/crmd/te_diff.c \
-	pacemaker/crmd/te_graph.c \
-	pacemaker/crmd/te_number.c \
-	pacemaker/crmd/te_pass.c \
-	pacemaker/crmd/te_results.c \
-	pacemaker/crmd/te_run.c \
-	pacemaker/crmd/throttle.c \
-	pacemaker/crmd/timeouts.c \
-	pacemaker/crmd/timers.c \
-	pacemaker/crmd/transition.h \
-	pacemaker/crmd/transition_private.h \
-	pacemaker/crmd/under_way.c \
-	pacemaker/crmd/watchdog.c \
-	pacemaker/crmd/wishes.c
+	pacemaker/crmd/base/base.c \
+	pacemaker/crmd/base/base.h \
+	pacemaker/crmd/base/cibcalls.c \
+	pacemaker/crmd/base/fsa.h \
+	pacemaker/crmd/base/fsa_tables.c \
+	pacemaker/crmd/base/inputs.c \
+	pacemaker/crmd/base/options.c \
+	pacemaker/crmd/base/send.c \
+	pacemaker/crmd/base/timers.c \
+	pacemaker/crmd/membership/dc_version.c \
+	pacemaker/crmd/membership/elect.c \
+	pacemaker/crmd/membership/generations.c \
+	pacemaker/crmd/membership/join_phases.c \
+	pacemaker/crmd/membership/membership.c \
+	pacemaker/crmd/membership/membership.h \
+	pacemaker/crmd/membership/membership_private.h \
+	pacemaker/crmd/membership/node_times.c \
+	pacemaker/crmd/membership/wishes.c \
+	pacemaker/crmd/executor/alerts.c \
+	pacemaker/crmd/executor/executor.h \
+	pacemaker/crmd/executor/executor_private.h \
+	pacemaker/crmd/executor/former.c \
+	pacemaker/crmd/executor/lrm.c \
+	pacemaker/crmd/executor/lrm_delete.c \
+	pacemaker/crmd/executor/lrm_history.c \
+	pacemaker/crmd/executor/lrm_late.c \
+	pacemaker/crmd/executor/lrm_metadata.c \
+	pacemaker/crmd/executor/lrm_orphans.c \
+	pacemaker/crmd/executor/lrm_result.c \
+	pacemaker/crmd/executor/lrm_stale.c \
+	pacemaker/crmd/executor/lrm_waiting.c \
+	pacemaker/crmd/executor/remote.c \
+	pacemaker/crmd/executor/remote_hosts.c \
+	pacemaker/crmd/executor/remote_proxy.c \
+	pacemaker/crmd/executor/watchdog.c \
+	pacemaker/crmd/transition/claims.c \
+	pacemaker/crmd/transition/claims.h \
+	pacemaker/crmd/transition/claims_table.c \
+	pacemaker/crmd/transition/fencing.c \
+	pacemaker/crmd/transition/outage_time.c \
+	pacemaker/crmd/transition/pe.c \
+	pacemaker/crmd/transition/te_carry.c \
+	pacemaker/crmd/transition/te_diff.c \
+	pacemaker/crmd/transition/te_graph.c \
+	pacemaker/crmd/transition/te_number.c \
+	pacemaker/crmd/transition/te_pass.c \
+	pacemaker/crmd/transition/te_results.c \
+	pacemaker/crmd/transition/te_run.c \
+	pacemaker/crmd/transition/throttle.c \
+	pacemaker/crmd/transition/transition.h \
+	pacemaker/crmd/transition/transition_private.h \
+	pacemaker/crmd/transition/under_way.c \
+	pacemaker/crmd/join/join.h \
+	pacemaker/crmd/join/join_client.c \
+	pacemaker/crmd/join/join_dc.c \
+	pacemaker/crmd/join/join_private.h \
+	pacemaker/crmd/join/join_sync.c \
+	pacemaker/crmd/fsa/cib_events.c \
+	pacemaker/crmd/fsa/configuration.c \
+	pacemaker/crmd/fsa/control.c \
+	pacemaker/crmd/fsa/dc_role.c \
+	pacemaker/crmd/fsa/fsa.c \
+	pacemaker/crmd/fsa/fsa_private.h \
+	pacemaker/crmd/fsa/messages.c \
+	pacemaker/crmd/fsa/peer_events.c \
+	pacemaker/crmd/fsa/timeouts.c
 pacemaker_crmd_libcrmdcore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemaker_crmd_libcrmdcore_la_LIBADD = lrmd/liblrmdevent.la stonithd/libfencedevice.la \
 	pacemaker/cluster/libpcmkpeers.la pacemaker/common/libpcmkrules.la pacemaker/common/libpcmkpure.la $(GLIB_LIBS)
@@ -76,15 +76,15 @@ pacemaker_crmd_libcrmdcore_la_LIBADD = lrmd/liblrmdevent.la stonithd/libfencedev
 pcmkdaemon_PROGRAMS += pacemaker/crmd/pacemaker-controld
 legacy_links += pacemaker-controld:crmd
 pacemaker_crmd_pacemaker_controld_SOURCES = \
-	pacemaker/crmd/main.c pacemaker/crmd/shell.h \
-	pacemaker/crmd/shell_cib.c \
-	pacemaker/crmd/shell_cluster.c \
-	pacemaker/crmd/shell_exec.c \
-	pacemaker/crmd/shell_fencer.c \
-	pacemaker/crmd/shell_host.c \
-	pacemaker/crmd/shell_ipc.c \
-	pacemaker/crmd/shell_metadata.c \
-	pacemaker/crmd/shell_remote.c
+	pacemaker/crmd/daemon/main.c pacemaker/crmd/daemon/shell.h \
+	pacemaker/crmd/daemon/shell_cib.c \
+	pacemaker/crmd/daemon/shell_cluster.c \
+	pacemaker/crmd/daemon/shell_exec.c \
+	pacemaker/crmd/daemon/shell_fencer.c \
+	pacemaker/crmd/daemon/shell_host.c \
+	pacemaker/crmd/daemon/shell_ipc.c \
+	pacemaker/crmd/daemon/shell_metadata.c \
+	pacemaker/crmd/daemon/shell_remote.c
 pacemaker_crmd_pacemaker_controld_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemaker_crmd_pacemaker_controld_LDADD = \
 	pacemaker/crmd/libcrmdcore.la pacemaker/cluster/libpcmkcluster.la pacemaker/attrd/libattrdclient.la \
@@ -144,7 +144,7 @@ tests_unit_pacemaker_test_crmd_random_LDADD = tests/unit/libcrmdcluster.la $(CMO
 
 check_PROGRAMS += tests/unit/pacemaker/test_agent_metadata
 TESTS += tests/unit/pacemaker/test_agent_metadata
-tests_unit_pacemaker_test_agent_metadata_SOURCES = tests/unit/pacemaker/test_agent_metadata.c pacemaker/crmd/shell_metadata.c
+tests_unit_pacemaker_test_agent_metadata_SOURCES = tests/unit/pacemaker/test_agent_metadata.c pacemaker/crmd/daemon/shell_metadata.c
 tests_unit_pacemaker_test_agent_metadata_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_pacemaker_test_agent_metadata_LDADD = pacemaker/common/libpcmkcommon.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 endif

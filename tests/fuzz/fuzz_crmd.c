@@ -7,12 +7,13 @@
  * message. A cluster of two controllers must survive all of it without an error of memory or
  * arithmetic, and without running for ever.
  *
- * fuzz-sources: pacemaker/crmd/[a-l]*.c pacemaker/crmd/me*.c pacemaker/crmd/[n-r]*.c
- * fuzz-sources: pacemaker/crmd/send.c pacemaker/crmd/[t-z]*.c
- * fuzz-sources: pacemaker/common/generation.c
- * fuzz-sources: tests/unit/pacemaker/crmd_cluster.c pacemaker/cluster/election.c pacemaker/cluster/peers.c
- * fuzz-sources: cib/document/acl.c cib/document/compare.c cib/document/merge.c cib/document/ops.c
- * fuzz-sources: cib/document/patch.c cib/document/patch1.c cib/document/patch_apply.c cib/document/perform.c
+ * fuzz-sources: pacemaker/crmd/base/?*.c pacemaker/crmd/membership/?*.c
+ * fuzz-sources: pacemaker/crmd/executor/?*.c pacemaker/crmd/transition/?*.c
+ * fuzz-sources: pacemaker/crmd/join/?*.c pacemaker/crmd/fsa/?*.c
+ * fuzz-sources: pacemaker/common/generation.c tests/unit/pacemaker/crmd_cluster.c
+ * fuzz-sources: pacemaker/cluster/election.c pacemaker/cluster/peers.c cib/document/acl.c
+ * fuzz-sources: cib/document/compare.c cib/document/merge.c cib/document/ops.c cib/document/patch.c
+ * fuzz-sources: cib/document/patch1.c cib/document/patch_apply.c cib/document/perform.c
  * fuzz-sources: cib/document/sections.c cib/document/track.c cib/document/version.c
  * fuzz-sources: cib/document/transaction.c cib/document/id_index.c cib/document/id_path.c
  * fuzz-sources: pacemaker/common/config/alert_config.c pacemaker/common/iso8601.c pacemaker/common/log.c
@@ -21,9 +22,7 @@
  * fuzz-sources: pacemaker/common/results.c pacemaker/common/config/rules.c pacemaker/common/score.c
  * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
  * fuzz-sources: pacemaker/common/xml/xml_text.c lrmd/client/lrmd_event.c pacemaker/services/params.c
- * fuzz-sources: stonithd/devices/cib_devices.c
- * fuzz-sources: stonithd/devices/device.c
- * fuzz-sources: stonithd/devices/self_fencing.c
+ * fuzz-sources: stonithd/devices/cib_devices.c stonithd/devices/device.c stonithd/devices/self_fencing.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
  * fuzz-flags: -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION -lxml2 -lglib-2.0
  */

@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "pacemaker/crmd/shell.h"
+#include "pacemaker/crmd/daemon/shell.h"
 #include "pacemaker/services/agents.h"
 
 static struct shell shell;

@@ -1,0 +1,229 @@
+/*
+ * What agents say about themselves. A child of ours asks them, so that a slow agent delays nothing else.
+ *
+ * The core wants to know anew before each start, because an agent may have been replaced since. When many
+ * resources of one agent start, one answer serves them all, as long as the agent's file is the same.
+ */
+#include "pacemaker/crmd/daemon/shell.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <glib-unix.h>
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/log.h"
+#include "pacemaker/services/agents.h"
+#include "pacemaker/services/services.h"
+
+#define TIMEOUT_MS (30u * 1000)
+#define MAX_BYTES (4u * 1024 * 1024)
+#define GOOD_FOR_US (60 * G_USEC_PER_SEC) /* an agent also uses files we do not know of */
+
+struct agent {
+    struct shell *shell;
+    char *path;       /* of an OCF agent; of others NULL */
+    struct stat file; /* when it was asked */
+    gint64 asked_at;  /* monotonic us */
+    GString *text;    /* NULL: no answer */
+    GArray *waiting;  /* cookies of the core's questions */
+    bool asking;
+
+    int fd; /* what the child writes */
+    bool eof, ended, failed;
+};
+
+static void agent_free(gpointer data)
+{
+    struct agent *agent = data;
+
+    if (agent->text) {
+        g_string_free(agent->text, TRUE);
+    }
+    g_array_free(agent->waiting, TRUE);
+    g_free(agent->path);
+    g_free(agent);
+}
+
+GHashTable *shell_agents_new(void)
+{
+    return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, agent_free);
+}
+
+/* ---- the answer ---- */
+
+static gboolean answer(gpointer data)
+{
+    struct agent *agent = data;
+    GArray *waiting = agent->waiting;
+
+    agent->waiting = g_array_new(FALSE, FALSE, sizeof(unsigned));
+    agent->asking = false;
+    for (guint i = 0; i < waiting->len; i++) {
+        crmd_metadata_done(agent->shell->core, g_array_index(waiting, unsigned, i),
+                           agent->text ? agent->text->str : NULL);
+    }
+    g_array_free(waiting, TRUE);
+    return G_SOURCE_REMOVE;
+}
+
+static void finish(struct agent *agent)
+{
+    if (!agent->eof || !agent->ended) {
+        return;
+    }
+    if (agent->failed || agent->text->len == 0) {
+        g_string_free(agent->text, TRUE);
+        agent->text = NULL;
+    }
+    answer(agent);
+}
+
+/* ---- asking ---- */
+
+static gboolean on_output(gint fd, GIOCondition condition, gpointer data)
+{
+    struct agent *agent = data;
+    char buffer[16384];
+    ssize_t n = read(fd, buffer, sizeof(buffer));
+
+    (void)condition;
+    if (n < 0 && (errno == EINTR || errno == EAGAIN)) {
+        return G_SOURCE_CONTINUE;
+    }
+    if (n > 0 && agent->text->len + (size_t)n <= MAX_BYTES) {
+        g_string_append_len(agent->text, buffer, n);
+        return G_SOURCE_CONTINUE;
+    }
+    agent->failed = agent->failed || n != 0;
+    agent->eof = true;
+    close(fd);
+    finish(agent);
+    return G_SOURCE_REMOVE;
+}
+
+static void on_ended(pid_t pid, int exit_status, int signo, bool timed_out, void *arg)
+{
+    struct agent *agent = arg;
+
+    (void)pid;
+    if (signo || timed_out || exit_status) {
+        log_warn("Reading agent metadata failed (%s)", timed_out ? "timeout" : signo ? "killed" : "error");
+        agent->failed = true;
+    }
+    agent->ended = true;
+    finish(agent);
+}
+
+static _Noreturn void run_child(int fd, const struct lrmd_rsc_info *info)
+{
+    char *text = NULL;
+    size_t done = 0, length;
+
+    if (rsc_get_metadata(info->class, info->provider, info->type, NULL, TIMEOUT_MS, &text) < 0 ||
+        text == NULL) {
+        _exit(1);
+    }
+    length = strlen(text);
+    while (done < length) {
+        ssize_t n = write(fd, text + done, length - done);
+
+        if (n < 0 && errno != EINTR) {
+            _exit(1);
+        }
+        done += n > 0 ? (size_t)n : 0;
+    }
+    _exit(0);
+}
+
+static pid_t start_child(struct agent *agent, const struct lrmd_rsc_info *info)
+{
+    int fds[2];
+    pid_t pid;
+
+    if (!g_unix_open_pipe(fds, FD_CLOEXEC, NULL)) {
+        return -1;
+    }
+    pid = fork();
+    if (pid == 0) {
+        close(fds[0]);
+        run_child(fds[1], info);
+    }
+    close(fds[1]);
+    if (pid < 0) {
+        close(fds[0]);
+    }
+    agent->fd = fds[0];
+    return pid;
+}
+
+static void ask(struct agent *agent, const struct lrmd_rsc_info *info)
+{
+    pid_t pid;
+
+    if (agent->path == NULL || stat(agent->path, &agent->file) < 0) {
+        agent->file = (struct stat){0};
+    }
+    agent->asked_at = g_get_monotonic_time();
+    if (agent->text) {
+        g_string_free(agent->text, TRUE);
+        agent->text = NULL;
+    }
+    pid = start_child(agent, info);
+    if (pid < 0) {
+        log_err("Could not start a process for the metadata of %s: %s", info->type, strerror(errno));
+        g_idle_add(answer, agent);
+        return;
+    }
+    agent->text = g_string_new(NULL);
+    agent->eof = agent->ended = agent->failed = false;
+    g_unix_fd_add(agent->fd, G_IO_IN | G_IO_HUP | G_IO_ERR, on_output, agent);
+    child_watch(pid, TIMEOUT_MS + 5000, false, "metadata", on_ended, agent);
+}
+
+static bool is_known(const struct agent *agent)
+{
+    const struct stat *old = &agent->file;
+    struct stat now;
+
+    return agent->text && agent->path && g_get_monotonic_time() - agent->asked_at < GOOD_FOR_US &&
+           stat(agent->path, &now) == 0 && now.st_dev == old->st_dev && now.st_ino == old->st_ino &&
+           now.st_size == old->st_size && now.st_ctim.tv_sec == old->st_ctim.tv_sec &&
+           now.st_ctim.tv_nsec == old->st_ctim.tv_nsec;
+}
+
+static struct agent *agent_of(struct shell *shell, const struct lrmd_rsc_info *info)
+{
+    const char *provider = info->provider ? info->provider : "";
+    char *key = g_strdup_printf("%s:%s:%s", info->class, provider, info->type);
+    struct agent *agent = g_hash_table_lookup(shell->agents, key);
+
+    if (agent) {
+        g_free(key);
+        return agent;
+    }
+    agent = g_new0(struct agent, 1);
+    agent->shell = shell;
+    agent->waiting = g_array_new(FALSE, FALSE, sizeof(unsigned));
+    if (strcmp(info->class, "ocf") == 0) {
+        agent->path = g_build_filename(OCF_RESOURCE_PATH, provider, info->type, NULL);
+    }
+    g_hash_table_insert(shell->agents, key, agent);
+    return agent;
+}
+
+void shell_metadata(void *arg, unsigned cookie, const struct lrmd_rsc_info *info)
+{
+    struct agent *agent = agent_of(arg, info);
+
+    g_array_append_val(agent->waiting, cookie);
+    if (agent->asking) {
+        return;
+    }
+    agent->asking = true;
+    if (is_known(agent)) {
+        g_idle_add(answer, agent);
+    } else {
+        ask(agent, info);
+    }
+}

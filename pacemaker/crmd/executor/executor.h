@@ -1,0 +1,92 @@
+/* Executors, the local one and those of remote nodes: operations and their history, connections to remote
+ * nodes, alert agents, and whether sbd allows a node to run resources. */
+#ifndef PCMK_CRMD_EXECUTOR_H
+#define PCMK_CRMD_EXECUTOR_H
+
+#include "pacemaker/crmd/base/base.h"
+
+/* Takes an answer to whoever made a request: the DC or a client, on this node or another. An answer for the
+ * local transition engine is processed before the function returns. */
+typedef void (*lrm_answer_fn)(struct crmd *c, xmlNode *msg);
+
+void lrm_init(struct crmd *c, lrm_answer_fn answer);
+void lrm_clear(struct crmd *c);
+
+/* ---- the local executor ---- */
+void lrm_connected(struct crmd *c);
+bool lrm_verify_stopped(struct crmd *c);
+void lrm_disconnected(struct crmd *c);
+bool lrm_has_begun(const struct crmd *c); /* something that may run now */
+
+/* ---- requests ---- */
+void lrm_invoke(struct crmd *c, const xmlNode *msg);          /* §5.3 */
+void lrm_delete_cib_only(struct crmd *c, const xmlNode *msg); /* mode="cib" */
+/* key: the transition that asks for it, or NULL */
+void lrm_clear_last_failure(struct crmd *c, const char *node, const char *rsc, const char *op,
+                            unsigned interval_ms, const char *key);
+/* A node that is cut off gets its record into the CIB as well, when the others have left, who never see it.
+ * So a request that must be recorded says how many nodes there are, and is refused among fewer. */
+void lrm_count_witnesses(const struct crmd *c, xmlNode *msg);
+GHashTable *request_params(const xmlNode *data); /* parameters of a request; the caller's */
+
+/* ---- the history ---- */
+bool op_recordable(const char *op);
+void history_add_op(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info *info,
+                    const lrmd_event_t *event, const char *origin);
+xmlNode *history_node_state(struct crmd *c);       /* this node's, for the join; NULL: not available */
+int history_unanswered_call(const struct crmd *c); /* the last update in the CIB; 0: it is answered */
+void history_respell_remotes(struct crmd *c);
+void lrm_record_slow(struct crmd *c); /* monitors that still have no result */
+/* What is recorded after the history was reported to the DC ... */
+void lrm_late_begin(struct crmd *c, xmlNode *lrm);
+/* ... is recorded again when that patch has put it into the CIB. */
+void lrm_late_stored(struct crmd *c, const xmlNode *patchset);
+/* The DC looks for what was cleaned up, unless it was removed from the configuration before: then we do. */
+void lrm_check_cleaned(struct crmd *c);
+/* After a join the histories of remote nodes are compared with the CIB, once all writes are answered. */
+void lrm_doubt_remotes(struct crmd *c);
+void lrm_check_remotes(struct crmd *c); /* they may be answered now */
+
+/* ---- what an earlier controller left running ---- */
+/* What a host's copy of the CIB knows of it; NULL: ours. done gets the host. Returns the call. */
+int former_query(struct crmd *c, const char *host, core_cib_done_fn done);
+void former_keep(struct crmd *c, const xmlNode *history); /* the answer */
+/* The CIB knew nothing, and services were found: the DC may have given us leave before it heard of them. */
+bool former_overlooked(const struct crmd *c);
+
+/* ---- remote nodes ---- */
+bool remote_timer(struct crmd *c, unsigned id);
+void remote_state_message(struct crmd *c, const xmlNode *msg);
+void remote_record_maintenance(struct crmd *c, const xmlNode *action);
+void remote_guest_down(struct crmd *c, const char *node);
+void remote_fenced(struct crmd *c, const char *node);
+/* In the scheduler's input: what may run on a remote node is not known before it was connected. */
+void remote_mark_unseen(xmlNode *cib);
+/* Else a remote node without a fencing device that is off at the start would hold up everything. */
+void remote_assume_unused(struct crmd *c, const char *node);
+/* Any message of a controller: remote_state and a positive join_ack_nack name hosts. */
+void remote_hosts_learn(struct crmd *c, const xmlNode *msg);
+void remote_hosts_add_to_welcome(struct crmd *c, xmlNode *ack);
+/* A message of a remote node's proxy. Returns a client's request for this controller, which the caller
+ * frees, or NULL. */
+xmlNode *remote_proxy_message(struct crmd *c, const char *node, const xmlNode *msg);
+bool remote_proxy_reply(struct crmd *c, const char *session, const xmlNode *msg);
+
+/* ---- alerts ---- */
+void alerts_read(struct crmd *c, const xmlNode *alerts);
+void alert_node(struct crmd *c, const peer_t *peer);
+void alert_fencing(struct crmd *c, const struct crmd_fence_event *event);
+
+/* ---- watchdog fencing (controller.md §9.4) ---- */
+/* The cluster options were read. recorded: the configuration has a record of some node's sbd. */
+void watchdog_options_read(struct crmd *c, bool recorded);
+void watchdog_cib_changed(struct crmd *c, const xmlNode *patchset);
+void watchdog_review(struct crmd *c); /* quorum or membership has changed */
+void watchdog_tick(struct crmd *c);
+/* The first message that a controller sends to a new peer says that this node keeps its own record. */
+void watchdog_introduce(xmlNode *msg);
+void watchdog_peer_message(struct crmd *c, const char *sender, const xmlNode *msg);
+void watchdog_peer_left(struct crmd *c, const char *name);
+bool watchdog_made_us_leave(const struct crmd *c);
+
+#endif

@@ -1,0 +1,208 @@
+/* The state of the executors, and what only the files of this sub-folder call. */
+#ifndef PCMK_CRMD_EXECUTOR_PRIVATE_H
+#define PCMK_CRMD_EXECUTOR_PRIVATE_H
+
+#ifdef PCMK_CRMD_ONE_PART
+#error "A file sees the private header of its own part only"
+#endif
+#define PCMK_CRMD_ONE_PART
+
+#include "pacemaker/crmd/executor/executor.h"
+#include "pacemaker/crmd/membership/membership.h"
+
+#define CLOCKS_AGREE_S 30 /* a message may be so long on its way */
+
+/* A resource's results on one executor (§5.1). */
+struct rsc_history {
+    char *id;
+    struct lrmd_rsc_info info;
+    int last_callid;
+    lrmd_event_t *last, *failed;
+    lrmd_event_t *moved; /* away, and nobody has said yet that it came to rest */
+    GList *recurring;    /* of lrmd_event_t, newest first */
+    GHashTable *stop_params;
+};
+
+struct pending_op {
+    struct lrmd_rsc_info info; /* the executor may have been told to forget the resource meanwhile */
+    char *op_type, *op_key, *user_data;
+    unsigned interval_ms;
+    int call_id;
+    long long start_time, lock_time;
+    bool remove, cancelled;
+    unsigned unrecorded; /* 0: recorded in the CIB, or needs not be; else how often lrm_record_slow() waits */
+    GHashTable *params;
+};
+
+struct exec_node {
+    char *name; /* NULL = local */
+    bool connected;
+    GHashTable *history;        /* id -> struct rsc_history */
+    GHashTable *cleaned;        /* the same, of what was cleaned up and may run: see lrm_check_cleaned() */
+    GHashTable *pending;        /* "RSC:CALLID" -> struct pending_op */
+    GHashTable *deletions;      /* reference -> xmlNode request */
+    struct remote_conn *remote; /* state of a remote node's connection, NULL for the local one */
+    bool in_maintenance;        /* remote: last recorded maintenance state */
+};
+
+struct executor {
+    lrm_answer_fn answer;
+    struct exec_node *local;
+    long long dc_ahead_s; /* the DC's clock is ahead of the local one; 0: they agree */
+    GHashTable *metadata; /* class:provider:type -> struct agent_metadata */
+    GHashTable *waiting;  /* cookie -> struct lrm_waiting */
+    unsigned next_cookie;
+
+    /* the history in the CIB */
+    int last_history_call;   /* the last update, 0 = none outstanding */
+    GPtrArray *late_records; /* since the history was reported to the DC, until it is in the CIB */
+    char *report_id;         /* of that history, see lrm_late.c; may be NULL */
+    xmlNode *former_history; /* see former.c; may be NULL */
+
+    /* remote nodes */
+    GHashTable *remotes;         /* node -> struct exec_node */
+    GHashTable *remote_hosts;    /* remote node -> the node that holds its connection */
+    GHashTable *remote_sessions; /* proxy session -> struct proxy_session */
+    int remote_call_id;          /* last call id of a connection resource */
+    bool check_remotes;          /* their histories, when all writes are answered */
+
+    GPtrArray *alerts;         /* of struct alert, NULL = none */
+    struct watchdog *watchdog; /* watchdog.c */
+};
+
+/* ---- lrm ---- */
+struct exec_node *lrm_node_find(struct crmd *c, const char *node);
+void lrm_node_free(struct exec_node *node);
+struct exec_node *lrm_node_add(struct crmd *c, const char *name);
+/* Tell the executor of the resource: 0 or negative errno. */
+int lrm_register(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info);
+/* Find or register the resource of a request: 0 or negative errno. */
+int lrm_find_resource(struct crmd *c, struct exec_node *node, const xmlNode *data);
+void lrm_delete(struct crmd *c, struct exec_node *node, const xmlNode *msg, const struct lrmd_rsc_info *info);
+void lrm_resource_deleted(struct crmd *c, struct exec_node *node, const char *rsc_id);
+void lrm_reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg);
+void lrm_look_again(struct crmd *c, struct exec_node *node); /* forget all, so that the DC asks for it */
+void lrm_fail(struct crmd *c, struct exec_node *node, const xmlNode *msg);
+bool lrm_may_run(const struct rsc_history *history);
+void lrm_drop_pending(struct crmd *c, struct exec_node *node);
+void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_t *event,
+                       struct pending_op *pending);
+/* known: the CIB has it already if it must. */
+void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, const struct lrmd_rsc_info *info,
+                 bool known);
+/* Operations under way, or about to begin, that change the state of their resource. */
+typedef void (*lrm_pending_fn)(struct crmd *c, const struct lrmd_rsc_info *info, const lrmd_event_t *event,
+                               void *arg);
+void lrm_foreach_pending(struct crmd *c, struct exec_node *node, lrm_pending_fn fn, void *arg);
+/* The local node and all remote ones. */
+void lrm_foreach_node(struct crmd *c, void (*fn)(struct crmd *c, struct exec_node *node));
+void lrm_fake_result(struct crmd *c, struct exec_node *node, const xmlNode *msg, int rc, int status,
+                     const char *reason);
+/* Direct acknowledgement of event to (host, system); info may be NULL. */
+void lrm_direct_ack(struct crmd *c, const char *to_host, const char *to_sys, const struct lrmd_rsc_info *info,
+                    const lrmd_event_t *event);
+bool op_failed(int rc, int status, int target_rc);
+int event_target_rc(const char *key);
+
+/* ---- lrm_waiting.c ---- */
+struct lrm_waiting {
+    char *node;   /* NULL = local */
+    xmlNode *msg; /* the request */
+    struct lrmd_rsc_info info;
+    long long since; /* by the wall clock */
+};
+void lrm_waiting_free(void *waiting);
+/* An operation that is not begun before what is asked for with the cookie is answered. */
+unsigned lrm_put_off(struct crmd *c, const struct exec_node *node, const xmlNode *msg,
+                     const struct lrmd_rsc_info *info);
+void lrm_recorded(struct crmd *c, unsigned cookie, bool recorded); /* the answer to history_write_first() */
+bool lrm_lacks_witnesses(const struct crmd *c, const xmlNode *msg);
+
+/* ---- lrm_orphans.c ---- */
+/* resources: of the configuration, NULL when it could not be read. */
+typedef void (*lrm_configured_fn)(struct crmd *c, struct exec_node *node, const xmlNode *msg,
+                                  const char *rsc_id, const xmlNode *resources);
+void lrm_ask_configured(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id,
+                        lrm_configured_fn then);
+bool lrm_may_be_left(const struct rsc_history *history);
+bool lrm_is_orphan(const struct exec_node *node, const char *rsc_id, const xmlNode *resources);
+/* Its failure is forgotten; the answer of its agent becomes its history. 0 or negative errno. */
+int lrm_probe_orphan(struct crmd *c, struct exec_node *node, const char *rsc_id);
+
+/* ---- lrm_late.c ---- */
+void lrm_late_end(struct crmd *c);
+void lrm_late_note(struct crmd *c, const struct exec_node *node, const struct lrmd_rsc_info *info,
+                   const lrmd_event_t *event, long long lock_time);
+void lrm_late_forget(struct crmd *c, const char *node, const char *rsc_id, const char *user);
+
+/* ---- lrm_history.c ---- */
+char *op_key_text(const char *rsc, const char *op, unsigned interval_ms);
+struct rsc_history *history_get(struct exec_node *node, const char *rsc_id, const struct lrmd_rsc_info *info);
+void history_update(struct exec_node *node, const struct lrmd_rsc_info *info, const lrmd_event_t *event);
+const lrmd_event_t *history_latest(const struct rsc_history *history);
+void history_free(void *history);
+void history_drop_failure(struct rsc_history *history);
+void pending_free(void *pending);
+void history_write(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
+                   const lrmd_event_t *event, long long lock_time);
+/* The operation with that cookie waits for it. */
+void history_write_first(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
+                         const lrmd_event_t *event, unsigned cookie);
+void history_erase(struct crmd *c, const char *node, const char *rsc_id, const char *user);
+
+/* ---- former.c ---- */
+void former_add(const struct crmd *c, xmlNode *resources); /* those that are not there yet */
+
+/* ---- lrm_metadata.c ---- */
+struct agent_metadata;
+struct agent_metadata *metadata_parse(const char *text, const char *class);
+void metadata_free(void *metadata);
+const struct agent_metadata *metadata_find(struct crmd *c, const struct lrmd_rsc_info *info);
+void metadata_store(struct crmd *c, const struct lrmd_rsc_info *info, const char *text);
+bool metadata_legacy_reload(const struct agent_metadata *metadata);
+void digests_add(struct crmd *c, xmlNode *op, const struct lrmd_rsc_info *info, const lrmd_event_t *event,
+                 const char *op_type, const char *feature_set);
+bool class_has_params(const char *class);
+/* Operation needs the agent's metadata for its digests. */
+bool metadata_wanted(const char *class, const char *op);
+/* The operation's own digest. */
+void digest_add(const struct crmd *c, xmlNode *op, GHashTable *params);
+
+/* ---- remote.c ---- */
+bool remote_is_connection(struct crmd *c, const char *rsc_id); /* a remote connection resource known here */
+bool remote_agent(const struct lrmd_rsc_info *info);           /* ocf:pacemaker:remote */
+int remote_register(struct crmd *c, const struct lrmd_rsc_info *info);
+void remote_unregister(struct crmd *c, const char *rsc_id);
+int remote_exec(struct crmd *c, const char *rsc_id, const char *action, const char *user_data,
+                unsigned interval_ms, unsigned timeout_ms, unsigned start_delay_ms, GHashTable *params);
+int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsigned interval_ms);
+void remote_clear(struct crmd *c);
+void remote_lost(struct crmd *c, const char *node);
+void remote_still_lost(struct crmd *c, const char *name);
+void remote_leaves(struct crmd *c, const char *node); /* it asks to be shut down */
+bool remote_is_guest(struct crmd *c, const char *name);
+/* May the node's state in the CIB have results that are true, and that only a former host has seen? */
+bool remote_inherits(const struct exec_node *node, const xmlNode *state);
+bool remote_ignores_results(const struct exec_node *node);
+void proxy_clear(struct crmd *c);
+void proxy_close_node(struct crmd *c, const char *node);
+
+/* ---- remote_hosts.c ---- */
+/* Was the node's former host lost, and has its executor, of that uptime, run since well before? */
+bool remote_outlived_host(struct crmd *c, const char *node, long long uptime_s);
+
+/* ---- alerts.c ---- */
+void alerts_clear(struct crmd *c);
+void alert_resource(struct crmd *c, const char *node, const lrmd_event_t *event);
+
+/* ---- watchdog.c ---- */
+struct watchdog *watchdog_new(void);
+void watchdog_free(struct watchdog *watchdog);
+/* Have a remote node compare stonith-watchdog-timeout with its sbd. */
+void watchdog_check_remote(struct crmd *c, const char *name);
+/* Nothing may start on that remote node, which is about to leave. NULL is the local node. */
+bool watchdog_bars_remote(struct crmd *c, const char *name);
+/* A resource is about to start here: a node that must not run any begins to leave instead. */
+void watchdog_before_start(struct crmd *c);
+
+#endif

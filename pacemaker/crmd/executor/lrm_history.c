@@ -1,0 +1,559 @@
+/* What a node did with its resources: memory of results and their form in the CIB (controller.md §5.1,
+ * §5.7). */
+#include "pacemaker/crmd/executor/executor_private.h"
+#include "pacemaker/common/transition_key.h"
+
+char *op_key_text(const char *rsc, const char *op, unsigned interval_ms)
+{
+    return g_strdup_printf("%s_%s_%u", rsc, op, interval_ms);
+}
+
+void history_drop_failure(struct rsc_history *history)
+{
+    lrmd_event_free(history->failed);
+    history->failed = NULL;
+}
+
+static void recurring_clear(struct rsc_history *history)
+{
+    g_list_free_full(history->recurring, lrmd_event_free);
+    history->recurring = NULL;
+}
+
+void history_free(void *data)
+{
+    struct rsc_history *history = data;
+
+    g_free(history->id);
+    lrmd_rsc_info_clear(&history->info);
+    lrmd_event_free(history->last);
+    lrmd_event_free(history->failed);
+    lrmd_event_free(history->moved);
+    recurring_clear(history);
+    if (history->stop_params) {
+        g_hash_table_destroy(history->stop_params);
+    }
+    g_free(history);
+}
+
+void pending_free(void *data)
+{
+    struct pending_op *pending = data;
+
+    lrmd_rsc_info_clear(&pending->info);
+    g_free(pending->op_type);
+    g_free(pending->op_key);
+    g_free(pending->user_data);
+    if (pending->params) {
+        g_hash_table_unref(pending->params);
+    }
+    g_free(pending);
+}
+
+/* Entry of a resource; created when info is given. */
+struct rsc_history *history_get(struct exec_node *node, const char *rsc_id, const struct lrmd_rsc_info *info)
+{
+    struct rsc_history *history = g_hash_table_lookup(node->history, rsc_id);
+
+    if (history || info == NULL) {
+        return history;
+    }
+    history = g_new0(struct rsc_history, 1);
+    history->id = g_strdup(rsc_id);
+    history->info = lrmd_rsc_info_copy(info);
+    g_hash_table_insert(node->history, g_strdup(rsc_id), history);
+    return history;
+}
+
+static void recurring_drop(struct rsc_history *history, const char *op_type, unsigned interval_ms)
+{
+    for (GList *item = history->recurring; item; item = item->next) {
+        lrmd_event_t *record = item->data;
+
+        if (record->interval_ms == interval_ms && same_text(record->op_type, op_type)) {
+            lrmd_event_free(record);
+            history->recurring = g_list_delete_link(history->recurring, item);
+            return;
+        }
+    }
+}
+
+static bool remembers_stop_params(const char *op)
+{
+    static const char *const ops[] = {"start", "reload", "reload-agent", "monitor"};
+
+    for (size_t i = 0; i < sizeof ops / sizeof ops[0]; i++) {
+        if (strcmp(op, ops[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Instance parameters a stop will be run with: those of the last successful start, reload or probe. */
+static void remember_stop_params(struct rsc_history *history, GHashTable *params)
+{
+    GHashTableIter iter;
+    gpointer name, value;
+
+    if (params == NULL) {
+        return;
+    }
+    if (history->stop_params) {
+        g_hash_table_destroy(history->stop_params);
+    }
+    history->stop_params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    g_hash_table_iter_init(&iter, params);
+    while (g_hash_table_iter_next(&iter, &name, &value)) {
+        if (strncmp(name, "CRM_meta_", 9) != 0) {
+            g_hash_table_insert(history->stop_params, g_strdup(name), g_strdup(value));
+        }
+    }
+}
+
+/* A live migration ends with the stop at its source. Any other stop there says nothing of the target, which
+ * may have been out of reach, so that our history must go on telling where the service went. */
+static void remember_move(struct rsc_history *history, const lrmd_event_t *event)
+{
+    bool move = strcmp(event->op_type, "migrate_to") == 0;
+    int order;
+
+    if (move || strcmp(event->op_type, "start") == 0 || strcmp(event->op_type, "migrate_from") == 0
+        || (strcmp(event->op_type, "stop") == 0 && history->moved
+            && transition_keys_in_order(history->moved->user_data, event->user_data, &order) && order == 0)) {
+        lrmd_event_free(history->moved);
+        history->moved = move && event->rc == OCF_OK ? lrmd_event_keep(event) : NULL;
+    }
+}
+
+static void remember_result(struct rsc_history *history, const lrmd_event_t *event)
+{
+    remember_move(history, event);
+    if (op_failed(event->rc, event->status, event_target_rc(event->user_data))) {
+        lrmd_event_free(history->failed);
+        history->failed = lrmd_event_keep(event);
+    } else if (event->interval_ms == 0) {
+        lrmd_event_free(history->last);
+        history->last = lrmd_event_keep(event);
+        if (remembers_stop_params(event->op_type)) {
+            remember_stop_params(history, event->params);
+        }
+    }
+    if (event->interval_ms > 0) {
+        recurring_drop(history, event->op_type, event->interval_ms);
+        history->recurring = g_list_prepend(history->recurring, lrmd_event_keep(event));
+    } else if (strcmp(event->op_type, "monitor") != 0) {
+        recurring_clear(history);
+    }
+}
+
+const lrmd_event_t *history_latest(const struct rsc_history *history)
+{
+    const lrmd_event_t *last = history->last, *failed = history->failed;
+
+    return failed && (last == NULL || failed->call_id > last->call_id) ? failed : last;
+}
+
+void history_update(struct exec_node *node, const struct lrmd_rsc_info *info, const lrmd_event_t *event)
+{
+    struct rsc_history *history;
+
+    if (same_text(event->op_type, "notify")) {
+        return;
+    }
+    history = history_get(node, event->rsc_id, info);
+    if (history == NULL) {
+        log_info("Resource %s no longer exists here: its result is not remembered", event->rsc_id);
+        return;
+    }
+    history->last_callid = event->call_id;
+    if (event->status == EXEC_CANCELLED) {
+        if (event->interval_ms > 0) {
+            recurring_drop(history, event->op_type, event->interval_ms);
+        }
+        return;
+    }
+    remember_result(history, event);
+}
+
+/* ---- the form in the CIB ---- */
+
+static char *notify_key(const lrmd_event_t *event)
+{
+    const char *type = event->params ? g_hash_table_lookup(event->params, "CRM_meta_notify_type") : NULL;
+    const char *op = event->params ? g_hash_table_lookup(event->params, "CRM_meta_notify_operation") : NULL;
+
+    return g_strdup_printf("%s_%s_notify_%s_0", event->rsc_id, text_or(type, "pre"), text_or(op, "start"));
+}
+
+/* A successful reload is remembered as a start, another as a probe. */
+static const char *recorded_task(const lrmd_event_t *event)
+{
+    if (strcmp(event->op_type, "reload") == 0 || strcmp(event->op_type, "reload-agent") == 0) {
+        return event->status == EXEC_DONE ? "start" : "monitor";
+    }
+    return event->op_type;
+}
+
+struct entry_ids {
+    char *id, *second;          /* second: another entry with the same content, or NULL */
+    char *key;
+};
+
+static void choose_ids(struct entry_ids *ids, const lrmd_event_t *event, const char *task,
+                       bool failed)
+{
+    ids->key = op_key_text(event->rsc_id, task, event->interval_ms);
+    if (strcmp(task, "notify") == 0) {
+        ids->id = notify_key(event);
+    } else if (strcmp(task, "migrate_to") == 0 || strcmp(task, "migrate_from") == 0) {
+        ids->id = g_strdup(ids->key);
+    } else if (failed) {
+        ids->id = op_key_text(event->rsc_id, "last_failure", 0);
+        ids->second = event->interval_ms == 0 ? op_key_text(event->rsc_id, "last", 0) : NULL;
+    } else if (event->interval_ms > 0) {
+        ids->id = g_strdup(ids->key);
+    } else {
+        ids->id = op_key_text(event->rsc_id, "last", 0);
+    }
+}
+
+/* By the DC's clock, which decides with them. */
+static void add_times(const struct crmd *c, xmlNode *op, const lrmd_event_t *event)
+{
+    if (event->run_time == 0 && event->rcchange_time == 0 && event->exec_time_ms == 0
+        && event->queue_time_ms == 0) {
+        return;
+    }
+    xml_set_int(op, "last-rc-change",
+                (event->interval_ms > 0 && event->rcchange_time > 0 ? event->rcchange_time : event->run_time)
+                + c->lrm->dc_ahead_s);
+    xml_set_int(op, "exec-time", event->exec_time_ms);
+    xml_set_int(op, "queue-time", event->queue_time_ms);
+}
+
+static void add_migration(xmlNode *op, const lrmd_event_t *event, const char *task)
+{
+    if (event->params && (strcmp(task, "migrate_to") == 0 || strcmp(task, "migrate_from") == 0)) {
+        xml_set(op, "migrate_source", g_hash_table_lookup(event->params, "CRM_meta_migrate_source"));
+        xml_set(op, "migrate_target", g_hash_table_lookup(event->params, "CRM_meta_migrate_target"));
+    }
+}
+
+static const char *event_feature_set(const struct crmd *c, const lrmd_event_t *event)
+{
+    const char *version = event->params ? g_hash_table_lookup(event->params, "crm_feature_set") : NULL;
+
+    return text_or(version, text_or(c->dc_version, CRM_FEATURE_SET));
+}
+
+static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, const char *key,
+                            const char *task, const lrmd_event_t *event, const char *origin,
+                            bool failed)
+{
+    xmlNode *op = xml_find(parent, "lrm_rsc_op", "id", id);
+    bool notify_done = strcmp(task, "notify") == 0 && event->status != EXEC_PENDING;
+    int rc = notify_done ? OCF_OK : event->rc;
+    int status = notify_done ? EXEC_DONE : event->status;
+    char *made_key = NULL;
+    g_autofree char *magic = NULL;
+    const char *transition = event->user_data;
+
+    if (op == NULL) {
+        op = xml_add(parent, "lrm_rsc_op");
+    }
+    if (transition == NULL) {
+        /* nobody asked for it, so anything but success is a failure */
+        made_key = transition_key_text(event->call_id, -1, OCF_OK, TRANSITION_NO_UUID);
+        transition = made_key;
+    }
+    xml_set(op, "id", id);
+    xml_set(op, "operation_key", key);
+    xml_set(op, "operation", task);
+    xml_set(op, "crm-debug-origin", origin);
+    xml_set(op, "crm_feature_set", event_feature_set(c, event));
+    xml_set(op, "transition-key", transition);
+    magic = transition_magic_text(status, rc, transition);
+    xml_set(op, "transition-magic", magic);
+    xml_set(op, "exit-reason", failed && event->exit_reason ? event->exit_reason : "");
+    xml_set(op, "on_node", c->name);
+    xml_set_int(op, "call-id", event->call_id);
+    xml_set_int(op, "rc-code", rc);
+    xml_set_int(op, "op-status", status);
+    xml_set_int(op, "interval", event->interval_ms);
+    add_times(c, op, event);
+    add_migration(op, event, task);
+    if (event->params) {
+        digest_add(c, op, event->params);
+    }
+    g_free(made_key);
+    return op;
+}
+
+void history_add_op(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info *info,
+                    const lrmd_event_t *event, const char *origin)
+{
+    const char *task = recorded_task(event);
+    bool failed = event->status != EXEC_PENDING
+                  && op_failed(event->rc, event->status, event_target_rc(event->user_data));
+    struct entry_ids ids = {NULL, NULL, NULL};
+    xmlNode *op;
+
+    choose_ids(&ids, event, task, failed);
+    op = entry_write(c, parent, ids.id, ids.key, task, event, origin, failed);
+    if (ids.second) {
+        op = entry_write(c, parent, ids.second, ids.key, task, event, origin, failed);
+    }
+    if (info) {
+        digests_add(c, op, info, event, event->op_type, event_feature_set(c, event));
+    }
+    g_free(ids.id);
+    g_free(ids.second);
+    g_free(ids.key);
+}
+
+static xmlNode *resource_add(xmlNode *parent, const char *id, const struct lrmd_rsc_info *info,
+                             GHashTable *params)
+{
+    xmlNode *resource = xml_add(parent, "lrm_resource");
+
+    xml_set(resource, "id", id);
+    if (info) {
+        xml_set(resource, "type", info->type);
+        xml_set(resource, "class", info->class);
+        xml_set(resource, "provider", info->provider);
+    }
+    if (params) {
+        xml_set(resource, "container", g_hash_table_lookup(params, "CRM_meta_container"));
+    }
+    return resource;
+}
+
+/* <node_state><lrm><lrm_resources> of a node; returns lrm_resources. */
+static xmlNode *lrm_skeleton(struct crmd *c, xmlNode *state, const char *node, const char *origin)
+{
+    const char *uuid = node ? node : c->uuid;
+    xmlNode *lrm;
+
+    if (node) {
+        xml_set(state, "remote_node", "true");
+    }
+    xml_set(state, "id", uuid);
+    xml_set(state, "uname", node ? node : c->name);
+    xml_set(state, "crm-debug-origin", origin);
+    lrm = xml_add(state, "lrm");
+    xml_set(lrm, "id", uuid);
+    return xml_add(lrm, "lrm_resources");
+}
+
+static void write_done(struct crmd *c, int call_id, int rc, const xmlNode *output, void *cookie)
+{
+    bool written = rc == 0 || rc == -PCMK_ERR_DIFF_FAILED || rc == -PCMK_ERR_DIFF_RESYNC;
+
+    (void)output;
+    if (written) {
+        log_trace("Resource history update completed (call=%d rc=%d)", call_id, rc);
+    } else {
+        log_warn("Resource update %d failed: (rc=%d) %s", call_id, rc, pcmk_strerror(rc));
+    }
+    if (call_id == c->lrm->last_history_call) {
+        c->lrm->last_history_call = 0;
+        c->ops.wake_fsa(c->arg);
+    }
+    if (cookie) {
+        lrm_recorded(c, GPOINTER_TO_UINT(cookie), written);
+    }
+}
+
+static void add_lock(xmlNode *resource, const lrmd_event_t *event, long long lock_time)
+{
+    bool stopped = (strcmp(event->op_type, "stop") == 0 && event->rc == OCF_OK)
+                   || (strcmp(event->op_type, "monitor") == 0 && event->rc == OCF_NOT_RUNNING);
+
+    if (lock_time > 0) {
+        xml_set_int(resource, "shutdown-lock", stopped ? lock_time : 0);
+    }
+}
+
+static void write_entry(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
+                        const lrmd_event_t *event, long long lock_time, unsigned cookie)
+{
+    xmlNode *status XML_AUTO = xml_new("status");
+    xmlNode *resources = lrm_skeleton(c, xml_add(status, "node_state"), node->name, __func__);
+    xmlNode *resource = resource_add(resources, event->rsc_id, info, event->params);
+    int options = CIB_QUORUM_OVERRIDE;
+
+    if (c->state == S_ELECTION || c->state == S_PENDING) {
+        options |= CIB_SCOPE_LOCAL;
+    }
+    if (event->status != EXEC_PENDING) {
+        add_lock(resource, event, lock_time);
+    }
+    history_add_op(c, resource, info, event, "do_update_resource");
+    lrm_late_note(c, node, info, event, lock_time);
+    c->lrm->last_history_call =
+        core_cib_call(c, "cib_modify", "status", status, options | CIB_CAN_CREATE, write_done,
+                      GUINT_TO_POINTER(cookie), NULL);
+}
+
+void history_write(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
+                   const lrmd_event_t *event, long long lock_time)
+{
+    write_entry(c, node, info, event, lock_time, 0);
+}
+
+void history_write_first(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
+                         const lrmd_event_t *event, unsigned cookie)
+{
+    write_entry(c, node, info, event, 0, cookie);
+}
+
+int history_unanswered_call(const struct crmd *c)
+{
+    return c->lrm->last_history_call;
+}
+
+/* ---- the whole history at join ---- */
+
+static gint compare_text(gconstpointer a, gconstpointer b)
+{
+    return strcmp(a, b);
+}
+
+static void dump_record(struct crmd *c, xmlNode *resource, const struct rsc_history *history,
+                        const lrmd_event_t *record)
+{
+    if (record) {
+        history_add_op(c, resource, &history->info, record, "build_active_RAs");
+    }
+}
+
+static void dump_history(struct crmd *c, xmlNode *resources, const struct rsc_history *history)
+{
+    GHashTable *params = history->last ? history->last->params : NULL;
+    xmlNode *resource = resource_add(resources, history->id, &history->info, params);
+
+    dump_record(c, resource, history, history->failed);
+    dump_record(c, resource, history, history->moved);
+    dump_record(c, resource, history, history->last);
+    for (GList *item = history->recurring; item; item = item->next) {
+        dump_record(c, resource, history, item->data);
+    }
+}
+
+/* Without it a DC that did not ask for the operation would not know of it. */
+static void dump_pending(struct crmd *c, const struct lrmd_rsc_info *info,
+                         const lrmd_event_t *event, void *resources)
+{
+    xmlNode *resource = xml_find(resources, "lrm_resource", "id", event->rsc_id);
+
+    if (resource == NULL) {
+        resource = resource_add(resources, event->rsc_id, info, event->params);
+    }
+    history_add_op(c, resource, info, event, "build_active_RAs");
+}
+
+xmlNode *history_node_state(struct crmd *c)
+{
+    struct exec_node *node = c->lrm->local;
+    xmlNode *parent XML_AUTO = xml_new("status");
+    xmlNode *state = node_state_add(c, parent, local_peer(c), UPDATE_CLUSTER | UPDATE_PEER, __func__);
+    GList *names;
+    xmlNode *lrm, *resources;
+
+    if (state == NULL) {
+        return NULL;
+    }
+    lrm = xml_add(state, "lrm");
+    xml_set(lrm, "id", c->uuid);
+    resources = xml_add(lrm, "lrm_resources");
+    names = g_list_sort(g_hash_table_get_keys(node->history), compare_text);
+    for (GList *item = names; item; item = item->next) {
+        dump_history(c, resources, g_hash_table_lookup(node->history, item->data));
+    }
+    g_list_free(names);
+    lrm_foreach_pending(c, node, dump_pending, resources);
+    if (c->leaves_after_join) {
+        former_add(c, resources);
+    }
+    return xml_copy(state);
+}
+
+/* ---- digests of remote nodes for a new DC ---- */
+
+static gboolean spellings_differ(gpointer name, gpointer value, gpointer arg)
+{
+    return value != NULL && xml_value_spellings_differ(value);
+}
+
+/* Only the digests change, and only if the CIB has that very result. */
+static void respell(struct crmd *c, const char *node, const struct rsc_history *history,
+                    const lrmd_event_t *record)
+{
+    static const char *const copied[] = {"id", "op-digest", "op-restart-digest", "op-secure-digest"};
+
+    if (record == NULL || record->params == NULL || !g_hash_table_find(record->params, spellings_differ, NULL)
+        || op_failed(record->rc, record->status, event_target_rc(record->user_data))) {
+        return;
+    }
+    xmlNode *resource XML_AUTO = xml_new("lrm_resource");
+    xmlNode *change XML_AUTO = xml_new("lrm_rsc_op");
+
+    dump_record(c, resource, history, record);
+
+    const xmlNode *op = xml_first(resource, "lrm_rsc_op");
+    g_autofree char *path =
+        g_strdup_printf(STATE_PATH "/lrm//lrm_rsc_op[@id='%s' and @transition-magic='%s']", node, xml_id(op),
+                        xml_get(op, "transition-magic"));
+
+    for (size_t i = 0; i < G_N_ELEMENTS(copied); i++) {
+        xml_set(change, copied[i], xml_get(op, copied[i]));
+    }
+    core_cib_call(c, "cib_modify", path, change, CIB_XPATH | CIB_QUORUM_OVERRIDE, NULL, NULL, NULL);
+}
+
+/* A join reports our own history again, but not that of the remote nodes that we are connected to. */
+void history_respell_remotes(struct crmd *c)
+{
+    GHashTableIter nodes, resources;
+    gpointer value;
+
+    g_hash_table_iter_init(&nodes, c->lrm->remotes);
+    while (g_hash_table_iter_next(&nodes, NULL, &value)) {
+        const struct exec_node *node = value;
+
+        g_hash_table_iter_init(&resources, node->history);
+        while (node->connected && g_hash_table_iter_next(&resources, NULL, &value)) {
+            const struct rsc_history *history = value;
+
+            respell(c, node->name, history, history->last);
+            for (GList *item = history->recurring; item; item = item->next) {
+                respell(c, node->name, history, item->data);
+            }
+        }
+    }
+}
+
+/* ---- deletion ---- */
+
+static void erased(struct crmd *c, int call_id, int rc, const xmlNode *output, void *xpath)
+{
+    (void)c;
+    (void)output;
+    if (rc < 0) {
+        log_warn("Could not delete resource history %s: %s | call=%d", (const char *)xpath,
+                 pcmk_strerror(rc), call_id);
+    }
+}
+
+void history_erase(struct crmd *c, const char *node, const char *rsc_id, const char *user)
+{
+    char *xpath =
+        g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource[@id='%s']", node, rsc_id);
+    struct crmd_cib_call call = {
+        .op = "cib_delete", .section = xpath, .user = user, .options = CIB_QUORUM_OVERRIDE | CIB_XPATH,
+    };
+
+    lrm_late_forget(c, node, rsc_id, user);
+    core_cib_call_full(c, &call, erased, xpath, g_free);
+}

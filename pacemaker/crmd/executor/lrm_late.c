@@ -1,0 +1,121 @@
+/* When we join, the DC replaces our history in the CIB by what we tell it. What is recorded from then on
+ * until it has done so would be undone: a result, that an operation begins, or that a resource is forgotten.
+ * So it is recorded again. */
+#include "pacemaker/crmd/executor/executor_private.h"
+
+#define REPORT_ID "report-id"
+
+struct record {
+    struct lrmd_rsc_info info;
+    lrmd_event_t *event; /* NULL: forgotten, as asked by user */
+    char *user;
+    long long lock_time;
+};
+
+static void record_free(void *data)
+{
+    struct record *record = data;
+
+    lrmd_rsc_info_clear(&record->info);
+    lrmd_event_free(record->event);
+    g_free(record->user);
+    g_free(record);
+}
+
+/* A DC that replaces the history in one transaction makes a patch of the differences only. To recognize that
+ * patch, we give the history an attribute that differs from every earlier one. */
+void lrm_late_begin(struct crmd *c, xmlNode *lrm)
+{
+    lrm_late_end(c);
+    if (generation_has(c->dialect, TRAIT_TRANSACTIONS)) {
+        c->lrm->report_id = g_strdup_printf("%lld-%d", c->ops.mono_ms(c->arg), c->next_call);
+        xml_set(lrm, REPORT_ID, c->lrm->report_id);
+    }
+    c->lrm->late_records = g_ptr_array_new_with_free_func(record_free);
+}
+
+void lrm_late_end(struct crmd *c)
+{
+    g_clear_pointer(&c->lrm->report_id, g_free);
+    if (c->lrm->late_records) {
+        g_ptr_array_unref(c->lrm->late_records);
+        c->lrm->late_records = NULL;
+    }
+}
+
+void lrm_late_note(struct crmd *c, const struct exec_node *node, const struct lrmd_rsc_info *info,
+                   const lrmd_event_t *event, long long lock_time)
+{
+    struct record *record;
+
+    if (c->lrm->late_records == NULL || node != c->lrm->local || info == NULL) {
+        return;
+    }
+    record = g_new(struct record, 1);
+    *record = (struct record){lrmd_rsc_info_copy(info), lrmd_event_keep(event), NULL, lock_time};
+    g_ptr_array_add(c->lrm->late_records, record);
+}
+
+void lrm_late_forget(struct crmd *c, const char *node, const char *rsc_id, const char *user)
+{
+    struct record *forgotten;
+
+    if (c->lrm->late_records == NULL || !same_name(node, c->name)) {
+        return;
+    }
+    for (guint i = c->lrm->late_records->len; i > 0; i--) {
+        const struct record *record = c->lrm->late_records->pdata[i - 1];
+
+        if (same_text(record->info.id, rsc_id)) {
+            g_ptr_array_remove_index(c->lrm->late_records, i - 1);
+        }
+    }
+    forgotten = g_new0(struct record, 1);
+    forgotten->info.id = g_strdup(rsc_id);
+    forgotten->user = g_strdup(user);
+    g_ptr_array_add(c->lrm->late_records, forgotten);
+}
+
+static bool has_our_history(const struct crmd *c, const xmlNode *change)
+{
+    const xmlNode *created = xml_first(change, NULL);
+    bool found;
+    char *path;
+
+    if (!same_text(xml_get(change, "operation"), "create")) {
+        const xmlNode *lrm = xml_first(xml_first(change, "change-result"), "lrm");
+
+        return c->lrm->report_id && same_text(xml_id(lrm), c->uuid) &&
+               same_text(xml_get(lrm, REPORT_ID), c->lrm->report_id);
+    }
+    if (xml_is(created, "node_state")) {
+        return same_text(xml_id(created), c->uuid) && xml_first(created, "lrm");
+    }
+    path = g_strdup_printf("/cib/status/node_state[@id='%s']", c->uuid);
+    found = xml_is(created, "lrm") && same_text(xml_get(change, "path"), path);
+    g_free(path);
+    return found;
+}
+
+void lrm_late_stored(struct crmd *c, const xmlNode *patchset)
+{
+    GPtrArray *records = c->lrm->late_records;
+
+    xml_foreach(change, records ? patchset : NULL, "change") {
+        if (!has_our_history(c, change)) {
+            continue;
+        }
+        c->lrm->late_records = NULL;
+        for (guint i = 0; i < records->len; i++) {
+            const struct record *record = records->pdata[i];
+
+            if (record->event) {
+                history_write(c, c->lrm->local, &record->info, record->event, record->lock_time);
+            } else {
+                history_erase(c, c->name, record->info.id, record->user);
+            }
+        }
+        g_ptr_array_unref(records);
+        return;
+    }
+}

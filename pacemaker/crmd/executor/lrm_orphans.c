@@ -1,0 +1,152 @@
+/* Cleaning up what may run here but is not configured any more. The DC asks agents only about what is
+ * configured, so what is merely forgotten would run for ever: this node asks the agent itself. */
+#include "pacemaker/crmd/executor/executor_private.h"
+
+#define PROBE_KEY "0:0:7:00000000-0000-0000-0000-000000000000"
+#define PROBE_TIMEOUT_MS 20000u
+
+struct question {
+    char *node, *rsc_id; /* node NULL = local */
+    xmlNode *msg;
+    lrm_configured_fn then;
+};
+
+static void question_free(void *data)
+{
+    struct question *question = data;
+
+    g_free(question->node);
+    g_free(question->rsc_id);
+    xml_free(question->msg);
+    g_free(question);
+}
+
+static void resources_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
+{
+    const struct question *question = data;
+    struct exec_node *node = lrm_node_find(c, question->node);
+
+    (void)call_id;
+    if (node) {
+        question->then(c, node, question->msg, question->rsc_id, rc == 0 ? output : NULL);
+    }
+}
+
+void lrm_ask_configured(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id,
+                        lrm_configured_fn then)
+{
+    struct question *question = g_new0(struct question, 1);
+
+    question->node = g_strdup(node->name);
+    question->rsc_id = g_strdup(rsc_id);
+    question->msg = xml_copy(msg);
+    question->then = then;
+    core_cib_call(c, "cib_query", "resources", NULL, CIB_SCOPE_LOCAL, resources_read, question,
+                  question_free);
+}
+
+/* id without a clone's ":N"; what a bundle consists of is named after it. */
+static bool configured(const xmlNode *parent, const char *id, size_t length)
+{
+    xml_foreach(rsc, parent, NULL) {
+        const char *name = text_or(xml_id(rsc), "");
+        size_t own = strlen(name);
+
+        if ((own == length && strncmp(name, id, own) == 0) ||
+            (xml_is(rsc, "bundle") && own < length && strncmp(name, id, own) == 0 && id[own] == '-') ||
+            configured(rsc, id, length)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A probe that found what it did not expect counts as failed, as one that could not tell. */
+static bool may_have_found(const lrmd_event_t *probe)
+{
+    return probe->rc <= OCF_UNKNOWN_ERROR || probe->rc > OCF_NOT_RUNNING;
+}
+
+/* What failed to start or to stop may run as well. */
+bool lrm_may_be_left(const struct rsc_history *history)
+{
+    const lrmd_event_t *failed = history->failed;
+
+    if (lrm_may_run(history)) {
+        return true;
+    }
+    if (failed == NULL || history_latest(history) != failed) {
+        return false;
+    }
+    return strcmp(failed->op_type, "monitor") != 0 || (history->last == NULL && may_have_found(failed));
+}
+
+bool lrm_is_orphan(const struct exec_node *node, const char *rsc_id, const xmlNode *resources)
+{
+    const struct rsc_history *history = g_hash_table_lookup(node->history, rsc_id);
+
+    return resources && history && lrm_may_be_left(history) &&
+           !configured(resources, rsc_id, strcspn(rsc_id, ":"));
+}
+
+static gboolean copy_param(gpointer name, gpointer value, gpointer params)
+{
+    g_hash_table_insert(params, g_strdup(name), g_strdup(value));
+    return FALSE;
+}
+
+int lrm_probe_orphan(struct crmd *c, struct exec_node *node, const char *rsc_id)
+{
+    struct rsc_history *history = g_hash_table_lookup(node->history, rsc_id);
+    GHashTable *params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    unsigned timeout_ms = history_latest(history)->timeout_ms;
+    int call_id;
+
+    log_notice("Asking whether %s still runs on %s, for it is not configured any more", rsc_id,
+               text_or(node->name, c->name));
+    if (history->stop_params) {
+        g_hash_table_find(history->stop_params, copy_param, params);
+    }
+    g_hash_table_replace(params, g_strdup("crm_feature_set"), g_strdup(CRM_FEATURE_SET));
+    history_drop_failure(history);
+    call_id = c->ops.exec_run(c->arg, node->name, rsc_id, "monitor", PROBE_KEY, 0,
+                              timeout_ms ? timeout_ms : PROBE_TIMEOUT_MS, 0, params);
+    g_hash_table_unref(params);
+    return call_id > 0 ? 0 : call_id < 0 ? call_id : -EIO;
+}
+
+static void look_for_cleaned(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id,
+                             const xmlNode *resources)
+{
+    GHashTableIter iter;
+    gpointer id, history;
+
+    (void)msg;
+    (void)rsc_id;
+    g_hash_table_iter_init(&iter, node->cleaned);
+    while (resources && g_hash_table_iter_next(&iter, &id, &history)) {
+        const struct lrmd_rsc_info *info = &((struct rsc_history *)history)->info;
+
+        if (g_hash_table_contains(node->history, id)) {
+            g_hash_table_iter_remove(&iter);
+        } else if (!configured(resources, id, strcspn(id, ":"))) {
+            g_hash_table_iter_steal(&iter);
+            g_hash_table_insert(node->history, id, history);
+            if (lrm_register(c, node, info) == 0) {
+                lrm_probe_orphan(c, node, id);
+            }
+        }
+    }
+}
+
+static void check_node(struct crmd *c, struct exec_node *node)
+{
+    if (node->connected && g_hash_table_size(node->cleaned) > 0) {
+        lrm_ask_configured(c, node, NULL, NULL, look_for_cleaned);
+    }
+}
+
+void lrm_check_cleaned(struct crmd *c)
+{
+    lrm_foreach_node(c, check_node);
+}

@@ -1,0 +1,1055 @@
+/* Connections to remote nodes, run as resources of the pseudo agent ocf:pacemaker:remote: its operations and
+ * what they mean for the node behind the connection (controller.md §5.13). */
+#include "pacemaker/crmd/executor/executor_private.h"
+
+#define CONNECT_TIMEOUT_MS 10000u
+#define MIN_RETRY_LEFT_MS 3000
+#define RETRY_DELAY_MS 1000u
+#define SOON_MS 1u
+#define KNOCK_MS 5000u
+
+enum takeover { TAKEOVER_NONE, TAKEOVER_EXPECTED, TAKEOVER_COMPLETE };
+
+/* One operation of the pseudo agent. */
+struct remote_cmd {
+    char *action, *user_data, *reason;
+    unsigned interval_ms, timeout_ms;
+    int call_id, rc, status;
+    long long queued_ms;        /* monotonic time it was asked for */
+    bool reported;              /* a success of this recurring monitor was told already */
+    long long told_at;          /* wall seconds of that success, 0 = none */
+    unsigned timer;             /* start delay or interval, 0 = none */
+    GHashTable *params;
+};
+
+struct remote_conn {
+    char *rsc_id;
+    GList *queue, *recurring, *done;    /* of struct remote_cmd: waiting; between runs; results to report */
+    struct remote_cmd *current;
+    unsigned timer;             /* of the current command: retry, answer or takeover; 0 = none */
+    unsigned wakeup;            /* soon: report results, take the next command */
+    enum takeover takeover;
+    bool active;                /* the connection is meant to be up */
+    bool retrying;
+    bool taken_over;            /* from another host, with the history that the CIB had */
+    bool guest;                 /* the node lives in a resource of the cluster */
+    bool dropped;               /* it ended without being asked to */
+    bool closed;                /* its last stop found a machine still connected, with nothing to do */
+    int failed_call;            /* of a recurring monitor whose failure is the latest result; 0 = none */
+    bool leaving;               /* its node asked to be shut down */
+    unsigned knock;             /* until somebody listens there again; 0 = none */
+    char *server;               /* of the last start */
+    int port;
+    char *life;                 /* of the executor there; NULL = unknown */
+    char *last_life;            /* ... that the CIB has its node's attributes from */
+    char *start_state;          /* what that executor asks for; NULL = nothing */
+    long long uptime_s;         /* ... and how long it had run when it was connected; 0 = unknown */
+};
+
+bool remote_agent(const struct lrmd_rsc_info *info)
+{
+    return same_text(info->class, "ocf") && same_text(info->provider, "pacemaker")
+           && same_text(info->type, "remote");
+}
+
+bool remote_is_connection(struct crmd *c, const char *rsc_id)
+{
+    return rsc_id && g_hash_table_contains(c->lrm->remotes, rsc_id);
+}
+
+static struct exec_node *remote_find(struct crmd *c, const char *name)
+{
+    return name ? g_hash_table_lookup(c->lrm->remotes, name) : NULL;
+}
+
+static void cmd_free(void *data)
+{
+    struct remote_cmd *cmd = data;
+
+    g_free(cmd->action);
+    g_free(cmd->user_data);
+    g_free(cmd->reason);
+    if (cmd->params) {
+        g_hash_table_unref(cmd->params);
+    }
+    g_free(cmd);
+}
+
+static void arm(struct crmd *c, unsigned *timer, unsigned ms)
+{
+    if (*timer) {
+        c->ops.timer_stop(c->arg, *timer);
+    }
+    *timer = dynamic_timer(c);
+    c->ops.timer_start(c->arg, *timer, ms);
+}
+
+static void disarm(struct crmd *c, unsigned *timer)
+{
+    if (*timer) {
+        c->ops.timer_stop(c->arg, *timer);
+        *timer = 0;
+    }
+}
+
+static void wake(struct crmd *c, struct remote_conn *conn)
+{
+    if (conn->wakeup == 0) {
+        arm(c, &conn->wakeup, SOON_MS);
+    }
+}
+
+static void drop_list(struct crmd *c, GList **list)
+{
+    for (GList *item = *list; item; item = item->next) {
+        disarm(c, &((struct remote_cmd *)item->data)->timer);
+    }
+    g_list_free_full(*list, cmd_free);
+    *list = NULL;
+}
+
+static void conn_free(struct crmd *c, struct remote_conn *conn)
+{
+    disarm(c, &conn->timer);
+    disarm(c, &conn->wakeup);
+    disarm(c, &conn->knock);
+    drop_list(c, &conn->queue);
+    drop_list(c, &conn->recurring);
+    drop_list(c, &conn->done);
+    if (conn->current) {
+        cmd_free(conn->current);
+    }
+    g_free(conn->rsc_id);
+    g_free(conn->server);
+    g_free(conn->life);
+    g_free(conn->last_life);
+    g_free(conn->start_state);
+    g_free(conn);
+}
+
+/* ---- life of a connection resource ---- */
+
+int remote_register(struct crmd *c, const struct lrmd_rsc_info *info)
+{
+    struct exec_node *node = lrm_node_add(c, info->id);
+
+    if (node->remote == NULL) {
+        node->remote = g_new0(struct remote_conn, 1);
+        node->remote->rsc_id = g_strdup(info->id);
+    }
+    return 0;
+}
+
+static void remote_remove(struct crmd *c, struct exec_node *node)
+{
+    if (node->connected) {
+        c->ops.remote_disconnect(c->arg, node->name);
+    }
+    conn_free(c, node->remote);
+    node->remote = NULL;
+}
+
+void remote_unregister(struct crmd *c, const char *rsc_id)
+{
+    struct exec_node *node = remote_find(c, rsc_id);
+
+    if (node) {
+        remote_remove(c, node);
+        g_hash_table_remove(c->lrm->remotes, rsc_id);
+    }
+}
+
+void remote_clear(struct crmd *c)
+{
+    GHashTableIter iter;
+    gpointer node;
+
+    g_hash_table_iter_init(&iter, c->lrm->remotes);
+    while (g_hash_table_iter_next(&iter, NULL, &node)) {
+        remote_remove(c, node);
+    }
+    g_hash_table_remove_all(c->lrm->remotes);
+    proxy_clear(c);
+}
+
+/* ---- the node behind it ---- */
+
+/* It goes to all nodes, which note the host, but is for the DC: the others of Pacemaker 2.1.5 would log an
+ * error. */
+static void tell_dc(struct crmd *c, const char *node, bool up)
+{
+    xmlNode *msg XML_AUTO = NULL;
+
+    if (c->dc == NULL) {
+        log_warn("No DC to tell that remote node %s is %s", node, up ? "up" : "down");
+        return;
+    }
+    msg = message_request("remote_state", NULL, NULL, SYS_DC, SYS_CRMD, NULL);
+    xml_set(msg, "id", node);
+    xml_set_bool(msg, "in_ccm", up);
+    xml_set(msg, "connection_host", up ? c->name : NULL);
+    c->ops.cluster_send(c->arg, NULL, CMSG_CRMD, msg);
+}
+
+/* What is NULL stays as it is. */
+static void write_remote_state(struct crmd *c, const char *name, const char *fenced, const char *life,
+                               const char *in_use)
+{
+    xmlNode *status XML_AUTO = xml_new("status");
+    xmlNode *state = node_state_add(c, status, peers_get_remote(c->peers, name), UPDATE_CLUSTER, __func__);
+
+    if (state) {
+        xml_set(state, "node_fenced", fenced);
+        xml_set(state, "executor_life", life);
+        xml_set(state, "in_use", in_use);
+        core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE, NULL, NULL,
+                      NULL);
+    }
+}
+
+static void set_remote_state(struct crmd *c, const char *name, enum peer_state state)
+{
+    peers_set_state(c->peers, peers_get_remote(c->peers, name), state, 0, c->ops.wall(c->arg));
+}
+
+/* Is it the executor that the node's attributes came from? Upstream's tells only its uptime. */
+static bool is_same_executor(struct crmd *c, const char *name, const struct remote_conn *conn)
+{
+    if (conn->life && conn->last_life && *conn->last_life != '\0') {
+        return same_text(conn->life, conn->last_life);
+    }
+    return remote_outlived_host(c, name, conn->uptime_s);
+}
+
+/* What resources run there is found out anew; what is known of the node stays while its executor does. */
+static void remote_node_up(struct crmd *c, const char *name, const struct remote_conn *conn)
+{
+    bool locked = option_true(c, "shutdown-lock");
+    bool same = is_same_executor(c, name, conn);
+    struct crmd_attr probed = {"probe_complete", NULL};
+
+    log_info("Announcing Pacemaker Remote node %s", name);
+    if (same) {
+        log_info("Keeping the attributes of %s: only the connection was away", name);
+        erase_node_state(c, name, locked ? STATE_LRM_UNLOCKED : STATE_LRM, CIB_SCOPE_LOCAL);
+    } else {
+        apply_start_state(c, name, conn->start_state);
+        c->ops.attr_purge(c->arg, name);
+        erase_node_state(c, name, locked ? STATE_ALL_UNLOCKED : STATE_ALL, CIB_SCOPE_LOCAL);
+    }
+    c->ops.attr_update(c->arg, name, true, &probed, 1);
+    set_remote_state(c, name, PEER_MEMBER);
+    tell_dc(c, name, true);
+    write_remote_state(c, name, "0", conn->life ? conn->life : "", conn->guest ? NULL : "true");
+}
+
+enum remote_keeps { KEEP_NOTHING, KEEP_HISTORY, KEEP_ATTRS_TOO };
+
+/* in_order: nothing runs there that the cluster would have to know of. */
+static void remote_node_down(struct crmd *c, const char *name, enum remote_keeps keeps, bool in_order)
+{
+    struct crmd_attr leaving = {"shutdown", NULL};
+
+    log_info("Marking Pacemaker Remote node %s as down", name);
+    if (keeps == KEEP_ATTRS_TOO) {
+        c->ops.attr_update(c->arg, name, true, &leaving, 1);
+    } else {
+        c->ops.attr_purge(c->arg, name);
+        erase_node_state(c, name, keeps == KEEP_HISTORY ? STATE_ATTRS : STATE_ALL, CIB_SCOPE_LOCAL);
+    }
+    set_remote_state(c, name, PEER_LOST);
+    tell_dc(c, name, false);
+    write_remote_state(c, name, NULL, NULL, in_order ? "false" : NULL);
+}
+
+void remote_mark_unseen(xmlNode *cib)
+{
+    xml_foreach(state, xml_first(cib, "status"), "node_state") {
+        if (xml_get_true(state, "remote_node") && xml_get(state, "in_use") == NULL) {
+            xml_set(state, "in_use", "unknown");
+        }
+    }
+}
+
+void remote_assume_unused(struct crmd *c, const char *node)
+{
+    log_warn("Assuming that nothing runs on remote node %s: it was never seen, and no device can fence it",
+             node);
+    write_remote_state(c, node, NULL, NULL, "false");
+}
+
+void remote_guest_down(struct crmd *c, const char *node)
+{
+    remote_node_down(c, node, KEEP_NOTHING, false);
+}
+
+void remote_state_message(struct crmd *c, const xmlNode *msg)
+{
+    const char *node = xml_get(msg, "id");
+
+    if (node == NULL || xml_get(msg, "in_ccm") == NULL) {
+        log_warn("Ignoring remote state message without %s", node ? "state" : "node");
+        return;
+    }
+    set_remote_state(c, node, xml_get_true(msg, "in_ccm") ? PEER_MEMBER : PEER_LOST);
+}
+
+void remote_record_maintenance(struct crmd *c, const xmlNode *action)
+{
+    xml_foreach(element, xml_first(action, "maintenance"), "node") {
+        struct exec_node *node = remote_find(c, xml_id(element));
+        xmlNode *status XML_AUTO = xml_new("status");
+        xmlNode *state;
+
+        if (node == NULL || node->remote == NULL || !node->remote->active) {
+            continue;
+        }
+        node->in_maintenance = xml_get_true(element, "node_in_maintenance");
+        state = node_state_add(c, status, peers_get_remote(c->peers, node->name), 0, __func__);
+        if (state) {
+            xml_set(state, "node_in_maintenance", node->in_maintenance ? "1" : "0");
+            core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE, NULL,
+                          NULL, NULL);
+        }
+    }
+}
+
+/* ---- a node that was shut down in order ---- */
+
+void remote_leaves(struct crmd *c, const char *name)
+{
+    struct exec_node *node = remote_find(c, name);
+
+    if (node && node->remote) {
+        node->remote->leaving = true;
+    }
+}
+
+/* Nothing in the CIB will change when it is back, so we have to look. */
+static void knock(struct crmd *c, struct exec_node *node)
+{
+    struct remote_conn *conn = node->remote;
+
+    arm(c, &conn->knock, KNOCK_MS);
+    c->ops.remote_knock(c->arg, node->name, conn->server, conn->port);
+}
+
+static void stop_knocking(struct crmd *c, struct remote_conn *conn)
+{
+    conn->leaving = false;
+    disarm(c, &conn->knock);
+}
+
+/* Its shutdown is over: the scheduler decides whether and where to connect. */
+void crmd_remote_listens(crmd_t *c, const char *name)
+{
+    struct exec_node *node = remote_find(c, name);
+    struct crmd_attr leaving = {"shutdown", "0"};
+
+    if (c->stopped || node == NULL || node->remote == NULL || node->remote->knock == 0) {
+        return;
+    }
+    log_notice("Pacemaker Remote node %s can be reached again", name);
+    stop_knocking(c, node->remote);
+    c->ops.attr_update(c->arg, name, true, &leaving, 1);
+}
+
+/* ---- results ---- */
+
+static bool was_restarted(const struct remote_conn *conn)
+{
+    return conn->life && conn->last_life && !same_text(conn->life, conn->last_life);
+}
+
+/* An executor ends all monitors with its last connection, and the former host's may have ended before ours
+ * was made. Without their entries the scheduler asks for them again. */
+static void forget_ended_monitors(struct crmd *c, const char *name)
+{
+    g_autofree char *xpath = NULL;
+
+    if (c->ops.exec_count_recurring(c->arg, name) != 0) {
+        return;
+    }
+    xpath = g_strdup_printf(STATE_PATH "//lrm_rsc_op[@interval!='0'][not(contains(@id,'_last_failure_'))]",
+                            name);
+    core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE, NULL, NULL,
+                  NULL);
+}
+
+static void node_effect(struct crmd *c, struct exec_node *node, const struct remote_cmd *cmd)
+{
+    if (cmd->rc != OCF_OK || cmd->status != EXEC_DONE) {
+        return;
+    }
+    if (strcmp(cmd->action, "start") == 0) {
+        remote_node_up(c, node->name, node->remote);
+    } else if (strcmp(cmd->action, "migrate_from") == 0) {
+        if (was_restarted(node->remote)) {
+            log_notice("Remote node %s was restarted while its connection moved", node->name);
+            remote_node_up(c, node->name, node->remote);
+        } else {
+            set_remote_state(c, node->name, PEER_MEMBER);
+            tell_dc(c, node->name, true);
+            forget_ended_monitors(c, node->name);
+        }
+    } else if (strcmp(cmd->action, "stop") == 0) {
+        if (node->remote->takeover == TAKEOVER_NONE) {
+            /* a dropped connection may come back to the same executor: the next start finds out */
+            remote_node_down(c, node->name,
+                             node->remote->dropped && node->remote->life ? KEEP_ATTRS_TOO : KEEP_HISTORY,
+                             node->remote->closed);
+            if (node->remote->leaving) {
+                arm(c, &node->remote->knock, KNOCK_MS);
+            }
+        } else if (!crmd_has(c, F_THE_DC)) {
+            peers_forget_remote(c->peers, node->name);
+        }
+        node->remote->takeover = TAKEOVER_NONE;
+    }
+}
+
+/* Success and failure of a recurring monitor have one call number, and the scheduler orders
+ * them by whole seconds: a failure in the second of the success would be taken for the older
+ * of the two and never be acted on. */
+static long long result_time(struct crmd *c, const struct remote_cmd *cmd)
+{
+    long long now = c->ops.wall(c->arg);
+
+    return cmd->rc != OCF_OK && cmd->told_at >= now ? cmd->told_at + 1 : now;
+}
+
+static void report(struct crmd *c, struct exec_node *node, const struct remote_cmd *cmd)
+{
+    long long now = result_time(c, cmd);
+    long long spent = c->ops.mono_ms(c->arg) - cmd->queued_ms;
+    lrmd_event_t event = {
+        .rsc_id = node->name,
+        .op_type = cmd->action,
+        .user_data = cmd->user_data,
+        .exit_reason = cmd->reason,
+        .interval_ms = cmd->interval_ms,
+        .timeout_ms = cmd->timeout_ms,
+        .call_id = cmd->call_id,
+        .rc = cmd->rc,
+        .status = cmd->status,
+        .run_time = now,
+        .rcchange_time = now,
+        .exec_time_ms = spent > 0 && spent < UINT32_MAX ? (unsigned)spent : 0,
+        .params = cmd->params,
+    };
+
+    node_effect(c, node, cmd);
+    lrm_handle_result(c, c->lrm->local, &event, NULL);
+}
+
+static void set_result(struct remote_cmd *cmd, int rc, int status, const char *reason)
+{
+    cmd->rc = rc;
+    cmd->status = status;
+    replace_text(&cmd->reason, reason);
+}
+
+static void report_soon(struct remote_conn *conn, struct remote_cmd *cmd)
+{
+    conn->failed_call = cmd->interval_ms > 0 && cmd->rc != OCF_OK ? cmd->call_id : 0;
+    conn->done = g_list_append(conn->done, cmd);
+}
+
+/* The command has its result; it is reported soon. A recurring one that may continue is kept. */
+static void finish(struct crmd *c, struct remote_conn *conn, int rc, int status, const char *reason)
+{
+    struct remote_cmd *cmd = conn->current;
+
+    disarm(c, &conn->timer);
+    conn->current = NULL;
+    conn->retrying = false;
+    set_result(cmd, rc, status, reason);
+    report_soon(conn, cmd);
+    wake(c, conn);
+}
+
+static struct remote_cmd *cmd_copy(const struct remote_cmd *cmd)
+{
+    struct remote_cmd *copy = g_new0(struct remote_cmd, 1);
+
+    *copy = *cmd;
+    copy->action = g_strdup(cmd->action);
+    copy->user_data = g_strdup(cmd->user_data);
+    copy->reason = g_strdup(cmd->reason);
+    copy->params = cmd->params ? g_hash_table_ref(cmd->params) : NULL;
+    copy->timer = 0;
+    return copy;
+}
+
+/* ---- running commands ---- */
+
+static long long time_left(struct crmd *c, const struct remote_cmd *cmd)
+{
+    return cmd->queued_ms + cmd->timeout_ms - c->ops.mono_ms(c->arg);
+}
+
+static void last_life_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *name)
+{
+    const struct exec_node *node = remote_find(c, name);
+
+    (void)call_id;
+    if (rc == 0 && node && node->remote) {
+        replace_text(&node->remote->last_life, xml_get(output, "executor_life"));
+    }
+}
+
+/* Whose attributes does the CIB have? The answer comes before that of the other host, or they are dropped. */
+static void read_last_life(struct crmd *c, struct exec_node *node)
+{
+    char *xpath = g_strdup_printf(STATE_PATH, node->name);
+
+    replace_text(&node->remote->last_life, NULL);
+    core_cib_call(c, "cib_query", xpath, NULL, CIB_XPATH | CIB_SCOPE_LOCAL | CIB_NO_CHILDREN, last_life_read,
+                  g_strdup(node->name), g_free);
+    g_free(xpath);
+}
+
+static void connect_now(struct crmd *c, struct exec_node *node)
+{
+    const struct remote_cmd *cmd = node->remote->current;
+    const char *server = g_hash_table_lookup(cmd->params, "addr");
+    long long left = time_left(c, cmd);
+    unsigned ms = left < 1 ? 1 : left > CONNECT_TIMEOUT_MS ? CONNECT_TIMEOUT_MS : (unsigned)left;
+
+    if (server == NULL) {
+        server = g_hash_table_lookup(cmd->params, "server");
+    }
+    node->remote->retrying = false;
+    replace_text(&node->remote->server, text_or(server, node->name));
+    node->remote->port = (int)int_parse(g_hash_table_lookup(cmd->params, "port"), 0);
+    c->ops.remote_connect(c->arg, node->name, node->remote->server, node->remote->port, ms);
+}
+
+static void forget_history(struct exec_node *node)
+{
+    g_hash_table_remove_all(node->history);
+    g_hash_table_remove_all(node->cleaned);
+    g_hash_table_remove_all(node->pending);
+    g_hash_table_remove_all(node->deletions);
+}
+
+static void disconnect(struct crmd *c, struct exec_node *node)
+{
+    if (node->connected) {
+        node->connected = false;
+        c->ops.remote_disconnect(c->arg, node->name);
+    }
+}
+
+/* A connection is also stopped before its node was probed, as when quorum is lost. */
+static bool may_be_in_use(const struct exec_node *node)
+{
+    GHashTableIter iter;
+    gpointer id, history;
+
+    g_hash_table_iter_init(&iter, node->cleaned);
+    while (g_hash_table_iter_next(&iter, &id, NULL)) {
+        if (!g_hash_table_contains(node->history, id)) {
+            return true;
+        }
+    }
+    g_hash_table_iter_init(&iter, node->history);
+    while (g_hash_table_iter_next(&iter, NULL, &history)) {
+        if (lrm_may_be_left(history)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* What was asked for after the stop is still answered: the controller could not leave before. */
+static void stop_now(struct crmd *c, struct exec_node *node)
+{
+    struct remote_conn *conn = node->remote;
+
+    if (conn->takeover == TAKEOVER_COMPLETE) {
+        forget_history(node);
+    } else {
+        lrm_drop_pending(c, node);
+    }
+    conn->closed = node->connected && !conn->guest && !may_be_in_use(node);
+    disconnect(c, node);
+    conn->active = false;
+    drop_list(c, &conn->recurring);
+    finish(c, conn, OCF_OK, EXEC_DONE, NULL);
+}
+
+static void run_monitor(struct crmd *c, struct exec_node *node)
+{
+    struct remote_conn *conn = node->remote;
+
+    if (!node->connected) {
+        finish(c, conn, OCF_NOT_RUNNING, EXEC_DONE, "Remote connection inactive");
+    } else if (c->ops.remote_poke(c->arg, node->name) < 0) {
+        finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_ERROR, "Could not send to the remote executor");
+    } else {
+        arm(c, &conn->timer, conn->current->timeout_ms ? conn->current->timeout_ms : 20000);
+    }
+}
+
+static void run_stop(struct crmd *c, struct exec_node *node)
+{
+    struct remote_conn *conn = node->remote;
+
+    if (conn->takeover == TAKEOVER_EXPECTED) {
+        arm(c, &conn->timer, conn->current->timeout_ms / 2 + 1);
+    } else {
+        stop_now(c, node);
+    }
+}
+
+static void run_command(struct crmd *c, struct exec_node *node)
+{
+    struct remote_conn *conn = node->remote;
+    const char *action = conn->current->action;
+
+    if (strcmp(action, "start") == 0 || strcmp(action, "migrate_from") == 0) {
+        conn->takeover = TAKEOVER_NONE;
+        conn->taken_over = strcmp(action, "migrate_from") == 0;
+        stop_knocking(c, conn);
+        conn->guest = g_hash_table_lookup(conn->current->params, "CRM_meta_container") != NULL;
+        read_last_life(c, node);
+        connect_now(c, node);
+    } else if (strcmp(action, "monitor") == 0) {
+        run_monitor(c, node);
+    } else if (strcmp(action, "stop") == 0) {
+        run_stop(c, node);
+    } else {
+        if (strcmp(action, "migrate_to") == 0) {
+            conn->takeover = TAKEOVER_EXPECTED;
+        }
+        finish(c, conn, OCF_OK, EXEC_DONE, NULL);
+    }
+}
+
+/* Report what is done, then take the next command. */
+static void work(struct crmd *c, struct exec_node *node)
+{
+    struct remote_conn *conn = node->remote;
+
+    while (conn->done) {
+        struct remote_cmd *cmd = conn->done->data;
+
+        conn->done = g_list_delete_link(conn->done, conn->done);
+        report(c, node, cmd);
+        cmd_free(cmd);
+    }
+    if (conn->current == NULL && conn->queue) {
+        conn->current = conn->queue->data;
+        conn->queue = g_list_delete_link(conn->queue, conn->queue);
+        run_command(c, node);
+    }
+}
+
+/* ---- requests ---- */
+
+static bool supported(const char *action)
+{
+    static const char *const actions[] = {
+        "start", "stop", "monitor", "migrate_to", "migrate_from", "reload", "reload-agent",
+    };
+
+    for (size_t i = 0; i < sizeof actions / sizeof actions[0]; i++) {
+        if (strcmp(action, actions[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct remote_cmd *find_monitor(GList *list, const char *action, unsigned interval_ms)
+{
+    for (GList *item = list; item; item = item->next) {
+        struct remote_cmd *cmd = item->data;
+
+        if (cmd->interval_ms == interval_ms && strcmp(cmd->action, action) == 0) {
+            return cmd;
+        }
+    }
+    return NULL;
+}
+
+/* The same recurring monitor again: it goes on under the new key. */
+static int merge_monitor(struct crmd *c, struct remote_conn *conn, struct remote_cmd *cmd,
+                         const char *user_data)
+{
+    replace_text(&cmd->user_data, user_data);
+    if (cmd->reported) {
+        cmd->reported = false;
+        cmd->call_id = ++c->lrm->remote_call_id;
+    }
+    if (g_list_find(conn->recurring, cmd)) {
+        disarm(c, &cmd->timer);
+        conn->recurring = g_list_remove(conn->recurring, cmd);
+        cmd->queued_ms = c->ops.mono_ms(c->arg);
+        conn->queue = g_list_append(conn->queue, cmd);
+        wake(c, conn);
+    }
+    return cmd->call_id;
+}
+
+int remote_exec(struct crmd *c, const char *rsc_id, const char *action, const char *user_data,
+                unsigned interval_ms, unsigned timeout_ms, unsigned start_delay_ms, GHashTable *params)
+{
+    struct exec_node *node = remote_find(c, rsc_id);
+    struct remote_cmd *cmd;
+
+    if (node == NULL || node->remote == NULL) {
+        return -EINVAL;
+    }
+    if (!supported(action)) {
+        return -EOPNOTSUPP;
+    }
+    cmd = interval_ms ? find_monitor(node->remote->recurring, action, interval_ms) : NULL;
+    if (cmd == NULL && interval_ms) {
+        cmd = find_monitor(node->remote->queue, action, interval_ms);
+    }
+    if (cmd) {
+        return merge_monitor(c, node->remote, cmd, user_data);
+    }
+    cmd = g_new0(struct remote_cmd, 1);
+    cmd->action = g_strdup(action);
+    cmd->user_data = g_strdup(user_data);
+    cmd->interval_ms = interval_ms;
+    cmd->timeout_ms = timeout_ms;
+    cmd->call_id = ++c->lrm->remote_call_id;
+    cmd->queued_ms = c->ops.mono_ms(c->arg) + start_delay_ms;
+    cmd->params = params ? g_hash_table_ref(params) : g_hash_table_new(g_str_hash, g_str_equal);
+    if (start_delay_ms) {
+        node->remote->recurring = g_list_append(node->remote->recurring, cmd);
+        arm(c, &cmd->timer, start_delay_ms);
+    } else {
+        node->remote->queue = g_list_append(node->remote->queue, cmd);
+        wake(c, node->remote);
+    }
+    return cmd->call_id;
+}
+
+int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsigned interval_ms)
+{
+    struct exec_node *node = remote_find(c, rsc_id);
+    struct remote_conn *conn = node ? node->remote : NULL;
+    GList **lists[] = {conn ? &conn->recurring : NULL, conn ? &conn->queue : NULL};
+
+    if (conn == NULL) {
+        return -EINVAL;
+    }
+    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
+        struct remote_cmd *cmd = find_monitor(*lists[i], action, interval_ms);
+
+        if (cmd) {
+            disarm(c, &cmd->timer);
+            *lists[i] = g_list_remove(*lists[i], cmd);
+            set_result(cmd, OCF_OK, EXEC_CANCELLED, NULL);
+            report_soon(conn, cmd);
+            wake(c, conn);
+            return 0;
+        }
+    }
+    if (conn->current && conn->current->interval_ms == interval_ms
+        && strcmp(conn->current->action, action) == 0) {
+        finish(c, conn, OCF_OK, EXEC_CANCELLED, NULL);
+        return 0;
+    }
+    return -EOPNOTSUPP;
+}
+
+/* ---- events of the connection ---- */
+
+static bool is_connecting(const struct remote_conn *conn)
+{
+    return conn->current
+           && (strcmp(conn->current->action, "start") == 0
+               || strcmp(conn->current->action, "migrate_from") == 0);
+}
+
+void crmd_remote_connected(crmd_t *c, const char *name, const lrmd_event_t *event)
+{
+    struct exec_node *node = remote_find(c, name);
+    struct remote_conn *conn = node ? node->remote : NULL;
+    int rc = event->connection_rc;
+
+    if (c->stopped || conn == NULL || !is_connecting(conn)) {
+        return;
+    }
+    if (rc == 0) {
+        forget_history(node);
+        node->connected = true;
+        conn->active = true;
+        conn->dropped = false;
+        replace_text(&conn->life, event->executor_life);
+        replace_text(&conn->start_state, event->start_state);
+        conn->uptime_s = event->uptime_s;
+        finish(c, conn, OCF_OK, EXEC_DONE, NULL);
+    } else if (rc == -ENOKEY || rc == -EKEYREJECTED) {
+        finish(c, conn, OCF_INVALID_PARAM, EXEC_ERROR, text_or(event->exit_reason, pcmk_strerror(rc)));
+    } else if (time_left(c, conn->current) > MIN_RETRY_LEFT_MS) {
+        log_info("Could not connect to Pacemaker Remote node %s, will retry: %s", name, pcmk_strerror(rc));
+        conn->retrying = true;
+        arm(c, &conn->timer, RETRY_DELAY_MS);
+    } else if (event->exit_reason) {
+        finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_ERROR, event->exit_reason);
+    } else {
+        char *reason = g_strdup_printf("%s without enough time to retry", pcmk_strerror(rc));
+
+        finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, reason);
+        g_free(reason);
+    }
+}
+
+/* The monitor's answer: told the first time, then silently repeated. */
+void crmd_remote_poked(crmd_t *c, const char *name)
+{
+    struct exec_node *node = remote_find(c, name);
+    struct remote_conn *conn = node ? node->remote : NULL;
+    struct remote_cmd *cmd = conn ? conn->current : NULL;
+
+    if (c->stopped || cmd == NULL || strcmp(cmd->action, "monitor") != 0) {
+        return;
+    }
+    disarm(c, &conn->timer);
+    if (cmd->interval_ms == 0) {
+        finish(c, conn, OCF_OK, EXEC_DONE, NULL);
+        return;
+    }
+    conn->current = NULL;
+    if (!cmd->reported) {
+        struct remote_cmd *first = cmd_copy(cmd);
+
+        cmd->reported = true;
+        cmd->told_at = c->ops.wall(c->arg);
+        set_result(first, OCF_OK, EXEC_DONE, NULL);
+        report_soon(conn, first);
+    }
+    conn->recurring = g_list_append(conn->recurring, cmd);
+    arm(c, &cmd->timer, cmd->interval_ms);
+    wake(c, conn);
+}
+
+void crmd_remote_new_client(crmd_t *c, const char *name)
+{
+    struct exec_node *node = remote_find(c, name);
+    struct remote_conn *conn = node ? node->remote : NULL;
+
+    if (c->stopped || conn == NULL || !node->connected) {
+        return;
+    }
+    if (conn->takeover != TAKEOVER_EXPECTED) {
+        log_err("Disconnecting from Pacemaker Remote node %s due to unexpected client takeover", name);
+        disconnect(c, node);
+        remote_lost(c, name);
+        return;
+    }
+    conn->takeover = TAKEOVER_COMPLETE;
+    if (conn->current && strcmp(conn->current->action, "stop") == 0) {
+        stop_now(c, node);
+    }
+}
+
+/* Every recurring monitor of the connection fails. */
+static void fail_monitors(struct crmd *c, struct remote_conn *conn, const char *reason)
+{
+    while (conn->recurring) {
+        struct remote_cmd *cmd = conn->recurring->data;
+
+        conn->recurring = g_list_delete_link(conn->recurring, conn->recurring);
+        disarm(c, &cmd->timer);
+        set_result(cmd, OCF_UNKNOWN_ERROR, EXEC_ERROR, reason);
+        report_soon(conn, cmd);
+    }
+    wake(c, conn);
+}
+
+void remote_fenced(struct crmd *c, const char *name)
+{
+    struct exec_node *node = remote_find(c, name);
+
+    if (node && node->remote) {
+        c->ops.attr_purge(c->arg, name);
+    }
+    if (node && node->remote && node->remote->active) {
+        fail_monitors(c, node->remote, "Lost connection to remote executor");
+    }
+}
+
+static void lost_in_maintenance(struct crmd *c, struct exec_node *node)
+{
+    struct remote_conn *conn = node->remote;
+    lrmd_event_t event = {
+        .rsc_id = node->name,
+        .op_type = "stop",
+        .run_time = c->ops.wall(c->arg),
+        .rcchange_time = c->ops.wall(c->arg),
+        .call_id = ++c->lrm->remote_call_id,
+    };
+
+    lrm_drop_pending(c, node);
+    conn->active = false;
+    drop_list(c, &conn->recurring);
+    remote_node_down(c, node->name, conn->life ? KEEP_ATTRS_TOO : KEEP_HISTORY, !conn->guest);
+    lrm_handle_result(c, c->lrm->local, &event, NULL);
+}
+
+/* Only the last failure is on record, and only that of a recurring monitor has the node fenced. */
+static bool failure_is_told(struct crmd *c, const struct remote_conn *conn)
+{
+    const struct rsc_history *history = history_get(c->lrm->local, conn->rsc_id, NULL);
+
+    return conn->failed_call != 0
+        && (conn->done || (history && history->failed && history->failed->call_id == conn->failed_call));
+}
+
+/* Without a monitor that could fail, one is failed that never ran. The cluster would else use the node as
+ * if it were connected: what it asks for there fails, and may keep it from ever getting to that monitor. */
+static void fail_connection(struct crmd *c, struct remote_conn *conn)
+{
+    if (conn->recurring == NULL && conn->queue == NULL && !failure_is_told(c, conn)) {
+        struct remote_cmd *cmd = g_new0(struct remote_cmd, 1);
+
+        cmd->action = g_strdup("monitor");
+        cmd->call_id = ++c->lrm->remote_call_id;
+        cmd->queued_ms = c->ops.mono_ms(c->arg);
+        conn->recurring = g_list_append(NULL, cmd);
+    }
+    fail_monitors(c, conn, "Lost connection to remote executor");
+}
+
+void remote_lost(struct crmd *c, const char *name)
+{
+    struct exec_node *node = remote_find(c, name);
+    struct remote_conn *conn = node ? node->remote : NULL;
+
+    if (conn == NULL) {
+        return;
+    }
+    conn->dropped = node->connected || conn->dropped;
+    node->connected = false;
+    proxy_close_node(c, name);
+    if (conn->current && strcmp(conn->current->action, "monitor") == 0) {
+        finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_ERROR,
+               "Remote connection unexpectedly dropped during monitor");
+        return;
+    }
+    if (conn->current || !conn->active) {
+        return;
+    }
+    if (node->in_maintenance) {
+        lost_in_maintenance(c, node);
+    } else {
+        log_err("Lost connection to Pacemaker Remote node %s", name);
+        fail_connection(c, conn);
+    }
+}
+
+/* The cluster uses a node whose connection was lost: it may have been told, and the failure cleaned up before
+ * anybody could act on it. */
+void remote_still_lost(struct crmd *c, const char *name)
+{
+    const struct exec_node *node = remote_find(c, name);
+    struct remote_conn *conn = node ? node->remote : NULL;
+
+    if (conn && conn->active && !node->connected && conn->current == NULL && conn->queue == NULL
+        && conn->recurring == NULL && conn->done == NULL) {
+        fail_connection(c, conn);
+    }
+}
+
+bool remote_is_guest(struct crmd *c, const char *name)
+{
+    const struct exec_node *node = remote_find(c, name);
+
+    return node && node->remote && node->remote->guest;
+}
+
+bool remote_inherits(const struct exec_node *node, const xmlNode *state)
+{
+    const char *life = xml_get(state, "executor_life");
+
+    return node->remote && node->remote->taken_over
+        && (life == NULL || node->remote->life == NULL || same_text(life, node->remote->life));
+}
+
+/* Results that a former host's operations still produce after the connection moved. */
+bool remote_ignores_results(const struct exec_node *node)
+{
+    return node->remote && node->remote->takeover == TAKEOVER_COMPLETE;
+}
+
+/* ---- timers ---- */
+
+static void command_timer(struct crmd *c, struct exec_node *node)
+{
+    struct remote_conn *conn = node->remote;
+
+    conn->timer = 0;
+    if (conn->current == NULL) {
+        return;
+    }
+    if (conn->retrying) {
+        connect_now(c, node);
+    } else if (strcmp(conn->current->action, "stop") == 0) {
+        log_warn("No other node took over the connection to %s", node->name);
+        conn->takeover = TAKEOVER_NONE;
+        stop_now(c, node);
+    } else if (strcmp(conn->current->action, "monitor") == 0) {
+        finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, "Remote executor did not respond");
+        conn->dropped = true;
+        disconnect(c, node);
+    }
+}
+
+static bool interval_timer(struct crmd *c, struct remote_conn *conn, unsigned id)
+{
+    for (GList *item = conn->recurring; item; item = item->next) {
+        struct remote_cmd *cmd = item->data;
+
+        if (cmd->timer == id) {
+            cmd->timer = 0;
+            cmd->queued_ms = c->ops.mono_ms(c->arg);
+            conn->recurring = g_list_delete_link(conn->recurring, item);
+            conn->queue = g_list_append(conn->queue, cmd);
+            wake(c, conn);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool remote_timer(struct crmd *c, unsigned id)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, c->lrm->remotes);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        struct exec_node *node = value;
+        struct remote_conn *conn = node->remote;
+
+        if (conn == NULL) {
+            continue;
+        }
+        if (conn->wakeup == id) {
+            conn->wakeup = 0;
+            work(c, node);
+            return true;
+        }
+        if (conn->timer == id) {
+            command_timer(c, node);
+            return true;
+        }
+        if (conn->knock == id) {
+            conn->knock = 0;
+            knock(c, node);
+            return true;
+        }
+        if (interval_timer(c, conn, id)) {
+            return true;
+        }
+    }
+    return false;
+}

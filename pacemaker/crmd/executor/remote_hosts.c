@@ -1,0 +1,62 @@
+/* Which cluster node holds the connection of each remote node (controller.md §5.13). */
+#include "pacemaker/crmd/executor/executor_private.h"
+
+#define HOSTS_MAX 10000u
+/* A host is noticed to be lost some time after it has ended. An executor that started in between is a new
+ * one, although nobody saw the old one end. */
+#define NOTICE_S 20
+
+/* host NULL: it is not known. */
+static void set_host(struct crmd *c, const char *node, const char *host)
+{
+    if (node == NULL) {
+        return;
+    }
+    g_hash_table_remove(c->lrm->remote_hosts, node);
+    if (host != NULL && g_hash_table_size(c->lrm->remote_hosts) < HOSTS_MAX) {
+        g_hash_table_insert(c->lrm->remote_hosts, g_strdup(node), g_strdup(host));
+    }
+}
+
+void remote_hosts_learn(struct crmd *c, const xmlNode *msg)
+{
+    const char *task = xml_get(msg, "crm_task");
+
+    if (same_text(task, "remote_state")) {
+        set_host(c, xml_id(msg), xml_get_true(msg, "in_ccm") ? xml_get(msg, "connection_host") : NULL);
+    } else if (same_text(task, "join_ack_nack") && xml_get_true(msg, "join_ack_nack") &&
+               !same_name(xml_get(msg, "src"), c->name)) {
+        g_hash_table_remove_all(c->lrm->remote_hosts); /* it may have missed messages while it was away */
+        xml_foreach(node, xml_first(msg, "nodes"), "node") {
+            set_host(c, xml_id(node), xml_get(node, "connection_host"));
+        }
+    }
+}
+
+void remote_hosts_add_to_welcome(struct crmd *c, xmlNode *ack)
+{
+    GList *names = g_list_sort(g_hash_table_get_keys(c->lrm->remote_hosts), (GCompareFunc)strcmp);
+    xmlNode *nodes = names != NULL ? xml_add(ack, "nodes") : NULL;
+
+    for (const GList *item = names; item != NULL; item = item->next) {
+        xmlNode *node = xml_add(nodes, "node");
+
+        xml_set(node, "id", item->data);
+        xml_set(node, "state", "member");
+        xml_set(node, "connection_host", g_hash_table_lookup(c->lrm->remote_hosts, item->data));
+    }
+    g_list_free(names);
+}
+
+bool remote_outlived_host(struct crmd *c, const char *node, long long uptime_s)
+{
+    const char *name = g_hash_table_lookup(c->lrm->remote_hosts, node);
+    const peer_t *host = name != NULL ? peers_find(c->peers, 0, name) : NULL;
+
+    if (host == NULL || host->state != PEER_LOST || host->when_lost <= 0) {
+        return false;
+    }
+    long long lost_for_s = c->ops.wall(c->arg) - host->when_lost;
+
+    return lost_for_s >= 0 && uptime_s >= lost_for_s + NOTICE_S;
+}

@@ -1,0 +1,535 @@
+/* The controller's part in watchdog fencing (controller.md §9.4).
+ *
+ * A lost node counts as self-fenced after stonith-watchdog-timeout, which is true only if sbd ran there. Two
+ * rules make it so:
+ *   1. Controllers record each node's sbd in the configuration, and a Quorate fencer counts on no node
+ *      without a suitable record.
+ *   2. A node without a suitable sbd leaves the cluster, because an upstream fencer counts on every node. It
+ *      stays only if it is known that no fencer would count on any cluster node.
+ * Nodes older than Pacemaker 3.0.2 see only the former names of the options. Both rules allow for that. */
+#include "pacemaker/crmd/executor/executor_private.h"
+
+#include "stonithd/devices/cib_devices.h"
+#include "stonithd/devices/self_fencing.h"
+
+#define INTRODUCTION "sbd-recorded"
+#define SETTLE_TICKS 3U  /* by then a node has made its own check, or has been asked to probe */
+#define STARTUP_TICKS 2U /* by then a remote node's connection has started, and so has its sbd */
+#define RETRY_TICKS 10U  /* after a record was refused */
+
+/* A peer's controller, or a remote node that is connected here. */
+struct contact {
+    bool reports;   /* of a peer: it keeps its own record, and its fencer follows rule 1 */
+    long long sbd;  /* of a remote node: what it reported, or SBD_UNKNOWN */
+    bool expected;  /* to self-fence */
+    bool told;      /* a remote node has checked a timeout other than 0 ... */
+    bool current;   /* ... and it has checked the one that applies now */
+    unsigned ticks; /* since it came, or since the timeout changed */
+};
+
+struct watchdog {
+    bool involved; /* sbd or the option has been seen; other clusters pay nothing */
+    bool querying, query_again;
+    xmlNode *cib; /* the configuration alone; NULL before the first answer */
+    long long timeout_ms, sbd;
+    long long former_timeout_ms; /* what older nodes take for the timeout */
+    bool expected;               /* this node is expected to self-fence */
+    GHashTable *peers, *remotes; /* name -> struct contact */
+    unsigned writes, pause_ticks, joined_ticks;
+    bool warned, leaving, exits_at_once;
+};
+
+static void record(struct crmd *c, const char *node, const char *id, long long sbd);
+static void read_configuration(struct crmd *c);
+
+struct watchdog *watchdog_new(void)
+{
+    struct watchdog *w = g_new0(struct watchdog, 1);
+
+    w->peers = name_table(g_free);
+    w->remotes = name_table(g_free);
+    return w;
+}
+
+void watchdog_free(struct watchdog *w)
+{
+    xml_free(w->cib);
+    g_hash_table_destroy(w->peers);
+    g_hash_table_destroy(w->remotes);
+    g_free(w);
+}
+
+static bool is_expected(struct crmd *c, const char *node)
+{
+    struct iso_now now = {.epoch = c->ops.wall(c->arg)};
+
+    return c->lrm->watchdog->cib != NULL && self_fencing_expected(c->lrm->watchdog->cib, node, now);
+}
+
+/* ---- whether this node may take part ---- */
+
+static bool is_counted_on(xmlNode *cib, const char *node, void *arg)
+{
+    return sbd_suits(sbd_recorded(cib, node), watchdog_timeout_of(cib));
+}
+
+/* Of a node that is away, a record that it wrote itself shows that its fencer follows rule 1. */
+static bool may_count_on_all(xmlNode *cib, const char *node, void *arg)
+{
+    const struct crmd *c = arg;
+    const struct contact *peer = g_hash_table_lookup(c->lrm->watchdog->peers, node);
+
+    if (same_name(node, c->name)) {
+        return false;
+    }
+    return peer != NULL ? !peer->reports : sbd_recorded(cib, node) < SBD_NONE;
+}
+
+/* Does some fencer count on the watchdog of some cluster node? */
+static bool in_effect(struct crmd *c)
+{
+    xmlNode *cib = c->lrm->watchdog->cib;
+
+    if (cib == NULL || bool_parse(cib_option(cib, "fencing-enabled")) == 0) {
+        return false;
+    }
+    return any_cluster_node(cib, is_counted_on, NULL) || any_cluster_node(cib, may_count_on_all, c);
+}
+
+static bool lacks_sbd(const struct watchdog *w)
+{
+    return w->expected && !sbd_suits(w->sbd, w->timeout_ms);
+}
+
+/* The new names may turn watchdog fencing off, or allow a slower sbd, without an older fencer knowing. */
+static bool fails_older_fencer(struct crmd *c)
+{
+    const struct watchdog *w = c->lrm->watchdog;
+    struct iso_now now = {.epoch = c->ops.wall(c->arg)};
+
+    if (w->former_timeout_ms == 0 || sbd_suits(w->sbd, w->former_timeout_ms) ||
+        bool_parse(cib_option_formerly(w->cib, "fencing-enabled")) == 0) {
+        return false;
+    }
+    return self_fencing_covers(w->cib, c->name, now) && any_cluster_node(w->cib, may_count_on_all, c);
+}
+
+static bool must_leave(struct crmd *c)
+{
+    return c->first_join_done && ((lacks_sbd(c->lrm->watchdog) && in_effect(c)) || fails_older_fencer(c));
+}
+
+/* Would some fencer count this node as self-fenced if it were lost now? */
+static bool is_exposed(struct crmd *c)
+{
+    xmlNode *cib = c->lrm->watchdog->cib;
+
+    return is_counted_on(cib, c->name, NULL) || any_cluster_node(cib, may_count_on_all, c);
+}
+
+static void find_vanished(peer_t *peer, void *found)
+{
+    *(bool *)found = *(bool *)found || (peer->state == PEER_LOST && peer->went_dark);
+}
+
+static bool is_cut_off(struct crmd *c)
+{
+    bool vanished = false;
+
+    peers_foreach(c->peers, find_vanished, &vanished);
+    return vanished && c->ever_quorate && !c->quorate;
+}
+
+static void leave(struct crmd *c)
+{
+    if (crmd_has(c, F_SHUTDOWN)) {
+        return;
+    }
+    log_crit("Shutting down: this node must not run resources without a suitable sbd");
+    if (c->quorate) {
+        record(c, c->name, c->uuid, c->lrm->watchdog->sbd); /* there may be no later chance */
+    }
+    c->lrm->watchdog->leaving = true;
+    /* what the last probes find is left to one more controller: former_overlooked() */
+    c->leaves_after_join = c->settings.first_life;
+    c->signal_expected = true;
+    start_shutdown(c);
+}
+
+static void warn_once(struct crmd *c)
+{
+    struct watchdog *w = c->lrm->watchdog;
+
+    if (lacks_sbd(w) && !w->warned) {
+        g_autofree char *problem = self_fencing_problem(c->name, w->sbd, w->timeout_ms);
+
+        log_err("%s", problem);
+    }
+    w->warned = lacks_sbd(w);
+}
+
+/* Rule 2. Only a node that is counted on in error, and can no longer say so, resets itself. */
+static void enforce(struct crmd *c)
+{
+    struct watchdog *w = c->lrm->watchdog;
+    bool runs_resources = lrm_has_begun(c);
+    bool probed = w->joined_ticks >= SETTLE_TICKS && g_hash_table_size(c->lrm->local->pending) == 0;
+
+    warn_once(c);
+    if (!must_leave(c)) {
+        w->exits_at_once = false;
+    } else if (runs_resources && is_exposed(c) && is_cut_off(c)) {
+        log_crit("Quorum lost without a suitable sbd while peers count on the watchdog: panicking this host");
+        c->ops.panic(c->arg);
+    } else if (w->exits_at_once && !is_exposed(c)) {
+        if (sbd_recorded(w->cib, c->name) == w->sbd || !c->quorate) {
+            log_crit("Shutting down: stonith-watchdog-timeout is configured but sbd does not run; resources "
+                     "are left as they are");
+            crmd_quit(c, CRM_EX_FATAL);
+        }
+    } else if (runs_resources || (c->quorate && probed)) {
+        leave(c);
+    }
+}
+
+void watchdog_before_start(struct crmd *c)
+{
+    if (must_leave(c)) {
+        leave(c);
+    }
+}
+
+bool watchdog_made_us_leave(const struct crmd *c)
+{
+    return c->lrm->watchdog->leaving;
+}
+
+/* ---- records ---- */
+
+static void written(struct crmd *c, int call_id, int rc, const xmlNode *output, void *node)
+{
+    c->lrm->watchdog->writes--;
+    if (rc < 0) {
+        log_warn("Could not record the state of sbd on %s: %s", (const char *)node, pcmk_strerror(rc));
+        c->lrm->watchdog->pause_ticks = RETRY_TICKS;
+    }
+}
+
+/* id NULL: a remote node. */
+static void record(struct crmd *c, const char *node, const char *id, long long sbd)
+{
+    struct watchdog *w = c->lrm->watchdog;
+    bool remove = sbd == SBD_UNKNOWN;
+
+    if (sbd_recorded(w->cib, node) == sbd) {
+        return;
+    }
+    XML_AUTO xmlNode *data =
+        remove ? xml_copy(sbd_record_pair(w->cib, node)) : sbd_record_new(w->cib, node, id, sbd);
+
+    log_info("Updating the node attribute " SBD_ATTRIBUTE " of %s", node);
+    w->writes++;
+    core_cib_call(c, remove ? "cib_delete" : "cib_modify", "nodes", data, CIB_QUORUM_OVERRIDE, written,
+                  g_strdup(node), g_free);
+}
+
+/* Without sbd, the option and an earlier record there is nothing to say. */
+static void record_report(struct crmd *c, const char *node, const char *id, long long sbd)
+{
+    struct watchdog *w = c->lrm->watchdog;
+
+    if (sbd > 0 || w->timeout_ms != 0 || sbd_recorded(w->cib, node) != SBD_UNKNOWN) {
+        record(c, node, id, sbd);
+    }
+}
+
+/* An upstream controller exits when its node is expected to self-fence and its sbd does not suit. That it
+ * stays proves nothing about a timeout that it may not see. */
+static void record_survivor(struct crmd *c, const peer_t *peer, const struct contact *contact)
+{
+    bool checked = contact->expected && c->lrm->watchdog->former_timeout_ms == c->lrm->watchdog->timeout_ms;
+
+    if (contact->ticks >= SETTLE_TICKS) {
+        record(c, peer->name, peer->uuid, checked ? SBD_ASSUMED : SBD_UNKNOWN);
+    }
+}
+
+/* Under a remote executor that does not report, sbd runs but never resets the node (execd_answer_ping()).
+ * Only an administrator who knows better can say "assumed" of it. */
+static void record_remote(struct crmd *c, const char *name, const struct contact *remote)
+{
+    if (remote->sbd != SBD_UNKNOWN) {
+        record_report(c, name, NULL, remote->sbd);
+    } else if (sbd_recorded(c->lrm->watchdog->cib, name) != SBD_ASSUMED) {
+        record(c, name, NULL, SBD_UNKNOWN);
+    }
+}
+
+/* Rule 1. A record is a change of the configuration, so only a member of a quorate partition makes one. */
+static void update_records(struct crmd *c)
+{
+    struct watchdog *w = c->lrm->watchdog;
+    bool member = c->state == S_NOT_DC || c->state == S_IDLE || c->state == S_POLICY_ENGINE ||
+                  c->state == S_TRANSITION_ENGINE;
+    GHashTableIter iter;
+    gpointer name, value;
+
+    if (!member || !c->quorate || w->querying || w->writes > 0 || w->pause_ticks > 0) {
+        return;
+    }
+    record_report(c, c->name, c->uuid, w->sbd);
+    g_hash_table_iter_init(&iter, w->peers);
+    while (g_hash_table_iter_next(&iter, &name, &value)) {
+        const peer_t *peer = peers_find(c->peers, 0, name);
+
+        if (!((struct contact *)value)->reports && peer != NULL && peer_active(peer) && peer->uuid != NULL) {
+            record_survivor(c, peer, value);
+        }
+    }
+    g_hash_table_iter_init(&iter, w->remotes);
+    while (g_hash_table_iter_next(&iter, &name, &value)) {
+        record_remote(c, name, value);
+    }
+}
+
+/* ---- remote nodes ---- */
+
+static gboolean is_disconnected(gpointer name, gpointer contact, gpointer c)
+{
+    const struct exec_node *node = lrm_node_find(c, name);
+
+    return node == NULL || !node->connected || remote_is_guest(c, name);
+}
+
+static bool is_known_to_lack(const struct crmd *c, const struct contact *remote)
+{
+    return remote->sbd != SBD_UNKNOWN && !sbd_suits(remote->sbd, c->lrm->watchdog->timeout_ms);
+}
+
+/* A remote node leaves when it is given a timeout that its sbd does not suit: rule 2 holds for it, too. */
+static bool binds_remote(struct crmd *c, const struct contact *remote)
+{
+    return remote->expected && (!is_known_to_lack(c, remote) || in_effect(c));
+}
+
+static void send_check(struct crmd *c, const char *name, struct contact *remote)
+{
+    remote->told = binds_remote(c, remote);
+    remote->current = true;
+    c->ops.remote_check_watchdog(
+        c->arg, name, remote->told ? cib_option(c->lrm->watchdog->cib, "fencing-watchdog-timeout") : "0");
+}
+
+/* One that lacks sbd asks to be shut down. That request would be erased with the node's old attributes while
+ * its connection starts. */
+static bool may_check(const struct crmd *c, const struct contact *remote)
+{
+    return !is_known_to_lack(c, remote) || remote->ticks >= STARTUP_TICKS;
+}
+
+bool watchdog_bars_remote(struct crmd *c, const char *name)
+{
+    struct contact *remote = name != NULL ? g_hash_table_lookup(c->lrm->watchdog->remotes, name) : NULL;
+    bool barred = remote != NULL && is_known_to_lack(c, remote) && binds_remote(c, remote);
+
+    if (barred && !remote->told) {
+        send_check(c, name, remote);
+    }
+    return barred;
+}
+
+void watchdog_check_remote(struct crmd *c, const char *name)
+{
+    struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, name);
+
+    if (remote != NULL && may_check(c, remote)) {
+        send_check(c, name, remote);
+    }
+}
+
+static void check_remotes(struct crmd *c)
+{
+    GHashTableIter iter;
+    gpointer name, value;
+
+    g_hash_table_iter_init(&iter, c->lrm->watchdog->remotes);
+    while (g_hash_table_iter_next(&iter, &name, &value)) {
+        const struct contact *remote = value;
+        bool ready = remote->sbd != SBD_UNKNOWN || remote->ticks >= STARTUP_TICKS;
+
+        if (ready && (!remote->current || remote->told != binds_remote(c, remote))) {
+            watchdog_check_remote(c, name);
+        }
+    }
+}
+
+static void get_involved(struct crmd *c)
+{
+    if (!c->lrm->watchdog->involved) {
+        c->lrm->watchdog->involved = true;
+        read_configuration(c);
+        fsa_timer_run(c, CRMD_TIMER_WATCHDOG);
+    }
+}
+
+void crmd_remote_sbd(crmd_t *c, const char *name, long long sbd_ms)
+{
+    struct contact remote = {.sbd = sbd_ms < 0 ? SBD_UNKNOWN : sbd_ms};
+
+    if (c->stopped || is_disconnected((gpointer)(uintptr_t)name, NULL, c)) {
+        return;
+    }
+    remote.expected = is_expected(c, name);
+    g_hash_table_replace(c->lrm->watchdog->remotes, g_strdup(name), g_memdup2(&remote, sizeof remote));
+    if (remote.sbd > 0) {
+        get_involved(c);
+    }
+    watchdog_review(c);
+}
+
+/* ---- peers ---- */
+
+void watchdog_introduce(xmlNode *msg)
+{
+    xml_set_bool(msg, INTRODUCTION, true);
+}
+
+void watchdog_peer_message(struct crmd *c, const char *sender, const xmlNode *msg)
+{
+    const char *task = xml_get(msg, "crm_task");
+    bool first = same_text(task, "hello") || same_text(task, "join_offer") || same_text(task, "join_request");
+
+    if (first && !same_name(sender, c->name) && !g_hash_table_contains(c->lrm->watchdog->peers, sender)) {
+        struct contact peer = {.reports = xml_get_true(msg, INTRODUCTION)};
+
+        peer.expected = is_expected(c, sender);
+        g_hash_table_insert(c->lrm->watchdog->peers, g_strdup(sender), g_memdup2(&peer, sizeof peer));
+    }
+}
+
+void watchdog_peer_left(struct crmd *c, const char *name)
+{
+    g_hash_table_remove(c->lrm->watchdog->peers, name);
+}
+
+/* ---- events ---- */
+
+void watchdog_review(struct crmd *c)
+{
+    struct watchdog *w = c->lrm->watchdog;
+
+    if (w->cib == NULL || c->stopped || c->name == NULL || !crmd_has(c, F_CIB_CONNECTED)) {
+        return;
+    }
+    w->sbd = c->ops.sbd_timeout_ms(c->arg);
+    g_hash_table_foreach_remove(w->remotes, is_disconnected, c);
+    update_records(c);
+    check_remotes(c);
+    enforce(c);
+}
+
+static void reconsider(struct crmd *c, GHashTable *contacts, bool timeout_changed)
+{
+    GHashTableIter iter;
+    gpointer name, value;
+
+    g_hash_table_iter_init(&iter, contacts);
+    while (g_hash_table_iter_next(&iter, &name, &value)) {
+        struct contact *contact = value;
+        bool expected = is_expected(c, name);
+
+        if (timeout_changed || expected != contact->expected) {
+            contact->expected = expected;
+            contact->current = false;
+            contact->ticks = 0;
+        }
+    }
+}
+
+static bool asks_for_sbd(const struct watchdog *w)
+{
+    return w->expected && bool_parse(cib_option(w->cib, "fencing-enabled")) != 0;
+}
+
+/* When an administrator turns watchdog fencing on and has forgotten sbd on a busy node, its controller exits
+ * and leaves the resources running, as upstream's does; but only if no fencer will count on that node. */
+static void take_configuration(struct crmd *c, const xmlNode *configuration)
+{
+    struct watchdog *w = c->lrm->watchdog;
+    bool was_asked = asks_for_sbd(w);
+    long long old_timeout_ms = w->timeout_ms, old_former_ms = w->former_timeout_ms;
+
+    xml_free(w->cib);
+    w->cib = xml_new("cib");
+    xml_add_copy(w->cib, configuration);
+    w->timeout_ms = watchdog_timeout_of(w->cib);
+    w->former_timeout_ms = watchdog_timeout_formerly(w->cib);
+    w->expected = c->name != NULL && is_expected(c, c->name);
+    w->sbd = c->ops.sbd_timeout_ms(c->arg);
+    if (!was_asked && asks_for_sbd(w)) {
+        w->exits_at_once = w->sbd == SBD_NONE && lrm_has_begun(c);
+    }
+    reconsider(c, w->peers, w->timeout_ms != old_timeout_ms || w->former_timeout_ms != old_former_ms);
+    reconsider(c, w->remotes, w->timeout_ms != old_timeout_ms);
+}
+
+static void configuration_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
+{
+    struct watchdog *w = c->lrm->watchdog;
+
+    w->querying = false;
+    if (rc != 0 || !xml_is(output, "configuration")) {
+        log_err("Could not read the configuration for watchdog fencing: %s", pcmk_strerror(rc));
+        FSA_ERROR(c, I_ERROR);
+        return;
+    }
+    take_configuration(c, output);
+    if (w->query_again) {
+        read_configuration(c);
+    }
+    watchdog_review(c);
+}
+
+static void read_configuration(struct crmd *c)
+{
+    struct watchdog *w = c->lrm->watchdog;
+
+    w->query_again = w->querying;
+    if (!w->querying) {
+        w->querying = true;
+        core_cib_call(c, "cib_query", "configuration", NULL, CIB_SCOPE_LOCAL, configuration_read, NULL, NULL);
+    }
+}
+
+void watchdog_options_read(struct crmd *c, bool recorded)
+{
+    if (recorded || option_is_set(c, "fencing-watchdog-timeout") || c->ops.sbd_timeout_ms(c->arg) > 0) {
+        get_involved(c);
+    }
+}
+
+void watchdog_cib_changed(struct crmd *c, const xmlNode *patchset)
+{
+    if (c->lrm->watchdog->involved && cib_patch_matters(patchset)) {
+        read_configuration(c);
+    }
+}
+
+static void count_tick(gpointer name, gpointer value, gpointer arg)
+{
+    struct contact *contact = value;
+
+    contact->ticks = MIN(contact->ticks + 1, SETTLE_TICKS);
+}
+
+void watchdog_tick(struct crmd *c)
+{
+    struct watchdog *w = c->lrm->watchdog;
+
+    fsa_timer_run(c, CRMD_TIMER_WATCHDOG);
+    g_hash_table_foreach(w->peers, count_tick, NULL);
+    g_hash_table_foreach(w->remotes, count_tick, NULL);
+    w->joined_ticks = c->dc != NULL && c->first_join_done ? MIN(w->joined_ticks + 1, SETTLE_TICKS) : 0;
+    w->pause_ticks -= w->pause_ticks > 0;
+    watchdog_review(c);
+}

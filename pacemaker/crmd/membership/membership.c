@@ -1,0 +1,573 @@
+/* Peers: what corosync says about them and what is written about them (controller.md §2). */
+#include "pacemaker/crmd/membership/membership_private.h"
+
+#include "pacemaker/common/config/node_state.h"
+
+#define CONTROLLER_RETURN_MS 3000
+
+struct membership *membership_new(void)
+{
+    struct membership *members = g_new0(struct membership, 1);
+
+    members->gone = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    members->quorate_with = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    members->with_lineage = name_table(NULL);
+    members->generations = name_table(g_free);
+    members->known_nodes = name_table(g_free);
+    members->announced = name_table(NULL);
+    members->wishes = name_table(NULL);
+    return members;
+}
+
+void membership_free(struct membership *members)
+{
+    election_free(members->election);
+    g_hash_table_destroy(members->gone);
+    g_hash_table_destroy(members->quorate_with);
+    g_hash_table_destroy(members->with_lineage);
+    g_hash_table_destroy(members->generations);
+    g_hash_table_destroy(members->known_nodes);
+    g_hash_table_destroy(members->announced);
+    g_hash_table_destroy(members->wishes);
+    g_free(members);
+}
+
+const char *peer_state_text(const peer_t *peer)
+{
+    switch (peer->state) {
+        case PEER_MEMBER: return "member";
+        case PEER_LOST: return "lost";
+        default: return NULL;
+    }
+}
+
+peer_t *local_peer(struct crmd *c)
+{
+    return peers_get(c->peers, c->id, c->name);
+}
+
+const char *node_uuid(struct crmd *c, const char *name)
+{
+    peer_t *peer = name ? peers_find_remote(c->peers, name) : NULL;
+
+    if (peer == NULL && name) {
+        peer = peers_find(c->peers, 0, name);
+    }
+    if (peer && peer->uuid) {
+        return peer->uuid;
+    }
+    return name ? g_hash_table_lookup(c->members->known_nodes, name) : NULL;
+}
+
+void set_expected(struct crmd *c, peer_t *peer, const char *expected)
+{
+    (void)c;
+    if (peer == NULL || peer->remote) {
+        return;
+    }
+    peer->wants_down = false;
+    if (same_text(peer->expected, expected)) {
+        return;
+    }
+    log_info("%s: Node %s[%u] - expected state is now %s (was %s)", __func__, text_or(peer->name, "unknown"),
+             peer->id, expected, text_or(peer->expected, "unset"));
+    free(peer->expected);
+    peer->expected = g_strdup(expected);
+}
+
+void expect_to_leave(struct crmd *c, peer_t *peer)
+{
+    if (peer && !peer->remote && !same_text(peer->expected, "down")) {
+        set_expected(c, peer, "down");
+        peer->wants_down = true;
+    }
+}
+
+/* ---- the DC ---- */
+
+void set_dc(struct crmd *c, const char *name, const char *version)
+{
+    char *last = g_strdup(c->dc);
+
+    replace_text(&c->dc, name);
+    replace_text(&c->dc_version, version);
+    if (name) {
+        replace_text(&c->dialect, version);
+        g_hash_table_remove_all(c->members->announced);
+    }
+    if (name == NULL && last) {
+        log_info("Unset DC (was %s)", last);
+    } else if (name && !same_name(name, last)) {
+        peer_t *peer = peers_find(c->peers, 0, name);
+
+        log_info("Set DC to %s (%s)", name, text_or(version, "unknown version"));
+        set_expected(c, peer, "member");
+    }
+    g_free(last);
+}
+
+bool accept_dc(struct crmd *c, const xmlNode *msg)
+{
+    const char *name = xml_get(msg, "src");
+    const char *version = xml_get(msg, "version");
+    bool invalid = name == NULL || version == NULL;
+
+    if (!invalid && crmd_has(c, F_THE_DC) && !same_name(name, c->name)) {
+        invalid = true;
+    } else if (!invalid && c->dc && !same_name(c->dc, name)) {
+        invalid = true;
+    }
+    if (invalid) {
+        log_warn("Not accepting %s as DC from %s: %s is known", text_or(name, "a sender without name"),
+                 text_or(xml_get(msg, "crm_task"), "message"), text_or(c->dc, "another"));
+        fsa_add_actions(c, A_CL_JOIN_QUERY | A_DC_TIMER_START);
+        return false;
+    }
+    set_dc(c, name, version);
+    return true;
+}
+
+/* ---- node_state ---- */
+
+xmlNode *node_state_add(struct crmd *c, xmlNode *parent, const peer_t *peer, unsigned flags,
+                        const char *source)
+{
+    if (peer == NULL || peer->state == PEER_UNKNOWN || peer->name == NULL || peer->uuid == NULL) {
+        return NULL;
+    }
+
+    xmlNode *node = xml_add(parent, "node_state");
+
+    if (peer->remote) {
+        xml_set(node, "remote_node", "true");
+    }
+    xml_set(node, "id", peer->uuid);
+    xml_set(node, "uname", peer->name);
+    node_times_write(c, node, peer, flags);
+    if (!peer->remote) {
+        if (flags & UPDATE_JOIN) {
+            xml_set(node, "join", peer->join_phase > JOIN_NONE ? "member" : "down");
+        }
+        if ((flags & UPDATE_EXPECTED) && peer->expected) {
+            xml_set(node, "expected", peer->expected);
+        }
+    }
+    xml_set(node, "crm-debug-origin", source);
+    return node;
+}
+
+struct states_update {
+    struct crmd *c;
+    xmlNode *parent;
+    unsigned flags;
+    const char *source;
+};
+
+static void add_state(peer_t *peer, void *arg)
+{
+    struct states_update *update = arg;
+
+    node_state_add(update->c, update->parent, peer, update->flags, update->source);
+}
+
+static void drop_conflicting_node(struct crmd *c, const xmlNode *node)
+{
+    const char *id = xml_id(node);
+    const char *name = xml_get(node, "uname");
+
+    if (id == NULL || name == NULL || peers_find_uuid(c->peers, id)) {
+        return;
+    }
+    log_notice("Deleting unknown node %s/%s from the configuration: its name belongs to another", id, name);
+
+    xmlNode *entry XML_AUTO = xml_new("node");
+    xmlNode *state XML_AUTO = xml_new("node_state");
+
+    xml_set(entry, "id", id);
+    xml_set(entry, "uname", name);
+    xml_set(state, "id", id);
+    xml_set(state, "uname", name);
+    core_cib_call(c, "cib_delete", "nodes", entry, CIB_QUORUM_OVERRIDE, NULL, NULL, NULL);
+    core_cib_call(c, "cib_delete", "status", state, CIB_QUORUM_OVERRIDE, NULL, NULL, NULL);
+}
+
+static void conflicting_found(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
+{
+    (void)call_id;
+    (void)data;
+    if (rc != 0 || output == NULL) {
+        return;
+    }
+    if (xml_is(output, "node")) {
+        drop_conflicting_node(c, output);
+        return;
+    }
+    xml_foreach(node, output, "node") {
+        drop_conflicting_node(c, node);
+    }
+}
+
+static void add_node(peer_t *peer, void *arg)
+{
+    struct states_update *update = arg;
+
+    if (peer->name == NULL || peer->uuid == NULL) {
+        return;
+    }
+
+    xmlNode *node = xml_add(update->parent, "node");
+    char *xpath =
+        g_strdup_printf("/cib/configuration/nodes/node[@uname='%s'][@id!='%s']", peer->name, peer->uuid);
+
+    xml_set(node, "id", peer->uuid);
+    xml_set(node, "uname", peer->name);
+    core_cib_call(update->c, "cib_query", xpath, NULL, CIB_SCOPE_LOCAL | CIB_XPATH, conflicting_found, NULL,
+                  NULL);
+    g_free(xpath);
+}
+
+/* The peer cache holds corosync's whole node list from the start on. */
+void write_nodes(struct crmd *c)
+{
+    xmlNode *nodes XML_AUTO = xml_new("nodes");
+    struct states_update update = {c, nodes, 0, __func__};
+
+    peers_foreach(c->peers, add_node, &update);
+    core_cib_call(c, "cib_modify", "nodes", nodes, CIB_SCOPE_LOCAL | CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE,
+                  cib_check_error, (void *)"Update of the nodes section", NULL);
+}
+
+void write_node_states(struct crmd *c, unsigned flags, const char *source)
+{
+    xmlNode *status XML_AUTO = xml_new("status");
+    struct states_update update = {c, status, flags, source};
+
+    write_nodes(c);
+    if (!crmd_has(c, F_THE_DC)) {
+        return;
+    }
+    peers_foreach(c->peers, add_state, &update);
+    peers_foreach_remote(c->peers, add_state, &update);
+    core_cib_call(c, "cib_modify", "status", status, CIB_SCOPE_LOCAL | CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE,
+             cib_check_error, (void *)"Update of node states", NULL);
+}
+
+static void erase_done(struct crmd *c, int call_id, int rc, const xmlNode *output, void *xpath)
+{
+    (void)c;
+    (void)output;
+    if (rc >= 0) {
+        log_info("Deletion of %s: %s | call=%d", (const char *)xpath, "OK", call_id);
+    } else {
+        log_warn("Deletion of %s failed: %s | call=%d", (const char *)xpath, pcmk_strerror(rc), call_id);
+    }
+}
+
+#define UNLOCKED_PATH STATE_PATH "//lrm_rsc_op|" STATE_PATH "//lrm_resource[not(@shutdown-lock)]"
+
+void erase_node_state(struct crmd *c, const char *node, enum state_section what, int extra_options)
+{
+    /* the attribute manager names nodes by their id only: before a DC has written a node's state that is
+     * all there is */
+    g_autofree char *state = g_strdup_printf("/cib/status/node_state[@uname='%s' or @id='%s']", node,
+                                             text_or(node_uuid(c, node), node));
+    char *xpath = NULL;
+
+    switch (what) {
+        case STATE_LRM: xpath = g_strdup_printf(STATE_PATH "/lrm", node); break;
+        case STATE_LRM_UNLOCKED: xpath = g_strdup_printf(UNLOCKED_PATH, node, node); break;
+        case STATE_ATTRS: xpath = g_strdup_printf("%s/transient_attributes", state); break;
+        case STATE_ALL: xpath = g_strdup_printf("%s/*", state); break;
+        case STATE_ALL_UNLOCKED:
+            xpath = g_strdup_printf(UNLOCKED_PATH "|%s/transient_attributes", node, node, state);
+            break;
+    }
+    log_info("Deleting %s", xpath);
+    core_cib_call(c, "cib_delete", xpath, NULL,
+                  CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE | extra_options, erase_done, xpath,
+                  g_free);
+}
+
+/* PCMK_node_start_state: the permanent standby attribute (§6.4). */
+void apply_start_state(struct crmd *c, const char *remote, const char *wanted)
+{
+    const char *name = text_or(remote, c->name), *uuid = text_or(remote, c->uuid);
+    const char *standby = NULL;
+
+    if (wanted == NULL || strcasecmp(wanted, "default") == 0) {
+        return;
+    }
+    if (strcasecmp(wanted, "standby") == 0) {
+        standby = "on";
+    } else if (strcasecmp(wanted, "online") == 0) {
+        standby = "off";
+    } else {
+        log_warn("Unrecognized start state '%s', using 'default' (%s)", wanted, name);
+        return;
+    }
+    log_notice("Forcing node %s into %s state", name, wanted);
+
+    xmlNode *nodes XML_AUTO = xml_new("nodes");
+    xmlNode *node = xml_add(nodes, "node");
+    xmlNode *set = xml_add(node, "instance_attributes");
+    xmlNode *pair = xml_add(set, "nvpair");
+
+    xml_set(node, "id", uuid);
+    xml_set(node, "uname", remote);
+    xml_set(node, "type", remote ? "remote" : NULL);
+    xml_setf(set, "id", "nodes-%s", uuid);
+    xml_setf(pair, "id", "nodes-%s-standby", uuid);
+    xml_set(pair, "name", "standby");
+    xml_set(pair, "value", standby);
+    core_cib_call(c, "cib_modify", "nodes", nodes, CIB_QUORUM_OVERRIDE, cib_check_error,
+                  (void *)"Start state update", NULL);
+}
+
+/* ---- quorum and membership ---- */
+
+static void erase_if_lost(peer_t *peer, void *arg)
+{
+    if (peer->name && peer->state == PEER_LOST) {
+        erase_node_state(arg, peer->name, STATE_ATTRS, CIB_SCOPE_LOCAL);
+    }
+}
+
+/* Nodes may have been lost while there was no DC to erase their attributes. A part without quorum leaves them
+ * alone: its copy of the CIB may be the one that all get later. */
+void erase_lost_attributes(struct crmd *c)
+{
+    if (crmd_has(c, F_THE_DC) && c->quorate) {
+        peers_foreach(c->peers, erase_if_lost, c);
+    }
+}
+
+static void note_quorate(peer_t *peer, void *arg)
+{
+    struct crmd *c = arg;
+
+    if (peer->name == NULL) {
+        return;
+    }
+    if (peer->state != PEER_MEMBER) {
+        g_hash_table_remove(c->members->quorate_with, peer->name);
+    } else if (c->quorate) {
+        g_hash_table_add(c->members->quorate_with, g_strdup(peer->name));
+    }
+}
+
+void note_quorate_peers(struct crmd *c)
+{
+    peers_foreach(c->peers, note_quorate, c);
+}
+
+void mark_late_nodes(struct crmd *c, xmlNode *cib)
+{
+    xml_foreach(state, c->quorate ? NULL : xml_first(cib, "status"), "node_state") {
+        const char *name = xml_get(state, "uname");
+
+        if (name && !g_hash_table_contains(c->members->quorate_with, name)) {
+            xml_set(state, "never-quorate", "true");
+        }
+    }
+}
+
+/* ---- changes of single peers (§2.4) ---- */
+
+static void remember_gone(struct crmd *c, const peer_t *peer)
+{
+    g_hash_table_add(c->members->gone, g_strdup(peer->name));
+}
+
+void forget_gone(struct crmd *c)
+{
+    g_hash_table_remove_all(c->members->gone);
+}
+
+/* Peers that left together with the DC in one configuration change, before the DC's turn came. */
+static void erase_gone(struct crmd *c)
+{
+    GHashTableIter iter;
+    gpointer name;
+
+    g_hash_table_iter_init(&iter, c->members->gone);
+    while (g_hash_table_iter_next(&iter, &name, NULL)) {
+        erase_node_state(c, name, STATE_ATTRS, CIB_SCOPE_LOCAL);
+    }
+    g_hash_table_remove_all(c->members->gone);
+}
+
+/* Is there nobody but us who might erase a node's attributes? The DC may have left just now, too. */
+static bool without_dc(const struct crmd *c)
+{
+    const peer_t *dc = c->dc ? peers_find(c->peers, 0, c->dc) : NULL;
+
+    return dc == NULL || !peer_active(dc);
+}
+
+static void process_left(struct crmd *c, peer_t *peer)
+{
+    if (same_name(peer->name, c->name)) {
+        log_err("Our own process group entry disappeared");
+        fsa_append(c, C_CRMD_STATUS_CALLBACK, I_ERROR, NULL, __func__);
+    } else if (c->dc && same_name(peer->name, c->dc)) {
+        bool old = c->dc_version && version_compare(c->dc_version, "3.0.9") <= 0;
+
+        fsa_append(c, C_CRMD_STATUS_CALLBACK, I_ELECTION, NULL, __func__);
+        if (!old) {
+            erase_node_state(c, peer->name, STATE_ATTRS, CIB_SCOPE_LOCAL);
+        }
+        erase_gone(c);
+    } else if (crmd_has(c, F_THE_DC) || without_dc(c)) {
+        erase_node_state(c, peer->name, STATE_ATTRS, CIB_SCOPE_LOCAL);
+    } else {
+        remember_gone(c, peer);
+    }
+}
+
+static void find_missing_controller(peer_t *peer, void *arg)
+{
+    bool *found = arg;
+    bool has_left = peer->met && (peer->processes & PEER_PROC_CPG) == 0;
+
+    *found = *found || (has_left && peer->state == PEER_MEMBER && !same_text(peer->expected, "down"));
+}
+
+/* A member of the ring whose controller is gone is fenced, unless a new one is there when the DC decides.
+ * Upstream it mostly is: its DC takes 1 s to decide, in which pacemakerd replaces a controller that crashed,
+ * and after a reboot within the token time its corosync takes up to 3 s to join, in which pacemaker starts.
+ * Quorate is faster in both, so its DC waits, and does not fence a node that upstream would take back. */
+unsigned missing_controller_wait_ms(struct crmd *c)
+{
+    long long left = c->members->controller_left_at + CONTROLLER_RETURN_MS - c->ops.mono_ms(c->arg);
+    bool found = false;
+
+    if (left > 0) {
+        peers_foreach(c->peers, find_missing_controller, &found);
+    }
+    return found ? (unsigned)left : 0;
+}
+
+/* The process bit changed. False: no further consequence. */
+bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
+{
+    bool now = (peer->processes & PEER_PROC_CPG) != 0;
+
+    if (now == ((old & PEER_PROC_CPG) != 0)) {
+        return false;
+    }
+    log_info("Node %s is %s a peer | DC=%s old=%#07x new=%#07x", peer->name, now ? "now" : "no longer",
+             text_or(c->dc, "<none>"), old, peer->processes);
+    if (!now) {
+        g_hash_table_remove(c->members->announced, peer->name);
+        g_hash_table_remove(c->members->wishes, peer->name);
+        generations_peer_left(c, peer->name);
+        wishes_renew(c);
+    }
+    if (!now) {
+        elect_peer_lost(c, peer->name);
+    }
+    if (!crmd_has(c, F_CIB_CONNECTED) || c->state == S_STOPPING) {
+        return false;
+    }
+    if (!now) {
+        process_left(c, peer);
+        c->members->controller_left_at = c->ops.mono_ms(c->arg);
+        return true;
+    }
+    if (crmd_has(c, F_THE_DC) || c->dc == NULL) {
+        fsa_timer_run(c, CRMD_TIMER_FENCE_SYNC_SHORT);
+    }
+    return true;
+}
+
+/* What is expected of a peer is the DC's to know. Who was lost with its node before a DC had taken it in, or
+ * while there was none, counts as a member that has to be fenced, and not as one that left in good order: it
+ * may have been a DC itself. Nor has one that only wanted to leave, or whose controller came from another
+ * part of the cluster and ends before it is taken in. */
+void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared)
+{
+    bool unmet = peer->expected == NULL && (crmd_has(c, F_THE_DC) || c->dc == NULL);
+
+    if (peer->remote) {
+        return;
+    }
+    if (appeared && !crmd_has(c, F_THE_DC)) {
+        g_clear_pointer(&peer->expected, free);
+    } else if (!appeared && (peer->went_dark ? unmet || peer->wants_down : unmet && peer->ran_apart)) {
+        set_expected(c, peer, "member");
+    }
+}
+
+/* ---- nodes lost unseen ---- */
+
+static bool is_absent(const struct crmd *c, const xmlNode *state)
+{
+    const peer_t *peer = peers_find_uuid(c->peers, xml_id(state));
+
+    return peer == NULL || peer->state == PEER_UNKNOWN;
+}
+
+void correct_unseen_states(struct crmd *c, xmlNode *cib)
+{
+    xmlNode *status XML_AUTO = xml_new("status");
+
+    xml_foreach(state, xml_first(cib, "status"), "node_state") {
+        if (xml_get_true(state, "remote_node") || !node_state_is_member(state) || xml_id(state) == NULL
+            || !is_absent(c, state)) {
+            continue;
+        }
+        log_notice("Node %s was lost while there was no DC", text_or(xml_get(state, "uname"), xml_id(state)));
+        xml_set(state, "in_ccm", "false");
+        xml_set(state, "crmd", "offline");
+        xml_set(state, "join", "down");
+        xml_copy_attrs(xml_add(status, "node_state"), state);
+    }
+    if (xml_first(status, NULL)) {
+        core_cib_call(c, "cib_modify", "status", status, CIB_SCOPE_LOCAL | CIB_QUORUM_OVERRIDE,
+                      cib_check_error, (void *)"Update of lost nodes", NULL);
+    }
+}
+
+/* ---- nodes known from the configuration ---- */
+
+bool node_known(const struct crmd *c, const char *name)
+{
+    return peers_find(c->peers, 0, name) || peers_find_remote(c->peers, name)
+           || g_hash_table_contains(c->members->known_nodes, name);
+}
+
+static void remember_remote(struct crmd *c, xmlNode *cib, const char *xpath, const char *attribute)
+{
+    xpath_result_t *found = xpath_eval(cib, xpath, NULL);
+
+    for (size_t i = 0; found && i < xpath_count(found); i++) {
+        const char *name = xml_get(xpath_get(found, i), attribute);
+
+        if (name && peers_find_remote(c->peers, name) == NULL) {
+            peers_get_remote(c->peers, name);
+        }
+    }
+    xpath_free(found);
+}
+
+/* Remote and configured nodes, looked up each time the CIB is fetched for the scheduler, which is a part of a
+ * message then. */
+void refresh_node_caches(struct crmd *c, xmlNode *cib)
+{
+    const xmlNode *configuration = xml_first(cib, "configuration");
+
+    g_hash_table_remove_all(c->members->known_nodes);
+    xml_foreach(node, xml_first(configuration, "nodes"), "node") {
+        const char *name = xml_get(node, "uname");
+
+        if (name && xml_id(node)) {
+            g_hash_table_replace(c->members->known_nodes, g_strdup(name), g_strdup(xml_id(node)));
+        }
+    }
+    remember_remote(c, cib, "status/node_state[@remote_node='true']", "uname");
+    remember_remote(c, cib,
+                    "configuration/resources//primitive[@class='ocf'][@provider='pacemaker'][@type='remote']",
+                    "id");
+    remember_remote(c, cib, "configuration/resources//primitive//meta_attributes/nvpair[@name='remote-node']",
+                    "value");
+}

@@ -1,0 +1,113 @@
+/* Peers and what the CIB says about them, the election of the DC, and the phases of the join. */
+#ifndef PCMK_CRMD_MEMBERSHIP_H
+#define PCMK_CRMD_MEMBERSHIP_H
+
+#include "pacemaker/crmd/base/base.h"
+
+/* Phases of a peer's join (peer_t.join_phase). */
+enum join_phase {
+    JOIN_NACK = -1,
+    JOIN_NONE = 0,
+    JOIN_WELCOMED = 1,
+    JOIN_INTEGRATED = 2,
+    JOIN_FINALIZED = 3,
+    JOIN_CONFIRMED = 4,
+};
+
+/* Parts of node_state to write (§2.5). */
+enum node_update {
+    UPDATE_CLUSTER = 0x10,
+    UPDATE_PEER = 0x20,
+    UPDATE_JOIN = 0x40,
+    UPDATE_EXPECTED = 0x100,
+    UPDATE_ALL = UPDATE_CLUSTER | UPDATE_PEER | UPDATE_JOIN | UPDATE_EXPECTED,
+};
+
+enum state_section { STATE_LRM, STATE_LRM_UNLOCKED, STATE_ATTRS, STATE_ALL, STATE_ALL_UNLOCKED };
+
+struct membership *membership_new(void);
+void membership_free(struct membership *members);
+
+/* ---- peers and the DC ---- */
+peer_t *local_peer(struct crmd *c);
+const char *node_uuid(struct crmd *c, const char *name); /* NULL when unknown */
+bool node_known(const struct crmd *c, const char *name);
+const char *peer_state_text(const peer_t *peer);
+void set_expected(struct crmd *c, peer_t *peer, const char *expected);
+void expect_to_leave(struct crmd *c, peer_t *peer); /* it asked for that */
+void set_dc(struct crmd *c, const char *name, const char *version);
+bool accept_dc(struct crmd *c, const xmlNode *msg); /* false: refuse the message (§3.6) */
+/* How long the next decision is to wait for a controller that may return at once; 0: not at all. */
+unsigned missing_controller_wait_ms(struct crmd *c);
+
+/* ---- changes of peers ---- */
+/* A peer's controller has come or gone. False: that has no further consequence. */
+bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old);
+void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared);
+void note_quorate_peers(struct crmd *c); /* for mark_late_nodes() */
+void forget_gone(struct crmd *c);        /* the peers that have left so far did not leave with the DC */
+void node_times_note(struct crmd *c, peer_t *peer);
+
+/* ---- nodes in the CIB ---- */
+xmlNode *node_state_add(struct crmd *c, xmlNode *parent, const peer_t *peer, unsigned flags,
+                        const char *source);
+void write_node_states(struct crmd *c, unsigned flags, const char *source);
+void write_nodes(struct crmd *c);
+void erase_node_state(struct crmd *c, const char *node, enum state_section what, int extra_options);
+void erase_lost_attributes(struct crmd *c);
+void apply_start_state(struct crmd *c, const char *remote, const char *wanted); /* NULL: this node */
+
+/* ---- nodes in the scheduler's input ---- */
+void refresh_node_caches(struct crmd *c, xmlNode *cib);
+/* A node may be lost while there is no DC: one whose controller started later never saw it, and the CIB still
+ * has it as a member. */
+void correct_unseen_states(struct crmd *c, xmlNode *cib);
+/* Those that came to a part without quorum: the part that has it may take them for down, and free to be
+ * replaced. */
+void mark_late_nodes(struct crmd *c, xmlNode *cib);
+/* DC: brings in_ccm and crmd into its own form, in the scheduler's input and in the CIB. */
+void node_times_convert(struct crmd *c, xmlNode *cib);
+
+/* ---- node-pending-timeout ---- */
+void node_pending_review(struct crmd *c);
+bool node_pending_any(struct crmd *c); /* it is set, and some node's controller has not come yet */
+
+/* ---- wishes to leave ---- */
+void update_attr_shutdown(struct crmd *c, const char *node);
+void repeat_wishes(struct crmd *c); /* the attribute manager is back */
+void wishes_renew(struct crmd *c);  /* later wishes get another time than earlier ones */
+
+/* ---- the election ---- */
+void elect_init(struct crmd *c);
+void elect_options(struct crmd *c);
+void elect_stop_timer(struct crmd *c);
+void elect_timer_expired(struct crmd *c);
+void elect_note_sender(struct crmd *c, const xmlNode *msg);
+void elect_peer_lost(struct crmd *c, const char *name);
+void elect_announced(struct crmd *c, const char *name); /* that node has no DC */
+void elect_if_complete(struct crmd *c);
+void elect_take_over(struct crmd *c);
+void elect_local_secondary(struct crmd *c);
+void act_election_vote(struct crmd *c, const struct fsa_entry *entry);
+void act_election_count(struct crmd *c, const struct fsa_entry *entry);
+void act_election_check(struct crmd *c, const struct fsa_entry *entry);
+
+/* ---- what the DC knows of those who join ---- */
+int join_round(const struct crmd *c);
+void join_round_next(struct crmd *c);
+bool join_phase_set(struct crmd *c, peer_t *peer, int phase, const char *why);
+unsigned join_count(struct crmd *c, int phase);
+const char *join_phase_text(int phase);
+void generations_note_request(struct crmd *c, const char *name, const xmlNode *request);
+/* DC: the lowest feature set among the nodes that it has taken in. */
+const char *generations_oldest(struct crmd *c);
+/* DC: that node's CIB cannot be used here. A foreign node is refused for it until it leaves. */
+void generations_refuse_cib(struct crmd *c, const char *name);
+bool generations_cib_refused(const struct crmd *c, const char *name);
+/* The change of the CIB's feature set that nodes down to limit need; NULL when there is none. */
+xmlNode *generations_mark_change(const xmlNode *cib, const char *limit, bool as_dc);
+void dc_version_introduce(xmlNode *confirmation);
+void dc_version_node_joined(struct crmd *c, const char *name, const xmlNode *confirmation);
+void dc_version_join_done(struct crmd *c);
+
+#endif

@@ -1,0 +1,36 @@
+/* The state of the membership, and what only its own files call. */
+#ifndef PCMK_CRMD_MEMBERSHIP_PRIVATE_H
+#define PCMK_CRMD_MEMBERSHIP_PRIVATE_H
+
+#ifdef PCMK_CRMD_ONE_PART
+#error "A file sees the private header of its own part only"
+#endif
+#define PCMK_CRMD_ONE_PART
+
+#include "pacemaker/crmd/membership/membership.h"
+
+struct membership {
+    GHashTable *known_nodes;      /* name -> uuid of the CIB's nodes section */
+    GHashTable *gone;             /* names of peers whose process left since the last FSA run */
+    GHashTable *quorate_with;     /* nodes that have been here since there was quorum */
+    long long controller_left_at; /* mono_ms: when a peer's controller last left the group */
+    long long pending_due;        /* epoch seconds at which CRMD_TIMER_NODE_PENDING runs out */
+
+    GHashTable *wishes;    /* names of nodes that want to leave, while nobody takes attributes */
+    long long wishes_from; /* epoch seconds: newer wishes have no earlier time */
+
+    election_t *election;
+    GHashTable *announced; /* names of nodes, this one included, that said they have no DC */
+
+    /* on the DC */
+    int join_id;
+    GHashTable *generations;  /* node -> what its join request said, see generations.c */
+    GHashTable *with_lineage; /* names of nodes whose CIB manager keeps a lineage */
+};
+
+void dc_version_takeover(struct crmd *c);
+void generations_peer_left(struct crmd *c, const char *name);
+/* Sets in_ccm and crmd, as flags ask, in the form that the DC reads. */
+void node_times_write(struct crmd *c, xmlNode *state, const peer_t *peer, unsigned flags);
+
+#endif

@@ -1,0 +1,499 @@
+/* When the DC makes and releases claims. The rules have the numbers of doc/claims.md. */
+#include "pacemaker/crmd/transition/claims.h"
+#include "pacemaker/common/config/claim.h"
+#include "pacemaker/common/must_hold.h"
+#include "pacemaker/common/config/node_state.h"
+#include "pacemaker/common/op_key.h"
+
+/* So many released claims stay in the CIB: always, and while a lost node may still remember them. */
+#define RELEASED_KEPT 100u
+#define RELEASED_KEPT_FOR_LOST 10000u
+
+/* A fence device does no harm where it is twice, and a connection ends with its controller. */
+static bool needs_claims(const xmlNode *rsc)
+{
+    return xml_id(rsc) != NULL && !same_text(xml_get(rsc, "class"), "stonith") &&
+           !(same_text(xml_get(rsc, "provider"), "pacemaker") && same_text(xml_get(rsc, "type"), "remote"));
+}
+
+/* All that has been requested so far has this number or a lower one. */
+static int last_transition(const struct crmd *c)
+{
+    return c->te->next_transition - 1;
+}
+
+/* ---- rule 1: claim first ---- */
+
+/* False: the action activates nothing. */
+static bool claim_for(const struct crmd *c, const struct te_action *action, struct claim *wanted)
+{
+    const xmlNode *rsc = xml_first(action->xml, "primitive");
+    const char *task = te_task(action);
+    bool migrates = same_text(task, "migrate_to");
+
+    *wanted = (struct claim){
+        .rsc = (char *)xml_id(rsc),
+        .node = (char *)(migrates ? te_meta(action, "CRM_meta_migrate_target") : te_node(action)),
+        .from = (char *)(migrates ? te_node(action) : NULL),
+        .promoted = same_text(task, "promote"),
+        .transition = c->te->graph->id,
+    };
+    return action->type == TE_RSC && (migrates || wanted->promoted || same_text(task, "start")) &&
+           wanted->node != NULL && needs_claims(rsc);
+}
+
+static struct claim *find_own(const struct crmd *c, const struct claim *wanted)
+{
+    for (struct claim *claim = claims_at(c, wanted->rsc, wanted->node); claim != NULL; claim = claim->next) {
+        if (claim->serial > 0 && claim->transition == wanted->transition &&
+            claim->promoted == wanted->promoted && same_text(claim->from, wanted->from)) {
+            return claim;
+        }
+    }
+    return NULL;
+}
+
+bool claims_allow(struct crmd *c, const struct te_action *action)
+{
+    struct claim wanted, *claim;
+
+    if (!claim_for(c, action, &wanted)) {
+        return true;
+    }
+    claim = find_own(c, &wanted);
+    if (claim == NULL) {
+        claim = claim_make(c, &wanted);
+        claim->unused = true;
+    }
+    return claim->serial <= c->te->claims->stored;
+}
+
+/* Not for a remote node: it may never be connected, and would be fenced for the claim if the DC were lost.
+ * Nor for a migration, whose claim a stop or probe of its source would take for ended before it has begun. */
+static void claim_ahead(struct te_action *action, void *c)
+{
+    if (!action->executed && xml_get(action->xml, "router_node") == NULL &&
+        !same_text(te_task(action), "migrate_to")) {
+        claims_allow(c, action);
+    }
+}
+
+void claims_graph_begins(struct crmd *c)
+{
+    graph_foreach(c->te->graph, claim_ahead, c);
+}
+
+void claims_action_sent(struct crmd *c, const struct te_action *action)
+{
+    struct claim wanted, *claim;
+
+    if (claim_for(c, action, &wanted)) {
+        claim = find_own(c, &wanted);
+        must_hold(claim != NULL && claim->serial <= c->te->claims->stored,
+                  "%s is sent before the CIB has a claim for %s on %s", text_or(te_key(action), "?"),
+                  wanted.rsc, wanted.node);
+        claim->unused = false;
+    }
+}
+
+static void release_unused(struct crmd *c)
+{
+    g_autoptr(GPtrArray) all = claims_all(c);
+
+    for (guint i = 0; i < all->len; i++) {
+        if (((struct claim *)all->pdata[i])->unused) {
+            claim_release(c, all->pdata[i], "its action was not sent");
+        }
+    }
+}
+
+void claims_graph_ends(struct crmd *c)
+{
+    release_unused(c);
+    claims_write(c);
+}
+
+/* ---- rule 2: only later evidence releases ---- */
+
+static bool shows_stopped(const xmlNode *op)
+{
+    const char *task = xml_get(op, "operation");
+    int status = xml_int_or(op, "op-status", EXEC_PENDING), rc = xml_int_or(op, "rc-code", OCF_UNKNOWN);
+
+    if (same_text(task, "monitor")) {
+        return status == EXEC_NOT_INSTALLED ||
+               (status == EXEC_DONE && (rc == OCF_NOT_RUNNING || rc == OCF_NOT_INSTALLED));
+    }
+    return same_text(task, "stop") && status == EXEC_DONE && rc == OCF_OK;
+}
+
+static bool shows_unpromoted(const xmlNode *op)
+{
+    const char *task = xml_get(op, "operation");
+
+    return (same_text(task, "demote") || same_text(task, "monitor")) &&
+           xml_int_or(op, "op-status", EXEC_PENDING) == EXEC_DONE && xml_int_or(op, "rc-code", -1) == OCF_OK;
+}
+
+static bool releases(const xmlNode *op, const struct claim *claim)
+{
+    bool later = claim->counted && claim_transition_of(op) > claim->transition;
+
+    return later && claim->from == NULL && xml_int_or(op, "interval", 0) == 0 &&
+           (shows_stopped(op) || (claim->promoted && shows_unpromoted(op)));
+}
+
+/* ---- rule 3: a migration ends first ---- */
+
+/* The same claim, for which nothing counts that has been requested so far. */
+static void renew(struct crmd *c, struct claim *claim, const char *from, const char *why)
+{
+    struct claim like = *claim;
+
+    like.from = (char *)from;
+    like.transition = last_transition(c);
+    claim_make(c, &like);
+    claim_release(c, claim, why);
+}
+
+/* op NULL: the source is fenced. Returns whether a migration has ended. */
+static bool end_migrations(struct crmd *c, const char *source, const char *rsc, const xmlNode *op)
+{
+    g_autoptr(GPtrArray) all = g_ptr_array_copy(c->te->claims->migrating, NULL, NULL);
+    bool any = false;
+
+    for (guint i = 0; i < all->len; i++) {
+        struct claim *claim = all->pdata[i];
+
+        if (!same_name(claim->from, source) || claim->unused) {
+            continue;
+        }
+        if (op == NULL || (claim->counted && strcmp(claim->rsc, rsc) == 0 &&
+                           claim_migration_ended(op, claim->transition))) {
+            renew(c, claim, NULL, "the migration has ended");
+            any = true;
+        }
+    }
+    return any;
+}
+
+/* What this transition has asked the target, it may have asked before the resource arrived. */
+static void decide_again(struct crmd *c)
+{
+    te_abort(c, SCORE_INF, DONE_RESTART, "Interrupted live migration ended", NULL);
+}
+
+void claims_result(struct crmd *c, const xmlNode *op, const char *node)
+{
+    g_autofree char *rsc = NULL;
+    struct op_key parts;
+
+    if (!op_key_parse(xml_get(op, "operation_key"), &parts) || parts.interval_ms != 0) {
+        return;
+    }
+    rsc = g_strndup(parts.rsc, parts.rsc_length);
+    if (end_migrations(c, node, rsc, op) && !same_text(xml_get(op, "operation"), "migrate_to")) {
+        decide_again(c);
+    }
+    for (struct claim *claim = claims_at(c, rsc, node), *next; claim != NULL; claim = next) {
+        next = claim->next;
+        if (releases(op, claim)) {
+            claim_release(c, claim, xml_get(op, "operation"));
+        }
+    }
+}
+
+void claims_node_fenced(struct crmd *c, const char *node)
+{
+    g_autoptr(GPtrArray) all = claims_all(c);
+
+    for (guint i = 0; i < all->len; i++) {
+        struct claim *claim = all->pdata[i];
+
+        if (same_name(claim->node, node)) {
+            claim_release(c, claim, "the node is fenced");
+        }
+    }
+    /* else the next DC finds that the source is gone */
+    if (crmd_has(c, F_THE_DC) && c->te->graph != NULL && !c->te->graph->complete &&
+        end_migrations(c, node, NULL, NULL)) {
+        decide_again(c);
+    }
+    claims_write(c);
+}
+
+/* ---- before each decision ---- */
+
+struct review {
+    struct crmd *c;
+    GHashTable *states;    /* node -> node_state */
+    GHashTable *histories; /* node_state -> (resource -> lrm_resource), made when needed */
+    GHashTable *names;     /* of the configured resources */
+    bool lost_node;        /* one that has not been fenced */
+};
+
+static bool is_reachable(const xmlNode *state)
+{
+    return xml_get_true(state, "remote_node") ? node_state_is_member(state)
+                                              : node_state_controller_online(state);
+}
+
+static xmlNode *histories_of(const xmlNode *state)
+{
+    return xml_first(xml_first(state, "lrm"), "lrm_resources");
+}
+
+static const xmlNode *history_of(struct review *review, const char *rsc, const char *node)
+{
+    const xmlNode *state = g_hash_table_lookup(review->states, node);
+    GHashTable *index = state != NULL ? g_hash_table_lookup(review->histories, state) : NULL;
+
+    if (state != NULL && index == NULL) {
+        index = g_hash_table_new(g_str_hash, g_str_equal);
+        g_hash_table_insert(review->histories, (gpointer)state, index);
+        xml_foreach(history, histories_of(state), "lrm_resource") {
+            g_hash_table_insert(index, (gpointer)text_or(xml_id(history), ""), history);
+        }
+    }
+    return index != NULL ? g_hash_table_lookup(index, rsc) : NULL;
+}
+
+static void add_names(GHashTable *names, const xmlNode *parent)
+{
+    xml_foreach(rsc, parent, NULL) {
+        if (xml_id(rsc) != NULL && (xml_is(rsc, "primitive") || xml_is(rsc, "bundle"))) {
+            g_hash_table_add(names, g_strdup(xml_id(rsc)));
+        }
+        if (!xml_is(rsc, "primitive")) {
+            add_names(names, rsc);
+        }
+    }
+}
+
+/* The parts of a bundle are named after it. */
+static bool is_configured(const struct review *review, const char *rsc)
+{
+    g_autofree char *name = g_strndup(rsc, rsc_id_length(rsc));
+    char *dash;
+
+    while (!g_hash_table_contains(review->names, name)) {
+        if ((dash = strrchr(name, '-')) == NULL) {
+            return false;
+        }
+        *dash = '\0';
+    }
+    return true;
+}
+
+/* Rule 4. Another copy of the CIB has other transition numbers, so what comes from there counts from now. */
+static unsigned merge_stored(struct crmd *c, const xmlNode *stored)
+{
+    g_autoptr(GPtrArray) all = NULL;
+    unsigned released = 0;
+
+    xml_foreach(xml, stored, "claim") {
+        struct claim *claim = claim_learn(c, xml);
+
+        released += claim_is_released(xml);
+        if (claim != NULL) {
+            claim->in_cib = claim->counted = true;
+            te_number_pass(c, claim->transition, claim->serial > 0);
+        }
+    }
+    xml_foreach(xml, xml_first(c->te->claims->update, "claims"), "claim") {
+        struct claim *claim = claim_learn(c, xml);
+
+        if (claim != NULL) {
+            claim->in_cib = true;
+        }
+    }
+    all = claims_all(c);
+    for (guint i = 0; i < all->len; i++) {
+        struct claim *claim = all->pdata[i];
+
+        if (claim->in_cib) {
+            claim->in_cib = false;
+        } else {
+            log_info("Restoring the claim for %s on %s, which the CIB has lost", claim->rsc, claim->node);
+            renew(c, claim, claim->from, "it is replaced");
+        }
+    }
+    return released;
+}
+
+static bool has_ended(struct review *review, const struct claim *claim)
+{
+    const xmlNode *source = g_hash_table_lookup(review->states, claim->from);
+
+    xml_foreach(op, history_of(review, claim->rsc, claim->from), "lrm_rsc_op") {
+        if (claim_migration_ended(op, claim->transition)) {
+            return true;
+        }
+    }
+    /* A source loses its own claim when it is fenced. Without fencing its loss has to do. */
+    return !is_reachable(source) && (claims_at(review->c, claim->rsc, claim->from) == NULL ||
+                                     !option_true(review->c, "fencing-enabled"));
+}
+
+/* A node that has joined may bring entries from another partition, whose higher numbers do not prove that
+ * they are later. It can be probed again. */
+static bool may_be_from_apart(const struct review *review, const struct claim *claim, const xmlNode *op)
+{
+    const char *key = text_or(xml_get(op, "transition-key"), "");
+    bool both_own = claim->serial > 0 && strstr(key, review->c->te->uuid) != NULL;
+
+    return !both_own && is_reachable(g_hash_table_lookup(review->states, claim->node));
+}
+
+static void review_claim(struct review *review, struct claim *claim)
+{
+    struct crmd *c = review->c;
+    const xmlNode *history = history_of(review, claim->rsc, claim->node);
+
+    if (!node_known(c, claim->node) || (history == NULL && !is_configured(review, claim->rsc))) {
+        claim_release(c, claim, "the node or the resource was removed");
+        return;
+    }
+    if (claim->from != NULL && has_ended(review, claim)) {
+        renew(c, claim, NULL, "the migration has ended");
+        return;
+    }
+    xml_foreach(op, history, "lrm_rsc_op") {
+        if (!releases(op, claim)) {
+            continue;
+        }
+        if (may_be_from_apart(review, claim, op)) {
+            renew(c, claim, NULL, "it is replaced");
+        } else {
+            claim_release(c, claim, xml_get(op, "operation"));
+        }
+        return;
+    }
+}
+
+static bool is_later(const xmlNode *op, const xmlNode *other)
+{
+    int transition = claim_transition_of(op), others = claim_transition_of(other);
+
+    if (transition >= 0 && others >= 0 && transition != others) {
+        return transition > others;
+    }
+    /* -1, which is pending, comes last */
+    return (unsigned)xml_int_or(op, "call-id", 0) > (unsigned)xml_int_or(other, "call-id", 0);
+}
+
+/* Of the operations that do not recur. */
+static const xmlNode *latest_of(const xmlNode *history)
+{
+    const xmlNode *latest = NULL;
+
+    xml_foreach(op, history, "lrm_rsc_op") {
+        if (xml_int_or(op, "interval", 0) == 0 && (latest == NULL || is_later(op, latest))) {
+            latest = op;
+        }
+    }
+    return latest;
+}
+
+static bool has_claim_as(const struct crmd *c, const struct claim *like)
+{
+    const struct claim *claim = claims_at(c, like->rsc, like->node);
+
+    while (claim != NULL && claim->promoted != like->promoted) {
+        claim = claim->next;
+    }
+    return claim != NULL;
+}
+
+/* What a probe has found, or a DC without claims has begun, is claimed as well. */
+static void claim_found(struct crmd *c, const xmlNode *history, const char *node)
+{
+    const xmlNode *op = latest_of(history);
+    const char *task = text_or(xml_get(op, "operation"), "");
+    int rc = xml_int_or(op, "rc-code", OCF_UNKNOWN), requested;
+    bool probed = strcmp(task, "monitor") == 0 && xml_int_or(op, "op-status", EXEC_PENDING) == EXEC_DONE;
+    bool found_promoted =
+        rc == OCF_RUNNING_PROMOTED || rc == OCF_FAILED_PROMOTED || rc == OCF_DEGRADED_PROMOTED;
+    bool promoted = strcmp(task, "promote") == 0 || (probed && found_promoted);
+    bool active = promoted || (probed && (rc == OCF_OK || rc == OCF_UNKNOWN_ERROR || rc == OCF_DEGRADED)) ||
+                  strcmp(task, "start") == 0 || strcmp(task, "demote") == 0 ||
+                  g_str_has_prefix(task, "migrate_");
+    struct claim found = {.rsc = (char *)xml_id(history), .node = (char *)node};
+
+    if (!active || !needs_claims(history)) {
+        return;
+    }
+    requested = claim_transition_of(op);
+    found.transition = requested >= 0 ? MIN(requested, last_transition(c)) : last_transition(c);
+    if (!has_claim_as(c, &found)) {
+        struct claim target = found;
+
+        claim_make(c, &found);
+        target.node = (char *)xml_get(op, "migrate_target");
+        target.from = found.node;
+        if (strcmp(task, "migrate_to") == 0 && target.node != NULL) {
+            claim_make(c, &target);
+        }
+    }
+    found.promoted = true;
+    if (promoted && !has_claim_as(c, &found)) {
+        claim_make(c, &found);
+    }
+}
+
+static void review_all(struct review *review, const xmlNode *status)
+{
+    g_autoptr(GPtrArray) all = NULL;
+
+    xml_foreach(state, status, "node_state") {
+        const char *node = xml_get(state, "uname");
+        const xmlNode *histories = is_reachable(state) ? histories_of(state) : NULL;
+
+        if (node == NULL) {
+            continue;
+        }
+        g_hash_table_insert(review->states, g_strdup(node), state);
+        review->lost_node |= !is_reachable(state) && same_text(xml_get(state, "expected"), "member");
+        xml_foreach(history, histories, "lrm_resource") {
+            claim_found(review->c, history, node);
+        }
+    }
+    all = claims_all(review->c);
+    for (guint i = 0; i < all->len; i++) {
+        review_claim(review, all->pdata[i]);
+    }
+}
+
+void claims_review(struct crmd *c, xmlNode *cib)
+{
+    struct review review = {
+        .c = c,
+        .states = name_table(NULL),
+        .histories = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_hash_table_destroy),
+        .names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
+    };
+    xmlNode *status = xml_first(cib, "status"), *claims;
+    g_autoptr(GPtrArray) all = NULL;
+    unsigned released;
+
+    release_unused(c);
+    released = merge_stored(c, claims_of(cib));
+    add_names(review.names, xml_first(xml_first(cib, "configuration"), "resources"));
+    review_all(&review, status);
+    if (released > (review.lost_node ? RELEASED_KEPT_FOR_LOST : RELEASED_KEPT)) {
+        core_cib_call(c, "cib_delete", "/cib/status/claims/claim[@released]", NULL,
+                      CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE, NULL, NULL, NULL);
+    }
+    claims_write(c);
+
+    xml_free(xml_first(status, "claims"));
+    all = claims_all(c);
+    claims = status != NULL && all->len > 0 ? xml_add(status, "claims") : NULL;
+    for (guint i = 0; claims != NULL && i < all->len; i++) {
+        xml_set(claims, "dc", c->uuid);
+        claim_add_xml(claims, all->pdata[i]);
+    }
+    g_hash_table_destroy(review.states);
+    g_hash_table_destroy(review.histories);
+    g_hash_table_destroy(review.names);
+}

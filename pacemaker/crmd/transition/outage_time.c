@@ -1,0 +1,108 @@
+/* How long services were away after a node was lost.
+ *
+ * Every controller remembers when it lost a node, since any of them may lead afterwards. The DC under which
+ * the cluster comes to rest again writes that time into the node's state, and when the last service had
+ * started. Both are for people and their tools; nothing is decided with them. */
+#include "pacemaker/crmd/transition/transition_private.h"
+
+#include "pacemaker/common/config/node_state.h"
+
+/* So old a loss is not ours to tell of: another DC has seen to it, of a kind that does not write it down. */
+#define LIMIT_S 3600
+#define SAME_S 5 /* no further apart, two times are those of one loss: each node has its own clock */
+
+void recovery_node_lost(struct crmd *c, const peer_t *peer)
+{
+    if (!peer->remote && peer->went_dark && !g_hash_table_contains(c->te->losses, peer->name)) {
+        long long *since = g_new(long long, 1);
+
+        *since = c->ops.wall(c->arg);
+        g_hash_table_insert(c->te->losses, g_strdup(peer->name), since);
+    }
+}
+
+static bool is_start(const xmlNode *op)
+{
+    const char *task = xml_get(op, "operation");
+
+    return (same_text(task, "start") || same_text(task, "promote") || same_text(task, "migrate_from")) &&
+           int_parse(xml_get(op, "rc-code"), -1) == 0;
+}
+
+/* When the last service had started that began to start then or later; then: there is none. */
+static long long last_start(const xmlNode *status, long long since)
+{
+    long long last = since;
+
+    xml_foreach(state, status, "node_state") {
+        xml_foreach(resource, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
+            xml_foreach(op, resource, "lrm_rsc_op") {
+                long long began = int_parse(xml_get(op, "last-rc-change"), 0);
+
+                if (began >= since && is_start(op)) {
+                    last = MAX(last, began + int_parse(xml_get(op, "exec-time"), 0) / 1000);
+                }
+            }
+        }
+    }
+    return last;
+}
+
+/* The node is back, or it is certain that it is down. */
+static bool is_settled(const xmlNode *state)
+{
+    return node_state_controller_online(state) || same_text(xml_get(state, "expected"), "down");
+}
+
+/* False: its services are still to be recovered. */
+static bool write_recovery(struct crmd *c, const xmlNode *status, const char *name, long long since)
+{
+    const xmlNode *state = xml_find(status, "node_state", "uname", name);
+    long long last;
+
+    if (state == NULL || since < c->ops.wall(c->arg) - LIMIT_S ||
+        int_parse(xml_get(state, "lost"), 0) + SAME_S >= since) {
+        return true;
+    }
+    if (g_hash_table_contains(c->te->fence_failures, name) && !is_settled(state)) {
+        return false;
+    }
+    last = last_start(status, since);
+
+    xmlNode *change XML_AUTO = xml_new("status");
+    xmlNode *entry = xml_add(change, "node_state");
+
+    xml_set(entry, "id", xml_id(state));
+    xml_set(entry, "uname", name);
+    xml_setf(entry, "lost", "%lld", since);
+    xml_setf(entry, "recovered", "%lld", last);
+    core_cib_call(c, "cib_modify", "status", change, CIB_SCOPE_LOCAL | CIB_QUORUM_OVERRIDE, cib_check_error,
+                  (void *)"Time of a recovery", NULL);
+    log_notice("Services were recovered %lld s after the loss of %s", last - since, name);
+    return true;
+}
+
+static void status_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
+{
+    GHashTableIter iter;
+    gpointer name, since;
+
+    (void)call_id;
+    (void)data;
+    if (rc != 0 || output == NULL || c->state != S_IDLE || !c->quorate) {
+        return; /* there will be another rest */
+    }
+    g_hash_table_iter_init(&iter, c->te->losses);
+    while (g_hash_table_iter_next(&iter, &name, &since)) {
+        if (write_recovery(c, output, name, *(long long *)since)) {
+            g_hash_table_iter_remove(&iter);
+        }
+    }
+}
+
+void recovery_at_rest(struct crmd *c)
+{
+    if (g_hash_table_size(c->te->losses) > 0) {
+        core_cib_call(c, "cib_query", "status", NULL, CIB_SCOPE_LOCAL, status_read, NULL, NULL);
+    }
+}

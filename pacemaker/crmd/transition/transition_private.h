@@ -1,0 +1,199 @@
+/* The state of the transition engine, its graphs, and what only the files of this sub-folder call. */
+#ifndef PCMK_CRMD_TRANSITION_PRIVATE_H
+#define PCMK_CRMD_TRANSITION_PRIVATE_H
+
+#ifdef PCMK_CRMD_ONE_PART
+#error "A file sees the private header of its own part only"
+#endif
+#define PCMK_CRMD_ONE_PART
+
+#include "pacemaker/crmd/executor/executor.h"
+#include "pacemaker/crmd/membership/membership.h"
+#include "pacemaker/crmd/transition/transition.h"
+
+#define INFINITY_TEXT "INFINITY"
+#define MAX_GRAPH_ACTIONS 1000000u /* actions and inputs of one graph */
+
+enum te_type { TE_PSEUDO, TE_RSC, TE_CRM };
+
+struct te_synapse;
+
+struct te_action {
+    int id;
+    enum te_type type;
+    xmlNode *xml; /* within graph->xml */
+    struct te_synapse *synapse;
+    unsigned timeout_ms; /* CRM_meta_timeout + CRM_meta_start_delay */
+    unsigned interval_ms;
+    unsigned timer; /* running timer's id, 0 = none */
+    bool executed, confirmed, failed, sent_update, counted;
+    char *sent_as; /* its transition key when an earlier graph sent it, or NULL */
+    bool decided;  /* the decision asked for knows that it is under way */
+    bool leftover; /* of an earlier graph, and not wanted any more */
+};
+
+enum synapse_state { SYNAPSE_WAITING, SYNAPSE_READY, SYNAPSE_UNDER_WAY, SYNAPSE_CONFIRMED, SYNAPSE_FAILED };
+
+struct te_synapse {
+    int id;
+    int priority;
+    bool executed, confirmed, failed;
+    GPtrArray *actions; /* of struct te_action, owned */
+    GPtrArray *inputs;  /* of struct te_action, owned */
+    unsigned number;    /* its place in the graph, from 1 */
+    unsigned open_inputs;
+    enum synapse_state state; /* follows the flags: see graph_sort_in() */
+    GTree *lane;              /* the one of graph->lanes that has it while it is ready */
+};
+
+struct te_graph {
+    int id;
+    xmlNode *xml; /* own copy; the actions point into it */
+    char *source; /* file the scheduler saved its input in */
+    bool complete;
+    int abort_priority;
+    enum completion completion;
+    char *reason;
+    bool undecided; /* something changed since the last decision was asked for */
+    bool claiming;  /* an action of this pass waits for the CIB to have its claim */
+    bool deciding;  /* aborted, and a new one is asked for while actions are under way */
+    unsigned network_delay_ms, stonith_timeout_ms;
+    int batch_limit, migration_limit;
+    unsigned completed, pending, fired, skipped, incomplete;
+    GPtrArray *synapses; /* of struct te_synapse, owned */
+    unsigned in_state[SYNAPSE_FAILED + 1];
+    GTree *ready;      /* synapses by number */
+    GHashTable *lanes; /* the same again, in one tree for each jobs_lane() */
+    /* These have a GPtrArray of struct te_action for each key, in the order of the graph. */
+    GHashTable *by_id, *inputs_by_id, *by_resource, *by_key;
+    GPtrArray *carried;        /* the actions with sent_as */
+    GPtrArray *machine_probes; /* see under_way.c; NULL until it is needed */
+};
+
+struct transition {
+    char uuid[37];
+    int next_transition; /* number of the next one, at least */
+    struct te_graph *graph;
+    struct claims *claims;     /* claims.h */
+    GHashTable *action_timers; /* timer id -> struct te_action */
+    GHashTable *under_way;     /* "RSC" and "NODE\nRSC", see under_way.c */
+    char *failed_stop_offset, *failed_start_offset;
+    char *delayed_abort;   /* text, or NULL */
+    char *last_unexpected; /* identity of the last result nobody asked for */
+
+    /* the scheduler */
+    int pe_query; /* outstanding CIB query for it */
+    struct {      /* earlier ones, until the last of them is answered */
+        unsigned count;
+        int last;
+        bool holds_query; /* the next one is sent then */
+    } superseded;
+    char *sched_ref;               /* reference of the expected reply */
+    xmlNode *sched_reply;          /* reply waiting for TE_INVOKE */
+    long long sched_missing_since; /* monotonic ms of the first attempt to connect that failed, 0 = none */
+    long long recheck_by;
+    bool moves_known;  /* the last decision was based on live migrations, too */
+    bool looked_again; /* it was made because probes may have changed what they mean */
+
+    /* job limits */
+    GHashTable *jobs;     /* node -> struct node_jobs */
+    GHashTable *throttle; /* node -> struct throttle_record */
+    int own_mode;
+    int job_max;
+
+    /* fencing and lost nodes */
+    GHashTable *fence_failures; /* target -> count */
+    GList *fence_cleanup;       /* names */
+    GHashTable *fence_calls;    /* call id -> transition key */
+    GHashTable *fence_lives;    /* node -> the last request to fence it (fencing.c) */
+    GHashTable *losses;         /* node -> long long, epoch seconds, see outage_time.c */
+};
+
+enum pass_result { PASS_ACTIVE, PASS_PENDING, PASS_COMPLETE, PASS_TERMINATED };
+
+/* ---- graph ---- */
+struct te_graph *graph_parse(const xmlNode *xml, const char *source); /* NULL on nonsense */
+struct te_graph *graph_blank(void);
+void graph_free(struct te_graph *graph);
+/* A copy of the action alone in a synapse, with an id of its own. */
+struct te_action *graph_add(struct te_graph *graph, const xmlNode *action, int priority);
+/* What a pass may do; initiate returns false when the action could not be started. */
+struct graph_fns {
+    bool (*allowed)(struct crmd *c, struct te_graph *graph, struct te_action *action);
+    bool (*initiate)(struct crmd *c, struct te_graph *graph, struct te_action *action);
+};
+enum pass_result graph_pass(struct crmd *c, struct te_graph *graph, int batch_limit,
+                            const struct graph_fns *fns);
+void graph_update(struct te_graph *graph, const struct te_action *action);
+/* Call when the synapse is new, or one of its flags has changed; graph_update() does so for the action's. */
+void graph_sort_in(struct te_graph *graph, struct te_synapse *synapse);
+GTree *synapse_tree_new(void);
+void graph_log_summary(const struct te_graph *graph, enum pass_result result);
+/* The closing line of a graph that is given up before it is complete. */
+void graph_log_given_up(struct te_graph *graph);
+const char *te_meta(const struct te_action *action, const char *name); /* attribute of <attributes> */
+const char *te_key(const struct te_action *action);
+const char *te_node(const struct te_action *action);
+const char *te_node_uuid(const struct te_action *action);
+const char *te_router(struct crmd *c, const struct te_action *action);
+/* First action in document order that matches. */
+typedef bool (*te_match_fn)(struct te_action *action, const void *arg);
+struct te_action *graph_find(struct te_graph *graph, te_match_fn match, const void *arg);
+/* The same without a walk through the graph, among the actions with that id, resource or operation_key. */
+struct te_action *graph_action(struct te_graph *graph, int id);
+struct te_action *graph_find_of(struct te_graph *graph, const char *rsc, te_match_fn match, const void *arg);
+struct te_action *graph_find_key(struct te_graph *graph, const char *key, te_match_fn match, const void *arg);
+struct te_action *actions_find(const GPtrArray *actions, te_match_fn match, const void *arg); /* NULL: none */
+void graph_foreach(struct te_graph *graph, void (*fn)(struct te_action *action, void *arg), void *arg);
+
+/* ---- te ---- */
+void te_stop_timer(struct crmd *c, struct te_action *action);
+bool te_initiate(struct crmd *c, struct te_graph *graph, struct te_action *action);
+bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action);
+void te_process_result(struct crmd *c, const xmlNode *op, const char *node);
+bool te_confirm_cancel(struct crmd *c, const char *key, const char *uuid);
+const char *name_of_uuid(struct crmd *c, const char *uuid);
+void te_graph_complete(struct crmd *c);
+void te_drop_graph(struct crmd *c);
+bool te_state_idle(const struct crmd *c); /* states in which nothing is executed */
+void pe_query_forget(struct crmd *c);
+
+/* ---- te_number.c ---- */
+void te_number_read(struct crmd *c, const xmlNode *cib);       /* go on after what the histories show */
+void te_number_pass(struct crmd *c, int transition, bool own); /* and after that one */
+void te_number_graph(struct crmd *c, struct te_graph *graph);
+
+/* ---- te_carry.c: deciding anew while actions are under way ---- */
+void carry_consider(struct crmd *c); /* the graph waits for actions */
+void carry_recorded(struct crmd *c); /* the CIB tells of another pending operation */
+bool carry_deciding(const struct crmd *c);
+void carry_forget(struct crmd *c); /* the decision asked for is of no use any more */
+/* Tell the scheduler what is under way; false: not now. */
+bool carry_mark(struct crmd *c, xmlNode *cib);
+/* What each action under way is in the new graph; NULL: the old graph has to end first. */
+GArray *carry_match(struct te_graph *old, struct te_graph *graph);
+void carry_over(struct crmd *c, struct te_graph *graph, GArray *pairs); /* takes pairs */
+char *carry_key(const struct crmd *c, const struct te_graph *graph, const struct te_action *action);
+struct te_action *carry_find(struct te_graph *graph, const char *key); /* sent with this transition key */
+bool carry_blocks(struct te_graph *graph, const struct te_action *action);
+
+/* ---- throttle.c ---- */
+int throttle_batch_limit(struct crmd *c, int limit);
+int throttle_job_limit(struct crmd *c, const char *node);
+void jobs_add(struct crmd *c, const struct te_action *action, int delta);
+void jobs_reset(struct crmd *c);
+bool jobs_allowed(struct crmd *c, const struct te_graph *graph, const struct te_action *action);
+/* A text that is equal for actions of which jobs_allowed() always says the same; the caller frees it. */
+char *jobs_lane(const struct te_action *action);
+
+/* ---- fencing.c ---- */
+bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *action);
+void fence_update_node(struct crmd *c, const char *target, const char *uuid);
+void fence_fail_pending(struct crmd *c);
+
+/* ---- under_way.c ---- */
+void under_way_read(struct crmd *c, xmlNode *cib); /* what the scheduler is given */
+bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_action *action);
+bool under_way_blocks_shutdown(struct te_graph *graph, const struct te_action *action);
+
+#endif
