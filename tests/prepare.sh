@@ -9,7 +9,7 @@ test_packages="libcmocka-dev libxslt1-dev bzip2 xz-utils procps psmisc libxml2-u
 lint_packages="clang-format clang-tidy cppcheck shellcheck pyflakes3 mypy eslint"
 full_packages="clang libclang-rt-dev valgrind debootstrap chromium chromium-driver groff-base man-db
  $package_packages"
-long_packages="rpm rpmlint qemu-user"
+long_packages="gcovr rpm rpmlint qemu-user"
 
 need_root() {
     if [ "$(id -u)" != 0 ]; then

@@ -37,3 +37,14 @@ EXTRA_DIST += tests/lab/test_watchdog.py
 EXTRA_DIST += tests/long.sh tests/lab/test_first_release.py tests/prepare.sh
 LONG_TESTS += tests/lab/test_upgrade_changes.py tests/lab/test_full_disks.py
 EXTRA_DIST += tests/lab/test_upgrade_changes.py tests/lab/test_full_disks.py tests/lab/changes.py
+
+# For clangd, which looks for it in a folder named build, and for tests/lint/check-lint.py
+compile_commands.json: Makefile tests/compile_commands.py | $(BUILT_SOURCES)
+	$(AM_V_GEN)$(PYTHON) $(srcdir)/tests/compile_commands.py >$@.$$$$.tmp && mv $@.$$$$.tmp $@
+CLEANFILES += compile_commands.json
+
+coverage:
+	@$(srcdir)/tests/coverage.sh coverage $(filter tests/unit/% tests/conformance/% tests/sim/%,$(TESTS))
+.PHONY: coverage
+TESTS += tests/unit/test_make_targets.py
+LONG_TESTS += tests/test_coverage.sh

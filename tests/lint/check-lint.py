@@ -53,14 +53,12 @@ def kind(name):
     return {"python3": "python", "bash": "shell", "sh": "shell"}[found[1]] if found else None
 
 
-def compiler_flags(build):
-    """What the build's Makefile found out about the libraries."""
-    flags = ["-std=gnu11", "-I.", "-Iinclude", "-I" + build]
-    with open(os.path.join(build, "Makefile"), encoding="utf-8") as file:
-        for found in re.finditer(r"(?m)^(?:GLIB|XML|QB|NSS|UUID|GNUTLS|NCURSES)_CFLAGS = (.*)$", file.read()):
-            flags += found[1].split()
-    return flags + ['-D%s=""' % name for name in ("SYSCONFDIR", "LOCALSTATEDIR", "SBINDIR", "DATADIR",
-                                                  "PCMK_DAEMON_DIR", "PCMK_SCHEMA_DIR", "OCF_ROOT")]
+def clang_tidy(build):
+    """Its command, after the compilation database is brought up to date. A source that the build does not
+    compile gets the flags of a similar one. Warnings are left to the compiler."""
+    subprocess.run(["env", "-u", "MAKEFLAGS", "make", "-s", "-C", build, "compile_commands.json"],
+                   stdout=subprocess.DEVNULL, check=True)
+    return ["clang-tidy", "--quiet", "-p", build, "--extra-arg=-w"]
 
 
 def complaints(command):
@@ -83,10 +81,10 @@ def main(names):
     sources = [name for name in files["c"] if name.endswith(".c")]
     shipped = [name for name in files["python"] if not name.startswith("tests/") and name not in UNTYPED]
     scripts = [name for name in files["javascript"] if name not in UNTYPED]
-    flags = compiler_flags(build)
+    tidy = clang_tidy(build) if sources else []
     checks = (
         ("clang-format", files["c"], [["clang-format", "--dry-run", "-Werror"] + files["c"]]),
-        ("clang-tidy", sources, [["clang-tidy", "--quiet", name, "--"] + flags for name in sources]),
+        ("clang-tidy", sources, [tidy + [name] for name in sources]),
         ("cppcheck", sources, [CPPCHECK + sources]),
         ("shellcheck", files["shell"], [["shellcheck", "-x", "-S", "warning"] + files["shell"]]),
         ("pyflakes3", files["python"], [["pyflakes3"] + files["python"]]),
