@@ -109,7 +109,7 @@ add() { # id, description
         ;;
     esac
     stop
-    CIB_file=$dir/cib.xml "$here/$oracle" --run cibadmin "${request[@]}" && start "$running" &&
+    CIB_file=$dir/cib.xml "$here/../$oracle" --run cibadmin "${request[@]}" && start "$running" &&
         configuration | grep -q "id=\"$1\""
 }
 

@@ -27,7 +27,7 @@ import additions
 
 here = os.path.dirname(os.path.abspath(__file__))
 build = os.path.abspath(os.environ.get('top_builddir', '.'))
-source = os.path.dirname(os.path.dirname(here))
+source = os.path.abspath(here + '/../../..')
 WAYS = ('file', 'shadow', 'live')
 LIMIT = 60      # seconds a command may take; far above what any needs
 FOLDERS = ('.', 'tools', 'tools/cib', 'tools/cluster', 'corosync', 'corosync/engine')

@@ -126,7 +126,7 @@ def main():
         return
     subject = options.get('-s', '*')
     differing = read_cases(subject)[1]
-    found = [subprocess.run([f'{base.here}/{name}.sh'], capture_output=True, text=True)
+    found = [subprocess.run([f'{base.here}/../{name}.sh'], capture_output=True, text=True)
              for name in ('oracle', 'oracle13')]
     if any(p.returncode != 0 for p in found):
         print("1..0 # SKIP Debian's packages cannot be had")

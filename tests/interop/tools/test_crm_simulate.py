@@ -167,7 +167,7 @@ def skip(why):
 
 
 def sides(tmp):
-    oracles = [["bash", os.path.join(HERE, name)] for name in ("oracle.sh", "oracle13.sh")]
+    oracles = [["bash", os.path.join(HERE, "..", name)] for name in ("oracle.sh", "oracle13.sh")]
     if any(subprocess.run(oracle, capture_output=True).returncode != 0 for oracle in oracles):
         skip("Debian's packages are not available")
     env = {k: v for k, v in os.environ.items() if k not in ("CIB_file", "CIB_shadow", "CIB_user")}
