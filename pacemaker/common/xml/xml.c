@@ -246,8 +246,14 @@ bool xml_get_true(const xmlNode *node, const char *name)
     return crm_is_true(xml_get(node, name));
 }
 
+/* Nearly every element has its id first. */
 const char *xml_id(const xmlNode *node)
 {
+    const xmlAttr *first = node != NULL && node->type == XML_ELEMENT_NODE ? node->properties : NULL;
+
+    if (first != NULL && first->name[0] == 'i' && first->name[1] == 'd' && first->name[2] == '\0') {
+        return xml_attr_value(first);
+    }
     return xml_get(node, "id");
 }
 

@@ -22,12 +22,16 @@
 #define SHARED_BITS 12u             /* of the index of the values that are remembered */
 #define LINE_MAX_KEPT 65535u        /* what a node's line field holds */
 
+/* Sixteen bytes that are compared at once. A comparison gives -1 for each byte where it holds, else 0. */
+typedef signed char block __attribute__((vector_size(16)));
+
 /* A name of an element or attribute. */
 struct known {
     const xmlChar *name;            /* in the document's dictionary */
     uint32_t length;
     uint32_t element;               /* the element that has it as attribute, the last such */
-    struct known *next;             /* the name that came after it last time: documents repeat themselves */
+    block start;                    /* its first bytes, filled up with zeros */
+    struct known *next[2];          /* names that came after it lately: documents repeat themselves */
 };
 
 /* A value that later attributes may share. */
@@ -79,9 +83,9 @@ static bool take(struct reader *r, const char *text)
 }
 
 /* Goes over blanks; a carriage return is not plain, and stops it. */
-static void skip_blanks(struct reader *r)
+static inline void skip_blanks(struct reader *r)
 {
-    while (more(r) && (*r->at == ' ' || *r->at == '\n' || *r->at == '\t')) {
+    while (more(r) && *r->at <= ' ' && (*r->at == ' ' || *r->at == '\n' || *r->at == '\t')) {
         r->line += *r->at == '\n';
         r->at++;
     }
@@ -106,6 +110,18 @@ static inline void *new_node(size_t size)
     return node;
 }
 
+/* How many bytes come before the first one for which a comparison held. */
+static unsigned before_first(const block *holds)
+{
+    uint64_t half[2];
+
+    memcpy(half, holds, sizeof(half));
+    if (half[0] != 0) {
+        return (unsigned)__builtin_ctzll(GUINT64_FROM_LE(half[0])) / 8;
+    }
+    return half[1] != 0 ? 8 + (unsigned)__builtin_ctzll(GUINT64_FROM_LE(half[1])) / 8 : 16;
+}
+
 /* ---- names ---- */
 
 static struct known *look_up(struct reader *r, const unsigned char *name, uint32_t length, uint32_t hash)
@@ -128,32 +144,60 @@ static struct known *look_up(struct reader *r, const unsigned char *name, uint32
         .name = must((void *)xmlDictLookup(r->doc->dict, name, (int)length)),
         .length = length,
     };
+    memcpy(&k->start, name, MIN(length, sizeof(k->start)));
     return k;
 }
 
-/* The name that starts here, NULL when there is none or it is not plain. */
-static struct known *read_name(struct reader *r)
+/* Whether the name that starts here is k (may be NULL). Near the end of the text the answer may be a wrong
+ * no. */
+static inline bool is_next(const struct reader *r, const struct known *k)
 {
-    struct known *k = r->last->next;
-    const unsigned char *start = r->at;
+    block here, differs;
+
+    if (k == NULL || (size_t)(r->end - r->at) <= k->length + sizeof(block) ||
+        (kinds[r->at[k->length]] & NAME)) {
+        return false;
+    }
+    if (k->length > sizeof(block)) {
+        return memcmp(r->at, k->name, k->length) == 0;
+    }
+    memcpy(&here, r->at, sizeof(here));
+    differs = (block)(here != k->start);
+    return before_first(&differs) >= k->length;
+}
+
+static struct known *scan_name(struct reader *r)
+{
+    const unsigned char *at = r->at;
     uint32_t hash = 2166136261u;
 
-    if (k != NULL && (size_t)(r->end - r->at) > k->length && memcmp(r->at, k->name, k->length) == 0 &&
-        !(kinds[r->at[k->length]] & NAME)) {
-        r->at += k->length;
+    if (!more(r) || !(kinds[*at] & NAME_START)) {
+        return NULL;
+    }
+    for (; at < r->end && (kinds[*at] & NAME); at++) {
+        hash = (hash ^ *at) * 16777619u;
+    }
+    return at - r->at > (ptrdiff_t)MAX_NAME ? NULL : look_up(r, r->at, (uint32_t)(at - r->at), hash);
+}
+
+/* The name that starts here, NULL when there is none or it is not plain. */
+static inline struct known *read_name(struct reader *r)
+{
+    struct known **next = r->last->next, *k;
+
+    if (is_next(r, next[0])) {
+        k = next[0];
+    } else if (is_next(r, next[1])) {
+        k = next[1];
     } else {
-        if (!more(r) || !(kinds[*r->at] & NAME_START)) {
-            return NULL;
-        }
-        for (; more(r) && (kinds[*r->at] & NAME); r->at++) {
-            hash = (hash ^ *r->at) * 16777619u;
-        }
-        k = r->at - start > (ptrdiff_t)MAX_NAME ? NULL : look_up(r, start, (uint32_t)(r->at - start), hash);
+        k = scan_name(r);
         if (k == NULL) {
             return NULL;
         }
-        r->last->next = k;
+        next[1] = next[0];
+        next[0] = k;
     }
+    r->at += k->length;
     r->last = k;
     return k;
 }
@@ -307,6 +351,24 @@ static xmlNode *shared_text_node(struct reader *r, xmlNode *parent, const unsign
     return value.node;
 }
 
+/* Skips bytes that are VALUE, but for the last few of the text. */
+static const unsigned char *skip_value_bytes(const unsigned char *at, const unsigned char *end)
+{
+    while (end - at >= (ptrdiff_t)sizeof(block)) {
+        block b, other;
+        unsigned n;
+
+        memcpy(&b, at, sizeof(b));      /* bytes beyond ASCII are negative */
+        other = (block)((b < ' ') | (b == '"') | (b == '\'') | (b == '&') | (b == '<'));
+        n = before_first(&other);
+        if (n < sizeof(block)) {
+            return at + n;
+        }
+        at += sizeof(block);
+    }
+    return at;
+}
+
 /* From the opening quote over the closing one. */
 static xmlNode *read_value(struct reader *r, xmlNode *parent)
 {
@@ -316,10 +378,8 @@ static xmlNode *read_value(struct reader *r, xmlNode *parent)
     if (quote != '"' && quote != '\'') {
         return NULL;
     }
-    while (end - at >= 4 && (kinds[at[0]] & kinds[at[1]] & kinds[at[2]] & kinds[at[3]] & VALUE)) {
-        at += 4;
-    }
-    while (at < end && ((kinds[*at] & VALUE) || (*at != quote && (*at == '"' || *at == '\'')))) {
+    at = skip_value_bytes(at, end);
+    while (at < end && *at != quote && ((kinds[*at] & VALUE) || *at == '"' || *at == '\'')) {
         at++;
     }
     r->at = at;
@@ -508,7 +568,7 @@ xmlDoc *xml_read_plain(const char *text, size_t length, xml_lasting_fn lasting)
     r.line = 1;
     r.element = 0;
     r.n_names = 0;
-    r.names[0].next = NULL;
+    r.names[0] = (struct known){0};
     r.last = &r.names[0];
     memset(r.slots, 0, sizeof(r.slots));
     r.doc = must(xmlNewDoc((const xmlChar *)"1.0"));

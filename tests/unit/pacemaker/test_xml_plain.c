@@ -166,6 +166,30 @@ static void limits(void **state)
     (void)state;
 }
 
+/* Values are scanned, and names compared with the expected ones, in blocks: each byte at each place. */
+static void every_byte_of_a_block(void **state)
+{
+    static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGH";
+    char text[200];
+
+    (void)state;
+    for (int at = 0; at < 34; at++) {
+        for (int c = 0; c < 256; c++) {
+            int n = snprintf(text, sizeof(text), "<a x='%.*s%c%s'/>", at, letters, c, letters);
+            bool is_plain = (c >= ' ' && c < 0x80 && strchr("'&<", c) == NULL) || c == '\n' || c == '\t';
+
+            assert_int_equal(agreed(text, (size_t)n), is_plain);
+        }
+        for (int length = at + 1; length < 34; length++) {
+            int n = snprintf(text, sizeof(text), "<a><b %.*s=''/><b %.*s_%.*s=''/><b %.*s='%s'/></a>", length,
+                             letters, at, letters, length - at - 1, letters + at + 1, length + 1, letters,
+                             letters);
+
+            assert_true(agreed(text, (size_t)n));
+        }
+    }
+}
+
 /* Damage of all kinds at random places: cut, overwritten, doubled. */
 static void damaged(void **state)
 {
@@ -209,7 +233,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(usual_documents), cmocka_unit_test(left_to_libxml2), cmocka_unit_test(limits),
-        cmocka_unit_test(damaged),
+        cmocka_unit_test(every_byte_of_a_block), cmocka_unit_test(damaged),
     };
     int failed = cmocka_run_group_tests(tests, NULL, NULL);
 
