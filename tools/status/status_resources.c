@@ -9,17 +9,30 @@
 
 /* ---- growing text ---- */
 
+/* Takes the text that is added. */
+static void append(struct text *t, char *more)
+{
+    char *before = t->s;
+
+    t->s = before != NULL ? g_strconcat(before, more, NULL) : g_steal_pointer(&more);
+    g_free(before);
+    g_free(more);
+}
+
 void text_add(struct text *t, const char *fmt, ...)
 {
     va_list ap;
 
     va_start(ap, fmt);
-    char *more = g_strdup_vprintf(fmt, ap);
-
+    append(t, g_strdup_vprintf(fmt, ap));
     va_end(ap);
-    char *all = g_strconcat(t->s != NULL ? t->s : "", more, NULL);
+}
 
-    g_free(more);
+/* Adds a blank and a word, at a fraction of the cost of a format: there are several for each resource. */
+static void add_word(struct text *t, const char *word)
+{
+    char *all = g_strconcat(t->s != NULL ? t->s : "", " ", word, NULL);
+
     g_free(t->s);
     t->s = all;
 }
@@ -213,11 +226,8 @@ const char *rsc_shown_name(const pe_rsc *r)
 /* "class[:provider]:type" */
 char *agent_text(const pe_rsc *r)
 {
-    struct text t = {NULL};
-
-    text_add(&t, "%s%s%s:%s", r->class, r->provider != NULL ? ":" : "",
-             r->provider != NULL ? r->provider : "", r->type);
-    return t.s;
+    return r->provider != NULL ? g_strconcat(r->class, ":", r->provider, ":", r->type, NULL)
+                               : g_strconcat(r->class, ":", r->type, NULL);
 }
 
 /* ---- primitives ---- */
@@ -232,10 +242,10 @@ static void add_state(struct text *t, const struct status_view *v, pe_rsc *r, co
 
         text_add(t, role > ROLE_UNPROMOTED ? " FAILED %s" : " FAILED", role_text(role));
     } else {
-        text_add(t, " %s", displayed_state(v, r));
+        add_word(t, displayed_state(v, r));
     }
     if (node != NULL) {
-        text_add(t, " %s", node->name);
+        add_word(t, node->name);
     }
     if (displayed_role(r) == ROLE_STOPPED) {
         const xmlNode *probe = failed_probe(v->s, r, node != NULL ? node->name : NULL);
@@ -292,7 +302,7 @@ char *status_primitive_text(const struct status_view *v, pe_rsc *r, const char *
     bool several = r->running.n > 1;
 
     node = several ? NULL : node;
-    text_add(&t, "%s\t(%s):\t", name, agent);
+    append(&t, g_strconcat(name, "\t(", agent, "):\t", NULL));
     free(agent);
     add_state(&t, v, r, node);
     add_flags(&t, v, r, node);
