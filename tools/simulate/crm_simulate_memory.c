@@ -16,8 +16,9 @@
 #define SMALLEST_TEXT (256u * 1024) /* below it there is little to gain */
 #define LONGEST_TEXT (200u << 20)   /* the pool is not made for more */
 #define POOL_PER_BYTE 10u           /* what the tree takes for each byte of text */
-#define RUN (64u * 1024)            /* bytes that blocks of one kind take from the pool at a time */
+#define RUN (256u * 1024)           /* bytes that blocks of one kind take from the pool at a time */
 #define LARGEST_BLOCK 256u
+#define AHEAD 1024u /* bytes between the block that is taken and the memory that is prefetched */
 
 struct run {
     char *next;
@@ -61,6 +62,7 @@ static void *take(size_t size)
     }
     run->next += rounded;
     run->left -= rounded;
+    __builtin_prefetch((const void *)((uintptr_t)run->next + AHEAD), 1);
     return run->next - rounded;
 }
 

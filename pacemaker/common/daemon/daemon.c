@@ -197,10 +197,12 @@ crm_exit_t daemon_start_status(int rc)
 }
 
 #define LARGE_PAGE ((size_t)2 * 1024 * 1024)
+#define PAGE_MARGIN 120u                /* with glibc's header, two cache lines */
 #define USUAL_MMAP_MAX 65536            /* glibc's own */
 
 void process_expect_memory(size_t bytes)
 {
+    static void *volatile unused;       /* volatile: nothing reads it but who looks for leaks */
     uintptr_t start, end;
     void *block;
 
@@ -218,5 +220,8 @@ void process_expect_memory(size_t bytes)
     start = ((uintptr_t)block + LARGE_PAGE - 1) & ~(uintptr_t)(LARGE_PAGE - 1);
     end = ((uintptr_t)block + bytes) & ~(uintptr_t)(LARGE_PAGE - 1);
     madvise((void *)start, end - start, MADV_HUGEPAGE); /* only a hint */
-    free(block);
+    /* What lies before the first large page stays taken: its small pages would be half of all faults. So
+     * does a little more: some processors copy a file slowly to a place just behind the start of a page. */
+    free(unused);
+    unused = realloc(block, start - (uintptr_t)block + PAGE_MARGIN);
 }
