@@ -207,8 +207,11 @@ static enum rng_verdict no_unless_blank(const char *value)
 
 static bool is_name(const char *value)
 {
-    size_t n = strspn(value, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-");
+    size_t n = 0;
 
+    while (g_ascii_isalnum(value[n]) || value[n] == '.' || value[n] == '_' || value[n] == '-') {
+        n++;
+    }
     return n > 0 && value[n] == '\0' && strchr(".-0123456789", value[0]) == NULL;
 }
 
