@@ -62,6 +62,7 @@ struct pe_digest {
     pe_rsc *rsc;
     const char *task;
     uint32_t interval;
+    const xmlNode *entry; /* the history entry that they were made for, or NULL */
     enum pe_digest_result rc;
     const char *all, *secure, *restart;
     struct pe_table all_params, secure_params, restart_params; /* what they were made from */

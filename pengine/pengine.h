@@ -414,6 +414,7 @@ struct pe_input {
     bool sanitized;                 /* secure digests are honoured (crm_simulate on files) */
     bool sort_lists;                /* crm_simulate: true */
     bool keep_notes;                /* for a diagnosis */
+    bool status_only;               /* the cluster is only displayed, and must not be decided */
     int transition_id;
     const struct pe_hooks *hooks;   /* copied; NULL: none */
     /* enum pe_once of what was said before and is not repeated; NULL: nothing was */
@@ -453,7 +454,7 @@ struct pe_sched {
     struct pe_arena *arena;
     xmlNode *cib;
     struct iso_now now;
-    bool sanitized, sort_lists;
+    bool sanitized, sort_lists, status_only;
     bool keep_notes;                /* may be switched off between the stages */
     /* set between unpacking and deciding: what runs is known to be as it is configured, so the recorded
      * parameters need no comparison (pe_all_as_configured) */

@@ -30,7 +30,8 @@ pengine_libpengine_la_SOURCES = \
 	pengine/graph/dot.c pengine/graph/summary.c \
 	pengine/simulate/sim_history.h pengine/simulate/sim_index.h pengine/simulate/simulate.c \
 	pengine/simulate/sim_history.c pengine/simulate/sim_index.c pengine/simulate/inject.c
-pengine_libpengine_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+# Only programs link it. Hidden functions can be inlined and are called directly.
+pengine_libpengine_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) -fvisibility=hidden
 pengine_libpengine_la_LIBADD = pacemaker/common/libpcmkrules.la $(GLIB_LIBS) $(XML_LIBS)
 
 # Why is it as it is?

@@ -16,6 +16,7 @@ static void prepare(pe_sched *s, const struct pe_input *input)
     s->now = input->now;
     s->sanitized = input->sanitized;
     s->sort_lists = input->sort_lists;
+    s->status_only = input->status_only;
     s->keep_notes = input->keep_notes;
     s->transition_id = input->transition_id;
     if (input->hooks != NULL) {
@@ -178,6 +179,7 @@ void pe_unpack_constraints(pe_sched *s)
 
 void pe_place(pe_sched *s)
 {
+    must_hold(!s->status_only, "a cluster that was unpacked for its status only is to be decided");
     pe_node_health_locations(s);
     pe_unpack_constraints(s);
     pe_node_criteria(s);

@@ -306,6 +306,7 @@ void pe_check_configuration(pe_sched *s)
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         pe_node *n = s->nodes.v[i];
         xmlNode *list = xml_first(xml_first(n->state, "lrm"), "lrm_resources");
+        struct history_prefetch prefetched = {0};
 
         if (!n->maintenance && !pe_node_available(n, 0, false)) {
             continue;
@@ -313,7 +314,7 @@ void pe_check_configuration(pe_sched *s)
         xml_foreach(lrm_rsc, list, "lrm_resource") {
             const char *id = xml_id(lrm_rsc);
 
-            history_prefetch(lrm_rsc);
+            history_prefetch(&prefetched, lrm_rsc);
             if (id == NULL || xml_first(lrm_rsc, NULL) == NULL) {
                 continue;
             }

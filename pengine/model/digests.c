@@ -138,7 +138,7 @@ const char *pe_op_restart_digest(pe_sched *s, xmlNode *op)
 }
 
 static struct pe_digest *calculate(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval, pe_node *node,
-                                   xmlNode *entry, bool secure, const struct pe_table *overrides)
+                                   xmlNode *entry, const struct pe_table *overrides)
 {
     struct pe_digest *d = pe_alloc(s, sizeof(*d));
     struct pe_table params = {0}, extra = {0};
@@ -147,7 +147,7 @@ static struct pe_digest *calculate(pe_sched *s, pe_rsc *r, const char *task, uin
     struct rule_context ctx = pe_rule_context(s);
     const char *timeout;
 
-    *d = (struct pe_digest){.rsc = r, .task = task, .interval = interval, .rc = DIGEST_MATCH};
+    *d = (struct pe_digest){.rsc = r, .task = task, .interval = interval, .entry = entry, .rc = DIGEST_MATCH};
     pe_remote_addr(s, r, &params);
     add_filtered(s, &params, own);
     if (overrides != NULL) {
@@ -182,27 +182,35 @@ static struct pe_digest *calculate(pe_sched *s, pe_rsc *r, const char *task, uin
         d->restart = pe_params_digest(s, &keep);
         d->restart_params = keep;
     }
-    if (secure) {
-        const char *list = entry == NULL ? NULL : xml_get(entry, "op-secure-params");
-        const char *feature_set = entry == NULL ? s->feature_set : xml_get(entry, "crm_feature_set");
-
-        if (list == NULL) {
-            list = entry == NULL ? " passwd password user " : "";
-        }
-        d->secure = secure_digest(s, r, &params, overrides != NULL ? &params : own, list, feature_set,
-                                  &d->secure_params);
-    }
     return d;
+}
+
+/* The digest without private parameters is made only where it is needed. own: the resource's parameters. */
+static void add_secure(pe_sched *s, struct pe_digest *d, const struct pe_table *own)
+{
+    const char *list = xml_get(d->entry, "op-secure-params");
+    const char *feature_set = d->entry == NULL ? s->feature_set : xml_get(d->entry, "crm_feature_set");
+
+    if (d->secure != NULL) {
+        return;
+    }
+    if (list == NULL) {
+        list = d->entry == NULL ? " passwd password user " : "";
+    }
+    d->secure = secure_digest(s, d->rsc, &d->all_params, own, list, feature_set, &d->secure_params);
 }
 
 struct pe_digest *pe_digest_now(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval, pe_node *node,
                                 xmlNode *entry, const struct pe_table *overrides)
 {
-    return calculate(s, r, task, interval, node, entry, true, overrides);
+    struct pe_digest *d = calculate(s, r, task, interval, node, entry, overrides);
+
+    add_secure(s, d, overrides != NULL ? &d->all_params : pe_params(s, r, node));
+    return d;
 }
 
-struct pe_digest *pe_digest_of(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval, pe_node *node,
-                               xmlNode *entry, bool secure)
+static struct pe_digest *digest_of(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval, pe_node *node,
+                                   xmlNode *entry)
 {
     GHashTable *cache = node->digests;
     struct pe_digest *first, *d;
@@ -216,7 +224,7 @@ struct pe_digest *pe_digest_of(pe_sched *s, pe_rsc *r, const char *task, uint32_
             return d;
         }
     }
-    d = calculate(s, r, task, interval, node, entry, secure, NULL);
+    d = calculate(s, r, task, interval, node, entry, NULL);
     d->next = first;
     g_hash_table_insert(cache, r, d);
     return d;
@@ -227,7 +235,7 @@ struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node
     uint32_t interval = pe_op_interval(op);
     const char *task = xml_get(op, "operation"), *restart = pe_op_restart_digest(s, op);
     const char *all = xml_get(op, "op-digest");
-    struct pe_digest *d = pe_digest_of(s, r, task != NULL ? task : "", interval, node, op, s->sanitized);
+    struct pe_digest *d = digest_of(s, r, task != NULL ? task : "", interval, node, op);
 
     if (d->restart != NULL && restart != NULL
         && !pe_digest_matches(s, restart, d->restart, &d->restart_params)) {
@@ -241,6 +249,9 @@ struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node
     } else {
         d->rc = DIGEST_MATCH;
     }
+    if (s->sanitized && d->rc != DIGEST_MATCH) {
+        add_secure(s, d, pe_params(s, r, node));
+    }
     return d;
 }
 
@@ -253,9 +264,10 @@ static bool device_listed(const char *list, const pe_rsc *r, const char *agent, 
 
 struct pe_digest *pe_fence_digest(pe_sched *s, pe_rsc *r, const char *agent, pe_node *node)
 {
-    struct pe_digest *d = pe_digest_of(s, r, "stonith-on", 0, node, NULL, true);
+    struct pe_digest *d = digest_of(s, r, "stonith-on", 0, node, NULL);
     const char *all = pe_attr(node, "#digests-all"), *secure = pe_attr(node, "#digests-secure");
 
+    add_secure(s, d, pe_params(s, r, node));
     if (all == NULL) {
         d->rc = DIGEST_UNKNOWN;
         return d;

@@ -172,6 +172,7 @@ struct pe_private {
     int track;
     const char *last_interval;               /* text of the last interval that was not 0 */
     bool transient_mode;
+    bool has_connections;                    /* some node has one */
     unsigned *said, said_here;               /* enum pe_once */
 };
 
@@ -352,8 +353,6 @@ bool pe_is_probe(const char *task, uint32_t interval);
 const char *pe_op_restart_digest(pe_sched *s, xmlNode *op);
 struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node *node);
 struct pe_digest *pe_fence_digest(pe_sched *s, pe_rsc *r, const char *agent, pe_node *node);
-struct pe_digest *pe_digest_of(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval, pe_node *node,
-                               xmlNode *op, bool secure);
 const char *pe_params_digest(pe_sched *s, const struct pe_table *params);
 bool pe_digest_matches(pe_sched *s, const char *recorded, const char *digest, const struct pe_table *params);
 

@@ -6,7 +6,7 @@
 #include "pacemaker/common/xml/xml.h"
 
 struct list {
-    GHashTable *ids;                /* id -> struct sim_found */
+    GHashTable *ids;                /* id, in the CIB -> struct sim_found */
     bool duplicates;
 };
 
@@ -48,7 +48,7 @@ static void add(struct list *l, xmlNode *rsc)
     if (found == NULL) {
         found = g_new0(struct sim_found, 1);
         found->first = rsc;
-        g_hash_table_insert(l->ids, g_strdup(id), found);
+        g_hash_table_insert(l->ids, (char *)id, found);
     }
     found->n++;
     l->duplicates = l->duplicates || found->n > 1;
@@ -60,7 +60,7 @@ static struct list *read_list(struct sim_index *index, xmlNode *list)
 
     if (l == NULL) {
         l = g_new0(struct list, 1);
-        l->ids = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+        l->ids = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, g_free);
         xml_foreach(rsc, list, "lrm_resource") {
             add(l, rsc);
         }

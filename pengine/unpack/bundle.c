@@ -411,6 +411,7 @@ static bool make_remote(pe_sched *s, pe_rsc *r, struct pe_replica *p)
         }
     }
     p->node->conn = p->remote;
+    s->priv->has_connections = true;
     p->remote->container = p->container;
     p->container->is_container = true;
     PE_PUSH(s, &p->container->fillers, p->remote);

@@ -114,9 +114,8 @@ static void clear_failure(struct evaluation *e)
     }
 }
 
-static void update_state(struct evaluation *e, xmlNode *op, int rc)
+static void update_state(struct evaluation *e, xmlNode *op, const char *task, int rc)
 {
-    const char *task = xml_get(op, "operation");
     bool clear = false;
     pe_rsc *r = e->r;
 
@@ -362,7 +361,7 @@ static void error_entry(struct evaluation *e, xmlNode *op, int rc, int status, i
         pe_message(e->s, PE_WARNING, "unpack_rsc_op", "Pretending failed %s (%s%s%s) of %s on %s at %s "
                    "succeeded | rc=%d id=%s", task, RESULT(rc, op), e->r->id, e->node->name, when(e->s, op),
                    rc, xml_id(op));
-        update_state(e, op, target);
+        update_state(e, op, task, target);
         e->r->fail_ignored = true;
         record_failure(e, op);
         if (configured == ONFAIL_RESTART_CONTAINER && e->on_fail <= ONFAIL_RECOVER) {
@@ -447,7 +446,7 @@ static void entry(struct evaluation *e, xmlNode *op, const struct history_result
     if (e->maskable) {
         pe_message(e->s, PE_NOTICE, "unpack_rsc_op", "Treating probe result '%s' for %s on %s as 'not "
                    "running'", ocf_exit_str(original), e->r->id, e->node->name);
-        update_state(e, op, target);
+        update_state(e, op, task, target);
         record_failure(e, op);
         pe_ban(e->s, fail_parent(e->r), e->node, WHY_PROBE);
         return;
@@ -457,7 +456,7 @@ static void entry(struct evaluation *e, xmlNode *op, const struct history_result
             pending(e, op);
             break;
         case 0:
-            update_state(e, op, rc);
+            update_state(e, op, task, rc);
             break;
         case 7:
             not_installed(e, op, rc);
@@ -495,7 +494,8 @@ static void shutdown_lock(struct evaluation *e, xmlNode *lrm_rsc)
     }
 }
 
-static pe_rsc *unpack_resource_history(pe_sched *s, pe_node *node, xmlNode *lrm_rsc)
+static pe_rsc *unpack_resource_history(pe_sched *s, pe_node *node, xmlNode *lrm_rsc,
+                                       struct history_layout *layout)
 {
     const char *id = xml_id(lrm_rsc);
     enum pcmk_role saved, target;
@@ -526,12 +526,13 @@ static pe_rsc *unpack_resource_history(pe_sched *s, pe_node *node, xmlNode *lrm_
     saved = r->role;
     r->role = ROLE_UNKNOWN;
     for (int i = 0; i < n; i++) {
-        struct history_result result = history_result(ops[i]);
+        struct history_result result = history_result(ops[i], layout);
 
         entry(&e, ops[i], &result);
         recurring = recurring || result.recurring;
     }
-    if (recurring) {
+    /* A status does not show these actions, but making them reports errors in their configuration. */
+    if (recurring && (!s->status_only || pe_listening(s, PE_ERROR))) {
         pe_history_limits(s, ops, n, &start, &stop);
         history_recurring_actions(&e, ops, n, start, stop);
     }
@@ -569,17 +570,19 @@ static bool moved_out_of_sight(pe_sched *s, const xmlNode *lrm_rsc)
 void pe_unpack_history(pe_sched *s, pe_node *node, xmlNode *state)
 {
     xmlNode *list = xml_first(xml_first(state, "lrm"), "lrm_resources");
+    struct history_prefetch prefetched = {0};
+    struct history_layout layout = {0};
     bool orphan_filler = false;
 
     xml_foreach(lrm_rsc, list, "lrm_resource") {
-        history_prefetch(lrm_rsc);
-        if (moved_out_of_sight(s, lrm_rsc)) {
+        history_prefetch(&prefetched, lrm_rsc);
+        if (s->priv->has_connections && moved_out_of_sight(s, lrm_rsc)) {
             struct pe_late_history late = {node, lrm_rsc};
 
             PE_PUSH(s, &s->priv->late, late);
             continue;
         }
-        pe_rsc *r = unpack_resource_history(s, node, lrm_rsc);
+        pe_rsc *r = unpack_resource_history(s, node, lrm_rsc, &layout);
 
         orphan_filler = orphan_filler || (r != NULL && r->filler_orphan);
     }
@@ -590,8 +593,10 @@ void pe_unpack_history(pe_sched *s, pe_node *node, xmlNode *state)
 
 void pe_unpack_late_history(pe_sched *s)
 {
+    struct history_layout layout = {0};
+
     for (uint32_t i = 0; i < s->priv->late.n; i++) {
-        unpack_resource_history(s, s->priv->late.v[i].node, s->priv->late.v[i].lrm_rsc);
+        unpack_resource_history(s, s->priv->late.v[i].node, s->priv->late.v[i].lrm_rsc, &layout);
     }
     s->priv->late.n = 0;
 }

@@ -26,7 +26,18 @@ struct history_result {
     bool recurring;
 };
 
-struct history_result history_result(const xmlNode *op);
+/* Which attribute the entry before had at each place. Entries mostly have the same attributes in the same
+ * order, and a parsed document has each name at one address, so that few names need to be read. It starts
+ * as zeros, and is valid while the CIB does not change. */
+enum history_field { FIELD_ID, FIELD_TASK, FIELD_KEY, FIELD_RC, FIELD_STATUS, FIELD_INTERVAL, FIELD_OTHER };
+struct history_layout {
+    struct history_place {
+        const xmlChar *name;
+        enum history_field field;
+    } places[32];
+};
+
+struct history_result history_result(const xmlNode *op, struct history_layout *layout);
 int history_status(const xmlNode *op);
 bool history_is_probe(const xmlNode *op);
 bool history_maskable_probe(const xmlNode *op, int rc, int status);     /* rc and status: those of op */
@@ -35,7 +46,12 @@ int history_compare(const xmlNode *a, const xmlNode *b, bool same_node_default);
 bool history_surely_later(const xmlNode *a, const xmlNode *b);      /* entries of different nodes */
 bool history_earlier_transition(const xmlNode *a, const xmlNode *b);
 bool history_same_transition(const xmlNode *a, const xmlNode *b);
-void history_prefetch(const xmlNode *lrm_rsc);      /* for who goes through all histories of a node */
+
+/* For who goes through all histories of a node: how far their memory has been prefetched, at first zeros. */
+struct history_prefetch {
+    uintptr_t elements, attributes;
+};
+void history_prefetch(struct history_prefetch *done, const xmlNode *lrm_rsc);
 
 /* ---- history_find.c: the resource a history belongs to (§11.2, §11.3) ---- */
 

@@ -35,29 +35,45 @@ int history_status(const xmlNode *op)
     return value == NULL ? NO_STATUS : (int)int_parse(value, -1);
 }
 
-/* One walk along the attributes, where a look-up of each would be most of the time of unpacking. */
-struct history_result history_result(const xmlNode *op)
+static enum history_field field_named(const char *name)
 {
-    struct history_result result = {.rc = rc_of(NULL), .status = NO_STATUS, .target = target_of(NULL)};
+    static const char *const names[FIELD_OTHER] = {
+        [FIELD_ID] = "id",      [FIELD_TASK] = "operation",   [FIELD_KEY] = "transition-key",
+        [FIELD_RC] = "rc-code", [FIELD_STATUS] = "op-status", [FIELD_INTERVAL] = "interval",
+    };
+    enum history_field field = 0;
 
-    for (const xmlAttr *a = op->properties; a != NULL; a = a->next) {
-        const char *name = (const char *)a->name;
+    while (field < FIELD_OTHER && (name[0] != names[field][0] || strcmp(name, names[field]) != 0)) {
+        field++;
+    }
+    return field;
+}
 
-        if (name[0] == 'i' && strcmp(name, "id") == 0) {
-            result.id = xml_attr_value(a);
-        } else if (name[0] == 'i' && strcmp(name, "interval") == 0) {
-            result.recurring = int_parse(xml_attr_value(a), 0) > 0;
-        } else if (name[0] == 'o' && strcmp(name, "operation") == 0) {
-            result.task = xml_attr_value(a);
-        } else if (name[0] == 'o' && strcmp(name, "op-status") == 0) {
-            result.status = (int)int_parse(xml_attr_value(a), -1);
-        } else if (name[0] == 'r' && strcmp(name, "rc-code") == 0) {
-            result.rc = rc_of(xml_attr_value(a));
-        } else if (name[0] == 't' && strcmp(name, "transition-key") == 0) {
-            result.target = target_of(xml_attr_value(a));
+/* One walk along the attributes, where a look-up of each would be most of the time of unpacking. */
+struct history_result history_result(const xmlNode *op, struct history_layout *layout)
+{
+    const char *value[FIELD_OTHER] = {0};
+    unsigned missing = FIELD_OTHER, place = 0;
+
+    for (const xmlAttr *a = op->properties; a != NULL && missing > 0; a = a->next) {
+        struct history_place *seen = &layout->places[place++ % G_N_ELEMENTS(layout->places)];
+
+        if (seen->name != a->name) {
+            *seen = (struct history_place){a->name, field_named((const char *)a->name)};
+        }
+        if (seen->field != FIELD_OTHER) {
+            missing -= value[seen->field] == NULL;
+            value[seen->field] = xml_attr_value(a);
         }
     }
-    return result;
+    return (struct history_result){
+        .id = value[FIELD_ID],
+        .task = value[FIELD_TASK],
+        .rc = rc_of(value[FIELD_RC]),
+        .status = value[FIELD_STATUS] == NULL ? NO_STATUS : (int)int_parse(value[FIELD_STATUS], -1),
+        .target = target_of(value[FIELD_KEY]),
+        .recurring = int_parse(value[FIELD_INTERVAL], 0) > 0,
+    };
 }
 
 bool history_is_probe(const xmlNode *op)
@@ -238,17 +254,25 @@ static int by_age(const void *a, const void *b, void *arg)
     return history_compare(a, b, true);
 }
 
-/* A large CIB does not fit the processor's cache, and its histories lie in memory much as they follow one
- * another in the text. So this asks early for about one history, some way behind the one at hand. It is only
- * a hint: the addresses are not read, and need not be valid. */
-void history_prefetch(const xmlNode *lrm_rsc)
+/* Requests what has not been requested yet of the memory that follows a place; returns where that ends. */
+static uintptr_t prefetch_after(const void *place, uintptr_t requested)
 {
-    enum { AHEAD = 6144, SPAN = 2816, CACHE_LINE = 64 };
+    enum { AHEAD = 8192, CACHE_LINE = 64 };
+    uintptr_t end = (uintptr_t)place + AHEAD, at = end - requested <= AHEAD ? requested : end - AHEAD / 2;
 
-    for (uintptr_t at = AHEAD; at < AHEAD + SPAN; at += CACHE_LINE) {
-        __builtin_prefetch((const void *)((uintptr_t)lrm_rsc + at));
-        __builtin_prefetch((const void *)((uintptr_t)lrm_rsc->properties + at));
+    for (; at + CACHE_LINE <= end; at += CACHE_LINE) {
+        __builtin_prefetch((const void *)at);
     }
+    return at;
+}
+
+/* A large CIB does not fit the processor's cache, and its histories lie in memory much as they follow one
+ * another in the text. So this asks early for those behind the one at hand. It is only a hint: the addresses
+ * are not read, and need not be valid. */
+void history_prefetch(struct history_prefetch *done, const xmlNode *lrm_rsc)
+{
+    done->elements = prefetch_after(lrm_rsc, done->elements);
+    done->attributes = prefetch_after(lrm_rsc->properties, done->attributes);
 }
 
 int pe_sorted_history(pe_sched *s, xmlNode *lrm_rsc, xmlNode ***out)

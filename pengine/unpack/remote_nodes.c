@@ -162,6 +162,7 @@ void pe_link_connection(pe_sched *s, pe_rsc *conn)
         return;
     }
     n->conn = conn;
+    s->priv->has_connections = true;
     if (conn->container == NULL) {
         pe_node_startup_fencing(s, n);
     } else {

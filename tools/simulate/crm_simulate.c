@@ -296,6 +296,13 @@ static bool inject(output_t *out, const pe_sched *model, xmlNode *cib, int64_t n
 /* enum pe_once: each warning of these once, although the cluster is looked at twice */
 static unsigned said;
 
+/* These are not taken apart: the process ends after the run, and freeing a large CIB takes as long as
+ * deciding it. Volatile: nothing reads them but who looks for leaks. */
+static volatile struct {
+    xmlNode *cib;
+    pe_sched *decided, *revised;
+} kept;
+
 static const char *score_heading(void)
 {
     return opt.scores && opt.utilization ? "Allocation Scores and Utilization Information" :
@@ -394,16 +401,17 @@ static crm_exit_t simulate(struct sim_print *p, pe_sched *s, xmlNode *cib)
     if (p->quiet) {
         return complete ? CRM_EX_OK : CRM_EX_ERROR;
     }
-    input = (struct pe_input){.cib = cib, .now = now, .sort_lists = true, .hooks = &hooks, .said = &said};
+    input = (struct pe_input){.cib = cib, .now = now, .sort_lists = true, .status_only = true,
+                              .hooks = &hooks, .said = &said};
     after = pe_unpack(&input);
     out_spacer(p->out);
     sim_print_status(p->out, after, status_flags(false), "Revised Cluster Status", opt.attributes,
                      opt.failcounts);
-    pe_free(after);
+    kept.revised = after;
     return complete ? CRM_EX_OK : CRM_EX_ERROR;
 }
 
-/* s: the model of the input, or NULL when that changed since; freed. */
+/* s: the model of the input, or NULL when that changed since; taken over. */
 static crm_exit_t schedule(struct sim_print *p, pe_sched *s, const struct pe_input *input)
 {
     bool list = opt.scores || opt.utilization;
@@ -436,7 +444,7 @@ static crm_exit_t schedule(struct sim_print *p, pe_sched *s, const struct pe_inp
     if (rc == CRM_EX_OK && opt.simulate) {
         rc = simulate(p, s, input->cib);
     }
-    pe_free(s);
+    kept.decided = s;
     return rc;
 }
 
@@ -475,10 +483,6 @@ static crm_exit_t save_in_place(output_t *out, const xmlNode *cib)
     }
     return CRM_EX_OK;
 }
-
-/* The tree is not taken apart: the process ends after the run,
- * and freeing a large CIB takes as long as deciding it. */
-static xmlNode *volatile kept_cib;       /* volatile: nothing reads it but who looks for leaks */
 
 static bool asks_cluster(void)
 {
@@ -525,7 +529,7 @@ static crm_exit_t run(output_t *out)
     if (cib == NULL) {
         return rc;
     }
-    kept_cib = cib;
+    kept.cib = cib;
     effective_time(out, cib, !p.quiet, &input.now);
     input.cib = cib;
     model = pe_unpack(&input);
@@ -683,6 +687,5 @@ int main(int argc, char **argv)
     }
     output_finish(out, status, true);
     output_free(out);
-    schema_cleanup();
     return status;
 }
