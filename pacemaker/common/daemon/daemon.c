@@ -223,5 +223,5 @@ void process_expect_memory(size_t bytes)
     /* What lies before the first large page stays taken: its small pages would be half of all faults. So
      * does a little more: some processors copy a file slowly to a place just behind the start of a page. */
     free(unused);
-    unused = realloc(block, start - (uintptr_t)block + PAGE_MARGIN);
+    unused = g_try_realloc(block, start - (uintptr_t)block + PAGE_MARGIN);
 }
