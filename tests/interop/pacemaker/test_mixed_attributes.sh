@@ -3,11 +3,11 @@
 # where pacemakerd and pacemaker-attrd are ours on node 1, and everything is Debian's on node 2; then the
 # whole of node 1 is ours.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
+interop=$(cd "$(dirname "$0")/.." && pwd)
 : "${top_builddir:?}"
 
 if [ "${1-}" = --beside ]; then
-    . "$here/../pcmk_host.sh"
+    . "$interop/pcmk_host.sh"
     what=$2
 
     # both WHAT NAME EXPECTED: the sorted values of attribute NAME on both nodes
@@ -32,7 +32,7 @@ if [ "${1-}" = --beside ]; then
     in_cib() {
         local id
         for id in 1 2; do
-            if wait_for 10 sh -c "'$here/../pcmk_host.sh' --on $id cibadmin -Q -l -o status |
+            if wait_for 10 sh -c "'$interop/pcmk_host.sh' --on $id cibadmin -Q -l -o status |
                 grep -q '$2'"; then
                 echo "ok - $what: $1 (node $id)"
             else
@@ -47,7 +47,7 @@ if [ "${1-}" = --beside ]; then
         local pair='<nvpair id="status-1-old" name="old" value="1"/>'
         if on 1 sh -c "cibadmin -Q | sed 's|<nvpair id=.status-1-a.|$pair&|' >/tmp/old.xml
                        grep -q status-1-old /tmp/old.xml && cibadmin --replace --xml-file /tmp/old.xml" &&
-            wait_for 10 sh -c "! '$here/../pcmk_host.sh' --on 1 cibadmin -Q -l | grep -q status-1-old"; then
+            wait_for 10 sh -c "! '$interop/pcmk_host.sh' --on 1 cibadmin -Q -l | grep -q status-1-old"; then
             echo "ok - $what: a value that only an old CIB has is removed"
         else
             echo "not ok - $what: a value that only an old CIB has is removed"
@@ -56,7 +56,7 @@ if [ "${1-}" = --beside ]; then
 
     started 1
     started 2
-    wait_for 90 sh -c "'$here/../pcmk_host.sh' --on 1 crm_mon -1 | grep -q 'Online: . n1 n2 '" &&
+    wait_for 90 sh -c "'$interop/pcmk_host.sh' --on 1 crm_mon -1 | grep -q 'Online: . n1 n2 '" &&
         echo "ok - $what: both nodes are online" || echo "not ok - $what: both nodes are online"
     on 1 attrd_updater -n a -U 1
     on 2 attrd_updater -n a -U 2
@@ -76,7 +76,7 @@ if [ "${1-}" = --beside ]; then
     for id in 1 2; do
         other=$((3 - id))
         on $id killall -9 pacemaker-attrd
-        wait_for 30 sh -c "'$here/../pcmk_host.sh' --on $id attrd_updater -n new$id -U 1"
+        wait_for 30 sh -c "'$interop/pcmk_host.sh' --on $id attrd_updater -n new$id -U 1"
         both "a new value after the manager of node $id died" new$id "host=\"n$id\" value=\"1\""
         on $other attrd_updater -n later$id -U 7
         both "a value of the other node then" later$id "host=\"n$other\" value=\"7\""
@@ -84,7 +84,7 @@ if [ "${1-}" = --beside ]; then
         old_copy
     done
     on 2 killall -9 corosync
-    wait_for 20 sh -c "! '$here/../pcmk_host.sh' --on 1 attrd_updater -n later1 -Q -A | grep -q n2"
+    wait_for 20 sh -c "! '$interop/pcmk_host.sh' --on 1 attrd_updater -n later1 -Q -A | grep -q n2"
     found=$(on 1 attrd_updater -n later1 -Q -A 2>&1)
     case "$found" in
     *n2*) echo "not ok - $what: values of a dead node are forgotten" ;;
@@ -97,7 +97,7 @@ n=0
 run() {
     local output status
     output=$(mktemp)
-    "$here/../pcmk_host.sh" 2 "$2" "$0" --beside "$1" >"$output" 2>/dev/null
+    "$interop/pcmk_host.sh" 2 "$2" "$0" --beside "$1" >"$output" 2>/dev/null
     status=$?
     if [ $status = 77 ]; then
         n=$((n + 1))

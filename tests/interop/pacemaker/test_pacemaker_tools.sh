@@ -2,12 +2,12 @@
 # attrd_updater, crm_node, crmadmin and pacemakerd: ours print what Debian's print,
 # with our daemons and with Debian's.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
+interop=$(cd "$(dirname "$0")/.." && pwd)
 : "${top_builddir:?}"
 
 # ---- beside a host ----
 if [ "${1-}" = --beside ]; then
-    . "$here/../pcmk_host.sh"
+    . "$interop/pcmk_host.sh"
     kind=$2
     work=$HOSTS/out
     mkdir -p "$work"
@@ -45,7 +45,7 @@ if [ "${1-}" = --beside ]; then
     attributes_set() {
         changes=$((changes + 1))
         on 1 /opt/ours/attrd_updater -n changes -U $changes -p
-        wait_for 10 sh -c "'$here/../pcmk_host.sh' --on 1 /opt/ours/attrd_updater -n changes -Q |
+        wait_for 10 sh -c "'$interop/pcmk_host.sh' --on 1 /opt/ours/attrd_updater -n changes -Q |
             grep -q 'value=\"$changes\"'"
     }
 
@@ -99,7 +99,7 @@ if [ "${1-}" = --beside ]; then
     attributes_set
     expect 'the sum' 'name="c" host="n1" value="42"' /opt/theirs/attrd_updater -n c -Q
     written='id="status-1-c" name="c" value="42"'
-    wait_for 10 sh -c "'$here/../pcmk_host.sh' --on 1 cibadmin -Q -o status | grep -q '$written'"
+    wait_for 10 sh -c "'$interop/pcmk_host.sh' --on 1 cibadmin -Q -o status | grep -q '$written'"
     [ $? = 0 ] && echo "ok - $kind daemons: the sum arrives in the CIB" ||
         echo "not ok - $kind daemons: the sum arrives in the CIB"
     same pacemakerd -F
@@ -108,7 +108,7 @@ if [ "${1-}" = --beside ]; then
         for daemon in based fenced execd attrd schedulerd controld; do
             before=$(on 1 pidof pacemaker-$daemon)
             on 1 killall -9 pacemaker-$daemon
-            wait_for 30 sh -c "pids=\$('$here/../pcmk_host.sh' --on 1 pidof pacemaker-$daemon) &&
+            wait_for 30 sh -c "pids=\$('$interop/pcmk_host.sh' --on 1 pidof pacemaker-$daemon) &&
                 [ \"\$pids\" != '$before' ]"
         done
         wait_for 60 sh -c "$0 --idle"
@@ -119,14 +119,14 @@ if [ "${1-}" = --beside ]; then
                     pacemakerd >/dev/null 2>&1 &
                     until [ "$(grep -c "server name: pacemakerd" $log)" -gt "$seen" ]; do sleep 0.02; done
                     kill $!; wait $!'
-        wait_for 40 sh -c "! '$here/../pcmk_host.sh' --on 1 pgrep pacemaker" &&
+        wait_for 40 sh -c "! '$interop/pcmk_host.sh' --on 1 pgrep pacemaker" &&
             echo "ok - $kind daemons: all stop with a launcher that has just begun" ||
             echo "not ok - $kind daemons: all stop with a launcher that has just begun"
         on 1 sh -c 'setsid pacemakerd >/dev/null 2>&1 &'
         wait_for 60 sh -c "$0 --idle"
     fi
     expect 'shut down' '' /opt/ours/pacemakerd -S
-    wait_for 40 sh -c "! '$here/../pcmk_host.sh' --on 1 pgrep pacemaker" &&
+    wait_for 40 sh -c "! '$interop/pcmk_host.sh' --on 1 pgrep pacemaker" &&
         echo "ok - $kind daemons: all stop" || echo "not ok - $kind daemons: all stop"
     for options in -D -P -N; do
         same crmadmin $options
@@ -138,20 +138,20 @@ if [ "${1-}" = --beside ]; then
     exit 0
 fi
 if [ "${1-}" = --idle ]; then
-    [ "$("$here/../pcmk_host.sh" --on 1 crmadmin -S n1 -q -t 2)" = S_IDLE ]
+    [ "$("$interop/pcmk_host.sh" --on 1 crmadmin -S n1 -q -t 2)" = S_IDLE ]
     exit
 fi
 
 # both sets of tools in every host
 tools='mkdir -p $ROOT/opt/ours $ROOT/opt/theirs
-       oracle=$("$here/../oracle.sh") && [ -n "$oracle" ] || exit 77
+       oracle=$("$here/oracle.sh") && [ -n "$oracle" ] || exit 77
        for t in crmadmin crm_mon crm_node attrd_updater pacemakerd; do
            cp $HOSTS/stage/usr/sbin/$t $ROOT/opt/ours/; cp $oracle/usr/sbin/$t $ROOT/opt/theirs/
        done'
 n=0
 for kind in ours debian; do
     output=$(mktemp)
-    "$here/../pcmk_host.sh" 1 "install_$kind; $tools" "$0" --beside $kind >"$output" 2>/dev/null
+    "$interop/pcmk_host.sh" 1 "install_$kind; $tools" "$0" --beside $kind >"$output" 2>/dev/null
     status=$?
     if [ $status = 77 ]; then
         n=$((n + 1))
