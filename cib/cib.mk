@@ -39,19 +39,23 @@ cib_libcibstore_la_LIBADD = cib/libcibcore.la cib/librng.la pacemaker/common/lib
 # What daemons and tools use to talk to the CIB
 noinst_LTLIBRARIES += cib/libcibclient.la
 cib_libcibclient_la_SOURCES = \
-	cib/cib_client.h cib/client/client.c cib/client/client_daemon.c cib/client/client_file.c cib/client/client_private.h cib/client/client_remote.c
+	cib/cib_client.h cib/client/client.c cib/client/client_daemon.c cib/client/client_file.c \
+	cib/client/client_private.h cib/client/client_remote.c
 cib_libcibclient_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
-cib_libcibclient_la_LIBADD = pacemaker/common/libremotestream.la cib/libcibstore.la pacemaker/common/libpcmkcommon.la $(BZ2_LIBS) $(XML_LIBS) $(GLIB_LIBS)
+cib_libcibclient_la_LIBADD = pacemaker/common/libremotestream.la cib/libcibstore.la \
+	pacemaker/common/libpcmkcommon.la $(BZ2_LIBS) $(XML_LIBS) $(GLIB_LIBS)
 
 # The daemon
 pcmkdaemon_PROGRAMS += cib/pacemaker-based
 legacy_links += pacemaker-based:cib
 cib_pacemaker_based_SOURCES = \
-	cib/daemon/based.c cib/daemon/based.h cib/daemon/based_disk.c cib/daemon/based_ipc.c cib/daemon/based_peers.c cib/daemon/based_remote.c \
+	cib/daemon/based.c cib/daemon/based.h cib/daemon/based_disk.c cib/daemon/based_ipc.c \
+	cib/daemon/based_peers.c cib/daemon/based_remote.c \
 	cib/daemon/based_votes.c cib/daemon/login.c cib/daemon/login.h
 cib_pacemaker_based_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
 cib_pacemaker_based_LDADD = \
-	pacemaker/common/libremotestream.la pacemaker/common/libaccounts.la $(GNUTLS_LIBS) cib/libcibstore.la pacemaker/cluster/libpcmkcluster.la pacemaker/common/libpcmkcommon.la \
+	pacemaker/common/libremotestream.la pacemaker/common/libaccounts.la $(GNUTLS_LIBS) cib/libcibstore.la \
+	pacemaker/cluster/libpcmkcluster.la pacemaker/common/libpcmkcommon.la \
 	corosync/client/libvotequorum.la corosync/client/libcmap.la $(XML_LIBS) $(GLIB_LIBS)
 
 # Schemas: written by a script, one file a version and component

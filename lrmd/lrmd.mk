@@ -6,7 +6,8 @@ lrmd_liblrmdclient_la_SOURCES = \
 	lrmd/client/lrmd_remote.h \
 	lrmd/client/lrmd_remote_client.c
 lrmd_liblrmdclient_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
-lrmd_liblrmdclient_la_LIBADD = lrmd/liblrmdevent.la pacemaker/services/libservices.la pacemaker/common/libremotestream.la $(GNUTLS_LIBS)
+lrmd_liblrmdclient_la_LIBADD = lrmd/liblrmdevent.la pacemaker/services/libservices.la \
+	pacemaker/common/libremotestream.la $(GNUTLS_LIBS)
 
 # Results as clients have them
 noinst_LTLIBRARIES += lrmd/liblrmdevent.la

@@ -69,7 +69,8 @@ dist_check_SCRIPTS += tests/unit/pengine/test_advice.py
 # What would the cluster do if a node failed now?
 noinst_LTLIBRARIES += pengine/librehearsal.la
 PURE_LIBS += pengine/librehearsal.la
-pengine_librehearsal_la_SOURCES = pengine/rehearsal/rehearsal.c pengine/rehearsal/rehearsal.h pengine/rehearsal/rehearsal_parts.h \
+pengine_librehearsal_la_SOURCES = pengine/rehearsal/rehearsal.c pengine/rehearsal/rehearsal.h \
+	pengine/rehearsal/rehearsal_parts.h \
 	pengine/rehearsal/rehearsal_play.c pengine/rehearsal/rehearsal_rest.c pengine/rehearsal/rehearsal_services.c \
 	pengine/rehearsal/rehearsal_now.c pengine/rehearsal/rehearsal_risks.c pengine/rehearsal/rehearsal_settle.c
 pengine_librehearsal_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
@@ -84,7 +85,8 @@ pengine_liblivequorum_la_LIBADD = corosync/client/libvotequorum.la corosync/clie
 pcmkdaemon_PROGRAMS += pacemaker-schedulerd
 legacy_links += pacemaker-schedulerd:pengine
 pacemaker_schedulerd_SOURCES = pengine/daemon/schedulerd.c \
-	pengine/daemon/schedulerd_rehearsal.c pengine/daemon/schedulerd_rehearsal.h pengine/daemon/saved_inputs.c pengine/daemon/saved_inputs.h
+	pengine/daemon/schedulerd_rehearsal.c pengine/daemon/schedulerd_rehearsal.h \
+	pengine/daemon/saved_inputs.c pengine/daemon/saved_inputs.h
 pacemaker_schedulerd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemaker_schedulerd_LDADD = $(REHEARSAL_LIBS) pengine/liblivequorum.la cib/libcibclient.la pacemaker/attrd/libattrdclient.la \
 	pacemaker/common/libpcmkcommon.la $(BZ2_LIBS) $(XML_LIBS) $(GLIB_LIBS)

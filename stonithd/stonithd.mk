@@ -68,7 +68,8 @@ tests_unit_stonithd_test_agent_error_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(CMOC
 tests_unit_stonithd_test_agent_error_LDADD = stonithd/libfencedevice.la $(GLIB_LIBS) $(CMOCKA_LIBS)
 endif
 
-TESTS += tests/interop/stonithd/test_fencer.sh tests/interop/stonithd/test_fencer_agents.sh tests/interop/stonithd/test_fencer_peers.sh
+TESTS += tests/interop/stonithd/test_fencer.sh tests/interop/stonithd/test_fencer_agents.sh \
+	tests/interop/stonithd/test_fencer_peers.sh
 dist_check_SCRIPTS += tests/interop/stonithd/test_fencer.sh tests/interop/stonithd/test_fencer_agents.sh \
 	tests/interop/stonithd/test_fencer_peers.sh
 EXTRA_DIST += tests/interop/stonithd/fencer_commands.sh tests/interop/stonithd/fencer_peers_commands.sh

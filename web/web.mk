@@ -12,11 +12,13 @@ web_quorate_web_LDADD = cib/libcibclient.la pacemaker/common/libaccounts.la pace
 	pacemaker/common/libtlspolicy.la $(GNUTLS_LIBS) $(SYSTEMD_LIBS) $(GLIB_LIBS)
 
 webexec_PROGRAMS = web/quorate-web-feed
-web_quorate_web_feed_SOURCES = web/feed.c web/feed.h web/feed_rights.c web/feed_ring.c web/feed_configuration.c web/feed_diagnosis.c \
+web_quorate_web_feed_SOURCES = web/feed.c web/feed.h web/feed_rights.c web/feed_ring.c \
+	web/feed_configuration.c web/feed_diagnosis.c \
 	tools/monitor/crm_mon.h tools/monitor/crm_mon_diagnosis.c tools/monitor/crm_mon_print.c \
 	tools/monitor/launcher.c tools/monitor/launcher.h
 web_quorate_web_feed_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS)
-web_quorate_web_feed_LDADD = $(DIAGNOSIS_LIBS) tools/libstatus.la tools/libcontrollerclient.la cib/libcibclient.la corosync/client/libcmap.la \
+web_quorate_web_feed_LDADD = $(DIAGNOSIS_LIBS) tools/libstatus.la tools/libcontrollerclient.la \
+	cib/libcibclient.la corosync/client/libcmap.la \
 	corosync/client/libvotequorum.la corosync/client/libcorosync_common.la
 
 webexec_SCRIPTS = web/quorate-web-action web/quorate-web-history
@@ -24,8 +26,10 @@ CLEANFILES += $(webexec_SCRIPTS)
 web/quorate-web-%: web/%
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && cp $< $@ && chmod +x $@
 
-dist_webpage_DATA = web/page/index.html web/page/style.css web/page/icon.svg web/page/configuration.js web/page/graph.js web/page/headline.js \
-	web/page/page.js web/page/dom.js web/page/cluster.js web/page/now.js web/page/detail.js web/page/do.js web/page/history.js web/page/whatif.js
+dist_webpage_DATA = web/page/index.html web/page/style.css web/page/icon.svg web/page/configuration.js \
+	web/page/graph.js web/page/headline.js \
+	web/page/page.js web/page/dom.js web/page/cluster.js web/page/now.js web/page/detail.js web/page/do.js \
+	web/page/history.js web/page/whatif.js
 
 nodist_man_MANS += doc/man/quorate-web.8
 nodist_systemdsystemunit_DATA += web/quorate-web.service
@@ -49,7 +53,8 @@ tests_unit_web_test_web_certificate_LDADD = pacemaker/common/libpcmkcommon.la $(
 	$(CMOCKA_LIBS)
 endif
 endif
-EXTRA_DIST += web/action web/history web/quorate-web.service.in web/quorate-web.conf.in tests/lab/browser.py tests/lab/forward.py tests/lab/test_web.py \
+EXTRA_DIST += web/action web/history web/quorate-web.service.in web/quorate-web.conf.in \
+	tests/lab/browser.py tests/lab/forward.py tests/lab/test_web.py \
 	tests/lab/test_web_actions.py
 EXTRA_DIST += web/default web/pam.debian web/pam.redhat web/pam.suse
 dist_check_SCRIPTS += tests/unit/web/test_web_history.py

@@ -79,7 +79,8 @@ TESTS += corosync/client/check-abi.sh
 EXTRA_DIST += corosync/client/abi.list
 
 # Programs of the interoperability tests and measurements
-noinst_PROGRAMS += tests/interop/corosync/api_calls tests/interop/corosync/cpg_traffic tests/interop/corosync/cpg_slow tests/bench/cpg_speed \
+noinst_PROGRAMS += tests/interop/corosync/api_calls tests/interop/corosync/cpg_traffic \
+	tests/interop/corosync/cpg_slow tests/bench/cpg_speed \
 	tests/interop/corosync/client_signals tests/interop/corosync/cpg_watch
 tests_interop_corosync_cpg_watch_SOURCES = tests/interop/corosync/cpg_watch.c
 tests_interop_corosync_cpg_watch_LDADD = corosync/client/libcpg.la corosync/client/libcorosync_common.la

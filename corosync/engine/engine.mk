@@ -78,9 +78,11 @@ TESTS += tests/unit/corosync/test_conf_mistakes.py
 dist_check_SCRIPTS += tests/unit/corosync/test_conf_mistakes.py
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/corosync/test_icmap tests/unit/corosync/test_corosync_conf tests/unit/corosync/test_reload tests/unit/corosync/test_ring_id \
+check_PROGRAMS += tests/unit/corosync/test_icmap tests/unit/corosync/test_corosync_conf \
+	tests/unit/corosync/test_reload tests/unit/corosync/test_ring_id \
 	tests/unit/corosync/test_sync_core
-TESTS += tests/unit/corosync/test_icmap tests/unit/corosync/test_corosync_conf tests/unit/corosync/test_reload tests/unit/corosync/test_ring_id \
+TESTS += tests/unit/corosync/test_icmap tests/unit/corosync/test_corosync_conf \
+	tests/unit/corosync/test_reload tests/unit/corosync/test_ring_id \
 	tests/unit/corosync/test_sync_core
 tests_unit_corosync_test_icmap_SOURCES = tests/unit/corosync/test_icmap.c
 tests_unit_corosync_test_icmap_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
@@ -114,7 +116,9 @@ TESTS += tests/interop/corosync/test_daemon.sh tests/interop/corosync/test_mixed
 	tests/interop/corosync/test_leaving.sh
 TESTS += tests/interop/corosync/test_links.py
 EXTRA_DIST += tests/interop/corosync/test_links.py
-EXTRA_DIST += tests/interop/corosync/test_leaving.sh tests/interop/corosync/test_daemon.sh tests/interop/corosync/test_nozzle.sh tests/interop/corosync/test_mixed_ring.sh tests/fuzz/fuzz_conf.c tests/fuzz/fuzz_sync.c \
+EXTRA_DIST += tests/interop/corosync/test_leaving.sh tests/interop/corosync/test_daemon.sh \
+	tests/interop/corosync/test_nozzle.sh tests/interop/corosync/test_mixed_ring.sh tests/fuzz/fuzz_conf.c \
+	tests/fuzz/fuzz_sync.c \
 	tests/fuzz/fuzz_reload.c tests/interop/corosync/name_server.py
 
 check_PROGRAMS += tests/unit/corosync/test_knet_restart

@@ -48,7 +48,8 @@ tests_unit_corosync_test_wd_timeout_LDADD = $(CMOCKA_LIBS)
 
 check_PROGRAMS += tests/unit/corosync/test_services
 TESTS += tests/unit/corosync/test_services
-tests_unit_corosync_test_services_SOURCES = tests/unit/corosync/test_services.c tests/unit/corosync/engine_mock.c tests/unit/corosync/engine_mock.h
+tests_unit_corosync_test_services_SOURCES = tests/unit/corosync/test_services.c \
+	tests/unit/corosync/engine_mock.c tests/unit/corosync/engine_mock.h
 tests_unit_corosync_test_services_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
 tests_unit_corosync_test_services_LDADD = corosync/services/libservices.la corosync/engine/libengineconf.la \
 	corosync/client/libcorosync_common.la $(QB_LIBS) $(CMOCKA_LIBS)

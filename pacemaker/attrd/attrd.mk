@@ -34,7 +34,8 @@ check_PROGRAMS += tests/unit/pacemaker/test_attrd
 TESTS += tests/unit/pacemaker/test_attrd
 tests_unit_pacemaker_test_attrd_SOURCES = tests/unit/pacemaker/test_attrd.c tests/unit/pacemaker/story.h
 tests_unit_pacemaker_test_attrd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_attrd_LDADD = pacemaker/attrd/libattrdcore.la pacemaker/common/libpcmkrules.la $(GLIB_LIBS) $(CMOCKA_LIBS)
+tests_unit_pacemaker_test_attrd_LDADD = pacemaker/attrd/libattrdcore.la pacemaker/common/libpcmkrules.la \
+	$(GLIB_LIBS) $(CMOCKA_LIBS)
 check_PROGRAMS += tests/unit/pacemaker/test_attrd_access
 TESTS += tests/unit/pacemaker/test_attrd_access
 tests_unit_pacemaker_test_attrd_access_SOURCES = tests/unit/pacemaker/test_attrd_access.c pacemaker/attrd/attrd_access.c
@@ -43,7 +44,8 @@ tests_unit_pacemaker_test_attrd_access_LDADD = cib/libcibclient.la $(GLIB_LIBS) 
 endif
 
 TESTS += tests/interop/pacemaker/test_pacemaker_tools.sh tests/interop/pacemaker/test_mixed_attributes.sh
-dist_check_SCRIPTS += tests/interop/pacemaker/test_pacemaker_tools.sh tests/interop/pacemaker/test_mixed_attributes.sh tests/interop/pcmk_host.sh
+dist_check_SCRIPTS += tests/interop/pacemaker/test_pacemaker_tools.sh \
+	tests/interop/pacemaker/test_mixed_attributes.sh tests/interop/pcmk_host.sh
 LONG_TESTS += tests/interop/pacemaker/test_mixed_attributes13.py
 dist_check_SCRIPTS += tests/interop/pacemaker/test_mixed_attributes13.py
 EXTRA_DIST += tests/fuzz/fuzz_attrd.c

@@ -39,7 +39,8 @@ pacemaker_common_libpcmkcommon_la_SOURCES = \
 	pacemaker/common/ipc/ipc_server.c \
 	pacemaker/common/daemon/mainloop.c pacemaker/common/daemon/mainloop.h \
 	pacemaker/common/command/options.c \
-	pacemaker/common/output/output.c pacemaker/common/output/output.h pacemaker/common/output/output_private.h pacemaker/common/output/output_style.h \
+	pacemaker/common/output/output.c pacemaker/common/output/output.h \
+	pacemaker/common/output/output_private.h pacemaker/common/output/output_style.h \
 	pacemaker/common/output/output_list.c \
 	pacemaker/common/command/tool.c pacemaker/common/command/tool.h \
 	pacemaker/common/daemon/watchdog.c pacemaker/common/daemon/watchdog.h
@@ -109,8 +110,12 @@ tests_unit_pacemaker_test_generation_SOURCES = tests/unit/pacemaker/test_generat
 tests_unit_pacemaker_test_generation_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_pacemaker_test_generation_LDADD = pacemaker/common/libpcmkpure.la $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml tests/unit/pacemaker/test_xml_plain tests/unit/pacemaker/test_pcmk_wire tests/unit/pacemaker/test_results
-TESTS += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml tests/unit/pacemaker/test_xml_plain tests/unit/pacemaker/test_pcmk_wire tests/unit/pacemaker/test_results
+check_PROGRAMS += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml \
+	tests/unit/pacemaker/test_xml_plain tests/unit/pacemaker/test_pcmk_wire \
+	tests/unit/pacemaker/test_results
+TESTS += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml \
+	tests/unit/pacemaker/test_xml_plain tests/unit/pacemaker/test_pcmk_wire \
+	tests/unit/pacemaker/test_results
 check_PROGRAMS += tests/unit/pacemaker/test_transition_key
 TESTS += tests/unit/pacemaker/test_transition_key
 tests_unit_pacemaker_test_transition_key_SOURCES = tests/unit/pacemaker/test_transition_key.c
@@ -140,7 +145,8 @@ check_PROGRAMS += tests/unit/pacemaker/test_panic
 TESTS += tests/unit/pacemaker/test_panic
 tests_unit_pacemaker_test_panic_SOURCES = tests/unit/pacemaker/test_panic.c
 tests_unit_pacemaker_test_panic_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_panic_LDADD = pacemaker/common/libpcmkcommon.la pacemaker/common/libpcmkrules.la $(GLIB_LIBS) $(CMOCKA_LIBS)
+tests_unit_pacemaker_test_panic_LDADD = pacemaker/common/libpcmkcommon.la \
+	pacemaker/common/libpcmkrules.la $(GLIB_LIBS) $(CMOCKA_LIBS)
 tests_unit_pacemaker_test_ipc_SOURCES = tests/unit/pacemaker/test_ipc.c
 tests_unit_pacemaker_test_ipc_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(QB_CFLAGS) $(CMOCKA_CFLAGS) -pthread
 tests_unit_pacemaker_test_ipc_LDADD = pacemaker/common/libpcmkcommon.la $(GLIB_LIBS) $(QB_LIBS) $(CMOCKA_LIBS)

@@ -97,23 +97,30 @@ tests_unit_libcrmdcluster_la_SOURCES = tests/unit/pacemaker/crmd_cluster.c tests
 tests_unit_libcrmdcluster_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tests_unit_libcrmdcluster_la_LIBADD = pacemaker/crmd/libcrmdcore.la cib/libcibcore.la
 
-check_PROGRAMS += tests/unit/pacemaker/test_crmd tests/unit/pacemaker/test_crmd_messages tests/unit/pacemaker/test_crmd_leaving tests/unit/pacemaker/test_crmd_remote
-TESTS += tests/unit/pacemaker/test_crmd tests/unit/pacemaker/test_crmd_messages tests/unit/pacemaker/test_crmd_leaving tests/unit/pacemaker/test_crmd_remote
-tests_unit_pacemaker_test_crmd_messages_SOURCES = tests/unit/pacemaker/test_crmd_messages.c tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
+check_PROGRAMS += tests/unit/pacemaker/test_crmd tests/unit/pacemaker/test_crmd_messages \
+	tests/unit/pacemaker/test_crmd_leaving tests/unit/pacemaker/test_crmd_remote
+TESTS += tests/unit/pacemaker/test_crmd tests/unit/pacemaker/test_crmd_messages \
+	tests/unit/pacemaker/test_crmd_leaving tests/unit/pacemaker/test_crmd_remote
+tests_unit_pacemaker_test_crmd_messages_SOURCES = tests/unit/pacemaker/test_crmd_messages.c \
+	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
 tests_unit_pacemaker_test_crmd_messages_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_pacemaker_test_crmd_messages_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 check_PROGRAMS += tests/unit/pacemaker/test_crmd_claims
 TESTS += tests/unit/pacemaker/test_crmd_claims
-tests_unit_pacemaker_test_crmd_claims_SOURCES = tests/unit/pacemaker/test_crmd_claims.c tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
+tests_unit_pacemaker_test_crmd_claims_SOURCES = tests/unit/pacemaker/test_crmd_claims.c \
+	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
 tests_unit_pacemaker_test_crmd_claims_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_pacemaker_test_crmd_claims_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
-tests_unit_pacemaker_test_crmd_leaving_SOURCES = tests/unit/pacemaker/test_crmd_leaving.c tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
+tests_unit_pacemaker_test_crmd_leaving_SOURCES = tests/unit/pacemaker/test_crmd_leaving.c \
+	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
 tests_unit_pacemaker_test_crmd_leaving_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_pacemaker_test_crmd_leaving_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
-tests_unit_pacemaker_test_crmd_remote_SOURCES = tests/unit/pacemaker/test_crmd_remote.c tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
+tests_unit_pacemaker_test_crmd_remote_SOURCES = tests/unit/pacemaker/test_crmd_remote.c \
+	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
 tests_unit_pacemaker_test_crmd_remote_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_pacemaker_test_crmd_remote_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
-tests_unit_pacemaker_test_crmd_SOURCES = tests/unit/pacemaker/test_crmd.c tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
+tests_unit_pacemaker_test_crmd_SOURCES = tests/unit/pacemaker/test_crmd.c \
+	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
 tests_unit_pacemaker_test_crmd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_pacemaker_test_crmd_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 
@@ -125,7 +132,8 @@ tests_unit_pacemaker_test_crmd_options_LDADD = tests/unit/libcrmdcluster.la $(CM
 
 check_PROGRAMS += tests/unit/pacemaker/test_crmd_generations
 TESTS += tests/unit/pacemaker/test_crmd_generations
-tests_unit_pacemaker_test_crmd_generations_SOURCES = tests/unit/pacemaker/test_crmd_generations.c tests/unit/pacemaker/crmd_story.c
+tests_unit_pacemaker_test_crmd_generations_SOURCES = tests/unit/pacemaker/test_crmd_generations.c \
+	tests/unit/pacemaker/crmd_story.c
 tests_unit_pacemaker_test_crmd_generations_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_pacemaker_test_crmd_generations_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 
@@ -144,7 +152,8 @@ tests_unit_pacemaker_test_crmd_random_LDADD = tests/unit/libcrmdcluster.la $(CMO
 
 check_PROGRAMS += tests/unit/pacemaker/test_agent_metadata
 TESTS += tests/unit/pacemaker/test_agent_metadata
-tests_unit_pacemaker_test_agent_metadata_SOURCES = tests/unit/pacemaker/test_agent_metadata.c pacemaker/crmd/daemon/shell_metadata.c
+tests_unit_pacemaker_test_agent_metadata_SOURCES = tests/unit/pacemaker/test_agent_metadata.c \
+	pacemaker/crmd/daemon/shell_metadata.c
 tests_unit_pacemaker_test_agent_metadata_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_pacemaker_test_agent_metadata_LDADD = pacemaker/common/libpcmkcommon.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 endif

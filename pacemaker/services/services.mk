@@ -18,7 +18,8 @@ pacemaker_services_libservices_la_SOURCES = \
 	pacemaker/services/fence_agents.c pacemaker/services/fence_agents.h
 pacemaker_services_libservices_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(SYSTEMD_CFLAGS) \
 	-DNAGIOS_DIR='"$(nagiosplugindir)"' -DPLUGIN_DIR='"$(stonithplugindir)"'
-pacemaker_services_libservices_la_LIBADD = pacemaker/services/libagentdata.la pacemaker/common/libpcmkcommon.la $(GLIB_LIBS) $(SYSTEMD_LIBS)
+pacemaker_services_libservices_la_LIBADD = pacemaker/services/libagentdata.la \
+	pacemaker/common/libpcmkcommon.la $(GLIB_LIBS) $(SYSTEMD_LIBS)
 
 if HAVE_CMOCKA
 check_PROGRAMS += tests/unit/pacemaker/test_processes

@@ -48,11 +48,16 @@ tools_crm_ticket_SOURCES = tools/cib/crm_ticket.c tools/cib/ticket_xml.c tools/c
 tools_crm_ticket_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tools_crm_ticket_LDADD = cib/libcibclient.la pacemaker/common/libpcmkrules.la $(XML_LIBS) $(GLIB_LIBS)
 
-TESTS += tests/interop/tools/test_commands.py tests/interop/tools/test_tool_output.py tests/interop/tools/test_tool_options.py tests/interop/tools/test_user_tools.py tests/interop/tools/test_damaged_files.py tests/interop/tools/test_scripts.sh
+TESTS += tests/interop/tools/test_commands.py tests/interop/tools/test_tool_output.py \
+	tests/interop/tools/test_tool_options.py tests/interop/tools/test_user_tools.py \
+	tests/interop/tools/test_damaged_files.py tests/interop/tools/test_scripts.sh
 TESTS += tests/interop/tools/test_own_words.py
 dist_check_SCRIPTS += tests/interop/tools/test_own_words.py
-dist_check_SCRIPTS += tests/interop/tools/test_commands.py tests/interop/tools/test_tool_output.py tests/interop/tools/test_tool_options.py tests/interop/tools/test_user_tools.py tests/interop/tools/test_damaged_files.py tests/interop/tools/test_scripts.sh
-EXTRA_DIST += tests/interop/tools/commands/cib.xml tests/interop/tools/commands/commands.txt tests/interop/tools/commands/differences.txt
+dist_check_SCRIPTS += tests/interop/tools/test_commands.py tests/interop/tools/test_tool_output.py \
+	tests/interop/tools/test_tool_options.py tests/interop/tools/test_user_tools.py \
+	tests/interop/tools/test_damaged_files.py tests/interop/tools/test_scripts.sh
+EXTRA_DIST += tests/interop/tools/commands/cib.xml tests/interop/tools/commands/commands.txt \
+	tests/interop/tools/commands/differences.txt
 TESTS += tests/unit/tools/test_xml_results.py
 dist_check_SCRIPTS += tests/unit/tools/test_xml_results.py
 # one file of cases a subject

@@ -22,7 +22,8 @@ tools_corosync_quorumtool_LDADD = identity/libidentity.la \
 	corosync/client/libcfg.la corosync/client/libcmap.la corosync/client/libcorosync_common.la
 
 sbin_PROGRAMS += tools/corosync-notifyd
-tools_corosync_notifyd_SOURCES = tools/corosync/corosync-notifyd.c tools/corosync/notifyd.h tools/corosync/notifyd_dbus.c tools/corosync/notifyd_snmp.c
+tools_corosync_notifyd_SOURCES = tools/corosync/corosync-notifyd.c tools/corosync/notifyd.h \
+	tools/corosync/notifyd_dbus.c tools/corosync/notifyd_snmp.c
 tools_corosync_notifyd_CFLAGS = $(AM_CFLAGS) $(SYSTEMD_CFLAGS)
 tools_corosync_notifyd_LDADD = identity/libidentity.la corosync/client/libcfg.la corosync/client/libcmap.la \
 	corosync/client/libquorum.la corosync/client/libcorosync_common.la $(SYSTEMD_LIBS)
@@ -33,12 +34,16 @@ EXTRA_DIST += tools/corosync/corosync-blackbox.in
 CLEANFILES += tools/corosync/corosync-blackbox
 
 # Our tools and libraries beside Debian's, on both daemons
-TESTS += tests/interop/corosync/test_corosync_api.sh tests/interop/tools/test_corosync_tools.sh tests/interop/corosync/test_qdevice.sh tests/interop/tools/test_notifyd.sh
-dist_check_SCRIPTS += tests/interop/corosync/test_corosync_api.sh tests/interop/tools/test_corosync_tools.sh tests/interop/corosync/test_qdevice.sh tests/interop/tools/test_notifyd.sh tests/interop/tools/snmp_traps.py \
+TESTS += tests/interop/corosync/test_corosync_api.sh tests/interop/tools/test_corosync_tools.sh \
+	tests/interop/corosync/test_qdevice.sh tests/interop/tools/test_notifyd.sh
+dist_check_SCRIPTS += tests/interop/corosync/test_corosync_api.sh \
+	tests/interop/tools/test_corosync_tools.sh tests/interop/corosync/test_qdevice.sh \
+	tests/interop/tools/test_notifyd.sh tests/interop/tools/snmp_traps.py \
 	tests/interop/corosync_node.sh
 EXTRA_DIST += tests/interop/one_node.conf tests/interop/corosync/qdevice.conf
 
-dist_man_MANS += doc/man/corosync.8 doc/man/corosync.conf.5 doc/man/corosync-blackbox.8 doc/man/corosync-cfgtool.8 doc/man/corosync-cmapctl.8 \
+dist_man_MANS += doc/man/corosync.8 doc/man/corosync.conf.5 doc/man/corosync-blackbox.8 \
+	doc/man/corosync-cfgtool.8 doc/man/corosync-cmapctl.8 \
 	doc/man/corosync-cpgtool.8 doc/man/corosync-keygen.8 doc/man/corosync-notifyd.8 \
 	doc/man/corosync-quorumtool.8 doc/man/cmap_keys.7 doc/man/corosync_overview.7 doc/man/votequorum.5
 

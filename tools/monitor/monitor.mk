@@ -8,7 +8,8 @@ crm_mon_LDADD = tools/libmetrics.la $(DIAGNOSIS_LIBS) tools/libcontrollerclient.
 if HAVE_CMOCKA
 check_PROGRAMS += tests/unit/tools/test_mon_agent
 TESTS += tests/unit/tools/test_mon_agent
-tests_unit_tools_test_mon_agent_SOURCES = tests/unit/tools/test_mon_agent.c tools/monitor/crm_mon_agent.c tools/monitor/crm_mon_agent.h
+tests_unit_tools_test_mon_agent_SOURCES = tests/unit/tools/test_mon_agent.c \
+	tools/monitor/crm_mon_agent.c tools/monitor/crm_mon_agent.h
 tests_unit_tools_test_mon_agent_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_tools_test_mon_agent_LDADD = stonithd/libstonithclient.la pacemaker/common/libpcmkcommon.la $(GLIB_LIBS) $(XML_LIBS) \
 	$(CMOCKA_LIBS)

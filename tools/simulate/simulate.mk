@@ -5,7 +5,8 @@ tools_crm_simulate_SOURCES = tools/simulate/crm_simulate.c tools/simulate/crm_si
 	tools/simulate/crm_simulate_memory.c pengine/rehearsal/rehearsal_run.c pengine/rehearsal/rehearsal_run.h \
 	tools/cib/cib_source.c tools/cib/cib_source.h
 tools_crm_simulate_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tools_crm_simulate_LDADD = tools/libstatus.la $(REHEARSAL_LIBS) pengine/liblivequorum.la cib/libcibclient.la $(XML_LIBS) $(GLIB_LIBS)
+tools_crm_simulate_LDADD = tools/libstatus.la $(REHEARSAL_LIBS) pengine/liblivequorum.la \
+	cib/libcibclient.la $(XML_LIBS) $(GLIB_LIBS)
 
 LAB_TESTS += tests/lab/test_rehearsal.py
 LONG_TESTS += tests/lab/test_rehearsal_busy.py
@@ -13,7 +14,8 @@ EXTRA_DIST += tests/lab/test_rehearsal_busy.py
 
 # Recorded decisions; the fuzzer and the benchmark's generator need an oracle and are run by hand
 TESTS += tests/conformance/scheduler.py tests/interop/tools/test_crm_simulate.py tests/unit/pengine/test_explain.py \
-	tests/unit/pengine/test_whatif.py tests/unit/pengine/test_whatif_findings.py tests/unit/pengine/test_remote_migration.py tests/interop/pengine/test_scheduler_messages.py
+	tests/unit/pengine/test_whatif.py tests/unit/pengine/test_whatif_findings.py \
+	tests/unit/pengine/test_remote_migration.py tests/interop/pengine/test_scheduler_messages.py
 TESTS += tests/conformance/circles.py tests/unit/pengine/test_assignment.py
 TESTS += tests/unit/pengine/test_scheduler_history_order.py
 dist_check_SCRIPTS += tests/unit/pengine/test_scheduler_history_order.py
