@@ -49,10 +49,13 @@ make_in "$build" check TESTS=
 
 echo "== Running $# tests"
 find . \( -name '*.gcda' -o -name '*conftest.gcno' \) -delete     # earlier counts, and configure's leftovers
+# Some tests run programs as other users, who could not create their counts and would complain of it.
+find . -name '*.gcno' | sed 's/gcno$/gcda/' | (umask 0 && xargs touch)
 make -j"$(nproc)" check TESTS="$*" >tests.log 2>&1
 status=$?
 
 echo "== Counting"
+find . -name '*.gcda' -empty -delete
 rm -rf html && mkdir html
 gcovr -j "$(nproc)" --root "$top" --exclude "$top/tests/" --exclude "$build/" --csv files.csv \
     --html-title Quorate --html-details html/index.html . || exit 1
