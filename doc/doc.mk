@@ -10,7 +10,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/guide/troubleshooting.md \
 	doc/incidents.md \
 	doc/limits.md \
-	doc/performance.md \
+	doc/performance.md doc/performance-design.md \
 	doc/platforms.md \
 	doc/advice.md doc/diagnosis.md doc/safety.md doc/terms.md \
 	doc/simulation.md doc/web-view.png \
