@@ -664,7 +664,8 @@ static bool is_local(const cib_core_t *core, const struct cib_op *op, const char
 
 void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
 {
-    static const char *const managers_only[] = {"cib_exchange", "cib_confirmation", "cib_stamp", "cib_term"};
+    static const char *const managers_only[] = {"cib_exchange", "cib_confirmation", "cib_stamp",
+                                                "cib_term", "cib_saved_epoch", "cib_saved_count"};
     const char *name = xml_get(request, "cib_op"), *host = xml_get(request, "cib_host");
     const struct cib_op *op = cib_op_find(name);
 

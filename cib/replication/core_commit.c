@@ -2,8 +2,8 @@
  *
  * A change is executed when it is delivered; only its reply waits. In a round, every manager writes its copy
  * and says so. The reply is a success after a round whose message named the present term. A change that could
- * not name it, because an exchange was under way or the term was not promised on disk yet, gets a further
- * round with a message that changes nothing but the stamp. */
+ * not name it, because an exchange was under way, the term was not promised on disk yet or is no majority's,
+ * gets a further round with a message that changes nothing but the stamp. */
 #include "config.h"
 #include "cib/replication/core_private.h"
 
@@ -28,7 +28,9 @@ struct call {
     char *key;         /* of that round's message; NULL while an exchange is under way */
     struct {
         bool delivered, in_term, by_request;
+        bool covers_all;      /* it left no later change uncommitted */
         uint64_t mark, write; /* of this node after that message */
+        struct place place;   /* its epoch and its count of changes then */
         GPtrArray *saved;     /* struct member: the peers that have it on disk */
     } is;
 };
@@ -130,15 +132,29 @@ static bool may_commit(const cib_core_t *core, enum quorum quorum)
            (core->exchange.term.kind == TERM_MAJORITY || all_have_answered(core));
 }
 
-void commit_name_term(cib_core_t *core, xmlNode *request)
+/* saved: NULL, or the state of the copy that is known to be on all disks. */
+static void name_term(const cib_core_t *core, xmlNode *message, const struct place *saved)
 {
     const struct exchange *exchange = &core->exchange;
     enum quorum quorum = ask_for_quorum(core);
 
-    xml_set_bool(request, "cib_quorate", quorum != QUORUM_NONE);
-    if (may_commit(core, quorum) && (exchange->term.kind != TERM_MAJORITY || exchange->open)) {
-        xml_set_int(request, "cib_term", exchange->term.number);
+    xml_set_bool(message, "cib_quorate", quorum != QUORUM_NONE);
+    if (!may_commit(core, quorum) || (exchange->term.kind == TERM_MAJORITY && !exchange->open)) {
+        return;
     }
+    if (stamp_saves_first(&exchange->term, exchange->offers->len)) {
+        if (saved == NULL) {
+            return;
+        }
+        xml_set_int(message, "cib_saved_epoch", saved->epoch);
+        xml_set_int(message, "cib_saved_count", saved->count);
+    }
+    xml_set_int(message, "cib_term", exchange->term.number);
+}
+
+void commit_name_term(cib_core_t *core, xmlNode *request)
+{
+    name_term(core, request, NULL);
 }
 
 /* A message that was sent in an earlier term comes before its sender's next offer. */
@@ -152,9 +168,12 @@ static bool names_term(const cib_core_t *core, const xmlNode *message)
 
 void commit_stamp(cib_core_t *core, const xmlNode *request)
 {
+    struct place saved = {xml_int_or(request, "cib_saved_epoch", core->stamp.changed.epoch),
+                          xml_int_or(request, "cib_saved_count", core->stamp.changed.count)};
+
     if (names_term(core, request)) {
         core->exchange.open = true;
-        stamp_commit(&core->stamp, &core->exchange.term, cib_version_of(core->cib, 0).epoch);
+        stamp_commit_saved(&core->stamp, &core->exchange.term, cib_version_of(core->cib, 0).epoch, saved);
     }
 }
 
@@ -255,7 +274,7 @@ static void acknowledge(cib_core_t *core, struct call *call)
     must_hold(is_durable(core, call), "a change is acknowledged that a quorum of disks does not have");
     must_hold(committed || !call->needs_quorum, "a change is acknowledged outside of term %lld",
               term->number);
-    core->durable_mark = committed ? call->is.mark : core->durable_mark;
+    core->durable_mark = committed && call->is.covers_all ? call->is.mark : core->durable_mark;
     answer(core, call);
 }
 
@@ -265,11 +284,14 @@ static void begin_round(cib_core_t *core, struct call *call, const xmlNode *mess
     call->is.delivered = true;
     call->is.in_term = names_term(core, message);
     call->is.by_request = by_request;
+    call->is.covers_all = core->stamp.committed.count == core->stamp.changed.count;
     call->is.mark = core->stamp.mark;
+    call->is.place = (struct place){cib_version_of(core->cib, 0).epoch, core->stamp.changed.count};
     call->is.write = core->writes;
 }
 
-static void send_round(cib_core_t *core, struct call *call)
+/* durable: its last round was. */
+static void send_round(cib_core_t *core, struct call *call, bool durable)
 {
     XML_AUTO xmlNode *message = core_noop_new();
 
@@ -278,7 +300,7 @@ static void send_round(cib_core_t *core, struct call *call)
     xml_set(message, "cib_confirmation", "commit");
     xml_set(message, "cib_clientid", "round");
     xml_setf(message, "cib_callid", "%" PRIu64, call->round);
-    commit_name_term(core, message);
+    name_term(core, message, durable ? &call->is.place : NULL);
     call->key = key_of(message);
     core_send(core, NULL, message);
 }
@@ -308,7 +330,7 @@ static void advance(cib_core_t *core, struct call *call)
         acknowledge(core, call);
     } else if (!durable || may_commit(core, quorum)) {
         core->exchange.open = core->exchange.open || durable; /* each of those writes had the promise */
-        send_round(core, call);
+        send_round(core, call, durable);
     }
 }
 

@@ -131,8 +131,10 @@ void stamp_enter_term(struct stamp *stamp, long long *promised, const struct ter
     }
 }
 
+/* Under a higher admin_epoch the epoch may begin anew. */
 void stamp_change(struct stamp *stamp, long long epoch, uint64_t hash)
 {
+    stamp->committed.epoch = MIN(stamp->committed.epoch, epoch);
     stamp->changed = (struct place){epoch, stamp->changed.count + 1};
     stamp->mark = hash;
 }
@@ -149,6 +151,29 @@ void stamp_commit(struct stamp *stamp, const struct term *term, long long epoch)
     stamp->term = *term;
     stamp->term.after = term->kind == TERM_HALF ? after : 0;
     stamp->committed = stamp->changed;
+}
+
+/* A command that changes nothing counts at the epoch that it found, which is above those of the copies that
+ * this one has replaced. */
+void stamp_commit_saved(struct stamp *stamp, const struct term *term, long long epoch, struct place saved)
+{
+    struct place before = stamp->committed;
+
+    if (stamp->term.kind == TERM_FOREIGN || saved.count >= stamp->changed.count) {
+        stamp->changed.epoch = MAX(stamp->changed.epoch, saved.epoch);
+        stamp_commit(stamp, term, epoch);
+        return;
+    }
+    stamp_commit(stamp, term, epoch);
+    saved.epoch = MIN(saved.epoch, stamp->changed.epoch);
+    stamp->committed = order_places(&saved, &before) > 0 ? saved : before;
+}
+
+/* No promise orders the quorums that are no majority; their epochs do. A commit that only one disk knew of
+ * would outrank what the other nodes acknowledge later, under epochs that they take for unused. */
+bool stamp_saves_first(const struct term *term, size_t managers)
+{
+    return term->kind != TERM_MAJORITY && managers > 1;
 }
 
 bool stamp_is_durable(unsigned saved, unsigned total, bool all)

@@ -60,6 +60,10 @@ void stamp_enter_term(struct stamp *stamp, long long *promised, const struct ter
 void stamp_change(struct stamp *stamp, long long epoch, uint64_t hash);
 /* All changes of a copy of that epoch count as made with quorum, in this term. */
 void stamp_commit(struct stamp *stamp, const struct term *term, long long epoch);
+/* Likewise those of an earlier state of the copy, which is on all disks of the term. */
+void stamp_commit_saved(struct stamp *stamp, const struct term *term, long long epoch, struct place saved);
+/* So many managers with stamps commit in this term only what all of them have on disk. */
+bool stamp_saves_first(const struct term *term, size_t managers);
 /* Managers with so many of the total votes have a change on disk; all: nobody else is there to write it. */
 bool stamp_is_durable(unsigned saved, unsigned total, bool all);
 

@@ -23,7 +23,15 @@
     for (unsigned i = 0; i < world.nodes; i++)                                                               \
         if (((set) >> i & 1) != 0)
 
-enum flaw { NONE, EPOCH_BEFORE_TERM, ONE_DISK, NO_PROMISE, QUORUM_RAISES_TERM, NEW_DISK_COUNTS };
+enum flaw {
+    NONE,
+    EPOCH_BEFORE_TERM,
+    ONE_DISK,
+    NO_PROMISE,
+    QUORUM_RAISES_TERM,
+    NEW_DISK_COUNTS,
+    UNSAVED_COMMIT
+};
 
 static struct world {
     unsigned nodes;
@@ -31,6 +39,7 @@ static struct world {
     unsigned exchanges, changes, new_disks;
     bool odd_epochs; /* the first change raises the epoch by 0, 1 or 2 */
     enum flaw flaw;
+    unsigned absent; /* further nodes, which never run */
 } world;
 
 /* A copy with its stamp, in bytes; changes is a set, and serves as the mark. */
@@ -47,7 +56,9 @@ struct node {
 struct state {
     struct node node[MAX_NODES];
     uint8_t term, kind, offers, confirmations;
-    bool quorate, open, in_term; /* in_term: the last message named the term */
+    bool quorate, open, in_term;     /* in_term: the last message named the term */
+    uint8_t saved[2], saved_changes; /* epoch and changes that all disks of the term are known to have */
+    uint8_t covered;                 /* the changes that the last message committed */
     uint8_t exchanges, changes, new_disks;
     uint8_t acknowledged, with_quorum, epoch_of[MAX_CHANGES];
 };
@@ -81,7 +92,7 @@ static struct offer offer_of(const struct copy *copy)
                           .promised = world.flaw == NEW_DISK_COUNTS ? MAX(copy->promised, 1) : copy->promised,
                           .version = {0, copy->epoch, 0},
                           .votes = 1,
-                          .total = world.nodes};
+                          .total = world.nodes + world.absent};
 }
 
 /* Offers arrive in any order: by turns, each member's is the first. */
@@ -135,20 +146,29 @@ static bool keeps_all(const struct state *s, unsigned members, unsigned winner)
 
 static void explore(struct state s);
 
-static void commit(struct state *s)
+static bool saves_first(const struct state *s)
+{
+    return world.flaw != UNSAVED_COMMIT && stamp_saves_first(&(struct term){.kind = s->kind}, s->offers);
+}
+
+/* by_round: the message is no change. */
+static void commit(struct state *s, bool by_round)
 {
     struct term term = {s->term, s->kind, 0, 0};
+    bool up_to_saved = saves_first(s);
 
-    s->in_term = s->quorate && (s->open || s->kind != TERM_MAJORITY);
-    s->confirmations = 0;
+    s->in_term = s->quorate && (up_to_saved ? by_round && s->open : s->open || s->kind != TERM_MAJORITY);
+    s->confirmations = s->covered = 0;
     for (struct node *node = s->node; node < s->node + world.nodes; node++) {
         struct stamp stamp = stamp_of(&node->memory);
 
         node->confirmed = false;
         if (node->in_group && s->in_term) {
-            stamp_commit(&stamp, &term, node->memory.epoch);
+            stamp_commit_saved(&stamp, &term, node->memory.epoch,
+                               up_to_saved ? (struct place){s->saved[0], s->saved[1]} : stamp.changed);
             set_stamp(&node->memory, &stamp);
-            s->with_quorum |= node->memory.changes;
+            s->covered = up_to_saved ? s->saved_changes : node->memory.changes;
+            s->with_quorum |= s->covered;
         }
     }
 }
@@ -212,7 +232,7 @@ static void change(struct state s, unsigned group, unsigned epochs)
         set_stamp(copy, &stamp);
     }
     s.changes++;
-    commit(&s);
+    commit(&s, false);
     explore(s);
 }
 
@@ -222,13 +242,20 @@ static void write_to_disk(struct state s, unsigned index)
     bool all_suffice = s.kind != TERM_MAJORITY || world.flaw == QUORUM_RAISES_TERM;
 
     node->disk = node->memory;
-    if (node->in_group && !node->confirmed && (s.in_term || (s.kind == TERM_MAJORITY && !s.open))) {
+    if (node->in_group && !node->confirmed &&
+        (s.in_term || saves_first(&s) || (s.kind == TERM_MAJORITY && !s.open))) {
         node->confirmed = true;
         s.confirmations++;
-        if (stamp_is_durable(s.confirmations, world.nodes, all_suffice && s.confirmations == s.offers) ||
+        if (stamp_is_durable(s.confirmations, world.nodes + world.absent,
+                             all_suffice && s.confirmations == s.offers) ||
             (s.in_term && world.flaw == ONE_DISK)) {
             s.open = true;
-            s.acknowledged |= s.in_term ? node->memory.changes : 0;
+            s.acknowledged |= s.covered;
+            if (saves_first(&s)) {
+                s.saved[0] = node->memory.epoch;
+                s.saved[1] = node->memory.changed[1];
+                s.saved_changes = node->memory.changes;
+            }
         }
     }
     explore(s);
@@ -269,7 +296,7 @@ static void events_of_the_group(struct state s, unsigned group)
         change(s, group, 0);
         change(s, group, 2);
     }
-    commit(&committed);
+    commit(&committed, true);
     explore(committed);
 }
 
@@ -324,6 +351,7 @@ static void explore(struct state s)
     }
     if (group == 0) {
         s.term = s.kind = s.offers = s.confirmations = s.quorate = s.open = s.in_term = 0;
+        s.saved[0] = s.saved[1] = s.saved_changes = s.covered = 0;
     }
     if (lost || g_hash_table_contains(seen, &s)) {
         return;
@@ -372,11 +400,14 @@ static bool loses_a_change(struct world chosen, enum flaw flaw)
 
 static const struct world three = {.nodes = 3, .exchanges = 2, .changes = 3};
 static const struct world two = {.nodes = 2, .one_is_enough = true, .exchanges = 2, .changes = 3};
+/* With the vote of a quorum device, any two of these three have quorum, and are half of the nodes. */
+static const struct world halves = {.nodes = 3, .absent = 1, .exchanges = 2, .changes = 3};
 
 /* Fewer changes leave room for more else. */
 static struct world varied(struct world base, unsigned exchanges, unsigned new_disks, bool odd_epochs)
 {
-    return (struct world){base.nodes, base.one_is_enough, exchanges, 2, new_disks, odd_epochs, NONE};
+    return (struct world){base.nodes, base.one_is_enough, exchanges, 2,
+                          new_disks,  odd_epochs,         NONE,      base.absent};
 }
 
 static void three_nodes_lose_nothing(void **state)
@@ -388,6 +419,11 @@ static void two_nodes_that_have_quorum_alone_lose_no_more_than_upstream(void **s
 {
     assert_false(loses_a_change(two, NONE));
     assert_false(loses_a_change(varied(two, 3, 0, true), NONE));
+}
+
+static void halves_that_share_a_node_lose_nothing(void **state)
+{
+    assert_false(loses_a_change(halves, NONE));
 }
 
 static void a_new_disk_loses_no_more_than_upstream(void **state)
@@ -403,6 +439,7 @@ static void every_rule_is_needed(void **state)
     assert_true(loses_a_change(three, NO_PROMISE));
     assert_true(loses_a_change(two, QUORUM_RAISES_TERM));
     assert_true(loses_a_change(varied(two, 3, 1, false), NEW_DISK_COUNTS));
+    assert_true(loses_a_change(halves, UNSAVED_COMMIT));
 }
 
 int main(void)
@@ -410,6 +447,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(three_nodes_lose_nothing),
         cmocka_unit_test(two_nodes_that_have_quorum_alone_lose_no_more_than_upstream),
+        cmocka_unit_test(halves_that_share_a_node_lose_nothing),
         cmocka_unit_test(a_new_disk_loses_no_more_than_upstream),
         cmocka_unit_test(every_rule_is_needed),
     };

@@ -511,6 +511,80 @@ static void a_later_majority_has_heard_of_a_half_but_the_other_half_has_not(void
 }
 
 /* As the algorithm lms does, the device has two votes of five, and gives them to n3. */
+/* Three of four nodes, of which any two have quorum. */
+static void cluster_with_halves(void)
+{
+    cluster_of("123", 2);
+    total = 4;
+}
+
+static void a_half_commits_only_what_both_disks_have(void **state)
+{
+    cluster_with_halves();
+    form("12");
+    create(0, "resources", "saved");
+    deliver();
+    write_on("1");
+    create(0, "resources", "unsaved1");
+    create(0, "resources", "unsaved2");
+    create(0, "resources", "unsaved3");
+    write_on("2"); /* before the three are delivered; the commit comes after them */
+    work("1");
+    assert_false(told(SUCCESS));
+    restart(0);
+    restart(1);
+    form("23");
+    change("23", "acknowledged");
+    form("12");
+    assert_non_null(find(0, "resources", "acknowledged"));
+    assert_non_null(find(0, "resources", "saved"));
+}
+
+/* Both disks get the change, and only the first node's its commit. */
+static void is_half_committed(const char *set, const char *id)
+{
+    form(set);
+    create(set[0] - '1', "resources", id);
+    deliver();
+    write_on(set);
+    write_on((char[]){set[0], '\0'});
+    assert_false(told(SUCCESS));
+    restart(set[0] - '1');
+    restart(set[1] - '1');
+}
+
+static void a_change_that_a_half_repeats_outranks_what_it_replaced(void **state)
+{
+    cluster_with_halves();
+    is_half_committed("12", "repeated");
+    form("3");
+    change("3", "without-quorum1");
+    change("3", "without-quorum2");
+    is_half_committed("32", "other");
+    assert_null(find(1, "resources", "repeated"));
+    form("12");
+    forget();
+    request(0, CIB_OP_MODIFY, "resources", "<primitive id='repeated'/>", NULL);
+    work("12");
+    assert_true(told("replies to c: cib_modify 0"));
+    form("13");
+    assert_non_null(find(2, "resources", "repeated"));
+}
+
+/* The first change came with a higher admin_epoch, and one disk missed its commit. */
+static void an_epoch_that_begins_anew_forgets_the_old_one(void **state)
+{
+    const struct term half = {3, TERM_HALF, 7, 0};
+    struct offer behind = {.stamp = {.term = half, .committed = {500, 9}, .changed = {500, 9}}}, ahead;
+
+    stamp_change(&behind.stamp, 1, 1);
+    stamp_commit_saved(&behind.stamp, &half, 1, (struct place){500, 9});
+    ahead = behind;
+    stamp_change(&ahead.stamp, 2, 2);
+    stamp_commit_saved(&ahead.stamp, &half, 2, ahead.stamp.changed);
+    assert_true(stamp_compare(&ahead, &behind) > 0);
+}
+
 static void a_majority_without_quorum_loses_against_the_devices_choice(void **state)
 {
     cluster_of("123", 2);
@@ -706,6 +780,9 @@ int main(void)
         terms_test(a_later_term_beats_a_higher_epoch),
         terms_test(the_terms_of_another_cluster_do_not_count),
         terms_test(a_later_majority_has_heard_of_a_half_but_the_other_half_has_not),
+        terms_test(a_half_commits_only_what_both_disks_have),
+        terms_test(a_change_that_a_half_repeats_outranks_what_it_replaced),
+        terms_test(an_epoch_that_begins_anew_forgets_the_old_one),
         terms_test(a_majority_without_quorum_loses_against_the_devices_choice),
         terms_test(a_file_without_a_stamp_keeps_its_epoch),
         terms_test(who_changed_nothing_never_wins),

@@ -227,6 +227,27 @@ static bool half_meets_an_earlier_half(struct world *c)
     return succeeds(c, &h[1]);
 }
 
+/* Changes that one half never acknowledged meet those of a later half, which shares a node with it. */
+static bool halves_share_a_node(struct world *c)
+{
+    struct host *h = c->host;
+
+    host_power_off(&h[2], "power fails");
+    host_power_off(&h[3], "power fails");
+    seconds(c, 60);
+    if (!succeeds(c, &h[0])) {
+        return false;
+    }
+    piles_up_changes(c, &h[0]);
+    boot(&h[1], &h[2]);
+    if (!succeeds(c, &h[1])) {
+        return false;
+    }
+    blackout(c);
+    boot(&h[0], &h[1]);
+    return succeeds(c, &h[1]);
+}
+
 /* The first node's unacknowledged change was made in a later ring than the others can remember. */
 static bool rings_repeat(struct world *c, struct host *one, struct host *two, struct host *three)
 {
@@ -377,6 +398,8 @@ const struct scenario disks_scenarios[] = {
      "a copy has diverged in a half with the quorum device's vote"},
     {"disks/half-meets-half", 87, 4, &judged_unfenced, half_meets_an_earlier_half,
      "a copy that has diverged in a half meets a later half"},
+    {"disks/halves-share-a-node", 89, 4, &judged_unfenced, halves_share_a_node,
+     "changes that failed in a half meet those of a later half with one of its nodes"},
     {"disks/failed-change-repeated", 88, 3, &unfenced, failed_change_is_repeated_elsewhere,
      "a change that has failed is repeated on each node"},
     {NULL},
