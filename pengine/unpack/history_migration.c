@@ -133,6 +133,12 @@ static bool runs_unseen(struct evaluation *e, const pe_node *n)
            !unknown_on(e, n->name);
 }
 
+/* Every node counts as unclean until its state is read, and that of a remote node is read late. */
+static bool awaits_fencing(const pe_node *n)
+{
+    return n->unclean && !n->was_fenced;
+}
+
 /* The transition of the move went on to the stop at its source. Its entry stays for good all the same. */
 static bool was_completed(struct evaluation *e, const xmlNode *to)
 {
@@ -184,7 +190,7 @@ void history_migrate_to_success(struct evaluation *e, xmlNode *op)
             e->move_completed = was_completed(e, op);
         }
     } else if (!newer_target && target_node != NULL &&
-               (target_node->unclean || (runs_unseen(e, target_node) && !was_completed(e, op)))) {
+               (awaits_fencing(target_node) || (runs_unseen(e, target_node) && !was_completed(e, op)))) {
         pe_add_running(e->s, e->r, target_node, false);         /* until it is fenced, or looked into */
         e->r->migratable = false;
     } else if (!newer_source) {

@@ -39,6 +39,13 @@ static const struct plan moving_far = {.fencing = true,
                                        .remote = true,
                                        .guest = true};
 
+static const struct plan moving_out_of_reach = {.fencing = true,
+                                                .singles = 1,
+                                                .migration = true,
+                                                .no_quorum_policy = "stop",
+                                                .remote = true,
+                                                .remote_cuts = true};
+
 static const struct plan moving_far_slowly = {.fencing = true,
                                               .singles = 1,
                                               .migration = true,
@@ -235,6 +242,27 @@ static bool moves_to_a_guest(struct world *c)
     return move(c, guest) && fetch(c, not_dc(c));
 }
 
+/* The source's record of the migration stays, while the fencing erases that of the arrival. */
+static bool target_of_a_migration_stays_lost(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *now;
+    uint64_t before;
+
+    if (!fetch(c, dc_of(c)) || !move(c, remote)) {
+        return false;
+    }
+    seconds(c, 60);
+    before = c->fencings;
+    for (unsigned i = 0; i < c->n; i++) {
+        remote->line[i].cut = true;
+    }
+    host_power_off(remote, "power fails");
+    seconds(c, 900);
+    now = host_of(c, "single1");
+    return expect(c, c->fencings == before + 1, "the remote node was not fenced exactly once") &&
+           expect(c, now != NULL && now != remote, "the service was not recovered");
+}
+
 /* Only the source's history told that the service had arrived, so the guest was not taken for lost: a stop
  * was sent through the failed connection, where it could only fail. */
 static bool moves_to_a_guest_whose_connection_fails(struct world *c)
@@ -427,5 +455,7 @@ const struct scenario remote_scenarios[] = {
      "a guest node's connection fails while a service migrates there"},
     {"remote/ordering-while-connecting", 69, 3, &with_remote_first, remote_history_is_old_while_connecting,
      "a resource ordered after one on a remote node waits for the pending connection"},
+    {"remote/migration-target-stays-lost", 109, 3, &moving_out_of_reach, target_of_a_migration_stays_lost,
+     "a remote node to which a service has migrated is lost and does not return"},
     {NULL},
 };
