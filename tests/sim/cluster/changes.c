@@ -63,13 +63,18 @@ static void note_half(struct host *h)
     }
 }
 
-/* A change on most disks shows that the halves have agreed on one copy. */
+/* A change on most disks shows that the halves have agreed on one copy, unless each has made it. */
+static bool shows_agreement(const struct world *c, const struct change *change)
+{
+    return change->counts && change_is_on_most_disks(c, change) && (!change->repeats || change->in_majority);
+}
+
 static bool agreed_between(const struct world *c, uint64_t one, uint64_t other)
 {
     for (guint i = 0; i < c->changes->len; i++) {
         const struct change *change = g_ptr_array_index(c->changes, i);
 
-        if (change->counts && change_is_on_most_disks(c, change) && change->asked_at > MIN(one, other) &&
+        if (shows_agreement(c, change) && change->asked_at > MIN(one, other) &&
             change->acked_at < MAX(one, other)) {
             return true;
         }
@@ -176,6 +181,7 @@ void change_answered(struct host *h, struct change *change, int rc)
     change->rc = rc;
     change->acked_at = c->sim->now;
     change->disks = disks_with(c, change);
+    change->in_majority = 2 * h->node->vote_members.n > c->n;
     change->all_have_met = all_have_met(c);
     change->counts = rc == 0 && change->with_quorum;
     if (change->counts && count(change->disks) < disks_needed(c)) {

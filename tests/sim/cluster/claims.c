@@ -17,6 +17,16 @@ static bool cib_has_claim(const xmlNode *cib, const char *rsc, const char *node,
     return false;
 }
 
+static bool is_in_ring_of(const struct host *h, const struct host *other)
+{
+    bool found = false;
+
+    for (unsigned i = 0; i < h->node->installed->members.n; i++) {
+        found = found || h->node->installed->members.id[i] == other->index + 1;
+    }
+    return found;
+}
+
 /* Not a DC that is cut off and has yet to notice, nor one whose partition has just met another. */
 static bool decides(struct host *h)
 {
@@ -34,7 +44,7 @@ static bool decides(struct host *h)
         if (!other->power || !other->node->alive) {
             continue;
         }
-        if (other->node->installed != h->node->installed ? host_quorate(other)
+        if (other->node->installed != h->node->installed ? host_quorate(other) || is_in_ring_of(h, other)
                                                          : others && !same_text(crmd_dc(others), h->name)) {
             return false;
         }

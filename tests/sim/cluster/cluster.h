@@ -157,6 +157,8 @@ struct change {
     uint32_t manager;               /* the life of the CIB manager that was asked; 0 = none took it */
     bool with_quorum;               /* when it was asked for, and when it arrived there */
     uint32_t disks;                 /* a bit for each that had it synced when it was answered */
+    bool repeats;                   /* an earlier one */
+    bool in_majority;               /* most nodes were in that host's ring when it was answered */
     bool all_have_met;              /* by then, each disk has been part of a majority */
     bool counts;                    /* it succeeded with quorum: it must not be lost */
 };
