@@ -19,12 +19,7 @@ static bool cib_has_claim(const xmlNode *cib, const char *rsc, const char *node,
 
 static bool is_in_ring_of(const struct host *h, const struct host *other)
 {
-    bool found = false;
-
-    for (unsigned i = 0; i < h->node->installed->members.n; i++) {
-        found = found || h->node->installed->members.id[i] == other->index + 1;
-    }
-    return found;
+    return node_list_has(&h->node->installed->members, other->node->id);
 }
 
 /* Not a DC that is cut off and has yet to notice, nor one whose partition has just met another. */

@@ -191,9 +191,9 @@ static bool higher_epoch_has_grown_apart(struct world *c)
     return in_each_role(c, grows_apart);
 }
 
-/* Two of four hosts have the device's vote. Three others are a majority later, and have all that the two have
- * acknowledged. */
-static bool half_has_grown_apart(struct world *c)
+/* Two of four hosts have the device's vote, and only the first gets their last changes. The second and the
+ * third start again. */
+static bool first_half_diverges(struct world *c)
 {
     struct host *h = c->host;
 
@@ -205,6 +205,17 @@ static bool half_has_grown_apart(struct world *c)
     }
     piles_up_changes(c, &h[0]);
     boot(&h[1], &h[2]);
+    return true;
+}
+
+/* Three others are a majority later, and have all that the half has acknowledged. */
+static bool half_has_grown_apart(struct world *c)
+{
+    struct host *h = c->host;
+
+    if (!first_half_diverges(c)) {
+        return false;
+    }
     boot(&h[3], NULL);
     return succeeds(c, &h[1]);
 }
@@ -232,14 +243,9 @@ static bool halves_share_a_node(struct world *c)
 {
     struct host *h = c->host;
 
-    host_power_off(&h[2], "power fails");
-    host_power_off(&h[3], "power fails");
-    seconds(c, 60);
-    if (!succeeds(c, &h[0])) {
+    if (!first_half_diverges(c)) {
         return false;
     }
-    piles_up_changes(c, &h[0]);
-    boot(&h[1], &h[2]);
     if (!succeeds(c, &h[1])) {
         return false;
     }
