@@ -6,6 +6,7 @@ cib_libcibcore_la_SOURCES = \
 	cib/replication/cib_core.c cib/replication/cib_core.h cib/replication/core_private.h cib/replication/core_commit.c \
 	cib/replication/core_exchange.c cib/replication/core_stamp.c cib/replication/core_size.c cib/replication/core_sync.c \
 	cib/document/compare.c cib/document/compare.h cib/replication/stamp.c cib/replication/stamp.h \
+	cib/replication/stamp_text.c cib/replication/core_calls.c \
 	cib/document/id_index.c cib/document/id_index.h cib/document/id_path.c \
 	cib/document/merge.c cib/document/ops.c cib/document/ops.h cib/document/sections.c \
 	cib/document/patch.c cib/document/patch.h cib/document/patch1.c cib/document/patch_apply.c \
@@ -34,7 +35,8 @@ cib_libcibstore_la_SOURCES = \
 	cib/schema/schema_files.c cib/schema/schema_files.h \
 	cib/document/store.c cib/document/store.h
 cib_libcibstore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-cib_libcibstore_la_LIBADD = cib/libcibcore.la cib/librng.la pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
+cib_libcibstore_la_LIBADD = cib/libcibcore.la cib/librng.la pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS) \
+	-lpthread
 
 # What daemons and tools use to talk to the CIB
 noinst_LTLIBRARIES += cib/libcibclient.la

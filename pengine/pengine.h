@@ -551,6 +551,8 @@ bool pe_is_guest(const pe_node *n);
 pe_rsc *pe_node_container(const pe_node *n);
 bool pe_is_bundle_node(const pe_node *n);
 int pe_node_health(const pe_sched *s, const pe_node *n);          /* -1 red, 0 yellow, 1 green */
+/* The configuration has changes that are not on a majority of the disks, and not on this node's. */
+bool pe_node_lacks_changes(const pe_sched *s, const pe_node *n);
 pe_rsc *pe_top(const pe_rsc *r);            /* outermost ancestor below any bundle */
 pe_rsc *pe_outer(const pe_rsc *r);          /* outermost ancestor, bundles included */
 bool pe_bundled(const pe_rsc *r);

@@ -14,6 +14,7 @@
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/score.h"
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/xml/xml.h"
 
@@ -247,6 +248,9 @@ xmlNode *cib_request_new(cib_t *cib, int call_id, const struct cib_call_args *ar
         xml_set(request, "acl_target", cib->user);
         xml_set(request, "cib_user", cib->user);
     }
+    if (bool_true(variable("CIB_require_durable"))) {
+        xml_set(request, "cib_durable", "required");
+    }
     if (args->data != NULL) {
         xml_add_copy(xml_add(request, "cib_calldata"), args->data);
     }
@@ -278,6 +282,18 @@ static void explain_doubt(int rc, const xmlNode *result)
 
     if ((rc == -PCMK_ERR_NO_QUORUM || rc == -PCMK_ERR_CIB_SAVE) && reason != NULL) {
         fprintf(stderr, "%s\n", reason);
+    }
+}
+
+/* Once for a command, however many changes it makes. Never on standard output, which agents parse. */
+void cib_show_warning(const xmlNode *reply)
+{
+    static bool shown;
+    const char *warning = xml_get(reply, "cib_warning");
+
+    if (warning != NULL && !shown) {
+        fprintf(stderr, "warning: %s\n", warning);
+        shown = true;
     }
 }
 

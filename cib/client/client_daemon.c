@@ -29,6 +29,7 @@ void cib_handle_event(cib_t *cib, xmlNode *msg)
     if (xml_get_int(msg, "cib_rc", &rc) != 0) {
         rc = 0;
     }
+    cib_show_warning(msg);
     cib_call_over(cib, (int)call_id, (int)rc, xml_first(xml_first(msg, "cib_calldata"), NULL));
 }
 
@@ -190,6 +191,7 @@ int daemon_call(cib_t *cib, const struct cib_call_args *args, xmlNode **output)
         if (xml_get_int(reply, "cib_rc", &result) != 0) {
             result = -EPROTO;
         }
+        cib_show_warning(reply);
         *output = (data == NULL) ? NULL : xml_copy(data);
     } else {
         log_err("Reply to call %d of the CIB daemon is for call %lld", call_id, reply_id);

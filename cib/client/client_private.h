@@ -87,6 +87,8 @@ int remote_attach(cib_t *cib);
 int remote_fd(const cib_t *cib);
 int remote_dispatch(cib_t *cib);
 
+/* Prints the warning that the reply to a change may have. */
+void cib_show_warning(const xmlNode *reply);
 /* A reply or a notification that came by itself. */
 void cib_handle_event(cib_t *cib, xmlNode *msg);
 /* An asynchronous reply or the end of waiting for it. */

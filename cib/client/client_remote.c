@@ -324,6 +324,7 @@ int remote_call(cib_t *cib, const struct cib_call_args *args, xmlNode **output)
         if (reply != NULL && xml_get_int(reply, "cib_callid", &id) == 0 && id == call_id) {
             const xmlNode *data = xml_first(xml_first(reply, "cib_calldata"), NULL);
 
+            cib_show_warning(reply);
             *output = data != NULL ? xml_copy(data) : NULL;
             return xml_get_int(reply, "cib_rc", &result) == 0 ? (int)result : -EPROTO;
         }

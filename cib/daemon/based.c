@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/random.h>
 #include <unistd.h>
 #include "cib/document/env.h"
 #include "cib/document/ops.h"
@@ -84,6 +85,18 @@ static void may_leave(void *arg)
     based_stop(CRM_EX_OK);
 }
 
+/* From the kernel each time: a virtual machine that is restored with its memory would repeat a sequence. */
+static uint64_t draw(void *arg)
+{
+    uint64_t number = 0;
+
+    (void)arg;
+    if (getrandom(&number, sizeof(number), GRND_NONBLOCK) != (ssize_t)sizeof(number)) {
+        number = (uint64_t)g_random_int() << 32 ^ (uint64_t)g_get_real_time();
+    }
+    return number;
+}
+
 static const struct cib_core_ops core_ops = {
     .reply = based_reply,
     .send = based_send,
@@ -93,6 +106,7 @@ static const struct cib_core_ops core_ops = {
     .arm_digest_timer = arm_digest_timer,
     .arm_timer = arm_timer,
     .votes = based_votes,
+    .random = draw,
     .options_changed = options_changed,
     .may_leave = may_leave,
 };

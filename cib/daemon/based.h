@@ -40,9 +40,6 @@ void based_ipc_free(void);
 /* core operations */
 void based_reply(void *arg, const char *client_id, const xmlNode *reply, bool sync);
 void based_notify(void *arg, const char *type, const xmlNode *message);
-bool based_ipc_is_daemon(const char *client_id);     /* one of the cluster's own */
-/* To the client at once, without waiting for any disk. */
-void based_ipc_deliver(void *arg, const char *client_id, const xmlNode *reply, bool sync);
 int based_notify_bit(const char *type);              /* for sets of types; -1: there is no such type */
 /* True when the configuration would become too large for the cluster's own daemons; the client was told. */
 bool based_ipc_refuse_unreadable(const xmlNode *request);
@@ -59,10 +56,6 @@ xmlNode *based_disk_load(int *status);
 void based_disk_write(void *arg);           /* core operation: write soon */
 void based_disk_keep_replaced(void *arg, const xmlNode *cib, const char *by);    /* core operation */
 void based_disk_finish(void);               /* write what is outstanding now, waiting for it */
-/* Around handling one message: replies to what it changed wait until the change is on disk. */
-void based_disk_begin_event(void);
-void based_disk_end_event(void);
-bool based_disk_hold_reply(const char *client_id, const xmlNode *reply, bool sync);
 
 /* based_peers.c */
 int based_peers_start(void);

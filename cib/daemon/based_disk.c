@@ -1,7 +1,5 @@
 /* pacemaker-based: the configuration on disk. A child process writes, one at a time, while the daemon goes
- * on; replies to changes of the configuration wait until they are written, so that no acknowledged change is
- * lost with the power. A write that fails is tried again until it works; meanwhile clients hear that their
- * changes are not saved, and the status section says so to everybody. */
+ * on. A write that fails is tried again until it works; meanwhile the status section says so to everybody. */
 #include "config.h"
 #include "cib/daemon/based.h"
 
@@ -17,103 +15,15 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 
-/* A disk slower than this no longer holds up replies. */
-#define HOLD_LIMIT_MS 5000u
-#define MAX_HELD_REPLIES 10000u
 /* Seconds until a failed write is tried again: doubled each time. */
 #define RETRY_MIN 1u
 #define RETRY_MAX 60u
 
-struct held_reply {
-    char *client_id;
-    xmlNode *reply;
-    bool sync;
-    unsigned long long change;      /* may go out when this one is written */
-};
-
-static gint64 failing_since;        /* monotonic microseconds; 0 = the last write worked */
-static unsigned retry_seconds;
+static unsigned retry_seconds;      /* 0 = the last write worked */
 static guint retry_timer;
 static bool wanted;                 /* something to write that the running child does not have */
 static pid_t writer;                /* 0 = none */
-static unsigned long long changes, in_writer, written;
-static uint64_t core_in_writer;     /* in_writer, as the core counts */
 static bool start_pending;          /* the main loop starts a writer next */
-static bool in_event;
-static unsigned long long event_start;      /* value of changes when the present event began */
-static GQueue held = G_QUEUE_INIT;
-static guint hold_timer;
-
-/* ---- replies that wait ---- */
-
-static void held_free(struct held_reply *reply)
-{
-    g_free(reply->client_id);
-    xml_free(reply->reply);
-    g_free(reply);
-}
-
-static void release_replies(unsigned long long up_to, bool saved)
-{
-    struct held_reply *reply;
-
-    while ((reply = g_queue_peek_head(&held)) != NULL && reply->change <= up_to) {
-        long long rc = 0;
-
-        g_queue_pop_head(&held);
-        if (!saved && xml_get_int(reply->reply, "cib_rc", &rc) == 0 && rc == 0
-            && !based_ipc_is_daemon(reply->client_id)) {
-            xml_set_int(reply->reply, "cib_rc", -PCMK_ERR_CIB_SAVE);
-        }
-        based_ipc_deliver(NULL, reply->client_id, reply->reply, reply->sync);
-        held_free(reply);
-    }
-    if (held.length == 0 && hold_timer != 0) {
-        g_source_remove(hold_timer);
-        hold_timer = 0;
-    }
-}
-
-static gboolean hold_timed_out(gpointer data)
-{
-    (void)data;
-    hold_timer = 0;
-    if (failing_since == 0) {
-        log_warn("The disk is slow: %u replies go out before their changes are written", held.length);
-    }
-    release_replies(changes, false);
-    return G_SOURCE_REMOVE;
-}
-
-void based_disk_begin_event(void)
-{
-    in_event = true;
-    event_start = changes;
-}
-
-void based_disk_end_event(void)
-{
-    in_event = false;
-}
-
-bool based_disk_hold_reply(const char *client_id, const xmlNode *reply, bool sync)
-{
-    struct held_reply *waiting;
-
-    if (!in_event || changes == event_start || held.length >= MAX_HELD_REPLIES) {
-        return false;
-    }
-    waiting = g_new0(struct held_reply, 1);
-    waiting->client_id = g_strdup(client_id);
-    waiting->reply = xml_copy(reply);
-    waiting->sync = sync;
-    waiting->change = changes;
-    g_queue_push_tail(&held, waiting);
-    if (hold_timer == 0) {
-        hold_timer = g_timeout_add(HOLD_LIMIT_MS, hold_timed_out, NULL);
-    }
-    return true;
-}
 
 /* ---- writing ---- */
 
@@ -155,32 +65,26 @@ static gboolean try_again(gpointer data)
 
 static void write_failed(const char *why)
 {
-    gint64 now = g_get_monotonic_time();
-
-    if (failing_since == 0) {
-        failing_since = now;
+    if (retry_seconds == 0) {
         retry_seconds = RETRY_MIN;
         log_err("The configuration cannot be written to disk: %s. Trying again until it can", why);
-        cib_core_tell_unsaved(based.core, time(NULL));
-    } else if (now - failing_since > HOLD_LIMIT_MS * G_TIME_SPAN_MILLISECOND) {
-        release_replies(in_writer, false);
     }
     wanted = true;
     if (retry_timer == 0) {
         retry_timer = g_timeout_add_seconds(retry_seconds, try_again, NULL);
         retry_seconds = MIN(retry_seconds * 2, RETRY_MAX);
     }
+    cib_core_tell_unsaved(based.core, time(NULL));
+    cib_core_write_ends(based.core, false);
 }
 
 static void write_succeeded(void)
 {
-    if (failing_since != 0) {
+    if (retry_seconds != 0) {
         log_notice("The configuration is written to disk again");
     }
-    failing_since = 0;
-    written = in_writer;
-    release_replies(written, true);
-    cib_core_written(based.core, core_in_writer);
+    retry_seconds = 0;
+    cib_core_write_ends(based.core, true);
     cib_core_tell_unsaved(based.core, 0);
 }
 
@@ -208,8 +112,7 @@ static void start_writer(void)
     pid_t pid;
 
     wanted = false;
-    in_writer = changes;
-    core_in_writer = cib_core_writes(based.core);
+    cib_core_write_begins(based.core);
     pid = fork();
     if (pid == 0) {
         /* only files from here on: connections belong to the parent */
@@ -226,7 +129,6 @@ static void start_writer(void)
 void based_disk_write(void *arg)
 {
     (void)arg;
-    changes++;
     if (writer == 0 && !start_pending) {
         start_pending = true;
         g_idle_add_full(G_PRIORITY_HIGH, start_wanted, NULL, NULL);
@@ -263,16 +165,9 @@ void based_disk_finish(void)
     if (wanted && based.core != NULL && write_now() != 0) {
         log_err("The last changes of the configuration could not be written");
     }
-    if (hold_timer != 0) {
-        g_source_remove(hold_timer);
-        hold_timer = 0;
-    }
     if (retry_timer != 0) {
         g_source_remove(retry_timer);
         retry_timer = 0;
-    }
-    while (held.length > 0) {
-        held_free(g_queue_pop_head(&held));
     }
 }
 

@@ -219,11 +219,9 @@ static void handle_request(ipc_client_t *ipc, uint32_t id, uint32_t flags, xmlNo
         return;
     }
     if (!is_daemon(ipc)) {
-        cib_core_ask(based.core, request);
+        cib_core_ask(request);
     }
-    based_disk_begin_event();
     cib_core_request(based.core, request, privileged);
-    based_disk_end_event();
 }
 
 /* ---- replies and notifications ---- */
@@ -236,13 +234,6 @@ static ipc_client_t *find_client(const char *id)
         ipc = (servers[i] == NULL) ? NULL : ipc_server_find(servers[i], id);
     }
     return ipc;
-}
-
-bool based_ipc_is_daemon(const char *client_id)
-{
-    const ipc_client_t *ipc = find_client(client_id);
-
-    return ipc != NULL && is_daemon(ipc);
 }
 
 static struct sync_call *take_sync_call(struct client *client, long long call_id)
@@ -271,7 +262,7 @@ static xmlNode *without_data(const xmlNode *reply)
     return bare;
 }
 
-void based_ipc_deliver(void *arg, const char *client_id, const xmlNode *reply, bool sync)
+void based_reply(void *arg, const char *client_id, const xmlNode *reply, bool sync)
 {
     ipc_client_t *ipc = find_client(client_id);
     struct sync_call *call;
@@ -304,14 +295,6 @@ void based_ipc_deliver(void *arg, const char *client_id, const xmlNode *reply, b
 
     ipc_respond_or(ipc, call->ipc_id, call->ipc_flags, reply, bare);
     g_free(call);
-}
-
-void based_reply(void *arg, const char *client_id, const xmlNode *reply, bool sync)
-{
-    (void)arg;
-    if (!based_disk_hold_reply(client_id, reply, sync)) {
-        based_ipc_deliver(NULL, client_id, reply, sync);
-    }
 }
 
 struct notification {

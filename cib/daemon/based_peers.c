@@ -17,9 +17,7 @@ static void on_message(cluster_t *cluster, peer_t *from, xmlNode *message, void 
     if (based.core == NULL) {
         return;
     }
-    based_disk_begin_event();
     cib_core_peer_message(based.core, name, message);
-    based_disk_end_event();
     based_serve_if_current();
 }
 

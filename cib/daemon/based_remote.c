@@ -221,10 +221,8 @@ static bool handle_request(struct remote *r, xmlNode *request)
     }
     stamp(r, request);
     if (op != NULL && !based_ipc_refuse_unreadable(request)) {
-        cib_core_ask(based.core, request);
-        based_disk_begin_event();
+        cib_core_ask(request);
         cib_core_request(based.core, request, true);
-        based_disk_end_event();
     }
     return op != NULL;
 }

@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -185,18 +186,26 @@ static int write_all(int fd, const char *text, size_t length)
     return 0;
 }
 
-/* Write, sync and close; fd is closed in any case. */
-static int fill_file(int fd, const char *text)
-{
-    int rc = write_all(fd, text, strlen(text));
+/* A new file that is written, but not synced yet. */
+struct temp {
+    char *path;
+    int fd, rc;
+};
 
-    if (rc == 0 && fsync(fd) != 0 && errno != EROFS && errno != EINVAL) {
-        rc = -errno;
+static void *sync_temp(void *data)
+{
+    struct temp *temp = data;
+
+    if (temp->rc == 0 && fsync(temp->fd) != 0 && errno != EROFS && errno != EINVAL) {
+        temp->rc = -errno;
     }
-    if (close(fd) != 0 && rc == 0) {
-        rc = -errno;
+    if (temp->fd >= 0 && close(temp->fd) != 0 && temp->rc == 0) {
+        temp->rc = -errno;
     }
-    return rc;
+    if (temp->rc != 0 && temp->fd >= 0) {
+        unlink(temp->path);
+    }
+    return NULL;
 }
 
 /* A root process leaves files the daemon can use. */
@@ -210,28 +219,42 @@ static void give_to_daemon(int fd)
     }
 }
 
-/* New file dir/cib.XXXXXX with that text; *path is g_free()d by the caller. */
-static int write_temp(const char *dir, const char *text, char **path)
+/* New file dir/cib.XXXXXX with that text; its path is g_free()d by the caller. */
+static struct temp write_temp(const char *dir, const char *text)
 {
-    int fd, rc;
+    struct temp temp = {.path = g_strdup_printf("%s/cib.XXXXXX", dir)};
 
-    *path = g_strdup_printf("%s/cib.XXXXXX", dir);
-    fd = mkostemp(*path, O_CLOEXEC);
-    if (fd < 0) {
-        rc = -errno;
-        log_err("Could not create %s: %s", *path, strerror(errno));
-        return rc;
+    temp.fd = mkostemp(temp.path, O_CLOEXEC);
+    if (temp.fd < 0) {
+        temp.rc = -errno;
+        return temp;
     }
-    if (fchmod(fd, S_IRUSR | S_IWUSR) != 0) {
-        log_warn("Could not set the mode of %s: %s", *path, strerror(errno));
+    if (fchmod(temp.fd, S_IRUSR | S_IWUSR) != 0) {
+        log_warn("Could not set the mode of %s: %s", temp.path, strerror(errno));
     }
-    give_to_daemon(fd);
-    rc = fill_file(fd, text);
-    if (rc != 0) {
-        log_err("Could not write %s: %s", *path, strerror(-rc));
-        unlink(*path);
+    give_to_daemon(temp.fd);
+    temp.rc = write_all(temp.fd, text, strlen(text));
+    return temp;
+}
+
+/* Syncs and closes both at the same time, since a command waits for them; second may be NULL. */
+static int finish_temps(struct temp *first, struct temp *second)
+{
+    pthread_t thread;
+    bool beside = second != NULL && pthread_create(&thread, NULL, sync_temp, second) == 0;
+    const struct temp *failed;
+
+    sync_temp(first);
+    if (beside) {
+        pthread_join(thread, NULL);
+    } else if (second != NULL) {
+        sync_temp(second);
     }
-    return rc;
+    failed = first->rc == 0 && second != NULL ? second : first;
+    if (failed->rc != 0) {
+        log_err("Could not write %s: %s", failed->path, strerror(-failed->rc));
+    }
+    return failed->rc;
 }
 
 static unsigned backup_number(const char *counter_file)
@@ -245,17 +268,24 @@ static unsigned backup_number(const char *counter_file)
     return number < STORE_BACKUPS ? (unsigned)number : 0;
 }
 
+/* Not synced: after a power failure the count may be behind, which costs one backup. It is written over the
+ * old one, so that the file is never empty. */
 static int write_counter(const char *file, unsigned number)
 {
     char text[16];
-    int fd = open(file, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640);
+    int fd = open(file, O_WRONLY | O_CREAT | O_CLOEXEC, 0640), length, rc;
 
     if (fd < 0) {
         return -errno;
     }
     give_to_daemon(fd);
-    snprintf(text, sizeof(text), "%u", number);
-    return fill_file(fd, text);
+    length = snprintf(text, sizeof(text), "%u", number);
+    rc = write_all(fd, text, (size_t)length);
+    if (rc == 0 && ftruncate(fd, length) != 0) {
+        rc = -errno;
+    }
+    close(fd);
+    return rc;
 }
 
 static int link_backup(const char *from, const char *to)
@@ -279,9 +309,6 @@ static int keep_backup(const char *dir, const char *file, const char *signature)
     }
     if (rc == 0) {
         rc = write_counter(counter, (number + 1) % STORE_BACKUPS);
-    }
-    if (rc == 0) {
-        rc = sync_dir(dir);
     }
     if (rc != 0) {
         log_err("Could not keep %s as %s: %s", file, backup, strerror(-rc));
@@ -323,7 +350,7 @@ static int replace_unsigned(const char *dir, const char *temp, const char *file,
 /* The temporary files become the real ones; temp_signature is NULL for a file that holds its signature. The
  * backup comes only now: writes that fail one after the other must not push the older versions out. */
 static int put_in_place(const char *dir, const char *temp, const char *temp_signature, const char *file,
-                        const char *signature)
+                        const char *signature, bool backup)
 {
     g_autofree char *absent = g_strconcat(temp, ".sig", NULL);
     XML_AUTO xmlNode *check = NULL;
@@ -331,7 +358,7 @@ static int put_in_place(const char *dir, const char *temp, const char *temp_sign
     if (read_and_verify(temp, temp_signature != NULL ? temp_signature : absent, &check) != 0) {
         return -PCMK_ERR_CIB_SAVE;
     }
-    if (keep_backup(dir, file, signature) != 0) {
+    if (backup && keep_backup(dir, file, signature) != 0) {
         return -PCMK_ERR_CIB_BACKUP;
     }
     if (temp_signature == NULL ? replace_unsigned(dir, temp, file, signature) != 0
@@ -365,36 +392,46 @@ static char *with_signature(char *text, const xmlNode *content)
     return g_strdup_printf("%s" SIGNATURE_COMMENT "%s -->\n", unsigned_text, digest);
 }
 
+/* A new stamp comes with each change of the membership, and must not push the earlier versions out. */
+static bool is_only_restamped(const xmlNode *content, xmlNode *present, const char *digest)
+{
+    g_autofree char *before = NULL;
+
+    if (present == NULL) {
+        return false;
+    }
+    xml_set(present, "cib-last-written", xml_get(content, "cib-last-written"));
+    before = xml_digest_v1(present, false, false, SPELLING_2_1_5);
+    return strcmp(before, digest) == 0;
+}
+
 static int write_new(const char *dir, const xmlNode *cib, const char *stamp, const char *file,
-                     const char *signature)
+                     const char *signature, xmlNode *present)
 {
     XML_AUTO xmlNode *content = file_content(cib);
-    char *digest = xml_digest_v1(content, false, false, SPELLING_2_1_5);
-    char *text = file_text(content, digest, stamp);
-    char *temp = NULL, *temp_signature = NULL;
+    g_autofree char *digest = xml_digest_v1(content, false, false, SPELLING_2_1_5);
+    g_autofree char *text = file_text(content, digest, stamp);
     bool signed_inside = xml_spellings_differ(content);
-    int rc;
+    bool backup = stamp == NULL || !is_only_restamped(content, present, digest);
+    struct temp temp, temp_signature = {0};
+    int rc = -PCMK_ERR_CIB_SAVE;
 
     text = signed_inside ? with_signature(text, content) : text;
-    rc = write_temp(dir, text, &temp);
-    if (rc == 0 && !signed_inside) {
-        rc = write_temp(dir, digest, &temp_signature);
+    temp = write_temp(dir, text);
+    if (!signed_inside) {
+        temp_signature = write_temp(dir, digest);
     }
-    if (rc == 0) {
-        rc = put_in_place(dir, temp, temp_signature, file, signature);
-    } else {
-        rc = -PCMK_ERR_CIB_SAVE;
+    if (finish_temps(&temp, signed_inside ? NULL : &temp_signature) == 0) {
+        rc = put_in_place(dir, temp.path, temp_signature.path, file, signature, backup);
     }
     if (rc != 0) {
-        unlink(temp);
-        if (temp_signature != NULL) {
-            unlink(temp_signature);
+        unlink(temp.path);
+        if (temp_signature.path != NULL) {
+            unlink(temp_signature.path);
         }
     }
-    g_free(text);
-    free(digest);
-    g_free(temp);
-    g_free(temp_signature);
+    g_free(temp.path);
+    g_free(temp_signature.path);
     return rc;
 }
 
@@ -414,7 +451,7 @@ int store_write_stamped(const char *dir, const xmlNode *cib, const char *stamp)
         log_err("%s was manually modified while the cluster was active: not replacing it", file);
         rc = -PCMK_ERR_CIB_MODIFIED;
     } else {
-        rc = write_new(dir, cib, stamp, file, signature);
+        rc = write_new(dir, cib, stamp, file, signature, present);
     }
     umask(mask);
     g_free(file);
@@ -425,11 +462,13 @@ int store_write_stamped(const char *dir, const xmlNode *cib, const char *stamp)
 /* The name is none of a backup: no start falls back on this file. */
 int store_keep_replaced(const char *dir, const xmlNode *cib, char **path)
 {
-    g_autofree char *counter = g_strdup_printf("%s/cib.replaced.last", dir), *temp = NULL;
+    g_autofree char *counter = g_strdup_printf("%s/cib.replaced.last", dir);
     unsigned number = backup_number(counter) % STORE_REPLACED;
     XML_AUTO xmlNode *content = file_content(cib);
     g_autofree char *text = file_text(content, NULL, NULL);
-    int rc = write_temp(dir, text, &temp);
+    struct temp written = write_temp(dir, text);
+    g_autofree char *temp = written.path;
+    int rc = finish_temps(&written, NULL);
 
     *path = g_strdup_printf("%s/cib.replaced.%u.xml", dir, number);
     if (rc == 0 && rename(temp, *path) != 0) {

@@ -40,7 +40,8 @@ cib_core_t *cib_core_new(const char *own_name, const struct cib_core_ops *ops, v
 
 void cib_core_free(cib_core_t *core)
 {
-    commit_clear(core);
+    calls_clear(core);
+    g_free(core->warned_of);
     exchange_clear(&core->exchange);
     xml_free(core->cib);
     id_index_free(core->index);
@@ -77,7 +78,7 @@ bool core_is_me(const cib_core_t *core, const char *node)
 int core_send(cib_core_t *core, const char *node, xmlNode *message)
 {
     if (core->status == 0) {
-        xml_set(message, "cib_stamps", "true");
+        xml_set(message, "cib_terms", "true");
     }
     return core->ops.send(core->arg, node, message);
 }
@@ -100,7 +101,7 @@ void core_write(cib_core_t *core)
 
 void cib_core_timer(cib_core_t *core, enum cib_timer timer)
 {
-    (timer == CIB_TIMER_EXCHANGE ? exchange_timer : commit_timer)(core);
+    (timer == CIB_TIMER_EXCHANGE ? exchange_timer : calls_timer)(core);
 }
 
 /* ---- replies ---- */
@@ -215,6 +216,7 @@ static int start_upgrade(cib_core_t *core, const xmlNode *request, xmlNode **out
     xml_set(message, "cib_user", xml_get(request, "cib_user"));     /* whose rights every node checks */
     xml_set(message, "cib_callopt", xml_get(request, "cib_callopt"));
     xml_set(message, "cib_callid", xml_get(request, "cib_callid"));
+    xml_set(message, "cib_durable", xml_get(request, "cib_durable"));
     if (rc == 0) {
         xml_set(message, "cib_schema_max", schema);
         rc = core_send(core, NULL, message);
@@ -397,11 +399,11 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
     if (stamped) {
         core_stamp_change(core, change->message);
     }
-    if ((stamped && !core->alone) || configured || replace || (commit && !core_same_epoch(was, &is))) {
+    if (stamped || configured || replace || (commit && !core_same_epoch(was, &is))) {
         core_write(core);
     }
     if (is_copy(change)) {
-        commit_replaced(core);
+        calls_replaced(core);
     }
     if (commit && result->patch != NULL && core_is_me(core, change->origin)) {
         core_share_transaction(core, change->client);
@@ -546,12 +548,30 @@ int core_execute_copy(cib_core_t *core, const xmlNode *message)
     return xml_int_or(reply, "cib_rc", 0);
 }
 
+/* As execute(), but NULL also when the reply to a client of this node waits for the disks. */
+static xmlNode *execute_durably(cib_core_t *core, const struct cib_op *op, const xmlNode *request,
+                                bool privileged, bool own_client)
+{
+    uint64_t mark = core->stamp.marks[0];
+    struct cib_version was = cib_version_of(core->cib, 0);
+    XML_AUTO xmlNode *reply = execute(core, op, request, privileged);
+    struct cib_version is = cib_version_of(core->cib, 0);
+    enum effect effect = cib_version_compare(&was, &is) != 0 ? EFFECT_STATUS : EFFECT_NONE;
+
+    effect = core->stamp.marks[0] != mark ? EFFECT_CONFIGURATION : effect;
+    if (reply != NULL && own_client && calls_begin(core, request, reply, effect)) {
+        return NULL;
+    }
+    return g_steal_pointer(&reply);
+}
+
 /* ---- requests of local clients ---- */
 
 static void execute_for_client(cib_core_t *core, const struct cib_op *op, const xmlNode *request,
                                bool privileged)
 {
-    XML_AUTO xmlNode *reply = execute(core, op, request, privileged);
+    XML_AUTO xmlNode *reply = op->modifies ? execute_durably(core, op, request, privileged, true)
+                                           : execute(core, op, request, privileged);
 
     if (reply != NULL) {
         core_reply_to_client(core, request, reply);
@@ -664,8 +684,11 @@ static bool is_local(const cib_core_t *core, const struct cib_op *op, const char
 
 void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
 {
-    static const char *const managers_only[] = {"cib_exchange", "cib_confirmation", "cib_stamp",
-                                                "cib_term", "cib_saved_epoch", "cib_saved_count"};
+    static const char *const managers_only[] = {
+        "cib_term_exchange", "cib_step", "cib_copy_stamp", "cib_term_id",
+        /* of earlier releases */
+        "cib_stamps", "cib_exchange", "cib_confirm", "cib_confirmation", "cib_stamp", "cib_term",
+    };
     const char *name = xml_get(request, "cib_op"), *host = xml_get(request, "cib_host");
     const struct cib_op *op = cib_op_find(name);
 
@@ -764,14 +787,9 @@ static void execute_for_peer(cib_core_t *core, const struct cib_op *op, xmlNode 
                              const struct peer_plan *plan)
 {
     bool mine = core_is_me(core, xml_get(message, "cib_delegated_from"));
-    uint64_t mark = core->stamp.mark;
-    struct cib_version was = cib_version_of(core->cib, 0);
-    XML_AUTO xmlNode *reply = execute(core, op, message, true);
-    struct cib_version is = cib_version_of(core->cib, 0);
-    enum effect effect = cib_version_compare(&was, &is) != 0 ? EFFECT_STATUS : EFFECT_NONE;
+    XML_AUTO xmlNode *reply = execute_durably(core, op, message, true, mine);
 
-    effect = core->stamp.mark != mark ? EFFECT_CONFIGURATION : effect;
-    if (reply == NULL || commit_executed(core, message, reply, effect)) {
+    if (reply == NULL) {
         return;
     }
     if (strcmp(op->name, CIB_OP_REPLACE) == 0 && xml_get_true(message, "cib_update")) {
@@ -806,6 +824,9 @@ void core_deliver(cib_core_t *core, xmlNode *message)
         core_reply_to_client(core, message, message);
     } else if (plan.execute) {
         execute_for_peer(core, op, message, from, &plan);
+    }
+    if (is_op(op, CIB_OP_MODIFY) && g_strcmp0(xml_get(message, "cib_clientname"), "pacemaker-based") == 0) {
+        calls_review(core);     /* a notice may be out of date when it arrives */
     }
 }
 

@@ -14,9 +14,12 @@
 #define CIB_DIGEST_DELAY_MS 5000u
 /* Refused patches after which a lost answer to a request for synchronisation is assumed. */
 #define CIB_SYNC_PATIENCE 5u
-/* So long a peer may take for its offer or its copy, and the disks for a change. */
+/* So long a peer may take for its offer or its copy. */
 #define CIB_EXCHANGE_PATIENCE_MS 5000u
-#define CIB_COMMIT_PATIENCE_MS 10000u
+/* So long a reply waits for the disks, and so long if the client would rather have a failure than a
+ * warning. */
+#define CIB_COMMIT_PATIENCE_MS 2000u
+#define CIB_STRICT_PATIENCE_MS 10000u
 
 typedef struct cib_core cib_core_t;
 
@@ -53,6 +56,8 @@ struct cib_core_ops {
     void (*arm_timer)(void *arg, enum cib_timer timer, unsigned ms);
     /* Ask votequorum now; without an answer *votes stays as it is. */
     void (*votes)(void *arg, struct cib_votes *votes);
+    /* A number that no manager has drawn before, not even this one before its disk was restored. */
+    uint64_t (*random)(void *arg);
     /* Cluster options may have changed. */
     void (*options_changed)(void *arg);
     /* A peer acknowledged our wish to leave. */
@@ -74,7 +79,7 @@ bool cib_core_is_primary(const cib_core_t *core);
 int cib_core_status(const cib_core_t *core);
 
 /* Before cib_core_request(), for a client that is no daemon: the reply to a change waits for the disks. */
-void cib_core_ask(const cib_core_t *core, xmlNode *request);
+void cib_core_ask(xmlNode *request);
 /* A request of a local client (cib_clientid, cib_clientname and user already stamped); changed by the call.
  * privileged: the channel may execute privileged operations. */
 void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged);
@@ -91,9 +96,9 @@ void cib_core_peer_changed(cib_core_t *core, const char *node, bool joined);
 /* The stamp, as text for g_free(): kept on disk with the configuration. NULL or malformed text is ignored. */
 char *cib_core_stamp(const cib_core_t *core);
 void cib_core_set_stamp(cib_core_t *core, const char *text);
-/* How often ops.write was called. A write that began after so many calls has reached the disk. */
-uint64_t cib_core_writes(const cib_core_t *core);
-void cib_core_written(cib_core_t *core, uint64_t writes);
+/* Around each write of the document and the stamp, as they are at its beginning; one at a time. */
+void cib_core_write_begins(cib_core_t *core);
+void cib_core_write_ends(cib_core_t *core, bool saved);
 /* Is that the client name of one of the cluster's own daemons? */
 bool cib_is_daemon_name(const char *name);
 /* Just started, and the peers have yet to tell what we missed. */

@@ -6,6 +6,7 @@
 #include "config.h"
 #include "cib/replication/core_private.h"
 
+#include <inttypes.h>
 #include <limits.h>
 #include <strings.h>
 #include "cib/document/ops.h"
@@ -63,7 +64,7 @@ static struct member *add_member(cib_core_t *core, const char *node)
 
     if (member == NULL) {
         member = g_new(struct member, 1);
-        *member = (struct member){.name = g_strdup(node), .votes = 1};
+        *member = (struct member){.name = g_strdup(node), .votes = 1, .saved = -1};
         g_ptr_array_add(core->exchange.members, member);
     }
     return member;
@@ -74,7 +75,7 @@ static struct offer *offer_at(const cib_core_t *core, guint index)
     return &g_array_index(core->exchange.offers, struct offer, index);
 }
 
-const struct offer *exchange_offer(const cib_core_t *core, const char *node)
+static const struct offer *exchange_offer(const cib_core_t *core, const char *node)
 {
     for (guint i = 0; node != NULL && i < core->exchange.offers->len; i++) {
         if (strcasecmp(offer_at(core, i)->node, node) == 0) {
@@ -84,14 +85,9 @@ const struct offer *exchange_offer(const cib_core_t *core, const char *node)
     return NULL;
 }
 
-bool exchange_shares_term(const cib_core_t *core, const char *node)
-{
-    return core->exchange.phase == PHASE_SETTLED && exchange_offer(core, node) != NULL;
-}
-
 static bool lacks_stamps(const struct member *member)
 {
-    return member->dialect == DIALECT_PLAIN || member->dialect == DIALECT_CONFIRMS;
+    return member->dialect == DIALECT_PLAIN;
 }
 
 /* ---- the beginning ---- */
@@ -101,8 +97,7 @@ static bool has_status(const cib_core_t *core)
     return core->in_touch && xml_first(xml_first(core->cib, "status"), NULL) != NULL;
 }
 
-/* An offer that is still under way serves the next exchange as well: nothing is committed here meanwhile. It
- * also tells an earlier release that this manager confirms changes. */
+/* An offer that is still under way serves the next exchange as well: nothing is committed here meanwhile. */
 static void send_offer(cib_core_t *core)
 {
     XML_AUTO xmlNode *message = NULL;
@@ -114,11 +109,11 @@ static void send_offer(cib_core_t *core)
         return;
     }
     core->ops.votes(core->arg, &votes);
-    stamp = stamp_text(core->promised, &core->stamp, NULL);
+    stamp = stamp_text(&core->stamp);
     message = core_noop_new();
-    xml_set(message, "cib_exchange", "offer");
-    xml_set(message, "cib_confirmation", "hello");
-    xml_set(message, "cib_stamp", stamp);
+    xml_set(message, "cib_term_exchange", "offer");
+    xml_set(message, "cib_copy_stamp", stamp);
+    xml_setf(message, "cib_nonce", "%" PRIx64, core->ops.random(core->arg));
     xml_set_int(message, "admin_epoch", own.admin_epoch);
     xml_set_int(message, "epoch", own.epoch);
     xml_set_int(message, "num_updates", own.num_updates);
@@ -136,8 +131,7 @@ static void begin(cib_core_t *core)
 
     g_array_set_size(exchange->offers, 0);
     exchange->phase = PHASE_COLLECTING;
-    exchange->open = exchange->probed = exchange->closing = false;
-    commit_review(core);
+    exchange->probed = exchange->closing = false;
 }
 
 void exchange_again(cib_core_t *core)
@@ -145,7 +139,6 @@ void exchange_again(cib_core_t *core)
     if (core->exchange.phase == PHASE_SETTLED || core->exchange.phase == PHASE_OUT) {
         core->exchange.phase = PHASE_OUT;
         send_offer(core);
-        commit_review(core);
     }
 }
 
@@ -206,27 +199,34 @@ static void meet_the_others(cib_core_t *core)
     core_compare_later(core);
 }
 
-/* A promise reaches the disk with the next change, which needs it. Only the first is written at once: it
- * makes this node's votes count. */
+/* A majority writes its promise at once, so that the first change of the term takes only one write. */
 static void settle(cib_core_t *core)
 {
-    bool first_promise = core->promised == 0;
+    struct exchange *exchange = &core->exchange;
 
-    core->exchange.phase = PHASE_SETTLED;
-    core->exchange.retries = 0;
-    stamp_enter_term(&core->stamp, &core->promised, &core->exchange.term, cib_version_of(core->cib, 0).epoch);
-    if (first_promise && core->promised > 0) {
+    exchange->phase = PHASE_SETTLED;
+    exchange->retries = 0;
+    exchange->step = exchange->committed = 0;
+    exchange->commit_under_way = false;
+    for (guint i = 0; i < exchange->members->len; i++) {
+        struct member *member = exchange->members->pdata[i];
+
+        member->in_term = exchange_offer(core, member->name) != NULL;
+        member->saved = -1;
+    }
+    stamp_enter_term(&core->stamp, &exchange->verdict);
+    if (commit_in_majority(core)) {
         core_write(core);
     }
     meet_the_others(core);
     core->in_touch = true;
-    core->exchange.joined = false;
-    commit_review(core);
+    exchange->joined = false;
+    calls_term_begins(core);
 }
 
 static bool needs_copy(const struct offer *offer, const struct offer *winner)
 {
-    return !stamp_equal(&offer->stamp, &winner->stamp) || offer->has_status != winner->has_status ||
+    return offer->stamp.marks[0] != winner->stamp.marks[0] || offer->has_status != winner->has_status ||
            cib_version_compare(&offer->version, &winner->version) != 0;
 }
 
@@ -244,7 +244,7 @@ static bool needs_higher_version(const cib_core_t *core, const struct offer *win
     for (guint i = 0; i < core->exchange.offers->len; i++) {
         const struct offer *loser = offer_at(core, i);
         int order = cib_version_compare(&loser->version, &winner->version);
-        bool same = loser->stamp.mark == winner->stamp.mark;
+        bool same = loser->stamp.marks[0] == winner->stamp.marks[0];
         struct cib_version above = loser->version;
 
         if (same && core_same_epoch(&loser->version, &winner->version)) {
@@ -268,37 +268,52 @@ static void send_winning_copy(cib_core_t *core, const struct offer *winner, cons
         xml_set_int(raised, "epoch", version->epoch);
         xml_set_int(raised, "num_updates", version->num_updates);
         message = core_copy_new(core, raised);
-        xml_set(message, "cib_exchange", "copy");
+        xml_set(message, "cib_term_exchange", "copy");
         core_send(core, NULL, message);
         return;
     }
     for (guint i = 0; i < core->exchange.offers->len; i++) {
         if (needs_copy(offer_at(core, i), winner)) {
             message = message != NULL ? message : core_copy_new(core, core->cib);
-            xml_set(message, "cib_exchange", "copy");
+            xml_set(message, "cib_term_exchange", "copy");
             core_send(core, offer_at(core, i)->node, message);
         }
     }
 }
 
+static void log_verdict(const cib_core_t *core)
+{
+    const struct exchange *exchange = &core->exchange;
+    const struct offer *winner = exchange->verdict.winner, *overruled = exchange->verdict.overruled;
+
+    if (overruled != NULL) {
+        log_notice("The CIB of %s (%lld.%lld.%lld) wins by its changes with quorum: that of %s "
+                   "(%lld.%lld.%lld) lacks one of them",
+                   winner->node, winner->version.admin_epoch, winner->version.epoch,
+                   winner->version.num_updates, overruled->node, overruled->version.admin_epoch,
+                   overruled->version.epoch, overruled->version.num_updates);
+    }
+    log_info("%u of %u CIB managers go on with the copy of %s (%lld.%lld.%lld) in term %lld, %s a majority",
+             exchange->offers->len, core->present, winner->node, winner->version.admin_epoch,
+             winner->version.epoch, winner->version.num_updates, exchange->verdict.term.number,
+             exchange->verdict.term.state == TERM_OPEN ? "with" : "without");
+}
+
 static void decide(cib_core_t *core)
 {
     struct exchange *exchange = &core->exchange;
-    const struct offer *winner = offer_at(core, 0), *own = exchange_offer(core, core->own_name);
+    const struct offer *winner, *own = exchange_offer(core, core->own_name);
     struct cib_version version;
     bool to_all;
 
     exchange->total = 0;
     for (guint i = 0; i < exchange->offers->len; i++) {
-        winner = stamp_compare(offer_at(core, i), winner) > 0 ? offer_at(core, i) : winner;
         exchange->total = MAX(exchange->total, offer_at(core, i)->total);
     }
-    exchange->winner = winner->node;
-    exchange->term = stamp_next_term(offer_at(core, 0), exchange->offers->len, &winner->stamp);
+    stamp_decide(offer_at(core, 0), exchange->offers->len, &exchange->verdict);
+    winner = exchange->verdict.winner;
     to_all = needs_higher_version(core, winner, &version);
-    log_info("%u of %u CIB managers go on with the copy of %s in term %lld, %s a majority",
-             exchange->offers->len, core->present, winner->node, exchange->term.number,
-             exchange->term.kind == TERM_MAJORITY ? "with" : "without");
+    log_verdict(core);
     if (own == winner) {
         send_winning_copy(core, winner, to_all ? &version : NULL);
     }
@@ -319,7 +334,7 @@ static void close_exchange(cib_core_t *core)
 {
     XML_AUTO xmlNode *message = core_noop_new();
 
-    xml_set(message, "cib_exchange", "close");
+    xml_set(message, "cib_term_exchange", "close");
     for (guint i = 0; i < core->exchange.members->len; i++) {
         const struct member *member = core->exchange.members->pdata[i];
 
@@ -333,7 +348,7 @@ static void close_exchange(cib_core_t *core)
     core_send(core, NULL, message);
 }
 
-static bool made_first_offer(const cib_core_t *core)
+bool exchange_leads(const cib_core_t *core)
 {
     return core->exchange.offers->len > 0 && core_is_me(core, offer_at(core, 0)->node);
 }
@@ -342,7 +357,7 @@ static void close_if_complete(cib_core_t *core)
 {
     unsigned heard = core->exchange.offers->len;
 
-    if (core->exchange.phase != PHASE_COLLECTING || core->exchange.closing || !made_first_offer(core)) {
+    if (core->exchange.phase != PHASE_COLLECTING || core->exchange.closing || !exchange_leads(core)) {
         return;
     }
     for (guint i = 0; i < core->exchange.members->len; i++) {
@@ -375,9 +390,10 @@ void exchange_timer(cib_core_t *core)
     bool collecting = exchange->phase == PHASE_COLLECTING && exchange_offer(core, core->own_name) != NULL;
 
     if (exchange->phase == PHASE_COPYING) {
-        log_warn("The CIB manager of %s has not sent its copy: going on without it", exchange->winner);
+        log_warn("The CIB manager of %s has not sent its copy: going on without it",
+                 exchange->verdict.winner->node);
         drop_out(core, true);
-    } else if (collecting && made_first_offer(core) && !exchange->probed) {
+    } else if (collecting && exchange_leads(core) && !exchange->probed) {
         exchange->probed = true;
         probe(core);
         core->ops.arm_timer(core->arg, CIB_TIMER_EXCHANGE, CIB_EXCHANGE_PATIENCE_MS);
@@ -397,6 +413,7 @@ static unsigned number_in(const xmlNode *message, const char *name)
 
 static void take_offer(cib_core_t *core, struct member *member, const xmlNode *message)
 {
+    const char *nonce = xml_get(message, "cib_nonce");
     struct offer offer = {
         .node = member->name,
         .version = cib_version_of(message, 0),
@@ -405,10 +422,11 @@ static void take_offer(cib_core_t *core, struct member *member, const xmlNode *m
         .votes = number_in(message, "cib_votes"),
         .total = number_in(message, "cib_total_votes"),
         .nodelist = number_in(message, "cib_nodelist"),
+        .nonce = nonce != NULL ? g_ascii_strtoull(nonce, NULL, 16) : 0,
     };
     bool own = core_is_me(core, member->name);
 
-    if (!stamp_parse(xml_get(message, "cib_stamp"), &offer.promised, &offer.stamp, NULL)) {
+    if (!stamp_parse(xml_get(message, "cib_copy_stamp"), &offer.stamp)) {
         log_err("Ignoring an offer with a malformed stamp from %s", member->name);
         return;
     }
@@ -421,7 +439,7 @@ static void take_offer(cib_core_t *core, struct member *member, const xmlNode *m
     if (own) {
         core->exchange.offer_under_way = false;
         core->ops.arm_timer(core->arg, CIB_TIMER_EXCHANGE,
-                            made_first_offer(core) ? PROBE_MS : CIB_EXCHANGE_PATIENCE_MS);
+                            exchange_leads(core) ? PROBE_MS : CIB_EXCHANGE_PATIENCE_MS);
     }
     if (core->exchange.offers->len >= core->present) {
         decide(core);
@@ -449,18 +467,14 @@ static void take_close(cib_core_t *core, const char *node, const xmlNode *messag
 
 bool exchange_take(cib_core_t *core, const xmlNode *message)
 {
-    const char *node = xml_get(message, "src"), *what = xml_get(message, "cib_exchange");
+    const char *node = xml_get(message, "src"), *what = xml_get(message, "cib_term_exchange");
     struct member *member = node != NULL ? add_member(core, node) : NULL;
 
     if (member == NULL) {
         return what != NULL;
     }
-    if (xml_get_true(message, "cib_stamps")) {
-        member->dialect = DIALECT_STAMPS;
-    } else if (member->dialect != DIALECT_STAMPS) {
-        member->dialect = MAX(member->dialect, xml_get(message, "cib_confirmation") != NULL ? DIALECT_CONFIRMS
-                                                                                            : DIALECT_PLAIN);
-    }
+    member->dialect =
+        MAX(member->dialect, xml_get_true(message, "cib_terms") ? DIALECT_STAMPS : DIALECT_PLAIN);
     if (member->dialect == DIALECT_STAMPS && g_strcmp0(what, "offer") == 0) {
         take_offer(core, member, message);
     } else if (g_strcmp0(what, "close") == 0) {
@@ -475,7 +489,7 @@ static bool keep_status(const cib_core_t *core, xmlNode *message)
 {
     xmlNode *copy = (xmlNode *)cib_request_input(message);
 
-    if (copy == NULL || !has_status(core) || exchange_offer(core, core->exchange.winner)->has_status) {
+    if (copy == NULL || !has_status(core) || core->exchange.verdict.winner->has_status) {
         return false;
     }
     xml_free(xml_first(copy, "status"));
@@ -493,9 +507,10 @@ static void take_copy(cib_core_t *core, xmlNode *message)
     int rc = core_execute_copy(core, message);
 
     if (rc != 0) {
-        log_warn("Could not take the copy of %s: %s", core->exchange.winner, pcmk_strerror(rc));
+        log_warn("Could not take the copy of %s: %s", core->exchange.verdict.winner->node, pcmk_strerror(rc));
         drop_out(core, rc == -PCMK_ERR_OLD_DATA);
     } else if (status_kept) {
+        stamp_enter_term(&core->stamp, &core->exchange.verdict);
         drop_out(core, true); /* the next exchange brings the status to the others */
     } else {
         settle(core);
@@ -510,8 +525,8 @@ bool exchange_defers(cib_core_t *core, xmlNode *message)
     if (core->exchange.phase != PHASE_COPYING) {
         return false;
     }
-    if (g_strcmp0(xml_get(message, "cib_exchange"), "copy") == 0 && node != NULL &&
-        strcasecmp(node, core->exchange.winner) == 0) {
+    if (g_strcmp0(xml_get(message, "cib_term_exchange"), "copy") == 0 && node != NULL &&
+        strcasecmp(node, core->exchange.verdict.winner->node) == 0) {
         take_copy(core, message);
         return true;
     }

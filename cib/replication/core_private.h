@@ -9,9 +9,8 @@
 
 /* What a CIB manager is known to speak. */
 enum dialect {
-    DIALECT_UNKNOWN,  /* it has sent nothing yet */
-    DIALECT_PLAIN,    /* upstream, or the first release */
-    DIALECT_CONFIRMS, /* a release that confirms changes, but keeps no stamp */
+    DIALECT_UNKNOWN, /* it has sent nothing yet */
+    DIALECT_PLAIN,   /* upstream, or an earlier release */
     DIALECT_STAMPS,
 };
 
@@ -20,6 +19,17 @@ struct member {
     char *name;
     enum dialect dialect;
     unsigned votes;
+    bool in_term;    /* it has made an offer in the last exchange */
+    long long saved; /* the last step of the term that is on its disk, or -1 */
+    bool behind;     /* its disk has failed or has been waited for in vain, and has not caught up since */
+};
+
+/* The state of the copy when a write began. */
+struct write {
+    uint64_t number;
+    bool in_term;
+    uint64_t term, mark;
+    long long step;
 };
 
 enum phase {
@@ -33,10 +43,10 @@ struct exchange {
     enum phase phase;
     GPtrArray *members; /* struct member: those whose names are known, this one included */
     GArray *offers;     /* struct offer, in the order of delivery; their names are the members' */
-    const char *winner;
-    struct term term;
-    unsigned total;       /* votes of all configured nodes */
-    bool open;            /* a majority has promised the term on disk */
+    struct verdict verdict;
+    unsigned total;            /* votes of all configured nodes */
+    long long step, committed; /* the last step of the term, and the last one that was a commit */
+    bool commit_under_way;     /* this manager's own */
     bool offer_under_way; /* this manager's own */
     bool probed, closing; /* it has sent the pings, and the message that ends the exchange */
     bool joined;          /* somebody has, since the last exchange ended */
@@ -56,17 +66,16 @@ struct cib_core {
     unsigned present;               /* active peers, ourselves included */
 
     struct stamp stamp;
-    struct past past;
-    long long promised;
     struct exchange exchange;
     bool in_touch;                  /* an exchange has ended since the start */
     bool awaits_copy;               /* ... after which a peer without stamps was asked for its copy */
     struct cib_version asked;       /* ours when we asked */
 
     uint64_t writes, written;       /* asked of the disk, and on it */
-    GQueue calls, owed;             /* core_commit.c */
-    uint64_t rounds, timed_round;   /* the last one, and the one that the timer runs for */
-    uint64_t durable_mark;          /* of the last change that was acknowledged here */
+    struct write writing;
+    bool behind;                    /* the own disk, as in struct member */
+    GQueue calls;                   /* core_calls.c */
+    char *warned_of;                /* NULL, or the nodes that this node's notice names */
 
     unsigned sync_in_progress;      /* 0, or 1 + patches refused since the request for synchronisation */
     long long ping_sequence;        /* of the last ping sent, from 1 */
@@ -118,6 +127,10 @@ xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request);
 void core_ping_result(cib_core_t *core, const xmlNode *message);
 void core_compare_later(cib_core_t *core);      /* when changes have ceased */
 void core_compare_at_once(cib_core_t *core);
+/* Adds <name attribute="value"/> to this node's status. False: it has none yet. */
+bool core_set_notice(cib_core_t *core, const char *name, const char *attribute, const char *value);
+/* Removes those of that node, or with NULL of all. */
+void core_remove_notices(cib_core_t *core, const char *node, const char *name);
 bool core_same_epoch(const struct cib_version *a, const struct cib_version *b);
 
 /* ---- core_stamp.c ---- */
@@ -126,8 +139,6 @@ void core_stamp_init(cib_core_t *core);
 bool core_is_administrator(const xmlNode *request);
 /* That request of an administrator has changed the configuration. */
 void core_stamp_change(cib_core_t *core, const xmlNode *request);
-/* The configuration is known to have the change that left this mark. */
-bool core_has_mark(const cib_core_t *core, uint64_t mark);
 /* The message's copy has other changes than this manager's, and loses against it. */
 bool core_outranks(const cib_core_t *core, const xmlNode *message);
 /* The message's copy is about to replace the document, which is kept if changes may go with it. */
@@ -138,10 +149,8 @@ void core_follow_copy(cib_core_t *core, const xmlNode *message, const xmlNode *c
 void exchange_init(struct exchange *exchange);
 void exchange_clear(struct exchange *exchange);
 struct member *exchange_member(const cib_core_t *core, const char *node);
-/* What that member has offered in the present exchange, or NULL. */
-const struct offer *exchange_offer(const cib_core_t *core, const char *node);
-/* This manager and that one are both in the present term. */
-bool exchange_shares_term(const cib_core_t *core, const char *node);
+/* This manager made the first offer: it does what only one of them should. */
+bool exchange_leads(const cib_core_t *core);
 /* Asks all for a new exchange. */
 void exchange_again(cib_core_t *core);
 /* True: the message waits for the winner's copy, or was that copy. */
@@ -152,20 +161,34 @@ void exchange_timer(cib_core_t *core);
 
 /* ---- core_commit.c ---- */
 
-/* An administrator's request is about to be sent: it names the term, if changes can be committed in it. */
-void commit_name_term(cib_core_t *core, xmlNode *request);
-/* The request was executed; if it names the present term, the stamp gets that. */
-void commit_stamp(cib_core_t *core, const xmlNode *request);
-/* True: the message was one about commits, or a change that is refused. */
+/* The term is a majority's, and this manager is in it. */
+bool commit_in_majority(const cib_core_t *core);
+/* The CIB managers of the term have quorum by themselves. */
+bool commit_has_quorum(const cib_core_t *core);
+/* A majority of the disks has that step. or_expected: disks that are not behind count as well. */
+bool commit_is_saved(const cib_core_t *core, long long step, bool or_expected);
+/* An administrator's request is about to be sent. True: it can be committed, and names the term now. */
+bool commit_name_term(const cib_core_t *core, xmlNode *request);
+/* The message is the next step of the term. */
+void commit_step(cib_core_t *core, const xmlNode *message);
+/* Asks all to commit the copy as it is, if that is possible. */
+void commit_request(cib_core_t *core);
+/* True: the message was one about commits. */
 bool commit_take(cib_core_t *core, const xmlNode *message);
+
+/* ---- core_calls.c ---- */
+
 enum effect { EFFECT_NONE, EFFECT_STATUS, EFFECT_CONFIGURATION };
-/* A request was executed. True: its reply waits for the disks. */
-bool commit_executed(cib_core_t *core, const xmlNode *request, const xmlNode *reply, enum effect effect);
-/* Answers the calls that can be, and begins the rounds that the others need. */
-void commit_review(cib_core_t *core);
+/* A request of a local client was executed. True: its reply is taken care of. */
+bool calls_begin(cib_core_t *core, const xmlNode *request, const xmlNode *reply, enum effect effect);
+/* Answers the calls that wait no longer. */
+void calls_review(cib_core_t *core);
+/* The last step was a commit. */
+void calls_committed(cib_core_t *core);
+void calls_term_begins(cib_core_t *core);
 /* A copy has replaced the document. */
-void commit_replaced(cib_core_t *core);
-void commit_timer(cib_core_t *core);
-void commit_clear(cib_core_t *core);
+void calls_replaced(cib_core_t *core);
+void calls_timer(cib_core_t *core);
+void calls_clear(cib_core_t *core);
 
 #endif

@@ -1,7 +1,6 @@
 /* The stamp of this manager's copy, as changes and other copies come (doc/terms.md). Pure.
  *
- * Each change by an administrator leaves a mark, a hash of the request and of the mark before. Marks decide
- * nothing about who wins: they tell whether a copy has the changes of the one that it replaces. */
+ * Each change by an administrator leaves a mark, a hash of the request and of the mark before. */
 #include "config.h"
 #include "cib/replication/core_private.h"
 
@@ -18,11 +17,18 @@ static uint64_t configuration_hash(const xmlNode *cib)
     return stamp_hash(0, digest);
 }
 
+/* Two files count as one copy only if their versions are equal, too: an edit may restore an earlier
+ * configuration. What is known of terms stays true, but the copy has none of their commits. */
 static void become_foreign(cib_core_t *core, const xmlNode *cib)
 {
-    core->stamp.term.kind = TERM_FOREIGN;
-    core->stamp.mark = configuration_hash(cib);
-    core->past = (struct past){{0}};
+    uint64_t hash = stamp_hash(configuration_hash(cib), xml_get(cib, "admin_epoch"));
+
+    for (unsigned i = 0; i < core->stamp.terms.length; i++) {
+        core->stamp.terms.term[i].committed = 0;
+    }
+    memset(core->stamp.marks, 0, sizeof(core->stamp.marks));
+    stamp_change(&core->stamp, stamp_hash(hash, xml_get(cib, "epoch")));
+    stamp_change_is_foreign(&core->stamp);
 }
 
 /* The empty configuration of a new disk has no change to lose. */
@@ -38,12 +44,12 @@ void core_stamp_init(cib_core_t *core)
 
 char *cib_core_stamp(const cib_core_t *core)
 {
-    return stamp_text(core->promised, &core->stamp, &core->past);
+    return stamp_text(&core->stamp);
 }
 
 void cib_core_set_stamp(cib_core_t *core, const char *text)
 {
-    if (text != NULL && !stamp_parse(text, &core->promised, &core->stamp, &core->past)) {
+    if (text != NULL && !stamp_parse(text, &core->stamp)) {
         log_warn("Ignoring the malformed stamp '%.80s' of the stored configuration: its version counts",
                  text);
     }
@@ -76,71 +82,72 @@ bool cib_is_daemon_name(const char *name)
 
 bool core_is_administrator(const xmlNode *request)
 {
-    return xml_get(request, "cib_confirm") != NULL || !cib_is_daemon_name(xml_get(request, "cib_clientname"));
+    return xml_get(request, "cib_durable") != NULL || !cib_is_daemon_name(xml_get(request, "cib_clientname"));
 }
 
 void core_stamp_change(cib_core_t *core, const xmlNode *request)
 {
     static const char *const identity[] = {"src", "cib_clientid", "cib_callid", "cib_op"};
-    uint64_t hash = core->stamp.mark;
+    uint64_t hash = core->stamp.marks[0];
 
     for (size_t i = 0; i < G_N_ELEMENTS(identity); i++) {
         hash = stamp_hash(hash, xml_get(request, identity[i]));
     }
-    memmove(core->past.marks + 1, core->past.marks, (STAMP_MARKS - 1) * sizeof(core->past.marks[0]));
-    core->past.marks[0] = core->stamp.mark;
-    stamp_change(&core->stamp, cib_version_of(core->cib, 0).epoch, hash);
-    if (!core->alone && !xml_get_true(request, "cib_stamps")) {
-        core->stamp.term.kind = TERM_FOREIGN; /* its node acknowledges it without a commit */
+    stamp_change(&core->stamp, hash);
+    if (core->alone || !xml_get_true(request, "cib_terms")) {
+        stamp_change_is_foreign(&core->stamp); /* its node acknowledges it without a commit */
     }
-    commit_stamp(core, request);
-}
-
-bool core_has_mark(const cib_core_t *core, uint64_t mark)
-{
-    bool found = mark == 0 || mark == core->stamp.mark;
-
-    for (unsigned i = 0; i < STAMP_MARKS && !found; i++) {
-        found = core->past.marks[i] == mark;
-    }
-    return found;
+    commit_step(core, request);
 }
 
 /* ---- copies ---- */
 
-bool core_outranks(const cib_core_t *core, const xmlNode *message)
+/* Compares the message's copy, offers[0], with this manager's, as an exchange in which nobody has a vote. False: it has
+ * no stamp. */
+static bool compare(const cib_core_t *core, const xmlNode *message, struct offer offers[2],
+                    struct verdict *verdict)
 {
-    struct offer own = {
-        .node = core->own_name, .stamp = core->stamp, .version = cib_version_of(core->cib, 0)};
-    struct offer other = {.node = xml_get(message, "src"),
-                          .version = cib_version_of(cib_request_input(message), 0)};
-    long long promised;
-
-    return stamp_parse(xml_get(message, "cib_stamp"), &promised, &other.stamp, NULL) &&
-           other.stamp.mark != own.stamp.mark && stamp_compare(&own, &other) > 0;
+    offers[1] = (struct offer){.stamp = core->stamp, .version = cib_version_of(core->cib, 0)};
+    offers[0] = (struct offer){.version = cib_version_of(cib_request_input(message), 0)};
+    if (!stamp_parse(xml_get(message, "cib_copy_stamp"), &offers[0].stamp)) {
+        return false;
+    }
+    stamp_decide(offers, 2, verdict);
+    return true;
 }
 
-/* The promise is this node's own, and comes with no copy. Outside an exchange, a copy with the same changes
- * may be from before their commit. */
+bool core_outranks(const cib_core_t *core, const xmlNode *message)
+{
+    struct offer offers[2];
+    struct verdict verdict;
+
+    return compare(core, message, offers, &verdict) && verdict.overruled == &offers[0];
+}
+
+/* The promise and what is known of terms are this node's own, and no copy takes them away. Outside an
+ * exchange, a copy with the same changes may be from before their commit; one with other changes ends the
+ * term, whose members no longer have the same steps. */
 void core_follow_copy(cib_core_t *core, const xmlNode *message, const xmlNode *copy)
 {
-    uint64_t mark = core->stamp.mark;
-    struct stamp stamp;
-    struct past past;
-    long long promised;
-    bool stamped = stamp_parse(xml_get(message, "cib_stamp"), &promised, &stamp, &past);
+    uint64_t mark = core->stamp.marks[0];
+    bool of_exchange = core->exchange.phase == PHASE_COPYING;
+    struct offer offers[2];
+    struct verdict verdict;
+    bool stamped = compare(core, message, offers, &verdict);
+    bool has_all = (stamped && stamp_has_mark(&offers[0].stamp, mark)) ||
+                   configuration_hash(core->cib) == configuration_hash(copy);
 
-    if (stamped && (stamp.mark != mark || xml_get(message, "cib_exchange") != NULL)) {
-        core->stamp = stamp;
-        core->past = past;
-    }
-    if ((stamped && core_has_mark(core, mark)) || configuration_hash(core->cib) == configuration_hash(copy)) {
-        return;
-    }
-    if (mark != 0) {
+    if (!has_all && mark != 0) {
         core->ops.keep_replaced(core->arg, core->cib, xml_get(message, "src"));
     }
-    if (!stamped) {
+    if (stamped && (of_exchange || offers[0].stamp.marks[0] != mark)) {
+        offers[0].stamp.promise = core->stamp.promise;
+        core->stamp = offers[0].stamp;
+        stamp_enter_term(&core->stamp, &verdict);
+    } else if (!stamped && !has_all) {
         become_foreign(core, copy);
+    }
+    if (core->exchange.phase == PHASE_SETTLED && core->stamp.marks[0] != mark) {
+        exchange_again(core);
     }
 }

@@ -47,7 +47,7 @@ xmlNode *core_copy_new(const cib_core_t *core, const xmlNode *cib)
 
         xml_set(message, "digest", digest);
     }
-    xml_set(message, "cib_stamp", stamp);
+    xml_set(message, "cib_copy_stamp", stamp);
     xml_add_copy(xml_add(message, "cib_calldata"), cib);
     return message;
 }
@@ -276,38 +276,65 @@ void core_ping_result(cib_core_t *core, const xmlNode *message)
     }
 }
 
-/* ---- the disk ---- */
+/* ---- notices in the status ---- */
+
+static const xmlNode *own_state(const cib_core_t *core)
+{
+    return xml_find(xml_first(core->cib, "status"), "node_state", "uname", core->own_name);
+}
+
+static void change_status(cib_core_t *core, const char *op, const char *section, const xmlNode *data,
+                          uint32_t options)
+{
+    XML_AUTO xmlNode *request = xml_new("cib_command");
+
+    xml_set(request, "t", "cib");
+    xml_set(request, "cib_clientname", "pacemaker-based");      /* a name that a newer DC trusts */
+    xml_set(request, "cib_op", op);
+    xml_set(request, "cib_section", section);
+    xml_set_int(request, "cib_callopt", options | CIB_OPT_DISCARD_REPLY);
+    if (data != NULL) {
+        xml_add_copy(xml_add(request, "cib_calldata"), data);
+    }
+    cib_core_request(core, request, true);
+}
+
+bool core_set_notice(cib_core_t *core, const char *name, const char *attribute, const char *value)
+{
+    const xmlNode *state = own_state(core);
+    XML_AUTO xmlNode *change = xml_new("node_state");
+
+    if (state != NULL) {
+        xml_set(change, "id", xml_id(state));
+        xml_set(xml_add(change, name), attribute, value);
+        change_status(core, CIB_OP_MODIFY, "status", change, CIB_OPT_SCORE_UPDATE);
+    }
+    return state != NULL;
+}
+
+void core_remove_notices(cib_core_t *core, const char *node, const char *name)
+{
+    g_autoptr(GPtrArray) paths = g_ptr_array_new_with_free_func(g_free);
+
+    xml_foreach(state, xml_first(core->cib, "status"), "node_state") {
+        if (xml_first(state, name) != NULL && (node == NULL || g_strcmp0(xml_get(state, "uname"), node) == 0)) {
+            g_ptr_array_add(paths, g_strdup_printf("/cib/status/node_state[@id='%s']/%s", xml_id(state), name));
+        }
+    }
+    for (guint i = 0; i < paths->len; i++) {
+        change_status(core, CIB_OP_DELETE, paths->pdata[i], NULL, CIB_OPT_XPATH);
+    }
+}
 
 void cib_core_tell_unsaved(cib_core_t *core, long long since)
 {
-    const xmlNode *state = xml_find(xml_first(core->cib, "status"), "node_state", "uname", core->own_name);
-    bool told = xml_first(state, "cib_unsaved") != NULL;
-    XML_AUTO xmlNode *request = xml_new("cib_command");
-    uint32_t options = CIB_OPT_DISCARD_REPLY;
+    g_autofree char *text = g_strdup_printf("%lld", since);
 
-    if (state == NULL || told == (since != 0)) {
-        return;
+    if (since == 0) {
+        core_remove_notices(core, core->own_name, "cib_unsaved");
+    } else if (xml_first(own_state(core), "cib_unsaved") == NULL) {
+        core_set_notice(core, "cib_unsaved", "since", text);
     }
-    xml_set(request, "t", "cib");
-    xml_set(request, "cib_clientname", "pacemaker-based");      /* a name that a newer DC trusts */
-    if (since != 0) {
-        xmlNode *change = xml_add(xml_add(request, "cib_calldata"), "node_state");
-
-        xml_set(change, "id", xml_id(state));
-        xml_set_int(xml_add(change, "cib_unsaved"), "since", since);
-        xml_set(request, "cib_op", CIB_OP_MODIFY);
-        xml_set(request, "cib_section", "status");
-        options |= CIB_OPT_SCORE_UPDATE;
-    } else {
-        char *path = g_strdup_printf("/cib/status/node_state[@id='%s']/cib_unsaved", xml_id(state));
-
-        xml_set(request, "cib_op", CIB_OP_DELETE);
-        xml_set(request, "cib_section", path);
-        options |= CIB_OPT_XPATH;
-        g_free(path);
-    }
-    xml_set_int(request, "cib_callopt", options);
-    cib_core_request(core, request, true);
 }
 
 /* ---- leaving ---- */

@@ -1,184 +1,49 @@
-/* The rules that decide which configuration wins, and when a change is durable (doc/terms.md). Pure. */
+/* The rules that decide which configuration wins (doc/terms.md). Pure.
+ *
+ * Upstream takes the copy of the highest version, and so does Quorate, unless it can prove that this copy
+ * lacks a change that was made with quorum and that another copy lacks none. The proof uses only the random
+ * identities of terms and the marks of changes. Numbers prove nothing: they begin again when stamps are lost,
+ * and repeat when disks are restored. */
 #include "config.h"
 #include "cib/replication/stamp.h"
 
-#include <inttypes.h>
 #include <limits.h>
+#include <string.h>
 #include <glib.h>
-#include "pacemaker/common/log.h"
 
 #define FNV_OFFSET 0xcbf29ce484222325ULL
 #define FNV_PRIME 0x100000001b3ULL
-/* Of terms and counts that are read: adding to them cannot overflow. */
-#define NUMBER_MAX (LLONG_MAX / 2)
+#define ORDER(a, b) (((a) > (b)) - ((a) < (b)))
 
-static const char *const kind_names[] = {"majority", "half", "quorum", "foreign"};
+/* The managers of an exchange, and what they know together. */
+struct meeting {
+    const struct offer *offers;
+    size_t count;
+    unsigned total;
+    uint32_t nodelist;
+    unsigned long long votes;
+    GArray *known; /* struct term */
+};
 
-static int order(long long a, long long b)
+bool stamp_is_majority(unsigned long long votes, unsigned total)
 {
-    return (a > b) - (a < b);
+    return total > 0 && 2 * votes > total;
 }
 
-static int order_places(const struct place *a, const struct place *b)
+/* How many changes the copy has had since that one; STAMP_MARKS if it is not known to have it. */
+static unsigned age_of(const struct stamp *stamp, uint64_t mark)
 {
-    return a->epoch != b->epoch ? order(a->epoch, b->epoch) : order(a->count, b->count);
-}
+    unsigned age = 0;
 
-/* A later term has heard of all that an earlier majority acknowledged. It has heard of all that a half did
- * if the copy was committed by a majority since. Nothing of the kind holds between other quorums, or for
- * another list of nodes. */
-static int order_terms(const struct term *a, const struct term *b)
-{
-    const struct term *earlier = a->number < b->number ? a : b, *later = earlier == a ? b : a;
-    bool majority_since =
-        later->number % 2 == 0 || (later->kind == TERM_HALF && later->after > earlier->number);
-    bool heard = earlier->kind == TERM_MAJORITY || (earlier->kind == TERM_HALF && majority_since);
-
-    return heard && a->nodelist == b->nodelist ? order(a->number, b->number) : 0;
-}
-
-static void log_verdict(const struct offer *a, const struct offer *b, int verdict, const char *reason)
-{
-    g_autofree char *of_a = stamp_text(a->promised, &a->stamp, NULL);
-    g_autofree char *of_b = stamp_text(b->promised, &b->stamp, NULL);
-
-    log_info("Comparing the CIB of %s (%lld.%lld.%lld, stamp %s) with that of %s (%lld.%lld.%lld, stamp %s): "
-             "%s wins by %s",
-             a->node, a->version.admin_epoch, a->version.epoch, a->version.num_updates, of_a, b->node,
-             b->version.admin_epoch, b->version.epoch, b->version.num_updates, of_b,
-             verdict > 0 ? a->node : b->node, reason);
-}
-
-/* The first step that tells the two apart decides; doc/terms.md has the same numbers. */
-int stamp_compare(const struct offer *a, const struct offer *b)
-{
-    const struct stamp *x = &a->stamp, *y = &b->stamp;
-    bool stamped = x->term.kind != TERM_FOREIGN && y->term.kind != TERM_FOREIGN;
-    const struct {
-        int verdict;
-        const char *reason;
-    } steps[] = {
-        {order(a->version.admin_epoch, b->version.admin_epoch), "step 1, a higher admin_epoch"},
-        {stamped ? order_terms(&x->term, &y->term) : 0, "step 2, a later term"},
-        {stamped ? order_places(&x->committed, &y->committed) : 0, "step 3, a later change with quorum"},
-        {stamped ? order_places(&x->changed, &y->changed) : 0, "step 4, a later change without quorum"},
-        {order(a->version.epoch, b->version.epoch), "step 5, a higher epoch"},
-        {order(a->has_status, b->has_status), "step 6, a status section"},
-        {order(a->promised, b->promised), "step 7, the status of a later majority"},
-        {order(a->had_quorum, b->had_quorum), "step 8, the status of a partition with quorum"},
-        {order(a->version.num_updates, b->version.num_updates), "step 9, more updates"},
-    };
-
-    for (size_t i = 0; i < G_N_ELEMENTS(steps); i++) {
-        if (steps[i].verdict == 0) {
-            continue;
-        }
-        if (a->node != NULL && b->node != NULL) {
-            log_verdict(a, b, steps[i].verdict, steps[i].reason);
-        }
-        return steps[i].verdict;
+    while (age < STAMP_MARKS && stamp->marks[age] != mark) {
+        age++;
     }
-    return 0;
+    return age;
 }
 
-bool stamp_equal(const struct stamp *a, const struct stamp *b)
+bool stamp_has_mark(const struct stamp *stamp, uint64_t mark)
 {
-    return a->mark == b->mark && a->term.number == b->term.number && a->term.kind == b->term.kind &&
-           a->term.nodelist == b->term.nodelist && order_places(&a->committed, &b->committed) == 0 &&
-           order_places(&a->changed, &b->changed) == 0;
-}
-
-/* A node that has promised nothing may have lost a disk, and with it what an earlier majority acknowledged.
- * Its votes count only if all nodes are there, or if the cluster is new to everybody.
- *
- * Exactly half of the votes meet every majority, but not the other half. Both halves take the odd number
- * after the last majority's. Fewer have nothing to outrank anybody with, and keep the winner's number. */
-struct term stamp_next_term(const struct offer *offers, size_t count, const struct stamp *winner)
-{
-    unsigned long long present = 0, witnesses = 0, total = 0;
-    long long last = 0;
-    uint32_t nodelist = 0;
-
-    for (size_t i = 0; i < count; i++) {
-        present += offers[i].votes;
-        witnesses += offers[i].promised > 0 ? offers[i].votes : 0;
-        total = MAX(total, offers[i].total);
-        nodelist = MAX(nodelist, offers[i].nodelist);
-        last = MAX(last, MAX(offers[i].promised, offers[i].stamp.term.number));
-    }
-    if (present >= total || (witnesses == 0 && 2 * present > total)) {
-        witnesses = present;
-    }
-    if (total > 0 && 2 * witnesses > total) {
-        return (struct term){last - last % 2 + 2, TERM_MAJORITY, nodelist, 0};
-    }
-    if (total > 0 && 2 * witnesses == total) {
-        return (struct term){last - last % 2 + 1, TERM_HALF, nodelist, 0};
-    }
-    return (struct term){winner->term.number, TERM_QUORUM, nodelist, 0};
-}
-
-/* The copy's own term stays: to gain quorum is no reason to outrank anybody. A foreign copy that a majority
- * has agreed on counts as one change, so that the daemons' writes no longer make it newer. */
-void stamp_enter_term(struct stamp *stamp, long long *promised, const struct term *term, long long epoch)
-{
-    if (term->kind != TERM_MAJORITY) {
-        return;
-    }
-    *promised = term->number;
-    if (stamp->term.kind == TERM_FOREIGN) {
-        stamp_commit(stamp, &(struct term){stamp->term.number, TERM_QUORUM, term->nodelist, 0}, epoch);
-    }
-}
-
-/* Under a higher admin_epoch the epoch may begin anew. */
-void stamp_change(struct stamp *stamp, long long epoch, uint64_t hash)
-{
-    stamp->committed.epoch = MIN(stamp->committed.epoch, epoch);
-    stamp->changed = (struct place){epoch, stamp->changed.count + 1};
-    stamp->mark = hash;
-}
-
-void stamp_commit(struct stamp *stamp, const struct term *term, long long epoch)
-{
-    if (stamp->term.kind == TERM_FOREIGN) {
-        stamp->changed.epoch = epoch; /* its last change may be as late as that */
-    }
-    long long after = stamp->term.kind == TERM_MAJORITY ? stamp->term.number
-                      : stamp->term.kind == TERM_HALF   ? stamp->term.after
-                                                        : 0;
-
-    stamp->term = *term;
-    stamp->term.after = term->kind == TERM_HALF ? after : 0;
-    stamp->committed = stamp->changed;
-}
-
-/* A command that changes nothing counts at the epoch that it found, which is above those of the copies that
- * this one has replaced. */
-void stamp_commit_saved(struct stamp *stamp, const struct term *term, long long epoch, struct place saved)
-{
-    struct place before = stamp->committed;
-
-    if (stamp->term.kind == TERM_FOREIGN || saved.count >= stamp->changed.count) {
-        stamp->changed.epoch = MAX(stamp->changed.epoch, saved.epoch);
-        stamp_commit(stamp, term, epoch);
-        return;
-    }
-    stamp_commit(stamp, term, epoch);
-    saved.epoch = MIN(saved.epoch, stamp->changed.epoch);
-    stamp->committed = order_places(&saved, &before) > 0 ? saved : before;
-}
-
-/* No promise orders the quorums that are no majority; their epochs do. A commit that only one disk knew of
- * would outrank what the other nodes acknowledge later, under epochs that they take for unused. */
-bool stamp_saves_first(const struct term *term, size_t managers)
-{
-    return term->kind != TERM_MAJORITY && managers > 1;
-}
-
-bool stamp_is_durable(unsigned saved, unsigned total, bool all)
-{
-    return all || (total > 0 && saved > total / 2);
+    return mark == 0 || age_of(stamp, mark) < STAMP_MARKS;
 }
 
 uint64_t stamp_hash(uint64_t hash, const char *text)
@@ -190,91 +55,321 @@ uint64_t stamp_hash(uint64_t hash, const char *text)
     return hash != 0 ? hash : 1;
 }
 
-/* ---- as text ---- */
+/* ---- lists of terms ---- */
 
-enum { TERM_WORDS = 3, NUMBER_WORDS = 4, WORDS_BEFORE_MARKS = 1 + TERM_WORDS + NUMBER_WORDS };
-
-char *stamp_text(long long promised, const struct stamp *stamp, const struct past *past)
+/* Its index, or length. */
+static unsigned find(const struct term *terms, unsigned length, uint64_t id)
 {
-    GString *text = g_string_new(NULL);
+    unsigned i = 0;
 
-    g_string_printf(text, "%lld %lld %s", promised, stamp->term.number, kind_names[stamp->term.kind]);
-    if (stamp->term.kind == TERM_HALF) {
-        g_string_append_printf(text, ":%lld", stamp->term.after);
+    while (i < length && terms[i].id != id) {
+        i++;
     }
-    g_string_append_printf(text, " %" PRIx32 " %lld %lld %lld %lld %" PRIx64, stamp->term.nodelist,
-                           stamp->committed.epoch, stamp->committed.count, stamp->changed.epoch,
-                           stamp->changed.count, stamp->mark);
-    for (unsigned i = 0; past != NULL && i < STAMP_MARKS && past->marks[i] != 0; i++) {
-        g_string_append_printf(text, " %" PRIx64, past->marks[i]);
+    return i;
+}
+
+static long long committed_in(const struct stamp *stamp, uint64_t id)
+{
+    unsigned i = find(stamp->terms.term, stamp->terms.length, id);
+
+    return i < stamp->terms.length ? stamp->terms.term[i].committed : 0;
+}
+
+static struct term *known_term(const struct meeting *m, uint64_t id)
+{
+    unsigned i = find((const struct term *)(void *)m->known->data, m->known->len, id);
+
+    return i < m->known->len ? &g_array_index(m->known, struct term, i) : NULL;
+}
+
+static int newest_first(gconstpointer a, gconstpointer b)
+{
+    const struct term *x = a, *y = b;
+
+    return x->number != y->number ? ORDER(y->number, x->number) : ORDER(y->id, x->id);
+}
+
+/* Terms without commits come with every change of the membership, and must not push the others out. */
+static void keep_newest(GArray *all, struct terms *kept)
+{
+    unsigned of_kind[2] = {0, 0};
+
+    g_array_sort(all, newest_first);
+    kept->length = 0;
+    for (guint i = 0; i < all->len; i++) {
+        const struct term *term = &g_array_index(all, struct term, i);
+        bool has_commits = term->committed > 0;
+
+        if ((has_commits || term->state != TERM_NO_MAJORITY) && of_kind[has_commits]++ < STAMP_TERMS) {
+            kept->term[kept->length++] = *term;
+        }
     }
-    return g_string_free(text, FALSE);
 }
 
-static bool read_number(const char *word, long long max, long long *number)
-{
-    gint64 value = 0;
-    bool good = g_ascii_string_to_signed(word, 10, 0, max, &value, NULL);
+/* ---- step 1: what the managers know together ---- */
 
-    *number = value;
-    return good;
+/* Each limit of a closed term is a true bound, so the lowest holds. */
+static void learn(struct meeting *m, const struct term *term)
+{
+    struct term *known = known_term(m, term->id);
+
+    if (known == NULL) {
+        g_array_append_vals(m->known, term, 1);
+        return;
+    }
+    known->acknowledged = MAX(known->acknowledged, term->acknowledged);
+    if (term->state == TERM_CLOSED) {
+        known->limit = known->state == TERM_CLOSED ? MIN(known->limit, term->limit) : term->limit;
+        known->state = TERM_CLOSED;
+    } else if (known->state != TERM_CLOSED) {
+        known->limit = MAX(known->limit, term->limit);
+    }
 }
 
-static bool read_hash(const char *word, uint64_t max, uint64_t *hash)
+static void meet(struct meeting *m)
 {
-    guint64 value = 0;
-    bool good = g_ascii_string_to_unsigned(word, 16, 0, max, &value, NULL);
-
-    *hash = value;
-    return good;
+    for (const struct offer *offer = m->offers; offer < m->offers + m->count; offer++) {
+        m->votes += offer->votes;
+        m->total = MAX(m->total, offer->total);
+        m->nodelist = MAX(m->nodelist, offer->nodelist);
+        for (unsigned i = 0; i < offer->stamp.terms.length; i++) {
+            learn(m, &offer->stamp.terms.term[i]);
+        }
+    }
 }
 
-static bool read_term(char *const *words, struct term *term)
-{
-    g_auto(GStrv) parts = g_strsplit(words[1], ":", 2);
-    long long number, after = 0;
-    uint64_t nodelist;
+/* ---- step 2: closing terms ---- */
 
-    if (parts[0] == NULL || (parts[1] != NULL && !read_number(parts[1], NUMBER_MAX, &after))) {
+/* A commit is acknowledged when a majority of the disks has it. So a term has acknowledged nothing that is
+ * unknown here if those of its members that are absent are no majority, or if a majority of the disks is
+ * here. A disk that has promised nothing for this list of nodes may have replaced one that had the commit.
+ * Where a majority depends on such disks, all commits of the term count for ever. */
+static void close_term(const struct meeting *m, struct term *term)
+{
+    unsigned long long members = 0, witnesses = 0;
+
+    for (const struct offer *offer = m->offers; offer < m->offers + m->count; offer++) {
+        const struct term_promise *promise = &offer->stamp.promise;
+
+        members += promise->number > 0 && promise->id == term->id ? offer->votes : 0;
+        witnesses += promise->number > 0 && promise->nodelist == m->nodelist ? offer->votes : 0;
+    }
+    if (members > (unsigned long long)term->spare || stamp_is_majority(witnesses, m->total)) {
+        term->state = TERM_CLOSED;
+    } else if (stamp_is_majority(m->votes, m->total)) {
+        term->state = TERM_CLOSED;
+        term->limit = LLONG_MAX;
+    }
+}
+
+/* ---- step 3: the winner ---- */
+
+/* The other copy has a commit that counts, and this one has not. A commit does not count if it is proven that
+ * a majority never acknowledged it. A restored disk can spoil that proof, so a recorded acknowledgement
+ * outweighs it. Two copies that have commits of one term share all earlier ones. */
+static bool lacks_commit(const struct meeting *m, const struct stamp *copy, const struct stamp *other)
+{
+    if (stamp_has_mark(copy, other->committed)) {
         return false;
     }
-    for (size_t kind = 0; kind < G_N_ELEMENTS(kind_names); kind++) {
-        if (g_str_equal(parts[0], kind_names[kind]) && read_number(words[0], NUMBER_MAX, &number) &&
-            read_hash(words[2], UINT32_MAX, &nodelist)) {
-            *term = (struct term){number, (enum term_kind)kind, (uint32_t)nodelist, after};
+    for (unsigned i = 0; i < other->terms.length; i++) {
+        const struct term *known = known_term(m, other->terms.term[i].id);
+        long long needed = other->terms.term[i].committed, has = committed_in(copy, known->id);
+
+        if (needed == 0) {
+            continue;
+        }
+        if (known->state == TERM_CLOSED) {
+            needed = MIN(needed, MAX(known->limit, known->acknowledged));
+        }
+        if (has < needed || has > 0) {
+            return has < needed;
+        }
+    }
+    return false;
+}
+
+static bool is_behind(const struct meeting *m, const struct offer *copy)
+{
+    for (const struct offer *other = m->offers; other < m->offers + m->count; other++) {
+        if (other->version.admin_epoch == copy->version.admin_epoch &&
+            lacks_commit(m, &copy->stamp, &other->stamp)) {
             return true;
         }
     }
     return false;
 }
 
-static bool read_place(char *const *words, struct place *place)
+/* The copy is proven to have all that any other was given with quorum. */
+static bool is_complete(const struct meeting *m, const struct offer *copy)
 {
-    return read_number(words[0], LLONG_MAX, &place->epoch) &&
-           read_number(words[1], NUMBER_MAX, &place->count);
-}
+    for (const struct offer *other = m->offers; other < m->offers + m->count; other++) {
+        bool has_foreign_change = copy->stamp.foreign == other->stamp.foreign ||
+                                  stamp_has_mark(&copy->stamp, other->stamp.foreign) ||
+                                  stamp_has_mark(&copy->stamp, other->stamp.committed);
 
-bool stamp_parse(const char *text, long long *promised, struct stamp *stamp, struct past *past)
-{
-    g_auto(GStrv) words = g_strsplit(text != NULL ? text : "", " ", WORDS_BEFORE_MARKS + 1 + STAMP_MARKS);
-    unsigned count = g_strv_length(words);
-    struct stamp found;
-    struct past before = {{0}};
-    long long promise = 0;
-    bool good = count > WORDS_BEFORE_MARKS && read_number(words[0], NUMBER_MAX, &promise) &&
-                read_term(words + 1, &found.term) && read_place(words + 1 + TERM_WORDS, &found.committed) &&
-                read_place(words + 3 + TERM_WORDS, &found.changed) &&
-                read_hash(words[WORDS_BEFORE_MARKS], UINT64_MAX, &found.mark);
-
-    for (unsigned i = WORDS_BEFORE_MARKS + 1; good && i < count; i++) {
-        good = read_hash(words[i], UINT64_MAX, &before.marks[i - WORDS_BEFORE_MARKS - 1]);
-    }
-    if (good) {
-        *promised = promise;
-        *stamp = found;
-        if (past != NULL) {
-            *past = before;
+        if (other->version.admin_epoch == copy->version.admin_epoch && !has_foreign_change) {
+            return false;
         }
     }
-    return good;
+    return !is_behind(m, copy);
+}
+
+static int order_versions(const struct offer *a, const struct offer *b)
+{
+    int order = cib_version_compare(&a->version, &b->version);
+
+    return order != 0 ? order : g_strcmp0(b->node, a->node);
+}
+
+/* Of two copies with the same configuration. */
+static int order_statuses(const struct offer *a, const struct offer *b)
+{
+    if (a->has_status != b->has_status) {
+        return ORDER(a->has_status, b->has_status);
+    }
+    if (a->stamp.promise.number != b->stamp.promise.number) {
+        return ORDER(a->stamp.promise.number, b->stamp.promise.number);
+    }
+    return a->had_quorum != b->had_quorum ? ORDER(a->had_quorum, b->had_quorum) : order_versions(a, b);
+}
+
+static void choose(const struct meeting *m, struct verdict *verdict)
+{
+    const struct offer *highest = m->offers, *complete = NULL, *offer, *end = m->offers + m->count;
+
+    for (offer = m->offers; offer < end; offer++) {
+        highest = order_versions(offer, highest) > 0 ? offer : highest;
+    }
+    for (offer = is_behind(m, highest) ? m->offers : end; offer < end; offer++) {
+        if (offer->version.admin_epoch == highest->version.admin_epoch && is_complete(m, offer) &&
+            (complete == NULL || order_versions(offer, complete) > 0)) {
+            complete = offer;
+        }
+    }
+    verdict->overruled = complete != NULL ? highest : NULL;
+    verdict->winner = complete != NULL ? complete : highest;
+    for (offer = m->offers; offer < end; offer++) {
+        const struct offer *best = verdict->winner;
+        bool same = offer->stamp.marks[0] == best->stamp.marks[0] &&
+                    offer->version.admin_epoch == best->version.admin_epoch &&
+                    offer->version.epoch == best->version.epoch;
+
+        verdict->winner = same && order_statuses(offer, best) > 0 ? offer : best;
+    }
+}
+
+/* ---- step 4: the next term ---- */
+
+static void begin_term(struct meeting *m, struct verdict *verdict)
+{
+    const struct stamp *winner = &verdict->winner->stamp;
+    struct term term = {0};
+
+    for (guint i = 0; i < m->known->len; i++) {
+        term.number = MAX(term.number, g_array_index(m->known, struct term, i).number);
+        g_array_index(m->known, struct term, i).committed = 0;
+    }
+    term.number++;
+    verdict->committed = winner->committed;
+    for (const struct offer *offer = m->offers; offer < m->offers + m->count; offer++) {
+        const struct stamp *stamp = &offer->stamp;
+        bool same_changes = stamp->marks[0] == winner->marks[0];
+
+        term.id += offer->nonce;
+        for (unsigned i = 0; same_changes && i < stamp->terms.length; i++) {
+            struct term *known = known_term(m, stamp->terms.term[i].id);
+
+            known->committed = MAX(known->committed, stamp->terms.term[i].committed);
+        }
+        if (same_changes && age_of(winner, stamp->committed) < age_of(winner, verdict->committed)) {
+            verdict->committed = stamp->committed;
+        }
+    }
+    if (stamp_is_majority(m->votes, m->total)) {
+        term.state = TERM_OPEN;
+        term.spare = (long long)(m->votes - m->total / 2 - 1);
+        g_array_append_val(m->known, term);
+    }
+    verdict->term = term;
+    verdict->promise = (struct term_promise){term.number, term.id, m->nodelist};
+    keep_newest(m->known, &verdict->terms);
+}
+
+void stamp_decide(const struct offer *offers, size_t count, struct verdict *verdict)
+{
+    g_autoptr(GArray) known = g_array_new(FALSE, FALSE, sizeof(struct term));
+    struct meeting m = {.offers = offers, .count = count, .known = known};
+
+    meet(&m);
+    for (guint i = 0; i < known->len; i++) {
+        if (g_array_index(known, struct term, i).state == TERM_OPEN) {
+            close_term(&m, &g_array_index(known, struct term, i));
+        }
+    }
+    choose(&m, verdict);
+    begin_term(&m, verdict);
+}
+
+void stamp_enter_term(struct stamp *stamp, const struct verdict *verdict)
+{
+    stamp->terms = verdict->terms;
+    if (age_of(stamp, verdict->committed) < age_of(stamp, stamp->committed)) {
+        stamp->committed = verdict->committed;
+    }
+    if (verdict->term.state == TERM_OPEN) {
+        stamp->promise = verdict->promise;
+    }
+}
+
+/* ---- within a term ---- */
+
+void stamp_change(struct stamp *stamp, uint64_t mark)
+{
+    memmove(stamp->marks + 1, stamp->marks, (STAMP_MARKS - 1) * sizeof(stamp->marks[0]));
+    stamp->marks[0] = mark;
+}
+
+void stamp_change_is_foreign(struct stamp *stamp)
+{
+    stamp->foreign = stamp->committed = stamp->marks[0];
+}
+
+void stamp_commit(struct stamp *stamp, const struct term *term, long long step)
+{
+    g_autoptr(GArray) all = g_array_new(FALSE, FALSE, sizeof(struct term));
+    unsigned i = find(stamp->terms.term, stamp->terms.length, term->id);
+
+    g_array_append_vals(all, stamp->terms.term, stamp->terms.length);
+    if (i == all->len) {
+        g_array_append_vals(all, term, 1);
+    }
+    g_array_index(all, struct term, i).committed = step;
+    g_array_index(all, struct term, i).limit = step;
+    keep_newest(all, &stamp->terms);
+    stamp->committed = stamp->marks[0];
+}
+
+void stamp_acknowledge(struct stamp *stamp, const struct term *term, long long step)
+{
+    unsigned i = find(stamp->terms.term, stamp->terms.length, term->id);
+
+    if (i < stamp->terms.length) {
+        struct term *own = &stamp->terms.term[i];
+
+        own->acknowledged = MAX(own->acknowledged, MIN(step, own->committed));
+    }
+}
+
+bool stamp_is_acknowledged(const struct stamp *stamp)
+{
+    const struct term *last = stamp->terms.term, *end = last + stamp->terms.length;
+
+    while (last < end && last->committed == 0) {
+        last++;
+    }
+    if (stamp->committed != stamp->marks[0]) {
+        return false;
+    }
+    return stamp->committed == stamp->foreign || (last < end && last->acknowledged >= last->committed);
 }

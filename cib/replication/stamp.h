@@ -1,5 +1,5 @@
-/* The rules that decide which configuration wins, and when a change is durable (doc/terms.md). Pure, and
- * without state: tests/unit/cib/test_cib_term_cases.c explores these very functions. */
+/* The rules that decide which configuration wins (doc/terms.md). Pure, and without state:
+ * tests/unit/cib/test_cib_term_cases.c explores these very functions. */
 #ifndef CIB_STAMP_H
 #define CIB_STAMP_H
 
@@ -8,76 +8,93 @@
 #include <stdint.h>
 #include "cib/document/version.h"
 
-/* Changes by administrators that a copy remembers. */
+/* A copy remembers so many changes by administrators. */
 #define STAMP_MARKS 64u
+/* It remembers so many terms whose commits it has, and as many others. */
+#define STAMP_TERMS 32u
 
-enum term_kind {
-    TERM_MAJORITY, /* of nodes that share a disk with every other majority */
-    TERM_HALF,     /* of exactly half of the votes: two_node, a quorum device, a tie breaker */
-    TERM_QUORUM,   /* of any other quorum: a new disk, last_man_standing */
-    TERM_FOREIGN,  /* the copy was changed by something that keeps no stamp */
+enum term_state {
+    TERM_NO_MAJORITY, /* nothing is acknowledged in it, and all its commits count */
+    TERM_OPEN,        /* a majority's, which may have acknowledged any of its commits */
+    TERM_CLOSED,      /* a majority's, which is known to have acknowledged nothing beyond its limit */
 };
 
+/* The time between two exchanges of one partition. Its changes and commits are numbered steps, from 1. */
 struct term {
-    long long number; /* even for a majority */
-    enum term_kind kind;
+    long long number; /* above those of all terms that its members knew; never used to choose a copy */
+    uint64_t id;      /* random */
+    enum term_state state;
+    long long spare;        /* votes of its members beyond a majority */
+    long long committed;    /* the last commit that this copy has, or 0 */
+    long long acknowledged; /* the last commit that is known to have reached a majority of the disks */
+    long long limit;        /* the last commit that any copy was seen to have, until the term was closed */
+};
+
+struct terms {
+    unsigned length;
+    struct term term[2 * STAMP_TERMS]; /* the highest number first */
+};
+
+/* The last majority's term that a node was a member of. It stays on the node when a copy is replaced. */
+struct term_promise {
+    long long number; /* 0: none, as on a new disk */
+    uint64_t id;
     uint32_t nodelist; /* hash of the nodes that could vote */
-    long long after;   /* of a half: the last majority's term in which the copy was committed */
 };
 
-/* Of a change by an administrator. The count orders changes that leave the epoch alone. */
-struct place {
-    long long epoch, count;
-};
-
+/* A mark is a hash of a change and of all before it; 0 stands for the empty configuration. */
 struct stamp {
-    struct term term;       /* of the last change that was made with quorum */
-    struct place committed; /* that change */
-    struct place changed;   /* the last change, with or without quorum */
-    uint64_t mark;          /* hash of all changes; 0 = there was none */
+    struct term_promise promise;
+    struct terms terms;
+    uint64_t marks[STAMP_MARKS]; /* of the last changes, the newest first */
+    uint64_t committed;          /* the last change that was, or may have been, made with quorum */
+    uint64_t foreign;            /* the last change by something that keeps no stamp */
 };
 
 /* What a CIB manager tells the others in an exchange. */
 struct offer {
     const char *node;
     struct stamp stamp;
-    long long promised; /* the last majority's term that it took part in; 0 = none, as on a new disk */
     struct cib_version version;
     bool has_status, had_quorum;
     unsigned votes, total; /* its own, and those of all configured nodes */
     uint32_t nodelist;
+    uint64_t nonce; /* random: its share of the next term's id */
 };
 
-/* >0 when a wins, <0 when b does, 0 when either will do. */
-int stamp_compare(const struct offer *a, const struct offer *b);
-bool stamp_equal(const struct stamp *a, const struct stamp *b);
+struct verdict {
+    const struct offer *winner;
+    const struct offer *overruled; /* the copy of the highest version if that loses, else NULL */
+    struct term term;              /* that begins now */
+    struct term_promise promise;   /* for the members, if that is a majority's */
+    struct terms terms;            /* for the winner's copy */
+    uint64_t committed;            /* likewise */
+};
 
-/* The term of an exchange among these managers, in which that stamp won. */
-struct term stamp_next_term(const struct offer *offers, size_t count, const struct stamp *winner);
-/* A manager that has the winning copy, of that epoch, enters the term. */
-void stamp_enter_term(struct stamp *stamp, long long *promised, const struct term *term, long long epoch);
-/* An administrator's change with this hash has left the configuration at that epoch. */
-void stamp_change(struct stamp *stamp, long long epoch, uint64_t hash);
-/* All changes of a copy of that epoch count as made with quorum, in this term. */
-void stamp_commit(struct stamp *stamp, const struct term *term, long long epoch);
-/* Likewise those of an earlier state of the copy, which is on all disks of the term. */
-void stamp_commit_saved(struct stamp *stamp, const struct term *term, long long epoch, struct place saved);
-/* So many managers with stamps commit in this term only what all of them have on disk. */
-bool stamp_saves_first(const struct term *term, size_t managers);
-/* Managers with so many of the total votes have a change on disk; all: nobody else is there to write it. */
-bool stamp_is_durable(unsigned saved, unsigned total, bool all);
+/* The order of the offers makes no difference. count is at least 1. */
+void stamp_decide(const struct offer *offers, size_t count, struct verdict *verdict);
+/* A manager that has the winner's copy enters the term. */
+void stamp_enter_term(struct stamp *stamp, const struct verdict *verdict);
+
+void stamp_change(struct stamp *stamp, uint64_t mark);
+/* Nobody knows whether the last change was made with quorum, or in which term. */
+void stamp_change_is_foreign(struct stamp *stamp);
+/* All changes of the copy count as made with quorum, at that step of the term. */
+void stamp_commit(struct stamp *stamp, const struct term *term, long long step);
+/* The commits of the term up to that step are on a majority of the disks. */
+void stamp_acknowledge(struct stamp *stamp, const struct term *term, long long step);
+/* Every change of the copy is known to be acknowledged, or is older than its stamp. */
+bool stamp_is_acknowledged(const struct stamp *stamp);
+bool stamp_has_mark(const struct stamp *stamp, uint64_t mark);
+bool stamp_is_majority(unsigned long long votes, unsigned total);
 
 uint64_t stamp_hash(uint64_t hash, const char *text);
 
-/* ---- as text (cib.md §7.6); what is returned is for g_free(), and malformed text changes nothing ---- */
+/* ---- stamp_text.c (cib.md §7.6) ---- */
 
-/* The marks before a stamp's own, newest first; 0 ends them. */
-struct past {
-    uint64_t marks[STAMP_MARKS];
-};
-
-/* past may be NULL. */
-char *stamp_text(long long promised, const struct stamp *stamp, const struct past *past);
-bool stamp_parse(const char *text, long long *promised, struct stamp *stamp, struct past *past);
+/* For g_free(). */
+char *stamp_text(const struct stamp *stamp);
+/* Malformed text changes nothing. */
+bool stamp_parse(const char *text, struct stamp *stamp);
 
 #endif

@@ -101,6 +101,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'The disk of {{ $labels.node }} does not take the cluster configuration'
+      - alert: ClusterConfigurationNotDurable
+        expr: max by (node) (ha_cluster_pacemaker_cib_unreplicated) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Changes of the configuration are not on a majority of the disks: {{ $labels.node }} lacks them'
       - alert: ClusterLinkFaulty
         expr: ha_cluster_corosync_ring_errors > 0
         for: 1m

@@ -361,13 +361,17 @@ static const char *judge_node(struct inquiry *q, const pe_node *n, struct diagno
     } else if (pe_node_health(q->s, n) < 0) {
         why_unhealthy(q, n);
     }
+    bool takes_resources = q->clauses->len == 0;
+
+    why_not_durable(q, n);
     if (!f->active) {
         f->state = has_code(q, "cannot-fence") ? DIAGNOSIS_BLOCKED
                    : f->should_run             ? DIAGNOSIS_DOWN
                                                : DIAGNOSIS_DISABLED;
         return "runs no resources";
     }
-    if (q->clauses->len == 0) {
+    if (takes_resources) {
+        f->state = q->clauses->len > 0 ? DIAGNOSIS_DEGRADED : f->state;
         return "is online";
     }
     if (n->maintenance) {

@@ -170,3 +170,15 @@ void why_unhealthy(struct inquiry *q, const pe_node *n)
                          .after = pe_printf(q->s, " (%s)",
                                             facts->len > 0 ? list_text(q->s, facts) : "node-health-base")});
 }
+
+void why_not_durable(struct inquiry *q, const pe_node *n)
+{
+    if (pe_node_lacks_changes(q->s, n)) {
+        tell(q, (struct clause){
+                    "cib-unreplicated", .node = n,
+                    .says = "lacks changes of the configuration that are not on a majority of the disks",
+                    .after = xml_first(n->state, "cib_unsaved") != NULL ? " (its disk does not take them)"
+                             : n->online                                ? " (its disk is slow)"
+                                                                        : NULL});
+    }
+}

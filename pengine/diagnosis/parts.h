@@ -145,6 +145,8 @@ bool is_transient(const pe_node *n, const char *attribute);
 /* The claims for r on nodes that nobody can probe. */
 void why_claimed(struct inquiry *q, const pe_rsc *r);
 void why_unhealthy(struct inquiry *q, const pe_node *n);
+/* Adds nothing if the node has all changes, or a majority of the disks has. */
+void why_not_durable(struct inquiry *q, const pe_node *n);
 
 /* ---- actions.c ---- */
 

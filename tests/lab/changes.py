@@ -31,12 +31,12 @@ class Changes:
     def wait_for(self, hosts):
         self.c.wait_complete([h.name for h in hosts], timeout=120)
 
-    def ask(self, host):
+    def ask(self, host, *environment):
         """What the command has answered."""
         self.asked += 1
         name = "change-%d" % self.asked
-        said = host.run("crm_attribute", "-n", name, "-v", host.name, check=False)
-        if said.returncode == 0:
+        said = host.run("env", *environment, "crm_attribute", "-n", name, "-v", host.name, check=False)
+        if said.returncode == 0 and not said.stdout:
             self.acknowledged.add(name)
         return said
 

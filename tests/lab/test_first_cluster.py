@@ -72,7 +72,7 @@ class Scenario:
                          lambda line=line: "%r in crm_mon -1:\n%s" % (line, self.c.mon(self.two)))
 
     def confirmed(self):
-        """A change waits for a second disk, and fails without one."""
+        """A change waits for a second disk, and warns without one."""
         def change(value, check=True):
             return self.one.run("crm_attribute", "-n", "confirmed", "-v", value, timeout=120, check=check)
 
@@ -89,7 +89,7 @@ class Scenario:
             done = change("by-one", check=False)
         finally:
             signal_peers("-CONT")
-        expect(done.returncode != 0 and "in effect, but not known to be durable" in done.stdout,
+        expect(done.returncode == 0 and "durable: it is not on the disks of node2, node3" in done.stdout,
                "crm_attribute ended with %d: %s" % (done.returncode, done.stdout))
         change("by-one")
         self.settle(page_from=["node1"])

@@ -1,17 +1,22 @@
 #!/usr/bin/env python3
-"""The disks of three nodes fill up. A change succeeds while most of them can store it, and otherwise ends
-with an error that says so (TAP)."""
+"""The disks of three nodes fill up. A change succeeds all the same. If most of them cannot store it, the
+command warns, and the cluster shows that until they can (TAP)."""
 import os
 import sys
 
 sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import lab as L                           # noqa: E402
 import mixes                              # noqa: E402
 import pains                              # noqa: E402
 from changes import FOLDER, Changes       # noqa: E402
 from tap import expect, run_steps         # noqa: E402
 
 NAME = "t-disks"
-NOT_DURABLE = "in effect, but not known to be durable: too few nodes have written it to disk"
+NOT_DURABLE = "The change is in effect, but not known to be durable: it is not on the disks of node2, node3\n"
+# a command, and what it prints meanwhile
+SIGNS = {"crm_mon -1": "not on a majority of the disks (missing on node2, node3)",
+         "crm_mon -1 --include=diagnosis": "node2 lacks changes of the configuration",
+         "crm_mon --output-as=prometheus": 'cib_unreplicated{node="node2"} 1'}
 
 
 class FullDisks(Changes):
@@ -27,13 +32,24 @@ class FullDisks(Changes):
         second.sh(pains.FULL.format(FOLDER))
         said = self.ask(first)
         print("# status %d: %s" % (said.returncode, " ".join(said.stdout.split())))
-        expect(said.returncode != 0, "a change that is on one disk of three is acknowledged")
-        expect(NOT_DURABLE in said.stdout, "the error does not say what is wrong")
+        expect(said.returncode == 0, "a change that is in effect fails")
+        expect(said.stdout == "warning: " + NOT_DURABLE, "the warning does not name the nodes")
+        L.wait_until(lambda: self.signs(second) == list(SIGNS), 30, lambda: "all of %s" % self.signs(second))
+
+    @staticmethod
+    def signs(host):
+        return [command for command, text in SIGNS.items() if text in host.out(*command.split())]
+
+    def failure_is_wanted(self):
+        said = self.ask(self.hosts[0], "CIB_require_durable=yes")
+        expect(said.returncode != 0 and NOT_DURABLE in said.stdout, "the command says: " + said.stdout)
 
     def has_room(self):
         first, second, third = self.hosts
         second.sh(pains.WRITABLE.format(FOLDER))
-        self.change(first)
+        said = self.ask(first, "CIB_require_durable=yes")
+        expect(said.returncode == 0, "the command says: " + said.stdout)
+        L.wait_until(lambda: not self.signs(third), 30, lambda: "the end of %s" % self.signs(third))
         expect(not self.not_on_disk(second), "the disk that has room again lacks the change")
         third.sh(pains.WRITABLE.format(FOLDER))
         self.all_are_kept()
@@ -51,7 +67,8 @@ def main():
     try:
         return run_steps([("three nodes form a cluster", lambda: test.form(build)),
                           ("with one peer's disk full a change succeeds", test.one_is_full),
-                          ("with both full the command says that it is not durable", test.most_are_full),
+                          ("with both full it succeeds with a warning", test.most_are_full),
+                          ("it fails for who requires that it is durable", test.failure_is_wanted),
                           ("with room again changes succeed, and reach all disks", test.has_room),
                           ("a change that a full disk has missed outlasts a power failure",
                            test.outlasts_the_power)], test.report)

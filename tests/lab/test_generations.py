@@ -82,8 +82,8 @@ class Generations:
         """before: host -> quoted_actions(). Each transition would act on a digest of the wrong spelling."""
         members = self.members()
         for h in members:
-            poked = h.run("crm_attribute", "-n", "poked-by", "-v", h.name, check=len(members) > 1)
-            expect(len(members) > 1 or (poked.returncode != 0 and "not known to be durable" in poked.stdout),
+            poked = h.run("crm_attribute", "-n", "poked-by", "-v", h.name)
+            expect(len(members) > 1 or "not known to be durable" in poked.stdout,
                    "one disk of three has the change, and crm_attribute says: " + poked.stdout)
             self.f.c.wait_rest()
         now = {h: self.quoted_actions(h) for h in before}

@@ -83,8 +83,21 @@ static void collect_recovery(metrics_t *m, const xmlNode *state)
     }
 }
 
+static void collect_unreplicated(metrics_t *m, const pe_sched *s)
+{
+    GAUGE(lacks, "cib_unreplicated",
+          "Whether the node's disk lacks changes of the configuration that no majority of the disks has.");
+
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (s->nodes.v[i]->conn == NULL) {
+            metric_set(m, &lacks, pe_node_lacks_changes(s, s->nodes.v[i]), "node", s->nodes.v[i]->name, NULL);
+        }
+    }
+}
+
 static void collect_status(metrics_t *m, pe_sched *s)
 {
+    collect_unreplicated(m, s);
     xml_foreach(state, xml_first(s->cib, "status"), "node_state") {
         pe_node *node = pe_node_by_id(s, xml_id(state) != NULL ? xml_id(state) : "");
 

@@ -238,6 +238,21 @@ static void summary_unsaved(const struct status_view *v)
     }
 }
 
+static void summary_unreplicated(const struct status_view *v)
+{
+    g_autoptr(GString) names = g_string_new(NULL);
+
+    for (uint32_t i = 0; i < v->s->nodes.n; i++) {
+        if (pe_node_lacks_changes(v->s, v->s->nodes.v[i])) {
+            g_string_append_printf(names, "%s%s", names->len > 0 ? ", " : "", v->s->nodes.v[i]->name);
+        }
+    }
+    if (names->len > 0) {
+        out_info(v->out, "WARNING: changes of the configuration are not on a majority of the disks "
+                 "(missing on %s)", names->str);
+    }
+}
+
 static void summary_watchdog(const struct status_view *v, int64_t now)
 {
     g_autoptr(GPtrArray) problems = self_fencing_problems(v->s->cib, (struct iso_now){.epoch = now});
@@ -311,6 +326,7 @@ bool status_summary(const struct status_view *v, unsigned parts, int64_t now)
     }
     if (v->out->kind != OUTPUT_XML) {
         summary_unsaved(v);
+        summary_unreplicated(v);
         summary_watchdog(v, now);
         summary_claims(v);
     }

@@ -200,9 +200,12 @@ ours -C -o status -X "<node_state id=\"1\" uname=\"$(uname -n)\"/>"
 property before && on_disk before
 result "a change is on disk when the command ends"
 head -c 1m /dev/zero >$work/cib/fill 2>/dev/null
-property full 2>$work/errors
-[ $? != 0 ] && grep -q "Could not save" $work/errors && ours -Q -o crm_config | grep -q full
-result "with the disk full a command says that its change is not saved"
+CIB_require_durable=yes property strict 2>$work/errors
+[ $? != 0 ] && grep -q "Could not save" $work/errors && ours -Q -o crm_config | grep -q strict
+result "with the disk full a command that requires durability fails"
+property full 2>$work/errors && ours -Q -o crm_config | grep -q full &&
+    grep -qx "warning: .* not known to be durable: it is not on the disks of $(uname -n)" $work/errors
+result "any other succeeds, and warns that its change is not saved"
 ours -Q >$work/state
 CIB_file=$work/state "$top_builddir/crm_mon" -1 | grep -q "WARNING: $(uname -n) cannot write the config"
 result "crm_mon shows whose disk is full"

@@ -45,7 +45,6 @@ static const struct change *ask_for_change(struct host *h, unsigned number)
     XML_AUTO xmlNode *set = NULL;
 
     change->number = number;
-    change->repeats = number <= c->changes->len;
     change->host = h->index;
     change->asked_at = c->sim->now;
     g_ptr_array_add(c->changes, change);

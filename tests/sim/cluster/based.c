@@ -1,26 +1,20 @@
 /* The CIB manager: the real core, its writer, and the connections of its clients.
  *
- * One write at a time goes to the disk (disks.c); what it writes is the CIB when it began. A reply to a
- * change goes on when the change is on disk, and a write that fails is tried again, as in
- * cib/daemon/based_disk.c. */
+ * One write at a time goes to the disk (disks.c); what it writes is the CIB when it began. A write that fails
+ * is tried again, as in cib/daemon/based_disk.c. */
 #include "tests/sim/cluster/cluster.h"
 
 #include <errno.h>
 #include <corosync/votequorum.h>
 #include "cib/cib_client.h"
 #include "cib/document/version.h"
+#include "cib/replication/stamp.h"
 #include "pacemaker/common/results.h"
 
 #define JOIN_RETRY_US (200 * SIM_MS)
 #define LEAVE_LIMIT_US (10 * SIM_SECOND)
 #define COPY_LIMIT_US (2 * SIM_SECOND)
 #define RETRY_MAX_S 60u
-
-struct held_reply {
-    char *client;
-    xmlNode *reply;
-    uint64_t change;
-};
 
 struct pending_call {
     struct daemon *client;          /* NULL: a tool */
@@ -37,11 +31,10 @@ struct based {
     cib_core_t *core;
     struct cib_env env;
     task_id digest_timer, timers[CIB_TIMERS];
-    bool in_event, wanted, writing;
+    bool wanted, writing;
     bool leaving;
-    uint64_t event_start, changes, in_writer, core_in_writer;
+    uint64_t draws;
     unsigned retry_s;               /* 0: the last write worked */
-    GQueue held;
     GHashTable *calls;              /* client text:id -> struct pending_call */
     int next_call;
 };
@@ -107,6 +100,7 @@ static void take_answer(struct host *h, const struct answer *answer)
     long long rc = -EPROTO;
 
     xml_get_int(answer->reply, "cib_rc", &rc);
+    h->was_warned = xml_get(answer->reply, "cib_warning") != NULL;
     call_over(h, answer->key, (int)rc, xml_first(xml_first(answer->reply, "cib_calldata"), NULL));
 }
 
@@ -150,42 +144,16 @@ static void deliver(void *arg, const char *client, const xmlNode *reply, bool sy
 
 /* ---- disk ---- */
 
-static void held_free(gpointer data)
-{
-    struct held_reply *held = data;
-
-    g_free(held->client);
-    xml_free(held->reply);
-    g_free(held);
-}
-
 static void start_writer(struct daemon *d);
 
 static void start_wanted(void *owner, void *data);
-
-static void release_replies(struct daemon *d, bool saved)
-{
-    struct based *b = d->host->based;
-    struct held_reply *held;
-
-    while ((held = g_queue_peek_head(&b->held)) != NULL && held->change <= b->in_writer) {
-        if (!saved && g_str_has_prefix(held->client, "tool") && xml_int_or(held->reply, "cib_rc", 0) == 0) {
-            xml_set_int(held->reply, "cib_rc", -PCMK_ERR_CIB_SAVE);
-        }
-        deliver(d, held->client, held->reply, true);
-        held_free(g_queue_pop_head(&b->held));
-    }
-}
 
 static void written(struct daemon *d, bool saved)
 {
     struct based *b = d->host->based;
 
     b->writing = false;
-    release_replies(d, saved);
-    if (saved) {
-        cib_core_written(b->core, b->core_in_writer);
-    }
+    cib_core_write_ends(b->core, saved);
     if (saved != (b->retry_s == 0)) {
         cib_core_tell_unsaved(b->core, saved ? 0 : host_wall(d->host));
     }
@@ -229,8 +197,7 @@ static void start_writer(struct daemon *d)
 
     b->wanted = false;
     b->writing = true;
-    b->in_writer = b->changes;
-    b->core_in_writer = cib_core_writes(b->core);
+    cib_core_write_begins(b->core);
     disk_write(d, stamped_image(b), written);
 }
 
@@ -248,7 +215,6 @@ static void on_write(void *arg)
     struct daemon *d = arg;
     struct based *b = d->host->based;
 
-    b->changes++;
     if ((!b->wanted || b->retry_s > 0) && !b->writing) {
         daemon_task(d, 0, start_wanted, NULL, NULL);
     }
@@ -256,21 +222,6 @@ static void on_write(void *arg)
 }
 
 /* ---- effects of the core ---- */
-
-static void on_reply(void *arg, const char *client, const xmlNode *reply, bool sync)
-{
-    struct daemon *d = arg;
-    struct based *b = d->host->based;
-    struct held_reply *held;
-
-    if (!b->in_event || b->changes == b->event_start) {
-        deliver(d, client, reply, sync);
-        return;
-    }
-    held = g_new(struct held_reply, 1);
-    *held = (struct held_reply){g_strdup(client), message_passed(reply), b->changes};
-    g_queue_push_tail(&b->held, held);
-}
 
 static int on_send(void *arg, const char *node, const xmlNode *message)
 {
@@ -402,10 +353,20 @@ static void on_votes(void *arg, struct cib_votes *votes)
     };
 }
 
+/* Not from the simulator's generator, whose other draws stay as they are. */
+static uint64_t on_random(void *arg)
+{
+    struct daemon *d = arg;
+    g_autofree char *text = g_strdup_printf("%u %u %llu", d->host->index, d->life,
+                                            (unsigned long long)++d->host->based->draws);
+
+    return stamp_hash(d->host->cluster->sim->now, text);
+}
+
 static const struct cib_core_ops ops = {
-    .reply = on_reply, .send = on_send, .notify = on_notify, .write = on_write,
+    .reply = deliver, .send = on_send, .notify = on_notify, .write = on_write,
     .arm_digest_timer = on_arm_digest_timer, .options_changed = on_options_changed, .may_leave = on_may_leave,
-    .keep_replaced = on_keep_replaced, .arm_timer = on_arm_timer, .votes = on_votes,
+    .keep_replaced = on_keep_replaced, .arm_timer = on_arm_timer, .votes = on_votes, .random = on_random,
 };
 
 /* ---- the world as operations see it ---- */
@@ -515,7 +476,6 @@ void based_stop(struct daemon *d)
     struct based *b = d->host->based;
 
     g_hash_table_destroy(b->calls);
-    g_queue_clear_full(&b->held, held_free);
     if (b->core != NULL) {
         cib_core_free(b->core);
     }
@@ -557,10 +517,7 @@ void based_message(struct daemon *d, peer_t *from, xmlNode *msg)
     if (b->core == NULL) {
         return;
     }
-    b->in_event = true;
-    b->event_start = b->changes;
     cib_core_peer_message(b->core, from->name, msg);
-    b->in_event = false;
     serve_if_current(d, NULL);
 }
 
@@ -572,10 +529,7 @@ static void take_request(void *owner, void *data)
     if (b->core == NULL || !d->serving) {
         return;
     }
-    b->in_event = true;
-    b->event_start = b->changes;
     cib_core_request(b->core, data, true);
-    b->in_event = false;
 }
 
 struct late {
@@ -672,7 +626,7 @@ bool based_tool_call(struct host *h, const char *op, const char *section, const 
     g_hash_table_insert(b->calls, g_strdup_printf("%s:%d", name, call->id), call);
     request = request_new(name, call->id, op, NULL, section, data, options | CIB_OPT_SYNC_CALL);
     xml_set(request, "cib_clientname", "cibadmin");
-    cib_core_ask(b->core, request);
+    cib_core_ask(request);
     daemon_post(daemon_based(h), TOOL, take_request, request, free_tree);
     return true;
 }

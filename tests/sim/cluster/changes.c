@@ -1,16 +1,16 @@
 /* What must hold of the changes that an administrator asks for.
  *
- * Success on a node that had quorum is a promise: the change is synced on most disks at that moment, is in
- * every copy that acknowledges a later one, and is on all disks in the end. Where half of the nodes can have
- * quorum (two_node, a quorum device), half of the disks suffice. Such a change may be lost, but only to
- * another one that an administrator made with quorum in the other half. */
+ * Success without a warning is a promise: the change is synced on most disks at that moment, is in every copy
+ * that acknowledges a later one, and is on all disks in the end. Where a quorum device gives quorum to halves
+ * of several nodes, it may be lost to a change that one disk of such a half has got. A command fails only if
+ * its change is no longer in effect. */
 #include "tests/sim/cluster/cluster.h"
 
 #include "cib/replication/stamp.h"
+#include "pacemaker/common/results.h"
 
 /* An administrator was at work in a quorate partition of half of the nodes. */
 struct half {
-    uint32_t hosts; /* a bit for each */
     uint64_t at;
 };
 
@@ -38,11 +38,6 @@ static unsigned count(uint32_t hosts)
     return (unsigned)__builtin_popcount(hosts);
 }
 
-static unsigned disks_needed(const struct world *c)
-{
-    return c->n == 2 || c->plan.device ? c->n / 2 : c->n / 2 + 1;
-}
-
 bool change_is_on_most_disks(const struct world *c, const struct change *change)
 {
     return 2 * count(change->disks) > c->n;
@@ -55,39 +50,16 @@ static void note_half(struct host *h)
     struct world *c = h->cluster;
     struct half half = {.at = c->sim->now};
 
-    for (unsigned i = 0; i < h->node->vote_members.n; i++) {
-        half.hosts |= 1u << (h->node->vote_members.id[i] - 1);
-    }
-    if (host_quorate(h) && 2 * count(half.hosts) <= c->n) {
+    if (host_quorate(h) && 2 * h->node->vote_members.n <= c->n) {
         g_ptr_array_add(c->halves, g_memdup2(&half, sizeof half));
     }
 }
 
-/* A change on most disks shows that the halves have agreed on one copy, unless each has made it. */
-static bool shows_agreement(const struct world *c, const struct change *change)
-{
-    return change->counts && change_is_on_most_disks(c, change) && (!change->repeats || change->in_majority);
-}
-
-static bool agreed_between(const struct world *c, uint64_t one, uint64_t other)
-{
-    for (guint i = 0; i < c->changes->len; i++) {
-        const struct change *change = g_ptr_array_index(c->changes, i);
-
-        if (shows_agreement(c, change) && change->asked_at > MIN(one, other) &&
-            change->acked_at < MAX(one, other)) {
-            return true;
-        }
-    }
-    return false;
-}
-
+/* Of two nodes, each has all that was acknowledged. */
 static bool has_rival(const struct world *c, const struct change *change)
 {
-    for (guint i = 0; i < c->halves->len && !change_is_on_most_disks(c, change); i++) {
-        const struct half *half = g_ptr_array_index(c->halves, i);
-
-        if ((half->hosts & change->disks) == 0 && !agreed_between(c, half->at, change->acked_at)) {
+    for (guint i = 0; i < c->halves->len && c->n > 2; i++) {
+        if (((const struct half *)g_ptr_array_index(c->halves, i))->at < change->acked_at) {
             return true;
         }
     }
@@ -114,24 +86,9 @@ void changes_quorum(struct host *h)
     }
 }
 
-/* While a new ring waits for the quorum device, votequorum knows more than it has announced. */
-static bool has_quorum(const struct host *h)
-{
-    return host_quorate(h) && vq_quorate(h->node->vq);
-}
-
-static void arrives(void *owner, void *data)
-{
-    struct change *change = data;
-
-    change->with_quorum = change->with_quorum && has_quorum(owner);
-}
-
 void change_asked(struct host *h, struct change *change)
 {
     change->manager = daemon_of(h, BASED)->life;
-    change->with_quorum = has_quorum(h);
-    host_task(h, h->channel[TOOL][BASED] - h->cluster->sim->now, arrives, change, NULL);
 }
 
 /* Until then some disk is new or has no stamp, and its epoch counts as upstream. */
@@ -141,9 +98,8 @@ static bool all_have_met(struct world *c)
 
     for (unsigned i = 0; i < c->n; i++) {
         struct stamp stamp;
-        long long promised = 0;
 
-        met += stamp_parse(xml_get(c->host[i].disk, "stored-stamp"), &promised, &stamp, NULL) && promised > 0;
+        met += stamp_parse(xml_get(c->host[i].disk, "stored-stamp"), &stamp) && stamp.promise.number > 0;
     }
     c->all_have_met = c->all_have_met || met == c->n || !c->plan.early;
     return c->all_have_met;
@@ -167,7 +123,7 @@ static void check_earlier_ones(struct host *h, const struct change *later)
         const struct change *change = g_ptr_array_index(c->changes, i);
 
         if (change->counts && change->all_have_met && change->acked_at < later->asked_at &&
-            change_is_on_most_disks(c, change) &&
+            !has_rival(c, change) &&
             is_lost(h, based_cib(h), change, "in a copy that acknowledges a later one")) {
             return;
         }
@@ -181,10 +137,12 @@ void change_answered(struct host *h, struct change *change, int rc)
     change->rc = rc;
     change->acked_at = c->sim->now;
     change->disks = disks_with(c, change);
-    change->in_majority = 2 * h->node->vote_members.n > c->n;
     change->all_have_met = all_have_met(c);
-    change->counts = rc == 0 && change->with_quorum;
-    if (change->counts && count(change->disks) < disks_needed(c)) {
+    change->warned = h->was_warned;
+    change->counts = rc == 0 && !change->warned;
+    if (rc == -PCMK_ERR_CIB_SAVE || (rc == -PCMK_ERR_NO_QUORUM && h->replaced == NULL)) {
+        cluster_fail(c, h, "change %u fails although it is in effect", change->number);
+    } else if (change->counts && !change_is_on_most_disks(c, change)) {
         cluster_fail(c, h, "change %u is acknowledged while it is on %u of %u disks", change->number,
                      count(change->disks), c->n);
     } else if (change->counts) {

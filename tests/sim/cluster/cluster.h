@@ -141,6 +141,7 @@ struct host {
     struct sbd sbd;
     bool corosync_only;             /* Pacemaker waits to be started */
     unsigned open_calls;            /* of the administrator, without an answer */
+    bool was_warned;                /* by the last answer of its CIB manager */
 
     /* invariants.c */
     uint64_t inquorate_since;       /* 0 = quorate, or no power */
@@ -155,12 +156,10 @@ struct change {
     uint64_t asked_at, acked_at;    /* 0 = not */
     int rc;
     uint32_t manager;               /* the life of the CIB manager that was asked; 0 = none took it */
-    bool with_quorum;               /* when it was asked for, and when it arrived there */
+    bool warned;                    /* its answer had a warning */
     uint32_t disks;                 /* a bit for each that had it synced when it was answered */
-    bool repeats;                   /* an earlier one */
-    bool in_majority;               /* most nodes were in that host's ring when it was answered */
     bool all_have_met;              /* by then, each disk has been part of a majority */
-    bool counts;                    /* it succeeded with quorum: it must not be lost */
+    bool counts;                    /* it succeeded without a warning: it must not be lost */
 };
 
 /* Sides of the die that picks a fault. */

@@ -15,6 +15,7 @@
 #include <glib.h>
 #include "cib/cib_client.h"
 #include "cib/replication/cib_core.h"
+#include "cib/replication/stamp.h"
 #include "cib/document/version.h"
 #include "pacemaker/common/results.h"
 
@@ -67,6 +68,9 @@ static void on_reply(void *arg, const char *client, const xmlNode *reply, bool s
 {
     tell(arg, "replies to %s: %s %s%s", client, attr(reply, "cib_op"), attr(reply, "cib_rc"),
          sync ? " (sync)" : "");
+    if (xml_get(reply, "cib_warning") != NULL) {
+        tell(arg, "warns: %s", attr(reply, "cib_warning"));
+    }
 }
 
 static int on_send(void *arg, const char *to, const xmlNode *message)
@@ -118,6 +122,13 @@ static void on_votes(void *arg, struct cib_votes *votes)
     *votes = ((struct node *)arg)->votes;
 }
 
+static uint64_t on_random(void *arg)
+{
+    static uint64_t drawn;
+
+    return stamp_hash(++drawn, "draw");
+}
+
 static void on_options(void *arg)
 {
     tell(arg, "reads its options again");
@@ -136,6 +147,7 @@ static const struct cib_core_ops ops = {
     .arm_digest_timer = on_timer,
     .arm_timer = on_arm_timer,
     .votes = on_votes,
+    .random = on_random,
     .options_changed = on_options,
     .may_leave = on_may_leave,
     .keep_replaced = on_keep_replaced,
@@ -232,7 +244,7 @@ static void request(int node, const char *op, const char *section, const char *d
     g_free(text);
     if (waits_for_disks) {
         xml_set_int(message, "cib_callid", ++last_call);
-        cib_core_ask(nodes[node].core, message);
+        cib_core_ask(message);
     }
     cib_core_request(nodes[node].core, message, true);
 }

@@ -250,12 +250,14 @@ static void a_transaction_counts_each_request_and_itself(void **state)
 static void a_transaction_on_the_configuration_is_written_and_leaves_a_mark(void **state)
 {
     g_autofree char *stamp = NULL;
+    struct stamp parsed;
 
     start_all("3.20.0", NULL);
     call(CIB_OP_COMMIT, "status", TRANSACTION(NEW_RESOURCE("a") NEW_RESOURCE("b")), NULL, 0);
     assert_non_null(strstr(story->str, "n1 writes 0.4.0\nn1 notifies"));
     stamp = cib_core_stamp(nodes[2].core);
-    assert_true(g_str_has_prefix(stamp, "0 0 foreign 0 0 0 4 1 "));
+    assert_true(stamp_parse(stamp, &parsed));
+    assert_true(parsed.marks[1] == parsed.foreign && parsed.marks[0] != 0 && parsed.marks[2] == 0);
     call(CIB_OP_COMMIT, NULL, TRANSACTION(INNER("cib_replace", "nodes", 0, "<nodes><node id='1'/></nodes>")),
          NULL, 0);
     assert_non_null(strstr(story->str, "n3 notifies cib_refresh_notify"));

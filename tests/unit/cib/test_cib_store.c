@@ -501,6 +501,56 @@ static void a_file_with_a_ring_or_a_lineage_opens_and_gets_a_stamp(void **state)
     assert_string_equal(stamp, STAMP);
 }
 
+static void a_new_stamp_alone_makes_no_backup(void **state)
+{
+    XML_AUTO xmlNode *cib = cib_empty(7);
+    g_autofree char *last = NULL, *stamp = NULL;
+
+    (void)state;
+    assert_int_equal(store_write_stamped(dir, cib, "before"), 0);
+    assert_int_equal(store_write_stamped(dir, cib, STAMP), 0);
+    last = get("cib.last");
+    stamp = store_stamp(dir);
+    assert_string_equal(last, "1");
+    assert_string_equal(stamp, STAMP);
+}
+
+/* Takes the place of the C library's. The two files wait for each other here, so a write that syncs them one
+ * after the other would fail. */
+static struct {
+    bool watched;
+    gint files, folders;
+} syncs;
+
+int fsync(int fd)
+{
+    gint64 limit = g_get_monotonic_time() + 60 * G_TIME_SPAN_SECOND;
+    struct stat info;
+
+    if (syncs.watched && fstat(fd, &info) == 0) {
+        g_atomic_int_inc(S_ISDIR(info.st_mode) ? &syncs.folders : &syncs.files);
+    }
+    while (syncs.watched && g_atomic_int_get(&syncs.files) < 2) {
+        if (g_get_monotonic_time() > limit) {
+            errno = EIO;
+            return -1;
+        }
+        g_usleep(1000);
+    }
+    return 0;
+}
+
+static void a_write_takes_two_syncs_in_a_row(void **state)
+{
+    (void)state;
+    write_epoch(1);
+    syncs.watched = true;
+    write_epoch(2);
+    syncs.watched = false;
+    assert_int_equal(syncs.files, 2);
+    assert_int_equal(syncs.folders, 1);
+}
+
 static void the_stamp_holds_until_the_file_is_edited(void **state)
 {
     XML_AUTO xmlNode *cib = cib_empty(7);
@@ -572,6 +622,8 @@ int main(void)
         store_test(test_writer_killed_at_any_moment),
         store_test(a_file_with_a_ring_or_a_lineage_opens_and_gets_a_stamp),
         store_test(the_stamp_holds_until_the_file_is_edited),
+        store_test(a_new_stamp_alone_makes_no_backup),
+        store_test(a_write_takes_two_syncs_in_a_row),
         store_test(the_last_replaced_configurations_are_kept),
         store_test(test_directory_missing),
     };

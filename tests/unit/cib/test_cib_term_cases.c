@@ -1,9 +1,9 @@
-/* An exhaustive model of terms (doc/terms.md): every order of exchanges, changes, writes and crashes up to a
- * bound, over the functions of cib/replication/stamp.c. It also shows that a change is lost when a rule is
- * weakened.
+/* An exhaustive model of terms (doc/terms.md): every order of exchanges, changes, writes, crashes, lost
+ * stamps and restored snapshots up to a bound, over the functions of cib/replication/stamp.c. It also shows
+ * that a property breaks when a rule is weakened.
  *
  * Partitions that exist at the same time do not affect each other, so the model has them one after the other.
- * EXCHANGES, CHANGES and ODD_EPOCHS in the environment raise the bounds. */
+ * EXCHANGES and CHANGES in the environment raise the bounds; EXCHANGES=2 takes two minutes. */
 #include "config.h"
 
 #include <setjmp.h>
@@ -18,204 +18,178 @@
 #include "cib/replication/stamp.h"
 
 #define MAX_NODES 3
-#define MAX_CHANGES 8
+#define MAX_CHANGES 6
+#define MAX_TERMS 6
+/* In a set of changes, which also serves as a mark: the stamp was lost. The other bits are the changes. */
+#define EDITED 0x80U
 #define EACH(i, set)                                                                                         \
     for (unsigned i = 0; i < world.nodes; i++)                                                               \
         if (((set) >> i & 1) != 0)
 
-enum flaw {
-    NONE,
-    EPOCH_BEFORE_TERM,
-    ONE_DISK,
-    NO_PROMISE,
-    QUORUM_RAISES_TERM,
-    NEW_DISK_COUNTS,
-    UNSAVED_COMMIT
-};
+enum flaw { NONE, VERSION_ALONE, ONE_DISK, NO_PROMISE, NEW_DISK_COUNTS, NUMBERS_AS_IDS, NO_RECORD };
+enum mishap { NO_MISHAP, NEW_DISK, LOST_STAMP, SNAPSHOT };
+enum property { GUARANTEE = 1, RULE = 2, ANY_ORDER = 4 };
 
 static struct world {
     unsigned nodes;
     bool one_is_enough; /* two_node, or a quorum device: a single node may have quorum */
-    unsigned exchanges, changes, new_disks;
-    bool odd_epochs; /* the first change raises the epoch by 0, 1 or 2 */
+    unsigned exchanges, changes;
+    enum mishap mishap; /* strikes any set of nodes, once */
     enum flaw flaw;
-    unsigned absent; /* further nodes, which never run */
 } world;
 
-/* A copy with its stamp, in bytes; changes is a set, and serves as the mark. */
+/* A copy with its stamp, in bytes. */
 struct copy {
-    uint8_t promised, term, kind, after, committed[2], changed[2], epoch, changes;
+    struct {
+        uint8_t number, state, spare, committed, acknowledged, limit;
+    } term[MAX_TERMS]; /* by id; number 0: unknown */
+    uint8_t promised, committed, foreign, epoch, changes;
+    uint8_t recorded; /* changes that its stamp knows to be acknowledged */
 };
 
 struct node {
-    struct copy memory, disk;
-    bool in_group;  /* gets the messages of the present term */
-    bool confirmed; /* the present round */
+    struct copy memory, disk, snapshot;
+    bool in_group; /* gets the messages of the present term */
+    uint8_t saved; /* 1 + the last step that it has reported */
 };
 
 struct state {
     struct node node[MAX_NODES];
-    uint8_t term, kind, offers, confirmations;
-    bool quorate, open, in_term;     /* in_term: the last message named the term */
-    uint8_t saved[2], saved_changes; /* epoch and changes that all disks of the term are known to have */
-    uint8_t covered;                 /* the changes that the last message committed */
-    uint8_t exchanges, changes, new_disks;
-    uint8_t acknowledged, with_quorum, epoch_of[MAX_CHANGES];
+    struct {
+        uint8_t id, number, state, spare, step;
+        bool quorate;
+        uint8_t covered[2 * MAX_CHANGES + 2]; /* by step: the changes that are committed by then */
+        uint8_t left[2 * MAX_CHANGES + 2];    /* likewise: reports of nodes that have left the group */
+    } term;
+    uint8_t exchanges, changes;
+    bool had_mishap;
+    /* Sets of changes. in_minority: written with quorum, but without a majority. forgotten: by a restored disk. */
+    uint8_t acknowledged, with_quorum, in_minority, forgotten;
 };
 
 static GHashTable *seen;
-static bool lost;
+static unsigned broken; /* enum property */
 
-static struct stamp stamp_of(const struct copy *copy)
+/* ---- stamps ---- */
+
+/* A change has a higher bit than all before it, so the earlier marks of a set are its lower parts. */
+static void unpack(const struct copy *copy, struct stamp *stamp)
 {
-    return (struct stamp){.term = {copy->term, copy->kind, 0, copy->after},
-                          .committed = {copy->committed[0], copy->committed[1]},
-                          .changed = {copy->changed[0], copy->changed[1]},
-                          .mark = copy->changes};
+    unsigned age = 0;
+
+    stamp->terms.length = 0;
+    for (unsigned number = MAX_TERMS; number > 0; number--) {
+        for (unsigned id = MAX_TERMS - 1; id > 0; id--) {
+            if (copy->term[id].number == number) {
+                stamp->terms.term[stamp->terms.length++] = (struct term){number,
+                                                                         id,
+                                                                         copy->term[id].state,
+                                                                         copy->term[id].spare,
+                                                                         copy->term[id].committed,
+                                                                         copy->term[id].acknowledged,
+                                                                         copy->term[id].limit};
+            }
+        }
+    }
+    memset(stamp->marks, 0, sizeof(stamp->marks));
+    for (unsigned mark = copy->changes; mark != 0;) {
+        stamp->marks[age++] = mark;
+        mark = mark == copy->foreign ? 0 : mark & ~(1U << g_bit_nth_msf(mark & ~EDITED, -1));
+    }
+    stamp->promise = (struct term_promise){copy->promised > 0, copy->promised, 0};
+    stamp->promise.number += world.flaw == NEW_DISK_COUNTS;
+    stamp->committed = copy->committed;
+    stamp->foreign = copy->foreign;
 }
 
-static void set_stamp(struct copy *copy, const struct stamp *stamp)
+static void pack(struct copy *copy, const struct stamp *stamp)
 {
-    copy->term = stamp->term.number;
-    copy->kind = stamp->term.kind;
-    copy->after = stamp->term.after;
-    copy->committed[0] = stamp->committed.epoch;
-    copy->committed[1] = stamp->committed.count;
-    copy->changed[0] = stamp->changed.epoch;
-    copy->changed[1] = stamp->changed.count;
-    copy->changes = stamp->mark;
+    memset(copy->term, 0, sizeof(copy->term));
+    for (const struct term *term = stamp->terms.term; term < stamp->terms.term + stamp->terms.length;
+         term++) {
+        copy->term[term->id].number = term->number;
+        copy->term[term->id].state = term->state;
+        copy->term[term->id].spare = term->spare;
+        copy->term[term->id].committed = term->committed;
+        copy->term[term->id].acknowledged = term->acknowledged;
+        copy->term[term->id].limit = MIN(term->limit, UINT8_MAX);
+    }
+    copy->promised = stamp->promise.id;
+    copy->committed = stamp->committed;
 }
 
-static struct offer offer_of(const struct copy *copy)
+static struct term present_term(const struct state *s)
 {
-    return (struct offer){.stamp = stamp_of(copy),
-                          .promised = world.flaw == NEW_DISK_COUNTS ? MAX(copy->promised, 1) : copy->promised,
-                          .version = {0, copy->epoch, 0},
-                          .votes = 1,
-                          .total = world.nodes + world.absent};
+    return (struct term){
+        .number = s->term.number, .id = s->term.id, .state = s->term.state, .spare = s->term.spare};
 }
 
-/* Offers arrive in any order: by turns, each member's is the first. */
-static unsigned winner_of(const struct state *s, unsigned members, unsigned first)
+/* ---- the properties ---- */
+
+/* Every majority has all that was acknowledged, as long as disks keep what they have synced and only
+ * majorities have quorum. Each of two nodes has it anyway. */
+static bool keeps_guarantee(const struct state *s, unsigned members, unsigned winner)
 {
-    unsigned winner = first;
+    bool majority = 2 * (unsigned)__builtin_popcount(members) > world.nodes;
+
+    return s->had_mishap || !majority || (s->acknowledged & ~s->node[winner].memory.changes) == 0;
+}
+
+/* Another copy than upstream's wins only if that one lacks a change with quorum, and the winner lacks none
+ * that counts and whose commit is on one of the disks here. A change that a restored disk has forgotten looks
+ * like one that it never had, unless its acknowledgement is on record. */
+static bool keeps_rule(const struct state *s, unsigned members, unsigned winner)
+{
+    const struct copy *chosen = &s->node[winner].memory;
+    unsigned present = 0, recorded = 0, upstream = winner, counting;
 
     EACH(i, members)
     {
-        struct offer a = offer_of(&s->node[i].memory), b = offer_of(&s->node[winner].memory);
-        bool by_epoch = world.flaw == EPOCH_BEFORE_TERM && a.version.epoch != b.version.epoch;
-
-        winner = (by_epoch ? a.version.epoch > b.version.epoch : stamp_compare(&a, &b) > 0) ? i : winner;
+        present |= s->node[i].memory.committed;
+        recorded |= s->node[i].memory.recorded;
+        upstream = s->node[i].memory.epoch > s->node[upstream].memory.epoch ? i : upstream;
     }
-    return winner;
-}
-
-/* ---- the guarantee ---- */
-
-static int latest_epoch(const struct state *s, unsigned changes)
-{
-    int latest = -1;
-
-    for (unsigned i = 0; i < MAX_CHANGES; i++) {
-        latest = (changes >> i & 1) != 0 ? MAX(latest, s->epoch_of[i]) : latest;
-    }
-    return latest;
-}
-
-/* Where quorums share a disk, every majority keeps all that was acknowledged. Elsewhere an acknowledged
- * change loses only against another change with quorum whose epoch is no lower, as it does upstream. */
-static bool keeps_all(const struct state *s, unsigned members, unsigned winner)
-{
-    unsigned kept = s->node[winner].memory.changes;
-    bool good = true;
-
-    if (!world.one_is_enough && s->new_disks == 0) {
-        return 2 * (unsigned)__builtin_popcount(members) <= world.nodes || (s->acknowledged & ~kept) == 0;
-    }
-    EACH(i, members)
-    {
-        unsigned had = s->node[i].memory.changes;
-
-        good = good && latest_epoch(s, had & s->acknowledged & ~kept) <=
-                           latest_epoch(s, kept & s->with_quorum & ~had);
-    }
-    return good;
+    counting = ((s->acknowledged & ~s->forgotten) | recorded | s->in_minority) & present;
+    return upstream == winner ||
+           ((chosen->changes & s->with_quorum & ~s->node[upstream].memory.changes) != 0 &&
+            (counting & ~chosen->changes) == 0);
 }
 
 /* ---- events ---- */
 
 static void explore(struct state s);
 
-static bool saves_first(const struct state *s)
+static bool is_saved(const struct state *s, unsigned step)
 {
-    return world.flaw != UNSAVED_COMMIT && stamp_saves_first(&(struct term){.kind = s->kind}, s->offers);
-}
+    unsigned disks = s->term.left[step];
 
-/* by_round: the message is no change. */
-static void commit(struct state *s, bool by_round)
-{
-    struct term term = {s->term, s->kind, 0, 0};
-    bool up_to_saved = saves_first(s);
-
-    s->in_term = s->quorate && (up_to_saved ? by_round && s->open : s->open || s->kind != TERM_MAJORITY);
-    s->confirmations = s->covered = 0;
-    for (struct node *node = s->node; node < s->node + world.nodes; node++) {
-        struct stamp stamp = stamp_of(&node->memory);
-
-        node->confirmed = false;
-        if (node->in_group && s->in_term) {
-            stamp_commit_saved(&stamp, &term, node->memory.epoch,
-                               up_to_saved ? (struct place){s->saved[0], s->saved[1]} : stamp.changed);
-            set_stamp(&node->memory, &stamp);
-            s->covered = up_to_saved ? s->saved_changes : node->memory.changes;
-            s->with_quorum |= s->covered;
-        }
-    }
-}
-
-static void exchange(struct state s, unsigned members, unsigned winner, bool quorate)
-{
-    struct offer offers[MAX_NODES];
-    struct copy copy = s.node[winner].memory;
-    struct stamp stamp = stamp_of(&copy);
-    struct term term;
-    size_t count = 0;
-
-    EACH(i, members)
-    {
-        const struct copy *other = &s.node[i].memory;
-        bool outnumbers = other->epoch > s.node[winner].memory.epoch ||
-                          (other->epoch == s.node[winner].memory.epoch && other->changes != copy.changes);
-
-        offers[count++] = offer_of(other);
-        copy.epoch = outnumbers ? MAX(copy.epoch, other->epoch + 1) : copy.epoch;
-    }
-    term = stamp_next_term(offers, count, &stamp);
-    if (world.flaw == QUORUM_RAISES_TERM && quorate) {
-        term = (struct term){MAX(term.number, copy.term) + 2, TERM_MAJORITY, 0, 0};
-        stamp_commit(&stamp, &term, copy.epoch);
-    }
     for (unsigned i = 0; i < world.nodes; i++) {
-        struct node *node = &s.node[i];
-        long long promised = node->memory.promised;
-        struct stamp own = stamp;
-
-        node->in_group = (members >> i & 1) != 0;
-        if (node->in_group) {
-            stamp_enter_term(&own, &promised, &term, copy.epoch);
-            node->memory = copy;
-            node->memory.promised = promised;
-            set_stamp(&node->memory, &own);
-        }
+        disks += s->node[i].saved > step;
     }
-    s.term = term.number;
-    s.kind = term.kind;
-    s.offers = count;
-    s.quorate = quorate;
-    s.open = world.flaw == NO_PROMISE || world.flaw == QUORUM_RAISES_TERM;
-    s.in_term = false;
-    s.exchanges++;
-    explore(s);
+    return s->term.state == TERM_OPEN &&
+           (2 * disks > world.nodes || (world.flaw == ONE_DISK && step > 0 && disks > 0));
+}
+
+static bool may_commit(const struct state *s)
+{
+    return s->term.state == TERM_OPEN ? world.flaw == NO_PROMISE || is_saved(s, 0) : s->term.quorate;
+}
+
+static void step(struct state *s, unsigned group)
+{
+    struct term term = present_term(s);
+    struct stamp stamp;
+
+    s->term.step++;
+    s->term.covered[s->term.step] = s->term.covered[s->term.step - 1];
+    EACH(i, may_commit(s) ? group : 0)
+    {
+        unpack(&s->node[i].memory, &stamp);
+        stamp_commit(&stamp, &term, s->term.step);
+        pack(&s->node[i].memory, &stamp);
+        s->term.covered[s->term.step] = s->node[i].memory.changes & ~EDITED;
+    }
+    s->with_quorum |= s->term.covered[s->term.step];
 }
 
 /* A modification that only creates leaves the epoch alone; the daemons' writes before a change raise it. */
@@ -223,39 +197,30 @@ static void change(struct state s, unsigned group, unsigned epochs)
 {
     EACH(i, group)
     {
-        struct copy *copy = &s.node[i].memory;
-        struct stamp stamp = stamp_of(copy);
-
-        copy->epoch += epochs;
-        s.epoch_of[s.changes] = copy->epoch;
-        stamp_change(&stamp, copy->epoch, copy->changes | 1U << s.changes);
-        set_stamp(copy, &stamp);
+        s.node[i].memory.epoch += epochs;
+        s.node[i].memory.changes |= 1U << s.changes;
     }
     s.changes++;
-    commit(&s, false);
+    step(&s, group);
     explore(s);
 }
 
-static void write_to_disk(struct state s, unsigned index)
+static void report(struct state s, unsigned index, unsigned group)
 {
-    struct node *node = &s.node[index];
-    bool all_suffice = s.kind != TERM_MAJORITY || world.flaw == QUORUM_RAISES_TERM;
+    struct term term = present_term(&s);
+    struct stamp stamp;
 
-    node->disk = node->memory;
-    if (node->in_group && !node->confirmed &&
-        (s.in_term || saves_first(&s) || (s.kind == TERM_MAJORITY && !s.open))) {
-        node->confirmed = true;
-        s.confirmations++;
-        if (stamp_is_durable(s.confirmations, world.nodes + world.absent,
-                             all_suffice && s.confirmations == s.offers) ||
-            (s.in_term && world.flaw == ONE_DISK)) {
-            s.open = true;
-            s.acknowledged |= s.covered;
-            if (saves_first(&s)) {
-                s.saved[0] = node->memory.epoch;
-                s.saved[1] = node->memory.changed[1];
-                s.saved_changes = node->memory.changes;
-            }
+    s.node[index].disk = s.node[index].memory;
+    s.node[index].saved = s.term.step + 1;
+    s.in_minority |= s.term.state != TERM_OPEN ? s.term.covered[s.term.step] : 0;
+    for (unsigned at = 1; at <= s.term.step && is_saved(&s, at); at++) {
+        s.acknowledged |= s.term.covered[at];
+        EACH(i, s.term.covered[at] != 0 ? group : 0)
+        {
+            unpack(&s.node[i].memory, &stamp);
+            stamp_acknowledge(&stamp, &term, world.flaw == NO_RECORD ? 0 : at);
+            pack(&s.node[i].memory, &stamp);
+            s.node[i].memory.recorded |= world.mishap == SNAPSHOT ? s.term.covered[at] : 0;
         }
     }
     explore(s);
@@ -263,57 +228,154 @@ static void write_to_disk(struct state s, unsigned index)
 
 static void leave(struct state s, unsigned index)
 {
-    s.node[index].in_group = s.node[index].confirmed = false;
-    explore(s);
-}
-
-static void crash(struct state s, unsigned index)
-{
-    struct node *node = &s.node[index];
-
-    node->memory = node->disk;
-    explore(s);
-    if (s.new_disks < world.new_disks) {
-        node->memory = node->disk = (struct copy){0};
-        s.new_disks++;
-        explore(s);
+    for (unsigned at = 0; at < s.node[index].saved; at++) {
+        s.term.left[at]++;
     }
+    s.node[index].in_group = false;
+    s.node[index].saved = 0;
+    explore(s);
 }
 
 static void events_of_the_group(struct state s, unsigned group)
 {
-    struct state committed = s;
+    const struct copy *copy = &s.node[g_bit_nth_lsf(group, -1)].memory;
 
     EACH(i, group)
     {
-        write_to_disk(s, i);
+        report(s, i, group);
         leave(s, i);
     }
     if (s.changes < world.changes) {
-        change(s, group, 1);
+        change(s, group, s.changes == 0 ? 2 : 1);
     }
-    if (s.changes == 0 && world.odd_epochs) {
-        change(s, group, 0);
-        change(s, group, 2);
+    if (s.changes > 0 && s.changes < world.changes) {
+        change(s, group, 3);
     }
-    commit(&committed, true);
-    explore(committed);
+    /* a command that waits for its commit, or is repeated */
+    if (may_commit(&s) && copy->committed != copy->changes) {
+        step(&s, group);
+        explore(s);
+    }
 }
 
-static void meetings(const struct state *s, unsigned members)
+static void exchange(struct state s, unsigned members, unsigned winner, const struct verdict *verdict,
+                     bool quorate)
 {
-    bool most = 2 * (unsigned)__builtin_popcount(members) > world.nodes;
+    struct copy copy = s.node[winner].memory;
+    unsigned highest = copy.epoch;
+    struct stamp stamp;
 
-    EACH(first, members)
+    EACH(i, members)
     {
-        unsigned winner = winner_of(s, members, first);
+        const struct copy *other = &s.node[i].memory;
+        bool outnumbers =
+            other->epoch > highest || (other->epoch == highest && other->changes != copy.changes);
 
-        lost = lost || !keeps_all(s, members, winner);
-        if (s->exchanges < world.exchanges) {
-            exchange(*s, members, winner, most);
+        copy.epoch = outnumbers ? MAX(copy.epoch, other->epoch + 1) : copy.epoch;
+        copy.recorded |= other->recorded;
+    }
+    EACH(i, members)
+    {
+        copy.promised = s.node[i].memory.promised;
+        s.node[i].memory = copy;
+        s.node[i].in_group = true;
+        unpack(&copy, &stamp);
+        stamp_enter_term(&stamp, verdict);
+        pack(&s.node[i].memory, &stamp);
+    }
+    s.term.id = verdict->term.id;
+    s.term.number = verdict->term.number;
+    s.term.state = verdict->term.state;
+    s.term.spare = verdict->term.spare;
+    s.term.quorate = quorate;
+    s.exchanges++;
+    explore(s);
+}
+
+/* The winner, with the offers rotated so often. */
+static unsigned decide(const struct state *s, unsigned members, unsigned rotation, struct verdict *verdict)
+{
+    static const char *const names[] = {"0", "1", "2"};
+    static struct offer offers[MAX_NODES];
+    unsigned count = __builtin_popcount(members), at = rotation;
+
+    EACH(i, members)
+    {
+        struct offer *offer = &offers[at++ % count];
+
+        unpack(&s->node[i].memory, &offer->stamp);
+        offer->node = names[i];
+        offer->version.epoch = s->node[i].memory.epoch;
+        offer->votes = 1;
+        offer->total = world.nodes;
+        offer->nonce = 0;
+    }
+    offers[0].nonce = s->exchanges + 2;
+    stamp_decide(offers, count, verdict);
+    if (world.flaw == NUMBERS_AS_IDS) {
+        offers[0].nonce = verdict->term.number;
+        stamp_decide(offers, count, verdict);
+    }
+    if (world.flaw == VERSION_ALONE && verdict->overruled != NULL) {
+        verdict->winner = verdict->overruled;
+    }
+    return verdict->winner->node[0] - '0';
+}
+
+static void meeting(const struct state *s, unsigned members)
+{
+    struct verdict verdict;
+    unsigned winner = decide(s, members, 0, &verdict);
+
+    for (int rotation = 1; rotation < __builtin_popcount(members); rotation++) {
+        broken |= decide(s, members, rotation, &verdict) == winner ? 0 : ANY_ORDER;
+    }
+    broken |= keeps_guarantee(s, members, winner) ? 0 : GUARANTEE;
+    broken |= keeps_rule(s, members, winner) ? 0 : RULE;
+    if (s->exchanges < world.exchanges) {
+        exchange(*s, members, winner, &verdict, false);
+    }
+    if (s->exchanges < world.exchanges && verdict.term.state != TERM_OPEN && world.one_is_enough) {
+        exchange(*s, members, winner, &verdict, true);
+    }
+}
+
+static void mishap(struct state s, unsigned victims)
+{
+    EACH(i, victims)
+    {
+        struct node *node = &s.node[i];
+        struct copy old = node->disk;
+
+        node->disk = world.mishap == SNAPSHOT ? node->snapshot : (struct copy){0};
+        if (world.mishap == LOST_STAMP) {
+            node->disk.changes = node->disk.committed = node->disk.foreign = old.changes | EDITED;
+            node->disk.epoch = old.epoch + 1;
         }
-        if (s->exchanges < world.exchanges && !most && world.one_is_enough) {
-            exchange(*s, members, winner, true);
+        s.forgotten |= world.mishap == SNAPSHOT ? old.changes & ~node->disk.changes : 0;
+        node->memory = node->disk;
+    }
+    for (unsigned i = 0; i < world.nodes; i++) {
+        s.node[i].snapshot = (struct copy){0};
+    }
+    s.had_mishap = true;
+    explore(s);
+}
+
+static void events_between_terms(struct state s)
+{
+    for (unsigned i = 0; i < world.nodes; i++) {
+        struct state written = s, crashed = s;
+
+        written.node[i].disk = s.node[i].memory;
+        explore(written);
+        crashed.node[i].memory = s.node[i].disk;
+        explore(crashed);
+    }
+    for (unsigned set = 1; set < 1U << world.nodes; set++) {
+        meeting(&s, set);
+        if (world.mishap != NO_MISHAP && !s.had_mishap) {
+            mishap(s, set);
         }
     }
 }
@@ -350,105 +412,95 @@ static void explore(struct state s)
         group |= (unsigned)s.node[i].in_group << i;
     }
     if (group == 0) {
-        s.term = s.kind = s.offers = s.confirmations = s.quorate = s.open = s.in_term = 0;
-        s.saved[0] = s.saved[1] = s.saved_changes = s.covered = 0;
+        memset(&s.term, 0, sizeof(s.term));
     }
-    if (lost || g_hash_table_contains(seen, &s)) {
+    if (broken != 0 || g_hash_table_contains(seen, &s)) {
         return;
     }
     g_hash_table_add(seen, g_memdup2(&s, sizeof(s)));
     if (group != 0) {
         events_of_the_group(s, group);
-        return;
-    }
-    for (unsigned i = 0; i < world.nodes; i++) {
-        write_to_disk(s, i);
-        crash(s, i);
-    }
-    for (unsigned members = 1; members < 1U << world.nodes; members++) {
-        meetings(&s, members);
+    } else {
+        events_between_terms(s);
     }
 }
 
-static unsigned bound(const char *name, unsigned usual)
+static unsigned bound(const char *name, unsigned usual, unsigned most)
 {
     const char *text = getenv(name);
 
-    return text != NULL ? CLAMP((unsigned)strtoul(text, NULL, 10), usual, MAX_CHANGES) : usual;
+    return text != NULL ? CLAMP((unsigned)strtoul(text, NULL, 10), usual, most) : usual;
 }
 
-/* All nodes have been in one term together. */
-static bool loses_a_change(struct world chosen, enum flaw flaw)
+/* All nodes are in one term, have its promise on disk, and are in the snapshot like that. */
+static unsigned what_breaks(struct world chosen, enum flaw flaw)
 {
-    struct state start = {0};
+    struct copy first = {.promised = 1, .term[1] = {1, TERM_OPEN, chosen.nodes - chosen.nodes / 2 - 1}};
+    struct state start = {.term = {1, 1, TERM_OPEN, first.term[1].spare}};
 
     world = chosen;
-    world.exchanges = bound("EXCHANGES", chosen.exchanges);
-    world.changes = bound("CHANGES", chosen.changes);
-    world.odd_epochs = chosen.odd_epochs || getenv("ODD_EPOCHS") != NULL;
+    world.exchanges = bound("EXCHANGES", chosen.exchanges, MAX_TERMS - 3);
+    world.changes = bound("CHANGES", chosen.changes, MAX_CHANGES);
     world.flaw = flaw;
     for (unsigned i = 0; i < world.nodes; i++) {
-        start.node[i].memory.promised = start.node[i].disk.promised = 2;
+        start.node[i] = (struct node){.memory = first, .disk = first, .in_group = true, .saved = 1};
+        if (world.mishap == SNAPSHOT) {
+            start.node[i].snapshot = first;
+        }
     }
-    lost = false;
+    broken = 0;
     seen = g_hash_table_new_full(hash_state, same_state, g_free, NULL);
     explore(start);
     print_message("%u states\n", g_hash_table_size(seen));
     g_hash_table_unref(seen);
-    return lost;
+    return broken;
 }
 
-static const struct world three = {.nodes = 3, .exchanges = 2, .changes = 3};
+static const struct world three = {.nodes = 3, .exchanges = 2, .changes = 2};
 static const struct world two = {.nodes = 2, .one_is_enough = true, .exchanges = 2, .changes = 3};
-/* With the vote of a quorum device, any two of these three have quorum, and are half of the nodes. */
-static const struct world halves = {.nodes = 3, .absent = 1, .exchanges = 2, .changes = 3};
 
-/* Fewer changes leave room for more else. */
-static struct world varied(struct world base, unsigned exchanges, unsigned new_disks, bool odd_epochs)
+static struct world with(struct world base, enum mishap mishap)
 {
-    return (struct world){base.nodes, base.one_is_enough, exchanges, 2,
-                          new_disks,  odd_epochs,         NONE,      base.absent};
+    base.mishap = mishap;
+    base.changes = 2;
+    base.exchanges = base.nodes == 2 ? 2 : 1;
+    return base;
 }
 
 static void three_nodes_lose_nothing(void **state)
 {
-    assert_false(loses_a_change(three, NONE));
+    assert_int_equal(what_breaks(three, NONE), 0);
 }
 
-static void two_nodes_that_have_quorum_alone_lose_no_more_than_upstream(void **state)
+static void two_nodes_that_have_quorum_alone_keep_the_rule(void **state)
 {
-    assert_false(loses_a_change(two, NONE));
-    assert_false(loses_a_change(varied(two, 3, 0, true), NONE));
+    assert_int_equal(what_breaks(two, NONE), 0);
 }
 
-static void halves_that_share_a_node_lose_nothing(void **state)
+static void new_disks_lost_stamps_and_snapshots_keep_the_rule(void **state)
 {
-    assert_false(loses_a_change(halves, NONE));
-}
-
-static void a_new_disk_loses_no_more_than_upstream(void **state)
-{
-    assert_false(loses_a_change(varied(three, 2, 1, false), NONE));
-    assert_false(loses_a_change(varied(two, 3, 1, false), NONE));
+    for (enum mishap mishap = NEW_DISK; mishap <= SNAPSHOT; mishap++) {
+        assert_int_equal(what_breaks(with(two, mishap), NONE), 0);
+        assert_int_equal(what_breaks(with(three, mishap), NONE), 0);
+    }
 }
 
 static void every_rule_is_needed(void **state)
 {
-    assert_true(loses_a_change(three, EPOCH_BEFORE_TERM));
-    assert_true(loses_a_change(three, ONE_DISK));
-    assert_true(loses_a_change(three, NO_PROMISE));
-    assert_true(loses_a_change(two, QUORUM_RAISES_TERM));
-    assert_true(loses_a_change(varied(two, 3, 1, false), NEW_DISK_COUNTS));
-    assert_true(loses_a_change(halves, UNSAVED_COMMIT));
+    assert_true(what_breaks(three, VERSION_ALONE) & GUARANTEE);
+    assert_true(what_breaks(three, ONE_DISK) & GUARANTEE);
+    assert_true(what_breaks(three, NO_PROMISE) & GUARANTEE);
+    assert_true(what_breaks(with(three, NEW_DISK), NEW_DISK_COUNTS) & RULE);
+    assert_true(what_breaks(with(two, SNAPSHOT), NO_RECORD) & RULE);
+    assert_true(what_breaks(with(two, SNAPSHOT), NUMBERS_AS_IDS) & RULE);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(three_nodes_lose_nothing),
-        cmocka_unit_test(two_nodes_that_have_quorum_alone_lose_no_more_than_upstream),
-        cmocka_unit_test(halves_that_share_a_node_lose_nothing),
-        cmocka_unit_test(a_new_disk_loses_no_more_than_upstream),
+        cmocka_unit_test(two_nodes_that_have_quorum_alone_keep_the_rule),
+        cmocka_unit_test(new_disks_lost_stamps_and_snapshots_keep_the_rule),
         cmocka_unit_test(every_rule_is_needed),
     };
 

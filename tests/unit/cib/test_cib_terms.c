@@ -2,11 +2,13 @@
  * part and restart. Sets of nodes are written as their digits. */
 #include "config.h"
 
-#include "cib/replication/stamp.h"
 #include "tests/unit/cib/cib_managers.h"
 
 #define SUCCESS "replies to c: cib_create 0"
-#define NOT_DURABLE "replies to c: cib_create -202"
+#define FAILURE "replies to c: cib_create -202"
+#define WARNING "warns: The change is in effect, but not known to be durable: "
+
+#define NODE(n) "<node id='" #n "' uname='n" #n "'/>"
 
 static struct {
     xmlNode *cib;
@@ -44,7 +46,8 @@ static void write_on(const char *set)
             g_free(hosts[i].stamp);
             hosts[i].cib = xml_copy(cib_core_cib(nodes[i].core));
             hosts[i].stamp = cib_core_stamp(nodes[i].core);
-            cib_core_written(nodes[i].core, cib_core_writes(nodes[i].core));
+            cib_core_write_begins(nodes[i].core);
+            cib_core_write_ends(nodes[i].core, true);
         }
     }
     deliver();
@@ -120,11 +123,35 @@ static void time_out(int node, enum cib_timer timer)
     deliver();
 }
 
+/* So many milliseconds pass for the commands that wait there. */
+static void pass(int node, unsigned ms)
+{
+    for (unsigned i = 0; i < ms / 250; i++) {
+        time_out(node, CIB_TIMER_COMMIT);
+    }
+}
+
+static void write_fails_on(int node)
+{
+    cib_core_write_begins(nodes[node].core);
+    cib_core_write_ends(nodes[node].core, false);
+    deliver();
+}
+
+static bool acknowledged(void)
+{
+    return told(SUCCESS) && !told("warns");
+}
+
 static void cluster_of(const char *set, unsigned needed)
 {
     total = strlen(set);
     quorum = needed;
     form(set);
+    work(set);
+    request(0, CIB_OP_MODIFY, "nodes",
+            total == 2 ? "<nodes>" NODE(1) NODE(2) "</nodes>" : "<nodes>" NODE(1) NODE(2) NODE(3) "</nodes>",
+            NULL);
     change(set, "common");
     forget();
 }
@@ -145,7 +172,7 @@ static int end(void **state)
     return teardown(state);
 }
 
-/* ---- when a change is acknowledged ---- */
+/* ---- what a command reports ---- */
 
 static void most_disks_have_it_first(void **state)
 {
@@ -154,12 +181,33 @@ static void most_disks_have_it_first(void **state)
     work("1");
     assert_false(told("replies"));
     write_on("3");
-    assert_true(told(SUCCESS));
+    assert_true(acknowledged());
     create(0, "resources", "b");
     work("23");
     assert_false(told("replies"));
     write_on("1");
-    assert_true(told(SUCCESS));
+    assert_true(acknowledged());
+}
+
+/* The request is one trip around the ring, and the reports of the disks are the other. */
+static void a_change_in_a_settled_term_takes_one_write_and_two_messages(void **state)
+{
+    cluster_of("123", 2);
+    form("12");
+    write_on("12");
+    create(0, "resources", "a");
+    deliver_next();
+    assert_true(g_queue_is_empty(&group));
+    write_on("12");
+    assert_true(acknowledged());
+}
+
+static struct stamp stamp_on(int node)
+{
+    struct stamp stamp;
+
+    assert_true(stamp_parse(hosts[node].stamp, &stamp));
+    return stamp;
 }
 
 static void a_term_is_promised_before_it_is_used(void **state)
@@ -169,45 +217,132 @@ static void a_term_is_promised_before_it_is_used(void **state)
     create(0, "resources", "a");
     deliver();
     write_on("12");
-    assert_true(g_str_has_prefix(hosts[1].stamp, "4 2 majority"));
+    assert_true(stamp_on(1).promise.id == stamp_on(1).terms.term[0].id);
+    assert_int_equal(stamp_on(1).terms.term[0].committed, 0);
     assert_false(told("replies"));
     write_on("12");
-    assert_true(g_str_has_prefix(hosts[1].stamp, "4 4 majority"));
-    assert_true(told(SUCCESS));
+    assert_int_equal(stamp_on(1).terms.term[0].committed, 2);
+    assert_true(acknowledged());
 }
 
 static void what_is_not_written_does_not_wait(void **state)
 {
     cluster_of("123", 2);
-    announce("12", 2);
+    form("12");
     create(0, "status", "s");
     deliver();
-    assert_true(told(SUCCESS));
+    assert_true(acknowledged());
     assert_false(told("writes"));
     create(0, "resources", "common");
     deliver();
     assert_true(told("replies to c: cib_create -17"));
+    request(0, CIB_OP_MODIFY, "resources", "<primitive id='common'/>", NULL);
+    deliver();
+    assert_true(told("replies to c: cib_modify 0"));
+    assert_false(told("writes") || told("warns"));
 }
 
-static void slow_disks_end_in_an_error_and_so_does_a_repetition(void **state)
+static void stalled_disks_hold_up_one_command_for_two_seconds(void **state)
 {
     cluster_of("123", 2);
     create(0, "resources", "a");
     work("1");
-    time_out(0, CIB_TIMER_COMMIT);
-    assert_true(told(NOT_DURABLE));
-    assert_non_null(find(1, "resources", "a"));
-    request(0, CIB_OP_MODIFY, "resources", "<primitive id='a'/>", NULL);
-    work("23");
-    time_out(0, CIB_TIMER_COMMIT);
-    assert_true(told("replies to c: cib_modify -210"));
-    request(0, CIB_OP_MODIFY, "resources", "<primitive id='a'/>", NULL);
+    pass(0, 1750);
+    assert_false(told("replies"));
+    pass(0, 250);
+    assert_true(told(SUCCESS) && told(WARNING "it is not on the disks of n2, n3\n"));
+    create(0, "resources", "b");
     work("1");
+    assert_true(told(SUCCESS) && told(WARNING));
+
+    write_on("2");
+    create(0, "resources", "c");
+    work("1");
+    assert_false(told("replies"));
+    write_on("2");
+    assert_true(acknowledged());
+}
+
+static void a_full_disk_of_two_holds_up_nothing(void **state)
+{
+    cluster_of("12", 1);
+    create(0, "resources", "a");
+    work("1");
+    write_fails_on(1);
+    assert_true(told(SUCCESS) && told(WARNING "it is not on the disks of n2\n"));
+    create(1, "resources", "b");
+    deliver();
+    assert_true(told(SUCCESS) && told(WARNING));
+}
+
+static void a_slow_disk_of_its_own_is_no_reason_to_warn(void **state)
+{
+    cluster_of("123", 2);
+    create(0, "resources", "a");
+    work("23");
+    pass(0, 2000);
+    assert_true(acknowledged());
+    create(0, "resources", "b");
+    work("23");
+    assert_true(acknowledged());
+}
+
+/* A command that changes nothing would else be taken for the success of the first. */
+static void a_repetition_warns_until_the_change_is_durable(void **state)
+{
+    cluster_of("123", 2);
+    create(0, "resources", "a");
+    work("1");
+    pass(0, 2000);
+    forget();
+    request(0, CIB_OP_MODIFY, "resources", "<primitive id='a'/>", NULL);
+    deliver();
+    assert_true(told("n1 replies to c: cib_modify 0") && told(WARNING));
+    forget();
     request(1, CIB_OP_MODIFY, "resources", "<primitive id='a'/>", NULL);
     deliver();
-    assert_false(told("replies to c: cib_modify 0"));
-    work("12");
-    assert_true(told("n1 replies to c: cib_modify 0") && told("n2 replies to c: cib_modify 0"));
+    assert_false(told("replies"));
+    write_on("2");
+    assert_true(told("n2 replies to c: cib_modify 0") && !told("warns"));
+}
+
+static void whoever_asks_for_it_gets_a_failure_after_ten_seconds(void **state)
+{
+    cluster_of("123", 2);
+    request(0, CIB_OP_CREATE, "resources", "<primitive id='a'/>", "cib_durable='required'");
+    work("1");
+    pass(0, 9750);
+    assert_false(told("replies"));
+    pass(0, 250);
+    assert_true(told(FAILURE));
+    assert_non_null(find(1, "resources", "a"));
+    forget();
+    request(0, CIB_OP_CREATE, "resources", "<primitive id='b'/>", "cib_durable='required'");
+    work("1");
+    pass(0, 5000);
+    write_on("3");
+    assert_true(acknowledged());
+}
+
+static const char *notice_on(int node)
+{
+    return attr(xml_find_below(cib_core_cib(nodes[node].core), "cib_unreplicated", 3), "nodes");
+}
+
+static void the_status_names_the_nodes_until_a_majority_has_the_change(void **state)
+{
+    cluster_of("123", 2);
+    request(0, CIB_OP_CREATE, "status", "<node_state id='1' uname='n1'/>", NULL);
+    create(0, "resources", "a");
+    work("1");
+    assert_string_equal(notice_on(1), "-");
+    pass(0, 2000);
+    assert_string_equal(notice_on(1), "n2, n3");
+    form("23"); /* the node that wrote the notice is gone */
+    write_on("2");
+    assert_string_equal(notice_on(1), "n2, n3");
+    write_on("3");
+    assert_string_equal(notice_on(1), "-");
 }
 
 static void a_change_outlasts_the_loss_of_a_peer(void **state)
@@ -217,39 +352,34 @@ static void a_change_outlasts_the_loss_of_a_peer(void **state)
     work("1");
     form("12");
     work("12");
-    assert_true(told(SUCCESS));
+    assert_true(acknowledged());
 }
 
-static void a_node_that_was_cut_off_says_so(void **state)
+static void a_node_that_was_cut_off_warns(void **state)
 {
     cluster_of("123", 2);
     create(0, "resources", "a");
     work("1");
     form("1");
-    assert_true(told(NOT_DURABLE));
+    assert_true(told(SUCCESS) && told(WARNING));
+    create(0, "resources", "b");
+    work("1");
+    assert_true(told(SUCCESS) && told(WARNING));
 }
 
-static void a_change_for_most_is_not_made_by_few(void **state)
-{
-    cluster_of("123", 2);
-    create(0, "resources", "a");
-    form("1");
-    assert_true(told(NOT_DURABLE));
-    assert_null(find(0, "resources", "a"));
-}
-
-static void one_of_two_goes_on(void **state)
+static void one_of_two_waits_only_for_its_own_disk(void **state)
 {
     cluster_of("12", 1);
-    create(0, "resources", "a");
-    work("1");
-    assert_false(told("replies"));
     form("1");
-    work("1");
-    assert_true(told(SUCCESS));
+    create(0, "resources", "a");
+    deliver();
+    assert_false(told("replies"));
+    write_on("1");
+    assert_true(told(SUCCESS) && told(WARNING "it is not on the disks of n2\n"));
 }
 
-static void one_of_two_that_was_away_says_so(void **state)
+/* It is not in effect any more. */
+static void a_change_that_another_copy_replaces_fails(void **state)
 {
     cluster_of("12", 1);
     cut[1] = true;
@@ -259,27 +389,20 @@ static void one_of_two_that_was_away_says_so(void **state)
     change("2", "b");
     forget();
     form("12");
-    assert_true(told("n1 " NOT_DURABLE));
+    assert_true(told("n1 " FAILURE));
     assert_non_null(find(0, "resources", "b"));
 }
 
-static void nodes_without_a_cib_manager_have_no_disk(void **state)
+static void nodes_without_a_cib_manager_are_not_waited_for(void **state)
 {
     cluster_of("123", 2);
     announce("1", 3);
     create(0, "resources", "a");
     work("1");
-    time_out(0, CIB_TIMER_COMMIT);
-    assert_true(told(NOT_DURABLE));
-    assert_non_null(find(0, "resources", "a"));
-    create(0, "resources", "b");
-    work("1");
-    announce("12", 3);
-    work("12");
-    assert_true(told(SUCCESS));
+    assert_true(told(SUCCESS) && told(WARNING "it is not on the disks of n2, n3\n"));
 }
 
-static void a_silent_member_is_no_disk_either(void **state)
+static void a_silent_member_is_no_disk(void **state)
 {
     cluster_of("123", 2);
     form("12");
@@ -290,18 +413,15 @@ static void a_silent_member_is_no_disk_either(void **state)
     assert_false(told("replies"));
     time_out(1, CIB_TIMER_EXCHANGE);
     work("12");
-    assert_true(told(SUCCESS));
+    assert_true(acknowledged());
 
     form("1");
     nodes[0].votes.quorate = true;
     cib_core_peer_changed(nodes[0].core, "frozen", true);
     create(0, "resources", "b");
-    deliver();
-    time_out(0, CIB_TIMER_EXCHANGE);
-    time_out(0, CIB_TIMER_EXCHANGE);
     work("1");
-    time_out(0, CIB_TIMER_COMMIT);
-    assert_true(told(NOT_DURABLE));
+    pass(0, 2000);
+    assert_true(told(SUCCESS) && told(WARNING));
 }
 
 /* ---- peers without stamps ---- */
@@ -339,29 +459,25 @@ static void upstream_is_not_waited_for(void **state)
 {
     beside(UPSTREAM);
     change("1", "a");
+    assert_true(acknowledged());
 }
 
-static void an_earlier_release_confirms_and_gets_confirmations(void **state)
+/* They wait for a node that shows one of their marks. */
+static void an_earlier_release_and_this_one_take_each_other_for_upstream(void **state)
 {
-    XML_AUTO xmlNode *resource = xml_new("primitive");
+    static const char *const theirs[] = {"cib_stamps", "cib_exchange", "cib_confirm", "cib_confirmation"};
 
-    beside("cib_op='noop' cib_confirmation='hello'");
-    last_call = 0;
-    create(0, "resources", "a");
-    work("1");
-    assert_false(told("replies"));
-    hears("cib_op='noop' cib_confirmation='saved' cib_confirmed_call='c/1'", NULL);
-    assert_true(told(SUCCESS));
-
-    xml_set(resource, "id", "b");
-    hears("cib_op='cib_create' cib_section='resources' cib_confirm='2' cib_clientid='x' cib_callid='7'",
-          resource);
-    assert_true(g_queue_is_empty(&group));
-    cib_core_written(nodes[0].core, cib_core_writes(nodes[0].core));
-    assert_string_equal(attr(((struct letter *)g_queue_peek_tail(&group))->message, "cib_confirmation"),
-                        "saved");
-    assert_string_equal(attr(((struct letter *)g_queue_peek_tail(&group))->message, "cib_confirmed_call"),
-                        "x/7");
+    beside("cib_op='noop' cib_stamps='true' cib_exchange='offer' cib_confirmation='hello' "
+           "cib_stamp='4 4 majority 7 6 2 6 2 1f'");
+    change("1", "a");
+    assert_true(acknowledged());
+    announce("1", 2);
+    create(0, "resources", "b");
+    for (const GList *item = group.head; item != NULL; item = item->next) {
+        for (size_t i = 0; i < G_N_ELEMENTS(theirs); i++) {
+            assert_null(xml_get(((struct letter *)item->data)->message, theirs[i]));
+        }
+    }
 }
 
 static void a_copy_without_a_stamp_counts_by_its_version(void **state)
@@ -374,7 +490,8 @@ static void a_copy_without_a_stamp_counts_by_its_version(void **state)
     deliver();
     assert_false(cib_core_awaits_copy(nodes[0].core));
     hears(COPY, newer);
-    assert_true(told("n1 keeps epoch 1, replaced by old"));
+    assert_true(told("n1 keeps epoch 2, replaced by old"));
+    deliver();
     form("2");
     change("2", "a");
     cib_core_peer_changed(nodes[0].core, "old", false);
@@ -384,11 +501,16 @@ static void a_copy_without_a_stamp_counts_by_its_version(void **state)
 
 /* ---- the exchange ---- */
 
-static void a_loss_costs_one_small_message_a_node(void **state)
+static void a_loss_costs_two_small_messages_and_a_write_a_node(void **state)
 {
     cluster_of("123", 2);
     form("12");
+    work("12");
     expect_story("n1 sends noop to all\n"
+                 "n2 sends noop to all\n"
+                 "n1 writes 0.2.0\n"
+                 "n2 writes 0.2.0\n"
+                 "n1 sends noop to all\n"
                  "n2 sends noop to all\n");
 }
 
@@ -470,7 +592,7 @@ static void a_copy_that_does_not_come_is_asked_for_again(void **state)
 }
 
 /* The power fails when two changes are on one disk only. */
-static void a_later_term_beats_a_higher_epoch(void **state)
+static void an_acknowledged_change_beats_a_higher_epoch(void **state)
 {
     cluster_of("123", 2);
     create(0, "resources", "x");
@@ -483,108 +605,119 @@ static void a_later_term_beats_a_higher_epoch(void **state)
     change("23", "a");
     form("123");
     assert_non_null(find(0, "resources", "a"));
-    assert_true(told("n1 keeps epoch 3, replaced by n2"));
-    assert_int_equal(cib_version_of(cib_core_cib(nodes[1].core), 0).epoch, 4);
+    assert_true(told("n1 keeps epoch 4, replaced by n2"));
+    assert_int_equal(cib_version_of(cib_core_cib(nodes[1].core), 0).epoch, 5);
     expect_equal_copies();
 }
 
-static void the_terms_of_another_cluster_do_not_count(void **state)
+/* The third node is away with more terms than the others, which begin again and reach a higher epoch. */
+static void old_node_returns(void (*two_begin_again)(void))
 {
-    struct offer member = {.stamp = {{4, TERM_MAJORITY, 1, 0}, {90, 5}, {90, 5}, 1}};
-    struct offer stranger = {.stamp = {{60, TERM_MAJORITY, 2, 0}, {3, 1}, {3, 1}, 2}};
+    for (int i = 0; i < 4; i++) {
+        g_autofree char *id = g_strdup_printf("old%d", i);
 
-    assert_true(stamp_compare(&member, &stranger) > 0);
-    stranger.stamp.term.nodelist = 1;
-    assert_true(stamp_compare(&member, &stranger) < 0);
+        form("123");
+        change("123", id);
+    }
+    two_begin_again();
+    restart(0);
+    restart(1);
+    restart(2);
+    form("12");
+    for (int i = 0; i < 8; i++) {
+        g_autofree char *id = g_strdup_printf("new%d", i);
+
+        change("12", id);
+        assert_true(acknowledged());
+    }
+    form("123");
+    assert_non_null(find(2, "resources", "new7"));
+    expect_equal_copies();
 }
 
-static void a_later_majority_has_heard_of_a_half_but_the_other_half_has_not(void **state)
+static void lose_stamps(void)
 {
-    struct offer half = {.stamp = {{3, TERM_HALF, 1, 0}, {90, 9}, {90, 9}, 1}};
-    struct offer later = {.stamp = {{4, TERM_MAJORITY, 1, 0}, {83, 2}, {83, 2}, 2}};
+    g_clear_pointer(&hosts[0].stamp, g_free);
+    g_clear_pointer(&hosts[1].stamp, g_free);
+}
 
-    assert_true(stamp_compare(&half, &later) < 0);
-    later.stamp.term = (struct term){5, TERM_HALF, 1, 0};
-    assert_true(stamp_compare(&half, &later) > 0);
-    later.stamp.term.after = 4;
-    assert_true(stamp_compare(&half, &later) < 0);
+static void lose_disks(void)
+{
+    lose_stamps();
+    g_clear_pointer(&hosts[0].cib, xml_free);
+    g_clear_pointer(&hosts[1].cib, xml_free);
+}
+
+static xmlNode *snapshot_cib;
+static char *snapshot_stamp;
+
+static void restore_snapshots(void)
+{
+    lose_disks();
+    hosts[0].cib = xml_copy(snapshot_cib);
+    hosts[0].stamp = g_strdup(snapshot_stamp);
+    hosts[1].cib = g_steal_pointer(&snapshot_cib);
+    hosts[1].stamp = g_steal_pointer(&snapshot_stamp);
+}
+
+static void an_old_node_does_not_undo_a_majority_that_lost_its_stamps(void **state)
+{
+    cluster_of("123", 2);
+    old_node_returns(lose_stamps);
+}
+
+static void an_old_node_does_not_undo_a_majority_that_was_installed_again(void **state)
+{
+    cluster_of("123", 2);
+    old_node_returns(lose_disks);
+}
+
+static void an_old_node_does_not_undo_a_majority_that_was_restored(void **state)
+{
+    cluster_of("123", 2);
+    snapshot_cib = xml_copy(hosts[0].cib);
+    snapshot_stamp = g_strdup(hosts[0].stamp);
+    old_node_returns(restore_snapshots);
+}
+
+/* Pacemaker is stopped on n3. n1 is cut off during a change, and n2 goes on with n3's vote. */
+static void a_change_on_one_disk_does_not_undo_those_of_the_survivor(void **state)
+{
+    cluster_of("123", 2);
+    announce("12", 3);
+    work("12");
+    cut[1] = true;
+    create(0, "resources", "x");
+    work("1");
+    restart(0);
+    announce("2", 2);
+    change("2", "a");
+    change("2", "b");
+    announce("12", 3);
+    deliver();
+    assert_non_null(find(0, "resources", "b"));
+}
+
+static void a_change_is_protected_through_many_changes_of_the_membership(void **state)
+{
+    cluster_of("123", 2);
+    form("1");
+    for (unsigned i = 0; i < 5; i++) {
+        g_autofree char *id = g_strdup_printf("without-quorum%u", i);
+
+        change("1", id);
+    }
+    form("23");
+    change("23", "a");
+    for (unsigned i = 0; i < 3 * STAMP_TERMS; i++) {
+        form("23");
+        work("23");
+    }
+    form("123");
+    assert_non_null(find(0, "resources", "a"));
 }
 
 /* As the algorithm lms does, the device has two votes of five, and gives them to n3. */
-/* Three of four nodes, of which any two have quorum. */
-static void cluster_with_halves(void)
-{
-    cluster_of("123", 2);
-    total = 4;
-}
-
-static void a_half_commits_only_what_both_disks_have(void **state)
-{
-    cluster_with_halves();
-    form("12");
-    create(0, "resources", "saved");
-    deliver();
-    write_on("1");
-    create(0, "resources", "unsaved1");
-    create(0, "resources", "unsaved2");
-    create(0, "resources", "unsaved3");
-    write_on("2"); /* before the three are delivered; the commit comes after them */
-    work("1");
-    assert_false(told(SUCCESS));
-    restart(0);
-    restart(1);
-    form("23");
-    change("23", "acknowledged");
-    form("12");
-    assert_non_null(find(0, "resources", "acknowledged"));
-    assert_non_null(find(0, "resources", "saved"));
-}
-
-/* Both disks get the change, and only the first node's its commit. */
-static void is_half_committed(const char *set, const char *id)
-{
-    form(set);
-    create(set[0] - '1', "resources", id);
-    deliver();
-    write_on(set);
-    write_on((char[]){set[0], '\0'});
-    assert_false(told(SUCCESS));
-    restart(set[0] - '1');
-    restart(set[1] - '1');
-}
-
-static void a_change_that_a_half_repeats_outranks_what_it_replaced(void **state)
-{
-    cluster_with_halves();
-    is_half_committed("12", "repeated");
-    form("3");
-    change("3", "without-quorum1");
-    change("3", "without-quorum2");
-    is_half_committed("32", "other");
-    assert_null(find(1, "resources", "repeated"));
-    form("12");
-    forget();
-    request(0, CIB_OP_MODIFY, "resources", "<primitive id='repeated'/>", NULL);
-    work("12");
-    assert_true(told("replies to c: cib_modify 0"));
-    form("13");
-    assert_non_null(find(2, "resources", "repeated"));
-}
-
-/* The first change came with a higher admin_epoch, and one disk missed its commit. */
-static void an_epoch_that_begins_anew_forgets_the_old_one(void **state)
-{
-    const struct term half = {3, TERM_HALF, 7, 0};
-    struct offer behind = {.stamp = {.term = half, .committed = {500, 9}, .changed = {500, 9}}}, ahead;
-
-    stamp_change(&behind.stamp, 1, 1);
-    stamp_commit_saved(&behind.stamp, &half, 1, (struct place){500, 9});
-    ahead = behind;
-    stamp_change(&ahead.stamp, 2, 2);
-    stamp_commit_saved(&ahead.stamp, &half, 2, ahead.stamp.changed);
-    assert_true(stamp_compare(&ahead, &behind) > 0);
-}
-
 static void a_majority_without_quorum_loses_against_the_devices_choice(void **state)
 {
     cluster_of("123", 2);
@@ -679,9 +812,9 @@ static void expect_winner(const char *on_n1, const char *on_n2, int winner, bool
     }
 }
 
-static void who_changed_nothing_never_wins(void **state)
+static void who_changed_nothing_never_wins_against_changes_with_quorum(void **state)
 {
-    static const char *const nothing[] = {"", "sss", "d", "ddd"}, *const something[] = {"Q", "QQ", "q", "c"};
+    static const char *const nothing[] = {"", "sss", "d", "ddd"}, *const something[] = {"Q", "QQ", "Qq", "c"};
 
     for (size_t i = 0; i < G_N_ELEMENTS(nothing); i++) {
         for (size_t j = 0; j < G_N_ELEMENTS(something); j++) {
@@ -705,6 +838,7 @@ static void the_higher_epoch_wins_among_equals(void **state)
     expect_winner("Q", "Qq", 1, true);
     expect_winner("QQ", "ddQ", 1, true);
     expect_winner("q", "qq", 1, true);
+    expect_winner("q", "dd", 1, true);
     expect_winner("", "d", 1, false);
 }
 
@@ -725,22 +859,30 @@ static void a_copy_that_lacks_a_change_is_refused(void **state)
     assert_non_null(find(0, "resources", "n1-0"));
 }
 
+#define BEFORE_TERMS "v6 promise=2:a:7 committed=f foreign=0 terms="
+
 static void a_malformed_stamp_is_ignored(void **state)
 {
-    GString *too_long = g_string_new("2 2 majority 7 1 1 1 1 f");
+    g_autoptr(GString) many_marks = g_string_new(BEFORE_TERMS " marks=f"),
+                       many_terms = g_string_new(BEFORE_TERMS);
     g_autofree char *before = cib_core_stamp(nodes[0].core);
 
-    for (unsigned i = 0; i <= STAMP_MARKS; i++) {
-        g_string_append(too_long, " f");
+    for (unsigned i = 0; i < 2 * STAMP_TERMS; i++) {
+        g_string_append(many_marks, ",f");
+        g_string_append(many_terms, "2:a:open:0:1:1:1,");
     }
+    g_string_append(many_terms, "2:a:open:0:1:1:1 marks=f");
     const char *texts[] = {NULL,
                            "",
                            "2 2 majority 7 1 1 1 1",
-                           "2 2 most 7 1 1 1 1 f",
-                           "2 -2 majority 7 1 1 1 1 f",
-                           "9223372036854775807 2 majority 7 1 1 1 1 f",
                            "2 2 majority 7 1 1 1 1 f g",
-                           too_long->str};
+                           BEFORE_TERMS,
+                           BEFORE_TERMS "2:a:ajar:0:1:1:1 marks=f",
+                           BEFORE_TERMS "2:a:open:0:-1:1:1 marks=f",
+                           BEFORE_TERMS "9223372036854775807:a:open:0:1:1:1 marks=f",
+                           BEFORE_TERMS " marks=11111111111111111",
+                           many_marks->str,
+                           many_terms->str};
 
     for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
         g_autofree char *after = NULL;
@@ -749,7 +891,23 @@ static void a_malformed_stamp_is_ignored(void **state)
         after = cib_core_stamp(nodes[0].core);
         assert_string_equal(after, before);
     }
-    g_string_free(too_long, TRUE);
+}
+
+/* Release 0.3 wrote it. n2 has missed a change, and its daemons have raised its epoch. */
+static void a_stamp_of_format_5_still_shows_who_has_which_change(void **state)
+{
+    cluster_of("12", 1);
+    work_alone(1, "dddd");
+    for (int i = 0; i < 2; i++) {
+        g_free(hosts[i].stamp);
+        hosts[i].stamp = g_strdup(i == 0 ? "4 5 half:4 7 7 3 7 3 3d 1f 2e" : "4 4 majority 7 6 2 6 2 1f 2e");
+        restart(i);
+    }
+    form("1");
+    change("1", "a");
+    form("12");
+    assert_non_null(find(1, "resources", "a"));
+    assert_false(told("keeps"));
 }
 
 #define terms_test(function) cmocka_unit_test_setup_teardown(function, begin, end)
@@ -758,39 +916,45 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         terms_test(most_disks_have_it_first),
+        terms_test(a_change_in_a_settled_term_takes_one_write_and_two_messages),
         terms_test(a_term_is_promised_before_it_is_used),
         terms_test(what_is_not_written_does_not_wait),
-        terms_test(slow_disks_end_in_an_error_and_so_does_a_repetition),
+        terms_test(stalled_disks_hold_up_one_command_for_two_seconds),
+        terms_test(a_full_disk_of_two_holds_up_nothing),
+        terms_test(a_slow_disk_of_its_own_is_no_reason_to_warn),
+        terms_test(a_repetition_warns_until_the_change_is_durable),
+        terms_test(whoever_asks_for_it_gets_a_failure_after_ten_seconds),
+        terms_test(the_status_names_the_nodes_until_a_majority_has_the_change),
         terms_test(a_change_outlasts_the_loss_of_a_peer),
-        terms_test(a_node_that_was_cut_off_says_so),
-        terms_test(a_change_for_most_is_not_made_by_few),
-        terms_test(one_of_two_goes_on),
-        terms_test(one_of_two_that_was_away_says_so),
-        terms_test(nodes_without_a_cib_manager_have_no_disk),
-        terms_test(a_silent_member_is_no_disk_either),
+        terms_test(a_node_that_was_cut_off_warns),
+        terms_test(one_of_two_waits_only_for_its_own_disk),
+        terms_test(a_change_that_another_copy_replaces_fails),
+        terms_test(nodes_without_a_cib_manager_are_not_waited_for),
+        terms_test(a_silent_member_is_no_disk),
         terms_test(upstream_is_not_waited_for),
-        terms_test(an_earlier_release_confirms_and_gets_confirmations),
+        terms_test(an_earlier_release_and_this_one_take_each_other_for_upstream),
         terms_test(a_copy_without_a_stamp_counts_by_its_version),
-        terms_test(a_loss_costs_one_small_message_a_node),
+        terms_test(a_loss_costs_two_small_messages_and_a_write_a_node),
         terms_test(a_newcomer_gets_the_copy_and_what_overtakes_it),
         terms_test(a_newcomer_brings_its_configuration_and_the_status_stays),
         terms_test(the_status_of_the_majority_stays),
         terms_test(an_overtaken_copy_is_not_repeated_among_equals),
         terms_test(a_copy_that_does_not_come_is_asked_for_again),
-        terms_test(a_later_term_beats_a_higher_epoch),
-        terms_test(the_terms_of_another_cluster_do_not_count),
-        terms_test(a_later_majority_has_heard_of_a_half_but_the_other_half_has_not),
-        terms_test(a_half_commits_only_what_both_disks_have),
-        terms_test(a_change_that_a_half_repeats_outranks_what_it_replaced),
-        terms_test(an_epoch_that_begins_anew_forgets_the_old_one),
+        terms_test(an_acknowledged_change_beats_a_higher_epoch),
+        terms_test(an_old_node_does_not_undo_a_majority_that_lost_its_stamps),
+        terms_test(an_old_node_does_not_undo_a_majority_that_was_installed_again),
+        terms_test(an_old_node_does_not_undo_a_majority_that_was_restored),
+        terms_test(a_change_on_one_disk_does_not_undo_those_of_the_survivor),
+        terms_test(a_change_is_protected_through_many_changes_of_the_membership),
         terms_test(a_majority_without_quorum_loses_against_the_devices_choice),
         terms_test(a_file_without_a_stamp_keeps_its_epoch),
-        terms_test(who_changed_nothing_never_wins),
+        terms_test(who_changed_nothing_never_wins_against_changes_with_quorum),
         terms_test(changes_with_quorum_outweigh_those_without),
         terms_test(the_higher_epoch_wins_among_equals),
         terms_test(a_higher_admin_epoch_needs_no_quorum),
         terms_test(a_copy_that_lacks_a_change_is_refused),
         terms_test(a_malformed_stamp_is_ignored),
+        terms_test(a_stamp_of_format_5_still_shows_who_has_which_change),
     };
 
     return cmocka_run_group_tests_name("cib terms", tests, NULL, NULL);

@@ -1,8 +1,6 @@
 /* Scenarios of changes of the CIB, and of copies that meet again; disks.c has those with failing disks. */
 #include "tests/sim/cluster/scenarios/common.h"
 
-#include "pacemaker/common/results.h"
-
 static const struct change *last_change(const struct world *c)
 {
     return g_ptr_array_index(c->changes, c->changes->len - 1);
@@ -25,13 +23,13 @@ static bool change_is_not_heard(struct world *c)
     }
     admin_change(c, h);
     await_answer(c);
-    return expect(c, last_change(c)->rc == -PCMK_ERR_NO_QUORUM, "the administrator is not told of the doubt");
+    return expect(c, last_change(c)->warned, "the administrator is not told of the doubt");
 }
 
 /* It was on the disk of one node alone, and the others started without that one. */
 static bool change_outlives_its_node(struct world *c)
 {
-    c->plan.disk_ms = 2000;
+    c->plan.disk_ms = 800;
     for (unsigned round = 0; round < 12; round++) {
         admin_change(c, &c->host[round % c->n]);
         await_answer(c);
@@ -82,8 +80,8 @@ static struct host *alone_with_a_change(struct world *c)
 static bool two_changes_have_one_epoch(struct world *c)
 {
     admin_change(c, dc_of(c)); /* the first only creates, and has no new epoch */
-    await_answer(c);
-    c->plan.disk_ms = 2000;
+    seconds(c, 1);
+    c->plan.disk_ms = 800;
     for (unsigned round = 0; round < 6 && changes_are_kept(c); round++) {
         struct host *alone = alone_with_a_change(c), *one, *other;
 

@@ -3,6 +3,7 @@
 #include "tests/sim/cluster/scenarios/common.h"
 
 #define ANSWER_LIMIT_S 120u /* of the tools */
+#define PROMPT_MS 500u      /* for messages and a good disk */
 
 /* Three hosts in each of their roles. */
 static const unsigned roles[][3] = {{0, 1, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}};
@@ -37,9 +38,24 @@ static bool succeeds(struct world *c, struct host *h)
            !c->sim->failed;
 }
 
-static bool fails(struct world *c, struct host *h)
+/* The command succeeds with a warning, within so many milliseconds. */
+static bool warns_within(struct world *c, struct host *h, unsigned ms)
 {
-    return expect(c, change_and_wait(c, h)->rc != 0, "the change is acknowledged") && !c->sim->failed;
+    const struct change *change = change_and_wait(c, h);
+
+    return expect(c, change->rc == 0 && change->warned, "the change does not succeed with a warning") &&
+           expect(c, change->acked_at - change->asked_at <= ms * SIM_MS, "the command waits too long") &&
+           !c->sim->failed;
+}
+
+static bool warns(struct world *c, struct host *h)
+{
+    return warns_within(c, h, CIB_COMMIT_PATIENCE_MS + PROMPT_MS);
+}
+
+static bool shows_notice(struct host *h)
+{
+    return xml_find_below(xml_first(based_cib(h), "status"), "cib_unreplicated", 2) != NULL;
 }
 
 static void blackout(struct world *c)
@@ -82,7 +98,7 @@ static bool only_disk_is_lost(struct world *c, struct host *one, struct host *tw
         return false;
     }
     disk_set_health(three, DISK_STALLED);
-    if (!fails(c, one)) {
+    if (!warns(c, one) || !warns_within(c, one, PROMPT_MS) || !warns(c, two)) {
         return false;
     }
     blackout(c);
@@ -103,11 +119,16 @@ static bool disks_fill_up(struct world *c, struct host *one, struct host *two, s
         return false;
     }
     disk_set_health(three, DISK_FULL);
-    if (!fails(c, one) || !fails(c, two)) {
+    if (!warns_within(c, one, PROMPT_MS) || !warns_within(c, two, PROMPT_MS)) {
+        return false;
+    }
+    seconds(c, 1);
+    if (!expect(c, shows_notice(three), "the status does not show that changes are not durable")) {
         return false;
     }
     disk_set_health(two, DISK_GOOD);
-    return succeeds(c, one);
+    seconds(c, 70);
+    return expect(c, !shows_notice(three), "the notice stays") && succeeds(c, one);
 }
 
 static bool disks_are_full(struct world *c)
@@ -123,14 +144,14 @@ static bool failed_change_is_repeated_elsewhere(struct world *c)
     disk_set_health(&c->host[1], DISK_FULL);
     disk_set_health(&c->host[2], DISK_FULL);
     change = change_and_wait(c, &c->host[0]);
-    if (!expect(c, change->rc != 0, "the change is acknowledged")) {
+    if (!expect(c, change->warned, "the change is acknowledged")) {
         return false;
     }
     for (unsigned i = 0; i < c->n; i++) {
         const struct change *again = admin_repeat(&c->host[i], change);
 
         seconds(c, 30);
-        if (!expect(c, again->rc != 0, "the repeated change is acknowledged")) {
+        if (!expect(c, again->warned, "the repeated change is acknowledged")) {
             return false;
         }
     }
@@ -140,7 +161,7 @@ static bool failed_change_is_repeated_elsewhere(struct world *c)
 /* One vote is a quorum here, but the survivor of the two must have the change. */
 static bool one_of_two_disks_is_slow(struct world *c)
 {
-    c->plan.disk_ms = 1500;
+    c->plan.disk_ms = 600;
     for (unsigned round = 0; round < 12; round++) {
         const struct change *change = change_and_wait(c, &c->host[round % 2]);
 
@@ -191,67 +212,36 @@ static bool higher_epoch_has_grown_apart(struct world *c)
     return in_each_role(c, grows_apart);
 }
 
-/* Two of four hosts have the device's vote, and only the first gets their last changes. The second and the
- * third start again. */
-static bool first_half_diverges(struct world *c)
+/* The first two get back their disks of an earlier day, and are changed more often than the third, which was
+ * in later terms. */
+static bool is_restored(struct world *c, struct host *one, struct host *two, struct host *three)
 {
-    struct host *h = c->host;
+    xmlNode *snapshots[] = {xml_copy(one->disk), xml_copy(two->disk)};
+    const struct change *last = NULL;
 
-    host_power_off(&h[2], "power fails");
-    host_power_off(&h[3], "power fails");
-    seconds(c, 60);
-    if (!succeeds(c, &h[0])) {
-        return false;
+    for (unsigned i = 0; i < 3; i++) {
+        host_power_off(one, "power fails");
+        seconds(c, 30);
+        boot(one, NULL);
     }
-    piles_up_changes(c, &h[0]);
-    boot(&h[1], &h[2]);
-    return true;
-}
-
-/* Three others are a majority later, and have all that the half has acknowledged. */
-static bool half_has_grown_apart(struct world *c)
-{
-    struct host *h = c->host;
-
-    if (!first_half_diverges(c)) {
-        return false;
-    }
-    boot(&h[3], NULL);
-    return succeeds(c, &h[1]);
-}
-
-/* The majority's change is carried by a later half when it meets the copy of the earlier one. */
-static bool half_meets_an_earlier_half(struct world *c)
-{
-    struct host *h = c->host;
-
-    if (!half_has_grown_apart(c)) {
-        return false;
-    }
-    host_power_off(&h[3], "power fails");
-    seconds(c, 60);
-    if (!succeeds(c, &h[1])) {
-        return false;
-    }
+    change_and_wait(c, three);
     blackout(c);
-    boot(&h[0], &h[1]);
-    return succeeds(c, &h[1]);
+    xml_free(one->disk);
+    xml_free(two->disk);
+    one->disk = snapshots[0];
+    two->disk = snapshots[1];
+    ((struct change *)g_ptr_array_index(c->changes, c->changes->len - 1))->counts = false; /* given up */
+    boot(one, two);
+    for (unsigned i = 0; i < 5; i++) {
+        last = change_and_wait(c, one);
+    }
+    boot(three, NULL);
+    return expect(c, last->counts, "the restored nodes acknowledge nothing");
 }
 
-/* Changes that one half never acknowledged meet those of a later half, which shares a node with it. */
-static bool halves_share_a_node(struct world *c)
+static bool majority_is_restored(struct world *c)
 {
-    struct host *h = c->host;
-
-    if (!first_half_diverges(c)) {
-        return false;
-    }
-    if (!succeeds(c, &h[1])) {
-        return false;
-    }
-    blackout(c);
-    boot(&h[0], &h[1]);
-    return succeeds(c, &h[1]);
+    return in_each_role(c, is_restored);
 }
 
 /* The first node's unacknowledged change was made in a later ring than the others can remember. */
@@ -282,7 +272,7 @@ static bool ring_numbers_are_lost(struct world *c)
 /* Its corosync has quorum with a node whose Pacemaker has not started. */
 static bool is_changed_before_meeting(struct world *c, struct host *one, struct host *two, struct host *three)
 {
-    bool refused;
+    bool warned;
 
     host_power_off(one, "power fails");
     seconds(c, 30);
@@ -292,10 +282,10 @@ static bool is_changed_before_meeting(struct world *c, struct host *one, struct 
     blackout(c);
     three->corosync_only = true;
     boot(one, three);
-    refused = expect(c, host_quorate(one), "the two have no quorum") && fails(c, one) && fails(c, one);
+    warned = expect(c, host_quorate(one), "the two have no quorum") && warns(c, one) && warns(c, one);
     three->corosync_only = false;
     seconds(c, 60);
-    return refused && succeeds(c, one);
+    return warned && succeeds(c, one);
 }
 
 static bool manager_has_not_met_the_others(struct world *c)
@@ -336,7 +326,7 @@ static bool stale_node_has_quorum_alone(struct world *c)
 
         host_power_off(stale, "power fails");
         seconds(c, 30);
-        if (!succeeds(c, current)) {
+        if (!warns_within(c, current, PROMPT_MS)) {
             return false;
         }
         for (unsigned i = 0; i < 3; i++) {
@@ -350,7 +340,8 @@ static bool stale_node_has_quorum_alone(struct world *c)
             blackout(c);
         }
         boot(current, stale);
-        if (!changes_are_kept(c)) {
+        if (!expect(c, change_is_in(stale->disk, g_ptr_array_index(c->changes, c->changes->len - 1)),
+                    "the change of the current node is lost")) {
             return false;
         }
     }
@@ -400,13 +391,9 @@ const struct scenario disks_scenarios[] = {
      "a stale node has quorum alone by a quorum device"},
     {"disks/stale-with-new-disk", 85, 3, &unfenced, stale_node_has_quorum_with_a_new_disk,
      "a stale node has quorum with one whose disk is new"},
-    {"disks/half-diverged", 86, 4, &judged_unfenced, half_has_grown_apart,
-     "a copy has diverged in a half with the quorum device's vote"},
-    {"disks/half-meets-half", 87, 4, &judged_unfenced, half_meets_an_earlier_half,
-     "a copy that has diverged in a half meets a later half"},
-    {"disks/halves-share-a-node", 89, 4, &judged_unfenced, halves_share_a_node,
-     "changes that failed in a half meet those of a later half with one of its nodes"},
+    {"disks/restored-majority", 86, 3, &unfenced, majority_is_restored,
+     "two nodes are restored from snapshots and changed, and then the third returns"},
     {"disks/failed-change-repeated", 88, 3, &unfenced, failed_change_is_repeated_elsewhere,
-     "a change that has failed is repeated on each node"},
+     "a change that got a warning is repeated on each node"},
     {NULL},
 };
