@@ -16,6 +16,7 @@ LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_with_debian.py test
     tests/lab/test_bundle.py tests/lab/test_guest.py tests/lab/test_systemd_services.py \
     tests/lab/test_repair.py
 LONG_TESTS += tests/lab/test_fault_matrix.py
+EXTRA_DIST += tests/lab/unpacked.py
 EXTRA_DIST += tests/lab/cgroups.py tests/lab/sbd.py tests/lab/matrix_cluster.py tests/lab/matrix_faults.py
 EXTRA_DIST += tests/lab/lab tests/lab/lab.py tests/lab/pains.py tests/lab/cluster.py tests/lab/demo.py \
 	tests/lab/mixes.py tests/lab/tap.py tests/lab/power.py \

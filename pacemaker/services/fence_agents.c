@@ -18,6 +18,8 @@
 
 #define DEFAULT_TIMEOUT_S 120u
 #define METADATA_INPUT "action=metadata\n"
+#define VALIDATE_ACTION "validate-all"
+#define RENAMES_MAX 8u                   /* of one parameter; faulty metadata may have a cycle */
 
 /* ---- which there are ---- */
 
@@ -126,48 +128,92 @@ static bool is_internal(const char *name)
     return strcasecmp(name, "action") == 0 || strstr(name, "CRM_meta") != NULL || is_action_option(name);
 }
 
-static void put(GHashTable *lines, const char *name, const char *value)
-{
-    g_hash_table_replace(lines, g_strdup(name), g_strdup(value));
-}
-
 static const char *param(GHashTable *params, const char *name)
 {
     return params != NULL ? g_hash_table_lookup(params, name) : NULL;
 }
 
-static void put_target(GHashTable *lines, const char *agent, const char *target, const char *alias,
-                       const char *default_host_arg, unsigned nodeid, GHashTable *params)
+static bool declares(const xmlNode *metadata, const char *name)
 {
-    const char *host_arg = param(params, "pcmk_host_argument");
+    return xml_find(xml_first(metadata, "parameters"), "parameter", "name", name) != NULL;
+}
 
-    put(lines, "nodename", target);
-    if (nodeid > 0) {
-        char text[16];
-        g_snprintf(text, sizeof(text), "%u", nodeid);
-        put(lines, "nodeid", text);
+/* The parameter that replaces a deprecated one, in the notation of fence agents or of OCF 1.1; or NULL. */
+static const char *successor(const xmlNode *metadata, const char *name)
+{
+    const xmlNode *parameters = xml_first(metadata, "parameters");
+    const xmlNode *newer = xml_find(parameters, "parameter", "obsoletes", name);
+
+    if (newer == NULL) {
+        const xmlNode *own = xml_find(parameters, "parameter", "name", name);
+
+        newer = xml_first(xml_first(own, "deprecated"), "replaced-with");
     }
-    if (strcmp(agent, PLUGIN_AGENT) == 0 || is_plugin(agent)
-        || (host_arg != NULL && strcmp(host_arg, "none") == 0)) {
-        return;
+    return xml_get(newer, "name");
+}
+
+static const char *current_name(const xmlNode *metadata, const char *name)
+{
+    for (unsigned i = 0; i < RENAMES_MAX && successor(metadata, name) != NULL; i++) {
+        name = successor(metadata, name);
     }
-    if (host_arg == NULL) {
-        host_arg = default_host_arg != NULL ? default_host_arg : "port";
+    return name;
+}
+
+/* Add a value of the fencer's, unless that option is configured under any of its names. The configured value
+ * "dynamic" asks for the fencer's value, and is removed. */
+static void supply(GHashTable *supplied, GHashTable *configured, const xmlNode *metadata, const char *name,
+                   const char *value)
+{
+    const char *option = current_name(metadata, name);
+    bool wanted = true;
+    GHashTableIter iter;
+    gpointer other, other_value;
+
+    g_hash_table_iter_init(&iter, configured);
+    while (g_hash_table_iter_next(&iter, &other, &other_value)) {
+        if (strcmp(current_name(metadata, other), option) != 0) {
+            continue;
+        }
+        if (strcasecmp(other_value, "dynamic") == 0) {
+            g_hash_table_iter_remove(&iter);
+        } else {
+            wanted = false;
+        }
     }
-    const char *configured = param(params, host_arg);
-    if (configured == NULL || strcasecmp(configured, "dynamic") == 0) {
-        put(lines, host_arg, alias != NULL ? alias : target);
+    if (wanted) {
+        g_hash_table_replace(supplied, (gpointer)name, (gpointer)value);
     }
 }
 
+/* The parameter that gets the target, or NULL. */
+static const char *host_argument(const fence_call_t *call)
+{
+    const char *name = param(call->params, "pcmk_host_argument");
+
+    if (strcmp(call->agent, PLUGIN_AGENT) == 0 || is_plugin(call->agent)) {
+        return NULL;
+    }
+    if (name == NULL) {
+        return declares(call->metadata, "plug") && !declares(call->metadata, "port") ? "plug" : "port";
+    }
+    if (strcasecmp(name, "none") == 0) {
+        /* as on upstream, validation does not fail for want of a target */
+        return strcmp(call->action, VALIDATE_ACTION) == 0 ? "port" : NULL;
+    }
+    return name;
+}
+
+/* By name, but plug last: as on upstream, it counts when port is configured too. */
 static gint compare_names(gconstpointer a, gconstpointer b)
 {
-    return strcmp(a, b);
+    int order = (strcmp(a, "plug") == 0) - (strcmp(b, "plug") == 0);
+
+    return order != 0 ? order : strcmp(a, b);
 }
 
-static char *join_lines(GHashTable *lines)
+static void append_lines(GString *text, GHashTable *lines)
 {
-    GString *text = g_string_new(NULL);
     GList *names = g_list_sort(g_hash_table_get_keys(lines), compare_names);
 
     for (GList *item = names; item != NULL; item = item->next) {
@@ -175,39 +221,58 @@ static char *join_lines(GHashTable *lines)
                                (char *)g_hash_table_lookup(lines, item->data));
     }
     g_list_free(names);
-    return g_string_free(text, FALSE);
 }
 
-char *fence_agent_input(const char *agent, const char *action, const char *target, const char *alias,
-                        const char *default_host_arg, unsigned nodeid, GHashTable *params)
+/* The parameters for the agent; the strings are those of params. */
+static GHashTable *agent_params(GHashTable *params)
 {
-    GHashTable *lines = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    char *option = g_strdup_printf("pcmk_%s_action", action);
-    const char *own_action = param(params, option);
+    GHashTable *result = g_hash_table_new(g_str_hash, g_str_equal);
     GHashTableIter iter;
     gpointer name, value;
 
-    put(lines, "action", own_action != NULL ? own_action : action);
-    if (is_plugin(agent)) {
-        put(lines, "plugin", agent);
-    }
-    if (target != NULL) {
-        put_target(lines, agent, target, alias, default_host_arg, nodeid, params);
-    }
     if (params != NULL) {
         g_hash_table_iter_init(&iter, params);
         while (g_hash_table_iter_next(&iter, &name, &value)) {
-            /* the host parameter may be "dynamic": then what was put above stands */
-            bool dynamic = strcasecmp(value, "dynamic") == 0 && g_hash_table_contains(lines, name);
-            if (!is_internal(name) && !dynamic) {
-                put(lines, name, value);
+            if (!is_internal(name)) {
+                g_hash_table_insert(result, name, value);
             }
         }
     }
-    char *text = join_lines(lines);
-    g_hash_table_unref(lines);
-    g_free(option);
-    return text;
+    return result;
+}
+
+/* An agent takes several names for one option, such as plug and port, and obeys the last line. A value of the
+ * fencer's that followed the configured one would fence another machine. So the fencer supplies no option
+ * that is configured under any name in the metadata. Its lines also come first, which protects the configured
+ * value when the metadata is unknown or omits a name. */
+char *fence_agent_input(const fence_call_t *call)
+{
+    g_autoptr(GHashTable) supplied = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GHashTable) configured = agent_params(call->params);
+    g_autofree char *action_option = g_strdup_printf("pcmk_%s_action", call->action);
+    g_autofree char *nodeid = g_strdup_printf("%u", call->nodeid);
+    const char *own_action = param(call->params, action_option);
+    GString *text = g_string_new(NULL);
+
+    if (is_plugin(call->agent)) {
+        supply(supplied, configured, call->metadata, "plugin", call->agent);
+    }
+    if (call->target != NULL) {
+        const char *host_arg = host_argument(call);
+
+        supply(supplied, configured, call->metadata, "nodename", call->target);
+        if (call->nodeid > 0) {
+            supply(supplied, configured, call->metadata, "nodeid", nodeid);
+        }
+        if (host_arg != NULL) {
+            supply(supplied, configured, call->metadata, host_arg,
+                   call->alias != NULL ? call->alias : call->target);
+        }
+    }
+    g_string_append_printf(text, "action=%s\n", own_action != NULL ? own_action : call->action);
+    append_lines(text, supplied);
+    append_lines(text, configured);
+    return g_string_free(text, FALSE);
 }
 
 /* ---- running one without a main loop ---- */
@@ -323,11 +388,25 @@ proc_t *fence_agent_start_metadata(const char *agent, unsigned timeout_s, proc_d
     return proc;
 }
 
+/* NULL when the agent gives none. */
+static xmlNode *read_metadata(const char *agent, unsigned timeout_s)
+{
+    proc_result_t run = {0};
+    bool answered = run_agent(agent, METADATA_INPUT, timeout_s, &run) == 0 && run.exit_status == 0;
+    g_autofree char *text = answered ? touch_up(run.out) : NULL;
+
+    proc_result_clear(&run);
+    return text != NULL ? xml_parse(text, NULL) : NULL;
+}
+
 int fence_agent_validate(const char *rsc_id, const char *agent, GHashTable *params, unsigned timeout_s,
                          char **output, char **error_output)
 {
     proc_result_t run = {0};
-    char *input = fence_agent_input(agent, "validate-all", "node1", NULL, "port", 0, params);
+    XML_AUTO xmlNode *metadata = read_metadata(agent, timeout_s);
+    fence_call_t call = {
+        .agent = agent, .metadata = metadata, .action = VALIDATE_ACTION, .target = "node1", .params = params};
+    char *input = fence_agent_input(&call);
     int rc = run_agent(agent, input, timeout_s, &run);
 
     g_free(input);

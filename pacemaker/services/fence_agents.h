@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include <glib.h>
+#include <libxml/tree.h>
 #include "pacemaker/services/proc.h"
 
 #define FENCE_AGENT_DIR "/usr/sbin"
@@ -22,10 +23,17 @@ int fence_agent_take_metadata(const char *agent, const proc_result_t *run, char 
 int fence_agent_validate(const char *rsc_id, const char *agent, GHashTable *params, unsigned timeout_s,
                          char **output, char **error_output);
 
-/* What the agent reads on stdin: "name=value" lines for action on target (NULL = none). alias: what the host
- * map calls the target, or NULL. default_host_arg: "port", "plug", by the metadata. nodeid: > 0 when to be
- * passed. g_free(). */
-char *fence_agent_input(const char *agent, const char *action, const char *target, const char *alias,
-                        const char *default_host_arg, unsigned nodeid, GHashTable *params);
+typedef struct {
+    const char *agent;
+    const xmlNode *metadata;                     /* the agent's, NULL = unknown */
+    const char *action;
+    const char *target;                          /* NULL = none */
+    const char *alias;                           /* what the host map calls the target, or NULL */
+    unsigned nodeid;                             /* 0 = not to be passed */
+    GHashTable *params;                          /* the device's, or NULL */
+} fence_call_t;
+
+/* What the agent reads on stdin: "name=value" lines. g_free(). */
+char *fence_agent_input(const fence_call_t *call);
 
 #endif

@@ -28,4 +28,9 @@ tests_unit_pacemaker_test_processes_SOURCES = tests/unit/pacemaker/test_processe
 	pacemaker/pacemakerd/process.c pacemaker/pacemakerd/process.h
 tests_unit_pacemaker_test_processes_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_pacemaker_test_processes_LDADD = pacemaker/services/libservices.la $(CMOCKA_LIBS)
+check_PROGRAMS += tests/unit/pacemaker/test_fence_input
+TESTS += tests/unit/pacemaker/test_fence_input
+tests_unit_pacemaker_test_fence_input_SOURCES = tests/unit/pacemaker/test_fence_input.c
+tests_unit_pacemaker_test_fence_input_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_fence_input_LDADD = pacemaker/services/libservices.la $(CMOCKA_LIBS)
 endif

@@ -221,9 +221,6 @@ static void run_agent(command_t *command, int timeout_s)
 {
     device_t *device = command->device;
     const char *action = device_real_action(device, command->action);
-    const char *host_arg = (device->flags & DEVICE_PORT) != 0   ? "port"
-                           : (device->flags & DEVICE_PLUG) != 0 ? "plug"
-                                                                : "port";
     const char *alias = command->target != NULL ? device_alias(device, command->target) : NULL;
     GHashTable *params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     GHashTableIter iter;
@@ -243,8 +240,11 @@ static void run_agent(command_t *command, int timeout_s)
         log_info("Passing '%u' as nodeid with fence action '%s' targeting %s", command->nodeid, action,
                  command->target);
     }
-    char *input = fence_agent_input(device->agent, action, command->target, alias, host_arg,
-                                    device->wants_nodeid ? command->nodeid : 0, params);
+    fence_call_t call = {
+        .agent = device->agent, .metadata = metadata_known(device->agent), .action = action,
+        .target = command->target, .alias = alias, .nodeid = device->wants_nodeid ? command->nodeid : 0,
+        .params = params};
+    char *input = fence_agent_input(&call);
     char *path = fence_agent_path(device->agent);
     proc_spec_t spec = {
         .name = device->agent, .path = path, .input = input, .timeout_ms = (unsigned)timeout_s * 1000,

@@ -264,7 +264,7 @@ static bool params_within(const device_t *a, const device_t *b)
     while (g_hash_table_iter_next(&iter, &name, &value)) {
         const char *other = device_param(b, name);
 
-        if (!ignored_in_comparison(name) && (other == NULL || strcasecmp(other, value) != 0)) {
+        if (!ignored_in_comparison(name) && (other == NULL || strcmp(other, value) != 0)) {
             return false;
         }
     }

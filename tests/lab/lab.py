@@ -26,6 +26,7 @@ NET = ("10.77.0", "10.77.1")          # /24 of eth0 and eth1; host N is .N, the 
 HUB_OCTET = 254
 DOMAIN_PORTS = 5405
 PATIENCE = 4                          # limits of waiting are for a machine to itself; a busy one takes longer
+FENCING_LIBRARY = "/opt/lab/fencing.py"       # on every host, for agents/fence_lab
 LAYER_SIZE = "6g"                     # upper bound of the lab's tmpfs, not a reservation
 
 # What every kind of host has besides the stack under test
@@ -118,6 +119,13 @@ def chroot_of(lower, upper, work, mountpoint):
         for sub in ("/run", "/dev", "/proc", ""):
             unmount(mountpoint + sub)
         shutil.rmtree(work, ignore_errors=True)
+
+
+def fencing_library():
+    """The text of the library that Debian's fence agents are built on."""
+    import unpacked         # it needs this module
+    with open(unpacked.files("bookworm", "fence-agents") + "/usr/share/fence/fencing.py", "rb") as f:
+        return f.read()
 
 
 class Lab:
@@ -372,6 +380,7 @@ class Host:
                         for h in self.lab.state()["hosts"])
         self.write("/etc/hosts", "127.0.0.1 localhost\n::1 localhost\n" + names)
         self.write("/etc/fstab", "")
+        self.write(FENCING_LIBRARY, fencing_library())
         if self.stack in ("ours", "ours+shells", "ours+postgres", "ours13+shells"):
             run("systemd-sysusers", "--root=" + self.root)
             run("systemd-tmpfiles", "--root=" + self.root, "--create", "--exclude-prefix=/dev",

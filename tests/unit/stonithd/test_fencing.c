@@ -972,6 +972,19 @@ static void test_host_map(void **state)
     device_free(d);
 }
 
+static void test_letter_case_changes_a_device(void **state)
+{
+    device_t *old = device_new("d", "fence_x", NULL, params("plug", "vm-a", NULL), false);
+    device_t *same = device_new("d", "fence_x", NULL, params("plug", "vm-a", "CRM_meta_x", "1", NULL), false);
+    device_t *changed = device_new("d", "fence_x", NULL, params("plug", "VM-A", NULL), false);
+
+    assert_true(device_equal(old, same));
+    assert_false(device_equal(old, changed));
+    device_free(old);
+    device_free(same);
+    device_free(changed);
+}
+
 static void test_metadata(void **state)
 {
     XML_AUTO xmlNode *metadata = xml_parse(
@@ -1247,6 +1260,7 @@ int main(void)
         cmocka_unit_test(test_legacy_codes),
         cmocka_unit_test(test_lists),
         cmocka_unit_test(test_host_map),
+        cmocka_unit_test(test_letter_case_changes_a_device),
         cmocka_unit_test(test_metadata),
         cmocka_unit_test(test_delays_and_limits),
         cmocka_unit_test(test_unreadable_values),
