@@ -24,6 +24,7 @@ EXTRA_DIST += tests/lab/lab tests/lab/lab.py tests/lab/pains.py tests/lab/cluste
     tests/lab/agents/podman \
     $(LAB_TESTS)
 LAB_TESTS += tests/lab/test_log_lines.py
+LAB_TESTS += tests/lab/test_refresh.py
 LONG_TESTS += tests/lab/test_remote_certificates.py
 EXTRA_DIST += tests/lab/test_remote_certificates.py tests/lab/certificates.py
 LONG_TESTS += tests/lab/test_cross.py

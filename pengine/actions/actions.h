@@ -34,6 +34,7 @@ void pe_unpack_claims(pe_sched *s);
 void pe_fence_for_claims(pe_sched *s);
 void pe_probe_for_claims(pe_sched *s);
 void pe_block_for_claims(pe_sched *s);
+void pe_report_misnamed_claims(pe_sched *s); /* in the graph */
 
 /* ---- remote.c ---- */
 void pe_order_remote_actions(pe_sched *s);

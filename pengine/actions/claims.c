@@ -1,11 +1,16 @@
-/* The scheduler's rule for claims (doc/claims.md): where the history does not account for a claim, the state
- * of the resource on that node is unknown. The node is probed if it can be reached, and else fenced. Starts
- * and promotions wait for that. */
+/* The scheduler's rules for claims (doc/claims.md). It says what a claim names. Where the history does not
+ * account for a claim, the state of the resource on that node is unknown. The node is probed if it can be
+ * reached, and else fenced. Starts and promotions wait for that. */
 #include "pacemaker/common/config/claim.h"
 #include "pengine/actions/actions.h"
 #include "pengine/unpack/history.h"
 
-/* ---- which claims are in doubt ---- */
+/* ---- what a claim names ---- */
+
+static bool claim_counts(const xmlNode *claim)
+{
+    return claim_is_valid(claim) && !claim_is_released(claim);
+}
 
 static bool is_anonymous(const pe_rsc *r)
 {
@@ -50,12 +55,78 @@ static pe_rsc *claimed_resource(pe_sched *s, const char *id, const pe_node *n)
     return known != NULL ? known : r;
 }
 
+/* The name under which n has last recorded something for that primitive of an anonymous clone. */
+static const char *latest_name(pe_sched *s, const pe_rsc *r, const pe_node *n)
+{
+    const char *plain = pe_config_id(s, r), *name = plain;
+    int latest = -1;
+
+    xml_foreach(history, xml_first(xml_first(n->state, "lrm"), "lrm_resources"), "lrm_resource") {
+        const char *id = xml_id(history) != NULL ? xml_id(history) : "";
+
+        xml_foreach(op, strcmp(pe_base_name(s, id), plain) == 0 ? history : NULL, "lrm_rsc_op") {
+            if (claim_transition_of(op) > latest) {
+                latest = claim_transition_of(op);
+                name = id;
+            }
+        }
+    }
+    return name;
+}
+
+/* The name under which n reports on r. In an anonymous clone that has no instance number, unless the executor
+ * still knows one from the time when the clone was unique. */
+static const char *present_name(pe_sched *s, const char *claimed, const pe_rsc *r, const pe_node *n)
+{
+    bool runs_as_claimed;
+
+    if (r == NULL || !is_anonymous(r)) {
+        return claimed;
+    }
+    runs_as_claimed =
+        pe_runs_on(r, n) && (same_text(r->hname, claimed) || pe_history_of(s, n->name, claimed) != NULL);
+    return runs_as_claimed ? claimed : latest_name(s, r, n);
+}
+
+/* NULL: no evidence will ever come, since nobody probes what is not configured and has no history. */
+static const char *name_of_claim(pe_sched *s, const xmlNode *claim, const pe_node *n)
+{
+    const char *claimed = xml_get(claim, "rsc"), *name;
+    const pe_node *source = pe_node_by_name(s, xml_get(claim, "from"));
+    const pe_node *witness = source != NULL ? source : n;
+    const pe_rsc *r = claimed_resource(s, claimed, witness);
+
+    name = present_name(s, claimed, r, witness);
+    return (r != NULL && !r->orphan) || pe_history_of(s, n->name, name) != NULL ? name : NULL;
+}
+
+void pe_report_misnamed_claims(pe_sched *s)
+{
+    xml_foreach(claim, claims_of(s->cib), "claim") {
+        const pe_node *n = claim_counts(claim) ? pe_node_by_name(s, xml_get(claim, "node")) : NULL;
+        const char *name = n != NULL ? name_of_claim(s, claim, n) : NULL;
+
+        if (n != NULL && !same_text(name, xml_get(claim, "rsc"))) {
+            xmlNode *xml = xml_add(s->graph, CLAIM_MISNAMED);
+
+            xml_set(xml, "id", xml_id(claim));
+            xml_set(xml, "rsc", xml_get(claim, "rsc"));
+            xml_set(xml, "node", xml_get(claim, "node"));
+            xml_set(xml, "name", name);
+        }
+    }
+}
+
+/* ---- which claims are in doubt ---- */
+
 /* A stop, demotion or probe that was requested after the claim has a result, which the history shows as it
- * is. */
+ * is. The DC has not checked whether one under another name is from another partition, so that counts only
+ * where no probe is possible. */
 static bool is_answered(pe_sched *s, const xmlNode *claim, const pe_rsc *r, const pe_node *n)
 {
-    xml_foreach(op, pe_known_on(r, n) ? pe_history_of(s, n->name, xml_get(claim, "rsc")) : NULL,
-                "lrm_rsc_op") {
+    const char *name = pe_clean(n) ? xml_get(claim, "rsc") : present_name(s, xml_get(claim, "rsc"), r, n);
+
+    xml_foreach(op, pe_known_on(r, n) ? pe_history_of(s, n->name, name) : NULL, "lrm_rsc_op") {
         const char *task = xml_get(op, "operation");
         bool tells = history_is_probe(op) || same_text(task, "stop") ||
                      (claim_is_for_promotion(claim) && same_text(task, "demote") && pe_history_rc(op) == 0);
@@ -115,7 +186,7 @@ static void unpack_claim(pe_sched *s, const xmlNode *claim)
 void pe_unpack_claims(pe_sched *s)
 {
     xml_foreach(claim, claims_of(s->cib), "claim") {
-        if (claim_is_valid(claim) && !claim_is_released(claim)) {
+        if (claim_counts(claim)) {
             unpack_claim(s, claim);
         }
     }

@@ -242,4 +242,5 @@ void pe_make_graph(pe_sched *s)
         pe_open_circles(s);
     }
     keep_failures(s);
+    pe_report_misnamed_claims(s);
 }

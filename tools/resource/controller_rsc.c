@@ -17,6 +17,7 @@ static int send_with(controller_client_t *client, const char *task, const char *
     return controller_tell(client, request);
 }
 
+/* router NULL: the request is about the CIB alone. */
 static int resource_request(controller_client_t *client, const char *task, const char *node,
                             const char *router, const struct controller_rsc *rsc)
 {
@@ -26,7 +27,9 @@ static int resource_request(controller_client_t *client, const char *task, const
 
     xml_set(data, "transition-key", key);
     xml_set(data, "on_node", node);
-    if (g_ascii_strcasecmp(router, node) != 0) {
+    if (router == NULL) {
+        xml_set(data, "mode", "cib");
+    } else if (g_ascii_strcasecmp(router, node) != 0) {
         xml_set(data, "router_node", router);
     }
     primitive = xml_add(data, "primitive");
@@ -45,6 +48,11 @@ int controller_forget(controller_client_t *client, const char *node, const char 
                       const struct controller_rsc *rsc)
 {
     return resource_request(client, "lrm_delete", node, router, rsc);
+}
+
+int controller_forget_offline(controller_client_t *client, const char *node, const struct controller_rsc *rsc)
+{
+    return resource_request(client, "lrm_delete", node, NULL, rsc);
 }
 
 int controller_fail(controller_client_t *client, const char *node, const char *router,

@@ -83,6 +83,17 @@ static bool has_failure(const struct res *r, const pe_rsc *rsc, const pe_node *n
     return false;
 }
 
+/* A refresh of an offline node releases claims, which for such a node takes an order that names it. */
+static bool may_run_unseen(const pe_sched *s, const pe_node *n)
+{
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        if (s->doubts.v[i].node == n && pe_doubt_needs_fencing(&s->doubts.v[i])) {
+            return true;
+        }
+    }
+    return n->unclean;
+}
+
 static int forget_on(struct forget *f, pe_rsc *rsc, pe_node *n)
 {
     struct res *r = f->r;
@@ -93,8 +104,12 @@ static int forget_on(struct forget *f, pe_rsc *rsc, pe_node *n)
         out_info(r->out, "Dry run: skipping clean-up of %s on %s due to CIB_file", rsc->id, n->name);
         return 0;
     }
-    if (!n->online) {
-        return 0;                      /* nothing runs there that could answer */
+    if (r->node == NULL && !n->online && may_run_unseen(r->s, n)) {
+        if (!f->failures_only) {
+            out_err(r->out, "Skipping %s on %s, which has yet to be fenced (only if it is stopped there for "
+                    "certain, add --node %s)", rsc->id, n->name, n->name);
+        }
+        return 0;
     }
     rc = attrd_client_clear_failures(n->name, c.id, r->o.operation, r->o.interval, NULL,
                                      n->type == PE_REMOTE ? ATTRD_REMOTE : ATTRD_NONE);
@@ -103,7 +118,8 @@ static int forget_on(struct forget *f, pe_rsc *rsc, pe_node *n)
         return rc;
     }
     if (!f->failures_only || has_failure(r, rsc, n)) {
-        rc = controller_forget(f->controller, n->name, router_of(n), &c);
+        rc = n->online ? controller_forget(f->controller, n->name, router_of(n), &c)
+                       : controller_forget_offline(f->controller, n->name, &c);
         f->replies += rc == 0;
     }
     if (rc != 0) {

@@ -15,6 +15,13 @@
 #include "pacemaker/common/transition_key.h"
 #include "pacemaker/common/xml/xml.h"
 
+/* The scheduler alone interprets a claim's rsc, and reports in its graph where that is out of date:
+ *
+ *   <misnamed_claim id=".." rsc="db:0" node="b" [name="db"]/>
+ *
+ * Evidence for that claim comes under the other name. Without one, it names nothing any more. */
+#define CLAIM_MISNAMED "misnamed_claim"
+
 /* NULL: there are none, or a DC that does not keep them has taken over since they were written. */
 static inline xmlNode *claims_of(const xmlNode *cib)
 {

@@ -19,8 +19,10 @@ void lrm_disconnected(struct crmd *c);
 bool lrm_has_begun(const struct crmd *c); /* something that may run now */
 
 /* ---- requests ---- */
-void lrm_invoke(struct crmd *c, const xmlNode *msg);          /* §5.3 */
-void lrm_delete_cib_only(struct crmd *c, const xmlNode *msg); /* mode="cib" */
+void lrm_invoke(struct crmd *c, const xmlNode *msg); /* §5.3 */
+/* An administrator (who: user and node) vouches that the resource is not active on that offline node. */
+typedef void (*lrm_vouched_fn)(struct crmd *c, const char *rsc, const char *node, const char *who);
+void lrm_delete_cib_only(struct crmd *c, const xmlNode *msg, lrm_vouched_fn vouched); /* mode="cib" */
 /* key: the transition that asks for it, or NULL */
 void lrm_clear_last_failure(struct crmd *c, const char *node, const char *rsc, const char *op,
                             unsigned interval_ms, const char *key);
@@ -41,8 +43,6 @@ void lrm_record_slow(struct crmd *c); /* monitors that still have no result */
 void lrm_late_begin(struct crmd *c, xmlNode *lrm);
 /* ... is recorded again when that patch has put it into the CIB. */
 void lrm_late_stored(struct crmd *c, const xmlNode *patchset);
-/* The DC looks for what was cleaned up, unless it was removed from the configuration before: then we do. */
-void lrm_check_cleaned(struct crmd *c);
 /* After a join the histories of remote nodes are compared with the CIB, once all writes are answered. */
 void lrm_doubt_remotes(struct crmd *c);
 void lrm_check_remotes(struct crmd *c); /* they may be answered now */

@@ -38,7 +38,6 @@ struct exec_node {
     char *name; /* NULL = local */
     bool connected;
     GHashTable *history;        /* id -> struct rsc_history */
-    GHashTable *cleaned;        /* the same, of what was cleaned up and may run: see lrm_check_cleaned() */
     GHashTable *pending;        /* "RSC:CALLID" -> struct pending_op */
     GHashTable *deletions;      /* reference -> xmlNode request */
     struct remote_conn *remote; /* state of a remote node's connection, NULL for the local one */
@@ -120,10 +119,8 @@ bool lrm_lacks_witnesses(const struct crmd *c, const xmlNode *msg);
 
 /* ---- lrm_orphans.c ---- */
 /* resources: of the configuration, NULL when it could not be read. */
-typedef void (*lrm_configured_fn)(struct crmd *c, struct exec_node *node, const xmlNode *msg,
-                                  const char *rsc_id, const xmlNode *resources);
-void lrm_ask_configured(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id,
-                        lrm_configured_fn then);
+typedef void (*lrm_configured_fn)(struct crmd *c, struct exec_node *node, const xmlNode *resources);
+void lrm_ask_configured(struct crmd *c, struct exec_node *node, lrm_configured_fn then);
 bool lrm_may_be_left(const struct rsc_history *history);
 bool lrm_is_orphan(const struct exec_node *node, const char *rsc_id, const xmlNode *resources);
 /* Its failure is forgotten; the answer of its agent becomes its history. 0 or negative errno. */

@@ -12,7 +12,6 @@ static struct exec_node *exec_node_new(const char *name)
 
     node->name = g_strdup(name);
     node->history = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, history_free);
-    node->cleaned = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, history_free);
     node->pending = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, pending_free);
     node->deletions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)xml_free);
     return node;
@@ -21,7 +20,6 @@ static struct exec_node *exec_node_new(const char *name)
 void lrm_node_free(struct exec_node *node)
 {
     g_hash_table_destroy(node->history);
-    g_hash_table_destroy(node->cleaned);
     g_hash_table_destroy(node->pending);
     g_hash_table_destroy(node->deletions);
     g_free(node->name);

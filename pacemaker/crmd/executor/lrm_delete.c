@@ -45,25 +45,10 @@ static gboolean pending_of(gpointer id, gpointer value, gpointer rsc_id)
     return same_text(((struct pending_op *)value)->info.id, rsc_id);
 }
 
-static gboolean changes(gpointer key, gpointer value, gpointer rsc_id)
-{
-    return pending_of(key, value, rsc_id) && strcmp(((struct pending_op *)value)->op_type, "monitor") != 0;
-}
-
 static void forget_resource(struct crmd *c, struct exec_node *node, const char *rsc_id, const char *user)
 {
-    const struct rsc_history *history = g_hash_table_lookup(node->history, rsc_id);
-
     log_info("Removing resource %s from memory and history of %s", rsc_id, text_or(node->name, c->name));
-    if (history && !remote_is_connection(c, rsc_id)
-        && (lrm_may_be_left(history) || g_hash_table_find(node->pending, changes, (gpointer)rsc_id))) {
-        gpointer id, kept;
-
-        g_hash_table_steal_extended(node->history, rsc_id, &id, &kept);
-        g_hash_table_replace(node->cleaned, id, kept);
-    } else {
-        g_hash_table_remove(node->history, rsc_id);
-    }
+    g_hash_table_remove(node->history, rsc_id);
     history_erase(c, text_or(node->name, c->name), rsc_id, user);
     g_hash_table_foreach_remove(node->pending, pending_of, (gpointer)rsc_id);
 }
@@ -85,35 +70,13 @@ static void answer_waiting(struct crmd *c, struct exec_node *node, const char *r
     }
 }
 
-static void clean_up_deleted(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id,
-                             const xmlNode *resources)
+void lrm_resource_deleted(struct crmd *c, struct exec_node *node, const char *rsc_id)
 {
-    const struct rsc_history *history = g_hash_table_lookup(node->history, rsc_id);
-
-    (void)msg;
-    if (lrm_is_orphan(node, rsc_id, resources) && lrm_register(c, node, &history->info) == 0) {
-        history_erase(c, text_or(node->name, c->name), rsc_id, NULL);
-        lrm_probe_orphan(c, node, rsc_id);
-    } else {
-        forget_resource(c, node, rsc_id, NULL);
-    }
+    forget_resource(c, node, rsc_id, NULL);
     answer_waiting(c, node, rsc_id);
 }
 
-/* What it did last may have started it, and its configuration may be gone meanwhile. */
-void lrm_resource_deleted(struct crmd *c, struct exec_node *node, const char *rsc_id)
-{
-    const struct rsc_history *history = g_hash_table_lookup(node->history, rsc_id);
-
-    if (history && lrm_may_be_left(history)) {
-        lrm_ask_configured(c, node, NULL, rsc_id, clean_up_deleted);
-    } else {
-        forget_resource(c, node, rsc_id, NULL);
-        answer_waiting(c, node, rsc_id);
-    }
-}
-
-static void let_go(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id)
+static void unregister(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id)
 {
     const char *user = xml_get(msg, "crm_user");
     int rc = 0;
@@ -142,33 +105,10 @@ static void let_go(struct crmd *c, struct exec_node *node, const xmlNode *msg, c
     answer_waiting(c, node, rsc_id);
 }
 
-static void clean_up(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id,
-                     const xmlNode *resources)
-{
-    if (lrm_is_orphan(node, rsc_id, resources)) {
-        history_erase(c, text_or(node->name, c->name), rsc_id, NULL);
-        answer(c, node, msg, rsc_id, lrm_probe_orphan(c, node, rsc_id));
-    } else {
-        let_go(c, node, msg, rsc_id);
-    }
-}
-
-static void unregister(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id)
-{
-    const struct rsc_history *history = g_hash_table_lookup(node->history, rsc_id);
-
-    if (from_engine(msg) || remote_is_connection(c, rsc_id) || !node->connected || history == NULL
-        || !lrm_may_be_left(history)) {
-        let_go(c, node, msg, rsc_id);
-    } else {
-        lrm_ask_configured(c, node, msg, rsc_id, clean_up);
-    }
-}
-
 struct checked_delete {
     char *node, *rsc_id;
     xmlNode *msg;
-    bool cib_only;
+    lrm_vouched_fn vouched; /* only with mode="cib" */
 };
 
 static void checked_free(void *data)
@@ -181,9 +121,16 @@ static void checked_free(void *data)
     g_free(checked);
 }
 
+/* The engine deletes a history to end a shutdown lock, which says nothing about the resource. */
 static void delete_from_cib(struct crmd *c, const xmlNode *msg, const char *node, const char *rsc_id,
-                            const char *user)
+                            const char *user, lrm_vouched_fn vouched)
 {
+    if (!from_engine(msg)) {
+        g_autofree char *who = g_strdup_printf("%s on %s", text_or(xml_get(msg, "crm_user"), "root"), c->name);
+
+        log_notice("Forgetting %s on offline node %s by order of %s", rsc_id, node, who);
+        vouched(c, rsc_id, node, who);
+    }
     history_erase(c, node, rsc_id, user);
     answer(c, lrm_node_find(c, node), msg, rsc_id, 0);
 }
@@ -199,22 +146,30 @@ static void may_delete(struct crmd *c, int call_id, int rc, const xmlNode *outpu
     if (rc < 0 && rc != -ENXIO) {
         log_err("Not deleting history of %s as the user may not: %s", checked->rsc_id, pcmk_strerror(rc));
         answer(c, node, checked->msg, checked->rsc_id, rc);
-    } else if (checked->cib_only) {
+    } else if (checked->vouched) {
         delete_from_cib(c, checked->msg, text_or(checked->node, c->name), checked->rsc_id,
-                        xml_get(checked->msg, "crm_user"));
+                        xml_get(checked->msg, "crm_user"), checked->vouched);
     } else if (node) {
         unregister(c, node, checked->msg, checked->rsc_id);
     }
 }
 
+/* Where there is no history to delete, it is the claims that the user must be allowed to change. */
+static char *history_or_claims(const char *history, const char *node, const char *rsc_id)
+{
+    return g_strdup_printf("%s|/cib/status/claims/claim[@node='%s'][@rsc='%s' or starts-with(@rsc,'%s:')]"
+                           "[not(@released)][not(%s)]", history, node, rsc_id, rsc_id, history);
+}
+
 /* A dry run of deleting the resource's history (rsc_id NULL: that of all) as the requesting user. */
 static void try_as_user(struct crmd *c, const xmlNode *msg, const char *node, const char *rsc_id,
-                        bool cib_only, core_cib_done_fn then)
+                        lrm_vouched_fn vouched, core_cib_done_fn then)
 {
     struct checked_delete *checked = g_new0(struct checked_delete, 1);
     g_autofree char *which = rsc_id ? g_strdup_printf("[@id='%s']", rsc_id) : g_strdup("");
-    char *xpath =
+    g_autofree char *history =
         g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource%s", text_or(node, c->name), which);
+    char *xpath = vouched ? history_or_claims(history, node, rsc_id) : g_strdup(history);
     struct crmd_cib_call call = {
         .op = "cib_delete", .section = xpath, .user = xml_get(msg, "crm_user"),
         .options = CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE | CIB_DRYRUN,
@@ -223,7 +178,7 @@ static void try_as_user(struct crmd *c, const xmlNode *msg, const char *node, co
     checked->node = g_strdup(node);
     checked->rsc_id = g_strdup(rsc_id);
     checked->msg = xml_copy(msg);
-    checked->cib_only = cib_only;
+    checked->vouched = vouched;
     core_cib_call_full(c, &call, then, checked, checked_free);
     g_free(xpath);
 }
@@ -243,11 +198,11 @@ void lrm_delete(struct crmd *c, struct exec_node *node, const xmlNode *msg, cons
     if (privileged_user(xml_get(msg, "crm_user"))) {
         unregister(c, node, msg, rsc_id);
     } else {
-        try_as_user(c, msg, node->name, rsc_id, false, may_delete);
+        try_as_user(c, msg, node->name, rsc_id, NULL, may_delete);
     }
 }
 
-void lrm_delete_cib_only(struct crmd *c, const xmlNode *msg)
+void lrm_delete_cib_only(struct crmd *c, const xmlNode *msg, lrm_vouched_fn vouched)
 {
     const xmlNode *data = message_data(msg);
     const char *node = xml_get(data, "on_node");
@@ -257,9 +212,9 @@ void lrm_delete_cib_only(struct crmd *c, const xmlNode *msg)
     if (node == NULL || rsc_id == NULL) {
         log_err("Ignoring deletion request without %s", node ? "resource" : "node");
     } else if (privileged_user(user)) {
-        delete_from_cib(c, msg, node, rsc_id, NULL);
+        delete_from_cib(c, msg, node, rsc_id, NULL, vouched);
     } else {
-        try_as_user(c, msg, node, rsc_id, true, may_delete);
+        try_as_user(c, msg, node, rsc_id, vouched, may_delete);
     }
 }
 
@@ -277,7 +232,7 @@ static void probe_orphans(struct crmd *c, struct exec_node *node)
     g_list_free(names);
 }
 
-/* What is left of its history then are orphans. */
+/* resources: those of the configuration, if what is not among them is to be kept and probed; else NULL. */
 static void reprobe_node(struct crmd *c, struct exec_node *node, const xmlNode *resources)
 {
     reprobe_resources(c, node, resources);
@@ -314,16 +269,14 @@ static void reprobe_resources(struct crmd *c, struct exec_node *node, const xmlN
     g_list_free(names);
 }
 
-static void reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id,
-                    const xmlNode *resources)
+static void reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg)
 {
     const char *from = xml_get(msg, "crm_sys_from");
     const char *name = text_or(node->name, c->name);
     struct crmd_attr probed = {"probe_complete", NULL};
 
-    (void)rsc_id;
     log_notice("Forcing the status of all resources to be redetected");
-    reprobe_node(c, node, resources);
+    reprobe_node(c, node, NULL);
     c->ops.attr_update(c->arg, name, node->name != NULL, &probed, 1);
     if (!same_text(from, SYS_PENGINE) && !same_text(from, SYS_TENGINE)) {
         xmlNode *reply XML_AUTO =
@@ -333,17 +286,10 @@ static void reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg, 
     }
 }
 
-static void look_again(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id,
-                       const xmlNode *resources)
-{
-    (void)msg;
-    (void)rsc_id;
-    reprobe_node(c, node, resources);
-}
-
+/* No administrator has ordered this, so what has to be stopped as an orphan must not be forgotten. */
 void lrm_look_again(struct crmd *c, struct exec_node *node)
 {
-    lrm_ask_configured(c, node, NULL, NULL, look_again);
+    lrm_ask_configured(c, node, reprobe_node);
 }
 
 static void may_reprobe(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
@@ -356,16 +302,16 @@ static void may_reprobe(struct crmd *c, int call_id, int rc, const xmlNode *outp
                 xml_get(checked->msg, "crm_user"), pcmk_strerror(rc));
         answer(c, node, checked->msg, "all", rc);
     } else if (node) {
-        lrm_ask_configured(c, node, checked->msg, NULL, reprobe);
+        reprobe(c, node, checked->msg);
     }
 }
 
 void lrm_reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg)
 {
     if (privileged_user(xml_get(msg, "crm_user"))) {
-        lrm_ask_configured(c, node, msg, NULL, reprobe);
+        reprobe(c, node, msg);
     } else {
-        try_as_user(c, msg, node->name, NULL, false, may_reprobe);
+        try_as_user(c, msg, node->name, NULL, NULL, may_reprobe);
     }
 }
 

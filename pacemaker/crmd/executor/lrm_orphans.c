@@ -1,13 +1,12 @@
-/* Cleaning up what may run here but is not configured any more. The DC asks agents only about what is
- * configured, so what is merely forgotten would run for ever: this node asks the agent itself. */
+/* Orphans on a remote node whose history the controller discards as stale. The DC probes only what is
+ * configured, so they would run for ever: this node probes them itself. */
 #include "pacemaker/crmd/executor/executor_private.h"
 
 #define PROBE_KEY "0:0:7:00000000-0000-0000-0000-000000000000"
 #define PROBE_TIMEOUT_MS 20000u
 
 struct question {
-    char *node, *rsc_id; /* node NULL = local */
-    xmlNode *msg;
+    char *node;
     lrm_configured_fn then;
 };
 
@@ -16,8 +15,6 @@ static void question_free(void *data)
     struct question *question = data;
 
     g_free(question->node);
-    g_free(question->rsc_id);
-    xml_free(question->msg);
     g_free(question);
 }
 
@@ -28,18 +25,15 @@ static void resources_read(struct crmd *c, int call_id, int rc, const xmlNode *o
 
     (void)call_id;
     if (node) {
-        question->then(c, node, question->msg, question->rsc_id, rc == 0 ? output : NULL);
+        question->then(c, node, rc == 0 ? output : NULL);
     }
 }
 
-void lrm_ask_configured(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id,
-                        lrm_configured_fn then)
+void lrm_ask_configured(struct crmd *c, struct exec_node *node, lrm_configured_fn then)
 {
     struct question *question = g_new0(struct question, 1);
 
     question->node = g_strdup(node->name);
-    question->rsc_id = g_strdup(rsc_id);
-    question->msg = xml_copy(msg);
     question->then = then;
     core_cib_call(c, "cib_query", "resources", NULL, CIB_SCOPE_LOCAL, resources_read, question,
                   question_free);
@@ -113,40 +107,4 @@ int lrm_probe_orphan(struct crmd *c, struct exec_node *node, const char *rsc_id)
                               timeout_ms ? timeout_ms : PROBE_TIMEOUT_MS, 0, params);
     g_hash_table_unref(params);
     return call_id > 0 ? 0 : call_id < 0 ? call_id : -EIO;
-}
-
-static void look_for_cleaned(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id,
-                             const xmlNode *resources)
-{
-    GHashTableIter iter;
-    gpointer id, history;
-
-    (void)msg;
-    (void)rsc_id;
-    g_hash_table_iter_init(&iter, node->cleaned);
-    while (resources && g_hash_table_iter_next(&iter, &id, &history)) {
-        const struct lrmd_rsc_info *info = &((struct rsc_history *)history)->info;
-
-        if (g_hash_table_contains(node->history, id)) {
-            g_hash_table_iter_remove(&iter);
-        } else if (!configured(resources, id, strcspn(id, ":"))) {
-            g_hash_table_iter_steal(&iter);
-            g_hash_table_insert(node->history, id, history);
-            if (lrm_register(c, node, info) == 0) {
-                lrm_probe_orphan(c, node, id);
-            }
-        }
-    }
-}
-
-static void check_node(struct crmd *c, struct exec_node *node)
-{
-    if (node->connected && g_hash_table_size(node->cleaned) > 0) {
-        lrm_ask_configured(c, node, NULL, NULL, look_for_cleaned);
-    }
-}
-
-void lrm_check_cleaned(struct crmd *c)
-{
-    lrm_foreach_node(c, check_node);
 }

@@ -528,7 +528,6 @@ static void connect_now(struct crmd *c, struct exec_node *node)
 static void forget_history(struct exec_node *node)
 {
     g_hash_table_remove_all(node->history);
-    g_hash_table_remove_all(node->cleaned);
     g_hash_table_remove_all(node->pending);
     g_hash_table_remove_all(node->deletions);
 }
@@ -541,18 +540,12 @@ static void disconnect(struct crmd *c, struct exec_node *node)
     }
 }
 
-/* A connection is also stopped before its node was probed, as when quorum is lost. */
+/* What was cleaned up there and has yet to be probed is not in the history, but it has a claim. */
 static bool may_be_in_use(const struct exec_node *node)
 {
     GHashTableIter iter;
-    gpointer id, history;
+    gpointer history;
 
-    g_hash_table_iter_init(&iter, node->cleaned);
-    while (g_hash_table_iter_next(&iter, &id, NULL)) {
-        if (!g_hash_table_contains(node->history, id)) {
-            return true;
-        }
-    }
     g_hash_table_iter_init(&iter, node->history);
     while (g_hash_table_iter_next(&iter, NULL, &history)) {
         if (lrm_may_be_left(history)) {

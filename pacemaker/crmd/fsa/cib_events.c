@@ -52,17 +52,6 @@ static bool touches_options(const xmlNode *patchset)
     return false;
 }
 
-static bool removes_configuration(const xmlNode *patchset)
-{
-    xml_foreach(change, patchset, "change") {
-        if (same_text(xml_get(change, "operation"), "delete") &&
-            g_str_has_prefix(text_or(xml_get(change, "path"), ""), "/cib/configuration")) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Something below the state of our node whose path ends like that. */
 static bool removes_ours(const struct crmd *c, const xmlNode *patchset, const char *ending)
 {
@@ -106,9 +95,6 @@ void crmd_cib_diff(crmd_t *c, int rc, const xmlNode *patchset)
     watchdog_cib_changed(c, patchset);
     claims_cib_changed(c, patchset);
     lrm_late_stored(c, patchset);
-    if (removes_configuration(patchset)) {
-        lrm_check_cleaned(c);
-    }
     if (c->first_join_done && c->state != S_STOPPING) {
         mind_our_attributes(c, patchset);
     }

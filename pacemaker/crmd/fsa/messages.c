@@ -375,7 +375,7 @@ static void handle_lrm_request(struct crmd *c, xmlNode *msg, enum fsa_cause caus
 {
     if (is_system(xml_get(msg, "crm_task"), "lrm_delete")
         && is_system(xml_get(message_data(msg), "mode"), "cib")) {
-        lrm_delete_cib_only(c, msg);
+        lrm_delete_cib_only(c, msg, claims_release_by_order);
         return;
     }
     xml_set(msg, "crm_sys_to", SYS_LRMD);

@@ -22,6 +22,35 @@ static int last_transition(const struct crmd *c)
     return c->te->next_transition - 1;
 }
 
+/* ---- rule 6: the scheduler says what a claim names ---- */
+
+static struct claim *find_by_id(const struct crmd *c, const xmlNode *xml)
+{
+    struct claim *claim = claim_is_valid(xml) ? claims_at(c, xml_get(xml, "rsc"), xml_get(xml, "node")) : NULL;
+
+    while (claim != NULL && strcmp(claim->id, xml_id(xml)) != 0) {
+        claim = claim->next;
+    }
+    return claim;
+}
+
+static void correct_names(struct crmd *c, const xmlNode *graph)
+{
+    xml_foreach(xml, graph, CLAIM_MISNAMED) {
+        struct claim *claim = find_by_id(c, xml), renamed;
+
+        if (claim == NULL) {
+            continue;
+        }
+        renamed = *claim;
+        renamed.rsc = (char *)xml_get(xml, "name");
+        if (renamed.rsc != NULL) {
+            claim_make(c, &renamed);
+        }
+        claim_release(c, claim, renamed.rsc != NULL ? "it is renamed" : "the resource was removed");
+    }
+}
+
 /* ---- rule 1: claim first ---- */
 
 /* False: the action activates nothing. */
@@ -80,6 +109,7 @@ static void claim_ahead(struct te_action *action, void *c)
 
 void claims_graph_begins(struct crmd *c)
 {
+    correct_names(c, c->te->graph->xml);
     graph_foreach(c->te->graph, claim_ahead, c);
 }
 
@@ -228,7 +258,6 @@ struct review {
     struct crmd *c;
     GHashTable *states;    /* node -> node_state */
     GHashTable *histories; /* node_state -> (resource -> lrm_resource), made when needed */
-    GHashTable *names;     /* of the configured resources */
     bool lost_node;        /* one that has not been fenced */
 };
 
@@ -256,33 +285,6 @@ static const xmlNode *history_of(struct review *review, const char *rsc, const c
         }
     }
     return index != NULL ? g_hash_table_lookup(index, rsc) : NULL;
-}
-
-static void add_names(GHashTable *names, const xmlNode *parent)
-{
-    xml_foreach(rsc, parent, NULL) {
-        if (xml_id(rsc) != NULL && (xml_is(rsc, "primitive") || xml_is(rsc, "bundle"))) {
-            g_hash_table_add(names, g_strdup(xml_id(rsc)));
-        }
-        if (!xml_is(rsc, "primitive")) {
-            add_names(names, rsc);
-        }
-    }
-}
-
-/* The parts of a bundle are named after it. */
-static bool is_configured(const struct review *review, const char *rsc)
-{
-    g_autofree char *name = g_strndup(rsc, rsc_id_length(rsc));
-    char *dash;
-
-    while (!g_hash_table_contains(review->names, name)) {
-        if ((dash = strrchr(name, '-')) == NULL) {
-            return false;
-        }
-        *dash = '\0';
-    }
-    return true;
 }
 
 /* Rule 4. Another copy of the CIB has other transition numbers, so what comes from there counts from now. */
@@ -350,8 +352,8 @@ static void review_claim(struct review *review, struct claim *claim)
     struct crmd *c = review->c;
     const xmlNode *history = history_of(review, claim->rsc, claim->node);
 
-    if (!node_known(c, claim->node) || (history == NULL && !is_configured(review, claim->rsc))) {
-        claim_release(c, claim, "the node or the resource was removed");
+    if (!node_known(c, claim->node)) {
+        claim_release(c, claim, "the node was removed");
         return;
     }
     if (claim->from != NULL && has_ended(review, claim)) {
@@ -470,7 +472,6 @@ void claims_review(struct crmd *c, xmlNode *cib)
         .c = c,
         .states = name_table(NULL),
         .histories = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_hash_table_destroy),
-        .names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
     };
     xmlNode *status = xml_first(cib, "status"), *claims;
     g_autoptr(GPtrArray) all = NULL;
@@ -478,7 +479,6 @@ void claims_review(struct crmd *c, xmlNode *cib)
 
     release_unused(c);
     released = merge_stored(c, claims_of(cib));
-    add_names(review.names, xml_first(xml_first(cib, "configuration"), "resources"));
     review_all(&review, status);
     if (released > (review.lost_node ? RELEASED_KEPT_FOR_LOST : RELEASED_KEPT)) {
         core_cib_call(c, "cib_delete", "/cib/status/claims/claim[@released]", NULL,
@@ -495,5 +495,4 @@ void claims_review(struct crmd *c, xmlNode *cib)
     }
     g_hash_table_destroy(review.states);
     g_hash_table_destroy(review.histories);
-    g_hash_table_destroy(review.names);
 }

@@ -2,9 +2,11 @@
  * until it sees them released. A claim that merely disappears, as when the CIB is replaced, is still
  * remembered, and the next join brings it back to the DC. So the copies of all partitions merge by union. */
 #include "pacemaker/common/config/claim.h"
+#include "pacemaker/common/op_key.h"
 #include "pacemaker/crmd/transition/claims.h"
 
 #define CLAIMS_PATH "/cib/status/claims"
+#define VALID_CLAIMS_PATH CLAIMS_PATH "[@dc=/cib/@dc-uuid]"
 #define MAX_PLACES 1000000u
 #define MAX_CLAIMS_OF_PLACE 64u
 
@@ -276,16 +278,25 @@ void claims_take_over(struct crmd *c, xmlNode *cib)
 
 /* ---- reading ---- */
 
+/* The DC reads the claims before each decision. An order may have changed nothing else in the CIB. */
+static void decide_after_order(struct crmd *c, const xmlNode *claim)
+{
+    if (claim_is_valid(claim) && xml_get(claim, "released-by") != NULL) {
+        log_notice("The claim for %s on %s is released by order of %s", xml_get(claim, "rsc"),
+                   xml_get(claim, "node"), xml_get(claim, "released-by"));
+        te_abort(c, SCORE_INF, DONE_RESTART, "Claim released by an administrator", NULL);
+    }
+}
+
 void claims_cib_changed(struct crmd *c, const xmlNode *patchset)
 {
-    if (!c->te->claims->kept || crmd_has(c, F_THE_DC)) { /* the DC reads them before each decision */
-        return;
-    }
-    xml_foreach(change, patchset, "change") {
+    xml_foreach(change, c->te->claims->kept ? patchset : NULL, "change") {
         const xmlNode *result = xml_first(change, "change-result");
         const xmlNode *element = xml_first(result != NULL ? result : change, NULL);
 
-        if (xml_is(element, "claim")) {
+        if (crmd_has(c, F_THE_DC)) {
+            decide_after_order(c, xml_is(element, "claim") ? element : NULL);
+        } else if (xml_is(element, "claim")) {
             claim_learn(c, element);
         } else if (xml_is(element, "claims")) {
             learn_all(c, element);
@@ -306,7 +317,7 @@ static void stored_read(struct crmd *c, int call_id, int rc, const xmlNode *outp
 
 static void read_stored(struct crmd *c, const char *fenced)
 {
-    core_cib_call(c, "cib_query", CLAIMS_PATH "[@dc=/cib/@dc-uuid]", NULL, CIB_XPATH | CIB_SCOPE_LOCAL,
+    core_cib_call(c, "cib_query", VALID_CLAIMS_PATH, NULL, CIB_XPATH | CIB_SCOPE_LOCAL,
                   stored_read, g_strdup(fenced), g_free);
 }
 
@@ -316,6 +327,62 @@ void claims_release_stored(struct crmd *c, const char *node)
         claims_node_fenced(c, node);
     } else {
         read_stored(c, node);
+    }
+}
+
+/* ---- an administrator's order ---- */
+
+struct order {
+    char *rsc, *node, *who;
+};
+
+static void order_free(void *data)
+{
+    struct order *order = data;
+
+    g_free(order->rsc);
+    g_free(order->node);
+    g_free(order->who);
+    g_free(order);
+}
+
+/* A name without an instance number stands for every instance. */
+static bool order_covers(const struct order *order, const struct claim *claim)
+{
+    g_autofree char *base = g_strndup(claim->rsc, rsc_id_length(claim->rsc));
+
+    return same_text(claim->node, order->node) &&
+           (same_text(claim->rsc, order->rsc) || same_text(base, order->rsc));
+}
+
+/* stored: the CIB's claims, if this controller has not read them before. */
+static void obey(struct crmd *c, int call_id, int rc, const xmlNode *stored, void *data)
+{
+    const struct order *order = data;
+    g_autoptr(GPtrArray) all = NULL;
+
+    learn_all(c, rc == 0 ? stored : NULL);
+    all = claims_all(c);
+    for (guint i = 0; i < all->len; i++) {
+        if (order_covers(order, all->pdata[i])) {
+            claim_release(c, all->pdata[i], "an administrator has refreshed it");
+            xml_set(xml_first(c->te->claims->update, "claims")->last, "released-by", order->who);
+        }
+    }
+    claims_write(c);
+}
+
+void claims_release_by_order(struct crmd *c, const char *rsc, const char *node, const char *who)
+{
+    struct order *order = g_new(struct order, 1);
+
+    *order = (struct order){g_strdup(rsc), g_strdup(node), g_strdup(who)};
+    if (c->te->claims->kept) {
+        obey(c, 0, 0, NULL, order);
+        order_free(order);
+    } else {
+        core_cib_call(c, "cib_query", VALID_CLAIMS_PATH, NULL, CIB_XPATH | CIB_SCOPE_LOCAL, obey, order,
+                      order_free);
     }
 }
 

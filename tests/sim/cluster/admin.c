@@ -86,6 +86,15 @@ void admin_standby(struct host *h, const char *node, bool on)
     modify(h, "nodes", text);
 }
 
+void admin_option(struct host *h, const char *name, const char *value)
+{
+    g_autofree char *text = g_strdup_printf("<cluster_property_set id='cib-bootstrap-options'><nvpair "
+                                            "id='opt-%s' name='%s' value='%s'/></cluster_property_set>",
+                                            name, name, value);
+
+    modify(h, "crm_config", text);
+}
+
 void admin_wish(struct host *h, const struct host *node)
 {
     char text[400];
@@ -186,11 +195,16 @@ void admin_tidy(struct host *h)
 
 static const char *const replaced_sections[] = {"constraints", "resources", "nodes"};
 
+void admin_replace(struct host *h, const char *section, const xmlNode *xml)
+{
+    call(h, CIB_OP_REPLACE, section, xml, CIB_OPT_NONE, NULL);
+}
+
 static void query_done(struct host *h, int rc, const xmlNode *output, void *arg)
 {
     if (rc == 0 && output != NULL) {
         note(h, "administrator: replaces section %s by what it is", (const char *)arg);
-        call(h, CIB_OP_REPLACE, arg, output, CIB_OPT_NONE, NULL);
+        admin_replace(h, arg, output);
     }
 }
 
@@ -200,6 +214,12 @@ static bool has_joined(struct host *h)
     crmd_t *core = controld_core(h);
 
     return core != NULL && crmd_dc(core) != NULL && strcmp(crmd_state_name(core), "S_PENDING") != 0;
+}
+
+bool admin_can_work(struct host *h)
+{
+    return h->node->paused_until <= h->cluster->sim->now && daemon_of(h, BASED)->serving && host_quorate(h) &&
+           has_joined(h);
 }
 
 static void replace_section(struct host *h)
@@ -226,23 +246,25 @@ static void clear_failures(struct host *h)
 }
 
 /* crm_resource --refresh */
-static void forget_resource(struct host *h, const char *node, const xmlNode *lrm_resource)
+static void forget_resource(struct host *h, const char *node, const xmlNode *lrm_resource, bool offline)
 {
     XML_AUTO xmlNode *data = NULL;
-    const struct host *router = host_find(h->cluster, node);
+    struct host *target = host_find(h->cluster, node);
+    const struct host *router = target != NULL && host_is_remote(target) ? remote_router(target) : target;
     xmlNode *msg, *rsc, *attributes;
 
-    if (router != NULL && host_is_remote(router)) {
-        router = remote_router(host_find(h->cluster, node));
-    }
     if (router == NULL) {
         return;
+    }
+    if (g_strcmp0(xml_id(lrm_resource), "extra") == 0) {
+        target->history_lost_at = h->cluster->sim->now;
     }
     data = xml_new("rsc_op");
     msg = message_request("lrm_delete", NULL, router->name, "crmd", "crm_resource", "1");
 
     xml_set(data, "transition-key", "0:1:0:xxxxxxxx-xrsc-opxx-xcrm-resourcexxxx");
     xml_set(data, "on_node", node);
+    xml_set(data, "mode", offline ? "cib" : NULL);
     rsc = xml_add(data, "primitive");
     xml_set(rsc, "id", xml_id(lrm_resource));
     xml_set(rsc, "class", xml_get(lrm_resource, "class"));
@@ -255,7 +277,7 @@ static void forget_resource(struct host *h, const char *node, const xmlNode *lrm
     controld_request(h, msg);
 }
 
-void admin_refresh(struct host *h, const char *node)
+static void refresh(struct host *h, const char *node, const char *prefix, bool offline)
 {
     const xmlNode *cib = based_cib(h);
     const xmlNode *state = xml_find(xml_first(cib, "status"), "node_state", "uname", node);
@@ -265,8 +287,25 @@ void admin_refresh(struct host *h, const char *node)
     }
     note(h, "administrator: refresh %s", node);
     xml_foreach (rsc, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
-        forget_resource(h, node, rsc);
+        if (g_str_has_prefix(xml_id(rsc), prefix)) {
+            forget_resource(h, node, rsc, offline);
+        }
     }
+}
+
+void admin_refresh(struct host *h, const char *node)
+{
+    refresh(h, node, "", false);
+}
+
+void admin_refresh_some(struct host *h, const char *node, const char *prefix)
+{
+    refresh(h, node, prefix, false);
+}
+
+void admin_refresh_offline(struct host *h, const char *node)
+{
+    refresh(h, node, "", true);
 }
 
 static bool has_failure(const xmlNode *lrm_resource)
@@ -298,7 +337,7 @@ void admin_cleanup(struct world *c, struct host *h)
         xml_foreach (lrm, state, "lrm") {
             xml_foreach (rsc, xml_first(lrm, "lrm_resources"), "lrm_resource") {
                 if (has_failure(rsc)) {
-                    forget_resource(h, xml_get(state, "uname"), rsc);
+                    forget_resource(h, xml_get(state, "uname"), rsc, false);
                 }
             }
         }

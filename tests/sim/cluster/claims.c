@@ -5,11 +5,21 @@
 
 #include "pacemaker/common/config/claim.h"
 #include "pacemaker/common/config/node_state.h"
+#include "pacemaker/common/op_key.h"
+#include "tests/sim/cluster/shapes.h"
+
+/* An executor may know the instance of an anonymous clone by the number that it had in a unique one. */
+static bool stands_for(const char *claimed, const char *service)
+{
+    size_t length = rsc_id_length(service);
+
+    return strcmp(claimed, service) == 0 || (strlen(claimed) == length && strncmp(claimed, service, length) == 0);
+}
 
 static bool cib_has_claim(const xmlNode *cib, const char *rsc, const char *node, bool promoted)
 {
     xml_foreach(claim, claims_of(cib), "claim") {
-        if (same_text(xml_get(claim, "rsc"), rsc) && same_text(xml_get(claim, "node"), node) &&
+        if (stands_for(xml_get(claim, "rsc"), rsc) && same_text(xml_get(claim, "node"), node) &&
             !claim_is_released(claim) && (!promoted || claim_is_for_promotion(claim))) {
             return true;
         }
@@ -79,7 +89,7 @@ static void check_host(struct host *dc, struct host *h)
         const struct service *service = value;
         bool promoted = service->state == SERVICE_PROMOTED;
 
-        if (service_active(service) && !crmd_has_claim(controld_core(dc), service->name, h->name, promoted) &&
+        if (service_active(service) && !shape_is_forgotten(h, service->name) && !crmd_has_claim(controld_core(dc), service->name, h->name, promoted) &&
             !cib_has_claim(based_cib(dc), service->name, h->name, promoted) &&
             !is_unknown(based_cib(dc), h, service->name)) {
             cluster_fail(h->cluster, dc, "%s is %s on %s without a claim", service->name,
@@ -102,26 +112,55 @@ void claims_check(struct world *c, const struct daemon *d)
     }
 }
 
+static bool is_watched(const struct host *h, const struct service *service)
+{
+    return service_active(service) && !shape_is_forgotten(h, service->name);
+}
+
+static bool is_true(struct world *c, const xmlNode *claim)
+{
+    const struct host *h = host_find(c, xml_get(claim, "node"));
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, h->services);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        const struct service *service = value;
+
+        if (stands_for(xml_get(claim, "rsc"), service->name) && is_watched(h, service) &&
+            (!claim_is_for_promotion(claim) || service->state == SERVICE_PROMOTED)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* What runs has a claim in the CIB, and nothing else has. */
 const char *claims_at_rest(struct world *c)
 {
     static char complaint[200];
     const xmlNode *cib = based_cib(&c->host[0]);
 
+    xml_foreach(claim, claims_of(cib), "claim") {
+        if (!claim_is_released(claim) && !is_true(c, claim)) {
+            snprintf(complaint, sizeof complaint, "a claim for %s on %s is left", xml_get(claim, "rsc"),
+                     xml_get(claim, "node"));
+            return complaint;
+        }
+    }
     for (unsigned i = 0; i < c->n + c->remotes; i++) {
+        const struct host *h = &c->host[i];
         GHashTableIter iter;
         gpointer value;
 
-        g_hash_table_iter_init(&iter, c->host[i].services);
+        g_hash_table_iter_init(&iter, h->services);
         while (g_hash_table_iter_next(&iter, NULL, &value)) {
             const struct service *service = value;
-            bool claimed = cib_has_claim(cib, service->name, c->host[i].name, false);
-            bool promoted = cib_has_claim(cib, service->name, c->host[i].name, true);
 
-            if (strcmp(service->name, "extra") != 0 &&
-                (claimed != service_active(service) || promoted != (service->state == SERVICE_PROMOTED))) {
+            if (strcmp(service->name, "extra") != 0 && is_watched(h, service) &&
+                !cib_has_claim(cib, service->name, h->name, service->state == SERVICE_PROMOTED)) {
                 snprintf(complaint, sizeof complaint, "%s is %s on %s, which its claims do not say",
-                         service->name, service_state_name(service->state), c->host[i].name);
+                         service->name, service_state_name(service->state), h->name);
                 return complaint;
             }
         }

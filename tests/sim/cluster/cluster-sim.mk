@@ -48,6 +48,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/disks.c \
 	tests/sim/cluster/scenarios/fencing.c \
 	tests/sim/cluster/scenarios/migration.c \
+	tests/sim/cluster/scenarios/orders.c \
 	tests/sim/cluster/scenarios/remote.c \
 	tests/sim/cluster/scenarios/resources.c \
 	tests/sim/cluster/scenarios/restarts.c \
@@ -55,6 +56,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/shutdown.c \
 	tests/sim/cluster/scenarios/watchdog.c \
 	tests/sim/cluster/schedulerd.c \
+	tests/sim/cluster/shapes.c tests/sim/cluster/shapes.h \
 	tests/sim/cluster/sweep.c \
 	tests/sim/cluster/tasks.c \
 	tests/sim/cluster/texts.c tests/sim/cluster/texts.h \

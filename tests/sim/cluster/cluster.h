@@ -12,7 +12,7 @@
  *   fenced.c       the fencer;      power.c: the switch its agents use;    sbd.c: watchdogs
  *   schedulerd.c   the scheduler
  *   config.c       the cluster's configuration, from the seed
- *   admin.c        a simulated administrator
+ *   admin.c        a simulated administrator;  shapes.c: who renames, groups and clones a resource
  *   faults.c       what goes wrong
  *   invariants.c   what must hold;  graphs.c: of what the scheduler decides;  changes.c: of the CIB's changes
  *   scenario.c     a seed's run;  scenarios/: named runs;  main.c: command line, TAP
@@ -145,7 +145,8 @@ struct host {
 
     /* invariants.c */
     uint64_t inquorate_since;       /* 0 = quorate, or no power */
-    uint64_t history_lost_at;       /* when its controller or executor last ended, or all who knew of it */
+    uint64_t history_lost_at;       /* when its controller or executor last ended, or all who knew of it,
+                                     * or "extra" was cleaned up there */
     uint64_t stop_failed_at;        /* an agent could not stop something here; 0 = never in this boot */
 };
 
@@ -173,6 +174,7 @@ struct plan {                       /* what a seed or a scenario chose */
     bool remote_cuts;               /* the network parts for remote and guest nodes, too */
     bool guest, bundle;             /* there is a guest node; a bundle */
     bool ticket;                    /* the last single resource needs one */
+    bool shapes;                    /* there is the resource of shapes.c */
     unsigned singles;
     const char *no_quorum_policy;
     unsigned start_fails, stop_fails, monitor_fails, promote_fails, hangs;    /* per thousand */
@@ -447,6 +449,11 @@ const struct change *admin_change(struct world *c, struct host *h);
 const struct change *admin_repeat(struct host *h, const struct change *change);
 void admin_cleanup(struct world *c, struct host *h);
 void admin_refresh(struct host *h, const char *node);   /* all that runs there is looked for anew */
+void admin_refresh_some(struct host *h, const char *node, const char *prefix);  /* of the resources' names */
+void admin_refresh_offline(struct host *h, const char *node);   /* all resources, one by one */
+bool admin_can_work(struct host *h);        /* it has quorum and has joined */
+void admin_replace(struct host *h, const char *section, const xmlNode *xml);
+void admin_option(struct host *h, const char *name, const char *value);
 void admin_standby(struct host *h, const char *node, bool on);
 void admin_attribute(struct host *h, const char *name, const char *value);
 void admin_wish(struct host *h, const struct host *node);       /* the CIB says that node wants to leave */

@@ -1,6 +1,8 @@
 /* What a seed chooses: resources, options, how often agents fail; and the configuration that follows. */
 #include "tests/sim/cluster/cluster.h"
 
+#include "tests/sim/cluster/shapes.h"
+
 #define SINGLES_MAX 4u
 
 /* Out of a stream of their own: seeds without guests have the course that they had before there were any. */
@@ -282,6 +284,9 @@ static void add_resources(struct world *c, xmlNode *resources)
     if (p->bundle) {
         add_bundle(resources);
     }
+    if (p->shapes) {
+        shape_add(resources, (struct shape){0});
+    }
 }
 
 static void keep_off(xmlNode *constraints, const char *rsc, const char *remote)
@@ -295,8 +300,13 @@ static void keep_off(xmlNode *constraints, const char *rsc, const char *remote)
 }
 
 /* Remote nodes run only single resources. */
-static void keep_off_all(xmlNode *constraints, const char *remote)
+static void keep_off_all(const struct plan *p, xmlNode *constraints, const char *remote)
 {
+    if (p->shapes) {
+        keep_off(constraints, SHAPE_PREFIX, remote);
+        xml_unset(constraints->last, "rsc");
+        xml_set(constraints->last, "rsc-pattern", "^" SHAPE_PREFIX);
+    }
     keep_off(constraints, "web", remote);
     keep_off(constraints, "store-clone", remote);
     keep_off(constraints, "db-clone", remote);
@@ -307,10 +317,10 @@ static void add_constraints(struct world *c, xmlNode *constraints)
     xmlNode *node;
 
     if (c->plan.remote) {
-        keep_off_all(constraints, REMOTE_NAME);
+        keep_off_all(&c->plan, constraints, REMOTE_NAME);
     }
     if (c->plan.guest) {
-        keep_off_all(constraints, GUEST_NAME);
+        keep_off_all(&c->plan, constraints, GUEST_NAME);
     }
     if (c->plan.ticket) {
         node = xml_add(constraints, "rsc_ticket");

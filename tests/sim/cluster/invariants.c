@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include "cib/document/version.h"
 #include "tests/sim/cluster/claims.h"
+#include "tests/sim/cluster/shapes.h"
 
 #define INQUORATE_LIMIT_US (400 * SIM_SECOND)
 #define TWO_DCS_LIMIT_US (90 * SIM_SECOND)
@@ -106,7 +107,7 @@ static const char *running_service(struct host *h)
 
     g_hash_table_iter_init(&iter, h->services);
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        if (service_active(value)) {
+        if (service_active(value) && !shape_is_forgotten(h, ((struct service *)value)->name)) {
             return ((struct service *)value)->name;
         }
     }
@@ -418,6 +419,7 @@ static const char *rest_of_monitors(struct world *c)
             const struct service *service = value;
 
             if (service_active(service) && strcmp(service->name, "extra") != 0
+                && !shape_is_forgotten(&c->host[i], service->name)
                 && !execd_monitors(&c->host[i], service->name)) {
                 return wrong("%s is not monitored on %s", service->name, c->host[i].name);
             }
@@ -430,7 +432,7 @@ const char *invariants_rest(struct world *c, bool *moving)
 {
     const char *(*const rests[])(struct world *) = {    /* what takes long to find out comes last */
         rest_of_daemons, rest_of_controllers, rest_of_remote, rest_of_services, rest_of_monitors,
-        rest_of_attributes, rest_of_histories, claims_at_rest, rest_of_cibs,
+        shapes_at_rest, rest_of_attributes, rest_of_histories, claims_at_rest, rest_of_cibs,
     };
 
     *moving = c->sim->now - c->last_scheduler_run < QUIET_US;

@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/message.h"
+#include "tests/sim/cluster/shapes.h"
 
 #define START_LIMIT_S 300u
 #define CALM_LIMIT_S 1800u
@@ -405,6 +406,7 @@ bool scenario_seed(struct world *c)
 {
     plan_pick(c);
     plan_pick_watchdog(c);
+    plan_pick_shapes(c);
     if (c->worsen != NULL) {
         c->worsen(c);
     }
@@ -414,6 +416,7 @@ bool scenario_seed(struct world *c)
         return false;
     }
     faults_start(c);
+    shapes_start_changes(c);
     cluster_advance(c, c->plan.chaos_s * SIM_SECOND);
     if (c->sim->failed || !cluster_calm(c) || !changes_are_kept(c)) {
         return false;

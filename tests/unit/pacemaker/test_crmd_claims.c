@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <cmocka.h>
 #include "pacemaker/common/xml/xml.h"
 #include "tests/unit/pacemaker/crmd_story.h"
@@ -258,6 +259,106 @@ static void released_claims_do_not_pile_up(void **state)
     vc_free(vc);
 }
 
+static vcluster_t *cluster_with_r_on_a_lost_node(void)
+{
+    vcluster_t *vc = cluster_with_r_on("3");
+
+    vc_crash(vc, 3);
+    vc_run(vc, MINUTE);
+    return vc;
+}
+
+/* crm_resource --refresh -r RSC -N node3 */
+static void refresh_offline(vcluster_t *vc, unsigned on, const char *rsc, const char *user)
+{
+    g_autofree char *request = g_strdup_printf(
+        "<m t='crmd' subt='request' reference='r' crm_task='lrm_delete' crm_sys_to='crmd' crm_user='%s'>"
+        "<crm_xml><rsc_op on_node='node3' mode='cib'><primitive id='%s'/></rsc_op></crm_xml></m>",
+        user, rsc);
+
+    vc_inject(vc, on, NULL, request);
+    vc_run(vc, 5000);
+}
+
+static void a_refresh_of_an_offline_node_releases(void **state)
+{
+    for (unsigned on = 1; on <= 2; on++) {
+        vcluster_t *vc = cluster_with_r_on_a_lost_node();
+        g_autofree char *who = g_strdup_printf("root on node%u", on);
+
+        refresh_offline(vc, on, "other", "root");
+        assert_true(is_claimed(vc, 1, "r", "node3"));
+        refresh_offline(vc, on, "r", "root");
+        value_is(vc, 2, "//lrm_resource[@id='r']", "id", NULL);
+        value_is(vc, 2, "//claim[@released]", "released-by", who);
+        assert_false(is_claimed(vc, 1, "r", "node3"));
+        vc_free(vc);
+    }
+}
+
+static void lose_history(vcluster_t *vc)
+{
+    for (unsigned node = 1; node <= 2; node++) {
+        xml_free(xml_first(xml_find(xml_first(vc_cib(vc, node), "status"), "node_state", "id", "3"), "lrm"));
+    }
+}
+
+static void a_release_by_order_needs_the_right_to_write(void **state)
+{
+    for (int with_history = 0; with_history < 2; with_history++) {
+        vcluster_t *vc = cluster_with_r_on_a_lost_node();
+
+        vc_cib_modify(vc, 1, "configuration",
+                      "<configuration><crm_config><cluster_property_set id='acl'><nvpair id='acl-on' "
+                      "name='enable-acl' value='true'/></cluster_property_set></crm_config><acls>"
+                      "<acl_role id='reads'><acl_permission id='p' kind='read' xpath='/cib'/></acl_role>"
+                      "<acl_role id='cleans'><acl_permission id='q' kind='write' xpath='//status'/></acl_role>"
+                      "<acl_target id='viewer'><role id='reads'/></acl_target>"
+                      "<acl_target id='operator'><role id='cleans'/></acl_target></acls></configuration>");
+        vc_run(vc, 5000);
+        if (!with_history) {
+            lose_history(vc);
+        }
+        refresh_offline(vc, 2, "r", "viewer");
+        refresh_offline(vc, 2, "r", "stranger");
+        value_is(vc, 1, ON_NODE3, "rsc", "r");
+        refresh_offline(vc, 2, "r", "operator");
+        value_is(vc, 1, ON_NODE3, "rsc", NULL);
+        vc_free(vc);
+    }
+}
+
+static void the_end_of_a_shutdown_lock_releases_nothing(void **state)
+{
+    vcluster_t *vc = cluster_with_r_on_a_lost_node();
+
+    next_action(vc, strdup("<crm_event id='1' operation='lrm_delete' mode='cib' on_node='node3' "
+                           "on_node_uuid='3'><primitive id='r'/><attributes/></crm_event>"));
+    poke(vc, 1);
+    vc_run(vc, 5000);
+    value_is(vc, 2, "//lrm_resource[@id='r']", "id", NULL);
+    assert_true(is_claimed(vc, 1, "r", "node3"));
+    vc_free(vc);
+}
+
+static void the_scheduler_renames_or_drops_a_claim(void **state)
+{
+    for (int renames = 0; renames < 2; renames++) {
+        vcluster_t *vc = cluster_with_r_on_a_lost_node();
+        g_autofree char *transition = g_strdup(vc_cib_get(vc, 1, ON_NODE3, "transition"));
+        g_autofree char *graph = g_strdup_printf("<misnamed_claim id='%s' rsc='r' node='node3' %s/>",
+                                                 vc_cib_get(vc, 1, ON_NODE3, "id"), renames ? "name='s'" : "");
+
+        vc_next_graph(vc, graph);
+        poke(vc, 1);
+        vc_run(vc, 5000);
+        value_is(vc, 2, ON_NODE3, "rsc", NULL);
+        value_is(vc, 2, "//claim[not(@released)]", "rsc", renames ? "s" : NULL);
+        value_is(vc, 2, "//claim[@rsc='s']", "transition", renames ? transition : NULL);
+        vc_free(vc);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -273,6 +374,10 @@ int main(void)
         cmocka_unit_test(a_node_learns_of_the_releases_it_has_missed),
         cmocka_unit_test(a_dc_without_claims_voids_them),
         cmocka_unit_test(released_claims_do_not_pile_up),
+        cmocka_unit_test(a_refresh_of_an_offline_node_releases),
+        cmocka_unit_test(a_release_by_order_needs_the_right_to_write),
+        cmocka_unit_test(the_end_of_a_shutdown_lock_releases_nothing),
+        cmocka_unit_test(the_scheduler_renames_or_drops_a_claim),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -55,44 +55,15 @@ static void start_and_clean_up(vcluster_t *vc)
     clean_up(vc);
 }
 
-/* Only the node itself asks about what is not configured: forgotten, it would run for ever. */
+/* It is not probed either, so that it is left running. */
 static void a_client_cleans_up_a_removed_resource(void **state)
 {
     vcluster_t *vc = cluster_of(2);
 
     (void)state;
     start_and_clean_up(vc);
-    value_is(vc, 1, "//lrm_rsc_op[@id='r_last_0']", "operation", "monitor");
-    value_is(vc, 1, "//lrm_rsc_op[@id='r_last_0']", "rc-code", "0");
-    assert_null(vc_attribute(vc, "node2", "fail-count-r#monitor_0"));
+    value_is(vc, 1, "//lrm_resource[@id='r']", "id", NULL);
     assert_string_equal(xml_get(vc_client_reply(vc, 1), "crm_task"), "lrm_invoke");
-    vc_free(vc);
-}
-
-static void a_client_cleans_up_what_a_probe_found(void **state)
-{
-    vcluster_t *vc = cluster_of(2);
-    char *probe = rsc_op(1, "r", "monitor", 0, 7, "2", "CRM_meta_name='monitor'"), *graph = NULL;
-
-    (void)state;
-    assert_true(asprintf(&graph, "<synapse id='0'><action_set>%s</action_set><inputs/></synapse>", probe) >
-                0);
-    graph_start_and_monitor(vc, "r", "2");
-    poke(vc, 1);
-    vc_run(vc, 5000);
-    vc_crash(vc, 2);
-    vc_start(vc, 2);
-    vc_run(vc, MINUTE);
-    vc_next_graph(vc, graph);
-    poke(vc, 1);
-    vc_run(vc, 5000);
-    for (unsigned i = 0; i < 2; i++) {
-        value_is(vc, 1, "//lrm_rsc_op[@id='r_last_0']", "operation", "monitor");
-        value_is(vc, 1, "//lrm_rsc_op[@id='r_last_0']", "rc-code", "0");
-        clean_up(vc);
-    }
-    free(graph);
-    free(probe);
     vc_free(vc);
 }
 
@@ -205,7 +176,7 @@ static void a_refresh_needs_the_right_to_delete_the_history(void **state)
     value_is(vc, 1, "//lrm_rsc_op[@id='r_last_0']", "operation", "start");
     assert_non_null(vc_client_reply(vc, 1));
     probe_again_as(vc, "operator");
-    value_is(vc, 1, "//lrm_rsc_op[@id='r_last_0']", "operation", "monitor");
+    value_is(vc, 1, "//lrm_resource[@id='r']", "id", NULL);
     vc_free(vc);
 }
 
@@ -529,7 +500,6 @@ int main(void)
         cmocka_unit_test(clients_ask),
         cmocka_unit_test(a_client_cleans_up),
         cmocka_unit_test(a_client_cleans_up_a_removed_resource),
-        cmocka_unit_test(a_client_cleans_up_what_a_probe_found),
         cmocka_unit_test(a_client_cleans_up_what_has_moved),
         cmocka_unit_test(a_client_fails_a_resource),
         cmocka_unit_test(a_refresh_needs_the_right_to_delete_the_history),

@@ -2,6 +2,7 @@
 """What the scheduler makes of claims (doc/claims.md), and how the tools show one that blocks. TAP."""
 import os
 import re, sys, tempfile
+import xml.etree.ElementTree as ET
 sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from small_cibs import dummy, pairs, started
 from test_diagnosis import DB, THREE, check, cluster, lost, results, run, why
@@ -88,6 +89,43 @@ def promotion():
     check("one that is only claimed as active is not", steps(claim(text, "db", "c"), "db"), ["promote a"])
 
 
+def misnamed(text):
+    """The names that the graph gives the claims; None for one that names nothing"""
+    with tempfile.NamedTemporaryFile("r") as graph:
+        run(text, "tools/crm_simulate", "-R", "--save-graph", graph.name)
+        return [c.get("name") for c in ET.parse(graph.name).iter("misnamed_claim")]
+
+
+def what_a_claim_names():
+    def clone(unique):
+        return "<clone id='webs'>%s%s</clone>" % (
+            pairs("meta_attributes", "m", {"globally-unique": unique}), dummy("web"))
+
+    def claimed(resources, name, history=""):
+        return claim(cluster(THREE, resources, running={"c": history}), name, "c")
+
+    for what, resources, name, history, names in (
+            ("a primitive", dummy("web"), "web", "", []),
+            ("an instance of a unique clone", clone("true"), "web:1", "", []),
+            ("an anonymous clone", clone("false"), "web", started("web", 1), []),
+            ("an orphan", "", "web", started("web", 1), []),
+            ("a forgotten orphan", "", "web", "", [None]),
+            ("one whose name begins like another", dummy("web"), "web-old", "", [None]),
+            ("what is now a group", "<group id='web'>%s</group>" % dummy("ip"), "web", "", [None]),
+            ("an instance beyond clone-max", clone("true"), "web:7", "", [None]),
+            ("an instance that is no longer cloned", dummy("web"), "web:1", "", [None]),
+            ("a clone that has become unique", clone("true"), "web", "", [None]),
+            ("a clone that has become anonymous", clone("false"), "web:1", started("web:1", 1), []),
+            ("the same after a refresh", clone("false"), "web:1", "", ["web"]),
+            ("the same after the probe", clone("false"), "web:1", started("web", 1), ["web"]),
+            ("an executor that keeps the number", clone("false"), "web", absent("web:1"), ["web:1"])):
+        check("the name of a claim for " + what, misnamed(claimed(resources, name, history)), names)
+    for transition, fenced in (5, True), (6, False):
+        text = left(claimed(clone("false"), "web:1", absent("web", transition)), "c")
+        check("only a later answer under the new name spares a node that has left",
+              "Fencing c" in steps(text, "web"), fenced)
+
+
 def simulated_events():
     text = left(claim(web(), "web", "c"), "c")
     check("a node that is said to be down is not fenced", steps(text, "web", "--node-down", "c"), ["start a"])
@@ -112,7 +150,7 @@ def a_claim_that_blocks():
 
 
 if __name__ == "__main__":
-    for part in the_rule, without_quorum, promotion, simulated_events, a_claim_that_blocks:
+    for part in the_rule, without_quorum, promotion, what_a_claim_names, simulated_events, a_claim_that_blocks:
         part()
     print("1..%d" % len(results))
     sys.exit(not all(results))

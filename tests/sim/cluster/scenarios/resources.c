@@ -41,7 +41,7 @@ static bool fails_while_another_starts(struct world *c)
                   "the repair of a service waits for the start of another");
 }
 
-/* A removed resource could not be stopped. The clean-up that was to have it stopped made all forget it. */
+/* A cleanup of a removed resource that failed to stop says that the administrator has dealt with it. */
 static bool removed_and_cleaned_up(struct world *c)
 {
     struct host *h;
@@ -59,80 +59,8 @@ static bool removed_and_cleaned_up(struct world *c)
     }
     admin_cleanup(c, dc_of(c));
     seconds(c, 60);
-    return expect(c, host_of(c, "extra") == NULL, "the resource that was removed still runs");
-}
-
-static struct host *where_active(struct world *c, const char *name)
-{
-    for (unsigned i = 0; i < c->n; i++) {
-        if (service_active(service_find(&c->host[i], name))) {
-            return &c->host[i];
-        }
-    }
-    return NULL;
-}
-
-/* What failed to start and to stop may run all the same, and nobody stopped it any more. */
-static bool removed_after_it_failed(struct world *c)
-{
-    c->chaos = true;
-    c->plan.start_fails = c->plan.stop_fails = 1000;
-    admin_extra(dc_of(c), true);
-    seconds(c, 60);
-    for (unsigned i = 0; i < 10 && where_active(c, "extra") == NULL; i++) {
-        admin_cleanup(c, dc_of(c)); /* the next start may fail half way */
-        seconds(c, 60);
-    }
-    c->chaos = false;
-    if (!expect(c, where_active(c, "extra") != NULL, "each failed start left nothing")) {
-        return false;
-    }
-    admin_extra(dc_of(c), false);
-    seconds(c, 10);
-    admin_cleanup(c, dc_of(c));
-    seconds(c, 60);
-    return expect(c, where_active(c, "extra") == NULL, "the resource that was removed still runs");
-}
-
-/* It was still starting when it was refreshed and removed: the refresh, which waited for the start, made all
- * forget what then ran. */
-static bool removed_while_it_starts(struct world *c)
-{
-    struct host *h = NULL;
-
-    admin_extra(dc_of(c), true);
-    for (unsigned i = 0; i < 30 && h == NULL; i++) {
-        seconds(c, 1);
-        h = where_active(c, "extra");
-    }
-    if (!expect(c, h != NULL, "the resource does not start")) {
-        return false;
-    }
-    admin_refresh(dc_of(c), h->name);
-    seconds(c, 1);
-    admin_extra(dc_of(c), false);
-    seconds(c, 60);
-    return expect(c, !service_active(service_find(h, "extra")), "the resource that was removed still runs");
-}
-
-/* There was no DC to look for it before it was removed. */
-static bool removed_after_a_refresh(struct world *c)
-{
-    struct host *h;
-
-    admin_move(dc_of(c), "single1", dc_of(c)->name);
-    admin_extra(dc_of(c), true);
-    seconds(c, 30);
-    h = where_active(c, "extra");
-    if (!expect(c, h != NULL && h != dc_of(c), "the resource does not start beside the DC")) {
-        return false;
-    }
-    daemon_kill(daemon_of(dc_of(c), CONTROLD));
-    admin_refresh(h, h->name);
-    cluster_advance(c, 30 * SIM_MS);
-    admin_extra(h, false);
-    seconds(c, 60);
-    return expect(c, !service_active(service_find(h, "extra")), "the resource that was removed still runs");
+    return expect(c, service_active(service_find(h, "extra")), "the resource was stopped after its cleanup") &&
+           expect(c, !crmd_has_claim(controld_core(dc_of(c)), "extra", h->name, false), "its claim is left");
 }
 
 /* No agent is named for it, so each probe failed, was not recorded, and was asked for again at once. */
@@ -213,12 +141,6 @@ const struct scenario resources_scenarios[] = {
      "a service is recovered while another starts"},
     {"resources/removed-stop-failed", 26, 3, &unfenced, removed_and_cleaned_up,
      "a removed resource that failed to stop is cleaned up"},
-    {"resources/removed-start-failed", 27, 3, &unfenced, removed_after_it_failed,
-     "a resource that fails to start and stop is removed and cleaned up"},
-    {"resources/removed-while-starting", 28, 3, &slow, removed_while_it_starts,
-     "a resource is refreshed and removed while it starts"},
-    {"resources/removed-before-probe", 29, 3, &plain, removed_after_a_refresh,
-     "a resource is removed after a refresh, before it is probed"},
     {"resources/no-agent", 30, 3, &plain, resource_without_agent, "a resource names no agent"},
     {"resources/probe-clock-behind", 31, 3, &forgiving, probe_fails_in_the_past,
      "a probe fails on a node whose clock is behind"},

@@ -5,7 +5,7 @@
 
 static const struct scenario *const subjects[] = {
     cib_scenarios,    daemons_scenarios,   disks_scenarios,    fencing_scenarios,  migration_scenarios,
-    remote_scenarios, resources_scenarios, restarts_scenarios, shutdown_scenarios, watchdog_scenarios,
+    orders_scenarios, remote_scenarios, resources_scenarios, restarts_scenarios, shutdown_scenarios, watchdog_scenarios,
 };
 
 GPtrArray *scenarios_select(const char *wanted)

@@ -1,0 +1,121 @@
+#!/usr/bin/env python3
+"""What crm_resource --refresh makes the cluster forget, also on a node that is offline (TAP).
+
+With --stack debian the same steps run on upstream."""
+import argparse
+import os
+import sys
+
+sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import lab as L              # noqa: E402
+import cluster               # noqa: E402
+from tap import expect, run_steps   # noqa: E402
+
+SERVICE = """<primitive id="%(id)s" class="ocf" provider="heartbeat" type="Dummy">
+<instance_attributes id="%(id)s-a"><nvpair id="%(id)s-state" name="state" value="/run/lab-%(file)s"/>
+</instance_attributes></primitive>"""
+LOCATION = '<rsc_location id="%(id)s-l" rsc="%(id)s" node="node2" score="100"/>'
+
+
+class Refresh:
+    def __init__(self, build, stack):
+        self.build, self.stack = build, stack
+        self.lab, self.c = L.Lab(os.environ.get("LAB", "t-refresh")), None
+
+    def add(self, name, file=None):
+        values = {"id": name, "file": file or name}
+        self.one.run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
+                     "<configuration><resources>%s</resources><constraints>%s</constraints></configuration>" %
+                     (SERVICE % values, LOCATION % values))
+
+    def option(self, name, value):
+        self.one.run("crm_attribute", "-n", name, "-v", value)
+        self.c.wait_rest()
+
+    @staticmethod
+    def runs(host, name):
+        return host.run("test", "-e", "/run/lab-" + name, check=False).returncode == 0
+
+    def has(self, xpath):
+        return self.one.run("cibadmin", "-Q", "--xpath", xpath, check=False).returncode == 0
+
+    def wait_forgotten(self, name):
+        xpath = ("//node_state[@uname='node2']//lrm_resource[@id='%s']|"
+                 "//claim[@node='node2'][@rsc='%s'][not(@released)]" % (name, name))
+        L.wait_until(lambda: not self.has(xpath), 30, "the history and the claim of %s to go" % name)
+
+    def stop_second(self):
+        self.two.run("systemctl", "stop", "pacemaker", "corosync")
+        self.c.wait_complete(["node1"])
+        self.c.wait_rest()
+
+    def start(self):
+        self.lab.down()
+        self.lab.create([self.stack] * 2, self.build)
+        self.c = cluster.Cluster(self.lab)
+        self.one, self.two = self.c.hosts
+        self.c.configure(extra_quorum="    two_node: 1\n")
+        self.c.boot()
+        self.c.form()
+        self.option("stonith-enabled", "false")
+        for name in "old", "named", "unnamed", "locked":
+            self.add(name)
+        L.wait_until(lambda: self.runs(self.two, "locked"), 60, "the services")
+        self.c.wait_rest()
+
+    def rename(self):
+        self.two.sh("echo first >/run/lab-old")
+        self.option("maintenance-mode", "true")
+        self.one.run("cibadmin", "-D", "-X", '<rsc_location id="old-l"/>')
+        self.one.run("cibadmin", "-D", "-X", '<primitive id="old"/>')
+        self.add("new", "old")
+        self.one.run("crm_resource", "--refresh")
+        self.wait_forgotten("old")
+        self.option("maintenance-mode", "false")
+        expect(self.two.run("cat", "/run/lab-old", check=False).stdout == "first\n", "the service was stopped")
+
+    def lock(self):
+        self.option("shutdown-lock", "true")
+        for name in "named", "unnamed":
+            self.one.run("crm_resource", "-r", name, "--meta", "-p", "is-managed", "-v", "false")
+        self.c.wait_rest()
+        self.stop_second()
+        expect(not self.runs(self.one, "locked"), "the service is not locked")
+        self.one.run("crm_resource", "--refresh", "-r", "locked", "-N", "node2")
+        L.wait_until(lambda: self.runs(self.one, "locked"), 30, "the service to start elsewhere")
+        expect(not self.runs(self.one, "new"), "the lock of another service was lifted, too")
+
+    def offline(self):
+        for name, where in ("named", ["-N", "node2"]), ("unnamed", []):
+            expect(self.has("//node_state[@uname='node2']//lrm_resource[@id='%s']" % name), "no history")
+            said = self.one.out("crm_resource", "--refresh", "-r", name, *where)
+            expect("Cleaned up %s on node2" % name in said, "crm_resource says:\n" + said)
+            self.wait_forgotten(name)
+        if self.stack != "debian":
+            line = "Forgetting named on offline node node2 by order of root on node1"
+            L.wait_until(lambda: line in self.one.read("/var/log/pacemaker/pacemaker.log"), 30, line)
+
+    def steps(self):
+        return [("two nodes run services", self.start),
+                ("a service that is renamed in maintenance mode keeps running", self.rename),
+                ("a refresh of an offline node lifts a shutdown lock", self.lock),
+                ("it erases the history and releases the claim of what was left running", self.offline)]
+
+    def report(self):
+        return self.c.mon() if self.c else ""
+
+
+def main():
+    ap = argparse.ArgumentParser()
+    ap.add_argument("--build", required=True)
+    ap.add_argument("--stack", default="ours")
+    args = ap.parse_args()
+    refresh = Refresh(args.build, args.stack)
+    try:
+        return run_steps(refresh.steps(), refresh.report)
+    finally:
+        refresh.lab.down()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
