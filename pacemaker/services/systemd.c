@@ -44,8 +44,8 @@ struct systemd_op {
     unsigned timeout_ms;
     bool reloaded, awaits_reload;
     bool cluster_stops;               /* a stop: the drop-in has to go first */
-    bool looked, failed_before;       /* the unit has been seen; it was "failed" at that first look */
-    uint32_t survivor;                /* a process that was still there after the unit's stop, or 0 */
+    unit_kill_t kill;                 /* a stop: which processes systemd meant to end */
+    uint32_t survivor;                /* one of them that was still there after the unit's stop, or 0 */
     bool waiting;                     /* its job had not begun at the last look */
     bool unreached;                   /* systemd did not answer when it was asked last */
     bool no_process;                  /* active without a process that could end */
@@ -160,7 +160,7 @@ static gboolean on_time_limit(gpointer data)
         op_fail(op, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, "systemd could not be reached in time");
     } else if (op->survivor != 0) {
         svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT,
-                        "Process %u of %s still runs after the unit's stop (see its KillMode)",
+                        "Process %u of %s still runs although systemd tried to end it",
                         (unsigned)op->survivor, op->unit);
         op_end(op);
     } else if (op->kind == KIND_STATUS) {
@@ -426,10 +426,6 @@ static void warn_of_settings(const systemd_op_t *op, const unit_t *unit)
 
 static void prepare(systemd_op_t *op, const unit_t *unit)
 {
-    if (!op->looked) {
-        op->looked = true;
-        op->failed_before = strcmp(unit->state, "failed") == 0;
-    }
     op->doubtful = strcmp(unit->state, "failed") == 0 && unit->down > unit->up
                    && unit->down - unit->up < STEADY_MAX_MS * 1000;
     if (!needs_reload(op, unit) || op->reloaded) {
@@ -584,7 +580,8 @@ static void stopped(systemd_op_t *op)
     op_end(op);
 }
 
-/* Processes that outlive their unit may still use its data. They have until the operation's time limit. */
+/* A process that systemd failed to end may still use the unit's data. It has until the operation's time
+ * limit. */
 static int on_processes(sd_bus_message *reply, void *data, sd_bus_error *ret)
 {
     systemd_op_t *op = data;
@@ -595,7 +592,7 @@ static int on_processes(sd_bus_message *reply, void *data, sd_bus_error *ret)
     }
     if (error != NULL && unit_missing(error->name)) {
         stopped(op);                     /* systemd forgets a unit only when it has no processes */
-    } else if (error != NULL || systemd_unit_read_process(reply, &op->survivor) < 0) {
+    } else if (error != NULL || systemd_unit_read_survivor(reply, &op->kill, &op->survivor) < 0) {
         svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_ERROR, "Could not list the processes of %s: %s",
                         op->unit, error != NULL ? error->name : "unusable reply");
         op_end(op);
@@ -618,21 +615,18 @@ static void ask_processes(systemd_op_t *op)
     op_call(op, call, on_processes);
 }
 
+/* The unit's Result does not count: "timeout" may be that of its start or of RuntimeMaxSec, and after that of
+ * a stop SIGKILL has usually ended everything. */
 static void watch_stop(systemd_op_t *op, const unit_t *unit)
 {
-    bool failed_now = strcmp(unit->state, "failed") == 0 && !op->failed_before;
-
     set_unit_state(&op->result, unit->state);
     if (op->result.rc == OCF_OK) {       /* another job took the place of ours */
         op->step = STEP_QUEUE;
         step_after(op, LOOK_MS);
-    } else if (failed_now && strcmp(unit->result, "timeout") == 0) {
-        /* systemd gave up on the stop, so what the unit holds may not have been released */
-        release(op);
-        svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_DONE,
-                        "systemd timed out stopping %s (see its TimeoutStopSec)", op->unit);
-        op_end(op);
     } else if (unit->has_cgroup) {
+        if (op->survivor == 0) {         /* only once: the reload in release() makes systemd forget pids */
+            op->kill = unit->kill;
+        }
         ask_processes(op);
     } else {
         stopped(op);

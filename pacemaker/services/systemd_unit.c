@@ -5,6 +5,10 @@
 #include <glib.h>
 #include <string.h>
 
+/* Path, arguments, "may fail", start and exit by two clocks each, pid, and how it ended */
+#define COMMAND_FIELDS "sasbttttuii"
+#define COMMAND "(" COMMAND_FIELDS ")"
+
 static int read_word(sd_bus_message *reply, char word[UNIT_WORD_MAX])
 {
     const char *text = "";
@@ -28,6 +32,56 @@ static int read_contains(sd_bus_message *reply, const char *wanted, bool *found)
     return rc < 0 ? rc : sd_bus_message_exit_container(reply);
 }
 
+static void add_pid(unit_kill_t *kill, uint32_t pid)
+{
+    if (pid != 0 && kill->n_pids < UNIT_PIDS_MAX) {
+        kill->pids[kill->n_pids++] = pid;
+    }
+}
+
+/* A property such as ExecStop. */
+static int read_commands(sd_bus_message *reply, unit_kill_t *kill)
+{
+    int rc = sd_bus_message_enter_container(reply, 'v', "a" COMMAND);
+
+    rc = rc < 0 ? rc : sd_bus_message_enter_container(reply, 'a', COMMAND);
+    while (rc >= 0 && (rc = sd_bus_message_enter_container(reply, 'r', COMMAND_FIELDS)) > 0) {
+        uint64_t exited = 0;
+        uint32_t pid = 0;
+
+        rc = sd_bus_message_skip(reply, "sasbttt");
+        rc = rc < 0 ? rc : sd_bus_message_read(reply, "tuii", &exited, &pid, NULL, NULL);
+        rc = rc < 0 ? rc : sd_bus_message_exit_container(reply);
+        add_pid(kill, exited == 0 ? pid : 0);
+    }
+    rc = rc < 0 ? rc : sd_bus_message_exit_container(reply);
+    return rc < 0 ? rc : sd_bus_message_exit_container(reply);
+}
+
+/* One of the properties that unit_kill_t is made of; the others are skipped. MainPID and ControlPID are of no
+ * use: they are 0 as soon as systemd has given up. */
+static int read_kill_property(sd_bus_message *reply, const char *name, unit_kill_t *kill)
+{
+    uint32_t pid = 0;
+    int sigkill = 0;
+    int rc = 0;
+
+    if (strcmp(name, "KillMode") == 0) {
+        rc = read_word(reply, kill->mode);
+    } else if (strcmp(name, "SendSIGKILL") == 0) {
+        rc = sd_bus_message_read(reply, "v", "b", &sigkill);
+        kill->sigkill = sigkill != 0;
+    } else if (strcmp(name, "ExecMainPID") == 0) {
+        rc = sd_bus_message_read(reply, "v", "u", &pid);
+        add_pid(kill, pid);
+    } else if (sd_bus_message_verify_type(reply, 'v', "a" COMMAND) > 0) {
+        rc = read_commands(reply, kill);
+    } else {
+        rc = sd_bus_message_skip(reply, "v");
+    }
+    return rc;
+}
+
 /* One of the properties; the others are skipped. */
 static int read_property(sd_bus_message *reply, const char *name, const char *dropin, unit_t *unit)
 {
@@ -39,8 +93,6 @@ static int read_property(sd_bus_message *reply, const char *name, const char *dr
         rc = read_word(reply, unit->state);
     } else if (strcmp(name, "LoadState") == 0) {
         rc = read_word(reply, unit->load);
-    } else if (strcmp(name, "Result") == 0) {
-        rc = read_word(reply, unit->result);
     } else if (strcmp(name, "Restart") == 0) {
         rc = read_word(reply, unit->restart);
     } else if (strcmp(name, "Job") == 0) {
@@ -61,7 +113,7 @@ static int read_property(sd_bus_message *reply, const char *name, const char *dr
     } else if (strcmp(name, "ActiveExitTimestampMonotonic") == 0) {
         rc = sd_bus_message_read(reply, "v", "t", &unit->down);
     } else {
-        rc = sd_bus_message_skip(reply, "v");
+        rc = read_kill_property(reply, name, &unit->kill);
     }
     return rc;
 }
@@ -83,13 +135,31 @@ int systemd_unit_read(sd_bus_message *reply, const char *dropin, unit_t *unit)
     return rc;
 }
 
-int systemd_unit_read_process(sd_bus_message *reply, uint32_t *pid)
+/* As systemd.kill(5) has it. With "mixed", the only signal that the other processes get is SIGKILL. */
+static bool was_to_end(const unit_kill_t *kill, uint32_t pid)
 {
-    const char *cgroup = NULL;
-    const char *command = NULL;
+    bool spares_others =
+        strcmp(kill->mode, "process") == 0 || (strcmp(kill->mode, "mixed") == 0 && !kill->sigkill);
+
+    if (strcmp(kill->mode, "none") == 0) {
+        return false;
+    }
+    for (unsigned i = 0; i < kill->n_pids; i++) {
+        if (kill->pids[i] == pid) {
+            return true;
+        }
+    }
+    return !spares_others;
+}
+
+int systemd_unit_read_survivor(sd_bus_message *reply, const unit_kill_t *kill, uint32_t *pid)
+{
+    uint32_t listed = 0;
     int rc = sd_bus_message_enter_container(reply, 'a', "(sus)");
 
     *pid = 0;
-    rc = rc < 0 ? rc : sd_bus_message_read(reply, "(sus)", &cgroup, pid, &command);
+    while (rc >= 0 && *pid == 0 && (rc = sd_bus_message_read(reply, "(sus)", NULL, &listed, NULL)) > 0) {
+        *pid = was_to_end(kill, listed) ? listed : 0;
+    }
     return rc < 0 ? rc : 0;
 }

@@ -8,12 +8,20 @@
 
 #define UNIT_WORD_MAX 32
 #define UNIT_JOB_MAX 64
+#define UNIT_PIDS_MAX 16
+
+/* What decides which of a unit's processes systemd ends when it stops the unit. */
+typedef struct {
+    char mode[UNIT_WORD_MAX];     /* KillMode */
+    bool sigkill;                 /* SendSIGKILL */
+    uint32_t pids[UNIT_PIDS_MAX]; /* the main process and the commands whose end systemd has not seen */
+    unsigned n_pids;
+} unit_kill_t;
 
 /* A property that the reply does not have stays empty. */
 typedef struct {
     char state[UNIT_WORD_MAX];   /* ActiveState */
     char load[UNIT_WORD_MAX];    /* LoadState */
-    char result[UNIT_WORD_MAX];  /* Result: the first failure since its start, or "success" */
     char restart[UNIT_WORD_MAX]; /* Restart, of a service */
     uint32_t job_id;             /* waiting or running, 0 = none */
     char job[UNIT_JOB_MAX];      /* its path */
@@ -22,12 +30,14 @@ typedef struct {
     bool before_cluster;         /* it is ordered before pacemaker.service */
     bool has_cgroup;             /* so it may have processes */
     uint64_t up, down;           /* when it became and ceased to be active, monotonic us; 0 = never */
+    unit_kill_t kill;
 } unit_t;
 
 /* From the reply to Properties.GetAll; dropin is the path of the cluster's drop-in, or NULL. */
 int systemd_unit_read(sd_bus_message *reply, const char *dropin, unit_t *unit);
 
-/* From the reply to Manager.GetUnitProcesses: *pid is one of the processes, 0 when there is none. */
-int systemd_unit_read_process(sd_bus_message *reply, uint32_t *pid);
+/* From the reply to Manager.GetUnitProcesses for a unit that has stopped: *pid is one of the processes that
+ * systemd meant to end, 0 when there is none. */
+int systemd_unit_read_survivor(sd_bus_message *reply, const unit_kill_t *kill, uint32_t *pid);
 
 #endif

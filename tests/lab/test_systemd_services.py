@@ -36,6 +36,32 @@ KINDS = {
     "door.socket": {"door.socket": "[Socket]\nListenStream=/run/door\n",
                     "door.service": "[Service]\n" + SLEEPS},
 }
+CHILD = "ExecStart=/bin/sh -c 'sleep 9999 & exec sleep infinity'\n"
+DEAF = "/bin/sh -c 'trap \"\" TERM; exec sleep 9999'\n"
+DEAF_CHILD = "ExecStart=/bin/sh -c '(trap \"\" TERM; exec sleep 9999) & exec sleep infinity'\n"
+NO_SIGKILL = "SendSIGKILL=no\nTimeoutStopSec=500ms\n"
+# It ends in good order after SIGTERM, but not before the cluster has asked systemd to stop it.
+AWAITS_STOP = "KillMode=mixed\nExecStart=/bin/sh -c 'trap \"until systemctl list-jobs %n | grep -q stop; " \
+    "do sleep 0.2; done; exit 0\" TERM; while :; do sleep 0.2; done'\n"
+# Settings of a service, the result of its stop, and whether processes remain
+STOPS = {
+    "group-killed": ("TimeoutStopSec=1\n" + DEAF_CHILD, "0", False),
+    "group-survives": (NO_SIGKILL + DEAF_CHILD, "1", True),
+    "group-lingers": (NO_SIGKILL + "ExecStart=/bin/sh -c 'trap \"\" TERM; "
+                      "until systemctl -q is-failed %n; do sleep 0.5; done; sleep 1'\n", "0", False),
+    "command-killed": ("TimeoutStopSec=1\n" + SLEEPS + "ExecStop=/bin/sleep 9999\n", "0", False),
+    "mixed-killed": ("KillMode=mixed\n" + DEAF_CHILD, "0", False),
+    "mixed-child": ("KillMode=mixed\n" + NO_SIGKILL + CHILD, "0", True),
+    "mixed-main": ("KillMode=mixed\n" + NO_SIGKILL + "ExecStart=" + DEAF, "1", True),
+    "process-child": ("KillMode=process\n" + CHILD, "0", True),
+    "process-main": ("KillMode=process\n" + NO_SIGKILL + "ExecStart=" + DEAF, "1", True),
+    "process-forked": ("KillMode=process\nType=forking\n" + NO_SIGKILL +
+                       "ExecStart=/bin/sh -c 'trap \"\" TERM; sleep 9999 &'\n", "1", True),
+    "process-command": ("KillMode=process\n" + NO_SIGKILL + SLEEPS + "ExecStop=" + DEAF, "1", True),
+    "none": ("KillMode=none\n" + CHILD, "0", True),
+    "start-timeout": ("Type=notify\nTimeoutStartSec=1\n" + AWAITS_STOP, "0", False),
+    "runtime-timeout": ("RuntimeMaxSec=3\n" + AWAITS_STOP, "0", False),
+}
 OPERATIONS = '<operations><op id="%s-start" name="start" interval="0" timeout="60s"/>' \
     '<op id="%s-stop" name="stop" interval="0" timeout="60s"/>' \
     '<op id="%s-monitor" name="monitor" interval="%s" timeout="30s"/></operations>'
@@ -236,38 +262,53 @@ class Systemd:
         self.ours.run("systemctl", "is-active", "fresh")
         expect("=" in before and reloads() == before, "systemd was reloaded")
 
-    def failed_stops(self):
-        holds = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true\n" \
-            "ExecStop=/bin/sleep 600\nTimeoutStopSec=1\n"
-        forks = "[Service]\nKillMode=process\nExecStart=/bin/sh -c '(%s) & exec sleep infinity'\n"
-        units = {"hangs": holds, "hung": holds, "leaves": forks % "exec sleep 9999",
-                 "lingers": forks % "until systemctl -q is-active lingers; do sleep 1; done; "
-                                    "while systemctl -q is-active lingers; do sleep 1; done; sleep 1"}
-        write_units(self.ours, {name + ".service": text for name, text in units.items()})
-        short = primitive("leaves", "1h").replace('"stop" interval="0" timeout="60s"',
-                                                  '"stop" interval="0" timeout="5s"')
-        self.resources(self.ours, short + "".join(primitive(n, "1h") for n in units if n != "leaves"))
+    def stop_results(self):
+        results = self.results(self.ours)
+        found = {name: results.get((name, "stop", "0")) for name in STOPS}
+        return {name: result for name, result in found.items() if result and result[1] != "-1"}
+
+    def has_processes(self, name):
+        procs = "/sys/fs/cgroup/system.slice/%s.service/cgroup.procs" % name
+        return self.ours.run("grep", "-qs", ".", procs, check=False).returncode == 0
+
+    def start_for_stops(self):
+        """Each unit runs, or systemd has begun to end it because of a timeout."""
+        def resource(name):
+            text = primitive(name, "1h")
+            if STOPS[name][1] == "1":
+                return text.replace('"stop" interval="0" timeout="60s"', '"stop" interval="0" timeout="5s"')
+            if name == "start-timeout":
+                return text.replace('"start" interval="0" timeout="60s"',
+                                    '"start" interval="0" timeout="5s" on-fail="ignore"')
+            # a monitor would wait for a unit that is ending
+            return text.replace('name="monitor"', 'name="monitor" enabled="false"')
+
+        def states():
+            return self.ours.run("systemctl", "is-active", *STOPS, check=False).stdout.split()
+
+        write_units(self.ours, {name + ".service": "[Service]\n" + case[0] for name, case in STOPS.items()})
+        self.resources(self.ours, "".join(map(resource, STOPS)))
+        wanted = ["deactivating" if name.endswith("-timeout") else "active" for name in STOPS]
+        L.wait_until(lambda: states() == wanted, 90, lambda: "the units to run: %s" % states())
         self.clusters[0].wait_rest()
-        self.ours.run("systemctl", "stop", "hung")      # it has failed before the cluster stops it
-        self.ours.run("crm_attribute", "-t", "rsc_defaults", "-n", "target-role", "-v", "Stopped")
 
-        def stops():
-            results = self.results(self.ours)
-            found = {name: results.get((name, "stop", "0")) for name in units}
-            return {name: result for name, result in found.items() if result and result[1] != "-1"}
-
+    def stops(self):
         try:
-            L.wait_until(lambda: len(stops()) == len(units), 90, lambda: "all stops: %s" % stops())
-            got = stops()
+            self.start_for_stops()
+            self.ours.run("crm_attribute", "-t", "rsc_defaults", "-n", "target-role", "-v", "Stopped")
+            L.wait_until(lambda: len(self.stop_results()) == len(STOPS), 120,
+                         lambda: "all stops: %s" % self.stop_results())
+            got = {name: (*result, self.has_processes(name)) for name, result in self.stop_results().items()}
         finally:
-            self.ours.run("systemctl", "kill", "leaves", check=False)
+            self.ours.run("systemctl", "kill", "-s", "KILL", *STOPS, check=False)
             self.ours.run("crm_resource", "--cleanup")
             self.clusters[0].wait_rest()
             self.resources(self.ours, "")
             self.ours.run("crm_attribute", "-t", "rsc_defaults", "-n", "target-role", "-D")
-        expect({name: result[0] for name, result in got.items()} ==
-               {"hangs": "1", "hung": "0", "leaves": "1", "lingers": "0"}, str(got))
-        expect("systemd timed out" in got["hangs"][2] and "still runs" in got["leaves"][2], str(got))
+        wrong = ["%s: rc %s (%s), processes remain: %s" % (name, rc, reason, remain)
+                 for name, (rc, _, reason, remain) in got.items()
+                 if (rc, remain) != STOPS[name][1:] or (rc == "1" and "still runs" not in reason)]
+        expect(not wrong, "\n".join(wrong))
 
     def end(self):
         self.resources(self.ours, primitive("second"))
@@ -290,7 +331,7 @@ class Systemd:
                 ("a unit that fails late", self.late),
                 ("the drop-in counts for a unit that systemd has in memory", self.in_memory),
                 ("any other unit starts without a reload", self.no_needless_reload),
-                ("a stop that timed out or left a process has failed", self.failed_stops),
+                ("a stop fails only if a process that systemd meant to end still runs", self.stops),
                 ("nothing is left", self.end)]
 
     def report(self):
