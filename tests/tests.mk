@@ -14,7 +14,7 @@ LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py
 LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_with_debian.py tests/lab/test_remote.py \
     tests/lab/test_fencing.py tests/lab/test_first_cluster.py tests/lab/test_migration.py tests/lab/chaos.py \
     tests/lab/test_bundle.py tests/lab/test_guest.py tests/lab/test_systemd_services.py \
-    tests/lab/test_repair.py
+    tests/lab/test_sbd_sync.py tests/lab/test_repair.py
 LONG_TESTS += tests/lab/test_fault_matrix.py
 EXTRA_DIST += tests/lab/unpacked.py
 EXTRA_DIST += tests/lab/cgroups.py tests/lab/sbd.py tests/lab/matrix_cluster.py tests/lab/matrix_faults.py

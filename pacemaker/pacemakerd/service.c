@@ -17,6 +17,7 @@
 static ipc_server_t *server;
 static launcher_t *launcher;
 static const service_ops_t *service_ops;
+static char *sbd_asker;             /* id of a client that has pinged as sbd and is still connected */
 static char *sbd_client;            /* id of the client that has read "shutdown_complete" */
 static bool waiting_for_sbd;
 
@@ -25,9 +26,17 @@ bool service_syncs_with_sbd(void)
     return crm_is_true(getenv("SBD_SYNC_RESOURCE_STARTUP")) && sbd_pid() > 0;
 }
 
+/* Without SBD_SYNC_RESOURCE_STARTUP the default depends on how sbd was built. One that pings resets the node
+ * unless it reads "shutdown_complete", and one that does not ping would be awaited for ever. So what sbd does
+ * counts, besides what the variable says. */
+static bool sbd_will_ask(void)
+{
+    return sbd_asker != NULL || service_syncs_with_sbd();
+}
+
 bool service_wait_for_sbd(void)
 {
-    waiting_for_sbd = service_syncs_with_sbd() && sbd_client == NULL;
+    waiting_for_sbd = sbd_will_ask() && sbd_client == NULL;
     if (waiting_for_sbd) {
         log_notice("Waiting for SBD to pick up shutdown-complete-state");
     }
@@ -52,6 +61,9 @@ static void handle_ping(ipc_client_t *client, const xmlNode *request)
     xml_set(data, "pacemakerd_state", launcher_state_text(state));
     xml_set_int(data, "crm-timestamp", launcher_progress(launcher));
     xml_set(data, "result", "ok");
+    if (sbd && sbd_asker == NULL && client->privileged) {
+        sbd_asker = g_strdup(client->id);
+    }
     if (sbd && state == LAUNCHER_WAIT_PING) {
         service_ops->start();
     } else if (sbd && state == LAUNCHER_DOWN) {
@@ -100,7 +112,10 @@ static void handle_request(ipc_client_t *client, uint32_t id, uint32_t flags, xm
 
 static void client_closed(ipc_client_t *client)
 {
-    if (waiting_for_sbd && sbd_client != NULL && strcmp(client->id, sbd_client) == 0) {
+    if (g_strcmp0(client->id, sbd_asker) == 0) {
+        g_clear_pointer(&sbd_asker, g_free);
+    }
+    if (waiting_for_sbd && (g_strcmp0(client->id, sbd_client) == 0 || !sbd_will_ask())) {
         waiting_for_sbd = false;
         service_ops->sbd_done();
     }
@@ -124,6 +139,7 @@ void service_stop(void)
 {
     ipc_server_free(server);
     server = NULL;
+    g_clear_pointer(&sbd_asker, g_free);
     free(sbd_client);
     sbd_client = NULL;
 }

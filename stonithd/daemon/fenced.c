@@ -244,7 +244,7 @@ static unsigned fx_watchdog_s(void *arg, const char *target)
             self_fencing_problem(target, sbd_recorded(fenced.cib, target), fenced.watchdog_ms);
 
         log_err("%s", problem != NULL ? problem : "A negative stonith-watchdog-timeout needs "
-                                                  "SBD_WATCHDOG_TIMEOUT here to fence an upstream node");
+                                                  "SBD_WATCHDOG_TIMEOUT here to fence this target");
     }
     return seconds;
 }

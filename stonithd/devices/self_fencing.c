@@ -34,7 +34,10 @@ long long watchdog_timeout_formerly(xmlNode *cib)
 
 bool sbd_suits(long long sbd, long long timeout_ms)
 {
-    return sbd == SBD_ASSUMED || (sbd > 0 && (timeout_ms < 0 || sbd <= timeout_ms));
+    if (sbd == SBD_UNKNOWN || sbd == SBD_ASSUMED) {
+        return true;
+    }
+    return sbd != SBD_NONE && (timeout_ms < 0 || sbd <= timeout_ms);
 }
 
 /* ---- records ---- */
@@ -83,7 +86,7 @@ long long sbd_recorded(xmlNode *cib, const char *node)
 static char *sbd_text(long long sbd)
 {
     if (sbd <= 0) {
-        return g_strdup(sbd == SBD_ASSUMED ? "assumed" : "none");
+        return g_strdup("none");
     }
     return sbd % 1000 == 0 ? g_strdup_printf("%llds", sbd / 1000) : g_strdup_printf("%lldms", sbd);
 }
@@ -168,11 +171,6 @@ bool self_fencing_expected(xmlNode *cib, const char *node, struct iso_now now)
 
 /* ---- who can be counted on ---- */
 
-static bool is_recorded(xmlNode *cib, const char *node, void *arg)
-{
-    return sbd_recorded(cib, node) != SBD_UNKNOWN;
-}
-
 /* The names of the remote nodes that are machines: guests are fenced by stopping their containers. */
 static GPtrArray *remote_nodes(xmlNode *cib)
 {
@@ -214,9 +212,9 @@ char *self_fencing_problem(const char *node, long long sbd, long long timeout_ms
                                "than stonith-watchdog-timeout (%s)",
                                node, own, limit);
     }
-    return g_strdup_printf(
-        "%s cannot be fenced by watchdog: stonith-watchdog-timeout is set, but sbd %s", node,
-        sbd == SBD_NONE ? "does not run there or does not watch Pacemaker" : "was never seen running there");
+    return g_strdup_printf("%s cannot be fenced by watchdog: stonith-watchdog-timeout is set, but sbd does "
+                           "not run there or does not watch Pacemaker",
+                           node);
 }
 
 static bool add_name(xmlNode *cib, const char *node, void *names)
@@ -230,7 +228,7 @@ GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now)
     GPtrArray *problems = g_ptr_array_new_with_free_func(g_free);
     long long timeout_ms = watchdog_timeout_of(cib);
 
-    if (timeout_ms == 0 || !any_cluster_node(cib, is_recorded, NULL)) {
+    if (timeout_ms == 0) {
         return problems;
     }
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);

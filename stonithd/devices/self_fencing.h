@@ -1,7 +1,8 @@
 /* Which nodes may be counted on to reset themselves by watchdog (fencer.md §8.11). Pure.
  *
- * The evidence is a permanent node attribute that the controllers maintain. As a part of the configuration it
- * outlasts a change of the DC, a restart of the fencer and a cold start. */
+ * Every node may, as upstream has it, unless it is known to lack a suitable sbd. That is known from a
+ * permanent node attribute that the controllers maintain. A missing one proves nothing: administrators
+ * replace the nodes section, and a node that is away cannot write its record again. */
 #ifndef STONITHD_SELF_FENCING_H
 #define STONITHD_SELF_FENCING_H
 
@@ -16,7 +17,7 @@
 enum {
     SBD_NONE = 0,     /* the node reported that sbd does not run */
     SBD_UNKNOWN = -1, /* there is no record */
-    SBD_ASSUMED = -2, /* the node cannot report, but took part while watchdog fencing was configured */
+    SBD_ASSUMED = -2, /* set by an administrator or by release 0.3 for a node that cannot report */
 };
 
 /* A value of stonith-watchdog-timeout in milliseconds; 0: off; negative: twice the node's own timeout. */
@@ -24,7 +25,7 @@ long long watchdog_timeout_parse(const char *text);
 long long watchdog_timeout_of(xmlNode *cib);
 /* The same for a node that knows only the name stonith-watchdog-timeout. */
 long long watchdog_timeout_formerly(xmlNode *cib);
-/* Has a node with that sbd been reset when the timeout is over? */
+/* Does a node with that sbd count as reset when the timeout is over? */
 bool sbd_suits(long long sbd, long long timeout_ms);
 
 long long sbd_recorded(xmlNode *cib, const char *node);
@@ -39,13 +40,12 @@ bool any_cluster_node(xmlNode *cib, bool (*fn)(xmlNode *cib, const char *node, v
 bool self_fencing_expected(xmlNode *cib, const char *node, struct iso_now now);
 /* Whether it would be with any timeout other than 0. */
 bool self_fencing_covers(xmlNode *cib, const char *node, struct iso_now now);
-/* Seconds after which the node has certainly reset itself; 0: that is not certain. own_sbd_ms is the local
+/* Seconds after which the node counts as reset; 0: it never does. own_sbd_ms is the local
  * SBD_WATCHDOG_TIMEOUT, 0 if it is not set. */
 unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long own_sbd_ms);
 /* Why a node with that sbd cannot be counted on, as a sentence; NULL if it can. The caller frees it. */
 char *self_fencing_problem(const char *node, long long sbd, long long timeout_ms);
-/* Those sentences for all nodes that are expected to self-fence. None if no node was ever recorded: that CIB
- * is not from a cluster with a Quorate controller. */
+/* Those sentences for all nodes that are expected to self-fence. */
 GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now);
 
 #endif

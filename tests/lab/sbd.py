@@ -40,12 +40,13 @@ def files():
 
 
 def install(hosts, **settings):
-    """Put sbd on running hosts, not enabled; settings go into /etc/default/sbd."""
+    """Put sbd on running hosts, not enabled; settings go into /etc/default/sbd, and None omits one."""
     for h in hosts:
         if h.sh("test -w /proc/sysrq-trigger", check=False).returncode == 0:
             raise L.LabError("sbd on %s could reset the machine that carries the lab" % h.name)
         L.run("sh", "-c", 'tar -C "$0" -c . | tar -C "$1" -x --keep-directory-symlink', files(), h.root)
-        h.write("/etc/default/sbd", "".join("%s=%s\n" % pair for pair in {**SETTINGS, **settings}.items()))
+        lines = ["%s=%s\n" % pair for pair in {**SETTINGS, **settings}.items() if pair[1] is not None]
+        h.write("/etc/default/sbd", "".join(lines))
         h.sh("ldconfig && systemctl daemon-reload")
 
 

@@ -60,7 +60,8 @@ class Watched:
         self.c.wait_complete()
         self.one.run("cibadmin", "-M", "-c", "-o", "configuration", "-X", CONFIGURATION)
         for h in self.c.hosts:
-            self.wait_record(h, "assumed" if h.stack != "ours" else "%ds" % sbd.WATCHDOG_TIMEOUT)
+            if h.stack == "ours":
+                self.wait_record(h, "%ds" % sbd.WATCHDOG_TIMEOUT)
         self.bring(self.remote)
         self.wait_named([])
 

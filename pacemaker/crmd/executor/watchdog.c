@@ -3,10 +3,10 @@
  * A lost node counts as self-fenced after stonith-watchdog-timeout, which is true only if sbd ran there. Two
  * rules make it so:
  *   1. Controllers record each node's sbd in the configuration, and a Quorate fencer counts on no node
- *      without a suitable record.
+ *      whose record is unsuitable.
  *   2. A node without a suitable sbd leaves the cluster, because an upstream fencer counts on every node. It
  *      stays only if it is known that no fencer would count on any cluster node.
- * Nodes older than Pacemaker 3.0.2 see only the former names of the options. Both rules allow for that. */
+ * Nodes older than Pacemaker 3.0.2 see only the former names of the options. Rule 2 allows for that. */
 #include "pacemaker/crmd/executor/executor_private.h"
 
 #include "stonithd/devices/cib_devices.h"
@@ -21,7 +21,7 @@
 struct contact {
     bool reports;   /* of a peer: it keeps its own record, and its fencer follows rule 1 */
     long long sbd;  /* of a remote node: what it reported, or SBD_UNKNOWN */
-    bool expected;  /* to self-fence */
+    bool expected;  /* a remote node is expected to self-fence */
     bool told;      /* a remote node has checked a timeout other than 0 ... */
     bool current;   /* ... and it has checked the one that applies now */
     unsigned ticks; /* since it came, or since the timeout changed */
@@ -68,9 +68,11 @@ static bool is_expected(struct crmd *c, const char *node)
 
 /* ---- whether this node may take part ---- */
 
-static bool is_counted_on(xmlNode *cib, const char *node, void *arg)
+static bool has_suitable_record(xmlNode *cib, const char *node, void *arg)
 {
-    return sbd_suits(sbd_recorded(cib, node), watchdog_timeout_of(cib));
+    long long sbd = sbd_recorded(cib, node);
+
+    return sbd != SBD_UNKNOWN && sbd_suits(sbd, watchdog_timeout_of(cib));
 }
 
 /* Of a node that is away, a record that it wrote itself shows that its fencer follows rule 1. */
@@ -85,6 +87,17 @@ static bool may_count_on_all(xmlNode *cib, const char *node, void *arg)
     return peer != NULL ? !peer->reports : sbd_recorded(cib, node) < SBD_NONE;
 }
 
+/* Would some fencer count this node as self-fenced if it were lost now? A missing record is about to be
+ * written, unless quorum is missing, too. */
+static bool is_exposed(struct crmd *c)
+{
+    xmlNode *cib = c->lrm->watchdog->cib;
+    bool stays_unrecorded = !c->quorate && sbd_recorded(cib, c->name) == SBD_UNKNOWN;
+
+    return stays_unrecorded || has_suitable_record(cib, c->name, NULL) ||
+           any_cluster_node(cib, may_count_on_all, c);
+}
+
 /* Does some fencer count on the watchdog of some cluster node? */
 static bool in_effect(struct crmd *c)
 {
@@ -93,7 +106,7 @@ static bool in_effect(struct crmd *c)
     if (cib == NULL || bool_parse(cib_option(cib, "fencing-enabled")) == 0) {
         return false;
     }
-    return any_cluster_node(cib, is_counted_on, NULL) || any_cluster_node(cib, may_count_on_all, c);
+    return any_cluster_node(cib, has_suitable_record, NULL) || is_exposed(c);
 }
 
 static bool lacks_sbd(const struct watchdog *w)
@@ -117,14 +130,6 @@ static bool fails_older_fencer(struct crmd *c)
 static bool must_leave(struct crmd *c)
 {
     return c->first_join_done && ((lacks_sbd(c->lrm->watchdog) && in_effect(c)) || fails_older_fencer(c));
-}
-
-/* Would some fencer count this node as self-fenced if it were lost now? */
-static bool is_exposed(struct crmd *c)
-{
-    xmlNode *cib = c->lrm->watchdog->cib;
-
-    return is_counted_on(cib, c->name, NULL) || any_cluster_node(cib, may_count_on_all, c);
 }
 
 static void find_vanished(peer_t *peer, void *found)
@@ -243,14 +248,13 @@ static void record_report(struct crmd *c, const char *node, const char *id, long
     }
 }
 
-/* An upstream controller exits when its node is expected to self-fence and its sbd does not suit. That it
- * stays proves nothing about a timeout that it may not see. */
+/* A node that does not report may have a record from its time with Quorate. That no longer holds once the
+ * node has stayed: an upstream controller exits when its sbd does not suit. "assumed" is left alone, since a
+ * peer of release 0.3 needs it and would write it again. */
 static void record_survivor(struct crmd *c, const peer_t *peer, const struct contact *contact)
 {
-    bool checked = contact->expected && c->lrm->watchdog->former_timeout_ms == c->lrm->watchdog->timeout_ms;
-
-    if (contact->ticks >= SETTLE_TICKS) {
-        record(c, peer->name, peer->uuid, checked ? SBD_ASSUMED : SBD_UNKNOWN);
+    if (contact->ticks >= SETTLE_TICKS && sbd_recorded(c->lrm->watchdog->cib, peer->name) != SBD_ASSUMED) {
+        record(c, peer->name, peer->uuid, SBD_UNKNOWN);
     }
 }
 
@@ -261,7 +265,7 @@ static void record_remote(struct crmd *c, const char *name, const struct contact
     if (remote->sbd != SBD_UNKNOWN) {
         record_report(c, name, NULL, remote->sbd);
     } else if (sbd_recorded(c->lrm->watchdog->cib, name) != SBD_ASSUMED) {
-        record(c, name, NULL, SBD_UNKNOWN);
+        record_report(c, name, NULL, SBD_NONE);
     }
 }
 
@@ -303,7 +307,7 @@ static gboolean is_disconnected(gpointer name, gpointer contact, gpointer c)
 
 static bool is_known_to_lack(const struct crmd *c, const struct contact *remote)
 {
-    return remote->sbd != SBD_UNKNOWN && !sbd_suits(remote->sbd, c->lrm->watchdog->timeout_ms);
+    return !sbd_suits(remote->sbd, c->lrm->watchdog->timeout_ms);
 }
 
 /* A remote node leaves when it is given a timeout that its sbd does not suit: rule 2 holds for it, too. */
@@ -402,7 +406,6 @@ void watchdog_peer_message(struct crmd *c, const char *sender, const xmlNode *ms
     if (first && !same_name(sender, c->name) && !g_hash_table_contains(c->lrm->watchdog->peers, sender)) {
         struct contact peer = {.reports = xml_get_true(msg, INTRODUCTION)};
 
-        peer.expected = is_expected(c, sender);
         g_hash_table_insert(c->lrm->watchdog->peers, g_strdup(sender), g_memdup2(&peer, sizeof peer));
     }
 }
@@ -428,12 +431,12 @@ void watchdog_review(struct crmd *c)
     enforce(c);
 }
 
-static void reconsider(struct crmd *c, GHashTable *contacts, bool timeout_changed)
+static void reconsider_remotes(struct crmd *c, bool timeout_changed)
 {
     GHashTableIter iter;
     gpointer name, value;
 
-    g_hash_table_iter_init(&iter, contacts);
+    g_hash_table_iter_init(&iter, c->lrm->watchdog->remotes);
     while (g_hash_table_iter_next(&iter, &name, &value)) {
         struct contact *contact = value;
         bool expected = is_expected(c, name);
@@ -457,7 +460,7 @@ static void take_configuration(struct crmd *c, const xmlNode *configuration)
 {
     struct watchdog *w = c->lrm->watchdog;
     bool was_asked = asks_for_sbd(w);
-    long long old_timeout_ms = w->timeout_ms, old_former_ms = w->former_timeout_ms;
+    long long old_timeout_ms = w->timeout_ms;
 
     xml_free(w->cib);
     w->cib = xml_new("cib");
@@ -469,8 +472,7 @@ static void take_configuration(struct crmd *c, const xmlNode *configuration)
     if (!was_asked && asks_for_sbd(w)) {
         w->exits_at_once = w->sbd == SBD_NONE && lrm_has_begun(c);
     }
-    reconsider(c, w->peers, w->timeout_ms != old_timeout_ms || w->former_timeout_ms != old_former_ms);
-    reconsider(c, w->remotes, w->timeout_ms != old_timeout_ms);
+    reconsider_remotes(c, w->timeout_ms != old_timeout_ms);
 }
 
 static void configuration_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)

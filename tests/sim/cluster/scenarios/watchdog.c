@@ -224,12 +224,19 @@ static bool sbd_was_forgotten_beside_upstream(struct world *c)
            expect(c, host_of(c, "single1") != NULL, "the service runs nowhere");
 }
 
-static bool sbd_runs_nowhere(struct world *c)
+static struct host *holder_where_sbd_runs_nowhere(struct world *c)
 {
     for (unsigned i = 0; i < c->n; i++) {
         without_sbd(c, &c->host[i]);
     }
     set_timeout(c, "10");
+    return host_of(c, "single1");
+}
+
+static bool sbd_runs_nowhere(struct world *c)
+{
+    struct host *holder = holder_where_sbd_runs_nowhere(c);
+
     seconds(c, 60);
     for (unsigned i = 0; i < c->n; i++) {
         if (!expect(c, c->host[i].launcher != NULL, "a node has left") ||
@@ -237,7 +244,7 @@ static bool sbd_runs_nowhere(struct world *c)
             return false;
         }
     }
-    return stays_on(c, host_of(c, "single1"));
+    return stays_on(c, holder);
 }
 
 static bool sbd_is_too_slow(struct world *c)
@@ -280,24 +287,6 @@ static bool sbd_stops_when_cut_off(struct world *c)
                   "the service was not recovered");
 }
 
-/* It cannot know of the option, so it cannot leave. */
-static bool sbd_was_never_seen(struct world *c)
-{
-    struct host *h = without_sbd(c, not_dc(c)), *dc = dc_of(c);
-
-    if (!bring(c, h)) {
-        return false;
-    }
-    XML_AUTO xmlNode *pair = xml_new("nvpair");
-
-    xml_setf(pair, "id", "nodes-%s-" SBD_ATTRIBUTE, h->uuid);
-    isolate(h);
-    seconds(c, 30);
-    based_tool_call(dc, CIB_OP_DELETE, "nodes", pair, 0, NULL, NULL);
-    set_timeout(c, "10");
-    return is_named(c, dc, h) && stays_on(c, h);
-}
-
 static bool sbd_is_not_expected(struct world *c)
 {
     struct host *h = without_sbd(c, &c->host[2]);
@@ -327,6 +316,93 @@ static bool sbd_is_missing_on_a_remote_node(struct world *c)
            is_named(c, dc_of(c), far);
 }
 
+/* ---- missing records ---- */
+
+static void erase_record(struct world *c, const struct host *h)
+{
+    XML_AUTO xmlNode *cib = xml_copy(based_cib(dc_of(c)));
+    XML_AUTO xmlNode *pair = xml_copy(sbd_record_pair(cib, h->name));
+
+    if (expect(c, pair != NULL, "there is no record to erase")) {
+        based_tool_call(dc_of(c), CIB_OP_DELETE, "nodes", pair, 0, NULL, NULL);
+    }
+}
+
+static bool has_record(struct host *asked, const struct host *h)
+{
+    XML_AUTO xmlNode *cib = xml_copy(based_cib(asked));
+
+    return sbd_recorded(cib, h->name) != SBD_UNKNOWN;
+}
+
+static bool record_of_an_absent_node_is_erased(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    host_power_off(h, "power fails");
+    seconds(c, 60);
+    erase_record(c, h);
+    seconds(c, 30);
+    cold_start_without(c, h);
+    return expect(c, !has_record(dc_of(c), h), "the record is back") &&
+           expect(c, host_of(c, "single1") != NULL, "the missing node has sbd, but holds the cluster up");
+}
+
+static bool record_of_a_remote_node_is_erased(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    if (!bring(c, far)) {
+        return false;
+    }
+    host_power_off(far, "power fails");
+    for (unsigned waited = 0; waited < 200; waited++) {
+        if (has_record(dc_of(c), far)) {
+            erase_record(c, far);
+        }
+        seconds(c, 1);
+    }
+    return expect(c, !has_record(dc_of(c), far), "the record is back") &&
+           expect(c, host_of(c, "single1") != NULL, "the service was not recovered");
+}
+
+static bool record_of_a_member_is_erased(struct world *c)
+{
+    struct host *h = holder_where_sbd_runs_nowhere(c);
+
+    erase_record(c, h);
+    seconds(c, 30);
+    return expect(c, h->launcher != NULL && host_has_services(h), "the node has left") &&
+           is_named(c, dc_of(c), h);
+}
+
+/* It has no sbd and can no longer say so. */
+static bool record_is_erased_before_a_cut(struct world *c)
+{
+    struct host *h = holder_where_sbd_runs_nowhere(c), *other = &c->host[(h->index + 1) % c->n];
+
+    erase_record(c, h);
+    for (unsigned steps = 0; steps < 10000 && has_record(h, h); steps++) {
+        cluster_advance(c, SIM_MS / 100);
+    }
+    isolate(h);
+    seconds(c, 120);
+    return expect(c, !has_record(other, h), "the record is back") &&
+           expect(c, !host_has_services(h), "the service runs on a node that counts as fenced");
+}
+
+/* Its sbd runs, but never resets it. */
+static bool upstream_remote_node_is_recorded(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    c->plan.upstream = 1U << far->index;
+    host_power_off(far, "power fails");
+    host_power_on(far, SIM_SECOND);
+    seconds(c, 200);
+    return bring(c, far) && is_named(c, dc_of(c), far);
+}
+
 /* ---- the option's new name, which an upstream node does not see ---- */
 
 static bool watchdog_by_its_new_name(struct world *c)
@@ -337,18 +413,10 @@ static bool watchdog_by_its_new_name(struct world *c)
     return bring(c, h) && recovers_from(c, h);
 }
 
-static bool upstream_has_not_checked_its_sbd(struct world *c)
+static bool upstream_is_reset_by_the_new_name(struct world *c)
 {
-    struct host *h = &c->host[0];
-
     set_option(c, "fencing-watchdog-timeout", "10");
-    if (!bring(c, h) || !is_named(c, &c->host[1], h)) {
-        return false;
-    }
-    isolate(h);
-    seconds(c, 120);
-    return expect(c, host_of(c, "single1") == NULL || host_of(c, "single1") == h,
-                  "the others counted on a watchdog that nobody has checked");
+    return bring(c, &c->host[0]) && recovers_from(c, &c->host[0]);
 }
 
 static bool upstream_still_counts_on_the_watchdog(struct world *c)
@@ -374,7 +442,7 @@ const struct scenario watchdog_scenarios[] = {
      "a negative watchdog timeout follows the target's sbd"},
     {"watchdog/new-option-name", 95, 3, &sbd_only, watchdog_by_its_new_name,
      "watchdog fencing is configured by the option's new name"},
-    {"watchdog/upstream-new-name", 96, 3, &sbd_only_mixed, upstream_has_not_checked_its_sbd,
+    {"watchdog/upstream-new-name", 96, 3, &sbd_only_mixed, upstream_is_reset_by_the_new_name,
      "an upstream node does not see the option's new name"},
     {"watchdog/upstream-former-name", 97, 3, &sbd_only_mixed, upstream_still_counts_on_the_watchdog,
      "an upstream node sees only the option's former name"},
@@ -392,11 +460,19 @@ const struct scenario watchdog_scenarios[] = {
     {"watchdog/sbd-stops", 104, 3, &self_fencing, sbd_stops_later, "sbd stops on a node that runs a service"},
     {"watchdog/sbd-stops-cut-off", 105, 3, &sbd_only, sbd_stops_when_cut_off,
      "sbd stops on a node that is cut off"},
-    {"watchdog/sbd-never-seen", 106, 3, &sbd_only, sbd_was_never_seen,
-     "watchdog fencing is not used for a node whose sbd was never seen"},
     {"watchdog/sbd-not-needed", 107, 3, &sbd_only, sbd_is_not_expected,
      "a node that fence_watchdog does not list needs no sbd"},
     {"watchdog/sbd-missing-remote", 108, 3, &self_fencing_far, sbd_is_missing_on_a_remote_node,
      "a remote node returns without sbd"},
+    {"watchdog/record-erased", 106, 3, &self_fencing, record_of_an_absent_node_is_erased,
+     "a node whose record was erased is missing at a cold start"},
+    {"watchdog/record-erased-remote", 106, 3, &self_fencing_far, record_of_a_remote_node_is_erased,
+     "the record of a lost remote node is erased"},
+    {"watchdog/record-erased-member", 106, 3, &sbd_only, record_of_a_member_is_erased,
+     "a member without sbd writes its erased record again"},
+    {"watchdog/record-erased-cut-off", 106, 3, &sbd_only, record_is_erased_before_a_cut,
+     "a node without sbd is cut off before it has written its erased record again"},
+    {"watchdog/upstream-remote", 106, 3, &self_fencing_far, upstream_remote_node_is_recorded,
+     "an upstream remote node is recorded as one that sbd does not reset"},
     {NULL},
 };

@@ -1,0 +1,60 @@
+#!/usr/bin/env python3
+"""Pacemaker starts and stops beside the real sbd without a reset, whichever default sbd has for
+SBD_SYNC_RESOURCE_STARTUP (TAP)."""
+import os
+import sys
+
+sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import lab as L                     # noqa: E402
+import mixes                        # noqa: E402
+import sbd                          # noqa: E402
+from tap import expect, run_steps   # noqa: E402
+
+VARIABLE = "SBD_SYNC_RESOURCE_STARTUP"
+LOG = "/var/log/pacemaker/pacemaker.log"
+
+
+def wait_for_sbd(h, text):
+    L.wait_until(lambda: not h.running() or text in h.out("journalctl", "-b", "-t", "sbd"), 90,
+                 "sbd to log: " + text)
+    expect(h.running(), "the node was reset")
+
+
+def start_and_stop(h, setting, default, waits):
+    """setting is in the file that both daemons read. sbd alone gets default, as if it were built with it.
+    waits: for what pacemakerd has to wait."""
+    h.power_off()
+    h.boot()
+    h.write("/etc/systemd/system/sbd.service.d/default.conf",
+            "[Service]\nEnvironment=%s=%s\n" % (VARIABLE, default) if default else "")
+    sbd.install([h], SBD_WATCHDOG_TIMEOUT=20, SBD_OPTS='"-R -v"', **{VARIABLE: setting})
+    sbd.enable([h])
+    h.run("rm", "-f", LOG)
+    h.run("systemctl", "start", "corosync", "pacemaker")
+    wait_for_sbd(h, "Servant pcmk is healthy")
+    h.run("systemctl", "stop", "pacemaker", timeout=90)
+    log = h.read(LOG)
+    waited = [what for what in ("startup-trigger", "shutdown-complete") if what in log]
+    expect(waited == waits, "pacemakerd waited for %s" % waited)
+    wait_for_sbd(h, "exited gracefully")
+
+
+def main():
+    build = mixes.build_parser().parse_args().build
+    lab = L.Lab("t-sbd-sync")
+    lab.down()
+    lab.create(["ours"], build)
+    try:
+        (h,) = lab.hosts()
+        L.configure_corosync([h])
+        return run_steps([
+            ("not set, and sbd assumes yes", lambda: start_and_stop(h, None, None, ["shutdown-complete"])),
+            ("not set, and sbd assumes no", lambda: start_and_stop(h, None, "no", [])),
+            ("set to yes", lambda: start_and_stop(h, "yes", None, ["startup-trigger", "shutdown-complete"])),
+        ], lambda: h.out("journalctl", "-b", "-t", "sbd", "-n", "30") if h.running() else "")
+    finally:
+        lab.down()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
