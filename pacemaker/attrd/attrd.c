@@ -343,6 +343,25 @@ static void compare_own_values(void *arg)
     g_free(path);
 }
 
+static void status_read(cib_t *cib, int call_id, int rc, xmlNode *output, void *arg)
+{
+    if (rc != 0 && !self.stopping) {
+        log_warn("Could not look for deleted attributes in the CIB: %s", pcmk_strerror(rc));
+    }
+    attrd_status_read(self.core, rc == 0 ? output : NULL);
+}
+
+static int read_status(void *arg)
+{
+    int rc = cib_send(self.cib, CIB_OP_QUERY, NULL, "status", NULL, CIB_OPT_SCOPE_LOCAL, CIB_TIMEOUT_SEC,
+                      status_read, NULL, NULL);
+
+    if (rc < 0) {
+        log_warn("Could not ask the CIB for deleted attributes: %s", pcmk_strerror(rc));
+    }
+    return rc;
+}
+
 static void cib_replaced(cib_t *cib, const char *event, xmlNode *msg, void *arg)
 {
     long long sections = 0;
@@ -473,6 +492,7 @@ static int connect_cluster(void)
         .cpu_time = cpu_time,
         .now = monotonic_seconds,
         .read_own = compare_own_values,
+        .read_status = read_status,
         .answer = answer_waiting,
     };
     int rc = 0;

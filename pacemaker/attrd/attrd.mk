@@ -8,6 +8,7 @@ noinst_LTLIBRARIES += pacemaker/attrd/libattrdcore.la
 PURE_LIBS += pacemaker/attrd/libattrdcore.la
 pacemaker_attrd_libattrdcore_la_SOURCES = \
 	pacemaker/attrd/attrd_core.h pacemaker/attrd/attrd_private.h \
+	pacemaker/attrd/attrd_deleted.c \
 	pacemaker/attrd/attrd_erase.c \
 	pacemaker/attrd/attrd_peer.c \
 	pacemaker/attrd/attrd_request.c \

@@ -14,7 +14,7 @@
 #include "pacemaker/common/results.h"
 
 #define ATTRD_PROTOCOL_VERSION "7"
-#define ATTRD_ATTRIBUTES_MAX 100000u    /* names; further ones are refused */
+#define ATTRD_ATTRIBUTES_MAX 100000u    /* names; then deleted ones make room, or new ones are refused */
 #define ATTRD_WAITS_MAX 1024u           /* requests that wait for a sync point; likewise */
 #define ATTRD_WAIT_MS 15000u
 
@@ -38,6 +38,8 @@ typedef struct {
     void (*cpu_time)(void *arg, long long *sec, long long *usec);   /* of this process */
     long long (*now)(void *arg);                                    /* monotonic seconds */
     void (*read_own)(void *arg);        /* the CIB is to be asked for what attrd_compare() gets */
+    /* Ask the CIB for what attrd_status_read() gets; a negative errno if no answer will come. */
+    int (*read_status)(void *arg);
     /* Acknowledge the request that got ATTRD_ANSWER_LATER with that call; once for each. */
     void (*answer)(void *arg, int call, crm_exit_t status);
 } attrd_ops_t;
@@ -80,6 +82,8 @@ void attrd_written(attrd_t *a, const char *attribute, int call, int rc);
 void attrd_cib_replaced(attrd_t *a);
 /* After that, or read_own(): the transient_attributes of this node there, or NULL. */
 void attrd_compare(attrd_t *a, const xmlNode *transient);
+/* The answer to read_status(): the CIB's status section, or NULL if it could not be read. */
+void attrd_status_read(attrd_t *a, const xmlNode *status);
 
 bool attrd_is_writer(const attrd_t *a);
 const char *attrd_writer(const attrd_t *a);         /* name of the known writer, or NULL */

@@ -74,6 +74,8 @@ struct attrd {
     bool foreign_writer;        /* it had no mark: the writer is not one of ours */
     xmlNode *in_cib;            /* what the CIB has of this node, while we find out whether that is true */
     char *in_cib_mark;          /* then we know */
+    bool reading_status;        /* to find deleted attributes there */
+    bool read_status_again;     /* ... and the answer may be outdated */
     GPtrArray *gone;            /* nodes whose attributes are to be erased from the CIB */
     unsigned erase_pause;       /* ms until the next attempt */
     GPtrArray *waits;           /* requests that wait for a sync point */
@@ -92,7 +94,8 @@ bool same_value(const char *a, const char *b);
 char *expand_value(const attrd_t *a, const char *attribute, const char *node, const char *text);
 char *failure_pattern(const char *resource, const char *operation, const char *interval_spec);
 GPtrArray *attributes_matching(const attrd_t *a, const char *pattern);
-void value_to_xml(xmlNode *parent, const struct attribute *attribute, const struct value *value, bool force);
+xmlNode *value_to_xml(xmlNode *parent, const struct attribute *attribute, const struct value *value,
+                      bool force);
 GPtrArray *node_names(const struct attribute *attribute);
 
 /* attrd_write.c */
@@ -125,6 +128,11 @@ void node_returned(attrd_t *a, const char *node, bool respawned);
 
 bool is_attribute_set(const xmlNode *element);
 struct attribute *attribute_in_cib(attrd_t *a, const char *uuid, const xmlNode *set, const xmlNode *pair);
+
+/* attrd_deleted.c */
+bool is_deleted(const struct attribute *attribute);     /* set on no node, and no write of it is pending */
+void look_for_deleted(attrd_t *a);                      /* in the CIB, if this is the writer */
+void forget_deleted(attrd_t *a);
 
 /* attrd_erase.c */
 GPtrArray *gone_nodes_new(void);

@@ -64,7 +64,7 @@ static void settle(attrd_t *a, const xmlNode *set, const xmlNode *pair, xmlNode 
     value->node_id = a->own_id;
     value->as_of = a->position;
     note_shutdown(a, attribute, value);
-    value_to_xml(sync, attribute, value, false);
+    xml_set_int(value_to_xml(sync, attribute, value, false), "attr_in_cib", 1);
     attribute->changed = true;
     if (a->foreign_writer) {
         write_attribute(a, attribute, true); /* it takes for unset already what it never heard of */

@@ -126,6 +126,17 @@ static bool prevails(attrd_t *a, const struct origin *origin, const struct attri
     return true;
 }
 
+/* A value is unset for the sender, but maybe not in the CIB. The sender may have seen it there. */
+static void learn_unset(attrd_t *a, struct attribute *attribute, const xmlNode *msg)
+{
+    if (attrd_is_writer(a) && is_deleted(attribute) && !is_one(msg, "attr_in_cib")) {
+        look_for_deleted(a);
+    } else {
+        attribute->changed = true;
+        write_or_elect(a, attribute);
+    }
+}
+
 static void apply_to_node(attrd_t *a, const struct origin *origin, struct attribute *attribute,
                           const xmlNode *msg, const char *node)
 {
@@ -144,8 +155,7 @@ static void apply_to_node(attrd_t *a, const struct origin *origin, struct attrib
         if (!same_value(value->current, text)) {
             change_value(a, origin->from, attribute, value, text);
         } else if (origin->sync && !known) {
-            attribute->changed = true;      /* unset for the sender, but maybe not in the CIB */
-            write_or_elect(a, attribute);
+            learn_unset(a, attribute, msg);
         } else if (is_one(msg, "attrd_is_force_write") && attribute->dampening > 0) {
             attribute->force_write = true;
         }

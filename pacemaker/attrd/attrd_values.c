@@ -61,9 +61,17 @@ static unsigned dampening_of(const xmlNode *msg)
     return ms > 0 ? (ms < G_MAXINT32 ? (unsigned)ms : G_MAXINT32) : 0;
 }
 
+static bool is_full(const attrd_t *a)
+{
+    return g_tree_nnodes(a->attributes) >= (gint)ATTRD_ATTRIBUTES_MAX;
+}
+
 struct attribute *attribute_create(attrd_t *a, const xmlNode *msg)
 {
-    if (g_tree_nnodes(a->attributes) >= (gint)ATTRD_ATTRIBUTES_MAX) {
+    if (is_full(a)) {
+        forget_deleted(a);
+    }
+    if (is_full(a)) {
         log_err("Ignoring new attribute %s: there are %u already", xml_get(msg, "attr_name"),
                 ATTRD_ATTRIBUTES_MAX);
         return NULL;
@@ -176,7 +184,8 @@ GPtrArray *attributes_matching(const attrd_t *a, const char *pattern)
     return match.names;
 }
 
-void value_to_xml(xmlNode *parent, const struct attribute *attribute, const struct value *value, bool force)
+xmlNode *value_to_xml(xmlNode *parent, const struct attribute *attribute, const struct value *value,
+                      bool force)
 {
     xmlNode *node = xml_add(parent, "attrd_add_value_xml");
 
@@ -197,6 +206,7 @@ void value_to_xml(xmlNode *parent, const struct attribute *attribute, const stru
     xml_set_int(node, "attr_is_private", attribute->private ? 1 : 0);
     xml_set_int(node, "attrd_is_force_write", force ? 1 : 0);
     xml_set(node, "attr_recovered", value->recovered ? "1" : NULL);
+    return node;
 }
 
 static gboolean add_node(gpointer key, gpointer value, gpointer data)

@@ -317,17 +317,25 @@ void write_attribute(attrd_t *a, struct attribute *attribute, bool ignore_delay)
 struct all {
     attrd_t *a;
     bool all, ignore_delay;
+    bool left_out;              /* a deleted attribute was */
 };
 
 static gboolean write_one(gpointer key, gpointer data, gpointer arg)
 {
     struct attribute *attribute = data;
-    const struct all *what = arg;
+    struct all *what = arg;
 
     if (!what->all && attribute->unknown_uuid) {
         attribute->changed = true;
     }
-    if (what->all || attribute->changed || attribute->force_write) {
+    if (!what->all && !attribute->changed && !attribute->force_write) {
+        return FALSE;
+    }
+    if (is_deleted(attribute)) {
+        attribute->changed = attribute->force_write = false;
+        forget_ended(attribute);
+        what->left_out = what->left_out || !attribute->private;
+    } else {
         write_attribute(what->a, attribute, what->ignore_delay || attribute->force_write);
     }
     return FALSE;
@@ -339,6 +347,9 @@ void write_attributes(attrd_t *a, bool all, bool ignore_delay)
 
     log_debug("Writing out %s attributes", all ? "all" : "changed");
     g_tree_foreach(a->attributes, write_one, &what);
+    if (what.left_out) {
+        look_for_deleted(a);
+    }
 }
 
 void write_or_elect(attrd_t *a, struct attribute *attribute)

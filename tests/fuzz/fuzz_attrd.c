@@ -111,6 +111,11 @@ static long long clock_now(void *arg)
     return now;
 }
 
+static int read_status(void *arg)
+{
+    return 1;
+}
+
 static void read_own(void *arg)
 {
 }
@@ -132,6 +137,7 @@ static const attrd_ops_t ops = {
     .cpu_time = cpu_time,
     .now = clock_now,
     .read_own = read_own,
+    .read_status = read_status,
 };
 
 static void deliver(void)

@@ -122,10 +122,22 @@ static void compare_own_values(void *arg)
                own_values_read, NULL, NULL);
 }
 
+static void status_read(struct daemon *d, int call, int rc, const xmlNode *output, void *arg)
+{
+    attrd_status_read(d->host->attrd->core, rc == 0 ? output : NULL);
+}
+
+static int on_read_status(void *arg)
+{
+    return based_call(arg, CIB_OP_QUERY, NULL, "status", NULL, CIB_OPT_SCOPE_LOCAL, CIB_TIMEOUT_S,
+                      status_read, NULL, NULL);
+}
+
 static const attrd_ops_t ops = {
     .send = on_send, .write = on_write, .arm = on_arm, .cancel = on_cancel, .arm_election = on_arm_election,
     .cancel_election = on_cancel_election, .cpu_time = on_cpu_time, .now = on_now,
     .read_own = compare_own_values,
+    .read_status = on_read_status,
     .remove = on_remove,
     .arm_erase = on_arm_erase,
 };

@@ -25,6 +25,7 @@ struct node {
     bool up;
     unsigned partition;         /* nodes of the same number hear each other */
     unsigned reads;             /* of what the CIB has of it */
+    unsigned status_reads;
     long long started;
     int next_call, last_call;
     char last_attribute[64];
@@ -155,6 +156,11 @@ static void read_own(void *arg)
     ((struct node *)arg)->reads++;
 }
 
+static int read_status(void *arg)
+{
+    return (int)++((struct node *)arg)->status_reads;
+}
+
 static void answer_client(void *arg, int call, crm_exit_t status)
 {
     tell(&story, "%s answers %d", ((struct node *)arg)->name, (int)status);
@@ -173,6 +179,7 @@ static const attrd_ops_t ops = {
     .cpu_time = cpu_time,
     .now = clock_now,
     .read_own = read_own,
+    .read_status = read_status,
 };
 
 /* ---- the virtual cluster ---- */
@@ -1232,6 +1239,108 @@ static void test_cib_replaced(void **state)
     expect_story(&story, "");
 }
 
+/* Node id sets the attribute and deletes it, and the writer n1 has done both. */
+static void set_and_delete(uint32_t id, const char *name)
+{
+    g_autofree char *deletion = g_strdup_printf("<x task='update' attr_name='%s'/>", name);
+
+    set(id, name, "1");
+    written(1, 0);
+    ask(id, deletion, NULL);
+    written(1, 0);
+    forget(&story);
+}
+
+static void test_deleted_attribute_is_not_written_again(void **state)
+{
+    join(1);
+    join(2);
+    set_and_delete(2, "old");
+    join(3);
+    ask(3, "<x task='refresh'/>", NULL);
+    ask(1, "<x task='refresh'/>", NULL);
+    attrd_cib_replaced(nodes[1].attrd);
+    expect_story(&story, "");
+    leave(1);
+    assert_true(attrd_is_writer(nodes[2].attrd) || attrd_is_writer(nodes[3].attrd));
+    expect_story(&story, "");
+    shown_everywhere("old", "n2=-");
+}
+
+static void test_deleted_attribute_of_a_node_that_returns(void **state)
+{
+    join(1);
+    join(2);
+    set_and_delete(2, "old");
+    leave(2);
+    join_with(2, "<status/>");
+    leave(2);
+    join(2);
+    expect_story(&story, "");
+}
+
+/* Answers the read of node id with a status in which n2 has that attribute. */
+static void status_has(uint32_t id, const char *name)
+{
+    g_autofree char *text =
+        g_strdup_printf("<status><node_state id='2'><transient_attributes><instance_attributes>"
+                        "<nvpair name='%s' value='1'/></instance_attributes></transient_attributes>"
+                        "</node_state></status>", name);
+    XML_AUTO xmlNode *status = xml_parse(text, NULL);
+
+    attrd_status_read(nodes[id].attrd, status);
+}
+
+static void test_next_writer_removes_what_the_cib_still_has(void **state)
+{
+    join(1);
+    join(2);
+    set_and_delete(2, "old");
+    set_and_delete(2, "stale");
+    leave(1);
+    assert_int_equal(nodes[2].status_reads, 1);
+    attrd_cib_replaced(nodes[2].attrd); /* the answer to come may be from before */
+    status_has(2, "other");
+    expect_story(&story, "");
+    assert_int_equal(nodes[2].status_reads, 2);
+    status_has(2, "stale");
+    expect_story(&story, "n2 removes stale: 2\n");
+    assert_int_equal(nodes[2].status_reads, 2);
+}
+
+static void test_deleted_attribute_of_another_partition(void **state)
+{
+    XML_AUTO xmlNode *sync =
+        xml_parse("<x task='sync-response'><v attr_name='old' attr_host='n2' attr_dampening='0'/></x>", NULL);
+
+    join(1);
+    join(2);
+    attrd_peer_message(nodes[1].attrd, peers_find(nodes[1].peers, 2, NULL), sync);
+    expect_story(&story, "");
+    assert_int_equal(nodes[1].status_reads, 1);
+    status_has(1, "old");
+    expect_story(&story, "n1 removes old: 2\n");
+}
+
+static void test_deleted_attributes_make_room(void **state)
+{
+    join(1);
+    set_and_delete(1, "old");
+    for (unsigned i = 2; i < ATTRD_ATTRIBUTES_MAX; i++) { /* "old" and the protocol are the others */
+        XML_AUTO xmlNode *msg =
+            xml_parse("<x task='update' attr_host='n1' attr_value='1' attr_is_private='1'/>", NULL);
+
+        xml_setf(msg, "attr_name", "p%u", i);
+        attrd_peer_message(nodes[1].attrd, peers_find(nodes[1].peers, 1, NULL), msg);
+    }
+    set(1, "new", "1");
+    set(1, "too-many", "1");
+    shown(1, "new", "n1=1");
+    shown(1, "p2", "n1=1");
+    shown(1, "old", "unknown");
+    shown(1, "too-many", "unknown");
+}
+
 /* The ids of the pairs that are left when the last deletion of node id is executed on that node state. */
 static void left_of(uint32_t id, const char *state, const char *sets, const char *expected)
 {
@@ -1503,6 +1612,11 @@ int main(void)
         TEST(test_healed_partition), TEST(test_patterns),            TEST(test_batch),
         TEST(test_remote_node),      TEST(test_remote_node_goes_down_during_a_write),
         TEST(test_unknown_node),     TEST(test_cib_replaced),
+        TEST(test_deleted_attribute_is_not_written_again),
+        TEST(test_deleted_attribute_of_a_node_that_returns),
+        TEST(test_next_writer_removes_what_the_cib_still_has),
+        TEST(test_deleted_attribute_of_another_partition),
+        TEST(test_deleted_attributes_make_room),
         TEST(test_own_value_takes_priority),
         TEST(test_shutting_down),    TEST(test_users_and_sets),      TEST(test_queries),
         TEST(test_damaged_requests), TEST(test_damaged_messages),
