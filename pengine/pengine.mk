@@ -89,7 +89,7 @@ pacemaker_schedulerd_SOURCES = pengine/daemon/schedulerd.c \
 	pengine/daemon/saved_inputs.c pengine/daemon/saved_inputs.h
 pacemaker_schedulerd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 pacemaker_schedulerd_LDADD = $(REHEARSAL_LIBS) pengine/liblivequorum.la cib/libcibclient.la pacemaker/attrd/libattrdclient.la \
-	pacemaker/common/libpcmkcommon.la $(BZ2_LIBS) $(XML_LIBS) $(GLIB_LIBS)
+	pacemaker/common/libpcmkcommon.la $(BZ2_LIBS) $(XML_LIBS) $(GLIB_LIBS) -lpthread
 
 check_PROGRAMS += tests/interop/pengine/sched_probe
 tests_interop_pengine_sched_probe_SOURCES = tests/interop/pengine/sched_probe.c
@@ -101,6 +101,13 @@ check_PROGRAMS += tests/unit/pacemaker/test_rules tests/unit/pengine/test_schedu
 	tests/unit/pengine/test_scheduler_hostile tests/unit/pengine/test_scheduler_messages tests/unit/pengine/test_scheduler_under_way
 TESTS += tests/unit/pacemaker/test_rules tests/unit/pengine/test_scheduler tests/unit/pengine/test_scheduler_cases \
 	tests/unit/pengine/test_scheduler_hostile tests/unit/pengine/test_scheduler_messages tests/unit/pengine/test_scheduler_under_way
+check_PROGRAMS += tests/unit/pengine/test_saved_inputs
+TESTS += tests/unit/pengine/test_saved_inputs
+tests_unit_pengine_test_saved_inputs_SOURCES = tests/unit/pengine/test_saved_inputs.c pengine/daemon/saved_inputs.c
+tests_unit_pengine_test_saved_inputs_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS) \
+	-DSAVED_INPUTS_DIR='"."'
+tests_unit_pengine_test_saved_inputs_LDADD = pacemaker/common/libpcmkcommon.la $(BZ2_LIBS) $(XML_LIBS) $(GLIB_LIBS) \
+	$(CMOCKA_LIBS) -lpthread
 check_PROGRAMS += tests/unit/pengine/test_scheduler_config
 TESTS += tests/unit/pengine/test_scheduler_config
 tests_unit_pengine_test_scheduler_config_SOURCES = tests/unit/pengine/test_scheduler_config.c

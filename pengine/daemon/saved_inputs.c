@@ -1,11 +1,18 @@
-/* Numbered series of saved scheduler inputs. */
+/* Numbered series of saved scheduler inputs.
+ *
+ * The last inputs of a DC that is fenced are those that explain it, so each is synced to the disk. A thread
+ * does that, because no decision may wait for a disk. It shares only a pipe and one number with the
+ * scheduler, which forks and so must not depend on the thread's locks. */
 #include "config.h"
 #include "pengine/daemon/saved_inputs.h"
 
 #include <bzlib.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <glib.h>
 #include <inttypes.h>
+#include <pthread.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,6 +23,7 @@
 
 #define BLOCK_100K 5
 #define WORK_FACTOR 30
+#define INPUT_PATH SAVED_INPUTS_DIR "/%s-%u.bz2" /* series, number */
 
 static void last_path(const char *series, char *path, size_t size)
 {
@@ -42,15 +50,21 @@ static unsigned read_number(const char *series)
     return (unsigned)n;
 }
 
+/* In place: emptying the file would wait for a sync that is under way, and a crash could leave it empty. */
 static void write_number(const char *series, unsigned n, long long limit)
 {
-    char path[512];
-    FILE *f;
+    char path[512], text[16];
+    int length = snprintf(text, sizeof(text), "%u", limit > 0 && n >= limit ? 0 : n);
+    int fd;
 
     last_path(series, path, sizeof(path));
-    f = fopen(path, "we");
-    if (f == NULL || fprintf(f, "%u", limit > 0 && n >= limit ? 0 : n) < 0 || fclose(f) != 0) {
+    fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0666);
+    if (fd < 0 || write(fd, text, (size_t)length) != length ||
+        (lseek(fd, 0, SEEK_END) > length && ftruncate(fd, length) != 0)) {
         log_warn("Could not write %s: %s", path, strerror(errno));
+    }
+    if (fd >= 0) {
+        close(fd);
     }
 }
 
@@ -74,10 +88,89 @@ static bool write_compressed(const char *path, const char *text)
     return fclose(f) == 0 && ok;
 }
 
+/* ---- syncing ---- */
+
+struct sync_request {
+    char series[12];
+    unsigned number;
+};
+
+static int sync_pipe[2] = {-1, -1}; /* of struct sync_request; its capacity limits those that wait */
+static atomic_int sync_error;       /* errno of a failed sync that is not logged yet */
+
+static void sync_path(const char *path)
+{
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+
+    /* the file may have been deleted since, and some file systems cannot sync */
+    if ((fd < 0 || fsync(fd) != 0) && errno != ENOENT && errno != EINVAL) {
+        sync_error = errno;
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+}
+
+static void *sync_inputs(void *arg)
+{
+    struct sync_request request;
+    char path[512];
+
+    while (TEMP_FAILURE_RETRY(read(sync_pipe[0], &request, sizeof(request))) == sizeof(request)) {
+        snprintf(path, sizeof(path), INPUT_PATH, request.series, request.number);
+        sync_path(path);
+        last_path(request.series, path, sizeof(path));
+        sync_path(path);
+        sync_path(SAVED_INPUTS_DIR);
+    }
+    return NULL;
+}
+
+static int start_syncing(void)
+{
+    pthread_t thread;
+    int error;
+
+    if (pipe2(sync_pipe, O_CLOEXEC) != 0) {
+        return -errno;
+    }
+    error = fcntl(sync_pipe[1], F_SETFL, O_NONBLOCK) != 0 ? errno
+                                                          : pthread_create(&thread, NULL, sync_inputs, NULL);
+    if (error != 0) {
+        close(sync_pipe[0]);
+        close(sync_pipe[1]);
+        sync_pipe[0] = sync_pipe[1] = -1;
+        return -error;
+    }
+    pthread_detach(thread);
+    return 0;
+}
+
+static void sync_later(const struct saved_input *input)
+{
+    struct sync_request request = {.number = input->number};
+    int earlier = atomic_exchange(&sync_error, 0);
+    int rc = sync_pipe[1] < 0 ? start_syncing() : 0;
+
+    if (earlier != 0) {
+        log_warn("Could not sync an earlier input in %s: %s", SAVED_INPUTS_DIR, strerror(earlier));
+    }
+    g_strlcpy(request.series, input->series, sizeof(request.series));
+    if (rc == 0 && write(sync_pipe[1], &request, sizeof(request)) < 0) {
+        rc = -errno;
+    }
+    if (rc != 0) {
+        log_warn("Could not sync %s to the disk: %s", input->path,
+                 rc == -EAGAIN ? "too many earlier inputs are waiting for it" : strerror(-rc));
+    }
+}
+
+/* ---- saving ---- */
+
 void saved_input_next(struct saved_input *input, const char *series, long long limit)
 {
     *input = (struct saved_input){.series = series, .limit = limit, .number = read_number(series)};
-    input->path = g_strdup_printf("%s/%s-%u.bz2", SAVED_INPUTS_DIR, series, input->number);
+    input->path = g_strdup_printf(INPUT_PATH, series, input->number);
 }
 
 bool saved_input_write(const struct saved_input *input, const xmlNode *cib)
@@ -92,5 +185,6 @@ bool saved_input_write(const struct saved_input *input, const xmlNode *cib)
         return false;
     }
     write_number(input->series, input->number + 1, input->limit);
+    sync_later(input);
     return true;
 }

@@ -5,7 +5,9 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
+#ifndef SAVED_INPUTS_DIR
 #define SAVED_INPUTS_DIR LOCALSTATEDIR "/lib/pacemaker/pengine"
+#endif
 
 /* The next file of a series. */
 struct saved_input {
@@ -18,7 +20,7 @@ struct saved_input {
 /* Where the next input of series will be saved. Writes nothing. */
 void saved_input_next(struct saved_input *input, const char *series, long long limit);
 
-/* Writes cib there, compressed, and advances the series' number.
+/* Writes cib there, compressed, and advances the series' number. Both are synced in the background.
  * False when it could not be written (logged). */
 bool saved_input_write(const struct saved_input *input, const xmlNode *cib);
 

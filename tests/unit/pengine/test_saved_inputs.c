@@ -1,0 +1,115 @@
+/* The scheduler's saved inputs reach the disk, and saving one never waits for that. */
+#include "config.h"
+
+#include <glib.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "pacemaker/common/xml/xml.h"
+#include "pengine/daemon/saved_inputs.h"
+
+#define PATIENCE_US (60 * G_TIME_SPAN_SECOND)
+#define LIMIT 11 /* files of the series */
+
+struct sync {
+    ino_t file;
+    off_t size;
+};
+
+static GAsyncQueue *syncs; /* struct sync: those that have begun */
+static GMutex disk;        /* the test holds it to stall the disk */
+static GThread *scheduler;
+
+int fsync(int fd)
+{
+    struct sync *sync = g_new0(struct sync, 1);
+    struct stat st;
+
+    g_assert_true(g_thread_self() != scheduler);
+    g_assert_true(fstat(fd, &st) == 0);
+    *sync = (struct sync){st.st_ino, st.st_size};
+    g_async_queue_push(syncs, sync);
+    g_mutex_lock(&disk);
+    g_mutex_unlock(&disk);
+    return 0;
+}
+
+static void save(void)
+{
+    XML_AUTO xmlNode *cib = xml_new("cib");
+    struct saved_input input;
+
+    saved_input_next(&input, "pe-input", LIMIT);
+    assert_true(saved_input_write(&input, cib));
+    g_free(input.path);
+}
+
+/* The next sync is of that file, when it was complete. */
+static void expect_sync(const char *path)
+{
+    g_autofree struct sync *sync = g_async_queue_timeout_pop(syncs, PATIENCE_US);
+    struct stat st;
+
+    assert_int_equal(stat(path, &st), 0);
+    assert_true(sync != NULL && sync->file == st.st_ino && sync->size == st.st_size);
+}
+
+static void expect_synced_input(const char *path)
+{
+    expect_sync(path);
+    expect_sync("pe-input.last");
+    expect_sync(".");
+}
+
+static void inputs_are_synced_while_the_scheduler_goes_on(void **state)
+{
+    g_mutex_lock(&disk);
+    save();
+    expect_sync("pe-input-0.bz2");
+    save(); /* the first sync has not ended */
+    g_mutex_unlock(&disk);
+    expect_sync("pe-input.last");
+    expect_sync(".");
+    expect_synced_input("pe-input-1.bz2");
+}
+
+/* The number of the next file is overwritten in place, also with a shorter one. */
+static void a_series_starts_again_at_its_limit(void **state)
+{
+    g_autofree char *number = NULL;
+
+    assert_true(g_file_set_contents_full("pe-input.last", "10", -1, G_FILE_SET_CONTENTS_NONE, 0600, NULL));
+    save();
+    expect_synced_input("pe-input-10.bz2");
+    assert_true(g_file_get_contents("pe-input.last", &number, NULL, NULL));
+    assert_string_equal(number, "0");
+}
+
+int main(void)
+{
+    static const char *const files[] = {"pe-input-0.bz2", "pe-input-1.bz2", "pe-input-10.bz2",
+                                        "pe-input.last"};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(inputs_are_synced_while_the_scheduler_goes_on),
+        cmocka_unit_test(a_series_starts_again_at_its_limit),
+    };
+    g_autofree char *folder = g_dir_make_tmp("saved-inputs-XXXXXX", NULL);
+
+    g_assert_true(folder != NULL && chdir(folder) == 0);
+    syncs = g_async_queue_new();
+    scheduler = g_thread_self();
+
+    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+
+    for (size_t i = 0; i < G_N_ELEMENTS(files); i++) {
+        unlink(files[i]);
+    }
+    rmdir(folder);
+    return failed;
+}
