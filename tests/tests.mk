@@ -18,6 +18,7 @@ LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_with_debian.py test
 LONG_TESTS += tests/lab/test_fault_matrix.py
 EXTRA_DIST += tests/lab/unpacked.py
 EXTRA_DIST += tests/lab/cgroups.py tests/lab/sbd.py tests/lab/matrix_cluster.py tests/lab/matrix_faults.py
+EXTRA_DIST += tests/lab/stalled_disk.py
 EXTRA_DIST += tests/lab/lab tests/lab/lab.py tests/lab/pains.py tests/lab/cluster.py tests/lab/demo.py \
 	tests/lab/mixes.py tests/lab/tap.py tests/lab/power.py \
     tests/lab/agents/fence_lab tests/lab/agents/Ledger tests/lab/agents/Chaos tests/lab/agents/VirtualHost \

@@ -23,7 +23,7 @@ SETUPS = {
     "two nodes": Setup("two_node", 2, 2),
     "qdevice": Setup("qdevice", 2, 2),
 }
-Result = collections.namedtuple("Result", "two_writers lost fencings dropped outage")
+Result = collections.namedtuple("Result", "two_writers lost fencings dropped outage unserved")
 
 QUORUM = {"two_node": "    two_node: 1\n",
           "qdevice": "    device {\n model: net\n votes: 1\n net {\n host: %s.3\n algorithm: ffsplit\n"
@@ -56,7 +56,7 @@ def outage(records, begin, end):
 
 
 class MatrixCluster(Fenced):
-    """The last node is the victim: it runs the writer, and the first node is the DC."""
+    """The last node is the victim: it runs the writer."""
 
     def __init__(self, setup, stack, build, name):
         self.setup = setup
@@ -68,11 +68,16 @@ class MatrixCluster(Fenced):
         self.units = ["corosync", "pacemaker"] + ["corosync-qdevice"] * len(self.arbiters)
         self.token = 3 + 0.65 * max(0, setup.ring - 2)
         self.cleanup = contextlib.ExitStack()
+        self.repairs = contextlib.ExitStack()       # what a fault leaves to recover()
+        self.to_restart = []        # hosts that the last fault has left unfit for the next
+        self.unserved = False
         self.unplugged = set()      # names of hosts that a fault has switched off
         self.resets, self.acknowledged, self.changers = [], [], []
         self.begin, self.log_sizes = 0, {}
 
     def down(self):
+        with contextlib.suppress(L.LabError):
+            self.repairs.close()
         super().down()
         self.cleanup.close()
 
@@ -187,14 +192,27 @@ class MatrixCluster(Fenced):
         request = ["-M", "-c", "-X", xml] if score else ["-D", "-X", '<rsc_location id="at-victim"/>']
         self.survivors[0].run("cibadmin", "-o", "constraints", *request)
 
-    def prepare(self):
-        """All nodes online, the writer on the victim, the DC elsewhere."""
+    def restart_stack(self, host):
+        self.stop_stack([host])
+        self.wait_online([h for h in self.hosts if h is not host])
+        self.start_stack([host])
         self.wait_online(self.hosts)
-        if self.c.dc() == self.victim.name:
-            self.stop_stack([self.victim])
-            self.wait_online(self.survivors)
-            self.start_stack([self.victim])
-            self.wait_online(self.hosts)
+
+    def place_dc(self, on_victim):
+        """The oldest controller wins an election, so the DC is restarted until the right node is elected."""
+        for _ in range(2 * len(self.hosts)):
+            dc = self.c.by_name(self.c.dc())
+            if (dc is self.victim) == on_victim:
+                return
+            self.restart_stack(dc)
+        raise L.LabError("the wrong node is elected DC again and again")
+
+    def prepare(self, victim_is_dc):
+        """All nodes online, and the writer on the victim."""
+        self.wait_online(self.hosts)
+        while self.to_restart:
+            self.restart_stack(self.to_restart.pop())
+        self.place_dc(victim_is_dc)
         self.survivors[0].run("crm_resource", "--cleanup")
         self.constrain_writer("INFINITY")
         self.require(lambda: self.writer() == self.victim.name, "the writer on the victim")
@@ -203,7 +221,10 @@ class MatrixCluster(Fenced):
         self.pause(sbd.WATCHDOG_TIMEOUT)        # sbd has seen a healthy node
 
     def recover(self):
-        """End the fault, as an administrator would, and wait for the whole cluster."""
+        """Note whether the service has survived the fault. Then end the fault, as an administrator would,
+        and wait for the whole cluster."""
+        self.unserved = not self.wait(self.writer, 60 * L.PATIENCE)
+        self.repairs.close()
         self.heal_network()
         for name in self.unplugged:
             self.a.act("on", name)
@@ -219,14 +240,16 @@ class MatrixCluster(Fenced):
     # ---- measuring ----
 
     def change(self, host):
-        """Change the configuration there, by more than fits into one packet."""
+        """Change the configuration there, by more than fits into one packet. A command that warns has
+        not acknowledged it."""
         name = "change-" + os.urandom(4).hex()
         xml = ('<rsc_defaults><meta_attributes id="changes"><nvpair id="%s" name="%s" value="%s"/>'
                '</meta_attributes></rsc_defaults>' % (name, name, os.urandom(1500).hex()))
         with contextlib.suppress(L.LabError):
-            host.run("timeout", "60", "cibadmin", "-M", "-c", "-o", "configuration", "-X",
-                     "<configuration>%s</configuration>" % xml)
-            self.acknowledged.append(name)
+            said = host.run("timeout", "60", "cibadmin", "-M", "-c", "-o", "configuration", "-X",
+                            "<configuration>%s</configuration>" % xml)
+            if not said.stdout:
+                self.acknowledged.append(name)
 
     def change_meanwhile(self, host):
         self.changers.append(threading.Thread(target=self.change, args=(host,)))
@@ -260,4 +283,4 @@ class MatrixCluster(Fenced):
         self.survivors[0].run("cibadmin", "-D", "-o", "rsc_defaults", "-X", '<meta_attributes id="changes"/>',
                               check=False)
         return Result(two_writers(records), len(lost), len(self.fenced()), len(self.dropped(healthy)),
-                      outage(records, self.begin, end))
+                      outage(records, self.begin, end), int(self.unserved))

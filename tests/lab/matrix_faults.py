@@ -1,17 +1,23 @@
 """The faults of the fault matrix. Each takes a MatrixCluster, strikes, watches what follows, and returns the
 nodes that were healthy all along."""
+import collections
 import contextlib
+import os
 import signal
 
 import lab as L
+import pains
+from changes import FOLDER
+from stalled_disk import stalled
 
+Fault = collections.namedtuple("Fault", "strike victim_is_dc")
 FAULTS = {}
 LIMIT = 120     # seconds after which a fault is ended although the cluster has not got over it
 
 
-def fault(name):
+def fault(name, victim_is_dc=False):
     def register(function):
-        FAULTS[name] = function
+        FAULTS[name] = Fault(function, victim_is_dc)
         return function
     return register
 
@@ -44,6 +50,7 @@ def unplug(m):
     m.a.cut_power(m.victim)
 
 
+@fault("DC: power cut", victim_is_dc=True)
 @fault("power cut")
 def power_cut(m):
     before_failure(m)
@@ -65,6 +72,7 @@ def quick_reboot(m):
     return m.survivors
 
 
+@fault("DC: cable", victim_is_dc=True)
 @fault("cable")
 def cable(m):
     before_failure(m)
@@ -136,6 +144,55 @@ def failed_stop(m):
     m.victim.run("touch", "/run/lab-ledger.refuse")
     m.constrain_writer("-INFINITY")
     return failover(m)
+
+
+# ---- a bystander is in trouble, and the service has to start again ----
+
+def record_starts(m):
+    """From now on a start of the writer changes the configuration, and fails if that fails."""
+    marker = os.path.join(m.shared, "record-starts")
+    open(marker, "w").close()
+    m.repairs.callback(m.survivors[0].run, "crm_resource", "--cleanup", check=False)
+    m.repairs.callback(os.unlink, marker)
+
+
+def lose_service(m):
+    """Of three nodes the victim loses its power. Of two, only its writer dies."""
+    m.change(m.victim)
+    if len(m.hosts) > 2:
+        unplug(m)
+    else:
+        m.victim.sh("kill -KILL $(cat /run/lab-ledger.pid)")
+    m.wait(lambda: not m.writer(), LIMIT)
+    m.wait(m.writer, 3 * m.token + 30)
+    return m.survivors if m.unplugged else m.hosts
+
+
+@fault("bystander: disk full")
+def bystander_disk_full(m):
+    bystander = m.survivors[-1]
+    record_starts(m)
+    m.to_restart.append(bystander)      # upstream writes no more after a failure
+    m.repairs.callback(bystander.sh, pains.WRITABLE.format(FOLDER))
+    bystander.sh(pains.FULL.format(FOLDER))
+    return lose_service(m)
+
+
+@fault("bystander: disk stalled")
+def bystander_disk_stalled(m):
+    record_starts(m)
+    m.repairs.enter_context(stalled(m.survivors[-1], FOLDER))
+    return lose_service(m)
+
+
+@fault("bystander: only corosync")
+def bystander_only_corosync(m):
+    bystander = m.survivors[-1]
+    record_starts(m)
+    m.repairs.callback(m.start_stack, [bystander])
+    bystander.run("systemctl", "stop", "pacemaker")
+    m.wait_online([h for h in m.hosts if h is not bystander])
+    return lose_service(m)
 
 
 # ---- the network is bad, and all nodes are healthy ----

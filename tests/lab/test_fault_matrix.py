@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """The same faults on Quorate and on Debian 12's stack, side by side, with each kind of fencing (TAP).
 
-Quorate must be no worse in seconds with two writers, changes lost, fencings and healthy nodes dropped. The
-tables at the end are those of doc/safety.md. Without options it runs a few cells; as a long test, or with
---all, all of them.
+Quorate must be no worse in seconds with two writers, changes lost, fencings and healthy nodes dropped, and it
+must not end a fault without service where upstream has one. The tables at the end are those of doc/safety.md.
+Without options it runs a few cells; as a long test, or with --all, all of them.
 """
 import concurrent.futures
 import contextlib
@@ -23,8 +23,9 @@ STACKS = {"Quorate": "ours+shells", "upstream": "debian"}
 FEW = {"sbd 16": ["cannot send", "corosync killed, cable"], "switch 16": ["failed stop"],
        "qdevice": ["restart, newest copy last"]}
 MEASURES = {"two_writers": "Seconds with two writers", "lost": "Acknowledged changes lost",
-            "fencings": "Fencings", "dropped": "Healthy nodes dropped", "outage": "Seconds without service"}
-COMPARED = ("two_writers", "lost", "fencings", "dropped")
+            "fencings": "Fencings", "dropped": "Healthy nodes dropped", "outage": "Seconds without service",
+            "unserved": "Without service at the end"}
+COMPARED = ("two_writers", "lost", "fencings", "dropped", "unserved")
 
 
 def run_faults(setup, stack, faults, args):
@@ -36,9 +37,9 @@ def run_faults(setup, stack, faults, args):
             if m is None:
                 m = MatrixCluster(SETUPS[setup], STACKS[stack], args.build, name)
                 m.create()
-            m.prepare()
+            m.prepare(FAULTS[fault].victim_is_dc)
             m.begin_measuring()
-            healthy = FAULTS[fault](m)
+            healthy = FAULTS[fault].strike(m)
             m.recover()
             results[fault] = m.end_measuring(healthy)
         except Exception as err:        # the other faults are still to be tried
