@@ -10,8 +10,6 @@
 #include "pacemaker/crmd/executor/executor.h"
 #include "pacemaker/crmd/membership/membership.h"
 
-#define CLOCKS_AGREE_S 30 /* a message may be so long on its way */
-
 /* A resource's results on one executor (§5.1). */
 struct rsc_history {
     char *id;
@@ -29,6 +27,7 @@ struct pending_op {
     unsigned interval_ms;
     int call_id;
     long long start_time, lock_time;
+    long long request_time; /* by the DC's clock; 0 = unknown */
     bool remove, cancelled;
     unsigned unrecorded; /* 0: recorded in the CIB, or needs not be; else how often lrm_record_slow() waits */
     GHashTable *params;
@@ -47,7 +46,6 @@ struct exec_node {
 struct executor {
     lrm_answer_fn answer;
     struct exec_node *local;
-    long long dc_ahead_s; /* the DC's clock is ahead of the local one; 0: they agree */
     GHashTable *metadata; /* class:provider:type -> struct agent_metadata */
     GHashTable *waiting;  /* cookie -> struct lrm_waiting */
     unsigned next_cookie;

@@ -511,6 +511,15 @@ static bool must_be_known(const struct exec_node *node, const lrmd_event_t *even
         && (same_text(event->op_type, "start") || same_text(event->op_type, "promote"));
 }
 
+/* When the DC made a request, by its clock; 0: unknown. The reference is TASK-tengine-SECONDS-NUMBER. */
+static long long request_time(const xmlNode *msg)
+{
+    static const char sender[] = "-" SYS_TENGINE "-";
+    const char *found = strstr(text_or(xml_get(msg, "reference"), ""), sender);
+
+    return found ? MAX(strtoll(found + strlen(sender), NULL, 10), 0) : 0;
+}
+
 static void start_operation(struct crmd *c, struct exec_node *node, const xmlNode *msg,
                             const struct lrmd_rsc_info *info, lrmd_event_t *event)
 {
@@ -543,6 +552,7 @@ static void start_operation(struct crmd *c, struct exec_node *node, const xmlNod
         return;
     }
     pending = remember_pending(c, node, info, event, call_id, xml_get(data, "shutdown-lock"));
+    pending->request_time = request_time(msg);
     if (later) {
         pending->unrecorded = 2;
         fsa_timer_run(c, CRMD_TIMER_RECORD);
@@ -793,18 +803,6 @@ static void no_such_node(struct crmd *c, const xmlNode *msg, const char *target)
                     "Local node has no connection to remote");
 }
 
-/* A request's reference tells when the DC made it: TASK-tengine-SECONDS-NUMBER. */
-static void compare_clocks(struct crmd *c, const xmlNode *msg)
-{
-    const char *reference = strstr(text_or(xml_get(msg, "reference"), ""), "-" SYS_TENGINE "-");
-    long long made, ahead;
-
-    if (reference && sscanf(reference, "-" SYS_TENGINE "-%lld-", &made) == 1 && made > 0) {
-        ahead = made - c->ops.wall(c->arg);
-        c->lrm->dc_ahead_s = llabs(ahead) > CLOCKS_AGREE_S ? ahead : 0;
-    }
-}
-
 void lrm_invoke(struct crmd *c, const xmlNode *msg)
 {
     const xmlNode *data = message_data(msg);
@@ -813,7 +811,6 @@ void lrm_invoke(struct crmd *c, const xmlNode *msg)
     const char *op = xml_get(data, "operation");
     struct exec_node *node = lrm_node_find(c, target);
 
-    compare_clocks(c, msg);
     if (same_text(task, "lrm_delete")) {
         op = "delete";
     }

@@ -218,16 +218,14 @@ static void choose_ids(struct entry_ids *ids, const lrmd_event_t *event, const c
     }
 }
 
-/* By the DC's clock, which decides with them. */
-static void add_times(const struct crmd *c, xmlNode *op, const lrmd_event_t *event)
+static void add_times(xmlNode *op, const lrmd_event_t *event)
 {
     if (event->run_time == 0 && event->rcchange_time == 0 && event->exec_time_ms == 0
         && event->queue_time_ms == 0) {
         return;
     }
     xml_set_int(op, "last-rc-change",
-                (event->interval_ms > 0 && event->rcchange_time > 0 ? event->rcchange_time : event->run_time)
-                + c->lrm->dc_ahead_s);
+                event->interval_ms > 0 && event->rcchange_time > 0 ? event->rcchange_time : event->run_time);
     xml_set_int(op, "exec-time", event->exec_time_ms);
     xml_set_int(op, "queue-time", event->queue_time_ms);
 }
@@ -281,7 +279,7 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
     xml_set_int(op, "rc-code", rc);
     xml_set_int(op, "op-status", status);
     xml_set_int(op, "interval", event->interval_ms);
-    add_times(c, op, event);
+    add_times(op, event);
     add_migration(op, event, task);
     if (event->params) {
         digest_add(c, op, event->params);

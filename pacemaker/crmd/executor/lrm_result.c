@@ -2,6 +2,8 @@
 #include "pacemaker/crmd/executor/executor_private.h"
 #include "pacemaker/common/transition_key.h"
 
+#define CLOCKS_AGREE_S 30 /* clocks that differ by less count as equal */
+
 bool op_recordable(const char *op)
 {
     return op && strcmp(op, "cancel") != 0 && strcmp(op, "delete") != 0 && strcmp(op, "notify") != 0
@@ -204,19 +206,17 @@ static bool find_info(struct crmd *c, struct exec_node *node, const char *rsc_id
     return node->connected && c->ops.exec_rsc_info(c->arg, node->name, rsc_id, info) == 0;
 }
 
-/* A remote node's executor has a clock of its own. What it tells of has just ended. An operation that
- * recurred there before we were connected comes without a time. */
-static void use_our_clock(struct crmd *c, lrmd_event_t *event)
+/* A result keeps the executor's time, so that the results of one monitor are ordered by one clock. The
+ * exception is a failed probe. Other failures expire by their last-failure attribute, which the DC dates; a
+ * probe has none. Dated by a clock that is behind, it would expire at once and be repeated without end. */
+static void date_failed_probe(lrmd_event_t *event, const struct pending_op *pending)
 {
-    long long behind = c->ops.wall(c->arg) - event->run_time - event->exec_time_ms / 1000;
+    bool probe = event->interval_ms == 0 && same_text(event->op_type, "monitor");
+    bool found_state = event->rc == OCF_OK || event->rc == OCF_NOT_RUNNING || event->rc == OCF_DEGRADED
+                       || event->rc == OCF_RUNNING_PROMOTED || event->rc == OCF_DEGRADED_PROMOTED;
 
-    if (event->interval_ms > 0 && event->run_time == 0 && event->rcchange_time == 0) {
-        event->run_time = behind;
-        return;
-    }
-    if (event->node != NULL && event->run_time > 0 && llabs(behind) > CLOCKS_AGREE_S) {
-        event->run_time += behind;
-        event->rcchange_time += event->rcchange_time > 0 ? behind : 0;
+    if (probe && !found_state && pending->request_time - CLOCKS_AGREE_S > event->run_time) {
+        event->run_time = pending->request_time;
     }
 }
 
@@ -249,7 +249,6 @@ void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_
     int update;
 
     event.node = node->name;
-    use_our_clock(c, &event);
     normalise(c, &event);
     if (pending == NULL) {
         pending = g_hash_table_lookup(node->pending, id);
@@ -257,6 +256,7 @@ void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_
     if (pending) {
         pending->unrecorded = 0;
         event.user_data = text_or(event.user_data, pending->user_data);
+        date_failed_probe(&event, pending);
     }
     info = find_info(c, node, event.rsc_id, &found) ? &found : NULL;
     update = record_result(c, node, info, &event, pending);

@@ -15,6 +15,9 @@ static const struct plan forgiving_far = {.fencing = true,
                                           .failure_timeout = true,
                                           .remote = true};
 
+static const struct plan slow_far = {
+    .fencing = true, .singles = 2, .no_quorum_policy = "stop", .start_s = 15, .remote = true};
+
 static const struct plan with_ticket = {
     .fencing = true, .singles = 2, .no_quorum_policy = "stop", .ticket = true};
 
@@ -101,6 +104,43 @@ static bool probe_fails_in_the_past_of_a_remote_node(struct world *c)
            probe_fails_in_the_past(c);
 }
 
+/* The service is started on a host whose own clock is right, while all other clocks are an hour ahead. They
+ * are corrected, and then the service dies: its failure must count as newer than its monitor's success. */
+static bool fails_after_clocks_were_ahead(struct world *c, struct host *h)
+{
+    admin_role(dc_of(c), "single1", "Stopped");
+    admin_move(dc_of(c), "single1", h->name);
+    seconds(c, 60);
+    for (unsigned i = 0; i < c->n; i++) {
+        c->host[i].wall_offset = &c->host[i] == h ? 0 : 3600;
+    }
+    admin_role(dc_of(c), "single1", "Started");
+    seconds(c, 60);
+    for (unsigned i = 0; i < c->n; i++) {
+        c->host[i].wall_offset = 0;
+    }
+    admin_move(dc_of(c), "single2", h->name); /* a request by the corrected clock */
+    seconds(c, 60);
+    if (!expect(c, host_of(c, "single1") == h && host_of(c, "single2") == h, "the services did not move")) {
+        return false;
+    }
+    service_die(h, "single1");
+    seconds(c, 60);
+    return expect(c, service_find(h, "single1")->state == SERVICE_STARTED, "the service was not recovered");
+}
+
+static bool dc_was_ahead(struct world *c)
+{
+    admin_move(dc_of(c), "single2", dc_of(c)->name);
+    return fails_after_clocks_were_ahead(c, not_dc(c));
+}
+
+static bool host_of_a_connection_was_ahead(struct world *c)
+{
+    admin_move(dc_of(c), "single2", dc_of(c)->name);
+    return fails_after_clocks_were_ahead(c, host_find(c, REMOTE_NAME));
+}
+
 /* The executor did not know it any more when its agent's metadata had been read: the controller gave up. */
 static bool refreshed_before_it_starts(struct world *c)
 {
@@ -146,6 +186,10 @@ const struct scenario resources_scenarios[] = {
      "a probe fails on a node whose clock is behind"},
     {"resources/remote-probe-clock-behind", 32, 3, &forgiving_far, probe_fails_in_the_past_of_a_remote_node,
      "a probe fails on a remote node whose clock is behind"},
+    {"resources/dc-clock-corrected", 34, 3, &slow, dc_was_ahead,
+     "a service fails after the DC's fast clock was corrected"},
+    {"resources/remote-host-clock-corrected", 35, 3, &slow_far, host_of_a_connection_was_ahead,
+     "a service on a remote node fails after the fast clock of the connection's host was corrected"},
     {"resources/refresh-before-start", 33, 3, &plain, refreshed_before_it_starts,
      "a resource is refreshed when it is about to start"},
     {"resources/ticket", 41, 3, &with_ticket, ticket_comes_and_goes, "a ticket is granted and revoked"},
