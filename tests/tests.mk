@@ -25,7 +25,7 @@ EXTRA_DIST += tests/lab/lab tests/lab/lab.py tests/lab/pains.py tests/lab/cluste
     tests/lab/agents/podman \
     $(LAB_TESTS)
 LAB_TESTS += tests/lab/test_log_lines.py
-LAB_TESTS += tests/lab/test_refresh.py
+LAB_TESTS += tests/lab/test_refresh.py tests/lab/test_ipmi.py tests/lab/test_full_disks.py
 LONG_TESTS += tests/lab/test_remote_certificates.py
 EXTRA_DIST += tests/lab/test_remote_certificates.py tests/lab/certificates.py
 LONG_TESTS += tests/lab/test_cross.py
@@ -40,8 +40,8 @@ LONG_TESTS += tests/lab/test_watchdog.py
 LONG_TESTS += tests/long.sh tests/lab/test_first_release.py
 EXTRA_DIST += tests/lab/test_watchdog.py
 EXTRA_DIST += tests/long.sh tests/lab/test_first_release.py tests/prepare.sh
-LONG_TESTS += tests/lab/test_upgrade_changes.py tests/lab/test_full_disks.py
-EXTRA_DIST += tests/lab/test_upgrade_changes.py tests/lab/test_full_disks.py tests/lab/changes.py
+LONG_TESTS += tests/lab/test_upgrade_changes.py
+EXTRA_DIST += tests/lab/test_upgrade_changes.py tests/lab/changes.py
 
 # For clangd, which looks for it in a folder named build, and for tests/lint/check-lint.py
 compile_commands.json: Makefile tests/compile_commands.py | $(BUILT_SOURCES)

@@ -15,7 +15,7 @@ NAME = "t-disks"
 NOT_DURABLE = "The change is in effect, but not known to be durable: it is not on the disks of node2, node3\n"
 # a command, and what it prints meanwhile
 SIGNS = {"crm_mon -1": "not on a majority of the disks (missing on node2, node3)",
-         "crm_mon -1 --include=diagnosis": "node2 lacks changes of the configuration",
+         "crm_mon -1 --include=diagnosis": "node2 is online: it lacks changes of the configuration",
          "crm_mon --output-as=prometheus": 'cib_unreplicated{node="node2"} 1'}
 
 

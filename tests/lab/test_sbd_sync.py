@@ -22,7 +22,7 @@ def wait_for_sbd(h, text):
 
 def start_and_stop(h, setting, default, waits):
     """setting is in the file that both daemons read. sbd alone gets default, as if it were built with it.
-    waits: for what pacemakerd has to wait."""
+    waits: for what pacemakerd has to wait. sbd 1.5 pings with either default."""
     h.power_off()
     h.boot()
     h.write("/etc/systemd/system/sbd.service.d/default.conf",
@@ -49,7 +49,7 @@ def main():
         L.configure_corosync([h])
         return run_steps([
             ("not set, and sbd assumes yes", lambda: start_and_stop(h, None, None, ["shutdown-complete"])),
-            ("not set, and sbd assumes no", lambda: start_and_stop(h, None, "no", [])),
+            ("not set, and sbd assumes no", lambda: start_and_stop(h, None, "no", ["shutdown-complete"])),
             ("set to yes", lambda: start_and_stop(h, "yes", None, ["startup-trigger", "shutdown-complete"])),
         ], lambda: h.out("journalctl", "-b", "-t", "sbd", "-n", "30") if h.running() else "")
     finally:

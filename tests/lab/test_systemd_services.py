@@ -278,7 +278,7 @@ class Systemd:
             if STOPS[name][1] == "1":
                 return text.replace('"stop" interval="0" timeout="60s"', '"stop" interval="0" timeout="5s"')
             if name == "start-timeout":
-                return text.replace('"start" interval="0" timeout="60s"',
+                text = text.replace('"start" interval="0" timeout="60s"',
                                     '"start" interval="0" timeout="5s" on-fail="ignore"')
             # a monitor would wait for a unit that is ending
             return text.replace('name="monitor"', 'name="monitor" enabled="false"')
