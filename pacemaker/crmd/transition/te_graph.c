@@ -38,10 +38,8 @@ const char *te_router(struct crmd *c, const struct te_action *action)
     if (router) {
         return router;
     }
-    if (te_node(action)) {
-        return te_node(action);
-    }
-    return same_text(xml_get(action->xml, "mode"), "cib") ? c->name : NULL;
+    /* the node of a change that is made only in the CIB is offline */
+    return same_text(xml_get(action->xml, "mode"), "cib") ? c->name : te_node(action);
 }
 
 static unsigned meta_ms(const struct te_action *action, const char *name)

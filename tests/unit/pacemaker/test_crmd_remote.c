@@ -811,11 +811,16 @@ static void a_node_is_in_use_until_it_is_known_to_be_empty(void **state)
 
     (void)state;
     vc_remote(vc, true);
+    configure(vc, "db");
     graph_connection(vc, "start", 0);
     graph_behind_it(vc, "start", 0);
+    graph_connection(vc, "stop", 0);
+    value_is(vc, 1, far, "in_use", "true");
+    graph_connection(vc, "start", 0);
     graph_behind_it(vc, "stop", 0);
     graph_connection(vc, "stop", 0);
     value_is(vc, 1, far, "in_use", "false");
+    assert_false(is_claimed(vc, 1, "db", "far"));
     for (int under_way = 0; under_way < 2; under_way++) {
         graph_connection(vc, "start", 0);
         graph_behind_it(vc, "stop", 0);
@@ -828,7 +833,7 @@ static void a_node_is_in_use_until_it_is_known_to_be_empty(void **state)
         vc_run(vc, 4000);
         a_new_dc_is_joined(vc);
         graph_connection(vc, "stop", 0);
-        value_is(vc, 1, far, "in_use", "true");
+        assert_true(is_claimed(vc, 1, "db", "far")); /* its history is forgotten */
     }
     vc_free(vc);
 }

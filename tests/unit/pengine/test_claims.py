@@ -82,6 +82,19 @@ def without_quorum():
           [steps(text, "web"), steps(claim(text, "web", "far"), "web")], [["stop a", "start a"], ["stop a"]])
 
 
+def a_closed_connection():
+    """The connection was stopped while the node's history showed nothing, and cannot be made again."""
+    connection = started("far", 1).replace("Dummy", "remote").replace("start", "stop")
+    text = cluster(THREE, dummy("web") + "<primitive id='far' class='ocf' provider='pacemaker' type='remote'>%s"
+                   "</primitive>" % pairs("meta_attributes", "m", {"target-role": "Stopped"}),
+                   running={"a": connection + absent("web"), "b": absent("web"), "c": absent("web")})
+    text = text.replace("</status>", "<node_state id='far' uname='far' remote_node='true' in_ccm='false' "
+                        "in_use='false'/></status>")
+    check("a claim on a remote node that counts as empty has it fenced first",
+          [steps(text, "web"), steps(claim(text, "web", "far"), "web")],
+          [["start b"], ["Fencing far", "start b"]])
+
+
 def promotion():
     text = cluster(THREE, DB, "", {"a": {"master-db": "10"}}, running={n: started("db", 1) for n in THREE})
     check("an instance that may be promoted is probed before another is",
@@ -150,7 +163,8 @@ def a_claim_that_blocks():
 
 
 if __name__ == "__main__":
-    for part in the_rule, without_quorum, promotion, what_a_claim_names, simulated_events, a_claim_that_blocks:
+    for part in (the_rule, without_quorum, a_closed_connection, promotion, what_a_claim_names,
+                 simulated_events, a_claim_that_blocks):
         part()
     print("1..%d" % len(results))
     sys.exit(not all(results))
