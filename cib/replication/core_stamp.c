@@ -102,8 +102,8 @@ void core_stamp_change(cib_core_t *core, const xmlNode *request)
 
 /* ---- copies ---- */
 
-/* Compares the message's copy, offers[0], with this manager's, as an exchange in which nobody has a vote. False: it has
- * no stamp. */
+/* Compares the message's copy, offers[0], with this manager's, as an exchange in which nobody has a vote.
+ * False: it has no stamp. */
 static bool compare(const cib_core_t *core, const xmlNode *message, struct offer offers[2],
                     struct verdict *verdict)
 {

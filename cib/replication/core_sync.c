@@ -317,8 +317,11 @@ void core_remove_notices(cib_core_t *core, const char *node, const char *name)
     g_autoptr(GPtrArray) paths = g_ptr_array_new_with_free_func(g_free);
 
     xml_foreach(state, xml_first(core->cib, "status"), "node_state") {
-        if (xml_first(state, name) != NULL && (node == NULL || g_strcmp0(xml_get(state, "uname"), node) == 0)) {
-            g_ptr_array_add(paths, g_strdup_printf("/cib/status/node_state[@id='%s']/%s", xml_id(state), name));
+        bool meant = node == NULL || g_strcmp0(xml_get(state, "uname"), node) == 0;
+
+        if (meant && xml_first(state, name) != NULL) {
+            g_ptr_array_add(paths,
+                            g_strdup_printf("/cib/status/node_state[@id='%s']/%s", xml_id(state), name));
         }
     }
     for (guint i = 0; i < paths->len; i++) {

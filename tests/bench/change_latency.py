@@ -107,7 +107,8 @@ def main():
     parser = mixes.build_parser()
     parser.add_argument("--changes", type=int, default=12)
     args = parser.parse_args()
-    print("| median | no delay | %d ms a sync | %d ms from node to node |\n|---|---|---|---|" % ((DELAY_MS,) * 2))
+    print("| median | no delay | %d ms a sync | %d ms from node to node |" % (DELAY_MS, DELAY_MS))
+    print("|---|---|---|---|")
     for name, stack in STACKS.items():
         print("| %s | %s |" % (name, " | ".join("%.0f ms" % ms for ms in measure(stack, args))), flush=True)
 

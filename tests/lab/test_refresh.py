@@ -72,7 +72,8 @@ class Refresh:
         self.one.run("crm_resource", "--refresh")
         self.wait_forgotten("old")
         self.option("maintenance-mode", "false")
-        expect(self.two.run("cat", "/run/lab-old", check=False).stdout == "first\n", "the service was stopped")
+        expect(self.two.run("cat", "/run/lab-old", check=False).stdout == "first\n",
+               "the service was stopped")
 
     def lock(self):
         self.option("shutdown-lock", "true")

@@ -15,7 +15,8 @@ struct controller_rsc {
 int controller_forget(controller_client_t *client, const char *node, const char *router,
                       const struct controller_rsc *rsc);
 /* For a node that is offline: the local controller erases the history and releases the claim. */
-int controller_forget_offline(controller_client_t *client, const char *node, const struct controller_rsc *rsc);
+int controller_forget_offline(controller_client_t *client, const char *node,
+                              const struct controller_rsc *rsc);
 int controller_fail(controller_client_t *client, const char *node, const char *router,
                     const struct controller_rsc *rsc);
 /* Probe everything anew on a node (NULL: all). */

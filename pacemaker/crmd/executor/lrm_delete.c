@@ -126,7 +126,8 @@ static void delete_from_cib(struct crmd *c, const xmlNode *msg, const char *node
                             const char *user, lrm_vouched_fn vouched)
 {
     if (!from_engine(msg)) {
-        g_autofree char *who = g_strdup_printf("%s on %s", text_or(xml_get(msg, "crm_user"), "root"), c->name);
+        g_autofree char *who =
+            g_strdup_printf("%s on %s", text_or(xml_get(msg, "crm_user"), "root"), c->name);
 
         log_notice("Forgetting %s on offline node %s by order of %s", rsc_id, node, who);
         vouched(c, rsc_id, node, who);

@@ -26,7 +26,8 @@ static int last_transition(const struct crmd *c)
 
 static struct claim *find_by_id(const struct crmd *c, const xmlNode *xml)
 {
-    struct claim *claim = claim_is_valid(xml) ? claims_at(c, xml_get(xml, "rsc"), xml_get(xml, "node")) : NULL;
+    struct claim *claim =
+        claim_is_valid(xml) ? claims_at(c, xml_get(xml, "rsc"), xml_get(xml, "node")) : NULL;
 
     while (claim != NULL && strcmp(claim->id, xml_id(xml)) != 0) {
         claim = claim->next;

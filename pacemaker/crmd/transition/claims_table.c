@@ -317,8 +317,8 @@ static void stored_read(struct crmd *c, int call_id, int rc, const xmlNode *outp
 
 static void read_stored(struct crmd *c, const char *fenced)
 {
-    core_cib_call(c, "cib_query", VALID_CLAIMS_PATH, NULL, CIB_XPATH | CIB_SCOPE_LOCAL,
-                  stored_read, g_strdup(fenced), g_free);
+    core_cib_call(c, "cib_query", VALID_CLAIMS_PATH, NULL, CIB_XPATH | CIB_SCOPE_LOCAL, stored_read,
+                  g_strdup(fenced), g_free);
 }
 
 void claims_release_stored(struct crmd *c, const char *node)

@@ -13,7 +13,8 @@ static bool stands_for(const char *claimed, const char *service)
 {
     size_t length = rsc_id_length(service);
 
-    return strcmp(claimed, service) == 0 || (strlen(claimed) == length && strncmp(claimed, service, length) == 0);
+    return strcmp(claimed, service) == 0 ||
+           (strlen(claimed) == length && strncmp(claimed, service, length) == 0);
 }
 
 static bool cib_has_claim(const xmlNode *cib, const char *rsc, const char *node, bool promoted)
@@ -89,7 +90,8 @@ static void check_host(struct host *dc, struct host *h)
         const struct service *service = value;
         bool promoted = service->state == SERVICE_PROMOTED;
 
-        if (service_active(service) && !shape_is_forgotten(h, service->name) && !crmd_has_claim(controld_core(dc), service->name, h->name, promoted) &&
+        if (service_active(service) && !shape_is_forgotten(h, service->name) &&
+            !crmd_has_claim(controld_core(dc), service->name, h->name, promoted) &&
             !cib_has_claim(based_cib(dc), service->name, h->name, promoted) &&
             !is_unknown(based_cib(dc), h, service->name)) {
             cluster_fail(h->cluster, dc, "%s is %s on %s without a claim", service->name,

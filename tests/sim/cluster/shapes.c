@@ -84,7 +84,8 @@ static struct shape shape_of(const xmlNode *xml)
     struct shape shape = {0};
 
     if (xml_is(xml, "clone")) {
-        const xmlNode *pair = xml_find(xml_first(xml, "meta_attributes"), "nvpair", "name", "globally-unique");
+        const xmlNode *pair =
+            xml_find(xml_first(xml, "meta_attributes"), "nvpair", "name", "globally-unique");
 
         shape.cloning = xml_get_true(pair, "value") ? UNIQUE : ANONYMOUS;
         xml = xml->last;

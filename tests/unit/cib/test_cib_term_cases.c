@@ -63,7 +63,8 @@ struct state {
     } term;
     uint8_t exchanges, changes;
     bool had_mishap;
-    /* Sets of changes. in_minority: written with quorum, but without a majority. forgotten: by a restored disk. */
+    /* Sets of changes. in_minority: written with quorum, but without a majority. forgotten: by a
+     * restored disk. */
     uint8_t acknowledged, with_quorum, in_minority, forgotten;
 };
 

@@ -644,8 +644,10 @@ static void lose_stamps(void)
 static void lose_disks(void)
 {
     lose_stamps();
-    g_clear_pointer(&hosts[0].cib, xml_free);
-    g_clear_pointer(&hosts[1].cib, xml_free);
+    for (unsigned i = 0; i < 2; i++) {
+        xml_free(hosts[i].cib);
+        hosts[i].cib = NULL;
+    }
 }
 
 static xmlNode *snapshot_cib;

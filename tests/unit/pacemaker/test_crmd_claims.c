@@ -308,13 +308,14 @@ static void a_release_by_order_needs_the_right_to_write(void **state)
     for (int with_history = 0; with_history < 2; with_history++) {
         vcluster_t *vc = cluster_with_r_on_a_lost_node();
 
-        vc_cib_modify(vc, 1, "configuration",
-                      "<configuration><crm_config><cluster_property_set id='acl'><nvpair id='acl-on' "
-                      "name='enable-acl' value='true'/></cluster_property_set></crm_config><acls>"
-                      "<acl_role id='reads'><acl_permission id='p' kind='read' xpath='/cib'/></acl_role>"
-                      "<acl_role id='cleans'><acl_permission id='q' kind='write' xpath='//status'/></acl_role>"
-                      "<acl_target id='viewer'><role id='reads'/></acl_target>"
-                      "<acl_target id='operator'><role id='cleans'/></acl_target></acls></configuration>");
+        vc_cib_modify(
+            vc, 1, "configuration",
+            "<configuration><crm_config><cluster_property_set id='acl'><nvpair id='acl-on' "
+            "name='enable-acl' value='true'/></cluster_property_set></crm_config><acls>"
+            "<acl_role id='reads'><acl_permission id='p' kind='read' xpath='/cib'/></acl_role>"
+            "<acl_role id='cleans'><acl_permission id='q' kind='write' xpath='//status'/></acl_role>"
+            "<acl_target id='viewer'><role id='reads'/></acl_target>"
+            "<acl_target id='operator'><role id='cleans'/></acl_target></acls></configuration>");
         vc_run(vc, 5000);
         if (!with_history) {
             lose_history(vc);
@@ -346,8 +347,9 @@ static void the_scheduler_renames_or_drops_a_claim(void **state)
     for (int renames = 0; renames < 2; renames++) {
         vcluster_t *vc = cluster_with_r_on_a_lost_node();
         g_autofree char *transition = g_strdup(vc_cib_get(vc, 1, ON_NODE3, "transition"));
-        g_autofree char *graph = g_strdup_printf("<misnamed_claim id='%s' rsc='r' node='node3' %s/>",
-                                                 vc_cib_get(vc, 1, ON_NODE3, "id"), renames ? "name='s'" : "");
+        g_autofree char *graph =
+            g_strdup_printf("<misnamed_claim id='%s' rsc='r' node='node3' %s/>",
+                            vc_cib_get(vc, 1, ON_NODE3, "id"), renames ? "name='s'" : "");
 
         vc_next_graph(vc, graph);
         poke(vc, 1);

@@ -85,8 +85,8 @@ def without_quorum():
 def a_closed_connection():
     """The connection was stopped while the node's history showed nothing, and cannot be made again."""
     connection = started("far", 1).replace("Dummy", "remote").replace("start", "stop")
-    text = cluster(THREE, dummy("web") + "<primitive id='far' class='ocf' provider='pacemaker' type='remote'>%s"
-                   "</primitive>" % pairs("meta_attributes", "m", {"target-role": "Stopped"}),
+    text = cluster(THREE, dummy("web") + "<primitive id='far' class='ocf' provider='pacemaker' type='remote'>"
+                   "%s</primitive>" % pairs("meta_attributes", "m", {"target-role": "Stopped"}),
                    running={"a": connection + absent("web"), "b": absent("web"), "c": absent("web")})
     text = text.replace("</status>", "<node_state id='far' uname='far' remote_node='true' in_ccm='false' "
                         "in_use='false'/></status>")

@@ -7,8 +7,8 @@
 /* ---- one table for each subject, in the file of that name ---- */
 
 extern const struct scenario cib_scenarios[], daemons_scenarios[], disks_scenarios[], fencing_scenarios[],
-    migration_scenarios[], orders_scenarios[], remote_scenarios[], resources_scenarios[], restarts_scenarios[],
-    shutdown_scenarios[], watchdog_scenarios[];
+    migration_scenarios[], orders_scenarios[], remote_scenarios[], resources_scenarios[],
+    restarts_scenarios[], shutdown_scenarios[], watchdog_scenarios[];
 
 /* ---- plans ---- */
 

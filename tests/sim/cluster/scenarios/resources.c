@@ -62,7 +62,8 @@ static bool removed_and_cleaned_up(struct world *c)
     }
     admin_cleanup(c, dc_of(c));
     seconds(c, 60);
-    return expect(c, service_active(service_find(h, "extra")), "the resource was stopped after its cleanup") &&
+    return expect(c, service_active(service_find(h, "extra")),
+                  "the resource was stopped after its cleanup") &&
            expect(c, !crmd_has_claim(controld_core(dc_of(c)), "extra", h->name, false), "its claim is left");
 }
 
