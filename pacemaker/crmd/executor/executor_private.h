@@ -107,11 +107,15 @@ struct lrm_waiting {
     xmlNode *msg; /* the request */
     struct lrmd_rsc_info info;
     long long since; /* by the wall clock */
+    bool behind;     /* a probe that waits only for other operations of its resource */
 };
 void lrm_waiting_free(void *waiting);
 /* An operation that is not begun before what is asked for with the cookie is answered. */
 unsigned lrm_put_off(struct crmd *c, const struct exec_node *node, const xmlNode *msg,
                      const struct lrmd_rsc_info *info);
+/* True if that is a probe, and has been put off until the earlier operations of its resource have begun. */
+bool lrm_put_behind(struct crmd *c, const struct exec_node *node, const xmlNode *msg,
+                    const struct lrmd_rsc_info *info);
 void lrm_recorded(struct crmd *c, unsigned cookie, bool recorded); /* the answer to history_write_first() */
 bool lrm_lacks_witnesses(const struct crmd *c, const xmlNode *msg);
 

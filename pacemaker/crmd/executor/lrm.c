@@ -650,6 +650,9 @@ static void execute_with_metadata(struct crmd *c, struct exec_node *node, const 
         refuse(c, node, message_data(msg), info, "Asked for by a node that is not our DC");
         return;
     }
+    if (lrm_put_behind(c, node, msg, info)) {
+        return;
+    }
     if (cached || remote_agent(info) || !metadata_wanted(info->class, op)) {
         lrm_execute(c, node, msg, info, false);
         return;

@@ -21,10 +21,47 @@ unsigned lrm_put_off(struct crmd *c, const struct exec_node *node, const xmlNode
     struct lrm_waiting *waiting = g_new(struct lrm_waiting, 1);
 
     *waiting = (struct lrm_waiting){g_strdup(node->name), xml_copy(msg), lrmd_rsc_info_copy(info),
-                                    c->ops.wall(c->arg)};
+                                    c->ops.wall(c->arg), false};
     c->lrm->next_cookie++;
     g_hash_table_insert(c->lrm->waiting, GUINT_TO_POINTER(c->lrm->next_cookie), waiting);
     return c->lrm->next_cookie;
+}
+
+/* The cookie of the oldest operation of that resource that is, or is not, a probe behind others. 0: none. */
+static unsigned oldest(const struct crmd *c, const char *node, const char *rsc_id, bool behind)
+{
+    GHashTableIter iter;
+    gpointer cookie, value;
+    unsigned found = 0;
+
+    g_hash_table_iter_init(&iter, c->lrm->waiting);
+    while (g_hash_table_iter_next(&iter, &cookie, &value)) {
+        const struct lrm_waiting *waiting = value;
+
+        if (waiting->behind == behind && same_text(waiting->node, node) &&
+            same_text(waiting->info.id, rsc_id) && (found == 0 || GPOINTER_TO_UINT(cookie) < found)) {
+            found = GPOINTER_TO_UINT(cookie);
+        }
+    }
+    return found;
+}
+
+/* A probe that overtook a start would report "not running", and release the claim of that start. */
+bool lrm_put_behind(struct crmd *c, const struct exec_node *node, const xmlNode *msg,
+                    const struct lrmd_rsc_info *info)
+{
+    const xmlNode *data = message_data(msg);
+    bool probe = same_text(xml_get(data, "operation"), "monitor") &&
+                 xml_int_or(xml_first(data, "attributes"), "CRM_meta_interval", 0) == 0;
+
+    if (!probe || oldest(c, node->name, info->id, false) == 0) {
+        return false;
+    }
+    unsigned cookie = lrm_put_off(c, node, msg, info);
+    struct lrm_waiting *waiting = g_hash_table_lookup(c->lrm->waiting, GUINT_TO_POINTER(cookie));
+
+    waiting->behind = true;
+    return true;
 }
 
 void lrm_count_witnesses(const struct crmd *c, xmlNode *msg)
@@ -58,6 +95,21 @@ static void go_on(struct crmd *c, const struct lrm_waiting *waiting, bool known)
     }
 }
 
+/* Frees an operation that waits no more, and begins the probes behind it. */
+static void end_wait(struct crmd *c, struct lrm_waiting *ended)
+{
+    unsigned cookie;
+
+    while (oldest(c, ended->node, ended->info.id, false) == 0 &&
+           (cookie = oldest(c, ended->node, ended->info.id, true)) != 0) {
+        struct lrm_waiting *probe = take(c, cookie);
+
+        go_on(c, probe, false);
+        lrm_waiting_free(probe);
+    }
+    lrm_waiting_free(ended);
+}
+
 void crmd_metadata_done(crmd_t *c, unsigned cookie, const char *text)
 {
     struct lrm_waiting *waiting = take(c, cookie);
@@ -72,7 +124,7 @@ void crmd_metadata_done(crmd_t *c, unsigned cookie, const char *text)
                  text_or(waiting->info.provider, ""), waiting->info.type);
     }
     go_on(c, waiting, false);
-    lrm_waiting_free(waiting);
+    end_wait(c, waiting);
 }
 
 void lrm_recorded(struct crmd *c, unsigned cookie, bool recorded)
@@ -89,5 +141,5 @@ void lrm_recorded(struct crmd *c, unsigned cookie, bool recorded)
     } else {
         go_on(c, waiting, true);
     }
-    lrm_waiting_free(waiting);
+    end_wait(c, waiting);
 }
