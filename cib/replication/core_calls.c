@@ -79,39 +79,46 @@ static bool may_become_durable(const cib_core_t *core, const struct call *call)
     return commit_is_saved(core, call->step, true) && (call->step != UNCOMMITTED || commit_has_quorum(core));
 }
 
-static bool has_all_changes(const cib_core_t *core, const char *node)
+/* write: the last of this node's own that counts */
+static bool has_all_changes(const cib_core_t *core, const char *node, uint64_t write)
 {
     const struct member *member = exchange_member(core, node);
 
     if (core_is_me(core, node)) {
-        return core->written >= core->writes;
+        return core->written >= write;
     }
     return member != NULL &&
            (member->dialect == DIALECT_PLAIN || (member->in_term && member->saved >= core->exchange.step));
 }
 
-static void add_if_lacking(const cib_core_t *core, GPtrArray *names, const char *node)
+static void add_if_lacking(const cib_core_t *core, GPtrArray *names, const char *node, uint64_t write)
 {
-    if (node != NULL && !has_all_changes(core, node) &&
+    if (node != NULL && !has_all_changes(core, node, write) &&
         !g_ptr_array_find_with_equal_func(names, node, g_str_equal, NULL)) {
         g_ptr_array_add(names, (char *)node);
     }
 }
 
-/* Their names with commas between them, for g_free(). */
-static char *lacking_nodes(const cib_core_t *core)
+static gint compare_names(gconstpointer a, gconstpointer b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* Their names in order, with commas between them, for g_free(). */
+static char *lacking_nodes(const cib_core_t *core, uint64_t write)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new();
 
     xml_foreach(node, core->alone ? NULL : section_find(core->cib, "nodes"), "node") {
         if (g_strcmp0(xml_get(node, "type"), "remote") != 0) {
-            add_if_lacking(core, names, xml_get(node, "uname"));
+            add_if_lacking(core, names, xml_get(node, "uname"), write);
         }
     }
     for (guint i = 0; i < core->exchange.members->len; i++) {
-        add_if_lacking(core, names, ((const struct member *)core->exchange.members->pdata[i])->name);
+        add_if_lacking(core, names, ((const struct member *)core->exchange.members->pdata[i])->name, write);
     }
-    add_if_lacking(core, names, core->own_name);
+    add_if_lacking(core, names, core->own_name, write);
+    g_ptr_array_sort(names, compare_names);
     g_ptr_array_add(names, NULL);
     return g_strjoinv(", ", (char **)names->pdata);
 }
@@ -129,7 +136,7 @@ static void update_notices(cib_core_t *core)
         g_clear_pointer(&core->warned_of, g_free);
     }
     if (core->warned_of != NULL && core->exchange.phase == PHASE_SETTLED && core->calls.length == 0) {
-        g_autofree char *nodes = lacking_nodes(core);
+        g_autofree char *nodes = lacking_nodes(core, core->writes);
 
         if (strcmp(nodes, core->warned_of) != 0 &&
             core_set_notice(core, "cib_unreplicated", "nodes", nodes)) {
@@ -161,7 +168,7 @@ static void answer(cib_core_t *core, struct call *call)
         core_reply_to_client(core, call->reply, call->reply);
         return;
     }
-    nodes = lacking_nodes(core);
+    nodes = lacking_nodes(core, call->write);
     text = g_strdup_printf("The change is in effect, but not known to be durable: %s%s",
                            *nodes != '\0'             ? "it is not on the disks of "
                            : commit_in_majority(core) ? "the cluster has no quorum"

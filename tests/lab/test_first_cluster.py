@@ -147,7 +147,7 @@ class Scenario:
         host.heal()
         self.settle()
 
-    def refused_when_cut_off(self):
+    def warned_when_cut_off(self):
         """The command is typed in the seconds that the ring takes to notice."""
         self.three.cut()
         try:
@@ -155,11 +155,11 @@ class Scenario:
                                   "<cluster_property_set id='cut-off'/>", check=False)
         finally:
             self.three.heal()
-        expect(done.returncode != 0 and "Operation requires quorum" in done.stdout,
+        expect(done.returncode == 0 and "durable: it is not on the disks of node1, node2" in done.stdout,
                "cibadmin ended with %d: %s" % (done.returncode, done.stdout))
         self.settle()
-        for h in self.c.hosts:
-            expect("cut-off" not in self.cib(h, "-o", "crm_config"), h.name + " has the refused change")
+        L.wait_until(lambda: len({"cut-off" in self.cib(h, "-o", "crm_config") for h in self.c.hosts}) == 1,
+                     30, "the hosts to agree on the change")
 
     def stopped_on(self, host):
         addresses, servers = self.c.copies()
@@ -311,7 +311,7 @@ def main():
                  ("a power failure moves it, the host returns and it comes back", s.power_failure)]
         steps += [("kill -9 %s on the active host" % d, lambda d=d: s.kill_daemon(d)) for d in DAEMONS]
         steps += [("a host cut off from both networks stops, the others run", s.cut_off),
-                  ("a change on a host that is just being cut off is refused", s.refused_when_cut_off),
+                  ("a change on a host that is just being cut off warns", s.warned_when_cut_off),
                   ("standby and back", s.standby),
                   ("Debian's clients work against our daemons", s.debian_clients),
                   ("orderly stop of the DC moves the service", s.orderly_stop_of_dc),

@@ -55,7 +55,7 @@ stop() { # signal
     wait $daemon 2>/dev/null
 }
 
-echo "1..28"
+echo "1..29"
 start
 result "starts without a configuration"
 
@@ -135,6 +135,7 @@ raw cib_rw >$work/raw <<REQUESTS
 <cib-callback cib_op="cib_notify" cib_notify_type="cib_diff_notify" cib_notify_activate="1"/>
 !<cib_command t="cib" cib_op="cib_bump" cib_callid="7" cib_callopt="0"/>
 <cib_command t="cib" cib_op="cib_query" cib_callid="8" cib_callopt="4096" cib_section="nodes"/>
+<cib_command t="cib" cib_op="cib_bump" cib_callid="9" cib_callopt="4096"/>
 REQUESTS
 kill -0 $daemon && ours -Q >/dev/null
 result "damaged requests do no harm"
