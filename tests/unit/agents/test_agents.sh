@@ -124,6 +124,28 @@ report "$(agent HealthSMART monitor OCF_RESKEY_smartctl=/nonexistent)" 5 "Health
 report "$(agent ifspeed validate-all A=b)" 6 "ifspeed: needs an interface"
 calls >/dev/null
 
+# Only -B changes the delay of an attribute that exists.
+printf '#!/bin/sh\necho "%%Cpu(s): 1.0 us, 30.0 id, 12.0 wa, 0.0 st"\n' >"$work/bin/top"
+printf '#!/bin/sh\necho "SMART support is: Enabled"\n' >"$work/bin/smartctl"
+chmod +x "$work"/bin/*
+while read -r name parameter default update; do
+    settings=(OCF_RESKEY_smartctl="$work/bin/smartctl")
+    report "$(agent "$name" start "${settings[@]}") $(calls)" "0 attrd_updater $update -d $default" \
+        "$name: the default delay"
+    settings+=("OCF_RESKEY_$parameter=7s")
+    report "$(agent "$name" reload-agent "${settings[@]}")" 0 "$name: reload-agent"
+    report "$(agent "$name" monitor "${settings[@]}") $(calls)" "0 attrd_updater $update -d 7s" \
+        "$name: the next monitor applies a new $parameter"
+done <<'END'
+HealthCPU dampening 30s -n #health-cpu -B yellow
+HealthIOWait dampening 5s -n #health-iowait -B yellow
+HealthSMART dampen 5s -n #health-smart -B red
+END
+report "$(agent ping reload-agent "$hosts" OCF_RESKEY_dampen=7s) $(calls)" \
+    "0 attrd_updater -Y -n pingd -d 7s" "ping: reload-agent applies a new dampen"
+report "$(agent ifspeed reload-agent OCF_RESKEY_dampen=7s) $(calls)" \
+    "0 attrd_updater -Y -n ifspeed -d 7s" "ifspeed: reload-agent applies a new dampen"
+
 fence() {
     printf '%s\n' "$@" | "$here/fence/fence_dummy" >"$work/out" 2>"$work/err"
     echo $?
