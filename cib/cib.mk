@@ -87,7 +87,7 @@ schema_files = \
 	xml/rule.rng xml/status-1.0.rng xml/tags-1.3.rng xml/tags-3.3.rng \
 	xml/alerts-4.0.rng xml/constraints-4.0.rng xml/fencing-4.0.rng xml/nodes-4.0.rng \
 	xml/nvset-4.0.rng xml/options-4.0.rng xml/pacemaker-3.10.rng xml/pacemaker-4.0.rng \
-	xml/resources-4.0.rng xml/rule-4.0.rng
+	xml/resources-4.0.rng xml/rule-4.0.rng xml/versions.rng
 nodist_pcmkschema_DATA = $(schema_files)
 EXTRA_DIST += xml/make-schemas.py
 CLEANFILES += $(schema_files) xml/schemas.stamp

@@ -500,6 +500,11 @@ for version in ('1.0', '1.2'):
         *([oat(n) for n in ('update-origin', 'update-client', 'update-user', 'execution-date')]
           if version == '1.2' else [])))
 
+# No schema refers to it: programs such as pcs's test suite read the names of the released schemas here.
+released = [name for name in names[-len(schemas):] if name != 'pacemaker-next']
+grammar('versions', group(at('validate-with', enum('none', *released)), at('admin_epoch', NONNEG),
+                          at('epoch', NONNEG), at('num_updates', NONNEG)))
+
 grammar('status-1.0', el('status', ref('anything')),
         anything=many(either(('attribute', {}, [pattern('anyName')]), pattern('text'),
                              ('element', {}, [pattern('anyName'), ref('anything')]))))

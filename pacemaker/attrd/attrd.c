@@ -34,7 +34,7 @@ static struct {
     GMainLoop *loop;
     cluster_t *cluster;
     peers_t *peers;
-    cib_t *cib;
+    cib_t *cib;                 /* NULL when stand-alone */
     attrd_t *core;
     ipc_server_t *server;
     GHashTable *timers;         /* attribute -> GLib source */
@@ -88,6 +88,9 @@ static void write_done(cib_t *cib, int call_id, int rc, xmlNode *output, void *a
 static int change_cib(const char *op, const char *section, const xmlNode *data, uint32_t options,
                       const char *attribute, const char *user)
 {
+    if (self.cib == NULL) {
+        return -ENOTCONN;
+    }
     cib_set_user(self.cib, user);
 
     int call = cib_send(self.cib, op, NULL, section, data, options | CIB_OPT_QUORUM_OVERRIDE, CIB_TIMEOUT_SEC,
@@ -332,6 +335,9 @@ static void own_values_read(cib_t *cib, int call_id, int rc, xmlNode *output, vo
 
 static void compare_own_values(void *arg)
 {
+    if (self.cib == NULL) {
+        return;
+    }
     char *path = g_strdup_printf("//node_state[@id='%u']/transient_attributes",
                                  (unsigned)cluster_local_id(self.cluster));
     int rc = cib_send(self.cib, CIB_OP_QUERY, NULL, path, NULL, CIB_OPT_XPATH | CIB_OPT_SCOPE_LOCAL,
@@ -353,6 +359,9 @@ static void status_read(cib_t *cib, int call_id, int rc, xmlNode *output, void *
 
 static int read_status(void *arg)
 {
+    if (self.cib == NULL) {
+        return -ENOTCONN;
+    }
     int rc = cib_send(self.cib, CIB_OP_QUERY, NULL, "status", NULL, CIB_OPT_SCOPE_LOCAL, CIB_TIMEOUT_SEC,
                       status_read, NULL, NULL);
 
@@ -426,7 +435,7 @@ static void client_request(ipc_client_t *client, uint32_t id, uint32_t flags, xm
         return;
     }
     ipc_stamp_user(client, msg, "attr_user");
-    if (attrd_access_matters(msg)) {
+    if (self.cib != NULL && attrd_access_matters(msg)) {
         struct waiting *waiting = g_new0(struct waiting, 1);
 
         *waiting = (struct waiting){.client = g_strdup(client->id), .id = id, .flags = flags};
@@ -542,6 +551,16 @@ static void erase_own_values(void)
     g_free(path);
 }
 
+static void begin_from_cib(void)
+{
+    if (respawned()) {
+        recover_values();
+    } else {
+        erase_own_values();
+    }
+    read_alerts();
+}
+
 static int serve(void)
 {
     static const ipc_server_ops_t ops = {.accept = accept_client, .request = client_request};
@@ -555,9 +574,9 @@ static int serve(void)
     return rc;
 }
 
-static int start(void)
+static int start(bool stand_alone)
 {
-    int rc = connect_cib();
+    int rc = stand_alone ? 0 : connect_cib();
 
     if (rc == 0) {
         rc = connect_cluster();
@@ -565,12 +584,11 @@ static int start(void)
     if (rc < 0) {
         return rc;
     }
-    if (respawned()) {
-        recover_values();
+    if (stand_alone) {
+        attrd_stand_alone(self.core);
     } else {
-        erase_own_values();
+        begin_from_cib();
     }
-    read_alerts();
     attrd_start(self.core);
     return serve();
 }
@@ -599,8 +617,13 @@ static void clean_up(void)
 int main(int argc, char **argv)
 {
     static const char summary[] = DAEMON_NAME " - keeps the attributes of nodes; the cluster starts it";
+    static gboolean stand_alone;
+    static const GOptionEntry options[] = {
+        {"stand-alone", 's', 0, G_OPTION_ARG_NONE, &stand_alone, "Without the CIB, for tests", NULL},
+        {NULL, 0, 0, 0, NULL, NULL, NULL},
+    };
 
-    daemon_log_init(DAEMON_NAME, daemon_parse(argc, argv, summary, NULL, NULL));
+    daemon_log_init(DAEMON_NAME, daemon_parse(argc, argv, summary, options, NULL));
     log_notice("Starting Pacemaker node attribute manager");
     if (ipc_is_served(SERVICE)) {
         log_crit("Aborting start-up because an attribute manager instance is already active");
@@ -611,7 +634,7 @@ int main(int argc, char **argv)
     self.timers = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     self.waiting = g_hash_table_new_full(g_int_hash, g_int_equal, NULL, waiting_free);
     mainloop_add_signal(SIGTERM, terminate);
-    int rc = start();
+    int rc = start(stand_alone);
 
     if (rc < 0) {
         clean_up();

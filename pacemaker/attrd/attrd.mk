@@ -47,6 +47,8 @@ endif
 TESTS += tests/interop/pacemaker/test_pacemaker_tools.sh tests/interop/pacemaker/test_mixed_attributes.sh
 dist_check_SCRIPTS += tests/interop/pacemaker/test_pacemaker_tools.sh \
 	tests/interop/pacemaker/test_mixed_attributes.sh tests/interop/pcmk_host.sh
+TESTS += tests/interop/pacemaker/test_stand_alone.sh
+dist_check_SCRIPTS += tests/interop/pacemaker/test_stand_alone.sh
 LONG_TESTS += tests/interop/pacemaker/test_mixed_attributes13.py
 dist_check_SCRIPTS += tests/interop/pacemaker/test_mixed_attributes13.py
 EXTRA_DIST += tests/fuzz/fuzz_attrd.c

@@ -48,6 +48,8 @@ typedef struct {
 attrd_t *attrd_new(peers_t *peers, uint32_t own_id, const char *own_name, const attrd_ops_t *ops, void *arg);
 void attrd_free(attrd_t *a);
 void attrd_lead_newer(attrd_t *a, bool lead);           /* PCMK_lead_newer */
+/* Before attrd_start(): there is no CIB, so every attribute is private. */
+void attrd_stand_alone(attrd_t *a);
 /* Before attrd_start(): we replace a manager of this node that died, not one of an earlier life of the
  * node. status: that section of the CIB, or NULL. */
 void attrd_recover(attrd_t *a, const xmlNode *status);

@@ -342,6 +342,11 @@ static long long now(void *arg)
     return a->ops->now(a->arg);
 }
 
+void attrd_stand_alone(attrd_t *a)
+{
+    a->stand_alone = true;
+}
+
 void attrd_lead_newer(attrd_t *a, bool lead)
 {
     election_lead_newer(a->election, lead);

@@ -59,6 +59,7 @@ struct attrd {
     int minimum_protocol;       /* of all managers that told theirs, -1 = none did */
     bool shutting_down;         /* this process */
     bool shutdown_requested;    /* attribute shutdown of this node is set */
+    bool stand_alone;           /* there is no CIB */
     bool respawned;             /* we replace a manager that died, and take back what it knew */
     bool orphan;                /* ... but the CIB had nothing of it, nor had others */
     /* All managers get the same messages in the same order, and each counts them. A sync is put together

@@ -83,7 +83,8 @@ struct attribute *attribute_create(attrd_t *a, const xmlNode *msg)
     attribute->set = g_strdup(xml_get(msg, "attr_set"));
     attribute->key = g_strdup(xml_get(msg, "attr_key"));
     attribute->user = g_strdup(xml_get(msg, "attr_user"));
-    attribute->private = xml_get_int(msg, "attr_is_private", &private) == 0 && private != 0;
+    attribute->private =
+        a->stand_alone || (xml_get_int(msg, "attr_is_private", &private) == 0 && private != 0);
     attribute->utilization = g_strcmp0(xml_get(msg, "attr_set_type"), "utilization") == 0;
     attribute->dampening = dampening_of(msg);
     attribute->values = g_tree_new_full(compare_nodes, NULL, NULL, value_free);

@@ -371,6 +371,18 @@ static int start(cluster_t *cluster)
     return 0;
 }
 
+bool cluster_is_running(void)
+{
+    cpg_model_v1_data_t model = {.model = CPG_MODEL_V1};
+    cpg_handle_t handle = 0;
+    cs_error_t rc = cpg_model_initialize(&handle, CPG_MODEL_V1, (cpg_model_data_t *)&model, NULL);
+
+    if (rc == CS_OK) {
+        cpg_finalize(handle);
+    }
+    return rc != CS_ERR_LIBRARY;
+}
+
 cluster_t *cluster_connect(const char *group, peers_t *peers, const cluster_ops_t *ops, void *arg, int *rc)
 {
     cluster_t *cluster = g_new0(cluster_t, 1);

@@ -47,6 +47,9 @@ int cluster_send(cluster_t *cluster, const peer_t *to, enum cluster_msg_type des
 int cluster_track_quorum(cluster_t *cluster);
 bool cluster_has_quorum(const cluster_t *cluster);
 
+/* Does corosync run on this node, even if it is busy or refuses us? */
+bool cluster_is_running(void);
+
 /* Name of a node id by the rules of §2.6 (0 = own); malloc'ed, NULL when unknown. Works without a connection
  * (tools). */
 char *cluster_node_name(uint32_t id);

@@ -277,8 +277,8 @@ static void start_total_timer(fencing_op_t *op, const fencing_peer_t *peer)
         return;
     }
     op->total_timeout_s = (int)(TIMEOUT_FACTOR * op_total_timeout(op, peer)) + requested_delay(op);
-    log_info("Total timeout set to %d for peer's fencing targeting %s for %s | id=%.8s", op->total_timeout_s,
-             op->target, op_client(op), op->id);
+    log_info("Total timeout set to %ds for peer's fencing targeting %s for %s | id=%.8s",
+             op->total_timeout_s, op->target, op_client(op), op->id);
     op_arm(op, TIMER_TOTAL, (unsigned)op->total_timeout_s);
     op_report_timeout(op);
 }

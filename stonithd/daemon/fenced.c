@@ -594,17 +594,21 @@ static void on_sigterm(int signum)
 static unsigned parse_options(int argc, char **argv)
 {
     static const struct daemon_command commands[] = {{"metadata", fenced_print_metadata}, {NULL, NULL}};
-    static gboolean stand_alone, without_cib;
+    static gboolean stand_alone, without_cib, without_cluster;
     static const GOptionEntry options[] = {
-        {"stand-alone", 's', 0, G_OPTION_ARG_NONE, &stand_alone, "Without a cluster, for tests", NULL},
+        {"stand-alone", 's', 0, G_OPTION_ARG_NONE, &stand_alone,
+         "Without the CIB, and without a cluster unless Corosync runs; for tests", NULL},
         {"stand-alone-w-cpg", 'c', 0, G_OPTION_ARG_NONE, &without_cib, "Without the CIB, for tests", NULL},
+        {"without-cluster", 0, 0, G_OPTION_ARG_NONE, &without_cluster,
+         "Without the CIB and without a cluster, for tests", NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
     unsigned verbosity = daemon_parse(
         argc, argv, FENCED_NAME " - fences nodes for the cluster, which starts it", options, commands);
 
-    fenced.stand_alone = stand_alone;
-    fenced.without_cib = without_cib || stand_alone;
+    /* With -s, Pacemaker 3.0 needs Corosync and Pacemaker 2.1.5 does without it. */
+    fenced.stand_alone = without_cluster || (stand_alone && !cluster_is_running());
+    fenced.without_cib = without_cib || stand_alone || without_cluster;
     return verbosity;
 }
 

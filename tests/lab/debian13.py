@@ -25,6 +25,7 @@ LAYERS = {
     "debian13": ("common", ["corosync", "pacemaker", "pacemaker-cli-utils", "crmsh", "pcs"], []),
     "debian13-remote": ("common", ["pacemaker-remote", "pacemaker-cli-utils"], []),
     "ours13+shells": ("debian13", [], REPLACED),
+    "debian13-suites": ("debian13", ["pacemaker-cts", "libxml2-utils"], []),
 }
 STACKS = [name for name in LAYERS if name != "common"]
 

@@ -219,7 +219,7 @@ crm_exit_t tool_parse(GOptionContext *context, struct tool_args *args, int argc,
 
     if (rest != NULL) {
         *rest = g_strdupv(other);
-    } else {
+    } else if (g_strcmp0(args->output_as, "xml") != 0) {      /* its readers may parse both streams */
         tell_ignored(other);
     }
     g_strfreev(words);
