@@ -11,7 +11,7 @@
  * fuzz-sources: cib/replication/core_sync.c cib/document/ops.c cib/document/patch.c cib/document/patch1.c
  * fuzz-sources: cib/document/patch_apply.c cib/document/perform.c cib/document/sections.c
  * fuzz-sources: cib/document/merge.c cib/document/track.c cib/document/version.c
- * fuzz-sources: cib/replication/core_calls.c
+ * fuzz-sources: cib/replication/core_calls.c cib/replication/stamp_text.c
  * fuzz-sources: cib/replication/core_exchange.c cib/replication/stamp.c cib/document/transaction.c
  * fuzz-sources: cib/document/id_index.c cib/document/id_path.c pacemaker/common/config/cluster_option*.c
  * fuzz-sources: pacemaker/common/score.c pacemaker/common/iso8601.c pacemaker/common/log.c

@@ -5,6 +5,7 @@ fencing and for validation. Speaks TAP.
 
 The fencers call a recorder that has the agent's name and metadata. What it has read is then given to the real
 agent, which is stopped after its library's option parser. All of it runs without a network."""
+import contextlib
 import glob
 import os
 import subprocess
@@ -24,6 +25,20 @@ PRIVATE = ["bash", HERE + "/../private.sh"]
 NO_AGENTS = ("fence_ack_manual", "fence_virtd")         # an interactive command and a daemon
 TARGET_NAMES = ("plug", "port", "nodename", "node_name", "domain")
 TARGET, MACHINE = "far", "vm-17"
+STAND_IN = "node1"      # the target of a validation in 2.1.5 and Quorate; 3.0 names none
+COROSYNC_CONF = """totem {
+    version: 2
+    cluster_name: test
+    transport: udpu
+}
+nodelist {
+    node {
+        ring0_addr: 127.0.0.1
+        name: near
+        nodeid: 1
+    }
+}
+"""
 RECORDER = """#!/bin/sh
 input=
 while read -r line; do
@@ -72,8 +87,9 @@ class Agent:
     def options(self, inputs):
         if self.library:
             return self.library.options(self.path, inputs)
-        # An agent in C has no such library. Names with one command-line option are one; the last line counts.
-        option = {name: p.find("getopt").get("mixed") for name, p in self.parameters.items()}
+        # An agent in C has no such library. A name is one with those that it obsoletes; the last line counts.
+        option = {name: name for name in self.parameters}
+        option.update({p.get("obsoletes"): name for name, p in self.parameters.items()})
         pairs = [[line.split("=", 1) for line in text.splitlines()] for text in inputs]
         return [{option[name]: value for name, value in lines if name in option} for lines in pairs]
 
@@ -108,10 +124,27 @@ def differences(agent, ours, upstream):
     options = agent.options([inputs[call] for inputs in (ours, upstream) for call in calls])
     for (action, case), found, expected in zip(calls, options, options[len(calls):]):
         call = " ".join((agent.name, action) + case)
+        if action == "validate" and STAND_IN not in expected.values():
+            found = {option: value for option, value in found.items() if value != STAND_IN}
         if found != expected:
             yield "%s: Quorate leads to %s, upstream to %s" % (call, found, expected)
         elif case and case[0].split("=")[0] in agent.names and MACHINE not in found.values():
             yield "%s: both lose the configured machine: %s" % (call, found)
+
+
+@contextlib.contextmanager
+def corosync(build):
+    """Pacemaker 3.0's fencer does not start without one."""
+    for folder in ("/etc/corosync", "/var/lib/corosync"):
+        os.makedirs(folder, exist_ok=True)
+    with open("/etc/corosync/corosync.conf", "w") as f:
+        f.write(COROSYNC_CONF)
+    with subprocess.Popen([build + "/corosync/engine/corosync", "-f"], stderr=subprocess.DEVNULL) as daemon:
+        try:
+            L.wait_until(lambda: L.run(build + "/tools/corosync-cpgtool"), 30, "Corosync")
+            yield
+        finally:
+            daemon.terminate()
 
 
 def inside(release):
@@ -124,8 +157,9 @@ def inside(release):
     for agent in agents:
         agent.install_recorder()
     ours = record([build + "/stonithd/pacemaker-fenced"], [build + "/stonith_admin"], agents)
-    upstream = record(program("usr/lib*/pacemaker/pacemaker-fenced"), program("usr/sbin/stonith_admin"),
-                      agents)
+    with corosync(build) if release == debian13.RELEASE else contextlib.nullcontext():
+        upstream = record(program("usr/lib*/pacemaker/pacemaker-fenced"), program("usr/sbin/stonith_admin"),
+                          agents)
     found = [line for agent in agents for line in differences(agent, ours[agent.name], upstream[agent.name])]
     print("\n".join(found + ["%d agents, %d calls, %d differences" %
                              (len(agents), sum(map(len, ours.values())), len(found))]))
