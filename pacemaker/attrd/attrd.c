@@ -319,7 +319,11 @@ static void cib_changed(cib_t *cib, const char *event, xmlNode *msg, void *arg)
     int rc = 0;
     const xmlNode *patch = cib_notify_patch(msg, &rc);
 
-    if (rc >= 0 && patch != NULL && self.alerts_source == 0 && touches_alerts(patch)) {
+    if (rc < 0 || patch == NULL) {
+        return;
+    }
+    attrd_cib_changed(self.core, xml_get(msg, "cib_clientname"), xml_get(msg, "cib_op"), patch);
+    if (self.alerts_source == 0 && touches_alerts(patch)) {
         self.alerts_source = g_timeout_add(ALERTS_DELAY_MS, read_alerts_soon, NULL);
     }
 }

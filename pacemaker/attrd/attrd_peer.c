@@ -382,6 +382,7 @@ attrd_t *attrd_new(peers_t *peers, uint32_t own_id, const char *own_name, const 
     a->minimum_protocol = -1;
     a->attributes = attributes_new();
     a->gone = gone_nodes_new();
+    a->direct = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     a->waits = waits_new();
     a->sync_to = g_ptr_array_new_with_free_func(g_free);
     a->election =
@@ -403,6 +404,7 @@ void attrd_free(attrd_t *a)
     }
     g_ptr_array_unref(a->sync_to);
     g_ptr_array_unref(a->gone);
+    g_hash_table_unref(a->direct);
     g_ptr_array_unref(a->waits);
     xml_free(a->in_cib);
     g_free(a->in_cib_mark);

@@ -75,6 +75,7 @@ struct attrd {
     bool foreign_writer;        /* it had no mark: the writer is not one of ours */
     xmlNode *in_cib;            /* what the CIB has of this node, while we find out whether that is true */
     char *in_cib_mark;          /* then we know */
+    GHashTable *direct;         /* name -> value that a client has written into the CIB for this node */
     bool reading_status;        /* to find deleted attributes there */
     bool read_status_again;     /* ... and the answer may be outdated */
     GPtrArray *gone;            /* nodes whose attributes are to be erased from the CIB */

@@ -1,7 +1,8 @@
 /* Values of this node that the CIB has and no manager knows. They come with a copy of the CIB that others had
  * while they were apart, or that an administrator had kept; the node may have begun a new life since. A stale
  * "shutdown" would stop it. Its own manager knows best what it has, and has the writer remove the others. But
- * when it replaces one that died together with the CIB manager, they are what that one had. */
+ * when it replaces one that died together with the CIB manager, they are what that one had. What a client
+ * has written into the CIB directly in this life of the node is not stale. */
 #include "config.h"
 
 #include <string.h>
@@ -9,11 +10,46 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
 
+#define DIRECT_MAX 10000u
+
+static void note_direct(attrd_t *a, const xmlNode *xml)
+{
+    const char *name = xml_get(xml, "name"), *value = xml_get(xml, "value");
+
+    if (xml_is(xml, "nvpair") && name != NULL && value != NULL &&
+        (g_hash_table_size(a->direct) < DIRECT_MAX || g_hash_table_contains(a->direct, name))) {
+        g_hash_table_replace(a->direct, g_strdup(name), g_strdup(value));
+    }
+    xml_foreach(child, xml, NULL) {
+        note_direct(a, child);
+    }
+}
+
+/* A replacement does not count: it may be a saved copy. */
+void attrd_cib_changed(attrd_t *a, const char *client, const char *op, const xmlNode *patch)
+{
+    static const char *const edits[] = {"cib_create", "cib_modify", "cib_apply_diff", NULL};
+
+    if (client == NULL || g_str_has_suffix(client, "attrd") || op == NULL || !g_strv_contains(edits, op)) {
+        return;
+    }
+    g_autofree char *own = g_strdup_printf("/cib/status/node_state[@id='%u']", (unsigned)a->own_id);
+
+    xml_foreach(change, patch, "change") {
+        const char *path = xml_get(change, "path");
+
+        if (path != NULL && g_str_has_prefix(path, own)) {
+            note_direct(a, change);
+        }
+    }
+}
+
 static bool is_known(const attrd_t *a, const xmlNode *pair)
 {
-    const struct attribute *attribute = attribute_find(a, xml_get(pair, "name"));
+    const char *name = xml_get(pair, "name"), *value = xml_get(pair, "value");
+    const struct attribute *attribute = attribute_find(a, name);
 
-    return xml_get(pair, "name") == NULL || xml_get(pair, "value") == NULL ||
+    return name == NULL || value == NULL || g_strcmp0(g_hash_table_lookup(a->direct, name), value) == 0 ||
            (attribute != NULL && value_find(attribute, a->own_name) != NULL);
 }
 

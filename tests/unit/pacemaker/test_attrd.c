@@ -781,6 +781,37 @@ static void test_stale_value_in_the_cib(void **state)
     begin(NULL);
 }
 
+static void set_in_cib(const char *client, const char *op)
+{
+    XML_AUTO xmlNode *patch = xml_parse(
+        "<diff format='2'><change operation='create' path=\"/cib/status/node_state[@id='2']\">"
+        "<transient_attributes id='2'><instance_attributes id='status-2'>"
+        "<nvpair id='status-2-site' name='site' value='a'/></instance_attributes></transient_attributes>"
+        "</change></diff>", NULL);
+
+    attrd_cib_changed(nodes[2].attrd, client, op, patch);
+}
+
+/* As on upstream, what cibadmin has written stays. A saved copy that it brings back does not count. */
+static void test_value_that_was_written_directly(void **state)
+{
+    join(1);
+    join(2);
+    set_in_cib("cibadmin", "cib_modify");
+    forget(&story);
+    compare("site", "a");
+    deliver();
+    expect_story(&story, "");
+    leave(2);
+    join(2);
+    set_in_cib("cibadmin", "cib_replace");
+    set_in_cib("attrd", "cib_modify");
+    forget(&story);
+    compare("site", "a");
+    deliver();
+    shown_everywhere("site", "n2=-");
+}
+
 /* Debian's writers do not remove it. */
 static void test_stale_value_and_a_foreign_writer(void **state)
 {
@@ -1604,6 +1635,7 @@ int main(void)
         TEST(test_old_life_ended_elsewhere),
         TEST(test_value_that_only_the_cib_has),
         TEST(test_stale_value_in_the_cib),
+        TEST(test_value_that_was_written_directly),
         TEST(test_stale_value_and_a_foreign_writer),
         TEST(test_new_value_in_the_cib),
         TEST(test_replaced_manager_compares_later),
