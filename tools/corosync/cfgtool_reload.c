@@ -109,12 +109,11 @@ static const char *complaint(const char *state)
     return NULL;
 }
 
-bool reload_followed(void)
+void reload_print_warnings(void)
 {
     static struct reports reports;
     cmap_handle_t cmap;
     cs_error_t error = cmap_initialize(&cmap);
-    bool followed = true;
 
     if (error == CS_OK) {
         error = reports_await(cmap, &reports);
@@ -123,17 +122,15 @@ bool reload_followed(void)
     if (error != CS_OK) {
         fprintf(stderr, "Could not find out whether the other nodes followed. Error %s\n",
                 cs_strerror(error));
-        return false;
+        return;
     }
     for (size_t i = 0; i < reports.count; i++) {
         const char *text = complaint(reports.node[i].state);
 
         if (text != NULL) {
             fprintf(stderr, "Node %lu %s\n", reports.node[i].nodeid, text);
-            followed = false;
         }
     }
-    return followed;
 }
 
 void reload_print_error(void)

@@ -6,8 +6,8 @@
 
 #include <stdbool.h>
 
-/* Waits for the nodes' reports and names those that did not follow on stderr. Whether there was none. */
-bool reload_followed(void);
+/* Waits for the nodes' reports and names those that did not follow on stderr. */
+void reload_print_warnings(void);
 
 /* Prints on stderr why this node's daemon refused the reload, if it has recorded that. */
 void reload_print_error(void);

@@ -277,13 +277,11 @@ static int reload(void)
         fprintf(stderr, "Could not reload configuration. Error %s\n", cs_strerror(error));
         if (error == CS_ERR_INVALID_PARAM) {
             reload_print_error();
-            (void)reload_followed();
+            reload_print_warnings();
         }
         return (int)error;
     }
-    if (!reload_followed()) {
-        return EXIT_FAILURE;
-    }
+    reload_print_warnings();
     printf("Done\n");
     return EXIT_SUCCESS;
 }

@@ -309,10 +309,10 @@ followers() {
         ! grep -q 'unknown message' "$work/log2"
     result "a reload does not blame an upstream node for its silence"
     sed -i 's/token: 1000/token: 1200/' "$work/conf"
-    ! reload_with "$work/other" && blames "Node 3 has a corosync.conf that differs"
-    result "it names a node with an old file"
+    reload_with "$work/other" && blames "Node 3 has a corosync.conf that differs"
+    result "it names a node with an old file, and succeeds"
     echo '}' >>"$work/other"
-    ! reload_with "$work/other" && blames "Node 3 refused"
+    reload_with "$work/other" && blames "Node 3 refused"
     result "and one with a damaged file"
     for n in 1 2 3; do daemon_kill $n TERM; done
 }
