@@ -550,6 +550,7 @@ bool pe_is_guest(const pe_node *n);
  * a cluster node may have one by mistake. Or NULL. */
 pe_rsc *pe_node_container(const pe_node *n);
 bool pe_is_bundle_node(const pe_node *n);
+int pe_node_health_score(const pe_sched *s, const pe_node *n);    /* what it adds to locations */
 int pe_node_health(const pe_sched *s, const pe_node *n);          /* -1 red, 0 yellow, 1 green */
 /* The configuration has changes that are not on a majority of the disks, and not on this node's. */
 bool pe_node_lacks_changes(const pe_sched *s, const pe_node *n);

@@ -74,8 +74,27 @@ static int write_bz2(FILE *stream, const char *text)
     return rc == BZ_OK ? 0 : -EIO;
 }
 
+static bool is_standard_input(const char *path)
+{
+    return strcmp(path, "-") == 0;
+}
+
+/* It can be read only once, and a tool may connect several times. */
+static char *read_standard_input(void)
+{
+    static char *text;
+
+    if (text == NULL) {
+        text = input_read_stream(stdin);
+    }
+    return g_strdup(text);
+}
+
 static char *read_plain(const char *path)
 {
+    if (is_standard_input(path)) {
+        return read_standard_input();
+    }
     FILE *stream = fopen(path, "re");
     char *text = (stream == NULL) ? NULL : input_read_stream(stream);
 
@@ -93,7 +112,7 @@ int file_connect(cib_t *cib)
     char *text, *error = NULL;
 
     cib_env_init(&cib->env, false);
-    if (stat(cib->path, &info) != 0) {
+    if (!is_standard_input(cib->path) && stat(cib->path, &info) != 0) {
         return -ENXIO;
     }
     text = is_compressed(cib->path) ? read_bz2(cib->path) : read_plain(cib->path);

@@ -165,8 +165,19 @@ xmlNode *patch1_create(const xmlNode *source, const xmlNode *target, bool config
 
 /* ---- applying ---- */
 
+/* The attributes that part names, but for the id, which only says what is meant. */
+static void remove_attrs(xmlNode *target, const xmlNode *part)
+{
+    for (const xmlAttr *attr = part->properties; attr != NULL; attr = attr->next) {
+        if (strcmp(attr_name(attr), "id") != 0) {
+            xml_unset(target, attr_name(attr));
+        }
+    }
+}
+
 static void apply_removals(xmlNode *target, const xmlNode *part)
 {
+    remove_attrs(target, part);
     for (const xmlNode *child = tree_first(part); child != NULL; child = tree_next(child)) {
         xmlNode *other = partner_of(target, child);
 
@@ -182,13 +193,14 @@ static void apply_removals(xmlNode *target, const xmlNode *part)
     }
 }
 
-/* Attributes that vanish stand only in the removed part; the added part lists all that remain. */
+/* Attributes that the part names take its order, on which the digest depends. The others stay, such as the
+ * versions under a patch of crm_diff --no-version. */
 static void apply_additions(xmlNode *target, const xmlNode *part)
 {
-    while (target->properties != NULL && part->properties != NULL) {
-        xmlRemoveProp(target->properties);
+    for (const xmlAttr *attr = part->properties; attr != NULL; attr = attr->next) {
+        xml_unset(target, attr_name(attr));
+        xml_set(target, attr_name(attr), attr_value(attr));
     }
-    copy_attrs(target, part);
     for (const xmlNode *child = tree_first(part); child != NULL; child = tree_next(child)) {
         xmlNode *other = partner_of(target, child);
 

@@ -318,6 +318,23 @@ bool pe_can_fence(pe_sched *s, pe_node *n)
     return n->online;
 }
 
+int pe_node_health_score(const pe_sched *s, const pe_node *n)
+{
+    int health = s->health_base;
+
+    if (strcasecmp(s->health_strategy, "none") == 0) {
+        return 0;
+    }
+    for (uint32_t k = 0; k < n->attrs.n; k++) {
+        const struct pe_pair *p = &n->attrs.pairs[k];
+
+        if (p->value != NULL && strncmp(p->name, "#health", 7) == 0) {
+            health = score_add(health, score_parse(p->value, &s->health));
+        }
+    }
+    return health;
+}
+
 int pe_node_health(const pe_sched *s, const pe_node *n)
 {
     int result = 1;

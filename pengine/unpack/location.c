@@ -46,15 +46,8 @@ void pe_node_health_locations(pe_sched *s)
     }
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         pe_node *n = s->nodes.v[i];
-        int health = s->health_base;
+        int health = pe_node_health_score(s, n);
 
-        for (uint32_t k = 0; k < n->attrs.n; k++) {
-            const struct pe_pair *p = &n->attrs.pairs[k];
-
-            if (p->value != NULL && strncmp(p->name, "#health", 7) == 0) {
-                health = score_add(health, score_parse(p->value, &s->health));
-            }
-        }
         for (uint32_t k = 0; health != 0 && k < s->resources.n; k++) {
             pe_rsc *r = s->resources.v[k];
 

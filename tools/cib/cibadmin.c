@@ -26,7 +26,7 @@
 #define DEFAULT_TIMEOUT 30u
 
 enum { OPTION_SCORE = 256, OPTION_OUTPUT_AS, OPTION_OUTPUT_TO };     /* they have no letter */
-enum action { ACTION_NONE, ACTION_CALL, ACTION_EMPTY, ACTION_MD5, ACTION_MD5_VERSIONED };
+enum action { ACTION_NONE, ACTION_CALL, ACTION_EMPTY, ACTION_MD5, ACTION_MD5_VERSIONED, ACTION_FEATURES };
 
 struct settings {
     enum action action;
@@ -94,6 +94,7 @@ static const struct tool_option options[] = {
      "op_defaults, resources, rsc_defaults, status, tags"},
     {'A', "xpath", required_argument, "=expression", "Objects to work on, instead of a section"},
     {'e', "node-path", no_argument, NULL, "Print the paths of the objects --xpath matches"},
+    {'!', "features", no_argument, NULL, NULL},
     {'h', "host", required_argument, NULL, NULL},
     {'b', "no-bcast", no_argument, NULL, NULL},
     /* abbreviations of --scope that --score would make ambiguous */
@@ -187,6 +188,7 @@ static void take_option(struct settings *settings, int letter, const char *value
     case OPTION_OUTPUT_AS: settings->args.output_as = (char *)value; break;
     case OPTION_OUTPUT_TO: settings->args.output_to = (char *)value; break;
     case OPTION_SCORE: break;       /* the library asks for it with every modify */
+    case '!': settings->action = ACTION_FEATURES; break;
     case 'a': settings->action = ACTION_EMPTY; break;
     case '5': settings->action = ACTION_MD5; break;
     case '6': settings->action = ACTION_MD5_VERSIONED; break;
@@ -351,14 +353,6 @@ static crm_exit_t print_digest(const struct settings *settings, const xmlNode *i
     return CRM_EX_OK;
 }
 
-static void complete_replacement(const struct settings *settings, xmlNode *input)
-{
-    if (strcmp(settings->op, CIB_OP_REPLACE) == 0 && xml_is(input, "cib")
-        && xml_first(input, "status") == NULL) {
-        xml_add(input, "status");
-    }
-}
-
 static void print_failure(const cib_t *cib, const struct settings *settings, int rc)
 {
     if (settings->sync || !cib_is_daemon(cib)) {
@@ -397,39 +391,10 @@ static bool selects_parts(cib_t *cib, const struct settings *settings)
     return found;
 }
 
-/* The first attribute that counts from its own value, as score="score++" does, or NULL. */
-static const xmlAttr *counting_attribute(const xmlNode *node)
-{
-    const xmlAttr *found = NULL;
-
-    for (const xmlAttr *attr = node->properties; attr != NULL; attr = attr->next) {
-        const char *name = (const char *)attr->name, *value = xml_get(node, name);
-        const char *rest = value != NULL && g_str_has_prefix(value, name) ? value + strlen(name) : "";
-
-        if (g_str_has_prefix(rest, "++") || g_str_has_prefix(rest, "+=")) {
-            return attr;
-        }
-    }
-    for (const xmlNode *child = xml_first(node, NULL); child != NULL && found == NULL;
-         child = xml_next(child, NULL)) {
-        found = counting_attribute(child);
-    }
-    return found;
-}
-
-static bool is_refused(cib_t *cib, const struct settings *settings, const xmlNode *input)
+static bool is_refused(cib_t *cib, const struct settings *settings)
 {
     bool replaces = strcmp(settings->op, CIB_OP_REPLACE) == 0;
-    const xmlAttr *counting = replaces && input != NULL ? counting_attribute(input) : NULL;
 
-    if (counting != NULL) {
-        const char *id = xml_id(counting->parent), *name = (const char *)counting->name;
-
-        out_err(settings->out,
-                "%s of <%s id=\"%s\"> cannot be counted up: --replace removes the old value, use "
-                "--modify", name, xml_name(counting->parent), id != NULL ? id : "");
-        return true;
-    }
     if ((replaces || strcmp(settings->op, CIB_OP_DELETE) == 0) && (settings->options & CIB_OPT_XPATH) != 0 &&
         selects_parts(cib, settings)) {
         out_err(settings->out,
@@ -464,6 +429,22 @@ static xmlNode *query_all(cib_t *cib, const struct settings *settings, unsigned 
     return output;
 }
 
+/* Without validate-with the CIB managers would switch validation off, so the present schema is kept. */
+static void complete_replacement(cib_t *cib, const struct settings *settings, xmlNode *input)
+{
+    if (strcmp(settings->op, CIB_OP_REPLACE) != 0 || !xml_is(input, "cib")) {
+        return;
+    }
+    if (xml_first(input, "status") == NULL) {
+        xml_add(input, "status");
+    }
+    if (xml_get(input, "validate-with") == NULL) {
+        XML_AUTO xmlNode *root = query_all(cib, settings, CIB_OPT_NO_CHILDREN);
+
+        xml_set(input, "validate-with", xml_get(root, "validate-with"));
+    }
+}
+
 /* The CIB managers log what an upgrade drops. The user is shown the same, from a copy. */
 static void print_upgrade_warnings(cib_t *cib, const struct settings *settings, const xmlNode *before)
 {
@@ -479,9 +460,9 @@ static crm_exit_t call(cib_t *cib, const struct settings *settings, xmlNode *inp
 
     bool show_access = settings->access != ACCESS_NONE && strcmp(settings->op, CIB_OP_QUERY) == 0;
 
-    complete_replacement(settings, input);
+    complete_replacement(cib, settings, input);
     cib_set_user(cib, show_access ? NULL : settings->user);
-    if (is_refused(cib, settings, input)) {
+    if (is_refused(cib, settings)) {
         return CRM_EX_USAGE;
     }
     if (show_access && !sees_all(cib, settings)) {
@@ -570,6 +551,10 @@ static crm_exit_t run(const struct settings *settings, char *const *rest)
     status = check_settings(settings, rest);
     if (status != CRM_EX_OK) {
         return status;
+    }
+    if (settings->action == ACTION_FEATURES) {
+        out_features_line(settings->out);
+        return CRM_EX_OK;
     }
     if (settings->action == ACTION_EMPTY) {
         return print_empty(settings->out, *rest);

@@ -83,7 +83,7 @@ static gboolean take_promotion(const gchar *option, const gchar *value, gpointer
     (void)error;
     opt.promotion = TRUE;
     /* as --name: the last one counts (an earlier name is released by the parser) */
-    opt.name = value != NULL ? g_strdup_printf("master-%s", value) : NULL;
+    opt.name = value != NULL && *value != '\0' ? g_strdup_printf("master-%s", value) : NULL;
     return TRUE;
 }
 
@@ -293,31 +293,36 @@ static bool wanted(const struct target *target, const xmlNode *nvpair, const reg
     return target->name == NULL || g_strcmp0(target->name, name) == 0;
 }
 
-static void collect(const struct target *target, xmlNode *set, const char *type, const regex_t *pattern,
+/* Whether there is such a set. */
+static bool collect(const struct target *target, xmlNode *set, const char *type, const regex_t *pattern,
                     GPtrArray *found)
 {
     if (!xml_is(set, type)) {
+        bool any = false;
+
         xml_foreach(child, set, NULL) {
-            collect(target, child, type, pattern, found);
+            any |= collect(target, child, type, pattern, found);
         }
-        return;
+        return any;
     }
     if (opt.set != NULL && g_strcmp0(opt.set, xml_id(set)) != 0) {
-        return;
+        return false;
     }
     xml_foreach(nvpair, set, "nvpair") {
         if (wanted(target, nvpair, pattern)) {
             g_ptr_array_add(found, nvpair);
         }
     }
+    return true;
 }
 
-/* Attributes that match, in document order; they live in *tree. */
+/* Attributes that match, in document order; they live in *tree. Where a set is, a pattern may miss. */
 static int find_attributes(const struct target *target, xmlNode **tree, GPtrArray *found)
 {
     GString *base = g_string_new(NULL);
     const char *type = set_type(target, base);
     regex_t pattern;
+    bool has_set = false;
     int rc = 0;
 
     if (opt.pattern != NULL && regcomp(&pattern, opt.pattern, REG_EXTENDED | REG_NOSUB) != 0) {
@@ -327,14 +332,14 @@ static int find_attributes(const struct target *target, xmlNode **tree, GPtrArra
     rc = cib_query(target->cib, base->str, CIB_OPT_XPATH | CIB_OPT_SCOPE_LOCAL, tree);
     if (rc == 0) {
         xml_foreach(child, *tree, NULL) {
-            collect(target, child, type, opt.pattern != NULL ? &pattern : NULL, found);
+            has_set |= collect(target, child, type, opt.pattern != NULL ? &pattern : NULL, found);
         }
     }
     if (opt.pattern != NULL) {
         regfree(&pattern);
     }
     g_string_free(base, TRUE);
-    return rc == 0 && found->len == 0 ? -ENXIO : rc;
+    return rc == 0 && found->len == 0 && !(has_set && opt.pattern != NULL) ? -ENXIO : rc;
 }
 
 /* ---- output ---- */
@@ -365,7 +370,7 @@ static int query(const struct target *target)
     GPtrArray *found = g_ptr_array_new();
     int rc = find_attributes(target, &tree, found);
 
-    if (rc == -ENXIO && opt.fallback != NULL) {
+    if ((rc == 0 || rc == -ENXIO) && found->len == 0 && opt.fallback != NULL) {
         print_attribute(target, target->name, opt.fallback);
         rc = 0;
     }
@@ -532,7 +537,7 @@ static int change(const struct target *target,
     }
     found = g_ptr_array_new();
     rc = find_attributes(target, &tree, found);
-    if (rc == -ENXIO && strcmp(target->section, "status") != 0) {
+    if (rc == -ENXIO) {
         rc = 0;
     }
     for (guint i = 0; i < found->len && rc == 0; i++) {

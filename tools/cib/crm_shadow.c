@@ -60,7 +60,7 @@ static void print_help(FILE *out)
             " -e, --create-empty=name\tMake an empty copy (see --validate-with)\n"
             " -C, --commit=name\t\tMake a copy the live configuration\n"
             " -D, --delete=name\t\tDelete a copy\n"
-            " -r, --reset=name\t\tMake a copy anew from the live configuration\n"
+            " -r, --reset=name\t\tDiscard the changes in a copy; needs --force\n"
             " -s, --switch=name\t\tMake another copy the active one\n\n"
             "Additional options:\n"
             " -f, --force\t\t\tDo it although it is dangerous\n"
@@ -453,7 +453,7 @@ static crm_exit_t check_name(struct settings *settings)
 
 static crm_exit_t check_danger(const struct settings *settings)
 {
-    if (is_one_of(settings->command, "CD") && !settings->force) {
+    if (is_one_of(settings->command, "CDr") && !settings->force) {
         out_err(settings->out, "The supplied command is considered dangerous.  " FORCE_HINT);
         return CRM_EX_USAGE;
     }
@@ -470,7 +470,7 @@ static crm_exit_t check_file(const struct settings *settings, const char *file)
         out_err(settings->out, "A shadow instance '%s' already exists.\n  " FORCE_HINT, settings->name);
         return CRM_EX_CANTCREAT;
     }
-    if (!exists && is_one_of(settings->command, "pEdFCsr")) {
+    if (!exists && is_one_of(settings->command, "pEdCsr")) {
         out_err(settings->out, "Could not access shadow instance '%s': %s", settings->name, strerror(error));
         return CRM_EX_NOSUCH;
     }

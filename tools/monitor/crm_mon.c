@@ -702,7 +702,7 @@ static crm_exit_t check_options(void)
         return CRM_EX_USAGE;
     }
     if (options.hide_headers) {
-        view.sections &= ~(unsigned)(MON_SUMMARY | MON_OPTIONS);
+        view.sections &= ~(unsigned)(MON_SUMMARY | (xml_output ? 0 : MON_OPTIONS));
     }
     if (options.args.quiet) {
         view.sections &= ~(unsigned)MON_TIMES;

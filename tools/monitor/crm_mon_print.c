@@ -32,7 +32,7 @@ static const struct {
     {"options", MON_OPTIONS},
     {"resources", MON_RESOURCES},
     {"stack", MON_STACK},
-    {"summary", MON_SUMMARY | MON_OPTIONS},
+    {"summary", MON_SUMMARY},
     {"tickets", MON_TICKETS},
     {"times", MON_TIMES},
 };

@@ -23,6 +23,7 @@ enum need {
     NOT_IN_HELP = 1 << 5,
     TAKES_PARAMETERS = 1 << 6,         /* NAME=VALUE words */
     ANY_INSTANCE = 1 << 7,             /* -r may name what all instances of a clone are made of */
+    NO_INSTANCE = 1 << 8,              /* -r must not name one instance, as a constraint cannot */
 };
 
 struct command {
@@ -89,17 +90,17 @@ static const struct command commands[] = {
      "Give the resource's parameter PARAM the value of -v", "PARAM", false},
     {"delete-parameter", 'd', res_cmd_delete_parameter, NEED_CIB | NEED_RSC | NEED_ARGUMENT | ANY_INSTANCE,
      "Remove the resource's parameter PARAM, so that its default applies", "PARAM", false},
-    {"move", 'M', res_cmd_move, NEED_CIB | NEED_RSC,
+    {"move", 'M', res_cmd_move, NEED_CIB | NEED_RSC | NO_INSTANCE,
      "Pin the resource to --node, or without one ban it where it runs, until --clear or --lifetime", NULL,
      false},
-    {"ban", 'B', res_cmd_ban, NEED_CIB | NEED_RSC,
+    {"ban", 'B', res_cmd_ban, NEED_CIB | NEED_RSC | NO_INSTANCE,
      "Forbid the resource on --node (default: where it runs) until --clear or --lifetime", NULL, false},
-    {"clear", 'U', res_cmd_clear, NEED_CIB | NEED_RSC_IF_NAMED,
+    {"clear", 'U', res_cmd_clear, NEED_CIB | NEED_RSC_IF_NAMED | NO_INSTANCE,
      "Undo --move and --ban, for --node or for all nodes", NULL, false},
     {"restart", 0, res_cmd_restart, NEED_CIB | NEED_RSC,
      "Stop the resource and start it again, waiting for both; its dependents restart too", NULL, false},
     {"wait", 0, res_cmd_wait, NEED_CIB, "Return when the cluster has no action left to run", NULL, false},
-    {"delete", 'D', res_cmd_delete, NEED_CIB | NEED_RSC,
+    {"delete", 'D', res_cmd_delete, NEED_CIB | NEED_RSC | ANY_INSTANCE,
      "Take the resource out of the configuration; -t must name its element", NULL, false},
     {"fail", 'F', res_cmd_fail, NEED_CIB | NEED_RSC | NEED_NODE,
      "Record a failure of the resource on --node, which the cluster then recovers from", NULL, false},
@@ -453,6 +454,11 @@ static crm_exit_t check_names(void)
     if (res.rsc == NULL && res.o.resource != NULL && (command->need & (NEED_RSC | NEED_RSC_IF_NAMED)) != 0) {
         out_tool_err(res.out, "Resource '%s' not found", res.o.resource);
         return CRM_EX_NOSUCH;
+    }
+    if ((command->need & NO_INSTANCE) != 0 && res.rsc != NULL && pe_is_clone(res.rsc->parent) &&
+        strchr(res.o.resource, ':') != NULL) {
+        out_tool_err(res.out, "Cannot operate on clone resource instance '%s'", res.o.resource);
+        return CRM_EX_INVALID_PARAM;
     }
     if (res.node == NULL && res.o.node != NULL && res.s != NULL) {
         out_tool_err(res.out, "Node '%s' not found", res.o.node);

@@ -31,6 +31,7 @@ struct res {
     pe_sched *s;
     pe_rsc *rsc;                   /* -r, when it exists */
     pe_node *node;                 /* -N, when it exists */
+    xmlNode *settings;             /* resource-settings in an XML result, once a setting is written */
 };
 
 /* Each command returns an exit status; 0 printed its result, others may have printed why. */
@@ -82,11 +83,19 @@ int res_let_back(struct res *r, const char *node);
 /* The resource's element as the configuration has it, without what templates add, which rsc->xml has. NULL:
  * it has none, as the parts of bundles. */
 xmlNode *res_configured(const struct res *r, const pe_rsc *rsc);
-/* Value of an nvpair in the resource's own attribute sets, not inherited: g_free(), NULL = none. */
-char *res_own_value(struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name);
-/* Set (value not NULL) or remove an nvpair of a resource's attribute set;
- * *id (may be NULL pointer) gets its malloc'ed id. */
+/* The last of the resource's own nvpairs of that name, within --set-name and --nvpair; *count: how many. */
+xmlNode *res_find_nvpair(const struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name,
+                         unsigned *count);
+/* Set (value not NULL) or remove an nvpair of a resource's attribute set. */
 int res_write_nvpair(struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name,
-                     const char *value, bool quiet);
+                     const char *value);
+
+/* ---- crm_resource_holders.c ---- */
+bool res_has_nvpair(const struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name);
+/* Adds all below rsc that have an nvpair of that name themselves, members before their group. */
+void res_add_members_with(const struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name,
+                          GPtrArray *holders);
+/* The resources on which the command's setting is changed when rsc is named. change: "update" or "delete". */
+GPtrArray *res_holders(struct res *r, const pe_rsc *rsc, const char *set_tag, const char *change);
 
 #endif

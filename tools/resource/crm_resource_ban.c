@@ -59,8 +59,18 @@ static void timed_rule(xmlNode *location, const char *const ids[3], const char *
     xml_set(e, "end", end);
 }
 
+/* One with a rule and one with a node cannot be merged, so an earlier one is replaced. */
 static int write_constraint(struct res *r, xmlNode *location)
 {
+    const xmlNode *constraints = xml_first(xml_first(r->doc, "configuration"), "constraints");
+
+    if (xml_find(constraints, "rsc_location", "id", xml_id(location)) != NULL) {
+        int rc = cib_replace(r->cib, "constraints", location, 0);
+
+        if (rc != -ENXIO) {
+            return rc;
+        }
+    }
     return cib_modify(r->cib, "constraints", location->parent, CIB_OPT_CAN_CREATE);
 }
 

@@ -26,47 +26,19 @@ xmlNode *res_configured(const struct res *r, const pe_rsc *rsc)
     return xml;
 }
 
-static bool has_nvpair(const struct res *r, const pe_rsc *rsc, const char *tag, const char *name)
-{
-    xml_foreach(set, res_configured(r, rsc), tag) {
-        if (xml_find(set, "nvpair", "name", name) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static const pe_rsc *outermost(const pe_rsc *rsc)
-{
-    while (rsc->parent != NULL) {
-        rsc = rsc->parent;
-    }
-    return rsc;
-}
-
-/* Meta-attributes of what a clone or bundle is made of belong to the clone or bundle, unless the member has
- * the attribute already or --force is given. */
-static const pe_rsc *configured_on(struct res *r, const char *change)
-{
-    const pe_rsc *rsc = r->rsc, *top = outermost(rsc);
-    bool direct = top != rsc && xml_find(top->xml, xml_name(rsc->xml), "id", xml_id(rsc->xml)) != NULL;
-
-    if (!r->o.meta || r->o.force || !direct || (top->variant != PE_CLONE && top->variant != PE_BUNDLE) ||
-        has_nvpair(r, rsc, "meta_attributes", r->o.argument)) {
-        return rsc;
-    }
-    out_info(r->out, "Performing %s of '%s' on '%s', the parent of '%s'", change, r->o.argument, top->id,
-             r->o.resource);
-    return top;
-}
-
 static const char *value_in_effect(struct res *r, const char *name)
 {
     if (r->o.in_element) {
         return xml_get(r->rsc->xml, name);
     }
     if (r->o.utilization) {
-        return pe_table_get(&r->rsc->utilization, name);
+        /* that of a bundle's primitive is counted for its container */
+        const char *value = pe_table_get(&r->rsc->utilization, name);
+        unsigned count;
+
+        return value != NULL || !pe_bundled(r->rsc)
+                   ? value
+                   : xml_get(res_find_nvpair(r, r->rsc, "utilization", name, &count), "value");
     }
     if (r->o.meta) {
         return pe_meta(r->rsc, name);
@@ -90,21 +62,15 @@ crm_exit_t res_cmd_get_parameter(struct res *r)
     return CRM_EX_OK;
 }
 
-/* The nvpair NAME of the resource's sets of that kind (of one set, of one id, when asked);
- * *set: the set to add it to. */
-static xmlNode *find_nvpair(struct res *r, const xmlNode *rsc, const char *tag, const char *name,
-                            xmlNode **set, unsigned *count)
+xmlNode *res_find_nvpair(const struct res *r, const pe_rsc *rsc, const char *tag, const char *name,
+                         unsigned *count)
 {
     xmlNode *found = NULL;
 
-    *set = NULL;
     *count = 0;
-    xml_foreach(s, rsc, tag) {
+    xml_foreach(s, res_configured(r, rsc), tag) {
         if (r->o.set != NULL && g_strcmp0(xml_id(s), r->o.set) != 0) {
             continue;
-        }
-        if (*set == NULL) {
-            *set = s;
         }
         xml_foreach(nv, s, "nvpair") {
             if (g_strcmp0(xml_get(nv, "name"), name) == 0 &&
@@ -117,105 +83,100 @@ static xmlNode *find_nvpair(struct res *r, const xmlNode *rsc, const char *tag, 
     return found;
 }
 
-static int write_set(struct res *r, const xmlNode *rsc, const char *tag, const char *set_id,
-                     const char *pair_id, const char *name, const char *value)
+/* In an XML result. As in Pacemaker 3.0, a set is named only if it was chosen now. */
+static void report_setting(struct res *r, const xmlNode *change, bool names_set)
 {
-    xmlNode *top XML_AUTO = xml_new(xml_name(rsc));
-    xmlNode *set, *pair;
+    if (r->settings == NULL) {
+        r->settings = out_xml(r->out, "resource-settings", NULL);
+    }
+    if (r->settings != NULL) {
+        xmlNode *copy = xmlAddChild(r->settings, xmlDocCopyNode((xmlNode *)change, r->settings->doc, 1));
 
-    xml_set(top, "id", xml_id(rsc));
-    set = xml_add(top, tag);
-    xml_set(set, "id", set_id);
-    pair = xml_add(set, "nvpair");
-    xml_set(pair, "id", pair_id);
-    xml_set(pair, "name", name);
-    xml_set(pair, "value", value);
-    return cib_modify(r->cib, "resources", top, CIB_OPT_CAN_CREATE);
+        if (!names_set) {
+            xml_unset(xml_first(copy, NULL), "id");
+        }
+    }
 }
 
-/* The first of two ids that is known, else OWNER-SUFFIX. g_free(). */
-static char *chosen_id(const char *first, const char *second, const char *owner, const char *suffix)
+static int set_nvpair(struct res *r, const xmlNode *rsc, const char *tag, const xmlNode *old,
+                      const char *name, const char *value)
 {
-    const char *known = first != NULL ? first : second;
-
-    return known != NULL ? g_strdup(known) : g_strdup_printf("%s-%s", owner, suffix);
-}
-
-char *res_own_value(struct res *r, const pe_rsc *rsc, const char *tag, const char *name)
-{
-    xmlNode *set;
-    unsigned count;
-
-    return g_strdup(xml_get(find_nvpair(r, res_configured(r, rsc), tag, name, &set, &count), "value"));
-}
-
-int res_write_nvpair(struct res *r, const pe_rsc *rsc, const char *tag, const char *name, const char *value,
-                     bool quiet)
-{
-    xmlNode *set, *pair;
-    unsigned count;
+    xmlNode *change XML_AUTO = xml_new(xml_name(rsc));
+    xmlNode *set = xml_add(change, tag), *pair = xml_add(set, "nvpair");
+    bool names_set = old == NULL || r->o.set != NULL;
     int rc;
 
-    pair = find_nvpair(r, res_configured(r, rsc), tag, name, &set, &count);
-    if (count > 1 && r->o.prop_id == NULL) {
+    xml_set(change, "id", xml_id(rsc));
+    xml_set(set, "id", old != NULL ? xml_id(old->parent) : r->o.set);
+    if (xml_id(set) == NULL) {
+        xml_setf(set, "id", "%s-%s", xml_id(rsc), tag);
+    }
+    xml_set(pair, "id", old != NULL ? xml_id(old) : r->o.prop_id);
+    if (xml_id(pair) == NULL) {
+        xml_setf(pair, "id", "%s-%s", xml_id(set), name);
+    }
+    xml_set(pair, "name", name);
+    xml_set(pair, "value", value);
+    rc = cib_modify(r->cib, "resources", change, CIB_OPT_CAN_CREATE);
+    if (rc == 0) {
+        out_info(r->out, "Set '%s' option: id=%s%s%s name=%s value=%s", xml_id(rsc), xml_id(pair),
+                 names_set ? " set=" : "", names_set ? xml_id(set) : "", name, value);
+        report_setting(r, change, names_set);
+    }
+    return rc;
+}
+
+static int delete_nvpair(struct res *r, const xmlNode *rsc, const xmlNode *old)
+{
+    xmlNode *gone XML_AUTO = xml_new("nvpair");
+    int rc;
+
+    xml_set(gone, "id", xml_id(old));
+    rc = cib_delete(r->cib, "resources", gone, 0);
+    if (rc == 0) {
+        out_info(r->out, "Deleted '%s' option: id=%s%s%s name=%s", xml_id(rsc), xml_id(old),
+                 r->o.set != NULL ? " set=" : "", r->o.set != NULL ? r->o.set : "", xml_get(old, "name"));
+    }
+    return rc;
+}
+
+int res_write_nvpair(struct res *r, const pe_rsc *rsc, const char *tag, const char *name, const char *value)
+{
+    unsigned count;
+    const xmlNode *old = res_find_nvpair(r, rsc, tag, name, &count);
+
+    if (count > 1) {
         out_info(r->out, "Multiple attributes match name=%s", name);
         out_info(r->out, "A value for '%s' already exists in several sets; "
                  "choose one with --set-name or --nvpair", name);
         return -ENOTUNIQ;
     }
-    if (value == NULL) {
-        xmlNode *gone XML_AUTO = NULL;
-        char *id;
-
-        if (pair == NULL) {
-            return 0;
-        }
-        id = g_strdup(xml_id(pair));
-        gone = xml_new("nvpair");
-        xml_set(gone, "id", id);
-        rc = cib_delete(r->cib, "resources", gone, 0);
-        if (rc == 0 && !quiet) {
-            out_info(r->out, "Deleted '%s' option: id=%s%s%s name=%s", xml_id(rsc->xml), id,
-                     r->o.set != NULL ? " set=" : "", r->o.set != NULL ? r->o.set : "", name);
-        }
-        g_free(id);
-        return rc;
-    } else {
-        char *set_id = chosen_id(r->o.set, NULL, xml_id(rsc->xml), tag);
-        char *pair_id = chosen_id(pair != NULL ? xml_id(pair) : NULL, r->o.prop_id, set_id, name);
-
-        if (pair != NULL) {
-            g_free(set_id);
-            set_id = g_strdup(xml_id(pair->parent));
-        }
-        rc = write_set(r, rsc->xml, tag, set_id, pair_id, name, value);
-        if (rc == 0 && !quiet) {
-            /* the set is worth a word when it was chosen now */
-            bool named = pair == NULL || r->o.set != NULL;
-
-            out_info(r->out, "Set '%s' option: id=%s%s%s name=%s value=%s", xml_id(rsc->xml), pair_id,
-                     named ? " set=" : "", named ? set_id : "", name, value);
-        }
-        g_free(set_id);
-        g_free(pair_id);
+    if (value != NULL) {
+        return set_nvpair(r, rsc->xml, tag, old, name, value);
     }
-    return rc;
+    return old != NULL ? delete_nvpair(r, rsc->xml, old) : 0;
 }
 
 /* With --recursive: the same change to everything that must be where this is. */
 static int write_recursive(struct res *r, const pe_rsc *rsc, const char *value, GHashTable *seen)
 {
-    int rc;
+    int rc = 0;
 
     if (!g_hash_table_add(seen, (gpointer)rsc)) {
         return 0;
     }
-    rc = res_write_nvpair(r, rsc, set_tag(r), r->o.argument, value, false);
-    for (uint32_t i = 0; rc == 0 && r->o.recursive && r->o.meta && i < rsc->with_this.n; i++) {
-        const pe_colocation *c = rsc->with_this.v[i];
+    g_autoptr(GPtrArray) holders = res_holders(r, rsc, set_tag(r), value != NULL ? "update" : "delete");
 
-        if (c->score > 0) {
-            rc = write_recursive(r, c->dependent, value, seen);
+    for (guint k = 0; rc == 0 && k < holders->len; k++) {
+        rc = res_write_nvpair(r, holders->pdata[k], set_tag(r), r->o.argument, value);
+    }
+    for (guint k = 0; r->o.recursive && r->o.meta && k < holders->len; k++) {
+        const pe_rsc *holder = holders->pdata[k];
+
+        for (uint32_t i = 0; rc == 0 && i < holder->with_this.n; i++) {
+            const pe_colocation *c = holder->with_this.v[i];
+
+            rc = c->score > 0 ? write_recursive(r, c->dependent, value, seen) : 0;
         }
     }
     return rc;
@@ -299,7 +260,7 @@ static crm_exit_t write_parameter(struct res *r, const char *value)
 
     if (res_configured(r, r->rsc) == NULL) {
         out_tool_err(r->out, "'%s' is a part of '%s' and has no configuration of its own", r->o.resource,
-                     outermost(r->rsc)->id);
+                     pe_outer(r->rsc)->id);
         return CRM_EX_NOSUCH;
     }
     if (r->o.in_element) {
@@ -309,7 +270,7 @@ static crm_exit_t write_parameter(struct res *r, const char *value)
     if (r->o.recursive) {
         pe_unpack_constraints(r->s);
     }
-    rc = write_recursive(r, configured_on(r, value != NULL ? "update" : "delete"), value, seen);
+    rc = write_recursive(r, r->rsc, value, seen);
     g_hash_table_unref(seen);
     return pcmk_rc_to_exit(rc);
 }

@@ -92,7 +92,7 @@ crm_exit_t res_cmd_digests(struct res *r)
 
     if (r->rsc->variant != PE_PRIMITIVE) {
         out_tool_err(r->out, "'%s' is a collection: name one of its primitives", r->rsc->id);
-        return CRM_EX_USAGE;
+        return CRM_EX_UNIMPLEMENT_FEATURE;
     }
     entry = newest_entry(r, task);
     if (entry == NULL && newest_entry(r, "monitor") != NULL) {

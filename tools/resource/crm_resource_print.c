@@ -458,11 +458,27 @@ crm_exit_t res_cmd_constraints(struct res *r)
 
 /* ---- why ---- */
 
+/* Health bans the node of -N, or without that every node. */
+static bool lacks_healthy_node(const struct res *r, const pe_rsc *rsc)
+{
+    const char *allowed = pe_meta(rsc, "allow-unhealthy-nodes");
+
+    for (uint32_t i = 0; i < r->s->nodes.n; i++) {
+        const pe_node *node = r->s->nodes.v[i];
+
+        if ((r->node == NULL || node == r->node) && pe_node_health_score(r->s, node) > -SCORE_INF) {
+            return false;
+        }
+    }
+    return r->s->nodes.n > 0 && !bool_true(allowed);
+}
+
 void res_show_checks(struct res *r, const pe_rsc *rsc)
 {
     const char *role = pe_meta(rsc, "target-role");
     enum pcmk_role target = role_parse(role);
-    const char *id = pe_top(rsc)->id;
+    const char *id = pe_top(rsc)->id, *managed = pe_meta(rsc, "is-managed");
+    bool unmanaged = managed != NULL && !bool_true(managed), unhealthy = lacks_healthy_node(r, rsc);
 
     if (r->out->kind == OUTPUT_XML) {
         xmlNode *x = out_xml(r->out, "check", "id", id, NULL);
@@ -472,11 +488,14 @@ void res_show_checks(struct res *r, const pe_rsc *rsc)
         } else if (target == ROLE_UNPROMOTED) {
             xml_set(x, "promotable", "false");
         }
-        if (!rsc->managed) {
+        if (unmanaged) {
             xml_set(x, "unmanaged", "true");
         }
         if (rsc->lock_node != NULL) {
             xml_set(x, "locked-to", rsc->lock_node->name);
+        }
+        if (unhealthy) {
+            xml_set(x, "unhealthy", "true");
         }
         return;
     }
@@ -485,13 +504,17 @@ void res_show_checks(struct res *r, const pe_rsc *rsc)
     } else if (target == ROLE_UNPROMOTED) {
         out_list_item(r->out, "check", "Configuration specifies '%s' should not be promoted", id);
     }
-    if (!rsc->managed && !rsc->blocked) {
+    if (unmanaged) {
         out_list_item(r->out, "check",
                       "Configuration prevents cluster from stopping or starting unmanaged '%s'", id);
     }
     if (rsc->lock_node != NULL) {
         out_list_item(r->out, "check", "'%s' is locked to node %s due to shutdown",
                       id, rsc->lock_node->name);
+    }
+    if (unhealthy) {
+        out_list_item(r->out, "check", "'%s' cannot run on unhealthy nodes due to node-health-strategy='%s'",
+                      id, r->s->health_strategy);
     }
 }
 

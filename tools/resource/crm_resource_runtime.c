@@ -453,7 +453,8 @@ crm_exit_t res_cmd_wait(struct res *r)
 struct restart {
     struct res *r;
     char *id;               /* of the primitive, group, clone or bundle */
-    char *target_role;      /* its own before, not inherited, or NULL */
+    GPtrArray *holders;     /* ids of it and of its members with a target-role of their own */
+    GPtrArray *roles;       /* their own target-role before, or NULL */
     const char *node;       /* only the instance there; NULL = wherever it runs */
     long long until;        /* ms */
 };
@@ -470,26 +471,57 @@ static bool runs(const struct restart *x)
     return false;
 }
 
+/* A member with a target-role of its own would keep running if only its parent were stopped. */
+static void remember_roles(struct restart *x)
+{
+    g_autoptr(GPtrArray) holders = g_ptr_array_new();
+
+    res_add_members_with(x->r, x->r->rsc, "meta_attributes", "target-role", holders);
+    g_ptr_array_add(holders, x->r->rsc);
+    x->holders = g_ptr_array_new_with_free_func(g_free);
+    x->roles = g_ptr_array_new_with_free_func(g_free);
+    for (guint i = 0; i < holders->len; i++) {
+        const pe_rsc *rsc = holders->pdata[i];
+        unsigned count;
+        const xmlNode *pair = res_find_nvpair(x->r, rsc, "meta_attributes", "target-role", &count);
+
+        g_ptr_array_add(x->holders, g_strdup(rsc->id));
+        g_ptr_array_add(x->roles, g_strdup(xml_get(pair, "value")));
+    }
+}
+
+/* role NULL: as they were. One failure does not keep the others from being restored. */
+static int write_roles(struct restart *x, const char *role)
+{
+    int first_failure = 0;
+
+    for (guint i = 0; i < x->holders->len && (first_failure == 0 || role == NULL); i++) {
+        const pe_rsc *rsc = pe_rsc_by_id(x->r->s, x->holders->pdata[i]);
+        const char *value = role != NULL ? role : x->roles->pdata[i];
+        int rc = rsc != NULL ? res_write_nvpair(x->r, rsc, "meta_attributes", "target-role", value) : 0;
+
+        first_failure = first_failure != 0 ? first_failure : rc;
+    }
+    return first_failure;
+}
+
 /* Keep it stopped, by a ban where only one instance is meant. */
 static int stop_it(struct restart *x)
 {
     if (x->node != NULL) {
         return res_keep_off(x->r, x->node);
     }
-    return res_write_nvpair(x->r, x->r->rsc, "meta_attributes", "target-role", "stopped", false);
+    return write_roles(x, "stopped");
 }
 
 static int let_it_start(struct restart *x)
 {
     int rc = res_refresh(x->r);
-    const pe_rsc *rsc = rc == 0 ? pe_rsc_by_id(x->r->s, x->id) : NULL;
 
-    if (rc == 0 && x->node != NULL) {
-        rc = res_let_back(x->r, x->node);
-    } else if (rsc != NULL) {
-        rc = res_write_nvpair(x->r, rsc, "meta_attributes", "target-role", x->target_role, false);
+    if (rc != 0) {
+        return rc;
     }
-    return rc;
+    return x->node != NULL ? res_let_back(x->r, x->node) : write_roles(x, NULL);
 }
 
 static void say_waiting(const struct restart *x, const char *what)
@@ -579,12 +611,13 @@ crm_exit_t res_cmd_restart(struct res *r)
     }
     r->o.meta = TRUE;
     x.id = g_strdup(xml_id(r->rsc->xml));
-    x.target_role = res_own_value(r, r->rsc, "meta_attributes", "target-role");
+    remember_roles(&x);
     rc = restart(&x);
     if (rc != 0) {
         out_tool_err(r->out, "Could not complete restart of %s: %s", x.id, pcmk_strerror(rc));
     }
     g_free(x.id);
-    g_free(x.target_role);
+    g_ptr_array_unref(x.holders);
+    g_ptr_array_unref(x.roles);
     return pcmk_rc_to_exit(rc);
 }

@@ -1,7 +1,7 @@
 sbin_PROGRAMS += crm_resource
 crm_resource_SOURCES = tools/resource/crm_resource.c tools/resource/crm_resource.h tools/resource/crm_resource_agents.c \
 	tools/resource/crm_resource_ban.c tools/resource/crm_resource_config.c tools/resource/crm_resource_print.c \
-	tools/resource/crm_resource_cts.c tools/resource/crm_resource_options.c \
+	tools/resource/crm_resource_cts.c tools/resource/crm_resource_options.c tools/resource/crm_resource_holders.c \
 	tools/resource/crm_resource_digests.c tools/resource/crm_resource_runtime.c \
 	tools/resource/controller_rsc.c tools/resource/controller_rsc.h
 crm_resource_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS)

@@ -292,7 +292,7 @@ bool status_summary(const struct status_view *v, unsigned parts, int64_t now)
     const char *stack = pe_table_get(&v->s->options, "cluster-infrastructure");
 
     /* that there is no DC is said in any case */
-    if (v->s->dc == NULL && v->out->kind != OUTPUT_XML) {
+    if (v->s->dc == NULL) {
         parts |= PART_DC;
     }
     if (parts == 0) {
@@ -566,7 +566,7 @@ bool status_nodes(const struct status_view *v)
     for (uint32_t i = 0; i < v->s->nodes.n; i++) {
         any = any || status_node_wanted(v, v->s->nodes.v[i]->name);
     }
-    if (!any) {
+    if (!any && v->out->kind != OUTPUT_XML) {
         return false;
     }
     if (v->out->kind == OUTPUT_XML) {

@@ -431,8 +431,16 @@ static void ticket_item(const struct status_view *v, const pe_ticket *ticket)
         status_time_text(ticket->last_granted, when);
     }
     if (v->out->kind == OUTPUT_XML) {
-        out_xml(v->out, "ticket", "id", ticket->id, "status", state,
-                "standby", ticket->standby ? "true" : "false", "last-granted", known ? when : NULL, NULL);
+        xmlNode *xml = out_xml(v->out, "ticket", "id", ticket->id, "status", state, "standby",
+                               ticket->standby ? "true" : "false", "last-granted", known ? when : NULL, NULL);
+
+        for (uint32_t i = 0; i < ticket->state.n; i++) {
+            const struct pe_pair *pair = &ticket->state.pairs[i];
+
+            if (xml_get(xml, pair->name) == NULL && strcmp(pair->name, "last-granted") != 0) {
+                xml_set(xml, pair->name, pair->value);
+            }
+        }
     } else if (known) {
         out_list_item(v->out, ticket->id, "%s%s last-granted=\"%s\"", state, standby, when);
     } else {

@@ -826,7 +826,8 @@ static bool listed(const struct status_view *v, pe_rsc *r)
     if ((v->show & SHOW_BY_NODE) != 0 && pe_active(r, true)) {
         return false;              /* shown below its node */
     }
-    if ((v->show & (SHOW_BRIEF | SHOW_BY_NODE)) == SHOW_BRIEF && r->variant == PE_PRIMITIVE) {
+    if ((v->show & (SHOW_BRIEF | SHOW_BY_NODE)) == SHOW_BRIEF && r->variant == PE_PRIMITIVE &&
+        v->out->kind != OUTPUT_XML) {
         return false;              /* counted in the brief lines */
     }
     if (!partial) {

@@ -144,6 +144,9 @@ static bool split_cluster(GPtrArray *words, const char *word, const char *letter
 
 static bool is_negative_number(const char *word)
 {
+    if (g_ascii_strcasecmp(word, "-INFINITY") == 0) {
+        return true;
+    }
     return word[1] >= '1' && word[1] <= '9' && word[1 + strspn(word + 1, "0123456789")] == '\0';
 }
 

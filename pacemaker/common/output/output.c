@@ -534,6 +534,11 @@ void version_print(FILE *to)
             quorate_version_line);
 }
 
+void out_features_line(output_t *out)
+{
+    fprintf(out->dest, "Pacemaker %s (Build: %s): %s\n", PACEMAKER_VERSION, quorate_build, BUILD_FEATURES);
+}
+
 void out_version(output_t *out, bool extended)
 {
     static const char author[] = "the Quorate authors";

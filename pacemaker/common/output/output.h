@@ -89,6 +89,7 @@ void out_xml_block(output_t *out, const char *name, const char *block);
 void out_subprocess(output_t *out, int status, const char *out_text, const char *err_text);
 /* The --version message; extended adds build and features (pacemakerd --features). */
 void out_version(output_t *out, bool extended);
+void out_features_line(output_t *out); /* version, build and features in one line of text */
 /* The same as text, for programs that have no output_t. */
 void version_print(FILE *to);
 

@@ -9,6 +9,9 @@ AFTER_2_1_5 = {'resource|group|clone|bundle': 'maintenance|description', 'stack'
                'last_update': 'origin'}
 # The configuration has elements of the same names, and with descriptions; only the status says "managed"
 STATUS_ONLY = {'resource|group|clone|bundle': '(?=[^>]* managed=")'}
+# 3.0 adds all attributes of a ticket's state
+TICKET_STATE = re.compile(r'(<ticket id="[^"]*" status="\w+" standby="\w+"(?: last-granted="[^"]*")?)'
+                          r'[^>]*(?=/>)')
 # What the diagnosis adds to crm_resource --why: an element, or a sentence and its remedies
 FINDING = re.compile(r'^ *<finding [^>]*/>\n|^ *<finding .*\n(?: *<(?:cause|remedy) .*\n)* *</finding>\n|'
                      r'^\S+ (?:is disabled|is down|is blocked|is degraded|is [a-z, ]*not managed|'
@@ -30,4 +33,4 @@ def as_3_0_0(text):
 
 
 def as_2_1_5(text):
-    return API_VERSION.sub('2.25', without(AFTER_2_1_5, as_3_0_0(text)))
+    return API_VERSION.sub('2.25', without(AFTER_2_1_5, TICKET_STATE.sub(r'\1', as_3_0_0(text))))
