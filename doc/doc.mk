@@ -13,7 +13,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/performance.md doc/performance-design.md \
 	doc/platforms.md \
 	doc/advice.md doc/diagnosis.md doc/safety.md doc/terms.md \
-	doc/simulation.md doc/web-view.png \
+	doc/simulation.md doc/twin.md doc/web-view.png \
 	doc/status.md \
 	doc/examples/counter-agent \
 	doc/examples/grafana-dashboard.json \

@@ -11,6 +11,7 @@ LONG_TESTS += tests/lint/check-libxml2.sh tests/distcheck.sh
 TESTS += tests/lint/check-dist.sh tests/unit/test_configure.sh
 # the longest first, since two run at a time
 LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py
+LAB_TESTS += tests/twin/live/test_routines.py
 LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_with_debian.py tests/lab/test_remote.py \
     tests/lab/test_fencing.py tests/lab/test_first_cluster.py tests/lab/test_migration.py tests/lab/chaos.py \
     tests/lab/test_bundle.py tests/lab/test_guest.py tests/lab/test_systemd_services.py \
@@ -42,6 +43,14 @@ EXTRA_DIST += tests/lab/test_watchdog.py
 EXTRA_DIST += tests/long.sh tests/lab/test_first_release.py tests/prepare.sh
 LONG_TESTS += tests/lab/test_upgrade_changes.py
 EXTRA_DIST += tests/lab/test_upgrade_changes.py tests/lab/changes.py
+LONG_TESTS += tests/twin/files/test_files.py tests/twin/live/test_routines.py tests/twin/live/test_differences.py
+EXTRA_DIST += tests/interop/tools/register.py tests/twin/files/test_files.py tests/twin/files/cibs.py \
+    tests/twin/files/commands.txt tests/twin/files/compare.py tests/twin/files/grammar.py \
+    tests/twin/files/stacks.py tests/twin/files/verdict.py
+EXTRA_DIST += tests/twin/live/test_differences.py tests/twin/live/Service tests/twin/live/admin.py \
+    tests/twin/live/baseline.py tests/twin/live/compare.py tests/twin/live/orders.py \
+    tests/twin/live/routines.py tests/twin/live/side.py tests/twin/live/step.py tests/twin/live/twins.py \
+    tests/twin/live/view.py tests/twin/live/wall_clock.c
 
 # For clangd, which looks for it in a folder named build, and for tests/lint/check-lint.py
 compile_commands.json: Makefile tests/compile_commands.py | $(BUILT_SOURCES)

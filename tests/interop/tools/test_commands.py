@@ -5,7 +5,7 @@ afterwards are the same.
 test_commands.py [-f] [PATTERN...]    what matches a pattern, as "^file: crm_mon"; -f shows all that differs
 
 commands/commands.txt has the commands and commands/cib.xml the cluster; commands/differences.txt lists each
-command that may differ, with the reason, after "live: " when that is the only way. A command runs with the
+command that differs, with what differs and the name of the difference. A command runs with the
 CIB in a file and in a shadow copy; with our pacemaker-based, too, when a pattern such as "^live: " asks for
 it, as that takes longer. Both sides run at the same time, in namespaces of their own. Speaks TAP, one test a
 tool."""
@@ -24,6 +24,7 @@ import tempfile
 import time
 
 import additions
+import register
 
 here = os.path.dirname(os.path.abspath(__file__))
 build = os.path.abspath(os.environ.get('top_builddir', '.'))
@@ -302,20 +303,39 @@ def run_sides(oracle, folder, patterns):
     return results
 
 
+def aspects(found):
+    """What differs, in the words of differences.txt."""
+    return {re.sub(r"^status: Debian's (.*), ours ", r'status \1/', line).split(':')[0] for line in found}
+
+
+def read_differences(path):
+    """{command: what may differ}, and the names that the file cites."""
+    listed, names = {}, []
+    for line in read_lines(path):
+        if line.startswith('['):
+            names.append(line[1:line.index(']')])
+        else:
+            what, command = line.split(' | ', 1)
+            listed[command] = set(what.split(', '))
+    return listed, names
+
+
 def report(theirs, ours, full, listed, more_tests=0):
-    tools, differing = {}, set()
+    """listed: {command: what differs}; an empty set stands for anything."""
+    tools, differing = {}, {}
     for key in theirs:
         command = key.split(': ', 1)[1]
         found = compare(theirs[key], ours[key])
         ended = ours[key][0]
         runs = tools.setdefault(tool_of(command), [0, []])
         runs[0] += 1
-        if found:
-            differing.update((command, key))
+        entry = key if key in listed else command
+        differing.setdefault(entry, set()).update(aspects(found))
         if ended == 'no end' or crashed(ended):
             runs[1].append(f'{key}: ours ended with {ended}')
-        if found and not {command, key} & listed:
-            runs[1] += [key] + ['    ' + line[:None if full else 200] for line in found[:None if full else 8]]
+        if found and (entry not in listed or listed[entry] and aspects(found) - listed[entry]):
+            runs[1] += [f"{', '.join(sorted(aspects(found)))} | {key}"]
+            runs[1] += ['    ' + line[:None if full else 200] for line in found[:None if full else 8]]
     print(f'1..{len(tools) + 1 + more_tests}')
     for number, (tool, (count, lines)) in enumerate(tools.items(), 1):
         print(f'{"not ok" if lines else "ok"} {number} - {count} runs of {tool}')
@@ -323,10 +343,11 @@ def report(theirs, ours, full, listed, more_tests=0):
             print('#   ' + line)
     # most differ in a file already: whether they do with a daemon as well says nothing
     ran = set(theirs) | {key.split(': ', 1)[1] for key in theirs if not key.startswith('live: ')}
-    gone = ran & listed - differing
+    gone = {entry: listed[entry] - differing[entry] for entry in ran & set(listed) & set(differing)
+            if listed[entry] - differing[entry] or not differing[entry]}
     print(f'{"not ok" if gone else "ok"} {len(tools) + 1} - every listed difference is there')
-    for command in sorted(gone):
-        print(f'#   {command}')
+    for entry, what in sorted(gone.items()):
+        print(f"#   {', '.join(sorted(what))} | {entry}")
     return len(tools) + 1
 
 
@@ -347,7 +368,10 @@ def main():
     if results is None:
         print('1..0 # SKIP needs root and namespaces')
         return
-    report(*results, '-f' in options, set(read_lines(here + '/commands/differences.txt')))
+    listed, names = read_differences(here + '/commands/differences.txt')
+    number = report(*results, '-f' in options, listed, more_tests=1) + 1
+    unknown = register.unknown(names)
+    print(f'{"not ok" if unknown else "ok"} {number} - doc/differences.md has every cited name', *unknown)
 
 
 if __name__ == '__main__':

@@ -138,7 +138,7 @@ def main():
         print('1..0 # SKIP needs root and namespaces')
         return
     invalid = take_invalid(results[1])
-    count = base.report(*results, '-f' in options, differing, more_tests=1)
+    count = base.report(*results, '-f' in options, dict.fromkeys(differing, set()), more_tests=1)
     print(f'{"not ok" if invalid else "ok"} {count + 1} - XML results are valid')
     for line in invalid:
         print(f'#   {line}')

@@ -1,0 +1,82 @@
+"""Runs a shell command with the tools of one stack, on a folder of files. Needs the namespaces of
+tests/interop/private.sh, because pcs looks for the tools in /usr/sbin."""
+import collections
+import glob
+import os
+import shutil
+import subprocess
+
+TOOLS = ("crm_resource", "crm_attribute", "cibadmin", "crm_diff", "crm_shadow", "crm_ticket", "crm_failcount",
+         "crm_standby", "crm_mon")
+HELPERS = ("crm_simulate", "crm_verify", "crm_node", "crm_rule", "iso8601", "stonith_admin", "pacemakerd")
+PCS = ("pcs", "python3-dacite", "python3-dateutil", "python3-six", "python3-lxml", "python3-pkg-resources",
+       "python3-pycurl", "python3-pyparsing", "python3-cryptography", "python3-cffi-backend", "libxslt1.1",
+       "?name(^libcurl3.*-gnutls$)")
+HOME = "/run/twin"
+WORK, CURRENT = HOME + "/work", HOME + "/current"
+LIMIT = 120     # seconds for a command; far above what any needs
+HUNG = -1
+
+Outcome = collections.namedtuple("Outcome", "status output errors files")
+
+
+def write_script(path, text):
+    with open(path, "w", encoding="utf8") as f:
+        f.write("#!/bin/sh\n%s\n" % text)
+    os.chmod(path, 0o755)
+
+
+def libraries(*roots):
+    patterns = ("/usr/lib/*-linux-*", "/lib/*-linux-*", "/usr/lib")
+    return ":".join(folder for root in roots for pattern in patterns for folder in glob.glob(root + pattern))
+
+
+def prepare(build, pcs):
+    """What all stacks share: the names in /usr/sbin, the agents and pcs."""
+    os.makedirs(HOME)
+    for tool in TOOLS + HELPERS:
+        if os.path.lexists("/usr/sbin/" + tool):
+            os.unlink("/usr/sbin/" + tool)
+        os.symlink("%s/%s" % (CURRENT, tool), "/usr/sbin/" + tool)
+    shutil.copytree(build + "/usr/lib/ocf", "/usr/lib/ocf", dirs_exist_ok=True)
+    write_script("/usr/sbin/pcs", 'PYTHONPATH={0}/usr/lib/python3/dist-packages PYTHONPYCACHEPREFIX={1}/pyc '
+                 'LD_LIBRARY_PATH={2} exec python3 {0}/usr/sbin/pcs "$@"'.format(pcs, HOME, libraries(pcs)))
+
+
+class Stack:
+    def __init__(self, name, *roots):
+        """roots: the installed tree, and the layers below it if it needs their C library."""
+        self.name, self.folder = name, "%s/%s" % (HOME, name)
+        os.mkdir(self.folder)
+        loaders = glob.glob(roots[-1] + "/usr/lib/*-linux-*/ld-linux*.so.*")
+        for tool in TOOLS + HELPERS:
+            program = "%s/usr/sbin/%s" % (roots[0], tool)
+            with open(program, "rb") as f:
+                if f.read(2) == b"#!":
+                    start = "exec"
+                elif loaders:
+                    start = "exec %s --library-path %s --argv0 %s" % (loaders[0], libraries(*roots), tool)
+                else:
+                    start = "LD_LIBRARY_PATH=%s exec" % libraries(*roots)
+            schemas = "PCMK_schema_directory=%s/usr/share/pacemaker" % roots[0]
+            write_script("%s/%s" % (self.folder, tool), '%s %s %s "$@"' % (schemas, start, program))
+
+    def run(self, command, files):
+        """files: {name: text}, before the command and in the outcome."""
+        shutil.rmtree(WORK, ignore_errors=True)
+        os.mkdir(WORK)
+        for name, text in files.items():
+            with open(os.path.join(WORK, name), "w", encoding="utf8") as f:
+                f.write(text)
+        os.symlink(self.folder, CURRENT + ".new")
+        os.replace(CURRENT + ".new", CURRENT)
+        env = {"PATH": "/usr/sbin:/usr/bin:/bin", "LC_ALL": "C.UTF-8", "CHARSET": "UTF-8", "TZ": "UTC",
+               "HOME": WORK, "PCMK_logfile": "none", "CIB_shadow_dir": WORK,
+               "CIB_file": WORK + "/cib.xml"}
+        p = subprocess.run(["timeout", str(LIMIT), "bash", "-c", command], env=env, cwd=WORK,
+                           stdin=subprocess.DEVNULL, capture_output=True, encoding="utf8", errors="replace")
+        after = {}
+        for path in glob.glob(WORK + "/cib.xml") + glob.glob(WORK + "/shadow.*"):
+            with open(path, encoding="utf8", errors="replace") as f:
+                after[os.path.basename(path)] = f.read()
+        return Outcome(HUNG if p.returncode == 124 else p.returncode, p.stdout, p.stderr, after)

@@ -1,0 +1,168 @@
+#!/usr/bin/env python3
+"""Generated commands on a generated CIB have the same outcome with Quorate as with Pacemaker 2.1.5 or 3.0.0
+(TAP). doc/twin.md describes the test.
+
+Without --seed it runs a fixed sample, or fresh seeds for QUORATE_LONG_MINUTES if that is set."""
+import argparse
+import collections
+import copy
+import itertools
+import os
+import random
+import re
+import shlex
+import subprocess
+import sys
+import time
+import xml.etree.ElementTree as ET
+
+TESTS = os.path.realpath(os.path.join(os.path.dirname(__file__), "..", ".."))
+sys.path[1:1] = [TESTS + "/lab", TESTS + "/interop/tools"]
+import cibs         # noqa: E402
+import debian13     # noqa: E402
+import grammar      # noqa: E402
+import register     # noqa: E402
+import roots        # noqa: E402
+import stacks       # noqa: E402
+import unpacked     # noqa: E402
+import verdict      # noqa: E402
+
+SAMPLE, LENGTH = 24, 6      # seeds of the fixed sample; commands of a seed
+
+
+def kind(command, differences):
+    """What stays the same when a failure is reduced, and is alike for failures of one cause."""
+    first = next(iter(differences.values()))[0]
+    return (re.findall(r"\b(?:crm_[a-z]+|cibadmin|pcs)(?= )", command)[-1],
+            re.sub(r"\[.*?\]| [\w-]+=\".*| \(.*", "", first))
+
+
+class Twin:
+    def __init__(self, args):
+        self.stacks = {"Quorate": stacks.Stack("Quorate", args.build),
+                       "2.1.5": stacks.Stack("2.1.5", args.old),
+                       "3.0.0": stacks.Stack("3.0.0", *debian13.folders("debian13"))}
+        self.helps = {version: {tool: self.stacks[version].run(tool + " --help-all || " + tool + " --help",
+                                                               {}).output for tool in stacks.TOOLS}
+                      for version in ("2.1.5", "3.0.0")}
+        self.grammar = grammar.Grammar(self.helps["3.0.0"], args.only)
+        self.commands, self.named = 0, collections.Counter()
+
+    def forgotten_options(self):
+        return sorted({"%s %s" % (tool, option) for helps in self.helps.values() for tool in helps
+                       for option in grammar.forgotten_options(tool, helps[tool])})
+
+    def first_cib(self, rng):
+        """Upstream's simulator starts the resources, and at times lets one fail."""
+        cib, runs = cibs.Maker(rng).cib()
+        files = {"cib.xml": grammar.text(cib)}
+        if runs:
+            victim = rng.choice(grammar.Words(rng, cib).ids("primitive", "bundle"))
+            command = "crm_simulate -x cib.xml -S -O cib.xml"
+            command += (" && crm_simulate -x cib.xml -i %s_monitor_10000@ash=7 -O cib.xml" % victim
+                        if rng.random() < 0.2 else "")
+            files = self.stacks["2.1.5"].run(command, files).files
+            settled = ET.fromstring(files["cib.xml"])
+            settled.attrib = cib.attrib
+            files = {"cib.xml": grammar.text(settled)}
+        return files
+
+    def run_seed(self, seed):
+        """None, or the files before the command that fails, that command and the differences."""
+        rng = random.Random(seed)
+        files = self.first_cib(rng)
+        for _ in range(LENGTH):
+            command = self.grammar.command(rng, ET.fromstring(files["cib.xml"]))
+            found = verdict.judge(self.stacks, command, files)
+            self.commands += 1
+            self.named.update(found.names)
+            if found.differences:
+                return files, command, found.differences
+            files = found.outcome.files
+        return None
+
+    def reduce(self, files, command, differences):
+        """Every command starts from files, so the last one and its input are the shortest sequence. Elements
+        are taken from that input, large ones first, for as long as the command fails in the same way."""
+        wanted, cib = kind(command, differences), ET.fromstring(files["cib.xml"])
+        parents = collections.deque([cib.find("status"), *cib.find("configuration")])
+        while parents:
+            parent = parents.popleft()
+            for child in list(parent):
+                kept = copy.copy(parent)
+                parent.remove(child)
+                smaller = dict(files, **{"cib.xml": grammar.text(cib)})
+                valid = self.stacks["Quorate"].run("cibadmin --bump", smaller).status == 0
+                found = verdict.judge(self.stacks, command, smaller).differences if valid else None
+                if found and kind(command, found) == wanted:
+                    files, differences = smaller, found
+                else:
+                    parent[:] = kept
+                    parents.append(child)
+        return files, command, differences
+
+
+def describe(files, command, differences):
+    found = ["echo %s >%s" % (shlex.quote(grammar.text(ET.fromstring(text))), name)
+             for name, text in files.items()]
+    found += ["export CIB_file=$PWD/cib.xml CIB_shadow_dir=$PWD", command]
+    for version, lines in differences.items():
+        found += ["    - %s, + Quorate:" % version] + ["    " + line for line in lines[:8]]
+    return found
+
+
+def report(number, name, problems):
+    print("%s %d - %s" % ("not ok" if problems else "ok", number, name))
+    print("".join("# %s\n" % line for line in problems), end="", flush=True)
+    return not problems
+
+
+def run(args):
+    stacks.prepare(args.build, args.pcs)
+    twin, kinds = Twin(args), collections.Counter()
+    good = report(1, "the generator knows every option of upstream", twin.forgotten_options())
+    good &= report(2, "every named difference has a row in doc/differences.md",
+                   register.unknown(named.name for named in verdict.NAMED))
+    end, number = time.monotonic() + 60 * args.minutes, 2
+    for seed in itertools.count(args.seed) if args.minutes else range(args.seed, args.seed + args.seeds):
+        if args.minutes and time.monotonic() > end:
+            break
+        failure, problems = twin.run_seed(seed), []
+        if failure:
+            kinds[kind(*failure[1:])] += 1
+            reduces = not args.whole and kinds[kind(*failure[1:])] == 1
+            problems = describe(*(twin.reduce(*failure) if reduces else failure))
+        number += 1
+        good &= report(number, "seed %d" % seed, problems)
+    print("# %d commands; named differences: %s" % (twin.commands, dict(twin.named) or "none"))
+    print("1..%d" % number)
+    return 0 if good else 1
+
+
+def main():
+    minutes = float(os.environ.get("QUORATE_LONG_MINUTES", 0))
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--build", type=os.path.realpath, metavar="DESTDIR",
+                        default=os.environ.get("top_builddir", "build") + "/installed")
+    parser.add_argument("--seed", type=int, default=int(time.time()) if minutes else 1, help="the first")
+    parser.add_argument("--seeds", type=int, default=SAMPLE)
+    parser.add_argument("--minutes", type=float, default=minutes, help="run for so long, in place of --seeds")
+    parser.add_argument("--only", default="", metavar="REGEX", help="selects lines of commands.txt")
+    parser.add_argument("--whole", action="store_true", help="do not reduce a failure")
+    parser.add_argument("--old", help=argparse.SUPPRESS)
+    parser.add_argument("--pcs", help=argparse.SUPPRESS)
+    args = parser.parse_args()
+    if args.old:
+        return run(args)
+    old = subprocess.run([TESTS + "/interop/oracle.sh"], capture_output=True, text=True)
+    if old.returncode != 0 or os.getuid() != 0:
+        print("1..0 # SKIP needs root and Debian's packages")
+        return 0
+    debian13.folders("debian13")
+    return subprocess.run([TESTS + "/interop/private.sh", sys.executable, "-B", *sys.argv, "--old",
+                           old.stdout.strip(), "--pcs",
+                           unpacked.files(roots.machine_release(), *stacks.PCS)]).returncode
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,87 @@
+"""Whether Quorate's outcome of a command is right: that of Pacemaker 3.0.0 or of 2.1.5, or a difference that
+has a name in doc/differences.md."""
+import collections
+import re
+
+import compare
+
+# 3.0.0 has corrected a fault of 2.1.5, so only its outcome counts. Regular expressions for the command.
+CORRECTED = (
+    r"--update -INFINITY",                  # was read as -I -N FINITY
+    r"crm_shadow .*(--reset|-r)\b",         # discarded a draft without --force
+    r"(--promotion|-p)[ =]''",              # wrote an attribute named "master-"
+)
+
+# name: the row of doc/differences.md. It excuses the lines of a difference that match "lines", if the command
+# matches "command" and, if "statuses" are given, upstream and Quorate end with these.
+Named = collections.namedtuple("Named", "name command lines statuses", defaults=[None])
+SET, DELETE = r"(--set-parameter|-p)[ =]", r"(--delete-parameter|-d)[ =]"
+META, UTILIZATION = r"(?=.* (--meta|-m) )", r"(?=.* (--utilization|-z) )"
+MOVE, PATTERN = r"crm_resource .*(--move|-M)\b", "crm_attribute .*(--pattern|-P)"
+NEEDLESS, AS_TYPED, STATUS = "no-needless-failure", "as-typed", "^status|/status code"
+NAMED = (
+    Named(NEEDLESS, "crm_resource .*" + DELETE, STATUS, (105, 0)),          # what is not there
+    Named(NEEDLESS, "crm_resource(%s|%s).*%s" % (META, UTILIZATION, SET), "", (105, 0)),    # inside a bundle
+    Named(NEEDLESS, "crm_resource" + UTILIZATION + ".*" + SET, "", (78, 0)),                # inside a clone
+    Named(NEEDLESS, MOVE, "", (108, 0)),                                    # active there, and elsewhere
+    Named(NEEDLESS, MOVE, "", (109, 0)),                                    # active on several nodes
+    Named(NEEDLESS, PATTERN, STATUS, (105, 0)),
+    Named(NEEDLESS, "cibadmin .*--modify .*--xpath", "", (105, 0)),         # not the first match
+    Named(AS_TYPED, "crm_resource" + UTILIZATION, r"/clone\[.*/utilization|resource-settings"),
+    Named(AS_TYPED, "crm_resource" + META + ".*" + DELETE, r"^cib.xml -.*/bundle\[[^]]*\]/meta_attr", (0, 0)),
+    Named(AS_TYPED, "crm_resource" + META + ".*(%s|%s)" % (SET, DELETE), "", (105, 109)),   # in several sets
+    Named(AS_TYPED, PATTERN + ".* (--update|-v|--delete|-D)", "^cib.xml ./cib/config.*nvpair", (0, 0)),
+    Named(AS_TYPED, r"cibadmin(?=.* (-e|--node-path)\b).* (-n|--no-children)\b", "^result"),
+    Named(AS_TYPED, r"crm_attribute .*(--id|-i)[ =].* (--delete|-D)", r"^cib.xml \+.*nvpair"),  # not its own
+    Named("xml-details", "crm_resource .*--digests", r'^result .*/digests .*resource="\w+:\d'),
+    Named("replace-keeps-schema", r"^echo '<cib(?![^>]*validate-with)", "^cib.xml ./cib .*validate-with="),
+    Named("xml-details", r"crm_resource .*(--query-xml|-q|-w)\b",
+          r"^result .\S+/xml /\w+\[[^]]*\] |^result \+\S+/resource_config(/clone\S*)?/group"),
+    Named("xml-details", "crm_resource .*" + SET, r"^result \+.*/resource-settings", (78, 78)),
+)
+
+Verdict = collections.namedtuple("Verdict", "differences names outcome")
+
+
+def excuse(command, theirs, ours, differences):
+    """The lines that no named difference explains, and the names that explain the others."""
+    names = set()
+    for named in NAMED:
+        if re.search(named.command, command) and named.statuses in (None, (theirs.status, ours.status)):
+            left = [line for line in differences if not re.search(named.lines, line)]
+            names.update([named.name] * (left != differences))
+            differences = left
+    return differences, names
+
+
+def run_old(stack, command, files):
+    """The outcome with 2.1.5, and whether it has a result. An option that 2.1.5 lacks is left out if it does
+    not change what the command does."""
+    theirs = stack.run(command, files)
+    lacking = re.search(r"Unknown option (--output-as=xml|--score)|option '(--score)'", theirs.errors)
+    if not lacking:
+        return theirs, True
+    return stack.run(command.replace(" " + lacking[lacking.lastindex], ""), files), False
+
+
+def judge(stacks, command, files):
+    ours = stacks["Quorate"].run(command, files)
+    if compare.crashed(ours):
+        return Verdict({"any version": ["status +%d" % ours.status]}, set(), ours)
+    new, found, lacking = stacks["3.0.0"].run(command, files), {}, []
+    if not compare.crashed(new):
+        effects = compare.effects(command, new, ours)
+        results = compare.results(command, new, ours, "3.0.0")
+        found["3.0.0"], names = excuse(command, new, ours, effects + results)
+        if not found["3.0.0"]:
+            return Verdict({}, names, ours)
+        if any(re.search(pattern, command) for pattern in CORRECTED):
+            return Verdict(found, set(), ours)
+        # Quorate's results name the API of 3.0.0, so those of 2.1.5 do not excuse a missing element
+        lacking = [] if effects else excuse(command, new, ours, compare.lacking_elements(new, ours))[0]
+    old, has_result = run_old(stacks["2.1.5"], command, files)
+    if compare.crashed(old) or lacking or not has_result and new.status == ours.status and new.output:
+        return Verdict(found, set(), ours)
+    results = compare.results(command, old, ours, "2.1.5") if has_result else []
+    found["2.1.5"], names = excuse(command, old, ours, compare.effects(command, old, ours) + results)
+    return Verdict(found, set(), ours) if found["2.1.5"] else Verdict({}, names, ours)

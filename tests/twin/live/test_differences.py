@@ -1,0 +1,169 @@
+#!/usr/bin/env python3
+"""Rows of doc/differences.md, shown on a cluster of upstream and on one of Quorate (TAP).
+
+Each function does the same on either cluster, and returns what it has seen."""
+import os
+import re
+import sys
+import time
+
+TESTS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
+sys.path[1:1] = [TESTS + "/lab", TESTS + "/interop/tools"]
+import lab as L                         # noqa: E402
+import mixes                            # noqa: E402
+import register                         # noqa: E402
+from baseline import MEMBERS            # noqa: E402
+from routines import CONF, STATE        # noqa: E402
+from tap import expect, run_steps       # noqa: E402
+from twins import Twins                 # noqa: E402
+
+ROWS = {}
+WHILE = 5 * L.PATIENCE      # seconds after which something counts as not happening
+READER = """<acls><acl_role id="reader"><acl_permission id="all" kind="read" xpath="/cib"/></acl_role>
+<acl_target id="guest"><role id="reader"/></acl_target></acls>"""
+
+
+def row(name, upstream, quorate):
+    def register_row(function):
+        ROWS[name] = function, [upstream, quorate]
+        return function
+    return register_row
+
+
+def members(side):
+    return [side.hosts[name] for name in MEMBERS]
+
+
+def happens(condition):
+    end = time.monotonic() + WHILE
+    while not condition() and time.monotonic() < end:
+        time.sleep(0.2)
+    return bool(condition())
+
+
+def succeeds(host, *command):
+    return host.run(*command, check=False).returncode == 0
+
+
+def systemctl(verb, hosts):
+    for unit in ("corosync", "pacemaker")[::1 if verb == "start" else -1]:
+        for host in hosts:
+            host.run("systemctl", verb, unit)
+
+
+def has_dc(host):
+    return 'current_dc present="true"' in host.run("crm_mon", "--output-as=xml", check=False).stdout
+
+
+@row("two-node-ignored", upstream=True, quorate=False)
+def one_of_three_has_quorum(side):
+    systemctl("stop", members(side))
+    first = members(side)[0]
+    first.run("sed", "-i", r"s/^quorum {/&\n two_node: 1\n wait_for_all: 0/", CONF)
+    first.run("systemctl", "start", "corosync")
+    return happens(lambda: re.search(r"Quorate: +Yes", first.run("corosync-quorumtool", check=False).stdout))
+
+
+@row("conf-warnings", upstream=False, quorate=True)
+def a_misspelt_key_is_named(side):
+    first = members(side)[0]
+    first.run("sed", "-i", r"s/^totem {/&\n tokn: 9000/", CONF)
+    return "tokn" in first.out("corosync", "-t")
+
+
+@row("reload-names-nodes", upstream=(0, False), quorate=(0, True))
+def status_of_a_reload_and_whether_it_names_a_node_that_refused(side):
+    first, second, _ = members(side)
+    second.sh("echo '}' >>" + CONF)
+    done = first.run("corosync-cfgtool", "-R", check=False)
+    return done.returncode, "Node 2" in done.stdout
+
+
+@row("early-election", upstream=False, quorate=True)
+def a_dc_is_elected_before_the_deadtime(side):
+    first = members(side)[0]
+    first.run("crm_attribute", "-n", "dc-deadtime", "-v", "1h")
+    systemctl("stop", members(side))
+    systemctl("start", members(side))
+    return happens(lambda: has_dc(first))
+
+
+@row("change-waits", upstream=(0, False), quorate=(0, True))
+def status_of_a_change_on_one_disk_and_whether_it_warns(side):
+    first, *others = members(side)
+    for host in others:
+        host.run("kill", "-STOP", *map(str, host.pids("pacemaker-based")))
+    done = first.run("crm_attribute", "-n", "lonely", "-v", "1", check=False)
+    return done.returncode, "durable" in done.stdout
+
+
+@row("cib-merge", upstream=False, quorate=True)
+def a_change_with_quorum_outlasts_more_changes_without(side):
+    first, second, third = members(side)
+    first.run("crm_attribute", "-n", "stonith-enabled", "-v", "false")
+    systemctl("stop", [third])
+    first.run("crm_attribute", "-n", "by-majority", "-v", "1")
+    systemctl("stop", [first, second])
+    systemctl("start", [third])
+    L.wait_until(lambda: has_dc(third), 60, "a DC")
+    for number in range(5):
+        third.run("crm_attribute", "-n", "by-minority", "-v", str(number))
+    systemctl("start", [first, second])
+    expect(side.rest(), "the cluster does not come to rest")
+    return succeeds(third, "crm_attribute", "-n", "by-majority", "-G")
+
+
+@row("status-needs-rights", upstream=True, quorate=False)
+def a_reader_changes_an_attribute(side):
+    first = members(side)[0]
+    for host in members(side):
+        host.sh("id guest || useradd -G haclient guest")
+    first.run("cibadmin", "--create", "-o", "configuration", "-X", READER)
+    first.run("crm_attribute", "-n", "enable-acl", "-v", "true")
+    first.run("attrd_updater", "-n", "load", "-U", "1")
+    expect(side.rest(), "the cluster does not come to rest")
+    first.run("runuser", "-u", "guest", "--", "attrd_updater", "-n", "load", "-U", "9", check=False)
+    return happens(lambda: 'value="9"' in first.run("attrd_updater", "-n", "load", "-Q", check=False).stdout)
+
+
+@row("prompt-recovery", upstream=False, quorate=True)
+def a_service_is_recovered_while_another_stops(side):
+    first, second, _ = members(side)
+    first.run("touch", STATE + "s-a1.hold-stop")
+    first.run("crm_resource", "-r", "a1", "--meta", "-p", "target-role", "-v", "Stopped")
+    L.wait_until(lambda: "Stopping" in first.out("crm_mon", "-1", "-r"), 30, "the stop")
+    second.run("rm", STATE + "s-b1")
+    return happens(lambda: succeeds(second, "test", "-e", STATE + "s-b1"))
+
+
+@row("fence-error", upstream=False, quorate=True)
+def the_words_of_a_fence_agent_are_shown(side):
+    first = members(side)[0]
+    first.run("crm_resource", "-r", "power", "-p", "ipport", "-v", "1")
+    expect(side.rest(), "the cluster does not come to rest")
+    return "refused" in first.run("stonith_admin", "--fence", MEMBERS[1], "-t", "10", check=False).stdout
+
+
+def show(twins, name):
+    function, expected = ROWS[name]
+    expect(not register.unknown([name]), "doc/differences.md has no such row")
+    twins.start_afresh()
+    seen = twins.on_both(function)
+    expect(seen == expected, "upstream: %s, Quorate: %s" % tuple(seen))
+
+
+def main():
+    parser = mixes.build_parser()
+    parser.add_argument("names", nargs="*", default=list(ROWS), help="of rows; by default all")
+    args = parser.parse_args()
+    twins = Twins("t-rows", os.path.abspath(args.build))
+    try:
+        twins.create()
+        return run_steps([("%s: %s" % (name, ROWS[name][0].__name__.replace("_", " ")),
+                           lambda name=name: show(twins, name)) for name in args.names])
+    finally:
+        twins.down()
+
+
+if __name__ == "__main__":
+    sys.exit(main())

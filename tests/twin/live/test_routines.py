@@ -1,0 +1,156 @@
+#!/usr/bin/env python3
+"""Generated routines of an administrator have the same outcome on a cluster of Quorate and on one of upstream
+(TAP, one test for each seed). doc/twin.md describes it.
+
+Without options it runs a fixed sample. With QUORATE_LONG_MINUTES in the environment it runs fresh seeds."""
+import collections
+import contextlib
+import itertools
+import os
+import random
+import re
+import signal
+import sys
+import time
+
+TESTS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
+sys.path[1:1] = [TESTS + "/lab", TESTS + "/interop/tools"]
+import compare                          # noqa: E402
+import mixes                            # noqa: E402
+import register                         # noqa: E402
+import routines                         # noqa: E402
+from admin import Admin, Impossible     # noqa: E402
+from twins import Twins                 # noqa: E402
+
+SAMPLE = 1
+STEPS = 30
+SHOWN_LINES = 12        # of a command's output, and of the agents' calls
+
+
+def comment(lines):
+    for line in "\n".join(lines).splitlines():
+        print("# " + line, flush=True)
+
+
+class Run:
+    def __init__(self, args):
+        self.args, self.twins = args, Twins(args.lab, os.path.abspath(args.build))
+        self.weights = {routine: weight for routine, weight in routines.WEIGHTS.items()
+                        if re.search(args.only, routine.__name__)}
+        self.end = None
+        self.kinds, self.verdicts = collections.Counter(), collections.Counter()
+        self.seed, self.number, self.failures = None, 0, []     # of the present seed
+
+    def has_time(self):
+        return self.end is None or time.monotonic() < self.end
+
+    def report(self, step, outcomes, found):
+        lines = ["seed %d, step %d:" % (self.seed, self.number), str(step), *compare.describe(found)]
+        for side, outcome in zip(self.twins.sides, outcomes):
+            lines.append("%s (DC: %s):" % (side.title, outcome.view.dc()))
+            lines += ["  said: " + line for line in outcome.said.splitlines()[-SHOWN_LINES:]]
+            actions = [call for call in outcome.calls if not re.search(r" monitor [078] ", call)]
+            lines += ["  agent: " + call for call in actions[:SHOWN_LINES]]
+            if self.args.logs:
+                side.save_logs("%s/%d-%d" % (self.args.logs, self.seed, self.number))
+        return lines
+
+    def verdict(self, step, outcomes, found):
+        if not outcomes[0].rests:
+            return "upstream does not come to rest"
+        if not found:
+            return "same"
+        if compare.is_tie(step, found):
+            return "tie"
+        row = compare.allowed_by(step, found, outcomes[0])
+        return "allowed by `%s`" % row if row else "different"
+
+    def take(self, step):
+        """Whether both clusters are in the same state afterwards."""
+        self.number += 1
+        began = time.monotonic()
+        comment(["%d.%d %s" % (self.seed, self.number, line) for line in str(step).splitlines()])
+        outcomes, found = self.twins.type(step)
+        verdict = self.verdict(step, outcomes, found)
+        self.kinds[step.kind] += 1
+        self.verdicts[verdict] += 1
+        comment(["    %s; exit status %s; %.0f s" % (verdict, " ".join(map(str, outcomes[0].statuses)) or "-",
+                                                     time.monotonic() - began)])
+        if verdict != "same":
+            lines = self.report(step, outcomes, found)
+            comment("    " + line for line in "\n".join(lines).splitlines()[1 + len(step.commands):])
+            self.failures += lines if verdict == "different" else []
+        return verdict == "same" or outcomes[0].rests and set(found) <= compare.PASSING
+
+    def follow(self, admin, routine):
+        """A lasting difference ends the routine, and both clusters start again from the baseline."""
+        for steps in routine(admin), routines.whole(admin):
+            with contextlib.suppress(Impossible):
+                if not all(map(self.take, steps)):
+                    self.twins.start_afresh()
+                    return
+
+    def run_seed(self, seed):
+        """What has failed."""
+        self.seed, self.number, self.failures = seed, 0, []
+        admin = Admin(random.Random(seed), lambda: self.twins.upstream.view)
+        if not self.twins.at_baseline():
+            self.follow(admin, routines.back_to_baseline)
+        if not self.twins.at_baseline():
+            comment(["the baseline needs a restart"])
+            self.twins.start_afresh()
+        self.number = 0
+        for index in itertools.count():
+            if self.number >= self.args.steps or not self.has_time():
+                break
+            admin.random.seed("%d %d" % (seed, index))      # a difference changes no later routine's draws
+            routine, = admin.random.choices(list(self.weights), list(self.weights.values()))
+            comment(["%s:" % routine.__name__])
+            self.follow(admin, routine)
+        return self.failures
+
+    def run(self):
+        self.twins.create()
+        if self.args.minutes:
+            self.end = time.monotonic() + 60 * self.args.minutes
+        failed = False
+        for count, seed in enumerate(itertools.count(self.args.seed), 1):
+            failures = self.run_seed(seed)
+            print("%sok %d - seed %d, %d steps" % ("not " * bool(failures), count, seed, self.number))
+            comment(failures)
+            failed |= bool(failures)
+            if not self.args.minutes or not self.has_time():
+                break
+        for counter in self.kinds, self.verdicts:
+            comment([", ".join("%s: %d" % pair for pair in counter.most_common())])
+        print("1..%d" % count)
+        return int(failed)
+
+
+def main():
+    parser = mixes.build_parser()
+    parser.description = __doc__
+    parser.add_argument("--seed", type=int, help="the first seed")
+    parser.add_argument("--steps", type=int, default=STEPS, help="a seed begins no routine after so many")
+    parser.add_argument("--minutes", type=float, default=os.environ.get("QUORATE_LONG_MINUTES"),
+                        help="go on with the next seeds for so long")
+    parser.add_argument("--only", default="", metavar="REGEX", help="only the routines with such a name")
+    parser.add_argument("--logs", metavar="FOLDER", help="keep the logs and CIBs of each difference there")
+    parser.add_argument("--lab", default="t-twin", help="how the names of the two labs begin")
+    args = parser.parse_args()
+    if args.seed is None:
+        args.seed = int(time.time()) if args.minutes else SAMPLE
+    run = Run(args)
+    if not run.weights:
+        parser.error("no routine matches; there are: " + " ".join(r.__name__ for r in routines.WEIGHTS))
+    if register.unknown(compare.ALLOWED):
+        parser.error("doc/differences.md lacks " + " ".join(register.unknown(compare.ALLOWED)))
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    try:
+        return run.run()
+    finally:
+        run.twins.down()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
