@@ -4,7 +4,7 @@ noinst_LTLIBRARIES += lrmd/liblrmdclient.la
 lrmd_liblrmdclient_la_SOURCES = \
 	lrmd/client/lrmd_client.c \
 	lrmd/client/lrmd_remote.h \
-	lrmd/client/lrmd_remote_client.c
+	lrmd/client/lrmd_remote_client.c lrmd/client/name_lookup.c lrmd/client/name_lookup.h
 lrmd_liblrmdclient_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
 lrmd_liblrmdclient_la_LIBADD = lrmd/liblrmdevent.la pacemaker/services/libservices.la \
 	pacemaker/common/libremotestream.la $(GNUTLS_LIBS)

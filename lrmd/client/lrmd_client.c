@@ -33,6 +33,8 @@ struct lrmd_client {
     char *node, *server;             /* remote */
     int port;
     remote_client_t *remote;
+    bool greeting;                   /* the reply to the hello of lrmd_connect_async() is due */
+    bool pipelined;
 };
 
 /* ---- events ---- */
@@ -146,6 +148,7 @@ void lrmd_disconnect(lrmd_client_t *client)
     }
     g_free(client->token);
     client->token = NULL;
+    client->greeting = false;
 }
 
 void lrmd_client_free(lrmd_client_t *client)
@@ -172,6 +175,11 @@ void lrmd_set_proxy(lrmd_client_t *client, lrmd_proxy_fn proxy, void *arg)
 {
     client->proxy = proxy;
     client->proxy_arg = arg;
+}
+
+void lrmd_set_pipelined(lrmd_client_t *client)
+{
+    client->pipelined = true;
 }
 
 static xmlNode *hello_request(const lrmd_client_t *client)
@@ -240,27 +248,48 @@ static void on_remote_message(remote_client_t *remote, xmlNode *msg, void *arg)
     handle_message(arg, msg);
 }
 
-static void on_remote_closed(remote_client_t *remote, void *arg)
+static void on_remote_reply(remote_client_t *remote, xmlNode *msg, void *arg)
 {
     lrmd_client_t *client = arg;
+    lrmd_event_t event = {.type = LRMD_EVENT_REPLY, .node = client->node, .xml = msg};
+
+    if (client->greeting) {
+        client->greeting = false;
+        connection_event(client, LRMD_EVENT_CONNECT, accept_hello(client, msg));
+    } else if (client->event != NULL) {
+        client->event(client, &event, client->arg);
+    }
+}
+
+static void on_remote_closed(remote_client_t *remote, int rc, void *arg)
+{
+    lrmd_client_t *client = arg;
+    bool greeting = client->greeting;
 
     g_free(client->token);
     client->token = NULL;
-    connection_event(client, LRMD_EVENT_DISCONNECT, -ENOTCONN);
+    client->greeting = false;
+    connection_event(client, greeting ? LRMD_EVENT_CONNECT : LRMD_EVENT_DISCONNECT,
+                     greeting ? rc : -ENOTCONN);
 }
 
+/* A hello that cannot be sent closes the connection, and that is told. */
 static void on_remote_ready(remote_client_t *remote, int rc, void *arg)
 {
     lrmd_client_t *client = arg;
+    XML_AUTO xmlNode *hello = hello_request(client);
 
-    if (rc == 0) {
-        rc = say_hello(client);
+    if (rc < 0) {
+        connection_event(client, LRMD_EVENT_CONNECT, rc);
+    } else {
+        client->greeting = true;
+        (void)remote_client_ask(remote, hello);
     }
-    connection_event(client, LRMD_EVENT_CONNECT, rc);
 }
 
 static const remote_client_ops_t remote_ops = {
-    .message = on_remote_message, .closed = on_remote_closed, .ready = on_remote_ready,
+    .message = on_remote_message, .reply = on_remote_reply, .closed = on_remote_closed,
+    .ready = on_remote_ready,
 };
 
 static void set_name(lrmd_client_t *client, const char *name)
@@ -314,11 +343,8 @@ int lrmd_connect_async(lrmd_client_t *client, const char *name, unsigned timeout
     lrmd_disconnect(client);
     set_name(client, name);
     client->remote = remote_client_new(client->server, client->port, &remote_ops, client);
-    int rc = remote_client_connect_async(client->remote, timeout_ms != 0 ? timeout_ms : REMOTE_CONNECT_MS);
-    if (rc < 0) {
-        lrmd_disconnect(client);
-    }
-    return rc;
+    remote_client_connect_async(client->remote, timeout_ms != 0 ? timeout_ms : REMOTE_CONNECT_MS);
+    return 0;
 }
 
 /* ---- requests ---- */
@@ -351,6 +377,9 @@ static int call(lrmd_client_t *client, const char *op, const xmlNode *data, unsi
         return -ENOTCONN;
     }
     msg = new_request(client, op, data, timeout_ms, options);
+    if (client->pipelined) {
+        return remote_client_ask(client->remote, msg);
+    }
     int rc = send_and_wait(client, msg, &answer);
     if (rc < 0) {
         log_warn("Executor did not answer %s: %s", op, pcmk_strerror(rc));
@@ -400,21 +429,7 @@ int lrmd_get_rsc_info(lrmd_client_t *client, const char *rsc_id, struct lrmd_rsc
     XML_AUTO xmlNode *reply = NULL;
 
     int rc = call(client, "lrmd_rsc_info", data, 0, LRMD_OPT_NONE, &reply);
-    if (rc < 0) {
-        return rc;
-    }
-    const char *standard = xml_get(reply, "lrmd_class");
-    const char *provider = xml_get(reply, "lrmd_provider");
-    const char *type = xml_get(reply, "lrmd_type");
-    if (standard == NULL || type == NULL || (rsc_class_has_provider(standard) && provider == NULL)) {
-        log_err("Executor gave incomplete information about resource %s", rsc_id);
-        return -EBADMSG;
-    }
-    *info = (struct lrmd_rsc_info){
-        .id = g_strdup(rsc_id), .class = g_strdup(standard), .provider = g_strdup(provider),
-        .type = g_strdup(type),
-    };
-    return 0;
+    return rc < 0 || client->pipelined ? rc : lrmd_rsc_info_read(info, rsc_id, reply);
 }
 
 int lrmd_exec(lrmd_client_t *client, const char *rsc_id, const char *action, const char *user_data,
@@ -504,7 +519,7 @@ int lrmd_get_recurring(lrmd_client_t *client, const char *rsc_id, GPtrArray **li
     int rc = call(client, "lrmd_get_recurring", data, 0, LRMD_OPT_NONE, &reply);
 
     *list = NULL;
-    if (rc < 0) {
+    if (rc < 0 || client->pipelined) {
         return rc;
     }
     *list = g_ptr_array_new_with_free_func(free_recurring);

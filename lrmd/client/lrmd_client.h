@@ -30,6 +30,7 @@ enum lrmd_event_type {
     LRMD_EVENT_CONNECT,    /* end of lrmd_connect_async(): connection_rc */
     LRMD_EVENT_POKE,       /* answer to lrmd_poke() */
     LRMD_EVENT_NEW_CLIENT, /* somebody else connected */
+    LRMD_EVENT_REPLY,      /* xml is the reply to the oldest request of a pipelined client */
 };
 
 /* One event; everything is valid only during the callback. Strings may be NULL.
@@ -82,6 +83,8 @@ int lrmd_connect(lrmd_client_t *client, const char *name, unsigned timeout_ms);
 /* Remote clients: the same without waiting; ends with LRMD_EVENT_CONNECT. Local clients connect at once and
  * get the event before the call returns. */
 int lrmd_connect_async(lrmd_client_t *client, const char *name, unsigned timeout_ms);
+/* A remote client's requests no longer wait: they return 0 and nothing else, and LRMD_EVENT_REPLY follows. */
+void lrmd_set_pipelined(lrmd_client_t *client);
 void lrmd_disconnect(lrmd_client_t *client);               /* no event */
 bool lrmd_connected(const lrmd_client_t *client);
 
@@ -90,6 +93,8 @@ struct lrmd_rsc_info {
     char *id, *class, *provider, *type;                    /* provider NULL when the class has none */
 };
 struct lrmd_rsc_info lrmd_rsc_info_copy(const struct lrmd_rsc_info *info);
+/* From the reply to lrmd_get_rsc_info(); its lrmd_rc, or -EBADMSG. */
+int lrmd_rsc_info_read(struct lrmd_rsc_info *info, const char *rsc_id, const xmlNode *reply);
 void lrmd_rsc_info_clear(struct lrmd_rsc_info *info);      /* frees what it holds */
 
 int lrmd_register_rsc(lrmd_client_t *client, const char *rsc_id, const char *standard, const char *provider,

@@ -2,6 +2,8 @@
 #include "config.h"
 #include "lrmd/client/lrmd_client.h"
 
+#include <errno.h>
+
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/services/agents.h"
@@ -86,4 +88,25 @@ void lrmd_rsc_info_clear(struct lrmd_rsc_info *info)
     g_free(info->provider);
     g_free(info->type);
     *info = (struct lrmd_rsc_info){0};
+}
+
+int lrmd_rsc_info_read(struct lrmd_rsc_info *info, const char *rsc_id, const xmlNode *reply)
+{
+    const char *standard = xml_get(reply, "lrmd_class"), *type = xml_get(reply, "lrmd_type");
+    const char *provider = xml_get(reply, "lrmd_provider");
+    int rc = xml_int_or(reply, "lrmd_rc", -ENOMSG);
+
+    if (rc < 0) {
+        return rc;
+    }
+    if (standard == NULL || type == NULL || (provider == NULL && g_ascii_strcasecmp(standard, "ocf") == 0)) {
+        return -EBADMSG;
+    }
+    *info = (struct lrmd_rsc_info){
+        .id = g_strdup(rsc_id),
+        .class = g_strdup(standard),
+        .provider = g_strdup(provider),
+        .type = g_strdup(type),
+    };
+    return 0;
 }

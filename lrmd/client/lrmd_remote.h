@@ -15,21 +15,24 @@ typedef struct {
 /* Notifications and proxy traffic; freed after. */
     void (*message)(remote_client_t *client, xmlNode *msg,
                     void *arg);
-    void (*closed)(remote_client_t *client, void *arg);
+    void (*reply)(remote_client_t *client, xmlNode *msg, void *arg); /* to remote_client_ask(), in order */
+    void (*closed)(remote_client_t *client, int rc, void *arg);
     void (*ready)(remote_client_t *client, int rc, void *arg); /* end of an asynchronous connection attempt */
 } remote_client_ops_t;
 
 remote_client_t *remote_client_new(const char *server, int port, const remote_client_ops_t *ops, void *arg);
 void remote_client_free(remote_client_t *client);                        /* no callback */
 int remote_client_connect(remote_client_t *client, unsigned timeout_ms); /* waits */
-int remote_client_connect_async(remote_client_t *client, unsigned timeout_ms);
+void remote_client_connect_async(remote_client_t *client, unsigned timeout_ms);
 /* Does anybody listen there? No more than a TCP connection, which the server's other clients do not notice.
  * It is closed before ready() is called. */
-int remote_client_knock_async(remote_client_t *client, unsigned timeout_ms);
+void remote_client_knock_async(remote_client_t *client, unsigned timeout_ms);
 bool remote_client_alive(const remote_client_t *client);
 /* Why TLS failed in the last attempt to connect; NULL: it did not. */
 const char *remote_client_failure(const remote_client_t *client);
-int remote_client_call(remote_client_t *client, const xmlNode *msg, xmlNode **reply);
-int remote_client_send(remote_client_t *client, const xmlNode *msg);     /* the answer is discarded */
+/* Requests: 0 or a negative errno. A connection that owes a reply for 10 s is closed. */
+int remote_client_call(remote_client_t *client, const xmlNode *msg, xmlNode **reply); /* waits */
+int remote_client_ask(remote_client_t *client, const xmlNode *msg);                   /* reply() follows */
+int remote_client_send(remote_client_t *client, const xmlNode *msg);                  /* no reply */
 
 #endif

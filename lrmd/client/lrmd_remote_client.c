@@ -8,18 +8,18 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 #include <glib-unix.h>
 
+#include "lrmd/client/name_lookup.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/tls/tls_session.h"
 #include "pacemaker/common/xml/xml.h"
 
 #define REPLY_TIMEOUT_MS 10000u
-#define SEND_TIMEOUT_MS 10000u
+#define UNSENT_MAX ((size_t)2 * REMOTE_MSG_MAX) /* bytes that wait for a slow reader */
 #define WAITING_MAX 10000u           /* messages kept while a call waits for its reply */
 
 enum phase { PHASE_IDLE, PHASE_TCP, PHASE_TLS, PHASE_READY };
@@ -35,9 +35,11 @@ struct remote_client {
     char *failure;                   /* of TLS, or NULL */
     remote_stream_t stream;
     long long last_id;               /* of our requests */
-    unsigned discard;                /* answers to come that nobody waits for */
+    GQueue asked;                    /* ids of the requests whose replies are to be handed out */
     GQueue waiting;                  /* messages that came during a call */
-    guint source, timer, idle;
+    guint source, writer, idle;
+    guint timer;                     /* for the connection attempt, or for the next reply */
+    name_lookup_t *lookup;
     struct addrinfo *addresses, *address;    /* all, and the one being tried */
     unsigned busy;                   /* callbacks in progress: freeing waits for their end */
     bool freed;
@@ -66,7 +68,9 @@ static void remove_source(guint *source)
 
 static void disconnect(remote_client_t *c)
 {
+    g_clear_pointer(&c->lookup, name_lookup_cancel);
     remove_source(&c->source);
+    remove_source(&c->writer);
     remove_source(&c->timer);
     remove_source(&c->idle);
     remote_stream_clear(&c->stream);
@@ -82,7 +86,7 @@ static void disconnect(remote_client_t *c)
         xml_free(msg);
     }
     c->phase = PHASE_IDLE;
-    c->discard = 0;
+    g_queue_clear(&c->asked);
 }
 
 static void leave(remote_client_t *c)
@@ -113,21 +117,6 @@ const char *remote_client_failure(const remote_client_t *client)
 }
 
 /* ---- connecting ---- */
-
-static int resolve(remote_client_t *c)
-{
-    char port[16];
-    struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
-
-    snprintf(port, sizeof(port), "%d", c->port);
-    int rc = getaddrinfo(c->server, port, &hints, &c->addresses);
-    if (rc != 0) {
-        log_warn("Cannot resolve remote node %s: %s", c->server, gai_strerror(rc));
-        return -EHOSTUNREACH;
-    }
-    c->address = c->addresses;
-    return 0;
-}
 
 /* Begin a TCP connection to the current address; 0 or negative errno. */
 static int open_socket(remote_client_t *c)
@@ -213,12 +202,21 @@ static int advance(remote_client_t *c, bool *writing)
     return 0;
 }
 
-static int begin(remote_client_t *c)
+static void reset(remote_client_t *c)
 {
     disconnect(c);
     g_clear_pointer(&c->failure, g_free);
-    int rc = resolve(c);
-    return rc < 0 ? rc : next_address(c, true);
+}
+
+/* With the result of getaddrinfo(). */
+static int begin(remote_client_t *c, int lookup_rc, struct addrinfo *addresses)
+{
+    if (lookup_rc != 0) {
+        log_warn("Cannot resolve remote node %s: %s", c->server, gai_strerror(lookup_rc));
+        return -EHOSTUNREACH;
+    }
+    c->address = c->addresses = addresses;
+    return next_address(c, true);
 }
 
 /* ---- receiving ---- */
@@ -230,11 +228,35 @@ static bool is_reply(const xmlNode *msg, long long *id)
     return type != NULL && strcmp(type, "reply") == 0 && xml_get_int(msg, "lrmd_remote_msg_id", id) == 0;
 }
 
-static void lost(remote_client_t *c)
+/* The kernel would go on sending after a close, or after our end: a start that was given up could arrive when
+ * the network is back, and the service runs elsewhere. */
+static void discard_on_close(const remote_client_t *c, bool discard)
 {
-    log_info("Connection with remote node %s lost", c->server);
+    struct linger linger = {.l_onoff = discard, .l_linger = 0};
+
+    if (c->fd >= 0) {
+        (void)setsockopt(c->fd, SOL_SOCKET, SO_LINGER, &linger, sizeof(linger));
+    }
+}
+
+static void give_up(remote_client_t *c, int rc)
+{
+    g_free(c->failure);
+    c->failure = g_strdup(remote_stream_refusal(&c->stream));
+    if (!g_queue_is_empty(&c->asked)) {
+        log_warn("Remote node %s did not answer: %s", c->server,
+                 c->failure != NULL ? c->failure : strerror(-rc));
+    }
     disconnect(c);
-    c->ops->closed(c, c->arg);
+}
+
+static void lost(remote_client_t *c, int rc)
+{
+    if (c->phase == PHASE_READY) {
+        give_up(c, rc);
+    }
+    log_info("Connection with remote node %s lost", c->server);
+    c->ops->closed(c, rc, c->arg);
 }
 
 /* Read and keep whole messages. 0 or negative errno. */
@@ -254,6 +276,25 @@ static int collect(remote_client_t *c)
     return error != 0 ? error : rc;
 }
 
+static gboolean on_silence(gpointer data);
+
+/* Replies come in the order of the requests, and each has its own time. */
+static void await_next_reply(remote_client_t *c)
+{
+    bool awaited = !g_queue_is_empty(&c->asked);
+
+    remove_source(&c->timer);
+    discard_on_close(c, awaited);
+    if (awaited) {
+        c->timer = g_timeout_add(REPLY_TIMEOUT_MS, on_silence, c);
+    }
+}
+
+static bool is_awaited(remote_client_t *c, long long id)
+{
+    return !g_queue_is_empty(&c->asked) && GPOINTER_TO_INT(g_queue_peek_head(&c->asked)) == id;
+}
+
 /* Hand out what was kept; stops when the owner disconnects. */
 static void deliver(remote_client_t *c)
 {
@@ -263,13 +304,29 @@ static void deliver(remote_client_t *c)
     while (c->phase == PHASE_READY && (msg = g_queue_pop_head(&c->waiting)) != NULL) {
         if (!is_reply(msg, &id)) {
             c->ops->message(c, msg, c->arg);
-        } else if (c->discard > 0) {
-            c->discard--;
-        } else {
-            log_debug("Late reply %lld of remote node %s", id, c->server);
+        } else if (is_awaited(c, id)) {
+            g_queue_pop_head(&c->asked);
+            await_next_reply(c);
+            c->ops->reply(c, msg, c->arg);
         }
         xml_free(msg);
     }
+}
+
+/* The reply may be there already, if it is this process that was held up. */
+static gboolean on_silence(gpointer data)
+{
+    remote_client_t *c = data;
+    int rc = collect(c);
+
+    c->timer = 0;
+    c->busy++;
+    deliver(c);
+    if (c->phase == PHASE_READY && (rc < 0 || (c->timer == 0 && !g_queue_is_empty(&c->asked)))) {
+        lost(c, rc < 0 ? rc : -ETIMEDOUT);
+    }
+    leave(c);
+    return G_SOURCE_REMOVE;
 }
 
 static gboolean on_idle(gpointer data)
@@ -290,7 +347,7 @@ static gboolean on_idle_lost(gpointer data)
 
     c->idle = 0;
     c->busy++;
-    lost(c);
+    lost(c, -ENOTCONN);
     leave(c);
     return G_SOURCE_REMOVE;
 }
@@ -303,7 +360,7 @@ static gboolean on_readable(gint fd, GIOCondition condition, gpointer data)
     c->busy++;
     deliver(c);
     if (rc < 0 && c->phase == PHASE_READY) {
-        lost(c);                     /* removes this source */
+        lost(c, rc);                 /* removes this source */
     }
     gboolean go_on = c->source != 0 && c->fd == fd;
     leave(c);
@@ -322,9 +379,15 @@ static void attach(remote_client_t *c)
 int remote_client_connect(remote_client_t *client, unsigned timeout_ms)
 {
     gint64 limit = g_get_monotonic_time() + (gint64)timeout_ms * 1000;
+    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
+    g_autofree char *port = g_strdup_printf("%d", client->port);
+    struct addrinfo *addresses = NULL;
     bool writing = true;
-    int rc = begin(client);
 
+    reset(client);
+    int rc = getaddrinfo(client->server, port, &hints, &addresses);
+
+    rc = begin(client, rc, addresses);
     while (rc == 0 && client->phase != PHASE_READY) {
         struct pollfd fd = {.fd = client->fd, .events = writing ? POLLOUT : POLLIN};
         gint64 left = (limit - g_get_monotonic_time()) / 1000;
@@ -385,44 +448,91 @@ static gboolean on_connect_ready(gint fd, GIOCondition condition, gpointer data)
     return G_SOURCE_REMOVE;
 }
 
-int remote_client_connect_async(remote_client_t *client, unsigned timeout_ms)
+static void on_resolved(int lookup_rc, struct addrinfo *addresses, void *arg)
 {
-    int rc = begin(client);
+    remote_client_t *c = arg;
+    int rc = begin(c, lookup_rc, addresses);
 
+    c->lookup = NULL;
     if (rc < 0) {
-        disconnect(client);
-        return rc;
+        finish_connect(c, rc);
+    } else {
+        c->source = g_unix_fd_add(c->fd, G_IO_OUT | G_IO_HUP | G_IO_ERR, on_connect_ready, c);
     }
-    client->source = g_unix_fd_add(client->fd, G_IO_OUT | G_IO_HUP | G_IO_ERR, on_connect_ready, client);
-    client->timer = g_timeout_add(timeout_ms, on_connect_timeout, client);
-    return 0;
 }
 
-int remote_client_knock_async(remote_client_t *client, unsigned timeout_ms)
+void remote_client_connect_async(remote_client_t *client, unsigned timeout_ms)
+{
+    reset(client);
+    client->lookup = name_lookup_start(client->server, client->port, on_resolved, client);
+    client->timer = g_timeout_add(timeout_ms, on_connect_timeout, client);
+}
+
+void remote_client_knock_async(remote_client_t *client, unsigned timeout_ms)
 {
     client->knocking = true;
-    return remote_client_connect_async(client, timeout_ms);
+    remote_client_connect_async(client, timeout_ms);
 }
 
-/* ---- calls ---- */
+/* ---- requests ---- */
 
-static int send_request(remote_client_t *c, const xmlNode *msg)
+/* The owner is told once the caller is done. */
+static void break_off(remote_client_t *c, int rc)
 {
-    if (c->phase != PHASE_READY) {
-        return -ENOTCONN;
+    give_up(c, rc);
+    c->idle = g_idle_add(on_idle_lost, c);
+}
+
+static gboolean on_writable(gint fd, GIOCondition condition, gpointer data)
+{
+    remote_client_t *c = data;
+    int rc = remote_stream_flush(&c->stream);
+
+    if (rc > 0) {
+        return G_SOURCE_CONTINUE;
     }
-    XML_AUTO xmlNode *request = xml_copy(msg);
-    xml_set_int(request, "lrmd_remote_msg_id", ++c->last_id);
-    xml_set(request, "lrmd_remote_msg_type", "request");
-    return remote_stream_send(&c->stream, request, SEND_TIMEOUT_MS);
+    c->writer = 0;
+    if (rc < 0) {
+        break_off(c, rc);
+    }
+    return G_SOURCE_REMOVE;
 }
 
 int remote_client_send(remote_client_t *client, const xmlNode *msg)
 {
-    int rc = send_request(client, msg);
+    if (client->phase != PHASE_READY) {
+        return -ENOTCONN;
+    }
+    XML_AUTO xmlNode *request = xml_copy(msg);
+
+    client->last_id = client->last_id % INT32_MAX + 1;
+    xml_set_int(request, "lrmd_remote_msg_id", client->last_id);
+    xml_set(request, "lrmd_remote_msg_type", "request");
+    int rc = remote_stream_queue(&client->stream, request);
+
+    if (rc < 0) {
+        return rc;
+    }
+    rc = client->stream.queued > UNSENT_MAX ? -ENOBUFS : remote_stream_flush(&client->stream);
+    if (rc < 0) {
+        break_off(client, rc);
+        return -ENOTCONN;
+    }
+    if (rc > 0 && client->writer == 0) {
+        client->writer = g_unix_fd_add(client->fd, G_IO_OUT, on_writable, client);
+    }
+    return 0;
+}
+
+int remote_client_ask(remote_client_t *client, const xmlNode *msg)
+{
+    int rc = remote_client_send(client, msg);
 
     if (rc == 0) {
-        client->discard++;
+        g_queue_push_tail(&client->asked, GINT_TO_POINTER(client->last_id));
+    }
+    if (rc == 0 && client->asked.length == 1) {
+        await_next_reply(client);
     }
     return rc;
 }
@@ -442,46 +552,34 @@ static xmlNode *take_reply(remote_client_t *c, long long wanted)
     return NULL;
 }
 
-/* The kernel would go on sending after a close, or after our end: a start that was given up could arrive when
- * the network is back, and the service runs elsewhere. */
-static void discard_on_close(const remote_client_t *c, bool discard)
-{
-    struct linger linger = {.l_onoff = discard, .l_linger = 0};
-
-    if (c->fd >= 0) {
-        (void)setsockopt(c->fd, SOL_SOCKET, SO_LINGER, &linger, sizeof(linger));
-    }
-}
-
 int remote_client_call(remote_client_t *client, const xmlNode *msg, xmlNode **reply)
 {
     gint64 limit = g_get_monotonic_time() + (gint64)REPLY_TIMEOUT_MS * 1000;
-    int rc;
+    int rc = remote_client_ask(client, msg);
 
-    discard_on_close(client, true);
-    rc = send_request(client, msg);
     *reply = NULL;
+    if (rc < 0) {
+        return rc;
+    }
     while (rc == 0 && (*reply = take_reply(client, client->last_id)) == NULL) {
-        struct pollfd fd = {.fd = client->fd, .events = POLLIN};
+        struct pollfd fd = {.fd = client->fd, .events = POLLIN | (client->stream.queued > 0 ? POLLOUT : 0)};
         gint64 left = (limit - g_get_monotonic_time()) / 1000;
 
         if (left <= 0) {
             rc = -ETIMEDOUT;
         } else if (poll(&fd, 1, (int)left) > 0) {
-            rc = collect(client);
+            rc = remote_stream_flush(&client->stream);
+            rc = rc < 0 ? rc : collect(client);
         }
     }
+    if (rc < 0) {
+        break_off(client, rc);
+        return rc;
+    }
+    g_queue_pop_tail(&client->asked);
+    await_next_reply(client);
     if (!g_queue_is_empty(&client->waiting) && client->idle == 0) {
         client->idle = g_idle_add(on_idle, client);
     }
-    if (rc < 0 && client->phase == PHASE_READY) {
-        g_free(client->failure);
-        client->failure = g_strdup(remote_stream_refusal(&client->stream));
-        log_warn("Remote node %s did not answer: %s", client->server,
-                 client->failure != NULL ? client->failure : strerror(-rc));
-        disconnect(client);          /* a late reply would confuse: start over */
-        client->idle = g_idle_add(on_idle_lost, client);
-    }
-    discard_on_close(client, false);
-    return rc;
+    return 0;
 }

@@ -111,7 +111,8 @@ struct crmd_ops {
     void (*ipc_close)(void *arg);
     bool (*ipc_send)(void *arg, const char *client_id, const xmlNode *msg);  /* false: no such client */
 
-    /* executors; node NULL = the local one */
+    /* Executors. node NULL is the local one, which answers at once. A request to a remote one returns 0 if it
+     * was sent; crmd_remote_reply() then follows for each request in turn, unless the connection ends. */
     int (*exec_connect)(void *arg);
     void (*exec_disconnect)(void *arg);
     int (*exec_rsc_info)(void *arg, const char *node, const char *id, struct lrmd_rsc_info *info);
@@ -122,7 +123,7 @@ struct crmd_ops {
                     unsigned start_delay_ms, GHashTable *params);
     int (*exec_cancel)(void *arg, const char *node, const char *rsc_id, const char *action,
                        unsigned interval_ms);
-    int (*exec_count_recurring)(void *arg, const char *node);       /* or a negative errno */
+    int (*exec_list_recurring)(void *arg, const char *node);        /* remote ones only */
     int (*exec_alert)(void *arg, const char *id, const char *path, unsigned timeout_ms, GHashTable *params);
     void (*metadata)(void *arg, unsigned cookie, const struct lrmd_rsc_info *info); /* crmd_metadata_done() */
     /* remote executors: crmd_remote_connected() answers */
@@ -207,6 +208,7 @@ void crmd_metadata_done(crmd_t *c, unsigned cookie, const char *text);
 void crmd_remote_connected(crmd_t *c, const char *node, const lrmd_event_t *event);
 /* After it has connected: the timeout of its sbd; 0: sbd does not run there; negative: it does not say. */
 void crmd_remote_sbd(crmd_t *c, const char *node, long long sbd_ms);
+void crmd_remote_reply(crmd_t *c, const char *node, const xmlNode *reply);
 void crmd_remote_poked(crmd_t *c, const char *node);
 void crmd_remote_listens(crmd_t *c, const char *node);
 void crmd_remote_new_client(crmd_t *c, const char *node);

@@ -26,6 +26,7 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/executor/executor_private.h \
 	pacemaker/crmd/executor/former.c \
 	pacemaker/crmd/executor/lrm.c \
+	pacemaker/crmd/executor/lrm_calls.c \
 	pacemaker/crmd/executor/lrm_delete.c \
 	pacemaker/crmd/executor/lrm_history.c \
 	pacemaker/crmd/executor/lrm_late.c \
@@ -35,7 +36,11 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/executor/lrm_stale.c \
 	pacemaker/crmd/executor/lrm_waiting.c \
 	pacemaker/crmd/executor/remote.c \
+	pacemaker/crmd/executor/remote.h \
+	pacemaker/crmd/executor/remote_away.c \
 	pacemaker/crmd/executor/remote_hosts.c \
+	pacemaker/crmd/executor/remote_node.c \
+	pacemaker/crmd/executor/remote_state.c \
 	pacemaker/crmd/executor/remote_proxy.c \
 	pacemaker/crmd/executor/watchdog.c \
 	pacemaker/crmd/transition/claims.c \

@@ -26,6 +26,10 @@ void shell_executor_event(lrmd_client_t *client, const lrmd_event_t *event, void
         crmd_remote_new_client(shell->core, event->node);
         return;
     }
+    if (event->type == LRMD_EVENT_REPLY) {
+        crmd_remote_reply(shell->core, event->node, event->xml);
+        return;
+    }
     if (event->type == LRMD_EVENT_POKE && event->node) {
         crmd_remote_poked(shell->core, event->node);
         return;
@@ -114,13 +118,12 @@ static int do_cancel(void *arg, const char *node, const char *rsc_id, const char
     return client ? lrmd_cancel(client, rsc_id, action, interval_ms) : -ENOTCONN;
 }
 
-static int do_count_recurring(void *arg, const char *node)
+static int do_list_recurring(void *arg, const char *node)
 {
     lrmd_client_t *client = client_of(arg, node);
     g_autoptr(GPtrArray) list = NULL;
-    int rc = client ? lrmd_get_recurring(client, NULL, &list) : -ENOTCONN;
 
-    return rc < 0 ? rc : (int)list->len;
+    return client ? lrmd_get_recurring(client, NULL, &list) : -ENOTCONN;
 }
 
 static int do_alert(void *arg, const char *id, const char *path, unsigned timeout_ms, GHashTable *params)
@@ -139,7 +142,7 @@ void shell_exec_ops(struct crmd_ops *ops)
     ops->exec_unregister = do_unregister;
     ops->exec_run = do_run;
     ops->exec_cancel = do_cancel;
-    ops->exec_count_recurring = do_count_recurring;
+    ops->exec_list_recurring = do_list_recurring;
     ops->exec_alert = do_alert;
     ops->metadata = shell_metadata;
 }

@@ -21,17 +21,12 @@ struct remote {
     char *node;
     lrmd_client_t *client;
     remote_client_t *knock;     /* the last attempt to see whether it listens, or NULL */
-    guint idle;                 /* an event to tell later, source id */
-    int rc;
 };
 
 static void remote_free(gpointer data)
 {
     struct remote *remote = data;
 
-    if (remote->idle) {
-        g_source_remove(remote->idle);
-    }
     lrmd_client_free(remote->client);
     if (remote->knock) {
         remote_client_free(remote->knock);
@@ -53,29 +48,24 @@ lrmd_client_t *shell_remote_client(struct shell *shell, const char *node)
     return remote ? remote->client : NULL;
 }
 
-static gboolean tell_failure(gpointer data)
+static struct remote *remote_add(struct shell *shell, const char *node)
 {
-    struct remote *remote = data;
-
-    remote->idle = 0;
-    crmd_remote_connected(remote->shell->core, remote->node, &(lrmd_event_t){.connection_rc = remote->rc});
-    return G_SOURCE_REMOVE;
-}
-
-static void do_connect(void *arg, const char *node, const char *server, int port, unsigned timeout_ms)
-{
-    struct shell *shell = arg;
     struct remote *remote = g_new0(struct remote, 1);
 
     remote->shell = shell;
     remote->node = g_strdup(node);
-    remote->client = lrmd_client_new_remote(node, server, port, shell_executor_event, shell);
-    lrmd_set_proxy(remote->client, on_proxy, remote);
     g_hash_table_replace(shell->remotes, g_strdup(node), remote);
-    remote->rc = lrmd_connect_async(remote->client, "crmd", timeout_ms);
-    if (remote->rc < 0) {
-        remote->idle = g_idle_add(tell_failure, remote);
-    }
+    return remote;
+}
+
+static void do_connect(void *arg, const char *node, const char *server, int port, unsigned timeout_ms)
+{
+    struct remote *remote = remote_add(arg, node);
+
+    remote->client = lrmd_client_new_remote(node, server, port, shell_executor_event, arg);
+    lrmd_set_pipelined(remote->client);
+    lrmd_set_proxy(remote->client, on_proxy, remote);
+    (void)lrmd_connect_async(remote->client, "crmd", timeout_ms);
 }
 
 static void do_disconnect(void *arg, const char *node)
@@ -112,13 +102,13 @@ static void do_knock(void *arg, const char *node, const char *server, int port)
     struct remote *remote = g_hash_table_lookup(shell->remotes, node);
 
     if (remote == NULL) {
-        return;
+        remote = remote_add(shell, node);
     }
     if (remote->knock) {
         remote_client_free(remote->knock);
     }
     remote->knock = remote_client_new(server, port > 0 ? port : LRMD_DEFAULT_PORT, &ops, remote);
-    (void)remote_client_knock_async(remote->knock, KNOCK_TIMEOUT_MS);
+    remote_client_knock_async(remote->knock, KNOCK_TIMEOUT_MS);
 }
 
 static void do_check_watchdog(void *arg, const char *node, const char *timeout)

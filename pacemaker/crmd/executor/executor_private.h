@@ -33,12 +33,21 @@ struct pending_op {
     GHashTable *params;
 };
 
+/* Of a remote executor; see lrm_calls.c. */
+struct exec_calls {
+    GQueue sent;           /* of struct exec_call, not answered yet */
+    GQueue held;           /* requests and results that wait for those answers */
+    GHashTable *resources; /* id -> struct lrmd_rsc_info, or NULL if it lacks that one */
+    int unnumbered; /* counts down: stands for the call id of an operation until the executor tells it */
+};
+
 struct exec_node {
     char *name; /* NULL = local */
     bool connected;
-    GHashTable *history;        /* id -> struct rsc_history */
-    GHashTable *pending;        /* "RSC:CALLID" -> struct pending_op */
-    GHashTable *deletions;      /* reference -> xmlNode request */
+    GHashTable *history;   /* id -> struct rsc_history */
+    GHashTable *pending;   /* "RSC:CALLID" -> struct pending_op */
+    GHashTable *deletions; /* reference -> xmlNode request */
+    struct exec_calls calls;
     struct remote_conn *remote; /* state of a remote node's connection, NULL for the local one */
     bool in_maintenance;        /* remote: last recorded maintenance state */
 };
@@ -59,6 +68,7 @@ struct executor {
     /* remote nodes */
     GHashTable *remotes;         /* node -> struct exec_node */
     GHashTable *remote_hosts;    /* remote node -> the node that holds its connection */
+    struct remotes_away *away;   /* remote_away.c */
     GHashTable *remote_sessions; /* proxy session -> struct proxy_session */
     int remote_call_id;          /* last call id of a connection resource */
     bool check_remotes;          /* their histories, when all writes are answered */
@@ -71,6 +81,7 @@ struct executor {
 struct exec_node *lrm_node_find(struct crmd *c, const char *node);
 void lrm_node_free(struct exec_node *node);
 struct exec_node *lrm_node_add(struct crmd *c, const char *name);
+void lrm_dispatch(struct crmd *c, struct exec_node *node, const xmlNode *msg);
 /* Tell the executor of the resource: 0 or negative errno. */
 int lrm_register(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info);
 /* Find or register the resource of a request: 0 or negative errno. */
@@ -101,6 +112,33 @@ void lrm_direct_ack(struct crmd *c, const char *to_host, const char *to_sys, con
 bool op_failed(int rc, int status, int target_rc);
 int event_target_rc(const char *key);
 
+/* ---- lrm_calls.c ---- */
+struct exec_call;
+/* rc: the executor's, or -ENOTCONN without a reply. */
+typedef void (*exec_reply_fn)(struct crmd *c, struct exec_node *node, const struct exec_call *call, int rc,
+                              const xmlNode *reply);
+/* What happens when a remote executor has replied; any member may be NULL. */
+struct exec_call {
+    exec_reply_fn then;
+    const char *rsc_id, *key;
+    const xmlNode *request;
+};
+void exec_calls_init(struct exec_calls *calls);
+void exec_calls_clear(struct exec_calls *calls);
+void exec_calls_end(struct crmd *c, struct exec_node *node); /* its connection has ended */
+bool exec_is_busy(const struct exec_node *node);             /* it owes a reply */
+/* True if the request or the result has to wait, and comes back by lrm_dispatch() or lrm_handle_result(). */
+bool exec_holds(struct crmd *c, struct exec_node *node, const xmlNode *request, const lrmd_event_t *result);
+void exec_foreach_held(struct exec_node *node, void (*fn)(const xmlNode *request, void *arg), void *arg);
+int exec_rsc_info(struct crmd *c, struct exec_node *node, const char *rsc_id, struct lrmd_rsc_info *info);
+/* These return the local executor's answer. For a remote one 0 means that call->then follows. */
+int exec_register(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info);
+int exec_unregister(struct crmd *c, struct exec_node *node, const struct exec_call *call);
+int exec_run(struct crmd *c, struct exec_node *node, const lrmd_event_t *op, const struct exec_call *call);
+int exec_cancel(struct crmd *c, struct exec_node *node, const struct pending_op *op,
+                const struct exec_call *call);
+void exec_list_recurring(struct crmd *c, struct exec_node *node, exec_reply_fn then);
+
 /* ---- lrm_waiting.c ---- */
 struct lrm_waiting {
     char *node;   /* NULL = local */
@@ -125,8 +163,8 @@ typedef void (*lrm_configured_fn)(struct crmd *c, struct exec_node *node, const 
 void lrm_ask_configured(struct crmd *c, struct exec_node *node, lrm_configured_fn then);
 bool lrm_may_be_left(const struct rsc_history *history);
 bool lrm_is_orphan(const struct exec_node *node, const char *rsc_id, const xmlNode *resources);
-/* Its failure is forgotten; the answer of its agent becomes its history. 0 or negative errno. */
-int lrm_probe_orphan(struct crmd *c, struct exec_node *node, const char *rsc_id);
+/* Its failure is forgotten; the answer of its agent becomes its history. */
+void lrm_probe_orphan(struct crmd *c, struct exec_node *node, const char *rsc_id);
 
 /* ---- lrm_late.c ---- */
 void lrm_late_end(struct crmd *c);
@@ -177,6 +215,7 @@ int remote_exec(struct crmd *c, const char *rsc_id, const char *action, const ch
 int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsigned interval_ms);
 void remote_clear(struct crmd *c);
 void remote_lost(struct crmd *c, const char *node);
+void remote_answered(struct crmd *c, struct exec_node *node); /* it may owe no more replies */
 void remote_still_lost(struct crmd *c, const char *name);
 void remote_leaves(struct crmd *c, const char *node); /* it asks to be shut down */
 bool remote_is_guest(struct crmd *c, const char *name);
@@ -185,6 +224,14 @@ bool remote_inherits(const struct exec_node *node, const xmlNode *state);
 bool remote_ignores_results(const struct exec_node *node);
 void proxy_clear(struct crmd *c);
 void proxy_close_node(struct crmd *c, const char *node);
+
+/* ---- remote_away.c ---- */
+struct remotes_away *remotes_away_new(void);
+void remotes_away_free(struct crmd *c, struct remotes_away *away);
+/* This node had the connection when the remote node left in order. */
+void remote_await(struct crmd *c, const char *node, const char *server, int port);
+void remote_await_no_more(struct crmd *c, const char *node);
+bool remote_away_timer(struct crmd *c, unsigned id);
 
 /* ---- remote_hosts.c ---- */
 /* Was the node's former host lost, and has its executor, of that uptime, run since well before? */

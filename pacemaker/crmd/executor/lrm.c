@@ -14,6 +14,7 @@ static struct exec_node *exec_node_new(const char *name)
     node->history = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, history_free);
     node->pending = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, pending_free);
     node->deletions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)xml_free);
+    exec_calls_init(&node->calls);
     return node;
 }
 
@@ -22,6 +23,7 @@ void lrm_node_free(struct exec_node *node)
     g_hash_table_destroy(node->history);
     g_hash_table_destroy(node->pending);
     g_hash_table_destroy(node->deletions);
+    exec_calls_clear(&node->calls);
     g_free(node->name);
     g_free(node);
 }
@@ -34,6 +36,7 @@ void lrm_init(struct crmd *c, lrm_answer_fn answer)
     c->lrm->local = exec_node_new(NULL);
     c->lrm->remotes = name_table((GDestroyNotify)lrm_node_free);
     c->lrm->remote_hosts = name_table(g_free);
+    c->lrm->away = remotes_away_new();
     c->lrm->metadata = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, metadata_free);
     c->lrm->waiting = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, lrm_waiting_free);
 }
@@ -41,6 +44,7 @@ void lrm_init(struct crmd *c, lrm_answer_fn answer)
 void lrm_clear(struct crmd *c)
 {
     remote_clear(c);
+    remotes_away_free(c, c->lrm->away);
     lrm_late_end(c);
     alerts_clear(c);
     watchdog_free(c->lrm->watchdog);
@@ -86,12 +90,12 @@ static int rsc_lookup(struct crmd *c, struct exec_node *node, const char *id, st
         };
         return 0;
     }
-    return c->ops.exec_rsc_info(c->arg, node->name, id, info);
+    return exec_rsc_info(c, node, id, info);
 }
 
 int lrm_register(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info)
 {
-    return remote_agent(info) ? remote_register(c, info) : c->ops.exec_register(c->arg, node->name, info);
+    return remote_agent(info) ? remote_register(c, info) : exec_register(c, node, info);
 }
 
 /* What the request says about its resource. */
@@ -299,7 +303,7 @@ struct cancel_data {
     struct crmd *c;
     struct exec_node *node;
     const char *rsc_id, *key;
-    bool remove;
+    const xmlNode *request;
     bool in_progress;
 };
 
@@ -308,12 +312,33 @@ static char *pending_key(const char *rsc_id, int call_id)
     return g_strdup_printf("%s:%d", rsc_id, call_id);
 }
 
-/* Ask for the cancellation of one pending operation; false when there was nothing left to cancel. */
-static bool cancel_pending(struct crmd *c, struct exec_node *node, struct pending_op *pending, bool remove)
+static gboolean is_cancelled(gpointer id, gpointer value, gpointer op_key)
+{
+    const struct pending_op *pending = value;
+
+    return pending->cancelled && same_text(pending->op_key, op_key);
+}
+
+/* A remote executor had nothing to cancel, so no result will tell the DC. */
+static void cancel_answered(struct crmd *c, struct exec_node *node, const struct exec_call *call, int rc,
+                            const xmlNode *reply)
+{
+    if (rc != 0) {
+        g_hash_table_foreach_remove(node->pending, is_cancelled, (gpointer)call->key);
+    }
+    if (rc != 0 && call->request) {
+        lrm_dispatch(c, node, call->request);
+    }
+}
+
+/* Ask for the cancellation of one pending operation; false when there was nothing left to cancel.
+ * request: the DC's, if it wants the operation removed from the history. */
+static bool cancel_pending(struct crmd *c, struct exec_node *node, struct pending_op *pending,
+                           const xmlNode *request)
 {
     int rc;
 
-    pending->remove = pending->remove || remove;
+    pending->remove = pending->remove || request != NULL;
     if (pending->cancelled) {
         return true;
     }
@@ -321,7 +346,8 @@ static bool cancel_pending(struct crmd *c, struct exec_node *node, struct pendin
     if (remote_is_connection(c, pending->info.id)) {
         rc = remote_cancel(c, pending->info.id, pending->op_type, pending->interval_ms);
     } else {
-        rc = c->ops.exec_cancel(c->arg, node->name, pending->info.id, pending->op_type, pending->interval_ms);
+        rc = exec_cancel(c, node, pending,
+                         &(struct exec_call){cancel_answered, .key = pending->op_key, .request = request});
     }
     if (rc == 0) {
         log_debug("Op %d for %s (%s): cancelled", pending->call_id, pending->info.id, pending->op_key);
@@ -341,7 +367,7 @@ static gboolean cancel_matching(gpointer id, gpointer value, gpointer data)
         || (cancel->key && !same_text(pending->op_key, cancel->key))) {
         return FALSE;
     }
-    if (cancel_pending(cancel->c, cancel->node, pending, cancel->remove)) {
+    if (cancel_pending(cancel->c, cancel->node, pending, cancel->request)) {
         cancel->in_progress = true;
         return FALSE;
     }
@@ -350,9 +376,9 @@ static gboolean cancel_matching(gpointer id, gpointer value, gpointer data)
 
 /* Cancel recurring operations of a resource: one key, or all. */
 static bool cancel_recurring(struct crmd *c, struct exec_node *node, const char *rsc_id, const char *key,
-                             bool remove)
+                             const xmlNode *request)
 {
-    struct cancel_data cancel = {c, node, rsc_id, key, remove, false};
+    struct cancel_data cancel = {c, node, rsc_id, key, request, false};
 
     g_hash_table_foreach_remove(node->pending, cancel_matching, &cancel);
     return cancel.in_progress;
@@ -410,12 +436,12 @@ static void do_cancel(struct crmd *c, struct exec_node *node, const xmlNode *msg
     key = op_key_text(info->id, task, interval_ms);
     log_debug("The DC requested that op %s be cancelled (call %d)", key, call_id);
     if (call_id <= 0) {
-        in_progress = cancel_recurring(c, node, info->id, key, true);
+        in_progress = cancel_recurring(c, node, info->id, key, msg);
     } else {
         char *id = pending_key(info->id, call_id);
         struct pending_op *pending = g_hash_table_lookup(node->pending, id);
 
-        in_progress = pending && cancel_pending(c, node, pending, true);
+        in_progress = pending && cancel_pending(c, node, pending, msg);
         if (pending && !in_progress) {
             g_hash_table_remove(node->pending, id);
         }
@@ -466,17 +492,6 @@ static const char *refusal(struct crmd *c, const struct exec_node *node, const x
     return lrm_lacks_witnesses(c, msg) ? "Nodes have left that may not know of it" : NULL;
 }
 
-static int run(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
-               const lrmd_event_t *event)
-{
-    if (remote_agent(info)) {
-        return remote_exec(c, info->id, event->op_type, event->user_data, event->interval_ms,
-                           event->timeout_ms, event->start_delay_ms, event->params);
-    }
-    return c->ops.exec_run(c->arg, node->name, info->id, event->op_type, event->user_data, event->interval_ms,
-                           event->timeout_ms, event->start_delay_ms, event->params);
-}
-
 static struct pending_op *remember_pending(struct crmd *c, struct exec_node *node,
                                            const struct lrmd_rsc_info *info, const lrmd_event_t *event,
                                            int call_id, const char *lock)
@@ -520,13 +535,89 @@ static long long request_time(const xmlNode *msg)
     return found ? MAX(strtoll(found + strlen(sender), NULL, 10), 0) : 0;
 }
 
+/* Nobody waits for the first result of a monitor whose start is delayed that long. */
+static void confirm_if_delayed(struct crmd *c, struct exec_node *node, const xmlNode *msg,
+                               const struct pending_op *pending)
+{
+    const struct lrmd_rsc_info *info = &pending->info;
+    unsigned delay_ms = param_ms(pending->params, "CRM_meta_start_delay");
+    lrmd_event_t ack;
+
+    if (pending->interval_ms == 0 || delay_ms <= MAX_START_DELAY_MS) {
+        return;
+    }
+    event_of_request(c, node, message_data(msg), info->id, info->class, pending->op_type, &ack);
+    ack.rc = event_target_rc(ack.user_data);
+    ack.status = EXEC_DONE;
+    ack.call_id = pending->call_id;
+    lrm_direct_ack(c, NULL, NULL, info, &ack);
+    g_hash_table_unref(ack.params);
+}
+
+static void not_begun(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id, int rc)
+{
+    log_err("Could not initiate %s action for resource %s on %s: %s", xml_get(message_data(msg), "operation"),
+            rsc_id, text_or(node->name, c->name), pcmk_strerror(rc));
+    lrm_fake_result(c, node, msg, OCF_UNKNOWN_ERROR, EXEC_NOT_CONNECTED, pcmk_strerror(rc));
+}
+
+/* A former host of the connection may have had the resource removed, at the last moment. */
+static void run_again(struct crmd *c, struct exec_node *node, const xmlNode *msg,
+                      const struct lrmd_rsc_info *info)
+{
+    xmlNode *again XML_AUTO = xml_copy(msg);
+
+    xml_set_bool(again, "again", true);
+    lrm_register(c, node, info);
+    lrm_execute(c, node, again, info, true);
+}
+
+/* rc is the call id that a remote executor has given the operation. */
+static void run_answered(struct crmd *c, struct exec_node *node, const struct exec_call *call, int rc,
+                         const xmlNode *reply)
+{
+    struct pending_op *pending = NULL;
+    g_autofree char *key = NULL;
+
+    g_hash_table_steal_extended(node->pending, call->key, (gpointer *)&key, (gpointer *)&pending);
+    if (rc > 0 && pending) {
+        pending->call_id = rc;
+        g_hash_table_replace(node->pending, pending_key(call->rsc_id, rc), pending);
+        confirm_if_delayed(c, node, call->request, pending);
+        return;
+    }
+    if (rc == -ENODEV && pending && !xml_get_true(call->request, "again")) {
+        run_again(c, node, call->request, &pending->info);
+    } else if (rc <= 0 && !remote_ignores_results(node)) {
+        not_begun(c, node, call->request, call->rsc_id, rc);
+    }
+    g_clear_pointer(&pending, pending_free);
+}
+
+/* 0 or a negative errno. On a remote node *call_id is negative until run_answered(). */
+static int run(struct crmd *c, struct exec_node *node, const xmlNode *msg, const struct lrmd_rsc_info *info,
+               const lrmd_event_t *event, int *call_id)
+{
+    if (remote_agent(info)) {
+        *call_id = remote_exec(c, info->id, event->op_type, event->user_data, event->interval_ms,
+                               event->timeout_ms, event->start_delay_ms, event->params);
+    } else if (node->name == NULL) {
+        *call_id = exec_run(c, node, event, NULL);
+    } else {
+        *call_id = node->calls.unnumbered = exec_is_busy(node) ? node->calls.unnumbered - 1 : -1;
+        g_autofree char *key = pending_key(info->id, *call_id);
+
+        return exec_run(c, node, event, &(struct exec_call){run_answered, info->id, key, msg});
+    }
+    return *call_id > 0 ? 0 : *call_id < 0 ? *call_id : -EIO;
+}
+
 static void start_operation(struct crmd *c, struct exec_node *node, const xmlNode *msg,
                             const struct lrmd_rsc_info *info, lrmd_event_t *event)
 {
     bool recorded = record_pending(node, event), later = recorded && may_record_later(event);
-    const xmlNode *data = message_data(msg);
     struct pending_op *pending;
-    int call_id;
+    int call_id, rc;
 
     if (recorded && !later && !must_be_known(node, event)) {
         event->run_time = event->rcchange_time = c->ops.wall(c->arg);
@@ -535,35 +626,28 @@ static void start_operation(struct crmd *c, struct exec_node *node, const xmlNod
     if (event->interval_ms > 0) {
         char *key = op_key_text(info->id, event->op_type, event->interval_ms);
 
-        cancel_recurring(c, node, info->id, key, false);
+        cancel_recurring(c, node, info->id, key, NULL);
         g_free(key);
     }
-    call_id = run(c, node, info, event);
-    if (!remote_agent(info) && ends_with_executor(c, node, call_id)) {
+    rc = run(c, node, msg, info, event, &call_id);
+    if (!remote_agent(info) && ends_with_executor(c, node, rc)) {
         return;
     }
-    if (call_id <= 0) {
-        log_err("Could not initiate %s action for resource %s on %s: %s", event->op_type, info->id,
-                text_or(node->name, c->name), pcmk_strerror(call_id));
-        lrm_fake_result(c, node, msg, OCF_UNKNOWN_ERROR, EXEC_NOT_CONNECTED, pcmk_strerror(call_id));
+    if (rc < 0) {
+        not_begun(c, node, msg, info->id, rc);
         if (node == c->lrm->local && !remote_agent(info)) {
             FSA_INTERNAL(c, I_FAIL);
         }
         return;
     }
-    pending = remember_pending(c, node, info, event, call_id, xml_get(data, "shutdown-lock"));
+    pending = remember_pending(c, node, info, event, call_id, xml_get(message_data(msg), "shutdown-lock"));
     pending->request_time = request_time(msg);
     if (later) {
         pending->unrecorded = 2;
         fsa_timer_run(c, CRMD_TIMER_RECORD);
     }
-    if (event->interval_ms > 0 && event->start_delay_ms > MAX_START_DELAY_MS) {
-        lrmd_event_t ack = *event;
-
-        ack.rc = event_target_rc(event->user_data);
-        ack.status = EXEC_DONE;
-        ack.call_id = call_id;
-        lrm_direct_ack(c, NULL, NULL, info, &ack);
+    if (call_id > 0) {
+        confirm_if_delayed(c, node, msg, pending);
     }
 }
 
@@ -620,7 +704,7 @@ void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, con
     } else {
         if (event.interval_ms == 0 && !same_text(op, "monitor") && !same_text(op, "notify")
             && !(same_text(op, "migrate_to") && remote_agent(info))) {
-            cancel_recurring(c, node, info->id, NULL, false);
+            cancel_recurring(c, node, info->id, NULL, NULL);
         }
         log_notice("Requesting local execution of %s operation for %s on %s | transition_key=%s op_key=%s",
                    op, info->id, text_or(node->name, c->name), text_or(event.user_data, ""), key);
@@ -680,23 +764,40 @@ static void tell_started(struct crmd *c, struct exec_node *node, const struct pe
     fn(c, &pending->info, &event, arg);
 }
 
-static void tell_waiting(struct crmd *c, struct exec_node *node, const struct lrm_waiting *waiting,
-                         lrm_pending_fn fn, void *arg)
+struct listener {
+    struct crmd *c;
+    struct exec_node *node;
+    lrm_pending_fn fn;
+    void *arg;
+};
+
+static void tell_waiting(const struct listener *to, const xmlNode *msg, const struct lrmd_rsc_info *info)
 {
-    const xmlNode *data = message_data(waiting->msg);
+    const xmlNode *data = message_data(msg);
     const char *op = xml_get(data, "operation");
     lrmd_event_t event;
 
-    event_of_request(c, node, data, waiting->info.id, waiting->info.class, op, &event);
+    event_of_request(to->c, to->node, data, info->id, info->class, op, &event);
     if (changes_state(op, event.interval_ms)) {
-        event.run_time = event.rcchange_time = c->ops.wall(c->arg);
-        fn(c, &waiting->info, &event, arg);
+        event.run_time = event.rcchange_time = to->c->ops.wall(to->c->arg);
+        to->fn(to->c, info, &event, to->arg);
     }
     g_hash_table_unref(event.params);
 }
 
+static void tell_held(const xmlNode *msg, void *listener)
+{
+    struct lrmd_rsc_info info = {0};
+
+    if (same_text(xml_get(msg, "crm_task"), "lrm_invoke") && info_of_request(message_data(msg), &info)) {
+        tell_waiting(listener, msg, &info);
+    }
+    lrmd_rsc_info_clear(&info);
+}
+
 void lrm_foreach_pending(struct crmd *c, struct exec_node *node, lrm_pending_fn fn, void *arg)
 {
+    struct listener listener = {c, node, fn, arg};
     GHashTableIter iter;
     gpointer value;
 
@@ -710,10 +811,13 @@ void lrm_foreach_pending(struct crmd *c, struct exec_node *node, lrm_pending_fn 
     }
     g_hash_table_iter_init(&iter, c->lrm->waiting);
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        if (same_text(((struct lrm_waiting *)value)->node, node->name)) {
-            tell_waiting(c, node, value, fn, arg);
+        const struct lrm_waiting *waiting = value;
+
+        if (same_text(waiting->node, node->name)) {
+            tell_waiting(&listener, waiting->msg, &waiting->info);
         }
     }
+    exec_foreach_held(node, tell_held, &listener);
 }
 
 static void record(struct crmd *c, const struct lrmd_rsc_info *info, const lrmd_event_t *event,
@@ -808,18 +912,26 @@ static void no_such_node(struct crmd *c, const xmlNode *msg, const char *target)
 
 void lrm_invoke(struct crmd *c, const xmlNode *msg)
 {
+    const char *target = xml_get(message_data(msg), "on_node");
+    struct exec_node *node = lrm_node_find(c, target);
+
+    if (node == NULL) {
+        no_such_node(c, msg, target);
+    } else if (!exec_holds(c, node, msg, NULL)) {
+        lrm_dispatch(c, node, msg);
+    }
+}
+
+void lrm_dispatch(struct crmd *c, struct exec_node *node, const xmlNode *msg)
+{
     const xmlNode *data = message_data(msg);
     const char *task = xml_get(msg, "crm_task");
-    const char *target = xml_get(data, "on_node");
     const char *op = xml_get(data, "operation");
-    struct exec_node *node = lrm_node_find(c, target);
 
     if (same_text(task, "lrm_delete")) {
         op = "delete";
     }
-    if (node == NULL) {
-        no_such_node(c, msg, target);
-    } else if (same_text(task, "lrm_refresh")) {
+    if (same_text(task, "lrm_refresh")) {
         log_debug("Ignoring obsolete refresh request");
     } else if (same_text(task, "lrm_fail")) {
         lrm_fail(c, node, msg);

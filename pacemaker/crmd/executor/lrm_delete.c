@@ -76,18 +76,12 @@ void lrm_resource_deleted(struct crmd *c, struct exec_node *node, const char *rs
     answer_waiting(c, node, rsc_id);
 }
 
-static void unregister(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id)
+static void unregistered(struct crmd *c, struct exec_node *node, const struct exec_call *call, int rc,
+                         const xmlNode *reply)
 {
-    const char *user = xml_get(msg, "crm_user");
-    int rc = 0;
+    const xmlNode *msg = call->request;
+    const char *rsc_id = call->rsc_id, *user = xml_get(msg, "crm_user");
 
-    if (remote_is_connection(c, rsc_id)) {
-        if (from_engine(msg)) {
-            remote_unregister(c, rsc_id);
-        }
-    } else if (node->connected) {
-        rc = c->ops.exec_unregister(c->arg, node->name, rsc_id);
-    }
     if (rc == -EINPROGRESS) {
         const char *reference = xml_get(msg, "reference");
 
@@ -103,6 +97,24 @@ static void unregister(struct crmd *c, struct exec_node *node, const xmlNode *ms
     forget_resource(c, node, rsc_id, privileged_user(user) ? NULL : user);
     answer(c, node, msg, rsc_id, 0);
     answer_waiting(c, node, rsc_id);
+}
+
+static void unregister(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *rsc_id)
+{
+    const struct exec_call call = {unregistered, rsc_id, .request = msg};
+    int rc = 0;
+
+    if (remote_is_connection(c, rsc_id)) {
+        if (from_engine(msg)) {
+            remote_unregister(c, rsc_id);
+        }
+    } else if (node->connected) {
+        rc = exec_unregister(c, node, &call);
+        if (rc == 0 && node->name) {
+            return;
+        }
+    }
+    unregistered(c, node, &call, rc, NULL);
 }
 
 struct checked_delete {
@@ -254,7 +266,7 @@ static void reprobe_resources(struct crmd *c, struct exec_node *node, const xmlN
                 continue;
             }
             if (node->connected) {
-                c->ops.exec_unregister(c->arg, node->name, rsc_id);
+                exec_unregister(c, node, &(struct exec_call){.rsc_id = rsc_id});
             }
             forget_resource(c, node, rsc_id, NULL);
         } else {

@@ -89,12 +89,11 @@ static gboolean copy_param(gpointer name, gpointer value, gpointer params)
     return FALSE;
 }
 
-int lrm_probe_orphan(struct crmd *c, struct exec_node *node, const char *rsc_id)
+void lrm_probe_orphan(struct crmd *c, struct exec_node *node, const char *rsc_id)
 {
     struct rsc_history *history = g_hash_table_lookup(node->history, rsc_id);
     GHashTable *params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     unsigned timeout_ms = history_latest(history)->timeout_ms;
-    int call_id;
 
     log_notice("Asking whether %s still runs on %s, for it is not configured any more", rsc_id,
                text_or(node->name, c->name));
@@ -103,8 +102,12 @@ int lrm_probe_orphan(struct crmd *c, struct exec_node *node, const char *rsc_id)
     }
     g_hash_table_replace(params, g_strdup("crm_feature_set"), g_strdup(CRM_FEATURE_SET));
     history_drop_failure(history);
-    call_id = c->ops.exec_run(c->arg, node->name, rsc_id, "monitor", PROBE_KEY, 0,
-                              timeout_ms ? timeout_ms : PROBE_TIMEOUT_MS, 0, params);
+    exec_run(c, node,
+             &(lrmd_event_t){.rsc_id = rsc_id,
+                             .op_type = "monitor",
+                             .user_data = PROBE_KEY,
+                             .params = params,
+                             .timeout_ms = timeout_ms ? timeout_ms : PROBE_TIMEOUT_MS},
+             &(struct exec_call){0});
     g_hash_table_unref(params);
-    return call_id > 0 ? 0 : call_id < 0 ? call_id : -EIO;
 }

@@ -203,7 +203,7 @@ static bool find_info(struct crmd *c, struct exec_node *node, const char *rsc_id
         *info = lrmd_rsc_info_copy(&history->info);
         return true;
     }
-    return node->connected && c->ops.exec_rsc_info(c->arg, node->name, rsc_id, info) == 0;
+    return node->connected && exec_rsc_info(c, node, rsc_id, info) == 0;
 }
 
 /* A result keeps the executor's time, so that the results of one monitor are ordered by one clock. The
@@ -286,10 +286,9 @@ void crmd_exec_result(crmd_t *c, const lrmd_event_t *event)
                  event->rsc_id);
         return;
     }
-    if (remote_ignores_results(node)) {
-        return;
+    if (!remote_ignores_results(node) && !exec_holds(c, node, NULL, event)) {
+        lrm_handle_result(c, node, event, NULL);
     }
-    lrm_handle_result(c, node, event, NULL);
 }
 
 /* ---- stopping ---- */
@@ -346,7 +345,7 @@ static void cancel_all_recurring(struct crmd *c, struct exec_node *node)
         }
         if (!pending->cancelled) {
             pending->cancelled = true;
-            c->ops.exec_cancel(c->arg, node->name, pending->info.id, pending->op_type, pending->interval_ms);
+            exec_cancel(c, node, pending, &(struct exec_call){0});
         }
         g_hash_table_iter_remove(&iter);
     }

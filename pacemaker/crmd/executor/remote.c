@@ -1,14 +1,11 @@
 /* Connections to remote nodes, run as resources of the pseudo agent ocf:pacemaker:remote: its operations and
- * what they mean for the node behind the connection (controller.md §5.13). */
-#include "pacemaker/crmd/executor/executor_private.h"
+ * the events of a connection (controller.md §5.13). */
+#include "pacemaker/crmd/executor/remote.h"
 
 #define CONNECT_TIMEOUT_MS 10000u
 #define MIN_RETRY_LEFT_MS 3000
 #define RETRY_DELAY_MS 1000u
 #define SOON_MS 1u
-#define KNOCK_MS 5000u
-
-enum takeover { TAKEOVER_NONE, TAKEOVER_EXPECTED, TAKEOVER_COMPLETE };
 
 /* One operation of the pseudo agent. */
 struct remote_cmd {
@@ -19,31 +16,8 @@ struct remote_cmd {
     bool reported;              /* a success of this recurring monitor was told already */
     long long told_at;          /* wall seconds of that success, 0 = none */
     unsigned timer;             /* start delay or interval, 0 = none */
+    struct remote_end end;      /* of a stop */
     GHashTable *params;
-};
-
-struct remote_conn {
-    char *rsc_id;
-    GList *queue, *recurring, *done;    /* of struct remote_cmd: waiting; between runs; results to report */
-    struct remote_cmd *current;
-    unsigned timer;             /* of the current command: retry, answer or takeover; 0 = none */
-    unsigned wakeup;            /* soon: report results, take the next command */
-    enum takeover takeover;
-    bool active;                /* the connection is meant to be up */
-    bool retrying;
-    bool taken_over;            /* from another host, with the history that the CIB had */
-    bool guest;                 /* the node lives in a resource of the cluster */
-    bool dropped;               /* it ended without being asked to */
-    bool closed;                /* its last stop found a machine still connected, with nothing to do */
-    int failed_call;            /* of a recurring monitor whose failure is the latest result; 0 = none */
-    bool leaving;               /* its node asked to be shut down */
-    unsigned knock;             /* until somebody listens there again; 0 = none */
-    char *server;               /* of the last start */
-    int port;
-    char *life;                 /* of the executor there; NULL = unknown */
-    char *last_life;            /* ... that the CIB has its node's attributes from */
-    char *start_state;          /* what that executor asks for; NULL = nothing */
-    long long uptime_s;         /* ... and how long it had run when it was connected; 0 = unknown */
 };
 
 bool remote_agent(const struct lrmd_rsc_info *info)
@@ -57,7 +31,7 @@ bool remote_is_connection(struct crmd *c, const char *rsc_id)
     return rsc_id && g_hash_table_contains(c->lrm->remotes, rsc_id);
 }
 
-static struct exec_node *remote_find(struct crmd *c, const char *name)
+struct exec_node *remote_find(struct crmd *c, const char *name)
 {
     return name ? g_hash_table_lookup(c->lrm->remotes, name) : NULL;
 }
@@ -112,7 +86,6 @@ static void conn_free(struct crmd *c, struct remote_conn *conn)
 {
     disarm(c, &conn->timer);
     disarm(c, &conn->wakeup);
-    disarm(c, &conn->knock);
     drop_list(c, &conn->queue);
     drop_list(c, &conn->recurring);
     drop_list(c, &conn->done);
@@ -125,6 +98,17 @@ static void conn_free(struct crmd *c, struct remote_conn *conn)
     g_free(conn->last_life);
     g_free(conn->start_state);
     g_free(conn);
+}
+
+/* The connection ends, if there is one, and what the executor has not answered fails. */
+static void hang_up(struct crmd *c, struct exec_node *node, enum remote_event event)
+{
+    if (node->connected) {
+        node->connected = false;
+        c->ops.remote_disconnect(c->arg, node->name);
+    }
+    remote_step(node, event);
+    exec_calls_end(c, node);
 }
 
 /* ---- life of a connection resource ---- */
@@ -154,6 +138,8 @@ void remote_unregister(struct crmd *c, const char *rsc_id)
     struct exec_node *node = remote_find(c, rsc_id);
 
     if (node) {
+        hang_up(c, node, REMOTE_REMOVED);
+        remote_await_no_more(c, rsc_id);
         remote_remove(c, node);
         g_hash_table_remove(c->lrm->remotes, rsc_id);
     }
@@ -172,209 +158,7 @@ void remote_clear(struct crmd *c)
     proxy_clear(c);
 }
 
-/* ---- the node behind it ---- */
-
-/* It goes to all nodes, which note the host, but is for the DC: the others of Pacemaker 2.1.5 would log an
- * error. */
-static void tell_dc(struct crmd *c, const char *node, bool up)
-{
-    xmlNode *msg XML_AUTO = NULL;
-
-    if (c->dc == NULL) {
-        log_warn("No DC to tell that remote node %s is %s", node, up ? "up" : "down");
-        return;
-    }
-    msg = message_request("remote_state", NULL, NULL, SYS_DC, SYS_CRMD, NULL);
-    xml_set(msg, "id", node);
-    xml_set_bool(msg, "in_ccm", up);
-    xml_set(msg, "connection_host", up ? c->name : NULL);
-    c->ops.cluster_send(c->arg, NULL, CMSG_CRMD, msg);
-}
-
-/* What is NULL stays as it is. */
-static void write_remote_state(struct crmd *c, const char *name, const char *fenced, const char *life,
-                               const char *in_use)
-{
-    xmlNode *status XML_AUTO = xml_new("status");
-    xmlNode *state = node_state_add(c, status, peers_get_remote(c->peers, name), UPDATE_CLUSTER, __func__);
-
-    if (state) {
-        xml_set(state, "node_fenced", fenced);
-        xml_set(state, "executor_life", life);
-        xml_set(state, "in_use", in_use);
-        core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE, NULL, NULL,
-                      NULL);
-    }
-}
-
-static void set_remote_state(struct crmd *c, const char *name, enum peer_state state)
-{
-    peers_set_state(c->peers, peers_get_remote(c->peers, name), state, 0, c->ops.wall(c->arg));
-}
-
-/* Is it the executor that the node's attributes came from? Upstream's tells only its uptime. */
-static bool is_same_executor(struct crmd *c, const char *name, const struct remote_conn *conn)
-{
-    if (conn->life && conn->last_life && *conn->last_life != '\0') {
-        return same_text(conn->life, conn->last_life);
-    }
-    return remote_outlived_host(c, name, conn->uptime_s);
-}
-
-/* What resources run there is found out anew; what is known of the node stays while its executor does. */
-static void remote_node_up(struct crmd *c, const char *name, const struct remote_conn *conn)
-{
-    bool locked = option_true(c, "shutdown-lock");
-    bool same = is_same_executor(c, name, conn);
-    struct crmd_attr probed = {"probe_complete", NULL};
-
-    log_info("Announcing Pacemaker Remote node %s", name);
-    if (same) {
-        log_info("Keeping the attributes of %s: only the connection was away", name);
-        erase_node_state(c, name, locked ? STATE_LRM_UNLOCKED : STATE_LRM, CIB_SCOPE_LOCAL);
-    } else {
-        apply_start_state(c, name, conn->start_state);
-        c->ops.attr_purge(c->arg, name);
-        erase_node_state(c, name, locked ? STATE_ALL_UNLOCKED : STATE_ALL, CIB_SCOPE_LOCAL);
-    }
-    c->ops.attr_update(c->arg, name, true, &probed, 1);
-    set_remote_state(c, name, PEER_MEMBER);
-    tell_dc(c, name, true);
-    write_remote_state(c, name, "0", conn->life ? conn->life : "", conn->guest ? NULL : "true");
-}
-
-enum remote_keeps { KEEP_NOTHING, KEEP_HISTORY, KEEP_ATTRS_TOO };
-
-/* in_order: nothing runs there that the cluster would have to know of. */
-static void remote_node_down(struct crmd *c, const char *name, enum remote_keeps keeps, bool in_order)
-{
-    struct crmd_attr leaving = {"shutdown", NULL};
-
-    log_info("Marking Pacemaker Remote node %s as down", name);
-    if (keeps == KEEP_ATTRS_TOO) {
-        c->ops.attr_update(c->arg, name, true, &leaving, 1);
-    } else {
-        c->ops.attr_purge(c->arg, name);
-        erase_node_state(c, name, keeps == KEEP_HISTORY ? STATE_ATTRS : STATE_ALL, CIB_SCOPE_LOCAL);
-    }
-    set_remote_state(c, name, PEER_LOST);
-    tell_dc(c, name, false);
-    write_remote_state(c, name, NULL, NULL, in_order ? "false" : NULL);
-}
-
-void remote_mark_unseen(xmlNode *cib)
-{
-    xml_foreach(state, xml_first(cib, "status"), "node_state") {
-        if (xml_get_true(state, "remote_node") && xml_get(state, "in_use") == NULL) {
-            xml_set(state, "in_use", "unknown");
-        }
-    }
-}
-
-void remote_assume_unused(struct crmd *c, const char *node)
-{
-    log_warn("Assuming that nothing runs on remote node %s: it was never seen, and no device can fence it",
-             node);
-    write_remote_state(c, node, NULL, NULL, "false");
-}
-
-void remote_guest_down(struct crmd *c, const char *node)
-{
-    remote_node_down(c, node, KEEP_NOTHING, false);
-}
-
-void remote_state_message(struct crmd *c, const xmlNode *msg)
-{
-    const char *node = xml_get(msg, "id");
-
-    if (node == NULL || xml_get(msg, "in_ccm") == NULL) {
-        log_warn("Ignoring remote state message without %s", node ? "state" : "node");
-        return;
-    }
-    set_remote_state(c, node, xml_get_true(msg, "in_ccm") ? PEER_MEMBER : PEER_LOST);
-}
-
-void remote_record_maintenance(struct crmd *c, const xmlNode *action)
-{
-    xml_foreach(element, xml_first(action, "maintenance"), "node") {
-        struct exec_node *node = remote_find(c, xml_id(element));
-        xmlNode *status XML_AUTO = xml_new("status");
-        xmlNode *state;
-
-        if (node == NULL || node->remote == NULL || !node->remote->active) {
-            continue;
-        }
-        node->in_maintenance = xml_get_true(element, "node_in_maintenance");
-        state = node_state_add(c, status, peers_get_remote(c->peers, node->name), 0, __func__);
-        if (state) {
-            xml_set(state, "node_in_maintenance", node->in_maintenance ? "1" : "0");
-            core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE, NULL,
-                          NULL, NULL);
-        }
-    }
-}
-
-/* ---- a node that was shut down in order ---- */
-
-void remote_leaves(struct crmd *c, const char *name)
-{
-    struct exec_node *node = remote_find(c, name);
-
-    if (node && node->remote) {
-        node->remote->leaving = true;
-    }
-}
-
-/* Nothing in the CIB will change when it is back, so we have to look. */
-static void knock(struct crmd *c, struct exec_node *node)
-{
-    struct remote_conn *conn = node->remote;
-
-    arm(c, &conn->knock, KNOCK_MS);
-    c->ops.remote_knock(c->arg, node->name, conn->server, conn->port);
-}
-
-static void stop_knocking(struct crmd *c, struct remote_conn *conn)
-{
-    conn->leaving = false;
-    disarm(c, &conn->knock);
-}
-
-/* Its shutdown is over: the scheduler decides whether and where to connect. */
-void crmd_remote_listens(crmd_t *c, const char *name)
-{
-    struct exec_node *node = remote_find(c, name);
-    struct crmd_attr leaving = {"shutdown", "0"};
-
-    if (c->stopped || node == NULL || node->remote == NULL || node->remote->knock == 0) {
-        return;
-    }
-    log_notice("Pacemaker Remote node %s can be reached again", name);
-    stop_knocking(c, node->remote);
-    c->ops.attr_update(c->arg, name, true, &leaving, 1);
-}
-
 /* ---- results ---- */
-
-static bool was_restarted(const struct remote_conn *conn)
-{
-    return conn->life && conn->last_life && !same_text(conn->life, conn->last_life);
-}
-
-/* An executor ends all monitors with its last connection, and the former host's may have ended before ours
- * was made. Without their entries the scheduler asks for them again. */
-static void forget_ended_monitors(struct crmd *c, const char *name)
-{
-    g_autofree char *xpath = NULL;
-
-    if (c->ops.exec_count_recurring(c->arg, name) != 0) {
-        return;
-    }
-    xpath = g_strdup_printf(STATE_PATH "//lrm_rsc_op[@interval!='0'][not(contains(@id,'_last_failure_'))]",
-                            name);
-    core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE, NULL, NULL,
-                  NULL);
-}
 
 static void node_effect(struct crmd *c, struct exec_node *node, const struct remote_cmd *cmd)
 {
@@ -382,29 +166,11 @@ static void node_effect(struct crmd *c, struct exec_node *node, const struct rem
         return;
     }
     if (strcmp(cmd->action, "start") == 0) {
-        remote_node_up(c, node->name, node->remote);
+        remote_node_up(c, node);
     } else if (strcmp(cmd->action, "migrate_from") == 0) {
-        if (was_restarted(node->remote)) {
-            log_notice("Remote node %s was restarted while its connection moved", node->name);
-            remote_node_up(c, node->name, node->remote);
-        } else {
-            set_remote_state(c, node->name, PEER_MEMBER);
-            tell_dc(c, node->name, true);
-            forget_ended_monitors(c, node->name);
-        }
+        remote_node_taken_over(c, node);
     } else if (strcmp(cmd->action, "stop") == 0) {
-        if (node->remote->takeover == TAKEOVER_NONE) {
-            /* a dropped connection may come back to the same executor: the next start finds out */
-            remote_node_down(c, node->name,
-                             node->remote->dropped && node->remote->life ? KEEP_ATTRS_TOO : KEEP_HISTORY,
-                             node->remote->closed);
-            if (node->remote->leaving) {
-                arm(c, &node->remote->knock, KNOCK_MS);
-            }
-        } else if (!crmd_has(c, F_THE_DC)) {
-            peers_forget_remote(c->peers, node->name);
-        }
-        node->remote->takeover = TAKEOVER_NONE;
+        remote_node_stopped(c, node, &cmd->end);
     }
 }
 
@@ -462,7 +228,6 @@ static void finish(struct crmd *c, struct remote_conn *conn, int rc, int status,
 
     disarm(c, &conn->timer);
     conn->current = NULL;
-    conn->retrying = false;
     set_result(cmd, rc, status, reason);
     report_soon(conn, cmd);
     wake(c, conn);
@@ -488,27 +253,6 @@ static long long time_left(struct crmd *c, const struct remote_cmd *cmd)
     return cmd->queued_ms + cmd->timeout_ms - c->ops.mono_ms(c->arg);
 }
 
-static void last_life_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *name)
-{
-    const struct exec_node *node = remote_find(c, name);
-
-    (void)call_id;
-    if (rc == 0 && node && node->remote) {
-        replace_text(&node->remote->last_life, xml_get(output, "executor_life"));
-    }
-}
-
-/* Whose attributes does the CIB have? The answer comes before that of the other host, or they are dropped. */
-static void read_last_life(struct crmd *c, struct exec_node *node)
-{
-    char *xpath = g_strdup_printf(STATE_PATH, node->name);
-
-    replace_text(&node->remote->last_life, NULL);
-    core_cib_call(c, "cib_query", xpath, NULL, CIB_XPATH | CIB_SCOPE_LOCAL | CIB_NO_CHILDREN, last_life_read,
-                  g_strdup(node->name), g_free);
-    g_free(xpath);
-}
-
 static void connect_now(struct crmd *c, struct exec_node *node)
 {
     const struct remote_cmd *cmd = node->remote->current;
@@ -519,7 +263,6 @@ static void connect_now(struct crmd *c, struct exec_node *node)
     if (server == NULL) {
         server = g_hash_table_lookup(cmd->params, "server");
     }
-    node->remote->retrying = false;
     replace_text(&node->remote->server, text_or(server, node->name));
     node->remote->port = (int)int_parse(g_hash_table_lookup(cmd->params, "port"), 0);
     c->ops.remote_connect(c->arg, node->name, node->remote->server, node->remote->port, ms);
@@ -530,14 +273,6 @@ static void forget_history(struct exec_node *node)
     g_hash_table_remove_all(node->history);
     g_hash_table_remove_all(node->pending);
     g_hash_table_remove_all(node->deletions);
-}
-
-static void disconnect(struct crmd *c, struct exec_node *node)
-{
-    if (node->connected) {
-        node->connected = false;
-        c->ops.remote_disconnect(c->arg, node->name);
-    }
 }
 
 /* What was cleaned up there and has yet to be probed is not in the history, but it has a claim. */
@@ -559,15 +294,26 @@ static bool may_be_in_use(const struct exec_node *node)
 static void stop_now(struct crmd *c, struct exec_node *node)
 {
     struct remote_conn *conn = node->remote;
+    struct remote_end *end = &conn->current->end;
 
-    if (conn->takeover == TAKEOVER_COMPLETE) {
+    if (exec_is_busy(node)) {
+        hang_up(c, node, REMOTE_DROPPED);
+    }
+    end->handed_over = conn->takeover == TAKEOVER_COMPLETE;
+    if (end->handed_over) {
         forget_history(node);
     } else {
         lrm_drop_pending(c, node);
     }
-    conn->closed = node->connected && !conn->guest && !may_be_in_use(node);
-    disconnect(c, node);
-    conn->active = false;
+    if (node->connected || end->handed_over) {
+        replace_text(&conn->life, NULL);
+    }
+    /* a dropped connection may come back to the same executor: the next start finds out */
+    end->keeps_attrs = conn->life != NULL;
+    end->empty = node->connected && !conn->guest && !may_be_in_use(node);
+    end->leaves = conn->state == REMOTE_DRAINING && !end->handed_over;
+    hang_up(c, node, end->handed_over ? REMOTE_REMOVED : REMOTE_STOPS);
+    conn->takeover = TAKEOVER_NONE;
     drop_list(c, &conn->recurring);
     finish(c, conn, OCF_OK, EXEC_DONE, NULL);
 }
@@ -604,9 +350,10 @@ static void run_command(struct crmd *c, struct exec_node *node)
     if (strcmp(action, "start") == 0 || strcmp(action, "migrate_from") == 0) {
         conn->takeover = TAKEOVER_NONE;
         conn->taken_over = strcmp(action, "migrate_from") == 0;
-        stop_knocking(c, conn);
+        remote_await_no_more(c, node->name);
+        hang_up(c, node, REMOTE_CONNECTS);
         conn->guest = g_hash_table_lookup(conn->current->params, "CRM_meta_container") != NULL;
-        read_last_life(c, node);
+        remote_read_last_life(c, node);
         connect_now(c, node);
     } else if (strcmp(action, "monitor") == 0) {
         run_monitor(c, node);
@@ -617,6 +364,19 @@ static void run_command(struct crmd *c, struct exec_node *node)
             conn->takeover = TAKEOVER_EXPECTED;
         }
         finish(c, conn, OCF_OK, EXEC_DONE, NULL);
+    }
+}
+
+/* Whether the executor is still there, and what runs there, is known when it has answered. */
+static bool waits_for_executor(const struct exec_node *node, const struct remote_cmd *cmd)
+{
+    return strcmp(cmd->action, "stop") == 0 && exec_is_busy(node);
+}
+
+void remote_answered(struct crmd *c, struct exec_node *node)
+{
+    if (node->remote && node->remote->queue && !exec_is_busy(node)) {
+        wake(c, node->remote);
     }
 }
 
@@ -632,7 +392,7 @@ static void work(struct crmd *c, struct exec_node *node)
         report(c, node, cmd);
         cmd_free(cmd);
     }
-    if (conn->current == NULL && conn->queue) {
+    if (conn->current == NULL && conn->queue && !waits_for_executor(node, conn->queue->data)) {
         conn->current = conn->queue->data;
         conn->queue = g_list_delete_link(conn->queue, conn->queue);
         run_command(c, node);
@@ -746,6 +506,9 @@ int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsign
     }
     if (conn->current && conn->current->interval_ms == interval_ms
         && strcmp(conn->current->action, action) == 0) {
+        if (conn->state == REMOTE_CONNECTING) {
+            remote_step(node, REMOTE_GAVE_UP);
+        }
         finish(c, conn, OCF_OK, EXEC_CANCELLED, NULL);
         return 0;
     }
@@ -754,11 +517,10 @@ int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsign
 
 /* ---- events of the connection ---- */
 
-static bool is_connecting(const struct remote_conn *conn)
+static void give_up(struct crmd *c, struct exec_node *node, int rc, int status, const char *reason)
 {
-    return conn->current
-           && (strcmp(conn->current->action, "start") == 0
-               || strcmp(conn->current->action, "migrate_from") == 0);
+    remote_step(node, REMOTE_GAVE_UP);
+    finish(c, node->remote, rc, status, reason);
 }
 
 void crmd_remote_connected(crmd_t *c, const char *name, const lrmd_event_t *event)
@@ -767,30 +529,28 @@ void crmd_remote_connected(crmd_t *c, const char *name, const lrmd_event_t *even
     struct remote_conn *conn = node ? node->remote : NULL;
     int rc = event->connection_rc;
 
-    if (c->stopped || conn == NULL || !is_connecting(conn)) {
+    if (c->stopped || conn == NULL || conn->state != REMOTE_CONNECTING) {
         return;
     }
     if (rc == 0) {
         forget_history(node);
         node->connected = true;
-        conn->active = true;
-        conn->dropped = false;
+        remote_step(node, REMOTE_CONNECTED);
         replace_text(&conn->life, event->executor_life);
         replace_text(&conn->start_state, event->start_state);
         conn->uptime_s = event->uptime_s;
         finish(c, conn, OCF_OK, EXEC_DONE, NULL);
     } else if (rc == -ENOKEY || rc == -EKEYREJECTED) {
-        finish(c, conn, OCF_INVALID_PARAM, EXEC_ERROR, text_or(event->exit_reason, pcmk_strerror(rc)));
+        give_up(c, node, OCF_INVALID_PARAM, EXEC_ERROR, text_or(event->exit_reason, pcmk_strerror(rc)));
     } else if (time_left(c, conn->current) > MIN_RETRY_LEFT_MS) {
         log_info("Could not connect to Pacemaker Remote node %s, will retry: %s", name, pcmk_strerror(rc));
-        conn->retrying = true;
         arm(c, &conn->timer, RETRY_DELAY_MS);
     } else if (event->exit_reason) {
-        finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_ERROR, event->exit_reason);
+        give_up(c, node, OCF_UNKNOWN_ERROR, EXEC_ERROR, event->exit_reason);
     } else {
         char *reason = g_strdup_printf("%s without enough time to retry", pcmk_strerror(rc));
 
-        finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, reason);
+        give_up(c, node, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, reason);
         g_free(reason);
     }
 }
@@ -834,7 +594,7 @@ void crmd_remote_new_client(crmd_t *c, const char *name)
     }
     if (conn->takeover != TAKEOVER_EXPECTED) {
         log_err("Disconnecting from Pacemaker Remote node %s due to unexpected client takeover", name);
-        disconnect(c, node);
+        replace_text(&conn->life, NULL);
         remote_lost(c, name);
         return;
     }
@@ -862,12 +622,17 @@ void remote_fenced(struct crmd *c, const char *name)
 {
     struct exec_node *node = remote_find(c, name);
 
-    if (node && node->remote) {
-        c->ops.attr_purge(c->arg, name);
+    if (node == NULL || node->remote == NULL) {
+        return;
     }
-    if (node && node->remote && node->remote->active) {
+    c->ops.attr_purge(c->arg, name);
+    if (remote_is_wanted(node->remote)) {
         fail_monitors(c, node->remote, "Lost connection to remote executor");
     }
+    if (exec_is_busy(node)) {
+        remote_lost(c, name);
+    }
+    remote_step(node, REMOTE_WAS_FENCED);
 }
 
 static void lost_in_maintenance(struct crmd *c, struct exec_node *node)
@@ -882,9 +647,9 @@ static void lost_in_maintenance(struct crmd *c, struct exec_node *node)
     };
 
     lrm_drop_pending(c, node);
-    conn->active = false;
+    remote_step(node, REMOTE_STOPS);
     drop_list(c, &conn->recurring);
-    remote_node_down(c, node->name, conn->life ? KEEP_ATTRS_TOO : KEEP_HISTORY, !conn->guest);
+    remote_node_stopped(c, node, &(struct remote_end){.keeps_attrs = conn->life, .empty = !conn->guest});
     lrm_handle_result(c, c->lrm->local, &event, NULL);
 }
 
@@ -920,22 +685,30 @@ void remote_lost(struct crmd *c, const char *name)
     if (conn == NULL) {
         return;
     }
-    conn->dropped = node->connected || conn->dropped;
-    node->connected = false;
+    bool in_monitor = conn->current && strcmp(conn->current->action, "monitor") == 0;
+    bool unexpected = conn->current == NULL && remote_is_wanted(conn);
+
     proxy_close_node(c, name);
-    if (conn->current && strcmp(conn->current->action, "monitor") == 0) {
+    if (in_monitor) {
         finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_ERROR,
                "Remote connection unexpectedly dropped during monitor");
-        return;
-    }
-    if (conn->current || !conn->active) {
-        return;
-    }
-    if (node->in_maintenance) {
-        lost_in_maintenance(c, node);
-    } else {
+    } else if (unexpected && !node->in_maintenance) {
         log_err("Lost connection to Pacemaker Remote node %s", name);
         fail_connection(c, conn);
+    }
+    hang_up(c, node, REMOTE_DROPPED);
+    if (unexpected && node->in_maintenance) {
+        lost_in_maintenance(c, node);
+    }
+    remote_answered(c, node);
+}
+
+void remote_leaves(struct crmd *c, const char *name)
+{
+    struct exec_node *node = remote_find(c, name);
+
+    if (node && node->remote && node->connected) {
+        remote_step(node, REMOTE_ASKS_TO_LEAVE);
     }
 }
 
@@ -946,7 +719,7 @@ void remote_still_lost(struct crmd *c, const char *name)
     const struct exec_node *node = remote_find(c, name);
     struct remote_conn *conn = node ? node->remote : NULL;
 
-    if (conn && conn->active && !node->connected && conn->current == NULL && conn->queue == NULL
+    if (conn && remote_is_wanted(conn) && !node->connected && conn->current == NULL && conn->queue == NULL
         && conn->recurring == NULL && conn->done == NULL) {
         fail_connection(c, conn);
     }
@@ -983,7 +756,7 @@ static void command_timer(struct crmd *c, struct exec_node *node)
     if (conn->current == NULL) {
         return;
     }
-    if (conn->retrying) {
+    if (conn->state == REMOTE_CONNECTING) {
         connect_now(c, node);
     } else if (strcmp(conn->current->action, "stop") == 0) {
         log_warn("No other node took over the connection to %s", node->name);
@@ -991,8 +764,7 @@ static void command_timer(struct crmd *c, struct exec_node *node)
         stop_now(c, node);
     } else if (strcmp(conn->current->action, "monitor") == 0) {
         finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, "Remote executor did not respond");
-        conn->dropped = true;
-        disconnect(c, node);
+        hang_up(c, node, REMOTE_DROPPED);
     }
 }
 
@@ -1035,14 +807,9 @@ bool remote_timer(struct crmd *c, unsigned id)
             command_timer(c, node);
             return true;
         }
-        if (conn->knock == id) {
-            conn->knock = 0;
-            knock(c, node);
-            return true;
-        }
         if (interval_timer(c, conn, id)) {
             return true;
         }
     }
-    return false;
+    return remote_away_timer(c, id);
 }

@@ -86,7 +86,8 @@ struct service {
 /* A controller's connection to a remote node's executor: which lives of the two it joins. */
 struct remote_line {
     uint32_t client, executor;
-    uint64_t last;                  /* when its last message arrives */
+    uint32_t connection;            /* counts them */
+    uint64_t last, last_call;       /* when the last message to the controller arrives, and from it */
     bool cut;                       /* the network between the two hosts, if the remote one is a machine */
 };
 
@@ -367,8 +368,8 @@ void remote_start(struct host *remote);                 /* it has booted */
 void remote_executor_ended(struct host *remote);        /* it was killed */
 void remote_closed(struct host *remote);                /* whoever is connected notices */
 void remote_notify(struct host *remote, const char *client, const xmlNode *msg);
-xmlNode *remote_call(struct daemon *controld, const char *node, const char *op, const xmlNode *data,
-                     unsigned options);
+int remote_call(struct daemon *controld, const char *node, const char *op, const xmlNode *data,
+                unsigned options);
 void remote_ops(struct crmd_ops *ops);
 
 /* ---- traffic.c ---- */

@@ -129,10 +129,11 @@ static void on_exec_disconnect(void *arg)
 static int exec_call(void *arg, const char *node, const char *op, const xmlNode *data, unsigned options,
                      xmlNode **reply)
 {
-    XML_AUTO xmlNode *answer = node != NULL ? remote_call(arg, node, op, data, options)
-                               : controld_of(arg)->executor
-                                   ? execd_call(host_of(arg), EXECD_LOCAL_CLIENT, op, data, options)
-                                   : NULL;
+    if (node != NULL) {
+        return remote_call(arg, node, op, data, options);
+    }
+    XML_AUTO xmlNode *answer =
+        controld_of(arg)->executor ? execd_call(host_of(arg), EXECD_LOCAL_CLIENT, op, data, options) : NULL;
     int rc = answer != NULL ? xml_int_or(answer, "lrmd_rc", -ENOMSG) : -ENOTCONN;
 
     if (reply != NULL) {
@@ -156,14 +157,7 @@ static int on_rsc_info(void *arg, const char *node, const char *id, struct lrmd_
     XML_AUTO xmlNode *reply = NULL;
     int rc = exec_call(arg, node, "lrmd_rsc_info", data, LRMD_OPT_NONE, &reply);
 
-    if (rc == 0) {
-        *info = (struct lrmd_rsc_info){
-            .id = g_strdup(id), .class = g_strdup(xml_get(reply, "lrmd_class")),
-            .provider = g_strdup(xml_get(reply, "lrmd_provider")),
-            .type = g_strdup(xml_get(reply, "lrmd_type")),
-        };
-    }
-    return rc;
+    return rc == 0 && node == NULL ? lrmd_rsc_info_read(info, id, reply) : rc;
 }
 
 static int on_register(void *arg, const char *node, const struct lrmd_rsc_info *info)
@@ -197,17 +191,9 @@ static int on_run(void *arg, const char *node, const char *rsc, const char *acti
     return exec_call(arg, node, "lrmd_rsc_exec", data, LRMD_OPT_NOTIFY_CHANGES_ONLY, NULL);
 }
 
-static int on_count_recurring(void *arg, const char *node)
+static int on_list_recurring(void *arg, const char *node)
 {
-    XML_AUTO xmlNode *reply = NULL;
-    int count = exec_call(arg, node, "lrmd_get_recurring", NULL, LRMD_OPT_NONE, &reply);
-
-    xml_foreach(rsc, reply, "lrmd_rsc") {
-        xml_foreach(op, rsc, "lrmd_rsc_op") {
-            count++;
-        }
-    }
-    return count;
+    return exec_call(arg, node, "lrmd_get_recurring", NULL, LRMD_OPT_NONE, NULL);
 }
 
 static int on_exec_cancel(void *arg, const char *node, const char *rsc, const char *action,
@@ -602,7 +588,7 @@ void controld_ops_parts(struct crmd_ops *ops)
     ops->exec_unregister = on_unregister;
     ops->exec_run = on_run;
     ops->exec_cancel = on_exec_cancel;
-    ops->exec_count_recurring = on_count_recurring;
+    ops->exec_list_recurring = on_list_recurring;
     ops->exec_alert = on_alert;
     ops->metadata = on_metadata;
     ops->sched_connect = on_sched_connect;

@@ -8,6 +8,7 @@
 
 #define RESTART_US SIM_SECOND
 #define CONNECT_LIMIT_US (3 * SIM_SECOND)
+#define REPLY_LIMIT_US (10 * SIM_SECOND)
 
 void remote_add(struct world *c, const char *name, const char *container)
 {
@@ -97,14 +98,18 @@ struct host *remote_router(struct host *remote)
     return NULL;
 }
 
-/* Until its next message arrives; they stay in order. */
+/* Until the next message in one direction arrives; they stay in order. */
+static uint64_t in_order(struct world *c, uint64_t *last)
+{
+    uint64_t at = c->sim->now + delay(c);
+
+    *last = MAX(at, *last);
+    return *last - c->sim->now;
+}
+
 static uint64_t remote_order(struct host *remote, unsigned client)
 {
-    struct sim *s = remote->cluster->sim;
-    uint64_t at = MAX(s->now + delay(remote->cluster), remote->line[client].last);
-
-    remote->line[client].last = at;
-    return at - s->now;
+    return in_order(remote->cluster, &remote->line[client].last);
 }
 
 /* ---- the executor ---- */
@@ -238,6 +243,7 @@ static void connect_now(void *owner, void *data)
         }
     }
     line_of(remote, d)->client = d->life;
+    line_of(remote, d)->connection++;
     line_of(remote, d)->executor = remote->daemon[EXECD].life;
     snprintf(life, sizeof life, "life-%u", remote->daemon[EXECD].life);
     /* what it runs is asked for anew */
@@ -296,7 +302,8 @@ static void knocked(void *owner, void *data)
 {
     struct host *remote = data;
 
-    if (remote->daemon[EXECD].serving && in_reach(remote, ((struct daemon *)owner)->host)) {
+    if (remote->daemon[EXECD].serving && !remote->leaving &&
+        in_reach(remote, ((struct daemon *)owner)->host)) {
         crmd_remote_listens(controld_of(owner)->core, remote->name);
     }
 }
@@ -306,31 +313,93 @@ static void on_knock(void *arg, const char *node, const char *server, int port)
     daemon_task(arg, delay(((struct daemon *)arg)->host->cluster), knocked, remote_find(arg, node), NULL);
 }
 
-/* The caller gives the connection up. It may be only the answer that was lost. */
-static xmlNode *call_times_out(struct daemon *controld, struct host *remote, const char *op,
-                               const xmlNode *data, unsigned options)
-{
-    xmlNode *reply = xml_new("lrmd_reply");
+/* ---- calls take time, and a connection that owes a reply for too long is given up ---- */
 
-    line_of(remote, controld)->client = 0;
-    if (sim_chance(remote->cluster->sim, 50)) {
-        xml_free(execd_call(remote, client_id(controld), op, data, options));
-    }
-    daemon_task(controld, 0, tell_lost, remote, NULL);
-    xml_set_int(reply, "lrmd_rc", -ETIMEDOUT);
-    return reply;
+struct call {
+    struct host *remote;
+    uint32_t connection;
+    const char *op;
+    xmlNode *xml; /* the request's data, or the reply */
+    unsigned options;
+};
+
+static struct call *call_new(const struct call *like, xmlNode *xml)
+{
+    struct call *call = g_new(struct call, 1);
+
+    *call = *like;
+    call->xml = xml;
+    return call;
 }
 
-xmlNode *remote_call(struct daemon *controld, const char *node, const char *op, const xmlNode *data,
-                     unsigned options)
+static void call_free(gpointer data)
+{
+    xml_free(((struct call *)data)->xml);
+    g_free(data);
+}
+
+static bool is_open(const struct call *call, const struct daemon *controld)
+{
+    const struct remote_line *line = line_of(call->remote, controld);
+
+    return line->client == controld->life && line->connection == call->connection;
+}
+
+static void call_times_out(void *owner, void *data)
+{
+    const struct call *call = data;
+
+    if (is_open(call, owner)) {
+        line_of(call->remote, owner)->client = 0;
+        tell_lost(owner, call->remote);
+    }
+}
+
+static void reply_arrives(void *owner, void *data)
+{
+    const struct call *call = data;
+
+    if (line_of(call->remote, owner)->connection == call->connection) {
+        crmd_remote_reply(controld_of(owner)->core, call->remote->name, call->xml);
+    }
+}
+
+/* Where the connection breaks, it may be only the reply that is lost. */
+static void call_arrives(void *owner, void *data)
+{
+    const struct call *call = data;
+    struct daemon *d = owner;
+    struct host *remote = call->remote;
+
+    if (!is_open(call, d)) {
+        return;
+    }
+    bool alive = works(remote, d), answered = alive && passes(remote, d);
+    xmlNode *reply = answered || (alive && sim_chance(remote->cluster->sim, 50))
+                         ? execd_call(remote, client_id(d), call->op, call->xml, call->options)
+                         : NULL;
+
+    if (answered) {
+        daemon_task(d, remote_order(remote, d->host->index), reply_arrives, call_new(call, reply), call_free);
+    } else {
+        daemon_task(d, REPLY_LIMIT_US, call_times_out, call_new(call, reply), call_free);
+    }
+}
+
+int remote_call(struct daemon *controld, const char *node, const char *op, const xmlNode *data,
+                unsigned options)
 {
     struct host *remote = remote_find(controld, node);
+    struct remote_line *line = remote != NULL ? line_of(remote, controld) : NULL;
 
-    if (remote == NULL || !works(remote, controld)) {
-        return NULL;
+    if (line == NULL || line->client != controld->life) {
+        return -ENOTCONN;
     }
-    return passes(remote, controld) ? execd_call(remote, client_id(controld), op, data, options)
-                                    : call_times_out(controld, remote, op, data, options);
+    const struct call call = {remote, line->connection, op, NULL, options};
+
+    daemon_task(controld, in_order(remote->cluster, &line->last_call), call_arrives,
+                call_new(&call, data != NULL ? xml_copy(data) : NULL), call_free);
+    return 0;
 }
 
 void remote_ops(struct crmd_ops *ops)

@@ -49,7 +49,8 @@ enum kind {
     K_METADATA,
     K_FENCED,
     K_FENCER_UP,
-    K_REMOTE
+    K_REMOTE,
+    K_REMOTE_REPLY
 };
 
 struct event {
@@ -348,7 +349,7 @@ static int op_ok(void *arg)
 }
 
 /* The scripted executors do not tell. */
-static int op_count_recurring(void *arg, const char *node)
+static int op_list_recurring(void *arg, const char *node)
 {
     (void)arg;
     (void)node;
@@ -393,16 +394,33 @@ static bool op_ipc_send(void *arg, const char *client, const xmlNode *msg)
     return true;
 }
 
+/* What a request to an executor returns. A remote one replies later, and knows only Dummy. */
+static int answer(struct vnode *node, const char *remote, int rc)
+{
+    if (remote == NULL) {
+        return rc;
+    }
+    struct event *event = event_new(node->vc, K_REMOTE_REPLY, node->id - 1, node->id - 1);
+
+    event->host = g_strdup(remote);
+    event->xml = xml_parse("<reply lrmd_class='ocf' lrmd_provider='pacemaker' lrmd_type='Dummy'/>", NULL);
+    xml_set_int(event->xml, "lrmd_rc", rc);
+    post(node->vc, event);
+    return 0;
+}
+
 static int op_rsc_info(void *arg, const char *remote, const char *id, struct lrmd_rsc_info *info)
 {
     struct vnode *node = arg;
 
-    (void)remote;
     if (node->no_executor) {
         return -ENOTCONN;
     }
     if (!g_hash_table_contains(node->registered, id)) {
-        return -ENODEV;
+        return answer(node, remote, -ENODEV);
+    }
+    if (remote != NULL) {
+        return answer(node, remote, 0);
     }
     *info = (struct lrmd_rsc_info){
         .id = g_strdup(id),
@@ -417,19 +435,17 @@ static int op_register(void *arg, const char *remote, const struct lrmd_rsc_info
 {
     struct vnode *node = arg;
 
-    (void)remote;
     if (node->no_executor) {
         return -ENOTCONN;
     }
     g_hash_table_add(node->registered, g_strdup(info->id));
-    return 0;
+    return answer(node, remote, 0);
 }
 
 static int op_unregister(void *arg, const char *remote, const char *id)
 {
-    (void)remote;
     g_hash_table_remove(((struct vnode *)arg)->registered, id);
-    return 0;
+    return answer(arg, remote, 0);
 }
 
 static const struct outcome *outcome_of(vcluster_t *vc, const char *rsc, const char *op)
@@ -456,7 +472,7 @@ static int op_run(void *arg, const char *remote, const char *rsc, const char *ac
                              g_strdup_printf("%d %u %s", node->call_id, interval_ms, user_data));
     }
     if (outcome && outcome->rc < 0) {
-        return node->call_id;
+        return answer(node, remote, node->call_id);
     }
     event = event_new(node->vc, K_RESULT, node->id - 1, node->id - 1);
     event->rc = outcome ? outcome->rc : 0;
@@ -469,7 +485,7 @@ static int op_run(void *arg, const char *remote, const char *rsc, const char *ac
     event->cookie = (unsigned)node->call_id;
     event->params = params ? g_hash_table_ref(params) : NULL;
     post(node->vc, event);
-    return node->call_id;
+    return answer(node, remote, node->call_id);
 }
 
 static int op_cancel(void *arg, const char *remote, const char *rsc, const char *action, unsigned interval_ms)
@@ -478,9 +494,8 @@ static int op_cancel(void *arg, const char *remote, const char *rsc, const char 
     const char *known = g_hash_table_lookup(node->recurring, rsc);
     struct event *event;
 
-    (void)remote;
     if (known == NULL) {
-        return -EOPNOTSUPP;
+        return answer(node, remote, -EOPNOTSUPP);
     }
     event = event_new(node->vc, K_RESULT, node->id - 1, node->id - 1);
     event->rc = -1;             /* cancelled */
@@ -491,7 +506,7 @@ static int op_cancel(void *arg, const char *remote, const char *rsc, const char 
     event->user_data = g_strdup(strrchr(known, ' ') + 1);
     post(node->vc, event);
     g_hash_table_remove(node->recurring, rsc);
-    return 0;
+    return answer(node, remote, 0);
 }
 
 static int op_alert(void *arg, const char *id, const char *path, unsigned timeout_ms, GHashTable *params)
@@ -789,7 +804,7 @@ static const struct crmd_ops virtual_ops = {
     .exec_unregister = op_unregister,
     .exec_run = op_run,
     .exec_cancel = op_cancel,
-    .exec_count_recurring = op_count_recurring,
+    .exec_list_recurring = op_list_recurring,
     .exec_alert = op_alert,
     .metadata = op_metadata,
     .sched_connect = op_ok,
@@ -1039,6 +1054,7 @@ static void deliver(vcluster_t *vc, struct event *event)
         case K_METADATA: crmd_metadata_done(node->core, event->cookie, metadata); break;
         case K_FENCED: deliver_fenced(node, event); break;
         case K_FENCER_UP: crmd_fencer_connected(node->core); break;
+        case K_REMOTE_REPLY: crmd_remote_reply(node->core, event->host, event->xml); break;
         case K_REMOTE:
             if (event->action && strcmp(event->action, "knock") == 0) {
                 crmd_remote_listens(node->core, event->rsc);

@@ -197,6 +197,9 @@ static bool remote_history_is_old_while_connecting(struct world *c)
         remote->line[i].cut = i != router->index;
     }
     seconds(c, 8);
+    for (unsigned i = 0; i < 20 && host_of(c, "single1") != NULL; i++) {
+        seconds(c, 1);
+    }
     if (!expect(c, host_of(c, "single1") == NULL, "the service was not stopped")) {
         return false;
     }

@@ -1,0 +1,78 @@
+/* What the files on connections to remote nodes share (doc/remote-nodes.md). */
+#ifndef PCMK_CRMD_REMOTE_H
+#define PCMK_CRMD_REMOTE_H
+
+#include "pacemaker/crmd/executor/executor_private.h"
+
+enum remote_state {
+    REMOTE_STOPPED,    /* not started here, stopped, or moved to another host */
+    REMOTE_CONNECTING, /* a start is under way */
+    REMOTE_UP,
+    REMOTE_DRAINING, /* the node has asked to be shut down, and its resources move away */
+    REMOTE_AWAY,     /* it has left in order */
+    REMOTE_LOST,     /* the connection ended without being asked to, and is not stopped yet */
+    REMOTE_FENCED,   /* the node was fenced, and the connection is not stopped yet */
+    REMOTE_STATES
+};
+
+enum remote_event {
+    REMOTE_CONNECTS,
+    REMOTE_CONNECTED,
+    REMOTE_GAVE_UP,
+    REMOTE_ASKS_TO_LEAVE,
+    REMOTE_DROPPED,
+    REMOTE_WAS_FENCED,
+    REMOTE_STOPS,
+    REMOTE_REMOVED, /* another host has taken it over, or it is deleted */
+    REMOTE_EVENTS
+};
+
+/* A migration of the connection to another host. */
+enum takeover { TAKEOVER_NONE, TAKEOVER_EXPECTED, TAKEOVER_COMPLETE };
+
+struct remote_conn {
+    char *rsc_id;
+    enum remote_state state;
+    enum takeover takeover;
+
+    /* operations of the pseudo agent */
+    GList *queue, *recurring, *done; /* of struct remote_cmd: waiting; between runs; results to report */
+    struct remote_cmd *current;
+    unsigned timer;  /* of the current command: retry, answer or takeover; 0 = none */
+    unsigned wakeup; /* soon: report results, take the next command */
+    int failed_call; /* of a recurring monitor whose failure is the latest result; 0 = none */
+
+    /* from the last start */
+    char *server;
+    int port;
+    bool taken_over; /* from another host, with the history that the CIB had */
+    bool guest;      /* the node lives in a resource of the cluster */
+
+    /* the executor there */
+    char *life;         /* NULL: unknown, or it was left in order */
+    char *last_life;    /* that the CIB has its node's attributes from */
+    char *start_state;  /* what it asks for; NULL = nothing */
+    long long uptime_s; /* when it was connected; 0 = unknown */
+};
+
+/* What the stop of a connection has found. */
+struct remote_end {
+    bool handed_over; /* another host has the node now */
+    bool leaves;      /* the node had asked to be shut down */
+    bool keeps_attrs; /* its executor may still run */
+    bool empty;       /* nothing runs there that the cluster would have to know of */
+};
+
+struct exec_node *remote_find(struct crmd *c, const char *name);
+
+/* ---- remote_state.c ---- */
+void remote_step(struct exec_node *node, enum remote_event event);
+bool remote_is_wanted(const struct remote_conn *conn); /* it was started, and not stopped since */
+
+/* ---- remote_node.c ---- */
+void remote_read_last_life(struct crmd *c, struct exec_node *node);
+void remote_node_up(struct crmd *c, struct exec_node *node);
+void remote_node_taken_over(struct crmd *c, struct exec_node *node);
+void remote_node_stopped(struct crmd *c, struct exec_node *node, const struct remote_end *end);
+
+#endif

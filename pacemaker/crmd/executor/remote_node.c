@@ -1,0 +1,209 @@
+/* What the start and the stop of a connection mean for the remote node: its state in the CIB, its attributes,
+ * and what the DC is told (controller.md §5.13). */
+#include "pacemaker/crmd/executor/remote.h"
+
+/* It goes to all nodes, which note the host, but is for the DC: the others of Pacemaker 2.1.5 would log an
+ * error. */
+static void tell_dc(struct crmd *c, const char *node, bool up)
+{
+    xmlNode *msg XML_AUTO = NULL;
+
+    if (c->dc == NULL) {
+        log_warn("No DC to tell that remote node %s is %s", node, up ? "up" : "down");
+        return;
+    }
+    msg = message_request("remote_state", NULL, NULL, SYS_DC, SYS_CRMD, NULL);
+    xml_set(msg, "id", node);
+    xml_set_bool(msg, "in_ccm", up);
+    xml_set(msg, "connection_host", up ? c->name : NULL);
+    c->ops.cluster_send(c->arg, NULL, CMSG_CRMD, msg);
+}
+
+/* What is NULL stays as it is. */
+static void write_remote_state(struct crmd *c, const char *name, const char *fenced, const char *life,
+                               const char *in_use)
+{
+    xmlNode *status XML_AUTO = xml_new("status");
+    xmlNode *state = node_state_add(c, status, peers_get_remote(c->peers, name), UPDATE_CLUSTER, __func__);
+
+    if (state) {
+        xml_set(state, "node_fenced", fenced);
+        xml_set(state, "executor_life", life);
+        xml_set(state, "in_use", in_use);
+        core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE, NULL, NULL,
+                      NULL);
+    }
+}
+
+static void set_remote_state(struct crmd *c, const char *name, enum peer_state state)
+{
+    peers_set_state(c->peers, peers_get_remote(c->peers, name), state, 0, c->ops.wall(c->arg));
+}
+
+static void last_life_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *name)
+{
+    const struct exec_node *node = remote_find(c, name);
+
+    if (rc == 0 && node && node->remote) {
+        replace_text(&node->remote->last_life, xml_get(output, "executor_life"));
+    }
+}
+
+/* Whose attributes does the CIB have? The answer comes before that of the other host, or they are dropped. */
+void remote_read_last_life(struct crmd *c, struct exec_node *node)
+{
+    g_autofree char *xpath = g_strdup_printf(STATE_PATH, node->name);
+
+    replace_text(&node->remote->last_life, NULL);
+    core_cib_call(c, "cib_query", xpath, NULL, CIB_XPATH | CIB_SCOPE_LOCAL | CIB_NO_CHILDREN, last_life_read,
+                  g_strdup(node->name), g_free);
+}
+
+/* Is it the executor that the node's attributes came from? Upstream's tells only its uptime. */
+static bool is_same_executor(struct crmd *c, const char *name, const struct remote_conn *conn)
+{
+    if (conn->life && conn->last_life && *conn->last_life != '\0') {
+        return same_text(conn->life, conn->last_life);
+    }
+    return remote_outlived_host(c, name, conn->uptime_s);
+}
+
+/* What resources run there is found out anew; what is known of the node stays while its executor does. */
+void remote_node_up(struct crmd *c, struct exec_node *node)
+{
+    const char *name = node->name;
+    const struct remote_conn *conn = node->remote;
+    bool locked = option_true(c, "shutdown-lock");
+    bool same = is_same_executor(c, name, conn);
+    struct crmd_attr probed = {"probe_complete", NULL};
+
+    log_info("Announcing Pacemaker Remote node %s", name);
+    if (same) {
+        log_info("Keeping the attributes of %s: only the connection was away", name);
+        erase_node_state(c, name, locked ? STATE_LRM_UNLOCKED : STATE_LRM, CIB_SCOPE_LOCAL);
+    } else {
+        apply_start_state(c, name, conn->start_state);
+        c->ops.attr_purge(c->arg, name);
+        erase_node_state(c, name, locked ? STATE_ALL_UNLOCKED : STATE_ALL, CIB_SCOPE_LOCAL);
+    }
+    c->ops.attr_update(c->arg, name, true, &probed, 1);
+    set_remote_state(c, name, PEER_MEMBER);
+    tell_dc(c, name, true);
+    write_remote_state(c, name, "0", conn->life ? conn->life : "", conn->guest ? NULL : "true");
+}
+
+/* An executor ends all monitors with its last connection, and the former host's may have ended before ours
+ * was made. Without their entries the scheduler asks for them again. */
+static void forget_ended_monitors(struct crmd *c, struct exec_node *node, const struct exec_call *call,
+                                  int rc, const xmlNode *reply)
+{
+    if (rc != 0 || xml_find_below(reply, "lrmd_rsc_op", 2) != NULL) {
+        return;
+    }
+    g_autofree char *xpath = g_strdup_printf(
+        STATE_PATH "//lrm_rsc_op[@interval!='0'][not(contains(@id,'_last_failure_'))]", node->name);
+
+    core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE, NULL, NULL,
+                  NULL);
+}
+
+void remote_node_taken_over(struct crmd *c, struct exec_node *node)
+{
+    const struct remote_conn *conn = node->remote;
+
+    if (conn->life && conn->last_life && !same_text(conn->life, conn->last_life)) {
+        log_notice("Remote node %s was restarted while its connection moved", node->name);
+        remote_node_up(c, node);
+        return;
+    }
+    set_remote_state(c, node->name, PEER_MEMBER);
+    tell_dc(c, node->name, true);
+    exec_list_recurring(c, node, forget_ended_monitors);
+}
+
+static void mark_down(struct crmd *c, const char *name, bool empty)
+{
+    log_info("Marking Pacemaker Remote node %s as down", name);
+    set_remote_state(c, name, PEER_LOST);
+    tell_dc(c, name, false);
+    write_remote_state(c, name, NULL, NULL, empty ? "false" : NULL);
+}
+
+/* A machine that has left in order keeps its attribute "shutdown" until it listens again. Without that the
+ * scheduler would have it connected at once, and fenced when that fails. */
+void remote_node_stopped(struct crmd *c, struct exec_node *node, const struct remote_end *end)
+{
+    const struct remote_conn *conn = node->remote;
+    struct crmd_attr leaving = {"shutdown", NULL};
+
+    if (end->handed_over) {
+        if (!crmd_has(c, F_THE_DC)) {
+            peers_forget_remote(c->peers, node->name);
+        }
+        return;
+    }
+    if (end->keeps_attrs) {
+        c->ops.attr_update(c->arg, node->name, true, &leaving, 1);
+    } else if (!end->leaves || conn->guest) {
+        c->ops.attr_purge(c->arg, node->name);
+        erase_node_state(c, node->name, STATE_ATTRS, CIB_SCOPE_LOCAL);
+    }
+    mark_down(c, node->name, end->empty);
+    if (end->leaves) {
+        remote_await(c, node->name, conn->server, conn->port);
+    }
+}
+
+void remote_mark_unseen(xmlNode *cib)
+{
+    xml_foreach(state, xml_first(cib, "status"), "node_state") {
+        if (xml_get_true(state, "remote_node") && xml_get(state, "in_use") == NULL) {
+            xml_set(state, "in_use", "unknown");
+        }
+    }
+}
+
+void remote_assume_unused(struct crmd *c, const char *node)
+{
+    log_warn("Assuming that nothing runs on remote node %s: it was never seen, and no device can fence it",
+             node);
+    write_remote_state(c, node, NULL, NULL, "false");
+}
+
+void remote_guest_down(struct crmd *c, const char *node)
+{
+    c->ops.attr_purge(c->arg, node);
+    erase_node_state(c, node, STATE_ALL, CIB_SCOPE_LOCAL);
+    mark_down(c, node, false);
+}
+
+void remote_state_message(struct crmd *c, const xmlNode *msg)
+{
+    const char *node = xml_get(msg, "id");
+
+    if (node == NULL || xml_get(msg, "in_ccm") == NULL) {
+        log_warn("Ignoring remote state message without %s", node ? "state" : "node");
+        return;
+    }
+    set_remote_state(c, node, xml_get_true(msg, "in_ccm") ? PEER_MEMBER : PEER_LOST);
+}
+
+void remote_record_maintenance(struct crmd *c, const xmlNode *action)
+{
+    xml_foreach(element, xml_first(action, "maintenance"), "node") {
+        struct exec_node *node = remote_find(c, xml_id(element));
+        xmlNode *status XML_AUTO = xml_new("status");
+        xmlNode *state;
+
+        if (node == NULL || node->remote == NULL || !remote_is_wanted(node->remote)) {
+            continue;
+        }
+        node->in_maintenance = xml_get_true(element, "node_in_maintenance");
+        state = node_state_add(c, status, peers_get_remote(c->peers, node->name), 0, __func__);
+        if (state) {
+            xml_set(state, "node_in_maintenance", node->in_maintenance ? "1" : "0");
+            core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE, NULL, NULL,
+                          NULL);
+        }
+    }
+}

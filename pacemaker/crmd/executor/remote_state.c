@@ -1,0 +1,51 @@
+/* The states of a connection to a remote node, and the table of their changes (doc/remote-nodes.md). */
+#include "pacemaker/crmd/executor/remote.h"
+
+#include <assert.h>
+
+#define NEVER REMOTE_STATES
+
+static const char *const names[REMOTE_STATES] = {
+    "stopped", "connecting", "up", "draining", "away", "lost", "fenced",
+};
+
+/* clang-format off */
+#define STOPPED  REMOTE_STOPPED
+#define STARTING REMOTE_CONNECTING
+#define UP       REMOTE_UP
+#define DRAINING REMOTE_DRAINING
+#define AWAY     REMOTE_AWAY
+#define LOST     REMOTE_LOST
+#define FENCED   REMOTE_FENCED
+
+static const enum remote_state next[REMOTE_STATES][REMOTE_EVENTS] = {
+    /*            connects  connected  gave up  asks to leave  dropped   was fenced  stops    removed */
+    [STOPPED]  = {STARTING, NEVER,     NEVER,   NEVER,         STOPPED,  STOPPED,    STOPPED, STOPPED},
+    [STARTING] = {NEVER,    UP,        STOPPED, NEVER,         STARTING, STARTING,   NEVER,   STOPPED},
+    [UP]       = {STARTING, NEVER,     NEVER,   DRAINING,      LOST,     FENCED,     STOPPED, STOPPED},
+    [DRAINING] = {STARTING, NEVER,     NEVER,   DRAINING,      LOST,     FENCED,     AWAY,    STOPPED},
+    [AWAY]     = {STARTING, NEVER,     NEVER,   NEVER,         AWAY,     AWAY,       AWAY,    STOPPED},
+    [LOST]     = {STARTING, NEVER,     NEVER,   NEVER,         LOST,     FENCED,     STOPPED, STOPPED},
+    [FENCED]   = {STARTING, NEVER,     NEVER,   DRAINING,      FENCED,   FENCED,     STOPPED, STOPPED},
+};
+/* clang-format on */
+
+void remote_step(struct exec_node *node, enum remote_event event)
+{
+    struct remote_conn *conn = node->remote;
+    enum remote_state state = next[conn->state][event];
+
+    assert(state != NEVER);
+    /* fencing that only cuts a node off from its storage leaves the connection intact */
+    assert(state == FENCED || node->connected == (state == UP || state == DRAINING));
+    if (state != conn->state) {
+        log_info("Connection to remote node %s is now %s, was %s", node->name, names[state],
+                 names[conn->state]);
+    }
+    conn->state = state;
+}
+
+bool remote_is_wanted(const struct remote_conn *conn)
+{
+    return conn->state == UP || conn->state == DRAINING || conn->state == LOST || conn->state == FENCED;
+}
