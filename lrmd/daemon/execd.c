@@ -23,6 +23,7 @@
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/services/agents.h"
+#include "pacemaker/services/proc.h"
 #include "pacemaker/services/services.h"
 
 #define OUTPUT_KEPT 4096u            /* of an output too large for an IPC message, bytes */
@@ -633,6 +634,7 @@ int main(int argc, char **argv)
     log_notice("Starting Pacemaker " EXECD_KIND " executor");
     log_notice("OCF resource agent search path is %s", OCF_RESOURCE_PATH);
     make_agent_dir();
+    proc_raise_descriptor_limit();
     mainloop = g_main_loop_new(NULL, FALSE);
     start_serving();
     mainloop_add_signal(SIGTERM, on_sigterm);

@@ -23,6 +23,9 @@
 
 #define KILL_PATIENCE_MS 5000u     /* after SIGKILL, until we complain */
 #define REAP_PATIENCE_MS 2000u     /* proc_kill(): wait that long for the end */
+#define DESCRIPTORS_WANTED 65536u
+#define DESCRIPTORS_EACH 3u        /* of a program that runs: two pipes, and one for its end */
+#define WAITING_MAX 100000u
 
 /* Head and tail of one output stream. */
 typedef struct {
@@ -44,7 +47,44 @@ struct proc {
     guint child_source, timer;
     proc_done_fn done;
     void *arg;
+    proc_spec_t *waiting;          /* a copy, until there are descriptors for it */
 };
+
+static struct rlimit usual_limit;  /* of descriptors, if ours was raised */
+static unsigned running;
+static GQueue waiting;             /* of proc_t */
+
+void proc_raise_descriptor_limit(void)
+{
+    struct rlimit limit;
+
+    if (getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur < MIN(limit.rlim_max, DESCRIPTORS_WANTED)) {
+        usual_limit = limit;
+        limit.rlim_cur = MIN(limit.rlim_max, DESCRIPTORS_WANTED);
+        (void)setrlimit(RLIMIT_NOFILE, &limit);
+    }
+}
+
+/* Programs that use select(), or close every possible descriptor, need the usual limit. The present one is
+ * returned. */
+static struct rlimit use_usual_limit(void)
+{
+    struct rlimit present = {0};
+
+    if (usual_limit.rlim_cur != 0 && getrlimit(RLIMIT_NOFILE, &present) == 0) {
+        (void)setrlimit(RLIMIT_NOFILE, &usual_limit);
+    }
+    return present;
+}
+
+/* A quarter of the descriptors is left for everything else. */
+static bool has_descriptors(void)
+{
+    struct rlimit limit;
+
+    return running == 0 || getrlimit(RLIMIT_NOFILE, &limit) != 0
+           || (rlim_t)(running + 1) * DESCRIPTORS_EACH <= limit.rlim_cur - limit.rlim_cur / 4;
+}
 
 void proc_result_clear(proc_result_t *result)
 {
@@ -165,6 +205,7 @@ _Noreturn static void run_child(const proc_spec_t *spec, char *const *env, int i
         _exit(1);
     }
     process_close_from(3);
+    use_usual_limit();
     if (spec->as_user
         && (setgroups(0, NULL) < 0 || setgid(spec->gid) < 0 || setuid(spec->uid) < 0)) {
         _exit(1);
@@ -221,10 +262,16 @@ static pid_t spawn_child(const proc_spec_t *spec, char *const *env, int in, int 
     posix_spawn_file_actions_init(&files);
     posix_spawnattr_init(&how);
     spawn_attributes(&how);
-    if (spawn_files(&files, in, out, err) != 0
-        || posix_spawnp(&pid, spec->path, &files, &how, spec->argv != NULL ? spec->argv : plain_argv, env)
-               != 0) {
-        pid = 0;
+    if (spawn_files(&files, in, out, err) == 0) {
+        struct rlimit own = use_usual_limit();      /* a spawned child can only inherit it */
+
+        if (posix_spawnp(&pid, spec->path, &files, &how, spec->argv != NULL ? spec->argv : plain_argv, env)
+            != 0) {
+            pid = 0;
+        }
+        if (own.rlim_cur != 0) {
+            (void)setrlimit(RLIMIT_NOFILE, &own);
+        }
     }
     posix_spawnattr_destroy(&how);
     posix_spawn_file_actions_destroy(&files);
@@ -322,6 +369,29 @@ static void decode_status(int status, proc_result_t *result)
 
 /* ---- in a main loop ---- */
 
+static proc_spec_t *spec_copy(const proc_spec_t *spec)
+{
+    proc_spec_t *copy = g_memdup2(spec, sizeof(*spec));
+
+    copy->name = NULL;
+    copy->path = g_strdup(spec->path);
+    copy->argv = g_strdupv((char **)spec->argv);
+    copy->envp = g_strdupv((char **)spec->envp);
+    copy->input = g_strdup(spec->input);
+    return copy;
+}
+
+static void spec_free(proc_spec_t *spec)
+{
+    g_free((char *)spec->path);
+    g_strfreev((char **)spec->argv);
+    g_strfreev((char **)spec->envp);
+    g_free((char *)spec->input);
+    g_free(spec);
+}
+
+static gboolean start_waiting(gpointer unused);
+
 static void proc_free(proc_t *p)
 {
     if (p->child_source != 0) {
@@ -330,8 +400,17 @@ static void proc_free(proc_t *p)
     if (p->timer != 0) {
         g_source_remove(p->timer);
     }
-    capture_free(&p->out);
-    capture_free(&p->err);
+    if (p->waiting != NULL) {
+        g_queue_remove(&waiting, p);
+        spec_free(p->waiting);
+    } else {
+        capture_free(&p->out);
+        capture_free(&p->err);
+        running--;
+    }
+    if (waiting.length > 0) {
+        g_idle_add_full(G_PRIORITY_DEFAULT, start_waiting, NULL, NULL);
+    }
     free(p->name);
     free(p);
 }
@@ -391,11 +470,52 @@ static gboolean on_time_limit(gpointer data)
     return G_SOURCE_REMOVE;
 }
 
+/* 0 or a positive errno. */
+static int launch(proc_t *p, const proc_spec_t *spec)
+{
+    int out_fd = -1, err_fd = -1;
+    int rc = fork_program(spec, &p->pid, &out_fd, &err_fd);
+
+    if (rc != 0) {
+        return rc;
+    }
+    running++;
+    capture_init(&p->out, out_fd, spec);
+    capture_init(&p->err, err_fd, spec);
+    p->out.source = g_unix_fd_add(out_fd, G_IO_IN | G_IO_HUP | G_IO_ERR, on_readable, &p->out);
+    p->err.source = g_unix_fd_add(err_fd, G_IO_IN | G_IO_HUP | G_IO_ERR, on_readable, &p->err);
+    p->child_source = g_child_watch_add(p->pid, on_child_ended, p);
+    if (spec->timeout_ms != 0) {
+        p->timer = g_timeout_add(spec->timeout_ms, on_time_limit, p);
+    }
+    return 0;
+}
+
+static gboolean start_waiting(gpointer unused)
+{
+    while (waiting.length > 0 && has_descriptors()) {
+        proc_t *p = g_queue_pop_head(&waiting);
+        int rc = launch(p, p->waiting);
+
+        if (rc == 0) {
+            g_clear_pointer(&p->waiting, spec_free);
+        } else {
+            proc_result_t result = {.exit_status = 1, .out = g_strdup(""), .err = g_strdup(g_strerror(rc))};
+
+            log_err("Cannot run %s: %s", p->name, result.err);
+            p->done(p, &result, p->arg);
+            proc_result_clear(&result);
+            proc_free(p);
+        }
+    }
+    return G_SOURCE_REMOVE;
+}
+
 proc_t *proc_start(const proc_spec_t *spec, proc_done_fn done, void *arg, int *error)
 {
     proc_t *p = g_malloc0(sizeof(*p));
-    int out_fd = -1, err_fd = -1;
-    int rc = fork_program(spec, &p->pid, &out_fd, &err_fd);
+    bool now = waiting.length == 0 && has_descriptors();
+    int rc = now ? launch(p, spec) : waiting.length < WAITING_MAX ? 0 : EMFILE;
 
     if (rc != 0) {
         free(p);
@@ -407,13 +527,10 @@ proc_t *proc_start(const proc_spec_t *spec, proc_done_fn done, void *arg, int *e
     p->timeout_ms = spec->timeout_ms;
     p->done = done;
     p->arg = arg;
-    capture_init(&p->out, out_fd, spec);
-    capture_init(&p->err, err_fd, spec);
-    p->out.source = g_unix_fd_add(out_fd, G_IO_IN | G_IO_HUP | G_IO_ERR, on_readable, &p->out);
-    p->err.source = g_unix_fd_add(err_fd, G_IO_IN | G_IO_HUP | G_IO_ERR, on_readable, &p->err);
-    p->child_source = g_child_watch_add(p->pid, on_child_ended, p);
-    if (spec->timeout_ms != 0) {
-        p->timer = g_timeout_add(spec->timeout_ms, on_time_limit, p);
+    if (!now) {
+        log_info("%s waits for file descriptors: %u programs are running", p->name, running);
+        p->waiting = spec_copy(spec);
+        g_queue_push_tail(&waiting, p);
     }
     return p;
 }
@@ -433,6 +550,10 @@ void proc_kill(proc_t *proc)
     pid_t pid = proc->pid;
     bool reaped = false;
 
+    if (proc->waiting != NULL) {
+        proc_free(proc);
+        return;
+    }
     g_source_remove(proc->child_source);
     proc->child_source = 0;
     kill_program(pid, false);

@@ -43,7 +43,11 @@ typedef struct proc proc_t;
 /* Called once from the main loop; the callee may take out/err by setting them NULL. proc is freed after. */
 typedef void (*proc_done_fn)(proc_t *proc, proc_result_t *result, void *arg);
 
-/* Start in the default main context. NULL and *error (positive errno) when it cannot be started. */
+/* As far as the hard limit allows, and for this process only: its programs get the limit that it had. */
+void proc_raise_descriptor_limit(void);
+
+/* Start in the default main context. NULL and *error (positive errno) when it cannot be started. While too
+ * many run for the limit of descriptors it waits, without a process id; its time counts from its start. */
 proc_t *proc_start(const proc_spec_t *spec, proc_done_fn done, void *arg, int *error);
 pid_t proc_pid(const proc_t *proc);
 /* Kill its process group, reap and free; no callback. */

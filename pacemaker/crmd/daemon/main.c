@@ -18,6 +18,7 @@
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/crmd/daemon/shell.h"
+#include "pacemaker/services/proc.h"
 
 static struct shell shell;
 
@@ -122,6 +123,7 @@ int main(int argc, char **argv)
     unsigned verbosity = daemon_parse(argc, argv, summary, NULL, commands);
 
     daemon_log_init("pacemaker-controld", verbosity);
+    proc_raise_descriptor_limit();      /* one for each remote node, and for each of their clients */
     log_notice("Starting Pacemaker controller");
     if (ipc_is_served("crmd")) {
         log_crit("Aborting start-up because another controller instance is already active");

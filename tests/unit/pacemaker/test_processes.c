@@ -21,6 +21,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include <glib.h>
 
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/pacemakerd/process.h"
@@ -271,6 +272,41 @@ static void a_process_that_spins_is_told_from_one_that_is_stopped(void **state)
     assert_true(!stopped.runnable && stopped.sleeps > spinning.sleeps);
 }
 
+static void count_usual(proc_t *proc, proc_result_t *result, void *counts)
+{
+    ((unsigned *)counts)[0]++;
+    ((unsigned *)counts)[1] += strcmp(result->out, "40\n") == 0;
+}
+
+/* In a child, because a hard limit cannot be raised again. */
+static void agents_wait_for_descriptors_and_get_the_usual_limit(void **state)
+{
+    enum { AGENTS = 100 };
+    int status = 0;
+    pid_t pid = fork();
+
+    if (pid == 0) {
+        char *const argv[] = {"sh", "-c", "ulimit -Sn", NULL};
+        struct rlimit limit = {40, 80};
+        unsigned counts[2] = {0, 0};
+        int error = 0;
+
+        setrlimit(RLIMIT_NOFILE, &limit);
+        proc_raise_descriptor_limit();
+        for (unsigned i = 0; i < AGENTS && error == 0; i++) {
+            proc_start(&(proc_spec_t){.path = "sh", .argv = argv}, count_usual, counts, &error);
+        }
+        while (error == 0 && counts[0] < AGENTS) {
+            g_main_context_iteration(NULL, TRUE);
+        }
+        getrlimit(RLIMIT_NOFILE, &limit);
+        execlp(counts[1] == AGENTS && limit.rlim_cur == 80 ? "true" : "false", "verdict", NULL);
+        _exit(1);
+    }
+    assert_int_equal(waitpid(pid, &status, 0), pid);
+    assert_int_equal(status, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -280,6 +316,7 @@ int main(void)
         cmocka_unit_test(a_process_that_spins_is_told_from_one_that_is_stopped),
         cmocka_unit_test(descriptors_close_without_close_range),
         cmocka_unit_test(nothing_of_ours_is_left_in_an_agent),
+        cmocka_unit_test(agents_wait_for_descriptors_and_get_the_usual_limit),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
