@@ -25,6 +25,7 @@
 /* A connection's buffer holds about one part, and libqb does not tell when there is room again. */
 #define PART_RETRY_MS 5u
 #define PART_RETRIES_MAX 2000u
+#define DRAIN_PAUSE_MAX_MS 320u
 #define RESPONSES_WAITING_MAX 16u
 
 /* How far the first message of a queue has been sent. */
@@ -47,6 +48,8 @@ struct ipc_client_private {
     qb_ipcs_connection_t *qb;
     GQueue events;                  /* struct ipc_bytes, oldest first */
     guint flush_timer, evict_source;
+    guint drain_timer;              /* between two flushes, which also judge the backlog */
+    unsigned drain_pause_ms;
     unsigned backlog;               /* events left over by the last flush */
     bool knows_large;               /* can fetch what does not fit into a message */
     struct ipc_texts texts;
@@ -147,6 +150,7 @@ static void drop_timers(struct ipc_client_private *priv)
         g_source_remove(priv->flush_timer);
         priv->flush_timer = 0;
     }
+    g_clear_handle_id(&priv->drain_timer, g_source_remove);
     g_clear_handle_id(&priv->response_timer, g_source_remove);
     if (priv->evict_source != 0) {
         g_source_remove(priv->evict_source);
@@ -578,13 +582,14 @@ static int send_response(ipc_client_t *client, struct ipc_bytes *bytes)
     return rc;
 }
 
-static void flush_events(ipc_client_t *client)
+/* Whether any has left the queue. */
+static bool send_queued(ipc_client_t *client)
 {
     struct ipc_client_private *priv = client->priv;
     struct ipc_bytes *bytes = NULL;
+    unsigned sent = 0;
 
-    for (unsigned sent = 0; sent < EVENTS_PER_FLUSH && (bytes = g_queue_peek_head(&priv->events)) != NULL;
-         sent++) {
+    for (; sent < EVENTS_PER_FLUSH && (bytes = g_queue_peek_head(&priv->events)) != NULL; sent++) {
         int rc = transmit(client, bytes, &priv->event, qb_ipcs_event_send);
 
         if (rc < 0) {
@@ -596,7 +601,37 @@ static void flush_events(ipc_client_t *client)
     }
     if (g_queue_is_empty(&priv->events)) {
         priv->backlog = 0;
+        g_clear_handle_id(&priv->flush_timer, g_source_remove);
+    }
+    return sent > 0;
+}
+
+/* A client that reads gets its events as fast as it reads. By the flushes alone, one that was late for a
+ * moment would get 100 in 1.5 s, and never catch up with a busy cluster. */
+static gboolean drain(gpointer data)
+{
+    ipc_client_t *client = data;
+    struct ipc_client_private *priv = client->priv;
+
+    priv->drain_timer = 0;
+    priv->drain_pause_ms = send_queued(client) ? PART_RETRY_MS : 2 * priv->drain_pause_ms;
+    if (!g_queue_is_empty(&priv->events) && priv->drain_pause_ms <= DRAIN_PAUSE_MAX_MS) {
+        priv->drain_timer = g_timeout_add(priv->drain_pause_ms, drain, client);
+    }
+    return G_SOURCE_REMOVE;
+}
+
+static void flush_events(ipc_client_t *client)
+{
+    struct ipc_client_private *priv = client->priv;
+
+    send_queued(client);
+    if (g_queue_is_empty(&priv->events)) {
         return;
+    }
+    if (priv->drain_timer == 0) {
+        priv->drain_pause_ms = PART_RETRY_MS;
+        priv->drain_timer = g_timeout_add(priv->drain_pause_ms, drain, client);
     }
     if (priv->event.part > 0 && priv->event.retries++ < PART_RETRIES_MAX) {
         priv->flush_timer = g_timeout_add(PART_RETRY_MS, flush_timer_expired, client);
