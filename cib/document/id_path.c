@@ -5,7 +5,7 @@
  *     /cib/status/node_state[@uname='a']//lrm_resource[@id='b']/lrm_rsc_op[@id='c' and @call-id='4']
  *
  * for which libxml2 visits the node's whole history. Such steps are followed here as long as each leads to
- * at most one element. Everything else is left to libxml2. */
+ * at most one element. The rest of the path is left to libxml2. */
 #include "cib/document/id_index.h"
 
 #include <string.h>
@@ -18,7 +18,7 @@ struct text {
     size_t length;
 };
 
-/* /NAME or //NAME, perhaps with [@ATTRIBUTE='VALUE' and ...]. */
+/* /NAME or //NAME, perhaps with [@ATTRIBUTE='VALUE' and ...], or the same with "or". */
 struct step {
     const xmlNode *from;
     bool descends;
@@ -27,6 +27,7 @@ struct step {
         struct text name, value;
     } tests[MAX_TESTS];
     unsigned n_tests;
+    bool any; /* one test is enough */
 };
 
 static bool skip(const char **rest, const char *word)
@@ -76,7 +77,8 @@ static bool read_step(const char **rest, struct step *step)
             !skip(rest, "=") || !read_value(rest, &step->tests[i].value)) {
             return false;
         }
-    } while (skip(rest, " and "));
+        step->any = step->any || (i == 0 && g_str_has_prefix(*rest, " or "));
+    } while (skip(rest, step->any ? " or " : " and "));
     return skip(rest, "]");
 }
 
@@ -99,17 +101,21 @@ static bool fits(const xmlNode *node, const void *arg)
 {
     const struct step *step = arg;
     bool placed = step->descends ? tree_is_below(node, step->from) : node->parent == step->from;
-    bool all = placed && node->ns == NULL && is_text(&step->name, node->name);
 
-    for (unsigned i = 0; all && i < step->n_tests; i++) {
-        all = has_attribute(node, &step->tests[i].name, &step->tests[i].value);
+    if (!placed || node->ns != NULL || !is_text(&step->name, node->name)) {
+        return false;
     }
-    return all;
+    for (unsigned i = 0; i < step->n_tests; i++) {
+        if (has_attribute(node, &step->tests[i].name, &step->tests[i].value) == step->any) {
+            return step->any;
+        }
+    }
+    return !step->any;
 }
 
 static char *id_of(const struct step *step)
 {
-    for (unsigned i = 0; i < step->n_tests; i++) {
+    for (unsigned i = 0; !step->any && i < step->n_tests; i++) {
         if (is_text(&step->tests[i].name, "id")) {
             return g_strndup(step->tests[i].value.start, step->tests[i].value.length);
         }
@@ -141,34 +147,49 @@ static bool follow(id_index_t *index, const xmlNode *root, const struct step *st
     return true;
 }
 
-/* False: it is no simple path. *found NULL: nothing matches. */
-static bool follow_path(id_index_t *index, const xmlNode *root, const char *path, xmlNode **found)
+/* Returns the rest of the path, from the first step that is not simple. *found NULL: nothing matches. */
+static const char *follow_path(id_index_t *index, const xmlNode *root, const char *path, xmlNode **found)
 {
     *found = (xmlNode *)root->doc;
-    do {
+    while (*path != '\0') {
         struct step step = {.from = *found};
+        const char *rest = path;
+        xmlNode *next = NULL;
 
-        if (!read_step(&path, &step) || (step.from != NULL && !follow(index, root, &step, found))) {
-            return false;
+        if (!read_step(&rest, &step) || strchr("/[", *rest) == NULL ||
+            (step.from != NULL && !follow(index, root, &step, &next))) {
+            break;
         }
-    } while (*path != '\0');
-    return true;
+        *found = next;
+        path = rest;
+    }
+    return path;
+}
+
+/* NULL if that is no part of one path, or has an error. */
+static xpath_result_t *evaluate_rest(xmlNode *root, xmlNode *from, const char *rest)
+{
+    g_autofree char *relative = g_strconcat(from != NULL ? "self::*" : "self::text()", rest, NULL);
+
+    return strchr(rest, '|') == NULL ? xpath_eval(from != NULL ? from : root, relative, NULL) : NULL;
 }
 
 GPtrArray *id_index_xpath(id_index_t *index, xmlNode *root, const char *path, char **error)
 {
+    xmlNode *only = NULL;
+    const char *rest = index != NULL ? follow_path(index, root, path, &only) : path;
     xpath_result_t *result;
     GPtrArray *matches;
-    xmlNode *only;
 
-    if (index != NULL && follow_path(index, root, path, &only)) {
+    if (rest != path && *rest == '\0') {
         matches = g_ptr_array_new();
         if (only != NULL) {
             g_ptr_array_add(matches, only);
         }
         return matches;
     }
-    result = xpath_eval(root, path, error);
+    result = rest != path ? evaluate_rest(root, only, rest) : NULL;
+    result = result != NULL ? result : xpath_eval(root, path, error);
     if (result == NULL) {
         return NULL;
     }

@@ -123,6 +123,10 @@ static const struct request patterns[] = {
     {CIB_OP_QUERY, HISTORY "//lrm_resource[@id='r#']/..", CIB_OPT_XPATH | CIB_OPT_NO_CHILDREN, NULL},
     {CIB_OP_QUERY, HISTORY "//lrm_resource[@id='r#' or @id='r#']", CIB_OPT_XPATH, NULL},
     {CIB_OP_QUERY, HISTORY "//lrm_resource[@id='r#']|//primitive", CIB_OPT_XPATH, NULL},
+    {CIB_OP_QUERY, "/cib/status/node_state[@uname='n#' or @id='1']/*/*/*[@id='r#']", CIB_OPT_XPATH, NULL},
+    {CIB_OP_QUERY, "/cib/status/node_state[@uname='n#' or @id='#'][lrm][1]/@id", CIB_OPT_XPATH, NULL},
+    {CIB_OP_QUERY, "/cib/status/node_state[@uname='n#' or @id='#' and @x='y']", CIB_OPT_XPATH, NULL},
+    {CIB_OP_QUERY, "/cib/nothing/*[", CIB_OPT_XPATH, NULL},
     {CIB_OP_QUERY, HISTORY "//lrm_resource[@id='r#'", CIB_OPT_XPATH, NULL},
     {CIB_OP_QUERY, "/cib[@epoch='#']", CIB_OPT_XPATH | CIB_OPT_NO_CHILDREN, NULL},
 };
