@@ -64,6 +64,9 @@ void pace_adapt(struct totem *t, const struct token *token)
 {
     bool congested = token->n_rtr > 0 || behind(token) > FAR_BEHIND * t->cfg.window_size;
 
+    if (seq_le(t->pace_seq, token->aru)) {
+        t->pace_seq = token->aru; /* left behind, it would seem ahead after 2^31 frames */
+    }
     if (!congested) {
         t->pace += t->pace < full_pace(t) && t->trc > 0;
     } else if (seq_le(t->pace_seq, token->aru)) {

@@ -52,6 +52,7 @@ tests_sim_totem_totem_sim_SOURCES = \
 	tests/sim/totem/names.h \
 	tests/sim/totem/network.c \
 	tests/sim/totem/node.c \
+	tests/sim/totem/long_lived.c \
 	tests/sim/totem/outages.c \
 	tests/sim/totem/pains.c \
 	tests/sim/totem/pains.h \

@@ -21,6 +21,11 @@ void lost_beside_earlier_release(struct sim *s);
 void late_token(struct sim *s);
 void option_turned_off(struct sim *s);
 
+/* long_lived.c */
+void numbers_pass_half(struct sim *s);
+void numbers_are_high(struct sim *s);
+void numbers_wrap(struct sim *s);
+
 /* outages.c */
 void start_cluster(struct sim *s, unsigned nodes);
 uint64_t detection_time(const struct sim *s);

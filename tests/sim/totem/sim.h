@@ -13,6 +13,7 @@
  *   check.c     what must hold
  *   promptness.c  and what must hold of a node that is left out
  *   pains.c     situations in which clusters are known to suffer
+ *   long_lived.c  more of them: sequence numbers that wrap
  *   outages.c   more of them: partial loss of the network, and quick reboots
  *   lost_nodes.c  more of them: nodes that are lost in large rings
  *   pairs.c     more of them: two nodes that do not reach each other
