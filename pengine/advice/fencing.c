@@ -166,6 +166,51 @@ static void check_reach(struct adviser *a)
     fence_paths_free(paths);
 }
 
+static bool unfences_on_target(struct adviser *a, pe_rsc *device)
+{
+    const xmlNode *on = xml_find(xml_first(metadata_of(a, device), "actions"), "action", "name", "on");
+
+    return xml_get_true(on, "on_target") &&
+           (xml_get_true(on, "automatic") || same_text(pe_meta(device, "provides"), "unfencing"));
+}
+
+struct cover {
+    const char *device, *target;
+    bool covers;
+};
+
+static void note_cover(device_t *device, void *arg)
+{
+    struct cover *cover = arg;
+
+    if (same_text(device->id, cover->device) &&
+        (device_has_target(device, cover->target) || device_alias(device, cover->target) != NULL)) {
+        cover->covers = true;
+    }
+    device_free(device);
+}
+
+/* A remote node has no fencer that could run the agent. */
+static void check_remote_unfencing(struct adviser *a, pe_rsc *device)
+{
+    for (uint32_t i = 0; i < a->s->nodes.n; i++) {
+        const pe_node *n = a->s->nodes.v[i];
+        struct cover cover = {configured_id(device), n->name, false};
+
+        for (guint k = 0; pe_is_remote(n) && !cover.covers && k < a->members->len; k++) {
+            cib_devices(a->cib, ((const pe_node *)a->members->pdata[k])->name, a->s->now, note_cover, &cover);
+        }
+        if (cover.covers) {
+            advise(
+                a, "remote-not-unfenced", n->name, command(a, "crm_resource", "-r", cover.device, "-q", NULL),
+                "%s has to unfence %s on that node itself, where no fencer runs: %s gets no access to the "
+                "storage, although it counts as unfenced if another device can switch it on. Take it off the "
+                "device's host list, or make it a cluster node.",
+                cover.device, n->name, n->name);
+        }
+    }
+}
+
 static bool priority_decides(const struct adviser *a)
 {
     for (guint i = 0; a->s->priority_fencing_delay > 0 && i < a->primitives->len; i++) {
@@ -237,6 +282,13 @@ void advise_on_fencing(struct adviser *a)
     /* That there is no device at all is an error of the scheduler's. */
     if (a->s->fence_device_exists && a->members->len > 0) {
         check_reach(a);
+    }
+    for (guint i = 0; i < a->primitives->len; i++) {
+        pe_rsc *r = g_ptr_array_index(a->primitives, i);
+
+        if (r->fencedev && a->s->have_remotes && unfences_on_target(a, r)) {
+            check_remote_unfencing(a, r);
+        }
     }
     if (a->members->len == 2) {
         check_race(a);

@@ -251,6 +251,15 @@ def fencing():
             remedy="crm_resource -r DEVICE -p pcmk_host_list -v beta")
     mistake("device-only-on-target:beta", cluster(WEB, ban("place", "power-beta", "alpha")),
             "constraint place")
+    on = "<action name='on' on_target='1' automatic='1'/>"
+    host = HOST.replace("<unit", agent("fence_scsi").replace("<actions>", "<actions>" + on) + "<unit", 1)
+    far = primitive("far", "ocf:pacemaker:remote") + device("far")
+    for hosts in "alpha beta", "alpha beta far":
+        text = cluster(far + primitive("keys", "stonith:fence_scsi", {"pcmk_host_list": hosts}))
+        if "far" in hosts:
+            mistake("remote-not-unfenced:far", text, "no fencer runs", host, remedy="crm_resource -r keys -q")
+        else:
+            sound("unfencing of cluster nodes", text, host)
     off = {"stonith-enabled": "false"}
     mistake("no-fencing:data", cluster(DATA, options=off), "written by two nodes")
     mistake("no-fencing:db-clone", cluster(DB, options=off), "promoted on two nodes")
