@@ -161,3 +161,4 @@ tests_unit_pacemaker_test_daemon_log_LDADD = pacemaker/common/libpcmkcommon.la $
 endif
 
 EXTRA_DIST += tests/fuzz/fuzz_xml.c pacemaker/common/transition_key.h pacemaker/common/config/claim.h
+EXTRA_DIST += pacemaker/common/config/history_entry.h

@@ -65,8 +65,8 @@ static const char *latest_name(pe_sched *s, const pe_rsc *r, const pe_node *n)
         const char *id = xml_id(history) != NULL ? xml_id(history) : "";
 
         xml_foreach(op, strcmp(pe_base_name(s, id), plain) == 0 ? history : NULL, "lrm_rsc_op") {
-            if (claim_transition_of(op) > latest) {
-                latest = claim_transition_of(op);
+            if (entry_transition(op) > latest) {
+                latest = entry_transition(op);
                 name = id;
             }
         }
@@ -132,7 +132,7 @@ static bool is_answered(pe_sched *s, const xmlNode *claim, const pe_rsc *r, cons
                      (claim_is_for_promotion(claim) && same_text(task, "demote") && pe_history_rc(op) == 0);
 
         if (tells && history_status(op) != EXEC_PENDING &&
-            claim_transition_of(op) > xml_int_or(claim, "transition", 0)) {
+            entry_transition(op) > xml_int_or(claim, "transition", 0)) {
             return true;
         }
     }

@@ -2,6 +2,7 @@
 #include "pengine/diagnosis/parts.h"
 
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/config/history_entry.h"
 
 static bool concerns(pe_sched *s, const struct pe_failed_op *failed, const pe_rsc *r, const pe_rsc **which)
 {
@@ -15,7 +16,7 @@ static bool concerns(pe_sched *s, const struct pe_failed_op *failed, const pe_rs
 
 static const char *result_text(const xmlNode *op)
 {
-    int status = (int)int_parse(xml_get(op, "op-status"), 0);
+    int status = entry_shown_status(op);
 
     return status != 0 ? exec_status_str(status) : ocf_exit_str(pe_history_rc(op));
 }

@@ -7,6 +7,7 @@
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/unpack/unpack.h"
 #include "pengine/rehearsal/rehearsal_parts.h"
+#include "pacemaker/common/config/history_entry.h"
 
 #define TEXT_OF_TWO_NODES "Of two nodes the survivor keeps quorum (two_node in corosync.conf)"
 
@@ -59,7 +60,7 @@ static bool says_little(const rehearsal_t *r, const xmlNode *history)
     const pe_rsc *rsc;
 
     if (!only || g_strcmp0(xml_get(op, "operation"), "monitor") != 0 || pe_history_rc(op) != 7 ||
-        g_strcmp0(xml_get(op, "op-status"), "0") != 0) {
+        entry_status(op) != EXEC_DONE) {
         return false;
     }
     rsc = pe_rsc_by_id(r->present, xml_id(history));

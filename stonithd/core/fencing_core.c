@@ -684,7 +684,7 @@ static void start(fencing_op_t *op)
     check_ends(op);
 }
 
-/* A recent equal success will do. */
+/* A recent equal success will do. Of one that seems to lie in the future, the age is not known. */
 static bool tolerated(fencing_t *f, const char *target, const char *action, int tolerance_s)
 {
     long long now = 0;
@@ -695,7 +695,7 @@ static bool tolerated(fencing_t *f, const char *target, const char *action, int 
         const fencing_op_t *op = item->data;
 
         if (op->state == FENCING_DONE && same_word(op->target, target) && text_is(op->action, action)
-            && op->completed + tolerance_s >= now) {
+            && op->completed <= now && op->completed + tolerance_s >= now) {
             log_notice("Target %s was fenced (%s) less than %ds ago by %s on behalf of %s", target, action,
                        tolerance_s, op->delegate, op->originator);
             return true;

@@ -10,6 +10,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/transition_key.h"
 #include "pengine/pengine.h"
+#include "pacemaker/common/config/history_entry.h"
 
 #define FORGET_S (24LL * 3600) /* a stopped resource that the status has not had for so long */
 
@@ -206,7 +207,7 @@ static long long plain_rc(const xmlNode *op)
 
 static bool has_failed(const xmlNode *op)
 {
-    long long rc = plain_rc(op), status = event_number(op, "op-status");
+    long long rc = plain_rc(op), status = entry_shown_status(op);
 
     if (is_probe(op)) { /* whatever it finds is an answer, also that the software is not there */
         return rc != OCF_OK && rc != OCF_NOT_RUNNING && rc != OCF_RUNNING_PROMOTED && rc != OCF_NOT_INSTALLED;
@@ -217,7 +218,7 @@ static bool has_failed(const xmlNode *op)
 static enum role role_after(const xmlNode *op, enum role before)
 {
     if (is_task(op, "monitor")) {
-        if (event_number(op, "op-status") != EXEC_DONE && !is_probe(op)) {
+        if (entry_shown_status(op) != EXEC_DONE && !is_probe(op)) {
             return STOPPED;
         }
         return plain_rc(op) == OCF_OK ? STARTED : plain_rc(op) == OCF_RUNNING_PROMOTED ? PROMOTED : STOPPED;
@@ -234,7 +235,7 @@ static enum role role_after(const xmlNode *op, enum role before)
 static void tell_result(observer_t *o, const struct result *r, bool failed)
 {
     xmlNode *event = event_new(failed ? "failed" : "done", r->at, r->node, r->resource);
-    int status = xml_int_or(r->op, "op-status", EXEC_DONE);
+    int status = entry_shown_status(r->op);
 
     event_set_text(event, "task", is_probe(r->op) ? "probe" : xml_get(r->op, "operation"));
     xml_set_int(event, "took", event_number(r->op, "exec-time"));
@@ -297,7 +298,7 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
     GString *results = g_string_new(NULL);
 
     xml_foreach(op, history, "lrm_rsc_op") {
-        long long status = event_number(op, "op-status");
+        long long status = entry_shown_status(op);
         struct result found = {node, r.resource, r.place, op, .at = event_number(op, "last-rc-change")};
         char signature[80];
 

@@ -2,6 +2,7 @@
 #include "config.h"
 #include "tools/metrics/metrics_internal.h"
 #include "pacemaker/common/transition_key.h"
+#include "pacemaker/common/config/history_entry.h"
 
 #include <string.h>
 
@@ -12,10 +13,10 @@ static void collect_operation(metrics_t *m, const xmlNode *op, const char *task,
 {
     GAUGE(duration, "operation_duration_seconds", "How long the last operation of each kind took.");
     GAUGE(queued, "operation_queued_seconds", "How long the last operation of each kind had to wait.");
-    long long ms, status;
+    long long ms;
     char *every;
 
-    if (xml_get_int(op, "op-status", &status) != 0 || status == EXEC_PENDING) {
+    if (entry_status(op) == EXEC_UNKNOWN || entry_status(op) == EXEC_PENDING) {
         return;
     }
     every = g_strdup_printf("%ums", interval);

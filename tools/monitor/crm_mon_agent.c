@@ -14,6 +14,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/common/transition_key.h"
+#include "pacemaker/common/config/history_entry.h"
 
 #define MAX_NODE_ID 64
 
@@ -131,7 +132,7 @@ static void report_operation(struct patch_walk *walk, const xmlNode *op)
     const char *key = xml_get(op, "operation_key");
     struct mon_event event = {
         .node = node_name(walk, op), .task = xml_get(op, "operation"), .rc = number(op, "rc-code", -1),
-        .target_rc = target_rc(op), .status = number(op, "op-status", EXEC_UNKNOWN),
+        .target_rc = target_rc(op), .status = entry_status(op),
     };
     char *rsc;
 

@@ -9,6 +9,7 @@
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/inspect.h"
 #include "tools/status/status.h"
+#include "pacemaker/common/config/history_entry.h"
 
 static struct status_view view_of(struct res *r, unsigned show)
 {
@@ -98,7 +99,7 @@ static pe_rsc *rsc_of_history(pe_rsc **list, uint32_t n, const char *id)
 
 static void print_operation_xml(struct res *r, const struct op_entry *e, const pe_rsc *rsc, const char *key)
 {
-    const char *status = exec_status_str((int)int_parse(xml_get(e->op, "op-status"), 0));
+    const char *status = exec_status_str(entry_shown_status(e->op));
     const char *exec = xml_get(e->op, "exec-time");
     long long changed = int_parse(xml_get(e->op, "last-rc-change"), 0);
     char when[32];
@@ -122,7 +123,7 @@ static void print_operation(struct res *r, const struct op_entry *e)
     const char *key = xml_get(e->op, "operation_key");
     const char *call = xml_get(e->op, "call-id"), *rc = xml_get(e->op, "rc-code"),
                *exec = xml_get(e->op, "exec-time");
-    const char *status = exec_status_str((int)int_parse(xml_get(e->op, "op-status"), 0));
+    const char *status = exec_status_str(entry_shown_status(e->op));
     long long changed = int_parse(xml_get(e->op, "last-rc-change"), 0);
     char when[32];
     struct status_view v = view_of(r, SHOW_RSC_ONLY);

@@ -8,6 +8,7 @@
 
 #include "pacemaker/common/table_order.h"
 #include "pacemaker/common/time_format.h"
+#include "pacemaker/common/config/history_entry.h"
 
 /* ---- texts ---- */
 
@@ -150,7 +151,7 @@ static bool failure_of(const struct status_view *v, const struct pe_failed_op *e
         }
     }
     f->rc = (int)number(entry->xml, "rc-code");
-    f->status = (int)number(entry->xml, "op-status");
+    f->status = entry_shown_status(entry->xml);
     f->changed = number(entry->xml, "last-rc-change");
     f->reason = xml_get(entry->xml, "exit-reason");
     if (f->reason != NULL && *f->reason == '\0') {

@@ -7,12 +7,10 @@
 #define PCMK_CLAIM_H
 
 #include <glib.h>
-#include <limits.h>
 
-#include "pacemaker/common/results.h"
+#include "pacemaker/common/config/history_entry.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
-#include "pacemaker/common/transition_key.h"
 #include "pacemaker/common/xml/xml.h"
 
 /* The scheduler alone interprets a claim's rsc, and reports in its graph where that is out of date:
@@ -45,34 +43,17 @@ static inline bool claim_is_for_promotion(const xmlNode *claim)
     return same_text(xml_get(claim, "role"), "Promoted");
 }
 
-/* The transition that requested a history entry's operation, comparable with that of a claim. -1: unknown.
- * What crm_simulate records is later than every claim. */
-static inline int claim_transition_of(const xmlNode *op)
-{
-    struct transition_key key;
-
-    if (same_text(xml_get(op, "crm-debug-origin"), "crm_simulate")) {
-        return INT_MAX;
-    }
-    if (!transition_key_parse(xml_get(op, "transition-key"), &key) || !transition_uuid_is_marked(key.uuid)) {
-        return -1;
-    }
-    return CLAMP(key.transition, -1, INT_MAX - 1);
-}
-
 /* Whether an entry of a migration's source shows that the migration of that transition has ended. An executor
  * runs one operation of a resource at a time, so its answer to any later request does. */
 static inline bool claim_migration_ended(const xmlNode *op, int transition)
 {
-    int status = xml_int_or(op, "op-status", EXEC_PENDING), requested = claim_transition_of(op);
-    bool from_executor = status == EXEC_DONE || ((status == EXEC_TIMEOUT || status == EXEC_ERROR) &&
-                                                 xml_int_or(op, "call-id", -1) > 0);
+    const struct history_entry entry = entry_of(op);
+    int requested = entry_transition(op);
+    bool from_executor = entry.status == EXEC_DONE ||
+                         ((entry.status == EXEC_TIMEOUT || entry.status == EXEC_ERROR) && entry.call_id > 0);
 
-    if (!from_executor || xml_int_or(op, "interval", 0) != 0) {
-        return false;
-    }
-    return requested > transition ||
-           (requested == transition && same_text(xml_get(op, "operation"), "migrate_to"));
+    return from_executor && !entry.recurs &&
+           (requested > transition || (requested == transition && entry_is(&entry, "migrate_to")));
 }
 
 #endif

@@ -68,6 +68,7 @@ struct executor {
     /* remote nodes */
     GHashTable *remotes;         /* node -> struct exec_node */
     GHashTable *remote_hosts;    /* remote node -> the node that holds its connection */
+    GHashTable *remote_timers;   /* id -> struct remote_conn */
     struct remotes_away *away;   /* remote_away.c */
     GHashTable *remote_sessions; /* proxy session -> struct proxy_session */
     int remote_call_id;          /* last call id of a connection resource */
@@ -129,7 +130,7 @@ void exec_calls_end(struct crmd *c, struct exec_node *node); /* its connection h
 bool exec_is_busy(const struct exec_node *node);             /* it owes a reply */
 /* True if the request or the result has to wait, and comes back by lrm_dispatch() or lrm_handle_result(). */
 bool exec_holds(struct crmd *c, struct exec_node *node, const xmlNode *request, const lrmd_event_t *result);
-void exec_foreach_held(struct exec_node *node, void (*fn)(const xmlNode *request, void *arg), void *arg);
+void exec_foreach_held(struct exec_node *node, void (*fn)(xmlNode *request, void *arg), void *arg);
 int exec_rsc_info(struct crmd *c, struct exec_node *node, const char *rsc_id, struct lrmd_rsc_info *info);
 /* These return the local executor's answer. For a remote one 0 means that call->then follows. */
 int exec_register(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info);
@@ -144,8 +145,8 @@ struct lrm_waiting {
     char *node;   /* NULL = local */
     xmlNode *msg; /* the request */
     struct lrmd_rsc_info info;
-    long long since; /* by the wall clock */
-    bool behind;     /* a probe that waits only for other operations of its resource */
+    long long since_ms; /* monotonic */
+    bool behind;        /* a probe that waits only for other operations of its resource */
 };
 void lrm_waiting_free(void *waiting);
 /* An operation that is not begun before what is asked for with the cookie is answered. */
@@ -177,6 +178,7 @@ char *op_key_text(const char *rsc, const char *op, unsigned interval_ms);
 struct rsc_history *history_get(struct exec_node *node, const char *rsc_id, const struct lrmd_rsc_info *info);
 void history_update(struct exec_node *node, const struct lrmd_rsc_info *info, const lrmd_event_t *event);
 const lrmd_event_t *history_latest(const struct rsc_history *history);
+long long history_date(const lrmd_event_t *event); /* its last-rc-change */
 void history_free(void *history);
 void history_drop_failure(struct rsc_history *history);
 void pending_free(void *pending);

@@ -5,6 +5,7 @@
  * node its leave before it has the answers. So the new controller says what the CIB knew. */
 #include "pacemaker/crmd/executor/executor_private.h"
 #include "pacemaker/common/transition_key.h"
+#include "pacemaker/common/config/history_entry.h"
 
 int former_query(struct crmd *c, const char *host, core_cib_done_fn done)
 {
@@ -27,32 +28,10 @@ void former_keep(struct crmd *c, const xmlNode *history)
     c->lrm->former_history = xml_copy(history);
 }
 
-/* What recurred has ended with its controller. */
-static const xmlNode *last_action(const xmlNode *resource)
-{
-    const xmlNode *last = NULL;
-
-    xml_foreach(op, resource, "lrm_rsc_op") {
-        int call_id = xml_int_or(op, "call-id", 0);
-
-        if (xml_int_or(op, "interval", 0) != 0 ||
-            g_str_has_suffix(text_or(xml_id(op), ""), "_last_failure_0")) {
-            continue;
-        }
-        if (call_id < 0) {
-            return op; /* pending */
-        }
-        if (last == NULL || call_id > xml_int_or(last, "call-id", 0)) {
-            last = op;
-        }
-    }
-    return last;
-}
-
 /* Nobody heard how a stop or a demotion ended, or the service moved: it may run here as before. */
 static bool leaves_in_doubt(const xmlNode *op)
 {
-    int status = xml_int_or(op, "op-status", EXEC_DONE);
+    int status = entry_status(op);
     const char *task = text_or(xml_get(op, "operation"), "");
 
     return ((status == EXEC_PENDING || status == EXEC_NOT_CONNECTED) && strcmp(task, "monitor") != 0) ||
@@ -83,16 +62,6 @@ static bool is_connection(const xmlNode *resource)
            same_text(xml_get(resource, "type"), "remote");
 }
 
-/* That may not hold any more: a service can have arrived by live migration. The DC asks. */
-static bool tells_absence(const xmlNode *op)
-{
-    int rc = xml_int_or(op, "rc-code", OCF_UNKNOWN);
-    const char *task = xml_get(op, "operation");
-
-    return xml_int_or(op, "op-status", EXEC_DONE) == EXEC_DONE &&
-           (same_text(task, "stop") ? rc == OCF_OK : same_text(task, "monitor") && rc == OCF_NOT_RUNNING);
-}
-
 static void add_last(xmlNode *resources, const xmlNode *former, const xmlNode *last)
 {
     const char *rsc_id = xml_id(former);
@@ -110,21 +79,23 @@ static void add_last(xmlNode *resources, const xmlNode *former, const xmlNode *l
         if (leaves_in_doubt(op)) {
             write_as_running(op, rsc_id);
         }
-        if (xml_int_or(op, "op-status", EXEC_DONE) != EXEC_PENDING) {
+        if (entry_status(op) != EXEC_PENDING) {
             xml_set_int(op, "call-id", 0);
         }
     }
     g_free(id);
 }
 
-/* One entry a resource, which comes before all that follow: a new executor counts its calls anew. */
+/* One entry a resource, which comes before all that follow: a new executor counts its calls anew. What
+ * recurred has ended with its controller. That a resource was stopped may not hold any more, for it can have
+ * arrived by live migration: the DC asks. */
 void former_add(const struct crmd *c, xmlNode *resources)
 {
     xml_foreach(former, xml_first(c->lrm->former_history, "lrm_resources"), "lrm_resource") {
-        const xmlNode *last = last_action(former);
+        const struct history_entry last = entry_latest(former);
 
-        if (last && !tells_absence(last) && !is_connection(former)) {
-            add_last(resources, former, last);
+        if (last.xml && entry_shows(&last) != SHOWS_STOPPED && !is_connection(former)) {
+            add_last(resources, former, last.xml);
         }
     }
 }

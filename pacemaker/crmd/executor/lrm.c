@@ -36,6 +36,7 @@ void lrm_init(struct crmd *c, lrm_answer_fn answer)
     c->lrm->local = exec_node_new(NULL);
     c->lrm->remotes = name_table((GDestroyNotify)lrm_node_free);
     c->lrm->remote_hosts = name_table(g_free);
+    c->lrm->remote_timers = g_hash_table_new(NULL, NULL);
     c->lrm->away = remotes_away_new();
     c->lrm->metadata = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, metadata_free);
     c->lrm->waiting = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, lrm_waiting_free);
@@ -53,6 +54,7 @@ void lrm_clear(struct crmd *c)
     g_hash_table_destroy(c->lrm->metadata);
     g_hash_table_destroy(c->lrm->remotes);
     g_hash_table_destroy(c->lrm->remote_hosts);
+    g_hash_table_destroy(c->lrm->remote_timers);
     lrm_node_free(c->lrm->local);
     g_clear_pointer(&c->lrm, g_free);
 }
@@ -785,7 +787,7 @@ static void tell_waiting(const struct listener *to, const xmlNode *msg, const st
     g_hash_table_unref(event.params);
 }
 
-static void tell_held(const xmlNode *msg, void *listener)
+static void tell_held(xmlNode *msg, void *listener)
 {
     struct lrmd_rsc_info info = {0};
 
@@ -838,11 +840,31 @@ void lrm_foreach_node(struct crmd *c, void (*fn)(struct crmd *c, struct exec_nod
     }
 }
 
+static void record_if_wanted(struct crmd *c, const struct lrmd_rsc_info *info, const lrmd_event_t *event,
+                             void *node)
+{
+    const struct rsc_history *history = history_get(node, info->id, NULL);
+
+    if (record_pending(node, event)) {
+        history_write(c, node, history ? &history->info : info, event, 0);
+    }
+}
+
+/* The DC can decide anew beside an action only if that is recorded (doc/transitions.md). */
+static void record_held(xmlNode *msg, void *listener)
+{
+    if (!xml_get_true(msg, "recorded")) {
+        xml_set_bool(msg, "recorded", true);
+        tell_held(msg, listener);
+    }
+}
+
 static void record_slow(struct crmd *c, struct exec_node *node)
 {
     GHashTableIter iter;
     gpointer value;
 
+    exec_foreach_held(node, record_held, &(struct listener){c, node, record_if_wanted, node});
     g_hash_table_iter_init(&iter, node->pending);
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         struct pending_op *pending = value;
@@ -917,7 +939,9 @@ void lrm_invoke(struct crmd *c, const xmlNode *msg)
 
     if (node == NULL) {
         no_such_node(c, msg, target);
-    } else if (!exec_holds(c, node, msg, NULL)) {
+    } else if (exec_holds(c, node, msg, NULL)) {
+        fsa_timer_run(c, CRMD_TIMER_RECORD);
+    } else {
         lrm_dispatch(c, node, msg);
     }
 }

@@ -162,9 +162,12 @@ static bool is_ready(struct crmd *c, struct exec_node *node, const xmlNode *requ
                      const lrmd_event_t *result)
 {
     const xmlNode *primitive = request != NULL ? xml_first(message_data(request), "primitive") : NULL;
+    const char *rsc_id = result != NULL ? result->rsc_id : xml_id(primitive);
 
     if (!exec_is_busy(node)) {
-        ask_for_resource(c, node, result != NULL ? result->rsc_id : xml_id(primitive));
+        ask_for_resource(c, node, rsc_id);
+    }
+    if (!exec_is_busy(node) && rsc_id != NULL && g_hash_table_lookup(node->calls.resources, rsc_id) == NULL) {
         ask_for_resource(c, node, xml_get(primitive, "long-id"));
     }
     return !exec_is_busy(node);
@@ -186,7 +189,7 @@ bool exec_holds(struct crmd *c, struct exec_node *node, const xmlNode *request, 
     return true;
 }
 
-void exec_foreach_held(struct exec_node *node, void (*fn)(const xmlNode *request, void *arg), void *arg)
+void exec_foreach_held(struct exec_node *node, void (*fn)(xmlNode *request, void *arg), void *arg)
 {
     for (const GList *item = node->calls.held.head; item != NULL; item = item->next) {
         const struct held *held = item->data;

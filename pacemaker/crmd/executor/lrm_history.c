@@ -218,14 +218,18 @@ static void choose_ids(struct entry_ids *ids, const lrmd_event_t *event, const c
     }
 }
 
+long long history_date(const lrmd_event_t *event)
+{
+    return event->interval_ms > 0 && event->rcchange_time > 0 ? event->rcchange_time : event->run_time;
+}
+
 static void add_times(xmlNode *op, const lrmd_event_t *event)
 {
     if (event->run_time == 0 && event->rcchange_time == 0 && event->exec_time_ms == 0
         && event->queue_time_ms == 0) {
         return;
     }
-    xml_set_int(op, "last-rc-change",
-                event->interval_ms > 0 && event->rcchange_time > 0 ? event->rcchange_time : event->run_time);
+    xml_set_int(op, "last-rc-change", history_date(event));
     xml_set_int(op, "exec-time", event->exec_time_ms);
     xml_set_int(op, "queue-time", event->queue_time_ms);
 }

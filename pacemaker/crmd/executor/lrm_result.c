@@ -86,14 +86,13 @@ static void normalise(const struct crmd *c, lrmd_event_t *event)
     }
 }
 
-static void delete_cancelled_entry(struct crmd *c, const struct exec_node *node,
-                                   const lrmd_event_t *event, const struct pending_op *pending)
+static void delete_entry(struct crmd *c, const struct exec_node *node, const char *rsc_id, const char *key)
 {
     const char *name = text_or(node->name, c->name);
-    char *xpath = g_strdup_printf(STATE_PATH "//lrm_resource[@id='%s']/lrm_rsc_op[@id='%s']",
-                                  name, event->rsc_id, pending->op_key);
+    char *xpath =
+        g_strdup_printf(STATE_PATH "//lrm_resource[@id='%s']/lrm_rsc_op[@id='%s']", name, rsc_id, key);
 
-    log_debug("Deleting history entry of cancelled %s on %s", pending->op_key, name);
+    log_debug("Deleting history entry of %s on %s", key, name);
     core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH, NULL, NULL, NULL);
     g_free(xpath);
 }
@@ -112,7 +111,7 @@ static void record_cancelled(struct crmd *c, struct exec_node *node, const lrmd_
     if (event->interval_ms == 0) {
         lrm_direct_ack(c, NULL, NULL, NULL, event);
     } else if (pending && pending->remove) {
-        delete_cancelled_entry(c, node, event, pending);
+        delete_entry(c, node, event->rsc_id, pending->op_key);
         if (failure_is_of(node, event)) {
             lrm_direct_ack(c, NULL, NULL, NULL, event);
         }
@@ -220,6 +219,38 @@ static void date_failed_probe(lrmd_event_t *event, const struct pending_op *pend
     }
 }
 
+static const lrmd_event_t *previous_result(struct exec_node *node, const lrmd_event_t *event)
+{
+    const struct rsc_history *history = history_get(node, event->rsc_id, NULL);
+
+    for (const GList *item = history && event->interval_ms > 0 ? history->recurring : NULL; item;
+         item = item->next) {
+        if (((const lrmd_event_t *)item->data)->call_id == event->call_id) {
+            return item->data;
+        }
+    }
+    return NULL;
+}
+
+/* The success and the failure of a recurring monitor have one call id, and every scheduler takes the one with
+ * the later second for the present state. That must not depend on the clock. So a result is dated after the
+ * one before, unless it is a failure after the clock was set back, which would then expire late. True in that
+ * case: the success has to go. */
+static bool date_after_previous(struct exec_node *node, lrmd_event_t *event)
+{
+    const lrmd_event_t *previous = event->status != EXEC_CANCELLED ? previous_result(node, event) : NULL;
+
+    if (previous == NULL || history_date(event) > history_date(previous)) {
+        return false;
+    }
+    if (history_date(event) < history_date(previous) &&
+        op_failed(event->rc, event->status, event_target_rc(event->user_data))) {
+        return true;
+    }
+    event->rcchange_time = history_date(previous) + 1;
+    return false;
+}
+
 /* Its result will tell again that the executor has let go of it. If we are lost before that, only the history
  * of a remote node tells where the service went. */
 static bool is_moving_away(const struct exec_node *node, const char *rsc_id)
@@ -258,8 +289,15 @@ void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_
         event.user_data = text_or(event.user_data, pending->user_data);
         date_failed_probe(&event, pending);
     }
+    bool replaces_success = date_after_previous(node, &event);
+
     info = find_info(c, node, event.rsc_id, &found) ? &found : NULL;
     update = record_result(c, node, info, &event, pending);
+    if (replaces_success) {
+        g_autofree char *key = op_key_text(event.rsc_id, event.op_type, event.interval_ms);
+
+        delete_entry(c, node, event.rsc_id, key);
+    }
     log_result(c, node, &event, update, pending != NULL || over);
     alert_resource(c, text_or(node->name, c->name), &event);
     history_update(node, info, &event);

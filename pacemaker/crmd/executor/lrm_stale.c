@@ -1,6 +1,7 @@
 /* When parts of a cluster meet again, one part's CIB is taken by all. Each node sends its own history anew,
  * but that of a remote node may be older than what happened there: who has the connection looks again. */
 #include "pacemaker/crmd/executor/executor_private.h"
+#include "pacemaker/common/config/history_entry.h"
 
 /* An executor that has started again uses the same numbers for its calls. */
 static bool has_result(const xmlNode *resource, const lrmd_event_t *result)
@@ -42,7 +43,7 @@ static void add_key(struct crmd *c, const struct lrmd_rsc_info *info, const lrmd
 /* The DC records a live migration before it asks for it, and its request may have been lost. */
 static bool is_unknown(const struct exec_node *node, const xmlNode *op, GHashTable *under_way, bool inherits)
 {
-    if (xml_int_or(op, "op-status", EXEC_DONE) != EXEC_PENDING) {
+    if (entry_status(op) != EXEC_PENDING) {
         return !inherits && !g_hash_table_contains(node->history, text_or(xml_id(op->parent), ""));
     }
     return !same_text(xml_get(op, "operation"), "monitor") &&

@@ -3,7 +3,7 @@
 #include "pacemaker/crmd/executor/executor_private.h"
 
 /* The DC waits longer than that for any result. One that it no longer waits for must not begin. */
-#define RECORD_LIMIT_S 20
+#define RECORD_LIMIT_MS 20000
 
 void lrm_waiting_free(void *data)
 {
@@ -21,7 +21,7 @@ unsigned lrm_put_off(struct crmd *c, const struct exec_node *node, const xmlNode
     struct lrm_waiting *waiting = g_new(struct lrm_waiting, 1);
 
     *waiting = (struct lrm_waiting){g_strdup(node->name), xml_copy(msg), lrmd_rsc_info_copy(info),
-                                    c->ops.wall(c->arg), false};
+                                    c->ops.mono_ms(c->arg), false};
     c->lrm->next_cookie++;
     g_hash_table_insert(c->lrm->waiting, GUINT_TO_POINTER(c->lrm->next_cookie), waiting);
     return c->lrm->next_cookie;
@@ -135,7 +135,7 @@ void lrm_recorded(struct crmd *c, unsigned cookie, bool recorded)
     if (waiting == NULL) {
         return;
     }
-    if (node && (!recorded || c->ops.wall(c->arg) - waiting->since > RECORD_LIMIT_S)) {
+    if (node && (!recorded || c->ops.mono_ms(c->arg) - waiting->since_ms > RECORD_LIMIT_MS)) {
         lrm_fake_result(c, node, waiting->msg, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT,
                         "The CIB did not record in time that it begins");
     } else {

@@ -14,7 +14,6 @@ struct remote_cmd {
     int call_id, rc, status;
     long long queued_ms;        /* monotonic time it was asked for */
     bool reported;              /* a success of this recurring monitor was told already */
-    long long told_at;          /* wall seconds of that success, 0 = none */
     unsigned timer;             /* start delay or interval, 0 = none */
     struct remote_end end;      /* of a stop */
     GHashTable *params;
@@ -49,27 +48,27 @@ static void cmd_free(void *data)
     g_free(cmd);
 }
 
-static void arm(struct crmd *c, unsigned *timer, unsigned ms)
-{
-    if (*timer) {
-        c->ops.timer_stop(c->arg, *timer);
-    }
-    *timer = dynamic_timer(c);
-    c->ops.timer_start(c->arg, *timer, ms);
-}
-
 static void disarm(struct crmd *c, unsigned *timer)
 {
     if (*timer) {
         c->ops.timer_stop(c->arg, *timer);
+        g_hash_table_remove(c->lrm->remote_timers, GUINT_TO_POINTER(*timer));
         *timer = 0;
     }
+}
+
+static void arm(struct crmd *c, struct remote_conn *conn, unsigned *timer, unsigned ms)
+{
+    disarm(c, timer);
+    *timer = dynamic_timer(c);
+    g_hash_table_insert(c->lrm->remote_timers, GUINT_TO_POINTER(*timer), conn);
+    c->ops.timer_start(c->arg, *timer, ms);
 }
 
 static void wake(struct crmd *c, struct remote_conn *conn)
 {
     if (conn->wakeup == 0) {
-        arm(c, &conn->wakeup, SOON_MS);
+        arm(c, conn, &conn->wakeup, SOON_MS);
     }
 }
 
@@ -174,19 +173,9 @@ static void node_effect(struct crmd *c, struct exec_node *node, const struct rem
     }
 }
 
-/* Success and failure of a recurring monitor have one call number, and the scheduler orders
- * them by whole seconds: a failure in the second of the success would be taken for the older
- * of the two and never be acted on. */
-static long long result_time(struct crmd *c, const struct remote_cmd *cmd)
-{
-    long long now = c->ops.wall(c->arg);
-
-    return cmd->rc != OCF_OK && cmd->told_at >= now ? cmd->told_at + 1 : now;
-}
-
 static void report(struct crmd *c, struct exec_node *node, const struct remote_cmd *cmd)
 {
-    long long now = result_time(c, cmd);
+    long long now = c->ops.wall(c->arg);
     long long spent = c->ops.mono_ms(c->arg) - cmd->queued_ms;
     lrmd_event_t event = {
         .rsc_id = node->name,
@@ -327,7 +316,7 @@ static void run_monitor(struct crmd *c, struct exec_node *node)
     } else if (c->ops.remote_poke(c->arg, node->name) < 0) {
         finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_ERROR, "Could not send to the remote executor");
     } else {
-        arm(c, &conn->timer, conn->current->timeout_ms ? conn->current->timeout_ms : 20000);
+        arm(c, conn, &conn->timer, conn->current->timeout_ms ? conn->current->timeout_ms : 20000);
     }
 }
 
@@ -336,7 +325,7 @@ static void run_stop(struct crmd *c, struct exec_node *node)
     struct remote_conn *conn = node->remote;
 
     if (conn->takeover == TAKEOVER_EXPECTED) {
-        arm(c, &conn->timer, conn->current->timeout_ms / 2 + 1);
+        arm(c, conn, &conn->timer, conn->current->timeout_ms / 2 + 1);
     } else {
         stop_now(c, node);
     }
@@ -475,7 +464,7 @@ int remote_exec(struct crmd *c, const char *rsc_id, const char *action, const ch
     cmd->params = params ? g_hash_table_ref(params) : g_hash_table_new(g_str_hash, g_str_equal);
     if (start_delay_ms) {
         node->remote->recurring = g_list_append(node->remote->recurring, cmd);
-        arm(c, &cmd->timer, start_delay_ms);
+        arm(c, node->remote, &cmd->timer, start_delay_ms);
     } else {
         node->remote->queue = g_list_append(node->remote->queue, cmd);
         wake(c, node->remote);
@@ -544,7 +533,7 @@ void crmd_remote_connected(crmd_t *c, const char *name, const lrmd_event_t *even
         give_up(c, node, OCF_INVALID_PARAM, EXEC_ERROR, text_or(event->exit_reason, pcmk_strerror(rc)));
     } else if (time_left(c, conn->current) > MIN_RETRY_LEFT_MS) {
         log_info("Could not connect to Pacemaker Remote node %s, will retry: %s", name, pcmk_strerror(rc));
-        arm(c, &conn->timer, RETRY_DELAY_MS);
+        arm(c, conn, &conn->timer, RETRY_DELAY_MS);
     } else if (event->exit_reason) {
         give_up(c, node, OCF_UNKNOWN_ERROR, EXEC_ERROR, event->exit_reason);
     } else {
@@ -575,12 +564,11 @@ void crmd_remote_poked(crmd_t *c, const char *name)
         struct remote_cmd *first = cmd_copy(cmd);
 
         cmd->reported = true;
-        cmd->told_at = c->ops.wall(c->arg);
         set_result(first, OCF_OK, EXEC_DONE, NULL);
         report_soon(conn, first);
     }
     conn->recurring = g_list_append(conn->recurring, cmd);
-    arm(c, &cmd->timer, cmd->interval_ms);
+    arm(c, conn, &cmd->timer, cmd->interval_ms);
     wake(c, conn);
 }
 
@@ -768,7 +756,7 @@ static void command_timer(struct crmd *c, struct exec_node *node)
     }
 }
 
-static bool interval_timer(struct crmd *c, struct remote_conn *conn, unsigned id)
+static void interval_timer(struct crmd *c, struct remote_conn *conn, unsigned id)
 {
     for (GList *item = conn->recurring; item; item = item->next) {
         struct remote_cmd *cmd = item->data;
@@ -779,37 +767,26 @@ static bool interval_timer(struct crmd *c, struct remote_conn *conn, unsigned id
             conn->recurring = g_list_delete_link(conn->recurring, item);
             conn->queue = g_list_append(conn->queue, cmd);
             wake(c, conn);
-            return true;
+            return;
         }
     }
-    return false;
 }
 
 bool remote_timer(struct crmd *c, unsigned id)
 {
-    GHashTableIter iter;
-    gpointer value;
+    struct remote_conn *conn = g_hash_table_lookup(c->lrm->remote_timers, GUINT_TO_POINTER(id));
 
-    g_hash_table_iter_init(&iter, c->lrm->remotes);
-    while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        struct exec_node *node = value;
-        struct remote_conn *conn = node->remote;
-
-        if (conn == NULL) {
-            continue;
-        }
-        if (conn->wakeup == id) {
-            conn->wakeup = 0;
-            work(c, node);
-            return true;
-        }
-        if (conn->timer == id) {
-            command_timer(c, node);
-            return true;
-        }
-        if (interval_timer(c, conn, id)) {
-            return true;
-        }
+    if (conn == NULL) {
+        return remote_away_timer(c, id);
     }
-    return remote_away_timer(c, id);
+    g_hash_table_remove(c->lrm->remote_timers, GUINT_TO_POINTER(id));
+    if (conn->wakeup == id) {
+        conn->wakeup = 0;
+        work(c, remote_find(c, conn->rsc_id));
+    } else if (conn->timer == id) {
+        command_timer(c, remote_find(c, conn->rsc_id));
+    } else {
+        interval_timer(c, conn, id);
+    }
+    return true;
 }

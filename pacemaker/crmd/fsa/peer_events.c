@@ -180,7 +180,7 @@ static void dc_peer_changed(struct crmd *c, peer_t *peer, bool appeared)
     if (peer->remote) {
         flags |= UPDATE_CLUSTER;
         if (appeared) {
-            te_abort(c, SCORE_INF, DONE_RESTART, "Pacemaker Remote node integrated", NULL);
+            te_remote_integrated(c);
         }
     }
 

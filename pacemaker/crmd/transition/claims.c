@@ -148,27 +148,22 @@ void claims_graph_ends(struct crmd *c)
 
 static bool shows_stopped(const xmlNode *op)
 {
-    const char *task = xml_get(op, "operation");
-    int status = xml_int_or(op, "op-status", EXEC_PENDING), rc = xml_int_or(op, "rc-code", OCF_UNKNOWN);
+    const struct history_entry entry = entry_of(op);
 
-    if (same_text(task, "monitor")) {
-        return status == EXEC_NOT_INSTALLED ||
-               (status == EXEC_DONE && (rc == OCF_NOT_RUNNING || rc == OCF_NOT_INSTALLED));
-    }
-    return same_text(task, "stop") && status == EXEC_DONE && rc == OCF_OK;
+    return entry_shows(&entry) == SHOWS_STOPPED;
 }
 
 static bool shows_unpromoted(const xmlNode *op)
 {
-    const char *task = xml_get(op, "operation");
+    const struct history_entry entry = entry_of(op);
 
-    return (same_text(task, "demote") || same_text(task, "monitor")) &&
-           xml_int_or(op, "op-status", EXEC_PENDING) == EXEC_DONE && xml_int_or(op, "rc-code", -1) == OCF_OK;
+    return (entry_is(&entry, "demote") || entry_is(&entry, "monitor")) && entry.status == EXEC_DONE &&
+           entry.rc == OCF_OK;
 }
 
 static bool releases(const xmlNode *op, const struct claim *claim)
 {
-    bool later = claim->counted && claim_transition_of(op) > claim->transition;
+    bool later = claim->counted && entry_transition(op) > claim->transition;
 
     return later && claim->from == NULL && xml_int_or(op, "interval", 0) == 0 &&
            (shows_stopped(op) || (claim->promoted && shows_unpromoted(op)));
@@ -374,30 +369,6 @@ static void review_claim(struct review *review, struct claim *claim)
     }
 }
 
-static bool is_later(const xmlNode *op, const xmlNode *other)
-{
-    int transition = claim_transition_of(op), others = claim_transition_of(other);
-
-    if (transition >= 0 && others >= 0 && transition != others) {
-        return transition > others;
-    }
-    /* -1, which is pending, comes last */
-    return (unsigned)xml_int_or(op, "call-id", 0) > (unsigned)xml_int_or(other, "call-id", 0);
-}
-
-/* Of the operations that do not recur. */
-static const xmlNode *latest_of(const xmlNode *history)
-{
-    const xmlNode *latest = NULL;
-
-    xml_foreach(op, history, "lrm_rsc_op") {
-        if (xml_int_or(op, "interval", 0) == 0 && (latest == NULL || is_later(op, latest))) {
-            latest = op;
-        }
-    }
-    return latest;
-}
-
 static bool has_claim_as(const struct crmd *c, const struct claim *like)
 {
     const struct claim *claim = claims_at(c, like->rsc, like->node);
@@ -411,22 +382,17 @@ static bool has_claim_as(const struct crmd *c, const struct claim *like)
 /* What a probe has found, or a DC without claims has begun, is claimed as well. */
 static void claim_found(struct crmd *c, const xmlNode *history, const char *node)
 {
-    const xmlNode *op = latest_of(history);
-    const char *task = text_or(xml_get(op, "operation"), "");
-    int rc = xml_int_or(op, "rc-code", OCF_UNKNOWN), requested;
-    bool probed = strcmp(task, "monitor") == 0 && xml_int_or(op, "op-status", EXEC_PENDING) == EXEC_DONE;
-    bool found_promoted =
-        rc == OCF_RUNNING_PROMOTED || rc == OCF_FAILED_PROMOTED || rc == OCF_DEGRADED_PROMOTED;
-    bool promoted = strcmp(task, "promote") == 0 || (probed && found_promoted);
-    bool active = promoted || (probed && (rc == OCF_OK || rc == OCF_UNKNOWN_ERROR || rc == OCF_DEGRADED)) ||
-                  strcmp(task, "start") == 0 || strcmp(task, "demote") == 0 ||
-                  g_str_has_prefix(task, "migrate_");
+    const struct history_entry latest = entry_latest(history);
+    const xmlNode *op = latest.xml;
+    bool promoted = entry_shows(&latest) == SHOWS_PROMOTED;
+    bool active = promoted || entry_shows(&latest) == SHOWS_ACTIVE;
+    int requested;
     struct claim found = {.rsc = (char *)xml_id(history), .node = (char *)node};
 
     if (!active || !needs_claims(history)) {
         return;
     }
-    requested = claim_transition_of(op);
+    requested = entry_transition(op);
     found.transition = requested >= 0 ? MIN(requested, last_transition(c)) : last_transition(c);
     if (!has_claim_as(c, &found)) {
         struct claim target = found;
@@ -434,7 +400,7 @@ static void claim_found(struct crmd *c, const xmlNode *history, const char *node
         claim_make(c, &found);
         target.node = (char *)xml_get(op, "migrate_target");
         target.from = found.node;
-        if (strcmp(task, "migrate_to") == 0 && target.node != NULL) {
+        if (entry_is(&latest, "migrate_to") && target.node != NULL) {
             claim_make(c, &target);
         }
     }

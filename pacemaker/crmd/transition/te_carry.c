@@ -11,6 +11,7 @@
  * graph does not know one, the old graph ends first. */
 #include "pacemaker/crmd/transition/transition_private.h"
 #include "pacemaker/common/transition_key.h"
+#include "pacemaker/common/config/history_entry.h"
 
 static bool awaited(const struct te_action *action)
 {
@@ -22,7 +23,7 @@ static const char *rsc_of(const struct te_action *action)
     return xml_id(xml_first(action->xml, "primitive"));
 }
 
-static bool is_remote_connection(const struct te_action *action)
+bool te_is_remote_connection(const struct te_action *action)
 {
     const xmlNode *primitive = xml_first(action->xml, "primitive");
 
@@ -35,8 +36,8 @@ static bool can_be_carried(const struct te_action *action)
     const char *task = te_task(action);
 
     if (action->type != TE_RSC || action->synapse->actions->len != 1 || rsc_of(action) == NULL ||
-        te_node_uuid(action) == NULL || xml_get(action->xml, "router_node") || is_remote_connection(action) ||
-        te_meta(action, "CRM_meta_container")) {
+        te_node_uuid(action) == NULL || te_is_remote_connection(action) ||
+        te_meta(action, "CRM_meta_container") || te_meta(action, "CRM_meta_physical_host")) {
         return false;
     }
     if (same_text(task, "start") || same_text(task, "stop")) {
@@ -163,7 +164,7 @@ static void mark(struct te_action *action, void *arg)
     op = recorded(marking->c, marking->cib, action);
     if (!same_text(te_task(action), "monitor") && has_migrated(marking->cib, rsc_of(action))) {
         marking->complete = false;
-    } else if (op && int_parse(xml_get(op, "op-status"), EXEC_DONE) == EXEC_PENDING) {
+    } else if (op && entry_status(op) == EXEC_PENDING) {
         xml_set(op, "under-way", "true");
         action->decided = true;
     } else {
@@ -251,7 +252,8 @@ static bool match(struct te_graph *graph, struct te_action *old, struct pair *pa
         return start;
     }
     pair->new = graph_find_of(graph, same.rsc, is_wanted, &same);
-    if (pair->new == NULL || pair->new->synapse->actions->len != 1) {
+    if (pair->new == NULL || pair->new->synapse->actions->len != 1 ||
+        !same_text(xml_get(old->xml, "router_node"), xml_get(pair->new->xml, "router_node"))) {
         return false;
     }
     if (start && !bool_true(te_meta(pair->new, "CRM_meta_under_way"))) {

@@ -108,6 +108,13 @@ static struct te_synapse *next_to_try(struct crmd *c, struct te_graph *graph, un
 
 /* ---- execution ---- */
 
+static bool still_connects(struct crmd *c, const struct te_graph *graph, const struct te_action *action)
+{
+    return graph->connects_until > 0 && action->synapse->priority >= 0 && te_is_remote_connection(action) &&
+           (same_text(te_task(action), "start") || same_text(te_task(action), "monitor")) &&
+           c->ops.mono_ms(c->arg) < graph->connects_until;
+}
+
 static bool should_fire(struct crmd *c, struct te_graph *graph, const struct te_synapse *synapse,
                         const struct graph_fns *fns)
 {
@@ -117,7 +124,7 @@ static bool should_fire(struct crmd *c, struct te_graph *graph, const struct te_
         if (action->type == TE_PSEUDO) {
             continue;
         }
-        if (synapse->priority < graph->abort_priority) {
+        if (synapse->priority < graph->abort_priority && !still_connects(c, graph, action)) {
             log_trace("Skipping synapse %d: aborting", synapse->id);
             graph->skipped++;
             return false;
@@ -170,6 +177,7 @@ static void try_synapse(struct crmd *c, struct te_graph *graph, struct te_synaps
         graph->incomplete--;
     } else {
         graph->abort_priority = SCORE_INF;
+        graph->connects_until = 0;
     }
     graph_sort_in(graph, synapse);
     if (!synapse->confirmed) {

@@ -36,6 +36,7 @@ void te_init(struct crmd *c)
     te->jobs = name_table(g_free);
     te->throttle = name_table(g_free);
     te->fence_failures = name_table(NULL);
+    te->failed_promotions = name_table(NULL);
     te->fence_calls = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, g_free);
     te->fence_lives = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     te->action_timers = g_hash_table_new(g_direct_hash, g_direct_equal);
@@ -55,6 +56,7 @@ void te_clear(struct crmd *c)
     g_hash_table_destroy(te->jobs);
     g_hash_table_destroy(te->throttle);
     g_hash_table_destroy(te->fence_failures);
+    g_hash_table_destroy(te->failed_promotions);
     g_hash_table_destroy(te->fence_calls);
     g_hash_table_destroy(te->fence_lives);
     g_hash_table_destroy(te->action_timers);
@@ -236,6 +238,8 @@ void act_te_cancel(struct crmd *c, const struct fsa_entry *entry)
 
 /* ---- aborts ---- */
 
+#define CONNECTING_MS 3000
+
 static bool raise_abort(struct te_graph *graph, int priority, enum completion completion, const char *text)
 {
     bool changed = false;
@@ -283,9 +287,25 @@ void te_abort(struct crmd *c, int priority, enum completion completion, const ch
         return;
     }
     log_abort(c->te->graph, text, detail, raise_abort(c->te->graph, priority, completion, text));
+    c->te->graph->connects_until = 0;
     carry_forget(c);
     c->te->graph->undecided = true;
     te_trigger(c);
+}
+
+/* The new node has to be probed before anything goes on, but other connections need not wait for that. With a
+ * decision for every few of them, hundreds would cost the square of their number. */
+void te_remote_integrated(struct crmd *c)
+{
+    const struct te_graph *graph = c->te->graph;
+    long long until = graph == NULL                ? 0
+                      : graph->abort_priority == 0 ? c->ops.mono_ms(c->arg) + CONNECTING_MS
+                                                   : graph->connects_until;
+
+    te_abort(c, SCORE_INF, DONE_RESTART, "Pacemaker Remote node integrated", NULL);
+    if (c->te->graph) {
+        c->te->graph->connects_until = until;
+    }
 }
 
 void te_delayed_abort(struct crmd *c, const char *text, unsigned ms)
@@ -324,6 +344,18 @@ static bool look_again(struct crmd *c)
     return c->te->looked_again;
 }
 
+/* The recovery from a failed promotion ends with a start. The next decision may promote that instance again,
+ * but nothing in the CIB asks for one unless the agent changes its score. */
+static void retry_promotion_later(struct crmd *c)
+{
+    long long at = c->ops.wall(c->arg) + c->te->promotion_retry_s;
+
+    if (c->te->promotion_retry_s > 0 && (c->te->recheck_by <= 0 || at < c->te->recheck_by)) {
+        c->te->recheck_by = at;
+    }
+    c->te->promotion_retry_s = 0;
+}
+
 static void completed_in_transition(struct crmd *c, enum completion completion)
 {
     if (completion == DONE_DONE && look_again(c)) {
@@ -337,6 +369,7 @@ static void completed_in_transition(struct crmd *c, enum completion completion)
             FSA_INTERNAL(c, I_PE_CALC);
         }
     } else {
+        retry_promotion_later(c);
         FSA_INTERNAL(c, I_TE_SUCCESS);
     }
 }

@@ -32,6 +32,7 @@ void act_te_halt(struct crmd *c, const struct fsa_entry *entry);
 void act_te_cancel(struct crmd *c, const struct fsa_entry *entry);
 bool te_has_run(const struct crmd *c); /* a graph of the scheduler, since this node became the DC */
 void te_trigger(struct crmd *c);
+void te_remote_integrated(struct crmd *c); /* aborts */
 /* detail: text between "aborted" and ": text" with its leading blank, or NULL. */
 void te_abort(struct crmd *c, int priority, enum completion completion, const char *text, const char *detail);
 void te_delayed_abort(struct crmd *c, const char *text, unsigned ms);

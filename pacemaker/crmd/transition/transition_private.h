@@ -52,6 +52,7 @@ struct te_graph {
     char *source; /* file the scheduler saved its input in */
     bool complete;
     int abort_priority;
+    long long connects_until; /* monotonic ms until which connections are made in spite of the abort */
     enum completion completion;
     char *reason;
     bool undecided; /* something changed since the last decision was asked for */
@@ -92,8 +93,10 @@ struct transition {
     xmlNode *sched_reply;          /* reply waiting for TE_INVOKE */
     long long sched_missing_since; /* monotonic ms of the first attempt to connect that failed, 0 = none */
     long long recheck_by;
-    bool moves_known;  /* the last decision was based on live migrations, too */
-    bool looked_again; /* it was made because probes may have changed what they mean */
+    GHashTable *failed_promotions; /* operation key -> how many in a row */
+    unsigned promotion_retry_s;    /* after the recovery from the last of them; 0: none is due */
+    bool moves_known;              /* the last decision was based on live migrations, too */
+    bool looked_again;             /* it was made because probes may have changed what they mean */
 
     /* job limits */
     GHashTable *jobs;     /* node -> struct node_jobs */
@@ -166,6 +169,7 @@ void te_number_graph(struct crmd *c, struct te_graph *graph);
 /* ---- te_carry.c: deciding anew while actions are under way ---- */
 void carry_consider(struct crmd *c); /* the graph waits for actions */
 void carry_recorded(struct crmd *c); /* the CIB tells of another pending operation */
+bool te_is_remote_connection(const struct te_action *action);
 bool carry_deciding(const struct crmd *c);
 void carry_forget(struct crmd *c); /* the decision asked for is of no use any more */
 /* Tell the scheduler what is under way; false: not now. */

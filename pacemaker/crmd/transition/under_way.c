@@ -12,6 +12,7 @@
 
 #include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/op_key.h"
+#include "pacemaker/common/config/history_entry.h"
 
 /* So old an entry is one whose result was lost, in seconds. */
 #define LIMIT_S 600
@@ -57,7 +58,7 @@ static void read_resource(struct crmd *c, const char *node, xmlNode *resource)
 
         c->te->moves_known = c->te->moves_known || move;
 
-        if (int_parse(xml_get(op, "op-status"), EXEC_DONE) != EXEC_PENDING
+        if (entry_status(op) != EXEC_PENDING
             || !changes_state(xml_get(op, "operation")) || since < now - limit || since > now + limit
             || xml_get(op, "under-way")) {      /* the graph to come has it */
             continue;

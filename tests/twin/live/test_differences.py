@@ -136,6 +136,19 @@ def a_service_is_recovered_while_another_stops(side):
     return happens(lambda: succeeds(second, "test", "-e", STATE + "s-b1"))
 
 
+@row("promotion-retry", upstream=False, quorate=True)
+def the_only_candidate_is_promoted_after_a_failed_attempt(side):
+    first, *others = members(side)
+    for host in others:
+        first.run("crm_resource", "--ban", "-r", "a2-clone", "-N", host.name)
+    first.run("crm_resource", "-r", "a2-clone", "--meta", "-p", "target-role", "-v", "Unpromoted")
+    expect(side.rest(), "the cluster does not come to rest")
+    first.run("touch", STATE + "s-a2.fail-promote", STATE + "s-a2.keep-score")
+    first.run("crm_resource", "-r", "a2-clone", "--meta", "-d", "target-role")
+    L.wait_until(lambda: not succeeds(first, "test", "-e", STATE + "s-a2.fail-promote"), 30, "the failure")
+    return happens(lambda: succeeds(first, "grep", "-q", "Promoted", STATE + "s-a2"))
+
+
 @row("fence-error", upstream=False, quorate=True)
 def the_words_of_a_fence_agent_are_shown(side):
     first = members(side)[0]

@@ -725,6 +725,9 @@ static void test_equal_requests_merge(void **state)
     assert_false(request_as("third.3", "node3", "off", 10, 0, 10, &result));
     assert_true(fence_result_ok(&result));
     assert_true(request_as("third.3", "node3", "off", 10, 0, 3, &result));
+    /* its age is not known after the clock was set back */
+    world.now -= 500;
+    assert_true(request_as("fourth.4", "node3", "off", 10, 0, 10, &result));
 }
 
 static void test_confirmation_by_hand(void **state)

@@ -1,0 +1,140 @@
+/* An entry of a resource's history on a node (<lrm_rsc_op>), as the controller, the scheduler and the tools
+ * read it: its result, its place among the others, and what it shows of the resource.
+ *
+ * Two readers have rules of their own. The scheduler sorts a history, and derives a role from all of it, as
+ * upstream does (pengine/unpack), because it has to decide the same on the same input. The incident recorder
+ * asks whether a service was available, so for it a failed one is down and not "perhaps active". */
+#ifndef PCMK_HISTORY_ENTRY_H
+#define PCMK_HISTORY_ENTRY_H
+
+#include <glib.h>
+#include <limits.h>
+
+#include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
+#include "pacemaker/common/transition_key.h"
+#include "pacemaker/common/xml/xml.h"
+
+struct history_entry {
+    const xmlNode *xml; /* NULL: there is no such entry */
+    const char *task;   /* never NULL */
+    int status;         /* enum exec_status */
+    int rc;             /* enum ocf_exit */
+    int call_id;        /* -1: pending */
+    bool recurs;
+};
+
+/* An entry without a status is neither done nor pending. No controller writes one. */
+static inline int entry_status(const xmlNode *op)
+{
+    return xml_int_or(op, "op-status", EXEC_UNKNOWN);
+}
+
+/* Upstream's tools show such an entry as complete. */
+static inline int entry_shown_status(const xmlNode *op)
+{
+    return entry_status(op) == EXEC_UNKNOWN ? EXEC_DONE : entry_status(op);
+}
+
+static inline struct history_entry entry_of(const xmlNode *op)
+{
+    const char *task = xml_get(op, "operation");
+
+    return (struct history_entry){
+        .xml = op,
+        .task = task != NULL ? task : "",
+        .status = entry_status(op),
+        .rc = xml_int_or(op, "rc-code", OCF_UNKNOWN),
+        .call_id = xml_int_or(op, "call-id", 0),
+        .recurs = xml_int_or(op, "interval", 0) != 0,
+    };
+}
+
+static inline bool entry_is(const struct history_entry *entry, const char *task)
+{
+    return same_text(entry->task, task);
+}
+
+/* The transition that requested the operation, in the count that DCs of Quorate hand on; -1: it is of another
+ * count. What crm_simulate has added comes after all. */
+static inline int entry_transition(const xmlNode *op)
+{
+    struct transition_key key;
+
+    if (same_text(xml_get(op, "crm-debug-origin"), "crm_simulate")) {
+        return INT_MAX;
+    }
+    if (!transition_key_parse(xml_get(op, "transition-key"), &key) || !transition_uuid_is_marked(key.uuid)) {
+        return -1;
+    }
+    return CLAMP(key.transition, -1, INT_MAX - 1);
+}
+
+/* Of one node, and without its clock. A new executor counts its calls anew, so transitions come first. */
+static inline bool entry_is_later(const struct history_entry *entry, const struct history_entry *other)
+{
+    int transition = entry_transition(entry->xml), others = entry_transition(other->xml);
+
+    if (transition >= 0 && others >= 0 && transition != others) {
+        return transition > others;
+    }
+    return (unsigned)entry->call_id > (unsigned)other->call_id; /* a pending one comes last */
+}
+
+/* Of the operations of an <lrm_resource> that do not recur. */
+static inline struct history_entry entry_latest(const xmlNode *history)
+{
+    struct history_entry latest = entry_of(NULL);
+
+    xml_foreach(op, history, "lrm_rsc_op") {
+        struct history_entry entry = entry_of(op);
+
+        if (!entry.recurs && (latest.xml == NULL || entry_is_later(&entry, &latest))) {
+            latest = entry;
+        }
+    }
+    return latest;
+}
+
+enum entry_shows {
+    SHOWS_NOTHING,
+    SHOWS_STOPPED,  /* for certain */
+    SHOWS_ACTIVE,   /* or it may be: a start that has failed or has not ended counts */
+    SHOWS_PROMOTED, /* likewise */
+};
+
+static inline enum entry_shows monitor_shows(const struct history_entry *entry)
+{
+    if (entry->status != EXEC_DONE) {
+        return entry->status == EXEC_NOT_INSTALLED ? SHOWS_STOPPED : SHOWS_NOTHING;
+    }
+    switch (entry->rc) {
+    case OCF_NOT_RUNNING:
+    case OCF_NOT_INSTALLED: return SHOWS_STOPPED;
+    case OCF_OK:
+    case OCF_UNKNOWN_ERROR:
+    case OCF_DEGRADED: return SHOWS_ACTIVE;
+    case OCF_RUNNING_PROMOTED:
+    case OCF_FAILED_PROMOTED:
+    case OCF_DEGRADED_PROMOTED: return SHOWS_PROMOTED;
+    default: return SHOWS_NOTHING;
+    }
+}
+
+static inline enum entry_shows entry_shows(const struct history_entry *entry)
+{
+    if (entry_is(entry, "monitor")) {
+        return monitor_shows(entry);
+    }
+    if (entry_is(entry, "stop")) {
+        return entry->status == EXEC_DONE && entry->rc == OCF_OK ? SHOWS_STOPPED : SHOWS_NOTHING;
+    }
+    if (entry_is(entry, "promote")) {
+        return SHOWS_PROMOTED;
+    }
+    return entry_is(entry, "start") || entry_is(entry, "demote") || g_str_has_prefix(entry->task, "migrate_")
+               ? SHOWS_ACTIVE
+               : SHOWS_NOTHING;
+}
+
+#endif
