@@ -5,6 +5,8 @@
 #include "cib/cib_client.h"
 #include "pacemaker/common/xml/message.h"
 
+#define STREAM STREAM_ADMIN
+
 static void modified(struct host *h, int rc, const xmlNode *output, void *arg)
 {
     changes_call_ends(h);
@@ -224,7 +226,7 @@ bool admin_can_work(struct host *h)
 
 static void replace_section(struct host *h)
 {
-    const char *section = replaced_sections[sim_below(h->cluster->sim, G_N_ELEMENTS(replaced_sections))];
+    const char *section = replaced_sections[draw_below(h->cluster, STREAM, G_N_ELEMENTS(replaced_sections))];
 
     if (!has_joined(h)) {
         return;
@@ -348,7 +350,7 @@ void admin_cleanup(struct world *c, struct host *h)
 
 static struct host *some_host(struct world *c)
 {
-    return &c->host[sim_below(c->sim, c->n)];
+    return &c->host[draw_below(c, STREAM, c->n)];
 }
 
 void admin_act(struct world *c)
@@ -359,23 +361,23 @@ void admin_act(struct world *c)
     if (h->node->paused_until > c->sim->now || !daemon_of(h, BASED)->serving) {
         return;
     }
-    if (c->plan.disks && c->changes->len > 0 && sim_chance(c->sim, 10)) {
+    if (c->plan.disks && c->changes->len > 0 && draw_chance(c, STREAM, 10)) {
         admin_repeat(h, g_ptr_array_index(c->changes, c->changes->len - 1));
         return;
     }
-    if (c->plan.disks && sim_chance(c->sim, 70)) {
+    if (c->plan.disks && draw_chance(c, STREAM, 70)) {
         admin_change(c, h);
         return;
     }
     if (!host_quorate(h)) {
         return;                     /* who changes a part without quorum asks for conflicts */
     }
-    snprintf(rsc, sizeof rsc, "single%u", (unsigned)(1 + sim_below(c->sim, c->plan.singles)));
-    if (c->plan.ticket && sim_chance(c->sim, 7)) {
-        admin_ticket(h, sim_chance(c->sim, 70));
+    snprintf(rsc, sizeof rsc, "single%u", (unsigned)(1 + draw_below(c, STREAM, c->plan.singles)));
+    if (c->plan.ticket && draw_chance(c, STREAM, 7)) {
+        admin_ticket(h, draw_chance(c, STREAM, 70));
         return;
     }
-    switch (sim_below(c->sim, 15)) {
+    switch (draw_below(c, STREAM, 15)) {
     case 0:
         admin_standby(h, some_host(c)->name, true);
         break;
@@ -393,15 +395,15 @@ void admin_act(struct world *c)
         break;
     case 5:
     case 6:
-        snprintf(name, sizeof name, "attribute%u", (unsigned)sim_below(c->sim, 3));
-        snprintf(value, sizeof value, "%u", (unsigned)sim_below(c->sim, 1000));
-        admin_attribute(h, name, sim_chance(c->sim, 20) ? NULL : value);
+        snprintf(name, sizeof name, "attribute%u", (unsigned)draw_below(c, STREAM, 3));
+        snprintf(value, sizeof value, "%u", (unsigned)draw_below(c, STREAM, 1000));
+        admin_attribute(h, name, draw_chance(c, STREAM, 20) ? NULL : value);
         break;
     case 7:
         replace_section(h);
         break;
     case 8:
-        admin_role(h, rsc, sim_chance(c->sim, 50) ? "Stopped" : "Started");
+        admin_role(h, rsc, draw_chance(c, STREAM, 50) ? "Stopped" : "Started");
         break;
     case 9:
         admin_extra(h, true);

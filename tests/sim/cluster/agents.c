@@ -5,6 +5,8 @@
 
 #include "pacemaker/common/results.h"
 
+#define STREAM STREAM_AGENTS
+
 struct agent {
     struct host *host;
     struct service *service;
@@ -81,7 +83,7 @@ void service_die(struct host *h, const char *name)
         (service->state == SERVICE_STARTED || service->state == SERVICE_PROMOTED)) {
         note(h, "service %s dies", name);
         service->died = true;
-        set_state(h, service, sim_chance(h->cluster->sim, 70) ? SERVICE_STOPPED : SERVICE_FAILED);
+        set_state(h, service, draw_chance(h->cluster, STREAM, 70) ? SERVICE_STOPPED : SERVICE_FAILED);
         guests_follow(h->cluster);
     }
 }
@@ -161,7 +163,7 @@ static void act(struct agent *a)
         return;
     } else if (a->rc != OCF_OK) {
         if (service->state != SERVICE_STOPPED) {
-            bool down = is(a, "start") && sim_chance(a->host->cluster->sim, 50);
+            bool down = is(a, "start") && draw_chance(a->host->cluster, STREAM, 50);
 
             set_state(a->host, service, down ? SERVICE_STOPPED : SERVICE_FAILED);
         }
@@ -204,19 +206,17 @@ static unsigned fail_rate(const struct plan *p, const char *action)
 
 static uint64_t duration(struct world *c)
 {
-    struct sim *s = c->sim;
-    unsigned dice = (unsigned)sim_below(s, 100);
+    unsigned dice = (unsigned)draw_below(c, STREAM, 100);
 
     if (c->slow_s > 0 && dice < 40) {
-        return sim_below(s, c->slow_s * SIM_SECOND);
+        return draw_below(c, STREAM, c->slow_s * SIM_SECOND);
     }
-    return dice < 75 ? 5 * SIM_MS + sim_below(s, 100 * SIM_MS)
-           : dice < 97 ? sim_below(s, SIM_SECOND) : sim_below(s, 8 * SIM_SECOND);
+    return dice < 75 ? 5 * SIM_MS + draw_below(c, STREAM, 100 * SIM_MS)
+           : dice < 97 ? draw_below(c, STREAM, SIM_SECOND) : draw_below(c, STREAM, 8 * SIM_SECOND);
 }
 
 static uint64_t decide(struct world *c, struct agent *a, unsigned timeout_ms)
 {
-    struct sim *s = c->sim;
     unsigned seconds = is(a, "start") ? c->plan.start_s :
                        is(a, "monitor") ? c->plan.monitor_s :
                        is(a, "migrate_to") ? c->plan.move_s : 0;
@@ -224,11 +224,11 @@ static uint64_t decide(struct world *c, struct agent *a, unsigned timeout_ms)
 
     a->rc = OCF_OK;
     a->status = EXEC_DONE;
-    if (c->chaos && sim_below(s, 1000) < c->plan.hangs && !is(a, "notify")) {
+    if (c->chaos && draw_below(c, STREAM, 1000) < c->plan.hangs && !is(a, "notify")) {
         us = UINT64_MAX;
     } else if (is(a, "monitor") && a->service->state == SERVICE_STOPPED) {
         a->rc = OCF_OK;             /* what does not run is seen not to */
-    } else if (c->chaos && sim_below(s, 1000) < fail_rate(&c->plan, a->action)) {
+    } else if (c->chaos && draw_below(c, STREAM, 1000) < fail_rate(&c->plan, a->action)) {
         a->rc = OCF_UNKNOWN_ERROR;
         a->reason = "bad luck";
     }
@@ -279,7 +279,7 @@ void agent_abandon(struct agent *a)
         a->service->agent = NULL;
     }
     if (is(a, "start") || is(a, "stop")) {
-        bool down = sim_chance(a->host->cluster->sim, 50) || a->service->state == SERVICE_STOPPED;
+        bool down = draw_chance(a->host->cluster, STREAM, 50) || a->service->state == SERVICE_STOPPED;
 
         set_state(a->host, a->service, down ? SERVICE_STOPPED : SERVICE_FAILED);
         guests_follow(a->host->cluster);

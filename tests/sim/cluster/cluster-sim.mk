@@ -47,6 +47,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/daemons.c \
 	tests/sim/cluster/scenarios/disks.c \
 	tests/sim/cluster/scenarios/fencing.c \
+	tests/sim/cluster/scenarios/known.c \
 	tests/sim/cluster/scenarios/migration.c \
 	tests/sim/cluster/scenarios/orders.c \
 	tests/sim/cluster/scenarios/remote.c \

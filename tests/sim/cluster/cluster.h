@@ -112,6 +112,7 @@ struct host {
     bool leaving;                   /* an orderly stop is under way */
     uint32_t boot;                  /* grows when the power comes or goes */
     uint64_t powered_at, lost_power_at;
+    unsigned fencings;
     uint64_t fencing_asked_at;      /* of the last fencing that rebooted it ... */
     uint32_t fenced_boot;           /* ... and `boot` after that */
     long long wall_offset;          /* seconds that its clock is wrong by */
@@ -164,8 +165,12 @@ struct change {
     bool counts;                    /* it succeeded without a warning: it must not be lost */
 };
 
-/* Sides of the die that picks a fault. */
-enum { FAULT_SPLIT = 3, FAULT_HEAL, FAULTS = 16 };
+/* The rows of the table in faults.c that config.c knows, and their number. */
+enum { FAULT_SPLIT, FAULT_HEAL, FAULTS = 12 };
+
+/* In a random run each purpose has its own chance, so that a change of the code, which draws more delays or
+ * fewer, leaves the faults and the administrator's commands as they were. */
+enum stream { STREAM_FAULTS, STREAM_ADMIN, STREAM_AGENTS, STREAM_SWITCH, STREAM_DISKS, STREAMS };
 
 struct plan {                       /* what a seed or a scenario chose */
     bool fencing, promotable, clone, group, ordering;
@@ -191,6 +196,7 @@ struct plan {                       /* what a seed or a scenario chose */
     unsigned stagger_ms;            /* hosts start one after the other, so far apart; 0 = within 5 s */
     unsigned token_ms;              /* of corosync.conf, 0 = as usual */
     unsigned network_late_ms;       /* a rebooted host runs alone so long, and starts its daemons */
+    unsigned switch_late_ms;        /* the power switch takes this much longer to act */
     unsigned switch_waits_ms;       /* the power switch answers so much later than it acts */
     unsigned start_s, monitor_s, move_s;    /* how long a start, a monitor and a move take, 0 = as it comes */
     unsigned spread_us;             /* how much longer than usual a message between daemons may take */
@@ -208,7 +214,7 @@ struct plan {                       /* what a seed or a scenario chose */
     bool counted;                   /* the set of changes exists, so that each change raises the epoch */
     bool admin;
     bool daemon_kills, power, partitions, clocks, pauses, corosync_kills;
-    bool spared[FAULTS];            /* the die is thrown again */
+    bool spared[FAULTS];            /* these are never drawn */
 };
 
 struct world {
@@ -221,6 +227,8 @@ struct world {
     unsigned guests;                /* percent of the seeds that have a guest node; a bundle */
     unsigned slow_s;                /* many agents take up to this long, 0 = as usual */
     void (*worsen)(struct world *c);    /* what is done to a seed's plan, or NULL */
+    uint64_t streams[STREAMS];      /* all 0: a scenario, which has one stream */
+    GHashTable *logged;             /* the formats of the daemons' messages; of an abort, the text */
     pid_t next_pid;
     unsigned next_uuid, next_tool;
     struct daemon *speaker;         /* whose core runs */
@@ -366,6 +374,7 @@ bool host_is_remote(const struct host *h);
 struct host *remote_router(struct host *remote);        /* the host with a connection, or NULL */
 void remote_start(struct host *remote);                 /* it has booted */
 void remote_executor_ended(struct host *remote);        /* it was killed */
+void remote_ask_to_leave(struct host *remote);          /* its executor is told to end */
 void remote_closed(struct host *remote);                /* whoever is connected notices */
 void remote_notify(struct host *remote, const char *client, const xmlNode *msg);
 int remote_call(struct daemon *controld, const char *node, const char *op, const xmlNode *data,
@@ -405,6 +414,7 @@ int fenced_device_remove(struct host *h, const char *id);
 bool fenced_device_active(struct host *h, const char *id);
 
 void schedulerd_request(struct daemon *d, xmlNode *msg);
+const char *schedulerd_at_rest(struct world *c); /* NULL, or an operation that a new decision would run */
 
 /* ---- agents.c ---- */
 
@@ -493,6 +503,8 @@ bool changes_are_kept(struct world *c);     /* at rest */
 /* ---- scenario.c, sweep.c, rehearsals.c ---- */
 
 void cluster_init(struct world *c, struct sim *s, unsigned nodes);
+uint64_t draw_below(struct world *c, enum stream stream, uint64_t limit);
+bool draw_chance(struct world *c, enum stream stream, unsigned percent);
 void cluster_end(struct world *c);
 void cluster_advance(struct world *c, uint64_t us);
 /* Power on all hosts with the configuration of c->plan, and wait until everything is at rest. */

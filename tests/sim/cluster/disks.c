@@ -2,6 +2,8 @@
  * synced later. In between, a daemon that starts finds the new file, and a power failure may undo it. */
 #include "tests/sim/cluster/cluster.h"
 
+#define STREAM STREAM_DISKS
+
 #define WRITE_MIN_US (1 * SIM_MS)
 #define WRITE_SPREAD_US (30 * SIM_MS)
 #define SLOW_MIN_US (2 * SIM_SECOND)
@@ -31,7 +33,8 @@ static struct write *write_new(xmlNode *image, disk_done done)
 
 static bool fails(struct host *h)
 {
-    return h->disk_health == DISK_FULL || (h->disk_health == DISK_FAILING && sim_chance(h->cluster->sim, 60));
+    return h->disk_health == DISK_FULL ||
+           (h->disk_health == DISK_FAILING && draw_chance(h->cluster, STREAM, 60));
 }
 
 static void sync_file(struct host *h)
@@ -51,9 +54,9 @@ static uint64_t step_us(struct host *h)
     struct world *c = h->cluster;
 
     if (h->disk_health == DISK_SLOW) {
-        return SLOW_MIN_US + sim_below(c->sim, SLOW_SPREAD_US);
+        return SLOW_MIN_US + draw_below(c, STREAM, SLOW_SPREAD_US);
     }
-    return WRITE_MIN_US + sim_below(c->sim, WRITE_SPREAD_US + c->plan.disk_ms * SIM_MS);
+    return WRITE_MIN_US + draw_below(c, STREAM, WRITE_SPREAD_US + c->plan.disk_ms * SIM_MS);
 }
 
 /* The first step has the image, the second only syncs. Where disks never fail, the two are one. */
@@ -143,7 +146,7 @@ static void forget_rings(struct host *h, uint64_t above)
 
 void disk_power_off(struct host *h)
 {
-    if (h->unsynced != NULL && sim_chance(h->cluster->sim, 50)) {
+    if (h->unsynced != NULL && draw_chance(h->cluster, STREAM, 50)) {
         sync_file(h);
     }
     replace_file(h, NULL);
@@ -177,18 +180,18 @@ void disks_repair(struct world *c)
 static void next_fault(void *owner, void *data)
 {
     struct world *c = owner;
-    struct sim *s = c->sim;
-    struct host *h = &c->host[sim_below(s, c->n)];
+    struct host *h = &c->host[draw_below(c, STREAM, c->n)];
 
     if (!c->chaos) {
         return;
     }
-    if (sim_chance(s, 15)) {
+    if (draw_chance(c, STREAM, 15)) {
         disks_repair(c);
     } else {
-        disk_set_health(h, sim_chance(s, 45) ? DISK_GOOD : DISK_SLOW + sim_below(s, DISK_FAILING));
+        disk_set_health(h, draw_chance(c, STREAM, 45) ? DISK_GOOD
+                                                      : DISK_SLOW + draw_below(c, STREAM, DISK_FAILING));
     }
-    world_task(c, sim_below(s, 12 * SIM_SECOND), next_fault, NULL, NULL);
+    world_task(c, draw_below(c, STREAM, 12 * SIM_SECOND), next_fault, NULL, NULL);
 }
 
 void disks_start_faults(struct world *c)

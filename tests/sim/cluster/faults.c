@@ -1,9 +1,11 @@
 /* What goes wrong, at random. */
 #include "tests/sim/cluster/cluster.h"
 
+#define STREAM STREAM_FAULTS
+
 static struct host *some_host(struct world *c)
 {
-    return &c->host[sim_below(c->sim, c->n)];
+    return &c->host[draw_below(c, STREAM, c->n)];
 }
 
 /* The remote node that is a machine, if the network may part for it. */
@@ -31,7 +33,7 @@ static void partition(struct world *c)
     int used = 0;
 
     for (unsigned i = 0; i < c->n; i++) {
-        side[i] = (uint8_t)sim_below(s, sim_chance(s, 80) ? 2 : 3);
+        side[i] = (uint8_t)draw_below(c, STREAM, draw_chance(c, STREAM, 80) ? 2 : 3);
         used += snprintf(text + used, sizeof text - (size_t)used, " %u", side[i]);
     }
     for (unsigned i = 0; i < c->n; i++) {
@@ -41,7 +43,7 @@ static void partition(struct world *c)
     }
     sim_note(s, NULL, "* the network parts, side of each node:%s", text);
     if (far_host(c) != NULL) {
-        uint8_t own = (uint8_t)sim_below(s, 2);
+        uint8_t own = (uint8_t)draw_below(c, STREAM, 2);
 
         for (unsigned i = 0; i < c->n; i++) {
             far_host(c)->line[i].cut = side[i] != own;
@@ -53,7 +55,7 @@ static void partition(struct world *c)
 static void cut_off(struct world *c)
 {
     struct host *h = some_host(c);
-    bool one_way = sim_chance(c->sim, 20);
+    bool one_way = draw_chance(c, STREAM, 20);
 
     for (unsigned i = 0; i < c->n; i++) {
         c->sim->link[h->index][i].cut = true;
@@ -69,8 +71,8 @@ static void weather(struct world *c)
 {
     struct sim *s = c->sim;
 
-    s->loss = sim_chance(s, 50) ? 0 : (uint8_t)sim_below(s, 10);
-    s->jitter = (uint32_t)sim_below(s, sim_chance(s, 20) ? 5000 : 1000);
+    s->loss = draw_chance(c, STREAM, 50) ? 0 : (uint8_t)draw_below(c, STREAM, 10);
+    s->jitter = (uint32_t)draw_below(c, STREAM, draw_chance(c, STREAM, 20) ? 5000 : 1000);
     sim_note(s, NULL, "* loss %u %%, delay %u + %u us", s->loss, s->delay, s->jitter);
 }
 
@@ -80,7 +82,8 @@ static void pause_host(struct world *c, struct host *h)
 
     if (h->power && h->node->alive && h->node->paused_until <= s->now) {
         h->node->paused_at = s->now;
-        h->node->paused_until = s->now + sim_below(s, sim_chance(s, 70) ? 2 * SIM_SECOND : 60 * SIM_SECOND);
+        h->node->paused_until =
+            s->now + draw_below(c, STREAM, draw_chance(c, STREAM, 70) ? 2 * SIM_SECOND : 60 * SIM_SECOND);
         note(h, "does not run for %llu ms", (unsigned long long)((h->node->paused_until - s->now) / SIM_MS));
     }
 }
@@ -90,7 +93,7 @@ static void power_back(void *owner, void *data)
     struct host *h = data;
 
     if (!h->power && !host_is_guest(h)) {
-        host_power_on(h, 2 * SIM_SECOND + sim_below(h->cluster->sim, 20 * SIM_SECOND));
+        host_power_on(h, 2 * SIM_SECOND + draw_below(h->cluster, STREAM, 20 * SIM_SECOND));
     }
 }
 
@@ -107,7 +110,7 @@ static void someone_returns(struct world *c)
 static void power_fails(struct world *c, struct host *h)
 {
     host_power_off(h, "power fails");
-    world_task(c, sim_below(c->sim, 60 * SIM_SECOND), power_back, h, NULL);
+    world_task(c, draw_below(c, STREAM, 60 * SIM_SECOND), power_back, h, NULL);
 }
 
 static void all_fail(struct world *c)
@@ -124,7 +127,7 @@ static void fault_service(struct world *c)
     guint n = g_list_length(names);
 
     if (n > 0) {
-        service_die(h, g_list_nth_data(names, (guint)sim_below(c->sim, n)));
+        service_die(h, g_list_nth_data(names, (guint)draw_below(c, STREAM, n)));
     }
     g_list_free(names);
 }
@@ -132,7 +135,7 @@ static void fault_service(struct world *c)
 static void kill_daemon(struct world *c)
 {
     struct host *h = some_host(c);
-    struct daemon *d = &h->daemon[sim_below(c->sim, PARTS)];
+    struct daemon *d = &h->daemon[draw_below(c, STREAM, PARTS)];
 
     if (d->running) {
         note(h, "kill -9 of %s", part_name((int)d->part));
@@ -146,7 +149,7 @@ static void snipe(struct daemon *d)
         return;
     }
     d->host->cluster->last_fault_at = d->host->cluster->sim->now;
-    if (sim_chance(d->host->cluster->sim, 40)) {
+    if (draw_chance(d->host->cluster, STREAM, 40)) {
         power_fails(d->host->cluster, d->host);
     } else {
         note(d->host, "kill -9 of %s, right now", part_name((int)d->part));
@@ -154,17 +157,20 @@ static void snipe(struct daemon *d)
     }
 }
 
+/* By up to half an hour, an hour or a year, either way. */
 static void jump_clock(struct world *c)
 {
+    static const long long steps[] = {0, 0, 3600, -3600, 365 * 86400, -365 * 86400};
     struct host *h = some_host(c);
+    long long step = steps[draw_below(c, STREAM, G_N_ELEMENTS(steps))];
 
-    h->wall_offset += (long long)sim_below(c->sim, 4000) - 2000;
+    h->wall_offset += step != 0 ? step : (long long)draw_below(c, STREAM, 4000) - 2000;
     note(h, "its clock jumps, it is off by %lld s now", h->wall_offset);
 }
 
 static void cut_far(struct world *c)
 {
-    bool from_all = sim_chance(c->sim, 40);
+    bool from_all = draw_chance(c, STREAM, 40);
 
     for (unsigned i = 0; i < c->n; i++) {
         if (from_all || remote_router(far_host(c)) == &c->host[i]) {
@@ -174,89 +180,97 @@ static void cut_far(struct world *c)
     note(far_host(c), from_all ? "is cut off" : "is cut from the host of its connection");
 }
 
+/* When the cluster has let go of it, or the faults end. */
+static void reboot_remote(void *owner, void *data)
+{
+    struct host *h = owner;
+
+    if (remote_router(h) != NULL && h->cluster->chaos) {
+        host_task(h, SIM_SECOND, reboot_remote, NULL, NULL);
+    } else {
+        power_fails(h->cluster, h);
+    }
+}
+
 static void remote_fails(struct world *c)
 {
-    struct host *h = &c->host[c->n + (c->remotes > 1 ? sim_below(c->sim, c->remotes) : 0)];
+    struct host *h = &c->host[c->n + (c->remotes > 1 ? draw_below(c, STREAM, c->remotes) : 0)];
 
-    if (h == far_host(c) && sim_chance(c->sim, 50)) {
+    if (h == far_host(c) && draw_chance(c, STREAM, 50)) {
         cut_far(c);
-    } else if (!host_is_guest(h) && sim_chance(c->sim, 50)) {
+    } else if (!host_is_guest(h) && draw_chance(c, STREAM, 50)) {
         power_fails(c, h);
+    } else if (!host_is_guest(h) && !h->leaving && remote_router(h) != NULL && draw_chance(c, STREAM, 50)) {
+        note(h, "is shut down");
+        remote_ask_to_leave(h);
+        host_task(h, SIM_SECOND, reboot_remote, NULL, NULL);
     } else if (daemon_of(h, EXECD)->running) {
         note(h, "kill -9 of its executor");
         daemon_kill(daemon_of(h, EXECD));
     }
 }
 
+static void split(struct world *c)
+{
+    draw_chance(c, STREAM, 50) ? partition(c) : cut_off(c);
+}
+
+static void lose_power(struct world *c)
+{
+    draw_chance(c, STREAM, c->plan.disks ? 35 : 6) ? all_fail(c) : power_fails(c, some_host(c));
+}
+
+static void kill_corosync(struct world *c)
+{
+    struct host *h = some_host(c);
+
+    note(h, "kill -9 of corosync");
+    host_kill_corosync(h);
+}
+
+static void stop_host(struct world *c)
+{
+    host_stop_pacemaker(some_host(c));
+}
+
+static void pause_some_host(struct world *c)
+{
+    pause_host(c, some_host(c));
+}
+
 void fault_random(struct world *c)
 {
     const struct plan *p = &c->plan;
-    uint64_t fault;
+    /* Where one is drawn that the plan does not have, nothing happens. */
+    const struct {
+        void (*strike)(struct world *c);
+        unsigned weight;
+        bool planned;
+    } faults[FAULTS] = {
+        [FAULT_SPLIT] = {split, 1, p->partitions},
+        [FAULT_HEAL] = {heal, 2, true},
+        {lose_power, 2, p->power},
+        {someone_returns, 1, true},
+        {weather, 1, true},
+        {pause_some_host, 1, p->pauses},
+        {fault_service, 2, true},
+        {kill_daemon, 2, p->daemon_kills},
+        {jump_clock, 1, p->clocks},
+        {kill_corosync, 1, p->corosync_kills},
+        {stop_host, 1, p->power},
+        {remote_fails, 1, c->remotes > 0},
+    };
+    unsigned total = 0, row = 0;
 
-    do {
-        fault = sim_below(c->sim, FAULTS);
-    } while (p->spared[fault]);
+    for (unsigned i = 0; i < FAULTS; i++) {
+        total += p->spared[i] ? 0 : faults[i].weight;
+    }
+    for (uint64_t left = draw_below(c, STREAM, total); p->spared[row] || left >= faults[row].weight; row++) {
+        left -= p->spared[row] ? 0 : faults[row].weight;
+    }
     c->last_fault_at = c->sim->now;
-    switch (fault) {
-    case 0:
-    case 1:
-        if (p->power) {
-            sim_chance(c->sim, p->disks ? 35 : 6) ? all_fail(c) : power_fails(c, some_host(c));
-        }
-        break;
-    case 2:
-        someone_returns(c);
-        break;
-    case FAULT_SPLIT:
-        if (p->partitions) {
-            sim_chance(c->sim, 50) ? partition(c) : cut_off(c);
-        }
-        break;
-    case FAULT_HEAL:
-    case 5:
-        heal(c);
-        break;
-    case 6:
-        weather(c);
-        break;
-    case 7:
-        if (p->pauses) {
-            pause_host(c, some_host(c));
-        }
-        break;
-    case 8:
-    case 9:
-        fault_service(c);
-        break;
-    case 10:
-    case 11:
-        if (p->daemon_kills) {
-            kill_daemon(c);
-        }
-        break;
-    case 12:
-        if (p->clocks) {
-            jump_clock(c);
-        }
-        break;
-    case 13:
-        if (p->corosync_kills) {
-            struct host *h = some_host(c);
-
-            note(h, "kill -9 of corosync");
-            host_kill_corosync(h);
-        }
-        break;
-    case 14:
-        if (p->power) {
-            host_stop_pacemaker(some_host(c));
-        }
-        break;
-    default:
-        if (c->remotes > 0) {
-            remote_fails(c);
-        }
-        break;
+    if (faults[row].planned) {
+        faults[row].strike(c);
     }
 }
 
@@ -265,10 +279,10 @@ static void next_fault(void *owner, void *data)
     struct world *c = owner;
 
     if (c->chaos) {
-        for (unsigned burst = sim_chance(c->sim, 10) ? 4 : 1; burst > 0; burst--) {
+        for (unsigned burst = draw_chance(c, STREAM, 10) ? 4 : 1; burst > 0; burst--) {
             fault_random(c);
         }
-        world_task(c, sim_below(c->sim, 2 * c->plan.fault_interval_ms * SIM_MS), next_fault, NULL, NULL);
+        world_task(c, draw_below(c, STREAM, 2 * c->plan.fault_interval_ms * SIM_MS), next_fault, NULL, NULL);
     }
 }
 
@@ -278,7 +292,7 @@ static void next_act(void *owner, void *data)
 
     if (c->chaos) {
         admin_act(c);
-        world_task(c, sim_below(c->sim, (c->plan.disks ? 3 : 10) * SIM_SECOND), next_act, NULL, NULL);
+        world_task(c, draw_below(c, STREAM, (c->plan.disks ? 3 : 10) * SIM_SECOND), next_act, NULL, NULL);
     }
 }
 
@@ -287,7 +301,7 @@ static void meddle(void *owner, void *data)
     struct world *c = owner;
 
     if (c->chaos) {
-        sim_chance(c->sim, 60) ? fault_random(c) : admin_act(c);
+        draw_chance(c, STREAM, 60) ? fault_random(c) : admin_act(c);
     }
 }
 
@@ -296,10 +310,10 @@ void faults_after_event(struct daemon *d)
 {
     struct world *c = d->host->cluster;
 
-    if (c->plan.snipe > 0 && sim_below(c->sim, c->plan.snipe) == 0) {
+    if (c->plan.snipe > 0 && draw_below(c, STREAM, c->plan.snipe) == 0) {
         snipe(d);
     }
-    if (c->plan.meddle > 0 && sim_below(c->sim, c->plan.meddle) == 0) {
+    if (c->plan.meddle > 0 && draw_below(c, STREAM, c->plan.meddle) == 0) {
         world_task(c, 0, meddle, NULL, NULL);
     }
 }
@@ -308,7 +322,7 @@ void faults_start(struct world *c)
 {
     c->chaos = true;
     c->sim->calm = false;
-    world_task(c, sim_below(c->sim, c->plan.fault_interval_ms * SIM_MS), next_fault, NULL, NULL);
+    world_task(c, draw_below(c, STREAM, c->plan.fault_interval_ms * SIM_MS), next_fault, NULL, NULL);
     if (c->plan.admin) {
         world_task(c, 0, next_act, NULL, NULL);
     }

@@ -69,7 +69,8 @@ static bool lost_lately(struct world *c)
     return false;
 }
 
-/* B never starts before A; when A's host lost its power a moment ago the cluster may not know yet. */
+/* B never starts before A. But a start that was sent before the ring missed A's host is carried out, and with
+ * the slowest agents, daemons and token that takes up to two minutes: so long the check pauses. */
 static void check_order(struct host *h, const char *first, const char *then)
 {
     if (runs_on(h->cluster, first, NULL) == NULL && !lost_lately(h->cluster)) {
@@ -433,6 +434,7 @@ const char *invariants_rest(struct world *c, bool *moving)
     const char *(*const rests[])(struct world *) = {    /* what takes long to find out comes last */
         rest_of_daemons, rest_of_controllers, rest_of_remote, rest_of_services, rest_of_monitors,
         shapes_at_rest, rest_of_attributes, rest_of_histories, claims_at_rest, rest_of_cibs,
+        schedulerd_at_rest,
     };
 
     *moving = c->sim->now - c->last_scheduler_run < QUIET_US;

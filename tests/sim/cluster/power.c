@@ -1,6 +1,8 @@
 /* The power switch that fence agents use: it takes a while, and now and then it fails. */
 #include "tests/sim/cluster/cluster.h"
 
+#define STREAM STREAM_SWITCH
+
 #define SWITCH_MIN_US (300 * SIM_MS)
 #define SWITCH_SPREAD_US (3 * SIM_SECOND)
 #define STALE_REQUEST_US (60 * SIM_SECOND)
@@ -14,7 +16,7 @@ struct order {
     GDestroyNotify free_arg;
     struct daemon *who;
     uint64_t asked_at;
-    bool ok;
+    bool ok, of_itself;
 };
 
 static void order_free(gpointer data)
@@ -63,7 +65,7 @@ static void network_comes_up(void *owner, void *data)
 static void boot(struct world *c, struct host *h)
 {
     uint64_t us = c->plan.boot_ms > 0 ? c->plan.boot_ms * SIM_MS
-                                      : BOOT_MIN_US + sim_below(c->sim, BOOT_SPREAD_US);
+                                      : BOOT_MIN_US + draw_below(c, STREAM, BOOT_SPREAD_US);
 
     if (!h->power && !host_is_remote(h) && c->plan.network_late_ms > 0 && is_network_whole(c)) {
         set_cut(c, h, true);
@@ -94,12 +96,14 @@ static void work(void *owner, void *data)
     }
     if (strcmp(o->action, "on") != 0) {
         c->fencings++;
+        h->fencings++;
         host_power_off(h, "loses its power: fenced");
     }
     if (strcmp(o->action, "off") != 0) {
         boot(c, h);
     }
-    if (strcmp(o->action, "reboot") == 0) {
+    /* of a node that switches itself off nobody learns the result (known/switched-itself-off) */
+    if (strcmp(o->action, "reboot") == 0 && !o->of_itself) {
         h->fencing_asked_at = o->asked_at;
         h->fenced_boot = h->boot;
     }
@@ -117,6 +121,12 @@ static bool is_undisturbed_since(const struct world *c, uint64_t since)
     return c->chaos && !disturbed && is_network_whole(c);
 }
 
+/* Then also a node that has just come back is to be fenced (known/returns-to-a-minority). */
+static bool policy_fences_all(struct host *h)
+{
+    return g_strcmp0(h->cluster->plan.no_quorum_policy, "suicide") == 0 && !host_quorate(h);
+}
+
 /* One reboot that works is enough. */
 static void check_not_again(struct world *c, const struct host *h)
 {
@@ -132,17 +142,19 @@ void power_switch(struct daemon *who, const char *action, const char *target, sw
                   GDestroyNotify free_arg)
 {
     struct world *c = who->host->cluster;
-    uint64_t us = SWITCH_MIN_US + sim_below(c->sim, SWITCH_SPREAD_US);
+    uint64_t us = SWITCH_MIN_US + draw_below(c, STREAM, SWITCH_SPREAD_US);
     struct order *o = g_new0(struct order, 1), *effect;
 
+    us += c->plan.switch_late_ms * SIM_MS;
     g_strlcpy(o->action, action, sizeof o->action);
     g_strlcpy(o->target, target, sizeof o->target);
     o->who = who;
+    o->of_itself = host_find(c, target) == who->host;
     o->asked_at = c->sim->now;
-    if (strcmp(action, "on") != 0) {
+    if (strcmp(action, "on") != 0 && !policy_fences_all(who->host)) {
         check_not_again(c, host_find(c, target));
     }
-    o->ok = host_find(c, target) != NULL && !(c->chaos && sim_chance(c->sim, c->plan.fence_fails));
+    o->ok = host_find(c, target) != NULL && !(c->chaos && draw_chance(c, STREAM, c->plan.fence_fails));
     effect = g_memdup2(o, sizeof *o);
     o->done = done;
     o->arg = arg;

@@ -143,6 +143,29 @@ void remote_closed(struct host *remote)
     }
 }
 
+static void take_wish_to_leave(void *owner, void *data)
+{
+    XML_AUTO xmlNode *msg = xml_new("lrmd_ipc_proxy");
+
+    xml_set(msg, "lrmd_ipc_op", "shutdown_req");
+    xml_set(msg, "lrmd_ipc_session", "0");
+    crmd_remote_proxy(controld_of(owner)->core, ((struct host *)data)->name, msg);
+}
+
+/* It stops listening, too. */
+void remote_ask_to_leave(struct host *remote)
+{
+    struct host *router = remote_router(remote);
+
+    if (router != NULL) {
+        remote->leaving = true;
+    }
+    if (router != NULL && passes(remote, daemon_of(router, CONTROLD))) {
+        daemon_task(daemon_of(router, CONTROLD), remote_order(remote, router->index), take_wish_to_leave,
+                    remote, NULL);
+    }
+}
+
 void remote_executor_ended(struct host *remote)
 {
     remote_closed(remote);

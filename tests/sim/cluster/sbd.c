@@ -204,15 +204,7 @@ bool sbd_is_record(const xmlNode *data)
 
 static void remote_asks_to_leave(void *owner, void *data)
 {
-    struct host *remote = data;
-    XML_AUTO xmlNode *msg = xml_new("lrmd_ipc_proxy");
-
-    if (remote_router(remote) == ((struct daemon *)owner)->host) {
-        remote->leaving = true;
-        xml_set(msg, "lrmd_ipc_op", "shutdown_req");
-        xml_set(msg, "lrmd_ipc_session", "0");
-        crmd_remote_proxy(controld_of(owner)->core, remote->name, msg);
-    }
+    remote_ask_to_leave(data);
 }
 
 void sbd_check_remote(void *controld, const char *node, const char *timeout)

@@ -26,25 +26,53 @@ void cluster_fail(struct world *c, const struct host *h, const char *format, ...
     sim_fail(c->sim, h != NULL ? h->node : NULL, "%s", text);
 }
 
+uint64_t draw_below(struct world *c, enum stream stream, uint64_t limit)
+{
+    uint64_t common = c->sim->rng, drawn;
+
+    if (c->streams[stream] == 0) {
+        return sim_below(c->sim, limit);
+    }
+    c->sim->rng = c->streams[stream];
+    drawn = sim_below(c->sim, limit);
+    c->streams[stream] = c->sim->rng;
+    c->sim->rng = common;
+    return drawn;
+}
+
+bool draw_chance(struct world *c, enum stream stream, unsigned percent)
+{
+    return draw_below(c, stream, 100) < percent;
+}
+
 /* ---- log of the cores ---- */
 
 static void sink(const struct log_site *site, va_list args)
 {
     char text[1500];
     const char *who;
+    bool names_reason;
 
     if (present == NULL || site->level > LOG_INFO) {
         return;
     }
     present->elections += strncmp(site->format, "Unset DC", 8) == 0;
     present->offers += strncmp(site->format, "Sending join-", 13) == 0;
-    if (!present->sim->trace) {
+    g_hash_table_add(present->logged, (gpointer)site->format);
+    names_reason = !present->chaos && strncmp(site->format, "Transition %d aborted", 21) == 0;
+    if (!present->sim->trace && !names_reason) {
         return;
     }
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wformat-nonliteral"
     vsnprintf(text, sizeof text, site->format, args);
 #pragma GCC diagnostic pop
+    if (names_reason) {
+        g_hash_table_add(present->logged, (gpointer)g_intern_string(text));
+    }
+    if (!present->sim->trace) {
+        return;
+    }
     who = present->speaker != NULL ? part_name((int)present->speaker->part) : "launcher";
     sim_note(present->sim, present->speaking_host != NULL ? present->speaking_host->node : NULL, "%s %s: %s",
              who, site->level <= LOG_ERR ? "error" : site->level == LOG_WARNING ? "warning" : "", text);
@@ -130,6 +158,7 @@ void cluster_init(struct world *c, struct sim *s, unsigned nodes)
     s->n_nodes = c->n;
     c->changes = g_ptr_array_new_with_free_func(g_free);
     c->halves = g_ptr_array_new_with_free_func(g_free);
+    c->logged = g_hash_table_new(NULL, NULL);
     tasks_init();
     present = c;
     log_set_sink(sink);
@@ -161,6 +190,7 @@ void cluster_end(struct world *c)
     tasks_end();
     g_ptr_array_unref(c->changes);
     g_ptr_array_unref(c->halves);
+    g_hash_table_destroy(c->logged);
     log_set_sink(NULL);
     message_set_clock(NULL);
     present = NULL;
@@ -404,6 +434,9 @@ bool cluster_start(struct world *c)
 
 bool scenario_seed(struct world *c)
 {
+    for (unsigned i = 0; i < STREAMS; i++) {
+        c->streams[i] = (c->sim->seed * 0x9e3779b97f4a7c15ull) ^ ((i + 1) * 0xd1b54a32d192ed03ull);
+    }
     plan_pick(c);
     plan_pick_watchdog(c);
     plan_pick_shapes(c);
@@ -421,7 +454,7 @@ bool scenario_seed(struct world *c)
     if (c->sim->failed || !cluster_calm(c) || !changes_are_kept(c)) {
         return false;
     }
-    if (sim_chance(c->sim, 30)) {
+    if (draw_chance(c, STREAM_FAULTS, 30)) {
         power_cycle(c);
         return wait_for_rest(c, START_LIMIT_S, "after power failed everywhere") && changes_are_kept(c);
     }

@@ -4,6 +4,8 @@
 
 #include "pacemaker/common/text.h"
 
+#define STREAM STREAM_ADMIN
+
 #define SEEDS_PERCENT 25u
 #define PAUSE_MAX_US (30 * SIM_SECOND)
 
@@ -111,16 +113,16 @@ void admin_reshape(struct host *h, struct shape shape)
 
 static void change_one_thing(struct host *h)
 {
-    struct sim *s = h->cluster->sim;
+    struct world *c = h->cluster;
     struct shape shape = shape_of(top_in(resources_of(h)));
-    uint64_t dice = sim_below(s, 4);
+    uint64_t dice = draw_below(c, STREAM, 4);
 
     if (dice == 0) {
         shape.renamed = !shape.renamed;
     } else if (dice == 1) {
         shape.grouped = !shape.grouped;
     } else {
-        shape.cloning = (enum cloning)((shape.cloning + 1 + sim_below(s, CLONINGS - 1)) % CLONINGS);
+        shape.cloning = (enum cloning)((shape.cloning + 1 + draw_below(c, STREAM, CLONINGS - 1)) % CLONINGS);
     }
     admin_reshape(h, shape);
 }
@@ -133,16 +135,16 @@ static void next_change(void *owner, void *data)
     if (!c->chaos) {
         return;
     }
-    h = &c->host[sim_below(c->sim, c->n)];
+    h = &c->host[draw_below(c, STREAM, c->n)];
     if (admin_can_work(h) && top_in(resources_of(h)) != NULL) {
-        bool refreshes = sim_chance(c->sim, 40);
+        bool refreshes = draw_chance(c, STREAM, 40);
 
         change_one_thing(h);
         for (unsigned i = 0; refreshes && i < c->n; i++) {
             admin_refresh_some(h, c->host[i].name, SHAPE_PREFIX);
         }
     }
-    world_task(c, sim_below(c->sim, PAUSE_MAX_US), next_change, NULL, NULL);
+    world_task(c, draw_below(c, STREAM, PAUSE_MAX_US), next_change, NULL, NULL);
 }
 
 void shapes_start_changes(struct world *c)

@@ -100,3 +100,15 @@ bool has_joined(struct world *c, struct host *h)
     return controld_core(h) != NULL && strcmp(crmd_state_name(controld_core(h)), "S_NOT_DC") == 0 &&
            h->node->installed->members.n == c->n;
 }
+
+static gboolean has_text(gpointer format, gpointer value, gpointer text)
+{
+    return strstr(format, text) != NULL;
+}
+
+bool reached(struct world *c, const char *text)
+{
+    g_autofree char *what = g_strdup_printf("no daemon has logged \"%s\"", text);
+
+    return expect(c, g_hash_table_find(c->logged, has_text, (gpointer)text) != NULL, what);
+}

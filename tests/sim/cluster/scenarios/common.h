@@ -7,7 +7,7 @@
 /* ---- one table for each subject, in the file of that name ---- */
 
 extern const struct scenario cib_scenarios[], daemons_scenarios[], disks_scenarios[], fencing_scenarios[],
-    migration_scenarios[], orders_scenarios[], remote_scenarios[], resources_scenarios[],
+    known_scenarios[], migration_scenarios[], orders_scenarios[], remote_scenarios[], resources_scenarios[],
     restarts_scenarios[], shutdown_scenarios[], watchdog_scenarios[];
 
 /* ---- plans ---- */
@@ -35,6 +35,10 @@ static inline bool expect(struct world *c, bool ok, const char *what)
     }
     return ok;
 }
+
+/* Fails the run unless a daemon has logged a message whose format has that text: a scenario that misses the
+ * defence it was written for proves nothing. */
+bool reached(struct world *c, const char *text);
 
 /* ---- hosts ---- */
 

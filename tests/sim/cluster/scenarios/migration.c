@@ -19,7 +19,7 @@ static bool source_forgets(struct world *c)
         return false;
     }
     daemon_kill(daemon_of(source, CONTROLD));
-    return fetch(c, third(c, source, target));
+    return fetch(c, third(c, source, target)) && reached(c, "Interrupted live migration ended");
 }
 
 static bool source_is_fenced(struct world *c)
@@ -114,6 +114,26 @@ static bool source_is_cleaned_up(struct world *c)
     return fetch(c, third(c, source, target));
 }
 
+/* The move is given up during its first half, so only the source's history tells where the service is. */
+static bool move_on_meanwhile(struct world *c, struct host *target)
+{
+    struct host *source = host_of(c, "single1"), *next = third(c, source, target);
+    xpath_result_t *arrivals;
+    bool second_half;
+
+    admin_move(dc_of(c), "single1", target->name);
+    seconds(c, 4);
+    admin_move(dc_of(c), "single1", next->name);
+    for (unsigned i = 0; i < 60000 && !knows_of_move(dc_of(c), target); i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    arrivals = xpath_eval((xmlNode *)based_cib(dc_of(c)), "//lrm_rsc_op[@operation='migrate_from']", NULL);
+    second_half = xpath_count(arrivals) > 0;
+    xpath_free(arrivals);
+    return expect(c, host_of(c, "single1") == target && !second_half, "the move was not interrupted") &&
+           fetch(c, next);
+}
+
 /* "Not running" is what the target had said long before, but by its clock that was after the move. */
 static bool clocks_differ(struct world *c)
 {
@@ -121,21 +141,7 @@ static bool clocks_differ(struct world *c)
 
     source->wall_offset -= 900;
     target->wall_offset += 900;
-    if (!move(c, target)) {
-        return false;
-    }
-    admin_move(dc_of(c), "single1", third(c, source, target)->name);
-    cluster_advance(c, 5 * SIM_MS);
-    return fetch(c, third(c, source, target));
-}
-
-static bool move_on_meanwhile(struct world *c, struct host *target, unsigned after_ms)
-{
-    struct host *source = host_of(c, "single1");
-
-    admin_move(dc_of(c), "single1", target->name);
-    cluster_advance(c, after_ms * SIM_MS);
-    return fetch(c, third(c, source, target));
+    return move_on_meanwhile(c, target);
 }
 
 /* ... or in the very transition that moved it, which is given up meanwhile. */
@@ -146,7 +152,7 @@ static bool clocks_differ_after_a_probe(struct world *c)
     source->wall_offset -= 900;
     target->wall_offset += 900;
     admin_refresh(target, target->name);
-    return move_on_meanwhile(c, target, 120);
+    return move_on_meanwhile(c, target);
 }
 
 /* ... or it had said so to another DC, or to the same before its controller died. */
@@ -158,7 +164,7 @@ static bool clocks_differ_for_the_next_dc(struct world *c)
     seconds(c, 60);
     source->wall_offset -= 900;
     target->wall_offset += 900;
-    return move_on_meanwhile(c, target, 40);
+    return move_on_meanwhile(c, target);
 }
 
 /* Two halves without quorum. One stops the service before it has come there, and the other forgets where it
@@ -207,7 +213,7 @@ static bool source_is_refreshed_before_it_joins(struct world *c)
         cluster_advance(c, SIM_MS / 10);
     }
     admin_refresh(source, source->name);
-    return fetch(c, third(c, source, target));
+    return fetch(c, third(c, source, target)) && reached(c, "Interrupted live migration ended");
 }
 
 /* The first half of a live move; the rest waits for another service to start, and for a new decision. */
@@ -268,11 +274,11 @@ const struct scenario migration_scenarios[] = {
      "a service has migrated onward from a DC that is cut off"},
     {"migration/source-cleaned-up", 12, 4, &moving, source_is_cleaned_up,
      "a service has migrated when its source is cleaned up"},
-    {"migration/clock-ahead", 13, 4, &moving, clocks_differ,
+    {"migration/clock-ahead", 13, 4, &moving_slowly, clocks_differ,
      "a service has migrated to a node whose clock is ahead"},
-    {"migration/clock-ahead-just-probed", 14, 4, &moving, clocks_differ_after_a_probe,
+    {"migration/clock-ahead-just-probed", 14, 4, &moving_slowly, clocks_differ_after_a_probe,
      "a service has migrated to a node whose clock is ahead and that was just probed"},
-    {"migration/clock-ahead-new-dc", 15, 4, &moving, clocks_differ_for_the_next_dc,
+    {"migration/clock-ahead-new-dc", 15, 4, &moving_slowly, clocks_differ_for_the_next_dc,
      "a service has migrated to a node whose clock is ahead and that another DC had probed"},
     {"migration/back-and-forth", 16, 3, &moving, moves_again,
      "a service migrates back and forth several times"},

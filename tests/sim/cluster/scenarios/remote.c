@@ -425,7 +425,50 @@ static bool replica_is_lost(struct world *c)
     return expect(c, service_active(service_find(replica, "worker")), "the replica is not there again");
 }
 
+/* Its service moves away, and the cluster has other things to do while it is off. */
+static bool is_rebooted(struct world *c, bool host_dies)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *router;
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    seconds(c, 60);
+    router = remote_router(remote);
+    remote_ask_to_leave(remote);
+    for (unsigned i = 0; i < 60000 && remote_router(remote) != NULL; i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    if (host_dies) {
+        daemon_kill(daemon_of(router, CONTROLD));
+    }
+    host_power_off(remote, "is switched off");
+    seconds(c, 30);
+    admin_move(dc_of(c), "single2", not_dc(c)->name);
+    seconds(c, 1000);
+    if (!expect(c, host_of(c, "single1") != NULL, "the service does not run")) {
+        return false;
+    }
+    host_power_on(remote, SIM_SECOND);
+    seconds(c, 60);
+    return expect(c, remote->fencings == 0, "the remote node was fenced") &&
+           expect(c, host_of(c, "single1") == remote, "the service did not return") &&
+           reached(c, "can be reached again");
+}
+
+static bool leaves_in_order(struct world *c)
+{
+    return is_rebooted(c, false);
+}
+
+static bool leaves_as_its_host_dies(struct world *c)
+{
+    return is_rebooted(c, true);
+}
+
 const struct scenario remote_scenarios[] = {
+    {"remote/leaves-in-order", 7, 3, &with_remote, leaves_in_order,
+     "a remote node that was shut down is not fenced, and returns by itself"},
+    {"remote/leaves-as-host-dies", 8, 3, &with_remote, leaves_as_its_host_dies,
+     "the controller with its connection dies just then"},
     {"remote/lost", 35, 3, &with_remote, remote_node_is_lost,
      "a remote node and the host of its connection are lost"},
     {"remote/history-from-partition", 36, 3, &with_remote_frozen, remote_history_from_another_part,

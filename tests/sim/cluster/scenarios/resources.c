@@ -130,6 +130,28 @@ static bool fails_after_clocks_were_ahead(struct world *c, struct host *h)
     return expect(c, service_find(h, "single1")->state == SERVICE_STARTED, "the service was not recovered");
 }
 
+/* Both results of its monitor have one call id, and the failure has the earlier time. */
+static bool fails_after_all_clocks_went_back(struct world *c)
+{
+    static const long long steps[] = {-3600, 3600, -365 * 86400, 365 * 86400};
+
+    for (size_t k = 0; k < G_N_ELEMENTS(steps); k++) {
+        struct host *h = host_of(c, "single1");
+
+        for (unsigned i = 0; i < c->n; i++) {
+            c->host[i].wall_offset += steps[k];
+        }
+        service_die(h, "single1");
+        seconds(c, 60);
+        h = host_of(c, "single1");
+        if (!expect(c, h != NULL && service_find(h, "single1")->state == SERVICE_STARTED,
+                    "the service was not recovered")) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool dc_was_ahead(struct world *c)
 {
     admin_move(dc_of(c), "single2", dc_of(c)->name);
@@ -187,6 +209,8 @@ const struct scenario resources_scenarios[] = {
      "a probe fails on a node whose clock is behind"},
     {"resources/remote-probe-clock-behind", 32, 3, &forgiving_far, probe_fails_in_the_past_of_a_remote_node,
      "a probe fails on a remote node whose clock is behind"},
+    {"resources/all-clocks-step", 36, 3, &plain, fails_after_all_clocks_went_back,
+     "a service fails after all clocks were stepped by an hour or a year"},
     {"resources/dc-clock-corrected", 34, 3, &slow, dc_was_ahead,
      "a service fails after the DC's fast clock was corrected"},
     {"resources/remote-host-clock-corrected", 35, 3, &slow_far, host_of_a_connection_was_ahead,

@@ -1,0 +1,85 @@
+/* Faults that are known and not fixed (doc/simulation.md). Each scenario fails when its fault is gone. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+static const struct plan suicidal = {.fencing = true, .singles = 1, .no_quorum_policy = "suicide"};
+
+static const struct plan suicidal_and_hasty = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "suicide", .boot_ms = 5000, .switch_waits_ms = 12000};
+
+static const struct plan late_switch = {.fencing = true,
+                                        .singles = 1,
+                                        .no_quorum_policy = "stop",
+                                        .switch_late_ms = 12000,
+                                        .switch_waits_ms = 10000};
+
+static const struct plan without_a_device = {.fencing = true,
+                                             .singles = 1,
+                                             .no_quorum_policy = "stop",
+                                             .remote = true,
+                                             .remote_cuts = true,
+                                             .remote_unfenced = true};
+
+static bool still_happens(struct world *c, bool fault)
+{
+    return expect(c, fault, "the fault is gone: move the scenario to its subject, and take it off the list");
+}
+
+static bool switches_itself_off(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    isolate(h);
+    seconds(c, 30);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    seconds(c, 60);
+    return still_happens(c, h->fencings > 1);
+}
+
+static bool returns_to_a_minority(struct world *c)
+{
+    struct host *dc = dc_of(c), *other = not_dc(c);
+
+    for (unsigned i = 0; i < c->n; i++) {
+        if (&c->host[i] != dc && &c->host[i] != other) {
+            host_power_off(&c->host[i], "power fails");
+        }
+    }
+    seconds(c, 60);
+    return reached(c, "has started again since its fencing was requested, and has run nothing") &&
+           still_happens(c, other->fencings > 1);
+}
+
+static bool starts_before_the_cut(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    host_stop_pacemaker(h);
+    seconds(c, 60);
+    admin_fence(dc_of(c), h->name);
+    host_power_on(h, SIM_SECOND);
+    seconds(c, 90);
+    return reached(c, "came back while it was being fenced") && still_happens(c, h->fencings > 1);
+}
+
+static bool cannot_be_fenced(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    seconds(c, 60);
+    host_power_off(remote, "power fails");
+    seconds(c, 300);
+    return still_happens(c, host_of(c, "single1") == NULL);
+}
+
+const struct scenario known_scenarios[] = {
+    {"known/switched-itself-off", 1, 3, &suicidal, switches_itself_off,
+     "a node that has switched itself off is fenced by the others, too"},
+    {"known/returns-to-a-minority", 2, 5, &suicidal_and_hasty, returns_to_a_minority,
+     "a node that returns to a partition without quorum is fenced again"},
+    {"known/starts-before-the-cut", 4, 3, &late_switch, starts_before_the_cut,
+     "a node that starts between the request and the power cut is fenced again"},
+    {"known/remote-without-device", 3, 3, &without_a_device, cannot_be_fenced,
+     "the service of a lost remote node that nothing can fence stays down"},
+    {NULL},
+};
