@@ -25,7 +25,8 @@ EXTRA_DIST += tests/lab/lab tests/lab/lab.py tests/lab/pains.py tests/lab/cluste
     tests/lab/agents/fence_lab tests/lab/agents/Ledger tests/lab/agents/Chaos tests/lab/agents/VirtualHost \
     tests/lab/agents/podman \
     $(LAB_TESTS)
-LAB_TESTS += tests/lab/test_log_lines.py
+LAB_TESTS += tests/lab/test_log_lines.py tests/lab/test_remote_rack.py
+EXTRA_DIST += tests/lab/rack.py
 LAB_TESTS += tests/lab/test_refresh.py tests/lab/test_ipmi.py tests/lab/test_full_disks.py
 LONG_TESTS += tests/lab/test_remote_certificates.py
 EXTRA_DIST += tests/lab/test_remote_certificates.py tests/lab/certificates.py

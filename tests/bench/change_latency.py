@@ -51,7 +51,8 @@ def slow_links(c):
                                         ["wirefilter", "-v", "%s:tap://%s" % (control, far),
                                          "-d", str(DELAY_MS / 2)]):
                 started.append(subprocess.Popen([*inside, files + "/usr/bin/" + program, *arguments],
-                                                stdin=subprocess.PIPE, stdout=subprocess.DEVNULL))
+                                                stdin=subprocess.PIPE, stdout=subprocess.DEVNULL,
+                                                stderr=subprocess.DEVNULL))
                 L.wait_until(lambda: os.path.exists(control + "/ctl"), 10, "the hub of " + h.name)
             L.run("ip", "-n", hub, "-b", "-", input="link set %s master %s up\nlink set %s master br0 up\n"
                   "link set %s master %s\n" % (near, bridge, far, h.leg(0), bridge))

@@ -1,0 +1,85 @@
+#!/usr/bin/env python3
+"""Remote nodes that leave in order, or lose their power together (TAP)."""
+import os
+import signal
+import sys
+
+sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import lab as L                         # noqa: E402
+import mixes                            # noqa: E402
+from rack import Rack, location         # noqa: E402
+from tap import expect, run_steps       # noqa: E402
+
+LOG = "/var/log/pacemaker/pacemaker.log"
+
+
+class Remotes:
+    def __init__(self, build):
+        self.rack, self.dc, self.holder = Rack("t-rack", "ours", build, 6), None, None
+
+    def wait_for_all(self):
+        rack = self.rack
+        L.wait_until(lambda: rack.serving() == list(rack.remotes), 120, lambda: "all of %s" % rack.serving())
+        rack.c.wait_rest()
+
+    def start(self):
+        rack = self.rack
+        rack.form()
+        self.dc = rack.c.by_name(rack.c.dc())
+        self.holder = next(host for host in rack.hosts if host is not self.dc)
+        rack.connect("".join(location(name, self.holder.name, 100) for name in rack.remotes))
+        self.wait_for_all()
+
+    def leave(self, remote):
+        """An attempt to connect would fail, and have the node fenced, before the cluster rests."""
+        remote.stop_daemon()
+        L.wait_until(lambda: not remote.daemon(), 60, "the end of the daemon")
+        self.dc.run("crm_attribute", "-n", "unrelated", "-v", remote.name)
+        self.rack.c.wait_rest()
+        expect(not self.rack.fenced(), "fenced: %s" % self.rack.fenced())
+
+    def leaves_and_returns(self):
+        remote = self.rack.remotes["r1"]
+        self.leave(remote)
+        remote.start_daemon()
+        self.wait_for_all()
+
+    def returns_without_its_host(self):
+        remote = self.rack.remotes["r2"]
+        self.leave(remote)
+        self.holder.run("systemctl", "stop", "pacemaker")
+        remote.start_daemon()
+        self.wait_for_all()
+        self.holder.run("systemctl", "start", "pacemaker")
+        self.rack.c.wait_complete()
+        self.wait_for_all()
+
+    def hang_together(self):
+        """The stop of the last node's service is done while the others still owe their answers."""
+        rack = self.rack
+        *dead, alive = rack.remotes.values()
+        before, mark = rack.daemons(self.holder), len(self.holder.read(LOG))
+        rack.power_off(dead[1:])
+        os.kill(dead[0].daemon(), signal.SIGSTOP)
+        self.dc.run("crm_resource", "-r", "all", "--meta", "-p", "target-role", "-v", "Stopped")
+        L.wait_until(lambda: rack.fenced() == [remote.name for remote in dead], 180, "the fencing")
+        log = self.holder.read(LOG)[mark:]
+        stop = log.find("Result of stop operation for service on " + alive.name)
+        expect(0 <= stop < log.find("not answer"), "the controller has waited for a dead node")
+        expect(rack.daemons(self.holder) == before, "a daemon was restarted")
+
+
+def main():
+    test = Remotes(mixes.build_parser().parse_args().build)
+    try:
+        return run_steps([("six remote nodes run a service", test.start),
+                          ("one that stops in order is not fenced, and returns", test.leaves_and_returns),
+                          ("it also returns when its host is gone", test.returns_without_its_host),
+                          ("five that do not answer hold up nothing, and are fenced", test.hang_together)],
+                         lambda: test.rack.c.mon())
+    finally:
+        test.rack.down()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
