@@ -1,7 +1,7 @@
 # The guide and what it links to. The folders stay as in the sources, so that the links work.
 nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/architecture.md \
-	doc/claims.md doc/transitions.md doc/web-design.md \
+	doc/claims.md doc/remote-nodes.md doc/transitions.md doc/web-design.md \
 	doc/compatibility.md \
 	doc/differences.md \
 	doc/guide.md \
