@@ -374,7 +374,7 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
                      const struct cib_version *was, unsigned *refreshed)
 {
     bool replace = strcmp(change->op, CIB_OP_REPLACE) == 0, configured = changes_configuration(result);
-    bool commit = strcmp(change->op, CIB_OP_COMMIT) == 0, stamped;
+    bool commit = strcmp(change->op, CIB_OP_COMMIT) == 0, has_all = false, stamped;
     struct cib_version is;
 
     replace = replace || (commit && transaction_replaces(change->input));
@@ -386,7 +386,7 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
         *refreshed = CIB_CHANGED_NODES | CIB_CHANGED_ALERTS | CIB_CHANGED_STATUS;
     }
     if (is_copy(change) && result->cib != NULL) {
-        core_follow_copy(core, change->message, result->cib);
+        has_all = core_follow_copy(core, change->message, result->cib);
     }
     if (result->cib != NULL) {
         xml_free(core->cib);
@@ -403,7 +403,7 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
         core_write(core);
     }
     if (is_copy(change)) {
-        calls_replaced(core);
+        calls_replaced(core, has_all);
     }
     if (commit && result->patch != NULL && core_is_me(core, change->origin)) {
         core_share_transaction(core, change->client);

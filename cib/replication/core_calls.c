@@ -296,13 +296,20 @@ void calls_term_begins(cib_core_t *core)
     calls_review(core);
 }
 
-void calls_replaced(cib_core_t *core)
+void calls_replaced(cib_core_t *core, bool has_all)
 {
     for (GList *item = core->calls.head, *next; item != NULL; item = next) {
         struct call *call = item->data;
 
         next = item->next;
-        if (!stamp_has_mark(&core->stamp, call->mark)) {
+        if (stamp_has_mark(&core->stamp, call->mark)) {
+            continue;
+        }
+        if (has_all) { /* its node made the same change after another history */
+            call->mark = core->stamp.marks[0];
+            call->write = core->writes;
+            call->step = UNCOMMITTED;
+        } else {
             g_queue_delete_link(&core->calls, item);
             fail(core, call, -PCMK_ERR_NO_QUORUM,
                  "The change was made, but another node's copy has replaced this one and may lack it");

@@ -141,8 +141,9 @@ bool core_is_administrator(const xmlNode *request);
 void core_stamp_change(cib_core_t *core, const xmlNode *request);
 /* The message's copy has other changes than this manager's, and loses against it. */
 bool core_outranks(const cib_core_t *core, const xmlNode *message);
-/* The message's copy is about to replace the document, which is kept if changes may go with it. */
-void core_follow_copy(cib_core_t *core, const xmlNode *message, const xmlNode *copy);
+/* The message's copy is about to replace the document, which is kept if changes may go with it.
+ * True: none do. */
+bool core_follow_copy(cib_core_t *core, const xmlNode *message, const xmlNode *copy);
 
 /* ---- core_exchange.c ---- */
 
@@ -186,8 +187,8 @@ void calls_review(cib_core_t *core);
 /* The last step was a commit. */
 void calls_committed(cib_core_t *core);
 void calls_term_begins(cib_core_t *core);
-/* A copy has replaced the document. */
-void calls_replaced(cib_core_t *core);
+/* A copy has replaced the document. has_all: it is known to lack none of its changes. */
+void calls_replaced(cib_core_t *core, bool has_all);
 void calls_timer(cib_core_t *core);
 void calls_clear(cib_core_t *core);
 

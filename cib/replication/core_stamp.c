@@ -127,7 +127,7 @@ bool core_outranks(const cib_core_t *core, const xmlNode *message)
 /* The promise and what is known of terms are this node's own, and no copy takes them away. Outside an
  * exchange, a copy with the same changes may be from before their commit; one with other changes ends the
  * term, whose members no longer have the same steps. */
-void core_follow_copy(cib_core_t *core, const xmlNode *message, const xmlNode *copy)
+bool core_follow_copy(cib_core_t *core, const xmlNode *message, const xmlNode *copy)
 {
     uint64_t mark = core->stamp.marks[0];
     bool of_exchange = core->exchange.phase == PHASE_COPYING;
@@ -150,4 +150,5 @@ void core_follow_copy(cib_core_t *core, const xmlNode *message, const xmlNode *c
     if (core->exchange.phase == PHASE_SETTLED && core->stamp.marks[0] != mark) {
         exchange_again(core);
     }
+    return has_all;
 }
