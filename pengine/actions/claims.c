@@ -83,8 +83,10 @@ static const char *present_name(pe_sched *s, const char *claimed, const pe_rsc *
     if (r == NULL || !is_anonymous(r)) {
         return claimed;
     }
-    runs_as_claimed =
-        pe_runs_on(r, n) && (same_text(r->hname, claimed) || pe_history_of(s, n->name, claimed) != NULL);
+    const struct history_entry last = entry_latest(pe_history_of(s, n->name, claimed));
+
+    runs_as_claimed = pe_runs_on(r, n) && (last.xml != NULL ? entry_shows(&last) != SHOWS_STOPPED
+                                                            : same_text(r->hname, claimed));
     return runs_as_claimed ? claimed : latest_name(s, r, n);
 }
 
