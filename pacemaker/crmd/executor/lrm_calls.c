@@ -17,7 +17,9 @@ static void held_free(gpointer data)
     struct held *held = data;
 
     xml_free(held->request);
-    g_clear_pointer(&held->result, lrmd_event_free);
+    if (held->result != NULL) {
+        lrmd_event_free(held->result);
+    }
     g_free(held);
 }
 

@@ -102,12 +102,13 @@ void lrm_probe_orphan(struct crmd *c, struct exec_node *node, const char *rsc_id
     }
     g_hash_table_replace(params, g_strdup("crm_feature_set"), g_strdup(CRM_FEATURE_SET));
     history_drop_failure(history);
+    timeout_ms = timeout_ms ? timeout_ms : PROBE_TIMEOUT_MS;
     exec_run(c, node,
              &(lrmd_event_t){.rsc_id = rsc_id,
                              .op_type = "monitor",
                              .user_data = PROBE_KEY,
                              .params = params,
-                             .timeout_ms = timeout_ms ? timeout_ms : PROBE_TIMEOUT_MS},
+                             .timeout_ms = timeout_ms},
              &(struct exec_call){0});
     g_hash_table_unref(params);
 }
