@@ -122,6 +122,7 @@ void fence_update_node(struct crmd *c, const char *target, const char *uuid)
     }
     core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_SCOPE_LOCAL | CIB_CAN_CREATE,
                   update_done, NULL, NULL);
+    recovery_node_fenced(c, peer->name);
     claims_release_stored(c, peer->name);
     erase_node_state(c, peer->name, STATE_ALL, CIB_SCOPE_LOCAL);
 }
@@ -526,6 +527,7 @@ static void target_down(struct crmd *c, const struct crmd_fence_event *event)
         peer = peers_find(c->peers, 0, event->target);
     }
     if (peer) {
+        recovery_node_fenced(c, peer->name);
         join_phase_set(c, peer, JOIN_NONE, __func__);
         set_expected(c, peer, "down");
         peers_set_state(c->peers, peer, PEER_LOST, peer->last_seen, c->ops.wall(c->arg));

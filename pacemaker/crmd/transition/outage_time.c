@@ -1,8 +1,8 @@
 /* How long services were away after a node was lost.
  *
  * Every controller remembers when it lost a node, since any of them may lead afterwards. The DC under which
- * the cluster comes to rest again writes that time into the node's state, and when the last service had
- * started. Both are for people and their tools; nothing is decided with them. */
+ * the cluster comes to rest again writes that time into the node's state, and when the node was fenced and
+ * the last service had started. Both are for people and their tools; nothing is decided with them. */
 #include "pacemaker/crmd/transition/transition_private.h"
 
 #include "pacemaker/common/config/node_state.h"
@@ -11,13 +11,26 @@
 #define LIMIT_S 3600
 #define SAME_S 5 /* no further apart, two times are those of one loss: each node has its own clock */
 
+struct loss {
+    long long since, fenced; /* epoch seconds; 0: not fenced */
+};
+
 void recovery_node_lost(struct crmd *c, const peer_t *peer)
 {
     if (!peer->remote && peer->went_dark && !g_hash_table_contains(c->te->losses, peer->name)) {
-        long long *since = g_new(long long, 1);
+        struct loss loss = {.since = c->ops.wall(c->arg)};
 
-        *since = c->ops.wall(c->arg);
-        g_hash_table_insert(c->te->losses, g_strdup(peer->name), since);
+        g_hash_table_insert(c->te->losses, g_strdup(peer->name), g_memdup2(&loss, sizeof loss));
+    }
+}
+
+/* A cluster file system stands still until then, although nothing has to start. */
+void recovery_node_fenced(struct crmd *c, const char *name)
+{
+    struct loss *loss = g_hash_table_lookup(c->te->losses, name);
+
+    if (loss != NULL && loss->fenced == 0) {
+        loss->fenced = c->ops.wall(c->arg);
     }
 }
 
@@ -36,7 +49,8 @@ static long long last_start(const xmlNode *status, long long since)
 
     xml_foreach(state, status, "node_state") {
         xml_foreach(resource, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
-            xml_foreach(op, resource, "lrm_rsc_op") {
+            xml_foreach(op, same_text(xml_get(resource, "class"), "stonith") ? NULL : resource,
+                        "lrm_rsc_op") {
                 long long began = int_parse(xml_get(op, "last-rc-change"), 0);
 
                 if (began >= since && is_start(op)) {
@@ -55,10 +69,10 @@ static bool is_settled(const xmlNode *state)
 }
 
 /* False: its services are still to be recovered. */
-static bool write_recovery(struct crmd *c, const xmlNode *status, const char *name, long long since)
+static bool write_recovery(struct crmd *c, const xmlNode *status, const char *name, const struct loss *loss)
 {
     const xmlNode *state = xml_find(status, "node_state", "uname", name);
-    long long last;
+    long long since = loss->since, last;
 
     if (state == NULL || since < c->ops.wall(c->arg) - LIMIT_S ||
         int_parse(xml_get(state, "lost"), 0) + SAME_S >= since) {
@@ -68,6 +82,7 @@ static bool write_recovery(struct crmd *c, const xmlNode *status, const char *na
         return false;
     }
     last = last_start(status, since);
+    last = MAX(last, loss->fenced);
 
     xmlNode *change XML_AUTO = xml_new("status");
     xmlNode *entry = xml_add(change, "node_state");
@@ -85,7 +100,7 @@ static bool write_recovery(struct crmd *c, const xmlNode *status, const char *na
 static void status_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
 {
     GHashTableIter iter;
-    gpointer name, since;
+    gpointer name, loss;
 
     (void)call_id;
     (void)data;
@@ -93,8 +108,8 @@ static void status_read(struct crmd *c, int call_id, int rc, const xmlNode *outp
         return; /* there will be another rest */
     }
     g_hash_table_iter_init(&iter, c->te->losses);
-    while (g_hash_table_iter_next(&iter, &name, &since)) {
-        if (write_recovery(c, output, name, *(long long *)since)) {
+    while (g_hash_table_iter_next(&iter, &name, &loss)) {
+        if (write_recovery(c, output, name, loss)) {
             g_hash_table_iter_remove(&iter);
         }
     }

@@ -109,7 +109,7 @@ struct transition {
     GList *fence_cleanup;       /* names */
     GHashTable *fence_calls;    /* call id -> transition key */
     GHashTable *fence_lives;    /* node -> the last request to fence it (fencing.c) */
-    GHashTable *losses;         /* node -> long long, epoch seconds, see outage_time.c */
+    GHashTable *losses;         /* node -> struct loss of outage_time.c */
 };
 
 enum pass_result { PASS_ACTIVE, PASS_PENDING, PASS_COMPLETE, PASS_TERMINATED };

@@ -1457,7 +1457,7 @@ static void a_recovery_waits_for_fencing(void **state)
 
     vc_fence_by_hand(vc, 3);
     vc_run(vc, MINUTE);
-    assert_true(second_of(vc, lost, "recovered") > 0);
+    assert_true(second_of(vc, lost, "recovered") - second_of(vc, lost, "lost") >= 100);
     vc_free(vc);
 }
 
