@@ -143,6 +143,11 @@ class Metrics:
         expect(not different, "\n".join(different))
         print("# %d values are the same" % sum(map(len, theirs.values())))
 
+    def drbd_without_quorum(self):
+        self.host.write("/usr/sbin/drbdsetup", DRBDSETUP.replace(" quorum:yes", ""), 0o755)
+        ours = parse(self.host.out("crm_mon", "--output-as=prometheus"))[1]
+        expect("ha_cluster_drbd_resources" in ours and not ours.get("ha_cluster_drbd_quorum"), str(ours))
+
     def end(self):
         self.host.run("systemctl", "stop", "pacemaker")
         self.wait_value(0, "scrape_success", collector="pacemaker")
@@ -155,6 +160,7 @@ class Metrics:
                 ("the down time of a move", self.move),
                 ("all that the examples ask of corosync is there", self.examples),
                 ("the same values as Debian's exporter", self.beside_the_exporter),
+                ("a volume of DRBD 8.4 is not said to lack quorum", self.drbd_without_quorum),
                 ("no old state when the cluster has stopped", self.end)]
 
 

@@ -77,8 +77,10 @@ static void collect_device(metrics_t *m, GHashTable *lines, char **words)
 
     metric_set(m, &resources, 1, "disk_state", disk, "resource", name, "role",
                text(related(lines, "resource", words, NULL), "role"), "volume", volume, NULL);
-    metric_set(m, &quorum, strcmp(text(words, "quorum"), "yes") == 0, "resource", name, "volume", volume,
-               NULL);
+    if (get(words, "quorum") != NULL) { /* DRBD 8.4 has none */
+        metric_set(m, &quorum, strcmp(text(words, "quorum"), "yes") == 0, "resource", name, "volume", volume,
+                   NULL);
+    }
     for (size_t i = 0; i < G_N_ELEMENTS(of_device); i++) {
         if (get(words, of_device[i].key) != NULL) {
             metric_set(m, &of_device[i].family, g_ascii_strtod(get(words, of_device[i].key), NULL),
