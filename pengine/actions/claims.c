@@ -85,8 +85,8 @@ static const char *present_name(pe_sched *s, const char *claimed, const pe_rsc *
     }
     const struct history_entry last = entry_latest(pe_history_of(s, n->name, claimed));
 
-    runs_as_claimed = pe_runs_on(r, n) && (last.xml != NULL ? entry_shows(&last) != SHOWS_STOPPED
-                                                            : same_text(r->hname, claimed));
+    runs_as_claimed = pe_runs_on(r, n) &&
+                      (last.xml != NULL ? entry_shows(&last) != SHOWS_STOPPED : same_text(r->hname, claimed));
     return runs_as_claimed ? claimed : latest_name(s, r, n);
 }
 

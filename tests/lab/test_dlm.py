@@ -89,6 +89,10 @@ class Dlm:
     def later_failure(self):
         self.fences(int(time.time()) + 1)
 
+    def later_name(self):
+        asks = "import ctypes; print(ctypes.CDLL('libstonithd.so.56').stonith_api_time(2, None, False))"
+        expect(int(self.host.out("python3", "-c", asks)) != 0, "it knows of no fencing")
+
     def beside_upstream(self):
         sbd.install([self.host])
         expect("/quorate/" not in self.library(), "Quorate's library hides Pacemaker's")
@@ -102,6 +106,7 @@ class Dlm:
             ("a node that was fenced after its failure is not fenced again", self.once),
             ("that fencing does not count for another node", self.other_node),
             ("a later failure is fenced", self.later_failure),
+            ("the library also has the name of Pacemaker 3.0.1", self.later_name),
             ("Pacemaker's library takes precedence, and fences too", self.beside_upstream),
         ]
 

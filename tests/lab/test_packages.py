@@ -76,6 +76,7 @@ class Packages:
         expect(self.states("quorate") == ["quorate"], "it is not installed")
         self.chroot("crm_mon", "--version")
         self.chroot("python3", "-c", "import ctypes; ctypes.CDLL('libstonithd.so.26').stonith_api_kick")
+        self.chroot("sh", "-c", "test $(id -gn hacluster) = haclient && ! getent group hacluster")
         self.chroot("sh", "-c", "command -v bzip2")     # crm_report packs with it
         enabled = os.listdir(self.root + "/etc/systemd/system/multi-user.target.wants")
         expect({"corosync.service", "pacemaker.service"} <= set(enabled) and
