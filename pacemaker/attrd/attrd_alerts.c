@@ -145,8 +145,7 @@ void attrd_alerts_send(const char *node, uint32_t node_id, const char *attribute
         if (rc == 0) {
             XML_AUTO xmlNode *request = execution(alert, &event);
 
-            /* the reply then comes as an event, which nobody waits for */
-            rc = ipc_send(executor, request, IPC_FLAG_PROXIED);
+            rc = ipc_ask(executor, request);
         }
         if (rc < 0) {
             log_warn("Could not run alert %s for %s[%s]: %s", alert->id, attribute, node, pcmk_strerror(rc));

@@ -104,6 +104,8 @@ bool ipc_conn_alive(const ipc_conn_t *conn);
 pid_t ipc_conn_server_pid(const ipc_conn_t *conn);
 /* Send without waiting (flags without CLIENT_RESPONSE). 0 or negative errno. */
 int ipc_send(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags);
+/* The same, for a request that must ask for a reply. It comes as an event, as do all later ones. */
+int ipc_ask(ipc_conn_t *conn, const xmlNode *msg);
 /* Send with CLIENT_RESPONSE and wait; timeout_ms 0 = 5000, -1 = forever. *reply (may be NULL pointer) is the
  * caller's. */
 int ipc_call(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags, int timeout_ms, xmlNode **reply);

@@ -549,6 +549,14 @@ int ipc_send(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags)
     return transmit(conn, msg, flags & ~IPC_FLAG_CLIENT_RESPONSE, monotonic_ms() + CALL_TIMEOUT_DEFAULT, &id);
 }
 
+int ipc_ask(ipc_conn_t *conn, const xmlNode *msg)
+{
+    int32_t id = 0;
+
+    return transmit(conn, msg, IPC_FLAG_CLIENT_RESPONSE | IPC_FLAG_PROXIED,
+                    monotonic_ms() + CALL_TIMEOUT_DEFAULT, &id);
+}
+
 int ipc_call(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags, int timeout_ms, xmlNode **reply)
 {
     long long deadline =
