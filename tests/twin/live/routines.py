@@ -331,6 +331,9 @@ def clock_step(admin):
     yield from some(admin, [orders.create, orders.parameter, orders.move])
     yield admin.does(orders.refresh, None, None)
     yield Step("clock", [(LAB, "clock all 0")])
+    # upstream would miss a failure where the clock was set back (clock-back in doc/differences.md)
+    yield Step("refresh", [(DC, "crm_resource --refresh") if node == "all" else
+                           (node, "crm_resource --refresh -N $(crm_node -n)")])
     yield from some(admin, [orders.create, orders.parameter], 0, 1)
     yield from failed_operation(admin)
 

@@ -149,6 +149,19 @@ def the_only_candidate_is_promoted_after_a_failed_attempt(side):
     return happens(lambda: succeeds(first, "grep", "-q", "Promoted", STATE + "s-a2"))
 
 
+@row("clock-back", upstream=False, quorate=True)
+def a_failure_is_recovered_after_the_clocks_were_set_back(side):
+    first = members(side)[0]
+    side.in_lab("clock", "all", 3600)
+    first.run("crm_resource", "--refresh", "-r", "b1")
+    expect(side.rest(), "the cluster does not come to rest")
+    side.in_lab("clock", "all", 0)
+    holder = next(host for host in side.hosts.values() if succeeds(host, "test", "-e", STATE + "s-b1"))
+    holder.sh("rm {0}; touch {0}.unseen".format(STATE + "s-b1"))
+    L.wait_until(lambda: not succeeds(holder, "test", "-e", STATE + "s-b1.unseen"), 30, "the monitor")
+    return happens(lambda: any(succeeds(host, "test", "-e", STATE + "s-b1") for host in side.hosts.values()))
+
+
 @row("fence-error", upstream=False, quorate=True)
 def the_words_of_a_fence_agent_are_shown(side):
     first = members(side)[0]
