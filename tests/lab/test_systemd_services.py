@@ -268,8 +268,8 @@ class Systemd:
         return {name: result for name, result in found.items() if result and result[1] != "-1"}
 
     def has_processes(self, name):
-        procs = "/sys/fs/cgroup/system.slice/%s.service/cgroup.procs" % name
-        return self.ours.run("grep", "-qs", ".", procs, check=False).returncode == 0
+        """Asked of the processes, because cgroup v1 and v2 have the groups in different places."""
+        return self.ours.sh("grep -qs '/%s.service$' /proc/[0-9]*/cgroup" % name, check=False).returncode == 0
 
     def start_for_stops(self):
         """Each unit runs, or systemd has begun to end it because of a timeout."""
