@@ -99,7 +99,10 @@ static const char *name_of_claim(pe_sched *s, const xmlNode *claim, const pe_nod
     const pe_rsc *r = claimed_resource(s, claimed, witness);
 
     name = present_name(s, claimed, r, witness);
-    return (r != NULL && !r->orphan) || pe_history_of(s, n->name, name) != NULL ? name : NULL;
+    if (r != NULL && !r->orphan) {
+        return name;
+    }
+    return xml_first(pe_history_of(s, n->name, name), "lrm_rsc_op") != NULL ? name : NULL;
 }
 
 void pe_report_misnamed_claims(pe_sched *s)
