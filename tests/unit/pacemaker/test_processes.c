@@ -278,36 +278,43 @@ static void count_usual(proc_t *proc, proc_result_t *result, void *counts)
     ((unsigned *)counts)[1] += strcmp(result->out, "40\n") == 0;
 }
 
-/* In a child, because a hard limit cannot be raised again. */
-static void agents_wait_for_descriptors_and_get_the_usual_limit(void **state)
+static int run_with_few_descriptors(void)
 {
     enum { AGENTS = 100 };
+    char *const argv[] = {"sh", "-c", "ulimit -Sn", NULL};
+    struct rlimit limit = {40, 80};
+    unsigned counts[2] = {0, 0};
+    int error = 0;
+
+    setrlimit(RLIMIT_NOFILE, &limit);
+    proc_raise_descriptor_limit();
+    for (unsigned i = 0; i < AGENTS && error == 0; i++) {
+        proc_start(&(proc_spec_t){.path = "sh", .argv = argv}, count_usual, counts, &error);
+    }
+    while (error == 0 && counts[0] < AGENTS) {
+        g_main_context_iteration(NULL, TRUE);
+    }
+    getrlimit(RLIMIT_NOFILE, &limit);
+    return counts[1] == AGENTS && limit.rlim_cur == 80 ? 0 : 1;
+}
+
+static const char *program;
+
+/* In a new program, because a hard limit cannot be raised again, and valgrind only pretends to set one. */
+static void agents_wait_for_descriptors_and_get_the_usual_limit(void **state)
+{
     int status = 0;
     pid_t pid = fork();
 
     if (pid == 0) {
-        char *const argv[] = {"sh", "-c", "ulimit -Sn", NULL};
-        struct rlimit limit = {40, 80};
-        unsigned counts[2] = {0, 0};
-        int error = 0;
-
-        setrlimit(RLIMIT_NOFILE, &limit);
-        proc_raise_descriptor_limit();
-        for (unsigned i = 0; i < AGENTS && error == 0; i++) {
-            proc_start(&(proc_spec_t){.path = "sh", .argv = argv}, count_usual, counts, &error);
-        }
-        while (error == 0 && counts[0] < AGENTS) {
-            g_main_context_iteration(NULL, TRUE);
-        }
-        getrlimit(RLIMIT_NOFILE, &limit);
-        execlp(counts[1] == AGENTS && limit.rlim_cur == 80 ? "true" : "false", "verdict", NULL);
+        execl(program, program, "--few-descriptors", NULL);
         _exit(1);
     }
     assert_int_equal(waitpid(pid, &status, 0), pid);
     assert_int_equal(status, 0);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_time_out_ends_the_process_group_and_no_server),
@@ -319,5 +326,9 @@ int main(void)
         cmocka_unit_test(agents_wait_for_descriptors_and_get_the_usual_limit),
     };
 
+    if (argc > 1 && strcmp(argv[1], "--few-descriptors") == 0) {
+        return run_with_few_descriptors();
+    }
+    program = argv[0];
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
