@@ -54,8 +54,18 @@ def shuffles_instances(step, found, upstream):
         for service, node, action in only_quorate)
 
 
+def hides_a_group(step, found, upstream):
+    """Upstream's crm_mon leaves out a group that is active only on an offline node."""
+    if set(found) != {"shown by crm_mon"}:
+        return False
+    members = {primitive.get("id") for primitive in upstream.view.cib.findall(".//group/primitive")}
+    offline = {node.get("name") for node in upstream.view.mon.findall("nodes/node[@online='false']")}
+    only_upstream, only_quorate = found["shown by crm_mon"]
+    return not only_upstream and all(name in members and node in offline for name, node, _ in only_quorate)
+
+
 # name of a row of doc/differences.md -> whether it explains all that was found
-ALLOWED = {"as-in-3-0": shuffles_instances}
+ALLOWED = {"as-in-3-0": shuffles_instances, "group-shown": hides_a_group}
 
 
 def allowed_by(step, found, upstream):

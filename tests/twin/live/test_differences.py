@@ -162,6 +162,16 @@ def a_failure_is_recovered_after_the_clocks_were_set_back(side):
     return happens(lambda: any(succeeds(host, "test", "-e", STATE + "s-b1") for host in side.hosts.values()))
 
 
+@row("group-shown", upstream=False, quorate=True)
+def a_group_on_an_offline_node_is_listed(side):
+    first, second, _ = members(side)
+    first.run("crm_attribute", "-n", "maintenance-mode", "-v", "true")
+    expect(side.rest() and succeeds(second, "test", "-e", STATE + "s-b2"), "the group is not on node2")
+    systemctl("stop", [second])
+    L.wait_until(lambda: "OFFLINE: [ node2 ]" in first.run("crm_mon", "-1").stdout, 60, "node2 to be offline")
+    return "Resource Group: b4" in first.out("crm_mon", "-1", "--inactive")
+
+
 @row("fence-error", upstream=False, quorate=True)
 def the_words_of_a_fence_agent_are_shown(side):
     first = members(side)[0]
