@@ -270,6 +270,37 @@ static long long second_of(vcluster_t *vc, const char *node_state, const char *a
     return value ? atoll(value) : -1;
 }
 
+/* Returns the virtual seconds from the end of the instance's recovery to the next decision. */
+static unsigned pause_after_failed_promotion(vcluster_t *vc)
+{
+    unsigned calls, seconds = 0;
+
+    next_action(vc, rsc_op(1, "r", "promote", 0, 0, "1", "CRM_meta_name='promote'"));
+    poke(vc, 1);
+    vc_run(vc, 100);
+    next_action(vc, rsc_op(1, "r", "start", 0, 0, "1", "CRM_meta_name='start'"));
+    vc_run(vc, 900);
+    for (calls = vc_scheduler_calls(vc); vc_scheduler_calls(vc) == calls && seconds < 100; seconds++) {
+        vc_run(vc, 1000);
+    }
+    return seconds;
+}
+
+static void a_failing_promotion_is_retried_ever_later(void **state)
+{
+    vcluster_t *vc = cluster_of(1);
+
+    (void)state;
+    vc_operation(vc, "r", "promote", 1, 200);
+    vc_operation(vc, "r", "start", 0, 500);
+    for (unsigned pause = 1; pause <= 32; pause *= 2) {
+        unsigned seconds = pause_after_failed_promotion(vc);
+
+        assert_in_range(seconds, pause - 1, pause + 1);
+    }
+    vc_free(vc);
+}
+
 /* The DC that began is not the one that ends it: what is known of the time survives that. */
 static void a_recovery_is_timed(void **state)
 {
@@ -1475,6 +1506,7 @@ int main(void)
         cmocka_unit_test(a_node_fails_while_it_joins),
         cmocka_unit_test(a_newcomer_has_the_newest_configuration),
         cmocka_unit_test(the_dc_fails),
+        cmocka_unit_test(a_failing_promotion_is_retried_ever_later),
         cmocka_unit_test(a_recovery_is_timed),
         cmocka_unit_test(a_member_fails_and_returns),
         cmocka_unit_test(a_partition_and_its_end),
