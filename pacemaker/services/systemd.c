@@ -624,9 +624,6 @@ static void watch_stop(systemd_op_t *op, const unit_t *unit)
         op->step = STEP_QUEUE;
         step_after(op, LOOK_MS);
     } else if (unit->has_cgroup) {
-        if (op->survivor == 0) {         /* only once: the reload in release() makes systemd forget pids */
-            op->kill = unit->kill;
-        }
         ask_processes(op);
     } else {
         stopped(op);
@@ -642,6 +639,9 @@ static int on_unit(sd_bus_message *reply, void *data, sd_bus_error *ret)
 
     if (unanswered(op, reply)) {
         return 1;
+    }
+    if (rc >= 0 && op->kind == KIND_STOP) {
+        systemd_unit_add_kill(&op->kill, &unit.kill);
     }
     if (rc < 0) {
         no_such_object(op);

@@ -32,10 +32,29 @@ static int read_contains(sd_bus_message *reply, const char *wanted, bool *found)
     return rc < 0 ? rc : sd_bus_message_exit_container(reply);
 }
 
+static bool has_pid(const unit_kill_t *kill, uint32_t pid)
+{
+    for (unsigned i = 0; i < kill->n_pids; i++) {
+        if (kill->pids[i] == pid) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void add_pid(unit_kill_t *kill, uint32_t pid)
 {
-    if (pid != 0 && kill->n_pids < UNIT_PIDS_MAX) {
+    if (pid != 0 && kill->n_pids < UNIT_PIDS_MAX && !has_pid(kill, pid)) {
         kill->pids[kill->n_pids++] = pid;
+    }
+}
+
+void systemd_unit_add_kill(unit_kill_t *known, const unit_kill_t *seen)
+{
+    g_strlcpy(known->mode, seen->mode, sizeof(known->mode));
+    known->sigkill = seen->sigkill;
+    for (unsigned i = 0; i < seen->n_pids; i++) {
+        add_pid(known, seen->pids[i]);
     }
 }
 
@@ -58,8 +77,8 @@ static int read_commands(sd_bus_message *reply, unit_kill_t *kill)
     return rc < 0 ? rc : sd_bus_message_exit_container(reply);
 }
 
-/* One of the properties that unit_kill_t is made of; the others are skipped. MainPID and ControlPID are of no
- * use: they are 0 as soon as systemd has given up. */
+/* One of the properties that unit_kill_t is made of; the others are skipped. ControlPID is 0 as soon as
+ * systemd has given up; the pids of the commands stay, but only until the next reload. */
 static int read_kill_property(sd_bus_message *reply, const char *name, unit_kill_t *kill)
 {
     uint32_t pid = 0;
@@ -71,7 +90,7 @@ static int read_kill_property(sd_bus_message *reply, const char *name, unit_kill
     } else if (strcmp(name, "SendSIGKILL") == 0) {
         rc = sd_bus_message_read(reply, "v", "b", &sigkill);
         kill->sigkill = sigkill != 0;
-    } else if (strcmp(name, "ExecMainPID") == 0) {
+    } else if (strcmp(name, "ExecMainPID") == 0 || strcmp(name, "ControlPID") == 0) {
         rc = sd_bus_message_read(reply, "v", "u", &pid);
         add_pid(kill, pid);
     } else if (sd_bus_message_verify_type(reply, 'v', "a" COMMAND) > 0) {
@@ -141,15 +160,7 @@ static bool was_to_end(const unit_kill_t *kill, uint32_t pid)
     bool spares_others =
         strcmp(kill->mode, "process") == 0 || (strcmp(kill->mode, "mixed") == 0 && !kill->sigkill);
 
-    if (strcmp(kill->mode, "none") == 0) {
-        return false;
-    }
-    for (unsigned i = 0; i < kill->n_pids; i++) {
-        if (kill->pids[i] == pid) {
-            return true;
-        }
-    }
-    return !spares_others;
+    return strcmp(kill->mode, "none") != 0 && (has_pid(kill, pid) || !spares_others);
 }
 
 int systemd_unit_read_survivor(sd_bus_message *reply, const unit_kill_t *kill, uint32_t *pid)

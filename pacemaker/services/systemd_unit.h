@@ -36,6 +36,9 @@ typedef struct {
 /* From the reply to Properties.GetAll; dropin is the path of the cluster's drop-in, or NULL. */
 int systemd_unit_read(sd_bus_message *reply, const char *dropin, unit_t *unit);
 
+/* Adds what one look at a unit has shown to what earlier ones did: a reload makes systemd forget pids. */
+void systemd_unit_add_kill(unit_kill_t *known, const unit_kill_t *seen);
+
 /* From the reply to Manager.GetUnitProcesses for a unit that has stopped: *pid is one of the processes that
  * systemd meant to end, 0 when there is none. */
 int systemd_unit_read_survivor(sd_bus_message *reply, const unit_kill_t *kill, uint32_t *pid);

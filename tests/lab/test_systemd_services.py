@@ -57,7 +57,9 @@ STOPS = {
     "process-main": ("KillMode=process\n" + NO_SIGKILL + "ExecStart=" + DEAF, "1", True),
     "process-forked": ("KillMode=process\nType=forking\n" + NO_SIGKILL +
                        "ExecStart=/bin/sh -c 'trap \"\" TERM; sleep 9999 &'\n", "1", True),
-    "process-command": ("KillMode=process\n" + NO_SIGKILL + SLEEPS + "ExecStop=" + DEAF, "1", True),
+    # a reload, which the stop of any other unit causes as well, makes systemd forget which commands it ran
+    "process-command": ("KillMode=process\nSendSIGKILL=no\nTimeoutStopSec=4\n" + SLEEPS + "ExecStop=" +
+                        DEAF.replace("exec", "systemctl daemon-reload; exec"), "1", True),
     "none": ("KillMode=none\n" + CHILD, "0", True),
     "start-timeout": ("Type=notify\nTimeoutStartSec=1\n" + AWAITS_STOP, "0", False),
     "runtime-timeout": ("RuntimeMaxSec=3\n" + AWAITS_STOP, "0", False),
@@ -276,7 +278,7 @@ class Systemd:
         def resource(name):
             text = primitive(name, "1h")
             if STOPS[name][1] == "1":
-                return text.replace('"stop" interval="0" timeout="60s"', '"stop" interval="0" timeout="5s"')
+                return text.replace('"stop" interval="0" timeout="60s"', '"stop" interval="0" timeout="25s"')
             if name == "start-timeout":
                 text = text.replace('"start" interval="0" timeout="60s"',
                                     '"start" interval="0" timeout="5s" on-fail="ignore"')
