@@ -26,6 +26,10 @@ PAGES = {
     "guide/sbd.md": "test_guide_sbd.py",
     "guide/quorum-device.md": "test_guide_qdevice.py",
     "guide/postgresql.md": "test_postgres.py",
+    "guide/two-nodes.md": "../machines/test_levels.py",
+    "guide/drbd-nfs.md": "../machines/test_drbd_nfs.py",
+    "guide/gfs2.md": "../machines/test_gfs2.py",
+    "guide/iscsi.md": "../machines/test_iscsi.py",
 }
 # of the guide -> of the lab
 NAMES = {r"\balpha\b": "node1", r"\bbeta\b": "node2", r"\bgamma\b": "node3",
@@ -108,7 +112,9 @@ def install_boards(hosts):
 class Recipe:
     """A page that says on which hosts each command is typed. The lab's hosts have its packages already."""
 
-    def __init__(self, page, hosts, names=None):
+    def __init__(self, page, hosts, names=None, others=()):
+        """others: hosts that are no nodes."""
+        self.others = [h for h in others if h]
         self.commands, self.hosts, self.names = commands(page), hosts, {**NAMES, **(names or {})}
 
     def headings(self):
@@ -122,7 +128,7 @@ class Recipe:
     def hosts_of(self, command, names=None):
         if command.where == "every node":
             return self.hosts
-        by_name = {h.name: h for h in self.hosts}
+        by_name = {h.name: h for h in self.hosts + self.others}
         where = in_the_lab(command.where or "alpha", {**self.names, **(names or {})})
         return [by_name[name] for name in re.split(", | and ", where)]
 
@@ -135,8 +141,7 @@ class Recipe:
             if words[:2] == ["apt", "install"]:
                 h.run("dpkg-query", "-s", *[w for w in words[2:] if w[0].isalpha()])
             elif words[0] == "$EDITOR":
-                with open(h.path(words[1]), "a", encoding="utf-8") as f:
-                    f.writelines(in_the_lab(line, names) + "\n" for line in command.lines)
+                h.append(words[1], "".join(in_the_lab(line, names) + "\n" for line in command.lines))
             else:
                 output = type_at(h, text, "secret\n" * 2)
         return output

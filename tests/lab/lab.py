@@ -3,6 +3,7 @@
 A host is an overlay of this machine's root (so nothing of it is changed), booted by systemd-nspawn in a
 network namespace of its own with two legs, eth0 and eth1, into two bridges that live in a hub namespace;
 nothing leaves. Power failure is SIGKILL of everything on the host at once; disks (the overlay) survive it.
+The other kind of host, a virtual machine, is in machine.py.
 
 State of a lab lives under /run/quorate-lab/NAME, so that the command `lab` and tests can share one.
 Package layers are cached in /var/cache/quorate-lab. Needs root.
@@ -148,7 +149,9 @@ class Lab:
             return json.load(f)
 
     def hosts(self):
-        return [Host(self, h["number"], h["stack"]) for h in self.state()["hosts"]] if self.exists() else []
+        import machine          # it needs this module
+        return [(machine.Machine if "image" in h else Host)(self, h["number"], h["stack"])
+                for h in (self.state()["hosts"] if self.exists() else [])]
 
     def host(self, number):
         for h in self.hosts():
@@ -262,11 +265,13 @@ class Lab:
 
     # ---- life -----------------------------------------------------------------------------------
 
-    def create(self, stacks, build_dir=None, say=lambda text: None, roots=None):
+    def create(self, stacks, build_dir=None, say=lambda text: None, roots=None, machines=False):
         """Prepare hosts 1..len(stacks), one stack name each; nothing is booted yet.
 
         roots: for hosts that are no overlays of this machine: the folders of each host's root, upper
-        first, or None for one that is."""
+        first, or None for one that is.
+        machines: the hosts are virtual machines, and have Quorate from the package of that build."""
+        import machine          # it needs this module
         if self.exists():
             raise LabError("lab %s exists already; `lab down --name %s` removes it" % (self.name, self.name))
         try:
@@ -278,6 +283,10 @@ class Lab:
             os.makedirs(self.layers)
             hosts = []
             for number, stack in enumerate(stacks, 1):
+                if machines:
+                    hosts.append({"number": number, "stack": stack,
+                                  "image": machine.image.root_disk(stack, build_dir, say)})
+                    continue
                 if roots and roots[number - 1]:
                     lowers = roots[number - 1]
                 else:
@@ -286,6 +295,8 @@ class Lab:
                         lowers.insert(0, self.stack_layer(build_dir, PARTS[stack]))
                 hosts.append({"number": number, "stack": stack, "lowers": lowers})
             self.create_hub()
+            if machines:
+                machine.prepare_lab(self)
             with open(os.path.join(self.dir, "state.json"), "w") as f:
                 json.dump({"hosts": hosts}, f)
             for h in self.hosts():
@@ -355,10 +366,25 @@ class Host:
         with open(self.path(inside), errors="replace") as f:
             return f.read()
 
+    def append(self, inside, text):
+        """Add to a file of the running host, as an editor would."""
+        self.run("sh", "-c", 'cat >>"$0" && sync "$0"', inside, input=text)
+
     # ---- disk -----------------------------------------------------------------------------------
 
+    def description(self):
+        return next(h for h in self.lab.state()["hosts"] if h["number"] == self.number)
+
+    def identity(self):
+        """The files that name this host and the others: path -> text."""
+        names = "".join("%s.%d node%d\n" % (NET[0], h["number"], h["number"])
+                        for h in self.lab.state()["hosts"])
+        machine_id = hashlib.md5(("%s %s" % (self.lab.name, self.name)).encode()).hexdigest()
+        return {"/etc/hostname": self.name + "\n", "/etc/machine-id": machine_id + "\n",
+                "/etc/hosts": "127.0.0.1 localhost\n::1 localhost\n" + names}
+
     def prepare(self):
-        lowers = next(h["lowers"] for h in self.lab.state()["hosts"] if h["number"] == self.number)
+        lowers = self.description()["lowers"]
         for d in ("upper", "work", "root"):
             os.makedirs(os.path.join(self.dir, d))
         run("mount", "-t", "overlay", "overlay", "-o",
@@ -373,12 +399,8 @@ class Host:
         self.write(units + "lab.target",
                    "[Unit]\nDescription=Lab host\nRequires=basic.target\nWants=dbus.socket\n"
                    "After=basic.target\nAllowIsolate=yes\n")
-        self.write("/etc/hostname", self.name + "\n")
-        self.write("/etc/machine-id", hashlib.md5(("%s %s" %
-                                                   (self.lab.name, self.name)).encode()).hexdigest() + "\n")
-        names = "".join("%s.%d node%d\n" % (NET[0], h["number"], h["number"])
-                        for h in self.lab.state()["hosts"])
-        self.write("/etc/hosts", "127.0.0.1 localhost\n::1 localhost\n" + names)
+        for path, text in self.identity().items():
+            self.write(path, text)
         self.write("/etc/fstab", "")
         self.write(FENCING_LIBRARY, fencing_library())
         if self.stack in ("ours", "ours+shells", "ours+postgres", "ours13+shells"):
@@ -515,6 +537,13 @@ class Host:
                 "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
                 "HOME=/root", "LC_ALL=C.UTF-8", "TERM=" + os.environ.get("TERM", "dumb"), *command]
 
+    def shell_argv(self):
+        return self.argv("bash", "-l")
+
+    def in_network(self, *command, check=True):
+        """Run a command that changes the host's network."""
+        return run("ip", "netns", "exec", self.netns, *command, check=check)
+
     def run(self, *command, check=True, timeout=120 * PATIENCE, input=None):
         """Run a command on the host; returns CompletedProcess with stdout and stderr together."""
         return run(*self.argv(*command), check=check, timeout=timeout, input=input)
@@ -543,28 +572,26 @@ class Host:
     def part_from(self, others):
         """Drop what arrives from these hosts (it cuts both ways, as long as both run); an empty list ends
         it."""
-        run("ip", "netns", "exec", self.netns, "nft", "delete", "table", "inet", "lab_part", check=False)
+        self.in_network("nft", "delete", "table", "inet", "lab_part", check=False)
         if others:
             addresses = ", ".join(a for h in others for a in h.addresses)
-            run("ip", "netns", "exec", self.netns, "nft",
-                "table inet lab_part { chain in { type filter hook input priority 0; "
-                "ip saddr { %s } drop; }; }" % addresses)
+            self.in_network("nft", "table inet lab_part { chain in { type filter hook input priority 0; "
+                            "ip saddr { %s } drop; }; }" % addresses)
 
     def packet_loss(self, percent):
         """Drop that share of all arriving packets; 0 ends it."""
-        run("ip", "netns", "exec", self.netns, "nft", "delete", "table", "inet", "lab_loss", check=False)
+        self.in_network("nft", "delete", "table", "inet", "lab_loss", check=False)
         if percent:
             rules = "table inet lab_loss { chain in { type filter hook input priority 0; " \
                     "iifname != lo numgen random mod 100 < %d drop; }; }" % percent
-            run("ip", "netns", "exec", self.netns, "nft", rules)
+            self.in_network("nft", rules)
 
     def slow_link(self, link, kbit):
         """Limit what the host sends over a link to kbit/s; 0 ends it."""
-        run("ip", "netns", "exec", self.netns, "tc", "qdisc", "del", "dev", "eth%d" % link, "root",
-            check=False)
+        self.in_network("tc", "qdisc", "del", "dev", "eth%d" % link, "root", check=False)
         if kbit:
-            run("ip", "netns", "exec", self.netns, "tc", "qdisc", "add", "dev", "eth%d" % link, "root", "tbf",
-                "rate", "%dkbit" % kbit, "burst", "16kb", "latency", "400ms")
+            self.in_network("tc", "qdisc", "add", "dev", "eth%d" % link, "root", "tbf",
+                            "rate", "%dkbit" % kbit, "burst", "16kb", "latency", "400ms")
 
 
 def corosync_conf(hosts, cluster_name="demo", crypto=("aes256", "sha256"), extra_totem="", extra_quorum="",
@@ -593,7 +620,7 @@ def configure_corosync(hosts, key=None, **kw):
     for h in hosts:
         h.write("/etc/corosync/corosync.conf", conf)
         h.write("/etc/corosync/authkey", key, 0o400)
-        os.makedirs(h.path("/var/log/corosync"), exist_ok=True)
+        h.write("/var/log/corosync/.keep", "")
 
 
 def wait_until(condition, timeout, what, interval=0.2):

@@ -16,7 +16,7 @@ CLONE_NEWNET = 0x40000000
 SELF_TEST = 4
 
 
-def listen_in(netns, address, port):
+def listen_in(netns, address, port, kind=socket.SOCK_STREAM):
     """A listening socket in another network namespace."""
     libc = ctypes.CDLL(None, use_errno=True)
     with open("/proc/self/ns/net") as home, open("/run/netns/" + netns) as there:
@@ -24,10 +24,11 @@ def listen_in(netns, address, port):
             raise L.LabError("cannot enter the network namespace %s: %s" %
                              (netns, os.strerror(ctypes.get_errno())))
         try:
-            s = socket.socket()
+            s = socket.socket(type=kind)
             s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
             s.bind((address, port))
-            s.listen(16)
+            if kind == socket.SOCK_STREAM:
+                s.listen(16)
             return s
         finally:
             libc.setns(home.fileno(), CLONE_NEWNET)

@@ -148,6 +148,16 @@ class Incidents:
         expect("state is now lost" in host.read("/root/report/events.txt"), "events.txt lacks the loss")
         expect("was fenced" in host.read("/root/report/%s/incidents.txt" % host.name), "no incidents.txt")
 
+    def next_cluster(self):
+        for host in self.c.hosts:
+            host.run("pcs", "cluster", "destroy", "--force")
+        self.c.configure()
+        self.c.form()
+        host = self.c.hosts[0]
+        wait_told(host, "This cluster's record begins here")
+        expect("was lost" not in host.out("crm_incidents"), host.out("crm_incidents"))
+        expect("was lost" in host.out("crm_incidents", "--all"), host.out("crm_incidents", "--all"))
+
     def lists(self):
         return "\n".join("%s:\n%s" % (host.name, host.run("crm_incidents", check=False).stdout)
                          for host in self.c.up_hosts())
@@ -197,6 +207,7 @@ def main():
             ("only those who may read the whole CIB may read the list", t.rights),
             ("the recorder goes on after a full disk", t.full_disk),
             ("crm_report has events and incidents", t.report),
+            ("a new cluster on the same nodes does not list the old one's incidents", t.next_cluster),
             ("crm history finds the executor's lines in a report", lambda: crm_history(args.build)),
         ], t.lists)
     finally:
