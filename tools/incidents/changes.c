@@ -221,3 +221,36 @@ xmlNode *change_event(const xmlNode *before, const xmlNode *cib, long long now)
     event_set_text(change, "origin", xml_get(cib, "update-origin"));
     return g_steal_pointer(&change);
 }
+
+static void add_resources(GHashTable *ids, const xmlNode *parent)
+{
+    xml_foreach(element, parent, NULL) {
+        if ((xml_is(element, "primitive") || xml_is(element, "bundle")) && xml_id(element) != NULL) {
+            g_hash_table_insert(ids, (gpointer)xml_id(element), element);
+        }
+        if (!xml_is(element, "primitive")) {
+            add_resources(ids, element);
+        }
+    }
+}
+
+GHashTable *configured_resources(const xmlNode *configuration)
+{
+    GHashTable *ids = g_hash_table_new(g_str_hash, g_str_equal);
+
+    add_resources(ids, xml_first(configuration, "resources"));
+    return ids;
+}
+
+/* An instance is called ID:NUMBER, and a part of a bundle ID-SOMETHING. */
+bool is_configured(GHashTable *ids, const char *resource)
+{
+    g_autofree char *id = g_strndup(resource, strcspn(resource, ":"));
+    bool found = g_hash_table_contains(ids, id) || g_hash_table_contains(ids, resource);
+
+    for (char *dash; !found && (dash = strrchr(id, '-')) != NULL;) {
+        *dash = '\0';
+        found = xml_is(g_hash_table_lookup(ids, id), "bundle");
+    }
+    return found;
+}

@@ -16,7 +16,7 @@
 
 static struct {
     struct tool_args args;
-    gboolean record;
+    gboolean record, all;
     char *from, *to, *folder, *inputs;
     int limit;
 } opt = {.limit = DEFAULT_LIMIT};
@@ -26,6 +26,8 @@ static const GOptionEntry options[] = {
     {"to", 't', 0, G_OPTION_ARG_STRING, &opt.to, "Leave out what began after this time", "TIME"},
     {"limit", 'n', 0, G_OPTION_ARG_INT, &opt.limit,
      "List at most the latest N entries of each kind (default: " G_STRINGIFY(DEFAULT_LIMIT) ")", "N"},
+    {"all", 'a', 0, G_OPTION_ARG_NONE, &opt.all, "Also list what this node recorded of earlier clusters",
+     NULL},
     {"folder", 0, 0, G_OPTION_ARG_FILENAME, &opt.folder, "Use the record in this folder", "FOLDER"},
     {"inputs", 0, 0, G_OPTION_ARG_FILENAME, &opt.inputs,
      "Without a record, read the scheduler's saved inputs in this folder", "FOLDER"},
@@ -66,7 +68,10 @@ static void word_service(xmlNode *service, bool incident)
     bool promoted = xml_get(service, "role") != NULL;
     g_autofree char *length = outage_text(service);
 
-    if (to == NULL && incident) {
+    if (xml_get_true(service, "deleted")) {
+        xml_setf(service, "text", "%s was %s for %s and then deleted", id, promoted ? "not promoted" : "down",
+                 length);
+    } else if (to == NULL && incident) {
         xml_setf(service, "text", "%s has not %s since", id, promoted ? "been promoted" : "run");
     } else if (to == NULL) {
         xml_setf(service, "text", "%s was %s on %s", id, promoted ? "demoted" : "stopped", from);
@@ -91,6 +96,8 @@ static void word_entry(xmlNode *entry)
         g_string_append(text, ": not all services are back");
     } else if (incident && xml_get(entry, "outage") != NULL) {
         g_string_append_printf(text, ": services were up again after %s", length);
+    } else if (incident && xml_first(entry, "service") != NULL) {
+        g_string_append(text, ": what went down was deleted");
     } else if (incident && !partial) {
         g_string_append(text, ": no service went down");
     }
@@ -116,6 +123,9 @@ static void word_gap(xmlNode *gap)
         xml_setf(gap, "text",
                  "This node is not recording: it needs a running cluster, disk space, and "
                  "\"systemctl enable --now quorate-incidents\".");
+    } else if (same_text(xml_get(gap, "only"), "cluster")) {
+        xml_set(gap, "text",
+                "This cluster's record begins here. crm_incidents --all also lists an earlier cluster's.");
     } else if (xml_get(gap, "only") != NULL) {
         xml_set(gap, "text", "This node keeps no earlier changes of the configuration.");
     } else if (event_number(gap, "at") == 0) {
@@ -255,6 +265,11 @@ static crm_exit_t run(output_t *out)
     }
     incident_list_t *list = incident_list_new();
     int rc = read_events(list, now);
+    long long begin = opt.all ? 0 : incident_list_cluster_begin(list);
+
+    if (begin > 0) {
+        incident_list_begin_at(list, begin);
+    }
     XML_AUTO xmlNode *report = incident_list_report(list, from, to, (unsigned)opt.limit);
 
     incident_list_free(list);

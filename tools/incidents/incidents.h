@@ -36,6 +36,10 @@ void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history,
 /* <change> with a <part> for each difference from the configuration `before` to that of the CIB, without
  * secrets; NULL: there is none worth a record. */
 xmlNode *change_event(const xmlNode *before, const xmlNode *cib, long long now);
+/* The ids of a configuration's primitives and bundles, which it keeps; and whether a resource of the status
+ * belongs to one of them. */
+GHashTable *configured_resources(const xmlNode *configuration);
+bool is_configured(GHashTable *ids, const char *resource);
 /* Sets an attribute to a text from outside, cut short and without control characters. NULL sets nothing. */
 void event_set_text(xmlNode *event, const char *name, const char *text);
 
@@ -55,6 +59,10 @@ incident_list_t *incident_list_new(void);
 void incident_list_free(incident_list_t *list);
 /* An event_fn. */
 void incident_list_add(void *list, const xmlNode *event);
+/* When this node began to record the present cluster, if it has recorded another one before; else 0. */
+long long incident_list_cluster_begin(const incident_list_t *list);
+/* Leaves out what is older, and says so. */
+void incident_list_begin_at(incident_list_t *list, long long begin);
 /* <incidents>, the caller's: what ended between the two times or reaches into them, the latest first, and at
  * most `limit` of each kind. */
 xmlNode *incident_list_report(const incident_list_t *list, long long from, long long to, unsigned limit);

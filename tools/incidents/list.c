@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
 
 #define QUIET_S 30    /* without an event: the next one begins another entry */
@@ -19,7 +20,7 @@ struct outage {
     struct entry *entry;
     struct outage *earlier; /* of another entry, and still open when this one began */
     char *resource, *from, *to;
-    bool promoted, open;
+    bool promoted, open, deleted;
     long long first, since, seconds, unnoticed;
 };
 
@@ -35,7 +36,10 @@ struct entry {
 };
 
 struct incident_list {
-    GPtrArray *entries, *changes, *gaps;
+    GPtrArray *entries, *changes, *gaps, *clusters;
+    long long begin;      /* of what is reported */
+    xmlNode *fencing;     /* the latest event of that kind */
+    xmlNode *fenced;      /* its <trouble> */
     GHashTable *open;     /* outages by role and resource */
     GHashTable *unfenced; /* entries by the node that was lost */
     GHashTable *known;    /* events: after a restart the recorder may repeat some */
@@ -69,6 +73,7 @@ incident_list_t *incident_list_new(void)
     list->entries = g_ptr_array_new_with_free_func(entry_free);
     list->changes = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
     list->gaps = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
+    list->clusters = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
     list->open = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     list->unfenced = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     list->known = g_hash_table_new_full(g_str_hash, g_str_equal, free, NULL);
@@ -80,6 +85,8 @@ void incident_list_free(incident_list_t *list)
     g_ptr_array_unref(list->entries);
     g_ptr_array_unref(list->changes);
     g_ptr_array_unref(list->gaps);
+    g_ptr_array_unref(list->clusters);
+    xml_free(list->fencing);
     g_hash_table_unref(list->open);
     g_hash_table_unref(list->unfenced);
     g_hash_table_unref(list->known);
@@ -151,7 +158,7 @@ static struct entry *entry_for(incident_list_t *list, const xmlNode *event, bool
 /* ---- events ---- */
 
 /* Takes the text. The same text again is counted. */
-static void add_trouble(struct entry *e, const xmlNode *event, const char *kind, char *text)
+static xmlNode *add_trouble(struct entry *e, const xmlNode *event, const char *kind, char *text)
 {
     xmlNode *trouble = g_hash_table_lookup(e->troubles, text);
 
@@ -165,6 +172,7 @@ static void add_trouble(struct entry *e, const xmlNode *event, const char *kind,
     }
     xml_set_int(trouble, "count", event_number(trouble, "count") + 1);
     g_hash_table_insert(e->troubles, text, trouble);
+    return trouble;
 }
 
 static void add_failure(incident_list_t *list, const xmlNode *event)
@@ -214,9 +222,43 @@ static void add_no_quorum(incident_list_t *list, const xmlNode *event)
                 g_strdup("this partition lost quorum; what another one did meanwhile may be missing here"));
 }
 
+/* To g_free(). */
+static char *requester_text(const xmlNode *event)
+{
+    const char *client = xml_get(event, "client"); /* NAME.PID */
+
+    if (client != NULL) {
+        return g_strdup_printf("; requested by %.*s on %s", (int)strcspn(client, "."), client,
+                               text_of(event, "origin"));
+    }
+    return g_strconcat(xml_get(event, "why") != NULL ? "; reason: " : "", text_of(event, "why"), NULL);
+}
+
+/* The fencer carries out the requests of several clients, such as DLM and the controller, as one. Its
+ * history has an entry for each, and they end together. */
+static bool is_merged(const xmlNode *event, const xmlNode *earlier)
+{
+    static const char *const same[] = {"node", "action", "failed", "by"};
+    bool merged = earlier != NULL && llabs(event_number(event, "at") - event_number(earlier, "at")) <= 1 &&
+                  !same_text(xml_get(event, "client"), xml_get(earlier, "client"));
+
+    for (size_t i = 0; merged && i < G_N_ELEMENTS(same); i++) {
+        merged = same_text(xml_get(event, same[i]), xml_get(earlier, same[i]));
+    }
+    return merged;
+}
+
 static void add_fencing(incident_list_t *list, const xmlNode *event)
 {
     bool failed = xml_get_true(event, "failed"), on = same_text(xml_get(event, "action"), "on");
+    g_autofree char *requester = requester_text(event);
+
+    if (is_merged(event, list->fencing)) {
+        if (strstr(text_of(list->fenced, "text"), requester) == NULL) {
+            xml_setf(list->fenced, "text", "%s%s", text_of(list->fenced, "text"), requester);
+        }
+        return;
+    }
     GString *text = g_string_new(text_of(event, "node"));
 
     g_string_append_printf(text, " %s %s", failed ? "could not be" : "was", on ? "unfenced" : "fenced");
@@ -229,16 +271,11 @@ static void add_fencing(incident_list_t *list, const xmlNode *event)
     if (xml_get(event, "reason") != NULL) {
         g_string_append_printf(text, ": %s", xml_get(event, "reason"));
     }
-    if (xml_get(event, "client") != NULL) {
-        const char *client = xml_get(event, "client"); /* NAME.PID */
-
-        g_string_append_printf(text, "; requested by %.*s on %s", (int)strcspn(client, "."), client,
-                               text_of(event, "origin"));
-    } else if (xml_get(event, "why") != NULL) {
-        g_string_append_printf(text, "; reason: %s", xml_get(event, "why"));
-    }
-    add_trouble(entry_for(list, event, failed || !on), event, failed ? "fencing-failed" : "fenced",
-                g_string_free(text, FALSE));
+    g_string_append(text, requester);
+    list->fenced = add_trouble(entry_for(list, event, failed || !on), event,
+                               failed ? "fencing-failed" : "fenced", g_string_free(text, FALSE));
+    xml_free(list->fencing);
+    list->fencing = xml_copy(event);
     if (!failed) {
         g_hash_table_remove(list->unfenced, text_of(event, "node"));
     }
@@ -332,20 +369,37 @@ static void add_down(incident_list_t *list, const xmlNode *event)
     }
 }
 
-static void add_up(incident_list_t *list, const xmlNode *event)
+static void end_outage(incident_list_t *list, const xmlNode *event, bool promoted)
 {
-    g_autofree char *key = outage_key(event, xml_get(event, "role") != NULL);
+    g_autofree char *key = outage_key(event, promoted);
     struct outage *outage = g_hash_table_lookup(list->open, key);
     long long at = event_number(event, "at");
 
     for (; outage != NULL; outage = g_steal_pointer(&outage->earlier)) {
         outage->open = false;
+        outage->deleted = xml_is(event, "deleted");
         outage->seconds += MAX(0, at - outage->since);
         outage->since = at;
         g_free(outage->to);
         outage->to = g_strdup(text_of(event, "node"));
     }
     g_hash_table_remove(list->open, key);
+}
+
+static void add_up(incident_list_t *list, const xmlNode *event)
+{
+    end_outage(list, event, xml_get(event, "role") != NULL);
+}
+
+static void add_deletion(incident_list_t *list, const xmlNode *event)
+{
+    end_outage(list, event, false);
+    end_outage(list, event, true);
+}
+
+static void add_cluster(incident_list_t *list, const xmlNode *event)
+{
+    g_ptr_array_add(list->clusters, xml_copy(event));
 }
 
 static void add_change(incident_list_t *list, const xmlNode *event)
@@ -365,10 +419,13 @@ void incident_list_add(void *arg, const xmlNode *event)
         void (*add)(incident_list_t *list, const xmlNode *event);
         bool remembered; /* by the cluster, so that it can come twice */
     } kinds[] = {
-        {"done", add_action, true},     {"failed", add_failure, true},    {"down", add_down, false},
-        {"up", add_up, false},          {"lost", add_loss, false},        {"left", add_membership, false},
-        {"fencing", add_fencing, true}, {"recovery", add_recovery, true}, {"joined", add_membership, false},
-        {"change", add_change, false},  {"gap", add_gap, false},          {"no-quorum", add_no_quorum, false},
+        {"done", add_action, true},        {"failed", add_failure, true},
+        {"down", add_down, false},         {"up", add_up, false},
+        {"lost", add_loss, false},         {"left", add_membership, false},
+        {"fencing", add_fencing, true},    {"recovery", add_recovery, true},
+        {"joined", add_membership, false}, {"change", add_change, false},
+        {"gap", add_gap, false},           {"no-quorum", add_no_quorum, false},
+        {"deleted", add_deletion, false},  {"cluster", add_cluster, false},
     };
     incident_list_t *list = arg;
 
@@ -387,6 +444,53 @@ void incident_list_add(void *arg, const xmlNode *event)
         }
         kinds[i].add(list, event);
     }
+}
+
+/* ---- earlier clusters on this node ---- */
+
+static bool has_later_version(const GPtrArray *events, const xmlNode *cluster, long long since)
+{
+    for (unsigned i = 0; i < events->len; i++) {
+        const xmlNode *event = events->pdata[i];
+
+        if (event_number(event, "at") >= since && event_number(event, "at") < event_number(cluster, "at") &&
+            version_compare(text_of(event, "version"), text_of(cluster, "version")) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A cluster is another one if it has another name, or has begun again with an empty CIB. */
+long long incident_list_cluster_begin(const incident_list_t *list)
+{
+    const char *name = NULL;
+    long long begin = 0;
+
+    for (unsigned i = 0; i < list->clusters->len; i++) {
+        const xmlNode *cluster = list->clusters->pdata[i];
+        bool renamed =
+            name != NULL && xml_get(cluster, "name") != NULL && !same_text(name, text_of(cluster, "name"));
+        bool empty = event_number(cluster, "resources") == 0;
+
+        if (renamed || (empty && has_later_version(list->changes, cluster, begin))) {
+            begin = event_number(cluster, "at");
+            name = NULL;
+        }
+        name = xml_get(cluster, "name") != NULL ? xml_get(cluster, "name") : name;
+    }
+    return begin;
+}
+
+void incident_list_begin_at(incident_list_t *list, long long begin)
+{
+    xmlNode *gap = xml_new("gap");
+
+    xml_set_int(gap, "at", begin);
+    xml_set_int(gap, "end", begin);
+    xml_set(gap, "only", "cluster");
+    g_ptr_array_add(list->gaps, gap);
+    list->begin = begin;
 }
 
 /* ---- the report ---- */
@@ -427,8 +531,10 @@ static xmlNode *entry_report(const incident_list_t *list, const struct entry *e)
         const struct outage *outage = i->data;
 
         open += outage->open;
-        longest = outage->open ? longest : MAX(longest, outage->seconds);
-        at_most = outage->open ? at_most : MAX(at_most, outage->seconds + outage->unnoticed);
+        if (!outage->open && !outage->deleted) {
+            longest = MAX(longest, outage->seconds);
+            at_most = MAX(at_most, outage->seconds + outage->unnoticed);
+        }
         end = MAX(end, outage->since);
         if (++count <= MAX_SERVICES) {
             xmlNode *service = xml_add(report, "service");
@@ -437,7 +543,8 @@ static xmlNode *entry_report(const incident_list_t *list, const struct entry *e)
             xml_set(service, "role", outage->promoted ? "promoted" : NULL);
             xml_set(service, "from", outage->from);
             if (!outage->open) {
-                xml_set(service, "to", outage->to);
+                xml_set(service, "to", outage->deleted ? NULL : outage->to);
+                xml_set(service, "deleted", outage->deleted ? "true" : NULL);
                 xml_set_int(service, "outage", outage->seconds);
                 xml_set_int(service, "outage-at-most", outage->seconds + outage->unnoticed);
             }
@@ -492,7 +599,8 @@ xmlNode *incident_list_report(const incident_list_t *list, long long from, long 
         unsigned count = GPOINTER_TO_UINT(g_hash_table_lookup(counts, xml_name(item)));
         long long at = event_number(item, "at");
 
-        if (at > to || MAX(at, event_number(item, "end")) < from) {
+        if (at > to || MAX(at, event_number(item, "end")) < from ||
+            (at < list->begin && !xml_get_true(item, "open"))) {
             continue;
         }
         if (count < limit) {

@@ -28,6 +28,7 @@ struct place {
     enum role role;
     enum role when_lost; /* holds again if the node comes back with the same history */
     bool is_service;     /* not a fence device */
+    bool deleted;        /* from the configuration */
     long long seen;
     char *results; /* signatures of the results in its history */
 };
@@ -43,7 +44,7 @@ struct observer {
     xmlNode *configuration;
     long long epoch;
     int quorum; /* -1: unknown */
-    bool fencing_likely;
+    bool fencing_likely, cluster_told;
 };
 
 /* A result that has not been seen before. */
@@ -158,6 +159,9 @@ static void tell_service(observer_t *o, const char *kind, const struct result *r
             xml_set_int(event, "unnoticed", r->unnoticed);
         }
         emit(o, event);
+        if (r->place->deleted && same_text(kind, "down")) {
+            emit(o, event_new("deleted", at, NULL, r->resource));
+        }
     }
 }
 
@@ -473,6 +477,44 @@ void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history,
 
 /* ---- the CIB ---- */
 
+static void see_deletions(observer_t *o, const xmlNode *configuration)
+{
+    g_autoptr(GHashTable) before = configured_resources(o->configuration);
+    g_autoptr(GHashTable) now = configured_resources(configuration);
+    g_autoptr(GHashTable) told = g_hash_table_new(g_str_hash, g_str_equal);
+    GHashTableIter nodes, places;
+    gpointer n, name, value;
+
+    for (g_hash_table_iter_init(&nodes, o->nodes); g_hash_table_iter_next(&nodes, NULL, &n);) {
+        g_hash_table_iter_init(&places, ((struct node *)n)->places);
+        while (g_hash_table_iter_next(&places, &name, &value)) {
+            struct place *place = value;
+            bool gone = !is_configured(now, name), just_now = gone && is_configured(before, name);
+
+            place->deleted = gone && (place->deleted || just_now);
+            if (just_now && g_hash_table_add(told, name)) {
+                emit(o, event_new("deleted", o->now, NULL, name));
+            }
+        }
+    }
+}
+
+/* What the list needs to tell this cluster from an earlier one on this node. Only a DC with quorum has the
+ * cluster's CIB for certain. */
+static void tell_cluster(observer_t *o, const xmlNode *cib)
+{
+    xmlNode *event = event_new("cluster", o->watching, NULL, NULL);
+    g_autoptr(GHashTable) resources = configured_resources(o->configuration);
+
+    xml_foreach(set, xml_first(o->configuration, "crm_config"), "cluster_property_set") {
+        event_set_text(event, "name", xml_get(xml_find(set, "nvpair", "name", "cluster-name"), "value"));
+    }
+    xml_setf(event, "version", "%lld.%lld", event_number(cib, "admin_epoch"), event_number(cib, "epoch"));
+    xml_set_int(event, "resources", g_hash_table_size(resources));
+    emit(o, event);
+    o->cluster_told = true;
+}
+
 static void see_configuration(observer_t *o, const xmlNode *cib)
 {
     const xmlNode *configuration = xml_first(cib, "configuration");
@@ -486,6 +528,7 @@ static void see_configuration(observer_t *o, const xmlNode *cib)
     if (change != NULL) {
         xml_set(change, "several", epoch != o->epoch + 1 ? "true" : NULL);
         emit(o, change);
+        see_deletions(o, configuration);
     }
     xml_free(o->configuration);
     o->configuration = xml_copy(configuration);
@@ -505,6 +548,9 @@ static void see_members(observer_t *o, const xmlNode *cib)
         emit(o, event_new("no-quorum", o->now, NULL, NULL));
     }
     o->quorum = quorum;
+    if (quorum == 1 && xml_get(cib, "dc-uuid") != NULL && o->watching > 0 && !o->cluster_told) {
+        tell_cluster(o, cib);
+    }
 }
 
 static void take_results(observer_t *o, xmlNode *cib, GArray *fresh)

@@ -150,9 +150,14 @@ static bool write_event(record_t *r, const xmlNode *event)
     return went_well(r, rc);
 }
 
+/* A node that has just fenced another may be the next to lose its power. */
 void record_add(void *record, const xmlNode *event)
 {
-    write_event(record, event);
+    record_t *r = record;
+
+    if (write_event(r, event) && (xml_is(event, "fencing") || xml_is(event, "lost"))) {
+        went_well(r, series_sync(&r->events));
+    }
 }
 
 void record_interrupt(record_t *r)

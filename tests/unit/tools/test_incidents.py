@@ -109,6 +109,18 @@ def failures():
         told("incident", RUNS, state(5, ran("db", "monitor", 4, 7)),
              state(30010, ran("db", "start", 30003)))[0],
         "Incident: services were up again after 8 h 20 min")
+    broken = ran("db", "start", 4, 1)
+    row("a resource that is deleted does not keep its incident open",
+        told("incident", RUNS, state(5, broken), state(20, broken, resources="", epoch=2)),
+        ["Incident: what went down was deleted", "start of db on a failed (error)",
+         "db was down for 16 s and then deleted"])
+    both = dummy("db") + dummy("www")
+    row("nor does one that is stopped because it was deleted",
+        told("incident", state(0, ran("db", "start", -9), ran("www", "start", -9), resources=both),
+             state(5, ran("db", "monitor", 4, 7), ran("www", "start", -9), resources=both),
+             state(6, ran("db", "monitor", 4, 7), ran("www", "start", -9), epoch=2),
+             state(9, ran("db", "start", 7), ran("www", "stop", 7), epoch=2))[0],
+        "Incident: services were up again after 4 s to 14 s")
     row("names need not be ASCII",
         told("incident", state(0), state(5, ran("café", "start", 1, 1, reason="fermé")))[1],
         "start of café on a failed (error): fermé")
@@ -172,6 +184,10 @@ def records():
         ["Incident: services were up again after 6 min 43 s", "a was lost",
          "a could not be fenced (reboot): no route", "a was fenced (reboot) by b; reason: it is gone",
          "db was down for 6 min 43 s and moved from a to b"])
+    of_dlm = fencing % (1021, "false", 'by="b" client="stonith-api.7" origin="b"')
+    row("a fencing that two have asked for is listed once",
+        told("incident", record=recorded(lost[0], fencing % (1020, "false", 'by="b" why="it is gone"'), of_dlm))[2:],
+        ["a was fenced (reboot) by b; reason: it is gone; requested by stonith-api on b"])
     away = recorded(*lost, *back, '<gap at="1010" end="1500"/>')
     row("an incident that reaches into a gap says so",
         (told("incident", record=away)[0], told("gap", record=away)),
@@ -196,7 +212,22 @@ def records():
         [64, 64])
 
 
-for part in (failures, nodes, changes, records):
+def clusters():
+    def listed(name, version, resources, *options):
+        cluster = '<cluster at="%d" name="%s" version="%s" resources="%d"/>'
+        record = recorded(cluster % (900, "web", "0.4", 0), '<lost at="1000" node="old"/>',
+                          cluster % (5000, name, version, resources), '<lost at="6000" node="new"/>')
+        record["changes-v1"] = '<change at="950" version="0.30"/>\n'
+        return [line.split()[0] for line in tool(*options, record=record).stdout.splitlines() if "was lost" in line]
+
+    row("the incidents of a destroyed cluster are not the next one's",
+        [listed("web", "0.5", 0), listed("other", "0.99", 3)], [["new"], ["new"]])
+    row("--all lists them", listed("web", "0.5", 0, "--all"), ["new", "old"])
+    row("a restart, an older copy of the CIB or an emptied one is the same cluster",
+        [listed("web", "0.30", 3), listed("web", "0.28", 3), listed("web", "0.31", 0)], [["new", "old"]] * 3)
+
+
+for part in (failures, nodes, changes, records, clusters):
     part()
 print("1..%d" % len(results))
 sys.exit(not all(results))
