@@ -267,6 +267,7 @@ struct pe_rsc {
     int assigned_score;             /* of the chosen entry */
     pe_node *partial_source, *partial_target;
     struct pe_node_vec running;     /* may hold duplicates for collective resources */
+    struct pe_node_vec sound_on;    /* of those, where its own history shows it active and well */
     struct pe_node_table known;     /* nodes where the state is known */
     struct pe_node_table allowed;
     struct pe_notes promotion;      /* of an instance: how its priority for promotion came about */
@@ -303,6 +304,7 @@ enum pe_action_flag {
     AF_ANY_OF = 1 << 8,         /* enough when some of those before it can run (clone-min, require-all) */
     AF_RESCHEDULE = 1 << 9,     /* recurring operation whose parameters changed */
     AF_TRACK = 1 << 10,         /* seen by the search at hand */
+    AF_STUCK = 1 << 11,         /* set by the diagnosis: in the graph, but waits for what is not */
     AF_ON_DC = 1 << 12,         /* executed by the DC, for a node that may be offline */
 };
 enum pe_needs { NEEDS_NOTHING, NEEDS_QUORUM, NEEDS_FENCING };

@@ -42,6 +42,8 @@ pengine_libdiagnosis_la_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosi
 	pengine/diagnosis/stopped.c pengine/diagnosis/bans.c pengine/diagnosis/constraints.c \
 	pengine/diagnosis/failures.c pengine/diagnosis/settings.c pengine/diagnosis/nodes.c \
 	pengine/diagnosis/actions.c pengine/diagnosis/promotion.c pengine/diagnosis/sentences.c \
+	pengine/diagnosis/codes.h pengine/diagnosis/quorum.c pengine/diagnosis/foresight.c pengine/diagnosis/foresight.h \
+	pengine/diagnosis/typed.c pengine/diagnosis/typed.h \
 	pengine/diagnosis/report.c pengine/diagnosis/fence_paths.c pengine/diagnosis/fence_paths.h
 pengine_libdiagnosis_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 DIAGNOSIS_LIBS = pengine/libdiagnosis.la pengine/libpengine.la stonithd/libfencedevice.la \
@@ -63,8 +65,9 @@ check_PROGRAMS += tests/unit/pengine/advice_probe
 tests_unit_pengine_advice_probe_SOURCES = tests/unit/pengine/advice_probe.c
 tests_unit_pengine_advice_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tests_unit_pengine_advice_probe_LDADD = $(ADVICE_LIBS) $(XML_LIBS) $(GLIB_LIBS)
-TESTS += tests/unit/pengine/test_advice.py
-dist_check_SCRIPTS += tests/unit/pengine/test_advice.py
+TESTS += tests/unit/pengine/test_advice.py tests/unit/pengine/test_remedies.py
+dist_check_SCRIPTS += tests/unit/pengine/test_advice.py tests/unit/pengine/test_remedies.py
+EXTRA_DIST += tests/unit/pengine/diagnosed.py tests/unit/pengine/rare_causes.py
 
 # What would the cluster do if a node failed now?
 noinst_LTLIBRARIES += pengine/librehearsal.la

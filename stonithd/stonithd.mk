@@ -64,7 +64,7 @@ tests_unit_stonithd_test_fencing_LDADD = stonithd/libfencingcore.la stonithd/lib
 check_PROGRAMS += tests/unit/stonithd/test_agent_error
 TESTS += tests/unit/stonithd/test_agent_error
 tests_unit_stonithd_test_agent_error_SOURCES = tests/unit/stonithd/test_agent_error.c
-tests_unit_stonithd_test_agent_error_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_stonithd_test_agent_error_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_stonithd_test_agent_error_LDADD = stonithd/libfencedevice.la $(GLIB_LIBS) $(CMOCKA_LIBS)
 endif
 

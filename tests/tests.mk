@@ -17,7 +17,13 @@ LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_with_debian.py test
     tests/lab/test_bundle.py tests/lab/test_guest.py tests/lab/test_systemd_services.py \
     tests/lab/test_sbd_sync.py tests/lab/test_repair.py
 LONG_TESTS += tests/lab/test_fault_matrix.py
-EXTRA_DIST += tests/lab/unpacked.py
+EXTRA_DIST += tests/lab/unpacked.py tests/lab/bmc.py tests/README.md
+# On virtual machines; the longest first
+MACHINE_TESTS = tests/machines/test_power_cuts.py tests/machines/test_gfs2.py tests/machines/test_drbd_nfs.py \
+    tests/machines/test_levels.py tests/machines/test_iscsi.py tests/machines/test_ocfs2.py \
+    tests/machines/test_ipvs.py
+EXTRA_DIST += $(MACHINE_TESTS) tests/machines/pair.py tests/machines/records.py tests/machines/Writer \
+    tests/machines/no_file_sync.c tests/lab/machine.py tests/lab/machine_image.py tests/lab/machine_shell.py
 EXTRA_DIST += tests/lab/cgroups.py tests/lab/sbd.py tests/lab/matrix_cluster.py tests/lab/matrix_faults.py
 EXTRA_DIST += tests/lab/stalled_disk.py
 EXTRA_DIST += tests/lab/lab tests/lab/lab.py tests/lab/pains.py tests/lab/cluster.py tests/lab/demo.py \
@@ -25,6 +31,7 @@ EXTRA_DIST += tests/lab/lab tests/lab/lab.py tests/lab/pains.py tests/lab/cluste
     tests/lab/agents/fence_lab tests/lab/agents/Ledger tests/lab/agents/Chaos tests/lab/agents/VirtualHost \
     tests/lab/agents/podman \
     $(LAB_TESTS)
+LAB_TESTS += tests/lab/test_answers.py tests/lab/test_secrets.py
 LAB_TESTS += tests/lab/test_log_lines.py tests/lab/test_remote_rack.py
 EXTRA_DIST += tests/lab/rack.py
 LAB_TESTS += tests/lab/test_refresh.py tests/lab/test_ipmi.py tests/lab/test_full_disks.py

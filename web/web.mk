@@ -17,7 +17,7 @@ web_quorate_web_feed_SOURCES = web/feed.c web/feed.h web/feed_rights.c web/feed_
 	tools/monitor/crm_mon.h tools/monitor/crm_mon_diagnosis.c tools/monitor/crm_mon_print.c \
 	tools/monitor/launcher.c tools/monitor/launcher.h
 web_quorate_web_feed_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS)
-web_quorate_web_feed_LDADD = $(DIAGNOSIS_LIBS) tools/libstatus.la tools/libcontrollerclient.la \
+web_quorate_web_feed_LDADD = $(LIVE_DIAGNOSIS_LIBS) tools/libstatus.la tools/libcontrollerclient.la \
 	cib/libcibclient.la corosync/client/libcmap.la \
 	corosync/client/libvotequorum.la corosync/client/libcorosync_common.la
 

@@ -21,10 +21,11 @@ void conf_log_notes(const struct conf_notes *notes)
     }
 }
 
-void conf_log_mistakes(void)
+bool conf_log_mistakes(void)
 {
     struct conf_notes notes = {0};
 
     conf_check(engine.map, engine.conf, &notes);
     conf_log_notes(&notes);
+    return !notes.fatal;
 }

@@ -79,7 +79,7 @@ void leftovers_remove(void);
 /* ---- loader.c: services ---- */
 
 void services_load_all(void);
-void services_check(void);              /* only their view of the configuration */
+bool services_check(void);              /* only their view of the configuration; false: they cannot start */
 /* Unload one service after the other, then call done. */
 void services_unload_all(void (*done)(void));
 void services_deliver(uint32_t nodeid, const void *msg, size_t size);
@@ -128,7 +128,7 @@ void members_expect_others(void);
 
 void conf_log_notes(const struct conf_notes *notes);
 /* Checks engine.conf as a whole. */
-void conf_log_mistakes(void);
+bool conf_log_mistakes(void);           /* false: the daemon cannot start with one of them */
 
 /* ---- logconf.c ---- */
 

@@ -128,13 +128,16 @@ void services_load_all(void)
     }
 }
 
-void services_check(void)
+bool services_check(void)
 {
+    bool good = true;
+
     for (size_t i = 0; service_table[i] != NULL; i++) {
-        if (service_table[i]->check != NULL) {
-            service_table[i]->check();
+        if (service_table[i]->check != NULL && !service_table[i]->check()) {
+            good = false;
         }
     }
+    return good;
 }
 
 /* The loaded service that goes next: highest priority number, then lowest id. */

@@ -345,7 +345,9 @@ static void read_totem(bool test)
         ENGINE_FAIL(ENGINE_EXIT_CONFIG);
     }
     log_warnings(&warnings);
-    conf_log_mistakes();
+    if (!conf_log_mistakes() && test) {
+        ENGINE_FAIL(ENGINE_EXIT_CONFIG);
+    }
     totem_conf_find_scripts(engine.config_path, &engine.conf->net);
     if (totem_conf_validate(engine.map, false, engine.conf, &plain, err, sizeof(err)) != 0) {
         if (plain) {
@@ -428,7 +430,9 @@ int main(int argc, char **argv)
     enter_state_dir();
     read_totem(test);
     if (test) {
-        services_check();
+        if (!services_check()) {
+            ENGINE_FAIL(ENGINE_EXIT_CONFIG);
+        }
         log_msg(SUBSYS_MAIN, LOG_NOTICE, "Corosync Cluster Engine exiting normally");
         log_end();
         return ENGINE_EXIT_OK;

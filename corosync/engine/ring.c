@@ -408,6 +408,11 @@ static void on_iface_changed(void *ctx)
     totem_iface_changed(ring.totem);
 }
 
+static void on_rejected(void *ctx)
+{
+    icmap_set_u64(engine.map, "runtime.knet.last_rejected", (uint64_t)time(NULL));
+}
+
 static void log_net(void *ctx, bool knet, int priority, const char *text)
 {
     if (knet) {
@@ -423,6 +428,7 @@ static const struct net_callbacks net_callbacks = {
     .peer_up = on_peer_up,
     .peer_silent = on_peer_silent,
     .iface_changed = on_iface_changed,
+    .rejected = on_rejected,
     .log = log_net,
 };
 

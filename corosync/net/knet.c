@@ -180,6 +180,9 @@ static bool limit_rejects(struct net_knet *knet, const struct knet_log_msg *mess
         knet->rejects = 0;
         knet->rejects_since = now;
     }
+    if (knet->rejects == 0 && knet->net.callbacks.rejected != NULL) {
+        knet->net.callbacks.rejected(knet->net.ctx);
+    }
     return ++knet->rejects > REJECTS_LOGGED;
 }
 

@@ -29,6 +29,8 @@ struct net_callbacks {
     void (*peer_silent)(void *ctx, uint32_t nodeid, bool silent);
     /* udp, udpu: the interface came or went. */
     void (*iface_changed)(void *ctx);
+    /* knet: a packet has failed authentication; once in each period at most. May be NULL. */
+    void (*rejected)(void *ctx);
     /* knet: a message of libknet; priority as in syslog.h. */
     void (*log)(void *ctx, bool knet, int priority, const char *text);
 };

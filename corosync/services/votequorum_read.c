@@ -137,7 +137,7 @@ static void log_warning(void *ctx, int priority, const char *text)
     log_msg(SUBSYS_VOTEQ, LOG_WARNING, "%s", text);
 }
 
-void vq_config_check(void)
+bool vq_config_check(void)
 {
     const char *provider = icmap_get_string(engine_map(), "quorum.provider");
     struct vq_config config;
@@ -147,9 +147,11 @@ void vq_config_check(void)
         const char *error = vq_config_try(&config, engine_nodeid(), log_warning);
 
         if (error != NULL) {
-            log_msg(SUBSYS_VOTEQ, LOG_WARNING, "The daemon cannot start: %s", error);
+            log_msg(SUBSYS_VOTEQ, LOG_ERR, "The daemon cannot start: %s", error);
+            return false;
         }
     }
+    return true;
 }
 
 void vq_config_read(struct vq_config *config)

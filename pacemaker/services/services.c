@@ -17,6 +17,8 @@
 #include "pacemaker/common/time_format.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/services/agents.h"
+#include "pacemaker/common/printable.h"
+#include "pacemaker/common/secrets.h"
 #include "pacemaker/services/proc.h"
 #include "pacemaker/services/systemd.h"
 
@@ -35,6 +37,7 @@ struct svc {
     char *path;                      /* executable, NULL for systemd */
     unsigned timeout_ms, interval_ms;
     proc_t *proc;
+    GPtrArray *secrets;              /* among its parameters; NULL: a user reads its output */
     systemd_op_t *systemd;
     guint deferred;                  /* report of an immediate result */
     svc_done_fn done;
@@ -54,11 +57,10 @@ char *svc_exit_reason(const char *err)
         return NULL;
     }
     last += strlen(EXIT_REASON_PREFIX);
-    size_t length = strcspn(last, "\n");
-    if (length > EXIT_REASON_MAX) {
-        length = EXIT_REASON_MAX;
-    }
-    return length > 0 ? g_strndup(last, length) : NULL;
+    g_autofree char *line = g_strndup(last, strcspn(last, "\n"));
+    g_autofree char *shown = printable(line, "\t");
+
+    return shown[0] != '\0' ? g_strndup(shown, printable_cut(shown, EXIT_REASON_MAX)) : NULL;
 }
 
 /* The error that kept us from running it, as the reference words it (§6.1). */
@@ -334,7 +336,9 @@ static void log_streams(const svc_t *svc, const proc_result_t *run)
         log_info("%s stderr: %s", svc->name, run->err);
     }
     if (run->out[0] != '\0') {
-        log_debug("%s stdout: %s", svc->name, run->out);
+        g_autofree char *out = svc->secrets != NULL ? secret_hide(run->out, svc->secrets) : g_strdup(run->out);
+
+        log_debug("%s stdout: %s", svc->name, out);
     }
 }
 
@@ -343,6 +347,11 @@ static void set_run_result(svc_t *svc, proc_result_t *run)
 {
     char text[64];
 
+    if (svc->secrets != NULL) {
+        g_autofree char *err = run->err;
+
+        run->err = secret_hide(err, svc->secrets);
+    }
     log_streams(svc, run);
     if (run->timed_out) {
         svc_result_setf(&svc->result, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT,
@@ -380,6 +389,7 @@ static void adjust_nagios(svc_t *svc)
 
 static void svc_free(svc_t *svc)
 {
+    g_clear_pointer(&svc->secrets, g_ptr_array_unref);
     if (svc->deferred != 0) {
         g_source_remove(svc->deferred);
     }
@@ -455,6 +465,7 @@ static void start_program(svc_t *svc, const svc_request_t *original)
     if (!resolve_secrets(svc, &req, &params)) {
         svc_defer(svc);
     } else {
+        svc->secrets = secret_values(params, original->params, NULL);
         error = build_spec(svc, &req, &spec);
         if (error == 0) {
             svc->proc = proc_start(&spec, on_proc_done, svc, &error);

@@ -454,13 +454,20 @@ static bool unit_missing(const char *error)
 /* systemd refuses the job. */
 static void job_refused(systemd_op_t *op, const sd_bus_error *error)
 {
+    const char *words = error->message != NULL ? error->message : error->name;
+    g_autofree char *own = g_strdup_printf("Unit %s not found", op->unit);
+
     if (!unit_missing(error->name)) {
-        log_err("systemd %s of %s failed: %s", op->action, op->unit,
-                error->message != NULL ? error->message : error->name);
-        op_fail(op, OCF_UNKNOWN_ERROR, EXEC_ERROR, "Unable to invoke systemd DBus method");
+        log_err("systemd %s of %s failed: %s", op->action, op->unit, words);
+        svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_ERROR, "Unable to invoke systemd DBus method: %s", words);
+        op_end(op);
     } else if (op->kind == KIND_STOP) {
         op->step = STEP_WATCH;           /* has it stopped even so? */
         op_step(op);
+    } else if (!g_str_has_prefix(words, own)) { /* one that it requires */
+        svc_result_setf(&op->result, OCF_NOT_INSTALLED, EXEC_NOT_INSTALLED, "systemd cannot %s %s: %s", op->action,
+                        op->agent, words);
+        op_end(op);
     } else {
         svc_result_setf(&op->result, OCF_NOT_INSTALLED, EXEC_NOT_INSTALLED, "systemd unit %s not found",
                         op->agent);
@@ -559,7 +566,9 @@ static void watch_start(systemd_op_t *op, const unit_t *unit)
     set_unit_state(&op->result, unit->state);
     if (op->result.rc == OCF_NOT_RUNNING) {
         release(op);                    /* nobody may stop it: it may have been removed meanwhile */
-        op->result.rc = OCF_UNKNOWN_ERROR;
+        g_autofree char *why = systemd_unit_failure(unit);
+
+        svc_result_set(&op->result, OCF_UNKNOWN_ERROR, EXEC_DONE, why);
         op_end(op);
         return;
     }

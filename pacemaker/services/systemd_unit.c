@@ -114,6 +114,10 @@ static int read_property(sd_bus_message *reply, const char *name, const char *dr
         rc = read_word(reply, unit->load);
     } else if (strcmp(name, "Restart") == 0) {
         rc = read_word(reply, unit->restart);
+    } else if (strcmp(name, "Result") == 0) {
+        rc = read_word(reply, unit->result);
+    } else if (strcmp(name, "ExecMainStatus") == 0) {
+        rc = sd_bus_message_read(reply, "v", "i", &unit->main_status);
     } else if (strcmp(name, "Job") == 0) {
         rc = sd_bus_message_read(reply, "v", "(uo)", &unit->job_id, &text);
         g_strlcpy(unit->job, text, sizeof(unit->job));
@@ -152,6 +156,19 @@ int systemd_unit_read(sd_bus_message *reply, const char *dropin, unit_t *unit)
         }
     }
     return rc;
+}
+
+char *systemd_unit_failure(const unit_t *unit)
+{
+    if (unit->result[0] == '\0' || strcmp(unit->result, "success") == 0) {
+        return g_strdup_printf(
+            "%s: it has ended by itself, or a condition or a unit that it requires has failed", unit->state);
+    }
+    if (unit->main_status == 0) {
+        return g_strdup_printf("%s: systemd's result is %s", unit->state, unit->result);
+    }
+    return g_strdup_printf("%s: systemd's result is %s, status %d", unit->state, unit->result,
+                           (int)unit->main_status);
 }
 
 /* As systemd.kill(5) has it. With "mixed", the only signal that the other processes get is SIGKILL. */

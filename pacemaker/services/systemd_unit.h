@@ -23,6 +23,8 @@ typedef struct {
     char state[UNIT_WORD_MAX];   /* ActiveState */
     char load[UNIT_WORD_MAX];    /* LoadState */
     char restart[UNIT_WORD_MAX]; /* Restart, of a service */
+    char result[UNIT_WORD_MAX];  /* Result of its last run */
+    int32_t main_status;         /* ExecMainStatus: an exit status, or a signal */
     uint32_t job_id;             /* waiting or running, 0 = none */
     char job[UNIT_JOB_MAX];      /* its path */
     bool stale;                  /* NeedDaemonReload, which can miss a new drop-in folder */
@@ -35,6 +37,9 @@ typedef struct {
 
 /* From the reply to Properties.GetAll; dropin is the path of the cluster's drop-in, or NULL. */
 int systemd_unit_read(sd_bus_message *reply, const char *dropin, unit_t *unit);
+
+/* The state of a unit whose start has failed, with what systemd knows of the reason. To g_free(). */
+char *systemd_unit_failure(const unit_t *unit);
 
 /* Adds what one look at a unit has shown to what earlier ones did: a reload makes systemd forget pids. */
 void systemd_unit_add_kill(unit_kill_t *known, const unit_kill_t *seen);

@@ -1,6 +1,8 @@
 /* Collects the advice of all subjects, and leaves out what is silenced. */
 #include "pengine/advice/parts.h"
 
+#include "pacemaker/common/printable.h"
+
 #define PLAIN_IN_SHELL G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-_.:/@=,+%"
 
 static const char *keep(struct adviser *a, char *text)
@@ -78,14 +80,11 @@ const char *promoted_word(const struct adviser *a)
 }
 
 /* A value of the configuration must not break the line, or steer the terminal. */
-static char *one_line(char *text)
+static char *one_line(const char *text)
 {
-    for (char *c = text; *c != '\0'; c++) {
-        if (g_ascii_iscntrl(*c)) {
-            *c = '?';
-        }
-    }
-    return text;
+    g_autofree char *marked = g_strdup(text);
+
+    return printable(g_strdelimit(marked, "\t\n\r", '?'), "");
 }
 
 void advise(struct adviser *a, const char *id, const char *subject, const char *remedy, const char *format,
@@ -97,20 +96,23 @@ void advise(struct adviser *a, const char *id, const char *subject, const char *
         g_hash_table_contains(a->silenced, words(a, "%s:%s", id, subject))) {
         return;
     }
-    if (a->s == NULL) {
-        remedy = "$EDITOR FILE"; /* no tool opens a CIB that violates its schema */
-    }
     va_start(arguments, format);
-    g_autofree char *text = one_line(g_strdup_vprintf(format, arguments));
+    const char *text = keep(a, g_strdup_vprintf(format, arguments));
     va_end(arguments);
-    if (!g_hash_table_contains(a->said, text)) {
-        struct advice *advice = g_new(struct advice, 1);
-
-        *advice = (struct advice){id, one_line(g_strdup(subject)), g_steal_pointer(&text),
-                                  one_line(g_strdup(remedy))};
-        g_hash_table_add(a->said, advice->text);
-        g_ptr_array_add(a->found, advice);
+    if (!g_hash_table_add(a->said, (gpointer)text)) {
+        return;
     }
+    /* No tool opens a CIB that violates its schema, and a command that is shown changed would be another. */
+    if (a->s == NULL || remedy == NULL || !is_printable(remedy, "")) {
+        remedy = "";
+    }
+    const char *effect = remedy[0] != '\0' ? foresee(a->foresight, remedy) : NULL;
+    struct advice *advice = g_new(struct advice, 1);
+
+    *advice = (struct advice){id, one_line(subject),
+                              one_line(effect != NULL ? words(a, "%s The command %s.", text, effect) : text),
+                              g_strdup(remedy)};
+    g_ptr_array_add(a->found, advice);
 }
 
 static void free_advice(void *data)
@@ -170,6 +172,7 @@ GPtrArray *advice_for(const struct advice_input *input)
         .members = g_ptr_array_new(),
         .histories = g_array_new(FALSE, FALSE, sizeof(struct history)),
         .texts = g_string_chunk_new(4096),
+        .foresight = input->model != NULL ? foresight_new(input->model) : NULL,
     };
 
     silence(&a, input->silenced);
@@ -180,6 +183,7 @@ GPtrArray *advice_for(const struct advice_input *input)
     if (a.s != NULL) {
         advise_on_model(&a);
     }
+    foresight_free(a.foresight);
     g_hash_table_unref(a.said);
     g_hash_table_unref(a.silenced);
     g_hash_table_unref(a.metadata);

@@ -11,7 +11,8 @@ struct advice {
     const char *id; /* stable, such as "no-monitor" */
     char *subject;  /* a resource, node, constraint or option */
     char *text;     /* the place and the consequence, in full sentences */
-    char *remedy;   /* a command, quoted for a shell; words in capitals are for the user to fill in */
+    char *
+        remedy; /* a command, quoted for a shell; empty: the right one is not known, and the text says what to do */
 };
 
 struct advice_unit {
@@ -27,6 +28,8 @@ struct advice_host {
     bool (*installed)(void *arg, const pe_rsc *r);
     /* The installed agents of its class and provider, to g_strfreev(). */
     char **(*agents)(void *arg, const pe_rsc *r);
+    /* Whether the agent's program uses a parameter of that name. */
+    bool (*reads)(void *arg, const pe_rsc *r, const char *parameter);
     bool (*unit)(void *arg, const char *name, struct advice_unit *unit); /* false: unknown */
     /* Whether it is certain that only one of two nodes keeps quorum when they lose each other. */
     bool (*quorum_decides)(void *arg);

@@ -41,9 +41,10 @@ static void check_without_fencing(struct adviser *a)
             const char *id = configured_id(promotable ? pe_outer(r) : r);
 
             advise(
-                a, "no-fencing", id, set_option(a, "fencing-enabled", "true"),
+                a, "no-fencing", id,
+                a->s->fence_device_exists ? set_option(a, "fencing-enabled", "true") : NULL,
                 "Fencing is off: when a node hangs or the network fails, %s can be %s, which destroys data. "
-                "Configure a fence device first.",
+                "Configure and test a fence device for each node, and then switch it on.",
                 id, promotable ? "promoted on two nodes" : "written by two nodes that ignore each other");
         }
     }
@@ -75,7 +76,7 @@ static const char *misspelt_target(struct adviser *a, const char *target, const 
             }
         }
     }
-    return "";
+    return " Add a device for it, or add it to the host list or map of one that reaches it.";
 }
 
 /* The devices that one node has for another. */
@@ -128,6 +129,32 @@ static const char *ban_of(struct adviser *a, const char *device, const pe_node *
     return NULL;
 }
 
+/* A device whose parameters name the node, wherever it may be used; or NULL. */
+static const char *configured_device(struct adviser *a, const pe_node *n)
+{
+    for (guint i = 0; i < a->primitives->len; i++) {
+        pe_rsc *r = g_ptr_array_index(a->primitives, i);
+        const struct pe_table *given = r->fencedev ? pe_params(a->s, r, NULL) : NULL;
+        GHashTable *params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+
+        for (uint32_t k = 0; given != NULL && k < given->n; k++) {
+            if (given->pairs[k].value != NULL) {
+                g_hash_table_insert(params, g_strdup(given->pairs[k].name), g_strdup(given->pairs[k].value));
+            }
+        }
+        device_t *device = device_new(r->id, r->type, NULL, params, false);
+        bool names_it =
+            r->fencedev && (!same_text(device_host_check(device), "static-list") ||
+                            device_has_target(device, n->name) || device_alias(device, n->name) != NULL);
+
+        device_free(device);
+        if (names_it) {
+            return configured_id(r);
+        }
+    }
+    return NULL;
+}
+
 static void report_unreachable(struct adviser *a, const fence_paths_t *paths, const pe_node *n)
 {
     static const char outcome[] = "once it is lost, it stays UNCLEAN and nothing is recovered";
@@ -137,13 +164,17 @@ static void report_unreachable(struct adviser *a, const fence_paths_t *paths, co
         const char *ban = ban_of(a, device, n);
 
         advise(a, "device-only-on-target", n->name,
-               ban != NULL ? edit(a, EDIT_DELETE, "<rsc_location id=\"%s\"/>", ban)
-                           : command(a, "crm_resource", "--constraints", "-r", device, NULL),
+               ban != NULL ? edit(a, EDIT_DELETE, "<rsc_location id=\"%s\"/>", ban) : NULL,
                "Only %s itself may use %s, which fences it%s: %s.", n->name, device,
                ban != NULL ? words(a, " (constraint %s)", ban) : "", outcome);
+    } else if ((device = configured_device(a, n)) != NULL) {
+        advise(
+            a, "node-without-device", n->name, NULL,
+            "No device can fence %s: %s. %s is meant for it, but is disabled, banned from the other nodes, or "
+            "in none of its complete fencing levels: see crm_resource --why -r %s.",
+            n->name, outcome, device, device);
     } else {
-        const char *remedy =
-            command(a, "crm_resource", "-r", "DEVICE", "-p", "pcmk_host_list", "-v", n->name, NULL);
+        const char *remedy = NULL;
         const char *hint = misspelt_target(a, n->name, &remedy);
 
         advise(a, "node-without-device", n->name, remedy, "No device can fence %s: %s.%s", n->name, outcome,
@@ -202,7 +233,7 @@ static void check_remote_unfencing(struct adviser *a, pe_rsc *device)
         }
         if (cover.covers) {
             advise(
-                a, "remote-not-unfenced", n->name, command(a, "crm_resource", "-r", cover.device, "-q", NULL),
+                a, "remote-not-unfenced", n->name, NULL,
                 "%s has to unfence %s on that node itself, where no fencer runs: %s gets no access to the "
                 "storage, although it counts as unfenced if another device can switch it on. Take it off the "
                 "device's host list, or make it a cluster node.",
@@ -214,7 +245,8 @@ static void check_remote_unfencing(struct adviser *a, pe_rsc *device)
 static bool priority_decides(const struct adviser *a)
 {
     for (guint i = 0; a->s->priority_fencing_delay > 0 && i < a->primitives->len; i++) {
-        if (((const pe_rsc *)g_ptr_array_index(a->primitives, i))->priority != 0) {
+        /* the field of that name holds an instance's promotion score by now */
+        if (score_parse(pe_meta(g_ptr_array_index(a->primitives, i), "priority"), NULL) != 0) {
             return true;
         }
     }
@@ -251,10 +283,11 @@ static void check_race(struct adviser *a)
 static void check_watchdog(struct adviser *a)
 {
     g_autoptr(GPtrArray) problems = self_fencing_problems(a->cib, a->s->now);
-    const char *remedy = set_option(a, "fencing-watchdog-timeout", "0");
+    bool no_sbd = bool_parse(cib_option(a->cib, "have-watchdog")) == 0;
+    /* Otherwise the nodes whose sbd is in order would lose their way to be fenced. */
+    const char *remedy = no_sbd ? set_option(a, "fencing-watchdog-timeout", "0") : NULL;
 
-    if (problems->len == 0 && watchdog_timeout_of(a->cib) != 0 &&
-        bool_parse(cib_option(a->cib, "have-watchdog")) == 0) {
+    if (problems->len == 0 && watchdog_timeout_of(a->cib) != 0 && no_sbd) {
         g_ptr_array_add(problems,
                         g_strdup("stonith-watchdog-timeout is set, but the cluster has found no sbd, "
                                  "so no node can be fenced by watchdog"));

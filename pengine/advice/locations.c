@@ -18,11 +18,10 @@ static void check_leftover(struct adviser *a, const xmlNode *constraint)
         node = xml_get(xml_find(xml_first(constraint, "rule"), "expression", "attribute", "#uname"), "value");
     }
     if (g_str_has_prefix(id, "drbd-fence-by-handler-")) {
-        advise(
-            a, "leftover-ban", id, deletion(a, constraint),
-            "The constraint %s, left by DRBD's fence handler, keeps %s from failing over. Remove it only if "
-            "DRBD's data is up to date on all nodes.",
-            id, rsc);
+        advise(a, "leftover-ban", id, command(a, "drbdadm", "status", NULL),
+               "The constraint %s, left by DRBD's fence handler, keeps %s from failing over. Its handler "
+               "crm-unfence-peer removes it when the data is up to date on all nodes: see why it is not.",
+               id, rsc);
     } else if (node != NULL && g_str_has_prefix(id, "cli-ban-")) {
         advise(a, "leftover-ban", id, command(a, "crm_resource", "--clear", "-r", rsc, NULL),
                "The constraint %s, left by a move or ban, never ends: %s cannot fail over to %s.", id, rsc,
@@ -50,11 +49,13 @@ static void check_node(struct adviser *a, const xmlNode *constraint, const xmlNo
         consider_host(&nearest, a->s->nodes.v[i]->name);
     }
     advise(a, "unknown-node", xml_id(constraint),
-           edit(a, EDIT_MODIFY, "<%s id=\"%s\" %s=\"%s\"/>", xml_name(part), xml_id(part), attribute,
-                nearest.name != NULL ? nearest.name : "NODE"),
+           nearest.name != NULL ? edit(a, EDIT_MODIFY, "<%s id=\"%s\" %s=\"%s\"/>", xml_name(part),
+                                       xml_id(part), attribute, nearest.name)
+                                : NULL,
            "The constraint %s names the node %s, which does not exist, so %s.%s", xml_id(constraint), name,
            part == constraint ? "it has no effect" : "no node matches that name",
-           nearest.name != NULL ? words(a, " Is %s meant?", nearest.name) : "");
+           nearest.name != NULL ? words(a, " Is %s meant?", nearest.name)
+                                : " Correct the name, or delete it.");
 }
 
 /* The attribute that a ping resource maintains; NULL for other resources. */
@@ -102,10 +103,11 @@ static void check_attribute(struct adviser *a, const xmlNode *constraint, const 
     advise(a, "unset-attribute", xml_id(constraint),
            meant != NULL
                ? edit(a, EDIT_MODIFY, "<expression id=\"%s\" attribute=\"%s\"/>", xml_id(expression), meant)
-               : command(a, "crm_attribute", "-N", "NODE", "-n", name, "-v", "VALUE", NULL),
+               : NULL,
            "The constraint %s bans %s wherever the attribute %s is not defined, and no node has it.%s",
            xml_id(constraint), resource_of(constraint), name,
-           meant != NULL ? words(a, " Is %s meant? Then change it in each expression.", meant) : "");
+           meant != NULL ? words(a, " Is %s meant? Then change it in each expression.", meant)
+                         : " Set it on the nodes where that may run.");
 }
 
 /* bans: this rule alone, if it passes, bans the resource. */

@@ -72,7 +72,7 @@ static const char *subject_of(const struct set *set, const char *name)
     return set->owner != NULL && !set->of_defaults ? set->owner : name;
 }
 
-/* The commands that take the pair's value to where it counts, under that name. */
+/* The commands that take the pair's value to where it counts, under that name; NULL: that is not known. */
 static const char *move(struct adviser *a, const struct set *from, const xmlNode *pair, enum kind to,
                         const char *name)
 {
@@ -81,16 +81,21 @@ static const char *move(struct adviser *a, const struct set *from, const xmlNode
     bool keeps_value = xml_get(pair, "value") != NULL &&
                        strstr(xml_get(pair, "name"), "failure-stick") == NULL &&
                        strstr(xml_get(pair, "name"), "failure_stick") == NULL;
-    const char *value = keeps_value ? xml_get(pair, "value") : "VALUE";
+    const char *value = xml_get(pair, "value");
     const char *rsc = from->of_defaults ? NULL : from->owner;
     const char *set;
 
+    bool of_template =
+        rsc != NULL && xml_find(cib_section(a->cib, "resources"), "template", "id", rsc) != NULL;
+
+    if (!keeps_value || of_template || (to == OF_DEVICE && rsc == NULL) ||
+        (to == OF_OPERATION && rsc != NULL)) {
+        return NULL;
+    }
     if (to == OF_DEVICE) {
-        set = command(a, "crm_resource", "-r", rsc != NULL ? rsc : "DEVICE", "-p", name, "-v", value, NULL);
+        set = command(a, "crm_resource", "-r", rsc, "-p", name, "-v", value, NULL);
     } else if (rsc != NULL && to == OF_RESOURCE) {
         set = command(a, "crm_resource", "-r", rsc, "--meta", "-p", name, "-v", value, NULL);
-    } else if (rsc != NULL && to == OF_OPERATION) {
-        set = edit(a, EDIT_MODIFY, "<op id=\"OPERATION\" %s=\"%s\"/>", name, value);
     } else {
         set = command(a, "crm_attribute", "-t", sections[to], "-n", name, "-v", value, NULL);
     }
@@ -161,7 +166,9 @@ static void check_pair(struct adviser *a, const struct set *set, const xmlNode *
         const char *meant = nearest_of(set->kind, name);
 
         if (meant != NULL) {
-            advise(a, "unknown-name", subject_of(set, name), renaming(a, pair, meant),
+            bool is_free = xml_find(pair->parent, "nvpair", "name", meant) == NULL;
+
+            advise(a, "unknown-name", subject_of(set, name), is_free ? renaming(a, pair, meant) : NULL,
                    "The %s is unknown and has no effect. Is %s meant?", place_of(a, set, name), meant);
         }
     }

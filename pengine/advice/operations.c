@@ -35,8 +35,17 @@ static const xmlNode *advised(struct adviser *a, const pe_rsc *r, const char *na
     return any;
 }
 
+/* Operations that are shared through id-ref cannot be added to for one resource. */
+static bool has_own_operations(const pe_rsc *r)
+{
+    return xml_get(xml_first(r->xml, "operations"), "id-ref") == NULL;
+}
+
 static const char *new_monitor(struct adviser *a, pe_rsc *r, bool promoted)
 {
+    if (!has_own_operations(r)) {
+        return NULL;
+    }
     const xmlNode *action = advised(a, r, "monitor", promoted);
     uint32_t interval = interval_parse(xml_get(action, "interval"), NULL);
     int64_t timeout = msec_parse(xml_get(action, "timeout"));
@@ -55,6 +64,14 @@ static const char *new_monitor(struct adviser *a, pe_rsc *r, bool promoted)
     return edit(a, EDIT_EXTEND, MONITOR_XML(" role=\"%s\""), id, id, every, every, limit, promoted_word(a));
 }
 
+/* The cluster must not restart SAP's start service by itself: the agent of the instance does. */
+static bool wants_no_monitor(struct adviser *a, const pe_rsc *r)
+{
+    const xmlNode *action = advised(a, r, "monitor", false);
+
+    return same_text(r->type, "SAPStartSrv") || bool_parse(xml_get(action, "enabled")) == 0;
+}
+
 static void check_monitors(struct adviser *a, pe_rsc *r)
 {
     const char *id = configured_id(r);
@@ -65,6 +82,9 @@ static void check_monitors(struct adviser *a, pe_rsc *r)
 
         of_promoted = of_promoted || (is_monitor(op) && is_for_promoted(op->role_text));
         of_others = of_others || (is_monitor(op) && !is_for_promoted(op->role_text));
+    }
+    if (wants_no_monitor(a, r)) {
+        return;
     }
     if (!of_others) {
         advise(a, "no-monitor", id, new_monitor(a, r, false),
@@ -89,12 +109,13 @@ static void report_timeout(struct adviser *a, const char *advice, pe_rsc *r, con
 {
     const struct pe_op *op = pe_find_op(r, name, interval, true);
     const char *id = configured_id(r), *limit = time_words(a, better);
-    const char *remedy = op != NULL && op->id != NULL
-                             ? edit(a, EDIT_MODIFY, "<op id=\"%s\" timeout=\"%s\"/>", op->id, limit)
-                             : edit(a, EDIT_EXTEND,
-                                    "<primitive id=\"%s\"><operations><op id=\"%s-%s-0s\" name=\"%s\" "
-                                    "interval=\"0s\" timeout=\"%s\"/></operations></primitive>",
-                                    id, id, name, name, limit);
+    const char *remedy =
+        op != NULL && op->id != NULL ? edit(a, EDIT_MODIFY, "<op id=\"%s\" timeout=\"%s\"/>", op->id, limit)
+        : !has_own_operations(r)     ? NULL
+                                     : edit(a, EDIT_EXTEND,
+                                            "<primitive id=\"%s\"><operations><op id=\"%s-%s-0s\" name=\"%s\" "
+                                                "interval=\"0s\" timeout=\"%s\"/></operations></primitive>",
+                                            id, id, name, name, limit);
     const char *outcome = "counts as a failure";
 
     if (same_text(name, "stop")) {

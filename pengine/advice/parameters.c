@@ -57,10 +57,12 @@ static const char *report_unknown(struct adviser *a, const pe_rsc *r, const xmlN
     xml_foreach(parameter, parameters, "parameter") {
         consider(&nearest, xml_get(parameter, "name"));
     }
-    const char *remedy = nearest.name != NULL ? renaming(a, pair, nearest.name) : deletion(a, pair);
+    /* The agent may read it all the same, so it is neither deleted nor put in the place of another. */
+    bool is_free = nearest.name != NULL && !is_set(pe_params(a->s, (pe_rsc *)r, NULL), nearest.name);
+    const char *remedy = is_free ? renaming(a, pair, nearest.name) : NULL;
     const char *hint = nearest.name != NULL             ? words(a, " Is %s meant?", nearest.name)
                        : meta_option_find(name) != NULL ? " There is a meta-attribute of that name."
-                                                        : "";
+                                                        : " Delete it if the agent does not read it.";
 
     advise(a, "unknown-parameter", id, remedy,
            "The parameter %s of %s is not in the metadata of %s, so it probably has no effect.%s", name, id,
@@ -78,7 +80,8 @@ static void check_parameters(struct adviser *a, pe_rsc *r, const xmlNode *parame
             const char *name = xml_get(pair, "name");
 
             if (name != NULL && xml_id(pair) != NULL &&
-                xml_find(parameters, "parameter", "name", name) == NULL && !is_for_others(r, name)) {
+                xml_find(parameters, "parameter", "name", name) == NULL && !is_for_others(r, name) &&
+                (a->host->reads == NULL || !a->host->reads(a->host->arg, r, name))) {
                 g_hash_table_add(misspelt, (void *)report_unknown(a, r, parameters, pair));
             }
         }
@@ -87,10 +90,11 @@ static void check_parameters(struct adviser *a, pe_rsc *r, const xmlNode *parame
         const char *name = xml_get(parameter, "name");
 
         if (is_missing(a, r, parameters, parameter) && !g_hash_table_contains(misspelt, name)) {
-            advise(a, "missing-parameter", id,
-                   command(a, "crm_resource", "-r", id, "-p", name, "-v", "VALUE", NULL),
-                   "%s lacks the parameter %s, which %s requires: it will probably fail on every node.", id,
-                   name, agent_of(a, r));
+            advise(
+                a, "missing-parameter", id, NULL,
+                "%s lacks the parameter %s, which %s requires: it will probably fail on every node. Set it "
+                "with crm_resource --set-parameter.",
+                id, name, agent_of(a, r));
         }
     }
 }

@@ -6,6 +6,7 @@
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/advice/advice.h"
+#include "pengine/diagnosis/foresight.h"
 #include "pengine/model/pe.h"
 #include "stonithd/devices/cib_devices.h"
 
@@ -28,10 +29,12 @@ struct adviser {
     GPtrArray *members;    /* pe_node: the cluster nodes */
     GArray *histories;     /* struct history, of those primitives */
     GStringChunk *texts;
+    foresight_t *foresight; /* NULL without a model */
 };
 
 /* ---- advice.c; the texts live as long as the adviser ---- */
 
+/* remedy NULL: no command is known to be right. */
 void advise(struct adviser *a, const char *id, const char *subject, const char *remedy, const char *format,
             ...) G_GNUC_PRINTF(5, 6);
 const char *words(struct adviser *a, const char *format, ...) G_GNUC_PRINTF(2, 3);

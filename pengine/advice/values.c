@@ -4,7 +4,7 @@
 /* What is wrong with a value. */
 struct flaw {
     const char *effect; /* NULL: nothing */
-    const char *better;
+    const char *better; /* NULL: not known */
 };
 
 static const struct {
@@ -58,7 +58,7 @@ static struct flaw flaw_of_time(struct adviser *a, const char *value, bool takes
     if (value[0] == 'P' && option_is_time(value)) {
         return (struct flaw){takes_iso ? NULL : otherwise, time_words(a, interval_parse(value, NULL))};
     }
-    const char *better = meant >= 0 ? time_words(a, (uint64_t)(meant + 0.5)) : "TIME";
+    const char *better = meant >= 0 ? time_words(a, (uint64_t)(meant + 0.5)) : NULL;
 
     if (read < 0) {
         return (struct flaw){option_is_integer(value) && value[0] == '-' ? NULL : otherwise, better};
@@ -73,7 +73,7 @@ static struct flaw flaw_of_number(struct adviser *a, const char *value, const ch
     static const char *const colours[] = {"red", "yellow", "green", NULL};
     const char *unsigned_part = value + (value[0] == '-' || value[0] == '+');
     struct nearest nearest = {.wrong = unsigned_part};
-    const char *better = "NUMBER";
+    const char *better = NULL;
 
     if (option_is_integer(value) || g_strv_contains(colours, value)) {
         return (struct flaw){0};
@@ -99,7 +99,7 @@ static struct flaw flaw_of_word(struct adviser *a, const char *value, const char
         consider(&nearest, *word);
     }
     return (struct flaw){words(a, "%s (it takes %s)", otherwise, allowed),
-                         nearest.name != NULL ? words(a, "%s", nearest.name) : "VALUE"};
+                         nearest.name != NULL ? words(a, "%s", nearest.name) : NULL};
 }
 
 static const char *that_value(const void *value, const char *name)
@@ -142,15 +142,16 @@ static struct flaw flaw_of(struct adviser *a, const struct cluster_option *optio
         !(same_text(option->name, "target-role") && role_parse(value) != ROLE_UNKNOWN)) {
         return flaw_of_word(a, value, option->values, ignored);
     }
-    return (struct flaw){fallback, "VALUE"};
+    return (struct flaw){fallback, NULL};
 }
 
 static void report(struct adviser *a, const xmlNode *element, const char *attribute, const char *subject,
                    const char *place, struct flaw flaw)
 {
     advise(a, "bad-value", subject,
-           edit(a, EDIT_MODIFY, "<%s id=\"%s\" %s=\"%s\"/>", xml_name(element), xml_id(element), attribute,
-                flaw.better),
+           flaw.better != NULL ? edit(a, EDIT_MODIFY, "<%s id=\"%s\" %s=\"%s\"/>", xml_name(element),
+                                      xml_id(element), attribute, flaw.better)
+                               : NULL,
            "The %s is \"%s\", which is not understood: %s.", place, xml_get(element, attribute), flaw.effect);
 }
 

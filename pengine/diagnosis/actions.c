@@ -18,7 +18,7 @@ static void why_earlier(struct inquiry *q, const pe_rsc *r, const pe_action *fir
     if (first->task == TASK_STONITH && first->node != NULL && !node_can_run(first->node)) {
         why_unavailable(q, first->node);
     } else if (first->task == TASK_MONITOR && first->node != NULL && !node_can_run(first->node)) {
-        tell(q, (struct clause){"probe", .rsc = first->rsc, .node = first->node, .step = true,
+        tell(q, (struct clause){CAUSE_PROBE, .rsc = first->rsc, .node = first->node, .step = true,
                                 .says = "has yet to be probed on"});
         why_unavailable(q, first->node);
     } else if (!is_another(r, first->rsc)) {
@@ -74,7 +74,7 @@ static void why_first_is_missing(struct inquiry *q, const pe_rsc *r, const pe_ac
         }
         why_ordered_after(q, r, o->first_rsc, pe_task_uncompleted(pe_task_of(task)));
         if (q->roots == roots) {
-            tell(q, (struct clause){"order", o->id, .rsc = o->first_rsc,
+            tell(q, (struct clause){CAUSE_ORDER, o->id, .rsc = o->first_rsc,
                                     .says = pe_printf(q->s, "has no action %s to wait for", task)});
         }
     }
@@ -107,7 +107,7 @@ static void why_action(struct inquiry *q, const pe_rsc *r, const pe_action *a)
         why_no_quorum(q);
     } else if (n != NULL && (!pe_clean(n) || n->pending || (n->conn != NULL && !will_serve(n->conn)))) {
         if (a->task == TASK_STOP && a->rsc != NULL) {
-            tell(q, (struct clause){"on-lost-node", .rsc = a->rsc, .node = n, .step = true,
+            tell(q, (struct clause){CAUSE_ON_LOST_NODE, .rsc = a->rsc, .node = n, .step = true,
                                     .says = "may still be active on"});
         }
         why_unavailable(q, n);
@@ -146,11 +146,39 @@ static void why_primaries(struct inquiry *q, const pe_rsc *r)
     }
 }
 
+/* At the end of the chain is an action that is not in the graph, unless the chain is a loop. */
+static void why_stuck(struct inquiry *q, const pe_rsc *r, const pe_action *a)
+{
+    for (uint32_t steps = 0; awaited_by(a) != NULL && steps < q->s->actions.n; steps++) {
+        a = awaited_by(a);
+    }
+    if (awaited_by(a) != NULL) {
+        tell(q,
+             (struct clause){CAUSE_CIRCLE, .rsc = r, .says = "waits for actions that wait for each other"});
+        return;
+    }
+    const char *what = a->rsc != NULL
+                           ? pe_printf(q->s, "the %s of %s", pe_task_text(pe_task_uncompleted(a->task)),
+                                       name_of(q->s, a->rsc))
+                           : a->key;
+
+    tell(q,
+         (struct clause){CAUSE_INVALID_TRANSITION, .rsc = r,
+                         .says = pe_printf(q->s, "waits for %s, which the cluster never carries out", what)});
+    if (a->rsc != NULL && !a->rsc->managed) {
+        why_unmanaged(q, a->rsc);
+    } else if (!(a->flags & AF_RUNNABLE)) {
+        why_action(q, r, a);
+    }
+}
+
 void why_unrunnable(struct inquiry *q, const pe_rsc *r, const pe_action *a)
 {
     unsigned roots = q->roots;
 
-    if (a != NULL) {
+    if (a != NULL && (a->flags & AF_STUCK)) {
+        why_stuck(q, r, a);
+    } else if (a != NULL) {
         why_action(q, r, a);
     }
     if (q->roots == roots) {

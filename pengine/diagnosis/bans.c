@@ -7,44 +7,60 @@ static void why_no_capacity(struct inquiry *q, const pe_rsc *r, const pe_node *n
         const struct pe_pair *need = &r->utilization.pairs[i];
 
         if (int_parse(need->value, 0) > int_parse(pe_table_get(&n->utilization, need->name), 0)) {
-            tell(q, (struct clause){"capacity", need->name, .rsc = r, .node = n,
+            tell(q, (struct clause){CAUSE_CAPACITY, need->name, .rsc = r, .node = n,
                                     .says = pe_printf(q->s, "needs more %s (%s) than is free on", need->name,
                                                       need->value)});
             return;
         }
     }
-    tell(q, (struct clause){"capacity", .rsc = r, .node = n,
+    tell(q, (struct clause){CAUSE_CAPACITY, .rsc = r, .node = n,
                             .says = "does not fit, with the resources that must run with it, on"});
 }
 
 static void why_locked(struct inquiry *q, const pe_rsc *r)
 {
-    tell(q, (struct clause){"shutdown-lock", "shutdown-lock", .rsc = r, .node = r->lock_node,
+    tell(q, (struct clause){CAUSE_SHUTDOWN_LOCK, "shutdown-lock", .rsc = r, .node = r->lock_node,
                             .says = "is locked to", .after = " until that node is back (shutdown-lock)"});
-    offer(q, "To let it start elsewhere", "crm_resource", "--refresh", "-r", r->id, "-N", r->lock_node->name,
-          NULL);
+    if (!pe_runs_on(r, r->lock_node)) { /* until it has stopped there, the lock comes back */
+        offer(q, "To let it start elsewhere", "crm_resource", "--refresh", "-r", r->id, "-N",
+              r->lock_node->name, NULL);
+    }
 }
 
 /* Those that the scheduler's rules have for every such resource, or that the configuration asks for. */
 static bool why_by_design(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
 {
     static const struct clause clauses[WHY_COUNT] = {
-        [WHY_EXCLUSIVE] = {"exclusive-discovery", .says = "may not run on",
+        [WHY_EXCLUSIVE] = {CAUSE_EXCLUSIVE_DISCOVERY, .says = "may not run on",
                            .after = " (a constraint has resource-discovery=exclusive for other nodes)"},
-        [WHY_NOT_NESTED] = {"remote-node", .says = "holds a guest node, and so may not run on"},
-        [WHY_NOT_ON_REMOTE] = {"remote-node", .says = "runs on cluster nodes only, not on"},
-        [WHY_CONTAINER_ONLY] = {"container", .says = "runs in its container only, not on"},
-        [WHY_ENOUGH_THERE] = {"enough-instances", .says = "has all the instances that are allowed on"},
+        [WHY_NOT_NESTED] = {CAUSE_REMOTE_NODE, .says = "holds a guest node, and so may not run on"},
+        [WHY_NOT_ON_REMOTE] = {CAUSE_REMOTE_NODE, .says = "runs on cluster nodes only, not on"},
+        [WHY_CONTAINER_ONLY] = {CAUSE_CONTAINER, .says = "runs in its container only, not on"},
+        [WHY_ENOUGH_THERE] = {CAUSE_ENOUGH_INSTANCES, .says = "has all the instances that are allowed on"},
     };
     struct clause clause = clauses[note->why];
 
-    if (clause.code != NULL) {
+    if (clause.code != CAUSE_NONE) {
         clause.rsc = r;
         clause.node = note->node;
         clause.intended = true;
         tell(q, clause);
     }
-    return clause.code != NULL;
+    return clause.code != CAUSE_NONE;
+}
+
+static void why_failure_stops(struct inquiry *q, const pe_rsc *r, bool fatal)
+{
+    why_failed(q, r, NULL);
+    if (r->reconnect_ms != 0 && !fatal) {
+        tell(q, (struct clause){CAUSE_RECONNECT, "reconnect_interval", .rsc = r,
+                                .says = "is tried again after its reconnect_interval"});
+        return;
+    }
+    tell(q, (struct clause){CAUSE_FAILURE_STOPS, .rsc = r,
+                            .says = fatal ? "is started nowhere after such an error"
+                                          : "stays stopped after a failure (on-fail)"});
+    offer(q, "When that is fixed", "crm_resource", "--cleanup", "-r", name_of(q->s, r), NULL);
 }
 
 void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
@@ -65,16 +81,9 @@ void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
         }
         break;
     case WHY_FATAL_ERROR:
-    case WHY_ON_FAIL_STOP:
-        why_failed(q, r, NULL);
-        tell(q, (struct clause){"failure-stops", .rsc = r,
-                                .says = note->why == WHY_FATAL_ERROR
-                                            ? "is started nowhere after such an error"
-                                            : "stays stopped after a failure (on-fail)"});
-        offer(q, "When that is fixed", "crm_resource", "--cleanup", "-r", name_of(q->s, r), NULL);
-        break;
+    case WHY_ON_FAIL_STOP: why_failure_stops(q, r, note->why == WHY_FATAL_ERROR); break;
     case WHY_MULTIPLE_ACTIVE:
-        tell(q, (struct clause){"multiple-active", "multiple-active", .rsc = r,
+        tell(q, (struct clause){CAUSE_MULTIPLE_ACTIVE, "multiple-active", .rsc = r,
                                 .says = "is active on several nodes, and multiple-active is stop_only"});
         break;
     case WHY_TICKET:
@@ -84,7 +93,7 @@ void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
     case WHY_LOCKED: why_locked(q, r); break;
     case WHY_CAPACITY: why_no_capacity(q, r, note->node); break;
     case WHY_REMOTE_LOST:
-        tell(q, (struct clause){"node-lost", .rsc = r, .says = "connects to a node that is lost"});
+        tell(q, (struct clause){CAUSE_NODE_LOST, .rsc = r, .says = "connects to a node that is lost"});
         break;
     case WHY_PARENT_BANNED:
     case WHY_PARENT_NOT_ALLOWED:
@@ -129,7 +138,7 @@ static void why_node_is_out(struct inquiry *q, const pe_rsc *r, const pe_node *n
     unsigned roots = q->roots;
 
     if (entry == NULL) {
-        tell(q, (struct clause){"opt-in", "symmetric-cluster", .rsc = r, .node = n, .intended = true,
+        tell(q, (struct clause){CAUSE_OPT_IN, "symmetric-cluster", .rsc = r, .node = n, .intended = true,
                                 .says = "has no location constraint that lets it run on",
                                 .after = " (symmetric-cluster is false)"});
         return;
@@ -147,7 +156,7 @@ static void why_node_is_out(struct inquiry *q, const pe_rsc *r, const pe_node *n
         }
     }
     if (q->roots == roots && entry->score < 0 && n->score < 0) {
-        tell(q, (struct clause){"node-score", .node = n, .says = "has a negative score",
+        tell(q, (struct clause){CAUSE_NODE_SCORE, .node = n, .says = "has a negative score",
                                 .say = "have a negative score", .intended = true});
     }
 }
@@ -168,12 +177,10 @@ static void why_to_be_stopped(struct inquiry *q, const pe_rsc *r)
     const pe_node *remote = r->is_conn ? pe_node_by_name(q->s, r->id) : NULL;
 
     if (remote != NULL && pe_shutdown_requested(remote)) {
-        tell(q, (struct clause){"shutdown", .node = remote, .says = "is shutting down", .intended = true});
-    } else if (r->reconnect_ms != 0 && why_failed(q, r, NULL)) {
-        tell(q, (struct clause){"reconnect", "reconnect_interval", .rsc = r,
-                                .says = "is tried again after its reconnect_interval"});
+        tell(q,
+             (struct clause){CAUSE_SHUTDOWN, .node = remote, .says = "is shutting down", .intended = true});
     } else {
-        why_banned(q, r, &(struct pe_note){.why = WHY_ON_FAIL_STOP});
+        why_failure_stops(q, r, false);
     }
 }
 
@@ -187,7 +194,7 @@ static bool why_nowhere(struct inquiry *q, const pe_rsc *r, const struct pe_note
     } else if (note->why == WHY_TO_BE_STOPPED) {
         why_to_be_stopped(q, r);
     } else if (note->why == WHY_ENOUGH || note->why == WHY_ORPHAN_INSTANCE) {
-        tell(q, (struct clause){"enough-instances", .rsc = r, .intended = true,
+        tell(q, (struct clause){CAUSE_ENOUGH_INSTANCES, .rsc = r, .intended = true,
                                 .says = "has all the instances that are configured"});
     } else if (note->why == WHY_FATAL_ERROR || note->why == WHY_ON_FAIL_STOP || note->why == WHY_TICKET ||
                note->why == WHY_TICKET_STANDBY || note->why == WHY_MULTIPLE_ACTIVE ||
@@ -242,6 +249,6 @@ void why_unassigned(struct inquiry *q, const pe_rsc *r)
         }
     }
     if (!any) {
-        tell(q, (struct clause){"no-nodes", .says = "the cluster has no nodes"});
+        tell(q, (struct clause){CAUSE_NO_NODES, .says = "the cluster has no nodes"});
     }
 }

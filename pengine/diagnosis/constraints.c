@@ -32,12 +32,20 @@ const xmlNode *constraint_around(const xmlNode *part)
 
 /* ---- locations ---- */
 
+static bool is_built_in(const char *attribute)
+{
+    static const char *const names[] = {"#uname",        "#id",        "#kind", "#is_dc",
+                                        "#cluster-name", "#site-name", NULL};
+
+    return g_strv_contains(names, attribute);
+}
+
 /* The node attributes that a rule asks for, but for the built-in ones. */
 static void collect_attributes(const xmlNode *rule, GPtrArray *names)
 {
     const char *name = xml_get(rule, xml_is(rule, "rule") ? "score-attribute" : "attribute");
 
-    if (name != NULL && name[0] != '#' && names->len < FACTS_MAX &&
+    if (name != NULL && !is_built_in(name) && names->len < FACTS_MAX &&
         !g_ptr_array_find_with_equal_func(names, name, g_str_equal, NULL)) {
         g_ptr_array_add(names, (char *)name);
     }
@@ -75,10 +83,10 @@ static void judge_rule(struct inquiry *q, const xmlNode *rule, struct clause *cl
     g_autoptr(GPtrArray) names = g_ptr_array_new();
 
     collect_attributes(rule, names);
-    clause->code = "rule";
+    clause->code = CAUSE_RULE;
     for (guint i = 0; i < names->len; i++) {
         if (pe_attr(clause->node, names->pdata[i]) == NULL) {
-            clause->code = "attribute-missing";
+            clause->code = CAUSE_ATTRIBUTE_MISSING;
         }
         clause->intended = clause->intended && is_permanent_somewhere(q->s, names->pdata[i]);
     }
@@ -88,14 +96,14 @@ static void why_leftover(struct inquiry *q, const xmlNode *constraint, struct cl
 {
     const char *rsc = xml_get(constraint, "rsc");
 
-    clause.code = of_drbd ? "drbd-fence" : "leftover-ban";
+    clause.code = of_drbd ? CAUSE_DRBD_FENCE : CAUSE_LEFTOVER_BAN;
     clause.intended = false;
     clause.after = pe_printf(q->s, " (constraint %s, left by %s)", clause.source,
-                             of_drbd ? "DRBD's fence handler" : "a move or ban");
+                             of_drbd ? "DRBD's fence handler, which removes it when DRBD is in sync again"
+                                     : "a move or ban");
     tell(q, clause);
     if (of_drbd) {
-        offer(q, "Only if DRBD's data is up to date there", "cibadmin", "--delete", "--xml-text",
-              pe_printf(q->s, "<rsc_location id=\"%s\"/>", clause.source), NULL);
+        offer(q, "To see why it is not", "drbdadm", "status", NULL);
     } else if (rsc != NULL) {
         offer(q, NULL, "crm_resource", "--clear", "-r", rsc, NULL);
     }
@@ -104,7 +112,7 @@ static void why_leftover(struct inquiry *q, const xmlNode *constraint, struct cl
 void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note, bool of_promotion)
 {
     const xmlNode *part = constraint_part(q->d, note->source), *constraint = constraint_around(part);
-    struct clause clause = {"location", .rsc = r, .node = note->node, .intended = true};
+    struct clause clause = {CAUSE_LOCATION, .rsc = r, .node = note->node, .intended = true};
     const char *facts = NULL;
 
     if (constraint == NULL && g_strcmp0(note->source, q->s->health_strategy) == 0) {
@@ -130,23 +138,47 @@ void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note
 
 /* ---- tickets ---- */
 
+/* booth keeps the owner and the end of its lease in the ticket's state. */
+static bool is_of_booth(const pe_ticket *t)
+{
+    return pe_table_get(&t->state, "booth-cfg-name") != NULL || pe_table_get(&t->state, "owner") != NULL ||
+           pe_table_get(&t->state, "term") != NULL;
+}
+
+static void why_not_granted(struct inquiry *q, const pe_rsc *r, const pe_ticket *t)
+{
+    const char *owner = pe_table_get(&t->state, "owner"), *expires = pe_table_get(&t->state, "expires");
+    bool owned = owner != NULL && strcmp(owner, "0") != 0 && strcmp(owner, "-1") != 0;
+    bool elsewhere = owned && expires != NULL && g_ascii_strtoll(expires, NULL, 10) > q->s->now.epoch;
+
+    tell(q, (struct clause){CAUSE_TICKET, t->id, .rsc = r,
+                            .says = pe_printf(q->s, "needs the ticket %s, which %s", t->id,
+                                              elsewhere        ? "booth has given to another site"
+                                              : is_of_booth(t) ? "booth has not granted to this site"
+                                                               : "is not granted")});
+    if (elsewhere) {
+        offer(q, "To see which", "booth", "list", NULL);
+    } else if (is_of_booth(t)) {
+        offer(q, NULL, "booth", "grant", t->id, NULL);
+    } else {
+        offer(q, "Only if no other site holds it", "crm_ticket", "--ticket", t->id, "--grant", "--force",
+              NULL);
+    }
+}
+
 void why_ticket(struct inquiry *q, const pe_rsc *r)
 {
     for (const pe_rsc *holder = r; holder != NULL; holder = holder->parent) {
         for (uint32_t i = 0; i < holder->n_tickets; i++) {
             const pe_ticket *t = holder->tickets[i]->ticket;
 
-            if (t->granted && !t->standby) {
-                continue;
-            }
-            tell(q, (struct clause){t->granted ? "ticket-standby" : "ticket", t->id, .rsc = r,
-                                    .says = pe_printf(q->s, "needs the ticket %s, which is %s", t->id,
-                                                      t->granted ? "in standby" : "not granted")});
-            if (t->granted) {
+            if (!t->granted) {
+                why_not_granted(q, r, t);
+            } else if (t->standby) {
+                tell(q, (struct clause){
+                            CAUSE_TICKET_STANDBY, t->id, .rsc = r,
+                            .says = pe_printf(q->s, "needs the ticket %s, which is in standby", t->id)});
                 offer(q, NULL, "crm_ticket", "--ticket", t->id, "--activate", NULL);
-            } else {
-                offer(q, "Only if no other site holds it", "crm_ticket", "--ticket", t->id, "--grant",
-                      "--force", NULL);
             }
         }
     }
@@ -166,7 +198,7 @@ static const char *primary_text(pe_sched *s, const pe_colocation *c)
 
 static struct clause colocation_step(pe_sched *s, const pe_rsc *r, const pe_colocation *c)
 {
-    struct clause clause = {"colocation", c->id, .rsc = r, .leads_to = c->primary, .step = true};
+    struct clause clause = {CAUSE_COLOCATION, c->id, .rsc = r, .leads_to = c->primary, .step = true};
     const char *must = c->score >= SCORE_INF   ? "must"
                        : c->score > 0          ? "should"
                        : c->score > -SCORE_INF ? "should not"
@@ -177,11 +209,11 @@ static struct clause colocation_step(pe_sched *s, const pe_rsc *r, const pe_colo
             pe_printf(s, "%s %s with %s (colocation %s)", must,
                       c->dependent_role == ROLE_PROMOTED ? "be promoted" : "run", primary_text(s, c), c->id);
     } else if (r->parent != NULL && r->parent->variant == PE_GROUP && c->primary->parent == r->parent) {
-        clause.code = "group";
+        clause.code = CAUSE_GROUP;
         clause.source = name_of(s, r->parent);
         clause.says = pe_printf(s, "follows %s (group %s)", name_of(s, c->primary), clause.source);
     } else {
-        clause.code = "container";
+        clause.code = CAUSE_CONTAINER;
         clause.source = NULL;
         clause.says = pe_printf(s, "needs %s", name_of(s, c->primary));
     }
@@ -263,7 +295,7 @@ void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *no
 
     if (note->why == WHY_DEPENDENT) {
         tell(q, (struct clause){
-                    "dependent", c->id, .rsc = r, .node = note->node, .says = "is kept from",
+                    CAUSE_DEPENDENT, c->id, .rsc = r, .node = note->node, .says = "is kept from",
                     .after = pe_printf(q->s, " by %s (colocation %s)", name_of(q->s, c->dependent), c->id),
                     .intended = true});
         return;
@@ -308,7 +340,7 @@ void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, 
     const char *id = ordering_between(q->s, first, r), *name = name_of(q->s, first);
     const char *what = task == TASK_START ? name : pe_printf(q->s, "the %s of %s", pe_task_text(task), name);
 
-    tell(q, (struct clause){"order", id, .rsc = r, .leads_to = first, .step = true,
+    tell(q, (struct clause){CAUSE_ORDER, id, .rsc = r, .leads_to = first, .step = true,
                             .says = id != NULL ? pe_printf(q->s, "waits for %s (ordering %s)", what, id)
                                                : pe_printf(q->s, "waits for %s", what)});
     if (task == TASK_PROMOTE && will_serve(first)) {

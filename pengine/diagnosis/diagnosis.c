@@ -7,6 +7,7 @@ diagnosis_t *diagnosis_of_decision(pe_sched *s)
 
     d->s = s;
     d->findings = g_hash_table_new(NULL, NULL);
+    mark_stuck_actions(s);
     return d;
 }
 
@@ -32,11 +33,22 @@ void diagnosis_free(diagnosis_t *d)
     if (d->constraints != NULL) {
         g_hash_table_unref(d->constraints);
     }
+    foresight_free(d->foresight);
     g_hash_table_unref(d->findings);
     if (d->owns_model) {
         pe_free(d->s);
     }
     g_free(d);
+}
+
+void diagnosis_consult(diagnosis_t *d, const struct diagnosis_live *live)
+{
+    d->live = *live;
+}
+
+void diagnosis_foresee(diagnosis_t *d)
+{
+    d->foresight = foresight_new(d->s);
 }
 
 pe_sched *diagnosis_model(const diagnosis_t *d)
@@ -64,14 +76,16 @@ static void close_circle(struct inquiry *q, const pe_rsc *r)
             return;
         }
     }
-    tell(q, (struct clause){q->clauses->len > 0 ? "circle" : "unknown", .rsc = q->clauses->len > 0 ? NULL : r,
-                            .says = q->clauses->len > 0
-                                        ? "these constraints form a circle, or contradict each other"
-                                        : "is held back for a reason that is not known"});
+    tell(q, (struct clause){
+                q->clauses->len > 0 ? CAUSE_CIRCLE : CAUSE_UNKNOWN, .rsc = q->clauses->len > 0 ? NULL : r,
+                .says = q->clauses->len > 0 ? "these constraints form a circle, or contradict each other"
+                                            : "is held back for a reason that is not known"});
 }
 
 static void keep_causes(const struct inquiry *q, struct diagnosis_finding *f)
 {
+#define CAUSE_TEXT(name, code, subject) [CAUSE_##name] = (code),
+    static const char *const codes[] = {CAUSE_CODES(CAUSE_TEXT)};
     struct diagnosis_cause *causes = pe_alloc(q->s, (q->clauses->len + 1) * sizeof(*causes));
     struct diagnosis_remedy *remedies = pe_alloc(q->s, (q->remedies->len + 1) * sizeof(*remedies));
 
@@ -79,7 +93,7 @@ static void keep_causes(const struct inquiry *q, struct diagnosis_finding *f)
         const struct clause *c = clause_at(q, i);
 
         causes[i] = (struct diagnosis_cause){
-            .code = c->code,
+            .code = codes[c->code],
             .resource = c->rsc != NULL ? name_of(q->s, c->rsc) : NULL,
             .node = c->node != NULL ? c->node->name : NULL,
             .source = c->source,
@@ -91,6 +105,7 @@ static void keep_causes(const struct inquiry *q, struct diagnosis_finding *f)
     }
     for (guint i = 0; i < q->remedies->len; i++) {
         remedies[i] = g_array_index(q->remedies, struct diagnosis_remedy, i);
+        remedies[i].effect = q->d->foresight != NULL ? foresee(q->d->foresight, remedies[i].command) : NULL;
     }
     f->causes = causes;
     f->n_causes = q->clauses->len;
@@ -221,8 +236,7 @@ static void ask_promotion(struct inquiry *q, const pe_rsc *r, struct diagnosis_f
         const pe_rsc *instance = clone->children.v[i];
 
         if (will_be_promoted(instance) && !is_promoted(instance)) {
-            tell(q, (struct clause){"promoting", .rsc = instance, .node = first_leaf(instance)->assigned,
-                                    .says = "is about to be promoted on"});
+            tell_planned(q, instance, first_leaf(instance)->assigned, TASK_PROMOTE);
         }
     }
 }
@@ -253,10 +267,11 @@ static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census
     if (f->lacks_promoted) {
         close_circle(q, r);
     }
+    why_keeps_failing(q, r);
 
     if (!f->active) {
         close_circle(q, r);
-        f->state = has_code(q, "cannot-fence") ? DIAGNOSIS_BLOCKED : DIAGNOSIS_DOWN;
+        f->state = awaits_administrator(q) ? DIAGNOSIS_BLOCKED : DIAGNOSIS_DOWN;
         f->recovering = f->state == DIAGNOSIS_DOWN && (many ? c->to_serve > 0 : stays);
         return f->state == DIAGNOSIS_DOWN ? "is down" : "is blocked";
     }
@@ -265,8 +280,11 @@ static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census
         return "is running, but is to be stopped";
     }
     if (f->lacks_promoted) {
-        f->recovering = will_be_promoted(r) && !has_code(q, "cannot-fence");
+        f->recovering = will_be_promoted(r) && !awaits_administrator(q);
         return "has no promoted instance";
+    }
+    if (has_code(q, CAUSE_KEEPS_FAILING)) {
+        return "is running, but keeps failing";
     }
     if (many && (has_fault(q) || c->to_serve == 0)) {
         f->recovering = stays;
@@ -340,7 +358,11 @@ const struct diagnosis_finding *diagnosis_of_resource(diagnosis_t *d, const char
     census.promoted_on = g_ptr_array_new();
     count(d->s, r, &census);
     inquiry_begin(&q, d);
-    conclude(&q, f, judge_resource(&q, r, &census, f), r, NULL);
+    const char *is = judge_resource(&q, r, &census, f);
+
+    f->recovering = f->recovering && !has_code(&q, CAUSE_DC_IDLE) && !has_code(&q, CAUSE_KEEPS_FAILING) &&
+                    !awaits_administrator(&q);
+    conclude(&q, f, is, r, NULL);
     g_ptr_array_unref(census.nodes);
     g_ptr_array_unref(census.promoted_on);
     return f;
@@ -365,9 +387,9 @@ static const char *judge_node(struct inquiry *q, const pe_node *n, struct diagno
 
     why_not_durable(q, n);
     if (!f->active) {
-        f->state = has_code(q, "cannot-fence") ? DIAGNOSIS_BLOCKED
-                   : f->should_run             ? DIAGNOSIS_DOWN
-                                               : DIAGNOSIS_DISABLED;
+        f->state = awaits_administrator(q) ? DIAGNOSIS_BLOCKED
+                   : f->should_run         ? DIAGNOSIS_DOWN
+                                           : DIAGNOSIS_DISABLED;
         return "runs no resources";
     }
     if (takes_resources) {

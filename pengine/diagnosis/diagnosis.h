@@ -36,7 +36,8 @@ struct diagnosis_cause {
 struct diagnosis_remedy {
     const char *when;    /* such as "When that is fixed", or NULL */
     const char *command; /* quoted for a shell */
-    size_t cause;        /* index of the first cause that it removes */
+    size_t cause;        /* index of the first cause that it removes, or that it tells more about */
+    const char *effect;  /* on what runs, such as "moves web"; NULL: none. See diagnosis_foresee(). */
 };
 
 struct diagnosis_finding {
@@ -55,12 +56,46 @@ struct diagnosis_finding {
     size_t n_remedies;
 };
 
+/* A node of corosync's list that is not in this partition. */
+struct diagnosis_peer {
+    char *name;
+    char *silent_links;      /* on which it does not answer, in words; NULL: none */
+    uint64_t config_version; /* when it was last a member; 0: unknown */
+};
+
+/* What the local corosync knows while it has no quorum. */
+struct diagnosis_quorum {
+    unsigned votes, needed, expected;
+    bool two_node, waits_for_all;
+    bool device_silent;   /* a quorum device is configured, and gives no vote */
+    bool rejects_packets; /* lately, because they failed authentication */
+    uint64_t config_version;
+    char *loopback; /* a name in the node list that stands for a loopback address here, or NULL */
+    const struct diagnosis_peer *absent;
+    size_t n_absent;
+};
+
+/* What the running cluster knows beyond its CIB. Each callback may be NULL, and is called only when its answer
+ * matters; what it returns stays its own. */
+struct diagnosis_live {
+    /* The DC is idle, and the CIB is still the one that the diagnosis has. */
+    bool (*dc_is_idle)(void *arg);
+    /* How often the node's fencing has failed since it last succeeded; *words: the latest reason, or NULL. */
+    unsigned (*failed_fencings)(void *arg, const char *node, const char **words);
+    /* NULL: not known, or there is quorum. */
+    const struct diagnosis_quorum *(*quorum)(void *arg);
+    void *arg;
+};
+
 /* Decides on the input's CIB, which must outlive the diagnosis. */
 diagnosis_t *diagnosis_new(const struct pe_input *input);
 /* For a caller that has decided by itself, with pe_input.keep_notes. The working set stays the caller's, and
  * must outlive the diagnosis. */
 diagnosis_t *diagnosis_of_decision(pe_sched *s);
 void diagnosis_free(diagnosis_t *d);
+/* Both come before the first finding. The second costs a run of the scheduler for each remedy. */
+void diagnosis_consult(diagnosis_t *d, const struct diagnosis_live *live);
+void diagnosis_foresee(diagnosis_t *d);
 /* The working set that the diagnosis is of. */
 pe_sched *diagnosis_model(const diagnosis_t *d);
 

@@ -1,8 +1,15 @@
 /* Causes that are failed operations, with the agent's words. */
 #include "pengine/diagnosis/parts.h"
 
+#include <stdlib.h>
+
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/config/history_entry.h"
+
+#define LOG_LEAD_S 60 /* of the log before a failure */
+/* A resource keeps failing if it has failed so often on a node, and the last time so recently. */
+#define REPEATED_FAILURES 3
+#define RECENT_S 600
 
 static bool concerns(pe_sched *s, const struct pe_failed_op *failed, const pe_rsc *r, const pe_rsc **which)
 {
@@ -29,20 +36,20 @@ static void describe(pe_sched *s, const xmlNode *op, struct clause *clause)
     clause->evidence = words != NULL && words[0] != '\0' ? words : NULL;
     clause->after = clause->evidence == NULL ? pe_printf(s, " (%s)", result_text(op)) : NULL;
     if (pe_history_rc(op) == OCF_NOT_INSTALLED) {
-        clause->code = "not-installed";
+        clause->code = CAUSE_NOT_INSTALLED;
         clause->says = "lacks its agent, or something that the agent needs, on";
         clause->after = NULL;
     } else if (monitor && pe_op_interval(op) == 0) {
-        clause->code = "probe-failed";
+        clause->code = CAUSE_PROBE_FAILED;
         clause->says = "failed its probe on";
     } else if (monitor) {
-        clause->code = "monitor-failed";
+        clause->code = CAUSE_MONITOR_FAILED;
         clause->says = "failed its monitor on";
     } else if (g_strcmp0(task, "start") == 0 || g_strcmp0(task, "stop") == 0) {
-        clause->code = pe_printf(s, "%s-failed", task);
+        clause->code = strcmp(task, "start") == 0 ? CAUSE_START_FAILED : CAUSE_STOP_FAILED;
         clause->says = pe_printf(s, "failed to %s on", task);
     } else {
-        clause->code = "operation-failed";
+        clause->code = CAUSE_OPERATION_FAILED;
         clause->says = pe_printf(s, "failed its %s on", task != NULL ? task : "operation");
     }
 }
@@ -54,6 +61,26 @@ static void offer_cleanup(struct inquiry *q, const pe_rsc *r, const xmlNode *op)
 
     offer(q, stop ? "When it is stopped there for certain" : "When that is fixed", "crm_resource",
           op != NULL && pe_maskable_probe(op) ? "--refresh" : "--cleanup", "-r", name_of(q->s, r), NULL);
+}
+
+/* The lines of a unit are in its journal, and those of an agent carry the resource's name. */
+static void offer_log(struct inquiry *q, const struct clause *clause, const xmlNode *op)
+{
+    const pe_rsc *r = clause->rsc;
+    long long began = xml_int_or(op, "last-rc-change", 0);
+    const char *since[] = {"--since", pe_printf(q->s, "@%lld", began - LOG_LEAD_S), NULL};
+    const char *const *more = began > LOG_LEAD_S ? since : NULL;
+
+    if (clause->node == NULL || r->is_conn) {
+        return;
+    }
+    if (g_strcmp0(r->class, "systemd") == 0) {
+        offer_words(q, pe_printf(q->s, "To see the unit's log, on %s", clause->node->name),
+                    (const char *[]){"journalctl", "--unit", r->type, NULL}, more);
+    } else if (clause->evidence == NULL) {
+        offer_words(q, pe_printf(q->s, "To see the agent's output, on %s", clause->node->name),
+                    (const char *[]){"journalctl", "--grep", name_of(q->s, r), NULL}, more);
+    }
 }
 
 bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
@@ -70,6 +97,7 @@ bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
         clause.node = pe_node_by_name(q->s, failed->node);
         describe(q->s, failed->xml, &clause);
         tell(q, clause);
+        offer_log(q, &clause, failed->xml);
         if (!will_serve(clause.rsc) || !will_serve(r)) {
             offer_cleanup(q, clause.rsc, failed->xml);
         }
@@ -107,7 +135,7 @@ static bool start_has_failed(pe_sched *s, const pe_rsc *r, const pe_node *n)
 void why_fail_count(struct inquiry *q, const pe_rsc *r, const pe_node *n)
 {
     const pe_rsc *counted = counted_one(q->s, r->unique ? r : pe_top(r), n);
-    struct clause clause = {"fail-count", .node = n, .says = "has failed on"};
+    struct clause clause = {CAUSE_FAIL_COUNT, .node = n, .says = "has failed on"};
     bool told = why_failed(q, r, n);
 
     /* one failed start is enough, whatever the threshold */
@@ -118,12 +146,46 @@ void why_fail_count(struct inquiry *q, const pe_rsc *r, const pe_node *n)
     if (counted != NULL && r->threshold < SCORE_INF) {
         clause.says = pe_printf(q->s, "has reached its migration-threshold (%d) on", r->threshold);
     } else if (start_has_failed(q->s, r, n)) {
-        clause.code = "start-failed";
+        clause.code = CAUSE_START_FAILED;
         clause.says = "failed to start on";
     }
     clause.rsc = r;
     tell(q, clause);
     offer_cleanup(q, r, NULL);
+}
+
+static const char *latest_words(const pe_sched *s, const pe_rsc *r, const pe_node *n)
+{
+    const char *words = NULL;
+
+    for (uint32_t i = 0; i < s->n_failed; i++) {
+        const char *reason = xml_get(s->failed[i].xml, "exit-reason");
+
+        if (strcmp(s->failed[i].node, n->name) == 0 && pe_rsc_by_id(s, s->failed[i].rsc_id) == r &&
+            reason != NULL && reason[0] != '\0') {
+            words = reason;
+        }
+    }
+    return words;
+}
+
+void why_keeps_failing(struct inquiry *q, const pe_rsc *r)
+{
+    const pe_node *n = r->variant == PE_PRIMITIVE && !r->fail_ignored ? r->assigned : NULL;
+    time_t last = 0;
+    int count = n != NULL ? pe_fail_count(q->s, (pe_rsc *)r, (pe_node *)n, &last, PE_FC_EFFECTIVE, NULL) : 0;
+
+    if (count >= REPEATED_FAILURES && count < SCORE_INF && llabs(q->s->now.epoch - last) <= RECENT_S) {
+        tell(q,
+             (struct clause){CAUSE_KEEPS_FAILING, .rsc = r, .node = n, .evidence = latest_words(q->s, r, n),
+                             .says = pe_printf(q->s, "has failed %d times on", count),
+                             .after = pe_printf(q->s, ", the last time %lld s ago",
+                                                (long long)MAX(q->s->now.epoch - last, 0))});
+        offer_cleanup(q, r, NULL);
+    }
+    for (uint32_t i = 0; i < instances_of(r); i++) {
+        why_keeps_failing(q, instance_of(r, i));
+    }
 }
 
 static bool why_multiply_active(struct inquiry *q, const pe_rsc *r)
@@ -132,7 +194,7 @@ static bool why_multiply_active(struct inquiry *q, const pe_rsc *r)
         return false;
     }
     for (uint32_t i = 0; i < r->running.n; i++) {
-        tell(q, (struct clause){"multiple-active", "multiple-active", .rsc = r, .node = r->running.v[i],
+        tell(q, (struct clause){CAUSE_MULTIPLE_ACTIVE, "multiple-active", .rsc = r, .node = r->running.v[i],
                                 .says = "is active on", .after = ", and multiple-active is block"});
     }
     offer(q, "When it runs on one node only", "crm_resource", "--refresh", "-r", name_of(q->s, r), NULL);
@@ -147,12 +209,12 @@ void why_blocked(struct inquiry *q, const pe_rsc *r)
         return;
     }
     if (why_failed(q, r, NULL) && (!q->s->stonith_enabled || lacks_fence_device(q->s))) {
-        tell(q, (struct clause){"no-fencing", .says = "nothing can fence the node",
+        tell(q, (struct clause){CAUSE_NO_FENCING, .says = "nothing can fence the node",
                                 .source = q->s->stonith_enabled ? NULL : "stonith-enabled",
                                 .after = q->s->stonith_enabled ? " (there is no fence device)"
                                                                : " (stonith-enabled is false)"});
     } else if (q->roots > roots) {
-        tell(q, (struct clause){"on-fail-block", "on-fail", .rsc = r,
+        tell(q, (struct clause){CAUSE_ON_FAIL_BLOCK, "on-fail", .rsc = r,
                                 .says = "is left as it is until an administrator acts"});
     }
     why_ticket(q, r);

@@ -110,6 +110,11 @@ static bool is_lost(const char *node, const char *const *lost, size_t n_lost)
     return false;
 }
 
+static bool may_reach(const device_t *device, const char *target)
+{
+    return !tells_targets(device) || device_has_target(device, target) || device_alias(device, target) != NULL;
+}
+
 /* Adds that device, or any (id NULL), if it reaches the target. */
 static bool reaches(const fence_paths_t *p, const char *id, const struct fence_request *request,
                     GPtrArray *devices)
@@ -119,8 +124,7 @@ static bool reaches(const fence_paths_t *p, const char *id, const struct fence_r
 
         if ((id == NULL || strcmp(id, path->device->id) == 0) &&
             !is_lost(path->node, request->lost, request->n_lost) &&
-            (!tells_targets(path->device) || device_has_target(path->device, request->target) ||
-             device_alias(path->device, request->target) != NULL) &&
+            may_reach(path->device, request->target) &&
             (request->usable == NULL || request->usable(request->arg, path->device->id, path->node))) {
             g_ptr_array_add(devices, path->device);
             return true;
@@ -159,6 +163,32 @@ bool fence_possible(const fence_paths_t *p, const char *target, const char *cons
     g_autoptr(GPtrArray) devices = fence_devices(p, &request);
 
     return devices != NULL;
+}
+
+static bool is_in_levels(const topology_entry_t *entry, const char *id)
+{
+    bool found = false;
+
+    for (unsigned i = 1; !found && i <= TOPOLOGY_LEVEL_MAX; i++) {
+        found = entry->levels[i] != NULL && g_ptr_array_find_with_equal_func(entry->levels[i], id, g_str_equal, NULL);
+    }
+    return found;
+}
+
+GPtrArray *fence_device_names(const fence_paths_t *p, const char *target)
+{
+    const topology_entry_t *entry = topology_find(p->topology, target);
+    GPtrArray *names = g_ptr_array_new();
+
+    for (guint i = 0; i < p->paths->len; i++) {
+        const device_t *device = g_array_index(p->paths, struct path, i).device;
+
+        if (may_reach(device, target) && (entry == NULL || is_in_levels(entry, device->id)) &&
+            !g_ptr_array_find_with_equal_func(names, device->id, g_str_equal, NULL)) {
+            g_ptr_array_add(names, device->id);
+        }
+    }
+    return names;
 }
 
 const char *fence_untold_device(const fence_paths_t *p)

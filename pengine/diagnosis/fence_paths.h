@@ -26,6 +26,8 @@ struct fence_request {
 /* The devices (const device_t *) that would do it: one, or all of a level; none if the target's watchdog has
  * to. NULL: it cannot be fenced. The array is the caller's. */
 GPtrArray *fence_devices(const fence_paths_t *p, const struct fence_request *request);
+/* The ids of all devices that some node would try for the target. The array is the caller's. */
+GPtrArray *fence_device_names(const fence_paths_t *p, const char *target);
 /* A device that does not tell in the configuration which nodes it fences; NULL: each does. */
 const char *fence_untold_device(const fence_paths_t *p);
 

@@ -27,14 +27,19 @@ const char *name_of(pe_sched *s, const pe_rsc *r)
     return r->unique || strchr(r->id, ':') == NULL ? r->id : pe_base_name(s, r->id);
 }
 
-bool has_code(const struct inquiry *q, const char *code)
+bool has_code(const struct inquiry *q, enum cause_code code)
 {
     for (guint i = 0; i < q->clauses->len; i++) {
-        if (strcmp(clause_at(q, i)->code, code) == 0) {
+        if (clause_at(q, i)->code == code) {
             return true;
         }
     }
     return false;
+}
+
+bool awaits_administrator(const struct inquiry *q)
+{
+    return has_code(q, CAUSE_CANNOT_FENCE) || has_code(q, CAUSE_FENCING_FAILED);
 }
 
 bool same_name_of(pe_sched *s, const pe_rsc *a, const pe_rsc *b)
@@ -97,7 +102,7 @@ void offer_words(struct inquiry *q, const char *when, const char *const *words, 
         add_word(command, more[i]);
     }
     if (q->latest != G_MAXUINT && !is_offered(q, command->str)) {
-        struct diagnosis_remedy remedy = {when, pe_strdup(q->s, command->str), q->latest};
+        struct diagnosis_remedy remedy = {when, pe_strdup(q->s, command->str), q->latest, NULL};
 
         g_array_append_val(q->remedies, remedy);
     }
@@ -107,8 +112,8 @@ void offer_words(struct inquiry *q, const char *when, const char *const *words, 
 bool ask(struct inquiry *q, enum question what, const void *about, const pe_node *node)
 {
     if (q->depth >= DEPTH_MAX) {
-        tell(q,
-             (struct clause){"long-chain", .says = "the chain of dependencies goes on; ask about the last"});
+        tell(q, (struct clause){CAUSE_LONG_CHAIN,
+                                .says = "the chain of dependencies goes on; ask about the last"});
         return false;
     }
     if (!g_hash_table_add(q->asked, g_strdup_printf("%d %p %p", (int)what, about, (const void *)node))) {

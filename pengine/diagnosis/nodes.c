@@ -40,17 +40,52 @@ bool can_be_fenced(diagnosis_t *d, const pe_node *n)
     return may_be_fenced(d->s, n) && (pe_is_guest(n) || has_fence_path(d, n));
 }
 
+static void offer_confirmation(struct inquiry *q, const pe_node *n)
+{
+    offer(q, "Only if it is switched off for certain", "stonith_admin", "--confirm", n->name, NULL);
+}
+
+/* The fencer's history does not say which device has failed: these are the ones that it has for the node. */
+static const char *devices_text(diagnosis_t *d, const pe_node *n)
+{
+    g_autoptr(GPtrArray) names = fence_device_names(d->fencing, n->name);
+
+    return names->len > 0 ? pe_printf(d->s, " through %s", list_text(d->s, names)) : "";
+}
+
+static bool why_fencing_fails(struct inquiry *q, const pe_node *n)
+{
+    const struct diagnosis_live *live = &q->d->live;
+    const char *words = NULL;
+    unsigned count = live->failed_fencings != NULL && !pe_is_guest(n)
+                         ? live->failed_fencings(live->arg, n->name, &words)
+                         : 0;
+
+    if (count == 0) {
+        return false;
+    }
+    tell(q, (struct clause){CAUSE_FENCING_FAILED, .node = n,
+                            .evidence = words != NULL ? pe_strdup(q->s, words) : NULL,
+                            .says = pe_printf(q->s, "has to be fenced, but that has failed %s%s",
+                                              count == 1 ? "once" : pe_printf(q->s, "%u times", count),
+                                              devices_text(q->d, n))});
+    offer_confirmation(q, n);
+    return true;
+}
+
 static void why_unclean(struct inquiry *q, const pe_node *n)
 {
     const pe_sched *s = q->s;
 
     if (can_be_fenced(q->d, n)) {
-        tell(q,
-             (struct clause){"fencing", .node = n, .says = "has to be fenced", .say = "have to be fenced"});
+        if (!why_fencing_fails(q, n)) {
+            tell(q, (struct clause){CAUSE_FENCING, .node = n, .says = "has to be fenced",
+                                    .say = "have to be fenced"});
+        }
         return;
     }
     tell(q,
-         (struct clause){"cannot-fence", .node = n, .says = "is unclean and cannot be fenced",
+         (struct clause){CAUSE_CANNOT_FENCE, .node = n, .says = "is unclean and cannot be fenced",
                          .say = "are unclean and cannot be fenced",
                          .after = pe_is_guest(n)            ? " (neither can its host)"
                                   : !s->stonith_enabled     ? " (stonith-enabled is false)"
@@ -58,11 +93,15 @@ static void why_unclean(struct inquiry *q, const pe_node *n)
                                   : !may_be_fenced(q->s, n) ? " (without quorum)"
                                                             : " (no remaining node has a device for that)"});
     if (!pe_is_guest(n) && s->quorum && s->stonith_enabled) {
-        offer(q, "Only if it is switched off for certain", "stonith_admin", "--confirm", n->name, NULL);
+        offer_confirmation(q, n);
+    }
+    if (!pe_is_guest(n) && !s->quorum && s->stonith_enabled && s->fence_device_exists &&
+        !may_be_fenced(q->s, n)) {
+        why_quorum_is_missing(q);
     }
 }
 
-static void tell_attribute(struct inquiry *q, const pe_node *n, const char *name)
+static void tell_attribute(struct inquiry *q, const pe_node *n, enum cause_code code, const char *name)
 {
     const xmlNode *nodes = xml_first(xml_first(q->s->cib, "configuration"), "nodes");
     bool transient = is_transient(n, name);
@@ -70,8 +109,7 @@ static void tell_attribute(struct inquiry *q, const pe_node *n, const char *name
                                     : xml_find(nodes, "node", "id", n->id),
                           "instance_attributes", name, pe_attr(n, name)};
 
-    tell(q, (struct clause){pe_printf(q->s, "node-%s", name), name, .node = n,
-                            .says = pe_printf(q->s, "is in %s", name),
+    tell(q, (struct clause){code, name, .node = n, .says = pe_printf(q->s, "is in %s", name),
                             .say = pe_printf(q->s, "are in %s", name)});
     offer_setting(q, &now,
                   (const char *[]){"crm_attribute", "-N", n->name, "-n", name, "-l",
@@ -80,7 +118,7 @@ static void tell_attribute(struct inquiry *q, const pe_node *n, const char *name
 
 static void why_standby_after_failure(struct inquiry *q, const pe_node *n)
 {
-    tell(q, (struct clause){"standby-on-fail", "on-fail", .node = n,
+    tell(q, (struct clause){CAUSE_STANDBY_ON_FAIL, "on-fail", .node = n,
                             .says = "is in standby after a failure (on-fail is standby)",
                             .say = "are in standby after a failure (on-fail is standby)"});
     offer(q, "When that is fixed", "crm_resource", "--cleanup", "-N", n->name, NULL);
@@ -96,30 +134,31 @@ static void why_node(struct inquiry *q, const pe_node *n)
     if (n->unclean && (n->conn == NULL || (!pe_is_guest(n) && n->running.n > 0))) {
         why_unclean(q, n);
     } else if (n->conn != NULL && !will_serve(n->conn)) {
-        tell(q, (struct clause){"connection", .node = n, .leads_to = holder, .step = true,
+        tell(q, (struct clause){CAUSE_CONNECTION, .node = n, .leads_to = holder, .step = true,
                                 .says = pe_printf(q->s, "needs the resource %s", name_of(q->s, holder))});
         why_stopped(q, holder);
     } else if (n->unclean) {
         why_unclean(q, n);
     } else if (n->pending) {
-        tell(q, (struct clause){"node-pending", .node = n, .says = "is up, but its controller has not joined",
+        tell(q, (struct clause){CAUSE_NODE_PENDING, .node = n,
+                                .says = "is up, but its controller has not joined",
                                 .say = "are up, but their controllers have not joined"});
     } else if (n->type == PE_PING) {
-        tell(q, (struct clause){"ping-node", .node = n, .says = "only votes", .say = "only vote",
+        tell(q, (struct clause){CAUSE_PING_NODE, .node = n, .says = "only votes", .say = "only vote",
                                 .intended = true});
     } else if (!n->online) {
-        tell(q, (struct clause){"node-offline", .node = n, .says = "is offline", .say = "are offline"});
+        tell(q, (struct clause){CAUSE_NODE_OFFLINE, .node = n, .says = "is offline", .say = "are offline"});
     } else if (n->shutdown) {
-        tell(q,
-             (struct clause){"shutdown", .node = n, .says = "is shutting down", .say = "are shutting down"});
+        tell(q, (struct clause){CAUSE_SHUTDOWN, .node = n, .says = "is shutting down",
+                                .say = "are shutting down"});
     } else if (n->standby_onfail) {
         why_standby_after_failure(q, n);
     } else if (n->standby && !n->maintenance) {
-        tell_attribute(q, n, "standby");
+        tell_attribute(q, n, CAUSE_NODE_STANDBY, "standby");
     } else if (n->maintenance && n->conn != NULL && !bool_true(pe_attr(n, "maintenance"))) {
         why_unmanaged(q, n->conn);
     } else if (n->maintenance) {
-        tell_attribute(q, n, "maintenance");
+        tell_attribute(q, n, CAUSE_NODE_MAINTENANCE, "maintenance");
     }
 }
 
@@ -143,10 +182,10 @@ void why_claimed(struct inquiry *q, const pe_rsc *r)
         if (!same_name_of(q->s, doubt->rsc, r) || !(lost || n->pending)) {
             continue;
         }
-        tell(q, (struct clause){"claim", xml_id(doubt->claim), .rsc = r, .node = n,
+        tell(q, (struct clause){CAUSE_CLAIM, xml_id(doubt->claim), .rsc = r, .node = n,
                                 .says = "has a claim, so it may still be active on"});
         if (lost && !(n->unclean && can_be_fenced(q->d, n))) {
-            offer(q, "Only if it is switched off for certain", "stonith_admin", "--confirm", n->name, NULL);
+            offer_confirmation(q, n);
         }
         why_unavailable(q, n);
     }
@@ -165,7 +204,7 @@ void why_unhealthy(struct inquiry *q, const pe_node *n)
         }
     }
     tell(q,
-         (struct clause){"node-health", "node-health-strategy", .node = n, .says = "is unhealthy",
+         (struct clause){CAUSE_NODE_HEALTH, "node-health-strategy", .node = n, .says = "is unhealthy",
                          .say = "are unhealthy",
                          .after = pe_printf(q->s, " (%s)",
                                             facts->len > 0 ? list_text(q->s, facts) : "node-health-base")});
@@ -175,7 +214,7 @@ void why_not_durable(struct inquiry *q, const pe_node *n)
 {
     if (pe_node_lacks_changes(q->s, n)) {
         tell(q, (struct clause){
-                    "cib-unreplicated", .node = n,
+                    CAUSE_CIB_UNREPLICATED, .node = n,
                     .says = "lacks changes of the configuration that are not on a majority of the disks",
                     .after = xml_first(n->state, "cib_unsaved") != NULL ? " (its disk does not take them)"
                              : n->online                                ? " (its disk is slow)"

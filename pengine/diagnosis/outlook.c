@@ -55,17 +55,66 @@ static bool holds(const pe_rsc *r, bool (*of_primitive)(const pe_rsc *))
     return all && r->children.n > 0;
 }
 
-const pe_node *serving_node(const pe_rsc *r)
+static const pe_node *first_clean(const struct pe_node_vec *nodes)
 {
-    if (r->role <= ROLE_STOPPED || r->failed || r->supposed || r->start_pending || r->blocked) {
-        return NULL;
-    }
-    for (uint32_t i = 0; i < r->running.n; i++) {
-        if (pe_clean(r->running.v[i])) {
-            return r->running.v[i];
+    for (uint32_t i = 0; i < nodes->n; i++) {
+        const pe_node *n = nodes->v[i];
+
+        if (pe_clean(n) && (!pe_is_guest(n) || serves(n->conn->container))) {
+            return n;
         }
     }
     return NULL;
+}
+
+/* The scheduler keeps a failure on any node as one of the resource. */
+const pe_node *serving_node(const pe_rsc *r)
+{
+    if (r->role <= ROLE_STOPPED || r->blocked) {
+        return NULL;
+    }
+    return first_clean(r->failed || r->supposed || r->start_pending ? &r->sound_on : &r->running);
+}
+
+static bool is_planned(const pe_action *a)
+{
+    return (a->flags & (AF_RUNNABLE | AF_OPTIONAL)) == AF_RUNNABLE;
+}
+
+const pe_action *awaited_by(const pe_action *a)
+{
+    for (uint32_t i = 0; (a->flags & AF_STUCK) && i < a->n_inputs; i++) {
+        const pe_action *input = a->inputs[i].action;
+
+        if (a->inputs[i].accepted && (input->flags & (AF_IN_GRAPH | AF_STUCK)) != AF_IN_GRAPH) {
+            return input;
+        }
+    }
+    return NULL;
+}
+
+/* All are stuck at first. One that waits for none that is can begin, and may free those after it. */
+void mark_stuck_actions(pe_sched *s)
+{
+    g_autoptr(GPtrArray) open = g_ptr_array_new();
+
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        if (s->actions.v[i]->flags & AF_IN_GRAPH) {
+            s->actions.v[i]->flags |= AF_STUCK;
+            g_ptr_array_add(open, s->actions.v[i]);
+        }
+    }
+    for (guint next = 0; next < open->len; next++) {
+        pe_action *a = open->pdata[next];
+
+        if (!(a->flags & AF_STUCK) || awaited_by(a) != NULL) {
+            continue;
+        }
+        a->flags &= ~(uint32_t)AF_STUCK;
+        for (uint32_t i = 0; i < a->after.n; i++) {
+            g_ptr_array_add(open, a->after.v[i].action);
+        }
+    }
 }
 
 static bool primitive_serves(const pe_rsc *r)
@@ -73,9 +122,9 @@ static bool primitive_serves(const pe_rsc *r)
     return serving_node(r) != NULL;
 }
 
-static bool is_executed(const pe_action *a)
+bool is_executed(const pe_action *a)
 {
-    return a != NULL && (a->flags & (AF_RUNNABLE | AF_OPTIONAL)) == AF_RUNNABLE;
+    return a != NULL && is_planned(a) && !(a->flags & AF_STUCK);
 }
 
 /* The action is executed, or it is not needed because nothing undoes what it did. */

@@ -5,8 +5,10 @@
 
 #include <glib.h>
 
+#include "pengine/diagnosis/codes.h"
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/diagnosis/fence_paths.h"
+#include "pengine/diagnosis/foresight.h"
 #include "pengine/assign/assign.h"
 
 struct diagnosis {
@@ -15,6 +17,8 @@ struct diagnosis {
     GHashTable *findings;    /* pe_rsc or pe_node -> struct diagnosis_finding, in the arena */
     GHashTable *constraints; /* id of a constraint, or of a rule in it -> that element; made when needed */
     fence_paths_t *fencing;  /* made when needed */
+    struct diagnosis_live live;
+    foresight_t *foresight; /* NULL: the effects of remedies are not asked for */
 };
 
 /* A cause, with the parts that sentences are made of. By what is set, it reads:
@@ -24,7 +28,8 @@ struct diagnosis {
  *   neither         "says"
  * Clauses that differ only in their node are told as one. */
 struct clause {
-    const char *code, *source, *evidence;
+    enum cause_code code;
+    const char *source, *evidence;
     const pe_rsc *rsc;
     const pe_node *node;
     const char *says, *say, *after;
@@ -52,7 +57,9 @@ static inline const struct clause *clause_at(const struct inquiry *q, guint i)
 {
     return &g_array_index(q->clauses, struct clause, i);
 }
-bool has_code(const struct inquiry *q, const char *code);
+bool has_code(const struct inquiry *q, enum cause_code code);
+/* A node that the subject waits for cannot be fenced, or its fencing fails. */
+bool awaits_administrator(const struct inquiry *q);
 /* A command that removes the cause that was told last. Both lists end with NULL; more may be NULL. */
 void offer_words(struct inquiry *q, const char *when, const char *const *words, const char *const *more);
 #define offer(q, when, ...) offer_words((q), (when), (const char *[]){__VA_ARGS__}, NULL)
@@ -68,6 +75,11 @@ bool same_name_of(pe_sched *s, const pe_rsc *a, const pe_rsc *b);
 
 /* ---- outlook.c: what runs now, and what will when the transition is done ---- */
 
+/* Marks the actions that are planned but can never begin, because the transition is invalid: AF_STUCK. */
+void mark_stuck_actions(pe_sched *s);
+/* An input that keeps a stuck action from beginning; NULL: it is not stuck. */
+const pe_action *awaited_by(const pe_action *a);
+bool is_executed(const pe_action *a); /* by the transition; false for NULL */
 /* The node where a primitive does its work now, or NULL. */
 const pe_node *serving_node(const pe_rsc *r);
 bool serves(const pe_rsc *r);     /* a group: all members; a clone or bundle: one instance */
@@ -89,6 +101,8 @@ bool is_within(const pe_rsc *r, const pe_rsc *ancestor); /* or is that itself */
 void why_stopped(struct inquiry *q, const pe_rsc *r);
 /* Of one that does not serve now, and that the transition starts. */
 void why_not_yet(struct inquiry *q, const pe_rsc *r);
+/* Tells that the plan has r "started" or "promoted" there, and whether anybody is carrying it out. */
+void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pe_task task);
 
 /* ---- bans.c ---- */
 
@@ -119,6 +133,8 @@ void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, 
 bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n);
 void why_fail_count(struct inquiry *q, const pe_rsc *r, const pe_node *n);
 void why_blocked(struct inquiry *q, const pe_rsc *r);
+/* The primitives of r that have failed several times, and lately. */
+void why_keeps_failing(struct inquiry *q, const pe_rsc *r);
 
 /* ---- settings.c ---- */
 
@@ -134,7 +150,12 @@ void why_disabled(struct inquiry *q, const pe_rsc *r);
 void why_target_role(struct inquiry *q, const pe_rsc *r);
 bool lacks_fence_device(const pe_sched *s);
 void why_unmanaged(struct inquiry *q, const pe_rsc *r);
+
+/* ---- quorum.c ---- */
+
 void why_no_quorum(struct inquiry *q);
+/* Only what corosync knows of it. */
+void why_quorum_is_missing(struct inquiry *q);
 
 /* ---- nodes.c ---- */
 

@@ -9,13 +9,13 @@ const char *promotion_attribute(pe_sched *s, const pe_rsc *instance)
 static void why_score(struct inquiry *q, const pe_rsc *instance, const struct pe_note *note)
 {
     const char *attribute = promotion_attribute(q->s, instance);
-    struct clause clause = {"promotion-score", attribute, .rsc = instance, .node = note->node};
+    struct clause clause = {CAUSE_PROMOTION_SCORE, attribute, .rsc = instance, .node = note->node};
     char text[16];
     bool missing;
 
     pe_promotion_score(q->s, (pe_rsc *)instance, (pe_node *)note->node, &missing);
     if (missing) {
-        clause.code = "no-promotion-score";
+        clause.code = CAUSE_NO_PROMOTION_SCORE;
         clause.says = "has no promotion score on";
         clause.after = pe_printf(q->s, " (its agent has not set the attribute %s)", attribute);
     } else {
@@ -76,8 +76,8 @@ static void why_pending_nodes(struct inquiry *q, const pe_rsc *clone)
         const pe_node *n = q->s->nodes.v[i];
 
         if (n->pending && !n->unclean) {
-            tell(q, (struct clause){"probe", .rsc = clone, .node = n, .says = "may be promoted already on",
-                                    .step = true});
+            tell(q, (struct clause){CAUSE_PROBE, .rsc = clone, .node = n,
+                                    .says = "may be promoted already on", .step = true});
             why_unavailable(q, n);
         }
     }
@@ -89,7 +89,7 @@ static void why_not_chosen(struct inquiry *q, const pe_rsc *instance, const pe_n
     const struct pe_entry *entry = pe_entry_of(&clone->allowed, n);
 
     if (clone->clone->n_promoted >= clone->clone->promoted_max) {
-        tell(q, (struct clause){"enough-promoted", "promoted-max", .rsc = clone, .intended = true,
+        tell(q, (struct clause){CAUSE_ENOUGH_PROMOTED, "promoted-max", .rsc = clone, .intended = true,
                                 .says = pe_printf(q->s, "has as many promoted instances as it may (%d)",
                                                   clone->clone->promoted_max)});
     } else if (unmanaged_part(instance) != NULL) {
@@ -103,7 +103,7 @@ static void why_not_chosen(struct inquiry *q, const pe_rsc *instance, const pe_n
     } else if (!q->s->quorum && q->s->no_quorum_policy != QUORUM_IGNORE) {
         why_no_quorum(q);
     } else if (entry != NULL && entry->count >= clone->clone->promoted_node_max) {
-        tell(q, (struct clause){"enough-promoted", "promoted-node-max", .rsc = clone, .node = n,
+        tell(q, (struct clause){CAUSE_ENOUGH_PROMOTED, "promoted-node-max", .rsc = clone, .node = n,
                                 .says = "has as many promoted instances as it may on", .intended = true});
     } else if (entry == NULL) {
         why_not_on(q, clone, n);
@@ -138,7 +138,7 @@ static void why_instance(struct inquiry *q, const pe_rsc *instance)
 void why_unpromoted(struct inquiry *q, const pe_rsc *r)
 {
     if (!pe_top(r)->promotable || !pe_is_clone(pe_top(r))) {
-        tell(q, (struct clause){"not-promotable", .rsc = r, .says = "is not promotable"});
+        tell(q, (struct clause){CAUSE_NOT_PROMOTABLE, .rsc = r, .says = "is not promotable"});
         return;
     }
     if (!ask(q, ASK_UNPROMOTED, r, NULL)) {

@@ -20,8 +20,11 @@ char *diagnosis_text(const struct diagnosis_finding *finding)
     for (size_t i = 0; finding->state > DIAGNOSIS_PROMOTED && i < finding->n_remedies; i++) {
         const struct diagnosis_remedy *remedy = &finding->remedies[i];
 
-        g_string_append_printf(text, "\n%s: %s", remedy->when != NULL ? remedy->when : "To change that",
-                               remedy->command);
+        g_string_append_printf(text, "\n%s", remedy->when != NULL ? remedy->when : "To change that");
+        if (remedy->effect != NULL) {
+            g_string_append_printf(text, " (this %s)", remedy->effect);
+        }
+        g_string_append_printf(text, ": %s", remedy->command);
     }
     return g_string_free(text, FALSE);
 }
@@ -60,6 +63,7 @@ xmlNode *diagnosis_add_finding(xmlNode *parent, const struct diagnosis_finding *
 
         xml_set(remedy, "when", finding->remedies[i].when);
         xml_set(remedy, "command", finding->remedies[i].command);
+        xml_set(remedy, "effect", finding->remedies[i].effect);
         xml_set_int(remedy, "cause", (int64_t)finding->remedies[i].cause);
     }
     return xml;

@@ -1,6 +1,8 @@
 /* From clauses to sentences. */
 #include "pengine/diagnosis/parts.h"
 
+#include "pacemaker/common/printable.h"
+
 #define NAMES_TOLD 6u     /* in one list */
 #define STEPS_TOLD 4u     /* dependencies in a row */
 #define SENTENCES_TOLD 8u /* of one finding; its causes are complete */
@@ -48,10 +50,9 @@ static void add_predicate(GString *text, const struct clause *c, const char *nod
 /* Values of attributes and the words of agents may hold anything; a finding is one line. */
 static const char *one_line(pe_sched *s, GString *text)
 {
-    for (gsize i = 0; i < text->len; i++) {
-        text->str[i] = g_ascii_iscntrl(text->str[i]) ? ' ' : text->str[i];
-    }
-    return pe_strdup(s, text->str);
+    g_autofree char *line = printable(text->str, "");
+
+    return pe_strdup(s, line);
 }
 
 const char *clause_text(pe_sched *s, const struct clause *c)
@@ -141,7 +142,8 @@ static void add_clause(struct writer *w, guint index)
 /* Where something is wrong, that the rest is as configured is not worth a sentence. */
 static bool is_beside_the_point(const struct clause *c)
 {
-    return g_str_has_prefix(c->code, "enough-") || strcmp(c->code, "remote-node") == 0;
+    return c->code == CAUSE_ENOUGH_INSTANCES || c->code == CAUSE_ENOUGH_PROMOTED ||
+           c->code == CAUSE_REMOTE_NODE;
 }
 
 const char *reason_text(const struct inquiry *q, const pe_rsc *rsc, const pe_node *node)

@@ -46,7 +46,7 @@ void offer_setting(struct inquiry *q, const struct setting *now, const char *con
     }
 }
 
-static void tell_meta(struct inquiry *q, const pe_rsc *r, const char *code, const char *name,
+static void tell_meta(struct inquiry *q, const pe_rsc *r, enum cause_code code, const char *name,
                       const char *cure)
 {
     const pe_rsc *holder = holder_of(r, name);
@@ -59,12 +59,12 @@ static void tell_meta(struct inquiry *q, const pe_rsc *r, const char *code, cons
         (const char *[]){"crm_resource", "-r", xml_id(xml), "--meta", "-p", name, "-v", cure, NULL});
 }
 
-static void tell_option(struct inquiry *q, const char *name)
+static void tell_option(struct inquiry *q, enum cause_code code, const char *name)
 {
     struct setting now = {xml_first(xml_first(q->s->cib, "configuration"), "crm_config"),
                           "cluster_property_set", name, pe_option(q->s, name)};
 
-    tell(q, (struct clause){name, name, .says = pe_printf(q->s, "the cluster option %s is on", name),
+    tell(q, (struct clause){code, name, .says = pe_printf(q->s, "the cluster option %s is on", name),
                             .intended = true});
     offer_setting(q, &now, (const char *[]){"crm_attribute", "-n", name, "-v", "false", NULL});
 }
@@ -76,19 +76,19 @@ bool is_disabled(const pe_sched *s, const pe_rsc *r)
 
 void why_target_role(struct inquiry *q, const pe_rsc *r)
 {
-    tell_meta(q, r, "target-role", "target-role", "Started");
+    tell_meta(q, r, CAUSE_TARGET_ROLE, "target-role", "Started");
 }
 
 void why_disabled(struct inquiry *q, const pe_rsc *r)
 {
     if (r->orphan) {
-        tell(q, (struct clause){"removed", .rsc = r, .intended = true,
+        tell(q, (struct clause){CAUSE_REMOVED, .rsc = r, .intended = true,
                                 .says = r->parent != NULL ? "is an instance more than are configured"
                                                           : "is no longer configured"});
     } else if (pe_target_role(r) == ROLE_STOPPED) {
         why_target_role(q, r);
     } else {
-        tell_option(q, "stop-all-resources");
+        tell_option(q, CAUSE_STOP_ALL_RESOURCES, "stop-all-resources");
     }
 }
 
@@ -116,27 +116,20 @@ void why_unmanaged(struct inquiry *q, const pe_rsc *r)
     if (r->blocked) {
         why_blocked(q, r);
     } else if (q->s->maintenance_mode) {
-        tell_option(q, "maintenance-mode");
+        tell_option(q, CAUSE_MAINTENANCE_MODE, "maintenance-mode");
     } else if (pe_is_true_meta(r, "maintenance")) {
-        tell_meta(q, r, "maintenance", "maintenance", "false");
+        tell_meta(q, r, CAUSE_MAINTENANCE, "maintenance", "false");
     } else if (bool_parse(pe_meta(r, "is-managed")) == 0) {
-        tell_meta(q, r, "unmanaged", "is-managed", "true");
+        tell_meta(q, r, CAUSE_UNMANAGED, "is-managed", "true");
     } else if (lacks_fence_device(q->s)) {
-        tell(q,
-             (struct clause){"no-fence-device", .says = "fencing is enabled and there is no fence device, so "
-                                                        "the cluster starts and stops nothing until one is "
-                                                        "configured or stonith-enabled is false"});
+        tell(q, (struct clause){CAUSE_NO_FENCE_DEVICE,
+                                .says = "fencing is enabled and there is no fence device, so "
+                                        "the cluster starts and stops nothing until one is "
+                                        "configured or stonith-enabled is false"});
     } else if (r->orphan && !q->s->stop_orphans) {
         why_disabled(q, r);
     } else if (!why_node_maintenance(q, r) && pe_meta(r, "is-managed") != NULL) {
-        tell_meta(q, r, "unmanaged", "is-managed", "true");
+        tell_meta(q, r, CAUSE_UNMANAGED, "is-managed", "true");
     }
     answered(q);
-}
-
-void why_no_quorum(struct inquiry *q)
-{
-    tell(q, (struct clause){"no-quorum", "no-quorum-policy",
-                            .says = pe_printf(q->s, "the partition has no quorum (no-quorum-policy is %s)",
-                                              pe_option(q->s, "no-quorum-policy"))});
 }

@@ -18,7 +18,7 @@ static void why_primitive(struct inquiry *q, const pe_rsc *r)
         why_unassigned(q, r);
     } else if (is_stopped_everywhere_first(r)) {
         tell(q, (struct clause){
-                    "multiple-active", "multiple-active", .rsc = r,
+                    CAUSE_MULTIPLE_ACTIVE, "multiple-active", .rsc = r,
                     .says = "is active on several nodes, and is stopped on all before it starts again"});
     } else {
         why_unrunnable(q, r, start);
@@ -29,7 +29,7 @@ static void why_primitive(struct inquiry *q, const pe_rsc *r)
 static void why_group(struct inquiry *q, const pe_rsc *group)
 {
     if (group->children.n == 0) {
-        tell(q, (struct clause){"empty", .rsc = group, .says = "has no members", .intended = true});
+        tell(q, (struct clause){CAUSE_EMPTY, .rsc = group, .says = "has no members", .intended = true});
     }
     for (uint32_t i = 0; i < group->children.n; i++) {
         if (!will_serve(group->children.v[i])) {
@@ -61,7 +61,7 @@ static void why_instances(struct inquiry *q, const pe_rsc *r)
         }
     }
     if (!any) {
-        tell(q, (struct clause){"no-instances", .rsc = r, .says = "is configured to have no instances",
+        tell(q, (struct clause){CAUSE_NO_INSTANCES, .rsc = r, .says = "is configured to have no instances",
                                 .intended = true});
     }
 }
@@ -110,6 +110,23 @@ static bool any_unclean(const pe_sched *s)
     return false;
 }
 
+void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pe_task task)
+{
+    const struct diagnosis_live *live = &q->d->live;
+    const char *done = task == TASK_START ? "started" : "promoted";
+
+    if (live->dc_is_idle != NULL && live->dc_is_idle(live->arg)) {
+        why_failed(q, r, n);
+        tell(q, (struct clause){CAUSE_DC_IDLE, .rsc = r, .node = n,
+                                .says = pe_printf(q->s, "could be %s on", done),
+                                .after = ", but the DC is idle: it waits after a failure, and decides again "
+                                         "at the next change or within cluster-recheck-interval"});
+    } else {
+        tell(q, (struct clause){task == TASK_START ? CAUSE_STARTING : CAUSE_PROMOTING, .rsc = r, .node = n,
+                                .says = pe_printf(q->s, "is about to be %s on", done)});
+    }
+}
+
 static void why_primitive_not_yet(struct inquiry *q, const pe_rsc *r)
 {
     const pe_action *start = pe_find_first((pe_rsc *)r, TASK_START, r->assigned);
@@ -119,7 +136,7 @@ static void why_primitive_not_yet(struct inquiry *q, const pe_rsc *r)
     }
     for (uint32_t i = 0; i < r->running.n; i++) {
         if (r->running.v[i]->unclean) {
-            tell(q, (struct clause){"on-lost-node", .rsc = r, .says = "was active on",
+            tell(q, (struct clause){CAUSE_ON_LOST_NODE, .rsc = r, .says = "was active on",
                                     .node = r->running.v[i], .step = true});
             why_unavailable(q, r->running.v[i]);
         }
@@ -128,16 +145,17 @@ static void why_primitive_not_yet(struct inquiry *q, const pe_rsc *r)
     if (start != NULL && any_unclean(q->s)) {
         why_fencing_comes_first(q, start);
     }
-    if (has_code(q, "cannot-fence")) {
+    if (awaits_administrator(q)) {
         return;
     }
-    if (has_code(q, "fencing")) {
-        tell(q, (struct clause){"starting", .rsc = r, .node = r->assigned, .says = "can start on",
+    if (has_code(q, CAUSE_FENCING)) {
+        tell(q, (struct clause){CAUSE_STARTING, .rsc = r, .node = r->assigned, .says = "can start on",
                                 .after = " only when that has succeeded"});
-    } else {
+    } else if (r->start_pending) {
         tell(q,
-             (struct clause){"starting", .rsc = r, .node = r->assigned,
-                             .says = r->start_pending ? "is being started on" : "is about to be started on"});
+             (struct clause){CAUSE_STARTING, .rsc = r, .node = r->assigned, .says = "is being started on"});
+    } else {
+        tell_planned(q, r, r->assigned, TASK_START);
     }
 }
 

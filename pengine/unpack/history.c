@@ -119,6 +119,7 @@ static void update_state(struct evaluation *e, xmlNode *op, const char *task, in
     bool clear = false;
     pe_rsc *r = e->r;
 
+    e->last_sound = rc != 5 && rc != 7 && strcmp(task, "stop") != 0 && strcmp(task, "migrate_to") != 0;
     r->supposed = r->supposed && (rc == 5 || rc == 7 || strcmp(task, "stop") == 0);
     if (rc == 5 || e->maskable) {
         r->role = ROLE_STOPPED;
@@ -183,6 +184,7 @@ static void failure(struct evaluation *e, xmlNode *op, int rc)
     pe_rsc *r = e->r;
 
     e->last_failure = op;
+    e->last_sound = false;
     if (e->s->symmetric || rc != 5) {
         report_failure(e, op, rc);
         record_failure(e, op);

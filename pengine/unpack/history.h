@@ -14,6 +14,7 @@ struct evaluation {
     /* the entry at hand is of a probe that found that the resource cannot run */
     bool maskable;
     bool expired;           /* the entry at hand is older than the failure timeout */
+    bool last_sound;        /* the latest entry that changed the state is a success */
     bool move_completed;    /* the transition of a migration from here went on to the stop */
 };
 

@@ -191,6 +191,9 @@ void history_apply(struct evaluation *e)
             report_orphan(s, r, n);
         }
         pe_add_running(s, r, n, saved != ONFAIL_IGNORE);
+        if (saved == ONFAIL_IGNORE && e->last_sound) {
+            PE_PUSH(s, &r->sound_on, n);
+        }
         if (e->on_fail == ONFAIL_DEMOTE || e->on_fail == ONFAIL_BLOCK) {
             r->failed = true;
         } else if (e->on_fail != ONFAIL_IGNORE) {

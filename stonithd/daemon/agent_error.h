@@ -3,14 +3,15 @@
 #define STONITHD_AGENT_ERROR_H
 
 #include <glib.h>
+#include <libxml/tree.h>
 
 #define AGENT_ERROR_MAX 200 /* bytes */
 
-/*
- * The last error line of errors, the agent's standard error: valid UTF-8 without control characters, or NULL
- * if there is none; g_free(). configured are the device's parameters, passed are those that the agent got:
- * they differ in the values that cibsecret keeps.
- */
-char *agent_error_line(const char *errors, GHashTable *configured, GHashTable *passed);
+/* The agent's standard error without secrets; g_free(). configured are the device's parameters, passed are
+ * those that the agent got: they differ in the values that cibsecret keeps. metadata may be NULL. */
+char *agent_errors_shown(const char *errors, GHashTable *configured, GHashTable *passed,
+                         const xmlNode *metadata);
+/* The last error line of that: valid UTF-8 without control characters, or NULL if there is none; g_free(). */
+char *agent_error_line(const char *errors, GHashTable *passed);
 
 #endif

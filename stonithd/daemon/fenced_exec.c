@@ -183,7 +183,7 @@ static void set_result(const command_t *command, const proc_result_t *run, int t
         g_snprintf(reason, sizeof(reason), "Fence agent interrupted by %s signal", strsignal(run->signo));
         fence_result_set(result, CRM_EX_ERROR, EXEC_ERROR, reason);
     } else {
-        g_autofree char *line = agent_error_line(run->err, command->device->params, command->params);
+        g_autofree char *line = agent_error_line(run->err, command->params);
 
         fence_result_set(result, run->exit_status, EXEC_DONE, run->exit_status != 0 ? line : NULL);
     }
@@ -201,6 +201,10 @@ static void on_agent_done(proc_t *proc, proc_result_t *run, void *arg)
         log_err("Output of %s for '%s' is too long: its middle is lost", command->device->id,
                 command->action);
     }
+    g_autofree char *errors = run->err;
+
+    run->err = agent_errors_shown(errors, command->device->params, command->params,
+                                  metadata_known(command->device->agent));
     set_result(command, run, command->timeout_s, &result);
     if (run->err[0] != '\0') {
         log_info("%s[%d] stderr: %s", command->device->agent, (int)proc_pid(proc), run->err);

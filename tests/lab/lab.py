@@ -39,7 +39,7 @@ STACK_PACKAGES = {
     "ours": [],
     # Debian's whole stack: the peer and the oracle
     "debian": ["corosync", "pacemaker", "pacemaker-cli-utils", "crmsh", "pcs", "fence-agents",
-               "corosync-qdevice", "corosync-qnetd"],
+               "corosync-qdevice", "corosync-qnetd", "openssh-server", "ipmitool"],
     "ours+postgres": ["postgresql", "resource-agents-paf", "crmsh"],
     # a remote node of Debian's
     "debian-remote": ["pacemaker-remote", "pacemaker-cli-utils"],

@@ -120,11 +120,17 @@ class Systemd:
         """On a busy machine Debian's may not see that a unit has stopped, and waits until the time is up."""
         return ours == ("0", "0", "") and debian is not None and debian[1] == "2"
 
+    @staticmethod
+    def adds_reason(ours, debian):
+        """The same failure, and systemd's words for it after Debian's."""
+        return None not in (ours, debian) and ours[:2] == debian[:2] and ours[2].startswith(debian[2] + ": ")
+
     def compare(self):
         ours, debian = (self.results(c.hosts[0]) for c in self.clusters)
         different = ["%s: ours %s, Debian's %s" % (" ".join(key), ours.get(key), debian.get(key))
                      for key in sorted(set(ours) | set(debian)) if ours.get(key) != debian.get(key)
-                     and not self.missed(ours.get(key), debian.get(key))]
+                     and not self.missed(ours.get(key), debian.get(key))
+                     and not self.adds_reason(ours.get(key), debian.get(key))]
         expect(not different, "\n".join(different))
         expect(len(ours) > len(KINDS), "too few results: %s" % ours)
 
@@ -148,6 +154,21 @@ class Systemd:
         for c in self.clusters:
             self.resources(c.hosts[0], "")
             c.hosts[0].run("crm_attribute", "-t", "rsc_defaults", "-n", "target-role", "-D")
+        self.rest()
+
+    def reasons(self):
+        units = {**KINDS["masked"], **KINDS["noprogram"],
+                 "lacking.service": "[Unit]\nRequires=absent.service\n[Service]\n" + SLEEPS,
+                 "invalid.service": "[Service]\nType=simple\n"}
+        wanted = {"masked": "is masked", "noprogram": "exit-code, status 203", "lacking": "absent.service not found",
+                  "invalid": "bad unit file setting"}
+        write_units(self.ours, units)
+        self.resources(self.ours, "".join(map(primitive, wanted)))
+        self.clusters[0].wait_rest()
+        for name, words in wanted.items():
+            why = self.ours.out("crm_resource", "--why", "-r", name)
+            expect(words in why and "journalctl --unit " + name in why, why)
+        self.resources(self.ours, "")
         self.rest()
 
     def group(self):
@@ -326,6 +347,7 @@ class Systemd:
         return [("two clusters start", self.start),
                 ("units of every kind start as Debian's", self.every_kind),
                 ("and stop as Debian's", self.every_kind_stops),
+                ("a unit that cannot start is explained in systemd's words", self.reasons),
                 ("a group of five units", self.group),
                 ("systemd and the bus start anew", self.anew),
                 ("a unit that waits for another", self.waiting),

@@ -12,17 +12,21 @@ from tap import expect
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 ADDRESS = ("%s.%d" % (machine.CONTROL_NET, L.HUB_OCTET), 2202)
-# A record is "FILE HOST RUN NUMBER". Writers on a cluster file system share one file.
+# A record is "FILE HOST RUN NUMBER". Writers on a cluster file system share one file, which they lock:
+# with O_APPEND, two nodes may choose the same offset.
 WRITER = """#!/usr/bin/python3 -IS
-import itertools, os, socket, sys, time
-file = os.open(sys.argv[1], os.O_WRONLY | os.O_CREAT | os.O_APPEND)
+import fcntl, itertools, os, socket, sys, time
+file = os.open(sys.argv[1], os.O_WRONLY | os.O_CREAT)
 os.fsync(os.open(os.path.dirname(sys.argv[1]), os.O_RDONLY))
 test = socket.socket(type=socket.SOCK_DGRAM)
 run = "%%s %%s %%s" %% (os.path.basename(sys.argv[1]), socket.gethostname(), os.urandom(4).hex())
 for number in itertools.count(1):
     record = ("%%s %%d\\n" %% (run, number)).encode()
+    fcntl.flock(file, fcntl.LOCK_EX)
+    os.lseek(file, 0, os.SEEK_END)
     os.write(file, record)
     os.fsync(file)
+    fcntl.flock(file, fcntl.LOCK_UN)
     test.sendto(record, %r)
     time.sleep(0.5)
 """ % (ADDRESS,)

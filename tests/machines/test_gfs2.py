@@ -16,6 +16,8 @@ LD_LIBRARY_PATH=%s LD_DEBUG=libs LD_DEBUG_OUTPUT=/var/log/dlm_stonith exec /usr/
 
 
 class Gfs2(pair.Pair):
+    fencings = 0
+
     def set_up(self):
         self.start()
         for h in self.nodes if self.ours else ():
@@ -42,14 +44,14 @@ class Gfs2(pair.Pair):
         self.records.expect_kept(self.two)
         expect(not self.was_reset(self.one, began), "node1 was reset")
         if self.ours:
-            self.recorded(began, fenced)
+            self.recorded(fenced)
         return began
 
-    def recorded(self, began, fenced):
+    def recorded(self, fenced):
         """One fencing is listed once, however many have asked for it."""
-        fencings = [t.attrib for incident in self.incidents(self.one, began)
-                    for t in incident.iterfind("trouble[@kind='fenced']") if int(t.get("at")) >= began]
-        expect([f["count"] for f in fencings] == ["1"] * fenced, "crm_incidents lists %s" % fencings)
+        self.fencings += fenced
+        listed = [t.attrib for i in self.incidents(self.one, 0) for t in i.iterfind("trouble[@kind='fenced']")]
+        expect(sum(int(t["count"]) for t in listed) == self.fencings, "crm_incidents lists %s" % listed)
 
     def power_cut(self):
         self.survives(self.two.power_off, self.two.boot)

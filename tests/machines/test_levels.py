@@ -27,7 +27,8 @@ class Levels(pair.Pair):
         self.load(SERVICE)
         self.add_writer("storage")
         self.records.wait_flowing(self.two)
-        self.controllers["node2"].kill()
+        for controller in self.controllers.values():
+            controller.kill()
         began = time.time()
         self.two.cut(0)
         self.records.wait_flowing(self.one)
@@ -41,7 +42,7 @@ class Levels(pair.Pair):
 
     def steps(self):
         return [("the recipe is typed, and the first level fences", self.set_up),
-                ("without its management controller, a node that is cut off is reset through sbd",
+                ("without the management controllers, a node that is cut off is reset through sbd",
                  self.first_level_fails)]
 
 

@@ -181,7 +181,8 @@ static void give_advice(struct check *c, xmlNode *cib, pe_sched *s)
         out_xml(c->out, "advice", "id", a->id, "subject", a->subject, "text", a->text, "remedy", a->remedy,
                 NULL);
         if (c->out->kind == OUTPUT_TEXT) {
-            out_info(c->out, "advice [%s:%s]: %s Type: %s", a->id, a->subject, a->text, a->remedy);
+            out_info(c->out, "advice [%s:%s]: %s%s%s", a->id, a->subject, a->text,
+                     a->remedy[0] != '\0' ? " Type: " : "", a->remedy);
             if (opt.args.verbosity > 1 && strcmp(a->id, "bad-value") == 0) {
                 out_err(c->out, "warning: %s", a->text);
             }

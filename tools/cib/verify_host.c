@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "pacemaker/services/agents.h"
+#include "pacemaker/services/services.h"
 #include "pacemaker/services/systemd_settings.h"
 
 #define METADATA_TIMEOUT_MS 5000u
@@ -36,6 +37,20 @@ static char *metadata(void *arg, const pe_rsc *r)
     }
     spent_us += g_get_monotonic_time() - begin;
     return text;
+}
+
+/* Agents keep former names of parameters working without describing them. */
+static bool reads(void *arg, const pe_rsc *r, const char *parameter)
+{
+    g_autofree char *path = g_build_filename(OCF_RESOURCE_PATH, r->provider, r->type, NULL);
+    g_autofree char *escaped = g_regex_escape_string(parameter, -1);
+    g_autofree char *pattern = g_strdup_printf("OCF_RESKEY_%s\\b", escaped);
+    g_autofree char *program = NULL;
+
+    (void)arg;
+    return r->provider != NULL && is_plain(r->provider) && is_plain(r->type) &&
+           g_file_get_contents(path, &program, NULL, NULL) &&
+           g_regex_match_simple(pattern, program, G_REGEX_RAW, 0);
 }
 
 static char **agents(void *arg, const pe_rsc *r)
@@ -87,6 +102,7 @@ struct advice_host verify_host(const pe_sched *s)
         .metadata = metadata,
         .installed = installed,
         .agents = agents,
+        .reads = reads,
         .unit = unit,
         .quorum_decides = quorum_decides,
     };

@@ -2,11 +2,11 @@
 #include "config.h"
 #include "tools/incidents/incidents.h"
 
+#include "pacemaker/common/secrets.h"
 #include "pacemaker/common/text.h"
 
 #define MAX_TEXT 300 /* characters */
 #define MAX_PARTS 40
-#define MASK "****"
 
 void event_set_text(xmlNode *event, const char *name, const char *text)
 {
@@ -27,30 +27,19 @@ void event_set_text(xmlNode *event, const char *name, const char *text)
     g_string_free(kept, TRUE);
 }
 
-static bool matches(const char *pattern, const char *text)
-{
-    return text != NULL && g_regex_match_simple(pattern, text, G_REGEX_CASELESS | G_REGEX_RAW, 0);
-}
+/* The comparison of two configurations. */
+struct change {
+    xmlNode *xml;
+    GHashTable *declared; /* secrets.h */
+};
 
-/* By its name, or because it looks like a command line or address with a password in it. */
-static bool is_secret(const xmlNode *element, const char *attribute)
-{
-    static const char names[] = "pass|pwd|secret|credential|key|community|token|auth";
-    static const char values[] = "(pass|pwd|secret|credential|key|community|token)[\\w-]*[=: ]|://[^/ ]*@";
-    bool is_value = same_text(attribute, "value");
-
-    if (same_text(attribute, "id") || same_text(attribute, "name")) {
-        return false;
-    }
-    return (is_value && (xml_is(element, "recipient") || matches(names, xml_get(element, "name")))) ||
-           matches(values, xml_get(element, attribute));
-}
-
-static const char *shown(const xmlNode *element, const char *attribute)
+static const char *shown(const struct change *change, const xmlNode *element, const char *attribute)
 {
     const char *value = xml_get(element, attribute);
 
-    return value == NULL ? "(unset)" : is_secret(element, attribute) ? MASK : value;
+    return value == NULL                                            ? "(unset)"
+           : secret_attribute(element, attribute, change->declared) ? SECRET_MASK
+                                                                    : value;
 }
 
 static bool is_set(const xmlNode *element)
@@ -80,12 +69,12 @@ static void append_name(GString *text, const xmlNode *element)
 }
 
 /* Takes the text. */
-static void add_part(xmlNode *change, GString *text)
+static void add_part(const struct change *change, GString *text)
 {
-    if (xmlChildElementCount(change) < MAX_PARTS) {
-        event_set_text(xml_add(change, "part"), "text", text->str);
+    if (xmlChildElementCount(change->xml) < MAX_PARTS) {
+        event_set_text(xml_add(change->xml, "part"), "text", text->str);
     } else {
-        xml_set_int(change, "more", event_number(change, "more") + 1);
+        xml_set_int(change->xml, "more", event_number(change->xml, "more") + 1);
     }
     g_string_free(text, TRUE);
 }
@@ -96,7 +85,7 @@ static bool is_noise(const xmlNode *element)
     return xml_is(element, "nvpair") && same_text(xml_get(element, "name"), "last-lrm-refresh");
 }
 
-static void tell_whole(xmlNode *change, const xmlNode *element, const char *verb)
+static void tell_whole(const struct change *change, const xmlNode *element, const char *verb)
 {
     if (is_set(element) || (element->properties == NULL && xml_first(element, NULL) != NULL)) {
         xml_foreach(child, element, NULL) {
@@ -112,14 +101,14 @@ static void tell_whole(xmlNode *change, const xmlNode *element, const char *verb
 
     append_name(text, element);
     if (xml_is(element, "nvpair")) {
-        g_string_append_printf(text, ": %s", shown(element, "value"));
+        g_string_append_printf(text, ": %s", shown(change, element, "value"));
         add_part(change, text);
         return;
     }
     for (const xmlAttr *a = element->properties; a != NULL; a = a->next) {
         if (!same_text((const char *)a->name, "id")) {
             g_string_append_printf(text, "%s%s=%s", separator, a->name,
-                                   shown(element, (const char *)a->name));
+                                   shown(change, element, (const char *)a->name));
             separator = " ";
         }
     }
@@ -129,7 +118,8 @@ static void tell_whole(xmlNode *change, const xmlNode *element, const char *verb
     }
 }
 
-static void compare_attribute(xmlNode *change, const xmlNode *old, const xmlNode *new, const char *name)
+static void compare_attribute(const struct change *change, const xmlNode *old, const xmlNode *new,
+                              const char *name)
 {
     if (same_text(xml_get(old, name), xml_get(new, name)) || is_noise(new)) {
         return;
@@ -140,10 +130,10 @@ static void compare_attribute(xmlNode *change, const xmlNode *old, const xmlNode
         g_string_append_printf(text, "%s of ", name);
     }
     append_name(text, new);
-    if (is_secret(old, name) || is_secret(new, name)) {
-        g_string_append(text, ": " MASK);
+    if (secret_attribute(old, name, change->declared) || secret_attribute(new, name, change->declared)) {
+        g_string_append(text, ": " SECRET_MASK);
     } else {
-        g_string_append_printf(text, " from %s to %s", shown(old, name), shown(new, name));
+        g_string_append_printf(text, " from %s to %s", shown(change, old, name), shown(change, new, name));
     }
     add_part(change, text);
 }
@@ -153,9 +143,9 @@ static char *key_of(const xmlNode *element)
     return g_strconcat(xml_name(element), " ", xml_id(element), NULL);
 }
 
-static void compare(xmlNode *change, const xmlNode *old, const xmlNode *new);
+static void compare(const struct change *change, const xmlNode *old, const xmlNode *new);
 
-static void compare_children(xmlNode *change, const xmlNode *old, const xmlNode *new)
+static void compare_children(const struct change *change, const xmlNode *old, const xmlNode *new)
 {
     g_autoptr(GHashTable) places = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     g_autoptr(GPtrArray) unmatched = g_ptr_array_new();
@@ -191,7 +181,7 @@ static void compare_children(xmlNode *change, const xmlNode *old, const xmlNode 
     }
 }
 
-static void compare(xmlNode *change, const xmlNode *old, const xmlNode *new)
+static void compare(const struct change *change, const xmlNode *old, const xmlNode *new)
 {
     for (const xmlAttr *a = new->properties; a != NULL; a = a->next) {
         compare_attribute(change, old, new, (const char *)a->name);
@@ -206,11 +196,11 @@ static void compare(xmlNode *change, const xmlNode *old, const xmlNode *new)
     }
 }
 
-xmlNode *change_event(const xmlNode *before, const xmlNode *cib, long long now)
+xmlNode *change_event(const xmlNode *before, const xmlNode *cib, GHashTable *declared, long long now)
 {
     XML_AUTO xmlNode *change = xml_new("change");
 
-    compare(change, before, xml_first(cib, "configuration"));
+    compare(&(struct change){change, declared}, before, xml_first(cib, "configuration"));
     if (xml_first(change, "part") == NULL) {
         return NULL;
     }

@@ -34,8 +34,8 @@ void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history,
 /* ---- changes.c ---- */
 
 /* <change> with a <part> for each difference from the configuration `before` to that of the CIB, without
- * secrets; NULL: there is none worth a record. */
-xmlNode *change_event(const xmlNode *before, const xmlNode *cib, long long now);
+ * secrets (declared: see secrets.h); NULL: there is none worth a record. */
+xmlNode *change_event(const xmlNode *before, const xmlNode *cib, GHashTable *declared, long long now);
 /* The ids of a configuration's primitives and bundles, which it keeps; and whether a resource of the status
  * belongs to one of them. */
 GHashTable *configured_resources(const xmlNode *configuration);

@@ -8,6 +8,7 @@
 #include "cib/document/patch.h"
 #include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/secrets.h"
 #include "pacemaker/common/transition_key.h"
 #include "pengine/pengine.h"
 #include "pacemaker/common/config/history_entry.h"
@@ -41,6 +42,7 @@ struct observer {
     GHashTable *nodes;               /* by name */
     GHashTable *instances[PROMOTED]; /* by resource: how many are started at least, and how many promoted */
     GHashTable *fencings;            /* signatures of the finished ones in the fencer's history */
+    GHashTable *declared;            /* names of private parameters; they outlast a history that is erased */
     xmlNode *configuration;
     long long epoch;
     int quorum; /* -1: unknown */
@@ -84,6 +86,7 @@ observer_t *observer_new(event_fn emit, void *arg)
     o->instances[0] = by_name(NULL);
     o->instances[1] = by_name(NULL);
     o->fencings = by_name(NULL);
+    o->declared = secret_declared_new();
     return o;
 }
 
@@ -94,6 +97,7 @@ void observer_free(observer_t *o)
         g_hash_table_unref(o->instances[0]);
         g_hash_table_unref(o->instances[1]);
         g_hash_table_unref(o->fencings);
+        g_hash_table_unref(o->declared);
         xml_free(o->configuration);
         g_free(o);
     }
@@ -301,6 +305,7 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
     }
     GString *results = g_string_new(NULL);
 
+    secret_declared_add(o->declared, history);
     xml_foreach(op, history, "lrm_rsc_op") {
         long long status = entry_shown_status(op);
         struct result found = {node, r.resource, r.place, op, .at = event_number(op, "last-rc-change")};
@@ -523,7 +528,8 @@ static void see_configuration(observer_t *o, const xmlNode *cib)
     if (configuration == NULL) {
         return;
     }
-    xmlNode *change = o->configuration != NULL ? change_event(o->configuration, cib, o->now) : NULL;
+    xmlNode *change =
+        o->configuration != NULL ? change_event(o->configuration, cib, o->declared, o->now) : NULL;
 
     if (change != NULL) {
         xml_set(change, "several", epoch != o->epoch + 1 ? "true" : NULL);

@@ -3,7 +3,7 @@
  * Library tools/libmetrics.la.
  *
  *     metrics_t *m = metrics_new();
- *     metrics_cluster(m, cib);
+ *     metrics_cluster(m, cib, true);
  *     metrics_write(m, file);
  *     metrics_free(m);
  *
@@ -31,7 +31,7 @@ int metrics_write(const metrics_t *m, FILE *to);
 void metrics_build(metrics_t *m);
 /* What the CIB tells: nodes, resources, constraints, fail counts, operations. cib is not changed; NULL: it
  * could not be had, and the metrics say so. */
-void metrics_cluster(metrics_t *m, xmlNode *cib);
+void metrics_cluster(metrics_t *m, xmlNode *cib, bool live);
 /* The fencer's history (stonith_history_t, see stonith_history()). */
 void metrics_fencing(metrics_t *m, const GPtrArray *history);
 /* What this node's corosync tells: votes, links, how the ring does. */

@@ -169,7 +169,7 @@ static void collect_resource(metrics_t *m, const pe_rsc *r, struct place in)
 
 /* ---- collectors ---- */
 
-void metrics_cluster(metrics_t *m, xmlNode *cib)
+void metrics_cluster(metrics_t *m, xmlNode *cib, bool live)
 {
     gint64 started = g_get_monotonic_time();
     time_t now = time(NULL);
@@ -193,7 +193,7 @@ void metrics_cluster(metrics_t *m, xmlNode *cib)
         }
         metrics_history(m, s);
         pe_free(s);
-        metrics_diagnosis(m, &input);
+        metrics_diagnosis(m, &input, live);
     }
     metrics_collected(m, "pacemaker", started, cib != NULL);
 }

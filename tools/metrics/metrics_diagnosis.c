@@ -3,6 +3,7 @@
 
 #include "pengine/diagnosis/diagnosis.h"
 #include "tools/metrics/metrics_internal.h"
+#include "tools/live/live_facts.h"
 
 static void collect_finding(metrics_t *m, const struct diagnosis_finding *f, bool promotable)
 {
@@ -32,9 +33,10 @@ static bool is_promotable(const pe_rsc *r)
     return clone != NULL && clone->promotable;
 }
 
-void metrics_diagnosis(metrics_t *m, const struct pe_input *input)
+void metrics_diagnosis(metrics_t *m, const struct pe_input *input, bool live)
 {
     diagnosis_t *d = diagnosis_new(input);
+    g_autoptr(live_facts_t) facts = live ? live_facts_for(d, input->cib) : NULL;
     GPtrArray *all = diagnosis_all(d);
 
     for (guint i = 0; i < all->len; i++) {

@@ -21,6 +21,6 @@ static inline double metric_score(double value)
 /* What the status section tells of operations: failures, durations, and whether a node can save the CIB. */
 void metrics_history(metrics_t *m, pe_sched *s);
 /* The state of each top-level resource, and the root causes where something is amiss. */
-void metrics_diagnosis(metrics_t *m, const struct pe_input *input);
+void metrics_diagnosis(metrics_t *m, const struct pe_input *input, bool live);
 
 #endif

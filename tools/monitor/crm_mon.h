@@ -67,7 +67,7 @@ const char *mon_sections_help(void);
 /* Print everything the view has. */
 void mon_print(output_t *out, const struct mon_view *view, const struct mon_data *data);
 /* The section "diagnosis": the findings of the nodes and resources that the view is limited to. */
-void mon_print_diagnosis(const struct status_view *v, const struct pe_input *input);
+void mon_print_diagnosis(const struct status_view *v, const struct pe_input *input, bool live);
 /* The one line of --simple-status. */
 void mon_print_simple(output_t *out, const struct mon_data *data);
 

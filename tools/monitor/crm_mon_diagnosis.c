@@ -4,6 +4,7 @@
 
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
+#include "tools/live/live_facts.h"
 
 static void add_named(GPtrArray *findings, diagnosis_t *d, const char *const *names,
                       const struct diagnosis_finding *(*find)(diagnosis_t *d, const char *name))
@@ -101,9 +102,12 @@ static void print_list(output_t *out, const GPtrArray *findings)
     out_list_end(out);
 }
 
-void mon_print_diagnosis(const struct status_view *v, const struct pe_input *input)
+void mon_print_diagnosis(const struct status_view *v, const struct pe_input *input, bool live)
 {
     diagnosis_t *d = diagnosis_new(input);
+    g_autoptr(live_facts_t) facts = live ? live_facts_for(d, input->cib) : NULL;
+
+    diagnosis_foresee(d);
     g_autoptr(GPtrArray) findings = chosen(v, d);
 
     if (v->out->kind == OUTPUT_XML) {

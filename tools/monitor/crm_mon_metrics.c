@@ -68,7 +68,7 @@ crm_exit_t mon_write_metrics(const struct mon_data *data, const char *path)
     int rc;
 
     metrics_build(m);
-    metrics_cluster(m, data->cib);
+    metrics_cluster(m, data->cib, data->live);
     if (data->fencing_rc == 0) {
         metrics_fencing(m, data->fencing);
     }

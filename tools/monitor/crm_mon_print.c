@@ -341,7 +341,7 @@ void mon_print(output_t *out, const struct mon_view *view, const struct mon_data
     print_sections(&p);
     if ((view->sections & MON_DIAGNOSIS) != 0) {
         section(&p);
-        mon_print_diagnosis(&p.v, &input);
+        mon_print_diagnosis(&p.v, &input, data->live);
     }
     g_free(nodes);
     g_free(resources);

@@ -3,7 +3,7 @@ crm_mon_SOURCES = tools/monitor/crm_mon.c tools/monitor/crm_mon.h \
 	tools/monitor/crm_mon_agent.c tools/monitor/crm_mon_agent.h tools/monitor/crm_mon_diagnosis.c tools/monitor/crm_mon_metrics.c \
 	tools/monitor/crm_mon_print.c tools/monitor/crm_mon_screen.c tools/monitor/launcher.c tools/monitor/launcher.h
 crm_mon_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS) $(NCURSES_CFLAGS)
-crm_mon_LDADD = tools/libmetrics.la $(DIAGNOSIS_LIBS) tools/libcontrollerclient.la cib/libcibclient.la $(NCURSES_LIBS)
+crm_mon_LDADD = tools/libmetrics.la $(LIVE_DIAGNOSIS_LIBS) tools/libcontrollerclient.la cib/libcibclient.la $(NCURSES_LIBS)
 
 if HAVE_CMOCKA
 check_PROGRAMS += tests/unit/tools/test_mon_agent

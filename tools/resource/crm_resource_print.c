@@ -10,6 +10,7 @@
 #include "pengine/inspect.h"
 #include "tools/status/status.h"
 #include "pacemaker/common/config/history_entry.h"
+#include "tools/live/live_facts.h"
 
 static struct status_view view_of(struct res *r, unsigned show)
 {
@@ -585,7 +586,9 @@ static void why_all(struct res *r, diagnosis_t *d)
 crm_exit_t res_cmd_why(struct res *r)
 {
     diagnosis_t *d = diagnosis_new(&(struct pe_input){.cib = r->doc, .now = r->s->now});
+    g_autoptr(live_facts_t) facts = r->o.xml_file == NULL ? live_facts_for(d, r->doc) : NULL;
 
+    diagnosis_foresee(d);
     if (r->rsc == NULL) {
         why_all(r, d);
     } else if (r->out->kind != OUTPUT_XML) {

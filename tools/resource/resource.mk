@@ -5,6 +5,6 @@ crm_resource_SOURCES = tools/resource/crm_resource.c tools/resource/crm_resource
 	tools/resource/crm_resource_digests.c tools/resource/crm_resource_runtime.c \
 	tools/resource/controller_rsc.c tools/resource/controller_rsc.h
 crm_resource_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS)
-crm_resource_LDADD = $(DIAGNOSIS_LIBS) pacemaker/common/liboptionlist.la stonithd/libfencedoptions.la \
+crm_resource_LDADD = $(LIVE_DIAGNOSIS_LIBS) pacemaker/common/liboptionlist.la stonithd/libfencedoptions.la \
 	tools/libstatus.la tools/libcontrollerclient.la lrmd/liblrmdclient.la pacemaker/services/libservices.la cib/libcibclient.la \
 	pacemaker/attrd/libattrdclient.la

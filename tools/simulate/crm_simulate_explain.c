@@ -268,6 +268,7 @@ void sim_explain_print(struct sim_print *p, pe_sched *s)
     p->out->simple_lists = false;       /* sentences are no names for elements */
     out_list_begin(p->out, NULL, NULL, "Explanation of %s", p->explain);
     p->diagnosis = diagnosis_of_decision(s);
+    diagnosis_foresee(p->diagnosis);
     print_finding(p);
     find_and_print(p, s, &s->resources, &found);
     if (!found && configured(xml_first(xml_first(s->cib, "configuration"), "resources"), p->explain)) {

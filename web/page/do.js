@@ -6,7 +6,7 @@ export const mayAct = () => cluster.mayChange && !stale();
 
 /** The commands that the diagnosis offers. */
 export function remedies(list) {
-    return list.length > 0 && h("ul.remedies", list.map(remedy => h("li", h("span.soft", (remedy.when ?? "To change that") + ": "), h("code", remedy.command))));
+    return list.length > 0 && h("ul.remedies", list.map(remedy => h("li", h("span.soft", (remedy.when ?? "To change that") + (remedy.effect ? ` (this ${remedy.effect}): ` : ": ")), h("code", remedy.command))));
 }
 
 const explanations = {

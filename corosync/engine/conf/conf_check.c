@@ -218,7 +218,7 @@ static void check_quorum(const struct icmap *map, const struct net_conf *net, st
                   "'provider: " PROVIDER "' to the section quorum.");
     }
     if (provider != NULL && strcmp(provider, PROVIDER) != 0) {
-        conf_note(notes, LOG_WARNING,
+        conf_note(notes, LOG_ERR,
                   "The daemon cannot start with the quorum.provider '%s'. Write 'provider: " PROVIDER "'.",
                   provider);
     }

@@ -5,6 +5,7 @@
 #ifndef COROSYNC_ENGINE_CONF_NOTES_H
 #define COROSYNC_ENGINE_CONF_NOTES_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #define CONF_NOTES_MAX 32
@@ -20,6 +21,7 @@ struct conf_notes {
     struct conf_note items[CONF_NOTES_MAX];
     size_t count;
     size_t dropped;
+    bool fatal; /* one has LOG_ERR: the daemon cannot start */
 };
 
 /* Notices take at most half of the room, so that they cannot hide the warnings. */

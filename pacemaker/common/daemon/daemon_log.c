@@ -17,11 +17,14 @@
 #include "identity/identity.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/printable.h"
 
 #define LOG_DEFAULT_FILE LOCALSTATEDIR "/log/pacemaker/pacemaker.log"
 #define STATE_DIR LOCALSTATEDIR "/lib/pacemaker"
 #define FILE_LINE_MAX 800           /* bytes */
 #define SYSLOG_LINE_MAX 256         /* bytes */
+#define PIECE_MAX 200               /* bytes of a message that fit into either, after the prefix */
+#define PIECES_MAX 200              /* lines of the log for one message */
 #define LINKS_MAX 8                 /* followed from the log file's name to the file */
 #define BLACKBOX_SIZE (5 * 1024 * 1024)
 #define TAGGED "%-s"                /* format of tagged messages, by which the targets know them */
@@ -139,6 +142,38 @@ static bool log_tagged(const struct log_site *site, const char *file, va_list ar
     return tag != 0;
 }
 
+static void log_pieces(const struct log_site *site, const char *file, const char *text)
+{
+    g_autofree char *shown = printable(text, "\t\n");
+    const char *rest = shown + strspn(shown, "\n");
+
+    for (unsigned i = 0; *rest != '\0' && i < PIECES_MAX; i++) {
+        size_t length = strcspn(rest, "\n");
+        g_autofree char *line = g_strndup(rest, length);
+
+        length = g_str_is_ascii(line) ? length : printable_cut(line, PIECE_MAX);
+        line[length] = '\0';
+        qb_log_from_external_source(site->function, file, "%s", (uint8_t)site->level, site->line, 0, line);
+        rest += length + strspn(rest + length, "\n");
+    }
+}
+
+/* Agents, peers and users put their text into messages. One that libqb would write with a line end, a
+ * control character, or cut within a character, is written as lines of plain text, each with the prefix. */
+static bool log_foreign(const struct log_site *site, const char *file, va_list args)
+{
+    va_list copy;
+
+    va_copy(copy, args);
+    g_autofree char *text = g_strdup_vprintf(site->format, copy);
+    va_end(copy);
+    if (text == NULL || (is_printable(text, "\t") && (g_str_is_ascii(text) || strlen(text) <= PIECE_MAX))) {
+        return false;
+    }
+    log_pieces(site, file, text);
+    return true;
+}
+
 static void sink(const struct log_site *site, va_list args)
 {
     int most = level > syslog_level ? level : syslog_level;
@@ -149,7 +184,7 @@ static void sink(const struct log_site *site, va_list args)
     const char *file = strrchr(site->file, '/');
 
     file = file != NULL ? file + 1 : site->file;
-    if (!log_tagged(site, file, args)) {
+    if (!log_foreign(site, file, args) && !log_tagged(site, file, args)) {
         qb_log_from_external_source_va(site->function, file, qb_format(site), (uint8_t)site->level,
                                        site->line, 0, args);
     }

@@ -6,6 +6,7 @@
 #include <string.h>
 #include "pacemaker/common/output/output.h"
 #include "pacemaker/common/output/output_private.h"
+#include "pacemaker/common/printable.h"
 #include "pacemaker/common/xml/xml.h"
 
 /* Element names of lists whose heading is not the name itself. */
@@ -116,7 +117,9 @@ static void item_text(output_t *out, const char *name, const char *text)
     if (out->fancy && name != NULL) {       /* plain lists leave names out */
         fprintf(out->dest, "%s: ", name);
     }
-    fprintf(out->dest, "%s\n", text);
+    g_autofree char *shown = printable(text, "\t\n");
+
+    fprintf(out->dest, "%s\n", shown);
 }
 
 void out_list_item(output_t *out, const char *name, const char *fmt, ...)

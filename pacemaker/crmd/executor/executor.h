@@ -14,6 +14,8 @@ void lrm_clear(struct crmd *c);
 
 /* ---- the local executor ---- */
 void lrm_connected(struct crmd *c);
+/* The parameters that the agents known here declare as private, as secret_name() takes them; the caller's. */
+GHashTable *metadata_private_names(struct crmd *c);
 bool lrm_verify_stopped(struct crmd *c);
 void lrm_disconnected(struct crmd *c);
 bool lrm_has_begun(const struct crmd *c); /* something that may run now */

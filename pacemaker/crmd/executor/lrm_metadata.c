@@ -1,6 +1,7 @@
 /* What agents say about their parameters, and the digests built from it (controller.md §5.8). */
 #include "pacemaker/crmd/executor/executor_private.h"
 #include "pacemaker/common/config/op_digest.h"
+#include "pacemaker/common/secrets.h"
 
 #define MAX_PARAMETERS 10000u
 
@@ -105,6 +106,26 @@ struct agent_metadata *metadata_parse(const char *text, const char *class)
 static char *metadata_key(const struct lrmd_rsc_info *info)
 {
     return g_strdup_printf("%s:%s:%s", info->class, text_or(info->provider, ""), info->type);
+}
+
+GHashTable *metadata_private_names(struct crmd *c)
+{
+    GHashTable *names = secret_declared_new();
+    GHashTableIter iter;
+    gpointer value;
+
+    for (g_hash_table_iter_init(&iter, c->lrm->metadata); g_hash_table_iter_next(&iter, NULL, &value);) {
+        const struct agent_metadata *metadata = value;
+
+        for (guint i = 0; metadata != NULL && i < metadata->parameters->len; i++) {
+            const struct agent_parameter *parameter = g_ptr_array_index(metadata->parameters, i);
+
+            if (parameter->private) {
+                g_hash_table_add(names, g_strdup(parameter->name));
+            }
+        }
+    }
+    return names;
 }
 
 const struct agent_metadata *metadata_find(struct crmd *c, const struct lrmd_rsc_info *info)

@@ -1,6 +1,7 @@
 /* Results of operations: recording, acknowledging, bookkeeping (controller.md §5.2, §5.5, §5.12). */
 #include "pacemaker/crmd/executor/executor_private.h"
 #include "pacemaker/common/transition_key.h"
+#include "pacemaker/common/secrets.h"
 
 #define CLOCKS_AGREE_S 30 /* clocks that differ by less count as equal */
 
@@ -269,6 +270,18 @@ static bool is_moving_away(const struct exec_node *node, const char *rsc_id)
     return false;
 }
 
+/* The executor goes by the names of parameters alone, and one of upstream hides nothing. */
+static char *without_secrets(struct crmd *c, const lrmd_event_t *event, const char *text)
+{
+    if (text == NULL || text[0] == '\0') {
+        return g_strdup(text);
+    }
+    g_autoptr(GHashTable) declared = metadata_private_names(c);
+    g_autoptr(GPtrArray) secrets = secret_values(event->params, NULL, declared);
+
+    return secret_hide(text, secrets);
+}
+
 void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_t *given,
                        struct pending_op *pending)
 {
@@ -279,6 +292,11 @@ void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_
     bool over = event.interval_ms == 0 || event.status == EXEC_CANCELLED;
     int update;
 
+    g_autofree char *output = without_secrets(c, &event, event.output);
+    g_autofree char *reason = without_secrets(c, &event, event.exit_reason);
+
+    event.output = output;
+    event.exit_reason = reason;
     event.node = node->name;
     normalise(c, &event);
     if (pending == NULL) {

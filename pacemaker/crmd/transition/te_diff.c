@@ -1,5 +1,6 @@
 /* Changes of the CIB as the transition engine sees them (controller.md §4.7 "CIB diff handling"). */
 #include "pacemaker/crmd/transition/transition_private.h"
+#include "pacemaker/common/secrets.h"
 
 /* Whether to look at the remaining changes of the patch. */
 enum scan { SCAN_ON, SCAN_STOP };
@@ -57,9 +58,11 @@ static void abort_by_change(struct crmd *c, const char *op, const xmlNode *eleme
         return;
     }
     if (xml_is(element, "nvpair")) {
-        detail =
-            g_strdup_printf(" by %s doing %s %s=%s", text_or(xml_id(element), "nvpair"), op,
-                            text_or(xml_get(element, "name"), "?"), text_or(xml_get(element, "value"), ""));
+        g_autoptr(GHashTable) declared = metadata_private_names(c);
+        const char *value = secret_attribute(element, "value", declared) ? SECRET_MASK : xml_get(element, "value");
+
+        detail = g_strdup_printf(" by %s doing %s %s=%s", text_or(xml_id(element), "nvpair"), op,
+                                 text_or(xml_get(element, "name"), "?"), text_or(value, ""));
     } else if (xml_id(element)) {
         detail = g_strdup_printf(" by %s.%s '%s'", xml_name(element), xml_id(element), op);
     } else {

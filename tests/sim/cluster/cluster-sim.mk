@@ -38,6 +38,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/memory.c tests/sim/cluster/memory.h \
 	tests/sim/cluster/power.c \
 	tests/sim/cluster/rehearsals.c \
+	tests/sim/cluster/answers.c \
 	tests/sim/cluster/remote.c \
 	tests/sim/cluster/repeats.c \
 	tests/sim/cluster/sbd.c \

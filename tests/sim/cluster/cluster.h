@@ -414,6 +414,10 @@ int fenced_device_remove(struct host *h, const char *id);
 bool fenced_device_active(struct host *h, const char *id);
 
 void schedulerd_request(struct daemon *d, xmlNode *msg);
+/* answers.c: fails the run if the diagnosis of a cluster that has come to a stand is not the truth. */
+void answers_check(struct world *c, bool at_rest);
+/* The daemons have nothing to do, whatever the services are like. */
+bool invariants_standing(struct world *c);
 const char *schedulerd_at_rest(struct world *c); /* NULL, or an operation that a new decision would run */
 
 /* ---- agents.c ---- */

@@ -429,6 +429,13 @@ static const char *rest_of_monitors(struct world *c)
     return NULL;
 }
 
+bool invariants_standing(struct world *c)
+{
+    return c->sim->now - c->last_scheduler_run >= QUIET_US && rest_of_daemons(c) == NULL &&
+           rest_of_controllers(c) == NULL && rest_of_remote(c) == NULL && rest_of_histories(c) == NULL &&
+           rest_of_cibs(c) == NULL;
+}
+
 const char *invariants_rest(struct world *c, bool *moving)
 {
     const char *(*const rests[])(struct world *) = {    /* what takes long to find out comes last */

@@ -304,6 +304,9 @@ static bool wait_for_rest(struct world *c, unsigned limit_s, const char *when)
         cluster_advance(c, POLL_US);
         wrong = c->sim->failed ? NULL : invariants_rest(c, &moving);
         if (wrong == NULL) {
+            if (!c->sim->failed) {
+                answers_check(c, true);
+            }
             return !c->sim->failed;
         }
         if (!moving) {
@@ -376,6 +379,9 @@ bool cluster_calm(struct world *c)
         faults_end(c);
     } while (!c->sim->failed && !all_joined(c) && c->sim->now < end);
     cluster_advance(c, 60 * SIM_SECOND);
+    if (!c->sim->failed && invariants_standing(c)) { /* with the failures and orders that are left */
+        answers_check(c, false);
+    }
     tidy(c);
     for (unsigned i = 0; i < 12 && !c->sim->failed; i++) {
         cluster_advance(c, POLL_US);

@@ -36,6 +36,11 @@ static char **agents(void *host, const pe_rsc *r)
     return (char **)g_ptr_array_free(names, FALSE);
 }
 
+static bool reads(void *host, const pe_rsc *r, const char *parameter)
+{
+    return g_strcmp0(xml_get(xml_find(host, NULL, "name", r->type), "reads"), parameter) == 0;
+}
+
 static bool unit(void *host, const char *name, struct advice_unit *unit)
 {
     const xmlNode *xml = xml_find(host, "unit", "name", name);
@@ -63,7 +68,7 @@ int main(int argc, char **argv)
     struct advice_input input = {
         .cib = cib,
         .model = s,
-        .host = {xml_get(host, "node"), metadata, installed, agents, unit, quorum_decides, host},
+        .host = {xml_get(host, "node"), metadata, installed, agents, reads, unit, quorum_decides, host},
     };
     g_autoptr(GPtrArray) all = advice_for(&input);
 

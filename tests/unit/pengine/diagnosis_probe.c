@@ -1,12 +1,17 @@
-/* diagnosis_probe CIB: the findings of every node and of every resource at any level, as XML. The attribute
- * "ends-as" says whether a resource is active after the simulated transition. */
+/* diagnosis_probe CIB [LIVE]: the findings of every node and of every resource at any level, as XML. The
+ * attribute "ends-as" says whether a resource is active after the simulated transition. LIVE is an element that
+ * stands in for the daemons; with the attribute "foresee" the remedies have their effects.
+ * diagnosis_probe --codes: the table of codes. */
 #include "config.h"
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "pacemaker/common/xml/xml.h"
+#include "pengine/diagnosis/codes.h"
 #include "pengine/diagnosis/diagnosis.h"
+#include "pengine/diagnosis/fence_paths.h"
 #include "pengine/simulate.h"
 
 /* Anonymous instances are numbered again after the transition, so only their clones can be compared. */
@@ -28,11 +33,90 @@ static void add_findings(diagnosis_t *d, const pe_sched *after, const struct pe_
     }
 }
 
+static bool dc_is_idle(void *live)
+{
+    return xml_get_true(live, "idle");
+}
+
+static unsigned failed_fencings(void *live, const char *node, const char **words)
+{
+    (void)node;
+    *words = xml_get(live, "words");
+    return (unsigned)xml_get_unsigned(live, "failed-fencings");
+}
+
+static const struct diagnosis_quorum *quorum(void *live)
+{
+    static struct diagnosis_peer peer;
+    static struct diagnosis_quorum told;
+
+    peer = (struct diagnosis_peer){"b", "link 0 (192.0.2.2)", xml_get_unsigned(live, "peer-version")};
+    told = (struct diagnosis_quorum){1,
+                                     (unsigned)xml_get_unsigned(live, "needed"),
+                                     2,
+                                     xml_get_true(live, "two-node"),
+                                     xml_get_true(live, "waits"),
+                                     xml_get_true(live, "device"),
+                                     xml_get_true(live, "rejects"),
+                                     1,
+                                     (char *)xml_get(live, "loopback"),
+                                     &peer,
+                                     1};
+    return told.needed > 0 ? &told : NULL;
+}
+
+static void add_word(xmlNode *report, const char *name, const char *word)
+{
+    xml_setf(report, name, "%s %s", xml_get(report, name) != NULL ? xml_get(report, name) : "", word);
+}
+
+/* What a remedy must not make worse: "interrupted", "fenceable" and "ends-twice" are lists of names. */
+static void note_event(void *report, const struct pe_event *event)
+{
+    g_autofree char *key = event->kind == PE_EVENT_RESOURCE
+                               ? g_strdup_printf("%s_%s_0", event->rsc, event->task)
+                               : g_strdup(event->task); /* a stop that fencing implies */
+
+    if (g_str_has_suffix(key, "_stop_0") || g_str_has_suffix(key, "_demote_0")) {
+        *strrchr(key, '_') = '\0';
+        *strrchr(key, '_') = '\0';
+        add_word(report, "interrupted", g_strdelimit(key, ":", '\0'));
+    }
+}
+
+static void note_fenceable(xmlNode *report, const pe_sched *s)
+{
+    fence_paths_t *paths = fence_paths_as_configured(s);
+
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (s->stonith_enabled && fence_possible(paths, s->nodes.v[i]->name, &s->nodes.v[i]->name, 1)) {
+            add_word(report, "fenceable", s->nodes.v[i]->name);
+        }
+    }
+    fence_paths_free(paths);
+}
+
+static void note_twice(xmlNode *report, const char *name, const struct pe_rsc_vec *list)
+{
+    for (uint32_t i = 0; i < list->n; i++) {
+        if (list->v[i]->variant == PE_PRIMITIVE && !list->v[i]->orphan && list->v[i]->clone_number < 0 &&
+            list->v[i]->sound_on.n > 1) {
+            add_word(report, name, list->v[i]->id);
+        }
+        note_twice(report, name, &list->v[i]->children);
+    }
+}
+
 int main(int argc, char **argv)
 {
     g_autofree char *text = NULL;
 
-    if (argc != 2 || !g_file_get_contents(argv[1], &text, NULL, NULL)) {
+    if (argc == 2 && strcmp(argv[1], "--codes") == 0) {
+#define PRINT(name, code, subject) puts(code " " subject);
+        CAUSE_CODES(PRINT)
+        return 0;
+    }
+    if (argc < 2 || !g_file_get_contents(argv[1], &text, NULL, NULL)) {
         return 64;
     }
     XML_AUTO xmlNode *cib = xml_parse_input(text, NULL), *copy = xml_copy(cib),
@@ -40,12 +124,25 @@ int main(int argc, char **argv)
     struct pe_input input = {.cib = cib, .now = {.epoch = MAX(pe_cib_time(cib), 0)}, .sanitized = true};
     diagnosis_t *d = diagnosis_new(&input);
     pe_sched *s = diagnosis_model(d), *after;
+    XML_AUTO xmlNode *live = xml_parse(argc > 2 ? argv[2] : "<live/>", NULL);
 
+    diagnosis_consult(d, &(struct diagnosis_live){dc_is_idle, failed_fencings, quorum, live});
+    if (xml_get_true(live, "foresee")) {
+        diagnosis_foresee(d);
+    }
+    note_fenceable(report, s);
+    note_twice(report, "twice", &s->resources);
     xml_set_bool(report, "complete",
-                 pe_simulate(&(struct pe_simulation){
-                     .cib = copy, .model = s, .graph = s->graph, .now = input.now.epoch}));
+                 pe_simulate(&(struct pe_simulation){.cib = copy,
+                                                     .model = s,
+                                                     .graph = s->graph,
+                                                     .now = input.now.epoch,
+                                                     .delete_histories = true,
+                                                     .event = note_event,
+                                                     .arg = report}));
     input.cib = copy;
     after = pe_unpack(&input);
+    note_twice(report, "ends-twice", &after->resources);
     add_findings(d, after, &s->resources, report);
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         diagnosis_add_finding(report, diagnosis_of_node(d, s->nodes.v[i]->name));

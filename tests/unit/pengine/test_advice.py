@@ -117,7 +117,7 @@ def after(text, command):
             return changed.read()
 
 
-def mistake(key, text, says, host=None, fill=None, remedy=None):
+def mistake(key, text, says, host=None, remedy=None):
     """It is the only advice. Its command cures it, unless remedy gives the command to expect."""
     found = advice(text, host)
     seen.add(key.split(":")[0])
@@ -126,8 +126,7 @@ def mistake(key, text, says, host=None, fill=None, remedy=None):
     if found and remedy is not None:
         check("... and what to type", found[0]["remedy"], remedy)
     elif found:
-        command = found[0]["remedy"] if fill is None else re.sub("VALUE|NUMBER", fill, found[0]["remedy"])
-        cured = after(text, command)
+        cured = after(text, found[0]["remedy"])
         check("... and its command cures it", (keys(advice(cured, host)), verify(cured).returncode), ([], 0))
 
 
@@ -153,8 +152,8 @@ def names_and_values():
             "The parameter resource-stickiness of web", HOST)
     mistake("removed-option:default-resource-stickiness",
             cluster(WEB, options={"default-resource-stickiness": "100"}),
-            "resource-stickiness in rsc_defaults", remedy="$EDITOR FILE")
-    mistake("bad-value:web", with_meta("resource-stickiness", "high"), "it counts as 0", fill="100")
+            "resource-stickiness in rsc_defaults", remedy="")
+    mistake("bad-value:web", with_meta("resource-stickiness", "high"), "it counts as 0", remedy="")
     mistake("bad-value:web", with_meta("allow-migrate", "flase"), "it counts as false")
     mistake("bad-value:web", with_meta("target-role", "stoped"), "it takes Stopped,")
     mistake("bad-value:web", with_meta("failure-timeout", "1day"), "it is ignored",
@@ -177,7 +176,11 @@ def agents_and_operations():
 
     mistake("unknown-parameter:vip", address("IPaddr2", ip="a", cidr_netmsk=24),
             "Is cidr_netmask meant", HOST)
-    mistake("missing-parameter:vip", address("IPaddr2"), "lacks the parameter ip", HOST, fill="192.0.2.1")
+    mistake("unknown-parameter:vip", address("IPaddr2", ip="a", netmask=24), "Delete it if", HOST, remedy="")
+    sound("a parameter that the agent reads without describing it", address("IPaddr2", ip="a", netmask=24),
+          HOST.replace("name='IPaddr2'", "name='IPaddr2' reads='netmask'"))
+    sound("an agent that must have no monitor", cluster(primitive("sap", "ocf:suse:SAPStartSrv", ops="")), None)
+    mistake("missing-parameter:vip", address("IPaddr2"), "lacks the parameter ip", HOST, remedy="")
     mistake("agent-missing:vip", address("IPAddr2", ip="a"), "on alpha, where ocf:heartbeat:IPAddr2", HOST)
     absent = {"beta": started("web", 1).replace("start", "monitor").replace("rc-code='0'", "rc-code='5'")}
     mistake("agent-missing:web", cluster(WEB, running=absent), "cannot run on beta",
@@ -206,13 +209,14 @@ def constraints():
     mistake("leftover-ban:cli-ban-web-on-alpha", cluster(WEB, ban("cli-ban-web-on-alpha", "web", "alpha")),
             "cannot fail over to alpha")
     mistake("leftover-ban:drbd-fence-by-handler-r0",
-            cluster(DB, ban("drbd-fence-by-handler-r0", "db-clone", "beta")), "only if DRBD's data")
+            cluster(DB, ban("drbd-fence-by-handler-r0", "db-clone", "beta")), "crm-unfence-peer removes it",
+            remedy="drbdadm status")
     mistake("leftover-move:cli-prefer-web", cluster(WEB, ban("cli-prefer-web", "web", "beta", "INFINITY")),
             "whenever beta returns")
     sound("a ban with a lifetime", after(cluster(WEB), "crm_resource -Q --ban -r web -N beta -u PT1H"))
     mistake("unknown-node:b", cluster(WEB, ban("b", "web", "beta.example.org")), "Is beta meant?")
-    mistake("unknown-node:b", cluster(WEB, ban("b", "web", "node3"), ["node1", "node2"]), "has no effect.",
-            remedy="""cibadmin --modify --xml-text '<rsc_location id="b" node="NODE"/>'""")
+    mistake("unknown-node:b", cluster(WEB, ban("b", "web", "node3"), ["node1", "node2"]), "has no effect. Correct",
+            remedy="")
     ping = clone("c", primitive("net", "ocf:pacemaker:ping", {"name": "gateway"}))
     mistake("unset-attribute:online", cluster(WEB + ping, ONLINE), "Is gateway meant?")
     mistake("colocation-without-order:web-with", cluster(DATA + WEB, beside("web", "data")),
@@ -248,7 +252,15 @@ def fencing():
     mistake("node-without-device:beta", re.sub("<status>.*</status>", "", long_name), "stays UNCLEAN",
             remedy="crm_resource -r power-beta -p pcmk_host_list -v beta")
     mistake("node-without-device:beta", cluster(WEB).replace("value='beta'", "value='zeta'"), "stays UNCLEAN",
-            remedy="crm_resource -r DEVICE -p pcmk_host_list -v beta")
+            remedy="")
+    mistake("node-without-device:gamma", cluster(WEB, nodes=THREE, devices=primitive(
+        "pdu", "stonith:fence_apc", {"pcmk_host_list": "alpha beta"})), "add it to the host list", remedy="")
+    mistake("node-without-device:beta", cluster(WEB, "".join(ban(n, "power-beta", n) for n in TWO).replace(
+        "id='", "id='not-")), "power-beta is meant for it", remedy="")
+    sound("the priority of a promotable resource decides the race",
+          cluster(DB.replace("<meta_attributes id='db-m'>", "<meta_attributes id='db-m'><nvpair id='p' "
+                             "name='priority' value='100'/>"), devices=device("alpha") + device("beta"),
+                  options={"priority-fencing-delay": "30"}))
     mistake("device-only-on-target:beta", cluster(WEB, ban("place", "power-beta", "alpha")),
             "constraint place")
     on = "<action name='on' on_target='1' automatic='1'/>"
@@ -257,7 +269,7 @@ def fencing():
     for hosts in "alpha beta", "alpha beta far":
         text = cluster(far + primitive("keys", "stonith:fence_scsi", {"pcmk_host_list": hosts}))
         if "far" in hosts:
-            mistake("remote-not-unfenced:far", text, "no fencer runs", host, remedy="crm_resource -r keys -q")
+            mistake("remote-not-unfenced:far", text, "no fencer runs", host, remedy="")
         else:
             sound("unfencing of cluster nodes", text, host)
     off = {"stonith-enabled": "false"}
@@ -274,6 +286,8 @@ def fencing():
 
 def leftovers():
     mistake("maintenance:maintenance-mode", cluster(WEB, options={"maintenance-mode": "true"}), "recovered")
+    mistake("bad-value:web", cluster(primitive("web", meta={"target-role": "stoped"}),
+                                     running={"alpha": started("web", 1)}), "The command stops web.")
     mistake("unmanaged:web", with_meta("is-managed", "false"), "does not recover it")
     mistake("standby:beta",
             cluster(WEB, node_inner={"beta": pairs("instance_attributes", "n", {"standby": "on"})}),
@@ -323,7 +337,7 @@ def examples():
 def the_command():
     def said(text, *arguments):
         p = verify(text, *arguments)
-        return p.returncode, re.findall(r"(?m)^advice \[(\S+)\]: .* Type: ", p.stdout), p.stderr
+        return p.returncode, re.findall(r"(?m)^advice \[(\S+)\]: ", p.stdout), p.stderr
 
     bare = primitive("a", ops="") + primitive("b", ops="")
     text = cluster(bare)

@@ -94,7 +94,7 @@ def failures():
         "mailer is down: it must run with reports (colocation mailer-with-reports), which failed to "
         'start on a and b: "No space left on device". c is in standby.',
         "When that is fixed: crm_resource --cleanup -r reports",
-        "To change that: crm_attribute -N c -n standby -l reboot -v off")
+        "To change that (this moves reports): crm_attribute -N c -n standby -l reboot -v off")
     text = cluster(TWO, dummy("reports"), "", {"a": count, "b": count})
     explains("a fail count without its history is a failed start, not a threshold", text, "reports",
              "reports runs nowhere: it failed to start on a and b")
@@ -107,6 +107,7 @@ def failures():
     check("a failed stop is not blamed on the configuration", run(text, "crm_resource", "--why", "-r", "web"),
           "Resource web is running\nweb is blocked: it failed to stop on a (error). "
           "Nothing can fence the node (stonith-enabled is false).\n"
+          "To see the agent's output, on a: journalctl --grep web\n"
           "When it is stopped there for certain: crm_resource --cleanup -r web\n")
 
 
@@ -131,6 +132,18 @@ def constraints():
     why("a ticket", cluster(TWO, dummy("vip"), "<rsc_ticket id='t' rsc='vip' ticket='site'/>"), "vip",
         "vip is down: it needs the ticket site, which is not granted.",
         "Only if no other site holds it: crm_ticket --ticket site --grant --force")
+    text = cluster(TWO, dummy("vip"), "<rsc_ticket id='t' rsc='vip' ticket='site'/>").replace(
+        "</status>", "<tickets><ticket_state id='site' granted='false' owner='%s' expires='4000000000' term='1'/>"
+        "</tickets></status>")
+    why("a ticket that booth has given away", text % 800223313, "vip",
+        "vip is down: it needs the ticket site, which booth has given to another site.", "To see which: booth list")
+    why("and one that it has not", text % -1, "vip",
+        "vip is down: it needs the ticket site, which booth has not granted to this site.",
+        "To change that: booth grant site")
+    why("a score that is taken from an attribute",
+        cluster(TWO, dummy("vip"), "<rsc_location id='well' rsc='vip'><rule id='r' score-attribute='#health-cloud'>"
+                "<expression id='e' attribute='#uname' operation='defined'/></rule></rsc_location>"), "vip",
+        "vip is down: it may not run on a and b, where #health-cloud is not defined (location constraint well).")
     why("an ordering after what is disabled",
         cluster(TWO, meta("fs", "target-role", "Stopped") + dummy("www"),
                 "<rsc_order id='o' first='fs' then='www'/>"),
@@ -156,7 +169,7 @@ def the_cluster():
     why("maintenance", cluster(TWO, dummy("vip"), options={"maintenance-mode": "true"},
                                running={"a": started("vip", 1)}), "vip",
         "vip is running, but is not managed: the cluster option maintenance-mode is on.",
-        "To change that: crm_attribute -n maintenance-mode -v false")
+        "To change that (this moves vip): crm_attribute -n maintenance-mode -v false")
     text = lost(cluster(THREE, dummy("vip"), running={"a": started("vip", 1)}), "a")
     why("a node that is yet to be fenced", text, "vip",
         "vip is down: it was active on a, which has to be fenced. vip can start on c only when that "
@@ -194,6 +207,16 @@ def promotion():
 
 
 def states():
+    probed = failed("web", "monitor", 1).replace("</lrm_resource>", started("web", 1).split(">", 1)[1].replace(
+        "start", "stop").replace("call-id='5'", "call-id='7'"))
+    check("a probe that failed on another node does not make a service down",
+          [state(cluster(TWO, dummy("web"), running=dict(zip(nodes, (started("web", 1), probed)))), "web")
+           for nodes in (TWO, TWO[::-1])], ["running should-run"] * 2)
+    members = "".join(meta(name, "is-managed", "true") for name in ("ip", "www"))
+    why("an invalid transition starts nothing",
+        cluster(TWO, "<group id='site'>%s%s</group>" % (pairs("meta_attributes", "m", {"is-managed": "false"}), members)),
+        "ip", "ip is down: it waits for the start of site, which the cluster never carries out. site has "
+        "is-managed=false.", "To change that: crm_resource -r site --meta -p is-managed -v true")
     clone = "<clone id='pings'>%s</clone>" % dummy("ping")
     running = {"a": started("ping", 1)}
     check("a clone is degraded by a node in standby, not by one that a constraint excludes",

@@ -18,7 +18,9 @@ static char *line_of(const char *errors, const char *name, const char *in_cib, c
 
     g_hash_table_insert(configured, g_strdup(name), g_strdup(in_cib));
     g_hash_table_insert(passed, g_strdup(name), g_strdup(value));
-    return agent_error_line(errors, configured, passed);
+    g_autofree char *shown = agent_errors_shown(errors, configured, passed, NULL);
+
+    return agent_error_line(shown, passed);
 }
 
 static void expect(const char *errors, const char *name, const char *value, const char *wanted)

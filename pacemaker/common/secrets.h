@@ -1,0 +1,30 @@
+/* The one rule for what is a secret, and how it is kept out of logs, records and pages (SECURITY.md). Pure. */
+#ifndef PCMK_SECRETS_H
+#define PCMK_SECRETS_H
+
+#include <glib.h>
+#include <stdbool.h>
+
+#include "pacemaker/common/xml/xml.h"
+
+#define SECRET_MASK "****"
+
+/* The names of parameters that agents declare as private, in a set of strings that it owns. */
+GHashTable *secret_declared_new(void);
+/* Adds those that the histories in this part of a CIB list. */
+void secret_declared_add(GHashTable *declared, const xmlNode *element);
+
+/* Whether the value of a parameter with that name is one. declared may be NULL. */
+bool secret_name(const char *name, GHashTable *declared);
+/* Whether a text has one inside: a URL with a password, or an assignment or option that gives one. */
+bool secret_inside(const char *value);
+/* Whether the value of that attribute of an element of the configuration must not be shown. */
+bool secret_attribute(const xmlNode *element, const char *attribute, GHashTable *declared);
+
+/* The secrets among an agent's parameters, in an array that owns them. configured (may be NULL) has the
+ * parameters as the CIB has them: they differ from those passed in what cibsecret keeps. */
+GPtrArray *secret_values(GHashTable *passed, GHashTable *configured, GHashTable *declared);
+/* What an agent has written, with SECRET_MASK in the place of each. To g_free(). */
+char *secret_hide(const char *text, const GPtrArray *values);
+
+#endif

@@ -1,0 +1,160 @@
+/* The effects of remedies (foresight.h). */
+#include "pengine/diagnosis/parts.h"
+#include "pengine/diagnosis/typed.h"
+
+/* The decisions for one report take about a second at most. One costs resources times nodes. */
+#define DECISIONS_MAX 100u
+#define WORK_MAX 100000u
+
+enum interruption { STOPS, RESTARTS, MOVES, DEMOTES, INTERRUPTIONS };
+
+struct foresight {
+    pe_sched *s;
+    unsigned decisions_left;
+    GHashTable *anyway;  /* "KIND RESOURCE NODE" of the interruptions without a command; made when needed */
+    GHashTable *effects; /* by command */
+};
+
+struct interruptions {
+    GHashTable *seen;                /* as anyway */
+    GPtrArray *names[INTERRUPTIONS]; /* of resources, in the arena of the foresight's model */
+};
+
+foresight_t *foresight_new(pe_sched *s)
+{
+    foresight_t *f = g_new0(foresight_t, 1);
+    uint64_t work = (uint64_t)MAX(s->n_instances, 1) * MAX(s->nodes.n, 1);
+
+    f->s = s;
+    f->decisions_left = (unsigned)MIN(DECISIONS_MAX, WORK_MAX / work);
+    f->effects = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    return f;
+}
+
+void foresight_free(foresight_t *f)
+{
+    if (f != NULL) {
+        g_clear_pointer(&f->anyway, g_hash_table_unref);
+        g_hash_table_unref(f->effects);
+        g_free(f);
+    }
+}
+
+static bool is_done_to(const pe_rsc *r, const pe_node *n, enum pe_task task)
+{
+    for (uint32_t i = 0; i < r->actions.n; i++) {
+        const pe_action *a = r->actions.v[i];
+
+        if (a->task == task && a->node == n && (a->flags & AF_IN_GRAPH) && is_executed(a)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* INTERRUPTIONS: none. */
+static enum interruption interruption_of(const pe_rsc *r, const pe_node *n)
+{
+    if (!is_done_to(r, n, TASK_STOP)) {
+        return is_done_to(r, n, TASK_DEMOTE) ? DEMOTES : INTERRUPTIONS;
+    }
+    return !will_serve(r) ? STOPS : r->assigned == n ? RESTARTS : MOVES;
+}
+
+static void note(foresight_t *f, pe_sched *s, const pe_rsc *r, const pe_node *n, struct interruptions *found)
+{
+    enum interruption kind = r->fencedev ? INTERRUPTIONS : interruption_of(r, n);
+    const char *name = name_of(s, r);
+    g_autofree char *key = g_strdup_printf("%d %s %s", (int)kind, name, n->name);
+
+    if (kind == INTERRUPTIONS || (f->anyway != NULL && g_hash_table_contains(f->anyway, key))) {
+        return;
+    }
+    g_hash_table_add(found->seen, g_steal_pointer(&key));
+    if (!g_ptr_array_find_with_equal_func(found->names[kind], name, g_str_equal, NULL)) {
+        g_ptr_array_add(found->names[kind], pe_strdup(f->s, name));
+    }
+}
+
+static const char *in_words(pe_sched *s, const struct interruptions *found)
+{
+    static const char *const verbs[] = {"stops", "restarts", "moves", "demotes"};
+    g_autoptr(GString) text = g_string_new(NULL);
+
+    for (int kind = 0; kind < INTERRUPTIONS; kind++) {
+        if (found->names[kind]->len > 0) {
+            g_string_append_printf(text, "%s%s %s", text->len > 0 ? "; it " : "", verbs[kind],
+                                   list_text(s, found->names[kind]));
+        }
+    }
+    return text->len > 0 ? pe_strdup(s, text->str) : NULL;
+}
+
+/* The interruptions that the scheduler plans for the CIB, less those that happen anyway. *seen is the caller's. */
+static const char *decide(foresight_t *f, xmlNode *cib, GHashTable **seen)
+{
+    pe_sched *s = pe_schedule(&(struct pe_input){.cib = cib, .now = f->s->now, .sanitized = f->s->sanitized});
+    struct interruptions found = {.seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL)};
+
+    for (int kind = 0; kind < INTERRUPTIONS; kind++) {
+        found.names[kind] = g_ptr_array_new();
+    }
+    mark_stuck_actions(s);
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        for (uint32_t k = 0; k < s->nodes.v[i]->running.n; k++) {
+            note(f, s, s->nodes.v[i]->running.v[k], s->nodes.v[i], &found);
+        }
+    }
+    const char *text = in_words(f->s, &found);
+
+    for (int kind = 0; kind < INTERRUPTIONS; kind++) {
+        g_ptr_array_unref(found.names[kind]);
+    }
+    pe_free(s);
+    *seen = found.seen;
+    return text;
+}
+
+static bool anything_runs(const pe_sched *s)
+{
+    bool any = false;
+
+    for (uint32_t i = 0; !any && i < s->nodes.n; i++) {
+        any = s->nodes.v[i]->running.n > 0;
+    }
+    return any;
+}
+
+static const char *effect_of(foresight_t *f, const char *command)
+{
+    g_autoptr(GHashTable) seen = NULL;
+
+    if (!changes_cluster(command) || !anything_runs(f->s)) {
+        return NULL;
+    }
+    if (f->decisions_left == 0) {
+        return "may interrupt running resources";
+    }
+    f->decisions_left--;
+    if (f->anyway == NULL) {
+        XML_AUTO xmlNode *unchanged = xml_copy(f->s->cib);
+
+        decide(f, unchanged, &seen);
+        f->anyway = g_steal_pointer(&seen);
+    }
+    XML_AUTO xmlNode *cib = xml_copy(f->s->cib);
+
+    as_if_typed(cib, f->s, command);
+    return decide(f, cib, &seen);
+}
+
+const char *foresee(foresight_t *f, const char *command)
+{
+    gpointer effect = NULL;
+
+    if (!g_hash_table_lookup_extended(f->effects, command, NULL, &effect)) {
+        effect = (gpointer)effect_of(f, command);
+        g_hash_table_insert(f->effects, g_strdup(command), effect);
+    }
+    return effect;
+}

@@ -1,0 +1,86 @@
+/* Why a partition has no quorum: the CIB says only that, and the local corosync knows the rest. */
+#include "pengine/diagnosis/parts.h"
+
+#define ONLY_IF_OFF "Only if the missing nodes are switched off for certain, or services may run twice"
+
+static void why_absent(struct inquiry *q, const struct diagnosis_quorum *quorum,
+                       const struct diagnosis_peer *peer)
+{
+    if (peer->config_version != 0 && peer->config_version != quorum->config_version) {
+        tell(q, (struct clause){CAUSE_CONFIG_VERSION, "config_version",
+                                .says = pe_printf(q->s,
+                                                  "the node %s last had config_version %llu in corosync.conf "
+                                                  "and this node has %llu; corosync exits where it is lower",
+                                                  peer->name, (unsigned long long)peer->config_version,
+                                                  (unsigned long long)quorum->config_version)});
+    } else if (peer->silent_links != NULL) {
+        tell(q, (struct clause){CAUSE_LINK_DOWN, .says = pe_printf(q->s, "the node %s does not answer on %s",
+                                                                   peer->name, peer->silent_links)});
+    }
+}
+
+/* False: nothing shows that the missing nodes are alive. */
+static bool why_unreachable(struct inquiry *q, const struct diagnosis_quorum *quorum)
+{
+    if (quorum->loopback != NULL) {
+        tell(q, (struct clause){CAUSE_LOOPBACK_ADDRESS, pe_strdup(q->s, quorum->loopback),
+                                .says = pe_printf(q->s,
+                                                  "the name %s in corosync.conf resolves to a loopback "
+                                                  "address here: correct /etc/hosts and restart corosync",
+                                                  quorum->loopback)});
+    }
+    if (quorum->rejects_packets) {
+        tell(q,
+             (struct clause){CAUSE_OTHER_KEY, .says = "corosync receives packets that fail authentication: a "
+                                                      "node has another /etc/corosync/authkey, or other "
+                                                      "crypto settings"});
+    }
+    return quorum->loopback != NULL || quorum->rejects_packets;
+}
+
+void why_quorum_is_missing(struct inquiry *q)
+{
+    const struct diagnosis_live *live = &q->d->live;
+    const struct diagnosis_quorum *quorum = live->quorum != NULL ? live->quorum(live->arg) : NULL;
+
+    if (quorum == NULL) {
+        return;
+    }
+    /* To force quorum while the others may well be running would be a split brain. */
+    bool others_alive = why_unreachable(q, quorum);
+
+    if (quorum->waits_for_all) {
+        tell(q, (struct clause){CAUSE_WAIT_FOR_ALL, "wait_for_all",
+                                .says = pe_printf(q->s,
+                                                  "after a start, corosync waits until it has seen all nodes "
+                                                  "(wait_for_all%s)",
+                                                  quorum->two_node ? ", which two_node implies" : "")});
+        if (!others_alive) {
+            offer(q, ONLY_IF_OFF, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1", NULL);
+        }
+    }
+    if (quorum->votes < quorum->needed) {
+        tell(q, (struct clause){CAUSE_VOTES,
+                                .says = pe_printf(q->s, "this partition has %u of %u votes and needs %u",
+                                                  quorum->votes, quorum->expected, quorum->needed)});
+        if (!others_alive && !quorum->device_silent) {
+            offer(q, ONLY_IF_OFF, "corosync-quorumtool", "-e", pe_printf(q->s, "%u", quorum->votes), NULL);
+        }
+    }
+    if (quorum->device_silent) {
+        tell(q,
+             (struct clause){CAUSE_QUORUM_DEVICE, .says = "the quorum device gives this partition no vote"});
+        offer(q, "To see why", "corosync-qdevice-tool", "-s", "-v", NULL);
+    }
+    for (size_t i = 0; i < quorum->n_absent; i++) {
+        why_absent(q, quorum, &quorum->absent[i]);
+    }
+}
+
+void why_no_quorum(struct inquiry *q)
+{
+    tell(q, (struct clause){CAUSE_NO_QUORUM, "no-quorum-policy",
+                            .says = pe_printf(q->s, "the partition has no quorum (no-quorum-policy is %s)",
+                                              pe_option(q->s, "no-quorum-policy"))});
+    why_quorum_is_missing(q);
+}

@@ -1,0 +1,196 @@
+#!/usr/bin/env python3
+"""No remedy of the diagnosis or of the advice does harm. Each is typed, with the real tools, into a copy of a
+generated or recorded state. TAP. usage: test_remedies.py [FIRST LAST]"""
+import collections
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+import tarfile
+import xml.etree.ElementTree as ET
+
+from diagnosed import BUILD, diagnose, for_seeds, generate, report_checks
+import sched_archive
+
+ENV = dict(os.environ, PATH="%s/tools:%s:%s" % (BUILD, BUILD, os.environ["PATH"]),
+           PCMK_schema_directory=BUILD + "/xml")
+# Those of other managers, and those that only show something
+FOREIGN = ("booth ", "drbdadm status", "journalctl ")
+TYPED_PER_STATE = 3
+CHECKS = ["a remedy is complete, works, and removes its finding", "no node loses its way to be fenced",
+          "nothing that runs is interrupted unless the text says so", "nothing can become active twice"]
+# find(path): whether the finding is there; said: the text that comes with the commands
+Remedy = collections.namedtuple("Remedy", "kind commands said find")
+
+
+def option(words, name):
+    return words[words.index(name) + 1] if name in words else None
+
+
+def remove(parent, unwanted):
+    for holder in list(parent.iter()):
+        for e in [e for e in holder if unwanted(e)]:
+            holder.remove(e)
+
+
+def has_failed(op):
+    wanted = op.get("transition-key", "::0:").split(":")[2]
+    is_probe = op.get("operation") == "monitor" and op.get("interval") == "0"
+    return op.get("op-status") not in ("0", "-1") or op.get("rc-code") not in (("0", "7", "8") if is_probe else (wanted,))
+
+
+def runs_well(history):
+    last = max(history, key=lambda op: int(op.get("call-id", 0)), default=ET.Element("none"))
+    return last.get("operation") not in ("stop", "migrate_to") and last.get("rc-code") in ("0", "8") and \
+        not has_failed(last)
+
+
+def as_the_daemons_do(path, words):
+    """A cleanup and a confirmed fencing are the work of daemons: history and fail counts are forgotten, and
+    probes find again what runs."""
+    cib = ET.parse(path)
+    rsc, node = option(words, "-r"), option(words, "-N") or option(words, "--confirm")
+    ids = {rsc} | {p.get("id") for e in cib.iterfind("configuration/resources//*") if e.get("id") == rsc
+                   for p in e.iter("primitive")}
+
+    def meant(name):
+        return rsc is None or name in ids or name.split(":")[0] in ids
+
+    def is_found_again(history, state):
+        """The condition of a refresh is that all but one were stopped."""
+        again = "--refresh" in words and history.get("id") in found and history.get("id") not in cloned
+        if again or state.get("uname") not in online or not runs_well(history):
+            return False
+        found.add(history.get("id"))
+        return True
+
+    online = {f.get("id") for f in diagnose(path) if f.get("kind") == "node" and f.get("active") == "true"}
+    cloned, found = {p.get("id") for c in cib.iter("clone") for p in c.iter("primitive")}, set()
+    for state in cib.iter("node_state"):
+        if node in (None, state.get("uname")):
+            remove(state, lambda e: e.tag == "lrm_resource" and meant(e.get("id")) and not is_found_again(e, state))
+            for history in state.iter("lrm_resource"):
+                if meant(history.get("id")):
+                    remove(history, has_failed)
+                    history.attrib.pop("shutdown-lock", None)
+            remove(state, lambda e: e.get("name", "").startswith("fail-count-") and
+                   meant(e.get("name")[len("fail-count-"):].split("#")[0]))
+        if "--confirm" in words and node == state.get("uname"):
+            remove(state, lambda e: e.tag in ("transient_attributes", "lrm"))
+            state.attrib.update(in_ccm="false", crmd="offline", join="down", expected="down", node_fenced="1")
+    if "--confirm" in words and not any(s.get("uname") == node for s in cib.iter("node_state")):
+        number = next((n.get("id") for n in cib.iter("node") if n.get("uname") == node), node)
+        ET.SubElement(cib.find("status"), "node_state", id=number, uname=node, in_ccm="false", crmd="offline",
+                      join="down", expected="down")
+    cib.write(path)
+
+
+def type_in(path, command):
+    """What it says if it fails."""
+    words = shlex.split(command)
+    if {"--cleanup", "--refresh", "--confirm"} & set(words):
+        as_the_daemons_do(path, words)
+        return ""
+    done = subprocess.run(["sh", "-c", command], env=dict(ENV, CIB_file=path), capture_output=True, text=True)
+    return done.stderr or "status %d" % done.returncode if done.returncode != 0 else ""
+
+
+def identity(cause):
+    return tuple(cause.get(name) for name in ("code", "resource", "node", "source"))
+
+
+def of_diagnosis(report):
+    for f in report:
+        for number, cause in enumerate(f.findall("cause")):
+            own = [r for r in f.findall("remedy[@cause='%d']" % number) if not r.get("command").startswith(FOREIGN)]
+            yield Remedy(cause.get("code"), tuple(r.get("command") for r in own),
+                         " ".join("%s (%s)" % (r.get("when"), r.get("effect")) for r in own),
+                         lambda path, c=identity(cause): c in map(identity, diagnose(path).iter("cause")))
+
+
+def advice(path):
+    with open(path) as f:
+        said = subprocess.run(["crm_verify", "-p", "--output-as=xml"], stdin=f, env=ENV, capture_output=True).stdout
+    return ET.fromstring(said).findall("advice")
+
+
+def of_advice(path):
+    def stem(a):
+        return a.get("text").split(" The command ")[0], a.get("remedy")
+
+    for a in advice(path):
+        if a.get("remedy") and not a.get("remedy").startswith(FOREIGN):
+            yield Remedy(a.get("id"), (a.get("remedy"),), a.get("text"),
+                         lambda cured, text=stem(a): text in map(stem, advice(cured)))
+
+
+def names(report, attribute):
+    return set(report.get(attribute, "").split())
+
+
+def unannounced(before, after, path, said):
+    devices = {p.get("id") for p in ET.parse(path).iter("primitive") if p.get("class") == "stonith"}
+    if re.search(r"\d+ more|may interrupt", said):
+        return set()
+    effects = " ".join(re.findall(r"(?:stops|restarts|moves|demotes) .*", said))
+    primitives = {f.get("id").split(":")[0] for f in before if f.get("planned")}
+    hit = (names(after, "interrupted") - names(before, "interrupted")) & primitives
+    return hit - devices - set(re.findall(r"[\w.-]*\w", effects))
+
+
+def harms(path, before, remedy):
+    """For each of CHECKS, what is wrong."""
+    cured = path + ".cured"
+    shutil.copy(path, cured)
+    errors = "".join(type_in(cured, command) for command in remedy.commands)
+    after, words = diagnose(cured), " ".join(remedy.commands)
+    blanks = re.findall(r"\b(?:VALUE|NODE|DEVICE|NUMBER|TIME|OPERATION|FILE)\b", words)
+    # These rest on what only an administrator can know
+    needs_condition = re.search("--confirm|--grant", words) and "Only if" not in remedy.said
+    return [errors or blanks or remedy.find(cured) and "the finding stays",
+            (names(before, "fenceable") - names(after, "fenceable")) & {f.get("id") for f in after},
+            unannounced(before, after, path, remedy.said),
+            names(after, "ends-twice") - names(after, "twice") - names(before, "ends-twice") or needs_condition]
+
+
+def try_remedies(name, path, turn):
+    before = diagnose(path, "<live foresee='true'/>")
+    problems, tried = [[] for _ in CHECKS], []
+    members = {n.get("uname") for n in ET.parse(path).iterfind("status/node_state") if n.get("crmd") == "online"}
+    # without a controller there is no cluster to type a cleanup or a confirmation at
+    for remedies in (of_diagnosis(before) if members else (), of_advice(path)):
+        offered = [r for _, r in sorted({r.commands: r for r in remedies if r.commands}.items())]
+        for k in range(min(len(offered), TYPED_PER_STATE)):
+            remedy = offered[(turn + k * len(offered) // TYPED_PER_STATE) % len(offered)]
+            tried.append(remedy.kind)
+            for found, harm in zip(problems, harms(path, before, remedy)):
+                if harm:
+                    found.append("%s: %s: %s: %s" % (name, remedy.kind, "; ".join(remedy.commands), harm))
+    return problems, tried
+
+
+def one(seed, folder):
+    """A generated state, and for every third seed a recorded one."""
+    results = [try_remedies("seed %d" % seed, generate(seed, folder), seed)]
+    if seed % 3 == 0:
+        name, text = RECORDED[seed * 101 % len(RECORDED)]
+        with open("%s/recorded-%d.xml" % (folder, seed), "w") as f:
+            f.write(text)
+        results.append(try_remedies(name, f.name, seed))
+    return results
+
+
+def main():
+    results = [result for some in for_seeds(one, 150) for result in some]
+    kinds = collections.Counter(kind for _, tried in results for kind in tried)
+    print("# %d states; remedies typed: %s" % (len(results), dict(kinds)))
+    checks = [(name, [text for problems, _ in results for text in problems[k]]) for k, name in enumerate(CHECKS)]
+    return report_checks(checks + [("the states have many kinds of remedies", ["too few"] * (len(kinds) < 20))])
+
+
+with tarfile.open(sched_archive.ARCHIVE) as archive:
+    RECORDED = [(member.name, archive.extractfile(member).read().decode()) for member in archive
+                if member.name.startswith("states/")]
+sys.exit(main())

@@ -1,0 +1,133 @@
+/* Asks the DC and the fencer (live_facts.h). */
+#include "config.h"
+#include "tools/live/live_facts.h"
+
+#include "cib/cib_client.h"
+#include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/text.h"
+#include "pacemaker/common/xml/message.h"
+#include "pacemaker/common/xml/xml.h"
+#include "stonithd/client/stonith_client.h"
+#include "tools/cluster/controller_client.h"
+#include "tools/live/live_votes.h"
+
+#define CLIENT "diagnosis"
+#define PATIENCE_S 2 /* a daemon that hangs must not hold up the answer */
+
+struct live_facts {
+    const xmlNode *cib;
+    bool dc_asked, dc_idle, fencer_asked, corosync_asked;
+    GPtrArray *fencings; /* stonith_history_t, the latest first; NULL: unknown */
+    struct diagnosis_quorum *quorum;
+};
+
+static bool answers_idle(void)
+{
+    output_t *silent = output_new("none", "none", NULL, NULL, &(int){0});
+    controller_client_t *client = controller_open(SYS_CRMD, CLIENT, silent, &(int){0});
+    XML_AUTO xmlNode *request = client != NULL ? controller_new_request(client, "ping", SYS_DC, NULL) : NULL;
+    XML_AUTO xmlNode *answer = NULL;
+    bool idle = request != NULL && controller_call(client, request, PATIENCE_S * 1000, &answer) == 0 &&
+                same_text(xml_get(message_data(answer), "crmd_state"), "S_IDLE");
+
+    controller_close(client);
+    output_free(silent);
+    return idle;
+}
+
+static bool is_current(const xmlNode *known)
+{
+    cib_t *cib = cib_new_daemon();
+    XML_AUTO xmlNode *now = NULL;
+
+    if (cib_connect(cib, CLIENT, CIB_CHANNEL_RO) == 0) {
+        (void)cib_call(cib, CIB_OP_QUERY, NULL, NULL, NULL, CIB_OPT_SCOPE_LOCAL | CIB_OPT_NO_CHILDREN,
+                       PATIENCE_S, &now);
+    }
+    cib_free(cib);
+    return now != NULL && same_text(xml_get(now, "epoch"), xml_get(known, "epoch")) &&
+           same_text(xml_get(now, "num_updates"), xml_get(known, "num_updates"));
+}
+
+/* It may also be idle because it has done meanwhile what the diagnosis still expects. */
+static bool dc_is_idle(void *arg)
+{
+    live_facts_t *facts = arg;
+
+    if (!facts->dc_asked) {
+        facts->dc_asked = true;
+        facts->dc_idle = xml_get(facts->cib, "dc-uuid") != NULL && answers_idle() && is_current(facts->cib);
+    }
+    return facts->dc_idle;
+}
+
+static GPtrArray *read_fencings(void)
+{
+    stonith_client_t *fencer = stonith_client_new(NULL, NULL);
+    GPtrArray *history = NULL;
+
+    if (stonith_connect(fencer, CLIENT, false) == 0 &&
+        stonith_history(fencer, ST_OPT_SYNC_CALL, NULL, PATIENCE_S, &history) == 0 && history != NULL) {
+        stonith_history_sort(history);
+    }
+    stonith_client_free(fencer);
+    return history;
+}
+
+static unsigned failed_fencings(void *arg, const char *node, const char **words)
+{
+    live_facts_t *facts = arg;
+    unsigned count = 0;
+
+    if (!facts->fencer_asked) {
+        facts->fencer_asked = true;
+        facts->fencings = read_fencings();
+    }
+    for (guint i = 0; facts->fencings != NULL && i < facts->fencings->len; i++) {
+        const stonith_history_t *f = facts->fencings->pdata[i];
+
+        if (!same_name(f->target, node) || same_text(f->action, "on")) {
+            continue;
+        }
+        if (f->state == FENCING_DONE) {
+            break;
+        }
+        if (f->state == FENCING_FAILED && count++ == 0) {
+            *words = f->result.exit_reason;
+        }
+    }
+    return count;
+}
+
+static const struct diagnosis_quorum *quorum(void *arg)
+{
+    live_facts_t *facts = arg;
+
+    if (!facts->corosync_asked) {
+        facts->corosync_asked = true;
+        facts->quorum = live_votes_read();
+    }
+    return facts->quorum;
+}
+
+live_facts_t *live_facts_for(diagnosis_t *d, const xmlNode *cib)
+{
+    live_facts_t *facts = NULL;
+
+    if (g_strcmp0(g_getenv("CIB_file"), "") <= 0 && g_strcmp0(g_getenv("CIB_shadow"), "") <= 0 &&
+        !tool_is_elsewhere()) {
+        facts = g_new0(live_facts_t, 1);
+        facts->cib = cib;
+        diagnosis_consult(d, &(struct diagnosis_live){dc_is_idle, failed_fencings, quorum, facts});
+    }
+    return facts;
+}
+
+void live_facts_free(live_facts_t *facts)
+{
+    if (facts != NULL) {
+        g_clear_pointer(&facts->fencings, g_ptr_array_unref);
+        live_votes_free(facts->quorum);
+        g_free(facts);
+    }
+}
