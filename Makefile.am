@@ -96,6 +96,7 @@ include tools/cluster/cluster.mk
 include tools/simulate/simulate.mk
 include tools/status/status.mk
 include tools/live/live.mk
+include tools/admin/admin.mk
 include tools/monitor/monitor.mk
 include tools/resource/resource.mk
 include tools/metrics/metrics.mk

@@ -7,7 +7,8 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/guide.md \
 	doc/guide/agents.md doc/guide/migration.md doc/guide/monitoring.md doc/guide/operation.md \
 	doc/guide/postgresql.md doc/guide/quorum-device.md doc/guide/remote-access.md doc/guide/sbd.md \
-	doc/guide/troubleshooting.md \
+	doc/guide/troubleshooting.md doc/guide/automation.md doc/guide/by-hand.md doc/guide/drbd-nfs.md \
+	doc/guide/gfs2.md doc/guide/iscsi.md doc/guide/two-nodes.md \
 	doc/incidents.md \
 	doc/limits.md \
 	doc/performance.md doc/performance-design.md \

@@ -7,8 +7,8 @@ package_packages="build-essential debhelper"
 lab_packages="python3 systemd systemd-container iproute2 nftables curl tar util-linux"
 test_packages="libcmocka-dev libxslt1-dev bzip2 xz-utils procps psmisc libxml2-utils xsltproc openssl"
 lint_packages="clang-format clang-tidy cppcheck shellcheck pyflakes3 mypy eslint"
-full_packages="clang libclang-rt-dev valgrind debootstrap chromium chromium-driver groff-base man-db
- $package_packages"
+machine_packages="qemu-system-x86 socat e2fsprogs debootstrap $package_packages"
+full_packages="clang libclang-rt-dev valgrind chromium chromium-driver groff-base man-db $machine_packages"
 long_packages="gcovr rpm rpmlint qemu-user"
 
 need_root() {

@@ -1,4 +1,4 @@
-/* The one rule for what is a secret, and how it is kept out of logs, records and pages (SECURITY.md). Pure. */
+/* The one rule for what is a secret, and how it stays out of logs and records (SECURITY.md). Pure. */
 #ifndef PCMK_SECRETS_H
 #define PCMK_SECRETS_H
 

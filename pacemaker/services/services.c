@@ -336,7 +336,8 @@ static void log_streams(const svc_t *svc, const proc_result_t *run)
         log_info("%s stderr: %s", svc->name, run->err);
     }
     if (run->out[0] != '\0') {
-        g_autofree char *out = svc->secrets != NULL ? secret_hide(run->out, svc->secrets) : g_strdup(run->out);
+        g_autofree char *out =
+            svc->secrets != NULL ? secret_hide(run->out, svc->secrets) : g_strdup(run->out);
 
         log_debug("%s stdout: %s", svc->name, out);
     }

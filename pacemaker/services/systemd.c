@@ -459,14 +459,15 @@ static void job_refused(systemd_op_t *op, const sd_bus_error *error)
 
     if (!unit_missing(error->name)) {
         log_err("systemd %s of %s failed: %s", op->action, op->unit, words);
-        svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_ERROR, "Unable to invoke systemd DBus method: %s", words);
+        svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_ERROR,
+                        "Unable to invoke systemd DBus method: %s", words);
         op_end(op);
     } else if (op->kind == KIND_STOP) {
         op->step = STEP_WATCH;           /* has it stopped even so? */
         op_step(op);
     } else if (!g_str_has_prefix(words, own)) { /* one that it requires */
-        svc_result_setf(&op->result, OCF_NOT_INSTALLED, EXEC_NOT_INSTALLED, "systemd cannot %s %s: %s", op->action,
-                        op->agent, words);
+        svc_result_setf(&op->result, OCF_NOT_INSTALLED, EXEC_NOT_INSTALLED, "systemd cannot %s %s: %s",
+                        op->action, op->agent, words);
         op_end(op);
     } else {
         svc_result_setf(&op->result, OCF_NOT_INSTALLED, EXEC_NOT_INSTALLED, "systemd unit %s not found",

@@ -11,7 +11,12 @@
 
 # The versions that Quorate is interchangeable with
 %global corosync_version 3.1.7
+# pcs 0.12 requires 3.0.0 or later, and pcs 0.11 of Enterprise Linux 9 an earlier one
+%if 0%{?fedora} || 0%{?rhel} >= 10
+%global pacemaker_version 3.0.0
+%else
 %global pacemaker_version 2.1.5
+%endif
 
 %global systemd_dir %{_prefix}/lib/systemd/system
 %global sysusers_dir %{_prefix}/lib/sysusers.d
@@ -96,7 +101,9 @@ Suggests:       fence-agents-all
 %replaces pacemaker %{pacemaker_version}
 %replaces pacemaker-cli %{pacemaker_version}
 %replaces pacemaker-remote %{pacemaker_version}
+Provides:       pcmk-cluster-manager = %{pacemaker_version}
 %if 0%{?suse_version}
+Provides:       pacemaker-ticket-support = 2.0
 %replaces corosync-libs %{corosync_version}
 %replaces libcfg7 %{corosync_version}
 %replaces libcmap4 %{corosync_version}
@@ -177,6 +184,10 @@ export LT_SYS_LIBRARY_PATH=%{_libdir}:
 %make_install
 find %{buildroot} -name '*.la' -delete
 rm %{buildroot}%{_libdir}/quorate/libstonithd.so
+# pcs writes this folder into corosync.conf on these systems
+echo 'd %{_localstatedir}/log/cluster 0755 root root -' >>%{buildroot}%{tmpfiles_dir}/quorate.conf
+sed -i 's|^/var/log/corosync/corosync.log|& /var/log/cluster/corosync.log|' %{buildroot}%{_sysconfdir}/logrotate.d/corosync*
+sed -i '/^logdir=/s|/corosync$|/cluster|' %{buildroot}%{_libdir}/pkgconfig/corosync.pc
 # rpm derives the dependency on an interpreter from its path
 grep -rlIZ '^#!/usr/bin/env ' %{buildroot} | xargs -0r sed -i '1s|^#!/usr/bin/env |#!/usr/bin/|'
 
@@ -270,6 +281,7 @@ fi
 %{_bindir}/corosync-blackbox
 %{_sbindir}/[!q]*
 %{_sbindir}/quorate-check
+%{_sbindir}/quorate-roll
 %{_libdir}/lib*.so.*
 %{_libdir}/quorate/
 %{_libexecdir}/pacemaker/
@@ -286,6 +298,7 @@ fi
 %{_datadir}/snmp/mibs/*
 %{_mandir}/man[578]/[!q]*
 %{_mandir}/man8/quorate-check.8*
+%{_mandir}/man8/quorate-roll.8*
 
 %files devel
 %{_includedir}/corosync/

@@ -11,8 +11,7 @@ struct advice {
     const char *id; /* stable, such as "no-monitor" */
     char *subject;  /* a resource, node, constraint or option */
     char *text;     /* the place and the consequence, in full sentences */
-    char *
-        remedy; /* a command, quoted for a shell; empty: the right one is not known, and the text says what to do */
+    char *remedy;   /* a command, quoted for a shell; empty if none is known: the text says what to do */
 };
 
 struct advice_unit {

@@ -170,8 +170,8 @@ static void report_unreachable(struct adviser *a, const fence_paths_t *paths, co
     } else if ((device = configured_device(a, n)) != NULL) {
         advise(
             a, "node-without-device", n->name, NULL,
-            "No device can fence %s: %s. %s is meant for it, but is disabled, banned from the other nodes, or "
-            "in none of its complete fencing levels: see crm_resource --why -r %s.",
+            "No device can fence %s: %s. %s is meant for it, but is disabled, banned from the other nodes, "
+            "or in none of its complete fencing levels: see crm_resource --why -r %s.",
             n->name, outcome, device, device);
     } else {
         const char *remedy = NULL;

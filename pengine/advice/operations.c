@@ -113,8 +113,9 @@ static void report_timeout(struct adviser *a, const char *advice, pe_rsc *r, con
         op != NULL && op->id != NULL ? edit(a, EDIT_MODIFY, "<op id=\"%s\" timeout=\"%s\"/>", op->id, limit)
         : !has_own_operations(r)     ? NULL
                                      : edit(a, EDIT_EXTEND,
-                                            "<primitive id=\"%s\"><operations><op id=\"%s-%s-0s\" name=\"%s\" "
-                                                "interval=\"0s\" timeout=\"%s\"/></operations></primitive>",
+                                            "<primitive id=\"%s\"><operations><op id=\"%s-%s-0s\" "
+                                            "name=\"%s\" interval=\"0s\" timeout=\"%s\"/></operations>"
+                                            "</primitive>",
                                             id, id, name, name, limit);
     const char *outcome = "counts as a failure";
 

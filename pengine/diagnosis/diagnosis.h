@@ -75,8 +75,8 @@ struct diagnosis_quorum {
     size_t n_absent;
 };
 
-/* What the running cluster knows beyond its CIB. Each callback may be NULL, and is called only when its answer
- * matters; what it returns stays its own. */
+/* What the running cluster knows beyond its CIB. Each callback may be NULL, and is called only when its
+ * answer matters; what it returns stays its own. */
 struct diagnosis_live {
     /* The DC is idle, and the CIB is still the one that the diagnosis has. */
     bool (*dc_is_idle)(void *arg);

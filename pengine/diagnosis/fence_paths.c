@@ -112,7 +112,8 @@ static bool is_lost(const char *node, const char *const *lost, size_t n_lost)
 
 static bool may_reach(const device_t *device, const char *target)
 {
-    return !tells_targets(device) || device_has_target(device, target) || device_alias(device, target) != NULL;
+    return !tells_targets(device) || device_has_target(device, target) ||
+           device_alias(device, target) != NULL;
 }
 
 /* Adds that device, or any (id NULL), if it reaches the target. */
@@ -170,7 +171,8 @@ static bool is_in_levels(const topology_entry_t *entry, const char *id)
     bool found = false;
 
     for (unsigned i = 1; !found && i <= TOPOLOGY_LEVEL_MAX; i++) {
-        found = entry->levels[i] != NULL && g_ptr_array_find_with_equal_func(entry->levels[i], id, g_str_equal, NULL);
+        found = entry->levels[i] != NULL &&
+                g_ptr_array_find_with_equal_func(entry->levels[i], id, g_str_equal, NULL);
     }
     return found;
 }

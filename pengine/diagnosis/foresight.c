@@ -90,7 +90,7 @@ static const char *in_words(pe_sched *s, const struct interruptions *found)
     return text->len > 0 ? pe_strdup(s, text->str) : NULL;
 }
 
-/* The interruptions that the scheduler plans for the CIB, less those that happen anyway. *seen is the caller's. */
+/* The interruptions planned for the CIB, less those that happen anyway. *seen is the caller's. */
 static const char *decide(foresight_t *f, xmlNode *cib, GHashTable **seen)
 {
     pe_sched *s = pe_schedule(&(struct pe_input){.cib = cib, .now = f->s->now, .sanitized = f->s->sanitized});

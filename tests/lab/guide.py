@@ -16,7 +16,9 @@ HERE = os.path.dirname(os.path.realpath(__file__))
 DOC = os.path.join(HERE, "..", "..", "doc")
 # page -> the test that types it
 PAGES = {
-    "guide.md": "test_guide.py",
+    "guide.md": "test_first_page.py",
+    "guide/by-hand.md": "test_guide.py",
+    "guide/automation.md": "test_guide.py",
     "guide/operation.md": "test_guide.py",
     "guide/monitoring.md": "test_guide.py",
     "guide/remote-access.md": "test_guide.py",

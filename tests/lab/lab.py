@@ -203,6 +203,8 @@ class Lab:
             with open(root + "/usr/sbin/policy-rc.d", "w") as f:
                 f.write("#!/bin/sh\nexit 101\n")      # nothing is started while packages are installed
             os.chmod(root + "/usr/sbin/policy-rc.d", 0o755)
+            with contextlib.suppress(FileNotFoundError):
+                os.unlink(root + "/var/lib/man-db/auto-update")         # the index of manuals takes minutes
             env = ["env", "DEBIAN_FRONTEND=noninteractive", "LC_ALL=C"]
             apt = ["apt-get", "-q", "-y", "-o", "Dpkg::Options::=--force-unsafe-io", "-o",
                    "Dpkg::Options::=--force-confold"]

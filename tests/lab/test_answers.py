@@ -17,7 +17,7 @@ name=${OCF_RESOURCE_INSTANCE%%:*}
 state=/run/state-$name
 if [ -e "/run/refuse-$name-$1" ] && [ -e "$state" ]; then echo "ocf-exit-reason:no database" >&2; exit 1; fi
 case $1 in
-meta-data) echo '<resource-agent name="Moody"><version>1.0</version><parameters/><actions/></resource-agent>' ;;
+meta-data) echo '<resource-agent name="Moody"><version>1.0</version><parameters/></resource-agent>' ;;
 start | demote) echo started >"$state" ;;
 promote) echo promoted >"$state" ;;
 stop) rm -f "$state" ;;
@@ -36,8 +36,8 @@ TWO_NODE = "    two_node: 1\n"
 
 
 def moody(name):
-    return '<primitive id="%s" class="ocf" provider="lab" type="Moody"><operations><op id="%s-m" name="monitor" ' \
-        'interval="1s"/></operations></primitive>' % (name, name)
+    return '<primitive id="%s" class="ocf" provider="lab" type="Moody"><operations><op id="%s-m" ' \
+        'name="monitor" interval="1s"/></operations></primitive>' % (name, name)
 
 
 class Answers:
@@ -62,8 +62,8 @@ class Answers:
             self.one.run("cibadmin", "--create", "-o", "resources", "-X", xml)
 
     def prefer(self, host):
-        self.one.run("cibadmin", "--replace", "-o", "constraints", "-X", '<constraints><rsc_location id="home" '
-                     'rsc="web" node="%s" score="9"/></constraints>' % host.name)
+        self.one.run("cibadmin", "--replace", "-o", "constraints", "-X", '<constraints><rsc_location '
+                     'id="home" rsc="web" node="%s" score="9"/></constraints>' % host.name)
         self.c.wait_rest()
 
     def says(self, resource, *patterns):
@@ -79,7 +79,8 @@ class Answers:
 
     def type_remedy(self, answer):
         self.one.sh(re.search(r"(?m)^Only if .*: (.*)$", answer)[1])
-        L.wait_until(lambda: "web is running on: node1" in self.one.out("crm_resource", "-W", "-r", "web"), 60,
+        L.wait_until(lambda: "web is running on: node1" in self.one.out("crm_resource", "-W", "-r", "web"),
+                     60,
                      "web to run on node1")
 
     def restart_loop(self):
@@ -94,8 +95,8 @@ class Answers:
     def idle_dc(self):
         self.one.run("touch", "/run/refuse-db-promote")
         self.one.run("crm_attribute", "-N", "node1", "-n", "master-db", "-v", "10")
-        self.add('<clone id="dbs"><meta_attributes id="dbs-m"><nvpair id="dbs-p" name="promotable" value="true"/>'
-                 '</meta_attributes>%s</clone>' % moody("db"))
+        self.add('<clone id="dbs"><meta_attributes id="dbs-m"><nvpair id="dbs-p" name="promotable" '
+                 'value="true"/></meta_attributes>%s</clone>' % moody("db"))
         self.says("db", "could be promoted on node1, but the DC is idle", "no database")
         self.one.run("cibadmin", "--delete", "-X", '<clone id="dbs"/>')
 
@@ -107,7 +108,8 @@ class Answers:
     def restart(self, conf=lambda text: text):
         """node1 alone loses its power, and comes back."""
         self.one.power_off()
-        self.one.write("/etc/corosync/corosync.conf", conf(L.corosync_conf(self.c.hosts, extra_quorum=TWO_NODE)))
+        self.one.write("/etc/corosync/corosync.conf",
+                       conf(L.corosync_conf(self.c.hosts, extra_quorum=TWO_NODE)))
         self.one.boot()
         self.c.start_stack([self.one])
 

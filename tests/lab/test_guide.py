@@ -15,6 +15,7 @@ sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
 import lab as L              # noqa: E402
 import cluster               # noqa: E402
 import guide                 # noqa: E402
+import premises              # noqa: E402
 from power import PowerSwitch   # noqa: E402
 from tap import expect, run_steps   # noqa: E402
 
@@ -23,10 +24,7 @@ NAMES = {**guide.NAMES, r"\bRSC\b": "web"}
 PACKAGES = "test_packages.py does it, on bare hosts"
 NOT_TYPED = {
     "apt install ": PACKAGES,
-    "passwd hacluster": PACKAGES,
     "passwd monitor": "it asks for the password; test_rights.py sets one",
-    "systemctl enable --now pcsd": PACKAGES,
-    "pcs ": PACKAGES,
     "export CIB_server": "test_cib_remote.sh does it",
     "stonith_admin --confirm NODE": "only for a node that is certainly off",
 }
@@ -58,6 +56,7 @@ class Guide:
         self.c = cluster.Cluster(self.lab)
         self.one = self.c.hosts[0]
         guide.install_boards(self.c.hosts)
+        premises.allow_ssh(self.lab)
         for h in self.c.hosts:
             h.write("/var/www/html/index.html", "<h1>served by %s</h1>\n" % h.name)
             h.write("/etc/apache2/conf-enabled/lab.conf", "ServerName %s\n" % h.name)
@@ -93,7 +92,7 @@ class Guide:
     def type(self, command, where):
         if command.startswith("$EDITOR"):
             for h in self.c.hosts:
-                h.write(command.split()[1], configuration(guide.read("guide.md"), self.c.hosts))
+                h.write(command.split()[1], configuration(guide.read("guide/by-hand.md"), self.c.hosts))
             return
         if command.startswith(FOR_EVERY_NODE):
             for h in self.c.hosts[1:]:

@@ -110,6 +110,24 @@ class Packages:
         # it is enabled and wants a watchdog: without one the cluster does not start
         self.chroot("systemctl", "disable", "sbd")
 
+    def names(self):
+        """As roles ask for them, twice. The later steps show that the way back is then open again."""
+        source = self.root + "/etc/apt/sources.list.d/quorate.list"
+        shutil.copytree(self.packages, self.root + "/srv/quorate")
+        with open(source, "w") as f:
+            f.write("deb [trusted=yes] file:/srv/quorate ./\n")
+        roots.apt(self.root, "update")
+        roots.apt(self.root, "--no-install-recommends", "install", *DEBIANS)
+        expect(self.states("quorate", *DEBIANS) == sorted(["quorate"] + DEBIANS), "it is removed")
+        expect(self.chroot("dpkg-query", "-S", "/usr/sbin/corosync").startswith("quorate:"), "it is replaced")
+        said = roots.apt(self.root, "-s", "install", *DEBIANS).stdout
+        expect("0 upgraded, 0 newly installed, 0 to remove" in said, said)
+        self.apt_is_content()
+        os.unlink(source)
+        shutil.rmtree(self.root + "/srv/quorate")
+        self.chroot("dpkg", "--remove", *DEBIANS)
+        self.apt_is_content()
+
     def fetch_debians(self):
         """For later, when the hosts have no way out."""
         roots.apt(self.root, "-o", "Dir::Cache::archives=/packages", "--no-install-recommends", "-d",
@@ -145,6 +163,7 @@ class Packages:
         """On a running host that has no corosync.conf yet there is nothing to start."""
         host.run("dpkg", "--remove", "--force-depends", "quorate")
         said = host.out("dpkg", "--force-unsafe-io", "-i", "/packages/quorate.deb", timeout=600)
+        host.run("systemctl", "start", "corosync", "pacemaker")         # as a boot does
         failed = host.out("systemctl", "list-units", "--failed", "--plain", "--no-legend", "corosync*",
                           "pacemaker*")
         expect(not failed and "failed" not in said, failed + said)
@@ -281,6 +300,7 @@ class Packages:
                 ("the web view is a package of its own", self.web_view),
                 ("apt-get check, upgrade and autoremove find nothing to do", self.apt_is_content),
                 (" ".join(DEPENDENTS) + " keep it", self.dependents),
+                ("asked for upstream's names, apt keeps it", self.names),
                 ("Debian's packages can be had", self.fetch_debians),
                 ("the guide's first commands make a cluster of two hosts", self.start),
                 ("crmsh configures the web service", self.service_with_crmsh),

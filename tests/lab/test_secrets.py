@@ -14,10 +14,12 @@ from tap import expect, run_steps           # noqa: E402
 
 TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
 # Debian's agents declare hardly any as private, so their descriptions are searched as well.
-DESCRIBED = re.compile(r"password|passphrase|secret|\bcookie\b|api key|access key|\btoken\b|community|kg key", re.I)
+DESCRIBED = re.compile(r"password|passphrase|secret|\bcookie\b|api key|access key|\btoken\b|community|kg key",
+                       re.I)
 # What such a description may also be about (model-labelled)
-NO_SECRET = re.compile(r"(?i)user|file|dir|path|^no_|_use_|^use_|backend|timeout|prot$|level|url$|^auth$|domain|"
-                       r"login|^test|^monitor_sql|cmd|options?$|opts?$|params$|config|profile|^ssl|account|script")
+NO_SECRET = re.compile(r"(?i)user|file|dir|path|^no_|_use_|^use_|backend|timeout|prot$|level|url$|^auth$|"
+                       r"domain|login|^test|^monitor_sql|cmd|options?$|opts?$|params$|config|profile|^ssl|"
+                       r"account|script")
 PARAMETER = re.compile(r'(?s)<parameter name=\\?"([\w-]+)\\?"([^>]*)>(.*?)</parameter>')
 PRIVATE = "pin"
 METADATA = '<resource-agent name="%s"><version>1.1</version><parameters><parameter name="pin" private="1"/>' \
@@ -49,8 +51,10 @@ def secret_parameters(host):
     metadata = host.sh("grep -hI ^ /usr/lib/ocf/resource.d/*/* 2>/dev/null; ls /usr/sbin/fence_* | "
                        "xargs -P 2 -I {} sh -c '{} -o metadata </dev/null >/tmp/meta.$$ 2>/dev/null'; "
                        "cat /tmp/meta.*", check=False).stdout
-    return sorted({name for name, attributes, text in PARAMETER.findall(metadata) if "private=" in attributes or
-                   DESCRIBED.search(re.sub(r"(?s)<longdesc.*?</longdesc>", "", text)) and not NO_SECRET.search(name)
+    return sorted({name for name, attributes, text in PARAMETER.findall(metadata)
+                   if "private=" in attributes or
+                   DESCRIBED.search(re.sub(r"(?s)<longdesc.*?</longdesc>", "", text)) and
+                   not NO_SECRET.search(name)
                    and "boolean" not in text})
 
 
@@ -61,7 +65,8 @@ class Secrets:
 
     def configure(self, version):
         def primitive(name, agent):
-            return '<primitive id="%s" %s><instance_attributes id="%s-p">%s</instance_attributes></primitive>' % (
+            return '<primitive id="%s" %s><instance_attributes ' \
+                'id="%s-p">%s</instance_attributes></primitive>' % (
                 name, agent, name, "".join('<nvpair id="%s-%d" name="%s" value="hush%s%03dx"/>' % (
                     name, i, parameter, version, i) for i, parameter in enumerate(self.names)))
 
@@ -93,11 +98,13 @@ class Secrets:
 
     def nowhere(self):
         feed = glob.glob(self.host.path("/usr/lib*/quorate-web/quorate-web-feed"))[0][len(self.host.root):]
-        places = {"the log": "cat /var/log/pacemaker/*.log /var/log/corosync/*.log", "the journal": "journalctl -a",
+        places = {"the log": "cat /var/log/pacemaker/*.log /var/log/corosync/*.log",
+                  "the journal": "journalctl -a",
                   "the record": "cat /var/lib/pacemaker/incidents/*-v1 2>/dev/null; crm_incidents",
                   "the page": feed + " --configuration", "the status": "cibadmin -Q -o status",
                   "the tools": "crm_mon -1rf --include=diagnosis; crm_resource --why; crm_verify -LV; true",
-                  "crm_report": "crm_report -f '1 hour ago' -S -d /root/report; find /root/report -type f -exec "
+                  "crm_report": "crm_report -f '1 hour ago' -S -d /root/report; find /root/report -type f "
+                  "-exec "
                                 "bzip2 -dcf {} +"}
         found = {}
         for place, command in places.items():

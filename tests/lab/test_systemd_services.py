@@ -160,7 +160,8 @@ class Systemd:
         units = {**KINDS["masked"], **KINDS["noprogram"],
                  "lacking.service": "[Unit]\nRequires=absent.service\n[Service]\n" + SLEEPS,
                  "invalid.service": "[Service]\nType=simple\n"}
-        wanted = {"masked": "is masked", "noprogram": "exit-code, status 203", "lacking": "absent.service not found",
+        wanted = {"masked": "is masked", "noprogram": "exit-code, status 203",
+                  "lacking": "absent.service not found",
                   "invalid": "bad unit file setting"}
         write_units(self.ours, units)
         self.resources(self.ours, "".join(map(primitive, wanted)))

@@ -1,4 +1,5 @@
-"""Numbered records that writers on the machines append to files, and report to the test once they are synced."""
+"""Numbered records that writers on the machines append to files, and report to the test once they are
+synced."""
 import itertools
 import os
 import socket
@@ -66,7 +67,8 @@ class Records:
         reported = [record for _, record in self.reported]
         kept = set(host.sh("cat " + files).stdout.replace("\0", "").splitlines())
         lost = [record for record in reported if record not in kept]
-        expect(reported and not lost, "%d of %d synced records are lost: %s" % (len(lost), len(reported), lost[:5]))
+        expect(reported and not lost,
+               "%d of %d synced records are lost: %s" % (len(lost), len(reported), lost[:5]))
 
     def expect_one_writer(self, file="records"):
         """Once a new writer has begun, the earlier one has written nothing."""

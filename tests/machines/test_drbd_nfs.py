@@ -29,7 +29,8 @@ class Drbd(pair.Pair):
 
     @staticmethod
     def ids_of_daemon(host):
-        return next(line for line in host.read("/etc/passwd").splitlines() if "hacluster" in line).split(":")[2:4]
+        return next(line for line in host.read("/etc/passwd").splitlines()
+                    if "hacluster" in line).split(":")[2:4]
 
     def primary(self):
         return self.host_of("files")
@@ -70,7 +71,8 @@ class Drbd(pair.Pair):
         # fence_ipmilan finds it off, and only switches it on
         self.serves(self.other(old), began)
         self.whole_again()
-        expect(succeeds(self.one, "stonith_admin --history %s | grep -q succe" % old.name), "it was not fenced")
+        expect(succeeds(self.one, "stonith_admin --history %s | grep -q succe" % old.name),
+               "it was not fenced")
 
     def goes_on_alone(self, fault, repair):
         """fault and repair take the secondary."""
@@ -87,7 +89,8 @@ class Drbd(pair.Pair):
         self.goes_on_alone(lambda h: h.cut(1), lambda h: h.heal(1))
 
     def stalled(self):
-        self.goes_on_alone(lambda h: h.stall("data", "small"), lambda h: h.stall("data", "small", stalled=False))
+        self.goes_on_alone(lambda h: h.stall("data", "small"),
+                           lambda h: h.stall("data", "small", stalled=False))
 
     def full(self):
         def fill(h):

@@ -50,7 +50,8 @@ class Gfs2(pair.Pair):
     def recorded(self, fenced):
         """One fencing is listed once, however many have asked for it."""
         self.fencings += fenced
-        listed = [t.attrib for i in self.incidents(self.one, 0) for t in i.iterfind("trouble[@kind='fenced']")]
+        listed = [t.attrib for i in self.incidents(self.one, 0)
+                  for t in i.iterfind("trouble[@kind='fenced']")]
         expect(sum(int(t["count"]) for t in listed) == self.fencings, "crm_incidents lists %s" % listed)
 
     def power_cut(self):
@@ -58,7 +59,8 @@ class Gfs2(pair.Pair):
 
     def own_library(self):
         loaded = self.one.sh("cat /var/log/dlm_stonith.*").stdout
-        expect("calling init: %s/libstonithd.so" % OWN_LIBRARY in loaded, "dlm_stonith loaded:\n" + loaded[-999:])
+        expect("calling init: %s/libstonithd.so" % OWN_LIBRARY in loaded,
+               "dlm_stonith loaded:\n" + loaded[-999:])
         self.one.sh("journalctl -t dlm_controld | grep 'fence result 2 .* result 0 exit status'")
 
     def cable(self):
@@ -72,7 +74,8 @@ class Gfs2(pair.Pair):
 
     def sbd_frozen(self):
         began = self.signal("STOP", "sbd")
-        expect(any(at >= began for at in self.two.events("WATCHDOG")), "it was not the watchdog that reset node2")
+        expect(any(at >= began for at in self.two.events("WATCHDOG")),
+               "it was not the watchdog that reset node2")
 
     def orderly_stop(self):
         began = self.survives(lambda: self.two.run("systemctl", "stop", "pacemaker", "corosync"),

@@ -30,7 +30,8 @@ location on-two balancer 50: node2
 
 class Ipvs(pair.Pair):
     def directs(self, host):
-        wait(lambda: succeeds(host, "ipvsadm -Ln | grep -q Route") and cluster.Cluster(self.lab).page() == "node3"
+        wait(lambda: succeeds(host, "ipvsadm -Ln | grep -q Route") and
+             cluster.Cluster(self.lab).page() == "node3"
              and succeeds(host, "ipvsadm -Lnc | grep -q " + cluster.VIP), host.name + " to pass requests on")
 
     def set_up(self):

@@ -41,7 +41,8 @@ class Iscsi(pair.Pair):
     def move_to(self, host):
         self.one.run("crm_standby", "--node", self.other(host).name, "--update", "on")
         self.wait_rest()
-        self.one.run("crm_attribute", "--type", "rsc_defaults", "--name", "resource-stickiness", "--update", "100")
+        self.one.run("crm_attribute", "--type", "rsc_defaults", "--name", "resource-stickiness", "--update",
+                     "100")
         self.one.run("crm_standby", "--node", self.other(host).name, "--delete")
         self.wait_rest()
 

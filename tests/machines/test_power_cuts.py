@@ -159,7 +159,8 @@ class PowerCuts(pair.Pair):
         steps = [("two machines are a cluster with fencing", self.set_up)]
         for number in range(1, self.args.cuts + 1):
             if number % FENCING_EVERY == 1:
-                steps.append(("a fencing stays in the record and in the saved inputs", self.cut_after_fencing))
+                steps.append(("a fencing stays in the record and in the saved inputs",
+                              self.cut_after_fencing))
             steps.append(("power cut %d" % number, self.cut))
         return steps + [("without the sync of cib.xml, changes are lost", self.control)]
 

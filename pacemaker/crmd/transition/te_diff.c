@@ -59,7 +59,8 @@ static void abort_by_change(struct crmd *c, const char *op, const xmlNode *eleme
     }
     if (xml_is(element, "nvpair")) {
         g_autoptr(GHashTable) declared = metadata_private_names(c);
-        const char *value = secret_attribute(element, "value", declared) ? SECRET_MASK : xml_get(element, "value");
+        const char *value =
+            secret_attribute(element, "value", declared) ? SECRET_MASK : xml_get(element, "value");
 
         detail = g_strdup_printf(" by %s doing %s %s=%s", text_or(xml_id(element), "nvpair"), op,
                                  text_or(xml_get(element, "name"), "?"), text_or(value, ""));

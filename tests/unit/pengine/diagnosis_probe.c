@@ -1,6 +1,6 @@
 /* diagnosis_probe CIB [LIVE]: the findings of every node and of every resource at any level, as XML. The
- * attribute "ends-as" says whether a resource is active after the simulated transition. LIVE is an element that
- * stands in for the daemons; with the attribute "foresee" the remedies have their effects.
+ * attribute "ends-as" says whether a resource is active after the simulated transition. LIVE is an element
+ * that stands in for the daemons; with the attribute "foresee" the remedies have their effects.
  * diagnosis_probe --codes: the table of codes. */
 #include "config.h"
 

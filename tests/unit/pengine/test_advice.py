@@ -179,7 +179,8 @@ def agents_and_operations():
     mistake("unknown-parameter:vip", address("IPaddr2", ip="a", netmask=24), "Delete it if", HOST, remedy="")
     sound("a parameter that the agent reads without describing it", address("IPaddr2", ip="a", netmask=24),
           HOST.replace("name='IPaddr2'", "name='IPaddr2' reads='netmask'"))
-    sound("an agent that must have no monitor", cluster(primitive("sap", "ocf:suse:SAPStartSrv", ops="")), None)
+    sound("an agent that must have no monitor", cluster(primitive("sap", "ocf:suse:SAPStartSrv", ops="")),
+          None)
     mistake("missing-parameter:vip", address("IPaddr2"), "lacks the parameter ip", HOST, remedy="")
     mistake("agent-missing:vip", address("IPAddr2", ip="a"), "on alpha, where ocf:heartbeat:IPAddr2", HOST)
     absent = {"beta": started("web", 1).replace("start", "monitor").replace("rc-code='0'", "rc-code='5'")}
@@ -215,7 +216,8 @@ def constraints():
             "whenever beta returns")
     sound("a ban with a lifetime", after(cluster(WEB), "crm_resource -Q --ban -r web -N beta -u PT1H"))
     mistake("unknown-node:b", cluster(WEB, ban("b", "web", "beta.example.org")), "Is beta meant?")
-    mistake("unknown-node:b", cluster(WEB, ban("b", "web", "node3"), ["node1", "node2"]), "has no effect. Correct",
+    mistake("unknown-node:b", cluster(WEB, ban("b", "web", "node3"), ["node1", "node2"]),
+            "has no effect. Correct",
             remedy="")
     ping = clone("c", primitive("net", "ocf:pacemaker:ping", {"name": "gateway"}))
     mistake("unset-attribute:online", cluster(WEB + ping, ONLINE), "Is gateway meant?")
@@ -307,7 +309,7 @@ def examples():
                         for section in ("resources", "constraints"))
     sound("web-cluster.xml", cib(["node1", "node2"], resources, rules, {"stonith-enabled": "false"}))
 
-    with open(SOURCE + "/doc/guide.md") as f:
+    with open(SOURCE + "/doc/guide/by-hand.md") as f:
         guide = f.read().replace("\\\n", "")
     lines = re.findall(r"crm configure primitive (\S+) (ocf:heartbeat:\S+)(.*)", guide)
     group = ""

@@ -133,17 +133,20 @@ def constraints():
         "vip is down: it needs the ticket site, which is not granted.",
         "Only if no other site holds it: crm_ticket --ticket site --grant --force")
     text = cluster(TWO, dummy("vip"), "<rsc_ticket id='t' rsc='vip' ticket='site'/>").replace(
-        "</status>", "<tickets><ticket_state id='site' granted='false' owner='%s' expires='4000000000' term='1'/>"
-        "</tickets></status>")
+        "</status>", "<tickets><ticket_state id='site' granted='false' owner='%s' expires='4000000000' "
+        "term='1'/></tickets></status>")
     why("a ticket that booth has given away", text % 800223313, "vip",
-        "vip is down: it needs the ticket site, which booth has given to another site.", "To see which: booth list")
+        "vip is down: it needs the ticket site, which booth has given to another site.",
+        "To see which: booth list")
     why("and one that it has not", text % -1, "vip",
         "vip is down: it needs the ticket site, which booth has not granted to this site.",
         "To change that: booth grant site")
     why("a score that is taken from an attribute",
-        cluster(TWO, dummy("vip"), "<rsc_location id='well' rsc='vip'><rule id='r' score-attribute='#health-cloud'>"
-                "<expression id='e' attribute='#uname' operation='defined'/></rule></rsc_location>"), "vip",
-        "vip is down: it may not run on a and b, where #health-cloud is not defined (location constraint well).")
+        cluster(TWO, dummy("vip"), "<rsc_location id='well' rsc='vip'><rule id='r' "
+                "score-attribute='#health-cloud'><expression id='e' attribute='#uname' "
+                "operation='defined'/></rule></rsc_location>"), "vip",
+        "vip is down: it may not run on a and b, where #health-cloud is not defined (location constraint "
+        "well).")
     why("an ordering after what is disabled",
         cluster(TWO, meta("fs", "target-role", "Stopped") + dummy("www"),
                 "<rsc_order id='o' first='fs' then='www'/>"),
@@ -207,14 +210,16 @@ def promotion():
 
 
 def states():
-    probed = failed("web", "monitor", 1).replace("</lrm_resource>", started("web", 1).split(">", 1)[1].replace(
+    probed = failed("web", "monitor", 1).replace("</lrm_resource>",
+                                                 started("web", 1).split(">", 1)[1].replace(
         "start", "stop").replace("call-id='5'", "call-id='7'"))
     check("a probe that failed on another node does not make a service down",
           [state(cluster(TWO, dummy("web"), running=dict(zip(nodes, (started("web", 1), probed)))), "web")
            for nodes in (TWO, TWO[::-1])], ["running should-run"] * 2)
     members = "".join(meta(name, "is-managed", "true") for name in ("ip", "www"))
     why("an invalid transition starts nothing",
-        cluster(TWO, "<group id='site'>%s%s</group>" % (pairs("meta_attributes", "m", {"is-managed": "false"}), members)),
+        cluster(TWO, "<group id='site'>%s%s</group>" %
+                (pairs("meta_attributes", "m", {"is-managed": "false"}), members)),
         "ip", "ip is down: it waits for the start of site, which the cluster never carries out. site has "
         "is-managed=false.", "To change that: crm_resource -r site --meta -p is-managed -v true")
     clone = "<clone id='pings'>%s</clone>" % dummy("ping")

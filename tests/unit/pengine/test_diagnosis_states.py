@@ -68,7 +68,8 @@ def rare_ones():
 
 def unlike_the_manual(table):
     with open(os.path.join(HERE, "../../../doc/diagnosis.md")) as f:
-        rows = re.findall(r"(?m)^\| ([a-z ]+) \| (.*) \|$", f.read().split("| subject | codes |")[1].split("\n\n")[0])
+        rows = re.findall(r"(?m)^\| ([a-z ]+) \| (.*) \|$",
+                          f.read().split("| subject | codes |")[1].split("\n\n")[0])
     listed = {(code, subject) for subject, row in rows for code in re.findall(r"`([a-z-]+)`", row)}
     return sorted(map(str, listed ^ set(table.items())))
 
@@ -76,14 +77,17 @@ def unlike_the_manual(table):
 def main():
     results = for_seeds(one, 200)
     codes = collections.Counter(c.get("code") for _, report in results for c in report.iter("cause"))
-    table = dict(line.split(" ", 1) for line in subprocess.check_output([PROBE, "--codes"], text=True).splitlines())
+    table = dict(line.split(" ", 1)
+                 for line in subprocess.check_output([PROBE, "--codes"], text=True).splitlines())
     print("# %d findings; causes: %s" % (sum(len(report) for _, report in results), dict(codes)))
     checks = [(name, [text for found, _ in results for text in found[k]]) for k, name in enumerate(
         ("what is left stopped or unpromoted has a specific root cause",
-         "what ends stopped is not called well or recovering", "what runs does not depend on the order of the status"))]
+         "what ends stopped is not called well or recovering",
+         "what runs does not depend on the order of the status"))]
     # "unknown" stands for a gap in the diagnosis: a state that had it would be a fault to fix.
     # "node-lost" is only of the what-if analysis, and test_whatif.py has it.
-    missing = set(table) - set(codes) - set(rare_causes.STATES) - {"unknown", "node-lost"} if len(sys.argv) < 3 else ()
+    missing = set(table) - set(codes) - set(rare_causes.STATES) - {"unknown",
+                                                                   "node-lost"} if len(sys.argv) < 3 else ()
     return report_checks(checks + [("each code occurs", sorted(missing) + list(rare_ones())),
                                    ("the manual lists the codes of the table", unlike_the_manual(table))])
 

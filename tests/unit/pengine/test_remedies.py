@@ -38,7 +38,8 @@ def remove(parent, unwanted):
 def has_failed(op):
     wanted = op.get("transition-key", "::0:").split(":")[2]
     is_probe = op.get("operation") == "monitor" and op.get("interval") == "0"
-    return op.get("op-status") not in ("0", "-1") or op.get("rc-code") not in (("0", "7", "8") if is_probe else (wanted,))
+    return op.get("op-status") not in ("0", "-1") or op.get("rc-code") not in (("0", "7", "8") if is_probe
+                                                                               else (wanted,))
 
 
 def runs_well(history):
@@ -70,7 +71,8 @@ def as_the_daemons_do(path, words):
     cloned, found = {p.get("id") for c in cib.iter("clone") for p in c.iter("primitive")}, set()
     for state in cib.iter("node_state"):
         if node in (None, state.get("uname")):
-            remove(state, lambda e: e.tag == "lrm_resource" and meant(e.get("id")) and not is_found_again(e, state))
+            remove(state,
+                   lambda e: e.tag == "lrm_resource" and meant(e.get("id")) and not is_found_again(e, state))
             for history in state.iter("lrm_resource"):
                 if meant(history.get("id")):
                     remove(history, has_failed)
@@ -104,7 +106,8 @@ def identity(cause):
 def of_diagnosis(report):
     for f in report:
         for number, cause in enumerate(f.findall("cause")):
-            own = [r for r in f.findall("remedy[@cause='%d']" % number) if not r.get("command").startswith(FOREIGN)]
+            own = [r for r in f.findall("remedy[@cause='%d']" % number)
+                   if not r.get("command").startswith(FOREIGN)]
             yield Remedy(cause.get("code"), tuple(r.get("command") for r in own),
                          " ".join("%s (%s)" % (r.get("when"), r.get("effect")) for r in own),
                          lambda path, c=identity(cause): c in map(identity, diagnose(path).iter("cause")))
@@ -112,7 +115,8 @@ def of_diagnosis(report):
 
 def advice(path):
     with open(path) as f:
-        said = subprocess.run(["crm_verify", "-p", "--output-as=xml"], stdin=f, env=ENV, capture_output=True).stdout
+        said = subprocess.run(["crm_verify", "-p", "--output-as=xml"], stdin=f, env=ENV,
+                              capture_output=True).stdout
     return ET.fromstring(said).findall("advice")
 
 
@@ -152,13 +156,15 @@ def harms(path, before, remedy):
     return [errors or blanks or remedy.find(cured) and "the finding stays",
             (names(before, "fenceable") - names(after, "fenceable")) & {f.get("id") for f in after},
             unannounced(before, after, path, remedy.said),
-            names(after, "ends-twice") - names(after, "twice") - names(before, "ends-twice") or needs_condition]
+            names(after, "ends-twice") - names(after, "twice") - names(before, "ends-twice") or
+            needs_condition]
 
 
 def try_remedies(name, path, turn):
     before = diagnose(path, "<live foresee='true'/>")
     problems, tried = [[] for _ in CHECKS], []
-    members = {n.get("uname") for n in ET.parse(path).iterfind("status/node_state") if n.get("crmd") == "online"}
+    members = {n.get("uname") for n in ET.parse(path).iterfind("status/node_state")
+               if n.get("crmd") == "online"}
     # without a controller there is no cluster to type a cleanup or a confirmation at
     for remedies in (of_diagnosis(before) if members else (), of_advice(path)):
         offered = [r for _, r in sorted({r.commands: r for r in remedies if r.commands}.items())]
@@ -186,8 +192,10 @@ def main():
     results = [result for some in for_seeds(one, 150) for result in some]
     kinds = collections.Counter(kind for _, tried in results for kind in tried)
     print("# %d states; remedies typed: %s" % (len(results), dict(kinds)))
-    checks = [(name, [text for problems, _ in results for text in problems[k]]) for k, name in enumerate(CHECKS)]
-    return report_checks(checks + [("the states have many kinds of remedies", ["too few"] * (len(kinds) < 20))])
+    checks = [(name, [text for problems, _ in results for text in problems[k]]) for k,
+              name in enumerate(CHECKS)]
+    return report_checks(checks +
+                         [("the states have many kinds of remedies", ["too few"] * (len(kinds) < 20))])
 
 
 with tarfile.open(sched_archive.ARCHIVE) as archive:

@@ -122,11 +122,13 @@ def small_clusters():
                running={"a": started("g", 10).replace("Dummy", "remote"), "c": started("mine", 10)})
     check("without quorum nothing is stopped in order to move to a remote node",
           fates(ask(text.replace("</status>", guest), "--what-if=a,b"), "a", "b").get("mine"), None)
-    only_there = "".join("<rsc_location id='%s-not' rsc='job' node='%s' score='-INFINITY'/>" % (n, n) for n in THREE)
+    only_there = "".join("<rsc_location id='%s-not' rsc='job' node='%s' score='-INFINITY'/>" % (n, n)
+                         for n in THREE)
     text = cib(THREE, fence_device(*THREE, "g") + far + dummy("job"), only_there,
                running={"a": started("g", 10).replace("Dummy", "remote")})
     check("what can run only on a remote node is down because that is lost",
-          ask(text.replace("</status>", guest), "--what-if=g").find(".//cause[@code='node-lost']") is not None, True)
+          ask(text.replace("</status>", guest),
+              "--what-if=g").find(".//cause[@code='node-lost']") is not None, True)
     text = cib(THREE, fence_device(*THREE) + dummy("job") + dummy("mine"),
                "<rsc_order id='o' first='mine' then='job'/>", {"no-quorum-policy": "fence"},
                running={"a": started("job", 10), "c": started("mine", 10)})

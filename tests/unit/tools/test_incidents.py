@@ -186,7 +186,8 @@ def records():
          "db was down for 6 min 43 s and moved from a to b"])
     of_dlm = fencing % (1021, "false", 'by="b" client="stonith-api.7" origin="b"')
     row("a fencing that two have asked for is listed once",
-        told("incident", record=recorded(lost[0], fencing % (1020, "false", 'by="b" why="it is gone"'), of_dlm))[2:],
+        told("incident",
+             record=recorded(lost[0], fencing % (1020, "false", 'by="b" why="it is gone"'), of_dlm))[2:],
         ["a was fenced (reboot) by b; reason: it is gone; requested by stonith-api on b"])
     away = recorded(*lost, *back, '<gap at="1010" end="1500"/>')
     row("an incident that reaches into a gap says so",
@@ -218,7 +219,8 @@ def clusters():
         record = recorded(cluster % (900, "web", "0.4", 0), '<lost at="1000" node="old"/>',
                           cluster % (5000, name, version, resources), '<lost at="6000" node="new"/>')
         record["changes-v1"] = '<change at="950" version="0.30"/>\n'
-        return [line.split()[0] for line in tool(*options, record=record).stdout.splitlines() if "was lost" in line]
+        return [line.split()[0] for line in tool(*options, record=record).stdout.splitlines()
+                if "was lost" in line]
 
     row("the incidents of a destroyed cluster are not the next one's",
         [listed("web", "0.5", 0), listed("other", "0.99", 3)], [["new"], ["new"]])

@@ -1,0 +1,70 @@
+#!/usr/bin/env python3
+"""The guide's first page, typed on three fresh hosts with management controllers: a service with proven
+fencing in at most 15 commands (TAP). test_packages.py installs from the folder as the page does."""
+import os
+import sys
+
+sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import guide                                # noqa: E402
+import lab as L                             # noqa: E402
+import mixes                                # noqa: E402
+import premises                             # noqa: E402
+from cluster import Cluster                 # noqa: E402
+from tap import expect, run_steps           # noqa: E402
+
+HANDED_OVER = 3
+
+
+class Page:
+    def __init__(self, lab, switch):
+        self.c, self.switch = Cluster(lab), switch
+        self.recipe = guide.Recipe("guide.md", self.c.hosts, {r"192\.168\.9\.": premises.BMC_NET})
+
+    def boot(self):
+        expect(len(self.recipe.commands) <= 15 and not any("&&" in c.text for c in self.recipe.commands),
+               "the page has %d commands" % len(self.recipe.commands))
+        premises.allow_ssh(self.c.lab)
+        for h in self.c.hosts:
+            premises.at_boot(h, "pcsd")     # as its package enables it
+            h.write("/var/www/html/index.html", "<h1>served by %s</h1>\n" % h.name)
+            h.write("/etc/apache2/conf-enabled/lab.conf", "ServerName %s\n" % h.name)
+        self.c.boot()
+
+    def type(self, command):
+        if command.text.startswith("quorate-roll"):
+            host, = self.recipe.hosts_of(command)
+            done = host.run("sh", "-c", guide.in_the_lab(command.text, guide.NAMES), check=False,
+                            input="yes\n",
+                            timeout=1800)
+            expect(done.returncode == (0 if "--nodes" in command.text else HANDED_OVER), done.stdout)
+        elif command.text.startswith("apt install"):
+            self.recipe.type(command._replace(text=command.text.replace(" corosync pacemaker", "")))
+        elif command.text != "apt update":
+            self.recipe.type(command)
+
+    def proven(self):
+        fenced = sorted(name for _, action, name in self.switch.requests if action == "off")
+        expect(fenced == ["node1", "node2", "node3"], "fenced were %s" % fenced)
+        said = self.c.hosts[0].out("quorate-check", "--cluster")
+        expect(said.count("last proven") == 3 and "0 problems" in said, said)
+        self.c.wait_page(fenced)
+
+    def steps(self):
+        return [("three fresh hosts", self.boot),
+                *[(c.text, lambda c=c: self.type(c)) for c in self.recipe.commands],
+                ("the page is served, and each node's fencing is proven", self.proven)]
+
+
+def main():
+    lab = L.Lab("t-first-page")
+    lab.down()
+    lab.create(["ours+shells"] * 3, mixes.build_parser().parse_args().build)
+    try:
+        with premises.controllers(lab) as switch:
+            return run_steps(Page(lab, switch).steps())
+    finally:
+        lab.down()
+
+
+if __name__ == "__main__":
+    sys.exit(main())

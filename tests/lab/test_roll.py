@@ -1,0 +1,181 @@
+#!/usr/bin/env python3
+"""quorate-roll on three hosts with ssh and management controllers: reboots under a client's load, refusals,
+interruptions, and the fencing drill through two levels and with swapped plugs (TAP)."""
+import os
+import re
+import subprocess
+import sys
+import threading
+
+sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import lab as L                             # noqa: E402
+import mixes                                # noqa: E402
+import premises                             # noqa: E402
+from cluster import VIP, Cluster            # noqa: E402
+from tap import expect, run_steps           # noqa: E402
+
+# Acknowledges a line when it is in the file on the shared storage
+SERVER = """#!/usr/bin/python3
+import socket
+with socket.create_server(("", 7000)) as server:
+    while True:
+        with server.accept()[0] as client, open("/shared/lines", "ab", 0) as file:
+            line = client.recv(99)
+            file.write(line)
+            client.sendall(line)
+"""
+CLIENT = """import itertools, socket, time
+for number in itertools.count():
+    try:
+        with socket.create_connection(("%s", 7000), 1) as s:
+            s.sendall(b"%%d\\n" %% number)
+            print(s.recv(99).decode(), end="", flush=True)
+    except OSError:
+        pass
+    time.sleep(0.05)
+""" % VIP
+
+
+def host_map(*plugs):
+    return ";".join("node%d:%s%d" % (node, premises.BMC_NET, plug) for node, plug in enumerate(plugs, 1))
+
+
+DEVICE = "primitive %s stonith:fence_ipmilan params port_as_ip=1 username=admin password=secret lanplus=1 " \
+    'cipher=3 power_wait=0 pcmk_host_map="' + host_map(1, 2, 3) + '"\n'
+CONFIGURATION = DEVICE % "power" + DEVICE % "spare" + """\
+primitive server systemd:lines op monitor interval=10s
+primitive address ocf:heartbeat:IPaddr2 params ip=%s cidr_netmask=24
+group service server address
+fencing_topology node2: power spare
+""" % VIP
+
+
+class Rolls:
+    def __init__(self, lab, switch):
+        self.lab, self.switch, self.c = lab, switch, Cluster(lab)
+        self.one, self.two, self.three = self.c.hosts
+
+    def start(self):
+        self.lab.share_disk()
+        L.configure_corosync(self.c.hosts)
+        premises.allow_ssh(self.lab)
+        for h in self.c.hosts:
+            h.write("/usr/local/bin/lines", SERVER, 0o755)
+            h.write("/etc/systemd/system/lines.service", "[Service]\nExecStart=/usr/local/bin/lines\n")
+            h.write("/root/cluster.crm", CONFIGURATION)
+        self.c.boot()
+        self.one.run("systemctl", "enable", "quorate-incidents")
+        self.c.form()
+        self.one.run("crm", "configure", "load", "update", "/root/cluster.crm")
+        self.c.wait_rest()
+
+    def roll(self, status, *options, at=None, keys=""):
+        done = (at or self.one).run("quorate-roll", *options, check=False, input=keys, timeout=1800)
+        expect(done.returncode == status, "status %d:\n%s" % (done.returncode, done.stdout))
+        return done.stdout
+
+    def configuration(self):
+        return self.one.sh("cibadmin -Q -o configuration | grep -v 'instance_attributes\\|<node \\|</node>' |"
+                           " sed 's/^ *//' | sort").stdout
+
+    def fenced(self):
+        return [name for _, action, name in self.switch.requests if action == "off"]
+
+    def refuses(self):
+        self.one.run("crm", "configure", "location", "pinned", "service", "rule", "-inf:", "#uname", "ne",
+                     "node2")
+        self.c.wait_rest()
+        said = self.roll(1, "--command", "touch /root/ran")
+        self.one.run("crm", "configure", "delete", "pinned")
+        expect("without node2, service would stay down" in said and "Nothing was changed" in said, said)
+        said = self.roll(0, "--command", "touch /root/ran", "--dry-run")
+        expect(said.strip().endswith(self.c.dc()), "the DC is not last: " + said)
+        expect("not confirmed" in self.roll(1, "--fence", keys="no\n"), "it did not ask")
+        expect(not any(os.path.exists(h.path("/root/ran")) for h in self.c.hosts) and not self.fenced(),
+               "it has acted")
+
+    def stops_and_goes_on(self):
+        self.one.run("crm_standby", "-N", "node3", "-v", "on")
+        before = self.configuration()
+        job = "test ! -e /root/broken && echo ran >>/root/runs"
+        self.two.write("/root/broken", "")
+        said = self.roll(1, "--command", job)
+        expect("status 1 on node2" in said and "node2 is in standby" in said, said)
+        expect("has not ended" in self.roll(1, "--command", "true"), "a second roll has begun")
+        self.two.run("rm", "/root/broken")
+        self.roll(0, "--continue")
+        expect([h.read("/root/runs") for h in self.c.hosts] == ["ran\n"] * 3, "not once on each node")
+        expect(self.configuration() == before, "node3 has left its standby, or another has not")
+        self.one.run("crm_standby", "-N", "node3", "-D")
+
+    def interrupted(self):
+        before = self.configuration()
+        said = self.roll(1, "--nodes", "node1", "--command", "kill $PPID; exec sleep 600")
+        expect("interrupted" in said and self.configuration() != before, said)
+        self.roll(0, "--abandon")
+        expect(self.configuration() == before, "the standby has not ended")
+
+    def reboots(self):
+        client = subprocess.Popen(["ip", "netns", "exec", self.lab.hub, sys.executable, "-c", CLIENT],
+                                  stdout=subprocess.PIPE, text=True)
+        acknowledged = []
+        reader = threading.Thread(target=lambda: acknowledged.extend(client.stdout))
+        reader.start()
+        try:
+            with premises.reboots(self.lab) as rebooted:
+                said = self.roll(3, "--command", "true", "--reboot")
+                self.roll(0, *re.search(r"(?m)^    quorate-roll (.*)", said)[1].split(), at=self.two)
+            count = len(acknowledged)
+            L.wait_until(lambda: len(acknowledged) > count, 30, "the client to be served")
+        finally:
+            client.kill()
+            reader.join()
+        with open(self.lab.shared + "/lines") as f:
+            lost = set(acknowledged) - set(f)
+        print("# %d writes were acknowledged" % len(acknowledged))
+        expect(sorted(rebooted) == ["node1", "node2", "node3"], "rebooted were %s" % rebooted)
+        expect(not lost and not self.fenced(), "lost: %s; fenced: %s" % (lost, self.fenced()))
+
+    def drill(self):
+        levels = self.one.out("cibadmin", "-Q", "-o", "fencing-topology")
+        said = self.roll(0, "--fence", "--nodes", "node2", keys="yes\n")
+        expect("through power" in said and "through spare" in said and self.fenced() == ["node2"] * 2, said)
+        expect(self.one.out("cibadmin", "-Q", "-o", "fencing-topology") == levels,
+               "the levels are not restored")
+        checked = self.one.run("quorate-check", "--cluster", check=False).stdout
+        expect(re.search("node2: last proven .*, 2 levels", checked) and "node3: never proven" in checked,
+               checked)
+        expect("fencing-proven of node node2" in self.one.out("crm_incidents"), self.one.out("crm_incidents"))
+
+    def swapped(self):
+        for device in ("power", "spare"):
+            self.one.run("crm_resource", "-r", device, "-p", "pcmk_host_map", "-v", host_map(1, 3, 2))
+        self.c.wait_rest()
+        said = self.roll(1, "--fence", "--yes")
+        expect(re.search(r"configured for (node2 belongs to node3|node3 belongs to node2)", said), said)
+        expect("proven" not in said and "is in standby" in said, said)
+
+    def steps(self):
+        return [("three hosts run a service", self.start),
+                ("it refuses a cluster that would lose a service, and a drill that is not confirmed",
+                 self.refuses),
+                ("it stops when the job fails, goes on later, and keeps a standby", self.stops_and_goes_on),
+                ("an interrupted roll can be abandoned", self.interrupted),
+                ("a roll with reboots loses no acknowledged write and fences nobody", self.reboots),
+                ("the drill fences through each level, and its result is kept", self.drill),
+                ("it names two swapped plugs, and stops", self.swapped)]
+
+
+def main():
+    lab = L.Lab("t-roll")
+    lab.down()
+    lab.create(["ours+shells"] * 3, mixes.build_parser().parse_args().build)
+    try:
+        with premises.controllers(lab) as switch:
+            return run_steps(Rolls(lab, switch).steps())
+    finally:
+        lab.down()
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,11 @@
+# quorate-check --cluster and quorate-roll
+dist_sbin_SCRIPTS += tools/admin/quorate-roll
+dist_man_MANS += doc/man/quorate-roll.8
+adminmoduledir = $(pcmkdaemondir)/quorate_admin
+dist_adminmodule_DATA = tools/admin/quorate_admin/__init__.py tools/admin/quorate_admin/agents.py \
+	tools/admin/quorate_admin/check.py tools/admin/quorate_admin/cib.py tools/admin/quorate_admin/conf.py \
+	tools/admin/quorate_admin/drill.py tools/admin/quorate_admin/facts.py tools/admin/quorate_admin/findings.py \
+	tools/admin/quorate_admin/remote.py tools/admin/quorate_admin/roll.py tools/admin/quorate_admin/system.py \
+	tools/admin/quorate_admin/view.py
+LAB_TESTS += tests/lab/test_cluster_check.py tests/lab/test_roll.py tests/lab/test_first_page.py
+EXTRA_DIST += tests/lab/premises.py
