@@ -14,7 +14,8 @@ BMC_NET = L.NET[1] + ".20"          # and the host's number
 
 def allow_ssh(lab):
     """Before the boot. The containers share this machine's clock, whatever its kernel says of it."""
-    L.run("chroot", lab.host(1).root, "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "/root/key")
+    L.run("unshare", "--mount", "sh", "-c", 'mount --bind /dev "$0/dev" && exec chroot "$0" "$@"',
+          lab.host(1).root, "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", "/root/key")
     private, public = lab.host(1).read("/root/key"), lab.host(1).read("/root/key.pub")
     for h in lab.hosts():
         h.write("/root/.ssh/id_ed25519", private, 0o600)

@@ -95,6 +95,7 @@ class Check:
     def __init__(self, lab):
         self.c = Cluster(lab)
         self.one, self.two, self.three = self.c.hosts
+        self.started = False
 
     def findings(self, *options):
         done = self.one.run("quorate-check", "--output-as=xml", *options, check=False)
@@ -122,7 +123,6 @@ class Check:
                                ("/root/planned.xml", CIB)):
                 h.write(path, text)
         self.c.boot()
-        self.started = False
         for h in self.c.hosts:
             h.sh("systemctl -q enable corosync pacemaker sbd && systemctl -q disable corosync-qdevice")
         self.sound()
@@ -189,8 +189,7 @@ class Check:
              on_two("ip link set eth1 mtu 1400", "ip link set eth1 mtu 1500")),
             ("links-share-interface", "eth0",
              on_two("ip address del 10.77.1.2/24 dev eth1; ip address add 10.77.1.2/24 dev eth0",
-                                                     "ip address del 10.77.1.2/24 dev eth0; ip address add "
-                    "10.77.1.2/24 dev eth1")),
+                    "ip address del 10.77.1.2/24 dev eth0; ip address add 10.77.1.2/24 dev eth1")),
         ]
 
     def after_start(self):

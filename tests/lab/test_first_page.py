@@ -34,8 +34,7 @@ class Page:
         if command.text.startswith("quorate-roll"):
             host, = self.recipe.hosts_of(command)
             done = host.run("sh", "-c", guide.in_the_lab(command.text, guide.NAMES), check=False,
-                            input="yes\n",
-                            timeout=1800)
+                            input="yes\n", timeout=1800)
             expect(done.returncode == (0 if "--nodes" in command.text else HANDED_OVER), done.stdout)
         elif command.text.startswith("apt install"):
             self.recipe.type(command._replace(text=command.text.replace(" corosync pacemaker", "")))
@@ -48,6 +47,7 @@ class Page:
         said = self.c.hosts[0].out("quorate-check", "--cluster")
         expect(said.count("last proven") == 3 and "0 problems" in said, said)
         self.c.wait_page(fenced)
+        expect("Failed Resource" not in self.c.mon(self.c.hosts[0]), self.c.mon(self.c.hosts[0]))
 
     def steps(self):
         return [("three fresh hosts", self.boot),

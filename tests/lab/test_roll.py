@@ -41,7 +41,7 @@ def host_map(*plugs):
 
 
 DEVICE = "primitive %s stonith:fence_ipmilan params port_as_ip=1 username=admin password=secret lanplus=1 " \
-    'cipher=3 power_wait=0 pcmk_host_map="' + host_map(1, 2, 3) + '"\n'
+    "ip=" + premises.BMC_NET + '1 cipher=3 power_wait=0 pcmk_host_map="' + host_map(1, 2, 3) + '"\n'
 CONFIGURATION = DEVICE % "power" + DEVICE % "spare" + """\
 primitive server systemd:lines op monitor interval=10s
 primitive address ocf:heartbeat:IPaddr2 params ip=%s cidr_netmask=24

@@ -148,8 +148,8 @@ def main(arguments: list[str]) -> int:
         if args.facts:
             print(json.dumps(facts.collect(args.nodes, given_cib(args.cib)), indent=1))
             return 0
-        nodes, found = (read_files(args.compare), []) if args.compare else collect_all(args,
-                                                                                       given_cib(args.cib))
+        nodes, found = (read_files(args.compare), []) if args.compare else \
+            collect_all(args, given_cib(args.cib))
     except (Unusable, remote.Unreachable) as error:
         print(f"quorate-check: {error}", file=sys.stderr)
         return 2

@@ -50,9 +50,8 @@ def links_down(own: conf.Conf) -> list[list[str]]:
     """Pairs of node name and link."""
     said = system.run("corosync-cmapctl", "-m", "stats", "stats.knet.").out
     names = {node.get("nodeid"): node.get("name", "") for node in own.nodes}
-    return [[names[node], link] for node,
-            link in re.findall(r"node(\d+)\.link(\d)\.connected \(u8\) = 0", said)
-            if node in names]
+    down = re.findall(r"node(\d+)\.link(\d)\.connected \(u8\) = 0", said)
+    return [[names[node], link] for node, link in down if node in names]
 
 
 def versions() -> dict[str, Any]:

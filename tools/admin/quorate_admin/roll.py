@@ -61,9 +61,8 @@ class Roll:
 
     def say(self, text: str) -> None:
         state = self.state
-        print(f"{time.strftime('%T')} [{state.total - len(state.left) + 1}/{state.total}] {state.left[0]}: "
-              f"{text}",
-              flush=True)
+        number = state.total - len(state.left) + 1
+        print(f"{time.strftime('%T')} [{number}/{state.total}] {state.left[0]}: {text}", flush=True)
 
     def rest(self) -> None:
         """Waits until the cluster has nothing left to do, and looks whether all is well."""
