@@ -56,6 +56,12 @@ static struct {
     char *folder;
 } t;
 
+static void expect_told(const char *events)
+{
+    assert_string_equal(t.told->str, events);
+    g_string_truncate(t.told, 0);
+}
+
 static int set_up(void **state)
 {
     t.cib = xml_parse(cluster, NULL);
@@ -65,6 +71,7 @@ static int set_up(void **state)
     observer_since(t.observer, 50, 60);
     observer_noticing(t.observer, 8);
     observer_see_all(t.observer, t.cib, 60);
+    expect_told("cluster - 60;");
     return 0;
 }
 
@@ -83,12 +90,6 @@ static int tear_down(void **state)
     g_string_free(t.told, TRUE);
     xml_free(t.cib);
     return 0;
-}
-
-static void expect_told(const char *events)
-{
-    assert_string_equal(t.told->str, events);
-    g_string_truncate(t.told, 0);
 }
 
 static void patch(const char *operation, const char *path, const char *inner)
@@ -116,7 +117,6 @@ static void fence_a(void)
 
 static void test_fencing_keeps_its_reason_when_the_cib_has_lost_it(void **state)
 {
-    expect_told("");
     patch("create", DB_ON_A, OP("stop", 2, 1, 90));
     expect_told("failed a 90;down a 90;down a 90;");
     patch("delete", ON_A "/lrm[@id='1']", "");

@@ -1,0 +1,93 @@
+#!/usr/bin/env python3
+"""Programs that know the stack by upstream's package names, on Debian 13: Ansible and Puppet ask for them
+twice, and crmsh 5 makes a cluster of two hosts (TAP).
+
+--packages: the folder that ./package has filled."""
+import argparse
+import contextlib
+import os
+import shutil
+import sys
+
+sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import lab as L                     # noqa: E402
+import premises                     # noqa: E402
+import roots                        # noqa: E402
+from cluster import Cluster         # noqa: E402
+from tap import expect, run_steps   # noqa: E402
+
+NAME = "t-automation"
+TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
+NAMES = ["corosync", "pacemaker", "pacemaker-cli-utils"]
+TOOLS = ["ansible-core", "python3-apt", "puppet-agent", "crmsh", "openssh-server", "iputils-ping", "procps"]
+
+
+class Automation:
+    def __init__(self, packages, work):
+        self.packages, self.layer = packages, work + "/layer"
+        self.bare, self.lab = roots.bare_root("trixie"), L.Lab(NAME)
+        self.chroots, self.root = contextlib.ExitStack(), None
+
+    def down(self):
+        self.chroots.close()
+        self.lab.down()
+
+    def chroot(self, *command, check=True):
+        return L.run("chroot", self.root, "env", "LC_ALL=C.UTF-8", *command, check=check, timeout=900)
+
+    def install(self):
+        self.root = self.chroots.enter_context(roots.layer(self.layer, self.bare))
+        shutil.copytree(self.packages, self.root + "/srv/quorate")
+        self.chroot("sh", "-c", "echo 'deb [trusted=yes] file:/srv/quorate ./' "
+                    ">/etc/apt/sources.list.d/quorate.list")
+        roots.apt(self.root, "update")
+        roots.apt(self.root, "--no-install-recommends", "install", "quorate")
+        roots.apt(self.root, "--no-install-recommends", "install", *TOOLS)
+
+    def twice(self, changes):
+        """changes() asks for the names, and says whether that has changed something."""
+        self.chroot("dpkg", "--remove", *NAMES)
+        expect([changes(), changes()] == [True, False], "not only the first request has changed something")
+        owner = self.chroot("dpkg-query", "-S", "/usr/sbin/pacemakerd").stdout
+        expect(owner.startswith("quorate:"), owner)
+
+    def ansible(self):
+        return "CHANGED" in self.chroot("ansible", "localhost", "-m", "apt", "-a",
+                                        "name=%s state=latest" % ",".join(NAMES)).stdout
+
+    def puppet(self):
+        done = self.chroot("puppet", "apply", "--detailed-exitcodes", "-e",
+                           "package { %s: ensure => latest, provider => apt }" % NAMES, check=False)
+        expect(done.returncode in (0, 2), done.stdout)
+        return done.returncode == 2
+
+    def crmsh(self):
+        self.down()
+        self.lab.create(["none"] * 2, roots=[[self.layer, self.bare]] * 2)
+        premises.allow_ssh(self.lab)
+        c = Cluster(self.lab)
+        c.boot()
+        c.hosts[0].run("crm", "cluster", "init", "-y", "-i", "eth0", timeout=600)
+        c.hosts[1].run("crm", "cluster", "join", "-y", "-i", "eth0", "-c", "node1", timeout=600)
+        c.wait_complete()
+
+    def steps(self):
+        return [("a bare host has Quorate from the folder, and the tools", self.install),
+                ("Ansible asks twice", lambda: self.twice(self.ansible)),
+                ("Puppet asks twice", lambda: self.twice(self.puppet)),
+                ("crm cluster init and join", self.crmsh)]
+
+
+def main():
+    ap = argparse.ArgumentParser(description=__doc__)
+    ap.add_argument("--packages", default=os.path.join(TOP, "build", "packages"))
+    with roots.in_memory(os.path.join(L.CACHE, NAME)) as work:
+        test = Automation(ap.parse_known_args()[0].packages, work)
+        try:
+            return run_steps(test.steps())
+        finally:
+            test.down()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
