@@ -4,7 +4,7 @@
 
 #include <glib.h>
 
-#include "pacemaker/common/secrets.h"
+#include "pacemaker/common/config/secrets.h"
 
 #define MASK "********"
 

@@ -13,7 +13,7 @@ pacemaker_common_libpcmkpure_la_SOURCES = \
 	pacemaker/common/op_key.c pacemaker/common/op_key.h \
 	pacemaker/common/printable.c pacemaker/common/printable.h \
 	pacemaker/common/results.c pacemaker/common/results.h \
-	pacemaker/common/secrets.c pacemaker/common/secrets.h \
+	pacemaker/common/config/secrets.c pacemaker/common/config/secrets.h \
 	pacemaker/common/table_order.h \
 	pacemaker/common/text.h \
 	pacemaker/common/time_format.c pacemaker/common/time_format.h \

@@ -18,7 +18,7 @@
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/services/agents.h"
 #include "pacemaker/common/printable.h"
-#include "pacemaker/common/secrets.h"
+#include "pacemaker/common/config/secrets.h"
 #include "pacemaker/services/proc.h"
 #include "pacemaker/services/systemd.h"
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "pacemaker/common/printable.h"
-#include "pacemaker/common/secrets.h"
+#include "pacemaker/common/config/secrets.h"
 
 #define ELLIPSIS "..."
 #define USAGE_HINT "Please use '-h' for usage" /* the common agents print it after the real error */

@@ -114,7 +114,7 @@ class Secrets:
         expect(not any(found.values()), "in clear text: %s" % {p: n for p, n in found.items() if n})
 
     def one_rule(self):
-        with open(TOP + "/pacemaker/common/secrets.c") as source:
+        with open(TOP + "/pacemaker/common/config/secrets.c") as source:
             names = re.search(r'#define NAMES[\s\\]*"(.*)"', source.read())[1]
         expect("mask='%s'" % names in self.host.read("/usr/sbin/crm_report"), "crm_report has other names")
 

@@ -2,7 +2,7 @@
 #include "config.h"
 #include "tools/incidents/incidents.h"
 
-#include "pacemaker/common/secrets.h"
+#include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/text.h"
 
 #define MAX_TEXT 300 /* characters */

@@ -8,7 +8,7 @@
 #include "cib/document/patch.h"
 #include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/secrets.h"
+#include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/transition_key.h"
 #include "pengine/pengine.h"
 #include "pacemaker/common/config/history_entry.h"

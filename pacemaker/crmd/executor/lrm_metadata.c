@@ -1,7 +1,7 @@
 /* What agents say about their parameters, and the digests built from it (controller.md §5.8). */
 #include "pacemaker/crmd/executor/executor_private.h"
 #include "pacemaker/common/config/op_digest.h"
-#include "pacemaker/common/secrets.h"
+#include "pacemaker/common/config/secrets.h"
 
 #define MAX_PARAMETERS 10000u
 

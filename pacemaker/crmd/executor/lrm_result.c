@@ -1,7 +1,7 @@
 /* Results of operations: recording, acknowledging, bookkeeping (controller.md §5.2, §5.5, §5.12). */
 #include "pacemaker/crmd/executor/executor_private.h"
 #include "pacemaker/common/transition_key.h"
-#include "pacemaker/common/secrets.h"
+#include "pacemaker/common/config/secrets.h"
 
 #define CLOCKS_AGREE_S 30 /* clocks that differ by less count as equal */
 

@@ -87,7 +87,7 @@ def section():
         "Diagnosis:", "  * Resources: 1 down, 1 disabled, 1 running",
         '  * café is down: it lacks its agent, or something that the agent needs, on a and b: '
         '"no <modprobe>".',
-        "    * When that is fixed: crm_resource --refresh -r 'café'"])
+        "    * When that is fixed (this moves web): crm_resource --refresh -r 'café'"])
     check("HTML has it, escaped",
           'a and b: "no &lt;modprobe&gt;".' in
           run(text, "crm_mon", "-1", "-I", "diagnosis", "--output-as=html"), True)

@@ -1,6 +1,6 @@
 /* The rule for secrets (secrets.h). */
 #include "config.h"
-#include "pacemaker/common/secrets.h"
+#include "pacemaker/common/config/secrets.h"
 
 #include "pacemaker/common/text.h"
 
