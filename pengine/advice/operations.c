@@ -109,16 +109,17 @@ static void report_timeout(struct adviser *a, const char *advice, pe_rsc *r, con
 {
     const struct pe_op *op = pe_find_op(r, name, interval, true);
     const char *id = configured_id(r), *limit = time_words(a, better);
-    const char *remedy =
-        op != NULL && op->id != NULL ? edit(a, EDIT_MODIFY, "<op id=\"%s\" timeout=\"%s\"/>", op->id, limit)
-        : !has_own_operations(r)     ? NULL
-                                     : edit(a, EDIT_EXTEND,
-                                            "<primitive id=\"%s\"><operations><op id=\"%s-%s-0s\" "
-                                            "name=\"%s\" interval=\"0s\" timeout=\"%s\"/></operations>"
-                                            "</primitive>",
-                                            id, id, name, name, limit);
+    const char *remedy = NULL;
     const char *outcome = "counts as a failure";
 
+    if (op != NULL && op->id != NULL) {
+        remedy = edit(a, EDIT_MODIFY, "<op id=\"%s\" timeout=\"%s\"/>", op->id, limit);
+    } else if (has_own_operations(r)) {
+        remedy = edit(a, EDIT_EXTEND,
+                      "<primitive id=\"%s\"><operations><op id=\"%s-%s-0s\" name=\"%s\" interval=\"0s\" "
+                      "timeout=\"%s\"/></operations></primitive>",
+                      id, id, name, name, limit);
+    }
     if (same_text(name, "stop")) {
         outcome = a->s->stonith_enabled ? "gets the node fenced" : "blocks the resource";
     }

@@ -34,7 +34,9 @@ foresight_t *foresight_new(pe_sched *s)
 void foresight_free(foresight_t *f)
 {
     if (f != NULL) {
-        g_clear_pointer(&f->anyway, g_hash_table_unref);
+        if (f->anyway != NULL) {
+            g_hash_table_unref(f->anyway);
+        }
         g_hash_table_unref(f->effects);
         g_free(f);
     }

@@ -19,8 +19,7 @@ from tap import expect, run_steps   # noqa: E402
 NAME = "t-automation"
 TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
 NAMES = ["corosync", "pacemaker", "pacemaker-cli-utils"]
-TOOLS = ["ansible-core", "python3-apt", "puppet-agent", "crmsh", "csync2", "openssh-server", "sudo",
-         "iputils-ping"]
+TOOLS = ["ansible-core", "python3-apt", "puppet-agent", "crmsh", "openssh-server", "sudo", "iputils-ping"]
 
 
 class Automation:
@@ -68,7 +67,8 @@ class Automation:
         premises.allow_ssh(self.lab)
         c = Cluster(self.lab)
         c.boot()
-        c.hosts[0].run("crm", "cluster", "init", "-y", "-i", "eth0", timeout=600)
+        # a joining node would look for csync2's configuration where Debian does not have it
+        c.hosts[0].run("crm", "cluster", "init", "-y", "-i", "eth0", "--skip-csync2-sync", timeout=600)
         c.hosts[1].run("crm", "cluster", "join", "-y", "-i", "eth0", "-c", "node1", timeout=600)
         c.wait_complete()
 

@@ -126,7 +126,9 @@ live_facts_t *live_facts_for(diagnosis_t *d, const xmlNode *cib)
 void live_facts_free(live_facts_t *facts)
 {
     if (facts != NULL) {
-        g_clear_pointer(&facts->fencings, g_ptr_array_unref);
+        if (facts->fencings != NULL) {
+            g_ptr_array_unref(facts->fencings);
+        }
         live_votes_free(facts->quorum);
         g_free(facts);
     }

@@ -17,8 +17,8 @@
 
 static const GRegex *compiled(GRegex **regex, const char *pattern)
 {
-    if (g_once_init_enter(regex)) {
-        g_once_init_leave(regex, g_regex_new(pattern, G_REGEX_CASELESS | G_REGEX_RAW, 0, NULL));
+    if (*regex == NULL) {
+        *regex = g_regex_new(pattern, G_REGEX_CASELESS | G_REGEX_RAW, 0, NULL);
     }
     return *regex;
 }
@@ -152,7 +152,7 @@ static void mark_forms(char *hidden, const char *text, const char *secret)
 /* All are searched in the unchanged text, so that secrets that overlap are all found. */
 char *secret_hide(const char *text, const GPtrArray *values)
 {
-    g_autofree char *hidden = g_malloc0(strlen(text) + 1);
+    char *hidden = g_malloc0(strlen(text) + 1);
     GString *shown = g_string_new(NULL);
 
     for (guint i = 0; i < values->len; i++) {
@@ -165,5 +165,6 @@ char *secret_hide(const char *text, const GPtrArray *values)
             g_string_append(shown, SECRET_MASK);
         }
     }
+    g_free(hidden);
     return g_string_free(shown, FALSE);
 }
