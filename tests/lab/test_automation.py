@@ -19,7 +19,8 @@ from tap import expect, run_steps   # noqa: E402
 NAME = "t-automation"
 TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
 NAMES = ["corosync", "pacemaker", "pacemaker-cli-utils"]
-TOOLS = ["ansible-core", "python3-apt", "puppet-agent", "crmsh", "openssh-server", "sudo", "iputils-ping"]
+TOOLS = ["ansible-core", "python3-apt", "puppet-agent", "crmsh", "openssh-server", "sudo", "cpio",
+         "iputils-ping"]
 
 
 class Automation:
