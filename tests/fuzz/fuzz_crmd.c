@@ -10,7 +10,8 @@
  * fuzz-sources: pacemaker/crmd/base/?*.c pacemaker/crmd/membership/?*.c
  * fuzz-sources: pacemaker/crmd/executor/?*.c pacemaker/crmd/transition/?*.c
  * fuzz-sources: pacemaker/crmd/join/?*.c pacemaker/crmd/fsa/?*.c
- * fuzz-sources: pacemaker/common/generation.c tests/unit/pacemaker/crmd_cluster.c
+ * fuzz-sources: pacemaker/common/generation.c pacemaker/common/config/secrets.c
+ * fuzz-sources: tests/unit/pacemaker/crmd_cluster.c
  * fuzz-sources: pacemaker/cluster/election.c pacemaker/cluster/peers.c cib/document/acl.c
  * fuzz-sources: cib/document/compare.c cib/document/merge.c cib/document/ops.c cib/document/patch.c
  * fuzz-sources: cib/document/patch1.c cib/document/patch_apply.c cib/document/perform.c

@@ -151,3 +151,14 @@ class Recipe:
 
 def has_address(host):
     return cluster.VIP + "/" in host.out("ip", "-o", "-4", "addr", "show")
+
+
+def expect_no_findings(hosts):
+    """quorate-check compares the nodes that a recipe has set up. No lab host has a source of time."""
+    files = ["/root/facts-%s.json" % h.name for h in hosts]
+    for h, file in zip(hosts, files):
+        hosts[0].append(file, h.out("quorate-check", "--facts", timeout=600))
+    said = hosts[0].run("quorate-check", "--compare", *files, check=False).stdout
+    hosts[0].run("rm", *files)
+    expect("on %d nodes" % len(hosts) in said and
+           set(re.findall(r"(?m)^problem +\[(.*?)\]", said)) <= {"clock-unsynchronised"}, said)

@@ -111,7 +111,8 @@ class Pair:
         expect(set(OUTPUT) <= set(headings), "the recipe has the sections %s" % headings)
         return [("three fresh hosts", self.boot)] + [
             (name, functools.partial(self.follow_unnoticed if name in UNNOTICED else self.follow, name))
-            for name in headings]
+            for name in headings
+        ] + [("the check finds nothing", lambda: guide.expect_no_findings(self.c.hosts))]
 
     def report(self):
         return "".join(self.c.mon(h) + h.run("corosync-quorumtool", check=False).stdout

@@ -56,7 +56,8 @@ class Section:
 
     def steps(self):
         return [("three hosts are a cluster", self.start)] + [
-            (typed.text, lambda typed=typed: self.type(typed)) for typed in guide.commands("guide/sbd.md")]
+            (typed.text, lambda typed=typed: self.type(typed)) for typed in guide.commands("guide/sbd.md")
+        ] + [("the check finds nothing", lambda: guide.expect_no_findings(self.c.hosts))]
 
 
 def main():

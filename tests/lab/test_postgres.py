@@ -211,6 +211,7 @@ def main():
     try:
         return run_steps([
             ("the recipe starts a primary and two standbys, and commits are acknowledged", db.start),
+            ("the check finds nothing", lambda: guide.expect_no_findings(db.hosts)),
             ("the primary's power fails", db.power_fails),
             ("the primary's cable is pulled", db.cable_is_pulled),
             ("corosync hangs on the primary", db.corosync_hangs),

@@ -151,6 +151,9 @@ class Pair:
         self.wait_rest()
         self.expect_no_failures()
 
+    def check_steps(self):
+        return [("the check finds nothing", lambda: guide.expect_no_findings(self.nodes))] * self.ours
+
     def expect_no_failures(self):
         failed = [f.attrib for f in self.status(self.one).iterfind("failures/failure")]
         expect(not failed, "actions have failed: %s" % failed)

@@ -105,6 +105,7 @@ class Drbd(pair.Pair):
 
     def steps(self):
         return [("the recipe is typed, and a client writes over NFS", self.set_up),
+                *self.check_steps(),
                 *[("a healthy volume has metrics, and none for quorum", self.metrics)] * self.ours,
                 ("standby of the primary", self.standby),
                 ("reboot of the primary", self.reboot),

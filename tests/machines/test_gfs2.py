@@ -84,6 +84,7 @@ class Gfs2(pair.Pair):
 
     def steps(self):
         return [("the recipe is typed, and both nodes write", self.set_up),
+                *self.check_steps(),
                 ("power cut", self.power_cut),
                 *[("DLM has fenced through Quorate's libstonithd", self.own_library)] * self.ours,
                 ("the cluster's cable is cut", self.cable),

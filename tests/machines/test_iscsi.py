@@ -71,6 +71,7 @@ class Iscsi(pair.Pair):
 
     def steps(self):
         return [("the recipe is typed, and node2 writes", self.set_up),
+                *self.check_steps(),
                 ("a node that is cut off can no longer write, and cannot fence the other", self.cable),
                 ("after its reboot it is unfenced, and writes again", self.rejoin)]
 

@@ -42,6 +42,7 @@ class Levels(pair.Pair):
 
     def steps(self):
         return [("the recipe is typed, and the first level fences", self.set_up),
+                *self.check_steps(),
                 ("without the management controllers, a node that is cut off is reset through sbd",
                  self.first_level_fails)]
 
