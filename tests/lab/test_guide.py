@@ -24,6 +24,7 @@ NAMES = {**guide.NAMES, r"\bRSC\b": "web"}
 PACKAGES = "test_packages.py does it, on bare hosts"
 NOT_TYPED = {
     "apt install ": PACKAGES,
+    "passwd hacluster": "it asks for the password; test_first_page.py sets one",
     "passwd monitor": "it asks for the password; test_rights.py sets one",
     "export CIB_server": "test_cib_remote.sh does it",
     "stonith_admin --confirm NODE": "only for a node that is certainly off",
@@ -96,7 +97,8 @@ class Guide:
             return
         if command.startswith(FOR_EVERY_NODE):
             for h in self.c.hosts[1:]:
-                guide.type_at(self.one, re.sub(r"\balpha\b", h.name, command))
+                own = command.replace("192.168.9.1", "192.168.9.%d" % h.number)
+                guide.type_at(self.one, re.sub(r"\balpha\b", h.name, own))
         begin = next((x for x in self.after if command.startswith(x)), None)
         command = guide.in_the_lab(command, NAMES)
         at = self.one
