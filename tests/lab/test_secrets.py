@@ -19,7 +19,7 @@ DESCRIBED = re.compile(r"password|passphrase|secret|\bcookie\b|api key|access ke
 # What such a description may also be about (model-labelled)
 NO_SECRET = re.compile(r"(?i)user|file|dir|path|^no_|_use_|^use_|backend|timeout|prot$|level|url$|^auth$|"
                        r"domain|login|^test|^monitor_sql|cmd|options?$|opts?$|params$|config|profile|^ssl|"
-                       r"account|script")
+                       r"account|script|^sudo$")
 PARAMETER = re.compile(r'(?s)<parameter name=\\?"([\w-]+)\\?"([^>]*)>(.*?)</parameter>')
 PRIVATE = "pin"
 METADATA = '<resource-agent name="%s"><version>1.1</version><parameters><parameter name="pin" private="1"/>' \
@@ -54,8 +54,7 @@ def secret_parameters(host):
     return sorted({name for name, attributes, text in PARAMETER.findall(metadata)
                    if "private=" in attributes or
                    DESCRIBED.search(re.sub(r"(?s)<longdesc.*?</longdesc>", "", text)) and
-                   not NO_SECRET.search(name)
-                   and "boolean" not in text})
+                   not NO_SECRET.search(name)})
 
 
 class Secrets:
