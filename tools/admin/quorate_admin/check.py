@@ -10,6 +10,7 @@ from typing import Any, Optional
 from quorate_admin import facts, findings, remote, system
 from quorate_admin.cib import Cib
 from quorate_admin.findings import Finding, Nodes
+from quorate_admin.system import plain
 
 FILE_MAX = 64 << 20
 
@@ -51,7 +52,7 @@ def collect_all(args: argparse.Namespace, cib: Optional[str]) -> tuple[Nodes, li
     own, shell = facts.own_conf(), remote.Remote(args.rsh)
     names = args.nodes or list(own.links() if own else ())
     if not names:
-        raise Unusable("corosync.conf names no nodes here: give them with --nodes")
+        raise Unusable("corosync.conf is missing or names no nodes: give them with --nodes")
     nodes, lost = {}, []
 
     def ask(name: str) -> None:
@@ -81,7 +82,7 @@ def read_files(paths: list[str]) -> Nodes:
         except OSError as error:
             raise Unusable(f"{path}: {error.strerror}") from None
         except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:
-            raise Unusable(f"{path} is not the output of quorate-check --facts ({error!r})") from None
+            raise Unusable(f"{path} is not the output of quorate-check --facts: {error}") from None
         nodes[known["node"]] = known
     return nodes
 
@@ -102,10 +103,6 @@ def notes(nodes: Nodes, from_files: bool) -> list[tuple[str, str]]:
     return found
 
 
-def plain(text: str) -> str:
-    return "".join(c if c.isprintable() else " " for c in text)
-
-
 def report(nodes: Nodes, found: list[Finding], other: list[tuple[str, str]], as_xml: bool) -> None:
     if as_xml:
         root = ET.Element("cluster-check", nodes=plain(" ".join(nodes)), problems=str(len(found)))
@@ -121,7 +118,7 @@ def report(nodes: Nodes, found: list[Finding], other: list[tuple[str, str]], as_
                     (" Type: " + finding.remedy if finding.remedy else "")))
     for verdict, text in other:
         print(plain(f"{verdict:8} {text}"))
-    print(f"{len(found)} problem{'' if len(found) == 1 else 's'} on {len(nodes)} nodes")
+    print(f"{system.counted(len(found), 'problem')} on {system.counted(len(nodes), 'node')}")
 
 
 def given_cib(path: Optional[str]) -> Optional[str]:

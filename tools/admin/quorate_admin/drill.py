@@ -79,5 +79,4 @@ def judge(shell: remote.Remote, node: str, through: str, before: dict[str, str],
 def record_proof(node: str, count: int) -> None:
     """A change of the configuration, so the record of incidents keeps it too."""
     view.tool("crm_attribute", "--node", node, "--name", PROVEN, "--update",
-              f"{time.strftime('%Y-%m-%d %H:%M:%SZ', time.gmtime())}, {count} "
-              f"level{'' if count == 1 else 's'}")
+              f"{time.strftime('%Y-%m-%d %H:%M:%SZ', time.gmtime())}, {system.counted(count, 'level')}")

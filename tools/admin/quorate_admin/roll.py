@@ -291,6 +291,8 @@ def main(arguments: list[str]) -> int:
         if args.version:
             print(view.tool(os.path.join(os.path.dirname(sys.argv[0]), "crm_verify"), "--version").rstrip())
             return 0
+        if not os.path.isdir(FOLDER):
+            raise Surprise(f"there is no {FOLDER}: run this on a node of the cluster")
         fcntl.flock(os.open(FOLDER, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
         return begin(args)
     except BlockingIOError:

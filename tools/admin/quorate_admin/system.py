@@ -7,6 +7,14 @@ NOT_THERE, TIMED_OUT = 127, 124
 FOLDERS = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 
+def plain(text: str) -> str:
+    return "".join(c if c.isprintable() else " " for c in text)
+
+
+def counted(number: int, noun: str) -> str:
+    return f"{number} {noun}{'' if number == 1 else 's'}"
+
+
 class Ran(NamedTuple):
     status: int
     out: str
@@ -16,7 +24,7 @@ class Ran(NamedTuple):
         """What it said last, as plain text."""
         lines = [line.strip() for line in (self.out + "\n" + self.err).splitlines()
                  if line.strip() and "'-h' for usage" not in line]
-        return "".join(c if c.isprintable() else " " for c in lines[-1])[:300] if lines else ""
+        return plain(lines[-1])[:300] if lines else ""
 
 
 def run(*command: str, text: str = "", timeout: Optional[float] = 60, **environment: str) -> Ran:
