@@ -46,7 +46,9 @@ struct svc {
 
 /* ---- results ---- */
 
-char *svc_exit_reason(const char *err)
+/* The last exit reason that an agent wrote to stderr, or NULL (§6.7). Secrets are masked only behind the
+ * prefix, which may look like a part of one. */
+static char *exit_reason(const char *err, const GPtrArray *secrets)
 {
     const char *last = NULL;
 
@@ -58,7 +60,8 @@ char *svc_exit_reason(const char *err)
     }
     last += strlen(EXIT_REASON_PREFIX);
     g_autofree char *line = g_strndup(last, strcspn(last, "\n"));
-    g_autofree char *shown = printable(line, "\t");
+    g_autofree char *masked = secrets != NULL ? secret_hide(line, secrets) : g_strdup(line);
+    g_autofree char *shown = printable(masked, "\t");
 
     return shown[0] != '\0' ? g_strndup(shown, printable_cut(shown, EXIT_REASON_MAX)) : NULL;
 }
@@ -346,6 +349,7 @@ static void log_streams(const svc_t *svc, const proc_result_t *run)
 /* Turn the end of the process into a result. */
 static void set_run_result(svc_t *svc, proc_result_t *run)
 {
+    g_autofree char *reason = svc->class == CLASS_OCF ? exit_reason(run->err, svc->secrets) : NULL;
     char text[64];
 
     if (svc->secrets != NULL) {
@@ -363,10 +367,8 @@ static void set_run_result(svc_t *svc, proc_result_t *run)
                         "Resource agent interrupted by %s signal", strsignal(run->signo));
     } else {
         int rc = rsc_class_exit(svc->class, svc->action, run->exit_status);
-        char *reason = svc->class == CLASS_OCF ? svc_exit_reason(run->err) : NULL;
 
         svc_result_set(&svc->result, rc, EXEC_DONE, reason);
-        g_free(reason);
     }
     if (run->out[0] != '\0') {
         svc->result.out = run->out;

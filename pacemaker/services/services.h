@@ -73,7 +73,4 @@ int svc_alert_start(const char *id, const char *path, unsigned timeout_ms, GHash
  * could be loaded. */
 bool svc_load_secrets(const char *rsc_id, GHashTable *params);
 
-/* Last exit reason an agent wrote to stderr; malloc'ed, NULL = none (§6.7). */
-char *svc_exit_reason(const char *err);
-
 #endif

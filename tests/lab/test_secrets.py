@@ -66,7 +66,7 @@ class Secrets:
         def primitive(name, agent):
             return '<primitive id="%s" %s><instance_attributes ' \
                 'id="%s-p">%s</instance_attributes></primitive>' % (
-                name, agent, name, "".join('<nvpair id="%s-%d" name="%s" value="hush%s%03dx"/>' % (
+                name, agent, name, "".join('<nvpair id="%s-%d" name="%s" value="hush%s%03dx-exit"/>' % (
                     name, i, parameter, version, i) for i, parameter in enumerate(self.names)))
 
         self.host.run("cibadmin", "--modify", "-c", "-o", "resources", "-X", "<resources>%s%s</resources>" % (
@@ -88,7 +88,7 @@ class Secrets:
         self.configure("old")
         L.wait_until(lambda: "start of loud" in h.out("crm_incidents"), 60, "the failure to be recorded")
         for i in range(len(self.names)):        # one at a time, since only the first of a change is logged
-            h.run("cibadmin", "--modify", "-X", '<nvpair id="loud-%d" value="hushmid%03dx"/>' % (i, i))
+            h.run("cibadmin", "--modify", "-X", '<nvpair id="loud-%d" value="hushmid%03dx-exit"/>' % (i, i))
         self.configure("new")
         h.run("crm_resource", "--cleanup")
         self.c.wait_rest()
