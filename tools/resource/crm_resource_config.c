@@ -168,7 +168,14 @@ static int write_recursive(struct res *r, const pe_rsc *rsc, const char *value, 
     g_autoptr(GPtrArray) holders = res_holders(r, rsc, set_tag(r), value != NULL ? "update" : "delete");
 
     for (guint k = 0; rc == 0 && k < holders->len; k++) {
-        rc = res_write_nvpair(r, holders->pdata[k], set_tag(r), r->o.argument, value);
+        const pe_rsc *holder = holders->pdata[k];
+        bool is_member = k + 1 < holders->len;
+
+        rc = res_write_nvpair(r, holder, set_tag(r), r->o.argument, value);
+        if (rc == -EACCES && is_member) {
+            out_tool_err(r->out, "%s keeps its own %s, which you may not change", holder->id, r->o.argument);
+            rc = 0;
+        }
     }
     for (guint k = 0; r->o.recursive && r->o.meta && k < holders->len; k++) {
         const pe_rsc *holder = holders->pdata[k];
