@@ -45,8 +45,10 @@ check_PROGRAMS =
 check_LTLIBRARIES =
 dist_check_SCRIPTS =
 TESTS =
-# run by ./check alone: whole hosts; and the tests of ./check --long
+# Run by ./check alone. Those of --full that boot whole hosts; those of --rest that do, and take an installed
+# tree as --build; and the others of --rest, most of which build the sources again.
 LAB_TESTS =
+LONG_LAB_TESTS =
 LONG_TESTS =
 
 # Libraries that must stay pure: tests/check-pure fails the build's tests when one of their
@@ -101,6 +103,7 @@ include tools/monitor/monitor.mk
 include tools/resource/resource.mk
 include tools/metrics/metrics.mk
 include tools/incidents/incidents.mk
+include tools/reference/reference.mk
 include doc/doc.mk
 include doc/man/generated.mk
 include packaging/packaging.mk
@@ -108,7 +111,7 @@ include web/web.mk
 include tests/sim/cluster/cluster-sim.mk
 include tests/tests.mk
 
-install-data-hook: install-settings
+install-data-hook: install-settings install-function-links
 	@for pair in $(legacy_links); do \
 	    ( cd $(DESTDIR)$(pcmkdaemondir) && $(LN_S) -f $${pair%%:*} $${pair##*:} ) || exit 1; \
 	done
@@ -133,7 +136,7 @@ dist-check-script:
 	cp -p $(srcdir)/check $(distdir)/check
 .PHONY: dist-check-script
 
-uninstall-hook:
+uninstall-hook: uninstall-function-links
 	@for pair in $(legacy_links); do rm -f $(DESTDIR)$(pcmkdaemondir)/$${pair##*:}; done
 	@for pair in $(settings); do \
 	    place=$(DESTDIR)$${pair##*:}; \

@@ -99,11 +99,8 @@ bool cib_is_daemon(const cib_t *cib);               /* neither file nor shadow *
 
 /* Dispatch replies and notifications from the default GLib main context (daemon connections). */
 int cib_attach(cib_t *cib);
-/* Standalone use without GLib: poll the descriptor for input, then dispatch. */
-int cib_fd(const cib_t *cib);
-int cib_dispatch(cib_t *cib);
-/* The daemon went away (called once a connection, from the main loop or cib_dispatch()). The callee may call
- * cib_disconnect() and later cib_connect() again, or cib_free(). */
+/* The daemon went away (called once a connection, from the main loop). The callee may call cib_disconnect()
+ * and later cib_connect() again, or cib_free(). */
 void cib_on_lost(cib_t *cib, void (*fn)(cib_t *cib, void *arg), void *arg);
 /* The user whose permissions apply to following calls (root and the daemon user only); NULL = own. */
 void cib_set_user(cib_t *cib, const char *user);
@@ -126,9 +123,8 @@ typedef void (*cib_done_fn)(cib_t *cib, int call_id, int rc, xmlNode *output, vo
  * cib_send() returns. */
 int cib_send(cib_t *cib, const char *op, const char *host, const char *section, const xmlNode *data,
              uint32_t options, unsigned timeout, cib_done_fn done, void *arg, void (*free_arg)(void *));
-/* Forget callbacks: all of them, or of one call. free_arg is called, done is not. */
+/* Forget all callbacks. free_arg is called, done is not. */
 void cib_cancel_all(cib_t *cib);
-void cib_cancel(cib_t *cib, int call_id);
 unsigned cib_pending(const cib_t *cib);             /* asynchronous calls waiting for a reply */
 
 /* Frequent calls; blocking. */
@@ -146,7 +142,6 @@ typedef void (*cib_notify_fn)(cib_t *cib, const char *event, xmlNode *msg, void 
 
 /* event: CIB_NOTIFY_*. -EPROTONOSUPPORT on files. Subscriptions end with the connection. */
 int cib_subscribe(cib_t *cib, const char *event, cib_notify_fn fn, void *arg);
-int cib_unsubscribe(cib_t *cib, const char *event, cib_notify_fn fn, void *arg);
 /* What is subscribed to from now on need only tell of changes of the configuration: most others are of the
  * status. A daemon that does not know of this tells of all nevertheless. */
 void cib_only_configuration(cib_t *cib);

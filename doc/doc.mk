@@ -9,6 +9,10 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/guide/postgresql.md doc/guide/quorum-device.md doc/guide/remote-access.md doc/guide/sbd.md \
 	doc/guide/troubleshooting.md doc/guide/automation.md doc/guide/by-hand.md doc/guide/drbd-nfs.md \
 	doc/guide/gfs2.md doc/guide/iscsi.md doc/guide/two-nodes.md \
+	doc/guide/resources.md doc/guide/constraints.md doc/guide/failures.md doc/guide/remote-nodes.md \
+	doc/guide/access-control.md doc/guide/nodes.md doc/guide/backup.md \
+	doc/reference/cluster-options.md doc/reference/environment.md doc/reference/fence-parameters.md \
+	doc/reference/meta-attributes.md doc/reference/operations.md \
 	doc/incidents.md \
 	doc/limits.md \
 	doc/performance.md doc/performance-design.md \

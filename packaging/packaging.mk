@@ -11,6 +11,12 @@ packaging/sysusers.d/quorate.conf: packaging/sysusers.conf.in Makefile
 packaging/tmpfiles.d/quorate.conf: packaging/tmpfiles.conf.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(do_subst) < $< > $@.tmp && mv $@.tmp $@
 
+dist-hook: dist-spec-version
+dist-spec-version:
+	rm -f $(distdir)/packaging/rpm/quorate.spec
+	$(SED) 's/^\(Version: *\).*/\1$(VERSION)/' $(srcdir)/packaging/rpm/quorate.spec >$(distdir)/packaging/rpm/quorate.spec
+.PHONY: dist-spec-version
+
 TESTS += tests/interop/packaging/test_files.sh
 dist_check_SCRIPTS += tests/interop/packaging/test_files.sh
 EXTRA_DIST += tests/interop/packaging/debian_files
@@ -33,7 +39,8 @@ dist_check_SCRIPTS += tests/interop/tools/test_upgrade_preview.py tests/unit/too
 
 # The packages on bare hosts
 LAB_TESTS += tests/lab/test_packages.py
-LONG_TESTS += tests/lab/test_generations.py tests/lab/test_from_source.py tests/lab/test_quick_check.py
+LONG_LAB_TESTS += tests/lab/test_generations.py
+LONG_TESTS += tests/lab/test_from_source.py tests/lab/test_quick_check.py
 EXTRA_DIST += tests/lab/roots.py tests/lab/source.py tests/lab/test_generations.py tests/lab/test_from_source.py \
     tests/lab/test_release.py tests/lab/test_quick_check.py
 

@@ -64,6 +64,10 @@ def read_tap(test: str, output: str, status: int) -> Outcome:
     return outcome
 
 
+def file_name(test: str) -> str:
+    return re.sub(r"[^\w.]+", "-", test)
+
+
 def run_test(test: str, args: argparse.Namespace) -> Outcome:
     """test: a path below the build tree or the sources, and its arguments."""
     path, *arguments = shlex.split(test)
@@ -74,7 +78,7 @@ def run_test(test: str, args: argparse.Namespace) -> Outcome:
                *shlex.split(args.arguments)]
     environment = {**os.environ, "CMOCKA_MESSAGE_OUTPUT": "TAP", "top_srcdir": SOURCE, "srcdir": SOURCE,
                    "top_builddir": args.build}
-    log = os.path.join(args.logs, args.stage, re.sub(r"[^\w.]+", "-", test))
+    log = os.path.join(args.logs, args.stage, file_name(test))
     begin = time.monotonic()
     with open(log + ".tap", "w+", errors="replace") as tap, open(log + ".stderr", "w+") as stderr:
         try:
@@ -89,6 +93,23 @@ def run_test(test: str, args: argparse.Namespace) -> Outcome:
         with open(log + ".stderr", errors="replace") as stderr:
             outcome.failed[-1] += stderr.read().splitlines()[-SHOWN_LINES:]
         outcome.failed[-1].append(f"see {log}.*")
+    return outcome
+
+
+def run_unless_passed(test: str, args: argparse.Namespace) -> Outcome:
+    if not args.passed:
+        return run_test(test, args)
+    record = os.path.join(args.passed, file_name(test) + ".json")
+    if os.path.exists(record):
+        print(f"   {test} has passed before", flush=True)
+        with open(record) as file:
+            return Outcome(**json.load(file))
+    outcome = run_test(test, args)
+    if outcome.passed and not outcome.failed:
+        os.makedirs(args.passed, exist_ok=True)
+        with open(record + ".new", "w") as file:
+            json.dump(dataclasses.asdict(outcome), file)
+        os.replace(record + ".new", record)
     return outcome
 
 
@@ -109,10 +130,15 @@ def run_stage(args: argparse.Namespace) -> int:
     os.makedirs(os.path.join(args.logs, args.stage))
     print(f"== {args.stage}: {len(args.tests)} test programs", flush=True)
     with concurrent.futures.ThreadPoolExecutor(args.jobs) as pool:
-        for done in concurrent.futures.as_completed([pool.submit(run_test, t, args) for t in args.tests]):
-            outcomes.append(done.result())
-            show_failures(outcomes[-1])
-            sys.stdout.flush()
+        runs = [pool.submit(run_unless_passed, test, args) for test in args.tests]
+        try:
+            for done in concurrent.futures.as_completed(runs):
+                outcomes.append(done.result())
+                show_failures(outcomes[-1])
+                sys.stdout.flush()
+        except KeyboardInterrupt:
+            pool.shutdown(cancel_futures=True)
+            raise
     if not any(o.passed or o.failed for o in outcomes):
         outcomes.append(Outcome(args.stage, failed=[["this stage ran no test"]]))
         show_failures(outcomes[-1])
@@ -164,6 +190,7 @@ def main() -> int:
     parser.add_argument("--jobs", type=int, default=os.cpu_count(), help="tests at a time")
     parser.add_argument("--wrapper", default="", help="a command that runs the compiled tests")
     parser.add_argument("--arguments", default="", help="for each test")
+    parser.add_argument("--passed", help="a folder that remembers the tests that pass; they do not run again")
     parser.add_argument("--expected-skips", help="a file of patterns; any other skip is a failure")
     parser.add_argument("tests", nargs="*")
     args = parser.parse_args()

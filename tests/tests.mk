@@ -4,7 +4,7 @@ lint_tests = tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check
     tests/lint/check-links.py
 TESTS += $(lint_tests)
 dist_check_SCRIPTS += $(lint_tests)
-TESTS += tests/unit/test_run_tests.py
+TESTS += tests/unit/test_run_tests.py tests/unit/test_soak.py
 EXTRA_DIST += tests/run_tests.py tests/unit/test_run_tests.py .ci/expected-skips .eslintrc.json
 EXTRA_DIST += tests/lint/check-pure.forbidden tests/lint/check-lint.exempt .clang-format .clang-tidy
 LONG_TESTS += tests/lint/check-libxml2.sh tests/distcheck.sh
@@ -16,7 +16,6 @@ LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_with_debian.py test
     tests/lab/test_fencing.py tests/lab/test_first_cluster.py tests/lab/test_migration.py tests/lab/chaos.py \
     tests/lab/test_bundle.py tests/lab/test_guest.py tests/lab/test_systemd_services.py \
     tests/lab/test_sbd_sync.py tests/lab/test_repair.py
-LONG_TESTS += tests/lab/test_fault_matrix.py
 EXTRA_DIST += tests/lab/unpacked.py tests/lab/bmc.py tests/README.md
 # On virtual machines; the longest first
 MACHINE_TESTS = tests/machines/test_power_cuts.py tests/machines/test_gfs2.py tests/machines/test_drbd_nfs.py \
@@ -31,27 +30,28 @@ EXTRA_DIST += tests/lab/lab tests/lab/lab.py tests/lab/pains.py tests/lab/cluste
     tests/lab/agents/fence_lab tests/lab/agents/Ledger tests/lab/agents/Chaos tests/lab/agents/VirtualHost \
     tests/lab/agents/podman \
     $(LAB_TESTS)
+LAB_TESTS += tests/lab/test_manual.py
 LAB_TESTS += tests/lab/test_answers.py tests/lab/test_secrets.py
 LAB_TESTS += tests/lab/test_log_lines.py tests/lab/test_remote_rack.py
 EXTRA_DIST += tests/lab/rack.py
 LAB_TESTS += tests/lab/test_refresh.py tests/lab/test_ipmi.py tests/lab/test_full_disks.py
-LONG_TESTS += tests/lab/test_remote_certificates.py
+LONG_LAB_TESTS += tests/lab/test_remote_certificates.py
 EXTRA_DIST += tests/lab/test_remote_certificates.py tests/lab/certificates.py
 LONG_TESTS += tests/lab/test_cross.py
-LONG_TESTS += tests/lab/test_shell_commands13.py
+LONG_LAB_TESTS += tests/lab/test_shell_commands13.py
 EXTRA_DIST += tests/lab/test_shell_commands13.py
 EXTRA_DIST += tests/unit/host_order.h
-LONG_TESTS += tests/lab/test_postgres.py
+LONG_LAB_TESTS += tests/lab/test_postgres.py
 EXTRA_DIST += tests/lab/test_postgres.py
-LONG_TESTS += tests/lab/test_guide_qdevice.py
+LONG_LAB_TESTS += tests/lab/test_guide_qdevice.py
 EXTRA_DIST += tests/lab/guide.py tests/lab/test_guide_qdevice.py
-LONG_TESTS += tests/lab/test_watchdog.py
-LONG_TESTS += tests/long.sh tests/lab/test_first_release.py
+LONG_LAB_TESTS += tests/lab/test_watchdog.py
+LONG_LAB_TESTS += tests/lab/test_first_release.py
 EXTRA_DIST += tests/lab/test_watchdog.py
-EXTRA_DIST += tests/long.sh tests/lab/test_first_release.py tests/prepare.sh
-LONG_TESTS += tests/lab/test_upgrade_changes.py
+EXTRA_DIST += tests/lab/test_first_release.py tests/prepare.sh
+LONG_LAB_TESTS += tests/lab/test_upgrade_changes.py
 EXTRA_DIST += tests/lab/test_upgrade_changes.py tests/lab/changes.py
-LONG_TESTS += tests/twin/files/test_files.py tests/twin/live/test_routines.py tests/twin/live/test_differences.py
+LONG_LAB_TESTS += tests/twin/live/test_differences.py
 EXTRA_DIST += tests/interop/tools/register.py tests/twin/files/test_files.py tests/twin/files/cibs.py \
     tests/twin/files/commands.txt tests/twin/files/compare.py tests/twin/files/grammar.py \
     tests/twin/files/stacks.py tests/twin/files/verdict.py

@@ -41,8 +41,8 @@ TESTS += tests/unit/web/test_web_history.py
 TESTS += tests/unit/web/test_web_page.py
 dist_check_SCRIPTS += tests/unit/web/test_web_page.py
 LAB_TESTS += tests/lab/test_web.py
-LONG_TESTS += tests/lab/test_web_actions.py
-LONG_TESTS += tests/lab/test_rights.py
+LONG_LAB_TESTS += tests/lab/test_web_actions.py
+LONG_LAB_TESTS += tests/lab/test_rights.py
 EXTRA_DIST += tests/lab/test_rights.py
 if HAVE_CMOCKA
 check_PROGRAMS += tests/unit/web/test_web_certificate

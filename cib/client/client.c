@@ -341,7 +341,6 @@ static void add_pending(cib_t *cib, int call_id, unsigned timeout, cib_done_fn d
     pending->done = done;
     pending->arg = arg;
     pending->free_arg = free_arg;
-    pending->deadline = g_get_monotonic_time() + (gint64)timeout * G_USEC_PER_SEC;
     if (cib->attached) {
         pending->timer = g_timeout_add_seconds(timeout, call_timed_out, pending);
     }
@@ -408,11 +407,6 @@ int cib_send(cib_t *cib, const char *op, const char *host, const char *section, 
 void cib_cancel_all(cib_t *cib)
 {
     g_hash_table_remove_all(cib->pending);
-}
-
-void cib_cancel(cib_t *cib, int call_id)
-{
-    g_hash_table_remove(cib->pending, GINT_TO_POINTER(call_id));
 }
 
 unsigned cib_pending(const cib_t *cib)
@@ -488,19 +482,6 @@ int cib_subscribe(cib_t *cib, const char *event, cib_notify_fn fn, void *arg)
 void cib_only_configuration(cib_t *cib)
 {
     cib->only_configuration = true;
-}
-
-int cib_unsubscribe(cib_t *cib, const char *event, cib_notify_fn fn, void *arg)
-{
-    for (guint i = 0; i < cib->subscriptions->len; i++) {
-        const struct subscription *subscription = cib->subscriptions->pdata[i];
-
-        if (strcmp(subscription->event, event) == 0 && subscription->fn == fn && subscription->arg == arg) {
-            g_ptr_array_remove_index(cib->subscriptions, i);
-            return subscribed(cib, event) ? 0 : set_notify(cib, event, false);
-        }
-    }
-    return -ENXIO;
 }
 
 void cib_deliver_notification(cib_t *cib, xmlNode *msg)

@@ -114,54 +114,6 @@ int cib_attach(cib_t *cib)
     return ipc_conn_attach(cib->ipc);
 }
 
-int cib_fd(const cib_t *cib)
-{
-    if (cib->remote != NULL) {
-        return remote_fd(cib);
-    }
-    return cib->ipc != NULL ? ipc_conn_fd(cib->ipc) : -ENOTCONN;
-}
-
-/* Without a main loop nobody else watches the time. */
-static void expire_calls(cib_t *cib)
-{
-    gint64 now = g_get_monotonic_time();
-    GHashTableIter iter;
-    gpointer value;
-    GArray *late = g_array_new(FALSE, FALSE, sizeof(int));
-
-    g_hash_table_iter_init(&iter, cib->pending);
-    while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        const struct pending *pending = value;
-
-        if (pending->deadline <= now) {
-            g_array_append_val(late, pending->call_id);
-        }
-    }
-    cib_enter(cib);
-    for (guint i = 0; i < late->len; i++) {
-        cib_call_over(cib, g_array_index(late, int, i), -ETIME, NULL);
-    }
-    cib_leave(cib);
-    g_array_free(late, TRUE);
-}
-
-int cib_dispatch(cib_t *cib)
-{
-    int rc;
-
-    if (cib->ipc == NULL && cib->remote == NULL) {
-        return -ENOTCONN;
-    }
-    cib_enter(cib);
-    rc = cib->remote != NULL ? remote_dispatch(cib) : ipc_conn_dispatch(cib->ipc);
-    if (rc == 0 && cib->connected && !cib->attached) {
-        expire_calls(cib);
-    }
-    cib_leave(cib);
-    return rc;
-}
-
 static int send_failed(int rc)
 {
     return (rc == -ECONNREFUSED || rc == -ECONNRESET || rc == -ESHUTDOWN || rc == -EPIPE) ? -ENOTCONN : rc;

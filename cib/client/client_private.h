@@ -27,7 +27,6 @@ struct subscription {
 struct pending {
     cib_t *cib;
     int call_id;
-    gint64 deadline;                /* monotonic microseconds */
     guint timer;
     cib_done_fn done;
     void *arg;
@@ -84,8 +83,6 @@ int remote_call(cib_t *cib, const struct cib_call_args *args, xmlNode **output);
 int remote_send(cib_t *cib, const struct cib_call_args *args, int call_id);
 int remote_set_notify(cib_t *cib, const char *event, bool on);
 int remote_attach(cib_t *cib);
-int remote_fd(const cib_t *cib);
-int remote_dispatch(cib_t *cib);
 
 /* Prints the warning that the reply to a change may have. */
 void cib_show_warning(const xmlNode *reply);

@@ -355,7 +355,7 @@ int remote_set_notify(cib_t *cib, const char *event, bool on)
 
 /* ---- events ---- */
 
-int remote_dispatch(cib_t *cib)
+static int remote_dispatch(cib_t *cib)
 {
     struct end *end = &cib->remote->callback;
     int rc = remote_stream_read(&end->stream), error = 0;
@@ -394,9 +394,4 @@ int remote_attach(cib_t *cib)
             g_unix_fd_add(cib->remote->callback.fd, G_IO_IN | G_IO_HUP | G_IO_ERR, on_readable, cib);
     }
     return 0;
-}
-
-int remote_fd(const cib_t *cib)
-{
-    return cib->remote->callback.fd;
 }

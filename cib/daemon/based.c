@@ -81,7 +81,7 @@ static void options_changed(void *arg)
 static void may_leave(void *arg)
 {
     (void)arg;
-    log_info("A peer acknowledged that we leave");
+    log_info("A peer acknowledged the shutdown");
     based_stop(CRM_EX_OK);
 }
 
@@ -123,7 +123,7 @@ static gboolean leave_timed_out(gpointer data)
 {
     (void)data;
     based.leave_timer = 0;
-    log_err("No peer acknowledged that we leave: exiting now");
+    log_err("No peer acknowledged the shutdown: exiting now");
     based_stop(CRM_EX_ERROR);
     return G_SOURCE_REMOVE;
 }
@@ -268,7 +268,7 @@ static gboolean serve_anyway(gpointer data)
     (void)data;
     based.serve_timer = 0;
     if (!based.stopping) {
-        log_warn("Starting with the configuration from disk: no other node has told its own");
+        log_warn("Starting with the configuration from disk: no other node has offered one");
         serve();
     }
     return G_SOURCE_REMOVE;

@@ -35,7 +35,6 @@ void based_serve_if_current(void);
 int based_ipc_start(void);
 void based_ipc_stop_accepting(void);
 void based_ipc_disconnect_all(void);
-unsigned based_ipc_clients(void);
 void based_ipc_free(void);
 /* core operations */
 void based_reply(void *arg, const char *client_id, const xmlNode *reply, bool sync);

@@ -193,7 +193,7 @@ static void complete(xmlNode *cib)
     xml_unset(cib, "dc-uuid");                  /* that was then */
     /* a daemon of a later generation ran here before: older members would refuse a copy with its mark */
     if (cib_lower_mark(cib, CRM_FEATURE_SET)) {
-        log_notice("Taking the configuration of feature set %s as one of ours, %s", features,
+        log_notice("Changing the feature set of the stored CIB from %s to %s", features,
                    CRM_FEATURE_SET);
     }
 }

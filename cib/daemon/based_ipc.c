@@ -417,16 +417,6 @@ void based_ipc_disconnect_all(void)
     }
 }
 
-unsigned based_ipc_clients(void)
-{
-    unsigned count = 0;
-
-    for (int i = 0; i < SERVICES; i++) {
-        count += servers[i] != NULL ? ipc_server_clients(servers[i]) : 0;
-    }
-    return count;
-}
-
 void based_ipc_free(void)
 {
     for (int i = 0; i < SERVICES; i++) {

@@ -33,7 +33,7 @@ static void on_lost(cluster_t *cluster, void *arg)
     (void)cluster;
     (void)arg;
     if (based.stopping) {
-        log_info("Cluster layer is gone while we stop");
+        log_info("Lost the cluster layer during shutdown");
         based_stop(CRM_EX_OK);
         return;
     }

@@ -447,7 +447,7 @@ static void take_over_generation(const struct cib_op_args *args)
 
     if (xml_get_true(args->message, "cib_update") && !generation_followed(features)
         && cib_lower_mark(args->fresh, CRM_FEATURE_SET)) {
-        log_notice("Taking a configuration of feature set %s as one of ours, %s", features, CRM_FEATURE_SET);
+        log_notice("Changing the feature set of the new CIB from %s to %s", features, CRM_FEATURE_SET);
     }
 }
 

@@ -218,7 +218,7 @@ static int check_guards(const struct cib_change *change, const xmlNode *old_root
 
     *stop = false;
     if (mark_is_refused(change, old_root, features)) {
-        log_err("The configuration's feature set %s is newer than ours, %s", features, OWN_FEATURE_SET);
+        log_err("The CIB has feature set %s; this node supports up to %s", features, OWN_FEATURE_SET);
         *stop = true;
         return -EPROTONOSUPPORT;
     }

@@ -59,16 +59,6 @@ const xmlNode *cib_core_cib(const cib_core_t *core)
     return core->cib;
 }
 
-bool cib_core_is_primary(const cib_core_t *core)
-{
-    return core->primary;
-}
-
-int cib_core_status(const cib_core_t *core)
-{
-    return core->status;
-}
-
 bool core_is_me(const cib_core_t *core, const char *node)
 {
     return node != NULL && core->own_name != NULL && strcasecmp(node, core->own_name) == 0;

@@ -75,8 +75,6 @@ void cib_core_set_alone(cib_core_t *core, bool alone);
 
 /* The present tree, owned by the core, valid until the next event. */
 const xmlNode *cib_core_cib(const cib_core_t *core);
-bool cib_core_is_primary(const cib_core_t *core);
-int cib_core_status(const cib_core_t *core);
 
 /* Before cib_core_request(), for a client that is no daemon: the reply to a change waits for the disks. */
 void cib_core_ask(xmlNode *request);

@@ -250,7 +250,7 @@ static void settle_difference(cib_core_t *core, const char *node, const xmlNode 
     struct cib_version own = core->pinged.version, other = cib_version_of(remote, 0);
     bool newer = node != NULL && cib_version_compare(&other, &own) > 0;
 
-    log_notice("Configuration %lld.%lld.%lld of node %s differs from ours, %lld.%lld.%lld: %s",
+    log_notice("Configuration %lld.%lld.%lld of node %s differs from the local %lld.%lld.%lld: %s",
                other.admin_epoch, other.epoch, other.num_updates, node != NULL ? node : "(unknown)",
                own.admin_epoch, own.epoch, own.num_updates, newer ? "taking it" : "sending it a copy");
     if (newer) {

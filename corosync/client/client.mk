@@ -116,3 +116,5 @@ tests_unit_corosync_test_client_handle_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_corosync_test_client_handle_LDADD = corosync/client/libclient.la corosync/client/libcorosync_common.la \
 	$(QB_LIBS) $(CMOCKA_LIBS)
 endif
+
+TESTS += tests/interop/corosync/test_man_examples.sh

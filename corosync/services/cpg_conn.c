@@ -55,7 +55,7 @@ void cpg_conn_remove(struct cpg_core *core, struct cpg_conn *conn)
         struct cpg_leaving *leaving = malloc(sizeof(*leaving));
 
         if (leaving == NULL) {
-            cpg_log(core, LOG_CRIT, "No memory to tell that process %u is gone", conn->pid);
+            cpg_log(core, LOG_CRIT, "No memory to report that process %u is gone", conn->pid);
         } else {
             proc_message(&leaving->message, CPG_FN_PROCLEAVE, &group->name, conn->pid, CPG_REASON_PROCDOWN);
             STAILQ_INSERT_TAIL(&core->leavings, leaving, entry);

@@ -26,7 +26,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: 'A service would stay down if a node failed now: crm_simulate --what-if tells which'
+          summary: 'A service would stay down if a node failed now: crm_simulate --what-if shows which'
       - alert: ClusterFencingDisabled
         expr: max(ha_cluster_pacemaker_stonith_enabled) == 0
         for: 1h

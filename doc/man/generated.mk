@@ -7,7 +7,6 @@ generated_mans += doc/man/crm_mon.8
 generated_mans += doc/man/crm_resource.8
 generated_mans += doc/man/crm_attribute.8
 generated_mans += doc/man/crm_diff.8
-generated_mans += doc/man/crm_incidents.8
 generated_mans += doc/man/crm_rule.8
 generated_mans += doc/man/crm_simulate.8
 generated_mans += doc/man/crm_ticket.8
@@ -33,8 +32,6 @@ doc/man/crm_attribute.8: tools/crm_attribute$(EXEEXT) $(MAN_FROM_HELP)
 	$(MAKE_MAN) ./tools/crm_attribute$(EXEEXT) crm_attribute 8 --help-all >$@.new && mv $@.new $@
 doc/man/crm_diff.8: tools/crm_diff$(EXEEXT) $(MAN_FROM_HELP)
 	$(MAKE_MAN) ./tools/crm_diff$(EXEEXT) crm_diff 8 --help-all >$@.new && mv $@.new $@
-doc/man/crm_incidents.8: tools/crm_incidents$(EXEEXT) $(MAN_FROM_HELP)
-	$(MAKE_MAN) ./tools/crm_incidents$(EXEEXT) crm_incidents 8 --help-all >$@.new && mv $@.new $@
 doc/man/crm_rule.8: tools/crm_rule$(EXEEXT) $(MAN_FROM_HELP)
 	$(MAKE_MAN) ./tools/crm_rule$(EXEEXT) crm_rule 8 --help-all >$@.new && mv $@.new $@
 EXTRA_DIST += doc/man/crm_simulate.more
@@ -141,6 +138,29 @@ doc/man/pacemaker-fenced.7: stonithd/pacemaker-fenced$(EXEEXT) $(MAN_FROM_METADA
 doc/man/pacemaker-schedulerd.7: pacemaker-schedulerd$(EXEEXT) $(MAN_FROM_METADATA)
 	$(AM_V_GEN)$(MKDIR_P) doc/man && ./pacemaker-schedulerd$(EXEEXT) metadata | \
 		$(MAN_FROM_METADATA) pacemaker-schedulerd 7 >$@.new && mv $@.new $@
+
+# Section 3: a page for each client library, with the prototypes of its header, and a link for each function
+library_mans = doc/man/cfg_overview.3 doc/man/cmap_overview.3 doc/man/corotypes_overview.3 doc/man/cpg_overview.3 \
+	doc/man/quorum_overview.3 doc/man/sam_overview.3 doc/man/votequorum_overview.3
+MAN_FROM_HEADER = $(PYTHON) $(srcdir)/doc/man/man-from-header.py
+nodist_man_MANS += $(library_mans)
+CLEANFILES += $(library_mans)
+$(library_mans): doc/man/%_overview.3: $(srcdir)/include/corosync/%.h $(srcdir)/doc/man/libraries/%.text \
+		$(srcdir)/doc/man/man-from-header.py
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(MAN_FROM_HEADER) $(wordlist 1,2,$^) >$@.new && mv $@.new $@
+install-function-links:
+	@for library in $(library_mans:doc/man/%_overview.3=%); do \
+	    for function in $$($(MAN_FROM_HEADER) $(srcdir)/include/corosync/$$library.h); do \
+	        $(LN_S) -f $${library}_overview.3 $(DESTDIR)$(mandir)/man3/$$function.3 || exit 1; \
+	    done; \
+	done
+uninstall-function-links:
+	@for library in $(library_mans:doc/man/%_overview.3=%); do \
+	    for function in $$($(MAN_FROM_HEADER) $(srcdir)/include/corosync/$$library.h); do \
+	        rm -f $(DESTDIR)$(mandir)/man3/$$function.3; \
+	    done; \
+	done
+.PHONY: install-function-links uninstall-function-links
 
 mibsdir = $(datadir)/snmp/mibs
 dist_mibs_DATA = doc/mibs/COROSYNC-MIB.txt doc/mibs/PCMK-MIB.txt

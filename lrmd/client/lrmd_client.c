@@ -213,7 +213,7 @@ static int accept_hello(lrmd_client_t *client, const xmlNode *reply)
 
     if (rc == -EPROTO) {
         const char *version = xml_get(reply, "lrmd_protocol_version");
-        log_err("Executor speaks protocol %s, we speak %s", version != NULL ? version : "?",
+        log_err("The executor has protocol %s, this client has %s", version != NULL ? version : "?",
                 LRMD_PROTOCOL_VERSION);
     } else if (rc == 0 && (op == NULL || strcmp(op, "register") != 0 || token == NULL)) {
         log_err("Executor gave an unexpected answer to our registration");

@@ -267,7 +267,7 @@ static int collect(remote_client_t *c)
 
     for (xmlNode *msg; error == 0 && (msg = remote_stream_next(&c->stream, &error)) != NULL;) {
         if (g_queue_get_length(&c->waiting) >= WAITING_MAX) {
-            log_err("Remote node %s sends more than we can take", c->server);
+            log_err("Remote node %s sends messages faster than they can be handled", c->server);
             xml_free(msg);
             return -ENOBUFS;
         }

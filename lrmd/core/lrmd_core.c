@@ -123,7 +123,7 @@ static void notify(lrmd_op_t *op)
     XML_AUTO xmlNode *msg = NULL;
 
     if (!worth_notifying(op)) {
-        log_debug("Nothing new of %s of %s: nobody is told", op->asked_action, op->rsc->id);
+        log_debug("Result of %s of %s is unchanged: no notification", op->asked_action, op->rsc->id);
         return;
     }
     /* crmsh's "history" looks for "finished - rsc:" and "executing - rsc:" */

@@ -206,11 +206,6 @@ lrmd_core_t *execd_core(void)
     return core;
 }
 
-ipc_server_t *execd_ipc(void)
-{
-    return ipc;
-}
-
 /* ---- alerts ---- */
 
 static void maybe_quit(void)

@@ -24,7 +24,6 @@ typedef struct {
 } execd_client_t;
 
 lrmd_core_t *execd_core(void);
-ipc_server_t *execd_ipc(void);
 /* Handle a request (which gets the client's marks); the reply is the caller's, NULL = none is due. */
 xmlNode *execd_request(const execd_client_t *client, xmlNode *request);
 /* Tell the others that a client came. */

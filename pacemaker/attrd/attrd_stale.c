@@ -93,7 +93,7 @@ static void settle(attrd_t *a, const xmlNode *set, const xmlNode *pair, xmlNode 
     }
     struct value *value = value_get(attribute, a->own_name, false);
 
-    log_notice("%s %s[%s]: nobody knew its value '%s' in the CIB", a->orphan ? "Taking over" : "Unsetting",
+    log_notice("%s %s[%s]: no node had its value '%s' from the CIB", a->orphan ? "Taking over" : "Unsetting",
                attribute->name, a->own_name, xml_get(pair, "value"));
     value->current = a->orphan ? g_strdup(xml_get(pair, "value")) : NULL;
     value->recovered = a->orphan;

@@ -344,7 +344,7 @@ static int start(cluster_t *cluster)
     cs_error_t rc = initialize(cluster);
 
     if (again(rc) && !mainloop_pause(0)) {
-        log_notice("Not waiting for corosync's process groups any longer: told to end");
+        log_notice("Not waiting for corosync's process groups any longer: shutting down");
         return -EINTR;
     }
     if (rc != CS_OK) {
@@ -424,11 +424,6 @@ void cluster_disconnect(cluster_t *cluster)
     g_free(cluster->own_uuid);
     g_free(cluster->group);
     g_free(cluster);
-}
-
-peers_t *cluster_peers(cluster_t *cluster)
-{
-    return cluster->peers;
 }
 
 uint32_t cluster_local_id(const cluster_t *cluster)

@@ -30,10 +30,9 @@ typedef struct {
 } cluster_ops_t;
 
 /* Connect and join group (e.g. "cib"). Retries as specified. NULL and *rc negative errno on failure.
- * The peer cache is cluster_peers(); register its change callback there before connecting. */
+ * Register the change callback of peers before connecting. */
 cluster_t *cluster_connect(const char *group, peers_t *peers, const cluster_ops_t *ops, void *arg, int *rc);
 void cluster_disconnect(cluster_t *cluster);
-peers_t *cluster_peers(cluster_t *cluster);
 
 uint32_t cluster_local_id(const cluster_t *cluster);
 const char *cluster_local_name(const cluster_t *cluster);

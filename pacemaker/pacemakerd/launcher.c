@@ -450,7 +450,7 @@ static void check_child(launcher_t *l, unsigned i)
             }
             break;
         default:
-            log_crit("Could not check %s: its end-point is not ours", child_defs[i].name);
+            log_crit("Could not check %s: another user owns its IPC endpoint", child_defs[i].name);
             give_up(l);
             break;
     }

@@ -17,10 +17,6 @@ xmlNode *rsc_params_to_xml(xmlNode *parent, GHashTable *params); /* appends <att
 /* ---- agents ---- */
 
 bool rsc_class_has_provider(const char *standard); /* class needs a provider */
-bool rsc_class_has_params(const char *standard);   /* class passes parameters to its agents */
-bool rsc_class_unique(const char *standard);       /* clone instances can differ */
-bool rsc_class_promotable(const char *standard);
-bool rsc_class_has_metadata(const char *standard);
 bool rsc_agent_exists(const char *standard, const char *provider, const char *type);
 /* Split "class:provider:type" or "class:type"; parts are malloc'ed. -EINVAL with nothing set. */
 int rsc_spec_parse(const char *spec, char **standard, char **provider, char **type);

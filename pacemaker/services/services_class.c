@@ -16,16 +16,16 @@
 static const struct {
     const char *name;
     rsc_class_t class;
-    bool provider, params, unique, promotable, status;
+    bool provider, status;
 } classes[] = {
-    {"ocf",     CLASS_OCF,     .provider = true, .params = true, .unique = true, .promotable = true},
+    {"ocf",     CLASS_OCF,     .provider = true},
     {"lsb",     CLASS_LSB,     .status = true},
     {"systemd", CLASS_SYSTEMD, .status = true},
     {"service", CLASS_SERVICE, .status = true},
-    {"nagios",  CLASS_NAGIOS,  .params = true},
+    {"nagios",  CLASS_NAGIOS,  .status = false},
     {"upstart", CLASS_UPSTART, .status = true},
-    {"stonith", CLASS_STONITH, .params = true, .unique = true},
-    {"alert",   CLASS_ALERT,   .params = false},
+    {"stonith", CLASS_STONITH, .status = false},
+    {"alert",   CLASS_ALERT,   .status = false},
 };
 
 rsc_class_t rsc_class(const char *standard)
@@ -53,30 +53,6 @@ bool rsc_class_has_provider(const char *standard)
 {
     size_t i = class_index(standard);
     return i < G_N_ELEMENTS(classes) && classes[i].provider;
-}
-
-bool rsc_class_has_params(const char *standard)
-{
-    size_t i = class_index(standard);
-    return i < G_N_ELEMENTS(classes) && classes[i].params;
-}
-
-bool rsc_class_unique(const char *standard)
-{
-    size_t i = class_index(standard);
-    return i < G_N_ELEMENTS(classes) && classes[i].unique;
-}
-
-bool rsc_class_promotable(const char *standard)
-{
-    size_t i = class_index(standard);
-    return i < G_N_ELEMENTS(classes) && classes[i].promotable;
-}
-
-bool rsc_class_has_metadata(const char *standard)
-{
-    size_t i = class_index(standard);
-    return i < G_N_ELEMENTS(classes) && classes[i].class != CLASS_ALERT && classes[i].class != CLASS_UPSTART;
 }
 
 bool rsc_class_uses_status(rsc_class_t class)

@@ -44,7 +44,8 @@ Conflicts:      %1
 }
 
 Name:           quorate
-Version:        0.1.0
+# "make dist" writes the version of configure.ac here.
+Version:        0
 # --define "snapshot NUMBER" makes the packages of a later commit upgrade those of an earlier one.
 Release:        1%{?snapshot:.%{snapshot}}%{?dist}
 Summary:        High-availability cluster: membership, quorum and resource manager
@@ -304,6 +305,7 @@ fi
 %{_includedir}/corosync/
 %{_libdir}/lib*.so
 %{_libdir}/pkgconfig/*.pc
+%{_mandir}/man3/*
 
 %if %{with web}
 %files web

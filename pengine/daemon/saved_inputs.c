@@ -42,7 +42,7 @@ static unsigned read_number(const char *series)
     f = fopen(path, "re");
     if (f != NULL) {
         if (fscanf(f, "%20llu", &n) != 1 || n > UINT32_MAX) {
-            log_warn("%s does not hold a number: series %s starts anew", path, series);
+            log_warn("%s does not hold a number: series %s starts at 0", path, series);
             n = 0;
         }
         fclose(f);

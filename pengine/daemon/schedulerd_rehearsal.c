@@ -184,9 +184,9 @@ static void ended(GPid pid, gint status, gpointer data)
     } else if (result == SURVIVES && rehearsal.result != SURVIVES) {
         log_notice("All services survive the loss of any one node again");
     } else if (result == DOES_NOT && rehearsal.result != DOES_NOT) {
-        log_warn("Not all services survive the loss of any one node (crm_simulate --what-if tells which)");
+        log_warn("Not all services survive the loss of any one node (see crm_simulate --what-if)");
     } else if (result != SURVIVES && result != DOES_NOT) {
-        log_warn("Could not rehearse the loss of nodes (wait status %d)", status);
+        log_warn("Could not run the what-if analysis (wait status %d)", status);
         rehearsal.current = false; /* the next look at the cluster asks again */
         return;
     }
@@ -204,7 +204,7 @@ static gboolean start(gpointer data)
     }
     rehearsal.timer = 0;
     if (pid < 0) {
-        log_warn("Could not rehearse the loss of nodes: %s", strerror(errno));
+        log_warn("Could not run the what-if analysis: %s", strerror(errno));
         rehearsal.current = false;
     } else {
         rehearsal.pid = pid;

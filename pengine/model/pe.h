@@ -71,7 +71,6 @@ static inline struct pe_entry *pe_entry_of(const struct pe_node_table *t, const 
 /* copy of the node object */
 struct pe_entry *pe_entry_add(pe_sched *s, struct pe_node_table *t, const pe_node *node);
 void pe_entry_remove(struct pe_node_table *t, const pe_node *node);
-struct pe_node_table pe_node_table_copy(pe_sched *s, const struct pe_node_table *t);
 /* A table as it was, to go back to any number of times. */
 struct pe_saved_table {
     struct pe_node_table *table, was;

@@ -164,20 +164,6 @@ void pe_entry_remove(struct pe_node_table *t, const pe_node *node)
     }
 }
 
-struct pe_node_table pe_node_table_copy(pe_sched *s, const struct pe_node_table *t)
-{
-    struct pe_node_table copy = *t;
-
-    if (t->n > 0) {
-        copy.e = pe_alloc(s, t->n * sizeof(*copy.e));
-        memcpy(copy.e, t->e, t->n * sizeof(*copy.e));
-        for (uint32_t i = 0; i < t->n; i++) {
-            copy.e[i].count = 0;
-        }
-    }
-    return copy;
-}
-
 struct pe_saved_table pe_node_table_save(struct pe_node_table *t)
 {
     return (struct pe_saved_table){t, *t, g_memdup2(t->e, t->n * sizeof(*t->e))};

@@ -68,12 +68,6 @@ int stonith_monitor(stonith_client_t *client, unsigned options, const char *devi
     return device_action(client, options, device, "monitor", NULL, timeout_s, NULL);
 }
 
-int stonith_status(stonith_client_t *client, unsigned options, const char *device, const char *port,
-                   unsigned timeout_s)
-{
-    return device_action(client, options, device, "status", port, timeout_s, NULL);
-}
-
 static void collect_devices(const xmlNode *node, GPtrArray *ids, unsigned depth)
 {
     xml_foreach (child, node, NULL) {

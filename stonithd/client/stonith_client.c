@@ -312,16 +312,6 @@ int stonith_connect_retry(stonith_client_t *client, const char *name, unsigned a
     return rc;
 }
 
-int stonith_fd(const stonith_client_t *client)
-{
-    return client->ipc != NULL ? ipc_conn_fd(client->ipc) : -ENOTCONN;
-}
-
-int stonith_dispatch(stonith_client_t *client)
-{
-    return client->ipc != NULL ? ipc_conn_dispatch(client->ipc) : -ENOTCONN;
-}
-
 int stonith_subscribe(stonith_client_t *client, const char *type, bool on)
 {
     XML_AUTO xmlNode *msg = xml_new("stonith_command");
@@ -399,19 +389,4 @@ int stonith_call(stonith_client_t *client, const char *op, const xmlNode *data, 
         return rc;
     }
     return call_id;
-}
-
-int stonith_forget_node(stonith_client_t *client, uint32_t id, const char *name)
-{
-    XML_AUTO xmlNode *msg = NULL;
-
-    if (!stonith_connected(client)) {
-        return -ENOTCONN;
-    }
-    msg = message_request("rm_node_cache", NULL, NULL, SYS_STONITH, program_system_name(), NULL);
-    if (id > 0) {
-        xml_set_int(msg, "id", id);
-    }
-    xml_set(msg, "uname", name);
-    return ipc_send(client->ipc, msg, 0);
 }

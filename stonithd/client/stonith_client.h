@@ -76,15 +76,13 @@ stonith_client_t *stonith_client_new(stonith_event_fn event, void *arg);    /* e
 /* Disconnects; NULL allowed; not from inside its callbacks. */
 void stonith_client_free(stonith_client_t *client);
 /* Connect and register as name. attach: dispatch events from the default main context; without it only calls
- * that wait work, or stonith_dispatch(). */
+ * that wait work. */
 int stonith_connect(stonith_client_t *client, const char *name, bool attach);
 /* 2 s apart, attached. */
 int stonith_connect_retry(stonith_client_t *client, const char *name,
                           unsigned attempts);
 void stonith_disconnect(stonith_client_t *client); /* no event; outstanding calls end with -ENOTCONN */
 bool stonith_connected(const stonith_client_t *client);
-int stonith_fd(const stonith_client_t *client); /* of an unattached connection: poll for input, then */
-int stonith_dispatch(stonith_client_t *client);             /* handle what is there */
 /* Ask for a notification type (ST_NOTIFY_DISCONNECT needs no asking). */
 int stonith_subscribe(stonith_client_t *client, const char *type, bool on);
 
@@ -111,8 +109,6 @@ int stonith_confirm(stonith_client_t *client, unsigned options,
 int stonith_list(stonith_client_t *client, unsigned options, const char *device, unsigned timeout_s,
                  char **output);
 int stonith_monitor(stonith_client_t *client, unsigned options, const char *device, unsigned timeout_s);
-int stonith_status(stonith_client_t *client, unsigned options, const char *device, const char *port,
-                   unsigned timeout_s);
 
 /* Ids of devices that can fence target (NULL = all registered), NULL-terminated in *devices (g_strfreev()).
  * Returns how many, or negative errno. Waits. */
@@ -166,8 +162,5 @@ int stonith_metadata(const char *agent, unsigned timeout_s, char **output);
 /* Run validate-all. rsc_id may be NULL. *output, *error_output (may be NULL) are malloc'ed. */
 int stonith_validate(const char *rsc_id, const char *agent, GHashTable *params, unsigned timeout_s,
                      char **output, char **error_output);
-
-/* Drop a node from the caches of all fencers. */
-int stonith_forget_node(stonith_client_t *client, uint32_t id, const char *name);
 
 #endif

@@ -505,7 +505,7 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
 
     check(f);
     if (op == NULL || !op->owner) {
-        log_debug("Ignoring fencing result of %s: no such operation of ours is known", from);
+        log_debug("Ignoring fencing result of %s: this node owns no such operation", from);
         return;
     }
     if (op_finished(op) || (op_uses_topology(op) && device != NULL && !text_is(device, op_device(op)))) {

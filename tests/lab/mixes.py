@@ -8,7 +8,7 @@ from tap import run_steps
 
 
 def build_parser():
-    """--build alone; ./check --long names it in the environment."""
+    """--build alone; the default is the build tree that the environment names."""
     ap = argparse.ArgumentParser()
     build = os.environ.get("top_builddir")
     ap.add_argument("--build", required=not build, default=build)

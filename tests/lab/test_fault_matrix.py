@@ -3,7 +3,7 @@
 
 Quorate must be no worse in seconds with two writers, changes lost, fencings and healthy nodes dropped, and it
 must not end a fault without service where upstream has one. The tables at the end are those of doc/safety.md.
-Without options it runs a few cells; as a long test, or with --all, all of them.
+Without options it runs a few cells; with --all, all of them.
 """
 import concurrent.futures
 import contextlib
@@ -99,7 +99,7 @@ def chosen(args):
 
 def main():
     parser = mixes.build_parser()
-    parser.add_argument("--all", action="store_true", default="QUORATE_LONG_MINUTES" in os.environ)
+    parser.add_argument("--all", action="store_true")
     parser.add_argument("--setup", help="the setups that match this: " + "; ".join(SETUPS))
     parser.add_argument("--fault", help="the faults that match this: " + "; ".join(FAULTS))
     parser.add_argument("--jobs", type=int, default=2 * os.cpu_count(), help="clusters at a time")

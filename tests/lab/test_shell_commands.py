@@ -10,6 +10,7 @@ import sys
 sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
 import lab as L              # noqa: E402
 import cluster               # noqa: E402
+import option_versions       # noqa: E402
 from tap import expect, run_steps   # noqa: E402
 
 # name of the row, commands
@@ -107,10 +108,7 @@ VOLATILE = (
     (re.compile(r'^waiting for .* to finish .*\n', re.MULTILINE),
      ''),    # crmsh's progress, if it finds the DC at work
 )
-NEWER_OPTIONS = (
-    (re.compile("'rehearse-node-loss', "), ''),    # an option that only ours has
-    (re.compile("'(node-pending-timeout|fence-remote-without-quorum)', "), ''),    # newer than 2.1.5
-)
+NEWER_OPTIONS = ((re.compile("'%s', " % option_versions.unknown_to("2.1.5")), ''),)
 
 
 class Pair:

@@ -7,6 +7,7 @@ import re
 import sys
 
 sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import option_versions                 # noqa: E402
 import test_shell_commands as shells   # noqa: E402
 
 ROWS = (
@@ -127,9 +128,7 @@ crm --force configure delete lp m s c d3 co o l2 d1 d2 g d4
 crm configure show
 crm configure nosuch"""),
 )
-# The options that Pacemaker 3.0.0 does not list (doc/protocol/agents-and-tools.md B3.3)
-MORE = (r"(fencing-[a-z-]+|cancel-removed-actions|stop-removed-resources|fence-remote-without-quorum|"
-        r"remove-after-stop|rehearse-node-loss)")
+MORE = option_versions.unknown_to("3.0.0")
 # What differs between the stacks: pattern, replacement
 DIFFERENT = (
     (f"'{MORE}', ", ""),

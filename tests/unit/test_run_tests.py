@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """What ./check counts: nothing that went wrong or did not run looks like success (TAP)."""
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -27,12 +28,13 @@ CASES = [
 ]
 
 
-def summed_up(scripts, expected_skips, folder):
+def summed_up(scripts, expected_skips, folder, *options):
     for number, script in enumerate(scripts):
         with open(f"{folder}/{number}.sh", "w") as file:
             file.write(script)
     run = [sys.executable, RUNNER, "--logs", folder + "/logs", "--build", folder]
-    subprocess.run(run + ["--stage", "stage", "--jobs", "8"] + [f"{n}.sh" for n in range(len(scripts))],
+    subprocess.run(run + ["--stage", "stage", "--jobs", "8", *options] +
+                   [f"{n}.sh" for n in range(len(scripts))],
                    stdout=subprocess.DEVNULL, check=False)
     if expected_skips:
         with open(folder + "/skips", "w") as file:
@@ -41,8 +43,20 @@ def summed_up(scripts, expected_skips, folder):
     return subprocess.run(run, capture_output=True, text=True, check=False)
 
 
+def continues(folder):
+    """The second test kills the first run. The next run begins with that test, and counts both."""
+    scripts = [f"echo a >>runs; {GOOD}", f"echo b >>runs; mkdir once && kill -9 $PPID; {GOOD}",
+               "echo c >>runs; echo 1..1; echo not ok 1"]
+    for _ in range(3):
+        shutil.rmtree(folder + "/logs", ignore_errors=True)
+        done = summed_up(scripts, None, folder, "--jobs", "1", "--passed", folder + "/passed")
+    with open(folder + "/runs") as file:
+        return file.read().split() == list("abbcc") and \
+            done.stdout.endswith("4 passed, 1 failed, 0 skipped\n")
+
+
 def main():
-    print(f"1..{len(CASES)}")
+    print(f"1..{len(CASES) + 1}")
     for number, (name, scripts, expected_skips, last_line) in enumerate(CASES, 1):
         with tempfile.TemporaryDirectory() as folder:
             done = summed_up(scripts, expected_skips, folder)
@@ -52,6 +66,8 @@ def main():
         print(f"{'ok' if right and named else 'not ok'} {number} - {name}")
         if not (right and named):
             print("# " + (done.stdout + done.stderr).replace("\n", "\n# "))
+    with tempfile.TemporaryDirectory() as folder:
+        print(f"{'ok' if continues(folder) else 'not ok'} {len(CASES) + 1} - an interrupted run continues")
 
 
 if __name__ == "__main__":

@@ -110,7 +110,7 @@ static const GOptionEntry queries_options[] = {
     {"metadata", 'M', 0, G_OPTION_ARG_NONE, &options.metadata,
      "Print the XML in which --agent describes itself", NULL},
     {"query", 'Q', 0, G_OPTION_ARG_STRING, &options.query,
-     "Test whether DEVICE answers; the exit status tells", "DEVICE"},
+     "Test whether DEVICE answers; see the exit status", "DEVICE"},
     {"history", 'H', 0, G_OPTION_ARG_STRING, &options.history,
      "Print the latest fencing of NODE ('*': of any node) that\n"
      "                                    succeeded. With --verbose, print every attempt, failed and\n"
@@ -120,7 +120,7 @@ static const GOptionEntry queries_options[] = {
     {"last", 'h', 0, G_OPTION_ARG_STRING, &options.last, "Print the time of NODE's latest fencing", "NODE"},
     {"validate", 'K', 0, G_OPTION_ARG_NONE, &options.validate,
      "Have --agent check the parameters from --option and\n"
-     "                                    --env-option. With --quiet, only the exit status tells",
+     "                                    --env-option. With --quiet, there is only the exit status",
      NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };

@@ -20,7 +20,7 @@ CLEANFILES += tools/incidents/quorate-incidents.service
 
 TESTS += tests/unit/tools/test_incidents.py
 dist_check_SCRIPTS += tests/unit/tools/test_incidents.py
-LONG_TESTS += tests/lab/test_incidents.py
+LONG_LAB_TESTS += tests/lab/test_incidents.py
 EXTRA_DIST += tests/lab/test_incidents.py
 if HAVE_CMOCKA
 check_PROGRAMS += tests/unit/tools/test_incident_record
@@ -29,3 +29,5 @@ tests_unit_tools_test_incident_record_SOURCES = tests/unit/tools/test_incident_r
 tests_unit_tools_test_incident_record_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_tools_test_incident_record_LDADD = $(INCIDENTS_LIBS) $(CMOCKA_LIBS)
 endif
+
+dist_man_MANS += doc/man/crm_incidents.8

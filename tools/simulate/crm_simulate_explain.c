@@ -273,7 +273,7 @@ void sim_explain_print(struct sim_print *p, pe_sched *s)
     find_and_print(p, s, &s->resources, &found);
     if (!found && configured(xml_first(xml_first(s->cib, "configuration"), "resources"), p->explain)) {
         out_list_item(p->out, NULL, "%s is ignored because its configuration is invalid: "
-                      "crm_verify -V tells why", p->explain);
+                      "crm_verify -V shows why", p->explain);
     } else if (!found) {
         out_list_item(p->out, NULL, "No resource is named %s", p->explain);
     }

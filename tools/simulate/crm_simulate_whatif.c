@@ -460,7 +460,7 @@ crm_exit_t sim_what_if(output_t *out, const struct sim_what_if *question)
     }
     if (rc == CRM_EX_OK && !rehearse_all(r, (const struct rehearsal_failure *)(void *)failures->data,
                                          failures->len, g_get_num_processors(), report)) {
-        out_err(out, "--what-if: a process that rehearsed a failure ended without an answer");
+        out_err(out, "--what-if: a process that analysed a failure ended without an answer");
         rc = CRM_EX_SOFTWARE;
     }
     if (rc == CRM_EX_OK && out->kind == OUTPUT_XML) {

@@ -9,7 +9,7 @@ tools_crm_simulate_LDADD = tools/libstatus.la $(REHEARSAL_LIBS) pengine/libliveq
 	cib/libcibclient.la $(XML_LIBS) $(GLIB_LIBS)
 
 LAB_TESTS += tests/lab/test_rehearsal.py
-LONG_TESTS += tests/lab/test_rehearsal_busy.py
+LONG_LAB_TESTS += tests/lab/test_rehearsal_busy.py
 EXTRA_DIST += tests/lab/test_rehearsal_busy.py
 
 # Recorded decisions; the fuzzer and the benchmark's generator need an oracle and are run by hand

@@ -22,7 +22,7 @@ export function offer(title, command, args, choice) {
     return h("button", {"data-key": key, click: () => ask(title, command, args, choice)}, title + (choice ? "…" : ""));
 }
 
-const verbs = {start: "starts on", stop: "stops on", move: "moves to", migrate: "moves live to", restart: "restarts on", recover: "is recovered on",
+const verbs = {start: "starts on", stop: "stops on", move: "moves to", migrate: "migrates live to", restart: "restarts on", recover: "is recovered on",
                promote: "is promoted on", demote: "is demoted on", reload: "reloads on"};
 
 /** One line for what happens to a service. */

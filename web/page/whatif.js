@@ -103,10 +103,10 @@ const running = () => JSON.stringify([cluster.nodes.map(node => node.state), clu
 
 async function load(main, command) {
     rehearsed = running();
-    const place = h("div", h("p.soft", "Rehearsing…"));
+    const place = h("div", h("p.soft", "Analysing…"));
     const choose = (title, name) => h("button", {click: () => load(main, name), "aria-pressed": String(name === command)}, title);
     main.replaceChildren(h("div.tools", choose("One node fails", "what-if"), choose("Two nodes fail", "what-if-pairs"),
-        h("button.again", {hidden: true, click: () => load(main, command)}, "The cluster has changed: rehearse again")), place);
+        h("button.again", {hidden: true, click: () => load(main, command)}, "The cluster has changed: analyse again")), place);
     try {
         const {xml} = await run(command);
         const rehearsal = last = xml.querySelector("rehearsal");

@@ -32,6 +32,10 @@ struct cluster_option {
     const char *name;
     const char *former_name; /* the only one that sbd and Pacemaker before 3.0.2 know; NULL: not renamed */
     const char *legacy_name; /* of Pacemaker 1; counts when neither of the others is set */
+    /* The first version that knows name, one for each series that got it: "2.1.10, 3.0.1", or "Quorate 0.2".
+     * NULL: Pacemaker 2.1.5 has it. */
+    const char *since;
+    const char *dropped_in; /* the first version of Pacemaker that no longer knows it; NULL: none */
     /* "boolean", "duration", "timeout", "integer", "nonnegative_integer", "score", "percentage", "select",
      * "version" or "string" */
     const char *type;

@@ -28,27 +28,6 @@ const char *program_name(void)
     return strncmp(name, "lt-", 3) == 0 ? name + 3 : name;
 }
 
-const char *program_system_name(void)
-{
-    static const char *const names[][2] = {
-        {"pacemaker-attrd", "attrd"},
-        {"pacemaker-based", "cib"},
-        {"pacemaker-controld", "crmd"},
-        {"pacemaker-execd", "lrmd"},
-        {"pacemaker-fenced", "stonith-ng"},
-        {"pacemaker-schedulerd", "pengine"},
-        {"cib", "cib"},
-        {"stonithd", "stonith-ng"},
-    };
-
-    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        if (strcmp(program_name(), names[i][0]) == 0) {
-            return names[i][1];
-        }
-    }
-    return program_name();
-}
-
 static const char *const env_prefixes[] = {"PCMK_", "HA_"};
 
 const char *env_option(const char *name)

@@ -10,8 +10,6 @@
 
 /* Program name without path, e.g. "pacemaker-based". */
 const char *program_name(void);
-/* Message name of this process ("cib", "crmd", ...; messaging.md §1.9). */
-const char *program_system_name(void);
 
 /* Environment option PCMK_<name>, then HA_<name>; NULL when unset. */
 const char *env_option(const char *name);
@@ -27,8 +25,6 @@ void tool_log_init(const char *name, unsigned verbosity);
 /* The level that the most talkative target of the log takes (LOG_ERR and so on). */
 int daemon_log_level(void);
 void daemon_log_stderr(bool on);
-/* Change the level of what a tool or daemon writes to stderr and file after the start (more -V). */
-void daemon_log_verbosity(unsigned verbosity);
 
 /* Handle --help/-?, --version/-$, metadata argument is the daemon's own business. */
 
@@ -55,7 +51,6 @@ typedef void (*child_ended_fn)(pid_t pid, int exit_status, int signo, bool timed
 /* timeout_ms 0 = none. At the limit the child (kill_group: its process group) gets SIGKILL. */
 child_t *child_watch(pid_t pid, unsigned timeout_ms, bool kill_group, const char *name, child_ended_fn fn,
                      void *arg);
-void child_unwatch(child_t *child);
 bool child_kill(child_t *child, int signum);
 
 /* Ids of the daemon user and group; -ENOENT when they do not exist. Cached. */

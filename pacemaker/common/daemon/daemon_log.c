@@ -483,15 +483,6 @@ void tool_log_init(const char *name, unsigned verbosity)
     }
 }
 
-void daemon_log_verbosity(unsigned verbosity)
-{
-    level = verbose_level(LOG_INFO, verbosity);
-    daemon_log_stderr(stderr_on || verbosity > 0);
-    if (file_target >= 0) {
-        set_level(file_target, level);
-    }
-}
-
 _Noreturn void daemon_exit(crm_exit_t status)
 {
     log_info("Exiting %s | with status %d (%s)", program_name(), (int)status, crm_exit_str(status));

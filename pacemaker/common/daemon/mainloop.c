@@ -265,13 +265,6 @@ child_t *child_watch(pid_t pid, unsigned timeout_ms, bool kill_group, const char
     return child;
 }
 
-void child_unwatch(child_t *child)
-{
-    if (child != NULL) {
-        child_free(child);
-    }
-}
-
 bool child_kill(child_t *child, int signum)
 {
     return kill(child->group ? -child->pid : child->pid, signum) == 0;

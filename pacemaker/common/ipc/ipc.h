@@ -53,7 +53,6 @@ void ipc_server_free(ipc_server_t *server);      /* disconnects all clients */
 void ipc_server_stop_accepting(ipc_server_t *server);
 void *ipc_server_data(const ipc_server_t *server);
 const char *ipc_server_name(const ipc_server_t *server);
-unsigned ipc_server_clients(const ipc_server_t *server);
 ipc_client_t *ipc_server_find(const ipc_server_t *server, const char *client_id);
 void ipc_server_foreach(ipc_server_t *server, void (*fn)(ipc_client_t *, void *), void *arg);
 void ipc_client_set_name(ipc_client_t *client, const char *name);

@@ -415,11 +415,6 @@ const char *ipc_server_name(const ipc_server_t *server)
     return server->name;
 }
 
-unsigned ipc_server_clients(const ipc_server_t *server)
-{
-    return g_hash_table_size(server->clients);
-}
-
 ipc_client_t *ipc_server_find(const ipc_server_t *server, const char *client_id)
 {
     return client_id != NULL ? g_hash_table_lookup(server->clients, client_id) : NULL;

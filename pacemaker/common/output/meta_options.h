@@ -5,7 +5,7 @@
 #include "pacemaker/common/output/option_list.h"
 
 extern const struct option_list primitive_meta_options;
-/* These two have only names and types. */
+/* --list-options leaves these two out, as upstream does. */
 extern const struct option_list other_meta_options; /* of clones and groups, and rare or old ones */
 extern const struct option_list operation_meta_options;
 

@@ -166,19 +166,27 @@ void option_list_print(output_t *out, const struct option_list *list, bool all)
     }
 }
 
+struct option_list cluster_option_list(void)
+{
+    return (struct option_list){
+        .name = "cluster-options",
+        .title = "Options of the whole cluster",
+        .description = "pcs and crmsh call them properties. The CIB keeps them in its section crm_config.",
+        .options = cluster_options,
+        .n = cluster_options_count,
+    };
+}
+
 /* A renamed option is described under its former name, which every node and sbd understand. The new name is
  * listed too, since pcs sets only what is listed. */
 void option_list_cluster(output_t *out, bool all)
 {
     struct cluster_option *options = g_new(struct cluster_option, 2 * cluster_options_count);
     g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
-    struct option_list list = {
-        .name = "cluster-options",
-        .title = "Options of the whole cluster",
-        .description = "pcs and crmsh call them properties. The CIB keeps them in its section crm_config.",
-        .options = options,
-    };
+    struct option_list list = cluster_option_list();
 
+    list.options = options;
+    list.n = 0;
     for (size_t i = 0; i < cluster_options_count; i++) {
         struct cluster_option option = cluster_options[i];
 

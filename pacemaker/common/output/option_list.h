@@ -13,6 +13,8 @@ struct option_list {
     size_t n;
 };
 
+struct option_list cluster_option_list(void);
+
 /* Text leaves out advanced and deprecated options unless all is set; XML always has them. */
 void option_list_print(output_t *out, const struct option_list *list, bool all);
 

@@ -9,7 +9,7 @@ static void tell_dc(struct crmd *c, const char *node, bool up)
     xmlNode *msg XML_AUTO = NULL;
 
     if (c->dc == NULL) {
-        log_warn("No DC to tell that remote node %s is %s", node, up ? "up" : "down");
+        log_warn("There is no DC to notify that remote node %s is %s", node, up ? "up" : "down");
         return;
     }
     msg = message_request("remote_state", NULL, NULL, SYS_DC, SYS_CRMD, NULL);

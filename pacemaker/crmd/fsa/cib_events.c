@@ -78,7 +78,7 @@ static void mind_our_attributes(struct crmd *c, const xmlNode *patchset)
         log_notice("Our attributes were erased: having them written again");
         c->ops.attr_refresh(c->arg);
     } else if (crmd_has(c, F_SHUTDOWN) && c->dc && removes_ours(c, patchset, "-shutdown']")) {
-        log_notice("Asking the DC (%s) again to let us leave: it got lost", c->dc);
+        log_notice("Repeating the shutdown request to the DC (%s): it was lost", c->dc);
         send_shutdown_req(c);
     }
     g_free(all);

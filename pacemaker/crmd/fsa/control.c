@@ -212,7 +212,7 @@ void crmd_shutdown_signal(crmd_t *c)
 void act_shutdown_req(struct crmd *c, const struct fsa_entry *entry)
 {
     (void)entry;
-    log_info("Asking the DC (%s) to let us leave", text_or(c->dc, "not set"));
+    log_info("Sending a shutdown request to the DC (%s)", text_or(c->dc, "not set"));
     crmd_set_flag(c, F_SHUTDOWN);
     send_shutdown_req(c);
 }

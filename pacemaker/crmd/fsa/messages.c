@@ -340,7 +340,7 @@ static void handle_do_shutdown(struct crmd *c, const xmlNode *msg)
     }
     if (!crmd_has(c, F_SHUTDOWN) && c->settings.first_life && !lrm_has_begun(c)) {
         /* the attribute manager wrote it once more when the node had left */
-        log_notice("%s sends us away, but only an earlier life of this node wanted to leave: joining anew",
+        log_notice("%s ordered a shutdown that this node requested before its restart: joining again",
                    text_or(from, "The DC"));
         crmd_quit(c, CRM_EX_TEMPFAIL);
         return;

@@ -251,7 +251,7 @@ void act_join_result(struct crmd *c, const struct fsa_entry *entry)
         return;
     }
     if (!crmd_has(c, F_THE_DC) && same_name(xml_get(msg, "src"), c->name)) {
-        log_warn("Discarding our own welcome: we are no longer the DC");
+        log_warn("Discarding this node's join confirmation: it is no longer the DC");
         return;
     }
     if (!accept_dc(c, msg)) {

@@ -470,7 +470,7 @@ static bool fenced_before_our_time(const struct crmd *c)
 static void fenced_ourselves(struct crmd *c, const struct crmd_fence_event *event)
 {
     if (fenced_before_our_time(c)) {
-        log_notice("%s fenced this node for %s before it started: joining anew",
+        log_notice("%s fenced this node for %s before it started: joining again",
                    text_or(event->executioner, "The cluster"), text_or(event->origin, "unknown"));
         crmd_quit(c, CRM_EX_TEMPFAIL);
         return;

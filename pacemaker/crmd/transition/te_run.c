@@ -359,7 +359,7 @@ static void retry_promotion_later(struct crmd *c)
 static void completed_in_transition(struct crmd *c, enum completion completion)
 {
     if (completion == DONE_DONE && look_again(c)) {
-        log_info("Deciding again: probes may tell what became of a live migration");
+        log_info("Scheduling again: probes may show the result of a live migration");
         FSA_INTERNAL(c, I_PE_CALC);
     } else if (completion == DONE_RESTART) {
         if (fsa_timer_period(c, CRMD_TIMER_TRANSITION) > 0) {

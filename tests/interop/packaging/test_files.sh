@@ -64,13 +64,13 @@ else
     echo "ok $n - the units start, stop and restart as upstream's do # SKIP no Debian packages here"
 fi
 if command -v man >/dev/null && command -v groff >/dev/null; then
-    for page in "$work/root"/usr/share/man/man*/*; do
+    find "$work/root"/usr/share/man -type f | while read -r page; do
         (cd "$work/root/usr/share/man" &&
             LC_ALL=C.UTF-8 MANROFFSEQ= man --warnings -E UTF-8 -l -Tutf8 -Z "$page") 2>&1 >/dev/null |
             grep -v "can't break line\|cannot adjust line" | sed "s|^|${page##*/}: |"
     done >"$work/why"
     [ ! -s "$work/why" ]
-    result "$(ls "$work/root"/usr/share/man/man*/* | wc -l) manual pages are well formed"
+    result "$(find "$work/root"/usr/share/man -type f | wc -l) manual pages are well formed"
 else
     n=$((n + 1))
     echo "ok $n - manual pages are well formed # SKIP no man and groff"

@@ -25,6 +25,9 @@ import tempfile
 import additions
 import test_commands as base
 
+sys.path.append(base.source + '/tests/lab')
+import option_versions      # noqa: E402
+
 CASES = base.here + '/commands13'
 DIFFERS = 'differs: '
 DAEMONS = {'pacemaker-attrd': 'pacemaker/attrd', 'pacemaker-based': 'cib',
@@ -49,7 +52,7 @@ class Side(base.Side):
 
     def __init__(self, name, folder):
         super().__init__(name, folder)
-        self.env['CASES'] = CASES
+        self.env.update(CASES=CASES, UNKNOWN_OPTIONS=option_versions.unknown_to('3.0.0'))
         self.schemas = schemas(os.environ['ORACLE']) if name == 'ours' else []
         write_script(folder + '/tools/valid', f'tee "$(mktemp {folder}/result.XXXXXX)"')
 

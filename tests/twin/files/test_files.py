@@ -2,7 +2,7 @@
 """Generated commands on a generated CIB have the same outcome with Quorate as with Pacemaker 2.1.5 or 3.0.0
 (TAP). doc/twin.md describes the test.
 
-Without --seed it runs a fixed sample, or fresh seeds for QUORATE_LONG_MINUTES if that is set."""
+Without --seed it runs a fixed sample, or with --minutes fresh seeds."""
 import argparse
 import collections
 import copy
@@ -140,18 +140,19 @@ def run(args):
 
 
 def main():
-    minutes = float(os.environ.get("QUORATE_LONG_MINUTES", 0))
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--build", type=os.path.realpath, metavar="DESTDIR",
                         default=os.environ.get("top_builddir", "build") + "/installed")
-    parser.add_argument("--seed", type=int, default=int(time.time()) if minutes else 1, help="the first")
+    parser.add_argument("--seed", type=int, help="the first")
     parser.add_argument("--seeds", type=int, default=SAMPLE)
-    parser.add_argument("--minutes", type=float, default=minutes, help="run for so long, in place of --seeds")
+    parser.add_argument("--minutes", type=float, default=0, help="run for so long, in place of --seeds")
     parser.add_argument("--only", default="", metavar="REGEX", help="selects lines of commands.txt")
     parser.add_argument("--whole", action="store_true", help="do not reduce a failure")
     parser.add_argument("--old", help=argparse.SUPPRESS)
     parser.add_argument("--pcs", help=argparse.SUPPRESS)
     args = parser.parse_args()
+    if args.seed is None:
+        args.seed = int(time.time()) if args.minutes else 1
     if args.old:
         return run(args)
     old = subprocess.run([TESTS + "/interop/oracle.sh"], capture_output=True, text=True)

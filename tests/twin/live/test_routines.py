@@ -2,7 +2,7 @@
 """Generated routines of an administrator have the same outcome on a cluster of Quorate and on one of upstream
 (TAP, one test for each seed). doc/twin.md describes it.
 
-Without options it runs a fixed sample. With QUORATE_LONG_MINUTES in the environment it runs fresh seeds."""
+Without options it runs a fixed sample. With --minutes it runs fresh seeds."""
 import collections
 import contextlib
 import itertools
@@ -132,8 +132,7 @@ def main():
     parser.description = __doc__
     parser.add_argument("--seed", type=int, help="the first seed")
     parser.add_argument("--steps", type=int, default=STEPS, help="a seed begins no routine after so many")
-    parser.add_argument("--minutes", type=float, default=os.environ.get("QUORATE_LONG_MINUTES"),
-                        help="go on with the next seeds for so long")
+    parser.add_argument("--minutes", type=float, help="go on with the next seeds for so long")
     parser.add_argument("--only", default="", metavar="REGEX", help="only the routines with such a name")
     parser.add_argument("--logs", metavar="FOLDER", help="keep the logs and CIBs of each difference there")
     parser.add_argument("--lab", default="t-twin", help="how the names of the two labs begin")

@@ -69,7 +69,8 @@ def texts():
         row("quorate-web --version", out("quorate-web", "--version"), f"quorate-web {VERSION}\n{LINE}\n")
     seen = out("sh", "-c", "pacemakerd -$ | grep 'Pacemaker .*' | awk '{ print $2 }'")
     row("resource-agents reads the same words as from upstream", seen.split(), ["2.1.5", "by"])
-    row("the packages have the same version", find(SOURCE + "/debian/changelog", r"\((.*?)\)"), VERSION)
+    row("debian/changelog begins with it", find(SOURCE + "/debian/changelog", r"\((.*?)\)"), VERSION)
+    row("NEWS begins with it", find(SOURCE + "/NEWS", r"\nRelease ([\d.]+)"), VERSION.removesuffix(".0"))
 
 
 def formats():

@@ -3,8 +3,7 @@
 function flush() {
     if (name == "concurrent-fencing")
         sub(/default[=:] ?"[a-z]*"/, "", facts)
-    if (name != "" && name !~ /^(fencing-.*|.*-removed-.*|fence-remote-without-quorum|remove-after-stop)$/ &&
-        name != "rehearse-node-loss")
+    if (name != "" && name !~ "^" ENVIRON["UNKNOWN_OPTIONS"] "$")
         print group name facts
     name = facts = ""
 }

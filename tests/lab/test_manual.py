@@ -1,0 +1,261 @@
+#!/usr/bin/env python3
+"""The guide's pages on configuration, typed in their order on one cluster. Every command succeeds, and the
+cluster then does what the page says (TAP).
+
+The lab has neither power strips nor libvirt: those two sections are loaded into a shadow copy."""
+import os
+import re
+import sys
+import xml.etree.ElementTree as ET
+
+sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
+import lab as L              # noqa: E402
+import cluster               # noqa: E402
+import guide                 # noqa: E402
+import mixes                 # noqa: E402
+import premises              # noqa: E402
+from power import PowerSwitch   # noqa: E402
+from tap import expect, run_steps   # noqa: E402
+
+NAMES = {r"\bdelta\b": "node4", r"\bedge\b": "node5"}
+ON_A_COPY = ("Fencing levels", "A guest node")
+THREE = ["node1", "node2", "node3"]
+
+
+class Manual:
+    def __init__(self, build):
+        self.lab = L.Lab("t-manual")
+        self.lab.down()
+        self.lab.create(["ours+shells"] * 5, build)
+        self.c = cluster.Cluster(self.lab)
+        self.all, self.one = self.c.hosts, self.c.hosts[0]
+        self.switch = PowerSwitch(self.lab, guide.POWER_PORT, self.c.start_stack)
+        self.said = {}      # command -> its output
+        self.queue = []     # where it ran after each failure
+        self.before = {"Undo a change": self.wrong_change, "Rebuild the cluster": self.lose_all,
+                       "Add a node": lambda: self.members(4), "Replace a node": self.lose_gamma,
+                       "Remove a node": lambda: self.members(3)}
+
+    def start(self):
+        guide.install_boards(self.all)
+        premises.allow_ssh(self.lab)
+        self.c.configure()
+        self.members(3)
+        self.c.configure()
+        for h in self.all[3:]:
+            self.forget(h)
+        cluster.Cluster(self.lab).boot()
+        self.c.form()
+        for h in self.c.hosts:
+            self.one.run("crm", "configure", "primitive", "power-" + h.name, "stonith:fence_ipmilan",
+                         "params",
+                         "ip=192.168.9.%d" % h.number, "pcmk_host_list=" + h.name)
+
+    def members(self, count):
+        self.c.hosts = self.all[:count]
+
+    @staticmethod
+    def forget(host):
+        L.run("find", *(host.path(folder)
+                        for folder in ("/etc/corosync", "/var/lib/pacemaker/cib", "/var/lib/corosync")),
+              "-type", "f", "-delete", check=False)
+
+    # ---- typing ----
+
+    def type(self, recipe, command):
+        if command.text == "$EDITOR /etc/corosync/corosync.conf":
+            self.one.write("/etc/corosync/corosync.conf", L.corosync_conf(self.c.hosts))
+            return
+        if command.text == "crm_mon -1":
+            self.c.wait_complete()
+        on_copy = command.section in ON_A_COPY
+        self.said[command.text] = \
+            recipe.type(command._replace(text="CIB_shadow=copy " * on_copy + command.text))
+        if command.text.startswith(("crm configure load", "crm_resource --fail", "crm resource", "runuser")):
+            self.watch(command.text)
+
+    def watch(self, text):
+        """What the pages say of a single command."""
+        if "--fail" in text:
+            count = 'value="%d"' % (len(self.queue) + 1)
+            self.wait(lambda: count in self.one.run("attrd_updater", "-Q", "-N", "node2", "-n",
+                                                    "fail-count-queue#asyncmon_0", check=False).stdout)
+        self.c.wait_rest()
+        if "--fail" in text:
+            self.queue.append(self.places("queue"))
+        elif "queue" not in text:
+            stopped = "stop" in text.lower()
+            expect(bool(self.places("web")) != stopped, self.c.mon())
+
+    def section(self, page, heading):
+        self.before.get(heading, lambda: None)()
+        recipe = guide.Recipe(page, self.c.hosts, NAMES, self.all)
+        if heading in ON_A_COPY:
+            self.one.run("crm_shadow", "--batch", "--force", "--create", "copy")
+        for command in recipe.section(heading):
+            self.type(recipe, command)
+        self.c.wait_complete()
+        self.c.wait_rest()
+        getattr(self, "after_" + re.sub(r"\W+", "_", heading.lower()))()
+
+    def wait(self, condition):
+        L.wait_until(condition, 90, self.c.mon)
+
+    def places(self, resource, role=None):
+        state = ET.fromstring(self.one.out("crm_mon", "--output-as=xml"))
+        return sorted(node.get("name") for found in state.iterfind("resources//resource[@id='%s']" % resource)
+                      if role in (None, found.get("role")) for node in found)
+
+    def output(self, beginning):
+        return next(said for text, said in reversed(self.said.items()) if text.startswith(beginning))
+
+    def on_copy(self, *command):
+        return self.one.out("env", "CIB_shadow=copy", *command)
+
+    # ---- resources.md ----
+
+    def after_resources(self):
+        expect(len(self.places("vip")) == len(self.places("web")) == 1, self.c.mon())
+
+    def after_groups(self):
+        self.c.wait_page(self.places("vip"))
+
+    def after_clones(self):
+        expect(self.places("ping") == THREE, self.c.mon())
+        self.wait(lambda: self.one.run("attrd_updater", "-QA", "-n", "pingd",
+                                       check=False).stdout.count('value="1"') == 3)
+
+    def after_promotable_clones(self):
+        self.wait(lambda: len(self.places("db", "Promoted")) == len(self.places("db", "Unpromoted")) == 1)
+
+    # ---- constraints.md ----
+
+    def after_location(self):
+        self.c.wait_page(["node1"])
+        expect("website-home" in self.output("crm_simulate -L --explain"), self.output("crm_simulate"))
+
+    def after_colocation_and_order(self):
+        expect(self.places("web") == self.places("db", "Promoted") != [], self.c.mon())
+
+    def after_resource_sets(self):
+        plan = self.one.out("crm_simulate", "-LS", "--op-inject",
+                            "web_monitor_20000@%s=7" % self.places("web")[0])
+        expect(all(re.search(r"Restart +%s .*required website" % job, plan) for job in ("report", "mailer")),
+               plan)
+
+    def after_rules(self):
+        expect(self.places("report") == ["node3"] and self.places("web"), self.c.mon())
+        night = self.one.out("crm_simulate", "-LS", "--set-datetime", "2027-01-04 18:00:00")
+        for plan, state in ((self.output("crm_simulate -LS"), "Stopped"), (night, "Started")):
+            expect(re.findall(r"mailer\t.*:\t *(\w+)", plan)[-1] == state, plan)
+
+    # ---- failures.md ----
+
+    def after_a_resource_fails(self):
+        first, second = self.queue
+        expect(first == ["node2"] and second not in ([], first), "it ran on %s" % self.queue)
+        expect("value=1" in self.output("crm_failcount"), self.output("crm_failcount"))
+        expect(self.places("queue") == second and "Failed" not in self.c.mon(), self.c.mon())
+
+    def after_fencing_levels(self):
+        levels = ET.fromstring(self.on_copy("cibadmin", "-Q", "-o", "fencing-topology"))
+        found = [(level.get("target"), level.get("index"), level.get("devices")) for level in levels]
+        expect(found == [("node1", "1", "power-node1"), ("node1", "2", "strip-a,strip-b")], str(found))
+        self.on_copy("crm_verify", "-L")
+
+    # ---- access-control.md ----
+
+    def refused(self, user, resource):
+        done = self.one.run("runuser", "-u", user, "--", "crm_resource", "-r", resource, "--meta", "-p",
+                            "target-role", "-v", "Stopped", check=False)
+        expect(done.returncode != 0 and "Insufficient privileges" in done.stdout, done.stdout)
+
+    def after_users_and_roles(self):
+        expect("website" in self.one.out("runuser", "-u", "watcher", "--", "crm_mon", "-1"),
+               "watcher sees nothing")
+        self.refused("watcher", "website")
+        self.refused("webadmin", "queue")
+
+    def after_test_it(self):
+        expect("WRITABLE" in self.output("cibadmin --query --user"), self.output("cibadmin"))
+
+    # ---- backup.md ----
+
+    def after_back_up(self):
+        for h in self.c.hosts[1:]:
+            L.run("cp", self.one.path("/root/cluster-files.tar.gz"), h.path("/root"))
+
+    def wrong_change(self):
+        self.one.run("crm_resource", "-r", "queue", "--meta", "-p", "target-role", "-v", "Stopped")
+        self.c.wait_rest()
+
+    def after_undo_a_change(self):
+        plan = self.output("CIB_shadow=restore crm_simulate")
+        expect(re.search(r"Start +queue", plan) and self.places("queue"), plan + self.c.mon())
+
+    def lose_all(self):
+        for h in self.c.hosts:
+            h.power_off()
+            h.boot()
+            h.run("systemctl", "stop", "pacemaker", "corosync")
+            self.forget(h)
+
+    def after_rebuild_the_cluster(self):
+        self.c.wait_page(THREE)
+
+    # ---- nodes.md ----
+
+    def after_add_a_node(self):
+        self.wait(lambda: self.places("ping") == THREE + ["node4"])
+
+    def lose_gamma(self):
+        self.all[2].run("systemctl", "stop", "pacemaker", "corosync")
+        self.forget(self.all[2])
+
+    def after_replace_a_node(self):
+        self.wait(lambda: self.places("report") == ["node3"])
+
+    def after_remove_a_node(self):
+        left = self.one.out("cibadmin", "-Q", "-o", "configuration") + self.c.mon() + self.one.out("crm_node",
+                                                                                                   "-l")
+        expect("node4" not in left, left)
+        expect(re.search(r"Expected votes: +3\n", self.one.out("corosync-quorumtool")),
+               "its vote is expected")
+
+    # ---- remote-nodes.md ----
+
+    def after_the_key(self):
+        expect(self.all[4].pids("pacemaker-remoted"), "pacemaker-remoted does not run")
+
+    def after_a_remote_node(self):
+        self.wait(lambda: self.places("batch") == ["node5"] and "node5" in self.places("ping"))
+        expect("RemoteOnline: [ node5 ]" in self.all[4].out("crm_mon", "-1"), "crm_mon fails there")
+
+    def after_a_guest_node(self):
+        plan = self.on_copy("crm_simulate", "-LS")
+        expect("GuestOnline: [ guest1" in plan, plan)
+
+    def healthy(self):
+        self.c.wait_page(THREE)
+        expect("Failed" not in self.c.mon(), self.c.mon())
+        expect(not self.switch.requests, "fenced: %s" % self.switch.requests)
+
+    def steps(self):
+        pages = [page for page, test in guide.PAGES.items() if test == os.path.basename(__file__)]
+        return [("three nodes with fencing", self.start),
+                *(("%s: %s" % (page, heading), lambda p=page, h=heading: self.section(p, h))
+                  for page in pages for heading in guide.Recipe(page, []).headings()),
+                ("nothing has failed, and nobody was fenced", self.healthy)]
+
+
+def main():
+    manual = Manual(os.path.abspath(mixes.build_parser().parse_args().build))
+    try:
+        return run_steps(manual.steps(), lambda: manual.c.mon() if manual.c.up_hosts() else "")
+    finally:
+        manual.switch.close()
+        manual.lab.down()
+
+
+if __name__ == "__main__":
+    sys.exit(main())

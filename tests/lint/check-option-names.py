@@ -1,0 +1,85 @@
+#!/usr/bin/env python3
+"""doc/reference is what the tables say, and the sources read no option that the tables lack (TAP).
+
+A misspelt name would otherwise read as an option that is never set."""
+from __future__ import annotations
+
+import difflib
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import layers
+from layers import TOP
+
+GENERATOR = Path(os.environ.get("top_builddir", "build")) / "tools/option-reference"
+FOLDERS = ("cib", "lrmd", "pacemaker", "pengine", "stonithd", "tools", "web")
+TABLES = ("cluster_option_table.c", "meta_options.c", "fenced_options.c", "environment.c")
+# page -> the functions whose first literal argument is a name of that page
+READERS = {
+    "cluster-options": r"cluster_option_find|pe_option|pe_sim_option|cib_option\w*|tell_option|"
+                       r"option_(?:text|ms|true|is_set|bool|seconds)",
+    "meta-attributes": r"pe_meta|pe_is_true_meta|add_meta_int|tell_meta",
+    "fence-parameters": r"device_param",
+    "environment": r"env_option|env_option_enabled|positive_option",
+}
+# what the cluster itself sets, or what is not an option at all
+INTERNAL = {
+    "meta-attributes": {"clone", "external-ip", "type"},
+    "environment": {"PCMK_leaving", "PCMK_respawned", "PCMK_service", "PCMK_watchdog"},
+}
+# words that resemble a name and mean something else
+LOOK_ALIKE = {"priority-fencing-delay-ms"}
+NEAR = 0.92     # one wrong letter in about twelve
+
+
+def generated(page: str) -> str:
+    return subprocess.run([GENERATOR, "markdown", page], capture_output=True, text=True, check=True).stdout
+
+
+def sources() -> dict[Path, str]:
+    return {path.relative_to(TOP): path.read_text(encoding="utf-8") for folder in FOLDERS
+            for path in sorted((TOP / folder).rglob("*.[ch]")) if path.name not in TABLES}
+
+
+def names_read(page: str, text: str) -> set[str]:
+    found = set(re.findall(r'\b(?:%s)\([^"();]*"([\w-]+)"[,)]' % READERS[page], text))
+    if page == "environment":
+        return {"PCMK_" + name for name in found} | set(re.findall(r'"((?:PCMK|CIB)_[a-z]\w*)"', text))
+    return {name for name in found if page != "fence-parameters" or name.startswith("pcmk")}
+
+
+def near_misses(code: dict[Path, str], known: set[str]) -> list[str]:
+    """Whatever function gets them."""
+    return [f'{path}: is "{word}" meant to be {meant}?' for path, text in code.items()
+            for word in sorted(set(re.findall(r'"([a-z]+(?:-[a-z]+)+)"', text)) - known - LOOK_ALIKE)
+            for meant in difflib.get_close_matches(word, known, 1, NEAR)]
+
+
+def main() -> int:
+    pages = {path.stem: generated(path.stem) for path in sorted(TOP.glob("doc/reference/*.md"))}
+    names = {page: set(re.findall(r"(?m)^\| `([\w-]+)`", text)) for page, text in pages.items()}
+    code = sources()
+    everything = "".join(code.values())
+    template = (TOP / "pacemaker/pacemakerd/default/pacemaker").read_text(encoding="utf-8")
+    return layers.report([
+        ("doc/reference is up to date",
+         [f"{page}.md differs: run `make reference`" for page, text in pages.items()
+          if text != (TOP / f"doc/reference/{page}.md").read_text(encoding="utf-8")]),
+        *((f"the sources read only known {page}",
+           [f"{path} reads {name}" for path, text in code.items()
+            for name in sorted(names_read(page, text) - names[page] - INTERNAL.get(page, set()))]
+           if names_read(page, everything) else ["no reader was found"]) for page in READERS),
+        ("no text in the sources is nearly a name", near_misses(code, set().union(*names.values()))),
+        ("the sources read each variable of the reference",
+         [name for name in sorted(names["environment"])
+          if not re.search(r'"(PCMK_|CIB_)?%s"' % name.split("_", 1)[1], everything)]),
+        ("the reference has each variable of /etc/default/pacemaker",
+         sorted(set(re.findall(r"(PCMK_\w+)=", template)) - names["environment"])),
+    ])
+
+
+if __name__ == "__main__":
+    sys.exit(main())
