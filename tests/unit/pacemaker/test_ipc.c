@@ -512,15 +512,22 @@ static void test_rubbish(void **state)
     ipc_disconnect(conn);
 }
 
+static void count_client(ipc_client_t *client, void *count)
+{
+    ++*(unsigned *)count;
+}
+
 static void test_find_and_count(void **state)
 {
+    unsigned clients = 0;
     ipc_conn_t *conn = open_conn();
     XML_AUTO xmlNode *msg = xml_new("x");
     xmlNode *reply = NULL;
 
     assert_int_equal(ipc_call(conn, msg, 0, PATIENCE_MS, &reply), 0);
     xml_free(reply);
-    assert_int_equal(ipc_server_clients(server), 1);
+    ipc_server_foreach(server, count_client, &clients);
+    assert_int_equal(clients, 1);
     assert_null(ipc_server_find(server, "nobody"));
     assert_null(ipc_server_find(server, NULL));
     assert_string_equal(ipc_server_name(server), service);
