@@ -12,6 +12,12 @@ SECRETS = "/var/lib/pacemaker/lrm/secrets"
 OCF_UNIMPLEMENTED = 3
 OCF_NOT_INSTALLED = 5
 AT_A_TIME = 4
+VALIDATE_TIMEOUT = 60
+# As from the executor. Agents such as pgsqlms refuse to work without the feature set.
+FOR_EVERY_AGENT = {"OCF_ROOT": "/usr/lib/ocf", "OCF_RA_VERSION_MAJOR": "1", "OCF_RA_VERSION_MINOR": "1",
+                   "OCF_EXIT_REASON_PREFIX": "ocf-exit-reason:", "OCF_CHECK_LEVEL": "0",
+                   "OCF_RESKEY_crm_feature_set": "3.16.1", "HA_LOGFACILITY": "none",
+                   "OCF_RESKEY_CRM_meta_timeout": str(VALIDATE_TIMEOUT * 1000)}
 # Parameters that are for the fencer, not for the agent
 INTERNAL = re.compile(r"(?i:action)|provides|stonith-timeout|crm_feature_set|pcmk_(action_limit|delay_(base|"
                       r"max)|host_(argument|check|list|map)|[^_]*_(action|timeout|retries))")
@@ -35,10 +41,10 @@ def without_values(words: str, resource: Resource) -> str:
 # ---- resources ----
 
 def validate(resource: Resource, path: str) -> Optional[tuple[str, str]]:
-    ran = system.run(path, "validate-all", OCF_ROOT="/usr/lib/ocf", OCF_RESOURCE_INSTANCE=resource.id,
+    ran = system.run(path, "validate-all", timeout=VALIDATE_TIMEOUT, text="",
+                     OCF_RESOURCE_INSTANCE=resource.id,
                      OCF_RESOURCE_TYPE=resource.type, OCF_RESOURCE_PROVIDER=resource.provider,
-                     OCF_CHECK_LEVEL="0",
-                     HA_LOGFACILITY="none", timeout=60, text="", **agent_environment(resource))
+                     **{**FOR_EVERY_AGENT, **agent_environment(resource)})
     if ran.status in (0, OCF_UNIMPLEMENTED):
         return None
     reasons = re.findall(r"ocf-exit-reason:(.*)", ran.err)
