@@ -92,6 +92,8 @@ class Incidents:
         expect(int(db.get("outage-at-most")) > int(db.get("outage")), "the token timeout is left out")
 
     def in_browser(self):
+        # A boot adds network interfaces, and at such a change the browser drops the requests under way.
+        L.wait_until(lambda: self.dc.running() and self.dc.booted(), 90, "the old DC to boot")
         self.c.wait_rest()
         host = self.one if self.c.dc(self.one) != self.one.name else self.two
         host.run("systemctl", "start", "quorate-web")
@@ -111,7 +113,6 @@ class Incidents:
         b.wait("!document.querySelector('.incident') && document.querySelector('.change')", "only changes")
 
     def was_away(self):
-        L.wait_until(lambda: self.dc.running() and self.dc.booted(), 90, "the old DC to boot")
         self.c.start_stack([self.dc])
         self.c.wait_complete()
         wait_told(self.dc, "This node recorded nothing for", self.dc.name + " was lost",
