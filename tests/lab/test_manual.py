@@ -83,9 +83,9 @@ class Manual:
         self.c.wait_rest()
         if "--fail" in text:
             self.queue.append(self.places("queue"))
-        elif "queue" not in text:
-            stopped = "stop" in text.lower()
-            expect(bool(self.places("web")) != stopped, self.c.mon())
+        else:
+            running = bool(self.places("queue" if "queue" in text else "web"))
+            expect(running != ("stop" in text.lower()), self.c.mon())
 
     def section(self, page, heading):
         self.before.get(heading, lambda: None)()
@@ -173,8 +173,8 @@ class Manual:
     def after_users_and_roles(self):
         expect("website" in self.one.out("runuser", "-u", "watcher", "--", "crm_mon", "-1"),
                "watcher sees nothing")
-        self.refused("watcher", "website")
-        self.refused("webadmin", "queue")
+        self.refused("watcher", "queue")
+        self.refused("helper", "website")
 
     def after_test_it(self):
         expect("WRITABLE" in self.output("cibadmin --query --user"), self.output("cibadmin"))
