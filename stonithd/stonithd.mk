@@ -72,7 +72,8 @@ TESTS += tests/interop/stonithd/test_fencer.sh tests/interop/stonithd/test_fence
 	tests/interop/stonithd/test_fencer_peers.sh
 dist_check_SCRIPTS += tests/interop/stonithd/test_fencer.sh tests/interop/stonithd/test_fencer_agents.sh \
 	tests/interop/stonithd/test_fencer_peers.sh
-TESTS += tests/interop/stonithd/test_agent_options.py
+TESTS += tests/interop/stonithd/test_agent_options.py tests/interop/stonithd/test_device_location.py
+EXTRA_DIST += tests/interop/stonithd/test_device_location.py
 EXTRA_DIST += tests/interop/stonithd/test_agent_options.py tests/interop/stonithd/agent_library.py
 EXTRA_DIST += tests/interop/stonithd/fencer_commands.sh tests/interop/stonithd/fencer_peers_commands.sh
 

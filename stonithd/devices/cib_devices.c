@@ -153,86 +153,6 @@ static struct rule_context context_of(const view_t *view)
         .now = view->now, .node_attribute = look_up, .node = (void *)(uintptr_t)view};
 }
 
-/* ---- location constraints ---- */
-
-static bool pattern_matches(const char *pattern, const char *id)
-{
-    bool negated = pattern[0] == '!';
-    regex_t regex;
-
-    if (regcomp(&regex, pattern + negated, REG_EXTENDED | REG_NOSUB) != 0) {
-        return false;
-    }
-    bool matches = regexec(&regex, id, 0, NULL, 0) == 0;
-    regfree(&regex);
-    return matches != negated;
-}
-
-static bool set_names(const xmlNode *constraint, const char *id)
-{
-    xml_foreach (set, constraint, "resource_set") {
-        xml_foreach (ref, set, "resource_ref") {
-            if (xml_id(ref) != NULL && strcmp(xml_id(ref), id) == 0) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-static bool constraint_is_about(const xmlNode *constraint, const char *id)
-{
-    const char *rsc = xml_get(constraint, "rsc"), *pattern = xml_get(constraint, "rsc-pattern");
-
-    return rsc != NULL       ? strcmp(rsc, id) == 0
-           : pattern != NULL ? pattern_matches(pattern, id)
-                             : set_names(constraint, id);
-}
-
-/* Score a rule gives this node; false: it does not apply. */
-static bool rule_score(xmlNode *rule, const view_t *view, int *score)
-{
-    struct rule_context ctx = context_of(view);
-    const char *text = xml_get(rule, "score"), *attribute = xml_get(rule, "score-attribute");
-
-    if (!rule_passes(rule, &ctx)) {
-        return false;
-    }
-    if (text == NULL && attribute != NULL) {
-        return rule_attribute_score(look_up((void *)(uintptr_t)view, attribute),
-                                    cib_has_3_0_meaning(view->cib), NULL, score);
-    }
-    *score = score_parse(text, NULL);
-    return score_valid(text);
-}
-
-/* Is the resource kept away from this node? Seen for one id: its own, or that of what contains it. */
-static bool banned(const view_t *view, const char *id)
-{
-    bool allowed = view->symmetric;
-    int total = 0, score = 0;
-
-    xml_foreach (constraint, cib_section(view->cib, "constraints"), "rsc_location") {
-        if (!constraint_is_about(constraint, id)) {
-            continue;
-        }
-        if (xml_get(constraint, "node") != NULL) {
-            if (same_word(xml_get(constraint, "node"), view->name)) {
-                total = score_add(total, score_parse(xml_get(constraint, "score"), NULL));
-                allowed = true;
-            }
-            continue;
-        }
-        xml_foreach (rule, constraint, "rule") {
-            if (rule_score(rule, view, &score)) {
-                total = score_add(total, score);
-                allowed = true;
-            }
-        }
-    }
-    return !allowed || total < 0;
-}
-
 /* ---- resources ---- */
 
 static xmlNode *template_of(const view_t *view, const xmlNode *primitive)
@@ -268,18 +188,18 @@ static GHashTable *new_table(void)
     return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
 }
 
-/* The primitive's own, its template's, its containers', then the defaults: the first that says it wins. */
-static GHashTable *meta_of(const view_t *view, xmlNode *primitive, xmlNode *const *parents, unsigned depth)
+/* The resource's own, its template's, its containers', then the defaults: the first that says it wins. */
+static GHashTable *values_of(const view_t *view, const char *tag, xmlNode *const *path, unsigned depth)
 {
-    GHashTable *meta = new_table();
+    GHashTable *values = new_table();
 
-    collect(view, primitive, "meta_attributes", meta);
-    collect(view, template_of(view, primitive), "meta_attributes", meta);
+    collect(view, path[depth], tag, values);
+    collect(view, template_of(view, path[depth]), tag, values);
     for (unsigned i = depth; i > 0; i--) {
-        collect(view, parents[i - 1], "meta_attributes", meta);
+        collect(view, path[i - 1], tag, values);
     }
-    collect(view, cib_section(view->cib, "rsc_defaults"), "meta_attributes", meta);
-    return meta;
+    collect(view, cib_section(view->cib, "rsc_defaults"), tag, values);
+    return values;
 }
 
 static bool stopped(GHashTable *meta)
@@ -294,35 +214,196 @@ static const char *attribute_or_template(const view_t *view, const xmlNode *prim
     return value != NULL ? value : xml_get(template_of(view, primitive), name);
 }
 
+/* ---- location constraints ---- */
+
+#define SUBMATCHES_MAX 10u
+
+/* A device, or a group or clone around it, as constraints see it. */
+typedef struct {
+    const char *id;
+    bool outermost;                      /* patterns match no other */
+    GHashTable *names;                   /* its id, its template and its tags */
+    GHashTable *params, *meta;
+    GPtrArray *submatches;               /* of the pattern that has matched last */
+} subject_t;
+
+/* What the constraints say about this node. */
+typedef struct {
+    bool named;
+    int score;
+} standing_t;
+
+static GHashTable *names_of(const view_t *view, const xmlNode *resource)
+{
+    GHashTable *names = g_hash_table_new(g_str_hash, g_str_equal);
+
+    g_hash_table_add(names, (char *)xml_id(resource));
+    if (xml_get(resource, "template") != NULL) {
+        g_hash_table_add(names, (char *)xml_get(resource, "template"));
+    }
+    xml_foreach (tag, cib_section(view->cib, "tags"), "tag") {
+        if (xml_id(tag) != NULL && xml_find(tag, "obj_ref", "id", xml_id(resource)) != NULL) {
+            g_hash_table_add(names, (char *)xml_id(tag));
+        }
+    }
+    return names;
+}
+
+static bool pattern_matches(const char *pattern, subject_t *subject)
+{
+    bool negated = pattern[0] == '!';
+    regmatch_t parts[SUBMATCHES_MAX];
+    regex_t regex;
+
+    if (!subject->outermost || regcomp(&regex, pattern + negated, REG_EXTENDED) != 0) {
+        return false;
+    }
+    bool matches = regexec(&regex, subject->id, SUBMATCHES_MAX, parts, 0) == 0;
+    for (size_t i = 0; matches && i < SUBMATCHES_MAX && i <= regex.re_nsub; i++) {
+        g_ptr_array_add(subject->submatches,
+                        g_strndup(subject->id + MAX(parts[i].rm_so, 0), parts[i].rm_eo - parts[i].rm_so));
+    }
+    regfree(&regex);
+    return matches != negated;
+}
+
+static bool set_names(const xmlNode *constraint, GHashTable *names)
+{
+    xml_foreach (set, constraint, "resource_set") {
+        xml_foreach (ref, set, "resource_ref") {
+            if (xml_id(ref) != NULL && g_hash_table_contains(names, xml_id(ref))) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool constraint_is_about(const xmlNode *constraint, subject_t *subject)
+{
+    const char *rsc = xml_get(constraint, "rsc"), *pattern = xml_get(constraint, "rsc-pattern");
+
+    g_ptr_array_set_size(subject->submatches, 0);
+    return rsc != NULL       ? g_hash_table_contains(subject->names, rsc)
+           : pattern != NULL ? pattern_matches(pattern, subject)
+                             : set_names(constraint, subject->names);
+}
+
+static const char *subject_parameter(void *arg, const char *name)
+{
+    return g_hash_table_lookup(((subject_t *)arg)->params, name);
+}
+
+static const char *subject_meta(void *arg, const char *name)
+{
+    return g_hash_table_lookup(((subject_t *)arg)->meta, name);
+}
+
+/* Score a rule gives this node; false: it does not apply. */
+static bool rule_score(xmlNode *reference, const view_t *view, subject_t *subject, int *score)
+{
+    struct rule_context ctx = context_of(view);
+
+    ctx.resource = subject;
+    ctx.parameter = subject_parameter;
+    ctx.meta = subject_meta;
+    ctx.submatches = (const char *const *)subject->submatches->pdata;
+    ctx.n_submatches = subject->submatches->len;
+    xmlNode *rule = rule_dereference(reference, &ctx);
+    if (rule == NULL || !rule_passes(rule, &ctx)) {
+        return false;
+    }
+    const char *text = xml_get(rule, "score"), *attribute = xml_get(rule, "score-attribute");
+    if (text == NULL && attribute != NULL) {
+        g_autofree char *expanded = rule_expand_submatches(attribute, ctx.submatches, ctx.n_submatches);
+
+        return rule_attribute_score(look_up((void *)(uintptr_t)view, expanded != NULL ? expanded : attribute),
+                                    cib_has_3_0_meaning(view->cib), NULL, score);
+    }
+    *score = score_parse(text, NULL);
+    return score_valid(text);
+}
+
+static void apply_constraint(xmlNode *constraint, const view_t *view, subject_t *subject,
+                             standing_t *standing)
+{
+    int score = 0;
+
+    if (xml_get(constraint, "node") != NULL) {
+        if (same_word(xml_get(constraint, "node"), view->name)) {
+            score = score_parse(xml_get(constraint, "score"), NULL);
+            *standing = (standing_t){true, score_add(standing->score, score)};
+        }
+        return;
+    }
+    xml_foreach (rule, constraint, "rule") {
+        if (rule_score(rule, view, subject, &score)) {
+            *standing = (standing_t){true, score_add(standing->score, score)};
+        }
+    }
+}
+
+/* Adds the constraints of path[depth] itself. */
+static void apply_constraints(const view_t *view, xmlNode *const *path, unsigned depth, standing_t *standing)
+{
+    g_autoptr(GHashTable) names = names_of(view, path[depth]);
+    g_autoptr(GHashTable) params = values_of(view, "instance_attributes", path, depth);
+    g_autoptr(GHashTable) meta = values_of(view, "meta_attributes", path, depth);
+    g_autoptr(GPtrArray) submatches = g_ptr_array_new_with_free_func(g_free);
+    subject_t subject = {xml_id(path[depth]), depth == 0, names, params, meta, submatches};
+
+    xml_foreach (constraint, cib_section(view->cib, "constraints"), "rsc_location") {
+        if (constraint_is_about(constraint, &subject)) {
+            apply_constraint(constraint, view, &subject, standing);
+        }
+    }
+}
+
+/* A device inherits the scores of what contains it. None of its own outweighs the ban of its group, and
+ * constraints on the inside of a clone do not count. */
+static bool allowed_here(const view_t *view, xmlNode *const *path, unsigned depth)
+{
+    standing_t standing = {.named = false};
+
+    for (unsigned i = 0; i <= depth; i++) {
+        apply_constraints(view, path, i, &standing);
+        if (xml_is(path[i], "group") && standing.score < 0) {
+            return false;
+        }
+        if (!xml_is(path[i], "group")) {
+            break;
+        }
+    }
+    return (view->symmetric || standing.named) && standing.score >= 0;
+}
+
+/* ---- devices ---- */
+
 typedef struct {
     view_t view;
     cib_device_fn fn;
     void *arg;
-    xmlNode *parents[NESTING_MAX];       /* groups and clones around the resource looked at */
+    xmlNode *path[NESTING_MAX + 1];      /* from the outermost group or clone to the resource looked at */
 } walk_t;
 
-static void visit_primitive(walk_t *walk, xmlNode *primitive, unsigned depth)
+static void visit_primitive(walk_t *walk, unsigned depth)
 {
     const view_t *view = &walk->view;
+    const xmlNode *primitive = walk->path[depth];
     const char *id = xml_id(primitive), *agent = attribute_or_template(view, primitive, "type");
 
     if (id == NULL || agent == NULL ||
         !same_word(attribute_or_template(view, primitive, "class"), "stonith")) {
         return;
     }
-    bool away = banned(view, id);
-    for (unsigned i = 0; i < depth; i++) {
-        away = away || banned(view, xml_id(walk->parents[i]));
-    }
-    GHashTable *meta = meta_of(view, primitive, walk->parents, depth);
+    bool away = !allowed_here(view, walk->path, depth);
+    GHashTable *meta = values_of(view, "meta_attributes", walk->path, depth);
     if (away || stopped(meta)) {
         log_info("Device %s is %s", id, away ? "not allowed on this node" : "disabled");
     } else {
-        GHashTable *params = new_table();
+        GHashTable *params = values_of(view, "instance_attributes", walk->path, depth);
         const char *provides = g_hash_table_lookup(meta, "provides");
 
-        collect(view, primitive, "instance_attributes", params);
-        collect(view, template_of(view, primitive), "instance_attributes", params);
         walk->fn(device_new(id, agent, "stonith-ng", params, same_word(provides, "unfencing")), walk->arg);
     }
     g_hash_table_unref(meta);
@@ -330,11 +411,11 @@ static void visit_primitive(walk_t *walk, xmlNode *primitive, unsigned depth)
 
 static void visit(walk_t *walk, xmlNode *resource, unsigned depth)
 {
+    walk->path[depth] = resource;
     if (xml_is(resource, "primitive")) {
-        visit_primitive(walk, resource, depth);
+        visit_primitive(walk, depth);
     } else if ((xml_is(resource, "group") || xml_is(resource, "clone") || xml_is(resource, "master"))
                && xml_id(resource) != NULL && depth < NESTING_MAX) {
-        walk->parents[depth] = resource;
         xml_foreach (child, resource, NULL) {
             visit(walk, child, depth + 1);
         }
