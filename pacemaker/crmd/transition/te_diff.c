@@ -238,7 +238,7 @@ static enum scan process_change(struct crmd *c, const xmlNode *change)
     if (element == NULL && (same_text(op, "create") || same_text(op, "modify"))) {
         return SCAN_ON;         /* a comment */
     }
-    if (xml_is(element, "claims")) {
+    if (xml_is(element, "claims") || xml_is(element, "cib_unsaved") || xml_is(element, "cib_unreplicated")) {
         return SCAN_ON;
     }
     if (strstr(path, "/cib/configuration")) {

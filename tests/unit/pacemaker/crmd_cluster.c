@@ -102,6 +102,7 @@ static bool worth_telling(const char *text)
         "sbd and nodes older", "Nodes older than", "Lowering the CIB", "The CIB of ", "Could not sync",
         "State transition",  "Initiating ",         "Result of ",      "Requesting fencing",
         "Too many failures", "Another DC detected", "Finalizing join", "Rejecting join",
+        "Ignoring change",
     };
 
     for (size_t i = 0; i < sizeof starts / sizeof starts[0]; i++) {

@@ -1492,6 +1492,20 @@ static void a_recovery_waits_for_fencing(void **state)
     vc_free(vc);
 }
 
+static void notices_about_disks_are_no_news(void **state)
+{
+    vcluster_t *vc = cluster_of(1);
+
+    (void)state;
+    vc_cib_modify(vc, 1, "status", "<node_state id='1'><cib_unsaved since='5'/></node_state>");
+    vc_cib_modify(vc, 1, "status", "<node_state id='1'><cib_unreplicated nodes='a'/></node_state>");
+    vc_cib_modify(vc, 1, "status", "<node_state id='1'><cib_unreplicated nodes='b'/></node_state>");
+    vc_run(vc, MINUTE);
+    value_is(vc, 1, "//cib_unreplicated", "nodes", "b");
+    story_is(vc, "");
+    vc_free(vc);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -1533,6 +1547,7 @@ int main(void)
         cmocka_unit_test(a_start_waits_for_probes_of_virtual_machines),
         cmocka_unit_test(an_action_is_lost),
         cmocka_unit_test(a_change_aborts_the_transition),
+        cmocka_unit_test(notices_about_disks_are_no_news),
         cmocka_unit_test(an_action_under_way_goes_on_in_the_next_graph),
         cmocka_unit_test(what_is_being_stopped_is_not_forgotten),
         cmocka_unit_test(one_is_promoted_when_the_other_is_demoted),
