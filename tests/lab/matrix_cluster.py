@@ -209,16 +209,22 @@ class MatrixCluster(Fenced):
 
     def prepare(self, victim_is_dc):
         """All nodes online, and the writer on the victim."""
+        # a node can be back before the wait for its watchdog ends
+        self.wait(lambda: "Pending Fencing Actions" not in self.c.mon(self.survivors[0]), 60, interval=2)
         self.wait_online(self.hosts)
         while self.to_restart:
             self.restart_stack(self.to_restart.pop())
         self.place_dc(victim_is_dc)
         self.survivors[0].run("crm_resource", "--cleanup")
-        self.constrain_writer("INFINITY")
-        self.require(lambda: self.writer() == self.victim.name, "the writer on the victim")
-        self.constrain_writer(None)
-        self.wait_online(self.hosts)
-        self.pause(sbd.WATCHDOG_TIMEOUT)        # sbd has seen a healthy node
+        for _ in range(3):
+            self.constrain_writer("INFINITY")
+            self.require(lambda: self.writer() == self.victim.name, "the writer on the victim")
+            self.constrain_writer(None)
+            self.wait_online(self.hosts)
+            self.pause(sbd.WATCHDOG_TIMEOUT)        # sbd has seen a healthy node
+            if self.writer() == self.victim.name:
+                return
+        raise L.LabError("the writer leaves the victim again and again")
 
     def recover(self):
         """Note whether the service has survived the fault. Then end the fault, as an administrator would,
