@@ -24,15 +24,16 @@ static GBytes *read_key(const char *path)
     if (file == NULL) {
         return NULL;
     }
-    g_autofree char *data = g_malloc(KEY_MAX_BYTES + 1);
+    char *data = g_malloc(KEY_MAX_BYTES + 1);
     size_t length = fread(data, 1, KEY_MAX_BYTES + 1, file);
 
     (void)fclose(file);
     if (length == 0 || length > KEY_MAX_BYTES) {
         log_warn("Key file %s is unusable: it must have 1 to %u bytes", path, KEY_MAX_BYTES);
+        g_free(data);
         return NULL;
     }
-    return g_bytes_new(data, length);
+    return g_bytes_new_take(g_realloc(data, length), length);
 }
 
 GBytes *tls_node_key(char **reason)
