@@ -12,7 +12,8 @@ INCIDENTS_LIBS = tools/libincidentrecord.la tools/libincidents.la pengine/libpen
 sbin_PROGRAMS += tools/crm_incidents
 tools_crm_incidents_SOURCES = tools/incidents/crm_incidents.c tools/incidents/recorder.c tools/incidents/replay.c
 tools_crm_incidents_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tools_crm_incidents_LDADD = stonithd/libstonithclient.la corosync/client/libcmap.la $(INCIDENTS_LIBS)
+tools_crm_incidents_LDADD = stonithd/libstonithclient.la corosync/client/libcmap.la \
+	corosync/client/libcorosync_common.la $(INCIDENTS_LIBS)
 
 nodist_systemdsystemunit_DATA += tools/incidents/quorate-incidents.service
 EXTRA_DIST += tools/incidents/quorate-incidents.service.in
