@@ -8,6 +8,7 @@ import argparse
 import os
 import re
 import shlex
+import shutil
 import sys
 
 import lab as L
@@ -61,11 +62,23 @@ class CrossBuild:
         return [self.sysroot.qemu, "-L", self.sysroot.target,
                 "-E", "LD_LIBRARY_PATH=%s/corosync/client/.libs" % self.dir]
 
-    def failures(self, name, *argv, build=None):
+    def emulated_build(self):
+        """The build tree as tests are to see it: with a script in the place of crm_simulate."""
+        build = self.dir + "/emulated"
+        shutil.rmtree(build, ignore_errors=True)
+        os.makedirs(build + "/tools")
+        for name in set(os.listdir(self.dir)) - {"tools", "emulated"}:
+            os.symlink("../" + name, os.path.join(build, name))
+        with open(build + "/tools/crm_simulate", "w") as f:
+            f.write('#!/bin/sh\nexec %s "$@"\n' % shlex.join(self.emulated("tools/crm_simulate")))
+        os.chmod(f.name, 0o755)
+        return build
+
+    def failures(self, name, *argv):
         """Run a program that speaks TAP, as `make check` does; returns what it has to complain of."""
-        p = self.run("CMOCKA_MESSAGE_OUTPUT=TAP", "top_srcdir=" + TOP, "top_builddir=" + (build or self.dir),
-                     "QUORATE_EMULATOR=" + " ".join(self.emulator()), "timeout", str(TEST_TIME), *argv,
-                     check=False)
+        p = self.run("CMOCKA_MESSAGE_OUTPUT=TAP", "top_srcdir=" + TOP,
+                     "top_builddir=" + self.emulated_build(), "QUORATE_EMULATOR=" + " ".join(self.emulator()),
+                     "timeout", str(TEST_TIME), *argv, check=False)
         lines = p.stdout.splitlines()
         passed = [line for line in lines if re.match(r"ok \d", line)]
         print("# %s: %s: %d passed" % (self.architecture, name, len(passed)), flush=True)
@@ -82,14 +95,8 @@ class CrossBuild:
         expect(not found, found)
 
     def scheduler(self):
-        """The test finds a script in the place of crm_simulate."""
-        build = self.dir + "/emulated"
-        os.makedirs(build + "/tools", exist_ok=True)
-        with open(build + "/tools/crm_simulate", "w") as f:
-            f.write('#!/bin/sh\nexec %s "$@"\n' % shlex.join(self.emulated("tools/crm_simulate")))
-        os.chmod(f.name, 0o755)
         found = self.failures("recorded states", "env", "PCMK_schema_directory=%s/xml" % self.dir,
-                              sys.executable, TOP + "/tests/conformance/scheduler.py", build=build)
+                              sys.executable, TOP + "/tests/conformance/scheduler.py")
         expect(not found, found)
 
     def simulators(self):

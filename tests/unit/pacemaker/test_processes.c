@@ -307,7 +307,7 @@ static void agents_wait_for_descriptors_and_get_the_usual_limit(void **state)
     pid_t pid = fork();
 
     if (pid == 0) {
-        execl(program, program, "--few-descriptors", NULL);
+        execl("/bin/sh", "sh", "-c", "exec $QUORATE_EMULATOR \"$0\" --few-descriptors", program, NULL);
         _exit(1);
     }
     assert_int_equal(waitpid(pid, &status, 0), pid);
