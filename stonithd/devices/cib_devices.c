@@ -367,10 +367,7 @@ static bool allowed_here(const view_t *view, xmlNode *const *path, unsigned dept
 
     for (unsigned i = 0; i <= depth; i++) {
         apply_constraints(view, path, i, &standing);
-        if (xml_is(path[i], "group") && standing.score < 0) {
-            return false;
-        }
-        if (!xml_is(path[i], "group")) {
+        if (!xml_is(path[i], "group") || standing.score < 0) {
             break;
         }
     }
