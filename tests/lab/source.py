@@ -14,7 +14,7 @@ BUILD_TIME = 3600 * L.PATIENCE      # seconds; four minutes on two quiet cores
 INSTALL = """
 . tests/prepare.sh
 top=$PWD build_log=$PWD/build.log
-configure_build build
+configure_build build CFLAGS=-O0
 make_in build
 make_in build install DESTDIR="$1"
 """
