@@ -24,14 +24,19 @@ mc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02 persist_sdr
 mc_enable 0x20
 """
 # ipmi_sim calls it with "get power" or "set power 0|1". It passes that on to the lab's power switch.
+# Like a real controller it answers before the power is gone, and takes a repeated request as the same one.
+# The lock is held while the power goes.
 CHASSIS = """#!/bin/bash
 ask() {
     exec 3<>/dev/tcp/%(hub)s/%(switch)d && echo "$1 %(host)s" >&3 && read -r answer <&3
 }
-case "$*" in
-"get power") ask status && if [ "$answer" = ok ]; then echo power:1; else echo power:0; fi ;;
-"set power 0") ask off ;;
-"set power 1") ask on ;;
+exec 9>%(folder)s/lock
+if flock --nonblock 9; then ask status || exit; else answer=going; fi
+case "$*, $answer" in
+"get power, ok" | "get power, going") echo power:1 ;;
+"get power, off") echo power:0 ;;
+"set power 0, ok") ask off >/dev/null & ;;
+"set power 1, "*) ask on ;;
 esac
 """
 

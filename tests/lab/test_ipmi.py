@@ -3,6 +3,7 @@
 management controller. The device names its machine with plug (TAP)."""
 import os
 import sys
+import time
 
 sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
 import bmc                                          # noqa: E402
@@ -16,6 +17,7 @@ from test_fencing import LEDGER, PORT_A, Fenced, device     # noqa: E402
 HUB, PORT = "%s.%d" % (L.NET[0], L.HUB_OCTET), 9001
 AGENT = ("fence-agents", "python3-pexpect", "python3-ptyprocess", "python3-pycurl", "libcurl3-gnutls",
          "ipmitool", "libfreeipmi17")
+FADING = 6      # seconds until the power is gone: ipmitool repeats a request that is unanswered for so long
 
 
 def start(f):
@@ -28,9 +30,20 @@ def start(f):
             stonith__enabled="true")
 
 
+def slow_down(switch):
+    cut_power = switch.cut_power
+
+    def fade(host):
+        time.sleep(FADING)
+        cut_power(host)
+
+    switch.cut_power = fade
+
+
 def cut_off(f):
     third = f.by_name("node3")
     expect(f.writer() == third.name, "the writer runs on %s" % f.writer())
+    slow_down(f.a)
     third.cut()
     f.wait_writer(["node1", "node2"])
     requests = [(action, name) for _, action, name in f.a.requests]
