@@ -116,6 +116,8 @@ def main():
     args = ap.parse_args()
     if is_script(args.ours):
         ap.error("--ours %s is a script, whose own time would be counted" % args.ours)
+    if subprocess.run(shlex.split(args.ours) + ["--version"], stdout=subprocess.DEVNULL).returncode != 0:
+        ap.error("--ours %s does not start" % args.ours)
     good = True
     with tempfile.TemporaryDirectory() as tmp:
         env = dict(os.environ, LC_ALL="C", TZ="UTC", CIB_shadow_dir=tmp)
