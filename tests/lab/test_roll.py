@@ -110,7 +110,8 @@ class Rolls:
 
     def interrupted(self):
         before = self.configuration()
-        said = self.roll(1, "--nodes", "node1", "--command", "kill $PPID; exec sleep 600")
+        # a job that is still being started outlives the roll, and must not keep its output open
+        said = self.roll(1, "--nodes", "node1", "--command", "kill $PPID; exec sleep 600 >/dev/null 2>&1")
         expect("interrupted" in said and self.configuration() != before, said)
         self.roll(0, "--abandon")
         expect(self.configuration() == before, "the standby has not ended")
