@@ -3,7 +3,7 @@
 generated large clusters, whose graphs must have the same actions and orderings. A bench, not a test; exit
 status 1 when Quorate takes more than half of upstream's time over the recorded states or a graph differs.
 
-usage: sched_speed.py --ours COMMAND --oracle COMMAND [--oracle COMMAND...] [--sizes 8x40,16x80,...]
+usage: sched_speed.py --quorate COMMAND --oracle COMMAND [--oracle COMMAND...] [--sizes 8x40,16x80,...]
                       [--ours-only 32x333,...] [--no-recorded]
 
 An oracle is such as "tests/interop/oracle13.sh --run crm_simulate"; the time of the script before --run is
@@ -108,16 +108,16 @@ def cluster(size, args, env, tmp, oracles):
 
 def main():
     ap = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    ap.add_argument("--ours", required=True)
+    ap.add_argument("--quorate", "--ours", dest="ours", metavar="COMMAND", required=True)
     ap.add_argument("--oracle", required=True, action="append")
     ap.add_argument("--sizes", default="8x40,16x80")
     ap.add_argument("--ours-only", default="32x333", help="sizes that would take upstream too long")
     ap.add_argument("--no-recorded", action="store_true")
     args = ap.parse_args()
     if is_script(args.ours):
-        ap.error("--ours %s is a script, whose own time would be counted" % args.ours)
+        ap.error("%s is a script, whose own time would be counted" % args.ours)
     if subprocess.run(shlex.split(args.ours) + ["--version"], stdout=subprocess.DEVNULL).returncode != 0:
-        ap.error("--ours %s does not start" % args.ours)
+        ap.error("%s does not start" % args.ours)
     good = True
     with tempfile.TemporaryDirectory() as tmp:
         env = dict(os.environ, LC_ALL="C", TZ="UTC", CIB_shadow_dir=tmp)

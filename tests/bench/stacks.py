@@ -4,16 +4,17 @@ import os
 
 INTEROP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "interop")
 TITLES = {"ours": "Quorate", "debian": "Debian 12", "debian13": "Debian 13"}
+ALL = "quorate,debian,debian13"
 ORACLES = {"debian": os.path.join(INTEROP, "oracle.sh"), "debian13": os.path.join(INTEROP, "oracle13.sh")}
 
 
 def parse(text):
-    names = text.split(",")
+    names = ["ours" if name == "quorate" else name for name in text.split(",")]
     for name in names:
         if name not in TITLES:
-            raise argparse.ArgumentTypeError("%r is none of %s" % (name, ", ".join(TITLES)))
+            raise argparse.ArgumentTypeError("%r is none of %s" % (name, ALL))
     return names
 
 
 def add_option(parser):
-    parser.add_argument("--stacks", type=parse, default=list(TITLES), help="default: " + ",".join(TITLES))
+    parser.add_argument("--stacks", type=parse, default=ALL, help="default: " + ALL)
