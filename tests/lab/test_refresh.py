@@ -82,16 +82,30 @@ class Refresh:
         self.c.wait_rest()
         self.stop_second()
         expect(not self.runs(self.one, "locked"), "the service is not locked")
+
+    def no_node_named(self):
+        history = self.one.out("cibadmin", "-Q", "--xpath", "//node_state[@uname='node2']/lrm")
+        for verb in "--refresh", "--cleanup":
+            for what in [], ["-r", "unnamed"], ["-r", "locked"], ["-r", "locked", "--force"]:
+                said = self.one.out("crm_resource", verb, *what)
+                expect(" on node2" not in said, "crm_resource says:\n" + said)
+        self.c.wait_rest()
+        expect(self.one.out("cibadmin", "-Q", "--xpath", "//node_state[@uname='node2']/lrm") == history,
+               "the history of node2 has changed")
+        expect(self.stack == "debian" or self.has("//claim[@node='node2'][@rsc='unnamed'][not(@released)]"),
+               "the claim is released")
+        expect(not self.runs(self.one, "locked"), "the lock is lifted")
+
+    def unlock(self):
         self.one.run("crm_resource", "--refresh", "-r", "locked", "-N", "node2")
         L.wait_until(lambda: self.runs(self.one, "locked"), 30, "the service to start elsewhere")
         expect(not self.runs(self.one, "new"), "the lock of another service was lifted, too")
 
     def offline(self):
-        for name, where in ("named", ["-N", "node2"]), ("unnamed", []):
-            expect(self.has("//node_state[@uname='node2']//lrm_resource[@id='%s']" % name), "no history")
-            said = self.one.out("crm_resource", "--refresh", "-r", name, *where)
-            expect("Cleaned up %s on node2" % name in said, "crm_resource says:\n" + said)
-            self.wait_forgotten(name)
+        expect(self.has("//node_state[@uname='node2']//lrm_resource[@id='named']"), "no history")
+        said = self.one.out("crm_resource", "--refresh", "-r", "named", "-N", "node2")
+        expect("Cleaned up named on node2" in said, "crm_resource says:\n" + said)
+        self.wait_forgotten("named")
         if self.stack != "debian":
             line = "Forgetting named on offline node node2 by order of root on node1"
             L.wait_until(lambda: line in self.one.read("/var/log/pacemaker/pacemaker.log"), 30, line)
@@ -99,7 +113,9 @@ class Refresh:
     def steps(self):
         return [("two nodes run services", self.start),
                 ("a service that is renamed in maintenance mode keeps running", self.rename),
-                ("a refresh of an offline node lifts a shutdown lock", self.lock),
+                ("a node leaves with services that are locked or unmanaged", self.lock),
+                ("a refresh or cleanup that names no node leaves it alone", self.no_node_named),
+                ("a refresh that names it lifts a shutdown lock", self.unlock),
                 ("it erases the history and releases the claim of what was left running", self.offline)]
 
     def report(self):

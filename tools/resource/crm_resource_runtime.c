@@ -83,17 +83,6 @@ static bool has_failure(const struct res *r, const pe_rsc *rsc, const pe_node *n
     return false;
 }
 
-/* A refresh of an offline node releases claims, which for such a node takes an order that names it. */
-static bool may_run_unseen(const pe_sched *s, const pe_node *n)
-{
-    for (uint32_t i = 0; i < s->doubts.n; i++) {
-        if (s->doubts.v[i].node == n && pe_doubt_needs_fencing(&s->doubts.v[i])) {
-            return true;
-        }
-    }
-    return n->unclean;
-}
-
 static int forget_on(struct forget *f, pe_rsc *rsc, pe_node *n)
 {
     struct res *r = f->r;
@@ -102,13 +91,6 @@ static int forget_on(struct forget *f, pe_rsc *rsc, pe_node *n)
 
     if (f->dry_run) {
         out_info(r->out, "Dry run: skipping clean-up of %s on %s due to CIB_file", rsc->id, n->name);
-        return 0;
-    }
-    if (r->node == NULL && !n->online && may_run_unseen(r->s, n)) {
-        if (!f->failures_only) {
-            out_err(r->out, "Skipping %s on %s, which has yet to be fenced (only if it is stopped there for "
-                    "certain, add --node %s)", rsc->id, n->name, n->name);
-        }
         return 0;
     }
     rc = attrd_client_clear_failures(n->name, c.id, r->o.operation, r->o.interval, NULL,
@@ -160,8 +142,11 @@ static int forget_resource(struct forget *f, pe_rsc *rsc)
         return forget_on(f, rsc, r->node);
     }
     for (uint32_t i = 0; i < r->s->nodes.n && rc == 0; i++) {
-        if (pe_known_on(rsc, r->s->nodes.v[i])) {
-            rc = forget_on(f, rsc, r->s->nodes.v[i]);
+        pe_node *n = r->s->nodes.v[i];
+
+        /* To forget on an offline node is to say that nothing runs there, so it has to be named. */
+        if (n->online && pe_known_on(rsc, n)) {
+            rc = forget_on(f, rsc, n);
         }
     }
     return rc;

@@ -128,6 +128,22 @@ def node_maintenance(admin):
     yield admin.does(orders.node_maintenance, node, False)
 
 
+def refresh_beside_offline(admin):
+    """A node in maintenance leaves with its services running. Only a command that names it concerns it."""
+    name, service, node = admin.active(admin.members())
+    yield admin.does(orders.node_maintenance, node, True)
+    yield stop(admin, node)
+    other = admin.member()
+    for verb in "refresh", "cleanup":
+        for scope in (name, None), (None, None), (name, other), (None, other):
+            yield Step(verb, [(other, command) for command in orders.forget(admin, verb, *scope)])
+    if admin.chance(0.5):
+        yield by_hand(service, node, None)
+        yield admin.does(orders.refresh, name, node)
+    yield start(admin, node)
+    yield admin.does(orders.node_maintenance, node, False)
+
+
 def unmanaged(admin):
     name, service, node = admin.active()
     yield admin.does(orders.manage, name, False)
@@ -144,12 +160,20 @@ def standby(admin):
     yield admin.does(orders.standby, node, False)
 
 
+def standby_until_restart(admin):
+    """A node that restarts in order loses its transient attributes."""
+    node = admin.member()
+    yield admin.types("standby", "crm_standby --node %s --lifetime reboot --update on" % node)
+    yield stop(admin, node)
+    yield start(admin, node)
+
+
 def shutdown_lock(admin):
     yield admin.does(orders.option, "shutdown-lock", "true")
     name, _, node = admin.active(admin.members())
     yield stop(admin, node)
     if admin.chance(0.7):
-        yield admin.does(orders.refresh, name, node)
+        yield admin.does(orders.refresh, name, admin.pick([node, node, None]))
     yield from anything(admin, 0, 1)
     yield start(admin, node)
     yield admin.does(orders.option, "shutdown-lock", "false")
@@ -360,4 +384,5 @@ def back_to_baseline(admin):
 WEIGHTS = {restructure: 5, reshape_clone: 2, saved_cib: 2, draft: 2, maintenance: 6, node_maintenance: 2,
            unmanaged: 3, standby: 2, shutdown_lock: 2, ticket: 1, node_away: 3, lost_beside_stopped: 1,
            removed_node: 1, restored_disk: 1, edited_offline: 2, remote_node: 2, failed_operation: 3,
-           power_cut: 1, full_disk: 1, clock_step: 2}
+           power_cut: 1, full_disk: 1, clock_step: 2, refresh_beside_offline: 2,
+           standby_until_restart: 1}
