@@ -1,6 +1,8 @@
 /* Why a resource does not run, by its kind. */
 #include "pengine/diagnosis/parts.h"
 
+#include "pacemaker/common/time_format.h"
+
 /* ---- it stays stopped ---- */
 
 static void why_primitive(struct inquiry *q, const pe_rsc *r)
@@ -110,17 +112,32 @@ static bool any_unclean(const pe_sched *s)
     return false;
 }
 
+static const char *next_attempt(pe_sched *s)
+{
+    uint32_t recheck_ms = interval_parse(pe_option(s, "cluster-recheck-interval"), NULL);
+    char text[INTERVAL_TEXT_SIZE];
+
+    if (recheck_ms == 0) {
+        return "at the next change only (cluster-recheck-interval is 0)";
+    }
+    return pe_printf(s, "at the next change, or within %s (cluster-recheck-interval)",
+                     interval_text(recheck_ms, text, sizeof(text)));
+}
+
 void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pe_task task)
 {
     const struct diagnosis_live *live = &q->d->live;
     const char *done = task == TASK_START ? "started" : "promoted";
 
     if (live->dc_is_idle != NULL && live->dc_is_idle(live->arg)) {
-        why_failed(q, r, n);
+        bool has_failed = why_failed(q, r, n);
+        const char *idle = pe_printf(q->s, ", but the DC is idle: it tries again %s", next_attempt(q->s));
+
         tell(q, (struct clause){CAUSE_DC_IDLE, .rsc = r, .node = n,
-                                .says = pe_printf(q->s, "could be %s on", done),
-                                .after = ", but the DC is idle: it waits after a failure, and decides again "
-                                         "at the next change or within cluster-recheck-interval"});
+                                .says = pe_printf(q->s, "could be %s on", done), .after = idle});
+        if (has_failed) {
+            offer(q, "To try again now", "crm_resource", "--cleanup", "-r", name_of(q->s, r), NULL);
+        }
     } else {
         tell(q, (struct clause){task == TASK_START ? CAUSE_STARTING : CAUSE_PROMOTING, .rsc = r, .node = n,
                                 .says = pe_printf(q->s, "is about to be %s on", done)});

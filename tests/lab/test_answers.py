@@ -97,7 +97,11 @@ class Answers:
         self.one.run("crm_attribute", "-N", "node1", "-n", "master-db", "-v", "10")
         self.add('<clone id="dbs"><meta_attributes id="dbs-m"><nvpair id="dbs-p" name="promotable" '
                  'value="true"/></meta_attributes>%s</clone>' % moody("db"))
-        self.says("db", "could be promoted on node1, but the DC is idle", "no database")
+        self.says("db", "could be promoted on node1, but the DC is idle", "no database",
+                  "To try again now: crm_resource --cleanup -r db")
+        self.one.run("rm", "/run/refuse-db-promote")
+        self.one.run("crm_resource", "--cleanup", "-r", "db")
+        L.wait_until(lambda: "Promoted: [ node1 ]" in self.c.mon(), 60, self.c.mon)
         self.one.run("cibadmin", "--delete", "-X", '<clone id="dbs"/>')
 
     def fencing_fails(self):

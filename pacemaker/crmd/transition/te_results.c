@@ -61,20 +61,6 @@ static void update_failcount(struct crmd *c, const xmlNode *op, const char *node
     g_free(task);
 }
 
-/* The pause before the next attempt doubles with each failure, up to cluster-recheck-interval. */
-static void note_promotion(struct crmd *c, const xmlNode *op, bool failed)
-{
-    const char *key = text_or(xml_get(op, "operation_key"), "");
-    unsigned failures = GPOINTER_TO_UINT(g_hash_table_lookup(c->te->failed_promotions, key));
-
-    if (!failed) {
-        g_hash_table_remove(c->te->failed_promotions, key);
-    } else if (!same_text(xml_get(op, "crm-debug-origin"), "build_active_RAs")) {
-        g_hash_table_replace(c->te->failed_promotions, g_strdup(key), GUINT_TO_POINTER(failures + 1));
-        c->te->promotion_retry_s = 1u << MIN(failures, 20);
-    }
-}
-
 /* ---- one result ---- */
 
 struct cancel_match {
@@ -263,9 +249,6 @@ void te_process_result(struct crmd *c, const xmlNode *op, const char *node)
     }
     if (r.name && transition_key_is_from(&r.asked, c->te->uuid)) {
         claims_result(c, op, r.name);
-    }
-    if (same_text(xml_get(op, "operation"), "promote")) {
-        note_promotion(c, op, r.rc != r.asked.target_rc);
     }
     if (r.name && r.status != EXEC_INVALID) {
         update_failcount(c, op, r.name, r.rc, r.asked.target_rc, forced, r.ignore);

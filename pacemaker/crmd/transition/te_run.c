@@ -36,7 +36,6 @@ void te_init(struct crmd *c)
     te->jobs = name_table(g_free);
     te->throttle = name_table(g_free);
     te->fence_failures = name_table(NULL);
-    te->failed_promotions = name_table(NULL);
     te->fence_calls = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, g_free);
     te->fence_lives = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     te->action_timers = g_hash_table_new(g_direct_hash, g_direct_equal);
@@ -56,7 +55,6 @@ void te_clear(struct crmd *c)
     g_hash_table_destroy(te->jobs);
     g_hash_table_destroy(te->throttle);
     g_hash_table_destroy(te->fence_failures);
-    g_hash_table_destroy(te->failed_promotions);
     g_hash_table_destroy(te->fence_calls);
     g_hash_table_destroy(te->fence_lives);
     g_hash_table_destroy(te->action_timers);
@@ -344,18 +342,6 @@ static bool look_again(struct crmd *c)
     return c->te->looked_again;
 }
 
-/* The recovery from a failed promotion ends with a start. The next decision may promote that instance again,
- * but nothing in the CIB asks for one unless the agent changes its score. */
-static void retry_promotion_later(struct crmd *c)
-{
-    long long at = c->ops.wall(c->arg) + c->te->promotion_retry_s;
-
-    if (c->te->promotion_retry_s > 0 && (c->te->recheck_by <= 0 || at < c->te->recheck_by)) {
-        c->te->recheck_by = at;
-    }
-    c->te->promotion_retry_s = 0;
-}
-
 static void completed_in_transition(struct crmd *c, enum completion completion)
 {
     if (completion == DONE_DONE && look_again(c)) {
@@ -369,7 +355,6 @@ static void completed_in_transition(struct crmd *c, enum completion completion)
             FSA_INTERNAL(c, I_PE_CALC);
         }
     } else {
-        retry_promotion_later(c);
         FSA_INTERNAL(c, I_TE_SUCCESS);
     }
 }

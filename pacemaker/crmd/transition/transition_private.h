@@ -93,8 +93,6 @@ struct transition {
     xmlNode *sched_reply;          /* reply waiting for TE_INVOKE */
     long long sched_missing_since; /* monotonic ms of the first attempt to connect that failed, 0 = none */
     long long recheck_by;
-    GHashTable *failed_promotions; /* operation key -> how many in a row */
-    unsigned promotion_retry_s;    /* after the recovery from the last of them; 0: none is due */
     bool moves_known;              /* the last decision was based on live migrations, too */
     bool looked_again;             /* it was made because probes may have changed what they mean */
 

@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
 """Rows of doc/differences.md, shown on a cluster of upstream and on one of Quorate (TAP).
 
-Each function does the same on either cluster, and returns what it has seen."""
+Each function does the same on either cluster, and returns what it has seen. For a row that acts, another
+function shows that it does nothing in the ordinary case beside its own."""
+import functools
 import os
 import re
 import sys
@@ -17,17 +19,27 @@ from routines import CONF, STATE        # noqa: E402
 from tap import expect, run_steps       # noqa: E402
 from twins import Twins                 # noqa: E402
 
-ROWS = {}
+CASES = []      # (name of the row, function, what upstream and Quorate must return)
 WHILE = 5 * L.PATIENCE      # seconds after which something counts as not happening
 READER = """<acls><acl_role id="reader"><acl_permission id="all" kind="read" xpath="/cib"/></acl_role>
 <acl_target id="guest"><role id="reader"/></acl_target></acls>"""
+OPERATOR = READER.replace("</acl_role>", '<acl_permission id="status" kind="write" xpath="/cib/status"/>'
+                          "</acl_role>")
 
 
 def row(name, upstream, quorate):
     def register_row(function):
-        ROWS[name] = function, [upstream, quorate]
+        CASES.append((name, function, [upstream, quorate]))
         return function
     return register_row
+
+
+def beside(name, both):
+    return row(name, upstream=both, quorate=both)
+
+
+def actions_since(side, call):
+    return [line.split()[2] for line in side.calls()[call:] if line.split()[2] != "monitor"]
 
 
 def members(side):
@@ -113,17 +125,39 @@ def a_change_with_quorum_outlasts_more_changes_without(side):
     return succeeds(third, "crm_attribute", "-n", "by-majority", "-G")
 
 
-@row("status-needs-rights", upstream=True, quorate=False)
-def a_reader_changes_an_attribute(side):
+def changes_an_attribute(side, acls):
     first = members(side)[0]
     for host in members(side):
         host.sh("id guest || useradd -G haclient guest")
-    first.run("cibadmin", "--create", "-o", "configuration", "-X", READER)
+    first.run("cibadmin", "--create", "-o", "configuration", "-X", acls)
     first.run("crm_attribute", "-n", "enable-acl", "-v", "true")
     first.run("attrd_updater", "-n", "load", "-U", "1")
     expect(side.rest(), "the cluster does not come to rest")
     first.run("runuser", "-u", "guest", "--", "attrd_updater", "-n", "load", "-U", "9", check=False)
     return happens(lambda: 'value="9"' in first.run("attrd_updater", "-n", "load", "-Q", check=False).stdout)
+
+
+@row("status-needs-rights", upstream=True, quorate=False)
+def a_reader_changes_an_attribute(side):
+    return changes_an_attribute(side, READER)
+
+
+@beside("status-needs-rights", both=True)
+def a_user_who_may_write_the_status_changes_an_attribute(side):
+    return changes_an_attribute(side, OPERATOR)
+
+
+@beside("expired-failure", both=[])
+def what_is_done_when_a_recovered_failure_expires(side):
+    first, second, _ = members(side)
+    second.sh("rm {0}; touch {0}.unseen".format(STATE + "s-b1"))
+    L.wait_until(lambda: succeeds(second, "test", "-e", STATE + "s-b1"), 60, "the recovery")
+    expect(side.rest() and "fail-count-b1" in first.out("cibadmin", "-Q"), "no failure is recorded")
+    call = len(side.calls())
+    first.run("crm_resource", "-r", "b1", "--meta", "-p", "failure-timeout", "-v", "2s")
+    L.wait_until(lambda: "fail-count-b1" not in first.out("cibadmin", "-Q"), 60, "the failure to expire")
+    expect(side.rest(), "the cluster does not come to rest")
+    return actions_since(side, call)
 
 
 @row("prompt-recovery", upstream=False, quorate=True)
@@ -134,19 +168,6 @@ def a_service_is_recovered_while_another_stops(side):
     L.wait_until(lambda: "Stopping" in first.out("crm_mon", "-1", "-r"), 30, "the stop")
     second.run("rm", STATE + "s-b1")
     return happens(lambda: succeeds(second, "test", "-e", STATE + "s-b1"))
-
-
-@row("promotion-retry", upstream=False, quorate=True)
-def the_only_candidate_is_promoted_after_a_failed_attempt(side):
-    first, *others = members(side)
-    for host in others:
-        first.run("crm_resource", "--ban", "-r", "a2-clone", "-N", host.name)
-    first.run("crm_resource", "-r", "a2-clone", "--meta", "-p", "target-role", "-v", "Unpromoted")
-    expect(side.rest(), "the cluster does not come to rest")
-    first.run("touch", STATE + "s-a2.fail-promote", STATE + "s-a2.keep-score")
-    first.run("crm_resource", "-r", "a2-clone", "--meta", "-d", "target-role")
-    L.wait_until(lambda: not succeeds(first, "test", "-e", STATE + "s-a2.fail-promote"), 30, "the failure")
-    return happens(lambda: succeeds(first, "grep", "-q", "Promoted", STATE + "s-a2"))
 
 
 @row("clock-back", upstream=False, quorate=True)
@@ -160,6 +181,19 @@ def a_failure_is_recovered_after_the_clocks_were_set_back(side):
     holder.sh("rm {0}; touch {0}.unseen".format(STATE + "s-b1"))
     L.wait_until(lambda: not succeeds(holder, "test", "-e", STATE + "s-b1.unseen"), 30, "the monitor")
     return happens(lambda: any(succeeds(host, "test", "-e", STATE + "s-b1") for host in side.hosts.values()))
+
+
+@beside("clock-back", both=[])
+def what_is_done_when_the_clocks_are_set_back_and_nothing_fails(side):
+    first = members(side)[0]
+    side.in_lab("clock", "all", 3600)
+    first.run("crm_resource", "--refresh", "-r", "b1")
+    expect(side.rest(), "the cluster does not come to rest")
+    call = len(side.calls())
+    side.in_lab("clock", "all", 0)
+    first.run("crm_attribute", "-n", "any-change", "-v", "1")
+    expect(side.rest(), "the cluster does not come to rest")
+    return actions_since(side, call)
 
 
 @row("group-shown", upstream=False, quorate=True)
@@ -180,8 +214,7 @@ def the_words_of_a_fence_agent_are_shown(side):
     return "refused" in first.run("stonith_admin", "--fence", MEMBERS[1], "-t", "10", check=False).stdout
 
 
-def show(twins, name):
-    function, expected = ROWS[name]
+def show(twins, name, function, expected):
     expect(not register.unknown([name]), "doc/differences.md has no such row")
     twins.start_afresh()
     seen = twins.on_both(function)
@@ -190,13 +223,17 @@ def show(twins, name):
 
 def main():
     parser = mixes.build_parser()
-    parser.add_argument("names", nargs="*", default=list(ROWS), help="of rows; by default all")
+    parser.add_argument("names", nargs="*", help="of rows; by default all")
     args = parser.parse_args()
+    unknown = set(args.names) - {name for name, _, _ in CASES}
+    if unknown:
+        parser.error("no case for " + " ".join(sorted(unknown)))
     twins = Twins("t-rows", os.path.abspath(args.build))
     try:
         twins.create()
-        return run_steps([("%s: %s" % (name, ROWS[name][0].__name__.replace("_", " ")),
-                           lambda name=name: show(twins, name)) for name in args.names])
+        return run_steps([("%s: %s" % (name, function.__name__.replace("_", " ")),
+                           functools.partial(show, twins, name, function, expected))
+                          for name, function, expected in CASES if name in args.names or not args.names])
     finally:
         twins.down()
 

@@ -270,34 +270,25 @@ static long long second_of(vcluster_t *vc, const char *node_state, const char *a
     return value ? atoll(value) : -1;
 }
 
-/* Returns the virtual seconds from the end of the instance's recovery to the next decision. */
-static unsigned pause_after_failed_promotion(vcluster_t *vc)
+/* Further attempts of the cluster's own would use up migration-threshold. */
+static void a_failed_promotion_waits_for_the_recheck(void **state)
 {
-    unsigned calls, seconds = 0;
+    vcluster_t *vc = cluster_of(1);
+    unsigned calls;
 
+    (void)state;
+    vc_operation(vc, "r", "promote", 1, 200);
+    vc_operation(vc, "r", "start", 0, 500);
     next_action(vc, rsc_op(1, "r", "promote", 0, 0, "1", "CRM_meta_name='promote'"));
     poke(vc, 1);
     vc_run(vc, 100);
     next_action(vc, rsc_op(1, "r", "start", 0, 0, "1", "CRM_meta_name='start'"));
     vc_run(vc, 900);
-    for (calls = vc_scheduler_calls(vc); vc_scheduler_calls(vc) == calls && seconds < 100; seconds++) {
-        vc_run(vc, 1000);
-    }
-    return seconds;
-}
-
-static void a_failing_promotion_is_retried_ever_later(void **state)
-{
-    vcluster_t *vc = cluster_of(1);
-
-    (void)state;
-    vc_operation(vc, "r", "promote", 1, 200);
-    vc_operation(vc, "r", "start", 0, 500);
-    for (unsigned pause = 1; pause <= 32; pause *= 2) {
-        unsigned seconds = pause_after_failed_promotion(vc);
-
-        assert_in_range(seconds, pause - 1, pause + 1);
-    }
+    calls = vc_scheduler_calls(vc);
+    vc_run(vc, 14 * MINUTE);
+    assert_int_equal(vc_scheduler_calls(vc), calls);
+    vc_run(vc, 2 * MINUTE);
+    assert_int_equal(vc_scheduler_calls(vc), calls + 1);
     vc_free(vc);
 }
 
@@ -1520,7 +1511,7 @@ int main(void)
         cmocka_unit_test(a_node_fails_while_it_joins),
         cmocka_unit_test(a_newcomer_has_the_newest_configuration),
         cmocka_unit_test(the_dc_fails),
-        cmocka_unit_test(a_failing_promotion_is_retried_ever_later),
+        cmocka_unit_test(a_failed_promotion_waits_for_the_recheck),
         cmocka_unit_test(a_recovery_is_timed),
         cmocka_unit_test(a_member_fails_and_returns),
         cmocka_unit_test(a_partition_and_its_end),

@@ -4,6 +4,7 @@ for word. TAP."""
 import os, subprocess, sys, tempfile
 import xml.etree.ElementTree as ET
 sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+from diagnosed import diagnose
 from small_cibs import KEY, NO_PARAMETERS, cib, dummy, fence_device, pairs, started
 
 BUILD = os.environ.get("top_builddir", ".")
@@ -209,6 +210,26 @@ def promotion():
              "0 -> 1002: colocation constraint vip-with-db")
 
 
+def idle_dc():
+    def said(options):
+        history = failed("db", "promote", 1, "no standby is in sync").replace(
+            "</lrm_resource>", started("db", 1).split(">", 1)[1].replace("call-id='5'", "call-id='9'"))
+        with tempfile.NamedTemporaryFile("w", suffix=".xml") as f:
+            f.write(cluster(["a"], DB, "", {"a": {"master-db": 5}}, running={"a": history}, options=options))
+            f.flush()
+            finding = diagnose(f.name, "<live idle='true'/>").find(".//finding[@id='db-clone']")
+        return [finding.get("text")] + ["%(when)s: %(command)s" % r.attrib for r in finding.iter("remedy")]
+
+    begin = 'db-clone has no promoted instance: db failed its promotion on a: "no standby is in sync". ' \
+        "db could be promoted on a, but the DC is idle: it tries again at the next change"
+    now = "To try again now: crm_resource --cleanup -r db"
+    check("a failed promotion is named, with the time of the next attempt and how to ask for one",
+          said({"cluster-recheck-interval": "120"}),
+          [begin + ", or within 2m (cluster-recheck-interval).", now])
+    check("without the timer only a change brings another attempt", said({"cluster-recheck-interval": "0"}),
+          [begin + " only (cluster-recheck-interval is 0).", now])
+
+
 def states():
     probed = failed("web", "monitor", 1).replace("</lrm_resource>",
                                                  started("web", 1).split(">", 1)[1].replace(
@@ -236,7 +257,7 @@ def states():
 
 
 if __name__ == "__main__":
-    for part in failures, constraints, the_cluster, promotion, states:
+    for part in failures, constraints, the_cluster, promotion, idle_dc, states:
         part()
     print("1..%d" % len(results))
     sys.exit(not all(results))
