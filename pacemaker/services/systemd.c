@@ -44,8 +44,8 @@ struct systemd_op {
     unsigned timeout_ms;
     bool reloaded, awaits_reload;
     bool cluster_stops;               /* a stop: the drop-in has to go first */
-    unit_kill_t kill;                 /* a stop: which processes systemd meant to end */
-    uint32_t survivor;                /* one of them that was still there after the unit's stop, or 0 */
+    uint32_t main_pid;                /* a stop: the main process that it is to end, or 0 */
+    bool main_survives;               /* that was still there after the unit had stopped */
     bool waiting;                     /* its job had not begun at the last look */
     bool unreached;                   /* systemd did not answer when it was asked last */
     bool no_process;                  /* active without a process that could end */
@@ -158,10 +158,10 @@ static gboolean on_time_limit(gpointer data)
 
     if (op->unreached) {
         op_fail(op, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, "systemd could not be reached in time");
-    } else if (op->survivor != 0) {
+    } else if (op->main_survives) {
         svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT,
                         "Process %u of %s still runs although systemd tried to end it",
-                        (unsigned)op->survivor, op->unit);
+                        (unsigned)op->main_pid, op->unit);
         op_end(op);
     } else if (op->kind == KIND_STATUS) {
         svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT,
@@ -590,27 +590,33 @@ static void stopped(systemd_op_t *op)
     op_end(op);
 }
 
-/* A process that systemd failed to end may still use the unit's data. It has until the operation's time
- * limit. */
+/* A main process that systemd failed to end is the service itself, which must not start elsewhere. It has
+ * until the operation's time limit. Nothing says what any other process is for, so that is only logged. */
 static int on_processes(sd_bus_message *reply, void *data, sd_bus_error *ret)
 {
     systemd_op_t *op = data;
     const sd_bus_error *error = sd_bus_message_get_error(reply);
+    unit_leftovers_t left = {0};
 
     if (unanswered(op, reply)) {
         return 1;
     }
     if (error != NULL && unit_missing(error->name)) {
         stopped(op);                     /* systemd forgets a unit only when it has no processes */
-    } else if (error != NULL || systemd_unit_read_survivor(reply, &op->kill, &op->survivor) < 0) {
-        svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_ERROR, "Could not list the processes of %s: %s",
-                        op->unit, error != NULL ? error->name : "unusable reply");
-        op_end(op);
-    } else if (op->survivor == 0) {
+    } else if (error != NULL || systemd_unit_read_leftovers(reply, op->main_pid, &left) < 0) {
+        log_warn("%s has stopped, but its processes could not be listed: %s", op->unit,
+                 error != NULL ? error->name : "unusable reply");
         stopped(op);
-    } else {
+    } else if (left.has_main) {
+        op->main_survives = true;
         release(op);
         step_after(op, LEFT_MS);
+    } else {
+        if (left.count > 0) {
+            log_warn("%s has stopped, but %u of its processes remain, such as %u: see 'systemctl status %s'",
+                     op->unit, left.count, (unsigned)left.first, op->unit);
+        }
+        stopped(op);
     }
     return 1;
 }
@@ -650,8 +656,9 @@ static int on_unit(sd_bus_message *reply, void *data, sd_bus_error *ret)
     if (unanswered(op, reply)) {
         return 1;
     }
-    if (rc >= 0 && op->kind == KIND_STOP) {
-        systemd_unit_add_kill(&op->kill, &unit.kill);
+    /* Once systemd has given up on the main process it names none, so it is noted before the stop. */
+    if (rc >= 0 && op->kind == KIND_STOP && op->step == STEP_PREPARE) {
+        op->main_pid = strcmp(unit.kill_mode, "none") == 0 ? 0 : unit.main_pid;
     }
     if (rc < 0) {
         no_such_object(op);

@@ -5,10 +5,6 @@
 #include <glib.h>
 #include <string.h>
 
-/* Path, arguments, "may fail", start and exit by two clocks each, pid, and how it ended */
-#define COMMAND_FIELDS "sasbttttuii"
-#define COMMAND "(" COMMAND_FIELDS ")"
-
 static int read_word(sd_bus_message *reply, char word[UNIT_WORD_MAX])
 {
     const char *text = "";
@@ -30,75 +26,6 @@ static int read_contains(sd_bus_message *reply, const char *wanted, bool *found)
     }
     rc = rc < 0 ? rc : sd_bus_message_exit_container(reply);
     return rc < 0 ? rc : sd_bus_message_exit_container(reply);
-}
-
-static bool has_pid(const unit_kill_t *kill, uint32_t pid)
-{
-    for (unsigned i = 0; i < kill->n_pids; i++) {
-        if (kill->pids[i] == pid) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static void add_pid(unit_kill_t *kill, uint32_t pid)
-{
-    if (pid != 0 && kill->n_pids < UNIT_PIDS_MAX && !has_pid(kill, pid)) {
-        kill->pids[kill->n_pids++] = pid;
-    }
-}
-
-void systemd_unit_add_kill(unit_kill_t *known, const unit_kill_t *seen)
-{
-    g_strlcpy(known->mode, seen->mode, sizeof(known->mode));
-    known->sigkill = seen->sigkill;
-    for (unsigned i = 0; i < seen->n_pids; i++) {
-        add_pid(known, seen->pids[i]);
-    }
-}
-
-/* A property such as ExecStop. */
-static int read_commands(sd_bus_message *reply, unit_kill_t *kill)
-{
-    int rc = sd_bus_message_enter_container(reply, 'v', "a" COMMAND);
-
-    rc = rc < 0 ? rc : sd_bus_message_enter_container(reply, 'a', COMMAND);
-    while (rc >= 0 && (rc = sd_bus_message_enter_container(reply, 'r', COMMAND_FIELDS)) > 0) {
-        uint64_t exited = 0;
-        uint32_t pid = 0;
-
-        rc = sd_bus_message_skip(reply, "sasbttt");
-        rc = rc < 0 ? rc : sd_bus_message_read(reply, "tuii", &exited, &pid, NULL, NULL);
-        rc = rc < 0 ? rc : sd_bus_message_exit_container(reply);
-        add_pid(kill, exited == 0 ? pid : 0);
-    }
-    rc = rc < 0 ? rc : sd_bus_message_exit_container(reply);
-    return rc < 0 ? rc : sd_bus_message_exit_container(reply);
-}
-
-/* One of the properties that unit_kill_t is made of; the others are skipped. ControlPID is 0 as soon as
- * systemd has given up; the pids of the commands stay, but only until the next reload. */
-static int read_kill_property(sd_bus_message *reply, const char *name, unit_kill_t *kill)
-{
-    uint32_t pid = 0;
-    int sigkill = 0;
-    int rc = 0;
-
-    if (strcmp(name, "KillMode") == 0) {
-        rc = read_word(reply, kill->mode);
-    } else if (strcmp(name, "SendSIGKILL") == 0) {
-        rc = sd_bus_message_read(reply, "v", "b", &sigkill);
-        kill->sigkill = sigkill != 0;
-    } else if (strcmp(name, "ExecMainPID") == 0 || strcmp(name, "ControlPID") == 0) {
-        rc = sd_bus_message_read(reply, "v", "u", &pid);
-        add_pid(kill, pid);
-    } else if (sd_bus_message_verify_type(reply, 'v', "a" COMMAND) > 0) {
-        rc = read_commands(reply, kill);
-    } else {
-        rc = sd_bus_message_skip(reply, "v");
-    }
-    return rc;
 }
 
 /* One of the properties; the others are skipped. */
@@ -135,8 +62,12 @@ static int read_property(sd_bus_message *reply, const char *name, const char *dr
         rc = sd_bus_message_read(reply, "v", "t", &unit->up);
     } else if (strcmp(name, "ActiveExitTimestampMonotonic") == 0) {
         rc = sd_bus_message_read(reply, "v", "t", &unit->down);
+    } else if (strcmp(name, "MainPID") == 0) {
+        rc = sd_bus_message_read(reply, "v", "u", &unit->main_pid);
+    } else if (strcmp(name, "KillMode") == 0) {
+        rc = read_word(reply, unit->kill_mode);
     } else {
-        rc = read_kill_property(reply, name, &unit->kill);
+        rc = sd_bus_message_skip(reply, "v");
     }
     return rc;
 }
@@ -171,23 +102,18 @@ char *systemd_unit_failure(const unit_t *unit)
                            (int)unit->main_status);
 }
 
-/* As systemd.kill(5) has it. With "mixed", the only signal that the other processes get is SIGKILL. */
-static bool was_to_end(const unit_kill_t *kill, uint32_t pid)
+int systemd_unit_read_leftovers(sd_bus_message *reply, uint32_t main_pid, unit_leftovers_t *left)
 {
-    bool spares_others =
-        strcmp(kill->mode, "process") == 0 || (strcmp(kill->mode, "mixed") == 0 && !kill->sigkill);
-
-    return strcmp(kill->mode, "none") != 0 && (has_pid(kill, pid) || !spares_others);
-}
-
-int systemd_unit_read_survivor(sd_bus_message *reply, const unit_kill_t *kill, uint32_t *pid)
-{
-    uint32_t listed = 0;
+    uint32_t pid = 0;
     int rc = sd_bus_message_enter_container(reply, 'a', "(sus)");
 
-    *pid = 0;
-    while (rc >= 0 && *pid == 0 && (rc = sd_bus_message_read(reply, "(sus)", NULL, &listed, NULL)) > 0) {
-        *pid = was_to_end(kill, listed) ? listed : 0;
+    *left = (unit_leftovers_t){0};
+    while (rc >= 0 && (rc = sd_bus_message_read(reply, "(sus)", NULL, &pid, NULL)) > 0) {
+        if (left->count == 0) {
+            left->first = pid;
+        }
+        left->count++;
+        left->has_main = left->has_main || (main_pid != 0 && pid == main_pid);
     }
     return rc < 0 ? rc : 0;
 }

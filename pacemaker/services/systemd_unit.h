@@ -8,15 +8,6 @@
 
 #define UNIT_WORD_MAX 32
 #define UNIT_JOB_MAX 64
-#define UNIT_PIDS_MAX 16
-
-/* What decides which of a unit's processes systemd ends when it stops the unit. */
-typedef struct {
-    char mode[UNIT_WORD_MAX];     /* KillMode */
-    bool sigkill;                 /* SendSIGKILL */
-    uint32_t pids[UNIT_PIDS_MAX]; /* the main process and the commands whose end systemd has not seen */
-    unsigned n_pids;
-} unit_kill_t;
 
 /* A property that the reply does not have stays empty. */
 typedef struct {
@@ -32,7 +23,8 @@ typedef struct {
     bool before_cluster;         /* it is ordered before pacemaker.service */
     bool has_cgroup;             /* so it may have processes */
     uint64_t up, down;           /* when it became and ceased to be active, monotonic us; 0 = never */
-    unit_kill_t kill;
+    uint32_t main_pid;           /* MainPID, of a service; 0 = none */
+    char kill_mode[UNIT_WORD_MAX]; /* KillMode */
 } unit_t;
 
 /* From the reply to Properties.GetAll; dropin is the path of the cluster's drop-in, or NULL. */
@@ -41,11 +33,14 @@ int systemd_unit_read(sd_bus_message *reply, const char *dropin, unit_t *unit);
 /* The state of a unit whose start has failed, with what systemd knows of the reason. To g_free(). */
 char *systemd_unit_failure(const unit_t *unit);
 
-/* Adds what one look at a unit has shown to what earlier ones did: a reload makes systemd forget pids. */
-void systemd_unit_add_kill(unit_kill_t *known, const unit_kill_t *seen);
+/* The processes that remain of a unit that has stopped. */
+typedef struct {
+    unsigned count;
+    uint32_t first;
+    bool has_main; /* the one that was asked for is among them */
+} unit_leftovers_t;
 
-/* From the reply to Manager.GetUnitProcesses for a unit that has stopped: *pid is one of the processes that
- * systemd meant to end, 0 when there is none. */
-int systemd_unit_read_survivor(sd_bus_message *reply, const unit_kill_t *kill, uint32_t *pid);
+/* From the reply to Manager.GetUnitProcesses. */
+int systemd_unit_read_leftovers(sd_bus_message *reply, uint32_t main_pid, unit_leftovers_t *left);
 
 #endif

@@ -46,7 +46,8 @@ AWAITS_STOP = "KillMode=mixed\nExecStart=/bin/sh -c 'trap \"until systemctl list
 # Settings of a service, the result of its stop, and whether processes remain
 STOPS = {
     "group-killed": ("TimeoutStopSec=1\n" + DEAF_CHILD, "0", False),
-    "group-survives": (NO_SIGKILL + DEAF_CHILD, "1", True),
+    "group-child": (NO_SIGKILL + DEAF_CHILD, "0", True),
+    "group-main": (NO_SIGKILL + "ExecStart=" + DEAF, "1", True),
     "group-lingers": (NO_SIGKILL + "ExecStart=/bin/sh -c 'trap \"\" TERM; "
                       "until systemctl -q is-failed %n; do sleep 0.5; done; sleep 1'\n", "0", False),
     "command-killed": ("TimeoutStopSec=1\n" + SLEEPS + "ExecStop=/bin/sleep 9999\n", "0", False),
@@ -57,13 +58,18 @@ STOPS = {
     "process-main": ("KillMode=process\n" + NO_SIGKILL + "ExecStart=" + DEAF, "1", True),
     "process-forked": ("KillMode=process\nType=forking\n" + NO_SIGKILL +
                        "ExecStart=/bin/sh -c 'trap \"\" TERM; sleep 9999 &'\n", "1", True),
-    # a reload, which the stop of any other unit causes as well, makes systemd forget which commands it ran
-    "process-command": ("KillMode=process\nSendSIGKILL=no\nTimeoutStopSec=4\n" + SLEEPS + "ExecStop=" +
-                        DEAF.replace("exec", "systemctl daemon-reload; exec"), "1", True),
+    "process-command": ("KillMode=process\n" + NO_SIGKILL + SLEEPS + "ExecStop=" + DEAF, "0", True),
+    # the first main process names another, and stays to serve its last clients
+    "process-former": ("KillMode=process\nType=notify\nNotifyAccess=all\nExecStart=/bin/sh -c 'sleep 9999 & "
+                       "systemd-notify --ready --pid=$$!; exec sleep 9999'\n", "0", True),
     "none": ("KillMode=none\n" + CHILD, "0", True),
     "start-timeout": ("Type=notify\nTimeoutStartSec=1\n" + AWAITS_STOP, "0", False),
     "runtime-timeout": ("RuntimeMaxSec=3\n" + AWAITS_STOP, "0", False),
+    "helped.mount": ("What=none\nWhere=/helped\nType=helped\nSendSIGKILL=no\nTimeoutSec=5\n", "0", True),
 }
+MOUNT_HELPER = "#!/bin/sh\nmount -i -t tmpfs none $2\ntrap '' TERM\nsleep 9999 &\n"
+# Where processes remain and the stop succeeds all the same, upstream is asked too.
+LEFTOVERS = [name for name, (_, result, remain) in STOPS.items() if result == "0" and remain]
 OPERATIONS = '<operations><op id="%s-start" name="start" interval="0" timeout="60s"/>' \
     '<op id="%s-stop" name="stop" interval="0" timeout="60s"/>' \
     '<op id="%s-monitor" name="monitor" interval="%s" timeout="30s"/></operations>'
@@ -73,6 +79,10 @@ def primitive(unit, monitor="5s"):
     rsc = unit.replace("@", "-").replace(".", "-")
     return '<primitive id="%s" class="systemd" type="%s">%s</primitive>' % (
         rsc, unit, OPERATIONS % (rsc, rsc, rsc, monitor))
+
+
+def unit_file(name):
+    return name if "." in name else name + ".service"
 
 
 def write_units(host, units):
@@ -286,16 +296,17 @@ class Systemd:
         self.ours.run("systemctl", "is-active", "fresh")
         expect("=" in before and reloads() == before, "systemd was reloaded")
 
-    def stop_results(self):
-        results = self.results(self.ours)
-        found = {name: results.get((name, "stop", "0")) for name in STOPS}
+    def stop_results(self, host, names):
+        results = self.results(host)
+        found = {name: results.get((name.replace(".", "-"), "stop", "0")) for name in names}
         return {name: result for name, result in found.items() if result and result[1] != "-1"}
 
-    def has_processes(self, name):
+    @staticmethod
+    def has_processes(host, name):
         """Asked of the processes, because cgroup v1 and v2 have the groups in different places."""
-        return self.ours.sh("grep -qs '/%s.service$' /proc/[0-9]*/cgroup" % name, check=False).returncode == 0
+        return host.sh("grep -qs '/%s$' /proc/[0-9]*/cgroup" % unit_file(name), check=False).returncode == 0
 
-    def start_for_stops(self):
+    def start_for_stops(self, c, names):
         """Each unit runs, or systemd has begun to end it because of a timeout."""
         def resource(name):
             text = primitive(name, "1h")
@@ -308,31 +319,44 @@ class Systemd:
             return text.replace('name="monitor"', 'name="monitor" enabled="false"')
 
         def states():
-            return self.ours.run("systemctl", "is-active", *STOPS, check=False).stdout.split()
+            return host.run("systemctl", "is-active", *names, check=False).stdout.split()
 
-        write_units(self.ours, {name + ".service": "[Service]\n" + case[0] for name, case in STOPS.items()})
-        self.resources(self.ours, "".join(map(resource, STOPS)))
-        wanted = ["deactivating" if name.endswith("-timeout") else "active" for name in STOPS]
+        host = c.hosts[0]
+        host.write("/usr/sbin/mount.helped", MOUNT_HELPER, 0o755)
+        write_units(host, {unit_file(name): ("[Mount]\n" if "." in name else "[Service]\n") + STOPS[name][0]
+                           for name in names})
+        self.resources(host, "".join(map(resource, names)))
+        wanted = ["deactivating" if name.endswith("-timeout") else "active" for name in names]
         L.wait_until(lambda: states() == wanted, 90, lambda: "the units to run: %s" % states())
-        self.clusters[0].wait_rest()
+        c.wait_rest()
+
+    def stops_on(self, c, names):
+        host = c.hosts[0]
+        try:
+            self.start_for_stops(c, names)
+            host.run("crm_attribute", "-t", "rsc_defaults", "-n", "target-role", "-v", "Stopped")
+            L.wait_until(lambda: len(self.stop_results(host, names)) == len(names), 120,
+                         lambda: "all stops: %s" % self.stop_results(host, names))
+            got = {name: (result, self.has_processes(host, name))
+                   for name, result in self.stop_results(host, names).items()}
+        finally:
+            host.run("systemctl", "kill", "-s", "KILL", *names, check=False)
+            host.run("crm_resource", "--cleanup")
+            c.wait_rest()
+            self.resources(host, "")
+            host.run("crm_attribute", "-t", "rsc_defaults", "-n", "target-role", "-D")
+        wrong = ["%s: rc %s (%s), processes remain: %s" % (name, result[0], result[2], remain)
+                 for name, (result, remain) in got.items()
+                 if not (host is self.debian and self.missed(("0", "0", ""), result))
+                 if (result[0], remain) != STOPS[name][1:] or
+                 (result[0] == "1" and "still runs" not in result[2])]
+        expect(not wrong, "\n".join(wrong))
 
     def stops(self):
-        try:
-            self.start_for_stops()
-            self.ours.run("crm_attribute", "-t", "rsc_defaults", "-n", "target-role", "-v", "Stopped")
-            L.wait_until(lambda: len(self.stop_results()) == len(STOPS), 120,
-                         lambda: "all stops: %s" % self.stop_results())
-            got = {name: (*result, self.has_processes(name)) for name, result in self.stop_results().items()}
-        finally:
-            self.ours.run("systemctl", "kill", "-s", "KILL", *STOPS, check=False)
-            self.ours.run("crm_resource", "--cleanup")
-            self.clusters[0].wait_rest()
-            self.resources(self.ours, "")
-            self.ours.run("crm_attribute", "-t", "rsc_defaults", "-n", "target-role", "-D")
-        wrong = ["%s: rc %s (%s), processes remain: %s" % (name, rc, reason, remain)
-                 for name, (rc, _, reason, remain) in got.items()
-                 if (rc, remain) != STOPS[name][1:] or (rc == "1" and "still runs" not in reason)]
-        expect(not wrong, "\n".join(wrong))
+        self.stops_on(self.clusters[0], list(STOPS))
+        log = self.ours.read("/var/log/pacemaker/pacemaker.log")
+        silent = [name for name in LEFTOVERS if "%s has stopped, but" % unit_file(name) not in log]
+        expect(not silent, "no warning for " + " ".join(silent))
 
     def end(self):
         self.resources(self.ours, primitive("second"))
@@ -356,7 +380,9 @@ class Systemd:
                 ("a unit that fails late", self.late),
                 ("the drop-in counts for a unit that systemd has in memory", self.in_memory),
                 ("any other unit starts without a reload", self.no_needless_reload),
-                ("a stop fails only if a process that systemd meant to end still runs", self.stops),
+                ("a stop fails only if the main process was to end and still runs", self.stops),
+                ("upstream accepts the other leftovers too",
+                 lambda: self.stops_on(self.clusters[1], LEFTOVERS)),
                 ("nothing is left", self.end)]
 
     def report(self):
