@@ -117,29 +117,13 @@ static void configure(pe_sched *s, pe_action *a, enum pe_task fixed)
     pe_rsc *r = a->rsc;
     uint32_t interval = 0;
     const char *task = fixed != TASK_OTHER ? pe_task_text(fixed) : key_task(s, r, a->key, &interval);
-    struct pe_opcfg *c = pe_op_config(s, r, NULL, task, interval);
+    struct pe_opcfg *c = pe_op_config(s, r, task, interval);
 
     a->interval = interval;
-    a->on_fail = pe_op_on_fail(s, r, NULL, task, interval, task, &a->fail_role);
+    a->on_fail = pe_op_on_fail(s, r, task, interval, task, &a->fail_role);
     pe_table_merge(s, &a->meta, &c->meta);
     if (strcmp(task, "start") == 0 || strcmp(task, "promote") == 0) {
         a->needs = r->req_fencing ? NEEDS_FENCING : r->req_quorum ? NEEDS_QUORUM : NEEDS_NOTHING;
-    }
-}
-
-/* An action may get its node long after it was made. */
-static void configure_for_node(pe_sched *s, pe_action *a, const struct pe_opcfg *anywhere)
-{
-    const char *task = anywhere->key_task;
-    const struct pe_table *meta = &pe_op_config(s, a->rsc, a->node, task, anywhere->interval)->meta;
-
-    a->on_fail = pe_op_on_fail(s, a->rsc, a->node, task, anywhere->interval, task, &a->fail_role);
-    for (uint32_t i = 0; i < meta->n; i++) {
-        const struct pe_pair *p = &meta->pairs[i];
-
-        if (g_strcmp0(p->value, pe_table_get(&anywhere->meta, p->name)) != 0) {
-            pe_table_set(s, &a->meta, p->name, p->value);
-        }
     }
 }
 
@@ -153,10 +137,7 @@ static void evaluate_extra(pe_sched *s, pe_action *a)
     if (a->rsc->ops->n == 0) {
         return;
     }
-    c = pe_op_config(s, a->rsc, NULL, task, interval);
-    if (c->has_rules) {
-        configure_for_node(s, a, c);
-    }
+    c = pe_op_config(s, a->rsc, task, interval);
     if (c->op != NULL && xml_first(c->op, "instance_attributes") != NULL) {
         struct rule_context ctx = pe_rule_context(s);
 

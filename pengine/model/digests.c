@@ -143,7 +143,7 @@ static struct pe_digest *calculate(pe_sched *s, pe_rsc *r, const char *task, uin
     struct pe_digest *d = pe_alloc(s, sizeof(*d));
     struct pe_table params = {0}, extra = {0};
     const struct pe_table *own = pe_params(s, r, node);
-    struct pe_opcfg *config = pe_op_config(s, r, node, task, interval);
+    struct pe_opcfg *config = pe_op_config(s, r, task, interval);
     struct rule_context ctx = pe_rule_context(s);
     const char *timeout;
 

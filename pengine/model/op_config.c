@@ -78,29 +78,6 @@ static void start_delay(pe_sched *s, struct pe_table *meta, uint32_t interval)
     }
 }
 
-static const char *node_attribute(void *arg, const char *name)
-{
-    return pe_attr(arg, name);
-}
-
-/* What the op's rules choose for this node in particular outranks even the op's own attributes. */
-static void apply_node_rules(pe_sched *s, struct pe_opcfg *c, struct rule_context ctx)
-{
-    struct pe_table anywhere = {0}, here = {0};
-
-    pe_unpack_table(s, c->op, "meta_attributes", &ctx, false, &anywhere);
-    ctx.node_attribute = node_attribute;
-    ctx.node = c->node;
-    pe_unpack_table(s, c->op, "meta_attributes", &ctx, false, &here);
-    for (uint32_t i = 0; i < here.n; i++) {
-        const struct pe_pair *p = &here.pairs[i];
-
-        if (p->value != NULL && !same_text(p->value, pe_table_get(&anywhere, p->name))) {
-            pe_table_set(s, &c->meta, p->name, p->value);
-        }
-    }
-}
-
 static void build(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
 {
     struct rule_context ctx = pe_rule_context(s);
@@ -123,14 +100,10 @@ static void build(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
         }
     }
     if (c->op != NULL) {
-        c->has_rules = nvsets_have_rules(c->op, "meta_attributes", &ctx);
         pe_unpack_table(s, c->op, "meta_attributes", &ctx, true, &c->meta);
         for (const xmlAttr *a = c->op->properties; a != NULL; a = a->next) {
             pe_table_set(s, &c->meta, (const char *)a->name, xml_get(c->op, (const char *)a->name));
         }
-    }
-    if (c->node != NULL) {
-        apply_node_rules(s, c, ctx);
     }
     pe_table_remove(&c->meta, "id");
     if (c->interval > 0) {
@@ -149,15 +122,14 @@ static void build(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
     start_delay(s, &c->meta, c->interval);
 }
 
-static struct pe_opcfg *config_for(pe_sched *s, pe_rsc *r, pe_node *node, const char *key_task,
-                                   uint32_t interval, const char *op_task)
+static struct pe_opcfg *config(pe_sched *s, pe_rsc *r, const char *key_task, uint32_t interval,
+                               const char *op_task)
 {
     struct pe_opcfg *c;
     struct pe_op *op;
 
     for (c = r->ops->configs; c != NULL; c = c->next) {
-        if (c->interval == interval && c->node == node && same_text(c->op_task, op_task) &&
-            strcmp(c->key_task, key_task) == 0) {
+        if (c->interval == interval && same_text(c->op_task, op_task) && strcmp(c->key_task, key_task) == 0) {
             return c;
         }
     }
@@ -167,24 +139,15 @@ static struct pe_opcfg *config_for(pe_sched *s, pe_rsc *r, pe_node *node, const 
     c->key_task = pe_strdup(s, key_task);
     c->interval = interval;
     c->op = op != NULL ? op->xml : NULL;
-    c->node = node;
     build(s, r, c);
     c->next = r->ops->configs;
     r->ops->configs = c;
     return c;
 }
 
-static struct pe_opcfg *config(pe_sched *s, pe_rsc *r, pe_node *node, const char *key_task, uint32_t interval,
-                               const char *op_task)
+struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, const char *key_task, uint32_t interval)
 {
-    struct pe_opcfg *c = config_for(s, r, NULL, key_task, interval, op_task);
-
-    return c->has_rules && node != NULL ? config_for(s, r, node, key_task, interval, op_task) : c;
-}
-
-struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, pe_node *node, const char *key_task, uint32_t interval)
-{
-    return config(s, r, node, key_task, interval, key_task);
+    return config(s, r, key_task, interval, key_task);
 }
 
 static bool promoted_role(const char *role)
@@ -270,10 +233,10 @@ static enum pe_on_fail default_on_fail(pe_sched *s, pe_rsc *r, const struct pe_o
     return ONFAIL_RECOVER;
 }
 
-enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, pe_node *node, const char *key_task, uint32_t interval,
+enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, const char *key_task, uint32_t interval,
                               const char *op_task, enum pcmk_role *fail_role)
 {
-    struct pe_opcfg *c = config(s, r, node, key_task, interval, op_task);
+    struct pe_opcfg *c = config(s, r, key_task, interval, op_task);
     const char *value = on_fail_text(s, r, c);
     enum pe_on_fail result;
     bool known = true;

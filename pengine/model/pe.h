@@ -89,8 +89,6 @@ struct pe_opcfg {
      * NULL for the key of another resource */
     const char *op_task;
     xmlNode *op;
-    bool has_rules;     /* in the op's meta_attributes: each node has a configuration of its own ... */
-    pe_node *node;      /* ... and this is the one for that node */
     struct pe_table meta;
     const char *refused_on_fail;        /* configured but not allowed, so no longer in meta */
 };
@@ -342,9 +340,9 @@ enum pe_quorum_policy pe_effective_quorum_policy(pe_sched *s, pe_rsc *r);
 void pe_fence_request(pe_sched *s, pe_node *n, const char *reason, bool priority);
 
 /* ---- op_config.c ---- */
-enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, pe_node *node, const char *key_task, uint32_t interval,
+enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, const char *key_task, uint32_t interval,
                               const char *op_task, enum pcmk_role *fail_role);
-struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, pe_node *node, const char *key_task, uint32_t interval);
+struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, const char *key_task, uint32_t interval);
 struct pe_op *pe_find_op(pe_rsc *r, const char *name, uint32_t interval, bool include_disabled);
 bool pe_is_probe(const char *task, uint32_t interval);
 

@@ -242,7 +242,7 @@ static bool awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *failure
     enum pcmk_role role;
 
     if (interval == 0 || call < 0 || rc == pe_op_target_rc(failure) || rc == 190 || rc == 191 ||
-        pe_op_on_fail(s, r, n, task, interval, task, &role) == ONFAIL_IGNORE) {
+        pe_op_on_fail(s, r, task, interval, task, &role) == ONFAIL_IGNORE) {
         return false;
     }
     xml_foreach(op, failure->parent, "lrm_rsc_op") {

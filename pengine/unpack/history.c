@@ -160,7 +160,7 @@ static enum pe_on_fail configured_on_fail(struct evaluation *e, const xmlNode *o
 {
     const char *task = xml_get(op, "operation");
 
-    return pe_op_on_fail(e->s, e->r, e->node, task, pe_op_interval(op), task, fail_role);
+    return pe_op_on_fail(e->s, e->r, task, pe_op_interval(op), task, fail_role);
 }
 
 static void report_failure(struct evaluation *e, const xmlNode *op, int rc)

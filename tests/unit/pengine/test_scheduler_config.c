@@ -357,14 +357,15 @@ static void blocks_of_an_operation_rank_like_others(void **state)
                         "20000");
 }
 
-static void a_rule_of_an_operation_sees_the_node(void **state)
+static void a_rule_of_an_operation_sees_no_node(void **state)
 {
     const char *resource = DUMMY(OP("name='start' interval='0' timeout='30'",
                                     META("<rule id='r'>" IS("c") "</rule>" PAIR("timeout", "300"))));
+    const char *alone = START(META("<rule id='r'>" IS("c") "</rule>" PAIR("timeout", "300")));
 
     (void)state;
-    assert_string_equal(start_timeout(resource, RULE("score='100'", IS("c"))), "300000");
-    assert_string_equal(start_timeout(resource, RULE("score='100'", IS("a"))), "30000");
+    assert_string_equal(start_timeout(resource, RULE("score='100'", IS("c"))), "30000");
+    assert_string_equal(start_timeout(alone, RULE("score='100'", IS("c"))), "20000");
 }
 
 static void a_monitor_for_no_role_is_ignored(void **state)
@@ -404,7 +405,7 @@ int main(void)
         cmocka_unit_test(a_faulty_condition_bans_nothing_and_is_reported_once),
         cmocka_unit_test(a_timeout_of_zero_is_the_default),
         cmocka_unit_test(blocks_of_an_operation_rank_like_others),
-        cmocka_unit_test(a_rule_of_an_operation_sees_the_node),
+        cmocka_unit_test(a_rule_of_an_operation_sees_no_node),
         cmocka_unit_test(a_monitor_for_no_role_is_ignored),
         cmocka_unit_test(transient_attributes_rank_like_others),
     };
