@@ -163,10 +163,24 @@ class Packages:
         """On a running host that has no corosync.conf yet there is nothing to start."""
         host.run("dpkg", "--remove", "--force-depends", "quorate")
         said = host.out("dpkg", "--force-unsafe-io", "-i", "/packages/quorate.deb", timeout=600)
-        host.run("systemctl", "start", "corosync", "pacemaker")         # as a boot does
+        expect("failed" not in said, said)
+        wanted = host.out("systemctl", "show", "--value", "-p", "Wants", "multi-user.target").split()
+        at_boot = [unit for unit in wanted if re.match(r"corosync\.|pacemaker|quorate", unit)]
+        expect({"corosync.service", "pacemaker.service"} <= set(at_boot), "a boot starts %s" % at_boot)
+        host.run("systemctl", "start", *at_boot, check=False)
         failed = host.out("systemctl", "list-units", "--failed", "--plain", "--no-legend", "corosync*",
-                          "pacemaker*")
-        expect(not failed and "failed" not in said, failed + said)
+                          "pacemaker*", "quorate*")
+        expect(not failed, failed)
+        expect(host.run("systemctl", "start", "pacemaker", check=False).returncode != 0,
+               "a start succeeds although nothing runs")
+        drop_in = "/run/systemd/system/corosync.service.d/site.conf"
+        host.write("/root/site.conf", L.corosync_conf([host]))
+        host.write("/root/drop-in", "[Service]\nExecStartPre=cp /root/site.conf /etc/corosync/corosync.conf\n")
+        host.sh("install -D /root/drop-in %s; systemctl daemon-reload; corosync-keygen" % drop_in)
+        host.run("systemctl", "start", "corosync")
+        host.run("systemctl", "is-active", "corosync")
+        host.sh("systemctl stop corosync; rm %s /etc/corosync/corosync.conf /etc/corosync/authkey; "
+                "systemctl daemon-reload" % drop_in)
 
     def service_with_crmsh(self):
         self.c.load_example_with_crmsh(self.c.hosts[0])
