@@ -116,6 +116,12 @@ tests_unit_pacemaker_test_crmd_claims_SOURCES = tests/unit/pacemaker/test_crmd_c
 	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
 tests_unit_pacemaker_test_crmd_claims_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
 tests_unit_pacemaker_test_crmd_claims_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+check_PROGRAMS += tests/unit/pacemaker/test_crmd_inputs
+TESTS += tests/unit/pacemaker/test_crmd_inputs
+tests_unit_pacemaker_test_crmd_inputs_SOURCES = tests/unit/pacemaker/test_crmd_inputs.c \
+	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
+tests_unit_pacemaker_test_crmd_inputs_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+tests_unit_pacemaker_test_crmd_inputs_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
 tests_unit_pacemaker_test_crmd_leaving_SOURCES = tests/unit/pacemaker/test_crmd_leaving.c \
 	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
 tests_unit_pacemaker_test_crmd_leaving_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)

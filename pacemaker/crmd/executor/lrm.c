@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #define MAX_START_DELAY_MS (5u * 60 * 1000)
+#define NO_CONNECTION "Local node has no connection to remote"
 
 static struct exec_node *exec_node_new(const char *name)
 {
@@ -270,6 +271,19 @@ static void event_of_request(struct crmd *c, struct exec_node *node, const xmlNo
 
 /* ---- results that were not produced by the executor ---- */
 
+/* A failure that is only acknowledged leaves the scheduler's input as it was, so the DC would ask for the
+ * same action again at once. To be recorded it needs the resource's agent, which an executor that is not
+ * connected cannot name. The request does. */
+static void learn_resource(struct exec_node *node, const xmlNode *data)
+{
+    struct lrmd_rsc_info info = {0};
+
+    if (op_recordable(xml_get(data, "operation")) && info_of_request(data, &info)) {
+        history_get(node, info.id, &info);
+    }
+    lrmd_rsc_info_clear(&info);
+}
+
 void lrm_fake_result(struct crmd *c, struct exec_node *node, const xmlNode *msg, int rc, int status,
                      const char *reason)
 {
@@ -294,6 +308,7 @@ void lrm_fake_result(struct crmd *c, struct exec_node *node, const xmlNode *msg,
     if (node == NULL) {
         lrm_direct_ack(c, NULL, NULL, NULL, &event);
     } else {
+        learn_resource(node, data);
         lrm_handle_result(c, node, &event, NULL);
     }
     g_hash_table_unref(event.params);
@@ -888,6 +903,22 @@ void lrm_record_slow(struct crmd *c)
 
 /* ---- dispatch ---- */
 
+/* Nothing recurs without a connection, so a cancellation is done. Its failure could not be recorded. */
+static void not_connected(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *op)
+{
+    struct lrmd_rsc_info info = {0};
+    bool is_unknown = lrm_node_find(c, node->name) == NULL;
+
+    if (same_text(op, "cancel") && info_of_request(message_data(msg), &info)) {
+        do_cancel(c, node, msg, &info);
+    } else {
+        lrm_fake_result(c, node, msg, OCF_UNKNOWN_ERROR, EXEC_NOT_CONNECTED,
+                        is_unknown ? NO_CONNECTION : "Not connected to remote executor");
+    }
+    lrmd_rsc_info_clear(&info);
+    remote_still_lost(c, node->name);
+}
+
 static void operation_request(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *op)
 {
     const xmlNode *data = message_data(msg);
@@ -903,9 +934,7 @@ static void operation_request(struct crmd *c, struct exec_node *node, const xmlN
             }
             break;
         case -ENOTCONN:
-            lrm_fake_result(c, node, msg, OCF_UNKNOWN_ERROR, EXEC_NOT_CONNECTED,
-                            "Not connected to remote executor");
-            remote_still_lost(c, node->name);
+            not_connected(c, node, msg, op);
             break;
         case -ECANCELED:
             break;
@@ -925,11 +954,18 @@ static void operation_request(struct crmd *c, struct exec_node *node, const xmlN
     lrmd_rsc_info_clear(&info);
 }
 
+/* The DC's request is handled as for a node that is not connected, so that its outcome reaches the CIB. */
 static void no_such_node(struct crmd *c, const xmlNode *msg, const char *target)
 {
     log_err("Failing action because local node has no connection to remote node %s", target);
-    lrm_fake_result(c, NULL, msg, OCF_UNKNOWN_ERROR, EXEC_NOT_CONNECTED,
-                    "Local node has no connection to remote");
+    if (!same_text(xml_get(msg, "crm_sys_from"), SYS_TENGINE)) {
+        lrm_fake_result(c, NULL, msg, OCF_UNKNOWN_ERROR, EXEC_NOT_CONNECTED, NO_CONNECTION);
+        return;
+    }
+    struct exec_node *unconnected = exec_node_new(target);
+
+    lrm_dispatch(c, unconnected, msg);
+    lrm_node_free(unconnected);
 }
 
 void lrm_invoke(struct crmd *c, const xmlNode *msg)

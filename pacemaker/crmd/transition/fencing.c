@@ -397,6 +397,17 @@ void crmd_fence_result(crmd_t *c, int call_id, int exit_status, int status, cons
     g_free(key);
 }
 
+static bool is_pending_fencing(struct te_action *action, const void *arg)
+{
+    (void)arg;
+    return action->executed && !action->confirmed && same_text(te_task(action), "stonith");
+}
+
+bool fence_is_awaited(struct crmd *c)
+{
+    return c->te->graph && !c->te->graph->complete && graph_find(c->te->graph, is_pending_fencing, NULL);
+}
+
 struct pending_fencing {
     struct crmd *c;
     bool any;
@@ -406,7 +417,7 @@ static void fail_fencing(struct te_action *action, void *arg)
 {
     struct pending_fencing *pending = arg;
 
-    if (action->executed && !action->confirmed && same_text(te_task(action), "stonith")) {
+    if (is_pending_fencing(action, NULL)) {
         log_notice("Fencing action %d (%s) of %s failed: the fencer is gone", action->id,
                    text_or(te_key(action), "?"), text_or(te_node(action), "?"));
         action->failed = true;

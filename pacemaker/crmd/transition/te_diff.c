@@ -174,6 +174,28 @@ static void process_element(struct crmd *c, const xmlNode *element, const char *
 
 /* ---- deletions ---- */
 
+/* The action of the transition that takes the node down, if that explains deletions in the node's state. It
+ * does not while the scheduler works on an input from before the deletion: that plan replaces this one. */
+static const struct te_action *expected_down(struct crmd *c, const char *node)
+{
+    bool is_scheduling = fsa_timer_running(c, CRMD_TIMER_SCHEDULER) || c->te->sched_reply != NULL;
+
+    return is_scheduling ? NULL : te_find_downed(c, node);
+}
+
+/* A node that shuts down keeps its history. Fencing erases it, and so does a new remote connection. */
+static bool expects_erased_history(struct crmd *c, const char *node)
+{
+    const struct te_action *down = expected_down(c, node);
+
+    if (down == NULL) {
+        return false;
+    }
+    bool reconnects = te_is_remote_connection(down) && !c->te->graph->complete;
+
+    return same_text(te_task(down), "stonith") || reconnects;
+}
+
 static void process_deletion(struct crmd *c, const char *path)
 {
     char *node = node_of_path(path);
@@ -186,27 +208,32 @@ static void process_deletion(struct crmd *c, const char *path)
         }
         g_free(key);
     } else if (strstr(path, "/lrm[")) {
-        if (te_find_downed(c, node) == NULL) {
+        if (!expects_erased_history(c, node)) {
             abort_by_deletion(c, path, "Resource state removal");
         }
     } else if (strstr(path, "/node_state[")) {
-        if (te_find_downed(c, node) == NULL) {
+        if (!expects_erased_history(c, node)) {
             abort_by_deletion(c, path, "Node state removal");
         }
     }
     g_free(node);
 }
 
-static void process_transient(struct crmd *c, const char *op, const xmlNode *element, const char *path)
+/* A cluster node that is down returns by a join, which has its own decision. A remote or guest node returns
+ * only if the scheduler starts its connection, and the attribute "shutdown" may have kept it from that. */
+static enum scan process_transient(struct crmd *c, const char *op, const xmlNode *element, const char *path)
 {
-    char *node = node_of_path(path);
+    g_autofree char *node = node_of_path(path);
 
-    if (same_text(op, "delete") && te_find_downed(c, node)) {
-        log_debug("Attributes of %s are deleted because it is going down", node);
-    } else {
+    if (!same_text(op, "delete") || expected_down(c, node) == NULL) {
         abort_by_change(c, op, element, path, "Transient attribute change");
+        return SCAN_STOP;
     }
-    g_free(node);
+    log_debug("Attributes of %s are deleted because it is going down", node);
+    if (peers_find_remote(c->peers, node)) {
+        te_schedule_again(c, "Attributes of a remote node deleted");
+    }
+    return SCAN_ON;
 }
 
 /* ---- a patch ---- */
@@ -250,8 +277,7 @@ static enum scan process_change(struct crmd *c, const xmlNode *change)
         return SCAN_STOP;
     }
     if (strstr(path, "/transient_attributes[") || xml_is(element, "transient_attributes")) {
-        process_transient(c, op, element, path);
-        return SCAN_STOP;
+        return process_transient(c, op, element, path);
     }
     if (same_text(op, "delete")) {
         process_deletion(c, path);

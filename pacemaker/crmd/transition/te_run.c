@@ -101,6 +101,8 @@ void te_drop_graph(struct crmd *c)
     graph_replace(c, NULL);
 }
 
+/* A DC that wins another election begins without a transition, and learns from the histories what is in
+ * flight. A fencing is in no history: without its transition it would be requested a second time. */
 void act_te_start(struct crmd *c, const struct fsa_entry *entry)
 {
     (void)entry;
@@ -109,7 +111,13 @@ void act_te_start(struct crmd *c, const struct fsa_entry *entry)
         transition_uuid_mark(c->te->uuid);
         log_info("Registering transition engine UUID: %s", c->te->uuid);
     }
-    graph_replace(c, graph_blank());
+    if (fence_is_awaited(c)) {
+        log_notice("Keeping transition %d after the election: it awaits the result of a fencing",
+                   c->te->graph->id);
+        te_abort(c, SCORE_INF, DONE_WAIT, "DC Takeover", NULL);
+    } else {
+        graph_replace(c, graph_blank());
+    }
     crmd_set_flag(c, F_TE_CONNECTED);
 }
 
@@ -289,6 +297,18 @@ void te_abort(struct crmd *c, int priority, enum completion completion, const ch
     carry_forget(c);
     c->te->graph->undecided = true;
     te_trigger(c);
+}
+
+void te_schedule_again(struct crmd *c, const char *text)
+{
+    struct te_graph *graph = c->te->graph;
+
+    log_info("Scheduling again after transition %d: %s", graph->id, text);
+    if (graph->complete || graph->deciding) {
+        te_abort(c, SCORE_INF, DONE_RESTART, text, NULL);
+    } else {
+        raise_abort(graph, 0, DONE_RESTART, text);
+    }
 }
 
 /* The new node has to be probed before anything goes on, but other connections need not wait for that. With a

@@ -93,8 +93,8 @@ struct transition {
     xmlNode *sched_reply;          /* reply waiting for TE_INVOKE */
     long long sched_missing_since; /* monotonic ms of the first attempt to connect that failed, 0 = none */
     long long recheck_by;
-    bool moves_known;              /* the last decision was based on live migrations, too */
-    bool looked_again;             /* it was made because probes may have changed what they mean */
+    bool moves_known;  /* the last decision was based on live migrations, too */
+    bool looked_again; /* it was made because probes may have changed what they mean */
 
     /* job limits */
     GHashTable *jobs;     /* node -> struct node_jobs */
@@ -154,6 +154,8 @@ bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action
 void te_process_result(struct crmd *c, const xmlNode *op, const char *node);
 bool te_confirm_cancel(struct crmd *c, const char *key, const char *uuid);
 const char *name_of_uuid(struct crmd *c, const char *uuid);
+/* Asks for another decision when the transition has ended, without skipping any of its actions. */
+void te_schedule_again(struct crmd *c, const char *text);
 void te_graph_complete(struct crmd *c);
 void te_drop_graph(struct crmd *c);
 bool te_state_idle(const struct crmd *c); /* states in which nothing is executed */
@@ -192,6 +194,7 @@ char *jobs_lane(const struct te_action *action);
 bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *action);
 void fence_update_node(struct crmd *c, const char *target, const char *uuid);
 void fence_fail_pending(struct crmd *c);
+bool fence_is_awaited(struct crmd *c); /* the running transition has requested one that has no result yet */
 
 /* ---- under_way.c ---- */
 void under_way_read(struct crmd *c, xmlNode *cib); /* what the scheduler is given */

@@ -81,6 +81,7 @@ struct vcluster {
     char *next_graph;
     bool watchdog;
     unsigned scheduler_calls, refreshes, votes, transition;
+    unsigned scheduler_ms;
     xmlNode *scheduler_input;
     GHashTable *outcomes;       /* "rsc op" -> struct outcome */
     GHashTable *attributes;     /* "node name" -> value */
@@ -544,6 +545,7 @@ static int op_sched_send(void *arg, const xmlNode *msg)
 
     event->xml = message_reply(msg, graph);
     xml_set(event->xml, "crm-tgraph-in", "input");
+    event->at += vc->scheduler_ms;
     post(vc, event);
     vc->scheduler_calls++;
     xml_free(vc->scheduler_input);
@@ -1451,6 +1453,11 @@ void vc_start_corosync(vcluster_t *vc, unsigned node)
 void vc_upstream(vcluster_t *vc, unsigned node, bool upstream)
 {
     vc->nodes[node - 1].upstream = upstream;
+}
+
+void vc_slow_scheduler(vcluster_t *vc, unsigned ms)
+{
+    vc->scheduler_ms = ms;
 }
 
 void vc_slow_cib(vcluster_t *vc, unsigned node, unsigned ms)

@@ -40,6 +40,7 @@ void vc_cib_modify(vcluster_t *vc, unsigned node, const char *section, const cha
 
 /* The graph for the next scheduler call (then empty graphs again). Text of <transition_graph>'s children. */
 void vc_next_graph(vcluster_t *vc, const char *synapses);
+void vc_slow_scheduler(vcluster_t *vc, unsigned ms);   /* it answers after that long */
 /* How operations of a resource end from now on: rc 0.. after delay ms; rc -1 never. */
 void vc_operation(vcluster_t *vc, const char *rsc, const char *op, int rc, unsigned delay_ms);
 /* A recurring operation's later result. */

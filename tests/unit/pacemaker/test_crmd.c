@@ -1347,14 +1347,21 @@ static void no_device_can_fence(void **state)
     vc_free(vc);
 }
 
+/* The transition that asked for the fencing ends without its result, so the node can be put to work again. */
+static void returns_before_the_answer(vcluster_t *vc)
+{
+    crmd_fencer_lost(vc_core(vc, 1));
+    vc_start(vc, 3);
+    vc_run(vc, 20000);
+}
+
 static void fence_slowly(vcluster_t *vc, bool returns)
 {
     graph_fence(vc, "3");
     poke(vc, 1);
     vc_run(vc, 10000);
     if (returns) {
-        vc_start(vc, 3);
-        vc_run(vc, 20000);
+        returns_before_the_answer(vc);
         value_is(vc, 1, "//node_state[@id='3']", "expected", "member");
         vc_crash(vc, 3);
     }
@@ -1391,13 +1398,39 @@ static void a_node_outlives_its_second_fencing(void **state)
     graph_fence(vc, "3");
     poke(vc, 1);
     vc_run(vc, 10000);
-    vc_start(vc, 3);
-    vc_run(vc, 20000);
+    returns_before_the_answer(vc);
     graph_start_and_monitor(vc, "r", "3");
     poke(vc, 1);
     vc_run(vc, 2 * MINUTE);
     value_is(vc, 1, "//node_state[@id='3']", "expected", "member");
     value_is(vc, 1, "//node_state[@id='3']//lrm_rsc_op[@id='r_last_0']", "operation", "start");
+    vc_free(vc);
+}
+
+/* A node that returns and gets no offer calls an election. The DC wins it, and gives the node nothing to run
+ * before the answer, which therefore counts. */
+static void an_election_does_not_end_the_wait_for_a_fencing(void **state)
+{
+    vcluster_t *vc = cluster_of(3);
+
+    (void)state;
+    vc_slow_fencing(vc, MINUTE);
+    graph_fence(vc, "3");
+    poke(vc, 1);
+    vc_run(vc, 10000);
+
+    unsigned votes = vc_votes(vc);
+
+    graph_start_and_monitor(vc, "r", "3");
+    vc_start(vc, 3);
+    vc_run(vc, 30000);
+    assert_true(vc_votes(vc) > votes);
+    value_is(vc, 1, "//node_state[@id='3']//lrm_resource", "id", NULL);
+    vc_next_graph(vc, "");
+    vc_crash(vc, 3);
+    vc_run(vc, MINUTE);
+    value_is(vc, 1, "//node_state[@id='3']", "expected", "down");
+    state_is(vc, 1, "S_IDLE");
     vc_free(vc);
 }
 
@@ -1550,6 +1583,7 @@ int main(void)
         cmocka_unit_test(no_device_can_fence),
         cmocka_unit_test(a_fence_agent_answers_late),
         cmocka_unit_test(a_node_outlives_its_second_fencing),
+        cmocka_unit_test(an_election_does_not_end_the_wait_for_a_fencing),
         cmocka_unit_test(fencing_for_another_client_ends_late),
         cmocka_unit_test(a_node_is_lost_twice),
         cmocka_unit_test(attributes_of_a_running_node_are_written_again),

@@ -18,6 +18,12 @@ const struct plan quick = {.fencing = true, .singles = 2, .no_quorum_policy = "s
 
 const struct plan judged_unfenced = {.singles = 1, .no_quorum_policy = "stop", .device = true};
 
+const struct plan sluggish = {.fencing = true,
+                              .singles = 2,
+                              .no_quorum_policy = "stop",
+                              .switch_late_ms = 3000,
+                              .switch_waits_ms = 15000};
+
 void seconds(struct world *c, unsigned s)
 {
     cluster_advance(c, s * SIM_SECOND);
@@ -93,6 +99,25 @@ bool fetch(struct world *c, struct host *to)
     admin_move(to, "single1", to->name);
     seconds(c, 200);
     return expect(c, host_of(c, "single1") == to, "the service did not arrive where it is wanted");
+}
+
+static bool runs_a_transition(struct host *h)
+{
+    return strcmp(crmd_state_name(controld_core(h)), "S_TRANSITION_ENGINE") == 0;
+}
+
+void return_before_the_cut(struct world *c, struct host *h, struct host *winner)
+{
+    struct host *dc = dc_of(c);
+
+    winner->cpu_us += 100 * SIM_SECOND;
+    isolate(h);
+    for (unsigned i = 0; i < 60000 && !runs_a_transition(dc); i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    seconds(c, 1);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    seconds(c, 120);
 }
 
 bool has_joined(struct world *c, struct host *h)

@@ -8,7 +8,7 @@
 
 extern const struct scenario cib_scenarios[], daemons_scenarios[], disks_scenarios[], fencing_scenarios[],
     known_scenarios[], migration_scenarios[], orders_scenarios[], remote_scenarios[], resources_scenarios[],
-    restarts_scenarios[], shutdown_scenarios[], watchdog_scenarios[];
+    restarts_scenarios[], shutdown_scenarios[], transitions_scenarios[], watchdog_scenarios[];
 
 /* ---- plans ---- */
 
@@ -17,6 +17,7 @@ extern const struct plan unfenced;        /* no fencing, so a failed stop is lef
 extern const struct plan moving;          /* single1 can be migrated live, and takes 15 s to start */
 extern const struct plan quick;           /* a fenced host is up again before the others miss it */
 extern const struct plan judged_unfenced; /* a quorum device, and no fencing */
+extern const struct plan sluggish;        /* the power is cut 3 s late, and the answer takes 15 s more */
 
 /* ---- steps ---- */
 
@@ -26,6 +27,8 @@ void isolate(const struct host *h);        /* cuts its links to the other cluste
 bool move(struct world *c, struct host *to);
 /* Asks for single1 on that host, and expects it there 200 s later. */
 bool fetch(struct world *c, struct host *to);
+/* Cuts h off until the DC has requested its fencing. The winner of the election that follows is given. */
+void return_before_the_cut(struct world *c, struct host *h, struct host *winner);
 
 /* Fails the run unless ok. It is inline so that the static analyzer sees that it returns ok. */
 static inline bool expect(struct world *c, bool ok, const char *what)

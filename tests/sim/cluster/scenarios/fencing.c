@@ -175,6 +175,18 @@ static bool halves_with_a_device(struct world *c)
            expect(c, host_of(c, "single1") && host_of(c, "single2"), "a service does not run");
 }
 
+/* A node is cut off and elects itself. It is back before its power is cut, so the DC that has asked for its
+ * fencing has to win an election. It once dropped its transition then, and asked a second time. */
+static bool dc_is_elected_again(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = not_dc(c);
+
+    return_before_the_cut(c, h, dc);
+    return reached(c, "Another DC detected") && expect(c, dc_of(c) == dc, "the DC has changed") &&
+           expect(c, h->fencings == 1, "the node was not fenced once") &&
+           reached(c, "it awaits the result of a fencing");
+}
+
 const struct scenario fencing_scenarios[] = {
     {"fencing/dc-power-fails", 2, 3, &plain, dc_dies, "the DC's power fails"},
     {"fencing/back-at-once", 19, 3, &quick, returns_at_once,
@@ -193,5 +205,7 @@ const struct scenario fencing_scenarios[] = {
      "two nodes with a quorum device are split"},
     {"fencing/lost-again-early", 51, 3, &very_hasty, lost_again_before_the_answer,
      "a rebooted node is lost again before its fence agent answers"},
+    {"fencing/dc-elected-again", 52, 3, &sluggish, dc_is_elected_again,
+     "the DC wins an election while it waits for a fence agent"},
     {NULL},
 };

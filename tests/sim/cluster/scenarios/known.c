@@ -61,6 +61,14 @@ static bool starts_before_the_cut(struct world *c)
     return reached(c, "came back while it was being fenced") && still_happens(c, h->fencings > 1);
 }
 
+static bool is_elected_before_the_cut(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    return_before_the_cut(c, h, h);
+    return reached(c, "it does not count as down") && still_happens(c, h->fencings > 1);
+}
+
 static bool cannot_be_fenced(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME);
@@ -79,6 +87,8 @@ const struct scenario known_scenarios[] = {
      "a node that returns to a partition without quorum is fenced again"},
     {"known/starts-before-the-cut", 4, 3, &late_switch, starts_before_the_cut,
      "a node that starts between the request and the power cut is fenced again"},
+    {"known/elected-before-the-cut", 52, 3, &sluggish, is_elected_before_the_cut,
+     "a node that returns and becomes the DC between the request and the power cut is fenced again"},
     {"known/remote-without-device", 3, 3, &without_a_device, cannot_be_fenced,
      "the service of a lost remote node that nothing can fence stays down"},
     {NULL},

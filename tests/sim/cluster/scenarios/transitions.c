@@ -1,0 +1,91 @@
+/* Scenarios of a DC that schedules without end, or not at all. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+/* Some dozens of scheduler runs are usual after a fault; a DC that spins makes as many in a second. */
+#define FEW_RUNS 100u
+
+static const struct plan remote_unfenced = {.singles = 1, .no_quorum_policy = "stop", .remote = true};
+
+static const struct plan with_bundle = {.fencing = true, .no_quorum_policy = "stop", .bundle = true};
+
+/* The connection migrates from a node whose clock is ahead, and its new host restarts. By the clocks, that
+ * host's probe is older than the migration, so the scheduler assumes the connection there. No node may run it
+ * any more, and the stop of the service goes to a controller that has never heard of the service. */
+static bool stop_without_a_connection(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *source = remote_router(remote);
+    struct host *target = third(c, source, dc_of(c));
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    source->wall_offset += 3600;
+    seconds(c, 60);
+    admin_move(dc_of(c), REMOTE_NAME, target->name);
+    seconds(c, 60);
+    admin_standby(dc_of(c), source->name, true);
+    admin_standby(dc_of(c), third(c, source, target)->name, true);
+    seconds(c, 10);
+    uint64_t before = c->scheduler_runs;
+
+    host_kill_corosync(target);
+    admin_standby(dc_of(c), target->name, true);
+    seconds(c, 30);
+    return reached(c, "by operation single1_stop_0 'stop' on far: Event failed") &&
+           expect(c, c->scheduler_runs - before < FEW_RUNS, "the DC schedules without end");
+}
+
+static bool is_migration_recorded(struct host *dc, const struct host *source)
+{
+    const xmlNode *state = xml_find(xml_first(based_cib(dc), "status"), "node_state", "uname", source->name);
+    const xmlNode *resources = xml_first(xml_first(state, "lrm"), "lrm_resources");
+    const xmlNode *history = xml_find(resources, "lrm_resource", "id", REMOTE_NAME);
+
+    return xml_find(history, "lrm_rsc_op", "operation", "migrate_to") != NULL;
+}
+
+/* The connection is disabled halfway through its migration. The stop of the service goes to the target, which
+ * has not connected. */
+static bool stop_after_half_a_migration(struct world *c)
+{
+    struct host *dc = dc_of(c), *remote = host_find(c, REMOTE_NAME), *source = remote_router(remote);
+
+    admin_move(dc, "single1", REMOTE_NAME);
+    seconds(c, 60);
+    uint64_t before = c->scheduler_runs;
+
+    admin_move(dc, REMOTE_NAME, third(c, source, NULL)->name);
+    for (unsigned i = 0; i < 100000 && !is_migration_recorded(dc, source); i++) {
+        cluster_advance(c, 100);
+    }
+    admin_role(dc, REMOTE_NAME, "Stopped");
+    seconds(c, 30);
+    return reached(c, "by operation single1_stop_0 'stop' on far: Event failed") &&
+           expect(c, c->scheduler_runs - before < FEW_RUNS, "the DC schedules without end");
+}
+
+/* The executor in a container announces its end, and the DC plans with the attribute "shutdown". The stop of
+ * the connection deletes that attribute, and only a decision without it brings the replica back. */
+static bool replica_announces_its_end(struct world *c)
+{
+    struct host *replica = host_find(c, "box-0");
+
+    remote_ask_to_leave(replica);
+    for (unsigned i = 0; i < 60000 && remote_router(replica) != NULL; i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    if (!expect(c, remote_router(replica) == NULL, "the connection was not stopped")) {
+        return false;
+    }
+    seconds(c, 60);
+    return expect(c, service_active(service_find(replica, "worker")), "the replica's service stays down") &&
+           reached(c, "Scheduling again after transition");
+}
+
+const struct scenario transitions_scenarios[] = {
+    {"transitions/stop-without-connection", 1, 3, &remote_unfenced, stop_without_a_connection,
+     "a stop that fails for lack of a remote connection is not planned again and again"},
+    {"transitions/stop-after-half-migration", 3, 3, &remote_unfenced, stop_after_half_a_migration,
+     "a stop through the target of an aborted migration of the connection is not repeated"},
+    {"transitions/replica-announces-end", 2, 3, &with_bundle, replica_announces_its_end,
+     "a bundle's service returns when the shutdown request of its node is deleted"},
+    {NULL},
+};
