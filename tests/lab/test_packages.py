@@ -175,7 +175,8 @@ class Packages:
                "a start succeeds although nothing runs")
         drop_in = "/run/systemd/system/corosync.service.d/site.conf"
         host.write("/root/site.conf", L.corosync_conf([host]))
-        host.write("/root/drop-in", "[Service]\nExecStartPre=cp /root/site.conf /etc/corosync/corosync.conf\n")
+        host.write("/root/drop-in",
+                   "[Service]\nExecStartPre=cp /root/site.conf /etc/corosync/corosync.conf\n")
         host.sh("install -D /root/drop-in %s; systemctl daemon-reload; corosync-keygen" % drop_in)
         host.run("systemctl", "start", "corosync")
         host.run("systemctl", "is-active", "corosync")
