@@ -18,8 +18,33 @@ static struct {
     gint64 read_at;    /* monotonic microseconds */
     unsigned expected; /* votes at that time */
     unsigned votes;
-    uint32_t hash; /* of the cluster's name and its nodes, in any order */
+    uint32_t hash;  /* of the cluster's name and its nodes' ids and votes, in any order */
+    uint32_t hosts; /* of their names and addresses, likewise */
 } nodelist;
+
+/* Adds a string of the entry to *hash. */
+static cs_error_t hash_string(cmap_handle_t map, unsigned entry, const char *name, uint64_t *hash)
+{
+    char key[CMAP_KEYNAME_MAXLEN + 1], *value = NULL;
+    cs_error_t rc;
+
+    g_snprintf(key, sizeof(key), "nodelist.node.%u.%s", entry, name);
+    rc = cmap_get_string(map, key, &value);
+    *hash = stamp_hash(*hash, value);
+    free(value);
+    return rc == CS_ERR_NOT_EXIST ? CS_OK : rc;
+}
+
+/* Two clusters that were set up from one template differ only in this. */
+static cs_error_t add_host(cmap_handle_t map, unsigned entry, uint32_t *hosts)
+{
+    uint64_t hash = 0;
+    cs_error_t rc = hash_string(map, entry, "name", &hash);
+
+    rc = rc == CS_OK ? hash_string(map, entry, "ring0_addr", &hash) : rc;
+    *hosts += (uint32_t)hash;
+    return rc;
+}
 
 /* What was read before stays unless all can be read now. */
 static void read_nodelist(unsigned expected)
@@ -27,7 +52,7 @@ static void read_nodelist(unsigned expected)
     cmap_handle_t map = 0;
     char *name = NULL;
     unsigned sum = 0;
-    uint32_t hash;
+    uint32_t hash, hosts = 0;
     cs_error_t rc;
 
     if (cmap_initialize(&map) != CS_OK) {
@@ -48,6 +73,7 @@ static void read_nodelist(unsigned expected)
             g_snprintf(key, sizeof(key), "%u %u", id, votes);
             sum += votes;
             hash += (uint32_t)stamp_hash(0, key);
+            rc = rc == CS_OK ? add_host(map, i, &hosts) : rc;
         }
     }
     if (rc == CS_ERR_NOT_EXIST) {
@@ -55,6 +81,7 @@ static void read_nodelist(unsigned expected)
         nodelist.expected = expected;
         nodelist.votes = sum;
         nodelist.hash = hash;
+        nodelist.hosts = hosts;
     }
     free(name);
     cmap_finalize(map);
@@ -83,6 +110,7 @@ void based_votes(void *arg, struct cib_votes *votes)
         .in_ring = info.total_votes - (device_votes ? MIN(info.qdevice_votes, info.total_votes) : 0),
         .spare = info.total_votes - MIN(info.quorum, info.total_votes),
         .nodelist = nodelist.hash,
+        .hosts = nodelist.hosts,
         .quorate = (info.flags & VOTEQUORUM_INFO_QUORATE) != 0,
         .device = info.qdevice_votes > 0,
     };

@@ -55,6 +55,12 @@ static long long monotonic_seconds(void *arg)
     return g_get_monotonic_time() / G_USEC_PER_SEC;
 }
 
+static long long wall_seconds(void *arg)
+{
+    (void)arg;
+    return time(NULL);
+}
+
 static bool user_in_group(void *arg, const char *user, const char *group)
 {
     const struct group *entry = getgrnam(group);
@@ -81,5 +87,6 @@ void cib_env_init(struct cib_env *env, bool verbose)
     env->schemas_after = schema_files_after;
     env->time_text = time_text;
     env->monotonic_seconds = monotonic_seconds;
+    env->wall_seconds = wall_seconds;
     env->user_in_group = user_in_group;
 }

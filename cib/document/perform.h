@@ -20,6 +20,8 @@ struct cib_env {
     /* ctime() text of now without newline. */
     void (*time_text)(void *arg, char *out, size_t size);
     long long (*monotonic_seconds)(void *arg);
+    /* Since 1970, for rules with dates. NULL: it is always 0. */
+    long long (*wall_seconds)(void *arg);
     /* Is user a supplementary member of group? */
     bool (*user_in_group)(void *arg, const char *user, const char *group);
     bool only_sends_output;     /* nobody looks into what a query gives: see xml_copy_written() */

@@ -675,7 +675,7 @@ static bool is_local(const cib_core_t *core, const struct cib_op *op, const char
 void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
 {
     static const char *const managers_only[] = {
-        "cib_term_exchange", "cib_step", "cib_copy_stamp", "cib_term_id",
+        "cib_term_exchange", "cib_step", "cib_copy_stamp", "cib_copy_stamp_7", "cib_term_id",
         /* of earlier releases */
         "cib_stamps", "cib_exchange", "cib_confirm", "cib_confirmation", "cib_stamp", "cib_term",
     };

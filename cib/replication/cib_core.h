@@ -30,7 +30,8 @@ struct cib_votes {
     unsigned own, total;            /* of this node, and of all configured nodes */
     unsigned in_ring;               /* of the nodes in corosync's membership */
     unsigned spare;                 /* how many the partition could lose and keep quorum */
-    uint32_t nodelist;              /* hash of the configured nodes */
+    uint32_t nodelist;              /* hash of the cluster's name, and of the ids and votes of its nodes */
+    uint32_t hosts;                 /* hash of their names and addresses */
     bool quorate;
     bool device;                    /* a quorum device has votes, cast or not */
 };

@@ -101,7 +101,6 @@ static bool has_status(const cib_core_t *core)
 static void send_offer(cib_core_t *core)
 {
     XML_AUTO xmlNode *message = NULL;
-    g_autofree char *stamp = NULL;
     struct cib_version own = cib_version_of(core->cib, 0);
     struct cib_votes votes = {0};
 
@@ -109,10 +108,9 @@ static void send_offer(cib_core_t *core)
         return;
     }
     core->ops.votes(core->arg, &votes);
-    stamp = stamp_text(&core->stamp);
     message = core_noop_new();
     xml_set(message, "cib_term_exchange", "offer");
-    xml_set(message, "cib_copy_stamp", stamp);
+    core_stamp_attach(core, message);
     xml_setf(message, "cib_nonce", "%" PRIx64, core->ops.random(core->arg));
     xml_set_int(message, "admin_epoch", own.admin_epoch);
     xml_set_int(message, "epoch", own.epoch);
@@ -122,6 +120,7 @@ static void send_offer(cib_core_t *core)
     xml_set_int(message, "cib_votes", votes.own);
     xml_set_int(message, "cib_total_votes", votes.total);
     xml_set_int(message, "cib_nodelist", votes.nodelist);
+    xml_set_int(message, "cib_hosts", votes.hosts);
     core->exchange.offer_under_way = core_send(core, NULL, message) == 0;
 }
 
@@ -421,12 +420,12 @@ static void take_offer(cib_core_t *core, struct member *member, const xmlNode *m
         .had_quorum = xml_get_true(message, "have-quorum"),
         .votes = number_in(message, "cib_votes"),
         .total = number_in(message, "cib_total_votes"),
-        .nodelist = number_in(message, "cib_nodelist"),
+        .nodelist = {number_in(message, "cib_nodelist"), number_in(message, "cib_hosts")},
         .nonce = nonce != NULL ? g_ascii_strtoull(nonce, NULL, 16) : 0,
     };
     bool own = core_is_me(core, member->name);
 
-    if (!stamp_parse(xml_get(message, "cib_copy_stamp"), &offer.stamp)) {
+    if (!core_stamp_read(message, &offer)) {
         log_err("Ignoring an offer with a malformed stamp from %s", member->name);
         return;
     }

@@ -136,6 +136,10 @@ bool core_same_epoch(const struct cib_version *a, const struct cib_version *b);
 /* ---- core_stamp.c ---- */
 
 void core_stamp_init(cib_core_t *core);
+/* Puts this manager's stamp into an offer or a copy. */
+void core_stamp_attach(const cib_core_t *core, xmlNode *message);
+/* Puts the message's stamp into the offer. False: it has none, or a malformed one. */
+bool core_stamp_read(const xmlNode *message, struct offer *offer);
 bool core_is_administrator(const xmlNode *request);
 /* That request of an administrator has changed the configuration. */
 void core_stamp_change(cib_core_t *core, const xmlNode *request);
@@ -164,7 +168,7 @@ void exchange_timer(cib_core_t *core);
 
 /* The term is a majority's, and this manager is in it. */
 bool commit_in_majority(const cib_core_t *core);
-/* The CIB managers of the term have quorum by themselves. */
+/* The CIB managers of the term have quorum by themselves, or run resources without it. */
 bool commit_has_quorum(const cib_core_t *core);
 /* A majority of the disks has that step. or_expected: disks that are not behind count as well. */
 bool commit_is_saved(const cib_core_t *core, long long step, bool or_expected);

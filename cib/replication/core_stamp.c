@@ -18,13 +18,14 @@ static uint64_t configuration_hash(const xmlNode *cib)
 }
 
 /* Two files count as one copy only if their versions are equal, too: an edit may restore an earlier
- * configuration. What is known of terms stays true, but the copy has none of their commits. */
+ * configuration. What is known of terms stays true, but the copy descends from none of them. */
 static void become_foreign(cib_core_t *core, const xmlNode *cib)
 {
     uint64_t hash = stamp_hash(configuration_hash(cib), xml_get(cib, "admin_epoch"));
 
     for (unsigned i = 0; i < core->stamp.terms.length; i++) {
         core->stamp.terms.term[i].committed = 0;
+        core->stamp.terms.term[i].is_ancestor = false;
     }
     memset(core->stamp.marks, 0, sizeof(core->stamp.marks));
     stamp_change(&core->stamp, stamp_hash(hash, xml_get(cib, "epoch")));
@@ -44,7 +45,7 @@ void core_stamp_init(cib_core_t *core)
 
 char *cib_core_stamp(const cib_core_t *core)
 {
-    return stamp_text(&core->stamp);
+    return stamp_text(&core->stamp, STAMP_FORMAT_7);
 }
 
 void cib_core_set_stamp(cib_core_t *core, const char *text)
@@ -53,6 +54,26 @@ void cib_core_set_stamp(cib_core_t *core, const char *text)
         log_warn("Ignoring the malformed stamp '%.80s' of the stored configuration: its version counts",
                  text);
     }
+}
+
+/* ---- messages ---- */
+
+/* Release 0.4 drops an offer whose cib_copy_stamp has a later format than its own. */
+void core_stamp_attach(const cib_core_t *core, xmlNode *message)
+{
+    g_autofree char *for_0_4 = stamp_text(&core->stamp, STAMP_FORMAT_6);
+    g_autofree char *whole = stamp_text(&core->stamp, STAMP_FORMAT_7);
+
+    xml_set(message, "cib_copy_stamp", for_0_4);
+    xml_set(message, "cib_copy_stamp_7", whole);
+}
+
+bool core_stamp_read(const xmlNode *message, struct offer *offer)
+{
+    const char *whole = xml_get(message, "cib_copy_stamp_7");
+
+    offer->knows_no_other_cluster = whole == NULL;
+    return stamp_parse(whole != NULL ? whole : xml_get(message, "cib_copy_stamp"), &offer->stamp);
 }
 
 /* ---- changes ---- */
@@ -107,9 +128,13 @@ void core_stamp_change(cib_core_t *core, const xmlNode *request)
 static bool compare(const cib_core_t *core, const xmlNode *message, struct offer offers[2],
                     struct verdict *verdict)
 {
-    offers[1] = (struct offer){.stamp = core->stamp, .version = cib_version_of(core->cib, 0)};
-    offers[0] = (struct offer){.version = cib_version_of(cib_request_input(message), 0)};
-    if (!stamp_parse(xml_get(message, "cib_copy_stamp"), &offers[0].stamp)) {
+    struct nodelist nodelist = core->exchange.verdict.term.nodelist;
+
+    offers[1] =
+        (struct offer){.stamp = core->stamp, .version = cib_version_of(core->cib, 0), .nodelist = nodelist};
+    offers[0] =
+        (struct offer){.version = cib_version_of(cib_request_input(message), 0), .nodelist = nodelist};
+    if (!core_stamp_read(message, &offers[0])) {
         return false;
     }
     stamp_decide(offers, 2, verdict);

@@ -35,7 +35,6 @@ static void copy_routing(xmlNode *to, const xmlNode *request)
 xmlNode *core_copy_new(const cib_core_t *core, const xmlNode *cib)
 {
     xmlNode *message = xml_new("copy");
-    g_autofree char *stamp = cib_core_stamp(core);
 
     xml_set(message, "t", "cib");
     xml_set(message, "cib_op", CIB_OP_REPLACE);
@@ -47,7 +46,7 @@ xmlNode *core_copy_new(const cib_core_t *core, const xmlNode *cib)
 
         xml_set(message, "digest", digest);
     }
-    xml_set(message, "cib_copy_stamp", stamp);
+    core_stamp_attach(core, message);
     xml_add_copy(xml_add(message, "cib_calldata"), cib);
     return message;
 }

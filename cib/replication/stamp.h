@@ -19,15 +19,23 @@ enum term_state {
     TERM_CLOSED,      /* a majority's, which is known to have acknowledged nothing beyond its limit */
 };
 
+/* What corosync.conf says of the cluster, as hashes; 0: not known. */
+struct nodelist {
+    uint32_t voters; /* the cluster's name, and the ids and votes of its nodes */
+    uint32_t hosts;  /* their names and addresses */
+};
+
 /* The time between two exchanges of one partition. Its changes and commits are numbered steps, from 1. */
 struct term {
     long long number; /* above those of all terms that its members knew; never used to choose a copy */
     uint64_t id;      /* random */
     enum term_state state;
-    long long spare;        /* votes of its members beyond a majority */
-    long long committed;    /* the last commit that this copy has, or 0 */
-    long long acknowledged; /* the last commit that is known to have reached a majority of the disks */
-    long long limit;        /* the last commit that any copy was seen to have, until the term was closed */
+    long long spare;          /* votes of its members beyond a majority */
+    long long committed;      /* the last commit that this copy has, or 0 */
+    long long acknowledged;   /* the last commit that is known to have reached a majority of the disks */
+    long long limit;          /* the last commit that any copy was seen to have, until the term was closed */
+    struct nodelist nodelist; /* with which it began */
+    bool is_ancestor;         /* this copy descends from the one with which it began */
 };
 
 struct terms {
@@ -39,7 +47,7 @@ struct terms {
 struct term_promise {
     long long number; /* 0: none, as on a new disk */
     uint64_t id;
-    uint32_t nodelist; /* hash of the nodes that could vote */
+    uint32_t voters; /* of its node list */
 };
 
 /* A mark is a hash of a change and of all before it; 0 stands for the empty configuration. */
@@ -58,8 +66,9 @@ struct offer {
     struct cib_version version;
     bool has_status, had_quorum;
     unsigned votes, total; /* its own, and those of all configured nodes */
-    uint32_t nodelist;
-    uint64_t nonce; /* random: its share of the next term's id */
+    struct nodelist nodelist;
+    uint64_t nonce;              /* random: its share of the next term's id */
+    bool knows_no_other_cluster; /* its manager takes every commit for this cluster's, so all must */
 };
 
 struct verdict {
@@ -92,8 +101,13 @@ uint64_t stamp_hash(uint64_t hash, const char *text);
 
 /* ---- stamp_text.c (cib.md §7.6) ---- */
 
+enum stamp_format {
+    STAMP_FORMAT_6 = 6, /* all that release 0.4 reads: terms have no node list and no ancestry */
+    STAMP_FORMAT_7 = 7,
+};
+
 /* For g_free(). */
-char *stamp_text(const struct stamp *stamp);
+char *stamp_text(const struct stamp *stamp, enum stamp_format format);
 /* Malformed text changes nothing. */
 bool stamp_parse(const char *text, struct stamp *stamp);
 

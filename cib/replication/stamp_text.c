@@ -7,7 +7,6 @@
 #include <string.h>
 #include <glib.h>
 
-#define FORMAT "v6"
 /* Of a term's number that is read: adding to it cannot overflow. */
 #define NUMBER_MAX (LLONG_MAX / 2)
 /* A stamp of format 5 has so many words before its marks. */
@@ -15,19 +14,24 @@
 
 static const char *const state_names[] = {"minority", "open", "closed"};
 
-char *stamp_text(const struct stamp *stamp)
+char *stamp_text(const struct stamp *stamp, enum stamp_format format)
 {
     GString *text = g_string_new(NULL);
 
     g_string_printf(
-        text, FORMAT " promise=%lld:%" PRIx64 ":%" PRIx32 " committed=%" PRIx64 " foreign=%" PRIx64 " terms=",
-        stamp->promise.number, stamp->promise.id, stamp->promise.nodelist, stamp->committed, stamp->foreign);
+        text, "v%d promise=%lld:%" PRIx64 ":%" PRIx32 " committed=%" PRIx64 " foreign=%" PRIx64 " terms=",
+        (int)format, stamp->promise.number, stamp->promise.id, stamp->promise.voters, stamp->committed,
+        stamp->foreign);
     for (unsigned i = 0; i < stamp->terms.length; i++) {
         const struct term *term = &stamp->terms.term[i];
 
         g_string_append_printf(text, "%s%lld:%" PRIx64 ":%s:%lld:%lld:%lld:%lld", i > 0 ? "," : "",
                                term->number, term->id, state_names[term->state], term->spare, term->committed,
                                term->acknowledged, term->limit);
+        if (format == STAMP_FORMAT_7) {
+            g_string_append_printf(text, ":%" PRIx32 ":%" PRIx32 ":%d", term->nodelist.voters,
+                                   term->nodelist.hosts, term->is_ancestor);
+        }
     }
     g_string_append(text, " marks=");
     for (unsigned i = 0; i < STAMP_MARKS && stamp->marks[i] != 0; i++) {
@@ -74,6 +78,15 @@ static bool read_hash(const char **at, const char *before, uint64_t *hash)
     return skip(at, before) && read_digits(at, 16, UINT64_MAX, hash);
 }
 
+static bool read_short_hash(const char **at, uint32_t *hash)
+{
+    uint64_t value = 0;
+    bool good = skip(at, ":") && read_digits(at, 16, UINT32_MAX, &value);
+
+    *hash = (uint32_t)value;
+    return good;
+}
+
 static bool read_term(const char **at, const char *before, struct term *term)
 {
     size_t state = 0;
@@ -92,18 +105,41 @@ static bool read_term(const char **at, const char *before, struct term *term)
            read_number(at, ":", LLONG_MAX, &term->limit);
 }
 
-static bool read_stamp(const char *at, struct stamp *stamp)
+static bool read_origin(const char **at, struct term *term)
+{
+    long long is_ancestor = 0;
+    bool good = read_short_hash(at, &term->nodelist.voters) && read_short_hash(at, &term->nodelist.hosts) &&
+                read_number(at, ":", LLONG_MAX, &is_ancestor);
+
+    term->is_ancestor = is_ancestor == 1;
+    return good && is_ancestor <= 1;
+}
+
+/* Format 6 names only the voters of the node's last majority. With these guesses, each commit that was
+ * acknowledged in the node's present cluster keeps its weight. */
+static void guess_origin(const struct term_promise *promise, struct term *term)
+{
+    term->nodelist = (struct nodelist){.voters = promise->voters};
+    term->is_ancestor = true;
+}
+
+static bool read_stamp(const char *at, enum stamp_format format, struct stamp *stamp)
 {
     struct terms *terms = &stamp->terms;
-    uint64_t nodelist = 0;
-    bool good = read_number(&at, FORMAT " promise=", NUMBER_MAX, &stamp->promise.number) &&
-                read_hash(&at, ":", &stamp->promise.id) && read_hash(&at, ":", &nodelist) &&
+    bool good = read_number(&at, " promise=", NUMBER_MAX, &stamp->promise.number) &&
+                read_hash(&at, ":", &stamp->promise.id) && read_short_hash(&at, &stamp->promise.voters) &&
                 read_hash(&at, " committed=", &stamp->committed) &&
                 read_hash(&at, " foreign=", &stamp->foreign) && skip(&at, " terms=");
 
-    stamp->promise.nodelist = (uint32_t)nodelist;
     for (; good && *at != ' ' && terms->length < G_N_ELEMENTS(terms->term); terms->length++) {
-        good = read_term(&at, terms->length > 0 ? "," : "", &terms->term[terms->length]);
+        struct term *term = &terms->term[terms->length];
+
+        good = read_term(&at, terms->length > 0 ? "," : "", term);
+        if (format == STAMP_FORMAT_7) {
+            good = good && read_origin(&at, term);
+        } else {
+            guess_origin(&stamp->promise, term);
+        }
     }
     good = good && skip(&at, " marks=");
     for (unsigned i = 0; good && *at != '\0' && i < STAMP_MARKS; i++) {
@@ -130,10 +166,21 @@ static bool read_old_stamp(const char *at, struct stamp *stamp)
     return good;
 }
 
+static bool read_any_format(const char *at, struct stamp *stamp)
+{
+    if (skip(&at, "v7")) {
+        return read_stamp(at, STAMP_FORMAT_7, stamp);
+    }
+    if (skip(&at, "v6")) {
+        return read_stamp(at, STAMP_FORMAT_6, stamp);
+    }
+    return read_old_stamp(at, stamp);
+}
+
 bool stamp_parse(const char *text, struct stamp *stamp)
 {
     struct stamp found = {0};
-    bool good = text != NULL && (g_str_has_prefix(text, FORMAT) ? read_stamp : read_old_stamp)(text, &found);
+    bool good = text != NULL && read_any_format(text, &found);
 
     if (good) {
         *stamp = found;

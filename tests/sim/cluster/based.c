@@ -348,6 +348,8 @@ static void on_votes(void *arg, struct cib_votes *votes)
         .in_ring =
             info.total_votes - (info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE ? info.qdevice_votes : 0),
         .spare = info.total_votes - MIN(info.quorum, info.total_votes),
+        .nodelist = 1,
+        .hosts = 1,
         .quorate = vq_quorate(h->node->vq),
         .device = info.qdevice_votes > 0,
     };

@@ -1,6 +1,6 @@
 /* An exhaustive model of terms (doc/terms.md): every order of exchanges, changes, writes, crashes, lost
- * stamps and restored snapshots up to a bound, over the functions of cib/replication/stamp.c. It also shows
- * that a property breaks when a rule is weakened.
+ * stamps, restored snapshots, disks from another cluster and changes of the node list up to a bound, over the
+ * functions of cib/replication/stamp.c. It also shows that a property breaks when a rule is weakened.
  *
  * Partitions that exist at the same time do not affect each other, so the model has them one after the other.
  * EXCHANGES and CHANGES in the environment raise the bounds; EXCHANGES=2 takes two minutes. */
@@ -20,19 +20,38 @@
 #define MAX_NODES 3
 #define MAX_CHANGES 6
 #define MAX_TERMS 6
-/* In a set of changes, which also serves as a mark: the stamp was lost. The other bits are the changes. */
+/* In a set of changes, which also serves as a mark: the stamp was lost; another cluster's change, which comes
+ * before all others. The other bits are this cluster's changes. */
 #define EDITED 0x80U
+#define STRAY 0x40U
+#define STRAY_TERM (MAX_TERMS - 1)
 #define EACH(i, set)                                                                                         \
     for (unsigned i = 0; i < world.nodes; i++)                                                               \
         if (((set) >> i & 1) != 0)
 
-enum flaw { NONE, VERSION_ALONE, ONE_DISK, NO_PROMISE, NEW_DISK_COUNTS, NUMBERS_AS_IDS, NO_RECORD };
-enum mishap { NO_MISHAP, NEW_DISK, LOST_STAMP, SNAPSHOT };
+enum flaw {
+    NONE,
+    VERSION_ALONE,
+    ONE_DISK,
+    NO_PROMISE,
+    NEW_DISK_COUNTS,
+    NUMBERS_AS_IDS,
+    NO_RECORD,
+    ANY_CLUSTER_OVERRULES,
+    OTHER_CLUSTER_IS_NOTHING,
+    KNOWN_TERM_IS_ANCESTOR,
+    NO_COMMON_TERM,
+    NO_NODE_LIST,
+    IGNORE_IS_NO_QUORUM,
+};
+enum mishap { NO_MISHAP, NEW_DISK, LOST_STAMP, SNAPSHOT, OTHER_CLUSTER, NEW_NODE_LIST };
+enum list { FIRST_LIST = 1, SECOND_LIST, OTHER_CLUSTERS_LIST };
 enum property { GUARANTEE = 1, RULE = 2, ANY_ORDER = 4 };
 
 static struct world {
     unsigned nodes;
-    bool one_is_enough; /* two_node, or a quorum device: a single node may have quorum */
+    bool one_is_enough;  /* two_node, or a quorum device: a single node may have quorum */
+    bool ignores_quorum; /* no-quorum-policy=ignore: every partition counts as having it */
     unsigned exchanges, changes;
     enum mishap mishap; /* strikes any set of nodes, once */
     enum flaw flaw;
@@ -41,9 +60,9 @@ static struct world {
 /* A copy with its stamp, in bytes. */
 struct copy {
     struct {
-        uint8_t number, state, spare, committed, acknowledged, limit;
+        uint8_t number, state, spare, committed, acknowledged, limit, list : 7, is_ancestor : 1;
     } term[MAX_TERMS]; /* by id; number 0: unknown */
-    uint8_t promised, committed, foreign, epoch, changes;
+    uint8_t promised, promised_list, committed, foreign, epoch, changes;
     uint8_t recorded; /* changes that its stamp knows to be acknowledged */
 };
 
@@ -82,23 +101,31 @@ static void unpack(const struct copy *copy, struct stamp *stamp)
     for (unsigned number = MAX_TERMS; number > 0; number--) {
         for (unsigned id = MAX_TERMS - 1; id > 0; id--) {
             if (copy->term[id].number == number) {
-                stamp->terms.term[stamp->terms.length++] = (struct term){number,
-                                                                         id,
-                                                                         copy->term[id].state,
-                                                                         copy->term[id].spare,
-                                                                         copy->term[id].committed,
-                                                                         copy->term[id].acknowledged,
-                                                                         copy->term[id].limit};
+                stamp->terms.term[stamp->terms.length++] = (struct term){
+                    .number = number,
+                    .id = id,
+                    .state = copy->term[id].state,
+                    .spare = copy->term[id].spare,
+                    .committed = copy->term[id].committed,
+                    .acknowledged = copy->term[id].acknowledged,
+                    .limit = copy->term[id].limit,
+                    .nodelist = {copy->term[id].list, copy->term[id].list},
+                    .is_ancestor = copy->term[id].is_ancestor,
+                };
             }
         }
     }
     memset(stamp->marks, 0, sizeof(stamp->marks));
     for (unsigned mark = copy->changes; mark != 0;) {
         stamp->marks[age++] = mark;
-        mark = mark == copy->foreign ? 0 : mark & ~(1U << g_bit_nth_msf(mark & ~EDITED, -1));
+        mark = mark == copy->foreign || mark == STRAY
+                   ? 0
+                   : mark & ~(1U << g_bit_nth_msf(mark & ~(EDITED | STRAY), -1));
     }
-    stamp->promise = (struct term_promise){copy->promised > 0, copy->promised, 0};
-    stamp->promise.number += world.flaw == NEW_DISK_COUNTS;
+    stamp->promise = (struct term_promise){copy->promised > 0, copy->promised, copy->promised_list};
+    if (world.flaw == NEW_DISK_COUNTS) {
+        stamp->promise = (struct term_promise){1, copy->promised, FIRST_LIST};
+    }
     stamp->committed = copy->committed;
     stamp->foreign = copy->foreign;
 }
@@ -114,15 +141,29 @@ static void pack(struct copy *copy, const struct stamp *stamp)
         copy->term[term->id].committed = term->committed;
         copy->term[term->id].acknowledged = term->acknowledged;
         copy->term[term->id].limit = MIN(term->limit, UINT8_MAX);
+        copy->term[term->id].list = term->nodelist.voters;
+        copy->term[term->id].is_ancestor = term->is_ancestor;
     }
     copy->promised = stamp->promise.id;
+    copy->promised_list = stamp->promise.voters;
     copy->committed = stamp->committed;
+}
+
+static struct nodelist present_list(const struct state *s)
+{
+    enum list list = world.mishap == NEW_NODE_LIST && s->had_mishap ? SECOND_LIST : FIRST_LIST;
+
+    return (struct nodelist){list, list};
 }
 
 static struct term present_term(const struct state *s)
 {
-    return (struct term){
-        .number = s->term.number, .id = s->term.id, .state = s->term.state, .spare = s->term.spare};
+    return (struct term){.number = s->term.number,
+                         .id = s->term.id,
+                         .state = s->term.state,
+                         .spare = s->term.spare,
+                         .nodelist = present_list(s),
+                         .is_ancestor = true};
 }
 
 /* ---- the properties ---- */
@@ -133,12 +174,35 @@ static bool keeps_guarantee(const struct state *s, unsigned members, unsigned wi
 {
     bool majority = 2 * (unsigned)__builtin_popcount(members) > world.nodes;
 
-    return s->had_mishap || !majority || (s->acknowledged & ~s->node[winner].memory.changes) == 0;
+    return s->had_mishap || world.ignores_quorum || !majority ||
+           (s->acknowledged & ~s->node[winner].memory.changes) == 0;
 }
 
-/* Another copy than upstream's wins only if that one lacks a change with quorum, and the winner lacks none
- * that counts and whose commit is on one of the disks here. A change that a restored disk has forgotten looks
- * like one that it never had, unless its acknowledgement is on record. */
+/* What is left of the guarantee otherwise, unless a disk is restored or loses its stamp: an acknowledged
+ * change whose commit is here loses only to other commits, never to changes without quorum. */
+static bool loses_only_to_commits(const struct state *s, unsigned members, unsigned winner)
+{
+    unsigned present = 0;
+    bool one_has_all = false;
+
+    if (world.mishap == SNAPSHOT || world.mishap == LOST_STAMP) {
+        return true;
+    }
+    EACH(i, members)
+    {
+        present |= s->node[i].memory.committed;
+    }
+    EACH(i, members)
+    {
+        one_has_all = one_has_all || (present & ~s->node[i].memory.changes) == 0;
+    }
+    return !one_has_all || (s->acknowledged & present & ~s->node[winner].memory.changes) == 0;
+}
+
+/* Another copy than upstream's wins only if that one lacks a change that this cluster made with quorum, and
+ * the winner lacks none that counts, of any cluster, and whose commit is on one of the disks here. A change
+ * that a restored disk has forgotten looks like one that it never had, unless its acknowledgement is on
+ * record. */
 static bool keeps_rule(const struct state *s, unsigned members, unsigned winner)
 {
     const struct copy *chosen = &s->node[winner].memory;
@@ -150,7 +214,7 @@ static bool keeps_rule(const struct state *s, unsigned members, unsigned winner)
         recorded |= s->node[i].memory.recorded;
         upstream = s->node[i].memory.epoch > s->node[upstream].memory.epoch ? i : upstream;
     }
-    counting = ((s->acknowledged & ~s->forgotten) | recorded | s->in_minority) & present;
+    counting = ((s->acknowledged & ~s->forgotten) | recorded | s->in_minority | STRAY) & present;
     return upstream == winner ||
            ((chosen->changes & s->with_quorum & ~s->node[upstream].memory.changes) != 0 &&
             (counting & ~chosen->changes) == 0);
@@ -278,6 +342,7 @@ static void exchange(struct state s, unsigned members, unsigned winner, const st
     EACH(i, members)
     {
         copy.promised = s.node[i].memory.promised;
+        copy.promised_list = s.node[i].memory.promised_list;
         s.node[i].memory = copy;
         s.node[i].in_group = true;
         unpack(&copy, &stamp);
@@ -291,6 +356,24 @@ static void exchange(struct state s, unsigned members, unsigned winner, const st
     s.term.quorate = quorate;
     s.exchanges++;
     explore(s);
+}
+
+/* Takes from an offer what the flawed rule would not look at. */
+static void weaken(struct offer *offer)
+{
+    struct terms *terms = &offer->stamp.terms;
+
+    offer->knows_no_other_cluster = world.flaw == ANY_CLUSTER_OVERRULES;
+    offer->nodelist.hosts = world.flaw == NO_NODE_LIST ? 0 : offer->nodelist.hosts;
+    for (struct term *term = terms->term; term < terms->term + terms->length; term++) {
+        if ((world.flaw == IGNORE_IS_NO_QUORUM && term->state == TERM_NO_MAJORITY) ||
+            (world.flaw == OTHER_CLUSTER_IS_NOTHING && term->id == STRAY_TERM)) {
+            term->committed = 0;
+        }
+        if (world.flaw == KNOWN_TERM_IS_ANCESTOR || world.flaw == NO_COMMON_TERM) {
+            term->is_ancestor = world.flaw == KNOWN_TERM_IS_ANCESTOR;
+        }
+    }
 }
 
 /* The winner, with the offers rotated so often. */
@@ -309,7 +392,9 @@ static unsigned decide(const struct state *s, unsigned members, unsigned rotatio
         offer->version.epoch = s->node[i].memory.epoch;
         offer->votes = 1;
         offer->total = world.nodes;
+        offer->nodelist = present_list(s);
         offer->nonce = 0;
+        weaken(offer);
     }
     offers[0].nonce = s->exchanges + 2;
     stamp_decide(offers, count, verdict);
@@ -332,16 +417,37 @@ static void meeting(const struct state *s, unsigned members)
         broken |= decide(s, members, rotation, &verdict) == winner ? 0 : ANY_ORDER;
     }
     broken |= keeps_guarantee(s, members, winner) ? 0 : GUARANTEE;
+    broken |= loses_only_to_commits(s, members, winner) ? 0 : GUARANTEE;
     broken |= keeps_rule(s, members, winner) ? 0 : RULE;
-    if (s->exchanges < world.exchanges) {
-        exchange(*s, members, winner, &verdict, false);
+    if (s->exchanges == world.exchanges) {
+        return;
     }
-    if (s->exchanges < world.exchanges && verdict.term.state != TERM_OPEN && world.one_is_enough) {
+    exchange(*s, members, winner, &verdict, world.ignores_quorum);
+    if (verdict.term.state != TERM_OPEN && world.one_is_enough) {
         exchange(*s, members, winner, &verdict, true);
     }
 }
 
-static void mishap(struct state s, unsigned victims)
+/* The other cluster has acknowledged one change. */
+static void from_other_cluster(struct state s, unsigned victims, unsigned epoch)
+{
+    const struct copy stray = {
+        .term[STRAY_TERM] = {1, TERM_OPEN, 0, 1, 1, 1, OTHER_CLUSTERS_LIST, true},
+        .promised = STRAY_TERM,
+        .promised_list = OTHER_CLUSTERS_LIST,
+        .committed = STRAY,
+        .changes = STRAY,
+        .epoch = epoch,
+    };
+
+    EACH(i, victims)
+    {
+        s.node[i].memory = s.node[i].disk = stray;
+    }
+    explore(s);
+}
+
+static void damage(struct state s, unsigned victims)
 {
     EACH(i, victims)
     {
@@ -359,8 +465,20 @@ static void mishap(struct state s, unsigned victims)
     for (unsigned i = 0; i < world.nodes; i++) {
         s.node[i].snapshot = (struct copy){0};
     }
-    s.had_mishap = true;
     explore(s);
+}
+
+static void mishap(struct state s, unsigned victims)
+{
+    s.had_mishap = true;
+    if (world.mishap == NEW_NODE_LIST) {
+        explore(s);
+    } else if (world.mishap == OTHER_CLUSTER) {
+        from_other_cluster(s, victims, 1); /* below this cluster's first change */
+        from_other_cluster(s, victims, 3); /* above it */
+    } else {
+        damage(s, victims);
+    }
 }
 
 static void events_between_terms(struct state s)
@@ -390,12 +508,13 @@ static int order_nodes(const void *a, const void *b)
 
 static guint hash_state(gconstpointer state)
 {
-    guint hash = 0;
+    uint64_t words[sizeof(struct state) / sizeof(uint64_t) + 1] = {0}, hash = 0;
 
-    for (size_t i = 0; i < sizeof(struct state); i++) {
-        hash = hash * 16777619U ^ ((const uint8_t *)state)[i];
+    memcpy(words, state, sizeof(struct state));
+    for (size_t i = 0; i < G_N_ELEMENTS(words); i++) {
+        hash = (hash ^ hash >> 29 ^ words[i]) * 0x9e3779b97f4a7c15ULL;
     }
-    return hash;
+    return hash >> 32;
 }
 
 static gboolean same_state(gconstpointer a, gconstpointer b)
@@ -436,7 +555,12 @@ static unsigned bound(const char *name, unsigned usual, unsigned most)
 /* All nodes are in one term, have its promise on disk, and are in the snapshot like that. */
 static unsigned what_breaks(struct world chosen, enum flaw flaw)
 {
-    struct copy first = {.promised = 1, .term[1] = {1, TERM_OPEN, chosen.nodes - chosen.nodes / 2 - 1}};
+    struct copy first = {
+        .promised = 1,
+        .promised_list = FIRST_LIST,
+        .term[1] = {1, TERM_OPEN, chosen.nodes - chosen.nodes / 2 - 1, .list = FIRST_LIST,
+                    .is_ancestor = true},
+    };
     struct state start = {.term = {1, 1, TERM_OPEN, first.term[1].spare}};
 
     world = chosen;
@@ -459,6 +583,7 @@ static unsigned what_breaks(struct world chosen, enum flaw flaw)
 
 static const struct world three = {.nodes = 3, .exchanges = 2, .changes = 2};
 static const struct world two = {.nodes = 2, .one_is_enough = true, .exchanges = 2, .changes = 3};
+static const struct world ignoring = {.nodes = 3, .ignores_quorum = true, .exchanges = 1, .changes = 2};
 
 static struct world with(struct world base, enum mishap mishap)
 {
@@ -486,6 +611,19 @@ static void new_disks_lost_stamps_and_snapshots_keep_the_rule(void **state)
     }
 }
 
+static void other_clusters_and_new_node_lists_keep_the_rule(void **state)
+{
+    for (enum mishap mishap = OTHER_CLUSTER; mishap <= NEW_NODE_LIST; mishap++) {
+        assert_int_equal(what_breaks(with(two, mishap), NONE), 0);
+        assert_int_equal(what_breaks(with(three, mishap), NONE), 0);
+    }
+}
+
+static void partitions_that_ignore_quorum_keep_the_rule(void **state)
+{
+    assert_int_equal(what_breaks(ignoring, NONE), 0);
+}
+
 static void every_rule_is_needed(void **state)
 {
     assert_true(what_breaks(three, VERSION_ALONE) & GUARANTEE);
@@ -494,6 +632,12 @@ static void every_rule_is_needed(void **state)
     assert_true(what_breaks(with(three, NEW_DISK), NEW_DISK_COUNTS) & RULE);
     assert_true(what_breaks(with(two, SNAPSHOT), NO_RECORD) & RULE);
     assert_true(what_breaks(with(two, SNAPSHOT), NUMBERS_AS_IDS) & RULE);
+    assert_true(what_breaks(with(two, OTHER_CLUSTER), ANY_CLUSTER_OVERRULES) & RULE);
+    assert_true(what_breaks(with(two, OTHER_CLUSTER), OTHER_CLUSTER_IS_NOTHING) & RULE);
+    assert_true(what_breaks(with(two, OTHER_CLUSTER), KNOWN_TERM_IS_ANCESTOR) & RULE);
+    assert_true(what_breaks(with(three, NEW_NODE_LIST), NO_COMMON_TERM) & GUARANTEE);
+    assert_true(what_breaks(with(three, NEW_DISK), NO_NODE_LIST) & GUARANTEE);
+    assert_true(what_breaks(ignoring, IGNORE_IS_NO_QUORUM) & RULE);
 }
 
 int main(void)
@@ -502,6 +646,8 @@ int main(void)
         cmocka_unit_test(three_nodes_lose_nothing),
         cmocka_unit_test(two_nodes_that_have_quorum_alone_keep_the_rule),
         cmocka_unit_test(new_disks_lost_stamps_and_snapshots_keep_the_rule),
+        cmocka_unit_test(other_clusters_and_new_node_lists_keep_the_rule),
+        cmocka_unit_test(partitions_that_ignore_quorum_keep_the_rule),
         cmocka_unit_test(every_rule_is_needed),
     };
 

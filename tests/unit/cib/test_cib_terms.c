@@ -15,7 +15,8 @@ static struct {
     char *stamp;
     bool knows[NODES]; /* who it has been told is in the group */
 } hosts[NODES];
-static unsigned total, quorum; /* votes */
+static unsigned total, quorum;        /* votes */
+static uint32_t nodelist, node_hosts; /* the hashes of corosync.conf */
 
 static bool in(const char *set, int node)
 {
@@ -83,8 +84,9 @@ static void announce(const char *set, unsigned in_ring)
         if (cut[i]) {
             continue;
         }
-        nodes[i].votes = (struct cib_votes){
-            1, total, in_ring, in_ring - MIN(quorum, in_ring), 7, in_ring >= quorum, false};
+        nodes[i].votes =
+            (struct cib_votes){1,        total,      in_ring,           in_ring - MIN(quorum, in_ring),
+                               nodelist, node_hosts, in_ring >= quorum, false};
         cib_core_peer_changed(nodes[i].core, "passing", true); /* the same nodes may form a new group */
         cib_core_peer_changed(nodes[i].core, "passing", false);
         for (int j = 0; j < NODES; j++) {
@@ -159,6 +161,7 @@ static void cluster_of(const char *set, unsigned needed)
 static int begin(void **state)
 {
     waits_for_disks = true;
+    nodelist = node_hosts = 7;
     return setup(state);
 }
 
@@ -756,6 +759,195 @@ static void a_file_without_a_stamp_keeps_its_epoch(void **state)
     assert_non_null(find(1, "resources", "a"));
 }
 
+/* ---- other clusters, and other node lists ---- */
+
+static void configure(unsigned votes, uint32_t list, uint32_t its_hosts)
+{
+    total = votes;
+    quorum = votes / 2 + 1;
+    nodelist = list;
+    node_hosts = its_hosts;
+}
+
+static void changes(const char *set, const char *prefix, unsigned count)
+{
+    form(set);
+    for (unsigned i = 0; i < count; i++) {
+        g_autofree char *id = g_strdup_printf("%s%u", prefix, i);
+
+        change(set, id);
+    }
+}
+
+/* n2 has made changes with quorum elsewhere, and has got the corosync.conf of a cluster of three. */
+static void n2_was_a_cluster_of_one(unsigned count)
+{
+    configure(1, 1, 1);
+    changes("2", "trial", count);
+    restart(1);
+    configure(3, 7, 7);
+}
+
+static void expect_everywhere(const char *id)
+{
+    form("123");
+    assert_non_null(find(0, "resources", id));
+    expect_equal_copies();
+}
+
+static void a_former_cluster_of_one_does_not_overrule(void **state)
+{
+    n2_was_a_cluster_of_one(1);
+    changes("1", "real", 5);
+    expect_everywhere("real4");
+}
+
+static void a_cluster_with_the_same_name_and_ids_is_another_one(void **state)
+{
+    configure(3, 7, 1);
+    changes("23", "trial", 1);
+    restart(1);
+    restart(2);
+    configure(3, 7, 7);
+    changes("1", "real", 5);
+    expect_everywhere("real4");
+}
+
+/* n3 has met n1 before, and knows its term. The copy that it takes from n2 does not descend from that. */
+static void a_majority_that_takes_a_stray_copy_does_not_make_it_overrule(void **state)
+{
+    n2_was_a_cluster_of_one(1);
+    form("13");
+    work("13");
+    changes("1", "real", 5);
+    form("23");
+    work("23");
+    restart(1);
+    restart(2);
+    expect_everywhere("real4");
+}
+
+/* A cluster of one grows, and the new nodes are first. */
+static void the_commits_of_another_node_list_are_not_overruled(void **state)
+{
+    n2_was_a_cluster_of_one(5);
+    changes("13", "early", 1);
+    expect_everywhere("trial4");
+}
+
+static void a_commit_under_the_present_list_overrules_a_node_that_was_never_met(void **state)
+{
+    configure(3, 7, 7);
+    changes("12", "acknowledged", 1);
+    changes("3", "lonely", 5);
+    for (int i = 0; i < NODES; i++) {
+        restart(i);
+    }
+    expect_everywhere("acknowledged0");
+}
+
+/* A fourth node is added to corosync.conf. The common term has no commit. */
+static void a_commit_under_an_earlier_list_overrules_a_copy_from_a_common_term(void **state)
+{
+    configure(3, 7, 7);
+    form("123");
+    work("123");
+    changes("12", "acknowledged", 1);
+    changes("3", "lonely", 5);
+    configure(4, 8, 8);
+    for (int i = 0; i < NODES; i++) {
+        restart(i);
+    }
+    expect_everywhere("acknowledged0");
+}
+
+/* ---- no-quorum-policy ---- */
+
+#define POLICY(id, rule, value)                                                                              \
+    "<cluster_property_set id='" id "'>" rule "<nvpair id='" id "-p' name='no-quorum-policy' value='" value  \
+    "'/></cluster_property_set>"
+#define EXPIRED "<rule id='r'><date_expression id='d' operation='lt' end='2001-01-01'/></rule>"
+
+static long long in_2020(void *arg)
+{
+    return 1600000000;
+}
+
+/* n3 is cut off, gets these options, and makes more changes than the majority. */
+static bool minority_wins_with(const char *options)
+{
+    g_autofree char *section = g_strdup_printf("<crm_config>%s</crm_config>", options);
+
+    end(NULL);
+    begin(NULL);
+    nodes[2].env.wall_seconds = in_2020;
+    cluster_of("123", 2);
+    changes("12", "majority", 1);
+    changes("3", "minority", 3);
+    request(2, CIB_OP_REPLACE, "crm_config", section, NULL);
+    work("3");
+    assert_true(told(WARNING));
+    form("123");
+    expect_equal_copies();
+    return find(0, "resources", "minority0") != NULL;
+}
+
+static void a_partition_that_ignores_quorum_counts_as_having_it(void **state)
+{
+    assert_true(minority_wins_with(POLICY("a", "", "ignore")));
+    assert_true(minority_wins_with(POLICY("a", "", "IGNORE")));
+    assert_false(minority_wins_with(POLICY("a", "", "freeze")));
+    assert_false(minority_wins_with(POLICY("a", EXPIRED, "ignore")));
+    assert_false(minority_wins_with(POLICY("a", "", "ignore") POLICY("cib-bootstrap-options", "", "stop")));
+}
+
+/* ---- release 0.4 ---- */
+
+#define STAMP_OF_0_4 "v6 promise=2:b:7 committed=f foreign=0 terms=2:b:open:0:1:1:1 marks=f"
+
+/* n1 has a stamp of format 6, whose commit was made under node list 7. n3 has a higher epoch. */
+static bool format_6_overrules_under(uint32_t list)
+{
+    end(NULL);
+    begin(NULL);
+    configure(3, list, 9);
+    changes("1", "old", 1);
+    g_free(hosts[0].stamp);
+    hosts[0].stamp = g_strdup(STAMP_OF_0_4);
+    restart(0);
+    write_on("1");
+    restart(0);
+    changes("3", "lonely", 5);
+    form("13");
+    return find(2, "resources", "old0") != NULL;
+}
+
+static void the_commits_of_format_6_belong_to_the_node_list_of_its_promise(void **state)
+{
+    assert_true(format_6_overrules_under(7));
+    assert_false(format_6_overrules_under(8));
+}
+
+static void release_0_4_gets_its_stamp_back_as_it_wrote_it(void **state)
+{
+    cib_core_set_stamp(nodes[0].core, STAMP_OF_0_4);
+    announce("1", 1);
+    assert_string_equal(attr(((struct letter *)g_queue_peek_head(&group))->message, "cib_copy_stamp"),
+                        STAMP_OF_0_4);
+}
+
+/* It lets every commit overrule, and would wait in vain for the copy that it has chosen. */
+static void beside_release_0_4_all_choose_as_it_does(void **state)
+{
+    n2_was_a_cluster_of_one(1);
+    changes("1", "real", 5);
+    announce("123", 3);
+    xml_unset(((struct letter *)g_queue_peek_tail(&group))->message, "cib_copy_stamp_7");
+    deliver();
+    assert_non_null(find(0, "resources", "trial0"));
+    expect_equal_copies();
+}
+
 /* ---- n1 and n2 have run apart, and meet ---- */
 
 /* What one does meanwhile, a letter a change: Q an administrator with quorum, q one without, c one with
@@ -883,6 +1075,9 @@ static void a_malformed_stamp_is_ignored(void **state)
                            BEFORE_TERMS "2:a:open:0:-1:1:1 marks=f",
                            BEFORE_TERMS "9223372036854775807:a:open:0:1:1:1 marks=f",
                            BEFORE_TERMS " marks=11111111111111111",
+                           "v7 promise=2:a:7 committed=f foreign=0 terms=2:a:open:0:1:1:1 marks=f",
+                           "v7 promise=2:a:7 committed=f foreign=0 terms=2:a:open:0:1:1:1:7:7:2 marks=f",
+                           "v8 promise=2:a:7 committed=f foreign=0 terms= marks=f",
                            many_marks->str,
                            many_terms->str};
 
@@ -950,6 +1145,16 @@ int main(void)
         terms_test(a_change_is_protected_through_many_changes_of_the_membership),
         terms_test(a_majority_without_quorum_loses_against_the_devices_choice),
         terms_test(a_file_without_a_stamp_keeps_its_epoch),
+        terms_test(a_former_cluster_of_one_does_not_overrule),
+        terms_test(a_cluster_with_the_same_name_and_ids_is_another_one),
+        terms_test(a_majority_that_takes_a_stray_copy_does_not_make_it_overrule),
+        terms_test(the_commits_of_another_node_list_are_not_overruled),
+        terms_test(a_commit_under_the_present_list_overrules_a_node_that_was_never_met),
+        terms_test(a_commit_under_an_earlier_list_overrules_a_copy_from_a_common_term),
+        terms_test(a_partition_that_ignores_quorum_counts_as_having_it),
+        terms_test(the_commits_of_format_6_belong_to_the_node_list_of_its_promise),
+        terms_test(release_0_4_gets_its_stamp_back_as_it_wrote_it),
+        terms_test(beside_release_0_4_all_choose_as_it_does),
         terms_test(who_changed_nothing_never_wins_against_changes_with_quorum),
         terms_test(changes_with_quorum_outweigh_those_without),
         terms_test(the_higher_epoch_wins_among_equals),
