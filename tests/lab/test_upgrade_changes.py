@@ -15,7 +15,7 @@ from source import installed_release      # noqa: E402
 from tap import run_steps                 # noqa: E402
 
 NAME = "t-upgrade"
-RELEASES = ("e4b239d", "12271e2", "3bf5c6d8")
+RELEASES = ("e4b239d", "12271e2", "3bf5c6d8", "0762961d")
 
 
 class Upgrade(Changes):
