@@ -57,6 +57,7 @@ EXTRA_DIST += tests/interop/tools/register.py tests/twin/files/test_files.py tes
     tests/twin/files/stacks.py tests/twin/files/verdict.py
 EXTRA_DIST += tests/twin/live/test_differences.py tests/twin/live/Service tests/twin/live/admin.py \
     tests/twin/live/baseline.py tests/twin/live/compare.py tests/twin/live/orders.py \
+    tests/twin/live/newcomer.py \
     tests/twin/live/routines.py tests/twin/live/side.py tests/twin/live/step.py tests/twin/live/twins.py \
     tests/twin/live/view.py tests/twin/live/wall_clock.c
 

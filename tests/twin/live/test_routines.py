@@ -17,6 +17,7 @@ TESTS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
 sys.path[1:1] = [TESTS + "/lab", TESTS + "/interop/tools"]
 import compare                          # noqa: E402
 import mixes                            # noqa: E402
+import newcomer                         # noqa: E402
 import register                         # noqa: E402
 import routines                         # noqa: E402
 from admin import Admin, Impossible     # noqa: E402
@@ -24,6 +25,7 @@ from twins import Twins                 # noqa: E402
 
 SAMPLE = 1
 STEPS = 30
+routines.WEIGHTS[newcomer.joins_from_another_cluster] = 1
 SHOWN_LINES = 12        # of a command's output, and of the agents' calls
 
 
