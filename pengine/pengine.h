@@ -433,6 +433,7 @@ struct pe_tag {
     const char *id;
     const char **refs;
     uint32_t n, cap;
+    xmlNode *template;              /* internal: if it stands for the users of one */
 };
 
 struct pe_ticket {

@@ -4,7 +4,7 @@ PURE_LIBS += pengine/libpengine.la
 EXTRA_DIST += pengine/README.md
 pengine_libpengine_la_SOURCES = \
 	pengine/pengine.h pengine/inspect.h pengine/notes.h pengine/simulate.h pengine/summary.h \
-	pengine/dot.h pengine/stages.c \
+	pengine/dot.h pengine/stages.c pengine/fence_devices.h pengine/fence_devices.c \
 	pengine/model/pe.h pengine/model/memory.c pengine/model/tables.c pengine/model/keys.c \
 	pengine/model/lookup.c pengine/model/messages.c pengine/model/options.c pengine/model/nodes.c \
 	pengine/model/properties.c pengine/model/state.c pengine/model/colocation_lists.c \
@@ -16,7 +16,7 @@ pengine_libpengine_la_SOURCES = \
 	pengine/unpack/history_apply.c pengine/unpack/history_find.c pengine/unpack/history_migration.c \
 	pengine/unpack/history_order.c pengine/unpack/failures.c pengine/unpack/constraint_check.c \
 	pengine/unpack/tags.c pengine/unpack/location.c pengine/unpack/colocation.c \
-	pengine/unpack/ordering.c pengine/unpack/tickets.c \
+	pengine/unpack/ordering.c pengine/unpack/tickets.c pengine/unpack/devices.c \
 	pengine/assign/assign.h pengine/assign/criteria.c pengine/assign/assign.c \
 	pengine/assign/assign_instances.c pengine/assign/instance_order.c pengine/assign/colocated_scores.c \
 	pengine/assign/colocation_apply.c pengine/assign/promotable.c pengine/assign/discovery.c \
@@ -46,8 +46,7 @@ pengine_libdiagnosis_la_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosi
 	pengine/diagnosis/typed.c pengine/diagnosis/typed.h \
 	pengine/diagnosis/report.c pengine/diagnosis/fence_paths.c pengine/diagnosis/fence_paths.h
 pengine_libdiagnosis_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-DIAGNOSIS_LIBS = pengine/libdiagnosis.la pengine/libpengine.la stonithd/libfencedevice.la \
-	stonithd/libfencingcore.la
+DIAGNOSIS_LIBS = pengine/libdiagnosis.la stonithd/libfencedevice.la stonithd/libfencingcore.la
 
 # Which mistakes will hurt?
 noinst_LTLIBRARIES += pengine/libadvice.la

@@ -2,6 +2,7 @@
 #include "pengine/graph/graph.h"
 
 #include "pacemaker/common/must_hold.h"
+#include "pengine/fence_devices.h"
 
 int64_t pe_cib_time(const xmlNode *cib)
 {
@@ -33,7 +34,7 @@ static void prepare(pe_sched *s, const struct pe_input *input)
     p->singletons = g_hash_table_new(g_str_hash, g_str_equal);
     p->expanded = g_hash_table_new(g_direct_hash, g_direct_equal);
     p->ops = g_hash_table_new(g_direct_hash, g_direct_equal);
-    p->templates = g_hash_table_new(g_str_hash, g_str_equal);
+    p->tags = g_hash_table_new(g_str_hash, g_str_equal);
     p->failed_keys = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     p->scratch = xml_new("scratch");
     p->config = xml_first(s->cib, "configuration");
@@ -65,10 +66,12 @@ static void unpack_tags(pe_sched *s)
                 pe_config_error(s, "unpack_tags", "Ignoring <%s> for tag '%s' without id", xml_name(ref), id);
                 continue;
             }
-            if (tag->n == tag->cap) {
-                tag->refs = pe_grow(s, tag->refs, &tag->cap, tag->n, sizeof(*tag->refs));
-            }
-            tag->refs[tag->n++] = xml_id(ref);
+            pe_tag_add(s, tag, xml_id(ref));
+        }
+    }
+    for (uint32_t i = 0; i < s->n_tags; i++) {      /* now that they move no more */
+        if (pe_tag_find(s, s->tags[i].id) == NULL) {
+            g_hash_table_insert(s->priv->tags, (char *)s->tags[i].id, &s->tags[i]);
         }
     }
 }
@@ -111,7 +114,7 @@ static void count(pe_sched *s, const pe_rsc *r)
     }
 }
 
-pe_sched *pe_unpack(const struct pe_input *input)
+static pe_sched *working_set(const struct pe_input *input)
 {
     struct pe_arena *arena = pe_arena_new();
     pe_sched *s = pe_arena_alloc(arena, sizeof(*s));
@@ -119,6 +122,13 @@ pe_sched *pe_unpack(const struct pe_input *input)
     s->arena = arena;
     s->priv = pe_alloc(s, sizeof(*s->priv));
     prepare(s, input);
+    return s;
+}
+
+pe_sched *pe_unpack(const struct pe_input *input)
+{
+    pe_sched *s = working_set(input);
+
     pe_unpack_options(s);
     pe_unpack_nodes(s);
     pe_unpack_remote_nodes(s);
@@ -139,9 +149,10 @@ static void internal_constraints(pe_sched *s)
     }
 }
 
-void pe_unpack_constraints(pe_sched *s)
+/* kind: the name of their element; NULL: all */
+static void unpack_constraints(pe_sched *s, const char *kind)
 {
-    xml_foreach(xml, xml_first(s->priv->config, "constraints"), NULL) {
+    xml_foreach(xml, xml_first(s->priv->config, "constraints"), kind) {
         struct rule_context ctx = pe_rule_context(s);
         xmlNode *lifetime = xml_first(xml, "lifetime");
 
@@ -175,6 +186,26 @@ void pe_unpack_constraints(pe_sched *s)
             pe_error(s, "pcmk__unpack_constraints", "Unsupported constraint type: %s", xml_name(xml));
         }
     }
+}
+
+void pe_unpack_constraints(pe_sched *s)
+{
+    unpack_constraints(s, NULL);
+}
+
+/* The steps of pe_unpack() and pe_place() that give a resource its own score for each node. */
+pe_sched *pe_locate_devices(const struct pe_input *input, const char *node)
+{
+    pe_sched *s = working_set(input);
+
+    pe_unpack_options(s);
+    pe_unpack_fencers(s, node);
+    pe_unpack_devices(s);
+    unpack_tags(s);
+    pe_node_health_locations(s);
+    unpack_constraints(s, "rsc_location");
+    pe_node_criteria(s);
+    return s;
 }
 
 void pe_place(pe_sched *s)
@@ -263,7 +294,7 @@ void pe_free(pe_sched *s)
     }
     memcpy(tables,
            ((GHashTable *[]){p->rsc_ids, p->rsc_hnames, p->node_names, p->node_ids, p->singletons, p->ids,
-                             p->expanded, p->ops, p->templates, p->history, p->failed_keys}),
+                             p->expanded, p->ops, p->tags, p->history, p->failed_keys}),
            sizeof(tables));
     for (size_t i = 0; i < 11; i++) {
         if (tables[i] != NULL) {

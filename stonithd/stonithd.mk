@@ -38,7 +38,7 @@ stonithd_libfencedevice_la_SOURCES = \
 	stonithd/devices/device.c stonithd/devices/device.h \
 	stonithd/devices/self_fencing.c stonithd/devices/self_fencing.h
 stonithd_libfencedevice_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-stonithd_libfencedevice_la_LIBADD = pacemaker/common/libpcmkrules.la $(GLIB_LIBS)
+stonithd_libfencedevice_la_LIBADD = pengine/libpengine.la $(GLIB_LIBS)
 
 pcmkdaemon_PROGRAMS += stonithd/pacemaker-fenced
 legacy_links += pacemaker-fenced:stonithd

@@ -54,7 +54,8 @@ EXTRA_DIST += tests/lab/test_upgrade_changes.py tests/lab/changes.py
 LONG_LAB_TESTS += tests/twin/live/test_differences.py
 EXTRA_DIST += tests/interop/tools/register.py tests/twin/files/test_files.py tests/twin/files/cibs.py \
     tests/twin/files/commands.txt tests/twin/files/compare.py tests/twin/files/grammar.py \
-    tests/twin/files/stacks.py tests/twin/files/verdict.py
+    tests/twin/files/stacks.py tests/twin/files/verdict.py tests/twin/files/fencers.py \
+    tests/twin/files/locations.py tests/twin/live/device_roles.py
 EXTRA_DIST += tests/twin/live/test_differences.py tests/twin/live/Service tests/twin/live/admin.py \
     tests/twin/live/baseline.py tests/twin/live/compare.py tests/twin/live/orders.py \
     tests/twin/live/newcomer.py \

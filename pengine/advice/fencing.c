@@ -88,7 +88,7 @@ struct reach {
     bool varies;        /* by chance, or from device to device */
 };
 
-static void note_device(device_t *device, void *arg)
+static void note_device(device_t *device, const char *node, void *arg)
 {
     struct reach *reach = arg;
     int base, max;
@@ -210,7 +210,7 @@ struct cover {
     bool covers;
 };
 
-static void note_cover(device_t *device, void *arg)
+static void note_cover(device_t *device, const char *node, void *arg)
 {
     struct cover *cover = arg;
 
@@ -228,8 +228,8 @@ static void check_remote_unfencing(struct adviser *a, pe_rsc *device)
         const pe_node *n = a->s->nodes.v[i];
         struct cover cover = {configured_id(device), n->name, false};
 
-        for (guint k = 0; pe_is_remote(n) && !cover.covers && k < a->members->len; k++) {
-            cib_devices(a->cib, ((const pe_node *)a->members->pdata[k])->name, a->s->now, note_cover, &cover);
+        if (pe_is_remote(n)) {
+            cib_devices(a->cib, NULL, a->s->now, note_cover, &cover);
         }
         if (cover.covers) {
             advise(

@@ -25,15 +25,22 @@ struct fence_paths {
 
 struct collector {
     fence_paths_t *paths;
-    const char *node;
+    const pe_sched *s;
+    bool also_absent;
 };
 
-static void add_device(device_t *device, void *arg)
+static void add_device(device_t *device, const char *node, void *arg)
 {
     const struct collector *c = arg;
-    struct path path = {device, c->node};
+    const pe_node *n = pe_node_by_name(c->s, node);
 
-    g_array_append_val(c->paths->paths, path);
+    if (n != NULL && n->type == PE_MEMBER && (c->also_absent || (n->online && !n->unclean))) {
+        struct path path = {device, n->name};
+
+        g_array_append_val(c->paths->paths, path);
+    } else {
+        device_free(device);
+    }
 }
 
 static bool has_attribute(void *arg, const char *node, const char *attribute, const char *value)
@@ -63,13 +70,10 @@ static fence_paths_t *paths_of(const pe_sched *s, bool also_absent)
     p->topology = topology_new(has_attribute, p);
     p->watchdog = s->have_watchdog && timeout != NULL && int_parse(timeout, 0) != 0;
     read_topology(p);
-    for (uint32_t i = 0; s->stonith_enabled && i < s->nodes.n; i++) {
-        const pe_node *n = s->nodes.v[i];
-        struct collector c = {p, n->name};
+    if (s->stonith_enabled) {
+        struct collector c = {p, s, also_absent};
 
-        if (n->type == PE_MEMBER && (also_absent || (n->online && !n->unclean))) {
-            cib_devices(s->cib, n->name, s->now, add_device, &c);
-        }
+        cib_devices(s->cib, NULL, s->now, add_device, &c);
     }
     return p;
 }

@@ -140,7 +140,7 @@ struct pe_private {
     GHashTable *ids;                         /* "tag id" -> element, or &ambiguous */
     GHashTable *expanded;                    /* element -> element with its template */
     GHashTable *ops;                         /* element -> struct pe_ops */
-    GHashTable *templates;                   /* template id -> struct pe_tag */
+    GHashTable *tags;                        /* id of a template or tag -> struct pe_tag */
     GHashTable *history;                     /* "node\nrsc" -> struct pe_history */
     GHashTable *failed_keys;                 /* "key\nnode" -> itself */
     GHashTable *override;                    /* history entry -> op-restart-digest in force */
@@ -162,6 +162,7 @@ struct pe_private {
     } late;                                  /* histories read when more is known */
     struct pe_action_vec tracked;            /* what the search at hand has marked */
     bool has_history, has_op_default_rules, has_rsc_default_rules;
+    pe_rsc *left_out;                        /* stands for all that pe_unpack_devices() has left out */
     xmlNode **virtual_conns;                 /* implicit connections to unpack, in order; NULL-terminated */
     uint32_t depth;
     uint32_t chain_depth, chain_steps;       /* where the walk along colocations is */

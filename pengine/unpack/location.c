@@ -182,6 +182,9 @@ static void for_rsc(pe_sched *s, xmlNode *xml, pe_rsc *r, const char *role, cons
     pe_location *c;
     pe_node *n;
 
+    if (r == s->priv->left_out) {
+        return;
+    }
     score = score != NULL ? score : xml_get(xml, "score");
     role = role != NULL ? role : xml_get(xml, "role");
     if (node != NULL && score != NULL) {

@@ -118,30 +118,38 @@ static void report_ping(pe_sched *s, const char *name, const char *type)
                  name);
 }
 
+bool pe_unpack_node(pe_sched *s, xmlNode *xml)
+{
+    const char *id = xml_id(xml), *name = xml_get(xml, "uname"), *type = xml_get(xml, "type");
+    enum pe_node_type kind = PE_PING;
+    pe_node *n;
+
+    if (id == NULL) {
+        pe_config_error(s, "unpack_nodes", "Ignoring <node> entry in configuration without id");
+        return true;
+    }
+    if (s->nodes.n >= PE_MAX_NODES) {
+        pe_config_error(s, "pe_unpack_nodes", "Ignoring node '%s': more than %u nodes", id, PE_MAX_NODES);
+        return false;
+    }
+    if (type == NULL || strcasecmp(type, "member") == 0) {
+        kind = PE_MEMBER;
+    } else if (strcasecmp(type, "remote") == 0) {
+        kind = PE_REMOTE;
+    } else {
+        report_ping(s, name != NULL ? name : id, type);
+    }
+    n = pe_node_new(s, id, name != NULL ? name : id, kind, xml_get(xml, "score"));
+    pe_node_startup_fencing(s, n);
+    pe_node_attributes(s, n, xml, false);
+    return true;
+}
+
 void pe_unpack_nodes(pe_sched *s)
 {
     xml_foreach(xml, xml_first(s->priv->config, "nodes"), "node") {
-        const char *id = xml_id(xml), *name = xml_get(xml, "uname"), *type = xml_get(xml, "type");
-        enum pe_node_type kind = PE_PING;
-        pe_node *n;
-
-        if (id == NULL) {
-            pe_config_error(s, "unpack_nodes", "Ignoring <node> entry in configuration without id");
-            continue;
-        }
-        if (s->nodes.n >= PE_MAX_NODES) {
-            pe_config_error(s, __func__, "Ignoring node '%s': more than %u nodes", id, PE_MAX_NODES);
+        if (!pe_unpack_node(s, xml)) {
             break;
         }
-        if (type == NULL || strcasecmp(type, "member") == 0) {
-            kind = PE_MEMBER;
-        } else if (strcasecmp(type, "remote") == 0) {
-            kind = PE_REMOTE;
-        } else {
-            report_ping(s, name != NULL ? name : id, type);
-        }
-        n = pe_node_new(s, id, name != NULL ? name : id, kind, xml_get(xml, "score"));
-        pe_node_startup_fencing(s, n);
-        pe_node_attributes(s, n, xml, false);
     }
 }

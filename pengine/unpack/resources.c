@@ -105,7 +105,7 @@ static xmlNode *expand_template(pe_sched *s, xmlNode *xml)
     if (found != NULL) {
         return found;
     }
-    found = id != NULL && strcmp(name, id) == 0 ? NULL : xml_find(s->priv->resources, "template", "id", name);
+    found = id != NULL && strcmp(name, id) == 0 ? NULL : pe_template(s, name);
     if (found == NULL) {
         if (id != NULL && strcmp(name, id) == 0) {
             pe_error(s, "unpack_template", "The resource object '%s' should not reference itself", id);
@@ -114,7 +114,7 @@ static xmlNode *expand_template(pe_sched *s, xmlNode *xml)
         }
         return NULL;
     }
-    pe_tag_add(s, s->priv->templates, name, id);
+    pe_tag_add(s, pe_tag_find(s, name), id);
     copy = xml_add_copy(s->priv->scratch, found);
     xmlNodeSetName(copy, (const xmlChar *)xml_name(xml));
     xml_set(copy, "id", id);
@@ -577,7 +577,7 @@ static int by_priority(const void *a, const void *b, void *arg)
     return x->priority == y->priority ? 0 : x->priority > y->priority ? -1 : 1;
 }
 
-static void unpack_top(pe_sched *s, xmlNode *xml)
+void pe_unpack_top(pe_sched *s, xmlNode *xml)
 {
     pe_rsc *r = pe_unpack_rsc(s, xml, NULL, -1);
 
@@ -589,26 +589,13 @@ static void unpack_top(pe_sched *s, xmlNode *xml)
     }
 }
 
-static void note_template(pe_sched *s, xmlNode *xml)
-{
-    const char *id = xml_id(xml);
-
-    if (id != NULL && !g_hash_table_contains(s->priv->templates, id)) {
-        struct pe_tag *tag = pe_alloc(s, sizeof(*tag));
-
-        tag->id = id;
-        g_hash_table_insert(s->priv->templates, (char *)id, tag);
-    }
-}
-
 void pe_unpack_resources(pe_sched *s)
 {
+    pe_unpack_templates(s);
     xml_foreach(xml, s->priv->resources, NULL) {
-        if (xml_is(xml, "template")) {
-            note_template(s, xml);
-            continue;
+        if (!xml_is(xml, "template")) {
+            pe_unpack_top(s, xml);
         }
-        unpack_top(s, xml);
     }
     for (uint32_t i = 0; s->priv->virtual_conns != NULL && s->priv->virtual_conns[i] != NULL; i++) {
         pe_rsc *r = pe_unpack_rsc(s, s->priv->virtual_conns[i], NULL, -1);

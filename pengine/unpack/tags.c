@@ -1,20 +1,8 @@
 /* Tags and templates in constraints (decisions §2.3). */
 #include "pengine/unpack/unpack.h"
 
-void pe_tag_add(pe_sched *s, GHashTable *templates, const char *id, const char *ref)
+void pe_tag_add(pe_sched *s, struct pe_tag *tag, const char *ref)
 {
-    struct pe_tag *tag = g_hash_table_lookup(templates, id);
-
-    if (tag == NULL) {
-        tag = pe_alloc(s, sizeof(*tag));
-        tag->id = id;
-        g_hash_table_insert(templates, (char *)id, tag);
-    }
-    for (uint32_t i = 0; i < tag->n; i++) {
-        if (strcmp(tag->refs[i], ref) == 0) {
-            return;
-        }
-    }
     if (tag->n == tag->cap) {
         tag->refs = pe_grow(s, tag->refs, &tag->cap, tag->n, sizeof(*tag->refs));
     }
@@ -23,17 +11,27 @@ void pe_tag_add(pe_sched *s, GHashTable *templates, const char *id, const char *
 
 struct pe_tag *pe_tag_find(pe_sched *s, const char *id)
 {
-    struct pe_tag *tag = g_hash_table_lookup(s->priv->templates, id);
+    return g_hash_table_lookup(s->priv->tags, id);
+}
 
-    if (tag != NULL) {
-        return tag;
-    }
-    for (uint32_t i = 0; i < s->n_tags; i++) {
-        if (strcmp(s->tags[i].id, id) == 0) {
-            return &s->tags[i];
+/* In a constraint, a template is a tag of the resources that use it. */
+void pe_unpack_templates(pe_sched *s)
+{
+    xml_foreach(xml, s->priv->resources, "template") {
+        if (xml_id(xml) != NULL && pe_tag_find(s, xml_id(xml)) == NULL) {
+            struct pe_tag *tag = pe_alloc(s, sizeof(*tag));
+
+            *tag = (struct pe_tag){.id = xml_id(xml), .template = xml};
+            g_hash_table_insert(s->priv->tags, (char *)tag->id, tag);
         }
     }
-    return NULL;
+}
+
+xmlNode *pe_template(pe_sched *s, const char *id)
+{
+    const struct pe_tag *tag = pe_tag_find(s, id);
+
+    return tag != NULL ? tag->template : NULL;
 }
 
 bool pe_pairs_allowed(pe_sched *s, const char *id, uint32_t a, uint32_t b)

@@ -7,6 +7,7 @@
 /* ---- node_config.c ---- */
 pe_node *pe_node_new(pe_sched *s, const char *id, const char *name, enum pe_node_type type,
                      const char *score);
+bool pe_unpack_node(pe_sched *s, xmlNode *xml); /* false: there is no room for more nodes */
 void pe_unpack_nodes(pe_sched *s);
 void pe_node_startup_fencing(pe_sched *s, pe_node *n);
 void pe_node_attributes(pe_sched *s, pe_node *n, xmlNode *element, bool overwrite);
@@ -22,12 +23,17 @@ void pe_link_connection(pe_sched *s, pe_rsc *conn);
 
 /* ---- resources.c ---- */
 pe_rsc *pe_unpack_rsc(pe_sched *s, xmlNode *xml, pe_rsc *parent, int clone_number);
+void pe_unpack_top(pe_sched *s, xmlNode *xml); /* adds it to the top-level resources */
 void pe_unpack_resources(pe_sched *s);
 void pe_register_rsc(pe_sched *s, pe_rsc *r);
 void pe_set_hname(pe_sched *s, pe_rsc *r, const char *name);
 void pe_set_tree(pe_rsc *r, size_t flag_offset, bool value);
 #define PE_SET_TREE(r, field, value) pe_set_tree((r), offsetof(pe_rsc, field), (value))
 const char *pe_config_id(pe_sched *s, const pe_rsc *r); /* configured id without instance number */
+
+/* ---- devices.c: in place of all nodes and resources ---- */
+void pe_unpack_fencers(pe_sched *s, const char *name); /* that node; NULL: all cluster nodes */
+void pe_unpack_devices(pe_sched *s);                   /* the resources that hold a fence device */
 
 /* ---- group.c ---- */
 bool pe_unpack_group(pe_sched *s, pe_rsc *r);
@@ -71,7 +77,9 @@ bool pe_constraint_is_valid(pe_sched *s, xmlNode *xml); /* its roles and scores;
 /* Replaces references to tags: returns the element to use (expanded copy or xml itself). */
 xmlNode *pe_expand_tag_sets(pe_sched *s, xmlNode *xml);
 struct pe_tag *pe_tag_find(pe_sched *s, const char *id);
-void pe_tag_add(pe_sched *s, GHashTable *templates, const char *tag, const char *ref);
+void pe_unpack_templates(pe_sched *s);
+xmlNode *pe_template(pe_sched *s, const char *id); /* NULL: there is none */
+void pe_tag_add(pe_sched *s, struct pe_tag *tag, const char *ref);
 /* Whether a constraint may relate a times b pairs of members of its sets; says so when not. */
 bool pe_pairs_allowed(pe_sched *s, const char *id, uint32_t a, uint32_t b);
 pe_rsc *pe_constraint_rsc(pe_sched *s, const char *id);

@@ -48,7 +48,7 @@ static void update_watchdog(void)
     }
 }
 
-static void add_device(device_t *device, void *arg)
+static void add_device(device_t *device, const char *node, void *arg)
 {
     bool *has_watchdog = arg;
 

@@ -1,4 +1,4 @@
-/* Fence devices and topology as a CIB configures them, for one node (fencer.md §4.1, §5, §8.11). Pure. */
+/* Fence devices and topology as a CIB configures them (fencer.md §4.1, §5, §8.11). Pure. */
 #ifndef STONITHD_CIB_DEVICES_H
 #define STONITHD_CIB_DEVICES_H
 
@@ -8,9 +8,10 @@
 #include "pacemaker/common/iso8601.h"
 #include "stonithd/devices/device.h"
 
-/* One device this node may use; device is the callee's. */
-typedef void (*cib_device_fn)(device_t *device, void *arg);
+/* One device that the node may use; device is the callee's. */
+typedef void (*cib_device_fn)(device_t *device, const char *node, void *arg);
 
+/* What pe_fence_devices() allows that node, or each cluster node if it is NULL. */
 void cib_devices(xmlNode *cib, const char *node, struct iso_now now, cib_device_fn fn, void *arg);
 
 /* Value of a cluster option anywhere in the CIB, NULL = not set. */

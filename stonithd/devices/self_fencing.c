@@ -131,37 +131,36 @@ bool any_cluster_node(xmlNode *cib, bool (*fn)(xmlNode *cib, const char *node, v
 
 /* ---- who is expected to self-fence ---- */
 
-struct host_list {
+struct exclusion {
     const char *node;
-    struct iso_now now;
-    bool excludes; /* the node is not in it */
+    GHashTable *fencers; /* those whose watchdog device has a host list without the node */
 };
 
-static void read_host_list(device_t *device, void *arg)
+static void read_host_list(device_t *device, const char *fencer, void *arg)
 {
-    struct host_list *list = arg;
+    const struct exclusion *exclusion = arg;
+    bool is_watchdog =
+        strcmp(device->id, "watchdog") == 0 && strcmp(device->agent, FENCE_WATCHDOG_AGENT) == 0;
 
-    if (strcmp(device->id, "watchdog") == 0 && strcmp(device->agent, FENCE_WATCHDOG_AGENT) == 0) {
-        list->excludes = device->targets->len > 0 && !device_has_target(device, list->node);
+    if (is_watchdog && device->targets->len > 0 && !device_has_target(device, exclusion->node)) {
+        g_hash_table_add(exclusion->fencers, g_strdup(fencer));
     }
     device_free(device);
 }
 
 /* A fencer that may not use the configured device has the implicit one, which stands for all nodes. */
-static bool fencer_expects(xmlNode *cib, const char *fencer, void *arg)
+static bool fencer_expects(xmlNode *cib, const char *fencer, void *excluding)
 {
-    struct host_list *list = arg;
-
-    list->excludes = false;
-    cib_devices(cib, fencer, list->now, read_host_list, list);
-    return !list->excludes;
+    return !g_hash_table_contains(excluding, fencer);
 }
 
 bool self_fencing_covers(xmlNode *cib, const char *node, struct iso_now now)
 {
-    struct host_list list = {.node = node, .now = now};
+    g_autoptr(GHashTable) fencers = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    struct exclusion exclusion = {node, fencers};
 
-    return any_cluster_node(cib, fencer_expects, &list);
+    cib_devices(cib, NULL, now, read_host_list, &exclusion);
+    return any_cluster_node(cib, fencer_expects, fencers);
 }
 
 bool self_fencing_expected(xmlNode *cib, const char *node, struct iso_now now)

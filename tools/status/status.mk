@@ -4,7 +4,7 @@ tools_libstatus_la_SOURCES = tools/status/status.h tools/status/status_internal.
 	tools/status/status_resources_xml.c tools/status/status_cluster.c tools/status/status_history.c \
 	tools/status/status_fencing.c tools/status/status_fencing.h
 tools_libstatus_la_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS)
-tools_libstatus_la_LIBADD = pengine/libpengine.la stonithd/libstonithclient.la stonithd/libfencedevice.la \
+tools_libstatus_la_LIBADD = stonithd/libstonithclient.la stonithd/libfencedevice.la \
 	pacemaker/common/libpcmkcommon.la
 
 # STATUS_STEP=1 compares all recorded states

@@ -160,7 +160,7 @@ static void add(device_t *device, bool from_cib)
     }
 }
 
-static void add_from_cib(device_t *device, void *arg)
+static void add_from_cib(device_t *device, const char *node, void *arg)
 {
     add(device, true);
 }

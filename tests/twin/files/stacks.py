@@ -46,20 +46,26 @@ def prepare(build, pcs):
 class Stack:
     def __init__(self, name, *roots):
         """roots: the installed tree, and the layers below it if it needs their C library."""
-        self.name, self.folder = name, "%s/%s" % (HOME, name)
+        self.name, self.roots, self.folder = name, roots, "%s/%s" % (HOME, name)
         os.mkdir(self.folder)
-        loaders = glob.glob(roots[-1] + "/usr/lib/*-linux-*/ld-linux*.so.*")
         for tool in TOOLS + HELPERS:
-            program = "%s/usr/sbin/%s" % (roots[0], tool)
-            with open(program, "rb") as f:
-                if f.read(2) == b"#!":
-                    start = "exec"
-                elif loaders:
-                    start = "exec %s --library-path %s --argv0 %s" % (loaders[0], libraries(*roots), tool)
-                else:
-                    start = "LD_LIBRARY_PATH=%s exec" % libraries(*roots)
-            schemas = "PCMK_schema_directory=%s/usr/share/pacemaker" % roots[0]
-            write_script("%s/%s" % (self.folder, tool), '%s %s %s "$@"' % (schemas, start, program))
+            write_script("%s/%s" % (self.folder, tool), self.start('usr/sbin/%s "$@"' % tool))
+
+    def start(self, command):
+        """The shell command that becomes this one, which begins with a pattern for a program of the stack."""
+        pattern, _, arguments = command.partition(" ")
+        program = glob.glob("%s/%s" % (self.roots[0], pattern))[0]
+        loaders = glob.glob(self.roots[-1] + "/usr/lib/*-linux-*/ld-linux*.so.*")
+        with open(program, "rb") as f:
+            if f.read(2) == b"#!":
+                start = "exec"
+            elif loaders:
+                start = "exec %s --library-path %s --argv0 %s" % (loaders[0], libraries(*self.roots),
+                                                                  os.path.basename(program))
+            else:
+                start = "LD_LIBRARY_PATH=%s exec" % libraries(*self.roots)
+        schemas = "PCMK_schema_directory=%s/usr/share/pacemaker" % self.roots[0]
+        return " ".join((schemas, start, program, arguments))
 
     def run(self, command, files):
         """files: {name: text}, before the command and in the outcome."""

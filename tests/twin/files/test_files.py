@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Generated commands on a generated CIB have the same outcome with Quorate as with Pacemaker 2.1.5 or 3.0.0
-(TAP). doc/twin.md describes the test.
+(TAP), and their fencers register the same devices from generated constraints. doc/twin.md describes the test.
 
 Without --seed it runs a fixed sample, or with --minutes fresh seeds."""
 import argparse
@@ -20,6 +20,7 @@ TESTS = os.path.realpath(os.path.join(os.path.dirname(__file__), "..", ".."))
 sys.path[1:1] = [TESTS + "/lab", TESTS + "/interop/tools"]
 import cibs         # noqa: E402
 import debian13     # noqa: E402
+import fencers      # noqa: E402
 import grammar      # noqa: E402
 import register     # noqa: E402
 import roots        # noqa: E402
@@ -28,6 +29,7 @@ import unpacked     # noqa: E402
 import verdict      # noqa: E402
 
 SAMPLE, LENGTH = 24, 6      # seeds of the fixed sample; commands of a seed
+DEVICES_EVERY = 8           # of so many seeds, one also compares the fence devices
 
 
 def kind(command, differences):
@@ -117,24 +119,37 @@ def report(number, name, problems):
     return not problems
 
 
+def seeds(args):
+    if not args.minutes:
+        return range(args.seed, args.seed + args.seeds)
+    end = time.monotonic() + 60 * args.minutes
+    return itertools.takewhile(lambda _: time.monotonic() < end, itertools.count(args.seed))
+
+
 def run(args):
     stacks.prepare(args.build, args.pcs)
     twin, kinds = Twin(args), collections.Counter()
+    fencing = fencers.Fencers(twin.stacks)
     good = report(1, "the generator knows every option of upstream", twin.forgotten_options())
     good &= report(2, "every named difference has a row in doc/differences.md",
                    register.unknown(named.name for named in verdict.NAMED))
-    end, number = time.monotonic() + 60 * args.minutes, 2
-    for seed in itertools.count(args.seed) if args.minutes else range(args.seed, args.seed + args.seeds):
-        if args.minutes and time.monotonic() > end:
-            break
-        failure, problems = twin.run_seed(seed), []
-        if failure:
-            kinds[kind(*failure[1:])] += 1
-            reduces = not args.whole and kinds[kind(*failure[1:])] == 1
-            problems = describe(*(twin.reduce(*failure) if reduces else failure))
-        number += 1
-        good &= report(number, "seed %d" % seed, problems)
-    print("# %d commands; named differences: %s" % (twin.commands, dict(twin.named) or "none"))
+    number = 2
+    with fencing.node():
+        for seed in seeds(args):
+            if args.devices or seed % DEVICES_EVERY == 0 and not args.only:
+                number += 1
+                good &= report(number, "fence devices of seed %d" % seed, fencing.run_seed(seed))
+            if args.devices:
+                continue
+            failure, problems = twin.run_seed(seed), []
+            if failure:
+                kinds[kind(*failure[1:])] += 1
+                reduces = not args.whole and kinds[kind(*failure[1:])] == 1
+                problems = describe(*(twin.reduce(*failure) if reduces else failure))
+            number += 1
+            good &= report(number, "seed %d" % seed, problems)
+    print("# %d commands, %d fence devices; named differences: %s" %
+          (twin.commands, fencing.compared, dict(twin.named) or "none"))
     print("1..%d" % number)
     return 0 if good else 1
 
@@ -147,6 +162,7 @@ def main():
     parser.add_argument("--seeds", type=int, default=SAMPLE)
     parser.add_argument("--minutes", type=float, default=0, help="run for so long, in place of --seeds")
     parser.add_argument("--only", default="", metavar="REGEX", help="selects lines of commands.txt")
+    parser.add_argument("--devices", action="store_true", help="compare only fence devices, for every seed")
     parser.add_argument("--whole", action="store_true", help="do not reduce a failure")
     parser.add_argument("--old", help=argparse.SUPPRESS)
     parser.add_argument("--pcs", help=argparse.SUPPRESS)

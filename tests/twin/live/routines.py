@@ -5,6 +5,7 @@ is still away."""
 import contextlib
 
 import baseline
+import device_roles
 import orders
 import pains
 from admin import Impossible
@@ -385,4 +386,4 @@ WEIGHTS = {restructure: 5, reshape_clone: 2, saved_cib: 2, draft: 2, maintenance
            unmanaged: 3, standby: 2, shutdown_lock: 2, ticket: 1, node_away: 3, lost_beside_stopped: 1,
            removed_node: 1, restored_disk: 1, edited_offline: 2, remote_node: 2, failed_operation: 3,
            power_cut: 1, full_disk: 1, clock_step: 2, refresh_beside_offline: 2,
-           standby_until_restart: 1}
+           standby_until_restart: 1, device_roles.roles_on_fence_device: 1}

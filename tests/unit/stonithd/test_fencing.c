@@ -15,6 +15,7 @@
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pengine/fence_devices.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/device.h"
 #include "stonithd/core/fencing_core.h"
@@ -1144,7 +1145,7 @@ static void test_topology_lookup(void **state)
     assert_int_equal(topology_size(t), 2);
 }
 
-static void note_device(device_t *device, void *arg)
+static void note_device(device_t *device, const char *node, void *arg)
 {
     const char *ip = device_param(device, "ip");
 
@@ -1196,6 +1197,77 @@ static void test_devices_of_a_cib(void **state)
     g_string_free(found, TRUE);
 }
 
+static void note_use(device_t *device, const char *node, void *arg)
+{
+    const char *ip = device_param(device, "ip");
+
+    g_string_append_printf(arg, "%s:%s(%s) ", node, device->id, ip != NULL ? ip : "-");
+    device_free(device);
+}
+
+/* Two nodes, the device d, and resources that are no devices. */
+static xmlNode *cib_with(const char *constraints)
+{
+    g_autofree char *text = g_strconcat(
+        "<cib><configuration><crm_config><cluster_property_set id='o'>"
+        "<nvpair id='o1' name='cluster-name' value='wood'/></cluster_property_set></crm_config>"
+        "<nodes><node id='1' uname='a'/><node id='2' uname='b'/>"
+        "<node id='r' uname='r' type='remote'/></nodes>"
+        "<resources><group id='g'><primitive id='m' class='lsb' type='x'/></group>"
+        "<primitive id='d' class='stonith' type='fence_a'><instance_attributes id='i'>"
+        "<rule id='ir' score='0'><expression id='ie' attribute='#id' operation='eq' value='2'/></rule>"
+        "<nvpair id='i1' name='ip' value='2'/></instance_attributes></primitive></resources><constraints>",
+        constraints,
+        "</constraints></configuration><status><node_state id='1' uname='a'><transient_attributes id='1'>"
+        "<instance_attributes id='s'><nvpair id='s1' name='load' value='9'/></instance_attributes>"
+        "</transient_attributes></node_state></status></cib>", NULL);
+
+    return xml_parse(text, NULL);
+}
+
+#define BAN_WHERE(expression) \
+    "<rsc_location id='l' rsc='d'><rule id='r' score='-1'><expression id='e' " expression "/></rule>" \
+    "</rsc_location>"
+
+static void test_devices_follow_the_scheduler(void **state)
+{
+    static const struct {
+        const char *constraints, *node, *devices;
+    } cases[] = {
+        {"<rsc_location id='l' rsc-pattern='.*' role='Promoted' node='a' score='-1'/>", "a", "a:d(-) "},
+        {"<rsc_location id='l' rsc-pattern='.*' role='Started' node='a' score='-1'/>", NULL, "b:d(2) "},
+        {BAN_WHERE("attribute='#cluster-name' operation='ne' value='wood'"), NULL, "a:d(-) b:d(2) "},
+        {BAN_WHERE("attribute='#site-name' operation='eq' value='wood'"), NULL, ""},
+        {BAN_WHERE("attribute='load' operation='defined'"), "a", "a:d(-) "},
+        {BAN_WHERE("attribute='#kind' operation='ne' value='cluster'"), "new", "new:d(-) "},
+        {"<rsc_location id='l' rsc='d' node='b' score='0' resource-discovery='exclusive'/>", NULL, "b:d(2) "},
+        {"<rsc_location id='l' rsc='d' node='b' score='0' resource-discovery='exclusive'/>", "a", ""},
+        {"<rsc_location id='l' rsc='d' node='x' score='0' resource-discovery='exclusive'/>", "a", "a:d(-) "},
+        {"<rsc_location id='l' node='a' score='-1'><resource_set id='set'><resource_ref id='g'/>"
+         "<resource_ref id='m'/><resource_ref id='d'/></resource_set></rsc_location>", NULL, "b:d(2) "},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        XML_AUTO xmlNode *cib = cib_with(cases[i].constraints);
+        g_autoptr(GString) found = g_string_new(NULL);
+
+        cib_devices(cib, cases[i].node, (struct iso_now){.epoch = 1000}, note_use, found);
+        assert_string_equal(found->str, cases[i].devices);
+    }
+}
+
+/* Other nodes and resources cost a fencer no more than a look at their names. */
+static void test_only_devices_are_unpacked(void **state)
+{
+    XML_AUTO xmlNode *cib = cib_with("<rsc_location id='l' rsc='g' node='a' score='1'/>");
+    pe_sched *s = pe_locate_devices(&(struct pe_input){.cib = cib}, "a");
+
+    assert_int_equal(s->nodes.n, 1);
+    assert_int_equal(s->resources.n, 1);
+    assert_int_equal(s->locations.n, 0);
+    pe_free(s);
+}
+
 static void test_patches_that_matter(void **state)
 {
     static const struct {
@@ -1205,7 +1277,8 @@ static void test_patches_that_matter(void **state)
         {"<diff format='2'><change operation='modify' path='/cib'/></diff>", false},
         {"<diff format='2'><change operation='create' path='/cib/status'/></diff>", false},
         {"<diff format='2'><change operation='move' path='/cib/configuration/resources/primitive'/></diff>",
-         false},
+         true},
+        {"<diff format='2'><change operation='move' path='/cib/status/node_state'/></diff>", false},
         {"<diff format='2'><change operation='create' path='/cib/configuration/resources'/></diff>", true},
         {"<diff format='2'><change operation='create' path='/cib'/></diff>", true},
         {"<diff/>", true},
@@ -1269,6 +1342,8 @@ int main(void)
         cmocka_unit_test(test_unreadable_values),
         cmocka_unit_test(test_long_list),
         cmocka_unit_test(test_devices_of_a_cib),
+        cmocka_unit_test(test_devices_follow_the_scheduler),
+        cmocka_unit_test(test_only_devices_are_unpacked),
         cmocka_unit_test(test_patches_that_matter),
     };
 
