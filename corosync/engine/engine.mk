@@ -29,7 +29,7 @@ corosync_net_libnet_la_SOURCES = \
 	corosync/net/knet_stats.c \
 	corosync/net/nozzle.h corosync/net/nozzle.c corosync/net/nozzle_library.h corosync/net/nozzle_library.c \
 	corosync/net/paths.h corosync/net/paths.c corosync/net/pieces.c \
-	corosync/net/udp.c corosync/net/spare_pages.c
+	corosync/net/udp.c
 corosync_net_libnet_la_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS) $(KNET_CFLAGS) $(NOZZLE_CFLAGS)
 
 # service.h's users outside the engine take log.h and libqb with it

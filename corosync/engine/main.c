@@ -394,7 +394,6 @@ static void run(void)
         log_msg(SUBSYS_MAIN, LOG_ERR, "Can't initialize TOTEM layer: %s", err);
         ENGINE_FAIL(ENGINE_EXIT_FATAL);
     }
-    /* the transport has given back what it does not use; from here on pages stay */
     process_lock_memory();
     if (log_run() != 0) {
         log_msg(SUBSYS_MAIN, LOG_ERR, "Can't start logging thread");

@@ -366,18 +366,14 @@ static void apply_compression(struct net_knet *knet, const struct net_conf *conf
 
 static int new_handle(struct net_knet *knet, const struct net_conf *conf, char *err, size_t err_size)
 {
-    void *heap_end = net_heap_begin();
-
     knet->handle = knet_handle_new((knet_node_id_t)conf->nodeid, knet->log_pipe[1], KNET_LOG_DEBUG);
     if (knet->handle == NULL && errno == ENAMETOOLONG && conf->knet_handle_fallback) {
         knet->handle = knet_handle_new_ex((knet_node_id_t)conf->nodeid, knet->log_pipe[1], KNET_LOG_DEBUG, 0);
     }
-    net_heap_end(heap_end);
     if (knet->handle == NULL) {
         snprintf(err, err_size, "knet_handle_new failed: %s", strerror(errno));
         return -1;
     }
-    net_spare_pages();
     set_log_level(knet, conf->knet_debug);
     check(knet, knet_handle_enable_access_lists(knet->handle, conf->block_unlisted_ips), "access lists");
     check(knet, knet_handle_pmtud_setfreq(knet->handle, conf->knet_pmtud_interval),

@@ -52,18 +52,6 @@ struct net *net_udp_new(const struct net_conf *conf, qb_loop_t *loop, char *err,
 void net_log(struct net *net, bool knet, int priority, const char *format, ...)
     __attribute__((format(printf, 4, 5)));
 
-/* Give back what libknet filled but does not use (spare_pages.c). Only while no other thread uses the heap.
- */
-void net_spare_pages(void);
-
-/*
- * The same for what libknet allocates between two calls, while other threads run but do not
- * use it yet. begin puts it at the end of the heap and returns where that was; end wants that
- * and gives back long rows of zeros.
- */
-void *net_heap_begin(void);
-void net_heap_end(void *heap_end);
-
 /* Frame header fields the transports look at (totem.md 3.2). */
 #define NET_OFF_TYPE 3
 #define NET_OFF_NODEID 5
