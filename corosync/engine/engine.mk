@@ -24,7 +24,7 @@ corosync_engine_libengineconf_la_LIBADD = identity/libnearestname.la
 noinst_LTLIBRARIES += corosync/net/libnet.la
 corosync_net_libnet_la_SOURCES = \
 	corosync/net/net.h corosync/net/net.c corosync/net/transport.h \
-	corosync/net/knet.h corosync/net/knet.c corosync/net/knet_links.c corosync/net/knet_silence.c \
+	corosync/net/knet.h corosync/net/knet.c corosync/net/knet_links.c corosync/net/knet_worker.c \
 	corosync/net/dscp.c corosync/net/dscp.h \
 	corosync/net/knet_stats.c \
 	corosync/net/nozzle.h corosync/net/nozzle.c corosync/net/nozzle_library.h corosync/net/nozzle_library.c \

@@ -55,7 +55,6 @@ static struct {
     size_t held_len;                    /* 0 = no token is held */
     unsigned char held[TOKEN_MAX];
     struct totem_ring ring;             /* of the last configuration change */
-    bool (*make_quorum)(const uint32_t *members, size_t count);     /* NULL without a quorum provider */
 } ring;
 
 uint64_t engine_monotonic_ns(void)
@@ -221,15 +220,10 @@ static uint64_t stat_now(void *ctx)
     return engine_monotonic_ns() / NS_PER_MS;
 }
 
-static bool members_make_quorum(void *ctx, const uint32_t *ids, unsigned count)
-{
-    return ring.make_quorum != NULL && ring.make_quorum(ids, count);
-}
-
 static const struct totem_ops totem_ops = {
     .send_all = send_all, .send_token = send_token, .arm = arm, .cancel = cancel, .deliver = deliver,
     .confchg = confchg, .persist = persist, .hook = hook, .members = members, .check_iface = check_iface,
-    .level = level, .log = log_totem, .stat_now = stat_now, .make_quorum = members_make_quorum,
+    .level = level, .log = log_totem, .stat_now = stat_now,
 };
 
 /* ---- effects of sync ---- */
@@ -398,11 +392,6 @@ static void on_peer_up(void *ctx)
     }
 }
 
-static void on_peer_silent(void *ctx, uint32_t nodeid, bool silent)
-{
-    totem_peer_silent(ring.totem, nodeid, silent);
-}
-
 static void on_iface_changed(void *ctx)
 {
     totem_iface_changed(ring.totem);
@@ -426,7 +415,6 @@ static const struct net_callbacks net_callbacks = {
     .recv = on_frame,
     .ready = on_links_ready,
     .peer_up = on_peer_up,
-    .peer_silent = on_peer_silent,
     .iface_changed = on_iface_changed,
     .rejected = on_rejected,
     .log = log_net,
@@ -526,11 +514,6 @@ void ring_set_sync_services(const int32_t *ids, size_t count)
     if (ring.sync != NULL) {
         sync_set_services(ring.sync, ids, count);
     }
-}
-
-void engine_set_make_quorum(bool (*make_quorum)(const uint32_t *members, size_t count))
-{
-    ring.make_quorum = make_quorum;
 }
 
 bool engine_sync_in_progress(void)

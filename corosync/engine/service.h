@@ -133,9 +133,6 @@ bool engine_sync_in_progress(void);
 /* Recompute IPC flow control; the quorum service calls it when quorum changes. */
 void engine_flow_control_update(void);
 
-/* The quorum provider tells the ring whether no partition without certain members can have quorum. */
-void engine_set_make_quorum(bool (*make_quorum)(const uint32_t *members, size_t count));
-
 /* ---- IPC ---- */
 
 /* Per-connection data of conn_private_size bytes, zeroed at connect, 16-byte aligned. */
@@ -156,7 +153,10 @@ void ipc_response_sendv(struct ipc_conn *conn, const struct iovec *iov, unsigned
 /* The common response that is only a header: {id, 24, error}. */
 void ipc_response_error(struct ipc_conn *conn, int32_t id, cs_error_t error);
 
-/* Send an event; when the client's ring is full it is queued in memory, in order. Begins with res_header. */
+/*
+ * Send an event; when the client's ring is full it is queued in memory, in order. Begins with res_header.
+ * Sending never calls lib_exit or frees a connection, so the caller may be walking a list of them.
+ */
 void ipc_event_send(struct ipc_conn *conn, const void *msg, size_t size);
 void ipc_event_sendv(struct ipc_conn *conn, const struct iovec *iov, unsigned iov_count);
 /* Whether events wait that the client has not fetched. */

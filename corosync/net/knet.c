@@ -82,7 +82,7 @@ static void host_notify(void *data, knet_node_id_t host, uint8_t reachable, uint
     struct net_knet *knet = data;
     uint64_t one = 1;
 
-    if (write(knet->peer_event, &one, sizeof(one)) < 0) {
+    if (reachable && host != knet->nodeid && write(knet->peer_event, &one, sizeof(one)) < 0) {
         /* the counter is full: the main loop will be woken anyway */
         return;
     }
@@ -93,8 +93,7 @@ static int on_peer_event(int32_t fd, int32_t revents, void *data)
     struct net_knet *knet = data;
     uint64_t count;
 
-    if (read(fd, &count, sizeof(count)) == (ssize_t)sizeof(count) && knet->started &&
-        knet_silence_changed(knet)) {
+    if (read(fd, &count, sizeof(count)) == (ssize_t)sizeof(count) && knet->started) {
         knet->net.callbacks.peer_up(knet->net.ctx);
     }
     return 0;
@@ -211,7 +210,6 @@ static void knet_send_frame(struct net_knet *knet, const void *frame, size_t len
 {
     ssize_t sent;
 
-    knet->queued = true;
     do {
         sent = send(knet->fd, frame, len, MSG_NOSIGNAL | MSG_DONTWAIT);
     } while (sent < 0 && errno == EINTR);
@@ -226,7 +224,7 @@ static void knet_send_all(struct net *net, const void *frame, size_t len)
     const unsigned char *bytes = frame;
 
     if (len > NET_OFF_TYPE && bytes[NET_OFF_TYPE] == NET_TYPE_MCAST &&
-        atomic_load_explicit(&knet->peers, memory_order_relaxed)->count == 0) {
+        atomic_load_explicit(&knet->peers, memory_order_acquire)->count == 0) {
         return;
     }
     knet_send_frame(knet, frame, len);
@@ -235,21 +233,6 @@ static void knet_send_all(struct net *net, const void *frame, size_t len)
 static void knet_send_one(struct net *net, uint32_t nodeid, const void *frame, size_t len)
 {
     knet_send_frame((struct net_knet *)net, frame, len);
-}
-
-/*
- * A token goes out behind the frames of its visit. When there were none, and so none wait in libknet's queue,
- * it need not wake libknet's transmitting thread.
- */
-static void knet_send_token(struct net *net, uint32_t nodeid, const void *frame, size_t len)
-{
-    struct net_knet *knet = (struct net_knet *)net;
-
-    if (knet->queued || nodeid == net->conf->nodeid ||
-        knet_send_sync(knet->handle, frame, len, CHANNEL) != 0) {
-        knet_send_frame(knet, frame, len);
-        knet->queued = false;
-    }
 }
 
 /* ---- encryption ---- */
@@ -289,9 +272,9 @@ static int start_crypto(struct net_knet *knet, const struct net_crypto *crypto, 
 }
 
 /* The new keys go into the other slot: reception works with both until phase 2. */
-static int knet_crypto_prepare(struct net *net, const struct net_crypto *crypto, char *err, size_t err_size)
+static void load_new_keys(struct net_knet *knet, const struct net_conf *conf)
 {
-    struct net_knet *knet = (struct net_knet *)net;
+    const struct net_crypto *crypto = &conf->crypto;
     uint8_t slot = (uint8_t)(knet->crypto_slot == 0 ? 1 : 3 - knet->crypto_slot);
     bool on = net_crypto_enabled(crypto);
 
@@ -301,34 +284,65 @@ static int knet_crypto_prepare(struct net *net, const struct net_crypto *crypto,
               "allowing clear traffic");
     }
     if (on && load_crypto(knet, crypto, slot) != 0) {
-        snprintf(err, err_size, "knet_handle_crypto_set_config (index %u) failed: %s", slot, strerror(errno));
-        return -1;
+        snprintf(knet->crypto_error, sizeof(knet->crypto_error),
+                 "knet_handle_crypto_set_config (index %u) failed: %s", slot, strerror(errno));
+        net_log(&knet->net, true, LOG_ERR, "%s", knet->crypto_error);
+        return;
     }
+    knet->crypto_error[0] = '\0';
     knet->next_slot = slot;
     knet->next_on = on;
-    net_log(net, false, LOG_INFO, "kronosnet crypto reconfigured on index %u: %s/%s/%s", slot, crypto->model,
-            crypto->cipher, crypto->hash);
-    return 0;
+    net_log(&knet->net, false, LOG_INFO, "kronosnet crypto reconfigured on index %u: %s/%s/%s", slot,
+            crypto->model, crypto->cipher, crypto->hash);
+}
+
+static void use_new_keys(struct net_knet *knet, const struct net_conf *conf)
+{
+    if (knet->next_slot == 0) {
+        return;
+    }
+    check(knet, knet_handle_crypto_use_config(knet->handle, knet->next_on ? knet->next_slot : 0),
+          "knet_handle_crypto_use_config");
+    knet->crypto_slot = knet->next_slot;
+    knet->crypto_on = knet->next_on;
+}
+
+static void forget_old_keys(struct net_knet *knet, const struct net_conf *conf)
+{
+    static const struct net_crypto off = {.model = "none", .cipher = "none", .hash = "none"};
+
+    if (knet->next_slot == 0) {
+        return;
+    }
+    check(knet, load_crypto(knet, &off, (uint8_t)(3 - knet->crypto_slot)), "forgetting the old keys");
+    if (knet->crypto_on) {
+        check(knet, knet_handle_crypto_rx_clear_traffic(knet->handle, KNET_CRYPTO_RX_DISALLOW_CLEAR_TRAFFIC),
+              "forbidding clear traffic");
+    }
+    knet->next_slot = 0;
+}
+
+/* If libknet is busy, the reload goes on; should it refuse the keys later, only the log says so. */
+static int knet_crypto_prepare(struct net *net, const struct net_crypto *crypto, char *err, size_t err_size)
+{
+    struct net_knet *knet = (struct net_knet *)net;
+    struct net_conf keys = {.crypto = *crypto};
+    int result = knet_worker_call(knet->worker, load_new_keys, &keys);
+
+    net_conf_free(&keys);
+    if (result == -EINPROGRESS || (result == 0 && knet->crypto_error[0] == '\0')) {
+        return 0;
+    }
+    snprintf(err, err_size, "%s", result == 0 ? knet->crypto_error : strerror(-result));
+    return -1;
 }
 
 static void knet_crypto_phase(struct net *net, unsigned phase)
 {
     struct net_knet *knet = (struct net_knet *)net;
-    static const struct net_crypto off = {.model = "none", .cipher = "none", .hash = "none"};
 
-    if (phase == 1 && knet->next_slot != 0) {
-        check(knet, knet_handle_crypto_use_config(knet->handle, knet->next_on ? knet->next_slot : 0),
-              "knet_handle_crypto_use_config");
-        knet->crypto_slot = knet->next_slot;
-        knet->crypto_on = knet->next_on;
-    } else if (phase == 2 && knet->next_slot != 0) {
-        check(knet, load_crypto(knet, &off, (uint8_t)(3 - knet->crypto_slot)), "forgetting the old keys");
-        if (knet->crypto_on) {
-            check(knet,
-                  knet_handle_crypto_rx_clear_traffic(knet->handle, KNET_CRYPTO_RX_DISALLOW_CLEAR_TRAFFIC),
-                  "forbidding clear traffic");
-        }
-        knet->next_slot = 0;
+    if (phase == 1 || phase == 2) {
+        (void)knet_worker_call(knet->worker, phase == 1 ? use_new_keys : forget_old_keys, NULL);
     }
 }
 
@@ -375,11 +389,13 @@ static int new_handle(struct net_knet *knet, const struct net_conf *conf, char *
         return -1;
     }
     set_log_level(knet, conf->knet_debug);
-    check(knet, knet_handle_enable_access_lists(knet->handle, conf->block_unlisted_ips), "access lists");
-    check(knet, knet_handle_pmtud_setfreq(knet->handle, conf->knet_pmtud_interval),
-          "knet_handle_pmtud_setfreq");
-    check(knet, knet_handle_pmtud_set(knet->handle, conf->knet_mtu), "knet_handle_pmtud_set");
     return 0;
+}
+
+static void tick(struct net_knet *knet)
+{
+    knet_links_pace(knet);
+    knet_take_sample(knet, NULL);
 }
 
 static int start_handle(struct net_knet *knet, const struct net_conf *conf, char *err, size_t err_size)
@@ -396,30 +412,21 @@ static int start_handle(struct net_knet *knet, const struct net_conf *conf, char
     if (start_crypto(knet, &conf->crypto, err, err_size) != 0) {
         return -1;
     }
-    apply_compression(knet, conf);
     if (knet_handle_setfwd(knet->handle, 1) != 0) {
         snprintf(err, err_size, "knet_handle_setfwd failed: %s", strerror(errno));
+        return -1;
+    }
+    knet->worker = knet_worker_new(knet, tick);
+    if (knet->worker == NULL) {
+        snprintf(err, err_size, "cannot start the thread for libknet: %s", strerror(errno));
         return -1;
     }
     return 0;
 }
 
-static void on_links_due(void *data)
+static void apply_conf(struct net_knet *knet, const struct net_conf *conf)
 {
-    struct net_knet *knet = data;
-
-    knet->links_timer = 0;
-    knet_links_apply(knet, knet->net.conf);
-    nozzle_apply(knet, &knet->net.conf->nozzle);
-    knet->started = true;
-    knet->net.callbacks.ready(knet->net.ctx);
-    knet_silence_apply(knet, knet->net.conf);
-}
-
-static void knet_reconfigure(struct net *net, const struct net_conf *conf)
-{
-    struct net_knet *knet = (struct net_knet *)net;
-    const struct net_conf *old = net->conf;
+    const struct net_conf *old = &knet->applied;
 
     check(knet, knet_handle_enable_access_lists(knet->handle, conf->block_unlisted_ips), "access lists");
     check(knet, knet_handle_pmtud_setfreq(knet->handle, conf->knet_pmtud_interval),
@@ -433,11 +440,24 @@ static void knet_reconfigure(struct net *net, const struct net_conf *conf)
         apply_compression(knet, conf);
     }
     set_log_level(knet, conf->knet_debug);
-    if (knet->started) {
-        knet_links_apply(knet, conf);
-        nozzle_apply(knet, &conf->nozzle);
-        knet_silence_apply(knet, conf);
-    }
+    knet_links_apply(knet, conf);
+    nozzle_apply(knet, &conf->nozzle);
+}
+
+static void knet_reconfigure(struct net *net, const struct net_conf *conf)
+{
+    (void)knet_worker_call(((struct net_knet *)net)->worker, apply_conf, conf);
+}
+
+static void on_links_due(void *data)
+{
+    struct net_knet *knet = data;
+
+    knet->links_timer = 0;
+    knet_reconfigure(&knet->net, knet->net.conf);
+    knet_worker_finish(knet->worker);
+    knet->started = true;
+    knet->net.callbacks.ready(knet->net.ctx);
 }
 
 /* libknet drains its queue in setfwd(0); the data socket is drained first by waiting for its thread. */
@@ -456,13 +476,7 @@ static void knet_free(struct net *net)
     if (knet->links_timer != 0) {
         qb_loop_timer_del(net->loop, knet->links_timer);
     }
-    if (knet->settle_timer != 0) {
-        qb_loop_timer_del(net->loop, knet->settle_timer);
-    }
-    if (knet->greet_timer != 0) {
-        qb_loop_timer_del(net->loop, knet->greet_timer);
-    }
-    knet_silence_free(knet);
+    knet_worker_free(knet->worker);
     if (knet->handle != NULL) {
         nozzle_drop(knet);
         if (knet->fd > 0) {
@@ -482,15 +496,18 @@ static void knet_free(struct net *net)
         close(knet->log_pipe[1]);
     }
     knet_links_free(knet);
+    free(knet->sample);
+    free(atomic_load(&knet->new_sample));
     free(knet->buffers);
     free(knet);
 }
 
 static const struct net_transport_ops knet_ops = {
-    .free = knet_free, .send_all = knet_send_all, .send_token = knet_send_token, .flush = knet_flush,
+    .free = knet_free, .send_all = knet_send_all, .send_token = knet_send_one, .flush = knet_flush,
     .reconfigure = knet_reconfigure, .crypto_prepare = knet_crypto_prepare, .crypto_phase = knet_crypto_phase,
     .node_status = knet_node_status, .link_text = knet_link_text, .stats = knet_stats,
     .stats_clear = knet_stats_clear, .send_one = knet_send_one, .route = knet_route,
+    .pass_log = knet_worker_pass_log,
 };
 
 static void ignore_log(void *ctx, bool knet, int priority, const char *text)
@@ -509,6 +526,7 @@ struct net *net_knet_new(const struct net_conf *conf, qb_loop_t *loop, char *err
     knet->net.ops = &knet_ops;
     knet->net.conf = conf;
     knet->net.loop = loop;
+    knet->nodeid = conf->nodeid;
     knet->net.callbacks.log = ignore_log;
     knet->log_pipe[0] = knet->log_pipe[1] = -1;
     knet_links_init(knet);

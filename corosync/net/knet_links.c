@@ -3,7 +3,9 @@
  */
 #include "config.h"
 
+#include <assert.h>
 #include <errno.h>
+#include <qb/qbutil.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -26,8 +28,13 @@
 #define FAST_PING_INTERVAL KNET_TICK
 #define FAST_PONG_COUNT 1
 #define NEW_TIMES_NS (KNET_TICK * 3000000ull)
-#define SETTLE_CHECK_NS (250 * 1000000ull)
-#define SETTLE_CHECKS 20
+#define SETTLE_NS (5000 * 1000000ull)
+
+/*
+ * A peer's libknet learns of a restart from the packet numbers in pings, and misses it if this process ends
+ * before a ping has followed its first frames. It then drops as many frames of the next process as
+ * duplicates, and rings form and break. So a node that has come is pinged fast for so much longer.
+ */
 #define GREET_NS (2000 * 1000000ull)
 
 static void complain(struct net_knet *knet, int result, const char *what, uint32_t nodeid, unsigned link)
@@ -78,9 +85,6 @@ void knet_links_free(struct net_knet *knet)
 {
     struct net_knet_peers *peers = atomic_load(&knet->peers);
 
-    if (knet->new_times_timer != 0) {
-        qb_loop_timer_del(knet->net.loop, knet->new_times_timer);
-    }
     while (peers != NULL) {
         struct net_knet_peers *next = peers->retired;
 
@@ -147,7 +151,7 @@ static void add_host(struct net_knet *knet, const struct net_conf *conf, uint32_
     set_policy(knet, conf, nodeid);
 }
 
-bool knet_reachable(struct net_knet *knet, uint32_t nodeid)
+static bool knet_reachable(struct net_knet *knet, uint32_t nodeid)
 {
     struct knet_host_status status = {0};
 
@@ -164,7 +168,7 @@ static uint32_t ping_timeout(struct net_knet *knet, const struct net_link *link,
     time_t interval, timeout;
     unsigned precision;
 
-    if (knet->new_times_timer != 0 &&
+    if (knet->new_times_at != 0 &&
         knet_link_get_ping_timers(knet->handle, (knet_node_id_t)nodeid, (uint8_t)number, &interval, &timeout,
                                   &precision) == 0 &&
         (int64_t)timeout > link->ping_timeout) {
@@ -189,12 +193,12 @@ static int set_ping_timers(struct net_knet *knet, knet_node_id_t id, uint8_t num
 }
 
 static void set_link_values(struct net_knet *knet, const struct net_link *link, uint32_t nodeid,
-                            unsigned number)
+                            unsigned number, bool hurry)
 {
     knet_node_id_t id = (knet_node_id_t)nodeid;
     uint8_t link_id = (uint8_t)number;
-    bool fast = link->ping_interval > FAST_PING_INTERVAL &&
-                (knet->settling || knet->greet_timer != 0 || !knet_reachable(knet, nodeid));
+    bool settling = knet->settle_until != 0;
+    bool fast = link->ping_interval > FAST_PING_INTERVAL && (settling || hurry);
 
     complain(knet, knet_link_set_priority(knet->handle, id, link_id, link->priority),
              "knet_link_set_priority", nodeid, number);
@@ -203,7 +207,7 @@ static void set_link_values(struct net_knet *knet, const struct net_link *link, 
                              ping_timeout(knet, link, nodeid, number), link->ping_precision),
              "knet_link_set_ping_timers", nodeid, number);
     complain(knet, knet_link_set_pong_count(knet->handle, id, link_id,
-                                            knet->settling ? FAST_PONG_COUNT : (uint8_t)link->pong_count),
+                                            settling ? FAST_PONG_COUNT : (uint8_t)link->pong_count),
              "knet_link_set_pong_count", nodeid, number);
 }
 
@@ -223,18 +227,6 @@ bool knet_has_link(struct net_knet *knet, uint32_t nodeid, unsigned number)
     return false;
 }
 
-static void check_settled(void *data);
-
-static void start_settling(struct net_knet *knet)
-{
-    knet->settling = true;
-    knet->settle_checks = SETTLE_CHECKS;
-    if (knet->settle_timer == 0) {
-        qb_loop_timer_add(knet->net.loop, QB_LOOP_LOW, SETTLE_CHECK_NS, knet, check_settled,
-                          &knet->settle_timer);
-    }
-}
-
 static void add_link(struct net_knet *knet, const struct net_conf *conf, const struct net_node *node,
                      unsigned number)
 {
@@ -242,7 +234,7 @@ static void add_link(struct net_knet *knet, const struct net_conf *conf, const s
     struct sockaddr_storage src, dst;
     uint8_t transport = link->sctp ? KNET_TRANSPORT_SCTP : KNET_TRANSPORT_UDP;
 
-    start_settling(knet);
+    knet->settle_until = qb_util_nano_current_get() + SETTLE_NS;
     add_host(knet, conf, node->nodeid);
     endpoint(&link->local, link->port, &src);
     endpoint(&node->addr[number], link->port, &dst);
@@ -257,7 +249,7 @@ static void add_link(struct net_knet *knet, const struct net_conf *conf, const s
         }
         return;
     }
-    set_link_values(knet, link, node->nodeid, number);
+    set_link_values(knet, link, node->nodeid, number, true);
     complain(knet, knet_link_set_enable(knet->handle, (knet_node_id_t)node->nodeid, (uint8_t)number, 1),
              "knet_link_set_enable", node->nodeid, number);
 }
@@ -342,7 +334,7 @@ static void add_or_update(struct net_knet *knet, const struct net_conf *conf, co
             add_link(knet, conf, node, number);
         } else {
             set_policy(knet, conf, node->nodeid);
-            set_link_values(knet, &conf->links[number], node->nodeid, number);
+            set_link_values(knet, &conf->links[number], node->nodeid, number, true);
         }
     }
 }
@@ -370,66 +362,47 @@ static bool all_connected(struct net_knet *knet)
     return true;
 }
 
-static void end_settling(struct net_knet *knet)
-{
-    const struct net_conf *conf = &knet->applied;
-
-    knet->settling = false;
-    for (size_t i = 0; i < conf->node_count; i++) {
-        for (unsigned number = 0; number < NET_LINKS; number++) {
-            if (conf->nodes[i].nodeid != conf->nodeid &&
-                wanted(conf, conf->nodes[i].nodeid, number) != NULL &&
-                knet_has_link(knet, conf->nodes[i].nodeid, number)) {
-                set_link_values(knet, &conf->links[number], conf->nodes[i].nodeid, number);
-            }
-        }
-    }
-}
-
-void knet_links_ping(struct net_knet *knet, uint32_t nodeid)
+static void pace_node(struct net_knet *knet, uint32_t nodeid, bool hurry)
 {
     for (unsigned number = 0; number < NET_LINKS; number++) {
         if (wanted(&knet->applied, nodeid, number) != NULL && knet_has_link(knet, nodeid, number)) {
-            set_link_values(knet, &knet->applied.links[number], nodeid, number);
+            set_link_values(knet, &knet->applied.links[number], nodeid, number, hurry);
         }
     }
 }
 
-static void end_greeting(void *data)
+void knet_links_pace(struct net_knet *knet)
 {
-    struct net_knet *knet = data;
+    uint64_t now = qb_util_nano_current_get();
+    bool all_change = false;
 
-    knet->greet_timer = 0;
-    for (size_t i = 0; i < knet->heard_count; i++) {
-        knet_links_ping(knet, knet->heard[i].nodeid);
+    if (knet->settle_until != 0 && (now >= knet->settle_until || all_connected(knet))) {
+        knet->settle_until = 0;
+        all_change = true;
+    }
+    if (knet->new_times_at != 0 && now >= knet->new_times_at) {
+        knet->new_times_at = 0;
+        all_change = true;
+    }
+    for (size_t i = 0; i < knet->applied.node_count; i++) {
+        uint32_t nodeid = knet->applied.nodes[i].nodeid;
+        bool hurried = knet->fast_until[i] != 0;
+
+        if (nodeid == knet->nodeid) {
+            continue;
+        }
+        if (!knet_reachable(knet, nodeid)) {
+            knet->fast_until[i] = now + GREET_NS;
+        } else if (now >= knet->fast_until[i]) {
+            knet->fast_until[i] = 0;
+        }
+        if (all_change || hurried != (knet->fast_until[i] != 0)) {
+            pace_node(knet, nodeid, knet->fast_until[i] != 0);
+        }
     }
 }
 
-/*
- * A peer's libknet learns of a restart from the packet numbers in pings, and misses it if this process ends
- * before a ping has followed its first frames. It then drops as many frames of the next process as
- * duplicates, and rings form and break. So the next pings follow the first frames at once.
- */
-void knet_links_greet(struct net_knet *knet)
-{
-    if (knet->greet_timer != 0) {
-        qb_loop_timer_del(knet->net.loop, knet->greet_timer);
-    }
-    qb_loop_timer_add(knet->net.loop, QB_LOOP_LOW, GREET_NS, knet, end_greeting, &knet->greet_timer);
-}
-
-static void check_settled(void *data)
-{
-    struct net_knet *knet = data;
-
-    knet->settle_timer = 0;
-    if (--knet->settle_checks == 0 || all_connected(knet)) {
-        end_settling(knet);
-        return;
-    }
-    qb_loop_timer_add(knet->net.loop, QB_LOOP_LOW, SETTLE_CHECK_NS, knet, check_settled, &knet->settle_timer);
-}
-
+/* add_or_update() has set the fast pace for every node. */
 static void remember(struct net_knet *knet, const struct net_conf *conf)
 {
     struct net_node *nodes = calloc(conf->node_count, sizeof(*nodes));
@@ -439,36 +412,19 @@ static void remember(struct net_knet *knet, const struct net_conf *conf)
     }
     memcpy(nodes, conf->nodes, conf->node_count * sizeof(*nodes));
     net_conf_free(&knet->applied);
-    memcpy(knet->applied.links, conf->links, sizeof(conf->links));
-    knet->applied.nodeid = conf->nodeid;
+    knet->applied = *conf;
     knet->applied.nodes = nodes;
-    knet->applied.node_count = conf->node_count;
-}
-
-static void on_new_times(void *data)
-{
-    struct net_knet *knet = data;
-
-    knet->new_times_timer = 0;
-    for (size_t i = 0; i < knet->applied.node_count; i++) {
-        if (knet->applied.nodes[i].nodeid != knet->applied.nodeid) {
-            knet_links_ping(knet, knet->applied.nodes[i].nodeid);
-        }
+    explicit_bzero(&knet->applied.crypto, sizeof(knet->applied.crypto));
+    for (size_t i = 0; i < conf->node_count; i++) {
+        knet->fast_until[i] = qb_util_nano_current_get() + GREET_NS;
     }
-}
-
-static void delay_new_times(struct net_knet *knet)
-{
-    if (knet->new_times_timer != 0) {
-        qb_loop_timer_del(knet->net.loop, knet->new_times_timer);
-    }
-    qb_loop_timer_add(knet->net.loop, QB_LOOP_MED, NEW_TIMES_NS, knet, on_new_times, &knet->new_times_timer);
 }
 
 void knet_links_apply(struct net_knet *knet, const struct net_conf *conf)
 {
-    if (knet->started) {
-        delay_new_times(knet);
+    assert(conf->node_count <= NET_NODES_MAX);
+    if (knet->applied.node_count > 0) {
+        knet->new_times_at = qb_util_nano_current_get() + NEW_TIMES_NS;
     }
     for (unsigned number = 0; number < NET_LINKS; number++) {
         const struct net_link *link = &conf->links[number];

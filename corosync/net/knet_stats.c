@@ -1,5 +1,6 @@
 /*
- * Status and counters of the knet transport (totem.md 14.7, 15).
+ * Status and counters of the knet transport (totem.md 14.7, 15). The worker reads them from libknet into a
+ * sample, and the ring's thread answers from that.
  */
 #include "config.h"
 
@@ -8,6 +9,22 @@
 #include <string.h>
 
 #include "corosync/net/knet.h"
+
+struct host_sample {
+    uint32_t nodeid;
+    struct knet_host_status status;
+    bool has_link[NET_LINKS];
+    struct knet_link_status links[NET_LINKS];   /* set only where has_link is */
+};
+
+struct knet_sample {
+    unsigned data_mtu;
+    struct knet_handle_stats handle;
+    size_t count;
+    struct host_sample hosts[];                 /* ascending */
+};
+
+/* ---- the worker's thread ---- */
 
 static int compare_ids(const void *a, const void *b)
 {
@@ -29,13 +46,76 @@ static knet_node_id_t *sorted_hosts(struct net_knet *knet, size_t *count)
     return hosts;
 }
 
-static int link_status(struct net_knet *knet, uint32_t nodeid, unsigned number,
-                       struct knet_link_status *status)
+static void sample_host(struct net_knet *knet, knet_node_id_t id, struct host_sample *host)
 {
-    memset(status, 0, sizeof(*status));
-    status->size = sizeof(*status);
-    return knet_link_get_status(knet->handle, (knet_node_id_t)nodeid, (uint8_t)number, status,
-                                sizeof(*status));
+    host->nodeid = id;
+    host->status = (struct knet_host_status){0};
+    (void)knet_host_get_status(knet->handle, id, &host->status);
+    for (uint8_t number = 0; number < NET_LINKS; number++) {
+        struct knet_link_status *status = &host->links[number];
+
+        host->has_link[number] = knet_has_link(knet, id, number);
+        if (host->has_link[number]) {
+            *status = (struct knet_link_status){.size = sizeof(*status)};
+            (void)knet_link_get_status(knet->handle, id, number, status, sizeof(*status));
+        }
+    }
+}
+
+void knet_take_sample(struct net_knet *knet, const struct net_conf *conf)
+{
+    size_t count;
+    knet_node_id_t *ids = sorted_hosts(knet, &count);
+    struct knet_sample *sample = malloc(sizeof(*sample) + count * sizeof(sample->hosts[0]));
+
+    if (sample != NULL && ids != NULL) {
+        *sample = (struct knet_sample){.handle.size = sizeof(sample->handle), .count = count};
+        (void)knet_handle_pmtud_get(knet->handle, &sample->data_mtu);
+        (void)knet_handle_get_stats(knet->handle, &sample->handle, sizeof(sample->handle));
+        for (size_t i = 0; i < count; i++) {
+            sample_host(knet, ids[i], &sample->hosts[i]);
+        }
+        sample = atomic_exchange(&knet->new_sample, sample);
+    }
+    free(sample);
+    free(ids);
+}
+
+static void clear_counters(struct net_knet *knet, const struct net_conf *conf)
+{
+    (void)knet_handle_clear_stats(knet->handle, KNET_CLEARSTATS_HANDLE_AND_LINK);
+}
+
+/* ---- the ring's thread ---- */
+
+/* Valid until the next call. */
+static const struct knet_sample *last_sample(struct net *net)
+{
+    static const struct knet_sample none;
+    struct net_knet *knet = (struct net_knet *)net;
+    struct knet_sample *newer = atomic_exchange(&knet->new_sample, NULL);
+
+    if (newer != NULL) {
+        free(knet->sample);
+        knet->sample = newer;
+    }
+    return knet->sample != NULL ? knet->sample : &none;
+}
+
+static const struct knet_sample *fresh_sample(struct net *net)
+{
+    (void)knet_worker_call(((struct net_knet *)net)->worker, knet_take_sample, NULL);
+    return last_sample(net);
+}
+
+static const struct host_sample *find_host(const struct knet_sample *sample, uint32_t nodeid)
+{
+    for (size_t i = 0; i < sample->count; i++) {
+        if (sample->hosts[i].nodeid == nodeid) {
+            return &sample->hosts[i];
+        }
+    }
+    return NULL;
 }
 
 /*
@@ -58,29 +138,28 @@ static void show_own_addresses(const struct net_conf *conf, struct net_node_stat
 
 int knet_node_status(struct net *net, uint32_t nodeid, struct net_node_status *status)
 {
-    struct net_knet *knet = (struct net_knet *)net;
-    struct knet_host_status host;
+    const struct host_sample *host = find_host(fresh_sample(net), nodeid);
 
-    if (nodeid > UINT16_MAX || knet_host_get_status(knet->handle, (knet_node_id_t)nodeid, &host) != 0) {
+    if (host == NULL) {
         return -1;
     }
-    status->reachable = host.reachable;
-    status->remote = host.remote;
-    status->external = host.external;
+    status->reachable = host->status.reachable;
+    status->remote = host->status.remote;
+    status->external = host->status.external;
     for (unsigned number = 0; number < NET_LINKS; number++) {
         struct net_link_status *link = &status->links[number];
-        struct knet_link_status knet_status;
+        const struct knet_link_status *knet_status = &host->links[number];
 
-        if (!knet_has_link(knet, nodeid, number) || link_status(knet, nodeid, number, &knet_status) != 0) {
+        if (!host->has_link[number]) {
             continue;
         }
         link->configured = true;
-        link->enabled = knet_status.enabled;
-        link->connected = knet_status.connected;
-        link->dynconnected = knet_status.dynconnected;
-        link->mtu = knet_status.mtu;
-        snprintf(link->src, sizeof(link->src), "%.63s", knet_status.src_ipaddr);
-        snprintf(link->dst, sizeof(link->dst), "%.63s", knet_status.dst_ipaddr);
+        link->enabled = knet_status->enabled;
+        link->connected = knet_status->connected;
+        link->dynconnected = knet_status->dynconnected;
+        link->mtu = knet_status->mtu;
+        snprintf(link->src, sizeof(link->src), "%.63s", knet_status->src_ipaddr);
+        snprintf(link->dst, sizeof(link->dst), "%.63s", knet_status->dst_ipaddr);
     }
     if (nodeid == net->conf->nodeid && net->conf->node_count == 1) {
         show_own_addresses(net->conf, status);
@@ -91,18 +170,14 @@ int knet_node_status(struct net *net, uint32_t nodeid, struct net_node_status *s
 /* The link is the one that link_mode passive chooses; with the other modes it is one of those in use. */
 struct net_route knet_route(struct net *net, uint32_t nodeid)
 {
-    struct net_knet *knet = (struct net_knet *)net;
-    struct net_route route = {0};
-    unsigned mtu = 0;
+    const struct knet_sample *sample = last_sample(net);
+    const struct host_sample *host = find_host(sample, nodeid);
+    struct net_route route = {.packet = sample->data_mtu};
     int best = -1;
 
-    (void)knet_handle_pmtud_get(knet->handle, &mtu);
-    route.packet = mtu;
-    for (unsigned number = 0; number < NET_LINKS; number++) {
-        struct knet_link_status status;
-
-        if (net->conf->links[number].priority > best && knet_has_link(knet, nodeid, number) &&
-            link_status(knet, nodeid, number, &status) == 0 && status.connected) {
+    for (unsigned number = 0; host != NULL && number < NET_LINKS; number++) {
+        if (net->conf->links[number].priority > best && host->has_link[number] &&
+            host->links[number].connected) {
             best = net->conf->links[number].priority;
             route.link = number;
         }
@@ -112,26 +187,24 @@ struct net_route knet_route(struct net *net, uint32_t nodeid)
 
 void knet_link_text(struct net *net, unsigned link, char *text, size_t size)
 {
-    struct net_knet *knet = (struct net_knet *)net;
-    size_t count;
-    knet_node_id_t *hosts = sorted_hosts(knet, &count);
+    const struct knet_sample *sample = fresh_sample(net);
     size_t used = 0;
 
-    for (size_t i = 0; hosts != NULL && i < count && used + 1 < size; i++) {
-        struct knet_link_status status;
+    for (size_t i = 0; i < sample->count && used + 1 < size; i++) {
+        const struct host_sample *host = &sample->hosts[i];
+        const struct knet_link_status *status = &host->links[link];
 
-        if (hosts[i] == net->conf->nodeid) {
+        if (host->nodeid == net->conf->nodeid) {
             text[used++] = 'n';
-        } else if (!knet_has_link(knet, hosts[i], link)) {
+        } else if (!host->has_link[link]) {
             text[used++] = 'd';
-        } else if (link_status(knet, hosts[i], link, &status) != 0) {
-            text[used++] = '?';
         } else {
-            text[used++] = (char)('0' + (status.enabled | status.connected << 1 | status.dynconnected << 2));
+            int bits = status->enabled | status->connected << 1 | status->dynconnected << 2;
+
+            text[used++] = (char)('0' + bits);
         }
     }
     text[used] = '\0';
-    free(hosts);
 }
 
 static void emit(net_stat_fn fn, void *ctx, const char *prefix, const char *name, unsigned size,
@@ -234,39 +307,24 @@ static void emit_handle(net_stat_fn fn, void *ctx, const struct knet_handle_stat
 
 void knet_stats(struct net *net, net_stat_fn fn, void *ctx)
 {
-    struct net_knet *knet = (struct net_knet *)net;
-    struct knet_handle_stats handle_stats;
-    size_t count;
-    knet_node_id_t *hosts = sorted_hosts(knet, &count);
+    const struct knet_sample *sample = fresh_sample(net);
 
-    for (size_t i = 0; hosts != NULL && i < count; i++) {
-        uint8_t links[KNET_MAX_LINK];
-        size_t link_count = 0;
+    for (size_t i = 0; i < sample->count; i++) {
+        const struct host_sample *host = &sample->hosts[i];
 
-        if (knet_link_get_link_list(knet->handle, hosts[i], links, &link_count) != 0) {
-            continue;
-        }
-        for (size_t j = 0; j < link_count; j++) {
-            struct knet_link_status status;
+        for (unsigned number = 0; number < NET_LINKS; number++) {
             char prefix[64];
 
-            if (link_status(knet, hosts[i], links[j], &status) == 0) {
-                snprintf(prefix, sizeof(prefix), "node%u.link%u.", hosts[i], links[j]);
-                emit_link(fn, ctx, prefix, &status);
+            if (host->has_link[number]) {
+                snprintf(prefix, sizeof(prefix), "node%u.link%u.", host->nodeid, number);
+                emit_link(fn, ctx, prefix, &host->links[number]);
             }
         }
     }
-    free(hosts);
-    memset(&handle_stats, 0, sizeof(handle_stats));
-    handle_stats.size = sizeof(handle_stats);
-    if (knet_handle_get_stats(knet->handle, &handle_stats, sizeof(handle_stats)) == 0) {
-        emit_handle(fn, ctx, &handle_stats);
-    }
+    emit_handle(fn, ctx, &sample->handle);
 }
 
 void knet_stats_clear(struct net *net)
 {
-    struct net_knet *knet = (struct net_knet *)net;
-
-    (void)knet_handle_clear_stats(knet->handle, KNET_CLEARSTATS_HANDLE_AND_LINK);
+    (void)knet_worker_call(((struct net_knet *)net)->worker, clear_counters, NULL);
 }

@@ -126,13 +126,15 @@ uint32_t net_send_failures(const struct net *net)
 
 void net_log(struct net *net, bool knet, int priority, const char *format, ...)
 {
-    char text[512];
+    char text[NET_LOG_MAX];
     va_list args;
 
     va_start(args, format);
     vsnprintf(text, sizeof(text), format, args);
     va_end(args);
-    net->callbacks.log(net->ctx, knet, priority, text);
+    if (net->ops->pass_log == NULL || !net->ops->pass_log(knet, priority, text)) {
+        net->callbacks.log(net->ctx, knet, priority, text);
+    }
 }
 
 const char *const *net_crypto_models(void)

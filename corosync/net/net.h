@@ -25,8 +25,6 @@ struct net_callbacks {
     void (*ready)(void *ctx);
     /* knet: another node has become reachable. */
     void (*peer_up)(void *ctx);
-    /* knet: see totem_peer_silent(); with conf's silence */
-    void (*peer_silent)(void *ctx, uint32_t nodeid, bool silent);
     /* udp, udpu: the interface came or went. */
     void (*iface_changed)(void *ctx);
     /* knet: a packet has failed authentication; once in each period at most. May be NULL. */

@@ -75,7 +75,6 @@ struct net_conf {
     bool block_unlisted_ips;
     uint8_t dscp;                       /* 0 = packets are not marked */
     uint32_t downcheck;                 /* ms */
-    uint32_t silence;                   /* ms without a sign after which a node is reported, 0 = never */
     uint32_t knet_pmtud_interval;       /* s */
     uint32_t knet_mtu;                  /* bytes, 0 = automatic */
     char compression_model[NET_WORD_MAX];

@@ -52,8 +52,8 @@ static int local_mac(struct net_knet *knet, const char *configured, char mac[NET
                 configured);
         return -1;
     }
-    snprintf(mac, NET_WORD_MAX, "%.12s%02x:%02x", configured, knet->net.conf->nodeid >> 8 & 0xff,
-             knet->net.conf->nodeid & 0xff);
+    snprintf(mac, NET_WORD_MAX, "%.12s%02x:%02x", configured, knet->nodeid >> 8 & 0xff,
+             knet->nodeid & 0xff);
     net_log(&knet->net, false, LOG_INFO, "Local nozzle MAC address is %s", mac);
     return 0;
 }
@@ -65,7 +65,7 @@ static int local_ipv6(struct net_knet *knet, const char *network, char address[N
     char text[NET_WORD_MAX + 16];
     struct in6_addr parsed;
 
-    snprintf(text, sizeof(text), "%.*s%x", (int)(end + 2 - network), network, knet->net.conf->nodeid);
+    snprintf(text, sizeof(text), "%.*s%x", (int)(end + 2 - network), network, knet->nodeid);
     if (inet_pton(AF_INET6, text, &parsed) != 1) {
         net_log(&knet->net, false, LOG_ERR, "Failed to parse IPv6 nozzle IP address");
         return -1;
@@ -84,7 +84,7 @@ static int local_ipv4(struct net_knet *knet, const char *network, unsigned prefi
         net_log(&knet->net, false, LOG_ERR, "Failed to parse IPv4 nozzle IP address");
         return -1;
     }
-    parsed.s_addr = htonl((ntohl(parsed.s_addr) & ~host_mask) | (knet->net.conf->nodeid & host_mask));
+    parsed.s_addr = htonl((ntohl(parsed.s_addr) & ~host_mask) | (knet->nodeid & host_mask));
     (void)inet_ntop(AF_INET, &parsed, address, NET_WORD_MAX);
     return 0;
 }

@@ -32,6 +32,8 @@ struct net_transport_ops {
     void (*link_text)(struct net *net, unsigned link, char *text, size_t size);
     void (*stats)(struct net *net, net_stat_fn fn, void *ctx);
     void (*stats_clear)(struct net *net);
+    /* True if the calling thread is not the ring's, and has passed the line on to that. */
+    bool (*pass_log)(bool knet, int priority, const char *text);
 };
 
 /* First member of every transport's own structure. */
@@ -47,6 +49,8 @@ struct net {
 
 struct net *net_knet_new(const struct net_conf *conf, qb_loop_t *loop, char *err, size_t err_size);
 struct net *net_udp_new(const struct net_conf *conf, qb_loop_t *loop, char *err, size_t err_size);
+
+#define NET_LOG_MAX 512                 /* bytes of a line of the log, with NUL */
 
 /* knet: set as LOG_* priority; text without newline. */
 void net_log(struct net *net, bool knet, int priority, const char *format, ...)

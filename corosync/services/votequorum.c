@@ -566,11 +566,6 @@ static void config_watch(void)
 
 /* ---- start and stop ---- */
 
-static bool make_quorum(const uint32_t *members, size_t count)
-{
-    return vq_make_quorum(vq, members, count);
-}
-
 static const char *exec_init(void)
 {
     const struct vq_ops ops = {
@@ -598,7 +593,6 @@ static const char *exec_init(void)
 
     if (error == NULL) {
         config_watch();
-        engine_set_make_quorum(make_quorum);
     }
     return error;
 }

@@ -488,22 +488,6 @@ cs_error_t vq_get_info(const struct vq *vq, uint32_t nodeid, struct vq_info *inf
     return CS_OK;
 }
 
-bool vq_make_quorum(const struct vq *vq, const uint32_t *members, size_t count)
-{
-    struct vq_info us;
-    uint64_t votes = 0;
-
-    if (vq_get_info(vq, 0, &us) != CS_OK || vq->qdevice_votes > 0 || vq->qdevice_name[0] != '\0') {
-        return false;
-    }
-    for (size_t i = 0; i < count; i++) {
-        const struct vq_node *node = vq_node_find(vq, members[i]);
-
-        votes += node != NULL && node->state == VQ_MEMBER ? node->votes : 0;
-    }
-    return !vq->two_node && 2 * votes > max_u32(us.highest_expected, us.total_votes);
-}
-
 size_t vq_nodes(const struct vq *vq, struct vq_node_state *out, size_t max)
 {
     size_t count = 0;

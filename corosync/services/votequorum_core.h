@@ -177,7 +177,5 @@ size_t vq_nodes(const struct vq *vq, struct vq_node_state *out, size_t max);
 size_t vq_members(const struct vq *vq, const uint32_t **members);
 struct totem_ring vq_ring(const struct vq *vq);
 bool vq_quorate(const struct vq *vq);
-/* Whether no partition without these members can have quorum. With a quorum device one may. */
-bool vq_make_quorum(const struct vq *vq, const uint32_t *members, size_t count);
 
 #endif

@@ -27,7 +27,6 @@ void totem_config_defaults(struct totem_config *config)
         .window_size = 50,
         .max_messages = 17,
         .miss_count_const = 5,
-        .detect_silent_nodes = true,
     };
 }
 
@@ -66,12 +65,14 @@ static uint32_t clamp_u32(double v)
 /*
  * The token time grows with the ring because the token must travel. Silence does not: a node of a large ring
  * is missed, and waited for, as long as in a ring of three, where the token's absence tells as soon.
+ * Links that are set to be more patient make that time longer, up to the full token time (c->token), from
+ * where on the option does nothing.
  */
-static void derive_silence(struct totem_config *c, unsigned nodes)
+static void derive_silence(struct totem_config *c, uint32_t small_ring_token, unsigned nodes)
 {
-    uint32_t silence = clamp_u32(c->token + (double) c->token_coefficient);
+    uint32_t silence = small_ring_token > c->link_patience ? small_ring_token : c->link_patience;
 
-    c->silence = c->detect_silent_nodes && nodes > SMALL_RING ? silence : 0;
+    c->silence = c->detect_silent_nodes && nodes > SMALL_RING && silence < c->token ? silence : 0;
     c->silence_consensus = clamp_u32((float) (silence * 1.2));
     if (c->consensus != 0 && c->consensus < c->silence_consensus) {
         c->silence_consensus = c->consensus;
@@ -80,12 +81,13 @@ static void derive_silence(struct totem_config *c, unsigned nodes)
 
 static void derive(struct totem_config *c, unsigned nodes)
 {
+    uint32_t small_ring_token = clamp_u32(c->token + (double) c->token_coefficient);
     uint64_t heartbeat;
 
-    derive_silence(c, nodes);
     if (nodes > 2) {
         c->token = clamp_u32(c->token + (double) (nodes - 2) * c->token_coefficient);
     }
+    derive_silence(c, small_ring_token, nodes);
     if (c->token_retransmit == 0) {
         c->token_retransmit = clamp_u32(c->token / (c->token_retransmits_before_loss + 0.2));
     }

@@ -129,8 +129,6 @@ struct silence {
     uint32_t token_at;                      /* when a token was here last */
     uint32_t heard_at[TOTEM_MAX_NODES];     /* the last sign of each node of new_memb */
     bool asked;                             /* a member waits for my sign */
-    struct node_list peers;                 /* they answer no pings */
-    uint32_t cut_off;                       /* looks without a token since those make a quorum */
 };
 
 /* A wait for frames that do not arrive, stall.c. */

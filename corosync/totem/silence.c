@@ -10,9 +10,7 @@
  * still in it. A member that gives the ring up stops saying so; hence all give it up within half of `silence`
  * of each other, and all then wait the same short time for consensus.
  *
- * Any other ring has the full times, with one exception: a node that has lost a quorum of its members leaves
- * early. Nobody can have quorum without these members, so nobody acts on it. It matters beside nodes of
- * earlier releases, which leave a silent node out early without asking for a promise.
+ * Any other ring has the full times.
  *
  * Looks are counted, not time: when this process did not run, nobody else is to blame.
  */
@@ -20,7 +18,6 @@
 
 #define LOOKS 16u              /* in `silence` */
 #define LOOKS_LATE (LOOKS / 2) /* without the token: signs are asked for. Also how long a sign counts. */
-#define LOOKS_CUT_OFF 3u       /* the rest of `silence` after TOTEM_SILENT_AFTER */
 #define HOLDS 8u               /* in `silence`, at least: members see the last token at about the same time */
 
 static bool is_promised(const struct totem *t)
@@ -36,12 +33,6 @@ static struct promise my_promise(const struct totem *t)
 static bool same_times(struct promise a, struct promise b)
 {
     return a.silence == b.silence && a.consensus == b.consensus;
-}
-
-/* What the ring has agreed on holds until the next ring, whatever the configuration says by then. */
-static struct promise times(const struct totem *t)
-{
-    return is_promised(t) ? t->silence.times : my_promise(t);
 }
 
 /* ---- the promise ---- */
@@ -117,38 +108,12 @@ static uint32_t unheard_member(const struct totem *t)
     return 0;
 }
 
-/* ---- a node that is cut off ---- */
-
-void totem_peer_silent(struct totem *t, uint32_t nodeid, bool silent)
-{
-    if (silent) {
-        node_list_add(&t->silence.peers, nodeid);
-    } else {
-        node_list_remove(&t->silence.peers, nodeid);
-    }
-}
-
-/* Whether members that make a quorum answer neither pings nor, in GATHER, joins. They are put in `lost`. */
-static bool is_cut_off(const struct totem *t, struct node_list *lost)
-{
-    node_list_clear(lost);
-    for (unsigned i = 0; i < t->silence.peers.n; i++) {
-        uint32_t id = t->silence.peers.id[i];
-
-        if (node_list_has(&t->memb, id) && !(t->state == TOTEM_GATHER && node_list_has(&t->consensus, id))) {
-            node_list_add(lost, id);
-        }
-    }
-    return t->cfg.silence > 0 && lost->n > 0 && t->ops->make_quorum != NULL &&
-           t->ops->make_quorum(t->ctx, lost->id, lost->n);
-}
-
 /* ---- while there is a token ---- */
 
 static void look_later(struct totem *t)
 {
-    if (times(t).silence > 0) {
-        arm_timer(t, TOTEM_TIMER_SILENCE, times(t).silence / LOOKS);
+    if (is_promised(t)) {
+        arm_timer(t, TOTEM_TIMER_SILENCE, t->silence.times.silence / LOOKS);
     }
 }
 
@@ -156,7 +121,6 @@ static void look_later(struct totem *t)
 void silence_token(struct totem *t)
 {
     t->silence.token_at = t->silence.looks;
-    t->silence.cut_off = 0;
 }
 
 /* A ring begins to form, or has formed. */
@@ -178,7 +142,7 @@ static void ring_lost(struct totem *t, uint32_t nodeid)
     totem_log(t, LOG_NOTICE,
               "A processor failed, forming new configuration: nothing came from node %u for "
               "%u ms, waiting %u ms for consensus.",
-              nodeid, times(t).silence, times(t).consensus);
+              nodeid, t->silence.times.silence, t->silence.times.consensus);
     enter_gather(t, GATHER_TOKEN_LOST);
     t->stats.operational_token_lost++;
 }
@@ -196,38 +160,20 @@ static uint32_t look_at_signs(struct totem *t)
     return missed;
 }
 
-/* The same for pings. They can get lost, so the token is the judge: it is let go if it is held. */
-static uint32_t look_at_pings(struct totem *t)
-{
-    struct node_list lost;
-
-    if (!is_cut_off(t, &lost)) {
-        t->silence.cut_off = 0;
-        return 0;
-    }
-    if (t->state == TOTEM_OPERATIONAL) {
-        send_hold_cancel(t);
-    }
-    return ++t->silence.cut_off > LOOKS_CUT_OFF ? lost.id[0] : 0;
-}
-
 void silence_look(struct totem *t)
 {
     uint32_t missed;
 
-    if (t->state == TOTEM_GATHER) {
+    if (t->state == TOTEM_GATHER || !is_promised(t)) {
         return;
     }
-    if (t->state == TOTEM_OPERATIONAL && is_promised(t) && !same_times(t->silence.times, my_promise(t))) {
+    if (t->state == TOTEM_OPERATIONAL && !same_times(t->silence.times, my_promise(t))) {
         totem_log(t, LOG_NOTICE, "The times of detect_silent_nodes have changed, forming new configuration.");
         enter_gather(t, GATHER_INTERFACE);
         return;
     }
     t->silence.looks++;
-    missed = is_promised(t) ? look_at_signs(t) : 0;
-    if (missed == 0) {
-        missed = look_at_pings(t);
-    }
+    missed = look_at_signs(t);
     if (missed != 0) {
         ring_lost(t, missed);
     } else {
@@ -240,7 +186,7 @@ void silence_look(struct totem *t)
 /* ms after which silence_excludes() is to be asked, 0 = never. */
 uint32_t silence_consensus(const struct totem *t)
 {
-    return times(t).silence > 0 ? times(t).consensus : 0;
+    return is_promised(t) ? t->silence.times.consensus : 0;
 }
 
 /*
@@ -258,7 +204,7 @@ bool silence_excludes(struct totem *t)
         node_list_add(&t->consensus, t->my_id);
         return false;
     }
-    if ((is_promised(t) && !node_list_subset(&t->memb, &t->consensus)) || is_cut_off(t, &missing)) {
+    if (is_promised(t) && !node_list_subset(&t->memb, &t->consensus)) {
         node_list_minus(&missing, &t->proc, &t->consensus);
         node_list_add_all(&t->failed, &missing);
     }

@@ -122,7 +122,8 @@ struct totem_config {
     uint32_t max_messages;                  /* frames a node and visit */
     uint32_t miss_count_const;              /* token visits before a gap is asked for */
     bool cancel_token_hold_on_retransmit;
-    bool detect_silent_nodes;               /* section 8.9; the driver calls totem_peer_silent */
+    bool detect_silent_nodes;               /* section 8.9 */
+    uint32_t link_patience;                 /* ms for which the links' own settings want the ring to wait */
     /* results of totem_config_derive */
     uint32_t warning;                       /* ms, 0 = off */
     uint32_t heartbeat;                     /* ms, 0 = off */
@@ -195,8 +196,6 @@ struct totem_ops {
     void (*log)(void *ctx, int priority, const char *text); /* optional; priority of syslog.h, no newline */
     /* Monotonic ms. Without it (NULL) the rules that measure time never apply. */
     uint64_t (*stat_now)(void *ctx);
-    /* Optional; whether these members have so many votes that no partition without them can have quorum. */
-    bool (*make_quorum)(void *ctx, const uint32_t *members, unsigned count);
 };
 
 /* ---- configuration ---- */
@@ -235,13 +234,6 @@ void totem_recv(struct totem *t, const void *frame, size_t len, unsigned flags);
 void totem_timer_expired(struct totem *t, enum totem_timer timer);
 void totem_force_gather(struct totem *t);       /* cmap runtime.force_gather */
 void totem_iface_changed(struct totem *t);      /* udp/udpu interface up or down; knet: never */
-/*
- * Another node has answered no ping for TOTEM_SILENT_AFTER(config.silence) ms, on any link; or it answers
- * again. A node is silent until it first answers. It may be wrong: a node that passes the token on, or
- * answers a join, is not taken for lost.
- */
-#define TOTEM_SILENT_AFTER(ms)  ((ms) / 16 * 13)
-void totem_peer_silent(struct totem *t, uint32_t nodeid, bool silent);
 
 /* ---- application side ---- */
 

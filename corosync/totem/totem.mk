@@ -60,7 +60,6 @@ tests_sim_totem_totem_sim_SOURCES = \
 	tests/sim/totem/promptness.c \
 	tests/sim/totem/quorum.c \
 	tests/sim/totem/scenario.c \
-	tests/sim/totem/silence.c \
 	tests/sim/totem/trace.c
 tests_sim_totem_totem_sim_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
 tests_sim_totem_totem_sim_LDADD = \

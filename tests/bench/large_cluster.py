@@ -4,7 +4,8 @@
 usage: large_cluster.py --build DIR [--nodes 16,32] [--resources 100] [--stacks ours,debian,debian13]
                         [--limit SECONDS] [--logs FOLDER]
 
-Each cluster starts for the first time, with default settings, on hosts that have booted. It gets its
+Each cluster starts for the first time, on hosts that have booted. The settings are the defaults, except that
+detect_silent_nodes is on, which upstream ignores. A cluster gets its
 resources when all nodes are online. Then a node loses its power, and then the DC; each loss lasts until all
 resources run on the other nodes. There is no fencing. A cluster that has not got through all of that
 within the limit is given up.
@@ -109,7 +110,7 @@ class Run:
         self.resources = args.resources
         self.usage = Usage(self.cluster.hosts)
         self.figures = {}
-        L.configure_corosync(self.hosts)
+        L.configure_corosync(self.hosts, extra_totem="    detect_silent_nodes: yes\n")
         for h in self.hosts:
             h.write("/usr/lib/ocf/resource.d/lab/Mark", AGENT, 0o755)
         self.cluster.boot()

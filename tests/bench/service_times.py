@@ -62,6 +62,7 @@ class Table:
 
 STARTED = "first start of three hosts: there is a DC"
 LOST = "power cut in a ring of %d: known to all"
+LOST_EARLY = "power cut in a ring of %d with detect_silent_nodes: known to all"
 FORMED = "start of %d daemons: one ring"
 ELSEWHERE = "membership known: service up elsewhere"
 REPAIRED = "a service fails while another takes 30 s to start: repaired"
@@ -71,10 +72,11 @@ MEMORY = "memory of one host's daemons then (PSS), MB"
 RING_MEMORY = "of which corosync, MB"
 
 
-def ring(table, stack, nodes):
+def ring(table, stack, nodes, detect=False):
     """ring_size.py makes a network of its own, so it is a process of its own."""
     command = [sys.executable, os.path.join(HERE, "ring_size.py"), "--no-return", str(nodes)]
     command += [] if stack == "ours" else ["--debian", "1", "--upstream", stack]
+    command += ["--key", "detect_silent_nodes: yes"] if detect else []
     p = subprocess.Popen(command, stdout=subprocess.PIPE, text=True, start_new_session=True)
     try:
         found = re.findall(r"(over )?([\d.]+) s", p.communicate()[0])
@@ -84,7 +86,8 @@ def ring(table, stack, nodes):
         raise
     if p.returncode != 0 or len(found) != 2:
         raise L.LabError("no ring of %d" % nodes)
-    for row, (over, seconds) in zip((FORMED, LOST), found):
+    rows = [(LOST_EARLY, found[1])] if detect else zip((FORMED, LOST), found)
+    for row, (over, seconds) in rows:
         table.note(row % nodes, stack, float(seconds), bool(over))
 
 
@@ -138,6 +141,7 @@ def measure(table, args, rings):
     for stack in args.stacks:
         parts += [(many, table, stack, args), (failures, table, stack, args.build)]
     parts += [(ring, table, stack, nodes) for nodes in rings for stack in args.stacks]
+    parts += [(ring, table, "ours", nodes, True) for nodes in rings if "ours" in args.stacks]
     failed = [part for part in parts if not attempt(part)]
     for part in failed:
         attempt(part)
@@ -157,7 +161,7 @@ def main():
     tree = os.environ.setdefault("top_builddir", os.path.join(HERE, "..", "..", "build"))
     args.build = args.build or install(tree)
     cluster_table.NAME = start_failover.NAME = "b-times"
-    table = Table([LOST % n for n in rings] + [FORMED % n for n in rings] +
+    table = Table([row % n for row in (LOST, LOST_EARLY, FORMED) for n in rings] +
                   [STARTED, ELSEWHERE, REPAIRED, MANY % (3 * args.groups), CPU, MEMORY, RING_MEMORY],
                   args.stacks)
     for number in (signal.SIGALRM, signal.SIGTERM):

@@ -97,7 +97,7 @@ void totem_conf_read_values(const struct icmap *map, struct engine_conf *conf)
     read_u32(map, "max_messages", false, &totem->max_messages);
     read_u32(map, "miss_count_const", false, &totem->miss_count_const);
     totem->cancel_token_hold_on_retransmit = read_yes_no(map, "totem.cancel_token_hold_on_retransmit", false);
-    totem->detect_silent_nodes = read_yes_no(map, "totem.detect_silent_nodes", true);
+    totem->detect_silent_nodes = read_yes_no(map, "totem.detect_silent_nodes", false);
     net->downcheck = totem->downcheck;
     net->block_unlisted_ips = read_yes_no(map, "totem.block_unlisted_ips", true);
     net->dscp = 0;

@@ -9,6 +9,27 @@
 
 #include "corosync/engine/conf/totem_conf.h"
 
+/*
+ * The ring must outlast libknet's change to another link, which takes a ping timeout and more; and a timeout
+ * that follows the token time must outlast the interval. So this is the inverse of the defaults in
+ * totem_conf_ping_defaults(): the token time that goes with the ping times which are set.
+ */
+static uint32_t link_patience(const struct net_conf *net)
+{
+    uint64_t longest = 0;
+
+    for (unsigned number = 0; number < NET_LINKS; number++) {
+        const struct net_link *link = &net->links[number];
+        uint64_t timeout = link->ping_timeout != 0 ? link->ping_timeout : 2 * (uint64_t)link->ping_interval;
+        uint64_t token = timeout * (link->pong_count > 2 ? link->pong_count : 2);
+
+        if (link->configured && token > longest) {
+            longest = token;
+        }
+    }
+    return longest < UINT32_MAX ? (uint32_t)longest : UINT32_MAX;
+}
+
 int totem_conf_derive(struct engine_conf *conf, char *err, size_t err_size)
 {
     struct totem_config derived;
@@ -16,12 +37,12 @@ int totem_conf_derive(struct engine_conf *conf, char *err, size_t err_size)
     if (conf->net.transport != NET_KNET) {
         conf->totem.detect_silent_nodes = false;
     }
+    conf->totem.link_patience = link_patience(&conf->net);
     if (totem_config_derive(&conf->totem, (unsigned)net_conf_members(&conf->net, 0), &derived, err,
                             err_size) != 0) {
         return -1;
     }
     conf->totem = derived;
-    conf->net.silence = derived.silence;
     return 0;
 }
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Daemons on links that lose large packets or one direction, link_mode at a reload, and the links of a
-lone node. Each daemon has its own network namespace; two bridges join them, and nothing leaves these.
+"""Daemons on links that lose large packets or one direction or hang, link_mode at a reload, and the links of
+a lone node. Each daemon has its own network namespace; two bridges join them, and nothing leaves these.
 
-Speaks TAP."""
+Speaks TAP. ONLY in the environment chooses the tests whose functions match it."""
 import contextlib
 import os
 import re
@@ -110,6 +110,7 @@ def ring(count, text, drop=None, upstream=()):
         try:
             wait_for("one ring", lambda: all(len(node.members()) == count for node in nodes))
             yield nodes
+            assert not logged(nodes, "Sanitizer") and not logged(nodes, "runtime error:"), "sanitizers"
         except Exception:
             for node in nodes:
                 for line in node.log().splitlines()[-15:]:
@@ -164,7 +165,8 @@ def test_udpu():
 
 def test_cannot_send():
     """a node of a large ring that cannot send gives up the ring early, as the others do"""
-    with ring(3, configuration(3, totem="token: 1000\ntoken_coefficient: 1000", absent=60)) as nodes:
+    times = "detect_silent_nodes: yes\ntoken: 1000\ntoken_coefficient: 1000"
+    with ring(3, configuration(3, totem=times, absent=60)) as nodes:
         # only pings reach it, as when libknet has taken the link down, which is slow on a new link
         nodes[2].drop("iifname eth0 meta length gt 80")
         for node in nodes[:2]:
@@ -173,11 +175,42 @@ def test_cannot_send():
         wait_for("two partitions", lambda: [node.members() for node in nodes] == [[1, 2], [1, 2], [3]])
 
 
+def refused_packets(node):
+    return int(re.findall(r"dropped (\d+)", node.run("tc", "-s", "qdisc", "show", "dev", "eth1"))[0])
+
+
+def test_hung_card():
+    """while libknet retries on a spare link's card, the ring goes on and commands are answered"""
+    # libknet's own search for the MTU would stop all sending, on any stack
+    totem = "detect_silent_nodes: yes\nknet_pmtud_interval: 3600"
+    with ring(3, configuration(3, 2, totem, absent=1)) as nodes:
+        victim = nodes[2]
+        found = [f"PMTUD link change for host: {peer} link: {link}" for peer in (1, 2) for link in (0, 1)]
+        wait_for("libknet's MTUs", lambda: all(line in victim.log() for line in found))
+        rings = [node.log().count("A new membership") for node in nodes]
+        for peer in (1, 2):     # an address that is forgotten would end the retries
+            victim.run("ip", "neigh", "change", f"10.91.0.{peer}", "dev", "eth1", "nud", "permanent")
+        victim.drop("iifname eth1")
+        victim.run("tc", "qdisc", "add", "dev", "eth1", "root", "pfifo", "limit", "0")
+        wait_for("retries", lambda: refused_packets(victim) > 100)
+        assert victim.link_counter(1, 0, "connected")
+        assert "10.91.0.3" in victim.tool("corosync-cfgtool", "-s")
+        assert "Quorate:          Yes" in victim.tool("corosync-quorumtool", "-s")
+        victim.tool("corosync-cmapctl", "-m", "stats", "-C", "knet")
+        write(victim.conf, configuration(3, 2, totem + "\nlink_mode: active", absent=1))
+        victim.tool("corosync-cfgtool", "-R")
+        traffic(nodes)
+        victim.run("tc", "qdisc", "del", "dev", "eth1", "root")
+        victim.heal()
+        wait_for("the reload takes effect", lambda: victim.link_counter(1, 1, "tx_data_packets") > 20)
+        assert rings == [node.log().count("A new membership") for node in nodes], "the ring stays"
+
+
 def test_upstream_member():
     """an upstream member ignores promises and probes"""
     if subprocess.run([ORACLE], stdout=subprocess.DEVNULL, check=False).returncode != 0:
         return " # SKIP no upstream packages"
-    with ring(3, configuration(3, absent=13), upstream=[2]) as nodes:
+    with ring(3, configuration(3, totem="detect_silent_nodes: yes", absent=13), upstream=[2]) as nodes:
         wait_for("libknet's MTU", lambda: re.findall(r"Global data MTU changed to: (\d{4})", nodes[0].log()))
         nodes[2].drop("ip saddr 10.90.0.1 meta length gt 900")
         nodes[0].drop("ip saddr 10.90.0.3 meta length gt 900")
@@ -227,7 +260,8 @@ def test_lone_node():
 
 def run_all():
     ip([f"link add br{link} up type bridge" for link in (0, 1)])
-    tests = [test for name, test in globals().items() if name.startswith("test_")]
+    tests = [test for name, test in globals().items()
+             if name.startswith("test_") and re.search(os.environ.get("ONLY", ""), name)]
     print(f"1..{len(tests)}")
     for number, test in enumerate(tests, 1):
         try:

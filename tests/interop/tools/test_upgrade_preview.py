@@ -67,7 +67,7 @@ def unpack(root):
     return programs
 
 
-def report(tmp, programs, state, scheduler, conf=None):
+def report(tmp, programs, state, scheduler):
     """The lines of the check on a node whose cluster has this state; scheduler: its crm_simulate as a line
     of shell, None when the package is installed already."""
     stack = tempfile.mkdtemp(dir=tmp)
@@ -76,8 +76,6 @@ def report(tmp, programs, state, scheduler, conf=None):
         write(os.path.join(stack, "crm_simulate"), "#!/bin/sh\n%s\n" % scheduler, 0o755)
     env = dict(os.environ, PATH=os.pathsep.join([stack, programs, os.environ["PATH"]]), CIB_shadow_dir=tmp)
     env["PCMK_schema_directory"] = stack  # the installed schemas are of no use to the new programs
-    if conf:
-        write(stack + "/conf", conf)
     command = [sys.executable, os.path.join(programs, "quorate-check"), "--corosync-conf", stack + "/conf"]
     output = subprocess.run(command, env=env, stdout=subprocess.PIPE, text=True, check=False).stdout
     return [" ".join(line.split()) for line in output.splitlines()]
@@ -114,19 +112,6 @@ def scenarios(tmp):
     ]
 
 
-def notes_on_pauses(tmp, programs, nodes, totem=""):
-    members = "".join("node {\nring0_addr: 127.0.0.%d\nnodeid: %d\n}\n" % (n, n) for n in range(1, nodes + 1))
-    conf = "totem {\nversion: 2\ncluster_name: c\n%s\n}\nnodelist {\n%s}\n" % (totem, members)
-    return [line for line in report(tmp, programs, AT_REST, None, conf) if "silent nodes:" in line]
-
-
-def tells_of_pauses(tmp, programs):
-    told = notes_on_pauses(tmp, programs, 8, "token: 5000")
-    unaffected = [(3,), (8, "detect_silent_nodes: no"), (8, "token_coefficient: 0")]
-    return (len(told) == 1 and told[0].startswith("note") and "5650 ms, not 8900 ms" in told[0]
-            and not any(notes_on_pauses(tmp, programs, *case) for case in unaffected))
-
-
 def is_available(command):
     return subprocess.run([*command, "--version"], capture_output=True, check=False).returncode == 0
 
@@ -135,7 +120,7 @@ def main():
     failed = 0
     with tempfile.TemporaryDirectory() as tmp:
         programs, todo = unpack(tmp), scenarios(tmp)
-        print("1..%d" % (len(todo) + 2))
+        print("1..%d" % (len(todo) + 1))
         for number, (name, state, scheduler, wanted, needs) in enumerate(todo, 1):
             if needs and not is_available(needs):
                 print("ok %d - %s # SKIP Debian's packages are not available" % (number, name))
@@ -147,9 +132,7 @@ def main():
                 print("".join("#   %s\n" % line for line in got), end="")
         valid = "ok configuration: valid" in report(tmp, programs, STORED, None)
         print("%s %d - a stored CIB with fencing is valid" % ("ok" if valid else "not ok", len(todo) + 1))
-        tells = tells_of_pauses(tmp, programs)
-        print("%sok %d - a large ring is told of detect_silent_nodes" % ("not " * (not tells), len(todo) + 2))
-    return 1 if failed or not valid or not tells else 0
+    return 1 if failed or not valid else 0
 
 
 if __name__ == "__main__":

@@ -13,7 +13,6 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/totem/node.c \
 	tests/sim/totem/promptness.c \
 	tests/sim/totem/quorum.c \
-	tests/sim/totem/silence.c \
 	tests/sim/totem/trace.c \
 	tests/sim/cluster/cluster.h tests/sim/cluster/controld.h \
 	tests/sim/cluster/admin.c \

@@ -94,7 +94,6 @@ static void set_token(struct world *c, unsigned token_ms)
     totem_config_defaults(&config);
     config.my_id = 1;
     config.token = token_ms;
-    config.detect_silent_nodes = false;
     if (totem_config_derive(&config, s->n_nodes, &s->config, err, sizeof err) != 0) {
         cluster_fail(c, NULL, "totem: %s", err);
     }
@@ -220,9 +219,6 @@ static void ring_event(struct sim *s, struct sim_node *n, const struct event *e)
         break;
     case EVENT_TIMER:
         node_timer(s, n, e);
-        break;
-    case EVENT_LISTEN:
-        silence_listen(s, n);
         break;
     case EVENT_VOTE_TIMER:
         quorum_timer(s, n, e);

@@ -24,7 +24,7 @@ static const struct loss losses[] = {
 };
 
 /* Who has the full times only: an upstream node, or one with the option off. */
-enum mixture { NOBODY, VICTIMS, ONE_SURVIVOR, SURVIVORS };
+enum mixture { NOBODY, VICTIMS, ONE_SURVIVOR, EVERYBODY };
 
 struct outcome {
     uint64_t left_out; /* us after the fault: the first quorate ring without a victim */
@@ -46,9 +46,9 @@ static bool is_victim(const struct trial *trial, unsigned i)
 static bool is_old(const struct trial *trial, unsigned i)
 {
     if (is_victim(trial, i)) {
-        return trial->mixture == VICTIMS;
+        return trial->mixture == VICTIMS || trial->mixture == EVERYBODY;
     }
-    return trial->mixture == SURVIVORS || (trial->mixture == ONE_SURVIVOR && i + 1 == trial->nodes);
+    return trial->mixture == EVERYBODY || (trial->mixture == ONE_SURVIVOR && i + 1 == trial->nodes);
 }
 
 static void start(struct sim *s, const struct trial *trial)
@@ -62,6 +62,7 @@ static void start(struct sim *s, const struct trial *trial)
     }
     memset(s->link, 0, sizeof(s->link));
     good_cluster(s, trial->nodes);
+    detect_silent_nodes(s, true);
     s->rng += rng;
     for (unsigned i = 0; i < s->n_nodes; i++) {
         s->node[i].old = is_old(trial, i);
@@ -148,14 +149,18 @@ static void run_all(struct sim *s, enum mixture mixture)
                               .victims = i % 3 == 2 ? (nodes - 1) / 2 : 1,
                               .mixture = mixture,
                               .loss = &losses[i / 3 % COUNT(losses)]};
-        uint64_t left_out = run(s, &trial).left_out;
+        struct outcome outcome = run(s, &trial);
+        uint64_t left_out = outcome.left_out;
 
         if (!s->failed && mixture == NOBODY && left_out > SHORT_TIMES) {
             sim_fail(s, NULL, "nodes that %s are left out after %.0f ms only", trial.loss->name,
                      (double)left_out / SIM_MS);
         }
-        if (!s->failed && mixture == VICTIMS && left_out < s->config.consensus * SIM_MS) {
+        if (!s->failed && mixture != NOBODY && left_out < s->config.consensus * SIM_MS) {
             sim_fail(s, NULL, "nodes that %s did not get the full time", trial.loss->name);
+        }
+        if (!s->failed && mixture != NOBODY && outcome.resigned < s->config.consensus * SIM_MS) {
+            sim_fail(s, NULL, "nodes that %s gave up quorum before the full time", trial.loss->name);
         }
     }
 }
@@ -169,22 +174,7 @@ void lost_with_full_times(struct sim *s)
 {
     run_all(s, VICTIMS);
     run_all(s, ONE_SURVIVOR);
-}
-
-/* The others promise nothing. If they are of an earlier release, they leave a silent node out early. */
-void lost_beside_earlier_release(struct sim *s)
-{
-    for (unsigned i = 0; i < 8 && !s->failed; i++) {
-        struct trial trial = {.nodes = 16,
-                              .first = 1,
-                              .victims = i % 2 == 0 ? 1 : 7,
-                              .mixture = SURVIVORS,
-                              .loss = &losses[i / 2]};
-
-        if (run(s, &trial).resigned > SHORT_TIMES && !s->failed) {
-            sim_fail(s, NULL, "nodes that %s keep quorum for too long", trial.loss->name);
-        }
-    }
+    run_all(s, EVERYBODY);
 }
 
 /* A rotation takes longer than the short time while all members hear each other. */

@@ -143,11 +143,6 @@ static uint64_t on_stat_now(void *ctx)
     return S(ctx)->now / SIM_MS;
 }
 
-static bool on_make_quorum(void *ctx, const uint32_t *members, unsigned count)
-{
-    return vq_make_quorum(N(ctx)->vq, members, count);
-}
-
 static const struct totem_ops ops = {
     .send_all = on_send_all,
     .send_token = on_send_token,
@@ -159,7 +154,6 @@ static const struct totem_ops ops = {
     .hook = on_hook,
     .log = on_log,
     .stat_now = on_stat_now,
-    .make_quorum = on_make_quorum,
 };
 
 struct binding *node_binding(struct sim *s, struct sim_node *n)
@@ -186,7 +180,6 @@ void node_boot(struct sim *s, struct sim_node *n)
     sim_note(s, n, "boots, stored ring seq %llx", (unsigned long long) n->stored_ring_seq);
     check_boot(s, n);
     layers_boot(s, n);
-    silence_boot(s, n);
     totem_start(n->totem, n->stored_ring_seq);
     check_step(s, n);
 }

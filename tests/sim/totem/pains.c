@@ -3,19 +3,26 @@
  */
 #include "pains.h"
 
-/* A good network and n nodes that are going to boot at once. */
-void good_cluster(struct sim *s, unsigned n)
+/* Before the nodes boot; the other settings are the defaults. */
+void detect_silent_nodes(struct sim *s, bool on)
 {
     struct totem_config config;
     char err[256];
     int rc;
 
-    s->rng = 42;
-    s->n_nodes = n;
     totem_config_defaults(&config);
     config.my_id = 1;
-    rc = totem_config_derive(&config, n, &s->config, err, sizeof(err));
+    config.detect_silent_nodes = on;
+    rc = totem_config_derive(&config, s->n_nodes, &s->config, err, sizeof(err));
     assert(rc == 0);
+}
+
+/* A good network and n nodes that are going to boot at once. */
+void good_cluster(struct sim *s, unsigned n)
+{
+    s->rng = 42;
+    s->n_nodes = n;
+    detect_silent_nodes(s, false);
     s->delay = 100;
     s->jitter = 50;
     s->app_max_size = 8000;
@@ -278,6 +285,7 @@ static void power_cut(struct sim *s, unsigned first, unsigned last)
     uint64_t from, took;
 
     good_cluster(s, 48);
+    detect_silent_nodes(s, true);
     boot_all(s);
     wait_settled(s, 10 * SIM_SECOND, "at first");
     scenario_advance(s, s->now + 10 * SIM_SECOND + sim_below(s, 5 * SIM_SECOND), NULL);
@@ -324,12 +332,13 @@ static void stays_together(struct sim *s, uint64_t time)
 }
 
 /*
- * Two nodes do not hear each other, and pings get lost everywhere: the token comes round all the same, so
+ * Two nodes do not hear each other, and frames get lost everywhere: the token comes round all the same, so
  * everybody is there.
  */
 static void unheard(struct sim *s)
 {
     good_cluster(s, 24);
+    detect_silent_nodes(s, true);
     boot_all(s);
     wait_settled(s, 10 * SIM_SECOND, "at first");
     s->link[5][15].cut = s->link[15][5].cut = true;
@@ -375,8 +384,6 @@ static const struct {
      "a lost node loses quorum when it is left out, whatever it still hears"},
     {"lost/full-times", lost_with_full_times,
      "a node that has not promised the short times gets the full ones"},
-    {"lost/beside-earlier-release", lost_beside_earlier_release,
-     "a minority loses quorum early also where the others promise nothing"},
     {"lost/late-token", late_token, "a slow token does not break a ring whose members hear each other"},
     {"lost/option-turned-off", option_turned_off,
      "a reload that turns detect_silent_nodes off takes effect at once"},

@@ -8,6 +8,7 @@
 
 /* pains.c */
 void good_cluster(struct sim *s, unsigned n);
+void detect_silent_nodes(struct sim *s, bool on);
 void boot(struct sim *s, unsigned index, uint64_t at);
 void boot_all(struct sim *s);
 void wait_settled(struct sim *s, uint64_t limit, const char *when);
@@ -17,7 +18,6 @@ bool in_ring(const struct sim_node *n, const struct sim_node *peer);
 /* lost_nodes.c */
 void lost_with_short_times(struct sim *s);
 void lost_with_full_times(struct sim *s);
-void lost_beside_earlier_release(struct sim *s);
 void late_token(struct sim *s);
 void option_turned_off(struct sim *s);
 

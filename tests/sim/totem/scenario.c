@@ -48,7 +48,7 @@ static void pick_config(struct sim *s)
     if (sim_chance(s, 20)) {
         c.fail_recv_const = (uint32_t) (10 + sim_below(s, 50));
     }
-    c.detect_silent_nodes = sim_chance(s, 85);
+    c.detect_silent_nodes = sim_chance(s, 50);
     rc = totem_config_derive(&c, s->n_nodes, &s->config, err, sizeof(err));
     assert(rc == 0);
 }
@@ -79,7 +79,6 @@ void scenario_setup(struct sim *s, unsigned nodes)
     s->app_budget = sim_chance(s, 5) ? 4000000 : 300000;
     s->client_interval = sim_chance(s, 60) ? s->app_interval : 0;
     quorum_pick(s);
-    s->false_silence = sim_chance(s, 30) ? (uint8_t) sim_below(s, 30) : 0;
     s->snipe = sim_chance(s, 25) ? (uint32_t) (20 + sim_below(s, 200)) : 0;
     s->fault_interval = (uint32_t) (100000 + sim_below(s, 4 * SIM_SECOND));
     mixed = sim_chance(s, 25);
@@ -357,9 +356,6 @@ static void node_event(struct sim *s, struct sim_node *n, const struct event *e)
         break;
     case EVENT_VOTE_TIMER:
         quorum_timer(s, n, e);
-        break;
-    case EVENT_LISTEN:
-        silence_listen(s, n);
         break;
     case EVENT_DEVICE:
         device_wakeup(s, n);

@@ -3,7 +3,6 @@
  * after every step. Files:
  *   events.c    what happens when: a queue ordered by time
  *   network.c   delay, loss, duplication, reordering, cut links, slow links, loss by direction, size and kind
- *   silence.c   what a node's transport hears of the others
  *   node.c      one node: the core, its driver, crash and restart
  *   layers.c    what runs above the ring: synchronisation of services, and which message goes to which
  *   app.c       an application that sends numbered messages
@@ -44,7 +43,6 @@ enum event_kind {
     EVENT_APP,                              /* the application of a node wants to send */
     EVENT_CLIENT,                           /* a client of a process group does something */
     EVENT_VOTE_TIMER,
-    EVENT_LISTEN,                           /* a node's transport looks who can be heard */
     EVENT_DEVICE,                           /* the quorum device's client of a node wants to poll */
     EVENT_RESTART,
     EVENT_FAULT,                            /* the scenario does something */
@@ -171,9 +169,7 @@ struct sim_node {
     uint64_t last_self_arrival;
     uint32_t retransmit_lines;              /* in the log */
 
-    /* silence.c */
     bool old;                               /* does not look for silent nodes, as Debian's */
-    uint8_t unheard[SIM_MAX_NODES];         /* looks since each peer was heard */
 
     struct ingress ingress;
 
@@ -268,7 +264,6 @@ struct sim {
     uint32_t snipe;
 
     uint64_t forced_at;                     /* us; the last forced gather during a gather */
-    uint8_t false_silence;                  /* percent of the looks that report somebody wrongly */
 
     /* frames on the wire: (ring, seq) -> digest */
     struct wire_entry {
@@ -338,10 +333,6 @@ struct sim_node *sim_find(struct sim *s, uint32_t id);
 
 /* promptness.c */
 void promptness_check(struct sim *s, const struct sim_node *n, const struct totem_confchg *change);
-
-/* silence.c */
-void silence_boot(struct sim *s, struct sim_node *n);
-void silence_listen(struct sim *s, struct sim_node *n);
 
 /* node.c */
 void node_boot(struct sim *s, struct sim_node *n);

@@ -310,10 +310,6 @@ bool engine_sync_in_progress(void)
     return false;
 }
 
-void engine_set_make_quorum(bool (*make_quorum)(const uint32_t *members, size_t count))
-{
-}
-
 void engine_flow_control_update(void)
 {
     calls.flow_control_update++;

@@ -74,10 +74,6 @@ static void on_ready(void *ctx)
 {
 }
 
-static void on_peer_silent(void *ctx, uint32_t nodeid, bool silent)
-{
-}
-
 static void on_log(void *ctx, bool knet, int priority, const char *text)
 {
 }
@@ -119,7 +115,6 @@ static void start(uint32_t nodeid)
         .recv = on_frame,
         .ready = on_ready,
         .peer_up = on_peer_up,
-        .peer_silent = on_peer_silent,
         .log = on_log,
     };
     char err[256] = "";

@@ -217,6 +217,32 @@ static void test_ping_times(void **state)
     stop();
 }
 
+static uint32_t silence_with(const char *link_settings)
+{
+    char totem[256];
+
+    snprintf(totem, sizeof(totem), "detect_silent_nodes: yes\ninterface {\nlinknumber: 0\n%s\n}",
+             link_settings);
+    assert_int_equal(reload(16, totem), CS_OK);
+    assert_true(engine.conf->net.links[0].ping_timeout > engine.conf->net.links[0].ping_interval);
+    return engine.conf->totem.silence;
+}
+
+/* The short times are used only on request, and never end before libknet has changed to another link. */
+static void test_silence_outlasts_pings(void **state)
+{
+    start(2, "");
+    assert_int_equal(reload(16, ""), CS_OK);
+    assert_int_equal(engine.conf->totem.silence, 0);
+    assert_int_equal(engine.conf->net.links[0].ping_timeout, 12100 / 2);
+    assert_int_equal(silence_with(""), 3650);
+    assert_int_equal(silence_with("knet_ping_interval: 200\nknet_ping_timeout: 1000"), 3650);
+    assert_int_equal(silence_with("knet_ping_interval: 500\nknet_ping_timeout: 4000"), 8000);
+    assert_int_equal(silence_with("knet_ping_interval: 500\nknet_ping_timeout: 9000"), 0);
+    assert_int_equal(silence_with("knet_ping_interval: 2500"), 10000);
+    stop();
+}
+
 /* What the next start would refuse changes nothing now. */
 static void test_refused(void **state)
 {
@@ -340,6 +366,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_default_port), cmocka_unit_test(test_udp),
         cmocka_unit_test(test_udpu),         cmocka_unit_test(test_ping_times),
+        cmocka_unit_test(test_silence_outlasts_pings),
         cmocka_unit_test(test_refused),      cmocka_unit_test(test_keys_that_knet_refuses),
         cmocka_unit_test(test_removed),      cmocka_unit_test(test_nodeid),
         cmocka_unit_test(test_waiting),      cmocka_unit_test(test_digest),

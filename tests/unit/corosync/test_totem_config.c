@@ -67,6 +67,9 @@ static void test_silence(void **state)
     char err[256];
 
     totem_config_defaults(&in);
+    assert_int_equal(totem_config_derive(&in, 48, &out, err, sizeof(err)), 0);
+    assert_int_equal(out.silence, 0);
+    in.detect_silent_nodes = true;
     assert_int_equal(totem_config_derive(&in, 3, &out, err, sizeof(err)), 0);
     assert_int_equal(out.silence, 0);
     assert_int_equal(totem_config_derive(&in, 48, &out, err, sizeof(err)), 0);

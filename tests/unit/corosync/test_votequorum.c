@@ -321,29 +321,6 @@ static void votes_may_differ(void **state)
            "3 blocked: 2 3\n");
 }
 
-/* The ring gives up early only on members without which nobody can have quorum. */
-static void members_that_make_a_quorum(void **state)
-{
-    static const uint32_t others[] = {2, 3, 4};
-    struct vq_config config = config_of(4);
-
-    cluster_start(4, &config);
-    form(1, 2, 3, 4, 0);
-    assert_true(vq_make_quorum(nodes[1].vq, others, 3));
-    assert_false(vq_make_quorum(nodes[1].vq, others, 2));
-    assert_int_equal(vq_set_votes(nodes[1].vq, 1, 3), CS_OK);
-    deliver();
-    assert_false(vq_make_quorum(nodes[1].vq, others, 3));
-    cluster_end(state);
-
-    config.device = config.device_votes_set = true;
-    config.device_votes = 1;
-    cluster_start(4, &config);
-    form(1, 2, 3, 4, 0);
-    assert_false(vq_make_quorum(nodes[1].vq, others, 3));
-    narration[0] = '\0';
-}
-
 static void expected_votes_grow_when_more_nodes_come(void **state)
 {
     struct vq_config config = {.expected_votes = 2, .votes = 1};
@@ -1066,7 +1043,6 @@ int main(void)
         TEST(a_majority_is_needed),
         TEST(three_nodes_lose_and_regain_one),
         TEST(votes_may_differ),
-        TEST(members_that_make_a_quorum),
         TEST(expected_votes_grow_when_more_nodes_come),
         TEST(two_nodes_wait_for_each_other_then_one_suffices),
         TEST(two_node_does_not_count_among_three),
