@@ -112,6 +112,11 @@ noinst_PROGRAMS += tests/interop/corosync/ipc_damage
 tests_interop_corosync_ipc_damage_SOURCES = tests/interop/corosync/ipc_damage.c
 tests_interop_corosync_ipc_damage_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS)
 tests_interop_corosync_ipc_damage_LDADD = $(QB_LIBS)
+noinst_PROGRAMS += tests/interop/corosync/small_corosync
+tests_interop_corosync_small_corosync_SOURCES = tests/interop/corosync/small_machine.c
+tests_interop_corosync_small_corosync_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=sysconf
+tests_interop_corosync_small_corosync_LDADD = $(corosync_engine_corosync_OBJECTS) $(corosync_engine_corosync_LDADD)
+tests_interop_corosync_small_corosync_DEPENDENCIES = corosync/engine/corosync
 TESTS += tests/interop/corosync/test_daemon.sh tests/interop/corosync/test_mixed_ring.sh tests/interop/corosync/test_nozzle.sh \
 	tests/interop/corosync/test_leaving.sh
 TESTS += tests/interop/corosync/test_links.py

@@ -40,6 +40,7 @@ struct ipc_conn {
     uint32_t pid;
     char procname[PROCNAME_MAX];
     bool gone;                          /* lib_exit has been called */
+    struct clock_timer drop_timer;      /* armed: it has missed an event, and is about to be disconnected */
     struct queued_event *queue;
     struct queued_event **queue_end;
     size_t queue_bytes;
@@ -204,12 +205,23 @@ static size_t total_size(const struct iovec *iov, unsigned iov_count)
     return size;
 }
 
+static void disconnect(void *data)
+{
+    const struct ipc_conn *conn = data;
+
+    qb_ipcs_disconnect(conn->qb);
+}
+
+/*
+ * Disconnecting calls lib_exit and frees the connection, while whoever sends an event may be walking a list
+ * of connections or trackers. So that is left to the main loop.
+ */
 static void overflow(struct ipc_conn *conn)
 {
     log_msg(SUBSYS_MAIN, LOG_ERR, "%s[%u] of service %s does not read its events: disconnecting it",
             conn->procname, conn->pid, conn->service->ipc_name);
     drop_queue(conn);
-    qb_ipcs_disconnect(conn->qb);
+    clock_arm(&conn->drop_timer, 0);
 }
 
 static void enqueue(struct ipc_conn *conn, const struct iovec *iov, unsigned iov_count)
@@ -244,7 +256,7 @@ void ipc_event_sendv(struct ipc_conn *conn, const struct iovec *iov, unsigned io
 {
     ssize_t result;
 
-    if (conn->gone) {
+    if (conn->gone || conn->drop_timer.armed) {
         return;
     }
     if (conn->queue != NULL) {
@@ -377,6 +389,7 @@ static void on_created(qb_ipcs_connection_t *qb)
     conn->service = service;
     conn->queue_end = &conn->queue;
     conn->flush_timer = (struct clock_timer){.fn = flush_queue, .data = conn};
+    conn->drop_timer = (struct clock_timer){.fn = disconnect, .data = conn};
     conn->pid = peer_pid(qb);
     read_procname(conn->pid, conn->procname);
     conn->next = ipc.connections;
@@ -399,6 +412,7 @@ static int32_t on_closed(qb_ipcs_connection_t *qb)
         return 0;
     }
     conn->gone = true;
+    clock_cancel(&conn->drop_timer);
     drop_queue(conn);
     ipc.active--;
     ipc.closed++;
@@ -423,6 +437,7 @@ static void on_destroyed(qb_ipcs_connection_t *qb)
         *link = conn->next;
     }
     qb_ipcs_context_set(qb, NULL);
+    clock_cancel(&conn->drop_timer);
     drop_queue(conn);
     free(conn);
 }

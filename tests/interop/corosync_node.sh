@@ -4,7 +4,7 @@
 #   corosync_node.sh ours|debian CONFIGURATION COMMAND [ARGUMENT...]
 #
 # The command finds the daemon's log in $NODE_DIR/log and its process id in $NODE_PID. The status is the
-# command's; 77 when there can be no namespaces or Debian's daemon cannot be had.
+# command's; 77 when there can be no namespaces or Debian's daemon cannot be had; 1 after a sanitizer's report.
 # Debian's programs are those of oracle.sh.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
@@ -36,6 +36,11 @@ if [ "${1-}" = --inside ]; then
     status=$?
     kill $NODE_PID 2>/dev/null
     wait $NODE_PID
+    if grep -haE -A40 'ERROR: [A-Za-z]*Sanitizer|runtime error:' $NODE_DIR/log* >$NODE_DIR/findings; then
+        echo "not ok - the sanitizers find nothing in the daemon"
+        sed 's/^/#   /' $NODE_DIR/findings
+        status=1
+    fi
     exit $status
 fi
 [ "$(id -u)" = 0 ] && unshare -n -m true 2>/dev/null || exit 77

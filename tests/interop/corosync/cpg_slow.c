@@ -1,11 +1,12 @@
 /*
  * cpg_slow: a process that sends faster than it reads.
  *
- *   cpg_slow MEGABYTES [send|read]
+ *   cpg_slow MEGABYTES [send|read|idle]
  *
  * A child sends so much in messages of 200 kB as fast as the daemon takes it; this process reads one message
  * every 20 ms for six seconds, then all. Exit status 0 when every message came, whole and in order. With a
- * second argument only one of both, to run them on two nodes; the sender ends when it is killed.
+ * second argument only one of both, to run them on two nodes; the sender ends when it is killed. With idle
+ * this process joins, says so, and reads nothing until it is killed.
  */
 #include <signal.h>
 #include <stdbool.h>
@@ -109,6 +110,11 @@ int main(int argc, char **argv)
         return send_all(count);
     }
     cpg_handle_t cpg = join(&callbacks);
+
+    if (strcmp(role, "idle") == 0) {
+        dprintf(STDOUT_FILENO, "joined\n");
+        return pause();
+    }
     pid_t child = strcmp(role, "read") == 0 ? 0 : fork();
 
     if (child == 0 && role[0] == '\0') {

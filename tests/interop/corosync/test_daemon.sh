@@ -45,8 +45,7 @@ if [ "${1-}" = --beside ]; then
     timeout 300 "$top_builddir/tests/interop/corosync/ipc_damage" 15 && kill -0 "$pid"
     result "damaged requests do no harm"
     timeout 300 "$top_builddir/tests/interop/corosync/cpg_slow" 500 &&
-        grep -q 'slowing down the ring' $NODE_DIR/log &&
-        [ "$(sed -n 's/^VmHWM:[^0-9]*\([0-9]*\) kB/\1/p' "/proc/$pid/status")" -lt 300000 ]
+        grep -q 'slowing down the ring' $NODE_DIR/log
     result "a client that reads slowly slows the senders and gets every message"
     timeout 300 "$top_builddir/tests/interop/corosync/client_signals" >$NODE_DIR/signals
     result "signals do not interrupt a client that connects" || sed 's/^/#   /' $NODE_DIR/signals
@@ -63,12 +62,17 @@ if [ "${1-}" = --beside ]; then
             grep -q 'ready to provide service'
         result "corosync-blackbox prints it from the daemon's folder"
     fi
-    # program and libraries of the ring, all of their pages, whether they were used yet or not
-    awk '/^[0-9a-f]+-/ { ring = $2 ~ /x/ && $6 ~ /\/(lt-)?corosync$|\/lib(knet|qb)\.so/; found += ring }
-        ring && $1 == "Size:" { size = $2 } ring && $1 == "Rss:" && $2 != size { missing = 1 }
-        ring && $1 == "VmFlags:" && !/ lo / { missing = 1 }
-        END { exit found < 3 || missing }' "/proc/$pid/smaps"
-    result "what the ring needs is in memory and locked"
+    # the address sanitizer keeps freed memory, and locks none
+    if ! grep -q libasan "/proc/$pid/maps"; then
+        [ "$(sed -n 's/^VmHWM:[^0-9]*\([0-9]*\) kB/\1/p' "/proc/$pid/status")" -lt 300000 ]
+        result "the slow client's messages have not filled the memory"
+        # program and libraries of the ring, all of their pages, whether they were used yet or not
+        awk '/^[0-9a-f]+-/ { ring = $2 ~ /x/ && $6 ~ /\/(lt-)?corosync$|\/lib(knet|qb)\.so/; found += ring }
+            ring && $1 == "Size:" { size = $2 } ring && $1 == "Rss:" && $2 != size { missing = 1 }
+            ring && $1 == "VmFlags:" && !/ lo / { missing = 1 }
+            END { exit found < 3 || missing }' "/proc/$pid/smaps"
+        result "what the ring needs is in memory and locked"
+    fi
     chmod 755 $NODE_DIR
     refused=0
     for _ in 1 2 3; do
@@ -264,6 +268,32 @@ if [ "${1-}" = --second ]; then
     exit 0
 fi
 
+# ---- a client that reads nothing; the C library overwrites what the daemon frees ----
+if [ "${1-}" = --idle ]; then
+    export LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs
+    programs=$top_builddir/tests/interop/corosync
+    is_dropped() {
+        "$top_builddir/tools/corosync-cmapctl" -m stats stats.ipcs. >/run/clients &&
+            grep -q "\.$sender\." /run/clients && ! grep -q "\.$idle\." /run/clients
+    }
+    kill "$NODE_PID"
+    wait_for 600 test ! -e /run/corosync.pid
+    corosync=$programs/small_corosync MALLOC_PERTURB_=165 GLIBC_TUNABLES=glibc.malloc.tcache_count=0 \
+        start_second -c $NODE_DIR/corosync.conf
+    wait_for 600 grep -q 'ready to provide service' $NODE_DIR/log2
+    "$programs/cpg_slow" 0 idle >/run/idle &
+    idle=$!
+    wait_for 600 test -s /run/idle
+    "$programs/cpg_slow" 300 send &
+    sender=$!
+    what="a client that reads nothing is dropped, and the others are served"
+    wait_for 3000 grep -q 'does not read its events' $NODE_DIR/log2 && wait_for 100 is_dropped &&
+        echo "ok - $what" || echo "not ok - $what"
+    kill $idle $sender $second
+    wait
+    exit 0
+fi
+
 # ---- a log file that takes nothing: a full pipe ----
 if [ "${1-}" = --logs ]; then
     result() {
@@ -355,6 +385,7 @@ unshare -m --propagation private bash -c 'mount --bind "$1/hosts" /etc/hosts &&
 "$here/../corosync_node.sh" ours "$here/../one_node.conf" "$0" --crash >>"$work/results" 2>>"$work/stderr"
 "$here/../corosync_node.sh" ours "$here/../one_node.conf" "$0" --second >>"$work/results" 2>>"$work/stderr"
 "$here/../corosync_node.sh" ours "$here/../one_node.conf" "$0" --logs >>"$work/results" 2>>"$work/stderr"
+"$here/../corosync_node.sh" ours "$here/../one_node.conf" "$0" --idle >>"$work/results" 2>>"$work/stderr"
 grep -q '^ok' "$work/results" || echo "not ok - the commands ran (status $status)" >>"$work/results"
 grep -q '^not ok' "$work/results" && sed 's/^/#   /' "$work/stderr"
 awk -v n=$n '/^(not )?ok - / { n++; sub(/ok - /, "ok " n " - ") } { print } END { print "1.." n }' \
