@@ -235,7 +235,7 @@ cs_error_t engine_stats_clear(const char *key);
  * CS_ERR_TRY_AGAIN: nothing has changed yet, because a new host name has no address. */
 cs_error_t engine_reload(uint32_t requested_by, bool *crypto_changed);
 /* Only after that: CS_ERR_TRY_AGAIN while the name server has not answered, CS_ERR_NAME_NOT_FOUND when the
- * name was not resolved and is asked for again, else the result of the reload. Never blocks. */
+ * name was not resolved, else the result of the reload. Never blocks. */
 cs_error_t engine_reload_resume(void);
 /* The name that it waits for. */
 const char *engine_reload_missing_name(void);

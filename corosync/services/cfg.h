@@ -34,7 +34,7 @@ enum cfg_reload_state {
     CFG_RELOAD_DONE = 1,
     CFG_RELOAD_REFUSED = 2,
     CFG_RELOAD_RESOLVING = 3,  /* waits for a name server */
-    CFG_RELOAD_UNRESOLVED = 4, /* has waited in vain, and goes on trying */
+    CFG_RELOAD_UNRESOLVED = 4, /* has waited in vain */
 };
 
 /* Between nodes: what became of a reload on the sender. */

@@ -11,7 +11,6 @@
 
 #define RESOLVING_POLL_MS 100
 #define RESOLVING_MAX_MS (PROTO_RELOAD_RESOLVING_MAX_S * 1000)
-#define RETRY_MS 2000 /* for a name that was not resolved */
 #define SEND_RETRY_MS 10
 
 /* The last reload that was requested. */
@@ -116,17 +115,16 @@ static void poll_name(void *data)
         finish(error);
         return;
     }
-    if (reload.state == CFG_RELOAD_RESOLVING &&
-        (error == CS_ERR_NAME_NOT_FOUND || ++reload.polls >= RESOLVING_MAX_MS / RESOLVING_POLL_MS)) {
-        log_msg(SUBSYS_CFG, LOG_ERR,
-                "Cannot configure new interface definitions: failed to parse node address '%s'. The old "
-                "configuration stays in force until the name is resolved, or until the next reload",
-                engine_reload_missing_name());
-        enter(CFG_RELOAD_UNRESOLVED);
-        answer_client(CS_ERR_INVALID_PARAM);
+    if (error == CS_ERR_TRY_AGAIN && ++reload.polls < RESOLVING_MAX_MS / RESOLVING_POLL_MS) {
+        reload.name_timer = engine_timer_add(RESOLVING_POLL_MS, poll_name, NULL);
+        return;
     }
-    reload.name_timer = engine_timer_add(reload.state == CFG_RELOAD_RESOLVING ? RESOLVING_POLL_MS : RETRY_MS,
-                                         poll_name, NULL);
+    log_msg(SUBSYS_CFG, LOG_ERR,
+            "Cannot configure new interface definitions: failed to parse node address '%s'. The old "
+            "configuration stays in force until the next reload",
+            engine_reload_missing_name());
+    enter(CFG_RELOAD_UNRESOLVED);
+    answer_client(CS_ERR_INVALID_PARAM);
 }
 
 void cfg_reload_stop(void)

@@ -104,7 +104,7 @@ static const char *complaint(const char *state)
         return "has a corosync.conf that differs from this node's in totem, nodelist or quorum";
     }
     if (strcmp(state, PROTO_RELOAD_RESOLVING) == 0 || strcmp(state, PROTO_RELOAD_UNRESOLVED) == 0) {
-        return "cannot resolve a host name, which its log names; it follows when the name is resolved";
+        return "cannot resolve a host name, which its log names; reload again when the name resolves";
     }
     return NULL;
 }

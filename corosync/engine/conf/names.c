@@ -263,8 +263,9 @@ enum names_progress names_poll_missing(void)
     pthread_mutex_lock(&table.lock);
     if (net_addr_set(&name->addr)) {
         progress = NAMES_RESOLVED;
+    } else if (name->state == NAME_FAILED) {
+        progress = NAMES_FAILED;
     } else if (name->state != NAME_BUSY) {
-        progress = name->state == NAME_FAILED ? NAMES_FAILED : NAMES_PENDING;
         name->state = NAME_ASKED;
         start_thread();
     }

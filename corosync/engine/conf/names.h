@@ -28,7 +28,7 @@ const char *names_missing(void);
 enum names_progress {
     NAMES_PENDING,
     NAMES_RESOLVED,
-    NAMES_FAILED,                       /* and it is asked for again */
+    NAMES_FAILED,
 };
 
 /* What has become of that name; there must be one. Never blocks. */

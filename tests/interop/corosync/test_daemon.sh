@@ -220,10 +220,10 @@ if [ "${1-}" = --names ]; then
         grep -q 'Node 1 cannot resolve a host name' $NODE_DIR/reload &&
         value nodelist.node.0.ring0_addr "(str) = slow.test"
     result "a node whose name is not known is refused"
-    rename late.test
     echo '127.0.0.2 third.test' >>/etc/hosts
-    wait_for 600 value nodelist.node.0.ring0_addr "(str) = third.test"
-    result "the file of that reload takes effect when the name is known"
+    reload && value nodelist.node.0.ring0_addr "(str) = third.test"
+    result "the next reload succeeds when the name is known"
+    rename late.test
     sed -i 's/version: 2/&\ntokn: 1/' $NODE_DIR/corosync.conf
     reload
     wait_for 600 grep -q "'tokn' is unknown" $NODE_DIR/log
@@ -268,7 +268,7 @@ if [ "${1-}" = --second ]; then
     exit 0
 fi
 
-# ---- a client that reads nothing; the C library overwrites what the daemon frees ----
+# ---- a client that reads nothing; only the sanitizers see it if the daemon then uses freed memory ----
 if [ "${1-}" = --idle ]; then
     export LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs
     programs=$top_builddir/tests/interop/corosync
@@ -278,8 +278,7 @@ if [ "${1-}" = --idle ]; then
     }
     kill "$NODE_PID"
     wait_for 600 test ! -e /run/corosync.pid
-    corosync=$programs/small_corosync MALLOC_PERTURB_=165 GLIBC_TUNABLES=glibc.malloc.tcache_count=0 \
-        start_second -c $NODE_DIR/corosync.conf
+    corosync=$programs/small_corosync start_second -c $NODE_DIR/corosync.conf
     wait_for 600 grep -q 'ready to provide service' $NODE_DIR/log2
     "$programs/cpg_slow" 0 idle >/run/idle &
     idle=$!

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Daemons on links that lose large packets or one direction or hang, link_mode at a reload, and the links of
-a lone node. Each daemon has its own network namespace; two bridges join them, and nothing leaves these.
+a lone node; and, on both stacks, the ordinary cases beside Quorate's own rules for quorum and reloads. Each
+daemon has its own network namespace; two bridges join them, and nothing leaves these.
 
 Speaks TAP. ONLY in the environment chooses the tests whose functions match it."""
 import contextlib
@@ -15,6 +16,7 @@ import time
 ORACLE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../oracle.sh")
 BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
 PATIENCE = 120
+NO_UPSTREAM = " # SKIP no upstream packages"
 
 
 def wait_for(what, condition):
@@ -24,17 +26,21 @@ def wait_for(what, condition):
         time.sleep(0.1)
 
 
+def has_upstream():
+    return subprocess.run([ORACLE], stdout=subprocess.DEVNULL, check=False).returncode == 0
+
+
 def ip(commands, *enter):
     subprocess.run([*enter, "ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
 
 
-def configuration(nodes, links=1, totem="", absent=0):
+def configuration(nodes, links=1, totem="", absent=0, quorum=""):
     """The absent nodes have no votes. They make the token time long."""
     text = "totem {\nversion: 2\ncluster_name: links\n%s\n}\nnodelist {\n" % totem
     for n in range(1, nodes + absent + 1):
         addresses = "".join(f"ring{link}_addr: 10.9{link}.0.{n}\n" for link in range(links))
         text += "node {\nname: node%d\nnodeid: %d\nquorum_votes: %d\n%s}\n" % (n, n, n <= nodes, addresses)
-    text += "}\nquorum {\nprovider: corosync_votequorum\n}\n"
+    text += "}\nquorum {\nprovider: corosync_votequorum\n%s\n}\n" % quorum
     return text + "logging {\nto_stderr: yes\nto_syslog: no\n}\n"
 
 
@@ -87,6 +93,9 @@ class Node:
     def members(self):
         lists = re.findall(r"\] Members\[\d+\]:([ \d]*)", self.log())
         return [int(n) for n in lists[-1].split()] if lists else []
+
+    def is_quorate(self):
+        return re.findall(r"This node is within the (\S+) component", self.log())[-1:] == ["primary"]
 
     def link_counter(self, peer, link, name):
         key = f"stats.knet.node{peer}.link{link}.{name}"
@@ -208,8 +217,8 @@ def test_hung_card():
 
 def test_upstream_member():
     """an upstream member ignores promises and probes"""
-    if subprocess.run([ORACLE], stdout=subprocess.DEVNULL, check=False).returncode != 0:
-        return " # SKIP no upstream packages"
+    if not has_upstream():
+        return NO_UPSTREAM
     with ring(3, configuration(3, totem="detect_silent_nodes: yes", absent=13), upstream=[2]) as nodes:
         wait_for("libknet's MTU", lambda: re.findall(r"Global data MTU changed to: (\d{4})", nodes[0].log()))
         nodes[2].drop("ip saddr 10.90.0.1 meta length gt 900")
@@ -256,6 +265,57 @@ def test_lone_node():
     with ring(1, configuration(1, 2)) as nodes:
         shown = nodes[0].tool("corosync-cfgtool", "-s")
         assert re.findall(r"addr\s*= (\S+)", shown) == ["10.90.0.1", "10.91.0.1"], shown
+
+
+def on_both_stacks(count, text, case):
+    if not has_upstream():
+        return NO_UPSTREAM
+    for upstream in ((), range(1, count + 1)):
+        with ring(count, text, upstream=upstream) as nodes:
+            wait_for("quorum", lambda: all(node.is_quorate() for node in nodes))
+            case(nodes)
+    return ""
+
+
+def split_in_halves(nodes):
+    """Whether each node has quorum afterwards."""
+    half = len(nodes) // 2
+    for ours, theirs in ((nodes[:half], nodes[half:]), (nodes[half:], nodes[:half])):
+        for node in ours:
+            node.drop("ip saddr { %s }" % ", ".join(f"10.90.0.{other.number}" for other in theirs))
+    wait_for("two halves", lambda: all(len(node.members()) == half for node in nodes))
+    return [node.is_quorate() for node in nodes]
+
+
+def test_tie_breaker():
+    """on both stacks auto_tie_breaker gives an even split to the half with the lowest node"""
+    def case(nodes):
+        assert split_in_halves(nodes) == [True, True, False, False]
+
+    return on_both_stacks(4, configuration(4, totem="token: 1000", quorum="auto_tie_breaker: 1"), case)
+
+
+def test_downscale():
+    """on both stacks allow_downscale does not lower the quorum for nodes that are lost"""
+    def case(nodes):
+        assert split_in_halves(nodes) == [False] * 4
+
+    quorum = "allow_downscale: 1\nexpected_votes: 3"
+    return on_both_stacks(4, configuration(4, totem="token: 1000", quorum=quorum), case)
+
+
+def test_new_nodeid():
+    """on both stacks a reload gives a new id to a node that does not run"""
+    text = configuration(2, absent=1)
+
+    def case(nodes):
+        write(nodes[0].conf, text.replace("nodeid: 3", "nodeid: 7"))
+        nodes[0].tool("corosync-cfgtool", "-R")
+        wait_for("the new id", lambda: all("stats.knet.node7." in node.tool("corosync-cmapctl", "-m", "stats")
+                                           for node in nodes))
+        traffic(nodes)
+
+    return on_both_stacks(2, text, case)
 
 
 def run_all():

@@ -316,7 +316,7 @@ static void a_client_waits_for_a_name_but_not_for_ever(void **state)
     mock_calls()->reload_result = CS_OK;
     mock_timers_fire_within(2000);
     mock_deliver();
-    expect_reload_state("runtime.reload.1", "done");
+    expect_reload_state("runtime.reload.1", "unresolved");
     assert_int_equal(mock_answers(admin)->responses, 1);
     mock_disconnect(admin);
 }
