@@ -364,12 +364,17 @@ static void test_digest(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_default_port), cmocka_unit_test(test_udp),
-        cmocka_unit_test(test_udpu),         cmocka_unit_test(test_ping_times),
+        cmocka_unit_test(test_default_port),
+        cmocka_unit_test(test_udp),
+        cmocka_unit_test(test_udpu),
+        cmocka_unit_test(test_ping_times),
         cmocka_unit_test(test_silence_outlasts_pings),
-        cmocka_unit_test(test_refused),      cmocka_unit_test(test_keys_that_knet_refuses),
-        cmocka_unit_test(test_removed),      cmocka_unit_test(test_nodeid),
-        cmocka_unit_test(test_waiting),      cmocka_unit_test(test_digest),
+        cmocka_unit_test(test_refused),
+        cmocka_unit_test(test_keys_that_knet_refuses),
+        cmocka_unit_test(test_removed),
+        cmocka_unit_test(test_nodeid),
+        cmocka_unit_test(test_waiting),
+        cmocka_unit_test(test_digest),
     };
 
     return cmocka_run_group_tests_name("reload", tests, NULL, NULL);
