@@ -133,7 +133,8 @@ def refresh_beside_offline(admin):
     """A node in maintenance leaves with its services running. Only a command that names it concerns it."""
     name, service, node = admin.active(admin.members())
     yield admin.does(orders.node_maintenance, node, True)
-    yield stop(admin, node)
+    # on both stacks, a refresh waits in vain for a node that runs only corosync
+    yield stop(admin, node, alone=False)
     other = admin.member()
     for verb in "refresh", "cleanup":
         for scope in (name, None), (None, None), (name, other), (None, other):
