@@ -24,9 +24,6 @@ remote_client_t *remote_client_new(const char *server, int port, const remote_cl
 void remote_client_free(remote_client_t *client);                        /* no callback */
 int remote_client_connect(remote_client_t *client, unsigned timeout_ms); /* waits */
 void remote_client_connect_async(remote_client_t *client, unsigned timeout_ms);
-/* Does anybody listen there? No more than a TCP connection, which the server's other clients do not notice.
- * It is closed before ready() is called. */
-void remote_client_knock_async(remote_client_t *client, unsigned timeout_ms);
 bool remote_client_alive(const remote_client_t *client);
 /* Why TLS failed in the last attempt to connect; NULL: it did not. */
 const char *remote_client_failure(const remote_client_t *client);

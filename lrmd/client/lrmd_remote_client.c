@@ -30,7 +30,6 @@ struct remote_client {
     const remote_client_ops_t *ops;
     void *arg;
     enum phase phase;
-    bool knocking;                   /* it ends with the TCP connection */
     int fd;                          /* -1 = none */
     char *failure;                   /* of TLS, or NULL */
     remote_stream_t stream;
@@ -183,8 +182,8 @@ static int advance(remote_client_t *c, bool *writing)
         if (getsockopt(c->fd, SOL_SOCKET, SO_ERROR, &error, &size) < 0 || error != 0) {
             return next_address(c, false) == 0 ? 1 : -(error != 0 ? error : ENOTCONN);
         }
-        int rc = c->knocking ? 0 : start_tls(c);
-        if (rc < 0 || c->knocking) {
+        int rc = start_tls(c);
+        if (rc < 0) {
             return rc;
         }
     }
@@ -410,7 +409,7 @@ int remote_client_connect(remote_client_t *client, unsigned timeout_ms)
 static void finish_connect(remote_client_t *c, int rc)
 {
     remove_source(&c->timer);
-    if (rc == 0 && !c->knocking) {
+    if (rc == 0) {
         attach(c);
     } else {
         disconnect(c);
@@ -425,9 +424,7 @@ static gboolean on_connect_timeout(gpointer data)
     remote_client_t *c = data;
 
     c->timer = 0;
-    if (!c->knocking) {
-        log_warn("Connection to remote node %s timed out", c->server);
-    }
+    log_warn("Connection to remote node %s timed out", c->server);
     finish_connect(c, -ETIMEDOUT);
     return G_SOURCE_REMOVE;
 }
@@ -466,12 +463,6 @@ void remote_client_connect_async(remote_client_t *client, unsigned timeout_ms)
     reset(client);
     client->lookup = name_lookup_start(client->server, client->port, on_resolved, client);
     client->timer = g_timeout_add(timeout_ms, on_connect_timeout, client);
-}
-
-void remote_client_knock_async(remote_client_t *client, unsigned timeout_ms)
-{
-    client->knocking = true;
-    remote_client_connect_async(client, timeout_ms);
 }
 
 /* ---- requests ---- */

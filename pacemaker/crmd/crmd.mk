@@ -37,7 +37,6 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/executor/lrm_waiting.c \
 	pacemaker/crmd/executor/remote.c \
 	pacemaker/crmd/executor/remote.h \
-	pacemaker/crmd/executor/remote_away.c \
 	pacemaker/crmd/executor/remote_hosts.c \
 	pacemaker/crmd/executor/remote_node.c \
 	pacemaker/crmd/executor/remote_state.c \

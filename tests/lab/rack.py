@@ -3,6 +3,7 @@
 All remote nodes use the files of a fourth lab host that is never booted. A cloned service runs on each."""
 import contextlib
 import os
+import re
 import signal
 import subprocess
 
@@ -101,6 +102,15 @@ class Remote:
 
     def daemon(self):
         return next(iter(L.children(L.children(self.process.pid)[0])), None)
+
+    def listens(self):
+        """On port 3121, which the kernel's tables give in hexadecimal."""
+        tables = ""
+        for name in "tcp", "tcp6":
+            path = "/proc/%d/net/%s" % (self.process.pid, name)
+            with contextlib.suppress(FileNotFoundError), open(path) as f:
+                tables += f.read()
+        return bool(re.search(r":0C31 \S+ 0A ", tables))
 
     def stop_daemon(self):
         os.kill(self.daemon(), signal.SIGTERM)

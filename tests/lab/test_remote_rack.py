@@ -31,7 +31,7 @@ class Remotes:
         self.wait_for_all()
 
     def leave(self, remote):
-        """An attempt to connect would fail, and have the node fenced, before the cluster rests."""
+        """A start of the connection would fail, and have the node fenced, before the cluster rests."""
         remote.stop_daemon()
         L.wait_until(lambda: not remote.daemon(), 60, "the end of the daemon")
         self.dc.run("crm_attribute", "-n", "unrelated", "-v", remote.name)
@@ -42,6 +42,20 @@ class Remotes:
         remote = self.rack.remotes["r1"]
         self.leave(remote)
         remote.start_daemon()
+        self.wait_for_all()
+
+    def returns_after_a_cleanup(self):
+        """The next attempt would come in a week or so."""
+        remote = self.rack.remotes["r3"]
+        self.dc.run("crm_resource", "-r", "r3", "-p", "reconnect_interval", "-v", "200h")
+        self.wait_for_all()
+        for command in ["--cleanup"], ["--cleanup", "-r", "r3"], ["--refresh", "-r", "r3"]:
+            self.leave(remote)
+            remote.start_daemon()
+            L.wait_until(remote.listens, 60, "the daemon to listen")
+            self.dc.run("crm_resource", *command)
+            self.wait_for_all()
+        self.dc.run("crm_resource", "-r", "r3", "-d", "reconnect_interval")
         self.wait_for_all()
 
     def returns_without_its_host(self):
@@ -74,6 +88,7 @@ def main():
     try:
         return run_steps([("six remote nodes run a service", test.start),
                           ("one that stops in order is not fenced, and returns", test.leaves_and_returns),
+                          ("a cleanup or a refresh connects it at once", test.returns_after_a_cleanup),
                           ("it also returns when its host is gone", test.returns_without_its_host),
                           ("five that do not answer hold up nothing, and are fenced", test.hang_together)],
                          lambda: test.rack.c.mon())

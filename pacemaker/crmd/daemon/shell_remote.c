@@ -2,14 +2,12 @@
 #include "pacemaker/crmd/daemon/shell.h"
 
 #include <errno.h>
-#include "lrmd/client/lrmd_remote.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/tls/tls_session.h"
 #include "pacemaker/common/xml/xml.h"
 
 #define RELAY_TIMEOUT_MS 5000
-#define KNOCK_TIMEOUT_MS 4000u
 
 /* ---- executors ---- */
 
@@ -20,7 +18,6 @@ struct remote {
     struct shell *shell;
     char *node;
     lrmd_client_t *client;
-    remote_client_t *knock;     /* the last attempt to see whether it listens, or NULL */
 };
 
 static void remote_free(gpointer data)
@@ -28,9 +25,6 @@ static void remote_free(gpointer data)
     struct remote *remote = data;
 
     lrmd_client_free(remote->client);
-    if (remote->knock) {
-        remote_client_free(remote->knock);
-    }
     g_free(remote->node);
     g_free(remote);
 }
@@ -48,20 +42,14 @@ lrmd_client_t *shell_remote_client(struct shell *shell, const char *node)
     return remote ? remote->client : NULL;
 }
 
-static struct remote *remote_add(struct shell *shell, const char *node)
+static void do_connect(void *arg, const char *node, const char *server, int port, unsigned timeout_ms)
 {
+    struct shell *shell = arg;
     struct remote *remote = g_new0(struct remote, 1);
 
     remote->shell = shell;
     remote->node = g_strdup(node);
     g_hash_table_replace(shell->remotes, g_strdup(node), remote);
-    return remote;
-}
-
-static void do_connect(void *arg, const char *node, const char *server, int port, unsigned timeout_ms)
-{
-    struct remote *remote = remote_add(arg, node);
-
     remote->client = lrmd_client_new_remote(node, server, port, shell_executor_event, arg);
     lrmd_set_pipelined(remote->client);
     lrmd_set_proxy(remote->client, on_proxy, remote);
@@ -83,32 +71,6 @@ static int do_poke(void *arg, const char *node)
     lrmd_client_t *client = shell_remote_client(arg, node);
 
     return client ? lrmd_poke(client) : -ENOTCONN;
-}
-
-static void on_knocked(remote_client_t *client, int rc, void *arg)
-{
-    struct remote *remote = arg;
-
-    (void)client;
-    if (rc == 0) {
-        crmd_remote_listens(remote->shell->core, remote->node);
-    }
-}
-
-static void do_knock(void *arg, const char *node, const char *server, int port)
-{
-    static const remote_client_ops_t ops = {.ready = on_knocked};
-    struct shell *shell = arg;
-    struct remote *remote = g_hash_table_lookup(shell->remotes, node);
-
-    if (remote == NULL) {
-        remote = remote_add(shell, node);
-    }
-    if (remote->knock) {
-        remote_client_free(remote->knock);
-    }
-    remote->knock = remote_client_new(server, port > 0 ? port : LRMD_DEFAULT_PORT, &ops, remote);
-    remote_client_knock_async(remote->knock, KNOCK_TIMEOUT_MS);
 }
 
 static void do_check_watchdog(void *arg, const char *node, const char *timeout)
@@ -238,7 +200,6 @@ void shell_remote_ops(struct crmd_ops *ops)
     ops->remote_connect = do_connect;
     ops->remote_disconnect = do_disconnect;
     ops->remote_poke = do_poke;
-    ops->remote_knock = do_knock;
     ops->remote_check_watchdog = do_check_watchdog;
     ops->remote_send = do_send;
     ops->proxy_open = do_open;

@@ -69,7 +69,6 @@ struct executor {
     GHashTable *remotes;         /* node -> struct exec_node */
     GHashTable *remote_hosts;    /* remote node -> the node that holds its connection */
     GHashTable *remote_timers;   /* id -> struct remote_conn */
-    struct remotes_away *away;   /* remote_away.c */
     GHashTable *remote_sessions; /* proxy session -> struct proxy_session */
     int remote_call_id;          /* last call id of a connection resource */
     bool check_remotes;          /* their histories, when all writes are answered */
@@ -226,14 +225,6 @@ bool remote_inherits(const struct exec_node *node, const xmlNode *state);
 bool remote_ignores_results(const struct exec_node *node);
 void proxy_clear(struct crmd *c);
 void proxy_close_node(struct crmd *c, const char *node);
-
-/* ---- remote_away.c ---- */
-struct remotes_away *remotes_away_new(void);
-void remotes_away_free(struct crmd *c, struct remotes_away *away);
-/* This node had the connection when the remote node left in order. */
-void remote_await(struct crmd *c, const char *node, const char *server, int port);
-void remote_await_no_more(struct crmd *c, const char *node);
-bool remote_away_timer(struct crmd *c, unsigned id);
 
 /* ---- remote_hosts.c ---- */
 /* Was the node's former host lost, and has its executor, of that uptime, run since well before? */

@@ -38,7 +38,6 @@ void lrm_init(struct crmd *c, lrm_answer_fn answer)
     c->lrm->remotes = name_table((GDestroyNotify)lrm_node_free);
     c->lrm->remote_hosts = name_table(g_free);
     c->lrm->remote_timers = g_hash_table_new(NULL, NULL);
-    c->lrm->away = remotes_away_new();
     c->lrm->metadata = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, metadata_free);
     c->lrm->waiting = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, lrm_waiting_free);
 }
@@ -46,7 +45,6 @@ void lrm_init(struct crmd *c, lrm_answer_fn answer)
 void lrm_clear(struct crmd *c)
 {
     remote_clear(c);
-    remotes_away_free(c, c->lrm->away);
     lrm_late_end(c);
     alerts_clear(c);
     watchdog_free(c->lrm->watchdog);

@@ -1,6 +1,7 @@
 /* Connections to remote nodes, run as resources of the pseudo agent ocf:pacemaker:remote: its operations and
  * the events of a connection (controller.md §5.13). */
 #include "pacemaker/crmd/executor/remote.h"
+#include "pacemaker/common/transition_key.h"
 
 #define CONNECT_TIMEOUT_MS 10000u
 #define MIN_RETRY_LEFT_MS 3000
@@ -15,6 +16,7 @@ struct remote_cmd {
     long long queued_ms;        /* monotonic time it was asked for */
     bool reported;              /* a success of this recurring monitor was told already */
     unsigned timer;             /* start delay or interval, 0 = none */
+    bool attempt;               /* a probe that connects to a node that has left in order */
     struct remote_end end;      /* of a stop */
     GHashTable *params;
 };
@@ -92,7 +94,6 @@ static void conn_free(struct crmd *c, struct remote_conn *conn)
         cmd_free(conn->current);
     }
     g_free(conn->rsc_id);
-    g_free(conn->server);
     g_free(conn->life);
     g_free(conn->last_life);
     g_free(conn->start_state);
@@ -138,7 +139,6 @@ void remote_unregister(struct crmd *c, const char *rsc_id)
 
     if (node) {
         hang_up(c, node, REMOTE_REMOVED);
-        remote_await_no_more(c, rsc_id);
         remote_remove(c, node);
         g_hash_table_remove(c->lrm->remotes, rsc_id);
     }
@@ -164,7 +164,7 @@ static void node_effect(struct crmd *c, struct exec_node *node, const struct rem
     if (cmd->rc != OCF_OK || cmd->status != EXEC_DONE) {
         return;
     }
-    if (strcmp(cmd->action, "start") == 0) {
+    if (strcmp(cmd->action, "start") == 0 || cmd->attempt) {
         remote_node_up(c, node);
     } else if (strcmp(cmd->action, "migrate_from") == 0) {
         remote_node_taken_over(c, node);
@@ -246,15 +246,14 @@ static void connect_now(struct crmd *c, struct exec_node *node)
 {
     const struct remote_cmd *cmd = node->remote->current;
     const char *server = g_hash_table_lookup(cmd->params, "addr");
+    int port = (int)int_parse(g_hash_table_lookup(cmd->params, "port"), 0);
     long long left = time_left(c, cmd);
     unsigned ms = left < 1 ? 1 : left > CONNECT_TIMEOUT_MS ? CONNECT_TIMEOUT_MS : (unsigned)left;
 
     if (server == NULL) {
         server = g_hash_table_lookup(cmd->params, "server");
     }
-    replace_text(&node->remote->server, text_or(server, node->name));
-    node->remote->port = (int)int_parse(g_hash_table_lookup(cmd->params, "port"), 0);
-    c->ops.remote_connect(c->arg, node->name, node->remote->server, node->remote->port, ms);
+    c->ops.remote_connect(c->arg, node->name, text_or(server, node->name), port, ms);
 }
 
 static void forget_history(struct exec_node *node)
@@ -279,6 +278,14 @@ static bool may_be_in_use(const struct exec_node *node)
     return false;
 }
 
+/* An upstream DC never connects to a node that has the attribute "shutdown". */
+static bool dc_tries_again(const struct remote_cmd *stop)
+{
+    struct transition_key key;
+
+    return transition_key_parse(stop->user_data, &key) && transition_uuid_is_marked(key.uuid);
+}
+
 /* What was asked for after the stop is still answered: the controller could not leave before. */
 static void stop_now(struct crmd *c, struct exec_node *node)
 {
@@ -300,7 +307,7 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     /* a dropped connection may come back to the same executor: the next start finds out */
     end->keeps_attrs = conn->life != NULL;
     end->empty = node->connected && !conn->guest && !may_be_in_use(node);
-    end->leaves = conn->state == REMOTE_DRAINING && !end->handed_over;
+    end->leaves = conn->state == REMOTE_DRAINING && end->empty && dc_tries_again(conn->current);
     hang_up(c, node, end->handed_over ? REMOTE_REMOVED : REMOTE_STOPS);
     conn->takeover = TAKEOVER_NONE;
     drop_list(c, &conn->recurring);
@@ -331,19 +338,42 @@ static void run_stop(struct crmd *c, struct exec_node *node)
     }
 }
 
+static void run_start(struct crmd *c, struct exec_node *node)
+{
+    struct remote_conn *conn = node->remote;
+
+    conn->takeover = TAKEOVER_NONE;
+    conn->taken_over = strcmp(conn->current->action, "migrate_from") == 0;
+    hang_up(c, node, REMOTE_CONNECTS);
+    conn->guest = g_hash_table_lookup(conn->current->params, "CRM_meta_container") != NULL;
+    remote_read_last_life(c, node);
+    connect_now(c, node);
+}
+
+/* The probe's entry takes the place of the stop, without which older entries would say that the connection
+ * and its monitor run. So the history begins again. */
+static void run_attempt(struct crmd *c, struct exec_node *node)
+{
+    const struct rsc_history *history = history_get(c->lrm->local, node->name, NULL);
+
+    if (history && history->last && strcmp(history->last->op_type, "monitor") != 0) {
+        history_erase(c, c->name, node->name, NULL);
+    }
+    g_hash_table_remove(c->lrm->local->history, node->name);
+    node->remote->current->attempt = true;
+    run_start(c, node);
+}
+
 static void run_command(struct crmd *c, struct exec_node *node)
 {
     struct remote_conn *conn = node->remote;
     const char *action = conn->current->action;
+    bool asks_to_connect = bool_true(g_hash_table_lookup(conn->current->params, "CRM_meta_connect"));
 
     if (strcmp(action, "start") == 0 || strcmp(action, "migrate_from") == 0) {
-        conn->takeover = TAKEOVER_NONE;
-        conn->taken_over = strcmp(action, "migrate_from") == 0;
-        remote_await_no_more(c, node->name);
-        hang_up(c, node, REMOTE_CONNECTS);
-        conn->guest = g_hash_table_lookup(conn->current->params, "CRM_meta_container") != NULL;
-        remote_read_last_life(c, node);
-        connect_now(c, node);
+        run_start(c, node);
+    } else if (strcmp(action, "monitor") == 0 && asks_to_connect && !node->connected) {
+        run_attempt(c, node);
     } else if (strcmp(action, "monitor") == 0) {
         run_monitor(c, node);
     } else if (strcmp(action, "stop") == 0) {
@@ -529,6 +559,8 @@ void crmd_remote_connected(crmd_t *c, const char *name, const lrmd_event_t *even
         replace_text(&conn->start_state, event->start_state);
         conn->uptime_s = event->uptime_s;
         finish(c, conn, OCF_OK, EXEC_DONE, NULL);
+    } else if (conn->current->attempt) {
+        give_up(c, node, OCF_NOT_RUNNING, EXEC_DONE, text_or(event->exit_reason, pcmk_strerror(rc)));
     } else if (rc == -ENOKEY || rc == -EKEYREJECTED) {
         give_up(c, node, OCF_INVALID_PARAM, EXEC_ERROR, text_or(event->exit_reason, pcmk_strerror(rc)));
     } else if (time_left(c, conn->current) > MIN_RETRY_LEFT_MS) {
@@ -551,7 +583,7 @@ void crmd_remote_poked(crmd_t *c, const char *name)
     struct remote_conn *conn = node ? node->remote : NULL;
     struct remote_cmd *cmd = conn ? conn->current : NULL;
 
-    if (c->stopped || cmd == NULL || strcmp(cmd->action, "monitor") != 0) {
+    if (c->stopped || cmd == NULL || strcmp(cmd->action, "monitor") != 0 || cmd->attempt) {
         return;
     }
     disarm(c, &conn->timer);
@@ -673,7 +705,8 @@ void remote_lost(struct crmd *c, const char *name)
     if (conn == NULL) {
         return;
     }
-    bool in_monitor = conn->current && strcmp(conn->current->action, "monitor") == 0;
+    bool in_monitor =
+        conn->current && strcmp(conn->current->action, "monitor") == 0 && !conn->current->attempt;
     bool unexpected = conn->current == NULL && remote_is_wanted(conn);
 
     proxy_close_node(c, name);
@@ -777,7 +810,7 @@ bool remote_timer(struct crmd *c, unsigned id)
     struct remote_conn *conn = g_hash_table_lookup(c->lrm->remote_timers, GUINT_TO_POINTER(id));
 
     if (conn == NULL) {
-        return remote_away_timer(c, id);
+        return false;
     }
     g_hash_table_remove(c->lrm->remote_timers, GUINT_TO_POINTER(id));
     if (conn->wakeup == id) {

@@ -6,10 +6,9 @@
 
 enum remote_state {
     REMOTE_STOPPED,    /* not started here, stopped, or moved to another host */
-    REMOTE_CONNECTING, /* a start is under way */
+    REMOTE_CONNECTING, /* a start is under way, or an attempt to reach a node that has left */
     REMOTE_UP,
     REMOTE_DRAINING, /* the node has asked to be shut down, and its resources move away */
-    REMOTE_AWAY,     /* it has left in order */
     REMOTE_LOST,     /* the connection ended without being asked to, and is not stopped yet */
     REMOTE_FENCED,   /* the node was fenced, and the connection is not stopped yet */
     REMOTE_STATES
@@ -43,8 +42,6 @@ struct remote_conn {
     int failed_call; /* of a recurring monitor whose failure is the latest result; 0 = none */
 
     /* from the last start */
-    char *server;
-    int port;
     bool taken_over; /* from another host, with the history that the CIB had */
     bool guest;      /* the node lives in a resource of the cluster */
 
@@ -58,7 +55,7 @@ struct remote_conn {
 /* What the stop of a connection has found. */
 struct remote_end {
     bool handed_over; /* another host has the node now */
-    bool leaves;      /* the node had asked to be shut down */
+    bool leaves;      /* the node has left in order, and the DC will try to connect again */
     bool keeps_attrs; /* its executor may still run */
     bool empty;       /* nothing runs there that the cluster would have to know of */
 };

@@ -129,11 +129,10 @@ static void mark_down(struct crmd *c, const char *name, bool empty)
     write_remote_state(c, name, NULL, NULL, empty ? "false" : NULL);
 }
 
-/* A machine that has left in order keeps its attribute "shutdown" until it listens again. Without that the
- * scheduler would have it connected at once, and fenced when that fails. */
+/* A machine that has left in order keeps its attribute "shutdown" until it is connected again. Without that
+ * the scheduler would plan an ordinary start of the connection, and fence the node when that fails. */
 void remote_node_stopped(struct crmd *c, struct exec_node *node, const struct remote_end *end)
 {
-    const struct remote_conn *conn = node->remote;
     struct crmd_attr leaving = {"shutdown", NULL};
 
     if (end->handed_over) {
@@ -144,14 +143,11 @@ void remote_node_stopped(struct crmd *c, struct exec_node *node, const struct re
     }
     if (end->keeps_attrs) {
         c->ops.attr_update(c->arg, node->name, true, &leaving, 1);
-    } else if (!end->leaves || conn->guest) {
+    } else if (!end->leaves) {
         c->ops.attr_purge(c->arg, node->name);
         erase_node_state(c, node->name, STATE_ATTRS, CIB_SCOPE_LOCAL);
     }
     mark_down(c, node->name, end->empty);
-    if (end->leaves) {
-        remote_await(c, node->name, conn->server, conn->port);
-    }
 }
 
 void remote_mark_unseen(xmlNode *cib)

@@ -6,7 +6,7 @@
 #define NEVER REMOTE_STATES
 
 static const char *const names[REMOTE_STATES] = {
-    "stopped", "connecting", "up", "draining", "away", "lost", "fenced",
+    "stopped", "connecting", "up", "draining", "lost", "fenced",
 };
 
 /* clang-format off */
@@ -14,7 +14,6 @@ static const char *const names[REMOTE_STATES] = {
 #define STARTING REMOTE_CONNECTING
 #define UP       REMOTE_UP
 #define DRAINING REMOTE_DRAINING
-#define AWAY     REMOTE_AWAY
 #define LOST     REMOTE_LOST
 #define FENCED   REMOTE_FENCED
 
@@ -23,8 +22,7 @@ static const enum remote_state next[REMOTE_STATES][REMOTE_EVENTS] = {
     [STOPPED]  = {STARTING, NEVER,     NEVER,   NEVER,         STOPPED,  STOPPED,    STOPPED, STOPPED},
     [STARTING] = {NEVER,    UP,        STOPPED, NEVER,         STARTING, STARTING,   NEVER,   STOPPED},
     [UP]       = {STARTING, NEVER,     NEVER,   DRAINING,      LOST,     FENCED,     STOPPED, STOPPED},
-    [DRAINING] = {STARTING, NEVER,     NEVER,   DRAINING,      LOST,     FENCED,     AWAY,    STOPPED},
-    [AWAY]     = {STARTING, NEVER,     NEVER,   NEVER,         AWAY,     AWAY,       AWAY,    STOPPED},
+    [DRAINING] = {STARTING, NEVER,     NEVER,   DRAINING,      LOST,     FENCED,     STOPPED, STOPPED},
     [LOST]     = {STARTING, NEVER,     NEVER,   NEVER,         LOST,     FENCED,     STOPPED, STOPPED},
     [FENCED]   = {STARTING, NEVER,     NEVER,   DRAINING,      FENCED,   FENCED,     STOPPED, STOPPED},
 };

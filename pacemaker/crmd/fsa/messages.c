@@ -294,6 +294,11 @@ static void handle_rm_node_cache(struct crmd *c, const xmlNode *msg)
     }
     peers_reap(c->peers, (uint32_t)id, name);
     if (name) {
+        const peer_t *remote = peers_find_remote(c->peers, name);
+
+        if (remote && remote->state != PEER_MEMBER) {
+            peers_forget_remote(c->peers, name);
+        }
         fence_reset_count(c, name);
     }
 }

@@ -536,7 +536,14 @@ bool node_known(const struct crmd *c, const char *name)
            || g_hash_table_contains(c->members->known_nodes, name);
 }
 
-static void remember_remote(struct crmd *c, xmlNode *cib, const char *xpath, const char *attribute)
+static void list_name(peer_t *peer, void *names)
+{
+    g_hash_table_add(names, g_ascii_strdown(peer->name, -1));
+}
+
+/* gone: the names, in lower case, of the cached nodes that were not found yet. */
+static void remember_remote(struct crmd *c, xmlNode *cib, const char *xpath, const char *attribute,
+                            GHashTable *gone)
 {
     xpath_result_t *found = xpath_eval(cib, xpath, NULL);
 
@@ -545,9 +552,33 @@ static void remember_remote(struct crmd *c, xmlNode *cib, const char *xpath, con
 
         if (name && peers_find_remote(c->peers, name) == NULL) {
             peers_get_remote(c->peers, name);
+        } else if (name) {
+            g_autofree char *key = g_ascii_strdown(name, -1);
+
+            g_hash_table_remove(gone, key);
         }
     }
     xpath_free(found);
+}
+
+static void forget_remote(gpointer name, gpointer value, gpointer peers)
+{
+    peers_forget_remote(peers, name);
+}
+
+/* The DC writes the state of each cached node, so one that the CIB has lost has to leave the cache. */
+static void refresh_remote_cache(struct crmd *c, xmlNode *cib)
+{
+    g_autoptr(GHashTable) gone = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+
+    peers_foreach_remote(c->peers, list_name, gone);
+    remember_remote(c, cib, "status/node_state[@remote_node='true']", "uname", gone);
+    remember_remote(c, cib,
+                    "configuration/resources//primitive[@class='ocf'][@provider='pacemaker'][@type='remote']",
+                    "id", gone);
+    remember_remote(c, cib, "configuration/resources//primitive//meta_attributes/nvpair[@name='remote-node']",
+                    "value", gone);
+    g_hash_table_foreach(gone, forget_remote, c->peers);
 }
 
 /* Remote and configured nodes, looked up each time the CIB is fetched for the scheduler, which is a part of a
@@ -564,10 +595,5 @@ void refresh_node_caches(struct crmd *c, xmlNode *cib)
             g_hash_table_replace(c->members->known_nodes, g_strdup(name), g_strdup(xml_id(node)));
         }
     }
-    remember_remote(c, cib, "status/node_state[@remote_node='true']", "uname");
-    remember_remote(c, cib,
-                    "configuration/resources//primitive[@class='ocf'][@provider='pacemaker'][@type='remote']",
-                    "id");
-    remember_remote(c, cib, "configuration/resources//primitive//meta_attributes/nvpair[@name='remote-node']",
-                    "value");
+    refresh_remote_cache(c, cib);
 }

@@ -219,6 +219,20 @@ static void process_deletion(struct crmd *c, const char *path)
     g_free(node);
 }
 
+static bool is_stop(struct te_action *action, const void *arg)
+{
+    return same_text(te_task(action), "stop");
+}
+
+/* The executor in a virtual machine was stopped, and the machine goes on. A decision would start the
+ * connection at once, and restart the machine when that fails. */
+static bool only_executor_leaves(struct crmd *c, const struct te_action *down)
+{
+    const char *machine = te_meta(down, "CRM_meta_container");
+
+    return is_guest_machine(c, machine) && graph_find_of(c->te->graph, machine, is_stop, NULL) == NULL;
+}
+
 /* A cluster node that is down returns by a join, which has its own decision. A remote or guest node returns
  * only if the scheduler starts its connection, and the attribute "shutdown" may have kept it from that. */
 static enum scan process_transient(struct crmd *c, const char *op, const xmlNode *element, const char *path)
@@ -230,7 +244,7 @@ static enum scan process_transient(struct crmd *c, const char *op, const xmlNode
         return SCAN_STOP;
     }
     log_debug("Attributes of %s are deleted because it is going down", node);
-    if (peers_find_remote(c->peers, node)) {
+    if (peers_find_remote(c->peers, node) && !only_executor_leaves(c, expected_down(c, node))) {
         te_schedule_again(c, "Attributes of a remote node deleted");
     }
     return SCAN_ON;

@@ -216,6 +216,12 @@ static void job_add(struct crmd *c, const char *node, const struct te_action *ac
     }
 }
 
+/* NULL: the action is no job. An attempt to connect runs no agent, and may wait for a node that is off. */
+static const char *worker_of(const struct te_action *action)
+{
+    return te_is_attempt(action) ? NULL : text_or(xml_get(action->xml, "router_node"), te_node(action));
+}
+
 void jobs_add(struct crmd *c, const struct te_action *action, int delta)
 {
     const char *router = xml_get(action->xml, "router_node");
@@ -225,7 +231,7 @@ void jobs_add(struct crmd *c, const struct te_action *action, int delta)
         job_add(c, te_meta(action, "CRM_meta_migrate_target"), action, delta);
         return;
     }
-    job_add(c, router ? router : te_node(action), action, delta);
+    job_add(c, worker_of(action), action, delta);
 }
 
 void jobs_reset(struct crmd *c)
@@ -265,7 +271,7 @@ bool jobs_allowed(struct crmd *c, const struct te_graph *graph, const struct te_
         return job_allowed(c, graph, action, te_meta(action, "CRM_meta_migrate_source"))
                && job_allowed(c, graph, action, te_meta(action, "CRM_meta_migrate_target"));
     }
-    return job_allowed(c, graph, action, router ? router : te_node(action));
+    return job_allowed(c, graph, action, worker_of(action));
 }
 
 char *jobs_lane(const struct te_action *action)
@@ -276,5 +282,5 @@ char *jobs_lane(const struct te_action *action)
         return g_strdup_printf("between\n%s\n%s", text_or(te_meta(action, "CRM_meta_migrate_source"), ""),
                                text_or(te_meta(action, "CRM_meta_migrate_target"), ""));
     }
-    return g_strconcat(is_migration(action) ? "move\n" : "job\n", text_or(router, te_node(action)), NULL);
+    return g_strconcat(is_migration(action) ? "move\n" : "job\n", worker_of(action), NULL);
 }

@@ -170,6 +170,7 @@ void te_number_graph(struct crmd *c, struct te_graph *graph);
 void carry_consider(struct crmd *c); /* the graph waits for actions */
 void carry_recorded(struct crmd *c); /* the CIB tells of another pending operation */
 bool te_is_remote_connection(const struct te_action *action);
+bool te_is_attempt(const struct te_action *action); /* to connect to a remote node that has left */
 bool carry_deciding(const struct crmd *c);
 void carry_forget(struct crmd *c); /* the decision asked for is of no use any more */
 /* Tell the scheduler what is under way; false: not now. */
@@ -197,7 +198,8 @@ void fence_fail_pending(struct crmd *c);
 bool fence_is_awaited(struct crmd *c); /* the running transition has requested one that has no result yet */
 
 /* ---- under_way.c ---- */
-void under_way_read(struct crmd *c, xmlNode *cib); /* what the scheduler is given */
+void under_way_read(struct crmd *c, xmlNode *cib);               /* what the scheduler is given */
+bool is_guest_machine(const struct crmd *c, const char *rsc_id); /* by that input; a bundle has none */
 bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_action *action);
 bool under_way_blocks_shutdown(struct te_graph *graph, const struct te_action *action);
 

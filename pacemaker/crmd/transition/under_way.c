@@ -89,6 +89,11 @@ static char *machine_key(const char *rsc_id)
     return g_strdup_printf("%s\nmachine", rsc_id);
 }
 
+bool is_guest_machine(const struct crmd *c, const char *rsc_id)
+{
+    return rsc_id && is_known(c, machine_key(rsc_id));
+}
+
 static bool has_remote_node(const xmlNode *rsc)
 {
     xml_foreach(set, rsc, "meta_attributes") {
@@ -156,7 +161,7 @@ static void list_machine_probe(struct te_action *action, void *arg)
     const struct crmd *c = arg;
     const char *rsc = xml_id(xml_first(action->xml, "primitive"));
 
-    if (rsc && same_text(te_task(action), "monitor") && is_known(c, machine_key(rsc))) {
+    if (same_text(te_task(action), "monitor") && is_guest_machine(c, rsc)) {
         g_ptr_array_add(c->te->graph->machine_probes, action);
     }
 }

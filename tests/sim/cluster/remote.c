@@ -249,7 +249,7 @@ static void connect_now(void *owner, void *data)
         daemon_task(d, sim_below(c->sim, CONNECT_LIMIT_US), connect_times_out, remote, NULL);
         return;
     }
-    if (!remote->daemon[EXECD].serving) {
+    if (!remote->daemon[EXECD].serving || remote->leaving) {
         lrmd_event_t failure = {.connection_rc = remote->power ? -ECONNREFUSED : -ETIMEDOUT};
 
         crmd_remote_connected(controld_of(d)->core, remote->name, &failure);
@@ -319,21 +319,6 @@ static int on_poke(void *arg, const char *node)
     }
     daemon_task(d, remote_order(remote, d->host->index), poked, remote, NULL);
     return 0;
-}
-
-static void knocked(void *owner, void *data)
-{
-    struct host *remote = data;
-
-    if (remote->daemon[EXECD].serving && !remote->leaving &&
-        in_reach(remote, ((struct daemon *)owner)->host)) {
-        crmd_remote_listens(controld_of(owner)->core, remote->name);
-    }
-}
-
-static void on_knock(void *arg, const char *node, const char *server, int port)
-{
-    daemon_task(arg, delay(((struct daemon *)arg)->host->cluster), knocked, remote_find(arg, node), NULL);
 }
 
 /* ---- calls take time, and a connection that owes a reply for too long is given up ---- */
@@ -430,5 +415,4 @@ void remote_ops(struct crmd_ops *ops)
     ops->remote_connect = on_connect;
     ops->remote_disconnect = on_disconnect;
     ops->remote_poke = on_poke;
-    ops->remote_knock = on_knock;
 }

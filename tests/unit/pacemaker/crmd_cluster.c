@@ -692,22 +692,6 @@ static int op_remote_poke(void *arg, const char *remote)
     return 0;
 }
 
-static void op_remote_knock(void *arg, const char *remote, const char *server, int port)
-{
-    struct vnode *node = arg;
-    struct event *event;
-
-    (void)server;
-    (void)port;
-    g_string_append_printf(node->vc->story, "%s knocks at %s\n", node->name, remote);
-    if (node->vc->remote_up) {
-        event = event_new(node->vc, K_REMOTE, node->id - 1, node->id - 1);
-        event->rsc = g_strdup(remote);
-        event->action = g_strdup("knock");
-        post(node->vc, event);
-    }
-}
-
 static void op_remote_send(void *arg, const char *remote, const xmlNode *msg)
 {
     struct vnode *node = arg;
@@ -823,7 +807,6 @@ static const struct crmd_ops virtual_ops = {
     .attr_refresh = op_attr_refresh,
     .remote_connect = op_remote_connect,
     .remote_disconnect = op_remote_disconnect,
-    .remote_knock = op_remote_knock,
     .remote_poke = op_remote_poke,
     .remote_send = op_remote_send,
     .remote_check_watchdog = op_remote_check,
@@ -1059,9 +1042,7 @@ static void deliver(vcluster_t *vc, struct event *event)
         case K_FENCER_UP: crmd_fencer_connected(node->core); break;
         case K_REMOTE_REPLY: crmd_remote_reply(node->core, event->host, event->xml); break;
         case K_REMOTE:
-            if (event->action && strcmp(event->action, "knock") == 0) {
-                crmd_remote_listens(node->core, event->rsc);
-            } else if (event->action) {
+            if (event->action) {
                 crmd_remote_poked(node->core, event->rsc);
             } else {
                 vc->remote_hello.connection_rc = event->rc;
@@ -1391,6 +1372,16 @@ void vc_cib_modify(vcluster_t *vc, unsigned number, const char *section, const c
     event->section = g_strdup(section);
     event->call.options = CIB_CAN_CREATE;
     event->xml = xml_parse(text, NULL);
+    post(vc, event);
+}
+
+void vc_cib_delete(vcluster_t *vc, unsigned number, const char *xpath)
+{
+    struct event *event = event_new(vc, K_CIB_OP, number - 1, number - 1);
+
+    event->op = g_strdup("cib_delete");
+    event->section = g_strdup(xpath);
+    event->call.options = CIB_XPATH;
     post(vc, event);
 }
 

@@ -37,6 +37,7 @@ xmlNode *vc_cib(vcluster_t *vc, unsigned node);
 /* Value at an xpath attribute of node's CIB, e.g. "//node_state[@id='2']", "join"; NULL when absent. */
 const char *vc_cib_get(vcluster_t *vc, unsigned node, const char *xpath, const char *attribute);
 void vc_cib_modify(vcluster_t *vc, unsigned node, const char *section, const char *xml);
+void vc_cib_delete(vcluster_t *vc, unsigned node, const char *xpath);
 
 /* The graph for the next scheduler call (then empty graphs again). Text of <transition_graph>'s children. */
 void vc_next_graph(vcluster_t *vc, const char *synapses);

@@ -25,7 +25,8 @@ static bool tells(vcluster_t *vc, const char *text)
 }
 
 /* An operation of the connection on a node, with another action beside it, is asked for. */
-static void order_on(vcluster_t *vc, unsigned node, const char *beside, const char *op, unsigned interval)
+static void order_with(vcluster_t *vc, unsigned node, const char *beside, const char *op, unsigned interval,
+                       const char *meta)
 {
     char *graph = NULL;
 
@@ -34,11 +35,16 @@ static void order_on(vcluster_t *vc, unsigned node, const char *beside, const ch
                  "%s<synapse id='1'><action_set><rsc_op id='1' operation='%s' operation_key='far_%s_%u' "
                  "on_node='node%u' on_node_uuid='%u'><primitive id='far' class='ocf' provider='pacemaker' "
                  "type='remote'/><attributes crm_feature_set='3.16.1' CRM_meta_timeout='20000' "
-                 "CRM_meta_interval='%u' server='far.example'/></rsc_op></action_set><inputs/></synapse>",
-                 beside, op, op, interval, node, node, interval) > 0);
+                 "CRM_meta_interval='%u' server='far.example' %s/></rsc_op></action_set><inputs/></synapse>",
+                 beside, op, op, interval, node, node, interval, meta) > 0);
     vc_next_graph(vc, graph);
     free(graph);
     poke(vc, 1);
+}
+
+static void order_on(vcluster_t *vc, unsigned node, const char *beside, const char *op, unsigned interval)
+{
+    order_with(vc, node, beside, op, interval, "");
 }
 
 static void order_beside(vcluster_t *vc, const char *beside, const char *op, unsigned interval)
@@ -333,33 +339,98 @@ static void a_call_tells_that_the_connection_is_lost(void **state)
     vc_free(vc);
 }
 
-/* After an orderly shutdown of the node the cluster looks for it until it is back, then decides anew. */
+#define ASKS_TO_LEAVE "<lrmd_ipc_proxy lrmd_ipc_op='shutdown_req' lrmd_ipc_session='0'/>"
+#define FAR_STATE "//node_state[@id='far']"
+#define CONNECTION "//node_state[@id='1']//lrm_resource[@id='far']"
+
+static void graph_attempt(vcluster_t *vc)
+{
+    order_with(vc, 1, "", "monitor", 0, "CRM_meta_op_target_rc='7' CRM_meta_connect='true'");
+    vc_run(vc, 4000);
+}
+
+/* The history of the connection must not say that it runs, or that its former monitor does. */
 static void a_stopped_remote_node_returns(void **state)
 {
     vcluster_t *vc = cluster_of(2);
 
     (void)state;
-    vc_remote(vc, true);
-    graph_connection(vc, "start", 0);
-    vc_remote_message(vc, 1, "far", "<lrmd_ipc_proxy lrmd_ipc_op='shutdown_req' lrmd_ipc_session='0'/>");
+    it_comes(vc);
+    vc_remote_message(vc, 1, "far", ASKS_TO_LEAVE);
     vc_remote(vc, false);
     graph_connection(vc, "stop", 0);
-    vc_forget(vc);
-    vc_run(vc, 10000);
-    story_is(vc, "node1 knocks at far\nnode1 knocks at far\n");
+    graph_attempt(vc);
+    value_is(vc, 1, CONNECTION "/lrm_rsc_op[@id='far_last_0']", "rc-code", "7");
+    value_is(vc, 1, CONNECTION "/lrm_rsc_op[@id!='far_last_0']", "id", NULL);
+    assert_non_null(vc_attribute(vc, "far", "shutdown"));
+
     vc_remote(vc, true);
-    vc_run(vc, 6000);
-    story_is(vc, "node1 knocks at far\n"
-                 "node1 Transition 7 aborted by status-far-4232446817 doing modify shutdown=0: Transient "
-                 "attribute change\n"
-                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-                 "node1 Transition 8 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-                 "Source=input): Complete\n"
-                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
-    vc_run(vc, MINUTE);
-    story_is(vc, "");
+    graph_attempt(vc);
+    value_is(vc, 1, CONNECTION "/lrm_rsc_op[@id='far_last_0']", "rc-code", "0");
+    value_is(vc, 1, FAR_STATE, "in_ccm", "true");
+    value_is(vc, 1, FAR_STATE "//nvpair[@name='shutdown']", "value", NULL);
     vc_free(vc);
+}
+
+/* Such a DC would never connect to a node that is shutting down. */
+static void an_upstream_dc_finds_no_shutdown_attribute(void **state)
+{
+    vcluster_t *vc = cluster_of(2);
+
+    (void)state;
+    it_comes(vc);
+    vc_remote_message(vc, 1, "far", ASKS_TO_LEAVE);
+    vc_run(vc, 4000);
+    assert_non_null(vc_cib_get(vc, 1, FAR_STATE "//nvpair[@name='shutdown']", "value"));
+    vc_inject(
+        vc, 1, "node1",
+        "<m t='crmd' subt='request' reference='r' crm_task='lrm_invoke' crm_sys_to='lrmd' src='node1' "
+        "crm_sys_from='tengine' crm_host_to='node1'><crm_xml><rsc_op id='1' operation='stop' "
+        "operation_key='far_stop_0' on_node='node1' on_node_uuid='1' "
+        "transition-key='1:9:0:00000001-0000-4000-8000-000000000000'><primitive id='far' class='ocf' "
+        "provider='pacemaker' type='remote'/><attributes CRM_meta_timeout='20000'/></rsc_op></crm_xml></m>");
+    vc_run(vc, 4000);
+    value_is(vc, 1, FAR_STATE, "in_ccm", "false");
+    value_is(vc, 1, FAR_STATE "//nvpair[@name='shutdown']", "value", NULL);
+    vc_free(vc);
+}
+
+static void remove_and_restart(const char *request, unsigned restarted)
+{
+    vcluster_t *vc = cluster_of(3);
+
+    vc_remote(vc, true);
+    order_on(vc, 2, "", "start", 0);
+    vc_run(vc, 4000);
+    order_on(vc, 2, "", "stop", 0);
+    vc_run(vc, 4000);
+    if (request != NULL) {
+        vc_inject(vc, 2, NULL, request);
+    }
+    vc_cib_delete(vc, 2, FAR_STATE);
+    vc_run(vc, 4000);
+    value_is(vc, 2, FAR_STATE, "id", NULL);
+    vc_crash(vc, restarted);
+    vc_run(vc, MINUTE);
+    vc_start(vc, restarted);
+    vc_run(vc, MINUTE);
+    value_is(vc, 2, FAR_STATE, "id", NULL);
+    vc_free(vc);
+}
+
+static void a_remote_node_that_the_cib_lacks_is_forgotten(void **state)
+{
+    (void)state;
+    remove_and_restart(NULL, 3);
+}
+
+/* crm_node --remove; the next DC had the node's connection. */
+static void a_removed_remote_node_is_forgotten_everywhere(void **state)
+{
+    (void)state;
+    remove_and_restart("<m t='crmd' subt='request' reference='r' crm_task='rm_node_cache' crm_sys_to='crmd' "
+                       "crm_sys_from='c' uname='far'/>",
+                       1);
 }
 
 /* The connection is away and comes back: the node's attributes are kept when it is the same executor. */
@@ -888,6 +959,9 @@ int main(void)
         cmocka_unit_test(the_start_state_holds_once_for_each_executor),
         cmocka_unit_test(attributes_stay_if_the_executor_is_older_than_the_loss),
         cmocka_unit_test(a_stopped_remote_node_returns),
+        cmocka_unit_test(an_upstream_dc_finds_no_shutdown_attribute),
+        cmocka_unit_test(a_remote_node_that_the_cib_lacks_is_forgotten),
+        cmocka_unit_test(a_removed_remote_node_is_forgotten_everywhere),
         cmocka_unit_test(what_a_stopped_connection_leaves),
         cmocka_unit_test(a_service_is_forgotten_while_it_moves_away),
         cmocka_unit_test(a_move_is_looked_for_when_another_part_takes_the_connection),

@@ -26,6 +26,12 @@ static const struct plan with_remote_first = {.singles = 1,
                                               .remote = true,
                                               .remote_cuts = true};
 
+static const struct plan with_remote_behind_filters = {
+    .fencing = true, .singles = 2, .no_quorum_policy = "stop", .remote = true, .remote_cuts = true};
+
+static const struct plan with_remote_without_fencing = {
+    .singles = 2, .no_quorum_policy = "stop", .remote = true};
+
 static const struct plan with_remote_frozen = {.singles = 2, .no_quorum_policy = "freeze", .remote = true};
 
 static const struct plan with_guests = {
@@ -425,18 +431,50 @@ static bool replica_is_lost(struct world *c)
     return expect(c, service_active(service_find(replica, "worker")), "the replica is not there again");
 }
 
-/* Its service moves away, and the cluster has other things to do while it is off. */
-static bool is_rebooted(struct world *c, bool host_dies)
+/* The remote node runs single1, and asks to be shut down. Returns the host that has just disconnected. */
+static struct host *leave(struct world *c, struct host *remote)
 {
-    struct host *remote = host_find(c, REMOTE_NAME), *router;
-
     admin_move(dc_of(c), "single1", REMOTE_NAME);
     seconds(c, 60);
-    router = remote_router(remote);
+
+    struct host *router = remote_router(remote);
+
     remote_ask_to_leave(remote);
     for (unsigned i = 0; i < 60000 && remote_router(remote) != NULL; i++) {
         cluster_advance(c, SIM_MS);
     }
+    return router;
+}
+
+static bool returns_within(struct world *c, struct host *remote, unsigned limit_s)
+{
+    host_power_on(remote, SIM_SECOND);
+    seconds(c, limit_s);
+    return expect(c, remote->fencings == 0, "the remote node was fenced") &&
+           expect(c, host_of(c, "single1") == remote, "the service did not return") &&
+           expect(c, execd_monitors(remote, "single1"), "the service is not monitored");
+}
+
+static const xmlNode *connection_entry(struct world *c, const struct host *h, const char *id)
+{
+    return xml_find(history_of(dc_of(c), h->name, REMOTE_NAME), "lrm_rsc_op", "id", id);
+}
+
+static bool no_attempt_has_failed(struct world *c)
+{
+    bool failed = false;
+
+    for (unsigned i = 0; i < c->n; i++) {
+        failed = failed || connection_entry(c, &c->host[i], REMOTE_NAME "_last_failure_0") != NULL;
+    }
+    return expect(c, !failed, "an attempt to connect is recorded as a failure");
+}
+
+/* Its service moves away, and the cluster has other things to do while it is off. */
+static bool is_rebooted(struct world *c, bool host_dies)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *router = leave(c, remote);
+
     if (host_dies) {
         daemon_kill(daemon_of(router, CONTROLD));
     }
@@ -444,14 +482,8 @@ static bool is_rebooted(struct world *c, bool host_dies)
     seconds(c, 30);
     admin_move(dc_of(c), "single2", not_dc(c)->name);
     seconds(c, 1000);
-    if (!expect(c, host_of(c, "single1") != NULL, "the service does not run")) {
-        return false;
-    }
-    host_power_on(remote, SIM_SECOND);
-    seconds(c, 60);
-    return expect(c, remote->fencings == 0, "the remote node was fenced") &&
-           expect(c, host_of(c, "single1") == remote, "the service did not return") &&
-           reached(c, "can be reached again");
+    return expect(c, host_of(c, "single1") != NULL, "the service does not run") && no_attempt_has_failed(c) &&
+           returns_within(c, remote, 60);
 }
 
 static bool leaves_in_order(struct world *c)
@@ -464,11 +496,114 @@ static bool leaves_as_its_host_dies(struct world *c)
     return is_rebooted(c, true);
 }
 
+static bool returns_through_another_host(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *router = leave(c, remote);
+
+    host_power_off(remote, "is switched off");
+    remote->line[router->index].cut = remote->line[dc_of(c)->index].cut = true;
+    seconds(c, 100);
+    return returns_within(c, remote, 60);
+}
+
+static bool returns_under_another_dc(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    leave(c, remote);
+    host_power_off(remote, "is switched off");
+    seconds(c, 100);
+    host_power_off(dc_of(c), "power fails");
+    seconds(c, 200);
+    return no_attempt_has_failed(c) && returns_within(c, remote, 60);
+}
+
+/* No host reaches the node that has left, so that attempts last. Returns when one is recorded as pending. */
+static bool await_attempt(struct world *c, struct host *remote)
+{
+    host_power_off(remote, "is switched off");
+    for (unsigned i = 0; i < c->n; i++) {
+        remote->line[i].cut = true;
+    }
+    seconds(c, 100);
+    for (unsigned step = 0; step < 1000; step++) {
+        for (unsigned i = 0; i < c->n; i++) {
+            const xmlNode *entry = connection_entry(c, &c->host[i], REMOTE_NAME "_last_0");
+
+            if (g_strcmp0(xml_get(entry, "op-status"), "-1") == 0) {
+                return true;
+            }
+        }
+        cluster_advance(c, 100 * SIM_MS);
+    }
+    return expect(c, false, "nobody tries to connect");
+}
+
+static bool cluster_decides_beside_an_attempt(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    leave(c, remote);
+    if (!await_attempt(c, remote)) {
+        return false;
+    }
+    struct host *target = third(c, host_of(c, "single2"), NULL);
+
+    g_hash_table_remove_all(c->logged);
+    admin_move(dc_of(c), "single2", target->name);
+    seconds(c, 30);
+    memset(remote->line, 0, sizeof remote->line);
+    return expect(c, host_of(c, "single2") == target, "the other service did not move") &&
+           reached(c, "goes on as") && returns_within(c, remote, 60);
+}
+
+/* The connection that an attempt has made is an ordinary one: it is monitored, and its loss is fenced. */
+static bool is_lost_after_its_return(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    if (!is_rebooted(c, false)) {
+        return false;
+    }
+    host_power_off(remote, "power fails");
+    seconds(c, 120);
+    return expect(c, remote->fencings > 0, "the remote node was not fenced");
+}
+
+/* As upstream, it is the next transition that connects again, and restarts the machine if that fails. */
+static bool executor_of_a_guest_is_stopped(struct world *c)
+{
+    struct host *guest = host_find(c, GUEST_NAME);
+
+    admin_move(dc_of(c), "single1", GUEST_NAME);
+    seconds(c, 60);
+
+    uint32_t life = daemon_of(guest, EXECD)->life;
+
+    remote_ask_to_leave(guest);
+    seconds(c, 200);
+    return expect(c, daemon_of(guest, EXECD)->life == life, "the machine was restarted") &&
+           expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != guest,
+                  "the service did not move");
+}
+
 const struct scenario remote_scenarios[] = {
     {"remote/leaves-in-order", 7, 3, &with_remote, leaves_in_order,
      "a remote node that was shut down is not fenced, and returns by itself"},
     {"remote/leaves-as-host-dies", 8, 3, &with_remote, leaves_as_its_host_dies,
      "the controller with its connection dies just then"},
+    {"remote/leaves-without-fencing", 7, 3, &with_remote_without_fencing, leaves_in_order,
+     "a remote node that was shut down returns in a cluster without fencing"},
+    {"remote/returns-elsewhere", 7, 3, &with_remote_behind_filters, returns_through_another_host,
+     "neither its last host nor the DC reaches a remote node that returns"},
+    {"remote/returns-to-new-dc", 7, 3, &with_remote, returns_under_another_dc,
+     "the DC is lost while a remote node is shut down"},
+    {"remote/decides-beside-attempt", 7, 3, &with_remote_behind_filters, cluster_decides_beside_an_attempt,
+     "an attempt to connect to a remote node that has left holds up no other service"},
+    {"remote/lost-after-return", 7, 3, &with_remote, is_lost_after_its_return,
+     "a remote node that has returned is fenced when it is lost"},
+    {"remote/guest-leaves", 39, 3, &with_guests, executor_of_a_guest_is_stopped,
+     "a guest node whose executor is stopped in order is not restarted at once"},
     {"remote/lost", 35, 3, &with_remote, remote_node_is_lost,
      "a remote node and the host of its connection are lost"},
     {"remote/history-from-partition", 36, 3, &with_remote_frozen, remote_history_from_another_part,
