@@ -18,6 +18,7 @@
 
 #define CALL_TIMEOUT_MS 30000 /* the executor answers requests at once, unless the machine is overloaded */
 #define REMOTE_CONNECT_MS 10000u
+#define DEFAULT_PORT 3121
 
 struct lrmd_client {
     lrmd_event_fn event;
@@ -125,6 +126,18 @@ lrmd_client_t *lrmd_client_new(lrmd_event_fn event, void *arg)
     return client;
 }
 
+int lrmd_default_port(void)
+{
+    const char *text = env_option("remote_port");
+    long port = text != NULL ? strtol(text, NULL, 10) : DEFAULT_PORT;
+
+    if (port < 1 || port > G_MAXUINT16) {
+        log_warn("Using port %d: PCMK_remote_port=%s is no TCP port", DEFAULT_PORT, text);
+        return DEFAULT_PORT;
+    }
+    return (int)port;
+}
+
 lrmd_client_t *lrmd_client_new_remote(const char *node, const char *server, int port, lrmd_event_fn event,
                                       void *arg)
 {
@@ -132,7 +145,7 @@ lrmd_client_t *lrmd_client_new_remote(const char *node, const char *server, int 
 
     client->node = g_strdup(node);
     client->server = g_strdup(server != NULL ? server : node);
-    client->port = port > 0 ? port : LRMD_DEFAULT_PORT;
+    client->port = port > 0 ? port : lrmd_default_port();
     return client;
 }
 

@@ -12,7 +12,6 @@
 #include <libxml/tree.h>
 
 #define LRMD_PROTOCOL_VERSION "1.2"
-#define LRMD_DEFAULT_PORT 3121
 
 /* Call options (lrmd_callopt). */
 #define LRMD_OPT_NONE                0u
@@ -73,7 +72,9 @@ typedef void (*lrmd_event_fn)(lrmd_client_t *client, const lrmd_event_t *event, 
 
 /* A client of the local executor, not yet connected. event may be NULL. */
 lrmd_client_t *lrmd_client_new(lrmd_event_fn event, void *arg);
-/* A client of pacemaker-remoted on server:port (0 = LRMD_DEFAULT_PORT), called node in events. */
+/* PCMK_remote_port, or 3121: where pacemaker-remoted listens, and where a connection without a port goes. */
+int lrmd_default_port(void);
+/* A client of pacemaker-remoted on server:port (0 = lrmd_default_port()), called node in events. */
 lrmd_client_t *lrmd_client_new_remote(const char *node, const char *server, int port, lrmd_event_fn event,
                                       void *arg);
 void lrmd_client_free(lrmd_client_t *client); /* disconnects; NULL allowed; not from inside its callback */

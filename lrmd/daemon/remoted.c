@@ -262,14 +262,14 @@ static int open_listener(const char *host, const char *port)
 
 int execd_remote_start(void)
 {
-    const char *port = env_option("remote_port"), *address = env_option("remote_address");
+    g_autofree char *port = g_strdup_printf("%d", lrmd_default_port());
     int rc = tls_server_check(TLS_NODE_SERVER);
 
     if (rc < 0) {
         return rc;
     }
     tls_watch_certificate(TLS_NODE_SERVER);
-    listener = open_listener(address, port != NULL && atoi(port) > 0 ? port : "3121");
+    listener = open_listener(env_option("remote_address"), port);
     if (listener < 0) {
         return listener;
     }

@@ -94,7 +94,9 @@ static const struct cluster_option of_daemons[] = {
     {.name = "PCMK_remote_port",
      .type = "port",
      .default_value = "3121",
-     .short_desc = "TCP port on which pacemaker-remoted listens"},
+     .short_desc = "TCP port on which pacemaker-remoted listens",
+     .long_desc = "Cluster nodes connect to it unless the connection names a port. It does not apply to "
+                  "bundles."},
     {.name = "PCMK_remote_pid1",
      .type = "select",
      .values = "vars, full",

@@ -70,9 +70,10 @@ def remoted(settings):
     return daemon([BUILD + "/pacemaker-remoted"], settings, "accepting connections")
 
 
-def connect(settings):
+def connect(settings, port=3121):
+    """Port 0: the connection names none."""
     return run([BUILD + "/tests/interop/lrmd/lrmd_probe"], settings,
-               "begin test 127.0.0.1 3121\nevents 1 60000\n")
+               "begin test 127.0.0.1 %d\nevents 1 60000\n" % port)
 
 
 def based(settings):
@@ -112,6 +113,15 @@ def cluster_judges_the_remote_node():
     with remoted({}):
         says(connect(certificates.settings("client")), "(this end uses certificates)")
         says(connect({}), "connect rc=0")
+
+
+def both_ends_take_the_port_from_the_environment():
+    with remoted({"PCMK_remote_port": "3200"}):
+        says(connect({"PCMK_remote_port": "3200"}, 0), "connect rc=0")
+        says(connect({"PCMK_remote_port": "3300"}, 3200), "connect rc=0")
+    with remoted({"PCMK_remote_port": "70000"}):
+        says(connect({"PCMK_remote_port": "70000"}, 0), "connect rc=0")
+        says(connect({}, 0), "connect rc=0")
 
 
 def revocation_needs_no_restart():
@@ -210,7 +220,8 @@ def main():
     certificates = Certificates(WORK)
     steps = [remote_node_judges_the_cluster, cluster_judges_the_remote_node, revocation_needs_no_restart,
              unusable_files_are_errors, warnings, cib_judges_its_clients, client_judges_the_cib,
-             never_anonymous_by_mistake, cib_with_shared_keys, cib_with_upstream]
+             never_anonymous_by_mistake, cib_with_shared_keys, cib_with_upstream,
+             both_ends_take_the_port_from_the_environment]
     return run_steps([(step.__name__.replace("_", " "), step) for step in steps], lambda: log()[-2000:])
 
 
