@@ -24,8 +24,6 @@
  * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
  * fuzz-sources: pacemaker/common/xml/xml_text.c lrmd/client/lrmd_event.c pacemaker/services/params.c
  * fuzz-sources: stonithd/devices/cib_devices.c stonithd/devices/device.c stonithd/devices/self_fencing.c
- * fuzz-sources: pengine/?*.c pengine/model/?*.c pengine/unpack/?*.c pengine/assign/?*.c
- * fuzz-sources: pengine/actions/?*.c pengine/graph/?*.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
  * fuzz-flags: -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION -lxml2 -lglib-2.0
  */
@@ -35,11 +33,17 @@
 
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pengine/fence_devices.h"
 #include "tests/unit/pacemaker/crmd_cluster.h"
 
 #define INPUT_MAX 65536u
 #define STEPS_MAX 40u
 #define RUN_MAX 5000
+
+/* The scheduler is not compiled in: these clusters have no fence devices. */
+void pe_fence_devices(xmlNode *cib, const char *node, struct iso_now now, pe_device_fn fn, void *arg)
+{
+}
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
