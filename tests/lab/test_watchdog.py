@@ -52,6 +52,9 @@ class Watched:
         L.configure_corosync(self.hosts[:3])
         self.c.boot()
         self.c.hosts = self.hosts[:3]
+        if self.remote.stack != "ours":     # sbd needs the libraries of corosync there too
+            L.run("sh", "-c", 'cd "$0" && cp -an --parents usr/lib/*/lib[cqv]*.so.* "$1"', self.one.root,
+                  self.remote.root)
         key = os.urandom(256)
         for h in self.hosts:
             h.write("/etc/pacemaker/authkey", key, 0o640)
@@ -132,8 +135,9 @@ class Watched:
             expect(self.remote.running(), "the remote node was reset when its connection " + what)
 
         self.bring(self.remote)
-        L.wait_until(lambda: "Servant pcmk is healthy" in self.remote.out("journalctl", "-b", "-t", "sbd"),
-                     60, "sbd to watch the cluster")
+        if self.remote.stack == "ours":     # upstream's refuses sbd's connection
+            L.wait_until(lambda: "pcmk is healthy" in self.remote.out("journalctl", "-b", "-t", "sbd"), 60,
+                         "sbd to watch the cluster")
         self.one.run("cibadmin", "-M", "-o", "constraints", "-X", '<rsc_location id="carrier" node="node2"/>')
         outlasts_watchdog("moved")
         role = ["crm_resource", "-r", "node4", "--meta", "-p", "target-role", "-v"]
@@ -149,12 +153,15 @@ class Watched:
         self.wait_recovery(h)
 
     def steps(self):
+        ordinary = ("the remote node's connection moves and stops without a reset", self.connection_ends)
         steps = [("start", self.start),
                  ("a node that is cut off is reset", lambda: self.is_reset(self.three))]
-        if not self.upstream:
+        if "ours" not in self.stacks:
+            steps[1:] = [ordinary]
+        elif not self.upstream:
             steps += [("a node without sbd is named and leaves",
                        lambda: self.returns_without_sbd(self.three, "pacemaker")),
-                      ("the remote node's connection moves and stops without a reset", self.connection_ends),
+                      ordinary,
                       ("a remote node that is cut off is reset", lambda: self.is_reset(self.remote)),
                       ("a remote node without sbd is named and leaves",
                        lambda: self.returns_without_sbd(self.remote, "pacemaker_remote")),
@@ -171,7 +178,8 @@ def main():
     build = os.path.abspath(args.build)
     mixed = ["ours", "ours", "debian", "ours"]
     return mixes.run(args, NAME, [Watched("Quorate", ["ours"] * 4, build),
-                                  Watched("upstream peers", mixed, build)], 2)
+                                  Watched("upstream peers", mixed, build),
+                                  Watched("upstream", ["debian"] * 3 + ["debian-remote"], None)], 3)
 
 
 if __name__ == "__main__":
