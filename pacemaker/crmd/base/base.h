@@ -69,6 +69,7 @@ struct crmd {
     bool quorate, ever_quorate;
 
     /* how far this controller has come */
+    long long started_ms; /* by ops.mono_ms */
     bool first_join_done;
     bool leaves_after_join;
     bool signal_expected; /* SIGTERM will say what is known already */

@@ -14,6 +14,7 @@ crmd_t *crmd_new(const struct crmd_settings *settings, peers_t *peers, const str
     c->peers = peers;
     c->ops = *ops;
     c->arg = arg;
+    c->started_ms = ops->mono_ms(arg);
     c->state = S_STARTING;
     c->queue = g_queue_new();
     fsa_timers_init(c);

@@ -472,10 +472,13 @@ void crmd_fencer_lost(crmd_t *c)
 /* ---- notifications ---- */
 
 /* A host may be up again before its fence agent has answered. The others take it for down from now on; a new
- * controller makes them take it in again. */
-static bool fenced_before_our_time(const struct crmd *c)
+ * controller makes them take it in again. An agent answers within the fencing timeout, so a later fencing is
+ * meant for this life of the node. */
+static bool fenced_before_our_time(struct crmd *c)
 {
-    return c->settings.first_life && !lrm_has_begun(c);
+    bool just_started = c->ops.mono_ms(c->arg) - c->started_ms < option_ms(c, "fencing-timeout");
+
+    return c->settings.first_life && just_started && !lrm_has_begun(c);
 }
 
 static void fenced_ourselves(struct crmd *c, const struct crmd_fence_event *event)

@@ -1255,11 +1255,13 @@ void vc_free(vcluster_t *vc)
     g_free(vc);
 }
 
-static void start(vcluster_t *vc, unsigned number, bool leaving)
+static void start(vcluster_t *vc, unsigned number, struct crmd_settings settings)
 {
     struct vnode *node = &vc->nodes[number - 1];
-    struct crmd_settings settings = {.cib_timeout_s = 30, .cores = 4, .pid = 1, .leaving = leaving};
 
+    settings.cib_timeout_s = 30;
+    settings.cores = 4;
+    settings.pid = 1;
     settings.dc_version = "2.1.5-test";
     settings.lead_newer = vc->lead_newer;
     node_drop(node);
@@ -1278,12 +1280,17 @@ static void start(vcluster_t *vc, unsigned number, bool leaving)
 
 void vc_start(vcluster_t *vc, unsigned number)
 {
-    start(vc, number, false);
+    start(vc, number, (struct crmd_settings){0});
+}
+
+void vc_start_first(vcluster_t *vc, unsigned number)
+{
+    start(vc, number, (struct crmd_settings){.first_life = true});
 }
 
 void vc_start_leaving(vcluster_t *vc, unsigned number)
 {
-    start(vc, number, true);
+    start(vc, number, (struct crmd_settings){.leaving = true});
 }
 
 void vc_crash(vcluster_t *vc, unsigned number)

@@ -19,6 +19,8 @@ void vc_free(vcluster_t *vc);
 /* Their corosync has a node list with all n of them. Before the first start. */
 void vc_configure(vcluster_t *vc);
 void vc_start(vcluster_t *vc, unsigned node);          /* its controller starts */
+/* The same as the first controller since the launcher started. */
+void vc_start_first(vcluster_t *vc, unsigned node);
 /* The same while the launcher stops the node; its SIGTERM follows. */
 void vc_start_leaving(vcluster_t *vc, unsigned node);
 void vc_crash(vcluster_t *vc, unsigned node);          /* power failure */

@@ -1455,6 +1455,29 @@ static void fencing_for_another_client_ends_late(void **state)
     vc_free(vc);
 }
 
+/* After more than the fencing timeout, no agent can still be answering for the node's earlier life. */
+static void an_idle_node_is_told_of_its_fencing(void **state)
+{
+    const struct crmd_fence_event notice = {
+        .target = "node3", .action = "off", .client = "stonith_admin.1", .origin = "node2", .id = "x",
+        .operation = "st_notify_fence",
+    };
+
+    (void)state;
+    for (int late = 0; late <= 1; late++) {
+        vcluster_t *vc = cluster_of(3);
+
+        vc_crash(vc, 3);
+        vc_run(vc, 2 * MINUTE);
+        vc_start_first(vc, 3);
+        vc_run(vc, late ? MINUTE + 10000 : 10000);
+        crmd_fence_notify(vc_core(vc, 3), &notice);
+        vc_run(vc, 1000);
+        assert_int_equal(vc_exit_status(vc, 3), late ? 100 : 75);
+        vc_free(vc);
+    }
+}
+
 /* Each loss counts, however soon after the one before. */
 static void a_node_is_lost_twice(void **state)
 {
@@ -1585,6 +1608,7 @@ int main(void)
         cmocka_unit_test(a_node_outlives_its_second_fencing),
         cmocka_unit_test(an_election_does_not_end_the_wait_for_a_fencing),
         cmocka_unit_test(fencing_for_another_client_ends_late),
+        cmocka_unit_test(an_idle_node_is_told_of_its_fencing),
         cmocka_unit_test(a_node_is_lost_twice),
         cmocka_unit_test(attributes_of_a_running_node_are_written_again),
         cmocka_unit_test(a_recovery_waits_for_fencing),
