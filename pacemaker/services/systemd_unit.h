@@ -11,19 +11,19 @@
 
 /* A property that the reply does not have stays empty. */
 typedef struct {
-    char state[UNIT_WORD_MAX];   /* ActiveState */
-    char load[UNIT_WORD_MAX];    /* LoadState */
-    char restart[UNIT_WORD_MAX]; /* Restart, of a service */
-    char result[UNIT_WORD_MAX];  /* Result of its last run */
-    int32_t main_status;         /* ExecMainStatus: an exit status, or a signal */
-    uint32_t job_id;             /* waiting or running, 0 = none */
-    char job[UNIT_JOB_MAX];      /* its path */
-    bool stale;                  /* NeedDaemonReload, which can miss a new drop-in folder */
-    bool has_dropin;             /* systemd has read the cluster's drop-in */
-    bool before_cluster;         /* it is ordered before pacemaker.service */
-    bool has_cgroup;             /* so it may have processes */
-    uint64_t up, down;           /* when it became and ceased to be active, monotonic us; 0 = never */
-    uint32_t main_pid;           /* MainPID, of a service; 0 = none */
+    char state[UNIT_WORD_MAX];     /* ActiveState */
+    char load[UNIT_WORD_MAX];      /* LoadState */
+    char restart[UNIT_WORD_MAX];   /* Restart, of a service */
+    char result[UNIT_WORD_MAX];    /* Result of its last run */
+    int32_t main_status;           /* ExecMainStatus: an exit status, or a signal */
+    uint32_t job_id;               /* waiting or running, 0 = none */
+    char job[UNIT_JOB_MAX];        /* its path */
+    bool stale;                    /* NeedDaemonReload, which can miss a new drop-in folder */
+    bool has_dropin;               /* systemd has read the cluster's drop-in */
+    bool before_cluster;           /* it is ordered before pacemaker.service */
+    bool has_cgroup;               /* so it may have processes */
+    uint64_t up, down;             /* when it became and ceased to be active, monotonic us; 0 = never */
+    uint32_t main_pid;             /* MainPID, of a service; 0 = none */
     char kill_mode[UNIT_WORD_MAX]; /* KillMode */
 } unit_t;
 
