@@ -15,6 +15,7 @@
  * fuzz-sources: cib/replication/core_exchange.c cib/replication/stamp.c cib/document/transaction.c
  * fuzz-sources: cib/document/id_index.c cib/document/id_path.c pacemaker/common/config/cluster_option*.c
  * fuzz-sources: pacemaker/common/score.c pacemaker/common/iso8601.c pacemaker/common/log.c
+ * fuzz-sources: pacemaker/common/config/nvsets.c pacemaker/common/config/rules.c
  * fuzz-sources: pacemaker/common/results.c pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c
  * fuzz-sources: pacemaker/common/xml/xml_plain.c pacemaker/common/xml/xml_text.c
  * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include

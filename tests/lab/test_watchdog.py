@@ -96,6 +96,11 @@ class Watched:
                      '<rsc_location id="prefer" rsc="job" node="%s" score="100"/>' % h.name)
         L.wait_until(lambda: self.holders() == [h], 120, "the service on " + h.name)
 
+    @staticmethod
+    def wait_watched(h):
+        L.wait_until(lambda: "pcmk is healthy" in h.out("journalctl", "-b", "-t", "sbd"), 60,
+                     "sbd to watch the cluster")
+
     def wait_recovery(self, h):
         L.wait_until(lambda: [other for other in self.holders() if other is not h], 120,
                      "the service to leave " + h.name)
@@ -108,6 +113,22 @@ class Watched:
         h.cut()
         self.wait_recovery(h)
         expect(not h.running(), h.name + " was not reset")
+
+    def stop_fails(self, h):
+        """Its connection stays, so only sbd's own look at the CIB can reset it."""
+        self.bring(h)
+        self.wait_watched(h)
+        self.c.wait_rest()
+        h.run("sed", "-i", "2i test $1 = stop -a -e /run/no-stop && exit 1",
+              "/usr/lib/ocf/resource.d/pacemaker/Dummy")
+        h.run("touch", "/run/no-stop")
+        self.one.run("cibadmin", "-M", "-o", "constraints", "-X", '<rsc_location id="prefer" node="node1"/>')
+        self.wait_recovery(h)
+        expect(not h.running(), h.name + " was not reset")
+        h.power_off()
+        h.boot()
+        self.start_with(h, "enable")
+        self.one.run("crm_resource", "--cleanup")
 
     def returns_without_sbd(self, h, unit):
         h.power_off()
@@ -136,8 +157,7 @@ class Watched:
 
         self.bring(self.remote)
         if self.remote.stack == "ours":     # upstream's refuses sbd's connection
-            L.wait_until(lambda: "pcmk is healthy" in self.remote.out("journalctl", "-b", "-t", "sbd"), 60,
-                         "sbd to watch the cluster")
+            self.wait_watched(self.remote)
         self.one.run("cibadmin", "-M", "-o", "constraints", "-X", '<rsc_location id="carrier" node="node2"/>')
         outlasts_watchdog("moved")
         role = ["crm_resource", "-r", "node4", "--meta", "-p", "target-role", "-v"]
@@ -161,6 +181,7 @@ class Watched:
         elif not self.upstream:
             steps += [("a node without sbd is named and leaves",
                        lambda: self.returns_without_sbd(self.three, "pacemaker")),
+                      ("a remote node on which a stop fails is reset", lambda: self.stop_fails(self.remote)),
                       ordinary,
                       ("a remote node that is cut off is reset", lambda: self.is_reset(self.remote)),
                       ("a remote node without sbd is named and leaves",

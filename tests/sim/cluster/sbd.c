@@ -1,6 +1,7 @@
 /* sbd without a disk, and the watchdog that it feeds. It stops feeding when corosync is gone, when quorum is
  * lost, and when the local CIB shows the node as unclean; on a remote node, when it has services and no
- * quorate host is connected. A host that does not run cannot feed either. */
+ * quorate host is connected, or that host's CIB shows either as unclean. A host that does not run cannot feed
+ * either. */
 #include "tests/sim/cluster/controld.h"
 
 #include "pengine/pengine.h"
@@ -62,10 +63,10 @@ bool host_has_services(const struct host *h)
     return false;
 }
 
-/* sbd reads the CIB with the scheduler's library. */
-static bool is_unclean(struct host *h)
+/* sbd reads the CIB with the scheduler's library; on a remote node, that of the connection's host. */
+static bool is_unclean(struct host *h, struct host *with_cib)
 {
-    const xmlNode *cib = based_cib(h);
+    const xmlNode *cib = based_cib(with_cib);
 
     if (cib == NULL || xml_get(cib, "dc-uuid") == NULL) {
         return false;
@@ -93,13 +94,14 @@ static bool is_healthy(struct host *h)
 
         return !host_has_services(h) ||
                (router != NULL && !h->line[router->index].cut && host_quorate(router) &&
-                router->node->paused_until <= h->cluster->sim->now && !is_unclean(router));
+                router->node->paused_until <= h->cluster->sim->now && !is_unclean(router, router) &&
+                !is_unclean(h, router));
     }
     h->sbd.had_quorum = h->sbd.had_quorum || host_quorate(h);
     if (!h->sbd.had_quorum) {
         return true;
     }
-    return host_quorate(h) && h->node->paused_until <= h->cluster->sim->now && !is_unclean(h);
+    return host_quorate(h) && h->node->paused_until <= h->cluster->sim->now && !is_unclean(h, h);
 }
 
 static void reset(struct host *h)
