@@ -286,7 +286,6 @@ static void load_new_keys(struct net_knet *knet, const struct net_conf *conf)
     if (on && load_crypto(knet, crypto, slot) != 0) {
         snprintf(knet->crypto_error, sizeof(knet->crypto_error),
                  "knet_handle_crypto_set_config (index %u) failed: %s", slot, strerror(errno));
-        net_log(&knet->net, true, LOG_ERR, "%s", knet->crypto_error);
         return;
     }
     knet->crypto_error[0] = '\0';
@@ -322,15 +321,24 @@ static void forget_old_keys(struct net_knet *knet, const struct net_conf *conf)
     knet->next_slot = 0;
 }
 
-/* If libknet is busy, the reload goes on; should it refuse the keys later, only the log says so. */
+/* The ring's thread waits for keys however long that takes. The other nodes change theirs now, so this one
+ * drops out if it is late. Silent, it drops out alone; with half of the keys it could displace another. */
+static int change_keys(struct net_knet *knet, knet_job_fn *step, const struct net_conf *keys)
+{
+    int result = knet_worker_call(knet->worker, step, keys);
+
+    knet_worker_finish(knet->worker);
+    return result == -EINPROGRESS ? 0 : result;
+}
+
 static int knet_crypto_prepare(struct net *net, const struct net_crypto *crypto, char *err, size_t err_size)
 {
     struct net_knet *knet = (struct net_knet *)net;
     struct net_conf keys = {.crypto = *crypto};
-    int result = knet_worker_call(knet->worker, load_new_keys, &keys);
+    int result = change_keys(knet, load_new_keys, &keys);
 
     net_conf_free(&keys);
-    if (result == -EINPROGRESS || (result == 0 && knet->crypto_error[0] == '\0')) {
+    if (result == 0 && knet->crypto_error[0] == '\0') {
         return 0;
     }
     snprintf(err, err_size, "%s", result == 0 ? knet->crypto_error : strerror(-result));
@@ -339,10 +347,8 @@ static int knet_crypto_prepare(struct net *net, const struct net_crypto *crypto,
 
 static void knet_crypto_phase(struct net *net, unsigned phase)
 {
-    struct net_knet *knet = (struct net_knet *)net;
-
     if (phase == 1 || phase == 2) {
-        (void)knet_worker_call(knet->worker, phase == 1 ? use_new_keys : forget_old_keys, NULL);
+        (void)change_keys((struct net_knet *)net, phase == 1 ? use_new_keys : forget_old_keys, NULL);
     }
 }
 

@@ -9,7 +9,7 @@
  * The rule: while the ring runs, its thread uses only libknet's data socket. All calls are jobs for this
  * thread, which does them in order. The ring's thread waits for a job so that a command normally sees its
  * own effect, but only until the job at hand is PATIENCE_NS old. However long a card hangs, that costs the
- * ring PATIENCE_NS once.
+ * ring PATIENCE_NS once. The exception is a change of the keys (change_keys() in knet.c).
  */
 #include "config.h"
 

@@ -188,20 +188,24 @@ def refused_packets(node):
     return int(re.findall(r"dropped (\d+)", node.run("tc", "-s", "qdisc", "show", "dev", "eth1"))[0])
 
 
+def hang_spare_card(victim):
+    found = [f"PMTUD link change for host: {peer} link: {link}" for peer in (1, 2) for link in (0, 1)]
+    wait_for("libknet's MTUs", lambda: all(line in victim.log() for line in found))
+    for peer in (1, 2):     # an address that is forgotten would end the retries
+        victim.run("ip", "neigh", "change", f"10.91.0.{peer}", "dev", "eth1", "nud", "permanent")
+    victim.drop("iifname eth1")
+    victim.run("tc", "qdisc", "add", "dev", "eth1", "root", "pfifo", "limit", "0")
+    wait_for("retries", lambda: refused_packets(victim) > 100)
+
+
 def test_hung_card():
     """while libknet retries on a spare link's card, the ring goes on and commands are answered"""
     # libknet's own search for the MTU would stop all sending, on any stack
     totem = "detect_silent_nodes: yes\nknet_pmtud_interval: 3600"
     with ring(3, configuration(3, 2, totem, absent=1)) as nodes:
         victim = nodes[2]
-        found = [f"PMTUD link change for host: {peer} link: {link}" for peer in (1, 2) for link in (0, 1)]
-        wait_for("libknet's MTUs", lambda: all(line in victim.log() for line in found))
         rings = [node.log().count("A new membership") for node in nodes]
-        for peer in (1, 2):     # an address that is forgotten would end the retries
-            victim.run("ip", "neigh", "change", f"10.91.0.{peer}", "dev", "eth1", "nud", "permanent")
-        victim.drop("iifname eth1")
-        victim.run("tc", "qdisc", "add", "dev", "eth1", "root", "pfifo", "limit", "0")
-        wait_for("retries", lambda: refused_packets(victim) > 100)
+        hang_spare_card(victim)
         assert victim.link_counter(1, 0, "connected")
         assert "10.91.0.3" in victim.tool("corosync-cfgtool", "-s")
         assert "Quorate:          Yes" in victim.tool("corosync-quorumtool", "-s")
@@ -213,6 +217,23 @@ def test_hung_card():
         victim.heal()
         wait_for("the reload takes effect", lambda: victim.link_counter(1, 1, "tx_data_packets") > 20)
         assert rings == [node.log().count("A new membership") for node in nodes], "the ring stays"
+
+
+def test_keys_beside_hung_card():
+    """a node that cannot load new keys drops out, and takes no healthy node's place"""
+    def text(cipher):
+        return configuration(3, 2, "knet_pmtud_interval: 3600\ncrypto_hash: sha256\n"
+                                   f"crypto_cipher: {cipher}\nkey: {'k' * 128}")
+
+    with ring(3, text("aes128")) as nodes:
+        hang_spare_card(nodes[2])
+        before = [len(node.log()) for node in nodes]
+        write(nodes[0].conf, text("aes256"))
+        nodes[0].spawn([*nodes[0].enter, f"{BUILD}/tools/corosync-cfgtool", "-R"], stdout=subprocess.DEVNULL)
+        wait_for("a ring without node 3", lambda: nodes[0].members() == nodes[1].members() == [1, 2])
+        for node, begin in zip(nodes[:2], before):
+            rings = re.findall(r"\] Members\[\d+\]: ([ \d]*)", node.log()[begin:])
+            assert set(rings) == {"1 2"}, rings
 
 
 def test_upstream_member():
