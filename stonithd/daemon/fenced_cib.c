@@ -86,16 +86,14 @@ static void add_implicit_watchdog(void)
     g_ptr_array_set_size(fenced.watchdog_targets, 0);    /* every node */
 }
 
-static void update_devices(void)
+static void add_devices(void)
 {
     bool has_watchdog = false;
 
-    devices_begin_cib_update();
     cib_devices(fenced.cib, fenced.own_name, current_time(), add_device, &has_watchdog);
     if (!has_watchdog && fenced.watchdog_ms != 0) {
         add_implicit_watchdog();
     }
-    devices_end_cib_update();
 }
 
 static void notify_level(const char *desc, const fence_result_t *result)
@@ -130,19 +128,36 @@ bool fenced_node_has_attribute(const char *node, const char *attribute, const ch
 
 /* ---- fetching ---- */
 
-static char *last_topology;              /* text of the topology section in effect */
-
-static bool topology_changed(void)
+/* *last is the section's text at the last call. */
+static bool section_changed(const char *name, char **last)
 {
-    const xmlNode *section = cib_section(fenced.cib, "fencing-topology");
+    const xmlNode *section = cib_section(fenced.cib, name);
     char *text = section != NULL ? xml_text(section) : NULL;
-    bool changed = (text == NULL) != (last_topology == NULL)
-                   || (text != NULL && strcmp(text, last_topology) != 0);
+    bool changed = g_strcmp0(text, *last) != 0;
 
-    free(last_topology);
-    last_topology = text;
+    free(*last);
+    *last = text;
     return changed;
 }
+
+/* Upstream's fencer keeps its devices when only an option, a default or a node attribute changes, so a
+ * cluster can still fence after symmetric-cluster=false, for example. */
+static void update_devices(void)
+{
+    static char *last_resources, *last_constraints;
+    bool new_resources = section_changed("resources", &last_resources);
+    bool new_constraints = section_changed("constraints", &last_constraints);
+
+    if (!new_resources && !new_constraints) {
+        add_devices();
+        return;
+    }
+    devices_begin_cib_update();
+    add_devices();
+    devices_end_cib_update();
+}
+
+static char *last_topology;
 
 static void fetch(void);
 
@@ -181,7 +196,7 @@ static void on_fetched(cib_t *client, int call_id, int rc, xmlNode *output, void
         xml_free(fenced.cib);
         fenced.cib = xml_copy(output);
         update_watchdog();
-        if (topology_changed()) {
+        if (section_changed("fencing-topology", &last_topology)) {
             update_topology();
         }
         update_devices();

@@ -24,10 +24,20 @@ def lift(admin):
     return admin.types("ban role", "cibadmin --delete --xml-text '<rsc_location id=\"%s\"/>'" % NAME)
 
 
+def red_health(admin, node):
+    """It would ban the device, but the fencers keep theirs until a resource or a constraint changes."""
+    settings = (("--name node-health-strategy", "migrate-on-red"),
+                ("--node %s --name '#health-disk'" % node, "red"))
+    yield admin.types("health", "; ".join("crm_attribute %s --update %s" % pair for pair in settings))
+    yield ask_fencers(admin)
+    yield admin.types("health", "; ".join("crm_attribute %s --delete" % name for name, _ in settings))
+
+
 def roles_on_fence_device(admin):
     """A ban of the promoted role leaves the device to the others, which need it when the spared node loses
     power. A ban of another role takes it away."""
     spared = admin.member()
+    yield from red_health(admin, spared)
     if admin.chance(0.5):
         yield ban(admin, admin.pick(["Started", "Unpromoted"]), spared, 'rsc="power"')
         yield ask_fencers(admin)
