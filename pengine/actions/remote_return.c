@@ -16,7 +16,7 @@ struct turn {
     pe_node *host;
     bool pending;     /* its attempt has no result yet */
     bool known;       /* it has a result of the connection: that is not so after a refresh */
-    int64_t tried_at; /* the date of its last probe or attempt */
+    int64_t tried_at; /* the date of that result */
 };
 
 /* Whether an order constraint keeps the connection from starting. */
@@ -67,11 +67,9 @@ static struct turn turn_of(pe_sched *s, const pe_rsc *connection, pe_node *host,
 
     xml_foreach(op, pe_history_of(s, host->name, connection->id), "lrm_rsc_op") {
         int64_t when = int_parse(xml_get(op, "last-rc-change"), 0);
-        bool is_probe = g_strcmp0(xml_get(op, "operation"), "monitor") == 0 && pe_op_interval(op) == 0;
-        bool clock_is_ahead = when > s->now.epoch + interval;
 
         turn.pending = turn.pending || entry_status(op) == EXEC_PENDING;
-        if (is_probe && !clock_is_ahead) { /* neither the stop nor such a clock may put the attempts off */
+        if (when <= s->now.epoch + interval) { /* a clock that is ahead must not put the attempts off */
             turn.tried_at = MAX(turn.tried_at, when);
         }
     }

@@ -68,15 +68,15 @@ class Mix:
         expect(last.strip() != "", "pacemaker.log on %s names no saved input" % dc.name)
 
     def memory(self):
-        """Our corosync needs a third of the memory of Debian's in the same cluster: 0.32 of it, and a little
-        more or less by how far clients' buffers have been filled."""
+        """Most of either corosync's memory is libknet's. The rest varies with how far clients' buffers have
+        been filled."""
         def sizes():
             return {h.stack: int(h.sh("awk '/^Pss:/ { print $2 }' /proc/$(cat "
                                       "/run/corosync.pid)/smaps_rollup").stdout)
                     for h in self.c.hosts}
 
-        L.wait_until(lambda: sizes()["ours"] <= 0.36 * sizes()["debian"], 60,
-                     lambda: "about a third, have %s kB" % sizes())
+        L.wait_until(lambda: sizes()["ours"] <= 1.1 * sizes()["debian"], 60,
+                     lambda: "about as much, have %s kB" % sizes())
 
     def stored_by_ours(self):
         """Debian's node, alone and with no other copy, starts from the file that one of ours wrote."""
@@ -126,7 +126,7 @@ def main():
              Mix("a Debian node among ours", ["ours", "ours", "debian"], args.build)]
     ours = Mix("our scheduler daemon in Debian's cluster", ["debian+schedulerd"] * 3, args.build)
     ours.extra = [("have saved its inputs", ours.saved_inputs)]
-    mixes[2].extra = [("use a third of the memory", mixes[2].memory),
+    mixes[2].extra = [("use about as much memory", mixes[2].memory),
                       ("start Debian's from the CIB that ours stored", mixes[2].stored_by_ours)]
     mixes.append(ours)
     try:
