@@ -66,9 +66,9 @@ def when():
           attempts(away(histories={"a": probed(LEFT), "b": probed(LEFT + 1)}), 5), ["c", "a", "b"])
     stopped = started("far", 1).replace("Dummy", "remote").replace("start", "stop")
     stopped = stopped.replace("1700000000", str(LEFT))
-    just_left = {"a": stopped, "b": probed(LEFT - 99), "c": probed(LEFT - 98)}
-    check("the stop is no attempt, so whatever follows it starts a round",
-          attempts(away(histories=just_left), 5), ["a", "b", "c"])
+    just_left = {"a": stopped, "b": probed(LEFT - 9), "c": probed(LEFT - 8)}
+    check("until the first attempt, any transition starts a round",
+          attempts(away(histories=just_left), 5), ["b", "c", "a"])
     pending = {"a": probed(LEFT + 4, -1), "b": probed(LEFT)}
     check("an attempt that is pending ends before another begins", attempts(away(histories=pending), 5),
           ["a", "c", "b"])
