@@ -7,11 +7,11 @@ HAS_DEVICE = "stonith_admin --list-registered | grep -qx power"
 
 
 def ban(admin, role, spared, subject):
-    """Of that role from all nodes but one."""
-    rule = ('<rule id="{0}-rule" role="{1}" score="-INFINITY">'
+    """Of that role, or with None of all, from all nodes but one."""
+    rule = ('<rule id="{0}-rule" {1} score="-INFINITY">'
             '<expression id="{0}-node" attribute="#uname" operation="ne" value="{2}"/>'
             '<expression id="{0}-cluster" attribute="#cluster-name" operation="eq" value="twin"/>'
-            '</rule>').format(NAME, role, spared)
+            '</rule>').format(NAME, 'role="%s"' % role if role else "", spared)
     xml = '<rsc_location id="%s" %s>%s</rsc_location>' % (NAME, subject, rule)
     return admin.types("ban role", "cibadmin --create -o constraints --xml-text '%s'" % xml)
 
@@ -35,11 +35,12 @@ def red_health(admin, node):
 
 def roles_on_fence_device(admin):
     """A ban of the promoted role leaves the device to the others, which need it when the spared node loses
-    power. A ban of another role takes it away."""
+    power. A ban without a role takes it away. The role Started is left to the twin test on files, because
+    Pacemaker 2.1.5 ignores such a rule and 3.0 applies it."""
     spared = admin.member()
     yield from red_health(admin, spared)
     if admin.chance(0.5):
-        yield ban(admin, admin.pick(["Started", "Unpromoted"]), spared, 'rsc="power"')
+        yield ban(admin, None, spared, 'rsc="power"')
         yield ask_fencers(admin)
         yield lift(admin)
     yield ban(admin, admin.pick(["Promoted", "Master"]), spared,
