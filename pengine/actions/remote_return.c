@@ -17,7 +17,6 @@ struct turn {
     bool pending;     /* its attempt has no result yet */
     bool known;       /* it has a result of the connection: that is not so after a refresh */
     int64_t tried_at; /* the date of that result */
-    bool has_stop;    /* that result is the stop: it has not tried since the node left */
 };
 
 /* Whether an order constraint keeps the connection from starting. */
@@ -62,12 +61,6 @@ int64_t pe_attempt_interval(const pe_sched *s, const pe_node *remote)
     return interval_of(connection);
 }
 
-/* Any later probe of that host replaces this entry. */
-static bool is_last_stop(const xmlNode *op)
-{
-    return g_strcmp0(xml_get(op, "operation"), "stop") == 0 && pe_ends_with(xml_id(op), "_last_0");
-}
-
 static struct turn turn_of(pe_sched *s, const pe_rsc *connection, pe_node *host, int64_t interval)
 {
     struct turn turn = {.host = host, .known = pe_known_on(connection, host)};
@@ -76,7 +69,6 @@ static struct turn turn_of(pe_sched *s, const pe_rsc *connection, pe_node *host,
         int64_t when = int_parse(xml_get(op, "last-rc-change"), 0);
 
         turn.pending = turn.pending || entry_status(op) == EXEC_PENDING;
-        turn.has_stop = turn.has_stop || is_last_stop(op);
         if (when <= s->now.epoch + interval) { /* a clock that is ahead must not put the attempts off */
             turn.tried_at = MAX(turn.tried_at, when);
         }
@@ -122,17 +114,17 @@ static void plan_round(pe_sched *s, pe_rsc *connection, const GArray *turns)
 static void try_node(pe_sched *s, const pe_node *remote, int64_t interval)
 {
     g_autoptr(GArray) turns = g_array_new(FALSE, FALSE, sizeof(struct turn));
-    bool is_due = false;
+    bool unanswered = false;
     int64_t last = 0;
 
     for (uint32_t i = 0; i < remote->hosts.n; i++) {
         struct turn turn = turn_of(s, remote->conn, remote->hosts.v[i], interval);
 
-        is_due = is_due || turn.pending || !turn.known || turn.has_stop;
+        unanswered = unanswered || turn.pending || !turn.known;
         last = MAX(last, turn.tried_at);
         g_array_append_val(turns, turn);
     }
-    if (is_due || s->now.epoch >= next_round(last, interval)) {
+    if (unanswered || s->now.epoch >= next_round(last, interval)) {
         g_array_sort(turns, compare_turns); /* it is stable: the better host wins a tie */
         plan_round(s, remote->conn, turns);
         last = s->now.epoch;

@@ -64,11 +64,6 @@ def when():
           [[], ["b", "c", "a"]])
     check("a forgotten history starts a round at once",
           attempts(away(histories={"a": probed(LEFT), "b": probed(LEFT + 1)}), 5), ["c", "a", "b"])
-    stopped = started("far", 1).replace("Dummy", "remote").replace("start", "stop")
-    stopped = stopped.replace("1700000000", str(LEFT))
-    just_left = {"a": stopped, "b": probed(LEFT - 9), "c": probed(LEFT - 8)}
-    check("until the first attempt, any transition starts a round",
-          attempts(away(histories=just_left), 5), ["b", "c", "a"])
     pending = {"a": probed(LEFT + 4, -1), "b": probed(LEFT)}
     check("an attempt that is pending ends before another begins", attempts(away(histories=pending), 5),
           ["a", "c", "b"])
