@@ -8,15 +8,13 @@ import glob
 import os
 import statistics
 import subprocess
-import sys
 import time
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lab"))
-import cluster      # noqa: E402
-import lab as L     # noqa: E402
-import mixes        # noqa: E402
-import roots        # noqa: E402
-import unpacked     # noqa: E402
+from lib.hosts import cluster
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts import roots
+from lib.hosts import unpacked
 
 STACKS = {"Quorate": "ours", "Debian 12": "debian"}
 DELAY_MS = 50

@@ -9,11 +9,9 @@ the end) and memory (PSS, at the end) of each daemon, summed over the hosts. Nee
 what else the machine does; CPU seconds depend on it less."""
 import argparse
 import os
-import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lab"))
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
 
 NAME = "bench"
 DAEMONS = ["corosync", "pacemakerd", "pacemaker-based", "pacemaker-fenced", "pacemaker-execd",

@@ -17,14 +17,12 @@ import contextlib
 import os
 import shutil
 import subprocess
-import sys
 import time
 import xml.etree.ElementTree as ET
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lab"))
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-import stacks                # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+import stacks
 
 NAME = "b-large"
 DAEMONS = ["corosync", "pacemakerd", "pacemaker-based", "pacemaker-fenced", "pacemaker-execd",

@@ -14,9 +14,9 @@ import sys
 import time
 
 sys.path.insert(1, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lab"))
-import lab as L                                 # noqa: E402
+from lib.hosts import lab as L                                 # noqa: E402
 import stacks                                   # noqa: E402
-from rack import Rack, location, primitive      # noqa: E402
+from lib.hosts.rack import Rack, location, primitive      # noqa: E402
 
 ROWS = ("seconds until all serve", "processor seconds for that", "MB more on a node, for each remote node",
         "a host is lost: remote nodes fenced, services restarted", "the DC is lost: the same",

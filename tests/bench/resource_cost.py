@@ -21,8 +21,8 @@ import time
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 sys.path[:0] = [HERE, os.path.join(HERE, "..", "lab")]
-import lab as L  # noqa: E402
-import cluster  # noqa: E402
+from lib.hosts import lab as L  # noqa: E402
+from lib.hosts import cluster  # noqa: E402
 import cluster_table  # noqa: E402
 import stacks  # noqa: E402
 

@@ -18,8 +18,8 @@ import time
 
 LAB = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lab")
 sys.path.insert(0, LAB)
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
+from lib.hosts import lab as L              # noqa: E402
+from lib.hosts import cluster               # noqa: E402
 
 NAME = "b-start"
 LIMIT = 120

@@ -19,9 +19,9 @@ import threading
 import time
 
 import start_failover as S   # knows where the lab's modules are
-import browser as B
-import cluster
-import lab as L
+from lib.hosts import browser as B
+from lib.hosts import cluster
+from lib.hosts import lab as L
 import test_web as W
 
 USERS = ["ada", "bob", "joe", "zoe"]

@@ -8,7 +8,7 @@ root=
 [ ! -r "$list" ] || read -r root <"$list"
 if [ ! -x "$root/usr/sbin/crm_mon" ]; then
     [ "$(id -u)" = 0 ] || exit 77
-    found=$(python3 -B "$(dirname "$0")/../lab/debian13.py") || exit 77
+    found=$(cd "$(dirname "$0")" && python3 -B -m lib.hosts.debian13) || exit 77
     echo "$found" >"$list.$$"
     mv "$list.$$" "$list"
 fi

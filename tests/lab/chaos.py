@@ -18,12 +18,11 @@ import sys
 import time
 import xml.etree.ElementTree as ET
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L                             # noqa: E402
-import test_fencing as F                    # noqa: E402
-from pains import Pains, RESOLVED, START     # noqa: E402
-from power import SELF_TEST                 # noqa: E402
-from tap import Failure, expect             # noqa: E402
+from lib.hosts import lab as L
+import test_fencing as F
+from lib.hosts.pains import Pains, RESOLVED, START
+from lib.hosts.power import SELF_TEST
+from lib.tap import Failure, expect
 
 NAME = "t-chaos"
 DAEMONS = ["pacemaker-based", "pacemaker-fenced", "pacemaker-execd", "pacemaker-attrd",

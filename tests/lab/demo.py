@@ -5,10 +5,9 @@ import sys
 import threading
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L  # noqa: E402
-import cluster   # noqa: E402
-import forward   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+from lib.hosts import forward
 
 NAME = "demo"
 PAGE_PORT = 7630

@@ -7,8 +7,8 @@ import re
 import threading
 import time
 
-import lab as L
-import sbd
+from lib.hosts import lab as L
+from lib.hosts import sbd
 from test_fencing import PORT_A, Fenced, configuration, device
 
 # nodes: that run; ring: nodes in corosync.conf, of which the others never come and have no votes

@@ -5,10 +5,10 @@ import contextlib
 import os
 import signal
 
-import lab as L
-import pains
-from changes import FOLDER
-from stalled_disk import stalled
+from lib.hosts import lab as L
+from lib.hosts import pains
+from lib.hosts.changes import FOLDER
+from lib.hosts.stalled_disk import stalled
 
 Fault = collections.namedtuple("Fault", "strike victim_is_dc")
 FAULTS = {}

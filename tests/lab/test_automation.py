@@ -9,12 +9,11 @@ import os
 import shutil
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L                     # noqa: E402
-import premises                     # noqa: E402
-import roots                        # noqa: E402
-from cluster import Cluster         # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import premises
+from lib.hosts import roots
+from lib.hosts.cluster import Cluster
+from lib.tap import expect, run_steps
 
 NAME = "t-automation"
 TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")

@@ -6,10 +6,9 @@ import re
 import sys
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-from tap import expect, run_steps   # noqa: E402
-from test_fencing import HERE, PORT_A, Fenced, configuration, device   # noqa: E402
+from lib.hosts import lab as L
+from lib.tap import expect, run_steps
+from test_fencing import HERE, PORT_A, Fenced, configuration, device
 
 NAME = "t-bundle"
 ADDRESSES = ["10.77.0.120", "10.77.0.121"]

@@ -6,12 +6,11 @@ import os
 import sys
 import xml.etree.ElementTree as ET
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L                             # noqa: E402
-import mixes                                # noqa: E402
-import premises                             # noqa: E402
-from cluster import Cluster                 # noqa: E402
-from tap import expect, run_steps           # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts import premises
+from lib.hosts.cluster import Cluster
+from lib.tap import expect, run_steps
 
 CONF, HOSTS = "/etc/corosync/corosync.conf", "/etc/hosts"
 # Plugs 1 to 3 are on, plug 4 is off. It logs what it is given.

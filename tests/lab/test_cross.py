@@ -11,9 +11,9 @@ import shlex
 import shutil
 import sys
 
-import lab as L
-import sysroots
-from tap import expect, run_steps
+from lib.hosts import lab as L
+from lib.hosts import sysroots
+from lib.tap import expect, run_steps
 
 TOP = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
 TIME = 3600 * L.PATIENCE

@@ -4,16 +4,14 @@ and also when sbd has brought Pacemaker's library of the same name (TAP)."""
 
 import argparse
 import glob
-import os
 import sys
 import tempfile
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L  # noqa: E402
-import sbd  # noqa: E402
-from cluster import Cluster  # noqa: E402
-from tap import expect, run_steps  # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import sbd
+from lib.hosts.cluster import Cluster
+from lib.tap import expect, run_steps
 
 NAME = "t-dlm"
 # Records what it is asked to do and leaves the node running.

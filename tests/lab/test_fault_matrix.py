@@ -12,12 +12,11 @@ import re
 import sys
 import traceback
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L                                         # noqa: E402
-import mixes                                            # noqa: E402
-from matrix_cluster import SETUPS, MatrixCluster        # noqa: E402
-from matrix_faults import FAULTS                        # noqa: E402
-from tap import expect, run_steps                       # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from matrix_cluster import SETUPS, MatrixCluster
+from matrix_faults import FAULTS
+from lib.tap import expect, run_steps
 
 STACKS = {"Quorate": "ours+shells", "upstream": "debian"}
 FEW = {"sbd 16": ["cannot send", "corosync killed, cable"], "switch 16": ["failed stop"],

@@ -8,11 +8,10 @@ import os
 import sys
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-from power import PowerSwitch   # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+from lib.hosts.power import PowerSwitch
+from lib.tap import expect, run_steps
 
 NAME = "t-fence"
 HERE = os.path.dirname(os.path.realpath(__file__))

@@ -1,16 +1,14 @@
 #!/usr/bin/env python3
 """The guide's first page, typed on three fresh hosts with management controllers: a service with proven
 fencing in at most 15 commands (TAP). test_packages.py installs from the folder as the page does."""
-import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import guide                                # noqa: E402
-import lab as L                             # noqa: E402
-import mixes                                # noqa: E402
-import premises                             # noqa: E402
-from cluster import Cluster                 # noqa: E402
-from tap import expect, run_steps           # noqa: E402
+from lib.hosts import guide
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts import premises
+from lib.hosts.cluster import Cluster
+from lib.tap import expect, run_steps
 
 HANDED_OVER = 3
 

@@ -8,14 +8,13 @@ import os
 import re
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
 sys.path.insert(1, os.path.join(sys.path[0], "../interop/tools"))
-from additions import as_2_1_5            # noqa: E402
-import lab as L                           # noqa: E402
-import mixes                              # noqa: E402
-import roots                              # noqa: E402
-from source import TOP, installed_release  # noqa: E402
-from tap import expect, run_steps         # noqa: E402
+from lib.additions import as_2_1_5            # noqa: E402
+from lib.hosts import lab as L                           # noqa: E402
+from lib.hosts import mixes                              # noqa: E402
+from lib.hosts import roots                              # noqa: E402
+from lib.hosts.source import TOP, installed_release  # noqa: E402
+from lib.tap import expect, run_steps         # noqa: E402
 from test_migration import Migration      # noqa: E402
 
 NAME = "t-first"

@@ -8,13 +8,12 @@ import argparse
 import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import roots                 # noqa: E402
-from source import Source, start_service   # noqa: E402
-from tap import expect, run_steps   # noqa: E402
-from test_packages import SERVICE, TOP, Packages   # noqa: E402
-from test_release import Release   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import roots
+from lib.hosts.source import Source, start_service
+from lib.tap import expect, run_steps
+from test_packages import SERVICE, TOP, Packages
+from test_release import Release
 
 NAME = "t-source"
 RELEASES = ["bookworm", "trixie"]

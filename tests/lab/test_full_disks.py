@@ -1,15 +1,13 @@
 #!/usr/bin/env python3
 """The disks of three nodes fill up. A change succeeds all the same. If most of them cannot store it, the
 command warns, and the cluster shows that until they can (TAP)."""
-import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L                           # noqa: E402
-import mixes                              # noqa: E402
-import pains                              # noqa: E402
-from changes import FOLDER, Changes       # noqa: E402
-from tap import expect, run_steps         # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts import pains
+from lib.hosts.changes import FOLDER, Changes
+from lib.tap import expect, run_steps
 
 NAME = "t-disks"
 NOT_DURABLE = "The change is in effect, but not known to be durable: it is not on the disks of node2, node3\n"

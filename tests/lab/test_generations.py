@@ -1,16 +1,14 @@
 #!/usr/bin/env python3
 """One cluster of three generations: Quorate, Pacemaker 2.1.5 (Debian 12) and Pacemaker 3.0.0 (Debian 13),
 each of them as the DC (TAP)."""
-import os
 import re
 import sys
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import mixes                 # noqa: E402
-from tap import expect       # noqa: E402
-from test_fencing import LEDGER, PORT_A, Fenced, device   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.tap import expect
+from test_fencing import LEDGER, PORT_A, Fenced, device
 
 NAME = "t-gener"
 CLONE = '<clone id="%(id)s"><primitive id="%(id)s-one" class="ocf" provider="pacemaker" type="Dummy"/>' \

@@ -4,12 +4,11 @@ import os
 import sys
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import mixes                 # noqa: E402
-from power import Hypervisor   # noqa: E402
-from tap import expect   # noqa: E402
-from test_fencing import LEDGER, PORT_A, Fenced, configuration, device   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts.power import Hypervisor
+from lib.tap import expect
+from test_fencing import LEDGER, PORT_A, Fenced, configuration, device
 
 NAME = "t-guest"
 # the machine's name as a node of the cluster, and as a host of the lab

@@ -11,13 +11,12 @@ import os
 import re
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-import guide                 # noqa: E402
-import premises              # noqa: E402
-from power import PowerSwitch   # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+from lib.hosts import guide
+from lib.hosts import premises
+from lib.hosts.power import PowerSwitch
+from lib.tap import expect, run_steps
 
 NAMES = {**guide.NAMES, r"\bRSC\b": "web"}
 # beginning of the command -> why not

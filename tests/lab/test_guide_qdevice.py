@@ -3,17 +3,15 @@
 arbiter that has upstream's packages alone. The cluster must then survive the loss of the arbiter, a network
 split and the loss of a node, as the recipe says (TAP)."""
 import functools
-import os
 import re
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import cluster                          # noqa: E402
-import guide                            # noqa: E402
-import lab as L                         # noqa: E402
-import mixes                            # noqa: E402
-from power import PowerSwitch           # noqa: E402
-from tap import expect, run_steps       # noqa: E402
+from lib.hosts import cluster
+from lib.hosts import guide
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts.power import PowerSwitch
+from lib.tap import expect, run_steps
 
 CRASH = "systemctl poweroff"
 UNNOTICED = ("Add the quorum device", "Test the loss of the arbiter")

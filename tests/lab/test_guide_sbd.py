@@ -1,16 +1,14 @@
 #!/usr/bin/env python3
 """The guide's recipe for sbd: each command in its order on three hosts, and each fencing in it resets the
 node that it names (TAP)."""
-import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import cluster                                                      # noqa: E402
-import guide                                                        # noqa: E402
-import lab as L                                                     # noqa: E402
-import mixes                                                        # noqa: E402
-import sbd                                                          # noqa: E402
-from tap import expect, run_steps                                   # noqa: E402
+from lib.hosts import cluster
+from lib.hosts import guide
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts import sbd
+from lib.tap import expect, run_steps
 
 IN_THE_LAB = {**guide.NAMES, "/dev/watchdog": "/dev/null", "/dev/disk/by-id/shared": sbd.DISK}
 SETTINGS = "/etc/default/sbd"

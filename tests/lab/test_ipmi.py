@@ -1,18 +1,16 @@
 #!/usr/bin/env python3
 """A node is fenced through Debian's fence_ipmilan and ipmitool as they are, and OpenIPMI's simulator of a
 management controller. The device names its machine with plug (TAP)."""
-import os
 import sys
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import bmc                                          # noqa: E402
-import lab as L                                     # noqa: E402
-import mixes                                        # noqa: E402
-import roots                                        # noqa: E402
-import unpacked                                     # noqa: E402
-from tap import expect, run_steps                   # noqa: E402
-from test_fencing import LEDGER, PORT_A, Fenced, device     # noqa: E402
+from lib.hosts import bmc
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts import roots
+from lib.hosts import unpacked
+from lib.tap import expect, run_steps
+from test_fencing import LEDGER, PORT_A, Fenced, device
 
 HUB, PORT = "%s.%d" % (L.NET[0], L.HUB_OCTET), 9001
 AGENT = ("fence-agents", "python3-pexpect", "python3-ptyprocess", "python3-pycurl", "libcurl3-gnutls",

@@ -7,9 +7,9 @@ import sys
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 sys.path[:0] = [HERE, HERE + "/../unit/tools"]
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L              # noqa: E402
+from lib.hosts import cluster               # noqa: E402
+from lib.tap import expect, run_steps   # noqa: E402
 from test_metrics import parse, queries, unknown, value     # noqa: E402
 
 FILE = "/run/cluster.prom"

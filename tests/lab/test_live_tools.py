@@ -2,13 +2,11 @@
 a user without rights gets the statuses that scripts know, and a page of crm_mon never shows a cluster that is
 gone; a restart that is interrupted leaves nothing stopped (TAP)."""
 import argparse
-import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+from lib.tap import expect, run_steps
 
 NOT_CONNECTED, NO_PRIVILEGES = 102, 4
 # as Debian's end for a user who is not in the group haclient

@@ -4,14 +4,12 @@ daemon is lost (TAP)."""
 
 import argparse
 import functools
-import os
 import re
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L  # noqa: E402
-from cluster import Cluster  # noqa: E402
-from tap import expect, run_steps  # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts.cluster import Cluster
+from lib.tap import expect, run_steps
 
 NAME = "t-log-lines"
 NO_CIB = "crit: Lost connection to the CIB manager, shutting down"

@@ -1,15 +1,13 @@
 """A running cluster of Debian's moves to our stack node by node; the web service goes on all the while
 (TAP)."""
 import argparse
-import os
 import sys
 import threading
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+from lib.tap import expect, run_steps
 
 NAME = "t-migrate"
 

@@ -10,11 +10,10 @@ import re
 import shutil
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-import roots                 # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+from lib.hosts import roots
+from lib.tap import expect, run_steps
 
 NAME = "t-packages"
 TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")

@@ -12,11 +12,10 @@ import os
 import sys
 import threading
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import guide  # noqa: E402
-import lab as L  # noqa: E402
-import test_fencing as F  # noqa: E402
-from tap import expect, run_steps  # noqa: E402
+from lib.hosts import guide
+from lib.hosts import lab as L
+import test_fencing as F
+from lib.tap import expect, run_steps
 
 NAME = "t-postgres"
 ADDRESS = L.NET[0] + ".100"

@@ -8,11 +8,10 @@ import os
 import re
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import roots                 # noqa: E402
-from source import Source    # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import roots
+from lib.hosts.source import Source
+from lib.tap import expect, run_steps
 
 NAME = "t-quick"
 CHECK_TIME = 3600 * L.PATIENCE      # seconds

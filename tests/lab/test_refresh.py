@@ -6,10 +6,9 @@ import argparse
 import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+from lib.tap import expect, run_steps
 
 SERVICE = """<primitive id="%(id)s" class="ocf" provider="heartbeat" type="Dummy">
 <instance_attributes id="%(id)s-a"><nvpair id="%(id)s-state" name="state" value="/run/lab-%(file)s"/>

@@ -1,13 +1,11 @@
 """The loss of each node is rehearsed while the cluster is at rest: crm_mon and alerts tell when a service
 would not survive it, and when the node's power is cut it does not (TAP)."""
 import argparse
-import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+from lib.tap import expect, run_steps
 
 TOLD = "/tmp/told"
 ALERT = """#!/bin/sh

@@ -3,11 +3,10 @@ import argparse
 import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-from source import TOP       # noqa: E402
-from tap import run_steps    # noqa: E402
-from test_rehearsal import Rehearsal   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts.source import TOP
+from lib.tap import run_steps
+from test_rehearsal import Rehearsal
 
 SLOW = """<primitive id="slow" class="ocf" provider="pacemaker" type="Slow"><operations>
 <op id="slow-start" name="start" interval="0" timeout="600s"/></operations></primitive>"""

@@ -10,13 +10,12 @@ import os
 import shutil
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import roots                 # noqa: E402
-from source import Source, start_service   # noqa: E402
-from tap import expect, run_steps   # noqa: E402
-from test_migration import User   # noqa: E402
-from test_packages import INSTALL, SERVICE, TOP, Packages   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import roots
+from lib.hosts.source import Source, start_service
+from lib.tap import expect, run_steps
+from test_migration import User
+from test_packages import INSTALL, SERVICE, TOP, Packages
 
 NAME = "t-release"
 ARCHIVES = "/var/cache/apt/archives/"

@@ -4,11 +4,10 @@ import os
 import sys
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import mixes                 # noqa: E402
-from tap import expect   # noqa: E402
-from test_fencing import LEDGER, PORT_A, Fenced, configuration, device   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.tap import expect
+from test_fencing import LEDGER, PORT_A, Fenced, configuration, device
 
 NAME = "t-remote"
 REMOTE = "remote3"           # the third host's name as a node

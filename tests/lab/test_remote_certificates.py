@@ -1,17 +1,15 @@
 #!/usr/bin/env python3
 """Remote nodes with X.509 certificates and executor protocol 1.2, Quorate with Pacemaker 3.0 in both
 roles (TAP)."""
-import os
 import sys
 import tempfile
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import cluster                          # noqa: E402
-import lab as L                         # noqa: E402
-import mixes                            # noqa: E402
-from certificates import Certificates   # noqa: E402
-from tap import expect                  # noqa: E402
-from test_fencing import configuration  # noqa: E402
+from lib.hosts import cluster
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts.certificates import Certificates
+from lib.tap import expect
+from test_fencing import configuration
 
 NAME = "t-x509"
 LOG = "/var/log/pacemaker/pacemaker.log"

@@ -4,11 +4,10 @@ import os
 import signal
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L                         # noqa: E402
-import mixes                            # noqa: E402
-from rack import Rack, location         # noqa: E402
-from tap import expect, run_steps       # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts.rack import Rack, location
+from lib.tap import expect, run_steps
 
 LOG = "/var/log/pacemaker/pacemaker.log"
 

@@ -1,12 +1,10 @@
 """A service that fails is repaired while another takes its time to start (TAP)."""
 import argparse
-import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+from lib.tap import expect, run_steps
 
 NAME = "t-repair"
 # A service is a file; it starts when nobody holds it.

@@ -5,11 +5,10 @@ import html
 import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-import test_web              # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+import test_web
+from lib.tap import expect, run_steps
 
 # what ends a login
 CHANGES = {"locked": "passwd -l %s", "expired": "chage -E 1 %s", "left": "gpasswd -d %s haclient",

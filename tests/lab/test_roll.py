@@ -7,12 +7,11 @@ import subprocess
 import sys
 import threading
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L                             # noqa: E402
-import mixes                                # noqa: E402
-import premises                             # noqa: E402
-from cluster import VIP, Cluster            # noqa: E402
-from tap import expect, run_steps           # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts import premises
+from lib.hosts.cluster import VIP, Cluster
+from lib.tap import expect, run_steps
 
 # Acknowledges a line when it is in the file on the shared storage
 SERVER = """#!/usr/bin/python3

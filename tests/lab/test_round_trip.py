@@ -11,18 +11,17 @@ import shutil
 import sys
 import xml.etree.ElementTree as ET
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L                                 # noqa: E402
-import cluster                                  # noqa: E402
-import debian13                                 # noqa: E402
-import roots                                    # noqa: E402
-from guide import commands                      # noqa: E402
-from power import PowerSwitch                   # noqa: E402
-from source import BUILD_TIME, TOP, Source      # noqa: E402
-from tap import expect, run_steps               # noqa: E402
-from test_fencing import PORT_A, device         # noqa: E402
-from test_migration import Migration            # noqa: E402
-from test_packages import DEBIANS, INSTALL, SERVICE   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+from lib.hosts import debian13
+from lib.hosts import roots
+from lib.hosts.guide import commands
+from lib.hosts.power import PowerSwitch
+from lib.hosts.source import BUILD_TIME, TOP, Source
+from lib.tap import expect, run_steps
+from test_fencing import PORT_A, device
+from test_migration import Migration
+from test_packages import DEBIANS, INSTALL, SERVICE
 
 NAME = "t-trip"
 RELEASE = "12271e2"

@@ -10,9 +10,9 @@ import shutil
 import sys
 import tempfile
 
-import lab as L
-from cluster import Cluster
-from tap import expect, run_steps
+from lib.hosts import lab as L
+from lib.hosts.cluster import Cluster
+from lib.tap import expect, run_steps
 
 TOP = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
 RPM = TOP + "/packaging/rpm"

@@ -1,14 +1,12 @@
 #!/usr/bin/env python3
 """Pacemaker starts and stops beside the real sbd without a reset, whichever default sbd has for
 SBD_SYNC_RESOURCE_STARTUP (TAP)."""
-import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L                     # noqa: E402
-import mixes                        # noqa: E402
-import sbd                          # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts import sbd
+from lib.tap import expect, run_steps
 
 VARIABLE = "SBD_SYNC_RESOURCE_STARTUP"
 LOG = "/var/log/pacemaker/pacemaker.log"

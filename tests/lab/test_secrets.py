@@ -6,11 +6,10 @@ import os
 import re
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L                             # noqa: E402
-import mixes                                # noqa: E402
-from cluster import Cluster                 # noqa: E402
-from tap import expect, run_steps           # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts.cluster import Cluster
+from lib.tap import expect, run_steps
 
 TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
 # Debian's agents declare hardly any as private, so their descriptions are searched as well.

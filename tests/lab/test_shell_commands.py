@@ -7,11 +7,10 @@ import os
 import re
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-import option_versions       # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+from lib import option_versions
+from lib.tap import expect, run_steps
 
 # name of the row, commands
 ROWS = (

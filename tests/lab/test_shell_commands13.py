@@ -2,13 +2,11 @@
 one row on both clusters, end with the same status and print the same (TAP).
 
 The machinery is that of test_shell_commands.py. DIFFERENT lists all that may differ between the stacks."""
-import os
 import re
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import option_versions                 # noqa: E402
-import test_shell_commands as shells   # noqa: E402
+from lib import option_versions
+import test_shell_commands as shells
 
 ROWS = (
     ("pcs: properties", """

@@ -2,15 +2,13 @@
 """systemd units as resources: two clusters of one host, ours and Debian's, run the same units of every kind
 with the same results; then ours runs them while systemd and the bus start anew (TAP)."""
 import argparse
-import os
 import sys
 import time
 import xml.etree.ElementTree as ET
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-from cluster import Cluster  # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts.cluster import Cluster
+from lib.tap import expect, run_steps
 
 NAME = "t-systemd"
 SLEEPS = "ExecStart=/bin/sleep infinity\n"

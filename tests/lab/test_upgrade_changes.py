@@ -6,13 +6,12 @@ is changed on old and on new nodes, nodes miss changes, and the power fails. No 
 import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L                           # noqa: E402
-import mixes                              # noqa: E402
-import roots                              # noqa: E402
-from changes import Changes               # noqa: E402
-from source import installed_release      # noqa: E402
-from tap import run_steps                 # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts import roots
+from lib.hosts.changes import Changes
+from lib.hosts.source import installed_release
+from lib.tap import run_steps
 
 NAME = "t-upgrade"
 RELEASES = ("e4b239d", "12271e2", "3bf5c6d8", "0762961d")

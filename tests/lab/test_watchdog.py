@@ -4,12 +4,11 @@ import os
 import sys
 import time
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import mixes                 # noqa: E402
-import sbd                   # noqa: E402
-from cluster import Cluster  # noqa: E402
-from tap import expect       # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import mixes
+from lib.hosts import sbd
+from lib.hosts.cluster import Cluster
+from lib.tap import expect
 
 NAME = "t-watchdog"
 # Without quorum the service goes on running: only a reset stops it on a node that is cut off.

@@ -8,12 +8,11 @@ import re
 import ssl
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import browser as B          # noqa: E402
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-from power import PowerSwitch       # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import browser as B
+from lib.hosts import lab as L
+from lib.hosts import cluster
+from lib.hosts.power import PowerSwitch
+from lib.tap import expect, run_steps
 
 PORT = 7630
 SWITCH_PORT = 7001

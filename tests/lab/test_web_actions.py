@@ -1,12 +1,10 @@
 """The page's actions and its view of the configuration, in a real browser on lab hosts (TAP)."""
 import argparse
-import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-from tap import expect, run_steps   # noqa: E402
-from test_web import Web     # noqa: E402
+from lib.hosts import lab as L
+from lib.tap import expect, run_steps
+from test_web import Web
 
 PROMOTABLE = """<clone id="db-clone"><meta_attributes id="db-meta">
 <nvpair id="db-promotable" name="promotable" value="true"/></meta_attributes>

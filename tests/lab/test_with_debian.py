@@ -1,13 +1,11 @@
 """Our parts among Debian's: Debian's pacemaker on our corosync, and a cluster of our nodes and Debian's
 (TAP)."""
 import argparse
-import os
 import sys
 
-sys.path.insert(0, os.path.dirname(os.path.realpath(__file__)))
-import lab as L              # noqa: E402
-import cluster               # noqa: E402
-from tap import expect, run_steps   # noqa: E402
+from lib.hosts import lab as L
+from lib.hosts import cluster
+from lib.tap import expect, run_steps
 
 NAME = "t-debian"
 

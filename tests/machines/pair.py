@@ -2,22 +2,20 @@
 third machine outside it."""
 import concurrent.futures
 import contextlib
-import os
 import re
 import signal
 import sys
 import time
 import xml.etree.ElementTree as ET
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lab"))
-import bmc                                  # noqa: E402
-import guide                                # noqa: E402
-import lab as L                             # noqa: E402
-import machine                              # noqa: E402
-import mixes                                # noqa: E402
-import power                                # noqa: E402
-import records                              # noqa: E402
-from tap import expect, run_steps           # noqa: E402
+from lib.hosts import bmc
+from lib.hosts import guide
+from lib.hosts import lab as L
+from lib.hosts import machine
+from lib.hosts import mixes
+from lib.hosts import power
+import records
+from lib.tap import expect, run_steps
 
 SWITCH_PORT, IPMI_PORT = 7001, 623
 BMC_ADDRESS = machine.CONTROL_NET + ".10"   # and the host's number

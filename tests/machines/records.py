@@ -6,10 +6,10 @@ import socket
 import threading
 import time
 
-import lab as L
-import machine
-import power
-from tap import expect
+from lib.hosts import lab as L
+from lib.hosts import machine
+from lib.hosts import power
+from lib.tap import expect
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 ADDRESS = ("%s.%d" % (machine.CONTROL_NET, L.HUB_OCTET), 2202)

@@ -5,9 +5,9 @@ import sys
 import time
 
 import pair
-import machine
+from lib.hosts import machine
 from pair import succeeds, wait
-from tap import expect
+from lib.tap import expect
 
 CIB_FOLDER = "/var/lib/pacemaker/cib"
 CONSTRAINT = "cibadmin --query --scope constraints | grep -q drbd-fence-by-handler-data-disks"

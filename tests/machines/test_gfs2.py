@@ -6,7 +6,7 @@ import time
 
 import pair
 from pair import succeeds, wait
-from tap import expect
+from lib.tap import expect
 
 # Debian's sbd brings upstream's libstonithd, which the loader would prefer
 OWN_LIBRARY = "/usr/lib/x86_64-linux-gnu/quorate"

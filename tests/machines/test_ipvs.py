@@ -5,7 +5,7 @@ import sys
 import time
 
 import pair
-import cluster
+from lib.hosts import cluster
 from pair import succeeds, wait
 
 DIRECTOR = """checkinterval=5

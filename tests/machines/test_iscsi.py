@@ -5,7 +5,7 @@ import time
 
 import pair
 from pair import succeeds, wait
-from tap import expect
+from lib.tap import expect
 
 SERIAL = "0123456789abcdef012345678"
 TARGET = """set -e

@@ -4,7 +4,7 @@ import sys
 import time
 
 import pair
-from tap import expect
+from lib.tap import expect
 
 SERVICE = """primitive files ocf:heartbeat:Filesystem params device=%s directory=/srv/data fstype=ext4 \
 op start timeout=120s op stop timeout=120s op monitor interval=60s timeout=120s

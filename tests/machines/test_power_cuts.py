@@ -14,8 +14,8 @@ import time
 import xml.etree.ElementTree as ET
 
 import pair
-import lab as L
-from tap import Failure, expect
+from lib.hosts import lab as L
+from lib.tap import Failure, expect
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 FENCING_EVERY = 10          # cuts

@@ -9,9 +9,9 @@ import sys
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE + "/../../lab")
-from certificates import Certificates   # noqa: E402
-from lab import wait_until              # noqa: E402
-from tap import expect, run_steps       # noqa: E402
+from lib.hosts.certificates import Certificates   # noqa: E402
+from lib.hosts.lab import wait_until              # noqa: E402
+from lib.tap import expect, run_steps       # noqa: E402
 
 BUILD = os.path.abspath(os.environ["top_builddir"])
 WORK = os.environ.get("PRIVATE_DIR", "")

@@ -15,11 +15,11 @@ import xml.etree.ElementTree as ET
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.dont_write_bytecode = True
 sys.path.insert(0, HERE + "/../../lab")
-import lab as L                         # noqa: E402
-import debian13                         # noqa: E402
-import unpacked                         # noqa: E402
+from lib.hosts import lab as L                         # noqa: E402
+from lib.hosts import debian13                         # noqa: E402
+from lib.hosts import unpacked                         # noqa: E402
 from agent_library import Library       # noqa: E402
-from tap import expect, run_steps       # noqa: E402
+from lib.tap import expect, run_steps       # noqa: E402
 
 PRIVATE = ["bash", HERE + "/../private.sh"]
 NO_AGENTS = ("fence_ack_manual", "fence_virtd")         # an interactive command and a daemon

@@ -23,8 +23,8 @@ import sys
 import tempfile
 import time
 
-import additions
-import register
+from lib import additions
+from lib import register
 
 here = os.path.dirname(os.path.abspath(__file__))
 build = os.path.abspath(os.environ.get('top_builddir', '.'))

@@ -22,11 +22,11 @@ import subprocess
 import sys
 import tempfile
 
-import additions
+from lib import additions
 import test_commands as base
 
 sys.path.append(base.source + '/tests/lab')
-import option_versions      # noqa: E402
+from lib import option_versions      # noqa: E402
 
 CASES = base.here + '/commands13'
 DIFFERS = 'differs: '

@@ -7,7 +7,7 @@ usage: test_crm_simulate.py [--all]      --all: every option on every state"""
 import os, re, shlex, subprocess, sys, tempfile
 import xml.etree.ElementTree as ET
 
-import additions
+from lib import additions
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "../../conformance"))

@@ -9,7 +9,7 @@ import subprocess
 import sys
 import tempfile
 
-import additions
+from lib import additions
 
 here = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, here + '/../../conformance')

@@ -10,7 +10,7 @@ import subprocess
 import sys
 import tempfile
 
-import additions
+from lib import additions
 
 here = os.path.dirname(os.path.abspath(__file__))
 build = os.path.abspath(os.environ.get('top_builddir', '.'))

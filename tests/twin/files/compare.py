@@ -3,7 +3,7 @@ import difflib
 import re
 import xml.etree.ElementTree as ET
 
-import additions
+from lib import additions
 
 # who wrote the CIB, and when; the feature set is that of the tool
 VOLATILE = {"cib-last-written", "update-origin", "update-client", "update-user", "crm_feature_set", "request",

@@ -7,7 +7,7 @@ import re
 import subprocess
 import xml.etree.ElementTree as ET
 
-import lab as L
+from lib.hosts import lab as L
 import locations
 import stacks
 from cibs import NODES

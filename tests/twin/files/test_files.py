@@ -19,13 +19,13 @@ import xml.etree.ElementTree as ET
 TESTS = os.path.realpath(os.path.join(os.path.dirname(__file__), "..", ".."))
 sys.path[1:1] = [TESTS + "/lab", TESTS + "/interop/tools"]
 import cibs         # noqa: E402
-import debian13     # noqa: E402
+from lib.hosts import debian13     # noqa: E402
 import fencers      # noqa: E402
 import grammar      # noqa: E402
-import register     # noqa: E402
-import roots        # noqa: E402
+from lib import register     # noqa: E402
+from lib.hosts import roots        # noqa: E402
 import stacks       # noqa: E402
-import unpacked     # noqa: E402
+from lib.hosts import unpacked     # noqa: E402
 import verdict      # noqa: E402
 
 SAMPLE, LENGTH = 24, 6      # seeds of the fixed sample; commands of a seed

@@ -7,7 +7,7 @@ import contextlib
 import baseline
 import device_roles
 import orders
-import pains
+from lib.hosts import pains
 from admin import Impossible
 from baseline import MEMBERS, REMOTE
 from step import DC, LAB, Step

@@ -8,9 +8,9 @@ import time
 import xml.etree.ElementTree as ET
 
 import baseline
-import lab as L
+from lib.hosts import lab as L
 from baseline import MEMBERS, REMOTE
-from power import PowerSwitch
+from lib.hosts.power import PowerSwitch
 from step import DC, LAB, Outcome
 from view import View
 

@@ -11,12 +11,12 @@ import time
 
 TESTS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
 sys.path[1:1] = [TESTS + "/lab", TESTS + "/interop/tools"]
-import lab as L                         # noqa: E402
-import mixes                            # noqa: E402
-import register                         # noqa: E402
+from lib.hosts import lab as L                         # noqa: E402
+from lib.hosts import mixes                            # noqa: E402
+from lib import register                         # noqa: E402
 from baseline import MEMBERS            # noqa: E402
 from routines import CONF, STATE        # noqa: E402
-from tap import expect, run_steps       # noqa: E402
+from lib.tap import expect, run_steps       # noqa: E402
 from twins import Twins                 # noqa: E402
 
 CASES = []      # (name of the row, function, what upstream and Quorate must return)

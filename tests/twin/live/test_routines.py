@@ -16,9 +16,9 @@ import time
 TESTS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
 sys.path[1:1] = [TESTS + "/lab", TESTS + "/interop/tools"]
 import compare                          # noqa: E402
-import mixes                            # noqa: E402
+from lib.hosts import mixes                            # noqa: E402
 import newcomer                         # noqa: E402
-import register                         # noqa: E402
+from lib import register                         # noqa: E402
 import routines                         # noqa: E402
 from admin import Admin, Impossible     # noqa: E402
 from twins import Twins                 # noqa: E402

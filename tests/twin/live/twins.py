@@ -3,7 +3,7 @@ import concurrent.futures
 import time
 
 import compare
-import lab as L
+from lib.hosts import lab as L
 from side import Side
 
 LAG = 5 * L.PATIENCE        # seconds in which a cluster that seemed to rest may still catch up

@@ -3,8 +3,7 @@
 get none. advice_probe stands in for a node with agents and units. TAP."""
 import os, re, subprocess, sys, tempfile
 import xml.etree.ElementTree as ET
-sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from small_cibs import cib, pairs, started
+from lib.small_cibs import cib, pairs, started
 
 BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
 SOURCE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../..")

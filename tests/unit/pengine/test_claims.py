@@ -1,10 +1,8 @@
 #!/usr/bin/env python3
 """What the scheduler makes of claims (doc/claims.md), and how the tools show one that blocks. TAP."""
-import os
 import re, sys, tempfile
 import xml.etree.ElementTree as ET
-sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from small_cibs import dummy, pairs, started
+from lib.small_cibs import dummy, pairs, started
 from test_diagnosis import DB, THREE, check, cluster, lost, results, run, why
 
 OWN_KEY = "1:%d:7:00000000-0000-8000-8000-000000000000"

@@ -3,9 +3,8 @@
 for word. TAP."""
 import os, subprocess, sys, tempfile
 import xml.etree.ElementTree as ET
-sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from diagnosed import diagnose
-from small_cibs import KEY, NO_PARAMETERS, cib, dummy, fence_device, pairs, started
+from lib.small_cibs import KEY, NO_PARAMETERS, cib, dummy, fence_device, pairs, started
 
 BUILD = os.environ.get("top_builddir", ".")
 TWO, THREE = ["a", "b"], ["a", "b", "c"]

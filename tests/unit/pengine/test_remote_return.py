@@ -1,12 +1,10 @@
 #!/usr/bin/env python3
 """The scheduler's attempts to connect to a remote node that has left (doc/remote-nodes.md). TAP."""
-import os
 import sys
 import tempfile
 import time
 import xml.etree.ElementTree as ET
-sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from small_cibs import dummy, pairs, started
+from lib.small_cibs import dummy, pairs, started
 from test_diagnosis import THREE, ban, check, cluster, meta, results, run, why
 
 LEFT = 1800000000                       # a multiple of each interval that is used here

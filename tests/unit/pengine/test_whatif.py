@@ -3,8 +3,7 @@
 clusters that are written here; and an answer for every failure in recorded states. TAP."""
 import os, subprocess, sys, tarfile, tempfile
 import xml.etree.ElementTree as ET
-sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from small_cibs import cib, dummy, fence_device, pairs, started
+from lib.small_cibs import cib, dummy, fence_device, pairs, started
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 BINARY = os.path.join(os.environ.get("top_builddir", "."), "tools", "crm_simulate")

@@ -8,8 +8,7 @@ import subprocess
 import sys
 import xml.etree.ElementTree as ET
 
-sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from small_cibs import KEY, NO_PARAMETERS, cib, dummy, fence_device, pairs, started
+from lib.small_cibs import KEY, NO_PARAMETERS, cib, dummy, fence_device, pairs, started
 
 BINARY = os.path.join(os.environ.get("top_builddir", "."), "tools", "crm_simulate")
 TWO, THREE = ["a", "b"], ["a", "b", "c"]

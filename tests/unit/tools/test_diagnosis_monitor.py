@@ -4,7 +4,7 @@ import os
 import re, sys
 import xml.etree.ElementTree as ET
 sys.path[1:1] = [os.path.join(sys.path[0], folder) for folder in ("..", "../pengine")]
-from small_cibs import cib, dummy, started
+from lib.small_cibs import cib, dummy, started
 from test_diagnosis import DB, TWO, VIP_WITH_DB, ban, check, failed, meta, promoted, results, run
 from test_metrics import parse, queries
 

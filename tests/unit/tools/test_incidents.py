@@ -7,8 +7,7 @@ import sys
 import tempfile
 import time
 import xml.etree.ElementTree as ET
-sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from small_cibs import KEY, cib, dummy, fence_device, pairs
+from lib.small_cibs import KEY, cib, dummy, fence_device, pairs
 
 BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
 HISTORY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../web/history")

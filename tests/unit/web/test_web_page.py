@@ -7,8 +7,7 @@ import sys
 import tempfile
 import xml.etree.ElementTree as ET
 
-sys.path.insert(1, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-from small_cibs import cib, dummy, fence_device, pairs, started
+from lib.small_cibs import cib, dummy, fence_device, pairs, started
 
 BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
 FEED, ACTION = (os.path.join(BUILD, "web", "quorate-web-" + name) for name in ("feed", "action"))

@@ -8,8 +8,8 @@ import os
 import shutil
 import tempfile
 
-import lab as L
-import roots
+from lib.hosts import lab as L
+from lib.hosts import roots
 
 # Debian's name of an architecture: its GNU triplet, and its emulator
 ARCHITECTURES = {"armhf": ("arm-linux-gnueabihf", "qemu-arm"),

@@ -12,8 +12,8 @@ import signal
 import subprocess
 import sys
 
-import lab as L
-import machine_image as image
+from lib.hosts import lab as L
+from lib.hosts import machine_image as image
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 CONTROL_NET = "10.77.2"

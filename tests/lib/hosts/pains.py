@@ -2,8 +2,8 @@
 names. For chaos.py, which draws them and mends them."""
 import subprocess
 
-import lab as L
-from tap import expect
+from lib.hosts import lab as L
+from lib.tap import expect
 
 DISKS = ["/var/lib/pacemaker/cib", "/var/lib/pacemaker/pengine", "/var/lib/corosync"]
 # The folder as it is, on a disk of its own without a free byte

@@ -5,8 +5,8 @@ import hashlib
 import os
 import tempfile
 
-import lab as L
-import roots
+from lib.hosts import lab as L
+from lib.hosts import roots
 
 
 def download(release, packages, folder):

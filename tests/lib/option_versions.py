@@ -1,8 +1,9 @@
 """Which cluster options a version of Pacemaker lacks. The option table knows, and doc/reference has it."""
-import os
 import re
 
-PAGE = os.path.join(os.path.dirname(os.path.realpath(__file__)), "../../doc/reference/cluster-options.md")
+from lib import tree
+
+PAGE = tree.source("doc/reference/cluster-options.md")
 
 
 def numbers(version):

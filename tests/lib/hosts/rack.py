@@ -7,9 +7,10 @@ import re
 import signal
 import subprocess
 
-import cluster
-import lab as L
-import power
+from lib import tree
+from lib.hosts import cluster
+from lib.hosts import lab as L
+from lib.hosts import power
 
 PORT = 7001
 NET = "10.78"       # a /16 on the first link: host N is .0.N, the remote nodes follow from .1.1 on
@@ -150,7 +151,7 @@ class Rack:
         self.c, key = cluster.Cluster(self.lab), os.urandom(256)
         for host in self.c.hosts:
             host.write("/usr/lib/ocf/resource.d/lab/Light", AGENT, 0o755)
-            with open(os.path.join(os.path.dirname(os.path.realpath(__file__)), "agents", "fence_lab")) as f:
+            with open(tree.source("tests/lab/agents/fence_lab")) as f:
                 host.write("/usr/sbin/fence_lab", f.read(), 0o755)
             host.write("/etc/pacemaker/authkey", key, 0o640)
             L.run("chroot", host.root, "chgrp", "haclient", "/etc/pacemaker", "/etc/pacemaker/authkey")

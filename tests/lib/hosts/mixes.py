@@ -3,8 +3,8 @@ import argparse
 import os
 import re
 
-import lab as L
-from tap import run_steps
+from lib.hosts import lab as L
+from lib.tap import run_steps
 
 
 def build_parser():

@@ -14,7 +14,7 @@ import tempfile
 import textwrap
 import time
 
-import lab as L
+from lib.hosts import lab as L
 
 CLONE_NEWNET = 0x40000000
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"       # WebDriver's name for the id of an element

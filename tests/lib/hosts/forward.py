@@ -9,8 +9,9 @@ import subprocess
 import sys
 import threading
 
-import lab as L
-from browser import network_of
+from lib import tree
+from lib.hosts import lab as L
+from lib.hosts.browser import network_of
 
 
 def reach(the_lab, port):
@@ -57,7 +58,7 @@ def pid_file(the_lab):
 
 
 def start(the_lab, port):
-    p = subprocess.Popen([sys.executable, os.path.abspath(__file__), the_lab.name, str(port)],
+    p = subprocess.Popen([sys.executable, "-m", __name__, the_lab.name, str(port)], cwd=tree.source("tests"),
                          start_new_session=True, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                          stderr=subprocess.DEVNULL)
     with open(pid_file(the_lab), "w") as f:

@@ -3,9 +3,9 @@ import contextlib
 import os
 import subprocess
 
-import lab as L
-import roots
-import unpacked
+from lib.hosts import lab as L
+from lib.hosts import roots
+from lib.hosts import unpacked
 
 SIMULATOR = ("openipmi", "libopenipmi0", "libpopt0")
 LAN = """name "bmc"

@@ -1,9 +1,9 @@
 """A cluster without resources whose configuration is changed, and a record of what it has acknowledged."""
 import re
 
-import cluster
-import lab as L
-from tap import expect
+from lib.hosts import cluster
+from lib.hosts import lab as L
+from lib.tap import expect
 
 FOLDER = "/var/lib/pacemaker/cib"
 

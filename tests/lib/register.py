@@ -1,8 +1,9 @@
 """The names of the differences from upstream: the first column of the tables in doc/differences.md."""
-import os
 import re
 
-PAGE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "..", "doc", "differences.md")
+from lib import tree
+
+PAGE = tree.source("doc/differences.md")
 
 
 def names():

@@ -4,12 +4,13 @@ import glob
 import os
 import shutil
 
-import cluster
-import lab as L
-import roots
-from tap import expect
+from lib import tree
+from lib.hosts import cluster
+from lib.hosts import lab as L
+from lib.hosts import roots
+from lib.tap import expect
 
-TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
+TOP = tree.SOURCE
 BUILD_TIME = 3600 * L.PATIENCE      # seconds; four minutes on two quiet cores
 INSTALL = """
 . tests/prepare.sh

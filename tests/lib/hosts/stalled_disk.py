@@ -3,7 +3,7 @@ import contextlib
 import ctypes
 import os
 
-import lab as L
+from lib.hosts import lab as L
 
 FAN_CLOEXEC, FAN_CLASS_CONTENT, FAN_MARK_ADD = 0x1, 0x4, 0x1
 FAN_OPEN_PERM, FAN_EVENT_ON_CHILD = 0x10000, 0x8000000

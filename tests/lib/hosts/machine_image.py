@@ -10,8 +10,8 @@ import os
 import shutil
 import tempfile
 
-import lab as L
-import roots
+from lib.hosts import lab as L
+from lib.hosts import roots
 
 RELEASE = "bookworm"
 PACKAGES = """linux-image-amd64 tiny-initramfs busybox-static udev kmod iputils-ping nftables procps psmisc

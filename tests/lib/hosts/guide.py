@@ -8,12 +8,12 @@ import collections
 import os
 import re
 
-import cluster
-import lab as L
-from tap import expect
+from lib import tree
+from lib.hosts import cluster
+from lib.hosts import lab as L
+from lib.tap import expect
 
-HERE = os.path.dirname(os.path.realpath(__file__))
-DOC = os.path.join(HERE, "..", "..", "doc")
+DOC = tree.source("doc")
 # page -> the test that types it
 PAGES = {
     "guide.md": "test_first_page.py",
@@ -110,7 +110,7 @@ def type_at(host, command, keys=""):
 
 def install_boards(hosts):
     """The guide's fence_ipmilan reaches the power switch at POWER_PORT."""
-    with open(os.path.join(HERE, "agents", "fence_lab"), encoding="utf-8") as f:
+    with open(tree.source("tests/lab/agents/fence_lab"), encoding="utf-8") as f:
         agent = f.read()
     for h in hosts:
         h.write("/usr/sbin/fence_lab", agent, 0o755)

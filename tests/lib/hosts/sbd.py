@@ -9,7 +9,7 @@ import glob
 import os
 import shutil
 
-import lab as L
+from lib.hosts import lab as L
 
 # sbd, and the libraries of Pacemaker that it is linked with
 PACKAGES = ["sbd", "libaio1", "libcib27", "libcrmcluster29", "libcrmcommon34", "libpe-rules26",

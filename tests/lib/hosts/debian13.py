@@ -10,8 +10,8 @@ import os
 import shutil
 import sys
 
-import lab as L
-import roots
+from lib.hosts import lab as L
+from lib.hosts import roots
 
 RELEASE = "trixie"
 # What `make install` takes the places of

@@ -1,0 +1,80 @@
+"""Results in the Test Anything Protocol, which tests/run_tests.py and `make check` read."""
+import sys
+import traceback
+
+_planned = None
+_results = _failed = 0
+
+
+class Explained(Exception):
+    """An error whose text says all; it is reported without a traceback."""
+
+
+class Failure(Explained):
+    """A step's expectation does not hold; the text says what was seen instead."""
+
+
+def expect(condition, text):
+    if not condition:
+        raise Failure(text)
+
+
+def plan(count):
+    """For a test that knows its number of results beforehand: the run fails if another number comes."""
+    global _planned
+    _planned = count
+    print("1..%d" % count, flush=True)
+
+
+def note(text):
+    """text: a string, or a list of lines"""
+    for line in (text if isinstance(text, str) else "\n".join(map(str, text))).splitlines():
+        print("# " + line)
+    sys.stdout.flush()
+
+
+def report(name, passed, details=""):
+    """One result; the details are shown if it is a failure."""
+    global _results, _failed
+    _results += 1
+    _failed += not passed
+    print("%sok %d - %s" % ("" if passed else "not ", _results, name), flush=True)
+    if not passed:
+        note(details)
+    return bool(passed)
+
+
+def skip(name, reason):
+    report("%s # SKIP %s" % (name, reason), True)
+
+
+def skip_all(reason):
+    """Ends the test, which has reported nothing yet."""
+    print("1..0 # SKIP " + reason)
+    sys.exit(0)
+
+
+def finish():
+    """The exit status, after the last result."""
+    if _planned is None:
+        plan(_results)
+    return int(_failed > 0)
+
+
+def run_step(name, step, on_failure=lambda: ""):
+    """One result: whether the function returns without an exception."""
+    try:
+        step()
+    except Exception as error:        # a test must report whatever went wrong and go on
+        text = str(error) if isinstance(error, Explained) else traceback.format_exc()
+        return report(name, False, text + "\n" + on_failure())
+    return report(name, True)
+
+
+def run_steps(steps, on_failure=lambda: ""):
+    """A whole test; returns its exit status. steps: (name, function) in order; a failing step does not keep
+    the next from running."""
+    plan(len(steps))
+    for name, step in steps:
+        run_step(name, step, on_failure)
+    return finish()
