@@ -1,4 +1,5 @@
 """Results in the Test Anything Protocol, which tests/run_tests.py and `make check` read."""
+import os
 import sys
 import traceback
 
@@ -42,6 +43,20 @@ def report(name, passed, details=""):
     if not passed:
         note(details)
     return bool(passed)
+
+
+def equal(name, got, wanted):
+    return report(name, got == wanted, "got    %r\nwanted %r" % (got, wanted))
+
+
+def empty(name, problems):
+    """problems: a list of lines"""
+    return report(name, not problems, problems)
+
+
+def sample(full, few):
+    """How many of its generated cases a test takes: few if QUORATE_SAMPLE=few asks for a short run."""
+    return few if os.environ.get("QUORATE_SAMPLE") == "few" else full
 
 
 def skip(name, reason):

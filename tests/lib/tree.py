@@ -4,6 +4,9 @@ import os
 SOURCE = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file__))))
 BUILD = os.path.abspath(os.environ.get("top_builddir", os.path.join(SOURCE, "build")))
 CLIENT_LIBRARIES = os.path.join(BUILD, "corosync/client/.libs")
+SCHEMAS = os.path.join(BUILD, "xml")
+# The folders of the build tree that have commands and daemons
+FOLDERS = ("", "tools", "web", "cib", "lrmd", "stonithd", "pacemaker/crmd", "corosync/engine")
 
 
 def source(*path):
@@ -21,3 +24,17 @@ def program(path):
         return os.path.join(folder, name)
     os.environ["LD_LIBRARY_PATH"] = CLIENT_LIBRARIES
     return behind_script
+
+
+def named(name):
+    """The program() of a command or daemon, wherever it is built; None if it is not."""
+    paths = (os.path.join(folder, name) for folder in FOLDERS)
+    return next((program(path) for path in paths if os.path.isfile(os.path.join(BUILD, path))), None)
+
+
+def environment(base=os.environ, **more):
+    """An environment in which a shell, too, finds the built programs by name, and not libtool's scripts."""
+    folders = [os.path.join(BUILD, folder, below) for below in (".libs", "") for folder in FOLDERS]
+    path = [*filter(os.path.isdir, folders), base.get("PATH", "/usr/bin:/bin")]
+    return {**base, "PATH": os.pathsep.join(path), "LD_LIBRARY_PATH": CLIENT_LIBRARIES,
+            "PCMK_schema_directory": SCHEMAS, **more}
