@@ -10,11 +10,8 @@ import statistics
 import subprocess
 import time
 
-from lib.hosts import cluster
+from lib.hosts import cluster, labtest, roots, unpacked
 from lib.hosts import lab as L
-from lib.hosts import mixes
-from lib.hosts import roots
-from lib.hosts import unpacked
 
 STACKS = {"Quorate": "ours", "Debian 12": "debian"}
 DELAY_MS = 50
@@ -103,7 +100,7 @@ def measure(stack, args):
 
 
 def main():
-    parser = mixes.build_parser()
+    parser = labtest.parser(steps=False)
     parser.add_argument("--changes", type=int, default=12)
     args = parser.parse_args()
     print("| median | no delay | %d ms a sync | %d ms from node to node |" % (DELAY_MS, DELAY_MS))

@@ -13,10 +13,11 @@ import statistics
 import sys
 import time
 
-sys.path.insert(1, os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lab"))
-from lib.hosts import lab as L                                 # noqa: E402
-import stacks                                   # noqa: E402
-from lib.hosts.rack import Rack, location, primitive      # noqa: E402
+from lib import cibs
+from lib.hosts import lab as L
+from lib.hosts.rack import Rack, primitive
+
+import stacks
 
 ROWS = ("seconds until all serve", "processor seconds for that", "MB more on a node, for each remote node",
         "a host is lost: remote nodes fenced, services restarted", "the DC is lost: the same",
@@ -102,14 +103,14 @@ class Bench:
         """They are told to stop their service just after they have lost their power."""
         rack = self.rack
         rack.configure(primitive("unrelated", "ocf:lab:Light", interval="200ms"),
-                       location("unrelated", rack.hosts[0].name, "INFINITY"))
+                       cibs.location("unrelated", rack.hosts[0].name, "INFINITY"))
         self.rest()
         at_rest = self.listing_ms(3), self.recovery_ms()
         self.rest()
         daemons = [rack.daemons(host) for host in rack.hosts]
         lost = list(rack.remotes.values())[::10]
         rack.power_off(lost)
-        rack.configure(constraints="".join(location("all", remote.name, "-INFINITY") for remote in lost))
+        rack.configure(constraints="".join(cibs.ban("all", remote.name) for remote in lost))
         time.sleep(at_rest[1] / 1000)
         meanwhile = self.listing_ms(3), self.recovery_ms()
         self.cells += ["%.0f / %.0f" % pair for pair in zip(at_rest, meanwhile)]

@@ -14,19 +14,17 @@ The agent is a shell script that starts no program, and is monitored once, so th
 machine; --dummy takes ocf:pacemaker:Dummy, monitored every 10 s, which 1,200 times needs an idle machine.
 --watch also runs crm_mon every second, each time a query of the whole CIB. Needs root."""
 import argparse
-import os
 import statistics
 import sys
 import time
 
-HERE = os.path.dirname(os.path.realpath(__file__))
-sys.path[:0] = [HERE, os.path.join(HERE, "..", "lab")]
-from lib.hosts import lab as L  # noqa: E402
-from lib.hosts import cluster  # noqa: E402
-import cluster_table  # noqa: E402
-import stacks  # noqa: E402
+from lib.hosts import cluster
+from lib.hosts import lab as L
 
-DAEMONS = [daemon for daemon in cluster_table.DAEMONS if daemon != "pacemakerd"]
+import groups
+import stacks
+
+DAEMONS = [daemon for daemon in groups.DAEMONS if daemon != "pacemakerd"]
 QUORATE_LIMIT = 1800
 AGENT = """#!/bin/sh
 state=/run/light-$OCF_RESOURCE_INSTANCE
@@ -84,11 +82,8 @@ class Run:
         return False
 
     def work(self):
-        configuration = cluster_table.configuration(self.groups)
-        if not self.args.dummy:
-            configuration = configuration.replace('"pacemaker" type="Dummy"', '"bench" type="Light"')
-            configuration = configuration.replace('interval="10s"', 'interval="1h"')
-        self.dc.write("/root/many.xml", configuration)
+        kind = () if self.args.dummy else ("ocf:bench:Light", "1h")
+        self.dc.write("/root/many.xml", groups.configuration(self.groups, *kind))
         self.deadline = time.monotonic() + (QUORATE_LIMIT if self.stack == "ours" else self.args.limit)
         self.dc.run("cibadmin", "-M", "-c", "-o", "configuration", "-x", "/root/many.xml")
         if not self.settles():

@@ -13,6 +13,7 @@ Seconds depend on what else the machine does: many daemons need many processors.
 import argparse
 import os
 import re
+import shlex
 import shutil
 import signal
 import subprocess
@@ -20,7 +21,9 @@ import sys
 import tempfile
 import time
 
-from stacks import ORACLES
+from lib import tree, upstream
+
+import stacks
 
 LIMIT = 120             # seconds for each of the three
 
@@ -80,11 +83,11 @@ def wait(daemons, members):
     return "%.1f s" % (time.monotonic() - start)
 
 
-def measure(count, share, oracle, key, returns):
+def measure(count, share, release, key, returns):
     folder = tempfile.mkdtemp()
-    ours = os.path.join(os.environ["top_builddir"], "corosync/engine/corosync")
-    daemons = [Daemon(folder, i, oracle + " --run corosync" if share and i % share == 0 else ours)
-               for i in range(1, count + 1)]
+    ours = tree.program("corosync/engine/corosync")
+    theirs = shlex.join(upstream.command("corosync", release)) if share else None
+    daemons = [Daemon(folder, i, theirs if share and i % share == 0 else ours) for i in range(1, count + 1)]
     started = []
     try:
         for d in daemons:
@@ -113,7 +116,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--debian", type=int, default=0, metavar="SHARE")
-    parser.add_argument("--upstream", choices=ORACLES, default="debian")
+    parser.add_argument("--upstream", choices=stacks.RELEASES, default="debian")
     parser.add_argument("--key", default="")
     parser.add_argument("--no-return", action="store_true")
     parser.add_argument("nodes", nargs="*", type=int)
@@ -125,7 +128,7 @@ def main():
     run("ip", "link", "set", "bridge", "up")
     print("nodes    one ring  one killed     it joins")
     for count in args.nodes or [3, 16]:
-        measure(count, args.debian, ORACLES[args.upstream], args.key, not args.no_return)
+        measure(count, args.debian, stacks.RELEASES[args.upstream], args.key, not args.no_return)
 
 
 if __name__ == "__main__":

@@ -20,13 +20,14 @@ import subprocess
 import sys
 import time
 
-HERE = os.path.dirname(os.path.realpath(__file__))
-sys.path[:0] = [HERE, os.path.join(HERE, "..", "lab")]
-from lib.hosts import lab as L              # noqa: E402
-import cluster_table         # noqa: E402
-import stacks                # noqa: E402
-import start_failover        # noqa: E402
+from lib import tree
+from lib.hosts import lab as L
 
+import failover
+import groups
+import stacks
+
+NAME = "b-times"
 BEGIN = time.monotonic()
 
 
@@ -74,7 +75,7 @@ RING_MEMORY = "of which corosync, MB"
 
 def ring(table, stack, nodes, detect=False):
     """ring_size.py makes a network of its own, so it is a process of its own."""
-    command = [sys.executable, os.path.join(HERE, "ring_size.py"), "--no-return", str(nodes)]
+    command = [sys.executable, tree.source("tests/bench/ring_size.py"), "--no-return", str(nodes)]
     command += [] if stack == "ours" else ["--debian", "1", "--upstream", stack]
     command += ["--key", "detect_silent_nodes: yes"] if detect else []
     p = subprocess.Popen(command, stdout=subprocess.PIPE, text=True, start_new_session=True)
@@ -92,7 +93,7 @@ def ring(table, stack, nodes, detect=False):
 
 
 def failures(table, stack, build):
-    run = start_failover.Run(stack, build)
+    run = failover.Run(stack, build, NAME)
     try:
         table.note(STARTED, stack, run.first_start())
         gone, moved = run.failover()
@@ -103,7 +104,7 @@ def failures(table, stack, build):
 
 
 def many(table, stack, args):
-    run = cluster_table.Run(stack, args)
+    run = groups.Run(stack, args.build, NAME, args.groups)
     try:
         run.start()
         before = run.usage()["corosync"][0]
@@ -157,10 +158,7 @@ def main():
     args = ap.parse_args()
     rings = [int(n) for n in args.rings.split(",") if n]
     args.groups = args.resources // 3
-    # ring_size.py takes its daemons from there
-    tree = os.environ.setdefault("top_builddir", os.path.join(HERE, "..", "..", "build"))
-    args.build = args.build or install(tree)
-    cluster_table.NAME = start_failover.NAME = "b-times"
+    args.build = args.build or install(tree.BUILD)
     table = Table([row % n for row in (LOST, LOST_EARLY, FORMED) for n in rings] +
                   [STARTED, ELSEWHERE, REPAIRED, MANY % (3 * args.groups), CPU, MEMORY, RING_MEMORY],
                   args.stacks)
@@ -172,7 +170,7 @@ def main():
         measure(table, args, rings)
         say("done")
     signal.alarm(0)
-    L.Lab(start_failover.NAME).down()
+    L.Lab(NAME).down()
     table.print()
 
 

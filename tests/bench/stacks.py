@@ -1,11 +1,9 @@
 """The stacks that the benchmarks compare, by the lab's names for them."""
 import argparse
-import os
 
-INTEROP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "interop")
 TITLES = {"ours": "Quorate", "debian": "Debian 12", "debian13": "Debian 13"}
 ALL = "quorate,debian,debian13"
-ORACLES = {"debian": os.path.join(INTEROP, "oracle.sh"), "debian13": os.path.join(INTEROP, "oracle13.sh")}
+RELEASES = {"debian": "bookworm", "debian13": "trixie"}
 
 
 def parse(text):

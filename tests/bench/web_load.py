@@ -18,11 +18,11 @@ import sys
 import threading
 import time
 
-import start_failover as S   # knows where the lab's modules are
+from lib.hosts import cluster, web
 from lib.hosts import browser as B
-from lib.hosts import cluster
 from lib.hosts import lab as L
-import test_web as W
+
+import failover
 
 USERS = ["ada", "bob", "joe", "zoe"]
 PAGES = 30
@@ -32,7 +32,7 @@ STAYS = '<rsc_location id="stays" rsc="flag" node="node1" score="-INFINITY"/>'
 
 def connect(client):
     context = ssl._create_unverified_context()
-    connection = http.client.HTTPSConnection(client.host, W.PORT, timeout=60, context=context)
+    connection = http.client.HTTPSConnection(client.host, web.PORT, timeout=60, context=context)
     with B.network_of(client.lab.hub):
         connection.connect()
     return connection
@@ -64,7 +64,7 @@ def watch(clients, n, name, pipe):
     os.nice(19)
     viewers = [Viewer(clients[i % len(clients)], name) for i in range(n)]
     pipe.send("open")
-    told = [viewer.told.wait(S.LIMIT) for viewer in viewers]
+    told = [viewer.told.wait(failover.LIMIT) for viewer in viewers]
     pipe.send(time.monotonic() if all(told) else 0)
 
 
@@ -84,7 +84,7 @@ def first_page(client):
     return took
 
 
-class Load(S.Run):
+class Load(failover.Run):
     def prepare(self):
         one = self.c.hosts[0]
         self.first_start()
@@ -93,14 +93,15 @@ class Load(S.Run):
             one.run("useradd", "-G", "haclient", user)
             one.sh("echo %s:secret | chpasswd" % user)
         one.run("systemctl", "start", "quorate-web")
-        self.clients = [W.Client(self.lab, one.addresses[0]) for _ in USERS]
+        self.clients = [web.Client(self.lab, one.addresses[0]) for _ in USERS]
         L.wait_until(lambda: self.clients[0].log_in(USERS[0], "secret")[0] == 200, 30, "a login")
         for client, user in zip(self.clients[1:], USERS[1:]):
             client.log_in(user, "secret")
 
     def lose_node(self, browsers):
         """Seconds until the service is elsewhere, and until the last browser knows."""
-        S.seconds_until(lambda: self.c.complete() and self.owner() not in ("", "node1"), time.monotonic())
+        failover.seconds_until(lambda: self.c.complete() and self.owner() not in ("", "node1"),
+                               time.monotonic())
         self.c.wait_rest()
         host = self.c.by_name(self.owner())
         ours, theirs = multiprocessing.Pipe()
@@ -110,7 +111,7 @@ class Load(S.Run):
         time.sleep(SETTLE_SECONDS)
         begin = time.monotonic()
         host.power_off()
-        moved = S.seconds_until(lambda: self.owner() not in ("", host.name), begin)
+        moved = failover.seconds_until(lambda: self.owner() not in ("", host.name), begin)
         told = ours.recv()
         watcher.join()
         if not told:
@@ -127,7 +128,7 @@ def main():
     ap.add_argument("--browsers", type=int, default=200)
     ap.add_argument("--rounds", type=int, default=5)
     args = ap.parse_args()
-    load = Load("ours", args.build)
+    load = Load("ours", args.build, "b-web")
     try:
         load.prepare()
         pages = sorted(first_page(load.clients[0]) for _ in range(PAGES))

@@ -8,7 +8,6 @@ seconds: all nodes online, every daemon running, one copy of each service, the s
 hosts, no core file, no growing daemon. Even seeds have fencing devices and a ledger on shared storage that
 never sees two writers; odd ones have not.
 """
-import argparse
 import difflib
 import os
 import random
@@ -18,9 +17,11 @@ import sys
 import time
 import xml.etree.ElementTree as ET
 
+from lib import cibs, tap
+from lib.hosts import labtest
 from lib.hosts import lab as L
-import test_fencing as F
-from lib.hosts.pains import Pains, RESOLVED, START
+from lib.hosts.fenced import LEDGER, PORT_A, Fenced, configuration, device
+from lib.hosts.pains import RESOLVED, START, Pains
 from lib.hosts.power import SELF_TEST
 from lib.tap import Failure, expect
 
@@ -35,26 +36,20 @@ FAULTS = "/run/chaos-faults"
 # What a daemon may grow by between two rests since it was first looked at
 GROWTH_FDS, GROWTH_KB = 24, 40000
 
-PRIMITIVE = """<primitive id="%(id)s" class="ocf" provider="lab" type="Chaos"><meta_attributes id="%(id)s-ma">
-<nvpair id="%(id)s-stay" name="resource-stickiness" value="100"/></meta_attributes><operations>
-<op id="%(id)s-start" name="start" interval="0" timeout="30s"/>
-<op id="%(id)s-stop" name="stop" interval="0" timeout="30s"/>
-%(more)s</operations></primitive>"""
-MONITOR = '<op id="%s-monitor" name="monitor" interval="2s" timeout="30s"/>'
-ROLE_MONITORS = '<op id="pr-monitor" name="monitor" role="Unpromoted" interval="7s" timeout="30s"/>' \
-    '<op id="pr-monitor-p" name="monitor" role="Promoted" interval="5s" timeout="30s"/>'
+ROLE_MONITORS = (cibs.op("pr", "monitor", "7s", role="Unpromoted", timeout="30s") +
+                 cibs.op("pr", "monitor", "5s", role="Promoted", timeout="30s"))
 
 
-def primitive(name, monitors=None):
-    return PRIMITIVE % {"id": name, "more": monitors or MONITOR % name}
+def service(name, monitors=None):
+    ops = cibs.op(name, "start", timeout="30s") + cibs.op(name, "stop", timeout="30s")
+    return cibs.primitive(name, "ocf:lab:Chaos", meta={"resource-stickiness": 100},
+                          ops=ops + (monitors or cibs.op(name, "monitor", "2s", timeout="30s")))
 
 
 def resources():
-    return (primitive("svc") + '<group id="grp">' + primitive("g1") + primitive("g2") + "</group>"
-            + '<clone id="cl-clone">' + primitive("cl") + "</clone>"
-            + '<clone id="pr-clone"><meta_attributes id="pr-clone-ma">'
-            '<nvpair id="pr-promotable" name="promotable" value="true"/></meta_attributes>'
-            + primitive("pr", ROLE_MONITORS) + "</clone>")
+    return (service("svc") + cibs.group("grp", service("g1"), service("g2")) +
+            cibs.clone("cl-clone", service("cl")) +
+            cibs.clone("pr-clone", service("pr", ROLE_MONITORS), promotable="true"))
 
 
 # Who wrote the document last and when: not the same on all hosts, and not part of its digest
@@ -125,12 +120,10 @@ class Chaos(Pains):
         self.hogs = []
         self.base = {}                      # (host, daemon, pid) -> (descriptors, kB) at the first rest
         self.longest = 0
-        self.f = F.Fenced([args.stack] * 3, args.build, name=args.name)
+        self.f = Fenced([args.stack] * 3, args.build, name=args.name)
         self.hosts, self.c = self.f.c.hosts, self.f.c
-        with open(os.path.join(F.HERE, "agents", "Chaos")) as f:
-            agent = f.read()
         for h in self.hosts:
-            h.write("/usr/lib/ocf/resource.d/lab/Chaos", agent, 0o755)
+            h.write("/usr/lib/ocf/resource.d/lab/Chaos", L.agent("Chaos"), 0o755)
 
     def down(self):
         self.end_hogs()
@@ -142,7 +135,7 @@ class Chaos(Pains):
     def note(self, text):
         self.story.append("%7.1f  %s" % (time.monotonic() - self.begin, text))
         if self.args.verbose:
-            print("# " + self.story[-1], flush=True)
+            tap.note(self.story[-1])
 
     # ---- start ----
 
@@ -150,10 +143,10 @@ class Chaos(Pains):
         self.c.boot()
         self.c.start_stack(self.hosts)
         self.c.wait_complete()
-        extra = F.LEDGER + F.device("pdu", ipport=F.PORT_A) if self.fenced else ""
-        text = F.configuration(resources() + extra, stonith__enabled="true" if self.fenced else "false",
-                               stonith__timeout="30s", have__watchdog="false",
-                               cluster__recheck__interval="60s")
+        extra = LEDGER + device("pdu", ipport=PORT_A) if self.fenced else ""
+        text = configuration(resources() + extra, stonith_enabled="true" if self.fenced else "false",
+                             stonith_timeout="30s", have_watchdog="false",
+                             cluster_recheck_interval="60s")
         self.hosts[0].write("/root/chaos.xml", text)
         self.hosts[0].run("cibadmin", "-M", "-c", "-o", "configuration", "-x", "/root/chaos.xml")
         self.rest()
@@ -584,8 +577,8 @@ class Chaos(Pains):
         return text
 
 
-def run_seed(args, seed, number):
-    """One lab, --bursts bursts; a TAP line."""
+def run_seed(args, seed):
+    """One lab, --bursts bursts; one result."""
     chaos = Chaos(args, seed)
     try:
         chaos.start()
@@ -594,25 +587,20 @@ def run_seed(args, seed, number):
         while done < args.bursts or time.monotonic() < end:
             chaos.round()
             done += 1
-        print("ok %d - seed %d: %d bursts %s fencing, longest way to rest %.0f s" % (
-            number, seed, done, "with" if chaos.fenced else "without", chaos.longest), flush=True)
-        return True
+        tap.report("seed %d: %d bursts %s fencing, longest way to rest %.0f s" % (
+            seed, done, "with" if chaos.fenced else "without", chaos.longest), True)
     except (Failure, L.LabError, subprocess.TimeoutExpired) as err:
-        print("not ok %d - seed %d %s fencing" % (number, seed, "with" if chaos.fenced else "without"))
-        for line in (str(err) + "\n" + chaos.report()).splitlines():
-            print("# " + line)
-        sys.stdout.flush()
+        tap.report("seed %d %s fencing" % (seed, "with" if chaos.fenced else "without"), False,
+                   str(err) + "\n" + chaos.report())
         if args.logs:
             chaos.save_logs(os.path.join(args.logs, "seed-%d" % seed))
-        return False
     finally:
         if not args.keep:
             chaos.down()
 
 
 def main():
-    ap = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    ap.add_argument("--build", required=True)
+    ap = labtest.parser(steps=False)
     ap.add_argument("--stack", default="ours", choices=sorted(L.STACK_PACKAGES))
     ap.add_argument("--seed", type=int, default=3, help="the first seed")
     ap.add_argument("--seeds", type=int, default=2, help="so many seeds, a new lab for each")
@@ -631,8 +619,11 @@ def main():
     unknown = set(args.only.split(",") if args.only else []) - set(Chaos.WEIGHTS)
     if unknown:
         ap.error("--only: no fault is called " + ", ".join(sorted(unknown)))
-    print("1..%d" % args.seeds, flush=True)
-    return 0 if all([run_seed(args, args.seed + i, i + 1) for i in range(args.seeds)]) else 1
+    tap.plan(args.seeds)
+    with labtest.teardown(args.keep):
+        for seed in range(args.seed, args.seed + args.seeds):
+            run_seed(args, seed)
+    return tap.finish()
 
 
 if __name__ == "__main__":

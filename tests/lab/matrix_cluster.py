@@ -7,9 +7,9 @@ import re
 import threading
 import time
 
-from lib.hosts import lab as L
 from lib.hosts import sbd
-from test_fencing import PORT_A, Fenced, configuration, device
+from lib.hosts import lab as L
+from lib.hosts.fenced import PORT_A, Fenced, configuration, device
 
 # nodes: that run; ring: nodes in corosync.conf, of which the others never come and have no votes
 Setup = collections.namedtuple("Setup", "fencing nodes ring")
@@ -121,10 +121,10 @@ class MatrixCluster(Fenced):
     def configuration(self):
         names = " ".join(h.name for h in self.hosts)
         # absent nodes are not to be fenced, and neither is one that starts last on purpose
-        options = {"stonith__enabled": "true", "startup__fencing": "false", "dc__deadtime": "5s"}
+        options = {"stonith_enabled": "true", "startup_fencing": "false", "dc_deadtime": "5s"}
         fence = device("switch", ipport=PORT_A, pcmk_host_list=names)
         if self.setup.fencing == "watchdog":
-            fence, options["stonith__watchdog__timeout"] = "", 3 * sbd.WATCHDOG_TIMEOUT
+            fence, options["stonith_watchdog_timeout"] = "", 3 * sbd.WATCHDOG_TIMEOUT
         elif self.setup.fencing == "disk":
             fence = device("disk", "fence_sbd", devices=sbd.DISK, pcmk_host_list=names)
         elif self.setup.fencing == "two_node":      # the victim loses a fence race

@@ -5,8 +5,8 @@ import contextlib
 import os
 import signal
 
-from lib.hosts import lab as L
 from lib.hosts import pains
+from lib.hosts import lab as L
 from lib.hosts.changes import FOLDER
 from lib.hosts.stalled_disk import stalled
 

@@ -3,12 +3,12 @@
 the reasons for a lack of quorum. Its remedies are typed (TAP)."""
 import os
 import re
-import sys
 
+from lib import cibs
+from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts import mixes
 from lib.hosts.cluster import Cluster
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 # An action fails while the file /run/refuse-RESOURCE-ACTION exists
 AGENT = """#!/bin/sh
@@ -29,14 +29,12 @@ case $(cat) in
 *action=reboot* | *action=off*) echo "Failed: no such plug" >&2; exit 1 ;;
 esac
 """
-DEVICE = '<primitive id="power" class="stonith" type="fence_broken"><instance_attributes id="power-p">' \
-    '<nvpair id="power-hosts" name="pcmk_host_list" value="node1 node2"/></instance_attributes></primitive>'
+DEVICE = cibs.primitive("power", "stonith:fence_broken", {"pcmk_host_list": "node1 node2"})
 TWO_NODE = "    two_node: 1\n"
 
 
 def moody(name):
-    return '<primitive id="%s" class="ocf" provider="lab" type="Moody"><operations><op id="%s-m" ' \
-        'name="monitor" interval="1s"/></operations></primitive>' % (name, name)
+    return cibs.primitive(name, "ocf:lab:Moody", ops=cibs.op(name, "monitor", "1s"))
 
 
 class Answers:
@@ -94,8 +92,7 @@ class Answers:
     def idle_dc(self):
         self.one.run("touch", "/run/refuse-db-promote")
         self.one.run("crm_attribute", "-N", "node1", "-n", "master-db", "-v", "10")
-        self.add('<clone id="dbs"><meta_attributes id="dbs-m"><nvpair id="dbs-p" name="promotable" '
-                 'value="true"/></meta_attributes>%s</clone>' % moody("db"))
+        self.add(cibs.clone("dbs", moody("db"), promotable="true"))
         self.says("db", "could be promoted on node1, but the DC is idle", "no database",
                   "To try again now: crm_resource --cleanup -r db")
         self.one.run("rm", "/run/refuse-db-promote")
@@ -151,15 +148,5 @@ class Answers:
                 ("a name that resolves to loopback", self.loopback)]
 
 
-def main():
-    lab = L.Lab("t-answers")
-    lab.down()
-    lab.create(["ours"] * 2, mixes.build_parser().parse_args().build)
-    try:
-        return run_steps(Answers(lab).steps())
-    finally:
-        lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Answers(L.new_lab("t-answers", ["ours"] * 2, args.build)))

@@ -3,20 +3,17 @@
 twice, and crmsh 5 makes a cluster of two hosts (TAP).
 
 --packages: the folder that ./package has filled."""
-import argparse
 import contextlib
 import os
 import shutil
-import sys
 
+from lib import tree
+from lib.hosts import labtest, premises, roots
 from lib.hosts import lab as L
-from lib.hosts import premises
-from lib.hosts import roots
 from lib.hosts.cluster import Cluster
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 NAME = "t-automation"
-TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
 NAMES = ["corosync", "pacemaker", "pacemaker-cli-utils"]
 TOOLS = ["ansible-core", "python3-apt", "puppet-agent", "crmsh", "openssh-server", "sudo", "cpio",
          "iputils-ping"]
@@ -79,16 +76,7 @@ class Automation:
                 ("crm cluster init and join", self.crmsh)]
 
 
-def main():
-    ap = argparse.ArgumentParser(description=__doc__)
-    ap.add_argument("--packages", default=os.path.join(TOP, "build", "packages"))
-    with roots.in_memory(os.path.join(L.CACHE, NAME)) as work:
-        test = Automation(ap.parse_known_args()[0].packages, work)
-        try:
-            return run_steps(test.steps())
-        finally:
-            test.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    parser = labtest.parser()
+    parser.add_argument("--packages", default=os.path.join(tree.BUILD, "packages"))
+    labtest.main(lambda args: Automation(args.packages, labtest.work_folder(NAME)), parser)

@@ -1,14 +1,12 @@
 """Bundles: replicas of a container with an address each and a promotable service inside, which are nodes of
 the cluster (TAP)."""
-import argparse
 import os
-import re
-import sys
 import time
 
+from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.tap import expect, run_steps
-from test_fencing import HERE, PORT_A, Fenced, configuration, device
+from lib.hosts.fenced import PORT_A, Fenced, configuration, device
+from lib.tap import expect
 
 NAME = "t-bundle"
 ADDRESSES = ["10.77.0.120", "10.77.0.121"]
@@ -41,8 +39,7 @@ class Bundle:
         for h in f.c.hosts:
             h.write("/etc/pacemaker/authkey", key, 0o640)
             L.run("chroot", h.root, "chgrp", "haclient", "/etc/pacemaker/authkey")
-            with open(os.path.join(HERE, "agents", "podman")) as script:
-                h.write("/usr/local/bin/podman", script.read(), 0o755)
+            h.write("/usr/local/bin/podman", L.agent("podman"), 0o755)
             if self.stack == "debian":      # what a container's image has, as the hosts' package excludes it
                 with open(f.lab.package_layer("debian-remote", lambda text: None) +
                           "/usr/sbin/pacemaker-remoted", "rb") as binary:
@@ -52,9 +49,8 @@ class Bundle:
         f.c.wait_complete()
         one = f.c.hosts[0]
         one.write("/root/bundle.xml", configuration(
-            device("pdu-a", ipport=PORT_A, pcmk_host_list="node1 node2") + BUNDLE, constraints=PATIENT,
-            stonith__enabled="true", stonith__timeout="20s").replace(PATIENT + "</constraints>",
-                                                                     "</constraints>" + PATIENT))
+            device("pdu-a", ipport=PORT_A, pcmk_host_list="node1 node2") + BUNDLE, more=PATIENT,
+            stonith_enabled="true", stonith_timeout="20s"))
         one.run("cibadmin", "-M", "-c", "-o", "configuration", "-x", "/root/bundle.xml")
         self.wait_replicas(2)
 
@@ -198,24 +194,7 @@ class Bundle:
         return self.f.report() + "".join(logs)
 
 
-def main():
-    ap = argparse.ArgumentParser()
-    ap.add_argument("--build", required=True)
-    ap.add_argument("--stack", default="ours", choices=["ours", "debian"])
-    ap.add_argument("--only", help="the first step and those whose name matches this")
-    ap.add_argument("--keep", action="store_true", help="leave the hosts running at the end")
-    args = ap.parse_args()
-    bundle = Bundle(args.stack, args.build)
-    steps = bundle.steps()
-    if args.only:
-        steps = steps[:1] + [s for s in steps[1:] if re.search(args.only, s[0])]
-    try:
-        return run_steps(steps, bundle.report)
-    finally:
-        if not args.keep:
-            bundle.down()
-            L.Lab(NAME).down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    parser = labtest.parser()
+    parser.add_argument("--stack", default="ours", choices=["ours", "debian"])
+    labtest.main(lambda args: Bundle(args.stack, args.build), parser)

@@ -3,14 +3,12 @@
 that is planted is named. One node runs Debian's stack (TAP)."""
 import contextlib
 import os
-import sys
 import xml.etree.ElementTree as ET
 
+from lib.hosts import labtest, premises
 from lib.hosts import lab as L
-from lib.hosts import mixes
-from lib.hosts import premises
 from lib.hosts.cluster import Cluster
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 CONF, HOSTS = "/etc/corosync/corosync.conf", "/etc/hosts"
 # Plugs 1 to 3 are on, plug 4 is off. It logs what it is given.
@@ -249,15 +247,5 @@ class Check:
                 ("a device gets the lines for its status that it gets for a fencing", self.same_lines)]
 
 
-def main():
-    lab = L.Lab("t-check")
-    lab.down()
-    lab.create(["ours+shells", "ours+shells", "debian"], mixes.build_parser().parse_args().build)
-    try:
-        return run_steps(Check(lab).steps())
-    finally:
-        lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Check(L.new_lab("t-check", ["ours+shells"] * 2 + ["debian"], args.build)))

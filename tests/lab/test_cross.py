@@ -4,18 +4,18 @@
 Everything is built with Debian's cross compilers; the unit tests, the scheduler's recorded states and some
 seeds of the simulators then run under qemu-user. The builds stay in the folder cross of the build tree, so
 that a second run compiles only what has changed."""
-import argparse
 import os
 import re
 import shlex
 import shutil
 import sys
 
+from lib import tap, tree
+from lib.hosts import labtest, sysroots
 from lib.hosts import lab as L
-from lib.hosts import sysroots
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
-TOP = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
+TOP = tree.SOURCE
 TIME = 3600 * L.PATIENCE
 TEST_TIME = 600 * L.PATIENCE
 SIMULATIONS = [("tests/sim/totem/totem-sim", "--seed", "1", "--seeds", "10"),
@@ -81,7 +81,7 @@ class CrossBuild:
                      "timeout", str(TEST_TIME), *argv, check=False)
         lines = p.stdout.splitlines()
         passed = [line for line in lines if re.match(r"ok \d", line)]
-        print("# %s: %s: %d passed" % (self.architecture, name, len(passed)), flush=True)
+        tap.note("%s: %s: %d passed" % (self.architecture, name, len(passed)))
         if p.returncode == 0 and passed and not any(line.startswith("not ok") for line in lines):
             return ""
         rest = [line for line in lines if not line.startswith("ok ")]
@@ -109,19 +109,9 @@ class CrossBuild:
             ("the scheduler's recorded states", self.scheduler), ("simulators", self.simulators))]
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--build", default=os.environ.get("top_builddir", "build"), help="the build tree")
+if __name__ == "__main__":
+    parser = labtest.parser()
     parser.add_argument("--architecture", action="append", choices=list(sysroots.ARCHITECTURES),
                         help="only this one; may be repeated")
-    parser.add_argument("--only", default="", metavar="PATTERN", help="after the build, only these steps")
-    args = parser.parse_args()
-    steps = []
-    for architecture in args.architecture or sysroots.ARCHITECTURES:
-        build, *rest = CrossBuild(architecture, args.build).steps()
-        steps += [build] + [step for step in rest if re.search(args.only, step[0])]
-    return run_steps(steps)
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: [CrossBuild(architecture, args.build)
+                               for architecture in args.architecture or sysroots.ARCHITECTURES], parser)

@@ -2,16 +2,14 @@
 """Debian's dlm_stonith, which dlm_controld runs for a failed node, fences with Quorate's libstonithd alone,
 and also when sbd has brought Pacemaker's library of the same name (TAP)."""
 
-import argparse
 import glob
-import sys
 import tempfile
 import time
 
+from lib.hosts import labtest, sbd
 from lib.hosts import lab as L
-from lib.hosts import sbd
 from lib.hosts.cluster import Cluster
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 NAME = "t-dlm"
 # Records what it is asked to do and leaves the node running.
@@ -109,15 +107,5 @@ class Dlm:
         ]
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--build", required=True)
-    test = Dlm(parser.parse_args().build)
-    try:
-        return run_steps(test.steps())
-    finally:
-        test.lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Dlm(args.build))

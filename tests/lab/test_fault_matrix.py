@@ -12,11 +12,13 @@ import re
 import sys
 import traceback
 
+from lib import tap
+from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts import mixes
+from lib.tap import expect, run_steps
+
 from matrix_cluster import SETUPS, MatrixCluster
 from matrix_faults import FAULTS
-from lib.tap import expect, run_steps
 
 STACKS = {"Quorate": "ours+shells", "upstream": "debian"}
 FEW = {"sbd 16": ["cannot send", "corosync killed, cable"], "switch 16": ["failed stop"],
@@ -43,7 +45,7 @@ def run_faults(setup, stack, faults, args):
             results[fault] = m.end_measuring(healthy)
         except Exception as err:        # the other faults are still to be tried
             results[fault] = str(err) if isinstance(err, L.LabError) else traceback.format_exc()
-        print("# %s, %s, %s: %s" % (stack, setup, fault, str(results[fault]).splitlines()[0]), flush=True)
+        tap.note("%s, %s, %s: %s" % (stack, setup, fault, str(results[fault]).splitlines()[0]))
         if m and args.logs:
             keep_logs(m, os.path.join(args.logs, stack, setup, fault))
         if m and (isinstance(results[fault], str) or fault == faults[-1]):
@@ -97,7 +99,7 @@ def chosen(args):
 
 
 def main():
-    parser = mixes.build_parser()
+    parser = labtest.parser(steps=False)
     parser.add_argument("--all", action="store_true")
     parser.add_argument("--setup", help="the setups that match this: " + "; ".join(SETUPS))
     parser.add_argument("--fault", help="the faults that match this: " + "; ".join(FAULTS))
@@ -114,8 +116,7 @@ def main():
     status = run_steps([("%s, %s: no worse than upstream" % (setup, fault),
                          lambda s=setup, f=fault: compare(*(results[s, stack][f] for stack in STACKS)))
                         for setup, faults in cells.items() for fault in faults])
-    for line in tables(cells, results):
-        print("# " + line)
+    tap.note(tables(cells, results))
     return status
 
 

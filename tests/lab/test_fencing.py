@@ -3,183 +3,17 @@
 The service is one writer on storage that all hosts share (agents/Ledger): it notices a second writer by
 itself, so that no step of this test can hide one; at the end the file must hold every number once.
 """
-import argparse
-import os
-import sys
 import time
 
+from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts import cluster
-from lib.hosts.power import PowerSwitch
-from lib.tap import expect, run_steps
+from lib.hosts.fenced import LEDGER, PORT_A, PORT_B, Fenced, device
+from lib.tap import expect
 
 NAME = "t-fence"
-HERE = os.path.dirname(os.path.realpath(__file__))
-PORT_A, PORT_B = 7001, 7002
 PATIENCE_A = 10             # seconds that the cluster waits for the first switch
-OCF_FOLDER = "/usr/lib/ocf/resource.d/lab/"
-
-DEVICE = """<primitive id="%(id)s" class="stonith" type="%(agent)s">
-<instance_attributes id="%(id)s-ia">%(pairs)s</instance_attributes>
-%(meta)s</primitive>"""
-LEDGER = """<primitive id="ledger" class="ocf" provider="lab" type="Ledger"><meta_attributes id="ledger-ma">
-<nvpair id="ledger-stay" name="resource-stickiness" value="1000"/>
-<nvpair id="ledger-prio" name="priority" value="10"/>
-</meta_attributes><operations>
-<op id="ledger-start" name="start" interval="0" timeout="20s"/>
-<op id="ledger-monitor" name="monitor" interval="5s" timeout="20s"/></operations></primitive>"""
-
-
-def pairs(prefix, **values):
-    return "".join('<nvpair id="%s-%s" name="%s" value="%s"/>' % (prefix, n, n.replace("__", "-"), v)
-                   for n, v in values.items())
-
-
-def device(name, agent="fence_lab", provides=None, **values):
-    meta = ""
-    if provides:
-        meta = '<meta_attributes id="%s-ma">%s</meta_attributes>' % (
-            name, pairs(name + "-ma", provides=provides))
-    return DEVICE % {"id": name, "agent": agent, "pairs": pairs(name, **values), "meta": meta}
-
-
-def configuration(resources, topology="", constraints="", **options):
-    return '<configuration><crm_config><cluster_property_set id="cib-bootstrap-options">%s' \
-        '</cluster_property_set></crm_config><resources>%s</resources>' \
-        '<constraints>%s</constraints>%s</configuration>' % (
-            pairs("option", **options), resources, constraints,
-            topology and "<fencing-topology>%s</fencing-topology>" % topology)
-
-
-class Fenced:
-    """Hosts with power switches and the ledger."""
-
-    def __init__(self, stacks, build, name=NAME, after_boot=cluster.Cluster.start_stack, members=None,
-                 switch=PowerSwitch, roots=None, **corosync):
-        """after_boot: starts the stack on hosts whose power is back; members: so many first hosts have
-        corosync; switch: the class of the first switch; roots: as for Lab.create()."""
-        self.lab = L.Lab(name)
-        self.lab.down()
-        self.lab.create(stacks, build, roots=roots)
-        self.shared = self.lab.share_disk()
-        self.c = cluster.Cluster(self.lab)
-        L.configure_corosync(self.c.hosts[:members], extra_totem="    token: 1000\n    token_coefficient: "
-                             "0\n", **corosync)
-        for h in self.c.hosts:
-            for agent, folder in (("fence_lab", "/usr/sbin/"), ("Ledger", OCF_FOLDER),
-                                  ("VirtualHost", OCF_FOLDER)):
-                with open(os.path.join(HERE, "agents", agent)) as f:
-                    h.write(folder + agent, f.read(), 0o755)
-            os.symlink("fence_lab", h.path("/usr/sbin/fence_lab_key"))
-        self.a = switch(self.lab, PORT_A, after_boot)
-        self.b = PowerSwitch(self.lab, PORT_B, after_boot)
-
-    def down(self):
-        for switch in (self.a, self.b):
-            switch.close()
-        self.lab.down()
-
-    def start(self, resources, **more):
-        self.c.boot()
-        self.c.start_stack(self.c.hosts)
-        self.c.wait_complete()
-        one = self.c.hosts[0]
-        one.write("/root/fencing.xml", configuration(resources, **more))
-        one.run("cibadmin", "-M", "-c", "-o", "configuration", "-x", "/root/fencing.xml")
-        self.wait_writer([h.name for h in self.c.hosts])
-        self.c.wait_rest()
-        devices = [line for line in self.c.mon().splitlines() if "(stonith:" in line]
-        expect(devices and all(line.split()[3:4] == ["Started"] for line in devices),
-               "the devices must run:\n" + self.c.mon())
-
-    # ---- the ledger ----
-
-    def text(self, name):
-        try:
-            with open(os.path.join(self.shared, name)) as f:
-                return f.read()
-        except OSError:
-            return ""
-
-    def text_list(self, folder):
-        try:
-            return os.listdir(os.path.join(self.shared, folder))
-        except OSError:
-            return []
-
-    def newest(self):
-        """Owner of the newest record and its age in seconds."""
-        records = [line.split() for line in self.text("ledger").splitlines()]
-        if not records or len(records[-1]) != 4:
-            return None, 0
-        return records[-1][1], time.monotonic() - int(records[-1][3]) / 1000
-
-    def writer(self):
-        owner, age = self.newest()
-        return owner if age < 1 else None
-
-    def wait_writer(self, names, timeout=60):
-        return L.wait_until(lambda: self.writer() in names, timeout,
-                            lambda: "the ledger to be written by %s; crm_mon says:\n%s" %
-                            (" or ".join(names), self.c.mon()))
-
-    def active(self):
-        """The host that writes the ledger."""
-        found = []
-
-        def somebody():
-            found[:] = [h for h in self.c.hosts if h.name == self.writer()]
-            return found
-        L.wait_until(somebody, 60, lambda: "somebody to write the ledger; crm_mon says:\n%s" % self.c.mon())
-        return found[0]
-
-    def by_name(self, name):
-        return self.c.by_name(name)
-
-    def others(self, host):
-        return [h for h in self.c.hosts if h is not host]
-
-    def settle(self, names=None):
-        members = [h for h in self.c.hosts if h.name in (names or h.name)]
-        L.wait_until(lambda: all(h.running() for h in members), 40, "all hosts to be on")
-        self.c.wait_complete(names, 60)
-        self.wait_writer(names or [h.name for h in self.c.hosts])
-        self.c.wait_rest()
-        self.one_writer()
-
-    def one_writer(self):
-        seen = self.text("violations")
-        expect(not seen, "two writers at the same time:\n" + seen)
-
-    def intact(self):
-        """Every number once and in order, and every change of the writer announced."""
-        number, owner = 0, None
-        for line in self.text("ledger").splitlines():
-            record = line.split()
-            expect(len(record) == 4, "damaged record %r" % line)
-            if record[0] == "begin":
-                owner = record[1:3]
-                continue
-            expect(record[1:3] == owner, "record %r, but the last to begin was %s" % (line, owner))
-            expect(int(record[0]) == number + 1, "record %r comes after number %d" % (line, number))
-            number += 1
-        expect(number > 20, "only %d records" % number)
-        self.one_writer()
-
-    # ---- fencing ----
-
-    def history(self, host, target):
-        return host.run("stonith_admin", "--verbose", "--history", target, check=False).stdout
-
-    def report(self):
-        hosts = self.c.up_hosts()
-        text = "requests to the switches: %s %s\n%s\n" % (self.a.requests, self.b.requests,
-                                                          self.text("violations"))
-        text += "".join("%s:\n%s\n%s\n" % (h.name, self.c.mon(h), self.history(h, "*")) for h in hosts)
-        for h in hosts:
-            text += "%s log:\n%s\n" % (h.name, h.sh("tail -n 40 /var/log/pacemaker/pacemaker.log",
-                                                    check=False).stdout)
-        return text
+LEVELS = """<fencing-topology><fencing-level id="l1" target-pattern="node.*" index="1" devices="pdu-a"/>
+<fencing-level id="l2" target-pattern="node.*" index="2" devices="pdu-b"/></fencing-topology>"""
 
 
 class Three:
@@ -187,13 +21,11 @@ class Three:
         self.stack, self.build, self.f = stack, build, None
 
     def start(self):
-        f = self.f = Fenced([self.stack] * 3, self.build)
+        f = self.f = Fenced([self.stack] * 3, self.build, NAME)
         hosts = " ".join(h.name for h in f.c.hosts)
         f.start(device("pdu-a", ipport=PORT_A, pcmk_host_list=hosts, pcmk_reboot_timeout="%ds" % PATIENCE_A)
                 + device("pdu-b", ipport=PORT_B) + LEDGER,
-                topology='<fencing-level id="l1" target-pattern="node.*" index="1" devices="pdu-a"/>'
-                         '<fencing-level id="l2" target-pattern="node.*" index="2" devices="pdu-b"/>',
-                stonith__enabled="true", stonith__timeout="20s")
+                more=LEVELS, stonith_enabled="true", stonith_timeout="20s")
         one = f.c.hosts[0]
         for text in ("pdu-a", "pdu-b", "2 fence devices found"):
             L.wait_until(lambda text=text: text in one.out("stonith_admin", "-l", "node2"), 20,
@@ -357,6 +189,9 @@ class Three:
         self.f.intact()
         self.f.down()
 
+    def report(self):
+        return self.f.report()
+
 
 class Two:
     """Two hosts: each would be quorate alone."""
@@ -365,9 +200,9 @@ class Two:
         self.stack, self.build, self.f = stack, build, None
 
     def start(self):
-        f = self.f = Fenced([self.stack] * 2, self.build, extra_quorum="    two_node: 1\n")
+        f = self.f = Fenced([self.stack] * 2, self.build, NAME, extra_quorum="    two_node: 1\n")
         f.start(device("pdu-a", ipport=PORT_A) + LEDGER,
-                stonith__enabled="true", priority__fencing__delay="10s", stonith__timeout="20s")
+                stonith_enabled="true", priority_fencing_delay="10s", stonith_timeout="20s")
 
     def split(self):
         """Both want to fence the other; the host with the service is first, and the other waits for it when
@@ -421,28 +256,11 @@ class Two:
                 ("power failure of one of two", self.power_failure),
                 ("alone after a start: wait_for_all", self.alone_after_a_start)]
 
-
-def main():
-    ap = argparse.ArgumentParser()
-    ap.add_argument("--build", required=True)
-    ap.add_argument("--stack", default="ours", choices=sorted(L.STACK_PACKAGES))
-    ap.add_argument("--only", help="run the first step and those whose name contains this")
-    ap.add_argument("--two", action="store_true", help="only the cluster of two hosts")
-    args = ap.parse_args()
-    three, two = Three(args.stack, args.build), Two(args.stack, args.build)
-    steps = [] if args.two else three.steps()
-    if args.only:
-        steps = steps[:1] + [s for s in steps[1:] if args.only in s[0]]
-    else:
-        steps += two.steps()
-    try:
-        return run_steps(steps, lambda: (two.f or three.f).report() if L.Lab(NAME).exists() else "")
-    finally:
-        for x in (three, two):
-            if x.f:
-                x.f.down()
-        L.Lab(NAME).down()
+    def report(self):
+        return self.f.report()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    parser = labtest.parser()
+    parser.add_argument("--stack", default="ours", choices=sorted(L.STACK_PACKAGES))
+    labtest.main(lambda args: [Three(args.stack, args.build), Two(args.stack, args.build)], parser)

@@ -1,13 +1,12 @@
 """Three lab hosts keep a web service alive through every failure the first cluster must survive (TAP)."""
-import argparse
 import os
-import sys
 import time
 
+from lib import upstream
+from lib.hosts import cluster, labtest
 from lib.hosts import lab as L
-from lib.hosts import cluster
 from lib.hosts.pains import CONF
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 NAME = "t-first"
 DAEMONS = ["pacemaker-based", "pacemaker-fenced", "pacemaker-execd", "pacemaker-attrd",
@@ -259,9 +258,7 @@ class Scenario:
         expect(before == after, "the configuration changed:\n%s\n%s" % (before, after))
 
     def debian_clients(self):
-        oracle = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "interop", "oracle.sh")
-        root = L.run(oracle).stdout.strip().splitlines()[-1]
-        L.run("cp", "-a", "--no-target-directory", os.path.realpath(root), self.two.path("/opt/debian"))
+        L.run("cp", "-aT", os.path.realpath(upstream.root()), self.two.path("/opt/debian"))
         multiarch = L.run("gcc", "-print-multiarch").stdout.strip()
         libs = ":".join("/opt/debian" + d for d in ("/usr/lib/" + multiarch, "/lib/" + multiarch, "/usr/lib"))
 
@@ -291,41 +288,27 @@ class Scenario:
         shows("nodelist.node.0.name (str) = node1", "corosync-cmapctl")
         shows("nodeid: 1 reachable", "corosync-cfgtool", "-n")
 
-
-def main():
-    ap = argparse.ArgumentParser()
-    ap.add_argument("--build", required=True)
-    ap.add_argument("--stack", default="ours", choices=sorted(L.STACK_PACKAGES))
-    ap.add_argument("--only", help="run the steps whose name contains this (the first two always run)")
-    ap.add_argument("--keep", action="store_true", help="leave the hosts running")
-    args = ap.parse_args()
-    the_lab = L.Lab(NAME)
-    the_lab.down()
-    try:
-        the_lab.create([args.stack] * 3, args.build)
-        s = Scenario(the_lab)
-        steps = [("three hosts start and form a cluster", s.first_start),
-                 ("the web service runs on its preferred host", s.configure),
-                 ("a change is acknowledged when most nodes have written it", s.confirmed),
-                 ("a power failure moves it, the host returns and it comes back", s.power_failure)]
-        steps += [("kill -9 %s on the active host" % d, lambda d=d: s.kill_daemon(d)) for d in DAEMONS]
-        steps += [("a host cut off from both networks stops, the others run", s.cut_off),
-                  ("a change on a host that is just being cut off warns", s.warned_when_cut_off),
-                  ("standby and back", s.standby),
-                  ("Debian's clients work against our daemons", s.debian_clients),
-                  ("orderly stop of the DC moves the service", s.orderly_stop_of_dc),
-                  ("a node stops though its attribute manager dies", s.stop_without_attribute_manager),
-                  ("a node stops its services though its executor dies", s.stop_without_executor),
-                  ("a node killed with corosync-cfgtool stays down until it is started", s.killed_on_purpose),
-                  ("a corosync that could not start stays down, too", s.cannot_start),
-                  ("all power-cycled at once come back with the last configuration", s.all_power_cycled)]
-        if args.only:
-            steps = steps[:2] + [x for x in steps[2:] if args.only in x[0]]
-        return run_steps(steps, s.report)
-    finally:
-        if not args.keep:
-            the_lab.down()
+    def steps(self):
+        steps = [("three hosts start and form a cluster", self.first_start),
+                 ("the web service runs on its preferred host", self.configure),
+                 ("a change is acknowledged when most nodes have written it", self.confirmed),
+                 ("a power failure moves it, the host returns and it comes back", self.power_failure)]
+        steps += [("kill -9 %s on the active host" % d, lambda d=d: self.kill_daemon(d)) for d in DAEMONS]
+        steps += [("a host cut off from both networks stops, the others run", self.cut_off),
+                  ("a change on a host that is just being cut off warns", self.warned_when_cut_off),
+                  ("standby and back", self.standby),
+                  ("Debian's clients work against our daemons", self.debian_clients),
+                  ("orderly stop of the DC moves the service", self.orderly_stop_of_dc),
+                  ("a node stops though its attribute manager dies", self.stop_without_attribute_manager),
+                  ("a node stops its services though its executor dies", self.stop_without_executor),
+                  ("a node killed with corosync-cfgtool stays down until it is started",
+                   self.killed_on_purpose),
+                  ("a corosync that could not start stays down, too", self.cannot_start),
+                  ("all power-cycled at once come back with the last configuration", self.all_power_cycled)]
+        return steps
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    parser = labtest.parser()
+    parser.add_argument("--stack", default="ours", choices=sorted(L.STACK_PACKAGES))
+    labtest.main(lambda args: Scenario(L.new_lab(NAME, [args.stack] * 3, args.build)), parser, set_up=2)

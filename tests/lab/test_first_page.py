@@ -1,21 +1,17 @@
 #!/usr/bin/env python3
 """The guide's first page, typed on three fresh hosts with management controllers: a service with proven
 fencing in at most 15 commands (TAP). test_packages.py installs from the folder as the page does."""
-import sys
-
-from lib.hosts import guide
+from lib.hosts import guide, labtest, premises
 from lib.hosts import lab as L
-from lib.hosts import mixes
-from lib.hosts import premises
 from lib.hosts.cluster import Cluster
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 HANDED_OVER = 3
 
 
 class Page:
-    def __init__(self, lab, switch):
-        self.c, self.switch = Cluster(lab), switch
+    def __init__(self, lab):
+        self.c, self.switch = Cluster(lab), lab.cleanup.enter_context(premises.controllers(lab))
         self.recipe = guide.Recipe("guide.md", self.c.hosts, {r"192\.168\.9\.": premises.BMC_NET})
 
     def boot(self):
@@ -53,16 +49,5 @@ class Page:
                 ("the page is served, and each node's fencing is proven", self.proven)]
 
 
-def main():
-    lab = L.Lab("t-first-page")
-    lab.down()
-    lab.create(["ours+shells"] * 3, mixes.build_parser().parse_args().build)
-    try:
-        with premises.controllers(lab) as switch:
-            return run_steps(Page(lab, switch).steps())
-    finally:
-        lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Page(L.new_lab("t-first-page", ["ours+shells"] * 3, args.build)))

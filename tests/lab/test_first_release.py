@@ -6,18 +6,15 @@ tools of the first release work with the new daemons, and programs made with its
 libraries."""
 import os
 import re
-import sys
 
-sys.path.insert(1, os.path.join(sys.path[0], "../interop/tools"))
-from lib.additions import as_2_1_5            # noqa: E402
-from lib.hosts import lab as L                           # noqa: E402
-from lib.hosts import mixes                              # noqa: E402
-from lib.hosts import roots                              # noqa: E402
-from lib.hosts.source import TOP, installed_release  # noqa: E402
-from lib.tap import expect, run_steps         # noqa: E402
-from test_migration import Migration      # noqa: E402
+from lib.additions import as_2_1_5
+from lib.hosts import labtest
+from lib.hosts import lab as L
+from lib.hosts.migration import Migration
+from lib.hosts.source import TOP, installed_release
+from lib.tap import expect
 
-NAME = "t-first"
+NAME = "t-first-rel"
 FIRST = "e4b239d"
 FOLDER = "/opt/first"           # where the hosts have its tools and libraries
 TOOLS = ("cibadmin -Q -o configuration", "crm_mon -1", "crm_mon -1 --output-as=xml -r", "crm_resource -l",
@@ -120,15 +117,5 @@ class FirstRelease(Migration):
                 ("its programs work with the new libraries", self.programs)]
 
 
-def main():
-    args = mixes.build_parser().parse_args()
-    with roots.in_memory(os.path.join(L.CACHE, NAME)) as work:
-        test = FirstRelease(args.build, work)
-        try:
-            return run_steps(test.steps(), test.report)
-        finally:
-            test.lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: FirstRelease(args.build, labtest.work_folder(NAME)), set_up=2)

@@ -4,16 +4,14 @@ installation without packages, then the packages that ./package makes there, wit
 and test_release.py ask of them (TAP).
 
 --release: one of them alone."""
-import argparse
 import os
-import sys
 
+from lib.hosts import labtest, roots
 from lib.hosts import lab as L
-from lib.hosts import roots
-from lib.hosts.source import Source, start_service
-from lib.tap import expect, run_steps
-from test_packages import SERVICE, TOP, Packages
-from test_release import Release
+from lib.hosts.packages import SERVICE, Packages
+from lib.hosts.release import Release
+from lib.hosts.source import TOP, Source, start_service
+from lib.tap import expect
 
 NAME = "t-source"
 RELEASES = ["bookworm", "trixie"]
@@ -66,42 +64,43 @@ class Installed(Source):
                 ("make uninstall removes it", self.uninstall)]
 
     def report(self):
-        return "".join("%s:\n%s\n" % (h.name, self.c.mon(h)) for h in self.c.up_hosts()) if self.c else ""
+        return self.c.report() if self.c else ""
 
     def down(self):
         self.lab.down()
         super().down()
 
 
-def steps_of(parts):
-    """The steps of (label, part) in order; each part makes room before the next begins."""
-    steps, before = [], None
-    for label, part in parts:
-        for name, step in part.steps():
-            steps.append((label + name, lambda before=before, step=step: (before and before.down(), step())))
-            before = None
-        before = part
-    return steps
+class Releases:
+    """The steps of several parts in order; each part makes room before the next begins."""
 
-
-def main():
-    ap = argparse.ArgumentParser(description=__doc__)
-    ap.add_argument("--release", action="append", choices=RELEASES)
-    releases = ap.parse_args().release or RELEASES
-    with roots.in_memory(os.path.join(L.CACHE, NAME)) as work:
-        parts = []
+    def __init__(self, releases, work):
+        self.parts = []
         for release in releases:
-            source = Installed(release, work)
-            parts += [(release + ": ", source), (release + ": ", Packages(source.packages, release, work))]
+            source, label = Installed(release, work), release + ": "
+            self.parts += [(label, source), (label, Packages(source.packages, release, work))]
         if releases == RELEASES:
-            made = [part.packages for _, part in parts[::2]]
-            parts.append(("", Release(*made, work)))
-        try:
-            return run_steps(steps_of(parts), lambda: "".join(part.report() for _, part in parts))
-        finally:
-            for _, part in parts:
-                part.down()
+            made = [part.packages for _, part in self.parts[::2]]
+            self.parts.append(("", Release(*made, work)))
+
+    def steps(self):
+        steps, before = [], None
+        for label, part in self.parts:
+            for name, step in part.steps():
+                steps.append((label + name, lambda last=before, step=step: (last and last.down(), step())))
+                before = None
+            before = part
+        return steps
+
+    def report(self):
+        return "".join(part.report() for _, part in self.parts)
+
+    def down(self):
+        for _, part in self.parts:
+            part.down()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    parser = labtest.parser()
+    parser.add_argument("--release", action="append", choices=RELEASES)
+    labtest.main(lambda args: Releases(args.release or RELEASES, labtest.work_folder(NAME)), parser)

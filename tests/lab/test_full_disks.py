@@ -1,13 +1,11 @@
 #!/usr/bin/env python3
 """The disks of three nodes fill up. A change succeeds all the same. If most of them cannot store it, the
 command warns, and the cluster shows that until they can (TAP)."""
-import sys
-
+from lib import tap
+from lib.hosts import labtest, pains
 from lib.hosts import lab as L
-from lib.hosts import mixes
-from lib.hosts import pains
 from lib.hosts.changes import FOLDER, Changes
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 NAME = "t-disks"
 NOT_DURABLE = "The change is in effect, but not known to be durable: it is not on the disks of node2, node3\n"
@@ -18,6 +16,10 @@ SIGNS = {"crm_mon -1": "not on a majority of the disks (missing on node2, node3)
 
 
 class FullDisks(Changes):
+    def __init__(self, build):
+        super().__init__(NAME)
+        self.build = build
+
     def one_is_full(self):
         first, second, third = self.hosts
         third.sh(pains.FULL.format(FOLDER))
@@ -29,7 +31,7 @@ class FullDisks(Changes):
         first, second, _ = self.hosts
         second.sh(pains.FULL.format(FOLDER))
         said = self.ask(first)
-        print("# status %d: %s" % (said.returncode, " ".join(said.stdout.split())))
+        tap.note("status %d: %s" % (said.returncode, " ".join(said.stdout.split())))
         expect(said.returncode == 0, "a change that is in effect fails")
         expect(said.stdout == "warning: " + NOT_DURABLE, "the warning does not name the nodes")
         L.wait_until(lambda: self.signs(second) == list(SIGNS), 30, lambda: "all of %s" % self.signs(second))
@@ -59,20 +61,14 @@ class FullDisks(Changes):
         self.power_fails([second, third])
         self.all_are_kept()
 
-
-def main():
-    build, test = mixes.build_parser().parse_args().build, FullDisks(NAME)
-    try:
-        return run_steps([("three nodes form a cluster", lambda: test.form(build)),
-                          ("with one peer's disk full a change succeeds", test.one_is_full),
-                          ("with both full it succeeds with a warning", test.most_are_full),
-                          ("it fails for who requires that it is durable", test.failure_is_wanted),
-                          ("with room again changes succeed, and reach all disks", test.has_room),
-                          ("a change that a full disk has missed outlasts a power failure",
-                           test.outlasts_the_power)], test.report)
-    finally:
-        test.down()
+    def steps(self):
+        return [("three nodes form a cluster", lambda: self.form(self.build)),
+                ("with one peer's disk full a change succeeds", self.one_is_full),
+                ("with both full it succeeds with a warning", self.most_are_full),
+                ("it fails for who requires that it is durable", self.failure_is_wanted),
+                ("with room again changes succeed, and reach all disks", self.has_room),
+                ("a change that a full disk has missed outlasts a power failure", self.outlasts_the_power)]
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: FullDisks(args.build))

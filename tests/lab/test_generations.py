@@ -2,13 +2,12 @@
 """One cluster of three generations: Quorate, Pacemaker 2.1.5 (Debian 12) and Pacemaker 3.0.0 (Debian 13),
 each of them as the DC (TAP)."""
 import re
-import sys
 import time
 
+from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts import mixes
+from lib.hosts.fenced import LEDGER, PORT_A, Fenced, device
 from lib.tap import expect
-from test_fencing import LEDGER, PORT_A, Fenced, device
 
 NAME = "t-gener"
 CLONE = '<clone id="%(id)s"><primitive id="%(id)s-one" class="ocf" provider="pacemaker" type="Dummy"/>' \
@@ -33,7 +32,7 @@ class Generations:
     def start(self):
         f = self.f = Fenced(["ours", "debian", "debian13"], self.build, name=NAME)
         self.lead_newer("yes")
-        f.start(device("pdu-a", ipport=PORT_A) + LEDGER, stonith__enabled="true", stonith__timeout="20s")
+        f.start(device("pdu-a", ipport=PORT_A) + LEDGER, stonith_enabled="true", stonith_timeout="20s")
         f.settle()
 
     # ---- what must work whoever is the DC ----
@@ -241,15 +240,6 @@ class Generations:
     def report(self):
         return self.f.report() if self.f else ""
 
-    def down(self):
-        if self.f:
-            self.f.down()
-
-
-def main():
-    args = mixes.parser().parse_args()
-    return mixes.run(args, NAME, [Generations(args.build)], 1)
-
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Generations(args.build))

@@ -1,14 +1,13 @@
 """Guest nodes: a virtual machine that the cluster runs is itself a node, with ours and Debian's mixed
 (TAP)."""
 import os
-import sys
 import time
 
+from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts import mixes
+from lib.hosts.fenced import LEDGER, PORT_A, Fenced, configuration, device
 from lib.hosts.power import Hypervisor
 from lib.tap import expect
-from test_fencing import LEDGER, PORT_A, Fenced, configuration, device
 
 NAME = "t-guest"
 # the machine's name as a node of the cluster, and as a host of the lab
@@ -61,7 +60,7 @@ class Guest:
         one = self.members[0]
         one.write("/root/guest.xml", configuration(
             device("pdu-a", ipport=PORT_A, pcmk_host_list="node1 node2") + VM + LEDGER,
-            constraints=PREFER, stonith__enabled="true", stonith__timeout="20s"))
+            constraints=PREFER, stonith_enabled="true", stonith_timeout="20s"))
         one.run("cibadmin", "-M", "-c", "-o", "configuration", "-x", "/root/guest.xml")
         self.wait_back()
 
@@ -235,18 +234,14 @@ def run_in_root(host, *argv):
     L.run("chroot", host.root, *argv)
 
 
-def main():
-    ap = mixes.parser()
-    ap.add_argument("--slow", action="store_true", help="also what takes a minute and more")
-    args = ap.parse_args()
-    return mixes.run(args, NAME, [Guest("ours", ["ours"] * 3, args.build, True, args.slow),
-                                  Guest("Debian's guest", ["ours", "ours", "debian-remote"], args.build,
-                                        False, args.slow),
-                                  Guest("Debian's cluster", ["debian", "debian", "ours"], args.build, False,
-                                        args.slow),
-                                  Guest("all Debian's", ["debian", "debian", "debian-remote"], args.build,
-                                        True, args.slow)], 1)
+def mixes(args):
+    return [Guest("ours", ["ours"] * 3, args.build, True, args.slow),
+            Guest("Debian's guest", ["ours", "ours", "debian-remote"], args.build, False, args.slow),
+            Guest("Debian's cluster", ["debian", "debian", "ours"], args.build, False, args.slow),
+            Guest("all Debian's", ["debian", "debian", "debian-remote"], args.build, True, args.slow)]
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    parser = labtest.parser()
+    parser.add_argument("--slow", action="store_true", help="also what takes a minute and more")
+    labtest.main(mixes, parser, usual=1)

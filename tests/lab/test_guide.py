@@ -5,18 +5,14 @@ says of it (TAP).
 guide.py says what a command is, and which tests type the other pages. The names and addresses of the guide
 become those of the lab. What is not typed stands in NOT_TYPED with the reason.
 """
-import argparse
 import glob
 import os
 import re
-import sys
 
+from lib.hosts import cluster, guide, labtest, premises
 from lib.hosts import lab as L
-from lib.hosts import cluster
-from lib.hosts import guide
-from lib.hosts import premises
 from lib.hosts.power import PowerSwitch
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 NAMES = {**guide.NAMES, r"\bRSC\b": "web"}
 # beginning of the command -> why not
@@ -50,9 +46,7 @@ def configuration(text, hosts):
 
 class Guide:
     def __init__(self, build):
-        self.lab = L.Lab("t-guide")
-        self.lab.down()
-        self.lab.create(["ours+shells"] * 3, build)
+        self.lab = L.new_lab("t-guide", ["ours+shells"] * 3, build)
         self.c = cluster.Cluster(self.lab)
         self.one = self.c.hosts[0]
         guide.install_boards(self.c.hosts)
@@ -134,20 +128,9 @@ class Guide:
                       for c in guide.commands(page) if not c.text.startswith(tuple(NOT_TYPED))]
         return typed + [("all is well at the end", self.healthy)]
 
-    def down(self):
-        self.switch.close()
-        self.lab.down()
-
-
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--build", required=True)
-    reader = Guide(parser.parse_args().build)
-    try:
-        return run_steps(reader.steps(), lambda: reader.c.mon() if reader.c.up_hosts() else "")
-    finally:
-        reader.down()
+    def report(self):
+        return self.c.mon()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Guide(args.build), set_up=2)

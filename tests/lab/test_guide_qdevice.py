@@ -4,14 +4,11 @@ arbiter that has upstream's packages alone. The cluster must then survive the lo
 split and the loss of a node, as the recipe says (TAP)."""
 import functools
 import re
-import sys
 
-from lib.hosts import cluster
-from lib.hosts import guide
+from lib.hosts import cluster, guide, labtest
 from lib.hosts import lab as L
-from lib.hosts import mixes
 from lib.hosts.power import PowerSwitch
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 CRASH = "systemctl poweroff"
 UNNOTICED = ("Add the quorum device", "Test the loss of the arbiter")
@@ -117,20 +114,5 @@ class Pair:
                        for h in self.c.up_hosts())
 
 
-def main():
-    build = mixes.build_parser().parse_args().build
-    lab = L.Lab("t-qdevice")
-    lab.down()
-    lab.create(["ours+shells", "ours+shells", "debian"], build)
-    try:
-        pair = Pair(lab)
-        try:
-            return run_steps(pair.steps(), pair.report)
-        finally:
-            pair.switch.close()
-    finally:
-        lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Pair(L.new_lab("t-qdevice", ["ours+shells"] * 2 + ["debian"], args.build)))

@@ -1,14 +1,9 @@
 #!/usr/bin/env python3
 """The guide's recipe for sbd: each command in its order on three hosts, and each fencing in it resets the
 node that it names (TAP)."""
-import sys
-
-from lib.hosts import cluster
-from lib.hosts import guide
+from lib.hosts import cluster, guide, labtest, sbd
 from lib.hosts import lab as L
-from lib.hosts import mixes
-from lib.hosts import sbd
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 IN_THE_LAB = {**guide.NAMES, "/dev/watchdog": "/dev/null", "/dev/disk/by-id/shared": sbd.DISK}
 SETTINGS = "/etc/default/sbd"
@@ -18,6 +13,7 @@ class Section:
     def __init__(self, lab):
         self.c = cluster.Cluster(lab)
         self.one = self.c.hosts[0]
+        lab.cleanup.enter_context(sbd.shared_disk(lab))
 
     def start(self):
         L.configure_corosync(self.c.hosts)
@@ -57,19 +53,9 @@ class Section:
             (typed.text, lambda typed=typed: self.type(typed)) for typed in guide.commands("guide/sbd.md")
         ] + [("the check finds nothing", lambda: guide.expect_no_findings(self.c.hosts))]
 
-
-def main():
-    build = mixes.build_parser().parse_args().build
-    lab = L.Lab("t-guide-sbd")
-    lab.down()
-    lab.create(["ours+shells"] * 3, build)
-    try:
-        with sbd.shared_disk(lab):
-            section = Section(lab)
-            return run_steps(section.steps(), lambda: section.c.mon() if section.c.up_hosts() else "")
-    finally:
-        lab.down()
+    def report(self):
+        return self.c.mon()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Section(L.new_lab("t-guide-sbd", ["ours+shells"] * 3, args.build)))

@@ -1,17 +1,13 @@
 """The record of incidents on lab hosts: the DC loses its power, and a browser reads the incident from another
 node; the nodes agree, the one that was away says so, ACLs hold, and a full disk harms nothing (TAP)."""
-import argparse
-import os
-import sys
 import xml.etree.ElementTree as ET
 
+from lib.hosts import cluster, labtest
 from lib.hosts import browser as B
 from lib.hosts import lab as L
-from lib.hosts import cluster
 from lib.hosts.power import PowerSwitch
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
-AGENTS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "agents")
 FOLDER = "/var/lib/pacemaker/incidents"
 SWITCH_PORT = 7001
 CONFIGURATION = """<configuration><crm_config><cluster_property_set id="cib-bootstrap-options">
@@ -41,10 +37,8 @@ def wait_told(host, *texts):
 
 class Incidents:
     def __init__(self, build, screenshot):
-        self.screenshot, self.browser = screenshot, None
-        self.lab = L.Lab("t-incidents")
-        self.lab.down()
-        self.lab.create(["ours+shells"] * 3, build)
+        self.build, self.screenshot, self.browser = build, screenshot, None
+        self.lab = L.new_lab("t-incidents", ["ours+shells"] * 3, build)
         self.c = cluster.Cluster(self.lab)
         self.switch = PowerSwitch(self.lab, SWITCH_PORT, lambda hosts: None)
 
@@ -52,8 +46,7 @@ class Incidents:
         self.c.configure()
         self.c.boot()
         for host in self.c.hosts:
-            with open(os.path.join(AGENTS, "fence_lab")) as agent:
-                host.write("/usr/sbin/fence_lab", agent.read(), 0o755)
+            host.write("/usr/sbin/fence_lab", L.agent("fence_lab"), 0o755)
             host.run("systemctl", "enable", "quorate-incidents")
             for user in ("ada", "bob", "eve"):
                 host.sh("useradd -G haclient %s && echo %s:secret | chpasswd" % (user, user))
@@ -142,7 +135,7 @@ class Incidents:
         self.c.wait_rest()
         expect(pid == host.out("systemctl", "show", "-P", "MainPID", "quorate-incidents"), "it has crashed")
 
-    def report(self):
+    def crm_report(self):
         host = self.c.by_name(self.one.out("crm_resource", "-r", "db", "-W", "-Q").strip())
         host.run("crm_report", "-S", "-d", "-f", "1 hour ago", "/root/report")
         expect("state is now lost" in host.read("/root/report/events.txt"), "events.txt lacks the loss")
@@ -158,61 +151,43 @@ class Incidents:
         expect("was lost" not in host.out("crm_incidents"), host.out("crm_incidents"))
         expect("was lost" in host.out("crm_incidents", "--all"), host.out("crm_incidents", "--all"))
 
-    def lists(self):
+    def report(self):
         return "\n".join("%s:\n%s" % (host.name, host.run("crm_incidents", check=False).stdout)
                          for host in self.c.up_hosts())
 
-    def close(self):
-        self.switch.close()
-        if self.browser:
-            self.browser.close()
-        self.lab.down()
+    def steps(self):
+        return [
+            ("a cluster of three, whose recorders start with it", self.start),
+            ("every node lists who changed what, without secrets", self.changes),
+            ("the DC loses its power: the others list the same incident", self.dc_dies),
+            ("browser: a node that never was DC shows it", self.in_browser),
+            ("the old DC says that it has a gap, and fills it from what the cluster remembers",
+             self.was_away),
+            ("only those who may read the whole CIB may read the list", self.rights),
+            ("the recorder goes on after a full disk", self.full_disk),
+            ("crm_report has events and incidents", self.crm_report),
+            ("a new cluster on the same nodes does not list the old one's incidents", self.next_cluster),
+            ("crm history finds the executor's lines in a report", lambda: crm_history(self.build)),
+        ]
 
 
 def crm_history(build):
     """On Debian 13: crmsh 4.4 reads neither milliseconds nor the executor's name since Pacemaker 2."""
-    lab = L.Lab("t-history")
-    lab.down()
-    try:
-        lab.create(["ours13+shells"], build)
-        c = cluster.Cluster(lab)
-        c.configure()
-        c.boot()
-        c.start_stack(c.hosts)
-        c.wait_complete()
-        host = c.hosts[0]
-        host.sh("crm_attribute -n stonith-enabled -v false && crm configure primitive db ocf:pacemaker:Dummy")
-        c.wait_rest()
-        host.run("crm_report", "-S", "-d", "-f", "1 hour ago", "/root/report")
-        told = host.run("crm", "history", input="source /root/report\nresource db\n", check=False)
-        for text in ("executing - rsc:db action:start", "finished - rsc:db action:start"):
-            expect(text in told.stdout, told.stdout)
-    finally:
-        lab.down()
-
-
-def main():
-    ap = argparse.ArgumentParser(description=__doc__)
-    ap.add_argument("--build", required=True)
-    ap.add_argument("--screenshot", help="file for a picture of the page")
-    args = ap.parse_args()
-    t = Incidents(args.build, args.screenshot)
-    try:
-        return run_steps([
-            ("a cluster of three, whose recorders start with it", t.start),
-            ("every node lists who changed what, without secrets", t.changes),
-            ("the DC loses its power: the others list the same incident", t.dc_dies),
-            ("browser: a node that never was DC shows it", t.in_browser),
-            ("the old DC says that it has a gap, and fills it from what the cluster remembers", t.was_away),
-            ("only those who may read the whole CIB may read the list", t.rights),
-            ("the recorder goes on after a full disk", t.full_disk),
-            ("crm_report has events and incidents", t.report),
-            ("a new cluster on the same nodes does not list the old one's incidents", t.next_cluster),
-            ("crm history finds the executor's lines in a report", lambda: crm_history(args.build)),
-        ], t.lists)
-    finally:
-        t.close()
+    c = cluster.Cluster(L.new_lab("t-history", ["ours13+shells"], build))
+    c.configure()
+    c.boot()
+    c.start_stack(c.hosts)
+    c.wait_complete()
+    host = c.hosts[0]
+    host.sh("crm_attribute -n stonith-enabled -v false && crm configure primitive db ocf:pacemaker:Dummy")
+    c.wait_rest()
+    host.run("crm_report", "-S", "-d", "-f", "1 hour ago", "/root/report")
+    told = host.run("crm", "history", input="source /root/report\nresource db\n", check=False)
+    for text in ("executing - rsc:db action:start", "finished - rsc:db action:start"):
+        expect(text in told.stdout, told.stdout)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    parser = labtest.parser()
+    parser.add_argument("--screenshot", help="file for a picture of the page")
+    labtest.main(lambda args: Incidents(args.build, args.screenshot), parser)

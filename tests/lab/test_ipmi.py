@@ -1,16 +1,12 @@
 #!/usr/bin/env python3
 """A node is fenced through Debian's fence_ipmilan and ipmitool as they are, and OpenIPMI's simulator of a
 management controller. The device names its machine with plug (TAP)."""
-import sys
 import time
 
-from lib.hosts import bmc
+from lib.hosts import bmc, labtest, roots, unpacked
 from lib.hosts import lab as L
-from lib.hosts import mixes
-from lib.hosts import roots
-from lib.hosts import unpacked
-from lib.tap import expect, run_steps
-from test_fencing import LEDGER, PORT_A, Fenced, device
+from lib.hosts.fenced import LEDGER, PORT_A, Fenced, device
+from lib.tap import expect
 
 HUB, PORT = "%s.%d" % (L.NET[0], L.HUB_OCTET), 9001
 AGENT = ("fence-agents", "python3-pexpect", "python3-ptyprocess", "python3-pycurl", "libcurl3-gnutls",
@@ -25,7 +21,7 @@ def start(f):
     f.start(device("ipmi", "fence_ipmilan", plug=HUB, port_as_ip=1, ipport=PORT, username="admin",
                    password="secret", lanplus=1, cipher=3, pcmk_host_list="node3") + LEDGER,
             constraints='<rsc_location id="at-3" rsc="ledger" node="node3" score="100"/>',
-            stonith__enabled="true")
+            stonith_enabled="true")
 
 
 def slow_down(switch):
@@ -49,16 +45,15 @@ def cut_off(f):
     expect(not f.text("violations"), "two nodes wrote: " + f.text("violations"))
 
 
-def main():
-    f = Fenced(["ours"] * 3, mixes.build_parser().parse_args().build, "t-ipmi")
-    try:
-        with bmc.controller(f.lab, "node3", HUB, PORT, PORT_A):
-            return run_steps([("three nodes run a device of fence_ipmilan", lambda: start(f)),
-                              ("a node that is cut off is reset through its controller", lambda: cut_off(f))],
-                             f.report)
-    finally:
-        f.down()
+class Ipmi(Fenced):
+    def __init__(self, build):
+        super().__init__(["ours"] * 3, build, "t-ipmi")
+        self.lab.cleanup.enter_context(bmc.controller(self.lab, "node3", HUB, PORT, PORT_A))
+
+    def steps(self):
+        return [("three nodes run a device of fence_ipmilan", lambda: start(self)),
+                ("a node that is cut off is reset through its controller", lambda: cut_off(self))]
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Ipmi(args.build))

@@ -1,16 +1,11 @@
 """Metrics of a running cluster (TAP): a file that follows it, what corosync tells of votes and a broken link,
 the down time of a move, and the same values as Debian's prometheus-hacluster-exporter beside it."""
-import argparse
-import os
-import subprocess
-import sys
+from lib import tap, upstream
+from lib.hosts import cluster, labtest
+from lib.hosts import lab as L
+from lib.tap import expect
 
-HERE = os.path.dirname(os.path.realpath(__file__))
-sys.path[:0] = [HERE, HERE + "/../unit/tools"]
-from lib.hosts import lab as L              # noqa: E402
-from lib.hosts import cluster               # noqa: E402
-from lib.tap import expect, run_steps   # noqa: E402
-from test_metrics import parse, queries, unknown, value     # noqa: E402
+from test_metrics import parse, queries, unknown, value
 
 FILE = "/run/cluster.prom"
 EXPORTER = "/usr/bin/ha_cluster_exporter"
@@ -44,9 +39,7 @@ SPLIT_BRAIN = "/run/drbd/splitbrain/drbd-split-brain-detected-data-0"
 
 class Metrics:
     def __init__(self, build):
-        self.lab = L.Lab("t-metrics")
-        self.lab.down()
-        self.lab.create(["ours"] * 2, build)
+        self.lab = L.new_lab("t-metrics", ["ours"] * 2, build)
         self.c = cluster.Cluster(self.lab)
         self.host, self.other = self.c.hosts
 
@@ -118,11 +111,7 @@ class Metrics:
         return theirs
 
     def beside_the_exporter(self):
-        p = subprocess.run([HERE + "/../interop/oracle.sh"], capture_output=True, text=True)
-        program = p.stdout.strip() + EXPORTER
-        if p.returncode != 0 or not os.path.exists(program):
-            print("# left out: Debian's exporter cannot be had")
-            return
+        program = upstream.root() + EXPORTER
         self.host.write("/usr/sbin/drbdsetup", DRBDSETUP, 0o755)
         self.host.run("install", "-D", "/dev/null", SPLIT_BRAIN)
         both = []
@@ -141,7 +130,7 @@ class Metrics:
         for name in ("pacemaker_resources", "drbd_connections_sync", "drbd_split_brain"):
             expect("ha_cluster_" + name in theirs, "the exporter does not tell %s: %s" % (name, theirs))
         expect(not different, "\n".join(different))
-        print("# %d values are the same" % sum(map(len, theirs.values())))
+        tap.note("%d values are the same" % sum(map(len, theirs.values())))
 
     def drbd_without_quorum(self):
         self.host.write("/usr/sbin/drbdsetup", DRBDSETUP.replace(" quorum:yes", ""), 0o755)
@@ -163,16 +152,9 @@ class Metrics:
                 ("a volume of DRBD 8.4 is not said to lack quorum", self.drbd_without_quorum),
                 ("no old state when the cluster has stopped", self.end)]
 
-
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--build", required=True)
-    metrics = Metrics(parser.parse_args().build)
-    try:
-        return run_steps(metrics.steps(), metrics.c.mon)
-    finally:
-        metrics.lab.down()
+    def report(self):
+        return self.c.mon()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Metrics(args.build))

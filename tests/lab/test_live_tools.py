@@ -1,12 +1,9 @@
 """The tools beside a cluster that starts, runs and stops: who asks for the DC too early gets it all the same,
 a user without rights gets the statuses that scripts know, and a page of crm_mon never shows a cluster that is
 gone; a restart that is interrupted leaves nothing stopped (TAP)."""
-import argparse
-import sys
-
+from lib.hosts import cluster, labtest
 from lib.hosts import lab as L
-from lib.hosts import cluster
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 NOT_CONNECTED, NO_PRIVILEGES = 102, 4
 # as Debian's end for a user who is not in the group haclient
@@ -35,9 +32,7 @@ role"""
 
 class LiveTools:
     def __init__(self, build):
-        self.lab = L.Lab("t-tools")
-        self.lab.down()
-        self.lab.create(["ours"], build)
+        self.lab = L.new_lab("t-tools", ["ours"], build)
         self.c = cluster.Cluster(self.lab)
         self.host = self.c.hosts[0]
 
@@ -100,16 +95,9 @@ class LiveTools:
                 ("an interrupted restart puts the target role back", self.interrupted_restart),
                 ("the page of crm_mon --daemonize follows the cluster's end and return", self.page)]
 
-
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--build", required=True)
-    tools = LiveTools(parser.parse_args().build)
-    try:
-        return run_steps(tools.steps(), tools.c.mon)
-    finally:
-        tools.lab.down()
+    def report(self):
+        return self.c.mon()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: LiveTools(args.build))

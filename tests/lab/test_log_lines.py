@@ -2,14 +2,13 @@
 """What monitoring finds in the system log: no error in an orderly stop, and Pacemaker 2.1.5's words when a
 daemon is lost (TAP)."""
 
-import argparse
 import functools
 import re
-import sys
 
+from lib.hosts import labtest
 from lib.hosts import lab as L
 from lib.hosts.cluster import Cluster
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 NAME = "t-log-lines"
 NO_CIB = "crit: Lost connection to the CIB manager, shutting down"
@@ -126,15 +125,5 @@ class LogLines:
         ] + [(f"{victim} is lost", functools.partial(self.lose, victim)) for victim in LINES]
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--build", required=True)
-    test = LogLines(parser.parse_args().build)
-    try:
-        return run_steps(test.steps())
-    finally:
-        test.lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: LogLines(args.build))

@@ -5,16 +5,12 @@ cluster then does what the page says (TAP).
 The lab has neither power strips nor libvirt: those two sections are loaded into a shadow copy."""
 import os
 import re
-import sys
 import xml.etree.ElementTree as ET
 
+from lib.hosts import cluster, guide, labtest, premises
 from lib.hosts import lab as L
-from lib.hosts import cluster
-from lib.hosts import guide
-from lib.hosts import mixes
-from lib.hosts import premises
 from lib.hosts.power import PowerSwitch
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 NAMES = {r"\bdelta\b": "node4", r"\bedge\b": "node5"}
 ON_A_COPY = ("Fencing levels", "A guest node")
@@ -23,9 +19,7 @@ THREE = ["node1", "node2", "node3"]
 
 class Manual:
     def __init__(self, build):
-        self.lab = L.Lab("t-manual")
-        self.lab.down()
-        self.lab.create(["ours+shells"] * 5, build)
+        self.lab = L.new_lab("t-manual", ["ours+shells"] * 5, build)
         self.c = cluster.Cluster(self.lab)
         self.all, self.one = self.c.hosts, self.c.hosts[0]
         self.switch = PowerSwitch(self.lab, guide.POWER_PORT, self.c.start_stack)
@@ -246,15 +240,9 @@ class Manual:
                   for page in pages for heading in guide.Recipe(page, []).headings()),
                 ("nothing has failed, and nobody was fenced", self.healthy)]
 
-
-def main():
-    manual = Manual(os.path.abspath(mixes.build_parser().parse_args().build))
-    try:
-        return run_steps(manual.steps(), lambda: manual.c.mon() if manual.c.up_hosts() else "")
-    finally:
-        manual.switch.close()
-        manual.lab.down()
+    def report(self):
+        return self.c.mon()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Manual(args.build))

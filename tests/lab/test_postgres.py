@@ -6,16 +6,15 @@ through the virtual address and records each commit that was acknowledged. After
 must be in the primary, and at no time may two hosts run a primary. That is judged by the hosts' processes and
 disks, not by what the cluster reports.
 """
-import argparse
 import glob
 import os
-import sys
 import threading
 
-from lib.hosts import guide
+from lib import tap
+from lib.hosts import guide, labtest
 from lib.hosts import lab as L
-import test_fencing as F
-from lib.tap import expect, run_steps
+from lib.hosts.fenced import PORT_A, Fenced, configuration, device
+from lib.tap import expect
 
 NAME = "t-postgres"
 ADDRESS = L.NET[0] + ".100"
@@ -50,7 +49,7 @@ def is_primary(host):
 class Database:
     def __init__(self, build):
         # A former primary must be copied again before it joins, so a host that boots starts nothing.
-        self.f = F.Fenced(["ours+postgres"] * 4, build, name=NAME, members=3, after_boot=lambda hosts: None)
+        self.f = Fenced(["ours+postgres"] * 4, build, name=NAME, members=3, after_boot=lambda hosts: None)
         self.c = self.f.c
         self.client = self.c.hosts.pop()
         self.hosts = self.c.hosts
@@ -64,7 +63,6 @@ class Database:
         self.over.set()
         if self.watcher.is_alive():
             self.watcher.join()
-        self.f.down()
 
     # ---- what is true ----
 
@@ -116,7 +114,7 @@ class Database:
         expect(not lost, "%d acknowledged rows are lost: %s" % (len(lost), " ".join(lost[:20])))
         expect(self.watcher.is_alive(), "the watcher has ended")
         expect(not self.split_brains, "two primaries: " + ", ".join(self.split_brains))
-        print("# %d acknowledged rows are in the primary, %s" % (len(rows), primary.name), flush=True)
+        tap.note("%d acknowledged rows are in the primary, %s" % (len(rows), primary.name))
         return primary
 
     # ---- setting up ----
@@ -129,7 +127,7 @@ class Database:
         self.c.start_stack(self.hosts)
         self.c.wait_complete()
         self.hosts[0].run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
-                          F.configuration(F.device("power", ipport=F.PORT_A)))
+                          configuration(device("power", ipport=PORT_A)))
         for heading in SETUP:
             for command in self.recipe.section(heading):
                 self.recipe.type(command)
@@ -198,28 +196,17 @@ class Database:
         self.verify()
         expect(len(self.f.a.requests) == fencings, "a host was fenced")
 
-
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--build", default=os.path.join(os.environ.get("top_builddir", "build"), "installed"))
-    try:
-        db = Database(os.path.abspath(parser.parse_args().build))
-    except BaseException:
-        L.Lab(NAME).down()
-        raise
-    try:
-        return run_steps([
-            ("the recipe starts a primary and two standbys, and commits are acknowledged", db.start),
-            ("the check finds nothing", lambda: guide.expect_no_findings(db.hosts)),
-            ("the primary's power fails", db.power_fails),
-            ("the primary's cable is pulled", db.cable_is_pulled),
-            ("corosync hangs on the primary", db.corosync_hangs),
-            ("the primary's power fails while a standby lags", db.one_standby_lags),
-            ("the primary's node goes into standby", db.switchover),
-        ], db.report)
-    finally:
-        db.down()
+    def steps(self):
+        return [
+            ("the recipe starts a primary and two standbys, and commits are acknowledged", self.start),
+            ("the check finds nothing", lambda: guide.expect_no_findings(self.hosts)),
+            ("the primary's power fails", self.power_fails),
+            ("the primary's cable is pulled", self.cable_is_pulled),
+            ("corosync hangs on the primary", self.corosync_hangs),
+            ("the primary's power fails while a standby lags", self.one_standby_lags),
+            ("the primary's node goes into standby", self.switchover),
+        ]
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Database(args.build))

@@ -3,15 +3,13 @@
 (TAP). As in the README's order, the build is first configured as ./demo does it, without cmocka.
 
 --release: of another one."""
-import argparse
-import os
 import re
-import sys
 
+from lib import tap
+from lib.hosts import labtest, roots
 from lib.hosts import lab as L
-from lib.hosts import roots
 from lib.hosts.source import Source
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 NAME = "t-quick"
 CHECK_TIME = 3600 * L.PATIENCE      # seconds
@@ -22,7 +20,8 @@ top=$PWD build_log=/tmp/install.log
 install_packages $build_packages $lab_packages
 configure_build $top/build
 install_packages $test_packages $lint_packages
-tests/interop/oracle.sh"""
+cd tests && python3 -c "from lib import upstream; upstream.root()"
+"""
 
 
 class QuickCheck(Source):
@@ -44,7 +43,7 @@ class QuickCheck(Source):
         said = host.sh("cd /root/quorate && ./check --quick", check=False, timeout=CHECK_TIME).stdout
         found = re.search(r"^(\d+) passed, (\d+) failed, \d+ skipped$", said, re.M)
         expect(found and int(found[1]) > 0 and found[2] == "0", said)
-        print("# " + found[0])
+        tap.note(found[0])
 
     def steps(self):
         return [("a git clone on a bare host of %s, and what ./check installs" % self.release, self.prepare),
@@ -55,18 +54,8 @@ class QuickCheck(Source):
         super().down()
 
 
-def main():
-    other = "trixie" if roots.machine_release() == "bookworm" else "bookworm"
-    ap = argparse.ArgumentParser(description=__doc__)
-    ap.add_argument("--release", default=other)
-    args = ap.parse_args()
-    with roots.in_memory(os.path.join(L.CACHE, NAME)) as work:
-        quick = QuickCheck(args.release, work)
-        try:
-            return run_steps(quick.steps())
-        finally:
-            quick.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    other = "trixie" if roots.machine_release() == "bookworm" else "bookworm"
+    parser = labtest.parser()
+    parser.add_argument("--release", default=other)
+    labtest.main(lambda args: QuickCheck(args.release, labtest.work_folder(NAME)), parser)

@@ -2,18 +2,12 @@
 """What crm_resource --refresh makes the cluster forget, also on a node that is offline (TAP).
 
 With --stack debian the same steps run on upstream."""
-import argparse
 import os
-import sys
 
+from lib import cibs
+from lib.hosts import cluster, labtest
 from lib.hosts import lab as L
-from lib.hosts import cluster
-from lib.tap import expect, run_steps
-
-SERVICE = """<primitive id="%(id)s" class="ocf" provider="heartbeat" type="Dummy">
-<instance_attributes id="%(id)s-a"><nvpair id="%(id)s-state" name="state" value="/run/lab-%(file)s"/>
-</instance_attributes></primitive>"""
-LOCATION = '<rsc_location id="%(id)s-l" rsc="%(id)s" node="node2" score="100"/>'
+from lib.tap import expect
 
 
 class Refresh:
@@ -22,10 +16,9 @@ class Refresh:
         self.lab, self.c = L.Lab(os.environ.get("LAB", "t-refresh")), None
 
     def add(self, name, file=None):
-        values = {"id": name, "file": file or name}
+        service = cibs.primitive(name, "ocf:heartbeat:Dummy", {"state": "/run/lab-" + (file or name)})
         self.one.run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
-                     "<configuration><resources>%s</resources><constraints>%s</constraints></configuration>" %
-                     (SERVICE % values, LOCATION % values))
+                     cibs.configuration(service, cibs.location(name, "node2", 100, id=name + "-l")))
 
     def option(self, name, value):
         self.one.run("crm_attribute", "-n", name, "-v", value)
@@ -121,17 +114,7 @@ class Refresh:
         return self.c.mon() if self.c else ""
 
 
-def main():
-    ap = argparse.ArgumentParser()
-    ap.add_argument("--build", required=True)
-    ap.add_argument("--stack", default="ours")
-    args = ap.parse_args()
-    refresh = Refresh(args.build, args.stack)
-    try:
-        return run_steps(refresh.steps(), refresh.report)
-    finally:
-        refresh.lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    parser = labtest.parser()
+    parser.add_argument("--stack", default="ours")
+    labtest.main(lambda args: Refresh(args.build, args.stack), parser)

@@ -1,52 +1,17 @@
 """The loss of each node is rehearsed while the cluster is at rest: crm_mon and alerts tell when a service
 would not survive it, and when the node's power is cut it does not (TAP)."""
-import argparse
-import sys
-
+from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts import cluster
-from lib.tap import expect, run_steps
+from lib.hosts.rehearsal import TOLD, Rehearsal
+from lib.tap import expect
 
-TOLD = "/tmp/told"
-ALERT = """#!/bin/sh
-echo "$CRM_alert_attribute_name=$CRM_alert_attribute_value" >>%s
-exit 0
-""" % TOLD
-CONFIG = """<configuration><crm_config><cluster_property_set id="cib-bootstrap-options">
-<nvpair id="o-s" name="stonith-enabled" value="false"/>
-<nvpair id="o-r" name="rehearse-node-loss" value="true"/>
-</cluster_property_set></crm_config><resources>
-<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/></resources>
-<alerts><alert id="tell" path="/usr/local/bin/tell"><select><select_attributes>
-<attribute id="tell-a" name="survives-node-loss"/></select_attributes></select></alert>
-</alerts></configuration>"""
 NOWHERE = """<rsc_location id="nowhere" rsc="web"><rule id="nowhere-r" score="-INFINITY">
 <expression id="nowhere-e" attribute="#uname" operation="defined"/></rule></rsc_location>"""
 
 
-class Rehearsal:
-    def __init__(self, build, name="t-rehearsal"):
-        self.lab = L.Lab(name)
-        self.lab.down()
-        self.lab.create(["ours", "ours"], build)
-        self.c = cluster.Cluster(self.lab)
-
+class AtRest(Rehearsal):
     def told(self):
         return "".join(h.sh("cat %s 2>/dev/null" % TOLD, check=False).stdout for h in self.c.up_hosts())
-
-    def wait_line(self, text):
-        L.wait_until(lambda: all("Rehearsal: " + text in self.c.mon(h) for h in self.c.up_hosts()), 90,
-                     lambda: "'%s' in what crm_mon says:\n%s" % (text, self.c.mon()))
-
-    def survives(self):
-        L.configure_corosync(self.c.hosts, extra_quorum="    two_node: 1\n    wait_for_all: 0\n")
-        self.c.boot()
-        for h in self.c.hosts:
-            h.write("/usr/local/bin/tell", ALERT, 0o755)
-        self.c.start_stack(self.c.hosts)
-        self.c.wait_complete()
-        self.c.hosts[0].run("cibadmin", "--modify", "--allow-create", "-X", CONFIG)
-        self.wait_line("all services survive the loss of any one node")
 
     def down_already(self):
         one = self.c.hosts[0]
@@ -109,15 +74,5 @@ class Rehearsal:
                 ("two nodes without two_node survive nothing", self.majority)]
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--build", required=True)
-    rehearsal = Rehearsal(parser.parse_args().build)
-    try:
-        return run_steps(rehearsal.steps(), rehearsal.c.mon)
-    finally:
-        rehearsal.lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: AtRest(args.build, "t-rehearsal"))

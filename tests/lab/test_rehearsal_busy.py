@@ -1,12 +1,7 @@
 """A cluster that does not come to rest takes back its answer that all services survive (TAP)."""
-import argparse
-import os
-import sys
-
+from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts.source import TOP
-from lib.tap import run_steps
-from test_rehearsal import Rehearsal
+from lib.hosts.rehearsal import Rehearsal
 
 SLOW = """<primitive id="slow" class="ocf" provider="pacemaker" type="Slow"><operations>
 <op id="slow-start" name="start" interval="0" timeout="600s"/></operations></primitive>"""
@@ -38,15 +33,5 @@ class Busy(Rehearsal):
                 ("it is given again at rest", self.given_again)]
 
 
-def main():
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--build", default=os.path.join(TOP, "build", "installed"))
-    busy = Busy(parser.parse_args().build, "t-rehbusy")
-    try:
-        return run_steps(busy.steps(), busy.c.mon)
-    finally:
-        busy.lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Busy(args.build, "t-rehbusy"))

@@ -1,13 +1,12 @@
 """Remote nodes: hosts without corosync whose executor the cluster reaches over TLS, ours and Debian's mixed
 (TAP)."""
 import os
-import sys
 import time
 
+from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts import mixes
+from lib.hosts.fenced import LEDGER, PORT_A, Fenced, configuration, device
 from lib.tap import expect
-from test_fencing import LEDGER, PORT_A, Fenced, configuration, device
 
 NAME = "t-remote"
 REMOTE = "remote3"           # the third host's name as a node
@@ -57,7 +56,7 @@ class Remote:
         one.write("/root/remote.xml", configuration(
             device("pdu-a", ipport=PORT_A, pcmk_host_map="node1:node1;node2:node2;remote3:node3") +
             connection + LEDGER,
-            constraints=PREFER, stonith__enabled="true", stonith__timeout="20s"))
+            constraints=PREFER, stonith_enabled="true", stonith_timeout="20s"))
         one.run("cibadmin", "-M", "-c", "-o", "configuration", "-x", "/root/remote.xml")
         self.wait_back()
 
@@ -239,15 +238,12 @@ class Remote:
         return self.f.report() + "node3 log:\n" + log
 
 
-def main():
-    args = mixes.parser().parse_args()
-    return mixes.run(args, NAME, [Remote("ours", ["ours"] * 3, args.build, True),
-                                  Remote("Debian's remote node", ["ours", "ours", "debian-remote"],
-                                         args.build, False),
-                                  Remote("Debian's cluster", ["debian", "debian", "ours"], args.build, False),
-                                  Remote("all Debian's", ["debian", "debian", "debian-remote"], args.build,
-                                         True)], 3)
+def mixes(args):
+    return [Remote("ours", ["ours"] * 3, args.build, True),
+            Remote("Debian's remote node", ["ours", "ours", "debian-remote"], args.build, False),
+            Remote("Debian's cluster", ["debian", "debian", "ours"], args.build, False),
+            Remote("all Debian's", ["debian", "debian", "debian-remote"], args.build, True)]
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(mixes, usual=3)

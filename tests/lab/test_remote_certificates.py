@@ -1,15 +1,11 @@
 #!/usr/bin/env python3
 """Remote nodes with X.509 certificates and executor protocol 1.2, Quorate with Pacemaker 3.0 in both
 roles (TAP)."""
-import sys
-import tempfile
-
-from lib.hosts import cluster
+from lib.hosts import cluster, labtest
 from lib.hosts import lab as L
-from lib.hosts import mixes
 from lib.hosts.certificates import Certificates
+from lib.hosts.fenced import configuration
 from lib.tap import expect
-from test_fencing import configuration
 
 NAME = "t-x509"
 LOG = "/var/log/pacemaker/pacemaker.log"
@@ -56,9 +52,7 @@ class Pair:
         self.member.run("crm_resource", "-r", "far", "--meta", "-p", "target-role", "-v", role)
 
     def start(self):
-        self.lab = L.Lab(NAME)
-        self.lab.down()
-        self.lab.create(self.stacks, self.build)
+        self.lab = L.new_lab(NAME, self.stacks, self.build)
         self.member, self.remote = hosts = cluster.Cluster(self.lab).hosts
         L.configure_corosync([self.member])
         self.member.write("/etc/default/pacemaker", self.install(self.member, "client"))
@@ -73,7 +67,7 @@ class Pair:
         self.member.run("systemctl", "start", "corosync", "pacemaker")
         self.shows("Online: [ node1 ]")
         self.member.run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
-                        configuration(RESOURCES, constraints=ONLY_THERE, stonith__enabled="false"))
+                        configuration(RESOURCES, constraints=ONLY_THERE, stonith_enabled="false"))
         self.shows("RemoteNode far: standby")
 
     def serves(self):
@@ -119,14 +113,11 @@ class Pair:
         return "".join(h.name + ":\n" + h.run("tail", "-n", "30", LOG, check=False).stdout for h in hosts)
 
 
-def main():
-    args = mixes.parser().parse_args()
-    with tempfile.TemporaryDirectory() as folder:
-        made = Certificates(folder)
-        return mixes.run(args, NAME, [Pair("upstream's remote node", ["ours", "debian13-remote"], args.build,
-                                           made),
-                                      Pair("upstream's cluster", ["debian13", "ours"], args.build, made)], 2)
+def mixes(args):
+    made = Certificates(labtest.work_folder(NAME))
+    return [Pair("upstream's remote node", ["ours", "debian13-remote"], args.build, made),
+            Pair("upstream's cluster", ["debian13", "ours"], args.build, made)]
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(mixes)

@@ -2,12 +2,12 @@
 """Remote nodes that leave in order, or lose their power together (TAP)."""
 import os
 import signal
-import sys
 
+from lib import cibs
+from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts import mixes
-from lib.hosts.rack import Rack, location
-from lib.tap import expect, run_steps
+from lib.hosts.rack import Rack
+from lib.tap import expect
 
 LOG = "/var/log/pacemaker/pacemaker.log"
 
@@ -26,7 +26,7 @@ class Remotes:
         rack.form()
         self.dc = rack.c.by_name(rack.c.dc())
         self.holder = next(host for host in rack.hosts if host is not self.dc)
-        rack.connect("".join(location(name, self.holder.name, 100) for name in rack.remotes))
+        rack.connect("".join(cibs.location(name, self.holder.name, 100) for name in rack.remotes))
         self.wait_for_all()
 
     def leave(self, remote):
@@ -81,19 +81,19 @@ class Remotes:
         expect(0 <= stop < log.find("not answer"), "the controller has waited for a dead node")
         expect(rack.daemons(self.holder) == before, "a daemon was restarted")
 
+    def steps(self):
+        return [("six remote nodes run a service", self.start),
+                ("one that stops in order is not fenced, and returns", self.leaves_and_returns),
+                ("a cleanup or a refresh connects it at once", self.returns_after_a_cleanup),
+                ("it also returns when its host is gone", self.returns_without_its_host),
+                ("five that do not answer hold up nothing, and are fenced", self.hang_together)]
 
-def main():
-    test = Remotes(mixes.build_parser().parse_args().build)
-    try:
-        return run_steps([("six remote nodes run a service", test.start),
-                          ("one that stops in order is not fenced, and returns", test.leaves_and_returns),
-                          ("a cleanup or a refresh connects it at once", test.returns_after_a_cleanup),
-                          ("it also returns when its host is gone", test.returns_without_its_host),
-                          ("five that do not answer hold up nothing, and are fenced", test.hang_together)],
-                         lambda: test.rack.c.mon())
-    finally:
-        test.rack.down()
+    def report(self):
+        return self.rack.c.mon()
+
+    def down(self):
+        self.rack.down()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Remotes(args.build))

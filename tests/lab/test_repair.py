@@ -1,10 +1,8 @@
 """A service that fails is repaired while another takes its time to start (TAP)."""
-import argparse
-import sys
-
+from lib import cibs
+from lib.hosts import cluster, labtest
 from lib.hosts import lab as L
-from lib.hosts import cluster
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 NAME = "t-repair"
 # A service is a file; it starts when nobody holds it.
@@ -29,22 +27,17 @@ monitor) [ -e $mark ] || exit 7 ;;
 *) exit 3 ;;
 esac
 """
-SERVICE = """<primitive id="%(id)s" class="ocf" provider="lab" type="Held">
-<instance_attributes id="%(id)s-a"><nvpair id="%(id)s-mark" name="mark" value="/run/lab-%(id)s"/>
-</instance_attributes><operations><op id="%(id)s-s" name="start" interval="0" timeout="900s"/>
-<op id="%(id)s-m" name="monitor" interval="1s"/></operations></primitive>"""
-CONFIGURATION = """<configuration><crm_config><cluster_property_set id="cib-bootstrap-options">
-<nvpair id="o-s" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
-<resources>%s</resources></configuration>"""
 
 
 class Repair:
     def __init__(self, build):
         self.build, self.lab, self.c = build, L.Lab(NAME), None
 
-    def load(self, *names):
+    def load(self, name):
         host = self.c.hosts[0]
-        host.write("/root/services.xml", CONFIGURATION % "".join(SERVICE % {"id": n} for n in names))
+        ops = cibs.op(name, "start", timeout="900s") + cibs.op(name, "monitor", "1s")
+        service = cibs.primitive(name, "ocf:lab:Held", {"mark": "/run/lab-" + name}, ops=ops)
+        host.write("/root/services.xml", cibs.configuration(service, options={"stonith-enabled": "false"}))
         host.run("cibadmin", "-M", "-c", "-o", "configuration", "-x", "/root/services.xml")
 
     def having(self, path):
@@ -98,15 +91,5 @@ class Repair:
         return self.c.mon() if self.c else ""
 
 
-def main():
-    ap = argparse.ArgumentParser()
-    ap.add_argument("--build", required=True)
-    repair = Repair(ap.parse_args().build)
-    try:
-        return run_steps(repair.steps(), repair.report)
-    finally:
-        repair.lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Repair(args.build))

@@ -1,14 +1,11 @@
 #!/usr/bin/env python3
 """Who may clean up, see the history and stay logged in, on two cluster nodes and a remote node (TAP)."""
-import argparse
 import html
 import os
-import sys
 
+from lib.hosts import cluster, labtest, web
 from lib.hosts import lab as L
-from lib.hosts import cluster
-import test_web
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 # what ends a login
 CHANGES = {"locked": "passwd -l %s", "expired": "chage -E 1 %s", "left": "gpasswd -d %s haclient",
@@ -35,9 +32,7 @@ CLEANUPS = ("crm_resource --cleanup -r café", "crm_resource --cleanup", "crm_re
 
 class Rights:
     def __init__(self, build):
-        self.lab = L.Lab("t-rights")
-        self.lab.down()
-        self.lab.create(["ours"] * 3, build)
+        self.lab = L.new_lab("t-rights", ["ours"] * 3, build)
         self.c = cluster.Cluster(self.lab)
         self.one, self.two, self.remote = self.c.hosts
         self.clients = {}
@@ -60,22 +55,21 @@ class Rights:
                     "ln -s /bin/false /usr/local/sbin/sbd; "
                     "echo QUORATE_WEB_OPTIONS=--port=443 > /etc/default/quorate-web; "
                     "systemctl start quorate-web" % " ".join(WRITES))
-        test_web.PORT = 443
         self.c.wait_complete()
         self.one.run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
                      CONFIGURATION % (self.remote.addresses[0], ACLS))
         L.wait_until(lambda: "RemoteOnline" in self.c.mon(), 90, "the remote node")
 
     def client(self, user):
-        c = test_web.Client(self.lab, self.one.addresses[0])
-        c.ask = lambda method, path, body=None, **headers: test_web.Client.ask(
+        c = web.Client(self.lab, self.one.addresses[0], port=443)
+        c.ask = lambda method, path, body=None, **headers: web.Client.ask(
             c, method, path, body and body.encode(), **headers)
         expect(c.log_in(user, "secret")[0] == 200, "the login of " + user)
         return c
 
     def scrape(self, user):
-        c = test_web.Client(self.lab, self.one.addresses[0])
-        return c.ask("GET", "/metrics", Authorization=test_web.basic(user, "secret"))
+        c = web.Client(self.lab, self.one.addresses[0], port=443)
+        return c.ask("GET", "/metrics", Authorization=web.basic(user, "secret"))
 
     def as_user(self, user, line, host=None):
         p = (host or self.one).run("setpriv", "--reuid", user, "--regid=haclient", "--init-groups",
@@ -178,28 +172,24 @@ class Rights:
         expect(self.clients["viewer"].run("why", "café")[0] == 0 and self.scrape("viewer")[0] == 200,
                "a sound account is logged out")
 
+    def steps(self):
+        return [
+            ("two nodes and a remote node, quorate-web on port 443", self.start),
+            ("without access control lists every member of haclient cleans up", self.without_lists),
+            ("users log in, and then their accounts change", self.accounts_change),
+            ("a user who may not write the status is refused, and the failure stays", self.refusals),
+            ("a locked or expired account loses its login and the metrics", self.logins_end),
+            ("root, hacluster and users who may write that status clean up", self.permissions),
+            ("a user without rights sees no history", self.history),
+            ("a user who may not write the status confirms no fencing", self.confirmation),
+            ("the page is told what its user may do", self.rights_are_told),
+            ("a name that is not ASCII reaches the commands", self.names),
+            ("a disk that the user may not read is not called unhealthy", self.sbd_disk),
+        ]
 
-def main():
-    ap = argparse.ArgumentParser(description=__doc__)
-    ap.add_argument("--build", required=True)
-    t = Rights(ap.parse_args().build)
-    try:
-        return run_steps([
-            ("two nodes and a remote node, quorate-web on port 443", t.start),
-            ("without access control lists every member of haclient cleans up", t.without_lists),
-            ("users log in, and then their accounts change", t.accounts_change),
-            ("a user who may not write the status is refused, and the failure stays", t.refusals),
-            ("a locked or expired account loses its login and the metrics", t.logins_end),
-            ("root, hacluster and users who may write that status clean up", t.permissions),
-            ("a user without rights sees no history", t.history),
-            ("a user who may not write the status confirms no fencing", t.confirmation),
-            ("the page is told what its user may do", t.rights_are_told),
-            ("a name that is not ASCII reaches the commands", t.names),
-            ("a disk that the user may not read is not called unhealthy", t.sbd_disk),
-        ], lambda: t.c.mon() + t.one.run("journalctl", "-u", "quorate-web", "-n", "10", check=False).stdout)
-    finally:
-        t.lab.down()
+    def report(self):
+        return self.c.mon() + self.one.run("journalctl", "-u", "quorate-web", "-n", "10", check=False).stdout
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Rights(args.build))

@@ -7,11 +7,11 @@ import subprocess
 import sys
 import threading
 
+from lib import tap
+from lib.hosts import labtest, premises
 from lib.hosts import lab as L
-from lib.hosts import mixes
-from lib.hosts import premises
 from lib.hosts.cluster import VIP, Cluster
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 # Acknowledges a line when it is in the file on the shared storage
 SERVER = """#!/usr/bin/python3
@@ -50,8 +50,9 @@ fencing_topology node2: power spare
 
 
 class Rolls:
-    def __init__(self, lab, switch):
-        self.lab, self.switch, self.c = lab, switch, Cluster(lab)
+    def __init__(self, lab):
+        self.lab, self.c = lab, Cluster(lab)
+        self.switch = lab.cleanup.enter_context(premises.controllers(lab))
         self.one, self.two, self.three = self.c.hosts
 
     def start(self):
@@ -132,7 +133,7 @@ class Rolls:
             reader.join()
         with open(self.lab.shared + "/lines") as f:
             lost = set(acknowledged) - set(f)
-        print("# %d writes were acknowledged" % len(acknowledged))
+        tap.note("%d writes were acknowledged" % len(acknowledged))
         expect(sorted(rebooted) == ["node1", "node2", "node3"], "rebooted were %s" % rebooted)
         expect(not lost and not self.fenced(), "lost: %s; fenced: %s" % (lost, self.fenced()))
 
@@ -166,16 +167,5 @@ class Rolls:
                 ("it names two swapped plugs, and stops", self.swapped)]
 
 
-def main():
-    lab = L.Lab("t-roll")
-    lab.down()
-    lab.create(["ours+shells"] * 3, mixes.build_parser().parse_args().build)
-    try:
-        with premises.controllers(lab) as switch:
-            return run_steps(Rolls(lab, switch).steps())
-    finally:
-        lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Rolls(L.new_lab("t-roll", ["ours+shells"] * 3, args.build)))

@@ -2,26 +2,23 @@
 """Three nodes with a web service and fencing move to Quorate's packages and back, one after the other, by the
 commands of doc/guide/migration.md (TAP). They come from Debian 13, from Debian 12 and from release 12271e2.
 Parameters and descriptions have characters that these versions spell differently in their digests."""
-import argparse
 import collections
 import glob
 import os
 import re
 import shutil
-import sys
 import xml.etree.ElementTree as ET
 
+from lib import tap, tree
+from lib.hosts import cluster, debian13, labtest, roots
 from lib.hosts import lab as L
-from lib.hosts import cluster
-from lib.hosts import debian13
-from lib.hosts import roots
+from lib.hosts.fenced import PORT_A, device
 from lib.hosts.guide import commands
+from lib.hosts.migration import Migration
+from lib.hosts.packages import DEBIANS, INSTALL, SERVICE
 from lib.hosts.power import PowerSwitch
 from lib.hosts.source import BUILD_TIME, TOP, Source
-from lib.tap import expect, run_steps
-from test_fencing import PORT_A, device
-from test_migration import Migration
-from test_packages import DEBIANS, INSTALL, SERVICE
+from lib.tap import expect
 
 NAME = "t-trip"
 RELEASE = "12271e2"
@@ -109,7 +106,7 @@ class RoundTrip(Migration):
             replaced = re.findall(r"(?m)^Remv (\S+)", roots.apt(root, "-s", "install", package).stdout)
             for wanted in ([package], ["--reinstall", *replaced]):
                 roots.apt(root, *ARCHIVES, "--no-install-recommends", "-d", "install", *wanted)
-            shutil.copy(os.path.join(TOP, "tests", "lab", "agents", "fence_lab"), root + "/usr/sbin")
+            shutil.copy(tree.source("tests/lab/agents/fence_lab"), root + "/usr/sbin")
 
     def create(self):
         self.lab.create(["none"] * 3, roots=[[self.layer, *self.lowers]] * 3)
@@ -126,8 +123,6 @@ class RoundTrip(Migration):
         if self.user:
             self.user.end.set()
             self.user.join()
-        if self.switch:
-            self.switch.close()
         self.user = self.switch = self.c = None
         self.lab.down()
         shutil.rmtree(self.layer, ignore_errors=True)
@@ -187,7 +182,7 @@ class RoundTrip(Migration):
 
     def check(self):
         said = [self.type(self.c.hosts[0], command) for command in guide("dpkg -x", 2)][-1]
-        print("".join("# %s\n" % line for line in said.splitlines()), end="")
+        tap.note(said)
         for wanted in ("ok +DC: node", "ok +schema: pacemaker-", "note +spelling: ", "ok +options: "):
             expect(re.search("(?m)^" + wanted, said), "no line " + wanted)
 
@@ -210,7 +205,7 @@ class RoundTrip(Migration):
         self.type(host, online)
         self.c.wait_complete()
         self.wait_running(self.c.hosts)
-        print("# %s has %s; the DC is %s" % (host.name, " ".join(self.stack(host)), self.c.dc()))
+        tap.note("%s has %s; the DC is %s" % (host.name, " ".join(self.stack(host)), self.c.dc()))
         self.expect_operations(moved + [("start", "ping", host.name)])
         expect(self.stack(host) != old_stack, "the package was not replaced")
         expect(all(set(pid) <= set(h.pids("apache2")) for h, pid in zip(self.c.hosts, servers)),
@@ -231,8 +226,8 @@ class RoundTrip(Migration):
             self.expect_operations([])
             self.is_unharmed()
             expect([len(names) for names in self.c.copies()] == [1, 1], "copies: %s" % (self.c.copies(),))
-            print("# the page was away for %.1f s at most, %d answers" %
-                  (self.user.longest, self.user.answers))
+            tap.note("the page was away for %.1f s at most, %d answers" %
+                     (self.user.longest, self.user.answers))
         finally:
             self.down()
 
@@ -246,38 +241,38 @@ class RoundTrip(Migration):
         return [("%s: %s" % (self.origin.title, name), step) for name, step in steps]
 
 
-def package_release(source):
+class EarlierRelease:
     """From this repository's history."""
-    L.run("git", "clone", "-q", "--no-checkout", TOP, source)
-    L.run("git", "-C", source, "checkout", "-q", RELEASE)
-    L.run(os.path.join(source, "package"), timeout=BUILD_TIME)
+
+    def __init__(self, work):
+        self.source = os.path.join(work, RELEASE)
+        self.packages = os.path.join(self.source, "build", "packages")
+
+    def package(self):
+        L.run("git", "clone", "-q", "--no-checkout", TOP, self.source)
+        L.run("git", "-C", self.source, "checkout", "-q", RELEASE)
+        L.run(os.path.join(self.source, "package"), timeout=BUILD_TIME)
+
+    def steps(self):
+        return [("release %s is packaged" % RELEASE, self.package)]
 
 
-def main():
-    ap = argparse.ArgumentParser(description=__doc__)
-    ap.add_argument("--origin", choices=ORIGINS, action="append", help="instead of all three")
-    ap.add_argument("--packages", default=os.path.join(TOP, "build", "packages"), help="made on Debian 12")
-    ap.add_argument("--later", help="the packages made on Debian 13; else the test makes them")
-    ap.add_argument("--earlier", help="the packages of release %s; else the test makes them" % RELEASE)
-    args = ap.parse_args()
-    names = args.origin or list(ORIGINS)
-    with roots.in_memory(os.path.join(L.CACHE, NAME)) as work:
-        source, old_source, steps = Source(debian13.RELEASE, work), os.path.join(work, RELEASE), []
-        if "debian13" in names and not args.later:
-            steps += source.steps()
-        if RELEASE in names and not args.earlier:
-            steps.append(("release %s is packaged" % RELEASE, lambda: package_release(old_source)))
-        packages = {"bookworm": args.packages, debian13.RELEASE: args.later or source.packages}
-        earlier = args.earlier or os.path.join(old_source, "build", "packages")
-        trips = [RoundTrip(ORIGINS[name], packages[ORIGINS[name].release], earlier, work) for name in names]
-        try:
-            return run_steps(steps + [step for trip in trips for step in trip.steps()],
-                             lambda: "".join(trip.report() for trip in trips))
-        finally:
-            for trip in trips:
-                trip.down()
-            source.down()
+def parts(args):
+    names, work = args.origin or list(ORIGINS), labtest.work_folder(NAME)
+    source, old, builds = Source(debian13.RELEASE, work), EarlierRelease(work), []
+    if "debian13" in names and not args.later:
+        builds.append(source)
+    if RELEASE in names and not args.earlier:
+        builds.append(old)
+    packages = {"bookworm": args.packages, debian13.RELEASE: args.later or source.packages}
+    return builds + [RoundTrip(ORIGINS[name], packages[ORIGINS[name].release], args.earlier or old.packages,
+                               work) for name in names]
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    parser = labtest.parser()
+    parser.add_argument("--packages", default=os.path.join(tree.BUILD, "packages"), help="made on Debian 12")
+    parser.add_argument("--origin", choices=ORIGINS, action="append", help="instead of all three")
+    parser.add_argument("--later", help="the packages made on Debian 13; else the test makes them")
+    parser.add_argument("--earlier", help="the packages of release %s; else the test makes them" % RELEASE)
+    labtest.main(parts, parser, set_up=2)

@@ -3,19 +3,18 @@
 
 rpmbuild makes them from the tarball of `make dist`, and rpmlint checks them. Lab hosts install them with rpm,
 without dependencies, which only dpkg knows of there. Upstream's packages are a stand-in made here."""
-import argparse
 import glob
 import os
 import shutil
-import sys
 import tempfile
 
+from lib import tree
+from lib.hosts import labtest
 from lib.hosts import lab as L
 from lib.hosts.cluster import Cluster
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
-TOP = os.path.realpath(os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", ".."))
-RPM = TOP + "/packaging/rpm"
+RPM = tree.source("packaging/rpm")
 SETTING = "PCMK_logfile=/var/log/pacemaker/chosen.log"
 KEPT = ["/etc/corosync/corosync.conf", "/etc/corosync/authkey", "/var/lib/pacemaker/cib/cib.xml"]
 # macro of a distribution: (what its packages must require, what they must conflict with, the PAM style)
@@ -185,18 +184,8 @@ class Packages:
                 ("erasing hands the resources over and keeps the configuration", self.erase)]
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--build", default=os.environ.get("top_builddir", "build"), help="the build tree")
-    parser.add_argument("--packages", metavar="FOLDER", help="test the packages in rpmbuild's folder RPMS")
-    args = parser.parse_args()
-    with tempfile.TemporaryDirectory(prefix="quorate-rpm.") as work:
-        packages = Packages(args.build, work, args.packages)
-        try:
-            return run_steps(packages.steps())
-        finally:
-            packages.lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    parser = labtest.parser()
+    parser.add_argument("--packages", metavar="FOLDER", help="test the packages in rpmbuild's folder RPMS")
+    with tempfile.TemporaryDirectory(prefix="quorate-rpm.") as work:
+        labtest.main(lambda args: Packages(args.build, work, args.packages), parser, set_up=2)

@@ -1,12 +1,9 @@
 #!/usr/bin/env python3
 """Pacemaker starts and stops beside the real sbd without a reset, whichever default sbd has for
 SBD_SYNC_RESOURCE_STARTUP (TAP)."""
-import sys
-
+from lib.hosts import labtest, sbd
 from lib.hosts import lab as L
-from lib.hosts import mixes
-from lib.hosts import sbd
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 VARIABLE = "SBD_SYNC_RESOURCE_STARTUP"
 LOG = "/var/log/pacemaker/pacemaker.log"
@@ -37,22 +34,22 @@ def start_and_stop(h, setting, default, waits):
     wait_for_sbd(h, "exited gracefully")
 
 
-def main():
-    build = mixes.build_parser().parse_args().build
-    lab = L.Lab("t-sbd-sync")
-    lab.down()
-    lab.create(["ours"], build)
-    try:
-        (h,) = lab.hosts()
-        L.configure_corosync([h])
-        return run_steps([
+class Sync:
+    def __init__(self, lab):
+        self.host = lab.host(1)
+        L.configure_corosync([self.host])
+
+    def steps(self):
+        h = self.host
+        return [
             ("not set, and sbd assumes yes", lambda: start_and_stop(h, None, None, ["shutdown-complete"])),
             ("not set, and sbd assumes no", lambda: start_and_stop(h, None, "no", ["shutdown-complete"])),
             ("set to yes", lambda: start_and_stop(h, "yes", None, ["startup-trigger", "shutdown-complete"])),
-        ], lambda: h.out("journalctl", "-b", "-t", "sbd", "-n", "30") if h.running() else "")
-    finally:
-        lab.down()
+        ]
+
+    def report(self):
+        return self.host.out("journalctl", "-b", "-t", "sbd", "-n", "30")
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Sync(L.new_lab("t-sbd-sync", ["ours"], args.build)))

@@ -2,16 +2,14 @@
 """A secret is planted in each parameter of Debian's agents that takes one, and changed; the agents fail and
 print it. It is nowhere but in the CIB and its saved copies. What else agents print stays plain text (TAP)."""
 import glob
-import os
 import re
-import sys
 
+from lib import cibs, tap, tree
+from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts import mixes
 from lib.hosts.cluster import Cluster
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
-TOP = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
 # Debian's agents declare hardly any as private, so their descriptions are searched as well.
 DESCRIBED = re.compile(r"password|passphrase|secret|\bcookie\b|api key|access key|\btoken\b|community|kg key",
                        re.I)
@@ -62,15 +60,10 @@ class Secrets:
         self.host, = self.c.hosts
 
     def configure(self, version):
-        def primitive(name, agent):
-            return '<primitive id="%s" %s><instance_attributes ' \
-                'id="%s-p">%s</instance_attributes></primitive>' % (
-                name, agent, name, "".join('<nvpair id="%s-%d" name="%s" value="hush%s%03dx-exit"/>' % (
-                    name, i, parameter, version, i) for i, parameter in enumerate(self.names)))
-
-        self.host.run("cibadmin", "--modify", "-c", "-o", "resources", "-X", "<resources>%s%s</resources>" % (
-            primitive("loud", 'class="ocf" provider="lab" type="Loud"'),
-            primitive("switch", 'class="stonith" type="fence_loud"')))
+        secrets = {name: "hush%s%03dx-exit" % (version, i) for i, name in enumerate(self.names)}
+        self.host.run("cibadmin", "--modify", "-c", "-o", "resources", "-X", cibs.element(
+            "resources", cibs.primitive("loud", "ocf:lab:Loud", secrets) +
+            cibs.primitive("switch", "stonith:fence_loud", secrets)))
         self.c.wait_rest()
 
     def plant(self):
@@ -79,15 +72,16 @@ class Secrets:
         h.write("/usr/lib/ocf/resource.d/lab/Loud", AGENT, 0o755)
         self.c.boot()
         self.names = secret_parameters(h) + [PRIVATE]
-        print("# " + " ".join(self.names))
+        tap.note(" ".join(self.names))
         expect({"hexadecimal_kg", "erlang_cookie", "password"} <= set(self.names), "too few parameters")
         h.write("/usr/sbin/fence_loud", FENCE_AGENT, 0o755)
         h.run("systemctl", "enable", "quorate-incidents")
         self.c.form()
         self.configure("old")
         L.wait_until(lambda: "start of loud" in h.out("crm_incidents"), 60, "the failure to be recorded")
-        for i in range(len(self.names)):        # one at a time, since only the first of a change is logged
-            h.run("cibadmin", "--modify", "-X", '<nvpair id="loud-%d" value="hushmid%03dx-exit"/>' % (i, i))
+        for i, name in enumerate(self.names):       # one at a time: only the first of a change is logged
+            h.run("cibadmin", "--modify", "-X",
+                  cibs.element("nvpair", id="loud-p-" + name, value="hushmid%03dx-exit" % i))
         self.configure("new")
         h.run("crm_resource", "--cleanup")
         self.c.wait_rest()
@@ -112,7 +106,7 @@ class Secrets:
         expect(not any(found.values()), "in clear text: %s" % {p: n for p, n in found.items() if n})
 
     def one_rule(self):
-        with open(TOP + "/pacemaker/common/config/secrets.c") as source:
+        with open(tree.source("pacemaker/common/config/secrets.c")) as source:
             names = re.search(r'#define NAMES[\s\\]*"(.*)"', source.read())[1]
         expect("mask='%s'" % names in self.host.read("/usr/sbin/crm_report"), "crm_report has other names")
 
@@ -149,15 +143,5 @@ class Secrets:
                 ("the web view counts wrong passwords in /var/log/faillock", self.faillock)]
 
 
-def main():
-    lab = L.Lab("t-secrets")
-    lab.down()
-    lab.create(["ours+shells"], mixes.build_parser().parse_args().build)
-    try:
-        return run_steps(Secrets(lab).steps())
-    finally:
-        lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Secrets(L.new_lab("t-secrets", ["ours+shells"], args.build)))

@@ -1,16 +1,9 @@
 """Debian's crmsh and pcs on our stack and on Debian's: the commands people use most, in one row on both
 clusters, end with the same status and print the same (TAP)."""
-import argparse
-import concurrent.futures
-import difflib
-import os
 import re
-import sys
 
-from lib.hosts import lab as L
-from lib.hosts import cluster
 from lib import option_versions
-from lib.tap import expect, run_steps
+from lib.hosts import labtest, shells
 
 # name of the row, commands
 ROWS = (
@@ -93,95 +86,9 @@ pcs constraint remove nosuch
 pcs resource delete pg
 pcs config show"""),
 )
-VOLATILE = (
-    (re.compile(r'(Last (?:updated|change):).*'), r'\1'),
-    (re.compile(r'(cib-last-written|epoch|num_updates|admin_epoch|update-[a-z]+|have-quorum|dc-uuid)='
-                r'"[^"]*"'), r'\1=""'),
-    (re.compile(r'(dc-version=|dc-version: |"dc-version" value=).*'), r'\1'),
-    (re.compile(r'version [0-9.]+-(quorate-[0-9.]+-)?\w+'), 'version'),
-    (re.compile(r'(have-watchdog|last-lrm-refresh|last-refresh)([=: ]).*'), r'\1'),
-    (re.compile(r'(last-rc-change=|exec-time=|exec=|queued=)\S+'), r'\1'),
-    (re.compile(r'(Date|Ring ID|Current DC):.*'), r'\1'),
-    (re.compile(r'\(\w+\) *\t(error|warning|notice)'), r'\1'),            # names of functions
-    (re.compile(r'\d\d:\d\d:\d\d(\.\d+)?( [\d-]+)?'), 'TIME'),
-    (re.compile(r'^waiting for .* to finish .*\n', re.MULTILINE),
-     ''),    # crmsh's progress, if it finds the DC at work
-)
+LABS = {"ours+shells": "t-shell-o", "debian": "t-shell-d"}
 NEWER_OPTIONS = ((re.compile("'%s', " % option_versions.unknown_to("2.1.5")), ''),)
 
 
-class Pair:
-    """A cluster of two hosts on each stack."""
-    LABS = {"ours+shells": "t-shell-o", "debian": "t-shell-d"}      # by stack, Quorate first
-    ROWS = ROWS
-    RULES = VOLATILE + NEWER_OPTIONS
-
-    def __init__(self, build, rows):
-        self.build, self.rows = build, rows
-        self.labs = {stack: L.Lab(name) for stack, name in self.LABS.items()}
-        self.clusters = {}
-
-    def start(self):
-        for stack, lab in self.labs.items():
-            lab.down()
-            lab.create([stack] * 2, self.build)
-            c = self.clusters[stack] = cluster.Cluster(lab)
-            c.configure(cluster_name="shells")
-            c.boot()
-            c.start_stack(c.hosts)
-        for c in self.clusters.values():
-            c.wait_complete(timeout=150)
-            c.wait_rest()
-            # else they stand in the order in which they joined
-            c.hosts[0].run("cibadmin", "-R", "-o", "nodes", "-X", "<nodes>%s</nodes>" % "".join(
-                '<node id="%d" uname="%s"/>' % (h.number, h.name) for h in c.hosts))
-            c.wait_rest()
-
-    def clean(self, text):
-        for pattern, replacement in self.RULES:
-            text = pattern.sub(replacement, text)
-        return text
-
-    def answer(self, c, command):
-        """What the command prints when the cluster is at rest: it must not matter when a client looks."""
-        p = c.hosts[0].sh("cd /root; TERM=dumb LC_ALL=C timeout 400 %s </dev/null 2>&1" % command,
-                          check=False)
-        c.wait_rest()
-        return self.clean("exit status %d\n%s" % (p.returncode, p.stdout)).splitlines()
-
-    def row(self, commands):
-        details = []
-        with concurrent.futures.ThreadPoolExecutor(len(self.clusters)) as pool:
-            for command in commands.strip().splitlines():
-                ours, theirs = pool.map(lambda c, command=command: self.answer(c, command),
-                                        self.clusters.values())
-                if ours != theirs:
-                    details += ["%s:" % command, *difflib.unified_diff(theirs, ours, "Debian's", "ours",
-                                                                       lineterm="", n=1)]
-        expect(not details, "\n".join(details))
-
-    def stop(self):
-        for lab in self.labs.values():
-            lab.down()
-
-    def steps(self):
-        rows = [("%s, %d commands" % (name, len(commands.strip().splitlines())),
-                 lambda commands=commands: self.row(commands))
-                for name, commands in self.ROWS if self.rows in name]
-        return [("two clusters", self.start), *rows, ("both end", self.stop)]
-
-
-def main(kind=Pair):
-    parser = argparse.ArgumentParser()
-    parser.add_argument("--rows", default="", help="only rows whose name contains this")
-    parser.add_argument("--build", default=os.environ.get("top_builddir", "."))
-    arguments = parser.parse_args()
-    pair = kind(os.path.abspath(arguments.build), arguments.rows)
-    try:
-        return run_steps(pair.steps())
-    finally:
-        pair.stop()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: shells.Pair(args.build, LABS, ROWS, NEWER_OPTIONS))

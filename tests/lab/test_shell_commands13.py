@@ -1,12 +1,11 @@
 """pcs 0.12 and crmsh 5 of Debian 13 on Quorate and on Debian 13's stack: the commands people use most, in
 one row on both clusters, end with the same status and print the same (TAP).
 
-The machinery is that of test_shell_commands.py. DIFFERENT lists all that may differ between the stacks."""
+DIFFERENT lists all that may differ between the stacks."""
 import re
-import sys
 
 from lib import option_versions
-import test_shell_commands as shells
+from lib.hosts import labtest, shells
 
 ROWS = (
     ("pcs: properties", """
@@ -146,13 +145,9 @@ DIFFERENT = (
     # the lab installs Quorate without its packages, so nothing enables the units
     (r"^(  (corosync|pacemaker): active/)(en|dis)abled$", r"\1"),
 )
-
-
-class Pair(shells.Pair):
-    LABS = {"ours13+shells": "t-sh13-o", "debian13": "t-sh13-d"}
-    ROWS = ROWS
-    RULES = shells.VOLATILE + tuple((re.compile(pattern, re.MULTILINE), text) for pattern, text in DIFFERENT)
+RULES = tuple((re.compile(pattern, re.MULTILINE), text) for pattern, text in DIFFERENT)
+LABS = {"ours13+shells": "t-sh13-o", "debian13": "t-sh13-d"}
 
 
 if __name__ == "__main__":
-    sys.exit(shells.main(Pair))
+    labtest.main(lambda args: shells.Pair(args.build, LABS, ROWS, RULES))

@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
 """systemd units as resources: two clusters of one host, ours and Debian's, run the same units of every kind
 with the same results; then ours runs them while systemd and the bus start anew (TAP)."""
-import argparse
-import sys
 import time
 import xml.etree.ElementTree as ET
 
+from lib import cibs, tap
+from lib.hosts import labtest
 from lib.hosts import lab as L
 from lib.hosts.cluster import Cluster
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 NAME = "t-systemd"
 SLEEPS = "ExecStart=/bin/sleep infinity\n"
@@ -68,15 +68,15 @@ STOPS = {
 MOUNT_HELPER = "#!/bin/sh\nmount -i -t tmpfs none $2\ntrap '' TERM\nsleep 9999 &\n"
 # Where processes remain and the stop succeeds all the same, upstream is asked too.
 LEFTOVERS = [name for name, (_, result, remain) in STOPS.items() if result == "0" and remain]
-OPERATIONS = '<operations><op id="%s-start" name="start" interval="0" timeout="60s"/>' \
-    '<op id="%s-stop" name="stop" interval="0" timeout="60s"/>' \
-    '<op id="%s-monitor" name="monitor" interval="%s" timeout="30s"/></operations>'
 
 
-def primitive(unit, monitor="5s"):
+def primitive(unit, interval="5s", start=None, stop=None, monitor=None):
+    """start, stop and monitor: attributes of these operations"""
     rsc = unit.replace("@", "-").replace(".", "-")
-    return '<primitive id="%s" class="systemd" type="%s">%s</primitive>' % (
-        rsc, unit, OPERATIONS % (rsc, rsc, rsc, monitor))
+    return cibs.primitive(rsc, "systemd:" + unit, ops=(
+        cibs.op(rsc, "start", **(start or {"timeout": "60s"})) +
+        cibs.op(rsc, "stop", **(stop or {"timeout": "60s"})) +
+        cibs.op(rsc, "monitor", interval, timeout="30s", **(monitor or {}))))
 
 
 def unit_file(name):
@@ -187,12 +187,12 @@ class Systemd:
             write_units(h, {"g%d.service" % i: "[Service]\n" + SLEEPS for i in range(1, 6)})
             begin = time.monotonic()
             members = "".join(primitive("g%d" % i) for i in range(1, 6))
-            self.resources(h, '<group id="group">%s</group>' % members)
+            self.resources(h, cibs.group("group", members))
             L.wait_until(lambda: self.active(h) == 5, 60, "the group to run on " + h.name, interval=0.02)
             up = time.monotonic()
             h.run("crm_resource", "-r", "group", "--meta", "-p", "target-role", "-v", "Stopped")
             L.wait_until(lambda: self.active(h) == 0, 60, "the group to end on " + h.name, interval=0.02)
-            print("# five units in a group, %s: started in %.1f s, stopped in %.1f s" % (
+            tap.note("five units in a group, %s: started in %.1f s, stopped in %.1f s" % (
                 h.stack, up - begin, time.monotonic() - up))
 
     @staticmethod
@@ -307,14 +307,11 @@ class Systemd:
     def start_for_stops(self, c, names):
         """Each unit runs, or systemd has begun to end it because of a timeout."""
         def resource(name):
-            text = primitive(name, "1h")
             if STOPS[name][1] == "1":
-                return text.replace('"stop" interval="0" timeout="60s"', '"stop" interval="0" timeout="25s"')
-            if name == "start-timeout":
-                text = text.replace('"start" interval="0" timeout="60s"',
-                                    '"start" interval="0" timeout="5s" on-fail="ignore"')
+                return primitive(name, "1h", stop={"timeout": "25s"})
+            start = {"timeout": "5s", "on_fail": "ignore"} if name == "start-timeout" else None
             # a monitor would wait for a unit that is ending
-            return text.replace('name="monitor"', 'name="monitor" enabled="false"')
+            return primitive(name, "1h", start=start, monitor={"enabled": "false"})
 
         def states():
             return host.run("systemctl", "is-active", *names, check=False).stdout.split()
@@ -389,18 +386,5 @@ class Systemd:
                        for h in self.lab.hosts() if h.running())
 
 
-def main():
-    ap = argparse.ArgumentParser()
-    ap.add_argument("--build", required=True)
-    ap.add_argument("--keep", action="store_true", help="leave the hosts running at the end")
-    args = ap.parse_args()
-    test = Systemd(args.build)
-    try:
-        return run_steps(test.steps(), test.report)
-    finally:
-        if not args.keep:
-            test.lab.down()
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Systemd(args.build))

@@ -3,15 +3,10 @@
 is changed on old and on new nodes, nodes miss changes, and the power fails. No change may be lost (TAP).
 
 --release: only that one. With $RELEASES set, the releases are built into that folder once."""
-import os
-import sys
-
+from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts import mixes
-from lib.hosts import roots
 from lib.hosts.changes import Changes
 from lib.hosts.source import installed_release
-from lib.tap import run_steps
 
 NAME = "t-upgrade"
 RELEASES = ("e4b239d", "12271e2", "3bf5c6d8", "0762961d")
@@ -85,18 +80,12 @@ class Upgrade(Changes):
         return [("%s: %s" % (self.release, name), step) for name, step in steps]
 
 
-def main():
-    parser = mixes.build_parser()
-    parser.add_argument("--release", choices=RELEASES, action="append")
-    args = parser.parse_args()
-    with roots.in_memory(os.path.join(L.CACHE, NAME)) as work:
-        upgrades = [Upgrade(release, args.build, work) for release in args.release or RELEASES]
-        try:
-            return run_steps([step for upgrade in upgrades for step in upgrade.steps()],
-                             lambda: "".join(upgrade.report() for upgrade in upgrades))
-        finally:
-            L.Lab(NAME).down()
+def upgrades(args):
+    work = labtest.work_folder(NAME)
+    return [Upgrade(release, args.build, work) for release in args.release or RELEASES]
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    parser = labtest.parser()
+    parser.add_argument("--release", choices=RELEASES, action="append")
+    labtest.main(upgrades, parser)

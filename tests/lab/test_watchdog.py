@@ -1,12 +1,10 @@
 #!/usr/bin/env python3
 """Watchdog fencing with the real sbd: three cluster nodes and a remote node, with and without sbd (TAP)."""
 import os
-import sys
 import time
 
+from lib.hosts import labtest, sbd
 from lib.hosts import lab as L
-from lib.hosts import mixes
-from lib.hosts import sbd
 from lib.hosts.cluster import Cluster
 from lib.tap import expect
 
@@ -43,8 +41,7 @@ class Watched:
         h.run("systemctl", "start", "--no-block", *units)
 
     def start(self):
-        self.lab = L.Lab(NAME)
-        self.lab.create(self.stacks, self.build)
+        self.lab = L.new_lab(NAME, self.stacks, self.build)
         self.c = Cluster(self.lab)
         self.hosts = self.c.hosts
         self.one, _, self.three, self.remote = self.hosts
@@ -193,14 +190,11 @@ class Watched:
         return self.c.mon(self.one) if self.lab and self.one.running() else ""
 
 
-def main():
-    args = mixes.parser().parse_args()
-    build = os.path.abspath(args.build)
-    mixed = ["ours", "ours", "debian", "ours"]
-    return mixes.run(args, NAME, [Watched("Quorate", ["ours"] * 4, build),
-                                  Watched("upstream peers", mixed, build),
-                                  Watched("upstream", ["debian"] * 3 + ["debian-remote"], None)], 3)
+def mixes(args):
+    return [Watched("Quorate", ["ours"] * 4, args.build),
+            Watched("upstream peers", ["ours", "ours", "debian", "ours"], args.build),
+            Watched("upstream", ["debian"] * 3 + ["debian-remote"], None)]
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(mixes)

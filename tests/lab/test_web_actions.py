@@ -1,10 +1,8 @@
 """The page's actions and its view of the configuration, in a real browser on lab hosts (TAP)."""
-import argparse
-import sys
-
+from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.tap import expect, run_steps
-from test_web import Web
+from lib.hosts.web import Web
+from lib.tap import expect
 
 PROMOTABLE = """<clone id="db-clone"><meta_attributes id="db-meta">
 <nvpair id="db-promotable" name="promotable" value="true"/></meta_attributes>
@@ -88,28 +86,21 @@ class Actions(Web):
         b.press("Escape")
         L.wait_until(lambda: self.cell("web", self.next.name) == "Started", 60, b.said)
 
-
-def main():
-    ap = argparse.ArgumentParser(description=__doc__)
-    ap.add_argument("--build", required=True)
-    t = Actions(ap.parse_args().build, "t-webact")
-    try:
-        return run_steps([
-            ("a cluster of three, quorate-web on one", t.start),
-            ("browser: login", t.log_in),
+    def steps(self):
+        return [
+            ("a cluster of three, quorate-web on one", self.start),
+            ("browser: login", self.log_in),
             ("browser: counts and explanation follow a stop, also of a name with an accent",
-             t.stop_and_start),
-            ("browser: a restart, and a move that leaves no constraint", t.restart_and_move),
-            ("browser: the configuration is shown without secrets", t.configuration),
-            ("browser: the primary is switched", t.switch_primary),
-            ("the web server leaves the page's host", t.rehearsal),
-            ("a fence device that refuses", t.cut_off),
-            ("the web server's host is lost", t.not_fenced),
-            ("browser: confirmed fencing lets it start elsewhere", t.confirm_fencing),
-        ], t.c.mon)
-    finally:
-        t.close()
+             self.stop_and_start),
+            ("browser: a restart, and a move that leaves no constraint", self.restart_and_move),
+            ("browser: the configuration is shown without secrets", self.configuration),
+            ("browser: the primary is switched", self.switch_primary),
+            ("the web server leaves the page's host", self.rehearsal),
+            ("a fence device that refuses", self.cut_off),
+            ("the web server's host is lost", self.not_fenced),
+            ("browser: confirmed fencing lets it start elsewhere", self.confirm_fencing),
+        ]
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(lambda args: Actions(args.build, "t-webact"), set_up=2)

@@ -1,11 +1,8 @@
 """Our parts among Debian's: Debian's pacemaker on our corosync, and a cluster of our nodes and Debian's
 (TAP)."""
-import argparse
-import sys
-
+from lib.hosts import cluster, labtest
 from lib.hosts import lab as L
-from lib.hosts import cluster
-from lib.tap import expect, run_steps
+from lib.tap import expect
 
 NAME = "t-debian"
 
@@ -112,27 +109,19 @@ class Mix:
             ("hold the same configuration", self.same_everywhere))]
 
     def report(self):
-        return "".join("%s:\n%s\n" % (h.name, self.c.mon(h)) for h in self.c.up_hosts()) if self.c else ""
+        return self.c.report() if self.c else ""
 
 
-def main():
-    ap = argparse.ArgumentParser()
-    ap.add_argument("--build", required=True)
-    args = ap.parse_args()
-    mixes = [Mix("Debian's pacemaker on our corosync", ["ours-corosync"] * 3, args.build),
-             Mix("one of our nodes among Debian's", ["ours", "debian", "debian"], args.build),
-             Mix("a Debian node among ours", ["ours", "ours", "debian"], args.build)]
-    ours = Mix("our scheduler daemon in Debian's cluster", ["debian+schedulerd"] * 3, args.build)
-    ours.extra = [("have saved its inputs", ours.saved_inputs)]
-    mixes[2].extra = [("use about as much memory", mixes[2].memory),
-                      ("start Debian's from the CIB that ours stored", mixes[2].stored_by_ours)]
-    mixes.append(ours)
-    try:
-        return run_steps([step for mix in mixes for step in mix.steps()],
-                         lambda: "\n".join(mix.report() for mix in mixes if mix.lab.exists()))
-    finally:
-        L.Lab(NAME).down()
+def mixes(args):
+    among_ours = Mix("a Debian node among ours", ["ours", "ours", "debian"], args.build)
+    among_ours.extra = [("use about as much memory", among_ours.memory),
+                        ("start Debian's from the CIB that ours stored", among_ours.stored_by_ours)]
+    scheduler = Mix("our scheduler daemon in Debian's cluster", ["debian+schedulerd"] * 3, args.build)
+    scheduler.extra = [("have saved its inputs", scheduler.saved_inputs)]
+    return [Mix("Debian's pacemaker on our corosync", ["ours-corosync"] * 3, args.build),
+            Mix("one of our nodes among Debian's", ["ours", "debian", "debian"], args.build),
+            among_ours, scheduler]
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    labtest.main(mixes)

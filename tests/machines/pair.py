@@ -1,21 +1,16 @@
 """What the tests on machines share: a cluster of two, with management controllers and writers, and perhaps a
 third machine outside it."""
 import concurrent.futures
-import contextlib
-import re
-import signal
-import sys
+import functools
 import time
 import xml.etree.ElementTree as ET
 
-from lib.hosts import bmc
-from lib.hosts import guide
+from lib import tap
+from lib.hosts import bmc, guide, labtest, machine, power
 from lib.hosts import lab as L
-from lib.hosts import machine
-from lib.hosts import mixes
-from lib.hosts import power
+from lib.tap import expect
+
 import records
-from lib.tap import expect, run_steps
 
 SWITCH_PORT, IPMI_PORT = 7001, 623
 BMC_ADDRESS = machine.CONTROL_NET + ".10"   # and the host's number
@@ -44,23 +39,20 @@ class Pair:
     def __init__(self, args, name, third=False):
         self.args, self.count = args, 2 + third
         self.lab, self.ours = L.Lab(name), args.stack == "ours"
-        self.cleanup = contextlib.ExitStack()
         self.nodes = []
 
     def create(self):
         self.lab.down()
-        self.lab.create([self.args.stack] * self.count, self.args.build, lambda text: print("#", text),
-                        machines=True)
+        self.lab.create([self.args.stack] * self.count, self.args.build, tap.note, machines=True)
         hosts = self.lab.hosts()
         self.nodes, self.third = hosts[:2], hosts[2] if hosts[2:] else None
         self.one, self.two = self.nodes
         self.switch = power.PowerSwitch(self.lab, SWITCH_PORT, lambda hosts: None)
-        self.cleanup.callback(self.switch.close)
         self.controllers = {}
         for h in self.nodes:
             address = BMC_ADDRESS + str(h.number)
             self.lab.on_hub("ip", "address", "add", address + "/24", "dev", "br2")
-            self.controllers[h.name] = self.cleanup.enter_context(
+            self.controllers[h.name] = self.lab.cleanup.enter_context(
                 bmc.controller(self.lab, h.name, address, IPMI_PORT, SWITCH_PORT))
         self.records = records.Records(self.lab)
         L.configure_corosync(self.nodes, cluster_name="web", links=1, extra_totem="    token: 8000\n",
@@ -78,10 +70,6 @@ class Pair:
     def start(self):
         self.create()
         self.boot()
-
-    def down(self):
-        self.cleanup.close()
-        self.lab.down()
 
     def other(self, host):
         return self.two if host is self.one else self.one
@@ -172,7 +160,7 @@ class Pair:
         return [name for at, action, name in self.switch.requests if action == "off" and at >= since]
 
     def tell_pause(self, host, since):
-        print("# %s wrote nothing for %.0f s" % (host.name, self.records.longest_pause(host, since)))
+        tap.note("%s wrote nothing for %.0f s" % (host.name, self.records.longest_pause(host, since)))
 
     def report(self):
         show = "crm_mon -1rf; journalctl -b -p notice -n 60 -o short --no-hostname | cut -c1-220"
@@ -180,37 +168,30 @@ class Pair:
                        for h in self.nodes if h.running())
 
 
-def parser():
-    ap = mixes.build_parser()
-    ap.add_argument("--stack", choices=("ours", "debian"), default="ours", help="debian: upstream's stack")
-    ap.add_argument("--only", help="the first step and those whose name matches this")
-    ap.add_argument("--keep", action="store_true", help="leave the machines running at the end")
-    return ap
+class InOrder:
+    """Each step of a test needs the one before it, so they end at the first failure."""
 
+    def __init__(self, test):
+        self.test, self.broken, self.reported = test, False, False
 
-def run(test):
-    """Its steps(), as TAP. Each needs the one before it, so they end at the first failure. Exit status."""
-    first, *steps = test.steps()
-    steps = [first] + [step for step in steps if re.search(test.args.only or "", step[0])]
-    broken = []
-
-    def guarded(name, step):
-        expect(not broken, "not run, because of an earlier failure")
-        broken.append(name)
-        began = time.monotonic()
+    def take(self, step):
+        expect(not self.broken, "not run, because of an earlier failure")
+        self.broken, began = True, time.monotonic()
         step()
-        broken.clear()
-        print("# %.0f s" % (time.monotonic() - began))
+        self.broken = False
+        tap.note("%.0f s" % (time.monotonic() - began))
 
-    def report():
-        broken.append("reported")
-        return test.report() if len(broken) == 2 else ""
+    def steps(self):
+        return [(name, functools.partial(self.take, step)) for name, step in self.test.steps()]
 
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    try:
-        return run_steps([(name, lambda s=(name, step): guarded(*s)) for name, step in steps], report)
-    finally:
-        if test.args.keep:
-            test.cleanup.close()
-        else:
-            test.down()
+    def report(self):
+        first, self.reported = not self.reported, True
+        return self.test.report() if first else ""
+
+
+def main(kind, name, options=None, **more):
+    """labtest.main() for a subclass of Pair."""
+    options = options or labtest.parser()
+    options.add_argument("--stack", choices=("ours", "debian"), default="ours",
+                         help="debian: upstream's stack")
+    labtest.main(lambda args: InOrder(kind(args, name, **more)), options)

@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """The guide's recipe for NFS on DRBD, with DRBD's own fence handlers. A client on a third machine and a
 writer on the primary lose no synced record (TAP)."""
-import sys
 import time
 
-import pair
 from lib.hosts import machine
-from pair import succeeds, wait
 from lib.tap import expect
+
+import pair
+from pair import succeeds, wait
 
 CIB_FOLDER = "/var/lib/pacemaker/cib"
 CONSTRAINT = "cibadmin --query --scope constraints | grep -q drbd-fence-by-handler-data-disks"
@@ -116,4 +116,4 @@ class Drbd(pair.Pair):
 
 
 if __name__ == "__main__":
-    sys.exit(pair.run(Drbd(pair.parser().parse_args(), "t-drbd", third=True)))
+    pair.main(Drbd, "t-drbd", third=True)

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 """The guide's recipe for GFS2, with sbd on a disk and an emulated watchdog. Both nodes append to one file,
 and no synced record is lost (TAP)."""
-import sys
 import time
+
+from lib.tap import expect
 
 import pair
 from pair import succeeds, wait
-from lib.tap import expect
 
 # Debian's sbd brings upstream's libstonithd, which the loader would prefer
 OWN_LIBRARY = "/usr/lib/x86_64-linux-gnu/quorate"
@@ -95,4 +95,4 @@ class Gfs2(pair.Pair):
 
 
 if __name__ == "__main__":
-    sys.exit(pair.run(Gfs2(pair.parser().parse_args(), "t-gfs2")))
+    pair.main(Gfs2, "t-gfs2")

@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """ldirectord and the kernel's IPVS pass requests for a cluster address to a web server on a third machine,
 before and after the director loses its power (TAP)."""
-import sys
 import time
 
-import pair
+from lib import tap
 from lib.hosts import cluster
+
+import pair
 from pair import succeeds, wait
 
 DIRECTOR = """checkinterval=5
@@ -47,7 +48,7 @@ class Ipvs(pair.Pair):
         began = time.time()
         self.two.power_off()
         self.directs(self.one)
-        print("# node1 took over after %.0f s" % (time.time() - began))
+        tap.note("node1 took over after %.0f s" % (time.time() - began))
         self.wait_back()
         self.two.sh("! ipvsadm -Ln | grep Route && ! ip address | grep " + cluster.VIP)
 
@@ -57,4 +58,4 @@ class Ipvs(pair.Pair):
 
 
 if __name__ == "__main__":
-    sys.exit(pair.run(Ipvs(pair.parser().parse_args(), "t-ipvs", third=True)))
+    pair.main(Ipvs, "t-ipvs", third=True)

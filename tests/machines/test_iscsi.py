@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """The guide's recipe for fence_scsi, with the kernel's iSCSI target on a third machine (TAP)."""
-import sys
 import time
+
+from lib import tap
+from lib.tap import expect
 
 import pair
 from pair import succeeds, wait
-from lib.tap import expect
 
 SERIAL = "0123456789abcdef012345678"
 TARGET = """set -e
@@ -50,7 +51,7 @@ class Iscsi(pair.Pair):
         began = time.time()
         self.two.cut(0)
         self.records.wait_flowing(self.one)
-        print("# node1 took over after %.0f s" % (self.records.times(self.one, began)[0] - began))
+        tap.note("node1 took over after %.0f s" % (self.records.times(self.one, began)[0] - began))
         refused = self.two.sh(WRITE, check=False)
         expect(refused.returncode == 1 and "writing" in refused.stdout, "node2 can write: " + refused.stdout)
         wait(lambda: succeeds(self.two, "crm_mon -1 | grep -q 'reboot of node1 .*failed'"),
@@ -77,4 +78,4 @@ class Iscsi(pair.Pair):
 
 
 if __name__ == "__main__":
-    sys.exit(pair.run(Iscsi(pair.parser().parse_args(), "t-iscsi", third=True)))
+    pair.main(Iscsi, "t-iscsi", third=True)

@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """The guide's recipe for fencing two nodes: fence_ipmilan as the first level, and sbd as the second (TAP)."""
-import sys
 import time
 
-import pair
+from lib import tap
 from lib.tap import expect
+
+import pair
 
 SERVICE = """primitive files ocf:heartbeat:Filesystem params device=%s directory=/srv/data fstype=ext4 \
 op start timeout=120s op stop timeout=120s op monitor interval=60s timeout=120s
@@ -32,7 +33,7 @@ class Levels(pair.Pair):
         began = time.time()
         self.two.cut(0)
         self.records.wait_flowing(self.one)
-        print("# node1 took over after %.0f s" % (self.records.times(self.one, began)[0] - began))
+        tap.note("node1 took over after %.0f s" % (self.records.times(self.one, began)[0] - began))
         expect(self.was_reset(self.two, began), "sbd has not reset node2")
         expect(not self.switched(began), "through IPMI were fenced: %s" % self.switched(began))
         self.records.expect_kept(self.one)
@@ -48,4 +49,4 @@ class Levels(pair.Pair):
 
 
 if __name__ == "__main__":
-    sys.exit(pair.run(Levels(pair.parser().parse_args(), "t-levels")))
+    pair.main(Levels, "t-levels")

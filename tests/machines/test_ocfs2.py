@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """OCFS2 on DLM: both nodes append to one file, one loses its power, and no synced record is lost (TAP)."""
-import sys
 import time
 
 import pair
@@ -44,4 +43,4 @@ class Ocfs2(pair.Pair):
 
 
 if __name__ == "__main__":
-    sys.exit(pair.run(Ocfs2(pair.parser().parse_args(), "t-ocfs2")))
+    pair.main(Ocfs2, "t-ocfs2")

@@ -8,14 +8,16 @@ import os
 import random
 import signal
 import struct
-import sys
 import threading
 import time
 import xml.etree.ElementTree as ET
 
-import pair
+from lib import tap
+from lib.hosts import labtest
 from lib.hosts import lab as L
 from lib.tap import Failure, expect
+
+import pair
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 FENCING_EVERY = 10          # cuts
@@ -30,7 +32,7 @@ def counters(cib):
 
 class PowerCuts(pair.Pair):
     def set_up(self):
-        print("# --seed %d" % self.args.seed)
+        tap.note("--seed %d" % self.args.seed)
         self.random = random.Random(self.args.seed)
         self.acknowledged, self.typed, self.changes, self.ring = {}, 0, 0, 0
         self.start()
@@ -134,7 +136,7 @@ class PowerCuts(pair.Pair):
     def cut(self):
         self.cut_while_typing()
         self.recover()
-        print("# %d changes were acknowledged so far" % self.changes)
+        tap.note("%d changes were acknowledged so far" % self.changes)
 
     def control(self):
         """The test itself: it must notice a CIB manager that does not sync."""
@@ -151,7 +153,7 @@ class PowerCuts(pair.Pair):
             for h in self.nodes:
                 self.inspect_disk(h)
         except Failure as failure:
-            print("# %s" % failure)
+            tap.note(str(failure))
             return
         raise Failure("nothing was lost")
 
@@ -166,7 +168,7 @@ class PowerCuts(pair.Pair):
 
 
 if __name__ == "__main__":
-    parser = pair.parser()
+    parser = labtest.parser()
     parser.add_argument("--cuts", type=int, default=30)
     parser.add_argument("--seed", type=int, default=int(time.time()))
-    sys.exit(pair.run(PowerCuts(parser.parse_args(), "t-cuts")))
+    pair.main(PowerCuts, "t-cuts", parser)

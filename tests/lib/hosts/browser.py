@@ -60,6 +60,7 @@ class Browser:
         except BaseException:
             self.close()
             raise
+        the_lab.cleanup.callback(self.close)
 
     def request(self, method, path, body=None):
         with network_of(self.hub):

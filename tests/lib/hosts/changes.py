@@ -68,7 +68,7 @@ class Changes:
         self.c.start_stack([h for h in self.hosts if h not in first])
 
     def report(self):
-        return "".join("%s:\n%s\n" % (h.name, self.c.mon(h)) for h in self.c.up_hosts()) if self.c else ""
+        return self.c.report() if self.c else ""
 
     def down(self):
         self.c = None

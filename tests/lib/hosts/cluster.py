@@ -2,7 +2,7 @@
 import os
 import re
 
-from lib import tree
+from lib import cibs, tree
 from lib.hosts import lab as L
 
 VIP = "10.77.0.100"
@@ -10,10 +10,7 @@ EXAMPLES = tree.source("doc/examples")
 UPSTREAM_CONTROLLERS = ("debian", "debian+schedulerd", "ours-corosync")
 # No fencing, since a node may start later than the short wait ends
 START_OPTIONS = {"dc-deadtime": "5s", "stonith-enabled": "false"}
-FIRST_CIB = """<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0"
-admin_epoch="0"><configuration><crm_config><cluster_property_set id="cib-bootstrap-options">%s
-</cluster_property_set></crm_config><nodes/><resources/><constraints/></configuration><status/></cib>
-""" % "".join('<nvpair id="start-%s" name="%s" value="%s"/>' % (n, n, v) for n, v in START_OPTIONS.items())
+FIRST_CIB = cibs.document(cibs.configuration("", options=START_OPTIONS, nodes=""))
 
 
 class Cluster:
@@ -60,6 +57,9 @@ class Cluster:
     def mon(self, host=None, *options):
         host = host or self.up_hosts()[0]
         return host.run("crm_mon", "-1", *options, check=False).stdout
+
+    def report(self):
+        return "".join("%s:\n%s\n" % (h.name, self.mon(h)) for h in self.up_hosts())
 
     def online(self, host):
         """Names crm_mon on that host shows online."""

@@ -1,6 +1,6 @@
 """A port of this machine's loopback that leads into a lab: to the first host that answers there.
 
-usage: forward.py LAB PORT    runs until the lab is gone or stop() ends it"""
+usage: python3 -m lib.hosts.forward LAB PORT    runs until the lab is gone or stop() ends it"""
 import contextlib
 import os
 import signal
@@ -70,7 +70,7 @@ def stop(the_lab):
         with open(pid_file(the_lab)) as f:
             pid = int(f.read())
         with open("/proc/%d/cmdline" % pid, "rb") as f:
-            if b"forward.py" in f.read():
+            if __name__.encode() in f.read():
                 os.kill(pid, signal.SIGTERM)
 
 

@@ -110,10 +110,8 @@ def type_at(host, command, keys=""):
 
 def install_boards(hosts):
     """The guide's fence_ipmilan reaches the power switch at POWER_PORT."""
-    with open(tree.source("tests/lab/agents/fence_lab"), encoding="utf-8") as f:
-        agent = f.read()
     for h in hosts:
-        h.write("/usr/sbin/fence_lab", agent, 0o755)
+        h.write("/usr/sbin/fence_lab", L.agent("fence_lab"), 0o755)
         os.rename(h.path("/usr/sbin/fence_ipmilan"), h.path("/usr/sbin/fence_ipmilan.real"))
         h.write("/usr/sbin/fence_ipmilan", BOARD, 0o755)
 

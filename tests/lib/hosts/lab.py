@@ -18,6 +18,7 @@ import signal
 import subprocess
 import time
 
+from lib import tree
 from lib.hosts import cgroups
 from lib.tap import Explained
 
@@ -67,6 +68,7 @@ MASKED = ["systemd-udevd.service", "systemd-udev-trigger.service", "systemd-netw
           "dev-hugepages.mount", "dev-mqueue.mount", "proc-sys-fs-binfmt_misc.automount",
           "systemd-binfmt.service", "systemd-firstboot.service", "ldconfig.service",
           "systemd-hwdb-update.service", "systemd-machine-id-commit.service"]
+MADE = []                             # the labs that this process has created and not yet removed
 
 
 class LabError(Explained):
@@ -129,6 +131,20 @@ def fencing_library():
         return f.read()
 
 
+def agent(name):
+    """The text of one of the lab's agents."""
+    with open(tree.source("tests/lab/agents", name)) as f:
+        return f.read()
+
+
+def new_lab(name, stacks, build_dir, **more):
+    """A lab in the place of any earlier one of that name. The arguments are those of Lab.create()."""
+    lab = Lab(name)
+    lab.down()
+    lab.create(stacks, build_dir, **more)
+    return lab
+
+
 class Lab:
     def __init__(self, name="lab"):
         if not name.replace("-", "").isalnum() or len(name) > 12:
@@ -138,6 +154,7 @@ class Lab:
         self.hub = "ql-%s-hub" % name
         self.layers = os.path.join(self.dir, "layers")
         self.shared = os.path.join(self.dir, "shared")
+        self.cleanup = contextlib.ExitStack()       # for what ends before the hosts do, such as a switch
 
     # ---- state ----------------------------------------------------------------------------------
 
@@ -228,7 +245,7 @@ class Lab:
     def stack_layer(self, build_dir, only=None, name="stack"):
         """A layer with our programs as installed.
 
-        build_dir: a build tree, or a folder that is the DESTDIR of a `make install` already.
+        build_dir: a build tree or the DESTDIR of a `make install`, or a symbolic link to either.
         only: 'corosync' takes the cluster engine's files alone, 'schedulerd' the scheduler daemon alone.
         name: of the layer, which is made once"""
         layer = os.path.join(self.layers, name + ("-" + only if only else ""))
@@ -242,7 +259,7 @@ class Lab:
                 fcntl.flock(lock, fcntl.LOCK_EX)
                 run(*env, "make", "-s", "-C", build_dir, "install", "DESTDIR=" + staging, timeout=900)
         else:
-            run("cp", "-a", build_dir, staging)
+            run("cp", "-a", os.path.realpath(build_dir), staging)
         if only == "corosync":
             self.keep_only(staging, ("corosync", "libcpg", "libcmap", "libcfg", "libquorum", "libvotequorum",
                                      "libsam",
@@ -281,6 +298,7 @@ class Lab:
         except FileNotFoundError:       # another lab has just removed the empty folder above
             os.makedirs(self.dir, exist_ok=True)
         run("mount", "-t", "tmpfs", "-o", "size=%s,mode=0755" % LAYER_SIZE, "quorate-lab", self.dir)
+        MADE.append(self)
         try:
             os.makedirs(self.layers)
             hosts = []
@@ -329,6 +347,9 @@ class Lab:
 
     def down(self):
         """End every host and remove everything the lab made."""
+        self.cleanup.close()
+        if self in MADE:
+            MADE.remove(self)
         for h in self.hosts():
             h.power_off()
             unmount(h.root)

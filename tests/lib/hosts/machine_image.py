@@ -10,8 +10,8 @@ import os
 import shutil
 import tempfile
 
-from lib.hosts import lab as L
 from lib.hosts import roots
+from lib.hosts import lab as L
 
 RELEASE = "bookworm"
 PACKAGES = """linux-image-amd64 tiny-initramfs busybox-static udev kmod iputils-ping nftables procps psmisc
@@ -200,7 +200,7 @@ def package_in(place):
     """place: the package, or a build tree or its folder `installed`, beside which ./package has put it."""
     if os.path.isfile(place):
         return place
-    for folder in (place, os.path.dirname(os.path.abspath(place))):
+    for folder in (place, os.path.dirname(os.path.realpath(place))):
         for package in glob.glob(folder + "/packages/quorate_*.deb"):
             return package
     raise L.LabError("%s has no package of Quorate: run ./package --from BUILD-TREE" % place)

@@ -45,6 +45,7 @@ class PowerSwitch:
         self.booting = []           # threads
         self.socket = listen_in(lab.hub, "%s.%d" % (L.NET[0], L.HUB_OCTET), port)
         threading.Thread(target=self.serve, daemon=True).start()
+        lab.cleanup.callback(self.close)
 
     def close(self):
         with contextlib.suppress(OSError):

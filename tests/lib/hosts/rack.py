@@ -7,10 +7,9 @@ import re
 import signal
 import subprocess
 
-from lib import tree
-from lib.hosts import cluster
+from lib import cibs
+from lib.hosts import cluster, power
 from lib.hosts import lab as L
-from lib.hosts import power
 
 PORT = 7001
 NET = "10.78"       # a /16 on the first link: host N is .0.N, the remote nodes follow from .1.1 on
@@ -38,22 +37,8 @@ mount -t tmpfs -o mode=1777 shm /dev/shm; mkdir /run/pacemaker; mkfifo /run/agai
 while :; do PCMK_logfile=/var/log/{name}.log pacemaker-remoted >/dev/null; read line </run/again; done"""
 
 
-def pairs(tag, name, values):
-    return '<%s id="%s">%s</%s>' % (tag, name, "".join(
-        '<nvpair id="%s-%s" name="%s" value="%s"/>' % (name, key, key, value)
-        for key, value in values.items()), tag)
-
-
 def primitive(name, agent, parameters=None, interval="30s"):
-    standard, *provider, kind = agent.split(":")
-    return ('<primitive id="{0}" class="{1}" {2} type="{3}">{4}<operations><op id="{0}-monitor" '
-            'name="monitor" interval="{5}" timeout="60s"/></operations></primitive>').format(
-        name, standard, "".join('provider="%s"' % word for word in provider), kind,
-        pairs("instance_attributes", name + "-parameters", parameters or {}), interval)
-
-
-def location(resource, node, score):
-    return '<rsc_location id="{0}-{1}" rsc="{0}" node="{1}" score="{2}"/>'.format(resource, node, score)
+    return cibs.primitive(name, agent, parameters, ops=cibs.op(name, "monitor", interval, timeout="60s"))
 
 
 class Remote:
@@ -151,8 +136,7 @@ class Rack:
         self.c, key = cluster.Cluster(self.lab), os.urandom(256)
         for host in self.c.hosts:
             host.write("/usr/lib/ocf/resource.d/lab/Light", AGENT, 0o755)
-            with open(tree.source("tests/lab/agents/fence_lab")) as f:
-                host.write("/usr/sbin/fence_lab", f.read(), 0o755)
+            host.write("/usr/sbin/fence_lab", L.agent("fence_lab"), 0o755)
             host.write("/etc/pacemaker/authkey", key, 0o640)
             L.run("chroot", host.root, "chgrp", "haclient", "/etc/pacemaker", "/etc/pacemaker/authkey")
         self.files = self.c.hosts.pop()
@@ -181,16 +165,14 @@ class Rack:
         self.c.start_stack(hosts)
 
     def configure(self, resources="", constraints="", options=None):
-        self.c.up_hosts()[0].run("cibadmin", "-M", "-c", "-o", "configuration", "-p", input=(
-            "<configuration><crm_config>%s</crm_config><resources>%s</resources><constraints>%s</constraints>"
-            "</configuration>" % (pairs("cluster_property_set", "cib-bootstrap-options", options or {}),
-                                  resources, constraints)))
+        self.c.up_hosts()[0].run("cibadmin", "-M", "-c", "-o", "configuration", "-p",
+                                 input=cibs.configuration(resources, constraints, options))
 
     def connect(self, constraints=""):
         """Connections stay where they are unless their host is lost."""
         self.configure("".join(primitive(name, "ocf:pacemaker:remote", {"server": remote.address}, "60s")
                                for name, remote in self.remotes.items()) +
-                       '<clone id="all">%s</clone>' % primitive("service", "ocf:lab:Light", interval="60s"),
+                       cibs.clone("all", primitive("service", "ocf:lab:Light", interval="60s")),
                        constraints)
 
     def serving(self):

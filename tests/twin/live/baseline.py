@@ -3,6 +3,7 @@
 A resource prefers the nodes in an order that the first letter of its name gives. So placement has no ties,
 and does not depend on which node was first to join or to answer a probe. Clones have no preferences, because
 Pacemaker 2.1.5 would shuffle their instances at every transition."""
+from lib import cibs
 
 MEMBERS = ("node1", "node2", "node3")
 REMOTE = "node4"
@@ -15,47 +16,28 @@ OWN_CONSTRAINTS = "home-"       # how the ids of the preferences begin
 FILE = "/root/baseline.xml"     # the configuration, on each host
 
 
-def pairs(tag, name, values):
-    return '<%s id="%s">%s</%s>' % (tag, name, "".join(
-        '<nvpair id="%s-%s" name="%s" value="%s"/>' % (name, key, key, value)
-        for key, value in values.items()), tag)
-
-
 def primitive(name, promotable=False):
     """The service keeps the resource's first name, whatever the resource is called later."""
-    monitors = ['<op id="%s-monitor" name="monitor" interval="2s"/>' % name]
+    monitors = cibs.op(name, "monitor", "2s", id=name + "-monitor")
     if promotable:
-        monitors.append('<op id="%s-promoted" name="monitor" interval="3s" role="Promoted"/>' % name)
-    return '<primitive id="%s" class="ocf" provider="twin" type="Service">%s<operations>%s</operations>' \
-        '</primitive>' % (name, pairs("instance_attributes", name + "-params", {"service": "s-" + name}),
-                          "".join(monitors))
-
-
-def clone(name, child, **meta):
-    values = {key.replace("_", "-"): value for key, value in meta.items()}
-    return '<clone id="%s">%s%s</clone>' % (name, pairs("meta_attributes", name + "-meta", values), child)
+        monitors += cibs.op(name, "monitor", "3s", id=name + "-promoted", role="Promoted")
+    return cibs.primitive(name, AGENT, {"service": "s-" + name}, ops=monitors)
 
 
 def configuration():
     switch = {"ipport": PORT, "pcmk_host_list": " ".join(MEMBERS + (REMOTE,))}
     resources = [
-        '<primitive id="power" class="stonith" type="fence_lab">%s</primitive>' %
-        pairs("instance_attributes", "power-params", switch),
+        cibs.primitive("power", "stonith:fence_lab", switch),
         primitive("a1"), primitive("b1"), primitive("c1"),
-        '<group id="b4">%s%s</group>' % (primitive("b2"), primitive("b3")),
-        clone("c2-clone", primitive("c2"), interleave="true"),
-        clone("a2-clone", primitive("a2", promotable=True), promotable="true")]
-    homes = ['<rsc_location id="%s%s-%s" rsc-pattern="%s" node="%s" score="%d"/>' %
-             (OWN_CONSTRAINTS, letter, node, PATTERNS[letter], node, score)
+        cibs.group("b4", primitive("b2"), primitive("b3")),
+        cibs.clone("c2-clone", primitive("c2"), interleave="true"),
+        cibs.clone("a2-clone", primitive("a2", promotable=True), promotable="true")]
+    homes = [cibs.location(None, node, score, id="%s%s-%s" % (OWN_CONSTRAINTS, letter, node),
+                           rsc_pattern=PATTERNS[letter])
              for letter, scores in SCORES.items() for node, score in zip(MEMBERS, scores)]
-    nodes = ['<node id="%d" uname="%s"/>' % pair for pair in enumerate(MEMBERS, 1)]
-    return ("<configuration><crm_config>%s</crm_config><nodes>%s</nodes><resources>%s</resources>"
-            "<constraints>%s</constraints><op_defaults>%s</op_defaults></configuration>" % (
-                pairs("cluster_property_set", "cib-bootstrap-options", OPTIONS), "".join(nodes),
-                "".join(resources), "".join(homes),
-                pairs("meta_attributes", "op-options", {"timeout": "60s"})))
+    defaults = cibs.element("op_defaults", cibs.pairs("meta_attributes", "op-options", {"timeout": "60s"}))
+    return cibs.configuration("".join(resources), "".join(homes), OPTIONS, cibs.members(MEMBERS), defaults)
 
 
 def cib():
-    return ('<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" '
-            'admin_epoch="0">%s<status/></cib>\n' % configuration())
+    return cibs.document(configuration())

@@ -1,5 +1,7 @@
 """Single commands. Each function draws its subjects, and returns the command's spellings in pcs, crmsh and
 the plain tools."""
+from lib import cibs
+
 import baseline
 from admin import Impossible
 from baseline import AGENT
@@ -33,8 +35,8 @@ def create_clone(admin):
     name = admin.new_name()
     pcs = "pcs resource create %s %s service=s-%s op monitor interval=2s " % (name, AGENT, name)
     return [pcs + "clone clone-max=2", pcs + "monitor interval=3s role=Promoted promotable",
-            create_xml("resources", baseline.clone(name + "-clone", baseline.primitive(name),
-                                                   globally_unique="true"))]
+            create_xml("resources", cibs.clone(name + "-clone", baseline.primitive(name),
+                                               globally_unique="true"))]
 
 
 def delete(admin):
@@ -150,7 +152,7 @@ def replace_section(admin):
     section = admin.pick(["resources", "constraints", "nodes", "crm_config", "configuration"])
     nodes = "".join('<node id="%s" uname="%s"/>' % (name[-1], name) for name in baseline.MEMBERS
                     if name in admin.view.nodes())
-    defaults = baseline.pairs("meta_attributes", "rsc-options", {"migration-threshold": admin.pick("123")})
+    defaults = cibs.pairs("meta_attributes", "rsc-options", {"migration-threshold": admin.pick("123")})
     return ["cibadmin -Q -o {0} | cibadmin --replace -o {0} --xml-pipe".format(section),
             "cibadmin --query >whole.xml; cibadmin --replace --xml-file whole.xml",
             "cibadmin --replace -o nodes --xml-text '<nodes>%s</nodes>'" % nodes,

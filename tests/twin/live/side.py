@@ -7,10 +7,11 @@ import struct
 import time
 import xml.etree.ElementTree as ET
 
-import baseline
 from lib.hosts import lab as L
-from baseline import MEMBERS, REMOTE
 from lib.hosts.power import PowerSwitch
+
+import baseline
+from baseline import MEMBERS, REMOTE
 from step import DC, LAB, Outcome
 from view import View
 
@@ -51,10 +52,9 @@ class Side:
         self.switch = PowerSwitch(self.lab, baseline.PORT, lambda hosts: None)
 
     def equip(self, host):
-        for source, target in ((HERE + "/Service", "/usr/lib/ocf/resource.d/twin/Service"),
-                               (HERE + "/../../lab/agents/fence_lab", "/usr/sbin/fence_lab")):
-            with open(source) as f:
-                host.write(target, f.read(), 0o755)
+        with open(HERE + "/Service") as f:
+            host.write("/usr/lib/ocf/resource.d/twin/Service", f.read(), 0o755)
+        host.write("/usr/sbin/fence_lab", L.agent("fence_lab"), 0o755)
         host.write("/etc/tmpfiles.d/twin.conf", "d /run/twin\n")
         host.write(baseline.FILE, baseline.configuration())
         for unit in "pacemaker", "pacemaker_remote":
@@ -90,11 +90,6 @@ class Side:
         self.before = None
         if not self.rest():
             raise L.LabError("%s does not come to rest with the baseline" % self.title)
-
-    def down(self):
-        if self.switch:
-            self.switch.close()
-        self.lab.down()
 
     def save_logs(self, folder):
         os.makedirs(folder, exist_ok=True)

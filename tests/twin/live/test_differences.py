@@ -4,20 +4,18 @@
 Each function does the same on either cluster, and returns what it has seen. For a row that acts, another
 function shows that it does nothing in the ordinary case beside its own."""
 import functools
-import os
 import re
 import sys
 import time
 
-TESTS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
-sys.path[1:1] = [TESTS + "/lab", TESTS + "/interop/tools"]
-from lib.hosts import lab as L                         # noqa: E402
-from lib.hosts import mixes                            # noqa: E402
-from lib import register                         # noqa: E402
-from baseline import MEMBERS            # noqa: E402
-from routines import CONF, STATE        # noqa: E402
-from lib.tap import expect, run_steps       # noqa: E402
-from twins import Twins                 # noqa: E402
+from lib import register
+from lib.hosts import labtest
+from lib.hosts import lab as L
+from lib.tap import expect, run_steps
+
+from baseline import MEMBERS
+from routines import CONF, STATE
+from twins import Twins
 
 CASES = []      # (name of the row, function, what upstream and Quorate must return)
 WHILE = 5 * L.PATIENCE      # seconds after which something counts as not happening
@@ -232,20 +230,18 @@ def show(twins, name, function, expected):
 
 
 def main():
-    parser = mixes.build_parser()
+    parser = labtest.parser(steps=False)
     parser.add_argument("names", nargs="*", help="of rows; by default all")
     args = parser.parse_args()
     unknown = set(args.names) - {name for name, _, _ in CASES}
     if unknown:
         parser.error("no case for " + " ".join(sorted(unknown)))
-    twins = Twins("t-rows", os.path.abspath(args.build))
-    try:
+    twins = Twins("t-rows", args.build)
+    with labtest.teardown():
         twins.create()
         return run_steps([("%s: %s" % (name, function.__name__.replace("_", " ")),
                            functools.partial(show, twins, name, function, expected))
                           for name, function, expected in CASES if name in args.names or not args.names])
-    finally:
-        twins.down()
 
 
 if __name__ == "__main__":

@@ -6,22 +6,19 @@ Without options it runs a fixed sample. With --minutes it runs fresh seeds."""
 import collections
 import contextlib
 import itertools
-import os
 import random
 import re
-import signal
 import sys
 import time
 
-TESTS = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "..")
-sys.path[1:1] = [TESTS + "/lab", TESTS + "/interop/tools"]
-import compare                          # noqa: E402
-from lib.hosts import mixes                            # noqa: E402
-import newcomer                         # noqa: E402
-from lib import register                         # noqa: E402
-import routines                         # noqa: E402
-from admin import Admin, Impossible     # noqa: E402
-from twins import Twins                 # noqa: E402
+from lib import register, tap
+from lib.hosts import labtest
+
+import compare
+import newcomer
+import routines
+from admin import Admin, Impossible
+from twins import Twins
 
 SAMPLE = 1
 STEPS = 30
@@ -29,14 +26,9 @@ routines.WEIGHTS[newcomer.joins_from_another_cluster] = 1
 SHOWN_LINES = 12        # of a command's output, and of the agents' calls
 
 
-def comment(lines):
-    for line in "\n".join(lines).splitlines():
-        print("# " + line, flush=True)
-
-
 class Run:
     def __init__(self, args):
-        self.args, self.twins = args, Twins(args.lab, os.path.abspath(args.build))
+        self.args, self.twins = args, Twins(args.lab, args.build)
         self.weights = {routine: weight for routine, weight in routines.WEIGHTS.items()
                         if re.search(args.only, routine.__name__)}
         self.end = None
@@ -71,16 +63,16 @@ class Run:
         """Whether both clusters are in the same state afterwards."""
         self.number += 1
         began = time.monotonic()
-        comment(["%d.%d %s" % (self.seed, self.number, line) for line in str(step).splitlines()])
+        tap.note(["%d.%d %s" % (self.seed, self.number, line) for line in str(step).splitlines()])
         outcomes, found = self.twins.type(step)
         verdict = self.verdict(step, outcomes, found)
         self.kinds[step.kind] += 1
         self.verdicts[verdict] += 1
-        comment(["    %s; exit status %s; %.0f s" % (verdict, " ".join(map(str, outcomes[0].statuses)) or "-",
-                                                     time.monotonic() - began)])
+        statuses = " ".join(map(str, outcomes[0].statuses)) or "-"
+        tap.note("    %s; exit status %s; %.0f s" % (verdict, statuses, time.monotonic() - began))
         if verdict != "same":
             lines = self.report(step, outcomes, found)
-            comment("    " + line for line in "\n".join(lines).splitlines()[1 + len(step.commands):])
+            tap.note("    " + line for line in "\n".join(lines).splitlines()[1 + len(step.commands):])
             self.failures += lines if verdict == "different" else []
         return verdict == "same" or outcomes[0].rests and set(found) <= compare.PASSING
 
@@ -99,7 +91,7 @@ class Run:
         if not self.twins.at_baseline():
             self.follow(admin, routines.back_to_baseline)
         if not self.twins.at_baseline():
-            comment(["the baseline needs a restart"])
+            tap.note(["the baseline needs a restart"])
             self.twins.start_afresh()
         self.number = 0
         for index in itertools.count():
@@ -107,7 +99,7 @@ class Run:
                 break
             admin.random.seed("%d %d" % (seed, index))      # a difference changes no later routine's draws
             routine, = admin.random.choices(list(self.weights), list(self.weights.values()))
-            comment(["%s:" % routine.__name__])
+            tap.note(["%s:" % routine.__name__])
             self.follow(admin, routine)
         return self.failures
 
@@ -115,23 +107,18 @@ class Run:
         self.twins.create()
         if self.args.minutes:
             self.end = time.monotonic() + 60 * self.args.minutes
-        failed = False
-        for count, seed in enumerate(itertools.count(self.args.seed), 1):
+        for seed in itertools.count(self.args.seed):
             failures = self.run_seed(seed)
-            print("%sok %d - seed %d, %d steps" % ("not " * bool(failures), count, seed, self.number))
-            comment(failures)
-            failed |= bool(failures)
+            tap.report("seed %d, %d steps" % (seed, self.number), not failures, failures)
             if not self.args.minutes or not self.has_time():
                 break
         for counter in self.kinds, self.verdicts:
-            comment([", ".join("%s: %d" % pair for pair in counter.most_common())])
-        print("1..%d" % count)
-        return int(failed)
+            tap.note([", ".join("%s: %d" % pair for pair in counter.most_common())])
+        return tap.finish()
 
 
 def main():
-    parser = mixes.build_parser()
-    parser.description = __doc__
+    parser = labtest.parser(steps=False)
     parser.add_argument("--seed", type=int, help="the first seed")
     parser.add_argument("--steps", type=int, default=STEPS, help="a seed begins no routine after so many")
     parser.add_argument("--minutes", type=float, help="go on with the next seeds for so long")
@@ -146,11 +133,8 @@ def main():
         parser.error("no routine matches; there are: " + " ".join(r.__name__ for r in routines.WEIGHTS))
     if register.unknown(compare.ALLOWED):
         parser.error("doc/differences.md lacks " + " ".join(register.unknown(compare.ALLOWED)))
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    try:
+    with labtest.teardown():
         return run.run()
-    finally:
-        run.twins.down()
 
 
 if __name__ == "__main__":

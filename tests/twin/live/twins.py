@@ -2,8 +2,9 @@
 import concurrent.futures
 import time
 
-import compare
 from lib.hosts import lab as L
+
+import compare
 from side import Side
 
 LAG = 5 * L.PATIENCE        # seconds in which a cluster that seemed to rest may still catch up
@@ -43,7 +44,3 @@ class Twins:
             if not found or final or compare.allowed_by(step, found, outcomes[0]) or time.monotonic() > end:
                 return outcomes, found
             outcomes = self.on_both(Side.outcome)
-
-    def down(self):
-        for side in self.sides:
-            side.down()

@@ -1,27 +1,11 @@
-"""How long a first start and a failover take, ours and Debian's in one run on lab hosts: a table.
-Needs root.
-
-usage: start_failover.py --build DIR [--stacks ours,debian] [--rounds N]
-
-start-to-DC: from `systemctl start` on three cold hosts until crmadmin names a DC. start-to-service: until a
-service that is in the configuration from before is up. failover: from the power cut of the active host until
-the service is up elsewhere; the part of the membership is what corosync needs (token and consensus timeouts)
-to tell that the host is gone. failure to repair: until a service that fails runs again, monitored each
-second, while another that has nothing to do with it takes 30 s to start.
-"""
-import argparse
+"""Three lab hosts with a service that costs nothing: how long their start, a failover and a repair take."""
 import os
 import re
-import statistics
-import sys
 import time
 
-LAB = os.path.join(os.path.dirname(os.path.realpath(__file__)), "..", "lab")
-sys.path.insert(0, LAB)
-from lib.hosts import lab as L              # noqa: E402
-from lib.hosts import cluster               # noqa: E402
+from lib.hosts import cluster
+from lib.hosts import lab as L
 
-NAME = "b-start"
 LIMIT = 120
 FLAG = "/shared/active"
 RESOURCE = """<configuration><crm_config><cluster_property_set id="cib-bootstrap-options">
@@ -83,10 +67,8 @@ esac
 
 
 class Run:
-    def __init__(self, stack, build):
-        self.lab = L.Lab(NAME)
-        self.lab.down()
-        self.lab.create([stack] * 3, build)
+    def __init__(self, stack, build, name):
+        self.lab = L.new_lab(name, [stack] * 3, build)
         self.flag = os.path.join(self.lab.share_disk(), "active")
         self.c = cluster.Cluster(self.lab)
         L.configure_corosync(self.c.hosts)
@@ -108,30 +90,17 @@ class Run:
         except OSError:
             return False
 
-    def cold_start(self):
-        """Seconds until a DC, until the service."""
-        for h in self.c.hosts:
-            if h.running():
-                h.power_off()
-            h.write("/var/log/pacemaker/pacemaker.log", "")
-        if os.path.exists(self.flag):
-            os.unlink(self.flag)
+    def first_start(self):
+        """Seconds until there is a DC."""
         self.c.boot()
         begin = time.monotonic()
         self.c.start_stack(self.c.hosts)
         dc = seconds_until(lambda: any(self.in_log(h, "S_ELECTION -> S_INTEGRATION") for h in self.c.hosts),
                            begin)
-        return dc, seconds_until(self.owner, begin) if self.configured else 0
-
-    configured = False
-
-    def first_start(self):
-        dc, _ = self.cold_start()
         self.c.wait_complete(timeout=LIMIT)
         self.c.hosts[0].write("/root/flag.xml", RESOURCE)
         self.c.hosts[0].run("cibadmin", "-M", "-c", "-o", "configuration", "-x", "/root/flag.xml")
         seconds_until(self.owner, time.monotonic())
-        self.configured = True
         return dc
 
     def failover(self):
@@ -160,39 +129,3 @@ class Run:
         begin = time.monotonic()
         host.run("rm", "/run/lab-flag", FLAG)
         return seconds_until(self.owner, begin)
-
-
-def measure(stack, build, rounds):
-    r = Run(stack, build)
-    try:
-        figures = {"first start to DC": [r.first_start()], "start to DC": [], "start to service": [],
-                   "power cut to membership": [], "power cut to service": [], "membership to service": []}
-        for _ in range(rounds):
-            dc, service = r.cold_start()
-            gone, moved = r.failover()
-            found = {"start to DC": dc, "start to service": service, "power cut to membership": gone,
-                     "power cut to service": moved, "membership to service": moved - gone}
-            for name, value in found.items():
-                figures[name].append(value)
-        figures["failure to repair"] = [r.repair()]
-        return figures
-    finally:
-        r.lab.down()
-
-
-def main():
-    ap = argparse.ArgumentParser()
-    ap.add_argument("--build", required=True)
-    ap.add_argument("--stacks", default="ours,debian")
-    ap.add_argument("--rounds", type=int, default=3)
-    args = ap.parse_args()
-    stacks = args.stacks.split(",")
-    results = {s: measure(s, args.build, args.rounds) for s in stacks}
-    print("%-26s%s" % ("seconds (median)", "".join("%12s" % s for s in stacks)))
-    for name in results[stacks[0]]:
-        print("%-26s%s" % (name, "".join("%12.2f" % statistics.median(results[s][name]) for s in stacks)))
-    return 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())
