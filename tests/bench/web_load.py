@@ -19,7 +19,6 @@ import threading
 import time
 
 from lib.hosts import cluster, web
-from lib.hosts import browser as B
 from lib.hosts import lab as L
 
 import failover
@@ -33,7 +32,7 @@ STAYS = '<rsc_location id="stays" rsc="flag" node="node1" score="-INFINITY"/>'
 def connect(client):
     context = ssl._create_unverified_context()
     connection = http.client.HTTPSConnection(client.host, web.PORT, timeout=60, context=context)
-    with B.network_of(client.lab.hub):
+    with L.network_of(client.lab.hub):
         connection.connect()
     return connection
 

@@ -116,7 +116,7 @@ class PowerCuts(pair.Pair):
 
         dc.run("crm_attribute", "--node", victim.name, "--lifetime", "reboot", "--name", "terminate",
                "--update", "true")
-        L.wait_until(listed, 120, "the fencing to be listed")
+        L.wait_until(listed, 120, "the fencing to be listed", interval=0.2)
         dc.power_off()
         for thread in self.switch.booting:
             thread.join()

@@ -3,7 +3,6 @@
 Needs Debian's packages chromium and chromium-driver."""
 import base64
 import contextlib
-import ctypes
 import http.client
 import json
 import os
@@ -16,7 +15,6 @@ import time
 
 from lib.hosts import lab as L
 
-CLONE_NEWNET = 0x40000000
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"       # WebDriver's name for the id of an element
 KEYS = {"Escape": "\ue00c", "Enter": "\ue007", "Down": "\ue015", "Tab": "\ue004"}
 # Notes whether the next click reaches the element a[0], and keeps it from doing anything to another one.
@@ -24,19 +22,6 @@ AIM = """window.hit = false, window.aim = new AbortController(), addEventListene
     window.hit = a[0].contains(event.target);
     if (!window.hit) { event.preventDefault(); event.stopPropagation(); }
 }, {capture: true, once: true, signal: window.aim.signal})"""
-
-
-@contextlib.contextmanager
-def network_of(namespace):
-    """Sockets made inside belong to that network namespace and stay there."""
-    libc = ctypes.CDLL(None, use_errno=True)
-    with open("/proc/self/ns/net") as own, open("/run/netns/" + namespace) as other:
-        if libc.setns(other.fileno(), CLONE_NEWNET) != 0:
-            raise L.LabError("cannot enter the network %s" % namespace)
-        try:
-            yield
-        finally:
-            libc.setns(own.fileno(), CLONE_NEWNET)
 
 
 class Browser:
@@ -63,7 +48,7 @@ class Browser:
         the_lab.cleanup.callback(self.close)
 
     def request(self, method, path, body=None):
-        with network_of(self.hub):
+        with L.network_of(self.hub):
             connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)
             connection.connect()
         connection.request(method, path, None if body is None else json.dumps(body))

@@ -1,4 +1,6 @@
 """The web cluster of the demo, as steps that the demo and the lab tests share."""
+import contextlib
+import http.client
 import os
 import re
 
@@ -11,6 +13,14 @@ UPSTREAM_CONTROLLERS = ("debian", "debian+schedulerd", "ours-corosync")
 # No fencing, since a node may start later than the short wait ends
 START_OPTIONS = {"dc-deadtime": "5s", "stonith-enabled": "false"}
 FIRST_CIB = cibs.document(cibs.configuration("", options=START_OPTIONS, nodes=""))
+
+
+def online_in(status):
+    for line in status.splitlines():
+        if "* Online: [" in line:
+            return line.split("[", 1)[1].split("]", 1)[0].split()
+    # The first release gives each node a line while versions are mixed
+    return re.findall(r"(?m)\* Node (\S+): online, feature set ", status)
 
 
 class Cluster:
@@ -63,12 +73,7 @@ class Cluster:
 
     def online(self, host):
         """Names crm_mon on that host shows online."""
-        status = self.mon(host)
-        for line in status.splitlines():
-            if "* Online: [" in line:
-                return line.split("[", 1)[1].split("]", 1)[0].split()
-        # The first release gives each node a line while versions are mixed
-        return re.findall(r"(?m)\* Node (\S+): online, feature set ", status)
+        return online_in(self.mon(host))
 
     def dc(self, host=None):
         """Name of the DC as this host sees it, or the first whose stack answers; or None."""
@@ -85,7 +90,8 @@ class Cluster:
     def complete(self, names=None):
         """All hosts see exactly these nodes online, with quorum and a DC."""
         names = names or [h.name for h in self.hosts]
-        return all(self.online(h) == sorted(names) and self.quorate(h) for h in self.hosts if h.name in names)
+        statuses = (self.mon(h) for h in self.hosts if h.name in names)
+        return all(online_in(text) == sorted(names) and "partition with quorum" in text for text in statuses)
 
     def wait_complete(self, names=None, timeout=90):
         return L.wait_until(lambda: self.complete(names), timeout,
@@ -125,16 +131,21 @@ class Cluster:
 
     def page(self):
         """Name of the host that serves the page through the virtual address, or None."""
-        p = self.lab.on_hub("curl", "-s", "--max-time", "2", "http://%s/" % VIP, check=False)
-        if p.returncode != 0 or "served by " not in p.stdout:
-            return None
-        return p.stdout.split("served by ", 1)[1].split("<", 1)[0]
+        with contextlib.closing(http.client.HTTPConnection(VIP, timeout=2)) as server:
+            try:
+                with L.network_of(self.lab.hub):
+                    server.connect()
+                server.request("GET", "/")
+                served = re.search(r"served by ([^<]*)", server.getresponse().read().decode(errors="replace"))
+            except (OSError, http.client.HTTPException):
+                return None
+        return served and served[1]
 
     def wait_page(self, names, timeout=60):
         """Seconds until the page comes from one of these hosts."""
         return L.wait_until(lambda: self.page() in names, timeout,
                             lambda: "the web page from %s; crm_mon says:\n%s" %
-                            (" or ".join(names), self.mon()))
+                            (" or ".join(names), self.mon()), interval=0.2)
 
     def copies(self):
         """Hosts on which the address or the web server runs: pairs (address holders, web servers)."""

@@ -11,12 +11,11 @@ import threading
 
 from lib import tree
 from lib.hosts import lab as L
-from lib.hosts.browser import network_of
 
 
 def reach(the_lab, port):
     for host in the_lab.hosts():
-        with contextlib.suppress(OSError), network_of(the_lab.hub):
+        with contextlib.suppress(OSError), L.network_of(the_lab.hub):
             return socket.create_connection((host.addresses[0], port), timeout=1)
     return None
 

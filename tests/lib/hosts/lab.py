@@ -9,6 +9,7 @@ State of a lab lives under /run/quorate-lab/NAME, so that the command `lab` and 
 Package layers are cached in /var/cache/quorate-lab. Needs root.
 """
 import contextlib
+import ctypes
 import fcntl
 import hashlib
 import json
@@ -26,6 +27,7 @@ RUN = "/run/quorate-lab"
 CACHE = "/var/cache/quorate-lab"
 NET = ("10.77.0", "10.77.1")          # /24 of eth0 and eth1; host N is .N, the hub is .254 on both
 HUB_OCTET = 254
+CLONE_NEWNET = 0x40000000
 DOMAIN_PORTS = 5405
 PATIENCE = 4                          # limits of waiting are for a machine to itself; a busy one takes longer
 FENCING_LIBRARY = "/opt/lab/fencing.py"       # on every host, for agents/fence_lab
@@ -67,7 +69,13 @@ MASKED = ["systemd-udevd.service", "systemd-udev-trigger.service", "systemd-netw
           "ssh.service", "sys-kernel-config.mount", "sys-kernel-debug.mount", "sys-kernel-tracing.mount",
           "dev-hugepages.mount", "dev-mqueue.mount", "proc-sys-fs-binfmt_misc.automount",
           "systemd-binfmt.service", "systemd-firstboot.service", "ldconfig.service",
-          "systemd-hwdb-update.service", "systemd-machine-id-commit.service"]
+          "systemd-hwdb-update.service", "systemd-machine-id-commit.service", "systemd-sysusers.service",
+          "systemd-random-seed.service", "systemd-remount-fs.service", "systemd-update-done.service",
+          "systemd-journal-catalog-update.service", "sys-fs-fuse-connections.mount", "timers.target"]
+# systemd would run them at each boot and reload, and they find nothing in a container
+MASKED_GENERATORS = ["systemd-%s-generator" % name for name in (
+    "cryptsetup", "debug", "fstab", "getty", "gpt-auto", "hibernate-resume", "integritysetup", "rc-local",
+    "run", "system-update", "veritysetup")]
 MADE = []                             # the labs that this process has created and not yet removed
 
 
@@ -82,6 +90,25 @@ def run(*argv, check=True, quiet=False, timeout=600, input=None):
     if check and p.returncode != 0:
         raise LabError("`%s` failed with status %d:\n%s" % (" ".join(argv), p.returncode, p.stdout[-3000:]))
     return p
+
+
+def ip(netns, commands, check=True):
+    """Commands of ip(8) in a network namespace, by one process. Without check it goes on after an error."""
+    run("nsenter", "--net=/run/netns/" + netns, "ip", *([] if check else ["-force"]), "-batch", "-",
+        input="".join(line + "\n" for line in commands), check=check)
+
+
+@contextlib.contextmanager
+def network_of(netns):
+    """Sockets that this thread makes inside belong to that network namespace, and stay there."""
+    libc = ctypes.CDLL(None, use_errno=True)
+    with open("/proc/thread-self/ns/net") as own, open("/run/netns/" + netns) as other:
+        if libc.setns(other.fileno(), CLONE_NEWNET) != 0:
+            raise LabError("cannot enter the network %s: %s" % (netns, os.strerror(ctypes.get_errno())))
+        try:
+            yield
+        finally:
+            libc.setns(own.fileno(), CLONE_NEWNET)
 
 
 def children(pid):
@@ -327,14 +354,13 @@ class Lab:
 
     def create_hub(self):
         run("ip", "netns", "add", self.hub)
-        run("ip", "-n", self.hub, "link", "set", "lo", "up")
+        commands = ["link set lo up"]
         for i, net in enumerate(NET):
             # an address of its own: else it is that of a leg, and changes when that host loses its power
-            run("ip", "-n", self.hub, "link", "add", "br%d" % i, "address", "02:77:00:00:0%d:fe" % i, "type",
-                "bridge",
-                "forward_delay", "0", "mcast_snooping", "0")
-            run("ip", "-n", self.hub, "addr", "add", "%s.%d/24" % (net, HUB_OCTET), "dev", "br%d" % i)
-            run("ip", "-n", self.hub, "link", "set", "br%d" % i, "up")
+            commands += [f"link add br{i} address 02:77:00:00:0{i}:fe type bridge forward_delay 0 "
+                         "mcast_snooping 0",
+                         f"addr add {net}.{HUB_OCTET}/24 dev br{i}", f"link set br{i} up"]
+        ip(self.hub, commands)
 
     def share_disk(self):
         """From the next boots on all hosts have one folder in common, /shared: the cluster's storage."""
@@ -414,11 +440,12 @@ class Host:
             "lowerdir=%s,upperdir=%s/upper,workdir=%s/work" % (":".join(lowers), self.dir, self.dir),
             self.root)
         units = "/etc/systemd/system/"
-        for unit in MASKED:
-            with contextlib.suppress(FileNotFoundError):
-                os.unlink(self.path(units + unit))
-            os.makedirs(self.path(units), exist_ok=True)
-            os.symlink("/dev/null", self.path(units + unit))
+        for folder, names in (units, MASKED), ("/etc/systemd/system-generators/", MASKED_GENERATORS):
+            os.makedirs(self.path(folder), exist_ok=True)
+            for name in names:
+                with contextlib.suppress(FileNotFoundError):
+                    os.unlink(self.path(folder + name))
+                os.symlink("/dev/null", self.path(folder + name))
         self.write(units + "lab.target",
                    "[Unit]\nDescription=Lab host\nRequires=basic.target\nWants=dbus.socket\n"
                    "After=basic.target\nAllowIsolate=yes\n")
@@ -445,18 +472,26 @@ class Host:
     # ---- power ----------------------------------------------------------------------------------
 
     def create_network(self):
-        run("ip", "netns", "del", self.netns, check=False)
+        self.remove_network()               # of a host that has reset itself
         run("ip", "netns", "add", self.netns)
-        run("ip", "-n", self.netns, "link", "set", "lo", "up")
+        outside, inside = [], ["link set lo up"]
         for i, address in enumerate(self.addresses):
-            leg = self.leg(i)
-            run("ip", "-n", self.lab.hub, "link", "del", leg, check=False)
             # always the same hardware address, or the others' neighbour tables lead nowhere after a boot
-            run("ip", "-n", self.lab.hub, "link", "add", leg, "type", "veth", "peer", "name", "eth%d" % i,
-                "address", "02:77:00:00:0%d:%02x" % (i, self.number), "netns", self.netns)
-            run("ip", "-n", self.lab.hub, "link", "set", leg, "master", "br%d" % i, "up")
-            run("ip", "-n", self.netns, "addr", "add", address + "/24", "dev", "eth%d" % i)
-            run("ip", "-n", self.netns, "link", "set", "eth%d" % i, "up")
+            outside += [f"link add {self.leg(i)} type veth peer name eth{i} "
+                        f"address 02:77:00:00:0{i}:{self.number:02x} netns {self.netns}",
+                        f"link set {self.leg(i)} master br{i} up"]
+            inside += [f"addr add {address}/24 dev eth{i}", f"link set eth{i} up"]
+        ip(self.lab.hub, outside)
+        ip(self.netns, inside)
+
+    def remove_network(self):
+        if os.path.exists("/run/netns/" + self.netns):
+            ip(self.lab.hub, ["link del " + self.leg(i) for i in range(len(NET))], check=False)
+            run("ip", "netns", "del", self.netns, check=False)
+
+    def set_legs(self, state, link=None, check=True):
+        links = range(len(NET)) if link is None else [link]
+        ip(self.lab.hub, ["link set %s %s" % (self.leg(i), state) for i in links], check)
 
     def leg(self, link):
         return "h%d-%d" % (self.number, link)
@@ -524,8 +559,7 @@ class Host:
     def power_off(self):
         """Power failure: nothing on the host gets to say goodbye; memory and network are gone, the disk
         stays."""
-        for i in range(len(NET)):
-            run("ip", "-n", self.lab.hub, "link", "set", self.leg(i), "down", check=False)
+        self.set_legs("down", check=False)
         leader, nspawn = self.leader(), self.nspawn_pid()
         for pid in (leader, nspawn):
             if pid:
@@ -538,9 +572,7 @@ class Host:
             time.sleep(0.02)
         with contextlib.suppress(ChildProcessError, TypeError):
             os.waitpid(nspawn, os.WNOHANG)
-        for i in range(len(NET)):
-            run("ip", "-n", self.lab.hub, "link", "del", self.leg(i), check=False)
-        run("ip", "netns", "del", self.netns, check=False)
+        self.remove_network()
         self.remove_cgroup()
         # systemd-nspawn of Debian 13 leaves a mount there, and does not start beside it
         unmount("/run/systemd/nspawn/unix-export/" + self.machine)
@@ -585,12 +617,10 @@ class Host:
 
     def cut(self, link=None):
         """Pull the cable of link 0 or 1 (None: both)."""
-        for i in range(len(NET)) if link is None else [link]:
-            run("ip", "-n", self.lab.hub, "link", "set", self.leg(i), "down")
+        self.set_legs("down", link)
 
     def heal(self, link=None):
-        for i in range(len(NET)) if link is None else [link]:
-            run("ip", "-n", self.lab.hub, "link", "set", self.leg(i), "up")
+        self.set_legs("up", link)
 
     def part_from(self, others):
         """Drop what arrives from these hosts (it cuts both ways, as long as both run); an empty list ends
@@ -646,21 +676,24 @@ def configure_corosync(hosts, key=None, **kw):
         h.write("/var/log/corosync/.keep", "")
 
 
-def wait_until(condition, timeout, what, interval=0.2):
+def wait_until(condition, timeout, what, interval=None):
     """Poll condition() until it is true; returns the seconds it took, raises LabError at the limit.
 
     A condition that raises LabError (the host it asks has just lost its power) is not true yet.
     timeout: seconds on a machine to itself, PATIENCE times as much is waited.
-    what: text, or a function that makes it when the limit is reached."""
+    what: text, or a function that makes it when the limit is reached.
+    interval: seconds between two looks. By default 0.2, and more in a long wait for a costly condition."""
     begin, limit, error = time.monotonic(), timeout * PATIENCE, ""
     while True:
+        asked = time.monotonic()
         try:
             if condition():
                 return time.monotonic() - begin
             error = ""
         except LabError as err:
             error = " (%s)" % err
-        if time.monotonic() - begin > limit:
+        now = time.monotonic()
+        if now - begin > limit:
             raise LabError("waited %d s in vain for %s%s" %
                            (limit, what() if callable(what) else what, error))
-        time.sleep(interval)
+        time.sleep(interval or max(0.2, min(20 * (now - asked), (now - begin) / 4, 1.5)))

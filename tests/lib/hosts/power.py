@@ -3,35 +3,25 @@
 A hypervisor also runs hosts of the lab as virtual machines of others, as the OCF agent VirtualHost asks.
 """
 import contextlib
-import ctypes
-import os
 import socket
 import threading
 import time
 
 from lib.hosts import lab as L
 
-CLONE_NEWNET = 0x40000000
 # Seconds before a host boots: the others must have noticed its end by then, as with real machines
 SELF_TEST = 4
 
 
 def listen_in(netns, address, port, kind=socket.SOCK_STREAM):
     """A listening socket in another network namespace."""
-    libc = ctypes.CDLL(None, use_errno=True)
-    with open("/proc/self/ns/net") as home, open("/run/netns/" + netns) as there:
-        if libc.setns(there.fileno(), CLONE_NEWNET) != 0:
-            raise L.LabError("cannot enter the network namespace %s: %s" %
-                             (netns, os.strerror(ctypes.get_errno())))
-        try:
-            s = socket.socket(type=kind)
-            s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-            s.bind((address, port))
-            if kind == socket.SOCK_STREAM:
-                s.listen(16)
-            return s
-        finally:
-            libc.setns(home.fileno(), CLONE_NEWNET)
+    with L.network_of(netns):
+        s = socket.socket(type=kind)
+    s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    s.bind((address, port))
+    if kind == socket.SOCK_STREAM:
+        s.listen(16)
+    return s
 
 
 class PowerSwitch:

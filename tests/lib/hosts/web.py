@@ -45,7 +45,7 @@ class Client:
 
     def ask(self, method, path, body=None, **headers):
         context = ssl._create_unverified_context()
-        with B.network_of(self.lab.hub):
+        with L.network_of(self.lab.hub):
             connection = http.client.HTTPSConnection(self.host, self.port, timeout=60, context=context,
                                                      source_address=(self.source, 0) if self.source else None)
             connection.connect()
