@@ -12,6 +12,8 @@ import subprocess
 import sys
 import time
 
+from lib import tap, tree
+
 # what it simulates -> program, seeds in one call, modes
 SIMULATORS = {
     "rings": ("totem/totem-sim", 200, [""]),
@@ -48,7 +50,7 @@ def soak(args):
                                         *mode.split()]):
             kind = next((kind for kind, text in KNOWN.items() if text in reason), None)
             kinds[kind].append((reason, again))
-            print(f"# {kind or 'NEW'}: {again}", flush=True)
+            tap.note(f"{kind or 'NEW'}: {again}")
         if time.monotonic() >= end:
             return (calls + 1) * batch, kinds
 
@@ -58,19 +60,17 @@ def main():
     parser.add_argument("what", choices=SIMULATORS)
     parser.add_argument("--minutes", type=float, required=True)
     parser.add_argument("--seed", type=int, default=int(time.time()), help="the first")
-    parser.add_argument("--build", default=os.environ.get("top_builddir", "build"))
+    parser.add_argument("--build", default=tree.BUILD)
     args = parser.parse_args()
     seeds, kinds = soak(args)
     new = kinds.pop(None, [])
     results = [(not new, f"{len(new)} of {seeds} seeds of {args.what} show a new fault", new)]
     results += [(len(faults) <= max(USUAL, seeds * SHARE), f"known, in {len(faults)} seeds: {kind}", faults)
                 for kind, faults in kinds.items()]
-    print(f"1..{len(results)}")
-    for number, (good, name, faults) in enumerate(results, 1):
-        print(f"{'ok' if good else 'not ok'} {number} - {name}")
-        for reason, again in faults:
-            print(f"# {reason}\n#   {again}")
-    return 0 if all(good for good, *_ in results) else 1
+    for good, name, faults in results:
+        tap.report(name, good)
+        tap.note([f"{reason}\n  {again}" for reason, again in faults])
+    return tap.finish()
 
 
 if __name__ == "__main__":

@@ -2,14 +2,16 @@
 """States in which the reference's orders make actions wait for each other, so that the cluster stands still.
 Each file in circles says in its first comment what it is about. Speaks TAP."""
 import graphlib
-import os
 import pathlib
 import re
 import subprocess
+import sys
 import tempfile
 import xml.etree.ElementTree as ET
 
-BINARY = os.path.join(os.environ.get("top_builddir", "."), "tools", "crm_simulate")
+from lib import tap, tree
+
+BINARY = tree.program("tools/crm_simulate")
 
 
 def graph_of(state):
@@ -34,15 +36,14 @@ def circle_in(graph):
 
 def main():
     states = sorted(pathlib.Path(__file__).with_suffix("").glob("*.xml"))
-    print("1..%d" % len(states))
-    for number, state in enumerate(states, 1):
+    tap.plan(len(states))
+    for state in states:
         graph = graph_of(state)
         circle = circle_in(graph)
         what = re.search("<!-- (.*?) -->", state.read_text())[1]
-        print("%sok %d - %s" % ("not " if circle or len(graph) == 0 else "", number, what))
-        if circle:
-            print("# " + " -> ".join(circle))
+        tap.report(what, len(graph) > 0 and not circle, " -> ".join(circle))
+    return tap.finish()
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())

@@ -17,9 +17,10 @@ import os
 import re
 import sys
 
-from sched_case import read, simulate_text
+from lib import tap
+from lib.sched.case import read, simulate_text
+from lib.sched.modern import FEATURE_SET
 from sched_decision import PARTS, decision, difference
-from sched_modern import FEATURE_SET
 from sched_suite import BINARY, ENV, parser, run_cases
 
 FOLDERS = {"scheduler-3.0": PARTS, "newer": PARTS, "newer/small": PARTS, "scheduler": ("actions",)}
@@ -70,8 +71,8 @@ def main():
     options = parser(__doc__).parse_args()
     root = os.environ.get("QUORATE_CONFORMANCE")
     if not root:
-        print("1..1\nok 1 - cases of upstream # SKIP QUORATE_CONFORMANCE names no folder")
-        return 0
+        tap.skip("cases of upstream", "QUORATE_CONFORMANCE names no folder")
+        return tap.finish()
     checks = {case: functools.partial(check, root, case, extra) for case, extra in cases(root)}
     return run_cases(options, checks, "otherwise")
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Makes tests/conformance/scheduler.tar.xz: cluster states of this project's generator, and some written by
-hand (written_states.py), with what upstream's crm_simulate decides about each.
+hand (lib/sched/written_states.py), with what upstream's crm_simulate decides about each.
 
 usage: sched_archive.py [SEED ...]
 
@@ -8,7 +8,7 @@ Records the states of the archive again; with seeds it makes a new archive of th
 what is special in it and its seed. The archive has three folders:
 
   states      each state as a cluster of Pacemaker 2.1.5 has it
-  scheduler   each as a cluster of 3.0 has it (sched_modern.py), with the decision of 3.0.0
+  scheduler   each as a cluster of 3.0 has it (lib/sched/modern.py), with the decision of 3.0.0
   old-syntax  the decision of 2.1.5 about those of the first folder that have old syntax or an old meaning,
               unless 3.0.0 has corrected it: the two must agree about the state of the second folder
 
@@ -17,16 +17,16 @@ import argparse
 import io
 import os
 import tarfile
-import tempfile
 import xml.etree.ElementTree as ET
 
-from sched_case import OLD_UPSTREAM, UPSTREAM, environment, simulate, without_log
+from lib.sched.archive import ARCHIVE, states
+from lib.sched.case import environment, simulate_text, upstream_simulator, without_log
+from lib.sched.generator import Gen
+from lib.sched.modern import modern_text
+from lib.sched.written_states import STATES
+import sched_mutations
 from sched_decision import decision
-from sched_modern import modern_text
-from written_states import STATES
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-ARCHIVE = os.path.join(HERE, "scheduler.tar.xz")
 # from the seldom to the usual; a name has the first two that are there
 SPECIAL = (
     ("bundle", ".//bundle"),
@@ -52,9 +52,6 @@ SPECIAL = (
 
 def generated(seed: int) -> tuple[str, str]:
     """Name and text of the state of a seed"""
-    import sched_mutations
-    from sched_states import Gen
-
     cib = Gen(seed).build()
     if seed % 2:  # every second state is changed at random as well: histories as no cluster writes them
         sched_mutations.mutate(cib, seed)
@@ -63,35 +60,24 @@ def generated(seed: int) -> tuple[str, str]:
     return "%s-%d" % ("-".join(words), seed), ET.tostring(cib, "unicode") + "\n"
 
 
-def states() -> dict[str, str]:
-    """The states of the archive as it is"""
-    with tarfile.open(ARCHIVE) as archive:
-        files = {m.name: archive.extractfile(m) for m in archive.getmembers() if m.name.startswith("states/")}
-        return {os.path.basename(name)[:-4]: file.read().decode() for name, file in files.items() if file}
-
-
-def decided(command, text, args):
-    with tempfile.TemporaryDirectory() as tmp:
-        path = os.path.join(tmp, "input.xml")
-        with open(path, "w") as f:
-            f.write(text)
-        return simulate(command, path, args, dict(environment(), CIB_shadow_dir=tmp))
+def decided(release, text, args):
+    return simulate_text(upstream_simulator(release), text, args, environment())
 
 
 def recordings(text: str) -> dict[str, str]:
     """The files about a state; their names have %s in the place of its name."""
     modern, old_syntax = modern_text(text)
-    new = decided(UPSTREAM, modern, ["-S"])
+    new = decided("trixie", modern, ["-S"])
     if not new.graph or new.status not in (0, 1):  # 1: the simulated transition cannot be finished
         return {}
     files = {
         "scheduler/%s.xml": modern,
         "scheduler/%s.summary": without_log(new.text) + ("exit status 1\n" if new.status else ""),
-        "scheduler/%s.scores": without_log(decided(UPSTREAM, modern, ["-sSQ"]).text),
+        "scheduler/%s.scores": without_log(decided("trixie", modern, ["-sSQ"]).text),
         "scheduler/%s.dot": new.dot,
         "scheduler/%s.exp": new.graph,
     }
-    old, between = decided(OLD_UPSTREAM, text, ["-S"]), decided(OLD_UPSTREAM, modern, ["-S"])
+    old, between = decided("bookworm", text, ["-S"]), decided("bookworm", modern, ["-S"])
     by_old, by_between, by_new = (decision(x.text, x.dot) for x in (old, between, new))
     if old.graph and (old_syntax or by_old != by_new) and by_between["actions"] == by_new["actions"]:
         files["old-syntax/%s.dot"] = old.dot

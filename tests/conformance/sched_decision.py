@@ -105,7 +105,7 @@ def detailed(result):
 
 
 def detailed_difference(got, wanted, without=()):
-    """Between two results of sched_case.simulate()."""
+    """Between two results of lib.sched.case.simulate()."""
     ours, theirs = detailed(got), detailed(wanted)
     parts = [part for part in ours if part not in without]
     return difference(ours, theirs, parts) + graph_difference(got.graph, wanted.graph)

@@ -9,13 +9,15 @@ sched_mutate.py does with recorded states.
 
 States that the oracle refuses (the schema) or does not survive (it aborts, or is not done after 30 s) are
 named and counted; ours must still answer. Compared are the exit status, actions, orderings and summary, with
-Pacemaker 3.0 on a state without the syntax that it has dropped (sched_modern.py). Differing states are kept
-in --keep as SEED.xml beside SEED.args."""
+Pacemaker 3.0 on a state without the syntax that it has dropped (lib/sched/modern.py). Differing states are
+kept in --keep as SEED.xml beside SEED.args."""
 import argparse, collections, concurrent.futures, os, random, shlex, sys
 import xml.etree.ElementTree as ET
+
+from lib.sched.case import environment
+from lib.sched.generator import Gen
 import sched_mutate, sched_mutations
-from sched_minimise import add_programs, environment, judge, schemas_of
-from sched_states import Gen
+from sched_minimise import add_programs, judge, schemas_of
 
 
 def one(seed, options, env):

@@ -8,7 +8,7 @@ A test fails when a case differs in anything else, and when a listed case no lon
 import os
 import re
 
-from sched_case import read
+from lib.sched.case import read
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 

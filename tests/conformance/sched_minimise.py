@@ -8,9 +8,9 @@ as the same parts of the result differ."""
 import argparse, hashlib, json, os, shlex, sys, tempfile, time
 import xml.etree.ElementTree as ET
 
-from sched_case import UPSTREAM, Result, environment, simulate
+from lib.sched.case import Result, environment, simulate, upstream_simulator
+from lib.sched.modern import modernise
 from sched_decision import decision, difference, parts_of
-from sched_modern import modernise
 
 SANE = set(range(0, 128)) - {70}        # 70: an internal error
 
@@ -23,19 +23,20 @@ def schemas_of(binary):
 def add_programs(ap):
     """The options that say what is compared"""
     ap.add_argument("--ours", required=True)
-    ap.add_argument("--oracle", default=UPSTREAM, help="a crm_simulate of Pacemaker 3.0 (Debian 13's)")
+    ap.add_argument("--oracle", help="a crm_simulate of Pacemaker 3.0 (Debian 13's)")
     ap.add_argument("--answers", metavar="DIR", help="keeps the oracle's answers there for the next run")
 
 
 def ask_oracle(path, args, options, env):
+    oracle = options.oracle or upstream_simulator()
     if not options.answers:
-        return simulate(options.oracle, path, args, env, 30)
+        return simulate(oracle, path, args, env, 30)
     with open(path, "rb") as f:
         kept = os.path.join(options.answers, hashlib.sha256(f.read() + repr(args).encode()).hexdigest())
     if os.path.exists(kept):
         with open(kept) as f:
             return Result(**json.load(f))
-    result = simulate(options.oracle, path, args, env, 30)
+    result = simulate(oracle, path, args, env, 30)
     os.makedirs(options.answers, exist_ok=True)
     with open(kept + ".new", "w") as f:
         json.dump(vars(result), f)

@@ -7,8 +7,9 @@ Each of ARGS is the options of one run in one text ('-S' '-sSQ' when there is no
 '-S -d node1 -t "2024-01-01"'. Pacemaker 3.0.0 is asked; with --old, for dropped syntax, 2.1.5 too.
 Writes found/NAME.case."""
 import argparse, os, shlex, sys
-from sched_case import OLD_UPSTREAM, UPSTREAM, Case, environment, read, simulate_text
-from sched_modern import modern_text
+
+from lib.sched.case import Case, environment, read, simulate_text, upstream_simulator
+from lib.sched.modern import modern_text
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 
@@ -31,8 +32,8 @@ def main():
     ap.add_argument("args", nargs="*")
     options, rest = ap.parse_known_args()
     case, texts = Case(options.lesson, read(options.input)), (options.args + rest) or ["-S", "-sSQ"]
-    case.runs = record(UPSTREAM, modern_text(case.cib)[0], texts)
-    case.old_runs = record(OLD_UPSTREAM, case.cib, texts) if options.old else []
+    case.runs = record(upstream_simulator(), modern_text(case.cib)[0], texts)
+    case.old_runs = record(upstream_simulator("bookworm"), case.cib, texts) if options.old else []
     case.save(os.path.join(HERE, "found", options.name + ".case"))
 
 

@@ -10,8 +10,9 @@ import os
 import tarfile
 import tempfile
 
-from sched_archive import add, states
-from sched_case import Case, environment, read, simulate
+from lib.sched.archive import states
+from lib.sched.case import Case, environment, read, simulate
+from sched_archive import add
 from sched_decision import real_actions
 
 HERE = os.path.dirname(os.path.abspath(__file__))

@@ -6,13 +6,13 @@ import fnmatch
 import os
 import sys
 
-from sched_case import environment
+from lib import tap, tree
+from lib.sched.case import environment
 from sched_decision import parts_of
 from sched_listed import Listed
 
-BUILD = os.environ.get("top_builddir", ".")
-BINARY = os.path.join(BUILD, "tools", "crm_simulate")
-ENV = environment(os.environ.get("PCMK_schema_directory", os.path.join(BUILD, "xml")))
+BINARY = tree.program("tools/crm_simulate")
+ENV = environment(os.environ.get("PCMK_schema_directory", tree.SCHEMAS))
 JOBS = 4
 
 
@@ -36,19 +36,17 @@ def run_cases(options, cases, list_name):
     chosen = [case for case in cases if is_chosen(case, options.pattern)]
     if not chosen:
         sys.exit("no case matches %s" % " ".join(options.pattern))
-    print("1..%d" % len(chosen), flush=True)
     failed = 0
     results = concurrent.futures.ThreadPoolExecutor(JOBS).map(lambda case: cases[case](), chosen)
-    for number, (case, lines) in enumerate(zip(chosen, results), 1):
+    for case, lines in zip(chosen, results):
         if options.record:
             listed.record(case, lines)
         lines = listed.unexpected(case, lines)
         failed += bool(lines)
         if lines:
-            print("not ok %d - %s # differs: %s" % (number, case, ", ".join(parts_of(lines))))
-            print("".join("#   %s\n" % line for line in lines[: options.lines]), end="", flush=True)
+            tap.report("%s # differs: %s" % (case, ", ".join(parts_of(lines))), False, lines[: options.lines])
         elif not options.quiet:
-            print("ok %d - %s" % (number, case), flush=True)
+            tap.report(case, True)
     known = len(listed.names.intersection(chosen))
-    print("# %d cases, %d of them in %s.list; %d fail" % (len(chosen), known, list_name, failed))
-    return 1 if failed else 0
+    tap.note("%d cases, %d of them in %s.list; %d fail" % (len(chosen), known, list_name, failed))
+    return tap.finish()

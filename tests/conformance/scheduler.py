@@ -4,7 +4,7 @@ Speaks TAP, one test a state.
 
   scheduler/NAME    in scheduler.tar.xz (see sched_archive.py), recorded by Pacemaker 3.0.0
   old-syntax/NAME   there too, recorded by 2.1.5: the actions must be equal
-  found/NAME        states that once were decided differently (see sched_case.py; sched_record.py adds one)
+  found/NAME        states that once were decided differently (lib/sched/case.py; sched_record.py adds one)
 
 sched_decision.py says what is compared. In a difference, "-" is a line that only upstream has and "+" one
 that only Quorate has. The states that are decided otherwise are in otherwise.list (see sched_listed.py)."""
@@ -17,9 +17,10 @@ import sys
 import tarfile
 import tempfile
 
-from sched_case import Case, Result, read, simulate, simulate_text
+from lib.sched.archive import ARCHIVE
+from lib.sched.case import Case, Result, read, simulate, simulate_text
+from lib.sched.modern import modern_text
 from sched_decision import decision, detailed_difference, difference
-from sched_modern import modern_text
 from sched_suite import BINARY, ENV, parser, run_cases
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -67,7 +68,7 @@ def cases(archive):
 def main():
     options = parser(__doc__).parse_args()
     with tempfile.TemporaryDirectory() as tmp:
-        with tarfile.open(os.path.join(HERE, "scheduler.tar.xz")) as archive:
+        with tarfile.open(ARCHIVE) as archive:
             archive.extractall(tmp)
         return run_cases(options, dict(cases(tmp)), "otherwise")
 

@@ -12,7 +12,7 @@ import sys
 import tarfile
 import tempfile
 
-from sched_case import simulate
+from lib.sched.case import simulate
 from sched_decision import real_actions
 from sched_suite import BINARY, ENV, parser, run_cases
 

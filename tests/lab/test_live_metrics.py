@@ -3,9 +3,8 @@ the down time of a move, and the same values as Debian's prometheus-hacluster-ex
 from lib import tap, upstream
 from lib.hosts import cluster, labtest
 from lib.hosts import lab as L
+from lib.metrics import parse, queries, unknown, value
 from lib.tap import expect
-
-from test_metrics import parse, queries, unknown, value
 
 FILE = "/run/cluster.prom"
 EXPORTER = "/usr/bin/ha_cluster_exporter"

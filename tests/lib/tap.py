@@ -2,6 +2,7 @@
 import os
 import sys
 import traceback
+from collections.abc import Iterator
 
 _planned = None
 _results = _failed = 0
@@ -28,8 +29,9 @@ def plan(count):
 
 
 def note(text):
-    """text: a string, or a list of lines"""
-    for line in (text if isinstance(text, str) else "\n".join(map(str, text))).splitlines():
+    """text: a list of lines, or anything that can be printed"""
+    lines = text if isinstance(text, (list, tuple, set, Iterator)) else [text]
+    for line in "\n".join(map(str, lines)).splitlines():
         print("# " + line)
     sys.stdout.flush()
 

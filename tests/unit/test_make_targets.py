@@ -9,8 +9,9 @@ import subprocess
 import sys
 import tempfile
 
-SOURCE = os.path.realpath(os.environ["top_srcdir"])
-BUILD = os.path.realpath(os.environ["top_builddir"])
+from lib import tap
+from lib.tree import BUILD, SOURCE
+
 # Automake has a rule of its own for objects with and without libtool, and with and without their own flags.
 SAMPLES = ("corosync/totem/send.c", "corosync/engine/main.c", "pengine/stages.c", "tests/sim/cluster/main.c")
 
@@ -46,10 +47,9 @@ def main():
                 len(by_name) == len(entries) and all(os.path.isfile(entry["file"]) for entry in entries))]
     results += [(f"the command for {name} works", compiles(by_name[name])) for name in SAMPLES]
     results.append(("make coverage names a missing package", coverage_names_its_package()))
-    print(f"1..{len(results)}")
-    for number, (what, ok) in enumerate(results, 1):
-        print(f"{'' if ok else 'not '}ok {number} - {what.strip()}")
-    return int(not all(ok for _, ok in results))
+    for what, ok in results:
+        tap.report(what.strip(), ok)
+    return tap.finish()
 
 
 if __name__ == "__main__":

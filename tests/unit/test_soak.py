@@ -5,7 +5,9 @@ import subprocess
 import sys
 import tempfile
 
-SOAK = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "soak.py")
+from lib import tap, tree
+
+SOAK = tree.source("tests/soak.py")
 TWICE = "at 1.000 ms, node 2: is fenced again although the last fencing worked"
 # name, the reasons of the failing seeds, how the simulator ends, the results
 CASES = [
@@ -34,17 +36,16 @@ def soaked(reasons, end):
 
 
 def main():
-    print(f"1..{len(CASES)}")
-    for number, (name, reasons, end, expected) in enumerate(CASES, 1):
+    tap.plan(len(CASES))
+    for name, reasons, end, expected in CASES:
         done = soaked(reasons, end)
         results = [line for line in done.stdout.splitlines() if line.startswith(("ok", "not ok"))]
         right = (len(results) == len(expected) and all(map(str.startswith, results, expected)) and
                  done.returncode == any(line.startswith("not") for line in expected) and
                  all(f"sim --seed {seed}" in done.stdout for seed in range(len(reasons))))
-        print(f"{'ok' if right else 'not ok'} {number} - {name}")
-        if not right:
-            print("# " + (done.stdout + done.stderr).replace("\n", "\n# "))
+        tap.report(name, right, done.stdout + done.stderr)
+    return tap.finish()
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())

@@ -10,23 +10,10 @@ import subprocess
 import sys
 import tempfile
 
-here = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, here)
-sys.dont_write_bytecode = True
-import cib_access  # noqa: E402
+from lib import tap, tree, upstream
+import cib_access
 
-build = os.path.abspath(os.environ.get('top_builddir', '.'))
 GRANTED = re.compile(b'last-granted="[0-9]+"')
-number = 0
-
-
-def result(good, name, details=''):
-    global number
-    number += 1
-    print(f'{"ok" if good else "not ok"} {number} - {name}')
-    for line in details.splitlines()[:60]:
-        print('#   ' + line)
-    sys.stdout.flush()
 
 
 def environments(oracle):
@@ -35,13 +22,13 @@ def environments(oracle):
     libraries = [root for root, _, names in os.walk(oracle) if any('.so.' in n for n in names)]
     return (dict(common, PATH=f'{oracle}/usr/sbin:/usr/bin:/bin', LD_LIBRARY_PATH=':'.join(libraries),
                  PCMK_schema_directory=f'{oracle}/usr/share/pacemaker'),
-            dict(common, PATH=f'{build}/tools:{build}:/usr/bin:/bin', PCMK_schema_directory=f'{build}/xml'))
+            tree.environment(common))
 
 
 def run(environment, request, user, path):
     """Exit status, output and the CIB afterwards."""
     command = ['cibadmin'] + request if isinstance(request, list) else request.split()
-    p = subprocess.run(['env', *command], env=dict(environment, CIB_file=path, CIB_user=user),
+    p = subprocess.run(command, env=dict(environment, CIB_file=path, CIB_user=user),
                        stdin=subprocess.DEVNULL, capture_output=True, timeout=600)
     with open(path, 'rb') as f:
         return p.returncode, p.stdout.decode('utf8', 'replace'), f.read()
@@ -74,12 +61,8 @@ def compare(folder, tools, user, step, request):
 
 
 def main():
-    oracle = subprocess.run([here + '/../oracle.sh'], capture_output=True, text=True).stdout.strip()
-    if not oracle:
-        print("1..0 # SKIP Debian's packages cannot be had")
-        return
-    tools = environments(oracle)
-    print(f'1..{len(cib_access.USERS)}')
+    tools = environments(upstream.root())
+    tap.plan(len(cib_access.USERS))
     folder = tempfile.mkdtemp(prefix='cib-access.')
     try:
         with concurrent.futures.ThreadPoolExecutor(2) as pool:
@@ -88,9 +71,10 @@ def main():
                 found = list(pool.map(lambda step: compare(folder, tools, user, step, requests[step]),
                                       range(len(requests))))
                 details = '\n'.join(filter(None, found))
-                result(not details, f'{len(requests)} requests of user {user}', details)
+                tap.empty(f'{len(requests)} requests of user {user}', details.splitlines()[:60])
     finally:
         shutil.rmtree(folder)
+    return tap.finish()
 
 
-main()
+sys.exit(main())

@@ -4,6 +4,7 @@ a file with the same CIB. Exit status, output, configuration and status afterwar
 refusal the daemon's CIB is as before, to the byte. Then the same in a cluster of two, from the node that does
 not have the primary copy, and both copies are compared. Speaks TAP."""
 import difflib
+import json
 import os
 import re
 import shutil
@@ -11,14 +12,10 @@ import subprocess
 import sys
 import time
 
-here = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, here)
-sys.dont_write_bytecode = True
-import cib_access  # noqa: E402
+from lib import tap, tree
+import cib_access
 
-build = os.path.abspath(os.environ.get('top_builddir', '.'))
-TOOLS = {'TZ': 'UTC', 'LC_ALL': 'C.UTF-8', 'HOME': '/nonexistent', 'PCMK_logfile': 'none',
-         'PATH': f'{build}/tools:{build}:/usr/bin:/bin', 'PCMK_schema_directory': f'{build}/xml'}
+TOOLS = tree.environment({'TZ': 'UTC', 'LC_ALL': 'C.UTF-8', 'HOME': '/nonexistent', 'PCMK_logfile': 'none'})
 WRITTEN = re.compile(r' cib-last-written="[^"]*"')
 VERSION = re.compile(r'<cib [^>]*>|last-granted="[0-9]+"')
 FOLDER = '/run/cib'
@@ -57,9 +54,8 @@ logging {
 INVALID = 78    # the daemon answers with the document that would not fit its schema
 
 
-def words(request, variables):
-    command = ['cibadmin'] + request if isinstance(request, list) else request.split()
-    return ['env', *(f'{name}={value}' for name, value in variables.items()), *command]
+def words(request):
+    return ['cibadmin'] + request if isinstance(request, list) else request.split()
 
 
 def result(command, **options):
@@ -69,7 +65,7 @@ def result(command, **options):
 
 
 def run(request, **variables):
-    return result(words(request, variables), env=TOOLS)
+    return result(words(request), env=dict(TOOLS, **variables))
 
 
 class Daemon:
@@ -83,7 +79,7 @@ class Daemon:
         shutil.rmtree(FOLDER, ignore_errors=True)
         os.makedirs(FOLDER)
         subprocess.run(['chown', '-R', 'hacluster:haclient', FOLDER], check=True)
-        self.process = subprocess.Popen([build + '/cib/pacemaker-based', '-s', '-r', FOLDER], env=TOOLS,
+        self.process = subprocess.Popen([tree.program('cib/pacemaker-based'), '-s', '-r', FOLDER], env=TOOLS,
                                         stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                                         stderr=subprocess.DEVNULL)
         while run(['-Q'])[0] != 0:
@@ -159,7 +155,7 @@ class Peer(Daemon):
         with open(configuration, 'w', encoding='utf8') as f:
             f.write(COROSYNC + f'system {{\n state_dir: {self.work}/{node}\n}}\n')
         with open(log, 'w', encoding='utf8') as f:
-            command = [*self.enter[node], build + '/corosync/engine/corosync', '-f', '-c', configuration]
+            command = [*self.enter[node], tree.named('corosync'), '-f', '-c', configuration]
             subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=f, stderr=f)
         for _ in range(1200):
             with open(log, encoding='utf8') as f:
@@ -168,22 +164,22 @@ class Peer(Daemon):
             time.sleep(.1)
         raise SystemExit(f'corosync of node {node} does not start')
 
-    def on(self, node, *command):
-        return result([*self.enter[node], *command], env=TOOLS)
+    def on(self, node, *command, **variables):
+        return result([*self.enter[node], *command], env=dict(TOOLS, **variables))
 
     def start(self):
         self.daemons = []
         for node in (1, 2):
             self.on(node, 'bash', '-c', 'rm -rf /run/cib; install -d -o hacluster -g haclient /run/cib')
             self.daemons.append(subprocess.Popen(
-                [*self.enter[node], build + '/cib/pacemaker-based', '-r', FOLDER], env=TOOLS,
+                [*self.enter[node], tree.program('cib/pacemaker-based'), '-r', FOLDER], env=TOOLS,
                 stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
         for node in (1, 2):
             while self.on(node, 'cibadmin', '-Q', '-l')[0] != 0:
                 if self.daemons[node - 1].poll() is not None:
                     raise SystemExit(f'the daemon of node {node} ended at its start')
                 time.sleep(.1)
-        if self.on(1, build + '/tests/interop/cib/cib_probe', 'cib_master')[0] != 0:
+        if self.on(1, tree.program('tests/interop/cib/cib_probe'), 'cib_master')[0] != 0:
             raise SystemExit('the first node does not have the primary copy')
 
     def stop(self):
@@ -192,7 +188,7 @@ class Peer(Daemon):
             daemon.wait()
 
     def ask(self, request, **variables):
-        return self.on(2, *words(request, variables))
+        return self.on(2, *words(request), **variables)
 
     def query(self):
         """The same on both nodes, soon; but each says by its own clock when it was written."""
@@ -206,35 +202,31 @@ class Peer(Daemon):
         raise SystemExit('the copies stay different:\n' + '\n'.join(lines))
 
 
-def compare_all(daemon, first, where):
+def compare_all(daemon):
+    """Prints for each user a line with what is wrong, as a list."""
     try:
-        for number, user in enumerate(USERS, first):
-            steps = range(len(cib_access.requests()))
-            found = list(filter(None, (daemon.compare(user, step) for step in steps)))
-            print(f'{"not ok" if found else "ok"} {number} - {len(steps)} requests of user {user} {where}')
-            for line in '\n'.join(found).splitlines()[:60]:
-                print('#   ' + line)
-            sys.stdout.flush()
+        for user in USERS:
+            found = filter(None, (daemon.compare(user, step) for step in range(len(cib_access.requests()))))
+            print(json.dumps('\n'.join(found).splitlines()[:60]), flush=True)
     finally:
         daemon.stop()
 
 
 def main():
-    if sys.argv[1:] == ['--one']:
-        compare_all(Daemon(), 1, 'at the only node')
-        return
-    if sys.argv[1:] == ['--two']:
-        compare_all(Peer(), 1 + len(USERS), 'at a peer')
-        return
-    print(f'1..{2 * len(USERS)}')
-    sys.stdout.flush()
-    for first, nodes in ((1, '--one'), (1 + len(USERS), '--two')):
-        p = subprocess.run([here + '/../private.sh', sys.executable, os.path.abspath(__file__), nodes])
+    if sys.argv[1:]:
+        return compare_all({'--one': Daemon, '--two': Peer}[sys.argv[1]]())
+    tap.plan(2 * len(USERS))
+    for nodes, where in (('--one', 'at the only node'), ('--two', 'at a peer')):
+        p = subprocess.run([tree.source('tests/interop/private.sh'), sys.executable,
+                            os.path.abspath(__file__), nodes], stdout=subprocess.PIPE, text=True)
+        for user, line in zip(USERS, p.stdout.splitlines()):
+            tap.empty(f'{len(cib_access.requests())} requests of user {user} {where}', json.loads(line))
         if p.returncode == 77:
-            for number in range(first, first + len(USERS)):
-                print(f'ok {number} - access # SKIP needs root and namespaces')
+            for _ in USERS:
+                tap.skip('access', 'needs root and namespaces')
         elif p.returncode != 0:
-            sys.exit(p.returncode)
+            return p.returncode
+    return tap.finish()
 
 
-main()
+sys.exit(main())

@@ -9,35 +9,19 @@ import subprocess
 import sys
 import tempfile
 
-here = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, here)
-sys.dont_write_bytecode = True
-from cib_random import Random  # noqa: E402
+from lib import tap, tree, upstream
+from cib_random import Random
 
-build = os.environ.get('top_builddir', '.')
-environment = dict(os.environ, TZ='UTC', LC_ALL='C.UTF-8')
+environment = tree.environment(TZ='UTC', LC_ALL='C.UTF-8')
 for name in ('CIB_file', 'CIB_shadow', 'CIB_user'):
     environment.pop(name, None)
-number = 0
-
-
-def result(good, name, details=''):
-    global number
-    number += 1
-    print(f'{"ok" if good else "not ok"} {number} - {name}')
-    for line in details.splitlines()[:40]:
-        print('#   ' + line)
-    sys.stdout.flush()
 
 
 def run(theirs, tool, arguments, **more):
     """Exit status, output and the error lines that say why."""
-    command = [here + '/../oracle.sh', '--run', tool] if theirs else [f'{build}/tools/{tool}']
-    env = dict(environment, **more)
-    if not theirs:
-        env['PCMK_schema_directory'] = os.path.abspath(f'{build}/xml')
-    p = subprocess.run(command + arguments, env=env, stdin=subprocess.DEVNULL, capture_output=True,
-                       timeout=600)
+    command = upstream.command(tool) if theirs else [tree.named(tool)]
+    p = subprocess.run(command + arguments, env=dict(environment, **more), stdin=subprocess.DEVNULL,
+                       capture_output=True, timeout=600)
     errors = [line for line in p.stderr.decode('utf8', 'replace').splitlines()
               if line.startswith(('Call ', 'The ', 'Could', 'crm_attribute:', 'Error setting'))]
     output = p.stdout.decode('utf8', 'replace')
@@ -127,25 +111,24 @@ def compare_attributes(folder):
 
 
 def main():
-    if subprocess.run([here + '/../oracle.sh'], capture_output=True).returncode != 0:
-        print("1..0 # SKIP Debian's packages cannot be had")
-        return
+    upstream.root()
     seeds = int(os.environ.get('CIB_SEEDS', '2'))
     first = int(os.environ.get('CIB_FIRST_SEED', '1'))
     folder = tempfile.mkdtemp(prefix='cib-tools.')
     try:
-        print(f'1..{3 * seeds + 1}')
+        tap.plan(3 * seeds + 1)
         for seed in range(first, first + seeds):
             details = compare_operations(seed, folder)
-            result(not details, f'cibadmin on files, seed {seed}', details)
+            tap.empty(f'cibadmin on files, seed {seed}', details.splitlines()[:40])
             details = compare_operations(seed, folder, restricted=True)
-            result(not details, f'cibadmin on files with access control, seed {seed}', details)
+            tap.empty(f'cibadmin on files with access control, seed {seed}', details.splitlines()[:40])
             details = compare_patches(seed, folder)
-            result(not details, f'crm_diff, seed {seed}', details)
+            tap.empty(f'crm_diff, seed {seed}', details.splitlines()[:40])
         details = compare_attributes(folder)
-        result(not details, 'crm_attribute on files', details)
+        tap.empty('crm_attribute on files', details.splitlines()[:40])
     finally:
         shutil.rmtree(folder)
+    return tap.finish()
 
 
-main()
+sys.exit(main())

@@ -4,18 +4,13 @@ names what it drops. Compares generated configurations, or the files given as ar
 
 import argparse
 import difflib
-import os
 import random
 import re
 import subprocess
 import sys
 import tempfile
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
-ORACLE = os.path.join(HERE, "../oracle13.sh")
-QUORATE = [os.path.join(BUILD, "tools", "cibadmin")]
-UPSTREAM = [ORACLE, "--run", "cibadmin"]
+from lib import tap, tree, upstream
 
 NAMES = ["a", "a", "b", "restart-type", "can_fail", "role_after_failure", "remove-after-stop"]
 NAMES += ["stonith-action", "transition-delay", "crmd-transition-delay", "crmd-integration-timeout"]
@@ -179,7 +174,7 @@ def upgrade(command, text):
     with tempfile.NamedTemporaryFile("w", suffix=".xml") as file:
         file.write(text)
         file.flush()
-        environment = dict(os.environ, CIB_file=file.name, PCMK_schema_directory=os.path.join(BUILD, "xml"))
+        environment = tree.environment(CIB_file=file.name)
         words = command + ["--upgrade", "--force"]
         done = subprocess.run(words, env=environment, capture_output=True, text=True)
         with open(file.name) as result:
@@ -195,8 +190,8 @@ def lost_in_silence(before, after, warnings):
 
 def compare(text):
     """The faults, and whether schema 4.0 was reached."""
-    expected, _ = upgrade(UPSTREAM, text)
-    found, warnings = upgrade(QUORATE, text)
+    expected, _ = upgrade(upstream.command("cibadmin", "trixie"), text)
+    found, warnings = upgrade([tree.named("cibadmin")], text)
     faults = list(difflib.unified_diff(expected.split("\n"), found.split("\n"), "upstream", "Quorate", n=2))
     faults += warnings.splitlines()[:3] if faults else []
     return faults + lost_in_silence(text, found, warnings), 'validate-with="pacemaker-4.0"' in expected
@@ -214,25 +209,18 @@ def main():
     parser.add_argument("--seed", type=int, default=0)
     parser.add_argument("--seeds", type=int, default=25)
     options = parser.parse_args()
-    if subprocess.run([ORACLE], stdout=subprocess.DEVNULL).returncode != 0:
-        print("1..0 # SKIP Pacemaker 3.0 is not available")
-        return 0
+    upstream.root("trixie")
     cases = [(path, of_pacemaker_3_0(path)) for path in options.files] or [
         ("seed %d" % seed, Configuration(seed).text())
         for seed in range(options.seed, options.seed + options.seeds)
     ]
-    print("1..%d" % (len(cases) + 1))
-    reached = failed = 0
-    for number, (name, text) in enumerate(cases, 1):
+    reached = 0
+    for name, text in cases:
         faults, upgraded = compare(text)
         reached += upgraded
-        failed += bool(faults)
-        print("%s %d - %s" % ("not ok" if faults else "ok", number, name), flush=True)
-        for line in faults[:24] + faults[24:][-3:]:
-            print("# " + line.rstrip())
-    most = 2 * reached > len(cases)
-    print("%s %d - most cases reach schema 4.0 (%d)" % ("ok" if most else "not ok", len(cases) + 1, reached))
-    return 1 if failed or not most else 0
+        tap.empty(name, [line.rstrip() for line in faults[:24] + faults[24:][-3:]])
+    tap.report("most cases reach schema 4.0 (%d)" % reached, 2 * reached > len(cases))
+    return tap.finish()
 
 
 if __name__ == "__main__":

@@ -7,16 +7,13 @@ import shutil
 import subprocess
 import sys
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, HERE + "/../../lab")
-from lib.hosts.certificates import Certificates   # noqa: E402
-from lib.hosts.lab import wait_until              # noqa: E402
-from lib.tap import expect, run_steps       # noqa: E402
+from lib import tap, tree, upstream
+from lib.hosts.certificates import Certificates
+from lib.hosts.lab import wait_until
+from lib.tap import expect, run_steps
 
-BUILD = os.path.abspath(os.environ["top_builddir"])
 WORK = os.environ.get("PRIVATE_DIR", "")
 LOG = "/var/log/pacemaker/pacemaker.log"
-UPSTREAM = [HERE + "/../oracle13.sh", "--run"]
 CREDENTIALS = "/etc/pacemaker/cib-credentials"
 CIB = """<cib validate-with="pacemaker-3.7" crm_feature_set="3.16.1" epoch="1" num_updates="0" admin_epoch="0"
 remote-tls-port="5560"><configuration><crm_config/><nodes/><resources/><constraints/></configuration>
@@ -67,12 +64,12 @@ def daemon(command, settings, ready):
 
 
 def remoted(settings):
-    return daemon([BUILD + "/pacemaker-remoted"], settings, "accepting connections")
+    return daemon([tree.program("pacemaker-remoted")], settings, "accepting connections")
 
 
 def connect(settings, port=3121):
     """Port 0: the connection names none."""
-    return run([BUILD + "/tests/interop/lrmd/lrmd_probe"], settings,
+    return run([tree.program("tests/interop/lrmd/lrmd_probe")], settings,
                "begin test 127.0.0.1 %d\nevents 1 60000\n" % port)
 
 
@@ -82,10 +79,10 @@ def based(settings):
     os.mkdir(folder)
     shutil.chown(folder, "hacluster")
     write(folder + "/cib.xml", CIB, owner="hacluster")
-    return daemon([BUILD + "/cib/pacemaker-based", "-s", "-r", folder], settings, "has started")
+    return daemon([tree.program("cib/pacemaker-based"), "-s", "-r", folder], settings, "has started")
 
 
-def query(settings, program=(BUILD + "/tools/cibadmin",)):
+def query(settings, program=(tree.program("tools/cibadmin"),)):
     return run([*program, "-Q"], {"CIB_server": "127.0.0.1", "CIB_port": "5560", "CIB_user": "hacluster",
                                   "CIB_passwd": "secret", "CIB_encrypted": "true", **settings})
 
@@ -141,7 +138,7 @@ def unusable_files_are_errors():
                 text = connect({**certificates.settings("client"), variable: path})
                 says(text, path)
                 says(text, "cannot be used")
-    run([BUILD + "/pacemaker-remoted"],
+    run([tree.program("pacemaker-remoted")],
         {**certificates.settings("server"), "PCMK_ca_file": "/missing", "PCMK_logfile": LOG})
     logged("PCMK_ca_file=/missing cannot be used: No such file")
 
@@ -200,20 +197,19 @@ def cib_with_shared_keys():
 
 def cib_with_upstream():
     with based(certificates.settings("server")):
-        says(query(certificates.settings("client", "CIB_"), UPSTREAM + ["cibadmin"]), "<cib ")
-        query(certificates.settings("revoked", "CIB_"), UPSTREAM + ["cibadmin"])
+        says(query(certificates.settings("client", "CIB_"), upstream.command("cibadmin", "trixie")), "<cib ")
+        query(certificates.settings("revoked", "CIB_"), upstream.command("cibadmin", "trixie"))
         logged(REFUSALS["revoked"][0])
 
 
 def main():
     global certificates
     if not WORK:
-        status = subprocess.run([HERE + "/../private.sh", sys.executable,
+        upstream.root("trixie")        # there is no network inside
+        status = subprocess.run([tree.source("tests/interop/private.sh"), sys.executable,
                                  os.path.abspath(__file__)]).returncode
-        if status == 77:
-            print("1..0 # SKIP needs root and namespaces")
-        return 0 if status == 77 else status
-    os.environ["PCMK_schema_directory"] = BUILD + "/xml"
+        return tap.skip_all("needs root and namespaces") if status == 77 else status
+    os.environ["PCMK_schema_directory"] = tree.SCHEMAS
     subprocess.run("usermod -s /bin/sh hacluster && echo hacluster:secret | chpasswd && mkdir /etc/pacemaker"
                    " && chown hacluster /var/log/pacemaker /var/lib/pacemaker/*", shell=True, check=True)
     write("/etc/pacemaker/authkey", "a shared key")

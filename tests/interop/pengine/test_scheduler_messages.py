@@ -7,14 +7,13 @@ clusters with one thing wrong each. Repetitions of a line and the order of lines
 usage: test_scheduler_messages.py [--all]
 
 --all: every recorded state; else a sample and the states that say most"""
-import os, re, subprocess, sys, tempfile
+import os, re, shlex, subprocess, sys, tempfile
 
+from lib import tap, tree, upstream
+from lib.sched.case import plain_states
+from lib.sched.written_states import STATES as WRITTEN
 from scheduler_bad_input import INPUTS
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, os.path.join(HERE, "../../conformance"))
-from sched_case import STATES as WRITTEN, plain_states     # noqa: E402
-BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
 EVERY = 24
 # each kind of message: unclean and fenced nodes, orphans, failures of all sorts, thresholds, deprecations,
 # bad values
@@ -90,11 +89,6 @@ MESSAGE = re.compile(r"^\(\w+\) \t(crit|error|warning|notice): |^crm_verify: |^-
                      r"^Schema validation|^Resource ")
 
 
-def skip(why):
-    print("1..0 # SKIP " + why)
-    sys.exit(0)
-
-
 def run(command, env):
     p = subprocess.run(command, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                        stderr=subprocess.PIPE, text=True, errors="replace", timeout=600)
@@ -107,35 +101,19 @@ def compare(ours, theirs):
     return out + ["+ " + x for x in ours[1] if x not in theirs[1]]
 
 
-def daemon(kind, files):
+def daemon(command, files):
     """What the daemon answers to each file, in namespaces of its own; None when that is not possible"""
-    start = os.path.join(BUILD, "pacemaker-schedulerd") if kind == "ours" else \
-        "bash " + os.path.join(HERE, "../oracle.sh") + " --run ../lib/pacemaker/pacemaker-schedulerd"
     script = """saved=/var/lib/pacemaker/pengine
         mkdir -p $saved && chown hacluster:haclient $saved || exit 77
         export PCMK_logfile=none
         %s >/dev/null 2>&1 & daemon=$!
         for i in $(seq 600); do "$0" 2>/dev/null && break; sleep 0.1; done
-        "$0" "$@"; kill $daemon; wait $daemon""" % start
-    p = subprocess.run(["bash", os.path.join(HERE, "../private.sh"), "bash", "-c", script,
-                        os.path.join(BUILD, "tests", "interop", "pengine", "sched_probe")] + files,
+        "$0" "$@"; kill $daemon; wait $daemon""" % shlex.join(command)
+    p = subprocess.run(["bash", tree.source("tests/interop/private.sh"), "bash", "-c", script,
+                        tree.program("tests/interop/pengine/sched_probe")] + files,
                        stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
-                       text=True, timeout=1200,
-                       env=dict(os.environ, PCMK_schema_directory=os.path.join(BUILD, "xml")))
+                       text=True, timeout=1200, env=tree.environment())
     return None if p.returncode == 77 else [line.split(" ")[1:] for line in p.stdout.splitlines()]
-
-
-class Report:
-    def __init__(self):
-        self.number = self.failed = 0
-
-    def row(self, name, bad):
-        self.number += 1
-        self.failed += bool(bad)
-        print("%s %d - %s" % ("not ok" if bad else "ok", self.number, name))
-        for line in bad:
-            print("#   " + line)
-        sys.stdout.flush()
 
 
 def without_status(cases, names):
@@ -148,42 +126,38 @@ def without_status(cases, names):
     return [name + "-no-status" for name in names]
 
 
-def tools(report, cases, names, programs):
-    oracle = ["bash", os.path.join(HERE, "../oracle.sh"), "--run"]
+def tools(cases, names, programs):
     env = dict(os.environ, LC_ALL="C", TZ="UTC", CIB_shadow_dir=cases)
-    schemas = os.environ.get("PCMK_schema_directory", os.path.join(BUILD, "xml"))
-    mine = dict(env, PCMK_schema_directory=schemas)
+    schemas = os.environ.get("PCMK_schema_directory", tree.SCHEMAS)
+    mine = tree.environment(env, PCMK_schema_directory=schemas)
     for name in names:
         path = os.path.join(cases, name + ".xml")
         for program, options in programs:
-            args = [program, "-x", path] + options
-            ours = run([os.path.join(BUILD, "tools", program)] + args[1:], mine)
-            theirs = run(oracle + args, env)
+            args = ["-x", path] + options
+            ours, theirs = run([program] + args, mine), run(upstream.command(program) + args, env)
             found, listed = compare(ours, theirs), CORRECTED.get((program, name), [])
             bad = [x for x in found if x not in listed] + ["missing: " + x for x in listed if x not in found]
-            report.row("%s %s %s" % (program, " ".join(options), name), bad)
+            tap.empty("%s %s %s" % (program, " ".join(options), name), bad)
 
 
-def daemons(report, cases, names):
+def daemons(cases, names):
     files = [os.path.join(cases, name + ".xml") for name in names]
-    ours, theirs = daemon("ours", files), daemon("debian", files)
+    ours = daemon([tree.named("pacemaker-schedulerd")], files)
+    theirs = daemon(upstream.command("pacemaker-schedulerd"), files)
     if ours is None or theirs is None:
-        report.row("the daemons # SKIP needs root and namespaces", [])
+        tap.skip("the daemons", "needs root and namespaces")
         return
     for name, answer in zip(names, theirs):
         answer[2] = "1" if name in STRICTER else answer[2]
     words = "graph errors, graph warnings, configuration errors, configuration warnings, input saved as"
-    report.row("each input is answered", [] if len(ours) == len(theirs) == len(files) else
-               ["%d inputs, ours %d, Debian's %d" % (len(files), len(ours), len(theirs))])
-    report.row("the daemons agree on " + words,
-               ["%s: ours %s, Debian's %s" % (n, a, b) for n, a, b in zip(names, ours, theirs) if a != b])
+    tap.empty("each input is answered", [] if len(ours) == len(theirs) == len(files) else
+              ["%d inputs, ours %d, Debian's %d" % (len(files), len(ours), len(theirs))])
+    tap.empty("the daemons agree on " + words,
+              ["%s: ours %s, Debian's %s" % (n, a, b) for n, a, b in zip(names, ours, theirs) if a != b])
 
 
 def main():
-    if subprocess.run(["bash", os.path.join(HERE, "../oracle.sh")], stdout=subprocess.DEVNULL,
-                      stderr=subprocess.DEVNULL).returncode != 0:
-        skip("Debian's packages are not available")
-    report = Report()
+    upstream.root()
     with tempfile.TemporaryDirectory() as tmp:
         cases = plain_states(tmp)
         every = sorted(f[:-4] for f in os.listdir(cases) if f.endswith(".xml"))
@@ -193,12 +167,11 @@ def main():
             with open(os.path.join(cases, name + ".xml"), "w") as f:
                 f.write(text)
         alone = without_status(cases, sample if "--all" in sys.argv else sample[::3])
-        print("1..%d" % (2 * len(sample) + len(alone) + len(INPUTS) + (2 if os.geteuid() == 0 else 1)),
-              flush=True)
-        tools(report, cases, sample, (VERIFY, ("crm_simulate", ["-S", "-VVV"])))
-        tools(report, cases, alone + list(INPUTS), (VERIFY,))
-        daemons(report, cases, (every if "--all" in sys.argv else every[::2]) + list(INPUTS))
-    return 1 if report.failed else 0
+        tap.plan(2 * len(sample) + len(alone) + len(INPUTS) + (2 if os.geteuid() == 0 else 1))
+        tools(cases, sample, (VERIFY, ("crm_simulate", ["-S", "-VVV"])))
+        tools(cases, alone + list(INPUTS), (VERIFY,))
+        daemons(cases, (every if "--all" in sys.argv else every[::2]) + list(INPUTS))
+    return tap.finish()
 
 
 sys.exit(main())

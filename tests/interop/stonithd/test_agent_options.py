@@ -12,33 +12,16 @@ import subprocess
 import sys
 import xml.etree.ElementTree as ET
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.dont_write_bytecode = True
-sys.path.insert(0, HERE + "/../../lab")
-from lib.hosts import lab as L                         # noqa: E402
-from lib.hosts import debian13                         # noqa: E402
-from lib.hosts import unpacked                         # noqa: E402
-from agent_library import Library       # noqa: E402
-from lib.tap import expect, run_steps       # noqa: E402
+from lib import tap, tree, upstream
+from lib.hosts import lab as L, unpacked
+from lib.tap import expect, run_steps
+from agent_library import Library
+from fencers import PRIVATE, corosync, prepare
 
-PRIVATE = ["bash", HERE + "/../private.sh"]
 NO_AGENTS = ("fence_ack_manual", "fence_virtd")         # an interactive command and a daemon
 TARGET_NAMES = ("plug", "port", "nodename", "node_name", "domain")
 TARGET, MACHINE = "far", "vm-17"
 STAND_IN = "node1"      # the target of a validation in 2.1.5 and Quorate; 3.0 names none
-COROSYNC_CONF = """totem {
-    version: 2
-    cluster_name: test
-    transport: udpu
-}
-nodelist {
-    node {
-        ring0_addr: 127.0.0.1
-        name: near
-        nodeid: 1
-    }
-}
-"""
 RECORDER = """#!/bin/sh
 input=
 while read -r line; do
@@ -50,28 +33,14 @@ printf %s "$input" >/run/input
 """
 
 
-def programs_of(release):
-    """A function that makes the command line for a program of that release."""
-    if release == debian13.RELEASE:
-        folders = debian13.folders("debian13")
-        loader = glob.glob(folders[-1] + "/usr/lib/*-linux-*/ld-linux*.so.*")[0]
-    else:
-        folders = [L.run(HERE + "/../oracle.sh").stdout.strip()]
-        loader = None
-    libraries = ":".join(path for folder in folders
-                         for pattern in ("/usr/lib/*-linux-*", "/lib/*-linux-*", "/usr/lib")
-                         for path in glob.glob(folder + pattern))
-    prefix = [loader, "--library-path", libraries] if loader else ["env", "LD_LIBRARY_PATH=" + libraries]
-    return lambda path: prefix + [path if os.path.isabs(path) else glob.glob(folders[0] + "/" + path)[0]]
-
-
 class Agent:
-    def __init__(self, path, library, program):
+    def __init__(self, path, library, release):
         self.path, self.name = path, os.path.basename(path)
         with open(path, "rb") as f:
             self.library = None if f.read(4) == b"\x7fELF" else library
         self.metadata = (library.metadata(path) if self.library else
-                         L.run(*program(path), input="action=metadata\n").stdout)
+                         L.run(*upstream.command("with-libraries", release), path,
+                               input="action=metadata\n").stdout)
         self.parameters = {p.get("name"): p for p in ET.fromstring(self.metadata).iter("parameter")}
         self.names = [name for name in TARGET_NAMES if name in self.parameters]
         self.cases = [(), ("pcmk_host_map=%s:%s" % (TARGET, MACHINE),)]
@@ -119,9 +88,9 @@ def record(fencer, admin, agents):
     return found
 
 
-def differences(agent, ours, upstream):
-    calls = list(upstream)
-    options = agent.options([inputs[call] for inputs in (ours, upstream) for call in calls])
+def differences(agent, ours, theirs):
+    calls = list(theirs)
+    options = agent.options([inputs[call] for inputs in (ours, theirs) for call in calls])
     for (action, case), found, expected in zip(calls, options, options[len(calls):]):
         call = " ".join((agent.name, action) + case)
         if action == "validate" and STAND_IN not in expected.values():
@@ -132,35 +101,20 @@ def differences(agent, ours, upstream):
             yield "%s: both lose the configured machine: %s" % (call, found)
 
 
-@contextlib.contextmanager
-def corosync(build):
-    """Pacemaker 3.0's fencer does not start without one."""
-    for folder in ("/etc/corosync", "/var/lib/corosync"):
-        os.makedirs(folder, exist_ok=True)
-    with open("/etc/corosync/corosync.conf", "w") as f:
-        f.write(COROSYNC_CONF)
-    with subprocess.Popen([build + "/corosync/engine/corosync", "-f"], stderr=subprocess.DEVNULL) as daemon:
-        try:
-            L.wait_until(lambda: L.run(build + "/tools/corosync-cpgtool"), 30, "Corosync")
-            yield
-        finally:
-            daemon.terminate()
-
-
 def inside(release):
     """Prints the differences; the exit status."""
-    root, program, build = unpacked.fence_agents(release), programs_of(release), os.environ["top_builddir"]
+    root = unpacked.fence_agents(release)
     library = Library(root)
-    agents = [Agent(path, library, program) for path in sorted(glob.glob(root + "/usr/sbin/fence_*"))
+    agents = [Agent(path, library, release) for path in sorted(glob.glob(root + "/usr/sbin/fence_*"))
               if os.path.basename(path) not in NO_AGENTS]
     expect(len(agents) > 80, "the packages have only %d agents" % len(agents))
     for agent in agents:
         agent.install_recorder()
-    ours = record([build + "/stonithd/pacemaker-fenced"], [build + "/stonith_admin"], agents)
-    with corosync(build) if release == debian13.RELEASE else contextlib.nullcontext():
-        upstream = record(program("usr/lib*/pacemaker/pacemaker-fenced"), program("usr/sbin/stonith_admin"),
-                          agents)
-    found = [line for agent in agents for line in differences(agent, ours[agent.name], upstream[agent.name])]
+    programs = ("pacemaker-fenced", "stonith_admin")
+    ours = record(*([tree.named(program)] for program in programs), agents)
+    with corosync() if release == "trixie" else contextlib.nullcontext():
+        theirs = record(*(upstream.command(program, release) for program in programs), agents)
+    found = [line for agent in agents for line in differences(agent, ours[agent.name], theirs[agent.name])]
     print("\n".join(found + ["%d agents, %d calls, %d differences" %
                              (len(agents), sum(map(len, ours.values())), len(found))]))
     return 1 if found else 0
@@ -171,18 +125,15 @@ def compare(release):
     done = L.run(*PRIVATE, sys.executable, os.path.abspath(__file__), "--inside", release, check=False,
                  timeout=1200)
     expect(done.returncode == 0, done.stdout)
-    print("# " + done.stdout.splitlines()[-1])
+    tap.note(done.stdout.splitlines()[-1])
 
 
 def main():
     if sys.argv[1:2] == ["--inside"]:
         return inside(sys.argv[2])
-    for needed in (PRIVATE + ["true"], [HERE + "/../oracle.sh"], [HERE + "/../oracle13.sh"]):
-        if subprocess.run(needed, stdout=subprocess.DEVNULL).returncode == 77:
-            print("1..0 # SKIP needs root, namespaces and Debian's packages")
-            return 0
+    prepare()
     return run_steps([("the agents of Debian 12, with Pacemaker 2.1.5", lambda: compare("bookworm")),
-                      ("the agents of Debian 13, with Pacemaker 3.0", lambda: compare(debian13.RELEASE))])
+                      ("the agents of Debian 13, with Pacemaker 3.0", lambda: compare("trixie"))])
 
 
 if __name__ == "__main__":

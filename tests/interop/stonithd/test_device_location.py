@@ -7,7 +7,10 @@ import os
 import subprocess
 import sys
 
-from test_agent_options import HERE, PRIVATE, L, corosync, debian13, expect, programs_of, run_steps
+from lib import tap, tree, upstream
+from lib.hosts import lab as L
+from lib.tap import expect, run_steps
+from fencers import PRIVATE, RELEASES, corosync, prepare
 
 AGENT = 'class="stonith" type="fence_dummy"'
 DEVICE = '<primitive id="{d}" %s/>' % AGENT
@@ -107,10 +110,10 @@ def daemon(*command):
             process.terminate()
 
 
-def registered(fencer, build):
+def registered(fencer):
     def devices(*option):
         """Upstream calls a cloned device by its first instance."""
-        return set(L.run(build + "/stonith_admin", *option).stdout.replace(":0", "").split())
+        return set(L.run(tree.named("stonith_admin"), *option).stdout.replace(":0", "").split())
 
     with daemon(*fencer):
         L.wait_until(lambda: LAST in devices("-L"), 30, "the devices of " + fencer[-1])
@@ -120,18 +123,17 @@ def registered(fencer, build):
 
 def inside():
     """Prints the differences; the exit status."""
-    build, found = os.environ["top_builddir"], []
-    os.environ["PCMK_schema_directory"] = build + "/xml"
-    L.run("cp", HERE + "/../../../agents/fence/fence_dummy", "/usr/sbin")
+    found = []
+    os.environ["PCMK_schema_directory"] = tree.SCHEMAS
+    L.run("cp", tree.source("agents/fence/fence_dummy"), "/usr/sbin")
     os.makedirs("/var/lib/pacemaker/cib")
-    fencers = [[build + "/stonithd/pacemaker-fenced"]] + [
-        programs_of(release)("usr/lib*/pacemaker/pacemaker-fenced")
-        for release in ("bookworm", debian13.RELEASE)]
-    with corosync(build), daemon(build + "/cib/pacemaker-based", "-s"):
-        L.wait_until(lambda: L.run(build + "/tools/cibadmin", "-Q"), 30, "the CIB manager")
+    fencers = [[tree.named("pacemaker-fenced")]]
+    fencers += [upstream.command("pacemaker-fenced", release) for release in RELEASES]
+    with corosync(), daemon(tree.named("pacemaker-based"), "-s"):
+        L.wait_until(lambda: L.run(tree.named("cibadmin"), "-Q"), 30, "the CIB manager")
         for epoch, symmetric in enumerate(("true", "false"), 1):
-            L.run(build + "/tools/cibadmin", "-R", "-p", input=cib(epoch, symmetric))
-            ours, old, new = (registered(fencer, build) for fencer in fencers)
+            L.run(tree.named("cibadmin"), "-R", "-p", input=cib(epoch, symmetric))
+            ours, old, new = (registered(fencer) for fencer in fencers)
             print("symmetric-cluster=%s: %d devices; the upstream releases disagree on: %s" %
                   (symmetric, len(ours), " ".join(sorted(old ^ new))))
             found += ["symmetric-cluster=%s: %s" % (symmetric, what) for what in
@@ -144,16 +146,13 @@ def inside():
 def compare():
     done = L.run(*PRIVATE, sys.executable, os.path.abspath(__file__), "--inside", check=False, timeout=1200)
     expect(done.returncode == 0, done.stdout)
-    print("".join("# %s\n" % line for line in done.stdout.strip().splitlines()), end="")
+    tap.note(done.stdout.strip())
 
 
 def main():
     if sys.argv[1:] == ["--inside"]:
         return inside()
-    for needed in (PRIVATE + ["true"], [HERE + "/../oracle.sh"], [HERE + "/../oracle13.sh"]):
-        if subprocess.run(needed, stdout=subprocess.DEVNULL).returncode == 77:
-            print("1..0 # SKIP needs root, namespaces and Debian's packages")
-            return 0
+    prepare()
     return run_steps([("the same devices as upstream's fencers", compare)])
 
 

@@ -4,11 +4,13 @@
 import os
 import re
 import subprocess
+import sys
 import xml.etree.ElementTree as ET
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-SOURCE = os.path.abspath(os.environ.get("top_srcdir", HERE + "/../../.."))
-ORACLES = {"2.1.5": "oracle.sh", "3.0.0": "oracle13.sh"}
+from lib import tap, upstream
+from lib.tree import SOURCE
+
+RELEASES = {"2.1.5": "bookworm", "3.0.0": "trixie"}
 # Upstream's metadata names the file after the resource; its agent, like Quorate's, after the attribute.
 OTHER_DEFAULTS = {("ping", "pidfile")}
 
@@ -52,19 +54,13 @@ def differences(name, theirs, quorate):
 
 def main():
     cases = []
-    for version, script in ORACLES.items():
-        oracle = subprocess.run([f"{HERE}/../{script}"], capture_output=True, text=True, check=False)
-        if oracle.returncode != 0:
-            print("1..0 # SKIP Debian's programs are not here")
-            return
-        folder = oracle.stdout.strip() + "/usr/lib/ocf/resource.d/pacemaker"
+    for version, release in RELEASES.items():
+        folder = upstream.root(release) + "/usr/lib/ocf/resource.d/pacemaker"
         cases += [(version, name, f"{folder}/{name}") for name in sorted(os.listdir(folder))]
-    print(f"1..{len(cases)}")
-    for number, (version, name, path) in enumerate(cases, 1):
+    for version, name, path in cases:
         wrong = list(differences(name, metadata(path), metadata(f"{SOURCE}/agents/ocf/{name}")))
-        print(f"{'not ok' if wrong else 'ok'} {number} - {name} has the interface of Pacemaker {version}")
-        for line in wrong:
-            print("#   " + line)
+        tap.empty(f"{name} has the interface of Pacemaker {version}", wrong)
+    return tap.finish()
 
 
-main()
+sys.exit(main())

@@ -16,44 +16,37 @@ name. Whole XML results that a command prints are validated; "valid" is a filter
 before a pipe cuts it down. Speaks TAP, one test a tool."""
 import getopt
 import glob
+import json
 import os
 import re
 import subprocess
 import sys
 import tempfile
 
-from lib import additions
-import test_commands as base
-
-sys.path.append(base.source + '/tests/lab')
-from lib import option_versions      # noqa: E402
+from lib import additions, option_versions, tap, tree, upstream
+import command_sides as base
 
 CASES = base.here + '/commands13'
 DIFFERS = 'differs: '
-DAEMONS = {'pacemaker-attrd': 'pacemaker/attrd', 'pacemaker-based': 'cib',
-           'pacemaker-controld': 'pacemaker/crmd', 'pacemaker-execd': 'lrmd', 'pacemaker-fenced': 'stonithd',
-           'pacemaker-schedulerd': 'pengine', 'pacemakerd': 'pacemaker/pacemakerd'}
+DAEMONS = ('pacemaker-attrd pacemaker-based pacemaker-controld pacemaker-execd pacemaker-fenced '
+           'pacemaker-schedulerd pacemakerd').split()
 RESULT = re.compile(r'^<pacemaker-result .*?^</pacemaker-result>$', re.DOTALL | re.MULTILINE)
-INVALID = 'not valid: '
-
-
-def schemas(oracle):
-    return [oracle + '/usr/share/pacemaker/api/api-result.rng', base.source + '/xml/api/api-result.rng']
 
 
 def write_script(path, text):
     with open(path, 'w', encoding='utf8') as f:
-        f.write(f'#!/bin/bash\n{text}\n')
+        f.write(f'#!/bin/sh\n{text}\n')
     os.chmod(path, 0o755)
 
 
 class Side(base.Side):
+    release = 'trixie'
     as_upstream = staticmethod(additions.as_3_0_0)
 
     def __init__(self, name, folder):
         super().__init__(name, folder)
         self.env.update(CASES=CASES, UNKNOWN_OPTIONS=option_versions.unknown_to('3.0.0'))
-        self.schemas = schemas(os.environ['ORACLE']) if name == 'ours' else []
+        self.results = {}       # whole XML result: the first command that printed it
         write_script(folder + '/tools/valid', f'tee "$(mktemp {folder}/result.XXXXXX)"')
 
     def upstream_tools(self, oracle):
@@ -64,38 +57,54 @@ class Side(base.Side):
             name = os.path.basename(program)
             with open(program, 'rb') as f:
                 is_script = f.read(2) == b'#!'
-            if is_script:
-                os.symlink(program, f'{tools}/{name}')
-            else:
-                write_script(f'{tools}/{name}', f'exec {base.here}/../oracle13.sh --run {name} "$@"')
+            os.symlink(program if is_script else upstream.command(name, self.release)[0], f'{tools}/{name}')
         return tools, []
 
     def own_tools(self):
         tools = super().own_tools()
-        for name, folder in DAEMONS.items():
+        for name in DAEMONS:
             if not os.path.exists(f'{tools}/{name}'):
-                os.symlink(f'{base.build}/{folder}/{name}', f'{tools}/{name}')
+                os.symlink(tree.named(name), f'{tools}/{name}')
         return tools
 
     def clean(self, text):
-        self.results += RESULT.findall(text.decode('utf8', 'replace'))
+        self.printed += RESULT.findall(text.decode('utf8', 'replace'))
         return super().clean(text)
 
     def run(self, command, env):
-        """What is wrong with an XML result is added to the errors."""
-        self.results = []
-        status, out, errors = super().run(command, env)
+        self.printed = []
+        did = super().run(command, env)
         for path in glob.glob(self.folder + '/result.*'):
             with open(path, encoding='utf8') as f:
-                self.results.append(f.read())
+                self.printed.append(f.read())
             os.remove(path)
-        for result in self.results:
-            for schema in self.schemas:
-                p = subprocess.run(['xmllint', '--noout', '--relaxng', schema, '-'],
-                                   input=self.as_upstream(result), capture_output=True, encoding='utf8')
-                if p.returncode != 0:
-                    errors.append(f'{INVALID}{schema}: {p.stderr.splitlines()[0]}')
-        return status, out, errors
+        for result in self.printed:
+            self.results.setdefault(self.as_upstream(result), command)
+        return did
+
+    def run_all(self, commands):
+        did = super().run_all(commands)
+        with open(self.folder + '/results.json', 'w', encoding='utf8') as f:
+            json.dump(self.results, f)
+        return did
+
+
+def invalid(folder):
+    """What is wrong with the XML results of a side. No listed difference excuses that."""
+    with open(folder + '/results.json', encoding='utf8') as f:
+        results = json.load(f)
+    commands = {}
+    for number, (result, command) in enumerate(results.items()):
+        with open(f'{folder}/{number}.xml', 'w', encoding='utf8') as f:
+            f.write(result)
+        commands[f.name] = command
+    schemas = upstream.root('trixie') + '/usr/share/pacemaker/api', tree.source('xml/api')
+    for schema in schemas if commands else ():
+        said = subprocess.run(['xmllint', '--noout', '--relaxng', schema + '/api-result.rng', *commands],
+                              capture_output=True, encoding='utf8', errors='replace').stderr.splitlines()
+        for path, command in commands.items():
+            if path + ' validates' not in said:
+                yield f'{command}: {schema}: ' + next((line for line in said if path in line), said[0])
 
 
 def with_way(line):
@@ -111,41 +120,23 @@ def read_cases(subject):
     return [with_way(line) for line in lines], {with_way(line) for line in lines if line.startswith(DIFFERS)}
 
 
-def take_invalid(results):
-    """Moves the complaints of the validation out of the results: no listed difference excuses them."""
-    found = []
-    for key, (_, _, errors, _) in results.items():
-        found += [f'{key}: {line}' for line in errors if line.startswith(INVALID)]
-        errors[:] = [line for line in errors if not line.startswith(INVALID)]
-    return found
-
-
 def main():
     options, patterns = getopt.getopt(sys.argv[1:], 'fs:', ['side='])
     options = dict(options)
     if '--side' in options:
         folder, subject, *patterns = patterns
         base.one_side(Side, options['--side'], folder, base.select_commands(read_cases(subject)[0], patterns))
-        return
+        return 0
     subject = options.get('-s', '*')
     differing = read_cases(subject)[1]
-    found = [subprocess.run([f'{base.here}/../{name}.sh'], capture_output=True, text=True)
-             for name in ('oracle', 'oracle13')]
-    if any(p.returncode != 0 for p in found):
-        print("1..0 # SKIP Debian's packages cannot be had")
-        return
+    upstream.root('trixie')
     with tempfile.TemporaryDirectory(prefix='commands13.') as folder:
-        base.make_cib(found[0].stdout.strip(), folder)
-        results = base.run_sides(found[1].stdout.strip(), folder, [subject, *(patterns or [''])])
-    if results is None:
-        print('1..0 # SKIP needs root and namespaces')
-        return
-    invalid = take_invalid(results[1])
-    count = base.report(*results, '-f' in options, dict.fromkeys(differing, set()), more_tests=1)
-    print(f'{"not ok" if invalid else "ok"} {count + 1} - XML results are valid')
-    for line in invalid:
-        print(f'#   {line}')
+        base.make_cib(folder)
+        results = base.run_sides(folder, [subject, *(patterns or [''])])
+        base.report(*results, '-f' in options, dict.fromkeys(differing, set()))
+        tap.empty('XML results are valid', list(invalid(folder + '/ours')))
+    return tap.finish()
 
 
 if __name__ == '__main__':
-    main()
+    sys.exit(main())

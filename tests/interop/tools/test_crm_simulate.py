@@ -7,13 +7,10 @@ usage: test_crm_simulate.py [--all]      --all: every option on every state"""
 import os, re, shlex, subprocess, sys, tempfile
 import xml.etree.ElementTree as ET
 
-from lib import additions
+from lib import additions, tap, tree, upstream
+from lib.sched.case import plain_states
+from lib.sched.modern import modern_text
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, os.path.join(HERE, "../../conformance"))
-from sched_case import plain_states     # noqa: E402
-from sched_modern import modern_text     # noqa: E402
-BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
 # those that are there
 STATES = ("bundle-order-startup", "bundle-probe-remotes", "group15", "guest-node-cleanup", "migrate-fencing",
           "notify-1", "on_fail_demote2", "ticket-primitive-10", "failcount", "utilization-order4",
@@ -107,8 +104,10 @@ def names_of(path):
 
 
 class Side:
-    def __init__(self, prefix, env, root):
-        self.prefix, self.env, self.root = prefix, env, root
+    def __init__(self, command, env, root):
+        """command: gives the words that start a program"""
+        self.commands = {program: command(program) for program in ("crm_simulate", "crm_verify")}
+        self.env, self.root = env, root
 
     def run(self, program, args, files):
         """Exit status, output, messages, and the files it left in a folder that held files"""
@@ -118,8 +117,7 @@ class Side:
                 with open(os.path.join(work, name), "w") as f:
                     f.write(text)
             with open(os.path.join(work, "input.xml") if "input.xml" in files else os.devnull) as stdin:
-                p = subprocess.run(self.prefix + [program] + args if len(self.prefix) > 1 else
-                                   [os.path.join(self.prefix[0], program)] + args,
+                p = subprocess.run(self.commands[program] + args,
                                    cwd=work, env=dict(self.env, CIB_shadow_dir=work), stdin=stdin,
                                    stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
                                    errors="replace", timeout=600)
@@ -161,21 +159,13 @@ class Side:
         return text
 
 
-def skip(why):
-    print("1..0 # SKIP " + why)
-    sys.exit(0)
-
-
 def sides(tmp):
-    oracles = [["bash", os.path.join(HERE, "..", name)] for name in ("oracle.sh", "oracle13.sh")]
-    if any(subprocess.run(oracle, capture_output=True).returncode != 0 for oracle in oracles):
-        skip("Debian's packages are not available")
     env = {k: v for k, v in os.environ.items() if k not in ("CIB_file", "CIB_shadow", "CIB_user")}
     env.update(LC_ALL="C", TZ="UTC")
-    ours = dict(env)
-    ours.setdefault("PCMK_schema_directory", os.path.join(BUILD, "xml"))
-    upstream = [Side(oracle + ["--run"], env, tmp) for oracle in oracles]
-    return Side([os.path.join(BUILD, "tools")], ours, tmp), *upstream
+    ours = dict(env, LD_LIBRARY_PATH=tree.CLIENT_LIBRARIES)
+    ours.setdefault("PCMK_schema_directory", tree.SCHEMAS)
+    return (Side(lambda program: [tree.named(program)], ours, tmp), Side(upstream.command, env, tmp),
+            Side(lambda program: upstream.command(program, "trixie"), env, tmp))
 
 
 def lines_apart(ours, theirs, most):
@@ -239,11 +229,10 @@ def plan(cases, everything):
 
 
 def main():
-    number = failed = 0
     with tempfile.TemporaryDirectory() as tmp:
         ours, theirs, newer = sides(tmp)
         todo = list(plan(plain_states(tmp), "--all" in sys.argv))
-        print("1..%d" % len(todo), flush=True)
+        tap.plan(len(todo))
         for program, options, files, state in todo:
             args = shlex.split(options)
             results = ours.run(program, args, files), theirs.run(program, args, files)
@@ -251,14 +240,8 @@ def main():
             if bad and state in CORRECTED:
                 modern = {"input.xml": modern_text(files["input.xml"])[0]}
                 bad = corrected_difference(*results, newer.run(program, args, modern), CORRECTED[state])
-            number += 1
-            failed += bool(bad)
-            result = "not ok" if bad else "ok"
-            print("%s %d - %s %s %s" % (result, number, program, options.replace("#", ""), state))
-            for line in bad:
-                print("#   " + line)
-            sys.stdout.flush()
-    return 1 if failed else 0
+            tap.empty("%s %s %s" % (program, options.replace("#", ""), state), bad)
+    return tap.finish()
 
 
 sys.exit(main())

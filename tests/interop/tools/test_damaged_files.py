@@ -3,10 +3,11 @@
 an exit status, the line, and the file as it was.
 
 Speaks TAP."""
-import os
 import subprocess
 import sys
 import tempfile
+
+from lib import tap, tree
 
 CIB = '''\
 <cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0">
@@ -33,12 +34,8 @@ def run(command, folder):
         with open(path, 'w', encoding='utf8') as f:
             f.write(text)
     reads_cib = 'FILE' not in arguments and '-X' not in arguments
-    build = os.environ.get('top_builddir', '.')
-    environment = dict(os.environ, PCMK_schema_directory=build + '/xml',
-                       CIB_file=paths['FILE' if reads_cib else 'WHOLE'])
-    tool = f'{build}/tools/{program}'
-    p = subprocess.run([tool if os.path.exists(tool) else f'{build}/{program}',
-                        *(paths.get(a, a) for a in arguments)], env=environment,
+    environment = tree.environment(CIB_file=paths['FILE' if reads_cib else 'WHOLE'])
+    p = subprocess.run([program, *(paths.get(a, a) for a in arguments)], env=environment,
                        stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=60)
     with open(paths['FILE'], encoding='utf8') as f:
         unchanged = f.read() == DAMAGED
@@ -47,17 +44,13 @@ def run(command, folder):
 
 def main():
     with tempfile.TemporaryDirectory() as folder:
-        for number, command in enumerate(COMMANDS, 1):
+        for command in COMMANDS:
             status, errors, unchanged = run(command, folder)
             line = 'line 1' if '-X' in command else 'line 4'
             refused = 0 < status < 128 or command == 'crm_mon -1' and status == 0       # as Debian's
             good = refused and line in errors and unchanged
-            print(f"{'ok' if good else 'not ok'} {number} - {command}")
-            if not good:
-                print(f'# exit status {status}, unchanged {unchanged}, said:', *errors.splitlines(),
-                      sep='\n#   ')
-    print(f'1..{len(COMMANDS)}')
+            tap.report(command, good, f'exit status {status}, unchanged {unchanged}, said:\n{errors}')
+    return tap.finish()
 
 
-sys.stdout.reconfigure(line_buffering=True)
-main()
+sys.exit(main())

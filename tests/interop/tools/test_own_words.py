@@ -5,16 +5,18 @@ what Corosync 3.1.7 and Pacemaker 2.1.5 print or install.
 A description is the text of one option, one element of metadata, or one paragraph. Names, commands, lists of
 values and quoted output are interface, and may be the same. What programs read from metadata must be: names,
 types, defaults and the markers within descriptions. Speaks TAP."""
+import functools
 import glob
 import gzip
 import os
 import re
 import subprocess
+import sys
 import xml.etree.ElementTree as ET
 
-here = os.path.dirname(os.path.abspath(__file__))
-source = os.path.abspath(os.environ.get('top_srcdir', here + '/../../..'))
-build = os.path.abspath(os.environ.get('top_builddir', '.'))
+from lib import tap, tree, upstream
+from lib.tree import SOURCE as source
+
 SENTENCE_WORDS = 3      # a shorter sentence is a name: "Fencing action"
 RUN_WORDS = 7
 GLIB_TOOLS = ('attrd_updater crm_attribute crm_diff crm_error crm_mon crm_node crm_resource crm_rule '
@@ -126,10 +128,9 @@ def ask_upstream(root):
 
 
 def ask_quorate():
-    built = '. tools corosync/engine cib lrmd stonithd pacemaker/crmd'.split()
-    scripts = 'tools/cib tools/cluster agents/fence'.split()
-    folders = [f'{build}/{folder}' for folder in built] + [f'{source}/{folder}' for folder in scripts]
-    return ask_programs(folders, source + '/agents/ocf', {})
+    built = [os.path.join(tree.BUILD, folder, below) for below in ('.libs', '') for folder in tree.FOLDERS]
+    scripts = [tree.source(folder) for folder in ('tools/cib', 'tools/cluster', 'agents/fence')]
+    return ask_programs(built + scripts, source + '/agents/ocf', {'LD_LIBRARY_PATH': tree.CLIENT_LIBRARIES})
 
 
 def program_descriptions(helps, metadata):
@@ -167,8 +168,13 @@ def words(text):
     return [word for word in (word.strip('.,;:!?()[]{}"\'`*') for word in text.split()) if word]
 
 
+@functools.cache
+def is_prose(word):
+    return not NAME.search(word)
+
+
 def prose_length(phrase):
-    return sum(1 for word in phrase if not NAME.search(word))
+    return sum(map(is_prose, phrase))
 
 
 def phrases(description):
@@ -177,24 +183,21 @@ def phrases(description):
     found = [words(sentence) for sentence in sentences if not VALUES.fullmatch(sentence.strip())]
     found = [sentence for sentence in found if prose_length(sentence) >= SENTENCE_WORDS]
     every = words(description)
-    prose = [at for at, word in enumerate(every) if not NAME.search(word)]
+    prose = [at for at, word in enumerate(every) if is_prose(word)]
     found += [every[first:last + 1] for first, last in zip(prose, prose[RUN_WORDS - 1:])]
     return [' '.join(phrase).lower() for phrase in found]
 
 
-def compare(number, kind, origins, upstream):
+def compare(kind, origins, taken):
     total, shared = 0, []
     for origin, descriptions in origins.items():
         for description in filter(words, descriptions):
             total += 1
-            same = [phrase for phrase in phrases(description) if phrase in upstream]
+            same = [phrase for phrase in phrases(description) if phrase in taken]
             if same:
                 shared.append(f'{origin}: "{same[0]}"')
-    good = total > 0 and not shared
-    print(f'{"ok" if good else "not ok"} {number} - {kind}: {len(shared)} of {total} descriptions '
-          "have upstream's words")
-    for line in shared:
-        print('#   ' + line)
+    tap.report(f"{kind}: {len(shared)} of {total} descriptions have upstream's words",
+               total > 0 and not shared, shared)
 
 
 def interface(root):
@@ -209,49 +212,39 @@ def interface(root):
 
 
 def ask_newer():
-    """The interface of NEWER_OPTIONS in Pacemaker 3.0; None when it is not here."""
-    done = subprocess.run([here + '/../oracle13.sh', '--run', 'pacemaker-schedulerd', 'metadata'],
+    """The interface of NEWER_OPTIONS in Pacemaker 3.0."""
+    done = subprocess.run([*upstream.command('pacemaker-schedulerd', 'trixie'), 'metadata'],
                           stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=600, check=False)
-    if done.returncode == 77:
-        return None
     root = ET.fromstring(done.stdout)
     for element in root.iter():     # 3.0 puts a description on a line of its own
         element.text = (element.text or '').strip()
     return {name: interface(root)[name] for name in NEWER_OPTIONS}
 
 
-def compare_interface(number, theirs, newer, quorate):
+def compare_interface(theirs, newer, quorate):
     wrong = []
     for daemon in DAEMONS:
         have = interface(quorate[daemon])
-        upstream = {name: newer.get(name, old) for name, old in interface(theirs[daemon]).items()}
+        options = {name: newer.get(name, old) for name, old in interface(theirs[daemon]).items()}
         wrong += [f'{daemon} {name}: {have.get(name)}, upstream {wanted}'
-                  for name, wanted in upstream.items() if have.get(name) != wanted]
-    print(f'{"not ok" if wrong else "ok"} {number} - the options of the daemons have the names, types, '
-          'defaults and markers of upstream')
-    for line in wrong:
-        print('#   ' + line)
+                  for name, wanted in options.items() if have.get(name) != wanted]
+    tap.empty('the options of the daemons have the names, types, defaults and markers of upstream', wrong)
 
 
 def main():
-    oracle = subprocess.run([here + '/../oracle.sh'], capture_output=True, text=True, check=False)
-    newer = ask_newer()
-    if oracle.returncode != 0 or newer is None:
-        print("1..0 # SKIP Debian's programs are not here")
-        return
-    root = oracle.stdout.strip()
+    root, newer = upstream.root(), ask_newer()
     their_answers, answers = ask_upstream(root), ask_quorate()
     theirs = upstream_descriptions(root, their_answers)
-    upstream = {phrase for origins in theirs.values() for descriptions in origins.values()
-                for description in descriptions for phrase in phrases(description)}
+    taken = {phrase for origins in theirs.values() for descriptions in origins.values()
+             for description in descriptions for phrase in phrases(description)}
     quorate = quorate_descriptions(answers)
-    print(f'1..{len(quorate) + 2}')
     # a comparison with nothing would pass
     silent = [kind for kind, origins in theirs.items() if not any(map(phrases, sum(origins.values(), [])))]
-    print(f'{"not ok" if silent else "ok"} 1 - upstream has descriptions of every kind', *silent)
-    for number, (kind, origins) in enumerate(quorate.items(), 2):
-        compare(number, kind, origins, upstream)
-    compare_interface(len(quorate) + 2, their_answers[1], newer, answers[1])
+    tap.empty('upstream has descriptions of every kind', silent)
+    for kind, origins in quorate.items():
+        compare(kind, origins, taken)
+    compare_interface(their_answers[1], newer, answers[1])
+    return tap.finish()
 
 
-main()
+sys.exit(main())

@@ -9,14 +9,11 @@ import subprocess
 import sys
 import tempfile
 
-from lib import additions
+from lib import additions, tap, tree, upstream
+from lib.cibs import primitive
+from lib.sched import written_states
+from lib.sched.case import plain_states
 
-here = os.path.dirname(os.path.abspath(__file__))
-sys.path.insert(0, here + '/../../conformance')
-from sched_case import STATES, plain_states     # noqa: E402
-from written_states import cib, node_state, primitive    # noqa: E402
-
-build = os.path.abspath(os.environ.get('top_builddir', '.'))
 step = int(os.environ.get('STATUS_STEP', '40'))
 FORMS = [('crm_mon', form.split()) for form in (
     '-1', '-1 -r', '-1 -r -R -A -f -c -L', '-1 -o -t', '-1 -n', '-1 -n -r -f', '-1 -b', '-1 -b -r',
@@ -46,12 +43,9 @@ def of_state(form, state):
             .replace('=NODE', '=' + (nodes[0] if nodes else 'none')) for word in form]
 
 
-def run(program, arguments, state, schemas, libraries=None):
-    env = dict(os.environ, CIB_file=state, TZ='UTC', LC_ALL='C.UTF-8', PCMK_schema_directory=schemas)
-    if libraries:
-        env['LD_LIBRARY_PATH'] = libraries
-    p = subprocess.run([program] + arguments, env=env, stdin=subprocess.DEVNULL, capture_output=True,
-                       timeout=600)
+def run(command, state):
+    env = dict(os.environ, CIB_file=state, TZ='UTC', LC_ALL='C.UTF-8', PCMK_schema_directory=tree.SCHEMAS)
+    p = subprocess.run(command, env=env, stdin=subprocess.DEVNULL, capture_output=True, timeout=600)
     return p.returncode, clean(p.stdout.decode('utf8', 'replace')), clean(p.stderr.decode('utf8', 'replace'))
 
 
@@ -65,37 +59,31 @@ def first_difference(theirs, ours):
 def generations():
     """A cluster whose nodes have different feature sets."""
     sets = {'#feature-set': '3.16.1'}, {'#feature-set': '3.20.0'}, {}
-    return cib(primitive('w'), ''.join(node_state(k, attributes=pairs) for k, pairs in enumerate(sets, 1)))
+    status = ''.join(written_states.node(k, attributes=pairs) for k, pairs in enumerate(sets, 1))
+    return written_states.state(primitive('w'), status)
 
 
 def main():
-    p = subprocess.run([here + '/../oracle.sh'], capture_output=True, text=True)
-    oracle = p.stdout.strip()
-    if p.returncode != 0:
-        print("1..0 # SKIP Debian's packages cannot be had")
-        return
-    libraries = os.pathsep.join(glob.glob(f'{oracle}/usr/lib/*-linux-*') + [f'{oracle}/usr/lib'])
+    commands = {tool: (upstream.command(tool), [tree.named(tool)]) for tool in ('crm_mon', 'crm_resource')}
     with tempfile.TemporaryDirectory(prefix='status-output.') as folder:
         with open(plain_states(folder) + '/generations.xml', 'w', encoding='utf8') as f:
             f.write(generations())
         every = sorted(glob.glob(folder + '/scheduler/*.xml'))
-        written = [path for path in every if os.path.basename(path)[:-4] in [*STATES, 'generations']]
+        names = [*written_states.STATES, 'generations']
+        written = [path for path in every if os.path.basename(path)[:-4] in names]
         states = written + [path for path in every if path not in written][::step]
-        print(f'1..{len(FORMS)}')
-        for number, (tool, form) in enumerate(FORMS, 1):
+        tap.plan(len(FORMS))
+        for tool, form in FORMS:
             bad, details = [], ''
             for state in states:
                 options = of_state(form, state)
-                theirs = run(f'{oracle}/usr/sbin/{tool}', options, state, f'{oracle}/usr/share/pacemaker',
-                             libraries)
-                ours = run(f'{build}/{tool}', options, state, f'{build}/xml')
+                theirs, ours = (run(command + options, state) for command in commands[tool])
                 if theirs != ours:
                     bad.append(os.path.basename(state))
                     details = details or first_difference(theirs, ours)
             name = f'{len(states)} states: {tool} {" ".join(form)}'
-            print(f'{"not ok" if bad else "ok"} {number} - {name}', flush=True)
-            for line in (details + '\n' + ' '.join(bad)).splitlines() if bad else []:
-                print('#   ' + line[:300])
+            tap.report(name, not bad, [details, ' '.join(bad)])
+    return tap.finish()
 
 
-main()
+sys.exit(main())

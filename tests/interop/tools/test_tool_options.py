@@ -10,9 +10,8 @@ import string
 import subprocess
 import sys
 
-here = os.path.dirname(os.path.abspath(__file__))
-build = os.path.abspath(os.environ.get('top_builddir', '.'))
-ORACLE = here + '/../oracle.sh'
+from lib import tap, tree, upstream
+
 TOOLS = ('attrd_updater', 'cibadmin', 'corosync-cfgtool', 'corosync-cmapctl', 'corosync-cpgtool',
          'corosync-keygen', 'corosync-notifyd', 'corosync-quorumtool', 'crm_attribute', 'crm_diff',
          'crm_error', 'crm_mon', 'crm_node', 'crm_resource', 'crm_rule', 'crm_shadow', 'crm_simulate',
@@ -39,7 +38,7 @@ PREFIX = ['unshare', '-n', '--'] if os.geteuid() == 0 and shutil.which('unshare'
 
 
 def run(debian, tool, *arguments):
-    command = [ORACLE, '--run', tool] if debian else [path_of(tool)]
+    command = upstream.command(tool) if debian else [tree.named(tool)]
     env = dict(os.environ, CIB_file='/nonexistent', LC_ALL='C')
     env.pop('CIB_shadow', None)
     try:
@@ -49,13 +48,6 @@ def run(debian, tool, *arguments):
         return p.returncode, (p.stdout + p.stderr).decode('utf8', 'replace')
     except subprocess.TimeoutExpired:
         return 124, ''
-
-
-def path_of(tool):
-    for folder in ('tools', '.'):
-        if os.access(f'{build}/{folder}/{tool}', os.X_OK):
-            return f'{build}/{folder}/{tool}'
-    return f'{build}/tools/{tool}'
 
 
 def help_options(debian, tool):
@@ -79,7 +71,7 @@ def letters(debian, tool):
     return {'-' + letter for letter in tried if known(debian, tool, '-' + letter)}
 
 
-def compare(number, tool):
+def compare(tool):
     theirs, ours = help_options(True, tool), help_options(False, tool)
     hidden = set(HIDDEN.get(tool, ()))
     theirs |= {o for o in hidden if known(True, tool, o)}
@@ -88,22 +80,15 @@ def compare(number, tool):
         theirs |= letters(True, tool)
         ours |= letters(False, tool)
     good = theirs <= ours and len(theirs) > 0
-    print(f'{"ok" if good else "not ok"} {number} - {tool}: {len(theirs)} options')
-    if not good:
-        print('#   missing: ' + ' '.join(sorted(theirs - ours)))
+    tap.report(f'{tool}: {len(theirs)} options', good, 'missing: ' + ' '.join(sorted(theirs - ours)))
     if ours - theirs:
-        print('#   ours only: ' + ' '.join(sorted(ours - theirs)))
-    sys.stdout.flush()
+        tap.note('ours only: ' + ' '.join(sorted(ours - theirs)))
 
 
 def main():
-    if subprocess.run([ORACLE], capture_output=True).returncode != 0:
-        print("1..0 # SKIP Debian's programs are not here")
-        return
-    tools = sys.argv[1:] or TOOLS
-    print(f'1..{len(tools)}')
-    for number, tool in enumerate(tools, 1):
-        compare(number, tool)
+    for tool in sys.argv[1:] or TOOLS:
+        compare(tool)
+    return tap.finish()
 
 
-main()
+sys.exit(main())

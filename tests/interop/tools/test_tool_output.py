@@ -2,23 +2,10 @@
 """Our crm_ticket, crm_rule and iso8601 beside Debian's: the same output, exit status and CIB afterwards.
 
 Speaks TAP; each test is one tool with one group of arguments."""
-import glob
-import os
-import re
-import shutil
-import subprocess
 import sys
-import tempfile
 
-from lib import additions
-
-here = os.path.dirname(os.path.abspath(__file__))
-build = os.path.abspath(os.environ.get('top_builddir', '.'))
-environment = dict(os.environ, TZ='UTC', LC_ALL='C.UTF-8')
-for name in ('CIB_file', 'CIB_shadow', 'CIB_user'):
-    environment.pop(name, None)
-number = 0
-oracle = None       # where Debian's programs are
+from lib import tap, upstream
+from tool_comparison import compare
 
 HEAD = ('<cib crm_feature_set="3.16.1" validate-with="%s" epoch="1" num_updates="0" '
         'admin_epoch="0"><configuration>')
@@ -67,63 +54,6 @@ RULE_CIB = (HEAD % 'none' + '<crm_config><cluster_property_set id="o">' + rule('
             '</cluster_property_set></crm_config><nodes/><resources/><constraints>' +
             ''.join(rule(n, r) for n, r in RULES.items()) + rule('dup', date('gt', BEGIN)) +
             '</constraints></configuration><status/></cib>')
-
-
-def result(good, name, details=''):
-    global number
-    number += 1
-    print(f'{"ok" if good else "not ok"} {number} - {name}')
-    for line in details.splitlines()[:40]:
-        print('#   ' + line)
-    sys.stdout.flush()
-
-
-def clean(text):
-    """Without moments, the tool's path, the reference's messages about itself, names of its functions, and
-    the line in which ours say what is wrong with a text that they cannot parse."""
-    text = re.sub(r'request="\S*/', 'request="', additions.as_2_1_5(text))
-    text = re.sub(r'(cib-last-written|last-granted)="(\w{3} [^"]*|1[789]\d{8})"', r'\1=""', text)
-    text = re.sub(r'(?m)^(Written|Implemented) by .*', 'WHOSE', text)
-    noise = re.compile(r'\((unpack_resources|log_assertion_as)\)|Schema validation of|'
-                       r'.* validity error : |(\S+: )?line \d+: |no text$')
-    lines = (line for line in text.splitlines() if not noise.match(line))
-    return '\n'.join(re.sub(r'^\(\w+\) \t', '', line) for line in lines).rstrip('\n')
-
-
-def run(theirs, tool, arguments, more):
-    ours = f'{build}/tools/{tool}'
-    program = f'{oracle}/usr/sbin/{tool}' if theirs else ours if os.path.exists(ours) else f'{build}/{tool}'
-    env = dict(environment, **more)
-    if theirs:
-        libraries = glob.glob(f'{oracle}/usr/lib/*-linux-*') + [f'{oracle}/usr/lib']
-        env['LD_LIBRARY_PATH'] = os.pathsep.join(libraries)
-    env['PCMK_schema_directory'] = f'{oracle}/usr/share/pacemaker' if theirs else f'{build}/xml'
-    p = subprocess.run([program] + arguments, env=env, stdin=subprocess.DEVNULL, capture_output=True,
-                       text=True, timeout=600)
-    return p.returncode, clean(p.stdout), clean(p.stderr)
-
-
-def compare(tool, group, commands, cib=None, **more):
-    """Each command on a fresh copy of the CIB."""
-    folder = tempfile.mkdtemp(prefix='tool-output.')
-    details = ''
-    for arguments in commands:
-        found = []
-        for theirs in (True, False):
-            path = folder + '/cib.xml'
-            if cib is not None:
-                with open(path, 'w', encoding='utf8') as f:
-                    f.write(cib)
-                more['CIB_file'] = path
-            output = run(theirs, tool, arguments, more)
-            if cib is not None:
-                with open(path, encoding='utf8') as f:
-                    output += (clean(f.read()),)
-            found.append(output)
-        if found[0] != found[1]:
-            details += f'{tool} {arguments}\ntheirs {found[0]}\nours   {found[1]}\n'
-    shutil.rmtree(folder)
-    result(not details, f'{tool}: {group}', details)
 
 
 def ticket_commands(ticket):
@@ -208,24 +138,15 @@ def properties():
             TICKETS.replace('STATES', ''))
 
 
-def find_oracle():
-    global oracle
-    p = subprocess.run([here + '/../oracle.sh'], capture_output=True, text=True)
-    oracle = p.stdout.strip() if p.returncode == 0 else None
-
-
 def main():
-    find_oracle()
-    if oracle is None:
-        print("1..0 # SKIP Debian's packages cannot be had")
-        return
+    upstream.root()
     tickets()
     rules()
     times()
     failures()
     properties()
-    print(f'1..{number}')
+    return tap.finish()
 
 
 if __name__ == '__main__':
-    main()
+    sys.exit(main())

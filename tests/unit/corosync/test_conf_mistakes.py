@@ -7,8 +7,9 @@ import sys
 import tempfile
 import textwrap
 
-BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
-SOURCE = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
+from lib import tap, tree
+
+COROSYNC = tree.program("corosync/engine/corosync")
 HOST = os.uname().nodename
 
 
@@ -103,7 +104,7 @@ def changed(pairs):
 
 def documented(path, folder):
     """The example in a file, moved to this machine."""
-    with open(os.path.join(SOURCE, path), encoding="utf-8") as file:
+    with open(tree.source(path), encoding="utf-8") as file:
         text = re.search(r"(?ms)^( *)totem \{.*?^\1logging \{.*?^\1\}\n(\n\w+ \{.*)?", file.read())[0]
     text = re.sub(r"(?m)^ *\.\.\..*\n", "", textwrap.dedent(text))
     text = re.sub(r"(?m)^(\s*name:) .*", r"\1 " + HOST, text, count=1)
@@ -115,7 +116,7 @@ def documented(path, folder):
 def check(text, folder):
     with open(folder + "/conf", "w", encoding="utf-8") as file:
         file.write(text)
-    done = subprocess.run([BUILD + "/corosync/engine/corosync", "-t", "-c", folder + "/conf"], text=True,
+    done = subprocess.run([COROSYNC, "-t", "-c", folder + "/conf"], text=True,
                           env=dict(os.environ, STATE_DIRECTORY=folder), capture_output=True, timeout=300)
     return done.returncode, re.sub(r".*Engine exiting.*\n", "", done.stderr)
 
@@ -135,15 +136,10 @@ def rows(folder):
 
 
 def main():
-    number = failed = 0
     with tempfile.TemporaryDirectory() as folder:
-        for number, (name, good, said) in enumerate(rows(folder), 1):
-            print("%sok %d - %s" % ("" if good else "not ", number, name.replace("#", "hash")))
-            if not good:
-                failed += 1
-                print(textwrap.indent(said, "#   "))
-    print("1..%d" % number)
-    return 1 if failed else 0
+        for name, good, said in rows(folder):
+            tap.report(name.replace("#", "hash"), good, said)
+    return tap.finish()
 
 
 if __name__ == "__main__":

@@ -10,26 +10,17 @@ import sys
 import tempfile
 import xml.etree.ElementTree as ET
 
-BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
-SOURCE = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
-FOLDERS = ". tools web cib lrmd stonithd pacemaker/crmd corosync/engine".split()
+from lib import tap, tree
+from lib.tap import equal
+from lib.tree import BUILD, SOURCE
+
 TOOLS = """attrd_updater cibadmin crm_attribute crm_diff crm_error crm_mon crm_node crm_resource crm_rule
     crm_shadow crm_simulate crm_ticket crm_verify crmadmin iso8601 stonith_admin pacemakerd pacemaker-attrd
     pacemaker-based pacemaker-controld pacemaker-execd pacemaker-fenced pacemaker-remoted
     pacemaker-schedulerd""".split()
 SCRIPTS = """tools/cib/cibsecret tools/cib/crm_failcount tools/cib/crm_master tools/cib/crm_standby
     tools/cluster/crm_report""".split()
-PATH = os.pathsep.join([os.path.join(BUILD, folder) for folder in FOLDERS] + ["/usr/bin", "/bin"])
-failed = number = 0
-
-
-def row(name, seen, expected):
-    global failed, number
-    number += 1
-    failed += seen != expected
-    print("%sok %d - %s" % ("" if seen == expected else "not ", number, name), flush=True)
-    if seen != expected:
-        print("#   expected %r\n#   seen     %r" % (expected, seen))
+ENV = tree.environment({"LC_ALL": "C.UTF-8"})
 
 
 def find(path, pattern):
@@ -39,8 +30,8 @@ def find(path, pattern):
 
 def out(*command, **variables):
     """What the command prints, and its status unless that is 0."""
-    env = {"PATH": PATH, "LC_ALL": "C.UTF-8", "PCMK_schema_directory": BUILD + "/xml", **variables}
-    p = subprocess.run(command, env=env, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+    p = subprocess.run(command, env={**ENV, **variables}, stdin=subprocess.DEVNULL, capture_output=True,
+                       text=True)
     return p.stdout + ("status %d: %s" % (p.returncode, p.stderr) if p.returncode else "")
 
 
@@ -53,37 +44,38 @@ TEXT = f"Pacemaker 2.1.5\n{LINE}, independently of the Pacemaker project\n"
 
 def texts():
     for command in TOOLS + [os.path.join(SOURCE, script) for script in SCRIPTS]:
-        row(os.path.basename(command) + " --version", out(command, "--version"), TEXT)
-    row("fence_legacy -V", out(SOURCE + "/agents/fence/fence_legacy", "-V"), TEXT)
+        equal(os.path.basename(command) + " --version", out(command, "--version"), TEXT)
+    equal("fence_legacy -V", out(SOURCE + "/agents/fence/fence_legacy", "-V"), TEXT)
     seen = out(SOURCE + "/agents/fence/fence_watchdog", "-V")
-    row("fence_watchdog -V", seen, TEXT.replace("Pacemaker 2.1.5", "1.0.0"))
-    row("pacemaker-controld version", out("pacemaker-controld", "version"), f"CRM Version: 2.1.5 ({WORD})\n")
+    equal("fence_watchdog -V", seen, TEXT.replace("Pacemaker 2.1.5", "1.0.0"))
+    equal("pacemaker-controld version", out("pacemaker-controld", "version"),
+          f"CRM Version: 2.1.5 ({WORD})\n")
     seen = out("pacemakerd", "--features")
     expected = f"Pacemaker 2.1.5 (Build: {WORD})\n Supporting v3.20.5: agent-manpages "
-    row("pacemakerd --features", seen[: len(expected)], expected)
+    equal("pacemakerd --features", seen[: len(expected)], expected)
     seen = out("corosync", "-v").splitlines()[:2]
-    row("corosync -v", seen, ["Corosync Cluster Engine, version '3.1.7'", LINE])
+    equal("corosync -v", seen, ["Corosync Cluster Engine, version '3.1.7'", LINE])
     seen = out("corosync-quorumtool", "-V")
-    row("corosync-quorumtool -V", seen, f"corosync-quorumtool version: 3.1.7\n{LINE}\n")
+    equal("corosync-quorumtool -V", seen, f"corosync-quorumtool version: 3.1.7\n{LINE}\n")
     if os.path.exists(BUILD + "/web/quorate-web"):
-        row("quorate-web --version", out("quorate-web", "--version"), f"quorate-web {VERSION}\n{LINE}\n")
+        equal("quorate-web --version", out("quorate-web", "--version"), f"quorate-web {VERSION}\n{LINE}\n")
     seen = out("sh", "-c", "pacemakerd -$ | grep 'Pacemaker .*' | awk '{ print $2 }'")
-    row("resource-agents reads the same words as from upstream", seen.split(), ["2.1.5", "by"])
-    row("debian/changelog begins with it", find(SOURCE + "/debian/changelog", r"\((.*?)\)"), VERSION)
-    row("NEWS begins with it", find(SOURCE + "/NEWS", r"\nRelease ([\d.]+)"), VERSION.removesuffix(".0"))
+    equal("resource-agents reads the same words as from upstream", seen.split(), ["2.1.5", "by"])
+    equal("debian/changelog begins with it", find(SOURCE + "/debian/changelog", r"\((.*?)\)"), VERSION)
+    equal("NEWS begins with it", find(SOURCE + "/NEWS", r"\nRelease ([\d.]+)"), VERSION.removesuffix(".0"))
 
 
 def formats():
     seen = ET.fromstring(out("crm_mon", "--version", "--output-as=xml")).find("version")
     seen = [seen.get(name) for name in ("program", "version", "author", "build")]
-    row("--version as XML", seen, ["Pacemaker", "2.1.5", "the Quorate authors", WORD])
+    equal("--version as XML", seen, ["Pacemaker", "2.1.5", "the Quorate authors", WORD])
     seen = ET.fromstring(out("pacemakerd", "--features", "--output-as=xml")).find("pacemakerd").attrib
-    row("--features as XML", seen, {"version": "2.1.5", "build": WORD, "feature_set": "3.20.5"})
+    equal("--features as XML", seen, {"version": "2.1.5", "build": WORD, "feature_set": "3.20.5"})
     seen = re.findall(r"<div>(.*?)</div>", out("crm_mon", "--version", "--output-as=html"))
-    row("--version as HTML", seen, ["Program: Pacemaker", "Version: 2.1.5", LINE])
+    equal("--version as HTML", seen, ["Program: Pacemaker", "Version: 2.1.5", LINE])
     seen = out("crm_mon", "--output-as=prometheus", CIB_file=SOURCE + "/tests/unit/tools/metrics_cib.xml")
     expected = f'ha_cluster_quorate_build_info{{version="{VERSION}",commit="{COMMIT}"}} 1'
-    row("metrics", re.findall(r"(?m)^ha_cluster_quorate.*", seen), [expected])
+    equal("metrics", re.findall(r"(?m)^ha_cluster_quorate.*", seen), [expected])
 
 
 def trees(work):
@@ -93,39 +85,38 @@ def trees(work):
     def git(folder, *arguments):
         return out("git", "-C", folder, "-c", "user.name=test", "-c", "user.email=test", *arguments).strip()
 
-    clone, tree = work + "/clone", work + "/tree"
+    clone, other = work + "/clone", work + "/tree"
     copy = clone + "/copy"
     os.makedirs(clone + "/identity")
     with open(clone + "/identity/exported-commit", "w") as f:
         f.write("$Format:%H$\n")
     with open(clone + "/.gitattributes", "w") as f:
         f.write("/identity/exported-commit export-subst\n")
-    row("a plain copy has no commit", commit_of(clone), "unknown")
+    equal("a plain copy has no commit", commit_of(clone), "unknown")
     git(clone, "init")
     git(clone, "add", ".")
     git(clone, "commit", "-m", "first")
     first = git(clone, "rev-parse", "HEAD")[:12]
-    row("a clone has its HEAD", commit_of(clone), first)
-    git(clone, "worktree", "add", tree)
-    git(tree, "commit", "--allow-empty", "-m", "second")
-    second = git(tree, "rev-parse", "HEAD")[:12]
-    row("a work tree has its own", (commit_of(tree), commit_of(clone)), (second, first))
+    equal("a clone has its HEAD", commit_of(clone), first)
+    git(clone, "worktree", "add", other)
+    git(other, "commit", "--allow-empty", "-m", "second")
+    second = git(other, "rev-parse", "HEAD")[:12]
+    equal("a work tree has its own", (commit_of(other), commit_of(clone)), (second, first))
     os.mkdir(copy)
-    git(tree, "archive", "-o", work + "/copy.tar", "HEAD")
+    git(other, "archive", "-o", work + "/copy.tar", "HEAD")
     out("tar", "-C", copy, "-xf", work + "/copy.tar")
-    row("an archive keeps its own inside another repository", commit_of(copy), second)
+    equal("an archive keeps its own inside another repository", commit_of(copy), second)
 
 
 def main():
     texts()
     formats()
-    if shutil.which("git", path=PATH):
+    if shutil.which("git", path=ENV["PATH"]):
         with tempfile.TemporaryDirectory(prefix="version-texts.") as work:
             trees(work)
     else:
-        row("the commit of source trees # SKIP needs git", True, True)
-    print("1..%d" % number)
-    return 1 if failed else 0
+        tap.skip("the commit of source trees", "needs git")
+    return tap.finish()
 
 
 if __name__ == "__main__":

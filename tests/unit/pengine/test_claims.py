@@ -2,16 +2,24 @@
 """What the scheduler makes of claims (doc/claims.md), and how the tools show one that blocks. TAP."""
 import re, sys, tempfile
 import xml.etree.ElementTree as ET
-from lib.small_cibs import dummy, pairs, started
-from test_diagnosis import DB, THREE, check, cluster, lost, results, run, why
 
-OWN_KEY = "1:%d:7:00000000-0000-8000-8000-000000000000"
+from lib import tap
+from lib.cibs import (REMOTE, changed, clone, entry, group, history, location, node_state, pairs, primitive,
+                      ran)
+from lib.sched.small import DB, THREE, cluster, dummy, lost, meta, run, started, why
+from lib.tap import equal
+
+OWN_DC = "00000000-0000-8000-8000-000000000000"
+CLOSED = ran("far", "stop", REMOTE)
+
+
+def probe(rsc, transition=3):
+    """A probe of that transition has not found it."""
+    return entry(rsc, "monitor", rc=7, expected=7, transition=transition, dc=OWN_DC)
 
 
 def absent(rsc, transition=3):
-    """A probe of that transition has not found it."""
-    text = started(rsc, 1).replace("start", "monitor").replace("rc-code='0'", "rc-code='7'")
-    return re.sub("transition-key='[^']*'", "transition-key='%s'" % (OWN_KEY % transition), text)
+    return history(rsc, probe(rsc, transition))
 
 
 def claim(text, rsc, node, more="", dc="1"):
@@ -21,142 +29,132 @@ def claim(text, rsc, node, more="", dc="1"):
 
 def left(text, node):
     """In good order"""
-    return text.replace("uname='%s' in_ccm='true' crmd='online' join='member' expected='member'" % node,
-                        "uname='%s' in_ccm='false' crmd='offline' join='down' expected='down'" % node)
+    return changed(text, 'uname="%s" in_ccm="true" crmd="online" join="member" expected="member"' % node,
+                   'uname="%s" in_ccm="false" crmd="offline" join="down" expected="down"' % node)
 
 
 def steps(text, rsc, *more):
     """What is done about the resource, and who is fenced, in order"""
-    said = run(text, "tools/crm_simulate", "-S", *more)
+    said = run(text, "crm_simulate", "-S", *more)
     found = re.findall(r"Resource action: %s\S* +(\w+) on (\w+)|(Fencing) (\w+)" % rsc, said)
     return [" ".join(filter(None, words)) for words in found]
 
 
 def web(on_c=3, **more):
-    return cluster(THREE, dummy("web"), "<rsc_location id='l' rsc='web' node='a' score='9'/>",
+    return cluster(THREE, dummy("web"), location("web", "a", 9),
                    running={"a": absent("web"), "b": absent("web"), "c": absent("web", on_c)}, **more)
 
 
 def the_rule():
-    check("without a claim the history is believed", steps(web(), "web"), ["start a"])
-    check("a claimed node is probed first", steps(claim(web(), "web", "c"), "web"), ["monitor c", "start a"])
-    check("a probe of the claim's own transition does not count", steps(claim(web(5), "web", "c"), "web"),
+    equal("without a claim the history is believed", steps(web(), "web"), ["start a"])
+    equal("a claimed node is probed first", steps(claim(web(), "web", "c"), "web"), ["monitor c", "start a"])
+    equal("a probe of the claim's own transition does not count", steps(claim(web(5), "web", "c"), "web"),
           ["monitor c", "start a"])
-    check("a later one does", steps(claim(web(6), "web", "c"), "web"), ["start a"])
-    check("not before a migration has ended", sorted(steps(claim(web(6), "web", "c", "from='b'"), "web")[:2]),
+    equal("a later one does", steps(claim(web(6), "web", "c"), "web"), ["start a"])
+    equal("not before a migration has ended", sorted(steps(claim(web(6), "web", "c", "from='b'"), "web")[:2]),
           ["monitor b", "monitor c"])
-    check("a node that cannot be probed is fenced", steps(left(claim(web(), "web", "c"), "c"), "web"),
+    equal("a node that cannot be probed is fenced", steps(left(claim(web(), "web", "c"), "c"), "web"),
           ["Fencing c", "start a"])
     unfenced = web(options={"stonith-enabled": "false"})
-    check("not without fencing", steps(left(claim(unfenced, "web", "c"), "c"), "web"), ["start a"])
+    equal("not without fencing", steps(left(claim(unfenced, "web", "c"), "c"), "web"), ["start a"])
     for what, more, dc in ("released", "released='true'", "1"), ("of an earlier DC", "", "2"):
-        check("a claim that is %s does not count" % what,
+        equal("a claim that is %s does not count" % what,
               steps(left(claim(web(), "web", "c", more, dc), "c"), "web"), ["start a"])
-    check("nor do those for what is not configured",
+    equal("nor do those for what is not configured",
           [steps(claim(web(), rsc, node), "web") for rsc, node in (("gone", "c"), ("web", "d"))],
           [["start a"]] * 2)
 
 
 def without_quorum():
     """The failure of migrate_from on a remote node has expired, so its history says "not running" again."""
-    def with_migration(history, task, rc):
-        return history.replace("</lrm_resource>", (
-            "<lrm_rsc_op id='web_%s_0' operation_key='web_%s_0' operation='%s' transition-key='%s' "
-            "call-id='8' rc-code='%d' op-status='0' interval='0' last-rc-change='1700000009' "
-            "migrate_source='a' migrate_target='far'/></lrm_resource>" %
-            (task, task, task, OWN_KEY.replace(":7:", ":0:") % 5, rc)))
+    def migration(task, rc):
+        return entry("web", task, 8, rc, transition=5, dc=OWN_DC, id="web_%s_0" % task, op_digest=None,
+                     last_rc_change=1700000009, migrate_source="a", migrate_target="far")
 
-    connection = started("far", 1).replace("Dummy", "remote").replace("start", "stop")
-    text = cluster(THREE, dummy("web", pairs("meta_attributes", "m", {"failure-timeout": "60s"})) +
-                   "<primitive id='far' class='ocf' provider='pacemaker' type='remote'/>",
-                   running={"a": with_migration(started("web", 1), "migrate_to", 0) + connection},
-                   options={"no-quorum-policy": "freeze"})
-    text = lost(lost(text, "b"), "c").replace("have-quorum='1'", "have-quorum='0'").replace(
-        "</status>",
-        "<node_state id='far' uname='far' remote_node='true' in_ccm='false' never-quorate='true'>"
-        "<lrm id='far'><lrm_resources>%s</lrm_resources></lrm></node_state></status>" %
-        with_migration(absent("web"), "migrate_from", 1))
-    check("a frozen partition does not recover what may have migrated out of its reach",
+    far = node_state("far", "far", history("web", probe("web") + migration("migrate_from", 1)),
+                     state={"remote_node": "true", "in_ccm": "false", "never_quorate": "true"})
+    text = cluster(THREE, meta("web", "failure-timeout", "60s") + primitive("far", REMOTE),
+                   running={"a": history("web", entry("web", "start") + migration("migrate_to", 0)) + CLOSED},
+                   options={"no-quorum-policy": "freeze"}, have_quorum=0, status=far)
+    text = lost(lost(text, "b"), "c")
+    equal("a frozen partition does not recover what may have migrated out of its reach",
           [steps(text, "web"), steps(claim(text, "web", "far"), "web")], [["stop a", "start a"], ["stop a"]])
 
 
 def a_closed_connection():
     """The connection was stopped while the node's history showed nothing, and cannot be made again."""
-    connection = started("far", 1).replace("Dummy", "remote").replace("start", "stop")
-    text = cluster(THREE, dummy("web") + "<primitive id='far' class='ocf' provider='pacemaker' type='remote'>"
-                   "%s</primitive>" % pairs("meta_attributes", "m", {"target-role": "Stopped"}),
-                   running={"a": connection + absent("web"), "b": absent("web"), "c": absent("web")})
-    text = text.replace("</status>", "<node_state id='far' uname='far' remote_node='true' in_ccm='false' "
-                        "in_use='false'/></status>")
-    check("a claim on a remote node that counts as empty has it fenced first",
+    text = cluster(THREE, dummy("web") + primitive("far", REMOTE, meta={"target-role": "Stopped"}),
+                   running={"a": CLOSED + absent("web"), "b": absent("web"), "c": absent("web")},
+                   status="<node_state id='far' uname='far' remote_node='true' in_ccm='false' "
+                   "in_use='false'/>")
+    equal("a claim on a remote node that counts as empty has it fenced first",
           [steps(text, "web"), steps(claim(text, "web", "far"), "web")],
           [["start b"], ["Fencing far", "start b"]])
 
 
 def promotion():
     text = cluster(THREE, DB, "", {"a": {"master-db": "10"}}, running={n: started("db", 1) for n in THREE})
-    check("an instance that may be promoted is probed before another is",
+    equal("an instance that may be promoted is probed before another is",
           steps(claim(text, "db", "c", "role='Promoted'"), "db"), ["monitor c", "promote a"])
-    check("one that is only claimed as active is not", steps(claim(text, "db", "c"), "db"), ["promote a"])
+    equal("one that is only claimed as active is not", steps(claim(text, "db", "c"), "db"), ["promote a"])
 
 
 def misnamed(text):
     """The names that the graph gives the claims; None for one that names nothing"""
     with tempfile.NamedTemporaryFile("r") as graph:
-        run(text, "tools/crm_simulate", "-R", "--save-graph", graph.name)
+        run(text, "crm_simulate", "-R", "--save-graph", graph.name)
         return [c.get("name") for c in ET.parse(graph.name).iter("misnamed_claim")]
 
 
 def what_a_claim_names():
-    def clone(unique):
-        return "<clone id='webs'>%s%s</clone>" % (
-            pairs("meta_attributes", "m", {"globally-unique": unique}), dummy("web"))
+    def webs(unique):
+        return clone("webs", dummy("web"), globally_unique=unique)
 
-    def claimed(resources, name, history=""):
-        return claim(cluster(THREE, resources, running={"c": history}), name, "c")
+    def claimed(resources, name, on_c=""):
+        return claim(cluster(THREE, resources, running={"c": on_c}), name, "c")
 
-    for what, resources, name, history, names in (
+    for what, resources, name, on_c, names in (
             ("a primitive", dummy("web"), "web", "", []),
-            ("an instance of a unique clone", clone("true"), "web:1", "", []),
-            ("an anonymous clone", clone("false"), "web", started("web", 1), []),
+            ("an instance of a unique clone", webs("true"), "web:1", "", []),
+            ("an anonymous clone", webs("false"), "web", started("web", 1), []),
             ("an orphan", "", "web", started("web", 1), []),
             ("a forgotten orphan", "", "web", "", [None]),
             ("one whose name begins like another", dummy("web"), "web-old", "", [None]),
-            ("what is now a group", "<group id='web'>%s</group>" % dummy("ip"), "web", "", [None]),
-            ("an instance beyond clone-max", clone("true"), "web:7", "", [None]),
+            ("what is now a group", group("web", dummy("ip")), "web", "", [None]),
+            ("an instance beyond clone-max", webs("true"), "web:7", "", [None]),
             ("an instance that is no longer cloned", dummy("web"), "web:1", "", [None]),
-            ("a clone that has become unique", clone("true"), "web", "", [None]),
-            ("a clone that has become anonymous", clone("false"), "web:1", started("web:1", 1), []),
-            ("the same after a refresh", clone("false"), "web:1", "", ["web"]),
-            ("the same after the probe", clone("false"), "web:1", started("web", 1), ["web"]),
-            ("an executor that keeps the number", clone("false"), "web", absent("web:1"), ["web:1"])):
-        check("the name of a claim for " + what, misnamed(claimed(resources, name, history)), names)
+            ("a clone that has become unique", webs("true"), "web", "", [None]),
+            ("a clone that has become anonymous", webs("false"), "web:1", started("web:1", 1), []),
+            ("the same after a refresh", webs("false"), "web:1", "", ["web"]),
+            ("the same after the probe", webs("false"), "web:1", started("web", 1), ["web"]),
+            ("an executor that keeps the number", webs("false"), "web", absent("web:1"), ["web:1"])):
+        equal("the name of a claim for " + what, misnamed(claimed(resources, name, on_c)), names)
     for transition, fenced in (5, True), (6, False):
-        text = left(claimed(clone("false"), "web:1", absent("web", transition)), "c")
-        check("only a later answer under the new name spares a node that has left",
+        text = left(claimed(webs("false"), "web:1", absent("web", transition)), "c")
+        equal("only a later answer under the new name spares a node that has left",
               "Fencing c" in steps(text, "web"), fenced)
 
 
 def simulated_events():
     text = left(claim(web(), "web", "c"), "c")
-    check("a node that is said to be down is not fenced", steps(text, "web", "--node-down", "c"), ["start a"])
+    equal("a node that is said to be down is not fenced", steps(text, "web", "--node-down", "c"), ["start a"])
     for before in text, claim(web(), "web", "c"):
         with tempfile.NamedTemporaryFile("r") as after:
             steps(before, "web", "--save-output", after.name)
-            check("nothing is left to do after the transition", steps(after.read(), "web"), [])
+            equal("nothing is left to do after the transition", steps(after.read(), "web"), [])
 
 
 def a_claim_that_blocks():
     maintained = web(node_inner={"c": pairs("instance_attributes", "m", {"maintenance": "true"})})
     text = left(claim(maintained, "web", "c"), "c")
-    check("a node in maintenance is not fenced, and nothing starts", steps(text, "web"), [])
+    equal("a node in maintenance is not fenced, and nothing starts", steps(text, "web"), [])
     why("the diagnosis names it", text, "web",
         "web is down: it has a claim, so it may still be active on c. c is offline.",
         "Only if it is switched off for certain: stonith_admin --confirm c")
-    check("so does crm_mon", [line for line in run(text, "crm_mon", "-1").splitlines() if "WARNING" in line],
+    equal("so does crm_mon", [line for line in run(text, "crm_mon", "-1").splitlines() if "WARNING" in line],
           ["WARNING: web may still be active on c, which has to return or be fenced first (only if it is off "
            "for certain: stonith_admin --confirm c)"])
-    check("which says nothing of one that a probe will settle",
+    equal("which says nothing of one that a probe will settle",
           "WARNING" in run(claim(web(), "web", "c"), "crm_mon", "-1"), False)
 
 
@@ -164,5 +162,4 @@ if __name__ == "__main__":
     for part in (the_rule, without_quorum, a_closed_connection, promotion, what_a_claim_names,
                  simulated_events, a_claim_that_blocks):
         part()
-    print("1..%d" % len(results))
-    sys.exit(not all(results))
+    sys.exit(tap.finish())

@@ -1,80 +1,24 @@
 #!/usr/bin/env python3
 """What crm_resource --why and crm_simulate --explain say about the troubles that administrators report, word
 for word. TAP."""
-import os, subprocess, sys, tempfile
+import sys, tempfile
 import xml.etree.ElementTree as ET
+
+from lib import tap
+from lib.cibs import ban, changed, cib, clone, colocation, entry, group, location, order, pairs
+from lib.sched.small import (DB, THREE, TWO, VIP_WITH_DB, cluster, dummy, failed, lost, meta, promoted, run,
+                             started, why)
+from lib.tap import equal
 from diagnosed import diagnose
-from lib.small_cibs import KEY, NO_PARAMETERS, cib, dummy, fence_device, pairs, started
-
-BUILD = os.environ.get("top_builddir", ".")
-TWO, THREE = ["a", "b"], ["a", "b", "c"]
-DB = ("<clone id='db-clone'>%s%s</clone>" %
-      (pairs("meta_attributes", "db-m", {"promotable": "true"}), dummy("db")))
-VIP_WITH_DB = "<rsc_colocation id='vip-with-db' rsc='vip' with-rsc='db-clone' with-rsc-role='Promoted' " \
-              "score='INFINITY'/>"
-results = []
 
 
-def failed(rsc, task, rc, reason=""):
-    return ("<lrm_resource id='%s' class='ocf' provider='pacemaker' type='Dummy'><lrm_rsc_op "
-            "id='%s_last_failure_0' operation_key='%s_%s_0' operation='%s' transition-key='%s' call-id='6' "
-            "rc-code='%d' op-status='0' interval='0' exit-reason='%s' op-digest='%s'/></lrm_resource>" %
-            (rsc, rsc, rsc, task, task, KEY % (7 if task == "monitor" else 0), rc, reason, NO_PARAMETERS))
-
-
-def promoted(rsc):
-    return started(rsc, 1).replace("start", "promote")
-
-
-def ban(name, rsc, node, more=""):
-    return "<rsc_location id='%s' rsc='%s' node='%s' score='-INFINITY' %s/>" % (name, rsc, node, more)
-
-
-def meta(rsc, name, value):
-    return dummy(rsc, pairs("meta_attributes", rsc + "-m", {name: value}))
-
-
-def cluster(nodes, resources, constraints="", transient=None, **more):
-    """With a fence device; transient: {node: its attributes in the status}"""
-    text = cib(nodes, fence_device(*nodes) + resources, constraints, **more)
-    for node, values in (transient or {}).items():
-        number = nodes.index(node) + 1
-        history = "<lrm id='%d'>" % number
-        text = text.replace(history, "<transient_attributes id='%d'>%s</transient_attributes>%s" %
-                            (number, pairs("instance_attributes", "t%d" % number, values), history))
-    return text.replace("#start_0' name", "' name")
-
-
-def lost(text, node):
-    return text.replace("uname='%s' in_ccm='true' crmd='online'" % node,
-                        "uname='%s' in_ccm='false' crmd='offline'" % node)
-
-
-def run(text, tool, *args):
-    with tempfile.NamedTemporaryFile("w", suffix=".xml") as f:
-        f.write(text)
-        f.flush()
-        source = ["-x", f.name] if tool.endswith("simulate") else []
-        return subprocess.run([os.path.join(BUILD, tool), *source, *args], stdout=subprocess.PIPE, text=True,
-                              env=dict(os.environ, CIB_file=f.name)).stdout
-
-
-def check(what, got, wanted):
-    results.append(got == wanted)
-    print("%s %d - %s" % ("ok" if got == wanted else "not ok", len(results), what))
-    if got != wanted:
-        print("#   got %r\n#   not %r" % (got, wanted))
-
-
-def why(what, text, rsc, *lines):
-    """The lines after those that upstream has, too"""
-    said = run(text, "crm_resource", "--why", "-r", rsc).splitlines()
-    check(what, [line for line in said if not line.startswith(("Resource ", "Configuration "))], list(lines))
+def then(history, later):
+    return changed(history, "</lrm_resource>", later + "</lrm_resource>")
 
 
 def explains(what, text, rsc, *lines):
-    said = [line.strip(" *") for line in run(text, "tools/crm_simulate", "--explain", rsc).splitlines()]
-    check(what, [line for line in lines if line not in said], [])
+    said = [line.strip(" *") for line in run(text, "crm_simulate", "--explain", rsc).splitlines()]
+    equal(what, [line for line in lines if line not in said], [])
 
 
 def state(text, rsc):
@@ -86,9 +30,7 @@ def state(text, rsc):
 def failures():
     full = failed("reports", "start", 1, "No space left on device")
     count = {"fail-count-reports#start_0": "INFINITY"}
-    text = cluster(THREE, dummy("reports") + dummy("mailer"),
-                   "<rsc_colocation id='mailer-with-reports' rsc='mailer' with-rsc='reports' "
-                   "score='INFINITY'/>",
+    text = cluster(THREE, dummy("reports") + dummy("mailer"), colocation("mailer", "reports"),
                    {"a": count, "b": count, "c": {"standby": "on"}}, running={"a": full, "b": full})
     why("the cause is followed through a colocation, to the agent's words", text, "mailer",
         "mailer is down: it must run with reports (colocation mailer-with-reports), which failed to "
@@ -104,7 +46,7 @@ def failures():
         '"could not find command: modprobe".', "When that is fixed: crm_resource --refresh -r fs")
     text = cib(TWO, dummy("web"), options={"stonith-enabled": "false"},
                running={"a": failed("web", "stop", 1)})
-    check("a failed stop is not blamed on the configuration", run(text, "crm_resource", "--why", "-r", "web"),
+    equal("a failed stop is not blamed on the configuration", run(text, "crm_resource", "--why", "-r", "web"),
           "Resource web is running\nweb is blocked: it failed to stop on a (error). "
           "Nothing can fence the node (stonith-enabled is false).\n"
           "To see the agent's output, on a: journalctl --grep web\n"
@@ -112,9 +54,9 @@ def failures():
 
 
 def constraints():
-    site = "<group id='site'>%s%s</group>" % (dummy("ip"), dummy("www"))
-    why("bans that moves have left", cluster(TWO, site, ban("cli-ban-site-on-a", "site", "a") +
-                                             ban("cli-ban-site-on-b", "site", "b")), "www",
+    site = group("site", dummy("ip"), dummy("www"))
+    why("bans that moves have left", cluster(TWO, site, ban("site", "a", id="cli-ban-site-on-a") +
+                                             ban("site", "b", id="cli-ban-site-on-b")), "www",
         "www is down: it follows ip (group site), which may not run on a (constraint cli-ban-site-on-a, "
         "left by a move or ban). ip may not run on b "
         "(constraint cli-ban-site-on-b, left by a move or ban).",
@@ -148,18 +90,16 @@ def constraints():
         "vip is down: it may not run on a and b, where #health-cloud is not defined (location constraint "
         "well).")
     why("an ordering after what is disabled",
-        cluster(TWO, meta("fs", "target-role", "Stopped") + dummy("www"),
-                "<rsc_order id='o' first='fs' then='www'/>"),
+        cluster(TWO, meta("fs", "target-role", "Stopped") + dummy("www"), order("fs", "www", id="o")),
         "www", "www is down: it waits for fs (ordering o), which has target-role=Stopped.",
         "To change that: crm_resource -r fs --meta -p target-role -v Started")
     why("capacity", cluster(TWO, dummy("vm", pairs("utilization", "vm-u", {"cpu": 4})),
                             options={"placement-strategy": "balanced"}), "vm",
         "vm is down: it needs more cpu (4) than is free on a and b.")
-    chain = "".join("<rsc_colocation id='c%d' rsc='r%d' with-rsc='r%d' score='INFINITY'/>" % (k, k + 1, k)
-                    for k in range(30))
+    chain = "".join(colocation("r%d" % (k + 1), "r%d" % k, id="c%d" % k) for k in range(30))
     members = meta("r0", "target-role", "Stopped") + "".join(dummy("r%d" % k) for k in range(1, 31))
     said = run(cluster(TWO, members, chain), "crm_resource", "--why", "-r", "r30")
-    check("a long chain is cut in the middle, not at its root",
+    equal("a long chain is cut in the middle, not at its root",
           (len(said) < 500, "and so on. r0 has" in said), (True, True))
 
 
@@ -167,7 +107,7 @@ def the_cluster():
     why("no fence device", cib(TWO, dummy("vip")), "vip",
         "vip is down: fencing is enabled and there is no fence device, so the cluster starts and stops "
         "nothing until one is configured or stonith-enabled is false.")
-    why("no quorum", cluster(THREE, dummy("vip")).replace("have-quorum='1'", "have-quorum='0'"), "vip",
+    why("no quorum", cluster(THREE, dummy("vip"), have_quorum=0), "vip",
         "vip is down: the partition has no quorum (no-quorum-policy is stop).")
     why("maintenance", cluster(TWO, dummy("vip"), options={"maintenance-mode": "true"},
                                running={"a": started("vip", 1)}), "vip",
@@ -177,12 +117,12 @@ def the_cluster():
     why("a node that is yet to be fenced", text, "vip",
         "vip is down: it was active on a, which has to be fenced. vip can start on c only when that "
         "has succeeded.")
-    check("that is a recovery", state(text, "vip"), "down should-run recovering")
-    text = text.replace("value='a b c'", "value='b c'")
+    equal("that is a recovery", state(text, "vip"), "down should-run recovering")
+    text = changed(text, 'value="a b c"', 'value="b c"')
     why("a node that no device can fence", text, "vip",
         "vip is blocked: it was active on a, which is unclean and cannot be fenced (no remaining node has a "
         "device for that).", "Only if it is switched off for certain: stonith_admin --confirm a")
-    check("that is none", state(text, "vip"), "blocked should-run")
+    equal("that is none", state(text, "vip"), "blocked should-run")
 
 
 def promotion():
@@ -191,15 +131,15 @@ def promotion():
     why("no promotion score", text, "vip",
         "vip is down: it must run with the promoted instance of db-clone (colocation vip-with-db). db has no "
         "promotion score on a and b (its agent has not set the attribute master-db).")
-    check("the clone is not well then", state(text, "db"), "degraded should-run lacks-promoted")
+    equal("the clone is not well then", state(text, "db"), "degraded should-run lacks-promoted")
     text = cluster(TWO, DB, "", {"a": {"master-db": -1000}, "b": {"master-db": -1000}}, running=replicas)
     explains("a negative promotion score", text, "db",
              "db-clone has no promoted instance: db has the promotion score -1000 on a and b (attribute "
              "master-db), and a negative one is never promoted.")
     scores = {"a": {"master-db": 1001}, "b": {"master-db": 1000}}
     primary = dict(replicas, a=promoted("db"))
-    text = cluster(TWO, DB + dummy("vip"), VIP_WITH_DB + "<rsc_location id='cli-prefer-db-clone' "
-                   "rsc='db-clone' node='b' role='Promoted' score='INFINITY'/>", scores, running=primary)
+    preferred = location("db-clone", "b", "INFINITY", id="cli-prefer-db-clone", role="Promoted")
+    text = cluster(TWO, DB + dummy("vip"), VIP_WITH_DB + preferred, scores, running=primary)
     explains("the parts of a promotion score", text, "db-clone",
              "0 -> 1000: promotion score, from the attribute master-db",
              "1000 -> INFINITY: location constraint cli-prefer-db-clone",
@@ -211,8 +151,7 @@ def promotion():
 
 def idle_dc():
     def said(options):
-        history = failed("db", "promote", 1, "no standby is in sync").replace(
-            "</lrm_resource>", started("db", 1).split(">", 1)[1].replace("call-id='5'", "call-id='9'"))
+        history = then(failed("db", "promote", 1, "no standby is in sync"), entry("db", "start", 9))
         with tempfile.NamedTemporaryFile("w", suffix=".xml") as f:
             f.write(cluster(["a"], DB, "", {"a": {"master-db": 5}}, running={"a": history}, options=options))
             f.flush()
@@ -222,35 +161,32 @@ def idle_dc():
     begin = 'db-clone has no promoted instance: db failed its promotion on a: "no standby is in sync". ' \
         "db could be promoted on a, but the DC is idle: it tries again at the next change"
     now = "To try again now: crm_resource --cleanup -r db"
-    check("a failed promotion is named, with the time of the next attempt and how to ask for one",
+    equal("a failed promotion is named, with the time of the next attempt and how to ask for one",
           said({"cluster-recheck-interval": "120"}),
           [begin + ", or within 2m (cluster-recheck-interval).", now])
-    check("without the timer only a change brings another attempt", said({"cluster-recheck-interval": "0"}),
+    equal("without the timer only a change brings another attempt", said({"cluster-recheck-interval": "0"}),
           [begin + " only (cluster-recheck-interval is 0).", now])
 
 
 def states():
-    probed = failed("web", "monitor", 1).replace("</lrm_resource>",
-                                                 started("web", 1).split(">", 1)[1].replace(
-        "start", "stop").replace("call-id='5'", "call-id='7'"))
-    check("a probe that failed on another node does not make a service down",
+    probed = then(failed("web", "monitor", 1), entry("web", "stop", 7))
+    equal("a probe that failed on another node does not make a service down",
           [state(cluster(TWO, dummy("web"), running=dict(zip(nodes, (started("web", 1), probed)))), "web")
            for nodes in (TWO, TWO[::-1])], ["running should-run"] * 2)
     members = "".join(meta(name, "is-managed", "true") for name in ("ip", "www"))
     why("an invalid transition starts nothing",
-        cluster(TWO, "<group id='site'>%s%s</group>" %
-                (pairs("meta_attributes", "m", {"is-managed": "false"}), members)),
+        cluster(TWO, group("site", members, is_managed="false")),
         "ip", "ip is down: it waits for the start of site, which the cluster never carries out. site has "
         "is-managed=false.", "To change that: crm_resource -r site --meta -p is-managed -v true")
-    clone = "<clone id='pings'>%s</clone>" % dummy("ping")
+    pings = clone("pings", dummy("ping"))
     running = {"a": started("ping", 1)}
-    check("a clone is degraded by a node in standby, not by one that a constraint excludes",
-          [state(cluster(TWO, clone, "", {"b": {"standby": "on"}}, running=running), "pings"),
-           state(cluster(TWO, clone, ban("not-b", "pings", "b"), running=running), "pings")],
+    equal("a clone is degraded by a node in standby, not by one that a constraint excludes",
+          [state(cluster(TWO, pings, "", {"b": {"standby": "on"}}, running=running), "pings"),
+           state(cluster(TWO, pings, ban("pings", "b", id="not-b"), running=running), "pings")],
           ["degraded should-run", "running should-run"])
-    group = "<group id='site'>%s</group>" % (dummy("ip") + meta("www", "target-role", "Stopped") + dummy("x"))
-    text = cluster(TWO, group, running={"a": started("ip", 1)})
-    check("what is disabled is no fault", [state(text, "site"), state(text, "www")],
+    site = group("site", dummy("ip"), meta("www", "target-role", "Stopped"), dummy("x"))
+    text = cluster(TWO, site, running={"a": started("ip", 1)})
+    equal("what is disabled is no fault", [state(text, "site"), state(text, "www")],
           ["running should-run", "disabled"])
     why("nothing is added where all is well", text, "ip")
 
@@ -258,5 +194,4 @@ def states():
 if __name__ == "__main__":
     for part in failures, constraints, the_cluster, promotion, idle_dc, states:
         part()
-    print("1..%d" % len(results))
-    sys.exit(not all(results))
+    sys.exit(tap.finish())

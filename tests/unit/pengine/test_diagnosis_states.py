@@ -2,10 +2,11 @@
 """The diagnosis of generated states. Whatever the scheduler leaves stopped or unpromoted has a root cause
 that is not the generic one; nothing that ends stopped is called well or recovering; the order of the status
 does not matter; and each code occurs. TAP. usage: test_diagnosis_states.py [FIRST LAST]"""
-import collections, os, random, re, subprocess, sys, tempfile
+import collections, random, re, subprocess, sys, tempfile
 import xml.etree.ElementTree as ET
 
-from diagnosed import HERE, PROBE, diagnose, for_seeds, generate, report_checks
+from lib import tap, tree
+from diagnosed import PROBE, diagnose, for_seeds, generate
 import rare_causes
 
 GENERIC = {"unknown", "long-chain"}
@@ -67,7 +68,7 @@ def rare_ones():
 
 
 def unlike_the_manual(table):
-    with open(os.path.join(HERE, "../../../doc/diagnosis.md")) as f:
+    with open(tree.source("doc/diagnosis.md")) as f:
         rows = re.findall(r"(?m)^\| ([a-z ]+) \| (.*) \|$",
                           f.read().split("| subject | codes |")[1].split("\n\n")[0])
     listed = {(code, subject) for subject, row in rows for code in re.findall(r"`([a-z-]+)`", row)}
@@ -79,7 +80,7 @@ def main():
     codes = collections.Counter(c.get("code") for _, report in results for c in report.iter("cause"))
     table = dict(line.split(" ", 1)
                  for line in subprocess.check_output([PROBE, "--codes"], text=True).splitlines())
-    print("# %d findings; causes: %s" % (sum(len(report) for _, report in results), dict(codes)))
+    tap.note("%d findings; causes: %s" % (sum(len(report) for _, report in results), dict(codes)))
     checks = [(name, [text for found, _ in results for text in found[k]]) for k, name in enumerate(
         ("what is left stopped or unpromoted has a specific root cause",
          "what ends stopped is not called well or recovering",
@@ -88,8 +89,11 @@ def main():
     # "node-lost" is only of the what-if analysis, and test_whatif.py has it.
     missing = set(table) - set(codes) - set(rare_causes.STATES) - {"unknown",
                                                                    "node-lost"} if len(sys.argv) < 3 else ()
-    return report_checks(checks + [("each code occurs", sorted(missing) + list(rare_ones())),
-                                   ("the manual lists the codes of the table", unlike_the_manual(table))])
+    for name, problems in checks:
+        tap.empty(name, problems[:40])
+    tap.empty("each code occurs", sorted(missing) + list(rare_ones()))
+    tap.empty("the manual lists the codes of the table", unlike_the_manual(table))
+    return tap.finish()
 
 
 sys.exit(main())

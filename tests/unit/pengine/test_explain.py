@@ -2,12 +2,13 @@
 """crm_simulate --explain on recorded states: the contributions lead without a gap from 0 to the score that -s
 prints, the node that is named is the one of the transition summary, and each required action says why and
 what it waits for. TAP."""
-import glob, os, re, subprocess, sys, tarfile, tempfile
+import os, re, subprocess, sys, tempfile
 import xml.etree.ElementTree as ET
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-BINARY = os.path.join(os.environ.get("top_builddir", "."), "tools", "crm_simulate")
-VERIFY = os.path.join(os.path.dirname(BINARY), "crm_verify")
+from lib import tap, tree
+from lib.sched import archive
+
+BINARY, VERIFY = tree.program("tools/crm_simulate"), tree.program("tools/crm_verify")
 EVERY = 5       # of the recorded states; each is asked for one of its resources
 
 
@@ -66,26 +67,20 @@ def problems(path, rsc):
 
 
 def main():
-    failed = 0
     with tempfile.TemporaryDirectory() as tmp:
-        with tarfile.open(os.path.join(HERE, "../../conformance/scheduler.tar.xz")) as archive:
-            archive.extractall(tmp)
-        todo = []
-        for k, path in enumerate(sorted(glob.glob(os.path.join(tmp, "scheduler", "*.xml")))[::EVERY]):
-            resources = ET.parse(path).getroot().find("configuration/resources")
-            ids = [e.get("id") for e in resources if e.tag != "template"]
+        path = tmp + "/state.xml"
+        recorded = sorted((name + ".xml", text) for name, text in archive.states("scheduler").items())
+        for k, (name, text) in enumerate(recorded[::EVERY]):
+            with open(path, "w", encoding="utf-8") as f:
+                f.write(text)
+            ids = [e.get("id") for e in ET.fromstring(text).find("configuration/resources")
+                   if e.tag != "template"]
             if ids:
-                todo.append((path, ids[k % len(ids)], os.path.basename(path)[:-4]))
-        print("1..%d" % (len(todo) + 1))
-        for k, (path, rsc, state) in enumerate(todo, 1):
-            bad = problems(path, rsc)
-            failed += bool(bad)
-            print("%s %d - %s of %s" % ("not ok" if bad else "ok", k, rsc, state))
-            for line in bad[:10]:
-                print("#   " + line)
-        unknown = "No resource is named nobody" in run(todo[0][0], "--explain", "nobody")
-        print("%s %d - an unknown resource is named" % ("ok" if unknown else "not ok", len(todo) + 1))
-    return 1 if failed or not unknown else 0
+                rsc = ids[k % len(ids)]
+                tap.empty("%s of %s" % (rsc, name[:-4]), problems(path, rsc)[:10])
+        said = run(path, "--explain", "nobody")
+        tap.report("an unknown resource is named", "No resource is named nobody" in said, said)
+    return tap.finish()
 
 
 sys.exit(main())

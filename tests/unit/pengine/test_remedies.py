@@ -2,26 +2,25 @@
 """No remedy of the diagnosis or of the advice does harm. Each is typed, with the real tools, into a copy of a
 generated or recorded state. TAP. usage: test_remedies.py [FIRST LAST]"""
 import collections
-import os
 import re
 import shlex
 import shutil
 import subprocess
 import sys
-import tarfile
 import xml.etree.ElementTree as ET
 
-from diagnosed import BUILD, diagnose, for_seeds, generate, report_checks
-import sched_archive
+from lib import tap, tree
+from lib.sched import archive
+from diagnosed import diagnose, for_seeds, generate
 
-ENV = dict(os.environ, PATH="%s/tools:%s:%s" % (BUILD, BUILD, os.environ["PATH"]),
-           PCMK_schema_directory=BUILD + "/xml")
+ENV = tree.environment()
+RECORDED = list(archive.states().items())
 # Those of other managers, and those that only show something
 FOREIGN = ("booth ", "drbdadm status", "journalctl ")
 TYPED_PER_STATE = 3
 CHECKS = ["a remedy is complete, works, and removes its finding", "no node loses its way to be fenced",
           "nothing that runs is interrupted unless the text says so", "nothing can become active twice"]
-# find(path): whether the finding is there; said: the text that comes with the commands
+# find(path, its diagnosis): whether the finding is there; said: the text that comes with the commands
 Remedy = collections.namedtuple("Remedy", "kind commands said find")
 
 
@@ -110,7 +109,7 @@ def of_diagnosis(report):
                    if not r.get("command").startswith(FOREIGN)]
             yield Remedy(cause.get("code"), tuple(r.get("command") for r in own),
                          " ".join("%s (%s)" % (r.get("when"), r.get("effect")) for r in own),
-                         lambda path, c=identity(cause): c in map(identity, diagnose(path).iter("cause")))
+                         lambda _, after, c=identity(cause): c in map(identity, after.iter("cause")))
 
 
 def advice(path):
@@ -127,7 +126,7 @@ def of_advice(path):
     for a in advice(path):
         if a.get("remedy") and not a.get("remedy").startswith(FOREIGN):
             yield Remedy(a.get("id"), (a.get("remedy"),), a.get("text"),
-                         lambda cured, text=stem(a): text in map(stem, advice(cured)))
+                         lambda cured, _, text=stem(a): text in map(stem, advice(cured)))
 
 
 def names(report, attribute):
@@ -153,7 +152,7 @@ def harms(path, before, remedy):
     blanks = re.findall(r"\b(?:VALUE|NODE|DEVICE|NUMBER|TIME|OPERATION|FILE)\b", words)
     # These rest on what only an administrator can know
     needs_condition = re.search("--confirm|--grant", words) and "Only if" not in remedy.said
-    return [errors or blanks or remedy.find(cured) and "the finding stays",
+    return [errors or blanks or remedy.find(cured, after) and "the finding stays",
             (names(before, "fenceable") - names(after, "fenceable")) & {f.get("id") for f in after},
             unannounced(before, after, path, remedy.said),
             names(after, "ends-twice") - names(after, "twice") - names(before, "ends-twice") or
@@ -191,14 +190,11 @@ def one(seed, folder):
 def main():
     results = [result for some in for_seeds(one, 150) for result in some]
     kinds = collections.Counter(kind for _, tried in results for kind in tried)
-    print("# %d states; remedies typed: %s" % (len(results), dict(kinds)))
-    checks = [(name, [text for problems, _ in results for text in problems[k]]) for k,
-              name in enumerate(CHECKS)]
-    return report_checks(checks +
-                         [("the states have many kinds of remedies", ["too few"] * (len(kinds) < 20))])
+    tap.note("%d states; remedies typed: %s" % (len(results), dict(kinds)))
+    for k, name in enumerate(CHECKS):
+        tap.empty(name, [text for problems, _ in results for text in problems[k]][:40])
+    tap.report("the states have many kinds of remedies", len(kinds) >= 20, "too few")
+    return tap.finish()
 
 
-with tarfile.open(sched_archive.ARCHIVE) as archive:
-    RECORDED = [(member.name, archive.extractfile(member).read().decode()) for member in archive
-                if member.name.startswith("states/")]
 sys.exit(main())

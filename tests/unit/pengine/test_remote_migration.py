@@ -14,25 +14,32 @@ a bundle's containers may run on guest nodes, so they are looked for there; so i
 node that has just moved live. Nothing is asked for through a connection that is not there: it would fail at
 once, and be asked for again, for ever. What did not answer there may have failed: it is recovered when the
 connection is back, before anything that depends on it starts."""
-import os
 import re
 import subprocess
+import sys
 import tempfile
 import xml.etree.ElementTree as ET
 
-OP = ('<lrm_rsc_op id="s_%s" operation="%s" operation_key="s_%s" crm_feature_set="3.16.1" on_node="node1" '
-      'transition-key="1:%d:%d:00000000-0000-4000-8000-00000000000%d" '
-      'transition-magic="0:%d;1:%d:%d:00000000-0000-4000-8000-00000000000%d" '
-      'call-id="%d" rc-code="%d" op-status="0" interval="0" last-rc-change="%d" %s/>')
+from lib import cibs, tap, tree
+from lib.cibs import NO_PARAMETERS, UP
+
+REMOTE_NODE = {"in_ccm": "true", "remote_node": "true"}
+LOST = dict(UP, in_ccm="false", crmd="offline")
 
 
-def op(task, key, dc, call, rc, when, more=""):
-    return OP % (key, task, task + "_0", call, rc, dc, rc, call, rc, dc, call, rc, when, more)
+def op(task, key, dc, call, rc, when, **more):
+    """An entry of the service, without a digest. The number of its call is that of its transition."""
+    return cibs.entry("s", task, call, rc, expected=rc, transition=call, id="s_" + key, on_node="node1",
+                      dc="00000000-0000-4000-8000-00000000000%d" % dc, last_rc_change=when,
+                      **{"op_digest": None, **more})
 
 
 def history(rsc, kind, ops):
-    return ('<lrm_resource id="%s" class="ocf" provider="pacemaker" type="%s">%s</lrm_resource>'
-            % (rsc, kind, ops))
+    return cibs.history(rsc, ops, "ocf:pacemaker:" + kind)
+
+
+def ends(source, target):
+    return {"migrate_source": source, "migrate_target": target}
 
 
 HEAD = """<cib crm_feature_set="3.16.1" validate-with="none" epoch="1" num_updates="0" admin_epoch="0"
@@ -48,51 +55,46 @@ HEAD = """<cib crm_feature_set="3.16.1" validate-with="none" epoch="1" num_updat
 
 
 def state(name, attributes, histories):
-    uuid = name.replace("node", "")
-    return ('<node_state id="%s" uname="%s" in_ccm="true" %s><lrm id="%s"><lrm_resources>%s</lrm_resources>'
-            '</lrm></node_state>' % (uuid, name, attributes, uuid, histories))
+    return cibs.node_state(name.replace("node", ""), name, histories, state=attributes)
 
 
 def started(rsc, kind):
     return history(rsc, kind, op("start", "last_0", 1, 2, 0, 1700000001).replace("s_", rsc + "_"))
 
 
-CLUSTER_NODE = 'crmd="online" join="member" expected="member"'
-
-
 def moved_to(target):
     probe = history("s", "Dummy", op("monitor", "last_0", 1, 57, 7, 1700000002))
     moved = (op("start", "last_0", 1, 20, 0, 1700000003)
              + op("migrate_to", "migrate_to_0", 2, 36, 0, 1700000009,
-                  'migrate_source="far" migrate_target="%s"' % target))
-    return (HEAD + state("node1", CLUSTER_NODE,
+                  **ends("far", target)))
+    return (HEAD + state("node1", UP,
                          started("far", "remote") + started("vm", "Dummy") + started("guest", "remote")
                          + probe)
-            + state("far", 'remote_node="true"', history("s", "Dummy", moved))
-            + state("guest", 'remote_node="true"', probe) + "</status></cib>")
+            + state("far", REMOTE_NODE, history("s", "Dummy", moved))
+            + state("guest", REMOTE_NODE, probe) + "</status></cib>")
 
 
 def moved_from_cluster_node(connection_first=False):
     """What is known of the machine stands behind the service, and the connection there, too, or before it."""
     moved = history("s", "Dummy", op("start", "last_0", 1, 20, 0, 1700000003)
                     + op("migrate_to", "migrate_to_0", 2, 36, 0, 1700000009,
-                         'migrate_source="node1" migrate_target="guest"'))
+                         **ends("node1", "guest")))
     probe = history("s", "Dummy", op("monitor", "last_0", 1, 15, 7, 1700000002))
     connection = started("guest", "remote")
     parts = [connection, moved] if connection_first else [moved, connection]
     return (HEAD.replace('node="far"', 'node="node1"')
-            + state("node1", CLUSTER_NODE, "".join(parts) + started("vm", "Dummy"))
-            + state("guest", 'remote_node="true"', probe) + "</status></cib>")
+            + state("node1", UP, "".join(parts) + started("vm", "Dummy"))
+            + state("guest", REMOTE_NODE, probe) + "</status></cib>")
 
 
 def moved_long_ago():
     """The move was completed, and the guest node's machine has started anew since."""
     moved = (op("migrate_to", "migrate_to_0", 2, 36, 0, 1700000009,
-                'migrate_source="node1" migrate_target="guest"')
+                **ends("node1", "guest"))
              + op("stop", "last_0", 2, 36, 0, 1700000009).replace('call-id="36"', 'call-id="37"'))
     return (HEAD.replace('node="far"', 'node="node1"')
-            + state("node1", CLUSTER_NODE, started("vm", "Dummy") + history("s", "Dummy", moved))
-            + state("guest", 'remote_node="true"', "") + "</status></cib>")
+            + state("node1", UP, started("vm", "Dummy") + history("s", "Dummy", moved))
+            + state("guest", REMOTE_NODE, "") + "</status></cib>")
 
 
 def moved_to_a_new_life():
@@ -102,32 +104,31 @@ def moved_to_a_new_life():
     live = ('type="Dummy"><meta_attributes id="s-m"><nvpair id="s-m-a" name="allow-migrate" value="true"/>'
             '</meta_attributes></primitive></resources>')
     return (cib[:start].replace('type="Dummy"/></resources>', live)
-            + state("guest", 'remote_node="true"', "") + "</status></cib>")
+            + state("guest", REMOTE_NODE, "") + "</status></cib>")
 
 
 def then_on_target(later, more=""):
     """It moved to node1, and something was done there then."""
     moved = (op("stop", "last_0", 2, 37, 0, 1700000025)
              + op("migrate_to", "migrate_to_0", 2, 36, 0, 1700000009,
-                  'exec-time="15000" migrate_source="far" migrate_target="node1"'))
-    return (HEAD + state("node1", CLUSTER_NODE,
+                  exec_time=15000, **ends("far", "node1")))
+    return (HEAD + state("node1", UP,
                          started("far", "remote") + started("vm", "Dummy") + started("guest", "remote")
                          + history("s", "Dummy", later))
-            + state("far", 'remote_node="true"', history("s", "Dummy", moved)) + "</status></cib>")
+            + state("far", REMOTE_NODE, history("s", "Dummy", moved)) + "</status></cib>")
 
 
 def stopped_by_way_of_another():
     """The connection was node2's, whose clock is ahead, when the service was monitored."""
     ran = op("monitor", "monitor_0", 1, 44, 0, 1700000148).replace('on_node="node1"', 'on_node="node2"')
     ops = (ran + op("stop", "last_0", 2, 65, 0, 1699999976)).replace("-4000-8000-", "-8000-8000-")
-    return (HEAD + state("node1", CLUSTER_NODE, started("far", "remote") + started("vm", "Dummy")
+    return (HEAD + state("node1", UP, started("far", "remote") + started("vm", "Dummy")
                          + started("guest", "remote"))
-            + state("far", 'remote_node="true"', history("s", "Dummy", ops)) + "</status></cib>")
+            + state("far", REMOTE_NODE, history("s", "Dummy", ops)) + "</status></cib>")
 
 
 def pending_migration(source, target):
-    ends = 'migrate_source="%s" migrate_target="%s"' % (source, target)
-    move = op("migrate_to", "migrate_to_0", 2, 36, 193, 1700000009, ends)
+    move = op("migrate_to", "migrate_to_0", 2, 36, 193, 1700000009, **ends(source, target))
     return (op("start", "last_0", 1, 20, 0, 1700000003)
             + move.replace('op-status="0"', 'op-status="-1"').replace('magic="0:', 'magic="-1:'))
 
@@ -136,9 +137,9 @@ def lost_source():
     """It was moving from node1 to node2."""
     moving = pending_migration("node1", "node2")
     absent = history("s", "Dummy", op("monitor", "last_0", 1, 5, 7, 1700000002))
-    lost = state("node1", CLUSTER_NODE.replace("online", "offline"), history("s", "Dummy", moving))
-    return (on_two_nodes("node2") + lost.replace('in_ccm="true"', 'in_ccm="false"')
-            + state("node2", CLUSTER_NODE, absent) + "</status></cib>")
+    lost = state("node1", LOST, history("s", "Dummy", moving))
+    return (on_two_nodes("node2") + lost
+            + state("node2", UP, absent) + "</status></cib>")
 
 
 def lost_guest_source():
@@ -146,8 +147,8 @@ def lost_guest_source():
     moving = pending_migration("guest", "node1")
     absent = history("s", "Dummy", op("monitor", "last_0", 1, 5, 7, 1700000002))
     failed = started("guest", "remote").replace('rc-code="0"', 'rc-code="1"')
-    return (HEAD + state("node1", CLUSTER_NODE, started("vm", "Dummy") + failed + absent)
-            + state("guest", 'remote_node="true"', history("s", "Dummy", moving)) + "</status></cib>")
+    return (HEAD + state("node1", UP, started("vm", "Dummy") + failed + absent)
+            + state("guest", REMOTE_NODE, history("s", "Dummy", moving)) + "</status></cib>")
 
 
 BUNDLE = """<bundle id="box"><docker image="any" replicas="1"/><network control-port="3121"/>
@@ -156,8 +157,8 @@ BUNDLE = """<bundle id="box"><docker image="any" replicas="1"/><network control-
 
 def with_bundle():
     return (HEAD.replace("</resources>", BUNDLE)
-            + state("node1", CLUSTER_NODE, started("vm", "Dummy") + started("guest", "remote"))
-            + state("guest", 'remote_node="true"', "") + "</status></cib>")
+            + state("node1", UP, started("vm", "Dummy") + started("guest", "remote"))
+            + state("guest", REMOTE_NODE, "") + "</status></cib>")
 
 
 def on_two_nodes(place):
@@ -176,36 +177,36 @@ def lost_connection():
               + op("monitor", "last_failure_0", 1, 22, 1, 1700000009))
     connection = history("far", "remote", failed.replace("s_", "far_"))
     return (HEAD.replace('score="INFINITY"', 'score="-INFINITY"')
-            + state("node1", CLUSTER_NODE, connection + started("vm", "Dummy") + started("guest", "remote"))
-            + state("far", 'remote_node="true"', started("s", "Dummy")) + "</status></cib>")
+            + state("node1", UP, connection + started("vm", "Dummy") + started("guest", "remote"))
+            + state("far", REMOTE_NODE, started("s", "Dummy")) + "</status></cib>")
 
 
 def connection_on_two_hosts():
     """Only one of them can have it. What runs on the remote node is wanted elsewhere."""
     head = on_two_nodes("node1").replace('node="far" score="INFINITY"', 'node="far" score="-INFINITY"')
-    return (head + state("node1", CLUSTER_NODE, started("far", "remote"))
-            + state("node2", CLUSTER_NODE, started("far", "remote"))
-            + state("far", 'remote_node="true"', started("s", "Dummy")) + "</status></cib>")
+    return (head + state("node1", UP, started("far", "remote"))
+            + state("node2", UP, started("far", "remote"))
+            + state("far", REMOTE_NODE, started("s", "Dummy")) + "</status></cib>")
 
 
 def machine_to_move(connection=started("guest", "remote")):
     """Nobody knows what runs in it."""
     head = on_two_nodes("node2").replace(' name="remote-node"', """ name="allow-migrate" value="true"/>
 <nvpair id="vm-m-r" name="remote-node\"""")
-    return (head + state("node1", CLUSTER_NODE, started("vm", "Dummy") + connection)
-            + state("node2", CLUSTER_NODE, "") + state("guest", 'remote_node="true"', "") + "</status></cib>")
+    return (head + state("node1", UP, started("vm", "Dummy") + connection)
+            + state("node2", UP, "") + state("guest", REMOTE_NODE, "") + "</status></cib>")
 
 
 def machine_moving():
     """Its guest ran the service, and the connection is stopped for the move."""
     moving = history("vm", "Dummy", op("start", "last_0", 1, 20, 0, 1700000003).replace("s_", "vm_")
                      + op("migrate_to", "migrate_to_0", 2, 36, 0, 1700000009,
-                          'migrate_source="node1" migrate_target="node2"').replace("s_", "vm_"))
+                          **ends("node1", "node2")).replace("s_", "vm_"))
     absent = history("vm", "Dummy", op("monitor", "last_0", 1, 5, 7, 1700000002).replace("s_", "vm_"))
     stopped = history("guest", "remote", op("stop", "last_0", 2, 30, 0, 1700000008).replace("s_", "guest_"))
-    return (on_two_nodes("node1") + state("node1", CLUSTER_NODE, moving + stopped)
-            + state("node2", CLUSTER_NODE, absent)
-            + state("guest", 'remote_node="true"', started("s", "Dummy")) + "</status></cib>")
+    return (on_two_nodes("node1") + state("node1", UP, moving + stopped)
+            + state("node2", UP, absent)
+            + state("guest", REMOTE_NODE, started("s", "Dummy")) + "</status></cib>")
 
 
 def moving_to_moving_machine(arrived):
@@ -219,11 +220,11 @@ def moving_to_moving_machine(arrived):
     histories = ""
     for rsc, target in ("s", "guest"), ("vm", "node2"):
         move = op("migrate_to", "migrate_to_0", 2, 36, 0, 1700000009,
-                  'migrate_source="node1" migrate_target="%s"' % target)
+                  **ends("node1", target))
         ops = op("start", "last_0", 1, 20, 0, 1700000003) + (move if arrived else "")
         histories += history(rsc, "Dummy", ops.replace("s_", rsc + "_"))
     absent = history("vm", "Dummy", op("monitor", "last_0", 1, 5, 7, 1700000002).replace("s_", "vm_"))
-    return (head + state("node1", CLUSTER_NODE, histories) + state("node2", CLUSTER_NODE, absent)
+    return (head + state("node1", UP, histories) + state("node2", UP, absent)
             + "</status></cib>")
 
 
@@ -231,36 +232,36 @@ def found_after_moving():
     """It moved from node1 to node2 in one transition, and the history there was cleaned up."""
     moved = (op("stop", "last_0", 2, 36, 0, 1700000010).replace('call-id="36"', 'call-id="37"')
              + op("migrate_to", "migrate_to_0", 2, 36, 0, 1700000009,
-                  'migrate_source="node1" migrate_target="node2"'))
-    found = op("monitor", "last_0", 3, 40, 0, 1700000030, 'op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"')
+                  **ends("node1", "node2")))
+    found = op("monitor", "last_0", 3, 40, 0, 1700000030, op_digest=NO_PARAMETERS)
     return (on_two_nodes("node2").replace('rsc="s" node="far"', 'rsc="s" node="node2"')
-            + state("node1", CLUSTER_NODE, history("s", "Dummy", moved))
-            + state("node2", CLUSTER_NODE, history("s", "Dummy", found)) + "</status></cib>")
+            + state("node1", UP, history("s", "Dummy", moved))
+            + state("node2", UP, history("s", "Dummy", found)) + "</status></cib>")
 
 
 def machine_unknown():
     """The controller of its host has forgotten it."""
-    return (on_two_nodes("node1") + state("node1", CLUSTER_NODE, "") + state("node2", CLUSTER_NODE, "")
-            + state("guest", 'remote_node="true"', started("s", "Dummy")) + "</status></cib>")
+    return (on_two_nodes("node1") + state("node1", UP, "") + state("node2", UP, "")
+            + state("guest", REMOTE_NODE, started("s", "Dummy")) + "</status></cib>")
 
 
 def unanswered():
     """Nobody is connected to the remote node, and it did not answer whether the service runs."""
     asked = (op("monitor", "last_0", 1, 20, 7, 1700000003).replace('rc-code="7" op-status="0"',
                                                                    'rc-code="1" op-status="2"'))
-    return (on_two_nodes("node1") + state("node1", CLUSTER_NODE, "") + state("node2", CLUSTER_NODE, "")
-            + state("far", 'remote_node="true"', history("s", "Dummy", asked)) + "</status></cib>")
+    return (on_two_nodes("node1") + state("node1", UP, "") + state("node2", UP, "")
+            + state("far", REMOTE_NODE, history("s", "Dummy", asked)) + "</status></cib>")
 
 
 def moved_to_unconnected():
     """It moved to the remote node, whose connection is gone since, and was stopped on its source."""
     moved = (op("stop", "last_0", 3, 37, 0, 1700000025)
              + op("migrate_to", "migrate_to_0", 2, 36, 0, 1700000009,
-                  'migrate_source="node1" migrate_target="far"'))
+                  **ends("node1", "far")))
     absent = history("s", "Dummy", op("monitor", "last_0", 1, 5, 7, 1700000002))
     return (on_two_nodes("node1").replace('rsc="s" node="far"', 'rsc="s" node="node2"')
-            + state("node1", CLUSTER_NODE, history("s", "Dummy", moved))
-            + state("node2", CLUSTER_NODE, absent) + state("far", 'remote_node="true"', absent)
+            + state("node1", UP, history("s", "Dummy", moved))
+            + state("node2", UP, absent) + state("far", REMOTE_NODE, absent)
             + "</status></cib>")
 
 
@@ -274,14 +275,14 @@ def frozen(own, others):
         head = head.replace("</constraints>", '<rsc_location id="f" rsc="far" node="node1" '
                                               'score="-INFINITY"/></constraints>')
     absent = history("s", "Dummy", op("monitor", "last_0", 1, 5, 7, 1700000002))
-    lost = state("node2", CLUSTER_NODE.replace("online", "offline"), others + absent)
-    return (head + state("node1", CLUSTER_NODE, own) + lost.replace('in_ccm="true"', 'in_ccm="false"')
-            + state("far", 'remote_node="true" never-quorate="true"', started("s", "Dummy"))
+    lost = state("node2", LOST, others + absent)
+    return (head + state("node1", UP, own) + lost
+            + state("far", dict(REMOTE_NODE, never_quorate="true"), started("s", "Dummy"))
             + "</status></cib>")
 
 
 def simulate(cib, *args):
-    tool = os.path.join(os.environ.get("top_builddir", "."), "tools", "crm_simulate")
+    tool = tree.program("tools/crm_simulate")
     return subprocess.run([tool, "-p", "-S", "-t", "2023-11-14 22:15:00Z", *args], input=cib,
                           capture_output=True, text=True).stdout
 
@@ -335,65 +336,48 @@ def graph_of(cib):
         return said, ET.parse(file.name).getroot()
 
 
-def report(number, ok, what, said):
-    print("%sok %d - %s" % ("" if ok else "not ", number, what))
-    if not ok:
-        print("# " + said.replace("\n", "\n# "))
+def waits(what, cib, operation, wanted, *waiting):
+    """One result: waits_for() gives these nodes."""
+    said, graph = graph_of(cib)
+    hosts = waits_for(graph, operation, *waiting)
+    tap.report(what, hosts == wanted, "%s\n%s" % (hosts, said))
 
 
 def main():
-    number = 0
-    for number, (what, cib, line) in enumerate(checks(), 1):
+    for what, cib, line in checks():
         said = simulate(cib)
         found = line.removeprefix("no ") in re.sub(" +", " ", said)
-        report(number, found != line.startswith("no "), what, said)
+        tap.report(what, found != line.startswith("no "), said)
     said, graph = graph_of(machine_to_move())
     hosts = {a.get("router_node") for a in graph.iter("rsc_op") if a.get("operation_key") == "s_monitor_0"}
-    report(number + 1, "node1" in hosts, "which is done where the guest still is", "%s\n%s" % (hosts, said))
+    tap.report("which is done where the guest still is", "node1" in hosts, "%s\n%s" % (hosts, said))
     lost = (op("start", "last_0", 1, 2, 0, 1700000001)
             + op("monitor", "last_failure_0", -1, 4, 1, 1700000009))
     lost = history("guest", "remote", lost.replace("s_", "guest_"))
     for how, connection in ("not there", ""), ("lost", lost):
-        number += 1
-        said, graph = graph_of(machine_to_move(connection))
-        hosts = waits_for(graph, "guest_start_0", "rsc_op[@operation_key='s_monitor_0'][@on_node='guest']")
-        report(number + 1, hosts == ["node2"], "or after the move when the connection is " + how,
-               "%s\n%s" % (hosts, said))
-    said, graph = graph_of(machine_moving())
-    hosts = waits_for(graph, "vm_stop_0")
-    report(number + 2, hosts == ["node1", "node2"],
-           "a guest node is down when its machine has stopped on both hosts", "%s\n%s" % (hosts, said))
-    said, graph = graph_of(lost_connection())
-    hosts = waits_for(graph, "far_start_0", "rsc_op[@operation_key='s_stop_0']")
-    report(number + 3, hosts == ["node1"],
-           "a service on a remote node is stopped when the lost connection is up again",
-           "%s\n%s" % (hosts, said))
-    said, graph = graph_of(machine_unknown())
-    hosts = waits_for(graph, "vm_monitor_0")
-    report(number + 4, hosts == ["node1", "node2"],
-           "a guest node is not down while its machine is looked for", "%s\n%s" % (hosts, said))
-    said, graph = graph_of(lost_source())
-    hosts = waits_for(graph, "stonith-node1-reboot", "rsc_op[@operation_key='s_stop_0'][@on_node='node2']")
-    report(number + 5, hosts == ["node1"], "a service that may still arrive is stopped after the fencing",
-           "%s\n%s" % (hosts, said))
-    for arrived, task in (False, "migrate_to"), (True, "stop"):
-        number += 1
-        said, graph = graph_of(moving_to_moving_machine(arrived))
-        node = "guest" if arrived else "node1"
-        hosts = waits_for(graph, "guest_start_0",
-                          "rsc_op[@operation_key='s_%s_0'][@on_node='%s']" % (task, node))
-        report(number + 5, hosts == ["node2"], "%s of a service that moves to a guest node waits for its "
-               "connection" % task, "%s\n%s" % (hosts, said))
-    said, graph = graph_of(connection_on_two_hosts())
+        waits("or after the move when the connection is " + how, machine_to_move(connection), "guest_start_0",
+              ["node2"], "rsc_op[@operation_key='s_monitor_0'][@on_node='guest']")
     stop = "rsc_op[@operation_key='s_stop_0']"
+    waits("a guest node is down when its machine has stopped on both hosts", machine_moving(), "vm_stop_0",
+          ["node1", "node2"])
+    waits("a service on a remote node is stopped when the lost connection is up again", lost_connection(),
+          "far_start_0", ["node1"], stop)
+    waits("a guest node is not down while its machine is looked for", machine_unknown(), "vm_monitor_0",
+          ["node1", "node2"])
+    waits("a service that may still arrive is stopped after the fencing", lost_source(),
+          "stonith-node1-reboot", ["node1"], stop + "[@on_node='node2']")
+    for arrived, task, node in (False, "migrate_to", "node1"), (True, "stop", "guest"):
+        waits("%s of a service that moves to a guest node waits for its connection" % task,
+              moving_to_moving_machine(arrived), "guest_start_0", ["node2"],
+              "rsc_op[@operation_key='s_%s_0'][@on_node='%s']" % (task, node))
+    said, graph = graph_of(connection_on_two_hosts())
     hosts = waits_for(graph, "far_start_0", stop)
-    report(number + 6, hosts == [graph.find("synapse/action_set/" + stop).get("router_node")],
-           "a connection that two hosts may have is made anew before it is used", "%s\n%s" % (hosts, said))
-    said, graph = graph_of(lost_guest_source())
-    hosts = waits_for(graph, "stonith-guest-reboot", "rsc_op[@operation_key='s_stop_0'][@on_node='node1']")
-    report(number + 7, hosts == ["guest"], "what may still arrive from a guest node is stopped when that is "
-           "down", "%s\n%s" % (hosts, said))
-    print("1..%d" % (number + 7))
+    tap.report("a connection that two hosts may have is made anew before it is used",
+               hosts == [graph.find("synapse/action_set/" + stop).get("router_node")],
+               "%s\n%s" % (hosts, said))
+    waits("what may still arrive from a guest node is stopped when that is down", lost_guest_source(),
+          "stonith-guest-reboot", ["guest"], stop + "[@on_node='node1']")
+    return tap.finish()
 
 
-main()
+sys.exit(main())

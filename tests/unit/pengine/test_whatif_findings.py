@@ -2,25 +2,22 @@
 """crm_simulate --what-if says "All services survive" only when that is so: what is down now, fencing that
 would fail, splits, promotion, and a CIB without status. TAP."""
 import hashlib
-import os
 import re
 import subprocess
 import sys
 import xml.etree.ElementTree as ET
 
-from lib.small_cibs import KEY, NO_PARAMETERS, cib, dummy, fence_device, pairs, started
+from lib import tap, tree
+from lib.cibs import ban, changed, cib, element, group, pairs, primitive
+from lib.sched.small import DB, THREE, TWO, VIP_WITH_DB, dummy, failed, fence_device, meta, promoted, started
 
-BINARY = os.path.join(os.environ.get("top_builddir", "."), "tools", "crm_simulate")
-TWO, THREE = ["a", "b"], ["a", "b", "c"]
+BINARY = tree.program("tools/crm_simulate")
 ALL, NOT_ALL = "All services survive", "Not all services survive"
 JOB_ON_A = {"a": started("job", 1)}
-DB = "<clone id='db-clone'>%s%s</clone>" % (pairs("meta_attributes", "m", {"promotable": 1}), dummy("db"))
-VIP_WITH_DB = ("<rsc_colocation id='vip-with-db' rsc='vip' with-rsc='db-clone' with-rsc-role='Promoted' "
-               "score='INFINITY'/>")
 NO_FENCING = {"stonith-enabled": "false"}
-DUMMY = "class='ocf' provider='pacemaker' type='Dummy'"
-PB_DIGEST = hashlib.md5(b' <parameters pcmk_host_list="b"/>\n').hexdigest()
-results = []
+# pb is the device for b
+PB_FAILED = failed("pb", "start", 1, agent="stonith:fence_dummy",
+                   op_digest=hashlib.md5(b' <parameters pcmk_host_list="b"/>\n').hexdigest())
 
 
 def simulate(text, *args):
@@ -35,64 +32,32 @@ def says(what, text, args, *parts, never=()):
     good = (re.search(".*".join(map(re.escape, parts)), answer, re.S) is not None
             and not any(word in answer for word in never)
             and (report.get("survives") == "true") == (ALL in answer))
-    results.append(good)
-    print("%s %d - %s" % ("ok" if good else "not ok", len(results), what))
-    if not good:
-        print("".join("#   %s\n" % line for line in answer.splitlines()), end="")
-
-
-def failed(rsc, task, rc, reason=""):
-    """pb is the device for b"""
-    digest = PB_DIGEST if rsc == "pb" else NO_PARAMETERS
-    agent = "class='stonith' type='fence_dummy'" if rsc == "pb" else DUMMY
-    return ("<lrm_resource id='%s' %s><lrm_rsc_op "
-            "id='%s_last_failure_0' operation_key='%s_%s_0' operation='%s' transition-key='%s' call-id='6' "
-            "rc-code='%d' op-status='0' interval='0' exit-reason='%s' op-digest='%s'/></lrm_resource>" %
-            (rsc, agent, rsc, rsc, task, task, KEY % (7 if task == "monitor" else 0), rc, reason, digest))
-
-
-def ban(name, rsc, node, more=""):
-    return "<rsc_location id='%s' rsc='%s' node='%s' score='-INFINITY' %s/>" % (name, rsc, node, more)
-
-
-def meta(rsc, name, value):
-    return dummy(rsc, pairs("meta_attributes", rsc + "-m", {name: value}))
+    tap.report(what, good, answer)
 
 
 def device(name, target, **parameters):
-    return ("<primitive id='%s' class='stonith' type='fence_dummy'>%s</primitive>" %
-            (name, pairs("instance_attributes", name + "-p", dict(parameters, pcmk_host_list=target))))
-
-
-def with_attribute(text, name, *values):
-    """A value for each node from the first on, in the status; None: not there"""
-    for number, value in enumerate(values, 1):
-        history = "<lrm id='%d'>" % number
-        if value is not None:
-            text = text.replace(history, "<transient_attributes id='%d'><instance_attributes id='t%d'>"
-                                "<nvpair id='t%d-v' name='%s' value='%s'/></instance_attributes>"
-                                "</transient_attributes>%s" % (number, number, number, name, value, history))
-    return text
+    return primitive(name, "stonith:fence_dummy", dict(parameters, pcmk_host_list=target))
 
 
 def with_failed_start(rsc, resources, history=""):
-    text = cib(TWO, resources, running={"a": failed(rsc, "start", 1) + history, "b": failed(rsc, "start", 1)})
-    return with_attribute(text, "fail-count-%s#start_0" % rsc, "INFINITY", "INFINITY")
+    failure = PB_FAILED if rsc == "pb" else failed(rsc, "start", 1)
+    return cib(TWO, resources, running={"a": failure + history, "b": failure},
+               transient={node: {"fail-count-%s#start_0" % rsc: "INFINITY"} for node in TWO})
 
 
-def database(*scores, constraints="", primary=True):
+def database(*scores, constraints="", primary=True, options=None):
     running = {node: started("db", 1) for node in THREE}
     if primary:
-        running["a"] = running["a"].replace("start", "promote") + started("vip", 1)
-    text = cib(THREE, fence_device(*THREE) + DB + dummy("vip"), VIP_WITH_DB + constraints, running=running)
-    return with_attribute(text, "master-db", *scores)
+        running["a"] = promoted("db") + started("vip", 1)
+    return cib(THREE, fence_device(*THREE) + DB + dummy("vip"), VIP_WITH_DB + constraints, options, running,
+               {node: {"master-db": score} for node, score in zip(THREE, scores)})
 
 
 def down_now():
     both, idle = fence_device(*TWO), {"a": started("other", 1)}
     says("a sound cluster", cib(TWO, both + dummy("job"), running=JOB_ON_A), "--what-if", ALL,
          never=["Down now", "Assumptions"])
-    bans = ban("cli-ban-job-on-a", "job", "a") + ban("cli-ban-job-on-b", "job", "b")
+    bans = ban("job", "a", id="cli-ban-job-on-a") + ban("job", "b", id="cli-ban-job-on-b")
     says("banned everywhere", cib(TWO, both + dummy("job") + dummy("other"), bans, running=idle), "--what-if",
          "Down now", "job is down", "cli-ban-job-on-a", "crm_resource --clear -r job", NOT_ALL)
     says("failed on both", with_failed_start("job", both + dummy("job")), "--what-if",
@@ -106,7 +71,7 @@ def down_now():
          "Down now", "db-clone has no promoted instance", "vip is down", NOT_ALL)
     says("what is about to start survives", cib(TWO, both + dummy("job") + dummy("other"), running=idle),
          "--what-if", "job is down", "about to be started", ALL, "once they have started")
-    text = cib(TWO, both + dummy("job") + dummy("other"), ban("x", "job", "b"), running=idle)
+    text = cib(TWO, both + dummy("job") + dummy("other"), ban("job", "b"), running=idle)
     says("... unless it needs the node that fails", text, "--what-if", NOT_ALL, "a fails", "job stays down",
          never=["b fails"])
     says("what waits for fencing is down", cib(THREE, fence_device(*THREE) + dummy("job"), running=JOB_ON_A),
@@ -117,14 +82,14 @@ def on_purpose():
     both, stopped = fence_device(*TWO), meta("job", "target-role", "Stopped")
     says("what was disabled is no loss", cib(TWO, both + stopped, running=JOB_ON_A), "--what-if -V",
          ALL, "job", "disabled", never=["DOWN"])
-    group, running = "<group id='g'>%s%s</group>" % (dummy("ip"), stopped), started("ip", 1) + JOB_ON_A["a"]
-    says("nor is a disabled member", cib(TWO, both + group, running={"a": running}), "--what-if", ALL)
+    partly, running = group("g", dummy("ip"), stopped), started("ip", 1) + JOB_ON_A["a"]
+    says("nor is a disabled member", cib(TWO, both + partly, running={"a": running}), "--what-if", ALL)
     says("... but the rest of its group is",
-         cib(TWO, both + group, ban("x", "g", "b"), running={"a": running}),
+         cib(TWO, both + partly, ban("g", "b"), running={"a": running}),
          "--what-if", NOT_ALL, "a fails", "g stays down", never=["b fails"])
-    defaults = "<rsc_defaults>%s</rsc_defaults>" % pairs("meta_attributes", "d", {"target-role": "Stopped"})
-    text = cib(TWO, both + dummy("job"), running=JOB_ON_A)
-    says("all is disabled, the fence device too", text.replace("</constraints>", "</constraints>" + defaults),
+    defaults = element("rsc_defaults", pairs("meta_attributes", "d", {"target-role": "Stopped"}))
+    says("all is disabled, the fence device too",
+         cib(TWO, both + dummy("job"), running=JOB_ON_A, sections=defaults),
          "--what-if", ALL, "None is enabled", "a cannot be fenced", never=["stays down"])
     says("maintenance-mode", cib(TWO, both + dummy("job"), "", {"maintenance-mode": "true"}, JOB_ON_A),
          "--what-if", NOT_ALL, "maintenance-mode is on", "crm_attribute -n maintenance-mode -v false",
@@ -135,8 +100,8 @@ def fencing():
     text = cib(TWO, fence_device("a") + dummy("job"), running=JOB_ON_A)
     says("an idle node without a device", text, "--what-if", NOT_ALL, "b fails", "b cannot be fenced",
          never=["a fails"])
-    says("nobody is told to confirm the fencing of a node that lives", text.replace("value='a'", "value='b'"),
-         "--what-if", NOT_ALL, "job stays down", never=["--confirm"])
+    says("nobody is told to confirm the fencing of a node that lives",
+         changed(text, 'value="a"', 'value="b"'), "--what-if", NOT_ALL, "job stays down", never=["--confirm"])
     devices = device("pa", "a") + device("pb", "b") + dummy("job")
     says("the only device has failed", with_failed_start("pb", devices, started("job", 1)), "--what-if",
          "Down now", "pb is down", NOT_ALL, "Fencing b will probably fail", "--cleanup -r pb",
@@ -147,10 +112,9 @@ def fencing():
     says("... and its level needs both", text.replace("</configuration>", level + "</fencing-topology>"
                                                       "</configuration>"),
          "--what-if", NOT_ALL, "the device pb has failed")
-    text = cib(TWO, devices, running={"a": failed("pb", "start", 1) + started("job", 1),
-                                      "b": started("pb", 1)})
-    says("a device works only on its target", with_attribute(text, "fail-count-pb#start_0", "INFINITY"),
-         "--what-if", NOT_ALL, "Fencing b will probably fail")
+    text = cib(TWO, devices, running={"a": PB_FAILED + started("job", 1), "b": started("pb", 1)},
+               transient={"a": {"fail-count-pb#start_0": "INFINITY"}})
+    says("a device works only on its target", text, "--what-if", NOT_ALL, "Fencing b will probably fail")
 
 
 def races():
@@ -177,7 +141,7 @@ def races():
 
 
 def without_fencing():
-    site = "<group id='site'>%s%s</group>" % (dummy("data"), dummy("vip"))
+    site = group("site", dummy("data"), dummy("vip"))
     text = cib(TWO, site, "", NO_FENCING, {"a": started("data", 1) + started("vip", 1)})
     text = text.replace("Dummy", "Filesystem")
     says("a shared disk", text, "--what-if=link:", NOT_ALL,
@@ -188,8 +152,7 @@ def without_fencing():
     says("a minority that ignores quorum starts everything",
          cib(THREE, dummy("job"), "", dict(NO_FENCING, **{"no-quorum-policy": "ignore"}), JOB_ON_A),
          "--what-if=link:c", NOT_ALL, "Each side would start all services")
-    text = database(9, 5, 1).replace("<cluster_property_set id='opt'>", "<cluster_property_set id='opt'>"
-                                     "<nvpair id='f' name='stonith-enabled' value='false'/>")
+    text = database(9, 5, 1, options=NO_FENCING)
     says("two primaries", text, "--what-if=link:a", "db-clone would be promoted on both a and b")
     says("a replica that is cut off is no second one", text, "--what-if=link:c", ALL)
 
@@ -200,17 +163,16 @@ def promotion():
     says("replicas that are not in sync", database(9, -1000, -1000), "--what-if", NOT_ALL,
          "db-clone keeps running on b,c, but is not promoted", "-1000 on b and c", "master-db")
     for prefix in ("cli-ban-db-clone-on-", "drbd-fence-by-handler-r0-"):
-        bans = "".join(ban(prefix + node, "db-clone", node, "role='Promoted'") for node in "bc")
+        bans = "".join(ban("db-clone", node, id=prefix + node, role="Promoted") for node in "bc")
         says("replicas with " + prefix, database(9, 5, 5, constraints=bans), "--what-if", NOT_ALL,
              "is not promoted", prefix + "b", prefix + "c")
 
 
 def without_status():
     def on_disk(*args):
-        return re.sub("<status>.*</status>", "<status/>", cib(*args)).replace(
-            " have-quorum='1' dc-uuid='1'", "")
+        return re.sub("<status>.*</status>", "<status/>", cib(*args, have_quorum=None, dc_uuid=None))
 
-    text = on_disk(TWO, fence_device(*TWO) + dummy("job"), ban("x", "job", "a"))
+    text = on_disk(TWO, fence_device(*TWO) + dummy("job"), ban("job", "a"))
     for args in ("--what-if", "-u a -u b -q 1 --what-if"):
         says("no status, " + args, text, args, NOT_ALL, "b fails", "job stays down", "records no operations",
              never=["Down now", "a fails"])
@@ -225,5 +187,4 @@ def without_status():
 
 for test in (down_now, on_purpose, fencing, races, without_fencing, promotion, without_status):
     test()
-print("1..%d" % len(results))
-sys.exit(0 if all(results) else 1)
+sys.exit(tap.finish())

@@ -6,10 +6,10 @@ import subprocess
 import sys
 import tempfile
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path[:0] = [os.path.join(HERE, "../..", folder) for folder in ("conformance", "interop/tools")]
-from test_upgrade_preview import unpack, write  # noqa: E402
-from written_states import cib, node_state, primitive  # noqa: E402
+from lib import tap
+from lib.cibs import primitive
+from lib.sched import written_states
+from lib.unpacked_package import unpack, write
 
 V215, V216, V217, V218, V219 = "3.16.1", "3.17.4", "3.19.0", "3.19.5", "3.19.6"
 V300, V302 = "3.20.0", "3.20.5"
@@ -19,12 +19,12 @@ CERTIFICATES = "# PCMK_crl_file=/none\nPCMK_ca_file={0}\n PCMK_cert_file=\"{0}\"
 
 def cluster(*members, mark=None, values=(), options=None, schema="3.9"):
     """members: their feature sets, the DC's first; mark: the CIB's, if it is not the DC's."""
-    status = "".join(node_state(k, attributes={"#feature-set": m}) for k, m in enumerate(members, 1))
+    status = "".join(written_states.node(k, "", {"#feature-set": m}) for k, m in enumerate(members, 1))
     resource = primitive("web", params={"p%d" % k: value for k, value in enumerate(values)})
     resource += primitive("power", "stonith:fence_power")
     options = {"stonith-enabled": "true", "startup-fencing": "false", **(options or {})}
-    text = cib(resource, status, options=options, nodes=max(len(members), 1), schema="pacemaker-" + schema)
-    return text.replace('crm_feature_set="3.16.1"', 'crm_feature_set="%s"' % (mark or (*members, V215)[0]))
+    return written_states.state(resource, status, options=options, nodes=max(len(members), 1),
+                                schema="pacemaker-" + schema, crm_feature_set=mark or (*members, V215)[0])
 
 
 def option(name, value, last_without, first_with):
@@ -59,13 +59,13 @@ def scenarios():
     yield cluster(V300, schema="4.1"), "", ["problem schema: pacemaker-4.1; Quorate knows those up to"]
 
     values = ["secret's", "&quot;A&amp;B&quot; Zoë", "Zoë &quot;secret&quot;", "secret&#9;"]
-    places = ["value of nvpair web-instance_attributes-%d" % k for k in (0, 2, 3)] + ["ok options:"]
+    places = ["value of nvpair web-p-p%d" % k for k in (0, 2, 3)] + ["ok options:"]
     yield cluster(V300, V300, values=values), "", ["note spelling:", *places]
     yield cluster(V215, QUORATE, values=values), "", ["note spelling:", *places]
     yield cluster(V217, V218, values=values), "", ["problem spelling: node2 and the DC node1", *places]
     yield cluster(QUORATE, V215, V300, mark=V215, values=values), "", ["note spelling:"]
     yield cluster(V215, V300, values=values[1:2]), "", ["ok spelling:"]
-    yield cluster(V300, values=["'"] * 23), "", ["value of nvpair web-instance_attributes-19", "and 3 more"]
+    yield cluster(V300, values=["'"] * 23), "", ["value of nvpair web-p-p19", "and 3 more"]
 
     yield from option("node-pending-timeout", "2min", V216, V217)
     yield from option("no-quorum-policy", "fence", V218, V219)
@@ -97,22 +97,17 @@ def check(tmp, programs, state, environment):
 
 
 def main():
-    failed, todo = 0, list(scenarios())
-    print("1..%d" % len(todo))
     with tempfile.TemporaryDirectory() as tmp:
         programs = unpack(tmp)
         write(tmp + "/usr/lib/ocf/resource.d/pacemaker/Dummy", "")
         write(programs + "/fence_power", "")
-        for number, (state, environment, wanted) in enumerate(todo, 1):
+        for state, environment, wanted in scenarios():
             status, lines = check(tmp, programs, state, environment)
             runs = [lines[k : k + len(wanted)] for k in range(len(lines) - len(wanted) + 1)]
             good = any(all(map(str.startswith, run, wanted)) for run in runs)
             good = good and status == wanted[0].startswith("problem") and "secret" not in "".join(lines)
-            failed += not good
-            print("%s %d - %s" % ("ok" if good else "not ok", number, wanted[0]))
-            if not good:
-                print("".join("#   %s\n" % line for line in lines), end="")
-    return 1 if failed else 0
+            tap.report(wanted[0], good, lines)
+    return tap.finish()
 
 
 if __name__ == "__main__":

@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """The diagnosis in crm_mon: its section, its metrics, and which of the example alert rules fire. TAP."""
-import os
 import re, sys
 import xml.etree.ElementTree as ET
-sys.path[1:1] = [os.path.join(sys.path[0], folder) for folder in ("..", "../pengine")]
-from lib.small_cibs import cib, dummy, started
-from test_diagnosis import DB, TWO, VIP_WITH_DB, ban, check, failed, meta, promoted, results, run
-from test_metrics import parse, queries
+
+from lib import tap
+from lib.cibs import ban, cib, clone, group
+from lib.metrics import parse, queries
+from lib.sched.small import DB, TWO, VIP_WITH_DB, dummy, failed, meta, promoted, run, started
+from lib.tap import equal
 
 RULES = ("ClusterServiceDown", "ClusterNoPromotedInstance")
 NO_FENCING = {"stonith-enabled": "false"}
@@ -30,21 +31,19 @@ def alerts(text):
 
 
 def database(**values):
-    return DB.replace("</meta_attributes>", "".join(
-        "<nvpair id='db-%s' name='%s' value='%s'/>" % (n, n.replace("_", "-"), v)
-        for n, v in values.items()) + "</meta_attributes>")
+    return clone("db-clone", dummy("db"), promotable="true", **values)
 
 
 def rules():
     down, unpromoted = RULES
     replicas = {"a": started("db", 1), "b": started("db", 1)}
     off = meta("off", "target-role", "Stopped")
-    check("of a service that is down and one that is disabled, the first fires",
-          alerts(small(dummy("web") + off, ban("x", "web", "a") + ban("y", "web", "b"))), [(down, "web")])
-    check("replicas without a primary fire, and so does the address that needs one",
+    equal("of a service that is down and one that is disabled, the first fires",
+          alerts(small(dummy("web") + off, ban("web", "a") + ban("web", "b"))), [(down, "web")])
+    equal("replicas without a primary fire, and so does the address that needs one",
           alerts(small(DB + dummy("vip"), VIP_WITH_DB, **replicas)),
           [(down, "vip"), (unpromoted, "db-clone")])
-    check("a sound database fires nothing", alerts(small(
+    equal("a sound database fires nothing", alerts(small(
         DB + dummy("vip"), VIP_WITH_DB, a=promoted("db") + started("vip", 1), b=started("db", 1))), [])
     for what, text in (
             ("a disabled database", small(database(target_role="Stopped"))),
@@ -57,11 +56,11 @@ def rules():
             ("stop-all-resources",
              small(DB + dummy("web"), options={"stop-all-resources": "true", **NO_FENCING})),
             ("a group with a disabled last member",
-             small("<group id='g'>%s</group>" % (dummy("web") + off), a=started("web", 1))),
+             small(group("g", dummy("web"), off), a=started("web", 1))),
             ("a group with a disabled first member",
-             small("<group id='g'>%s</group>" % (off + dummy("web"))))):
-        check(what + " fires nothing", alerts(text), [])
-    check("a dead service fires though it is unmanaged", alerts(small(meta("web", "is-managed", "false"))),
+             small(group("g", off, dummy("web"))))):
+        equal(what + " fires nothing", alerts(text), [])
+    equal("a dead service fires though it is unmanaged", alerts(small(meta("web", "is-managed", "false"))),
           [(down, "web")])
 
 
@@ -73,22 +72,22 @@ def troubled():
 
 def labels():
     now = samples(troubled())
-    check("each resource has one state",
+    equal("each resource has one state",
           sorted(tuple(v for _, v in k) for k in now["ha_cluster_pacemaker_resource_state"]),
           [("café", "down"), ("off", "disabled"), ("web", "running")])
-    check("what is down has its cause", list(now["ha_cluster_pacemaker_resource_cause"]),
+    equal("what is down has its cause", list(now["ha_cluster_pacemaker_resource_cause"]),
           [(("cause", "not-installed"), ("resource", "café"))])
 
 
 def section():
     text = troubled()
     lines = run(text, "crm_mon", "-1", "--include=none,diagnosis").splitlines()
-    check("the text has the counts, then the worst with its remedy", lines[:4], [
+    equal("the text has the counts, then the worst with its remedy", lines[:4], [
         "Diagnosis:", "  * Resources: 1 down, 1 disabled, 1 running",
         '  * café is down: it lacks its agent, or something that the agent needs, on a and b: '
         '"no <modprobe>".',
         "    * When that is fixed (this moves web): crm_resource --refresh -r 'café'"])
-    check("HTML has it, escaped",
+    equal("HTML has it, escaped",
           'a and b: "no &lt;modprobe&gt;".' in
           run(text, "crm_mon", "-1", "-I", "diagnosis", "--output-as=html"), True)
 
@@ -96,20 +95,19 @@ def section():
         xml = ET.fromstring(run(text, "crm_mon", "--output-as=xml", "-I", "diagnosis", *options))
         return xml.find("diagnosis").get("down"), [f.get("id") for f in xml.iterfind("diagnosis/finding")]
 
-    check("XML has every finding, the worst first", (found()[0], found()[1][:2], sorted(found()[1])),
+    equal("XML has every finding, the worst first", (found()[0], found()[1][:2], sorted(found()[1])),
           ("1", ["café", "off"], ["a", "b", "café", "off", "web"]))
-    check("--resource and --node limit it, with a name that is not ASCII",
+    equal("--resource and --node limit it, with a name that is not ASCII",
           found("--resource=café", "--node=b"), ("1", ["café", "b"]))
     for form in ("text", "html", "xml"):
         said = [run(text, "crm_mon", "-1", "--output-as=" + form, *more) for more in ([], ["--include=all"])]
-        check(form + ": neither the default nor \"all\" has it", ["iagnosis" in s or not s for s in said],
+        equal(form + ": neither the default nor \"all\" has it", ["iagnosis" in s or not s for s in said],
               [False, False])
-    check("crm_resource takes such a name, too",
+    equal("crm_resource takes such a name, too",
           "café is down" in run(text, "crm_resource", "--why", "--resource=café"), True)
 
 
 if __name__ == "__main__":
     for part in (rules, labels, section):
         part()
-    print("1..%d" % len(results))
-    sys.exit(not all(results))
+    sys.exit(tap.finish())

@@ -7,31 +7,27 @@ import sys
 import tempfile
 import time
 import xml.etree.ElementTree as ET
-from lib.small_cibs import KEY, cib, dummy, fence_device, pairs
 
-BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
-HISTORY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../web/history")
+from lib import cibs, tap, tree
+from lib.cibs import DOWN, LOST, UP, ban, group, pairs
+from lib.sched.small import TWO, cluster, dummy
+from lib.tap import equal
+
+HISTORY = tree.source("web/history")
 T = 1700000000
-UP = "in_ccm='true' crmd='online' join='member' expected='member'"
-LOST = "in_ccm='false' crmd='offline' join='down' expected='member'"
-LEAVING, DOWN = (text.replace("expected='member'", "expected='down'") for text in (UP, LOST))
-results = []
+LEAVING = dict(UP, expected="down")
+RECOVERED = dict(DOWN, lost=T + 100, recovered=T + 120)
 
 
-def ran(rsc, task, at, rc=0, took=1, reason="", expected=0):
-    return ("<lrm_resource id='%s' class='ocf' provider='pacemaker' type='Dummy'><lrm_rsc_op id='%s_last_0' "
-            "operation='%s' transition-key='%s' call-id='%d' rc-code='%d' op-status='0' interval='%d' "
-            "last-rc-change='%d' exec-time='%d' exit-reason='%s'/></lrm_resource>" %
-            (rsc, rsc, task, KEY % expected, at + 1, rc, 10000 * (task == "monitor"), T + at, 1000 * took,
-             reason))
+def ran(rsc, task, at, rc=0, took=1, reason=""):
+    return cibs.ran(rsc, task, id=rsc + "_last_0", call=at + 1, rc=rc, interval=10000 * (task == "monitor"),
+                    last_rc_change=T + at, exec_time=1000 * took, exit_reason=reason)
 
 
 def state(at, a="", b="", a_is=UP, resources=dummy("db"), constraints="", epoch=1, lag=0):
-    text = cib(["a", "b"], fence_device("a", "b") + resources, constraints, running={"a": a, "b": b})
-    text = text.replace("uname='a' " + UP + ">", "uname='a' %s><transient_attributes id='1'>%s"
-                        "</transient_attributes>" % (a_is, pairs("instance_attributes", "s", {"lag": lag})))
-    return text.replace(" epoch='1'", " epoch='%d' execution-date='%d' update-user='ada' "
-                        "update-client='cibadmin' update-origin='b'" % (epoch, T + at))
+    return cluster(TWO, resources, constraints, {"a": {"lag": lag}}, running={"a": a, "b": b},
+                   states={"a": a_is}, epoch=epoch, execution_date=T + at, update_user="ada",
+                   update_client="cibadmin", update_origin="b")
 
 
 def run(command, states=(), record=None):
@@ -43,9 +39,8 @@ def run(command, states=(), record=None):
         for name, text in {"cib.xml": states[-1] if states else "", **(record or {})}.items():
             with open(os.path.join(folder, name), "w", encoding="utf-8") as f:
                 f.write(text)
-        env = dict(os.environ, CIB_file=folder + "/cib.xml", PCMK_schema_directory=BUILD + "/xml", TZ="UTC",
-                   QUORATE_SCHEDULER_DIR=folder, QUORATE_INCIDENTS_DIR=folder, LC_ALL="C.UTF-8",
-                   PATH="%s:%s/tools:%s" % (BUILD, BUILD, os.environ["PATH"]))
+        env = tree.environment(CIB_file=folder + "/cib.xml", TZ="UTC", LC_ALL="C.UTF-8",
+                               QUORATE_SCHEDULER_DIR=folder, QUORATE_INCIDENTS_DIR=folder)
         return subprocess.run([word.replace("FOLDER", folder) for word in command], env=env, timeout=120,
                               capture_output=True, encoding="utf-8", check=False)
 
@@ -65,13 +60,6 @@ def recorded(*lines):
     return {"events-v1": "".join(line + "\n" for line in lines), "complete-v1": ""}
 
 
-def row(name, seen, wanted):
-    results.append(seen == wanted)
-    print("%sok %d - %s" % ("" if seen == wanted else "not ", len(results), name))
-    if seen != wanted:
-        print("# %s\n# instead of %s" % (seen, wanted))
-
-
 RUNS = state(0, ran("db", "start", -500))
 
 
@@ -79,96 +67,95 @@ def failures():
     night = [RUNS, state(5, ran("db", "monitor", 4, 7, reason="disk is full")),
              state(9, ran("db", "stop", 6))]
     night += [state(60 * i, ran("db", "start", 8, took=3), lag=i) for i in range(1, 81)]
-    row("80 changes of an attribute push no failure out", told("incident", *night),
-        ["Incident: services were up again after 7 s to 17 s",
-         "monitor of db on a failed (not running): disk is full",
-         "db was down for 7 s to 17 s and started again on a"])
-    row("the web view's route has it, too",
-        "disk is full" in run([sys.executable, HISTORY], night).stdout, True)
+    equal("80 changes of an attribute push no failure out", told("incident", *night),
+          ["Incident: services were up again after 7 s to 17 s",
+           "monitor of db on a failed (not running): disk is full",
+           "db was down for 7 s to 17 s and started again on a"])
+    equal("the web view's route has it, too",
+          "disk is full" in run([sys.executable, HISTORY], night).stdout, True)
 
     names = ["vm%d" % i for i in range(55)]
     resources = "".join(map(dummy, names))
     starts = "".join(ran(name, "start", 1, int(name == "vm54")) for name in names)
     many = [state(0, resources=resources), state(9, starts, resources=resources)]
-    row("the last of 55 starts, which fails, is listed", told("incident", *many),
-        ["Incident: not all services are back", "start of vm54 on a failed (error)",
-         "vm54 has not run since"])
+    equal("the last of 55 starts, which fails, is listed", told("incident", *many),
+          ["Incident: not all services are back", "start of vm54 on a failed (error)",
+           "vm54 has not run since"])
     route = ET.fromstring(run([sys.executable, HISTORY], many).stdout)
-    row("and is among the transition's actions, which count the rest",
-        ([e.get("resource") for e in route.iterfind("transition/done[@failed='true']")],
-         [t.get("more") for t in route.iterfind("transition[@more]")]), (["vm54"], ["14"]))
+    equal("and is among the transition's actions, which count the rest",
+          ([e.get("resource") for e in route.iterfind("transition/done[@failed='true']")],
+           [t.get("more") for t in route.iterfind("transition[@more]")]), (["vm54"], ["14"]))
 
-    row("a move whose start fails is down from its stop on",
-        told("*[@outage]", RUNS, state(3, ran("db", "stop", 1)),
-             state(9, ran("db", "stop", 1), ran("db", "start", 5, 1)),
-             state(20, ran("db", "start", 12), ran("db", "stop", 10))),
-        ["Incident: services were up again after 12 s", "start of db on b failed (error)",
-         "db was down for 12 s and started again on a"])
-    row("a service that is repaired the next morning was down all night",
-        told("incident", RUNS, state(5, ran("db", "monitor", 4, 7)),
-             state(30010, ran("db", "start", 30003)))[0],
-        "Incident: services were up again after 8 h 20 min")
+    equal("a move whose start fails is down from its stop on",
+          told("*[@outage]", RUNS, state(3, ran("db", "stop", 1)),
+               state(9, ran("db", "stop", 1), ran("db", "start", 5, 1)),
+               state(20, ran("db", "start", 12), ran("db", "stop", 10))),
+          ["Incident: services were up again after 12 s", "start of db on b failed (error)",
+           "db was down for 12 s and started again on a"])
+    equal("a service that is repaired the next morning was down all night",
+          told("incident", RUNS, state(5, ran("db", "monitor", 4, 7)),
+               state(30010, ran("db", "start", 30003)))[0],
+          "Incident: services were up again after 8 h 20 min")
     broken = ran("db", "start", 4, 1)
-    row("a resource that is deleted does not keep its incident open",
-        told("incident", RUNS, state(5, broken), state(20, broken, resources="", epoch=2)),
-        ["Incident: what went down was deleted", "start of db on a failed (error)",
-         "db was down for 16 s and then deleted"])
+    equal("a resource that is deleted does not keep its incident open",
+          told("incident", RUNS, state(5, broken), state(20, broken, resources="", epoch=2)),
+          ["Incident: what went down was deleted", "start of db on a failed (error)",
+           "db was down for 16 s and then deleted"])
     both = dummy("db") + dummy("www")
-    row("nor does one that is stopped because it was deleted",
-        told("incident", state(0, ran("db", "start", -9), ran("www", "start", -9), resources=both),
-             state(5, ran("db", "monitor", 4, 7), ran("www", "start", -9), resources=both),
-             state(6, ran("db", "monitor", 4, 7), ran("www", "start", -9), epoch=2),
-             state(9, ran("db", "start", 7), ran("www", "stop", 7), epoch=2))[0],
-        "Incident: services were up again after 4 s to 14 s")
-    row("names need not be ASCII",
-        told("incident", state(0), state(5, ran("café", "start", 1, 1, reason="fermé")))[1],
-        "start of café on a failed (error): fermé")
+    equal("nor does one that is stopped because it was deleted",
+          told("incident", state(0, ran("db", "start", -9), ran("www", "start", -9), resources=both),
+               state(5, ran("db", "monitor", 4, 7), ran("www", "start", -9), resources=both),
+               state(6, ran("db", "monitor", 4, 7), ran("www", "start", -9), epoch=2),
+               state(9, ran("db", "start", 7), ran("www", "stop", 7), epoch=2))[0],
+          "Incident: services were up again after 4 s to 14 s")
+    equal("names need not be ASCII",
+          told("incident", state(0), state(5, ran("café", "start", 1, 1, reason="fermé")))[1],
+          "start of café on a failed (error): fermé")
 
 
 def nodes():
     moved = ran("db", "start", 118, took=2)
-    row("the outage of a lost node counts from when the controllers saw it",
-        told("incident", RUNS, state(108, ran("db", "start", -500), a_is=LOST), state(125, "", moved, DOWN),
-             state(126, "", moved, DOWN + " lost='%d' recovered='%d'" % (T + 100, T + 120))),
-        ["Incident: services were up again after 20 s", "a was lost",
-         "db was down for 20 s and moved from a to b"])
-    row("a node that never saw the loss lists what the cluster remembers",
-        told("incident", state(900, "", moved, DOWN + " lost='%d' recovered='%d'" % (T + 100, T + 120))),
-        ["Incident: services were up again after 20 s", "a was lost"])
-    row("a shutdown is no incident",
-        told("incident", RUNS, state(100, ran("db", "stop", 99), a_is=LEAVING),
-             state(125, "", moved, DOWN)), [])
+    equal("the outage of a lost node counts from when the controllers saw it",
+          told("incident", RUNS, state(108, ran("db", "start", -500), a_is=LOST), state(125, "", moved, DOWN),
+               state(126, "", moved, RECOVERED)),
+          ["Incident: services were up again after 20 s", "a was lost",
+           "db was down for 20 s and moved from a to b"])
+    equal("a node that never saw the loss lists what the cluster remembers",
+          told("incident", state(900, "", moved, RECOVERED)),
+          ["Incident: services were up again after 20 s", "a was lost"])
+    equal("a shutdown is no incident",
+          told("incident", RUNS, state(100, ran("db", "stop", 99), a_is=LEAVING),
+               state(125, "", moved, DOWN)), [])
     both = [state(0, ran("db", "promote", -500), ran("db", "start", -600))]
     both.append(state(108, ran("db", "promote", -500), ran("db", "start", -600), LOST))
     both.append(state(125, "", ran("db", "promote", 118), DOWN))
-    row("of a clone that runs elsewhere only the promoted role was away", told("incident", *both)[2:],
-        ["db was promoted on b after 11 s without a promoted instance (before: a)"])
+    equal("of a clone that runs elsewhere only the promoted role was away", told("incident", *both)[2:],
+          ["db was promoted on b after 11 s without a promoted instance (before: a)"])
     failed = ran("db", "monitor", 4, 7)
-    row("a history that a new DC writes again is no new failure",
-        ET.fromstring(tool("--output-as=xml", states=[RUNS, state(5, failed), state(6), state(7, failed)])
-                      .stdout).find(".//trouble").get("count"), "1")
+    equal("a history that a new DC writes again is no new failure",
+          ET.fromstring(tool("--output-as=xml", states=[RUNS, state(5, failed), state(6), state(7, failed)])
+                        .stdout).find(".//trouble").get("count"), "1")
 
 
 def changes():
     def db(**values):
         return dummy("db", pairs("instance_attributes", "p", values))
 
-    ban = "<rsc_location id='db-not-here' rsc='db' node='a' score='-INFINITY'/>"
-    row("a change says who made it, and what it was",
-        told("change", state(0), state(9, constraints=ban, epoch=2)),
-        ["Configuration 0.2, changed by ada with cibadmin on b",
-         "added rsc_location db-not-here: rsc=db node=a score=-INFINITY"])
-    row("secrets are masked",
-        told("change", state(0, resources=db(port=1, passwd="OLD", api_key="OLD")),
-             state(9, resources=db(port=2, passwd="NEW", url="pg://u:NEW@h", args="-e PASSWORD=NEW"),
-                   epoch=2))[1:],
-        ["changed port of primitive db from 1 to 2", "changed passwd of primitive db: ****",
-         "added url of primitive db: ****", "added args of primitive db: ****",
-         "removed api_key of primitive db: ****"])
-    groups = ["<group id='g'>%s</group>" % "".join(map(dummy, order)) for order in ("xy", "yx")]
-    row("the order of a group counts",
-        told("change", state(0, resources=groups[0]), state(9, resources=groups[1], epoch=2))[1:],
-        ["changed the order in group g"])
+    equal("a change says who made it, and what it was",
+          told("change", state(0), state(9, constraints=ban("db", "a", id="db-not-here"), epoch=2)),
+          ["Configuration 0.2, changed by ada with cibadmin on b",
+           "added rsc_location db-not-here: rsc=db node=a score=-INFINITY"])
+    equal("secrets are masked",
+          told("change", state(0, resources=db(port=1, passwd="OLD", api_key="OLD")),
+               state(9, resources=db(port=2, passwd="NEW", url="pg://u:NEW@h", args="-e PASSWORD=NEW"),
+                     epoch=2))[1:],
+          ["changed port of primitive db from 1 to 2", "changed passwd of primitive db: ****",
+           "added url of primitive db: ****", "added args of primitive db: ****",
+           "removed api_key of primitive db: ****"])
+    groups = [group("g", *map(dummy, order)) for order in ("xy", "yx")]
+    equal("the order of a group counts",
+          told("change", state(0, resources=groups[0]), state(9, resources=groups[1], epoch=2))[1:],
+          ["changed the order in group g"])
 
 
 def records():
@@ -177,58 +164,58 @@ def records():
     back = ['<done at="1401" node="b" resource="db" task="start" took="2000"/>',
             '<up at="1403" node="b" resource="db"/>']
     tries = [fencing % (at, "true", 'reason="no route"') for at in (1100, 1200)]
-    row("fencing that takes minutes stays in its incident",
-        told("incident", record=recorded(*lost, *tries, tries[0],
-                                         fencing % (1400, "false", 'by="b" why="it is gone"'), *back)),
-        ["Incident: services were up again after 6 min 43 s", "a was lost",
-         "a could not be fenced (reboot): no route", "a was fenced (reboot) by b; reason: it is gone",
-         "db was down for 6 min 43 s and moved from a to b"])
+    equal("fencing that takes minutes stays in its incident",
+          told("incident", record=recorded(*lost, *tries, tries[0],
+                                           fencing % (1400, "false", 'by="b" why="it is gone"'), *back)),
+          ["Incident: services were up again after 6 min 43 s", "a was lost",
+           "a could not be fenced (reboot): no route", "a was fenced (reboot) by b; reason: it is gone",
+           "db was down for 6 min 43 s and moved from a to b"])
     of_dlm = fencing % (1021, "false", 'by="b" client="stonith-api.7" origin="b"')
-    row("a fencing that two have asked for is listed once",
-        told("incident",
-             record=recorded(lost[0], fencing % (1020, "false", 'by="b" why="it is gone"'), of_dlm))[2:],
-        ["a was fenced (reboot) by b; reason: it is gone; requested by stonith-api on b"])
+    equal("a fencing that two have asked for is listed once",
+          told("incident",
+               record=recorded(lost[0], fencing % (1020, "false", 'by="b" why="it is gone"'), of_dlm))[2:],
+          ["a was fenced (reboot) by b; reason: it is gone; requested by stonith-api on b"])
     away = recorded(*lost, *back, '<gap at="1010" end="1500"/>')
-    row("an incident that reaches into a gap says so",
-        (told("incident", record=away)[0], told("gap", record=away)),
-        ("Incident: services were up again after 6 min 43 s (partial)",
-         ["This node recorded nothing for the 8 min 10 s before this. Only what the cluster remembers is "
-          "listed; another node may have more."]))
-    row("a loss that only another partition saw is not listed",
-        told("incident", record=recorded('<recovery at="1000" node="b" took="0" watched="true"/>')), [])
-    row("a record that nobody keeps says so",
-        told("gap[@open]", record={"events-v1": ""})[0].split(":")[0], "This node is not recording")
-    row("damaged lines are counted, and the rest is read",
-        tool(record=recorded("<lost at=", "\0\0", '<later-kind at="1"/>', lost[0])).stdout.splitlines(),
-        ["1970-01-01 00:16:40Z  Incident: no service went down", "    a was lost",
-         "2 damaged lines of the record are left out"])
+    equal("an incident that reaches into a gap says so",
+          (told("incident", record=away)[0], told("gap", record=away)),
+          ("Incident: services were up again after 6 min 43 s (partial)",
+           ["This node recorded nothing for the 8 min 10 s before this. Only what the cluster remembers is "
+            "listed; another node may have more."]))
+    equal("a loss that only another partition saw is not listed",
+          told("incident", record=recorded('<recovery at="1000" node="b" took="0" watched="true"/>')), [])
+    equal("a record that nobody keeps says so",
+          told("gap[@open]", record={"events-v1": ""})[0].split(":")[0], "This node is not recording")
+    equal("damaged lines are counted, and the rest is read",
+          tool(record=recorded("<lost at=", "\0\0", '<later-kind at="1"/>', lost[0])).stdout.splitlines(),
+          ["1970-01-01 00:16:40Z  Incident: no service went down", "    a was lost",
+           "2 damaged lines of the record are left out"])
     three = recorded(*('<lost at="%d" node="n%d"/>' % (T + 1000 * i, i) for i in range(3)))
     since, until = (time.strftime("%F %TZ", time.gmtime(T + at)) for at in (500, 1500))
-    row("--from, --to and --limit",
-        [tool(*options, record=three).stdout.splitlines()[1:]
-         for options in (["-f", since, "-t", until], ["-n", "1"])],
-        [["    n1 was lost"], ["    n2 was lost", "2 older entries are left out: see --limit"]])
-    row("bad options are refused", [tool(option).returncode for option in ("--from=soon", "--limit=0")],
-        [64, 64])
+    equal("--from, --to and --limit",
+          [tool(*options, record=three).stdout.splitlines()[1:]
+           for options in (["-f", since, "-t", until], ["-n", "1"])],
+          [["    n1 was lost"], ["    n2 was lost", "2 older entries are left out: see --limit"]])
+    equal("bad options are refused", [tool(option).returncode for option in ("--from=soon", "--limit=0")],
+          [64, 64])
 
 
 def clusters():
     def listed(name, version, resources, *options):
-        cluster = '<cluster at="%d" name="%s" version="%s" resources="%d"/>'
-        record = recorded(cluster % (900, "web", "0.4", 0), '<lost at="1000" node="old"/>',
-                          cluster % (5000, name, version, resources), '<lost at="6000" node="new"/>')
+        line = '<cluster at="%d" name="%s" version="%s" resources="%d"/>'
+        record = recorded(line % (900, "web", "0.4", 0), '<lost at="1000" node="old"/>',
+                          line % (5000, name, version, resources), '<lost at="6000" node="new"/>')
         record["changes-v1"] = '<change at="950" version="0.30"/>\n'
         return [line.split()[0] for line in tool(*options, record=record).stdout.splitlines()
                 if "was lost" in line]
 
-    row("the incidents of a destroyed cluster are not the next one's",
-        [listed("web", "0.5", 0), listed("other", "0.99", 3)], [["new"], ["new"]])
-    row("--all lists them", listed("web", "0.5", 0, "--all"), ["new", "old"])
-    row("a restart, an older copy of the CIB or an emptied one is the same cluster",
-        [listed("web", "0.30", 3), listed("web", "0.28", 3), listed("web", "0.31", 0)], [["new", "old"]] * 3)
+    equal("the incidents of a destroyed cluster are not the next one's",
+          [listed("web", "0.5", 0), listed("other", "0.99", 3)], [["new"], ["new"]])
+    equal("--all lists them", listed("web", "0.5", 0, "--all"), ["new", "old"])
+    equal("a restart, an older copy of the CIB or an emptied one is the same cluster",
+          [listed("web", "0.30", 3), listed("web", "0.28", 3), listed("web", "0.31", 0)],
+          [["new", "old"]] * 3)
 
 
 for part in (failures, nodes, changes, records, clusters):
     part()
-print("1..%d" % len(results))
-sys.exit(not all(results))
+sys.exit(tap.finish())

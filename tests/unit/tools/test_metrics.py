@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """crm_mon --output-as=prometheus: the names, types and labels that ha_cluster_exporter has, values that say
 what the CIB says, and files that are there as a whole or not at all. Speaks TAP."""
-import json
 import os
 import re
 import shutil
@@ -9,9 +8,10 @@ import subprocess
 import sys
 import tempfile
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
-CIB = HERE + "/metrics_cib.xml"
+from lib import tap, tree
+from lib.metrics import parse, queries, unknown, value
+
+CIB = tree.source("tests/unit/tools/metrics_cib.xml")
 # what dashboards and alerts that were made for ha_cluster_exporter ask for
 EXPORTER = {
     "pacemaker_config_last_change": ("counter", ""),
@@ -25,53 +25,12 @@ EXPORTER = {
     "scrape_duration_seconds": ("gauge", "collector"),
     "scrape_success": ("gauge", "collector"),
 }
-# from corosync, the fencer and devices: tests/lab/test_live_metrics.py
-NEEDS_CLUSTER = ("ha_cluster_corosync_", "ha_cluster_sbd_", "ha_cluster_pacemaker_fencing_")
-SAMPLE = re.compile(r'([a-z_]+)(?:\{((?:[a-z_]+="(?:[^"\\]|\\[\\"n])*",?)+)\})? (\S+)')
-failed = number = 0
-
-
-def row(name, good, seen=""):
-    global failed, number
-    number += 1
-    failed += not good
-    print("%sok %d - %s" % ("" if good else "not ", number, name), flush=True)
-    for line in str(seen).splitlines() if not good else []:
-        print("#   " + line[:300])
 
 
 def crm_mon(*options, cib=CIB):
-    env = dict(os.environ, CIB_file=cib, TZ="UTC", LC_ALL="C.UTF-8", PCMK_schema_directory=BUILD + "/xml")
-    return subprocess.run([BUILD + "/crm_mon", "--output-as=prometheus"] + list(options), env=env,
+    env = tree.environment(CIB_file=cib, TZ="UTC", LC_ALL="C.UTF-8")
+    return subprocess.run(["crm_mon", "--output-as=prometheus"] + list(options), env=env,
                           capture_output=True, text=True, timeout=60)
-
-
-def parse(text):
-    """{name: type} and {name: {labels: value}}; raises on anything the format does not allow."""
-    types, samples, family = {}, {}, None
-    for line in text.splitlines():
-        if line.startswith("# HELP "):
-            family = line.split()[2]
-            assert family not in samples, "the lines of %s are not together" % family
-            samples[family] = {}
-        elif line.startswith("# TYPE "):
-            types[family] = line.split()[3]
-            assert line.split()[2] == family
-        else:
-            name, labels, value = SAMPLE.fullmatch(line).groups()
-            assert name == family, line
-            found = re.findall(r'([a-z_]+)="((?:[^"\\]|\\.)*)"', labels or "")
-            key = tuple(sorted((k, re.sub(r"\\(.)", lambda m: {"n": "\n"}.get(m[1], m[1]), v))
-                               for k, v in found))
-            assert key not in samples[name], "twice: " + line
-            samples[name][key] = float(value)
-    return types, samples
-
-
-def value(samples, name, labels):
-    """Of the one line with these labels, and perhaps more."""
-    found = [v for k, v in samples["ha_cluster_" + name].items() if set(labels.items()) <= set(k)]
-    return found[0] if len(found) == 1 else found
 
 
 def check_values(samples):
@@ -102,7 +61,7 @@ def check_values(samples):
              1797715000),
             ("scrape_success", {"collector": "pacemaker"}, 1)):
         seen = value(samples, name, labels)
-        row("%s %s is %s" % (name, labels, expected), seen == expected, seen)
+        tap.report("%s %s is %s" % (name, labels, expected), seen == expected, seen)
 
 
 def check_moves(folder):
@@ -121,7 +80,7 @@ def check_moves(folder):
         seen.append([v for k, v in samples.get("ha_cluster_pacemaker_move_duration_seconds", {}).items()
                      if dict(k)["resource"] == "fs"])
         os.unlink(f.name)
-    row("an interrupted transition does not hide a move", seen == [[1.031], []], seen)
+    tap.report("an interrupted transition does not hide a move", seen == [[1.031], []], seen)
 
 
 def check_files(folder):
@@ -130,44 +89,20 @@ def check_files(folder):
         f.write("old\n")
     with open(path) as reader:
         p = crm_mon("--output-to=" + path)
-        row("who reads the old file keeps it", reader.read() == "old\n")
+        tap.report("who reads the old file keeps it", reader.read() == "old\n")
     with open(path) as f:
-        row("the new one is complete and alone", p.returncode == 0 and parse(f.read())[1] and
-            os.listdir(folder) == ["cluster.prom"], (p, os.listdir(folder)))
+        tap.report("the new one is complete and alone", p.returncode == 0 and parse(f.read())[1] and
+                   os.listdir(folder) == ["cluster.prom"], (p, os.listdir(folder)))
     os.symlink(path, folder + "/link")
     crm_mon("--output-to=" + folder + "/link")
-    row("a link stays one", os.path.islink(folder + "/link"))
+    tap.report("a link stays one", os.path.islink(folder + "/link"))
     p = crm_mon("--output-to=" + folder + "/none/cluster.prom")
-    row("a file that cannot be written is an error that names it",
-        p.returncode != 0 and "none/cluster.prom" in p.stderr, p)
+    tap.report("a file that cannot be written is an error that names it",
+               p.returncode != 0 and "none/cluster.prom" in p.stderr, p)
     p = crm_mon(cib=folder + "/none.xml")
-    row("without a CIB there are no old values, and an error", p.returncode != 0 and p.stderr and
-        value(parse(p.stdout)[1], "scrape_success", {"collector": "pacemaker"}) == 0 and
-        "pacemaker_nodes" not in p.stdout, p)
-
-
-def queries():
-    """(where, expression) of the example rules and dashboard."""
-    folder = HERE + "/../../../doc/examples/"
-    with open(folder + "prometheus-alerts.yml") as f:
-        rules = re.findall(r"- alert: (\S+)\n +expr: (?:>\n)?((?:.*\n)+?) +(?:for|labels):", f.read())
-    with open(folder + "grafana-dashboard.json") as f:
-        panels = json.load(f)["panels"]
-    return rules + [(panel["title"], t["expr"]) for panel in panels for t in panel["targets"]]
-
-
-def unknown(expression, samples, everything=False):
-    """Metrics that are not printed, and selectors with labels or states that no line has."""
-    for name, selector in re.findall(r"(ha_cluster_\w+)(?:\{([^}]*)\})?", expression):
-        if name.startswith(NEEDS_CLUSTER) and not everything:
-            continue
-        lines = [dict(labels) for labels in samples.get(name, [])]
-        if not lines:
-            yield name
-        for label, operator, text in re.findall(r'(\w+)(!=|=~|=)"([^"]*)"', selector):
-            if not any(label in line and (operator == "!=" or re.fullmatch(text, line[label]))
-                       for line in lines):
-                yield "%s{%s}" % (name, label)
+    tap.report("without a CIB there are no old values, and an error", p.returncode != 0 and p.stderr and
+               value(parse(p.stdout)[1], "scrape_success", {"collector": "pacemaker"}) == 0 and
+               "pacemaker_nodes" not in p.stdout, p)
 
 
 def main():
@@ -175,26 +110,25 @@ def main():
     types, samples = parse(p.stdout)
     for name, (kind, labels) in EXPORTER.items():
         lines = samples.get("ha_cluster_" + name, {})
-        row("%s is a %s with the labels (%s)" % (name, kind, labels),
-            types.get("ha_cluster_" + name) == kind and lines and
-            all(set(labels.split()) == {k for k, _ in line} - {"bundle"} for line in lines), lines)
+        tap.report("%s is a %s with the labels (%s)" % (name, kind, labels),
+                   types.get("ha_cluster_" + name) == kind and lines and
+                   all(set(labels.split()) == {k for k, _ in line} - {"bundle"} for line in lines), lines)
     check_values(samples)
     every = queries()
-    row("the example rules and dashboard have queries", len(every) > 20, every)
+    tap.report("the example rules and dashboard have queries", len(every) > 20, every)
     for where, expression in every:
         wrong = list(unknown(expression, samples))
-        row("%s: its metrics exist" % where, not wrong, wrong)
+        tap.report("%s: its metrics exist" % where, not wrong, wrong)
     promtool = shutil.which("promtool")
     if promtool:
         lint = subprocess.run([promtool, "check", "metrics"], input=p.stdout, capture_output=True, text=True)
         others = [line for line in lint.stderr.splitlines()
                   if line.split()[0][len("ha_cluster_"):] not in EXPORTER]
-        row("promtool has nothing to say but about names that are given", not others, lint.stderr)
+        tap.report("promtool has nothing to say but about names that are given", not others, lint.stderr)
     with tempfile.TemporaryDirectory(prefix="metrics.") as folder:
         check_moves(folder)
         check_files(folder)
-    print("1..%d" % number)
-    sys.exit(failed > 0)
+    sys.exit(tap.finish())
 
 
 if __name__ == "__main__":

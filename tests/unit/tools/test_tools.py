@@ -9,9 +9,10 @@ import subprocess
 import sys
 import tempfile
 
-BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
-SOURCE = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
-PRIVATE = SOURCE + "/tests/interop/private.sh"
+from lib import tap, tree
+from lib.tree import SOURCE
+
+PRIVATE = tree.source("tests/interop/private.sh")
 CIB = """<cib validate-with="pacemaker-3.7" crm_feature_set="3.16.1" epoch="1" num_updates="0"
  admin_epoch="0">
 <configuration><crm_config><cluster_property_set id="o">
@@ -31,28 +32,11 @@ PRINTING = """
     corosync-cfgtool -h | corosync-cmapctl -h | corosync-quorumtool -h | pacemakerd --features |
     pacemaker-schedulerd metadata | pacemaker-controld metadata | pacemaker-based metadata |
     pacemaker-fenced metadata""".split("|")
-failed = number = 0
-
-
-def row(name, good, seen=""):
-    global failed, number
-    number += 1
-    failed += not good
-    print("%sok %d - %s" % ("" if good else "not ", number, name), flush=True)
-    for line in str(seen).splitlines() if not good else []:
-        print("#   " + line)
-
-
-def program(name):
-    folders = (".", "tools", "web", "pengine", "cib", "stonithd", "pacemaker/pacemakerd", "pacemaker/crmd")
-    found = [p for p in (os.path.join(BUILD, f, name) for f in folders) if os.path.isfile(p)]
-    return found[0] if found else None
 
 
 def run(command, env, stdout=subprocess.PIPE):
-    words = command.split()
-    return subprocess.run([program(words[0]) or words[0]] + words[1:], env=env, stdin=subprocess.DEVNULL,
-                          stdout=stdout, stderr=subprocess.PIPE, text=True, timeout=300)
+    return subprocess.run(command.split(), env=env, stdin=subprocess.DEVNULL, stdout=stdout,
+                          stderr=subprocess.PIPE, text=True, timeout=300)
 
 
 def examples(env):
@@ -69,14 +53,14 @@ def examples(env):
         for option in re.findall(r" (--[a-z][a-z-]*|-[A-Za-z]|-\d(?!\d))", typed):
             if not re.search(r"(?m)^\s+.*%s\b" % re.escape(option), help_text):
                 wrong.append(tool + ": " + option)
-    row("the help of each tool has examples with options it lists", not wrong, "\n".join(wrong))
+    tap.empty("the help of each tool has examples with options it lists", wrong)
 
 
 def any_locale(env):
     """Help that the C locale can show (what it cannot becomes a question mark)."""
-    tools = [t for t in ("quorate-web", "crm_mon", "crm_resource") if program(t)]
+    tools = [t for t in ("quorate-web", "crm_mon", "crm_resource") if tree.named(t)]
     wrong = [t for t in tools if "[OPTION]..." not in run(t + " --help", dict(env, LC_ALL="C")).stdout]
-    row("help can be read in the C locale: " + " ".join(tools), tools and not wrong, "\n".join(wrong))
+    tap.report("help can be read in the C locale: " + " ".join(tools), tools and not wrong, "\n".join(wrong))
 
 
 def full(env):
@@ -87,23 +71,23 @@ def full(env):
             p = run(command, env, device)
             if p.returncode == 0 or "Could not write all of the output" not in p.stderr:
                 silent.append("%s: status %d, %s" % (command, p.returncode, p.stderr))
-    row("a full device is an error for each of %d commands" % len(PRINTING), not silent, "\n".join(silent))
+    tap.empty("a full device is an error for each of %d commands" % len(PRINTING), silent)
     p = run("crm_mon -1 --output-to=/dev/full", env)
-    row("and so is a full file of --output-to", p.returncode == 74 and "/dev/full" in p.stderr, p)
+    tap.report("and so is a full file of --output-to", p.returncode == 74 and "/dev/full" in p.stderr, p)
 
 
 def logging(env):
     def lines(**more):
         p = run("crm_simulate -S -L", dict(env, **more))
         return p.stderr.splitlines()
-    row("nothing on standard error by default", lines() == [], lines())
+    tap.report("nothing on standard error by default", lines() == [], lines())
     debug = lines(PCMK_stderr="1", PCMK_debug="yes")
-    row("PCMK_stderr and PCMK_debug: the debug log on standard error",
-        any("\tdebug: " in x for x in debug), debug)
-    row("PCMK_stderr for another program only", lines(PCMK_stderr="other", PCMK_debug="yes") == [])
+    tap.report("PCMK_stderr and PCMK_debug: the debug log on standard error",
+               any("\tdebug: " in x for x in debug), debug)
+    tap.report("PCMK_stderr for another program only", lines(PCMK_stderr="other", PCMK_debug="yes") == [])
     tagged = lines(PCMK_stderr="1", PCMK_trace_tags="db,web")
-    row("PCMK_trace_tags: all that is said of a resource, and only that",
-        tagged and all(re.search(r"\bweb\b", x) for x in tagged), tagged)
+    tap.report("PCMK_trace_tags: all that is said of a resource, and only that",
+               tagged and all(re.search(r"\bweb\b", x) for x in tagged), tagged)
 
 
 def shadow(env, folder):
@@ -114,8 +98,8 @@ def shadow(env, folder):
     p = run("crm_simulate -L --in-place -u n2", env)
     with open(path) as f:
         after = f.read()
-    row("crm_simulate -L --in-place writes to the shadow CIB",
-        p.returncode == 0 and 'uname="n2"' in after, after)
+    tap.report("crm_simulate -L --in-place writes to the shadow CIB",
+               p.returncode == 0 and 'uname="n2"' in after, after)
 
 
 def tickets(env, folder):
@@ -124,7 +108,8 @@ def tickets(env, folder):
         f.write(CIB.replace("<constraints/>",
                             '<constraints><rsc_ticket id="t" rsc="web" ticket="site"/></constraints>'))
     p = run("crm_mon -1 --tickets", dict(env, CIB_file=path))
-    row("crm_mon --tickets has a ticket that was never granted", re.search(r"site:\s+revoked", p.stdout), p)
+    tap.report("crm_mon --tickets has a ticket that was never granted",
+               re.search(r"site:\s+revoked", p.stdout), p)
 
 
 def own_attributes(env, folder):
@@ -155,12 +140,11 @@ def own_attributes(env, folder):
         if sorted(pairs) != sorted(own + [("t-r", "Started"), ("g-r", "Started")]) or \
                 restarts != ("--restart" in command):
             wrong.append("%s: %s %s" % (command, pairs, p))
-    row("crm_resource changes and restores a resource's own attributes alone", not wrong, "\n".join(wrong))
+    tap.empty("crm_resource changes and restores a resource's own attributes alone", wrong)
 
 
 def failcount(env):
     """The fail count of an operation is that of its interval, in whatever form it is given."""
-    env = dict(env, PATH=":".join((BUILD, BUILD + "/tools", env["PATH"])))
     wrong = []
     for interval, name in (("0", "0"), ("90", "90000"), ("1500ms", "1500"), ("2min", "120000"),
                            ("PT1M30S", "90000"), ("P1DT1H", "90000000"), ("10x", None), ("P1X", None),
@@ -170,7 +154,7 @@ def failcount(env):
         refused = p.returncode == 64 and f"invalid interval '{interval}'" in p.stderr
         if p.stdout != expected or refused != (name is None):
             wrong.append(str(p))
-    row("crm_failcount understands intervals, and refuses what is none", not wrong, "\n".join(wrong))
+    tap.empty("crm_failcount understands intervals, and refuses what is none", wrong)
 
 
 def times(env):
@@ -182,24 +166,24 @@ def times(env):
     wrong = [p for p in (run(command, env) for command in good) if p.returncode != 0]
     wrong += [p for p in (run(command, env) for command in bad)
               if p.returncode == 0 or p.args[-1] not in p.stderr]
-    row("times: numbers with a unit and ISO 8601 periods", not wrong, wrong)
+    tap.report("times: numbers with a unit and ISO 8601 periods", not wrong, wrong)
 
 
 def quiet(env):
     p = run("stonith_admin --validate -a fence_nope --quiet", env)
-    row("stonith_admin --validate --quiet only returns a status",
-        (p.returncode, p.stdout + p.stderr) == (105, ""), p)
+    tap.report("stonith_admin --validate --quiet only returns a status",
+               (p.returncode, p.stdout + p.stderr) == (105, ""), p)
 
 
 def in_private(env, name, script, programs, good):
     """A script in namespaces of its own, where it finds the programs as $0, $1 ..."""
     env = {k: v for k, v in dict(env, CIB=CIB).items() if k != "CIB_file"}
-    p = subprocess.run(["bash", PRIVATE, "bash", "-c", script] + [program(x) for x in programs], env=env,
+    p = subprocess.run(["bash", PRIVATE, "bash", "-c", script] + [tree.named(x) for x in programs], env=env,
                        stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=300)
     if p.returncode == 77:
-        row(name + " # SKIP no namespaces here", True)
+        tap.skip(name, "no namespaces here")
     else:
-        row(name, good(p.stdout + p.stderr), p)
+        tap.report(name, good(p.stdout + p.stderr), p)
 
 
 def remote_node(env):
@@ -241,7 +225,7 @@ def another_cluster(env):
         p = run(command, env)
         if p.returncode == 0 or "names another cluster" not in p.stderr:
             wrong.append("%s: status %d, %s" % (command, p.returncode, p.stderr))
-    row("what is meant for another cluster is not done to this one", not wrong, "\n".join(wrong))
+    tap.empty("what is meant for another cluster is not done to this one", wrong)
 
 
 def terminal(env):
@@ -251,30 +235,33 @@ def terminal(env):
     pid, fd = pty.fork()
     if pid == 0:
         signal.signal(signal.SIGHUP, signal.SIG_IGN)
-        os.execvpe("bash", ["bash", PRIVATE, program("crm_mon")], env)
+        os.execvpe("bash", ["bash", PRIVATE, tree.named("crm_mon")], env)
     seen = b""
     while b"Waiting until cluster" not in seen:
         try:
             seen += os.read(fd, 4096)
         except OSError:                     # it has ended
             status = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
-            row(name + (" # SKIP no namespaces here" if status == 77 else ""), status == 77, seen)
+            if status == 77:
+                tap.skip(name, "no namespaces here")
+            else:
+                tap.report(name, False, seen)
             return
     os.close(fd)
     signal.alarm(120)                       # else the test ends here, and fails
     os.waitpid(pid, 0)
     signal.alarm(0)
-    row(name, True)
+    tap.report(name, True)
 
 
 def main():
-    print("1..19")
+    tap.plan(19)
     with tempfile.TemporaryDirectory() as folder:
         path = folder + "/cib.xml"
         with open(path, "w") as f:
             f.write(CIB)
         env = {k: v for k, v in os.environ.items() if not k.startswith(("CIB_", "PCMK_", "HA_"))}
-        env.update(CIB_file=path, LC_ALL="C", PCMK_schema_directory=BUILD + "/xml")
+        env = tree.environment(env, CIB_file=path, LC_ALL="C")
         full(env)
         examples(env)
         any_locale(env)
@@ -289,7 +276,7 @@ def main():
         live_cib(env)
         another_cluster(env)
         terminal(env)
-    return 1 if failed else 0
+    return tap.finish()
 
 
 if __name__ == "__main__":

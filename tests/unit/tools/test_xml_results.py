@@ -8,8 +8,8 @@ import sys
 import tempfile
 import xml.etree.ElementTree as ET
 
-BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
-SOURCE = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../.."))
+from lib import tap, tree
+
 CIB = """<cib validate-with="pacemaker-3.9" crm_feature_set="3.16.1" epoch="1" num_updates="0"
  admin_epoch="0"><configuration><crm_config/><nodes><!-- ]]> --><node id="1" uname="n1"/></nodes><resources>
 <primitive id="web" class="lsb" type="web" description="Zoë's &lt;shop&gt;"/></resources><constraints/>
@@ -126,23 +126,13 @@ def test_cibsecret():
 
 
 def main():
-    tests = [test for name, test in globals().items() if name.startswith("test_")]
-    failed = 0
-    print("1..%d" % len(tests))
     with tempfile.TemporaryDirectory() as work:
         os.chdir(work)
         os.environ.pop("CIB_shadow", None)
-        os.environ.update(CIB_file="cib.xml", CIB_shadow_dir=work, CIBSECRET_DIR=work + "/secrets",
-                          PCMK_schema_directory=BUILD + "/xml",
-                          PATH=f"{BUILD}/tools:{BUILD}:{SOURCE}/tools/cib:{os.environ['PATH']}")
-        for number, test in enumerate(tests, 1):
-            try:
-                test()
-                print("ok %d - %s" % (number, test.__name__))
-            except (AssertionError, ET.ParseError) as problem:
-                failed += 1
-                print("not ok %d - %s\n# %r" % (number, test.__name__, problem))
-    return 1 if failed else 0
+        os.environ["PATH"] = tree.source("tools/cib") + os.pathsep + os.environ["PATH"]
+        os.environ.update(tree.environment(CIB_file="cib.xml", CIB_shadow_dir=work,
+                                           CIBSECRET_DIR=work + "/secrets"))
+        return tap.run_steps([(name, test) for name, test in globals().items() if name.startswith("test_")])
 
 
 if __name__ == "__main__":

@@ -2,15 +2,15 @@
 """The timeline of quorate-web: each operation belongs to the state that it followed from, and what another
 node decided is told from what the cluster remembers. Speaks TAP."""
 import bz2
-import os
 import subprocess
 import sys
 import tempfile
 import xml.etree.ElementTree as ET
 
-HERE = os.path.dirname(os.path.abspath(__file__))
-BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
-HISTORY = os.path.join(HERE, "../../../web/history")
+from lib import tap, tree
+from lib.tap import equal
+
+HISTORY = tree.source("web/history")
 SAVED, LATER = 1700000000, 1700090000       # the second one is a day after the first
 CIB = """<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"
  execution-date="%d"><configuration><crm_config/>
@@ -26,7 +26,6 @@ STOP, START = OP % ("stop", "stop", 5, SAVED + 1), OP % ("start", "start", 9, LA
 FOUND = """<lrm_rsc_op id="web_last_0" operation="monitor" call-id="3" rc-code="0" op-status="0" interval="0"
  last-rc-change="%d" exec-time="10" transition-key="1:1:7:x"/>""" % (SAVED + 5)
 LOST = ' lost="%d" recovered="%d"' % (LATER, LATER + 12)
-failures = 0
 
 
 def history(saved, now):
@@ -37,10 +36,8 @@ def history(saved, now):
                 f.write(text)
         with open(folder + "/cib.xml", "w", encoding="utf-8") as f:
             f.write(now)
-        env = dict(os.environ, QUORATE_SCHEDULER_DIR=folder, CIB_file=folder + "/cib.xml",
-                   QUORATE_INCIDENTS_DIR=folder,
-                   PCMK_schema_directory=BUILD + "/xml",
-                   PATH="%s:%s/tools:%s" % (BUILD, BUILD, os.environ["PATH"]))
+        env = tree.environment(QUORATE_SCHEDULER_DIR=folder, CIB_file=folder + "/cib.xml",
+                               QUORATE_INCIDENTS_DIR=folder)
         p = subprocess.run([sys.executable, HISTORY], env=env, capture_output=True, text=True, timeout=60,
                            check=True)
     return [(int(t.get("at")), [c.text for c in t.iterfind("cause")],
@@ -48,27 +45,19 @@ def history(saved, now):
             for t in ET.fromstring(p.stdout).iterfind("transition")]
 
 
-def row(number, name, seen, wanted):
-    global failures
-    failures += seen != wanted
-    print("%sok %d - %s" % ("" if seen == wanted else "not ", number, name))
-    if seen != wanted:
-        print("# %s\n# instead of %s" % (seen, wanted))
-
-
 def main():
-    print("1..3")
+    tap.plan(3)
     lost = (LATER, ["n2 was lost"], [], None)
-    row(1, "a node that never led tells what the cluster remembers",
-        history([], CIB % (0, STOP + START, LOST)),
-        [(LATER + 10, [], ["start"], "2000"), lost, (SAVED + 1, [], ["stop"], "2000")])
-    row(2, "what another node decided later does not belong to the last state that this one saved",
-        history([CIB % (SAVED, "", "")], CIB % (0, STOP + START, LOST)),
-        [(LATER + 10, [], ["start"], "2000"), lost, (SAVED, ["n2 is not there"], ["stop"], "3000")])
+    equal("a node that never led tells what the cluster remembers",
+          history([], CIB % (0, STOP + START, LOST)),
+          [(LATER + 10, [], ["start"], "2000"), lost, (SAVED + 1, [], ["stop"], "2000")])
+    equal("what another node decided later does not belong to the last state that this one saved",
+          history([CIB % (SAVED, "", "")], CIB % (0, STOP + START, LOST)),
+          [(LATER + 10, [], ["start"], "2000"), lost, (SAVED, ["n2 is not there"], ["stop"], "3000")])
     away = CIB % (SAVED, "", ""), CIB % (SAVED + 9, FOUND, "")
-    row(3, "a probe that finds a service running has not failed", history(away, away[1])[0],
-        (SAVED + 9, [], [], None))
-    return failures != 0
+    equal("a probe that finds a service running has not failed", history(away, away[1])[0],
+          (SAVED + 9, [], [], None))
+    return tap.finish()
 
 
 if __name__ == "__main__":

@@ -4,21 +4,25 @@ A case file is text: first what the case taught, then sections that begin with a
 
     --- input                 the CIB
     --- run ARGS              what `crm_simulate -x INPUT ARGS -G GRAPH -D DOT` of Pacemaker 3.0.0 printed for
-                              the input as sched_modern.py rewrites it; then `exit status N` when it is not 0
+                              the input as modern.py rewrites it; then `exit status N` when it is not 0
     --- old-run ARGS          the same of 2.1.5, for the input as it is
     --- dot                   the dot file of that run (absent: not written)
     --- graph                 its graph
     ... more runs of the same input, each with its dot and graph
 
 Messages of upstream's log, which it mixes into its output, are left out."""
-import os, re, shlex, shutil, subprocess, tempfile
+import functools, os, re, shlex, shutil, subprocess, tempfile
 
-from written_states import STATES
+from lib import upstream
+from lib.sched.written_states import STATES
 
-INTEROP = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "interop")
-UPSTREAM = ["bash", os.path.join(INTEROP, "oracle13.sh"), "--run", "crm_simulate"]          # 3.0.0
-OLD_UPSTREAM = ["bash", os.path.join(INTEROP, "oracle.sh"), "--run", "crm_simulate"]        # 2.1.5
 LOGGED = re.compile(r"^\(\w+(@[\w.]+:\d+)?\)\s+(crit|error|warning|notice|info)\w*: ")
+
+
+@functools.cache
+def upstream_simulator(release="trixie"):
+    """The command of Pacemaker 3.0.0, or with bookworm that of 2.1.5."""
+    return upstream.command("crm_simulate", release)
 
 
 def without_log(text):
@@ -35,7 +39,8 @@ def read(path):
 
 def plain_states(tmp):
     """A folder below tmp with states as clusters have them: those written by hand, and the recorded ones of
-    QUORATE_CONFORMANCE (see outside.py). Over some generated ones the reference complains about itself."""
+    QUORATE_CONFORMANCE (see tests/conformance/outside.py). Over some generated ones the reference complains
+    about itself."""
     folder, others = os.path.join(tmp, "scheduler"), os.environ.get("QUORATE_CONFORMANCE")
     if others:
         shutil.copytree(os.path.join(others, "scheduler"), folder, copy_function=shutil.copyfile)

@@ -1,9 +1,10 @@
 """Random cluster states for the differential fuzzer of the scheduler: Gen(seed).build() makes a CIB."""
 import random
 import xml.etree.ElementTree as ET
-from sched_kinds import Kinds, NOW, nvset
-from sched_forms import Forms
-from sched_rare import Rare
+
+from lib.sched.forms import Forms
+from lib.sched.kinds import Kinds, NOW, nvset
+from lib.sched.rare import Rare
 
 UUID = "%08d-2222-3333-4444-555555555555"
 SCORES = ["INFINITY", "-INFINITY", "100", "-100", "1", "0", "50", "1000", "-1", "5000"]

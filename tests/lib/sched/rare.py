@@ -2,7 +2,8 @@
 halves, containers of ordinary resources, odd node entries, orphans of every kind, meta attributes where they
 are seldom set, odd results and times in histories."""
 import xml.etree.ElementTree as ET
-from sched_kinds import NOW, nvset
+
+from lib.sched.kinds import NOW, nvset
 
 META = (("maintenance", ("true", "false")), ("priority", ("-5", "7", "INFINITY")),
         ("migration-threshold", ("1", "3")),

@@ -3,7 +3,8 @@ references in place of elements, blocks with scores, old histories, odd sizes of
 id."""
 import copy
 import xml.etree.ElementTree as ET
-from sched_kinds import NOW, nvset
+
+from lib.sched.kinds import NOW, nvset
 
 SIZES = (("clone-max", ("0", "1", "4")), ("clone-node-max", ("2", "3")), ("promoted-max", ("0", "2", "3")),
          ("promoted-node-max", ("1", "2")), ("interleave", ("true",)), ("clone-min", ("1", "2")),
