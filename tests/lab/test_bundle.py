@@ -41,7 +41,7 @@ class Bundle:
             L.run("chroot", h.root, "chgrp", "haclient", "/etc/pacemaker/authkey")
             h.write("/usr/local/bin/podman", L.agent("podman"), 0o755)
             if self.stack == "debian":      # what a container's image has, as the hosts' package excludes it
-                with open(f.lab.package_layer("debian-remote", lambda text: None) +
+                with open(f.lab.system_layers("debian-remote", lambda text: None)[0] +
                           "/usr/sbin/pacemaker-remoted", "rb") as binary:
                     h.write("/usr/sbin/pacemaker-remoted", binary.read(), 0o755)
         f.c.boot()

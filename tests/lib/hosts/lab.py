@@ -207,67 +207,10 @@ class Lab:
 
     def system_layers(self, stack, say):
         """The folders of a host's root below our build, upper first."""
-        from lib.hosts import debian13         # it needs this module
+        from lib.hosts import debian13, layers         # they need this module
         if stack in debian13.STACKS:
             return debian13.folders(stack, say)
-        return [self.package_layer(stack, say), "/"]
-
-    def package_layer(self, stack, say):
-        """The directory of a layer with the packages hosts of that stack need; cached as an archive."""
-        stack = SAME_PACKAGES.get(stack, stack)
-        packages = COMMON_PACKAGES + STACK_PACKAGES[stack]
-        with open("/var/lib/dpkg/status", "rb") as f:
-            key = hashlib.sha256(f.read() + " ".join(packages).encode()).hexdigest()[:16]
-        kind = "packages" if not STACK_PACKAGES[stack] else "packages-" + stack
-        layer = os.path.join(self.layers, kind)
-        if os.path.isdir(layer):
-            return layer
-        os.makedirs(CACHE, exist_ok=True)
-        archive = os.path.join(CACHE, "%s-%s.tar" % (kind, key))
-        with open(os.path.join(CACHE, ".lock"), "w") as lock:
-            fcntl.flock(lock, fcntl.LOCK_EX)
-            if not os.path.exists(archive):
-                say("installing %s into a layer of the lab hosts (once)" %
-                    " ".join(packages[:2] + STACK_PACKAGES[stack][:3]))
-                self.build_package_layer(kind, packages, archive,
-                                         REPLACED_PACKAGES if stack.startswith("ours+") else [])
-                # layers of an earlier state of this machine are of no use
-                for old in os.listdir(CACHE):
-                    of_kind = old.startswith(kind + "-") and old[len(kind) + 1:].count("-") == 0
-                    if of_kind and old != os.path.basename(archive):
-                        os.unlink(os.path.join(CACHE, old))
-        os.makedirs(layer + ".tmp")
-        run("tar", "-C", layer + ".tmp", "--xattrs", "--xattrs-include=*", "-xf", archive)
-        os.rename(layer + ".tmp", layer)
-        return layer
-
-    def build_package_layer(self, kind, packages, archive, purged):
-        build = os.path.join(self.layers, "build-" + kind)
-        with chroot_of("/", build + "/upper", build + "/work", build + "/root") as root:
-            with open(root + "/usr/sbin/policy-rc.d", "w") as f:
-                f.write("#!/bin/sh\nexit 101\n")      # nothing is started while packages are installed
-            os.chmod(root + "/usr/sbin/policy-rc.d", 0o755)
-            with contextlib.suppress(FileNotFoundError):
-                os.unlink(root + "/var/lib/man-db/auto-update")         # the index of manuals takes minutes
-            env = ["env", "DEBIAN_FRONTEND=noninteractive", "LC_ALL=C"]
-            apt = ["apt-get", "-q", "-y", "-o", "Dpkg::Options::=--force-unsafe-io", "-o",
-                   "Dpkg::Options::=--force-confold"]
-            if run("chroot", root, *env, *apt, "--no-install-recommends", "install", *packages,
-                   check=False).returncode != 0:
-                run("chroot", root, *env, "apt-get", "-q", "update")
-                run("chroot", root, *env, *apt, "--no-install-recommends", "install", *packages)
-            if purged:
-                run("chroot", root, *env, "dpkg", "--purge", "--force-depends", *purged)
-            run("chroot", root, "apt-get", "clean")
-            os.unlink(root + "/usr/sbin/policy-rc.d")
-            for leftover in ("/etc/corosync/corosync.conf", "/etc/corosync/authkey"):
-                with contextlib.suppress(FileNotFoundError):
-                    os.unlink(root + leftover)
-        upper = build + "/upper"
-        shutil.rmtree(upper + "/var/lib/apt/lists", ignore_errors=True)
-        run("tar", "-C", upper, "--xattrs", "--xattrs-include=*", "-cf", archive + ".tmp", ".")
-        os.rename(archive + ".tmp", archive)
-        shutil.rmtree(build)
+        return layers.above_machine(stack, self.layers, say)
 
     def stack_layer(self, build_dir, only=None, name="stack"):
         """A layer with our programs as installed.
@@ -380,10 +323,6 @@ class Lab:
             h.power_off()
             unmount(h.root)
         run("ip", "netns", "del", self.hub, check=False)
-        if os.path.isdir(self.layers):
-            for name in os.listdir(self.layers):              # a build that was interrupted
-                for sub in ("/run", "/dev", "/proc", ""):
-                    unmount("%s/%s/root%s" % (self.layers, name, sub))
         unmount(self.dir)
         shutil.rmtree(self.dir, ignore_errors=True)
         with contextlib.suppress(OSError):

@@ -2,11 +2,11 @@
 
 A root is cached in /var/cache/quorate-lab and never changed; packages go into layers above it."""
 import contextlib
-import fcntl
 import glob
 import os
 import shutil
 
+from lib.hosts import cache
 from lib.hosts import lab as L
 
 BASE = "systemd,systemd-sysv,dbus,iproute2,ca-certificates"
@@ -58,29 +58,24 @@ def in_memory(folder):
 
 def bare_root(release, say=lambda text: print(text, flush=True)):
     """The folder of a release's bare root."""
-    root = os.path.join(L.CACHE, "root-" + release)
-    os.makedirs(L.CACHE, exist_ok=True)
-    with open(root + ".lock", "w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not os.path.isdir(root):
-            say("# making a bare root of Debian %s (once)" % release)
-            with in_memory(root + ".new") as new:
-                L.run("debootstrap", "--variant=minbase", "--include=" + BASE, release, new,
-                      mirrors()["Debian"], timeout=3600)
-                with open(new + "/etc/apt/sources.list", "w") as f:
-                    f.write(sources(release))
-                shutil.rmtree(root + ".part", ignore_errors=True)
-                L.run("cp", "-a", new, root + ".part")
-            os.rename(root + ".part", root)
-    return root
+    def fill(folder):
+        say("# making a bare root of Debian %s (once)" % release)
+        with in_memory(folder + ".work") as new:
+            L.run("debootstrap", "--variant=minbase", "--include=" + BASE, release, new, mirrors()["Debian"],
+                  timeout=3600)
+            with open(new + "/etc/apt/sources.list", "w") as f:
+                f.write(sources(release))
+            L.run("cp", "-aT", new, folder)
+
+    return cache.folder("root-" + release, fill)
 
 
 @contextlib.contextmanager
 def downloads(root, release_root, folder):
     """What apt has downloaded for a release, for a chroot; new packages are added at the end. Each has a view
     of its own, since apt locks the folder."""
-    archives = os.path.join(L.CACHE, "archives-" + os.path.basename(release_root))
-    for path in (archives + "/partial", folder + "/new", folder + "/work"):
+    archives = os.path.join(L.CACHE, "archives-" + (os.path.basename(release_root) or "machine"))
+    for path in (archives + "/partial", folder + "/new", folder + "/work", root + "/var/cache/apt/archives"):
         os.makedirs(path, exist_ok=True)
     L.run("mount", "-t", "overlay", "overlay", "-o",
           "lowerdir=%s,upperdir=%s/new,workdir=%s/work" % (archives, folder, folder),
@@ -89,7 +84,7 @@ def downloads(root, release_root, folder):
         yield
     finally:
         L.unmount(root + "/var/cache/apt/archives")
-        for package in glob.glob(folder + "/new/*.deb"):
+        for package in filter(os.path.isfile, glob.glob(folder + "/new/*.deb")):       # not what was removed
             part = "%s/partial/%d.%s" % (archives, os.getpid(), os.path.basename(package))
             shutil.copyfile(package, part)
             os.replace(part, os.path.join(archives, os.path.basename(package)))
@@ -101,6 +96,8 @@ def layer(folder, *lowers):
     """A chroot above the lower folders in which packages can be installed; what changes stays in folder."""
     with L.chroot_of(":".join(lowers), folder, folder + ".work", folder + ".root") as root:
         for name in ("resolv.conf", "hosts"):
+            with contextlib.suppress(FileNotFoundError):
+                os.unlink(root + "/etc/" + name)        # it may be a link
             shutil.copyfile("/etc/" + name, root + "/etc/" + name)
         with downloads(root, lowers[-1], folder + ".archives"):
             yield root

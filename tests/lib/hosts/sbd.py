@@ -4,12 +4,10 @@ Its watchdog is /dev/null. When sbd resets its machine, the lab host ends and no
 sbd is killed is not reset, as it would be by a real watchdog.
 """
 import contextlib
-import fcntl
-import glob
 import os
-import shutil
 
 from lib.hosts import lab as L
+from lib.hosts import roots, unpacked
 
 # sbd, and the libraries of Pacemaker that it is linked with
 PACKAGES = ["sbd", "libaio1", "libcib27", "libcrmcluster29", "libcrmcommon34", "libpe-rules26",
@@ -23,20 +21,7 @@ SETTINGS = {"SBD_PACEMAKER": "yes", "SBD_STARTMODE": "always", "SBD_WATCHDOG_DEV
 
 def files():
     """The folder with the files of the packages; cached."""
-    folder = os.path.join(L.CACHE, "sbd")
-    os.makedirs(L.CACHE, exist_ok=True)
-    with open(folder + ".lock", "w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not os.path.isdir(folder):
-            new = folder + ".new"
-            shutil.rmtree(new, ignore_errors=True)
-            os.makedirs(new + "/root")
-            L.run("env", "-C", new, "apt-get", "-q", "download", *PACKAGES)
-            for package in glob.glob(new + "/*.deb"):
-                L.run("dpkg-deb", "-x", package, new + "/root")
-            os.rename(new + "/root", folder)
-            shutil.rmtree(new)
-    return folder
+    return unpacked.files(roots.machine_release(), *PACKAGES)
 
 
 def install(hosts, **settings):

@@ -1,15 +1,12 @@
 """Debian's cross compilers and the libraries of other processors, unpacked below the lab's cache.
 
 Nothing is installed on the machine, and no binfmt handler is needed: programs are given to qemu by name."""
-import fcntl
 import glob
-import hashlib
 import os
-import shutil
 import tempfile
 
+from lib.hosts import cache, roots
 from lib.hosts import lab as L
-from lib.hosts import roots
 
 # Debian's name of an architecture: its GNU triplet, and its emulator
 ARCHITECTURES = {"armhf": ("arm-linux-gnueabihf", "qemu-arm"),
@@ -67,19 +64,15 @@ class Sysroot:
     """What it takes to build and run programs for one architecture; made once."""
 
     def __init__(self, architecture):
+        def fill(folder):
+            with tempfile.TemporaryDirectory(dir=L.CACHE) as scratch:
+                os.chmod(scratch, 0o755)        # apt downloads as another user
+                unpack(download(architecture, scratch), architecture, folder)
+
         self.triplet, self.qemu = ARCHITECTURES[architecture]
-        contents = hashlib.sha256(" ".join([roots.machine_release()] + LIBRARIES).encode()).hexdigest()[:8]
-        folder = os.path.join(L.CACHE, "cross-%s-%s" % (architecture, contents))
+        contents = cache.key(" ".join([roots.machine_release()] + LIBRARIES))[:8]
+        folder = cache.folder("cross-%s-%s" % (architecture, contents), fill)
         self.target, self.tools = folder + "/target", folder + "/tools"
-        os.makedirs(L.CACHE, exist_ok=True)
-        with open(folder + ".lock", "w") as lock:
-            fcntl.flock(lock, fcntl.LOCK_EX)
-            if not os.path.isdir(folder):
-                shutil.rmtree(folder + ".part", ignore_errors=True)
-                with tempfile.TemporaryDirectory(dir=L.CACHE) as scratch:
-                    os.chmod(scratch, 0o755)        # apt downloads as another user
-                    unpack(download(architecture, scratch), architecture, folder + ".part")
-                os.rename(folder + ".part", folder)
 
     def build_environment(self):
         """NAME=VALUE words for configure and make."""
