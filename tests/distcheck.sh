@@ -3,7 +3,8 @@
 # cleans without leftovers, and packs itself again.
 # It builds and runs only the tests below, which need no root and read data and generated files of each kind.
 set -u
-top=$(cd "${top_srcdir:?}" && pwd)
+. "$(dirname "$0")/lib/tap.sh"
+top=$top_srcdir
 programs=(tests/unit/pacemaker/test_{election,xml,xml_plain,tls_policy} tests/unit/cib/test_{cib_schema,rng})
 scripts=(tests/unit/tools/test_metrics.py tests/unit/identity/test_version_texts.py
     tests/conformance/scheduler.py tests/lint/check-pure.sh
@@ -11,17 +12,16 @@ scripts=(tests/unit/tools/test_metrics.py tests/unit/identity/test_version_texts
 work=$(mktemp -d)
 trap 'chmod -R u+w "$work"; rm -rf "$work"' EXIT
 cd "$work" || exit 99
-unset MAKEFLAGS top_srcdir top_builddir
+unset MAKEFLAGS top_srcdir top_builddir LD_LIBRARY_PATH
 
-echo 1..1
+plan 1
 # without optimisation it takes a third of the time
 options=(DISTCHECK_CONFIGURE_FLAGS=CFLAGS=-O0 XZ_OPT=-1 check_PROGRAMS="${programs[*]}"
     TESTS="${programs[*]} ${scripts[*]}")
-if { "$top/configure" && make -j"$(nproc)" distcheck "${options[@]}"; } >log 2>&1; then
-    echo "ok 1 - make distcheck passes"
+{ "$top/configure" && make -j"$(nproc)" distcheck "${options[@]}"; } >log 2>&1
+if result "make distcheck passes"; then
     grep -E '^# (PASS|SKIP):' log
 else
-    echo "not ok 1 - make distcheck passes"
-    { grep -E '^(FAIL|ERROR)|error: ' log | head -20; tail -40 log; } | sed 's/^/# /'
-    exit 1
+    { grep -E '^(FAIL|ERROR)|error: ' log | head -20; tail -40 log; } | note
 fi
+finish

@@ -1,21 +1,10 @@
 #!/usr/bin/env bash
 # `make coverage` passes, and its figures show that each kind of test was counted.
 set -u
-: "${top_builddir:?}"
-said=$(env -u MAKEFLAGS make -s -C "$top_builddir" coverage 2>&1)
-status=$? n=0 failed=0
-sed 's/^/# /' <<<"$said"
-
-# check WHAT COMMAND...
-check() {
-    n=$((n + 1))
-    if "${@:2}"; then
-        echo "ok $n - $1"
-    else
-        echo "not ok $n - $1"
-        failed=1
-    fi
-}
+. "$(dirname "$0")/lib/tap.sh"
+said=$(env -u MAKEFLAGS -u LD_LIBRARY_PATH make -s -C "$top_builddir" coverage 2>&1)
+status=$?
+note "$said"
 
 # mostly_covered FOLDER: the rows of the folder and its sub-folders have more than half of their lines covered
 mostly_covered() {
@@ -27,11 +16,11 @@ tests_are_left_out() {
     ! grep -q '^tests' <<<"$said"
 }
 
-echo 1..7
+plan 7
 check "make coverage passes" test $status = 0
 for folder in corosync/totem pacemaker/crmd pengine total; do
     check "$folder is mostly covered" mostly_covered $folder
 done
 check "the tests' own code is not counted" tests_are_left_out
 check "the HTML report lists the sources" grep -q totem/send.c "$top_builddir/coverage/html/index.html"
-exit $failed
+finish

@@ -12,8 +12,12 @@
 # three daemons together (which depends less on what else the machine does) and of the sending client, in
 # microseconds. Needs root and a build (top_builddir, default: build).
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-top_builddir=${top_builddir:-$here/../../build}
+. "$(dirname "$0")/../lib/tap.sh"
+. "$(dirname "$0")/../lib/nodes.sh"
+if [ -z "${IN_BRIDGES-}" ]; then
+    find_upstream && find_upstream 13 || exit 77
+    exec "$bridges" "$0" "$@"
+fi
 seconds=3
 rounds=1
 client_class=()
@@ -28,114 +32,62 @@ while [ $# -gt 0 ]; do
 done
 sizes=("$@")
 [ ${#sizes[@]} = 0 ] && sizes=(64 320 1600 8000 40000 200000 1000000)
-oracle=$("$here/../interop/oracle.sh") || { echo "no Debian packages" >&2; exit 77; }
-oracle13=$("$here/../interop/oracle13.sh") || { echo "no packages of Debian 13" >&2; exit 77; }
-name=qb$$
-work=$(mktemp -d)
-programs=$top_builddir/tests/bench/.libs
-libraries=$top_builddir/corosync/client/.libs
-
-cleanup() {
-    for n in 1 2 3; do
-        [ -f "$work/holder$n" ] && kill -9 "$(cat "$work/holder$n")" 2>/dev/null
-        ip netns del "$name$n" 2>/dev/null
-    done
-    ip netns del "${name}h" 2>/dev/null
-    rm -rf "$work"
-}
-trap cleanup EXIT
-
-on() {
-    local n=$1
-    shift
-    nsenter -t "$(cat "$work/holder$n")" -m -u -n -p "$@"
-}
-
-ip netns add "${name}h" || exit 77
-ip -n "${name}h" link add br0 type bridge
-ip -n "${name}h" link set br0 up
+make_work
+cpg_speed=$(program tests/bench/cpg_speed)
+daemons=()
+for n in 1 2 3; do add_node $n || exit 1; done
 head -c 256 /dev/urandom >"$work/key"
 {
     printf 'totem {\n version: 2\n cluster_name: bench\n transport: knet\n'
     printf ' crypto_cipher: aes256\n crypto_hash: sha256\n keyfile: %s/key\n}\n' "$work"
     printf 'quorum {\n provider: corosync_votequorum\n}\nlogging {\n to_syslog: no\n}\nnodelist {\n'
     for n in 1 2 3; do
-        printf ' node {\n  nodeid: %d\n  name: node%d\n  ring0_addr: 10.97.0.%d\n }\n' $n $n $n
+        printf ' node {\n  nodeid: %d\n  name: node%d\n  ring0_addr: 10.90.0.%d\n }\n' $n $n $n
     done
     printf '}\n'
 } >"$work/conf"
 
-# nodes_start ours|debian|debian13
+# nodes_start ours|debian|debian13; $client has the words that give a program that stack's libraries
 nodes_start() {
+    local daemon
+    case $1 in
+    ours) daemon=$(program corosync/engine/corosync) client=() ;;
+    debian) daemon=$debian12/corosync client=("$debian12/with-libraries") ;;
+    debian13) daemon=$debian13/corosync client=("$debian13/with-libraries") ;;
+    esac
     for n in 1 2 3; do
-        ip netns add "$name$n"
-        ip -n "$name$n" link set lo up
-        ip link add v0 netns "$name$n" type veth peer name leg$n netns "${name}h"
-        ip -n "${name}h" link set leg$n master br0 up
-        ip -n "$name$n" addr add 10.97.0.$n/24 dev v0
-        ip -n "$name$n" link set v0 up
-        ip netns exec "$name$n" unshare -m -u -p -f --propagation private --mount-proc bash -c "
-            hostname node$n
-            for dir in /dev/shm /run /var/lib; do mount -t tmpfs tmpfs \$dir; done
-            mkdir -p /var/lib/corosync
-            echo ready >$work/ready$n
-            exec sleep infinity" </dev/null >/dev/null 2>&1 &
-        holder=$!
-        for _ in $(seq 100); do [ -f "$work/ready$n" ] && break; sleep 0.1; done
-        pgrep -P "$holder" >"$work/holder$n"
-        if [ "$1" = ours ]; then
-            on $n "$top_builddir/corosync/engine/corosync" -f -c "$work/conf" >"$work/log$n" 2>&1 &
-        elif [ "$1" = debian13 ]; then
-            on $n "$here/../interop/oracle13.sh" --run corosync -f -c "$work/conf" >"$work/log$n" 2>&1 &
-        else
-            on $n env QUORATE_ORACLE="$oracle" "$here/../interop/oracle.sh" --run corosync -f \
-                -c "$work/conf" >"$work/log$n" 2>&1 &
-        fi
+        on $n "$daemon" -f -c "$work/conf" >"$work/log$n" 2>&1 &
+        daemons[n]=$!
     done
-    for _ in $(seq 300); do
-        on 1 "$top_builddir/tools/corosync-quorumtool" 2>/dev/null | grep -q '^Nodes: *3' && return 0
-        sleep 0.1
-    done
+    within 10 prints '^Nodes: *3' on 1 "$(program tools/corosync-quorumtool)" && return 0
     echo "the $1 nodes formed no ring" >&2
     tail -n 3 "$work"/log? >&2
     return 1
 }
 
 nodes_stop() {
-    for n in 1 2 3; do
-        kill -9 "$(cat "$work/holder$n")" 2>/dev/null
-        ip netns del "$name$n"
-        rm -f "$work/ready$n" "$work/holder$n"
-    done
-    wait 2>/dev/null
+    for n in 1 2 3; do kill "$(daemon_pid $n)"; done
+    wait "${daemons[@]}"
     sleep 1
 }
 
 # CPU time of the three daemons so far, in clock ticks
 ticks() {
     for n in 1 2 3; do
-        on $n bash -c 'cat /proc/"$(cat /run/corosync.pid)"/stat'
+        cat "/proc/$(daemon_pid $n)/stat"
     done | awk '{ sum += $14 + $15 } END { print sum }'
 }
 
 # measure ours|debian|debian13: a line "bytes messages/s MB/s messages client-us ticks" for each size
 measure() {
     nodes_start "$1" || exit 1
-    if [ "$1" = ours ]; then
-        client=$libraries
-    elif [ "$1" = debian13 ]; then
-        client=$(dirname "$(find -L "$oracle13" -name libcpg.so.4 | head -1)")
-    else
-        client=$(dirname "$(find -L "$oracle" -name libcpg.so.4 | head -1)")
-    fi
     for n in 2 3; do
-        on $n env LD_LIBRARY_PATH="$client" "${client_class[@]}" "$programs/cpg_speed" 0 >/dev/null 2>&1 &
+        on $n "${client_class[@]}" "${client[@]}" "$cpg_speed" 0 >/dev/null 2>&1 &
     done
     sleep 1
     for size in "${sizes[@]}"; do
         before=$(ticks)
-        line=$(on 1 env LD_LIBRARY_PATH="$client" "${client_class[@]}" \
-            timeout 300 "$programs/cpg_speed" "$seconds" "$size")
+        line=$(on 1 "${client_class[@]}" timeout 300 "${client[@]}" "$cpg_speed" "$seconds" "$size")
         [ -n "$line" ] && echo "$line $(($(ticks) - before))"
     done
     nodes_stop

@@ -19,15 +19,21 @@ program() {
     if [ -e "$behind_script" ]; then echo "$behind_script"; else echo "$path"; fi
 }
 
-# find_upstream: sets $debian12 to the folder with a command for each of upstream's programs (see
-# upstream.py). It fails if the packages cannot be had. Call it before the test leaves the network.
+# find_upstream [13]: sets $debian12, or $debian13, to the folder with a command for each of upstream's
+# programs (see upstream.py). It fails if the packages cannot be had. Call it before leaving the network.
 find_upstream() {
-    [ -n "${debian12-}" ] || debian12=$(library_module upstream bookworm) || return
-    export debian12
+    if [ "${1-}" = 13 ]; then
+        [ -n "${debian13-}" ] || debian13=$(run_python -m lib.upstream trixie)
+    else
+        [ -n "${debian12-}" ] || debian12=$(run_python -m lib.upstream bookworm)
+    fi && export debian12 debian13
 }
 
-# library_module NAME ARGUMENT...: runs a Python module of this folder
-library_module() { PYTHONPATH=$top_srcdir/tests python3 -m "lib.$1" "${@:2}"; }
+# run_python ARGUMENT...: Python, with this library and the modules beside the test
+run_python() { PYTHONPATH=$top_srcdir/tests:$here python3 "$@"; }
+
+# can_isolate: whether there can be namespaces here
+can_isolate() { [ "$(id -u)" = 0 ] && unshare -n -m -p -f true 2>/dev/null; }
 
 # make_work: sets $work to an empty folder, which is removed when the script ends
 make_work() {
@@ -49,13 +55,16 @@ continue_in() {
 # ---- results ----
 
 # The tally has a letter for each result. It is an open file without a name, so that subshells count too, and
-# so does the script when it calls itself in other namespaces.
-if [ "${TAP_SCRIPT-}" != "$0" ]; then
-    tap_file=$(mktemp) || exit 99
-    exec {TAP_TALLY}>>"$tap_file"
-    rm "$tap_file"
+# so does the script when it calls itself in other namespaces. A script that only helps tests sets $tap_helper
+# before it sources this file, and adds to their tally.
+tap_begin() {
+    local file
+    file=$(mktemp) || exit 99
+    exec {TAP_TALLY}>>"$file"
+    rm "$file"
     export TAP_SCRIPT=$0 TAP_TALLY
-fi
+}
+if [ -z "${TAP_SCRIPT-}" ] || { [ "$TAP_SCRIPT" != "$0" ] && [ -z "${tap_helper-}" ]; }; then tap_begin; fi
 
 # tap_count LETTERS: sets $tap_count to how often they are in the tally
 tap_count() {
@@ -111,6 +120,31 @@ skip() { report "$1 # SKIP $2" 0; }
 skip_all() {
     echo "1..0 # SKIP $1"
     exit 0
+}
+
+# part COMMAND...: a part of the test, which runs beside the others. Needs make_work.
+tap_parts=()
+part() {
+    { tap_begin && "$@"; } >"$work/part${#tap_parts[@]}" &
+    tap_parts+=($!)
+}
+
+# join_parts: waits for them, and reports their results in the order of the parts
+join_parts() {
+    local i line status
+    for i in "${!tap_parts[@]}"; do
+        wait "${tap_parts[i]}"
+        status=$?
+        while IFS= read -r line; do
+            case $line in
+            "ok "*) report "${line#* - }" 0 ;;
+            "not ok "*) report "${line#* - }" 1 ;;
+            *) printf '%s\n' "$line" ;;
+            esac
+        done <"$work/part$i"
+        [ $status = 0 ] || report "part $((i + 1)) runs to its end (status $status)" 1
+    done
+    tap_parts=()
 }
 
 # finish: ends the test after its last result

@@ -1,19 +1,7 @@
 #!/usr/bin/env bash
 # Both simulators list their scenarios and run them by name, and the documents name only those that exist.
 set -u
-: "${top_builddir:?}" "${top_srcdir:?}"
-n=0 failed=0
-
-# check WHAT COMMAND...
-check() {
-    n=$((n + 1))
-    if "${@:2}"; then
-        echo "ok $n - ${sim##*/}: $1"
-    else
-        echo "not ok $n - ${sim##*/}: $1"
-        failed=1
-    fi
-}
+. "$(dirname "$0")/../lib/tap.sh"
 
 names() {
     "$sim" --list | cut -d' ' -f1
@@ -57,15 +45,16 @@ failure_can_be_repeated() {
 # simulator PROGRAM SUBJECT CASE
 simulator() {
     sim=$top_builddir/tests/sim/$1
-    check "each scenario has a name of its own and a description" list_is_well_formed
-    check "a name runs one scenario" runs "$2/$3" "^$2/$3\$"
-    check "a subject runs all of its scenarios" runs "$2" "^$2/"
-    check "an unknown name and a part of a name are refused" refuses nothing "" "${2%?}" "$2/" "$2/${3%?}"
-    check "the documents name scenarios that exist" documented_names_exist
+    check "${sim##*/}: each scenario has a name of its own and a description" list_is_well_formed
+    check "${sim##*/}: a name runs one scenario" runs "$2/$3" "^$2/$3\$"
+    check "${sim##*/}: a subject runs all of its scenarios" runs "$2" "^$2/"
+    check "${sim##*/}: an unknown name and a part of a name are refused" \
+        refuses nothing "" "${2%?}" "$2/" "$2/${3%?}"
+    check "${sim##*/}: the documents name scenarios that exist" documented_names_exist
 }
 
-echo 1..11
+plan 11
 simulator cluster/cluster-sim migration clock-ahead
-check "a failure prints the command that repeats it" failure_can_be_repeated
+check "${sim##*/}: a failure prints the command that repeats it" failure_can_be_repeated
 simulator totem/totem-sim links last-message-lost
-exit $failed
+finish

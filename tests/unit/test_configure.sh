@@ -2,29 +2,12 @@
 # configure's options for other distributions reach the units, the settings, the man pages and the compiler.
 # Nothing is compiled.
 set -u
-top=$(cd "${top_srcdir:?}" && pwd)
-if [ -e "$top/config.status" ]; then
-    echo "1..0 # SKIP the source folder is configured itself"
-    exit 0
-fi
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+. "$(dirname "$0")/../lib/tap.sh"
+top=$top_srcdir
+[ ! -e "$top/config.status" ] || skip_all "the source folder is configured itself"
+make_work
 cd "$work" || exit 99
 unset MAKEFLAGS
-n=0
-
-# check WHAT COMMAND...
-check() {
-    local what=$1
-    shift
-    n=$((n + 1))
-    if "$@" >said 2>&1; then
-        echo "ok $n - $what"
-    else
-        echo "not ok $n - $what"
-        tail -15 said | sed 's/^/# /'
-    fi
-}
 
 configure() {
     "$top/configure" --cache-file=cache --disable-dependency-tracking --prefix=/usr --sysconfdir=/etc \
@@ -68,7 +51,7 @@ check "the settings are installed there" settings_follow
 if grep -qE '^  quorate-web +yes$' configured; then
     check "the PAM stack is Red Hat's" grep -E '^auth +include +password-auth$' root/etc/pam.d/quorate-web
 else
-    echo "ok $((n += 1)) - the PAM stack is Red Hat's # SKIP no libmicrohttpd"
+    skip "the PAM stack is Red Hat's" "no libmicrohttpd"
 fi
 check "the metrics look for sbd's settings there" \
     compiled_with tools/metrics/libmetrics_la-metrics_sbd.lo "CONFIGDIR='\"/etc/sysconfig\"'"
@@ -77,4 +60,4 @@ check "the executor follows --with-nagios-plugin-dir" \
     "DIR='\"/usr/lib64/nagios/plugins\"'"
 check "an unknown PAM style is refused" refused "debian, redhat or suse, not 'bsd'" --with-pam-style=bsd
 check "a relative folder is refused" refused "needs an absolute path, not 'etc'" --with-configdir=etc
-echo "1..$n"
+finish

@@ -2,17 +2,11 @@
 # pacemaker-based by itself: our tools and Debian's as its clients, damaged requests and files, loss of the
 # process at any time. Runs in namespaces of its own. Speaks TAP.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-: "${top_builddir:?}"
-top_builddir=$(cd "$top_builddir" && pwd)
-export top_builddir
+. "$(dirname "$0")/../../lib/tap.sh"
 
-if [ "${1-}" != --inside ]; then
-    "$here/../private.sh" bash "$here/test_cib_daemon.sh" --inside
-    status=$?
-    [ $status = 77 ] && echo "1..0 # SKIP needs root and namespaces" && exit 0
-    exit $status
-fi
+have_theirs=true
+find_upstream || have_theirs=false
+continue_in "$here/../private.sh"
 
 work=$PRIVATE_DIR
 mkdir -p "$work/cib"
@@ -20,42 +14,24 @@ chown -R hacluster:haclient "$work/cib" /var/log/pacemaker /var/lib/pacemaker
 export PCMK_schema_directory=$top_builddir/xml PCMK_logfile=$work/log
 unset CIB_file CIB_shadow
 
-number=0
-result() { # name; the status before decides
-    local status=$?
-    number=$((number + 1))
-    if [ $status = 0 ]; then
-        echo "ok $number - $1"
-    else
-        echo "not ok $number - $1"
-        tail -n 5 $work/log | sed 's/^/#   /'
-    fi
-}
+on_failure() { tail -n 5 $work/log; }
 
-ours() { "$top_builddir/tools/cibadmin" "$@"; }
-theirs() { "$here/../oracle.sh" --run cibadmin "$@"; }
-have_theirs=false
-"$here/../oracle.sh" >/dev/null 2>&1 && have_theirs=true
+cibadmin=$(program tools/cibadmin) based=$(program cib/pacemaker-based)
+ours() { "$cibadmin" "$@"; }
+theirs() { "$debian12/cibadmin" "$@"; }
 
+answers() { quietly ours -Q || [ $? = 78 ]; }       # 78: the configuration is invalid
 start() {
-    "$top_builddir/cib/pacemaker-based" -s -r $work/cib &
+    "$based" -s -r $work/cib &
     daemon=$!
-    for _ in $(seq 1200); do
-        ours -Q >/dev/null 2>&1
-        case $? in
-        0 | 78) return 0 ;;             # 78: the configuration is invalid
-        esac
-        kill -0 $daemon 2>/dev/null || return 1
-        sleep 0.05
-    done
-    return 1
+    while_alive $daemon 15 answers
 }
 stop() { # signal
     kill -"$1" $daemon
     wait $daemon 2>/dev/null
 }
 
-echo "1..29"
+plan 29
 start
 result "starts without a configuration"
 
@@ -63,7 +39,7 @@ ours -C -o resources -X '<primitive id="a" class="ocf" provider="p" type="t"/>' 
     [ "$(ours -Q -A //primitive -e)" = "/cib/configuration/resources/primitive[@id='a']" ]
 result "a change is made and seen"
 
-"$top_builddir/cib/pacemaker-based" -s -r $work/cib
+"$based" -s -r $work/cib
 result "a second daemon ends at once"
 
 # ---- the same requests by both tools ----
@@ -110,8 +86,7 @@ if $have_theirs; then
     result "the signature on disk is what Debian's tool computes"
 else
     for name in requests changes signature; do
-        number=$((number + 1))
-        echo "ok $number - $name # SKIP Debian's packages cannot be had"
+        skip $name "Debian's packages cannot be had"
     done
 fi
 
@@ -190,13 +165,7 @@ property() { # value
     ours -M -c -o crm_config -X "<cluster_property_set id=\"o\"><nvpair id=\"n\" name=\"n\" value=\"$1\"/>
         </cluster_property_set>"
 }
-eventually() {
-    for _ in $(seq 1200); do
-        "$@" >/dev/null 2>&1 && return 0
-        sleep 0.1
-    done
-    return 1
-}
+eventually() { within 30 quietly "$@"; }
 ours -C -o status -X "<node_state id=\"1\" uname=\"$(uname -n)\"/>"
 property before && on_disk before
 result "a change is on disk when the command ends"
@@ -208,10 +177,10 @@ property full 2>$work/errors && ours -Q -o crm_config | grep -q full &&
     grep -qx "warning: .* not known to be durable: it is not on the disks of $(uname -n)" $work/errors
 result "any other succeeds, and warns that its change is not saved"
 ours -Q >$work/state
-CIB_file=$work/state "$top_builddir/crm_mon" -1 | grep -q "WARNING: $(uname -n) cannot write the config"
+CIB_file=$work/state "$(program crm_mon)" -1 | grep -q "WARNING: $(uname -n) cannot write the config"
 result "crm_mon shows whose disk is full"
 rm $work/cib/fill
-eventually on_disk full && eventually eval '! ours -Q -A //cib_unsaved' && property after && on_disk after
+eventually on_disk full && eventually fails ours -Q -A //cib_unsaved && property after && on_disk after
 result "with room again everything is written, and the warning goes"
 stop TERM
 umount $work/cib
@@ -231,7 +200,7 @@ result "variables that are empty count as unset"
 ours -M -o resources -X "<primitive id='k11' description=\"the shop's\"/>"
 stop TERM
 sed -i 's/the shop/the ship/' $work/cib/cib.xml
-"$top_builddir/cib/pacemaker-based" -s -r $work/cib
+"$based" -s -r $work/cib
 [ $? = 100 ] && grep -q "Not starting: the configuration $work/cib/cib.xml does not match" $work/log
 result "a whole configuration that does not match its signature stops the start"
 eval "$(sed -n 's/.*To use it as it is, run: //p' $work/log)"
@@ -257,8 +226,7 @@ if $have_theirs; then
     grep -q 'too long' $work/errors && theirs -Q -o nodes >/dev/null
     result "Debian's cibadmin is told at once that it cannot receive so much"
 else
-    number=$((number + 1))
-    echo "ok $number - Debian's cibadmin # SKIP Debian's packages cannot be had"
+    skip "Debian's cibadmin" "Debian's packages cannot be had"
 fi
 # a controller that knows nothing of messages in parts
 python3 - <<'CONTROLLER' &
@@ -301,6 +269,7 @@ ours -Q >$work/ours 2>&1
 result "an invalid configuration is shown but not used"
 stop TERM
 rm -rf $work/cib
-"$top_builddir/cib/pacemaker-based" -s -r $work/cib
+"$based" -s -r $work/cib
 [ $? = 100 ]
 result "without its directory it does not start"
+finish

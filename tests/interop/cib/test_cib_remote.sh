@@ -2,17 +2,10 @@
 # The CIB over the network: our client and Debian's with our daemon and Debian's, with TLS and in clear text;
 # who is not let in; bytes that are no login. In namespaces of its own. Speaks TAP.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-: "${top_builddir:?}"
-top_builddir=$(cd "$top_builddir" && pwd)
-export top_builddir
+. "$(dirname "$0")/../../lib/tap.sh"
 
-if [ "${1-}" != --inside ]; then
-    "$here/../private.sh" bash "$here/test_cib_remote.sh" --inside
-    status=$?
-    [ $status = 77 ] && echo "1..0 # SKIP needs root and namespaces" && exit 0
-    exit $status
-fi
+find_upstream || debian12=
+continue_in "$here/../private.sh"
 
 work=$PRIVATE_DIR
 export PCMK_schema_directory=$top_builddir/xml PCMK_logfile=$work/log
@@ -22,30 +15,18 @@ usermod -s /bin/sh hacluster
 printf 'hacluster:right one\nanna:right one\n' | chpasswd
 chown hacluster:haclient /var/log/pacemaker /var/lib/pacemaker/*
 
-number=0 failed=0
-result() { # name; the status before decides
-    local status=$?
-    number=$((number + 1))
-    if [ $status = 0 ]; then
-        echo "ok $number - $1"
-    else
-        failed=1
-        echo "not ok $number - $1"
-        tail -n 8 "$work/log" "$work/said" 2>/dev/null | cut -c1-300 | sed 's/^/#   /'
-    fi
-}
+on_failure() { tail -n 8 "$work/log" "$work/said" 2>/dev/null | cut -c1-300; }
 
 # Debian's encrypts with anonymous Diffie-Hellman alone, which the system's policy may forbid
 refused() { # port, name
     [ "$1" = 5560 ] || return 1
     grep -qs '^ *tls-disabled-kx *= *ANON-DH' /etc/gnutls/config || return 1
-    number=$((number + 1))
-    echo "ok $number - $2 # SKIP the TLS policy of this system forbids anonymous Diffie-Hellman"
+    skip "$2" "the TLS policy of this system forbids anonymous Diffie-Hellman"
 }
 
-oracle=$("$here/../oracle.sh") || oracle=
-ours() { timeout 60 "$top_builddir/tools/$1" "${@:2}"; }
-theirs() { timeout 60 "$here/../oracle.sh" --run "$@"; }
+ours() { timeout 60 "$(program "tools/$1")" "${@:2}"; }
+theirs() { timeout 60 "$debian12/$1" "${@:2}"; }
+listens() { (exec 3<>/dev/tcp/127.0.0.1/5561) 2>/dev/null; }
 
 # start ours|theirs
 start() {
@@ -57,19 +38,12 @@ start() {
 CIB
     chown -R hacluster:haclient "$work/cib"
     if [ "$1" = ours ]; then
-        "$top_builddir/cib/pacemaker-based" -s -r "$work/cib" &
+        "$(program cib/pacemaker-based)" -s -r "$work/cib" &
     else
-        LD_LIBRARY_PATH=$(echo "$oracle"/usr/lib/*-linux-*):$oracle/usr/lib \
-            PCMK_schema_directory=$oracle/usr/share/pacemaker \
-            "$oracle/usr/lib/pacemaker/pacemaker-based" -s -r "$work/cib" &
+        "$debian12/pacemaker-based" -s -r "$work/cib" &
     fi
     daemon=$!
-    for _ in $(seq 600); do
-        (exec 3<>/dev/tcp/127.0.0.1/5561) 2>/dev/null && return 0
-        kill -0 $daemon 2>/dev/null || return 1
-        sleep 0.05
-    done
-    return 1
+    while_alive $daemon 15 listens
 }
 stop() {
     kill $daemon
@@ -119,12 +93,12 @@ head -c 100000 /dev/urandom >/dev/tcp/127.0.0.1/5561 2>/dev/null
 head -c 100000 /dev/urandom >/dev/tcp/127.0.0.1/5560 2>/dev/null
 ours cibadmin -Q >/dev/null
 result "bytes that are no login do no harm"
-if [ -n "$oracle" ]; then
+if [ -n "$debian12" ]; then
     try theirs "Debian's client with our daemon"
 fi
 stop
 result "the daemon ends as it should"
-if [ -n "$oracle" ]; then
+if [ -n "$debian12" ]; then
     start theirs
     result "Debian's daemon listens on both ports"
     # alone it changes nothing: it waits for its cluster
@@ -135,5 +109,4 @@ if [ -n "$oracle" ]; then
     done
     stop
 fi
-echo "1..$number"
-exit $failed
+finish

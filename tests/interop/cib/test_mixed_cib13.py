@@ -2,17 +2,17 @@
 """Two nodes, Quorate's pacemaker-based on one and that of Pacemaker 3.0 on the other, with values that they
 spell differently: the copies stay equal through transactions, counting up and synchronisation, and either
 starts from what the other has stored. Speaks TAP."""
-import os
 import re
-import subprocess
 import sys
-import time
 
-here = os.path.dirname(os.path.abspath(__file__))
-HOST = here + '/../pcmk_host.sh'
+from lib import tap, upstream
+from lib.hosts import by_hand
+from lib.hosts.by_hand import eventually
+
 FILE = '/var/lib/pacemaker/cib/cib.xml'
 PROBE = '/opt/cib_probe'
-DAEMONS = {'quorate': '/usr/lib/pacemaker/pacemaker-based', '3.0': '/opt/oracle13.sh --run pacemaker-based'}
+DAEMONS = {'quorate': '/usr/lib/pacemaker/pacemaker-based',
+           '3.0': upstream.command('pacemaker-based', 'trixie')[0]}
 AWKWARD = "the shop's&#x09;Zoë &quot;x&quot;&#x0A;&amp;"
 # The rule keeps the feature set at 3.20.0, under which no copy follows a transaction.
 START = f"""<cib crm_feature_set="3.20.0" validate-with="pacemaker-3.9" epoch="1" num_updates="0"
@@ -20,49 +20,17 @@ admin_epoch="0"><configuration><crm_config/><nodes><node id="1" uname="n1" descr
 <resources/><constraints><rsc_location id="l" rsc-pattern="x"><rule id="r" score-attribute="a">
 <expression id="e" attribute="a" operation="defined"/></rule></rsc_location></constraints></configuration>
 </cib>"""
-STEPS = 8
-number = 0
+hosts = by_hand.Hosts('t-mixed-c13', ['ours', 'ours'], by_hand.parser().parse_args().build)
+on = hosts.on
 
 
 def result(name, problem):
-    global number
-    number += 1
-    print(f'{"not ok" if problem else "ok"} {number} - {name}')
-    for line in problem.splitlines()[:60]:
-        print('#   ' + line)
-    sys.stdout.flush()
-
-
-def on(node, *command):
-    done = subprocess.run([HOST, '--on', str(node), *command], capture_output=True, stdin=subprocess.DEVNULL)
-    return done.returncode, done.stdout.decode()
-
-
-def eventually(problem):
-    """What problem() says in the end; '' as soon as it says that."""
-    end = time.monotonic() + 60
-    while (text := problem()) and time.monotonic() < end:
-        time.sleep(0.1)
-    return text
+    tap.report(name, not problem, problem.splitlines()[:60])
 
 
 def start(node, kind):
-    hosts = os.environ['HOSTS']
-    with open(f'{hosts}/{node}.pid') as file:
-        pid = file.read().strip()
-    script = ('[ -e /run/ring ] || { touch /run/ring; corosync -f & }; for i in $(seq 600); do '
-              'corosync-cmapctl totem.version && break; sleep 0.1; done; '
-              f'echo $$ >/run/based.pid; PCMK_logfile=/var/log/pacemaker/cib.log exec {DAEMONS[kind]}')
-    enter = ['nsenter', '-t', pid, '-n', '-m', '-p', 'chroot', f'{hosts}/{node}/root']
-    daemon = subprocess.Popen([*enter, 'bash', '-c', script],
-                              stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    hosts.start(node, 'based', DAEMONS[kind])
     eventually(lambda: '' if cib(node) else 'no answer')
-    return daemon
-
-
-def stop(node, daemon):
-    on(node, 'bash', '-c', 'kill -9 $(cat /run/based.pid)')
-    daemon.wait()
 
 
 def cib(node):
@@ -134,10 +102,14 @@ def stored(node):
     return on(node, 'cat', FILE)[1]
 
 
-def beside():
+def main():
+    tap.plan(8)
+    hosts.copy_program('tests/interop/cib/cib_probe', PROBE)
+    hosts.start_corosync(1, 2)
     for node in (1, 2):
         on(node, 'bash', '-c', f'echo "$0" >{FILE}', START)
-    daemons = {1: start(1, 'quorate'), 2: start(2, '3.0')}
+    start(1, 'quorate')
+    start(2, '3.0')
     result('both start with the same values and feature set', both_have(AWKWARD, '3.20.0'))
     result('transactions of either leave equal copies and counters', transactions())
     result('values count up alike', counting())
@@ -146,32 +118,15 @@ def beside():
     result("Pacemaker takes Quorate's copy", copy_from(2))
     for node in (1, 2):
         stored(node)
-        stop(node, daemons[node])
+        hosts.kill(node, 'based')
     for node, kind in ((1, '3.0'), (2, 'quorate')):
-        daemon = start(node, kind)
+        start(node, kind)
         found = cib(node).replace('&apos;', "'")
-        stop(node, daemon)
+        hosts.kill(node, 'based')
         result(f'{kind} starts from what the other has stored',
                '' if AWKWARD in found and 'id="p2"' in found else 'it has: ' + found)
+    return tap.finish()
 
 
-def main():
-    if sys.argv[1:] == ['--beside']:
-        beside()
-        return 0
-    print(f'1..{STEPS}', flush=True)
-    build = os.path.abspath(os.environ.get('top_builddir', '.'))
-    setup = (f'install_ours; mkdir -p $ROOT/opt; cp {here}/../oracle13.sh $ROOT/opt; '
-             f'{build}/libtool --quiet --mode=install install '
-             f'{build}/tests/interop/cib/cib_probe $ROOT{PROBE}')
-    status = subprocess.run([here + '/../oracle13.sh'], stdout=subprocess.DEVNULL).returncode
-    command = [HOST, '2', setup, sys.executable, os.path.abspath(__file__), '--beside']
-    status = status or subprocess.run(command, env=dict(os.environ, top_builddir=build)).returncode
-    if status != 77:
-        return status
-    for step in range(STEPS):
-        print(f'ok {step + 1} - mixed # SKIP no hosts or no packages of Debian 13')
-    return 0
-
-
-sys.exit(main())
+with hosts:
+    sys.exit(main())

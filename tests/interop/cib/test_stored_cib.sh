@@ -3,9 +3,7 @@
 # and back, with values that they spell differently. The releases are built from the repository's history,
 # into $RELEASES if that is set. Speaks TAP.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-top_builddir=$(cd "${top_builddir:?}" && pwd)
-export top_builddir
+. "$(dirname "$0")/../../lib/tap.sh"
 releases=(e4b239d 12271e2)
 
 # Only the CIB manager, with this build's settings and corosync libraries.
@@ -13,7 +11,7 @@ build_release() ( # commit, folder
     set -e
     shopt -s nullglob
     mkdir -p "$2"
-    git -C "$here/../../.." archive "$1" cib pacemaker include corosync | tar -x -C "$2"
+    git -C "$top_srcdir" archive "$1" cib pacemaker include corosync | tar -x -C "$2"
     cd "$2"
     corosync=$top_builddir/corosync/client/.libs
     read -ra flags <<<"$(pkg-config --cflags libxml-2.0 glib-2.0 libqb)"
@@ -28,10 +26,7 @@ build_release() ( # commit, folder
 )
 
 if [ "${1-}" != --inside ]; then
-    if ! "$here/../oracle.sh" >/dev/null || ! "$here/../oracle13.sh" >/dev/null; then
-        echo "1..0 # SKIP Debian's packages cannot be had"
-        exit 0
-    fi
+    find_upstream && find_upstream 13 || skip_all "Debian's packages cannot be had"
     if [ -z "${RELEASES-}" ]; then
         RELEASES=$(mktemp -d)
         trap 'rm -rf "$RELEASES"' EXIT
@@ -48,29 +43,11 @@ export PCMK_schema_directory=$top_builddir/xml PCMK_logfile=/var/log/pacemaker/c
 unset CIB_file CIB_shadow
 chown -R hacluster:haclient /var/log/pacemaker /var/lib/pacemaker
 
-number=0
-result() { # name; the status before decides
-    local status=$?
-    number=$((number + 1))
-    if [ $status = 0 ]; then
-        echo "ok $number - $1"
-    else
-        echo "not ok $number - $1"
-        { tail -n 8 $PCMK_logfile; cat $dir/cib.xml; } | sed 's/^/#   /'
-    fi
-}
+on_failure() { tail -n 8 $PCMK_logfile; cat $dir/cib.xml; }
 
 cibadmin() { "$top_builddir/tools/cibadmin" "$@"; }
 configuration() { cibadmin -Q -o configuration; }
-
-eventually() {
-    for _ in $(seq 600); do
-        "$@" >/dev/null 2>&1 && return 0
-        kill -0 "$daemon" || return 1
-        sleep 0.1
-    done
-    return 1
-}
+eventually() { while_alive "$daemon" 15 quietly "$@"; }
 
 inode() { stat -c %i $dir/cib.xml 2>/dev/null; }
 written_since() { [ "$(inode)" != "$1" ] && ! compgen -G "$dir/cib.??????"; }
@@ -81,9 +58,9 @@ start() { # version
     old=$(inode)
     running=$1
     case $1 in
-    present) "$top_builddir/cib/pacemaker-based" -s -r $dir & ;;
-    2.1.5) "$here/../oracle.sh" --run ../lib/pacemaker/pacemaker-based -s -w -r $dir 2>/dev/null & ;;
-    3.0.0) "$here/../oracle13.sh" --run pacemaker-based -s -r $dir 2>/dev/null & ;;
+    present) "$(program cib/pacemaker-based)" -s -r $dir & ;;
+    2.1.5) "$debian12/pacemaker-based" -s -w -r $dir 2>/dev/null & ;;
+    3.0.0) "$debian13/pacemaker-based" -s -r $dir 2>/dev/null & ;;
     *) "$RELEASES/$1/pacemaker-based" -s -r $dir & ;;
     esac
     daemon=$!
@@ -100,8 +77,8 @@ add() { # id, description
     local oracle old
     local request=(-C -o resources -X "<primitive id='$1' class='lsb' type='t' description=\"$2\"/>")
     case $running in
-    2.1.5) oracle=oracle.sh ;;
-    3.0.0) oracle=oracle13.sh ;;
+    2.1.5) oracle=$debian12 ;;
+    3.0.0) oracle=$debian13 ;;
     *)
         old=$(inode)
         cibadmin "${request[@]}" && eventually written_since "$old"
@@ -109,7 +86,7 @@ add() { # id, description
         ;;
     esac
     stop
-    CIB_file=$dir/cib.xml "$here/../$oracle" --run cibadmin "${request[@]}" && start "$running" &&
+    CIB_file=$dir/cib.xml "$oracle/cibadmin" "${request[@]}" && start "$running" &&
         configuration | grep -q "id=\"$1\""
 }
 
@@ -135,7 +112,7 @@ opens_history() {
     done
 }
 
-echo "1..$((5 * (${#releases[@]} + 2)))"
+plan $((5 * (${#releases[@]} + 2)))
 for version in "${releases[@]}" 2.1.5 3.0.0; do
     rm -rf $dir $PCMK_logfile
     install -d -o hacluster -g haclient -m 750 $dir
@@ -175,3 +152,4 @@ for version in "${releases[@]}" 2.1.5 3.0.0; do
     result "$version starts from a file with cib.xml.sig, and writes the next"
     stop
 done
+finish

@@ -2,16 +2,12 @@
 # The daemon as a process: exit statuses, damaged configuration, lock file, signals, flight recorder, rights
 # of local clients, damaged requests.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-: "${top_builddir:?}"
-corosync=$top_builddir/corosync/engine/corosync
+. "$(dirname "$0")/../../lib/tap.sh"
+corosync=$(program corosync/engine/corosync)
+cmapctl=$(program tools/corosync-cmapctl) cfgtool=$(program tools/corosync-cfgtool)
 
-# wait_for LIMIT COMMAND...: until it succeeds, at most so many tenths of a second
-wait_for() {
-    local tries=$1
-    shift
-    until "$@"; do [ $((tries -= 1)) -gt 0 ] && sleep 0.1 || return 1; done
-}
+cmapctl() { "$cmapctl" "$@"; }
+value() { [ "$(cmapctl -g "$1")" = "$1 $2" ]; }
 
 # start_second OPTION...: another daemon, with its process id in $second. Its log is emptied first: the child
 # would do that only when it gets to run, and until then the lines of the daemon before would be found.
@@ -23,17 +19,10 @@ start_second() {
 
 # ---- beside the daemon ----
 if [ "${1-}" = --beside ]; then
-    export LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs
-    result() {
-        local status=$?
-        [ $status = 0 ] && echo "ok - $1" || echo "not ok - $1"
-        return $status
-    }
-    cmapctl() { "$top_builddir/tools/corosync-cmapctl" "$@"; }
     # he may pass through the folders above this tree, which may be root's alone
     cmapctl_of_stranger() {
         setpriv --reuid 65534 --regid 65534 --clear-groups --inh-caps +dac_read_search \
-            --ambient-caps +dac_read_search "$top_builddir/tools/corosync-cmapctl" "$@"
+            --ambient-caps +dac_read_search "$cmapctl" "$@"
     }
     pid=$(cat /run/corosync.pid)
 
@@ -44,22 +33,20 @@ if [ "${1-}" = --beside ]; then
     result "a second daemon exits with status 18"
     timeout 300 "$top_builddir/tests/interop/corosync/ipc_damage" 15 && kill -0 "$pid"
     result "damaged requests do no harm"
-    timeout 300 "$top_builddir/tests/interop/corosync/cpg_slow" 500 &&
+    timeout 300 "$(program tests/interop/corosync/cpg_slow)" 500 &&
         grep -q 'slowing down the ring' $NODE_DIR/log
     result "a client that reads slowly slows the senders and gets every message"
-    timeout 300 "$top_builddir/tests/interop/corosync/client_signals" >$NODE_DIR/signals
+    timeout 300 "$(program tests/interop/corosync/client_signals)" >$NODE_DIR/signals
     result "signals do not interrupt a client that connects" || sed 's/^/#   /' $NODE_DIR/signals
     kill -USR2 "$pid" && sleep 0.3 && kill -0 "$pid"
     result "USR2 writes the state and nothing else"
     cmapctl -s runtime.blackbox.dump_flight_data str now && [ -s $NODE_DIR/state/fdata ] &&
         [ -L $NODE_DIR/state/fdata ]
     result "the flight recorder is written when the request returns"
-    if reader=$("$here/../oracle.sh") && reader=$(find -L "$reader" -name qb-blackbox) &&
-        [ -n "$reader" ]; then
-        sed "s|[^ (]*/corosync-cmapctl|$top_builddir/tools/corosync-cmapctl|" \
+    if [ -n "$debian12" ]; then
+        sed "s|[^ (]*/corosync-cmapctl|$cmapctl|" \
             "$top_builddir/tools/corosync/corosync-blackbox" >$NODE_DIR/corosync-blackbox
-        PATH=$(dirname "$reader"):$PATH sh $NODE_DIR/corosync-blackbox 2>&1 |
-            grep -q 'ready to provide service'
+        PATH=$debian12:$PATH sh $NODE_DIR/corosync-blackbox 2>&1 | grep -q 'ready to provide service'
         result "corosync-blackbox prints it from the daemon's folder"
     fi
     # the address sanitizer keeps freed memory, and locks none
@@ -91,7 +78,7 @@ if [ "${1-}" = --beside ]; then
     cp $NODE_DIR/corosync.conf $NODE_DIR/good.conf
     sed -i 's/to_syslog: no/to_syslog: no\n    debug: perhaps/; s/version: 2/&\n    token: 7000/' \
         $NODE_DIR/corosync.conf
-    ! "$top_builddir/tools/corosync-cfgtool" -R >/dev/null 2>&1 &&
+    ! "$cfgtool" -R >/dev/null 2>&1 &&
         grep -q 'Logging configuration is not valid: unknown value for debug' $NODE_DIR/log &&
         [ "$(cmapctl -g runtime.config.totem.token)" = "runtime.config.totem.token (u32) = 5000" ]
     result "a reload refuses what the next start would"
@@ -100,16 +87,14 @@ if [ "${1-}" = --beside ]; then
     result "read-only keys are"
     before=$(cmapctl -m stats -g stats.srp.gather_entered | sed 's/.* = //')
     cmapctl -s runtime.force_gather str yes
-    formed=1
-    for _ in $(seq 300); do
+    formed() {
         [ "$(cmapctl -m stats -g stats.srp.gather_entered | sed 's/.* = //')" -gt "$before" ] &&
-            [ "$(cmapctl -g runtime.force_gather)" = "runtime.force_gather (str) = no" ] && formed=0 && break
-        sleep 0.1
-    done
-    [ $formed = 0 ]
+            value runtime.force_gather "(str) = no"
+    }
+    within 8 formed
     result "the ring can be told to form again"
     kill -TERM "$pid"
-    for _ in $(seq 600); do kill -0 "$pid" 2>/dev/null || break; sleep 0.1; done
+    within 15 ended "$pid"
     [ ! -e /run/corosync.pid ] && grep -q 'Corosync Cluster Engine exiting normally' $NODE_DIR/log &&
         [ "$(stat -c %s $NODE_DIR/state/ringid_1)" = 8 ]
     result "TERM ends it in order"
@@ -118,14 +103,9 @@ fi
 
 # ---- beside a daemon with things it cannot have ----
 if [ "${1-}" = --odd ]; then
-    result() {
-        [ $? = 0 ] && echo "ok - $1" || echo "not ok - $1"
-    }
     grep -q "$2 (resources.watchdog_device) is not a watchdog" $NODE_DIR/log &&
         kill -0 "$(cat /run/corosync.pid)"
     result "a file that is no watchdog is refused"
-    export LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs
-    value() { [ "$("$top_builddir/tools/corosync-cmapctl" -g "$1")" = "$1 $2" ]; }
     value resources.watchdog_timeout "(u32) = 30" &&
         value resources.system.memory_used.poll_period "(u64) = 1000" &&
         value resources.system.load_15min.poll_period "(u64) = 3000" &&
@@ -133,7 +113,7 @@ if [ "${1-}" = --odd ]; then
     result "times of the watchdog and of monitors are those of the file"
     sed -i 's/watchdog_timeout: 30/watchdog_timeout: 40/; s/poll_period: 1000/poll_period: 2000/' \
         $NODE_DIR/corosync.conf
-    "$top_builddir/tools/corosync-cfgtool" -R >/dev/null && value resources.watchdog_timeout "(u32) = 40" &&
+    "$cfgtool" -R >/dev/null && value resources.watchdog_timeout "(u32) = 40" &&
         value resources.system.memory_used.poll_period "(u64) = 2000"
     result "they follow a reload"
     exit 0
@@ -141,13 +121,6 @@ fi
 
 # ---- a daemon that dies, and comes back while its state folder cannot be written ----
 if [ "${1-}" = --crash ]; then
-    result() {
-        local status=$?
-        [ $status = 0 ] && echo "ok - $1" || echo "not ok - $1"
-        return $status
-    }
-    export LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs
-    cmapctl() { "$top_builddir/tools/corosync-cmapctl" "$@"; }
     ring_seq() { cmapctl -m stats -g stats.srp.operational_entered | sed 's/.* = //'; }
     ring_formed_again() { [ "$(ring_seq)" -gt "$before" ]; }
 
@@ -159,13 +132,13 @@ if [ "${1-}" = --crash ]; then
     done
     exec 9<>"/dev/shm/qb-$old-1-20-cccccc/qb-request-cmap-data"
     kill -KILL "$old"
-    wait_for 100 eval '! kill -0 $old 2>/dev/null'
+    within 3 ended "$old"
     [ -e "/dev/shm/qb-corosync-$old-blackbox-data" ]
     result "a daemon that is killed leaves its flight recorder"
     mount --bind $NODE_DIR/state $NODE_DIR/state
     mount -o remount,bind,ro $NODE_DIR/state
     start_second -c $NODE_DIR/corosync.conf
-    wait_for 600 grep -q 'ready to provide service' $NODE_DIR/log2
+    within 15 grep -q 'ready to provide service' $NODE_DIR/log2
     result "the next one starts with a state folder that cannot be written" || sed 's/^/#   /' $NODE_DIR/log2
     [ ! -e "/dev/shm/qb-corosync-$old-blackbox-data" ] && [ ! -e "/dev/shm/qb-$old-1-20-aaaaaa" ]
     result "it removes what the dead one left in /dev/shm"
@@ -174,7 +147,7 @@ if [ "${1-}" = --crash ]; then
     result "but neither files of others nor any in use"
     before=$(ring_seq)
     cmapctl -s runtime.force_gather str yes
-    wait_for 300 ring_formed_again && kill -0 $second
+    within 8 ring_formed_again && kill -0 $second
     result "a new ring forms though its number cannot be stored"
     [ "$(grep -c 'store new ring id' $NODE_DIR/log2)" = 1 ] && [ "$(od -An -tu8 /run/corosync.ringid_1)" -gt \
         "$(od -An -tu8 $NODE_DIR/state/ringid_1)" ]
@@ -186,17 +159,12 @@ fi
 
 # ---- reloads and a start while the name server does not answer ----
 if [ "${1-}" = --names ]; then
-    result() {
-        [ $? = 0 ] && echo "ok - $1" || echo "not ok - $1"
-    }
-    export LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs
-    value() { [ "$("$top_builddir/tools/corosync-cmapctl" -g "$1")" = "$1 $2" ]; }
-    reload() { timeout 60 "$top_builddir/tools/corosync-cfgtool" -R >$NODE_DIR/reload 2>&1; }
+    reload() { timeout 60 "$cfgtool" -R >$NODE_DIR/reload 2>&1; }
     rename() { sed -i "s/[a-z]*\.test/$1/" $NODE_DIR/corosync.conf; }
     echo '127.0.0.1 localhost' >/etc/hosts
     python3 "$here/name_server.py" $NODE_DIR/answer >$NODE_DIR/server &
     server=$!
-    wait_for 600 test -s $NODE_DIR/server
+    within 15 test -s $NODE_DIR/server
     sed -i 's/version: 2/&\n    token: 7000/' $NODE_DIR/corosync.conf
     # without care it would wait for two and a half minutes
     reload && value totem.token "(u32) = 7000" &&
@@ -206,7 +174,7 @@ if [ "${1-}" = --names ]; then
     rename slow.test
     reload &
     tool=$!
-    wait_for 600 value runtime.reload.1 "(str) = resolving" &&
+    within 15 value runtime.reload.1 "(str) = resolving" &&
         value nodelist.node.0.ring0_addr "(str) = other.test"
     result "the ring goes on while a reload waits for a new name"
     touch $NODE_DIR/answer
@@ -226,20 +194,20 @@ if [ "${1-}" = --names ]; then
     rename late.test
     sed -i 's/version: 2/&\ntokn: 1/' $NODE_DIR/corosync.conf
     reload
-    wait_for 600 grep -q "'tokn' is unknown" $NODE_DIR/log
+    within 15 grep -q "'tokn' is unknown" $NODE_DIR/log
     result "a reload names a misspelt key"
-    wait_for 600 grep -q 'No other node has joined.*port 5405.*mcastport' $NODE_DIR/log
+    within 15 grep -q 'No other node has joined.*port 5405.*mcastport' $NODE_DIR/log
     result "a node that stays alone names its port"
 
     kill "$NODE_PID"
-    wait_for 600 test ! -e /run/corosync.pid
+    within 15 test ! -e /run/corosync.pid
     timeout 30 "$corosync" -t -c $NODE_DIR/corosync.conf >$NODE_DIR/log2 2>&1
     [ $? = 8 ]
     result "a test of the file does not wait for a name"
     start_second -c $NODE_DIR/corosync.conf
-    wait_for 600 grep -q "Cannot resolve the name 'late.test'" $NODE_DIR/log2 &&
+    within 15 grep -q "Cannot resolve the name 'late.test'" $NODE_DIR/log2 &&
         echo '127.0.0.2 late.test' >>/etc/hosts &&
-        wait_for 600 grep -q 'ready to provide service' $NODE_DIR/log2 && ! grep -q bindnetaddr $NODE_DIR/log2
+        within 15 grep -q 'ready to provide service' $NODE_DIR/log2 && ! grep -q bindnetaddr $NODE_DIR/log2
     result "a start does"
     kill $second
     wait $second
@@ -249,19 +217,18 @@ fi
 # ---- a second daemon with its own lock file, state folder and class of service ----
 if [ "${1-}" = --second ]; then
     kill "$NODE_PID"
-    wait_for 600 test ! -e /run/corosync.pid
+    within 15 test ! -e /run/corosync.pid
     mkdir /run/other
     for transport in knet udpu; do
         sed "s/knet/$transport\nip_dscp: af41\ntoken: 1000/
             s/nodelist {/&\nnode {\nring0_addr: 127.0.0.2\nnodeid: 2\n}/" "$here/../one_node.conf" >/run/conf
         STATE_DIRECTORY=/run/other start_second -c /run/conf -l /run/other.pid
-        wait_for 600 grep -q 'ready to provide service' $NODE_DIR/log2 &&
-            [ "$(cat /run/other.pid)" = $second ] && [ ! -e /run/corosync.pid ] && rm /run/other/ringid_1 &&
-            echo "ok - $transport: -l and STATE_DIRECTORY" ||
-            echo "not ok - $transport: -l and STATE_DIRECTORY"
+        within 15 grep -q 'ready to provide service' $NODE_DIR/log2 &&
+            [ "$(cat /run/other.pid)" = $second ] && [ ! -e /run/corosync.pid ] && rm /run/other/ringid_1
+        result "$transport: -l and STATE_DIRECTORY"
         ss -Huan --tos src 127.0.0.1 >/run/sockets
-        grep -q 'tos:0x88' /run/sockets && ! grep -v 'tos:0x88' /run/sockets &&
-            echo "ok - $transport: ip_dscp" || echo "not ok - $transport: ip_dscp"
+        grep -q 'tos:0x88' /run/sockets && ! grep -v 'tos:0x88' /run/sockets
+        result "$transport: ip_dscp"
         kill $second
         wait $second
     done
@@ -270,24 +237,22 @@ fi
 
 # ---- a client that reads nothing; only the sanitizers see it if the daemon then uses freed memory ----
 if [ "${1-}" = --idle ]; then
-    export LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs
-    programs=$top_builddir/tests/interop/corosync
+    cpg_slow=$(program tests/interop/corosync/cpg_slow)
     is_dropped() {
-        "$top_builddir/tools/corosync-cmapctl" -m stats stats.ipcs. >/run/clients &&
+        "$cmapctl" -m stats stats.ipcs. >/run/clients &&
             grep -q "\.$sender\." /run/clients && ! grep -q "\.$idle\." /run/clients
     }
     kill "$NODE_PID"
-    wait_for 600 test ! -e /run/corosync.pid
-    corosync=$programs/small_corosync start_second -c $NODE_DIR/corosync.conf
-    wait_for 600 grep -q 'ready to provide service' $NODE_DIR/log2
-    "$programs/cpg_slow" 0 idle >/run/idle &
+    within 15 test ! -e /run/corosync.pid
+    corosync=$(program tests/interop/corosync/small_corosync) start_second -c $NODE_DIR/corosync.conf
+    within 15 grep -q 'ready to provide service' $NODE_DIR/log2
+    "$cpg_slow" 0 idle >/run/idle &
     idle=$!
-    wait_for 600 test -s /run/idle
-    "$programs/cpg_slow" 300 send &
+    within 15 test -s /run/idle
+    "$cpg_slow" 300 send &
     sender=$!
-    what="a client that reads nothing is dropped, and the others are served"
-    wait_for 3000 grep -q 'does not read its events' $NODE_DIR/log2 && wait_for 100 is_dropped &&
-        echo "ok - $what" || echo "not ok - $what"
+    within 75 grep -q 'does not read its events' $NODE_DIR/log2 && within 3 is_dropped
+    result "a client that reads nothing is dropped, and the others are served"
     kill $idle $sender $second
     wait
     exit 0
@@ -295,11 +260,7 @@ fi
 
 # ---- a log file that takes nothing: a full pipe ----
 if [ "${1-}" = --logs ]; then
-    result() {
-        [ $? = 0 ] && echo "ok - $1" || echo "not ok - $1"
-    }
-    export LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs
-    cmapctl() { timeout 20 "$top_builddir/tools/corosync-cmapctl" "$@"; }
+    cmapctl() { timeout 20 "$cmapctl" "$@"; }
     cause_a_line() { cmapctl -s totem.token u32 "$1"; }
     mkfifo /run/stuck && exec 3<>/run/stuck
     dd if=/dev/zero of=/run/stuck bs=1 oflag=nonblock 2>/dev/null
@@ -308,32 +269,25 @@ if [ "${1-}" = --logs ]; then
     result "a log that takes nothing does not stop the daemon"
     cat <&3 >/run/late &
     reader=$!
-    wait_for 600 grep -aq '(3 ms) may not be less than' /run/late
+    within 15 grep -aq '(3 ms) may not be less than' /run/late
     result "it gets the lines later"
-    rm /run/stuck && "$top_builddir/tools/corosync-cfgtool" -L >/dev/null && cause_a_line 4 &&
-        wait_for 600 grep -q " \[$NODE_PID\] .* corosync error   \[[A-Z ]*\] .*(4 ms) may not be" /run/stuck
+    rm /run/stuck && "$cfgtool" -L >/dev/null && cause_a_line 4 &&
+        within 15 grep -q " \[$NODE_PID\] .* corosync error   \[[A-Z ]*\] .*(4 ms) may not be" /run/stuck
     result "log files are opened again on request"
     kill $reader
     exit 0
 fi
 
 # ---- configuration only ----
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-n=0
+make_work
 # damaged STATUS TEXT SED: the example with a change is refused with this status and text
 damaged() {
-    n=$((n + 1))
     sed "$3" "$here/../one_node.conf" >"$work/conf"
     printf 'system {\n state_dir: %s\n}\n' "$work" >>"$work/conf"
     output=$("$corosync" -t -c "$work/conf" 2>&1)
     status=$?
-    if [ $status = "$1" ] && [[ $output == *"$2"* ]]; then
-        echo "ok $n - $2"
-    else
-        echo "not ok $n - $2"
-        echo "# status $status: $output"
-    fi
+    [ $status = "$1" ] && [[ $output == *"$2"* ]]
+    report "$2" $? "status $status: $output"
 }
 damaged 0 "Corosync Cluster Engine exiting normally" "s/name: node1/name: $(uname -n)/"
 other_nodes='node {\nring0_addr: 127.0.0.2\nnodeid: 2\n}\nnode {\nring0_addr: 127.0.0.3\nnodeid: 3\n}'
@@ -358,34 +312,34 @@ damaged 7 "Can't open logfile '$work/no/such' for reason: No such file or direct
     "s|to_syslog: no|to_syslog: no\nlogfile: $work/no/such|"
 
 # ---- running ----
-"$here/../corosync_node.sh" ours "$here/../one_node.conf" "$0" --beside >"$work/results" 2>"$work/stderr"
-status=$?
-if [ $status = 77 ]; then
-    echo "ok $((n + 1)) - the running daemon # SKIP needs root and namespaces"
-    echo "1..$((n + 1))"
-    exit 0
+if ! can_isolate; then
+    skip "the running daemon" "needs root and namespaces"
+    finish
 fi
+find_upstream || export debian12=
+# beside CONFIGURATION ARGUMENT...: this script again, beside a daemon
+beside() { "$here/../corosync_node.sh" ours "$1" "$0" "${@:2}"; }
+part beside "$here/../one_node.conf" --beside
 echo content >"$work/odd"
 {
     cat "$here/../one_node.conf"
     printf 'resources {\n watchdog_device: %s\n watchdog_timeout: 30\n system {\n' "$work/odd"
     printf '  memory_used {\n   poll_period: 1000\n  }\n  load_15min {\n   poll_period: 1\n  }\n }\n}\n'
 } >"$work/odd.conf"
-"$here/../corosync_node.sh" ours "$work/odd.conf" "$0" --odd "$work/odd" >>"$work/results" 2>>"$work/stderr"
-[ "$(cat "$work/odd")" = content ] && echo "ok - it is not written to" >>"$work/results" ||
-    echo "not ok - a file that is no watchdog is not written to" >>"$work/results"
+beside_odd() {
+    beside "$work/odd.conf" --odd "$work/odd" || return
+    check "it is not written to" test "$(cat "$work/odd")" = content
+}
+part beside_odd
 sed "s/nodelist {/&\n    node {\n        ring0_addr: other.test\n        nodeid: 2\n    }/" \
     "$here/../one_node.conf" >"$work/names.conf"
 echo '127.0.0.2 other.test' >"$work/hosts"
 printf 'nameserver 127.0.0.1\noptions timeout:30 attempts:5\n' >"$work/resolv.conf"
-unshare -m --propagation private bash -c 'mount --bind "$1/hosts" /etc/hosts &&
+part unshare -m --propagation private bash -c 'mount --bind "$1/hosts" /etc/hosts &&
     mount --bind "$1/resolv.conf" /etc/resolv.conf && exec "${@:2}"' - "$work" \
-    "$here/../corosync_node.sh" ours "$work/names.conf" "$0" --names >>"$work/results" 2>>"$work/stderr"
-"$here/../corosync_node.sh" ours "$here/../one_node.conf" "$0" --crash >>"$work/results" 2>>"$work/stderr"
-"$here/../corosync_node.sh" ours "$here/../one_node.conf" "$0" --second >>"$work/results" 2>>"$work/stderr"
-"$here/../corosync_node.sh" ours "$here/../one_node.conf" "$0" --logs >>"$work/results" 2>>"$work/stderr"
-"$here/../corosync_node.sh" ours "$here/../one_node.conf" "$0" --idle >>"$work/results" 2>>"$work/stderr"
-grep -q '^ok' "$work/results" || echo "not ok - the commands ran (status $status)" >>"$work/results"
-grep -q '^not ok' "$work/results" && sed 's/^/#   /' "$work/stderr"
-awk -v n=$n '/^(not )?ok - / { n++; sub(/ok - /, "ok " n " - ") } { print } END { print "1.." n }' \
-    "$work/results"
+    "$here/../corosync_node.sh" ours "$work/names.conf" "$0" --names
+for option in --crash --second --logs --idle; do
+    part beside "$here/../one_node.conf" $option
+done
+join_parts
+finish

@@ -13,10 +13,11 @@ import sys
 import tempfile
 import time
 
-ORACLE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../oracle.sh")
-BUILD = os.path.abspath(os.environ.get("top_builddir", "."))
+from lib import tap, tree, upstream
+
+BRIDGES = tree.source("tests/lib/bridges.sh")
 PATIENCE = 120
-NO_UPSTREAM = " # SKIP no upstream packages"
+NO_UPSTREAM = "no upstream packages"
 
 
 def wait_for(what, condition):
@@ -27,11 +28,10 @@ def wait_for(what, condition):
 
 
 def has_upstream():
-    return subprocess.run([ORACLE], stdout=subprocess.DEVNULL, check=False).returncode == 0
-
-
-def ip(commands, *enter):
-    subprocess.run([*enter, "ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
+    try:
+        return upstream.commands("bookworm")
+    except (tap.Explained, OSError):
+        return False
 
 
 def configuration(nodes, links=1, totem="", absent=0, quorum=""):
@@ -48,19 +48,9 @@ class Node:
     def __init__(self, number, folder, stack):
         self.number, self.stack = number, stack
         self.conf, self.log_path = f"{folder}/conf", f"{folder}/log{number}"
-        holder = self.spawn(["unshare", "-nmu", "--propagation", "private", "sh", "-ec", f"""
-            for folder in /run /dev/shm /var/lib; do mount -t tmpfs tmpfs $folder; done
-            mkdir /var/lib/corosync; hostname node{number}; echo; exec sleep infinity"""],
-                            stdout=subprocess.PIPE)
+        holder = self.spawn([BRIDGES, "--node", str(number)], stdout=subprocess.PIPE)
         assert holder.stdout.readline(), "no namespaces"
         self.enter = ["nsenter", "-t", str(holder.pid), "-n", "-m", "-u"]
-        for link in (0, 1):
-            leg = f"leg{holder.pid}.{link}"
-            ip([f"link add {leg} type veth peer name eth{link} netns {holder.pid}",
-                f"link set {leg} master br{link} up"])
-            stack.callback(ip, [f"link del {leg}"])
-            ip([f"addr add 10.9{link}.0.{number}/24 dev eth{link}", f"link set eth{link} up"], *self.enter)
-        self.run("ip", "link", "set", "lo", "up")
         self.run("nft", "add table inet t; add chain inet t in { type filter hook input priority 0; }")
 
     def spawn(self, command, **options):
@@ -73,10 +63,10 @@ class Node:
                               timeout=PATIENCE).stdout
 
     def tool(self, name, *arguments):
-        return self.run(f"{BUILD}/tools/{name}", *arguments)
+        return self.run(tree.program("tools/" + name), *arguments)
 
-    def start(self, upstream):
-        daemon = [ORACLE, "--run", "corosync"] if upstream else [f"{BUILD}/corosync/engine/corosync"]
+    def start(self, is_upstream):
+        daemon = upstream.command("corosync") if is_upstream else [tree.program("corosync/engine/corosync")]
         with open(self.log_path, "w", encoding="utf8") as log:
             self.spawn([*self.enter, *daemon, "-f", "-c", self.conf], stdout=log, stderr=log)
 
@@ -123,13 +113,14 @@ def ring(count, text, drop=None, upstream=()):
         except Exception:
             for node in nodes:
                 for line in node.log().splitlines()[-15:]:
-                    print(f"# node {node.number}: {line}")
+                    tap.note(f"node {node.number}: {line}")
             raise
 
 
 def traffic(nodes):
     """Each node sends messages of up to 20 kB, and all receive all of them in the same order."""
-    command = [f"{BUILD}/tests/interop/corosync/cpg_traffic", "group", str(len(nodes)), "30", "1000", "20000"]
+    command = [tree.program("tests/interop/corosync/cpg_traffic"), "group", str(len(nodes)), "30", "1000",
+               "20000"]
     clients = [node.spawn([*node.enter, *command], stdout=subprocess.PIPE) for node in nodes]
     orders = {client.communicate(timeout=PATIENCE)[0] for client in clients}
     assert len(orders) == 1 and "order" in min(orders), orders
@@ -229,7 +220,8 @@ def test_keys_beside_hung_card():
         hang_spare_card(nodes[2])
         before = [len(node.log()) for node in nodes]
         write(nodes[0].conf, text("aes256"))
-        nodes[0].spawn([*nodes[0].enter, f"{BUILD}/tools/corosync-cfgtool", "-R"], stdout=subprocess.DEVNULL)
+        nodes[0].spawn([*nodes[0].enter, tree.program("tools/corosync-cfgtool"), "-R"],
+                       stdout=subprocess.DEVNULL)
         wait_for("a ring without node 3", lambda: nodes[0].members() == nodes[1].members() == [1, 2])
         for node, begin in zip(nodes[:2], before):
             rings = re.findall(r"\] Members\[\d+\]: ([ \d]*)", node.log()[begin:])
@@ -340,27 +332,28 @@ def test_new_nodeid():
 
 
 def run_all():
-    ip([f"link add br{link} up type bridge" for link in (0, 1)])
     tests = [test for name, test in globals().items()
              if name.startswith("test_") and re.search(os.environ.get("ONLY", ""), name)]
-    print(f"1..{len(tests)}")
-    for number, test in enumerate(tests, 1):
+    tap.plan(len(tests))
+    for test in tests:
         try:
-            print(f"ok {number} - {test.__doc__}{test() or ''}", flush=True)
+            skipped = test()
         except (AssertionError, subprocess.SubprocessError) as error:
-            print(f"not ok {number} - {test.__doc__}\n# {error!r}", flush=True)
+            tap.report(test.__doc__, False, repr(error))
+            continue
+        if skipped:
+            tap.skip(test.__doc__, skipped)
+        else:
+            tap.report(test.__doc__, True)
+    return tap.finish()
 
 
 def main():
-    isolate = ["unshare", "-nmpf", "--mount-proc", "--kill-child"]
     if sys.argv[1:] == ["--inside"]:
-        run_all()
-    elif not shutil.which("nft") or subprocess.call([*isolate, "true"], stderr=subprocess.DEVNULL) != 0:
-        print("1..0 # SKIP needs nft and network namespaces")
-    else:
-        # it may have to download, which it cannot inside
-        subprocess.run([ORACLE], stdout=subprocess.DEVNULL, check=False)
-        os.execvp(isolate[0], [*isolate, sys.executable, __file__, "--inside"])
+        return run_all()
+    has_upstream()          # it may have to download, which it cannot inside
+    status = subprocess.call([BRIDGES, sys.executable, __file__, "--inside"]) if shutil.which("nft") else 77
+    return tap.skip_all("needs nft and network namespaces") if status == 77 else status
 
 
-main()
+sys.exit(main())

@@ -1,24 +1,13 @@
 #!/usr/bin/env bash
 # What a running corosync loads: NSS encrypts the ring, and libnozzle is needed only for a nozzle device.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-: "${top_builddir:?}"
+. "$(dirname "$0")/../../lib/tap.sh"
 
 # ---- beside a daemon of corosync_node.sh ----
 
 # eventually COMMAND...
-eventually() {
-    for _ in $(seq 600); do
-        "$@" && return
-        kill -0 "$NODE_PID" || break
-        sleep 0.1
-    done
-    tail "$NODE_DIR/log"
-    return 1
-}
-tool() {
-    LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs "$top_builddir/tools/corosync-$1" "${@:2}"
-}
+eventually() { while_alive "$NODE_PID" 15 "$@" || { tail "$NODE_DIR/log"; return 1; }; }
+tool() { "$(program "tools/corosync-$1")" "${@:2}"; }
 logged() { grep -qF "$1" "$NODE_DIR/log"; }
 mapped() { grep -qF "/$1" "/proc/$NODE_PID/maps"; }
 has_ring() { eventually logged 'Completed service synchronization'; }
@@ -45,24 +34,9 @@ esac
 
 # ---- the cases ----
 
-if [ "$(id -u)" != 0 ] || ! unshare -n -m true 2>/dev/null; then
-    echo "1..0 # SKIP needs root and namespaces"
-    exit 0
-fi
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-n=0
+can_isolate || skip_all "needs root and namespaces"
+make_work
 
-# check WHAT COMMAND...
-check() {
-    n=$((n + 1))
-    if "${@:2}" >"$work/said" 2>&1; then
-        echo "ok $n - $1"
-    else
-        echo "not ok $n - $1"
-        sed 's/^/# /' "$work/said"
-    fi
-}
 node=("$here/../corosync_node.sh" ours "$work/conf" bash "$0" --beside)
 # configure TOTEM-LINES [SECTION]
 configure() {
@@ -80,13 +54,13 @@ check "libnozzle is not loaded without a nozzle device" "${node[@]}" lacks_nozzl
 
 what="a missing libnozzle is an error in the log, the ring forms, and a reload makes the device later"
 if ! grep -q 'define HAVE_LIBNOZZLE' "$top_builddir/config.h"; then
-    echo "ok $((n += 1)) - $what # SKIP built without libnozzle"
+    skip "$what" "built without libnozzle"
 elif ! unshare -n ip tuntap add dev tap0 mode tap 2>/dev/null; then
-    echo "ok $((n += 1)) - $what # SKIP no tap devices here"
+    skip "$what" "no tap devices here"
 else
     library=$(realpath "$(pkg-config --variable=libdir libnozzle)/libnozzle.so.1")
     configure "" 'nozzle {\n name: noz0\n ipaddr: 192.168.77.0\n ipprefix: 24\n}'
     check "$what" unshare -m --propagation private bash "$0" --hiding "$library" \
         "${node[@]}" recovers "$library"
 fi
-echo "1..$n"
+finish

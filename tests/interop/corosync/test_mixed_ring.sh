@@ -3,108 +3,35 @@
 # lost links, a slow link under load, reload with new keys, reload that adds and removes a node, and the udpu
 # and udp transports. Two bridges join three namespaces; nothing leaves them.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-: "${top_builddir:?}"
+. "$(dirname "$0")/../../lib/tap.sh"
+. "$(dirname "$0")/../../lib/nodes.sh"
 
-skip() { echo "1..0 # SKIP $1"; exit 0; }
-[ "$(id -u)" = 0 ] || skip "needs root"
-command -v pgrep >/dev/null || skip "no pgrep"
-oracle=$("$here/../oracle.sh") && [ -n "$oracle" ] || skip "no Debian packages"
-name=qr$$
-ip netns add "${name}h" 2>/dev/null || skip "no network namespaces"
-
-work=$(mktemp -d)
-number=0
+corosync=$(program corosync/engine/corosync)
+cpg_traffic=$(program tests/interop/corosync/cpg_traffic) cpg_slow=$(program tests/interop/corosync/cpg_slow)
 daemons=()
 
-# Every process lives in a PID namespace of its node: killing its first process ends them all.
-cleanup() {
+logs() {
+    local n
     for n in 1 2 3; do
-        [ -f "$work/holder$n" ] && kill -9 "$(cat "$work/holder$n")" 2>/dev/null
-        ip netns del "$name$n" 2>/dev/null
+        [ -f "$work/log$n" ] && tail -n 12 "$work/log$n" | sed "s/^/node $n: /"
     done
-    ip netns del "${name}h" 2>/dev/null
-    rm -rf "$work"
-}
-trap cleanup EXIT
-
-result() {
-    local status=$?
-    number=$((number + 1))
-    [ $status = 0 ] && echo "ok $number - $1" || { echo "not ok $number - $1"; dump; }
-    return $status
-}
-
-dump() {
-    for n in 1 2 3; do
-        [ -f "$work/log$n" ] && tail -n 12 "$work/log$n" | sed "s/^/# node $n: /"
-    done
-}
-
-# ---- nodes ----
-for link in 0 1; do
-    ip -n "${name}h" link add br$link type bridge
-    ip -n "${name}h" link set br$link up
-done
-for n in 1 2 3; do
-    ip netns add "$name$n"
-    ip -n "$name$n" link set lo up
-    for link in 0 1; do
-        ip link add v$link netns "$name$n" type veth peer name leg$n.$link netns "${name}h"
-        ip -n "${name}h" link set leg$n.$link master br$link up
-        ip -n "$name$n" addr add 10.9$link.0.$n/24 dev v$link
-        ip -n "$name$n" link set v$link up
-    done
-    ip netns exec "$name$n" unshare -m -u -p -f --propagation private --mount-proc bash -c "
-        hostname node$n
-        for dir in /dev/shm /run /var/lib; do mount -t tmpfs tmpfs \$dir; done
-        mkdir -p /var/lib/corosync
-        echo ready >$work/ready$n
-        exec sleep infinity" </dev/null >/dev/null 2>&1 &
-    holder=$!
-    for _ in $(seq 600); do [ -f "$work/ready$n" ] && break; sleep 0.1; done
-    # unshare forks: its child is the first process of the node
-    pgrep -P "$holder" >"$work/holder$n"
-done
-
-on() {
-    local n=$1
-    shift
-    nsenter -t "$(cat "$work/holder$n")" -m -u -n -p "$@"
 }
 
 # start N ours|debian
 start() {
-    if [ "$2" = ours ]; then
-        on "$1" "$top_builddir/corosync/engine/corosync" -f -c "$work/conf" >"$work/log$1" 2>&1 &
-    else
-        on "$1" env QUORATE_ORACLE="$oracle" "$here/../oracle.sh" --run corosync -f \
-            -c "$work/conf" >"$work/log$1" 2>&1 &
-    fi
+    local daemon=$corosync
+    [ "$2" = ours ] || daemon=$debian12/corosync
+    on "$1" "$daemon" -f -c "$work/conf" >"$work/log$1" 2>&1 &
     daemons[$1]=$!
 }
 
-# daemon_kill N SIGNAL: to the daemon itself, not to what wraps it
+# daemon_kill N SIGNAL
 daemon_kill() {
-    on "$1" bash -c 'kill "-$1" "$(cat /run/corosync.pid)"' kill "$2" 2>/dev/null
-    wait "${daemons[$1]}" 2>/dev/null
-}
+    kill "-$2" "$(daemon_pid "$1")"
+    wait "${daemons[$1]}"
+} 2>/dev/null
 
-tool() {
-    local n=$1
-    shift
-    on "$n" env QUORATE_ORACLE="$oracle" timeout 60 "$here/../oracle.sh" --run "$@"
-}
-
-# within SECONDS COMMAND...: it succeeds within the time; four times as long, as the machine may be busy
-within() {
-    local end=$((SECONDS + $1 * 4))
-    shift
-    until "$@"; do
-        [ $SECONDS -le $end ] || return 1
-        sleep 0.2
-    done
-}
+tool() { on "$1" timeout 60 "$debian12/$2" "${@:3}"; }
 
 # members N COUNT SECONDS: the node reports so many nodes, and counts the vote of each, within the time
 members() { within "$3" sees_members "$1" "$2"; }
@@ -126,17 +53,13 @@ ring_id() { tool "$1" corosync-quorumtool -s 2>/dev/null | sed -n 's/^Ring ID: *
 traffic() {
     local n pids=
     for n in 1 2 3; do
-        on $n env LD_LIBRARY_PATH="$top_builddir/corosync/client/.libs" timeout 240 \
-            "$top_builddir/tests/interop/corosync/.libs/cpg_traffic" group 3 "$1" 1 "$2" \
-            >"$work/order$n" 2>&1 &
+        on $n timeout 240 "$cpg_traffic" group 3 "$1" 1 "$2" >"$work/order$n" 2>&1 &
         pids="$pids $!"
     done
     wait $pids
     grep -q '^order' "$work/order1" && cmp -s "$work/order1" "$work/order2" &&
         cmp -s "$work/order1" "$work/order3"
 }
-
-head -c 256 /dev/urandom >"$work/key"
 
 # configure TRANSPORT LINKS [LINE...]: with the nodes in $nodes
 nodes="1 2 3"
@@ -184,12 +107,12 @@ round() {
     result "$kinds: new keys and timers by reload"
     traffic 20 5000
     result "$kinds: messages flow with the new keys"
-    ip -n "${name}h" link set leg$victim.0 down
-    ip -n "${name}h" link set leg$victim.1 down
+    ip link set leg$victim.0 down
+    ip link set leg$victim.1 down
     members $other 2 15 && members "$victim" 1 15 && ! tool "$victim" corosync-quorumtool -s >/dev/null
     result "$kinds: node $victim without network has no quorum, the others have"
-    ip -n "${name}h" link set leg$victim.0 up
-    ip -n "${name}h" link set leg$victim.1 up
+    ip link set leg$victim.0 up
+    ip link set leg$victim.1 up
     all_members 20
     result "$kinds: the ring heals"
     for n in 1 2 3; do daemon_kill $n TERM; done
@@ -198,15 +121,12 @@ round() {
 # overrun READER SENDER: the first node's client reads slowly what the second one's sends as fast as it can
 overrun() {
     local reader=$1 sender=$2 pid peak
-    on $reader env LD_LIBRARY_PATH="$top_builddir/corosync/client/.libs" timeout 400 \
-        "$top_builddir/tests/interop/corosync/.libs/cpg_slow" 250 read >"$work/reader" 2>&1 &
+    on $reader timeout 400 "$cpg_slow" 250 read >"$work/reader" 2>&1 &
     pid=$!
     within 15 joined $sender slow
-    on $sender env LD_LIBRARY_PATH="$top_builddir/corosync/client/.libs" timeout 400 \
-        "$top_builddir/tests/interop/corosync/.libs/cpg_slow" 250 send >"$work/sender" 2>&1 &
+    on $sender timeout 400 "$cpg_slow" 250 send >"$work/sender" 2>&1 &
     wait $pid || { sed 's/^/# /' "$work/reader" "$work/sender"; return 1; }
-    peak=$(on $reader bash -c \
-        'sed -n "s/^VmHWM:[^0-9]*\([0-9]*\) kB/\1/p" "/proc/$(cat /run/corosync.pid)/status"')
+    peak=$(sed -n 's/^VmHWM:[^0-9]*\([0-9]*\) kB/\1/p' "/proc/$(daemon_pid $reader)/status")
     [ "$peak" -lt 250000 ]
 }
 
@@ -270,18 +190,17 @@ slow() {
     for n in 1 2 3; do start $n "$1"; shift; done
     all_members 15
     for link in 0 1; do
-        ip netns exec "${name}h" tc qdisc add dev leg3.$link root tbf rate 800kbit burst 16kb latency 400ms
+        tc qdisc add dev leg3.$link root tbf rate 800kbit burst 16kb latency 400ms
     done
     result "$kinds: a ring with a slow link"
-    on 1 env LD_LIBRARY_PATH="$top_builddir/corosync/client/.libs" timeout 240 \
-        "$top_builddir/tests/bench/.libs/cpg_speed" 8 2000 >"$work/speed" 2>&1
+    on 1 timeout 240 "$(program tests/bench/cpg_speed)" 8 2000 >"$work/speed" 2>&1
     awk '{ good = $2 > 10 } END { exit !good }' "$work/speed"
     result "$kinds: messages flow"
     ! grep -h 'Members\[' "$work/log1" "$work/log2" | tail -n +7 | grep -v 'Members\[.*: 1 2' | grep . &&
         members 1 2 1 ||
         members 1 3 5
     result "$kinds: at most the slow node drops out"
-    for link in 0 1; do ip netns exec "${name}h" tc qdisc del dev leg3.$link root; done
+    for link in 0 1; do tc qdisc del dev leg3.$link root; done
     all_members 20
     result "$kinds: all come together again"
     for n in 1 2 3; do daemon_kill $n TERM; done
@@ -291,7 +210,7 @@ slow() {
 reload_with() {
     local status
     on 3 mount --bind "$1" "$work/conf"
-    on 1 timeout 120 "$top_builddir/tools/corosync-cfgtool" -R >"$work/reload" 2>&1
+    on 1 timeout 120 "$(program tools/corosync-cfgtool)" -R >"$work/reload" 2>&1
     status=$?
     on 3 umount "$work/conf"
     return $status
@@ -317,26 +236,39 @@ followers() {
     for n in 1 2 3; do daemon_kill $n TERM; done
 }
 
-followers
-round ours ours ours 2
-slow ours ours ours
-round debian ours ours 1
-round debian ours debian 2
-grow ours debian ours
-grow debian ours debian
-
-for transport in udpu udp; do
-    configure $transport 1
+# plain TRANSPORT
+plain() {
+    configure "$1" 1
     start 1 ours
     start 2 debian
     start 3 ours
     all_members 15 && traffic 20 20000
-    result "$transport: ours and Debian's form a ring and deliver in one order"
+    result "$1: ours and Debian's form a ring and deliver in one order"
     sed -i 's/token: 1000/token: 1200/' "$work/conf"
     tool 1 corosync-cfgtool -R >/dev/null &&
         within 15 cmap_value 3 runtime.config.totem.token "(u32) = 1850" && traffic 20 20000 &&
         all_members 15 && ! grep -q 'cannot be changed' "$work/log1"
-    result "$transport: a reload leaves it as it is"
+    result "$1: a reload leaves it as it is"
     for n in 1 2 3; do daemon_kill $n TERM; done
-done
-echo "1..$number"
+}
+
+# ---- beside three nodes: the scenarios that the arguments name ----
+if [ $# != 0 ]; then
+    make_work
+    on_failure() { logs; }
+    head -c 256 /dev/urandom >"$work/key"
+    for n in 1 2 3; do add_node $n || exit 1; done
+    for scenario in "$@"; do $scenario; done
+    exit 0
+fi
+
+can_isolate || skip_all "needs root and namespaces"
+find_upstream || skip_all "Debian's packages cannot be had"
+make_work
+# They wait most of the time, so each line has its own nodes.
+part "$bridges" "$0" followers "round ours ours ours 2"
+part "$bridges" "$0" "slow ours ours ours"
+part "$bridges" "$0" "round debian ours ours 1" "round debian ours debian 2"
+part "$bridges" "$0" "grow ours debian ours" "grow debian ours debian" "plain udpu" "plain udp"
+join_parts
+finish

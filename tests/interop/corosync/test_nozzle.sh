@@ -3,17 +3,17 @@
 # one of Debian's carry Ethernet frames for each other; scripts, reload and bad values on one node, equal to
 # Debian's.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-: "${top_builddir:?}"
+. "$(dirname "$0")/../../lib/tap.sh"
+. "$(dirname "$0")/../../lib/nodes.sh"
 
 # ---- one node alone: what a row of configurations leads to ----
 if [ "${1-}" = --alone ]; then
     kind=$2
     reload() {
         if [ "$kind" = ours ]; then
-            LD_LIBRARY_PATH=$top_builddir/corosync/client/.libs "$top_builddir/tools/corosync-cfgtool" -R
+            "$(program tools/corosync-cfgtool)" -R
         else
-            "$here/../oracle.sh" --run corosync-cfgtool -R
+            "$debian12/corosync-cfgtool" -R
         fi
     } >/dev/null
     show() {
@@ -40,7 +40,7 @@ if [ "${1-}" = --alone ]; then
     done
     reloads=0
     : >$NODE_DIR/scripts
-    for _ in $(seq 600); do ip link show noz0 >/dev/null 2>&1 && break; sleep 0.1; done
+    within 15 quietly ip link show noz0
     show start
     for change in 's/192.168.77.0/192.168.78.0/' 's/192.168.78.0/192.168.78.0/' \
         's/ipprefix: 24/ipprefix: 31/' \
@@ -54,48 +54,28 @@ if [ "${1-}" = --alone ]; then
         show "$change"
     done
     reload
-    for _ in $(seq 600); do
-        [ "$(messages | grep -c 'Config reload')" -le $reloads ] || break
-        sleep 0.1
-    done
+    all_logged() { [ "$(messages | grep -c 'Config reload')" -gt $reloads ]; }
+    within 15 all_logged
     messages
     exit 0
 fi
 
-# ---- three nodes: node N of kind $2 in its own namespace ----
-configuration() { # node
+# ---- three nodes ----
+configuration() {
     sed -n '/^totem/,/^}/p' "$here/../one_node.conf" |
         sed 's/version: 2/version: 2\ncrypto_cipher: aes256\ncrypto_hash: sha256/'
     echo 'nodelist {'
-    for n in 1 2 3; do printf 'node {\n ring0_addr: 10.9.9.%d\n name: node%d\n nodeid: %d\n}\n' $n $n $n; done
+    for n in 1 2 3; do
+        printf 'node {\n ring0_addr: 10.90.0.%d\n name: node%d\n nodeid: %d\n}\n' $n $n $n
+    done
     printf '}\nquorum {\n provider: corosync_votequorum\n}\nlogging {\n to_stderr: yes\n to_syslog: no\n}\n'
     printf 'nozzle {\n name: noz0\n ipaddr: 192.168.77.0\n ipprefix: 24\n}\n'
-    printf 'system {\n state_dir: /run/node%d\n}\n' "$1"
 }
-start_node() { # node kind: prints the process id of its namespaces
-    local dir=$work/node$1
-    mkdir -p "$dir"
-    configuration "$1" | sed "s|crypto_hash: sha256|&\nkeyfile: $work/key|" >"$dir/corosync.conf"
-    unshare -n -m -u --propagation private --kill-child -f -p --mount-proc bash -c '
-        mount -t tmpfs tmpfs /run && mount -t tmpfs tmpfs /dev/shm && mkdir /run/node'"$1"'
-        hostname node'"$1"'
-        ip link set lo up
-        until ip link show eth0 >/dev/null 2>&1; do sleep 0.05; done
-        ip addr add 10.9.9.'"$1"'/24 dev eth0 && ip link set eth0 up
-        if [ '"$2"' = ours ]; then
-            exec '"$top_builddir"'/corosync/engine/corosync -f -c '"$dir"'/corosync.conf
-        fi
-        exec '"$here"'/../oracle.sh --run corosync -f -c '"$dir"'/corosync.conf' >"$dir/log" 2>&1 &
-    local inner=
-    for _ in $(seq 600); do
-        inner=$(cat "/proc/$!/task/$!/children" 2>/dev/null)
-        [ -n "$inner" ] && break
-        sleep 0.05
-    done
-    inner=${inner%% *}
-    pids="$pids $inner"
-    ip link add "leg$1" type veth peer name eth0 netns "$inner" && ip link set "leg$1" master hub up
-    eval "node$1=$inner"
+start_node() { # node kind
+    local daemon
+    if [ "$2" = ours ]; then daemon=$(program corosync/engine/corosync); else daemon=$debian12/corosync; fi
+    add_node "$1"
+    on "$1" "$daemon" -f -c "$work/three.conf" >"$work/log$1" 2>&1 &
 }
 # fetch FROM ADDRESS: node FROM reads the marker that the server at ADDRESS gives
 server='import socket,sys
@@ -115,73 +95,46 @@ while True:
 sys.exit(0 if d == b"x" * 300000 + sys.argv[1].encode() else 1)'
 if [ "${1-}" = --three ]; then
     work=$2
-    pids=
-    ip link add hub type bridge && ip link set hub up || exit 77
     head -c 256 /dev/urandom >"$work/key"
+    configuration | sed "s|crypto_hash: sha256|&\nkeyfile: $work/key|" >"$work/three.conf"
     start_node 1 ours
     start_node 2 ours
     start_node 3 "$3"
     for n in 1 2 3; do
-        pid=node$n
-        for _ in $(seq 600); do
-            nsenter -t "${!pid}" -n ip -o -4 addr show noz0 2>/dev/null | grep -q 192.168.77 && break
-            sleep 0.1
-        done
-        nsenter -t "${!pid}" -n python3 -c "$server" 192.168.77.$n >"$work/serves$n" 2>"$work/server$n" &
-        pids="$pids $!"
+        within 15 prints 192.168.77 on $n ip -o -4 addr show noz0
+        on $n python3 -c "$server" 192.168.77.$n >"$work/serves$n" &
     done
     for n in 1 2 3; do
-        for _ in $(seq 600); do
-            grep -q 'Members\[3\]' "$work/node$n/log" && [ -s "$work/serves$n" ] && break
-            sleep 0.1
-        done
+        within 15 grep -q 'Members\[3\]' "$work/log$n" && within 15 test -s "$work/serves$n"
     done
     for pair in "1 2" "2 1" "1 3" "3 1" "3 2"; do
         set -- $pair
-        pid=node$1
-        if nsenter -t "${!pid}" -n timeout 100 python3 -c "$client" 192.168.77.$2 2>>"$work/client"; then
-            echo "ok - node $1 reads 300 kB from node $2 through the device"
-        else
-            echo "not ok - node $1 reads 300 kB from node $2 through the device"
-            tail -3 "$work/node$1/log" | sed 's/^/# /'
-            tail -1 "$work/client" | sed 's/^/# /'
-        fi
+        check "node $1 reads 300 kB from node $2 through the device" \
+            on "$1" timeout 100 python3 -c "$client" "192.168.77.$2" || tail -3 "$work/log$1" | note
     done
-    kill -9 $pids 2>/dev/null
-    wait
     exit 0
 fi
 
-[ "$(id -u)" = 0 ] && unshare -n ip tuntap add dev tap0 mode tap 2>/dev/null || {
-    echo "1..0 # SKIP no tap devices here"
-    exit 0
-}
-"$top_builddir/corosync/engine/corosync" -v | grep -q ' nozzle ' || {
-    echo "1..0 # SKIP built without libnozzle"
-    exit 0
-}
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+can_isolate && unshare -n ip tuntap add dev tap0 mode tap 2>/dev/null || skip_all "no tap devices here"
+prints ' nozzle ' "$(program corosync/engine/corosync)" -v || skip_all "built without libnozzle"
+make_work
 {
     cat "$here/../one_node.conf"
     printf 'nozzle {\n name: noz0\n ipaddr: 192.168.77.0\n ipprefix: 24\n}\n'
 } >"$work/conf"
 other=debian
-"$here/../oracle.sh" >/dev/null || other=ours
+find_upstream || other=ours
 for kind in ours debian; do
     "$here/../corosync_node.sh" $kind "$work/conf" "$0" --alone $kind \
         >"$work/alone.$kind" 2>"$work/stderr.$kind"
 done
 if [ $other = ours ]; then
-    echo "ok 1 - what devices come of configurations # SKIP Debian's daemon is not here"
-elif grep -q 'noz0 up' "$work/alone.ours" && cmp -s "$work/alone.ours" "$work/alone.debian"; then
-    echo "ok 1 - 14 configurations: devices, addresses, scripts and messages as Debian's"
+    skip "what devices come of configurations" "Debian's daemon is not here"
 else
-    echo "not ok 1 - 14 configurations: devices, addresses, scripts and messages as Debian's"
-    diff "$work/alone.debian" "$work/alone.ours" | sed 's/^/# /'
+    grep -q 'noz0 up' "$work/alone.ours" && cmp -s "$work/alone.ours" "$work/alone.debian"
+    result "14 configurations: devices, addresses, scripts and messages as Debian's" ||
+        diff "$work/alone.debian" "$work/alone.ours" | note
 fi
-unshare -n -m --propagation private --kill-child -f -p --mount-proc "$0" \
-    --three "$work" $other >"$work/three" 2>"$work/stderr"
-awk '/^(not )?ok - / { n++; sub(/ok - /, "ok " n + 1 " - ") } { print } END { print "1.." n + 1 }' \
-    "$work/three"
-grep -q '^ok' "$work/three" || sed 's/^/# /' "$work/stderr"
+part "$bridges" "$0" --three "$work" $other
+join_parts
+finish

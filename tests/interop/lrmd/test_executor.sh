@@ -2,8 +2,7 @@
 # Our executor and Debian's are given the same requests by our client:
 # replies and notifications are the same, but for times.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-: "${top_builddir:?}"
+. "$(dirname "$0")/../../lib/tap.sh"
 
 if [ "${1-}" = --with ]; then
     agents=/usr/lib/ocf/resource.d/test
@@ -15,21 +14,19 @@ if [ "${1-}" = --with ]; then
     mkdir -p $agents/folder /etc/init.d
     printf '#!/bin/sh\ncase $1 in status) exit 3 ;; start) exit 0 ;; esac\nexit 6\n' >/etc/init.d/testscript
     chmod +x /etc/init.d/testscript
-    cp "$here/../../../agents/fence/fence_dummy" /usr/sbin/
+    cp "$top_srcdir/agents/fence/fence_dummy" /usr/sbin/
     if [ "$2" = ours ]; then
-        "$top_builddir/stonithd/pacemaker-fenced" -s >/dev/null 2>&1 &
+        "$(program stonithd/pacemaker-fenced)" -s >/dev/null 2>&1 &
         fencer=$!
         "$top_builddir/lrmd/pacemaker-execd" >/dev/null 2>&1 &
     else
-        "$here/../oracle.sh" --run ../lib/pacemaker/pacemaker-fenced -s >/dev/null 2>&1 &
+        "$debian12/pacemaker-fenced" -s >/dev/null 2>&1 &
         fencer=$!
-        "$here/../oracle.sh" --run ../lib/pacemaker/pacemaker-execd >/dev/null 2>&1 &
+        "$debian12/pacemaker-execd" >/dev/null 2>&1 &
     fi
     daemon=$!
-    for _ in $(seq 600); do
-        echo 'connect wait' | "$top_builddir/tests/interop/lrmd/lrmd_probe" | grep -q ': 0' && break
-        sleep 0.1
-    done
+    connects() { prints ': 0' "$top_builddir/tests/interop/lrmd/lrmd_probe" <<<'connect wait'; }
+    within 15 connects
     timeout 400 "$top_builddir/tests/interop/lrmd/lrmd_probe" <"$here/executor.scenario"
     kill -TERM $daemon
     wait $daemon
@@ -38,15 +35,14 @@ if [ "${1-}" = --with ]; then
     exit 0
 fi
 
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-"$here/../oracle.sh" >/dev/null || { echo "1..0 # SKIP Debian's packages cannot be had"; exit 0; }
+find_upstream || skip_all "Debian's packages cannot be had"
+can_isolate || skip_all "needs root and namespaces"
+make_work
 for kind in ours debian; do
-    bash "$here/../private.sh" bash "$0" --with $kind >"$work/$kind.raw" 2>&1
-    if [ $? = 77 ]; then
-        echo "1..0 # SKIP needs root and namespaces"
-        exit 0
-    fi
+    bash "$here/../private.sh" bash "$0" --with $kind >"$work/$kind.raw" 2>&1 &
+done
+wait
+for kind in ours debian; do
     # times differ, call ids begin elsewhere (one more client waited for the start),
     # attributes come in hash order; Quorate adds a fence agent's error line
     sed -E 's/(lrmd_(run|rcchange)_time)="[1-9][0-9]+"/\1="T"/g
@@ -63,8 +59,10 @@ for line in sys.stdin:
 done
 
 # one test a command: what was printed until its result
-python3 - "$work/ours" "$work/debian" <<'END'
+run_python - "$work/ours" "$work/debian" <<'END'
 import sys
+
+from lib import tap
 
 def blocks(path):
     found, current = [], []
@@ -78,13 +76,11 @@ def blocks(path):
 
 ours, theirs = blocks(sys.argv[1]), blocks(sys.argv[2])
 count = max(len(ours), len(theirs))
-print(f"1..{count}")
+tap.plan(count)
 for i in range(count):
     a = ours[i] if i < len(ours) else ""
     b = theirs[i] if i < len(theirs) else ""
     name = (a or b).strip().split("\n")[-1].replace("#", " ")
-    print(("ok" if a == b else "not ok"), i + 1, "-", name)
-    if a != b:
-        print("".join("#   ours:   " + l + "\n" for l in a.splitlines()), end="")
-        print("".join("#   Debian: " + l + "\n" for l in b.splitlines()), end="")
+    tap.report(name, a == b, "ours:\n" + a + "Debian:\n" + b)
+sys.exit(tap.finish())
 END

@@ -6,28 +6,20 @@ import os
 import re
 import subprocess
 import sys
-import time
 
-here = os.path.dirname(os.path.abspath(__file__))
-HOST = here + '/../pcmk_host.sh'
-NEW = '/opt/oracle13.sh --run '
-OLD = '/opt/debian/pacemaker/'
+from lib import tap, upstream
+from lib.hosts import by_hand
+from lib.hosts.by_hand import eventually
+
+NEW, OLD = (os.path.dirname(upstream.command('cibadmin', name)[0]) + '/' for name in ('trixie', 'bookworm'))
 ODD = 'a b/c'
+hosts = by_hand.Hosts('t-attrd-13', ['ours', 'ours'], by_hand.parser().parse_args().build)
+start = hosts.start
 
 
 def on(node, command):
-    done = subprocess.run([HOST, '--on', str(node), 'env', 'LC_ALL=C.UTF-8', 'bash', '-c', command],
-                          stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          encoding='utf8')
-    return done.returncode, re.sub(r' api-version="[\d.]+"', '', done.stdout)
-
-
-def eventually(problem):
-    """What problem() says in the end; '' as soon as it says that."""
-    end = time.monotonic() + 90
-    while (text := problem()) and time.monotonic() < end:
-        time.sleep(0.1)
-    return text
+    status, output = hosts.on(node, 'bash', '-c', command, errors=subprocess.STDOUT)
+    return status, re.sub(r' api-version="[\d.]+"', '', output)
 
 
 def expect(node, command, text='', status=0):
@@ -39,16 +31,8 @@ def soon(*arguments):
     return eventually(lambda: expect(*arguments))
 
 
-def start(node, name, command):
-    with open(f'{os.environ["HOSTS"]}/{node}.pid') as file:
-        enter = ['nsenter', '-t', file.read().strip(), '-n', '-m', '-p']
-    script = f'echo $$ >/run/test-{name}; PCMK_logfile=/var/log/pacemaker/pacemaker.log exec {command}'
-    subprocess.Popen([*enter, 'chroot', f'{os.environ["HOSTS"]}/{node}/root', 'bash', '-c', script],
-                     stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-
-
 def signal(name, which):
-    on(2, f'kill -{which} $(cat /run/test-{name})')
+    hosts.signal(2, name, which)
 
 
 def start_peer(prefix, protocol):
@@ -61,8 +45,7 @@ def start_peer(prefix, protocol):
 
 
 def begin():
-    for node in (1, 2):
-        start(node, 'corosync', 'corosync -f')
+    hosts.start_corosync(1, 2)
     problem = soon(1, 'corosync-quorumtool -l', 'n2')
     start(1, 'pacemakerd', 'pacemakerd')
     return problem or soon(1, 'crmadmin -S n1', 'S_IDLE') or start_peer(NEW, 7)
@@ -169,31 +152,13 @@ STEPS = (('the managers know the protocol of each other', begin),
          ('a peer of Pacemaker 2.1.5 is not waited for', old_peer))
 
 
-def beside():
-    for number, (name, step) in enumerate(STEPS, 1):
-        problem = step()
-        print(f'{"not ok" if problem else "ok"} {number} - {name}')
-        for line in problem.splitlines()[:60]:
-            print('#   ' + line)
-        sys.stdout.flush()
-
-
 def main():
-    if sys.argv[1:] == ['--beside']:
-        beside()
-        return 0
-    print(f'1..{len(STEPS)}', flush=True)
-    build = os.path.abspath(os.environ.get('top_builddir', '.'))
-    setup = f'install_ours; mkdir -p $ROOT/opt; cp {here}/../oracle13.sh $ROOT/opt'
-    status = subprocess.run([here + '/../oracle13.sh'], stdout=subprocess.DEVNULL).returncode
-    command = [HOST, '2', setup, sys.executable, os.path.abspath(__file__), '--beside']
-    status = status or subprocess.run(command, env=dict(os.environ, top_builddir=build)).returncode
-    if status != 77:
-        return status
-    for step in range(len(STEPS)):
-        print(f'ok {step + 1} - mixed # SKIP no hosts or no packages of Debian 13')
-    return 0
+    tap.plan(len(STEPS))
+    for name, step in STEPS:
+        problem = step()
+        tap.report(name, not problem, problem.splitlines()[:60])
+    return tap.finish()
 
 
-if __name__ == '__main__':
+with hosts:
     sys.exit(main())

@@ -2,15 +2,21 @@
 # attrd_updater, crm_node, crmadmin and pacemakerd: ours print what Debian's print,
 # with our daemons and with Debian's.
 set -u
-interop=$(cd "$(dirname "$0")/.." && pwd)
-: "${top_builddir:?}"
+. "$(dirname "$0")/../../lib/tap.sh"
+. "$(dirname "$0")/hosts.sh"
 
 # ---- beside a host ----
 if [ "${1-}" = --beside ]; then
-    . "$interop/pcmk_host.sh"
     kind=$2
-    work=$HOSTS/out
-    mkdir -p "$work"
+    make_work
+    # both sets of tools
+    mkdir -p "$ROOT1/opt/ours"
+    cp "$OURS"/usr/sbin/{crmadmin,crm_mon,crm_node,attrd_updater,pacemakerd} "$ROOT1/opt/ours"
+    ln -s "$debian12" "$ROOT1/opt/theirs"
+
+    idle() { [ "$(on 1 crmadmin -S n1 -q -t 2 2>/dev/null)" = S_IDLE ]; }
+    restarted() { pids=$(on 1 pidof "$1") && [ "$pids" != "$before" ]; }
+    all_stopped() { ! quietly on 1 pgrep pacemaker; }
 
     # values of several nodes come in any order; times change; each has its own help and names its own build
     # and feature set, which test_version_texts.py checks
@@ -19,7 +25,7 @@ if [ "${1-}" = --beside ]; then
             s/last_updated="[^"]*"/last_updated=""/; s/last updated [^)]*/last updated/
             s/^(Written|Implemented) by .*/WHOSE/; s/\(Build: [^ )]+\)/(Build)/
             s/Supporting v[0-9.]+/Supporting/
-            s/api-version="[0-9.]*"/api-version=""/; s#request="/[a-z/]*/#request="#' "$1"
+            s/api-version="[0-9.]*"/api-version=""/; s#request="/[^ "]*/#request="#' "$1"
         sort -o "$1.sorted" "$1"
     }
 
@@ -31,12 +37,7 @@ if [ "${1-}" = --beside ]; then
         echo "status $?" >>"$work/ours"
         normalize "$work/theirs"
         normalize "$work/ours"
-        if diff "$work/theirs.sorted" "$work/ours.sorted" >"$work/diff"; then
-            echo "ok - $kind daemons: $*"
-        else
-            echo "not ok - $kind daemons: $*"
-            sed 's/^/#   /' "$work/diff"
-        fi
+        check "$kind daemons: $*" diff "$work/theirs.sorted" "$work/ours.sorted"
     }
 
     # attributes_set: what was asked of the attribute manager so far is done:
@@ -45,28 +46,23 @@ if [ "${1-}" = --beside ]; then
     attributes_set() {
         changes=$((changes + 1))
         on 1 /opt/ours/attrd_updater -n changes -U $changes -p
-        wait_for 10 sh -c "'$interop/pcmk_host.sh' --on 1 /opt/ours/attrd_updater -n changes -Q |
-            grep -q 'value=\"$changes\"'"
+        within 10 prints "value=\"$changes\"" on 1 /opt/ours/attrd_updater -n changes -Q
     }
 
     # expect WHAT TEXT COMMAND...: our tool's output is TEXT
     expect() {
         local found
         found=$(on 1 "${@:3}" 2>&1)
-        if [ "$found" = "$2" ]; then
-            echo "ok - $kind daemons: $1"
-        else
-            printf '%s\n' "not ok - $kind daemons: $1" "$found" | sed '2,$s/^/#   /'
-        fi
+        [ "$found" = "$2" ]
+        report "$kind daemons: $1" $? "$found"
     }
 
     started 1
-    wait_for 60 sh -c "$0 --idle" || {
-        echo "not ok - $kind daemons: a controller is elected"
-        on 1 tail -20 /var/log/pacemaker/pacemaker.log | sed 's/^/#   /'
+    within 60 idle
+    result "$kind daemons: a controller is elected" || {
+        on 1 tail -20 /var/log/pacemaker/pacemaker.log | note
         exit 0
     }
-    echo "ok - $kind daemons: a controller is elected"
     for options in -D '-D -q' '-D --output-as=xml' '-S n1' '-S n1 -q' '-S n1 --output-as=xml' -P '-P -q' \
         '-P --output-as=xml' -N '-N --output-as=xml' '-N all' '-N cluster' '-N guest' \
         '-N remote --output-as=xml' '-N -B' '-q -N' '-N --text-fancy' \
@@ -99,19 +95,17 @@ if [ "${1-}" = --beside ]; then
     attributes_set
     expect 'the sum' 'name="c" host="n1" value="42"' /opt/theirs/attrd_updater -n c -Q
     written='id="status-1-c" name="c" value="42"'
-    wait_for 10 sh -c "'$interop/pcmk_host.sh' --on 1 cibadmin -Q -o status | grep -q '$written'"
-    [ $? = 0 ] && echo "ok - $kind daemons: the sum arrives in the CIB" ||
-        echo "not ok - $kind daemons: the sum arrives in the CIB"
+    within 10 prints "$written" on 1 cibadmin -Q -o status
+    result "$kind daemons: the sum arrives in the CIB"
     same pacemakerd -F
     expect 'a second instance is refused' 100 sh -c '/opt/ours/pacemakerd; echo $?'
     if [ "$kind" = ours ]; then      # Debian's may stay down when several are killed in a row
         for daemon in based fenced execd attrd schedulerd controld; do
             before=$(on 1 pidof pacemaker-$daemon)
             on 1 killall -9 pacemaker-$daemon
-            wait_for 30 sh -c "pids=\$('$interop/pcmk_host.sh' --on 1 pidof pacemaker-$daemon) &&
-                [ \"\$pids\" != '$before' ]"
+            within 30 restarted pacemaker-$daemon
         done
-        wait_for 60 sh -c "$0 --idle"
+        within 60 idle
         expect 'after killing each daemon' 'Designated Controller is: n1' /opt/ours/crmadmin -D
         # told to end while it takes over the daemons of an instance before it
         on 1 killall -9 pacemakerd
@@ -119,15 +113,14 @@ if [ "${1-}" = --beside ]; then
                     pacemakerd >/dev/null 2>&1 &
                     until [ "$(grep -c "server name: pacemakerd" $log)" -gt "$seen" ]; do sleep 0.02; done
                     kill $!; wait $!'
-        wait_for 40 sh -c "! '$interop/pcmk_host.sh' --on 1 pgrep pacemaker" &&
-            echo "ok - $kind daemons: all stop with a launcher that has just begun" ||
-            echo "not ok - $kind daemons: all stop with a launcher that has just begun"
+        within 40 all_stopped
+        result "$kind daemons: all stop with a launcher that has just begun"
         on 1 sh -c 'setsid pacemakerd >/dev/null 2>&1 &'
-        wait_for 60 sh -c "$0 --idle"
+        within 60 idle
     fi
     expect 'shut down' '' /opt/ours/pacemakerd -S
-    wait_for 40 sh -c "! '$interop/pcmk_host.sh' --on 1 pgrep pacemaker" &&
-        echo "ok - $kind daemons: all stop" || echo "not ok - $kind daemons: all stop"
+    within 40 all_stopped
+    result "$kind daemons: all stop"
     for options in -D -P -N; do
         same crmadmin $options
     done
@@ -137,35 +130,11 @@ if [ "${1-}" = --beside ]; then
     same pacemakerd -S
     exit 0
 fi
-if [ "${1-}" = --idle ]; then
-    [ "$("$interop/pcmk_host.sh" --on 1 crmadmin -S n1 -q -t 2)" = S_IDLE ]
-    exit
-fi
 
-# both sets of tools in every host
-tools='mkdir -p $ROOT/opt/ours $ROOT/opt/theirs
-       oracle=$("$here/oracle.sh") && [ -n "$oracle" ] || exit 77
-       for t in crmadmin crm_mon crm_node attrd_updater pacemakerd; do
-           cp $HOSTS/stage/usr/sbin/$t $ROOT/opt/ours/; cp $oracle/usr/sbin/$t $ROOT/opt/theirs/
-       done'
-n=0
+find_upstream || skip_all "Debian's packages cannot be had"
+make_work
 for kind in ours debian; do
-    output=$(mktemp)
-    "$interop/pcmk_host.sh" 1 "install_$kind; $tools" "$0" --beside $kind >"$output" 2>/dev/null
-    status=$?
-    if [ $status = 77 ]; then
-        n=$((n + 1))
-        echo "ok $n - $kind daemons # SKIP no namespaces, or no packages of Debian"
-    elif [ $status != 0 ]; then
-        echo "not ok - $kind daemons: the host could not be set up (status $status)" >>"$output"
-    fi
-    while read -r line; do
-        case "$line" in
-        'ok - '*) n=$((n + 1)); echo "ok $n${line#ok}" ;;
-        'not ok - '*) n=$((n + 1)); echo "not ok $n${line#not ok}" ;;
-        *) echo "$line" ;;
-        esac
-    done <"$output"
-    rm -f "$output"
+    part beside_hosts "$kind daemons" t-pt-$kind $kind --beside $kind
 done
-echo "1..$n"
+join_parts
+finish

@@ -2,19 +2,12 @@
 # Fence agents that the fencer must cope with: slow to tell their metadata, or with very many machines. The
 # agents wait for a file, so that nothing here depends on time.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-: "${top_builddir:?}"
-if [ "${1-}" != --inside ]; then
-    bash "$here/../private.sh" bash "$0" --inside
-    status=$?
-    [ $status = 77 ] && echo "1..0 # SKIP needs root and namespaces"
-    [ $status = 77 ] || exit $status
-    exit 0
-fi
+. "$(dirname "$0")/../../lib/tap.sh"
+continue_in "$here/../private.sh"
 
 SLOW=6
 go=$PRIVATE_DIR/go
-install "$here/../../../agents/fence/fence_dummy" /usr/sbin/
+install "$top_srcdir/agents/fence/fence_dummy" /usr/sbin/
 cat >/usr/sbin/fence_slow1 <<END
 #!/bin/sh
 input=\$(cat)
@@ -32,36 +25,28 @@ done
 admin() {
     timeout 120 "$top_builddir/stonith_admin" "$@" >"$PRIVATE_DIR/output" 2>&1
 }
-n=0
-result() {                          # STATUS DESCRIPTION
-    n=$((n + 1))
-    [ "$1" = 0 ] && echo "ok $n - $2" && return
-    echo "not ok $n - $2"
-    sed 's/^/# /' "$PRIVATE_DIR/output"
-}
+on_failure() { cat "$PRIVATE_DIR/output"; }
 
-"$top_builddir/stonithd/pacemaker-fenced" -s >/dev/null 2>&1 &
+"$(program stonithd/pacemaker-fenced)" -s >/dev/null 2>&1 &
 fencer=$!
-until admin -L; do
-    sleep 0.1
-done
+within 15 admin -L
 
-echo 1..6
+plan 6
 admin -R quick -a fence_dummy -o pcmk_host_list=node1
 for i in $(seq $SLOW); do
     admin -R slow$i -a fence_slow$i -o pcmk_host_list=other$i || break
 done
-result $? "devices are taken before their agents tell their metadata"
+result "devices are taken before their agents tell their metadata"
 admin -F node1 -t 20
-result $? "another device fences meanwhile"
+result "another device fences meanwhile"
 admin -F other$SLOW -t 60 &
 waiting=$!
 touch "$go"
 wait $waiting
-result $? "a slow device fences once its metadata is known"
+result "a slow device fences once its metadata is known"
 admin -R many -a fence_slow1
 admin -F machine-60000 -t 60
-result $? "the last of 60,000 machines is fenced"
+result "the last of 60,000 machines is fenced"
 cat >/usr/sbin/fence_refused <<'END'
 #!/bin/sh
 input=$(cat)
@@ -74,7 +59,8 @@ chmod 755 /usr/sbin/fence_refused
 admin -D many
 admin -R refused -a fence_refused -o pcmk_host_list=node2 -o password=tiger -o pcmk_off_retries=1
 ! admin -F node2 -t 60 && grep -qF '(ERROR: password=**** was refused)' "$PRIVATE_DIR/output"
-result $? "a failure shows the agent's last error line, without the password"
+result "a failure shows the agent's last error line, without the password"
 kill $fencer
 wait $fencer
-result $? "the fencer is still the same and ends in order"
+result "the fencer is still the same and ends in order"
+finish

@@ -2,8 +2,7 @@
 # Two nodes that fence on each other's behalf: two of ours, and one of ours with one of Debian's either way,
 # do what two of Debian's do. The nodes are network namespaces with Debian's corosync.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-: "${top_builddir:?}"
+. "$(dirname "$0")/../../lib/tap.sh"
 
 # ---- one node ----
 if [ "${1-}" = --node ]; then
@@ -42,39 +41,27 @@ logging {
 END
     run() {
         echo "> $*"
-        timeout 240 "$here/../oracle.sh" --run stonith_admin "$@" 2>&1
+        timeout 240 "$debian12/stonith_admin" "$@" 2>&1
         echo "= $?"
     }
     together() {
         touch "$shared/sync.$n.$1"
-        for _ in $(seq 2400); do
-            [ ! -e "$shared/sync.$((3 - n)).$1" ] || return
-            sleep 0.1
-        done
-        echo "the other node did not come to '$1'"
+        within 60 test -e "$shared/sync.$((3 - n)).$1" || echo "the other node did not come to '$1'"
     }
-    "$here/../oracle.sh" --run corosync -f >"$shared/corosync$n" 2>&1 &
+    "$debian12/corosync" -f >"$shared/corosync$n" 2>&1 &
     corosync=$!
-    for _ in $(seq 1200); do
-        grep -q 'Members\[2\]: 1 2' "$shared/corosync$n" 2>/dev/null && break
-        sleep 0.1
-    done
+    within 30 grep -qs 'Members\[2\]: 1 2' "$shared/corosync$n"
     if [ "$kind" = ours ]; then
-        "$top_builddir/stonithd/pacemaker-fenced" -c >/dev/null 2>&1 &
+        "$(program stonithd/pacemaker-fenced)" -c >/dev/null 2>&1 &
     else
-        "$here/../oracle.sh" --run ../lib/pacemaker/pacemaker-fenced -c >/dev/null 2>&1 &
+        "$debian12/pacemaker-fenced" -c >/dev/null 2>&1 &
     fi
     fencer=$!
-    for _ in $(seq 600); do
-        run -L | grep -q '^= 0' && break
-        sleep 0.1
-    done
-    for _ in $(seq 600); do
-        there=$("$here/../oracle.sh" --run corosync-cpgtool | grep -A3 '^stonith-ng' |
-            grep -c '10[.]9[.]0[.]')
-        [ "$there" = 2 ] && break
-        sleep 0.1
-    done
+    within 15 prints '^= 0' run -L
+    both_joined() {
+        [ "$("$debian12/corosync-cpgtool" | grep -A3 '^stonith-ng' | grep -c '10[.]9[.]0[.]')" = 2 ]
+    }
+    within 15 both_joined
     together start
     sleep 1
     . "$here/fencer_peers_commands.sh"
@@ -85,7 +72,7 @@ fi
 
 # ---- both ----
 if [ "${1-}" = --pair ]; then
-    cp "$here/../../../agents/fence/fence_dummy" /usr/sbin/
+    cp "$top_srcdir/agents/fence/fence_dummy" /usr/sbin/
     ip netns add n1 && ip netns add n2 || exit 77
     ip link add v1 netns n1 type veth peer name v2 netns n2 || exit 77
     for n in 1 2; do
@@ -108,15 +95,15 @@ if [ "${1-}" = --pair ]; then
     exit 0
 fi
 
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-"$here/../oracle.sh" >/dev/null || { echo "1..0 # SKIP Debian's packages cannot be had"; exit 0; }
-for pair in "debian debian" "ours ours" "ours debian" "debian ours"; do
-    timeout 800 bash "$here/../private.sh" bash "$0" --pair $pair >"$work/${pair/ /-}.raw" 2>&1
-    if [ $? = 77 ]; then
-        echo "1..0 # SKIP needs root and namespaces"
-        exit 0
-    fi
+find_upstream || skip_all "Debian's packages cannot be had"
+can_isolate || skip_all "needs root and namespaces"
+make_work
+pairs=("debian debian" "ours ours" "ours debian" "debian ours")
+for pair in "${pairs[@]}"; do
+    timeout 800 bash "$here/../private.sh" bash "$0" --pair $pair >"$work/${pair/ /-}.raw" 2>&1 &
+done
+wait
+for pair in "${pairs[@]}"; do
     sed -E "/^generic plugin load failed/d
             s/(stonith_admin|pacemaker-fenced)\.[0-9]+/\1.PID/; s/'20[^']*'/'TIME'/
             s/ \(fence_dummy: [a-z]+ of [^ ]* fails as configured\)//
@@ -124,40 +111,25 @@ for pair in "debian debian" "ours ours" "ours debian" "debian ours"; do
         "$work/${pair/ /-}.raw" >"$work/${pair/ /-}"
 done
 
-python3 - "$work" <<'END'
+run_python - "$work" <<'END'
 import sys
 
-def blocks(path):
-    found, order, name = {}, [], None
-    for line in open(path, errors="replace"):
-        if line.startswith("> "):
-            name = line[2:].strip()
-            while name in found:
-                name += " (again)"
-            found[name] = []
-            order.append(name)
-        elif name is not None:
-            found[name].append(line)
-    # events of the same second come in no certain order
-    return order, {n: sorted(l) if "-H" in n.split() else l for n, l in found.items()}
+import transcripts
+from lib import tap
 
-order, reference = blocks(sys.argv[1] + "/debian-debian")
-print(f"1..{3 * len(order) + 2}")
+def read(pair):     # events of the same second come in no certain order
+    return transcripts.read(sys.argv[1] + "/" + pair, unordered=("-H",))
+
+reference = read("debian-debian")
+tap.plan(3 * len(reference) + 2)
 # only Quorate reports the agent's error line, which is left out of the comparison below
-_, raw = blocks(sys.argv[1] + "/debian-ours.raw")
-told = "fails as configured" in "".join(raw.get("n1: -F y3 -t 30", []))
-print("ok" if told else "not ok", "1 - upstream's fencer and tool pass on the agent's error line")
+raw = read("debian-ours.raw")
+tap.report("upstream's fencer and tool pass on the agent's error line",
+           "fails as configured" in "".join(raw.get("n1: -F y3 -t 30", [])))
 short = [l for l in raw.get("n2: (Quorate's short history)", []) if "y3" in l]
-told = len(short) == 1 and short[0].startswith("err: ") and "fails as configured" in short[0]
-print("ok" if told else "not ok", "2 - the short history has the failure, on standard error only")
-n = 2
+tap.report("the short history has the failure, on standard error only",
+           len(short) == 1 and short[0].startswith("err: ") and "fails as configured" in short[0])
 for pair in ("ours-ours", "ours-debian", "debian-ours"):
-    _, mine = blocks(sys.argv[1] + "/" + pair)
-    for name in order:
-        n += 1
-        same = mine.get(name) == reference[name]
-        print("ok" if same else "not ok", n, "-", pair + ": " + name.replace("#", " "))
-        if not same:
-            print("".join("#   got:      " + l.rstrip() + "\n" for l in mine.get(name, [])) +
-                  "".join("#   expected: " + l.rstrip() + "\n" for l in reference[name]), end="")
+    transcripts.compare(pair + ": ", read(pair), reference)
+sys.exit(tap.finish())
 END

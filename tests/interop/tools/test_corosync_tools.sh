@@ -2,21 +2,13 @@
 # Our corosync tools print what Debian's print, on our daemon and on Debian's; and our libraries
 # work for programs with either daemon.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-: "${top_builddir:?}"
+. "$(dirname "$0")/../../lib/tap.sh"
 
 # ---- beside a daemon ----
 if [ "${1-}" = --beside ]; then
     kind=$2
     work=$NODE_DIR/work
     mkdir -p "$work"
-
-    # result NAME: one line of TAP without number from the last status
-    result() {
-        local status=$?
-        [ $status = 0 ] && echo "ok - $kind daemon: $1" || echo "not ok - $kind daemon: $1"
-        return $status
-    }
 
     # what differs from run to run
     normalize() {
@@ -30,14 +22,14 @@ if [ "${1-}" = --beside ]; then
 
     # same TOOL ARGUMENT...: both tools give the same output, errors and status
     same() {
-        "$here/../oracle.sh" --run "corosync-$1" "${@:2}" >"$work/theirs" 2>"$work/theirs.err" </dev/null
+        "$debian12/corosync-$1" "${@:2}" >"$work/theirs" 2>"$work/theirs.err" </dev/null
         echo "status $?" >>"$work/theirs"
-        "$top_builddir/tools/corosync-$1" "${@:2}" >"$work/ours" 2>"$work/ours.err" </dev/null
+        "$(program "tools/corosync-$1")" "${@:2}" >"$work/ours" 2>"$work/ours.err" </dev/null
         echo "status $?" >>"$work/ours"
         normalize "$work/theirs" "$work/theirs.err" "$work/ours" "$work/ours.err"
         diff "$work/theirs" "$work/ours" >"$work/differences" &&
             diff "$work/theirs.err" "$work/ours.err" >>"$work/differences"
-        result "corosync-$*" || sed 's/^/#   /' "$work/differences"
+        result "$kind daemon: corosync-$*" || sed 's/^/#   /' "$work/differences"
     }
 
     for arguments in "" -s -l -i -a -p "-p -l" -H "-o i" "-o n" "-o x" "-e 0" "-e x" "-e 5" "-e 1" \
@@ -113,15 +105,18 @@ if [ "${1-}" = --beside ]; then
     same cmapctl test.
 
     # ---- watching ----
-    for tool in "$here/../oracle.sh --run corosync-cmapctl" "$top_builddir/tools/corosync-cmapctl"; do
+    cmapctl=$(program tools/corosync-cmapctl)
+    for tool in "$debian12/corosync-cmapctl" "$cmapctl"; do
+        name=corosync-cmapctl
+        [ "$tool" = "$cmapctl" ] || name="Debian's $name"
         {
-            for _ in $(seq 600); do grep -q finish "$work/watched" 2>/dev/null && break; sleep 0.1; done
+            within 15 grep -qs finish "$work/watched"
             for change in "-s watch.a u8 1" "-s watch.a u8 2" "-s watch.a str x" "-d watch.a"; do
-                "$top_builddir/tools/corosync-cmapctl" $change
+                "$cmapctl" $change
             done
-            for _ in $(seq 600); do grep -q delete "$work/watched" && break; sleep 0.1; done
+            within 15 grep -q delete "$work/watched"
             echo q
-        } | stdbuf -oL $tool -T watch. >"$work/watched" 2>&1
+        } | stdbuf -oL "$tool" -T watch. >"$work/watched" 2>&1
         diff - "$work/watched" <<'END' | sed 's/^/#   /'
 Type "q" to finish
 create> watch.a (u8) = 1
@@ -130,41 +125,33 @@ modify> watch.a (str) = x
 delete> watch.a (str) = x
 END
         [ "${PIPESTATUS[0]}" = 0 ]
-        result "${tool##*/} watches keys"
+        result "$kind daemon: $name watches keys"
         rm -f "$work/watched"
     done
 
     # ---- process groups: three processes of our library and one of Debian's ----
-    traffic=$top_builddir/tests/interop/corosync/.libs/cpg_traffic
-    libraries=$top_builddir/corosync/client/.libs
-    theirs=$(dirname "$(find -L "$("$here/../oracle.sh")" -name libcpg.so.4 | head -1)")
+    traffic=$(program tests/interop/corosync/cpg_traffic)
     pids=
     for i in 1 2 3; do
-        LD_LIBRARY_PATH=$libraries timeout 240 "$traffic" group 4 100 0 400000 >"$work/order.$i" 2>&1 &
+        timeout 240 "$traffic" group 4 100 0 400000 >"$work/order.$i" 2>&1 &
         pids="$pids $!"
     done
-    LD_LIBRARY_PATH=$theirs timeout 240 "$traffic" group 4 100 0 400000 >"$work/order.4" 2>&1 &
+    timeout 240 "$debian12/with-libraries" "$traffic" group 4 100 0 400000 >"$work/order.4" 2>&1 &
     wait $pids $!
     grep -q '^order' "$work/order.1" && [ "$(sort -u "$work"/order.?)" = "$(cat "$work/order.1")" ]
-    result "messages of all sizes arrive whole and in the same order" || sed 's/^/#   /' "$work"/order.?
-    LD_LIBRARY_PATH=$libraries timeout 240 "$traffic" large 1 5 1500000 4000000 >"$work/large" 2>&1
-    result "messages larger than one piece arrive whole" || sed 's/^/#   /' "$work/large"
+    result "$kind daemon: messages of all sizes arrive whole and in the same order" ||
+        cat "$work"/order.? | note
+    timeout 240 "$traffic" large 1 5 1500000 4000000 >"$work/large" 2>&1
+    result "$kind daemon: messages larger than one piece arrive whole" || note <"$work/large"
     exit 0
 fi
 
 # ---- the test ----
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+find_upstream || skip_all "Debian's packages cannot be had"
+can_isolate || skip_all "needs root and namespaces"
+make_work
 for kind in ours debian; do
-    "$here/../corosync_node.sh" $kind "$here/../one_node.conf" "$0" --beside $kind \
-        >>"$work/results" 2>"$work/stderr"
-    status=$?
-    if [ $status = 77 ]; then
-        echo "1..0 # SKIP no namespaces or no Debian packages here"
-        exit 0
-    elif [ $status != 0 ]; then
-        echo "not ok - $kind daemon: the commands ran (status $status)" >>"$work/results"
-        sed 's/^/#   /' "$work/stderr" >>"$work/results"
-    fi
+    part "$here/../corosync_node.sh" $kind "$here/../one_node.conf" "$0" --beside $kind
 done
-awk '/^(not )?ok - / { n++; sub(/ok - /, "ok " n " - ") } { print } END { print "1.." n }' "$work/results"
+join_parts
+finish

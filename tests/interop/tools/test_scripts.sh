@@ -2,23 +2,10 @@
 # cibsecret and crm_report on files of their own: secrets are stored and checked,
 # a report holds what it should and no secret.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-tools=$here/../../../tools
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-n=0
+. "$(dirname "$0")/../../lib/tap.sh"
+tools=$top_srcdir/tools
+make_work
 
-check() {       # WHAT COMMAND...: it succeeds
-    local what=$1
-    shift
-    n=$((n + 1))
-    if "$@" >"$work/out" 2>&1; then
-        echo "ok $n - $what"
-    else
-        echo "not ok $n - $what"
-        sed 's/^/#   /' "$work/out"
-    fi
-}
 gives() { [ "$("${@:2}" 2>/dev/null)" = "$1" ]; }
 ends() { "${@:2}"; [ $? = "$1" ]; }
 
@@ -99,7 +86,7 @@ mkdir "$state/incidents"
 echo "<lost at='$(date +%s)' node='n2'/>" >"$state/incidents/events-v1"
 echo "<change at='$(date +%s)'><part text='changed pin of primitive p from 1 to PRIVATE'/></change>" \
     >"$state/incidents/changes-v1"
-PATH=$(realpath "${top_builddir:-.}")/tools:$PATH check 'a report with events' \
+PATH=$top_builddir/tools:$PATH check 'a report with events' \
     "$tools/cluster/crm_report" -S -d -f "$since" -p pin "$work/events"
 check 'events.txt has them and no other line' gives 'is now lost' grep -oE 'is now lost|shown' \
     "$work/events/events.txt"
@@ -108,4 +95,4 @@ check 'without the values that -p names' grep -qxF '    changed pin of primitive
     "$work/events/$(uname -n)/incidents.txt"
 check 'a start time is needed' ends 64 "$tools/cluster/crm_report" -S
 check 'a bad time is refused' ends 1 "$tools/cluster/crm_report" -S -f yesteryear
-echo "1..$n"
+finish

@@ -2,14 +2,14 @@
 # The resource, fence and alert agents on their own: metadata is XML,
 # life cycles give the right exit statuses.
 set -u
-here=${top_srcdir:?}/agents
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
-n=0
+. "$(dirname "$0")/../../lib/tap.sh"
+agents=$top_srcdir/agents
+make_work
 
-report() {
-    n=$((n + 1))
-    if [ "$1" = "$2" ]; then echo "ok $n - $3"; else echo "not ok $n - $3 (got '$1', expected '$2')"; fi
+# same FOUND EXPECTED NAME
+same() {
+    [ "$1" = "$2" ]
+    report "$3" $? "got '$1', expected '$2'"
 }
 
 # What agents find in ocf-shellfuncs, as far as they use it
@@ -45,7 +45,7 @@ export WORK=$work OCF_FUNCTIONS=$work/funcs OCF_RESOURCE_INSTANCE=r:0 PATH=$work
 agent() {
     local name=$1 action=$2
     shift 2
-    env "$@" sh "$here/ocf/$name" "$action" >"$work/out" 2>"$work/err"
+    env "$@" sh "$agents/ocf/$name" "$action" >"$work/out" 2>"$work/err"
     echo $?
 }
 
@@ -54,74 +54,74 @@ calls() {
     rm -f "$work/calls"
 }
 
-for path in "$here"/ocf/*; do
+for path in "$agents"/ocf/*; do
     name=$(basename "$path")
     [ -x "$path" ] || continue
     status=$(agent "$name" meta-data A=b)
     if command -v xmllint >/dev/null; then
         xmllint --noout "$work/out" 2>/dev/null || status=xml
     fi
-    report "$status" 0 "$name: metadata"
+    same "$status" 0 "$name: metadata"
     expected=3
     [ "$name" != remote ] || expected=1
-    report "$(agent "$name" no-such-action A=b)" $expected "$name: unknown action"
+    same "$(agent "$name" no-such-action A=b)" $expected "$name: unknown action"
 done
 
-report "$(agent Dummy monitor A=b)" 7 "Dummy: not running at first"
-report "$(agent Dummy start A=b)" 0 "Dummy: start"
-report "$(agent Dummy start A=b)" 0 "Dummy: start again"
-report "$(agent Dummy monitor A=b)" 0 "Dummy: running"
-report "$([ -e "$work/Dummy-r.state" ] && echo yes)" yes "Dummy: anonymous instances share a state file"
-report "$(agent Dummy monitor OCF_CHECK_LEVEL=30)" 1 "Dummy: check level 30 fails"
-report "$(cat "$work/err")" "ocf-exit-reason:hyperdrive quota reached" "Dummy: and says why"
-report "$(agent Dummy reload A=b)" 0 "Dummy: reload"
-report "$(agent Dummy migrate_to A=b)" 0 "Dummy: migrate_to stops it"
-report "$(agent Dummy monitor A=b)" 7 "Dummy: not running any more"
-report "$(agent Dummy start OCF_RESKEY_fail_start_on="$(uname -n)")" 1 "Dummy: start fails where it shall"
-report "$(agent Dummy stop A=b)" 0 "Dummy: stop"
-report "$(agent Dummy stop A=b)" 0 "Dummy: stop again"
-report "$(agent Dummy validate-all OCF_RESKEY_op_sleep=x)" 6 "Dummy: invalid op_sleep"
+same "$(agent Dummy monitor A=b)" 7 "Dummy: not running at first"
+same "$(agent Dummy start A=b)" 0 "Dummy: start"
+same "$(agent Dummy start A=b)" 0 "Dummy: start again"
+same "$(agent Dummy monitor A=b)" 0 "Dummy: running"
+same "$([ -e "$work/Dummy-r.state" ] && echo yes)" yes "Dummy: anonymous instances share a state file"
+same "$(agent Dummy monitor OCF_CHECK_LEVEL=30)" 1 "Dummy: check level 30 fails"
+same "$(cat "$work/err")" "ocf-exit-reason:hyperdrive quota reached" "Dummy: and says why"
+same "$(agent Dummy reload A=b)" 0 "Dummy: reload"
+same "$(agent Dummy migrate_to A=b)" 0 "Dummy: migrate_to stops it"
+same "$(agent Dummy monitor A=b)" 7 "Dummy: not running any more"
+same "$(agent Dummy start OCF_RESKEY_fail_start_on="$(uname -n)")" 1 "Dummy: start fails where it shall"
+same "$(agent Dummy stop A=b)" 0 "Dummy: stop"
+same "$(agent Dummy stop A=b)" 0 "Dummy: stop again"
+same "$(agent Dummy validate-all OCF_RESKEY_op_sleep=x)" 6 "Dummy: invalid op_sleep"
 calls >/dev/null
 
-report "$(agent Stateful promote A=b)" 7 "Stateful: cannot be promoted while stopped"
-report "$(agent Stateful start A=b)" 0 "Stateful: start"
-report "$(calls)" "crm_attribute --promotion -v 5" "Stateful: start sets the score"
-report "$(agent Stateful monitor OCF_RESKEY_CRM_meta_interval=10000)" 0 "Stateful: unpromoted"
-report "$(agent Stateful promote A=b)" 0 "Stateful: promote"
-report "$(agent Stateful monitor OCF_RESKEY_CRM_meta_interval=10000)" 8 "Stateful: promoted"
+same "$(agent Stateful promote A=b)" 7 "Stateful: cannot be promoted while stopped"
+same "$(agent Stateful start A=b)" 0 "Stateful: start"
+same "$(calls)" "crm_attribute --promotion -v 5" "Stateful: start sets the score"
+same "$(agent Stateful monitor OCF_RESKEY_CRM_meta_interval=10000)" 0 "Stateful: unpromoted"
+same "$(agent Stateful promote A=b)" 0 "Stateful: promote"
+same "$(agent Stateful monitor OCF_RESKEY_CRM_meta_interval=10000)" 8 "Stateful: promoted"
 calls >/dev/null
-report "$(agent Stateful monitor OCF_RESKEY_CRM_meta_interval=0)" 8 "Stateful: probe"
-report "$(calls)" "crm_attribute --promotion -v 10" "Stateful: a probe restores the score"
-report "$(agent Stateful stop A=b)" 8 "Stateful: promoted does not stop"
-report "$(agent Stateful demote A=b)" 0 "Stateful: demote"
-report "$(agent Stateful stop A=b)" 0 "Stateful: stop"
-report "$(agent Stateful monitor A=b)" 7 "Stateful: stopped"
+same "$(agent Stateful monitor OCF_RESKEY_CRM_meta_interval=0)" 8 "Stateful: probe"
+same "$(calls)" "crm_attribute --promotion -v 10" "Stateful: a probe restores the score"
+same "$(agent Stateful stop A=b)" 8 "Stateful: promoted does not stop"
+same "$(agent Stateful demote A=b)" 0 "Stateful: demote"
+same "$(agent Stateful stop A=b)" 0 "Stateful: stop"
+same "$(agent Stateful monitor A=b)" 7 "Stateful: stopped"
 calls >/dev/null
 
 hosts="OCF_RESKEY_host_list=a dead b"
-report "$(agent ping validate-all A=b)" 6 "ping: needs hosts"
-report "$(agent ping monitor "$hosts" OCF_RESKEY_use_fping=0)" 7 "ping: not running"
-report "$(agent ping start "$hosts" OCF_RESKEY_use_fping=0 OCF_RESKEY_multiplier=100)" 0 "ping: start"
-report "$(calls | grep attrd)" "attrd_updater -n pingd -B 200 -d 5s" "ping: publishes at once"
-report "$(agent ping monitor "$hosts" OCF_RESKEY_use_fping=0 OCF_RESKEY_failure_score=3)" 1 \
+same "$(agent ping validate-all A=b)" 6 "ping: needs hosts"
+same "$(agent ping monitor "$hosts" OCF_RESKEY_use_fping=0)" 7 "ping: not running"
+same "$(agent ping start "$hosts" OCF_RESKEY_use_fping=0 OCF_RESKEY_multiplier=100)" 0 "ping: start"
+same "$(calls | grep attrd)" "attrd_updater -n pingd -B 200 -d 5s" "ping: publishes at once"
+same "$(agent ping monitor "$hosts" OCF_RESKEY_use_fping=0 OCF_RESKEY_failure_score=3)" 1 \
     "ping: too few hosts"
-report "$(calls | grep attrd)" "attrd_updater -n pingd -v 2 -d 5s" "ping: publishes"
-report "$(agent ping stop "$hosts")" 0 "ping: stop"
-report "$(calls | grep attrd)" "attrd_updater -D -n pingd -d 5s" "ping: takes it back"
+same "$(calls | grep attrd)" "attrd_updater -n pingd -v 2 -d 5s" "ping: publishes"
+same "$(agent ping stop "$hosts")" 0 "ping: stop"
+same "$(calls | grep attrd)" "attrd_updater -D -n pingd -d 5s" "ping: takes it back"
 
-report "$(agent attribute validate-all OCF_RESKEY_active_value=0)" 6 "attribute: equal values"
-report "$(agent attribute monitor A=b)" 7 "attribute: stopped"
+same "$(agent attribute validate-all OCF_RESKEY_active_value=0)" 6 "attribute: equal values"
+same "$(agent attribute monitor A=b)" 7 "attribute: stopped"
 calls >/dev/null
-report "$(agent attribute start A=b)" 0 "attribute: start"
-report "$(calls | tail -n 1)" "attrd_updater -n opa-r:0 -U 1" "attribute: set"
-report "$(agent attribute stop A=b)" 0 "attribute: stop"
+same "$(agent attribute start A=b)" 0 "attribute: start"
+same "$(calls | tail -n 1)" "attrd_updater -n opa-r:0 -U 1" "attribute: set"
+same "$(agent attribute stop A=b)" 0 "attribute: stop"
 
-report "$(agent SysInfo start A=b)" 0 "SysInfo: start"
-report "$(calls | grep -c ' -B ')" 10 "SysInfo: publishes ten values"
-report "$(agent SysInfo monitor A=b)" 0 "SysInfo: monitor"
-report "$(agent SysInfo stop A=b)" 0 "SysInfo: stop"
-report "$(agent HealthSMART monitor OCF_RESKEY_smartctl=/nonexistent)" 5 "HealthSMART: not installed"
-report "$(agent ifspeed validate-all A=b)" 6 "ifspeed: needs an interface"
+same "$(agent SysInfo start A=b)" 0 "SysInfo: start"
+same "$(calls | grep -c ' -B ')" 10 "SysInfo: publishes ten values"
+same "$(agent SysInfo monitor A=b)" 0 "SysInfo: monitor"
+same "$(agent SysInfo stop A=b)" 0 "SysInfo: stop"
+same "$(agent HealthSMART monitor OCF_RESKEY_smartctl=/nonexistent)" 5 "HealthSMART: not installed"
+same "$(agent ifspeed validate-all A=b)" 6 "ifspeed: needs an interface"
 calls >/dev/null
 
 # Only -B changes the delay of an attribute that exists.
@@ -130,33 +130,33 @@ printf '#!/bin/sh\necho "SMART support is: Enabled"\n' >"$work/bin/smartctl"
 chmod +x "$work"/bin/*
 while read -r name parameter default update; do
     settings=(OCF_RESKEY_smartctl="$work/bin/smartctl")
-    report "$(agent "$name" start "${settings[@]}") $(calls)" "0 attrd_updater $update -d $default" \
+    same "$(agent "$name" start "${settings[@]}") $(calls)" "0 attrd_updater $update -d $default" \
         "$name: the default delay"
     settings+=("OCF_RESKEY_$parameter=7s")
-    report "$(agent "$name" reload-agent "${settings[@]}")" 0 "$name: reload-agent"
-    report "$(agent "$name" monitor "${settings[@]}") $(calls)" "0 attrd_updater $update -d 7s" \
+    same "$(agent "$name" reload-agent "${settings[@]}")" 0 "$name: reload-agent"
+    same "$(agent "$name" monitor "${settings[@]}") $(calls)" "0 attrd_updater $update -d 7s" \
         "$name: the next monitor applies a new $parameter"
 done <<'END'
 HealthCPU dampening 30s -n #health-cpu -B yellow
 HealthIOWait dampening 5s -n #health-iowait -B yellow
 HealthSMART dampen 5s -n #health-smart -B red
 END
-report "$(agent ping reload-agent "$hosts" OCF_RESKEY_dampen=7s) $(calls)" \
+same "$(agent ping reload-agent "$hosts" OCF_RESKEY_dampen=7s) $(calls)" \
     "0 attrd_updater -Y -n pingd -d 7s" "ping: reload-agent applies a new dampen"
-report "$(agent ifspeed reload-agent OCF_RESKEY_dampen=7s) $(calls)" \
+same "$(agent ifspeed reload-agent OCF_RESKEY_dampen=7s) $(calls)" \
     "0 attrd_updater -Y -n ifspeed -d 7s" "ifspeed: reload-agent applies a new dampen"
 
 fence() {
-    printf '%s\n' "$@" | "$here/fence/fence_dummy" >"$work/out" 2>"$work/err"
+    printf '%s\n' "$@" | "$agents/fence/fence_dummy" >"$work/out" 2>"$work/err"
     echo $?
 }
-report "$(fence action=off nodename=x "state=$work/power")" 0 "fence_dummy: off"
-report "$(fence action=status port=x "state=$work/power")" 2 "fence_dummy: status off"
-report "$(fence action=on port=x "state=$work/power")" 0 "fence_dummy: on"
-report "$(fence action=status port=x "state=$work/power")" 0 "fence_dummy: status on"
-report "$(fence action=off mode=fail)" 1 "fence_dummy: fails as told"
-report "$(fence action=list nodes=a,b; cat "$work/out")" $'0\na\nb' "fence_dummy: list"
-report "$(echo action=off | "$here/fence/fence_watchdog" 2>/dev/null; echo $?)" 1 \
+same "$(fence action=off nodename=x "state=$work/power")" 0 "fence_dummy: off"
+same "$(fence action=status port=x "state=$work/power")" 2 "fence_dummy: status off"
+same "$(fence action=on port=x "state=$work/power")" 0 "fence_dummy: on"
+same "$(fence action=status port=x "state=$work/power")" 0 "fence_dummy: status on"
+same "$(fence action=off mode=fail)" 1 "fence_dummy: fails as told"
+same "$(fence action=list nodes=a,b; cat "$work/out")" $'0\na\nb' "fence_dummy: list"
+same "$(echo action=off | "$agents/fence/fence_watchdog" 2>/dev/null; echo $?)" 1 \
     "fence_watchdog: only metadata"
 
 # fence_legacy: what cluster-glue's program is asked, with the device's parameters in the environment
@@ -168,30 +168,30 @@ END
 chmod +x "$work/bin/stonith"
 legacy() {
     printf '%s\n' "stonith=$work/bin/stonith" plugin=external/x "$@" |
-        WORK=$work "$here/fence/fence_legacy" >"$work/out" 2>"$work/err"
+        WORK=$work "$agents/fence/fence_legacy" >"$work/out" 2>"$work/err"
     echo $?
 }
-report "$(legacy action=reboot nodename=n2 hostname=h)" 0 "fence_legacy: reboot"
-report "$(legacy action=off nodename=n2 hostname=dead)" 1 "fence_legacy: the plug-in fails"
-report "$(legacy action=list hostname=h)" 0 "fence_legacy: list"
-report "$(legacy action=off)" 1 "fence_legacy: off needs a node"
-report "$(legacy 'a b=c')" 2 "fence_legacy: a name with a blank"
-report "$(calls)" "stonith -t external/x -E -T reset n2 host=h
+same "$(legacy action=reboot nodename=n2 hostname=h)" 0 "fence_legacy: reboot"
+same "$(legacy action=off nodename=n2 hostname=dead)" 1 "fence_legacy: the plug-in fails"
+same "$(legacy action=list hostname=h)" 0 "fence_legacy: list"
+same "$(legacy action=off)" 1 "fence_legacy: off needs a node"
+same "$(legacy 'a b=c')" 2 "fence_legacy: a name with a blank"
+same "$(calls)" "stonith -t external/x -E -T reset n2 host=h
 stonith -t external/x -E -T off n2 host=dead
 stonith -t external/x -E -l host=h" "fence_legacy: calls of the plug-in"
-report "$(agent o2cb validate-all A=b)" 5 "o2cb: not installed"
+same "$(agent o2cb validate-all A=b)" 5 "o2cb: not installed"
 
 alert() {
     env CRM_alert_version=2.1.5 CRM_alert_recipient="$work/alerts" CRM_alert_timestamp=T \
         CRM_alert_node=n1 "$@" \
-        sh "$here/alerts/alert_file.sh.sample"
+        sh "$agents/alerts/alert_file.sh.sample"
 }
 alert CRM_alert_kind=node CRM_alert_desc=lost
 alert CRM_alert_kind=resource CRM_alert_rsc=r CRM_alert_task=monitor \
     CRM_alert_interval=1000 CRM_alert_desc=ok CRM_alert_rc=0 \
     CRM_alert_target_rc=7
 alert CRM_alert_kind=resource CRM_alert_desc=Cancelled
-report "$(cat "$work/alerts")" "T: Node 'n1' is now 'lost'
+same "$(cat "$work/alerts")" "T: Node 'n1' is now 'lost'
 T: Resource operation 'monitor (1000)' for 'r' on 'n1': ok (target: 7)" "alert_file: lines"
 # The agent of the guide that one starts one's own from
 mkdir -p "$work/lib/heartbeat"
@@ -202,12 +202,12 @@ example() {
 }
 for step in monitor:7 start:0 start:0 monitor:0 stop:0 stop:0 monitor:7 validate-all:0 meta-data:0 \
     no-such-action:3; do
-    report "$(example "${step%:*}")" "${step#*:}" "counter-agent: ${step%:*}"
+    same "$(example "${step%:*}")" "${step#*:}" "counter-agent: ${step%:*}"
 done
-report "$(example start)" 0 "counter-agent: start for a failure"
+same "$(example start)" 0 "counter-agent: start for a failure"
 kill "$(cat "$work/counter-r:0.pid")"
-while kill -0 "$(cat "$work/counter-r:0.pid")" 2>/dev/null; do sleep 0.1; done
-report "$(example monitor)" 1 "counter-agent: a program that is gone is a failure"
-report "$(example stop)" 0 "counter-agent: stop after the failure"
+within 15 ended "$(cat "$work/counter-r:0.pid")"
+same "$(example monitor)" 1 "counter-agent: a program that is gone is a failure"
+same "$(example stop)" 0 "counter-agent: stop after the failure"
 
-echo "1..$n"
+finish

@@ -2,18 +2,12 @@
 # CIB_file: who has the file open sees the change through it; a crash in the midst of writing leaves a whole
 # file; owner, mode, links and compression stay. Files as other systems save them are read alike by all tools.
 set -u
-: "${top_builddir:?}"
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+. "$(dirname "$0")/../../lib/tap.sh"
+make_work
 unset CIB_shadow CIB_user CIB_port
-export CIB_file=$work/cib.xml PCMK_schema_directory=${PCMK_schema_directory:-$(cd "$top_builddir" && pwd)/xml}
-cibadmin=$top_builddir/tools/cibadmin
-n=0
-result() {
-    local status=$?
-    n=$((n + 1))
-    [ $status = 0 ] && echo "ok $n - $1" || { echo "not ok $n - $1"; ls -la "$work" | sed 's/^/# /'; }
-}
+export CIB_file=$work/cib.xml PCMK_schema_directory=${PCMK_schema_directory:-$top_builddir/xml}
+cibadmin=$(program tools/cibadmin)
+on_failure() { ls -la "$work"; }
 change() { # name
     "$cibadmin" -M -c -o crm_config -X \
         "<cluster_property_set id=\"s\"><nvpair id=\"$1\" name=\"$1\" value=\"1\"/></cluster_property_set>"
@@ -70,7 +64,7 @@ iconv -f UTF-8 -t UTF-16LE "$work/plain" >"$work/forms/utf16-unmarked"
 sed 's/<nodes>/<nodes>\xc2\xa0/' "$work/plain" >"$work/forms/no-break-space"
 sed 's/<nodes>/<nodes>hello/' "$work/plain" >"$work/forms/text"
 { cat "$work/plain"; echo Regards; } >"$work/text-after-end"
-verified() { "$top_builddir/tools/crm_verify" -x "$1" >/dev/null 2>&1; }
+verified() { "$(program tools/crm_verify)" -x "$1" >/dev/null 2>&1; }
 verified "$work/plain"
 plainly=$?
 statuses() { # FILE: of every way to read it, each once
@@ -81,7 +75,7 @@ statuses() { # FILE: of every way to read it, each once
         echo "${PIPESTATUS[0]}$?"
         CIB_file=$target "$cibadmin" -R -x "$1"
         echo $?0
-        "$top_builddir/tools/crm_simulate" -x "$1" >/dev/null
+        "$(program tools/crm_simulate)" -x "$1" >/dev/null
         echo $?0
         verified "$1"
         if [ $? = "$plainly" ]; then echo 00; else echo 10; fi
@@ -108,4 +102,4 @@ result "the library asks for values to be counted up"
 result "a tab and a newline in a value are kept"
 (unset PCMK_schema_directory && change c && ! "$cibadmin" -C -o resources -X '<nonsense id="n"/>' 2>/dev/null)
 result "a tool that is not installed, and not told where the schemas are, finds those of the build tree"
-echo "1..$n"
+finish
