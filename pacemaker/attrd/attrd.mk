@@ -46,7 +46,7 @@ endif
 
 TESTS += tests/interop/pacemaker/test_pacemaker_tools.sh tests/interop/pacemaker/test_mixed_attributes.sh
 dist_check_SCRIPTS += tests/interop/pacemaker/test_pacemaker_tools.sh \
-	tests/interop/pacemaker/test_mixed_attributes.sh tests/interop/pcmk_host.sh
+	tests/interop/pacemaker/test_mixed_attributes.sh
 TESTS += tests/interop/pacemaker/test_stand_alone.sh
 dist_check_SCRIPTS += tests/interop/pacemaker/test_stand_alone.sh
 LONG_TESTS += tests/interop/pacemaker/test_mixed_attributes13.py

@@ -6,10 +6,12 @@ status 1 when Quorate takes more than half of upstream's time over the recorded 
 usage: sched_speed.py --quorate COMMAND --oracle COMMAND [--oracle COMMAND...] [--sizes 8x40,16x80,...]
                       [--ours-only 32x333,...] [--no-recorded]
 
-An oracle is such as "tests/interop/oracle13.sh --run crm_simulate"; the time of the script before --run is
+An oracle is a command, or bookworm or trixie for that release's crm_simulate, whose script's own time is
 not counted. Quorate's command is the installed program, not libtool's script in the build folder."""
 import argparse, os, resource, shlex, shutil, statistics, subprocess, sys, tarfile, tempfile
 import xml.etree.ElementTree as ET
+
+from lib import upstream
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 CASES = os.path.join(HERE, "..", "conformance", "scheduler.tar.xz")
@@ -34,12 +36,8 @@ def mean_cpu(command, args, env):
 
 
 def wrapper_cpu(oracle, env):
-    """What an oracle's script takes before it starts the program. Without --run it does just that much."""
-    script, run, _ = oracle.partition(" --run ")
-    if not run:
-        return 0
-    cpu(script, [], env)        # the first call may fetch packages
-    return mean_cpu(script, [], env)
+    """What an oracle's script takes before it starts the program."""
+    return mean_cpu("/bin/sh -c :", [], env) if is_script(oracle) else 0
 
 
 def is_script(command):
@@ -114,6 +112,8 @@ def main():
     ap.add_argument("--ours-only", default="32x333", help="sizes that would take upstream too long")
     ap.add_argument("--no-recorded", action="store_true")
     args = ap.parse_args()
+    args.oracle = [shlex.join(upstream.command("crm_simulate", name)) if name in upstream.PACKAGES else name
+                   for name in args.oracle]
     if is_script(args.ours):
         ap.error("%s is a script, whose own time would be counted" % args.ours)
     if subprocess.run(shlex.split(args.ours) + ["--version"], stdout=subprocess.DEVNULL).returncode != 0:

@@ -2,11 +2,9 @@
 """Debian's dlm_stonith, which dlm_controld runs for a failed node, fences with Quorate's libstonithd alone,
 and also when sbd has brought Pacemaker's library of the same name (TAP)."""
 
-import glob
-import tempfile
 import time
 
-from lib.hosts import labtest, sbd
+from lib.hosts import labtest, roots, sbd, unpacked
 from lib.hosts import lab as L
 from lib.hosts.cluster import Cluster
 from lib.tap import expect
@@ -35,10 +33,8 @@ class Dlm:
         self.lab.create(["ours"] * 2, self.build)
         L.configure_corosync(self.lab.hosts(), extra_quorum="    two_node: 1\n    wait_for_all: 0\n")
         self.host = host = self.lab.host(1)
-        with tempfile.TemporaryDirectory() as folder:
-            L.run("env", "-C", folder, "apt-get", "-q", "download", "dlm-controld")
-            L.run("dpkg-deb", "-x", glob.glob(folder + "/*.deb")[0], folder)
-            L.run("cp", folder + "/usr/sbin/dlm_stonith", host.path("/usr/sbin"))
+        files = unpacked.files(roots.machine_release(), "dlm-controld")
+        L.run("cp", files + "/usr/sbin/dlm_stonith", host.path("/usr/sbin"))
         host.write("/usr/sbin/fence_note", AGENT, 0o755)
         host.boot()
         host.run("ldconfig")

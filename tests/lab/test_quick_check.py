@@ -20,7 +20,7 @@ top=$PWD build_log=/tmp/install.log
 install_packages $build_packages $lab_packages
 configure_build $top/build
 install_packages $test_packages $lint_packages
-cd tests && python3 -c "from lib import upstream; upstream.root()"
+tests/fetch.py
 """
 
 

@@ -122,12 +122,17 @@ skip_all() {
     exit 0
 }
 
+# in_background COMMAND...: as with &, but the command does not ignore Ctrl-C
+in_background() { { trap - INT QUIT && "$@"; } & }
+
 # part COMMAND...: a part of the test, which runs beside the others. Needs make_work.
 tap_parts=()
 part() {
-    { tap_begin && "$@"; } >"$work/part${#tap_parts[@]}" &
+    in_background tap_own_tally "$@" >"$work/part${#tap_parts[@]}"
     tap_parts+=($!)
 }
+
+tap_own_tally() { tap_begin && "$@"; }
 
 # join_parts: waits for them, and reports their results in the order of the parts
 join_parts() {

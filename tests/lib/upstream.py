@@ -9,7 +9,7 @@ import os
 import sys
 
 from lib import tap
-from lib.hosts import cache, unpacked
+from lib.hosts import cache, roots, unpacked
 
 # Debian 12's programs run with this machine's C library and other common ones. Debian 13's need their own.
 PACKAGES = {
@@ -31,6 +31,14 @@ PACKAGES = {
         libnettle8t64 libnspr4 libnss3 libp11-kit0 libpam0g libpcre2-8-0 libsqlite3-0 libssl3t64 libsystemd0
         libtasn1-6 libtinfo6 libunistring5 libuuid1 libxml2 libxslt1.1 libxxhash0 libzstd1 zlib1g""".split(),
 }
+PCS = ("pcs", "python3-dacite", "python3-dateutil", "python3-six", "python3-lxml", "python3-pkg-resources",
+       "python3-pycurl", "python3-pyparsing", "python3-cryptography", "python3-cffi-backend", "libxslt1.1",
+       "?name(^libcurl3.*-gnutls$)")
+
+
+def pcs():
+    """The folder with the files of pcs and of its modules, for this machine's Python."""
+    return unpacked.files(roots.machine_release(), *PCS)
 
 
 def files(release):

@@ -98,14 +98,14 @@ def write(path, text):
 
 
 @contextlib.contextmanager
-def ring(count, text, drop=None, upstream=()):
+def ring(count, text, drop=None, theirs=()):
     with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stack:
         write(f"{folder}/conf", text)
         nodes = [Node(number, folder, stack) for number in range(1, count + 1)]
         for node in nodes:
             if drop:
                 node.drop(drop)
-            node.start(node.number in upstream)
+            node.start(node.number in theirs)
         try:
             wait_for("one ring", lambda: all(len(node.members()) == count for node in nodes))
             yield nodes
@@ -232,7 +232,7 @@ def test_upstream_member():
     """an upstream member ignores promises and probes"""
     if not has_upstream():
         return NO_UPSTREAM
-    with ring(3, configuration(3, totem="detect_silent_nodes: yes", absent=13), upstream=[2]) as nodes:
+    with ring(3, configuration(3, totem="detect_silent_nodes: yes", absent=13), theirs=[2]) as nodes:
         wait_for("libknet's MTU", lambda: re.findall(r"Global data MTU changed to: (\d{4})", nodes[0].log()))
         nodes[2].drop("ip saddr 10.90.0.1 meta length gt 900")
         nodes[0].drop("ip saddr 10.90.0.3 meta length gt 900")
@@ -283,8 +283,8 @@ def test_lone_node():
 def on_both_stacks(count, text, case):
     if not has_upstream():
         return NO_UPSTREAM
-    for upstream in ((), range(1, count + 1)):
-        with ring(count, text, upstream=upstream) as nodes:
+    for theirs in ((), range(1, count + 1)):
+        with ring(count, text, theirs=theirs) as nodes:
             wait_for("quorum", lambda: all(node.is_quorate() for node in nodes))
             case(nodes)
     return ""

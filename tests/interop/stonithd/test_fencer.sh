@@ -34,11 +34,11 @@ if [ "${1-}" = --with ]; then
 fi
 
 find_upstream || skip_all "Debian's packages cannot be had"
-can_isolate || skip_all "needs root and namespaces"
+"$here/../private.sh" true || skip_all "needs root and namespaces"
 make_work
 kinds=("debian debian" "ours debian" "ours ours")
 for kind in "${kinds[@]}"; do
-    bash "$here/../private.sh" bash "$0" --with $kind >"$work/${kind/ /-}.raw" 2>&1 &
+    in_background "$here/../private.sh" bash "$0" --with $kind >"$work/${kind/ /-}.raw" 2>&1
 done
 wait
 for kind in "${kinds[@]}"; do

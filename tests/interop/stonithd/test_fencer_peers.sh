@@ -96,11 +96,12 @@ if [ "${1-}" = --pair ]; then
 fi
 
 find_upstream || skip_all "Debian's packages cannot be had"
-can_isolate || skip_all "needs root and namespaces"
+"$here/../private.sh" true || skip_all "needs root and namespaces"
 make_work
 pairs=("debian debian" "ours ours" "ours debian" "debian ours")
 for pair in "${pairs[@]}"; do
-    timeout 800 bash "$here/../private.sh" bash "$0" --pair $pair >"$work/${pair/ /-}.raw" 2>&1 &
+    in_background timeout 800 "$here/../private.sh" bash "$0" --pair $pair \
+        >"$work/${pair/ /-}.raw" 2>&1
 done
 wait
 for pair in "${pairs[@]}"; do

@@ -2,7 +2,6 @@
 
 The base image has upstream's stack. Quorate's is a copy in which its package was installed with apt."""
 import contextlib
-import fcntl
 import glob
 import hashlib
 import lzma
@@ -10,7 +9,7 @@ import os
 import shutil
 import tempfile
 
-from lib.hosts import roots
+from lib.hosts import cache, roots
 from lib.hosts import lab as L
 
 RELEASE = "bookworm"
@@ -176,19 +175,14 @@ def digest(path):
 
 def cached(kind, key, say, make):
     """The folder that make(folder, scratch folder) has filled. Only the latest of a kind is kept."""
-    prefix = os.path.join(L.CACHE, "machine-" + kind)
-    os.makedirs(L.CACHE, exist_ok=True)
-    with open(prefix + ".lock", "w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not os.path.isdir(prefix + "-" + key):
-            say("making the machines' %s image (once)" % kind)
-            for old in glob.glob(prefix + "-*"):
-                shutil.rmtree(old)
-            os.mkdir(prefix + "-new")
-            with roots.in_memory(prefix + ".work") as work:
-                make(prefix + "-new", work)
-            os.rename(prefix + "-new", prefix + "-" + key)
-    return prefix + "-" + key
+    def fill(folder):
+        say("making the machines' %s image (once)" % kind)
+        for old in glob.glob("%s/machine-%s-%s" % (L.CACHE, kind, "[0-9a-f]" * len(key))):
+            shutil.rmtree(old)
+        with roots.in_memory(folder + ".work") as work:
+            make(folder, work)
+
+    return cache.folder("machine-%s-%s" % (kind, key), fill)
 
 
 def base(say):
