@@ -70,7 +70,7 @@ class Fencers:
         for device in sorted(set().union(*found.values())):
             self.compared += 1
             views = {name: devices.get(device, "not registered") for name, devices in found.items()}
-            if views["Quorate"] not in (views["2.1.5"], views["3.0.0"]):
+            if views["Quorate"] not in [view for name, view in views.items() if name != "Quorate"]:
                 yield "%s on %s: %s" % (device, HERE, "; ".join("%s: %s" % view for view in views.items()))
 
     def run_seed(self, seed):

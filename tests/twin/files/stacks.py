@@ -9,9 +9,6 @@ import subprocess
 TOOLS = ("crm_resource", "crm_attribute", "cibadmin", "crm_diff", "crm_shadow", "crm_ticket", "crm_failcount",
          "crm_standby", "crm_mon")
 HELPERS = ("crm_simulate", "crm_verify", "crm_node", "crm_rule", "iso8601", "stonith_admin", "pacemakerd")
-PCS = ("pcs", "python3-dacite", "python3-dateutil", "python3-six", "python3-lxml", "python3-pkg-resources",
-       "python3-pycurl", "python3-pyparsing", "python3-cryptography", "python3-cffi-backend", "libxslt1.1",
-       "?name(^libcurl3.*-gnutls$)")
 HOME = "/run/twin"
 WORK, CURRENT = HOME + "/work", HOME + "/current"
 LIMIT = 120     # seconds for a command; far above what any needs
@@ -26,9 +23,9 @@ def write_script(path, text):
     os.chmod(path, 0o755)
 
 
-def libraries(*roots):
+def libraries(root):
     patterns = ("/usr/lib/*-linux-*", "/lib/*-linux-*", "/usr/lib")
-    return ":".join(folder for root in roots for pattern in patterns for folder in glob.glob(root + pattern))
+    return ":".join(folder for pattern in patterns for folder in glob.glob(root + pattern))
 
 
 def prepare(build, pcs):
@@ -44,9 +41,9 @@ def prepare(build, pcs):
 
 
 class Stack:
-    def __init__(self, name, *roots):
-        """roots: the installed tree, and the layers below it if it needs their C library."""
-        self.name, self.roots, self.folder = name, roots, "%s/%s" % (HOME, name)
+    def __init__(self, name, root):
+        """root: the installed tree, which may have a C library of its own."""
+        self.name, self.root, self.folder = name, root, "%s/%s" % (HOME, name)
         os.mkdir(self.folder)
         for tool in TOOLS + HELPERS:
             write_script("%s/%s" % (self.folder, tool), self.start('usr/sbin/%s "$@"' % tool))
@@ -54,17 +51,17 @@ class Stack:
     def start(self, command):
         """The shell command that becomes this one, which begins with a pattern for a program of the stack."""
         pattern, _, arguments = command.partition(" ")
-        program = glob.glob("%s/%s" % (self.roots[0], pattern))[0]
-        loaders = glob.glob(self.roots[-1] + "/usr/lib/*-linux-*/ld-linux*.so.*")
+        program = glob.glob("%s/%s" % (self.root, pattern))[0]
+        loaders = glob.glob(self.root + "/usr/lib/*-linux-*/ld-linux*.so.*")
         with open(program, "rb") as f:
             if f.read(2) == b"#!":
                 start = "exec"
             elif loaders:
-                start = "exec %s --library-path %s --argv0 %s" % (loaders[0], libraries(*self.roots),
+                start = "exec %s --library-path %s --argv0 %s" % (loaders[0], libraries(self.root),
                                                                   os.path.basename(program))
             else:
-                start = "LD_LIBRARY_PATH=%s exec" % libraries(*self.roots)
-        schemas = "PCMK_schema_directory=%s/usr/share/pacemaker" % self.roots[0]
+                start = "LD_LIBRARY_PATH=%s exec" % libraries(self.root)
+        schemas = "PCMK_schema_directory=%s/usr/share/pacemaker" % self.root
         return " ".join((schemas, start, program, arguments))
 
     def run(self, command, files):

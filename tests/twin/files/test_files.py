@@ -16,17 +16,12 @@ import sys
 import time
 import xml.etree.ElementTree as ET
 
-TESTS = os.path.realpath(os.path.join(os.path.dirname(__file__), "..", ".."))
-sys.path[1:1] = [TESTS + "/lab", TESTS + "/interop/tools"]
-import cibs         # noqa: E402
-from lib.hosts import debian13     # noqa: E402
-import fencers      # noqa: E402
-import grammar      # noqa: E402
-from lib import register     # noqa: E402
-from lib.hosts import roots        # noqa: E402
-import stacks       # noqa: E402
-from lib.hosts import unpacked     # noqa: E402
-import verdict      # noqa: E402
+from lib import register, tap, tree, upstream
+import cibs
+import fencers
+import grammar
+import stacks
+import verdict
 
 SAMPLE, LENGTH = 24, 6      # seeds of the fixed sample; commands of a seed
 DEVICES_EVERY = 8           # of so many seeds, one also compares the fence devices
@@ -42,12 +37,13 @@ def kind(command, differences):
 class Twin:
     def __init__(self, args):
         self.stacks = {"Quorate": stacks.Stack("Quorate", args.build),
-                       "2.1.5": stacks.Stack("2.1.5", args.old),
-                       "3.0.0": stacks.Stack("3.0.0", *debian13.folders("debian13"))}
-        self.helps = {version: {tool: self.stacks[version].run(tool + " --help-all || " + tool + " --help",
-                                                               {}).output for tool in stacks.TOOLS}
-                      for version in ("2.1.5", "3.0.0")}
-        self.grammar = grammar.Grammar(self.helps["3.0.0"], args.only)
+                       "2.1.5": stacks.Stack("2.1.5", upstream.root())}
+        if not args.without_3_0:
+            self.stacks["3.0.0"] = stacks.Stack("3.0.0", upstream.root("trixie"))
+        self.helps = {version: {tool: stack.run(tool + " --help-all || " + tool + " --help", {}).output
+                                for tool in stacks.TOOLS}
+                      for version, stack in self.stacks.items() if version != "Quorate"}
+        self.grammar = grammar.Grammar(self.helps[max(self.helps)], args.only)
         self.commands, self.named = 0, collections.Counter()
 
     def forgotten_options(self):
@@ -113,10 +109,8 @@ def describe(files, command, differences):
     return found
 
 
-def report(number, name, problems):
-    print("%s %d - %s" % ("not ok" if problems else "ok", number, name))
-    print("".join("# %s\n" % line for line in problems), end="", flush=True)
-    return not problems
+def report(name, problems):
+    tap.report(name, not problems, problems)
 
 
 def seeds(args):
@@ -127,18 +121,16 @@ def seeds(args):
 
 
 def run(args):
-    stacks.prepare(args.build, args.pcs)
+    stacks.prepare(args.build, upstream.pcs())
     twin, kinds = Twin(args), collections.Counter()
     fencing = fencers.Fencers(twin.stacks)
-    good = report(1, "the generator knows every option of upstream", twin.forgotten_options())
-    good &= report(2, "every named difference has a row in doc/differences.md",
-                   register.unknown(named.name for named in verdict.NAMED))
-    number = 2
+    report("the generator knows every option of upstream", twin.forgotten_options())
+    report("every named difference has a row in doc/differences.md",
+           register.unknown(named.name for named in verdict.NAMED))
     with fencing.node():
         for seed in seeds(args):
             if args.devices or seed % DEVICES_EVERY == 0 and not args.only:
-                number += 1
-                good &= report(number, "fence devices of seed %d" % seed, fencing.run_seed(seed))
+                report("fence devices of seed %d" % seed, fencing.run_seed(seed))
             if args.devices:
                 continue
             failure, problems = twin.run_seed(seed), []
@@ -146,39 +138,38 @@ def run(args):
                 kinds[kind(*failure[1:])] += 1
                 reduces = not args.whole and kinds[kind(*failure[1:])] == 1
                 problems = describe(*(twin.reduce(*failure) if reduces else failure))
-            number += 1
-            good &= report(number, "seed %d" % seed, problems)
-    print("# %d commands, %d fence devices; named differences: %s" %
-          (twin.commands, fencing.compared, dict(twin.named) or "none"))
-    print("1..%d" % number)
-    return 0 if good else 1
+            report("seed %d" % seed, problems)
+    tap.note("%d commands, %d fence devices; named differences: %s" %
+             (twin.commands, fencing.compared, dict(twin.named) or "none"))
+    return tap.finish()
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--build", type=os.path.realpath, metavar="DESTDIR",
-                        default=os.environ.get("top_builddir", "build") + "/installed")
+                        default=tree.BUILD + "/installed")
     parser.add_argument("--seed", type=int, help="the first")
     parser.add_argument("--seeds", type=int, default=SAMPLE)
     parser.add_argument("--minutes", type=float, default=0, help="run for so long, in place of --seeds")
     parser.add_argument("--only", default="", metavar="REGEX", help="selects lines of commands.txt")
     parser.add_argument("--devices", action="store_true", help="compare only fence devices, for every seed")
+    parser.add_argument("--without-3.0", dest="without_3_0", action="store_true",
+                        help="compare with Pacemaker 2.1.5 alone, which needs nothing of Debian 13")
     parser.add_argument("--whole", action="store_true", help="do not reduce a failure")
-    parser.add_argument("--old", help=argparse.SUPPRESS)
-    parser.add_argument("--pcs", help=argparse.SUPPRESS)
+    parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
     args = parser.parse_args()
     if args.seed is None:
         args.seed = int(time.time()) if args.minutes else 1
-    if args.old:
+    if args.inside:
         return run(args)
-    old = subprocess.run([TESTS + "/interop/oracle.sh"], capture_output=True, text=True)
-    if old.returncode != 0 or os.getuid() != 0:
-        print("1..0 # SKIP needs root and Debian's packages")
-        return 0
-    debian13.folders("debian13")
-    return subprocess.run([TESTS + "/interop/private.sh", sys.executable, "-B", *sys.argv, "--old",
-                           old.stdout.strip(), "--pcs",
-                           unpacked.files(roots.machine_release(), *stacks.PCS)]).returncode
+    if os.getuid() != 0:
+        tap.skip_all("needs root")
+    upstream.root()     # all is fetched here, because there is no network inside
+    upstream.pcs()
+    if not args.without_3_0:
+        upstream.root("trixie")
+    private = tree.source("tests/interop/private.sh")
+    return subprocess.run([private, sys.executable, "-B", *sys.argv, "--inside"]).returncode
 
 
 if __name__ == "__main__":

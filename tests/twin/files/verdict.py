@@ -12,24 +12,46 @@ CORRECTED = (
     r"(--promotion|-p)[ =]''",              # wrote an attribute named "master-"
 )
 
+# What 3.0.0 has added: commands that 2.1.5 refuses with the status USAGE, and a part of a result
+NEW_COMMAND, USAGE = r"crm_resource .*--element|crm_attribute .*(--pattern|-P)", 64
+NEW_RESULT = "result +/pacemaker-result/resource-settings"
+
 # name: the row of doc/differences.md. It excuses the lines of a difference that match "lines", if the command
-# matches "command" and, if "statuses" are given, upstream and Quorate end with these.
+# matches "command" and, if "statuses" are given, upstream and Quorate end with these. In "lines", a key of
+# TYPED stands for what the command has in that place.
 Named = collections.namedtuple("Named", "name command lines statuses", defaults=[None])
 SET, DELETE = r"(--set-parameter|-p)[ =]", r"(--delete-parameter|-d)[ =]"
 META, UTILIZATION = r"(?=.* (--meta|-m) )", r"(?=.* (--utilization|-z) )"
 MOVE, PATTERN = r"crm_resource .*(--move|-M)\b", "crm_attribute .*(--pattern|-P)"
 NEEDLESS, AS_TYPED, STATUS = "no-needless-failure", "as-typed", "^status|/status code"
+TYPED = {"<resource>": r" (?:--resource|-r)[ =](\S+)", "<name>": r" (?:--set-parameter|-p)[ =](\S+)",
+         "<value>": r" (?:--parameter-value|-v)[ =](\S+)", "<id>": r"""'<\w+ [^>]*?\bid="([^"]+)"""}
+# The constraints of the typed resource that a move writes or removes
+MOVED = STATUS + r"|^cib.xml ./cib/\w+/constraints/rsc_location\[cli-(prefer|ban)-<resource>(\]|-on-)"
+# The attributes of the typed element, and the version of the CIB
+MODIFIED = STATUS + r"|^cib.xml ./cib(/configuration/\S*\[<id>\])? "
+
+
+def setting(outer, tag):
+    """In a bundle or clone, the typed name gets the typed value, if need be in a new set."""
+    block = r"/cib/configuration/resources/%s\[\S*/%s\[[^]]*\]" % (outer, tag)
+    pair = block + r'/nvpair\S* id="[^"]*" name="<name>" value='
+    return "|".join((STATUS, r"^cib.xml \+%s id=" % block, r'^cib.xml \+%s"<value>"$' % pair,
+                     "^cib.xml -" + pair, "^" + re.escape(NEW_RESULT)))
+
+
 NAMED = (
     Named(NEEDLESS, "crm_resource .*" + DELETE, STATUS, (105, 0)),          # what is not there
-    Named(NEEDLESS, "crm_resource(%s|%s).*%s" % (META, UTILIZATION, SET), "", (105, 0)),    # inside a bundle
-    Named(NEEDLESS, "crm_resource" + UTILIZATION + ".*" + SET, "", (78, 0)),                # inside a clone
-    Named(NEEDLESS, MOVE, "", (108, 0)),                                    # active there, and elsewhere
-    Named(NEEDLESS, MOVE, "", (109, 0)),                                    # active on several nodes
+    Named(NEEDLESS, "crm_resource" + META + ".*" + SET, setting("bundle", "meta_attributes"), (105, 0)),
+    Named(NEEDLESS, "crm_resource" + UTILIZATION + ".*" + SET, setting("bundle", "utilization"), (105, 0)),
+    Named(NEEDLESS, "crm_resource" + UTILIZATION + ".*" + SET, setting("clone", "utilization"), (78, 0)),
+    Named(NEEDLESS, MOVE, MOVED, (108, 0)),                                 # active there, and elsewhere
+    Named(NEEDLESS, MOVE, MOVED, (109, 0)),                                 # active on several nodes
     Named(NEEDLESS, PATTERN, STATUS, (105, 0)),
-    Named(NEEDLESS, "cibadmin .*--modify .*--xpath", "", (105, 0)),         # not the first match
+    Named(NEEDLESS, "cibadmin .*--modify .*--xpath", MODIFIED, (105, 0)),   # not the first match
     Named(AS_TYPED, "crm_resource" + UTILIZATION, r"/clone\[.*/utilization|resource-settings"),
     Named(AS_TYPED, "crm_resource" + META + ".*" + DELETE, r"^cib.xml -.*/bundle\[[^]]*\]/meta_attr", (0, 0)),
-    Named(AS_TYPED, "crm_resource" + META + ".*(%s|%s)" % (SET, DELETE), "", (105, 109)),   # in several sets
+    Named(AS_TYPED, "crm_resource" + META + ".*(%s|%s)" % (SET, DELETE), STATUS, (105, 109)),  # in two sets
     Named(AS_TYPED, PATTERN + ".* (--update|-v|--delete|-D)", "^cib.xml ./cib/config.*nvpair", (0, 0)),
     Named(AS_TYPED, r"cibadmin(?=.* (-e|--node-path)\b).* (-n|--no-children)\b", "^result"),
     Named(AS_TYPED, r"crm_attribute .*(--id|-i)[ =].* (--delete|-D)", r"^cib.xml \+.*nvpair"),  # not its own
@@ -43,12 +65,19 @@ NAMED = (
 Verdict = collections.namedtuple("Verdict", "differences names outcome")
 
 
+def as_typed(pattern, command):
+    for key, place in TYPED.items():
+        pattern = pattern.replace(key, "(%s)" % "|".join(map(re.escape, re.findall(place, command))))
+    return pattern
+
+
 def excuse(command, theirs, ours, differences):
     """The lines that no named difference explains, and the names that explain the others."""
     names = set()
     for named in NAMED:
         if re.search(named.command, command) and named.statuses in (None, (theirs.status, ours.status)):
-            left = [line for line in differences if not re.search(named.lines, line)]
+            excused = as_typed(named.lines, command)
+            left = [line for line in differences if not re.search(excused, line)]
             names.update([named.name] * (left != differences))
             differences = left
     return differences, names
@@ -64,10 +93,24 @@ def run_old(stack, command, files):
     return stack.run(command.replace(" " + lacking[lacking.lastindex], ""), files), False
 
 
+def judge_by_2_1_5(stack, command, files, ours):
+    """Without 3.0.0, nothing judges what that version has corrected or added."""
+    old, has_result = run_old(stack, command, files)
+    is_new = old.status == USAGE and re.search(NEW_COMMAND, command)
+    if is_new or compare.crashed(old) or any(re.search(pattern, command) for pattern in CORRECTED):
+        return Verdict({}, {"as-in-3-0"}, ours)
+    results = compare.results(command, old, ours, "2.1.5") if has_result else []
+    results = [line for line in results if not line.startswith(NEW_RESULT)]
+    found, names = excuse(command, old, ours, compare.effects(command, old, ours) + results)
+    return Verdict({"2.1.5": found}, set(), ours) if found else Verdict({}, names, ours)
+
+
 def judge(stacks, command, files):
     ours = stacks["Quorate"].run(command, files)
     if compare.crashed(ours):
         return Verdict({"any version": ["status +%d" % ours.status]}, set(), ours)
+    if "3.0.0" not in stacks:
+        return judge_by_2_1_5(stacks["2.1.5"], command, files, ours)
     new, found, lacking = stacks["3.0.0"].run(command, files), {}, []
     if not compare.crashed(new):
         effects = compare.effects(command, new, ours)
