@@ -10,6 +10,12 @@ from lib.hosts import power
 
 SWITCH_PORT, IPMI_PORT = 7001, 623
 BMC_NET = L.NET[1] + ".20"          # and the host's number
+# The default key exchange takes several times as much processor time as the rest of a login
+SSH_CONFIG = """StrictHostKeyChecking no
+UserKnownHostsFile /dev/null
+LogLevel ERROR
+KexAlgorithms curve25519-sha256
+"""
 
 
 def allow_ssh(lab):
@@ -20,8 +26,7 @@ def allow_ssh(lab):
     for h in lab.hosts():
         h.write("/root/.ssh/id_ed25519", private, 0o600)
         h.write("/root/.ssh/authorized_keys", public, 0o600)
-        h.write("/root/.ssh/config",
-                "StrictHostKeyChecking no\nUserKnownHostsFile /dev/null\nLogLevel ERROR\n")
+        h.write("/root/.ssh/config", SSH_CONFIG)
         h.write("/etc/ssh/sshd_config.d/lab.conf", "UsePAM no\nUseDNS no\n")
         h.write("/usr/local/bin/timedatectl", "#!/bin/sh\necho yes\n", 0o755)
         os.unlink(h.path("/etc/systemd/system/ssh.service"))
