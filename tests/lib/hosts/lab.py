@@ -390,7 +390,12 @@ class Host:
                    "After=basic.target\nAllowIsolate=yes\n")
         for path, text in self.identity().items():
             self.write(path, text)
-        self.write("/etc/fstab", "")
+        # a login through ssh would run this machine's own start-up files, and take its Python
+        for path in "/etc/fstab", "/root/.bashrc", "/root/.profile", "/root/.bash_profile":
+            self.write(path, "")
+        # if this machine has setuptools, crmsh would load all of it in the place of distutils
+        with contextlib.suppress(FileNotFoundError):
+            os.unlink(self.path("/usr/lib/python3/dist-packages/distutils-precedence.pth"))
         self.write(FENCING_LIBRARY, fencing_library())
         if self.stack in ("ours", "ours+shells", "ours+postgres", "ours13+shells"):
             run("systemd-sysusers", "--root=" + self.root)
