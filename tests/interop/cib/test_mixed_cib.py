@@ -21,6 +21,7 @@ IN_FILE = """echo "$1" >/run/access.xml; export CIB_file=/run/access.xml CIB_use
 "$@" >/dev/null 2>&1; status=$?; CIB_user= cibadmin -Q; exit $status"""
 hosts = by_hand.Hosts('t-mixed-cib', ['ours', 'debian'], by_hand.parser().parse_args().build)
 on = hosts.on
+last_read = {}          # node: its copy, which is still the same after wait_equal()
 
 
 def result(good, name, details=''):
@@ -34,14 +35,16 @@ def start(node):
         return status
 
     answers = {}
+    on(node, 'chown', '-R', 'hacluster:haclient', '/var/lib/pacemaker')       # Debian's writes as root
     hosts.start(node, 'based', '/usr/lib/pacemaker/pacemaker-based')
     eventually(problem)
     return answers[node]
 
 
-def cib(node):
-    text = on(node, 'cibadmin', '-Q', '-l')[1]
-    return re.sub(r' (cib-last-written|update-origin|update-client|update-user)="[^"]*"', '', text)
+def cib(node, again=True):
+    if again:
+        last_read[node] = on(node, 'cibadmin', '-Q', '-l')[1]
+    return re.sub(r' (cib-last-written|update-origin|update-client|update-user)="[^"]*"', '', last_read[node])
 
 
 def wait_equal(seconds=30.0):
@@ -56,10 +59,11 @@ def wait_equal(seconds=30.0):
 def story(seed, count):
     r, (theirs,) = Random(seed), upstream.command('cibadmin')
     on(1, 'cibadmin', '-M', '-X', '<cib validate-with="none"/>')
+    wait_equal()
     for step in range(count):
         node = r.r.choice([1, 2])
         # each node takes the time from its own clock: to put it back would be a change on only one of them
-        present = re.sub(r' cib-last-written="[^"]*"', '', on(node, 'cibadmin', '-Q', '-l')[1])
+        present = re.sub(r' cib-last-written="[^"]*"', '', last_read[node])
         arguments = r.operation(present)
         if arguments[0] == '-Q':
             continue
@@ -86,19 +90,19 @@ def access(node, user):
     def own(text):          # no older than what is there
         return text.replace('admin_epoch="0"', 'admin_epoch="999999"')
 
-    before = ''
+    before, after = '', cib(1)
     for step in range(0, 42, 4):            # changes of all kinds; test_cib_access_daemon.py has the others
-        if cib(1) != before:
-            epoch = int(re.search(r' epoch="(\d+)"', cib(1))[1]) + 10
+        if after != before:
+            epoch = int(re.search(r' epoch="(\d+)"', after)[1]) + 10
             on(1, 'cibadmin', '-R', '-X', own(cib_access.cib(epoch=epoch)))
-            details, before = wait_equal(), cib(1)
+            details, before = wait_equal(), cib(1, again=False)
             if details or 'id="r1"' not in before:
                 return f'the configuration cannot be set back: {details}'
             epoch = int(re.search(r' epoch="(\d+)"', before)[1])
         command = ['cibadmin'] + [own(word) for word in cib_access.requests(epoch)[step]]
         right, expected = on(1, 'bash', '-c', IN_FILE, 'bash', before, user, *command)
         status, _ = on(node, 'env', f'CIB_user={user}', *command)
-        details, after = wait_equal(), cib(1)
+        details, after = wait_equal(), cib(1, again=False)
         if status != 0 and after != before:
             details = 'refused, but the CIB is another one'
         elif re.sub('<cib [^>]*>', '', after) != re.sub('<cib [^>]*>', '', expected):
