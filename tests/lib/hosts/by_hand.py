@@ -7,6 +7,7 @@ ROOT1 is that host's root, and so on; OURS is Quorate's installed tree. The stat
 import argparse
 import contextlib
 import os
+import signal
 import subprocess
 import sys
 import time
@@ -70,6 +71,7 @@ class Hosts:
         if os.getuid() != 0:
             tap.skip_all("needs root")
         files = upstream.root()
+        signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))      # to remove the hosts
         self.lab.down()
         with contextlib.ExitStack() as unless_booted:
             unless_booted.callback(self.lab.down)
