@@ -1,6 +1,7 @@
 """Runs one-line commands with upstream's tools and with Quorate's, and compares what they do."""
 import calendar
 import difflib
+import functools
 import glob
 import itertools
 import json
@@ -61,14 +62,16 @@ def tool_of(command):
                 and word != 'echo')
 
 
-def hide_moments(text):
+@functools.cache
+def hide_moments(line):
+    """Cached, since most lines of a CIB come again after each command."""
     now = time.time()
 
     def hide(match):
         stamp = match[0]
         when = int(stamp) if stamp.isdigit() else calendar.timegm(time.strptime(stamp, '%Y-%m-%d %H:%M:%SZ'))
         return 'MOMENT' if abs(when - now) < 2 * 86400 else stamp
-    return STAMP.sub(hide, MOMENT.sub('MOMENT', text))
+    return STAMP.sub(hide, MOMENT.sub('MOMENT', line))
 
 
 # ---- one side, in namespaces of its own ----
@@ -138,7 +141,7 @@ class Side:
 
     def clean(self, text):
         text = text.decode('utf8', 'replace').replace(self.folder, 'FOLDER')
-        return hide_moments(self.as_upstream(text)).splitlines()
+        return list(map(hide_moments, self.as_upstream(text).splitlines()))
 
     def in_file(self, command):
         path = self.folder + '/cib.xml'
@@ -210,7 +213,7 @@ class Side:
                 run = self.in_daemon if way == 'live' else self.in_shadow if way == 'shadow' else self.in_file
                 did, after = run(command)
                 after = VOLATILE.sub('', after)
-                changed = hide_moments(after).splitlines() if after != self.cib else None
+                changed = list(map(hide_moments, after.splitlines())) if after != self.cib else None
                 results[f'{way}: {command}'] = did + (changed,)
         return results
 

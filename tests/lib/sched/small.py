@@ -35,7 +35,7 @@ def promoted(rsc):
 def failed(rsc, task, rc, reason="", agent=DUMMY, **more):
     is_probe = task == "monitor" and "interval" not in more
     return ran(rsc, task, agent, id=rsc + "_last_failure_0", call=6, rc=rc, expected=7 if is_probe else 0,
-               exit_reason=reason, **more)
+               exit_reason=reason, last_rc_change=None, **more)
 
 
 def cluster(nodes, resources, constraints="", transient=None, **more):

@@ -9,6 +9,7 @@ from lib import tap, tree
 from diagnosed import PROBE, diagnose, for_seeds, generate
 import rare_causes
 
+SEEDS = 200
 GENERIC = {"unknown", "long-chain"}
 ON_THE_WAY = {"starting", "promoting"}
 
@@ -76,7 +77,7 @@ def unlike_the_manual(table):
 
 
 def main():
-    results = for_seeds(one, 200)
+    results = for_seeds(one, tap.sample(SEEDS, 40))
     codes = collections.Counter(c.get("code") for _, report in results for c in report.iter("cause"))
     table = dict(line.split(" ", 1)
                  for line in subprocess.check_output([PROBE, "--codes"], text=True).splitlines())
@@ -87,8 +88,10 @@ def main():
          "what runs does not depend on the order of the status"))]
     # "unknown" stands for a gap in the diagnosis: a state that had it would be a fault to fix.
     # "node-lost" is only of the what-if analysis, and test_whatif.py has it.
-    missing = set(table) - set(codes) - set(rare_causes.STATES) - {"unknown",
-                                                                   "node-lost"} if len(sys.argv) < 3 else ()
+    missing = set(table) - set(codes) - set(rare_causes.STATES) - {"unknown", "node-lost"}
+    if len(sys.argv) > 2 or len(results) < SEEDS:
+        tap.note("only the full sample must have each code; these do not occur: " + " ".join(sorted(missing)))
+        missing = ()
     for name, problems in checks:
         tap.empty(name, problems[:40])
     tap.empty("each code occurs", sorted(missing) + list(rare_ones()))

@@ -188,7 +188,7 @@ def one(seed, folder):
 
 
 def main():
-    results = [result for some in for_seeds(one, 150) for result in some]
+    results = [result for some in for_seeds(one, tap.sample(150, 24)) for result in some]
     kinds = collections.Counter(kind for _, tried in results for kind in tried)
     tap.note("%d states; remedies typed: %s" % (len(results), dict(kinds)))
     for k, name in enumerate(CHECKS):

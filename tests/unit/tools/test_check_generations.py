@@ -7,7 +7,7 @@ import sys
 import tempfile
 
 from lib import tap
-from lib.cibs import primitive
+from lib.cibs import element, primitive
 from lib.sched import written_states
 from lib.unpacked_package import unpack, write
 
@@ -20,7 +20,9 @@ CERTIFICATES = "# PCMK_crl_file=/none\nPCMK_ca_file={0}\n PCMK_cert_file=\"{0}\"
 def cluster(*members, mark=None, values=(), options=None, schema="3.9"):
     """members: their feature sets, the DC's first; mark: the CIB's, if it is not the DC's."""
     status = "".join(written_states.node(k, "", {"#feature-set": m}) for k, m in enumerate(members, 1))
-    resource = primitive("web", params={"p%d" % k: value for k, value in enumerate(values)})
+    pairs = "".join(element("nvpair", id="web-instance_attributes-%d" % k, name="p%d" % k, value=value)
+                    for k, value in enumerate(values))
+    resource = primitive("web", inner=element("instance_attributes", pairs, id="web-instance_attributes"))
     resource += primitive("power", "stonith:fence_power")
     options = {"stonith-enabled": "true", "startup-fencing": "false", **(options or {})}
     return written_states.state(resource, status, options=options, nodes=max(len(members), 1),
@@ -59,13 +61,13 @@ def scenarios():
     yield cluster(V300, schema="4.1"), "", ["problem schema: pacemaker-4.1; Quorate knows those up to"]
 
     values = ["secret's", "&quot;A&amp;B&quot; Zoë", "Zoë &quot;secret&quot;", "secret&#9;"]
-    places = ["value of nvpair web-p-p%d" % k for k in (0, 2, 3)] + ["ok options:"]
+    places = ["value of nvpair web-instance_attributes-%d" % k for k in (0, 2, 3)] + ["ok options:"]
     yield cluster(V300, V300, values=values), "", ["note spelling:", *places]
     yield cluster(V215, QUORATE, values=values), "", ["note spelling:", *places]
     yield cluster(V217, V218, values=values), "", ["problem spelling: node2 and the DC node1", *places]
     yield cluster(QUORATE, V215, V300, mark=V215, values=values), "", ["note spelling:"]
     yield cluster(V215, V300, values=values[1:2]), "", ["ok spelling:"]
-    yield cluster(V300, values=["'"] * 23), "", ["value of nvpair web-p-p19", "and 3 more"]
+    yield cluster(V300, values=["'"] * 23), "", ["value of nvpair web-instance_attributes-19", "and 3 more"]
 
     yield from option("node-pending-timeout", "2min", V216, V217)
     yield from option("no-quorum-policy", "fence", V218, V219)
