@@ -2,6 +2,7 @@
 # Compares soname, exported symbols and symbol versions of the client libraries with abi.list,
 # the interface that existing programs are linked with.
 set -u
+# shellcheck source=tests/lib/tap.sh
 . "$(dirname "$0")/../../tests/lib/tap.sh"
 cd "$top_builddir" || exit 99
 list=$top_srcdir/corosync/client/abi.list
