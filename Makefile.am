@@ -6,13 +6,23 @@ AUTOMAKE_OPTIONS = subdir-objects
 # in DESTDIR when libdir is one of the system's own folders
 export LIBRARY_PATH := $(DESTDIR)$(libdir):$(LIBRARY_PATH)
 
-AM_CFLAGS = $(WARN_CFLAGS) $(SAN_FLAGS) -std=gnu11 -fvisibility=default
+# All sources have the same flags: Automake would compile one again for each target that has flags of its own.
+# -fPIC is for libstonithd, which is linked from the internal libraries.
+AM_CFLAGS = $(WARN_CFLAGS) $(SAN_FLAGS) -std=gnu11 -fPIC
 AM_LDFLAGS = $(SAN_FLAGS)
 AM_CPPFLAGS = -I$(top_srcdir) -I$(top_srcdir)/include \
+	$(XML_CFLAGS) $(GLIB_CFLAGS) $(QB_CFLAGS) $(KNET_CFLAGS) $(NOZZLE_CFLAGS) $(GNUTLS_CFLAGS) \
+	$(SYSTEMD_CFLAGS) $(UUID_CFLAGS) $(MICROHTTPD_CFLAGS) \
 	-DSYSCONFDIR='"$(sysconfdir)"' -DLOCALSTATEDIR='"$(localstatedir)"' \
 	-DSBINDIR='"$(sbindir)"' -DDATADIR='"$(datadir)"' \
 	-DPCMK_DAEMON_DIR='"$(pcmkdaemondir)"' -DPCMK_SCHEMA_DIR='"$(pcmkschemadir)"' \
 	-DOCF_ROOT='"$(ocfdir)"'
+
+# Internal libraries are plain archives. Each has a variable, such as $(libcibcore), with the archive and all
+# that it needs, in the linker's order. Only a program that uses corosync's client libraries needs libtool.
+ARFLAGS = cr
+LINK = $(if $(filter %.la,$^),$(LIBTOOL) $(AM_V_lt) --tag=CC $(LIBTOOLFLAGS) --mode=link) \
+	$(CCLD) $(AM_CFLAGS) $(CFLAGS) $(AM_LDFLAGS) $(LDFLAGS) -o $@
 
 # pacemaker's daemons, schemas and agents live where Debian's live
 pcmkdaemondir = $(libexecdir)/pacemaker
@@ -25,6 +35,7 @@ bin_PROGRAMS =
 sbin_PROGRAMS =
 pcmkdaemon_PROGRAMS =
 lib_LTLIBRARIES =
+noinst_LIBRARIES =
 noinst_LTLIBRARIES =
 noinst_PROGRAMS =
 dist_sbin_SCRIPTS =
@@ -42,9 +53,10 @@ EXTRA_DIST =
 CLEANFILES =
 BUILT_SOURCES =
 check_PROGRAMS =
-check_LTLIBRARIES =
-dist_check_SCRIPTS =
+check_LIBRARIES =
 TESTS =
+# Programs on cmocka. Without a list of sources, tests/unit/x/test_y is made from tests/unit/x/test_y.c.
+unit_tests =
 # Run by ./check alone. Those of --full that boot whole hosts; those of --rest that do, and take an installed
 # tree as --build; and the others of --rest, most of which build the sources again.
 LAB_TESTS =
@@ -123,18 +135,25 @@ install-settings:
 	    test -e $$place || { $(MKDIR_P) $${place%/*} && $(INSTALL_DATA) $(srcdir)/$${pair%%:*} $$place; } || exit 1; \
 	done
 
-# The tarball has every tracked file (tests/lint/check-dist.sh). Folders without compiled code go in whole.
-whole_folders = .ci debian doc packaging tests/conformance tests/lab
-EXTRA_DIST += .gitattributes .gitignore CONTRIBUTING.md autogen.sh demo package \
-	$(filter-out $(CLEANFILES) %.pyc %.log %.trs,$(shell cd $(srcdir) && find $(whole_folders) -type f)) \
-	$(wildcard $(addprefix $(srcdir)/,*/README* */*/README* tests/*.py tests/*.sh tests/*/*.py tests/*/*.sh \
-	    tests/*/*/*.py tests/*/*/*.sh))
+# The tarball has every tracked file (tests/lint/check-dist.sh). These folders go in whole, less what a build
+# in the source folder leaves there.
+whole_folders = .ci debian doc packaging tests
+whole_files = $(shell cd $(srcdir) && find $(whole_folders) \
+	'(' -name corpus -o -name .deps -o -name .libs -o -name .dirstamp ')' -prune -o -type f -print)
+EXTRA_DIST += .clang-format .clang-tidy .eslintrc.json .gitattributes .gitignore CONTRIBUTING.md autogen.sh demo \
+	package tests/fuzz/corpus $(wildcard $(srcdir)/*/README* $(srcdir)/*/*/README*) \
+	$(filter-out $(CLEANFILES) $(check_PROGRAMS) %.a %.o %.pyc %.log %.trs,$(whole_files))
 AM_DISTCHECK_CONFIGURE_FLAGS = --with-systemdsystemunitdir='$${prefix}/lib/systemd/system'
 # In EXTRA_DIST, make would take the script for the target of that name and run the tests.
-dist-hook: dist-check-script
+dist-hook: dist-check-script dist-links
 dist-check-script:
 	cp -p $(srcdir)/check $(distdir)/check
-.PHONY: dist-check-script
+# The links to tests/lib stay links: Automake's own command would pack what they lead to.
+am__tar = tar --format=posix -cf - "$$tardir"
+dist-links:
+	cd $(srcdir) && find tests -name .libs -prune -o -type l -print | \
+	    xargs cp -P --parents -t $(abspath $(distdir))
+.PHONY: dist-check-script dist-links
 
 uninstall-hook: uninstall-function-links
 	@for pair in $(legacy_links); do rm -f $(DESTDIR)$(pcmkdaemondir)/$${pair##*:}; done

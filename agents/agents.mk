@@ -24,6 +24,4 @@ dist_alerts_DATA += \
 	agents/alerts/alert_snmp.sh.sample
 
 TESTS += tests/unit/agents/test_agents.sh
-dist_check_SCRIPTS += tests/unit/agents/test_agents.sh
 TESTS += tests/interop/tools/test_agent_parameters.py
-dist_check_SCRIPTS += tests/interop/tools/test_agent_parameters.py

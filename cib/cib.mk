@@ -1,7 +1,7 @@
 # Targets of cib/ (cib)
-noinst_LTLIBRARIES += cib/libcibcore.la
-PURE_LIBS += cib/libcibcore.la
-cib_libcibcore_la_SOURCES = \
+noinst_LIBRARIES += cib/libcibcore.a
+PURE_LIBS += cib/libcibcore.a
+cib_libcibcore_a_SOURCES = \
 	cib/document/acl.c cib/document/acl.h \
 	cib/replication/cib_core.c cib/replication/cib_core.h cib/replication/core_private.h cib/replication/core_commit.c \
 	cib/replication/core_exchange.c cib/replication/core_stamp.c cib/replication/core_size.c cib/replication/core_sync.c \
@@ -13,39 +13,33 @@ cib_libcibcore_la_SOURCES = \
 	cib/document/perform.c cib/document/perform.h \
 	cib/document/track.c cib/document/track.h cib/document/transaction.c cib/document/transaction.h \
 	cib/document/version.c cib/document/version.h
-cib_libcibcore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-cib_libcibcore_la_LIBADD = pacemaker/common/libpcmkrules.la $(XML_LIBS) $(GLIB_LIBS)
+libcibcore = cib/libcibcore.a $(libpcmkrules)
 
 # A quick check against the schemas
-noinst_LTLIBRARIES += cib/librng.la
-PURE_LIBS += cib/librng.la
-cib_librng_la_SOURCES = \
+noinst_LIBRARIES += cib/librng.a
+PURE_LIBS += cib/librng.a
+cib_librng_a_SOURCES = \
 	cib/rng/rng.c cib/rng/rng.h cib/rng/rng_private.h \
 	cib/rng/rng_data.c cib/rng/rng_derive.c cib/rng/rng_load.c cib/rng/rng_pattern.c
-cib_librng_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-cib_librng_la_LIBADD = pacemaker/common/libpcmkpure.la $(XML_LIBS) $(GLIB_LIBS)
+librng = cib/librng.a $(libpcmkpure)
 
 # Schemas, files and the real world
-noinst_LTLIBRARIES += cib/libcibstore.la
-cib_libcibstore_la_SOURCES = \
+noinst_LIBRARIES += cib/libcibstore.a
+cib_libcibstore_a_SOURCES = \
 	cib/document/env.c cib/document/env.h \
 	cib/schema/schema.c cib/schema/schema.h \
 	cib/schema/schema_transform.c cib/schema/schema_transform.h cib/schema/schema_to_3_0.c cib/schema/removed_options.h \
 	cib/schema/schema_to_4_0.c cib/schema/schema_to_4_0.h cib/schema/schema_to_4_0_constraints.c cib/schema/schema_references.c \
 	cib/schema/schema_files.c cib/schema/schema_files.h \
 	cib/document/store.c cib/document/store.h
-cib_libcibstore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-cib_libcibstore_la_LIBADD = cib/libcibcore.la cib/librng.la pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS) \
-	-lpthread
+libcibstore = cib/libcibstore.a $(libcibcore) $(librng) $(libpcmkcommon) -lpthread
 
 # What daemons and tools use to talk to the CIB
-noinst_LTLIBRARIES += cib/libcibclient.la
-cib_libcibclient_la_SOURCES = \
+noinst_LIBRARIES += cib/libcibclient.a
+cib_libcibclient_a_SOURCES = \
 	cib/cib_client.h cib/client/client.c cib/client/client_daemon.c cib/client/client_file.c \
 	cib/client/client_private.h cib/client/client_remote.c
-cib_libcibclient_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
-cib_libcibclient_la_LIBADD = pacemaker/common/libremotestream.la cib/libcibstore.la \
-	pacemaker/common/libpcmkcommon.la $(BZ2_LIBS) $(XML_LIBS) $(GLIB_LIBS)
+libcibclient = cib/libcibclient.a $(libcibstore) $(libremotestream)
 
 # The daemon
 pcmkdaemon_PROGRAMS += cib/pacemaker-based
@@ -54,11 +48,8 @@ cib_pacemaker_based_SOURCES = \
 	cib/daemon/based.c cib/daemon/based.h cib/daemon/based_disk.c cib/daemon/based_ipc.c \
 	cib/daemon/based_peers.c cib/daemon/based_remote.c \
 	cib/daemon/based_votes.c cib/daemon/login.c cib/daemon/login.h
-cib_pacemaker_based_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
-cib_pacemaker_based_LDADD = \
-	pacemaker/common/libremotestream.la pacemaker/common/libaccounts.la $(GNUTLS_LIBS) cib/libcibstore.la \
-	pacemaker/cluster/libpcmkcluster.la pacemaker/common/libpcmkcommon.la \
-	corosync/client/libvotequorum.la corosync/client/libcmap.la $(XML_LIBS) $(GLIB_LIBS)
+cib_pacemaker_based_LDADD = $(libremotestream) $(libaccounts) $(libcibstore) $(libpcmkcluster) $(GNUTLS_LIBS) \
+	corosync/client/libvotequorum.la
 
 # Schemas: written by a script, one file a version and component
 schema_files = \
@@ -96,89 +87,46 @@ xml/schemas.stamp: xml/make-schemas.py
 $(schema_files): xml/schemas.stamp
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/cib/test_cib_term_cases
-TESTS += tests/unit/cib/test_cib_term_cases
-tests_unit_cib_test_cib_term_cases_SOURCES = tests/unit/cib/test_cib_term_cases.c
-tests_unit_cib_test_cib_term_cases_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_cib_test_cib_term_cases_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+unit_tests += tests/unit/cib/test_cib_term_cases
+tests_unit_cib_test_cib_term_cases_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/cib/test_cib_terms
-TESTS += tests/unit/cib/test_cib_terms
-tests_unit_cib_test_cib_terms_SOURCES = tests/unit/cib/test_cib_terms.c tests/unit/cib/cib_managers.h
-tests_unit_cib_test_cib_terms_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_cib_test_cib_terms_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+unit_tests += tests/unit/cib/test_cib_terms
+tests_unit_cib_test_cib_terms_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/cib/test_cib_core
-TESTS += tests/unit/cib/test_cib_core
-tests_unit_cib_test_cib_core_SOURCES = tests/unit/cib/test_cib_core.c tests/unit/cib/cib_managers.h
-tests_unit_cib_test_cib_core_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_cib_test_cib_core_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+unit_tests += tests/unit/cib/test_cib_core
+tests_unit_cib_test_cib_core_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/cib/test_cib_generations
-TESTS += tests/unit/cib/test_cib_generations
-tests_unit_cib_test_cib_generations_SOURCES = tests/unit/cib/test_cib_generations.c tests/unit/cib/cib_managers.h
-tests_unit_cib_test_cib_generations_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_cib_test_cib_generations_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+unit_tests += tests/unit/cib/test_cib_generations
+tests_unit_cib_test_cib_generations_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/cib/test_cib_access
-TESTS += tests/unit/cib/test_cib_access
-tests_unit_cib_test_cib_access_SOURCES = tests/unit/cib/test_cib_access.c
-tests_unit_cib_test_cib_access_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_cib_test_cib_access_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+unit_tests += tests/unit/cib/test_cib_access
+tests_unit_cib_test_cib_access_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/cib/test_cib_index
-TESTS += tests/unit/cib/test_cib_index
-tests_unit_cib_test_cib_index_SOURCES = tests/unit/cib/test_cib_index.c
-tests_unit_cib_test_cib_index_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_cib_test_cib_index_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+unit_tests += tests/unit/cib/test_cib_index
+tests_unit_cib_test_cib_index_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/cib/test_cib_patch
-TESTS += tests/unit/cib/test_cib_patch
-tests_unit_cib_test_cib_patch_SOURCES = tests/unit/cib/test_cib_patch.c
-tests_unit_cib_test_cib_patch_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_cib_test_cib_patch_LDADD = cib/libcibcore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+unit_tests += tests/unit/cib/test_cib_patch
+tests_unit_cib_test_cib_patch_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 
-TESTS += tests/interop/cib/test_schema_upgrade.py
-dist_check_SCRIPTS += tests/interop/cib/test_schema_upgrade.py
+unit_tests += tests/unit/cib/test_cib_schema
+tests_unit_cib_test_cib_schema_LDADD = $(libcibstore) $(XSLT_LIBS) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/cib/test_cib_schema
-TESTS += tests/unit/cib/test_cib_schema
-tests_unit_cib_test_cib_schema_SOURCES = tests/unit/cib/test_cib_schema.c
-tests_unit_cib_test_cib_schema_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(XSLT_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_cib_test_cib_schema_LDADD = cib/libcibstore.la $(XSLT_LIBS) $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+unit_tests += tests/unit/cib/test_rng
+tests_unit_cib_test_rng_LDADD = $(libcibstore) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/cib/test_rng
-TESTS += tests/unit/cib/test_rng
-tests_unit_cib_test_rng_SOURCES = tests/unit/cib/test_rng.c
-tests_unit_cib_test_rng_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_cib_test_rng_LDADD = cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+unit_tests += tests/unit/cib/test_cib_store
+tests_unit_cib_test_cib_store_LDADD = $(libcibstore) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/cib/test_cib_store
-TESTS += tests/unit/cib/test_cib_store
-tests_unit_cib_test_cib_store_SOURCES = tests/unit/cib/test_cib_store.c
-tests_unit_cib_test_cib_store_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_cib_test_cib_store_LDADD = cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
-
-check_PROGRAMS += tests/unit/cib/test_schema_files
-TESTS += tests/unit/cib/test_schema_files
-tests_unit_cib_test_schema_files_SOURCES = tests/unit/cib/test_schema_files.c
-tests_unit_cib_test_schema_files_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_cib_test_schema_files_LDADD = cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+unit_tests += tests/unit/cib/test_schema_files
+tests_unit_cib_test_schema_files_LDADD = $(libcibstore) $(CMOCKA_LIBS)
 endif
 
 TESTS += tests/unit/cib/test_cib_file.sh tests/interop/cib/test_cib_tools.py tests/interop/cib/test_cib_daemon.sh \
 	tests/interop/cib/test_cib_access.py tests/interop/cib/test_cib_access_daemon.py \
 	tests/interop/cib/test_mixed_cib.py tests/interop/cib/test_mixed_cib13.py tests/interop/cib/test_cib_remote.sh
-dist_check_SCRIPTS += tests/unit/cib/test_cib_file.sh tests/interop/cib/test_cib_tools.py tests/interop/cib/test_cib_daemon.sh \
-	tests/interop/cib/test_cib_access.py tests/interop/cib/test_cib_access_daemon.py \
-	tests/interop/cib/test_mixed_cib.py tests/interop/cib/test_mixed_cib13.py tests/interop/cib/test_cib_remote.sh
 LONG_TESTS += tests/interop/cib/test_stored_cib.sh
-dist_check_SCRIPTS += tests/interop/cib/test_stored_cib.sh
 check_PROGRAMS += tests/interop/cib/cib_probe
-tests_interop_cib_cib_probe_SOURCES = tests/interop/cib/cib_probe.c
-tests_interop_cib_cib_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tests_interop_cib_cib_probe_LDADD = cib/libcibclient.la
-EXTRA_DIST += tests/interop/cib/cib_access.py tests/interop/cib/cib_random.py tests/fuzz/fuzz_cib_patch.c tests/fuzz/fuzz_rng.c
+tests_interop_cib_cib_probe_LDADD = $(libcibclient)
 
 sharepkgconfigdir = $(datadir)/pkgconfig
 nodist_sharepkgconfig_DATA = cib/pacemaker-schemas.pc

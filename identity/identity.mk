@@ -1,18 +1,20 @@
 # Name, version and commit, for all programs
-noinst_LTLIBRARIES += identity/libidentity.la
-identity_libidentity_la_SOURCES = identity/identity.c identity/identity.h
+noinst_LIBRARIES += identity/libidentity.a
+identity_libidentity_a_SOURCES = identity/identity.c identity/identity.h
+libidentity = identity/libidentity.a
 EXTRA_DIST += identity/print-commit.sh identity/exported-commit
 print_commit = $(SHELL) $(srcdir)/identity/print-commit.sh $(srcdir)
 
 # The known name that is nearest to a misspelt one
-noinst_LTLIBRARIES += identity/libnearestname.la
-PURE_LIBS += identity/libnearestname.la
-identity_libnearestname_la_SOURCES = identity/nearest_name.c identity/nearest_name.h
+noinst_LIBRARIES += identity/libnearestname.a
+PURE_LIBS += identity/libnearestname.a
+identity_libnearestname_a_SOURCES = identity/nearest_name.c identity/nearest_name.h
+libnearestname = identity/libnearestname.a
 
 # Every run of make looks at the commit; the file changes only when the commit has.
 BUILT_SOURCES += identity/stamp.h
 CLEANFILES += identity/stamp.h
-identity/identity.lo: identity/stamp.h
+identity/identity.o: identity/stamp.h
 identity/stamp.h: look-at-commit
 	@line="#define QUORATE_COMMIT \"$$($(print_commit))\""; \
 	test "$$line" = "$$(cat $@ 2>/dev/null)" || { $(MKDIR_P) $(@D) && echo "$$line" >$@; }
@@ -23,4 +25,3 @@ dist-commit:
 .PHONY: look-at-commit dist-commit
 
 TESTS += tests/unit/identity/test_version_texts.py
-dist_check_SCRIPTS += tests/unit/identity/test_version_texts.py

@@ -3,7 +3,6 @@ sysusersdir = $(prefix)/lib/sysusers.d
 tmpfilesdir = $(prefix)/lib/tmpfiles.d
 nodist_sysusers_DATA = packaging/sysusers.d/quorate.conf
 nodist_tmpfiles_DATA = packaging/tmpfiles.d/quorate.conf
-EXTRA_DIST += packaging/sysusers.conf.in packaging/tmpfiles.conf.in
 CLEANFILES += $(nodist_sysusers_DATA) $(nodist_tmpfiles_DATA)
 
 packaging/sysusers.d/quorate.conf: packaging/sysusers.conf.in Makefile
@@ -18,8 +17,6 @@ dist-spec-version:
 .PHONY: dist-spec-version
 
 TESTS += tests/interop/packaging/test_files.sh
-dist_check_SCRIPTS += tests/interop/packaging/test_files.sh
-EXTRA_DIST += tests/interop/packaging/debian_files
 
 # What Debian's libraries look for beside the schemas: without it they refuse every configuration
 dist_pcmkschema_DATA += xml/upgrade-1.3.xsl xml/upgrade-2.10.xsl
@@ -32,19 +29,14 @@ dist_sbin_SCRIPTS += tools/cluster/quorate-check
 dist_man_MANS += doc/man/quorate-check.8
 pcmkdaemon_PROGRAMS += tools/quorate-check-generations
 tools_quorate_check_generations_SOURCES = tools/cluster/check_generations.c
-tools_quorate_check_generations_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tools_quorate_check_generations_LDADD = pacemaker/common/libpcmkrules.la pacemaker/common/libpcmkcommon.la $(GLIB_LIBS)
+tools_quorate_check_generations_LDADD = $(libpcmkcommon)
 TESTS += tests/interop/tools/test_upgrade_preview.py tests/unit/tools/test_check_generations.py
-dist_check_SCRIPTS += tests/interop/tools/test_upgrade_preview.py tests/unit/tools/test_check_generations.py
 
 # The packages on bare hosts
 LAB_TESTS += tests/lab/test_packages.py
 LONG_LAB_TESTS += tests/lab/test_generations.py
 LONG_TESTS += tests/lab/test_from_source.py tests/lab/test_quick_check.py
-EXTRA_DIST += tests/lab/roots.py tests/lab/source.py tests/lab/test_generations.py tests/lab/test_from_source.py \
-    tests/lab/test_release.py tests/lab/test_quick_check.py
 
 LONG_TESTS += tests/lab/test_round_trip.py
-EXTRA_DIST += tests/lab/test_round_trip.py
 
 LONG_TESTS += tests/lab/test_rpm.py

@@ -1,8 +1,7 @@
 # The scheduler: a pure library from CIB to transition graph
-noinst_LTLIBRARIES += pengine/libpengine.la
-PURE_LIBS += pengine/libpengine.la
-EXTRA_DIST += pengine/README.md
-pengine_libpengine_la_SOURCES = \
+noinst_LIBRARIES += pengine/libpengine.a
+PURE_LIBS += pengine/libpengine.a
+pengine_libpengine_a_SOURCES = \
 	pengine/pengine.h pengine/inspect.h pengine/notes.h pengine/simulate.h pengine/summary.h \
 	pengine/dot.h pengine/stages.c pengine/fence_devices.h pengine/fence_devices.c \
 	pengine/model/pe.h pengine/model/memory.c pengine/model/tables.c pengine/model/keys.c \
@@ -31,14 +30,14 @@ pengine_libpengine_la_SOURCES = \
 	pengine/graph/dot.c pengine/graph/summary.c \
 	pengine/simulate/sim_history.h pengine/simulate/sim_index.h pengine/simulate/simulate.c \
 	pengine/simulate/sim_history.c pengine/simulate/sim_index.c pengine/simulate/inject.c
+libpengine = pengine/libpengine.a $(libpcmkrules)
 # Only programs link it. Hidden functions can be inlined and are called directly.
-pengine_libpengine_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) -fvisibility=hidden
-pengine_libpengine_la_LIBADD = pacemaker/common/libpcmkrules.la $(GLIB_LIBS) $(XML_LIBS)
+$(pengine_libpengine_a_OBJECTS): AM_CFLAGS += -fvisibility=hidden
 
 # Why is it as it is?
-noinst_LTLIBRARIES += pengine/libdiagnosis.la
-PURE_LIBS += pengine/libdiagnosis.la
-pengine_libdiagnosis_la_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosis/parts.h \
+noinst_LIBRARIES += pengine/libdiagnosis.a
+PURE_LIBS += pengine/libdiagnosis.a
+pengine_libdiagnosis_a_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosis/parts.h \
 	pengine/diagnosis/diagnosis.c pengine/diagnosis/inquiry.c pengine/diagnosis/outlook.c \
 	pengine/diagnosis/stopped.c pengine/diagnosis/bans.c pengine/diagnosis/constraints.c \
 	pengine/diagnosis/failures.c pengine/diagnosis/settings.c pengine/diagnosis/nodes.c \
@@ -46,43 +45,35 @@ pengine_libdiagnosis_la_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosi
 	pengine/diagnosis/codes.h pengine/diagnosis/quorum.c pengine/diagnosis/foresight.c pengine/diagnosis/foresight.h \
 	pengine/diagnosis/typed.c pengine/diagnosis/typed.h \
 	pengine/diagnosis/report.c pengine/diagnosis/fence_paths.c pengine/diagnosis/fence_paths.h
-pengine_libdiagnosis_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-DIAGNOSIS_LIBS = pengine/libdiagnosis.la stonithd/libfencedevice.la stonithd/libfencingcore.la
+libdiagnosis = pengine/libdiagnosis.a $(libfencingcore) $(libfencedevice)
 
 # Which mistakes will hurt?
-noinst_LTLIBRARIES += pengine/libadvice.la
-PURE_LIBS += pengine/libadvice.la
-pengine_libadvice_la_SOURCES = pengine/advice/advice.h pengine/advice/parts.h pengine/advice/advice.c \
+noinst_LIBRARIES += pengine/libadvice.a
+PURE_LIBS += pengine/libadvice.a
+pengine_libadvice_a_SOURCES = pengine/advice/advice.h pengine/advice/parts.h pengine/advice/advice.c \
 	pengine/advice/nearest.c pengine/advice/resources.c pengine/advice/names.c pengine/advice/values.c \
 	pengine/advice/parameters.c pengine/advice/operations.c pengine/advice/agents.c \
 	pengine/advice/locations.c pengine/advice/dependencies.c pengine/advice/fencing.c \
 	pengine/advice/leftovers.c
-pengine_libadvice_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-ADVICE_LIBS = pengine/libadvice.la identity/libnearestname.la $(DIAGNOSIS_LIBS) stonithd/libfencedoptions.la \
-	pacemaker/common/liboptionlist.la cib/libcibclient.la
+libadvice = pengine/libadvice.a $(libcibstore) $(libnearestname) $(liboptionlist) $(libdiagnosis) \
+	$(libfencedoptions)
 
 check_PROGRAMS += tests/unit/pengine/advice_probe
-tests_unit_pengine_advice_probe_SOURCES = tests/unit/pengine/advice_probe.c
-tests_unit_pengine_advice_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tests_unit_pengine_advice_probe_LDADD = $(ADVICE_LIBS) $(XML_LIBS) $(GLIB_LIBS)
+tests_unit_pengine_advice_probe_LDADD = $(libadvice) $(libcibclient)
 TESTS += tests/unit/pengine/test_advice.py tests/unit/pengine/test_remedies.py
-dist_check_SCRIPTS += tests/unit/pengine/test_advice.py tests/unit/pengine/test_remedies.py
-EXTRA_DIST += tests/unit/pengine/diagnosed.py tests/unit/pengine/rare_causes.py
 
 # What would the cluster do if a node failed now?
-noinst_LTLIBRARIES += pengine/librehearsal.la
-PURE_LIBS += pengine/librehearsal.la
-pengine_librehearsal_la_SOURCES = pengine/rehearsal/rehearsal.c pengine/rehearsal/rehearsal.h \
+noinst_LIBRARIES += pengine/librehearsal.a
+PURE_LIBS += pengine/librehearsal.a
+pengine_librehearsal_a_SOURCES = pengine/rehearsal/rehearsal.c pengine/rehearsal/rehearsal.h \
 	pengine/rehearsal/rehearsal_parts.h \
 	pengine/rehearsal/rehearsal_play.c pengine/rehearsal/rehearsal_rest.c pengine/rehearsal/rehearsal_services.c \
 	pengine/rehearsal/rehearsal_now.c pengine/rehearsal/rehearsal_risks.c pengine/rehearsal/rehearsal_settle.c
-pengine_librehearsal_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-REHEARSAL_LIBS = pengine/librehearsal.la $(DIAGNOSIS_LIBS)
+librehearsal = pengine/librehearsal.a $(libdiagnosis)
 
-noinst_LTLIBRARIES += pengine/liblivequorum.la
-pengine_liblivequorum_la_SOURCES = pengine/rehearsal/live_quorum.c pengine/rehearsal/live_quorum.h
-pengine_liblivequorum_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-pengine_liblivequorum_la_LIBADD = corosync/client/libvotequorum.la corosync/client/libcorosync_common.la
+noinst_LIBRARIES += pengine/liblivequorum.a
+pengine_liblivequorum_a_SOURCES = pengine/rehearsal/live_quorum.c pengine/rehearsal/live_quorum.h
+liblivequorum = pengine/liblivequorum.a corosync/client/libvotequorum.la corosync/client/libcorosync_common.la
 
 # The daemon
 pcmkdaemon_PROGRAMS += pacemaker-schedulerd
@@ -90,61 +81,32 @@ legacy_links += pacemaker-schedulerd:pengine
 pacemaker_schedulerd_SOURCES = pengine/daemon/schedulerd.c \
 	pengine/daemon/schedulerd_rehearsal.c pengine/daemon/schedulerd_rehearsal.h \
 	pengine/daemon/saved_inputs.c pengine/daemon/saved_inputs.h
-pacemaker_schedulerd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-pacemaker_schedulerd_LDADD = $(REHEARSAL_LIBS) pengine/liblivequorum.la cib/libcibclient.la pacemaker/attrd/libattrdclient.la \
-	pacemaker/common/libpcmkcommon.la $(BZ2_LIBS) $(XML_LIBS) $(GLIB_LIBS) -lpthread
+pacemaker_schedulerd_LDADD = $(librehearsal) $(liblivequorum) $(libcibclient) $(libattrdclient)
 
 check_PROGRAMS += tests/interop/pengine/sched_probe
-tests_interop_pengine_sched_probe_SOURCES = tests/interop/pengine/sched_probe.c
-tests_interop_pengine_sched_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tests_interop_pengine_sched_probe_LDADD = pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
+tests_interop_pengine_sched_probe_LDADD = $(libpcmkcommon)
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/pacemaker/test_rules tests/unit/pengine/test_scheduler tests/unit/pengine/test_scheduler_cases \
-	tests/unit/pengine/test_scheduler_hostile tests/unit/pengine/test_scheduler_messages tests/unit/pengine/test_scheduler_under_way
-TESTS += tests/unit/pacemaker/test_rules tests/unit/pengine/test_scheduler tests/unit/pengine/test_scheduler_cases \
-	tests/unit/pengine/test_scheduler_hostile tests/unit/pengine/test_scheduler_messages tests/unit/pengine/test_scheduler_under_way
-check_PROGRAMS += tests/unit/pengine/test_saved_inputs
-TESTS += tests/unit/pengine/test_saved_inputs
-tests_unit_pengine_test_saved_inputs_SOURCES = tests/unit/pengine/test_saved_inputs.c pengine/daemon/saved_inputs.c
-tests_unit_pengine_test_saved_inputs_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS) \
-	-DSAVED_INPUTS_DIR='"."'
-tests_unit_pengine_test_saved_inputs_LDADD = pacemaker/common/libpcmkcommon.la $(BZ2_LIBS) $(XML_LIBS) $(GLIB_LIBS) \
-	$(CMOCKA_LIBS) -lpthread
-check_PROGRAMS += tests/unit/pengine/test_scheduler_config
-TESTS += tests/unit/pengine/test_scheduler_config
-tests_unit_pengine_test_scheduler_config_SOURCES = tests/unit/pengine/test_scheduler_config.c
-tests_unit_pengine_test_scheduler_config_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pengine_test_scheduler_config_LDADD = pengine/libpengine.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
-tests_unit_pacemaker_test_rules_SOURCES = tests/unit/pacemaker/test_rules.c
-tests_unit_pacemaker_test_rules_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_rules_LDADD = pacemaker/common/libpcmkrules.la $(XML_LIBS) $(CMOCKA_LIBS)
-tests_unit_pengine_test_scheduler_SOURCES = tests/unit/pengine/test_scheduler.c
-tests_unit_pengine_test_scheduler_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pengine_test_scheduler_LDADD = pengine/libpengine.la $(XML_LIBS) $(CMOCKA_LIBS)
-tests_unit_pengine_test_scheduler_under_way_SOURCES = tests/unit/pengine/test_scheduler_under_way.c
-tests_unit_pengine_test_scheduler_under_way_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pengine_test_scheduler_under_way_LDADD = pengine/libpengine.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
-tests_unit_pengine_test_scheduler_messages_SOURCES = tests/unit/pengine/test_scheduler_messages.c
-tests_unit_pengine_test_scheduler_messages_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pengine_test_scheduler_messages_LDADD = pengine/libpengine.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
-tests_unit_pengine_test_scheduler_hostile_SOURCES = tests/unit/pengine/test_scheduler_hostile.c
-tests_unit_pengine_test_scheduler_hostile_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pengine_test_scheduler_hostile_LDADD = pengine/libpengine.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
-tests_unit_pengine_test_scheduler_cases_SOURCES = tests/unit/pengine/test_scheduler_cases.c
-tests_unit_pengine_test_scheduler_cases_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pengine_test_scheduler_cases_LDADD = pengine/libpengine.la cib/libcibstore.la $(XML_LIBS) $(GLIB_LIBS) \
-	$(CMOCKA_LIBS) -lpthread
+unit_tests += tests/unit/pacemaker/test_rules tests/unit/pengine/test_scheduler \
+	tests/unit/pengine/test_scheduler_cases tests/unit/pengine/test_scheduler_hostile \
+	tests/unit/pengine/test_scheduler_messages tests/unit/pengine/test_scheduler_under_way
+unit_tests += tests/unit/pengine/test_saved_inputs
+tests_unit_pengine_test_saved_inputs_SOURCES = tests/unit/pengine/test_saved_inputs.c \
+	pengine/daemon/saved_inputs.c
+tests_unit_pengine_test_saved_inputs_CPPFLAGS = $(AM_CPPFLAGS) -DSAVED_INPUTS_DIR='"."'
+tests_unit_pengine_test_saved_inputs_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS) -lpthread
+unit_tests += tests/unit/pengine/test_scheduler_config
+tests_unit_pengine_test_scheduler_config_LDADD = $(libpengine) $(CMOCKA_LIBS)
+tests_unit_pacemaker_test_rules_LDADD = $(libpcmkrules) $(CMOCKA_LIBS)
+tests_unit_pengine_test_scheduler_LDADD = $(libpengine) $(CMOCKA_LIBS)
+tests_unit_pengine_test_scheduler_under_way_LDADD = $(libpengine) $(CMOCKA_LIBS)
+tests_unit_pengine_test_scheduler_messages_LDADD = $(libpengine) $(CMOCKA_LIBS)
+tests_unit_pengine_test_scheduler_hostile_LDADD = $(libpengine) $(CMOCKA_LIBS)
+tests_unit_pengine_test_scheduler_cases_LDADD = $(libpengine) $(libcibstore) $(CMOCKA_LIBS)
 endif
 
 check_PROGRAMS += tests/unit/pengine/diagnosis_probe
-tests_unit_pengine_diagnosis_probe_SOURCES = tests/unit/pengine/diagnosis_probe.c
-tests_unit_pengine_diagnosis_probe_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tests_unit_pengine_diagnosis_probe_LDADD = $(DIAGNOSIS_LIBS) pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
+tests_unit_pengine_diagnosis_probe_LDADD = $(libdiagnosis) $(libpcmkcommon)
 TESTS += tests/unit/pengine/test_claims.py
-dist_check_SCRIPTS += tests/unit/pengine/test_claims.py
 TESTS += tests/unit/pengine/test_remote_return.py
-dist_check_SCRIPTS += tests/unit/pengine/test_remote_return.py
 TESTS += tests/unit/pengine/test_diagnosis.py tests/unit/pengine/test_diagnosis_states.py
-dist_check_SCRIPTS += tests/unit/pengine/test_diagnosis.py tests/unit/pengine/test_diagnosis_states.py
-EXTRA_DIST += tests/unit/small_cibs.py

@@ -6,20 +6,15 @@ webpagedir = $(datadir)/quorate/web
 sbin_PROGRAMS += web/quorate-web
 web_quorate_web_SOURCES = web/access.c web/certificate.c web/commands.c web/keeper.c web/logins.c web/main.c \
 	web/server.c web/streams.c web/web.h
-web_quorate_web_CPPFLAGS = $(AM_CPPFLAGS) -DWEB_LIBEXEC_DIR='"$(webexecdir)"' -DWEB_PAGE_DIR='"$(webpagedir)"'
-web_quorate_web_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS) $(GNUTLS_CFLAGS) $(MICROHTTPD_CFLAGS) $(SYSTEMD_CFLAGS)
-web_quorate_web_LDADD = cib/libcibclient.la pacemaker/common/libaccounts.la pacemaker/common/libpcmkcommon.la $(MICROHTTPD_LIBS) \
-	pacemaker/common/libtlspolicy.la $(GNUTLS_LIBS) $(SYSTEMD_LIBS) $(GLIB_LIBS)
+web/%.o: AM_CPPFLAGS += -DWEB_LIBEXEC_DIR='"$(webexecdir)"' -DWEB_PAGE_DIR='"$(webpagedir)"'
+web_quorate_web_LDADD = $(libcibclient) $(libaccounts) $(MICROHTTPD_LIBS) $(GNUTLS_LIBS) $(SYSTEMD_LIBS)
 
 webexec_PROGRAMS = web/quorate-web-feed
 web_quorate_web_feed_SOURCES = web/feed.c web/feed.h web/feed_rights.c web/feed_ring.c \
 	web/feed_configuration.c web/feed_diagnosis.c \
 	tools/monitor/crm_mon.h tools/monitor/crm_mon_diagnosis.c tools/monitor/crm_mon_print.c \
 	tools/monitor/launcher.c tools/monitor/launcher.h
-web_quorate_web_feed_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS)
-web_quorate_web_feed_LDADD = $(LIVE_DIAGNOSIS_LIBS) tools/libstatus.la tools/libcontrollerclient.la \
-	cib/libcibclient.la corosync/client/libcmap.la \
-	corosync/client/libvotequorum.la corosync/client/libcorosync_common.la
+web_quorate_web_feed_LDADD = $(liblivefacts) $(libstatus)
 
 webexec_SCRIPTS = web/quorate-web-action web/quorate-web-history
 CLEANFILES += $(webexec_SCRIPTS)
@@ -39,22 +34,14 @@ settings += web/pam.$(pam_style):$(sysconfdir)/pam.d/quorate-web web/default:$(c
 
 TESTS += tests/unit/web/test_web_history.py
 TESTS += tests/unit/web/test_web_page.py
-dist_check_SCRIPTS += tests/unit/web/test_web_page.py
 LAB_TESTS += tests/lab/test_web.py
 LONG_LAB_TESTS += tests/lab/test_web_actions.py
 LONG_LAB_TESTS += tests/lab/test_rights.py
-EXTRA_DIST += tests/lab/test_rights.py
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/web/test_web_certificate
-TESTS += tests/unit/web/test_web_certificate
+unit_tests += tests/unit/web/test_web_certificate
 tests_unit_web_test_web_certificate_SOURCES = tests/unit/web/test_web_certificate.c web/certificate.c
-tests_unit_web_test_web_certificate_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_web_test_web_certificate_LDADD = pacemaker/common/libpcmkcommon.la $(GNUTLS_LIBS) $(GLIB_LIBS) \
-	$(CMOCKA_LIBS)
+tests_unit_web_test_web_certificate_LDADD = $(libpcmkcommon) $(GNUTLS_LIBS) $(CMOCKA_LIBS)
 endif
 endif
-EXTRA_DIST += web/action web/history web/quorate-web.service.in web/quorate-web.conf.in \
-	tests/lab/browser.py tests/lab/forward.py tests/lab/test_web.py \
-	tests/lab/test_web_actions.py
+EXTRA_DIST += web/action web/history web/quorate-web.service.in web/quorate-web.conf.in
 EXTRA_DIST += web/default web/pam.debian web/pam.redhat web/pam.suse
-dist_check_SCRIPTS += tests/unit/web/test_web_history.py

@@ -11,7 +11,6 @@ corosync_client_libclient_la_SOURCES = corosync/client/client.c corosync/client/
 	corosync/client/handle.c corosync/client/handle.h corosync/client/proto.h corosync/client/proto_cfg.h \
 	corosync/client/proto_cmap.h corosync/client/proto_cpg.h corosync/client/proto_quorum.h \
 	corosync/client/proto_votequorum.h
-corosync_client_libclient_la_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
 corosync_client_libclient_la_CFLAGS = $(AM_CFLAGS) -fvisibility=hidden
 
 client_version = -no-undefined -Wl,--version-script=$(top_srcdir)/corosync/client
@@ -25,31 +24,26 @@ client_libs_private = corosync/client/libclient.la corosync/client/libcorosync_c
 lib_LTLIBRARIES += corosync/client/libcpg.la
 corosync_client_libcpg_la_SOURCES = corosync/client/libcpg.c corosync/client/libcpg.h \
 	corosync/client/libcpg_fragment.c corosync/client/libcpg_zero_copy.c
-corosync_client_libcpg_la_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
 corosync_client_libcpg_la_LDFLAGS = $(AM_LDFLAGS) $(client_version)/libcpg.map -version-info 5:0:1
 corosync_client_libcpg_la_LIBADD = $(client_libs_private)
 
 lib_LTLIBRARIES += corosync/client/libcmap.la
 corosync_client_libcmap_la_SOURCES = corosync/client/libcmap.c
-corosync_client_libcmap_la_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
 corosync_client_libcmap_la_LDFLAGS = $(AM_LDFLAGS) $(client_version)/libcmap.map -version-info 5:0:1
 corosync_client_libcmap_la_LIBADD = $(client_libs_private)
 
 lib_LTLIBRARIES += corosync/client/libcfg.la
 corosync_client_libcfg_la_SOURCES = corosync/client/libcfg.c
-corosync_client_libcfg_la_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
 corosync_client_libcfg_la_LDFLAGS = $(AM_LDFLAGS) $(client_version)/libcfg.map -version-info 10:0:3
 corosync_client_libcfg_la_LIBADD = $(client_libs_private)
 
 lib_LTLIBRARIES += corosync/client/libquorum.la
 corosync_client_libquorum_la_SOURCES = corosync/client/libquorum.c
-corosync_client_libquorum_la_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
 corosync_client_libquorum_la_LDFLAGS = $(AM_LDFLAGS) $(client_version)/libquorum.map -version-info 6:0:1
 corosync_client_libquorum_la_LIBADD = $(client_libs_private)
 
 lib_LTLIBRARIES += corosync/client/libvotequorum.la
 corosync_client_libvotequorum_la_SOURCES = corosync/client/libvotequorum.c
-corosync_client_libvotequorum_la_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
 corosync_client_libvotequorum_la_LDFLAGS = $(AM_LDFLAGS) $(client_version)/libvotequorum.map -version-info 8:0:0
 corosync_client_libvotequorum_la_LIBADD = $(client_libs_private)
 
@@ -74,47 +68,33 @@ CLEANFILES += corosync/client/corosync.pc corosync/client/libcorosync_common.pc 
 	corosync/client/libquorum.pc corosync/client/libsam.pc corosync/client/libvotequorum.pc
 
 # Exported symbols, versions and sonames are those recorded.
-dist_check_SCRIPTS += corosync/client/check-abi.sh
 TESTS += corosync/client/check-abi.sh
-EXTRA_DIST += corosync/client/abi.list
+EXTRA_DIST += corosync/client/check-abi.sh corosync/client/abi.list
 
 # Programs of the interoperability tests and measurements
-noinst_PROGRAMS += tests/interop/corosync/api_calls tests/interop/corosync/cpg_traffic \
+check_PROGRAMS += tests/interop/corosync/api_calls tests/interop/corosync/cpg_traffic \
 	tests/interop/corosync/cpg_slow tests/bench/cpg_speed \
 	tests/interop/corosync/client_signals tests/interop/corosync/cpg_watch
-tests_interop_corosync_cpg_watch_SOURCES = tests/interop/corosync/cpg_watch.c
 tests_interop_corosync_cpg_watch_LDADD = corosync/client/libcpg.la corosync/client/libcorosync_common.la
-tests_interop_corosync_client_signals_SOURCES = tests/interop/corosync/client_signals.c
-tests_interop_corosync_client_signals_LDADD = corosync/client/libcpg.la corosync/client/libcmap.la corosync/client/libcfg.la \
-	corosync/client/libquorum.la corosync/client/libvotequorum.la corosync/client/libcorosync_common.la
-tests_interop_corosync_api_calls_SOURCES = tests/interop/corosync/api_calls.c
-tests_interop_corosync_api_calls_LDADD = corosync/client/libcpg.la corosync/client/libcmap.la corosync/client/libcfg.la \
-	corosync/client/libquorum.la corosync/client/libvotequorum.la corosync/client/libcorosync_common.la
-tests_interop_corosync_cpg_traffic_SOURCES = tests/interop/corosync/cpg_traffic.c
+tests_interop_corosync_client_signals_LDADD = corosync/client/libcpg.la corosync/client/libcmap.la \
+	corosync/client/libcfg.la corosync/client/libquorum.la corosync/client/libvotequorum.la \
+	corosync/client/libcorosync_common.la
+tests_interop_corosync_api_calls_LDADD = corosync/client/libcpg.la corosync/client/libcmap.la \
+	corosync/client/libcfg.la corosync/client/libquorum.la corosync/client/libvotequorum.la \
+	corosync/client/libcorosync_common.la
 tests_interop_corosync_cpg_traffic_LDADD = corosync/client/libcpg.la corosync/client/libcorosync_common.la
-tests_interop_corosync_cpg_slow_SOURCES = tests/interop/corosync/cpg_slow.c
 tests_interop_corosync_cpg_slow_LDADD = corosync/client/libcpg.la corosync/client/libcorosync_common.la
-tests_bench_cpg_speed_SOURCES = tests/bench/cpg_speed.c
 tests_bench_cpg_speed_LDADD = corosync/client/libcpg.la corosync/client/libcorosync_common.la
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/corosync/test_client_abi
-TESTS += tests/unit/corosync/test_client_abi
-tests_unit_corosync_test_client_abi_SOURCES = tests/unit/corosync/test_client_abi.c
-tests_unit_corosync_test_client_abi_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
-tests_unit_corosync_test_client_abi_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
+unit_tests += tests/unit/corosync/test_client_abi
 tests_unit_corosync_test_client_abi_LDADD = corosync/client/libcorosync_common.la $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/corosync/test_sam tests/unit/corosync/test_client_handle
-TESTS += tests/unit/corosync/test_sam tests/unit/corosync/test_client_handle
-tests_unit_corosync_test_sam_SOURCES = tests/unit/corosync/test_sam.c
-tests_unit_corosync_test_sam_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_corosync_test_sam_LDADD = corosync/client/libsam.la corosync/client/libquorum.la corosync/client/libcmap.la \
-	corosync/client/libcorosync_common.la $(CMOCKA_LIBS)
-tests_unit_corosync_test_client_handle_SOURCES = tests/unit/corosync/test_client_handle.c
-tests_unit_corosync_test_client_handle_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_corosync_test_client_handle_LDADD = corosync/client/libclient.la corosync/client/libcorosync_common.la \
-	$(QB_LIBS) $(CMOCKA_LIBS)
+unit_tests += tests/unit/corosync/test_sam tests/unit/corosync/test_client_handle
+tests_unit_corosync_test_sam_LDADD = corosync/client/libsam.la corosync/client/libquorum.la \
+	corosync/client/libcmap.la corosync/client/libcorosync_common.la $(CMOCKA_LIBS)
+tests_unit_corosync_test_client_handle_LDADD = corosync/client/libclient.la \
+	corosync/client/libcorosync_common.la $(QB_LIBS) $(CMOCKA_LIBS)
 endif
 
 TESTS += tests/interop/corosync/test_man_examples.sh

@@ -1,13 +1,14 @@
 # Targets of corosync/engine/ and corosync/net/: the daemon
 
 # synchronisation protocol: pure
-noinst_LTLIBRARIES += corosync/engine/libsynccore.la
-PURE_LIBS += corosync/engine/libsynccore.la
-corosync_engine_libsynccore_la_SOURCES = corosync/engine/sync_core.h corosync/engine/sync_core.c
+noinst_LIBRARIES += corosync/engine/libsynccore.a
+PURE_LIBS += corosync/engine/libsynccore.a
+corosync_engine_libsynccore_a_SOURCES = corosync/engine/sync_core.h corosync/engine/sync_core.c
+libsynccore = corosync/engine/libsynccore.a
 
 # cmap store and configuration: used by the daemon and by tests
-noinst_LTLIBRARIES += corosync/engine/libengineconf.la
-corosync_engine_libengineconf_la_SOURCES = \
+noinst_LIBRARIES += corosync/engine/libengineconf.a
+corosync_engine_libengineconf_a_SOURCES = \
 	corosync/engine/conf/icmap.h corosync/engine/conf/low_bytes.h corosync/engine/conf/icmap.c \
 	corosync/engine/conf/conf_parse.h corosync/engine/conf/conf_parse.c \
 	corosync/engine/conf/conf_digest.h corosync/engine/conf/conf_digest.c \
@@ -19,10 +20,10 @@ corosync_engine_libengineconf_la_SOURCES = \
 	corosync/engine/conf/deadline.h corosync/engine/conf/names.h corosync/engine/conf/names.c \
 	corosync/engine/conf/totem_conf.h corosync/engine/conf/totem_conf.c corosync/engine/conf/totem_validate.c \
 	corosync/net/net_conf.h corosync/net/net_conf.c
-corosync_engine_libengineconf_la_LIBADD = identity/libnearestname.la
+libengineconf = corosync/engine/libengineconf.a $(libtotemcore) $(libnearestname)
 
-noinst_LTLIBRARIES += corosync/net/libnet.la
-corosync_net_libnet_la_SOURCES = \
+noinst_LIBRARIES += corosync/net/libnet.a
+corosync_net_libnet_a_SOURCES = \
 	corosync/net/net.h corosync/net/net.c corosync/net/transport.h \
 	corosync/net/knet.h corosync/net/knet.c corosync/net/knet_links.c corosync/net/knet_worker.c \
 	corosync/net/dscp.c corosync/net/dscp.h \
@@ -30,7 +31,7 @@ corosync_net_libnet_la_SOURCES = \
 	corosync/net/nozzle.h corosync/net/nozzle.c corosync/net/nozzle_library.h corosync/net/nozzle_library.c \
 	corosync/net/paths.h corosync/net/paths.c corosync/net/pieces.c \
 	corosync/net/udp.c
-corosync_net_libnet_la_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS) $(KNET_CFLAGS) $(NOZZLE_CFLAGS)
+libnet = corosync/net/libnet.a $(libengineconf) $(QB_LIBS) $(KNET_LIBS) $(LTDL_LIBS)
 
 # service.h's users outside the engine take log.h and libqb with it
 sbin_PROGRAMS += corosync/engine/corosync
@@ -52,12 +53,8 @@ corosync_engine_corosync_SOURCES = \
 	corosync/engine/ring_id.c \
 	corosync/engine/stats.c \
 	corosync/engine/timer.c
-corosync_engine_corosync_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS) $(KNET_CFLAGS) $(SYSTEMD_CFLAGS) \
-	-fmacro-prefix-map=$(srcdir)/corosync/engine/=
-corosync_engine_corosync_LDADD = identity/libidentity.la \
-	corosync/services/libservices.la corosync/client/libcorosync_common.la \
-	corosync/net/libnet.la corosync/engine/libengineconf.la corosync/engine/libsynccore.la \
-	corosync/totem/libtotemcore.la $(QB_LIBS) $(KNET_LIBS) $(LTDL_LIBS) $(SYSTEMD_LIBS)
+corosync/engine/%.o: AM_CFLAGS += -fmacro-prefix-map=$(srcdir)/corosync/engine/=
+corosync_engine_corosync_LDADD = $(libidentity) $(libengineservices) $(libnet) $(libsynccore) $(SYSTEMD_LIBS)
 
 # unit, example configuration, defaults, log rotation; directories of state and configuration
 nodist_systemdsystemunit_DATA += corosync/engine/dist/corosync.service
@@ -75,59 +72,37 @@ install-corosync-folders:
 
 TESTS += tests/interop/corosync/test_loaded_libraries.sh
 TESTS += tests/unit/corosync/test_conf_mistakes.py
-dist_check_SCRIPTS += tests/unit/corosync/test_conf_mistakes.py
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/corosync/test_icmap tests/unit/corosync/test_corosync_conf \
-	tests/unit/corosync/test_reload tests/unit/corosync/test_ring_id \
-	tests/unit/corosync/test_sync_core
-TESTS += tests/unit/corosync/test_icmap tests/unit/corosync/test_corosync_conf \
-	tests/unit/corosync/test_reload tests/unit/corosync/test_ring_id \
-	tests/unit/corosync/test_sync_core
-tests_unit_corosync_test_icmap_SOURCES = tests/unit/corosync/test_icmap.c
-tests_unit_corosync_test_icmap_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_corosync_test_icmap_LDADD = corosync/engine/libengineconf.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS)
-tests_unit_corosync_test_corosync_conf_SOURCES = tests/unit/corosync/test_corosync_conf.c
-tests_unit_corosync_test_corosync_conf_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_corosync_test_corosync_conf_LDADD = corosync/engine/libengineconf.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS)
-tests_unit_corosync_test_reload_SOURCES = tests/unit/corosync/test_reload.c corosync/engine/reload.c corosync/engine/conf_log.c
-tests_unit_corosync_test_reload_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
-tests_unit_corosync_test_reload_LDADD = corosync/engine/libengineconf.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS) \
-	$(QB_LIBS)
-check_PROGRAMS += tests/unit/corosync/test_net_paths
-TESTS += tests/unit/corosync/test_net_paths
-tests_unit_corosync_test_net_paths_SOURCES = tests/unit/corosync/test_net_paths.c corosync/net/paths.c corosync/net/pieces.c
-tests_unit_corosync_test_net_paths_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
-tests_unit_corosync_test_net_paths_LDADD = corosync/engine/libengineconf.la $(CMOCKA_LIBS) $(QB_LIBS)
+unit_tests += tests/unit/corosync/test_icmap tests/unit/corosync/test_corosync_conf \
+	tests/unit/corosync/test_reload tests/unit/corosync/test_ring_id tests/unit/corosync/test_sync_core
+tests_unit_corosync_test_icmap_LDADD = $(libengineconf) $(CMOCKA_LIBS)
+tests_unit_corosync_test_corosync_conf_LDADD = $(libengineconf) $(CMOCKA_LIBS)
+tests_unit_corosync_test_reload_SOURCES = tests/unit/corosync/test_reload.c corosync/engine/reload.c \
+	corosync/engine/conf_log.c
+tests_unit_corosync_test_reload_LDADD = $(libengineconf) $(CMOCKA_LIBS) $(QB_LIBS)
+unit_tests += tests/unit/corosync/test_net_paths
+tests_unit_corosync_test_net_paths_SOURCES = tests/unit/corosync/test_net_paths.c corosync/net/paths.c \
+	corosync/net/pieces.c
+tests_unit_corosync_test_net_paths_LDADD = $(libengineconf) $(CMOCKA_LIBS) $(QB_LIBS)
 tests_unit_corosync_test_ring_id_SOURCES = tests/unit/corosync/test_ring_id.c corosync/engine/ring_id.c
-tests_unit_corosync_test_ring_id_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS) $(QB_CFLAGS)
 tests_unit_corosync_test_ring_id_LDADD = $(CMOCKA_LIBS) $(QB_LIBS)
-tests_unit_corosync_test_sync_core_SOURCES = tests/unit/corosync/test_sync_core.c
-tests_unit_corosync_test_sync_core_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_corosync_test_sync_core_LDADD = corosync/engine/libsynccore.la $(CMOCKA_LIBS)
+tests_unit_corosync_test_sync_core_LDADD = $(libsynccore) $(CMOCKA_LIBS)
 endif
 
 # the daemon as a process, and rings of our daemons and Debian's
-noinst_PROGRAMS += tests/interop/corosync/ipc_damage
-tests_interop_corosync_ipc_damage_SOURCES = tests/interop/corosync/ipc_damage.c
-tests_interop_corosync_ipc_damage_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS)
+check_PROGRAMS += tests/interop/corosync/ipc_damage
 tests_interop_corosync_ipc_damage_LDADD = $(QB_LIBS)
-noinst_PROGRAMS += tests/interop/corosync/small_corosync
+check_PROGRAMS += tests/interop/corosync/small_corosync
 tests_interop_corosync_small_corosync_SOURCES = tests/interop/corosync/small_machine.c
 tests_interop_corosync_small_corosync_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=sysconf
-tests_interop_corosync_small_corosync_LDADD = $(corosync_engine_corosync_OBJECTS) $(corosync_engine_corosync_LDADD)
+tests_interop_corosync_small_corosync_LDADD = $(corosync_engine_corosync_OBJECTS) \
+	$(corosync_engine_corosync_LDADD)
 tests_interop_corosync_small_corosync_DEPENDENCIES = corosync/engine/corosync
 TESTS += tests/interop/corosync/test_daemon.sh tests/interop/corosync/test_mixed_ring.sh tests/interop/corosync/test_nozzle.sh \
 	tests/interop/corosync/test_leaving.sh
 TESTS += tests/interop/corosync/test_links.py
-EXTRA_DIST += tests/interop/corosync/test_links.py
-EXTRA_DIST += tests/interop/corosync/test_leaving.sh tests/interop/corosync/test_daemon.sh \
-	tests/interop/corosync/test_nozzle.sh tests/interop/corosync/test_mixed_ring.sh tests/fuzz/fuzz_conf.c \
-	tests/fuzz/fuzz_sync.c \
-	tests/fuzz/fuzz_reload.c tests/interop/corosync/name_server.py
 
 check_PROGRAMS += tests/unit/corosync/test_knet_restart
 TESTS += tests/unit/corosync/test_knet_restart
-tests_unit_corosync_test_knet_restart_SOURCES = tests/unit/corosync/test_knet_restart.c corosync/net/net_conf.c
-tests_unit_corosync_test_knet_restart_CFLAGS = $(AM_CFLAGS) $(QB_CFLAGS)
-tests_unit_corosync_test_knet_restart_LDADD = corosync/net/libnet.la $(QB_LIBS) $(KNET_LIBS) $(LTDL_LIBS)
+tests_unit_corosync_test_knet_restart_LDADD = $(libnet)

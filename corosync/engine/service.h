@@ -1,7 +1,7 @@
 /*
  * The contract between the engine and its services.
  *
- * A service is a static `struct service`; corosync/services/libservices.la defines `service_table`, which the
+ * A service is a static `struct service`; corosync/services/libservices.a defines `service_table`, which the
  * engine walks at start. The engine calls the service's hooks, the service calls the engine_ and ipc_
  * functions below. Everything happens in the main thread. Specification: services.md.
  *
@@ -107,7 +107,7 @@ struct service {
     void (*sync_abort)(void);
 };
 
-/* In load order, ends with NULL: cmap, cfg, cpg, pload, mon, wd, quorum. Defined by libservices.la.
+/* In load order, ends with NULL: cmap, cfg, cpg, pload, mon, wd, quorum. Defined by libservices.a.
  * votequorum is not in it: quorum's exec_init calls engine_service_load(&votequorum_service). */
 extern struct service *const service_table[];
 

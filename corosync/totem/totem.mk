@@ -1,7 +1,7 @@
 # Targets of corosync/totem/: the pure core of the ring protocol
-noinst_LTLIBRARIES += corosync/totem/libtotemcore.la
-PURE_LIBS += corosync/totem/libtotemcore.la
-corosync_totem_libtotemcore_la_SOURCES = \
+noinst_LIBRARIES += corosync/totem/libtotemcore.a
+PURE_LIBS += corosync/totem/libtotemcore.a
+corosync_totem_libtotemcore_a_SOURCES = \
 	corosync/totem/totem.h \
 	corosync/totem/internal.h \
 	corosync/totem/wire.h \
@@ -35,6 +35,7 @@ corosync_totem_libtotemcore_la_SOURCES = \
 	corosync/totem/stall.c \
 	corosync/totem/stats.c \
 	corosync/totem/timers.c
+libtotemcore = corosync/totem/libtotemcore.a
 
 # A cluster in one process, tests/sim/totem/sim.h
 check_PROGRAMS += tests/sim/totem/totem-sim
@@ -61,46 +62,21 @@ tests_sim_totem_totem_sim_SOURCES = \
 	tests/sim/totem/quorum.c \
 	tests/sim/totem/scenario.c \
 	tests/sim/totem/trace.c
-tests_sim_totem_totem_sim_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
-tests_sim_totem_totem_sim_LDADD = \
-	corosync/engine/libsynccore.la \
-	corosync/services/libcpgcore.la \
-	corosync/services/libvotequorumcore.la \
-	corosync/totem/libtotemcore.la
+tests_sim_totem_totem_sim_LDADD = $(libsynccore) $(libcpgcore) $(libvotequorumcore) $(libtotemcore)
 
 if HAVE_CMOCKA
-check_LTLIBRARIES += tests/unit/libtotemcluster.la
-tests_unit_libtotemcluster_la_SOURCES = tests/unit/corosync/totem_cluster.h tests/unit/corosync/totem_cluster.c
-tests_unit_libtotemcluster_la_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-totem_test_libs = tests/unit/libtotemcluster.la corosync/totem/libtotemcore.la $(CMOCKA_LIBS)
+check_LIBRARIES += tests/unit/libtotemcluster.a
+tests_unit_libtotemcluster_a_SOURCES = tests/unit/corosync/totem_cluster.h tests/unit/corosync/totem_cluster.c
+libtotemcluster = tests/unit/libtotemcluster.a $(libtotemcore) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/corosync/test_totem_config tests/unit/corosync/test_totem_pg tests/unit/corosync/test_totem_queue \
-	tests/unit/corosync/test_totem_story tests/unit/corosync/test_totem_wire
-TESTS += tests/unit/corosync/test_totem_config tests/unit/corosync/test_totem_pg tests/unit/corosync/test_totem_queue \
-	tests/unit/corosync/test_totem_story tests/unit/corosync/test_totem_wire
-tests_unit_corosync_test_totem_config_SOURCES = tests/unit/corosync/test_totem_config.c
-tests_unit_corosync_test_totem_config_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_corosync_test_totem_config_LDADD = $(totem_test_libs)
-tests_unit_corosync_test_totem_pg_SOURCES = tests/unit/corosync/test_totem_pg.c
-tests_unit_corosync_test_totem_pg_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_corosync_test_totem_pg_LDADD = $(totem_test_libs)
-tests_unit_corosync_test_totem_queue_SOURCES = tests/unit/corosync/test_totem_queue.c
-tests_unit_corosync_test_totem_queue_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_corosync_test_totem_queue_LDADD = $(totem_test_libs)
-tests_unit_corosync_test_totem_story_SOURCES = tests/unit/corosync/test_totem_story.c
-tests_unit_corosync_test_totem_story_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_corosync_test_totem_story_LDADD = $(totem_test_libs)
-tests_unit_corosync_test_totem_wire_SOURCES = tests/unit/corosync/test_totem_wire.c
-tests_unit_corosync_test_totem_wire_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_corosync_test_totem_wire_LDADD = $(totem_test_libs)
+unit_tests += tests/unit/corosync/test_totem_config tests/unit/corosync/test_totem_pg \
+	tests/unit/corosync/test_totem_queue tests/unit/corosync/test_totem_story tests/unit/corosync/test_totem_wire
+tests_unit_corosync_test_totem_config_LDADD = $(libtotemcluster)
+tests_unit_corosync_test_totem_pg_LDADD = $(libtotemcluster)
+tests_unit_corosync_test_totem_queue_LDADD = $(libtotemcluster)
+tests_unit_corosync_test_totem_story_LDADD = $(libtotemcluster)
+tests_unit_corosync_test_totem_wire_LDADD = $(libtotemcluster)
 endif
-
-# Speed of the core alone
-EXTRA_PROGRAMS = tests/bench/bench_totem_core
-tests_bench_bench_totem_core_SOURCES = tests/bench/bench_totem_core.c
-tests_bench_bench_totem_core_LDADD = corosync/totem/libtotemcore.la
 
 # Fuzz targets are built by their script, with clang; a short run is part of the tests
 TESTS += tests/fuzz/run.sh
-dist_check_SCRIPTS += tests/fuzz/run.sh
-EXTRA_DIST += tests/fuzz/fuzz_totem_frame.c tests/fuzz/corpus corosync/totem/README.md

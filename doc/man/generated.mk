@@ -1,5 +1,4 @@
 # Man pages made from the commands' own help, so that they say what the options are
-EXTRA_DIST += doc/man/man-from-help.sh
 MAN_FROM_HELP = $(srcdir)/doc/man/man-from-help.sh
 MAKE_MAN = $(AM_V_GEN)$(MKDIR_P) doc/man && $(MAN_FROM_HELP)
 generated_mans =
@@ -34,7 +33,6 @@ doc/man/crm_diff.8: tools/crm_diff$(EXEEXT) $(MAN_FROM_HELP)
 	$(MAKE_MAN) ./tools/crm_diff$(EXEEXT) crm_diff 8 --help-all >$@.new && mv $@.new $@
 doc/man/crm_rule.8: tools/crm_rule$(EXEEXT) $(MAN_FROM_HELP)
 	$(MAKE_MAN) ./tools/crm_rule$(EXEEXT) crm_rule 8 --help-all >$@.new && mv $@.new $@
-EXTRA_DIST += doc/man/crm_simulate.more
 doc/man/crm_simulate.8: tools/crm_simulate$(EXEEXT) $(MAN_FROM_HELP) $(srcdir)/doc/man/crm_simulate.more
 	$(MAKE_MAN) ./tools/crm_simulate$(EXEEXT) crm_simulate 8 --help-all >$@.new && \
 		cat $(srcdir)/doc/man/crm_simulate.more >>$@.new && mv $@.new $@
@@ -60,7 +58,6 @@ doc/man/crm_standby.8: $(srcdir)/tools/cib/crm_standby $(MAN_FROM_HELP)
 	$(MAKE_MAN) $(srcdir)/tools/cib/crm_standby crm_standby 8 --help >$@.new && mv $@.new $@
 
 # Section 7: agents and options of daemons, made from their metadata
-EXTRA_DIST += doc/man/man-from-metadata.sh doc/man/ocf-functions.sh
 MAN_FROM_METADATA = $(srcdir)/doc/man/man-from-metadata.sh
 AGENT_METADATA = OCF_ROOT=/usr/lib/ocf OCF_FUNCTIONS=$(abs_srcdir)/doc/man/ocf-functions.sh
 generated_metadata_mans = doc/man/fence_legacy.8 doc/man/fence_watchdog.8 \

@@ -1,7 +1,7 @@
 # Targets of pacemaker/common/ (common)
-noinst_LTLIBRARIES += pacemaker/common/libpcmkpure.la
-PURE_LIBS += pacemaker/common/libpcmkpure.la
-pacemaker_common_libpcmkpure_la_SOURCES = \
+noinst_LIBRARIES += pacemaker/common/libpcmkpure.a
+PURE_LIBS += pacemaker/common/libpcmkpure.a
+pacemaker_common_libpcmkpure_a_SOURCES = \
 	pacemaker/common/ipc/bz.c pacemaker/common/ipc/bz.h \
 	pacemaker/common/generation.c pacemaker/common/generation.h \
 	pacemaker/common/ipc/ipc_wire.c pacemaker/common/ipc/ipc_wire.h \
@@ -21,15 +21,15 @@ pacemaker_common_libpcmkpure_la_SOURCES = \
 	pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_lasting.h \
 	pacemaker/common/xml/xml_plain.c pacemaker/common/xml/xml_plain.h pacemaker/common/xml/xml_error.h \
 	pacemaker/common/xml/xml_text.c pacemaker/common/xml/xml_substitutes.h pacemaker/common/xml/xml_written.h
-pacemaker_common_libpcmkpure_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-pacemaker_common_libpcmkpure_la_LIBADD = $(XML_LIBS) $(GLIB_LIBS) $(BZ2_LIBS)
+libpcmkpure = pacemaker/common/libpcmkpure.a $(XML_LIBS) $(GLIB_LIBS) $(BZ2_LIBS)
 
 # For the tools of corosync, too
-noinst_LTLIBRARIES += pacemaker/common/libwritten.la
-pacemaker_common_libwritten_la_SOURCES = pacemaker/common/written.c pacemaker/common/written.h
+noinst_LIBRARIES += pacemaker/common/libwritten.a
+pacemaker_common_libwritten_a_SOURCES = pacemaker/common/written.c pacemaker/common/written.h
+libwritten = pacemaker/common/libwritten.a
 
-noinst_LTLIBRARIES += pacemaker/common/libpcmkcommon.la
-pacemaker_common_libpcmkcommon_la_SOURCES = \
+noinst_LIBRARIES += pacemaker/common/libpcmkcommon.a
+pacemaker_common_libpcmkcommon_a_SOURCES = \
 	pacemaker/common/daemon/daemon.c pacemaker/common/daemon/daemon.h \
 	pacemaker/common/command/daemon_args.c pacemaker/common/command/daemon_args.h \
 	pacemaker/common/daemon/daemon_log.c \
@@ -46,48 +46,41 @@ pacemaker_common_libpcmkcommon_la_SOURCES = \
 	pacemaker/common/output/output_list.c \
 	pacemaker/common/command/tool.c pacemaker/common/command/tool.h \
 	pacemaker/common/daemon/watchdog.c pacemaker/common/daemon/watchdog.h
-pacemaker_common_libpcmkcommon_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(QB_CFLAGS) $(UUID_CFLAGS)
-pacemaker_common_libpcmkcommon_la_LIBADD = identity/libidentity.la \
-	pacemaker/common/libpcmkpure.la pacemaker/common/libwritten.la $(BZ2_LIBS) $(GLIB_LIBS) $(QB_LIBS) $(UUID_LIBS)
+libpcmkcommon = pacemaker/common/libpcmkcommon.a $(libidentity) $(libwritten) $(libpcmkrules) $(QB_LIBS) \
+	$(UUID_LIBS)
 
-# --list-options; a program that uses it links libpcmkcommon.la and libpcmkrules.la, too
-noinst_LTLIBRARIES += pacemaker/common/liboptionlist.la
-pacemaker_common_liboptionlist_la_SOURCES = pacemaker/common/output/option_list.c pacemaker/common/output/option_list.h \
+# --list-options
+noinst_LIBRARIES += pacemaker/common/liboptionlist.a
+pacemaker_common_liboptionlist_a_SOURCES = pacemaker/common/output/option_list.c pacemaker/common/output/option_list.h \
 	pacemaker/common/output/meta_options.c pacemaker/common/output/meta_options.h
-pacemaker_common_liboptionlist_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
+liboptionlist = pacemaker/common/liboptionlist.a $(libpcmkcommon)
 
 # GnuTLS, and the system's crypto policy
-noinst_LTLIBRARIES += pacemaker/common/libtlspolicy.la
-pacemaker_common_libtlspolicy_la_SOURCES = pacemaker/common/tls/tls_policy.c pacemaker/common/tls/tls_policy.h \
+noinst_LIBRARIES += pacemaker/common/libtlspolicy.a
+pacemaker_common_libtlspolicy_a_SOURCES = pacemaker/common/tls/tls_policy.c pacemaker/common/tls/tls_policy.h \
 	pacemaker/common/tls/tls_library.c pacemaker/common/tls/tls_library.h
-pacemaker_common_libtlspolicy_la_CFLAGS = $(AM_CFLAGS) $(GNUTLS_CFLAGS)
-pacemaker_common_libtlspolicy_la_LIBADD = -ldl -lpthread
+libtlspolicy = pacemaker/common/libtlspolicy.a -ldl -lpthread
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/pacemaker/test_tls_policy
-TESTS += tests/unit/pacemaker/test_tls_policy
-tests_unit_pacemaker_test_tls_policy_SOURCES = tests/unit/pacemaker/test_tls_policy.c
-tests_unit_pacemaker_test_tls_policy_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_tls_policy_LDADD = pacemaker/common/libremotestream.la $(GNUTLS_LIBS) $(CMOCKA_LIBS)
+unit_tests += tests/unit/pacemaker/test_tls_policy
+tests_unit_pacemaker_test_tls_policy_LDADD = $(libremotestream) $(GNUTLS_LIBS) $(CMOCKA_LIBS)
 endif
 
 # Messages over TCP and TLS
-noinst_LTLIBRARIES += pacemaker/common/libremotestream.la
-pacemaker_common_libremotestream_la_SOURCES = pacemaker/common/tls/remote_stream.c pacemaker/common/tls/remote_stream.h \
+noinst_LIBRARIES += pacemaker/common/libremotestream.a
+pacemaker_common_libremotestream_a_SOURCES = pacemaker/common/tls/remote_stream.c pacemaker/common/tls/remote_stream.h \
 	pacemaker/common/tls/tls_keys.c pacemaker/common/tls/tls_keys.h \
 	pacemaker/common/tls/tls_session.c pacemaker/common/tls/tls_session.h
-pacemaker_common_libremotestream_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(GNUTLS_CFLAGS)
-pacemaker_common_libremotestream_la_LIBADD = pacemaker/common/libtlspolicy.la \
-	pacemaker/common/libpcmkcommon.la $(BZ2_LIBS)
+libremotestream = pacemaker/common/libremotestream.a $(libpcmkcommon) $(libtlspolicy)
 
 # Users and their passwords
-noinst_LTLIBRARIES += pacemaker/common/libaccounts.la
-pacemaker_common_libaccounts_la_SOURCES = pacemaker/common/daemon/accounts.c pacemaker/common/daemon/accounts.h
-pacemaker_common_libaccounts_la_LIBADD = $(PAM_LIBS)
+noinst_LIBRARIES += pacemaker/common/libaccounts.a
+pacemaker_common_libaccounts_a_SOURCES = pacemaker/common/daemon/accounts.c pacemaker/common/daemon/accounts.h
+libaccounts = pacemaker/common/libaccounts.a $(PAM_LIBS)
 
 # Scores, times, rules and name/value blocks of the CIB
-noinst_LTLIBRARIES += pacemaker/common/libpcmkrules.la
-PURE_LIBS += pacemaker/common/libpcmkrules.la
-pacemaker_common_libpcmkrules_la_SOURCES = \
+noinst_LIBRARIES += pacemaker/common/libpcmkrules.a
+PURE_LIBS += pacemaker/common/libpcmkrules.a
+pacemaker_common_libpcmkrules_a_SOURCES = \
 	pacemaker/common/config/alert_config.c pacemaker/common/config/alert_config.h \
 	pacemaker/common/config/cluster_option_table.c \
 	pacemaker/common/config/cluster_options.c pacemaker/common/config/cluster_options.h \
@@ -96,71 +89,33 @@ pacemaker_common_libpcmkrules_la_SOURCES = \
 	pacemaker/common/config/option_def.h \
 	pacemaker/common/config/rules.c pacemaker/common/config/rules.h \
 	pacemaker/common/score.c pacemaker/common/score.h
-pacemaker_common_libpcmkrules_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-pacemaker_common_libpcmkrules_la_LIBADD = pacemaker/common/libpcmkpure.la
+libpcmkrules = pacemaker/common/libpcmkrules.a $(libpcmkpure)
 
 if HAVE_CMOCKA
-check_PROGRAMS += tests/unit/pacemaker/test_alert_config
-TESTS += tests/unit/pacemaker/test_alert_config
-tests_unit_pacemaker_test_alert_config_SOURCES = tests/unit/pacemaker/test_alert_config.c
-tests_unit_pacemaker_test_alert_config_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_alert_config_LDADD = pacemaker/common/libpcmkrules.la $(XML_LIBS) $(GLIB_LIBS) $(CMOCKA_LIBS)
+unit_tests += tests/unit/pacemaker/test_alert_config
+tests_unit_pacemaker_test_alert_config_LDADD = $(libpcmkrules) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/pacemaker/test_generation
-TESTS += tests/unit/pacemaker/test_generation
-tests_unit_pacemaker_test_generation_SOURCES = tests/unit/pacemaker/test_generation.c
-tests_unit_pacemaker_test_generation_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_generation_LDADD = pacemaker/common/libpcmkpure.la $(CMOCKA_LIBS)
+unit_tests += tests/unit/pacemaker/test_generation
+tests_unit_pacemaker_test_generation_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml \
-	tests/unit/pacemaker/test_xml_plain tests/unit/pacemaker/test_pcmk_wire \
-	tests/unit/pacemaker/test_results
-TESTS += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml \
-	tests/unit/pacemaker/test_xml_plain tests/unit/pacemaker/test_pcmk_wire \
-	tests/unit/pacemaker/test_results
-check_PROGRAMS += tests/unit/pacemaker/test_transition_key
-TESTS += tests/unit/pacemaker/test_transition_key
-tests_unit_pacemaker_test_transition_key_SOURCES = tests/unit/pacemaker/test_transition_key.c
-tests_unit_pacemaker_test_transition_key_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+unit_tests += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml tests/unit/pacemaker/test_xml_plain \
+	tests/unit/pacemaker/test_pcmk_wire tests/unit/pacemaker/test_results
+unit_tests += tests/unit/pacemaker/test_transition_key
 tests_unit_pacemaker_test_transition_key_LDADD = $(GLIB_LIBS) $(CMOCKA_LIBS)
-tests_unit_pacemaker_test_op_key_SOURCES = tests/unit/pacemaker/test_op_key.c
-tests_unit_pacemaker_test_op_key_CFLAGS = $(AM_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_op_key_LDADD = pacemaker/common/libpcmkpure.la $(CMOCKA_LIBS)
-tests_unit_pacemaker_test_xml_SOURCES = tests/unit/pacemaker/test_xml.c
-tests_unit_pacemaker_test_xml_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_xml_LDADD = pacemaker/common/libpcmkpure.la $(XML_LIBS) $(CMOCKA_LIBS)
-tests_unit_pacemaker_test_xml_plain_SOURCES = tests/unit/pacemaker/test_xml_plain.c
-tests_unit_pacemaker_test_xml_plain_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_xml_plain_LDADD = pacemaker/common/libpcmkpure.la $(XML_LIBS) $(CMOCKA_LIBS)
-tests_unit_pacemaker_test_pcmk_wire_SOURCES = tests/unit/pacemaker/test_pcmk_wire.c
-tests_unit_pacemaker_test_pcmk_wire_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_pcmk_wire_LDADD = pacemaker/cluster/libpcmkpeers.la $(CMOCKA_LIBS)
-tests_unit_pacemaker_test_results_SOURCES = tests/unit/pacemaker/test_results.c
-tests_unit_pacemaker_test_results_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_results_LDADD = pacemaker/common/libpcmkpure.la $(CMOCKA_LIBS)
-check_PROGRAMS += tests/unit/pacemaker/test_ipc tests/unit/pacemaker/test_output tests/unit/pacemaker/test_mainloop
-TESTS += tests/unit/pacemaker/test_ipc tests/unit/pacemaker/test_output tests/unit/pacemaker/test_mainloop
-tests_unit_pacemaker_test_mainloop_SOURCES = tests/unit/pacemaker/test_mainloop.c
-tests_unit_pacemaker_test_mainloop_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(QB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_mainloop_LDADD = pacemaker/common/libpcmkcommon.la $(GLIB_LIBS) $(QB_LIBS) $(CMOCKA_LIBS)
-check_PROGRAMS += tests/unit/pacemaker/test_panic
-TESTS += tests/unit/pacemaker/test_panic
-tests_unit_pacemaker_test_panic_SOURCES = tests/unit/pacemaker/test_panic.c
-tests_unit_pacemaker_test_panic_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_panic_LDADD = pacemaker/common/libpcmkcommon.la \
-	pacemaker/common/libpcmkrules.la $(GLIB_LIBS) $(CMOCKA_LIBS)
-tests_unit_pacemaker_test_ipc_SOURCES = tests/unit/pacemaker/test_ipc.c
-tests_unit_pacemaker_test_ipc_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(QB_CFLAGS) $(CMOCKA_CFLAGS) -pthread
-tests_unit_pacemaker_test_ipc_LDADD = pacemaker/common/libpcmkcommon.la $(GLIB_LIBS) $(QB_LIBS) $(CMOCKA_LIBS)
-tests_unit_pacemaker_test_output_SOURCES = tests/unit/pacemaker/test_output.c
-tests_unit_pacemaker_test_output_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_output_LDADD = pacemaker/common/libpcmkcommon.la $(GLIB_LIBS) $(CMOCKA_LIBS)
-check_PROGRAMS += tests/unit/pacemaker/test_daemon_log
-TESTS += tests/unit/pacemaker/test_daemon_log
-tests_unit_pacemaker_test_daemon_log_SOURCES = tests/unit/pacemaker/test_daemon_log.c
-tests_unit_pacemaker_test_daemon_log_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_daemon_log_LDADD = pacemaker/common/libpcmkcommon.la $(CMOCKA_LIBS)
+tests_unit_pacemaker_test_op_key_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
+tests_unit_pacemaker_test_xml_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
+tests_unit_pacemaker_test_xml_plain_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
+tests_unit_pacemaker_test_pcmk_wire_LDADD = $(libpcmkpeers) $(CMOCKA_LIBS)
+tests_unit_pacemaker_test_results_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
+unit_tests += tests/unit/pacemaker/test_ipc tests/unit/pacemaker/test_output tests/unit/pacemaker/test_mainloop
+tests_unit_pacemaker_test_mainloop_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
+unit_tests += tests/unit/pacemaker/test_panic
+tests_unit_pacemaker_test_panic_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
+tests_unit_pacemaker_test_ipc_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS) -lpthread
+tests_unit_pacemaker_test_output_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
+unit_tests += tests/unit/pacemaker/test_daemon_log
+tests_unit_pacemaker_test_daemon_log_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
 endif
 
-EXTRA_DIST += tests/fuzz/fuzz_xml.c pacemaker/common/transition_key.h pacemaker/common/config/claim.h
+EXTRA_DIST += pacemaker/common/transition_key.h pacemaker/common/config/claim.h
 EXTRA_DIST += pacemaker/common/config/history_entry.h

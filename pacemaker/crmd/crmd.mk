@@ -1,7 +1,7 @@
 # Targets of pacemaker/crmd/ (crmd)
-noinst_LTLIBRARIES += pacemaker/crmd/libcrmdcore.la
-PURE_LIBS += pacemaker/crmd/libcrmdcore.la
-pacemaker_crmd_libcrmdcore_la_SOURCES = \
+noinst_LIBRARIES += pacemaker/crmd/libcrmdcore.a
+PURE_LIBS += pacemaker/crmd/libcrmdcore.a
+pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/core.h \
 	pacemaker/crmd/base/base.c \
 	pacemaker/crmd/base/base.h \
@@ -73,9 +73,7 @@ pacemaker_crmd_libcrmdcore_la_SOURCES = \
 	pacemaker/crmd/fsa/messages.c \
 	pacemaker/crmd/fsa/peer_events.c \
 	pacemaker/crmd/fsa/timeouts.c
-pacemaker_crmd_libcrmdcore_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-pacemaker_crmd_libcrmdcore_la_LIBADD = lrmd/liblrmdevent.la stonithd/libfencedevice.la \
-	pacemaker/cluster/libpcmkpeers.la pacemaker/common/libpcmkrules.la pacemaker/common/libpcmkpure.la $(GLIB_LIBS)
+libcrmdcore = pacemaker/crmd/libcrmdcore.a $(liblrmdevent) $(libpcmkpeers) $(libfencedevice)
 
 pcmkdaemon_PROGRAMS += pacemaker/crmd/pacemaker-controld
 legacy_links += pacemaker-controld:crmd
@@ -89,82 +87,40 @@ pacemaker_crmd_pacemaker_controld_SOURCES = \
 	pacemaker/crmd/daemon/shell_ipc.c \
 	pacemaker/crmd/daemon/shell_metadata.c \
 	pacemaker/crmd/daemon/shell_remote.c
-pacemaker_crmd_pacemaker_controld_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-pacemaker_crmd_pacemaker_controld_LDADD = \
-	pacemaker/crmd/libcrmdcore.la pacemaker/cluster/libpcmkcluster.la pacemaker/attrd/libattrdclient.la \
-	cib/libcibclient.la stonithd/libstonithclient.la lrmd/liblrmdclient.la pacemaker/common/libpcmkcommon.la \
-	$(BZ2_LIBS)
+pacemaker_crmd_pacemaker_controld_LDADD = $(libcrmdcore) $(libpcmkcluster) $(libattrdclient) $(libcibclient) \
+	$(libstonithclient) $(liblrmdclient)
 
 if HAVE_CMOCKA
-check_LTLIBRARIES += tests/unit/libcrmdcluster.la
-tests_unit_libcrmdcluster_la_SOURCES = tests/unit/pacemaker/crmd_cluster.c tests/unit/pacemaker/crmd_cluster.h
-tests_unit_libcrmdcluster_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tests_unit_libcrmdcluster_la_LIBADD = pacemaker/crmd/libcrmdcore.la cib/libcibcore.la
+check_LIBRARIES += tests/unit/libcrmdcluster.a
+tests_unit_libcrmdcluster_a_SOURCES = tests/unit/pacemaker/crmd_cluster.c tests/unit/pacemaker/crmd_story.c
+libcrmdcluster = tests/unit/libcrmdcluster.a $(libcibcore) $(libcrmdcore) $(CMOCKA_LIBS)
 
-check_PROGRAMS += tests/unit/pacemaker/test_crmd tests/unit/pacemaker/test_crmd_messages \
+unit_tests += tests/unit/pacemaker/test_crmd tests/unit/pacemaker/test_crmd_messages \
 	tests/unit/pacemaker/test_crmd_leaving tests/unit/pacemaker/test_crmd_remote
-TESTS += tests/unit/pacemaker/test_crmd tests/unit/pacemaker/test_crmd_messages \
-	tests/unit/pacemaker/test_crmd_leaving tests/unit/pacemaker/test_crmd_remote
-tests_unit_pacemaker_test_crmd_messages_SOURCES = tests/unit/pacemaker/test_crmd_messages.c \
-	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
-tests_unit_pacemaker_test_crmd_messages_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_crmd_messages_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
-check_PROGRAMS += tests/unit/pacemaker/test_crmd_claims
-TESTS += tests/unit/pacemaker/test_crmd_claims
-tests_unit_pacemaker_test_crmd_claims_SOURCES = tests/unit/pacemaker/test_crmd_claims.c \
-	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
-tests_unit_pacemaker_test_crmd_claims_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_crmd_claims_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
-check_PROGRAMS += tests/unit/pacemaker/test_crmd_inputs
-TESTS += tests/unit/pacemaker/test_crmd_inputs
-tests_unit_pacemaker_test_crmd_inputs_SOURCES = tests/unit/pacemaker/test_crmd_inputs.c \
-	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
-tests_unit_pacemaker_test_crmd_inputs_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_crmd_inputs_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
-tests_unit_pacemaker_test_crmd_leaving_SOURCES = tests/unit/pacemaker/test_crmd_leaving.c \
-	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
-tests_unit_pacemaker_test_crmd_leaving_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_crmd_leaving_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
-tests_unit_pacemaker_test_crmd_remote_SOURCES = tests/unit/pacemaker/test_crmd_remote.c \
-	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
-tests_unit_pacemaker_test_crmd_remote_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_crmd_remote_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
-tests_unit_pacemaker_test_crmd_SOURCES = tests/unit/pacemaker/test_crmd.c \
-	tests/unit/pacemaker/crmd_story.c tests/unit/pacemaker/crmd_story.h
-tests_unit_pacemaker_test_crmd_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_crmd_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+tests_unit_pacemaker_test_crmd_messages_LDADD = $(libcrmdcluster)
+unit_tests += tests/unit/pacemaker/test_crmd_claims
+tests_unit_pacemaker_test_crmd_claims_LDADD = $(libcrmdcluster)
+unit_tests += tests/unit/pacemaker/test_crmd_inputs
+tests_unit_pacemaker_test_crmd_inputs_LDADD = $(libcrmdcluster)
+tests_unit_pacemaker_test_crmd_leaving_LDADD = $(libcrmdcluster)
+tests_unit_pacemaker_test_crmd_remote_LDADD = $(libcrmdcluster)
+tests_unit_pacemaker_test_crmd_LDADD = $(libcrmdcluster)
 
-check_PROGRAMS += tests/unit/pacemaker/test_crmd_options
-TESTS += tests/unit/pacemaker/test_crmd_options
-tests_unit_pacemaker_test_crmd_options_SOURCES = tests/unit/pacemaker/test_crmd_options.c tests/unit/pacemaker/crmd_story.c
-tests_unit_pacemaker_test_crmd_options_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_crmd_options_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+unit_tests += tests/unit/pacemaker/test_crmd_options
+tests_unit_pacemaker_test_crmd_options_LDADD = $(libcrmdcluster)
 
-check_PROGRAMS += tests/unit/pacemaker/test_crmd_generations
-TESTS += tests/unit/pacemaker/test_crmd_generations
-tests_unit_pacemaker_test_crmd_generations_SOURCES = tests/unit/pacemaker/test_crmd_generations.c \
-	tests/unit/pacemaker/crmd_story.c
-tests_unit_pacemaker_test_crmd_generations_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_crmd_generations_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+unit_tests += tests/unit/pacemaker/test_crmd_generations
+tests_unit_pacemaker_test_crmd_generations_LDADD = $(libcrmdcluster)
 
-check_PROGRAMS += tests/unit/pacemaker/test_crmd_cost
-TESTS += tests/unit/pacemaker/test_crmd_cost
-tests_unit_pacemaker_test_crmd_cost_SOURCES = tests/unit/pacemaker/test_crmd_cost.c tests/unit/pacemaker/crmd_story.c
-tests_unit_pacemaker_test_crmd_cost_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
+unit_tests += tests/unit/pacemaker/test_crmd_cost
 tests_unit_pacemaker_test_crmd_cost_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_get,--wrap=cib_perform
-tests_unit_pacemaker_test_crmd_cost_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+tests_unit_pacemaker_test_crmd_cost_LDADD = $(libcrmdcluster)
 
-check_PROGRAMS += tests/unit/pacemaker/test_crmd_random
-TESTS += tests/unit/pacemaker/test_crmd_random
-tests_unit_pacemaker_test_crmd_random_SOURCES = tests/unit/pacemaker/test_crmd_random.c
-tests_unit_pacemaker_test_crmd_random_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_crmd_random_LDADD = tests/unit/libcrmdcluster.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+unit_tests += tests/unit/pacemaker/test_crmd_random
+tests_unit_pacemaker_test_crmd_random_LDADD = $(libcrmdcluster)
 
-check_PROGRAMS += tests/unit/pacemaker/test_agent_metadata
-TESTS += tests/unit/pacemaker/test_agent_metadata
+unit_tests += tests/unit/pacemaker/test_agent_metadata
 tests_unit_pacemaker_test_agent_metadata_SOURCES = tests/unit/pacemaker/test_agent_metadata.c \
 	pacemaker/crmd/daemon/shell_metadata.c
-tests_unit_pacemaker_test_agent_metadata_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS) $(CMOCKA_CFLAGS)
-tests_unit_pacemaker_test_agent_metadata_LDADD = pacemaker/common/libpcmkcommon.la $(CMOCKA_LIBS) $(GLIB_LIBS)
+tests_unit_pacemaker_test_agent_metadata_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
 endif
-EXTRA_DIST += pacemaker/crmd/README.md tests/fuzz/fuzz_crmd.c

@@ -184,7 +184,6 @@ export LT_SYS_LIBRARY_PATH=%{_libdir}:
 %install
 %make_install
 find %{buildroot} -name '*.la' -delete
-rm %{buildroot}%{_libdir}/quorate/libstonithd.so
 # pcs writes this folder into corosync.conf on these systems
 echo 'd %{_localstatedir}/log/cluster 0755 root root -' >>%{buildroot}%{tmpfiles_dir}/quorate.conf
 sed -i 's|^/var/log/corosync/corosync.log|& /var/log/cluster/corosync.log|' %{buildroot}%{_sysconfdir}/logrotate.d/corosync*

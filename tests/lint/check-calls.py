@@ -10,23 +10,24 @@ from pathlib import Path
 
 import layers
 from layers import TOP
-
-BUILD = Path(os.environ.get("top_builddir", "build"))
+from lib import tree
 
 
 def object_of(source: Path) -> Path | None:
-    """Automake may put the target's name in front, and libtool hides the objects of libraries."""
-    folder = BUILD / source.parent
-    found = [path for place in (folder, folder / ".libs") for prefix in ("", "*-")
-             for path in place.glob(f"{prefix}{source.stem}.o")]
+    """Automake puts the target's name in front if that has flags of its own."""
+    folder = Path(tree.BUILD) / source.parent
+    found = [path for prefix in ("", "*-") for path in folder.glob(f"{prefix}{source.stem}.o")]
     return max(found, key=os.path.getmtime, default=None)
 
 
-def symbols(path: Path) -> tuple[set[str], set[str]]:
-    """What an object defines, and what it needs."""
-    listed = subprocess.run(["nm", "-gP", path], capture_output=True, text=True, check=True).stdout
-    kinds = [line.split()[:2] for line in listed.splitlines()]
-    return {name for name, kind in kinds if kind != "U"}, {name for name, kind in kinds if kind == "U"}
+def symbols(paths: list[Path]) -> dict[Path, tuple[set[str], set[str]]]:
+    """What each object defines, and what it needs."""
+    found: dict[Path, tuple[set[str], set[str]]] = {path: (set(), set()) for path in paths}
+    listed = subprocess.run(["nm", "-gPA", *paths], capture_output=True, text=True, check=bool(paths)).stdout
+    for path, symbol in (line.rsplit(": ", 1) for line in listed.splitlines()):
+        name, kind = symbol.split()[:2]
+        found[Path(path)][kind == "U"].add(name)
+    return found
 
 
 def faults_of(folder: str, order: list[str]) -> list[str]:
@@ -36,12 +37,14 @@ def faults_of(folder: str, order: list[str]) -> list[str]:
     lowest: dict[str, tuple[int, Path]] = {}
     needs: list[tuple[int, Path, set[str]]] = []
     for level, place in enumerate(order):
-        for source in sorted(path.relative_to(TOP) for path in (TOP / place).glob("*.c")):
-            built = object_of(source)
+        sources = sorted(path.relative_to(TOP) for path in (TOP / place).glob("*.c"))
+        objects = {source: object_of(source) for source in sources}
+        tables = symbols([built for built in objects.values() if built is not None])
+        for source, built in objects.items():
             if built is None:
                 faults.append(f"{source} has no object file: build it first")
                 continue
-            defined, needed = symbols(built)
+            defined, needed = tables[built]
             needs.append((level, source, needed))
             for name in defined:
                 lowest.setdefault(name, (level, source))

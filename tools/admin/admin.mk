@@ -8,6 +8,4 @@ dist_adminmodule_DATA = tools/admin/quorate_admin/__init__.py tools/admin/quorat
 	tools/admin/quorate_admin/remote.py tools/admin/quorate_admin/roll.py tools/admin/quorate_admin/system.py \
 	tools/admin/quorate_admin/view.py
 LAB_TESTS += tests/lab/test_cluster_check.py tests/lab/test_roll.py tests/lab/test_first_page.py
-EXTRA_DIST += tests/lab/premises.py
 LONG_TESTS += tests/lab/test_automation.py
-EXTRA_DIST += tests/lab/test_automation.py

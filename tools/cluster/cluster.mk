@@ -1,30 +1,24 @@
 # Tools that ask the daemons
-noinst_LTLIBRARIES += tools/libcontrollerclient.la
-tools_libcontrollerclient_la_SOURCES = tools/cluster/controller_client.c tools/cluster/controller_client.h
-tools_libcontrollerclient_la_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tools_libcontrollerclient_la_LIBADD = pacemaker/common/libpcmkcommon.la
+noinst_LIBRARIES += tools/libcontrollerclient.a
+tools_libcontrollerclient_a_SOURCES = tools/cluster/controller_client.c tools/cluster/controller_client.h
+libcontrollerclient = tools/libcontrollerclient.a $(libpcmkcommon)
 
 sbin_PROGRAMS += attrd_updater crm_error crm_node crmadmin
 attrd_updater_SOURCES = tools/cluster/attrd_updater.c
-attrd_updater_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-attrd_updater_LDADD = pacemaker/attrd/libattrdclient.la $(GLIB_LIBS)
+attrd_updater_LDADD = $(libattrdclient)
 
 crm_error_SOURCES = tools/cluster/crm_error.c
-crm_error_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-crm_error_LDADD = pacemaker/common/libpcmkcommon.la $(GLIB_LIBS)
+crm_error_LDADD = $(libpcmkcommon)
 
 crm_node_SOURCES = tools/cluster/crm_node.c
-crm_node_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-crm_node_LDADD = tools/libcontrollerclient.la pacemaker/attrd/libattrdclient.la cib/libcibclient.la $(GLIB_LIBS)
+crm_node_LDADD = $(libcontrollerclient) $(libattrdclient) $(libcibclient)
 
 crmadmin_SOURCES = tools/cluster/crmadmin.c
-crmadmin_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-crmadmin_LDADD = tools/libcontrollerclient.la cib/libcibclient.la pacemaker/common/libpcmkrules.la $(GLIB_LIBS)
+crmadmin_LDADD = $(libcontrollerclient) $(libcibclient)
 
 sbin_PROGRAMS += stonith_admin
 stonith_admin_SOURCES = tools/cluster/stonith_admin.c
-stonith_admin_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-stonith_admin_LDADD = stonithd/libstonithclient.la lrmd/liblrmdclient.la pacemaker/common/libpcmkrules.la
+stonith_admin_LDADD = $(libstonithclient) $(liblrmdclient)
 
 dist_sbin_SCRIPTS += tools/cluster/crm_report
 

@@ -4,28 +4,27 @@ sbin_PROGRAMS += tools/corosync-cfgtool tools/corosync-cmapctl tools/corosync-cp
 
 tools_corosync_cfgtool_SOURCES = tools/corosync/corosync-cfgtool.c tools/corosync/corosync_number.h \
 	tools/corosync/cfgtool_reload.c tools/corosync/cfgtool_reload.h
-tools_corosync_cfgtool_LDADD = pacemaker/common/libwritten.la corosync/client/libcfg.la corosync/client/libcmap.la \
+tools_corosync_cfgtool_LDADD = $(libwritten) corosync/client/libcfg.la corosync/client/libcmap.la \
 	corosync/client/libcorosync_common.la
 
 tools_corosync_cmapctl_SOURCES = tools/corosync/corosync-cmapctl.c
-tools_corosync_cmapctl_LDADD = pacemaker/common/libwritten.la corosync/client/libcmap.la corosync/client/libcorosync_common.la
+tools_corosync_cmapctl_LDADD = $(libwritten) corosync/client/libcmap.la corosync/client/libcorosync_common.la
 
 tools_corosync_cpgtool_SOURCES = tools/corosync/corosync-cpgtool.c
-tools_corosync_cpgtool_LDADD = pacemaker/common/libwritten.la corosync/client/libcpg.la corosync/client/libcfg.la \
+tools_corosync_cpgtool_LDADD = $(libwritten) corosync/client/libcpg.la corosync/client/libcfg.la \
 	corosync/client/libcorosync_common.la
 
 tools_corosync_keygen_SOURCES = tools/corosync/corosync-keygen.c tools/corosync/corosync_number.h
 
 tools_corosync_quorumtool_SOURCES = tools/corosync/corosync-quorumtool.c tools/corosync/corosync_number.h
-tools_corosync_quorumtool_LDADD = identity/libidentity.la \
-	pacemaker/common/libwritten.la corosync/client/libquorum.la corosync/client/libvotequorum.la \
-	corosync/client/libcfg.la corosync/client/libcmap.la corosync/client/libcorosync_common.la
+tools_corosync_quorumtool_LDADD = $(libidentity) $(libwritten) corosync/client/libquorum.la \
+	corosync/client/libvotequorum.la corosync/client/libcfg.la corosync/client/libcmap.la \
+	corosync/client/libcorosync_common.la
 
 sbin_PROGRAMS += tools/corosync-notifyd
 tools_corosync_notifyd_SOURCES = tools/corosync/corosync-notifyd.c tools/corosync/notifyd.h \
 	tools/corosync/notifyd_dbus.c tools/corosync/notifyd_snmp.c
-tools_corosync_notifyd_CFLAGS = $(AM_CFLAGS) $(SYSTEMD_CFLAGS)
-tools_corosync_notifyd_LDADD = identity/libidentity.la corosync/client/libcfg.la corosync/client/libcmap.la \
+tools_corosync_notifyd_LDADD = $(libidentity) corosync/client/libcfg.la corosync/client/libcmap.la \
 	corosync/client/libquorum.la corosync/client/libcorosync_common.la $(SYSTEMD_LIBS)
 
 # Debian puts it in /usr/bin
@@ -36,11 +35,6 @@ CLEANFILES += tools/corosync/corosync-blackbox
 # Our tools and libraries beside Debian's, on both daemons
 TESTS += tests/interop/corosync/test_corosync_api.sh tests/interop/tools/test_corosync_tools.sh \
 	tests/interop/corosync/test_qdevice.sh tests/interop/tools/test_notifyd.sh
-dist_check_SCRIPTS += tests/interop/corosync/test_corosync_api.sh \
-	tests/interop/tools/test_corosync_tools.sh tests/interop/corosync/test_qdevice.sh \
-	tests/interop/tools/test_notifyd.sh tests/interop/tools/snmp_traps.py \
-	tests/interop/corosync_node.sh
-EXTRA_DIST += tests/interop/one_node.conf tests/interop/corosync/qdevice.conf
 
 dist_man_MANS += doc/man/corosync.8 doc/man/corosync.conf.5 doc/man/corosync-blackbox.8 \
 	doc/man/corosync-cfgtool.8 doc/man/corosync-cmapctl.8 \

@@ -1,6 +1,6 @@
 /* Metrics of the cluster in Prometheus' text exposition format. Names, labels and types are those of
  * ha_cluster_exporter, so that dashboards and alerts made for it work; what it lacks is named in its manner.
- * Library tools/libmetrics.la.
+ * Library tools/libmetrics.a.
  *
  *     metrics_t *m = metrics_new();
  *     metrics_cluster(m, cib, true);

@@ -2,9 +2,7 @@
 noinst_PROGRAMS += tools/option-reference
 tools_option_reference_SOURCES = tools/reference/option_reference.c tools/reference/environment.c \
 	tools/reference/environment.h
-tools_option_reference_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
-tools_option_reference_LDADD = stonithd/libfencedoptions.la pacemaker/common/liboptionlist.la \
-	pacemaker/common/libpcmkrules.la pacemaker/common/libpcmkcommon.la $(XML_LIBS) $(GLIB_LIBS)
+tools_option_reference_LDADD = $(libfencedoptions) $(liboptionlist)
 
 reference_mans = doc/man/pacemaker-cluster-options.7 doc/man/pacemaker-meta-attributes.7 \
 	doc/man/pacemaker-operations.7 doc/man/pacemaker-fence-parameters.7 doc/man/pacemaker-environment.7
@@ -22,4 +20,3 @@ reference: tools/option-reference$(EXEEXT)
 .PHONY: reference
 
 TESTS += tests/lint/check-option-names.py
-dist_check_SCRIPTS += tests/lint/check-option-names.py

@@ -4,7 +4,5 @@ crm_resource_SOURCES = tools/resource/crm_resource.c tools/resource/crm_resource
 	tools/resource/crm_resource_cts.c tools/resource/crm_resource_options.c tools/resource/crm_resource_holders.c \
 	tools/resource/crm_resource_digests.c tools/resource/crm_resource_runtime.c \
 	tools/resource/controller_rsc.c tools/resource/controller_rsc.h
-crm_resource_CFLAGS = $(AM_CFLAGS) $(GLIB_CFLAGS) $(XML_CFLAGS)
-crm_resource_LDADD = $(LIVE_DIAGNOSIS_LIBS) pacemaker/common/liboptionlist.la stonithd/libfencedoptions.la \
-	tools/libstatus.la tools/libcontrollerclient.la lrmd/liblrmdclient.la pacemaker/services/libservices.la cib/libcibclient.la \
-	pacemaker/attrd/libattrdclient.la
+crm_resource_LDADD = $(liblivefacts) $(libstatus) $(liboptionlist) $(libfencedoptions) $(liblrmdclient) \
+	$(libattrdclient)

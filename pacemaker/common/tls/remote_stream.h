@@ -1,5 +1,5 @@
 /* Messages over TCP as remote nodes and remote clients of the CIB exchange them (messaging.md §8.1), with or
- * without TLS. Library pacemaker/common/libremotestream.la. */
+ * without TLS. Library pacemaker/common/libremotestream.a. */
 #ifndef PCMK_REMOTE_STREAM_H
 #define PCMK_REMOTE_STREAM_H
 

@@ -1,5 +1,5 @@
 /* TLS sessions for both ends of a remote node's connection and of the remote CIB (messaging.md §8.2): how
- * an end proves who it is, and why a peer was refused. Library pacemaker/common/libremotestream.la. */
+ * an end proves who it is, and why a peer was refused. Library pacemaker/common/libremotestream.a. */
 #ifndef PCMK_TLS_SESSION_H
 #define PCMK_TLS_SESSION_H
 

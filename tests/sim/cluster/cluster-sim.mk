@@ -66,20 +66,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/trees.c \
 	stonithd/daemon/fenced_local.c \
 	stonithd/daemon/fenced_peers.c
-tests_sim_cluster_cluster_sim_CPPFLAGS = $(AM_CPPFLAGS) $(QB_CFLAGS)
-tests_sim_cluster_cluster_sim_CFLAGS = $(AM_CFLAGS) $(XML_CFLAGS) $(GLIB_CFLAGS)
 tests_sim_cluster_cluster_sim_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_parse,--wrap=xml_digest_v2
-tests_sim_cluster_cluster_sim_LDADD = \
-	corosync/engine/libsynccore.la \
-	corosync/services/libcpgcore.la \
-	corosync/services/libvotequorumcore.la \
-	corosync/totem/libtotemcore.la \
-	pacemaker/crmd/libcrmdcore.la \
-	pacemaker/attrd/libattrdcore.la \
-	pacemaker/pacemakerd/liblauncher.la \
-	cib/libcibcore.la \
-	lrmd/libexecutorcore.la \
-	$(REHEARSAL_LIBS) \
-	$(XML_LIBS) $(GLIB_LIBS)
+tests_sim_cluster_cluster_sim_LDADD = $(libsynccore) $(libcpgcore) $(libvotequorumcore) $(libtotemcore) \
+	$(libcrmdcore) $(libattrdcore) $(liblauncher) $(libcibcore) $(libexecutorcore) $(librehearsal)
 TESTS += tests/sim/test_names.sh
-EXTRA_DIST += doc/simulation.md
