@@ -7,6 +7,7 @@ explains, and a stage fails when it runs no test.
 """
 import argparse
 import concurrent.futures
+import contextlib
 import dataclasses
 import glob
 import json
@@ -23,6 +24,7 @@ RESULT = re.compile(r"(not )?ok\b *(.*)")
 SKIP = re.compile(r"#\s*SKIP\b", re.IGNORECASE)
 SHOWN_LINES = 8     # of what a test says about a failure
 SLOWEST = 10
+TIMES = "times"     # in the folder of the logs: a line for each stage, with its seconds and its name
 
 
 @dataclasses.dataclass
@@ -144,7 +146,9 @@ def run_stage(args: argparse.Namespace) -> int:
         show_failures(outcomes[-1])
     with open(os.path.join(args.logs, args.stage, "results.json"), "w") as file:
         json.dump([dataclasses.asdict(o) for o in outcomes], file)
-    print(f"   {args.stage} took {time.monotonic() - begin:.0f} s ({counts(outcomes)})")
+    print(f"   {args.stage} took {time.monotonic() - begin:.0f} s ({counts(outcomes)})", flush=True)
+    with open(os.path.join(args.logs, TIMES), "a") as file:
+        print(f"{time.monotonic() - begin:.0f} {args.stage} ({counts(outcomes)})", file=file)
     return int(any(o.failed for o in outcomes))
 
 
@@ -174,6 +178,10 @@ def sum_up(args: argparse.Namespace) -> int:
     print("== The slowest tests")
     for outcome in sorted(outcomes, key=lambda o: -o.seconds)[:SLOWEST]:
         print(f"   {outcome.seconds:5.0f} s  {outcome.test}")
+    print("== The stages, of which some run side by side")
+    with contextlib.suppress(FileNotFoundError), open(os.path.join(args.logs, TIMES)) as file:
+        for seconds, stage in (line.rstrip().split(" ", 1) for line in file):
+            print(f"   {seconds:>5} s  {stage}")
     for title, lines in (("Skipped", [f"{o.test}: {what}" for o in outcomes for what in o.skipped]),
                          ("Failed", [f"{o.test}: {what[0]}" for o in outcomes for what in o.failed])):
         if lines:

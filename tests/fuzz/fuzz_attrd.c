@@ -15,8 +15,6 @@
  * fuzz-sources: pacemaker/common/results.c pacemaker/common/score.c pacemaker/common/iso8601.c
  * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
  * fuzz-sources: pacemaker/common/xml/xml_text.c pacemaker/attrd/attrd_deleted.c
- * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
- * fuzz-flags: -lxml2 -lglib-2.0
  */
 #include <stdint.h>
 #include <stdio.h>

@@ -18,8 +18,6 @@
  * fuzz-sources: pacemaker/common/config/nvsets.c pacemaker/common/config/rules.c
  * fuzz-sources: pacemaker/common/results.c pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c
  * fuzz-sources: pacemaker/common/xml/xml_plain.c pacemaker/common/xml/xml_text.c
- * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
- * fuzz-flags: -lxml2 -lglib-2.0
  */
 #include <stdint.h>
 #include <stdlib.h>

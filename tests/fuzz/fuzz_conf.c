@@ -7,7 +7,6 @@
  * fuzz-sources: corosync/engine/conf/totem_validate.c corosync/engine/conf/local_node.c
  * fuzz-sources: corosync/engine/conf/conf_lint.c corosync/engine/conf/conf_notes.c identity/nearest_name.c
  * fuzz-sources: corosync/engine/conf/names.c corosync/net/net_conf.c corosync/totem/[a-z]*.c
- * fuzz-flags: -DSYSCONFDIR="/etc"
  */
 #include <stdint.h>
 #include <stdlib.h>

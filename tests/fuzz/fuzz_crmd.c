@@ -24,8 +24,6 @@
  * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
  * fuzz-sources: pacemaker/common/xml/xml_text.c lrmd/client/lrmd_event.c pacemaker/services/params.c
  * fuzz-sources: stonithd/devices/cib_devices.c stonithd/devices/device.c stonithd/devices/self_fencing.c
- * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
- * fuzz-flags: -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION -lxml2 -lglib-2.0
  */
 #include <stdint.h>
 #include <stdlib.h>

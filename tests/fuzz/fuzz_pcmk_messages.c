@@ -7,8 +7,6 @@
  * fuzz-sources: pacemaker/common/ipc/ipc_wire.c pacemaker/common/log.c pacemaker/common/xml/xml.c
  * fuzz-sources: pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
  * fuzz-sources: pacemaker/common/xml/xml_text.c pacemaker/cluster/cluster_wire.c
- * fuzz-flags: -I/usr/include/libxml2 -I/usr/include/glib-2.0 -I/usr/lib/x86_64-linux-gnu/glib-2.0/include
- * fuzz-flags: -lxml2 -lglib-2.0 -lbz2
  */
 #include <errno.h>
 #include <stdint.h>

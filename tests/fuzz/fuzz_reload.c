@@ -10,7 +10,6 @@
  * fuzz-sources: corosync/engine/conf/conf_check.c corosync/engine/conf_log.c corosync/engine/conf/names.c
  * fuzz-sources: corosync/engine/conf/conf_digest.c corosync/engine/reload.c corosync/net/net_conf.c
  * fuzz-sources: corosync/totem/[a-z]*.c
- * fuzz-flags: -DSYSCONFDIR="/etc" -lqb -ldl
  */
 #include <dlfcn.h>
 #include <netdb.h>

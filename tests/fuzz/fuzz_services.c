@@ -7,7 +7,6 @@
  *
  * fuzz-sources: tests/unit/corosync/engine_mock.c corosync/services/*.c corosync/engine/conf/icmap.c
  * fuzz-sources: corosync/client/common.c
- * fuzz-flags: -DLOCALSTATEDIR="/var" -lqb
  */
 #include <stdint.h>
 #include <stdlib.h>

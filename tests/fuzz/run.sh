@@ -5,12 +5,11 @@
 #
 # Every run of up to 5 seconds tries the same inputs, in the same order; longer ones try new inputs.
 #
-# A target names its sources in a comment line "fuzz-sources: ...", further compiler flags in "fuzz-flags:
-# ...". Inputs worth keeping are in corpus/TARGET; new ones go to a temporary folder, a crashing input to the
+# A target names its sources in comment lines "fuzz-sources: ..."; each is compiled once for all targets.
+# Inputs worth keeping are in corpus/TARGET; new ones go to a temporary folder, a crashing input to the
 # current one. Speaks TAP. Without clang every target is skipped.
 set -u
-here=$(cd "$(dirname "$0")" && pwd)
-top=$(cd "$here/../.." && pwd)
+. "$(dirname "$0")/../lib/tap.sh"
 seconds=${FUZZ_SECONDS:-5}
 targets=()
 while [ $# -gt 0 ]; do
@@ -25,44 +24,38 @@ if [ ${#targets[@]} -eq 0 ]; then
         targets+=("$(basename "$f" .c)")
     done
 fi
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+make_work
 seed=0      # libFuzzer takes another one each time
 [ "$seconds" -gt 5 ] || seed=1
 # without config.h the sources have no feature macros of their own
 printf '#define _GNU_SOURCE 1\n' > "$work/config.h"
-build=${top_builddir:-}
-[ -n "$build" ] && [ -f "$build/config.h" ] && cp "$build/config.h" "$work/config.h"
+[ ! -f "$top_builddir/config.h" ] || cp "$top_builddir/config.h" "$work/config.h"
+read -ra includes < <(pkg-config --cflags libxml-2.0 glib-2.0 libqb)
+read -ra libraries < <(pkg-config --libs libxml-2.0 glib-2.0 libqb)
+clang=(clang -gline-tables-only -O1 "-fsanitize=fuzzer,address,undefined" -fno-sanitize-recover=undefined)
+flags=(-std=gnu11 -D_GNU_SOURCE -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION '-DSYSCONFDIR="/etc"'
+    '-DLOCALSTATEDIR="/var"' -I"$work" -I"$top_srcdir" -I"$top_srcdir/include" "${includes[@]}")
 
-directive() { # file word: what follows the word in the file's first comment
-    sed -n "s/^ \* $2: //p" "$1" | tr '\n' ' '
+# build TARGET
+build() {
+    local source objects=()
+    for source in tests/fuzz/$1.c $(cd "$top_srcdir" && echo $(sed -n 's/^ \* fuzz-sources: //p' "$here/$1.c")); do
+        objects+=("$work/${source//\//-}.o")
+        [ -e "${objects[-1]}" ] || printf '%s\n' "$top_srcdir/$source" -o "${objects[-1]}"
+    done >"$work/to-compile"
+    xargs -r -d '\n' -n 3 -P "$(nproc)" "${clang[@]}" "${flags[@]}" -c <"$work/to-compile" &&
+        "${clang[@]}" "${objects[@]}" -Wl,--as-needed "${libraries[@]}" -lbz2 -ldl -o "$work/$1.bin"
 }
 
-echo "1..${#targets[@]}"
-n=0
-status=0
+plan ${#targets[@]}
 for target in "${targets[@]}"; do
-    n=$((n + 1))
-    source=$here/$target.c
     if ! command -v clang > /dev/null; then
-        echo "ok $n - $target # SKIP no clang"
+        skip "$target" "no clang"
         continue
     fi
     mkdir -p "$work/$target"
-    read -ra flags <<< "$(directive "$source" fuzz-flags)"
-    sources=()
-    for pattern in $(directive "$source" fuzz-sources); do
-        for f in "$top"/$pattern; do
-            sources+=("$f")
-        done
-    done
-    if ! clang -g -O1 -std=gnu11 -D_GNU_SOURCE -fsanitize=fuzzer,address,undefined \
-            -fno-sanitize-recover=undefined -I"$work" -I"$top" -I"$top/include" \
-            "${flags[@]}" "$source" "${sources[@]}" -o "$work/$target.bin" \
-            > "$work/log" 2>&1; then
-        sed 's/^/# /' "$work/log"
-        echo "not ok $n - $target builds"
-        status=1
+    if ! build "$target" > "$work/log" 2>&1; then
+        report "$target builds" 1 "$(cat "$work/log")"
         continue
     fi
     corpus=()
@@ -71,15 +64,13 @@ for target in "${targets[@]}"; do
             -print_final_stats=1 \
             "$work/$target" "${corpus[@]}" > "$work/log" 2>&1; then
         inputs=$(sed -n 's/^stat::number_of_executed_units: *//p' "$work/log")
-        echo "ok $n - $target, $inputs inputs in $seconds s"
+        report "$target, $inputs inputs in $seconds s" 0
     else
-        tail -40 "$work/log" | sed 's/^/# /'
-        echo "not ok $n - $target"
-        status=1
+        report "$target" 1 "$(tail -40 "$work/log")"
     fi
     if [ -n "${FUZZ_KEEP:-}" ]; then # merge what was found into the kept corpus
         mkdir -p "$here/corpus/$target"
         "$work/$target.bin" -merge=1 "$here/corpus/$target" "$work/$target" > /dev/null 2>&1
     fi
 done
-exit $status
+finish

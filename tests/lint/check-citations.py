@@ -5,8 +5,10 @@ Which short name means which page, and which page a section without a name belon
 of doc/protocol/README.md."""
 import os
 import re
-import subprocess
 import sys
+
+from lib import tap, tree
+from tracked import tracked
 
 PAGES = "doc/protocol"
 SOURCES = re.compile(r"\.(c|h|py|sh|mk)$|(^|/)(README(\.md)?|[^./]+)$")
@@ -14,11 +16,6 @@ NUMBER = r"[A-Z]?\d+(?:\.\d+)*"
 GAP = r"(?:\s|\n\s*(?:\*|#)\s)"                 # a citation may go on in the next line of its comment
 LIST = rf"§?{NUMBER}(?:,?{GAP}+(?:(?:and|to|-|–){GAP}+)?§?{NUMBER}|[-–]§?{NUMBER})*"
 COUNTED = rf"§{NUMBER}(?:(?:,{GAP}+|{GAP}+(?:and|to|-|–){GAP}+|[-–])§{NUMBER}|[-–]{NUMBER})*"
-
-
-def tracked(root):
-    listed = subprocess.run(["git", "-C", root, "ls-files"], capture_output=True, text=True, check=False)
-    return listed.stdout.splitlines() if listed.returncode == 0 else None
 
 
 def read(path):
@@ -51,6 +48,9 @@ def page_of_folder(path, folders):
 
 def citations(path, text, names, folders):
     """Yields (line, page, section); page is None when nothing says which."""
+    lowered = text.lower()
+    if not any(word in lowered for word in ("§", "section", *names)):       # much quicker than the pattern
+        return
     named = "|".join(re.escape(name) for name in sorted(names, key=len, reverse=True))
     pattern = re.compile(
         rf"(?P<name>{named})(?:,?{GAP}+(?:part{GAP}+|sections?{GAP}+)?(?P<of_name>{COUNTED}|{LIST}))?"
@@ -86,18 +86,9 @@ def check_citations(root, files):
 
 
 def main():
-    root = os.environ.get("top_srcdir", ".")
-    files = tracked(root)
-    if files is None:
-        print("1..0 # SKIP not a git checkout")
-        return 0
-    files = [path for path in files if os.path.isfile(os.path.join(root, path))]
-    wrong = check_citations(root, files)
-    print("1..1")
-    print(f"{'not ' if wrong else ''}ok 1 - every cited section is in {PAGES}")
-    for line in wrong:
-        print("#  ", line)
-    return int(bool(wrong))
+    wrong = check_citations(tree.SOURCE, tracked())
+    tap.report(f"every cited section is in {PAGES}", not wrong, wrong)
+    return tap.finish()
 
 
 if __name__ == "__main__":

@@ -7,8 +7,9 @@
 # QUORATE_LIBXML2_INCLUDES: folders, separated by colons, that have libxml/*.h of other versions.
 # The default is the installed version.
 set -u
-build=$(cd "${top_builddir:?}" && pwd)
-cd "${top_srcdir:?}" || exit 99
+. "$(dirname "$0")/../lib/tap.sh"
+build=$top_builddir
+cd "$top_srcdir" || exit 99
 
 glib=$(sed -n 's/.*\[glib-2.0 >= \([0-9]*\)\.\([0-9]*\).*/GLIB_VERSION_\1_\2/p' configure.ac)
 read -ra flags < <(sed -nE 's/^(GLIB|QB|GNUTLS|NCURSES|UUID)_CFLAGS =//p' "$build/Makefile" | xargs)
@@ -22,18 +23,11 @@ sources=("$@")
 installed=$(pkg-config --variable=includedir libxml-2.0)/libxml2
 IFS=: read -ra folders <<<"${QUORATE_LIBXML2_INCLUDES:-$installed}"
 
-n=0
 for folder in "${folders[@]}"; do
-    n=$((n + 1))
     version=$(sed -n 's/^#define LIBXML_DOTTED_VERSION "\(.*\)"/\1/p' "$folder/libxml/xmlversion.h")
     what="${#sources[@]} files compile with libxml2 ${version:-in $folder, where there is none}"
     said=
-    if [ -n "$version" ] &&
-        said=$(xargs -n 20 -P "$(nproc)" gcc -I"$folder" "${flags[@]}" <<<"${sources[*]}" 2>&1); then
-        echo "ok $n - $what"
-    else
-        echo "not ok $n - $what"
-        grep 'error: ' <<<"$said" | sort -u | head -60 | sed 's/^/# /'
-    fi
+    [ -n "$version" ] && said=$(xargs -n 20 -P "$(nproc)" gcc -I"$folder" "${flags[@]}" <<<"${sources[*]}" 2>&1)
+    report "$what" $? "$(grep 'error: ' <<<"$said" | sort -u | head -60)"
 done
-echo "1..$n"
+finish

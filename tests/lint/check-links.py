@@ -9,8 +9,10 @@ import fnmatch
 import functools
 import os
 import re
-import subprocess
 import sys
+
+from lib import tap, tree
+from tracked import tracked
 
 CODE = re.compile(r"`([^`]*)`")
 FENCED = re.compile(r"(?ms)^```.*?^```")
@@ -70,24 +72,17 @@ def missing_paths(page, known):
 
 
 def main():
-    os.chdir(os.environ.get("top_srcdir", "."))
-    listed = subprocess.run(["git", "ls-files"], capture_output=True, text=True, check=False)
-    files = [path for path in listed.stdout.splitlines() if os.path.exists(path)]
+    os.chdir(tree.SOURCE)
+    files = tracked()
     pages = [path for path in files if path.endswith(".md")]
-    if not pages:
-        print("1..0 # SKIP not a git checkout")
-        return 0
     known = set(files) | {path[:slash.end()] for path in files for slash in re.finditer("/", path)}
     for makefile in fnmatch.filter(files, "*.mk"):
         known.update(filter(PATH.fullmatch, re.sub("#.*", "", read(makefile)).split()))
     results = {"links lead to files and headings": [x for page in pages for x in broken_links(page)],
                "the source paths that pages name exist": [x for p in pages for x in missing_paths(p, known)]}
-    print(f"1..{len(results)}")
-    for number, (what, wrong) in enumerate(results.items(), 1):
-        print(f"{'not ' if wrong else ''}ok {number} - {what}")
-        for line in wrong:
-            print("#  ", line)
-    return int(any(results.values()))
+    for what, wrong in results.items():
+        tap.report(what, not wrong, wrong)
+    return tap.finish()
 
 
 if __name__ == "__main__":

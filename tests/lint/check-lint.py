@@ -3,7 +3,13 @@
 object to. mypy is for Python outside tests/.
 
 Files in tests/lint/check-lint.exempt are older than these checks; they leave the list when their work
-rewrites them. With names of files it looks at those alone, listed or not."""
+rewrites them. With names of files it looks at those alone, listed or not.
+
+A tool does not read a file again that has passed in this build folder, until the file, one that it includes
+or the tool has changed. With --analyse-changed, the slow clang-tidy reads only the sources that differ from
+the branch's upstream."""
+import functools
+import hashlib
 import os
 import re
 import shutil
@@ -11,6 +17,13 @@ import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
+from lib import tap, tree
+from tracked import changed, tracked
+
+PASSED = os.path.join(tree.BUILD, "lint-passed")
+SETTINGS = [".clang-format", ".clang-tidy", ".eslintrc.json", "tests/lint/check-lint.py"]
+INCLUDE = re.compile(rb'(?m)^#include ["<](\S+)[">]')
+SHELL_LIBRARIES = ["tests/lib/tap.sh", "tests/prepare.sh"]
 EXEMPT = "tests/lint/check-lint.exempt"
 CPPCHECK = ["cppcheck", "--quiet", "--std=c11", "--enable=warning,portability", "--inline-suppr",
             "--suppress=missingInclude", "--suppress=unknownMacro", "--error-exitcode=1",
@@ -22,13 +35,6 @@ UNTYPED = {"tools/cluster/quorate-check", "web/history", "xml/make-schemas.py"} 
     for name in ("cluster", "detail", "do", "dom", "history", "now", "page", "whatif")}
 # Debian's modules are found whichever node runs it
 ESLINT = ["env", "NODE_PATH=/usr/share/nodejs", "eslint", "--format=unix", "--config", ".eslintrc.json"]
-
-
-def tracked():
-    listed = subprocess.run(["git", "ls-files"], capture_output=True, text=True, check=False)
-    if listed.returncode != 0:
-        return None
-    return [name for name in listed.stdout.splitlines() if os.path.isfile(name)]
 
 
 def exempt():
@@ -53,59 +59,94 @@ def kind(name):
     return {"python3": "python", "bash": "shell", "sh": "shell"}[found[1]] if found else None
 
 
-def clang_tidy(build):
+def clang_tidy():
     """Its command, after the compilation database is brought up to date. A source that the build does not
     compile gets the flags of a similar one. Warnings are left to the compiler."""
-    subprocess.run(["env", "-u", "MAKEFLAGS", "make", "-s", "-C", build, "compile_commands.json"],
+    subprocess.run(["env", "-u", "MAKEFLAGS", "make", "-s", "-C", tree.BUILD, "compile_commands.json"],
                    stdout=subprocess.DEVNULL, check=True)
-    return ["clang-tidy", "--quiet", "-p", build, "--extra-arg=-w"]
+    return ["clang-tidy", "--quiet", "-p", tree.BUILD, "--extra-arg=-w"]
 
 
-def complaints(command):
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    return (done.stdout + done.stderr).splitlines() if done.returncode != 0 else []
+@functools.cache
+def content(name):
+    with open(name, "rb") as file:
+        return file.read()
 
 
-def main(names):
-    build = os.path.abspath(os.environ.get("top_builddir", "build"))
-    os.chdir(os.environ.get("top_srcdir", "."))
-    if not names:
-        names = tracked()
-        if names is None:
-            print("1..0 # SKIP not a git checkout")
-            return 0
-        names = sorted(set(names) - exempt())
+@functools.cache
+def headers(name):
+    """Those of the project that a C file names."""
+    return [path for header in INCLUDE.findall(content(name)) for folder in ("", "include", os.path.dirname(name))
+            if os.path.isfile(path := os.path.normpath(os.path.join(folder, header.decode())))]
+
+
+def with_headers(name):
+    found = [name]
+    for one in found:
+        found += [header for header in dict.fromkeys(headers(one)) if header not in found]
+    return found
+
+
+def mark(tool, names):
+    """The file whose presence says that this tool has passed these files, as they are now."""
+    program = os.stat(shutil.which(tool))
+    digest = hashlib.sha256(repr((tool, program.st_size, program.st_mtime, names)).encode())
+    for name in SETTINGS + names:
+        digest.update(hashlib.sha256(content(name)).digest())
+    return os.path.join(PASSED, digest.hexdigest())
+
+
+def complaints(command, marks):
+    """marks: of each file to read"""
+    done = subprocess.run(command + list(marks), capture_output=True, text=True, check=False)
+    if done.returncode != 0:
+        return (done.stdout + done.stderr).splitlines() or ["ended with status %d" % done.returncode]
+    os.makedirs(PASSED, exist_ok=True)
+    for path in marks.values():
+        open(path, "w").close()
+    return []
+
+
+def runs_of(tool, command, names, inputs):
+    """The commands and marks for what has not passed yet. inputs(name): all that the verdict depends on."""
+    marks = {name: mark(tool, inputs(name)) for name in names}
+    marks = {name: path for name, path in marks.items() if not os.path.exists(path)}
+    if marks and tool == "clang-tidy":
+        command = clang_tidy()
+        return [(command, {name: path}) for name, path in marks.items()]
+    return [(command, marks)] if marks else []
+
+
+def main(arguments):
+    os.chdir(tree.SOURCE)
+    names = [name for name in arguments if name != "--analyse-changed"] or sorted(set(tracked()) - exempt())
     files = {"c": [], "shell": [], "python": [], "javascript": []}
     for name in names:
         files.get(kind(name), []).append(name)
     sources = [name for name in files["c"] if name.endswith(".c")]
+    analysed = sorted(changed().intersection(sources)) if "--analyse-changed" in arguments else sources
     shipped = [name for name in files["python"] if not name.startswith("tests/") and name not in UNTYPED]
     scripts = [name for name in files["javascript"] if name not in UNTYPED]
-    tidy = clang_tidy(build) if sources else []
     checks = (
-        ("clang-format", files["c"], [["clang-format", "--dry-run", "-Werror"] + files["c"]]),
-        ("clang-tidy", sources, [tidy + [name] for name in sources]),
-        ("cppcheck", sources, [CPPCHECK + sources]),
-        ("shellcheck", files["shell"], [["shellcheck", "-x", "-S", "warning"] + files["shell"]]),
-        ("pyflakes3", files["python"], [["pyflakes3"] + files["python"]]),
-        ("mypy", shipped, [MYPY + shipped]),
-        ("eslint", scripts, [ESLINT + scripts]),
+        ("clang-format", ["clang-format", "--dry-run", "-Werror"], files["c"], lambda name: [name]),
+        ("clang-tidy", None, analysed, with_headers),
+        ("cppcheck", CPPCHECK, sources, with_headers),
+        ("shellcheck", ["shellcheck", "-x", "-S", "warning"], files["shell"],
+         lambda name: [name] + SHELL_LIBRARIES),
+        ("pyflakes3", ["pyflakes3"], files["python"], lambda name: [name]),
+        ("mypy", MYPY, shipped, lambda name: shipped),
+        ("eslint", ESLINT, scripts, lambda name: [name]),
     )
     pool = ThreadPoolExecutor(os.cpu_count())
-    runs = {tool: [pool.submit(complaints, command) for command in commands if wanted and shutil.which(tool)]
-            for tool, wanted, commands in reversed(checks)}     # the single long runs before the many short
-    failed = False
-    print("1..%d" % len(checks))
-    for number, (tool, wanted, _) in enumerate(checks, 1):
-        if shutil.which(tool) is None:
-            print("ok %d - %s # SKIP not installed" % (number, tool))
-            continue
-        lines = [line for run in runs[tool] for line in run.result()]
-        print("%sok %d - %s finds nothing in %d files" % ("not " if lines else "", number, tool, len(wanted)))
-        for line in lines[:60]:
-            print("#  ", line)
-        failed |= bool(lines)
-    return int(failed)
+    runs = {check[0]: [pool.submit(complaints, *run) for run in runs_of(*check)]
+            for check in reversed(checks) if shutil.which(check[0])}    # the long runs before the many short
+    for tool, _, wanted, _ in checks:
+        if tool in runs:
+            lines = [line for run in runs[tool] for line in run.result()]
+            tap.report("%s finds nothing in %d files" % (tool, len(wanted)), not lines, lines[:60])
+        else:
+            tap.skip(tool, "not installed")
+    return tap.finish()
 
 
 if __name__ == "__main__":

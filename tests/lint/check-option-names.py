@@ -5,7 +5,6 @@ A misspelt name would otherwise read as an option that is never set."""
 from __future__ import annotations
 
 import difflib
-import os
 import re
 import subprocess
 import sys
@@ -13,8 +12,9 @@ from pathlib import Path
 
 import layers
 from layers import TOP
+from lib import tree
 
-GENERATOR = Path(os.environ.get("top_builddir", "build")) / "tools/option-reference"
+GENERATOR = tree.program("tools/option-reference")
 FOLDERS = ("cib", "lrmd", "pacemaker", "pengine", "stonithd", "tools", "web")
 TABLES = ("cluster_option_table.c", "meta_options.c", "fenced_options.c", "environment.c")
 # page -> the functions whose first literal argument is a name of that page

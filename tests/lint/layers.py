@@ -6,7 +6,9 @@ import os
 import re
 from pathlib import Path
 
-TOP = Path(os.environ.get("top_srcdir", "."))
+from lib import tap, tree
+
+TOP = Path(tree.SOURCE)
 
 
 class Folder:
@@ -45,9 +47,6 @@ def orders() -> dict[str, list[str]]:
 
 def report(results: list[tuple[str, list[str]]]) -> int:
     """Prints each test's name and faults as TAP, and returns the exit status."""
-    print(f"1..{len(results)}")
-    for number, (name, faults) in enumerate(results, 1):
-        print(f"{'not ok' if faults else 'ok'} {number} - {name}")
-        for fault in faults:
-            print(f"# {fault}")
-    return 1 if any(faults for _, faults in results) else 0
+    for name, faults in results:
+        tap.report(name, not faults, faults)
+    return tap.finish()

@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """What ./check counts: nothing that went wrong or did not run looks like success (TAP)."""
-import os
+import re
 import shutil
 import subprocess
 import sys
 import tempfile
 
-RUNNER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "run_tests.py")
+from lib import tap, tree
+
+RUNNER = tree.source("tests/run_tests.py")
 GOOD = "echo 1..2; echo ok 1; echo ok 2"
 SKIPS = "echo 1..2; echo ok 1; echo 'ok 2 - b # SKIP no disk'"
 # name, the scripts of one stage, expected skips, the last line
@@ -56,19 +58,19 @@ def continues(folder):
 
 
 def main():
-    print(f"1..{len(CASES) + 1}")
-    for number, (name, scripts, expected_skips, last_line) in enumerate(CASES, 1):
+    tap.plan(len(CASES) + 2)
+    for name, scripts, expected_skips, last_line in CASES:
         with tempfile.TemporaryDirectory() as folder:
             done = summed_up(scripts, expected_skips, folder)
         status = int(" 0 failed" not in last_line)
         right = done.stdout.endswith(f"\n{last_line}\n") and done.returncode == status
         named = SKIPS not in scripts or "no disk" in done.stdout
-        print(f"{'ok' if right and named else 'not ok'} {number} - {name}")
-        if not (right and named):
-            print("# " + (done.stdout + done.stderr).replace("\n", "\n# "))
+        tap.report(name, right and named, done.stdout + done.stderr)
+    tap.report("the summary has the stage's time", re.search(r"\n +\d+ s  stage \(", done.stdout), done.stdout)
     with tempfile.TemporaryDirectory() as folder:
-        print(f"{'ok' if continues(folder) else 'not ok'} {len(CASES) + 1} - an interrupted run continues")
+        tap.report("an interrupted run continues", continues(folder))
+    return tap.finish()
 
 
 if __name__ == "__main__":
-    main()
+    sys.exit(main())
