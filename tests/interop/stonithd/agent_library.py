@@ -15,13 +15,22 @@ import types
 import warnings
 
 
+def any_class(_, name):
+    if name.startswith("__"):
+        raise AttributeError(name)
+    return PlaceholderClass(name, (Exception,), {})
+
+
+class PlaceholderClass(type):
+    """It may stand for a submodule, so it has classes, too."""
+
+    __getattr__ = any_class
+
+
 class Placeholder(types.ModuleType):
     """A missing module. All that it has are classes, which an agent can import and inherit from."""
 
-    def __getattr__(self, name):
-        if name.startswith("__"):
-            raise AttributeError(name)
-        return type(name, (Exception,), {})
+    __getattr__ = any_class
 
 
 class PlaceholderFinder:
