@@ -18,7 +18,7 @@ pacemaker_common_libpcmkpure_a_SOURCES = \
 	pacemaker/common/text.h \
 	pacemaker/common/time_format.c pacemaker/common/time_format.h \
 	pacemaker/common/xml/xml.c pacemaker/common/xml/xml.h \
-	pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_lasting.h \
+	pacemaker/common/xml/xml_parse.c \
 	pacemaker/common/xml/xml_plain.c pacemaker/common/xml/xml_plain.h pacemaker/common/xml/xml_error.h \
 	pacemaker/common/xml/xml_text.c pacemaker/common/xml/xml_substitutes.h pacemaker/common/xml/xml_written.h
 libpcmkpure = pacemaker/common/libpcmkpure.a $(XML_LIBS) $(GLIB_LIBS) $(BZ2_LIBS)

@@ -40,7 +40,7 @@ static void write_and_read_again(const xmlNode *root)
 
 static void compare_readers(const char *text, size_t size)
 {
-    xmlDoc *quick = xml_read_plain(text, size, NULL);
+    xmlDoc *quick = xml_read_plain(text, size);
 
     if (quick == NULL) {
         return;

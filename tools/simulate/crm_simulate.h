@@ -23,10 +23,6 @@ xmlNode *sim_read_cib(output_t *out, const char *path, bool live, bool quiet, cr
 bool sim_write_xml(const char *path, const xmlNode *xml);
 bool sim_write_text(const char *path, const char *text);
 
-/* crm_simulate_memory.c: xml_parse_input(), faster for the first large text. That tree's memory is never
- * given back. */
-xmlNode *sim_parse_cib(const char *text, char **error);
-
 /* crm_simulate_print.c */
 struct pe_hooks sim_hooks(struct sim_print *p);
 void sim_print_status(output_t *out, pe_sched *s, unsigned show, const char *heading, bool attributes,

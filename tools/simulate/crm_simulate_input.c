@@ -69,7 +69,7 @@ xmlNode *sim_read_cib(output_t *out, const char *path, bool live, bool quiet, cr
             *rc = CRM_EX_NOINPUT;
             return NULL;
         }
-        xml = sim_parse_cib(text, &error);
+        xml = xml_parse_input(text, &error);
         free(text);
         if (xml == NULL) {
             out_err(out, "%s: %s", path, error != NULL ? error : "it is not XML");

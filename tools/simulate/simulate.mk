@@ -2,7 +2,7 @@
 sbin_PROGRAMS += tools/crm_simulate
 tools_crm_simulate_SOURCES = tools/simulate/crm_simulate.c tools/simulate/crm_simulate.h tools/simulate/crm_simulate_print.c \
 	tools/simulate/crm_simulate_input.c tools/simulate/crm_simulate_explain.c tools/simulate/crm_simulate_whatif.c \
-	tools/simulate/crm_simulate_memory.c pengine/rehearsal/rehearsal_run.c pengine/rehearsal/rehearsal_run.h \
+	pengine/rehearsal/rehearsal_run.c pengine/rehearsal/rehearsal_run.h \
 	tools/cib/cib_source.c tools/cib/cib_source.h
 tools_crm_simulate_LDADD = $(libstatus) $(librehearsal) $(liblivequorum) $(libcibclient)
 

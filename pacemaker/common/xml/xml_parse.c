@@ -108,7 +108,7 @@ static xmlNode *parse(const char *text, size_t length, int options, char **error
         report(error, 0, "text is too long");
         return NULL;
     }
-    plain = xml_read_plain(text, length, NULL);
+    plain = xml_read_plain(text, length);
     return plain != NULL ? xmlDocGetRootElement(plain) : parse_any(text, length, options, error);
 }
 
@@ -165,20 +165,6 @@ xmlNode *xml_parse_input(const char *text, char **error)
         xml_strip_text(root);
     }
     return root;
-}
-
-xmlNode *xml_parse_lasting(const char *text, xml_lasting_fn lasting, char **error)
-{
-    size_t length = strlen(text);
-    xmlDoc *plain = length <= XML_MAX_BYTES ? xml_read_plain(text, length, lasting) : NULL;
-
-    if (plain == NULL) {
-        return xml_parse_input(text, error);
-    }
-    if (error != NULL) {
-        *error = NULL;
-    }
-    return xmlDocGetRootElement(plain);
 }
 
 void xml_strip_text(xmlNode *node)

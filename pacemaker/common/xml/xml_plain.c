@@ -19,7 +19,6 @@
 #define SLOTS 1024u                 /* of the hash table over them, a power of two */
 #define MAX_NAME 255u               /* bytes of a name */
 #define MAX_VALUE (1u << 20)        /* bytes of an attribute's value */
-#define SHARED_BITS 12u             /* of the index of the values that are remembered */
 #define LINE_MAX_KEPT 65535u        /* what a node's line field holds */
 
 /* Sixteen bytes that are compared at once. A comparison gives -1 for each byte where it holds, else 0. */
@@ -34,17 +33,8 @@ struct known {
     struct known *next[2];          /* names that came after it lately: documents repeat themselves */
 };
 
-/* A value that later attributes may share. */
-struct shared {
-    uint64_t head, tail;            /* its first and last bytes, where the values of a CIB differ */
-    size_t length;
-    xmlNode *node;
-};
-
 struct reader {
     const unsigned char *at, *end;
-    xml_lasting_fn lasting;
-    struct shared *shared;          /* by hash, the newest of each; NULL: values are not shared */
     xmlDoc *doc;
     xmlNode *open;                  /* the innermost element that is not closed yet, or NULL */
     unsigned depth, line;
@@ -319,38 +309,6 @@ static xmlNode *text_node(struct reader *r, xmlNode *parent, unsigned char *cont
     return node;
 }
 
-static struct shared ends_of(const unsigned char *text, size_t n)
-{
-    struct shared value = {.length = n};
-
-    if (n >= sizeof(value.head)) {
-        memcpy(&value.head, text, sizeof(value.head));
-        memcpy(&value.tail, text + n - sizeof(value.tail), sizeof(value.tail));
-    } else {
-        for (size_t i = 0; i < n; i++) {
-            value.head = value.head << 8 | text[i];
-        }
-    }
-    return value;
-}
-
-static xmlNode *shared_text_node(struct reader *r, xmlNode *parent, const unsigned char *text, size_t n)
-{
-    struct shared value = ends_of(text, n);
-    uint64_t hash = (value.head + n) * 0x9e3779b97f4a7c15u + value.tail * 0xc2b2ae3d27d4eb4fu;
-    struct shared *known = &r->shared[hash >> (64 - SHARED_BITS)];
-
-    if (known->node != NULL && known->length == n && known->head == value.head && known->tail == value.tail &&
-        (n <= sizeof(value.head) + sizeof(value.tail) || memcmp(known->node->content, text, n) == 0)) {
-        return known->node;
-    }
-    value.node = text_node(r, parent, NULL, text, n);
-    if (r->lasting(value.node) && r->lasting(value.node->content)) {
-        *known = value;
-    }
-    return value.node;
-}
-
 /* Skips bytes that are VALUE, but for the last few of the text. */
 static const unsigned char *skip_value_bytes(const unsigned char *at, const unsigned char *end)
 {
@@ -393,9 +351,6 @@ static xmlNode *read_value(struct reader *r, xmlNode *parent)
         }
     }
     r->at++;
-    if (r->shared != NULL && decoded == NULL) {
-        return shared_text_node(r, parent, start, (size_t)(at - start));
-    }
     return text_node(r, parent, decoded, start, (size_t)(at - start));
 }
 
@@ -524,7 +479,7 @@ static bool read_elements(struct reader *r)
             ok = start_tag(r);
         } else {
             /* the only blanks that count */
-            if (r->at - 1 > blank && r->open->children == NULL && r->lasting == NULL) {
+            if (r->at - 1 > blank && r->open->children == NULL) {
                 append(r->open, text_node(r, r->open, NULL, blank, (size_t)(r->at - 1 - blank)));
             }
             r->at++;
@@ -553,16 +508,13 @@ static bool read_head(struct reader *r)
     return true;
 }
 
-xmlDoc *xml_read_plain(const char *text, size_t length, xml_lasting_fn lasting)
+xmlDoc *xml_read_plain(const char *text, size_t length)
 {
-    g_autofree struct shared *shared = lasting != NULL ? g_new0(struct shared, 1u << SHARED_BITS) : NULL;
     struct reader r;
     bool ok;
 
     r.at = (const unsigned char *)text;
     r.end = r.at + length;
-    r.lasting = lasting;
-    r.shared = shared;
     r.open = NULL;
     r.depth = 0;
     r.line = 1;

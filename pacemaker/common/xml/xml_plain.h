@@ -4,12 +4,11 @@
 
 #include <stddef.h>
 #include <libxml/tree.h>
-#include "pacemaker/common/xml/xml_lasting.h"
 
 /* The tree libxml2 (without blanks) makes of a text that is well-formed and plain: elements,
  * attributes and blanks, at most XML_MAX_DEPTH deep. NULL for everything else, be it wrong or only
  * unusual (comments, text, namespaces, document types, ...): libxml2 is to read that, and to say what
- * is wrong. Freed with xmlFreeDoc(). With lasting, the tree is that of xml_parse_lasting(). */
-xmlDoc *xml_read_plain(const char *text, size_t length, xml_lasting_fn lasting);
+ * is wrong. Freed with xmlFreeDoc(). */
+xmlDoc *xml_read_plain(const char *text, size_t length);
 
 #endif

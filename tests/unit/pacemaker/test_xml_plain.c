@@ -65,7 +65,7 @@ static bool same_nodes(const xmlNode *a, const xmlNode *b, const xmlNode *parent
 /* Whether the quick reader took it; if so libxml2 must have read the same. */
 static bool agreed(const char *text, size_t length)
 {
-    xmlDoc *quick = xml_read_plain(text, length, NULL), *slow;
+    xmlDoc *quick = xml_read_plain(text, length), *slow;
 
     if (quick == NULL) {
         return false;

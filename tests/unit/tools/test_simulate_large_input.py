@@ -1,17 +1,17 @@
 #!/usr/bin/env python3
-"""crm_simulate keeps a large CIB in a pool of memory, and decides and saves it like a small one. TAP."""
-import os
+"""crm_simulate decides and saves a large CIB like a small one. TAP."""
 import re
 import subprocess
 import sys
 
-SIMULATE = os.path.join(os.environ.get("top_builddir", "."), "tools", "crm_simulate")
-GENERATOR = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../bench/sched_cluster.py")
+from lib import tap, tree
+
+SIMULATE = tree.program("tools/crm_simulate")
 LARGE = 300000
 PADDINGS = {
-    "a tree in the pool": " " * LARGE,
-    "a tree that outgrows the pool": '<pad a="" b=""/>' * (LARGE // 16),
-    "a tree that libxml2 reads": "text &amp; more " * (LARGE // 16),
+    "a CIB with many blanks": " " * LARGE,
+    "a CIB with many elements": '<pad a="" b=""/>' * (LARGE // 16),
+    "a CIB with much text": "text &amp; more " * (LARGE // 16),
 }
 
 
@@ -23,7 +23,7 @@ def simulate(cib):
 
 
 def similar_values_stay_apart(cib):
-    """Equal values share their memory. These differ in one byte, at each place of each length."""
+    """These differ in one byte, at each place of each length."""
     values = ["x" * at + sign + "x" * (length - at - 1)
               for length in range(1, 40) for at in range(length) for sign in "xy"] + [""]
     padding = "".join('<pad a="%s"/>' % value for value in values) + " " * LARGE
@@ -33,14 +33,14 @@ def similar_values_stay_apart(cib):
 
 
 def main():
-    cib = subprocess.check_output([sys.executable, GENERATOR, "3", "4"], text=True)
+    cib = subprocess.check_output([sys.executable, tree.source("tests/bench/sched_cluster.py"), "3", "4"],
+                                  text=True)
     expected = simulate(cib)
-    print("1..%d" % (len(PADDINGS) + 1))
-    for number, (name, padding) in enumerate(PADDINGS.items(), 1):
-        same = simulate(cib.replace("<status>", "<status>" + padding)) == expected
-        print("%s %d - %s" % ("ok" if same else "not ok", number, name))
-    apart = similar_values_stay_apart(cib)
-    print("%s %d - similar values stay apart" % ("ok" if apart else "not ok", len(PADDINGS) + 1))
+    for name, padding in PADDINGS.items():
+        tap.report(name, simulate(cib.replace("<status>", "<status>" + padding)) == expected)
+    tap.report("similar values stay apart", similar_values_stay_apart(cib))
+    return tap.finish()
 
 
-main()
+if __name__ == "__main__":
+    sys.exit(main())
