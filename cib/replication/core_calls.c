@@ -306,6 +306,7 @@ void calls_replaced(cib_core_t *core, bool has_all)
             continue;
         }
         if (has_all) { /* its node made the same change after another history */
+            log_info("Another node's copy has replaced this one, and has the change that awaits its reply");
             call->mark = core->stamp.marks[0];
             call->write = core->writes;
             call->step = UNCOMMITTED;

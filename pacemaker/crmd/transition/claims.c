@@ -46,7 +46,10 @@ static void correct_names(struct crmd *c, const xmlNode *graph)
         renamed = *claim;
         renamed.rsc = (char *)xml_get(xml, "name");
         if (renamed.rsc != NULL) {
+            log_info("Renaming the claim for %s on %s to %s", claim->rsc, claim->node, renamed.rsc);
             claim_make(c, &renamed);
+        } else {
+            log_info("Dropping the claim for %s on %s: the resource was removed", claim->rsc, claim->node);
         }
         claim_release(c, claim, renamed.rsc != NULL ? "it is renamed" : "the resource was removed");
     }

@@ -149,6 +149,16 @@ static void forget(struct crmd *c, struct claim *claim)
     claim_free(claim);
 }
 
+static bool is_being_released(const struct crmd *c, const xmlNode *claim)
+{
+    if (!g_hash_table_contains(c->te->claims->releasing, xml_id(claim))) {
+        return false;
+    }
+    log_debug("Ignoring the claim for %s on %s, whose release is on its way to the CIB",
+              xml_get(claim, "rsc"), xml_get(claim, "node"));
+    return true;
+}
+
 struct claim *claim_learn(struct crmd *c, const xmlNode *xml)
 {
     const struct claim like = {
@@ -164,8 +174,7 @@ struct claim *claim_learn(struct crmd *c, const xmlNode *xml)
     for (; known != NULL && strcmp(known->id, xml_id(xml)) != 0; known = known->next) {
         others++;
     }
-    if (!claim_is_valid(xml) || claim_is_released(xml) ||
-        g_hash_table_contains(c->te->claims->releasing, xml_id(xml))) {
+    if (!claim_is_valid(xml) || claim_is_released(xml) || is_being_released(c, xml)) {
         if (known != NULL) {
             forget(c, known);
         }

@@ -179,6 +179,13 @@ void admin_extra(struct host *h, bool there)
     }
 }
 
+void admin_delete_operations(struct host *h, const char *rsc)
+{
+    g_autofree char *xpath = g_strdup_printf("//lrm_resource[@id='%s']/lrm_rsc_op", rsc);
+
+    remove_object(h, xpath);
+}
+
 void admin_ticket(struct host *h, bool granted)
 {
     modify(h, "status", granted ? "<tickets><ticket_state id='site' granted='true'/></tickets>"

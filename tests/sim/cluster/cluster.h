@@ -197,7 +197,9 @@ struct plan {                       /* what a seed or a scenario chose */
     unsigned token_ms;              /* of corosync.conf, 0 = as usual */
     unsigned network_late_ms;       /* a rebooted host runs alone so long, and starts its daemons */
     unsigned switch_late_ms;        /* the power switch takes this much longer to act */
+    unsigned power_lasts_ms;        /* a host runs on so long after the switch has acted */
     unsigned switch_waits_ms;       /* the power switch answers so much later than it acts */
+    bool switch_holds;              /* ... and not while this is set */
     unsigned start_s, monitor_s, move_s;    /* how long a start, a monitor and a move take, 0 = as it comes */
     unsigned spread_us;             /* how much longer than usual a message between daemons may take */
     unsigned disk_ms;               /* a write of the CIB takes up to this, 0 = as usual */
@@ -477,6 +479,7 @@ void admin_fence(struct host *h, const char *node);
 
 void admin_role(struct host *h, const char *rsc, const char *role);
 void admin_extra(struct host *h, bool there);   /* a resource that comes and goes */
+void admin_delete_operations(struct host *h, const char *rsc);  /* from the histories, with cibadmin */
 void admin_ticket(struct host *h, bool granted);
 void admin_tidy(struct host *h);            /* undo what was done to resources */
 

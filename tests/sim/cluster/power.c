@@ -33,6 +33,11 @@ static void answer(void *owner, void *data)
 {
     struct order *o = data;
 
+    if (o->who->host->cluster->plan.switch_holds) {
+        daemon_task(o->who, 100, answer, g_memdup2(o, sizeof *o), order_free);
+        o->free_arg = NULL;
+        return;
+    }
     /* a switch that fails is a fault, and the fencer tries again */
     if (!o->ok) {
         o->who->host->cluster->last_fault_at = o->who->host->cluster->sim->now;
@@ -162,7 +167,7 @@ void power_switch(struct daemon *who, const char *action, const char *target, sw
     note(who->host, "asks the power switch: %s %s%s", action, target, o->ok ? "" : " (it will fail)");
     /* the switch does it whatever becomes of who asked */
     if (o->ok) {
-        world_task(c, us, work, effect, g_free);
+        world_task(c, us + c->plan.power_lasts_ms * SIM_MS, work, effect, g_free);
     } else {
         g_free(effect);
     }

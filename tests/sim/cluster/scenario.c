@@ -53,6 +53,9 @@ static void sink(const struct log_site *site, va_list args)
     const char *who;
     bool names_reason;
 
+    if (present != NULL && site->level == LOG_DEBUG && !present->chaos) {
+        g_hash_table_add(present->logged, (gpointer)site->format);
+    }
     if (present == NULL || site->level > LOG_INFO) {
         return;
     }

@@ -212,6 +212,27 @@ static bool cleaned_up_before_the_split_shows(struct world *c)
     return expect(c, xml_int_or(based_cib(h), "epoch", 0) == epoch, "the configuration has changed");
 }
 
+/* Both partitions make the same change, so their copies are equal and their stamps are not. The next change
+ * comes while they merge. It once failed when the other copy, which had it too, replaced that of its node. */
+static bool equal_copy_replaces_a_change(struct world *c)
+{
+    struct host *h = not_dc(c), *other = third(c, h, NULL);
+    const struct change *change;
+
+    isolate(h);
+    seconds(c, 30);
+    admin_repeat(h, admin_change(c, other));
+    seconds(c, 30);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    for (unsigned i = 0; i < 600000 && h->node->installed->members.n < c->n; i++) {
+        cluster_advance(c, 100);
+    }
+    change = admin_change(c, h);
+    await_answer(c);
+    return expect(c, change->counts, "the change was not acknowledged") &&
+           reached(c, "has the change that awaits its reply");
+}
+
 const struct scenario cib_scenarios[] = {
     {"cib/older-copy-returns", 1, 3, &plain, returning_node,
      "a node returns with an older CIB without an election"},
@@ -229,5 +250,7 @@ const struct scenario cib_scenarios[] = {
      "an acknowledged change outlives the node that was asked"},
     {"cib/same-epoch", 67, 3, &unfenced, two_changes_have_one_epoch,
      "an acknowledged change has the epoch of one that only one node wrote"},
+    {"cib/equal-copy", 1, 3, &unfenced, equal_copy_replaces_a_change,
+     "an equal copy with another stamp replaces one whose change awaits its reply"},
     {NULL},
 };

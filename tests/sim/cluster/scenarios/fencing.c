@@ -12,6 +12,14 @@ static const struct plan hasty = {
 static const struct plan very_hasty = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .boot_ms = 5000, .switch_waits_ms = 25000};
 
+/* The power is cut long after the request, and the answer is there before the ring stands still. */
+static const struct plan late_cut = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .switch_late_ms = 15000, .power_lasts_ms = 50};
+
+/* A fenced host stays off. */
+static const struct plan for_good = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .stays_off = true};
+
 /* A quorum device has the vote that decides. */
 static const struct plan judged = {
     .fencing = true, .singles = 2, .no_quorum_policy = "stop", .device = true, .stays_off = true};
@@ -187,6 +195,51 @@ static bool dc_is_elected_again(struct world *c)
            reached(c, "it awaits the result of a fencing");
 }
 
+/* A node starts again between the request for its fencing and the power cut, and asks to join. That request
+ * waits for the transition. It once made the fenced node a member, which was fenced again when the ring
+ * missed it. */
+static bool asks_to_join_before_the_cut(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    host_power_off(h, "power fails");
+    host_power_on(h, 12 * SIM_SECOND);
+    seconds(c, 120);
+    return expect(c, h->fencings == 1, "the node was not fenced once") &&
+           reached(c, "request from %s, which has been fenced since");
+}
+
+static bool finalizes_a_join(struct host *h)
+{
+    return h != NULL && strcmp(crmd_state_name(controld_core(h)), "S_FINALIZE_JOIN") == 0;
+}
+
+/* The next DC learns of the last one's fencing at the end of its join, and releases that node's claims. Its
+ * query for the claims overtakes the release: it once learnt them again, and fenced the node for them. */
+static bool claims_are_read_before_their_release(struct world *c)
+{
+    struct host *former = dc_of(c);
+
+    if (!fetch(c, former)) {
+        return false;
+    }
+    g_hash_table_remove_all(c->logged); /* a query may also overtake the release after a stop */
+    c->plan.switch_holds = true;
+    admin_fence(not_dc(c), former->name);
+    for (unsigned i = 0; i < 300000 && !finalizes_a_join(dc_of(c)); i++) {
+        cluster_advance(c, 100);
+    }
+    c->plan.switch_holds = false;
+    for (unsigned i = 0; i < 300000 && finalizes_a_join(dc_of(c)); i++) {
+        cluster_advance(c, 100);
+    }
+    if (!reached(c, "whose release is on its way to the CIB")) {
+        return false;
+    }
+    seconds(c, 60);
+    return expect(c, former->fencings == 1, "the former DC was not fenced once");
+}
+
 const struct scenario fencing_scenarios[] = {
     {"fencing/dc-power-fails", 2, 3, &plain, dc_dies, "the DC's power fails"},
     {"fencing/back-at-once", 19, 3, &quick, returns_at_once,
@@ -207,5 +260,9 @@ const struct scenario fencing_scenarios[] = {
      "a rebooted node is lost again before its fence agent answers"},
     {"fencing/dc-elected-again", 52, 3, &sluggish, dc_is_elected_again,
      "the DC wins an election while it waits for a fence agent"},
+    {"fencing/join-request-before-cut", 2, 3, &late_cut, asks_to_join_before_the_cut,
+     "a node asks to join between the request for its fencing and the power cut"},
+    {"fencing/query-overtakes-release", 1, 3, &for_good, claims_are_read_before_their_release,
+     "a new DC reads the claims of its fenced predecessor while it releases them"},
     {NULL},
 };

@@ -97,6 +97,31 @@ static bool leaves_after_the_clone_became_anonymous(struct world *c)
     return expect(c, h != NULL, "the clone did not start") && leaves_in_good_order(c, h);
 }
 
+/* The DC has claimed an instance for a node that runs another one, and ends before it sends the start. Then
+ * the clone becomes anonymous. That node's history shows the claimed name as stopped, so no result comes. */
+static bool claim_names_a_stopped_instance(struct world *c)
+{
+    struct host *dc = dc_of(c), *from, *to = NULL;
+
+    admin_reshape(dc, (struct shape){.cloning = UNIQUE});
+    seconds(c, 60);
+    from = host_of(c, "app:2");
+    admin_standby(dc, from->name, true);
+    for (unsigned i = 0; i < 60000 && to == NULL; i++) {
+        struct host *h = &c->host[i % c->n];
+
+        cluster_advance(c, 100);
+        to = h != from && crmd_has_claim(controld_core(not_dc(c)), "app:2", h->name, false) ? h : NULL;
+    }
+    daemon_kill(daemon_of(dc, CONTROLD));
+    admin_reshape(dc, (struct shape){.cloning = ANONYMOUS});
+    seconds(c, 120);
+    return expect(c, to != NULL && host_of(c, "app:2") == NULL, "the instance was not only claimed") &&
+           expect(c, !crmd_has_claim(controld_core(dc_of(c)), "app:2", to->name, false),
+                  "its claim is left") &&
+           reached(c, "Renaming the claim");
+}
+
 /* The order is given on the DC, or on the other node that is left. */
 static bool moved_by_hand(struct world *c, bool on_dc)
 {
@@ -135,6 +160,8 @@ const struct scenario orders_scenarios[] = {
      "the same in maintenance mode, with a refresh each time"},
     {"orders/clone-becomes-anonymous", 4, 3, &shapes, leaves_after_the_clone_became_anonymous,
      "a node leaves after its unique clone has become anonymous"},
+    {"orders/claim-of-stopped-instance", 1, 3, &shapes, claim_names_a_stopped_instance,
+     "a unique clone becomes anonymous while an instance is claimed that has not started"},
     {"orders/offline-refresh-on-dc", 5, 3, &plain, moved_by_hand_and_told_the_dc,
      "a node that has left in maintenance mode is refreshed from the DC"},
     {"orders/offline-refresh-on-member", 6, 3, &plain, moved_by_hand_and_told_a_member,

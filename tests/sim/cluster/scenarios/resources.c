@@ -67,6 +67,30 @@ static bool removed_and_cleaned_up(struct world *c)
            expect(c, !crmd_has_claim(controld_core(dc_of(c)), "extra", h->name, false), "its claim is left");
 }
 
+/* Nobody probes a removed resource whose history has no operations, so no result would release its claim. */
+static bool removed_with_an_empty_history(struct world *c)
+{
+    struct host *dc = dc_of(c), *h;
+
+    admin_extra(dc, true);
+    seconds(c, 60);
+    h = host_of(c, "extra");
+    admin_option(dc, "maintenance-mode", "true");
+    seconds(c, 30);
+    admin_extra(dc, false);
+    seconds(c, 30);
+    if (!expect(c, h != NULL && crmd_has_claim(controld_core(dc), "extra", h->name, false),
+                "there is no claim")) {
+        return false;
+    }
+    h->history_lost_at = c->sim->now;
+    admin_delete_operations(dc, "extra");
+    admin_option(dc, "maintenance-mode", "false");
+    seconds(c, 60);
+    return expect(c, !crmd_has_claim(controld_core(dc), "extra", h->name, false), "the claim is left") &&
+           reached(c, "Dropping the claim");
+}
+
 /* No agent is named for it, so each probe failed, was not recorded, and was asked for again at once. */
 static bool resource_without_agent(struct world *c)
 {
@@ -204,6 +228,8 @@ const struct scenario resources_scenarios[] = {
      "a service is recovered while another starts"},
     {"resources/removed-stop-failed", 26, 3, &unfenced, removed_and_cleaned_up,
      "a removed resource that failed to stop is cleaned up"},
+    {"resources/removed-empty-history", 1, 3, &plain, removed_with_an_empty_history,
+     "the history of a removed resource is there, but has no operations"},
     {"resources/no-agent", 30, 3, &plain, resource_without_agent, "a resource names no agent"},
     {"resources/probe-clock-behind", 31, 3, &forgiving, probe_fails_in_the_past,
      "a probe fails on a node whose clock is behind"},
