@@ -19,7 +19,7 @@ pacemaker_common_libpcmkpure_a_SOURCES = \
 	pacemaker/common/time_format.c pacemaker/common/time_format.h \
 	pacemaker/common/xml/xml.c pacemaker/common/xml/xml.h \
 	pacemaker/common/xml/xml_parse.c \
-	pacemaker/common/xml/xml_plain.c pacemaker/common/xml/xml_plain.h pacemaker/common/xml/xml_error.h \
+	pacemaker/common/xml/xml_error.h \
 	pacemaker/common/xml/xml_text.c pacemaker/common/xml/xml_substitutes.h pacemaker/common/xml/xml_written.h
 libpcmkpure = pacemaker/common/libpcmkpure.a $(XML_LIBS) $(GLIB_LIBS) $(BZ2_LIBS)
 
@@ -98,13 +98,12 @@ tests_unit_pacemaker_test_alert_config_LDADD = $(libpcmkrules) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pacemaker/test_generation
 tests_unit_pacemaker_test_generation_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
 
-unit_tests += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml tests/unit/pacemaker/test_xml_plain \
+unit_tests += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml \
 	tests/unit/pacemaker/test_pcmk_wire tests/unit/pacemaker/test_results
 unit_tests += tests/unit/pacemaker/test_transition_key
 tests_unit_pacemaker_test_transition_key_LDADD = $(GLIB_LIBS) $(CMOCKA_LIBS)
 tests_unit_pacemaker_test_op_key_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
 tests_unit_pacemaker_test_xml_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
-tests_unit_pacemaker_test_xml_plain_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
 tests_unit_pacemaker_test_pcmk_wire_LDADD = $(libpcmkpeers) $(CMOCKA_LIBS)
 tests_unit_pacemaker_test_results_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pacemaker/test_ipc tests/unit/pacemaker/test_output tests/unit/pacemaker/test_mainloop

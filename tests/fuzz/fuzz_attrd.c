@@ -13,7 +13,7 @@
  * fuzz-sources: pacemaker/attrd/attrd_values.c pacemaker/attrd/attrd_write.c pacemaker/cluster/election.c
  * fuzz-sources: pacemaker/cluster/peers.c pacemaker/common/log.c pacemaker/common/xml/message.c
  * fuzz-sources: pacemaker/common/results.c pacemaker/common/score.c pacemaker/common/iso8601.c
- * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
+ * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c
  * fuzz-sources: pacemaker/common/xml/xml_text.c pacemaker/attrd/attrd_deleted.c
  */
 #include <stdint.h>

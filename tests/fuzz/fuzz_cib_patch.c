@@ -17,7 +17,7 @@
  * fuzz-sources: pacemaker/common/score.c pacemaker/common/iso8601.c pacemaker/common/log.c
  * fuzz-sources: pacemaker/common/config/nvsets.c pacemaker/common/config/rules.c
  * fuzz-sources: pacemaker/common/results.c pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c
- * fuzz-sources: pacemaker/common/xml/xml_plain.c pacemaker/common/xml/xml_text.c
+ * fuzz-sources: pacemaker/common/xml/xml_text.c
  */
 #include <stdint.h>
 #include <stdlib.h>

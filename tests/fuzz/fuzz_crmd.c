@@ -21,7 +21,7 @@
  * fuzz-sources: pacemaker/common/xml/message.c pacemaker/common/config/nvsets.c pacemaker/common/op_key.c
  * fuzz-sources: pacemaker/common/config/op_digest.c pacemaker/common/config/cluster_option*.c
  * fuzz-sources: pacemaker/common/results.c pacemaker/common/config/rules.c pacemaker/common/score.c
- * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
+ * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c
  * fuzz-sources: pacemaker/common/xml/xml_text.c lrmd/client/lrmd_event.c pacemaker/services/params.c
  * fuzz-sources: stonithd/devices/cib_devices.c stonithd/devices/device.c stonithd/devices/self_fencing.c
  */

@@ -5,7 +5,7 @@
  *
  * fuzz-sources: pacemaker/common/generation.c pacemaker/common/ipc/ipc_parts.c pacemaker/common/ipc/bz.c
  * fuzz-sources: pacemaker/common/ipc/ipc_wire.c pacemaker/common/log.c pacemaker/common/xml/xml.c
- * fuzz-sources: pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
+ * fuzz-sources: pacemaker/common/xml/xml_parse.c
  * fuzz-sources: pacemaker/common/xml/xml_text.c pacemaker/cluster/cluster_wire.c
  */
 #include <errno.h>

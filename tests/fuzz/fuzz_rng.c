@@ -5,7 +5,7 @@
  *
  * fuzz-sources: cib/rng/rng.c cib/rng/rng_data.c cib/rng/rng_derive.c cib/rng/rng_load.c
  * fuzz-sources: cib/rng/rng_pattern.c pacemaker/common/log.c pacemaker/common/xml/xml.c
- * fuzz-sources: pacemaker/common/xml/xml_parse.c pacemaker/common/xml/xml_plain.c
+ * fuzz-sources: pacemaker/common/xml/xml_parse.c
  * fuzz-sources: pacemaker/common/xml/xml_text.c
  */
 #include <stdint.h>

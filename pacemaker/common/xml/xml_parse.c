@@ -11,7 +11,6 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/common/xml/xml_error.h"
-#include "pacemaker/common/xml/xml_plain.h"
 
 /* Steps one XPath evaluation may take; far beyond any sensible query. */
 #define XPATH_MAX_STEPS 50000000UL
@@ -63,8 +62,7 @@ static const char *objection(const xmlDoc *doc)
     return too_deep(root) ? "elements are nested too deeply" : NULL;
 }
 
-/* Reads a text that is not plain, or wrong. */
-static xmlNode *parse_any(const char *text, size_t length, int options, char **error)
+static xmlNode *read_document(const char *text, size_t length, int options, char **error)
 {
     xmlParserCtxt *ctxt = xmlNewParserCtxt();
 
@@ -95,8 +93,6 @@ static xmlNode *parse_any(const char *text, size_t length, int options, char **e
 
 static xmlNode *parse(const char *text, size_t length, int options, char **error)
 {
-    xmlDoc *plain;
-
     if (error != NULL) {
         *error = NULL;
     }
@@ -108,8 +104,7 @@ static xmlNode *parse(const char *text, size_t length, int options, char **error
         report(error, 0, "text is too long");
         return NULL;
     }
-    plain = xml_read_plain(text, length);
-    return plain != NULL ? xmlDocGetRootElement(plain) : parse_any(text, length, options, error);
+    return read_document(text, length, options, error);
 }
 
 xmlNode *xml_parse(const char *text, char **error)
