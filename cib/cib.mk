@@ -15,14 +15,6 @@ cib_libcibcore_a_SOURCES = \
 	cib/document/version.c cib/document/version.h
 libcibcore = cib/libcibcore.a $(libpcmkrules)
 
-# A quick check against the schemas
-noinst_LIBRARIES += cib/librng.a
-PURE_LIBS += cib/librng.a
-cib_librng_a_SOURCES = \
-	cib/rng/rng.c cib/rng/rng.h cib/rng/rng_private.h \
-	cib/rng/rng_data.c cib/rng/rng_derive.c cib/rng/rng_load.c cib/rng/rng_pattern.c
-librng = cib/librng.a $(libpcmkpure)
-
 # Schemas, files and the real world
 noinst_LIBRARIES += cib/libcibstore.a
 cib_libcibstore_a_SOURCES = \
@@ -32,7 +24,7 @@ cib_libcibstore_a_SOURCES = \
 	cib/schema/schema_to_4_0.c cib/schema/schema_to_4_0.h cib/schema/schema_to_4_0_constraints.c cib/schema/schema_references.c \
 	cib/schema/schema_files.c cib/schema/schema_files.h \
 	cib/document/store.c cib/document/store.h
-libcibstore = cib/libcibstore.a $(libcibcore) $(librng) $(libpcmkcommon) -lpthread
+libcibstore = cib/libcibstore.a $(libcibcore) $(libpcmkcommon) -lpthread
 
 # What daemons and tools use to talk to the CIB
 noinst_LIBRARIES += cib/libcibclient.a
@@ -111,8 +103,6 @@ tests_unit_cib_test_cib_patch_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 unit_tests += tests/unit/cib/test_cib_schema
 tests_unit_cib_test_cib_schema_LDADD = $(libcibstore) $(XSLT_LIBS) $(CMOCKA_LIBS)
 
-unit_tests += tests/unit/cib/test_rng
-tests_unit_cib_test_rng_LDADD = $(libcibstore) $(CMOCKA_LIBS)
 
 unit_tests += tests/unit/cib/test_cib_store
 tests_unit_cib_test_cib_store_LDADD = $(libcibstore) $(CMOCKA_LIBS)

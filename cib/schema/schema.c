@@ -11,10 +11,8 @@
 #include <unistd.h>
 #include <glib.h>
 #include <libxml/relaxng.h>
-#include "cib/rng/rng.h"
 #include "cib/schema/schema_transform.h"
 #include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/xml/input.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml_error.h"
@@ -23,6 +21,7 @@
 /* The newest that nodes of all generations know: an upgrade goes further only when it is asked to. */
 #define NEWEST_SHARED "pacemaker-3.9"
 #define BEFORE_4_0 "pacemaker-3.10"
+#define WITHOUT_CHILDREN 2          /* for xmlDocCopyNode(): attributes and namespaces are copied */
 
 struct schema {
     char *name;
@@ -33,7 +32,6 @@ struct schema {
 };
 
 static GPtrArray *schemas;          /* struct schema; the last two are pacemaker-next and none */
-static struct rng *quick;           /* says of most valid documents that they are */
 static char *directory;             /* where the schemas are */
 
 static bool has_schemas(const char *dir)
@@ -181,7 +179,6 @@ static void load_names(void)
 void schema_cleanup(void)
 {
     g_clear_pointer(&schemas, g_ptr_array_unref);
-    g_clear_pointer(&quick, rng_free);
     g_clear_pointer(&directory, g_free);
 }
 
@@ -315,26 +312,26 @@ static xmlRelaxNG *load_schema(struct schema *schema)
     return schema->rng;
 }
 
-static char *read_schema(void *arg, const char *file)
+/* libxml2 gets a copy: it leaves tables of ids and references in the document, which would point to freed
+ * attributes after a change. The copy's status is empty, because every schema allows anything there. */
+static xmlNode *copy_to_validate(const xmlNode *cib)
 {
-    char *path = g_strdup_printf("%s/%s", schema_directory(), file), *text = input_read_file(path);
+    xmlDoc *doc = xmlNewDoc(BAD_CAST "1.0");
+    xmlNode *copy = doc != NULL ? xmlDocCopyNode((xmlNode *)cib, doc, WITHOUT_CHILDREN) : NULL;
 
-    (void)arg;
-    g_free(path);
-    return text;
-}
-
-static bool surely_conforms(const xmlNode *cib, const struct schema *schema)
-{
-    char *file = g_strdup_printf("%s.rng", schema->name);
-    bool valid;
-
-    if (quick == NULL) {
-        quick = rng_new(read_schema, NULL);
+    if (copy == NULL) {
+        abort();
     }
-    valid = rng_surely_valid(quick, file, cib->doc);
-    g_free(file);
-    return valid;
+    xmlDocSetRootElement(doc, copy);
+    doc->URL = xmlStrdup(cib->doc->URL);
+    for (const xmlNode *child = cib->children; child != NULL; child = child->next) {
+        if (xml_is(child, "status")) {
+            xml_add(copy, "status")->line = child->line;
+        } else {
+            xml_add_copy(copy, child);
+        }
+    }
+    return copy;
 }
 
 static bool conforms(const xmlNode *cib, struct schema *schema, const struct reporter *reporter)
@@ -347,20 +344,22 @@ static bool conforms(const xmlNode *cib, struct schema *schema, const struct rep
         log_as("validate_with", LOG_WARNING,
                "The " DEPRECATED " schema is deprecated and will be removed in a future release.");
     }
-    if (strcmp(schema->name, "none") == 0 || (!schema->fetched && surely_conforms(cib, schema))) {
+    if (strcmp(schema->name, "none") == 0) {
         return true;
     }
     rng = load_schema(schema);
     if (rng == NULL) {
         return false;
     }
+    XML_AUTO xmlNode *copy = copy_to_validate(cib);
+
     validator = xmlRelaxNGNewValidCtxt(rng);
     if (validator == NULL) {
         abort();
     }
     /* not the validator's own function: the check of references would not call it */
     xmlSetStructuredErrorFunc((void *)reporter, validator_error);
-    rc = xmlRelaxNGValidateDoc(validator, cib->doc);
+    rc = xmlRelaxNGValidateDoc(validator, copy->doc);
     xmlSetStructuredErrorFunc(NULL, NULL);
     if (rc < 0) {
         log_err("Internal error of the validator");
@@ -398,18 +397,10 @@ int schema_validate(xmlNode *cib, schema_report_fn report, void *arg)
 
 /* ---- upgrade ---- */
 
-/* The schemas restrict validate-with to known names only, so it does not have to be changed for the test.
- * libxml2 gets a copy: it leaves a table of references in the document, which would point to freed attributes
- * after a transformation. */
+/* The schemas restrict validate-with to known names only, so it need not be changed for the test. */
 static bool conforms_to(const xmlNode *cib, int index, const struct reporter *reporter)
 {
-    if (surely_conforms(cib, schema_at(index))) {
-        return true;
-    }
-    XML_AUTO xmlNode *copy = xml_copy(cib);
-
-    copy->doc->URL = xmlStrdup(cib->doc->URL);
-    return conforms(copy, schema_at(index), reporter);
+    return conforms(cib, schema_at(index), reporter);
 }
 
 static void report_warning(void *arg, const char *text)
