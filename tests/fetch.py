@@ -6,7 +6,7 @@ import concurrent.futures
 import sys
 
 from lib import tap, upstream
-from lib.hosts import bmc, layers, machine_image, roots, sbd, unpacked
+from lib.hosts import bmc, layers, roots, sbd, unpacked
 from lib.hosts import lab as L
 
 
@@ -21,7 +21,7 @@ def layers_of(*stacks):
 USUAL = [layers_of("none"), lambda: upstream.commands("bookworm"), L.fencing_library, upstream.pcs]
 FULL = [lambda: upstream.commands("trixie"),
         layers_of("debian", "ours+shells", "debian-remote", "ours-corosync"),
-        lambda: [roots.bare_root(roots.machine_release()), machine_image.base(say)],
+        lambda: roots.bare_root(roots.machine_release()),
         lambda: [unpacked.fence_agents(release) for release in upstream.PACKAGES],
         lambda: unpacked.files(roots.machine_release(), *bmc.SIMULATOR), sbd.files]
 

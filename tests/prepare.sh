@@ -9,8 +9,8 @@ test_packages="libcmocka-dev libxslt1-dev bzip2 xz-utils procps psmisc libxml2-u
  debootstrap"
 lint_packages="clang-format clang-tidy cppcheck shellcheck pyflakes3 mypy eslint"
 machine_packages="qemu-system-x86 socat e2fsprogs $package_packages"
-full_packages="clang libclang-rt-dev valgrind chromium chromium-driver groff-base man-db $machine_packages"
-long_packages="gcovr rpm rpmlint qemu-user"
+full_packages="clang libclang-rt-dev chromium chromium-driver groff-base man-db $package_packages"
+long_packages="valgrind gcovr rpm rpmlint qemu-user"
 
 need_root() {
     if [ "$(id -u)" != 0 ]; then
@@ -43,10 +43,11 @@ install_packages() {
 
 # configure_build DIR [CONFIGURE-OPTION...]: create or refresh the build directory. configure runs again when
 # the options or the installed libraries have changed: what it did not find, it leaves out of the build.
+# -g1 is enough for backtraces, and compiles faster; set CFLAGS to see variables in a debugger.
 configure_build() {
     local dir=$1 state
-    shift
-    if [ ! -x "$top/configure" ] || [ "$top/configure.ac" -nt "$top/configure" ]; then
+    set -- CFLAGS="${CFLAGS--O2 -g1}" "${@:2}"
+    if [ ! -f "$top/Makefile.in" ] || [ "$top/configure.ac" -nt "$top/configure" ]; then
         "$top/autogen.sh" >"$build_log" 2>&1 || give_up "autogen.sh failed"
     fi
     mkdir -p "$dir"

@@ -6,8 +6,9 @@ Files in tests/lint/check-lint.exempt are older than these checks; they leave th
 rewrites them. With names of files it looks at those alone, listed or not.
 
 A tool does not read a file again that has passed in this build folder, until the file, one that it includes
-or the tool has changed. With --analyse-changed, the slow clang-tidy reads only the sources that differ from
-the branch's upstream."""
+or the tool has changed. clang-tidy takes minutes over all sources. With --analyse-changed it reads only those
+that differ from the branch's upstream; with --analyse-briefly it follows fewer paths through each function."""
+import argparse
 import functools
 import hashlib
 import os
@@ -28,7 +29,9 @@ EXEMPT = "tests/lint/check-lint.exempt"
 CPPCHECK = ["cppcheck", "--quiet", "--std=c11", "--enable=warning,portability", "--inline-suppr",
             "--suppress=missingInclude", "--suppress=unknownMacro", "--error-exitcode=1",
             "--suppress=normalCheckLevelMaxBranches"]       # no finding: a note on the depth of its analysis
+CLANG_TIDY = ["clang-tidy", "--quiet", "-p", tree.BUILD, "--extra-arg=-w"]      # warnings are the compiler's
 MYPY = ["mypy", "--strict", "--scripts-are-modules", "--cache-dir=/dev/null"]
+BRIEFLY = ["--extra-arg=" + word for word in ("-Xclang", "-analyzer-config", "-Xclang", "max-nodes=40000")]
 # Older than the checks by mypy and eslint
 UNTYPED = {"tools/cluster/quorate-check", "web/history", "xml/make-schemas.py"} | {
     "web/page/%s.js" % name
@@ -59,12 +62,10 @@ def kind(name):
     return {"python3": "python", "bash": "shell", "sh": "shell"}[found[1]] if found else None
 
 
-def clang_tidy():
-    """Its command, after the compilation database is brought up to date. A source that the build does not
-    compile gets the flags of a similar one. Warnings are left to the compiler."""
+def update_database():
+    """For clang-tidy. A source that the build does not compile gets the flags of a similar one."""
     subprocess.run(["env", "-u", "MAKEFLAGS", "make", "-s", "-C", tree.BUILD, "compile_commands.json"],
                    stdout=subprocess.DEVNULL, check=True)
-    return ["clang-tidy", "--quiet", "-p", tree.BUILD, "--extra-arg=-w"]
 
 
 @functools.cache
@@ -87,10 +88,10 @@ def with_headers(name):
     return found
 
 
-def mark(tool, names):
+def mark(tool, command, names):
     """The file whose presence says that this tool has passed these files, as they are now."""
     program = os.stat(shutil.which(tool))
-    digest = hashlib.sha256(repr((tool, program.st_size, program.st_mtime, names)).encode())
+    digest = hashlib.sha256(repr((command, program.st_size, program.st_mtime, names)).encode())
     for name in SETTINGS + names:
         digest.update(hashlib.sha256(content(name)).digest())
     return os.path.join(PASSED, digest.hexdigest())
@@ -109,27 +110,35 @@ def complaints(command, marks):
 
 def runs_of(tool, command, names, inputs):
     """The commands and marks for what has not passed yet. inputs(name): all that the verdict depends on."""
-    marks = {name: mark(tool, inputs(name)) for name in names}
+    marks = {name: mark(tool, command, inputs(name)) for name in names}
     marks = {name: path for name, path in marks.items() if not os.path.exists(path)}
     if marks and tool == "clang-tidy":
-        command = clang_tidy()
+        update_database()
         return [(command, {name: path}) for name, path in marks.items()]
     return [(command, marks)] if marks else []
 
 
-def main(arguments):
+def parse_arguments():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--analyse-changed", action="store_true")
+    parser.add_argument("--analyse-briefly", action="store_true")
+    parser.add_argument("files", nargs="*")
+    return parser.parse_args()
+
+
+def main(options):
     os.chdir(tree.SOURCE)
-    names = [name for name in arguments if name != "--analyse-changed"] or sorted(set(tracked()) - exempt())
+    names = options.files or sorted(set(tracked()) - exempt())
     files = {"c": [], "shell": [], "python": [], "javascript": []}
     for name in names:
         files.get(kind(name), []).append(name)
     sources = [name for name in files["c"] if name.endswith(".c")]
-    analysed = sorted(changed().intersection(sources)) if "--analyse-changed" in arguments else sources
+    analysed = sorted(changed().intersection(sources)) if options.analyse_changed else sources
     shipped = [name for name in files["python"] if not name.startswith("tests/") and name not in UNTYPED]
     scripts = [name for name in files["javascript"] if name not in UNTYPED]
     checks = (
         ("clang-format", ["clang-format", "--dry-run", "-Werror"], files["c"], lambda name: [name]),
-        ("clang-tidy", None, analysed, with_headers),
+        ("clang-tidy", CLANG_TIDY + BRIEFLY * options.analyse_briefly, analysed, with_headers),
         ("cppcheck", CPPCHECK, sources, with_headers),
         ("shellcheck", ["shellcheck", "-x", "-S", "warning"], files["shell"],
          lambda name: [name] + SHELL_LIBRARIES),
@@ -150,4 +159,4 @@ def main(arguments):
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+    sys.exit(main(parse_arguments()))

@@ -54,9 +54,9 @@ else
     skip "the PAM stack is Red Hat's" "no libmicrohttpd"
 fi
 check "the metrics look for sbd's settings there" \
-    compiled_with tools/metrics/libmetrics_la-metrics_sbd.lo "CONFIGDIR='\"/etc/sysconfig\"'"
+    compiled_with tools/metrics/metrics_sbd.o "CONFIGDIR='\"/etc/sysconfig\"'"
 check "the executor follows --with-nagios-plugin-dir" \
-    compiled_with pacemaker/services/pacemaker_services_libservices_la-services.lo \
+    compiled_with pacemaker/services/services.o \
     "DIR='\"/usr/lib64/nagios/plugins\"'"
 check "an unknown PAM style is refused" refused "debian, redhat or suse, not 'bsd'" --with-pam-style=bsd
 check "a relative folder is refused" refused "needs an absolute path, not 'etc'" --with-configdir=etc
