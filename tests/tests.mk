@@ -12,16 +12,17 @@ TESTS += tests/unit/test_run_tests.py tests/unit/test_soak.py tests/unit/test_co
 	tests/unit/test_make_targets.py
 LONG_TESTS += tests/lint/check-libxml2.sh tests/distcheck.sh tests/test_coverage.sh tests/lab/test_cross.py
 
-LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py tests/twin/live/test_routines.py \
-	tests/lab/test_shell_commands.py tests/lab/test_with_debian.py tests/lab/test_remote.py \
+LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py \
+	tests/twin/live/test_routines.py tests/lab/test_with_debian.py tests/lab/test_remote.py \
 	tests/lab/test_fencing.py tests/lab/test_first_cluster.py tests/lab/test_migration.py tests/lab/chaos.py \
 	tests/lab/test_bundle.py tests/lab/test_guest.py tests/lab/test_systemd_services.py \
-	tests/lab/test_sbd_sync.py tests/lab/test_repair.py tests/lab/test_manual.py tests/lab/test_answers.py \
+	tests/lab/test_sbd_sync.py tests/lab/test_repair.py tests/lab/test_linked_build.py tests/lab/test_answers.py \
 	tests/lab/test_secrets.py tests/lab/test_log_lines.py tests/lab/test_remote_rack.py \
 	tests/lab/test_refresh.py tests/lab/test_ipmi.py tests/lab/test_full_disks.py
 LONG_LAB_TESTS += tests/lab/test_remote_certificates.py tests/lab/test_shell_commands13.py \
 	tests/lab/test_postgres.py tests/lab/test_guide_qdevice.py tests/lab/test_watchdog.py \
-	tests/lab/test_first_release.py tests/lab/test_upgrade_changes.py tests/twin/live/test_differences.py
+	tests/lab/test_first_release.py tests/lab/test_upgrade_changes.py tests/twin/live/test_differences.py \
+	tests/lab/test_manual.py
 # On virtual machines; the longest first
 MACHINE_TESTS = tests/machines/test_power_cuts.py tests/machines/test_gfs2.py tests/machines/test_drbd_nfs.py \
 	tests/machines/test_levels.py tests/machines/test_iscsi.py tests/machines/test_ocfs2.py \
