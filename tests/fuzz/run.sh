@@ -38,8 +38,9 @@ flags=(-std=gnu11 -D_GNU_SOURCE -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION '-DSY
 
 # build TARGET
 build() {
-    local source objects=()
-    for source in tests/fuzz/$1.c $(cd "$top_srcdir" && echo $(sed -n 's/^ \* fuzz-sources: //p' "$here/$1.c")); do
+    local patterns source objects=()
+    patterns=$(sed -n 's/^ \* fuzz-sources: //p' "$here/$1.c")
+    for source in tests/fuzz/$1.c $(cd "$top_srcdir" && echo $patterns); do
         objects+=("$work/${source//\//-}.o")
         [ -e "${objects[-1]}" ] || printf '%s\n' "$top_srcdir/$source" -o "${objects[-1]}"
     done >"$work/to-compile"

@@ -27,7 +27,8 @@ for folder in "${folders[@]}"; do
     version=$(sed -n 's/^#define LIBXML_DOTTED_VERSION "\(.*\)"/\1/p' "$folder/libxml/xmlversion.h")
     what="${#sources[@]} files compile with libxml2 ${version:-in $folder, where there is none}"
     said=
-    [ -n "$version" ] && said=$(xargs -n 20 -P "$(nproc)" gcc -I"$folder" "${flags[@]}" <<<"${sources[*]}" 2>&1)
+    [ -n "$version" ] &&
+        said=$(xargs -n 20 -P "$(nproc)" gcc -I"$folder" "${flags[@]}" <<<"${sources[*]}" 2>&1)
     report "$what" $? "$(grep 'error: ' <<<"$said" | sort -u | head -60)"
 done
 finish

@@ -7,7 +7,7 @@ rewrites them. With names of files it looks at those alone, listed or not.
 
 A tool does not read a file again that has passed in this build folder, until the file, one that it includes
 or the tool has changed. clang-tidy takes minutes over all sources. With --analyse-changed it reads only those
-that differ from the branch's upstream; with --analyse-briefly it follows fewer paths through each function."""
+that differ from the branch's upstream; with --analyse-briefly it follows fewer paths in each function."""
 import argparse
 import functools
 import hashlib
@@ -77,7 +77,8 @@ def content(name):
 @functools.cache
 def headers(name):
     """Those of the project that a C file names."""
-    return [path for header in INCLUDE.findall(content(name)) for folder in ("", "include", os.path.dirname(name))
+    folders = ("", "include", os.path.dirname(name))
+    return [path for header in INCLUDE.findall(content(name)) for folder in folders
             if os.path.isfile(path := os.path.normpath(os.path.join(folder, header.decode())))]
 
 

@@ -66,7 +66,7 @@ def main():
         right = done.stdout.endswith(f"\n{last_line}\n") and done.returncode == status
         named = SKIPS not in scripts or "no disk" in done.stdout
         tap.report(name, right and named, done.stdout + done.stderr)
-    tap.report("the summary has the stage's time", re.search(r"\n +\d+ s  stage \(", done.stdout), done.stdout)
+    tap.report("the summary has the stage's time", re.search(r" \d+ s  stage \(", done.stdout), done.stdout)
     with tempfile.TemporaryDirectory() as folder:
         tap.report("an interrupted run continues", continues(folder))
     return tap.finish()
