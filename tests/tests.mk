@@ -2,8 +2,8 @@
 check_PROGRAMS += $(unit_tests)
 TESTS += $(unit_tests)
 tests/unit/%.o: AM_CPPFLAGS += $(CMOCKA_CFLAGS) $(XSLT_CFLAGS)
-# A unit test takes longer to optimise than to run. The code under test is optimised.
-tests/unit/%.o: CFLAGS += -O0 -Wp,-U_FORTIFY_SOURCE
+# A unit test takes longer to optimise than to run, unless it enumerates cases.
+tests/unit/%.o: CFLAGS += $(if $(filter %_cases.o,$@),,-O0 -Wp,-U_FORTIFY_SOURCE)
 
 TESTS += tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-memory.sh \
 	tests/lint/check-citations.py tests/lint/check-layers.py tests/lint/check-calls.py tests/lint/check-lint.py \
