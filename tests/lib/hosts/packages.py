@@ -159,7 +159,9 @@ class Packages:
         wanted = host.out("systemctl", "show", "--value", "-p", "Wants", "multi-user.target").split()
         at_boot = [unit for unit in wanted if re.match(r"corosync\.|pacemaker|quorate", unit)]
         expect({"corosync.service", "pacemaker.service"} <= set(at_boot), "a boot starts %s" % at_boot)
-        host.run("systemctl", "start", *at_boot, check=False)
+        # in one transaction, as at a boot; systemctl start would queue them one by one, in any order
+        units = " ".join(at_boot)
+        host.run("systemd-run", "--wait", "-p", "Wants=" + units, "-p", "After=" + units, "true")
         failed = host.out("systemctl", "list-units", "--failed", "--plain", "--no-legend", "corosync*",
                           "pacemaker*", "quorate*")
         expect(not failed, failed)
