@@ -187,7 +187,7 @@ class Roll:
     def run(self) -> int:
         self.failures = view.read_status().failures
         self.state.save()
-        while self.state.left and not (self.state.resets() and remote.is_local(self.state.left[0])):
+        while self.state.left and not (self.state.resets() and self.shell.is_local(self.state.left[0])):
             self.do_node(self.state.left[0])
         os.unlink(STATE)
         if not self.state.left:
@@ -208,7 +208,7 @@ def plan(args: argparse.Namespace) -> State:
         raise Surprise("the cluster or a node is in maintenance mode, so its services would not move")
     state = State(args.command or "", args.reboot, args.timeout, args.rsh, nodes, len(nodes),
                   sorted(status.services))
-    nodes.sort(key=lambda n: (state.resets() and remote.is_local(n), n in status.promoted_on, n == status.dc))
+    nodes.sort(key=lambda n: (state.resets() and shell.is_local(n), n in status.promoted_on, n == status.dc))
     cib = view.read_cib()
     for node in nodes:
         if lost := view.lost_without(node):
