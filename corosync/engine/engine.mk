@@ -56,6 +56,11 @@ corosync_engine_corosync_SOURCES = \
 corosync/engine/%.o: AM_CFLAGS += -fmacro-prefix-map=$(srcdir)/corosync/engine/=
 corosync_engine_corosync_LDADD = $(libidentity) $(libengineservices) $(libnet) $(libsynccore) $(SYSTEMD_LIBS)
 
+# corosync.conf as the daemon reads it, for quorate-check
+pcmkdaemon_PROGRAMS += corosync/engine/quorate-check-conf
+corosync_engine_quorate_check_conf_SOURCES = corosync/engine/conf_print.c
+corosync_engine_quorate_check_conf_LDADD = $(libnet)
+
 # unit, example configuration, defaults, log rotation; directories of state and configuration
 nodist_systemdsystemunit_DATA += corosync/engine/dist/corosync.service
 EXTRA_DIST += corosync/engine/dist/corosync.service.in

@@ -140,9 +140,18 @@ static int read_key_file(const char *path, struct net_crypto *crypto, char *err,
     return 0;
 }
 
+/* NULL: the key is in the configuration itself. */
+static const char *key_path(const struct icmap *map)
+{
+    struct icmap_value unused;
+    bool is_inline = icmap_get(map, "totem.key", &unused) == CS_OK;
+
+    return get_string(map, "totem.keyfile", is_inline ? NULL : DEFAULT_KEYFILE);
+}
+
 static int read_key(const struct icmap *map, struct net_crypto *crypto, char *err, size_t err_size)
 {
-    const char *path = icmap_get_string(map, "totem.keyfile");
+    const char *path = key_path(map);
     struct icmap_value value;
 
     if (path == NULL && icmap_get(map, "totem.key", &value) == CS_OK) {
@@ -159,7 +168,7 @@ static int read_key(const struct icmap *map, struct net_crypto *crypto, char *er
     return read_key_file(path != NULL ? path : DEFAULT_KEYFILE, crypto, err, err_size);
 }
 
-int totem_conf_read_crypto(const struct icmap *map, struct net_crypto *crypto, char *err, size_t err_size)
+static void read_algorithms(const struct icmap *map, struct net_crypto *crypto)
 {
     bool secauth = strcmp(get_string(map, "totem.secauth", ""), "on") == 0;
 
@@ -167,6 +176,19 @@ int totem_conf_read_crypto(const struct icmap *map, struct net_crypto *crypto, c
     copy_word(crypto->model, get_string(map, "totem.crypto_model", "nss"));
     copy_word(crypto->cipher, get_string(map, "totem.crypto_cipher", secauth ? "aes256" : "none"));
     copy_word(crypto->hash, get_string(map, "totem.crypto_hash", secauth ? "sha256" : "none"));
+}
+
+const char *totem_conf_key_file(const struct icmap *map)
+{
+    struct net_crypto crypto;
+
+    read_algorithms(map, &crypto);
+    return net_crypto_enabled(&crypto) ? key_path(map) : NULL;
+}
+
+int totem_conf_read_crypto(const struct icmap *map, struct net_crypto *crypto, char *err, size_t err_size)
+{
+    read_algorithms(map, crypto);
     if (strcmp(crypto->cipher, "none") != 0 && strcmp(crypto->hash, "none") == 0) {
         return fail(err, err_size, "crypto_cipher requires crypto_hash with value other than none");
     }
@@ -350,12 +372,20 @@ static const char *own_address(const struct icmap *map, const struct net_conf *n
     return listed != NULL ? listed : icmap_get_string(map, link_key(number, "bindnetaddr"));
 }
 
+uint16_t totem_conf_port(const struct icmap *map, unsigned link)
+{
+    bool broadcast = strcmp(get_string(map, link_key(link, "broadcast"), ""), "yes") == 0;
+    uint16_t port = 0;
+
+    (void)icmap_get_u16(map, link_key(link, "mcastport"), &port);
+    return port != 0 ? port : (uint16_t)(DEFAULT_PORT + (broadcast ? 2 * link : link));
+}
+
 static int read_link(struct icmap *map, bool reload, unsigned number, enum net_ip_version version,
                      struct net_conf *net, char *err, size_t err_size)
 {
     struct net_link *link = &net->links[number];
     const char *transport = get_string(map, link_key(number, "knet_transport"), "udp");
-    bool broadcast = strcmp(get_string(map, link_key(number, "broadcast"), ""), "yes") == 0;
     const char *bind_text = own_address(map, net, number);
 
     link->configured = true;
@@ -367,7 +397,7 @@ static int read_link(struct icmap *map, bool reload, unsigned number, enum net_i
         return -1;
     }
     if (icmap_get_u16(map, link_key(number, "mcastport"), &link->port) != CS_OK || link->port == 0) {
-        link->port = (uint16_t)(DEFAULT_PORT + (broadcast ? 2 * number : number));
+        link->port = totem_conf_port(map, number);
         if (!net_addr_set(&link->local)) {
             link->port = 0;
         } else if (net->transport == NET_UDP && !reload) {
@@ -565,7 +595,7 @@ static void default_links(const struct icmap *map, struct net_conf *net)
         link->ttl = link->priority = 1;
         link->ping_precision = 2048;
         link->pong_count = 2;
-        link->port = net_addr_set(&link->local) ? (uint16_t)(DEFAULT_PORT + number) : 0;
+        link->port = net_addr_set(&link->local) ? totem_conf_port(map, number) : 0;
         default_mcast(map, link, number);
     }
 }

@@ -45,6 +45,12 @@ void totem_conf_read_links(const struct icmap *map, struct net_conf *net);
 /* Only cipher, hash, model and key. 0, or -1 with the message. */
 int totem_conf_read_crypto(const struct icmap *map, struct net_crypto *crypto, char *err, size_t err_size);
 
+/* The file from which the key would be read; NULL if none is needed. */
+const char *totem_conf_key_file(const struct icmap *map);
+
+/* The port that a node with an address on the link uses. */
+uint16_t totem_conf_port(const struct icmap *map, unsigned link);
+
 /* Derived timers into conf->totem. 0, or -1 with the text of the first violated limit; then conf->totem keeps
  * what was given. */
 int totem_conf_derive(struct engine_conf *conf, char *err, size_t err_size);
