@@ -6,7 +6,7 @@ dist_adminmodule_DATA = tools/admin/quorate_admin/__init__.py tools/admin/quorat
 	tools/admin/quorate_admin/check.py tools/admin/quorate_admin/cib.py tools/admin/quorate_admin/conf.py \
 	tools/admin/quorate_admin/drill.py tools/admin/quorate_admin/facts.py tools/admin/quorate_admin/findings.py \
 	tools/admin/quorate_admin/remote.py tools/admin/quorate_admin/roll.py tools/admin/quorate_admin/system.py \
-	tools/admin/quorate_admin/view.py
+	tools/admin/quorate_admin/sandbox.py tools/admin/quorate_admin/view.py
 dist_adminmodule_DATA += tools/admin/quorate_admin/proof.py
 LAB_TESTS += tests/lab/test_cluster_check.py tests/lab/test_roll.py
 LONG_LAB_TESTS += tests/lab/test_first_page.py

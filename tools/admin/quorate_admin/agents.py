@@ -1,167 +1,173 @@
-"""Asks this node's resource and fence agents, with actions that change nothing."""
+"""Asks this node's resource and fence agents, with what the asking node has worked out for them (cib.py)."""
 import concurrent.futures
+import hashlib
 import os
 import re
-import xml.etree.ElementTree as ET
-from typing import Any, Optional
+from dataclasses import dataclass
+from typing import Optional
 
-from quorate_admin import system
-from quorate_admin.cib import Cib, Resource, host_map, is_true, names_target
+from quorate_admin import sandbox, system
+from quorate_admin.cib import Device, Node, Question, Resource, Secrets
 
-SECRETS = "/var/lib/pacemaker/lrm/secrets"
 OCF_UNIMPLEMENTED = 3
 OCF_NOT_INSTALLED = 5
 AT_A_TIME = 4
-VALIDATE_TIMEOUT = 60
-# As from the executor. Agents such as pgsqlms refuse to work without the feature set.
-FOR_EVERY_AGENT = {"OCF_ROOT": "/usr/lib/ocf", "OCF_RA_VERSION_MAJOR": "1", "OCF_RA_VERSION_MINOR": "1",
-                   "OCF_EXIT_REASON_PREFIX": "ocf-exit-reason:", "OCF_CHECK_LEVEL": "0",
-                   "OCF_RESKEY_crm_feature_set": "3.16.1", "HA_LOGFACILITY": "none",
-                   "OCF_RESKEY_CRM_meta_timeout": str(VALIDATE_TIMEOUT * 1000)}
-# Parameters that are for the fencer, not for the agent
-INTERNAL = re.compile(r"(?i:action)|provides|stonith-timeout|crm_feature_set|pcmk_(action_limit|delay_(base|"
-                      r"max)|host_(argument|check|list|map)|[^_]*_(action|timeout|retries))")
+VALIDATE_TIMEOUT_S = 60
+STATUS_TIMEOUT_S = 120
+MASK = "****"
+NOT_CHECKED = "not-checked"
+# What programs say when the sandbox has refused them something
+REFUSED = re.compile("Read-only file system|Operation not permitted|Permission denied|Network is unreachable|"
+                     "Temporary failure in name resolution")
+# Agents that ask a disk, a daemon or a cloud when they validate, and do not pass on why that failed
+LOOK_OUTSIDE = re.compile("LVM.*|drbd|Raid1|mdraid|ZFS|iscsi|iSCSI.*|crypt|sfex|s?g_persist|mpathpersist|"
+                          "docker.*|podman|VirtualDomain|Xen|(aws|gcp|azure|aliyun|openstack).*")
 
 
-def parameters(resource: Resource) -> dict[str, str]:
-    """With what cibsecret keeps."""
-    return {name: (system.read_text(f"{SECRETS}/{resource.id}/{name}") or "").strip() if value == "lrm://"
-            else value
-            for name, value in resource.params.items()}
+@dataclass(frozen=True)
+class Problem:
+    """Why a resource or device cannot work on this node, or why that is not known.
+
+    kind: "missing" (agent or unit), "not-installed" (what the agent needs), "invalid", "unit-enabled" (words
+    is the unit), "secret-missing", or NOT_CHECKED, which is no finding."""
+    id: str
+    kind: str
+    words: str      # without secrets
 
 
-def without_values(words: str, resource: Resource) -> str:
-    """Any parameter may be a secret; only paths and addresses are shown."""
-    for value in sorted(parameters(resource).values(), key=len, reverse=True):
-        if len(value) >= 4 and not re.fullmatch(r"/\S*|[\d.:/]+", value):
-            words = words.replace(value, "****")
-    return words
+@dataclass(frozen=True)
+class Answer:
+    """What a fence device has told this node about a target."""
+    device: str
+    agent: str
+    target: str
+    status: int     # the agent's exit status
+    words: str      # without secrets
+    machine: str
+    is_listed: bool
+    unfences: bool
+
+
+# ---- secrets ----
+
+def kept_value(path: str) -> Optional[str]:
+    """What cibsecret has stored there; None if it is missing or does not match its checksum."""
+    value, checksum = ((system.read(name) or b"").split(b"\n")[0].rstrip() for name in (path, path + ".sign"))
+    is_intact = hashlib.md5(value, usedforsecurity=False).hexdigest().encode() == checksum.lower()
+    return os.fsdecode(value) if is_intact else None
+
+
+def secret_problem(owner: str, secrets: Secrets) -> Optional[Problem]:
+    lacking = [name for name, path in secrets.files.items() if kept_value(path) is None]
+    if not lacking:
+        return None
+    return Problem(owner, "secret-missing", f"the secret {', '.join(lacking)} is missing or damaged")
+
+
+def masked(text: str, secrets: Secrets) -> str:
+    """Each stretch of the text that secrets cover becomes one mask."""
+    is_hidden = [False] * (len(text) + 1)
+    for secret in secrets.texts:
+        for found in re.finditer(f"(?={re.escape(secret)})", text):
+            is_hidden[found.start():found.start() + len(secret)] = [True] * len(secret)
+    return "".join(letter if not is_hidden[i] else "" if is_hidden[i + 1] else MASK
+                   for i, letter in enumerate(text))
+
+
+def message(ran: system.Ran, secrets: Secrets) -> str:
+    """An agent's exit reason, or else its last line. It is masked before it is cut."""
+    if secrets.files or secrets.from_script:
+        return f"status {ran.status}; its message is not shown, as it may contain a secret of this node"
+    reasons = re.findall(r"ocf-exit-reason:(.*)", ran.err)
+    out, err = (reasons[-1], "") if reasons else (ran.out, ran.err)
+    return system.Ran(ran.status, masked(out, secrets), masked(err, secrets)).last_line()
 
 
 # ---- resources ----
 
-def validate(resource: Resource, path: str) -> Optional[tuple[str, str]]:
-    ran = system.run(path, "validate-all", timeout=VALIDATE_TIMEOUT, text="",
-                     OCF_RESOURCE_INSTANCE=resource.id,
-                     OCF_RESOURCE_TYPE=resource.type, OCF_RESOURCE_PROVIDER=resource.provider,
-                     **{**FOR_EVERY_AGENT, **agent_environment(resource)})
-    if ran.status in (0, OCF_UNIMPLEMENTED):
+def may_be_sandbox(resource: Resource, ran: system.Ran) -> bool:
+    """Whether the agent may have failed only for what the sandbox keeps from it."""
+    if ran.status == OCF_NOT_INSTALLED and "couldn't find command" in ran.err:
+        return False
+    return bool(REFUSED.search(ran.out + ran.err) or LOOK_OUTSIDE.fullmatch(resource.type))
+
+
+def validate(resource: Resource, unconfined: bool) -> Optional[Problem]:
+    kept = {"OCF_RESKEY_" + name: kept_value(path) or "" for name, path in resource.secrets.files.items()}
+    environment = {"HA_LOGFACILITY": "none", **resource.environment, **kept}
+    try:
+        ran = sandbox.run([resource.path, "validate-all"], environment, VALIDATE_TIMEOUT_S, not unconfined)
+    except sandbox.Unavailable as error:
+        return Problem(resource.id, NOT_CHECKED, f"its agent cannot be kept from writing here: {error}")
+    if ran.status == 0:
         return None
-    reasons = re.findall(r"ocf-exit-reason:(.*)", ran.err)
-    words = system.Ran(0, reasons[-1], "").last_line() if reasons else ran.last_line()
-    return ("not-installed" if ran.status == OCF_NOT_INSTALLED else "invalid",
-            without_values(words or f"status {ran.status}", resource))
+    if ran.status == OCF_UNIMPLEMENTED:
+        return Problem(resource.id, NOT_CHECKED, "its agent cannot validate parameters")
+    if ran.status == system.TIMED_OUT:
+        return Problem(resource.id, NOT_CHECKED, f"its agent gave no answer within {VALIDATE_TIMEOUT_S} s")
+    words = message(ran, resource.secrets) or f"status {ran.status}"
+    if not unconfined and may_be_sandbox(resource, ran):
+        return Problem(resource.id, NOT_CHECKED,
+                       f"its agent fails without the network, disks and daemons: {words}")
+    return Problem(resource.id, "not-installed" if ran.status == OCF_NOT_INSTALLED else "invalid", words)
 
 
-def agent_environment(resource: Resource) -> dict[str, str]:
-    """Agents of clones also validate the clone's settings."""
-    meta = dict(resource.meta)
-    if resource.is_within("clone", "master"):
-        promotable = is_true(meta.get("promotable")) or resource.is_within("master")
-        promoted = {f"{old}{limit}": meta.get(f"promoted{limit}", meta.get(f"master{limit}", "1"))
-                    for old in ("master", "promoted") for limit in ("-max", "-node-max") if promotable}
-        meta = {"clone": "0", "clone-max": "2", "clone-node-max": "1", "globally-unique": "false",
-                "notify": "false", **meta, **promoted}
-    return {**{"OCF_RESKEY_CRM_meta_" + name.replace("-", "_"): value for name, value in meta.items()},
-            **{"OCF_RESKEY_" + name: value for name, value in parameters(resource).items()
-               if "=" not in name}}
-
-
-def unit_problem(resource: Resource) -> Optional[tuple[str, str]]:
-    state = system.unit_state("is-enabled", re.sub(r"@$", "@pacemaker", resource.type))
+def unit_problem(resource: Resource) -> Optional[Problem]:
+    state = system.unit_state("is-enabled", resource.unit)
     if state in ("not-found", "masked"):
-        return "missing", f"the unit {resource.type} is {state.replace('-', ' ')}"
-    if state == "enabled" and not resource.is_within("clone", "master"):
-        return "unit-enabled", resource.type
+        return Problem(resource.id, "missing", f"the unit {resource.type} is {state.replace('-', ' ')}")
+    if state == "enabled" and not resource.is_cloned:
+        return Problem(resource.id, "unit-enabled", resource.type)
     return None
 
 
-def resource_problem(cib: Cib, resource: Resource) -> Optional[tuple[str, str]]:
-    """Kind and words."""
-    paths = {"ocf": f"/usr/lib/ocf/resource.d/{resource.provider}/{resource.type}",
-             "lsb": "/etc/init.d/" + resource.type, "stonith": "/usr/sbin/" + resource.type}
-    is_script = resource.standard == "service" and os.path.exists(paths["lsb"])
-    if resource.standard in ("systemd", "service") and not is_script:
+def resource_problem(resource: Resource, unconfined: bool) -> Optional[Problem]:
+    if resource.is_connection:      # the controller is its agent
+        return None
+    if resource.unit and not os.path.exists(resource.path):
         return unit_problem(resource)
-    if resource.standard not in paths or "/" in resource.type + resource.provider or \
-            resource.standard == "stonith" and not resource.type.startswith("fence_"):
+    if not resource.path:
+        return Problem(resource.id, NOT_CHECKED, f"the class {resource.standard} is not known")
+    if not os.access(resource.path, os.X_OK):
+        return Problem(resource.id, "missing", f"the agent {resource.agent()} is not installed")
+    if problem := secret_problem(resource.id, resource.secrets):
+        return problem
+    if resource.standard != "ocf":
         return None
-    if not os.access(paths[resource.standard], os.X_OK):
-        return "missing", f"the agent {resource.agent()} is not installed"
-    if resource.standard != "ocf" or resource.type == "remote" or cib.needs_storage(resource):
-        return None
-    return validate(resource, paths["ocf"])
+    if resource.after_storage:
+        return Problem(resource.id, NOT_CHECKED, f"its files may come with {resource.after_storage}")
+    return validate(resource, unconfined)
 
 
-def resource_facts(cib: Cib, node: str) -> list[dict[str, str]]:
-    here = [r for r in cib.resources if cib.may_run(r, node) and not r.is_within("bundle")]
+def device_problem(device: Device) -> Optional[Problem]:
+    if not os.access(device.path, os.X_OK):
+        return Problem(device.id, "missing", f"the agent stonith:{device.agent} is not installed")
+    return secret_problem(device.id, device.secrets)
+
+
+def resource_facts(node: Node, unconfined: bool = False) -> list[Problem]:
+    """The problems of the resources and devices that may run on this node.
+
+    validate-all runs in a sandbox. unconfined: on the machine itself, which the agent may then change."""
     with concurrent.futures.ThreadPoolExecutor(AT_A_TIME) as pool:
-        problems = list(pool.map(lambda resource: resource_problem(cib, resource), here))
-    return [{"id": r.id, "kind": p[0], "words": p[1]} for r, p in zip(here, problems) if p]
+        problems = list(pool.map(lambda resource: resource_problem(resource, unconfined), node.resources))
+    return [problem for problem in (*problems, *map(device_problem, node.devices)) if problem]
 
 
 # ---- fence devices ----
 
-class Device:
-    """Gives the agent the lines that the fencer gives it (fence_agent_input() in fence_agents.c)."""
-
-    def __init__(self, resource: Resource) -> None:
-        self.resource, self.path = resource, "/usr/sbin/" + resource.type
-        self.configured = parameters(resource)
-        text = system.run(self.path, text="action=metadata\n").out
-        try:
-            self.metadata = ET.fromstring(text[text.index("<resource-agent"):])
-        except (ValueError, ET.ParseError):
-            self.metadata = ET.Element("none")
-
-    def has(self, tag: str, name: str) -> bool:
-        return any(element.get("name") == name for element in self.metadata.iter(tag))
-
-    def current_name(self, name: str) -> str:
-        newer = {p.get("obsoletes"): p.get("name", "") for p in self.metadata.iter("parameter")}
-        return newer.get(newer.get(name, name), newer.get(name, name))
-
-    def lines(self, target: str) -> dict[str, str]:
-        own = {name: value for name, value in self.configured.items() if not INTERNAL.fullmatch(name)}
-        only_plug = self.has("parameter", "plug") and not self.has("parameter", "port")
-        argument = self.configured.get("pcmk_host_argument", "plug" if only_plug else "port")
-        offered = {"nodename": target, argument: host_map(self.resource).get(target.lower(), target)}
-        supplied = {}
-        for name, value in sorted(offered.items()):
-            same = [other for other in own if self.current_name(other) == self.current_name(name)]
-            own = {other: own[other] for other in own if other not in same or own[other].lower() != "dynamic"}
-            if name.lower() != "none" and not set(same) & set(own):
-                supplied[name] = value
-        return {**supplied, **dict(sorted(own.items(), key=lambda pair: (pair[0] == "plug", pair[0])))}
-
-    def machine(self, target: str) -> str:
-        """What the agent addresses; empty if that is not known."""
-        given = {self.current_name(name): value for name, value in self.lines(target).items()}
-        plug = given.get(self.current_name("port"), given.get("plug", ""))
-        if self.has("parameter", "port_as_ip"):     # a controller for one machine
-            address = plug if is_true(given.get("port_as_ip")) else given.get("ip", "")
-            return " ".join(filter(None, [address, given.get("ipport"), given.get("target")]))
-        if not self.has("parameter", "plug") and not self.has("parameter", "port"):
-            return ""
-        return " ".join(filter(None,
-                               [given.get("ip"), given.get("ipport"), given.get("devices"), "plug " + plug]))
-
-    def ask(self, target: str) -> dict[str, Any]:
-        action = "status" if self.has("action", "status") else "monitor"
-        action = self.configured.get(f"pcmk_{action}_action", action)
-        text = "".join(f"{name}={value}\n" for name,
-                       value in {"action": action, **self.lines(target)}.items())
-        ran = system.run(self.path, text=text, timeout=120)
-        return {"device": self.resource.id, "agent": self.resource.type, "target": target,
-                "status": ran.status,
-                "words": without_values(ran.last_line(), self.resource), "machine": self.machine(target),
-                "is_listed": names_target(self.resource, target) is not None,
-                "unfences": self.resource.meta.get("provides") == "unfencing"}
+def ask(device: Device, question: Question) -> Answer:
+    lines = question.input.split("\n")
+    for name, path in device.secrets.files.items():
+        lines = [f"{name}={kept_value(path)}" if line.startswith(name + "=") else line for line in lines]
+    ran = system.run(device.path, text="\n".join(lines), timeout=STATUS_TIMEOUT_S)
+    return Answer(device.id, device.agent, question.target, ran.status, message(ran, device.secrets),
+                  question.machine, question.is_listed, device.cuts_storage)
 
 
-def fencing_facts(cib: Cib, node: str, targets: list[str]) -> list[dict[str, Any]]:
-    """One request at a time: many devices allow only one login."""
-    usable = [Device(r) for r in cib.devices() if cib.may_run(r, node) and r.type != "fence_watchdog" and
-              r.type.startswith("fence_") and "/" not in r.type and os.access("/usr/sbin/" + r.type, os.X_OK)]
-    return [device.ask(target) for device in usable for target in targets
-            if target != node and names_target(device.resource, target) is not False]
+def fencing_facts(node: Node) -> list[Answer]:
+    """Asks each device of this node for the status of each other node that it may fence.
+
+    One request at a time: many devices allow only one login."""
+    return [ask(device, question) for device in node.devices if device_problem(device) is None
+            for question in device.questions]

@@ -1,145 +1,173 @@
-"""What the checks and the roll need from a CIB."""
-import re
-import xml.etree.ElementTree as ET
-from typing import NamedTuple, Optional
+"""What the cluster's own code makes of a CIB: a typed reader of the output of quorate-check-nodes.
 
-PROVEN = "fencing-proven"       # a node attribute: the time of its last drill
-MINUS_INFINITY = ("-INFINITY", "-1000000")
+This module has no rule of the scheduler or the fencer. Only read() needs Quorate; to_json() and from_json()
+carry its result to a node that lacks it. A Cib contains passwords: never print it or put it into the facts."""
+import dataclasses
+import json
+import os
+from dataclasses import dataclass
+from typing import Any, Iterable, Optional
+
+from quorate_admin import system
+
+PROGRAM = "quorate-check-nodes"
+PROGRAM_TIMEOUT_S = 600
+NO_CLUSTER = 102                # its exit status when the CIB manager does not answer
+PROVEN = "fencing-proven"       # a node attribute: what the last drill has recorded
 
 
-def is_true(value: Optional[str]) -> bool:
-    return (value or "").lower() in ("true", "yes", "on", "1", "y")
+class Unreadable(Exception):
+    """The CIB is; the text says which and why."""
 
 
-class Resource(NamedTuple):
+class NoCluster(Unreadable):
+    """No file was given, and the cluster does not run on this node."""
+
+
+@dataclass(frozen=True)
+class Secrets:
+    """What must not be shown of the messages of one resource's or device's agent."""
+    texts: list[str]            # each secret value, in each form that the daemons mask
+    files: dict[str, str]       # parameter -> the file in which cibsecret keeps its value on each node
+    from_script: bool           # the agent gets a password from a script, so it cannot be recognised
+
+
+@dataclass(frozen=True)
+class Resource:
+    """A primitive as it would run on one node. Fence devices and the parts of bundles are not among them."""
     id: str
-    standard: str
+    standard: str               # in lower case
     provider: str
     type: str
-    params: dict[str, str]
-    meta: dict[str, str]
-    ancestors: list[ET.Element]     # itself first
+    path: str                   # of the agent; empty for the class systemd
+    unit: str                   # for the class systemd, and for service on a node without path; else empty
+    parameters: dict[str, str]  # with templates, inheritance and rules resolved
+    environment: dict[str, str]     # what the executor adds for an OCF agent; empty for other classes
+    is_cloned: bool
+    is_connection: bool         # to a remote node
+    is_storage: bool            # its agent is one of those that bring a disk or a file system
+    after_storage: str          # such a resource that has to start before it; or empty
+    secrets: Secrets
 
     def agent(self) -> str:
         return ":".join(part for part in (self.standard, self.provider, self.type) if part)
 
-    def is_within(self, *tags: str) -> bool:
-        return any(element.tag in tags for element in self.ancestors)
 
-    def names(self) -> set[Optional[str]]:
-        return {element.get("id") for element in self.ancestors}
+@dataclass(frozen=True)
+class Question:
+    """How to ask a device whether another node is on. That changes nothing."""
+    target: str
+    is_listed: bool             # the configuration names the target; otherwise only the agent can tell
+    input: str                  # what the fencer would give the agent
+    machine: str                # the address and plug in that input; empty if they are not known
 
 
+@dataclass(frozen=True)
+class Device:
+    """A fence device that one node's fencer may use."""
+    id: str
+    agent: str
+    path: str
+    parameters: dict[str, str]
+    cuts_storage: bool          # as in Step
+    questions: list[Question]   # for the other nodes that it may fence; none for the watchdog
+    secrets: Secrets
+
+
+@dataclass(frozen=True)
+class Step:
+    """What one device does when one node is fenced."""
+    device: str
+    agent: str
+    nodes: list[str]            # the other nodes that may use it; if empty, only the target itself may
+    is_listed: bool             # as in Question
+    action: str                 # the cluster's, or "off" if the agent cannot reboot
+    timeout_s: int              # the device's own for that action, or else the cluster's
+    delay_s: int                # the longest wait before that time begins (pcmk_delay_base, pcmk_delay_max)
+    cuts_storage: bool          # it leaves the node running: provides=unfencing, or the metadata says so
+    has_metadata: bool          # False: its agent gave none here, so only the configuration was seen
+
+
+@dataclass(frozen=True)
+class Fencing:
+    """How one node would be fenced if all nodes were online."""
+    is_possible: bool           # by another node, or by its own watchdog; False if fencing is off
+    by_watchdog: bool           # the others count on its watchdog when no device succeeds
+    action: str                 # stonith-action: "reboot" or "off"
+    timeout_s: int              # stonith-timeout
+    levels: list[list[str]]     # the device ids of each level that applies, in order; empty without levels
+    steps: list[Step]           # of the devices that a fencer would try; a level may name others
+    digest: str                 # of the action, timeout, levels and the devices' parameters, also secret ones
+
+    def step(self, device: str) -> Optional[Step]:
+        """None: it does not exist, is disabled or banned everywhere, or is not for this node."""
+        return next((step for step in self.steps if step.device == device), None)
+
+
+@dataclass(frozen=True)
+class Node:
+    name: str
+    is_remote: bool
+    attributes: dict[str, str]  # the permanent ones
+    resources: list[Resource]   # that may run here, also if they are disabled or the node is in standby
+    devices: list[Device]       # empty if fencing is off
+    fencing: Fencing
+
+
+@dataclass(frozen=True)
 class Cib:
-    def __init__(self, text: str) -> None:
-        self.root = ET.fromstring(text)
-        self.by_id = {e.get("id"): e for e in self.root.iterfind("configuration//*[@id]")
-                      if e.tag not in ("resource_ref", "obj_ref", "role")}
-        self.options = self.values(self.root.find("configuration/crm_config"), "cluster_property_set")
-        self.nodes = {node.get("uname", ""): self.values(node, "instance_attributes")
-                      for node in self.root.iterfind("configuration/nodes/node")
-                      if node.get("type") != "remote"}
-        self.resources: list[Resource] = []
-        for top in self.root.iterfind("configuration/resources/*"):
-            self.add([top])
+    schema: str                 # validate-with, or "none"
+    fencing_is_on: bool
+    has_resources: bool
+    self_fences: bool           # stonith-watchdog-timeout is set
+    alerts: dict[str, str]      # id -> the path of its agent
+    unplaced: list[str]         # resources that may run on none of these nodes, so that nothing checks them
+    nodes: dict[str, Node]      # the CIB's cluster nodes, and those that read() was given, spelled as given
 
-    def values(self, owner: Optional[ET.Element], tag: str) -> dict[str, str]:
-        """Of the sets without a rule; the first value of a name counts."""
-        found: dict[str, str] = {}
-        for block in owner.findall(tag) if owner is not None else []:
-            block = self.by_id.get(block.get("id-ref"), block)
-            for pair in block.findall("nvpair") if block.find("rule") is None else []:
-                source = self.by_id.get(pair.get("id-ref"), pair)
-                found.setdefault(pair.get("name", source.get("name", "")), source.get("value", ""))
-        return found
-
-    def add(self, ancestors: list[ET.Element]) -> None:
-        element = ancestors[0]
-        if element.tag in ("group", "clone", "master", "bundle"):
-            for child in element:
-                self.add([child, *ancestors])
-        elif element.tag == "primitive":
-            sources = [element, self.by_id.get(element.get("template"), element), *ancestors[1:]]
-            params, \
-                meta = ({k: v for source in reversed(sources) for k, v in self.values(source, tag).items()}
-                            for tag in ("instance_attributes", "meta_attributes"))
-            standard, provider, kind = (sources[1].get(name, "") for name in ("class", "provider", "type"))
-            self.resources.append(Resource(element.get("id", ""), standard, provider, kind, params, meta,
-                                           ancestors))
-
-    def fencing_is_on(self) -> bool:
-        return is_true(self.options.get("fencing-enabled", self.options.get("stonith-enabled", "true")))
-
-    def holds(self, rule: ET.Element, node: str) -> bool:
-        """False also where that depends on the time or on the status."""
-        def passes(test: ET.Element) -> bool:
-            name, wanted = test.get("attribute", ""), test.get("value")
-            value = node if name == "#uname" else self.nodes.get(node, {}).get(name)
-            lasting = name == "#uname" or any(name in attributes for attributes in self.nodes.values())
-            outcomes = {"eq": value == wanted, "ne": value != wanted, "defined": value is not None,
-                        "not_defined": value is None}
-            return self.holds(test, node) if test.tag == "rule" else \
-                lasting and outcomes.get(test.get("operation", ""), False)
-
-        return (any if rule.get("boolean-op") == "or" else all)(map(passes, rule))
-
-    def may_run(self, resource: Resource, node: str) -> bool:
-        """By its location constraints."""
-        allowed = is_true(self.options.get("symmetric-cluster", "true"))
-        for place in self.root.iterfind("configuration/constraints/rsc_location"):
-            named = {place.get("rsc")} | {ref.get("id") for ref in place.iter("resource_ref")}
-            if not named & resource.names() or place.get("role") in ("Promoted", "Master"):
-                continue
-            scores = [rule.get("score", "0") for rule in place.findall("rule") if self.holds(rule, node)]
-            scores += [place.get("score", "0")] if place.get("node") == node else []
-            if any(score in MINUS_INFINITY for score in scores):
-                return False
-            allowed = allowed or any(not score.startswith("-") for score in scores)
-        return allowed
-
-    def needs_storage(self, resource: Resource) -> bool:
-        """Whether it starts after something that brings its device or its files."""
-        earlier = [member for element in resource.ancestors if element.tag == "group"
-                   for member in element.iter("primitive")]
-        before = {member.get("id")
-                  for member in earlier[:earlier.index(resource.ancestors[0])]} if earlier else set()
-        ordered = any(order.get("then") in resource.names() or order.find("resource_set") is not None and
-                      {ref.get("id") for ref in order.iter("resource_ref")} & resource.names()
-                      for order in self.root.iterfind("configuration/constraints/rsc_order"))
-        storage = re.compile("Filesystem|LVM.*|drbd|Raid1|mdraid|ZFS|iscsi|lvmlockd")
-        return any(storage.fullmatch(other.type) and (ordered or other.id in before)
-                   for other in self.resources if other is not resource)
-
-    def devices(self) -> list[Resource]:
-        return [r for r in self.resources
-                if r.standard == "stonith" and r.meta.get("target-role") != "Stopped"]
-
-    def levels(self, node: str) -> list[list[str]]:
-        """The devices of each fencing level of the node, in order."""
-        def fits(level: ET.Element) -> tuple[bool, bool, bool]:
-            pattern, attribute = level.get("target-pattern"), level.get("target-attribute")
-            return (level.get("target") == node, pattern is not None and re.search(pattern, node) is not None,
-                    attribute is not None and
-                    self.nodes.get(node, {}).get(attribute) == level.get("target-value"))
-
-        listed = sorted(self.root.iterfind("configuration/fencing-topology/fencing-level"),
-                        key=lambda level: int(level.get("index", "0")))
-        for way in range(3):
-            if found := [level.get("devices", "").split(",") for level in listed if fits(level)[way]]:
-                return found
-        return []
+    def only(self, node: str) -> "Cib":
+        """What that node needs to know: the other nodes lose their resources and devices."""
+        return dataclasses.replace(self, nodes={
+            name: known if name == node else dataclasses.replace(known, resources=[], devices=[])
+            for name, known in self.nodes.items()})
 
 
-def host_map(device: Resource) -> dict[str, str]:
-    """pcmk_host_map: lower-case node name -> plug."""
-    entries = re.findall(r"([^\s;:=]+)[:=]((?:\\.|[^\s;])+)", device.params.get("pcmk_host_map", ""))
-    return {node.lower(): re.sub(r"\\(.)", r"\1", plug) for node, plug in entries}
+def to_json(cib: Cib) -> dict[str, Any]:
+    """For json.dumps()."""
+    return dataclasses.asdict(cib)
 
 
-def names_target(device: Resource, node: str) -> Optional[bool]:
-    """Whether the device is for that node; None: only its agent can tell."""
-    listed = re.split(r"[\s,;]+", device.params.get("pcmk_host_list", "").lower())
-    fixed = "pcmk_host_list" in device.params or "pcmk_host_map" in device.params
-    if device.params.get("pcmk_host_check", "static-list" if fixed else "") != "static-list":
-        return None
-    return node.lower() in listed or node.lower() in host_map(device)
+def from_json(data: dict[str, Any]) -> Cib:
+    """data: from to_json(), or the program's output."""
+    def resource(fields: dict[str, Any]) -> Resource:
+        return Resource(**{**fields, "secrets": Secrets(**fields["secrets"])})
+
+    def device(fields: dict[str, Any]) -> Device:
+        return Device(**{**fields, "secrets": Secrets(**fields["secrets"]),
+                         "questions": [Question(**question) for question in fields["questions"]]})
+
+    def fencing(fields: dict[str, Any]) -> Fencing:
+        return Fencing(**{**fields, "steps": [Step(**step) for step in fields["steps"]]})
+
+    def node(fields: dict[str, Any]) -> Node:
+        return Node(**{**fields, "resources": list(map(resource, fields["resources"])),
+                       "devices": list(map(device, fields["devices"])),
+                       "fencing": fencing(fields["fencing"])})
+
+    return Cib(**{**data, "nodes": {name: node(fields) for name, fields in data["nodes"].items()}})
+
+
+def program() -> str:
+    """It is installed beside this package."""
+    return os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), PROGRAM)
+
+
+def read(path: Optional[str] = None, nodes: Iterable[str] = ()) -> Cib:
+    """The cluster's CIB, or any file that crm_verify reads. Raises Unreadable.
+
+    nodes: each is in the result, as a cluster node if the CIB does not know it yet."""
+    ran = system.run(program(), *(["--xml-file=" + path] if path is not None else []),
+                     *("--node=" + name for name in nodes), timeout=PROGRAM_TIMEOUT_S)
+    if ran.status != 0:
+        why = system.Ran(ran.status, "", ran.err).last_line() or f"{PROGRAM} ended with status {ran.status}"
+        raise NoCluster(why) if ran.status == NO_CLUSTER else Unreadable(why)
+    return from_json(json.loads(ran.out))
