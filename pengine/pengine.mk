@@ -66,14 +66,15 @@ TESTS += tests/unit/pengine/test_advice.py tests/unit/pengine/test_remedies.py
 noinst_LIBRARIES += pengine/librehearsal.a
 PURE_LIBS += pengine/librehearsal.a
 pengine_librehearsal_a_SOURCES = pengine/rehearsal/rehearsal.c pengine/rehearsal/rehearsal.h \
-	pengine/rehearsal/rehearsal_parts.h \
+	pengine/rehearsal/rehearsal_parts.h pengine/rehearsal/rehearsal_quorum.c \
 	pengine/rehearsal/rehearsal_play.c pengine/rehearsal/rehearsal_rest.c pengine/rehearsal/rehearsal_services.c \
 	pengine/rehearsal/rehearsal_now.c pengine/rehearsal/rehearsal_risks.c pengine/rehearsal/rehearsal_settle.c
-librehearsal = pengine/librehearsal.a $(libdiagnosis)
+librehearsal = pengine/librehearsal.a $(libdiagnosis) $(libvotequorumcore)
 
 noinst_LIBRARIES += pengine/liblivequorum.a
 pengine_liblivequorum_a_SOURCES = pengine/rehearsal/live_quorum.c pengine/rehearsal/live_quorum.h
-liblivequorum = pengine/liblivequorum.a corosync/client/libvotequorum.la corosync/client/libcorosync_common.la
+liblivequorum = pengine/liblivequorum.a corosync/client/libvotequorum.la corosync/client/libcmap.la \
+	corosync/client/libcorosync_common.la
 
 # The daemon
 pcmkdaemon_PROGRAMS += pacemaker-schedulerd

@@ -12,6 +12,7 @@ PURE_LIBS += corosync/services/libvotequorumcore.a
 corosync_services_libvotequorumcore_a_SOURCES = corosync/services/votequorum_config.c \
 	corosync/services/votequorum_core.c corosync/services/votequorum_core.h \
 	corosync/services/votequorum_device.c corosync/services/votequorum_internal.h \
+	corosync/services/votequorum_forecast.c corosync/services/votequorum_forecast.h \
 	corosync/services/votequorum_message.c corosync/services/votequorum_wire.h
 libvotequorumcore = corosync/services/libvotequorumcore.a
 

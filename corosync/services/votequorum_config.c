@@ -39,7 +39,7 @@ static void device_forbid(struct vq *vq, struct reading *reading, const char *er
 
 /* ---- read once, at start ---- */
 
-static void tie_breaker_parse(struct vq *vq, const char *nodes)
+void vq_tie_breaker_parse(struct vq *vq, const char *nodes)
 {
     char *end;
 
@@ -77,7 +77,7 @@ static void apply_startup(struct vq *vq, const struct vq_config *config)
     vq->last_man_standing_window = config->last_man_standing_window;
     vq->tracking = config->expected_votes_tracking || config->allow_downscale;
     if (config->auto_tie_breaker) {
-        tie_breaker_parse(vq, config->tie_breaker_node);
+        vq_tie_breaker_parse(vq, config->tie_breaker_node);
         vq->ops.publish(vq->ops.ctx, VQ_VALUE_ATB_TYPE, vq->tie_breaker);
     }
     vq->initial_tie_breaker = vq->tie_breaker;

@@ -100,6 +100,8 @@ bool vq_majority_learn(struct vq *vq, const struct vq_majority *majority);
 
 /* NULL or the text of an error that is fatal at start. */
 const char *vq_config_apply(struct vq *vq, const struct vq_config *config, bool runtime);
+/* nodes: as quorum.auto_tie_breaker_node, NULL = unset */
+void vq_tie_breaker_parse(struct vq *vq, const char *nodes);
 
 /* ---- votequorum_message.c ---- */
 

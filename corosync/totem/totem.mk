@@ -40,7 +40,7 @@ libtotemcore = corosync/totem/libtotemcore.a
 # A cluster in one process, tests/sim/totem/sim.h
 check_PROGRAMS += tests/sim/totem/totem-sim
 TESTS += tests/sim/totem/totem-sim
-tests_sim_totem_totem_sim_SOURCES = \
+totem_sim_sources = \
 	tests/sim/totem/sim.h \
 	tests/sim/totem/app.c \
 	tests/sim/totem/check.c \
@@ -49,7 +49,6 @@ tests_sim_totem_totem_sim_SOURCES = \
 	tests/sim/totem/groups.c \
 	tests/sim/totem/layers.c \
 	tests/sim/totem/lost_nodes.c \
-	tests/sim/totem/main.c \
 	tests/sim/totem/names.h \
 	tests/sim/totem/network.c \
 	tests/sim/totem/node.c \
@@ -62,7 +61,16 @@ tests_sim_totem_totem_sim_SOURCES = \
 	tests/sim/totem/quorum.c \
 	tests/sim/totem/scenario.c \
 	tests/sim/totem/trace.c
+tests_sim_totem_totem_sim_SOURCES = $(totem_sim_sources) tests/sim/totem/main.c
 tests_sim_totem_totem_sim_LDADD = $(libsynccore) $(libcpgcore) $(libvotequorumcore) $(libtotemcore)
+
+# It stands in for corosync's client libraries
+check_PROGRAMS += tests/sim/totem/what-if-sim
+TESTS += tests/sim/totem/what-if-sim
+tests_sim_totem_what_if_sim_SOURCES = $(totem_sim_sources) tests/sim/totem/what_if.c \
+	tests/sim/totem/what_if_clients.c tests/sim/totem/what_if_clients.h
+tests_sim_totem_what_if_sim_LDADD = pengine/liblivequorum.a $(librehearsal) $(libsynccore) $(libcpgcore) \
+	$(libtotemcore)
 
 if HAVE_CMOCKA
 check_LIBRARIES += tests/unit/libtotemcluster.a

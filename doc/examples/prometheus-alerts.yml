@@ -22,11 +22,11 @@ groups:
         annotations:
           summary: 'Node {{ $labels.node }} must be fenced and was not: its services wait'
       - alert: ClusterWouldNotSurvive
-        expr: max(ha_cluster_pacemaker_node_attributes{name="survives-node-loss", value="false"}) == 1
+        expr: max(ha_cluster_pacemaker_node_attributes{name="survives-node-loss", value!="true"}) == 1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: 'A service would stay down if a node failed now: crm_simulate --what-if shows which'
+          summary: 'A service would or might stay down if a node failed now: see crm_simulate --what-if'
       - alert: ClusterFencingDisabled
         expr: max(ha_cluster_pacemaker_stonith_enabled) == 0
         for: 1h

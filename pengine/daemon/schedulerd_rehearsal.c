@@ -1,11 +1,12 @@
 /* Rehearsals in a process of the lowest priority, which never uses more than a share of a processor and is
  * ended as soon as there is something to decide. It reads the CIB itself: the controller asks for no decision
- * when a transition has gone as planned. */
+ * when a transition has gone as planned. Afterwards it watches the votes, which are not in the CIB. */
 #include "config.h"
 #include "pengine/daemon/schedulerd_rehearsal.h"
 
 #include <errno.h>
 #include <glib.h>
+#include <malloc.h>
 #include <sched.h>
 #include <signal.h>
 #include <string.h>
@@ -28,7 +29,9 @@
 #define PAUSE_FACTOR 3   /* it rests so much longer than it works: a quarter of a processor */
 #define SETTLE_SECONDS 2 /* between a decision, or a look at a busy cluster, and the next look */
 #define PATIENCE 15      /* looks at a busy cluster until "true" is taken back */
-enum { SURVIVES = 0, DOES_NOT = 1, FAILED = 2, NOT_WANTED = 3 }; /* exit status of the process */
+#define VOTES_SECONDS 5  /* between two looks at the votes */
+/* exit status of the process */
+enum { SURVIVES = 0, DOES_NOT = 1, FAILED = 2, NOT_WANTED = 3, NOT_CHECKED = 4 };
 
 static struct {
     guint timer;        /* 0: none runs */
@@ -67,19 +70,23 @@ static void rest(int64_t worked_ns)
     nanosleep(&pause, NULL);
 }
 
-static bool survives_each(rehearsal_t *r)
+static int lose_each(rehearsal_t *r)
 {
+    int verdict = SURVIVES;
+
     for (size_t i = 0; i < rehearsal_nodes(r); i++) {
         struct rehearsal_failure failure = {.nodes = (const char *[]){rehearsal_node(r, i)}, .n_nodes = 1};
         int64_t before = used_ns();
         XML_AUTO xmlNode *result = rehearse(r, &failure);
 
-        if (!xml_get_true(result, "survives")) {
-            return false;
+        if (xml_get_true(result, "not-checked")) {
+            verdict = NOT_CHECKED;
+        } else if (!xml_get_true(result, "survives")) {
+            return DOES_NOT;
         }
         rest(used_ns() - before);
     }
-    return true;
+    return verdict;
 }
 
 static bool is_wanted(const pe_sched *s)
@@ -91,6 +98,12 @@ static bool is_wanted(const pe_sched *s)
 static bool can_tell(const pe_sched *s)
 {
     return s->quorum || s->no_quorum_policy == QUORUM_IGNORE;
+}
+
+/* A former DC gets here when the votes change. It does not learn of new decisions, so it must not answer. */
+static bool another_is_dc(const pe_sched *s, const struct rehearsal_votes *votes)
+{
+    return s->dc != NULL && votes->error == NULL && int_parse(s->dc->id, 0) != votes->own_id;
 }
 
 /* The answer is the DC's. What others have was theirs when they were DC. Nothing is written that is there:
@@ -130,6 +143,7 @@ static pe_sched *wait_for_rest(struct pe_input *input)
         s = pe_schedule(input);
         rest(used_ns() - before);
         if (pe_at_rest(s)) {
+            cib_free(cib);
             return s;
         }
         /* a cluster whose fencing keeps failing never comes to rest */
@@ -142,33 +156,67 @@ static pe_sched *wait_for_rest(struct pe_input *input)
     }
 }
 
-static int work(void)
+static int analyse(struct rehearsal_votes *votes)
 {
+    static const char *const values[] = {
+        [SURVIVES] = "true", [DOES_NOT] = "false", [NOT_CHECKED] = "not-checked"};
     struct pe_input input = {.now = rehearsal.now};
     pe_sched *s = wait_for_rest(&input);
-    struct rehearsal_input present = {.cib = input.cib, .now = input.now};
+    struct rehearsal_input present = {.cib = input.cib, .now = input.now, .votes = votes};
     int64_t before;
     rehearsal_t *r;
-    bool survives;
+    int result;
 
     if (s == NULL) {
         return FAILED;
+    }
+    live_quorum(votes);
+    if (another_is_dc(s, votes)) {
+        return NOT_WANTED;
     }
     if (!is_wanted(s) || !can_tell(s)) {
         return publish(s, NULL) ? NOT_WANTED : FAILED;
     }
     before = used_ns();
-    present.quorum = live_quorum();
     r = rehearsal_new(&present);
     rest(used_ns() - before);
-    survives = !rehearsal_down_now(r) && survives_each(r);
-    if (!publish(s, survives ? "true" : "false")) {
+    result = rehearsal_down_now(r) ? DOES_NOT : lose_each(r);
+    if (!publish(s, values[result])) {
         return FAILED;
     }
-    return survives ? SURVIVES : DOES_NOT;
+    rehearsal_free(r);
+    pe_free(s);
+    xml_free(input.cib);
+    return result;
+}
+
+/* When a quorum device loses its arbiter, nothing changes in the CIB and nobody is notified. */
+static void wait_for_other_votes(const struct rehearsal_votes *counted)
+{
+    struct rehearsal_votes now;
+
+    (void)malloc_trim(0);
+    do {
+        sleep(VOTES_SECONDS);
+        live_quorum(&now);
+    } while (live_quorum_same(&now, counted));
+}
+
+/* Ends when the scheduler has a new result to log, or when the result is outdated. */
+static int work(void)
+{
+    struct rehearsal_votes votes;
+    int result = analyse(&votes);
+
+    if (result != FAILED && result != NOT_WANTED && result == rehearsal.result) {
+        wait_for_other_votes(&votes);
+    }
+    return result;
 }
 
 /* ---- the scheduler ---- */
+
+static gboolean start(gpointer data);
 
 static void ended(GPid pid, gint status, gpointer data)
 {
@@ -180,17 +228,22 @@ static void ended(GPid pid, gint status, gpointer data)
     }
     rehearsal.pid = 0;
     if (result == NOT_WANTED) {
-        result = SURVIVES;
-    } else if (result == SURVIVES && rehearsal.result != SURVIVES) {
+        rehearsal.result = SURVIVES;
+        return;
+    }
+    if (result == SURVIVES && rehearsal.result != SURVIVES) {
         log_notice("All services survive the loss of any one node again");
     } else if (result == DOES_NOT && rehearsal.result != DOES_NOT) {
         log_warn("Not all services survive the loss of any one node (see crm_simulate --what-if)");
-    } else if (result != SURVIVES && result != DOES_NOT) {
+    } else if (result == NOT_CHECKED && rehearsal.result != NOT_CHECKED) {
+        log_warn("Could not check whether quorum survives the loss of a node (see crm_simulate --what-if)");
+    } else if (result != SURVIVES && result != DOES_NOT && result != NOT_CHECKED) {
         log_warn("Could not run the what-if analysis (wait status %d)", status);
         rehearsal.current = false; /* the next look at the cluster asks again */
         return;
     }
     rehearsal.result = result;
+    rehearsal.timer = g_timeout_add_seconds(SETTLE_SECONDS, start, NULL);
 }
 
 static gboolean start(gpointer data)

@@ -9,8 +9,6 @@
 #include "pengine/rehearsal/rehearsal_parts.h"
 #include "pacemaker/common/config/history_entry.h"
 
-#define TEXT_OF_TWO_NODES "Of two nodes the survivor keeps quorum (two_node in corosync.conf)"
-
 /* ---- durations ---- */
 
 static const char *const moves[] = {"start", "stop", "promote", "demote", "migrate_to", "migrate_from"};
@@ -193,6 +191,7 @@ rehearsal_t *rehearsal_new(const struct rehearsal_input *input)
     r->now = input->now;
     r->sanitized = input->sanitized;
     r->quorum = input->quorum;
+    r->votes = input->votes;
     r->present = input->model != NULL && !r->settled ? input->model : pe_unpack(&present);
     if (input->model != NULL && r->settled) {
         pe_free(input->model);
@@ -258,40 +257,14 @@ const char *rehearsal_find_node(const rehearsal_t *r, const char *name)
     return n != NULL && g_ptr_array_find(r->nodes, n, NULL) ? n->name : NULL;
 }
 
-static bool is_among(const char *name, const char *const *names, size_t n)
+bool failure_loses(const struct rehearsal_failure *what, const char *node)
 {
-    for (size_t i = 0; i < n; i++) {
-        if (strcmp(names[i], name) == 0) {
+    for (size_t i = 0; i < what->n_nodes; i++) {
+        if (strcmp(what->nodes[i], node) == 0) {
             return true;
         }
     }
     return false;
-}
-
-GPtrArray *rehearsal_parted(const rehearsal_t *r, const char *const *side, size_t n)
-{
-    GPtrArray *these = g_ptr_array_new(), *others = g_ptr_array_new();
-    uint32_t votes = 0;
-    bool named_lose;
-
-    for (guint i = 0; i < r->nodes->len; i++) {
-        const pe_node *node = g_ptr_array_index(r->nodes, i);
-
-        if (is_among(node->name, side, n)) {
-            votes += node->type == PE_MEMBER;
-            g_ptr_array_add(these, (char *)node->name);
-        } else if (node->type == PE_MEMBER && (n > 0 || others->len + 1 < r->online)) {
-            g_ptr_array_add(others, (char *)node->name);
-        }
-    }
-    named_lose = n > 0 && votes * 2 <= r->members;
-    g_ptr_array_unref(named_lose ? others : these);
-    return named_lose ? these : others;
-}
-
-bool rehearsal_two_nodes(const rehearsal_t *r)
-{
-    return r->members == 2 && r->online == 2;
 }
 
 bool rehearsal_has_ticket(const rehearsal_t *r, const char *ticket)
@@ -312,12 +285,13 @@ static void assume(xmlNode *report, const char *text)
 }
 
 /* One without which the answer would be misread. */
-static void assume_notably(xmlNode *report, const char *code, const char *text)
+static xmlNode *assume_notably(xmlNode *report, const char *code, const char *text)
 {
     xmlNode *assumption = xml_add(report, "assumption");
 
     xml_set(assumption, "text", text);
     xml_set(assumption, "code", code);
+    return assumption;
 }
 
 static void add_assumptions(const rehearsal_t *r, xmlNode *report)
@@ -334,12 +308,13 @@ static void add_assumptions(const rehearsal_t *r, xmlNode *report)
                        "Nothing fences (stonith-enabled is false): a node that is lost is believed to be "
                        "off. If it is not, its services run twice");
     }
-    if (r->quorum == REHEARSAL_MAJORITY) {
-        assume(report, "One of two nodes has no quorum (two_node is not set in corosync.conf)");
-    } else if (r->quorum == REHEARSAL_TIE_BREAKER && r->members == 2) {
-        assume(report, "Of two nodes the survivor keeps quorum (by a quorum device or auto_tie_breaker)");
-    } else if (r->quorum == REHEARSAL_COUNT_VOTES || r->quorum == REHEARSAL_TIE_BREAKER) {
-        assume(report, r->members == 2 ? TEXT_OF_TWO_NODES : "Each node has one vote");
+    if (r->quorum == REHEARSAL_COUNT_VOTES && r->votes == NULL) {
+        assume_notably(report, "no-votes",
+                       r->members == 2 ? "Of two nodes the survivor keeps quorum (two_node in corosync.conf)"
+                                       : "Each node has one vote");
+        assume_notably(report, "no-device",
+                       "There is no quorum device and no tie breaker: the CIB records no votes, and corosync "
+                       "was not asked");
     }
     if (r->present->stonith_enabled) {
         assume(report, "A fence device works unless it has failed");
@@ -378,10 +353,34 @@ xmlNode *rehearsal_report(const rehearsal_t *r)
     return report;
 }
 
+/* The notable assumptions come first. */
+static void assume_arbiter(xmlNode *report)
+{
+    xmlNode *first = xml_first(report, "assumption");
+
+    if (xml_find(report, "assumption", "code", "arbiter") == NULL) {
+        xmlAddPrevSibling(first, assume_notably(report, "arbiter",
+                                                "The arbiter of the quorum device, which votes now, goes on "
+                                                "voting for the nodes that remain"));
+    }
+}
+
 void rehearsal_add(xmlNode *report, xmlNode *failure)
 {
+    const xmlNode *quorum = xml_first(failure, "quorum");
+
+    if (xml_get_true(failure, "quorum") && g_strcmp0(xml_get(quorum, "basis"), "arbiter") == 0) {
+        assume_arbiter(report);
+    }
     if (!xml_get_true(failure, "survives")) {
+        bool no_loss_yet = xml_get_true(report, "survives") || xml_get_true(report, "not-checked");
+
         xml_set(report, "survives", "false");
+        if (no_loss_yet && xml_get_true(failure, "not-checked")) {
+            xml_set(report, "not-checked", "true");
+        } else {
+            xml_unset(report, "not-checked");
+        }
     }
     xml_add_copy(report, failure);
     xml_free(failure);

@@ -9,16 +9,20 @@
 #include <glib.h>
 #include <libxml/tree.h>
 
+#include "corosync/services/votequorum_forecast.h"
 #include "pengine/pengine.h"
 
 typedef struct rehearsal rehearsal_t;
 
-enum rehearsal_quorum {
-    REHEARSAL_COUNT_VOTES, /* one of two nodes keeps it */
-    REHEARSAL_MAJORITY,    /* one of two nodes does not */
-    REHEARSAL_TIE_BREAKER, /* one of two nodes keeps it, but never both: a quorum device, for example */
-    REHEARSAL_QUORATE,
-    REHEARSAL_INQUORATE
+enum rehearsal_quorum { REHEARSAL_COUNT_VOTES, REHEARSAL_QUORATE, REHEARSAL_INQUORATE };
+
+/* What a running corosync reports. */
+struct rehearsal_votes {
+    const char *error;  /* why nothing could be read; or NULL */
+    char model[64];     /* of the quorum device; empty: none is configured */
+    char algorithm[64]; /* of its arbiter; empty for another model than net */
+    uint32_t own_id;    /* of the node that was asked */
+    struct vq_census census;
 };
 
 struct rehearsal_input {
@@ -27,6 +31,7 @@ struct rehearsal_input {
     struct iso_now now;
     bool sanitized;               /* as pe_input.sanitized */
     enum rehearsal_quorum quorum; /* of what is left after a failure */
+    const struct rehearsal_votes *votes; /* must live as long as the rehearsal; NULL: they are assumed */
     bool may_settle;              /* no running cluster's: if it records nothing, start everything first */
 };
 rehearsal_t *rehearsal_new(const struct rehearsal_input *input);
@@ -52,11 +57,11 @@ struct rehearsal_failure {
     const char **side;  /* that, as the user named the parts: some nodes on one side; none: each is alone */
     size_t n_side;
 };
-/* The nodes that cannot go on when these are parted from all others: those on the side with fewer votes, of
- * equal halves these. None: all nodes are parted from each other. const char *, to g_ptr_array_unref(). */
+/* The nodes that cannot go on when these are parted from all others: these, unless they have the better
+ * prospect of quorum. None: all nodes are parted from each other. const char *, to g_ptr_array_unref(). */
 GPtrArray *rehearsal_parted(const rehearsal_t *r, const char *const *side, size_t n);
-/* Whether each node is as good as the other: there are two. */
-bool rehearsal_two_nodes(const rehearsal_t *r);
+/* Whether there are two nodes, and the votes prefer neither when they are parted. */
+bool rehearsal_two_equals(const rehearsal_t *r);
 /* Returns a <failure> element, the caller's (crm_simulate(8) describes it). */
 xmlNode *rehearse(rehearsal_t *r, const struct rehearsal_failure *failure);
 

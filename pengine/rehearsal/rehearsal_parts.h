@@ -76,6 +76,22 @@ bool lost_only_disabled(const pe_rsc *service, const struct diagnosis_finding *f
 /* An element, the caller's, around the <finding> about a failure that has not happened. */
 xmlNode *supposed_finding(const struct diagnosis_finding *f);
 
+/* ---- rehearsal_quorum.c ---- */
+
+enum votes_outcome { VOTES_LOST, VOTES_NOT_CHECKED, VOTES_SURVIVE }; /* the worst first */
+struct quorum_answer {
+    enum votes_outcome outcome;
+    const char *basis; /* as in crm_simulate(8) */
+    char text[512];
+};
+/* Of the nodes that remain: by the votes, or as the user has said. */
+struct quorum_answer quorum_after(const rehearsal_t *r, const struct rehearsal_failure *what);
+/* Whether the nodes that a split cuts off keep quorum as well as those that remain. */
+bool quorum_on_both_sides(const rehearsal_t *r, const struct rehearsal_failure *what);
+/* Whether so many of all cluster nodes have quorum, by the votes that are assumed for a file. */
+bool quorum_assumed(uint32_t members, uint32_t remaining);
+void quorum_add_xml(xmlNode *failure, const struct quorum_answer *quorum);
+
 /* ---- rehearsal_risks.c: each adds <risk> elements to a <failure> ---- */
 
 void risks_of_fencing(const rehearsal_t *r, const struct rehearsal_failure *what, xmlNode *failure);
@@ -91,6 +107,7 @@ struct rehearsal {
     struct iso_now now;
     bool sanitized;
     enum rehearsal_quorum quorum;
+    const struct rehearsal_votes *votes; /* NULL: they are assumed */
     pe_sched *present;        /* the cluster as it is */
     GPtrArray *nodes;         /* pe_node that may fail */
     bool as_configured;       /* no definition changed since things were started */
@@ -107,6 +124,7 @@ struct rehearsal {
     GHashTable *touched; /* names of nodes whose states in the status may differ from that */
 };
 
+bool failure_loses(const struct rehearsal_failure *what, const char *node);
 /* Whether a task starts, stops, moves or changes the role of a resource. */
 bool rehearsal_is_move(const char *task);
 /* The key in durations; to g_free(). All instances of a clone share theirs. */

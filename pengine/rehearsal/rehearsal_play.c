@@ -35,7 +35,7 @@ struct attempt {
     const rehearsal_t *r;
     const char *const *lost;
     size_t n_lost;
-    bool quorum;
+    struct quorum_answer quorum;
     bool moved;               /* something was done in this round */
     unsigned still;           /* rounds in a row that began with everything where it was before */
     uint32_t elapsed, latest; /* ms until this round began, and ended */
@@ -317,26 +317,48 @@ static void report_nodes(const struct attempt *a, xmlNode *failure)
     }
 }
 
+/* Where quorum was not checked, the answer shows what would be lost even with it. */
+static bool plays_quorate(const struct attempt *a)
+{
+    return a->quorum.outcome != VOTES_LOST;
+}
+
+static void report_verdict(const struct attempt *a, xmlNode *failure)
+{
+    bool needs_quorum = a->r->present->no_quorum_policy != QUORUM_IGNORE;
+
+    if (!any_enabled(a->r)) {
+        return;
+    }
+    if (xml_first(failure, "risk") != NULL) {
+        xml_set(failure, "survives", "false");
+    }
+    if (xml_get_true(failure, "survives") && needs_quorum && a->quorum.outcome == VOTES_NOT_CHECKED) {
+        xml_set(failure, "survives", "false");
+        xml_set(failure, "not-checked", "true");
+    }
+}
+
 /* Rehearses what was written into the status of the working CIB. */
 static xmlNode *perform(struct attempt *a, const struct rehearsal_failure *what)
 {
     guint n = a->r->services->len;
     xmlNode *failure = xml_new("failure");
-    bool settled;
+    bool quorate = plays_quorate(a), settled;
 
     a->steps = g_array_new(FALSE, FALSE, sizeof(struct step));
     g_array_set_clear_func(a->steps, clear_step);
     a->fenced = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     a->fates = g_new0(struct fate, n + 1);
     a->unclean = g_new0(bool, a->n_lost + 1);
-    xml_set(a->r->work, "have-quorum", a->quorum ? "1" : "0");
+    xml_set(a->r->work, "have-quorum", quorate ? "1" : "0");
     /* as a DC that has had quorum tells its scheduler: only then does no-quorum-policy=fence count */
     if (a->r->present->quorum) {
-        xml_set(a->r->work, "no-quorum-panic", a->quorum ? "0" : "1");
+        xml_set(a->r->work, "no-quorum-panic", quorate ? "0" : "1");
     }
     settled = play(a);
     xml_set(failure, "survives", "true");
-    xml_set_bool(failure, "quorum", a->quorum);
+    quorum_add_xml(failure, &a->quorum);
     if (!settled) {
         xml_set(failure, "settled", "false");
     }
@@ -352,9 +374,7 @@ static xmlNode *perform(struct attempt *a, const struct rehearsal_failure *what)
         places_free(&a->fates[i].places);
         forget_reason(&a->fates[i]);
     }
-    if (xml_first(failure, "risk") != NULL && any_enabled(a->r)) {
-        xml_set(failure, "survives", "false");
-    }
+    report_verdict(a, failure);
     g_free(a->fates);
     g_free(a->unclean);
     g_hash_table_unref(a->fenced);
@@ -446,28 +466,17 @@ static void lose_remote(const struct attempt *a, const pe_node *n)
     g_free(error);
 }
 
-static void lose(struct attempt *a, uint32_t *members)
+static void lose(const struct attempt *a)
 {
     for (size_t i = 0; i < a->n_lost; i++) {
         const pe_node *n = pe_node_by_name(a->r->present, a->lost[i]);
 
         if (n->type == PE_MEMBER) {
-            --*members;
             pe_sim_node_event(a->r->present, a->r->work, n->name, PE_NODE_FAIL, false);
         } else {
             lose_remote(a, n);
         }
     }
-}
-
-static bool keeps_quorum(const rehearsal_t *r, uint32_t left)
-{
-    if (r->quorum == REHEARSAL_QUORATE || r->quorum == REHEARSAL_INQUORATE) {
-        return r->quorum == REHEARSAL_QUORATE;
-    }
-    return r->present->quorum &&
-           (left == r->online || left * 2 > r->members ||
-            (r->members == 2 && left == 1 && r->quorum != REHEARSAL_MAJORITY));
 }
 
 /* As the controller does without quorum (mark_late_nodes()): nothing moves to a node that does not vote in
@@ -488,15 +497,14 @@ static void mark_outsiders(const struct attempt *a)
 xmlNode *rehearse(rehearsal_t *r, const struct rehearsal_failure *what)
 {
     struct attempt a = {.r = r, .lost = (const char *const *)what->nodes, .n_lost = what->n_nodes};
-    uint32_t left = r->online;
 
     begin_status(&a);
     if (what->ticket != NULL) {
         pe_sim_ticket(r->work, what->ticket, "granted", false, r->now.epoch);
     }
-    lose(&a, &left);
-    a.quorum = keeps_quorum(r, left);
-    if (!a.quorum) {
+    lose(&a);
+    a.quorum = quorum_after(r, what);
+    if (!plays_quorate(&a)) {
         mark_outsiders(&a);
     }
     return perform(&a, what);

@@ -20,16 +20,6 @@ static xmlNode *add_risk(xmlNode *failure, const char *code, char *text, const c
     return risk;
 }
 
-static bool is_lost(const struct rehearsal_failure *what, const char *node)
-{
-    for (size_t i = 0; i < what->n_nodes; i++) {
-        if (strcmp(what->nodes[i], node) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* ---- fencing that fails ---- */
 
 /* A fencer also uses a device that has failed, but will probably get the same answer. A failure counts on the
@@ -99,10 +89,9 @@ static void check_fencing(const rehearsal_t *r, const struct rehearsal_failure *
 
 /* ---- both sides go on ---- */
 
-static bool both_go_on(const rehearsal_t *r)
+static bool both_go_on(const rehearsal_t *r, const struct rehearsal_failure *what)
 {
-    return r->present->no_quorum_policy == QUORUM_IGNORE ||
-           (rehearsal_two_nodes(r) && r->quorum == REHEARSAL_COUNT_VOTES);
+    return r->present->no_quorum_policy == QUORUM_IGNORE || quorum_on_both_sides(r, what);
 }
 
 /* Seconds until the target is switched off. -1: there is no race for it, since the delay is random, or no
@@ -139,7 +128,7 @@ static void check_race(const rehearsal_t *r, const struct rehearsal_failure *wha
         for (guint k = 0; lost->type == PE_MEMBER && k < r->nodes->len; k++) {
             const pe_node *other = r->nodes->pdata[k];
 
-            if (other->type == PE_MEMBER && !is_lost(what, other->name) && would_race(r, lost, other)) {
+            if (other->type == PE_MEMBER && !failure_loses(what, other->name) && would_race(r, lost, other)) {
                 add_risk(failure, "fence-race",
                          g_strdup_printf("%s and %s may switch each other off: both go on, and neither is "
                                          "fenced later than the other",
@@ -167,13 +156,13 @@ void risks_of_fencing(const rehearsal_t *r, const struct rehearsal_failure *what
             check_fencing(r, what, n, failure);
         }
     }
-    if (!what->split || members == 0 || !both_go_on(r)) {
+    if (!what->split || members == 0 || !both_go_on(r, what)) {
         return;
     }
     if (r->present->stonith_enabled) {
         check_race(r, what, failure);
-    } else if (!rehearsal_two_nodes(r)) {
-        /* of two nodes both sides are played, and name their services */
+    } else if (!rehearsal_two_equals(r)) {
+        /* of two equals both sides are played, and name their services */
         add_risk(failure, "split-brain",
                  g_strdup("Each side would start all services that may run there, since no-quorum-policy is "
                           "ignore and nothing fences"),
@@ -209,7 +198,8 @@ static const struct place *only_in(const struct places *these, const struct plac
     for (guint i = 0; i < these->v->len; i++) {
         const struct place *place = &g_array_index(these->v, struct place, i);
 
-        if (is_single(service, place) && is_lost(what, place->node) == lost && !has_place(others, place)) {
+        if (is_single(service, place) && failure_loses(what, place->node) == lost &&
+            !has_place(others, place)) {
             return place;
         }
     }
@@ -244,7 +234,7 @@ void risk_of_running_twice(const rehearsal_t *r, const struct rehearsal_failure 
     text = g_string_new(NULL);
     g_string_printf(text, "%s would %s on both %s and %s", service->id,
                     old->role == ROLE_PROMOTED ? "be promoted" : "run", old->node, new->node);
-    if (!both_go_on(r) && r->present->no_quorum_policy != QUORUM_FREEZE) {
+    if (!both_go_on(r, what) && r->present->no_quorum_policy != QUORUM_FREEZE) {
         g_string_append_printf(text, " until %s has stopped it", old->node);
     }
     if (mount != NULL) {

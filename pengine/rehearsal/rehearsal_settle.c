@@ -100,7 +100,7 @@ static void bring_up(const struct pe_input *input)
     }
     pe_free(s);
     if (added || xml_get(input->cib, "have-quorum") == NULL) {
-        xml_set(input->cib, "have-quorum", up * 2 > members || (members == 2 && up == 1) ? "1" : "0");
+        xml_set(input->cib, "have-quorum", quorum_assumed(members, up) ? "1" : "0");
     }
 }
 

@@ -1,4 +1,5 @@
-"""A cluster that does not come to rest takes back its answer that all services survive (TAP)."""
+"""A cluster takes back its answer that all services survive when it does not come to rest, and when its
+votes change (TAP)."""
 from lib.hosts import labtest
 from lib.hosts import lab as L
 from lib.hosts.rehearsal import Rehearsal
@@ -27,10 +28,19 @@ class Busy(Rehearsal):
             h.sh("touch /tmp/go-on")
         self.wait_line("all services survive the loss of any one node")
 
+    def votes_change(self):
+        """Nothing of this reaches the CIB, as when a quorum device loses its arbiter."""
+        for two_node, answer in (("0", "NOT all"), ("1", "all")):
+            self.c.wait_rest()
+            for h in self.c.hosts:
+                h.run("corosync-cmapctl", "-s", "quorum.two_node", "u8", two_node)
+            self.wait_line(answer + " services survive the loss of any one node")
+
     def steps(self):
         return [("all services survive", self.survives),
                 ("the answer is taken back while a start does not end", self.taken_back_while_busy),
-                ("it is given again at rest", self.given_again)]
+                ("it is given again at rest", self.given_again),
+                ("it follows the votes", self.votes_change)]
 
 
 if __name__ == "__main__":

@@ -494,14 +494,30 @@ static enum rehearsal_quorum quorum_left(void)
     if (opt.quorum != NULL) {
         return crm_is_true(opt.quorum) ? REHEARSAL_QUORATE : REHEARSAL_INQUORATE;
     }
-    return asks_cluster() ? live_quorum() : REHEARSAL_COUNT_VOTES;
+    return REHEARSAL_COUNT_VOTES;
+}
+
+/* NULL: they are assumed, or not needed. corosync knows nothing of a node that is only supposed to be up. */
+static const struct rehearsal_votes *votes_now(void)
+{
+    static struct rehearsal_votes votes;
+
+    if (!asks_cluster() || opt.quorum != NULL || opt.up != NULL) {
+        return NULL;
+    }
+    if (tool_is_elsewhere()) {
+        votes.error = "CIB_server or CIB_port names another cluster";
+    } else {
+        live_quorum(&votes);
+    }
+    return &votes;
 }
 
 static crm_exit_t what_if(output_t *out, xmlNode *cib, pe_sched *model, const struct iso_now *now)
 {
     struct sim_what_if question = {
         .cib = cib, .model = model, .now = *now, .sanitized = !opt.live, .quorum = quorum_left(),
-        .table = opt.args.verbosity > 0,
+        .votes = votes_now(), .table = opt.args.verbosity > 0,
         .may_settle = !asks_cluster() || g_strcmp0(getenv("CIB_shadow"), "") > 0,
     };
 

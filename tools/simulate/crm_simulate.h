@@ -40,6 +40,7 @@ struct sim_what_if {
     bool sanitized;
     char **wanted;
     enum rehearsal_quorum quorum;
+    const struct rehearsal_votes *votes; /* NULL: they are assumed */
     bool may_settle;
     bool table;                         /* of all services and failures, too */
 };

@@ -89,7 +89,7 @@ static bool some_nodes(output_t *out, const rehearsal_t *r, const char *list, GA
     return true;
 }
 
-/* Of two nodes either may fence the other. */
+/* Of two equal nodes either may fence the other. */
 static bool one_link(output_t *out, const rehearsal_t *r, const char *list, GArray *failures)
 {
     GPtrArray *side = read_nodes(out, r, list), *lost;
@@ -98,7 +98,7 @@ static bool one_link(output_t *out, const rehearsal_t *r, const char *list, GArr
     if (side == NULL) {
         return false;
     }
-    if (rehearsal_two_nodes(r)) {
+    if (rehearsal_two_equals(r)) {
         guint first = failures->len;
 
         all_nodes(r, failures);
@@ -252,6 +252,9 @@ static void print_losses(output_t *out, const xmlNode *failure)
     char *name = name_of(failure);
 
     out_list_begin(out, NULL, NULL, "%s %s", name, verb_of(failure));
+    if (!xml_get_true(failure, "quorum")) {
+        out_list_item(out, NULL, "%s", xml_get(xml_first(failure, "quorum"), "text"));
+    }
     xml_foreach(risk, failure, "risk") {
         out_list_item(out, NULL, "%s", xml_get(risk, "text"));
     }
@@ -291,6 +294,10 @@ static void print_verdict(output_t *out, const xmlNode *report, const char *even
             print_failures(out, report);
             out_list_end(out);
         }
+    } else if (xml_get_true(report, "not-checked")) {
+        out_list_begin(out, NULL, NULL, "Not checked whether the services survive %s", event);
+        print_failures(out, report);
+        out_list_end(out);
     } else {
         out_list_begin(out, NULL, NULL, "Not all services survive %s", event);
         if (xml_find(report, "failure", "survives", "false") == NULL) {
@@ -447,6 +454,7 @@ crm_exit_t sim_what_if(output_t *out, const struct sim_what_if *question)
         .now = question->now,
         .sanitized = question->sanitized,
         .quorum = question->quorum,
+        .votes = question->votes,
         .may_settle = question->may_settle,
     };
     rehearsal_t *r = rehearsal_new(&input);

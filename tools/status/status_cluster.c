@@ -113,7 +113,13 @@ static void summary_rehearsal(const struct status_view *v)
 {
     const char *survives = v->s->dc != NULL ? pe_attr(v->s->dc, "survives-node-loss") : NULL;
 
-    if (survives != NULL && v->out->kind != OUTPUT_XML) {
+    if (survives == NULL || v->out->kind == OUTPUT_XML) {
+        return;
+    }
+    if (strcmp(survives, "not-checked") == 0) {
+        out_list_item(v->out, "Rehearsal",
+                      "NOT checked whether quorum survives the loss of a node (see crm_simulate --what-if)");
+    } else {
         out_list_item(v->out, "Rehearsal", "%s%s", crm_is_true(survives) ?
                       "all services survive the loss of any one node" :
                       "NOT all services survive the loss of any one node (see crm_simulate --what-if)",

@@ -14,6 +14,8 @@ const placesOf = service => [...service.querySelectorAll("place")].map(place => 
 
 const textsOf = (parent, name) => [...parent.querySelectorAll(":scope > " + name)].map(element => get(element, "text"));
 const downNow = () => [...present.values()].filter(service => get(service, "now") === "down").map(service => get(service, "id"));
+const unchecked = element => get(element, "not-checked") === "true";
+const quorumNotes = failure => textsOf(failure, "quorum:not([outcome=survives])");
 const note = (name, ...words) => h("li", sign(name), h("span", words));
 
 const promotedOn = service => [...service.querySelectorAll("place[role=Promoted]")].map(place => get(place, "node"));
@@ -36,8 +38,10 @@ function told(service) {
 export function ifItFails(node) {
     const failure = [...last?.querySelectorAll(":scope > failure") ?? []].find(f => failureName(f) === node);
     const services = [...failure?.querySelectorAll(":scope > service") ?? []];
+    const warnings = failure ? [...quorumNotes(failure), ...textsOf(failure, "risk")] : [];
     return failure && h("section", h("h3", "If it fails now"),
-        failure.querySelector("risk") && h("ul.decided", textsOf(failure, "risk").map(text => note("warning", text))), services.length ? h("ul.decided", services.map(service => {
+        warnings.length > 0 && h("ul.decided", warnings.map(text => note("warning", text))),
+        services.length ? h("ul.decided", services.map(service => {
         const [words, more] = told(service);
         return h("li", sign(signs[get(service, "outcome")]), h("span", h("strong", get(service, "id")), " " + words, more && h("span.soft", " " + more)));
     })) : h("p", "Nothing changes for the services."));
@@ -67,7 +71,9 @@ function where(service) {
 /** The sign and the words at the head of a failure's column. */
 function summary(failure) {
     const survives = get(failure, "survives") === "true", well = survives && !downNow().length;
-    return [sign(well ? "started" : survives ? "warning" : "failed"), h("span.words", get(failure, "quorum") === "false" ? "no quorum"
+    const lost = failure.querySelector("quorum[outcome=lost]");
+    if (unchecked(failure)) return [sign("warning"), h("span.words", "quorum not checked")];
+    return [sign(well ? "started" : survives ? "warning" : "failed"), h("span.words", lost ? "no quorum"
         : well ? "all survive" : survives ? "no further loss" : "not all survive")];
 }
 
@@ -84,17 +90,20 @@ function table(rehearsal) {
         outcomes.map(services => outcome(services.get(get(service, "id"))))))));
 }
 
-function verdict(bad) {
+function verdict(failures) {
+    const bad = failures.filter(failure => !unchecked(failure));
     const down = downNow(), now = down.length > 3 ? down.length + " services" : listed(down);
     const first = down.length ? now + (down.length === 1 ? " is" : " are") + " down already. " : "";
+    if (!bad.length && failures.length) return first + "Not checked whether quorum survives these failures";
     if (!bad.length) return first ? first + "These failures would cost nothing more" : "All services survive each of these failures";
     return first + (bad.length > 2 ? bad.length + " of these failures would leave services down"
         : "Services would stay down without " + bad.map(failureName).join(", or without "));
 }
 
-/** What is down now, and what would go wrong with fencing; each once. */
+/** What is down now, and what would go wrong with quorum and fencing; each once. */
 function findings(rehearsal) {
-    const risks = new Set(textsOf(rehearsal, "failure > risk"));
+    const risks = new Set([...textsOf(rehearsal, "failure[survives=false] > quorum:not([outcome=survives])"),
+        ...textsOf(rehearsal, "failure > risk")]);
     return h("ul.notes", textsOf(rehearsal, "finding").map(text => note("failed", text)), [...risks].map(text => note("warning", text + ".")),
         textsOf(rehearsal, "assumption[code]").map(text => note("warning", text + ".")));
 }

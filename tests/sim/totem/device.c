@@ -87,7 +87,7 @@ static bool arbiter_grants(const struct sim *s, const struct sim_node *n)
 static void poll_device(struct sim *s, struct sim_node *n)
 {
     struct totem_ring ring = vq_ring(n->vq);
-    bool grant = arbiter_grants(s, n);
+    bool grant = n->device_fault != DEVICE_WITHOUT_ARBITER && arbiter_grants(s, n);
     bool before = casts(n);
     cs_error_t error = vq_qdevice_poll(n->vq, NAME, grant, &ring);
 
@@ -128,6 +128,9 @@ void device_wakeup(struct sim *s, struct sim_node *n)
 {
     bool silent = !s->calm && sim_chance(s, 2);
 
+    if (n->device_fault == DEVICE_NOT_STARTED || n->device_fault == DEVICE_HANGS) {
+        return;
+    }
     /* cluster-sim's hosts may stand still for longer than a vote lasts, and notice both at once */
     if (s->upper == NULL && n->paused_at + (uint64_t) s->config.token * 3 * SIM_MS < s->now) {
         check_lapse(s, n);

@@ -107,6 +107,7 @@ static void on_register_answer(void *ctx, cs_error_t error)
 
 static void on_publish(void *ctx, enum vq_value value, uint32_t number)
 {
+    N(ctx)->published[value] = number;
     if (value == VQ_VALUE_EV_TRACKING_BARRIER) {
         N(ctx)->vote_barrier = number;
     }
@@ -186,6 +187,7 @@ void quorum_boot(struct sim *s, struct sim_node *n)
     struct vq_config config = s->votes;
     const char *error;
 
+    config.own_votes += n->extra_votes;
     config.tracking_barrier = n->vote_barrier;
     config.majority = n->majority;
     n->quorate = false;

@@ -18,6 +18,7 @@
  *   pairs.c     more of them: two nodes that do not reach each other
  *   scenario.c  from a seed to a cluster and a sequence of faults
  *   main.c      command line, TAP
+ *   what_if.c   another program: the what-if analysis must foresee these nodes' quorum
  */
 #ifndef TESTS_SIM_SIM_H
 #define TESTS_SIM_SIM_H
@@ -155,6 +156,9 @@ struct client {
     size_t n_members;
 };
 
+/* What is wrong with the quorum device's client on a node, for good. */
+enum device_fault { DEVICE_WORKS, DEVICE_NOT_STARTED, DEVICE_HANGS, DEVICE_WITHOUT_ARBITER };
+
 struct sim_node {
     uint16_t index;
     uint32_t id;
@@ -185,6 +189,9 @@ struct sim_node {
 
     /* quorum.c */
     struct vq *vq;
+    uint32_t extra_votes;                   /* beyond those that all nodes have */
+    uint32_t published[VQ_VALUE_QDEVICE_MASTER_WINS + 1]; /* what the daemon would put into cmap */
+    enum device_fault device_fault;
     struct {
         bool armed;
         uint64_t generation;

@@ -57,6 +57,11 @@ def small_clusters():
           {"job": ("stops", "no-quorum", [], None)})
     equal("--quorum tells what cannot be counted", fates(ask(text, "--what-if=b,a", "--quorum=1"), "b", "a"),
           {"job": ("moves", None, ["c"], "10")})
+    told = [ask(text, *args).find("failure") for args in (["--what-if=a"], ["--what-if=a,b"],
+                                                          ["--what-if=a,b", "--quorum=1"])]
+    equal("each failure says what its quorum rests on",
+          [(f.get("quorum"), q.get("outcome"), q.get("basis")) for f in told for q in f.findall("quorum")],
+          [("true", "survives", "assumed"), ("false", "lost", "assumed"), ("true", "survives", "given")])
     equal("what other options change comes first", fates(ask(text, "--what-if=a", "--node-down=b"), "a"),
           {"job": ("stops", "no-quorum", [], None)})
 
@@ -127,12 +132,13 @@ def small_clusters():
 def line_of_crm_mon():
     """The answer of the cluster's own rehearsal is an attribute of the DC"""
     lines = []
-    for value in ("true", "false", None):
+    for value in ("true", "false", "not-checked", None):
         said = run(cib(THREE, dummy("job"), transient={"a": {"survives-node-loss": value}}), "crm_mon", "-1")
         lines.append([line.split(" (")[0] for line in said.splitlines() if "Rehearsal" in line])
     equal("crm_mon shows the answer where there is one", lines,
           [["  * Rehearsal: all services survive the loss of any one node"],
-           ["  * Rehearsal: NOT all services survive the loss of any one node"], []])
+           ["  * Rehearsal: NOT all services survive the loss of any one node"],
+           ["  * Rehearsal: NOT checked whether quorum survives the loss of a node"], []])
 
 
 def recorded_states():
