@@ -107,6 +107,7 @@ include agents/agents.mk
 include tools/corosync/corosync.mk
 include tools/cib/cib.mk
 include tools/cluster/cluster.mk
+include tools/check/check.mk
 include tools/simulate/simulate.mk
 include tools/status/status.mk
 include tools/live/live.mk

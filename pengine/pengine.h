@@ -529,6 +529,9 @@ void pe_decide(pe_sched *s);
 /* Its two halves: where everything shall run, and the way there. */
 void pe_place(pe_sched *s);
 void pe_plan(pe_sched *s);
+/* The halves of pe_place(): each resource's own score for each node, and the choice among the nodes. */
+void pe_score(pe_sched *s);
+void pe_choose(pe_sched *s);
 /* Unpacks and decides. */
 pe_sched *pe_schedule(const struct pe_input *input);
 void pe_free(pe_sched *s);

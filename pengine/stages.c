@@ -208,15 +208,25 @@ pe_sched *pe_locate_devices(const struct pe_input *input, const char *node)
     return s;
 }
 
-void pe_place(pe_sched *s)
+void pe_score(pe_sched *s)
 {
     must_hold(!s->status_only, "a cluster that was unpacked for its status only is to be decided");
     pe_node_health_locations(s);
     pe_unpack_constraints(s);
     pe_node_criteria(s);
+}
+
+void pe_choose(pe_sched *s)
+{
     internal_constraints(s);
     pe_check_configuration(s);
     pe_assign_all(s);
+}
+
+void pe_place(pe_sched *s)
+{
+    pe_score(s);
+    pe_choose(s);
 }
 
 /* Nothing that runs in one place is to be started in two. */

@@ -152,7 +152,7 @@ static const char *successor(const xmlNode *metadata, const char *name)
     return xml_get(newer, "name");
 }
 
-static const char *current_name(const xmlNode *metadata, const char *name)
+const char *fence_agent_current_name(const xmlNode *metadata, const char *name)
 {
     for (unsigned i = 0; i < RENAMES_MAX && successor(metadata, name) != NULL; i++) {
         name = successor(metadata, name);
@@ -165,14 +165,14 @@ static const char *current_name(const xmlNode *metadata, const char *name)
 static void supply(GHashTable *supplied, GHashTable *configured, const xmlNode *metadata, const char *name,
                    const char *value)
 {
-    const char *option = current_name(metadata, name);
+    const char *option = fence_agent_current_name(metadata, name);
     bool wanted = true;
     GHashTableIter iter;
     gpointer other, other_value;
 
     g_hash_table_iter_init(&iter, configured);
     while (g_hash_table_iter_next(&iter, &other, &other_value)) {
-        if (strcmp(current_name(metadata, other), option) != 0) {
+        if (strcmp(fence_agent_current_name(metadata, other), option) != 0) {
             continue;
         }
         if (strcasecmp(other_value, "dynamic") == 0) {

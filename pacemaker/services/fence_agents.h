@@ -35,5 +35,7 @@ typedef struct {
 
 /* What the agent reads on stdin: "name=value" lines. g_free(). */
 char *fence_agent_input(const fence_call_t *call);
+/* The name that the metadata (may be NULL) has for a parameter in the place of a deprecated one. */
+const char *fence_agent_current_name(const xmlNode *metadata, const char *name);
 
 #endif

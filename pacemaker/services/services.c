@@ -27,7 +27,6 @@
 #define EXIT_REASON_PREFIX "ocf-exit-reason:"
 #define NAGIOS_ARGS_MAX 255u
 #define SECRET_MAX 254u
-#define SECRET_MARK "lrm://"
 
 struct svc {
     svc_result_t result;
@@ -107,10 +106,15 @@ static bool read_secret_line(const char *path, char buffer[SECRET_MAX + 1])
     return ok;
 }
 
+char *svc_secret_file(const char *rsc_id, const char *name, const char *value)
+{
+    return strcmp(value, SECRET_MARK) == 0 ? g_strdup_printf("%s/%s/%s", SECRETS_DIR, rsc_id, name) : NULL;
+}
+
 static char *load_secret(const char *rsc_id, const char *name)
 {
     char value[SECRET_MAX + 1], signature[SECRET_MAX + 1];
-    char *path = g_strdup_printf("%s/%s/%s", SECRETS_DIR, rsc_id, name);
+    char *path = svc_secret_file(rsc_id, name, SECRET_MARK);
     char *sign_path = g_strdup_printf("%s.sign", path);
     char *digest = NULL, *result = NULL;
 
@@ -165,9 +169,9 @@ static char **set_env(char **env, const char *name, const char *value)
     return env;
 }
 
-static char **ocf_environment(const svc_request_t *req, GHashTable *params)
+char **svc_ocf_environment(char **env, const svc_request_t *req)
 {
-    char **env = g_get_environ();
+    GHashTable *params = req->params;
     GHashTableIter iter;
     gpointer name, value;
 
@@ -219,8 +223,7 @@ static char **nagios_arguments(const svc_request_t *req, const char *path, int *
     return (char **)g_ptr_array_free(args, FALSE);
 }
 
-/* Executable of an agent, g_free(); NULL for classes without one. */
-static char *agent_path(rsc_class_t class, const char *provider, const char *agent)
+char *svc_agent_path(rsc_class_t class, const char *provider, const char *agent)
 {
     switch (class) {
         case CLASS_OCF:
@@ -281,7 +284,7 @@ static bool svc_prepare(svc_t *svc, const svc_request_t *req)
         svc_result_set(&svc->result, OCF_OK, EXEC_DONE, NULL);
         return false;
     }
-    svc->path = agent_path(svc->class, req->provider, req->agent);
+    svc->path = svc_agent_path(svc->class, req->provider, req->agent);
     if (svc->path != NULL && stat(svc->path, &st) == 0) {
         return true;
     }
@@ -322,7 +325,7 @@ static int build_spec(svc_t *svc, const svc_request_t *req, proc_spec_t *spec)
     char *const argv[] = {svc->path, svc->action, NULL};
     spec->argv = g_strdupv((char **)argv);
     if (svc->class == CLASS_OCF) {
-        spec->envp = ocf_environment(req, req->params);
+        spec->envp = svc_ocf_environment(g_get_environ(), req);
     }
     return 0;
 }

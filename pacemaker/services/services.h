@@ -11,6 +11,7 @@
 #define LSB_DIR "/etc/init.d"
 #define NAGIOS_METADATA_DIR "/usr/share/nagios/plugins-metadata"
 #define SECRETS_DIR LOCALSTATEDIR "/lib/pacemaker/lrm/secrets"
+#define SECRET_MARK "lrm://"        /* in the CIB, in the place of a value that cibsecret keeps */
 
 /* Resource class by its name, in any case. */
 typedef enum {
@@ -63,6 +64,11 @@ void svc_cancel(svc_t *svc);
 /* The same without a main loop, for tools. */
 void svc_run(const svc_request_t *request, svc_result_t *result);
 
+/* Executable of an agent, g_free(); NULL for classes without one. */
+char *svc_agent_path(rsc_class_t class, const char *provider, const char *agent);
+/* Adds what an OCF agent is told to env, which is taken and may be NULL. g_strfreev(). */
+char **svc_ocf_environment(char **env, const svc_request_t *req);
+
 /* Alert agent (§11): path is run as the daemon user with env as environment variables; the result is only
  * logged. */
 typedef struct svc_alert svc_alert_t;
@@ -72,5 +78,7 @@ int svc_alert_start(const char *id, const char *path, unsigned timeout_ms, GHash
 /* Replace parameters whose value is "lrm://" by the secret stored on this node (§6.4). false: not all
  * could be loaded. */
 bool svc_load_secrets(const char *rsc_id, GHashTable *params);
+/* Where a parameter with that value is stored, g_free(); NULL if it is not one of those. */
+char *svc_secret_file(const char *rsc_id, const char *name, const char *value);
 
 #endif

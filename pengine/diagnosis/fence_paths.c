@@ -9,16 +9,10 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
 #include "stonithd/devices/cib_devices.h"
-#include "stonithd/devices/topology.h"
-
-struct path {
-    device_t *device;
-    const char *node; /* whose fencer uses it */
-};
 
 struct fence_paths {
     xmlNode *cib;
-    GArray *paths; /* struct path */
+    GArray *paths; /* struct fence_path */
     topology_t *topology;
     bool watchdog; /* nodes that are lost end themselves */
 };
@@ -35,7 +29,7 @@ static void add_device(device_t *device, const char *node, void *arg)
     const pe_node *n = pe_node_by_name(c->s, node);
 
     if (n != NULL && n->type == PE_MEMBER && (c->also_absent || (n->online && !n->unclean))) {
-        struct path path = {device, n->name};
+        struct fence_path path = {device, n->name};
 
         g_array_append_val(c->paths->paths, path);
     } else {
@@ -66,7 +60,7 @@ static fence_paths_t *paths_of(const pe_sched *s, bool also_absent)
     const char *timeout = cib_option(s->cib, "fencing-watchdog-timeout");
 
     p->cib = s->cib;
-    p->paths = g_array_new(FALSE, FALSE, sizeof(struct path));
+    p->paths = g_array_new(FALSE, FALSE, sizeof(struct fence_path));
     p->topology = topology_new(has_attribute, p);
     p->watchdog = s->have_watchdog && timeout != NULL && int_parse(timeout, 0) != 0;
     read_topology(p);
@@ -91,15 +85,30 @@ fence_paths_t *fence_paths_as_configured(const pe_sched *s)
 void fence_paths_free(fence_paths_t *p)
 {
     for (guint i = 0; i < p->paths->len; i++) {
-        device_free(g_array_index(p->paths, struct path, i).device);
+        device_free(g_array_index(p->paths, struct fence_path, i).device);
     }
     g_array_unref(p->paths);
     topology_free(p->topology);
     g_free(p);
 }
 
+size_t fence_path_count(const fence_paths_t *p)
+{
+    return p->paths->len;
+}
+
+const struct fence_path *fence_path_at(const fence_paths_t *p, size_t i)
+{
+    return &g_array_index(p->paths, struct fence_path, i);
+}
+
+const topology_entry_t *fence_levels(const fence_paths_t *p, const char *target)
+{
+    return topology_find(p->topology, target);
+}
+
 /* Without its agent's metadata a device that names no nodes has the check "none". */
-static bool tells_targets(const device_t *device)
+bool fence_tells_targets(const device_t *device)
 {
     return strcmp(device_host_check(device), "static-list") == 0;
 }
@@ -114,9 +123,9 @@ static bool is_lost(const char *node, const char *const *lost, size_t n_lost)
     return false;
 }
 
-static bool may_reach(const device_t *device, const char *target)
+bool fence_may_reach(const device_t *device, const char *target)
 {
-    return !tells_targets(device) || device_has_target(device, target) ||
+    return !fence_tells_targets(device) || device_has_target(device, target) ||
            device_alias(device, target) != NULL;
 }
 
@@ -125,11 +134,11 @@ static bool reaches(const fence_paths_t *p, const char *id, const struct fence_r
                     GPtrArray *devices)
 {
     for (guint i = 0; i < p->paths->len; i++) {
-        const struct path *path = &g_array_index(p->paths, struct path, i);
+        const struct fence_path *path = &g_array_index(p->paths, struct fence_path, i);
 
         if ((id == NULL || strcmp(id, path->device->id) == 0) &&
             !is_lost(path->node, request->lost, request->n_lost) &&
-            may_reach(path->device, request->target) &&
+            fence_may_reach(path->device, request->target) &&
             (request->usable == NULL || request->usable(request->arg, path->device->id, path->node))) {
             g_ptr_array_add(devices, path->device);
             return true;
@@ -187,9 +196,9 @@ GPtrArray *fence_device_names(const fence_paths_t *p, const char *target)
     GPtrArray *names = g_ptr_array_new();
 
     for (guint i = 0; i < p->paths->len; i++) {
-        const device_t *device = g_array_index(p->paths, struct path, i).device;
+        const device_t *device = g_array_index(p->paths, struct fence_path, i).device;
 
-        if (may_reach(device, target) && (entry == NULL || is_in_levels(entry, device->id)) &&
+        if (fence_may_reach(device, target) && (entry == NULL || is_in_levels(entry, device->id)) &&
             !g_ptr_array_find_with_equal_func(names, device->id, g_str_equal, NULL)) {
             g_ptr_array_add(names, device->id);
         }
@@ -200,9 +209,9 @@ GPtrArray *fence_device_names(const fence_paths_t *p, const char *target)
 const char *fence_untold_device(const fence_paths_t *p)
 {
     for (guint i = 0; i < p->paths->len; i++) {
-        const device_t *device = g_array_index(p->paths, struct path, i).device;
+        const device_t *device = g_array_index(p->paths, struct fence_path, i).device;
 
-        if (!tells_targets(device)) {
+        if (!fence_tells_targets(device)) {
             return device->id;
         }
     }

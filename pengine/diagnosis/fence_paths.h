@@ -6,6 +6,7 @@
 
 #include "pengine/pengine.h"
 #include "stonithd/devices/device.h"
+#include "stonithd/devices/topology.h"
 
 typedef struct fence_paths fence_paths_t;
 /* Which nodes could use which fence devices. s: the unpacked cluster. */
@@ -30,5 +31,17 @@ GPtrArray *fence_devices(const fence_paths_t *p, const struct fence_request *req
 GPtrArray *fence_device_names(const fence_paths_t *p, const char *target);
 /* A device that does not tell in the configuration which nodes it fences; NULL: each does. */
 const char *fence_untold_device(const fence_paths_t *p);
+
+/* One device as one node has it. Its agent's metadata is not applied, unless the caller does so. */
+struct fence_path {
+    device_t *device;
+    const char *node; /* whose fencer uses it */
+};
+size_t fence_path_count(const fence_paths_t *p);
+const struct fence_path *fence_path_at(const fence_paths_t *p, size_t i);
+const topology_entry_t *fence_levels(const fence_paths_t *p, const char *target); /* NULL: it has none */
+/* Whether the configuration tells which nodes the device fences; if not, it may reach any. */
+bool fence_tells_targets(const device_t *device);
+bool fence_may_reach(const device_t *device, const char *target);
 
 #endif

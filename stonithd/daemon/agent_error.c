@@ -11,20 +11,6 @@
 #define ELLIPSIS "..."
 #define USAGE_HINT "Please use '-h' for usage" /* the common agents print it after the real error */
 
-/* A secret that the agent gets from a script cannot be recognised. */
-static bool has_password_script(GHashTable *passed)
-{
-    GHashTableIter iter;
-    gpointer name;
-
-    for (g_hash_table_iter_init(&iter, passed); g_hash_table_iter_next(&iter, &name, NULL);) {
-        if (secret_name(name, NULL) && strcasestr(name, "script") != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Changes text, and points into it. */
 static const char *last_line(char *text)
 {
@@ -47,7 +33,7 @@ char *agent_error_line(const char *errors, GHashTable *passed)
     if (line[0] == '\0') {
         return NULL;
     }
-    if (has_password_script(passed)) {
+    if (secret_from_script(passed)) {
         return g_strdup("The agent's message is in the fencer's log only, as it may contain the output of "
                         "the password script");
     }
@@ -63,11 +49,7 @@ char *agent_errors_shown(const char *errors, GHashTable *configured, GHashTable 
 {
     g_autoptr(GHashTable) declared = secret_declared_new();
 
-    xml_foreach(parameter, xml_first(metadata, "parameters"), "parameter") {
-        if (xml_get_true(parameter, "private") && xml_get(parameter, "name") != NULL) {
-            g_hash_table_add(declared, g_strdup(xml_get(parameter, "name")));
-        }
-    }
+    secret_declared_by_agent(declared, metadata);
     g_autoptr(GPtrArray) secrets = secret_values(passed, configured, declared);
 
     return secret_hide(errors, secrets);

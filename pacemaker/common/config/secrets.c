@@ -50,6 +50,15 @@ void secret_declared_add(GHashTable *declared, const xmlNode *element)
     }
 }
 
+void secret_declared_by_agent(GHashTable *declared, const xmlNode *metadata)
+{
+    xml_foreach(parameter, xml_first(metadata, "parameters"), "parameter") {
+        if (xml_get_true(parameter, "private") && xml_get(parameter, "name") != NULL) {
+            g_hash_table_add(declared, g_strdup(xml_get(parameter, "name")));
+        }
+    }
+}
+
 /* "user" counts as private for each agent that declares nothing, but is no secret. */
 bool secret_name(const char *name, GHashTable *declared)
 {
@@ -126,27 +135,53 @@ GPtrArray *secret_values(GHashTable *passed, GHashTable *configured, GHashTable 
     return values;
 }
 
+bool secret_from_script(GHashTable *passed)
+{
+    GHashTableIter iter;
+    gpointer name;
+
+    for (g_hash_table_iter_init(&iter, passed); g_hash_table_iter_next(&iter, &name, NULL);) {
+        if (secret_name(name, NULL) && strcasestr(name, "script") != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void mark(char *hidden, const char *text, const char *secret)
 {
-    for (const char *at = text; secret[0] != '\0' && (at = strstr(at, secret)) != NULL; at++) {
+    for (const char *at = text; (at = strstr(at, secret)) != NULL; at++) {
         memset(hidden + (at - text), true, strlen(secret));
     }
 }
 
 /* An agent may print a secret quoted or escaped, which leaves only its runs of letters and digits alike. */
-static void mark_forms(char *hidden, const char *text, const char *secret)
+static void add_forms(GPtrArray *forms, const char *secret)
 {
-    g_autofree char *escaped = g_uri_escape_string(secret, NULL, FALSE);
     g_autofree char *words = g_strcanon(g_strdup(secret), G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS, ' ');
     g_auto(GStrv) pieces = g_strsplit(words, " ", -1);
 
-    mark(hidden, text, secret);
-    mark(hidden, text, escaped);
+    g_ptr_array_add(forms, g_strdup(secret));
+    g_ptr_array_add(forms, g_uri_escape_string(secret, NULL, FALSE));
     for (char **piece = pieces; *piece != NULL; piece++) {
         if (strlen(*piece) >= PIECE_MIN) {
-            mark(hidden, text, *piece);
+            g_ptr_array_add(forms, g_strdup(*piece));
         }
     }
+}
+
+GPtrArray *secret_forms(const GPtrArray *values)
+{
+    GPtrArray *forms = g_ptr_array_new_with_free_func(g_free);
+
+    for (guint i = 0; i < values->len; i++) {
+        const char *secret = g_ptr_array_index(values, i);
+
+        if (secret != NULL && secret[0] != '\0') {
+            add_forms(forms, secret);
+        }
+    }
+    return forms;
 }
 
 /* All are searched in the unchanged text, so that secrets that overlap are all found. */
@@ -154,9 +189,10 @@ char *secret_hide(const char *text, const GPtrArray *values)
 {
     char *hidden = g_malloc0(strlen(text) + 1);
     GString *shown = g_string_new(NULL);
+    g_autoptr(GPtrArray) forms = secret_forms(values);
 
-    for (guint i = 0; i < values->len; i++) {
-        mark_forms(hidden, text, values->pdata[i] != NULL ? values->pdata[i] : "");
+    for (guint i = 0; i < forms->len; i++) {
+        mark(hidden, text, g_ptr_array_index(forms, i));
     }
     for (size_t i = 0; text[i] != '\0'; i++) {
         if (!hidden[i]) {

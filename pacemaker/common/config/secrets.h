@@ -13,6 +13,8 @@
 GHashTable *secret_declared_new(void);
 /* Adds those that the histories in this part of a CIB list. */
 void secret_declared_add(GHashTable *declared, const xmlNode *element);
+/* Adds those of an agent's metadata, which may be NULL. */
+void secret_declared_by_agent(GHashTable *declared, const xmlNode *metadata);
 
 /* Whether the value of a parameter with that name is one. declared may be NULL. */
 bool secret_name(const char *name, GHashTable *declared);
@@ -24,6 +26,10 @@ bool secret_attribute(const xmlNode *element, const char *attribute, GHashTable 
 /* The secrets among an agent's parameters, in an array that owns them. configured (may be NULL) has the
  * parameters as the CIB has them: they differ from those passed in what cibsecret keeps. */
 GPtrArray *secret_values(GHashTable *passed, GHashTable *configured, GHashTable *declared);
+/* Whether the agent also gets one from a script, which cannot be recognised in what it writes. */
+bool secret_from_script(GHashTable *passed);
+/* The texts that secret_hide() looks for, in an array that owns them. None is empty. */
+GPtrArray *secret_forms(const GPtrArray *values);
 /* What an agent has written, with SECRET_MASK in the place of each. To g_free(). */
 char *secret_hide(const char *text, const GPtrArray *values);
 

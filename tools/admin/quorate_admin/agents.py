@@ -94,7 +94,7 @@ def may_be_sandbox(resource: Resource, ran: system.Ran) -> bool:
 
 def validate(resource: Resource, unconfined: bool) -> Optional[Problem]:
     kept = {"OCF_RESKEY_" + name: kept_value(path) or "" for name, path in resource.secrets.files.items()}
-    environment = {"HA_LOGFACILITY": "none", **resource.environment, **kept}
+    environment = {"HA_LOGFACILITY": "none", "OCF_CHECK_LEVEL": "0", **resource.environment, **kept}
     try:
         ran = sandbox.run([resource.path, "validate-all"], environment, VALIDATE_TIMEOUT_S, not unconfined)
     except sandbox.Unavailable as error:

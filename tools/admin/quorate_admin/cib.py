@@ -1,7 +1,7 @@
 """What the cluster's own code makes of a CIB: a typed reader of the output of quorate-check-nodes.
 
 This module has no rule of the scheduler or the fencer. Only read() needs Quorate; to_json() and from_json()
-carry its result to a node that lacks it. A Cib contains passwords: never print it or put it into the facts."""
+carry its result to a node that lacks it. A Cib contains passwords: it must never get into the facts."""
 import dataclasses
 import json
 import os
@@ -121,7 +121,7 @@ class Cib:
     has_resources: bool
     self_fences: bool           # stonith-watchdog-timeout is set
     alerts: dict[str, str]      # id -> the path of its agent
-    unplaced: list[str]         # resources that may run on none of these nodes, so that nothing checks them
+    unplaced: list[str]         # bundles, and resources that may run on none of these nodes: none is checked
     nodes: dict[str, Node]      # the CIB's cluster nodes, and those that read() was given, spelled as given
 
     def only(self, node: str) -> "Cib":

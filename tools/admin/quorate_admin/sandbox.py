@@ -55,9 +55,9 @@ def mount(source: str, target: str, kind: str = "", flags: int = 0, options: str
 
 
 def mount_points() -> list[str]:
-    """Each after those that it lies in."""
+    """Each after those that it lies in. To look at an automount would mount it."""
     with open("/proc/self/mountinfo", "rb") as table:
-        escaped = {line.split(b" ")[4] for line in table}
+        escaped = {line.split(b" ")[4] for line in table if b" - autofs " not in line}
     points = {os.fsdecode(re.sub(rb"\\([0-7]{3})", lambda code: bytes([int(code[1], 8)]), point))
               for point in escaped}
     return sorted(point for point in points | {"/"} if not (point + "/").startswith("/proc/"))
@@ -137,8 +137,8 @@ def drop_capabilities() -> None:
 
 # ---- processes ----
 
-def end_like(child: int) -> NoReturn:
-    os.closerange(0, os.sysconf("SC_OPEN_MAX"))     # subprocess waits for the end of its pipes
+def end_like(child: int, last_descriptor: int) -> NoReturn:
+    os.closerange(0, last_descriptor + 1)       # subprocess waits for the end of its pipes
     status = os.waitstatus_to_exitcode(os.waitpid(child, 0)[1])
     os._exit(status if status >= 0 else 128 - status)
 
@@ -147,8 +147,9 @@ def enter(seccomp: ctypes.CDLL) -> None:
     """Between fork and exec. The agent is the first process of its namespace, so all others end with it."""
     try:
         must(LIBC.unshare(NEW_MOUNTS | NEW_HOST_NAME | NEW_IPC | NEW_PIDS), "creating namespaces")
+        last_descriptor = max(map(int, os.listdir("/proc/self/fd")))
         if child := os.fork():
-            end_like(child)
+            end_like(child, last_descriptor)
         change_root()
         close_network(seccomp)
         drop_capabilities()

@@ -1,0 +1,206 @@
+/* Lets the scheduler place all that it can on one node (candidates.h). */
+#include "pengine/candidates.h"
+
+#include "pacemaker/common/text.h"
+#include "pengine/graph/graph.h"
+#include "pengine/graph/graph_xml.h"
+#include "pengine/unpack/unpack.h"
+
+/* One calculation. No single one shows all: a resource may need a promoted partner or an unpromoted one, or
+ * one that runs on another node. */
+struct trial {
+    bool is_alone; /* no other node is available; otherwise the node is only preferred */
+    bool promotes;
+};
+
+/* ---- the configuration ---- */
+
+static bool is_hindrance(const xmlNode *element)
+{
+    static const char *const meta[] = {"target-role", "is-managed", "maintenance", NULL};
+    const char *name = xml_is(element, "nvpair") ? xml_get(element, "name") : NULL;
+
+    if (name == NULL) {
+        return xml_is(element, "rsc_ticket") || xml_is(element, "status");
+    }
+    if (xml_is(element->parent, "cluster_property_set")) {
+        return same_text(name, "maintenance-mode");
+    }
+    return xml_is(element->parent, "meta_attributes") && g_strv_contains(meta, name);
+}
+
+static void remove_hindrances(xmlNode *parent)
+{
+    bool is_colocation = xml_is(parent, "rsc_colocation") || xml_is(parent->parent, "rsc_colocation");
+    xmlNode *next = NULL;
+
+    if (is_colocation && score_parse(xml_get(parent, "score"), NULL) < 0) {
+        xml_set(parent, "score", "0");
+    }
+    for (xmlNode *child = xml_first(parent, NULL); child != NULL; child = next) {
+        next = xml_next(child, NULL);
+        if (is_hindrance(child)) {
+            xml_free(child);
+        } else {
+            remove_hindrances(child);
+        }
+    }
+}
+
+/* ---- the state ---- */
+
+static void set_promotion_scores(pe_sched *s, const pe_rsc *r, pe_node *node, bool promotes)
+{
+    if (r->variant == PE_PRIMITIVE && pe_top(r)->promotable) {
+        const char *name = pe_printf(s, "master-%s", r->unique ? r->id : xml_id(r->xml));
+
+        pe_table_set(s, &node->attrs, name, promotes ? "1" : NULL);
+    }
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        set_promotion_scores(s, r->children.v[i], node, promotes);
+    }
+}
+
+static void suppose_state(pe_sched *s, const xmlNode *status, pe_node *node, struct trial trial)
+{
+    s->quorum = s->fence_device_exists = true;
+    s->stop_all = s->startup_probes = false;
+    s->placement = PLACE_DEFAULT;
+    s->health_strategy = "none";
+    xml_foreach(state, status, "node_state") {
+        pe_node *n = xml_get(state, "uname") != NULL ? pe_node_by_name(s, xml_get(state, "uname")) : NULL;
+
+        if (n != NULL) {
+            pe_node_attributes(s, n, xml_first(state, "transient_attributes"), true);
+        }
+    }
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        pe_node *n = s->nodes.v[i];
+
+        n->online = n->type == PE_MEMBER; /* the others follow their connections */
+        n->standby = n != node && trial.is_alone;
+        n->unclean = n->unseen = false;
+        n->failures_parsed = true; /* so the fail counts among its attributes are not read */
+    }
+    for (uint32_t i = 0; i < s->resources.n; i++) {
+        set_promotion_scores(s, s->resources.v[i], node, trial.promotes);
+    }
+}
+
+static void prefer(const struct pe_rsc_vec *resources, const pe_node *node)
+{
+    for (uint32_t i = 0; i < resources->n; i++) {
+        struct pe_entry *entry = pe_entry_of(&resources->v[i]->allowed, node);
+
+        if (entry != NULL && entry->score >= 0) {
+            entry->score = SCORE_INF;
+        }
+        prefer(&resources->v[i]->children, node);
+    }
+}
+
+/* ---- the result ---- */
+
+static void collect_assigned(const struct pe_rsc_vec *resources, const pe_node *node, GPtrArray *assigned)
+{
+    for (uint32_t i = 0; i < resources->n; i++) {
+        pe_rsc *r = resources->v[i];
+
+        if (r->variant == PE_PRIMITIVE && r->assigned == node) {
+            g_ptr_array_add(assigned, r);
+        } else if (r->variant != PE_BUNDLE) {
+            collect_assigned(&r->children, node, assigned);
+        }
+    }
+}
+
+static pe_action *start_of(pe_sched *s, pe_rsc *r)
+{
+    return pe_act(s, r, TASK_START, r->assigned, true, "it may run there");
+}
+
+/* waiting: action -> a prerequisite whose start it follows. Each action is entered once. */
+static void mark_followers(pe_sched *s, pe_rsc *prerequisite, GHashTable *waiting)
+{
+    g_autoptr(GPtrArray) open = g_ptr_array_new();
+
+    g_ptr_array_add(open, start_of(s, prerequisite));
+    while (open->len > 0) {
+        const pe_action *first = g_ptr_array_remove_index(open, open->len - 1);
+
+        for (uint32_t i = 0; i < first->after.n; i++) {
+            const struct pe_link *link = &first->after.v[i];
+
+            if (link->flags != LF_NONE && !g_hash_table_contains(waiting, link->action)) {
+                g_hash_table_insert(waiting, link->action, prerequisite);
+                g_ptr_array_add(open, link->action);
+            }
+        }
+    }
+}
+
+static void report(pe_sched *s, const pe_node *node, const struct pe_candidate_query *query, GHashTable *seen)
+{
+    g_autoptr(GPtrArray) assigned = g_ptr_array_new();
+    g_autoptr(GHashTable) waiting = g_hash_table_new(g_direct_hash, g_direct_equal);
+
+    collect_assigned(&s->resources, node, assigned);
+    for (guint i = 0; i < assigned->len; i++) {
+        if (query->is_prerequisite(g_ptr_array_index(assigned, i))) {
+            mark_followers(s, g_ptr_array_index(assigned, i), waiting);
+        }
+    }
+    for (guint i = 0; i < assigned->len; i++) {
+        pe_rsc *r = g_ptr_array_index(assigned, i);
+
+        if (g_hash_table_add(seen, g_strdup(xml_id(r->xml)))) {
+            XML_AUTO xmlNode *holder = xml_new("action_set");
+            pe_action *start = start_of(s, r);
+
+            pe_action_xml(s, holder, start, true);
+            query->found(&(struct pe_candidate){r, pe_params(s, r, r->assigned), xml_first(holder, NULL),
+                                                g_hash_table_lookup(waiting, start)},
+                         query->arg);
+        }
+    }
+}
+
+static void run_trial(xmlNode *cib, const struct pe_candidate_query *query, struct trial trial,
+                      GHashTable *seen)
+{
+    pe_sched *s = pe_unpack(&(struct pe_input){.cib = cib, .now = query->now});
+    pe_node *node = pe_node_by_name(s, query->node);
+
+    if (node != NULL) {
+        trial.is_alone = trial.is_alone && node->type == PE_MEMBER; /* a connection needs a host */
+        suppose_state(s, query->status, node, trial);
+        pe_score(s);
+        if (!trial.is_alone) {
+            prefer(&s->resources, node);
+        }
+        pe_choose(s);
+        pe_create_all_actions(s);
+        pe_apply_orderings(s);
+        report(s, node, query, seen);
+    }
+    pe_free(s);
+}
+
+void pe_candidates(const struct pe_candidate_query *query)
+{
+    static const struct trial trials[] = {{true, true}, {true, false}, {false, true}, {false, false}};
+    g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    XML_AUTO xmlNode *cib = xml_copy(query->cib);
+    const xmlNode *constraints = xml_first(xml_first(cib, "configuration"), "constraints");
+
+    remove_hindrances(cib);
+    bool spans_nodes = xml_find_with(constraints, "node-attribute", 1) != NULL;
+    bool has_roles = xml_find_with(constraints, "with-rsc-role", 1) != NULL ||
+                     xml_find_with(constraints, "role", 2) != NULL;
+
+    for (size_t i = 0; i < G_N_ELEMENTS(trials); i++) {
+        if ((trials[i].is_alone || spans_nodes) && (trials[i].promotes || has_roles)) {
+            run_trial(cib, query, trials[i], seen);
+        }
+    }
+}

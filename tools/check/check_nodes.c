@@ -1,0 +1,248 @@
+/* The part of quorate-check and quorate-roll that asks the scheduler's and the fencer's code: what may run on
+ * each node, and how each is fenced. The output is JSON for quorate_admin/cib.py, and contains passwords. */
+#include "config.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "cib/schema/schema.h"
+#include "pacemaker/common/config/alert_config.h"
+#include "pacemaker/common/config/secrets.h"
+#include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/log.h"
+#include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
+#include "pacemaker/common/xml/input.h"
+#include "stonithd/devices/cib_devices.h"
+#include "stonithd/devices/self_fencing.h"
+#include "tools/check/json.h"
+#include "tools/check/parts.h"
+#include "tools/cib/cib_source.h"
+
+#define PROGRAM "quorate-check-nodes"
+#define FILE_OPTION "--xml-file="
+#define NODE_OPTION "--node="
+#define NODES_MAX 4096u
+
+/* ---- input ---- */
+
+static xmlNode *read_live(crm_exit_t *status)
+{
+    int rc = 0;
+    xmlNode *cib = source_live_cib(PROGRAM, &rc);
+
+    if (cib == NULL) {
+        fprintf(stderr, "the cluster's CIB cannot be read: %s\n", pcmk_strerror(rc));
+        *status = rc == -EACCES || rc == -EPERM ? CRM_EX_INSUFFICIENT_PRIV : CRM_EX_DISCONNECT;
+    }
+    return cib;
+}
+
+static xmlNode *read_file(const char *path)
+{
+    char *text = input_read_file(path), *why = NULL;
+    xmlNode *cib = NULL;
+
+    if (text == NULL) {
+        fprintf(stderr, "%s: %s\n", path, strerror(errno));
+        return NULL;
+    }
+    cib = xml_parse_input(text, &why);
+    if (cib == NULL) {
+        fprintf(stderr, "%s is no CIB: %s\n", path, why != NULL ? g_strdelimit(why, "\n", ' ') : "no XML");
+    } else if (!xml_is(cib, "cib") || xml_first(cib, "configuration") == NULL) {
+        fprintf(stderr, "%s is no CIB: it lacks <cib> with <configuration> in it\n", path);
+        g_clear_pointer(&cib, xml_free);
+    }
+    free(why);
+    free(text);
+    return cib;
+}
+
+/* As the DC does when they join. */
+static void add_unknown_nodes(xmlNode *cib, const GPtrArray *names, struct iso_now now)
+{
+    pe_sched *s = pe_unpack(&(struct pe_input){.cib = cib, .now = now, .status_only = true});
+    xmlNode *nodes = cib_section(cib, "nodes");
+
+    if (nodes == NULL) {
+        nodes = xml_add(xml_first(cib, "configuration"), "nodes");
+    }
+    for (guint i = 0; i < names->len; i++) {
+        if (pe_node_by_name(s, g_ptr_array_index(names, i)) == NULL) {
+            xmlNode *node = xml_add(nodes, "node");
+
+            xml_setf(node, "id", PROGRAM "-%u", i);
+            xml_set(node, "uname", g_ptr_array_index(names, i));
+        }
+    }
+    pe_free(s);
+}
+
+/* ---- output ---- */
+
+static const char *find_name(const GPtrArray *names, const char *name)
+{
+    for (guint i = 0; i < names->len; i++) {
+        if (same_name(g_ptr_array_index(names, i), name)) {
+            return g_ptr_array_index(names, i);
+        }
+    }
+    return NULL;
+}
+
+const char *name_as_given(const struct cluster *c, const char *node)
+{
+    const char *given = find_name(c->given, node);
+
+    return given != NULL ? given : node;
+}
+
+static void print_node(struct cluster *c, const pe_node *node)
+{
+    json_object(name_as_given(c, node->name));
+    json_text("name", name_as_given(c, node->name));
+    json_bool("is_remote", node->type == PE_REMOTE);
+    json_object("attributes");
+    for (uint32_t i = 0; i < node->attrs.n; i++) {
+        if (node->attrs.pairs[i].name[0] != '#') {
+            json_text(node->attrs.pairs[i].name, node->attrs.pairs[i].value);
+        }
+    }
+    json_end_object();
+    print_resources(c, node);
+    print_devices(c, node);
+    print_fencing(c, node);
+    json_end_object();
+}
+
+static void print_alerts(const pe_sched *s)
+{
+    g_autoptr(GPtrArray) alerts = alerts_parse(cib_section(s->cib, "alerts"), s->now.epoch);
+    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+
+    json_object("alerts");
+    for (guint i = 0; i < alerts->len; i++) {
+        const struct alert *alert = g_ptr_array_index(alerts, i);
+
+        if (g_hash_table_add(seen, alert->id)) { /* there is one for each recipient */
+            json_text(alert->id, alert->path);
+        }
+    }
+    json_end_object();
+}
+
+static void print_cluster(struct cluster *c, const char *schema)
+{
+    json_object(NULL);
+    json_text("schema", schema != NULL ? schema : "none");
+    json_bool("fencing_is_on", c->s->stonith_enabled);
+    json_bool("has_resources", c->s->resources.n > 0);
+    json_bool("self_fences", watchdog_timeout_of(c->s->cib) != 0);
+    print_alerts(c->s);
+    json_object("nodes");
+    for (guint i = 0; i < c->nodes->len; i++) {
+        print_node(c, g_ptr_array_index(c->nodes, i));
+    }
+    json_end_object();
+    print_unplaced(c);
+    json_end_object();
+}
+
+static struct iso_now local_now(void)
+{
+    time_t now = time(NULL);
+    struct tm fields = {0};
+
+    localtime_r(&now, &fields);
+    return (struct iso_now){.epoch = now, .offset = (int32_t)fields.tm_gmtoff};
+}
+
+static void describe(xmlNode *cib, const char *schema, const GPtrArray *given)
+{
+    XML_AUTO xmlNode *status = xml_first(cib, "status") != NULL ? xml_copy(xml_first(cib, "status")) : NULL;
+    g_autoptr(GPtrArray) nodes = g_ptr_array_new();
+    g_autoptr(GHashTable) declared = secret_declared_new();
+    g_autoptr(GHashTable) placed = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GHashTable) metadata =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)xml_free);
+    const struct pe_input input = {.cib = cib, .now = local_now(), .status_only = true};
+
+    xml_free(xml_first(cib, "status"));
+    add_unknown_nodes(cib, given, input.now);
+    pe_sched *s = pe_unpack(&input);
+    struct cluster c = {s, status, given, nodes, fence_paths_as_configured(s), declared, metadata, placed};
+
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (s->nodes.v[i]->type == PE_MEMBER || find_name(given, s->nodes.v[i]->name) != NULL) {
+            g_ptr_array_add(nodes, s->nodes.v[i]);
+        }
+    }
+    secret_declared_add(declared, status);
+    apply_device_metadata(&c);
+    print_cluster(&c, schema);
+    fence_paths_free(c.paths);
+    pe_free(s);
+}
+
+/* ---- the command ---- */
+
+/* False after a message. */
+static bool parse_arguments(char **words, const char **path, GPtrArray *nodes)
+{
+    for (char **word = words; *word != NULL; word++) {
+        char *node = g_str_has_prefix(*word, NODE_OPTION) ? *word + strlen(NODE_OPTION) : NULL;
+
+        if (g_str_has_prefix(*word, FILE_OPTION)) {
+            *path = *word + strlen(FILE_OPTION);
+        } else if (node == NULL) {
+            fprintf(stderr, "Usage: " PROGRAM " [" FILE_OPTION "FILE] [" NODE_OPTION "NAME]...\n"
+                            "This program is a part of quorate-check and quorate-roll.\n");
+            return false;
+        } else if (node[0] == '\0' || !g_utf8_validate(node, -1, NULL)) {
+            fprintf(stderr, "the name of a node is empty or is not UTF-8\n");
+            return false;
+        } else if (nodes->len == NODES_MAX) {
+            fprintf(stderr, "more than %u nodes are named\n", NODES_MAX);
+            return false;
+        } else if (find_name(nodes, node) == NULL) {
+            g_ptr_array_add(nodes, node);
+        } else if (!same_text(find_name(nodes, node), node)) {
+            fprintf(stderr, "%s and %s are the same node\n", find_name(nodes, node), node);
+            return false;
+        }
+    }
+    return true;
+}
+
+int main(int argc, char **argv)
+{
+    g_autoptr(GPtrArray) nodes = g_ptr_array_new();
+    crm_exit_t status = CRM_EX_DATAERR;
+    const char *path = NULL;
+
+    if (argc < 1 || !parse_arguments(argv + 1, &path, nodes)) {
+        return CRM_EX_USAGE;
+    }
+    process_allow_deep_recursion();
+    log_set_sink(NULL); /* crm_verify reports the mistakes of a configuration */
+    XML_AUTO xmlNode *cib = path != NULL ? read_file(path) : read_live(&status);
+
+    if (cib == NULL) {
+        return status;
+    }
+    g_autofree char *schema = g_strdup(xml_get(cib, "validate-with"));
+
+    if (schema_prepare(&cib, NULL, NULL) == SCHEMA_UNUSABLE) {
+        fprintf(stderr, "%s: the scheduler cannot use a CIB of the schema %s; crm_verify says why\n",
+                path != NULL ? path : "the cluster's CIB", schema != NULL ? schema : "none");
+    } else {
+        describe(cib, schema, nodes);
+        status = fflush(stdout) == 0 && !ferror(stdout) ? CRM_EX_OK : CRM_EX_IOERR;
+    }
+    schema_cleanup();
+    return status;
+}

@@ -1,0 +1,273 @@
+/* The fence devices that a node may use, and how a node would be fenced. */
+#include "config.h"
+
+#include <string.h>
+
+#include "pacemaker/common/config/secrets.h"
+#include "pacemaker/common/must_hold.h"
+#include "pacemaker/common/text.h"
+#include "pacemaker/services/agents.h"
+#include "pacemaker/services/fence_agents.h"
+#include "pacemaker/services/services.h"
+#include "pengine/inspect.h"
+#include "stonithd/devices/cib_devices.h"
+#include "stonithd/devices/self_fencing.h"
+#include "tools/check/json.h"
+#include "tools/check/parts.h"
+
+#define DIGEST_LENGTH 16u
+
+void apply_device_metadata(struct cluster *c)
+{
+    for (size_t i = 0; i < fence_path_count(c->paths); i++) {
+        device_t *device = fence_path_at(c->paths, i)->device;
+        const xmlNode *metadata = metadata_of(c, NULL, device->agent);
+
+        if (metadata != NULL) {
+            device_apply_metadata(device, metadata);
+        }
+    }
+}
+
+static GList *sorted_keys(GHashTable *table)
+{
+    return g_list_sort(g_hash_table_get_keys(table), (GCompareFunc)g_strcmp0);
+}
+
+/* ---- what a node may use ---- */
+
+/* Option -> value, as the agent reads them: under their current names, and the last line counts. */
+static GHashTable *options_in(const char *input, const xmlNode *metadata)
+{
+    GHashTable *options = rsc_params_new();
+    g_auto(GStrv) lines = g_strsplit(input, "\n", -1);
+
+    for (char **line = lines; *line != NULL; line++) {
+        char *value = strchr(*line, '=');
+
+        if (value != NULL) {
+            *value++ = '\0';
+            g_hash_table_replace(options, g_strdup(fence_agent_current_name(metadata, *line)),
+                                 g_strdup(value));
+        }
+    }
+    return options;
+}
+
+/* The address and plug that the agent is given. NULL: they are not known, or are secret. */
+static char *machine_of(const device_t *device, const char *input, const xmlNode *metadata)
+{
+    g_autoptr(GHashTable) options = options_in(input, metadata);
+    const char *port = g_hash_table_lookup(options, fence_agent_current_name(metadata, "port"));
+    const char *plug = port != NULL ? port : g_hash_table_lookup(options, "plug");
+    bool is_for_one = xml_find(xml_first(metadata, "parameters"), "parameter", "name", "port_as_ip") != NULL;
+    bool plug_is_address = is_for_one && bool_true(g_hash_table_lookup(options, "port_as_ip"));
+    const char *parts[] = {plug_is_address ? plug : g_hash_table_lookup(options, "ip"),
+                           g_hash_table_lookup(options, "ipport"),
+                           g_hash_table_lookup(options, is_for_one ? "target" : "devices"),
+                           is_for_one ? NULL : "plug", is_for_one ? NULL : plug};
+    g_autoptr(GString) machine = g_string_new(NULL);
+
+    if (!is_for_one && (plug == NULL || (device->flags & (DEVICE_PLUG | DEVICE_PORT)) == 0)) {
+        return NULL;
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(parts); i++) {
+        if (same_text(parts[i], SECRET_MARK) || secret_inside(parts[i])) {
+            return NULL;
+        }
+        if (parts[i] != NULL) {
+            g_string_append_printf(machine, "%s%s", machine->len > 0 ? " " : "", parts[i]);
+        }
+    }
+    return g_strdup(machine->str);
+}
+
+static void print_question(struct cluster *c, const device_t *device, const char *target)
+{
+    /* An agent that is only installed on other nodes most likely has the action. */
+    bool has_status = (device->flags & DEVICE_STATUS) != 0 || !fence_agent_exists(device->agent);
+    const fence_call_t call = {.agent = device->agent,
+                               .metadata = metadata_of(c, NULL, device->agent),
+                               .action = has_status ? "status" : "monitor",
+                               .target = target,
+                               .alias = device_alias(device, target),
+                               .nodeid = device->wants_nodeid ? cib_node_id(c->s->cib, target) : 0,
+                               .params = device->params};
+    g_autofree char *input = fence_agent_input(&call);
+    g_autofree char *machine = machine_of(device, input, call.metadata);
+
+    json_object(NULL);
+    json_text("target", name_as_given(c, target));
+    json_bool("is_listed", fence_tells_targets(device));
+    json_text("input", input);
+    json_text("machine", machine);
+    json_end_object();
+}
+
+static void print_device(struct cluster *c, const device_t *device, const pe_node *user)
+{
+    g_autofree char *path = fence_agent_path(device->agent);
+    g_autoptr(GList) names = sorted_keys(device->params);
+
+    json_object(NULL);
+    json_text("id", device->id);
+    json_text("agent", device->agent);
+    json_text("path", path);
+    json_object("parameters");
+    for (const GList *name = names; name != NULL; name = name->next) {
+        json_text(name->data, device_param(device, name->data));
+    }
+    json_end_object();
+    json_bool("cuts_storage", device->automatic_unfencing);
+    json_array("questions");
+    for (guint i = 0; !same_text(device->agent, FENCE_WATCHDOG_AGENT) && i < c->nodes->len; i++) {
+        const pe_node *target = g_ptr_array_index(c->nodes, i);
+
+        if (target != user && fence_may_reach(device, target->name)) {
+            print_question(c, device, target->name);
+        }
+    }
+    json_end_array();
+    print_secrets(c, device->id, device->params, metadata_of(c, NULL, device->agent));
+    json_end_object();
+}
+
+void print_devices(struct cluster *c, const pe_node *node)
+{
+    json_array("devices");
+    for (size_t i = 0; i < fence_path_count(c->paths); i++) {
+        const struct fence_path *path = fence_path_at(c->paths, i);
+
+        if (same_text(path->node, node->name)) {
+            print_device(c, path->device, node);
+        }
+    }
+    json_end_array();
+}
+
+/* ---- how a node is fenced ---- */
+
+/* What the digest is made of is a set of lines. So it does not depend on the order in the CIB, nor on how
+ * many nodes use a device alike. */
+static void note_device(GHashTable *facts, const device_t *device)
+{
+    GString *line = g_string_new(NULL);
+    g_autoptr(GList) names = sorted_keys(device->params);
+
+    g_string_printf(line, "device %s %s %d", device->id, device->agent, device->automatic_unfencing);
+    for (const GList *name = names; name != NULL; name = name->next) {
+        const char *value = device_param(device, name->data);
+
+        g_string_append_printf(line, " %s=%zu:%s", (const char *)name->data, strlen(value), value);
+    }
+    g_hash_table_add(facts, g_string_free(line, FALSE));
+}
+
+static void print_digest(GHashTable *facts)
+{
+    g_autoptr(GChecksum) sum = g_checksum_new(G_CHECKSUM_SHA256);
+    g_autoptr(GList) lines = sorted_keys(facts);
+
+    for (const GList *line = lines; line != NULL; line = line->next) {
+        g_checksum_update(sum, line->data, (gssize)strlen(line->data) + 1);
+    }
+    g_autofree char *digest = g_strndup(g_checksum_get_string(sum), DIGEST_LENGTH);
+
+    json_text("digest", digest);
+}
+
+static void print_levels(const topology_entry_t *entry, GHashTable *facts)
+{
+    json_array("levels");
+    for (unsigned i = 1; entry != NULL && i <= TOPOLOGY_LEVEL_MAX; i++) {
+        if (entry->levels[i] == NULL || entry->levels[i]->len == 0) {
+            continue;
+        }
+        json_array(NULL);
+        for (guint k = 0; k < entry->levels[i]->len; k++) {
+            const char *id = g_ptr_array_index(entry->levels[i], k);
+
+            json_text(NULL, id);
+            g_hash_table_add(facts, g_strdup_printf("level %u %u %s", i, k, id));
+        }
+        json_end_array();
+    }
+    json_end_array();
+}
+
+static int cluster_timeout_s(const pe_sched *s)
+{
+    return (int)CLAMP(msec_parse(pe_option(s, "fencing-timeout")) / 1000, 0, G_MAXINT);
+}
+
+/* Rules can give a device other parameters on each node. Those of the first other node are described. */
+static void print_step(const struct cluster *c, const char *id, const char *target, GHashTable *facts)
+{
+    const char *action = c->s->stonith_action;
+    const device_t *device = NULL;
+    bool has_other_user = false;
+    int base_s = 0, max_s = 0;
+
+    json_object(NULL);
+    json_array("nodes");
+    for (size_t i = 0; i < fence_path_count(c->paths); i++) {
+        const struct fence_path *path = fence_path_at(c->paths, i);
+
+        if (!same_text(path->device->id, id) || !fence_may_reach(path->device, target)) {
+            continue;
+        }
+        device = has_other_user ? device : path->device;
+        if (!same_text(path->node, target)) {
+            has_other_user = true;
+            json_text(NULL, name_as_given(c, path->node));
+            note_device(facts, path->device);
+        }
+    }
+    json_end_array();
+    must_hold(device != NULL, "%s is tried for %s, but no node has it", id, target);
+    int own_timeout_s = device_own_timeout(device, action);
+
+    device_delays(device, action, target, &base_s, &max_s);
+    json_text("device", id);
+    json_text("agent", device->agent);
+    json_bool("is_listed", fence_tells_targets(device));
+    json_text("action", device_real_action(device, action));
+    json_int("timeout_s", own_timeout_s > 0 ? own_timeout_s : cluster_timeout_s(c->s));
+    json_int("delay_s", max_s);
+    json_bool("cuts_storage", device->automatic_unfencing);
+    json_bool("has_metadata", device->metadata_known);
+    json_end_object();
+}
+
+static bool is_fenced_by_watchdog(const pe_sched *s, const char *node)
+{
+    return self_fencing_expected(s->cib, node, s->now) &&
+           sbd_suits(sbd_recorded(s->cib, node), watchdog_timeout_of(s->cib));
+}
+
+void print_fencing(struct cluster *c, const pe_node *target)
+{
+    const pe_sched *s = c->s;
+    const struct fence_request request = {.target = target->name, .lost = &target->name, .n_lost = 1};
+    g_autoptr(GPtrArray) chosen = fence_devices(c->paths, &request);
+    g_autoptr(GPtrArray) tried = fence_device_names(c->paths, target->name);
+    g_autoptr(GHashTable) facts = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    bool by_device = chosen != NULL && chosen->len > 0;
+    bool by_watchdog = s->stonith_enabled && is_fenced_by_watchdog(s, target->name);
+
+    g_hash_table_add(facts, g_strdup_printf("cluster %s %d %lld", s->stonith_action, cluster_timeout_s(s),
+                                            watchdog_timeout_of(s->cib)));
+    json_object("fencing");
+    json_bool("is_possible", by_device || by_watchdog || (s->stonith_enabled && pe_is_guest(target)));
+    json_bool("by_watchdog", by_watchdog);
+    json_text("action", s->stonith_action);
+    json_int("timeout_s", cluster_timeout_s(s));
+    print_levels(fence_levels(c->paths, target->name), facts);
+    json_array("steps");
+    for (guint i = 0; i < tried->len; i++) {
+        print_step(c, g_ptr_array_index(tried, i), target->name, facts);
+    }
+    json_end_array();
+    print_digest(facts);
+    json_end_object();
+}

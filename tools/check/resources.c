@@ -1,0 +1,129 @@
+/* The resources that may run on a node, with what the executor would give their agents. */
+#include "config.h"
+
+#include <string.h>
+
+#include "pacemaker/common/text.h"
+#include "pacemaker/common/xml/xml.h"
+#include "pacemaker/services/agents.h"
+#include "pacemaker/services/services.h"
+#include "pacemaker/services/systemd.h"
+#include "pengine/candidates.h"
+#include "tools/check/json.h"
+#include "tools/check/parts.h"
+
+/* What starts after one of these may find its files only while that runs. */
+static bool brings_storage(const pe_rsc *r)
+{
+    static const char *const agents[] = {"Filesystem", "LVM", "LVM-activate", "lvmlockd", "drbd", "Raid1",
+                                         "mdraid",     "ZFS", "iscsi",        "crypt",    NULL};
+
+    return g_strv_contains(agents, r->type);
+}
+
+static void print_environment(const svc_request_t *request)
+{
+    bool is_ocf = rsc_class(request->standard) == CLASS_OCF && request->provider != NULL;
+    g_auto(GStrv) variables = is_ocf ? svc_ocf_environment(NULL, request) : NULL;
+
+    json_object("environment");
+    for (size_t i = 0; variables != NULL && variables[i] != NULL; i++) {
+        char *value = strchr(variables[i], '=');
+
+        *value++ = '\0';
+        json_text(variables[i], value);
+    }
+    json_end_object();
+}
+
+/* Only the node itself can tell whether a "service" is a script or a unit. */
+static void print_agent(const pe_rsc *r)
+{
+    rsc_class_t class = rsc_class(r->class);
+    bool may_be_unit = class == CLASS_SYSTEMD || class == CLASS_SERVICE;
+    g_autofree char *standard = g_ascii_strdown(r->class, -1);
+    g_autofree char *path = svc_agent_path(class == CLASS_SERVICE ? CLASS_LSB : class, r->provider, r->type);
+    g_autofree char *unit = may_be_unit ? systemd_unit_name(r->type, true) : NULL;
+
+    json_text("standard", standard);
+    json_text("provider", r->provider);
+    json_text("type", r->type);
+    json_text("path", path);
+    json_text("unit", unit);
+}
+
+static void print_resource(struct cluster *c, const struct pe_candidate *found)
+{
+    const pe_rsc *r = found->rsc;
+    g_autoptr(GHashTable) passed = rsc_params_from_xml(xml_first(found->start, "attributes"));
+    const svc_request_t request = {.rsc_id = r->unique ? r->id : xml_id(r->xml),
+                                   .standard = r->class,
+                                   .provider = r->provider,
+                                   .agent = r->type,
+                                   .params = passed};
+    bool may_have_private = r->provider != NULL && found->params->n > 0;
+
+    g_hash_table_add(c->placed, g_strdup(xml_id(r->xml)));
+    json_object(NULL);
+    json_text("id", xml_id(r->xml));
+    print_agent(r);
+    json_object("parameters");
+    for (uint32_t i = 0; i < found->params->n; i++) {
+        if (found->params->pairs[i].value != NULL) {
+            json_text(found->params->pairs[i].name, found->params->pairs[i].value);
+        }
+    }
+    json_end_object();
+    print_environment(&request);
+    json_bool("is_cloned", pe_is_clone(pe_top(r)));
+    json_bool("is_connection", r->is_conn);
+    json_bool("is_storage", brings_storage(r));
+    json_text("after_storage", found->prerequisite != NULL ? xml_id(found->prerequisite->xml) : NULL);
+    print_secrets(c, request.rsc_id, passed, may_have_private ? metadata_of(c, r->provider, r->type) : NULL);
+    json_end_object();
+}
+
+static bool has_agent(const pe_rsc *r)
+{
+    return r->class != NULL && r->type != NULL && !r->fencedev;
+}
+
+static void take_candidate(const struct pe_candidate *found, void *arg)
+{
+    if (has_agent(found->rsc)) {
+        print_resource(arg, found);
+    }
+}
+
+static bool is_prerequisite(const pe_rsc *r)
+{
+    return has_agent(r) && brings_storage(r);
+}
+
+void print_resources(struct cluster *c, const pe_node *node)
+{
+    json_array("resources");
+    pe_candidates(&(struct pe_candidate_query){c->s->cib, c->status, c->s->now, node->name, is_prerequisite,
+                                               take_candidate, c});
+    json_end_array();
+}
+
+static void print_unplaced_among(struct cluster *c, const struct pe_rsc_vec *resources)
+{
+    for (uint32_t i = 0; i < resources->n; i++) {
+        const pe_rsc *r = resources->v[i];
+
+        if (r->variant == PE_GROUP || r->variant == PE_CLONE) {
+            print_unplaced_among(c, &r->children);
+        } else if (!r->fencedev && g_hash_table_add(c->placed, g_strdup(xml_id(r->xml)))) {
+            json_text(NULL, xml_id(r->xml));
+        }
+    }
+}
+
+void print_unplaced(struct cluster *c)
+{
+    json_array("unplaced");
+    print_unplaced_among(c, &c->s->resources);
+    json_end_array();
+}
