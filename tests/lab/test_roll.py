@@ -33,6 +33,8 @@ for number in itertools.count():
         pass
     time.sleep(0.05)
 """ % VIP
+INTERRUPTED = "echo $$ >/root/roll; " \
+    "exec nohup quorate-roll --nodes node1 --command 'echo $$ >/root/job; exec sleep 600' 2>&1"
 
 
 def host_map(*plugs):
@@ -63,6 +65,7 @@ class Rolls:
             h.write("/usr/local/bin/lines", SERVER, 0o755)
             h.write("/etc/systemd/system/lines.service", "[Service]\nExecStart=/usr/local/bin/lines\n")
             h.write("/root/cluster.crm", CONFIGURATION)
+            h.write("/root/.bashrc", "date +%T.%N\n")        # must not be taken for an answer
         self.c.boot()
         self.one.run("systemctl", "enable", "quorate-incidents")
         self.c.form()
@@ -90,7 +93,8 @@ class Rolls:
         expect("without node2, service would stay down" in said and "Nothing was changed" in said, said)
         said = self.roll(0, "--command", "touch /root/ran", "--dry-run")
         expect(said.strip().endswith(self.c.dc()), "the DC is not last: " + said)
-        expect("not confirmed" in self.roll(1, "--fence", keys="no\n"), "it did not ask")
+        said = self.roll(1, "--fence", keys="no\n")
+        expect("not confirmed" in said and re.search(r"fenced: node[23], node[23]\.", said), said)
         expect(not any(os.path.exists(h.path("/root/ran")) for h in self.c.hosts) and not self.fenced(),
                "it has acted")
 
@@ -110,11 +114,29 @@ class Rolls:
 
     def interrupted(self):
         before = self.configuration()
-        # a job that is still being started outlives the roll, and must not keep its output open
-        said = self.roll(1, "--nodes", "node1", "--command", "kill $PPID; exec sleep 600 >/dev/null 2>&1")
+        roll = subprocess.Popen(self.one.argv("sh", "-c", INTERRUPTED), stdin=subprocess.DEVNULL,
+                                stdout=subprocess.PIPE, text=True)
+        try:
+            L.wait_until(lambda: os.path.exists(self.one.path("/root/job")), 60, "the job")
+            self.one.sh("kill -HUP $(cat /root/roll)")
+            expect("begun on node1" in self.roll(1, "--command", "true", at=self.two), "two rolls at a time")
+            expect("still running on node1" in self.roll(1, "--abandon", at=self.two), "it was abandoned")
+        finally:
+            self.one.sh("kill $(cat /root/roll)")
+            said = roll.communicate()[0]
         expect("interrupted" in said and self.configuration() != before, said)
-        self.roll(0, "--abandon")
+        expect("still runs on node1" in self.roll(1, "--abandon"), "the standby has ended under the job")
+        self.one.sh("kill $(cat /root/job); flock /run/quorate-roll-job.lock true")
+        self.roll(0, "--abandon", at=self.two)
         expect(self.configuration() == before, "the standby has not ended")
+        expect("abandoned on another node" in self.roll(1, "--continue"), "it goes on")
+
+    def limits(self):
+        said = self.roll(1, "--nodes", "node3", "--command", "! mkdir /root/slow || sleep 600",
+                         "--job-timeout", "1", "--healthy", "echo >>/root/asked; ! mkdir /root/ill")
+        expect("was ended on node3 after 1 s" in said, said)
+        said = self.roll(0, "--continue")
+        expect(self.three.read("/root/asked") == "\n\n", "it has not waited for the node's health: " + said)
 
     def reboots(self):
         client = subprocess.Popen(["ip", "netns", "exec", self.lab.hub, sys.executable, "-c", CLIENT],
@@ -141,6 +163,7 @@ class Rolls:
         levels = self.one.out("cibadmin", "-Q", "-o", "fencing-topology")
         said = self.roll(0, "--fence", "--nodes", "node2", keys="yes\n")
         expect("through power" in said and "through spare" in said and self.fenced() == ["node2"] * 2, said)
+        expect("of a timeout of 60 s for spare" in said, said)
         expect(self.one.out("cibadmin", "-Q", "-o", "fencing-topology") == levels,
                "the levels are not restored")
         checked = self.one.run("quorate-check", "--cluster", check=False).stdout
@@ -152,6 +175,8 @@ class Rolls:
         for device in ("power", "spare"):
             self.one.run("crm_resource", "-r", device, "-p", "pcmk_host_map", "-v", host_map(1, 3, 2))
         self.c.wait_rest()
+        checked = self.one.run("quorate-check", "--cluster", check=False).stdout
+        expect(re.search("node2: the proof .* has lapsed", checked), checked)
         said = self.roll(1, "--fence", "--yes")
         expect(re.search(r"configured for (node2 belongs to node3|node3 belongs to node2)", said), said)
         expect("proven" not in said and "is in standby" in said, said)
@@ -161,7 +186,8 @@ class Rolls:
                 ("it refuses a cluster that would lose a service, and a drill that is not confirmed",
                  self.refuses),
                 ("it stops when the job fails, goes on later, and keeps a standby", self.stops_and_goes_on),
-                ("an interrupted roll can be abandoned", self.interrupted),
+                ("one roll runs at a time, and any node can abandon it when it is over", self.interrupted),
+                ("it ends a job at its time limit, and waits for a node's health", self.limits),
                 ("a roll with reboots loses no acknowledged write and fences nobody", self.reboots),
                 ("the drill fences through each level, and its result is kept", self.drill),
                 ("it names two swapped plugs, and stops", self.swapped)]

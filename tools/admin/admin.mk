@@ -7,7 +7,12 @@ dist_adminmodule_DATA = tools/admin/quorate_admin/__init__.py tools/admin/quorat
 	tools/admin/quorate_admin/drill.py tools/admin/quorate_admin/facts.py tools/admin/quorate_admin/findings.py \
 	tools/admin/quorate_admin/remote.py tools/admin/quorate_admin/roll.py tools/admin/quorate_admin/system.py \
 	tools/admin/quorate_admin/sandbox.py tools/admin/quorate_admin/view.py
-dist_adminmodule_DATA += tools/admin/quorate_admin/proof.py
+dist_adminmodule_DATA += tools/admin/quorate_admin/proof.py tools/admin/quorate_admin/roll_guard.py \
+	tools/admin/quorate_admin/roll_host.py tools/admin/quorate_admin/roll_job.py \
+	tools/admin/quorate_admin/roll_lock.py tools/admin/quorate_admin/roll_state.py \
+	tools/admin/quorate_admin/roll_steps.py
+TESTS += tests/unit/tools/test_roll_parts.py
+LONG_LAB_TESTS += tests/lab/test_roll_faults.py
 LAB_TESTS += tests/lab/test_cluster_check.py tests/lab/test_roll.py
 LONG_LAB_TESTS += tests/lab/test_first_page.py
 LONG_TESTS += tests/lab/test_automation.py

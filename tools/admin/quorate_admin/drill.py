@@ -1,47 +1,79 @@
-"""The fencing drill: a node is really fenced, and must be the only one that goes down."""
+"""The fencing drill: a node is really fenced, as the cluster would do it, and must be the only one that goes
+down."""
 import time
 import xml.etree.ElementTree as ET
-from typing import Optional
+from typing import NamedTuple, Optional
 
-from quorate_admin import remote, system, view
-from quorate_admin.cib import PROVEN, Cib, names_target
-from quorate_admin.view import Surprise
+from quorate_admin import cib, proof, system, view
+from quorate_admin.view import Surprise, listed
 
 LEVEL_ID = "quorate-roll-level"
-# They leave the node running, so that its end cannot be seen.
-NO_RESET = ("fence_scsi", "fence_mpath", "fence_kdump")
+LISTENER = "fence_kdump"        # it only waits for a node that has crashed
 
 
-def boot_id(shell: remote.Remote, node: str) -> Optional[str]:
-    """None: it does not answer."""
-    ran = shell.run(node, "cat /proc/sys/kernel/random/boot_id", timeout=20)
-    return ran.out.strip() if ran.status == 0 else None
+class Plan(NamedTuple):
+    """Of one node's drill."""
+    fencing: cib.Fencing
+    rounds: list[list[str]]     # the devices of each fencing; none stands for the fencer's choice
+    left_out: set[str]          # the devices that the cluster would also try, and that reset nothing
 
 
-def rounds(cib: Cib, node: str) -> list[list[str]]:
-    """The devices of each fencing of the node that resets it. An empty list stands for the fencer's
-    choice."""
-    gentle = {d.id for d in cib.devices() if d.type in NO_RESET or d.meta.get("provides") == "unfencing"}
-    if levels := cib.levels(node):
-        return [level for level in levels if not set(level) <= gentle]
-    own = {d.id for d in cib.devices() if names_target(d, node) is not False}
-    return [[device] for device in sorted(own - gentle)] if own & gentle else [[]]
+class Outcome(NamedTuple):
+    failure: Optional[str]
+    seconds: float
 
 
-def own_levels(cib: Cib, node: str) -> list[str]:
+def read_plans(nodes: list[str]) -> dict[str, Plan]:
+    """Refuses if one of the nodes' fencing cannot be proven."""
+    cluster = view.read_cib(nodes)
+    if not cluster.fencing_is_on:
+        raise Surprise("fencing is off")
+    for option in ("fencing-reaction", "fence-reaction"):
+        if (view.attribute("--name", option) or "").lower() == "panic":
+            raise Surprise(f"with {option}=panic, a node resets itself when it hears that it was fenced, so "
+                           "its reset would prove nothing. Set it to stop for the drill")
+    return {node: plan_for(node, cluster.nodes[node].fencing) for node in nodes}
+
+
+def plan_for(node: str, fencing: cib.Fencing) -> Plan:
+    if not fencing.is_possible:
+        raise Surprise(f"no device resets {node}")
+    if unknown := {step.device for step in fencing.steps if not step.has_metadata}:
+        raise Surprise(f"the agent of {listed(unknown)} gives no metadata on this node, so it is not known "
+                       "whether it only cuts off storage")
+    gentle = {step.device for step in fencing.steps if step.cuts_storage or step.agent == LISTENER}
+    if fencing.levels:
+        ways = fencing.levels
+    elif gentle:
+        ways = [[step.device] for step in fencing.steps]
+    else:
+        return Plan(fencing, [[]], set())
+    rounds = [devices for devices in ways if not gentle.issuperset(devices)]
+    left_out = {device for devices in ways if gentle.issuperset(devices) for device in devices}
+    if not rounds:
+        raise Surprise(f"no device resets {node}: {listed(left_out)} only cuts it off its storage or waits "
+                       "for its crash, which the drill cannot observe")
+    return Plan(fencing, rounds, left_out)
+
+
+def own_levels(node: str) -> list[str]:
     """Those that name the node itself, as XML."""
     return [ET.tostring(level, encoding="unicode").strip()
-            for level in cib.root.iterfind("configuration/fencing-topology/fencing-level")
+            for level in view.configuration().iterfind("fencing-topology/fencing-level")
             if level.get("target") == node]
+
+
+def has_level_under_test() -> bool:
+    return view.configuration().find(f"fencing-topology/fencing-level[@id='{LEVEL_ID}']") is not None
 
 
 def replace_levels(node: str, levels: list[str]) -> None:
     """In one change. Levels that name a node take precedence over those with a pattern or an attribute."""
-    present = view.read_cib().root.find("configuration/fencing-topology")
+    present = view.configuration().find("fencing-topology")
     topology = ET.Element("fencing-topology")
     if present is not None:
         topology.extend([level for level in present if level.get("target") != node])
-    topology.extend(map(ET.fromstring, levels))
+    topology.extend([ET.fromstring(level) for level in levels])
     text = ET.tostring(topology, encoding="unicode")
     if present is not None:
         view.tool("cibadmin", "--replace", "--scope", "fencing-topology", "--xml-text", text)
@@ -54,29 +86,59 @@ def only_level(node: str, devices: list[str]) -> list[str]:
     return [ET.tostring(level, encoding="unicode")]
 
 
-def fence(node: str, seconds: int) -> Optional[str]:
-    """None, or why it failed."""
-    ran = system.run("stonith_admin", "--reboot", node, "--timeout", str(seconds), timeout=None)
-    return None if ran.status == 0 else ran.last_line() or f"status {ran.status}"
+def request(option: str, node: str, fencing: cib.Fencing) -> Outcome:
+    """With the timeout that the cluster would give the fencer, which applies the devices' own."""
+    begin = time.monotonic()
+    ran = system.run("stonith_admin", option, node, "--timeout", str(fencing.timeout_s), timeout=None)
+    failure = None if ran.status == 0 else ran.last_line() or f"status {ran.status}"
+    return Outcome(failure, time.monotonic() - begin)
 
 
-def judge(shell: remote.Remote, node: str, through: str, before: dict[str, str],
-          failure: Optional[str]) -> None:
-    """Right after a fencing has ended, the node must be off or have booted again, and no other."""
-    now = remote.on_each(before, lambda name: boot_id(shell, name))
-    others = sorted(name for name in before if name != node and now[name] != before[name])
+def fence(node: str, fencing: cib.Fencing) -> Outcome:
+    return request("--reboot" if fencing.action == "reboot" else "--fence", node, fencing)
+
+
+def switch_on(node: str, fencing: cib.Fencing) -> Outcome:
+    return request("--unfence", node, fencing)
+
+
+def time_used(outcome: Outcome, fencing: cib.Fencing, devices: list[str]) -> str:
+    """In words."""
+    limits = []
+    for step in fencing.steps:
+        if step.device in devices or not devices:
+            delay = f" after a delay of up to {step.delay_s} s" if step.delay_s else ""
+            limits.append(f"{step.timeout_s} s for {step.device}{delay}")
+    return f"{outcome.seconds:.1f} s of a timeout of " + (", and ".join(limits) or f"{fencing.timeout_s} s")
+
+
+def judge(node: str, what: str, before: dict[str, str], now: dict[str, Optional[str]],
+          failure: Optional[str]) -> Optional[str]:
+    """Right after a fencing has ended, the node must be off or have booted again, and no other. Returns
+    None, or what is wrong.
+
+    what: the fencing, in words. before and now: boot IDs; None for a node that does not answer."""
+    still_runs = now[node] == before[node]
+    others = {name for name in before if name != node and now[name] != before[name]}
+    if others and still_runs:
+        return (f"{what} left it running, while {listed(others)} went down or no longer answers: probably "
+                f"the plug or address that is configured for {node} belongs to {min(others)}. Look at the "
+                "devices of both before anything else")
     if others:
-        raise Surprise(f"fencing {node}{through} reset {', '.join(others)}: the plug or address that is "
-                       f"configured for {node} belongs to {others[0]}. Correct the devices of both before "
-                       "anything else")
+        return f"during {what}, {listed(others)} went down or no longer answers, so nothing is proven"
     if failure:
-        raise Surprise(f"fencing {node}{through} failed: {failure}")
-    if now[node] == before[node]:
-        raise Surprise(f"fencing {node}{through} reported success, but {node} still runs: the device "
-                       f"controls another machine. Correct it, and start the cluster on {node} again")
+        return f"{what} failed: {failure}"
+    if still_runs:
+        return (f"{what} reported success, but {node} still runs: the device resets nothing, or controls "
+                f"another machine. Correct it, and start the cluster on {node} again")
+    return None
 
 
-def record_proof(node: str, count: int) -> None:
+def record_proof(node: str, plan: Plan) -> None:
     """A change of the configuration, so the record of incidents keeps it too."""
-    view.tool("crm_attribute", "--node", node, "--name", PROVEN, "--update",
-              f"{time.strftime('%Y-%m-%d %H:%M:%SZ', time.gmtime())}, {system.counted(count, 'level')}")
+    value = proof.value(len(plan.rounds), plan.fencing.digest, plan.left_out)
+    view.tool("crm_attribute", "--node", node, "--name", proof.ATTRIBUTE, "--update", value)
+
+
+def withdraw_proof(node: str) -> None:
+    view.tool("crm_attribute", "--node", node, "--name", proof.ATTRIBUTE, "--delete")

@@ -1,7 +1,7 @@
 """The proof that a fencing drill leaves in a node attribute, and whether it still holds."""
 import enum
 import time
-from typing import NamedTuple, Optional
+from typing import Collection, NamedTuple, Optional
 
 from quorate_admin import system
 
@@ -21,10 +21,13 @@ class Verdict(NamedTuple):
     text: str               # goes after "fencing of NODE: "
 
 
-def value(levels: int, digest: str) -> str:
-    """Of the attribute, for a drill that ends now. digest: of how the cluster fences the node."""
+def value(levels: int, digest: str, left_out: Collection[str] = ()) -> str:
+    """Of the attribute, for a drill that ends now.
+
+    digest: of how the cluster fences the node. left_out: the devices that the drill could not test."""
     now = time.strftime("%Y-%m-%d %H:%M:%SZ", time.gmtime())
-    return f"{now}, {system.counted(levels, 'level')}{BEFORE_DIGEST}{digest}"
+    rest = f" (not checked: {' '.join(sorted(left_out))})" if left_out else ""
+    return f"{now}, {system.counted(levels, 'level')}{rest}{BEFORE_DIGEST}{digest}"
 
 
 def judge(recorded: Optional[str], digest: Optional[str]) -> Verdict:

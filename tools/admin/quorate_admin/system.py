@@ -1,4 +1,6 @@
 """Programs and files of the node that this runs on."""
+import contextlib
+import fcntl
 import os
 import subprocess
 from typing import NamedTuple, Optional
@@ -57,3 +59,35 @@ def read_text(path: str) -> Optional[str]:
 def unit_state(question: str, unit: str) -> str:
     """systemctl's answer to is-enabled or is-active."""
     return run("systemctl", question, "--", unit).out.strip() or "not-found"
+
+
+def write_durably(path: str, text: str) -> None:
+    """For root only. After a power cut the file has the old text or the new one."""
+    new = path + ".new"
+    with contextlib.suppress(FileNotFoundError):
+        os.unlink(new)
+    with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as file:
+        file.write(text)
+        file.flush()
+        os.fsync(file.fileno())
+    os.replace(new, path)
+    folder = os.open(os.path.dirname(path), os.O_RDONLY)
+    try:
+        os.fsync(folder)
+    finally:
+        os.close(folder)
+
+
+def is_locked(path: str) -> bool:
+    """Whether a process has an exclusive flock() on that file or folder."""
+    try:
+        descriptor = os.open(path, os.O_RDONLY)
+    except FileNotFoundError:
+        return False
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return True
+    finally:
+        os.close(descriptor)
+    return False

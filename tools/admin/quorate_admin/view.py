@@ -3,46 +3,72 @@ import time
 import xml.etree.ElementTree as ET
 from typing import Callable, NamedTuple, Optional
 
-from quorate_admin import system
-from quorate_admin.cib import Cib, is_true
+from quorate_admin import cib, remote, system
 
 POLL_S = 1
+NO_SUCH_OBJECT = 105                # an exit status of the tools
+COUNTED = ("live", "arbiter")       # the bases of a verdict on quorum that come from the present votes
 
 
 class Surprise(Exception):
     """The roll must stop; the text says what was found."""
 
 
+def listed(names: set[str]) -> str:
+    return ", ".join(sorted(names))
+
+
 def tool(*command: str, timeout: Optional[float] = 120) -> str:
     ran = system.run(*command, timeout=timeout)
     if ran.status != 0:
-        raise Surprise(f"`{' '.join(command)}` failed: {ran.last_line() or ran.status}")
+        raise Surprise(f"`{' '.join(command)[:200]}` failed: {ran.last_line() or ran.status}")
     return ran.out
 
 
 def tool_xml(*command: str) -> ET.Element:
     try:
-        return ET.fromstring(tool(*command, "--output-as=xml"))
+        return ET.fromstring(tool(*command))
     except ET.ParseError as error:
         raise Surprise(f"{command[0]} gave no XML: {error}") from None
 
 
-def read_cib() -> Cib:
-    return Cib(tool("cibadmin", "--query"))
+def configuration() -> ET.Element:
+    return tool_xml("cibadmin", "--query", "--scope", "configuration")
+
+
+def read_cib(nodes: list[str]) -> cib.Cib:
+    try:
+        return cib.read(nodes=nodes)
+    except cib.Unreadable as error:
+        raise Surprise(str(error)) from None
 
 
 def wait_for(what: str, condition: Callable[[], bool], seconds: float) -> None:
-    """A tool that fails meanwhile means "not yet"."""
-    end, last = time.monotonic() + seconds, ""
+    """A tool or a login that fails meanwhile means "not yet"."""
+    end = time.monotonic() + seconds
     while True:
+        reason = ""
         try:
             if condition():
                 return
-        except Surprise as error:
-            last = f" ({error})"
+        except (Surprise, remote.Unreachable) as error:
+            reason = f" ({error})"
         if time.monotonic() > end:
-            raise Surprise(f"waited {seconds:.0f} s in vain for {what}{last}")
+            raise Surprise(f"waited {seconds:.0f} s in vain for {what}{reason}")
         time.sleep(POLL_S)
+
+
+def wait_for_rest(seconds: int) -> None:
+    tool("crm_resource", "--wait", f"--timeout={seconds}s", timeout=None)
+
+
+class Instance(NamedTuple):
+    """A resource that is or may be active on a node. Fence devices are none."""
+    resource: str
+    node: str
+    is_managed: bool
+    is_working: bool
+    is_promoted: bool
 
 
 class Status(NamedTuple):
@@ -52,52 +78,100 @@ class Status(NamedTuple):
     standby: set[str]
     dc: str
     in_maintenance: bool
-    promoted_on: set[str]
-    services: set[str]      # "web", or "db (promoted)"
+    instances: list[Instance]
     failures: set[str]
+    being_fenced: set[str]
+
+    def services(self) -> set[str]:
+        """Such as "web" and "db (promoted)"."""
+        working = [each for each in self.instances if each.is_working]
+        promoted = {each.resource + " (promoted)" for each in working if each.is_promoted}
+        return {each.resource for each in working} | promoted
+
+    def on(self, node: str) -> list[Instance]:
+        return [each for each in self.instances if each.node == node]
+
+
+def instances_in(root: ET.Element) -> list[Instance]:
+    found = []
+    for resource in root.iterfind("resources//resource"):
+        if resource.get("resource_agent", "").startswith("stonith"):
+            continue
+        for node in resource.iterfind("node"):
+            found.append(Instance(
+                resource=resource.get("id", "").split(":")[0], node=node.get("name", ""),
+                is_managed=resource.get("managed") == "true",
+                is_working=resource.get("active") == "true" and resource.get("failed") != "true",
+                is_promoted=resource.get("role") in ("Promoted", "Master")))
+    return found
 
 
 def read_status() -> Status:
-    root = tool_xml("crm_mon", "--include=all")
+    root = tool_xml("crm_mon", "--include=all", "--output-as=xml")
     members = root.findall("nodes/node[@type='member']")
-    active = [r for r in root.iterfind("resources//resource[@active='true']")
-              if not r.get("resource_agent", "").startswith("stonith") and r.get("failed") != "true"]
-    promoted = [r for r in active if r.get("role") in ("Promoted", "Master")]
+    dc = root.find("summary/current_dc")
+    fencings = root.findall(".//fence_event[@status='pending']")
+    maintenance_mode = root.find("summary/cluster_options[@maintenance-mode='true']") is not None
 
     def having(attribute: str) -> set[str]:
-        return {node.get("name", "") for node in members if is_true(node.get(attribute))}
-
-    def name(resource: ET.Element) -> str:
-        return resource.get("id", "").split(":")[0]
+        return {node.get("name", "") for node in members if node.get(attribute) == "true"}
 
     return Status(
-        [node.get("name", "") for node in members], having("online") - having("pending"), having("unclean"),
-        having("standby"), next((dc.get("name", "") for dc in root.iterfind("summary/current_dc")), ""),
-        root.find("summary/cluster_options[@maintenance-mode='true']") is not None or
-        bool(having("maintenance")),
-        {node.get("name", "") for r in promoted for node in r.iterfind("node")},
-        {name(r) for r in active} | {name(r) + " (promoted)" for r in promoted},
-        {f"{f.get('op_key')} on {f.get('node')} at {f.get('last-rc-change')}"
-         for f in root.iterfind("failures/failure")})
+        members=[node.get("name", "") for node in members],
+        online=having("online") - having("pending") - having("shutdown"),
+        unclean=having("unclean"),
+        standby=having("standby"),
+        dc=dc.get("name", "") if dc is not None else "",
+        in_maintenance=maintenance_mode or bool(having("maintenance")),
+        instances=instances_in(root),
+        failures={f"{failure.get('op_key')} on {failure.get('node')} at {failure.get('last-rc-change')}"
+                  for failure in root.iterfind("failures/failure")},
+        being_fenced={event.get("target", "") for event in fencings})
+
+
+def partition() -> set[str]:
+    """The members of this node's ring. The CIB learns of a loss later."""
+    return set(tool("crm_node", "--partition").split())
+
+
+def has_joined(node: str) -> bool:
+    """The CIB may still show it as online from before, so its own controller is asked too."""
+    said = system.run("crmadmin", "--status", node, "--timeout", "5s", timeout=30)
+    is_settled = any(state in said.out + said.err for state in ("S_NOT_DC", "S_IDLE"))
+    return is_settled and node in read_status().online
 
 
 def lost_without(node: str) -> list[str]:
-    """What the what-if analysis says would be lost, in words."""
-    failure = tool_xml("crm_simulate", "--live-check", "--what-if=" + node).find("rehearsal/failure")
-    if failure is None:
+    """What the what-if analysis says would be lost, or could not establish, in words."""
+    answer = tool_xml("crm_simulate", "--live-check", "--what-if=" + node, "--output-as=xml")
+    failure, quorum = answer.find("rehearsal/failure"), answer.find("rehearsal/failure/quorum")
+    if failure is None or quorum is None:
         raise Surprise(f"the what-if analysis has no answer for {node}")
-    lost = [f"{service.get('id')} would stay down: {service.get('text')}"
+    if quorum.get("outcome") == "lost":
+        return [f"the cluster would lose quorum: {quorum.get('text')}"]
+    if quorum.get("outcome") != "survives" or quorum.get("basis") not in COUNTED:
+        return [f"quorum is not checked: {quorum.get('text')}"]
+    if failure.get("settled") == "false":
+        return ["the cluster would not come to rest"]
+    return [f"{service.get('id')} would stay down: {service.get('text')}"
             for service in failure.iterfind("service[@outcome='stops']")]
-    return lost + ([] if is_true(failure.get("quorum")) else ["the cluster would lose quorum"])
+
+
+def attribute(*which: str) -> Optional[str]:
+    """None: it is not set. which: options of crm_attribute."""
+    ran = system.run("crm_attribute", *which, "--query", "--quiet")
+    if ran.status == NO_SUCH_OBJECT:
+        return None
+    if ran.status != 0:
+        raise Surprise(f"`crm_attribute {' '.join(which)} --query` failed: {ran.last_line() or ran.status}")
+    return ran.out.strip()
 
 
 def standby_value(node: str, lifetime: str) -> Optional[str]:
-    ran = system.run("crm_attribute", "--node", node, "--name", "standby", "--lifetime", lifetime, "--query",
-                     "--quiet")
-    return ran.out.strip() if ran.status == 0 else None
+    return attribute("--node", node, "--name", "standby", "--lifetime", lifetime)
 
 
 def set_standby(node: str, lifetime: str, value: Optional[str]) -> None:
     """None deletes it."""
-    tool("crm_attribute", "--node", node, "--name", "standby", "--lifetime", lifetime,
-         *(["--delete"] if value is None else ["--update", value]))
+    change = ["--delete"] if value is None else ["--update", value]
+    tool("crm_attribute", "--node", node, "--name", "standby", "--lifetime", lifetime, *change)

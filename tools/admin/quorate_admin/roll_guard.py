@@ -1,0 +1,40 @@
+"""The conditions under which a roll may go on. Each function raises a Surprise if its condition fails."""
+from quorate_admin import view
+from quorate_admin.roll_state import State
+from quorate_admin.view import Status, Surprise, listed
+
+
+def nodes_are_there(state: State, status: Status) -> None:
+    """Those that were online at the beginning, unless they are done and were removed from the cluster."""
+    expected = set(state.left) | (set(state.online) & set(status.members))
+    present = status.online & view.partition()
+    if absent := (expected - present) | status.unclean:
+        raise Surprise(f"{listed(absent)} is not online")
+    if status.being_fenced:
+        raise Surprise(f"{listed(status.being_fenced)} is being fenced")
+
+
+def services_run(state: State, status: Status, known_failures: set[str]) -> None:
+    if failed := status.failures - known_failures:
+        raise Surprise(f"an action has failed: {listed(failed)}")
+    if down := set(state.services) - status.services():
+        raise Surprise(f"{listed(down)} is down; crm_resource --why has the reason")
+
+
+def can_be_emptied(node: str, status: Status) -> None:
+    if status.in_maintenance:
+        raise Surprise("the cluster or a node is in maintenance mode, so its services would not move")
+    if unmanaged := {each.resource for each in status.on(node) if not each.is_managed}:
+        raise Surprise(f"{listed(unmanaged)} is unmanaged or in maintenance, so it would stay on {node}")
+
+
+def is_empty(node: str, status: Status) -> None:
+    if node not in status.standby:
+        raise Surprise(f"{node} has left its standby")
+    if active := {each.resource for each in status.on(node)}:
+        raise Surprise(f"{listed(active)} is still active on {node}")
+
+
+def can_be_spared(node: str) -> None:
+    if lost := view.lost_without(node):
+        raise Surprise(f"without {node}, " + "; ".join(text.rstrip(".") for text in lost))

@@ -1,0 +1,186 @@
+"""How far a roll has come. It is kept in a file of the node that runs it, so that it can be continued."""
+import dataclasses
+import enum
+import json
+import os
+import shlex
+import xml.etree.ElementTree as ET
+from dataclasses import dataclass, field
+from typing import Any, Optional, TypeVar, Union, cast, get_args, get_origin, get_type_hints
+
+from quorate_admin import remote, system
+from quorate_admin.view import Surprise
+
+T = TypeVar("T")
+FOLDER = "/var/lib/pacemaker"
+FILE = FOLDER + "/roll-v1.json"
+FILE_MAX = 16 << 20
+LIFETIMES = ("reboot", "forever")
+TIMEOUT_S = 900
+
+
+class Damaged(Surprise):
+    """The file is."""
+
+
+class Step(str, enum.Enum):
+    """What comes next for a node. A command goes through all, and the drill skips REBOOT."""
+    BEGIN = "begin"         # nothing is changed yet
+    EMPTY = "empty"         # only its standby may be changed, so that can be taken back
+    WORK = "work"           # the command or a fencing may have begun
+    REBOOT = "reboot"       # the command has succeeded; the node reboots if it shall, and joins
+    RELEASE = "release"     # its standby ends
+    VERIFY = "verify"       # the services are back, and the node is healthy
+
+
+@dataclass
+class Changes:
+    """What a roll has changed of one node, as it was before. None: not changed."""
+    node: str
+    standby: Optional[dict[str, Optional[str]]] = None      # by lifetime; a value None: it was not set
+    levels: Optional[list[str]] = None                      # as XML
+
+    def validate(self) -> None:
+        if self.standby is not None and set(self.standby) != set(LIFETIMES):
+            raise ValueError("standby needs the keys reboot and forever")
+        for level in self.levels or []:
+            try:
+                ET.fromstring(level)
+            except ET.ParseError as error:
+                raise ValueError(f"levels has no XML: {error}") from None
+
+
+@dataclass
+class Turn:
+    """The progress of the node that is being worked on."""
+    step: Step = Step.BEGIN
+    standby: Optional[dict[str, Optional[str]]] = None      # as in Changes
+    levels: Optional[list[str]] = None                      # likewise
+    units: list[str] = field(default_factory=list)          # that must run there again
+    votes: int = 0                                          # that it saw, and must see again
+    job: Optional[str] = None                               # the id of a run whose result is not known yet
+    boot_ids: Optional[dict[str, str]] = None               # before a reboot or fencing that was begun
+    fenced: bool = False                                    # that fencing was seen to succeed
+    rounds_done: int = 0                                    # of the drill
+    digest: str = ""                                        # of the fencing that these rounds have proven
+
+
+@dataclass
+class State:
+    command: str                    # empty: the fencing drill
+    reboot: bool
+    timeout: int
+    rsh: str
+    left: list[str]                 # the first is being worked on
+    total: int
+    services: list[str]             # that ran at the beginning
+    online: list[str] = field(default_factory=list)         # the nodes at the beginning
+    id: str = ""                    # in the cluster's lock; empty: it has not been taken yet
+    job_timeout: Optional[int] = None
+    healthy: Optional[str] = None
+    turn: Turn = field(default_factory=Turn)
+
+    def changes(self) -> Changes:
+        return Changes(self.left[0] if self.left else "", self.turn.standby, self.turn.levels)
+
+    def resets(self) -> bool:
+        return self.reboot or not self.command
+
+    def options(self) -> list[str]:
+        """Of a new roll with the same job."""
+        words = ["--command", self.command] if self.command else ["--fence"]
+        if self.reboot:
+            words.append("--reboot")
+        for option, value, default in (("--job-timeout", self.job_timeout, None),
+                                       ("--healthy", self.healthy, None),
+                                       ("--timeout", self.timeout, TIMEOUT_S),
+                                       ("--rsh", self.rsh, remote.RSH)):
+            if value != default:
+                words += [option, str(value)]
+        return words
+
+    def validate(self) -> None:
+        self.changes().validate()
+        if self.timeout < 1 or self.turn.rounds_done < 0:
+            raise ValueError("timeout or rounds_done is too small")
+        if not shlex.split(self.rsh):
+            raise ValueError("rsh is empty")
+        if self.turn.boot_ids is not None and self.changes().node not in self.turn.boot_ids:
+            raise ValueError("boot_ids lacks the first node of left")
+        is_in_standby = self.turn.step not in (Step.BEGIN, Step.VERIFY)
+        if is_in_standby and self.turn.standby is None:
+            raise ValueError(f"the step {self.turn.step.value} needs standby")
+
+    def save(self) -> None:
+        """The file is flat: the fields of the turn stand beside the others."""
+        fields = dataclasses.asdict(self)
+        fields.update(fields.pop("turn"))
+        system.write_durably(FILE, json.dumps(fields))
+
+
+def typed(kind: Any, value: Any, name: str) -> Any:
+    """A value of JSON as that type, or ValueError. name: for the message."""
+    origin, inner = get_origin(kind), get_args(kind)
+    if origin is Union:
+        return None if value is None else typed(inner[0], value, name)
+    if origin is list and isinstance(value, list):
+        return [typed(inner[0], each, name) for each in value]
+    if origin is dict and isinstance(value, dict):
+        return {key: typed(inner[1], each, name) for key, each in value.items()}
+    if dataclasses.is_dataclass(kind):
+        return record(cast(Any, kind), value)
+    if kind is Step:
+        return Step(value)
+    if type(value) is not kind or (isinstance(value, str) and "\0" in value):
+        raise ValueError(f"{name} cannot be {json.dumps(value)[:60]}")
+    return value
+
+
+def record(kind: type[T], fields: Any) -> T:
+    """A dataclass from an object of JSON, or ValueError. Keys that it does not have are ignored."""
+    if not isinstance(fields, dict):
+        raise ValueError("it is no object of JSON")
+    known = {name: typed(hint, fields[name], name)
+             for name, hint in get_type_hints(kind).items() if name in fields}
+    try:
+        return kind(**known)
+    except TypeError as error:
+        raise ValueError("it is " + str(error).partition("() ")[2]) from None
+
+
+def step_of_release_0_4(state: State) -> Step:
+    """That release stored no step."""
+    if state.turn.standby is None:
+        return Step.BEGIN
+    if state.command and state.turn.rounds_done > 0:
+        return Step.RELEASE
+    if state.command and state.turn.boot_ids is not None:
+        return Step.REBOOT
+    return Step.WORK
+
+
+def parse(text: bytes) -> State:
+    """Raises ValueError."""
+    fields = json.loads(text)
+    state = record(State, fields)
+    state.turn = record(Turn, fields)
+    if "step" not in fields:
+        state.turn.step = step_of_release_0_4(state)
+    state.validate()
+    return state
+
+
+def load() -> Optional[State]:
+    """None: there is no file."""
+    try:
+        with open(FILE, "rb") as file:
+            return parse(file.read(FILE_MAX))
+    except FileNotFoundError:
+        return None
+    except (ValueError, RecursionError) as error:
+        raise Damaged(f"{FILE} is damaged: {error}") from None
+
+
+def forget() -> None:
+    if os.path.lexists(FILE):
+        os.unlink(FILE)

@@ -1,0 +1,348 @@
+"""The steps of a roll. Each is recorded before it is taken, and can be taken again after an interruption.
+
+Whatever cannot be undone follows look() at once: a standby, the command, a reboot and a fencing."""
+import contextlib
+import secrets
+import time
+from typing import Iterator, Optional
+
+from quorate_admin import drill, remote, roll_guard, roll_host, system, view
+from quorate_admin.roll_host import Host
+from quorate_admin.roll_lock import Lock
+from quorate_admin.roll_state import LIFETIMES, Changes, State, Step, Turn
+from quorate_admin.view import Surprise
+
+
+def restore(changes: Changes) -> None:
+    """A node that was removed needs nothing back, and one that is offline has no transient attributes."""
+    status = view.read_status()
+    is_member = changes.node in status.members
+    if changes.levels is not None:
+        drill.replace_levels(changes.node, changes.levels if is_member else [])
+    if changes.standby is None or not is_member:
+        return
+    if changes.standby["reboot"] is not None and changes.node in status.online:
+        view.set_standby(changes.node, "reboot", changes.standby["reboot"])
+    view.set_standby(changes.node, "forever", changes.standby["forever"])
+
+
+class Steps:
+    """For the first of the nodes that are left."""
+
+    def __init__(self, state: State, shell: remote.Remote, lock: Lock, known_failures: set[str]) -> None:
+        self.state, self.shell, self.lock, self.known_failures = state, shell, lock, known_failures
+        self.turn, self.node = state.turn, state.left[0]
+        self.host = Host(shell, self.node)
+
+    def run(self) -> None:
+        if self.turn.step is Step.BEGIN:
+            self.begin()
+        if self.turn.step in (Step.EMPTY, Step.WORK):
+            if self.state.command:
+                self.run_command()
+            else:
+                self.run_drill()
+        if self.turn.step is Step.REBOOT:
+            self.reboot()
+        if self.turn.step is Step.RELEASE:
+            self.release()
+        self.verify()
+        self.say("done")
+        self.state.left, self.state.turn = self.state.left[1:], Turn()
+        self.state.save()
+
+    # ---- what all steps use ----
+
+    def say(self, text: str) -> None:
+        number = self.state.total - len(self.state.left) + 1
+        print(system.plain(f"{time.strftime('%T')} [{number}/{self.state.total}] {self.node}: {text}"),
+              flush=True)
+
+    def advance(self, step: Step) -> None:
+        self.turn.step = step
+        self.state.save()
+
+    def publish_changes(self) -> None:
+        """Before a change is made, and after it was undone."""
+        self.state.save()
+        self.lock.changes = self.state.changes()
+        self.lock.renew()
+
+    def rest(self) -> view.Status:
+        """Waits until the cluster has nothing left to do; all nodes and services must then be there.
+
+        The renewal of the lock goes round the ring. So it ends only when a node that has just died is known
+        to be lost."""
+        view.wait_for_rest(self.state.timeout)
+        self.lock.renew()
+        status = view.read_status()
+        roll_guard.nodes_are_there(self.state, status)
+        roll_guard.services_run(self.state, status, self.known_failures)
+        return status
+
+    def look(self, must_be_empty: bool) -> None:
+        """Whether the cluster can do without the node, now."""
+        status = self.rest()
+        roll_guard.can_be_emptied(self.node, status)
+        if must_be_empty:
+            roll_guard.is_empty(self.node, status)
+        roll_guard.can_be_spared(self.node)
+
+    def note_units(self) -> None:
+        """On the empty node. A unit that is a resource is only ever started by the cluster."""
+        resources = view.read_cib([self.node]).nodes[self.node].resources
+        managed = {resource.unit.removesuffix(".service") + ".service" for resource in resources}
+        self.turn.units = sorted({*self.turn.units, *self.host.running_units()} - managed)
+
+    def refuse_own_reset(self) -> None:
+        """Only a roll of release 0.4, which knew its node by the host name, can have come so far."""
+        if self.shell.is_local(self.node):
+            raise Surprise(f"{self.node} cannot be reset, because this program runs on it")
+
+    def boot_ids_of_all(self) -> dict[str, str]:
+        found = roll_host.boot_ids(self.shell, view.read_status().online | {self.node})
+        if silent := {name for name, boot_id in found.items() if boot_id is None}:
+            raise Surprise(f"{view.listed(silent)} does not answer through ssh")
+        return {name: boot_id for name, boot_id in found.items() if boot_id is not None}
+
+    def await_boot(self, old: str) -> None:
+        self.say("waiting for it to be back")
+        view.wait_for(f"{self.node} to boot", lambda: self.host.boot_id() not in (None, old),
+                      self.state.timeout)
+
+    def rejoin(self, units: list[str]) -> None:
+        self.host.start_units(units, self.state.timeout)
+        view.wait_for(f"{self.node} to join", lambda: view.has_joined(self.node), self.state.timeout)
+
+    def await_votes(self) -> None:
+        view.wait_for(f"{self.node} to see {system.counted(self.turn.votes, 'vote')} again, as before",
+                      lambda: self.host.votes() >= self.turn.votes, self.state.timeout)
+
+    # ---- the standby ----
+
+    def begin(self) -> None:
+        self.host.confirm_name()
+        self.turn.votes = self.host.votes()
+        self.turn.standby = {lifetime: view.standby_value(self.node, lifetime) for lifetime in LIFETIMES}
+        self.turn.step = Step.EMPTY
+        self.publish_changes()
+
+    def enter_standby(self) -> None:
+        """Also when it is in standby already, which may be one that a reboot ends."""
+        assert self.turn.standby is not None
+        if self.node not in view.read_status().standby:
+            self.look(must_be_empty=False)
+            self.say("standby")
+        view.set_standby(self.node, "forever", "on")
+        if self.turn.standby["reboot"] is not None:
+            view.set_standby(self.node, "reboot", "on")
+            view.wait_for(f"the standby of {self.node}", lambda: self.node in view.read_status().standby,
+                          self.state.timeout)
+
+    def empty(self) -> None:
+        with self.taking_standby_back():
+            self.enter_standby()
+            self.look(must_be_empty=True)
+
+    def look_again(self) -> None:
+        """A login may take long, so this comes between the last one and the step itself."""
+        with self.taking_standby_back():
+            self.look(must_be_empty=True)
+
+    @contextlib.contextmanager
+    def taking_standby_back(self) -> Iterator[None]:
+        """After a surprise, a node that is still untouched can have its services again."""
+        try:
+            yield
+        except Surprise:
+            if self.turn.step is Step.EMPTY:
+                self.take_standby_back()
+            raise
+
+    def take_standby_back(self) -> None:
+        self.lock.renew()
+        was_in_standby = self.node in view.read_status().standby
+        restore(self.state.changes())
+        self.state.turn = Turn()
+        self.publish_changes()
+        if was_in_standby and self.node not in view.read_status().standby:
+            self.say("the standby is taken back")
+
+    def release(self) -> None:
+        self.lock.renew()
+        restore(self.state.changes())
+        self.turn.standby, self.turn.step = None, Step.VERIFY
+        self.publish_changes()
+
+    def verify(self) -> None:
+        self.rest()
+        self.await_votes()
+        if self.state.healthy is not None:
+            self.say("waiting for it to be healthy")
+            self.host.wait_for_success(f"{self.node} to be healthy", self.state.healthy, self.state.timeout)
+            self.rest()
+
+    # ---- a command ----
+
+    def run_command(self) -> None:
+        has_begun = self.turn.job is not None and self.host.last_job().record.id == self.turn.job
+        if not has_begun:
+            self.start_command()
+        record = self.host.follow_job(self.state.timeout)
+        is_ours = record.id == self.turn.job
+        if is_ours and record.status == 0 and not record.timed_out:
+            self.turn.job = None
+            self.advance(Step.REBOOT)
+            return
+        self.turn.job = None        # --continue runs it again
+        self.state.save()
+        if not is_ours:
+            raise Surprise(f"the command has not begun on {self.node}, since another roll's ran there")
+        if record.timed_out:
+            raise Surprise(f"the command was ended on {self.node} after {self.state.job_timeout} s")
+        if record.status is None:
+            raise Surprise(f"the command was cut off on {self.node}, as by a reboot")
+        raise Surprise(f"the command ended with status {record.status} on {self.node}")
+
+    def start_command(self) -> None:
+        self.host.confirm_name()
+        self.host.refuse_running_job()
+        self.empty()
+        self.note_units()
+        self.look_again()
+        self.turn.job = self.turn.job or secrets.token_hex(8)
+        self.advance(Step.WORK)
+        self.say(self.state.command)
+        self.host.call("roll_job.start", self.turn.job, self.state.command, self.state.job_timeout)
+
+    def reboot(self) -> None:
+        """The command may have stopped the cluster on the node, and only a member can be seen to be empty."""
+        begun = self.turn.boot_ids
+        if begun is None or self.host.stays_up(begun[self.node]):
+            self.rejoin([unit for unit in self.turn.units if unit in roll_host.STACK])
+            if self.state.reboot:
+                self.request_reboot()
+        if self.turn.boot_ids is not None:
+            self.await_boot(self.turn.boot_ids[self.node])
+            self.rejoin(self.turn.units)
+        self.turn.boot_ids = None
+        self.advance(Step.RELEASE)
+
+    def request_reboot(self) -> None:
+        """What the command has stopped stays so, and what it has started is left to the boot."""
+        self.refuse_own_reset()
+        wanted = {*self.turn.units, *roll_host.STACK}
+        self.turn.units = [unit for unit in self.host.running_units() if unit in wanted]
+        self.empty()
+        boot_ids = self.boot_ids_of_all()
+        self.look_again()
+        self.turn.boot_ids = boot_ids
+        self.state.save()
+        self.say("reboot")
+        self.host.reboot(boot_ids[self.node])
+
+    # ---- the drill ----
+
+    def run_drill(self) -> None:
+        if self.turn.boot_ids is not None:
+            self.resume_fencing(self.turn.boot_ids[self.node])
+        self.restore_levels()
+        while True:
+            plan = drill.read_plans([self.node])[self.node]
+            if plan.fencing.digest != self.turn.digest:     # earlier rounds have proven other devices
+                self.turn.digest, self.turn.rounds_done = plan.fencing.digest, 0
+            if self.turn.rounds_done >= len(plan.rounds):
+                break
+            self.run_round(plan, plan.rounds[self.turn.rounds_done])
+        drill.record_proof(self.node, plan)
+        self.say("its fencing is proven")
+        if plan.left_out:
+            self.say(f"not checked: {view.listed(plan.left_out)}, which resets nothing")
+        self.advance(Step.RELEASE)
+
+    def restore_levels(self) -> None:
+        if self.turn.levels is not None:
+            drill.replace_levels(self.node, self.turn.levels)
+            self.turn.levels = None
+            self.publish_changes()
+
+    def run_round(self, plan: drill.Plan, devices: list[str]) -> None:
+        self.refuse_own_reset()
+        self.host.confirm_name()
+        self.empty()
+        self.note_units()
+        before = self.boot_ids_of_all()
+        self.look_again()
+        self.turn.boot_ids = before
+        self.advance(Step.WORK)
+        try:
+            complaint = self.fence(plan, devices, before)
+        finally:
+            self.restore_levels()
+        if complaint is None:
+            self.return_from_fencing()
+            return
+        if self.turn.boot_ids is not None:      # the cluster may need the node all the more
+            self.say(complaint)
+            with contextlib.suppress(Surprise, remote.Unreachable):
+                self.return_from_fencing()
+        raise Surprise(complaint)
+
+    def fence(self, plan: drill.Plan, devices: list[str], before: dict[str, str]) -> Optional[str]:
+        """None, or why it proves nothing."""
+        through = " through " + " and ".join(devices) if devices else ""
+        if devices:
+            self.turn.levels = drill.own_levels(self.node)
+            self.publish_changes()
+            drill.replace_levels(self.node, drill.only_level(self.node, devices))
+        self.say("fencing" + through)
+        outcome = drill.fence(self.node, plan.fencing)
+        verdict = "it failed" if outcome.failure else "the fencer reported success"
+        self.say(f"{verdict} after {drill.time_used(outcome, plan.fencing, devices)}")
+        now = roll_host.boot_ids(self.shell, set(before))
+        complaint = drill.judge(self.node, f"fencing {self.node}{through}", before, now, outcome.failure)
+        still_runs = now[self.node] == before[self.node]
+        self.turn.fenced = complaint is None
+        self.turn.boot_ids = None if still_runs else before
+        self.state.save()
+        if outcome.failure or still_runs:
+            drill.withdraw_proof(self.node)
+        if now[self.node] is None:
+            self.switch_on(plan)
+        return complaint
+
+    def switch_on(self, plan: drill.Plan) -> None:
+        if plan.fencing.action == "reboot":
+            return
+        self.say("switching it on, since the cluster's action leaves it off")
+        if failure := drill.switch_on(self.node, plan.fencing).failure:
+            self.say(f"switch it on by hand: {failure}")
+
+    def resume_fencing(self, old_boot_id: str) -> None:
+        """A fencing whose success was not seen proves nothing, and is repeated."""
+        view.wait_for(f"the fencing of {self.node} to end",
+                      lambda: self.node not in view.read_status().being_fenced, self.state.timeout)
+        if not self.turn.fenced and self.host.stays_up(old_boot_id):
+            self.turn.boot_ids = None
+            self.state.save()
+            return
+        if self.host.boot_id() is None:
+            self.switch_on(drill.read_plans([self.node])[self.node])
+        self.restore_levels()
+        self.return_from_fencing()
+
+    def return_from_fencing(self) -> None:
+        assert self.turn.boot_ids is not None
+        if self.turn.fenced and self.host.stays_up(self.turn.boot_ids[self.node]):
+            self.turn.boot_ids, self.turn.fenced = None, False
+            self.state.save()
+            drill.withdraw_proof(self.node)
+            raise Surprise(f"{self.node} did not answer after its fencing, but it was not reset")
+        self.await_boot(self.turn.boot_ids[self.node])
+        self.rejoin(self.turn.units)
+        if self.turn.fenced:
+            self.turn.rounds_done += 1
+        self.turn.boot_ids, self.turn.fenced = None, False
+        self.state.save()
+        self.rest()
+        self.await_votes()
