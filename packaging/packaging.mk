@@ -25,8 +25,6 @@ apischemadir = $(pcmkschemadir)/api
 dist_apischema_DATA = xml/api/api-result.rng xml/api/api-result-2.25.rng xml/api/api-result-2.38.rng
 
 # For nodes of a Debian cluster: says beforehand what would not work
-dist_sbin_SCRIPTS += tools/cluster/quorate-check
-dist_man_MANS += doc/man/quorate-check.8
 pcmkdaemon_PROGRAMS += tools/quorate-check-generations
 tools_quorate_check_generations_SOURCES = tools/cluster/check_generations.c
 tools_quorate_check_generations_LDADD = $(libpcmkcommon)

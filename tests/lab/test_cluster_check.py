@@ -3,9 +3,11 @@
 that is planted is named. One node runs Debian's stack (TAP)."""
 import contextlib
 import os
+import shlex
 import xml.etree.ElementTree as ET
 
-from lib.hosts import labtest, premises
+from lib import cibs
+from lib.hosts import guide, labtest, premises
 from lib.hosts import lab as L
 from lib.hosts.cluster import Cluster
 from lib.tap import expect
@@ -43,8 +45,16 @@ RESOURCES = """<resources>
 <nvpair id="app-config" name="config" value="/etc/app.conf"/></instance_attributes>%s</primitive>
 <primitive id="job" class="systemd" type="job">%s</primitive>
 </resources>""" % (STOPPED % ("a", "a"), STOPPED % ("j", "j"))
-CIB = '<cib validate-with="pacemaker-3.9"><configuration><crm_config/><nodes/>%s<constraints/>' \
-    '</configuration></cib>' % RESOURCES
+CIB = '<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration>' \
+    '<crm_config/><nodes/>%s<constraints/></configuration></cib>' % RESOURCES
+MISTAKEN = cibs.document(cibs.configuration(
+    cibs.primitive("strip", "stonith:fence_strip", {"pcmk_host_map": "node1:1;node2:2;node3:3", "delay": 90})
+    + cibs.primitive("www", "ocf:lab:nginx")
+    + cibs.primitive("files", "ocf:lab:Filesystem", {"directory": "/srv/my files"})
+    + cibs.primitive("kept", "ocf:lab:App", {"config": "lrm://"})
+    + cibs.primitive("far", "ocf:pacemaker:remote"),
+    nodes="", more='<fencing-topology><fencing-level id="l" target="node2" index="1" devices="strap"/>'
+    '</fencing-topology><alerts><alert id="tell" path="/usr/local/bin/tell"/></alerts>'))
 UNIT = "[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n"
 SBD = "SBD_WATCHDOG_DEV=/dev/null\nSBD_WATCHDOG_TIMEOUT=5\n"
 
@@ -105,7 +115,9 @@ class Check:
         return self.findings("--cluster", *([] if self.started else ["--cib", "/root/planned.xml"]))
 
     def sound(self):
-        expect(not (found := self.cluster_findings()), "a sound cluster has %s" % found)
+        with guide.files_unchanged(self.c.hosts):
+            found = self.cluster_findings()
+        expect(not found, "a sound cluster has %s" % found)
 
     def prepare(self):
         L.configure_corosync(self.c.hosts, key=b"k" * 256)
@@ -123,6 +135,8 @@ class Check:
         for h in self.c.hosts:
             h.sh("systemctl -q enable corosync pacemaker sbd && systemctl -q disable corosync-qdevice")
         self.sound()
+        logs = [h.sh("cat /var/log/corosync/*", check=False).stdout for h in self.c.hosts]
+        expect("exiting" not in str(logs), "corosync -t has written to the log: %s" % logs)
 
     def start(self):
         self.c.form()
@@ -135,7 +149,47 @@ class Check:
     def names(self, kind, words, planted):
         with planted():
             found = self.cluster_findings()
-        expect(any(f["id"] == kind and words in f["text"] for f in found), "found were %s" % found)
+        self.expect_all(found, [(kind, words)])
+
+    def expect_all(self, found, wanted):
+        missed = [(kind, words) for kind, words in wanted
+                  if not any(f["id"] == kind and words in f["text"] for f in found)]
+        expect(not missed, "%s are not among %s" % (missed, found))
+
+    def several_at_once(self):
+        """On the node with upstream's stack, or against it."""
+        three = [self.three]
+        with edited([self.one], "/root/planned.xml", lambda text: MISTAKEN), \
+                edited([self.one, self.two], "/etc/pacemaker/authkey", lambda text: "r" * 64), \
+                edited(three, "/etc/fstab", lambda text: "tmpfs /srv/my\\040files/ tmpfs defaults 0 0\n"), \
+                edited(three, "/etc/systemd/system/nginx.service", lambda text: UNIT), \
+                between(self.three, "systemctl enable nginx", "systemctl disable nginx"), \
+                edited([self.two], "/etc/default/pacemaker", lambda text: "PCMK_ca_file=/no\\\nne\n"), \
+                edited([self.two], CONF, swap("provider: corosync_votequorum", "")), \
+                edited(three, CONF, swap("nodeid: 2", "nodeid: 1")):
+            found = self.cluster_findings()
+        self.expect_all(found, [
+            ("device-too-slow", "90 s"), ("level-unusable", "strap"), ("alert-missing", "node3"),
+            ("unit-enabled", "On node3: The unit nginx"), ("mounted-at-boot", "On node3"),
+            ("secret-missing", "kept"), ("remote-key-differs", "against node3"), ("conf-invalid", "On node3"),
+            ("conf-mistake", "On node2: There is no quorum.provider"),
+            ("node-check", "On node2: certificates: Quorate cannot use them; PCMK_ca_file: cannot read "
+                           "/none")])
+
+    def not_root(self):
+        login = "ssh -o BatchMode=yes \"$1\" setpriv --reuid=65534 \"$2\""
+        found = self.findings("--cluster", "--rsh", shlex.join(["sh", "-c", login, "sh"]))
+        expect([(f["id"], f["subject"]) for f in found] == [("not-root", "node2"), ("not-root", "node3")],
+               "found were %s" % found)
+
+    def not_loaded(self):
+        with edited([self.two], CONF, swap("version: 2", "version: 2\nmerge: 300")), \
+                edited([self.three], CONF, swap("provider: corosync_votequorum", "")), \
+                between(self.two, "systemctl stop pacemaker", "systemctl start pacemaker"):
+            found = self.cluster_findings()
+        self.expect_all(found, [("conf-not-loaded", "totem.merge"), ("conf-not-loaded", "quorum.provider"),
+                                ("node-stopped", "Pacemaker does not run on node2")])
+        self.c.wait_complete()
 
     def link_down(self):
         with firewall(self.two, "ip saddr 10.77.1.1"):
@@ -181,6 +235,7 @@ class Check:
              lambda: firewall(self.two, "ip saddr 10.77.0.1 udp dport 5405")),
             ("address-missing", "10.77.1.9", edit(all_hosts, CONF, swap("10.77.1.2", "10.77.1.9"))),
             ("schema-missing", "node3", edit([self.one], "/root/planned.xml", swap("3.9", "4.0"))),
+            ("cib-invalid", "On node1", edit([self.one], "/root/planned.xml", swap('"stonith"', '"lsb"'))),
             ("key-missing", "node2", edit(two, "/etc/corosync/authkey", lambda text: None, 0o400)),
             ("mtu-differs", "1400 on node2",
              on_two("ip link set eth1 mtu 1400", "ip link set eth1 mtu 1500")),
@@ -240,10 +295,13 @@ class Check:
             return [("%s: %s" % m[:2], lambda m=m: self.names(*m)) for m in mistakes]
 
         return [("no finding before the first start", self.prepare), *planted(self.before_start()),
+                ("mistakes that no agent reports, and what each node's programs find", self.several_at_once),
                 ("no finding while the cluster runs", self.start), *planted(self.after_start()),
                 ("a link that is closed in one direction", self.link_down),
                 ("a unit that is enabled, and its remedy", self.remedy),
                 ("facts in files", self.from_files),
+                ("a login that is not root's", self.not_root),
+                ("an edit that is not loaded, and a node that is stopped", self.not_loaded),
                 ("a device gets the lines for its status that it gets for a fencing", self.same_lines)]
 
 

@@ -38,7 +38,8 @@ class Page:
     def proven(self):
         fenced = sorted(name for _, action, name in self.switch.requests if action == "off")
         expect(fenced == ["node1", "node2", "node3"], "fenced were %s" % fenced)
-        said = self.c.hosts[0].out("quorate-check", "--cluster")
+        with guide.files_unchanged(self.c.hosts):
+            said = self.c.hosts[0].out("quorate-check", "--cluster")
         expect(said.count("last proven") == 3 and "0 problems" in said, said)
         self.c.wait_page(fenced)
         expect("Failed Resource" not in self.c.mon(self.c.hosts[0]), self.c.mon(self.c.hosts[0]))

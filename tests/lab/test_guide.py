@@ -126,7 +126,8 @@ class Guide:
         for page in (page for page, test in guide.PAGES.items() if test == os.path.basename(__file__)):
             typed += [("%s: %s" % (page, c.text), lambda c=c: self.type(c.text, c.where))
                       for c in guide.commands(page) if not c.text.startswith(tuple(NOT_TYPED))]
-        return typed + [("all is well at the end", self.healthy)]
+        return typed + [("all is well at the end", self.healthy),
+                        ("the check finds nothing", lambda: guide.expect_no_findings(self.c.hosts))]
 
     def report(self):
         return self.c.mon()

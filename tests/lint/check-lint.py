@@ -33,7 +33,7 @@ CLANG_TIDY = ["clang-tidy", "--quiet", "-p", tree.BUILD, "--extra-arg=-w"]      
 MYPY = ["mypy", "--strict", "--scripts-are-modules", "--cache-dir=/dev/null"]
 BRIEFLY = ["--extra-arg=" + word for word in ("-Xclang", "-analyzer-config", "-Xclang", "max-nodes=20000")]
 # Older than the checks by mypy and eslint
-UNTYPED = {"tools/cluster/quorate-check", "web/history", "xml/make-schemas.py"} | {
+UNTYPED = {"web/history", "xml/make-schemas.py"} | {
     "web/page/%s.js" % name
     for name in ("cluster", "detail", "do", "dom", "history", "now", "page", "whatif")}
 # Debian's modules are found whichever node runs it

@@ -1,6 +1,6 @@
-# quorate-check --cluster and quorate-roll
-dist_sbin_SCRIPTS += tools/admin/quorate-roll
-dist_man_MANS += doc/man/quorate-roll.8
+# quorate-check and quorate-roll
+dist_sbin_SCRIPTS += tools/admin/quorate-check tools/admin/quorate-roll
+dist_man_MANS += doc/man/quorate-check.8 doc/man/quorate-roll.8
 adminmoduledir = $(pcmkdaemondir)/quorate_admin
 dist_adminmodule_DATA = tools/admin/quorate_admin/__init__.py tools/admin/quorate_admin/agents.py \
 	tools/admin/quorate_admin/check.py tools/admin/quorate_admin/cib.py tools/admin/quorate_admin/conf.py \
@@ -13,6 +13,11 @@ dist_adminmodule_DATA += tools/admin/quorate_admin/proof.py tools/admin/quorate_
 	tools/admin/quorate_admin/roll_steps.py
 TESTS += tests/unit/tools/test_roll_parts.py
 LONG_LAB_TESTS += tests/lab/test_roll_faults.py
+dist_adminmodule_DATA += tools/admin/quorate_admin/cluster.py tools/admin/quorate_admin/collect.py \
+	tools/admin/quorate_admin/environment.py tools/admin/quorate_admin/local.py \
+	tools/admin/quorate_admin/mistakes.py tools/admin/quorate_admin/ports.py \
+	tools/admin/quorate_admin/programs.py tools/admin/quorate_admin/verify.py
+TESTS += tests/unit/tools/test_check_input.py
 LAB_TESTS += tests/lab/test_cluster_check.py tests/lab/test_roll.py
 LONG_LAB_TESTS += tests/lab/test_first_page.py
 LONG_TESTS += tests/lab/test_automation.py

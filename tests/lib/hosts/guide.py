@@ -5,10 +5,11 @@ column of a table. A line "# on ..." names the hosts for the rest of its block. 
 "$EDITOR FILE" are added to that file. A block that shows a whole file has no commands.
 """
 import collections
+import contextlib
 import os
 import re
 
-from lib import tree
+from lib import tap, tree
 from lib.hosts import cluster
 from lib.hosts import lab as L
 from lib.tap import expect
@@ -46,6 +47,12 @@ NAMES = {r"\balpha\b": "node1", r"\bbeta\b": "node2", r"\bgamma\b": "node3",
 PROGRAM = re.compile(r"(crm\w*|cibadmin|stonith_admin|corosync\S*|systemctl|journalctl) \S")
 FILE = re.compile(r".*\{\n| +(\w+:|PCMK_\w+=)")
 POWER_PORT = 7001
+# With size, time, mode and owner. Below /var/lib, where the running services write, only settings count.
+LIST_FILES = """list() { find "$@" ! -type d -printf '%p %s %T@ %m %U\\n' 2>/dev/null; }
+list /etc /root /home /opt /srv /usr/local /var/www -xdev
+list /var/lib -xdev -name '*.conf*'
+list /tmp/quorate-check.*
+true"""
 
 # Stands in for the machine's management board: it passes its requests to the lab's power switch
 BOARD = """#!/bin/bash
@@ -158,12 +165,26 @@ def has_address(host):
     return cluster.VIP + "/" in host.out("ip", "-o", "-4", "addr", "show")
 
 
+@contextlib.contextmanager
+def files_unchanged(hosts):
+    def files():
+        return {"%s: %s" % (h.name, line) for h in hosts for line in h.sh(LIST_FILES).stdout.splitlines()}
+
+    before = files()
+    yield
+    changed = before ^ files()
+    expect(before and not changed, "files have changed:\n" + "\n".join(sorted(changed)))
+
+
 def expect_no_findings(hosts):
-    """quorate-check compares the nodes that a recipe has set up. No lab host has a source of time."""
+    """quorate-check compares the nodes that a recipe has set up, and changes none of their files. No lab host
+    has a source of time."""
     files = ["/root/facts-%s.json" % h.name for h in hosts]
-    for h, file in zip(hosts, files):
-        hosts[0].append(file, h.out("quorate-check", "--facts", timeout=600))
-    said = hosts[0].run("quorate-check", "--compare", *files, check=False).stdout
-    hosts[0].run("rm", *files)
+    with files_unchanged(hosts):
+        for h, file in zip(hosts, files):
+            hosts[0].append(file, h.out("quorate-check", "--facts", timeout=600))
+        said = hosts[0].run("quorate-check", "--compare", *files, check=False).stdout
+        hosts[0].run("rm", *files)
+    tap.note(said)
     expect("on %d nodes" % len(hosts) in said and
            set(re.findall(r"(?m)^problem +\[(.*?)\]", said)) <= {"clock-unsynchronised"}, said)

@@ -161,12 +161,12 @@ def program() -> str:
     return os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), PROGRAM)
 
 
-def read(path: Optional[str] = None, nodes: Iterable[str] = ()) -> Cib:
+def read(path: Optional[str] = None, nodes: Iterable[str] = (), **environment: str) -> Cib:
     """The cluster's CIB, or any file that crm_verify reads. Raises Unreadable.
 
     nodes: each is in the result, as a cluster node if the CIB does not know it yet."""
     ran = system.run(program(), *(["--xml-file=" + path] if path is not None else []),
-                     *("--node=" + name for name in nodes), timeout=PROGRAM_TIMEOUT_S)
+                     *("--node=" + name for name in nodes), timeout=PROGRAM_TIMEOUT_S, **environment)
     if ran.status != 0:
         why = system.Ran(ran.status, "", ran.err).last_line() or f"{PROGRAM} ended with status {ran.status}"
         raise NoCluster(why) if ran.status == NO_CLUSTER else Unreadable(why)

@@ -1,221 +1,292 @@
 """Compares the facts of the nodes. Pure."""
 import collections
+import dataclasses
 import ipaddress
 import shlex
-from typing import Any, Callable, Iterator, NamedTuple, Optional
+from typing import Iterable, Iterator, Mapping
 
-from quorate_admin.facts import PCSD_PORT, Facts
+from quorate_admin import proof
+from quorate_admin.agents import Answer
+from quorate_admin.collect import PCSD_PORT
+from quorate_admin.facts import ADVICE, NOTE, PROBLEM, SKIPPED, CibFacts, Facts, Finding, Interface, Nodes
+from quorate_admin.facts import not_checked, note
+from quorate_admin.ports import Heard, Link
 
-Nodes = dict[str, Facts]
-STATUS_OFF = 2          # of a fence agent
+STATUS_ON, STATUS_OFF = 0, 2        # of a fence agent
 OFFSET_MAX_S = 2.0
+WRONG_TIME = "Logs cannot be compared, and rules, failure timeouts and certificates go by the wrong time."
+OWN_TO_EACH_NODE = ("SBD_WATCHDOG_DEV", "SBD_OPTS")
+
+Camps = dict[str, list[str]]        # the nodes by their value
 
 
-class Finding(NamedTuple):
-    id: str
-    subject: str
-    text: str           # what is wrong, its consequence, and what to do
-    remedy: str = ""    # a command; empty where the right one is not known
-
-
-def listed(names: Any) -> str:
+def listed(names: Iterable[str]) -> str:
     *first, last = sorted(names)
-    return f"{', '.join(first)} and {last}" if first else str(last)
+    return f"{', '.join(first)} and {last}" if first else last
 
 
-def variants(nodes: Nodes, value: Callable[[Facts], Any]) -> dict[str, list[str]]:
-    """The nodes by their value; None counts for nothing. Empty if all agree."""
-    groups: dict[str, list[str]] = collections.defaultdict(list)
-    for name, facts in nodes.items():
-        if value(facts) is not None:
-            groups[str(value(facts))].append(name)
-    return groups if len(groups) > 1 else {}
+def disagreement(values: Mapping[str, object]) -> Camps:
+    """values: by node. Empty if all agree."""
+    camps: Camps = collections.defaultdict(list)
+    for name, value in values.items():
+        camps[str(value)].append(name)
+    return camps if len(camps) > 1 else {}
 
 
-def with_values(groups: dict[str, list[str]]) -> str:
-    return "; ".join(f"{value} on {listed(names)}" for value, names in sorted(groups.items()))
+def with_values(camps: Camps) -> str:
+    return "; ".join(f"{value} on {listed(names)}" for value, names in sorted(camps.items()))
 
 
-def as_camps(groups: dict[str, list[str]]) -> str:
-    return " against ".join(listed(names) for names in sorted(groups.values()))
+def against(camps: Camps) -> str:
+    return " against ".join(listed(names) for names in sorted(camps.values()))
+
+
+def cibs(nodes: Nodes) -> dict[str, CibFacts]:
+    return {name: facts.cib for name, facts in nodes.items() if facts.cib}
 
 
 # ---- network ----
 
-def link_address(facts: Facts, node: str, link: str) -> Optional[str]:
-    """As the node with these facts sees it."""
-    written = (facts["conf"] or {}).get("links", {}).get(node, {}).get(link)
-    found = facts["resolved"].get(written)
-    return next((a for a in found if a in facts["interfaces"]), found[0]) if found else None
+def own_addresses(facts: Facts) -> dict[str, str]:
+    """By link, for those whose address resolves."""
+    written = facts.conf.links.get(facts.node, {}) if facts.conf else {}
+    resolved = {link: facts.resolved[name] for link, name in written.items() if facts.resolved.get(name)}
+    return {link: next((address for address in addresses if address in facts.interfaces), addresses[0])
+            for link, addresses in resolved.items()}
 
 
-def own_links(facts: Facts) -> dict[str, Any]:
-    """Link -> interface, or None."""
-    numbers = (facts["conf"] or {}).get("links", {}).get(facts["node"], {})
-    return {link: facts["interfaces"].get(link_address(facts, facts["node"], link)) for link in numbers}
+def own_interfaces(facts: Facts) -> dict[str, Interface]:
+    """By link, for those that have one."""
+    return {link: facts.interfaces[address] for link, address in own_addresses(facts).items()
+            if address in facts.interfaces}
+
+
+def port_of(facts: Facts, link: str) -> int:
+    return facts.conf.ports.get(link, 0) if facts.conf else 0
+
+
+def common_links(nodes: Nodes) -> list[Link]:
+    """Those on which every node has an address, and the same port."""
+    addresses = {name: own_addresses(facts) for name, facts in nodes.items()}
+    links = []
+    for link in sorted(set.intersection(*map(set, addresses.values()))):
+        port, *others = {port_of(facts, link) for facts in nodes.values()}
+        if not others:
+            links.append(Link(link, port, {name: addresses[name][link] for name in nodes}))
+    return links
 
 
 def is_loopback(address: str) -> bool:
-    return ipaddress.ip_address(address.split("%")[0]).is_loopback
+    try:
+        return ipaddress.ip_address(address.split("%")[0]).is_loopback
+    except ValueError:
+        return False
+
+
+def check_name(name: str, seen: dict[str, list[str]], is_alone: bool) -> Iterator[Finding]:
+    """seen: what each node resolves the name to."""
+    unknown = [node for node, addresses in seen.items() if not addresses]
+    looped = [node for node, addresses in seen.items() if any(map(is_loopback, addresses))]
+    # a node also finds its own name on each of its interfaces
+    routed = {node: {address for address in addresses if not address.startswith("fe80")}
+              for node, addresses in seen.items() if node not in unknown + looped}
+    camps = disagreement({node: " ".join(sorted(addresses)) for node, addresses in routed.items()})
+    if unknown:
+        yield Finding("name-unknown", name, f"{listed(unknown)} cannot resolve {name}, so pcs, ssh and "
+                      "corosync do not reach it by that name. Add it to DNS or to /etc/hosts.")
+    if looped and not is_alone:
+        yield Finding("name-loopback", name, f"{name} resolves to a loopback address on {listed(looped)}, so "
+                      "a cluster that uses the name does not form. Give it the node's real address in "
+                      "/etc/hosts; Debian's installer writes 127.0.1.1 there.")
+    if camps and not set.intersection(*routed.values()):
+        yield Finding("name-differs", name, f"{name} resolves to {with_values(camps)}, so they talk to "
+                      "different machines. Correct DNS or /etc/hosts.")
 
 
 def check_names(nodes: Nodes) -> Iterator[Finding]:
-    for name in sorted({name for facts in nodes.values() for name in facts["resolved"]}):
-        seen = {node: facts for node, facts in nodes.items() if name in facts["resolved"]}
-        unknown = [node for node, facts in seen.items() if not facts["resolved"][name]]
-        looped = [node for node, facts in seen.items() if any(map(is_loopback, facts["resolved"][name]))]
-        # a node also finds its own name on each of its interfaces
-        groups = variants({n: f for n, f in seen.items() if n not in unknown + looped},
-                          lambda facts: " ".join(a for a in facts["resolved"][name]
-                                                 if not a.startswith("fe80")))
-        if unknown:
-            yield Finding("name-unknown", name, f"{listed(unknown)} cannot resolve {name}, so pcs, ssh and "
-                          "corosync do not reach it by that name. Add it to DNS or to /etc/hosts.")
-        if looped and len(nodes) > 1:
-            yield Finding("name-loopback", name, f"{name} resolves to a loopback address on "
-                          f"{listed(looped)}, so a cluster that uses the name does not form. Give it the "
-                          "node's real address in /etc/hosts; Debian's installer writes 127.0.1.1 there.")
-        if groups and not set.intersection(*(set(addresses.split()) for addresses in groups)):
-            yield Finding("name-differs", name, f"{name} resolves to {with_values(groups)}, so they talk to "
-                          "different machines. Correct DNS or /etc/hosts.")
+    seen: dict[str, dict[str, list[str]]] = collections.defaultdict(dict)
+    for node, facts in nodes.items():
+        for name, addresses in facts.resolved.items():
+            seen[name][node] = addresses
+    for name in sorted(seen):
+        yield from check_name(name, seen[name], is_alone=len(nodes) == 1)
 
 
-def check_links(nodes: Nodes) -> Iterator[Finding]:
+def check_interfaces(nodes: Nodes) -> Iterator[Finding]:
+    mtus: dict[str, dict[str, int]] = collections.defaultdict(dict)
     for name, facts in nodes.items():
-        links = own_links(facts)
-        for link in (link for link in links if links[link] is None and link_address(facts, name, link)):
-            yield Finding("address-missing", name, f"No interface of {name} has "
-                          f"{link_address(facts, name, link)}, its address on link {link}, so corosync "
-                          "cannot use that link. Correct corosync.conf or the interface.")
-        used = [interface["name"] for interface in links.values() if interface]
-        for interface in sorted({interface for interface in used if used.count(interface) > 1}):
-            yield Finding("links-share-interface", name, f"Two links of {name} use {interface}, so they fail "
+        interfaces = own_interfaces(facts)
+        for link, address in own_addresses(facts).items():
+            if link in interfaces:
+                mtus[link][name] = interfaces[link].mtu
+            elif facts.interfaces:
+                yield Finding("address-missing", name, f"No interface of {name} has {address}, its address "
+                              f"on link {link}, so corosync cannot use that link. Correct corosync.conf or "
+                              "the interface.")
+        uses = collections.Counter(interface.name for interface in interfaces.values())
+        for shared in sorted(interface for interface, count in uses.items() if count > 1):
+            yield Finding("links-share-interface", name, f"Two links of {name} use {shared}, so they fail "
                           "together. Give each link its own interface.")
-        for peer, link in facts["links_down"]:
-            if peer != name and nodes.get(peer, {}).get("is_running"):
-                yield Finding("link-down", name, f"{name} does not reach {peer} on link {link}, so the "
-                              "cluster has one link less to lose, or is split. Check the cable, the key, and "
-                              f"that UDP port {facts['conf']['ports'].get(link)} is open in both directions.")
-    for link in sorted({link for facts in nodes.values() for link in own_links(facts)}):
-        if groups := variants(nodes, lambda facts: (own_links(facts).get(link) or {}).get("mtu")):
-            yield Finding("mtu-differs", "link " + link, f"The MTU of link {link} is {with_values(groups)}, "
+    for link in sorted(mtus):
+        if camps := disagreement(mtus[link]):
+            yield Finding("mtu-differs", "link " + link, f"The MTU of link {link} is {with_values(camps)}, "
                           "so large messages can be lost. Give the interfaces and the switches between them "
                           "the same.")
 
 
-def check_ports(nodes: Nodes) -> Iterator[Finding]:
-    probed = {name: facts["probed"] for name, facts in nodes.items() if "probed" in facts}
-    for name, found in probed.items():
-        for link, senders in found["heard"].items():
-            silent = [peer for peer in probed
-                      if peer != name and peer not in senders and link in probed[peer]["heard"]]
-            if silent:
-                port = nodes[name]["conf"]["ports"][link]
-                yield Finding("port-closed", name, f"Nothing from {listed(silent)} arrives at {name} on link "
-                              f"{link}, so they cannot form a cluster over it. Open UDP port {port} in that "
-                              "direction.")
-        for peer in found["pcsd_closed"]:
+def check_connections(nodes: Nodes) -> Iterator[Finding]:
+    running = {name for name, facts in nodes.items() if facts.is_running}
+    for name, facts in nodes.items():
+        for peer, link in facts.links_down:
+            if peer != name and peer in running:
+                yield Finding("link-down", name, f"{name} does not reach {peer} on link {link}, so the "
+                              "cluster has one link less to lose, or is split. Check the cable, the key, and "
+                              f"that UDP port {port_of(facts, link)} is open in both directions.")
+        for peer in facts.pcsd_closed:
             yield Finding("port-closed", peer, f"{name} cannot connect to pcsd on {peer}, so pcs cannot "
                           f"manage that node from there. Open TCP port {PCSD_PORT} in that direction.")
 
 
-# ---- files, versions and clocks ----
+def check_ports(nodes: Nodes, heard: dict[str, Heard]) -> Iterator[Finding]:
+    """heard: by the nodes that listened at the same time."""
+    for link in sorted({link for facts in nodes.values() if facts.conf for link in facts.conf.ports}):
+        listeners = {name: links[link] for name, links in heard.items() if link in links}
+        if absent := set(nodes) - set(listeners):
+            yield not_checked(f"the port of link {link} on {listed(absent)}", "it could not be listened on")
+        for name, senders in listeners.items():
+            if silent := set(listeners) - {name, *senders}:
+                yield Finding("port-closed", name, f"Nothing from {listed(silent)} arrives at {name} on link "
+                              f"{link}, so they cannot form a cluster over it. Open UDP port "
+                              f"{port_of(nodes[name], link)} in that direction.")
 
-def check_files(nodes: Nodes) -> Iterator[Finding]:
-    if groups := variants(nodes, lambda facts: facts["conf"]["digest"] if facts["conf"] else "none"):
-        yield Finding("conf-differs", "corosync.conf", f"corosync.conf differs: {as_camps(groups)}. They may "
+
+# ---- files, units, versions and clocks ----
+
+def check_conf(nodes: Nodes) -> Iterator[Finding]:
+    confs = {name: facts.conf for name, facts in nodes.items() if facts.conf}
+    all_are_parsed = all(conf.settings_digest for conf in confs.values())
+    digests = {name: conf.settings_digest if all_are_parsed else conf.digest for name, conf in confs.items()}
+    if camps := disagreement({name: digests.get(name) for name in nodes}):
+        yield Finding("conf-differs", "corosync.conf", f"corosync.conf differs: {against(camps)}. They may "
                       "disagree about quorum, or not join. Copy the right one to all nodes.")
-    keyed = {name: facts for name, facts in nodes.items() if facts["conf"] and facts["conf"]["needs_key"]}
-    if keyless := [name for name, facts in keyed.items() if not facts["conf"]["key"]]:
+    keys = {name: conf.key for name, conf in confs.items() if conf.needs_key}
+    if keyless := [name for name, key in keys.items() if not key]:
         yield Finding("key-missing", "authkey", f"Corosync's key is missing on {listed(keyless)}, so it does "
                       "not start there. Copy it from another node.")
-    if groups := variants(keyed, lambda facts: facts["conf"]["key"] or None):
-        yield Finding("key-differs", "authkey", f"Corosync's key differs: {as_camps(groups)}. After their "
-                      "next start they reject each other. Copy the one that is in use to all nodes.")
-    for name in \
-            sorted({name for facts in nodes.values() if facts["sbd"] for name in facts["sbd"]["settings"]}):
-        groups = variants(nodes, lambda facts: facts["sbd"] and facts["sbd"]["settings"].get(name, "unset"))
-        if groups and name not in ("SBD_WATCHDOG_DEV", "SBD_OPTS"):
-            yield Finding("sbd-differs", name, f"{name} is {with_values(groups)}, so a node may not be reset "
-                          "when the others count on it. Give all the same.")
-    for unit in next(iter(nodes.values()))["units"]:
-        if groups := variants(nodes, lambda facts: "enabled" if facts["units"][unit] == "enabled"
-                              else "not enabled"):
-            yield Finding("unit-differs", unit, f"{unit} is {with_values(groups)}, so they behave "
-                          "differently after a boot. Enable or disable it on all.")
+    if camps := disagreement({name: key for name, key in keys.items() if key}):
+        yield Finding("key-differs", "authkey", f"Corosync's key differs: {against(camps)}. After their next "
+                      "start they reject each other. Copy the one that is in use to all nodes.")
+
+
+def check_remote_key(nodes: Nodes) -> Iterator[Finding]:
+    keys = {name: cib.remote_key for name, cib in cibs(nodes).items() if cib.remote_key is not None}
+    if keyless := [name for name, key in keys.items() if not key]:
+        yield Finding("remote-key-missing", "authkey", "The key for remote nodes is missing on "
+                      f"{listed(keyless)}, so no connection starts there. Copy /etc/pacemaker/authkey to it.")
+    if camps := disagreement({name: key for name, key in keys.items() if key}):
+        yield Finding("remote-key-differs", "authkey", f"The key for remote nodes differs: {against(camps)}. "
+                      "A remote node accepts only one. Copy /etc/pacemaker/authkey to all nodes.")
+
+
+def check_units(nodes: Nodes) -> Iterator[Finding]:
+    for unit in dict.fromkeys(unit for facts in nodes.values() for unit in facts.units):
+        states = {name: "enabled" if facts.units.get(unit) == "enabled" else "not enabled"
+                  for name, facts in nodes.items()}
+        if camps := disagreement(states):
+            yield Finding("unit-differs", unit, f"{unit} is {with_values(camps)}, so they behave differently "
+                          "after a boot. Enable or disable it on all.")
+    if not any(facts.is_running for facts in nodes.values()):
+        yield note("the cluster runs on none of these nodes")
+        return
+    for name, facts in nodes.items():
+        if not facts.is_running or facts.runs_pacemaker is False:
+            daemon = "Pacemaker" if facts.is_running else "Corosync"
+            yield Finding("node-stopped", name, f"{daemon} does not run on {name}, so that node takes over "
+                          "no service. Start the cluster there.")
 
 
 def check_versions(nodes: Nodes) -> Iterator[Finding]:
-    def generation(facts: Facts) -> Optional[str]:
-        versions = facts["versions"]
-        return None if versions["is_quorate"] else ".".join(versions["feature_set"].split(".")[:2]) or None
-
-    if absent := [name for name, facts in nodes.items() if not facts["versions"]["feature_set"]]:
+    versions = {name: facts.versions for name, facts in nodes.items()}
+    generations = {name: ".".join(version.feature_set.split(".")[:2]) for name, version in versions.items()
+                   if version.feature_set and not version.is_quorate}
+    engines = {name: version.corosync.split(".")[0] for name, version in versions.items() if version.corosync}
+    if absent := [name for name, version in versions.items() if not version.feature_set]:
         yield Finding("not-installed", "pacemaker",
                       f"Pacemaker is not installed on {listed(absent)}. Install it.")
-    if groups := variants(nodes, generation):
-        yield Finding("versions-differ", "pacemaker", f"Pacemaker's feature set is {with_values(groups)}. An "
+    if absent := [name for name in versions if name not in engines]:
+        yield Finding("not-installed", "corosync",
+                      f"Corosync is not installed on {listed(absent)}. Install it.")
+    if camps := disagreement(generations):
+        yield Finding("versions-differ", "pacemaker", f"Pacemaker's feature set is {with_values(camps)}. An "
                       "older node cannot join again under a newer DC. Finish the upgrade.")
-    if groups := variants(nodes, lambda facts: facts["versions"]["corosync"].split(".")[0] or None):
-        yield Finding("versions-differ", "corosync", f"Corosync's major version is {with_values(groups)}, "
+    if camps := disagreement(engines):
+        yield Finding("versions-differ", "corosync", f"Corosync's major version is {with_values(camps)}, "
                       "and those cannot form a ring. Upgrade the older ones.")
-    for name, facts in nodes.items():
-        if facts["cib"] and not facts["cib"]["has_schema"]:
-            yield Finding("schema-missing", name, f"{name} lacks the schema {facts['cib']['schema']}, so it "
-                          "cannot accept the CIB. Upgrade that node.")
+    for name, cib in cibs(nodes).items():
+        if not cib.has_schema:
+            yield Finding("schema-missing", name, f"{name} lacks the schema {cib.schema}, so it cannot "
+                          "accept the CIB. Upgrade that node.")
+
+
+def check_offset(name: str, least: float, most: float) -> Iterator[Finding]:
+    """The node's clock is ahead of this machine's by something between the two, in seconds."""
+    if least > OFFSET_MAX_S or most < -OFFSET_MAX_S:
+        how = f"{least:.0f} s ahead of" if least > 0 else f"{-most:.0f} s behind"
+        yield Finding("clock-offset", name, f"The clock of {name} is at least {how} this machine's. "
+                      f"{WRONG_TIME} Synchronise both with the same source.")
+    elif most > OFFSET_MAX_S or least < -OFFSET_MAX_S:
+        yield not_checked(f"the clock of {name}", f"reading it took {most - least:.1f} s")
 
 
 def check_clocks(nodes: Nodes) -> Iterator[Finding]:
-    consequence = "Logs cannot be compared, and rules, failure timeouts and certificates go by the wrong " \
-        "time."
-    for name, facts in nodes.items():
-        if abs(facts.get("offset", 0)) > OFFSET_MAX_S:
-            yield Finding("clock-offset", name, f"The clock of {name} is at least {abs(facts['offset']):.0f} "
-                          f"s {'ahead of' if facts['offset'] > 0 else 'behind'} this machine's. "
-                          f"{consequence} Synchronise both with the same source.")
-    if free := [name for name, facts in nodes.items() if facts["synchronised"] == "no"]:
+    if free := [name for name, facts in nodes.items() if facts.synchronised == "no"]:
         yield Finding("clock-unsynchronised", listed(free), "The clock is not synchronised on "
-                      f"{listed(free)}, so it drifts. {consequence} Run chrony or systemd-timesyncd.")
+                      f"{listed(free)}, so it drifts. {WRONG_TIME} Run chrony or systemd-timesyncd.")
+    if unknown := [name for name, facts in nodes.items() if facts.synchronised not in ("yes", "no")]:
+        yield not_checked(f"the synchronisation of the clock on {listed(unknown)}",
+                          "timedatectl gave no answer")
 
 
 # ---- resources and fencing ----
 
 def check_resources(nodes: Nodes) -> Iterator[Finding]:
-    for name, facts in nodes.items():
-        for problem in facts["cib"]["resources"] if facts["cib"] else []:
-            rsc, kind, words = problem["id"], problem["kind"], problem["words"]
-            if kind == "unit-enabled":
-                yield Finding(kind, rsc, f"The unit {words} of {rsc} is enabled on {name}: systemd starts it "
-                              "at boot, and it then runs twice.",
+    for name, cib in cibs(nodes).items():
+        for problem in cib.resources:
+            rsc, words = problem.id, problem.words
+            if problem.kind == "unit-enabled":
+                yield Finding("unit-enabled", rsc, f"The unit {words} of {rsc} is enabled on {name}: systemd "
+                              "starts it at boot, and it then runs twice.",
                               shlex.join(["ssh", name, "systemctl", "disable", words]))
-            elif kind == "invalid":
+            elif problem.kind == "invalid":
                 yield Finding("resource-invalid", rsc, f"The agent of {rsc} rejects its parameters on "
                               f"{name}: \"{words}\". It cannot start there. Correct them, or that node.")
             else:
-                yield Finding("agent-missing" if kind == "missing" else "program-missing", rsc,
+                yield Finding("agent-missing" if problem.kind == "missing" else "program-missing", rsc,
                               f"{rsc} cannot start on {name}: {words}. Install what is missing, or ban it "
                               "there.")
 
 
-def answers(nodes: Nodes) -> Iterator[tuple[str, dict[str, Any]]]:
+def has_status(answer: Answer) -> bool:
+    return answer.status in (STATUS_ON, STATUS_OFF)
+
+
+def answers(nodes: Nodes) -> list[tuple[str, Answer]]:
     """The asking node and each answer of a device that is meant for its target, or knows it."""
-    for name, facts in nodes.items():
-        for answer in facts["cib"]["fencing"] if facts["cib"] else []:
-            if answer["is_listed"] or answer["status"] in (0, STATUS_OFF):
-                yield name, answer
+    return [(name, answer) for name, cib in cibs(nodes).items() for answer in cib.fencing
+            if answer.is_listed or has_status(answer)]
 
 
 def check_devices(nodes: Nodes) -> Iterator[Finding]:
     machines = collections.defaultdict(set)
     for name, answer in answers(nodes):
-        device, target = answer["device"], answer["target"]
-        if answer["machine"]:
-            machines[answer["agent"], answer["machine"]].add(target)
-        if answer["status"] not in (0, STATUS_OFF):
+        device, target = answer.device, answer.target
+        if answer.machine:
+            machines[answer.agent, answer.machine].add(target)
+        if not has_status(answer):
             yield Finding("device-fails", device, f"{device} gives {name} no status for {target}: "
-                          f"\"{answer['words']}\". {name} cannot fence {target} with it. Correct its "
+                          f"\"{answer.words}\". {name} cannot fence {target} with it. Correct its "
                           "parameters, or the way to the device.")
-        elif answer["status"] == STATUS_OFF and target in nodes and not answer["unfences"]:
+        elif answer.status == STATUS_OFF and target in nodes and not answer.unfences:
             yield Finding("device-wrong-machine", device, f"{device} tells {name} that {target} is off, but "
                           "it is running. The device controls another machine, so a fencing would report "
                           f"success while {target} goes on. Correct its plug or address.")
@@ -226,34 +297,96 @@ def check_devices(nodes: Nodes) -> Iterator[Finding]:
                           "devices.")
 
 
+def without_facts(nodes: Nodes) -> set[str]:
+    """The nodes that the others know of."""
+    named = {name for facts in nodes.values() for name in facts.nodes}
+    configured = {name for cib in cibs(nodes).values() for name in cib.proven}
+    return (named | configured) - set(nodes)
+
+
 def check_reach(nodes: Nodes) -> Iterator[Finding]:
-    cibs = [facts["cib"] for facts in nodes.values() if facts["cib"]]
-    whole = len(nodes) > 1 and all(set(facts["nodes"]) <= set(nodes) for facts in nodes.values())
-    if whole and cibs and all(c["needs_fencing"] and not c["self_fences"] and not c["has_plugins"]
-                              for c in cibs):
-        for target in sorted(set(nodes) - {answer["target"] for _, answer in answers(nodes)}):
+    """A device without a host list may know no such node. That shows only when all nodes have asked."""
+    known = cibs(nodes).values()
+    all_have_asked = len(known) == len(nodes) > 1 and not without_facts(nodes)
+    needs_answer = all(cib.needs_fencing and not cib.self_fences and not cib.has_plugins for cib in known)
+    if all_have_asked and needs_answer:
+        reached = {answer.target for _, answer in answers(nodes)}
+        reported = {remark.subject for facts in nodes.values() for remark in facts.remarks or ()
+                    if remark.id == "node-without-device"}
+        for target in sorted(set(nodes) - reached - reported):
             yield Finding("node-without-device", target, f"No other node has a device for {target}: once it "
                           "is lost, nothing is recovered. Add a device for it.")
 
 
 def check_sbd(nodes: Nodes) -> Iterator[Finding]:
-    for name, facts in nodes.items():
-        if facts["cib"] and facts["cib"]["self_fences"] and not facts["sbd"]:
+    sbds = {name: facts.sbd for name, facts in nodes.items() if facts.sbd}
+    for setting in sorted({setting for sbd in sbds.values() for setting in sbd.settings}):
+        camps = disagreement({name: sbd.settings.get(setting, "unset") for name, sbd in sbds.items()})
+        if camps and setting not in OWN_TO_EACH_NODE:
+            yield Finding("sbd-differs", setting, f"{setting} is {with_values(camps)}, so a node may not be "
+                          "reset when the others count on it. Give all the same.")
+    for name, cib in cibs(nodes).items():
+        if cib.self_fences and nodes[name].units.get("sbd") != "enabled":
             yield Finding("sbd-missing", name, "stonith-watchdog-timeout is set, but sbd is not enabled on "
                           f"{name}, so that node is not reset when the others count on it. Set up sbd there.")
-        if facts["sbd"] and not facts["sbd"]["has_watchdog"]:
-            yield Finding("watchdog-missing", name, f"{name} has no {facts['sbd']['watchdog']}, so sbd and "
-                          "with it the cluster do not start. Load the watchdog's driver at boot.")
-        for disk, words in facts["sbd"]["disks"].items() if facts["sbd"] else ():
-            if words:
-                yield Finding("sbd-disk", name, f"sbd on {name} cannot use {disk}: {words}. The node cannot "
+    for name, sbd in sbds.items():
+        if not sbd.has_watchdog:
+            yield Finding("watchdog-missing", name, f"{name} has no {sbd.watchdog}, so sbd and with it the "
+                          "cluster do not start. Load the watchdog's driver at boot.")
+        for disk, fault in sbd.disks.items():
+            if fault:
+                yield Finding("sbd-disk", name, f"sbd on {name} cannot use {disk}: {fault}. The node cannot "
                               "be fenced through it. Connect the disk, or initialise it if no node uses it "
                               "yet.")
 
 
-CHECKS = (check_names, check_links, check_ports, check_files, check_versions, check_clocks, check_resources,
-          check_devices, check_reach, check_sbd)
+def show_proofs(nodes: Nodes) -> Iterator[Finding]:
+    needed = [cib for cib in cibs(nodes).values() if cib.needs_fencing]
+    judged = [remark for cib in needed for remark in cib.proofs or ()]
+    if judged:
+        yield from judged
+        return
+    for cib in needed:      # the facts of release 0.4 do not say whether a proof still holds
+        for name, when in sorted(cib.proven.items()):
+            yield Finding("", name, f"fencing of {name}: {proof.judge(when, None).text}",
+                          verdict=SKIPPED if when else NOTE)
 
 
-def compare(nodes: Nodes) -> list[Finding]:
-    return [finding for check in CHECKS for finding in check(nodes)] if nodes else []
+# ---- all of it ----
+
+def check_coverage(nodes: Nodes) -> Iterator[Finding]:
+    if missing := without_facts(nodes):
+        yield Finding("", "", f"{listed(missing)}: no facts", verdict=SKIPPED)
+    if not cibs(nodes):
+        yield Finding("", "", "resources and fencing: there is no usable CIB yet; --cib names a file",
+                      verdict=SKIPPED)
+    elif lacking := set(nodes) - set(cibs(nodes)):
+        yield not_checked(f"resources and fencing on {listed(lacking)}", "there was no usable CIB")
+    if old := [name for name, facts in nodes.items() if facts.remarks is None]:
+        yield not_checked(f"corosync -t, crm_verify, mounts, alerts and levels on {listed(old)}",
+                          "the facts are from release 0.4")
+
+
+def merge_remarks(nodes: Nodes) -> Iterator[Finding]:
+    """What several nodes have found is said once."""
+    places: dict[Finding, dict[str, None]] = collections.defaultdict(dict)
+    for name, facts in nodes.items():
+        for remark in facts.remarks or ():
+            places[remark][name] = None
+    for remark, names in places.items():
+        yield dataclasses.replace(remark, text=f"On {listed(names)}: {remark.text}")
+
+
+CHECKS = (check_names, check_interfaces, check_connections, check_conf, check_remote_key, check_units,
+          check_versions, check_clocks, check_resources, check_devices, check_reach, check_sbd, show_proofs,
+          check_coverage)
+
+
+def compare(nodes: Nodes, others: list[Finding]) -> list[Finding]:
+    """others: what was found beside the facts."""
+    if not nodes:
+        return others
+    found = [*others, *(finding for check in CHECKS for finding in check(nodes)), *merge_remarks(nodes)]
+    problems = {(finding.id, finding.subject) for finding in found if finding.verdict == PROBLEM}
+    return [finding for finding in dict.fromkeys(found)
+            if finding.verdict != ADVICE or (finding.id, finding.subject) not in problems]

@@ -1,0 +1,212 @@
+#!/usr/bin/env python3
+"""quorate-check reads files as their real readers do, survives damaged facts, and names what it could not
+check (TAP)."""
+import bz2
+import contextlib
+import copy
+import importlib
+import io
+import json
+import os
+import socket
+import subprocess
+import sys
+import tempfile
+
+from lib import cibs, tap
+from lib.unpacked_package import unpack, write
+
+# As release 0.4 has saved them
+FACTS = {
+    "format": 1, "node": "a", "nodes": ["a", "b"], "is_running": True, "has_pcsd": False,
+    "units": {"corosync": "enabled", "pacemaker": "enabled", "sbd": "enabled",
+              "corosync-qdevice": "not-found"},
+    "conf": {"digest": "d", "links": {"a": {"0": "a"}, "b": {"0": "b"}}, "needs_key": True,
+             "ports": {"0": 5405}, "key": "k"},
+    "resolved": {"a": ["192.0.2.1"], "b": ["192.0.2.2"]},
+    "interfaces": {"192.0.2.1": {"name": "eth0", "mtu": 1500}}, "links_down": [["b", "0"]],
+    "versions": {"feature_set": "3.20.5", "corosync": "3.1.9", "is_quorate": True}, "synchronised": "yes",
+    "sbd": {"settings": {"SBD_DEVICE": "/dev/d"}, "watchdog": "/dev/watchdog", "has_watchdog": True,
+            "disks": {"/dev/d": ""}},
+    "cib": {"schema": "pacemaker-3.9", "has_schema": True, "needs_fencing": True, "self_fences": False,
+            "has_plugins": False, "proven": {"a": "2026-01-02 03:04:05Z, 1 level", "b": ""},
+            "resources": [{"id": "web", "kind": "missing", "words": "the agent is not installed"}],
+            "fencing": [{"device": "power", "agent": "fence_x", "target": "b", "status": 0, "words": "",
+                         "machine": "plug 2", "is_listed": True, "unfences": False}]},
+}
+# The text of an EnvironmentFile, and the value of A by systemd.exec(5)
+ENVIRONMENTS = [
+    ('A="x;\\\ny"\n', "x;y"), ("A=x\\\ny\n", "xy"), ("A='x\\\ny'\n", "x\\\ny"), ("A=x # y\n", "x # y"),
+    (" A = x  y \r\n", "x  y"), ("A=it's\n", "it's"), ('A="\\$x \\y"\n', "$x \\y"), ("A=x\\ \n", "x "),
+    ("A=1\n;A=2\n#A=3\nA\n", "1"), ("A=1\nexport A=2\n", "1"), ('B="\nA=1\n"\n', None), ("A=1\nA=\n", ""),
+    ("A='x' \"y\"z", "xyz"), ("\n\nA=x\\", "x"),
+]
+CONF = """\ufefftotem {
+    version: 2
+    secauth: on
+    crypto_cipher: none
+    crypto_hash: none
+    interface {
+        mcastport: 6000
+        linknumber: 01
+    }
+}
+nodelist {
+    node {
+        name: a
+        ring0_addr: 192.0.2.1
+        ring1_addr: 192.0.2.101
+    }
+}
+"""
+
+
+def module(name):
+    return importlib.import_module("quorate_admin." + name)
+
+
+class Test:
+    def __init__(self, tmp):
+        self.tmp, self.programs = tmp, unpack(tmp)
+        sys.path.insert(0, tmp + "/usr/lib/pacemaker")
+
+    def run(self, *arguments, before=()):
+        done = subprocess.run([*before, sys.executable, self.programs + "/quorate-check", *arguments],
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
+        return done.returncode, done.stdout
+
+    def compare(self, *saved):
+        """In this process, since there are many."""
+        paths = ["%s/%d.json" % (self.tmp, k) for k in range(len(saved))]
+        for path, facts in zip(paths, saved):
+            write(path, facts if isinstance(facts, str) else json.dumps(facts))
+        said = io.StringIO()
+        with contextlib.redirect_stdout(said), contextlib.redirect_stderr(said):
+            status = module("check").main(["--compare", *paths], self.programs)
+        return status, said.getvalue()
+
+    def one_help(self):
+        said = self.run("--help")[1]
+        tap.expect(said == self.run("--cluster", "--help")[1], "there are two")
+        tap.expect(all(option in said for option in ("--cluster", "--rsh", "--corosync-conf")), said)
+
+    def any_cib(self):
+        text = cibs.cib(["a"], "", options={"stonith-enabled": "false"})
+        for name, data in (("input.bz2", bz2.compress(text.encode())), ("wide.xml", text.encode("utf-16")),
+                           ("late.xml", b'\n<?xml version="1.0"?>' + text.encode())):
+            with open(os.path.join(self.tmp, name), "wb") as file:
+                file.write(data)
+            status, said = self.run("--cib", file.name, "--corosync-conf", self.tmp + "/none")
+            tap.expect(status == 0 and "configuration: valid" in said, name + ": " + said)
+
+    def environment_files(self):
+        environment, path = module("environment"), self.tmp + "/environment"
+        for text, wanted in ENVIRONMENTS:
+            write(path, text)
+            got = environment.read(path).get("A")
+            tap.expect(got == wanted, "%r gives %r" % (text, got))
+        write(path, 'B=1\nA="x\nC=2\n')
+        said = self.run("--environment", path, "--corosync-conf", self.tmp + "/none")[1]
+        tap.expect("the quote in line 2 is not closed" in said and "none are set" not in said, said)
+
+    def corosync_conf(self):
+        conf, own = module("conf"), module("programs").Programs(self.programs)
+        parsed = conf.parse(own, CONF)
+        tap.expect(parsed.links() == {"a": {"0": "192.0.2.1", "1": "192.0.2.101"}}, parsed)
+        tap.expect((parsed.ports["0"], parsed.ports["1"], parsed.key_file) == (5405, 6000, ""), parsed)
+        reordered = CONF.replace("    version: 2\n    secauth: on\n", "secauth:on\n# why\nversion: 2\n")
+        tap.expect(conf.parse(own, reordered).digest() == parsed.digest(), "the order of keys counts")
+        tap.expect("closing brace" in conf.parse(own, CONF + "quorum {\n").error, "an open section is read")
+
+    def old_facts(self):
+        status, said = self.compare(FACTS)
+        wanted = ("problem  [agent-missing] web cannot start on a", "skipped  fencing of a: last proven 2026",
+                  "note     fencing of b: never proven", "the facts are from release 0.4",
+                  "1 problem on 1 node")
+        tap.expect(status == 1 and all(words in said for words in wanted), said)
+        newer = {**FACTS, "node": "b", "conf": {**FACTS["conf"], "settings_digest": "s"}, "later": 1}
+        tap.expect("conf-differs" not in self.compare(FACTS, newer)[1], "two kinds of digest are compared")
+
+    def damaged_facts(self):
+        other = {**FACTS, "node": "b"}
+        for text in ("", "[]", "null", "[" * 100000, json.dumps(FACTS)[:-9]):
+            status, said = self.compare(text)
+            tap.expect(status == 2 and "0.json is not the output" in said, said)
+        for facts in damaged(FACTS):
+            status, said = self.compare(facts, other)
+            tap.expect(status == 1 or "0.json" in said, said)
+        said = self.compare({**FACTS, "interfaces": {"x": {"name": "eth0", "mtu": "large"}}})[1]
+        tap.expect("interfaces.x.mtu is not a whole number" in said, said)
+
+    def unknown_is_not_good(self):
+        said = self.compare({**FACTS, "synchronised": "", "interfaces": {}})[1]
+        tap.expect("clock on a: not checked" in said and "address-missing" not in said, said)
+        offsets = {(-0.1, 0.1): [], (0, 8): ["skipped"], (3, 11): ["problem"], (-9, -3): ["problem"]}
+        for between, wanted in offsets.items():
+            found = list(module("findings").check_offset("a", *between))
+            tap.expect([finding.verdict for finding in found] == wanted, "%s: %s" % (between, found))
+
+    def lapsed_proof(self):
+        def shown(digest):
+            node.attributes["fencing-proven"] = module("proof").value(1, digest or node.fencing.digest)
+            return module("collect").proof_remark(node)
+
+        own = module("programs").Programs(self.programs)
+        write(self.tmp + "/cib.xml", cibs.cib(["a", "b"], cibs.primitive("power", "stonith:fence_none")))
+        node = module("cib").read(self.tmp + "/cib.xml", **own.environment()).nodes["a"]
+        when, remark = shown(None)
+        tap.expect(when.endswith("1 level") and "last proven" in remark.text, remark)
+        when, remark = shown("another")
+        tap.expect(not when and "lapsed" in remark.text and "last proven" not in remark.text, remark)
+
+    def not_root(self):
+        os.chmod(self.tmp, 0o755)
+        status, said = self.run("--facts", before=["setpriv", "--reuid=65534"] * (os.geteuid() == 0))
+        tap.expect(status == 2 and "you are not root" in said, said)
+
+    @staticmethod
+    def slow_login():
+        """b logs in after a's time to listen would have ended, and c's login fails."""
+        ports = module("ports")
+        ports.LISTEN_S = 1
+        logins = {"a": "echo Welcome", "b": "sleep 1.5", "c": "exit 255"}
+        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as free:
+            free.bind(("127.0.0.1", 0))
+            port = free.getsockname()[1]
+        link = ports.Link("0", port, {"a": "127.0.0.1", "b": "127.0.0.2", "c": "127.0.0.3"})
+        heard = ports.probe(lambda node, script: ["sh", "-c", logins[node] + "; " + script], "mark", [link])
+        tap.expect(heard == {"a": {"0": ["a", "b"]}, "b": {"0": ["a", "b"]}}, heard)
+
+
+def damaged(value):
+    """Copies in which one part is missing or has another type."""
+    for key in value if isinstance(value, dict) else range(len(value)) if isinstance(value, list) else ():
+        without = copy.copy(value)
+        del without[key]
+        yield without
+        for part in (None, 7, "\ud800", [[]], *damaged(value[key])):
+            changed = copy.copy(value)
+            changed[key] = part
+            yield changed
+
+
+def main():
+    with tempfile.TemporaryDirectory() as tmp:
+        test = Test(tmp)
+        for name, step in [
+                ("there is one --help", test.one_help),
+                ("a CIB is read as crm_verify reads it", test.any_cib),
+                ("an environment is read as systemd reads it", test.environment_files),
+                ("corosync.conf is read as corosync reads it", test.corosync_conf),
+                ("the facts of release 0.4 open", test.old_facts),
+                ("damaged facts get a message", test.damaged_facts),
+                ("what is not known is not checked", test.unknown_is_not_good),
+                ("a proof that has lapsed is none", test.lapsed_proof),
+                ("a user who is not root is told so", test.not_root),
+                ("a slow login is no closed port", test.slow_login)]:
+            tap.run_step(name, step)
+    return tap.finish()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
