@@ -12,13 +12,18 @@
 #include "tools/check/json.h"
 #include "tools/check/parts.h"
 
+static bool has_agent(const pe_rsc *r)
+{
+    return r->class != NULL && r->type != NULL && !r->fencedev;
+}
+
 /* What starts after one of these may find its files only while that runs. */
 static bool brings_storage(const pe_rsc *r)
 {
     static const char *const agents[] = {"Filesystem", "LVM", "LVM-activate", "lvmlockd", "drbd", "Raid1",
                                          "mdraid",     "ZFS", "iscsi",        "crypt",    NULL};
 
-    return g_strv_contains(agents, r->type);
+    return has_agent(r) && g_strv_contains(agents, r->type);
 }
 
 static void print_environment(const svc_request_t *request)
@@ -77,15 +82,9 @@ static void print_resource(struct cluster *c, const struct pe_candidate *found)
     print_environment(&request);
     json_bool("is_cloned", pe_is_clone(pe_top(r)));
     json_bool("is_connection", r->is_conn);
-    json_bool("is_storage", brings_storage(r));
     json_text("after_storage", found->prerequisite != NULL ? xml_id(found->prerequisite->xml) : NULL);
     print_secrets(c, request.rsc_id, passed, may_have_private ? metadata_of(c, r->provider, r->type) : NULL);
     json_end_object();
-}
-
-static bool has_agent(const pe_rsc *r)
-{
-    return r->class != NULL && r->type != NULL && !r->fencedev;
 }
 
 static void take_candidate(const struct pe_candidate *found, void *arg)
@@ -95,15 +94,10 @@ static void take_candidate(const struct pe_candidate *found, void *arg)
     }
 }
 
-static bool is_prerequisite(const pe_rsc *r)
-{
-    return has_agent(r) && brings_storage(r);
-}
-
 void print_resources(struct cluster *c, const pe_node *node)
 {
     json_array("resources");
-    pe_candidates(&(struct pe_candidate_query){c->s->cib, c->status, c->s->now, node->name, is_prerequisite,
+    pe_candidates(&(struct pe_candidate_query){c->s->cib, c->status, c->s->now, node->name, brings_storage,
                                                take_candidate, c});
     json_end_array();
 }

@@ -45,8 +45,7 @@ class Resource:
     environment: dict[str, str]     # what the executor adds for an OCF agent; empty for other classes
     is_cloned: bool
     is_connection: bool         # to a remote node
-    is_storage: bool            # its agent is one of those that bring a disk or a file system
-    after_storage: str          # such a resource that has to start before it; or empty
+    after_storage: str          # a resource that starts before it and brings a disk or file system, or empty
     secrets: Secrets
 
     def agent(self) -> str:

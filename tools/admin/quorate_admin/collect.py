@@ -206,7 +206,7 @@ class Collector:
         node = view.nodes[self.request.node]
         self.remarks += mistakes.find(view, node)
         for name in view.unplaced:
-            self.skip(name, "it may run on no cluster node")
+            self.skip(name, "it is a bundle, or may run on no cluster node")
         for connection in (resource for resource in node.resources if resource.is_connection):
             self.skip("the remote node " + connection.id, "only cluster nodes are asked")
         for_others = {step.device for known in view.nodes.values() if known is not node
