@@ -307,7 +307,7 @@ class Steps:
         self.state.save()
         if outcome.failure or still_runs:
             drill.withdraw_proof(self.node)
-        if now[self.node] is None:
+        if now[self.node] is None and not outcome.failure:
             self.switch_on(plan)
         return complaint
 
