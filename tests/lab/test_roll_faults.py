@@ -97,7 +97,7 @@ class Faults:
     # ---- the cluster ----
 
     def set_up(self):
-        self.lab = L.new_lab("t-faults-" + self.kind, ["ours+shells"] * 3, self.build)
+        self.lab = L.new_lab("t-rf-" + self.kind, ["ours+shells"] * 3, self.build)
         self.lab.share_disk()
         self.c = Cluster(self.lab)
         self.one, self.two, self.three = self.c.hosts
