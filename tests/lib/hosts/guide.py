@@ -47,11 +47,12 @@ NAMES = {r"\balpha\b": "node1", r"\bbeta\b": "node2", r"\bgamma\b": "node3",
 PROGRAM = re.compile(r"(crm\w*|cibadmin|stonith_admin|corosync\S*|systemctl|journalctl) \S")
 FILE = re.compile(r".*\{\n| +(\w+:|PCMK_\w+=)")
 POWER_PORT = 7001
-# With size, time, mode and owner. Below /var/lib, where the running services write, only settings count.
+# With size, time, mode and owner. Left out is what running services write, and what a container has from this
+# machine, where it may change.
 LIST_FILES = """list() { find "$@" ! -type d -printf '%p %s %T@ %m %U\\n' 2>/dev/null; }
-list /etc /root /home /opt /srv /usr/local /var/www -xdev
-list /var/lib -xdev -name '*.conf*'
-list /tmp/quorate-check.*
+list /etc /srv /var/www -xdev
+list /root -maxdepth 1 ! -name '.*'
+list /var/lib/postgresql -name '*.conf*'
 true"""
 
 # Stands in for the machine's management board: it passes its requests to the lab's power switch
@@ -173,7 +174,7 @@ def files_unchanged(hosts):
     before = files()
     yield
     changed = before ^ files()
-    expect(before and not changed, "files have changed:\n" + "\n".join(sorted(changed)))
+    expect(before and not changed, "files have changed:\n" + "\n".join(sorted(changed)[:20]))
 
 
 def expect_no_findings(hosts):

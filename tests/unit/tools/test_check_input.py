@@ -99,6 +99,12 @@ class Test:
             status, said = self.run("--cib", file.name, "--corosync-conf", self.tmp + "/none")
             tap.expect(status == 0 and "configuration: valid" in said, name + ": " + said)
 
+    def stored_with_remote_node(self):
+        resources = cibs.primitive("far", "ocf:pacemaker:remote") + cibs.primitive("p", "stonith:fence_none")
+        write(self.tmp + "/cib.xml", cibs.document(cibs.configuration(resources, nodes=cibs.members(["a"]))))
+        said = self.run("--cib", self.tmp + "/cib.xml", "--corosync-conf", self.tmp + "/none")[1]
+        tap.expect("configuration: valid" in said, said)
+
     def environment_files(self):
         environment, path = module("environment"), self.tmp + "/environment"
         for text, wanted in ENVIRONMENTS:
@@ -196,6 +202,7 @@ def main():
         for name, step in [
                 ("there is one --help", test.one_help),
                 ("a CIB is read as crm_verify reads it", test.any_cib),
+                ("a remote node of a stored CIB is not lost", test.stored_with_remote_node),
                 ("an environment is read as systemd reads it", test.environment_files),
                 ("corosync.conf is read as corosync reads it", test.corosync_conf),
                 ("the facts of release 0.4 open", test.old_facts),

@@ -79,8 +79,8 @@ class Inquiry:
 
 def own_name(parsed: conf.Parsed, names: list[str]) -> str:
     """What the cluster calls this node, or else what corosync would."""
-    return (remote.own_name() or parsed.own_name() or next(filter(remote.leads_here, names), None)
-            or socket.gethostname())
+    leading_here = filter(remote.leads_here, names)
+    return remote.own_name() or parsed.own_name() or next(leading_here, socket.gethostname())
 
 
 def own_facts(inquiry: Inquiry) -> Facts:

@@ -20,7 +20,8 @@ class Unreadable(Exception):
 
 def find(name: str) -> Optional[str]:
     """The file of pacemaker or sbd, if there is one."""
-    return next(filter(os.path.exists, (f"{folder}/{name}" for folder in FOLDERS)), None)
+    paths = (f"{folder}/{name}" for folder in FOLDERS)
+    return next((path for path in paths if os.path.exists(path)), None)
 
 
 def unquoted(text: str) -> str:

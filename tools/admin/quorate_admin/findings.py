@@ -69,7 +69,7 @@ def common_links(nodes: Nodes) -> list[Link]:
     """Those on which every node has an address, and the same port."""
     addresses = {name: own_addresses(facts) for name, facts in nodes.items()}
     links = []
-    for link in sorted(set.intersection(*map(set, addresses.values()))):
+    for link in sorted(set.intersection(*(set(own) for own in addresses.values()))):
         port, *others = {port_of(facts, link) for facts in nodes.values()}
         if not others:
             links.append(Link(link, port, {name: addresses[name][link] for name in nodes}))

@@ -48,7 +48,7 @@ def corosync_findings(ran: system.Ran) -> list[Finding]:
     if ran.status in (system.NOT_THERE, system.TIMED_OUT):
         return [not_checked("corosync.conf", f"corosync -t did not run: {ran.last_line()}")]
     found, errors = [], []
-    for line in programs.lines(ran):
+    for line in (line for line in programs.lines(ran) if "Cluster Engine exiting" not in line):
         logged = LOG_LINE.search(line)
         if logged is None or logged["level"] not in ("warning", "notice", "info", "debug"):
             errors.append(logged["text"] if logged else line)
@@ -100,8 +100,12 @@ def as_shut_down(path: str, names: list[str]) -> Optional[str]:
             nodes.extend([ET.Element("node", id=str(k), uname=name) for k, name in enumerate(names, 1)])
         if status is None:
             status = ET.SubElement(root, "status")
-        for node in root.iterfind("configuration/nodes/node"):
+        members = [node for node in root.iterfind("configuration/nodes/node") if node.get("type") != "remote"]
+        for node in members:
             ET.SubElement(status, "node_state", SHUT_DOWN, id=node.get("id", ""), uname=node.get("uname", ""))
+        for connection in root.iterfind("configuration//primitive[@provider='pacemaker'][@type='remote']"):
+            name = connection.get("id", "")
+            ET.SubElement(status, "node_state", id=name, uname=name, remote_node="true")
         return ET.tostring(root, encoding="unicode")
     except (ET.ParseError, RecursionError) as error:
         raise cib.Unreadable(str(error)) from None
