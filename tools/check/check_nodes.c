@@ -55,7 +55,8 @@ static xmlNode *read_file(const char *path)
         fprintf(stderr, "%s is no CIB: %s\n", path, why != NULL ? g_strdelimit(why, "\n", ' ') : "no XML");
     } else if (!xml_is(cib, "cib") || xml_first(cib, "configuration") == NULL) {
         fprintf(stderr, "%s is no CIB: it lacks <cib> with <configuration> in it\n", path);
-        g_clear_pointer(&cib, xml_free);
+        xml_free(cib);
+        cib = NULL;
     }
     free(why);
     free(text);

@@ -138,21 +138,21 @@ def to_json(cib: Cib) -> dict[str, Any]:
 def from_json(data: dict[str, Any]) -> Cib:
     """data: from to_json(), or the program's output."""
     def resource(fields: dict[str, Any]) -> Resource:
-        return Resource(**{**fields, "secrets": Secrets(**fields["secrets"])})
+        return dataclasses.replace(Resource(**fields), secrets=Secrets(**fields["secrets"]))
 
     def device(fields: dict[str, Any]) -> Device:
-        return Device(**{**fields, "secrets": Secrets(**fields["secrets"]),
-                         "questions": [Question(**question) for question in fields["questions"]]})
+        return dataclasses.replace(Device(**fields), secrets=Secrets(**fields["secrets"]),
+                                   questions=[Question(**question) for question in fields["questions"]])
 
     def fencing(fields: dict[str, Any]) -> Fencing:
-        return Fencing(**{**fields, "steps": [Step(**step) for step in fields["steps"]]})
+        return dataclasses.replace(Fencing(**fields), steps=[Step(**step) for step in fields["steps"]])
 
     def node(fields: dict[str, Any]) -> Node:
-        return Node(**{**fields, "resources": list(map(resource, fields["resources"])),
-                       "devices": list(map(device, fields["devices"])),
-                       "fencing": fencing(fields["fencing"])})
+        return dataclasses.replace(Node(**fields), resources=list(map(resource, fields["resources"])),
+                                   devices=list(map(device, fields["devices"])),
+                                   fencing=fencing(fields["fencing"]))
 
-    return Cib(**{**data, "nodes": {name: node(fields) for name, fields in data["nodes"].items()}})
+    return dataclasses.replace(Cib(**data), nodes={name: node(each) for name, each in data["nodes"].items()})
 
 
 def program() -> str:
