@@ -272,6 +272,27 @@ class Faults:
         expect(self.votes(self.two) == 4, "node2 lacks a vote")
         expect(self.configuration() == self.configured, "it has left %s" % self.configuration())
 
+    # ---- without a cell ----
+
+    def home_dies(self):
+        self.begin_cell()
+        said = self.three.run("quorate-roll", "--nodes", "node2", "--command", "false", check=False).stdout
+        expect("node2 is in standby" in said, said)
+        self.switch.cut_power(self.three)
+        L.wait_until(lambda: self.switch.count("reboot", "node3") and self.c.at_rest(), 90, "its fencing")
+        self.one.run("quorate-roll", "--abandon")
+        expect(self.configuration() == self.configured, "it has left %s" % self.configuration())
+
+    def action_is_off(self):
+        self.begin_cell()
+        self.one.run("crm_attribute", "-n", "stonith-action", "-v", "off")
+        try:
+            status = self.start_roll("--nodes", "node2", "--timeout", "60", *self.options).wait()
+        finally:
+            self.one.run("crm_attribute", "-n", "stonith-action", "-D")
+        actions = [action for _, action, _ in self.switch.requests]
+        expect(status == 0 and self.is_proven() and actions == ["off", "on"], "the switch did %s" % actions)
+
     def report(self):
         with contextlib.suppress(FileNotFoundError), open(self.shared("said")) as file:
             return "%s\nlog: %s\n%s" % (file.read(), self.log(), self.c.mon(self.one))
@@ -281,9 +302,12 @@ class Faults:
         faults = [("another node is lost", self.node_lost), ("the quorum device is lost", self.device_lost),
                   ("a start fails", self.start_fails), ("ssh drops", self.ssh_drops),
                   ("it is killed", self.killed)]
+        last = {"roll": ("a roll whose node has died is abandoned on another", self.home_dies),
+                "drill": ("the drill uses the cluster's action", self.action_is_off)}
         return [("three nodes and a quorum device run a service", self.set_up),
                 *[("%s, at %s: %s" % (self.kind, point, name), lambda p=point, f=fault: self.cell(p, f))
-                  for point in self.points for name, fault in faults]]
+                  for point in self.points for name, fault in faults],
+                last[self.kind]]
 
 
 if __name__ == "__main__":

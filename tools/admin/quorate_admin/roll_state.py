@@ -1,6 +1,7 @@
 """How far a roll has come. It is kept in a file of the node that runs it, so that it can be continued."""
 import dataclasses
 import enum
+import inspect
 import json
 import os
 import shlex
@@ -142,10 +143,10 @@ def record(kind: type[T], fields: Any) -> T:
         raise ValueError("it is no object of JSON")
     known = {name: typed(hint, fields[name], name)
              for name, hint in get_type_hints(kind).items() if name in fields}
-    try:
-        return kind(**known)
-    except TypeError as error:
-        raise ValueError("it is " + str(error).partition("() ")[2]) from None
+    for name, parameter in inspect.signature(kind).parameters.items():
+        if parameter.default is parameter.empty and name not in known:
+            raise ValueError(f"{name} is missing")
+    return kind(**known)
 
 
 def step_of_release_0_4(state: State) -> Step:
