@@ -242,7 +242,7 @@ static xmlNode *cib_of(const struct sim *s, bool quorate)
     return cib;
 }
 
-/* Returns the <failure>. */
+/* Returns the <failure>. A service that is down already does not survive it. */
 static xmlNode *analyse(const struct sim *s, bool quorate, const struct rehearsal_votes *votes,
                         const struct loss *loss)
 {
@@ -260,6 +260,9 @@ static xmlNode *analyse(const struct sim *s, bool quorate, const struct rehearsa
         }
     }
     failure = rehearse(r, &what);
+    if (rehearsal_down_now(r)) {
+        xml_set(failure, "survives", "false");
+    }
     rehearsal_free(r);
     return failure;
 }
