@@ -62,6 +62,13 @@ static struct quorum_answer counted(const struct vq_forecast *f, const char *bas
                   remark);
 }
 
+/* Some members vote but cannot be named in a failure: they run only corosync, or are about to be fenced. In a
+ * split they are with the nodes that were not named, or alone if all links fail. */
+static bool loses_bystanders(const struct rehearsal_failure *what)
+{
+    return what->link && (what->n_side == 0 || !failure_loses(what, what->side[0]));
+}
+
 /* ---- assumed votes ---- */
 
 static struct quorum_answer count_assumed(uint32_t members, uint32_t remaining)
@@ -107,6 +114,9 @@ static struct vq_voter *voter_of(struct vq_census *census, const pe_node *n)
 static const pe_node *set_fates(const rehearsal_t *r, const struct rehearsal_failure *what,
                                 struct vq_census *census)
 {
+    for (size_t i = 0; loses_bystanders(what) && i < census->n_members; i++) {
+        census->members[i].fate = VQ_LEAVES;
+    }
     for (uint32_t i = 0; i < r->present->nodes.n; i++) {
         const pe_node *n = r->present->nodes.v[i];
         struct vq_voter *voter = n->type == PE_MEMBER ? voter_of(census, n) : NULL;
@@ -119,6 +129,8 @@ static const pe_node *set_fates(const rehearsal_t *r, const struct rehearsal_fai
             voter->fate = VQ_LEAVES;
         } else if (node_state_member_since(n->state, 1) == 0) {
             voter->fate = VQ_LEFT_BEFORE;
+        } else if (pe_clean(n)) {
+            voter->fate = VQ_STAYS;
         }
     }
     return NULL;
@@ -222,7 +234,7 @@ static struct quorum_answer from_live_votes(const rehearsal_t *r, const struct r
 
 static struct quorum_answer quorum_count(const rehearsal_t *r, const struct rehearsal_failure *what)
 {
-    uint32_t remaining = r->online;
+    uint32_t remaining = 0;
 
     if (!r->present->quorum) {
         return answer(VOTES_LOST, r->votes != NULL ? "live" : "assumed", "The partition has no quorum now");
@@ -230,8 +242,11 @@ static struct quorum_answer quorum_count(const rehearsal_t *r, const struct rehe
     if (r->votes != NULL) {
         return from_live_votes(r, what);
     }
-    for (size_t i = 0; i < what->n_nodes; i++) {
-        remaining -= pe_node_by_name(r->present, what->nodes[i])->type == PE_MEMBER;
+    for (uint32_t i = 0; i < r->present->nodes.n; i++) {
+        const pe_node *n = r->present->nodes.v[i];
+        bool lost = pe_clean(n) ? failure_loses(what, n->name) : loses_bystanders(what);
+
+        remaining += n->type == PE_MEMBER && n->online && !lost;
     }
     if (remaining == r->online) {
         return answer(VOTES_SURVIVE, "assumed", "No vote is lost");
@@ -279,17 +294,18 @@ static GPtrArray *remaining_nodes(const rehearsal_t *r, const struct rehearsal_f
     return names;
 }
 
-static struct rehearsal_failure split_off(const GPtrArray *nodes)
+/* What becomes of the other side of the split if these nodes are the lost ones. */
+static enum votes_outcome parted_from(const rehearsal_t *r, struct rehearsal_failure split,
+                                      const GPtrArray *nodes)
 {
-    return (struct rehearsal_failure){
-        .nodes = (const char **)nodes->pdata, .n_nodes = nodes->len, .split = true};
+    split.nodes = (const char **)nodes->pdata;
+    split.n_nodes = nodes->len;
+    return quorum_count(r, &split).outcome;
 }
 
-static enum votes_outcome parted_from(const rehearsal_t *r, const GPtrArray *nodes)
+static struct rehearsal_failure split_at(const char *const *side, size_t n)
 {
-    struct rehearsal_failure what = split_off(nodes);
-
-    return quorum_count(r, &what).outcome;
+    return (struct rehearsal_failure){.split = true, .link = true, .side = (const char **)side, .n_side = n};
 }
 
 static GPtrArray *all_but(const rehearsal_t *r, const pe_node *n)
@@ -306,7 +322,7 @@ static GPtrArray *lost_of_all(const rehearsal_t *r)
     for (guint i = 0; i < r->nodes->len; i++) {
         const pe_node *n = g_ptr_array_index(r->nodes, i);
         g_autoptr(GPtrArray) others = all_but(r, n);
-        enum votes_outcome outcome = parted_from(r, others);
+        enum votes_outcome outcome = parted_from(r, split_at(NULL, 0), others);
 
         if (n->type == PE_MEMBER && outcome >= best) {
             best = outcome;
@@ -333,33 +349,30 @@ GPtrArray *rehearsal_parted(const rehearsal_t *r, const char *const *side, size_
         }
     }
     others = remaining_nodes(r, &named);
-    return parted_from(r, others) > parted_from(r, these) ? g_steal_pointer(&others)
-                                                          : g_steal_pointer(&these);
-}
-
-/* What becomes of the nodes that a split parts from those that remain. */
-static enum votes_outcome other_side(const rehearsal_t *r, const struct rehearsal_failure *what)
-{
-    g_autoptr(GPtrArray) remaining = remaining_nodes(r, what);
-
-    return parted_from(r, remaining);
+    if (parted_from(r, split_at(side, n), others) > parted_from(r, split_at(side, n), these)) {
+        return g_steal_pointer(&others);
+    }
+    return g_steal_pointer(&these);
 }
 
 bool rehearsal_two_equals(const rehearsal_t *r)
 {
     g_autoptr(GPtrArray) one = NULL;
-    struct rehearsal_failure what;
+    g_autoptr(GPtrArray) other = NULL;
 
     if (r->members != 2 || r->online != 2) {
         return false;
     }
     one = lost_of_all(r);
-    what = split_off(one);
-    return quorum_count(r, &what).outcome == other_side(r, &what);
+    other = remaining_nodes(
+        r, &(struct rehearsal_failure){.nodes = (const char **)one->pdata, .n_nodes = one->len});
+    return parted_from(r, split_at(NULL, 0), one) == parted_from(r, split_at(NULL, 0), other);
 }
 
 bool quorum_on_both_sides(const rehearsal_t *r, const struct rehearsal_failure *what)
 {
+    g_autoptr(GPtrArray) remaining = remaining_nodes(r, what);
+
     return r->quorum == REHEARSAL_COUNT_VOTES && quorum_count(r, what).outcome == VOTES_SURVIVE &&
-           other_side(r, what) == VOTES_SURVIVE;
+           parted_from(r, *what, remaining) == VOTES_SURVIVE;
 }

@@ -62,6 +62,10 @@ def small_clusters():
     equal("each failure says what its quorum rests on",
           [(f.get("quorum"), q.get("outcome"), q.get("basis")) for f in told for q in f.findall("quorum")],
           [("true", "survives", "assumed"), ("false", "lost", "assumed"), ("true", "survives", "given")])
+    doomed = cib(THREE, fence_device(*THREE) + dummy("job"), running={"a": started("job", 10)},
+                 transient={"b": {"terminate": "true"}})
+    equal("a node that is about to be fenced is alone too when all links fail",
+          ask(doomed, "--what-if=link:").find("failure").get("quorum"), "false")
     equal("what other options change comes first", fates(ask(text, "--what-if=a", "--node-down=b"), "a"),
           {"job": ("stops", "no-quorum", [], None)})
 
