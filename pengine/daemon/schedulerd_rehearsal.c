@@ -114,7 +114,7 @@ static bool publish(pe_sched *s, const char *value)
 
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         const pe_node *node = s->nodes.v[i];
-        const char *wanted = node == s->dc ? value : NULL;
+        const char *wanted = s->dc != NULL && node == s->dc ? value : NULL;
 
         if (g_strcmp0(pe_attr(node, ATTRIBUTE), wanted) != 0) {
             ok = attrd_client_set(node->name, ATTRIBUTE, wanted, ATTRD_NONE) == 0 && ok;

@@ -1,5 +1,7 @@
 """A cluster takes back its answer that all services survive when it does not come to rest, and when its
 votes change (TAP)."""
+import time
+
 from lib.hosts import labtest
 from lib.hosts import lab as L
 from lib.hosts.rehearsal import Rehearsal
@@ -32,6 +34,7 @@ class Busy(Rehearsal):
         """Nothing of this reaches the CIB, as when a quorum device loses its arbiter."""
         for two_node, answer in (("0", "NOT all"), ("1", "all")):
             self.c.wait_rest()
+            time.sleep(10)      # a new answer causes one more analysis, which must not be the one to notice
             for h in self.c.hosts:
                 h.run("corosync-cmapctl", "-s", "quorum.two_node", "u8", two_node)
             self.wait_line(answer + " services survive the loss of any one node")
