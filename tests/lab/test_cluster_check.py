@@ -31,6 +31,7 @@ case $1 in
 meta-data) echo '<resource-agent name="App"><version>1.0</version><parameters/><actions/></resource-agent>' ;;
 monitor) exit 7 ;;
 validate-all)
+    crm_resource -r app -g config >/dev/null 2>&1 || { echo "ocf-exit-reason:no CIB" >&2; exit 6; }
     [ -x /usr/local/bin/app ] || { echo "ocf-exit-reason:app is not installed" >&2; exit 5; }
     [ -e "$OCF_RESKEY_config" ] || { echo "ocf-exit-reason:no $OCF_RESKEY_config" >&2; exit 6; } ;;
 esac

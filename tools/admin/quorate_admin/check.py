@@ -61,7 +61,7 @@ def read_facts(path: str) -> Facts:
             raise Unusable(f"{path} is larger than {FILE_MAX >> 20} MiB")
         saved = json.loads(data)
         if isinstance(saved, dict) and saved.get("format", facts.FORMAT) != facts.FORMAT:
-            raise Unusable(f"{path} has format {saved['format']}, not {facts.FORMAT}")
+            raise Unusable(f"{path} has format {saved['format']!r}, not {facts.FORMAT}")
         known = facts.decode(Facts, saved)
         for remark in [*(known.remarks or ()), *(known.cib and known.cib.proofs or ())]:
             if remark.verdict not in VERDICTS:

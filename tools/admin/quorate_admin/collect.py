@@ -89,6 +89,13 @@ def proof_remark(node: cib.Node) -> tuple[str, Finding]:
                          verdict=SKIPPED if verdict.standing is proof.Standing.UNKNOWN else NOTE)
 
 
+def with_cib_file(node: cib.Node, path: str) -> cib.Node:
+    """Agents such as pgsqlms read the CIB when they validate, and the sandbox keeps them from the cluster."""
+    return dataclasses.replace(node, resources=[
+        dataclasses.replace(resource, environment={**resource.environment, "CIB_file": path})
+        for resource in node.resources])
+
+
 class Collector:
     def __init__(self, stack: Programs, request: Request) -> None:
         self.stack, self.request = stack, request
@@ -175,11 +182,9 @@ class Collector:
 
     # ---- resources and fencing ----
 
-    def verify_cib(self) -> None:
-        with tempfile.TemporaryDirectory(prefix="quorate-check.") as folder:
-            path = verify.write(folder, "cib.xml", self.request.cib_text) if self.request.cib_text else None
-            self.remarks += verify.as_findings(verify.generations(self.stack, path, self.settings_path))
-            self.remarks += verify.cib_findings(self.stack, path) if path else []
+    def verify_cib(self, path: Optional[str]) -> None:
+        self.remarks += verify.as_findings(verify.generations(self.stack, path, self.settings_path))
+        self.remarks += verify.cib_findings(self.stack, path) if path else []
 
     def resource_problems(self, node: cib.Node) -> list[agents.Problem]:
         """Only of the kinds that release 0.4 knows, which may compare these facts. The others are remarks."""
@@ -202,7 +207,7 @@ class Collector:
             self.skip("the key for remote nodes", str(error))
             return None
 
-    def cib_facts(self, view: cib.Cib) -> CibFacts:
+    def cib_facts(self, view: cib.Cib, path: str) -> CibFacts:
         node = view.nodes[self.request.node]
         self.remarks += mistakes.find(view, node)
         for name in view.unplaced:
@@ -222,16 +227,21 @@ class Collector:
                         has_plugins=any(not agent.startswith("fence_") for agent in agents_used),
                         proven={name: when for name, (when, _) in proofs.items()},
                         proofs=[remark for _, remark in proofs.values()],
-                        resources=self.resource_problems(node), fencing=agents.fencing_facts(node),
-                        remote_key=self.remote_key(node))
+                        resources=self.resource_problems(with_cib_file(node, path)),
+                        fencing=agents.fencing_facts(node), remote_key=self.remote_key(node))
 
     def collect(self, view: Optional[cib.Cib]) -> Facts:
+        with tempfile.TemporaryDirectory(prefix="quorate-check.") as folder:
+            path = verify.write(folder, "cib.xml", self.request.cib_text) if self.request.cib_text else None
+            self.verify_cib(path)
+            return self.all_facts(self.cib_facts(view, path) if view and path else None)
+
+    def all_facts(self, of_cib: Optional[CibFacts]) -> Facts:
         request = self.request
         units = {unit: system.unit_state("is-enabled", unit) for unit in UNITS}
         addresses = (address for links in request.parsed.links().values() for address in links.values())
         resolved = {name: resolve(name) for name in dict.fromkeys([*request.names, *addresses])}
         pcsd_peers = [name for name in request.pcsd_nodes if name != request.node and resolved[name]]
-        self.verify_cib()
         return Facts(
             format=facts.FORMAT, node=request.node, nodes=request.names, units=units,
             is_running=self.is_running, runs_pacemaker=is_active("pacemaker"), has_pcsd=is_active("pcsd"),
@@ -240,7 +250,7 @@ class Collector:
             versions=versions(),
             synchronised=system.run("timedatectl", "show", "--value", "-p", "NTPSynchronized").out.strip(),
             sbd=self.sbd_facts() if units["sbd"] == "enabled" else None,
-            cib=self.cib_facts(view) if view else None, remarks=self.remarks)
+            cib=of_cib, remarks=self.remarks)
 
 
 # ---- for Remote.call(): arguments and results are JSON ----
