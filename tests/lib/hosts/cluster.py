@@ -6,6 +6,7 @@ import re
 
 from lib import cibs, tree
 from lib.hosts import lab as L
+from lib.tap import expect
 
 VIP = "10.77.0.100"
 EXAMPLES = tree.source("doc/examples")
@@ -97,6 +98,14 @@ class Cluster:
         return L.wait_until(lambda: self.complete(names), timeout,
                             lambda: "%s online with quorum and a DC; crm_mon says:\n%s" % (
                                 " ".join(names or ["all nodes"]), self.mon()))
+
+    def shared_configuration(self):
+        """Resources and constraints, the same on every node."""
+        texts = {h.out("cibadmin", "-Q", "-l", "-o", "resources") +
+                 h.out("cibadmin", "-Q", "-l", "-o", "constraints")
+                 for h in self.hosts}
+        expect(len(texts) == 1, "the nodes' configurations differ: %s" % texts)
+        return texts.pop()
 
     def by_name(self, name):
         return next(h for h in self.hosts if h.name == name)

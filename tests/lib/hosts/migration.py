@@ -49,12 +49,7 @@ class Migration:
         self.c.wait_page(["node1"])
 
     def configuration(self):
-        """Resources and constraints, the same on every node."""
-        texts = {h.out("cibadmin", "-Q", "-l", "-o", "resources") +
-                 h.out("cibadmin", "-Q", "-l", "-o", "constraints")
-                 for h in self.c.hosts}
-        expect(len(texts) == 1, "the nodes' configurations differ: %s" % texts)
-        return texts.pop()
+        return self.c.shared_configuration()
 
     def move(self, host):
         others = [h.name for h in self.c.hosts if h is not host]

@@ -220,12 +220,7 @@ class Packages:
         return host.run("journalctl", "-q", "-o", "cat", "-t", "sbd", check=False).stdout
 
     def configuration(self):
-        """Resources and constraints, the same on every node."""
-        texts = {h.out("cibadmin", "-Q", "-l", "-o", "resources") +
-                 h.out("cibadmin", "-Q", "-l", "-o", "constraints")
-                 for h in self.c.hosts}
-        expect(len(texts) == 1, "the nodes' configurations differ: %s" % texts)
-        return texts.pop()
+        return self.c.shared_configuration()
 
     def upgrade(self):
         programs = ("corosync", "pacemakerd", "pacemaker-controld", "pacemaker-execd", "apache2")
