@@ -11,6 +11,7 @@
 struct trial {
     bool is_alone; /* no other node is available; otherwise the node is only preferred */
     bool promotes;
+    bool attributes_agree; /* each test of a transient node attribute favours the resource */
 };
 
 /* ---- the configuration ---- */
@@ -45,6 +46,49 @@ static void remove_hindrances(xmlNode *parent)
             remove_hindrances(child);
         }
     }
+}
+
+static void collect_names(const xmlNode *parent, GHashTable *names)
+{
+    xml_foreach(child, parent, NULL) {
+        if (xml_is(child, "nvpair") && xml_get(child, "name") != NULL) {
+            g_hash_table_add(names, g_strdup(xml_get(child, "name")));
+        }
+        collect_names(child, names);
+    }
+}
+
+/* Makes each test of a transient attribute in a rule true or false on all nodes. Returns their number. */
+static unsigned fix_tests(xmlNode *rule, GHashTable *permanent, bool outcome)
+{
+    unsigned n = 0;
+
+    xml_foreach(child, rule, NULL) {
+        const char *name = xml_is(child, "expression") ? xml_get(child, "attribute") : NULL;
+
+        if (name != NULL && name[0] != '#' && !g_hash_table_contains(permanent, name)) {
+            xml_set(child, "attribute", "#uname");
+            xml_set(child, "operation", outcome ? "defined" : "not_defined");
+            n++;
+        }
+        n += fix_tests(child, permanent, outcome);
+    }
+    return n;
+}
+
+/* False: no location depends on a transient attribute. */
+static bool let_attributes_agree(xmlNode *configuration)
+{
+    g_autoptr(GHashTable) permanent = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    unsigned n = 0;
+
+    collect_names(xml_first(configuration, "nodes"), permanent);
+    xml_foreach(location, xml_first(configuration, "constraints"), "rsc_location") {
+        xml_foreach(rule, location, "rule") {
+            n += fix_tests(rule, permanent, score_parse(xml_get(rule, "score"), NULL) >= 0);
+        }
+    }
+    return n > 0;
 }
 
 /* ---- the state ---- */
@@ -139,7 +183,8 @@ static void mark_followers(pe_sched *s, pe_rsc *prerequisite, GHashTable *waitin
     }
 }
 
-static void report(pe_sched *s, const pe_node *node, const struct pe_candidate_query *query, GHashTable *seen)
+static void report(pe_sched *s, const pe_node *node, const struct pe_candidate_query *query, bool is_kept_off,
+                   GHashTable *seen)
 {
     g_autoptr(GPtrArray) assigned = g_ptr_array_new();
     g_autoptr(GHashTable) waiting = g_hash_table_new(g_direct_hash, g_direct_equal);
@@ -159,7 +204,7 @@ static void report(pe_sched *s, const pe_node *node, const struct pe_candidate_q
 
             pe_action_xml(s, holder, start, true);
             query->found(&(struct pe_candidate){r, pe_params(s, r, r->assigned), xml_first(holder, NULL),
-                                                g_hash_table_lookup(waiting, start)},
+                                                g_hash_table_lookup(waiting, start), is_kept_off},
                          query->arg);
         }
     }
@@ -181,19 +226,19 @@ static void run_trial(xmlNode *cib, const struct pe_candidate_query *query, stru
         pe_choose(s);
         pe_create_all_actions(s);
         pe_apply_orderings(s);
-        report(s, node, query, seen);
+        report(s, node, query, trial.attributes_agree, seen);
     }
     pe_free(s);
 }
 
-void pe_candidates(const struct pe_candidate_query *query)
+static void run_trials(xmlNode *cib, const struct pe_candidate_query *query, bool attributes_agree,
+                       GHashTable *seen)
 {
-    static const struct trial trials[] = {{true, true}, {true, false}, {false, true}, {false, false}};
-    g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    XML_AUTO xmlNode *cib = xml_copy(query->cib);
+    const struct trial trials[] = {{true, true, attributes_agree},
+                                   {true, false, attributes_agree},
+                                   {false, true, attributes_agree},
+                                   {false, false, attributes_agree}};
     const xmlNode *constraints = xml_first(xml_first(cib, "configuration"), "constraints");
-
-    remove_hindrances(cib);
     bool spans_nodes = xml_find_with(constraints, "node-attribute", 1) != NULL;
     bool has_roles = xml_find_with(constraints, "with-rsc-role", 1) != NULL ||
                      xml_find_with(constraints, "role", 2) != NULL;
@@ -202,5 +247,17 @@ void pe_candidates(const struct pe_candidate_query *query)
         if ((trials[i].is_alone || spans_nodes) && (trials[i].promotes || has_roles)) {
             run_trial(cib, query, trials[i], seen);
         }
+    }
+}
+
+void pe_candidates(const struct pe_candidate_query *query)
+{
+    g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    XML_AUTO xmlNode *cib = xml_copy(query->cib);
+
+    remove_hindrances(cib);
+    run_trials(cib, query, false, seen);
+    if (let_attributes_agree(xml_first(cib, "configuration"))) {
+        run_trials(cib, query, true, seen);
     }
 }

@@ -11,6 +11,7 @@ struct pe_candidate {
     const struct pe_table *params;
     const xmlNode *start;       /* its start, as the transition graph would have it */
     const pe_rsc *prerequisite; /* one that has to start before it on the same node; or NULL */
+    bool is_kept_off;           /* by a rule on a transient node attribute, which may change at any time */
 };
 
 struct pe_candidate_query {

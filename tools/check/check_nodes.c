@@ -15,7 +15,9 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
+#include "pacemaker/common/tls/tls_keys.h"
 #include "pacemaker/common/xml/input.h"
+#include "pengine/inspect.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"
 #include "tools/check/json.h"
@@ -143,6 +145,11 @@ static void print_cluster(struct cluster *c, const char *schema)
     json_bool("fencing_is_on", c->s->stonith_enabled);
     json_bool("has_resources", c->s->resources.n > 0);
     json_bool("self_fences", watchdog_timeout_of(c->s->cib) != 0);
+    json_bool("panics_when_fenced", same_name(pe_option(c->s, "fencing-reaction"), "panic"));
+    json_array("remote_keys");
+    json_text(NULL, TLS_NODE_KEY);
+    json_text(NULL, TLS_NODE_KEY_FALLBACK);
+    json_end_array();
     print_alerts(c->s);
     json_object("nodes");
     for (guint i = 0; i < c->nodes->len; i++) {

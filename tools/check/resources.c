@@ -68,7 +68,6 @@ static void print_resource(struct cluster *c, const struct pe_candidate *found)
                                    .params = passed};
     bool may_have_private = r->provider != NULL && found->params->n > 0;
 
-    g_hash_table_add(c->placed, g_strdup(xml_id(r->xml)));
     json_object(NULL);
     json_text("id", xml_id(r->xml));
     print_agent(r);
@@ -87,18 +86,38 @@ static void print_resource(struct cluster *c, const struct pe_candidate *found)
     json_end_object();
 }
 
+struct listing {
+    struct cluster *c;
+    GPtrArray *kept_off; /* ids */
+};
+
 static void take_candidate(const struct pe_candidate *found, void *arg)
 {
-    if (has_agent(found->rsc)) {
-        print_resource(arg, found);
+    struct listing *listing = arg;
+
+    if (!has_agent(found->rsc)) {
+        return;
+    }
+    g_hash_table_add(listing->c->placed, g_strdup(xml_id(found->rsc->xml)));
+    if (found->is_kept_off) {
+        g_ptr_array_add(listing->kept_off, g_strdup(xml_id(found->rsc->xml)));
+    } else {
+        print_resource(listing->c, found);
     }
 }
 
 void print_resources(struct cluster *c, const pe_node *node)
 {
+    g_autoptr(GPtrArray) kept_off = g_ptr_array_new_with_free_func(g_free);
+
     json_array("resources");
     pe_candidates(&(struct pe_candidate_query){c->s->cib, c->status, c->s->now, node->name, brings_storage,
-                                               take_candidate, c});
+                                               take_candidate, &(struct listing){c, kept_off}});
+    json_end_array();
+    json_array("kept_off");
+    for (guint i = 0; i < kept_off->len; i++) {
+        json_text(NULL, g_ptr_array_index(kept_off, i));
+    }
     json_end_array();
 }
 

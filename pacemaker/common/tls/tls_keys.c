@@ -40,8 +40,7 @@ GBytes *tls_node_key(char **reason)
 {
     static GBytes *cached;
     static gint64 cached_at;
-    const char *paths[] = {env_option("authkey_location"), SYSCONFDIR "/pacemaker/authkey",
-                           SYSCONFDIR "/corosync/authkey"};
+    const char *paths[] = {env_option("authkey_location"), TLS_NODE_KEY, TLS_NODE_KEY_FALLBACK};
 
     if (g_get_monotonic_time() - cached_at >= KEY_CACHE_US) {
         g_bytes_unref(cached);

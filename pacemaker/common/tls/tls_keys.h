@@ -4,6 +4,10 @@
 
 #include <glib.h>
 
+/* Where the key of the remote nodes is looked for after PCMK_authkey_location */
+#define TLS_NODE_KEY SYSCONFDIR "/pacemaker/authkey"
+#define TLS_NODE_KEY_FALLBACK SYSCONFDIR "/corosync/authkey"
+
 /* The key of the cluster and its remote nodes, cached for a minute; NULL and *reason without one. */
 GBytes *tls_node_key(char **reason);
 /* The key of a client of the remote CIB, as hexadecimal text or as raw bytes; NULL and *reason. */

@@ -86,6 +86,15 @@ def check_placements():
         tap.equal("where it may run: " + name,
                   ("".join(node for node in known.nodes if resource(known, node)), "app" in known.unplaced),
                   (wanted, not wanted))
+    racks = {name: pairs("instance_attributes", name + "-n", {"rack": name}) for name in "ab"}
+    for name, rules, wanted in (("a transient", ruled("app", "pingd", "not_defined"), ["app"]),
+                                ("a permanent", ruled("app", "rack", "eq", "a"), [])):
+        known = read(cluster(primitive("app", APP), rules, node_inner=racks, transient={"b": {"pingd": "1"}}))
+        tap.equal(f"what is not checked where {name} attribute keeps it off",
+                  [node.kept_off for node in known.nodes.values()], [wanted, []])
+    for value in ("stop", "PANIC"):
+        tap.equal("fence-reaction=" + value,
+                  read(cluster("", options={"fence-reaction": value})).panics_when_fenced, value != "stop")
     resources = primitive("app", APP) + primitive("far", cibs.REMOTE)
     known = read(cluster(resources, ruled("app", "#kind", "ne", "remote")), ["far", "c", "A"])
     tap.equal("named nodes: a remote one, a new one, and one in another case",

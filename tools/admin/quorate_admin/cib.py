@@ -109,6 +109,7 @@ class Node:
     is_remote: bool
     attributes: dict[str, str]  # the permanent ones
     resources: list[Resource]   # that may run here, also if they are disabled or the node is in standby
+    kept_off: list[str]         # those that only a transient node attribute keeps off it at present
     devices: list[Device]       # empty if fencing is off
     fencing: Fencing
 
@@ -119,6 +120,8 @@ class Cib:
     fencing_is_on: bool
     has_resources: bool
     self_fences: bool           # stonith-watchdog-timeout is set
+    panics_when_fenced: bool    # a node resets itself when it hears that it was fenced
+    remote_keys: list[str]      # where the controller looks for its key after PCMK_authkey_location
     alerts: dict[str, str]      # id -> the path of its agent
     unplaced: list[str]         # bundles, and resources that may run on none of these nodes: none is checked
     nodes: dict[str, Node]      # the CIB's cluster nodes, and those that read() was given, spelled as given
@@ -126,7 +129,7 @@ class Cib:
     def only(self, node: str) -> "Cib":
         """What that node needs to know: the other nodes lose their resources and devices."""
         return dataclasses.replace(self, nodes={
-            name: known if name == node else dataclasses.replace(known, resources=[], devices=[])
+            name: known if name == node else dataclasses.replace(known, resources=[], kept_off=[], devices=[])
             for name, known in self.nodes.items()})
 
 

@@ -200,9 +200,9 @@ class Collector:
                 problems.append(problem)
         return problems
 
-    def remote_key(self, node: cib.Node) -> Optional[str]:
+    def remote_key(self, view: cib.Cib, node: cib.Node) -> Optional[str]:
         try:
-            return mistakes.remote_key(node, environment.read(self.settings_path))
+            return mistakes.remote_key(view, node, environment.read(self.settings_path))
         except environment.Unreadable as error:
             self.skip("the key for remote nodes", str(error))
             return None
@@ -212,6 +212,8 @@ class Collector:
         self.remarks += mistakes.find(view, node)
         for name in view.unplaced:
             self.skip(name, "it is a bundle, or may run on no cluster node")
+        for name in node.kept_off:
+            self.skip(name, "a transient node attribute keeps it off this node at present")
         for connection in (resource for resource in node.resources if resource.is_connection):
             self.skip("the remote node " + connection.id, "only cluster nodes are asked")
         for_others = {step.device for known in view.nodes.values() if known is not node
@@ -228,7 +230,7 @@ class Collector:
                         proven={name: when for name, (when, _) in proofs.items()},
                         proofs=[remark for _, remark in proofs.values()],
                         resources=self.resource_problems(with_cib_file(node, path)),
-                        fencing=agents.fencing_facts(node), remote_key=self.remote_key(node))
+                        fencing=agents.fencing_facts(node), remote_key=self.remote_key(view, node))
 
     def collect(self, view: Optional[cib.Cib]) -> Facts:
         with tempfile.TemporaryDirectory(prefix="quorate-check.") as folder:

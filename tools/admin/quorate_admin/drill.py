@@ -28,10 +28,9 @@ def read_plans(nodes: list[str]) -> dict[str, Plan]:
     cluster = view.read_cib(nodes)
     if not cluster.fencing_is_on:
         raise Surprise("fencing is off")
-    for option in ("fencing-reaction", "fence-reaction"):
-        if (view.attribute("--name", option) or "").lower() == "panic":
-            raise Surprise(f"with {option}=panic, a node resets itself when it hears that it was fenced, so "
-                           "its reset would prove nothing. Set it to stop for the drill")
+    if cluster.panics_when_fenced:
+        raise Surprise("with fence-reaction=panic, a node resets itself when it hears that it was fenced, so "
+                       "its reset would prove nothing. Set it to stop for the drill")
     return {node: plan_for(node, cluster.nodes[node].fencing) for node in nodes}
 
 

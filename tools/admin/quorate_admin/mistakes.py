@@ -9,9 +9,6 @@ from quorate_admin import system
 from quorate_admin.cib import Cib, Node, Resource
 from quorate_admin.facts import Finding, not_checked
 
-# Where the controller looks after PCMK_authkey_location
-REMOTE_KEYS = ("/etc/pacemaker/authkey", "/etc/corosync/authkey")
-
 
 class Server(NamedTuple):
     """A program that an OCF agent starts, and that its package starts too."""
@@ -109,11 +106,11 @@ def find(cib: Cib, node: Node) -> Iterator[Finding]:
         yield from slow_devices(cib, node)
 
 
-def remote_key(node: Node, settings: dict[str, str]) -> Optional[str]:
+def remote_key(cib: Cib, node: Node, settings: dict[str, str]) -> Optional[str]:
     """The digest of the key for remote nodes. Empty: it is missing. None: this node needs none."""
     has_certificate = all(settings.get(f"PCMK_{name}_file") for name in ("ca", "cert", "key"))
     if has_certificate or not any(resource.is_connection for resource in node.resources):
         return None
-    keys = map(system.read, (settings.get("PCMK_authkey_location", ""), *REMOTE_KEYS))
+    keys = map(system.read, (settings.get("PCMK_authkey_location", ""), *cib.remote_keys))
     key = next(filter(None, keys), None)
     return hashlib.sha256(key).hexdigest() if key else ""
