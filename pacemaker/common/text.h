@@ -24,4 +24,9 @@ static inline bool same_name(const char *a, const char *b)
     return a != NULL && b != NULL && strcasecmp(a, b) == 0;
 }
 
+static inline const char *text_or(const char *text, const char *other)
+{
+    return text != NULL ? text : other;
+}
+
 #endif

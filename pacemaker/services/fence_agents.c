@@ -241,6 +241,13 @@ static GHashTable *agent_params(GHashTable *params)
     return result;
 }
 
+const char *fence_agent_own_action(GHashTable *params, const char *action)
+{
+    g_autofree char *option = g_strdup_printf("pcmk_%s_action", action);
+
+    return param(params, option);
+}
+
 /* An agent takes several names for one option, such as plug and port, and obeys the last line. A value of the
  * fencer's that followed the configured one would fence another machine. So the fencer supplies no option
  * that is configured under any name in the metadata. Its lines also come first, which protects the configured
@@ -249,9 +256,8 @@ char *fence_agent_input(const fence_call_t *call)
 {
     g_autoptr(GHashTable) supplied = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GHashTable) configured = agent_params(call->params);
-    g_autofree char *action_option = g_strdup_printf("pcmk_%s_action", call->action);
     g_autofree char *nodeid = g_strdup_printf("%u", call->nodeid);
-    const char *own_action = param(call->params, action_option);
+    const char *own_action = fence_agent_own_action(call->params, call->action);
     GString *text = g_string_new(NULL);
 
     if (is_plugin(call->agent)) {

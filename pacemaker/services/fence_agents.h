@@ -33,6 +33,8 @@ typedef struct {
     GHashTable *params;                          /* the device's, or NULL */
 } fence_call_t;
 
+/* What a device's parameters give its agent in the place of that action, or NULL. */
+const char *fence_agent_own_action(GHashTable *params, const char *action);
 /* What the agent reads on stdin: "name=value" lines. g_free(). */
 char *fence_agent_input(const fence_call_t *call);
 /* The name that the metadata (may be NULL) has for a parameter in the place of a deprecated one. */

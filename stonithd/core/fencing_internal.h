@@ -22,7 +22,6 @@ struct fencing {
 /* ---- fencing_op.c ---- */
 
 bool text_is(const char *a, const char *b);                  /* exactly */
-const char *text_or(const char *text, const char *missing);  /* text, or missing in place of NULL */
 void text_replace(char **target, const char *value);         /* frees what was there */
 /* of the first element that has it */
 const char *message_value(const xmlNode *message, const char *attribute);

@@ -18,11 +18,6 @@ bool text_is(const char *a, const char *b)
     return a != NULL && b != NULL && strcmp(a, b) == 0;
 }
 
-const char *text_or(const char *text, const char *unknown)
-{
-    return text != NULL ? text : unknown;
-}
-
 const char *op_client(const fencing_op_t *op)
 {
     return text_or(op->client_name, "(unknown)");

@@ -138,6 +138,22 @@ class Rolls:
         said = self.roll(0, "--continue")
         expect(self.three.read("/root/asked") == "\n\n", "it has not waited for the node's health: " + said)
 
+    def shrinks(self):
+        self.one.run("crm", "configure", "primitive", "cache", "ocf:heartbeat:Dummy")
+        self.one.run("crm", "configure", "clone", "caches", "cache")
+        self.c.wait_rest()
+        agent = "/usr/lib/ocf/resource.d/heartbeat/Dummy"
+        job = "mv %s /root; crm_resource --refresh -r cache -N node3" % agent
+        said = self.roll(1, "--nodes", "node3", "--command", job)
+        expect(re.search("cache has fewer instances|has failed: cache", said), said)
+        expect("cache has fewer instances" in self.roll(1, "--continue"), "it goes on")
+        self.three.sh("mv /root/Dummy %s; crm_resource --refresh -r cache -N node3" % agent)
+        self.roll(0, "--continue")
+
+    def forwards_agent(self):
+        job = "sleep 1; ssh-add -l; test $? = 1"        # 1: it has no keys; 2: there is no agent
+        self.one.run("ssh-agent", "quorate-roll", "--nodes", "node3", "--rsh", "ssh -A", "--command", job)
+
     def reboots(self):
         client = subprocess.Popen(["ip", "netns", "exec", self.lab.hub, sys.executable, "-c", CLIENT],
                                   stdout=subprocess.PIPE, text=True)
@@ -188,6 +204,8 @@ class Rolls:
                 ("it stops when the job fails, goes on later, and keeps a standby", self.stops_and_goes_on),
                 ("one roll runs at a time, and any node can abandon it when it is over", self.interrupted),
                 ("it ends a job at its time limit, and waits for a node's health", self.limits),
+                ("it stops when a clone has lost an instance", self.shrinks),
+                ("the job can use a forwarded ssh agent", self.forwards_agent),
                 ("a roll with reboots loses no acknowledged write and fences nobody", self.reboots),
                 ("the drill fences through each level, and its result is kept", self.drill),
                 ("it names two swapped plugs, and stops", self.swapped)]

@@ -225,13 +225,14 @@ static void print_step(const struct cluster *c, const char *id, const char *targ
     }
     json_end_array();
     must_hold(device != NULL, "%s is tried for %s, but no node has it", id, target);
+    const char *real_action = device_real_action(device, action);
     int own_timeout_s = device_own_timeout(device, action);
 
     device_delays(device, action, target, &base_s, &max_s);
     json_text("device", id);
     json_text("agent", device->agent);
     json_bool("is_listed", fence_tells_targets(device));
-    json_text("action", device_real_action(device, action));
+    json_text("action", text_or(fence_agent_own_action(device->params, real_action), real_action));
     json_int("timeout_s", own_timeout_s > 0 ? own_timeout_s : cluster_timeout_s(c->s));
     json_int("delay_s", max_s);
     json_bool("cuts_storage", device->automatic_unfencing);

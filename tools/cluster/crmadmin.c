@@ -11,6 +11,7 @@
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "tools/cluster/controller_client.h"
 
@@ -99,11 +100,6 @@ static void add_options(GOptionContext *context)
 }
 
 /* ---- controllers and launcher ---- */
-
-static const char *text_or(const char *text, const char *fallback)
-{
-    return text != NULL ? text : fallback;
-}
 
 static void show_controller(const xmlNode *answer)
 {

@@ -2,14 +2,10 @@
  * (agents-and-tools.md B13). */
 #include "config.h"
 
+#include "pacemaker/common/text.h"
 #include "tools/resource/crm_resource.h"
 
 #define ABSENT "NA"
-
-static const char *text_or(const char *text, const char *other)
-{
-    return text != NULL ? text : other;
-}
 
 /* The state of a resource in the bits that Pacemaker 2.1.5 prints. */
 static unsigned long long flags_of(const pe_rsc *rsc)

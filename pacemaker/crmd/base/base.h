@@ -93,11 +93,6 @@ static inline bool crmd_has(const struct crmd *c, unsigned flag)
     return (c->flags & flag) != 0;
 }
 
-static inline const char *text_or(const char *text, const char *other)
-{
-    return text ? text : other;
-}
-
 /* ---- base.c ---- */
 void replace_text(char **slot, const char *text);  /* free and duplicate */
 GHashTable *name_table(GDestroyNotify free_value); /* owned text keys, compared without case */

@@ -169,6 +169,8 @@ def check_plan():
     tap.equal("each device's part", [(s.device, s.nodes, s.is_listed, s.timeout_s, s.delay_s, s.cuts_storage,
                                       s.has_metadata) for s in fencing.steps],
               [("pdu", ["b"], True, 25, 5, False, False), ("san", ["b"], False, 120, 0, True, False)])
+    own = cluster(primitive("pdu", POWER, {"pcmk_reboot_action": "off"}))
+    tap.equal("a device's own action", read(own).nodes["a"].fencing.steps[0].action, "off")
     tap.equal("the agent's input", [(q.target, q.input) for q in known.nodes["b"].devices[0].questions],
               [("a", "action=status\nnodename=a\nport=1\npassword=one\n")])
     for old, new in [("a:1", "a:3"), ('"one"', '"two"'), ("san,typo", "san"), ("2min", "1min"),

@@ -102,8 +102,9 @@ def a_job_runs_once():
 
 def fencing(levels, **devices):
     """devices: "power", "storage" or "unknown"."""
-    steps = [cib.Step(device=name, agent="fence_x", nodes=["a"], is_listed=True, action="reboot",
-                      timeout_s=20, delay_s=0, cuts_storage=kind == "storage", has_metadata=kind != "unknown")
+    steps = [cib.Step(device=name, agent="fence_x", nodes=["a"], is_listed=kind != "unlisted",
+                      action="reboot", timeout_s=20, delay_s=0, cuts_storage=kind == "storage",
+                      has_metadata=kind != "unknown")
              for name, kind in devices.items()]
     return cib.Fencing(is_possible=True, by_watchdog=False, action="reboot", timeout_s=60, levels=levels,
                        steps=steps, digest="1234")
@@ -112,6 +113,10 @@ def fencing(levels, **devices):
 def only_resets_are_drilled():
     for how, rounds, left_out in (
             (fencing([], p="power"), [[]], set()),
+            (fencing([], p="power", q="power"), [["p"], ["q"]], set()),
+            (fencing([], p="power", q="unlisted"), [["p"]], {"q"}),
+            (fencing([], p="unlisted", q="unlisted"), [[]], {"all but one of p q"}),
+            (fencing([], p="unlisted", s="storage"), [["p"]], {"s"}),
             (fencing([], p="power", s="storage"), [["p"]], {"s"}),
             (fencing([["s"], ["s", "p"], ["q"]], p="power", q="power", s="storage"), [["s", "p"], ["q"]],
              {"s"})):

@@ -80,7 +80,7 @@ class Step:
     agent: str
     nodes: list[str]            # the other nodes that may use it; if empty, only the target itself may
     is_listed: bool             # as in Question
-    action: str                 # the cluster's, or "off" if the agent cannot reboot
+    action: str                 # the cluster's, the device's own for that, or "off" if it cannot reboot
     timeout_s: int              # the device's own for that action, or else the cluster's
     delay_s: int                # the longest wait before that time begins (pcmk_delay_base, pcmk_delay_max)
     cuts_storage: bool          # it leaves the node running: provides=unfencing, or the metadata says so

@@ -139,6 +139,8 @@ class Collector:
     def compare_loaded(self) -> None:
         ran = system.run("corosync-cmapctl")
         running = dict(re.findall(r"(?m)^(\S+) \(\w+\) = (.*)", ran.out))
+        if "quorum.device.model" in running:
+            self.check_device_vote()
         if ran.status != 0 or not running:
             self.skip("the settings that corosync runs with", f"corosync-cmapctl failed: {ran.last_line()}")
         elif keys := self.request.parsed.differences(running):
@@ -147,6 +149,16 @@ class Collector:
                 "conf-not-loaded", "corosync.conf", "Corosync runs with other values than corosync.conf has "
                 f"for {', '.join(keys[:MOST_KEYS])}{more}, so they change at its next start. Undo the edit, "
                 "or reload with corosync-cfgtool -R; some keys need a restart."))
+
+    def check_device_vote(self) -> None:
+        """corosync lists a device that is registered as node 0, with the votes that it gives now."""
+        said = system.run("corosync-quorumtool", "-s").out
+        if "Total votes:" not in said:
+            self.skip("the vote of the quorum device", "corosync-quorumtool shows no votes")
+        elif not re.search(r"(?m)^\s*0\s+[1-9]", said):
+            self.remarks.append(Finding(
+                "quorum-device-silent", "quorum", "The quorum device gives no vote, so the loss of a node "
+                "may cost quorum. corosync-qdevice-tool -s -v says why."))
 
     def links_down(self) -> list[tuple[str, str]]:
         if not self.is_running:

@@ -15,7 +15,7 @@ class Plan(NamedTuple):
     """Of one node's drill."""
     fencing: cib.Fencing
     rounds: list[list[str]]     # the devices of each fencing; none stands for the fencer's choice
-    left_out: set[str]          # the devices that the cluster would also try, and that reset nothing
+    left_out: set[str]          # the devices that the cluster would also try, and that no round tests
 
 
 class Outcome(NamedTuple):
@@ -41,14 +41,19 @@ def plan_for(node: str, fencing: cib.Fencing) -> Plan:
         raise Surprise(f"the agent of {listed(unknown)} gives no metadata on this node, so it is not known "
                        "whether it only cuts off storage")
     gentle = {step.device for step in fencing.steps if step.cuts_storage or step.agent == LISTENER}
+    # Only its agent knows whether it has the node, so a round of its own might fail for no fault.
+    unlisted = {step.device for step in fencing.steps if not step.is_listed} - gentle
     if fencing.levels:
-        ways = fencing.levels
-    elif gentle:
-        ways = [[step.device] for step in fencing.steps]
-    else:
+        ways, untested = fencing.levels, gentle
+    elif not gentle and len(fencing.steps) < 2:
         return Plan(fencing, [[]], set())
-    rounds = [devices for devices in ways if not gentle.issuperset(devices)]
-    left_out = {device for devices in ways if gentle.issuperset(devices) for device in devices}
+    elif not gentle and len(unlisted) == len(fencing.steps):
+        return Plan(fencing, [[]], {"all but one of " + " ".join(sorted(unlisted))})
+    else:
+        ways = [[step.device] for step in fencing.steps]
+        untested = gentle | unlisted if len(gentle | unlisted) < len(ways) else gentle
+    rounds = [devices for devices in ways if not untested.issuperset(devices)]
+    left_out = {device for devices in ways if untested.issuperset(devices) for device in devices}
     if not rounds:
         raise Surprise(f"no device resets {node}: {listed(left_out)} only cuts it off its storage or waits "
                        "for its crash, which the drill cannot observe")
@@ -95,6 +100,18 @@ def request(option: str, node: str, fencing: cib.Fencing) -> Outcome:
 
 def fence(node: str, fencing: cib.Fencing) -> Outcome:
     return request("--reboot" if fencing.action == "reboot" else "--fence", node, fencing)
+
+
+def has_fenced_itself(node: str, fencing: cib.Fencing) -> bool:
+    """The fencer asks the target last. A lost node cannot do that, unless its watchdog is meant to."""
+    history = view.tool_xml("stonith_admin", "--history", node, "--verbose", "--output-as=xml")
+    done = history.iterfind(".//fence_event[@status='success']")
+    latest = max(done, key=lambda event: event.get("completed", ""), default=ET.Element("none"))
+    return latest.get("delegate", "").lower() == node.lower() and not fencing.by_watchdog
+
+
+def leaves_off(fencing: cib.Fencing) -> bool:
+    return any(action != "reboot" for action in (fencing.action, *(step.action for step in fencing.steps)))
 
 
 def switch_on(node: str, fencing: cib.Fencing) -> Outcome:

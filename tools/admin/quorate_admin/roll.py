@@ -61,7 +61,8 @@ def plan(args: argparse.Namespace, shell: remote.Remote) -> State:
 
 def run(state: State, shell: remote.Remote) -> int:
     lock = Lock(state.id or secrets.token_hex(8), home_of(shell), state.changes())
-    known_failures = view.read_status().failures
+    if state.failures is None:
+        state.failures = sorted(view.read_status().failures)
     if not state.id:
         lock.take()
         state.id = lock.id
@@ -69,7 +70,7 @@ def run(state: State, shell: remote.Remote) -> int:
     while state.left:
         if state.turn.step is Step.BEGIN and is_handed_over(state, shell, state.left[0]):
             break
-        roll_steps.Steps(state, shell, lock, known_failures).run()
+        roll_steps.Steps(state, shell, lock).run()
     lock.release()
     roll_state.forget()
     if not state.left:
@@ -105,13 +106,14 @@ def begin(args: argparse.Namespace) -> int:
     return run(state, shell)
 
 
-def resume() -> int:
+def resume(job_timeout: Optional[int]) -> int:
     state = roll_state.load()
     if state is None:
         other = roll_lock.read()
         raise other.refusal() if other else Surprise("no roll was interrupted on this node")
     if state.left and has_lost_its_lock(state):
         raise Surprise("the cluster no longer has this roll's lock")
+    state.job_timeout = job_timeout or state.job_timeout
     return run(state, remote.Remote(state.rsh))
 
 
@@ -227,7 +229,7 @@ def parse(arguments: list[str]) -> argparse.Namespace:
     args = parser.parse_args(arguments)
     if "" in (args.command, args.healthy, args.rsh.strip()):
         parser.error("--command, --healthy and --rsh must not be empty")
-    if not args.command and (args.reboot or args.job_timeout):
+    if not args.command and (args.reboot or (args.job_timeout and not args.resume)):
         parser.error("--reboot and --job-timeout need --command")
     if (args.resume or args.abandon) and (args.dry_run or args.healthy):
         parser.error("--dry-run and --healthy are for a new roll")
@@ -243,7 +245,7 @@ def act(args: argparse.Namespace) -> int:
     fcntl.flock(os.open(FOLDER, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
     if args.abandon:
         return abandon(args)
-    return resume() if args.resume else begin(args)
+    return resume(args.job_timeout) if args.resume else begin(args)
 
 
 def main(arguments: list[str]) -> int:

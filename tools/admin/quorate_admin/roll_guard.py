@@ -1,6 +1,8 @@
 """The conditions under which a roll may go on. Each function raises a Surprise if its condition fails."""
+import collections
+
 from quorate_admin import view
-from quorate_admin.roll_state import State
+from quorate_admin.roll_state import State, Turn
 from quorate_admin.view import Status, Surprise, listed
 
 
@@ -14,11 +16,21 @@ def nodes_are_there(state: State, status: Status) -> None:
         raise Surprise(f"{listed(status.being_fenced)} is being fenced")
 
 
-def services_run(state: State, status: Status, known_failures: set[str]) -> None:
-    if failed := status.failures - known_failures:
+def services_run(state: State, status: Status) -> None:
+    """A failure stops the roll once: whoever continues has read of it."""
+    if failed := status.failures - set(state.failures or ()):
+        state.failures = sorted(status.failures)
+        state.save()
         raise Surprise(f"an action has failed: {listed(failed)}")
     if down := set(state.services) - status.services():
         raise Surprise(f"{listed(down)} is down; crm_resource --why has the reason")
+
+
+def instances_are_back(turn: Turn, status: Status) -> None:
+    """A clone whose program is gone from a node only shrinks, without a failure."""
+    now = collections.Counter(each.resource for each in status.instances if each.is_working)
+    if fewer := {name for name, before in turn.instances.items() if now[name] < before}:
+        raise Surprise(f"{listed(fewer)} has fewer instances than before; crm_resource --why has the reason")
 
 
 def can_be_emptied(node: str, status: Status) -> None:

@@ -1,6 +1,7 @@
 """What the roll asks of a node's operating system, through ssh."""
 import re
 import shlex
+import threading
 import time
 from typing import Any, Optional
 
@@ -14,6 +15,7 @@ RUNNING = """names=$(systemctl list-units --type=service --state=running --plain
 set -f
 systemctl show --property=Id,UnitFileState,RefuseManualStart -- $(printf %s "$names" | cut -d' ' -f1)"""
 BOOT_ID = "cat /proc/sys/kernel/random/boot_id"
+START_S = 120
 LONGEST_CALL_S = 1000000        # what the system's calls take as a timeout
 
 
@@ -108,6 +110,25 @@ class Host:
         if job.is_running:
             raise Surprise(f"the command of a roll still runs on {self.name}. Wait for it, or end it there "
                            f"with `kill -- -{job.record.group}`")
+
+    def start_job(self, job: str, command: str, seconds: Optional[int]) -> None:
+        """Returns when it has begun, or its login has ended. That may last as long as the job."""
+        errors: list[remote.Unreachable] = []
+
+        def log_in() -> None:
+            try:
+                self.shell.call(self.name, "roll_job.start_and_stay", job, command, seconds,
+                                timeout=LONGEST_CALL_S)
+            except remote.Unreachable as error:
+                errors.append(error)
+
+        login = threading.Thread(target=log_in, daemon=True)
+        login.start()
+        login.join(view.POLL_S)
+        view.wait_for(f"the command to begin on {self.name}",
+                      lambda: not login.is_alive() or self.last_job().record.id == job, START_S)
+        if errors:
+            raise remote.Unreachable(f"{self.name} could not be asked: {errors[0]}")
 
     def follow_job(self, seconds: int) -> roll_job.Record:
         """Shows its output until it has ended. seconds: so long the node may fail to answer."""

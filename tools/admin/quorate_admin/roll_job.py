@@ -95,6 +95,13 @@ def start(job: str, command: str, seconds: Optional[int]) -> None:
                 os._exit(0)
 
 
+def start_and_stay(job: str, command: str, seconds: Optional[int]) -> None:
+    """An ssh agent that is forwarded ends with this login, and the command may need it."""
+    start(job, command, seconds)
+    while "SSH_AUTH_SOCK" in os.environ and is_running():
+        time.sleep(0.5)
+
+
 def output_from(offset: int) -> bytes:
     with contextlib.suppress(FileNotFoundError), open(LOG, "rb") as log:
         log.seek(offset)

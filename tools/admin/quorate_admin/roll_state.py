@@ -59,6 +59,7 @@ class Turn:
     levels: Optional[list[str]] = None                      # likewise
     units: list[str] = field(default_factory=list)          # that must run there again
     votes: int = 0                                          # that it saw, and must see again
+    instances: dict[str, int] = field(default_factory=dict)     # how many must work again, of what it ran
     job: Optional[str] = None                               # the id of a run whose result is not known yet
     boot_ids: Optional[dict[str, str]] = None               # before a reboot or fencing that was begun
     fenced: bool = False                                    # that fencing was seen to succeed
@@ -79,6 +80,7 @@ class State:
     id: str = ""                    # in the cluster's lock; empty: it has not been taken yet
     job_timeout: Optional[int] = None
     healthy: Optional[str] = None
+    failures: Optional[list[str]] = None    # that were there at the beginning, or have been reported
     turn: Turn = field(default_factory=Turn)
 
     def changes(self) -> Changes:

@@ -29,8 +29,8 @@ def restore(changes: Changes) -> None:
 class Steps:
     """For the first of the nodes that are left."""
 
-    def __init__(self, state: State, shell: remote.Remote, lock: Lock, known_failures: set[str]) -> None:
-        self.state, self.shell, self.lock, self.known_failures = state, shell, lock, known_failures
+    def __init__(self, state: State, shell: remote.Remote, lock: Lock) -> None:
+        self.state, self.shell, self.lock = state, shell, lock
         self.turn, self.node = state.turn, state.left[0]
         self.host = Host(shell, self.node)
 
@@ -77,7 +77,7 @@ class Steps:
         self.lock.renew()
         status = view.read_status()
         roll_guard.nodes_are_there(self.state, status)
-        roll_guard.services_run(self.state, status, self.known_failures)
+        roll_guard.services_run(self.state, status)
         return status
 
     def look(self, must_be_empty: bool) -> None:
@@ -123,6 +123,7 @@ class Steps:
     def begin(self) -> None:
         self.host.confirm_name()
         self.turn.votes = self.host.votes()
+        self.turn.instances = view.read_status().counts(self.node)
         self.turn.standby = {lifetime: view.standby_value(self.node, lifetime) for lifetime in LIFETIMES}
         self.turn.step = Step.EMPTY
         self.publish_changes()
@@ -175,12 +176,13 @@ class Steps:
         self.publish_changes()
 
     def verify(self) -> None:
-        self.rest()
+        status = self.rest()
         self.await_votes()
         if self.state.healthy is not None:
             self.say("waiting for it to be healthy")
             self.host.wait_for_success(f"{self.node} to be healthy", self.state.healthy, self.state.timeout)
-            self.rest()
+            status = self.rest()
+        roll_guard.instances_are_back(self.turn, status)
 
     # ---- a command ----
 
@@ -213,7 +215,7 @@ class Steps:
         self.turn.job = self.turn.job or secrets.token_hex(8)
         self.advance(Step.WORK)
         self.say(self.state.command)
-        self.host.call("roll_job.start", self.turn.job, self.state.command, self.state.job_timeout)
+        self.host.start_job(self.turn.job, self.state.command, self.state.job_timeout)
 
     def reboot(self) -> None:
         """The command may have stopped the cluster on the node, and only a member can be seen to be empty."""
@@ -257,7 +259,7 @@ class Steps:
         drill.record_proof(self.node, plan)
         self.say("its fencing is proven")
         if plan.left_out:
-            self.say(f"not checked: {view.listed(plan.left_out)}, which resets nothing")
+            self.say(f"not checked: {view.listed(plan.left_out)}")
         self.advance(Step.RELEASE)
 
     def restore_levels(self) -> None:
@@ -302,19 +304,23 @@ class Steps:
         now = roll_host.boot_ids(self.shell, set(before))
         complaint = drill.judge(self.node, f"fencing {self.node}{through}", before, now, outcome.failure)
         still_runs = now[self.node] == before[self.node]
+        by_itself = complaint is None and drill.has_fenced_itself(self.node, plan.fencing)
+        if by_itself:
+            complaint = (f"{self.node} has fenced itself{through}, since no other node could. Once it is "
+                         "lost, nobody can: quorate-check --cluster shows which node cannot reach the device")
         self.turn.fenced = complaint is None
         self.turn.boot_ids = None if still_runs else before
         self.state.save()
-        if outcome.failure or still_runs:
+        if outcome.failure or still_runs or by_itself:
             drill.withdraw_proof(self.node)
         if now[self.node] is None and not outcome.failure:
             self.switch_on(plan)
         return complaint
 
     def switch_on(self, plan: drill.Plan) -> None:
-        if plan.fencing.action == "reboot":
+        if not drill.leaves_off(plan.fencing):
             return
-        self.say("switching it on, since the cluster's action leaves it off")
+        self.say("switching it on, since its fencing may leave it off")
         if failure := drill.switch_on(self.node, plan.fencing).failure:
             self.say(f"switch it on by hand: {failure}")
 

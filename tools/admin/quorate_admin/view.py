@@ -1,4 +1,5 @@
 """The cluster as the roll sees and changes it, through the tools of this node."""
+import collections
 import time
 import xml.etree.ElementTree as ET
 from typing import Callable, NamedTuple, Optional
@@ -87,6 +88,11 @@ class Status(NamedTuple):
         working = [each for each in self.instances if each.is_working]
         promoted = {each.resource + " (promoted)" for each in working if each.is_promoted}
         return {each.resource for each in working} | promoted
+
+    def counts(self, node: str) -> dict[str, int]:
+        """Of each resource that works on the node: its working instances in the whole cluster."""
+        everywhere = collections.Counter(each.resource for each in self.instances if each.is_working)
+        return {each.resource: everywhere[each.resource] for each in self.on(node) if each.is_working}
 
     def on(self, node: str) -> list[Instance]:
         return [each for each in self.instances if each.node == node]
