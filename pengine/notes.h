@@ -18,7 +18,7 @@ enum pe_why {
     WHY_ORPHAN_INSTANCE,
     WHY_FREEZE,
     WHY_LOCKED,
-    WHY_THRESHOLD,
+    WHY_THRESHOLD, /* from here to WHY_ON_FAIL_STOP: failures */
     WHY_STOP_FAILED,
     WHY_HARD_ERROR,
     WHY_FATAL_ERROR,

@@ -44,7 +44,8 @@ pengine_libdiagnosis_a_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosis
 	pengine/diagnosis/failures.c pengine/diagnosis/settings.c pengine/diagnosis/nodes.c \
 	pengine/diagnosis/actions.c pengine/diagnosis/promotion.c pengine/diagnosis/sentences.c \
 	pengine/diagnosis/codes.h pengine/diagnosis/quorum.c pengine/diagnosis/foresight.c pengine/diagnosis/foresight.h \
-	pengine/diagnosis/typed.c pengine/diagnosis/typed.h \
+	pengine/diagnosis/remedy.c pengine/diagnosis/remedy_change.c pengine/diagnosis/remedy.h \
+	pengine/diagnosis/evidence.c pengine/diagnosis/origins.c \
 	pengine/diagnosis/report.c pengine/diagnosis/fence_paths.c pengine/diagnosis/fence_paths.h
 libdiagnosis = pengine/libdiagnosis.a $(libfencingcore) $(libfencedevice)
 

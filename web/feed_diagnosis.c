@@ -47,7 +47,6 @@ void feed_print_diagnosis(output_t *out, xmlNode *cib)
         &(struct pe_input){.cib = cib, .now = {.epoch = now, .offset = (int32_t)local.tm_gmtoff}});
     g_autoptr(live_facts_t) facts = live_facts_for(d, cib);
 
-    diagnosis_foresee(d);
     xml_add_taken(out_xml_parent(out), diagnosis_report(d));
     add_members(xml_add(out_xml_parent(out), "members"), d,
                 xml_first(xml_first(cib, "configuration"), "resources"));

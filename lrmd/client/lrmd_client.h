@@ -58,6 +58,7 @@ typedef struct {
     unsigned queue_time_ms;
     const char *exit_reason;      /* also of LRMD_EVENT_CONNECT: why TLS failed */
     const char *output;
+    const char *words;            /* of a failure: the agent's last lines, escaped (agent_output.h) */
     GHashTable *params;           /* char * -> char *; parameters as passed, NULL for other events */
     const xmlNode *xml;           /* the notification itself, NULL for CONNECT and DISCONNECT */
 } lrmd_event_t;

@@ -34,6 +34,7 @@ void lrmd_event_read(lrmd_event_t *event, const xmlNode *msg)
     event->queue_time_ms = xml_get_unsigned(msg, "lrmd_queue_time");
     event->exit_reason = xml_get(msg, "lrmd_rsc_exit_reason");
     event->output = xml_get(msg, "lrmd_rsc_output");
+    event->words = xml_get(msg, "lrmd_rsc_words");
     event->params = rsc_params_from_xml(xml_first(msg, "attributes"));
 }
 
@@ -47,6 +48,7 @@ lrmd_event_t *lrmd_event_keep(const lrmd_event_t *event)
     kept->op_type = g_strdup(event->op_type);
     kept->user_data = g_strdup(event->user_data);
     kept->exit_reason = g_strdup(event->exit_reason);
+    kept->words = g_strdup(event->words);
     kept->params = event->params != NULL ? rsc_params_copy(event->params) : NULL;
     kept->executor_life = kept->start_state = kept->output = NULL;
     kept->xml = NULL;
@@ -65,6 +67,7 @@ void lrmd_event_free(void *data)
     g_free((char *)kept->op_type);
     g_free((char *)kept->user_data);
     g_free((char *)kept->exit_reason);
+    g_free((char *)kept->words);
     if (kept->params != NULL) {
         g_hash_table_unref(kept->params);
     }

@@ -13,6 +13,8 @@
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/common/xml/xml_substitutes.h"
+#include "pacemaker/common/config/agent_output.h"
+#include "pacemaker/common/transition_key.h"
 #include "pacemaker/services/agents.h"
 
 #define OPT_ORIG_ONLY      2u
@@ -83,15 +85,28 @@ static void disarm(lrmd_op_t *op)
 
 /* ---- notifications ---- */
 
-static bool worth_notifying(const lrmd_op_t *op)
+static bool is_news(const lrmd_op_t *op, const svc_result_t *result)
 {
-    return (op->options & OPT_CHANGES_ONLY) == 0 || !op->notified || op->notified_rc != op->result.rc
-           || op->notified_status != op->result.status;
+    return (op->options & OPT_CHANGES_ONLY) == 0 || !op->notified || op->notified_rc != result->rc
+           || op->notified_status != result->status;
+}
+
+bool lrmd_op_reports_failure(const lrmd_op_t *op, const svc_result_t *result)
+{
+    int rc = result->rc;
+    bool is_active = rc == OCF_OK || rc == OCF_RUNNING_PROMOTED || rc == OCF_DEGRADED
+                     || rc == OCF_DEGRADED_PROMOTED;
+    bool is_expected = rc == transition_key_target_rc(op->user_data, OCF_OK)
+                       || (is_probe(op) && (is_active || rc == OCF_NOT_RUNNING));
+
+    return is_news(op, result) && result->status != EXEC_PENDING
+           && (result->status != EXEC_DONE || !is_expected);
 }
 
 static xmlNode *result_message(const lrmd_op_t *op)
 {
     xmlNode *msg = xml_new("lrmd_notify");
+    g_autofree char *words = output_escape(op->result.words);
     long long exec_ms = op->started_ms != 0 && op->ended_ms != 0 ? op->ended_ms - op->started_ms : 0;
     long long queue_ms = op->started_ms != 0 ? op->first_start_ms - op->queued_ms : 0;
 
@@ -113,6 +128,7 @@ static xmlNode *result_message(const lrmd_op_t *op)
     xml_set(msg, "lrmd_rsc_userdata_str", op->user_data);
     xml_set_substituted(msg, "lrmd_rsc_exit_reason", op->result.reason);
     xml_set_substituted(msg, "lrmd_rsc_output", output_of(&op->result));
+    xml_set(msg, "lrmd_rsc_words", words);
     rsc_params_to_xml(msg, op->params);
     return msg;
 }
@@ -122,7 +138,7 @@ static void notify(lrmd_op_t *op)
     lrmd_core_t *core = op->rsc->core;
     XML_AUTO xmlNode *msg = NULL;
 
-    if (!worth_notifying(op)) {
+    if (!is_news(op, &op->result)) {
         log_debug("Result of %s of %s is unchanged: no notification", op->asked_action, op->rsc->id);
         return;
     }
@@ -384,7 +400,7 @@ void lrmd_core_ended(lrmd_op_t *op, svc_result_t *result)
     lrmd_core_t *core = rsc->core;
 
     op->executing = false;
-    op->ended_ms = now_ms(core);
+    op->ended_ms = now_ms(core) - result->collecting_ms;
     if (result->rc != op->result.rc && !rsc->fencing && !result->unprepared) {
         op->rcchange_time = core->ops->epoch(core->arg);
     }

@@ -108,6 +108,9 @@ void lrmd_core_drop_all_recurring(lrmd_core_t *core);
 /* The fencer is gone: end every operation of fence devices. */
 void lrmd_core_fencer_lost(lrmd_core_t *core);
 
+/* Whether that result would be notified, and is not what the client asked for. */
+bool lrmd_op_reports_failure(const lrmd_op_t *op, const svc_result_t *result);
+
 lrmd_rsc_t *lrmd_core_find(lrmd_core_t *core, const char *rsc_id);
 
 #endif

@@ -99,6 +99,11 @@ static void on_service_done(svc_t *svc, svc_result_t *result, void *arg)
     lrmd_core_ended(op, result);
 }
 
+static bool wants_words(const svc_result_t *result, void *op)
+{
+    return lrmd_op_reports_failure(op, result);
+}
+
 static void fx_execute(void *arg, lrmd_op_t *op)
 {
     const lrmd_rsc_t *rsc = op->rsc;
@@ -116,6 +121,7 @@ static void fx_execute(void *arg, lrmd_op_t *op)
         .interval_ms = op->interval_ms,
         .timeout_ms = op->timeout_ms,
         .params = op->params,
+        .wants_words = wants_words,
     };
     execd_note_operation(op, NULL);
     op->data = svc_start(&request, on_service_done, op);

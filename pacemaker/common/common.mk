@@ -14,6 +14,7 @@ pacemaker_common_libpcmkpure_a_SOURCES = \
 	pacemaker/common/printable.c pacemaker/common/printable.h \
 	pacemaker/common/results.c pacemaker/common/results.h \
 	pacemaker/common/config/secrets.c pacemaker/common/config/secrets.h \
+	pacemaker/common/config/agent_output.c pacemaker/common/config/agent_output.h \
 	pacemaker/common/table_order.h \
 	pacemaker/common/text.h \
 	pacemaker/common/time_format.c pacemaker/common/time_format.h \
@@ -100,6 +101,8 @@ tests_unit_pacemaker_test_generation_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
 
 unit_tests += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml \
 	tests/unit/pacemaker/test_pcmk_wire tests/unit/pacemaker/test_results
+unit_tests += tests/unit/pacemaker/test_agent_output
+tests_unit_pacemaker_test_agent_output_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pacemaker/test_transition_key
 tests_unit_pacemaker_test_transition_key_LDADD = $(GLIB_LIBS) $(CMOCKA_LIBS)
 tests_unit_pacemaker_test_op_key_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)

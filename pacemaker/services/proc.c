@@ -570,6 +570,16 @@ void proc_kill(proc_t *proc)
     proc_free(proc);
 }
 
+void proc_abandon(proc_t *proc)
+{
+    if (proc->waiting == NULL) {
+        g_clear_handle_id(&proc->child_source, g_source_remove);
+        kill_program(proc->pid, false);
+        g_child_watch_add(proc->pid, reap_quietly, NULL);
+    }
+    proc_free(proc);
+}
+
 /* ---- without a main loop ---- */
 
 /* Wait for output or up to 20 ms, so that the end of a child that keeps its streams open elsewhere is seen.

@@ -52,6 +52,8 @@ proc_t *proc_start(const proc_spec_t *spec, proc_done_fn done, void *arg, int *e
 pid_t proc_pid(const proc_t *proc);
 /* Kill its process group, reap and free; no callback. */
 void proc_kill(proc_t *proc);
+/* The same, without waiting for its end. */
+void proc_abandon(proc_t *proc);
 
 /* Run to the end without a main loop. 0 or positive errno when it cannot be started. */
 int proc_run(const proc_spec_t *spec, proc_result_t *result);

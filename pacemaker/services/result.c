@@ -28,5 +28,6 @@ void svc_result_clear(svc_result_t *result)
     g_free(result->reason);
     g_free(result->out);
     g_free(result->err);
+    g_free(result->words);
     *result = (svc_result_t){0};
 }

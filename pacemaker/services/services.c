@@ -19,12 +19,13 @@
 #include "pacemaker/services/agents.h"
 #include "pacemaker/common/printable.h"
 #include "pacemaker/common/config/secrets.h"
+#include "pacemaker/common/config/agent_output.h"
+#include "pacemaker/services/last_words.h"
 #include "pacemaker/services/proc.h"
 #include "pacemaker/services/systemd.h"
 
 #define ENV_NAME_MAX 499u            /* longer names of environment variables are cut */
 #define EXIT_REASON_MAX 128u
-#define EXIT_REASON_PREFIX "ocf-exit-reason:"
 #define NAGIOS_ARGS_MAX 255u
 #define SECRET_MAX 254u
 
@@ -39,6 +40,9 @@ struct svc {
     GPtrArray *secrets;              /* among its parameters; NULL: a user reads its output */
     systemd_op_t *systemd;
     guint deferred;                  /* report of an immediate result */
+    last_words_t *last_words;        /* NULL: none are wanted */
+    bool (*wants_words)(const svc_result_t *result, void *arg);
+    gint64 ended_us;
     svc_done_fn done;
     void *arg;
 };
@@ -395,6 +399,7 @@ static void adjust_nagios(svc_t *svc)
 
 static void svc_free(svc_t *svc)
 {
+    last_words_free(svc->last_words);
     g_clear_pointer(&svc->secrets, g_ptr_array_unref);
     if (svc->deferred != 0) {
         g_source_remove(svc->deferred);
@@ -406,10 +411,23 @@ static void svc_free(svc_t *svc)
     g_free(svc);
 }
 
-static void svc_finish(svc_t *svc)
+static void svc_report(void *arg)
 {
+    svc_t *svc = arg;
+
+    svc->result.collecting_ms = (unsigned)((g_get_monotonic_time() - svc->ended_us) / 1000);
     svc->done(svc, &svc->result, svc->arg);
     svc_free(svc);
+}
+
+static void svc_finish(svc_t *svc)
+{
+    svc->ended_us = g_get_monotonic_time();
+    if (svc->last_words != NULL && svc->wants_words(&svc->result, svc->arg)) {
+        last_words_collect(svc->last_words, &svc->result, svc->secrets, svc_report, svc);
+    } else {
+        svc_report(svc);
+    }
 }
 
 static gboolean on_deferred(gpointer data)
@@ -497,7 +515,11 @@ svc_t *svc_start(const svc_request_t *request, svc_done_fn done, void *arg)
     svc->interval_ms = request->interval_ms;
     if (!svc_prepare(svc, request)) {
         svc_defer(svc);
-    } else if (svc->class == CLASS_SYSTEMD) {
+        return svc;
+    }
+    svc->wants_words = request->wants_words;
+    svc->last_words = svc->wants_words != NULL ? last_words_new(request, svc->class, svc->path) : NULL;
+    if (svc->class == CLASS_SYSTEMD) {
         svc->systemd = systemd_start(request, on_systemd_done, svc);
     } else {
         start_program(svc, request);

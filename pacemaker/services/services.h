@@ -33,6 +33,8 @@ typedef struct {
     int status;                  /* enum exec_status */
     char *reason;                /* NULL = none */
     char *out, *err;             /* NULL = none */
+    char *words;                 /* its last lines (agent_output.h), if they were asked for; or NULL */
+    unsigned collecting_ms;      /* so long after the action's end were they collected */
     bool poll;                   /* not up yet: to be watched with monitors (§8.3) */
     bool unprepared;             /* there is no such agent, nothing was tried */
 } svc_result_t;
@@ -51,6 +53,8 @@ typedef struct {
     unsigned interval_ms;
     unsigned timeout_ms;         /* 0 = no limit */
     GHashTable *params;          /* may be NULL */
+    /* Whether a result of svc_start() is to have the agent's words; arg is that call's. NULL: none is. */
+    bool (*wants_words)(const svc_result_t *result, void *arg);
 } svc_request_t;
 
 typedef struct svc svc_t;

@@ -5,6 +5,8 @@ pacemaker_services_libagentdata_a_SOURCES = pacemaker/services/params.c pacemake
 libagentdata = pacemaker/services/libagentdata.a $(libpcmkpure)
 pacemaker_services_libservices_a_SOURCES = \
 	pacemaker/services/agents.h \
+	pacemaker/services/agent_file.c pacemaker/services/agent_file.h \
+	pacemaker/services/last_words.c pacemaker/services/last_words.h \
 	pacemaker/services/proc.c pacemaker/services/proc.h \
 	pacemaker/services/services.c pacemaker/services/services.h \
 	pacemaker/services/services_class.c \

@@ -3,8 +3,6 @@
 
 #include "pacemaker/common/printable.h"
 
-#define PLAIN_IN_SHELL G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-_.:/@=,+%"
-
 static const char *keep(struct adviser *a, char *text)
 {
     const char *kept = g_string_chunk_insert(a->texts, text);
@@ -23,46 +21,32 @@ const char *words(struct adviser *a, const char *format, ...)
     return keep(a, text);
 }
 
-const char *command(struct adviser *a, const char *program, ...)
+struct remedy *keep_remedy(struct adviser *a, const struct remedy *remedy)
 {
-    GString *line = g_string_new(program);
-    va_list arguments;
+    struct remedy *kept = g_memdup2(remedy, sizeof(*remedy));
 
-    va_start(arguments, program);
-    for (const char *word; (word = va_arg(arguments, const char *)) != NULL;) {
-        bool plain = word[0] != '\0' && word[strspn(word, PLAIN_IN_SHELL)] == '\0';
-        g_autofree char *quoted = plain ? NULL : g_shell_quote(word);
-
-        g_string_append_printf(line, " %s", plain ? word : quoted);
-    }
-    va_end(arguments);
-    return keep(a, g_string_free(line, FALSE));
+    g_ptr_array_add(a->remedies, kept);
+    return kept;
 }
 
-const char *edit(struct adviser *a, enum edit how, const char *format, ...)
+struct remedy *edit(struct adviser *a, enum remedy_kind kind, const char *format, ...)
 {
-    static const char *const programs[] = {
-        [EDIT_MODIFY] = "cibadmin --modify",
-        [EDIT_EXTEND] = "cibadmin --modify --allow-create -o resources",
-        [EDIT_DELETE] = "cibadmin --delete",
-        [EDIT_ADD_CONSTRAINT] = "cibadmin --create -o constraints",
-    };
     va_list arguments;
 
     va_start(arguments, format);
-    g_autofree char *xml = g_markup_vprintf_escaped(format, arguments);
+    char *xml = g_markup_vprintf_escaped(format, arguments);
     va_end(arguments);
-    return command(a, programs[how], "--xml-text", xml, (char *)NULL);
+    return cure(a, kind, .xml = keep(a, xml));
 }
 
-const char *renaming(struct adviser *a, const xmlNode *pair, const char *name)
+struct remedy *renaming(struct adviser *a, const xmlNode *pair, const char *name)
 {
-    return edit(a, EDIT_MODIFY, "<nvpair id=\"%s\" name=\"%s\"/>", xml_id(pair), name);
+    return edit(a, REMEDY_MODIFY, "<nvpair id=\"%s\" name=\"%s\"/>", xml_id(pair), name);
 }
 
-const char *deletion(struct adviser *a, const xmlNode *element)
+struct remedy *deletion(struct adviser *a, const xmlNode *element)
 {
-    return edit(a, EDIT_DELETE, "<%s id=\"%s\"/>", xml_name(element), xml_id(element));
+    return edit(a, REMEDY_DELETE, "<%s id=\"%s\"/>", xml_name(element), xml_id(element));
 }
 
 const char *time_words(struct adviser *a, uint64_t ms)
@@ -87,8 +71,8 @@ static char *one_line(const char *text)
     return printable(g_strdelimit(marked, "\t\n\r", '?'), "");
 }
 
-void advise(struct adviser *a, const char *id, const char *subject, const char *remedy, const char *format,
-            ...)
+void advise(struct adviser *a, const char *id, const char *subject, const struct remedy *remedy,
+            const char *format, ...)
 {
     va_list arguments;
 
@@ -103,15 +87,14 @@ void advise(struct adviser *a, const char *id, const char *subject, const char *
         return;
     }
     /* No tool opens a CIB that violates its schema, and a command that is shown changed would be another. */
-    if (a->s == NULL || remedy == NULL || !is_printable(remedy, "")) {
-        remedy = "";
-    }
-    const char *effect = remedy[0] != '\0' ? foresee(a->foresight, remedy) : NULL;
+    g_autofree char *command = remedy_command(remedy);
+    bool is_shown = a->s != NULL && remedy != NULL && is_printable(command, "");
+    const char *effect = is_shown ? foresee(a->foresight, remedy) : NULL;
     struct advice *advice = g_new(struct advice, 1);
 
     *advice = (struct advice){id, one_line(subject),
                               one_line(effect != NULL ? words(a, "%s The command %s.", text, effect) : text),
-                              g_strdup(remedy)};
+                              g_strdup(is_shown ? command : "")};
     g_ptr_array_add(a->found, advice);
 }
 
@@ -172,7 +155,8 @@ GPtrArray *advice_for(const struct advice_input *input)
         .members = g_ptr_array_new(),
         .histories = g_array_new(FALSE, FALSE, sizeof(struct history)),
         .texts = g_string_chunk_new(4096),
-        .foresight = input->model != NULL ? foresight_new(input->model) : NULL,
+        .remedies = g_ptr_array_new_with_free_func(g_free),
+        .foresight = input->model != NULL ? foresight_new(input->model, FORESIGHT_IN_PASSING) : NULL,
     };
 
     silence(&a, input->silenced);
@@ -190,6 +174,7 @@ GPtrArray *advice_for(const struct advice_input *input)
     g_ptr_array_unref(a.primitives);
     g_ptr_array_unref(a.members);
     g_array_unref(a.histories);
+    g_ptr_array_unref(a.remedies);
     g_string_chunk_free(a.texts);
     return a.found;
 }

@@ -123,9 +123,10 @@ static void read_ties(struct ties *t, const pe_sched *s)
     }
 }
 
-static const char *new_order(struct adviser *a, const pe_rsc *first, const char *action, const pe_rsc *then)
+static const struct remedy *new_order(struct adviser *a, const pe_rsc *first, const char *action,
+                                      const pe_rsc *then)
 {
-    return edit(a, EDIT_ADD_CONSTRAINT,
+    return edit(a, REMEDY_CONSTRAIN,
                 "<rsc_order id=\"%s-%s-then-%s\" first=\"%s\" first-action=\"%s\" then=\"%s\" "
                 "then-action=\"start\"/>",
                 action, configured_id(first), configured_id(then), configured_id(first), action,
@@ -149,9 +150,9 @@ static void check_role(struct adviser *a, const struct ties *t, const pe_colocat
         advise(
             a, "colocation-without-role", c->id,
             xml_get(xml, "with-rsc") != NULL
-                ? edit(a, EDIT_MODIFY, "<rsc_colocation id=\"%s\" with-rsc-role=\"%s\"/>", c->id,
+                ? edit(a, REMEDY_MODIFY, "<rsc_colocation id=\"%s\" with-rsc-role=\"%s\"/>", c->id,
                        promoted_word(a))
-                : edit(a, EDIT_ADD_CONSTRAINT,
+                : edit(a, REMEDY_CONSTRAIN,
                        "<rsc_colocation id=\"%s-with-promoted-%s\" rsc=\"%s\" with-rsc=\"%s\" "
                        "with-rsc-role=\"%s\" score=\"INFINITY\"/>",
                        id, with, id, with, promoted_word(a)),
@@ -184,7 +185,7 @@ static void check_colocation(struct adviser *a, const struct ties *t, const pe_c
         pe_meta(dependent, "interleave") == NULL) {
         advise(
             a, "not-interleaved", dependent->id,
-            command(a, "crm_resource", "-r", dependent->id, "--meta", "-p", "interleave", "-v", "true", NULL),
+            cure(a, REMEDY_META, .resource = dependent->id, .name = "interleave", .value = "true"),
             "%s starts after %s and is not interleaved: when one instance of %s restarts, it restarts on all "
             "nodes. Is the instance on its own node enough?",
             dependent->id, primary->id, primary->id);
@@ -204,7 +205,7 @@ static void check_order(struct adviser *a, const struct ties *t, const pe_orderi
 
         advise(
             a, "order-without-colocation", o->id,
-            edit(a, EDIT_ADD_CONSTRAINT,
+            edit(a, REMEDY_CONSTRAIN,
                  "<rsc_colocation id=\"%s-with-%s\" rsc=\"%s\" with-rsc=\"%s\" score=\"INFINITY\"/>", id,
                  with, id, with),
             "%s starts after %s (order %s), but may run on another node than that storage. Should they run "

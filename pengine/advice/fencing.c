@@ -5,7 +5,7 @@
 #include "stonithd/devices/self_fencing.h"
 
 /* The command that sets a cluster option under the name that the CIB uses for it. */
-static const char *set_option(struct adviser *a, const char *name, const char *value)
+static const struct remedy *set_option(struct adviser *a, const char *name, const char *value)
 {
     const char *former = cluster_option_find(name)->former_name;
 
@@ -14,7 +14,7 @@ static const char *set_option(struct adviser *a, const char *name, const char *v
             former = NULL;
         }
     }
-    return command(a, "crm_attribute", "-n", former != NULL ? former : name, "-v", value, NULL);
+    return cure(a, REMEDY_OPTION, .name = former != NULL ? former : name, .value = value);
 }
 
 static bool is_harmed_by_two(struct adviser *a, pe_rsc *r)
@@ -51,7 +51,7 @@ static void check_without_fencing(struct adviser *a)
 }
 
 /* The target's name with another domain in a device's list, and the command that corrects it. */
-static const char *misspelt_target(struct adviser *a, const char *target, const char **remedy)
+static const char *misspelt_target(struct adviser *a, const char *target, const struct remedy **remedy)
 {
     for (guint i = 0; i < a->primitives->len; i++) {
         pe_rsc *r = g_ptr_array_index(a->primitives, i);
@@ -70,8 +70,8 @@ static const char *misspelt_target(struct adviser *a, const char *target, const 
                 *name = g_strdup(target);
                 g_autofree char *corrected = g_strjoinv(" ", names);
 
-                *remedy = command(a, "crm_resource", "-r", configured_id(r), "-p", "pcmk_host_list", "-v",
-                                  corrected, NULL);
+                *remedy = cure(a, REMEDY_PARAMETER, .resource = configured_id(r), .name = "pcmk_host_list",
+                               .value = words(a, "%s", corrected));
                 return hint;
             }
         }
@@ -164,7 +164,7 @@ static void report_unreachable(struct adviser *a, const fence_paths_t *paths, co
         const char *ban = ban_of(a, device, n);
 
         advise(a, "device-only-on-target", n->name,
-               ban != NULL ? edit(a, EDIT_DELETE, "<rsc_location id=\"%s\"/>", ban) : NULL,
+               ban != NULL ? edit(a, REMEDY_DELETE, "<rsc_location id=\"%s\"/>", ban) : NULL,
                "Only %s itself may use %s, which fences it%s: %s.", n->name, device,
                ban != NULL ? words(a, " (constraint %s)", ban) : "", outcome);
     } else if ((device = configured_device(a, n)) != NULL) {
@@ -174,7 +174,7 @@ static void report_unreachable(struct adviser *a, const fence_paths_t *paths, co
             "or in none of its complete fencing levels: see crm_resource --why -r %s.",
             n->name, outcome, device, device);
     } else {
-        const char *remedy = NULL;
+        const struct remedy *remedy = NULL;
         const char *hint = misspelt_target(a, n->name, &remedy);
 
         advise(a, "node-without-device", n->name, remedy, "No device can fence %s: %s.%s", n->name, outcome,
@@ -274,7 +274,7 @@ static void check_race(struct adviser *a)
     }
     advise(
         a, "fence-race", of_one.device,
-        command(a, "crm_resource", "-r", of_one.device, "-p", "pcmk_delay_base", "-v", delay, NULL),
+        cure(a, REMEDY_PARAMETER, .resource = of_one.device, .name = "pcmk_delay_base", .value = delay),
         "%s and %s fence each other equally fast: when the network between them fails and no quorum device "
         "decides, both may be switched off. A delay lets %s win.",
         one->name, other->name, one->name);
@@ -285,7 +285,7 @@ static void check_watchdog(struct adviser *a)
     g_autoptr(GPtrArray) problems = self_fencing_problems(a->cib, a->s->now);
     bool no_sbd = bool_parse(cib_option(a->cib, "have-watchdog")) == 0;
     /* Otherwise the nodes whose sbd is in order would lose their way to be fenced. */
-    const char *remedy = no_sbd ? set_option(a, "fencing-watchdog-timeout", "0") : NULL;
+    const struct remedy *remedy = no_sbd ? set_option(a, "fencing-watchdog-timeout", "0") : NULL;
 
     if (problems->len == 0 && watchdog_timeout_of(a->cib) != 0 && no_sbd) {
         g_ptr_array_add(problems,

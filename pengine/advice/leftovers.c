@@ -54,8 +54,8 @@ static void check_node(struct adviser *a, const pe_node *n)
 
         if (bool_true(pe_attr(n, name))) {
             advise(a, modes[i].advice, n->name,
-                   command(a, "crm_attribute", "-N", n->name, "-n", name, "-l",
-                           transient ? "reboot" : "forever", "-v", "off", NULL),
+                   cure(a, REMEDY_NODE_ATTRIBUTE, .node = n->name, .name = name, .value = "off",
+                        .is_transient = transient),
                    "%s is in %s: %s.", n->name, name, modes[i].outcome);
         }
     }
@@ -78,9 +78,9 @@ static void check_failures(struct adviser *a, pe_rsc *r, pe_node *n)
 
     if (r->threshold > 0 && r->failure_timeout == 0 && !r->fail_ignored &&
         pe_fail_count(a->s, r, n, &last, PE_FC_EFFECTIVE, NULL) >= r->threshold) {
-        advise(a, "old-failure", id, command(a, "crm_resource", "--cleanup", "-r", id, "-N", n->name, NULL),
+        advise(a, "old-failure", id, cure(a, REMEDY_CLEANUP, .resource = id, .node = n->name),
                "%s failed on %s%s and has no failure-timeout: that node is never tried again, even after a "
-               "repair.",
+               "repair. Clean up when that is fixed.",
                id, n->name, age_words(a, last));
     }
 }
@@ -89,7 +89,7 @@ void advise_on_leftovers(struct adviser *a)
 {
     if (a->s->maintenance_mode) {
         advise(a, "maintenance", "maintenance-mode",
-               command(a, "crm_attribute", "-n", "maintenance-mode", "-v", "false", NULL),
+               cure(a, REMEDY_OPTION, .name = "maintenance-mode", .value = "false"),
                "maintenance-mode is on: nothing is monitored or recovered.");
     }
     check_unmanaged(a, cib_section(a->cib, "rsc_defaults"), "rsc_defaults", "the resources that inherit it");

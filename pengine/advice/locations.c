@@ -18,17 +18,17 @@ static void check_leftover(struct adviser *a, const xmlNode *constraint)
         node = xml_get(xml_find(xml_first(constraint, "rule"), "expression", "attribute", "#uname"), "value");
     }
     if (g_str_has_prefix(id, "drbd-fence-by-handler-")) {
-        advise(a, "leftover-ban", id, command(a, "drbdadm", "status", NULL),
+        advise(a, "leftover-ban", id, cure(a, REMEDY_OUTSIDE, .command = "drbdadm status"),
                "The constraint %s, left by DRBD's fence handler, keeps %s from failing over. Its handler "
                "crm-unfence-peer removes it when the data is up to date on all nodes: see why it is not.",
                id, rsc);
     } else if (node != NULL && g_str_has_prefix(id, "cli-ban-")) {
-        advise(a, "leftover-ban", id, command(a, "crm_resource", "--clear", "-r", rsc, NULL),
+        advise(a, "leftover-ban", id, cure(a, REMEDY_CLEAR, .resource = rsc),
                "The constraint %s, left by a move or ban, never ends: %s cannot fail over to %s.", id, rsc,
                node);
     } else if (node != NULL && g_str_has_prefix(id, "cli-prefer-")) {
         advise(
-            a, "leftover-move", id, command(a, "crm_resource", "--clear", "-r", rsc, NULL),
+            a, "leftover-move", id, cure(a, REMEDY_CLEAR, .resource = rsc),
             "The constraint %s, left by a move, never ends: %s moves back whenever %s returns, whatever its "
             "stickiness. Is that meant?",
             id, rsc, node);
@@ -49,7 +49,7 @@ static void check_node(struct adviser *a, const xmlNode *constraint, const xmlNo
         consider_host(&nearest, a->s->nodes.v[i]->name);
     }
     advise(a, "unknown-node", xml_id(constraint),
-           nearest.name != NULL ? edit(a, EDIT_MODIFY, "<%s id=\"%s\" %s=\"%s\"/>", xml_name(part),
+           nearest.name != NULL ? edit(a, REMEDY_MODIFY, "<%s id=\"%s\" %s=\"%s\"/>", xml_name(part),
                                        xml_id(part), attribute, nearest.name)
                                 : NULL,
            "The constraint %s names the node %s, which does not exist, so %s.%s", xml_id(constraint), name,
@@ -102,7 +102,7 @@ static void check_attribute(struct adviser *a, const xmlNode *constraint, const 
 
     advise(a, "unset-attribute", xml_id(constraint),
            meant != NULL
-               ? edit(a, EDIT_MODIFY, "<expression id=\"%s\" attribute=\"%s\"/>", xml_id(expression), meant)
+               ? edit(a, REMEDY_MODIFY, "<expression id=\"%s\" attribute=\"%s\"/>", xml_id(expression), meant)
                : NULL,
            "The constraint %s bans %s wherever the attribute %s is not defined, and no node has it.%s",
            xml_id(constraint), resource_of(constraint), name,

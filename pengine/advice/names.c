@@ -73,8 +73,8 @@ static const char *subject_of(const struct set *set, const char *name)
 }
 
 /* The commands that take the pair's value to where it counts, under that name; NULL: that is not known. */
-static const char *move(struct adviser *a, const struct set *from, const xmlNode *pair, enum kind to,
-                        const char *name)
+static const struct remedy *move(struct adviser *a, const struct set *from, const xmlNode *pair, enum kind to,
+                                 const char *name)
 {
     static const char *const sections[] = {"crm_config", "rsc_defaults", "op_defaults"};
     /* The old "failure stickiness" was a score, and the threshold is a count. */
@@ -83,7 +83,7 @@ static const char *move(struct adviser *a, const struct set *from, const xmlNode
                        strstr(xml_get(pair, "name"), "failure_stick") == NULL;
     const char *value = xml_get(pair, "value");
     const char *rsc = from->of_defaults ? NULL : from->owner;
-    const char *set;
+    const struct remedy *set;
 
     bool of_template =
         rsc != NULL && xml_find(cib_section(a->cib, "resources"), "template", "id", rsc) != NULL;
@@ -93,13 +93,16 @@ static const char *move(struct adviser *a, const struct set *from, const xmlNode
         return NULL;
     }
     if (to == OF_DEVICE) {
-        set = command(a, "crm_resource", "-r", rsc, "-p", name, "-v", value, NULL);
+        set = cure(a, REMEDY_PARAMETER, .resource = rsc, .name = name, .value = value);
     } else if (rsc != NULL && to == OF_RESOURCE) {
-        set = command(a, "crm_resource", "-r", rsc, "--meta", "-p", name, "-v", value, NULL);
+        set = cure(a, REMEDY_META, .resource = rsc, .name = name, .value = value);
     } else {
-        set = command(a, "crm_attribute", "-t", sections[to], "-n", name, "-v", value, NULL);
+        set = cure(a, REMEDY_OPTION, .section = sections[to], .name = name, .value = value);
     }
-    return words(a, "%s && %s", deletion(a, pair), set);
+    struct remedy *first = deletion(a, pair);
+
+    first->next = set;
+    return first;
 }
 
 static bool is_removed(struct adviser *a, const struct set *set, const xmlNode *pair, const char *name)

@@ -1,6 +1,8 @@
 /* Monitors that are missing, and timeouts that are too short. */
 #include "pengine/advice/parts.h"
 
+#include "pacemaker/common/config/history_entry.h"
+
 /* An operation that took this part of its timeout is in danger. */
 #define NEAR_TIMEOUT_PERCENT 80
 
@@ -41,7 +43,7 @@ static bool has_own_operations(const pe_rsc *r)
     return xml_get(xml_first(r->xml, "operations"), "id-ref") == NULL;
 }
 
-static const char *new_monitor(struct adviser *a, pe_rsc *r, bool promoted)
+static const struct remedy *new_monitor(struct adviser *a, pe_rsc *r, bool promoted)
 {
     if (!has_own_operations(r)) {
         return NULL;
@@ -59,9 +61,9 @@ static const char *new_monitor(struct adviser *a, pe_rsc *r, bool promoted)
     const char *every = time_words(a, interval), *limit = time_words(a, timeout > 0 ? timeout : 20000);
 
     if (!promoted) {
-        return edit(a, EDIT_EXTEND, MONITOR_XML(""), id, id, every, every, limit);
+        return edit(a, REMEDY_EXTEND, MONITOR_XML(""), id, id, every, every, limit);
     }
-    return edit(a, EDIT_EXTEND, MONITOR_XML(" role=\"%s\""), id, id, every, every, limit, promoted_word(a));
+    return edit(a, REMEDY_EXTEND, MONITOR_XML(" role=\"%s\""), id, id, every, every, limit, promoted_word(a));
 }
 
 /* The cluster must not restart SAP's start service by itself: the agent of the instance does. */
@@ -108,13 +110,13 @@ static void report_timeout(struct adviser *a, const char *advice, pe_rsc *r, con
 {
     const struct pe_op *op = pe_find_op(r, name, interval, true);
     const char *id = configured_id(r), *limit = time_words(a, better);
-    const char *remedy = NULL;
+    const struct remedy *remedy = NULL;
     const char *outcome = "counts as a failure";
 
     if (op != NULL && op->id != NULL) {
-        remedy = edit(a, EDIT_MODIFY, "<op id=\"%s\" timeout=\"%s\"/>", op->id, limit);
+        remedy = edit(a, REMEDY_MODIFY, "<op id=\"%s\" timeout=\"%s\"/>", op->id, limit);
     } else if (has_own_operations(r)) {
-        remedy = edit(a, EDIT_EXTEND,
+        remedy = edit(a, REMEDY_EXTEND,
                       "<primitive id=\"%s\"><operations><op id=\"%s-%s-0s\" name=\"%s\" interval=\"0s\" "
                       "timeout=\"%s\"/></operations></primitive>",
                       id, id, name, name, limit);
@@ -174,7 +176,9 @@ static void check_unit(struct adviser *a, pe_rsc *r)
         return;
     }
     if (unit.enabled && !pe_is_clone(pe_top(r))) {
-        advise(a, "unit-enabled", id, command(a, "systemctl", "disable", r->type, NULL),
+        g_autofree char *command = shell_command((const char *[]){"systemctl", "disable", r->type, NULL});
+
+        advise(a, "unit-enabled", id, cure(a, REMEDY_OUTSIDE, .command = command),
                "The unit %s of %s is enabled on %s: systemd starts it at boot, and it then runs twice.",
                r->type, id, host->node);
     }
@@ -187,8 +191,12 @@ static void check_duration(struct adviser *a, pe_rsc *r, const pe_node *n, const
     static const char *const names[] = {"start", "stop", "promote", "demote", "monitor", NULL};
     const char *name = xml_get(entry, "operation");
     uint64_t took = xml_get_unsigned(entry, "exec-time");
+    /* An operation that has failed or hung does not show that more time would help. */
+    bool has_succeeded =
+        entry_shown_status(entry) == EXEC_DONE &&
+        entry_of(entry).rc == transition_key_target_rc(xml_get(entry, "transition-key"), OCF_OK);
 
-    if (took < 1000 || name == NULL || !g_strv_contains(names, name)) {
+    if (took < 1000 || name == NULL || !g_strv_contains(names, name) || !has_succeeded) {
         return;
     }
     uint32_t interval = pe_op_interval(entry);

@@ -59,7 +59,7 @@ static const char *report_unknown(struct adviser *a, const pe_rsc *r, const xmlN
     }
     /* The agent may read it all the same, so it is neither deleted nor put in the place of another. */
     bool is_free = nearest.name != NULL && !is_set(pe_params(a->s, (pe_rsc *)r, NULL), nearest.name);
-    const char *remedy = is_free ? renaming(a, pair, nearest.name) : NULL;
+    const struct remedy *remedy = is_free ? renaming(a, pair, nearest.name) : NULL;
     const char *hint = nearest.name != NULL             ? words(a, " Is %s meant?", nearest.name)
                        : meta_option_find(name) != NULL ? " There is a meta-attribute of that name."
                                                         : " Delete it if the agent does not read it.";

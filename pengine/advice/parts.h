@@ -29,21 +29,22 @@ struct adviser {
     GPtrArray *members;    /* pe_node: the cluster nodes */
     GArray *histories;     /* struct history, of those primitives */
     GStringChunk *texts;
+    GPtrArray *remedies;
     foresight_t *foresight; /* NULL without a model */
 };
 
 /* ---- advice.c; the texts live as long as the adviser ---- */
 
 /* remedy NULL: no command is known to be right. */
-void advise(struct adviser *a, const char *id, const char *subject, const char *remedy, const char *format,
-            ...) G_GNUC_PRINTF(5, 6);
+void advise(struct adviser *a, const char *id, const char *subject, const struct remedy *remedy,
+            const char *format, ...) G_GNUC_PRINTF(5, 6);
 const char *words(struct adviser *a, const char *format, ...) G_GNUC_PRINTF(2, 3);
-const char *command(struct adviser *a, const char *program, ...) G_GNUC_NULL_TERMINATED;
-/* A call of cibadmin with XML text, in which the arguments are escaped. */
-enum edit { EDIT_MODIFY, EDIT_EXTEND, EDIT_DELETE, EDIT_ADD_CONSTRAINT };
-const char *edit(struct adviser *a, enum edit how, const char *format, ...) G_GNUC_PRINTF(3, 4);
-const char *renaming(struct adviser *a, const xmlNode *pair, const char *name);
-const char *deletion(struct adviser *a, const xmlNode *element);
+struct remedy *keep_remedy(struct adviser *a, const struct remedy *remedy); /* its texts are not copied */
+#define cure(a, ...) keep_remedy((a), &(struct remedy){__VA_ARGS__})
+/* One that is XML text, in which the arguments are escaped. */
+struct remedy *edit(struct adviser *a, enum remedy_kind kind, const char *format, ...) G_GNUC_PRINTF(3, 4);
+struct remedy *renaming(struct adviser *a, const xmlNode *pair, const char *name);
+struct remedy *deletion(struct adviser *a, const xmlNode *element);
 const char *time_words(struct adviser *a, uint64_t ms);
 const char *promoted_word(const struct adviser *a); /* as the CIB's schema spells the role */
 

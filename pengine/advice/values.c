@@ -149,7 +149,7 @@ static void report(struct adviser *a, const xmlNode *element, const char *attrib
                    const char *place, struct flaw flaw)
 {
     advise(a, "bad-value", subject,
-           flaw.better != NULL ? edit(a, EDIT_MODIFY, "<%s id=\"%s\" %s=\"%s\"/>", xml_name(element),
+           flaw.better != NULL ? edit(a, REMEDY_MODIFY, "<%s id=\"%s\" %s=\"%s\"/>", xml_name(element),
                                       xml_id(element), attribute, flaw.better)
                                : NULL,
            "The %s is \"%s\", which is not understood: %s.", place, xml_get(element, attribute), flaw.effect);

@@ -67,8 +67,8 @@ static void why_first_is_missing(struct inquiry *q, const pe_rsc *r, const pe_ac
         const char *first, *task;
         uint32_t interval;
 
-        if (!(o->flags & LF_PULL_THEN) || o->then_key == NULL || o->then_key->key != a->key ||
-            o->first_key == NULL || o->first_key->actions.n > 0 ||
+        if (!(o->flags & LF_PULL_THEN) || !is_another(r, o->first_rsc) || o->then_key == NULL ||
+            o->then_key->key != a->key || o->first_key == NULL || o->first_key->actions.n > 0 ||
             !pe_parse_op_key(q->s, o->first_key->key, &first, &task, &interval)) {
             continue;
         }

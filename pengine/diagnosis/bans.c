@@ -5,11 +5,15 @@ static void why_no_capacity(struct inquiry *q, const pe_rsc *r, const pe_node *n
 {
     for (uint32_t i = 0; i < r->utilization.n; i++) {
         const struct pe_pair *need = &r->utilization.pairs[i];
+        const char *left = pe_table_get(&n->utilization, need->name);
 
-        if (int_parse(need->value, 0) > int_parse(pe_table_get(&n->utilization, need->name), 0)) {
-            tell(q, (struct clause){CAUSE_CAPACITY, need->name, .rsc = r, .node = n,
-                                    .says = pe_printf(q->s, "needs more %s (%s) than is free on", need->name,
-                                                      need->value)});
+        if (int_parse(need->value, 0) > int_parse(left, 0)) {
+            const char *says =
+                left != NULL ? pe_printf(q->s, "needs more %s (%s) than is free on", need->name, need->value)
+                             : pe_printf(q->s, "needs %s (%s), but that capacity is not set for", need->name,
+                                         need->value);
+
+            tell(q, (struct clause){CAUSE_CAPACITY, need->name, .rsc = r, .node = n, .says = says});
             return;
         }
     }
@@ -22,8 +26,7 @@ static void why_locked(struct inquiry *q, const pe_rsc *r)
     tell(q, (struct clause){CAUSE_SHUTDOWN_LOCK, "shutdown-lock", .rsc = r, .node = r->lock_node,
                             .says = "is locked to", .after = " until that node is back (shutdown-lock)"});
     if (!pe_runs_on(r, r->lock_node)) { /* until it has stopped there, the lock comes back */
-        offer(q, "To let it start elsewhere", "crm_resource", "--refresh", "-r", r->id, "-N",
-              r->lock_node->name, NULL);
+        offer(q, "To let it start elsewhere", REMEDY_REFRESH, .resource = r->id, .node = r->lock_node->name);
     }
 }
 
@@ -60,7 +63,7 @@ static void why_failure_stops(struct inquiry *q, const pe_rsc *r, bool fatal)
     tell(q, (struct clause){CAUSE_FAILURE_STOPS, .rsc = r,
                             .says = fatal ? "is started nowhere after such an error"
                                           : "stays stopped after a failure (on-fail)"});
-    offer(q, "When that is fixed", "crm_resource", "--cleanup", "-r", name_of(q->s, r), NULL);
+    offer(q, WHEN_FIXED, REMEDY_CLEANUP, .resource = name_of(q->s, r));
 }
 
 void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
@@ -183,7 +186,7 @@ static void why_to_be_stopped(struct inquiry *q, const pe_rsc *r)
                                                   "was shut down, and the cluster tries to connect to it "
                                                   "every %lld s",
                                                   (long long)interval)});
-        offer(q, "To try now", "crm_resource", "--refresh", "-r", r->id, NULL);
+        offer(q, "To try now", REMEDY_REFRESH, .resource = r->id);
     } else if (remote != NULL && remote->left) {
         tell(q, (struct clause){CAUSE_SHUTDOWN, .node = remote, .intended = true,
                                 .says = "was shut down, and no node may connect to it now"});

@@ -103,9 +103,9 @@ static void why_leftover(struct inquiry *q, const xmlNode *constraint, struct cl
                                      : "a move or ban");
     tell(q, clause);
     if (of_drbd) {
-        offer(q, "To see why it is not", "drbdadm", "status", NULL);
+        offer_outside(q, "To see why it is not", "drbdadm", "status");
     } else if (rsc != NULL) {
-        offer(q, NULL, "crm_resource", "--clear", "-r", rsc, NULL);
+        offer(q, NULL, REMEDY_CLEAR, .resource = rsc);
     }
 }
 
@@ -157,12 +157,11 @@ static void why_not_granted(struct inquiry *q, const pe_rsc *r, const pe_ticket 
                                               : is_of_booth(t) ? "booth has not granted to this site"
                                                                : "is not granted")});
     if (elsewhere) {
-        offer(q, "To see which", "booth", "list", NULL);
+        offer_outside(q, "To see which", "booth", "list");
     } else if (is_of_booth(t)) {
-        offer(q, NULL, "booth", "grant", t->id, NULL);
+        offer_outside(q, NULL, "booth", "grant", t->id);
     } else {
-        offer(q, "Only if no other site holds it", "crm_ticket", "--ticket", t->id, "--grant", "--force",
-              NULL);
+        offer(q, "Only if no other site holds it", REMEDY_GRANT, .name = t->id);
     }
 }
 
@@ -178,7 +177,7 @@ void why_ticket(struct inquiry *q, const pe_rsc *r)
                 tell(q, (struct clause){
                             CAUSE_TICKET_STANDBY, t->id, .rsc = r,
                             .says = pe_printf(q->s, "needs the ticket %s, which is in standby", t->id)});
-                offer(q, NULL, "crm_ticket", "--ticket", t->id, "--activate", NULL);
+                offer(q, NULL, REMEDY_ACTIVATE, .name = t->id);
             }
         }
     }
@@ -271,8 +270,7 @@ static const char *primary_places(pe_sched *s, const pe_colocation *c)
     return names->len > 0 ? list_text(s, names) : "no node";
 }
 
-/* An instance that got no node knows why the clone or bundle has none on a certain one. */
-static const pe_rsc *spare_instance(const pe_rsc *r)
+const pe_rsc *spare_instance(const pe_rsc *r)
 {
     for (uint32_t i = 0; (r->variant == PE_CLONE || r->variant == PE_BUNDLE) && i < instances_of(r); i++) {
         const pe_rsc *leaf =
@@ -285,6 +283,23 @@ static const pe_rsc *spare_instance(const pe_rsc *r)
     return NULL;
 }
 
+static void why_dependent(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
+{
+    struct origin origin = origin_of(note);
+    const pe_rsc *dependent = origin.note != NULL ? origin.rsc : note->colocation->dependent;
+    const pe_colocation *c = origin.colocation != NULL ? origin.colocation : note->colocation;
+    bool is_banned_too = origin.note != NULL && origin.note->added < 0;
+
+    tell(q, (struct clause){CAUSE_DEPENDENT, c->id, .rsc = r, .node = note->node, .says = "is kept from",
+                            .after = c->is_explicit ? pe_printf(q->s, " by %s (colocation %s)",
+                                                                name_of(q->s, dependent), c->id)
+                                                    : pe_printf(q->s, " by %s", name_of(q->s, dependent)),
+                            .intended = true});
+    if (is_banned_too) {
+        why_banned(q, origin.rsc, origin.note);
+    }
+}
+
 void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
 {
     const pe_colocation *c = note->colocation;
@@ -294,10 +309,7 @@ void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *no
     unsigned roots = q->roots;
 
     if (note->why == WHY_DEPENDENT) {
-        tell(q, (struct clause){
-                    CAUSE_DEPENDENT, c->id, .rsc = r, .node = note->node, .says = "is kept from",
-                    .after = pe_printf(q->s, " by %s (colocation %s)", name_of(q->s, c->dependent), c->id),
-                    .intended = true});
+        why_dependent(q, r, note);
         return;
     }
     if (why_primary_is_missing(q, r, c)) {

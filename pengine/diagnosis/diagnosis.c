@@ -7,6 +7,7 @@ diagnosis_t *diagnosis_of_decision(pe_sched *s)
 
     d->s = s;
     d->findings = g_hash_table_new(NULL, NULL);
+    d->foresight = foresight_new(s, FORESIGHT_OF_SUBJECT);
     mark_stuck_actions(s);
     return d;
 }
@@ -33,6 +34,9 @@ void diagnosis_free(diagnosis_t *d)
     if (d->constraints != NULL) {
         g_hash_table_unref(d->constraints);
     }
+    if (d->failures != NULL) {
+        g_hash_table_unref(d->failures);
+    }
     foresight_free(d->foresight);
     g_hash_table_unref(d->findings);
     if (d->owns_model) {
@@ -46,9 +50,9 @@ void diagnosis_consult(diagnosis_t *d, const struct diagnosis_live *live)
     d->live = *live;
 }
 
-void diagnosis_foresee(diagnosis_t *d)
+void diagnosis_foresee(diagnosis_t *d, bool computes)
 {
-    d->foresight = foresight_new(d->s);
+    d->computes_effects = computes;
 }
 
 pe_sched *diagnosis_model(const diagnosis_t *d)
@@ -104,8 +108,11 @@ static void keep_causes(const struct inquiry *q, struct diagnosis_finding *f)
         };
     }
     for (guint i = 0; i < q->remedies->len; i++) {
-        remedies[i] = g_array_index(q->remedies, struct diagnosis_remedy, i);
-        remedies[i].effect = q->d->foresight != NULL ? foresee(q->d->foresight, remedies[i].command) : NULL;
+        const struct offer *offer = &g_array_index(q->remedies, struct offer, i);
+
+        remedies[i] = offer->shown;
+        remedies[i].effect = q->d->computes_effects ? foresee(q->d->foresight, &offer->remedy)
+                                                    : foresee_roughly(q->s, &offer->remedy);
     }
     f->causes = causes;
     f->n_causes = q->clauses->len;
@@ -120,6 +127,7 @@ static void conclude(struct inquiry *q, struct diagnosis_finding *f, const char 
     bool well = f->state <= DIAGNOSIS_PROMOTED && (r == NULL || r->clone_number < 0);
 
     keep_causes(q, f);
+    keep_failures(q, f, r, NULL);
     f->reason = reason_text(q, r, n);
     f->text = f->reason == NULL || well ? pe_printf(q->s, "%s %s.", f->subject, is)
                                         : pe_printf(q->s, "%s %s: %s.", f->subject, is, f->reason);
@@ -327,24 +335,29 @@ static const pe_rsc *configured_as(const struct pe_rsc_vec *list, const char *id
     for (uint32_t i = 0; i < list->n; i++) {
         const pe_rsc *r = list->v[i], *inner = r->variant == PE_BUNDLE ? r->bundle->child : r;
 
-        if (g_strcmp0(xml_id(r->xml), id) == 0 || (inner != NULL && configured_as(&inner->children, id))) {
+        if ((!r->orphan && g_strcmp0(xml_id(r->xml), id) == 0) ||
+            (inner != NULL && configured_as(&inner->children, id))) {
             return pe_outer(r);
         }
     }
     return NULL;
 }
 
-/* The name that all instances of a clone share stands for the clone. */
+/* The name that all instances of a clone share stands for the clone. That holds also if an old history has
+ * made an orphan of that name. */
 static const pe_rsc *resource_named(pe_sched *s, const char *id)
 {
     const pe_rsc *r = pe_rsc_by_id(s, id);
 
-    return r != NULL && strcmp(r->id, id) == 0 ? r : configured_as(&s->resources, id);
+    r = r != NULL && strcmp(r->id, id) == 0 ? r : NULL;
+    const pe_rsc *configured =
+        r == NULL || (r->orphan && r->parent == NULL) ? configured_as(&s->resources, id) : NULL;
+
+    return configured != NULL ? configured : r;
 }
 
-const struct diagnosis_finding *diagnosis_of_resource(diagnosis_t *d, const char *id)
+const struct diagnosis_finding *finding_of(diagnosis_t *d, const pe_rsc *r)
 {
-    const pe_rsc *r = resource_named(d->s, id);
     struct diagnosis_finding *f = r != NULL ? g_hash_table_lookup(d->findings, r) : NULL;
     struct census census = {0};
     struct inquiry q;
@@ -365,6 +378,72 @@ const struct diagnosis_finding *diagnosis_of_resource(diagnosis_t *d, const char
     conclude(&q, f, is, r, NULL);
     g_ptr_array_unref(census.nodes);
     g_ptr_array_unref(census.promoted_on);
+    return f;
+}
+
+const struct diagnosis_finding *diagnosis_of_resource(diagnosis_t *d, const char *id)
+{
+    return finding_of(d, resource_named(d->s, id));
+}
+
+/* ---- a resource and a node ---- */
+
+static bool is_bound_for(const pe_rsc *r, const pe_node *n)
+{
+    if (r->variant == PE_BUNDLE) {
+        for (uint32_t i = 0; i < r->bundle->n; i++) {
+            if (is_bound_for(r->bundle->replicas[i].container, n)) {
+                return true;
+            }
+        }
+    }
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        if (is_bound_for(r->children.v[i], n)) {
+            return true;
+        }
+    }
+    return r->variant == PE_PRIMITIVE && r->assigned == n;
+}
+
+/* Nothing excludes the node. */
+static const char *preference_text(pe_sched *s, const pe_rsc *leaf, const pe_node *n)
+{
+    const struct pe_entry *entry = pe_entry_of(&leaf->allowed, n);
+    char here[16], there[16];
+
+    if (leaf->assigned == NULL || entry == NULL) {
+        return "nothing keeps it from that node in particular";
+    }
+    return pe_printf(s, "it may run there with the score %s, but is placed on %s with the score %s",
+                     score_text(entry->score, here), leaf->assigned->name,
+                     score_text(leaf->assigned_score, there));
+}
+
+const struct diagnosis_finding *diagnosis_of_absence(diagnosis_t *d, const char *id, const char *node)
+{
+    const pe_rsc *r = resource_named(d->s, id);
+    const pe_node *n = pe_node_by_name(d->s, node);
+    struct inquiry q;
+
+    if (r == NULL || n == NULL || is_bound_for(r, n)) {
+        return NULL;
+    }
+    const pe_rsc *spare = spare_instance(r);
+    const pe_rsc *leaf = spare != NULL                                 ? spare
+                         : r->variant == PE_BUNDLE && r->bundle->n > 0 ? r->bundle->replicas[0].container
+                                                                       : first_leaf(r);
+    struct diagnosis_finding *f = pe_alloc(d->s, sizeof(*f));
+
+    *f = *diagnosis_of_resource(d, id);
+    inquiry_begin(&q, d);
+    q.is_about_node = true;
+    why_not_on(&q, leaf, n);
+    keep_causes(&q, f);
+    keep_failures(&q, f, r, n);
+    f->node = n->name;
+    f->reason = q.clauses->len > 0 ? reason_text(&q, r, NULL) : preference_text(d->s, leaf, n);
+    f->text = pe_printf(d->s, "%s is not placed on %s: %s.", f->subject, n->name, f->reason);
+    inquiry_end(&q);
     return f;
 }
 

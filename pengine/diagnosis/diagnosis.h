@@ -40,9 +40,20 @@ struct diagnosis_remedy {
     const char *effect;  /* on what runs, such as "moves web"; NULL: none. See diagnosis_foresee(). */
 };
 
+/* A failed operation that the status still records. */
+struct diagnosis_failure {
+    const char *resource, *node, *task;
+    const char *text;   /* a clause without a full stop, with the exit reason */
+    const char *output; /* the agent's last lines, or NULL */
+    int64_t at;         /* epoch seconds; 0: unknown */
+    const char *age;    /* such as "5 min ago", or NULL */
+    bool is_cause;      /* the reason names it; otherwise it is an earlier one of the subject */
+};
+
 struct diagnosis_finding {
     const char *subject;
     bool of_node;
+    const char *node; /* of diagnosis_of_absence(), whose state is that of the resource; else NULL */
     enum diagnosis_state state;
     bool should_run;     /* false: disabled, or removed from the configuration */
     bool active;         /* at least one instance runs; of a group, all members */
@@ -54,6 +65,8 @@ struct diagnosis_finding {
     size_t n_causes;
     const struct diagnosis_remedy *remedies;
     size_t n_remedies;
+    const struct diagnosis_failure *failures;
+    size_t n_failures;
 };
 
 /* A node of corosync's list that is not in this partition. */
@@ -75,13 +88,19 @@ struct diagnosis_quorum {
     size_t n_absent;
 };
 
+/* What the fencer's history has of a node. */
+struct diagnosis_fencings {
+    int64_t succeeded; /* when it was last fenced, in epoch seconds; 0: never */
+    unsigned failed;   /* how often that has failed since */
+    const char *words; /* the latest reason for that, or NULL */
+};
+
 /* What the running cluster knows beyond its CIB. Each callback may be NULL, and is called only when its
  * answer matters; what it returns stays its own. */
 struct diagnosis_live {
     /* The DC is idle, and the CIB is still the one that the diagnosis has. */
     bool (*dc_is_idle)(void *arg);
-    /* How often the node's fencing has failed since it last succeeded; *words: the latest reason, or NULL. */
-    unsigned (*failed_fencings)(void *arg, const char *node, const char **words);
+    struct diagnosis_fencings (*fencings)(void *arg, const char *node);
     /* NULL: not known, or there is quorum. */
     const struct diagnosis_quorum *(*quorum)(void *arg);
     void *arg;
@@ -93,15 +112,20 @@ diagnosis_t *diagnosis_new(const struct pe_input *input);
  * must outlive the diagnosis. */
 diagnosis_t *diagnosis_of_decision(pe_sched *s);
 void diagnosis_free(diagnosis_t *d);
-/* Both come before the first finding. The second costs a run of the scheduler for each remedy. */
+/* Before the first finding. */
 void diagnosis_consult(diagnosis_t *d, const struct diagnosis_live *live);
-void diagnosis_foresee(diagnosis_t *d);
+/* Whether the findings that are made from now on have the effects of their remedies. Each costs a run of the
+ * scheduler, so it is for a subject that was asked about. Otherwise the effect is "may interrupt running
+ * resources". */
+void diagnosis_foresee(diagnosis_t *d, bool computes);
 /* The working set that the diagnosis is of. */
 pe_sched *diagnosis_model(const diagnosis_t *d);
 
 /* Findings are made when first asked for, and live as long as the diagnosis. NULL: no such subject. */
 const struct diagnosis_finding *diagnosis_of_resource(diagnosis_t *d, const char *id);
 const struct diagnosis_finding *diagnosis_of_node(diagnosis_t *d, const char *name);
+/* Why the resource does not run on that node. NULL: it does or is about to, or there is no such subject. */
+const struct diagnosis_finding *diagnosis_of_absence(diagnosis_t *d, const char *id, const char *node);
 /* The findings of all top-level resources and of all nodes but those of bundles, the worst first. The array
  * is the caller's. */
 GPtrArray *diagnosis_all(diagnosis_t *d);
@@ -114,10 +138,11 @@ const char *diagnosis_of_note(diagnosis_t *d, const pe_rsc *r, const struct pe_n
 
 /* "running", "promoted", "disabled", "unmanaged", "degraded", "down", "blocked" */
 const char *diagnosis_state_name(enum diagnosis_state state);
-/* The finding's text and then its remedies, one a line, without a last newline. To g_free(). */
+#define DIAGNOSIS_QUOTE "  | " /* before each line of an agent */
+/* The finding's text, its failures and its remedies, in lines, without a last newline. To g_free(). */
 char *diagnosis_text(const struct diagnosis_finding *finding);
 /* Adds <finding kind="resource|node" id state should-run active lacks-promoted recovering text> to parent,
- * with its causes and remedies inside (doc/diagnosis.md). */
+ * with its causes, failures and remedies inside (doc/diagnosis.md). */
 xmlNode *diagnosis_add_finding(xmlNode *parent, const struct diagnosis_finding *finding);
 /* diagnosis_all() as a <diagnosis> element, the caller's. Its attributes count the resources in each state,
  * by the state's name. */

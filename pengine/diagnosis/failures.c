@@ -4,21 +4,22 @@
 #include <stdlib.h>
 
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/config/history_entry.h"
 
-#define LOG_LEAD_S 60 /* of the log before a failure */
 /* A resource keeps failing if it has failed so often on a node, and the last time so recently. */
 #define REPEATED_FAILURES 3
 #define RECENT_S 600
 
-static bool concerns(pe_sched *s, const struct pe_failed_op *failed, const pe_rsc *r, const pe_rsc **which)
+bool failure_concerns(pe_sched *s, const struct pe_failed_op *failed, const pe_rsc *r, const pe_node *n)
 {
-    *which = pe_rsc_by_id(s, failed->rsc_id);
-    if (*which == NULL) {
+    const pe_rsc *which = pe_rsc_by_id(s, failed->rsc_id);
+
+    if (which == NULL || (n != NULL && strcmp(failed->node, n->name) != 0)) {
         return false;
     }
     /* what fails inside a guest counts against its machine */
-    return is_within(*which, r) || (*which)->container == r || (!r->unique && pe_top(*which) == pe_top(r));
+    return is_within(which, r) || which->container == r || (!r->unique && pe_top(which) == pe_top(r));
 }
 
 static const char *result_text(const xmlNode *op)
@@ -32,10 +33,15 @@ static void describe(pe_sched *s, const xmlNode *op, struct clause *clause)
 {
     const char *task = xml_get(op, "operation"), *words = xml_get(op, "exit-reason");
     bool monitor = g_strcmp0(task, "monitor") == 0;
+    g_autofree char *output = output_of_history(op);
 
     clause->evidence = words != NULL && words[0] != '\0' ? words : NULL;
     clause->after = clause->evidence == NULL ? pe_printf(s, " (%s)", result_text(op)) : NULL;
-    if (pe_history_rc(op) == OCF_NOT_INSTALLED) {
+    if (pe_history_rc(op) == OCF_NOT_INSTALLED && !monitor && output != NULL) {
+        clause->code =
+            CAUSE_NOT_INSTALLED; /* some agents say that of a mistake in their service's settings */
+        clause->says = pe_printf(s, "failed its %s on", text_or(task, "operation"));
+    } else if (pe_history_rc(op) == OCF_NOT_INSTALLED) {
         clause->code = CAUSE_NOT_INSTALLED;
         clause->says = "lacks its agent, or something that the agent needs, on";
         clause->after = NULL;
@@ -57,51 +63,41 @@ static void describe(pe_sched *s, const xmlNode *op, struct clause *clause)
     }
 }
 
+struct clause failure_clause(pe_sched *s, const struct pe_failed_op *failed)
+{
+    struct clause clause = {
+        .rsc = pe_rsc_by_id(s, failed->rsc_id), .node = pe_node_by_name(s, failed->node), .failed = failed};
+
+    describe(s, failed->xml, &clause);
+    return clause;
+}
+
 /* A cleanup leaves the probes alone that count as "not running". */
 static void offer_cleanup(struct inquiry *q, const pe_rsc *r, const xmlNode *op)
 {
     bool stop = op != NULL && g_strcmp0(xml_get(op, "operation"), "stop") == 0;
 
-    offer(q, stop ? "When it is stopped there for certain" : "When that is fixed", "crm_resource",
-          op != NULL && pe_maskable_probe(op) ? "--refresh" : "--cleanup", "-r", name_of(q->s, r), NULL);
-}
-
-/* The lines of a unit are in its journal, and those of an agent carry the resource's name. */
-static void offer_log(struct inquiry *q, const struct clause *clause, const xmlNode *op)
-{
-    const pe_rsc *r = clause->rsc;
-    long long began = xml_int_or(op, "last-rc-change", 0);
-    const char *since[] = {"--since", pe_printf(q->s, "@%lld", began - LOG_LEAD_S), NULL};
-    const char *const *more = began > LOG_LEAD_S ? since : NULL;
-
-    if (clause->node == NULL || r->is_conn) {
-        return;
-    }
-    if (g_strcmp0(r->class, "systemd") == 0) {
-        offer_words(q, pe_printf(q->s, "To see the unit's log, on %s", clause->node->name),
-                    (const char *[]){"journalctl", "--unit", r->type, NULL}, more);
-    } else if (clause->evidence == NULL) {
-        offer_words(q, pe_printf(q->s, "To see the agent's output, on %s", clause->node->name),
-                    (const char *[]){"journalctl", "--grep", name_of(q->s, r), NULL}, more);
-    }
+    offer(q, stop ? WHEN_FIXED ", and it is stopped there for certain" : WHEN_FIXED,
+          op != NULL && pe_maskable_probe(op) ? REMEDY_REFRESH : REMEDY_CLEANUP,
+          .resource = name_of(q->s, r));
 }
 
 bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
 {
+    const GPtrArray *failures = failures_within(q->d, r);
     bool any = false;
 
-    for (uint32_t i = 0; i < q->s->n_failed; i++) {
-        const struct pe_failed_op *failed = &q->s->failed[i];
-        struct clause clause = {0};
+    for (guint i = 0; i < failures->len; i++) {
+        const struct pe_failed_op *failed = g_ptr_array_index(failures, i);
 
-        if ((n != NULL && strcmp(failed->node, n->name) != 0) || !concerns(q->s, failed, r, &clause.rsc)) {
+        if (!failure_concerns(q->s, failed, r, n)) {
             continue;
         }
-        clause.node = pe_node_by_name(q->s, failed->node);
-        describe(q->s, failed->xml, &clause);
+        struct clause clause = failure_clause(q->s, failed);
+
         tell(q, clause);
-        offer_log(q, &clause, failed->xml);
-        if (!will_serve(clause.rsc) || !will_serve(r)) {
+        offer_log(q, failed, &clause);
+        if (q->is_about_node || !will_serve(clause.rsc) || !will_serve(r)) {
             offer_cleanup(q, clause.rsc, failed->xml);
         }
         any = true;
@@ -157,19 +153,16 @@ void why_fail_count(struct inquiry *q, const pe_rsc *r, const pe_node *n)
     offer_cleanup(q, r, NULL);
 }
 
-static const char *latest_words(const pe_sched *s, const pe_rsc *r, const pe_node *n)
+const struct pe_failed_op *latest_failure(diagnosis_t *d, const pe_rsc *r, const pe_node *n)
 {
-    const char *words = NULL;
+    const GPtrArray *failures = failures_within(d, r);
 
-    for (uint32_t i = 0; i < s->n_failed; i++) {
-        const char *reason = xml_get(s->failed[i].xml, "exit-reason");
-
-        if (strcmp(s->failed[i].node, n->name) == 0 && pe_rsc_by_id(s, s->failed[i].rsc_id) == r &&
-            reason != NULL && reason[0] != '\0') {
-            words = reason;
+    for (guint i = failures->len; i > 0; i--) {
+        if (failure_concerns(d->s, g_ptr_array_index(failures, i - 1), r, n)) {
+            return g_ptr_array_index(failures, i - 1);
         }
     }
-    return words;
+    return NULL;
 }
 
 void why_keeps_failing(struct inquiry *q, const pe_rsc *r)
@@ -179,11 +172,13 @@ void why_keeps_failing(struct inquiry *q, const pe_rsc *r)
     int count = n != NULL ? pe_fail_count(q->s, (pe_rsc *)r, (pe_node *)n, &last, PE_FC_EFFECTIVE, NULL) : 0;
 
     if (count >= REPEATED_FAILURES && count < SCORE_INF && llabs(q->s->now.epoch - last) <= RECENT_S) {
-        tell(q,
-             (struct clause){CAUSE_KEEPS_FAILING, .rsc = r, .node = n, .evidence = latest_words(q->s, r, n),
-                             .says = pe_printf(q->s, "has failed %d times on", count),
-                             .after = pe_printf(q->s, ", the last time %lld s ago",
-                                                (long long)MAX(q->s->now.epoch - last, 0))});
+        const struct pe_failed_op *latest = latest_failure(q->d, r, n);
+
+        tell(q, (struct clause){CAUSE_KEEPS_FAILING, .rsc = r, .node = n,
+                                .evidence = latest != NULL ? failure_clause(q->s, latest).evidence : NULL,
+                                .says = pe_printf(q->s, "has failed %d times on", count),
+                                .after = pe_printf(q->s, ", the last time %lld s ago",
+                                                   (long long)MAX(q->s->now.epoch - last, 0))});
         offer_cleanup(q, r, NULL);
     }
     for (uint32_t i = 0; i < instances_of(r); i++) {
@@ -200,7 +195,7 @@ static bool why_multiply_active(struct inquiry *q, const pe_rsc *r)
         tell(q, (struct clause){CAUSE_MULTIPLE_ACTIVE, "multiple-active", .rsc = r, .node = r->running.v[i],
                                 .says = "is active on", .after = ", and multiple-active is block"});
     }
-    offer(q, "When it runs on one node only", "crm_resource", "--refresh", "-r", name_of(q->s, r), NULL);
+    offer(q, "When it runs on one node only", REMEDY_REFRESH, .resource = name_of(q->s, r));
     return true;
 }
 

@@ -1,10 +1,7 @@
 /* The effects of remedies (foresight.h). */
 #include "pengine/diagnosis/parts.h"
-#include "pengine/diagnosis/typed.h"
 
-/* The decisions for one report take about a second at most. One costs resources times nodes. */
 #define DECISIONS_MAX 100u
-#define WORK_MAX 100000u
 
 enum interruption { STOPS, RESTARTS, MOVES, DEMOTES, INTERRUPTIONS };
 
@@ -20,13 +17,13 @@ struct interruptions {
     GPtrArray *names[INTERRUPTIONS]; /* of resources, in the arena of the foresight's model */
 };
 
-foresight_t *foresight_new(pe_sched *s)
+foresight_t *foresight_new(pe_sched *s, unsigned work)
 {
     foresight_t *f = g_new0(foresight_t, 1);
-    uint64_t work = (uint64_t)MAX(s->n_instances, 1) * MAX(s->nodes.n, 1);
+    uint64_t each = (uint64_t)MAX(s->n_instances, 1) * MAX(s->nodes.n, 1);
 
     f->s = s;
-    f->decisions_left = (unsigned)MIN(DECISIONS_MAX, WORK_MAX / work);
+    f->decisions_left = (unsigned)MIN(DECISIONS_MAX, work / each);
     f->effects = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     return f;
 }
@@ -127,15 +124,18 @@ static bool anything_runs(const pe_sched *s)
     return any;
 }
 
-static const char *effect_of(foresight_t *f, const char *command)
+const char *foresee_roughly(const pe_sched *s, const struct remedy *remedy)
+{
+    return remedy->kind != REMEDY_OUTSIDE && anything_runs(s) ? "may interrupt running resources" : NULL;
+}
+
+static const char *effect_of(foresight_t *f, const struct remedy *remedy)
 {
     g_autoptr(GHashTable) seen = NULL;
+    const char *roughly = foresee_roughly(f->s, remedy);
 
-    if (!changes_cluster(command) || !anything_runs(f->s)) {
-        return NULL;
-    }
-    if (f->decisions_left == 0) {
-        return "may interrupt running resources";
+    if (roughly == NULL || f->decisions_left == 0) {
+        return roughly;
     }
     f->decisions_left--;
     if (f->anyway == NULL) {
@@ -146,17 +146,18 @@ static const char *effect_of(foresight_t *f, const char *command)
     }
     XML_AUTO xmlNode *cib = xml_copy(f->s->cib);
 
-    as_if_typed(cib, f->s, command);
+    remedy_apply(remedy, cib, f->s);
     return decide(f, cib, &seen);
 }
 
-const char *foresee(foresight_t *f, const char *command)
+const char *foresee(foresight_t *f, const struct remedy *remedy)
 {
+    g_autofree char *command = remedy_command(remedy);
     gpointer effect = NULL;
 
     if (!g_hash_table_lookup_extended(f->effects, command, NULL, &effect)) {
-        effect = (gpointer)effect_of(f, command);
-        g_hash_table_insert(f->effects, g_strdup(command), effect);
+        effect = (gpointer)effect_of(f, remedy);
+        g_hash_table_insert(f->effects, g_steal_pointer(&command), effect);
     }
     return effect;
 }

@@ -10,7 +10,7 @@ void inquiry_begin(struct inquiry *q, diagnosis_t *d)
         .d = d,
         .s = d->s,
         .clauses = g_array_new(FALSE, FALSE, sizeof(struct clause)),
-        .remedies = g_array_new(FALSE, FALSE, sizeof(struct diagnosis_remedy)),
+        .remedies = g_array_new(FALSE, FALSE, sizeof(struct offer)),
         .asked = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
     };
 }
@@ -69,44 +69,32 @@ void tell(struct inquiry *q, struct clause clause)
     }
 }
 
-static void add_word(GString *command, const char *word)
-{
-    bool plain = word[0] != '\0';
-
-    for (const char *c = word; plain && *c != '\0'; c++) {
-        plain = g_ascii_isalnum(*c) || strchr("-_.:=/+,@", *c) != NULL;
-    }
-    g_autofree char *quoted = plain ? NULL : g_shell_quote(word);
-
-    g_string_append_printf(command, " %s", plain ? word : quoted);
-}
-
 static bool is_offered(const struct inquiry *q, const char *command)
 {
     for (guint i = 0; i < q->remedies->len; i++) {
-        if (strcmp(g_array_index(q->remedies, struct diagnosis_remedy, i).command, command) == 0) {
+        if (strcmp(g_array_index(q->remedies, struct offer, i).shown.command, command) == 0) {
             return true;
         }
     }
     return false;
 }
 
-void offer_words(struct inquiry *q, const char *when, const char *const *words, const char *const *more)
+void offer_remedy(struct inquiry *q, const char *when, const struct remedy *remedy)
 {
-    GString *command = g_string_new(words[0]);
+    g_autofree char *command = remedy_command(remedy);
 
-    for (size_t i = 1; words[i] != NULL; i++) {
-        add_word(command, words[i]);
-    }
-    for (size_t i = 0; more != NULL && more[i] != NULL; i++) {
-        add_word(command, more[i]);
-    }
-    if (q->latest != G_MAXUINT && !is_offered(q, command->str)) {
-        struct diagnosis_remedy remedy = {when, pe_strdup(q->s, command->str), q->latest, NULL};
+    if (q->latest != G_MAXUINT && !is_offered(q, command)) {
+        struct offer offer = {{when, pe_strdup(q->s, command), q->latest, NULL}, *remedy};
 
-        g_array_append_val(q->remedies, remedy);
+        g_array_append_val(q->remedies, offer);
     }
-    g_string_free(command, TRUE);
+}
+
+void offer_words(struct inquiry *q, const char *when, const char *const *words)
+{
+    g_autofree char *command = shell_command(words);
+
+    offer(q, when, REMEDY_OUTSIDE, .command = pe_strdup(q->s, command));
 }
 
 bool ask(struct inquiry *q, enum question what, const void *about, const pe_node *node)

@@ -42,7 +42,7 @@ bool can_be_fenced(diagnosis_t *d, const pe_node *n)
 
 static void offer_confirmation(struct inquiry *q, const pe_node *n)
 {
-    offer(q, "Only if it is switched off for certain", "stonith_admin", "--confirm", n->name, NULL);
+    offer(q, "Only if it is switched off for certain", REMEDY_CONFIRM, .node = n->name);
 }
 
 /* The fencer's history does not say which device has failed: these are the ones that it has for the node. */
@@ -53,13 +53,19 @@ static const char *devices_text(diagnosis_t *d, const pe_node *n)
     return names->len > 0 ? pe_printf(d->s, " through %s", list_text(d->s, names)) : "";
 }
 
-static bool why_fencing_fails(struct inquiry *q, const pe_node *n)
+static struct diagnosis_fencings fencings_of(const struct inquiry *q, const pe_node *n)
 {
     const struct diagnosis_live *live = &q->d->live;
-    const char *words = NULL;
-    unsigned count = live->failed_fencings != NULL && !pe_is_guest(n)
-                         ? live->failed_fencings(live->arg, n->name, &words)
-                         : 0;
+
+    return live->fencings != NULL && !pe_is_guest(n) ? live->fencings(live->arg, n->name)
+                                                     : (struct diagnosis_fencings){0};
+}
+
+static bool why_fencing_fails(struct inquiry *q, const pe_node *n)
+{
+    const struct diagnosis_fencings fencings = fencings_of(q, n);
+    const char *words = fencings.words;
+    unsigned count = fencings.failed;
 
     if (count == 0) {
         return false;
@@ -101,7 +107,8 @@ static void why_unclean(struct inquiry *q, const pe_node *n)
     }
 }
 
-static void tell_attribute(struct inquiry *q, const pe_node *n, enum cause_code code, const char *name)
+static void offer_attribute(struct inquiry *q, const char *when, const pe_node *n, const char *name,
+                            const char *value)
 {
     const xmlNode *nodes = xml_first(xml_first(q->s->cib, "configuration"), "nodes");
     bool transient = is_transient(n, name);
@@ -109,11 +116,28 @@ static void tell_attribute(struct inquiry *q, const pe_node *n, enum cause_code 
                                     : xml_find(nodes, "node", "id", n->id),
                           "instance_attributes", name, pe_attr(n, name)};
 
+    offer_setting(
+        q, when, &now,
+        (struct remedy){REMEDY_NODE_ATTRIBUTE, .node = n->name, .value = value, .is_transient = transient});
+}
+
+static void tell_attribute(struct inquiry *q, const pe_node *n, enum cause_code code, const char *name)
+{
     tell(q, (struct clause){code, name, .node = n, .says = pe_printf(q->s, "is in %s", name),
                             .say = pe_printf(q->s, "are in %s", name)});
-    offer_setting(q, &now,
-                  (const char *[]){"crm_attribute", "-N", n->name, "-n", name, "-l",
-                                   transient ? "reboot" : "forever", "-v", "off", NULL});
+    offer_attribute(q, NULL, n, name, "off");
+}
+
+static void why_offline(struct inquiry *q, const pe_node *n)
+{
+    int64_t fenced = fencings_of(q, n).succeeded;
+
+    tell(q, (struct clause){CAUSE_NODE_OFFLINE, .node = n, .says = "is offline", .say = "are offline",
+                            .after = fenced > 0 ? pe_printf(q->s, " (last fenced %s)", age_text(q->s, fenced))
+                                                : NULL});
+    if (fenced > 0) {
+        offer_outside(q, "To see why it was fenced", "crm_incidents");
+    }
 }
 
 static void why_standby_after_failure(struct inquiry *q, const pe_node *n)
@@ -121,7 +145,7 @@ static void why_standby_after_failure(struct inquiry *q, const pe_node *n)
     tell(q, (struct clause){CAUSE_STANDBY_ON_FAIL, "on-fail", .node = n,
                             .says = "is in standby after a failure (on-fail is standby)",
                             .say = "are in standby after a failure (on-fail is standby)"});
-    offer(q, "When that is fixed", "crm_resource", "--cleanup", "-N", n->name, NULL);
+    offer(q, WHEN_FIXED, REMEDY_CLEANUP, .node = n->name);
 }
 
 static void why_node(struct inquiry *q, const pe_node *n)
@@ -147,7 +171,7 @@ static void why_node(struct inquiry *q, const pe_node *n)
         tell(q, (struct clause){CAUSE_PING_NODE, .node = n, .says = "only votes", .say = "only vote",
                                 .intended = true});
     } else if (!n->online) {
-        tell(q, (struct clause){CAUSE_NODE_OFFLINE, .node = n, .says = "is offline", .say = "are offline"});
+        why_offline(q, n);
     } else if (n->shutdown) {
         tell(q, (struct clause){CAUSE_SHUTDOWN, .node = n, .says = "is shutting down",
                                 .say = "are shutting down"});
@@ -193,7 +217,7 @@ void why_claimed(struct inquiry *q, const pe_rsc *r)
 
 void why_unhealthy(struct inquiry *q, const pe_node *n)
 {
-    g_autoptr(GPtrArray) facts = g_ptr_array_new();
+    g_autoptr(GPtrArray) facts = g_ptr_array_new(), names = g_ptr_array_new();
 
     for (uint32_t i = 0; i < n->attrs.n; i++) {
         const struct pe_pair *p = &n->attrs.pairs[i];
@@ -201,6 +225,7 @@ void why_unhealthy(struct inquiry *q, const pe_node *n)
         if (p->value != NULL && g_str_has_prefix(p->name, "#health") &&
             score_parse(p->value, &q->s->health) < 0) {
             g_ptr_array_add(facts, pe_printf(q->s, "%s is %s", p->name, p->value));
+            g_ptr_array_add(names, (char *)p->name);
         }
     }
     tell(q,
@@ -208,6 +233,10 @@ void why_unhealthy(struct inquiry *q, const pe_node *n)
                          .say = "are unhealthy",
                          .after = pe_printf(q->s, " (%s)",
                                             facts->len > 0 ? list_text(q->s, facts) : "node-health-base")});
+    for (guint i = 0; i < names->len; i++) {
+        offer_attribute(q, WHEN_FIXED ", unless an agent with allow-unhealthy-nodes=true resets it", n,
+                        names->pdata[i], "0");
+    }
 }
 
 void why_not_durable(struct inquiry *q, const pe_node *n)

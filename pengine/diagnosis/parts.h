@@ -18,7 +18,9 @@ struct diagnosis {
     GHashTable *constraints; /* id of a constraint, or of a rule in it -> that element; made when needed */
     fence_paths_t *fencing;  /* made when needed */
     struct diagnosis_live live;
-    foresight_t *foresight; /* NULL: the effects of remedies are not asked for */
+    GHashTable *failures; /* outermost pe_rsc -> array of struct pe_failed_op; made when needed */
+    foresight_t *foresight;
+    bool computes_effects;
 };
 
 /* A cause, with the parts that sentences are made of. By what is set, it reads:
@@ -35,18 +37,29 @@ struct clause {
     const char *says, *say, *after;
     const pe_rsc *leads_to; /* of a step: the resource that it names last */
     bool step, intended;
+    const struct pe_failed_op *failed; /* that it tells of, or NULL */
+};
+
+struct offer {
+    struct diagnosis_remedy shown;
+    struct remedy remedy;
 };
 
 struct inquiry {
     diagnosis_t *d;
     pe_sched *s;
     GArray *clauses;  /* struct clause */
-    GArray *remedies; /* struct diagnosis_remedy */
+    GArray *remedies; /* struct offer */
     GHashTable *asked;
     unsigned depth;
-    unsigned roots; /* found so far, repeated ones included */
-    guint latest;   /* index of the clause that was told last */
+    bool is_about_node; /* what keeps the subject from it matters, even if it runs elsewhere */
+    unsigned roots;     /* found so far, repeated ones included */
+    guint latest;       /* index of the clause that was told last */
 };
+
+/* ---- diagnosis.c ---- */
+
+const struct diagnosis_finding *finding_of(diagnosis_t *d, const pe_rsc *r); /* NULL for NULL */
 
 /* ---- inquiry.c ---- */
 
@@ -60,9 +73,13 @@ static inline const struct clause *clause_at(const struct inquiry *q, guint i)
 bool has_code(const struct inquiry *q, enum cause_code code);
 /* A node that the subject waits for cannot be fenced, or its fencing fails. */
 bool awaits_administrator(const struct inquiry *q);
-/* A command that removes the cause that was told last. Both lists end with NULL; more may be NULL. */
-void offer_words(struct inquiry *q, const char *when, const char *const *words, const char *const *more);
-#define offer(q, when, ...) offer_words((q), (when), (const char *[]){__VA_ARGS__}, NULL)
+/* What removes the cause that was told last. Its texts must outlive the inquiry. */
+void offer_remedy(struct inquiry *q, const char *when, const struct remedy *remedy);
+#define offer(q, when, ...) offer_remedy((q), (when), &(struct remedy){__VA_ARGS__})
+/* The same for a program and its arguments, up to the first NULL. */
+void offer_words(struct inquiry *q, const char *when, const char *const *words);
+#define offer_outside(q, when, ...) offer_words((q), (when), (const char *[]){__VA_ARGS__, NULL})
+#define WHEN_FIXED "When that is fixed"
 
 enum question { ASK_STOPPED, ASK_UNPROMOTED, ASK_NOT_ON, ASK_UNRUNNABLE, ASK_NODE, ASK_UNMANAGED };
 /* False: this has been asked before, or the chain is too long. True must be followed by answered(). */
@@ -122,12 +139,18 @@ const char *rule_facts(diagnosis_t *d, const xmlNode *rule, const pe_node *n);
 void why_ticket(struct inquiry *q, const pe_rsc *r);
 /* r depends on a primary that does not run, or not in the role. False: the primary does. */
 bool why_primary_is_missing(struct inquiry *q, const pe_rsc *r, const pe_colocation *c);
+/* An instance that got no node knows why the clone or bundle has none on a certain one. Or NULL. */
+const pe_rsc *spare_instance(const pe_rsc *r);
 /* The colocation keeps r from the node, or from being promoted there. */
 void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *note);
 void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pe_task task);
 
 /* ---- failures.c ---- */
 
+/* Whether it is one of those that why_failed() tells. */
+bool failure_concerns(pe_sched *s, const struct pe_failed_op *failed, const pe_rsc *r, const pe_node *n);
+struct clause failure_clause(pe_sched *s, const struct pe_failed_op *failed);
+const struct pe_failed_op *latest_failure(diagnosis_t *d, const pe_rsc *r, const pe_node *n); /* or NULL */
 /* Failed operations of r, or of the clone that it is an anonymous instance of. n NULL: anywhere. False:
  * there are none. */
 bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n);
@@ -135,6 +158,27 @@ void why_fail_count(struct inquiry *q, const pe_rsc *r, const pe_node *n);
 void why_blocked(struct inquiry *q, const pe_rsc *r);
 /* The primitives of r that have failed several times, and lately. */
 void why_keeps_failing(struct inquiry *q, const pe_rsc *r);
+
+/* ---- evidence.c ---- */
+
+#define FAILURES_MAX 20u /* of one finding */
+const char *age_text(pe_sched *s, int64_t when);
+/* struct pe_failed_op: those of r's outermost ancestor, and of what runs in its guests. */
+const GPtrArray *failures_within(diagnosis_t *d, const pe_rsc *r);
+/* After the failure's clause was told. */
+void offer_log(struct inquiry *q, const struct pe_failed_op *failed, const struct clause *clause);
+/* Those of the causes, and then the other ones of r (may be NULL) on n (NULL: anywhere). */
+void keep_failures(const struct inquiry *q, struct diagnosis_finding *f, const pe_rsc *r, const pe_node *n);
+
+/* ---- origins.c ---- */
+
+/* The note that gave a dependent the score which it has passed on. */
+struct origin {
+    const pe_rsc *rsc;
+    const struct pe_note *note;      /* NULL: none was found */
+    const pe_colocation *colocation; /* the last one on the way that is a constraint, or NULL */
+};
+struct origin origin_of(const struct pe_note *of_dependent);
 
 /* ---- settings.c ---- */
 
@@ -144,7 +188,7 @@ struct setting {
     const char *set, *name, *value;
 };
 /* Offers the command that changes it; with the id of the pair, where several sets have the name. */
-void offer_setting(struct inquiry *q, const struct setting *now, const char *const *command);
+void offer_setting(struct inquiry *q, const char *when, const struct setting *now, struct remedy remedy);
 bool is_disabled(const pe_sched *s, const pe_rsc *r);
 void why_disabled(struct inquiry *q, const pe_rsc *r);
 void why_target_role(struct inquiry *q, const pe_rsc *r);

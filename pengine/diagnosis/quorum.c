@@ -56,7 +56,7 @@ void why_quorum_is_missing(struct inquiry *q)
                                                   "(wait_for_all%s)",
                                                   quorum->two_node ? ", which two_node implies" : "")});
         if (!others_alive) {
-            offer(q, ONLY_IF_OFF, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1", NULL);
+            offer_outside(q, ONLY_IF_OFF, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1");
         }
     }
     if (quorum->votes < quorum->needed) {
@@ -64,13 +64,13 @@ void why_quorum_is_missing(struct inquiry *q)
                                 .says = pe_printf(q->s, "this partition has %u of %u votes and needs %u",
                                                   quorum->votes, quorum->expected, quorum->needed)});
         if (!others_alive && !quorum->device_silent) {
-            offer(q, ONLY_IF_OFF, "corosync-quorumtool", "-e", pe_printf(q->s, "%u", quorum->votes), NULL);
+            offer_outside(q, ONLY_IF_OFF, "corosync-quorumtool", "-e", pe_printf(q->s, "%u", quorum->votes));
         }
     }
     if (quorum->device_silent) {
         tell(q,
              (struct clause){CAUSE_QUORUM_DEVICE, .says = "the quorum device gives this partition no vote"});
-        offer(q, "To see why", "corosync-qdevice-tool", "-s", "-v", NULL);
+        offer_outside(q, "To see why", "corosync-qdevice-tool", "-s", "-v");
     }
     for (size_t i = 0; i < quorum->n_absent; i++) {
         why_absent(q, quorum, &quorum->absent[i]);

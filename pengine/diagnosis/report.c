@@ -1,6 +1,10 @@
 /* Findings as text and XML, and the notes of the scheduler in words. */
 #include "pengine/diagnosis/parts.h"
 
+#include "pacemaker/common/text.h"
+
+#define FAILURES_TOLD 3u /* in the text of a finding */
+
 const char *diagnosis_state_name(enum diagnosis_state state)
 {
     static const char *const names[DIAGNOSIS_STATES] = {
@@ -13,11 +17,57 @@ const char *diagnosis_state_name(enum diagnosis_state state)
     return names[state];
 }
 
+/* Nodes on which the agent said the same are named together. */
+static bool same_words(const struct diagnosis_failure *a, const struct diagnosis_failure *b)
+{
+    return a->is_cause && b->is_cause && same_text(a->output, b->output) && same_text(a->task, b->task) &&
+           same_text(a->resource, b->resource);
+}
+
+static void add_failure_text(GString *text, const struct diagnosis_finding *f, size_t index, bool *done)
+{
+    const struct diagnosis_failure *failure = &f->failures[index];
+    g_auto(GStrv) lines = g_strsplit(text_or(failure->output, ""), "\n", -1);
+
+    if (failure->is_cause) {
+        g_string_append_printf(text, "\nOutput of the %s of %s on %s", failure->task, failure->resource,
+                               failure->node);
+        for (size_t i = index + 1; i < f->n_failures; i++) {
+            if (same_words(failure, &f->failures[i])) {
+                g_string_append_printf(text, ", %s", f->failures[i].node);
+                done[i] = true;
+            }
+        }
+        g_string_append(text, ":");
+    } else {
+        g_string_append_printf(text, "\nEarlier%s%s: %s.", failure->age != NULL ? ", " : "",
+                               text_or(failure->age, ""), failure->text);
+    }
+    for (char **line = lines; *line != NULL; line++) {
+        g_string_append_printf(text, "\n" DIAGNOSIS_QUOTE "%s", *line);
+    }
+}
+
+static void add_failures_text(GString *text, const struct diagnosis_finding *f)
+{
+    bool done[FAILURES_MAX] = {false};
+    unsigned told = 0;
+
+    for (size_t i = 0; i < f->n_failures && told < FAILURES_TOLD; i++) {
+        if (!done[i] && (f->failures[i].output != NULL || !f->failures[i].is_cause)) {
+            add_failure_text(text, f, i, done);
+            told++;
+        }
+    }
+}
+
 char *diagnosis_text(const struct diagnosis_finding *finding)
 {
     GString *text = g_string_new(finding->text);
+    bool needs_remedy = finding->state > DIAGNOSIS_PROMOTED || finding->node != NULL;
 
-    for (size_t i = 0; finding->state > DIAGNOSIS_PROMOTED && i < finding->n_remedies; i++) {
+    add_failures_text(text, finding);
+    for (size_t i = 0; needs_remedy && i < finding->n_remedies; i++) {
         const struct diagnosis_remedy *remedy = &finding->remedies[i];
 
         g_string_append_printf(text, "\n%s", remedy->when != NULL ? remedy->when : "To change that");
@@ -43,12 +93,25 @@ static void add_cause(xmlNode *parent, const struct diagnosis_cause *cause)
     xml_set_bool(xml, "intended", cause->intended);
 }
 
+static void add_failure(xmlNode *parent, const struct diagnosis_failure *failure)
+{
+    xmlNode *xml = xml_add(parent, "failure");
+
+    xml_set(xml, "resource", failure->resource);
+    xml_set(xml, "node", failure->node);
+    xml_set(xml, "task", failure->task);
+    xml_set_int(xml, "at", failure->at);
+    xml_set(xml, "text", failure->text);
+    xml_set(xml, "output", failure->output);
+}
+
 xmlNode *diagnosis_add_finding(xmlNode *parent, const struct diagnosis_finding *finding)
 {
-    xmlNode *xml = xml_add(parent, "finding");
+    xmlNode *xml = xml_add(parent, finding->node != NULL ? "absence" : "finding");
 
     xml_set(xml, "kind", finding->of_node ? "node" : "resource");
     xml_set(xml, "id", finding->subject);
+    xml_set(xml, "node", finding->node);
     xml_set(xml, "state", diagnosis_state_name(finding->state));
     xml_set_bool(xml, "should-run", finding->should_run);
     xml_set_bool(xml, "active", finding->active);
@@ -57,6 +120,9 @@ xmlNode *diagnosis_add_finding(xmlNode *parent, const struct diagnosis_finding *
     xml_set(xml, "text", finding->text);
     for (size_t i = 0; i < finding->n_causes; i++) {
         add_cause(xml, &finding->causes[i]);
+    }
+    for (size_t i = 0; i < finding->n_failures; i++) {
+        add_failure(xml, &finding->failures[i]);
     }
     for (size_t i = 0; i < finding->n_remedies; i++) {
         xmlNode *remedy = xml_add(xml, "remedy");
@@ -89,7 +155,7 @@ GPtrArray *diagnosis_all(diagnosis_t *d)
     }
     g_ptr_array_sort(resources, by_configuration);
     for (guint i = 0; i < resources->len; i++) {
-        g_ptr_array_add(found, (void *)diagnosis_of_resource(d, ((pe_rsc *)resources->pdata[i])->id));
+        g_ptr_array_add(found, (void *)finding_of(d, resources->pdata[i]));
     }
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         if (!pe_is_bundle_node(s->nodes.v[i])) {
@@ -124,81 +190,4 @@ xmlNode *diagnosis_report(diagnosis_t *d)
         xml_set_int(report, diagnosis_state_name((enum diagnosis_state)state), counts[state]);
     }
     return report;
-}
-
-/* ---- notes ---- */
-
-static const char *location_text(diagnosis_t *d, const struct pe_note *note)
-{
-    const xmlNode *part = constraint_part(d, note->source);
-    const char *facts;
-
-    if (part == NULL) {
-        return g_strcmp0(note->source, d->s->health_strategy) == 0
-                   ? pe_printf(d->s, "node health, strategy %s", note->source)
-                   : note->source;
-    }
-    if (!xml_is(part, "rule")) {
-        return pe_printf(d->s, "location constraint %s", xml_id(constraint_around(part)));
-    }
-    facts = rule_facts(d, part, note->node);
-    return pe_printf(d->s, "rule %s of constraint %s%s%s", note->source, xml_id(constraint_around(part)),
-                     facts != NULL ? ", " : "", facts != NULL ? facts : "");
-}
-
-static const char *colocation_text(diagnosis_t *d, const pe_colocation *c)
-{
-    if (c->is_explicit) {
-        return pe_printf(d->s, "colocation constraint %s", c->id);
-    }
-    return c->primary->parent != NULL && c->primary->parent->variant == PE_GROUP
-               ? "members of a group run on one node"
-               : "it runs where its container runs";
-}
-
-const char *diagnosis_of_note(diagnosis_t *d, const pe_rsc *r, const struct pe_note *note)
-{
-    static const char *const texts[WHY_COUNT] = {
-        [WHY_NO_PARTNER] = "no instance of the clone that it is ordered after runs there",
-        [WHY_STICKINESS] = "resource-stickiness",
-        [WHY_UNMANAGED] = "not managed, so it stays where it is",
-        [WHY_TO_BE_STOPPED] = "it is to be stopped",
-        [WHY_ORPHAN] = "orphaned resources do not run",
-        [WHY_ORPHAN_INSTANCE] = "orphaned instance",
-        [WHY_FREEZE] = "quorum freeze",
-        [WHY_LOCKED] = "locked to a node that shuts down",
-        [WHY_THRESHOLD] = "it has failed there too often, or its start has",
-        [WHY_STOP_FAILED] = "its stop failed there",
-        [WHY_HARD_ERROR] = "a hard error there",
-        [WHY_FATAL_ERROR] = "a fatal error",
-        [WHY_NOT_INSTALLED] = "not installed there",
-        [WHY_PROBE] = "a probe says it cannot run there",
-        [WHY_ON_FAIL_MIGRATE] = "it failed there and on-fail is migrate",
-        [WHY_ON_FAIL_STOP] = "it failed and on-fail is stop",
-        [WHY_MULTIPLE_ACTIVE] = "it is active on several nodes and multiple-active is stop_only",
-        [WHY_EXCLUSIVE] = "exclusive discovery",
-        [WHY_NOT_NESTED] = "guests are not nested",
-        [WHY_NOT_ON_REMOTE] = "does not run on remote nodes",
-        [WHY_CONTAINER_ONLY] = "runs in its container only",
-        [WHY_TICKET] = "its ticket is not granted",
-        [WHY_TICKET_STANDBY] = "its ticket is in standby",
-        [WHY_TICKET_PROMOTION] = "the ticket for promotion is missing",
-        [WHY_CAPACITY] = "not enough capacity",
-        [WHY_ENOUGH] = "enough instances run",
-        [WHY_ENOUGH_THERE] = "another instance is placed there",
-        [WHY_UNAVAILABLE] = "node not available",
-        [WHY_PARENT_NOT_ALLOWED] = "its clone or bundle is not allowed there",
-        [WHY_PARENT_BANNED] = "its clone or bundle has a negative score there",
-        [WHY_REMOTE_LOST] = "the remote node is lost",
-    };
-
-    if (note->why == WHY_PROMOTION_SCORE) {
-        return r->variant == PE_CLONE
-                   ? "promotion score of the instance there"
-                   : pe_printf(d->s, "promotion score, from the attribute %s", promotion_attribute(d->s, r));
-    }
-    if (note->why == WHY_LOCATION) {
-        return location_text(d, note);
-    }
-    return note->colocation != NULL ? colocation_text(d, note->colocation) : texts[note->why];
 }

@@ -24,7 +24,7 @@ static const pe_rsc *holder_of(const pe_rsc *r, const char *name)
     return r;
 }
 
-void offer_setting(struct inquiry *q, const struct setting *now, const char *const *command)
+void offer_setting(struct inquiry *q, const char *when, const struct setting *now, struct remedy remedy)
 {
     g_autoptr(GPtrArray) pairs = g_ptr_array_new();
 
@@ -35,13 +35,15 @@ void offer_setting(struct inquiry *q, const struct setting *now, const char *con
             }
         }
     }
+    remedy.name = now->name;
     if (pairs->len <= 1) {
-        offer_words(q, NULL, command, NULL);
+        offer_remedy(q, when, &remedy);
         return;
     }
     for (guint i = 0; i < pairs->len; i++) {
         if (g_strcmp0(xml_get(pairs->pdata[i], "value"), now->value) == 0) {
-            offer_words(q, NULL, command, (const char *[]){"-i", xml_id(pairs->pdata[i]), NULL});
+            remedy.pair = xml_id(pairs->pdata[i]);
+            offer_remedy(q, when, &remedy);
         }
     }
 }
@@ -54,9 +56,8 @@ static void tell_meta(struct inquiry *q, const pe_rsc *r, enum cause_code code, 
 
     tell(q, (struct clause){code, name, .rsc = holder, .intended = true,
                             .says = pe_printf(q->s, "has %s=%s", name, pe_meta(r, name))});
-    offer_setting(
-        q, &(struct setting){xml, "meta_attributes", name, pe_meta(r, name)},
-        (const char *[]){"crm_resource", "-r", xml_id(xml), "--meta", "-p", name, "-v", cure, NULL});
+    offer_setting(q, NULL, &(struct setting){xml, "meta_attributes", name, pe_meta(r, name)},
+                  (struct remedy){REMEDY_META, .resource = xml_id(xml), .value = cure});
 }
 
 static void tell_option(struct inquiry *q, enum cause_code code, const char *name)
@@ -66,7 +67,7 @@ static void tell_option(struct inquiry *q, enum cause_code code, const char *nam
 
     tell(q, (struct clause){code, name, .says = pe_printf(q->s, "the cluster option %s is on", name),
                             .intended = true});
-    offer_setting(q, &now, (const char *[]){"crm_attribute", "-n", name, "-v", "false", NULL});
+    offer_setting(q, NULL, &now, (struct remedy){REMEDY_OPTION, .value = "false"});
 }
 
 bool is_disabled(const pe_sched *s, const pe_rsc *r)

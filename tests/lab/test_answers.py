@@ -94,7 +94,7 @@ class Answers:
         self.one.run("crm_attribute", "-N", "node1", "-n", "master-db", "-v", "10")
         self.add(cibs.clone("dbs", moody("db"), promotable="true"))
         self.says("db", "could be promoted on node1, but the DC is idle", "no database",
-                  "To try again now: crm_resource --cleanup -r db")
+                  "When that is fixed: crm_resource --cleanup -r db")
         self.one.run("rm", "/run/refuse-db-promote")
         self.one.run("crm_resource", "--cleanup", "-r", "db")
         L.wait_until(lambda: "Promoted: [ node1 ]" in self.c.mon(), 60, self.c.mon)

@@ -12,11 +12,16 @@ STATUS_ONLY = {'resource|group|clone|bundle': '(?=[^>]* managed=")'}
 # 3.0 adds all attributes of a ticket's state
 TICKET_STATE = re.compile(r'(<ticket id="[^"]*" status="\w+" standby="\w+"(?: last-granted="[^"]*")?)'
                           r'[^>]*(?=/>)')
-# What the diagnosis adds to crm_resource --why: an element, or a sentence and its remedies
-FINDING = re.compile(r'^ *<finding [^>]*/>\n|^ *<finding .*\n(?: *<(?:cause|remedy) .*\n)* *</finding>\n|'
-                     r'^\S+ (?:is disabled|is down|is blocked|is degraded|is [a-z, ]*not managed|'
-                     r'is running, but|has no promoted|\w+ no resources)[^:\n]*: .*\.\n'
-                     r'(?:(?:To change|When|Only if) [^:\n]*: .*\n)*', re.MULTILINE)
+# What the diagnosis adds to crm_resource --why: elements, or a sentence with its evidence and its remedies,
+# and then what has happened
+FINDING = re.compile(r'^ *<(?:finding|absence) [^>]*/>\n|'
+                     r'^ *<(finding|absence|history)\b.*\n(?: *<.*\n)*? *</\1>\n|'
+                     r'^(?:It counts as running until .*\n)?'
+                     r'\S+ (?:is disabled|is down|is blocked|is degraded|'
+                     r'is [a-z, ]*not managed|is running, but|has no promoted|\w+ no resources|'
+                     r'is not placed on|is running on (?=.*\nEarlier))[^\n]*\.\n'
+                     r'(?:(?:To change|To see|When|Only if) [^\n]*: .*\n|(?:Output of|Earlier|  \|).*\n)*|'
+                     r'^What has happened, the latest first:\n(?:(?:\d{4}-|    ).*\n)*', re.MULTILINE)
 # Quorate's own, in text and in XML; tests/unit/pengine/test_advice.py checks it
 ADVICE = re.compile(r'(?m)^(advice \[.*| *<advice .*/>)\n')
 

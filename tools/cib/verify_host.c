@@ -6,6 +6,7 @@
 #include <corosync/votequorum.h>
 #include <string.h>
 
+#include "pacemaker/services/agent_file.h"
 #include "pacemaker/services/agents.h"
 #include "pacemaker/services/services.h"
 #include "pacemaker/services/systemd_settings.h"
@@ -23,6 +24,23 @@ static bool installed(void *arg, const pe_rsc *r)
 static bool is_plain(const char *name)
 {
     return name == NULL || (strchr(name, '/') == NULL && name[0] != '.');
+}
+
+static char *fault(void *arg, const pe_rsc *r)
+{
+    rsc_class_t class = rsc_class(r->class);
+    bool has_file = class == CLASS_LSB || (class == CLASS_OCF && r->provider != NULL);
+    char *why = NULL;
+
+    (void)arg;
+    if (has_file && is_plain(r->provider) && is_plain(r->type)) {
+        g_autofree char *path = svc_agent_path(class, r->provider, r->type);
+
+        if (agent_file_fault(path, &why) == FILE_MISSING) {
+            g_clear_pointer(&why, g_free);
+        }
+    }
+    return why;
 }
 
 static char *metadata(void *arg, const pe_rsc *r)
@@ -101,6 +119,7 @@ struct advice_host verify_host(const pe_sched *s)
         .node = s != NULL ? own_node(s) : NULL,
         .metadata = metadata,
         .installed = installed,
+        .fault = fault,
         .agents = agents,
         .reads = reads,
         .unit = unit,

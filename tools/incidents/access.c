@@ -167,3 +167,10 @@ int access_ask(const char *folder, int files[RECORD_FILES])
     }
     return answer.rc;
 }
+
+int access_open(const char *folder, int files[RECORD_FILES])
+{
+    int rc = record_open(folder, files);
+
+    return rc == -EACCES ? access_ask(folder, files) : rc;
+}

@@ -67,4 +67,16 @@ void incident_list_begin_at(incident_list_t *list, long long begin);
  * most `limit` of each kind. */
 xmlNode *incident_list_report(const incident_list_t *list, long long from, long long to, unsigned limit);
 
+/* ---- subject.c ---- */
+
+struct incident_subject {
+    const char *name;
+    GHashTable *resources; /* the ids of its primitives; NULL: it is a node */
+};
+
+/* <history>, the caller's: the latest entries about it, each followed by the change of the configuration just
+ * before it, and <lately> if it has gone down or failed more than once within a day. */
+xmlNode *incident_list_about(const incident_list_t *list, const struct incident_subject *subject,
+                             long long now);
+
 #endif

@@ -2,9 +2,10 @@
 noinst_LIBRARIES += tools/libincidents.a tools/libincidentrecord.a
 PURE_LIBS += tools/libincidents.a
 tools_libincidents_a_SOURCES = tools/incidents/changes.c tools/incidents/incidents.h tools/incidents/list.c \
-	tools/incidents/observer.c
+	tools/incidents/list_parts.h tools/incidents/observer.c tools/incidents/subject.c
 libincidents = tools/libincidents.a $(libcibcore) $(libpengine)
-tools_libincidentrecord_a_SOURCES = tools/incidents/access.c tools/incidents/record.c tools/incidents/record.h
+tools_libincidentrecord_a_SOURCES = tools/incidents/access.c tools/incidents/record.c tools/incidents/record.h \
+	tools/incidents/report.c tools/incidents/report.h
 libincidentrecord = tools/libincidentrecord.a $(libcibstore)
 
 sbin_PROGRAMS += tools/crm_incidents
@@ -17,7 +18,7 @@ EXTRA_DIST += tools/incidents/quorate-incidents.service.in
 CLEANFILES += tools/incidents/quorate-incidents.service
 
 TESTS += tests/unit/tools/test_incidents.py
-LONG_LAB_TESTS += tests/lab/test_incidents.py
+LONG_LAB_TESTS += tests/lab/test_incidents.py tests/lab/test_evidence.py
 if HAVE_CMOCKA
 unit_tests += tests/unit/tools/test_incident_record
 tests_unit_tools_test_incident_record_LDADD = $(libincidentrecord) $(libincidents) $(libcibclient) \

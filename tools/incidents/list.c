@@ -1,50 +1,19 @@
 /* Groups events into incidents and planned activity, and reports them with the changes and the gaps. Pure. */
 #include "config.h"
-#include "tools/incidents/incidents.h"
+#include "tools/incidents/list_parts.h"
 
 #include <stdlib.h>
 
+#include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
 
-#define QUIET_S 30    /* without an event: the next one begins another entry */
 #define STUCK_S 3600  /* the same, for an event about what the incident has not recovered yet */
 #define NOTICED_S 300 /* a loss is in the CIB at most so long after the controllers saw it */
 #define CLOCKS_S 30   /* by which the times of two nodes in the CIB may differ */
 #define RECENT 50     /* entries that a late event may belong to */
 #define MAX_ACTIONS 40
 #define MAX_SERVICES 100
-
-/* The time without a service, or without its promoted instance, within one entry. */
-struct outage {
-    struct entry *entry;
-    struct outage *earlier; /* of another entry, and still open when this one began */
-    char *resource, *from, *to;
-    bool promoted, open, deleted;
-    long long first, since, seconds, unnoticed;
-};
-
-struct entry {
-    bool incident;
-    long long at, end;
-    long long remembered; /* the outage by the DC's note, of a loss that was not observed; -1: none */
-    long long unnoticed;  /* and how much longer that may have been */
-    xmlNode *xml;         /* <trouble> and <action> */
-    unsigned actions;
-    GHashTable *troubles; /* by text */
-    GHashTable *outages;  /* by role and resource */
-};
-
-struct incident_list {
-    GPtrArray *entries, *changes, *gaps, *clusters;
-    long long begin;      /* of what is reported */
-    xmlNode *fencing;     /* the latest event of that kind */
-    xmlNode *fenced;      /* its <trouble> */
-    GHashTable *open;     /* outages by role and resource */
-    GHashTable *unfenced; /* entries by the node that was lost */
-    GHashTable *known;    /* events: after a restart the recorder may repeat some */
-    struct entry *last;   /* of the latest event, which the "down" after it belongs to; or NULL */
-};
 
 static void outage_free(gpointer data)
 {
@@ -76,6 +45,7 @@ incident_list_t *incident_list_new(void)
     list->clusters = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
     list->open = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     list->unfenced = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    list->returned = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     list->known = g_hash_table_new_full(g_str_hash, g_str_equal, free, NULL);
     return list;
 }
@@ -89,6 +59,7 @@ void incident_list_free(incident_list_t *list)
     xml_free(list->fencing);
     g_hash_table_unref(list->open);
     g_hash_table_unref(list->unfenced);
+    g_hash_table_unref(list->returned);
     g_hash_table_unref(list->known);
     g_free(list);
 }
@@ -111,6 +82,10 @@ static struct entry *stuck_entry(const incident_list_t *list, const xmlNode *eve
 
     if (xml_is(event, "fencing")) {
         e = g_hash_table_lookup(list->unfenced, text_of(event, "node"));
+    }
+    /* A node may be back before its fence agent answers. Only the controller asks because of a loss. */
+    if (xml_is(event, "fencing") && e == NULL && xml_get(event, "client") == NULL) {
+        e = g_hash_table_lookup(list->returned, text_of(event, "node"));
     }
     for (int promoted = 0; promoted <= 1 && e == NULL; promoted++) {
         g_autofree char *key = outage_key(event, promoted);
@@ -179,11 +154,13 @@ static void add_failure(incident_list_t *list, const xmlNode *event)
 {
     const char *reason = xml_get(event, "reason");
     struct entry *e = entry_for(list, event, true);
+    g_autofree char *output = output_unescape(xml_get(event, "output"), OUTPUT_LINE_MAX);
+    char *text = g_strdup_printf("%s of %s on %s failed (%s)%s%s", text_of(event, "task"),
+                                 text_of(event, "resource"), text_of(event, "node"), text_of(event, "result"),
+                                 reason != NULL ? ": " : "", text_of(event, "reason"));
 
-    add_trouble(e, event, "failed",
-                g_strdup_printf("%s of %s on %s failed (%s)%s%s", text_of(event, "task"),
-                                text_of(event, "resource"), text_of(event, "node"), text_of(event, "result"),
-                                reason != NULL ? ": " : "", text_of(event, "reason")));
+    xml_set(add_trouble(e, event, "failed", text), "output", output);
+    g_hash_table_remove(list->returned, text_of(event, "node"));
     if (same_text(xml_get(event, "task"), "stop")) {
         g_hash_table_insert(list->unfenced, g_strdup(text_of(event, "node")), e);
     }
@@ -207,10 +184,20 @@ static void add_loss(incident_list_t *list, const xmlNode *event)
 
     add_trouble(e, event, "lost", g_strdup_printf("%s was lost", text_of(event, "node")));
     g_hash_table_insert(list->unfenced, g_strdup(text_of(event, "node")), e);
+    if (xml_get_true(event, "locks") && e->locks == NULL) {
+        e->locks = add_trouble(e, event, "locks",
+                               g_strdup("file systems and volumes that use DLM wait for its fencing"));
+    }
 }
 
 static void add_membership(incident_list_t *list, const xmlNode *event)
 {
+    struct entry *unfenced = g_hash_table_lookup(list->unfenced, text_of(event, "node"));
+
+    g_hash_table_remove(list->returned, text_of(event, "node"));
+    if (unfenced != NULL && xml_is(event, "joined")) {
+        g_hash_table_insert(list->returned, g_strdup(text_of(event, "node")), unfenced);
+    }
     g_hash_table_remove(list->unfenced, text_of(event, "node"));
     add_trouble(entry_for(list, event, false), event, xml_name(event),
                 g_strdup_printf("%s %s the cluster", text_of(event, "node"), xml_name(event)));
@@ -272,11 +259,17 @@ static void add_fencing(incident_list_t *list, const xmlNode *event)
         g_string_append_printf(text, ": %s", xml_get(event, "reason"));
     }
     g_string_append(text, requester);
-    list->fenced = add_trouble(entry_for(list, event, failed || !on), event,
-                               failed ? "fencing-failed" : "fenced", g_string_free(text, FALSE));
+    struct entry *e = entry_for(list, event, failed || !on);
+
+    list->fenced = add_trouble(e, event, failed ? "fencing-failed" : "fenced", g_string_free(text, FALSE));
+    if (!failed && !on && same_text(xml_get(e->locks, "node"), xml_get(event, "node"))) {
+        xml_setf(e->locks, "text", "file systems and volumes that use DLM waited %lld s for its fencing",
+                 MAX(0, event_number(event, "at") - event_number(e->locks, "at")));
+    }
     xml_free(list->fencing);
     list->fencing = xml_copy(event);
     if (!failed) {
+        g_hash_table_remove(list->returned, text_of(event, "node"));
         g_hash_table_remove(list->unfenced, text_of(event, "node"));
     }
 }
@@ -360,6 +353,7 @@ static void add_down(incident_list_t *list, const xmlNode *event)
         g_hash_table_insert(e->outages, g_strdup(key), outage);
     }
     outage->open = true;
+    outage->times += goes_on ? open->times : 1;
     outage->unnoticed += event_number(event, "unnoticed");
     outage->since = goes_on ? open->since : since;
     outage->earlier = goes_on ? open->earlier : open;
@@ -520,7 +514,7 @@ static bool meets_gap(const incident_list_t *list, long long at, long long end)
     return false;
 }
 
-static xmlNode *entry_report(const incident_list_t *list, const struct entry *e)
+xmlNode *entry_report(const incident_list_t *list, const struct entry *e, GHashTable *resources)
 {
     g_autoptr(GList) outages = g_list_sort(g_hash_table_get_values(e->outages), worst_first);
     xmlNode *report = xml_copy(e->xml);
@@ -536,12 +530,14 @@ static xmlNode *entry_report(const incident_list_t *list, const struct entry *e)
             at_most = MAX(at_most, outage->seconds + outage->unnoticed);
         }
         end = MAX(end, outage->since);
-        if (++count <= MAX_SERVICES) {
+        if ((resources == NULL || g_hash_table_contains(resources, outage->resource)) &&
+            ++count <= MAX_SERVICES) {
             xmlNode *service = xml_add(report, "service");
 
             xml_set(service, "id", outage->resource);
             xml_set(service, "role", outage->promoted ? "promoted" : NULL);
             xml_set(service, "from", outage->from);
+            xml_set_int(service, "times", outage->times);
             if (!outage->open) {
                 xml_set(service, "to", outage->deleted ? NULL : outage->to);
                 xml_set(service, "deleted", outage->deleted ? "true" : NULL);
@@ -585,7 +581,7 @@ xmlNode *incident_list_report(const incident_list_t *list, long long from, long 
 
     /* the sort is stable: of one second, the activity stands above the change that led to it */
     for (unsigned i = list->entries->len; i > 0; i--) {
-        g_ptr_array_add(all, entry_report(list, list->entries->pdata[i - 1]));
+        g_ptr_array_add(all, entry_report(list, list->entries->pdata[i - 1], NULL));
     }
     for (unsigned i = list->changes->len; i > 0; i--) {
         g_ptr_array_add(all, xml_copy(list->changes->pdata[i - 1]));

@@ -6,6 +6,7 @@
 #include "tools/incidents/incidents.h"
 
 #include "cib/document/patch.h"
+#include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/config/secrets.h"
@@ -29,6 +30,7 @@ struct place {
     enum role role;
     enum role when_lost; /* holds again if the node comes back with the same history */
     bool is_service;     /* not a fence device */
+    bool is_dlm;         /* what uses its locks waits until a lost node is fenced */
     bool deleted;        /* from the configuration */
     long long seen;
     char *results; /* signatures of the results in its history */
@@ -249,6 +251,9 @@ static void tell_result(observer_t *o, const struct result *r, bool failed)
     xml_set_int(event, "took", event_number(r->op, "exec-time"));
     xml_set_int(event, "call", r->call);
     if (failed) {
+        g_autofree char *output = output_of_history(r->op), *escaped = output_escape(output);
+
+        xml_set(event, "output", escaped);
         xml_set(event, "result",
                 status != EXEC_DONE && status != EXEC_ERROR ? exec_status_str(status)
                                                             : ocf_exit_str(xml_int_or(r->op, "rc-code", 1)));
@@ -329,6 +334,7 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
     }
     r.place->when_lost = STOPPED;
     r.place->is_service = !same_text(xml_get(history, "class"), "stonith");
+    r.place->is_dlm = same_text(xml_get(history, "type"), "controld");
     r.place->seen = o->now;
     g_free(r.place->results);
     r.place->results = g_string_free(results, FALSE);
@@ -357,14 +363,19 @@ static int by_text(gconstpointer a, gconstpointer b)
 static void node_gone(observer_t *o, const char *name, struct node *n, bool may_go, long long unnoticed)
 {
     g_autoptr(GList) resources = g_list_sort(g_hash_table_get_keys(n->places), by_text);
-    bool busy = false;
+    bool busy = false, has_locks = false;
 
     for (const GList *i = resources; i != NULL; i = i->next) {
-        busy = busy || ((struct place *)g_hash_table_lookup(n->places, i->data))->role != STOPPED;
+        const struct place *place = g_hash_table_lookup(n->places, i->data);
+
+        busy = busy || place->role != STOPPED;
+        has_locks = has_locks || (place->role != STOPPED && place->is_dlm);
     }
     bool in_order = n->why_fenced == NULL && (n->leaving || (may_go && !busy));
+    xmlNode *event = event_new(in_order ? "left" : "lost", o->now, name, NULL);
 
-    emit(o, event_new(in_order ? "left" : "lost", o->now, name, NULL));
+    xml_set(event, "locks", has_locks && !in_order ? "true" : NULL);
+    emit(o, event);
     for (const GList *i = resources; i != NULL; i = i->next) {
         struct result r = {name, i->data, g_hash_table_lookup(n->places, i->data), .at = o->now};
 

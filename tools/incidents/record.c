@@ -222,10 +222,11 @@ int record_open(const char *folder, int files[RECORD_FILES])
     return rc;
 }
 
-static int read_file(int fd, event_fn fn, void *arg)
+/* From the first line that begins at or after that offset. */
+static int read_file(int fd, off_t from, event_fn fn, void *arg)
 {
     g_autofree char *text = g_try_malloc(RECORD_EVENTS_BYTES);
-    ssize_t size = text != NULL ? pread(fd, text, RECORD_EVENTS_BYTES, 0) : -1;
+    ssize_t size = text != NULL ? pread(fd, text, RECORD_EVENTS_BYTES, MAX(from - 1, 0)) : -1;
     int damaged = 0;
 
     if (size < 0) {
@@ -234,6 +235,9 @@ static int read_file(int fd, event_fn fn, void *arg)
     /* a last line without its end is being written */
     for (const char *line = text, *end; (end = memchr(line, '\n', text + size - line)) != NULL;
          line = end + 1) {
+        if (line == text && from > 0) {
+            continue;
+        }
         XML_AUTO xmlNode *event = xml_parse_strict(line, end - line, NULL);
 
         if (event == NULL) {
@@ -266,7 +270,7 @@ int record_read(const char *folder, const int files[RECORD_FILES], long long now
 
     for (int i = 0; i < RECORD_FILES; i++) {
         struct reader reader = {fn, arg, 0};
-        int rc = files[i] >= 0 ? read_file(files[i], pass_on, &reader) : 0;
+        int rc = files[i] >= 0 ? read_file(files[i], 0, pass_on, &reader) : 0;
 
         if (rc < 0) {
             return rc;
@@ -286,4 +290,23 @@ int record_read(const char *folder, const int files[RECORD_FILES], long long now
         fn(arg, gap);
     }
     return damaged;
+}
+
+static off_t size_of(int fd)
+{
+    struct stat file;
+
+    return fd >= 0 && fstat(fd, &file) == 0 ? file.st_size : 0;
+}
+
+void record_read_end(const int files[RECORD_FILES], off_t bytes, event_fn fn, void *arg)
+{
+    for (int i = 0; i < RECORD_FILES; i++) {
+        bool is_old = i == RECORD_OLD_EVENTS || i == RECORD_OLD_CHANGES;
+        off_t wanted = bytes - (is_old ? size_of(files[i + 1]) : 0);
+
+        if (files[i] >= 0 && wanted > 0) {
+            (void)read_file(files[i], MAX(size_of(files[i]) - wanted, 0), fn, arg);
+        }
+    }
 }

@@ -36,6 +36,8 @@ void record_close(const int files[RECORD_FILES]);
 /* All events, with the gaps before and after them. Returns the number of damaged lines, or a negative
  * errno. */
 int record_read(const char *folder, const int files[RECORD_FILES], long long now, event_fn fn, void *arg);
+/* Only the last bytes of each series, and without those gaps. */
+void record_read_end(const int files[RECORD_FILES], off_t bytes, event_fn fn, void *arg);
 
 /* ---- access.c: the files are the recorder's alone, and it hands them to those who may read them ---- */
 
@@ -47,6 +49,8 @@ int access_listen(const char *folder);
 void access_answer(int listener, const char *folder, const xmlNode *cib);
 /* As record_open(). -EACCES: the ACLs say no; -ENOTCONN: nobody can tell. */
 int access_ask(const char *folder, int files[RECORD_FILES]);
+/* The one or the other, as this user's rights need. */
+int access_open(const char *folder, int files[RECORD_FILES]);
 
 /* ---- recorder.c ---- */
 

@@ -74,10 +74,10 @@ static GPtrArray *read_fencings(void)
     return history;
 }
 
-static unsigned failed_fencings(void *arg, const char *node, const char **words)
+static struct diagnosis_fencings fencings(void *arg, const char *node)
 {
     live_facts_t *facts = arg;
-    unsigned count = 0;
+    struct diagnosis_fencings found = {0};
 
     if (!facts->fencer_asked) {
         facts->fencer_asked = true;
@@ -90,13 +90,14 @@ static unsigned failed_fencings(void *arg, const char *node, const char **words)
             continue;
         }
         if (f->state == FENCING_DONE) {
+            found.succeeded = f->completed;
             break;
         }
-        if (f->state == FENCING_FAILED && count++ == 0) {
-            *words = f->result.exit_reason;
+        if (f->state == FENCING_FAILED && found.failed++ == 0) {
+            found.words = f->result.exit_reason;
         }
     }
-    return count;
+    return found;
 }
 
 static const struct diagnosis_quorum *quorum(void *arg)
@@ -118,7 +119,7 @@ live_facts_t *live_facts_for(diagnosis_t *d, const xmlNode *cib)
         !tool_is_elsewhere()) {
         facts = g_new0(live_facts_t, 1);
         facts->cib = cib;
-        diagnosis_consult(d, &(struct diagnosis_live){dc_is_idle, failed_fencings, quorum, facts});
+        diagnosis_consult(d, &(struct diagnosis_live){dc_is_idle, fencings, quorum, facts});
     }
     return facts;
 }

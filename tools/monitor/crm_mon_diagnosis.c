@@ -21,11 +21,14 @@ static void add_named(GPtrArray *findings, diagnosis_t *d, const char *const *na
 /* A resource that is down is on no node, so --node does not hide it. */
 static GPtrArray *chosen(const struct status_view *v, diagnosis_t *d)
 {
-    g_autoptr(GPtrArray) all = diagnosis_all(d);
     GPtrArray *findings = g_ptr_array_new();
 
+    diagnosis_foresee(d, true);
     add_named(findings, d, v->only.resources, diagnosis_of_resource);
     add_named(findings, d, v->only.nodes, diagnosis_of_node);
+    diagnosis_foresee(d, false);
+    g_autoptr(GPtrArray) all = diagnosis_all(d);
+
     for (guint i = 0; i < all->len; i++) {
         const struct diagnosis_finding *f = all->pdata[i];
 
@@ -107,7 +110,6 @@ void mon_print_diagnosis(const struct status_view *v, const struct pe_input *inp
     diagnosis_t *d = diagnosis_new(input);
     g_autoptr(live_facts_t) facts = live ? live_facts_for(d, input->cib) : NULL;
 
-    diagnosis_foresee(d);
     g_autoptr(GPtrArray) findings = chosen(v, d);
 
     if (v->out->kind == OUTPUT_XML) {

@@ -6,11 +6,9 @@
 #include <string.h>
 
 #include "pacemaker/common/xml/xml.h"
-#include "pengine/diagnosis/diagnosis.h"
 #include "pengine/inspect.h"
 #include "tools/status/status.h"
 #include "pacemaker/common/config/history_entry.h"
-#include "tools/live/live_facts.h"
 
 static struct status_view view_of(struct res *r, unsigned show)
 {
@@ -458,7 +456,7 @@ crm_exit_t res_cmd_constraints(struct res *r)
     return CRM_EX_OK;
 }
 
-/* ---- why ---- */
+/* ---- what keeps a resource stopped, as upstream lists it ---- */
 
 /* Health bans the node of -N, or without that every node. */
 static bool lacks_healthy_node(const struct res *r, const pe_rsc *rsc)
@@ -518,93 +516,4 @@ void res_show_checks(struct res *r, const pe_rsc *rsc)
         out_list_item(r->out, "check", "'%s' cannot run on unhealthy nodes due to node-health-strategy='%s'",
                       id, r->s->health_strategy);
     }
-}
-
-/* Inside an element that is open, or as lines of text where something is amiss. */
-static void show_finding(struct res *r, const struct diagnosis_finding *f, xmlNode *parent)
-{
-    if (f != NULL && parent != NULL) {
-        diagnosis_add_finding(parent, f);
-    } else if (f != NULL && f->state > DIAGNOSIS_PROMOTED) {
-        g_autofree char *text = diagnosis_text(f);
-        g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
-
-        for (size_t i = 0; lines[i] != NULL; i++) {
-            out_list_item(r->out, "diagnosis", "%s", lines[i]);
-        }
-    }
-}
-
-/* The name that the user gave may stand for all instances of a clone. */
-static const struct diagnosis_finding *finding_of(struct res *r, diagnosis_t *d, const pe_rsc *rsc)
-{
-    return diagnosis_of_resource(d, rsc == r->rsc ? r->o.resource : rsc->id);
-}
-
-static void why_one(struct res *r, diagnosis_t *d, const pe_rsc *rsc, const pe_node *where)
-{
-    bool running = where != NULL ? pe_runs_on(rsc, where) : rsc->running.n > 0;
-    const char *host = where != NULL ? where->name : running ? rsc->running.v[0]->name : NULL;
-
-    if (r->out->kind == OUTPUT_XML) {
-        xmlNode *xml = out_xml_push(r->out, "resource", "id", rsc->id, "running", running ? "true" : "false",
-                                    "host", where != NULL ? host : NULL, NULL);
-
-        res_show_checks(r, rsc);
-        show_finding(r, finding_of(r, d, rsc), xml);
-        out_xml_pop(r->out);
-        return;
-    }
-    if (where != NULL) {
-        out_list_item(r->out, "reason", "Resource %s is %srunning on host %s",
-                      rsc->id, running ? "" : "not ", host);
-    } else {
-        out_list_item(r->out, "reason", "Resource %s is %srunning", rsc->id, running ? "" : "not ");
-    }
-    res_show_checks(r, rsc);
-    show_finding(r, finding_of(r, d, rsc), NULL);
-}
-
-/* All resources, or what runs on the node that was named. */
-static void why_all(struct res *r, diagnosis_t *d)
-{
-    const struct pe_rsc_vec *list = r->node != NULL ? &r->node->running : &r->s->resources;
-
-    if (r->out->kind == OUTPUT_XML) {
-        out_xml_push(r->out, "reason", NULL);
-        out_xml_push(r->out, "resources", NULL);
-    }
-    for (uint32_t i = 0; i < list->n; i++) {
-        why_one(r, d, list->v[i], r->node);
-    }
-    if (r->out->kind == OUTPUT_XML) {
-        out_xml_pop(r->out);
-        out_xml_pop(r->out);
-    }
-}
-
-crm_exit_t res_cmd_why(struct res *r)
-{
-    diagnosis_t *d = diagnosis_new(&(struct pe_input){.cib = r->doc, .now = r->s->now});
-    g_autoptr(live_facts_t) facts = r->o.xml_file == NULL ? live_facts_for(d, r->doc) : NULL;
-
-    diagnosis_foresee(d);
-    if (r->rsc == NULL) {
-        why_all(r, d);
-    } else if (r->out->kind != OUTPUT_XML) {
-        why_one(r, d, r->rsc, r->node);
-    } else {
-        bool there = r->node != NULL && pe_runs_on(r->rsc, r->node);
-        xmlNode *xml = out_xml_push(r->out, "reason", "running_on", there ? r->node->name : NULL, "running",
-                                    r->node != NULL ? NULL : r->rsc->running.n > 0 ? "true" : "false", NULL);
-
-        res_show_checks(r, r->rsc);
-        show_finding(r, finding_of(r, d, r->rsc), xml);
-        out_xml_pop(r->out);
-    }
-    if (r->node != NULL && r->out->kind != OUTPUT_XML) {
-        show_finding(r, diagnosis_of_node(d, r->node->name), NULL);
-    }
-    diagnosis_free(d);
-    return CRM_EX_OK;
 }

@@ -268,8 +268,9 @@ void sim_explain_print(struct sim_print *p, pe_sched *s)
     p->out->simple_lists = false;       /* sentences are no names for elements */
     out_list_begin(p->out, NULL, NULL, "Explanation of %s", p->explain);
     p->diagnosis = diagnosis_of_decision(s);
-    diagnosis_foresee(p->diagnosis);
+    diagnosis_foresee(p->diagnosis, true);
     print_finding(p);
+    diagnosis_foresee(p->diagnosis, false);
     find_and_print(p, s, &s->resources, &found);
     if (!found && configured(xml_first(xml_first(s->cib, "configuration"), "resources"), p->explain)) {
         out_list_item(p->out, NULL, "%s is ignored because its configuration is invalid: "

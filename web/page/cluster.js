@@ -55,11 +55,12 @@ const get = (element, name) => element?.getAttribute(name) ?? "";
 const attributesOf = element => Object.fromEntries([...element.attributes].map(({name, value}) => [name, value]));
 let findings = new Map();     // "KIND/ID": what the diagnosis says
 
-function readFinding(element) {
+export function readFinding(element) {
     return [get(element, "kind") + "/" + get(element, "id"), {
         state: get(element, "state"), text: get(element, "text"), active: yes(element, "active"),
         lacksPromoted: yes(element, "lacks-promoted"), recovering: yes(element, "recovering"),
         causes: [...element.querySelectorAll("cause")].map(attributesOf),
+        failures: [...element.querySelectorAll("failure")].map(attributesOf),
         remedies: [...element.querySelectorAll("remedy")].map(attributesOf),
     }];
 }

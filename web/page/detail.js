@@ -1,16 +1,26 @@
 // A service or a node: how it is, why, and what can be done about it.
 import {h, sign, run, listed, lasting, plural, clock, update} from "/dom.js";
-import {cluster, findService} from "/cluster.js";
+import {cluster, findService, readFinding} from "/cluster.js";
 import {offer, mayAct, remedies} from "/do.js";
 import {ifItFails} from "/whatif.js";
+
+const MOST_OUTPUTS = 3;
 
 let shown = "", facts = null;     // what was asked for last, and the part that live changes redraw
 
 let explainedState = "";          // the state that the explanation is of
+let opened = null;                // the remedies of the open service with their effects, which the feed does not compute
 
-/** The finding's sentences and remedies. Without quorum, nobody is shown the way to fence those who may have it. */
+function outputItem(failure) {
+    return h("div", h("span.soft", "Output of the " + failure.task + " of " + failure.resource + " on " + failure.node), h("pre.output", failure.output));
+}
+
+/** The finding's sentences, evidence and remedies. Without quorum, nobody is shown the way to fence those who may have it. */
 function findingParts(finding) {
-    return finding ? [h("p.reason", finding.text), remedies(finding.remedies.filter(remedy => cluster.quorate || !remedy.command.startsWith("stonith_admin")))] : [];
+    if (!finding) return [];
+    const exact = remedy => (opened?.text === finding.text && opened.remedies.find(other => other.command === remedy.command)) || remedy;
+    return [h("p.reason", finding.text), ...finding.failures.filter(failure => failure.output).slice(0, MOST_OUTPUTS).map(outputItem),
+        remedies(finding.remedies.filter(remedy => cluster.quorate || !remedy.command.startsWith("stonith_admin")).map(exact))];
 }
 
 function lostText(service) {
@@ -112,13 +122,32 @@ const MOST_OPEN = 16;         // scores that are shown without being asked for
 function explained(xml, finding) {
     const entries = [...xml.querySelector("list > list")?.parentElement.children ?? []].map(entry => entry.localName === "list"
         ? [entry.getAttribute("name"), [...entry.children].map(item => item.textContent)] : [entry.textContent, []])
-        .filter(([text]) => text !== finding?.text && !finding?.remedies.some(remedy => text.endsWith(remedy.command)));
+        .filter(([text]) => text !== finding?.text && !/^(Output of|Earlier|\s*\|)/.test(text) && !finding?.remedies.some(remedy => text.endsWith(remedy.command)));
     const scores = entries.filter(([text]) => /^(score of|action) /i.test(text) && !text.endsWith("not considered"));
     const items = (all, most, item) => [...all.slice(0, most).map(item), all.length > most && h("li", "and " + (all.length - most) + " more")];
     const list = some => h("ul.scores", items(some, MOST_TOLD, ([text, parts]) =>
         h("li", text, parts.length > 0 && h("ul", items(parts, MOST_PARTS, part => h("li", part))))));
     return entries.length ? h("div.facts", list(entries.filter(([text]) => !/^(score of|action) /i.test(text))),
         scores.length > 0 && h("details", {open: scores.length <= MOST_OPEN}, h("summary", "Scores and actions"), list(scores))) : null;
+}
+
+/** What went down and why, from this node's record. */
+function historyPart(xml) {
+    const items = [...xml.querySelectorAll("history > *")];
+    const line = element => h("li", element.getAttribute("text"), element.hasAttribute("output") && h("pre.output", element.getAttribute("output")));
+    const item = element => h("li", h("strong", new Date(element.getAttribute("at") * 1000).toLocaleString()), " " + element.getAttribute("text"),
+        h("ul", [...element.querySelectorAll("[text]")].map(line)));
+    return items.length > 0 ? [h("section", h("h3", "What happened"), h("ul.scores", items.map(item)))] : [];
+}
+
+async function askEffects(place, id, redraw) {
+    const asked = explainedState;
+    await new Promise(resolve => setTimeout(resolve, 150));       // changes come in bursts
+    const xml = asked === explainedState && (await run("why", id).catch(() => null))?.xml;
+    if (!xml || asked !== explainedState || !xml.querySelector("finding")) return;
+    opened = readFinding(xml.querySelector("finding"))[1];
+    place.replaceChildren(...historyPart(xml));
+    redraw();
 }
 
 async function askWhy(place, id, finding) {
@@ -154,9 +183,9 @@ export function showDetail(panel, kind, id, view) {
         return;
     }
     if (shown !== key) {
-        facts = [h("div.facts"), h("div.actions"), h("div.why")];
+        facts = [h("div.facts"), h("div.actions"), h("div.why"), h("div.past")];
         explainedState = "";
-        panel.replaceChildren(head(id, view, service?.agent || service?.kind), facts[0], h("section", h("h3", "Do"), facts[1]),
+        panel.replaceChildren(head(id, view, service?.agent || service?.kind), facts[0], h("section", h("h3", "Do"), facts[1]), facts[3],
             service ? h("section", h("h3", "How the scheduler decides"), facts[2]) : "");
         panel.scrollTop = 0;
         if (shown === "" || matchMedia("(max-width: 900px)").matches) panel.querySelector(".close").focus({preventScroll: false});
@@ -166,7 +195,9 @@ export function showDetail(panel, kind, id, view) {
     const state = service && JSON.stringify([key, cluster.version, (service.finding ?? service.around)?.text, service.places]);
     if (service && state !== explainedState) {
         explainedState = state;
+        opened = null;
         askWhy(facts[2], id, service.finding);
+        askEffects(facts[3], id, () => update(facts[0], serviceFacts(findService(id) ?? service).filter(Boolean)));
     }
     const actions = !mayAct() ? [] : (service ? serviceActions(service) : nodeActions(node)).filter(Boolean);
     facts[1].parentElement.hidden = actions.length === 0;

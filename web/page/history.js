@@ -36,7 +36,8 @@ function more(entry, name, what) {
 function troubleItem(trouble) {
     const count = number(trouble, "count");
     return h("li", sign(signs[trouble.getAttribute("kind")] ?? "warning"),
-        text(trouble) + (count > 1 ? " (" + count + " times)" : ""));
+        h("div", text(trouble) + (count > 1 ? " (" + count + " times)" : ""),
+            trouble.hasAttribute("output") && h("pre.output", trouble.getAttribute("output"))));
 }
 
 function actions(entry) {

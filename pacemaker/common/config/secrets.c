@@ -204,3 +204,21 @@ char *secret_hide(const char *text, const GPtrArray *values)
     g_free(hidden);
     return g_string_free(shown, FALSE);
 }
+
+char *secret_hide_inside(const char *text)
+{
+    GString *shown = g_string_new(NULL);
+    g_autoptr(GMatchInfo) match = NULL;
+    int done = 0, begin = 0, end = 0;
+
+    for (g_regex_match(inside(), text, 0, &match); g_match_info_matches(match);
+         g_match_info_next(match, NULL)) {
+        if (g_match_info_fetch_pos(match, 1, &begin, &end) && begin < end) {
+            g_string_append_len(shown, text + done, begin - done);
+            g_string_append(shown, SECRET_MASK);
+            done = end;
+        }
+    }
+    g_string_append(shown, text + done);
+    return g_string_free(shown, FALSE);
+}

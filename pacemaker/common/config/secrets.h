@@ -32,5 +32,7 @@ bool secret_from_script(GHashTable *passed);
 GPtrArray *secret_forms(const GPtrArray *values);
 /* What an agent has written, with SECRET_MASK in the place of each. To g_free(). */
 char *secret_hide(const char *text, const GPtrArray *values);
+/* Likewise for those that secret_inside() finds in the text itself. */
+char *secret_hide_inside(const char *text);
 
 #endif

@@ -1,6 +1,7 @@
 /* What a node did with its resources: memory of results and their form in the CIB (controller.md §5.1,
  * §5.7). */
 #include "pacemaker/crmd/executor/executor_private.h"
+#include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/transition_key.h"
 
 char *op_key_text(const char *rsc, const char *op, unsigned interval_ms)
@@ -303,6 +304,7 @@ void history_add_op(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info 
 
     choose_ids(&ids, event, task, failed);
     op = entry_write(c, parent, ids.id, ids.key, task, event, origin, failed);
+    output_to_history(op, failed ? event->words : NULL);
     if (ids.second) {
         op = entry_write(c, parent, ids.second, ids.key, task, event, origin, failed);
     }

@@ -1,7 +1,9 @@
 /* Results of operations: recording, acknowledging, bookkeeping (controller.md §5.2, §5.5, §5.12). */
 #include "pacemaker/crmd/executor/executor_private.h"
 #include "pacemaker/common/transition_key.h"
+#include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/config/secrets.h"
+#include "pacemaker/services/services.h"
 
 #define CLOCKS_AGREE_S 30 /* clocks that differ by less count as equal */
 
@@ -282,6 +284,42 @@ static char *without_secrets(struct crmd *c, const lrmd_event_t *event, const ch
     return secret_hide(text, secrets);
 }
 
+static gboolean is_kept_on_node(gpointer name, gpointer value, gpointer unused)
+{
+    return same_text(value, SECRET_MARK);
+}
+
+/* An executor of upstream sends one of the agent's streams only. It may show what cibsecret keeps, which is
+ * not known here. */
+static char *stream_of_failure(const lrmd_event_t *event)
+{
+    bool has_unknown_secret = event->params && g_hash_table_find(event->params, is_kept_on_node, NULL);
+    bool is_state = event->rc == OCF_OK || event->rc == OCF_NOT_RUNNING || event->rc == OCF_RUNNING_PROMOTED;
+
+    if (has_unknown_secret || is_state || event->output == NULL) {
+        return NULL;
+    }
+    g_auto(GStrv) lines = g_strsplit(event->output, "\\n", -1); /* as the message has a newline */
+
+    return g_strjoinv("\n", lines);
+}
+
+/* What the history keeps of the agent's words; escaped. */
+static char *words_to_record(struct crmd *c, const lrmd_event_t *event)
+{
+    g_autofree char *written =
+        event->words ? output_unescape(event->words, OUTPUT_LINE_SENT_MAX) : stream_of_failure(event);
+
+    if (written == NULL || (event->params && secret_from_script(event->params))) {
+        return NULL;
+    }
+    g_autofree char *masked = without_secrets(c, event, written);
+    g_autofree char *shown = secret_hide_inside(masked);
+    g_autofree char *chosen = output_choose((const char *[]){shown}, 1, event->exit_reason, OUTPUT_LINE_MAX);
+
+    return output_escape(chosen);
+}
+
 void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_t *given,
                        struct pending_op *pending)
 {
@@ -297,6 +335,9 @@ void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_
 
     event.output = output;
     event.exit_reason = reason;
+    g_autofree char *words = words_to_record(c, &event);
+
+    event.words = words;
     event.node = node->name;
     normalise(c, &event);
     if (pending == NULL) {

@@ -44,6 +44,7 @@ STACK_PACKAGES = {
     "debian": ["corosync", "pacemaker", "pacemaker-cli-utils", "crmsh", "pcs", "fence-agents",
                "corosync-qdevice", "corosync-qnetd", "openssh-server", "ipmitool"],
     "ours+postgres": ["postgresql", "resource-agents-paf", "crmsh"],
+    "ours+services": ["nginx", "redis-server", "postgresql", "rsync", "dnsmasq", "kmod", "podman", "crun"],
     # a remote node of Debian's
     "debian-remote": ["pacemaker-remote", "pacemaker-cli-utils"],
     # Debian's pacemaker and tools on our corosync and its libraries
@@ -60,8 +61,8 @@ SAME_PACKAGES = {"debian+schedulerd": "debian"}
 # Our whole stack with Debian's shells on it: what Debian's stack brings, less REPLACED_PACKAGES
 STACK_PACKAGES["ours+shells"] = STACK_PACKAGES["debian"]
 # What of our build such a host has: None is everything
-PARTS = {"ours": None, "ours+shells": None, "ours+postgres": None, "ours13+shells": None,
-         "ours-corosync": "corosync", "debian+schedulerd": "schedulerd"}
+PARTS = {"ours": None, "ours+shells": None, "ours+postgres": None, "ours+services": None,
+         "ours13+shells": None, "ours-corosync": "corosync", "debian+schedulerd": "schedulerd"}
 MASKED = ["systemd-udevd.service", "systemd-udev-trigger.service", "systemd-networkd.service",
           "systemd-resolved.service", "systemd-timesyncd.service", "systemd-modules-load.service",
           "systemd-sysctl.service", "apache2.service", "systemd-update-utmp.service",

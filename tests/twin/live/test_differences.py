@@ -8,7 +8,7 @@ import re
 import sys
 import time
 
-from lib import register
+from lib import cibs, register
 from lib.hosts import labtest
 from lib.hosts import lab as L
 from lib.tap import expect, run_steps
@@ -105,6 +105,15 @@ def status_of_a_change_on_one_disk_and_whether_it_warns(side):
         host.run("kill", "-STOP", *map(str, host.pids("pacemaker-based")))
     done = first.run("crm_attribute", "-n", "lonely", "-v", "1", check=False)
     return done.returncode, "durable" in done.stdout
+
+
+@row("agent-output", upstream=(True, False), quorate=(True, True))
+def a_failure_is_recorded_and_whether_another_node_has_its_words(side):
+    first, second, _ = members(side)
+    second.run("cibadmin", "-M", "-c", "-o", "configuration", "-X", cibs.configuration(
+        cibs.primitive("a9", "ocf:heartbeat:symlink", {"link": "/srv/gone/link", "target": "/etc"})))
+    has_failed = happens(lambda: re.search("a9.start.* on " + first.name, second.out("crm_mon", "-1")))
+    return has_failed, "No such file" in second.out("crm_resource", "--why", "-r", "a9")
 
 
 @row("cib-merge", upstream=False, quorate=True)

@@ -24,6 +24,11 @@ static bool installed(void *host, const pe_rsc *r)
     return xml_find(host, NULL, "name", r->type) != NULL;
 }
 
+static char *fault(void *host, const pe_rsc *r)
+{
+    return g_strdup(xml_get(xml_find(host, NULL, "name", r->type), "fault"));
+}
+
 static char **agents(void *host, const pe_rsc *r)
 {
     GPtrArray *names = g_ptr_array_new();
@@ -68,7 +73,8 @@ int main(int argc, char **argv)
     struct advice_input input = {
         .cib = cib,
         .model = s,
-        .host = {xml_get(host, "node"), metadata, installed, agents, reads, unit, quorum_decides, host},
+        .host = {xml_get(host, "node"), metadata, installed, fault, agents, reads, unit, quorum_decides,
+                 host},
     };
     g_autoptr(GPtrArray) all = advice_for(&input);
 

@@ -38,11 +38,12 @@ static bool dc_is_idle(void *live)
     return xml_get_true(live, "idle");
 }
 
-static unsigned failed_fencings(void *live, const char *node, const char **words)
+static struct diagnosis_fencings fencings(void *live, const char *node)
 {
     (void)node;
-    *words = xml_get(live, "words");
-    return (unsigned)xml_get_unsigned(live, "failed-fencings");
+    return (struct diagnosis_fencings){xml_int_or(live, "fenced", 0),
+                                       (unsigned)xml_get_unsigned(live, "failed-fencings"),
+                                       xml_get(live, "words")};
 }
 
 static const struct diagnosis_quorum *quorum(void *live)
@@ -126,10 +127,8 @@ int main(int argc, char **argv)
     pe_sched *s = diagnosis_model(d), *after;
     XML_AUTO xmlNode *live = xml_parse(argc > 2 ? argv[2] : "<live/>", NULL);
 
-    diagnosis_consult(d, &(struct diagnosis_live){dc_is_idle, failed_fencings, quorum, live});
-    if (xml_get_true(live, "foresee")) {
-        diagnosis_foresee(d);
-    }
+    diagnosis_consult(d, &(struct diagnosis_live){dc_is_idle, fencings, quorum, live});
+    diagnosis_foresee(d, xml_get_true(live, "foresee"));
     note_fenceable(report, s);
     note_twice(report, "twice", &s->resources);
     xml_set_bool(report, "complete",

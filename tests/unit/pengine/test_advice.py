@@ -4,7 +4,7 @@ get none. advice_probe stands in for a node with agents and units. TAP."""
 import re, subprocess, sys, tempfile
 import xml.etree.ElementTree as ET
 
-from lib import tap, tree
+from lib import cibs, tap, tree
 from lib.cibs import (DUMMY, ban, changed, cib, clone, colocation, element, group, location, op, order, pairs,
                       primitive, ran)
 from lib.sched.small import started
@@ -167,6 +167,15 @@ def agents_and_operations():
     sound("timeouts from op_defaults",
           defaults(cluster(monitored("web", "ocf:heartbeat:apache")), "op_defaults", {"timeout": "1min"}))
     mistake("near-timeout:web", cluster(WEB, running={"beta": started("web", 18000)}), "taken 18s on beta")
+    hung = cibs.ran("web", "start", rc=1, status=2, exec_time=20000)
+    equal("a longer timeout is not advised for what has hung",
+          "near-timeout:web" in keys(advice(cluster(WEB, running={"beta": hung}))), False)
+    mistake("agent-broken:web", cluster(monitored("web", "ocf:own:Plain")), "on alpha: it has mode 0644.",
+            changed(HOST, "</host>", "<agent name='Plain' fault='it has mode 0644'/></host>"), "")
+    twice = monitored("one", "systemd:queue") + monitored("two", "systemd:queue.service")
+    mistake("unit-twice:two", cluster(twice), "one and two both control queue", remedy="")
+    sound("a unit of two resources that never meet",
+          cluster(twice, ban("one", "alpha") + ban("two", "beta")), None)
     mistake("no-monitor:web", cluster(primitive("web", ops="")), "not recovered")
     mistake("no-monitor:web", cluster(primitive("web", ops=op("web", "monitor", "10s", enabled="false"))),
             "no recurring monitor")

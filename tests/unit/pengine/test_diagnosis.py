@@ -1,15 +1,17 @@
 #!/usr/bin/env python3
 """What crm_resource --why and crm_simulate --explain say about the troubles that administrators report, word
 for word. TAP."""
-import sys, tempfile
+import re, sys, tempfile
 import xml.etree.ElementTree as ET
 
-from lib import tap
+from lib import cibs, tap
 from lib.cibs import ban, changed, cib, clone, colocation, entry, group, location, order, pairs
 from lib.sched.small import (DB, THREE, TWO, VIP_WITH_DB, cluster, dummy, failed, lost, meta, promoted, run,
                              started, why)
 from lib.tap import equal
 from diagnosed import diagnose
+
+COUNTS = "It counts as running until all of it is known to be stopped."
 
 
 def then(history, later):
@@ -47,10 +49,59 @@ def failures():
     text = cib(TWO, dummy("web"), options={"stonith-enabled": "false"},
                running={"a": failed("web", "stop", 1)})
     equal("a failed stop is not blamed on the configuration", run(text, "crm_resource", "--why", "-r", "web"),
-          "Resource web is running\nweb is blocked: it failed to stop on a (error). "
+          "Resource web is running\n" + COUNTS + "\nweb is blocked: it failed to stop on a (error). "
           "Nothing can fence the node (stonith-enabled is false).\n"
-          "To see the agent's output, on a: journalctl --grep web\n"
-          "When it is stopped there for certain: crm_resource --cleanup -r web\n")
+          "To see the agent's log, on a: journalctl | grep -F -e '(web)[' -e web_stop_0\n"
+          "When that is fixed, and it is stopped there for certain: crm_resource --cleanup -r web\n")
+
+
+def evidence():
+    def said(text, *options):
+        return run(text, "crm_resource", "--why", *options).splitlines()[1:]
+
+    words = {"agent_output": r"line 7: unknown keyword\ngiving up", "agent_output_of": "5:1:%d" % cibs.NOW}
+    broken = cibs.ran("mail", "start", rc=1, **words)
+    count = {"fail-count-mail#start_0": "INFINITY"}
+    why("the agent's words follow the reason, once for all nodes",
+        cluster(TWO, dummy("mail"), "", {"a": count, "b": count}, running={"a": broken, "b": broken}), "mail",
+        COUNTS, "mail is down: it failed to start on a and b (error).",
+        "Output of the start of mail on a, b:",
+        "  | line 7: unknown keyword", "  | giving up", "When that is fixed: crm_resource --cleanup -r mail")
+    stopped = then(cibs.ran("mail", "start", rc=1, id="mail_last_failure_0", **words),
+                   entry("mail", "stop", 6))
+    text = cluster(TWO, dummy("mail"), location("mail", "a", 100), {"a": count},
+                   running={"a": stopped, "b": started("mail", 1)})
+    equal("a failure that the cluster has recovered from is still shown",
+          [re.sub(r"\d+ days", "N days", line) for line in said(text, "-r", "mail")[:3]],
+          ["mail is running on b.", "Earlier, N days ago: mail failed to start on a (error).",
+           "  | line 7: unknown keyword"])
+    equal("-N gives the reason for that node", said(text, "-r", "mail", "-N", "a")[::4],
+          ["mail is not placed on a: it failed to start on a (error).",
+           "When that is fixed (this moves mail): crm_resource --cleanup -r mail"])
+    text = cluster(TWO, dummy("mail"), location("mail", "b", 100), running={"b": started("mail", 1)})
+    equal("also if that is only a preference", said(text, "-r", "mail", "-N", "a"),
+          ["mail is not placed on a: it may run there with the score 0, but is placed on b with the "
+           "score 100."])
+    text = cluster(TWO, group("store", dummy("disk"), dummy("db")) + dummy("mail"), colocation("mail", "db"),
+                   {"a": count}, running={"a": stopped})
+    explains("a score is followed through a group and a colocation to the failure", text, "disk",
+             "0 -> -INFINITY: members of a group run on one node; it comes from mail (colocation "
+             "mail-with-db): it has failed there too often, or its start has; "
+             "mail failed to start on a (error)")
+    why("an unhealthy node has a way out",
+        cluster(["a"], dummy("mail"), "", {"a": {"#health-disk": "red"}},
+                options={"node-health-strategy": "migrate-on-red"}), "mail",
+        "'mail' cannot run on unhealthy nodes due to node-health-strategy='migrate-on-red'",
+        "mail is down: a is unhealthy (#health-disk is red).",
+        "When that is fixed, unless an agent with allow-unhealthy-nodes=true resets it: "
+        "crm_attribute -N a -n '#health-disk' -l reboot -v 0")
+    why("nothing waits for itself",
+        cluster(TWO, meta("fs", "target-role", "Stopped") + DB, order("fs", "db", id="o"),
+                {"a": {"master-db": 5}},
+                running={n: cibs.ran("db", "monitor", rc=7, expected=7) for n in TWO}),
+        "db-clone",
+        "db-clone is down: db waits for fs (ordering o), which has target-role=Stopped.",
+        "To change that: crm_resource -r fs --meta -p target-role -v Started")
 
 
 def constraints():
@@ -93,9 +144,12 @@ def constraints():
         cluster(TWO, meta("fs", "target-role", "Stopped") + dummy("www"), order("fs", "www", id="o")),
         "www", "www is down: it waits for fs (ordering o), which has target-role=Stopped.",
         "To change that: crm_resource -r fs --meta -p target-role -v Started")
-    why("capacity", cluster(TWO, dummy("vm", pairs("utilization", "vm-u", {"cpu": 4})),
-                            options={"placement-strategy": "balanced"}), "vm",
-        "vm is down: it needs more cpu (4) than is free on a and b.")
+    machine = dummy("vm", pairs("utilization", "vm-u", {"cpu": 4}))
+    balanced = {"placement-strategy": "balanced"}
+    why("capacity", cluster(TWO, machine, options=balanced,
+                            node_inner={"a": pairs("utilization", "a-u", {"cpu": 3})}), "vm",
+        "vm is down: it needs more cpu (4) than is free on a. vm needs cpu (4), but that capacity is not set "
+        "for b.")
     chain = "".join(colocation("r%d" % (k + 1), "r%d" % k, id="c%d" % k) for k in range(30))
     members = meta("r0", "target-role", "Stopped") + "".join(dummy("r%d" % k) for k in range(1, 31))
     said = run(cluster(TWO, members, chain), "crm_resource", "--why", "-r", "r30")
@@ -114,12 +168,12 @@ def the_cluster():
         "vip is running, but is not managed: the cluster option maintenance-mode is on.",
         "To change that (this moves vip): crm_attribute -n maintenance-mode -v false")
     text = lost(cluster(THREE, dummy("vip"), running={"a": started("vip", 1)}), "a")
-    why("a node that is yet to be fenced", text, "vip",
+    why("a node that is yet to be fenced", text, "vip", COUNTS,
         "vip is down: it was active on a, which has to be fenced. vip can start on c only when that "
         "has succeeded.")
     equal("that is a recovery", state(text, "vip"), "down should-run recovering")
     text = changed(text, 'value="a b c"', 'value="b c"')
-    why("a node that no device can fence", text, "vip",
+    why("a node that no device can fence", text, "vip", COUNTS,
         "vip is blocked: it was active on a, which is unclean and cannot be fenced (no remaining node has a "
         "device for that).", "Only if it is switched off for certain: stonith_admin --confirm a")
     equal("that is none", state(text, "vip"), "blocked should-run")
@@ -160,7 +214,7 @@ def idle_dc():
 
     begin = 'db-clone has no promoted instance: db failed its promotion on a: "no standby is in sync". ' \
         "db could be promoted on a, but the DC is idle: it tries again at the next change"
-    now = "To try again now: crm_resource --cleanup -r db"
+    now = "When that is fixed: crm_resource --cleanup -r db"
     equal("a failed promotion is named, with the time of the next attempt and how to ask for one",
           said({"cluster-recheck-interval": "120"}),
           [begin + ", or within 2m (cluster-recheck-interval).", now])
@@ -188,10 +242,16 @@ def states():
     text = cluster(TWO, site, running={"a": started("ip", 1)})
     equal("what is disabled is no fault", [state(text, "site"), state(text, "www")],
           ["running should-run", "disabled"])
+    unique = clone("apps", dummy("app"), globally_unique="true", clone_max=1)
+    with tempfile.NamedTemporaryFile("w", suffix=".xml") as f:
+        f.write(cluster(["a"], unique, running={"a": cibs.ran("app", "stop") + started("app:0", 1)}))
+        f.flush()
+        equal("an old history does not make a configured resource a removed one",
+              [e.get("state") for e in diagnose(f.name) if e.get("id") in ("app", "apps")], ["running"] * 2)
     why("nothing is added where all is well", text, "ip")
 
 
 if __name__ == "__main__":
-    for part in failures, constraints, the_cluster, promotion, idle_dc, states:
+    for part in failures, evidence, constraints, the_cluster, promotion, idle_dc, states:
         part()
     sys.exit(tap.finish())

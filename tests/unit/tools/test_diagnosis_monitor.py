@@ -86,7 +86,9 @@ def section():
         "Diagnosis:", "  * Resources: 1 down, 1 disabled, 1 running",
         '  * café is down: it lacks its agent, or something that the agent needs, on a and b: '
         '"no <modprobe>".',
-        "    * When that is fixed (this moves web): crm_resource --refresh -r 'café'"])
+        "    * When that is fixed (this may interrupt running resources): crm_resource --refresh -r 'café'"])
+    equal("the effect is computed for a resource that is named",
+          "(this moves web)" in run(text, "crm_mon", "-1", "-I", "diagnosis", "--resource=café"), True)
     equal("HTML has it, escaped",
           'a and b: "no &lt;modprobe&gt;".' in
           run(text, "crm_mon", "-1", "-I", "diagnosis", "--output-as=html"), True)

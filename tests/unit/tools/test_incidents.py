@@ -199,6 +199,30 @@ def records():
           [64, 64])
 
 
+def evidence():
+    fenced = '<fencing at="%d" node="a" action="reboot" failed="false" by="b" %s/>'
+    loss, back = '<lost at="1000" node="a" %s/>', '<joined at="1010" node="a"/>'
+    equal("a fencing that ends after the node is back belongs to its loss",
+          told("incident", record=recorded(loss % "", back, fenced % (1070, "")))[1:],
+          ["a was lost", "a joined the cluster", "a was fenced (reboot) by b"])
+    by_hand = recorded(loss % "", back, fenced % (1070, 'client="stonith_admin.7" origin="b"'))
+    equal("but not one that an administrator asks for then",
+          sum(line.startswith("Incident") for line in told("incident", record=by_hand)), 2)
+    dlm = cibs.ran("dlm", "start", "ocf:pacemaker:controld", last_rc_change=T - 9)
+    equal("what uses DLM waits for a fencing",
+          told("incident", state(0, dlm, dlm), state(9, dlm, dlm, LOST)),
+          ["Incident: shared storage had to wait", "a was lost",
+           "file systems and volumes that use DLM wait for its fencing"])
+    equal("and how long is told",
+          told("incident", record=recorded(loss % 'locks="true"', fenced % (1012, "")))[2],
+          "file systems and volumes that use DLM waited 12 s for its fencing")
+    failed = cibs.ran("db", "start", rc=1, last_rc_change=T + 1, agent_output=r"port in use\ngiving up",
+                      agent_output_of="5:1:%d" % (T + 1))
+    equal("the agent's words outlast the history",
+          tool(states=[state(0), state(5, failed), state(9)]).stdout.split("(error)\n")[1].splitlines()[:2],
+          ["      | port in use", "      | giving up"])
+
+
 def clusters():
     def listed(name, version, resources, *options):
         line = '<cluster at="%d" name="%s" version="%s" resources="%d"/>'
@@ -216,6 +240,6 @@ def clusters():
           [["new", "old"]] * 3)
 
 
-for part in (failures, nodes, changes, records, clusters):
+for part in (failures, nodes, changes, records, evidence, clusters):
     part()
 sys.exit(tap.finish())

@@ -1,0 +1,180 @@
+/* What follows the reason of a finding: the failed operations behind it, with their agents' own words. */
+#include "pengine/diagnosis/parts.h"
+
+#include "pacemaker/common/config/agent_output.h"
+#include "pacemaker/common/config/history_entry.h"
+
+#define LOG_LEAD_S 60 /* of the log before a failure */
+
+const char *age_text(pe_sched *s, int64_t when)
+{
+    long long seconds = MAX(s->now.epoch - when, 0);
+
+    if (seconds < 120) {
+        return pe_printf(s, "%lld s ago", seconds);
+    }
+    if (seconds < 7200) {
+        return pe_printf(s, "%lld min ago", seconds / 60);
+    }
+    return seconds < 48L * 3600 ? pe_printf(s, "%lld h ago", seconds / 3600)
+                                : pe_printf(s, "%lld days ago", seconds / (24L * 3600));
+}
+
+const GPtrArray *failures_within(diagnosis_t *d, const pe_rsc *r)
+{
+    static const GPtrArray none;
+
+    if (d->failures == NULL) {
+        d->failures = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_ptr_array_unref);
+        for (uint32_t i = 0; i < d->s->n_failed; i++) {
+            const pe_rsc *failed = pe_rsc_by_id(d->s, d->s->failed[i].rsc_id);
+            const pe_rsc *owners[] = {failed, failed != NULL ? failed->container : NULL};
+
+            for (size_t k = 0; k < G_N_ELEMENTS(owners) && owners[k] != NULL; k++) {
+                pe_rsc *outer = pe_outer(owners[k]);
+
+                if (!g_hash_table_contains(d->failures, outer)) {
+                    g_hash_table_insert(d->failures, outer, g_ptr_array_new());
+                }
+                if (k == 0 || outer != pe_outer(failed)) {
+                    g_ptr_array_add(g_hash_table_lookup(d->failures, outer), &d->s->failed[i]);
+                }
+            }
+        }
+    }
+    const GPtrArray *found = g_hash_table_lookup(d->failures, pe_outer(r));
+
+    return found != NULL ? found : &none;
+}
+
+/* ---- where to read more ---- */
+
+/* The folder on its host that a bundle's container has as /var/log; NULL: it has none. */
+static const char *log_folder(pe_sched *s, const pe_node *n)
+{
+    const struct pe_bundle_data *bundle = pe_outer(pe_node_container(n))->bundle;
+
+    for (uint32_t i = 0; i < bundle->n_mounts; i++) {
+        const struct pe_mount *mount = &bundle->mounts[i];
+
+        if (same_text(mount->target, "/var/log")) {
+            return mount->per_replica ? pe_printf(s, "%s/%s", mount->source, n->name) : mount->source;
+        }
+    }
+    return NULL;
+}
+
+/* The shell library tags its lines with "AGENT(RESOURCE)", and the daemons log the agent's streams under the
+ * key of the operation. */
+static void offer_agent_log(struct inquiry *q, const struct pe_failed_op *failed, const pe_node *n,
+                            const char *since)
+{
+    const char *id = text_or(xml_id(failed->xml->parent), failed->rsc_id);
+    const char *tag = pe_printf(q->s, "(%s)[", id), *key = text_or(xml_get(failed->xml, "operation_key"), id);
+
+    if (!pe_is_bundle_node(n)) {
+        const char *journal[] = {"journalctl", since != NULL ? "--since" : NULL, since, NULL};
+        g_autofree char *source = shell_command(journal);
+        g_autofree char *filter = shell_command((const char *[]){"grep", "-F", "-e", tag, "-e", key, NULL});
+
+        offer(q, pe_printf(q->s, "To see the agent's log, on %s", n->name), REMEDY_OUTSIDE,
+              .command = pe_printf(q->s, "%s | %s", source, filter));
+        return;
+    }
+    const pe_node *host = pe_current(pe_node_container(n), NULL, NULL);
+    const char *folder = log_folder(q->s, n);
+
+    if (folder != NULL) {
+        offer_outside(q,
+                      pe_printf(q->s, "To see the agent's log, on %s",
+                                host != NULL ? host->name : "the node that ran the container"),
+                      "grep", "-rhF", "-e", tag, "-e", key, folder);
+    }
+}
+
+void offer_log(struct inquiry *q, const struct pe_failed_op *failed, const struct clause *clause)
+{
+    const pe_rsc *r = clause->rsc;
+    long long began = xml_int_or(failed->xml, "last-rc-change", 0);
+    const char *since = began > LOG_LEAD_S ? pe_printf(q->s, "@%lld", began - LOG_LEAD_S) : NULL;
+    g_autofree char *output = output_of_history(failed->xml);
+
+    if (clause->node == NULL || r->is_conn || r->fencedev) {
+        return;
+    }
+    if (same_text(r->class, "systemd")) {
+        offer_outside(q, pe_printf(q->s, "To see the unit's log, on %s", clause->node->name), "journalctl",
+                      "--unit", r->type, since != NULL ? "--since" : NULL, since);
+    } else if (clause->evidence == NULL && output == NULL) {
+        offer_agent_log(q, failed, clause->node, since);
+    }
+}
+
+/* ---- the failures of a finding ---- */
+
+static bool is_listed(const GArray *list, const struct diagnosis_failure *failure)
+{
+    for (guint i = 0; i < list->len; i++) {
+        const struct diagnosis_failure *other = &g_array_index(list, struct diagnosis_failure, i);
+
+        if (same_text(other->resource, failure->resource) && same_text(other->node, failure->node) &&
+            same_text(other->task, failure->task)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_failure(pe_sched *s, GArray *list, const struct pe_failed_op *failed, bool is_cause)
+{
+    struct clause clause = failure_clause(s, failed);
+    g_autofree char *output = output_of_history(failed->xml);
+    const char *task = text_or(xml_get(failed->xml, "operation"), "operation");
+    struct diagnosis_failure failure = {
+        .resource = name_of(s, clause.rsc),
+        .node = failed->node,
+        .task = same_text(task, "monitor") && pe_op_interval(failed->xml) == 0 ? "probe" : task,
+        .output = output != NULL ? pe_strdup(s, output) : NULL,
+        .at = xml_int_or(failed->xml, "last-rc-change", 0),
+        .is_cause = is_cause,
+    };
+
+    if (clause.node == NULL || list->len >= FAILURES_MAX || is_listed(list, &failure)) {
+        return;
+    }
+    failure.text = clause_text(s, &clause);
+    failure.age = failure.at > 0 ? age_text(s, failure.at) : NULL;
+    g_array_append_val(list, failure);
+}
+
+/* A probe that only says "not installed" is usual on a node that is not meant for the resource. */
+static bool is_worth_telling(const struct pe_failed_op *failed)
+{
+    return !pe_maskable_probe(failed->xml);
+}
+
+void keep_failures(const struct inquiry *q, struct diagnosis_finding *f, const pe_rsc *r, const pe_node *n)
+{
+    g_autoptr(GArray) list = g_array_new(FALSE, FALSE, sizeof(struct diagnosis_failure));
+    const GPtrArray *own = r != NULL ? failures_within(q->d, r) : NULL;
+
+    for (guint i = 0; i < q->clauses->len; i++) {
+        if (clause_at(q, i)->failed != NULL) {
+            add_failure(q->s, list, clause_at(q, i)->failed, true);
+        }
+    }
+    for (guint i = 0; own != NULL && i < own->len; i++) {
+        const struct pe_failed_op *failed = g_ptr_array_index(own, i);
+
+        if (failure_concerns(q->s, failed, r, n) && is_worth_telling(failed)) {
+            add_failure(q->s, list, failed, false);
+        }
+    }
+    struct diagnosis_failure *kept = pe_alloc(q->s, (list->len + 1) * sizeof(*kept));
+
+    for (guint i = 0; i < list->len; i++) {
+        kept[i] = g_array_index(list, struct diagnosis_failure, i);
+    }
+    f->failures = kept;
+    f->n_failures = list->len;
+}

@@ -1,0 +1,91 @@
+/* The commands of remedies (remedy.h). */
+#include "pengine/diagnosis/remedy.h"
+
+#include <glib.h>
+#include <string.h>
+
+#define PLAIN_IN_SHELL G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-_.:/@=,+%"
+
+static void add_word(GString *line, const char *word)
+{
+    bool plain = word[0] != '\0' && word[strspn(word, PLAIN_IN_SHELL)] == '\0';
+    g_autofree char *quoted = plain ? NULL : g_shell_quote(word);
+
+    g_string_append_printf(line, "%s%s", line->len > 0 ? " " : "", plain ? word : quoted);
+}
+
+char *shell_command(const char *const *words)
+{
+    GString *line = g_string_new(NULL);
+
+    for (; *words != NULL; words++) {
+        add_word(line, *words);
+    }
+    return g_string_free(line, FALSE);
+}
+
+/* before: words that need no quotes. Nothing is added without a value. */
+static void add(GString *line, const char *before, const char *value)
+{
+    if (value != NULL) {
+        g_string_append_printf(line, " %s", before);
+        add_word(line, value);
+    }
+}
+
+static void add_setting(GString *line, const char *option, const struct remedy *r)
+{
+    add(line, option, r->name);
+    add(line, "-l", r->kind != REMEDY_NODE_ATTRIBUTE ? NULL : r->is_transient ? "reboot" : "forever");
+    add(line, "-v", r->value);
+    add(line, "-i", r->pair);
+}
+
+static void add_command(GString *line, const struct remedy *r)
+{
+    static const char *const beginnings[] = {
+        [REMEDY_OPTION] = "crm_attribute",
+        [REMEDY_NODE_ATTRIBUTE] = "crm_attribute",
+        [REMEDY_META] = "crm_resource",
+        [REMEDY_PARAMETER] = "crm_resource",
+        [REMEDY_MODIFY] = "cibadmin --modify",
+        [REMEDY_EXTEND] = "cibadmin --modify --allow-create -o resources",
+        [REMEDY_DELETE] = "cibadmin --delete",
+        [REMEDY_CONSTRAIN] = "cibadmin --create -o constraints",
+        [REMEDY_CLEAR] = "crm_resource --clear",
+        [REMEDY_CLEANUP] = "crm_resource --cleanup",
+        [REMEDY_REFRESH] = "crm_resource --refresh",
+        [REMEDY_CONFIRM] = "stonith_admin",
+        [REMEDY_GRANT] = "crm_ticket",
+        [REMEDY_ACTIVATE] = "crm_ticket",
+    };
+
+    g_string_append(line, r->kind == REMEDY_OUTSIDE ? r->command : beginnings[r->kind]);
+    add(line, "-r", r->resource);
+    add(line, r->kind == REMEDY_CONFIRM ? "--confirm" : "-N", r->node);
+    add(line, "-t", r->section);
+    add(line, "--xml-text", r->xml);
+    switch (r->kind) {
+    case REMEDY_OPTION:
+    case REMEDY_NODE_ATTRIBUTE: add_setting(line, "-n", r); break;
+    case REMEDY_META: add_setting(line, "--meta -p", r); break;
+    case REMEDY_PARAMETER: add_setting(line, "-p", r); break;
+    case REMEDY_GRANT:
+    case REMEDY_ACTIVATE:
+        add(line, "--ticket", r->name);
+        g_string_append(line, r->kind == REMEDY_GRANT ? " --grant --force" : " --activate");
+        break;
+    default: break;
+    }
+}
+
+char *remedy_command(const struct remedy *remedy)
+{
+    GString *line = g_string_new(NULL);
+
+    for (; remedy != NULL; remedy = remedy->next) {
+        add_command(line, remedy);
+        g_string_append(line, remedy->next != NULL ? " && " : "");
+    }
+    return g_string_free(line, FALSE);
+}

@@ -1,0 +1,44 @@
+/* A remedy: what an administrator can do about a cause or an advice. Both its command and its change of a CIB
+ * are made from this structure; tests/unit/pengine/test_remedies.py compares the two. Pure. */
+#ifndef PE_DIAGNOSIS_REMEDY_H
+#define PE_DIAGNOSIS_REMEDY_H
+
+#include "pengine/pengine.h"
+
+/* With the fields that each uses; those in brackets may be NULL. */
+enum remedy_kind {
+    REMEDY_OUTSIDE,        /* command: it only shows something, or is another manager's */
+    REMEDY_OPTION,         /* [section], name, value, [pair]: a cluster option or a default */
+    REMEDY_NODE_ATTRIBUTE, /* node, name, value, is_transient, [pair] */
+    REMEDY_META,           /* resource, name, value, [pair] */
+    REMEDY_PARAMETER,      /* resource, name, value */
+    REMEDY_MODIFY,         /* xml: attributes for an element that exists */
+    REMEDY_EXTEND,         /* xml: new parts of a resource */
+    REMEDY_DELETE,         /* xml */
+    REMEDY_CONSTRAIN,      /* xml: a new constraint */
+    REMEDY_CLEAR,          /* resource: the constraints of its moves and bans go */
+    REMEDY_CLEANUP,        /* [resource], [node] */
+    REMEDY_REFRESH,        /* resource, [node] */
+    REMEDY_CONFIRM,        /* node: it is switched off */
+    REMEDY_GRANT,          /* name of a ticket */
+    REMEDY_ACTIVATE,       /* likewise */
+};
+
+struct remedy {
+    enum remedy_kind kind;
+    const char *resource, *node, *section, *name, *value;
+    const char *pair; /* the id of the nvpair, where several sets have that name */
+    bool is_transient;
+    const char *xml;
+    const char *command;
+    const struct remedy *next; /* to be typed after it, or NULL */
+};
+
+/* Quoted for a shell. To g_free(). */
+char *remedy_command(const struct remedy *remedy);
+/* The same of a program and its arguments, which end with NULL. */
+char *shell_command(const char *const *words);
+/* Changes the CIB, a copy of the model's, as the command and the daemons would. */
+void remedy_apply(const struct remedy *remedy, xmlNode *cib, const pe_sched *model);
+
+#endif

@@ -1,0 +1,94 @@
+/* Which of an agent's lines are kept, and how they travel. */
+#include "config.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "pacemaker/common/config/agent_output.h"
+#include "pacemaker/common/config/secrets.h"
+
+static void assert_chosen(const char *err, const char *log, const char *reason, const char *wanted)
+{
+    g_autofree char *chosen = output_choose((const char *[]){err, log}, 2, reason, OUTPUT_LINE_MAX);
+
+    assert_string_equal(chosen != NULL ? chosen : "(none)", wanted);
+}
+
+static void a_talkative_stream_hides_no_other(void **state)
+{
+    (void)state;
+    assert_chosen("1\n2\n3\n4\n5\n6\n7\n8\n9\n", "ERROR: typo\nINFO: a\nINFO: b\n", NULL,
+                  "3\n4\n5\n6\n7\n8\n9\nERROR: typo");
+    assert_chosen(NULL, "ERROR: typo\nINFO: a\nINFO: b\nINFO: c\n", NULL, "ERROR: typo\nINFO: b\nINFO: c");
+}
+
+static void nothing_is_said_twice(void **state)
+{
+    (void)state;
+    assert_chosen("busy\nocf-exit-reason:no\nbusy\n", "ERROR: no\n", NULL, "busy\nERROR: no");
+    assert_chosen("ocf-exit-reason:no\n\n", "ERROR: no\n", "no", "(none)");
+}
+
+static void lines_are_short_and_printable(void **state)
+{
+    g_autofree char *long_line = g_strnfill(100000, 'x');
+    g_autofree char *chosen = output_choose((const char *[]){long_line}, 1, NULL, OUTPUT_LINE_MAX);
+
+    (void)state;
+    assert_int_equal(strlen(chosen), OUTPUT_LINE_MAX);
+    assert_chosen("a\033[2Jb\377\r\n", NULL, NULL, "a [2Jb\xef\xbf\xbd");
+}
+
+static void the_escaped_form_is_ascii(void **state)
+{
+    static const char output[] = "ferm\xc3\xa9 C:\\new \"x\"\nsecond";
+    g_autofree char *escaped = output_escape(output), *back = output_unescape(escaped, OUTPUT_LINE_MAX);
+    g_autofree char *foreign = output_unescape("1\\n2\\n3\\n4\\n5\\n6\\n7\\n8\\n\\033x\\", OUTPUT_LINE_MAX);
+
+    (void)state;
+    assert_true(g_str_is_ascii(escaped) && strchr(escaped, '\n') == NULL);
+    assert_string_equal(back, output);
+    assert_string_equal(foreign, "2\n3\n4\n5\n6\n7\n8\nx");
+}
+
+static void a_later_result_does_not_inherit_the_words(void **state)
+{
+    XML_AUTO xmlNode *history = xml_parse("<lrm_resource><lrm_rsc_op call-id='5' rc-code='1'/>"
+                                          "<lrm_rsc_op call-id='5' rc-code='1'/></lrm_resource>",
+                                          NULL);
+    xmlNode *failure = xml_first(history, NULL), *last = xml_next(failure, NULL);
+
+    (void)state;
+    output_to_history(failure, "words");
+    g_autofree char *shared = output_of_history(last);
+
+    assert_string_equal(shared, "words");
+    xml_set(failure, "call-id", "9");
+    assert_null(output_of_history(failure));
+}
+
+static void secrets_inside_a_line_are_masked_in_place(void **state)
+{
+    g_autofree char *shown = secret_hide_inside("pg://me:pg@host refused password=me");
+
+    (void)state;
+    assert_string_equal(shown, "pg://me:****@host refused password=****");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_talkative_stream_hides_no_other),
+        cmocka_unit_test(nothing_is_said_twice),
+        cmocka_unit_test(lines_are_short_and_printable),
+        cmocka_unit_test(the_escaped_form_is_ascii),
+        cmocka_unit_test(a_later_result_does_not_inherit_the_words),
+        cmocka_unit_test(secrets_inside_a_line_are_masked_in_place),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

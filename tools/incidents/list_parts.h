@@ -1,0 +1,46 @@
+/* What the files of the list share: its entries. */
+#ifndef TOOLS_INCIDENTS_LIST_PARTS_H
+#define TOOLS_INCIDENTS_LIST_PARTS_H
+
+#include "tools/incidents/incidents.h"
+
+#define QUIET_S 30 /* without an event: the next one begins another entry */
+
+/* The time without a service, or without its promoted instance, within one entry. */
+struct outage {
+    struct entry *entry;
+    struct outage *earlier; /* of another entry, and still open when this one began */
+    char *resource, *from, *to;
+    bool promoted, open, deleted;
+    unsigned times;
+    long long first, since, seconds, unnoticed;
+};
+
+struct entry {
+    bool incident;
+    long long at, end;
+    long long remembered; /* the outage by the DC's note, of a loss that was not observed; -1: none */
+    long long unnoticed;  /* and how much longer that may have been */
+    xmlNode *xml;         /* <trouble> and <action> */
+    unsigned actions;
+    xmlNode *locks;       /* the <trouble> that says that DLM waits for a fencing, or NULL */
+    GHashTable *troubles; /* by text */
+    GHashTable *outages;  /* by role and resource */
+};
+
+struct incident_list {
+    GPtrArray *entries, *changes, *gaps, *clusters;
+    long long begin;      /* of what is reported */
+    xmlNode *fencing;     /* the latest event of that kind */
+    xmlNode *fenced;      /* its <trouble> */
+    GHashTable *open;     /* outages by role and resource */
+    GHashTable *unfenced; /* entries by the node that was lost */
+    GHashTable *returned; /* the same, if it has joined again without a fencing */
+    GHashTable *known;    /* events: after a restart the recorder may repeat some */
+    struct entry *last;   /* of the latest event, which the "down" after it belongs to; or NULL */
+};
+
+/* <incident> or <activity>, the caller's. resources: the ids of the services to list; NULL: all. */
+xmlNode *entry_report(const incident_list_t *list, const struct entry *e, GHashTable *resources);
+
+#endif

@@ -1,0 +1,174 @@
+/* crm_resource --why: upstream's lines, the diagnosis with its evidence, and what has happened. */
+#include "config.h"
+#include "tools/resource/crm_resource.h"
+
+#include "pacemaker/common/xml/xml.h"
+#include "pengine/diagnosis/diagnosis.h"
+#include "pengine/inspect.h"
+#include "tools/incidents/report.h"
+#include "tools/live/live_facts.h"
+
+struct answer {
+    struct res *r;
+    diagnosis_t *d;
+    GString *shown; /* the text of the findings so far */
+};
+
+/* Inside an element that is open, or as lines of text where there is something to say. */
+static void show_finding(struct answer *a, const struct diagnosis_finding *f, xmlNode *parent)
+{
+    if (f != NULL && parent != NULL) {
+        diagnosis_add_finding(parent, f);
+    } else if (f != NULL && (f->state > DIAGNOSIS_PROMOTED || f->node != NULL || f->n_failures > 0)) {
+        g_autofree char *text = diagnosis_text(f);
+        g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+
+        for (size_t i = 0; lines[i] != NULL; i++) {
+            out_list_item(a->r->out, "diagnosis", "%s", lines[i]);
+        }
+        g_string_append_printf(a->shown, "%s\n", text);
+    }
+}
+
+/* The name that the user gave may stand for all instances of a clone. */
+static const char *name_of(const struct res *r, const pe_rsc *rsc)
+{
+    return rsc == r->rsc ? r->o.resource : rsc->id;
+}
+
+/* Of a resource that is down, the finding has the reason for each node already. */
+static void show_absence(struct answer *a, xmlNode *parent)
+{
+    const struct res *r = a->r;
+    const struct diagnosis_finding *f = diagnosis_of_resource(a->d, r->o.resource);
+
+    if (r->node != NULL && f != NULL && (f->active || f->recovering)) {
+        show_finding(a, diagnosis_of_absence(a->d, r->o.resource, r->node->name), parent);
+    }
+}
+
+static void why_one(struct answer *a, const pe_rsc *rsc, const pe_node *where)
+{
+    struct res *r = a->r;
+    const struct diagnosis_finding *f = diagnosis_of_resource(a->d, name_of(r, rsc));
+    bool running = where != NULL ? pe_runs_on(rsc, where) : rsc->running.n > 0;
+
+    if (r->out->kind == OUTPUT_XML) {
+        xmlNode *xml = out_xml_push(r->out, "resource", "id", rsc->id, "running", running ? "true" : "false",
+                                    "host", where != NULL ? where->name : NULL, NULL);
+
+        res_show_checks(r, rsc);
+        show_finding(a, f, xml);
+        out_xml_pop(r->out);
+        return;
+    }
+    if (where != NULL) {
+        out_list_item(r->out, "reason", "Resource %s is %srunning on host %s", rsc->id, running ? "" : "not ",
+                      where->name);
+    } else {
+        out_list_item(r->out, "reason", "Resource %s is %srunning", rsc->id, running ? "" : "not ");
+    }
+    res_show_checks(r, rsc);
+    if (running && f != NULL && !f->active && f->state > DIAGNOSIS_UNMANAGED) {
+        out_list_item(r->out, "diagnosis", "It counts as running until all of it is known to be stopped.");
+    }
+    /* for one node, its own failures there come with the reason */
+    if (where == NULL || running || (f != NULL && f->state > DIAGNOSIS_PROMOTED)) {
+        show_finding(a, f, NULL);
+    }
+}
+
+/* All resources, or what runs on the node that was named. */
+static void why_all(struct answer *a)
+{
+    struct res *r = a->r;
+    const struct pe_rsc_vec *list = r->node != NULL ? &r->node->running : &r->s->resources;
+
+    if (r->out->kind == OUTPUT_XML) {
+        out_xml_push(r->out, "resources", NULL);
+    }
+    for (uint32_t i = 0; i < list->n; i++) {
+        why_one(a, list->v[i], r->node);
+    }
+    if (r->out->kind == OUTPUT_XML) {
+        out_xml_pop(r->out);
+    }
+}
+
+/* ---- what has happened ---- */
+
+/* As the histories name them. */
+static void add_ids(GHashTable *ids, const pe_rsc *rsc)
+{
+    if (rsc == NULL) {
+        return;
+    }
+    g_hash_table_add(ids, (char *)rsc->id);
+    if (!rsc->unique && xml_id(rsc->xml) != NULL) {
+        g_hash_table_add(ids, (char *)xml_id(rsc->xml));
+    }
+    for (uint32_t i = 0; i < rsc->children.n; i++) {
+        add_ids(ids, rsc->children.v[i]);
+    }
+    for (uint32_t i = 0; rsc->variant == PE_BUNDLE && i < rsc->bundle->n; i++) {
+        add_ids(ids, rsc->bundle->replicas[i].child);
+    }
+}
+
+static void show_history(struct answer *a)
+{
+    struct res *r = a->r;
+    g_autoptr(GHashTable) ids = r->rsc != NULL ? g_hash_table_new(g_str_hash, g_str_equal) : NULL;
+    const struct incident_subject subject = {r->rsc != NULL ? r->o.resource : r->node->name, ids};
+
+    add_ids(ids, r->rsc);
+    XML_AUTO xmlNode *history = report_about(RECORD_FOLDER, &subject, r->s->now.epoch);
+
+    if (xml_first(history, NULL) == NULL) {
+        return;
+    }
+    if (r->out->kind == OUTPUT_XML) {
+        out_xml_copy(r->out, history);
+    } else {
+        out_info(r->out, "What has happened, the latest first:");
+        report_print(r->out, history, true, a->shown->str);
+    }
+}
+
+crm_exit_t res_cmd_why(struct res *r)
+{
+    g_autoptr(GString) shown = g_string_new(NULL);
+    struct answer a = {r, diagnosis_new(&(struct pe_input){.cib = r->doc, .now = r->s->now}), shown};
+    g_autoptr(live_facts_t) facts = r->o.xml_file == NULL ? live_facts_for(a.d, r->doc) : NULL;
+    bool is_there = r->rsc != NULL && r->node != NULL && pe_runs_on(r->rsc, r->node);
+    const char *running = r->rsc == NULL || r->node != NULL ? NULL : r->rsc->running.n > 0 ? "true" : "false";
+    xmlNode *xml = r->out->kind == OUTPUT_XML
+                       ? out_xml_push(r->out, "reason", "running_on", is_there ? r->node->name : NULL,
+                                      "running", running, NULL)
+                       : NULL;
+
+    diagnosis_foresee(a.d, r->rsc != NULL);
+    if (r->rsc == NULL) {
+        why_all(&a);
+    } else if (xml == NULL) {
+        why_one(&a, r->rsc, r->node);
+    } else {
+        res_show_checks(r, r->rsc);
+        show_finding(&a, diagnosis_of_resource(a.d, r->o.resource), xml);
+    }
+    diagnosis_foresee(a.d, true);
+    if (r->rsc != NULL) {
+        show_absence(&a, xml);
+    }
+    if (r->node != NULL && xml == NULL) {
+        show_finding(&a, diagnosis_of_node(a.d, r->node->name), NULL);
+    }
+    if (facts != NULL && (r->rsc != NULL || r->node != NULL)) {
+        show_history(&a);
+    }
+    if (xml != NULL) {
+        out_xml_pop(r->out);
+    }
+    diagnosis_free(a.d);
+    return CRM_EX_OK;
+}
