@@ -49,7 +49,9 @@ last_words_t *last_words_new(const svc_request_t *request, rsc_class_t class, co
     w->log_size = log != NULL && stat(log, &file) == 0 && S_ISREG(file.st_mode) ? file.st_size : -1;
     w->since_us = g_get_real_time();
     if (class == CLASS_SYSTEMD && request->interval_ms > 0) { /* it has ended since the last monitor */
-        w->since_us -= (gint64)request->interval_ms * 1000 + G_USEC_PER_SEC;
+        gint64 last_monitor_us = w->since_us - (gint64)request->interval_ms * 1000 - G_USEC_PER_SEC;
+
+        w->since_us = CLAMP(request->last_start_us, last_monitor_us, w->since_us);
     }
     return w;
 }

@@ -5,6 +5,7 @@
 #define PCMK_SERVICES_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include <glib.h>
 
 #define OCF_RESOURCE_PATH OCF_ROOT "/resource.d"
@@ -36,6 +37,7 @@ typedef struct {
     char *words;                 /* its last lines (agent_output.h), if they were asked for; or NULL */
     unsigned collecting_ms;      /* so long after the action's end were they collected */
     bool poll;                   /* not up yet: to be watched with monitors (§8.3) */
+    bool not_executed;           /* a probe has failed, and the agent's file is one that cannot be executed */
     bool unprepared;             /* there is no such agent, nothing was tried */
 } svc_result_t;
 
@@ -49,10 +51,12 @@ typedef struct {
     const char *standard;
     const char *provider;        /* NULL unless the class has one */
     const char *agent;
+    const char *path;            /* of an agent that is not installed in its folder; NULL: it is */
     const char *action;          /* as requested: "monitor" also where the class says "status" */
     unsigned interval_ms;
     unsigned timeout_ms;         /* 0 = no limit */
     GHashTable *params;          /* may be NULL */
+    int64_t last_start_us;       /* when the resource's last start began, by the wall clock; 0 = unknown */
     /* Whether a result of svc_start() is to have the agent's words; arg is that call's. NULL: none is. */
     bool (*wants_words)(const svc_result_t *result, void *arg);
 } svc_request_t;

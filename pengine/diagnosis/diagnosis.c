@@ -405,18 +405,49 @@ static bool is_bound_for(const pe_rsc *r, const pe_node *n)
     return r->variant == PE_PRIMITIVE && r->assigned == n;
 }
 
+/* The part of the scores that speaks most for where it is, or against that node; NULL: none does. */
+static const struct pe_note *deciding_note(const pe_rsc *leaf, const pe_node *n)
+{
+    const struct pe_note *best = NULL;
+    int most = 0;
+
+    for (uint32_t i = 0; i < leaf->allowed.notes.n; i++) {
+        const struct pe_note *note = &leaf->allowed.notes.v[i];
+        int weight = note->node == leaf->assigned ? note->added : note->node == n ? -note->added : 0;
+
+        if (weight > most) {
+            best = note;
+            most = weight;
+        }
+    }
+    return best;
+}
+
 /* Nothing excludes the node. */
-static const char *preference_text(pe_sched *s, const pe_rsc *leaf, const pe_node *n)
+static const char *preference_text(diagnosis_t *d, const pe_rsc *leaf, const pe_node *n)
 {
     const struct pe_entry *entry = pe_entry_of(&leaf->allowed, n);
+    const pe_rsc *top = pe_top(leaf);
     char here[16], there[16];
 
+    if (!leaf->managed) {
+        return "it is not managed, so it stays where it is";
+    }
     if (leaf->assigned == NULL || entry == NULL) {
         return "nothing keeps it from that node in particular";
     }
-    return pe_printf(s, "it may run there with the score %s, but is placed on %s with the score %s",
-                     score_text(entry->score, here), leaf->assigned->name,
-                     score_text(leaf->assigned_score, there));
+    const struct pe_note *note = entry->score < leaf->assigned_score ? deciding_note(leaf, n) : NULL;
+    const char *origin = note != NULL ? diagnosis_of_note(d, leaf, note)
+                         : entry->score == leaf->assigned_score
+                             ? "of equal nodes, it keeps its own or takes an idle one"
+                             : NULL;
+
+    return pe_printf(
+        d->s, "%sit may run there with the score %s, but is placed on %s with the score %s%s",
+        pe_is_clone(top) ? pe_printf(d->s, "all instances are placed (clone-max is %u); ", top->children.n)
+                         : "",
+        score_text(entry->score, here), leaf->assigned->name, score_text(leaf->assigned_score, there),
+        origin != NULL ? pe_printf(d->s, " (%s)", origin) : "");
 }
 
 const struct diagnosis_finding *diagnosis_of_absence(diagnosis_t *d, const char *id, const char *node)
@@ -441,7 +472,7 @@ const struct diagnosis_finding *diagnosis_of_absence(diagnosis_t *d, const char 
     keep_causes(&q, f);
     keep_failures(&q, f, r, n);
     f->node = n->name;
-    f->reason = q.clauses->len > 0 ? reason_text(&q, r, NULL) : preference_text(d->s, leaf, n);
+    f->reason = q.clauses->len > 0 ? reason_text(&q, r, NULL) : preference_text(d, leaf, n);
     f->text = pe_printf(d->s, "%s is not placed on %s: %s.", f->subject, n->name, f->reason);
     inquiry_end(&q);
     return f;

@@ -1,9 +1,11 @@
 /* What follows the reason of a finding: the failed operations behind it, with their agents' own words. */
+#include "config.h"
 #include "pengine/diagnosis/parts.h"
 
 #include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/config/history_entry.h"
 
+#define DETAIL_LOG (LOCALSTATEDIR "/log/pacemaker/pacemaker.log")
 #define LOG_LEAD_S 60 /* of the log before a failure */
 
 const char *age_text(pe_sched *s, int64_t when)
@@ -75,7 +77,11 @@ static void offer_agent_log(struct inquiry *q, const struct pe_failed_op *failed
     if (!pe_is_bundle_node(n)) {
         const char *journal[] = {"journalctl", since != NULL ? "--since" : NULL, since, NULL};
         g_autofree char *source = shell_command(journal);
-        g_autofree char *filter = shell_command((const char *[]){"grep", "-F", "-e", tag, "-e", key, NULL});
+        /* the executor of a remote node has the agent's streams only in its log file */
+        g_autofree char *filter =
+            n->conn != NULL
+                ? shell_command((const char *[]){"grep", "-hsF", "-e", tag, "-e", key, "-", DETAIL_LOG, NULL})
+                : shell_command((const char *[]){"grep", "-F", "-e", tag, "-e", key, NULL});
 
         offer(q, pe_printf(q->s, "To see the agent's log, on %s", n->name), REMEDY_OUTSIDE,
               .command = pe_printf(q->s, "%s | %s", source, filter));
@@ -102,7 +108,7 @@ void offer_log(struct inquiry *q, const struct pe_failed_op *failed, const struc
     if (clause->node == NULL || r->is_conn || r->fencedev) {
         return;
     }
-    if (same_text(r->class, "systemd")) {
+    if (same_text(r->class, "systemd") || (same_text(r->class, "service") && output == NULL)) {
         offer_outside(q, pe_printf(q->s, "To see the unit's log, on %s", clause->node->name), "journalctl",
                       "--unit", r->type, since != NULL ? "--since" : NULL, since);
     } else if (clause->evidence == NULL && output == NULL) {

@@ -159,7 +159,10 @@ static void add_failure(incident_list_t *list, const xmlNode *event)
                                  text_of(event, "resource"), text_of(event, "node"), text_of(event, "result"),
                                  reason != NULL ? ": " : "", text_of(event, "reason"));
 
-    xml_set(add_trouble(e, event, "failed", text), "output", output);
+    xmlNode *trouble = add_trouble(e, event, "failed", text);
+
+    xml_unset(trouble, "output"); /* of an earlier time */
+    xml_set(trouble, "output", output);
     g_hash_table_remove(list->returned, text_of(event, "node"));
     if (same_text(xml_get(event, "task"), "stop")) {
         g_hash_table_insert(list->unfenced, g_strdup(text_of(event, "node")), e);

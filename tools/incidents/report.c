@@ -66,7 +66,9 @@ static void word_entry(xmlNode *entry)
     GString *text = g_string_new(incident ? "Incident" : "Planned activity");
     g_autofree char *length = outage_text(entry);
 
-    if (incident && open > 0) {
+    if (incident && xml_get_true(entry, "excerpt")) {
+        g_string_append(text, " that concerned other services too");
+    } else if (incident && open > 0) {
         g_string_append(text, ": not all services are back");
     } else if (incident && xml_get(entry, "outage") != NULL) {
         g_string_append_printf(text, ": services were up again after %s", length);

@@ -121,6 +121,18 @@ static const xmlNode *change_before(const incident_list_t *list, long long at)
     return NULL;
 }
 
+static gboolean is_of_another(gpointer key, gpointer outage, gpointer resources)
+{
+    (void)key;
+    return !g_hash_table_contains(resources, ((const struct outage *)outage)->resource);
+}
+
+/* The entry's beginning and its outage are then not those of the subject. */
+static bool concerns_others(const struct entry *e, const struct incident_subject *subject)
+{
+    return g_hash_table_find(e->outages, is_of_another, subject->resources) != NULL;
+}
+
 static void add_entry(xmlNode *report, const incident_list_t *list, const struct entry *e, struct share share,
                       const struct incident_subject *subject)
 {
@@ -128,6 +140,10 @@ static void add_entry(xmlNode *report, const incident_list_t *list, const struct
     xmlNode *item = entry_report(list, e, subject->resources != NULL ? subject->resources : none);
     const xmlNode *change = change_before(list, share.first);
 
+    if (subject->resources != NULL && concerns_others(e, subject)) {
+        xml_set_bool(item, "excerpt", true);
+        xml_set_int(item, "at", share.failures > 0 ? share.first : e->at);
+    }
     drop_unrelated_failures(item, share, subject);
     shorten(item, "trouble", "more-troubles", subject);
     keep_own_actions(item, subject);

@@ -69,6 +69,11 @@ static void why_one(struct answer *a, const pe_rsc *rsc, const pe_node *where)
         out_list_item(r->out, "reason", "Resource %s is %srunning", rsc->id, running ? "" : "not ");
     }
     res_show_checks(r, rsc);
+    for (uint32_t i = 0; where != NULL && !running && !rsc->unique && i < where->running.n; i++) {
+        if (where->running.v[i]->xml == rsc->xml) {
+            out_list_item(r->out, "diagnosis", "Another instance, %s, runs there.", where->running.v[i]->id);
+        }
+    }
     if (running && f != NULL && !f->active && f->state > DIAGNOSIS_UNMANAGED) {
         out_list_item(r->out, "diagnosis", "It counts as running until all of it is known to be stopped.");
     }

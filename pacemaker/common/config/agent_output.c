@@ -24,11 +24,15 @@ static void line_clear(gpointer line)
     g_free(((struct line *)line)->text);
 }
 
-/* Progress that the agent reports, and systemd's own account of a unit. Neither may push a cause out. */
+/* Progress that the agent reports, and systemd's own account of a unit. Neither may push a cause out, but how
+ * a process has ended is one. */
 static bool is_minor(const char *line)
 {
+    bool is_death = strstr(line, "code=killed") != NULL || strstr(line, "code=dumped") != NULL ||
+                    strstr(line, "OOM killer") != NULL;
+
     return g_str_has_prefix(line, "INFO: ") || g_str_has_prefix(line, "DEBUG: ") ||
-           g_str_has_prefix(line, "systemd[1]: ");
+           (g_str_has_prefix(line, "systemd[1]: ") && !is_death);
 }
 
 /* ocf_exit_reason writes its text twice, with these prefixes. */

@@ -11,7 +11,7 @@
 #define QUOTED_OR_PLAIN "(?|'([^']*)|\"([^\"]*)|(\\S*))"
 /* Its only group is the secret. */
 #define INSIDE                                                                                               \
-    "(?|://[^/@\\s:]*:([^@\\s]*)@|://([^/@\\s]*)@|" WORD "[\\w-]{0,32}\\s*[=:]\\s*" QUOTED_OR_PLAIN          \
+    "(?|://[^/@\\s:]*:([^@\\s]*)@|://([^/@\\s]*)@|" WORD "[\\w-]{0,32}[\"']?\\s*[=:]\\s*" QUOTED_OR_PLAIN    \
     "|(?:^|\\s)--?[\\w-]{0,32}" WORD "[\\w-]{0,32}\\s*" QUOTED_OR_PLAIN ")"
 #define PIECE_MIN 4 /* bytes of a secret that are hidden on their own */
 
@@ -205,20 +205,38 @@ char *secret_hide(const char *text, const GPtrArray *values)
     return g_string_free(shown, FALSE);
 }
 
-char *secret_hide_inside(const char *text)
+/* "/etc/passwd: Permission denied" names a file, and gives no password. */
+static bool follows_path(const char *line, int begin)
 {
-    GString *shown = g_string_new(NULL);
+    static GRegex *regex;
+
+    return g_regex_match_full(compiled(&regex, "/[\\w.-]+[\"']?: $"), line, begin, 0, 0, NULL, NULL);
+}
+
+static void append_hidden(GString *shown, const char *line)
+{
     g_autoptr(GMatchInfo) match = NULL;
     int done = 0, begin = 0, end = 0;
 
-    for (g_regex_match(inside(), text, 0, &match); g_match_info_matches(match);
+    for (g_regex_match(inside(), line, 0, &match); g_match_info_matches(match);
          g_match_info_next(match, NULL)) {
-        if (g_match_info_fetch_pos(match, 1, &begin, &end) && begin < end) {
-            g_string_append_len(shown, text + done, begin - done);
+        if (g_match_info_fetch_pos(match, 1, &begin, &end) && begin < end && !follows_path(line, begin)) {
+            g_string_append_len(shown, line + done, begin - done);
             g_string_append(shown, SECRET_MASK);
             done = end;
         }
     }
-    g_string_append(shown, text + done);
+    g_string_append(shown, line + done);
+}
+
+char *secret_hide_inside(const char *text)
+{
+    GString *shown = g_string_new(NULL);
+    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+
+    for (char **line = lines; *line != NULL; line++) {
+        g_string_append(shown, line != lines ? "\n" : "");
+        append_hidden(shown, *line);
+    }
     return g_string_free(shown, FALSE);
 }

@@ -304,8 +304,24 @@ static char *stream_of_failure(const lrmd_event_t *event)
     return g_strjoinv("\n", lines);
 }
 
+/* Any parameter may be private if the agent is only on a remote node or in a container. */
+static GHashTable *private_names(struct crmd *c, const lrmd_event_t *event, const struct lrmd_rsc_info *info)
+{
+    GHashTable *names = metadata_private_names(c);
+    GHashTableIter iter;
+    gpointer name;
+
+    if (event->params && info && same_text(info->class, "ocf") && metadata_find(c, info) == NULL) {
+        for (g_hash_table_iter_init(&iter, event->params); g_hash_table_iter_next(&iter, &name, NULL);) {
+            g_hash_table_add(names, g_strdup(name));
+        }
+        g_hash_table_remove(names, "crm_feature_set");
+    }
+    return names;
+}
+
 /* What the history keeps of the agent's words; escaped. */
-static char *words_to_record(struct crmd *c, const lrmd_event_t *event)
+static char *words_to_record(struct crmd *c, const lrmd_event_t *event, const struct lrmd_rsc_info *info)
 {
     g_autofree char *written =
         event->words ? output_unescape(event->words, OUTPUT_LINE_SENT_MAX) : stream_of_failure(event);
@@ -313,7 +329,9 @@ static char *words_to_record(struct crmd *c, const lrmd_event_t *event)
     if (written == NULL || (event->params && secret_from_script(event->params))) {
         return NULL;
     }
-    g_autofree char *masked = without_secrets(c, event, written);
+    g_autoptr(GHashTable) declared = private_names(c, event, info);
+    g_autoptr(GPtrArray) secrets = secret_values(event->params, NULL, declared);
+    g_autofree char *masked = secret_hide(written, secrets);
     g_autofree char *shown = secret_hide_inside(masked);
     g_autofree char *chosen = output_choose((const char *[]){shown}, 1, event->exit_reason, OUTPUT_LINE_MAX);
 
@@ -335,7 +353,8 @@ void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_
 
     event.output = output;
     event.exit_reason = reason;
-    g_autofree char *words = words_to_record(c, &event);
+    info = find_info(c, node, event.rsc_id, &found) ? &found : NULL;
+    g_autofree char *words = words_to_record(c, &event, info);
 
     event.words = words;
     event.node = node->name;
@@ -350,7 +369,6 @@ void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_
     }
     bool replaces_success = date_after_previous(node, &event);
 
-    info = find_info(c, node, event.rsc_id, &found) ? &found : NULL;
     update = record_result(c, node, info, &event, pending);
     if (replaces_success) {
         g_autofree char *key = op_key_text(event.rsc_id, event.op_type, event.interval_ms);

@@ -79,6 +79,28 @@ static void secrets_inside_a_line_are_masked_in_place(void **state)
     assert_string_equal(shown, "pg://me:****@host refused password=****");
 }
 
+static void quoted_names_hide_and_paths_do_not(void **state)
+{
+    g_autofree char *shown =
+        secret_hide_inside("{'password': 'one', \"api_token\": \"two\"}\n/etc/passwd: Permission denied\n"
+                           "Enter password:\nfailed");
+
+    (void)state;
+    assert_string_equal(shown,
+                        "{'password': '****', \"api_token\": \"****\"}\n/etc/passwd: Permission denied\n"
+                        "Enter password:\nfailed");
+}
+
+static void the_death_of_a_talkative_unit_is_kept(void **state)
+{
+    const char *journal = "a\nb\nc\nd\ne\nf\ng\nh\n"
+                          "systemd[1]: web.service: Main process exited, code=killed, status=11/SEGV\n";
+    g_autofree char *output = output_choose(&journal, 1, NULL, OUTPUT_LINE_MAX);
+
+    (void)state;
+    assert_non_null(strstr(output, "SEGV"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -88,6 +110,8 @@ int main(void)
         cmocka_unit_test(the_escaped_form_is_ascii),
         cmocka_unit_test(a_later_result_does_not_inherit_the_words),
         cmocka_unit_test(secrets_inside_a_line_are_masked_in_place),
+        cmocka_unit_test(quoted_names_hide_and_paths_do_not),
+        cmocka_unit_test(the_death_of_a_talkative_unit_is_kept),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

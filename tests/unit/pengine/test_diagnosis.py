@@ -81,7 +81,11 @@ def evidence():
     text = cluster(TWO, dummy("mail"), location("mail", "b", 100), running={"b": started("mail", 1)})
     equal("also if that is only a preference", said(text, "-r", "mail", "-N", "a"),
           ["mail is not placed on a: it may run there with the score 0, but is placed on b with the "
-           "score 100."])
+           "score 100 (location constraint mail-on-b)."])
+    text = cluster(TWO, dummy("mail"), location("mail", "a", 100), running={"b": started("mail", 1)},
+                   options={"maintenance-mode": "true"})
+    equal("or if it is not managed", said(text, "-r", "mail", "-N", "a")[-1],
+          "mail is not placed on a: it is not managed, so it stays where it is.")
     text = cluster(TWO, group("store", dummy("disk"), dummy("db")) + dummy("mail"), colocation("mail", "db"),
                    {"a": count}, running={"a": stopped})
     explains("a score is followed through a group and a colocation to the failure", text, "disk",
