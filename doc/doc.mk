@@ -20,7 +20,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/advice.md doc/diagnosis.md doc/safety.md doc/terms.md \
 	doc/simulation.md doc/twin.md doc/web-view.png \
 	doc/status.md \
-	doc/examples/counter-agent \
+	doc/examples/counter-agent doc/examples/leader-agent \
 	doc/examples/grafana-dashboard.json \
 	doc/examples/prometheus-alerts.yml \
 	doc/examples/web-cluster.crm \

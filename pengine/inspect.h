@@ -47,6 +47,10 @@ bool pe_runs_on(const pe_rsc *r, const pe_node *n);
 bool pe_known_on(const pe_rsc *r, const pe_node *n);
 bool pe_is_guest_conn(const pe_rsc *r);
 
+/* ---- operations ---- */
+
+uint32_t pe_timeout_ms(pe_sched *s, pe_rsc *r, const char *task); /* of one that does not recur */
+
 /* ---- history ---- */
 
 int pe_sorted_history(pe_sched *s, xmlNode *lrm_rsc, xmlNode ***out); /* oldest first; arena */

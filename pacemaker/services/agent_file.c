@@ -81,6 +81,12 @@ static const char *missing_interpreter(const GPtrArray *words)
     return NULL;
 }
 
+/* Perl does, if that follows an option. */
+static bool ignores_carriage_return(const GPtrArray *words)
+{
+    return words->len > 1 && strstr(g_ptr_array_index(words, 0), "/perl") != NULL;
+}
+
 static enum file_fault fault_of_text(const char *path, char **why)
 {
     g_autofree char *line = first_line(path);
@@ -91,7 +97,7 @@ static enum file_fault fault_of_text(const char *path, char **why)
         *why = g_strdup_printf("%s begins with a byte order mark, which hides its #! line", path);
         return FILE_BYTE_ORDER_MARK;
     }
-    if (words->len > 0 && g_str_has_suffix(line, "\r")) {
+    if (words->len > 0 && g_str_has_suffix(line, "\r") && !ignores_carriage_return(words)) {
         *why = g_strdup_printf("%s has DOS line ends (CR LF), so its interpreter is not found", path);
         return FILE_LINE_ENDS;
     }
@@ -132,4 +138,13 @@ enum file_fault agent_file_fault(const char *path, char **why)
         return FILE_EMPTY;
     }
     return fault_of_text(path, why);
+}
+
+bool agent_file_is_unrunnable(const char *path)
+{
+    g_autofree char *why = NULL;
+    enum file_fault fault = agent_file_fault(path, &why);
+
+    return fault != FILE_SOUND && fault != FILE_MISSING && fault != FILE_EMPTY &&
+           fault != FILE_BYTE_ORDER_MARK;
 }

@@ -2,6 +2,8 @@
 #ifndef PCMK_SERVICES_AGENT_FILE_H
 #define PCMK_SERVICES_AGENT_FILE_H
 
+#include <stdbool.h>
+
 enum file_fault {
     FILE_SOUND,
     FILE_MISSING,
@@ -16,6 +18,8 @@ enum file_fault {
 
 /* Executes nothing. *why gets a clause that begins with the path, to g_free(); NULL for a sound file. */
 enum file_fault agent_file_fault(const char *path, char **why);
+/* It is there, and not a line of it can run. The shell runs an empty file, and one that has no "#!" line. */
+bool agent_file_is_unrunnable(const char *path);
 /* The words of its "#!" line without a leading env, to g_strfreev(); NULL: it has none. */
 char **agent_file_interpreter(const char *path);
 

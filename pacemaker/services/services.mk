@@ -6,6 +6,7 @@ libagentdata = pacemaker/services/libagentdata.a $(libpcmkpure)
 pacemaker_services_libservices_a_SOURCES = \
 	pacemaker/services/agents.h \
 	pacemaker/services/agent_file.c pacemaker/services/agent_file.h \
+	pacemaker/services/agent_flaws.c pacemaker/services/agent_flaws.h \
 	pacemaker/services/last_words.c pacemaker/services/last_words.h \
 	pacemaker/services/proc.c pacemaker/services/proc.h \
 	pacemaker/services/services.c pacemaker/services/services.h \

@@ -282,6 +282,7 @@ fi
 %{_sbindir}/[!q]*
 %{_sbindir}/quorate-check
 %{_sbindir}/quorate-roll
+%{_sbindir}/quorate-test-agent
 %{_libdir}/lib*.so.*
 %{_libdir}/quorate/
 %{_libexecdir}/pacemaker/
@@ -299,6 +300,7 @@ fi
 %{_mandir}/man[578]/[!q]*
 %{_mandir}/man8/quorate-check.8*
 %{_mandir}/man8/quorate-roll.8*
+%{_mandir}/man8/quorate-test-agent.8*
 
 %files devel
 %{_includedir}/corosync/

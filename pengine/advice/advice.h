@@ -25,8 +25,8 @@ struct advice_host {
     /* The agent's metadata, to free(); NULL: there is none. Called once for each agent. */
     char *(*metadata)(void *arg, const pe_rsc *r);
     bool (*installed)(void *arg, const pe_rsc *r);
-    /* What is wrong with an agent whose file is there: a clause, to g_free(); NULL: nothing. */
-    char *(*fault)(void *arg, const pe_rsc *r);
+    /* What is wrong with an agent whose file is there: a clause, or NULL. Fatal: it cannot run. */
+    const char *(*fault)(void *arg, const pe_rsc *r, bool *is_fatal);
     /* The installed agents of its class and provider, to g_strfreev(). */
     char **(*agents)(void *arg, const pe_rsc *r);
     /* Whether the agent's program uses a parameter of that name. */

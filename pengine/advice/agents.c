@@ -13,10 +13,12 @@ static void check_here(struct adviser *a, const pe_rsc *r, const pe_node *n)
     if (r->is_conn || pe_bundled(r) || !may_run_on(a, r, n)) {
         return;
     }
-    g_autofree char *fault = host->fault != NULL ? host->fault(host->arg, r) : NULL;
+    bool is_fatal = false;
+    const char *fault = host->fault != NULL ? host->fault(host->arg, r, &is_fatal) : NULL;
 
     if (fault != NULL) {
-        advise(a, "agent-broken", id, NULL, "%s cannot run on %s: %s.", id, n->name, fault);
+        advise(a, "agent-broken", id, NULL, "%s %s on %s: %s.", id,
+               is_fatal ? "cannot run" : "has a faulty agent", n->name, fault);
         return;
     }
     if (host->installed(host->arg, r)) {

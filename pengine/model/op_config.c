@@ -150,6 +150,13 @@ struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, const char *key_task, uint
     return config(s, r, key_task, interval, key_task);
 }
 
+uint32_t pe_timeout_ms(pe_sched *s, pe_rsc *r, const char *task)
+{
+    int64_t timeout = int_parse(pe_table_get(&pe_op_config(s, r, task, 0)->meta, "timeout"), 0);
+
+    return (uint32_t)MIN(timeout, UINT32_MAX);
+}
+
 static bool promoted_role(const char *role)
 {
     return role_parse(role) == ROLE_PROMOTED;

@@ -281,6 +281,8 @@ class Check:
             ("clock-unsynchronised", "node2", program("timedatectl", "echo no\n")),
             ("agent-missing", "ocf:lab:App",
              edit("/usr/lib/ocf/resource.d/lab/App", lambda text: None, 0o755)),
+            ("agent-broken", "DOS line ends",
+             edit("/usr/lib/ocf/resource.d/lab/App", lambda text: text.replace("\n", "\r\n"), 0o755)),
             ("agent-missing", "unit job", edit("/etc/systemd/system/job.service", lambda text: None)),
             ("program-missing", "app is not installed", edit("/usr/local/bin/app", lambda text: None, 0o755)),
             ("resource-invalid", "no /etc/app.conf", edit("/etc/app.conf", lambda text: None)),

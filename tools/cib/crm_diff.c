@@ -100,6 +100,12 @@ static void forget_versions(const xmlNode *original, xmlNode *fresh)
     }
 }
 
+/* 0: by the feature set. A CIB that was written by hand has none, and gets today's when a tool opens it. */
+static int format_for(const xmlNode *original)
+{
+    return opt.no_version && xml_is(original, "cib") && xml_get(original, "crm_feature_set") == NULL ? 2 : 0;
+}
+
 static crm_exit_t compare(output_t *out, const xmlNode *original, xmlNode *fresh)
 {
     XML_AUTO xmlNode *patch = NULL;
@@ -114,7 +120,7 @@ static crm_exit_t compare(output_t *out, const xmlNode *original, xmlNode *fresh
     }
     track_begin(fresh)->lazy = opt.as_cib;
     tree_compare(original, fresh);
-    patch = patch_create(0, original, fresh, false, NULL);
+    patch = patch_create(format_for(original), original, fresh, false, NULL);
     track_end(fresh);
     if (patch == NULL) {
         return CRM_EX_OK;

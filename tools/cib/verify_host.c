@@ -4,9 +4,11 @@
 #include "tools/cib/verify_host.h"
 
 #include <corosync/votequorum.h>
+#include <errno.h>
 #include <string.h>
 
-#include "pacemaker/services/agent_file.h"
+#include "pacemaker/common/text.h"
+#include "pacemaker/services/agent_flaws.h"
 #include "pacemaker/services/agents.h"
 #include "pacemaker/services/services.h"
 #include "pacemaker/services/systemd_settings.h"
@@ -26,35 +28,67 @@ static bool is_plain(const char *name)
     return name == NULL || (strchr(name, '/') == NULL && name[0] != '.');
 }
 
-static char *fault(void *arg, const pe_rsc *r)
+/* What an agent has answered; each is asked once. */
+struct answer {
+    char *metadata;
+    GPtrArray *flaws;
+};
+
+static void ask(const pe_rsc *r, struct answer *answer)
 {
+    static gint64 spent_us;
+    gint64 begin = g_get_monotonic_time();
     rsc_class_t class = rsc_class(r->class);
     bool has_file = class == CLASS_LSB || (class == CLASS_OCF && r->provider != NULL);
-    char *why = NULL;
+    g_autofree char *path = has_file ? svc_agent_path(class, r->provider, r->type) : NULL;
 
-    (void)arg;
-    if (has_file && is_plain(r->provider) && is_plain(r->type)) {
-        g_autofree char *path = svc_agent_path(class, r->provider, r->type);
+    if (spent_us >= ALL_METADATA_US || !is_plain(r->provider) || !is_plain(r->type)) {
+        return;
+    }
+    if (path != NULL && g_file_test(path, G_FILE_TEST_EXISTS)) {
+        agent_flaws_of_file(answer->flaws, path);
+    }
+    if ((r->fencedev ? g_str_has_prefix(r->type, "fence_") : class == CLASS_OCF) && installed(NULL, r)) {
+        int rc =
+            rsc_get_metadata(r->class, r->provider, r->type, NULL, METADATA_TIMEOUT_MS, &answer->metadata);
 
-        if (agent_file_fault(path, &why) == FILE_MISSING) {
-            g_clear_pointer(&why, g_free);
+        if (class == CLASS_OCF && rc != -ETIME) {
+            xmlFreeDoc(agent_flaws_of_metadata(answer->flaws, answer->metadata));
         }
     }
-    return why;
+    spent_us += g_get_monotonic_time() - begin;
+}
+
+static const struct answer *answer_of(const pe_rsc *r)
+{
+    static GHashTable *answers;
+    g_autofree char *agent = g_strjoin(":", r->class, text_or(r->provider, ""), r->type, NULL);
+
+    answers = answers != NULL ? answers : g_hash_table_new(g_str_hash, g_str_equal);
+    struct answer *answer = g_hash_table_lookup(answers, agent);
+
+    if (answer == NULL) {
+        answer = g_new0(struct answer, 1);
+        answer->flaws = agent_flaws_new();
+        ask(r, answer);
+        g_hash_table_insert(answers, g_steal_pointer(&agent), answer);
+    }
+    return answer;
+}
+
+static const char *fault(void *arg, const pe_rsc *r, bool *is_fatal)
+{
+    const struct agent_flaw *flaw = agent_flaws_worst(answer_of(r)->flaws);
+
+    (void)arg;
+    *is_fatal = flaw != NULL && flaw->weight == FLAW_FATAL;
+    return flaw != NULL ? flaw->text : NULL;
 }
 
 static char *metadata(void *arg, const pe_rsc *r)
 {
-    static gint64 spent_us;
-    gint64 begin = g_get_monotonic_time();
-    char *text = NULL;
-
-    if (spent_us < ALL_METADATA_US && is_plain(r->provider) && is_plain(r->type) &&
-        (!r->fencedev || g_str_has_prefix(r->type, "fence_")) && installed(arg, r)) {
-        (void)rsc_get_metadata(r->class, r->provider, r->type, NULL, METADATA_TIMEOUT_MS, &text);
-    }
-    spent_us += g_get_monotonic_time() - begin;
-    return text;
+    (void)arg;
+    return g_strdup(answer_of(r)->metadata);
 }
 
 /* Agents keep former names of parameters working without describing them. */

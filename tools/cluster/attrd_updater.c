@@ -152,10 +152,36 @@ static void show_value(const char *node, const char *name, const char *value, vo
     }
 }
 
+/* The command on an agent's test attributes. Delays, patterns and nodes have no meaning there. */
+static int in_test_folder(void)
+{
+    if (options.name == NULL || options.command == 'Y') {
+        return 0;
+    }
+    g_autofree char *name = g_uri_escape_string(options.name, NULL, FALSE), *value = NULL;
+    g_autofree char *path = g_strdup_printf("%s/attribute-%s", g_getenv(TEST_ATTRIBUTES_VARIABLE), name);
+
+    if (options.command == 'Q') {
+        if (g_file_get_contents(path, &value, NULL, NULL)) {
+            show_value(g_get_host_name(), options.name, value, NULL);
+        }
+        return 0;
+    }
+    if (options.command == 'D' || options.value == NULL) {
+        return remove(path) == 0 || errno == ENOENT ? 0 : -errno;
+    }
+    return g_file_set_contents(path, options.value, -1, NULL) ? 0 : -EIO;
+}
+
+static bool is_under_test(void)
+{
+    return g_getenv(TEST_ATTRIBUTES_VARIABLE) != NULL;
+}
+
 static crm_exit_t query(void)
 {
     const char *node = options.all ? NULL : attrd_default_node(options.node);
-    int rc = attrd_client_query(options.name, node, show_value, NULL);
+    int rc = is_under_test() ? in_test_folder() : attrd_client_query(options.name, node, show_value, NULL);
 
     if (rc == -ECONNREFUSED) {
         out_tool_err(out, "Could not connect to attrd: %s", pcmk_strerror(rc));
@@ -199,7 +225,7 @@ static crm_exit_t update(void)
     if (options.delay == NULL && (options.command == 'B' || options.command == 'Y')) {
         out_info(out, "Warning: '%c' command given without required --delay", options.command);
     }
-    return updated(attrd_client_update(&request));
+    return updated(is_under_test() ? in_test_folder() : attrd_client_update(&request));
 }
 
 static bool check_pattern(void)
@@ -232,7 +258,7 @@ static crm_exit_t run(void)
         return CRM_EX_USAGE;
     }
     if (options.command == 'R') {
-        return updated(attrd_client_refresh());
+        return updated(is_under_test() ? 0 : attrd_client_refresh());
     }
     if (options.name == NULL && options.pattern == NULL) {
         out_tool_err(out, "Command requires --name argument");

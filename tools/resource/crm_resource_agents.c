@@ -10,6 +10,7 @@
 #include "lrmd/client/lrmd_client.h"
 #include "pacemaker/services/agents.h"
 #include "pacemaker/services/services.h"
+#include "pengine/inspect.h"
 
 static crm_exit_t print_list(struct res *r, char **list, const char *element, const char *child,
                              const char *first_name, const char *first, const char *second_name,
@@ -142,7 +143,7 @@ static void add_params(GHashTable *params, char **words)
 }
 
 /* The resource's parameters, or those of --option; what the command line says counts more. */
-static GHashTable *params_of(struct res *r)
+static GHashTable *params_of(struct res *r, unsigned timeout_ms)
 {
     GHashTable *params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
 
@@ -160,8 +161,7 @@ static GHashTable *params_of(struct res *r)
     }
     add_params(params, r->rsc == NULL ? r->o.parameters : NULL);
     add_params(params, r->words);
-    g_hash_table_insert(params, g_strdup("CRM_meta_timeout"),
-                        g_strdup_printf("%u", r->o.timeout_ms > 0 ? r->o.timeout_ms : EXECUTE_TIMEOUT_MS));
+    g_hash_table_insert(params, g_strdup("CRM_meta_timeout"), g_strdup_printf("%u", timeout_ms));
     g_hash_table_insert(params, g_strdup("crm_feature_set"), g_strdup(CRM_FEATURE_SET));
     return params;
 }
@@ -287,31 +287,53 @@ static crm_exit_t choose_agent(struct res *r, const struct execute_command *c, s
     while (r->rsc->variant == PE_CLONE && r->rsc->children.n > 0) {
         r->rsc = r->rsc->children.v[0];
     }
-    if (r->rsc->variant != PE_PRIMITIVE) {
+    if (r->rsc->variant != PE_PRIMITIVE || pe_bundled(r->rsc)) {
         out_err(r->out, "Sorry, the %s option doesn't support %s resources", c->name,
-                r->rsc->variant == PE_BUNDLE ? "bundled" : "group");
+                r->rsc->variant == PE_GROUP ? "group" : "bundled");
         return CRM_EX_UNIMPLEMENT_FEATURE;
     }
     run->standard = r->rsc->class;
     run->provider = r->rsc->provider;
     run->agent = r->rsc->type;
-    run->rsc_id = r->rsc->id;
+    /* the cluster runs an anonymous clone without a number, and an agent finds its service by that name */
+    run->rsc_id = r->rsc->unique || strchr(r->o.resource, ':') != NULL ? r->rsc->id : xml_id(r->rsc->xml);
     return CRM_EX_OK;
+}
+
+static unsigned timeout_of(struct res *r, const char *action)
+{
+    if (r->o.timeout_ms > 0) {
+        return r->o.timeout_ms;
+    }
+    return r->rsc != NULL ? pe_timeout_ms(r->s, r->rsc, action) : EXECUTE_TIMEOUT_MS;
+}
+
+/* The agent logs and traces to its standard error, which is shown. */
+static void set_agent_logging(unsigned verbosity)
+{
+    setenv("HA_debug", verbosity > 0 ? "1" : "0", 1);
+    setenv("HA_logfacility", "none", 1);
+    setenv("PCMK_logfacility", "none", 1);
+    setenv("PCMK_service", "crm_resource", 1);
+    setenv("OCF_TRACE_FILE", "/dev/stderr", 1);
+    if (verbosity > 1) {
+        setenv("OCF_TRACE_RA", "1", 1);
+    }
 }
 
 crm_exit_t res_cmd_execute(struct res *r)
 {
     const char *level;
     const struct execute_command *c = command_of(r->o.argument, &level);
-    svc_request_t run = {.action = c->action,
-                         .timeout_ms = r->o.timeout_ms > 0 ? r->o.timeout_ms : EXECUTE_TIMEOUT_MS};
+    svc_request_t run = {.action = c->action};
     svc_result_t result = {.rc = 0};
     crm_exit_t status = choose_agent(r, c, &run);
 
     if (status != CRM_EX_OK) {
         return status;
     }
-    run.params = params_of(r);
+    run.timeout_ms = timeout_of(r, c->action);
+    run.params = params_of(r, run.timeout_ms);
     for (char **word = r->words; r->rsc != NULL && r->out->kind != OUTPUT_XML && *word != NULL; word++) {
         int name = (int)strcspn(*word, "=");
 
@@ -321,10 +343,7 @@ crm_exit_t res_cmd_execute(struct res *r)
     if (level != NULL) {
         g_hash_table_insert(run.params, g_strdup("OCF_CHECK_LEVEL"), g_strdup(level));
     }
-    if (r->o.args.verbosity > 1) {
-        setenv("OCF_TRACE_RA", "1", 1);
-        setenv("OCF_TRACE_FILE", "/dev/stderr", 1);
-    }
+    set_agent_logging(r->o.args.verbosity);
     svc_run(&run, &result);
     g_hash_table_unref(run.params);
     print_result(r, c->name, &run, &result);

@@ -46,6 +46,10 @@ bool tool_is_elsewhere(void);
 /* The same before a program asks a daemon that can only be reached where it runs: says why it does not. */
 bool tool_refuse_elsewhere(output_t *out);
 
+/* quorate-test-agent names a folder in this variable. attrd_updater then keeps each attribute in a file
+ * there, so that an agent under test needs no cluster and changes none. */
+#define TEST_ATTRIBUTES_VARIABLE "QUORATE_TEST_ATTRIBUTES"
+
 /* The help that GLib prints is text that every locale can show; tool_context() sees to it, too. */
 void tool_plain_help(void);
 

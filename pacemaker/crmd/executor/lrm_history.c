@@ -1,6 +1,7 @@
 /* What a node did with its resources: memory of results and their form in the CIB (controller.md §5.1,
  * §5.7). */
 #include "pacemaker/crmd/executor/executor_private.h"
+#include "pacemaker/common/config/history_entry.h"
 #include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/transition_key.h"
 
@@ -279,6 +280,7 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
     magic = transition_magic_text(status, rc, transition);
     xml_set(op, "transition-magic", magic);
     xml_set(op, "exit-reason", failed && event->exit_reason ? event->exit_reason : "");
+    xml_set(op, ENTRY_NOT_EXECUTED, event->not_executed ? magic : NULL);
     xml_set(op, "on_node", c->name);
     xml_set_int(op, "call-id", event->call_id);
     xml_set_int(op, "rc-code", rc);

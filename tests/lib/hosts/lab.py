@@ -398,7 +398,7 @@ class Host:
         with contextlib.suppress(FileNotFoundError):
             os.unlink(self.path("/usr/lib/python3/dist-packages/distutils-precedence.pth"))
         self.write(FENCING_LIBRARY, fencing_library())
-        if self.stack in ("ours", "ours+shells", "ours+postgres", "ours13+shells"):
+        if self.stack in ("ours", "ours+shells", "ours+postgres", "ours+services", "ours13+shells"):
             run("systemd-sysusers", "--root=" + self.root)
             run("systemd-tmpfiles", "--root=" + self.root, "--create", "--exclude-prefix=/dev",
                 "--exclude-prefix=/run",

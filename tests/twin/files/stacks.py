@@ -14,6 +14,12 @@ WORK, CURRENT = HOME + "/work", HOME + "/current"
 LIMIT = 120     # seconds for a command; far above what any needs
 HUNG = -1
 
+# In the place of an agent. The filter leaves out what differs between upstream's versions, and clone-max,
+# which Quorate passes always and upstream only to some instances.
+RECORDER = """[ "$1" = meta-data ] && exec "$0.real" "$@"
+{ echo "$@"; env | grep -E '^(OCF_|HA_|PCMK_logfacility|PCMK_service)' | sort; } |
+    grep -Ev 'crm_feature_set|CRM_meta_clone_max' >%s/called""" % WORK
+
 Outcome = collections.namedtuple("Outcome", "status output errors files")
 
 
@@ -36,6 +42,10 @@ def prepare(build, pcs):
             os.unlink("/usr/sbin/" + tool)
         os.symlink("%s/%s" % (CURRENT, tool), "/usr/sbin/" + tool)
     shutil.copytree(build + "/usr/lib/ocf", "/usr/lib/ocf", dirs_exist_ok=True)
+    for agent in "Dummy", "Stateful":
+        path = "/usr/lib/ocf/resource.d/pacemaker/" + agent
+        os.replace(path, path + ".real")
+        write_script(path, RECORDER)
     write_script("/usr/sbin/pcs", 'PYTHONPATH={0}/usr/lib/python3/dist-packages PYTHONPYCACHEPREFIX={1}/pyc '
                  'LD_LIBRARY_PATH={2} exec python3 {0}/usr/sbin/pcs "$@"'.format(pcs, HOME, libraries(pcs)))
 
@@ -79,7 +89,8 @@ class Stack:
         p = subprocess.run(["timeout", str(LIMIT), "bash", "-c", command], env=env, cwd=WORK,
                            stdin=subprocess.DEVNULL, capture_output=True, encoding="utf8", errors="replace")
         after = {}
-        for path in glob.glob(WORK + "/cib.xml") + glob.glob(WORK + "/shadow.*"):
+        for path in (path for name in ("cib.xml", "shadow.*",
+                                       "called") for path in glob.glob(f"{WORK}/{name}")):
             with open(path, encoding="utf8", errors="replace") as f:
                 after[os.path.basename(path)] = f.read()
         return Outcome(HUNG if p.returncode == 124 else p.returncode, p.stdout, p.stderr, after)

@@ -1,5 +1,6 @@
 """Asks this node's resource and fence agents, with what the asking node has worked out for them (cib.py)."""
 import concurrent.futures
+import errno
 import hashlib
 import os
 import re
@@ -103,6 +104,8 @@ def validate(resource: Resource, unconfined: bool) -> Optional[Problem]:
         return None
     if ran.status == OCF_UNIMPLEMENTED:
         return Problem(resource.id, NOT_CHECKED, "its agent cannot validate parameters")
+    if ran.status == system.NOT_THERE and ran.err == f"{resource.path}: {os.strerror(errno.ENOENT)}":
+        return Problem(resource.id, "missing", f"the agent {resource.agent()} cannot be executed")
     if ran.status == system.TIMED_OUT:
         return Problem(resource.id, NOT_CHECKED, f"its agent gave no answer within {VALIDATE_TIMEOUT_S} s")
     words = message(ran, resource.secrets) or f"status {ran.status}"
@@ -129,7 +132,8 @@ def resource_problem(resource: Resource, unconfined: bool) -> Optional[Problem]:
     if not resource.path:
         return Problem(resource.id, NOT_CHECKED, f"the class {resource.standard} is not known")
     if not os.access(resource.path, os.X_OK):
-        return Problem(resource.id, "missing", f"the agent {resource.agent()} is not installed")
+        state = "executable" if os.path.exists(resource.path) else "installed"
+        return Problem(resource.id, "missing", f"the agent {resource.agent()} is not {state}")
     if problem := secret_problem(resource.id, resource.secrets):
         return problem
     if resource.standard != "ocf":

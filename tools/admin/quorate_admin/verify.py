@@ -13,9 +13,10 @@ STORED_CIB = "/var/lib/pacemaker/cib/cib.xml"
 GENERATIONS = "quorate-check-generations"
 CERTIFICATES = ("PCMK_ca_file", "PCMK_cert_file", "PCMK_key_file", "PCMK_crl_file")
 LOG_LINE = re.compile(r"(?P<level>\w+) +\[(?P<part>\w+) *\] (?P<text>.*)")
-# Advice that a lost node cannot be fenced, or is not waited for. Other advice may be about what is intended.
+# Advice that a lost node cannot be fenced or is not waited for, or that an agent is broken. Other advice may
+# be about what is intended.
 GRAVE_ADVICE = ("no-fencing", "quorum-ignored", "node-without-device", "device-only-on-target",
-                "remote-not-unfenced", "watchdog-without-sbd")
+                "remote-not-unfenced", "watchdog-without-sbd", "agent-broken")
 SHUT_DOWN = {"in_ccm": "false", "crmd": "offline", "join": "down", "expected": "down"}
 MOST_ERRORS = 10
 

@@ -1,0 +1,194 @@
+/* The processes that an agent has started. The tool's first process adopts them when they detach, and reaps
+ * them at once as init would: to an agent's "kill -0", a zombie is alive. */
+#include "config.h"
+#include "tools/agent/tester.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "pacemaker/common/printable.h"
+#include "pacemaker/common/text.h"
+
+#define COMMAND_MAX 100u
+#define KILL_ROUNDS 250
+#define KILL_ROUND_US 20000
+
+static pid_t ancestor;
+static volatile sig_atomic_t tester;
+
+static char *read_proc(pid_t pid, const char *name, gsize *length)
+{
+    g_autofree char *path = g_strdup_printf("/proc/%d/%s", (int)pid, name);
+    char *text = NULL;
+
+    return g_file_get_contents(path, &text, length, NULL) ? text : NULL;
+}
+
+/* 0: it has ended. */
+static pid_t parent_of(pid_t pid)
+{
+    g_autofree char *stat = read_proc(pid, "stat", NULL);
+    const char *state = stat != NULL ? strrchr(stat, ')') : NULL;
+
+    if (state == NULL || strlen(state) < 5 || state[2] == 'Z' || state[2] == 'X') {
+        return 0;
+    }
+    return (pid_t)strtol(state + 4, NULL, 10);
+}
+
+static char *command_of(pid_t pid)
+{
+    gsize length = 0;
+    g_autofree char *words = read_proc(pid, "cmdline", &length);
+
+    for (gsize i = 0; words != NULL && i < length; i++) {
+        words[i] = (char)(words[i] != '\0' ? words[i] : ' ');
+    }
+    char *shown = printable(text_or(words, ""), "");
+
+    shown[printable_cut(shown, COMMAND_MAX)] = '\0';
+    return g_strstrip(shown);
+}
+
+static bool descends(pid_t pid)
+{
+    while (pid > 1 && pid != ancestor) {
+        pid = parent_of(pid);
+    }
+    return pid == ancestor;
+}
+
+static void member_clear(void *data)
+{
+    g_free(((struct member *)data)->command);
+}
+
+GArray *family_list(void)
+{
+    GArray *family = g_array_new(FALSE, FALSE, sizeof(struct member));
+    g_autoptr(GDir) processes = g_dir_open("/proc", 0, NULL);
+    const char *name;
+
+    g_array_set_clear_func(family, member_clear);
+    while (processes != NULL && (name = g_dir_read_name(processes)) != NULL) {
+        pid_t pid = (pid_t)strtol(name, NULL, 10), parent = pid > 0 ? parent_of(pid) : 0;
+
+        if (pid != getpid() && descends(parent)) {
+            struct member member = {pid, parent == ancestor, command_of(pid)};
+
+            g_array_append_val(family, member);
+        }
+    }
+    return family;
+}
+
+bool family_is_empty(void)
+{
+    g_autoptr(GArray) family = family_list();
+
+    return family->len == 0;
+}
+
+void family_kill(void)
+{
+    for (int round = 0; round < KILL_ROUNDS; round++) {
+        g_autoptr(GArray) family = family_list();
+
+        for (guint i = 0; i < family->len; i++) {
+            (void)kill(g_array_index(family, struct member, i).pid, SIGKILL);
+        }
+        g_usleep(KILL_ROUND_US); /* also for the last to be reaped */
+        if (family->len == 0) {
+            return;
+        }
+    }
+}
+
+static bool reads(pid_t pid, const char *pipe)
+{
+    g_autofree char *folder = g_strdup_printf("/proc/%d/fd", (int)pid);
+    g_autoptr(GDir) descriptors = g_dir_open(folder, 0, NULL);
+    const char *name;
+
+    while (descriptors != NULL && (name = g_dir_read_name(descriptors)) != NULL) {
+        g_autofree char *link = g_build_filename(folder, name, NULL), *target = g_file_read_link(link, NULL);
+        struct stat access;
+
+        if (same_text(target, pipe) && lstat(link, &access) == 0 && (access.st_mode & S_IRUSR) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool family_writes_to_nobody(const GArray *family, pid_t pid)
+{
+    for (int fd = STDOUT_FILENO; fd <= STDERR_FILENO; fd++) {
+        g_autofree char *link = g_strdup_printf("/proc/%d/fd/%d", (int)pid, fd);
+        g_autofree char *target = g_file_read_link(link, NULL);
+        bool is_unread = target != NULL && g_str_has_prefix(target, "pipe:");
+
+        for (guint i = 0; is_unread && i < family->len; i++) {
+            is_unread = !reads(g_array_index(family, struct member, i).pid, target);
+        }
+        if (is_unread) {
+            return true;
+        }
+    }
+    return false;
+}
+
+char *family_program(pid_t pid)
+{
+    gsize length = 0;
+    g_autofree char *words = read_proc(pid, "cmdline", &length), *name = read_proc(pid, "comm", NULL);
+    g_autofree char *link = g_strdup_printf("/proc/%d/exe", (int)pid);
+
+    /* the process of a script has the script's name, and its path among the arguments */
+    for (gsize at = strlen(text_or(words, "")) + 1; words != NULL && name != NULL && at < length;
+         at += strlen(words + at) + 1) {
+        if (words[at] == '/' && g_str_has_prefix(strrchr(words + at, '/') + 1, g_strchomp(name)) &&
+            g_file_test(words + at, G_FILE_TEST_IS_REGULAR) && access(words + at, X_OK) == 0) {
+            return g_strdup(words + at);
+        }
+    }
+    return g_file_read_link(link, NULL);
+}
+
+static void pass_on(int signo)
+{
+    (void)kill((pid_t)tester, signo);
+}
+
+int family_supervise(int (*test)(void *arg), void *arg)
+{
+    const struct sigaction passing = {.sa_handler = pass_on};
+    int status = 0;
+    pid_t ended;
+
+    ancestor = getpid();
+    (void)signal(SIGCHLD, SIG_DFL);
+    if (prctl(PR_SET_CHILD_SUBREAPER, 1) < 0 || (tester = fork()) < 0) {
+        perror(g_get_prgname());
+        return CRM_EX_ERROR;
+    }
+    if (tester == 0) {
+        (void)prctl(PR_SET_PDEATHSIG, SIGTERM);
+        exit(test(arg));
+    }
+    (void)sigaction(SIGINT, &passing, NULL);
+    (void)sigaction(SIGTERM, &passing, NULL);
+    (void)sigaction(SIGHUP, &passing, NULL);
+    do {
+        ended = wait(&status);
+    } while (ended != tester && (ended > 0 || errno == EINTR));
+    (void)signal(SIGCHLD, SIG_IGN);
+    family_kill();
+    return ended == tester && WIFEXITED(status) ? WEXITSTATUS(status) : CRM_EX_ERROR;
+}
