@@ -1,4 +1,4 @@
-/* Running one action of an agent of any resource class (executor.md §6-§8, §11); below the executor's queue.
+/* Running one action of an agent of any resource class (executor.md §6-§8, §11); below the queue.
  *
  * Class stonith is not here: the executor hands it to the fencer. */
 #ifndef PCMK_SERVICES_H

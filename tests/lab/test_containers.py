@@ -31,7 +31,7 @@ programs=$(which pacemaker-remoted crm_attribute crm_node attrd_updater sh dash 
 mkdir -p /root/image/etc/libqb /root/image/etc/pacemaker /root/image/run /root/image/tmp /root/image/var/log
 { echo "$programs"; ldd $programs 2>/dev/null | grep -o ' /[^ ]*\\|^\t/[^ ]*' | tr -d ' \t'; } | sort -u |
     xargs cp -L --parents -t /root/image
-cp -a --parents -t /root/image /usr/lib/ocf/lib /usr/lib/ocf/resource.d/pacemaker /usr/share/pacemaker \\
+cp -a --parents -t /root/image /usr/lib/ocf /usr/share/pacemaker \\
     /etc/passwd /etc/group /etc/ld.so.cache /var/run
 mkdir -p /root/image/bin && cp -L /bin/sh /bin/true /root/image/bin/
 touch /root/image/etc/libqb/force-filesystem-sockets
@@ -130,11 +130,10 @@ class Containers:
         target = next(h for h in self.c.hosts if h.name not in self.apps())
         target.run("crm_resource", "--move", "-r", "box", "-N", target.name)
         leader = self.promoted()
-        target.run("crm_resource", "--ban", "--promoted", "-r", "pair", "-N", leader.name)
-        L.wait_until(lambda: list(self.apps()) == [target.name] and
-                     self.roles().get(leader.name) == "Unpromoted",
+        target.run("crm_resource", "--ban", "-r", "pair", "-N", leader.name)
+        other = next(h for h in self.c.hosts if h is not leader)
+        L.wait_until(lambda: list(self.apps()) == [target.name] and self.roles() == {other.name: "Promoted"},
                      120, "the moves", interval=2)
-        self.serve()
         for name in "box", "pair":
             target.run("crm_resource", "--clear", "-r", name)
         self.serve()

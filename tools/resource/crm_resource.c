@@ -129,12 +129,15 @@ static const struct command *command;
 static gboolean choose_command(const gchar *name, const gchar *value, gpointer user, GError **error)
 {
     (void)user;
-    (void)error;
     for (size_t i = 0; i < N_COMMANDS; i++) {
         if (strcmp(name + 1 + (name[1] == '-'), commands[i].name) == 0 ||
             (name[1] != '-' && commands[i].letter != 0 && name[1] == commands[i].letter)) {
             command = &commands[i];
         }
+    }
+    if (command->run == res_cmd_execute && value != NULL && !g_ascii_isdigit(value[0])) {
+        g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE, "Invalid check level setting: %s", value);
+        return FALSE;
     }
     g_free(res.o.argument);
     res.o.argument = g_strdup(value);

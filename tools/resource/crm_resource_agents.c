@@ -196,6 +196,11 @@ static const struct execute_command *command_of(const char *argument, const char
     return &execute_commands[0];
 }
 
+static const char *name_shown(const struct res *r, const svc_request_t *run)
+{
+    return r->rsc != NULL ? run->rsc_id : r->o.resource;
+}
+
 static void print_result_xml(struct res *r, const char *shown, const svc_request_t *run,
                              const svc_result_t *result)
 {
@@ -204,13 +209,13 @@ static void print_result_xml(struct res *r, const char *shown, const svc_request
     snprintf(code, sizeof(code), "%d", result->rc);
     snprintf(execution, sizeof(execution), "%d", (int)result->status);
     out_xml_push(r->out, "resource-agent-action", "action", shown, "class", run->standard, "type", run->agent,
-                 "rsc", r->o.resource, "provider", run->provider, NULL);
+                 "rsc", name_shown(r, run), "provider", run->provider, NULL);
     out_xml_push(r->out, "overrides", NULL);
     for (char **word = r->words; *word != NULL; word++) {
         const char *equals = strchr(*word, '=');
         char *name = g_strndup(*word, (size_t)(equals - *word));
 
-        out_xml(r->out, "override", "name", name, "value", equals + 1, "rsc", r->o.resource, NULL);
+        out_xml(r->out, "override", "name", name, "value", equals + 1, "rsc", name_shown(r, run), NULL);
         g_free(name);
     }
     out_xml_pop(r->out);
@@ -235,7 +240,7 @@ static void print_result(struct res *r, const char *shown, const svc_request_t *
     }
     text = g_string_new(NULL);
     g_string_printf(text, "Operation %s%s%s (%s:%s%s%s) ", shown, r->o.resource != NULL ? " for " : "",
-                    r->o.resource != NULL ? r->o.resource : "", run->standard,
+                    r->o.resource != NULL ? name_shown(r, run) : "", run->standard,
                     run->provider != NULL ? run->provider : "", run->provider != NULL ? ":" : "", run->agent);
     if (result->status == EXEC_DONE) {
         g_string_append_printf(text, "returned %d (%s", result->rc, ocf_exit_str(result->rc));

@@ -76,7 +76,7 @@ class Twin:
             self.named.update(found.names)
             if found.differences:
                 return files, command, found.differences
-            files = found.outcome.files
+            files = {name: text for name, text in found.outcome.files.items() if name != "called"}
         return None
 
     def reduce(self, files, command, differences):
