@@ -91,7 +91,10 @@ struct pe_node {
     int priority;
     int weight;                     /* internal: while nodes are sorted */
     struct pe_table attrs, utilization;
-    struct pe_table failures;       /* internal: fail counts parsed from attrs */
+    struct {
+        struct pe_pair *v;
+        uint32_t n, cap;
+    } failures;                     /* internal: the fail counts among attrs, by resource */
     bool failures_parsed;
     void *digests;                  /* internal: digest cache */
     xmlNode *state;                 /* node_state, may be NULL */

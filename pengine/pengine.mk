@@ -83,6 +83,7 @@ pcmkdaemon_PROGRAMS += pacemaker-schedulerd
 legacy_links += pacemaker-schedulerd:pengine
 pacemaker_schedulerd_SOURCES = pengine/daemon/schedulerd.c \
 	pengine/daemon/schedulerd_rehearsal.c pengine/daemon/schedulerd_rehearsal.h \
+	pengine/daemon/bz_series.c pengine/daemon/bz_series.h \
 	pengine/daemon/saved_inputs.c pengine/daemon/saved_inputs.h
 pacemaker_schedulerd_LDADD = $(librehearsal) $(liblivequorum) $(libcibclient) $(libattrdclient)
 
@@ -95,7 +96,7 @@ unit_tests += tests/unit/pacemaker/test_rules tests/unit/pengine/test_scheduler 
 	tests/unit/pengine/test_scheduler_messages tests/unit/pengine/test_scheduler_under_way
 unit_tests += tests/unit/pengine/test_saved_inputs
 tests_unit_pengine_test_saved_inputs_SOURCES = tests/unit/pengine/test_saved_inputs.c \
-	pengine/daemon/saved_inputs.c
+	pengine/daemon/saved_inputs.c pengine/daemon/bz_series.c
 tests_unit_pengine_test_saved_inputs_CPPFLAGS = $(AM_CPPFLAGS) -DSAVED_INPUTS_DIR='"."'
 tests_unit_pengine_test_saved_inputs_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS) -lpthread
 unit_tests += tests/unit/pengine/test_scheduler_config

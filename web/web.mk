@@ -45,3 +45,4 @@ endif
 endif
 EXTRA_DIST += web/action web/history web/quorate-web.service.in web/quorate-web.conf.in
 EXTRA_DIST += web/default web/pam.debian web/pam.redhat web/pam.suse
+LONG_LAB_TESTS += tests/lab/test_web_large.py

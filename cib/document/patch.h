@@ -3,6 +3,7 @@
 #define CIB_PATCH_H
 
 #include <stdbool.h>
+#include "cib/document/id_index.h"
 #include "cib/document/track.h"
 #include "cib/document/version.h"
 
@@ -24,6 +25,9 @@ void patch_add_digest(xmlNode *patch, const xmlNode *source, const xmlNode *targ
  * get a fresh copy. A patch's digest, when present, is verified. Changes are not recorded by a tracker. NULL
  * patch: 0. */
 int patch_apply(xmlNode *cib, const xmlNode *patch, bool check_version);
+/* The same with check_version, for a copy that only patches change: ids is kept from one to the next, so that
+ * the time does not depend on the size of the copy. */
+int patch_follow(xmlNode *cib, const xmlNode *patch, id_index_t *ids);
 
 /* Versions a patch leads from and to; missing ones are derived from those of cib (may be NULL). */
 void patch_versions(const xmlNode *patch, const xmlNode *cib, struct cib_version *from,

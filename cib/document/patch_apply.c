@@ -22,6 +22,7 @@ struct deferred {
 
 struct patcher {
     xmlNode *cib;
+    id_index_t *ids;            /* of the whole document, or NULL */
     GHashTable *indexes;        /* wide parent -> child_index_t */
     GArray *deferred;
     GHashTable *moving;         /* nodes whose move is deferred */
@@ -90,13 +91,29 @@ static xmlNode *find_comment(xmlNode *parent, long long position)
     return NULL;
 }
 
+struct place {
+    const xmlNode *parent;
+    const char *name;
+};
+
+static bool is_at(const xmlNode *node, const void *arg)
+{
+    const struct place *place = arg;
+
+    return node->parent == place->parent && strcmp(xml_name(node), place->name) == 0;
+}
+
 static xmlNode *find_child(struct patcher *patcher, xmlNode *parent, const char *name, const char *id,
                            long long position)
 {
     child_index_t *index;
+    xmlNode *found = NULL;
 
     if (strcmp(name, "comment") == 0 && id == NULL) {
         return find_comment(parent, position);
+    }
+    if (id_index_find(patcher->ids, id, is_at, &(struct place){parent, name}, &found)) {
+        return found;
     }
     index = parent_index(patcher, parent);
     return index != NULL ? child_index_find(index, name, id) : child_find(parent, name, id);
@@ -177,6 +194,7 @@ static void remove_node(struct patcher *patcher, xmlNode *node)
         return;
     }
     forget_place(patcher, node);
+    id_index_removing(patcher->ids, node);
     xmlUnlinkNode(node);
     g_ptr_array_add(patcher->removed, node);
 }
@@ -204,6 +222,7 @@ static int set_attributes(struct patcher *patcher, xmlNode *node, const xmlNode 
     }
     if (g_strcmp0(xml_id(node), xml_id(result)) != 0) {
         g_hash_table_remove(patcher->indexes, node->parent);
+        id_index_forget(node);
     }
     while (node->properties != NULL) {
         xmlRemoveProp(node->properties);
@@ -329,6 +348,13 @@ static long long index_of(const xmlNode *node)
     return index;
 }
 
+static bool is_behind_all(id_index_t *ids, const xmlNode *parent, long long position)
+{
+    const xmlNode *last = parent->last;
+
+    return last != NULL && last->type == XML_ELEMENT_NODE && position > id_index_position(ids, last);
+}
+
 static int create_node(struct patcher *patcher, const struct deferred *deferred)
 {
     const xmlNode *body = tree_first(deferred->change);
@@ -338,7 +364,10 @@ static int create_node(struct patcher *patcher, const struct deferred *deferred)
         log_err("Creation in a patch has no content");
         return -PCMK_ERR_DIFF_FAILED;
     }
-    before = deferred->position < 0 ? NULL : child_at(patcher, parent, deferred->position);
+    id_index_t *ids = parent == patcher->cib || tree_is_below(parent, patcher->cib) ? patcher->ids : NULL;
+    bool is_last = deferred->position < 0 || (ids != NULL && is_behind_all(ids, parent, deferred->position));
+
+    before = is_last ? NULL : child_at(patcher, parent, deferred->position);
     node = xmlDocCopyNode((xmlNode *)body, parent->doc, 1);
     if (before != NULL) {
         xmlAddPrevSibling(before, node);
@@ -346,6 +375,7 @@ static int create_node(struct patcher *patcher, const struct deferred *deferred)
     } else {
         xmlAddChild(parent, node);
     }
+    id_index_added(ids, node);
     return 0;
 }
 
@@ -413,9 +443,9 @@ static void apply_deferred(struct patcher *patcher)
     }
 }
 
-static int patch2_apply(xmlNode *cib, const xmlNode *patch)
+static int patch2_apply(xmlNode *cib, const xmlNode *patch, id_index_t *ids)
 {
-    struct patcher patcher = {.cib = cib};
+    struct patcher patcher = {.cib = cib, .ids = ids != NULL ? id_index_use(ids, cib) : NULL};
     int rc = 0;
 
     patcher.indexes = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)child_index_free);
@@ -450,7 +480,7 @@ static int check_digest(const xmlNode *cib, const xmlNode *patch)
     return -PCMK_ERR_DIFF_FAILED;
 }
 
-int patch_apply(xmlNode *cib, const xmlNode *patch, bool check_version)
+static int apply(xmlNode *cib, const xmlNode *patch, bool check_version, id_index_t *ids)
 {
     long long format;
     int rc = 0;
@@ -469,8 +499,21 @@ int patch_apply(xmlNode *cib, const xmlNode *patch, bool check_version)
     if (check_version) {
         rc = check_versions(cib, patch);
     }
+    if (rc == 0 && format == 1 && ids != NULL) {
+        id_index_forget(cib);
+    }
     if (rc == 0) {
-        rc = (format == 2) ? patch2_apply(cib, patch) : patch1_apply(cib, patch);
+        rc = (format == 2) ? patch2_apply(cib, patch, ids) : patch1_apply(cib, patch);
     }
     return rc != 0 ? rc : check_digest(cib, patch);
+}
+
+int patch_apply(xmlNode *cib, const xmlNode *patch, bool check_version)
+{
+    return apply(cib, patch, check_version, NULL);
+}
+
+int patch_follow(xmlNode *cib, const xmlNode *patch, id_index_t *ids)
+{
+    return apply(cib, patch, true, ids);
 }

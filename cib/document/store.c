@@ -319,21 +319,26 @@ static int keep_backup(const char *dir, const char *file, const char *signature)
     return rc == 0 ? 0 : -PCMK_ERR_CIB_BACKUP;
 }
 
+#define ONLY_ATTRIBUTES 2      /* for xmlDocCopyNode() */
+
 /* What the file holds: everything but the status, counters at rest, and a feature set with which every
  * generation can start. */
 static xmlNode *file_content(const xmlNode *cib)
 {
-    xmlNode *copy = xml_copy(cib), *status;
+    xmlNode *copy = xmlDocCopyNode((xmlNode *)cib, xmlNewDoc((const xmlChar *)"1.0"), ONLY_ATTRIBUTES);
     time_t now = time(NULL);
     char text[32] = "";
 
+    xmlDocSetRootElement(copy->doc, copy);
+    for (xmlNode *child = cib->children; child != NULL; child = child->next) {
+        if (!xml_is(child, "status")) {
+            xmlAddChild(copy, xmlDocCopyNode(child, copy->doc, 1));
+        }
+    }
     xml_set(copy, "num_updates", "0");
     cib_lower_mark(copy, CRM_FEATURE_SET);
     if (ctime_r(&now, text) != NULL) {
         xml_set(copy, "cib-last-written", g_strchomp(text));
-    }
-    while ((status = xml_first(copy, "status")) != NULL) {
-        xml_free(status);
     }
     return copy;
 }

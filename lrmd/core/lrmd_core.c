@@ -26,6 +26,7 @@ struct lrmd_core {
     const lrmd_core_ops_t *ops;
     void *arg;
     GHashTable *resources;           /* id -> lrmd_rsc_t */
+    GHashTable *waiting;             /* ids of the resources that may have something in their queue */
     GList *deleted;                  /* lrmd_rsc_t of which something still executes */
 };
 
@@ -309,14 +310,28 @@ static void run_queue(lrmd_rsc_t *rsc)
     }
 }
 
+static void enqueue(lrmd_op_t *op)
+{
+    g_queue_push_tail(&op->rsc->pending, op);
+    if (!g_hash_table_contains(op->rsc->core->waiting, op->rsc->id)) {
+        g_hash_table_add(op->rsc->core->waiting, g_strdup(op->rsc->id));
+    }
+}
+
 void lrmd_core_run(lrmd_core_t *core)
 {
-    GList *all = g_hash_table_get_values(core->resources);
+    GList *ids = g_hash_table_get_keys(core->waiting);
 
-    for (GList *item = all; item != NULL; item = item->next) {
-        run_queue(item->data);
+    for (GList *item = ids; item != NULL; item = item->next) {
+        lrmd_rsc_t *rsc = g_hash_table_lookup(core->resources, item->data);
+
+        if (rsc == NULL || g_queue_is_empty(&rsc->pending)) {
+            g_hash_table_remove(core->waiting, item->data);
+        } else {
+            run_queue(rsc);
+        }
     }
-    g_list_free(all);
+    g_list_free(ids);
 }
 
 /* ---- the end of an execution ---- */
@@ -344,7 +359,7 @@ static bool watch_completion(lrmd_op_t *op)
     op->start_delay_ms = (unsigned)delay;
     op->timeout_ms = (unsigned)left;
     op->rsc->active = NULL;
-    g_queue_push_tail(&op->rsc->pending, op);
+    enqueue(op);
     if (delay > 0) {
         op->delayed = true;
         core->ops->arm(core->arg, op, op->start_delay_ms);
@@ -433,7 +448,7 @@ void lrmd_core_timer(lrmd_op_t *op)
         core->ops->wake(core->arg);
     } else if (rsc->fencing) {
         op->queued_ms = now_ms(core);
-        g_queue_push_tail(&rsc->pending, op);
+        enqueue(op);
         core->ops->wake(core->arg);
     } else if (!op->executing && !op->blocked) {
         execute_when_free(op);
@@ -710,7 +725,7 @@ static void schedule(lrmd_op_t *op)
         cancel_recurring(rsc, NULL);
     }
     op->queued_ms = now_ms(core);
-    g_queue_push_tail(&rsc->pending, op);
+    enqueue(op);
     if (op->start_delay_ms > 0) {
         op->delayed = true;
         core->ops->arm(core->arg, op, op->start_delay_ms);
@@ -906,6 +921,7 @@ lrmd_core_t *lrmd_core_new(const lrmd_core_ops_t *ops, void *arg)
     core->ops = ops;
     core->arg = arg;
     core->resources = g_hash_table_new(g_str_hash, g_str_equal);
+    core->waiting = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     return core;
 }
 
@@ -939,5 +955,6 @@ void lrmd_core_free(lrmd_core_t *core)
     }
     g_list_free(all);
     g_hash_table_unref(core->resources);
+    g_hash_table_unref(core->waiting);
     free(core);
 }

@@ -16,6 +16,7 @@
 #include "lrmd/daemon/execd_fence.h"
 #include "lrmd/client/lrmd_client.h"
 #include "lrmd/core/lrmd_core.h"
+#include "lrmd/daemon/op_timers.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
@@ -39,12 +40,7 @@ static unsigned alerts_running, alert_number, alert_timeout_max;
 
 /* ---- effects of the core ---- */
 
-typedef struct {
-    lrmd_op_t *op;
-    guint source;
-} op_timer_t;
-
-static GHashTable *timers;           /* lrmd_op_t -> op_timer_t */
+static op_timers_t *timers;
 static guint wake_source;
 
 static void send_event(ipc_client_t *client, const xmlNode *msg)
@@ -141,39 +137,14 @@ static void fx_abort(void *arg, lrmd_op_t *op)
     }
 }
 
-static gboolean on_timer(gpointer data)
-{
-    op_timer_t *timer = data;
-    lrmd_op_t *op = timer->op;
-
-    timer->source = 0;
-    g_hash_table_remove(timers, op);
-    lrmd_core_timer(op);
-    return G_SOURCE_REMOVE;
-}
-
-static void timer_free(gpointer data)
-{
-    op_timer_t *timer = data;
-
-    if (timer->source != 0) {
-        g_source_remove(timer->source);
-    }
-    g_free(timer);
-}
-
 static void fx_arm(void *arg, lrmd_op_t *op, unsigned ms)
 {
-    op_timer_t *timer = g_new0(op_timer_t, 1);
-
-    timer->op = op;
-    timer->source = g_timeout_add(ms, on_timer, timer);
-    g_hash_table_replace(timers, op, timer);
+    op_timers_arm(timers, op, ms);
 }
 
 static void fx_disarm(void *arg, lrmd_op_t *op)
 {
-    g_hash_table_remove(timers, op);
+    op_timers_disarm(timers, op);
 }
 
 static gboolean on_wake(gpointer data)
@@ -601,7 +572,7 @@ static void start_serving(void)
     int rc = 0;
 
     started_at = g_get_monotonic_time();
-    timers = g_hash_table_new_full(NULL, NULL, NULL, timer_free);
+    timers = op_timers_new(lrmd_core_timer);
     core = lrmd_core_new(&effects, NULL);
     execd_fence_init(core);
     ipc = ipc_server_new("lrmd", IPC_SHM, false, &ipc_ops, NULL, &rc);
@@ -625,7 +596,7 @@ static void stop_serving(void)
     if (wake_source != 0) {
         g_source_remove(wake_source);
     }
-    g_hash_table_unref(timers);
+    op_timers_free(timers);
     g_main_loop_unref(mainloop);
 }
 

@@ -191,6 +191,7 @@ void crmd_quorum(crmd_t *c, bool quorate, uint64_t ring_seq);
 void crmd_cluster_lost(crmd_t *c);
 void crmd_cluster_message(crmd_t *c, const char *sender, xmlNode *msg);   /* msg is changed, not freed */
 
+/* The output of a query may be taken out of the message that it is a part of. */
 void crmd_cib_reply(crmd_t *c, int call_id, int rc, const xmlNode *output);
 void crmd_cib_diff(crmd_t *c, int rc, const xmlNode *patchset);
 void crmd_cib_replaced(crmd_t *c, int change_section); /* -1 = not told */

@@ -89,10 +89,19 @@ static GStrv syntax_command(const char *interpreter, const char *path)
     return g_strv_builder_end(command);
 }
 
+static bool changes_to_bash(const char *path)
+{
+    g_autofree char *text = NULL;
+
+    return g_file_get_contents(path, &text, NULL, NULL) &&
+           g_regex_match_simple("\\bexec +(\\S*env +)?\\S*bash\\b", text, G_REGEX_RAW, 0);
+}
+
 static void check_syntax(GPtrArray *flaws, const char *path)
 {
     g_auto(GStrv) interpreter = agent_file_interpreter(path);
-    g_auto(GStrv) command = interpreter != NULL ? syntax_command(interpreter[0], path) : NULL;
+    g_auto(GStrv) command =
+        interpreter != NULL ? syntax_command(changes_to_bash(path) ? "bash" : interpreter[0], path) : NULL;
     proc_spec_t spec = {.argv = command, .input = "", .timeout_ms = SYNTAX_TIMEOUT_MS};
     proc_result_t run = {0};
 
@@ -104,7 +113,7 @@ static void check_syntax(GPtrArray *flaws, const char *path)
         const char *said = g_str_has_prefix(run.err, path) ? run.err + strlen(path) : run.err;
 
         said += strspn(said, ": ");
-        add(flaws, "syntax", FLAW_FATAL, "%s has a syntax error for %s: %s%.*s", path, command[0],
+        add(flaws, "syntax", FLAW_HARMFUL, "%s has a syntax error for %s: %s%.*s", path, command[0],
             g_ascii_isdigit(said[0]) ? "line " : "", (int)strcspn(said, "\n"), said);
     }
     proc_result_clear(&run);
@@ -123,7 +132,7 @@ void agent_flaws_of_file(GPtrArray *flaws, const char *path)
     struct stat file;
 
     if (fault != FILE_SOUND) {
-        add(flaws, ids[fault], FLAW_FATAL, "%s", why);
+        add(flaws, ids[fault], fault == FILE_BYTE_ORDER_MARK ? FLAW_HARMFUL : FLAW_FATAL, "%s", why);
         return;
     }
     check_syntax(flaws, path);

@@ -8,7 +8,7 @@
 enum flaw_weight {
     FLAW_ADVISABLE,
     FLAW_INVALID, /* against OCF, though the cluster does not mind */
-    FLAW_HARMFUL, /* the cluster misreads the agent */
+    FLAW_HARMFUL, /* the cluster misreads the agent, or a part of it cannot run */
     FLAW_FATAL,   /* the agent cannot run */
 };
 

@@ -158,6 +158,22 @@ static pe_node *open_source(pe_sched *s, const xmlNode *claim)
     return source;
 }
 
+/* Without fencing, the claim of a lost node stays while the resource goes on elsewhere. */
+static bool is_overtaken(pe_sched *s, const xmlNode *claim, const pe_node *n)
+{
+    for (uint32_t i = 0; !s->stonith_enabled && i < s->nodes.n; i++) {
+        const pe_node *other = s->nodes.v[i];
+
+        xml_foreach(op, other != n ? pe_history_of(s, other->name, xml_get(claim, "rsc")) : NULL,
+                    "lrm_rsc_op") {
+            if (!history_is_probe(op) && entry_transition(op) > xml_int_or(claim, "transition", 0)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* The answer was a probe that never ran, which the history counts as "stopped". Instances of an anonymous
  * clone may run side by side. */
 static bool is_unseen(pe_sched *s, const xmlNode *claim, pe_rsc *r, const pe_node *n)
@@ -165,7 +181,8 @@ static bool is_unseen(pe_sched *s, const xmlNode *claim, pe_rsc *r, const pe_nod
     const xmlNode *last = entry_latest(pe_history_of(s, n->name, xml_get(claim, "rsc"))).xml;
     bool has_siblings = is_anonymous(r) && instance_of(s, r, 1) != NULL;
 
-    return entry_not_executed(last) && !pe_runs_on(r, n) && (claim_is_for_promotion(claim) || !has_siblings);
+    return entry_not_executed(last) && !pe_runs_on(r, n) &&
+           (claim_is_for_promotion(claim) || !has_siblings) && !is_overtaken(s, claim, n);
 }
 
 static void add_doubt(pe_sched *s, struct pe_doubt doubt)

@@ -6,7 +6,6 @@
 #include "config.h"
 #include "pengine/daemon/saved_inputs.h"
 
-#include <bzlib.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <glib.h>
@@ -20,9 +19,8 @@
 
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pengine/daemon/bz_series.h"
 
-#define BLOCK_100K 5
-#define WORK_FACTOR 30
 #define INPUT_PATH SAVED_INPUTS_DIR "/%s-%u.bz2" /* series, number */
 
 static void last_path(const char *series, char *path, size_t size)
@@ -70,21 +68,15 @@ static void write_number(const char *series, unsigned n, long long limit)
 
 static bool write_compressed(const char *path, const char *text)
 {
-    FILE *f = fopen(path, "we");
-    BZFILE *bz;
-    int rc = BZ_OK;
-    bool ok;
+    static GHashTable *blocks;
+    g_autoptr(GByteArray) bytes = bz_series_compress(&blocks, text, strlen(text));
+    FILE *f = bytes != NULL ? fopen(path, "we") : NULL;
 
     if (f == NULL) {
         return false;
     }
-    bz = BZ2_bzWriteOpen(&rc, f, BLOCK_100K, 0, WORK_FACTOR);
-    if (rc == BZ_OK) {
-        BZ2_bzWrite(&rc, bz, (void *)text, (int)strlen(text));
-    }
-    ok = rc == BZ_OK;
-    BZ2_bzWriteClose(&rc, bz, !ok, NULL, NULL);
-    ok = ok && rc == BZ_OK;
+    bool ok = fwrite(bytes->data, 1, bytes->len, f) == bytes->len;
+
     return fclose(f) == 0 && ok;
 }
 

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <limits.h>
+#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -256,6 +257,7 @@ int main(int argc, char **argv)
     daemon_log_init("pacemaker-schedulerd", verbosity);
     log_notice("Starting Pacemaker scheduler");
     process_allow_deep_recursion();
+    mallopt(M_MXFAST, 0);       /* merging the nodes of a large tree long after it was freed costs more */
     schedulerd.server = ipc_server_new("pengine", IPC_NATIVE, false, &ops, NULL, &rc);
     if (schedulerd.server == NULL) {
         log_crit("Could not serve the IPC name pengine: %s", pcmk_strerror(rc));

@@ -54,6 +54,9 @@ static void describe(pe_sched *s, const xmlNode *op, struct clause *clause)
     } else if (g_strcmp0(task, "start") == 0 || g_strcmp0(task, "stop") == 0) {
         clause->code = strcmp(task, "start") == 0 ? CAUSE_START_FAILED : CAUSE_STOP_FAILED;
         clause->says = pe_printf(s, "failed to %s on", task);
+    } else if (g_strcmp0(task, "asyncmon") == 0) {
+        clause->code = CAUSE_OPERATION_FAILED;
+        clause->says = "was reported as failed on";
     } else if (g_strcmp0(task, "promote") == 0) {
         clause->code = CAUSE_OPERATION_FAILED;
         clause->says = "failed its promotion on";

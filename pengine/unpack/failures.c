@@ -1,4 +1,5 @@
 /* Fail counts and the expiry of failures (scheduler input §11.10, §12). */
+#include "config.h"
 #include "pengine/unpack/unpack.h"
 
 #include <ctype.h>
@@ -13,20 +14,21 @@ static const char *failure_name(pe_sched *s, const pe_rsc *r)
 }
 
 /* The reference matches attribute names with a regular expression that has the
- * resource's name in it unescaped. */
+ * resource's name in it unescaped. plain_match() does what a dot does there. */
 static bool has_regex_characters(const char *name)
 {
-    return strpbrk(name, "\\^$*+?()[]{}|.") != NULL;
+    return strpbrk(name, "\\^$*+?()[]{}|") != NULL;
 }
 
 static bool plain_match(const char *rest, const char *name, bool unique, bool bare_too)
 {
-    size_t n = strlen(name);
+    size_t n;
 
-    if (strncmp(rest, name, n) != 0) {
-        return false;
+    for (; *name != '\0'; name++, rest++) {
+        if (*rest == '\0' || (*rest != *name && *name != '.')) {
+            return false;
+        }
     }
-    rest += n;
     if (!unique && *rest == ':') {
         size_t digits = strspn(rest + 1, "0123456789");
 
@@ -72,6 +74,35 @@ static bool failure_attribute(const char *attr, const char *prefix, const char *
         plain_match(attr + n, name, unique, bare_too);
 }
 
+static const char *subject_of(const struct pe_pair *failure)
+{
+    return failure->name + strlen(failure->name[0] == 'f' ? "fail-count-" : "last-failure-");
+}
+
+static int by_subject(const void *a, const void *b, void *unused)
+{
+    (void)unused;
+    return strcmp(subject_of(a), subject_of(b));
+}
+
+/* The first of the node's failures whose resource begins with so many bytes of the name, or with later
+ * ones. */
+static uint32_t first_failure(const pe_node *node, const char *name, size_t length)
+{
+    uint32_t low = 0, high = node->failures.n;
+
+    while (low < high) {
+        uint32_t middle = low + (high - low) / 2;
+
+        if (strncmp(subject_of(&node->failures.v[middle]), name, length) < 0) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
 /* Parses the node's attributes once: most nodes have no failures at all. */
 static void collect_failures(pe_sched *s, pe_node *node)
 {
@@ -81,8 +112,11 @@ static void collect_failures(pe_sched *s, pe_node *node)
 
         if (p->value != NULL && (strncmp(p->name, "fail-count-", 11) == 0 ||
                                  strncmp(p->name, "last-failure-", 13) == 0)) {
-            pe_table_add(s, &node->failures, p->name, p->value);
+            PE_PUSH(s, &node->failures, *p);
         }
+    }
+    if (node->failures.n > 1) {
+        qsort_r(node->failures.v, node->failures.n, sizeof(*node->failures.v), by_subject, NULL);
     }
 }
 
@@ -137,8 +171,6 @@ static bool blocks_failure(pe_sched *s, pe_rsc *r, pe_node *node, xmlNode *entry
 
 int pe_fail_count(pe_sched *s, pe_rsc *r, pe_node *node, time_t *last_failure, int flags, xmlNode *op)
 {
-    bool bare_too = version_compare(s->feature_set, "3.0.13") < 0;      /* names without #TASK_INTERVAL */
-    const char *name;
     int count = 0;
     int64_t last = 0;
 
@@ -146,9 +178,13 @@ int pe_fail_count(pe_sched *s, pe_rsc *r, pe_node *node, time_t *last_failure, i
         collect_failures(s, node);
     }
     if (node->failures.n > 0) {
-        name = failure_name(s, r);
-        for (uint32_t i = 0; i < node->failures.n; i++) {
-            const struct pe_pair *p = &node->failures.pairs[i];
+        const char *name = failure_name(s, r);
+        size_t literal = has_regex_characters(name) ? 0 : strcspn(name, ".");
+
+        for (uint32_t i = first_failure(node, name, literal);
+             i < node->failures.n && strncmp(subject_of(&node->failures.v[i]), name, literal) == 0; i++) {
+            const struct pe_pair *p = &node->failures.v[i];
+            bool bare_too = version_compare(s->feature_set, "3.0.13") < 0;      /* without #TASK_INTERVAL */
 
             if (failure_attribute(p->name, "fail-count-", name, r->unique, bare_too)) {
                 count = score_add(count, score_parse(p->value, NULL));

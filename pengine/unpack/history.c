@@ -404,19 +404,21 @@ static void mark_for_reschedule(pe_sched *s, xmlNode *op)
     g_hash_table_insert(s->priv->override, op, (char *)"calculated-failure-timeout");
 }
 
-/* An agent that cannot be executed has started nothing where the resource is not claimed. */
+/* An agent that cannot be executed has started nothing where the resource is not claimed. That spares a
+ * fencing; where none would follow, the failure stands. */
 static bool is_like_missing(const struct evaluation *e, const xmlNode *op)
 {
-    const xmlNode *claims = entry_not_executed(op) ? claims_of(e->s->cib) : NULL;
-
-    xml_foreach(claim, claims, "claim") {
+    if (!e->s->stonith_enabled || !entry_not_executed(op)) {
+        return false;
+    }
+    xml_foreach(claim, claims_of(e->s->cib), "claim") {
         if (claim_is_valid(claim) && !claim_is_released(claim) &&
             pe_node_by_name(e->s, xml_get(claim, "node")) == e->node &&
             strcmp(pe_base_name(e->s, xml_get(claim, "rsc")), pe_config_id(e->s, e->r)) == 0) {
             return false;
         }
     }
-    return claims != NULL;
+    return true;
 }
 
 static void entry(struct evaluation *e, xmlNode *op, const struct history_result *result)

@@ -1,4 +1,5 @@
-/* The fencer as client of the CIB: keeps a copy, and devices and topology as it says (fencer.md §4.5).
+/* The fencer as client of the CIB: keeps a copy without the status, and devices and topology as it says
+ * (fencer.md §4.5).
  *
  * A change that may matter makes us fetch the CIB anew rather than patch our copy: such changes are rare, and
  * a fetched copy cannot be wrong. */
@@ -187,14 +188,23 @@ static void serve_waiters(void)
     }
 }
 
+static xmlNode *next_root;      /* without children; its configuration is asked for next */
+
+static void on_root_fetched(cib_t *client, int call_id, int rc, xmlNode *output, void *arg)
+{
+    xml_free(next_root);
+    next_root = rc >= 0 && output != NULL ? xml_copy(output) : NULL;
+}
+
 static void on_fetched(cib_t *client, int call_id, int rc, xmlNode *output, void *arg)
 {
     querying = false;
-    if (rc < 0 || output == NULL) {
+    if (rc < 0 || output == NULL || next_root == NULL) {
         log_err("Cannot read the CIB: %s", pcmk_strerror(rc));
     } else {
         xml_free(fenced.cib);
-        fenced.cib = xml_copy(output);
+        fenced.cib = g_steal_pointer(&next_root);
+        xml_add_copy(fenced.cib, output);
         update_watchdog();
         if (section_changed("fencing-topology", &last_topology)) {
             update_topology();
@@ -213,8 +223,13 @@ static void fetch(void)
     if (querying) {
         return;
     }
-    int rc = cib_send(cib, CIB_OP_QUERY, NULL, NULL, NULL, CIB_OPT_SCOPE_LOCAL, QUERY_TIMEOUT_S, on_fetched,
-                      NULL, NULL);
+    int rc = cib_send(cib, CIB_OP_QUERY, NULL, NULL, NULL, CIB_OPT_SCOPE_LOCAL | CIB_OPT_NO_CHILDREN,
+                      QUERY_TIMEOUT_S, on_root_fetched, NULL, NULL);
+
+    if (rc >= 0) {      /* the status is most of the CIB, and of no concern here */
+        rc = cib_send(cib, CIB_OP_QUERY, NULL, "configuration", NULL, CIB_OPT_SCOPE_LOCAL, QUERY_TIMEOUT_S,
+                      on_fetched, NULL, NULL);
+    }
     if (rc < 0) {
         log_err("Cannot ask for the CIB: %s", pcmk_strerror(rc));
     } else {
@@ -297,6 +312,8 @@ void fenced_cib_stop(void)
     g_queue_clear_full(&waiters, waiter_free);
     xml_free(fenced.cib);
     fenced.cib = NULL;
+    xml_free(next_root);
+    next_root = NULL;
     free(last_topology);
     last_topology = NULL;
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Processor time of each daemon for few and for many resources on three lab hosts, and the ratio.
 
-usage: resource_cost.py --build DIR [--resources 120,1200] [--stacks ours,debian,debian13]
+usage: resource_cost.py --build DIR [--resources 500,5000] [--stacks ours,debian,debian13]
                         [--limit SECONDS] [--dummy] [--watch] [--name LAB]
 
 Each size gets a new cluster. The resources, in groups of three, are loaded in one change, probed, started
@@ -11,7 +11,7 @@ three times, and the median counts. An upstream cluster that is not done after -
 is given up; its figures are lower bounds, marked with ">".
 
 The agent is a shell script that starts no program, and is monitored once, so that the daemons get most of the
-machine; --dummy takes ocf:pacemaker:Dummy, monitored every 10 s, which 1,200 times needs an idle machine.
+machine; --dummy takes ocf:pacemaker:Dummy, monitored every 10 s, which at this size needs an idle machine.
 --watch also runs crm_mon every second, each time a query of the whole CIB. Needs root."""
 import argparse
 import statistics
@@ -25,6 +25,9 @@ import groups
 import stacks
 
 DAEMONS = [daemon for daemon in groups.DAEMONS if daemon != "pacemakerd"]
+FOLLOWERS = ["crm_incidents",
+             "quorate-web-feed"]       # of Quorate alone: the recorder, and one user's web view
+FEED = "/usr/lib/quorate-web/quorate-web-feed | cat >/dev/null"
 QUORATE_LIMIT = 1800
 AGENT = """#!/bin/sh
 state=/run/light-$OCF_RESOURCE_INSTANCE
@@ -43,6 +46,7 @@ class Run:
         self.stack, self.groups, self.args = stack, resources // 3, args
         self.lab = L.Lab(args.name)
         self.cluster = self.dc = self.deadline = None
+        self.daemons = DAEMONS
 
     def form(self):
         self.lab.down()
@@ -57,6 +61,16 @@ class Run:
         self.cluster.wait_rest()
         self.dc = self.cluster.by_name(self.cluster.dc())
 
+    def follow(self):
+        for host in self.cluster.hosts:
+            host.run("systemctl", "start", "quorate-incidents")
+        self.dc.run("systemd-run", "--quiet", "sh", "-c", FEED)
+        L.wait_until(lambda: self.dc.pids("quorate-web-feed"), 30, "the feed")
+        self.daemons = DAEMONS + FOLLOWERS
+
+    def processes(self):
+        return [host.run("pidof", *self.daemons).stdout for host in self.cluster.hosts]
+
     def seconds(self):
         """Processor time so far, by daemon. The scheduler's statistics are finer than the ticks of stat."""
         script = "for p in $(pidof %s); do cat /proc/$p/task/*/schedstat; done"
@@ -66,7 +80,7 @@ class Run:
                 for host in self.cluster.hosts
                 for line in host.sh(script % daemon).stdout.splitlines()
             )
-            for daemon in DAEMONS
+            for daemon in self.daemons
         }
 
     def settles(self, without=None):
@@ -96,15 +110,18 @@ class Run:
         """Seconds by daemon, and whether the work was done."""
         try:
             self.form()
-            before, begin = self.seconds(), time.monotonic()
+            if self.stack == "ours":
+                self.follow()
+            before, begin, processes = self.seconds(), time.monotonic(), self.processes()
             done = self.work()
+            restarted = self.processes() != processes
             figures = {daemon: seconds - before[daemon] for daemon, seconds in self.seconds().items()}
         finally:
             self.lab.down()
         print(
-            "%s, %d resources: %s after %d s"
+            "%s, %d resources: %s after %d s, %s daemon restarted"
             % (stacks.TITLES[self.stack], 3 * self.groups, "done" if done else "given up",
-               time.monotonic() - begin),
+               time.monotonic() - begin, "a" if restarted else "no"),
             file=sys.stderr,
         )
         return figures, done
@@ -112,12 +129,14 @@ class Run:
 
 def measure(stack, resources, times, args):
     runs = [Run(stack, resources, args).measure() for _ in range(times)]
-    medians = {daemon: statistics.median(figures[daemon] for figures, _ in runs) for daemon in DAEMONS}
+    medians = {daemon: statistics.median(figures[daemon] for figures, _ in runs) for daemon in runs[0][0]}
     return medians, all(done for _, done in runs)
 
 
 def cells(daemon, few, many):
     (small, small_done), (large, large_done) = few, many
+    if daemon not in small:
+        return [""] * 3
     ratio = "%s%.1f" % ("" if large_done else "> ", large[daemon] / small[daemon]) if small_done else ""
     return ["%s%.2f" % ("" if done else "> ", figures[daemon]) for figures, done in (few, many)] + [ratio]
 
@@ -125,7 +144,7 @@ def cells(daemon, few, many):
 def main():
     ap = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     ap.add_argument("--build", required=True)
-    ap.add_argument("--resources", default="120,1200")
+    ap.add_argument("--resources", default="500,5000")
     stacks.add_option(ap)
     ap.add_argument("--limit", type=int, default=120)
     ap.add_argument("--dummy", action="store_true")
@@ -139,7 +158,7 @@ def main():
     ]
     heads = ["%s, %d | %d | ratio" % (stacks.TITLES[stack], few, many) for stack in args.stacks]
     print("| seconds | %s |\n|---|%s" % (" | ".join(heads), "---|" * 3 * len(args.stacks)))
-    for daemon in DAEMONS:
+    for daemon in DAEMONS + FOLLOWERS:
         row = [cell for result in results for cell in cells(daemon, *result)]
         print("| %s | %s |" % (daemon, " | ".join(row)))
 

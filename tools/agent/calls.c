@@ -84,7 +84,7 @@ bool calls_prepare(struct test *t)
     setenv("OCF_TRACE_FILE", "/dev/stderr", 1);
     if (!t->live) {
         setenv("CIB_file", cib, 1);
-        setenv(TEST_ATTRIBUTES_VARIABLE, t->folder, 1);
+        setenv(AGENT_TEST_VARIABLE, "1", 1);
     }
     umask(S_IWGRP | S_IWOTH | S_IROTH);
     (void)signal(SIGPIPE, SIG_IGN);

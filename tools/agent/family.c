@@ -144,6 +144,14 @@ bool family_writes_to_nobody(const GArray *family, pid_t pid)
     return false;
 }
 
+bool family_is_filter(pid_t pid)
+{
+    g_autofree char *link = g_strdup_printf("/proc/%d/fd/%d", (int)pid, STDIN_FILENO);
+    g_autofree char *target = g_file_read_link(link, NULL);
+
+    return target != NULL && g_str_has_prefix(target, "pipe:");
+}
+
 char *family_program(pid_t pid)
 {
     gsize length = 0;
@@ -163,7 +171,14 @@ char *family_program(pid_t pid)
 
 static void pass_on(int signo)
 {
-    (void)kill((pid_t)tester, signo);
+    (void)signo;
+    (void)kill((pid_t)tester, SIGTERM);
+}
+
+/* Unlike SIG_IGN, the agent does not inherit it. */
+static void overlook(int signo)
+{
+    (void)signo;
 }
 
 int family_supervise(int (*test)(void *arg), void *arg)
@@ -180,11 +195,13 @@ int family_supervise(int (*test)(void *arg), void *arg)
     }
     if (tester == 0) {
         (void)prctl(PR_SET_PDEATHSIG, SIGTERM);
+        (void)sigaction(SIGQUIT, &(struct sigaction){.sa_handler = overlook}, NULL);
         exit(test(arg));
     }
     (void)sigaction(SIGINT, &passing, NULL);
     (void)sigaction(SIGTERM, &passing, NULL);
     (void)sigaction(SIGHUP, &passing, NULL);
+    (void)sigaction(SIGQUIT, &passing, NULL);
     do {
         ended = wait(&status);
     } while (ended != tester && (ended > 0 || errno == EINTR));

@@ -12,7 +12,7 @@
 #define RUNS "An agent is an executable file."
 #define NEVER_RUNS "It could not start the service on this node, nor stop one that runs."
 #define UNDESCRIBED                                                                                          \
-    "It could not tell which parameters are secret or can be reloaded. pcs refuses such an agent."
+    "It could not tell which parameters are secret or can be reloaded. pcs may refuse the agent."
 #define TOOLS_MIND "It would run the agent, but the tools that configure it may refuse."
 #define STOPS "stop returns 0 only when the service has ended completely."
 #define STARTS "start returns 0 only when the service is ready."

@@ -257,7 +257,7 @@ static char *about_kept_pipes(const GArray *before)
     for (guint i = 0; i < family->len; i++) {
         const struct member *member = &g_array_index(family, struct member, i);
 
-        if (family_writes_to_nobody(family, member->pid)) {
+        if (family_writes_to_nobody(family, member->pid) && !family_is_filter(member->pid)) {
             return about(member, "has a pipe that nobody reads");
         }
     }

@@ -72,6 +72,7 @@ bool family_is_empty(void);
 void family_kill(void); /* and waits a while for their end */
 /* Whether its output goes to a pipe that none of the family reads. */
 bool family_writes_to_nobody(const GArray *family, pid_t pid);
+bool family_is_filter(pid_t pid); /* it reads a pipe, as a logger does that prints nothing itself */
 /* The executable or the script that it runs, to g_free(); NULL: unknown. */
 char *family_program(pid_t pid);
 

@@ -152,36 +152,39 @@ static void show_value(const char *node, const char *name, const char *value, vo
     }
 }
 
-/* The command on an agent's test attributes. Delays, patterns and nodes have no meaning there. */
-static int in_test_folder(void)
+/* For an agent under test, crm_attribute does the command on the file. Delays and patterns mean nothing
+ * there. */
+static int in_test_file(void)
 {
+    bool is_query = options.command == 'Q', deletes = options.command == 'D' || options.value == NULL;
+    g_autofree char *update = g_strconcat("--update=", options.value, NULL), *value = NULL;
+    const char *argv[] = {"crm_attribute", "--quiet", "--lifetime=reboot", "--node", g_get_host_name(),
+                          "--name",
+                          options.name, is_query ? "--query" : deletes ? "--delete" : update, NULL};
+    int status = 0;
+
     if (options.name == NULL || options.command == 'Y') {
         return 0;
     }
-    g_autofree char *name = g_uri_escape_string(options.name, NULL, FALSE), *value = NULL;
-    g_autofree char *path = g_strdup_printf("%s/attribute-%s", g_getenv(TEST_ATTRIBUTES_VARIABLE), name);
-
-    if (options.command == 'Q') {
-        if (g_file_get_contents(path, &value, NULL, NULL)) {
-            show_value(g_get_host_name(), options.name, value, NULL);
-        }
-        return 0;
+    if (!g_spawn_sync(NULL, (char **)argv, NULL, G_SPAWN_SEARCH_PATH | G_SPAWN_STDERR_TO_DEV_NULL, NULL, NULL,
+                      &value, NULL, &status, NULL)) {
+        return -ENOENT;
     }
-    if (options.command == 'D' || options.value == NULL) {
-        return remove(path) == 0 || errno == ENOENT ? 0 : -errno;
+    if (is_query && status == 0) {
+        show_value(g_get_host_name(), options.name, g_strchomp(value), NULL);
     }
-    return g_file_set_contents(path, options.value, -1, NULL) ? 0 : -EIO;
+    return status == 0 || is_query || deletes ? 0 : -EIO;
 }
 
 static bool is_under_test(void)
 {
-    return g_getenv(TEST_ATTRIBUTES_VARIABLE) != NULL;
+    return g_getenv(AGENT_TEST_VARIABLE) != NULL && g_getenv("CIB_file") != NULL;
 }
 
 static crm_exit_t query(void)
 {
     const char *node = options.all ? NULL : attrd_default_node(options.node);
-    int rc = is_under_test() ? in_test_folder() : attrd_client_query(options.name, node, show_value, NULL);
+    int rc = is_under_test() ? in_test_file() : attrd_client_query(options.name, node, show_value, NULL);
 
     if (rc == -ECONNREFUSED) {
         out_tool_err(out, "Could not connect to attrd: %s", pcmk_strerror(rc));
@@ -225,7 +228,7 @@ static crm_exit_t update(void)
     if (options.delay == NULL && (options.command == 'B' || options.command == 'Y')) {
         out_info(out, "Warning: '%c' command given without required --delay", options.command);
     }
-    return updated(is_under_test() ? in_test_folder() : attrd_client_update(&request));
+    return updated(is_under_test() ? in_test_file() : attrd_client_update(&request));
 }
 
 static bool check_pattern(void)

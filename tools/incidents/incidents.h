@@ -6,6 +6,7 @@
 
 #include <glib.h>
 
+#include "cib/document/id_index.h"
 #include "pacemaker/common/xml/xml.h"
 #include "stonithd/client/stonith_client.h"
 
@@ -25,9 +26,9 @@ void observer_noticing(observer_t *o, long long seconds);
 /* Looks at all of a CIB. The first one gives events only for what the cluster remembers. */
 void observer_see_all(observer_t *o, xmlNode *cib, long long now);
 /* Looks only at what the patch has changed; the CIB has it applied. A patch does not say who made it: the CIB
- * gets that from author, the notification's copy of the root element. */
-void observer_see_patch(observer_t *o, xmlNode *cib, const xmlNode *patch, const xmlNode *author,
-                        long long now);
+ * gets that from author, the notification's copy of the root element. ids: of patch_follow(), or NULL. */
+void observer_see_patch(observer_t *o, xmlNode *cib, id_index_t *ids, const xmlNode *patch,
+                        const xmlNode *author, long long now);
 /* The fencer's history, of stonith_history_t. cib may be NULL. */
 void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history, long long now);
 

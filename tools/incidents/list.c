@@ -41,6 +41,7 @@ incident_list_t *incident_list_new(void)
 
     list->entries = g_ptr_array_new_with_free_func(entry_free);
     list->changes = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
+    list->unrecorded = g_array_new(FALSE, FALSE, sizeof(struct span));
     list->gaps = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
     list->clusters = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
     list->open = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -55,6 +56,7 @@ void incident_list_free(incident_list_t *list)
     g_ptr_array_unref(list->entries);
     g_ptr_array_unref(list->changes);
     g_ptr_array_unref(list->gaps);
+    g_array_unref(list->unrecorded);
     g_ptr_array_unref(list->clusters);
     xml_free(list->fencing);
     g_hash_table_unref(list->open);
@@ -155,9 +157,11 @@ static void add_failure(incident_list_t *list, const xmlNode *event)
     const char *reason = xml_get(event, "reason");
     struct entry *e = entry_for(list, event, true);
     g_autofree char *output = output_unescape(xml_get(event, "output"), OUTPUT_LINE_MAX);
-    char *text = g_strdup_printf("%s of %s on %s failed (%s)%s%s", text_of(event, "task"),
-                                 text_of(event, "resource"), text_of(event, "node"), text_of(event, "result"),
-                                 reason != NULL ? ": " : "", text_of(event, "reason"));
+    const char *task =
+        same_text(xml_get(event, "task"), "asyncmon") ? "a check from outside" : text_of(event, "task");
+    char *text = g_strdup_printf("%s of %s on %s failed (%s)%s%s", task, text_of(event, "resource"),
+                                 text_of(event, "node"), text_of(event, "result"), reason != NULL ? ": " : "",
+                                 text_of(event, "reason"));
 
     xmlNode *trouble = add_trouble(e, event, "failed", text);
 
@@ -404,9 +408,38 @@ static void add_change(incident_list_t *list, const xmlNode *event)
     g_ptr_array_add(list->changes, xml_copy(event));
 }
 
+static unsigned first_ending_after(const incident_list_t *list, long long at)
+{
+    unsigned low = 0, high = list->unrecorded->len;
+
+    while (low < high) {
+        unsigned middle = low + (high - low) / 2;
+
+        if (g_array_index(list->unrecorded, struct span, middle).end <= at) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
 static void add_gap(incident_list_t *list, const xmlNode *event)
 {
+    struct span span = {event_number(event, "at"), event_number(event, "end")};
+    unsigned i = first_ending_after(list, span.end);
+
     g_ptr_array_add(list->gaps, xml_copy(event));
+    if (xml_get(event, "only") != NULL) {
+        return;
+    }
+    if (i < list->unrecorded->len) {
+        span.at = MIN(span.at, g_array_index(list->unrecorded, struct span, i).at);
+    }
+    g_array_insert_val(list->unrecorded, i, span);
+    for (; i > 0 && g_array_index(list->unrecorded, struct span, i - 1).at > span.at; i--) {
+        g_array_index(list->unrecorded, struct span, i - 1).at = span.at;
+    }
 }
 
 void incident_list_add(void *arg, const xmlNode *event)
@@ -507,14 +540,10 @@ static int worst_first(gconstpointer a, gconstpointer b)
 
 static bool meets_gap(const incident_list_t *list, long long at, long long end)
 {
-    for (unsigned i = 0; i < list->gaps->len; i++) {
-        const xmlNode *gap = list->gaps->pdata[i];
+    const struct span *spans = (const struct span *)(void *)list->unrecorded->data;
+    unsigned i = first_ending_after(list, at);
 
-        if (xml_get(gap, "only") == NULL && at < event_number(gap, "end") && end >= event_number(gap, "at")) {
-            return true;
-        }
-    }
-    return false;
+    return i < list->unrecorded->len && end >= spans[i].at;
 }
 
 xmlNode *entry_report(const incident_list_t *list, const struct entry *e, GHashTable *resources)

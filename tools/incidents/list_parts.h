@@ -28,8 +28,14 @@ struct entry {
     GHashTable *outages;  /* by role and resource */
 };
 
+/* Of the gaps, in the order of their ends. "at" is the earliest beginning of this gap and all later ones. */
+struct span {
+    long long at, end;
+};
+
 struct incident_list {
     GPtrArray *entries, *changes, *gaps, *clusters;
+    GArray *unrecorded;   /* struct span */
     long long begin;      /* of what is reported */
     xmlNode *fencing;     /* the latest event of that kind */
     xmlNode *fenced;      /* its <trouble> */

@@ -623,7 +623,13 @@ static char *id_in_change(const xmlNode *change, const char *name)
     return g_strndup(id, strcspn(id, "'"));
 }
 
-static void see_status_change(observer_t *o, const xmlNode *status, const xmlNode *change, GArray *fresh)
+static bool is_history_in(const xmlNode *node, const void *resources)
+{
+    return node->parent == resources && xml_is(node, "lrm_resource");
+}
+
+static void see_status_change(observer_t *o, const xmlNode *status, id_index_t *ids, const xmlNode *change,
+                              GArray *fresh)
 {
     g_autofree char *node = id_in_change(change, "node_state");
     g_autofree char *resource = id_in_change(change, "lrm_resource");
@@ -634,15 +640,19 @@ static void see_status_change(observer_t *o, const xmlNode *status, const xmlNod
     }
     if (resource != NULL) {
         const xmlNode *resources = xml_first(xml_first(state, "lrm"), "lrm_resources");
+        xmlNode *history = NULL;
 
-        see_resource(o, name_of(state), xml_find(resources, "lrm_resource", "id", resource), fresh);
+        if (!id_index_find(ids, resource, is_history_in, resources, &history)) {
+            history = xml_find(resources, "lrm_resource", "id", resource);
+        }
+        see_resource(o, name_of(state), history, fresh);
     } else if (xml_find_below(change, "lrm_resource", 4) != NULL) {
         see_resources(o, state, fresh);
     }
 }
 
-void observer_see_patch(observer_t *o, xmlNode *cib, const xmlNode *patch, const xmlNode *author,
-                        long long now)
+void observer_see_patch(observer_t *o, xmlNode *cib, id_index_t *ids, const xmlNode *patch,
+                        const xmlNode *author, long long now)
 {
     static const char *const stamps[] = {"update-user", "update-client", "update-origin"};
     g_autoptr(GArray) fresh = g_array_new(FALSE, FALSE, sizeof(struct result));
@@ -670,7 +680,7 @@ void observer_see_patch(observer_t *o, xmlNode *cib, const xmlNode *patch, const
     o->epoch = event_number(cib, "epoch");
     see_members(o, cib);
     xml_foreach(change, patch, "change") {
-        see_status_change(o, xml_first(cib, "status"), change, fresh);
+        see_status_change(o, xml_first(cib, "status"), ids, change, fresh);
     }
     take_results(o, cib, fresh);
 }

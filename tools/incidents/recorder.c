@@ -25,6 +25,7 @@ static struct {
     cib_t *cib;
     stonith_client_t *fencer, *fencer_events;
     xmlNode *copy;
+    id_index_t *ids; /* of the copy */
     bool copy_in_doubt, fencing_unread;
     guint fencing_source;
     unsigned seconds;
@@ -59,12 +60,13 @@ static void cib_changed(cib_t *cib, const char *event, xmlNode *message, void *a
     if (rc < 0 || patch == NULL || self.copy == NULL) {
         return;
     }
-    rc = patch_apply(self.copy, patch, true);
+    self.ids = self.ids != NULL ? self.ids : id_index_new();
+    rc = patch_follow(self.copy, patch, self.ids);
     self.copy_in_doubt = rc != 0;
     if (rc == 0) {
         const xmlNode *author = xml_first(xml_first(message, "cib_generation"), NULL);
 
-        observer_see_patch(self.observer, self.copy, patch, author, now());
+        observer_see_patch(self.observer, self.copy, self.ids, patch, author, now());
     } else if (rc != -PCMK_ERR_OLD_DATA) {
         drop_copy();
     }

@@ -136,7 +136,8 @@ static gboolean choose_command(const gchar *name, const gchar *value, gpointer u
         }
     }
     if (command->run == res_cmd_execute && value != NULL && !g_ascii_isdigit(value[0])) {
-        g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE, "Invalid check level setting: %s", value);
+        g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE, "Invalid check level setting: %s",
+                    value);
         return FALSE;
     }
     g_free(res.o.argument);

@@ -349,7 +349,12 @@ crm_exit_t res_cmd_execute(struct res *r)
         g_hash_table_insert(run.params, g_strdup("OCF_CHECK_LEVEL"), g_strdup(level));
     }
     set_agent_logging(r->o.args.verbosity);
-    svc_run(&run, &result);
+    if (rsc_class(run.standard) == CLASS_STONITH) {
+        svc_result_set(&result, OCF_UNIMPLEMENTED, EXEC_ERROR,
+                       "Manual execution of the stonith standard is unsupported");
+    } else {
+        svc_run(&run, &result);
+    }
     g_hash_table_unref(run.params);
     print_result(r, c->name, &run, &result);
     status = (crm_exit_t)result.rc;

@@ -1,9 +1,10 @@
 // The configuration, to be read: advice, dependencies, constraints, fail counts, parameters and options.
-import {h, sign, run, clock, update} from "/dom.js";
+import {h, sign, run, clock, update, alike, few, folded, plural} from "/dom.js";
 import {cluster} from "/cluster.js";
 import {dependencies, pictures} from "/graph.js";
 
 const MOST_ROWS = 200;
+const MOST_UNFOLDED = 30, MOST_ALIKE = 2;
 const RESOURCES = "primitive, template, group, clone, master, bundle";
 const get = (element, name) => element.getAttribute(name) || "";
 const children = (parent, selector) => [...parent.children].filter(child => child.matches(selector));
@@ -14,6 +15,12 @@ let wanted = "";
 
 function section(title, content, nothing) {
     return h("section", h("h2", title), content || h("p.soft", nothing));
+}
+
+/** A section of many things is folded, except during a search. */
+function sectionOf(title, things, what, content) {
+    const long = things.length > MOST_UNFOLDED && !wanted;
+    return section(title, long ? folded(title, plural(things.length, ...what), content) : content(), "None.");
 }
 
 /** rows: lists of cells. Those that contain what is searched for; null if there are none. */
@@ -83,34 +90,49 @@ function optionRows() {
     ].filter(([, cells]) => cells.some(Boolean));
 }
 
+const adviceText = item => [get(item, "text"), get(item, "remedy") && h("pre", get(item, "remedy"))];
+
+/** Of one kind of advice, the first stands for all. */
+function adviceItems(items) {
+    if (items.length <= MOST_ALIKE) return items.map(item => h("li", sign("warning"), h("div", adviceText(item))));
+    const [first, ...rest] = items;
+    return h("li", sign("warning"), h("div", adviceText(first),
+        folded(get(first, "id"), "The same for " + few(rest.map(item => get(item, "subject"))), () => [
+            rest.slice(0, MOST_ROWS).map(item => h("div.alike", adviceText(item))),
+            rest.length > MOST_ROWS && h("p.soft", "crm_verify -LV has the rest.")])));
+}
+
 function adviceSection() {
     if (!advice) return section("Advice", null, "Checking the configuration…");
-    const items = advice.items.map(item => h("li", sign("warning"), h("div", get(item, "text"),
-        get(item, "remedy") && h("pre", get(item, "remedy")))));
+    const items = alike(advice.items, item => get(item, "id")).map(adviceItems);
     return section("Advice", (items.length || advice.problem) && h("ul.advice.panel",
-        advice.problem && h("li", sign("failed"), h("div.problem", advice.problem)),
-        items.slice(0, MOST_ROWS),
-        items.length > MOST_ROWS && h("li", "crm_verify -LV has the rest.")), "crm_verify has none.");
+        advice.problem && h("li", sign("failed"), h("div.problem", advice.problem)), items), "crm_verify has none.");
 }
 
 function failCounts() {
-    const rows = cluster.failCounts.map(item => [link(item.resource), [item.count + " on " + item.node,
+    const row = item => [link(item.resource), [item.count + " on " + item.node,
         h("span.soft", item.limit !== "INFINITY" && ", moves away at " + item.limit,
-            item.last && ", the last at " + clock(item.last))]]);
-    return section("Fail counts", table(["Resource", "Failures"], rows), "None.");
+            item.last && ", the last at " + clock(item.last))]];
+    return sectionOf("Fail counts", cluster.failCounts, ["fail count"],
+                     () => table(["Resource", "Failures"], cluster.failCounts.map(row)));
+}
+
+function graph() {
+    const drawings = pictures(edges, wanted);
+    return drawings.length > 0 && h("div.graph.panel", drawings);
 }
 
 function redraw(main) {
     const place = main.querySelector(".configuration");
     if (!place || !configuration) return;
-    const drawings = pictures(edges, wanted);
-    const rows = selector => [...configuration.querySelectorAll(selector)];
-    update(place, [adviceSection(),
-        section("Dependencies", drawings.length && h("div.graph.panel", drawings), "None."), failCounts(),
-        section("Resources", table(["Resource", "Parameters", "Meta-attributes", "Operations"],
-            rows("resources :is(" + RESOURCES + ")").map(resourceRow)), "None."),
-        section("Constraints", table(["Constraint", "Kind", "Settings"],
-            rows("constraints > *").map(constraintRow)), "None."),
+    const all = selector => [...configuration.querySelectorAll(selector)];
+    const resources = all("resources :is(" + RESOURCES + ")"), constraints = all("constraints > *");
+    update(place, [adviceSection(), sectionOf("Dependencies", edges, ["dependency", "dependencies"], graph),
+        failCounts(),
+        sectionOf("Resources", resources, ["resource"],
+                  () => table(["Resource", "Parameters", "Meta-attributes", "Operations"], resources.map(resourceRow))),
+        sectionOf("Constraints", constraints, ["constraint"],
+                  () => table(["Constraint", "Kind", "Settings"], constraints.map(constraintRow))),
         section("Options", table(["Of", "Settings"], optionRows()), "None.")]);
 }
 

@@ -35,7 +35,7 @@ const failuresOf = service => cluster.failures.filter(failure =>
 
 function failureItem(failure) {
     const task = failure.task ?? failure.op_key;
-    return h("li", sign("failed"), h("div", h("strong", task + " on " + failure.node), " ", clock(failure["last-rc-change"]),
+    return h("li", sign("failed"), h("div", h("strong", (task === "asyncmon" ? "Reported as failed" : task) + " on " + failure.node), " ", clock(failure["last-rc-change"]),
         failure.exitreason && failure.exitreason !== "none" && h("blockquote", failure.exitreason),
         h("span.soft", "Result: " + failure.exitstatus + (failure.exec ? ", after " + lasting(Number(failure.exec)) : ""))));
 }

@@ -83,6 +83,38 @@ export function listed(words) {
     return words.length < 2 ? words.join("") : words.slice(0, -1).join(", ") + " and " + words.at(-1);
 }
 
+const MOST_NAMED = 6;
+
+/** "a, b, c and 12 more" */
+export function few(words) {
+    return listed(words.length > MOST_NAMED
+        ? [...words.slice(0, MOST_NAMED - 1), words.length - MOST_NAMED + 1 + " more"] : words);
+}
+
+/** Lists of the items that have the same key, in the order of their first ones. */
+export function alike(items, key) {
+    const groups = new Map();
+    for (const item of items) (groups.get(key(item)) ?? groups.set(key(item), []).get(key(item))).push(item);
+    return [...groups.values()];
+}
+
+const unfolded = new Set();
+
+/** What content() gives, behind a summary. It is made when it is opened, and stays open by its name. */
+export function folded(name, summary, content) {
+    const open = unfolded.has(name);
+    const toggle = ({target}) => {
+        unfolded[target.open ? "add" : "delete"](name);
+        if (target.open && target.children.length === 1) target.append(h("div", content()));
+    };
+    return h("details.folded", {open, toggle}, h("summary", summary), open && h("div", content()));
+}
+
+const failures = {monitor: "failed its check", asyncmon: "was reported as failed", migrate_to: "failed to migrate",
+                  migrate_from: "failed to arrive", "reload-agent": "failed to reload"};
+
+export const failureWords = task => failures[task] ?? "failed to " + task;
+
 export function lasting(ms) {
     if (ms < 1000) return Math.round(ms) + " ms";
     if (ms < 100e3) return (ms / 1000).toFixed(1) + " s";

@@ -1,5 +1,5 @@
 // What happened: incidents, planned activity and changes of the configuration, as crm_incidents lists them.
-import {h, sign, run, lasting, plural} from "/dom.js";
+import {h, sign, run, lasting, plural, alike, few} from "/dom.js";
 import {decided} from "/do.js";
 
 const signs = {"lost": "failed", "failed": "failed", "fencing-failed": "failed", "no-quorum": "warning",
@@ -9,7 +9,7 @@ const done = {start: "started", stop: "stopped", promote: "promoted", demote: "d
 const views = {"Everything": () => true, "Incidents": name => name === "incident",
                "Changes": name => name === "change"};
 const SLACK_S = 2;      // between a decision and what it leads to, by two clocks
-const MOST_DECISIONS = 5;
+const MOST_DECISIONS = 5, MOST_LINES = 4, MOST_ACTIONS = 8;
 
 const number = (element, name) => Number(element.getAttribute(name));
 const text = element => element.getAttribute("text");
@@ -40,24 +40,36 @@ function troubleItem(trouble) {
             trouble.hasAttribute("output") && h("pre.output", trouble.getAttribute("output"))));
 }
 
+/** The first few items of a list, and the others behind a summary. omitted: those that the record only counts. */
+function shortened(selector, items, what, omitted = 0) {
+    const note = omitted > 0 && h("li.soft", "and " + omitted + " more " + what);
+    if (items.length <= MOST_LINES + 1) return items.length > 0 && h(selector, items, note);
+    return [h(selector, items.slice(0, MOST_LINES)),
+            h("details", h("summary", items.length - MOST_LINES + omitted + " more " + what),
+              h(selector, items.slice(MOST_LINES), note))];
+}
+
 function actions(entry) {
     const listed = all(entry, "action");
-    const line = action => h("li", h("strong", action.getAttribute("resource")),
-        " " + (done[action.getAttribute("task")] ?? action.getAttribute("task")),
-        " on " + action.getAttribute("node"), h("span.soft", " " + lasting(number(action, "took"))));
+    const deed = action => (done[action.getAttribute("task")] ?? action.getAttribute("task")) + " on " +
+        action.getAttribute("node");
+    const line = action => h("li", h("strong", action.getAttribute("resource")), " " + deed(action),
+        h("span.soft", " " + lasting(number(action, "took"))));
     const list = h("ul.done", listed.map(line), more(entry, "more-actions", "that succeeded"));
     const count = listed.length + number(entry, "more-actions");
-    if (count === 0 || entry.tagName === "activity") return count > 0 && list;
-    return h("details", h("summary", plural(count, "action")), list);
+    if (count === 0 || (entry.tagName === "activity" && count <= MOST_ACTIONS)) return count > 0 && list;
+    const kinds = entry.tagName === "activity" && ": " + few(alike(listed, deed).map(([action]) => deed(action)));
+    return h("details", h("summary", plural(count, "action"), kinds), list);
 }
 
 /** The scheduler's inputs are on the node that was DC. */
 function decisions(entry, saved) {
     const during = saved.filter(transition => number(transition, "at") >= number(entry, "at") - SLACK_S &&
                                               number(transition, "at") <= number(entry, "end"));
-    return during.reverse().slice(0, MOST_DECISIONS).map(transition => h("details",
+    const shown = during.reverse().slice(0, MOST_DECISIONS).map(transition => h("details",
         {toggle: event => showDecision(event, transition.getAttribute("file"))},
         h("summary", "What was decided at " + dateOf(transition).toLocaleTimeString()), h("div", "…")));
+    return shown.length > 2 ? h("details", h("summary", "What was decided"), shown) : shown;
 }
 
 function item(entry, saved) {
@@ -67,9 +79,10 @@ function item(entry, saved) {
     return h("li.event." + kind + (kind === "incident" ? ".troubled" : ""),
         h("time", {datetime: dateOf(entry).toISOString()}, dateOf(entry).toLocaleTimeString()),
         h("div", h(kind === "incident" ? "strong" : kind === "change" ? "p" : "p.soft", text(entry)),
-            troubles.length > 0 && h("ul.causes", troubles.map(troubleItem)),
-            lines.length > 0 && h("ul.effects", lines.map(line => h("li", text(line))),
-                more(entry, "more-services", "services"), more(entry, "more", "differences")),
+            shortened("ul.causes", troubles.map(troubleItem), "events"),
+            shortened("ul.effects", lines.map(line => h("li", text(line))),
+                      ...kind === "change" ? ["differences", number(entry, "more")]
+                          : ["services", number(entry, "more-services")]),
             actions(entry), ["incident", "activity"].includes(kind) && decisions(entry, saved)));
 }
 

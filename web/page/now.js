@@ -1,5 +1,5 @@
 // Now: services as rows, nodes as columns.
-import {h, sign, plural, listed, clock, timeOf, update} from "/dom.js";
+import {h, sign, failureWords, plural, listed, clock, timeOf, update} from "/dom.js";
 import {cluster} from "/cluster.js";
 import {inMaintenance, isDown} from "/headline.js";
 import {offer, mayAct, remedies} from "/do.js";
@@ -104,7 +104,7 @@ function notes() {
     for (const failure of cluster.failures) {
         const [, id, task] = /^(.*)_([^_]+)_\d+$/.exec(failure.op_key) ?? [null, failure.op_key ?? failure.id, failure.task];
         if (causes.some(cause => cause.resource === id && cause.node === failure.node && cause.evidence === failure.exitreason)) continue;
-        items.push(h("li", sign("failed"), h("a", {href: "#now/service/" + encodeURIComponent(id)}, id), (task === "monitor" ? " failed its check on " : " failed to " + task + " on ") +
+        items.push(h("li", sign("failed"), h("a", {href: "#now/service/" + encodeURIComponent(id)}, id), " " + failureWords(task) + " on " +
             failure.node + ": ", h("q", failure.exitreason && failure.exitreason !== "none" ? failure.exitreason : failure.exitstatus)));
     }
     const targets = new Set();

@@ -1,11 +1,12 @@
 // What if: each node's failure, rehearsed by the scheduler.
-import {h, sign, run, listed, lasting, plural} from "/dom.js";
+import {h, sign, run, listed, lasting, plural, alike, few, folded} from "/dom.js";
 import {cluster} from "/cluster.js";
 
 const signs = {moves: "working", restarts: "working", reduced: "paused", stops: "failed", starts: "started", disabled: "paused"};
 const verbs = {moves: "moves to", restarts: "restarts on", reduced: "goes on with fewer", stops: "stays down", starts: "starts on",
     disabled: "is disabled anyway"};
 const get = (element, name) => element.getAttribute(name) ?? "";
+const MOST_ROWS = 30, MOST_NOTES = 4;
 let last = null;              // the rehearsal that is shown
 let rehearsed = "";           // what ran where then
 let present = new Map();      // id: the service as it is now
@@ -77,17 +78,43 @@ function summary(failure) {
         : well ? "all survive" : survives ? "no further loss" : "not all survive")];
 }
 
-function table(rehearsal) {
+function table(rehearsal, services) {
     const failures = [...rehearsal.querySelectorAll(":scope > failure")];
     const outcomes = failures.map(byId);
     return h("table.services.rehearsal" + (failures.length > 6 ? ".many" : ""),
         h("thead", h("tr", h("th.corner", "If this fails:"), failures.map(failure => h("th", {scope: "col"}, h("a.node",
             {href: failure.querySelectorAll("lost").length === 1 && "#what-if/node/" + encodeURIComponent(failureName(failure))},
             h("span.name", failureName(failure)), h("span.about", summary(failure))))))),
-        h("tbody", [...present.values()].map(service => h("tr", h("th", {scope: "row"}, h("div.service", h("span.fold"),
+        h("tbody", services.map(service => h("tr", h("th", {scope: "row"}, h("div.service", h("span.fold"),
             h("a", {href: "#what-if/service/" + encodeURIComponent(get(service, "id"))}, h("span.name", get(service, "id")),
                 h("span.kind", where(service))))),
-        outcomes.map(services => outcome(services.get(get(service, "id"))))))));
+        outcomes.map(then => outcome(then.get(get(service, "id"))))))));
+}
+
+const idsOf = (parent, selector) => [...parent.querySelectorAll(selector)].map(service => get(service, "id"));
+
+/** What would stay down is first. In a large cluster, the rest is folded. */
+function tables(rehearsal) {
+    const stopping = new Set(idsOf(rehearsal, "failure > service[outcome=stops]"));
+    const services = [...present.values()].sort((a, b) => stopping.has(get(b, "id")) - stopping.has(get(a, "id")));
+    const shown = services.length > MOST_ROWS ? Math.min(stopping.size, MOST_ROWS) : services.length;
+    const scrolled = rows => h("div.scroll", table(rehearsal, rows));
+    return [scrolled(services.slice(0, shown)), shown < services.length ? folded("what-if",
+        plural(services.length - shown, shown ? "other service" : "service"), () => scrolled(services.slice(shown))) : ""];
+}
+
+/** Failures that cost the same services are named together. */
+function losses(rehearsal) {
+    const stops = failure => idsOf(failure, ":scope > service[outcome=stops]");
+    return alike([...rehearsal.querySelectorAll(":scope > failure")].filter(failure => stops(failure).length),
+        failure => stops(failure).join(" ")).map(failures => note("failed",
+        h("strong", few(stops(failures[0]))), " would stay down ", failures.length > MOST_NOTES
+            ? "after " + failures.length + " of these failures" : "without " + failures.map(failureName).join(", or without "), "."));
+}
+
+function someOf(name, what, notes) {
+    return notes.length <= MOST_NOTES + 1 ? notes : [notes.slice(0, MOST_NOTES),
+        h("li", folded(name, notes.length - MOST_NOTES + " more " + what, () => h("ul.notes", notes.slice(MOST_NOTES))))];
 }
 
 function verdict(failures) {
@@ -100,11 +127,13 @@ function verdict(failures) {
         : "Services would stay down without " + bad.map(failureName).join(", or without "));
 }
 
-/** What is down now, and what would go wrong with quorum and fencing; each once. */
+/** What would stay down, what would go wrong with quorum and fencing, and what is down now; each once. */
 function findings(rehearsal) {
     const risks = new Set([...textsOf(rehearsal, "failure[survives=false] > quorum:not([outcome=survives])"),
         ...textsOf(rehearsal, "failure > risk")]);
-    return h("ul.notes", textsOf(rehearsal, "finding").map(text => note("failed", text)), [...risks].map(text => note("warning", text + ".")),
+    return h("ul.notes", someOf("losses", "cases", losses(rehearsal)),
+        someOf("risks", "risks", [...risks].map(text => note("warning", text + "."))),
+        someOf("down", "are down already", textsOf(rehearsal, "finding").map(text => note("failed", text))),
         textsOf(rehearsal, "assumption[code]").map(text => note("warning", text + ".")));
 }
 
@@ -123,7 +152,7 @@ async function load(main, command) {
         const bad = [...rehearsal.querySelectorAll(":scope > failure[survives=false]")];
         const assumptions = [...rehearsal.querySelectorAll("assumption:not([code])")].map(a => get(a, "text") + ".");
         place.replaceChildren(h("p.verdict", sign(get(rehearsal, "survives") === "true" ? "started" : "warning"), h("strong", verdict(bad))),
-            findings(rehearsal), h("div.scroll", table(rehearsal)), assumptions.length ? h("p.soft", "Assumed: " + assumptions.join(" ")) : "");
+            findings(rehearsal), ...tables(rehearsal), assumptions.length ? h("p.soft", "Assumed: " + assumptions.join(" ")) : "");
         dispatchEvent(new Event("hashchange"));       // details of a node may be open
     } catch (error) {
         place.replaceChildren(h("p.problem", error.message));

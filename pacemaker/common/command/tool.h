@@ -46,9 +46,9 @@ bool tool_is_elsewhere(void);
 /* The same before a program asks a daemon that can only be reached where it runs: says why it does not. */
 bool tool_refuse_elsewhere(output_t *out);
 
-/* quorate-test-agent names a folder in this variable. attrd_updater then keeps each attribute in a file
- * there, so that an agent under test needs no cluster and changes none. */
-#define TEST_ATTRIBUTES_VARIABLE "QUORATE_TEST_ATTRIBUTES"
+/* quorate-test-agent sets this variable. attrd_updater then works on CIB_file, so that an agent under test
+ * needs no cluster and changes none. */
+#define AGENT_TEST_VARIABLE "QUORATE_AGENT_TEST"
 
 /* The help that GLib prints is text that every locale can show; tool_context() sees to it, too. */
 void tool_plain_help(void);

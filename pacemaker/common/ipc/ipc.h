@@ -101,9 +101,12 @@ int ipc_conn_dispatch(ipc_conn_t *conn); /* all pending events; -ENOTCONN when t
 bool ipc_conn_alive(const ipc_conn_t *conn);
 /* Process id of the server, 0 if unknown. */
 pid_t ipc_conn_server_pid(const ipc_conn_t *conn);
-/* Send without waiting (flags without CLIENT_RESPONSE). 0 or negative errno. */
+/* Send without waiting for a response (flags without CLIENT_RESPONSE). 0 or negative errno. What finds no
+ * room in the buffer is queued if the connection is attached; any other waits up to 5 s for room. */
 int ipc_send(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags);
-/* The same, for a request that must ask for a reply. It comes as an event, as do all later ones. */
+/* The same, for a request that makes the earlier ones of this function needless if they are still queued. */
+int ipc_send_latest(ipc_conn_t *conn, const xmlNode *msg);
+/* As ipc_send(), for a request that must ask for a reply. It comes as an event, as do all later ones. */
 int ipc_ask(ipc_conn_t *conn, const xmlNode *msg);
 /* Send with CLIENT_RESPONSE and wait; timeout_ms 0 = 5000, -1 = forever. *reply (may be NULL pointer) is the
  * caller's. */

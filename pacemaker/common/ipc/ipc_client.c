@@ -14,6 +14,7 @@
 #include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/ipc/ipc_internal.h"
 #include "pacemaker/common/ipc/ipc_large.h"
+#include "pacemaker/common/ipc/ipc_outbox.h"
 #include "pacemaker/common/ipc/ipc_wire.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
@@ -22,6 +23,8 @@
 #define CONNECT_TIMEOUT 5000            /* ms the server may take to answer the connection request */
 #define EVENTS_PER_DISPATCH 10u
 #define FETCH_TIMEOUT 60000             /* ms for the text of a large event */
+#define RETRY_MAX_MS 50u                /* between two attempts to send what waits */
+#define OWN_FLAGS (IPC_FLAG_LARGE_CLIENT | IPC_FLAG_EVENT_PARTS)
 
 struct ipc_conn {
     char *service;
@@ -35,6 +38,10 @@ struct ipc_conn {
     uid_t server_uid;
     guint source;
     bool knows_large;           /* the server takes and gives texts in parts */
+    struct ipc_texts event;     /* the parts so far of a large one */
+    struct ipc_outbox outbox;
+    guint retry_timer;
+    unsigned retry_ms;
     int32_t missing_reply;      /* id of a request whose response timed out; 0 = none */
     bool closed;                /* the peer is gone and closed() has been called */
     bool dispatching, freed;    /* a callback may disconnect */
@@ -176,8 +183,15 @@ ipc_conn_t *ipc_connect(const char *service, size_t buffer, const ipc_conn_ops_t
     return conn;
 }
 
+static int send_waiting(ipc_conn_t *conn, long long deadline);
+
 static void conn_destroy(ipc_conn_t *conn)
 {
+    ipc_outbox_drop_replaceable(&conn->outbox);
+    (void)send_waiting(conn, monotonic_ms() + CALL_TIMEOUT_DEFAULT);
+    ipc_outbox_clear(&conn->outbox);
+    ipc_texts_clear(&conn->event);
+    g_clear_handle_id(&conn->retry_timer, g_source_remove);
     qb_ipcc_disconnect(conn->qb);
     g_free(conn->buffer);
     g_free(conn->service);
@@ -231,7 +245,7 @@ int ipc_conn_fd(const ipc_conn_t *conn)
 
 static int send_bytes(ipc_conn_t *conn, const struct ipc_bytes *bytes, long long deadline)
 {
-    useconds_t pause = 1000;
+    useconds_t pause = 100;
 
     for (;;) {
         ssize_t rc = qb_ipcc_send(conn->qb, bytes->data, bytes->size);
@@ -248,6 +262,47 @@ static int send_bytes(ipc_conn_t *conn, const struct ipc_bytes *bytes, long long
         usleep(pause);
         pause = pause < 100000 ? pause * 2 : pause;
     }
+}
+
+/* -EAGAIN: some still waits at the deadline. */
+static int send_waiting(ipc_conn_t *conn, long long deadline)
+{
+    for (const struct ipc_bytes *next; (next = ipc_outbox_next(&conn->outbox)) != NULL;) {
+        int rc = send_bytes(conn, next, deadline);
+
+        if (rc < 0) {
+            if (rc != -EAGAIN) {
+                ipc_outbox_clear(&conn->outbox);
+            }
+            return rc;
+        }
+        ipc_outbox_sent(&conn->outbox);
+        conn->retry_ms = 0;
+    }
+    return 0;
+}
+
+static int send_soon(ipc_conn_t *conn);
+
+static gboolean on_retry(gpointer data)
+{
+    ipc_conn_t *conn = data;
+
+    conn->retry_timer = 0;
+    (void)send_soon(conn);      /* the main loop tells of a connection that has ended */
+    return G_SOURCE_REMOVE;
+}
+
+/* Never waits. libqb does not tell when there is room again, so a timer looks. */
+static int send_soon(ipc_conn_t *conn)
+{
+    int rc = send_waiting(conn, 0);
+
+    if (rc == -EAGAIN && conn->retry_timer == 0) {
+        conn->retry_ms = MIN(conn->retry_ms + conn->retry_ms / 2 + 1, RETRY_MAX_MS);
+        conn->retry_timer = g_timeout_add(conn->retry_ms, on_retry, conn);
+    }
+    return rc == -EAGAIN ? 0 : rc;
 }
 
 static int32_t next_id(void)
@@ -293,13 +348,13 @@ static int wait_response(ipc_conn_t *conn, int32_t id, long long deadline, size_
     }
 }
 
-/* Send or ask for one part of a large text; the answer is in the buffer then. */
-static int exchange_part(ipc_conn_t *conn, uint32_t flag, struct ipc_part part, const char *data, size_t size,
-                         long long deadline, size_t *answer_size)
+/* Ask for one part of a large text; the answer is in the buffer then. */
+static int fetch_part(ipc_conn_t *conn, struct ipc_part part, long long deadline, size_t *answer_size)
 {
     int32_t id = next_id();
-    struct ipc_bytes *bytes = ipc_part_message(id, flag | IPC_FLAG_LARGE_CLIENT | IPC_FLAG_CLIENT_RESPONSE,
-                                               part, data, size);
+    struct ipc_bytes *bytes = ipc_part_message(id, IPC_FLAG_FETCH | OWN_FLAGS | IPC_FLAG_CLIENT_RESPONSE,
+                                               part,
+                                               NULL, 0);
     int rc = bytes == NULL ? -ENOMEM : send_bytes(conn, bytes, deadline);
 
     free(bytes);
@@ -317,7 +372,7 @@ static int fetch(ipc_conn_t *conn, struct ipc_part whole, long long deadline, xm
         struct ipc_part part = {whole.text, (uint32_t)got}, answer;
         const char *data;
 
-        rc = exchange_part(conn, IPC_FLAG_FETCH, part, NULL, 0, deadline, &answer_size);
+        rc = fetch_part(conn, part, deadline, &answer_size);
         if (rc == 0) {
             rc = ipc_part_read(conn->buffer, answer_size, &answer, &data, &size);
         }
@@ -355,14 +410,46 @@ static int decode(ipc_conn_t *conn, size_t size, long long deadline, xmlNode **m
     }
     int rc = ipc_part_read(conn->buffer, size, &whole, &rest, &rest_size);
 
+    if (rc == 0 && whole.text == 0) {
+        *msg = ipc_texts_take(&conn->event, whole.at);
+        return *msg != NULL ? 0 : -EBADMSG;
+    }
     return rc == 0 ? fetch(conn, whole, deadline, msg) : rc;
 }
 
 /* ---- events ---- */
 
+/* false: the event in the buffer is none. A part that does not fit shows when the whole is announced. */
+static bool keep_part(ipc_conn_t *conn, size_t size)
+{
+    struct ipc_header header = {0};
+    struct ipc_part part;
+    const char *data;
+
+    memcpy(&header, conn->buffer, MIN(size, sizeof(header)));
+    if ((header.flags & IPC_FLAG_PART) == 0 || ipc_part_read(conn->buffer, size, &part, &data, &size) < 0) {
+        return false;
+    }
+    (void)ipc_texts_receive(&conn->event, part, data, size);
+
+    /* If the server does not get this, it tries again by itself a little later. */
+    struct ipc_bytes *more = ipc_part_message(next_id(), IPC_FLAG_FETCH | OWN_FLAGS, (struct ipc_part){0},
+                                              NULL, 0);
+
+    if (more != NULL) {
+        (void)qb_ipcc_send(conn->qb, more->data, more->size);
+        free(more);
+    }
+    return true;
+}
+
 static void deliver_event(ipc_conn_t *conn, size_t size)
 {
     XML_AUTO xmlNode *msg = NULL;
+
+    if (keep_part(conn, size)) {
+        return;
+    }
     int rc = decode(conn, size, monotonic_ms() + FETCH_TIMEOUT, &msg);
 
     if (rc < 0) {
@@ -480,49 +567,50 @@ static int receive_reply(ipc_conn_t *conn, int32_t id, long long deadline, xmlNo
     return rc;
 }
 
-/* Make the request, after its text has gone ahead when it is too large for one message. */
-static int encode(ipc_conn_t *conn, const xmlNode *msg, int32_t id, uint32_t flags, long long deadline,
-                  struct ipc_bytes **bytes)
+/* The request goes into the outbox, in parts if it is too large for one message. */
+static int post(ipc_conn_t *conn, const xmlNode *msg, int32_t id, uint32_t flags, bool is_replaceable)
 {
-    size_t room = conn->buffer_size - sizeof(struct ipc_header) - sizeof(struct ipc_part) - 1, answer_size;
+    GQueue messages = G_QUEUE_INIT;
+    struct ipc_bytes *bytes = NULL;
     char *text = xml_text(msg);
     size_t length = strlen(text) + 1;
     int rc = 0;
 
-    flags |= IPC_FLAG_LARGE_CLIENT;
     if (!conn->knows_large || sizeof(struct ipc_header) + length < conn->buffer_size
         || length > IPC_TEXT_MAX) {
-        rc = ipc_encode_text(text, length, xml_name(msg), id, flags, conn->buffer_size, bytes);
-        free(text);
-        return rc;
-    }
-    for (size_t at = 0; rc == 0 && at < length; at += room) {
-        struct ipc_part part = {.at = (uint32_t)at};
-
-        rc = exchange_part(conn, IPC_FLAG_PART, part, text + at, MIN(room, length - at), deadline,
-                           &answer_size);
+        rc = ipc_encode_text(text, length, xml_name(msg), id, flags | OWN_FLAGS, conn->buffer_size, &bytes);
+        g_queue_push_tail(&messages, bytes);
+    } else {
+        for (unsigned i = 0, count = ipc_text_messages(length, conn->buffer_size); rc == 0 &&
+             i < count; i++) {
+            /* a server of release 0.4 acknowledges each part, which must not pass for the response */
+            bytes = ipc_text_message(i + 1 < count ? next_id() : id, flags | OWN_FLAGS, text, length,
+                                     conn->buffer_size, i);
+            rc = bytes != NULL ? 0 : -ENOMEM;
+            g_queue_push_tail(&messages, bytes);
+        }
     }
     free(text);
-    if (rc == 0) {
-        struct ipc_part whole = {.at = (uint32_t)length};
-
-        *bytes = ipc_part_message(id, flags | IPC_FLAG_LARGE, whole, NULL, 0);
-        rc = *bytes != NULL ? 0 : -ENOMEM;
-    }
+    rc = rc == 0 ? ipc_outbox_add(&conn->outbox, &messages, is_replaceable) : rc;
+    g_queue_clear_full(&messages, free);
     return rc;
 }
 
+/* Waits until it is sent. What the deadline leaves is not sent later. */
 static int transmit(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags, long long deadline, int32_t *id)
 {
-    struct ipc_bytes *bytes = NULL;
     XML_AUTO xmlNode *late = NULL;
 
     if (!ipc_conn_alive(conn)) {
         return -ENOTCONN;
     }
-    if (conn->missing_reply != 0) {
-        int rc = receive_reply(conn, conn->missing_reply, deadline, &late);
+    int rc = send_waiting(conn, deadline);
 
+    if (rc < 0) {
+        return rc;
+    }
+    if (conn->missing_reply != 0) {
+        rc = receive_reply(conn, conn->missing_reply, deadline, &late);
         if (rc == -ETIMEDOUT) {
             return -EALREADY;
         }
@@ -532,29 +620,37 @@ static int transmit(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags, long l
         }
     }
     *id = next_id();
-
-    int rc = encode(conn, msg, *id, flags, deadline, &bytes);
-
-    if (rc == 0) {
-        rc = send_bytes(conn, bytes, deadline >= 0 ? deadline + 1000 : -1);
-        free(bytes);
-    }
+    rc = post(conn, msg, *id, flags, false);
+    rc = rc == 0 ? send_waiting(conn, deadline >= 0 ? deadline + 1000 : -1) : rc;
+    ipc_outbox_clear(&conn->outbox);
     return rc;
+}
+
+static int send_request(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags, bool is_replaceable)
+{
+    int32_t id = 0;
+
+    if (!ipc_conn_alive(conn) || conn->source == 0) {
+        return transmit(conn, msg, flags, monotonic_ms() + CALL_TIMEOUT_DEFAULT, &id);
+    }
+    int rc = post(conn, msg, next_id(), flags, is_replaceable);
+
+    return rc == 0 ? send_soon(conn) : rc;
 }
 
 int ipc_send(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags)
 {
-    int32_t id = 0;
+    return send_request(conn, msg, flags & ~IPC_FLAG_CLIENT_RESPONSE, false);
+}
 
-    return transmit(conn, msg, flags & ~IPC_FLAG_CLIENT_RESPONSE, monotonic_ms() + CALL_TIMEOUT_DEFAULT, &id);
+int ipc_send_latest(ipc_conn_t *conn, const xmlNode *msg)
+{
+    return send_request(conn, msg, 0, true);
 }
 
 int ipc_ask(ipc_conn_t *conn, const xmlNode *msg)
 {
-    int32_t id = 0;
-
-    return transmit(conn, msg, IPC_FLAG_CLIENT_RESPONSE | IPC_FLAG_PROXIED,
-                    monotonic_ms() + CALL_TIMEOUT_DEFAULT, &id);
+    return send_request(conn, msg, IPC_FLAG_CLIENT_RESPONSE | IPC_FLAG_PROXIED, false);
 }
 
 int ipc_call(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags, int timeout_ms, xmlNode **reply)

@@ -37,6 +37,30 @@ struct ipc_bytes *ipc_part_message(int32_t id, uint32_t flags, struct ipc_part p
     return bytes;
 }
 
+/* Two parts fit into the buffer, so that one is written while the other is read. */
+static size_t part_size(size_t buffer)
+{
+    return buffer / 2 - 2 * (sizeof(struct ipc_header) + sizeof(struct ipc_part));
+}
+
+unsigned ipc_text_messages(size_t size, size_t buffer)
+{
+    return (unsigned)((size + part_size(buffer) - 1) / part_size(buffer)) + 1;
+}
+
+struct ipc_bytes *ipc_text_message(int32_t id, uint32_t flags, const char *text, size_t size, size_t buffer,
+                                   unsigned number)
+{
+    size_t at = MIN(number * part_size(buffer), size);
+    struct ipc_part part = {.at = (uint32_t)at};
+
+    if (at == size) {
+        return ipc_part_message(id, flags | IPC_FLAG_LARGE, part, NULL, 0);
+    }
+    return ipc_part_message(id, (flags & IPC_FLAGS_LARGE) | IPC_FLAG_PART, part, text + at,
+                            MIN(part_size(buffer), size - at));
+}
+
 int ipc_part_read(const void *message, size_t message_size, struct ipc_part *part, const char **data,
                   size_t *size)
 {

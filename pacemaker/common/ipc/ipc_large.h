@@ -12,11 +12,12 @@
 #define IPC_FLAG_LARGE        0x01000000u   /* payload: struct ipc_part that names the message's text */
 #define IPC_FLAG_PART         0x02000000u   /* payload: struct ipc_part and bytes of a text */
 #define IPC_FLAG_FETCH        0x04000000u   /* request for a part. payload: struct ipc_part */
+#define IPC_FLAG_EVENT_PARTS  0x08000000u   /* this client takes the parts of an event unasked */
 #define IPC_FLAGS_LARGE (IPC_FLAG_LARGE_CLIENT | IPC_FLAG_LARGE_SERVER | IPC_FLAG_LARGE | IPC_FLAG_PART \
-                         | IPC_FLAG_FETCH)
+                         | IPC_FLAG_FETCH | IPC_FLAG_EVENT_PARTS)
 
 struct ipc_part {
-    uint32_t text;              /* number the server gave the text; 0 = the one the client sends */
+    uint32_t text;              /* number the server gave the text; 0 = the one that is sent unasked */
     uint32_t at;                /* offset of the part; the size of the whole with IPC_FLAG_LARGE */
 };
 
@@ -31,6 +32,11 @@ struct ipc_texts {
 /* A message made of a part and size bytes after it; the caller frees. */
 struct ipc_bytes *ipc_part_message(int32_t id, uint32_t flags, struct ipc_part part, const void *data,
                                    size_t size);
+/* For a text that is sent unasked, with its NUL, through a buffer of that size: the message of that number.
+ * The parts come first, and the last one announces the whole. NULL: no memory. */
+struct ipc_bytes *ipc_text_message(int32_t id, uint32_t flags, const char *text, size_t size, size_t buffer,
+                                   unsigned number);
+unsigned ipc_text_messages(size_t size, size_t buffer);
 /* Take such a message apart; *data points into the payload. -EBADMSG. */
 int ipc_part_read(const void *message, size_t message_size, struct ipc_part *part, const char **data,
                   size_t *size);

@@ -52,6 +52,7 @@ struct ipc_client_private {
     unsigned drain_pause_ms;
     unsigned backlog;               /* events left over by the last flush */
     bool knows_large;               /* can fetch what does not fit into a message */
+    bool takes_event_parts;         /* and need not fetch an event */
     struct ipc_texts texts;
     bool heard, in_parts;           /* its first message has shown the framing of ipc_parts.h */
     struct ipc_assembly assembly;
@@ -226,6 +227,8 @@ static gboolean hang_up(gpointer data)
     return G_SOURCE_REMOVE;
 }
 
+static bool send_queued(ipc_client_t *client);
+
 /* A part of a large message is sent or asked for. */
 static void exchange_part(ipc_client_t *client, const struct ipc_header *header, const void *message,
                           size_t message_size)
@@ -237,7 +240,9 @@ static void exchange_part(ipc_client_t *client, const struct ipc_header *header,
     struct ipc_bytes *answer = NULL;
     int rc = ipc_part_read(message, message_size, &part, &data, &size);
 
-    if (rc == 0 && (header->flags & IPC_FLAG_FETCH) != 0) {
+    if (rc == 0 && (header->flags & IPC_FLAG_FETCH) != 0 && part.text == 0) {
+        send_queued(client);        /* it has read a part of an event, so there is room for the next */
+    } else if (rc == 0 && (header->flags & IPC_FLAG_FETCH) != 0) {
         answer = ipc_texts_answer(&priv->texts, header->id, IPC_FLAG_LARGE_SERVER, part, send_limit(client));
     } else if (rc == 0) {
         rc = ipc_texts_receive(&priv->texts, part, data, size);
@@ -246,7 +251,8 @@ static void exchange_part(ipc_client_t *client, const struct ipc_header *header,
         qb_ipcs_response_send(priv->qb, answer->data, answer->size);
         free(answer);
     } else {
-        ipc_ack(client, (uint32_t)header->id, IPC_FLAG_CLIENT_RESPONSE, rc == 0 ? "ack" : "nack",
+        ipc_ack(client, (uint32_t)header->id, header->flags & IPC_FLAG_CLIENT_RESPONSE,
+                rc == 0 ? "ack" : "nack",
                 rc == 0 ? CRM_EX_OK : CRM_EX_PROTOCOL);
     }
 }
@@ -284,6 +290,7 @@ static int receive(ipc_client_t *client, const void *data, size_t size, struct i
     memset(header, 0, sizeof(*header));
     memcpy(header, data, MIN(size, sizeof(*header)));
     priv->knows_large = (header->flags & IPC_FLAG_LARGE_CLIENT) != 0;
+    priv->takes_event_parts = (header->flags & IPC_FLAG_EVENT_PARTS) != 0;
     if ((header->flags & (IPC_FLAG_PART | IPC_FLAG_FETCH)) != 0) {
         exchange_part(client, header, data, size);
         return -EAGAIN;
@@ -507,20 +514,37 @@ static void check_backlog(ipc_client_t *client)
     priv->flush_timer = g_timeout_add(left < 5 ? 1000 + 100 * left : 1500, flush_timer_expired, client);
 }
 
+static struct ipc_bytes *cut(const ipc_client_t *client, const struct ipc_bytes *bytes, size_t buffer,
+                             unsigned number)
+{
+    struct ipc_header header;
+
+    if (client->priv->in_parts) {
+        return ipc_parts_cut(bytes, buffer, number);
+    }
+    memcpy(&header, bytes->data, sizeof(header));
+    return ipc_text_message(header.id, header.flags, (const char *)bytes->data + sizeof(header),
+                            bytes->size - sizeof(header), buffer, number);
+}
+
 /* Sends a message, or as many of its remaining parts as there is room for. 0 when it is complete. */
 static int transmit(ipc_client_t *client, const struct ipc_bytes *bytes, struct progress *progress,
                     ssize_t (*send)(qb_ipcs_connection_t *, const void *, size_t))
 {
-    if (!client->priv->in_parts) {
+    bool in_parts = client->priv->in_parts;
+    size_t buffer = in_parts ? MIN(send_limit(client), IPC_BUFFER_DEFAULT) : send_limit(client);
+
+    if (!in_parts && bytes->size <= buffer) {
         ssize_t sent = send(client->priv->qb, bytes->data, bytes->size);
 
         return sent < 0 ? (int)sent : 0;
     }
-    size_t buffer = MIN(send_limit(client), IPC_BUFFER_DEFAULT);
+    unsigned count = in_parts ? ipc_parts_count(bytes, buffer)
+                              : ipc_text_messages(bytes->size - sizeof(struct ipc_header), buffer);
 
-    for (; progress->part < ipc_parts_count(bytes, buffer); progress->part++) {
-        g_autofree struct ipc_bytes *part = ipc_parts_cut(bytes, buffer, progress->part);
-        ssize_t sent = send(client->priv->qb, part->data, part->size);
+    for (; progress->part < count; progress->part++) {
+        g_autofree struct ipc_bytes *part = cut(client, bytes, buffer, progress->part);
+        ssize_t sent = part != NULL ? send(client->priv->qb, part->data, part->size) : -ENOMEM;
 
         if (sent < 0) {
             return (int)sent;
@@ -635,7 +659,17 @@ static void flush_events(ipc_client_t *client)
     check_backlog(client);
 }
 
-/* The message for the client, or one that tells it to fetch the text. */
+static size_t queued_size(const struct ipc_client_private *priv)
+{
+    size_t size = 0;
+
+    for (const GList *link = priv->events.head; link != NULL; link = link->next) {
+        size += ((const struct ipc_bytes *)link->data)->size;
+    }
+    return size;
+}
+
+/* The message for the client, which transmit() may have to cut, or one that tells it to fetch the text. */
 static int encode(ipc_client_t *client, const xmlNode *msg, int32_t id, uint32_t flags,
                   struct ipc_bytes **out)
 {
@@ -646,7 +680,12 @@ static int encode(ipc_client_t *client, const xmlNode *msg, int32_t id, uint32_t
     int rc;
 
     flags |= client->priv->in_parts ? 0 : IPC_FLAG_LARGE_SERVER;
-    if (client->priv->knows_large && sizeof(struct ipc_header) + length >= limit) {
+    bool is_large = client->priv->knows_large && sizeof(struct ipc_header) + length >= limit;
+
+    if (is_large && (flags & IPC_FLAG_SERVER_EVENT) != 0 && client->priv->takes_event_parts
+        && sizeof(struct ipc_header) + length > limit && queued_size(client->priv) + length <= IPC_TEXT_MAX) {
+        limit = SIZE_MAX;
+    } else if (is_large) {
         part.text = ipc_texts_hold(&client->priv->texts, text, length);
         if (part.text == 0) {
             log_err("Could not send <%s> of %zu bytes to client %s: it has not fetched earlier messages",

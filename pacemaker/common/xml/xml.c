@@ -65,6 +65,22 @@ xmlNode *xml_add_copy(xmlNode *parent, const xmlNode *node)
     return child;
 }
 
+xmlNode *xml_add_moved(xmlNode *parent, xmlNode *node)
+{
+    xmlDict *names = node->doc->dict;
+
+    if (node->parent == NULL || node->parent->type != XML_ELEMENT_NODE
+        || (parent->doc->dict != NULL && parent->doc->dict != names)) {
+        return xml_add_copy(parent, node);
+    }
+    if (names != NULL && parent->doc->dict == NULL) {
+        parent->doc->dict = names;
+        xmlDictReference(names);
+    }
+    xmlUnlinkNode(node);
+    return xmlAddChild(parent, node);
+}
+
 xmlNode *xml_add_taken(xmlNode *parent, xmlNode *root)
 {
     xmlDoc *doc = root->doc;

@@ -13,12 +13,16 @@
 
 /* Limits on foreign XML: a message or document beyond them is refused as unparsable. */
 #define XML_MAX_BYTES (512u * 1024 * 1024)
+#define XML_MAX_ATTRIBUTES 10000     /* of one element */
 #define XML_MAX_DEPTH 200u
 
 xmlNode *xml_new(const char *name);                            /* new document, returns its root */
 xmlNode *xml_add(xmlNode *parent, const char *name);           /* append a child element */
 xmlNode *xml_copy(const xmlNode *node);                        /* deep copy in a new document */
 xmlNode *xml_add_copy(xmlNode *parent, const xmlNode *node);   /* append a deep copy */
+/* As xml_add_copy(), for a part of a document that is about to be freed: it is moved where that is
+ * possible. */
+xmlNode *xml_add_moved(xmlNode *parent, xmlNode *node);
 xmlNode *xml_add_taken(xmlNode *parent, xmlNode *root);        /* append what was the root of a document */
 void xml_free(xmlNode *node);                                  /* NULL allowed */
 /* Keeps each name once from now on: for a new document that becomes large. */

@@ -14,6 +14,8 @@
 
 /* Steps one XPath evaluation may take; far beyond any sensible query. */
 #define XPATH_MAX_STEPS 50000000UL
+/* libxml2 refuses to go further than 10 MB into a text that it is given at once. */
+#define AT_ONCE_MAX 9000000u
 
 /* Hand an error text to the caller if it asked for one. */
 static void report(char **error, int line, const char *message)
@@ -62,6 +64,57 @@ static const char *objection(const xmlDoc *doc)
     return too_deep(root) ? "elements are nested too deeply" : NULL;
 }
 
+/* Where the first element with too many attributes begins, or NULL. libxml2 compares each with all others. */
+static const char *crowded_element(const char *text, size_t length)
+{
+    const char *end = text + length, *tag = memchr(text, '<', length), *next;
+
+    for (; tag != NULL; tag = next) {
+        next = memchr(tag + 1, '<', (size_t)(end - tag - 1));       /* no value has one */
+        const char *stop = next != NULL ? next : end;
+        bool may_be = stop - tag > XML_MAX_ATTRIBUTES && tag[1] != '!' && tag[1] != '?';
+        unsigned count = 0;
+
+        for (const char *at = tag; may_be && at != NULL && at < stop && *at != '>';) {
+            if (*at == '"' || *at == '\'') {
+                at = memchr(at + 1, *at, (size_t)(stop - at - 1));
+                count++;
+            }
+            at = at != NULL ? at + 1 : NULL;
+        }
+        if (count > XML_MAX_ATTRIBUTES) {
+            return tag;
+        }
+    }
+    return NULL;
+}
+
+static int line_of(const char *text, const char *place)
+{
+    int line = 1;
+
+    for (; text < place; text++) {
+        line += *text == '\n';
+    }
+    return line;
+}
+
+struct unread {
+    const char *text;
+    size_t length;
+};
+
+static int read_on(void *context, char *buffer, int room)
+{
+    struct unread *unread = context;
+    size_t count = MIN(unread->length, (size_t)room);
+
+    memcpy(buffer, unread->text, count);
+    unread->text += count;
+    unread->length -= count;
+    return (int)count;
+}
+
 static xmlNode *read_document(const char *text, size_t length, int options, char **error)
 {
     xmlParserCtxt *ctxt = xmlNewParserCtxt();
@@ -69,9 +122,12 @@ static xmlNode *read_document(const char *text, size_t length, int options, char
     if (ctxt == NULL) {
         abort();
     }
-    xmlDoc *doc = xmlCtxtReadMemory(ctxt, text, (int)length, NULL, NULL,
-                                    options | XML_PARSE_COMPACT | XML_PARSE_NOBLANKS | XML_PARSE_NONET |
-                                        XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+    options |= XML_PARSE_COMPACT | XML_PARSE_NOBLANKS | XML_PARSE_NONET | XML_PARSE_NOERROR
+               | XML_PARSE_NOWARNING;
+    xmlDoc *doc = length < AT_ONCE_MAX
+                      ? xmlCtxtReadMemory(ctxt, text, (int)length, NULL, NULL, options)
+                      : xmlCtxtReadIO(ctxt, read_on, NULL, &(struct unread){text, length}, NULL, NULL,
+                                      options);
     const char *problem = doc != NULL ? objection(doc) : "not well-formed";
     const xmlError *last = xmlCtxtGetLastError(ctxt);
 
@@ -102,6 +158,13 @@ static xmlNode *parse(const char *text, size_t length, int options, char **error
     }
     if (length > XML_MAX_BYTES) {
         report(error, 0, "text is too long");
+        return NULL;
+    }
+    const char *crowded = crowded_element(text, length);
+
+    if (crowded != NULL) {
+        report(error, line_of(text, crowded),
+               "an element has more than " G_STRINGIFY(XML_MAX_ATTRIBUTES) " attributes");
         return NULL;
     }
     return read_document(text, length, options, error);

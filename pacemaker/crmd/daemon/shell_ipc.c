@@ -155,7 +155,7 @@ static int do_sched_send(void *arg, const xmlNode *msg)
 {
     struct shell *shell = arg;
 
-    return shell->scheduler ? ipc_send(shell->scheduler, msg, 0) : -ENOTCONN;
+    return shell->scheduler ? ipc_send_latest(shell->scheduler, msg) : -ENOTCONN;
 }
 
 /* ---- watching the attribute manager ---- */

@@ -132,6 +132,7 @@ static unsigned orderly_down(struct crmd *c, peer_t *peer, struct te_action *dow
     if (alive < 0) {
         log_info("do_shutdown of peer %s is complete | action=%d", peer->name, te_id(down));
         te_confirm(c, down);
+        claims_node_left(c, peer->name);
         te_trigger(c);
     } else {
         log_info("do_shutdown of peer %s in progress", peer->name);

@@ -232,6 +232,18 @@ void claims_result(struct crmd *c, const xmlNode *op, const char *node)
     }
 }
 
+void claims_node_left(struct crmd *c, const char *node)
+{
+    g_autoptr(GPtrArray) all = claims_all(c);
+
+    for (guint i = 0; i < all->len; i++) {
+        if (same_name(((const struct claim *)all->pdata[i])->node, node)) {
+            te_abort(c, SCORE_INF, DONE_RESTART, "A node with a claim has left", NULL);
+            return;
+        }
+    }
+}
+
 void claims_node_fenced(struct crmd *c, const char *node)
 {
     g_autoptr(GPtrArray) all = claims_all(c);

@@ -150,9 +150,9 @@ static void force_option(xmlNode *cib, const char *name, const char *value)
 
 static void send_to_scheduler(struct crmd *c, const xmlNode *stored)
 {
-    xmlNode *msg XML_AUTO = message_request("pe_calc", stored, NULL, SYS_PENGINE, "pacemaker-controld",
+    xmlNode *msg XML_AUTO = message_request("pe_calc", NULL, NULL, SYS_PENGINE, "pacemaker-controld",
                                             c->uuid);
-    xmlNode *cib = message_data(msg);
+    xmlNode *cib = xml_add_moved(xml_add(msg, "crm_xml"), (xmlNode *)stored);
 
     if (carry_deciding(c) && !carry_mark(c, cib)) {
         return;

@@ -57,6 +57,8 @@ void claims_cib_changed(struct crmd *c, const xmlNode *patchset);
 void claims_take_over(struct crmd *c, xmlNode *cib);
 /* who, a user and a node, has refreshed the resource on that offline node. */
 void claims_release_by_order(struct crmd *c, const char *rsc, const char *node, const char *who);
+void claims_node_left(struct crmd *c,
+                      const char *node); /* in order; what it still claims may get it fenced */
 void claims_announce(xmlNode *welcome);
 void claims_joined(struct crmd *c, const xmlNode *welcome);
 void claims_report(struct crmd *c, xmlNode *confirmation);

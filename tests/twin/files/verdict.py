@@ -55,7 +55,7 @@ NAMED = (
     Named(AS_TYPED, PATTERN + ".* (--update|-v|--delete|-D)", "^cib.xml ./cib/config.*nvpair", (0, 0)),
     Named(AS_TYPED, r"cibadmin(?=.* (-e|--node-path)\b).* (-n|--no-children)\b", "^result"),
     Named(AS_TYPED, r"crm_attribute .*(--id|-i)[ =].* (--delete|-D)", r"^cib.xml \+.*nvpair"),  # not its own
-    Named(AS_TYPED, "crm_resource .*--(force-|validate)",       # the name under which the cluster runs a clone
+    Named(AS_TYPED, "crm_resource .*--(force-|validate)",       # the cluster's name for a clone
           r'^called (-OCF_RESOURCE_INSTANCE=(clone\d+|\w+:\d+)|\+OCF_RESOURCE_INSTANCE=rsc\d+)$|'
           r'^result (-.* rsc="(clone\d+|\w+:\d+)"|\+.* rsc="rsc\d+")', (0, 0)),
     Named("xml-details", "crm_resource .*--digests", r'^result .*/digests .*resource="\w+:\d'),

@@ -82,7 +82,10 @@ static char *perform(xmlNode **cib, id_index_t *index, const struct request *req
     char *text = g_strdup_printf("%d %s %s", result.rc, output, patch);
 
     if (result.rc == 0 && follower != NULL) {
-        assert_int_equal(patch_apply(follower, result.patch, false), 0);
+        static id_index_t *followed;
+
+        followed = followed != NULL ? followed : id_index_new();
+        assert_int_equal(patch_follow(follower, result.patch, followed), 0);
     }
     if (result.cib != NULL) {
         xml_free(*cib);

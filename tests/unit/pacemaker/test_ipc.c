@@ -26,7 +26,8 @@
 static char service[64];
 static GMainLoop *loop;
 static ipc_server_t *server;
-static unsigned requests, unusable, opened, closed;
+static _Atomic unsigned requests;
+static unsigned unusable, opened, closed;
 static bool refuse;
 static volatile int respond_rc;
 
@@ -237,7 +238,7 @@ static void test_large(void **state)
     ipc_disconnect(conn);
 }
 
-static size_t event_size;
+static _Atomic size_t event_size;
 
 static void large_event(ipc_conn_t *conn, xmlNode *msg, void *arg)
 {
@@ -271,6 +272,58 @@ static void test_larger_than_the_buffer(void **state)
     free(text);
     free(more);
     ipc_disconnect(conn);
+}
+
+/* The server's thread is kept from its work while the lock is held. */
+static GMutex pause_lock;
+static _Atomic bool is_paused;
+
+static gboolean wait_for_lock(gpointer data)
+{
+    is_paused = true;
+    g_mutex_lock(&pause_lock);
+    g_mutex_unlock(&pause_lock);
+    return G_SOURCE_REMOVE;
+}
+
+static void pause_server(void)
+{
+    is_paused = false;
+    g_mutex_lock(&pause_lock);
+    g_idle_add(wait_for_lock, NULL);
+    while (!is_paused) {
+        g_usleep(1000);
+    }
+}
+
+static void test_busy_server(void **state)
+{
+    static const ipc_conn_ops_t ops = {large_event, lost};
+    int rc = 0;
+    ipc_conn_t *conn = connect_as_root(&ops, &rc);
+    XML_AUTO xmlNode *msg = xml_parse("<large silent='true'/>", NULL);
+    XML_AUTO xmlNode *swell = xml_parse("<x swell='3000000'/>", NULL);
+    g_autofree char *text = noise(1000000);
+
+    event_size = 0;
+    assert_int_equal(ipc_call(conn, swell, 0, PATIENCE_MS, NULL), 0);
+    pause_server();
+    assert_int_equal(ipc_conn_dispatch(conn), 0);       /* a part of the event, without waiting for more */
+    assert_int_equal(event_size, 0);
+    assert_int_equal(ipc_conn_attach(conn), 0);
+    xml_set(msg, "text", text);
+    for (unsigned i = 0; i < 5; i++) {
+        assert_int_equal(ipc_send_latest(conn, msg), 0);
+    }
+    g_mutex_unlock(&pause_lock);        /* from here on, the connection is that thread's */
+    while (event_size == 0 || requests < 3) {
+        g_usleep(1000);
+    }
+    pause_server();
+    assert_int_equal(event_size, 3000000);
+    assert_int_equal(requests, 3);      /* the call, the input that was begun, and the last */
+    ipc_disconnect(conn);
+    g_mutex_unlock(&pause_lock);
 }
 
 /* A client that knows nothing of parts gets none; both sides learn at once that the answer does not fit. */
@@ -577,7 +630,7 @@ int main(void)
         TEST(test_rubbish),       TEST(test_find_and_count), TEST(test_served_already),
         TEST(test_larger_than_the_buffer), TEST(test_large_for_others),
         TEST(test_parts), TEST(test_missing_part), cmocka_unit_test(test_limit_of_parts),
-        TEST(test_late_answer_to_a_probe),
+        TEST(test_late_answer_to_a_probe), TEST(test_busy_server),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,6 +1,7 @@
 /* XML trees, their text forms and digests (cib.md §5, messaging.md §1.8). The digests were taken from
  * Debian's cibadmin. */
 #include <errno.h>
+#include <glib.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -292,6 +293,28 @@ static void test_depth(void **state)
     refused(text);
 }
 
+static void test_sizes(void **state)
+{
+    g_autoptr(GString) text = g_string_new("<a>");
+
+    for (unsigned i = 0; text->len < 12000000; i++) {
+        g_string_append_printf(text, "<b id='%u' value='of some length'/>\n", i);
+    }
+    g_string_append(text, "<last");
+    for (unsigned i = 0; i < 200; i++) {
+        g_string_append_printf(text, " a%u='>'", i);
+    }
+    g_string_append(text, "/></a>");
+    XML_AUTO xmlNode *large = xml_parse_strict(text->str, text->len, NULL);
+
+    assert_string_equal(xml_get(xml_first(large, "last"), "a199"), ">");
+    g_string_assign(text, "<a");
+    for (unsigned i = 0; i <= XML_MAX_ATTRIBUTES; i++) {
+        g_string_append_printf(text, " a%u='>'", i);
+    }
+    refused(g_string_append(text, "/>")->str);
+}
+
 static void test_xpath(void **state)
 {
     XML_AUTO xmlNode *node = parsed("<a><b id=\"1\"><c/></b><b id=\"2\"/></a>");
@@ -322,7 +345,7 @@ int main(void)
         cmocka_unit_test(test_damaged_text),
         cmocka_unit_test(test_input),
         cmocka_unit_test(test_depth),            cmocka_unit_test(test_xpath),
-        cmocka_unit_test(test_appended_attributes),
+        cmocka_unit_test(test_appended_attributes), cmocka_unit_test(test_sizes),
     };
     int failed = cmocka_run_group_tests(tests, NULL, NULL);
 

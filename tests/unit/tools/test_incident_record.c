@@ -101,7 +101,7 @@ static void patch(const char *operation, const char *path, const char *inner)
     XML_AUTO xmlNode *author = xml_parse("<generation_tuple update-user='ada'/>", NULL);
 
     assert_int_equal(patch_apply(t.cib, diff, false), 0);
-    observer_see_patch(t.observer, t.cib, diff, author, 100);
+    observer_see_patch(t.observer, t.cib, NULL, diff, author, 100);
 }
 
 static void fence_a(void)
