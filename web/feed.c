@@ -15,6 +15,7 @@
 #include <errno.h>
 #include <glib-unix.h>
 #include <inttypes.h>
+#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -287,6 +288,7 @@ int main(int argc, char **argv)
 {
     GMainLoop *loop;
 
+    mallopt(M_MXFAST, 0); /* merging the nodes of a large tree long after it was freed costs more */
     tool_log_init("quorate-web-feed", 0);
     cib = cib_new();
     if (argc == 2 && strcmp(argv[1], "--configuration") == 0) {

@@ -138,13 +138,18 @@ int daemon_call(cib_t *cib, const struct cib_call_args *args, xmlNode **output)
         return rc == -ETIMEDOUT || rc == -EAGAIN ? -ETIME : send_failed(rc);
     }
     if (xml_get_int(reply, "cib_callid", &reply_id) == 0 && reply_id == call_id) {
-        const xmlNode *data = xml_first(xml_first(reply, "cib_calldata"), NULL);
+        xmlNode *data = xml_first(xml_first(reply, "cib_calldata"), NULL);
 
         if (xml_get_int(reply, "cib_rc", &result) != 0) {
             result = -EPROTO;
         }
         cib_show_warning(reply);
-        *output = (data == NULL) ? NULL : xml_copy(data);
+        *output = data;
+        if (data != NULL) {     /* it becomes the root, in place of a copy */
+            xmlUnlinkNode(data);
+            xmlFreeNode(xmlDocSetRootElement(reply->doc, data));
+            reply = NULL;
+        }
     } else {
         log_err("Reply to call %d of the CIB daemon is for call %lld", call_id, reply_id);
         result = -ENOMSG;

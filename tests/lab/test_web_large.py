@@ -89,7 +89,7 @@ class Large(web.Web):
         self.page("what-if", ".rehearsal")
         first = self.browser.text(".notes li")
         expect(first.endswith("p210, p211 and p212 would stay down without node2."), first)
-        self.browser.click("summary", "other services")
+        self.browser.click("main summary")
         self.wait_in("main details", "g219")
 
     def history(self):

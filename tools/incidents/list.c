@@ -158,7 +158,7 @@ static void add_failure(incident_list_t *list, const xmlNode *event)
     struct entry *e = entry_for(list, event, true);
     g_autofree char *output = output_unescape(xml_get(event, "output"), OUTPUT_LINE_MAX);
     const char *task =
-        same_text(xml_get(event, "task"), "asyncmon") ? "a check from outside" : text_of(event, "task");
+        same_text(xml_get(event, "task"), "asyncmon") ? "external check" : text_of(event, "task");
     char *text = g_strdup_printf("%s of %s on %s failed (%s)%s%s", task, text_of(event, "resource"),
                                  text_of(event, "node"), text_of(event, "result"), reason != NULL ? ": " : "",
                                  text_of(event, "reason"));
