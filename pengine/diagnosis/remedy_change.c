@@ -153,8 +153,10 @@ static void add_primitives(GHashTable *ids, const xmlNode *resource)
 static bool is_meant(const struct change *c, const char *name)
 {
     g_autofree char *id = name != NULL ? g_strndup(name, strcspn(name, ":#")) : NULL;
+    g_autofree char *instance = name != NULL ? g_strndup(name, strcspn(name, "#")) : NULL;
 
-    return id != NULL && (c->meant == NULL || g_hash_table_contains(c->meant, id));
+    return id != NULL && (c->meant == NULL || g_hash_table_contains(c->meant, id) ||
+                          g_hash_table_contains(c->meant, instance));
 }
 
 /* A refresh is offered for what is active several times, when the administrator has stopped all but one. */
@@ -210,7 +212,7 @@ static void forget(struct change *c)
     g_autoptr(GHashTable) meant = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
 
     if (resource != NULL) {
-        char *id = g_strndup(resource, strcspn(resource, ":"));
+        char *id = g_strdup(resource); /* with a number, it is one instance of a unique clone */
 
         c->meant = meant;
         g_hash_table_add(c->meant, id);

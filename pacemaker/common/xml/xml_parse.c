@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <libxml/SAX2.h>
 #include <libxml/parser.h>
 #include <libxml/xpath.h>
 #include "pacemaker/common/log.h"
@@ -14,8 +15,8 @@
 
 /* Steps one XPath evaluation may take; far beyond any sensible query. */
 #define XPATH_MAX_STEPS 50000000UL
-/* libxml2 refuses to go further than 10 MB into a text that it is given at once. */
-#define AT_ONCE_MAX 9000000u
+/* libxml2 refuses to go further than 10 MB into a text, unless it is told that this is huge. */
+#define HUGE_FROM 9000000u
 
 /* Hand an error text to the caller if it asked for one. */
 static void report(char **error, int line, const char *message)
@@ -99,20 +100,29 @@ static int line_of(const char *text, const char *place)
     return line;
 }
 
-struct unread {
-    const char *text;
-    size_t length;
-};
-
-static int read_on(void *context, char *buffer, int room)
+/* XML_PARSE_HUGE also lifts the limits on entities and on the depth, so the parser ends where they would. */
+static void stop_at_type(void *ctxt, const xmlChar *name, const xmlChar *public_id, const xmlChar *system_id)
 {
-    struct unread *unread = context;
-    size_t count = MIN(unread->length, (size_t)room);
+    xmlSAX2InternalSubset(ctxt, name, public_id, system_id);
+    xmlStopParser(ctxt);
+}
 
-    memcpy(buffer, unread->text, count);
-    unread->text += count;
-    unread->length -= count;
-    return (int)count;
+static void stop_at_depth(void *ctxt, const xmlChar *name, const xmlChar *prefix, const xmlChar *uri,
+                          int n_spaces, const xmlChar **spaces, int n_attributes, int n_defaulted,
+                          const xmlChar **attributes)
+{
+    xmlSAX2StartElementNs(ctxt, name, prefix, uri, n_spaces, spaces, n_attributes, n_defaulted, attributes);
+    if (((xmlParserCtxt *)ctxt)->nodeNr > (int)XML_MAX_DEPTH) {
+        xmlStopParser(ctxt);
+    }
+}
+
+/* What the parser has read until it gave up must not pass for a repaired text. */
+static bool gave_up(const xmlParserCtxt *ctxt, const xmlError *last)
+{
+    int code = last != NULL ? last->code : XML_ERR_OK;
+
+    return ctxt->errNo == XML_ERR_USER_STOP || code == XML_ERR_INTERNAL_ERROR || code == XML_ERR_NO_MEMORY;
 }
 
 static xmlNode *read_document(const char *text, size_t length, int options, char **error)
@@ -122,15 +132,20 @@ static xmlNode *read_document(const char *text, size_t length, int options, char
     if (ctxt == NULL) {
         abort();
     }
-    options |= XML_PARSE_COMPACT | XML_PARSE_NOBLANKS | XML_PARSE_NONET | XML_PARSE_NOERROR
-               | XML_PARSE_NOWARNING;
-    xmlDoc *doc = length < AT_ONCE_MAX
-                      ? xmlCtxtReadMemory(ctxt, text, (int)length, NULL, NULL, options)
-                      : xmlCtxtReadIO(ctxt, read_on, NULL, &(struct unread){text, length}, NULL, NULL,
-                                      options);
+    if (length >= HUGE_FROM) {
+        options |= XML_PARSE_HUGE;
+        ctxt->sax->internalSubset = stop_at_type;
+        ctxt->sax->startElementNs = stop_at_depth;
+    }
+    xmlDoc *doc = xmlCtxtReadMemory(ctxt, text, (int)length, NULL, NULL,
+                                    options | XML_PARSE_COMPACT | XML_PARSE_NOBLANKS | XML_PARSE_NONET |
+                                        XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
     const char *problem = doc != NULL ? objection(doc) : "not well-formed";
     const xmlError *last = xmlCtxtGetLastError(ctxt);
 
+    if (problem == NULL && gave_up(ctxt, last)) {
+        problem = "it exceeds a limit of the parser";
+    }
     if (problem != NULL && last != NULL && last->message != NULL) {
         report(error, last->line, last->message);
     } else if (problem != NULL) {

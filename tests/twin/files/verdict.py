@@ -10,6 +10,7 @@ CORRECTED = (
     r"--update -INFINITY",                  # was read as -I -N FINITY
     r"crm_shadow .*(--reset|-r)\b",         # discarded a draft without --force
     r"(--promotion|-p)[ =]''",              # wrote an attribute named "master-"
+    r"cibadmin(?=.* (--create|-C) ).*_attributes id-ref=",      # merged it into the set before it
 )
 
 # What 3.0.0 has added: commands that 2.1.5 refuses with the status USAGE, and a part of a result
@@ -23,6 +24,7 @@ Named = collections.namedtuple("Named", "name command lines statuses", defaults=
 SET, DELETE = r"(--set-parameter|-p)[ =]", r"(--delete-parameter|-d)[ =]"
 META, UTILIZATION = r"(?=.* (--meta|-m) )", r"(?=.* (--utilization|-z) )"
 MOVE, PATTERN = r"crm_resource .*(--move|-M)\b", "crm_attribute .*(--pattern|-P)"
+BAN = r"crm_resource .*(--ban|-B)\b"
 NEEDLESS, AS_TYPED, STATUS = "no-needless-failure", "as-typed", "^status|/status code"
 TYPED = {"<resource>": r" (?:--resource|-r)[ =](\S+)", "<name>": r" (?:--set-parameter|-p)[ =](\S+)",
          "<value>": r" (?:--parameter-value|-v)[ =](\S+)", "<id>": r"""'<\w+ [^>]*?\bid="([^"]+)"""}
@@ -47,6 +49,7 @@ NAMED = (
     Named(NEEDLESS, "crm_resource" + UTILIZATION + ".*" + SET, setting("clone", "utilization"), (78, 0)),
     Named(NEEDLESS, MOVE, MOVED, (108, 0)),                                 # active there, and elsewhere
     Named(NEEDLESS, MOVE, MOVED, (109, 0)),                                 # active on several nodes
+    Named(NEEDLESS, BAN + ".* (--lifetime|-u)", MOVED, (78, 0)),            # in place of a ban without one
     Named(NEEDLESS, PATTERN, STATUS, (105, 0)),
     Named(NEEDLESS, "cibadmin .*--modify .*--xpath", MODIFIED, (105, 0)),   # not the first match
     Named(AS_TYPED, "crm_resource" + UTILIZATION, r"/clone\[.*/utilization|resource-settings"),
@@ -61,7 +64,7 @@ NAMED = (
     Named("xml-details", "crm_resource .*--digests", r'^result .*/digests .*resource="\w+:\d'),
     Named("replace-keeps-schema", r"^echo '<cib(?![^>]*validate-with)", "^cib.xml ./cib .*validate-with="),
     Named("xml-details", r"crm_resource .*(--query-xml|-q|-w)\b",
-          r"^result .\S+/xml /\w+\[[^]]*\] |^result \+\S+/resource_config(/clone\S*)?/group"),
+          r"^result .\S+/xml (/group\S+)?/\w+\[[^]]*\] |^result \+\S+/resource_config(/clone\S*)?/group"),
     Named("xml-details", "crm_resource .*" + SET, r"^result \+.*/resource-settings", (78, 78)),
 )
 

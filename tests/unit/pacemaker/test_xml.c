@@ -308,6 +308,18 @@ static void test_sizes(void **state)
     XML_AUTO xmlNode *large = xml_parse_strict(text->str, text->len, NULL);
 
     assert_string_equal(xml_get(xml_first(large, "last"), "a199"), ">");
+    refused(g_string_prepend(text, "<!DOCTYPE a [<!ENTITY e 'e'>]>")->str);
+    g_string_assign(text, "<a>");
+    while (text->len < 12000000) {      /* in step with the reads of libxml2 */
+        g_string_append_printf(text, "<b value='%0987d'/>", 0);
+    }
+    XML_AUTO xmlNode *even = xml_parse(g_string_append(text, "<last/></a>")->str, NULL);
+
+    assert_non_null(xml_first(even, "last"));
+    for (g_string_truncate(text, 0); text->len < 12000000;) {
+        g_string_append(text, "<a>");
+    }
+    refused(text->str);
     g_string_assign(text, "<a");
     for (unsigned i = 0; i <= XML_MAX_ATTRIBUTES; i++) {
         g_string_append_printf(text, " a%u='>'", i);

@@ -24,9 +24,10 @@ static bool installed(void *host, const pe_rsc *r)
     return xml_find(host, NULL, "name", r->type) != NULL;
 }
 
-static char *fault(void *host, const pe_rsc *r)
+static const char *fault(void *host, const pe_rsc *r, bool *is_fatal)
 {
-    return g_strdup(xml_get(xml_find(host, NULL, "name", r->type), "fault"));
+    *is_fatal = true;
+    return xml_get(xml_find(host, NULL, "name", r->type), "fault");
 }
 
 static char **agents(void *host, const pe_rsc *r)

@@ -139,6 +139,8 @@ def unannounced(before, after, path, said):
         return set()
     effects = " ".join(re.findall(r"(?:stops|restarts|moves|demotes) .*", said))
     primitives = {f.get("id").split(":")[0] for f in before if f.get("planned")}
+    # an orphan may have the name of a clone, whose stop is only a step in the graph
+    primitives -= {clone.get("id") for clone in ET.parse(path).iter("clone")}
     hit = (names(after, "interrupted") - names(before, "interrupted")) & primitives
     return hit - devices - set(re.findall(r"[\w.-]*\w", effects))
 
