@@ -16,7 +16,7 @@ from diagnosed import diagnose, for_seeds, generate
 ENV = tree.environment()
 RECORDED = list(archive.states().items())
 # Those of other managers, and those that only show something
-FOREIGN = ("booth ", "drbdadm status", "journalctl ")
+FOREIGN = ("booth ", "drbdadm status", "journalctl ", "grep ")
 TYPED_PER_STATE = 3
 CHECKS = ["a remedy is complete, works, and removes its finding", "no node loses its way to be fenced",
           "nothing that runs is interrupted unless the text says so", "nothing can become active twice"]
@@ -145,6 +145,16 @@ def unannounced(before, after, path, said):
     return hit - devices - set(re.findall(r"[\w.-]*\w", effects))
 
 
+def on_stopped_guests(path, before):
+    """A controller erases their history when their machine starts. The simulation shows it as active
+    again."""
+    cib = ET.parse(path)
+    guests = {pair.get("value") for pair in cib.iterfind(".//nvpair[@name='remote-node']")}
+    guests -= {f.get("id") for f in before if f.get("kind") == "node" and f.get("active") == "true"}
+    return {history.get("id") for state in cib.iter("node_state") if state.get("uname") in guests
+            for history in state.iter("lrm_resource")}
+
+
 def harms(path, before, remedy):
     """For each of CHECKS, what is wrong."""
     cured = path + ".cured"
@@ -157,8 +167,8 @@ def harms(path, before, remedy):
     return [errors or blanks or remedy.find(cured, after) and "the finding stays",
             (names(before, "fenceable") - names(after, "fenceable")) & {f.get("id") for f in after},
             unannounced(before, after, path, remedy.said),
-            names(after, "ends-twice") - names(after, "twice") - names(before, "ends-twice") or
-            needs_condition]
+            names(after, "ends-twice") - names(after, "twice") - names(before, "ends-twice") -
+            on_stopped_guests(path, before) or needs_condition]
 
 
 def try_remedies(name, path, turn):
