@@ -88,7 +88,7 @@ def measure(count, args, ours):
             found[name] = {"Quorate": min(runs)}
             for release in args.upstream if is_shared else ():
                 found[name][release] = cost(upstream.command(words[0], release) + words[1:],
-                                            dict(os.environ, CIB_file=cib), args.limit)
+                                            dict(os.environ, CIB_file=cib, CIB_shadow_dir=folder), args.limit)
             print(f"{count:6} {name:28}", *(f"{stack} {c.seconds:.2f} s, {c.megabytes:.0f} MB;" if c else
                                            f"{stack} > {args.limit} s;" for stack, c in found[name].items()),
                   flush=True)
