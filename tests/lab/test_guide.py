@@ -14,7 +14,7 @@ from lib.hosts import lab as L
 from lib.hosts.power import PowerSwitch
 from lib.tap import expect
 
-NAMES = {**guide.NAMES, r"\bRSC\b": "web"}
+NAMES = {**guide.NAMES, r"\bRSC\b": "web", r"-N NODE\b": "-N node2"}
 # beginning of the command -> why not
 PACKAGES = "test_packages.py does it, on bare hosts"
 NOT_TYPED = {
@@ -23,6 +23,7 @@ NOT_TYPED = {
     "passwd monitor": "it asks for the password; test_rights.py sets one",
     "export CIB_server": "test_cib_remote.sh does it",
     "stonith_admin --confirm NODE": "only for a node that is certainly off",
+    "crm_attribute --promotion": "only an agent can; test_agent_mistakes.py runs the example that does",
 }
 # typed once for each node
 FOR_EVERY_NODE = ("crm configure primitive power-", "crm configure location power-")

@@ -178,7 +178,13 @@ class Rolls:
     def drill(self):
         levels = self.one.out("cibadmin", "-Q", "-o", "fencing-topology")
         said = self.roll(0, "--fence", "--nodes", "node2", keys="yes\n")
-        expect("through power" in said and "through spare" in said and self.fenced() == ["node2"] * 2, said)
+        expect("through power" in said and "through spare" in said, said)
+        # The DC may see the loss of the node before the drill's result, and then fence it once more itself.
+        history = self.one.out("stonith_admin", "--history", "node2", "--verbose", "--output-as=xml")
+        by_drill, by_dc = (len(re.findall('<fence_event [^>]*client="%s' % client, history))
+                           for client in ("stonith_admin", "pacemaker-controld"))
+        expect(by_drill == 2 and self.fenced() in (["node2"] * (2 + more) for more in range(by_dc + 1)),
+               "%s\nThe switch has seen: %s" % (history, self.switch.requests))
         expect("of a timeout of 60 s for spare" in said, said)
         expect(self.one.out("cibadmin", "-Q", "-o", "fencing-topology") == levels,
                "the levels are not restored")

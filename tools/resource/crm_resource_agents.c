@@ -198,7 +198,7 @@ static const struct execute_command *command_of(const char *argument, const char
 
 static const char *name_shown(const struct res *r, const svc_request_t *run)
 {
-    return r->rsc != NULL ? run->rsc_id : r->o.resource;
+    return r->rsc != NULL && r->rsc->unique ? run->rsc_id : r->o.resource;
 }
 
 static void print_result_xml(struct res *r, const char *shown, const svc_request_t *run,

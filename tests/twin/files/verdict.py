@@ -60,7 +60,7 @@ NAMED = (
     Named(AS_TYPED, r"crm_attribute .*(--id|-i)[ =].* (--delete|-D)", r"^cib.xml \+.*nvpair"),  # not its own
     Named(AS_TYPED, "crm_resource .*--(force-|validate)",       # the cluster's name for a clone
           r'^called (-OCF_RESOURCE_INSTANCE=(clone\d+|\w+:\d+)|\+OCF_RESOURCE_INSTANCE=rsc\d+)$|'
-          r'^result (-.* rsc="(clone\d+|\w+:\d+)"|\+.* rsc="rsc\d+")', (0, 0)),
+          r'^result (-.* rsc="(clone\d+|\w+:\d+)"|\+.* rsc="(rsc|clone)\d+")', (0, 0)),
     Named("xml-details", "crm_resource .*--digests", r'^result .*/digests .*resource="\w+:\d'),
     Named("replace-keeps-schema", r"^echo '<cib(?![^>]*validate-with)", "^cib.xml ./cib .*validate-with="),
     Named("xml-details", r"crm_resource .*(--query-xml|-q|-w)\b",
