@@ -49,6 +49,15 @@ function shortened(selector, items, what, omitted = 0) {
               h(selector, items.slice(MOST_LINES), note))];
 }
 
+/** What happened to nodes is never folded; further failures of services are. */
+function causes(troubles) {
+    const failures = troubles.filter(trouble => trouble.getAttribute("kind") === "failed");
+    const further = failures.length > MOST_LINES + 1 ? failures.slice(MOST_LINES) : [];
+    const list = some => h("ul.causes", some.map(troubleItem));
+    return [troubles.length > 0 && list(troubles.filter(trouble => !further.includes(trouble))),
+            further.length > 0 && h("details", h("summary", further.length + " more failures"), list(further))];
+}
+
 function actions(entry) {
     const listed = all(entry, "action");
     const deed = action => (done[action.getAttribute("task")] ?? action.getAttribute("task")) + " on " +
@@ -79,7 +88,7 @@ function item(entry, saved) {
     return h("li.event." + kind + (kind === "incident" ? ".troubled" : ""),
         h("time", {datetime: dateOf(entry).toISOString()}, dateOf(entry).toLocaleTimeString()),
         h("div", h(kind === "incident" ? "strong" : kind === "change" ? "p" : "p.soft", text(entry)),
-            shortened("ul.causes", troubles.map(troubleItem), "events"),
+            causes(troubles),
             shortened("ul.effects", lines.map(line => h("li", text(line))),
                       ...kind === "change" ? ["differences", number(entry, "more")]
                           : ["services", number(entry, "more-services")]),
