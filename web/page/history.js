@@ -67,7 +67,7 @@ function actions(entry) {
     const list = h("ul.done", listed.map(line), more(entry, "more-actions", "that succeeded"));
     const count = listed.length + number(entry, "more-actions");
     if (count === 0 || (entry.tagName === "activity" && count <= MOST_ACTIONS)) return count > 0 && list;
-    const kinds = entry.tagName === "activity" && ": " + few(alike(listed, deed).map(([action]) => deed(action)));
+    const kinds = count > MOST_ACTIONS && ": " + few(alike(listed, deed).map(([action]) => deed(action)));
     return h("details", h("summary", plural(count, "action"), kinds), list);
 }
 
