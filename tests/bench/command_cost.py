@@ -75,7 +75,8 @@ def write_state(folder, count, env):
 
 
 def measure(count, args, ours):
-    """{command: {stack: Cost}}. Quorate's is the least of three runs, or one long one."""
+    """{command: {stack: Cost}}. Quorate's is the least of three runs: in a virtual machine, the first use
+    of so much memory costs up to a third more."""
     found = {}
     with tempfile.TemporaryDirectory() as folder:
         cib = write_state(folder, count, ours)
@@ -83,8 +84,7 @@ def measure(count, args, ours):
             if args.only and not re.search(args.only, name):
                 continue
             words = line.format(cib=cib, folder=folder).split()
-            runs = [cost(words, dict(ours, CIB_file=cib), 10 * args.limit)]
-            runs += [cost(words, dict(ours, CIB_file=cib), args.limit) for _ in range(2) if runs[0][0] < 1]
+            runs = [cost(words, dict(ours, CIB_file=cib), 10 * args.limit) for _ in range(3)]
             found[name] = {"Quorate": min(runs)}
             for release in args.upstream if is_shared else ():
                 found[name][release] = cost(upstream.command(words[0], release) + words[1:],
