@@ -7,11 +7,6 @@
 
 /* ---- what a claim names ---- */
 
-static bool claim_counts(const xmlNode *claim)
-{
-    return claim_is_valid(claim) && !claim_is_released(claim);
-}
-
 static bool is_anonymous(const pe_rsc *r)
 {
     return pe_is_anonymous_clone(pe_top((pe_rsc *)r));

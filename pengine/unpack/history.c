@@ -412,8 +412,7 @@ static bool is_like_missing(const struct evaluation *e, const xmlNode *op)
         return false;
     }
     xml_foreach(claim, claims_of(e->s->cib), "claim") {
-        if (claim_is_valid(claim) && !claim_is_released(claim) &&
-            pe_node_by_name(e->s, xml_get(claim, "node")) == e->node &&
+        if (claim_counts(claim) && pe_node_by_name(e->s, xml_get(claim, "node")) == e->node &&
             strcmp(pe_base_name(e->s, xml_get(claim, "rsc")), pe_config_id(e->s, e->r)) == 0) {
             return false;
         }

@@ -38,6 +38,11 @@ static inline bool claim_is_released(const xmlNode *claim)
     return xml_get_true(claim, "released");
 }
 
+static inline bool claim_counts(const xmlNode *claim)
+{
+    return claim_is_valid(claim) && !claim_is_released(claim);
+}
+
 static inline bool claim_is_for_promotion(const xmlNode *claim)
 {
     return same_text(xml_get(claim, "role"), "Promoted");
