@@ -63,7 +63,7 @@ LAB_TESTS =
 LONG_LAB_TESTS =
 LONG_TESTS =
 
-# Libraries that must stay pure: tests/check-pure fails the build's tests when one of their
+# Libraries that must stay pure: tests/lint/check-pure.sh fails the build's tests when one of their
 # objects references a socket, file, clock, random, process or environment function.
 PURE_LIBS =
 

@@ -449,7 +449,8 @@ struct pe_ticket {
     xmlNode *xml;
 };
 
-/* A claim that the history does not account for: the resource's state there is unknown (doc/claims.md). */
+/* A claim that the history does not account for: the resource's state there is unknown
+ * (doc/design/claims.md). */
 struct pe_doubt {
     const xmlNode *claim;
     pe_rsc *rsc;

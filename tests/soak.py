@@ -21,7 +21,7 @@ SIMULATORS = {
                  ["", "--rough", "--dense", "--disks", "--watchdog", "--slow 20", "--guests 60",
                   "--rehearsals"]),
 }
-# the faults of doc/simulation.md, "Known and not fixed", by the check that finds them
+# the faults of tests/sim/README.md, "Known and not fixed", by the check that finds them
 KNOWN = {
     "a node is fenced twice": "is fenced again although the last fencing worked",
     "a what-if prediction is wrong": ": rehearsed: ",

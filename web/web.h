@@ -1,4 +1,4 @@
-/* quorate-web: the cluster in a browser. Two processes (doc/architecture.md):
+/* quorate-web: the cluster in a browser. Two processes (doc/design/architecture.md):
  *
  * The server speaks HTTPS. It has no rights, and knows of the cluster only what the keeper hands it.
  * The keeper stays root. It checks passwords, remembers who has logged in, and starts the commands of its own

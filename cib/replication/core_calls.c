@@ -1,4 +1,4 @@
-/* When an administrator's command gets its reply (doc/terms.md). Pure.
+/* When an administrator's command gets its reply (doc/design/cib-stamps.md). Pure.
  *
  * A change is made when it is delivered; only its reply waits. Agents change the configuration because a node
  * is in trouble, so a change that is in effect is a success, and a disk in trouble holds up one command at

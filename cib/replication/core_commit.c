@@ -1,4 +1,4 @@
-/* Commits, and which disks have them (doc/terms.md). Pure.
+/* Commits, and which disks have them (doc/design/cib-stamps.md). Pure.
  *
  * The members of a term number the administrators' changes as its steps, and each tells all up to which step
  * its disk has the copy. Step 0 is the copy with which the term began, and the promise of the term. A change

@@ -1,4 +1,4 @@
-/* The exchange of stamps at each change of the membership (doc/terms.md, cib.md §7.6). Pure.
+/* The exchange of stamps at each change of the membership (doc/design/cib-stamps.md, cib.md §7.6). Pure.
  *
  * Every manager sends one offer to all. All see the same offers in the same order, so they pick the same copy
  * and the same term at the same place among the messages. The winner sends its document as it is at that

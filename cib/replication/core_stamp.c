@@ -1,4 +1,4 @@
-/* The stamp of this manager's copy, as changes and other copies come (doc/terms.md). Pure.
+/* The stamp of this manager's copy, as changes and other copies come (doc/design/cib-stamps.md). Pure.
  *
  * Each change by an administrator leaves a mark, a hash of the request and of the mark before. */
 #include "config.h"

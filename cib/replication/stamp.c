@@ -1,4 +1,4 @@
-/* The rules that decide which configuration wins (doc/terms.md). Pure.
+/* The rules that decide which configuration wins (doc/design/cib-stamps.md). Pure.
  *
  * Upstream takes the copy of the highest version, and so does Quorate, unless it can prove that this copy
  * lacks a change that this cluster made with quorum and that another copy lacks none. The proof uses only the
@@ -399,7 +399,7 @@ static void begin_term(struct meeting *m, struct verdict *verdict)
     keep_newest(m->known, &verdict->terms);
 }
 
-/* The steps have the numbers that they have in doc/terms.md. */
+/* The steps have the numbers that they have in doc/design/cib-stamps.md. */
 void stamp_decide(const struct offer *offers, size_t count, struct verdict *verdict)
 {
     g_autoptr(GArray) known = g_array_new(FALSE, FALSE, sizeof(struct term));

@@ -1,4 +1,4 @@
-/* The rules that decide which configuration wins (doc/terms.md). Pure, and without state:
+/* The rules that decide which configuration wins (doc/design/cib-stamps.md). Pure, and without state:
  * tests/unit/cib/test_cib_term_cases.c explores these very functions. */
 #ifndef CIB_STAMP_H
 #define CIB_STAMP_H

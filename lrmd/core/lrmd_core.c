@@ -9,6 +9,7 @@
 #include <strings.h>
 
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
@@ -217,7 +218,8 @@ static void execute(lrmd_op_t *op)
     lrmd_core_t *core = op->rsc->core;
 
     /* what agents rely on */
-    g_assert(op->rsc->fencing || executing_op(op->rsc) == NULL);
+    must_hold(op->rsc->fencing || executing_op(op->rsc) == NULL, "%s would run two operations at once",
+              op->rsc->id);
     op->blocked = false;
     op->executing = true;
     if (op->interval_ms == 0 && strcmp(op->asked_action, "monitor") != 0) {

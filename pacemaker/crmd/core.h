@@ -233,7 +233,8 @@ void crmd_load(crmd_t *c, double cib_share, double loadavg);
 /* For tests and status questions. */
 const char *crmd_state_name(const crmd_t *c);
 const char *crmd_dc(const crmd_t *c);                  /* NULL when unknown */
-/* Whether it knows of a claim that the resource may be active, or promoted, on that node (doc/claims.md). */
+/* Whether it knows of a claim that the resource may be active, or promoted, on that node
+ * (doc/design/claims.md). */
 bool crmd_has_claim(const crmd_t *c, const char *rsc, const char *node, bool promoted);
 bool crmd_is_dc(const crmd_t *c);
 

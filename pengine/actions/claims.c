@@ -1,5 +1,5 @@
-/* The scheduler's rules for claims (doc/claims.md). It says what a claim names. Where the history does not
- * account for a claim, the state of the resource on that node is unknown. The node is probed if it can be
+/* The scheduler's rules for claims (doc/design/claims.md). It says what a claim names. Where the history does
+ * not account for a claim, the state of the resource on that node is unknown. The node is probed if it can be
  * reached, and else fenced. Starts and promotions wait for that. */
 #include "pacemaker/common/config/claim.h"
 #include "pengine/actions/actions.h"

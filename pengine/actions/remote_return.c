@@ -1,4 +1,4 @@
-/* Attempts to connect to a remote node that has left in order (doc/remote-nodes.md).
+/* Attempts to connect to a remote node that has left in order (doc/design/remote-connections.md).
  *
  * A start of the connection would make the node count as online, so that services would prepare to move
  * there each time, and its failure would use up hosts and have the node fenced. So the connection stays

@@ -236,7 +236,7 @@ static bool began_after_end(const xmlNode *a, const xmlNode *b)
 
 /* Does a, of another node, say what became of the migration b? A probe may have looked while the service was
  * still on its way. Whatever changes the resource waits for the migration, so that the DC's count of
- * transitions decides, or the target is probed again for its claim (doc/claims.md, rule 3). */
+ * transitions decides, or the target is probed again for its claim (doc/design/claims.md, rule 3). */
 bool history_surely_later(const xmlNode *a, const xmlNode *b)
 {
     bool probe = history_is_probe(a);

@@ -60,6 +60,7 @@ def power_cut(m):
 
 @fault("quick reboot")
 def quick_reboot(m):
+    """[fenced-rejoin]"""
     before_failure(m)
     unplug(m)
     with m.a.lock:
@@ -118,7 +119,7 @@ def corosync_frozen(m):
 
 
 def controller_fails(m, number):
-    """pacemakerd starts another controller, so the writer may stay."""
+    """pacemakerd starts another controller, so the writer may stay. [controller-grace]"""
     before_failure(m)
     old = m.victim.pids("pacemaker-controld")
     send(m, "pacemaker-controld", number)
@@ -227,6 +228,7 @@ def short_loss_of_large_packets(m):
 
 @fault("no large packets on one link for 30 s")
 def long_loss_of_large_packets(m):
+    """[large-packets]"""
     return bad_network(m, "iifname eth0 meta length > 1000", 30)
 
 

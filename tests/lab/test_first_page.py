@@ -19,7 +19,6 @@ class Page:
                "the page has %d commands" % len(self.recipe.commands))
         premises.allow_ssh(self.c.lab)
         for h in self.c.hosts:
-            premises.at_boot(h, "pcsd")     # as its package enables it
             h.write("/var/www/html/index.html", "<h1>served by %s</h1>\n" % h.name)
             h.write("/etc/apache2/conf-enabled/lab.conf", "ServerName %s\n" % h.name)
         self.c.boot()
@@ -30,6 +29,11 @@ class Page:
             done = host.run("sh", "-c", guide.in_the_lab(command.text, guide.NAMES), check=False,
                             input="yes\n", timeout=1800)
             expect(done.returncode == (0 if "--nodes" in command.text else HANDED_OVER), done.stdout)
+        elif command.text == "crm_mon -1":
+            self.c.wait_complete()
+        elif command.text.startswith("crm configure load"):
+            self.recipe.type(command)
+            self.c.wait_page([h.name for h in self.c.hosts])
         elif command.text.startswith("apt install"):
             self.recipe.type(command._replace(text=command.text.replace(" corosync pacemaker", "")))
         elif command.text != "apt update":

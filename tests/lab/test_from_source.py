@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""From a git clone to a running cluster on bare hosts of both Debian releases: the README's commands for an
+"""From a git clone to a running cluster on bare hosts of both Debian releases: the manual's commands for an
 installation without packages, then the packages that ./package makes there, with all that test_packages.py
 and test_release.py ask of them (TAP).
 
@@ -17,9 +17,9 @@ NAME = "t-source"
 RELEASES = ["bookworm", "trixie"]
 
 
-def readme_commands():
-    """The README's commands for an installation without packages."""
-    with open(os.path.join(TOP, "README.md")) as f:
+def manual_commands():
+    """The manual's commands for an installation without packages."""
+    with open(os.path.join(TOP, "doc/platforms.md")) as f:
         block = f.read().split("Without packages", 1)[1].split("\n\n")[1]
     return "\n".join(line[4:] for line in block.splitlines())
 
@@ -36,7 +36,7 @@ class Installed(Source):
                 "/root/quorate/build/packages/*.deb")
 
     def install(self):
-        self.sh("cd /root/quorate\n" + readme_commands())
+        self.sh("cd /root/quorate\n" + manual_commands())
         self.sh("corosync -v; crm_mon --version; id hacluster")
 
     def start(self):
@@ -58,7 +58,7 @@ class Installed(Source):
     def steps(self):
         return super().steps() + [
                 ("lintian finds no errors in them", self.lintian),
-                ("the README's commands install it without packages", self.install),
+                ("the manual's commands install it without packages", self.install),
                 ("hosts of it run the web service", self.start),
                 ("it survives a power failure", self.power_failure),
                 ("make uninstall removes it", self.uninstall)]

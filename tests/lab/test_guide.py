@@ -18,31 +18,17 @@ NAMES = {**guide.NAMES, r"\bRSC\b": "web", r"-N NODE\b": "-N node2"}
 # beginning of the command -> why not
 PACKAGES = "test_packages.py does it, on bare hosts"
 NOT_TYPED = {
-    "apt install ": PACKAGES,
-    "passwd hacluster": "it asks for the password; test_first_page.py sets one",
+    "apt ": PACKAGES,
+    "echo 'deb ": PACKAGES,
+    "quorate-check --cluster": "test_first_page.py does it, with management controllers",
+    "quorate-roll --fence": "the same",
+    "quorate-roll --nodes": "the same",
+    "passwd hacluster": "it asks for the password; test_guide_pcs.py sets one",
     "passwd monitor": "it asks for the password; test_rights.py sets one",
     "export CIB_server": "test_cib_remote.sh does it",
     "stonith_admin --confirm NODE": "only for a node that is certainly off",
     "crm_attribute --promotion": "only an agent can; test_agent_mistakes.py runs the example that does",
 }
-# typed once for each node
-FOR_EVERY_NODE = ("crm configure primitive power-", "crm configure location power-")
-
-
-def configuration(text, hosts):
-    """The guide's corosync.conf with the lab's nodes."""
-    file = re.search(r"\n    totem \{\n.*?\n(?=\S)", text, re.DOTALL).group(0)
-    node = re.search(r" +node \{.*?\}\n", file, re.DOTALL).group(0)
-    nodes = ""
-    for h in hosts:
-        values = {"nodeid": h.number, "name": h.name,
-                  "ring0_addr": h.addresses[0], "ring1_addr": h.addresses[1]}
-        one = node
-        for name, value in values.items():
-            one, n = re.subn(r"(\b%s: ).*" % name, r"\g<1>%s" % value, one)
-            expect(n == 1, "no %s in the guide's node:\n%s" % (name, node))
-        nodes += one
-    return re.sub(r" +\.\.\. .*\n", "", file.replace(node, nodes))
 
 
 class Guide:
@@ -58,10 +44,9 @@ class Guide:
         self.switch = PowerSwitch(self.lab, guide.POWER_PORT, self.c.start_stack)
         # what the guide says beside a command: done or seen after it
         self.after = {
-            "corosync-keygen": self.copy_key,
-            "systemctl enable": self.c.wait_complete,
+            "systemctl enable --now corosync": self.c.wait_complete,
             "stonith_admin --reboot": self.fenced,
-            "crm configure location website-home": lambda: self.c.wait_page(["node1"]),
+            "crm configure load": lambda: self.c.wait_page(["node1", "node2", "node3"]),
             "systemctl start": self.c.wait_complete,
             "crm_resource --move": lambda: self.c.wait_page(["node1"]),
             "crm_resource --clear": self.cleared,
@@ -69,12 +54,6 @@ class Guide:
 
     def cib(self):
         return self.one.out("cibadmin", "-Q")
-
-    def copy_key(self):
-        with open(self.one.path("/etc/corosync/authkey"), "rb") as f:
-            key = f.read()
-        for h in self.c.hosts[1:]:
-            h.write("/etc/corosync/authkey", key, 0o400)
 
     def fenced(self):
         expect(self.switch.count("reboot", "node2") == 1,
@@ -84,15 +63,11 @@ class Guide:
     def cleared(self):
         expect("cli-" not in self.cib(), "a constraint is left:\n" + self.cib())
 
-    def type(self, command, where):
+    def type(self, typed):
+        command, where = typed.text, typed.where
         if command.startswith("$EDITOR"):
-            for h in self.c.hosts:
-                h.write(command.split()[1], configuration(guide.read("guide/by-hand.md"), self.c.hosts))
+            guide.Recipe("guide.md", self.c.hosts).type(typed)
             return
-        if command.startswith(FOR_EVERY_NODE):
-            for h in self.c.hosts[1:]:
-                own = command.replace("192.168.9.1", "192.168.9.%d" % h.number)
-                guide.type_at(self.one, re.sub(r"\balpha\b", h.name, own))
         begin = next((x for x in self.after if command.startswith(x)), None)
         command = guide.in_the_lab(command, NAMES)
         at = self.one
@@ -124,8 +99,9 @@ class Guide:
 
     def steps(self):
         typed = [("each page has a test", self.all_pages_are_typed), ("three fresh hosts", self.boot)]
-        for page in (page for page, test in guide.PAGES.items() if test == os.path.basename(__file__)):
-            typed += [("%s: %s" % (page, c.text), lambda c=c: self.type(c.text, c.where))
+        own = [page for page, test in guide.PAGES.items() if test == os.path.basename(__file__)]
+        for page in ["guide.md", *own]:
+            typed += [("%s: %s" % (page, c.text), lambda c=c: self.type(c))
                       for c in guide.commands(page) if not c.text.startswith(tuple(NOT_TYPED))]
         return typed + [("all is well at the end", self.healthy),
                         ("the check finds nothing", lambda: guide.expect_no_findings(self.c.hosts))]

@@ -5,11 +5,17 @@ split and the loss of a node, as the recipe says (TAP)."""
 import functools
 import re
 
-from lib.hosts import cluster, guide, labtest
+from lib.hosts import cluster, guide, labtest, premises
 from lib.hosts import lab as L
 from lib.hosts.power import PowerSwitch
 from lib.tap import expect
 
+SERVICE = """primitive power-node1 stonith:fence_ipmilan params ip=192.168.9.1 pcmk_host_list=node1
+primitive power-node2 stonith:fence_ipmilan params ip=192.168.9.2 pcmk_host_list=node2
+primitive vip ocf:heartbeat:IPaddr2 params ip=%s cidr_netmask=24 op monitor interval=10s
+rsc_defaults resource-stickiness=200
+""" % cluster.VIP
+TWO_NODE = "    two_node: 1\n"
 CRASH = "systemctl poweroff"
 UNNOTICED = ("Add the quorum device", "Test the loss of the arbiter")
 # heading -> patterns for the output of the last commands below it
@@ -39,7 +45,7 @@ class Pair:
         self.switch = PowerSwitch(lab, guide.POWER_PORT, start_enabled_units)
         # what a user waits for after a command
         self.after = {
-            "pcs quorum device add": lambda: self.wait_votes(3),
+            "systemctl enable --now corosync-qdevice": lambda: self.wait_votes(3),
             "systemctl stop corosync-qnetd": lambda: self.wait_votes(2),
             "systemctl start corosync-qnetd": lambda: self.wait_votes(3),
             "crm_resource --move": lambda: self.expect_state([self.beta], []),
@@ -48,8 +54,14 @@ class Pair:
         }
 
     def boot(self):
+        premises.allow_ssh(self.c.lab)
+        L.configure_corosync(self.c.hosts, cluster_name="web", links=1, extra_quorum=TWO_NODE)
         self.c.boot()
         self.arbiter.boot()
+        for h in self.c.hosts:
+            h.run("systemctl", "enable", "corosync", "pacemaker")
+        self.c.form()
+        self.alpha.run("crm", "configure", "load", "update", "-", input=SERVICE)
 
     def wait_votes(self, votes):
         L.wait_until(lambda: all(re.search(r"Total votes: +%d\n" % votes, h.out("corosync-quorumtool"))
@@ -76,6 +88,11 @@ class Pair:
         if command.text.startswith(CRASH):
             self.recipe.hosts_of(command)[0].power_off()
             output = ""
+        elif command.text.startswith("$EDITOR"):
+            output, path = "", command.text.split()[1]
+            section = guide.in_the_lab("\n".join(command.lines) + "\n", self.recipe.names)
+            for h in self.c.hosts:
+                h.write(path, h.read(path).replace(TWO_NODE, section))
         else:
             output = self.recipe.type(command)
         for begin, wait in self.after.items():
@@ -104,7 +121,7 @@ class Pair:
     def steps(self):
         headings = self.recipe.headings()
         expect(set(OUTPUT) <= set(headings), "the recipe has the sections %s" % headings)
-        return [("three fresh hosts", self.boot)] + [
+        return [("two nodes with fencing, and an arbiter", self.boot)] + [
             (name, functools.partial(self.follow_unnoticed if name in UNNOTICED else self.follow, name))
             for name in headings
         ] + [("the check finds nothing", lambda: guide.expect_no_findings(self.c.hosts))]

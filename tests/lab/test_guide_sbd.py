@@ -5,7 +5,8 @@ from lib.hosts import cluster, guide, labtest, sbd
 from lib.hosts import lab as L
 from lib.tap import expect
 
-IN_THE_LAB = {**guide.NAMES, "/dev/watchdog": "/dev/null", "/dev/disk/by-id/shared": sbd.DISK}
+IN_THE_LAB = {**guide.NAMES, "/dev/watchdog": "/dev/null", "/dev/disk/by-id/small-disk": sbd.DISK,
+              "SBD_DELAY_START=yes": "SBD_DELAY_START=2"}
 SETTINGS = "/etc/default/sbd"
 
 
@@ -34,7 +35,7 @@ class Section:
 
     def type(self, typed):
         command = guide.in_the_lab(typed.text, IN_THE_LAB)
-        if command == "apt install sbd":
+        if command.startswith("apt install sbd"):
             sbd.install(self.c.hosts)
         elif command.startswith("$EDITOR"):
             expect(command.split()[1] == SETTINGS, "sbd reads " + SETTINGS)

@@ -39,10 +39,10 @@ class Manual:
             self.forget(h)
         cluster.Cluster(self.lab).boot()
         self.c.form()
-        for h in self.c.hosts:
-            self.one.run("crm", "configure", "primitive", "power-" + h.name, "stonith:fence_ipmilan",
-                         "params",
-                         "ip=192.168.9.%d" % h.number, "pcmk_host_list=" + h.name)
+        first_page = guide.Recipe("guide.md", self.c.hosts)
+        for command in first_page.section("Add fencing and a service"):
+            first_page.type(command)
+        self.c.wait_page(THREE)
 
     def members(self, count):
         self.c.hosts = self.all[:count]
@@ -109,8 +109,6 @@ class Manual:
 
     def after_resources(self):
         expect(len(self.places("vip")) == len(self.places("web")) == 1, self.c.mon())
-
-    def after_groups(self):
         self.c.wait_page(self.places("vip"))
 
     def after_clones(self):
@@ -235,7 +233,7 @@ class Manual:
 
     def steps(self):
         pages = [page for page, test in guide.PAGES.items() if test == os.path.basename(__file__)]
-        return [("three nodes with fencing", self.start),
+        return [("three nodes with fencing and the web server", self.start),
                 *(("%s: %s" % (page, heading), lambda p=page, h=heading: self.section(p, h))
                   for page in pages for heading in guide.Recipe(page, []).headings()),
                 ("nothing has failed, and nobody was fenced", self.healthy)]

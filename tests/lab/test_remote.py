@@ -198,7 +198,7 @@ class Remote:
 
     def orderly_stop(self):
         """pacemaker-remoted asks to leave: its resources move, it is not fenced, and it returns by itself.
-        Debian's cluster does not notice that: there a refresh connects it again."""
+        Debian's cluster does not notice that: there a refresh connects it again. [remoted-stop]"""
         since = time.monotonic()
         self.third.run("systemctl", "stop", "pacemaker_remote", timeout=120)
         self.f.wait_writer(["node1", "node2"])

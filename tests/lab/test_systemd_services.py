@@ -348,6 +348,7 @@ class Systemd:
         expect(not wrong, "\n".join(wrong))
 
     def stops(self):
+        """[systemd-survivor]"""
         self.stops_on(self.clusters[0], list(STOPS))
         log = self.ours.read("/var/log/pacemaker/pacemaker.log")
         silent = [name for name in LEFTOVERS if "%s has stopped, but" % unit_file(name) not in log]

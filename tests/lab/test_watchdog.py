@@ -127,6 +127,7 @@ class Watched:
         self.one.run("crm_resource", "--cleanup")
 
     def returns_without_sbd(self, h, unit):
+        # [watchdog-record]
         h.power_off()
         h.boot()
         h.heal()

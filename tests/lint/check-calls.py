@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""No object file refers to a function or variable of a later sub-folder (doc/architecture.md), so the
+"""No object file refers to a function or variable of a later sub-folder (doc/design/architecture.md), so the
 sub-folders make no cycle. The includes cannot show that where sub-folders share a header."""
 from __future__ import annotations
 

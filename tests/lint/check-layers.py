@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Every #include goes the way that the tables in doc/architecture.md allow, the ways make no cycle, and no
-folder is crowded."""
+"""Every #include goes the way that the tables in doc/design/architecture.md allow, the ways make no cycle,
+and no folder is crowded."""
 from __future__ import annotations
 
 import os

@@ -1,4 +1,4 @@
-"""The two tables of doc/architecture.md that say which folder may use which."""
+"""The two tables of doc/design/architecture.md that say which folder may use which."""
 from __future__ import annotations
 
 import fnmatch
@@ -30,7 +30,7 @@ def names(cell: str) -> list[str]:
 
 def rows(heading: str) -> list[tuple[str, list[str]]]:
     """The folder and the other cells of each row of the table under a heading."""
-    text = (TOP / "doc/architecture.md").read_text()
+    text = (TOP / "doc/design/architecture.md").read_text()
     section = re.split(r"\n#+ ", re.split(rf"\n#+ {heading}\n", text, maxsplit=1)[1], maxsplit=1)[0]
     return [(folder, rest.split("|")) for folder, rest in re.findall(r"(?m)^\| `([^`]+)` \|(.*)\|$", section)]
 
@@ -42,7 +42,7 @@ def folders() -> dict[str, Folder]:
 def orders() -> dict[str, list[str]]:
     """For each folder that has sub-folders, their paths from the lowest to the highest."""
     return {folder: [os.path.normpath(f"{folder}/{name}") for name in names(cells[0])]
-            for folder, cells in rows("Sub-folders")}
+            for folder, cells in rows("Subdirectories")}
 
 
 def report(results: list[tuple[str, list[str]]]) -> int:

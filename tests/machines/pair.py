@@ -94,6 +94,9 @@ class Pair:
     def fence_through_ipmi(self):
         self.type_in("two-nodes.md", "Power through IPMI")
 
+    def fence_through_sbd(self):
+        self.type_in("sbd.md", "Install sbd", "With a shared disk", names={' node3"': '"'})
+
     def load(self, text):
         """Adds to the configuration, in the syntax of crmsh."""
         self.one.write("/root/more.crm", text)

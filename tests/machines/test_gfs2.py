@@ -23,7 +23,7 @@ class Gfs2(pair.Pair):
         for h in self.nodes if self.ours else ():
             h.run("mv", "/usr/sbin/dlm_stonith", "/usr/sbin/dlm_stonith.real")
             h.write("/usr/sbin/dlm_stonith", DLM_STONITH, 0o755)
-        self.type_in("two-nodes.md", "sbd on a shared disk")
+        self.fence_through_sbd()
         self.type_in("gfs2.md")
         self.add_writer("storage")
         self.records.wait_flowing(*self.nodes)

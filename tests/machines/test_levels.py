@@ -18,7 +18,9 @@ class Levels(pair.Pair):
     def set_up(self):
         self.start()
         began = time.time()
-        self.type_in("two-nodes.md")
+        self.fence_through_ipmi()
+        self.fence_through_sbd()
+        self.type_in("two-nodes.md", "sbd as the second level")
         expect(self.switched(began) == ["node2"], "through IPMI were fenced: %s" % self.switched(began))
         self.wait_back()
         expect(not any(self.was_reset(h, began) for h in self.nodes), "sbd has reset a node")

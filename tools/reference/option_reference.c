@@ -33,7 +33,8 @@ static const char *values_of(const struct cluster_option *option)
 /* NULL: none, or the description has it. */
 static const char *default_of(const struct cluster_option *option)
 {
-    return (option->flags & OPTION_NO_DEFAULT_IN_LIST) != 0 ? NULL : option->default_value;
+    return (option->flags & (OPTION_NO_DEFAULT_IN_LIST | OPTION_DEFAULT_UNUSED)) != 0 ? NULL
+                                                                                      : option->default_value;
 }
 
 static char *meaning_of(const struct cluster_option *option)

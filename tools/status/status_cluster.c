@@ -268,7 +268,7 @@ static void summary_watchdog(const struct status_view *v, int64_t now)
     }
 }
 
-/* Claims that keep resources from starting, once for each node (doc/claims.md). */
+/* Claims that keep resources from starting, once for each node (doc/design/claims.md). */
 static void summary_claims(const struct status_view *v)
 {
     for (uint32_t i = 0; i < v->s->nodes.n && v->s->doubts.n > 0; i++) {

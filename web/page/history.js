@@ -5,7 +5,7 @@ import {decided} from "/do.js";
 const signs = {"lost": "failed", "failed": "failed", "fencing-failed": "failed", "no-quorum": "warning",
                "fenced": "warning", "joined": "started", "left": "paused"};
 const done = {start: "started", stop: "stopped", promote: "promoted", demote: "demoted",
-              migrate_to: "sent off live", migrate_from: "arrived live", reload: "reloaded"};
+              migrate_to: "migrated away", migrate_from: "migrated here", reload: "reloaded"};
 const views = {"Everything": () => true, "Incidents": name => name === "incident",
                "Changes": name => name === "change"};
 const SLACK_S = 2;      // between a decision and what it leads to, by two clocks

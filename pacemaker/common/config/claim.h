@@ -1,4 +1,4 @@
-/* Claims in the CIB's status, as the controller and the scheduler both read them (doc/claims.md):
+/* Claims in the CIB's status, as the controller and the scheduler both read them (doc/design/claims.md):
  *
  *   <claims dc="1"><claim id=".." rsc="db" node="b" transition="412" [role="Promoted"] [from="a"]/></claims>
  *

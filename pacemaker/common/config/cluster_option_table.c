@@ -32,7 +32,8 @@ const struct cluster_option cluster_options[] = {
      .listed_by = OPTION_CONTROLLER,
      .flags = OPTION_GENERATED | OPTION_NO_DEFAULT_IN_LIST,
      .short_desc = "Software version of the node that is DC",
-     .long_desc = "Each newly elected DC writes it, for information."},
+     .long_desc = "The DC writes it, for information. A Quorate DC replaces a value only when all nodes run "
+                  "Quorate and have joined."},
     {.name = "cluster-infrastructure",
      .type = "string",
      .default_value = "corosync",
@@ -52,7 +53,7 @@ const struct cluster_option cluster_options[] = {
      .listed_by = OPTION_CONTROLLER,
      .short_desc = "Time that a starting controller waits for a DC before it calls an election",
      .long_desc = "In seconds or with a unit. Raise it if nodes or their network come up at different "
-                  "speeds."},
+                  "speeds. The election begins sooner when all nodes are present."},
     {.name = "cluster-recheck-interval",
      .type = "duration",
      .default_value = "15min",
@@ -417,8 +418,9 @@ const struct cluster_option cluster_options[] = {
      .type = "boolean",
      .default_value = "false",
      .listed_by = OPTION_CIB_MANAGER,
-     .short_desc = "Check access control lists",
-     .long_desc = "Whether requests are checked against the access control lists of the configuration"},
+     .short_desc = "Limit the members of the group haclient to their rights in the access control lists",
+     .long_desc = "A member without an entry can then do nothing in the CIB. The users root and hacluster "
+                  "are never limited."},
     {.name = "cluster-ipc-limit",
      .type = "nonnegative_integer",
      .default_value = "500",

@@ -25,6 +25,7 @@ enum option_flag {
     OPTION_COMMON_IN_LIST = 1 << 4, /* not advanced */
     OPTION_DEPRECATED_IN_LIST = 1 << 5,
     OPTION_NO_DEFAULT_IN_LIST = 1 << 6,
+    OPTION_DEFAULT_UNUSED = 1 << 7, /* metadata and lists have upstream's default, but nothing applies it */
 };
 
 /* It also describes the meta-attributes of resources and the parameters of fence devices. */

@@ -1,4 +1,5 @@
-/* The one rule for what is a secret, and how it stays out of logs and records (SECURITY.md). Pure. */
+/* What is a secret, and how it stays out of logs and records (SECURITY.md). Pure.
+ * The script crm_report has a copy of the names: change both. */
 #ifndef PCMK_SECRETS_H
 #define PCMK_SECRETS_H
 

@@ -863,7 +863,7 @@ static void record_if_wanted(struct crmd *c, const struct lrmd_rsc_info *info, c
     }
 }
 
-/* The DC can decide anew beside an action only if that is recorded (doc/transitions.md). */
+/* The DC can decide anew beside an action only if that is recorded (doc/design/transitions.md). */
 static void record_held(xmlNode *msg, void *listener)
 {
     if (!xml_get_true(msg, "recorded")) {

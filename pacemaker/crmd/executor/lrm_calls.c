@@ -1,6 +1,6 @@
-/* Calls to an executor (doc/remote-nodes.md). The local one answers at once. A remote one answers later or
- * never, and the controller does not wait for it. While a remote executor owes a reply, the requests and
- * results of that node are held back, so each still finds the effects of those before it. */
+/* Calls to an executor (doc/design/remote-connections.md). The local one answers at once. A remote one
+ * answers later or never, and the controller does not wait for it. While a remote executor owes a reply, the
+ * requests and results of that node are held back, so each still finds the effects of those before it. */
 #include "pacemaker/crmd/executor/executor_private.h"
 
 /* Beyond this the node sends results faster than it answers, and its connection is given up. */

@@ -1,4 +1,4 @@
-/* What the files on connections to remote nodes share (doc/remote-nodes.md). */
+/* What the files on connections to remote nodes share (doc/design/remote-connections.md). */
 #ifndef PCMK_CRMD_REMOTE_H
 #define PCMK_CRMD_REMOTE_H
 

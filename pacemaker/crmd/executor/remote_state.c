@@ -1,7 +1,8 @@
-/* The states of a connection to a remote node, and the table of their changes (doc/remote-nodes.md). */
+/* The states of a connection to a remote node, and the table of their changes
+ * (doc/design/remote-connections.md). */
 #include "pacemaker/crmd/executor/remote.h"
 
-#include <assert.h>
+#include "pacemaker/common/must_hold.h"
 
 #define NEVER REMOTE_STATES
 
@@ -33,9 +34,12 @@ void remote_step(struct exec_node *node, enum remote_event event)
     struct remote_conn *conn = node->remote;
     enum remote_state state = next[conn->state][event];
 
-    assert(state != NEVER);
+    must_hold(state != NEVER, "event %d for the connection to %s, which is %s", (int)event, node->name,
+              names[conn->state]);
     /* fencing that only cuts a node off from its storage leaves the connection intact */
-    assert(state == FENCED || node->connected == (state == UP || state == DRAINING));
+    must_hold(state == FENCED || node->connected == (state == UP || state == DRAINING),
+              "after event %d the connection to %s is %s, but the node is %s", (int)event, node->name,
+              names[state], node->connected ? "connected" : "not connected");
     if (state != conn->state) {
         log_info("Connection to remote node %s is now %s, was %s", node->name, names[state],
                  names[conn->state]);

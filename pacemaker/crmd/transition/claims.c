@@ -1,4 +1,4 @@
-/* When the DC makes and releases claims. The rules have the numbers of doc/claims.md. */
+/* When the DC makes and releases claims. The rules have the numbers of doc/design/claims.md. */
 #include "pacemaker/crmd/transition/claims.h"
 #include "pacemaker/common/config/claim.h"
 #include "pacemaker/common/must_hold.h"

@@ -1,4 +1,4 @@
-/* Claims: "this resource may be active, or promoted, on this node" (doc/claims.md).
+/* Claims: "this resource may be active, or promoted, on this node" (doc/design/claims.md).
  * claims.c has the rules; claims_table.c keeps them in memory, in the CIB and across joins. */
 #ifndef PCMK_CRMD_CLAIMS_H
 #define PCMK_CRMD_CLAIMS_H

@@ -18,7 +18,7 @@ DOC = tree.source("doc")
 # page -> the test that types it
 PAGES = {
     "guide.md": "test_first_page.py",
-    "guide/by-hand.md": "test_guide.py",
+    "guide/pcs.md": "test_guide_pcs.py",
     "guide/automation.md": "test_guide.py",
     "guide/operation.md": "test_guide.py",
     "guide/monitoring.md": "test_guide.py",
@@ -44,7 +44,7 @@ PAGES = {
 # of the guide -> of the lab
 NAMES = {r"\balpha\b": "node1", r"\bbeta\b": "node2", r"\bgamma\b": "node3",
          r"192\.168\.1\.": L.NET[0] + "."}
-PROGRAM = re.compile(r"(crm\w*|cibadmin|stonith_admin|corosync\S*|systemctl|journalctl) \S")
+PROGRAM = re.compile(r"(crm\w*|pcs|cibadmin|stonith_admin|corosync\S*|systemctl|journalctl) \S")
 FILE = re.compile(r".*\{\n| +(\w+:|PCMK_\w+=)")
 POWER_PORT = 7001
 # With size, time, mode and owner. Left out is what running services write, and what a container has from this

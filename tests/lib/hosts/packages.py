@@ -139,7 +139,7 @@ class Packages:
                 os.unlink(h.path("/etc/corosync/" + name))
         self.c.boot()
         self.first_installation(self.c.hosts[0])
-        # what the guide says
+        # as doc/guide/pcs.md says
         names = [h.name for h in self.c.hosts]
         for h in self.c.hosts:
             h.sh("echo hacluster:secret | chpasswd")
@@ -306,7 +306,7 @@ class Packages:
                 (" ".join(DEPENDENTS) + " keep it", self.dependents),
                 ("asked for upstream's names, apt keeps it", self.names),
                 ("Debian's packages can be had", self.fetch_debians),
-                ("the guide's first commands make a cluster of two hosts", self.start),
+                ("pcs makes a cluster of two hosts", self.start),
                 ("crmsh configures the web service", self.service_with_crmsh),
                 ("pcs works with it", self.service_with_pcs),
                 ("sbd with a disk finds it healthy", self.sbd),

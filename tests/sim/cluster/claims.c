@@ -1,6 +1,6 @@
-/* The invariant of claims (doc/claims.md): where a service is active or promoted, the DC of the quorate
- * partition has a claim for it, or does not know the state of that node. A run fails when the evidence is
- * lost, whether or not a second start follows. */
+/* The invariant of claims (doc/design/claims.md): where a service is active or promoted, the DC of the
+ * quorate partition has a claim for it, or does not know the state of that node. A run fails when the
+ * evidence is lost, whether or not a second start follows. */
 #include "tests/sim/cluster/claims.h"
 
 #include "pacemaker/common/config/claim.h"

@@ -1,4 +1,4 @@
-/* The invariant of claims (doc/claims.md). */
+/* The invariant of claims (doc/design/claims.md). */
 #ifndef TESTS_SIM_CLUSTER_CLAIMS_H
 #define TESTS_SIM_CLUSTER_CLAIMS_H
 

@@ -1,4 +1,4 @@
-# The whole stack in one process, doc/simulation.md
+# The whole stack in one process, tests/sim/README.md
 check_PROGRAMS += tests/sim/cluster/cluster-sim
 TESTS += tests/sim/cluster/cluster-sim
 tests_sim_cluster_cluster_sim_SOURCES = \

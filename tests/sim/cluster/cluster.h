@@ -1,6 +1,6 @@
 /* The whole stack in one process: hosts that run a corosync of real cores (tests/sim) and the real cores of
- * pacemaker's daemons, in virtual time, driven by one seed. doc/simulation.md tells what is real and what is
- * modelled. Files:
+ * pacemaker's daemons, in virtual time, driven by one seed. tests/sim/README.md tells what is real and what
+ * is modelled. Files:
  *   tasks.c        what happens later, and to whom
  *   host.c         power, corosync, launcher; daemons that start and end
  *   groups.c       process groups and membership: from corosync to the daemons and back
@@ -527,6 +527,8 @@ struct sweep_points {
 };
 bool sweep_run(struct world *c, unsigned sweep, const struct sweep_points *points);
 bool rehearsal_run(struct world *c);
+/* Cuts that host's power. Whether the resource then runs where the what-if analysis has said. */
+bool rehearsal_foresees(struct world *c, struct host *lost, const char *resource);
 void cluster_fail(struct world *c, const struct host *h, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 

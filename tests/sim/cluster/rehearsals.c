@@ -204,6 +204,25 @@ static bool rehearse_and_do(struct world *c, struct host *dc)
     return !c->sim->failed;
 }
 
+bool rehearsal_foresees(struct world *c, struct host *lost, const char *resource)
+{
+    XML_AUTO xmlNode *cib = xml_copy(based_cib(dc_of(c)));
+    struct rehearsal_input input = {.cib = cib, .now = {.epoch = host_wall(dc_of(c))}};
+    struct rehearsal_failure failure = {.nodes = (const char *[]){lost->name}, .n_nodes = 1};
+    rehearsal_t *r = rehearsal_new(&input);
+    XML_AUTO xmlNode *report = rehearsal_report(r), *outcome = rehearse(r, &failure);
+    const xmlNode *fate = xml_find(outcome, "service", "id", resource);
+    const xmlNode *resources = xml_first(xml_first(cib, "configuration"), "resources");
+    g_autofree char *told = rehearsed(c, fate != NULL ? fate : xml_find(report, "service", "id", resource));
+    g_autofree char *is = NULL;
+
+    rehearsal_free(r);
+    host_power_off(lost, "power fails, as it was rehearsed");
+    wait_for_quiet(c);
+    is = really(c, xml_find(resources, NULL, "id", resource));
+    return strcmp(told, is) == 0;
+}
+
 bool rehearsal_run(struct world *c)
 {
     struct host *dc;

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Generated commands on a generated CIB have the same outcome with Quorate as with Pacemaker 2.1.5 or 3.0.0
-(TAP), and their fencers register the same devices from generated constraints. doc/twin.md describes the test.
+(TAP), and their fencers register the same devices from generated constraints. tests/twin/README.md describes
+the test.
 
 Without --seed it runs a fixed sample, or with --minutes fresh seeds."""
 import argparse

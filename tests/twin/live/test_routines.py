@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Generated routines of an administrator have the same outcome on a cluster of Quorate and on one of upstream
-(TAP, one test for each seed). doc/twin.md describes it.
+(TAP, one test for each seed). tests/twin/README.md describes it.
 
 Without options it runs a fixed sample. With --minutes it runs fresh seeds."""
 import collections

@@ -1,6 +1,7 @@
-/* An exhaustive model of terms (doc/terms.md): every order of exchanges, changes, writes, crashes, lost
- * stamps, restored snapshots, disks from another cluster and changes of the node list up to a bound, over the
- * functions of cib/replication/stamp.c. It also shows that a property breaks when a rule is weakened.
+/* An exhaustive model of terms (doc/design/cib-stamps.md): every order of exchanges, changes, writes,
+ * crashes, lost stamps, restored snapshots, disks from another cluster and changes of the node list up to a
+ * bound, over the functions of cib/replication/stamp.c. It also shows that a property breaks when a rule is
+ * weakened.
  *
  * Partitions that exist at the same time do not affect each other, so the model has them one after the other.
  * EXCHANGES and CHANGES in the environment raise the bounds; EXCHANGES=2 takes two minutes. */

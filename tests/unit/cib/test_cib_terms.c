@@ -1,5 +1,5 @@
-/* Which configuration wins, and when a change is acknowledged (doc/terms.md): three CIB managers that meet,
- * part and restart. Sets of nodes are written as their digits. */
+/* Which configuration wins, and when a change is acknowledged (doc/design/cib-stamps.md): three CIB managers
+ * that meet, part and restart. Sets of nodes are written as their digits. */
 #include "config.h"
 
 #include "tests/unit/cib/cib_managers.h"

@@ -1,4 +1,4 @@
-/* When controllers make, keep and release claims (doc/claims.md). */
+/* When controllers make, keep and release claims (doc/design/claims.md). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

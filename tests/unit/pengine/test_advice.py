@@ -290,9 +290,9 @@ def examples():
                         for section in ("resources", "constraints"))
     sound("web-cluster.xml", cib(["node1", "node2"], resources, rules, {"stonith-enabled": "false"}))
 
-    with open(tree.source("doc/guide/by-hand.md")) as f:
+    with open(tree.source("doc/guide.md")) as f:
         guide = f.read().replace("\\\n", "")
-    lines = re.findall(r"crm configure primitive (\S+) (ocf:heartbeat:\S+)(.*)", guide)
+    lines = re.findall(r"primitive (\S+) (ocf:heartbeat:\S+)(.*)", guide)
     members = ""
     for rsc, spec, rest in lines:
         params, *ops = rest.split(" op ")

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""What the scheduler makes of claims (doc/claims.md), and how the tools show one that blocks. TAP."""
+"""What the scheduler makes of [claims] (doc/design/claims.md), and how the tools show one that blocks.
+TAP."""
 import re, sys, tempfile
 import xml.etree.ElementTree as ET
 

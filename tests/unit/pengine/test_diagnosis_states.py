@@ -11,6 +11,7 @@ import rare_causes
 
 SEEDS = 200
 GENERIC = {"unknown", "long-chain"}
+KNOWN = (415, 1171, 444)        # doc/limits.md: a state that fails each of the three checks
 ON_THE_WAY = {"starting", "promoting"}
 
 
@@ -68,6 +69,12 @@ def rare_ones():
             yield "%s: %s" % (code, [f.get("text") for f in report])
 
 
+def known_faults_that_are_gone():
+    with tempfile.TemporaryDirectory() as folder:
+        return ["seed %d passes: take its fault off doc/limits.md" % seed
+                for check, seed in enumerate(KNOWN) if not one(seed, folder)[0][check]]
+
+
 def unlike_the_manual(table):
     with open(tree.source("doc/diagnosis.md")) as f:
         rows = re.findall(r"(?m)^\| ([a-z ]+) \| (.*) \|$",
@@ -95,6 +102,7 @@ def main():
     for name, problems in checks:
         tap.empty(name, problems[:40])
     tap.empty("each code occurs", sorted(missing) + list(rare_ones()))
+    tap.empty("the known faults are still there", known_faults_that_are_gone())
     tap.empty("the manual lists the codes of the table", unlike_the_manual(table))
     return tap.finish()
 

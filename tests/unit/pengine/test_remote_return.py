@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""The scheduler's attempts to connect to a remote node that has left (doc/remote-nodes.md). TAP."""
+"""The scheduler's attempts to connect to a remote node that has left (doc/design/remote-connections.md).
+TAP."""
 import sys
 import tempfile
 import time

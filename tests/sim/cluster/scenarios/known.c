@@ -1,4 +1,4 @@
-/* Faults that are known and not fixed (doc/simulation.md). Each scenario fails when its fault is gone. */
+/* Faults that are known and not fixed (doc/limits.md). Each scenario fails when its fault is gone. */
 #include "tests/sim/cluster/scenarios/common.h"
 
 static const struct plan suicidal = {.fencing = true, .singles = 1, .no_quorum_policy = "suicide"};
@@ -18,6 +18,12 @@ static const struct plan without_a_device = {.fencing = true,
                                              .remote = true,
                                              .remote_cuts = true,
                                              .remote_unfenced = true};
+
+static const struct plan migrating_guest = {
+    .singles = 1, .no_quorum_policy = "stop", .guest = true, .migration = true};
+
+static const struct plan bundle_and_remote = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true, .bundle = true};
 
 static bool still_happens(struct world *c, bool fault)
 {
@@ -80,6 +86,56 @@ static bool cannot_be_fenced(struct world *c)
     return still_happens(c, host_of(c, "single1") == NULL);
 }
 
+static bool agent_answers_too_late(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    c->plan.switch_waits_ms = 60000;
+    c->plan.boot_ms = 100000;
+    host_power_off(h, "power fails");
+    for (unsigned waited = 0; waited < 60 && h->fencings == 0; waited++) {
+        seconds(c, 1);
+    }
+    c->plan.switch_waits_ms = 0;
+    seconds(c, 200);
+    return reached(c, "Fencing operation %d for %s failed") && still_happens(c, h->fencings > 1);
+}
+
+static bool guest_outlasts_quorum(struct world *c)
+{
+    struct host *guest = host_find(c, GUEST_NAME), *carrier = guest_carrier(guest);
+
+    admin_move(carrier, "vm", carrier->name);
+    if (!fetch(c, guest)) {
+        return false;
+    }
+    for (unsigned i = 0; i < c->n; i++) {
+        if (&c->host[i] != carrier) {
+            host_power_off(&c->host[i], "power fails");
+        }
+    }
+    admin_move(carrier, "single1", carrier->name);
+    seconds(c, 60);
+    return still_happens(c, host_of(c, "single1") == NULL && host_of(c, "vm") == carrier);
+}
+
+static bool host_of_a_connection_is_lost(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *router = remote_router(remote);
+
+    admin_move(router, REMOTE_NAME, router->name);
+    for (unsigned i = 0; i < c->n; i++) {
+        admin_standby(router, c->host[i].name, &c->host[i] != router);
+    }
+    seconds(c, 120);
+    for (unsigned i = 0; i < c->n; i++) {
+        admin_standby(router, c->host[i].name, false);
+    }
+    seconds(c, 120);
+    c->plan.stays_off = true;
+    return still_happens(c, !rehearsal_foresees(c, router, "box"));
+}
+
 const struct scenario known_scenarios[] = {
     {"known/switched-itself-off", 1, 3, &suicidal, switches_itself_off,
      "a node that has switched itself off is fenced by the others, too"},
@@ -91,5 +147,11 @@ const struct scenario known_scenarios[] = {
      "a node that returns and becomes the DC between the request and the power cut is fenced again"},
     {"known/remote-without-device", 3, 3, &without_a_device, cannot_be_fenced,
      "the service of a lost remote node that nothing can fence stays down"},
+    {"known/answer-after-the-timeout", 1, 3, &plain, agent_answers_too_late,
+     "a node whose fence agent succeeds after the request's timeout is fenced again"},
+    {"known/guest-outlasts-quorum", 1, 3, &migrating_guest, guest_outlasts_quorum,
+     "without quorum, a guest keeps running if a service was about to migrate live from it"},
+    {"known/what-if-lost-connection", 1, 3, &bundle_and_remote, host_of_a_connection_is_lost,
+     "the what-if analysis misplaces a replica when the host of a remote node's connection is lost"},
     {NULL},
 };

@@ -219,7 +219,8 @@ static bool remote_history_is_old_while_connecting(struct world *c)
     return expect(c, host_of(c, "single1") == remote && host_of(c, "ip") != NULL, "the services do not run");
 }
 
-/* The part with quorum fences this node, but not the remote one, and takes the service for stopped there. */
+/* The part with quorum fences this node, but not the remote one, and takes the service for stopped there.
+ * [freeze] */
 static bool frozen_part_has_a_remote_node(struct world *c)
 {
     struct host *router = remote_router(host_find(c, REMOTE_NAME));

@@ -1,4 +1,4 @@
-/* Named scenarios: each is one fixed sequence of faults. doc/simulation.md explains how to add one. */
+/* Named scenarios: each is one fixed sequence of faults. tests/sim/README.md explains how to add one. */
 #ifndef TESTS_SIM_CLUSTER_SCENARIOS_H
 #define TESTS_SIM_CLUSTER_SCENARIOS_H
 
