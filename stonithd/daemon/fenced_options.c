@@ -14,9 +14,11 @@
 #define ACTION_OPTIONS(action)                                                                               \
     ACTION_OPTION(action, "_action", "string", action, "Command the agent gets instead of '" action "'",     \
                   "For devices that know '" action "' under another name."),                                 \
-        {.name = "pcmk_" action "_timeout", .type = "timeout", .default_value = "60s", \
-         .flags = OPTION_ADVANCED | OPTION_DEFAULT_UNUSED, .short_desc = "This device's own timeout for '" action "'", \
-         .long_desc = "If it is not set, the timeout of the request applies, which for a fencing is stonith-timeout."}, \
+        {.name = "pcmk_" action "_timeout", .type = "timeout", .default_value = "60s",                       \
+         .flags = OPTION_ADVANCED | OPTION_DEFAULT_UNUSED,                                                   \
+         .short_desc = "This device's own timeout for '" action "'",                                         \
+         .long_desc = "If it is not set, the timeout of the request applies, which for a fencing is "        \
+                      "stonith-timeout."},                                                                   \
         ACTION_OPTION(action, "_retries", "integer", "2",                                                    \
                       "How many times '" action "' is tried within its timeout",                             \
                       "A device that is busy with another connection may fail '" action                      \
