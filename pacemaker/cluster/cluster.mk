@@ -15,7 +15,7 @@ pacemaker_cluster_libpcmkcluster_a_SOURCES = \
 	pacemaker/cluster/cluster_names.c \
 	pacemaker/cluster/cluster_quorum.c
 libpcmkcluster = pacemaker/cluster/libpcmkcluster.a $(libpcmkpeers) $(libpcmkcommon) corosync/client/libcpg.la \
-	corosync/client/libcmap.la corosync/client/libquorum.la
+	corosync/client/libcmap.la corosync/client/libquorum.la corosync/client/libcorosync_common.la
 
 if HAVE_CMOCKA
 unit_tests += tests/unit/pacemaker/test_peers tests/unit/pacemaker/test_election
