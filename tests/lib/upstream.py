@@ -33,7 +33,7 @@ PACKAGES = {
 }
 PCS = ("pcs", "python3-dacite", "python3-dateutil", "python3-six", "python3-lxml", "python3-pkg-resources",
        "python3-pycurl", "python3-pyparsing", "python3-cryptography", "python3-cffi-backend", "libxslt1.1",
-       "?name(^libcurl3.*-gnutls$)")
+       "?name(^libcurl3.*-gnutls$)?not(?virtual)")
 
 
 def pcs():
