@@ -68,6 +68,8 @@ def traces(folder, unconfined):
                           "address": "ip address | grep 192.0.2.1",
                           "sysctl": "grep -x 7 /proc/sys/net/ipv4/ip_default_ttl"}.items():
         changes[name] = subprocess.run(command, shell=True, capture_output=True, check=False).returncode == 0
+    if not os.access("/proc/sys/net/ipv4/ip_default_ttl", os.W_OK):     # as in a container
+        del changes["sysctl"]
     return found, {**changes, "process": bystander.returncode != 0}
 
 
