@@ -57,6 +57,7 @@ if at_step release; then /opt/hold release; fi
 exec /usr/sbin/crm_attribute "$@"
 """,
     "stonith_admin": """
+[ "$1" != --history ] || exec /usr/sbin/stonith_admin "$@"
 echo reset >>/shared/log
 /usr/sbin/stonith_admin "$@" && /opt/hold reset
 """,
