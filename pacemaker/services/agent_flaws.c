@@ -75,18 +75,17 @@ const struct agent_flaw *agent_flaws_worst(const GPtrArray *flaws)
 static GStrv syntax_command(const char *interpreter, const char *path)
 {
     g_autofree char *name = g_path_get_basename(interpreter);
-    g_autoptr(GStrvBuilder) command = g_strv_builder_new();
 
     if (same_text(name, "bash")) { /* a script may turn the option on, which changes the grammar */
-        g_strv_builder_add_many(command, interpreter, "-O", "extglob", "-n", path, NULL);
-    } else if (same_text(name, "sh") || same_text(name, "dash") || same_text(name, "ksh")) {
-        g_strv_builder_add_many(command, interpreter, "-n", path, NULL);
-    } else if (g_str_has_prefix(name, "python")) {
-        g_strv_builder_add_many(command, interpreter, "-I", "-c", PYTHON_SYNTAX, path, NULL);
-    } else {
-        return NULL;
+        return g_strdupv((GStrv)(const char *[]){interpreter, "-O", "extglob", "-n", path, NULL});
     }
-    return g_strv_builder_end(command);
+    if (same_text(name, "sh") || same_text(name, "dash") || same_text(name, "ksh")) {
+        return g_strdupv((GStrv)(const char *[]){interpreter, "-n", path, NULL});
+    }
+    if (g_str_has_prefix(name, "python")) {
+        return g_strdupv((GStrv)(const char *[]){interpreter, "-I", "-c", PYTHON_SYNTAX, path, NULL});
+    }
+    return NULL;
 }
 
 static bool changes_to_bash(const char *path)
