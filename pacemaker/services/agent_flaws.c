@@ -83,7 +83,9 @@ static GStrv syntax_command(const char *interpreter, const char *path)
         return g_strdupv((GStrv)(const char *[]){interpreter, "-n", path, NULL});
     }
     if (g_str_has_prefix(name, "python")) {
-        return g_strdupv((GStrv)(const char *[]){interpreter, "-I", "-c", PYTHON_SYNTAX, path, NULL});
+        const char *script = PYTHON_SYNTAX;
+
+        return g_strdupv((GStrv)(const char *[]){interpreter, "-I", "-c", script, path, NULL});
     }
     return NULL;
 }
