@@ -113,9 +113,9 @@ def hints(keep):
    tests/lab/lab --name demo hub curl -s http://%s/
    ./demo down                                  remove everything""" % cluster.VIP)
     else:
-        print("""   ./demo --keep     the same, and the hosts stay for you to play with
-   ./check           the main tests
-   less README.md    how to install it for real""")
+        print("""   ./demo --keep       the same, and the hosts stay for you to play with
+   ./check             the main tests
+   less doc/guide.md   how to install it for real""")
 
 
 def main():
