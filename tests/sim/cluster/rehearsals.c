@@ -93,16 +93,22 @@ static enum service_state state_inside(struct world *c, const struct host *h, co
     return SERVICE_STOPPED;
 }
 
+/* What runs on a remote node without a connection is beyond the cluster, and so beyond the analysis. */
+static bool is_compared(struct host *h)
+{
+    return !host_is_remote(h) || (!host_is_guest(h) && remote_router(h) != NULL);
+}
+
 static char *really(struct world *c, const xmlNode *resource)
 {
     GString *text = g_string_new(NULL);
 
-    for (unsigned i = 0; i < c->n; i++) {
+    for (unsigned i = 0; i < c->n + c->remotes; i++) {
         struct host *h = &c->host[i];
         enum service_state state = xml_is(resource, "bundle") ? state_inside(c, h, resource)
                                                               : state_on(h, resource);
 
-        if (state != SERVICE_STOPPED) {
+        if (state != SERVICE_STOPPED && is_compared(h)) {
             add(text, &c->host[i], state == SERVICE_PROMOTED);
         }
     }
@@ -113,10 +119,10 @@ static char *rehearsed(struct world *c, const xmlNode *service)
 {
     GString *text = g_string_new(NULL);
 
-    for (unsigned i = 0; i < c->n; i++) {
+    for (unsigned i = 0; i < c->n + c->remotes; i++) {
         const xmlNode *place = xml_find(service, "place", "node", c->host[i].name);
 
-        if (place != NULL) {
+        if (place != NULL && is_compared(&c->host[i])) {
             add(text, &c->host[i], strcmp(xml_get(place, "role"), "Promoted") == 0);
         }
     }
