@@ -54,6 +54,16 @@ def run_faults(setup, stack, faults, args):
     return results
 
 
+def measure_stack(setup, stack, faults, args):
+    """As run_faults(). Upstream's cluster does not always recover: a node that is back before the wait for
+    its watchdog ends can stay pending. That leaves nothing to compare with, so a new cluster gets the fault
+    once more. Quorate has one try."""
+    results = run_faults(setup, stack, faults, args)
+    if stack == "upstream":
+        results.update(run_faults(setup, stack, [f for f in faults if isinstance(results[f], str)], args))
+    return results
+
+
 def keep_logs(m, folder):
     os.makedirs(folder, exist_ok=True)
     for h in m.hosts:
@@ -110,7 +120,7 @@ def main():
     if not cells:
         parser.error("no setup and fault match")
     with concurrent.futures.ProcessPoolExecutor(args.jobs) as pool:
-        runs = {(setup, stack): pool.submit(run_faults, setup, stack, faults, args)
+        runs = {(setup, stack): pool.submit(measure_stack, setup, stack, faults, args)
                 for setup, faults in cells.items() for stack in STACKS}
     results = {key: run.result() for key, run in runs.items()}
     status = run_steps([("%s, %s: no worse than upstream" % (setup, fault),
