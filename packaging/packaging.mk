@@ -18,8 +18,11 @@ dist-spec-version:
 
 TESTS += tests/interop/packaging/test_files.sh
 
-# What Debian's libraries look for beside the schemas: without it they refuse every configuration
-dist_pcmkschema_DATA += xml/upgrade-1.3.xsl xml/upgrade-2.10.xsl
+# sbd reads the CIB with upstream's libraries, which refuse it if they miss a stylesheet beside the schemas.
+# Those of Pacemaker 2.1 look for the first two, and those of 3.0 for the numbered ones.
+dist_pcmkschema_DATA += xml/upgrade-1.3.xsl xml/upgrade-2.10.xsl \
+	xml/upgrade-1.3-0.xsl xml/upgrade-2.10-0.xsl xml/upgrade-3.10-0.xsl
+TESTS += tests/interop/cib/test_sbd_libraries.py
 # pcs checks the tools' output against these
 apischemadir = $(pcmkschemadir)/api
 dist_apischema_DATA = xml/api/api-result.rng xml/api/api-result-2.25.rng xml/api/api-result-2.38.rng

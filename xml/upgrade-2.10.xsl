@@ -36,6 +36,17 @@
   <xsl:variable name="to-op-defaults" select="$plain[translate(@name, '_', '-') = 'default-action-timeout']
       [not(/cib/configuration/op_defaults/meta_attributes/nvpair/@name = 'timeout')]"/>
 
+  <!-- No reference may dangle. One to a pair that may be dropped goes too, and a set that is referred to stays. -->
+  <xsl:key name="references" match="configuration//@id-ref | acl_permission/@reference" use="."/>
+  <xsl:variable name="may-go" select="$gone | /cib/configuration/resources//nvpair[@name = 'requires' and ancestor::op
+      or @name = 'pcmk_arg_map' or translate(@name, '_', '-') = 'resource-failure-stickiness']"/>
+
+  <xsl:template match="nvpair[@id-ref] | acl_permission[@reference]">
+    <xsl:if test="not((@id-ref | @reference) = $may-go/@id)">
+      <xsl:copy><xsl:apply-templates select="@*"/></xsl:copy>
+    </xsl:if>
+  </xsl:template>
+
   <xsl:template match="@*|node()">
     <xsl:copy><xsl:apply-templates select="@*|node()"/></xsl:copy>
   </xsl:template>
@@ -48,7 +59,7 @@
 
   <xsl:template match="cluster_property_set[nvpair]">
     <xsl:variable name="kept" select="nvpair[count(. | $gone) != count($gone)]"/>
-    <xsl:if test="$kept or @id-ref">
+    <xsl:if test="$kept or key('references', descendant-or-self::*/@id)">
       <xsl:copy><xsl:apply-templates select="@*|rule|$kept"/></xsl:copy>
     </xsl:if>
   </xsl:template>
@@ -144,7 +155,7 @@
   <xsl:template match="primitive/meta_attributes[nvpair]|template/meta_attributes[nvpair]">
     <xsl:variable name="kept" select="nvpair[translate(@name, '_', '-') != 'resource-failure-stickiness'
                                              or @value = '-INFINITY']"/>
-    <xsl:if test="$kept or @id-ref">
+    <xsl:if test="$kept or key('references', descendant-or-self::*/@id)">
       <xsl:copy>
         <xsl:apply-templates select="@*|rule"/>
         <xsl:for-each select="$kept">
@@ -157,7 +168,7 @@
                             or @name = 'isolation-wrapper'">
               <nvpair id="{@id}" name="target-role" value="Stopped"/>
             </xsl:when>
-            <xsl:otherwise><xsl:copy-of select="."/></xsl:otherwise>
+            <xsl:otherwise><xsl:apply-templates select="."/></xsl:otherwise>
           </xsl:choose>
         </xsl:for-each>
       </xsl:copy>
@@ -165,9 +176,9 @@
   </xsl:template>
 
   <xsl:template match="primitive/instance_attributes[nvpair]|template/instance_attributes[nvpair]">
-    <xsl:variable name="kept" select="nvpair[@name != 'pcmk_arg_map'
+    <xsl:variable name="kept" select="nvpair[not(@name = 'pcmk_arg_map')
                                              or starts-with(@value, 'port:') and not(contains(@value, ','))]"/>
-    <xsl:if test="$kept or @id-ref">
+    <xsl:if test="$kept or key('references', descendant-or-self::*/@id)">
       <xsl:copy>
         <xsl:apply-templates select="@*|rule"/>
         <xsl:for-each select="$kept">
@@ -178,7 +189,7 @@
             <xsl:when test="contains($old-commands, concat(' ', @name, ' '))">
               <nvpair id="{@id}" name="{substring-before(@name, '_cmd')}_action" value="{@value}"/>
             </xsl:when>
-            <xsl:otherwise><xsl:copy-of select="."/></xsl:otherwise>
+            <xsl:otherwise><xsl:apply-templates select="."/></xsl:otherwise>
           </xsl:choose>
         </xsl:for-each>
       </xsl:copy>
@@ -193,13 +204,13 @@
     <xsl:copy>
       <xsl:apply-templates select="@*[name() != 'requires']"/>
       <xsl:for-each select="node()">
-        <xsl:variable name="kept" select="nvpair[@name != 'requires'][count(. | $settings) != count($settings)]"/>
+        <xsl:variable name="kept" select="nvpair[not(@name = 'requires')][count(. | $settings) != count($settings)]"/>
         <xsl:choose>
           <xsl:when test="generate-id() = generate-id($home)">
-            <xsl:copy><xsl:copy-of select="@*|rule|$kept|$settings"/></xsl:copy>
+            <xsl:copy><xsl:apply-templates select="@*|rule|$kept|$settings"/></xsl:copy>
           </xsl:when>
-          <xsl:when test="nvpair and not($kept) and not(@id-ref)"/>
-          <xsl:otherwise><xsl:copy><xsl:copy-of select="@*|rule|$kept"/></xsl:copy></xsl:otherwise>
+          <xsl:when test="nvpair and not($kept) and not(key('references', descendant-or-self::*/@id))"/>
+          <xsl:otherwise><xsl:copy><xsl:apply-templates select="@*|rule|$kept"/></xsl:copy></xsl:otherwise>
         </xsl:choose>
       </xsl:for-each>
       <xsl:if test="$settings and not($home)">
