@@ -79,12 +79,10 @@ struct pe_node {
     bool never_met;                 /* no DC knows whether it is meant to be up */
     bool in_use;                    /* remote: was connected, and not given up in order since */
     bool use_unknown;               /* ... or nobody knows: the cluster has started anew */
-    bool left;                      /* remote: was shut down in order, and is not connected again yet */
     bool asked;                     /* whether it can be fenced is being found out */
     bool discovery_enabled, reset_needed, unpacked;
     int was_fenced, remote_maintenance;
     pe_rsc *conn;                   /* connection resource of a remote or guest node */
-    struct pe_node_vec hosts;       /* of one that has left: where conn may run, best first */
     struct pe_rsc_vec running;      /* in order of detection */
     struct pe_rsc_vec assigned;
     int n_assigned;
@@ -584,8 +582,6 @@ const char *pe_meta(const pe_rsc *r, const char *name);
 const struct pe_table *pe_params(pe_sched *s, pe_rsc *r, pe_node *node);
 /* Role text of meta target-role that disables or limits the resource; ROLE_UNKNOWN: none. */
 enum pcmk_role pe_target_role(const pe_rsc *r);
-/* Seconds between the rounds of attempts to connect to a node that has left; 0: there are none. */
-int64_t pe_attempt_interval(const pe_sched *s, const pe_node *remote);
 const char *pe_attr(const pe_node *n, const char *name);
 /* Fail count of r on node; PE_FC_EFFECTIVE honours failure-timeout,
  * PE_FC_FILLERS adds those of contained resources. */

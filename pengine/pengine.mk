@@ -24,7 +24,6 @@ pengine_libpengine_a_SOURCES = \
 	pengine/actions/actions.h pengine/actions/internal.c pengine/actions/changes.c \
 	pengine/actions/create_actions.c pengine/actions/recurring.c pengine/actions/probes.c \
 	pengine/actions/claims.c pengine/actions/remote.c pengine/actions/fencing.c pengine/actions/notify.c \
-	pengine/actions/remote_return.c \
 	pengine/actions/links.c pengine/actions/propagate.c pengine/actions/probe_order.c \
 	pengine/actions/circles.c pengine/actions/eligible.c \
 	pengine/graph/graph.h pengine/graph/graph_xml.h pengine/graph/graph.c pengine/graph/graph_xml.c \
@@ -112,5 +111,4 @@ endif
 check_PROGRAMS += tests/unit/pengine/diagnosis_probe
 tests_unit_pengine_diagnosis_probe_LDADD = $(libdiagnosis) $(libpcmkcommon)
 TESTS += tests/unit/pengine/test_claims.py
-TESTS += tests/unit/pengine/test_remote_return.py
 TESTS += tests/unit/pengine/test_diagnosis.py tests/unit/pengine/test_diagnosis_states.py

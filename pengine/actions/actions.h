@@ -36,9 +36,6 @@ void pe_probe_for_claims(pe_sched *s);
 void pe_block_for_claims(pe_sched *s);
 void pe_report_misnamed_claims(pe_sched *s); /* in the graph */
 
-/* ---- remote_return.c ---- */
-void pe_try_left_nodes(pe_sched *s);
-
 /* ---- remote.c ---- */
 void pe_order_remote_actions(pe_sched *s);
 bool pe_host_in_doubt(const pe_rsc *connection);

@@ -537,5 +537,4 @@ void pe_create_all_actions(pe_sched *s)
         pe_create_actions(s, s->resources.v[i]);
     }
     pe_probe_for_claims(s);
-    pe_try_left_nodes(s);
 }

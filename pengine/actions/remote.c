@@ -54,9 +54,7 @@ static bool is_abandoned(pe_sched *s, const pe_node *n)
 
 void pe_fence_if_unreachable(pe_sched *s, pe_node *n)
 {
-    bool left_empty = n->left && !n->in_use;
-
-    if (left_empty || (pe_remote_state(n) != REMOTE_FAILED && !is_abandoned(s, n))) {
+    if (pe_remote_state(n) != REMOTE_FAILED && !is_abandoned(s, n)) {
         return;
     }
     pe_fence_request(s, n, "the connection is unrecoverable", false);

@@ -241,25 +241,6 @@ static void connection_assigned(pe_rsc *r, pe_sched *s)
     }
 }
 
-/* The connection of a node that has left stays stopped, which will ban it from all nodes. */
-static void note_hosts(pe_sched *s, const pe_rsc *connection)
-{
-    pe_node *remote = pe_node_by_name(s, connection->id);
-
-    if (remote == NULL || !remote->left) {
-        return;
-    }
-    g_autofree pe_node **nodes = g_new(pe_node *, s->nodes.n);
-    uint32_t count = pe_sort_nodes(s, &connection->allowed, NULL, nodes);
-
-    remote->hosts.n = 0;
-    for (uint32_t i = 0; i < count; i++) {
-        if (nodes[i]->type == PE_MEMBER && pe_entry_available(&connection->allowed, nodes[i], true)) {
-            PE_PUSH(s, &remote->hosts, nodes[i]);
-        }
-    }
-}
-
 /* The part that has quorum may not know that such a node is up: it fences only those that it has seen since,
  * and starts what ran on them. So nothing new starts there, nor on a remote node, which it takes over
  * unfenced. What runs on a remote node stays there, for each part may take it for its own. */
@@ -294,9 +275,6 @@ static pe_node *assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer, bool f
     follow_colocations(s, r);
     if (frozen) {
         freeze_out(s, r);
-    }
-    if (r->is_conn) {
-        note_hosts(s, r);
     }
     if (r->next == ROLE_STOPPED) {
         pe_ban(s, r, NULL, WHY_TO_BE_STOPPED);

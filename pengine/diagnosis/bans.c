@@ -178,19 +178,8 @@ void why_not_on(struct inquiry *q, const pe_rsc *r, const pe_node *n)
 static void why_to_be_stopped(struct inquiry *q, const pe_rsc *r)
 {
     const pe_node *remote = r->is_conn ? pe_node_by_name(q->s, r->id) : NULL;
-    int64_t interval = remote != NULL ? pe_attempt_interval(q->s, remote) : 0;
 
-    if (interval > 0) {
-        tell(q, (struct clause){CAUSE_SHUTDOWN, .node = remote, .intended = true,
-                                .says = pe_printf(q->s,
-                                                  "was shut down, and the cluster tries to connect to it "
-                                                  "every %lld s",
-                                                  (long long)interval)});
-        offer(q, "To try now", REMEDY_REFRESH, .resource = r->id);
-    } else if (remote != NULL && remote->left) {
-        tell(q, (struct clause){CAUSE_SHUTDOWN, .node = remote, .intended = true,
-                                .says = "was shut down, and no node may connect to it now"});
-    } else if (remote != NULL && pe_shutdown_requested(remote)) {
+    if (remote != NULL && pe_shutdown_requested(remote)) {
         tell(q,
              (struct clause){CAUSE_SHUTDOWN, .node = remote, .says = "is shutting down", .intended = true});
     } else {

@@ -399,26 +399,6 @@ static void stop_arrivals(pe_sched *s, const struct pe_rsc_vec *resources)
     }
 }
 
-/* A host of Quorate leaves the attribute "shutdown" to a node that has left in order. Upstream has it only
- * for a moment after the stop, and never has in_use. Without fencing the node's attributes were not read. */
-static bool has_left(const pe_node *n)
-{
-    if (!pe_is_remote(n) || n->conn == NULL || xml_get(n->state, "in_use") == NULL) {
-        return false;
-    }
-    bool attempt_broke_off = n->conn->supposed && n->conn->running.n == 1;
-
-    if (n->conn->running.n > 0 && !attempt_broke_off) {
-        return false;
-    }
-    xml_foreach(set, xml_first(n->state, "transient_attributes"), "instance_attributes") {
-        if (int_parse(xml_get(xml_find(set, "nvpair", "name", "shutdown"), "value"), 0) != 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void pe_unpack_status(pe_sched *s)
 {
     xml_foreach(child, s->priv->status, NULL) {
@@ -439,8 +419,6 @@ void pe_unpack_status(pe_sched *s)
         if (n->type != PE_REMOTE) {
             continue;
         }
-        n->left = has_left(n);
-        n->shutdown = n->shutdown || n->left;
         if (n->shutdown && n->conn != NULL) {
             n->conn->next = ROLE_STOPPED;
         }

@@ -197,8 +197,8 @@ class Remote:
         self.wait_back()
 
     def orderly_stop(self):
-        """pacemaker-remoted asks to leave: its resources move, it is not fenced, and it returns by itself.
-        Debian's cluster does not notice that: there a refresh connects it again. [remoted-stop]"""
+        """pacemaker-remoted asks to leave: its resources move, and it is not fenced. The next transition
+        connects it again."""
         since = time.monotonic()
         self.third.run("systemctl", "stop", "pacemaker_remote", timeout=120)
         self.f.wait_writer(["node1", "node2"])
@@ -207,8 +207,7 @@ class Remote:
         expect(self.f.a.count("reboot", "node3", since) == 0, "it was fenced: %s" % self.f.a.requests)
         self.third.run("systemctl", "start", "pacemaker_remote")
         L.wait_until(lambda: self.third.pids("pacemaker-remoted"), 20, "pacemaker-remoted to run")
-        if self.members[0].stack != "ours":
-            self.members[0].run("crm_resource", "--refresh", "-r", REMOTE)
+        self.members[0].run("crm_resource", "--refresh", "-r", REMOTE)
         self.wait_back()
 
     def intact(self):

@@ -30,42 +30,61 @@ class Remotes:
         self.wait_for_all()
 
     def leave(self, remote):
-        """A start of the connection would fail, and have the node fenced, before the cluster rests."""
         remote.stop_daemon()
         L.wait_until(lambda: not remote.daemon(), 60, "the end of the daemon")
+
+    def restart(self, remote):
+        """The next transition connects the node."""
+        self.leave(remote)
+        remote.start_daemon()
+        L.wait_until(remote.listens, 60, "the daemon to listen")
         self.dc.run("crm_attribute", "-n", "unrelated", "-v", remote.name)
-        self.rack.c.wait_rest()
+        self.wait_for_all()
         expect(not self.rack.fenced(), "fenced: %s" % self.rack.fenced())
 
-    def leaves_and_returns(self):
-        remote = self.rack.remotes["r1"]
+    def returns_before_its_interval(self):
+        """reconnect_interval is for a connection that has failed."""
+        self.dc.run("crm_resource", "-r", "r1", "-p", "reconnect_interval", "-v", "200h")
+        self.wait_for_all()
+        self.restart(self.rack.remotes["r1"])
+        self.dc.run("crm_resource", "-r", "r1", "-d", "reconnect_interval")
+        self.wait_for_all()
+
+    def returns_behind_a_tunnel(self):
+        """The tunnel stops with the connection, and has to start before it."""
+        self.rack.configure(cibs.primitive("tunnel", "ocf:lab:Light"),
+                            cibs.colocation("tunnel", "r3") + cibs.order("tunnel", "r3"))
+        self.wait_for_all()
+        self.restart(self.rack.remotes["r3"])
+        self.dc.run("cibadmin", "--delete-all", "--force", "--xpath", "//rsc_colocation|//rsc_order")
+        self.dc.run("crm_resource", "-r", "tunnel", "--meta", "-p", "target-role", "-v", "Stopped")
+        self.wait_for_all()
+
+    def leaves_no_request(self):
+        """The attribute would keep any later connection of that name stopped, also that of a guest node."""
+        remote = self.rack.remotes["r4"]
         self.leave(remote)
+        request = "//node_state[@id='r4']//nvpair[@name='shutdown']"
+        L.wait_until(lambda: self.dc.run("cibadmin", "-Q", "--xpath", request, check=False).returncode == 105,
+                     60, "the deletion of the attribute")
         remote.start_daemon()
+        self.dc.run("crm_attribute", "-n", "unrelated", "-v", remote.name)
         self.wait_for_all()
 
-    def returns_after_a_cleanup(self):
-        """The next attempt would come in a week or so."""
-        remote = self.rack.remotes["r3"]
-        self.dc.run("crm_resource", "-r", "r3", "-p", "reconnect_interval", "-v", "200h")
-        self.wait_for_all()
-        for command in ["--cleanup"], ["--cleanup", "-r", "r3"], ["--refresh", "-r", "r3"]:
-            self.leave(remote)
-            remote.start_daemon()
-            L.wait_until(remote.listens, 60, "the daemon to listen")
-            self.dc.run("crm_resource", *command)
-            self.wait_for_all()
-        self.dc.run("crm_resource", "-r", "r3", "-d", "reconnect_interval")
-        self.wait_for_all()
-
-    def returns_without_its_host(self):
+    def is_disabled_first(self):
+        """The routine of the guide. The node stays off while the cluster has other things to do."""
         remote = self.rack.remotes["r2"]
+        self.dc.run("crm_resource", "-r", "r2", "--meta", "-p", "target-role", "-v", "Stopped")
+        self.dc.run("crm_resource", "--wait")
         self.leave(remote)
         self.holder.run("systemctl", "stop", "pacemaker")
-        remote.start_daemon()
-        self.wait_for_all()
         self.holder.run("systemctl", "start", "pacemaker")
         self.rack.c.wait_complete()
+        self.rack.c.wait_rest()
+        remote.start_daemon()
+        self.dc.run("crm_resource", "-r", "r2", "--meta", "-d", "target-role")
         self.wait_for_all()
+        expect(not self.rack.fenced(), "fenced: %s" % self.rack.fenced())
 
     def hang_together(self):
         """The stop of the last node's service is done while the others still owe their answers."""
@@ -83,9 +102,10 @@ class Remotes:
 
     def steps(self):
         return [("six remote nodes run a service", self.start),
-                ("one that stops in order is not fenced, and returns", self.leaves_and_returns),
-                ("a cleanup or a refresh connects it at once", self.returns_after_a_cleanup),
-                ("it also returns when its host is gone", self.returns_without_its_host),
+                ("one that was restarted returns with the next transition", self.returns_before_its_interval),
+                ("it also returns if its connection needs a tunnel", self.returns_behind_a_tunnel),
+                ("its request to be shut down ends with the connection", self.leaves_no_request),
+                ("one whose connection is disabled may stay off", self.is_disabled_first),
                 ("five that do not answer hold up nothing, and are fenced", self.hang_together)]
 
     def report(self):

@@ -251,26 +251,6 @@ static int forget_all(struct forget *f)
     return rc;
 }
 
-/* The attempts to reach a remote node that has left are no failures, but a cleanup asks for the next one as
- * after a failed start: a host that has forgotten the connection tries at once. 0 or -errno. */
-static int forget_attempts(struct forget *f, const pe_node *remote)
-{
-    const struct res *r = f->r;
-    struct controller_rsc c = controller_rsc_of(remote->conn);
-    int rc = 0;
-
-    for (uint32_t i = 0; i < r->s->nodes.n && rc == 0; i++) {
-        const pe_node *host = r->s->nodes.v[i];
-        bool named = r->node == NULL || r->node == remote || r->node == host;
-
-        if (named && host->online && pe_known_on(remote->conn, host)) {
-            rc = controller_forget(f->controller, host->name, host->name, &c);
-            f->replies += rc == 0;
-        }
-    }
-    return rc;
-}
-
 crm_exit_t res_cmd_cleanup(struct res *r)
 {
     struct forget f = {.r = r, .failures_only = true};
@@ -289,13 +269,6 @@ crm_exit_t res_cmd_cleanup(struct res *r)
         }
     } else {
         rc = forget_all(&f);
-    }
-    for (uint32_t i = 0; i < r->s->nodes.n && rc == 0 && !f.dry_run; i++) {
-        const pe_node *n = r->s->nodes.v[i];
-
-        if (n->left && (r->rsc == NULL || pe_top(r->rsc) == pe_top(n->conn))) {
-            rc = forget_attempts(&f, n);
-        }
     }
     return forget_close(&f, rc);
 }

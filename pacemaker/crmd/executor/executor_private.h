@@ -218,7 +218,6 @@ void remote_clear(struct crmd *c);
 void remote_lost(struct crmd *c, const char *node);
 void remote_answered(struct crmd *c, struct exec_node *node); /* it may owe no more replies */
 void remote_still_lost(struct crmd *c, const char *name);
-void remote_leaves(struct crmd *c, const char *node); /* it asks to be shut down */
 bool remote_is_guest(struct crmd *c, const char *name);
 /* May the node's state in the CIB have results that are true, and that only a former host has seen? */
 bool remote_inherits(const struct exec_node *node, const xmlNode *state);

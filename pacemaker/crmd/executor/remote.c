@@ -1,7 +1,6 @@
 /* Connections to remote nodes, run as resources of the pseudo agent ocf:pacemaker:remote: its operations and
  * the events of a connection (controller.md §5.13). */
 #include "pacemaker/crmd/executor/remote.h"
-#include "pacemaker/common/transition_key.h"
 
 #define CONNECT_TIMEOUT_MS 10000u
 #define MIN_RETRY_LEFT_MS 3000
@@ -16,7 +15,6 @@ struct remote_cmd {
     long long queued_ms;        /* monotonic time it was asked for */
     bool reported;              /* a success of this recurring monitor was told already */
     unsigned timer;             /* start delay or interval, 0 = none */
-    bool attempt;               /* a probe that connects to a node that has left in order */
     struct remote_end end;      /* of a stop */
     GHashTable *params;
 };
@@ -164,7 +162,7 @@ static void node_effect(struct crmd *c, struct exec_node *node, const struct rem
     if (cmd->rc != OCF_OK || cmd->status != EXEC_DONE) {
         return;
     }
-    if (strcmp(cmd->action, "start") == 0 || cmd->attempt) {
+    if (strcmp(cmd->action, "start") == 0) {
         remote_node_up(c, node);
     } else if (strcmp(cmd->action, "migrate_from") == 0) {
         remote_node_taken_over(c, node);
@@ -278,14 +276,6 @@ static bool may_be_in_use(const struct exec_node *node)
     return false;
 }
 
-/* An upstream DC never connects to a node that has the attribute "shutdown". */
-static bool dc_tries_again(const struct remote_cmd *stop)
-{
-    struct transition_key key;
-
-    return transition_key_parse(stop->user_data, &key) && transition_uuid_is_marked(key.uuid);
-}
-
 /* What was asked for after the stop is still answered: the controller could not leave before. */
 static void stop_now(struct crmd *c, struct exec_node *node)
 {
@@ -307,7 +297,6 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     /* a dropped connection may come back to the same executor: the next start finds out */
     end->keeps_attrs = conn->life != NULL;
     end->empty = node->connected && !conn->guest && !may_be_in_use(node);
-    end->leaves = conn->state == REMOTE_DRAINING && end->empty && dc_tries_again(conn->current);
     hang_up(c, node, end->handed_over ? REMOTE_REMOVED : REMOTE_STOPS);
     conn->takeover = TAKEOVER_NONE;
     drop_list(c, &conn->recurring);
@@ -350,31 +339,30 @@ static void run_start(struct crmd *c, struct exec_node *node)
     connect_now(c, node);
 }
 
-/* The probe's entry takes the place of the stop, without which older entries would say that the connection
- * and its monitor run. So the history begins again. */
-static void run_attempt(struct crmd *c, struct exec_node *node)
+/* A DC of release 0.5 marks the probes that it repeats while a remote node is shut down. Such a probe takes
+ * the place of the stop, and without the stop that DC takes an older migration of the connection for
+ * interrupted, and recovers the connection without end. So the history begins again. */
+static void forget_before_repeated_probe(struct crmd *c, const struct exec_node *node)
 {
     const struct rsc_history *history = history_get(c->lrm->local, node->name, NULL);
+    bool is_marked = bool_true(g_hash_table_lookup(node->remote->current->params, "CRM_meta_connect"));
 
-    if (history && history->last && strcmp(history->last->op_type, "monitor") != 0) {
+    if (is_marked && !node->connected && history && history->last
+        && strcmp(history->last->op_type, "monitor") != 0) {
         history_erase(c, c->name, node->name, NULL);
+        g_hash_table_remove(c->lrm->local->history, node->name);
     }
-    g_hash_table_remove(c->lrm->local->history, node->name);
-    node->remote->current->attempt = true;
-    run_start(c, node);
 }
 
 static void run_command(struct crmd *c, struct exec_node *node)
 {
     struct remote_conn *conn = node->remote;
     const char *action = conn->current->action;
-    bool asks_to_connect = bool_true(g_hash_table_lookup(conn->current->params, "CRM_meta_connect"));
 
     if (strcmp(action, "start") == 0 || strcmp(action, "migrate_from") == 0) {
         run_start(c, node);
-    } else if (strcmp(action, "monitor") == 0 && asks_to_connect && !node->connected) {
-        run_attempt(c, node);
     } else if (strcmp(action, "monitor") == 0) {
+        forget_before_repeated_probe(c, node);
         run_monitor(c, node);
     } else if (strcmp(action, "stop") == 0) {
         run_stop(c, node);
@@ -559,8 +547,6 @@ void crmd_remote_connected(crmd_t *c, const char *name, const lrmd_event_t *even
         replace_text(&conn->start_state, event->start_state);
         conn->uptime_s = event->uptime_s;
         finish(c, conn, OCF_OK, EXEC_DONE, NULL);
-    } else if (conn->current->attempt) {
-        give_up(c, node, OCF_NOT_RUNNING, EXEC_DONE, text_or(event->exit_reason, pcmk_strerror(rc)));
     } else if (rc == -ENOKEY || rc == -EKEYREJECTED) {
         give_up(c, node, OCF_INVALID_PARAM, EXEC_ERROR, text_or(event->exit_reason, pcmk_strerror(rc)));
     } else if (time_left(c, conn->current) > MIN_RETRY_LEFT_MS) {
@@ -583,7 +569,7 @@ void crmd_remote_poked(crmd_t *c, const char *name)
     struct remote_conn *conn = node ? node->remote : NULL;
     struct remote_cmd *cmd = conn ? conn->current : NULL;
 
-    if (c->stopped || cmd == NULL || strcmp(cmd->action, "monitor") != 0 || cmd->attempt) {
+    if (c->stopped || cmd == NULL || strcmp(cmd->action, "monitor") != 0) {
         return;
     }
     disarm(c, &conn->timer);
@@ -705,8 +691,7 @@ void remote_lost(struct crmd *c, const char *name)
     if (conn == NULL) {
         return;
     }
-    bool in_monitor =
-        conn->current && strcmp(conn->current->action, "monitor") == 0 && !conn->current->attempt;
+    bool in_monitor = conn->current && strcmp(conn->current->action, "monitor") == 0;
     bool unexpected = conn->current == NULL && remote_is_wanted(conn);
 
     proxy_close_node(c, name);
@@ -722,15 +707,6 @@ void remote_lost(struct crmd *c, const char *name)
         lost_in_maintenance(c, node);
     }
     remote_answered(c, node);
-}
-
-void remote_leaves(struct crmd *c, const char *name)
-{
-    struct exec_node *node = remote_find(c, name);
-
-    if (node && node->remote && node->connected) {
-        remote_step(node, REMOTE_ASKS_TO_LEAVE);
-    }
 }
 
 /* The cluster uses a node whose connection was lost: it may have been told, and the failure cleaned up before

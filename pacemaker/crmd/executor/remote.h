@@ -6,11 +6,10 @@
 
 enum remote_state {
     REMOTE_STOPPED,    /* not started here, stopped, or moved to another host */
-    REMOTE_CONNECTING, /* a start is under way, or an attempt to reach a node that has left */
+    REMOTE_CONNECTING, /* a start is under way */
     REMOTE_UP,
-    REMOTE_DRAINING, /* the node has asked to be shut down, and its resources move away */
-    REMOTE_LOST,     /* the connection ended without being asked to, and is not stopped yet */
-    REMOTE_FENCED,   /* the node was fenced, and the connection is not stopped yet */
+    REMOTE_LOST,   /* the connection ended without being asked to, and is not stopped yet */
+    REMOTE_FENCED, /* the node was fenced, and the connection is not stopped yet */
     REMOTE_STATES
 };
 
@@ -18,7 +17,6 @@ enum remote_event {
     REMOTE_CONNECTS,
     REMOTE_CONNECTED,
     REMOTE_GAVE_UP,
-    REMOTE_ASKS_TO_LEAVE,
     REMOTE_DROPPED,
     REMOTE_WAS_FENCED,
     REMOTE_STOPS,
@@ -55,7 +53,6 @@ struct remote_conn {
 /* What the stop of a connection has found. */
 struct remote_end {
     bool handed_over; /* another host has the node now */
-    bool leaves;      /* the node has left in order, and the DC will try to connect again */
     bool keeps_attrs; /* its executor may still run */
     bool empty;       /* nothing runs there that the cluster would have to know of */
 };

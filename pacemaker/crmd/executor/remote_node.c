@@ -2,6 +2,8 @@
  * and what the DC is told (controller.md §5.13). */
 #include "pacemaker/crmd/executor/remote.h"
 
+#include "pacemaker/common/config/history_entry.h"
+
 /* It goes to all nodes, which note the host, but is for the DC: the others of Pacemaker 2.1.5 would log an
  * error. */
 static void tell_dc(struct crmd *c, const char *node, bool up)
@@ -129,8 +131,12 @@ static void mark_down(struct crmd *c, const char *name, bool empty)
     write_remote_state(c, name, NULL, NULL, empty ? "false" : NULL);
 }
 
-/* A machine that has left in order keeps its attribute "shutdown" until it is connected again. Without that
- * the scheduler would plan an ordinary start of the connection, and fence the node when that fails. */
+static void erase_attributes(struct crmd *c, const char *name)
+{
+    c->ops.attr_purge(c->arg, name);
+    erase_node_state(c, name, STATE_ATTRS, CIB_SCOPE_LOCAL);
+}
+
 void remote_node_stopped(struct crmd *c, struct exec_node *node, const struct remote_end *end)
 {
     struct crmd_attr leaving = {"shutdown", NULL};
@@ -143,11 +149,50 @@ void remote_node_stopped(struct crmd *c, struct exec_node *node, const struct re
     }
     if (end->keeps_attrs) {
         c->ops.attr_update(c->arg, node->name, true, &leaving, 1);
-    } else if (!end->leaves) {
-        c->ops.attr_purge(c->arg, node->name);
-        erase_node_state(c, node->name, STATE_ATTRS, CIB_SCOPE_LOCAL);
+    } else {
+        erase_attributes(c, node->name);
     }
     mark_down(c, node->name, end->empty);
+}
+
+static bool asks_to_leave(const xmlNode *state)
+{
+    xml_foreach(set, xml_first(state, "transient_attributes"), "instance_attributes") {
+        if (xml_int_or(xml_find(set, "nvpair", "name", "shutdown"), "value", 0) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool may_be_connected(const xmlNode *status, const char *name)
+{
+    xml_foreach(host, status, "node_state") {
+        const xmlNode *histories = xml_first(xml_first(host, "lrm"), "lrm_resources");
+        const struct history_entry last = entry_latest(xml_find(histories, "lrm_resource", "id", name));
+
+        if (last.xml != NULL && entry_shows(&last) != SHOWS_STOPPED) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The scheduler never starts the connection of a node that has the attribute "shutdown". The stop of the
+ * connection deletes it, but there is no stop if the host's controller dies first, and a host of release 0.5
+ * keeps the attribute. So the DC deletes it where no connection is left. That aborts the transition. */
+void remote_drop_ended_requests(struct crmd *c, const xmlNode *cib)
+{
+    const xmlNode *status = xml_first(cib, "status");
+
+    xml_foreach(state, status, "node_state") {
+        const char *name = xml_get_true(state, "remote_node") ? xml_get(state, "uname") : NULL;
+
+        if (name != NULL && asks_to_leave(state) && !may_be_connected(status, name)) {
+            log_notice("The request of remote node %s to be shut down has ended with its connection", name);
+            erase_attributes(c, name);
+        }
+    }
 }
 
 void remote_mark_unseen(xmlNode *cib)

@@ -228,7 +228,6 @@ static void shutdown_request(struct crmd *c, const char *name)
     if (!refuse) {
         peers_get_remote(c->peers, name);
         update_attr_shutdown(c, name);
-        remote_leaves(c, name);
     }
     send_payload(c, name, "0", refuse ? "shutdown_nack" : "shutdown_ack", NULL, NULL);
 }

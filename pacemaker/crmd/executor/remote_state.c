@@ -7,25 +7,23 @@
 #define NEVER REMOTE_STATES
 
 static const char *const names[REMOTE_STATES] = {
-    "stopped", "connecting", "up", "draining", "lost", "fenced",
+    "stopped", "connecting", "up", "lost", "fenced",
 };
 
 /* clang-format off */
 #define STOPPED  REMOTE_STOPPED
 #define STARTING REMOTE_CONNECTING
 #define UP       REMOTE_UP
-#define DRAINING REMOTE_DRAINING
 #define LOST     REMOTE_LOST
 #define FENCED   REMOTE_FENCED
 
 static const enum remote_state next[REMOTE_STATES][REMOTE_EVENTS] = {
-    /*            connects  connected  gave up  asks to leave  dropped   was fenced  stops    removed */
-    [STOPPED]  = {STARTING, NEVER,     NEVER,   NEVER,         STOPPED,  STOPPED,    STOPPED, STOPPED},
-    [STARTING] = {NEVER,    UP,        STOPPED, NEVER,         STARTING, STARTING,   NEVER,   STOPPED},
-    [UP]       = {STARTING, NEVER,     NEVER,   DRAINING,      LOST,     FENCED,     STOPPED, STOPPED},
-    [DRAINING] = {STARTING, NEVER,     NEVER,   DRAINING,      LOST,     FENCED,     STOPPED, STOPPED},
-    [LOST]     = {STARTING, NEVER,     NEVER,   NEVER,         LOST,     FENCED,     STOPPED, STOPPED},
-    [FENCED]   = {STARTING, NEVER,     NEVER,   DRAINING,      FENCED,   FENCED,     STOPPED, STOPPED},
+    /*            connects  connected  gave up  dropped   was fenced  stops    removed */
+    [STOPPED]  = {STARTING, NEVER,     NEVER,   STOPPED,  STOPPED,    STOPPED, STOPPED},
+    [STARTING] = {NEVER,    UP,        STOPPED, STARTING, STARTING,   NEVER,   STOPPED},
+    [UP]       = {STARTING, NEVER,     NEVER,   LOST,     FENCED,     STOPPED, STOPPED},
+    [LOST]     = {STARTING, NEVER,     NEVER,   LOST,     FENCED,     STOPPED, STOPPED},
+    [FENCED]   = {STARTING, NEVER,     NEVER,   FENCED,   FENCED,     STOPPED, STOPPED},
 };
 /* clang-format on */
 
@@ -37,7 +35,7 @@ void remote_step(struct exec_node *node, enum remote_event event)
     must_hold(state != NEVER, "event %d for the connection to %s, which is %s", (int)event, node->name,
               names[conn->state]);
     /* fencing that only cuts a node off from its storage leaves the connection intact */
-    must_hold(state == FENCED || node->connected == (state == UP || state == DRAINING),
+    must_hold(state == FENCED || node->connected == (state == UP),
               "after event %d the connection to %s is %s, but the node is %s", (int)event, node->name,
               names[state], node->connected ? "connected" : "not connected");
     if (state != conn->state) {
@@ -49,5 +47,5 @@ void remote_step(struct exec_node *node, enum remote_event event)
 
 bool remote_is_wanted(const struct remote_conn *conn)
 {
-    return conn->state == UP || conn->state == DRAINING || conn->state == LOST || conn->state == FENCED;
+    return conn->state == UP || conn->state == LOST || conn->state == FENCED;
 }

@@ -163,6 +163,7 @@ static void send_to_scheduler(struct crmd *c, const xmlNode *stored)
     node_pending_review(c);
     mark_late_nodes(c, cib);
     remote_mark_unseen(cib);
+    remote_drop_ended_requests(c, cib);
     under_way_read(c, cib);
     te_number_read(c, cib);
     claims_review(c, cib);

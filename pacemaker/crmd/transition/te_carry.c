@@ -31,17 +31,12 @@ bool te_is_remote_connection(const struct te_action *action)
            same_text(xml_get(primitive, "type"), "remote");
 }
 
-bool te_is_attempt(const struct te_action *action)
-{
-    return bool_true(te_meta(action, "CRM_meta_connect")) && te_is_remote_connection(action);
-}
-
 static bool can_be_carried(const struct te_action *action)
 {
     const char *task = te_task(action);
 
     if (action->type != TE_RSC || action->synapse->actions->len != 1 || rsc_of(action) == NULL ||
-        te_node_uuid(action) == NULL || (te_is_remote_connection(action) && !te_is_attempt(action)) ||
+        te_node_uuid(action) == NULL || te_is_remote_connection(action) ||
         te_meta(action, "CRM_meta_container") || te_meta(action, "CRM_meta_physical_host")) {
         return false;
     }

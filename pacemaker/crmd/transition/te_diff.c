@@ -224,12 +224,16 @@ static bool is_stop(struct te_action *action, const void *arg)
     return same_text(te_task(action), "stop");
 }
 
-/* The executor in a virtual machine was stopped, and the machine goes on. A decision would start the
- * connection at once, and restart the machine when that fails. */
+/* The executor of a remote node or a virtual machine was stopped, and the cluster does not stop its machine.
+ * A decision would start the connection at once, and fence the node or restart the machine when that fails.
+ * Upstream leaves the node alone until the next transition, so that it has time to reboot. */
 static bool only_executor_leaves(struct crmd *c, const struct te_action *down)
 {
     const char *machine = te_meta(down, "CRM_meta_container");
 
+    if (machine == NULL) {
+        return te_is_remote_connection(down);
+    }
     return is_guest_machine(c, machine) && graph_find_of(c->te->graph, machine, is_stop, NULL) == NULL;
 }
 

@@ -216,10 +216,9 @@ static void job_add(struct crmd *c, const char *node, const struct te_action *ac
     }
 }
 
-/* NULL: the action is no job. An attempt to connect runs no agent, and may wait for a node that is off. */
 static const char *worker_of(const struct te_action *action)
 {
-    return te_is_attempt(action) ? NULL : text_or(xml_get(action->xml, "router_node"), te_node(action));
+    return text_or(xml_get(action->xml, "router_node"), te_node(action));
 }
 
 void jobs_add(struct crmd *c, const struct te_action *action, int delta)

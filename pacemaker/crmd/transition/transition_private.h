@@ -170,7 +170,6 @@ void te_number_graph(struct crmd *c, struct te_graph *graph);
 void carry_consider(struct crmd *c); /* the graph waits for actions */
 void carry_recorded(struct crmd *c); /* the CIB tells of another pending operation */
 bool te_is_remote_connection(const struct te_action *action);
-bool te_is_attempt(const struct te_action *action); /* to connect to a remote node that has left */
 bool carry_deciding(const struct crmd *c);
 void carry_forget(struct crmd *c); /* the decision asked for is of no use any more */
 /* Tell the scheduler what is under way; false: not now. */

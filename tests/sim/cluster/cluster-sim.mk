@@ -51,6 +51,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/migration.c \
 	tests/sim/cluster/scenarios/orders.c \
 	tests/sim/cluster/scenarios/remote.c \
+	tests/sim/cluster/scenarios/remote_stop.c \
 	tests/sim/cluster/scenarios/resources.c \
 	tests/sim/cluster/scenarios/restarts.c \
 	tests/sim/cluster/scenarios/scenarios.c tests/sim/cluster/scenarios/scenarios.h \

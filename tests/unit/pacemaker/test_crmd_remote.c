@@ -342,56 +342,40 @@ static void a_call_tells_that_the_connection_is_lost(void **state)
 #define ASKS_TO_LEAVE "<lrmd_ipc_proxy lrmd_ipc_op='shutdown_req' lrmd_ipc_session='0'/>"
 #define FAR_STATE "//node_state[@id='far']"
 #define CONNECTION "//node_state[@id='1']//lrm_resource[@id='far']"
+#define FAR_SHUTDOWN FAR_STATE "//nvpair[@name='shutdown']"
 
-static void graph_attempt(vcluster_t *vc)
-{
-    order_with(vc, 1, "", "monitor", 0, "CRM_meta_op_target_rc='7' CRM_meta_connect='true'");
-    vc_run(vc, 4000);
-}
-
-/* The history of the connection must not say that it runs, or that its former monitor does. */
-static void a_stopped_remote_node_returns(void **state)
+/* No DC would connect to a node that has the attribute. */
+static void a_request_to_leave_ends_with_the_connection(void **state)
 {
     vcluster_t *vc = cluster_of(2);
 
     (void)state;
     it_comes(vc);
     vc_remote_message(vc, 1, "far", ASKS_TO_LEAVE);
-    vc_remote(vc, false);
+    vc_run(vc, 4000);
+    assert_non_null(vc_cib_get(vc, 1, FAR_SHUTDOWN, "value"));
     graph_connection(vc, "stop", 0);
-    graph_attempt(vc);
-    value_is(vc, 1, CONNECTION "/lrm_rsc_op[@id='far_last_0']", "rc-code", "7");
-    value_is(vc, 1, CONNECTION "/lrm_rsc_op[@id!='far_last_0']", "id", NULL);
-    assert_non_null(vc_attribute(vc, "far", "shutdown"));
-
-    vc_remote(vc, true);
-    graph_attempt(vc);
-    value_is(vc, 1, CONNECTION "/lrm_rsc_op[@id='far_last_0']", "rc-code", "0");
-    value_is(vc, 1, FAR_STATE, "in_ccm", "true");
-    value_is(vc, 1, FAR_STATE "//nvpair[@name='shutdown']", "value", NULL);
+    value_is(vc, 1, FAR_STATE, "in_ccm", "false");
+    value_is(vc, 1, FAR_SHUTDOWN, "value", NULL);
     vc_free(vc);
 }
 
-/* Such a DC would never connect to a node that is shutting down. */
-static void an_upstream_dc_finds_no_shutdown_attribute(void **state)
+/* A DC of release 0.5 asks for such probes of a node that has left. No older entry may stay beside them. */
+static void a_probe_that_is_to_connect_only_probes(void **state)
 {
     vcluster_t *vc = cluster_of(2);
 
     (void)state;
     it_comes(vc);
-    vc_remote_message(vc, 1, "far", ASKS_TO_LEAVE);
+    graph_connection(vc, "migrate_to", 0);
+    graph_connection(vc, "stop", 0);
+    vc_run(vc, MINUTE);
+    value_is(vc, 1, CONNECTION "/lrm_rsc_op[@id='far_last_0']", "operation", "stop");
+    order_with(vc, 1, "", "monitor", 0, "CRM_meta_op_target_rc='7' CRM_meta_connect='true'");
     vc_run(vc, 4000);
-    assert_non_null(vc_cib_get(vc, 1, FAR_STATE "//nvpair[@name='shutdown']", "value"));
-    vc_inject(
-        vc, 1, "node1",
-        "<m t='crmd' subt='request' reference='r' crm_task='lrm_invoke' crm_sys_to='lrmd' src='node1' "
-        "crm_sys_from='tengine' crm_host_to='node1'><crm_xml><rsc_op id='1' operation='stop' "
-        "operation_key='far_stop_0' on_node='node1' on_node_uuid='1' "
-        "transition-key='1:9:0:00000001-0000-4000-8000-000000000000'><primitive id='far' class='ocf' "
-        "provider='pacemaker' type='remote'/><attributes CRM_meta_timeout='20000'/></rsc_op></crm_xml></m>");
-    vc_run(vc, 4000);
+    value_is(vc, 1, CONNECTION "/lrm_rsc_op[@id='far_last_0']", "rc-code", "7");
+    value_is(vc, 1, CONNECTION "/lrm_rsc_op[@id!='far_last_0']", "id", NULL);
     value_is(vc, 1, FAR_STATE, "in_ccm", "false");
-    value_is(vc, 1, FAR_STATE "//nvpair[@name='shutdown']", "value", NULL);
     vc_free(vc);
 }
 
@@ -958,8 +942,8 @@ int main(void)
         cmocka_unit_test(a_refused_certificate_is_the_exit_reason),
         cmocka_unit_test(the_start_state_holds_once_for_each_executor),
         cmocka_unit_test(attributes_stay_if_the_executor_is_older_than_the_loss),
-        cmocka_unit_test(a_stopped_remote_node_returns),
-        cmocka_unit_test(an_upstream_dc_finds_no_shutdown_attribute),
+        cmocka_unit_test(a_request_to_leave_ends_with_the_connection),
+        cmocka_unit_test(a_probe_that_is_to_connect_only_probes),
         cmocka_unit_test(a_remote_node_that_the_cib_lacks_is_forgotten),
         cmocka_unit_test(a_removed_remote_node_is_forgotten_everywhere),
         cmocka_unit_test(what_a_stopped_connection_leaves),

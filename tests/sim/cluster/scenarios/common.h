@@ -9,6 +9,7 @@
 extern const struct scenario cib_scenarios[], daemons_scenarios[], disks_scenarios[], fencing_scenarios[],
     known_scenarios[], migration_scenarios[], orders_scenarios[], remote_scenarios[], resources_scenarios[],
     restarts_scenarios[], shutdown_scenarios[], transitions_scenarios[], watchdog_scenarios[];
+extern const struct scenario remote_stop_scenarios[];
 
 /* ---- plans ---- */
 

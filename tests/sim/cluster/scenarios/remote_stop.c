@@ -1,0 +1,164 @@
+/* Scenarios of remote and guest nodes whose executor is stopped in order. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+/* Less than cluster-recheck-interval, and more than all hosts need to fail to connect. */
+#define QUIET_S 200
+
+static const struct plan fenced = {.fencing = true, .singles = 2, .no_quorum_policy = "stop", .remote = true};
+
+static const struct plan without_fencing = {.singles = 2, .no_quorum_policy = "stop", .remote = true};
+
+static const struct plan without_a_device = {
+    .fencing = true, .singles = 2, .no_quorum_policy = "stop", .remote = true, .remote_unfenced = true};
+
+static const struct plan with_guest = {
+    .fencing = true, .singles = 2, .no_quorum_policy = "stop", .guest = true, .bundle = true};
+
+static struct host *remote_with_a_service(struct world *c)
+{
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    seconds(c, 60);
+    return host_find(c, REMOTE_NAME);
+}
+
+static struct host *remote_that_has_left(struct world *c)
+{
+    struct host *remote = remote_with_a_service(c);
+
+    remote_ask_to_leave(remote);
+    for (unsigned i = 0; i < 60000 && remote_router(remote) != NULL; i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    host_power_off(remote, "is switched off");
+    return remote;
+}
+
+static bool has_shutdown_attribute(struct world *c)
+{
+    const xmlNode *status = xml_first(based_cib(dc_of(c)), "status");
+    const xmlNode *state = xml_find(status, "node_state", "uname", REMOTE_NAME);
+    const xmlNode *set = xml_first(xml_first(state, "transient_attributes"), "instance_attributes");
+
+    return xml_find(set, "nvpair", "name", "shutdown") != NULL;
+}
+
+static void cause_a_transition(struct world *c)
+{
+    admin_move(dc_of(c), "single2", not_dc(c)->name);
+    seconds(c, QUIET_S);
+}
+
+static bool is_back(struct world *c, struct host *remote)
+{
+    return expect(c, remote->fencings == 0, "the remote node was fenced") &&
+           expect(c, host_of(c, "single1") == remote, "the service did not return") &&
+           expect(c, execd_monitors(remote, "single1"), "the service is not monitored");
+}
+
+/* As upstream, nobody connects before the next transition, so a node that is back by then is not fenced. */
+static bool is_rebooted(struct world *c)
+{
+    struct host *remote = remote_that_has_left(c);
+    uint64_t before = c->scheduler_runs;
+
+    seconds(c, QUIET_S);
+    if (!expect(c, c->scheduler_runs == before, "the DC has scheduled after the stop") ||
+        !expect(c, host_of(c, "single1") != NULL, "the service does not run") ||
+        !expect(c, !has_shutdown_attribute(c), "the request has outlived the connection")) {
+        return false;
+    }
+    host_power_on(remote, SIM_SECOND);
+    seconds(c, 10);
+    cause_a_transition(c);
+    return is_back(c, remote);
+}
+
+static bool stays_off(struct world *c)
+{
+    struct host *remote = remote_that_has_left(c);
+
+    seconds(c, 30);
+    cause_a_transition(c);
+    return expect(c, remote->fencings > 0, "the remote node was not fenced");
+}
+
+/* The routine of the guide. */
+static bool is_disabled_first(struct world *c)
+{
+    struct host *remote = remote_with_a_service(c);
+
+    admin_role(dc_of(c), REMOTE_NAME, "Stopped");
+    seconds(c, 60);
+    host_power_off(remote, "is switched off");
+    cause_a_transition(c);
+    seconds(c, 1000);
+    host_power_on(remote, SIM_SECOND);
+    seconds(c, 10);
+    admin_role(dc_of(c), REMOTE_NAME, "Started");
+    seconds(c, 60);
+    return is_back(c, remote);
+}
+
+/* The connection ends with its controller, so no stop deletes the attribute "shutdown". Nobody started the
+ * connection again, and the service waited for a fencing that no device could do. */
+static bool host_dies_before_the_stop(struct world *c)
+{
+    struct host *remote = remote_with_a_service(c), *router = remote_router(remote);
+
+    remote_ask_to_leave(remote);
+    for (unsigned i = 0; i < 60000 && !has_shutdown_attribute(c); i++) {
+        cluster_advance(c, 100);
+    }
+    daemon_kill(daemon_of(router, CONTROLD));
+    host_power_off(remote, "is switched off");
+    host_power_on(remote, SIM_SECOND);
+    seconds(c, QUIET_S);
+    return is_back(c, remote) && reached(c, "has ended with its connection");
+}
+
+/* A host of release 0.5 leaves the attribute when it stops the connection. */
+static bool request_is_left_behind(struct world *c)
+{
+    struct host *remote = remote_that_has_left(c);
+
+    host_power_on(remote, SIM_SECOND);
+    seconds(c, 20);
+    admin_wish(dc_of(c), remote);
+    seconds(c, 60);
+    return is_back(c, remote) && reached(c, "has ended with its connection");
+}
+
+/* As upstream, it is the next transition that connects again, and restarts the machine if that fails. */
+static bool executor_of_a_guest_is_stopped(struct world *c)
+{
+    struct host *guest = host_find(c, GUEST_NAME);
+
+    admin_move(dc_of(c), "single1", GUEST_NAME);
+    seconds(c, 60);
+
+    uint32_t life = daemon_of(guest, EXECD)->life;
+
+    remote_ask_to_leave(guest);
+    seconds(c, QUIET_S);
+    return expect(c, daemon_of(guest, EXECD)->life == life, "the machine was restarted") &&
+           expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != guest,
+                  "the service did not move");
+}
+
+const struct scenario remote_stop_scenarios[] = {
+    {"remote-stop/rebooted", 7, 3, &fenced, is_rebooted,
+     "a remote node that is back before the next transition is connected, and not fenced"},
+    {"remote-stop/without-fencing", 7, 3, &without_fencing, is_rebooted,
+     "it also returns in a cluster without fencing"},
+    {"remote-stop/stays-off", 7, 3, &fenced, stays_off,
+     "a remote node that the next transition cannot connect is fenced"},
+    {"remote-stop/disabled-first", 7, 3, &fenced, is_disabled_first,
+     "a remote node whose connection is disabled may stay off"},
+    {"remote-stop/host-dies", 8, 3, &without_a_device, host_dies_before_the_stop,
+     "the controller with the connection dies after the node has asked to be shut down"},
+    {"remote-stop/request-left-behind", 7, 3, &fenced, request_is_left_behind,
+     "a remote node returns although the CIB still has its request to be shut down"},
+    {"remote-stop/guest", 39, 3, &with_guest, executor_of_a_guest_is_stopped,
+     "a guest node whose executor is stopped in order is not restarted at once"},
+    {NULL},
+};
