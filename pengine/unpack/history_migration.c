@@ -1,6 +1,8 @@
 /* What entries about migrations say about source and target (scheduler input §11.6). */
 #include "pengine/unpack/history.h"
 
+#include "pacemaker/common/config/history_entry.h"
+
 static xmlNode *find_op(struct evaluation *e, const char *task, const char *node, const char *source, int rc)
 {
     xmlNode *found = NULL;
@@ -110,10 +112,19 @@ static void dangle(struct evaluation *e)
     v->v[0] = e->node;
 }
 
-static void lost_migration(pe_rsc *r)
+/* The entry of a migrate_to stays for good, and a probe for a claim takes the place of the stop that followed
+ * it. Nothing is left to recover on a source where that probe has found nothing. No stop would be sent there,
+ * so the resource would count as failed, and be restarted by every transition wherever it runs. */
+static void lost_migration(struct evaluation *e, const xmlNode *to)
 {
-    r->failed = r->stop_wanted = true;
-    r->migratable = false;
+    const struct history_entry last = entry_latest(to->parent);
+    bool is_later = entry_transition(to) >= 0 && entry_transition(last.xml) > entry_transition(to);
+
+    if (is_later && entry_is(&last, "monitor") && entry_shows(&last) == SHOWS_STOPPED) {
+        return;
+    }
+    e->r->failed = e->r->stop_wanted = true;
+    e->r->migratable = false;
 }
 
 /* An entry of another node's migration, or without names, says nothing. */
@@ -175,7 +186,7 @@ void history_migrate_to_success(struct evaluation *e, xmlNode *op)
         if (!newer_target && target_node != NULL && target_node->online) {
             pe_add_running(e->s, e->r, target_node, true);
         } else {
-            lost_migration(e->r);
+            lost_migration(e, op);
         }
     } else if (target_node != NULL && target_node->online && unknown_on(e, target)) {
         e->r->migratable = false;       /* it left, but nothing is known of it there: it may run nowhere */
@@ -194,7 +205,7 @@ void history_migrate_to_success(struct evaluation *e, xmlNode *op)
         pe_add_running(e->s, e->r, target_node, false);         /* until it is fenced, or looked into */
         e->r->migratable = false;
     } else if (!newer_source) {
-        lost_migration(e->r);
+        lost_migration(e, op);
     }
 }
 

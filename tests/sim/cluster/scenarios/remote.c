@@ -355,6 +355,30 @@ static bool refreshed_after_a_service_moved(struct world *c)
     return fetch(c, third(c, router, NULL));
 }
 
+/* The way back fails with the remote node, and the former source is probed for its claim. That probe takes
+ * the place of its stop, so the first migration looked interrupted: each transition restarted the service. */
+static bool former_source_is_probed(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *source = not_dc(c);
+
+    if (!fetch(c, source) || !move(c, remote)) {
+        return false;
+    }
+    seconds(c, 60);
+    host_power_off(remote, "power fails");
+    admin_move(dc_of(c), "single1", source->name);
+    seconds(c, 1);
+    admin_standby(dc_of(c), source->name, true);
+    seconds(c, 200);
+
+    const xmlNode *history = history_of(dc_of(c), source->name, "single1");
+
+    return expect(c, xml_find(history, "lrm_rsc_op", "operation", "migrate_to") != NULL, "no migration") &&
+           expect(c, xml_find(history, "lrm_rsc_op", "operation", "stop") == NULL, "no probe") &&
+           expect(c, host_of(c, "single1") != NULL, "the service does not run") &&
+           expect(c, schedulerd_at_rest(c) == NULL, "the next transition would restart the service");
+}
+
 /* The executor ended the monitors of the host that had given its connection away, and nobody asked again: the
  * service was unwatched for good. */
 static bool monitors_outlast_their_connection(struct world *c)
@@ -444,6 +468,8 @@ const struct scenario remote_scenarios[] = {
      "a live migration from a remote node outlasts two connections"},
     {"remote/frozen-partition", 53, 3, &with_remote_frozen, frozen_part_has_a_remote_node,
      "a partition without quorum moves nothing to a remote node"},
+    {"remote/migration-source-probed", 44, 3, &moving_far, former_source_is_probed,
+     "the source of an earlier migration to a remote node is probed for a claim"},
     {"remote/unreachable", 56, 3, &with_remote_out_of_reach, remote_node_is_out_of_reach,
      "a remote node whose state is unknown is unreachable"},
     {"remote/unreachable-at-start", 60, 3, &with_remote_out_of_reach,
