@@ -490,6 +490,7 @@ struct pe_sched {
     int health_base;
     const char *cluster_name;
     bool quorum;
+    bool may_be_split; /* an absent cluster node has not left in order, and may be in another partition */
     bool unfencing_enabled, fence_device_exists, have_remotes;
     const char *dc_uuid;
     pe_node *dc;

@@ -273,7 +273,7 @@ static pe_node *assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer, bool f
     }
     r->assigning = true;
     follow_colocations(s, r);
-    if (frozen) {
+    if (frozen && s->may_be_split) {
         freeze_out(s, r);
     }
     if (r->next == ROLE_STOPPED) {

@@ -32,15 +32,17 @@ enum pe_quorum_policy pe_effective_quorum_policy(pe_sched *s, pe_rsc *r)
 
 static void check_quorum(pe_sched *s, pe_action *a)
 {
+    bool may_run_elsewhere = a->rsc->supposed && s->may_be_split;
+
     switch (pe_effective_quorum_policy(s, a->rsc)) {
         case QUORUM_STOP:
             a->flags &= ~(uint32_t)AF_RUNNABLE;
             pe_action_reason(s, a, "no quorum", true);
             break;
         case QUORUM_FREEZE:
-            if (!pe_active(a->rsc, true) || a->rsc->next > a->rsc->role || a->rsc->supposed) {
+            if (!pe_active(a->rsc, true) || a->rsc->next > a->rsc->role || may_run_elsewhere) {
                 a->flags &= ~(uint32_t)AF_RUNNABLE;
-                pe_action_reason(s, a, "quorum freeze", !a->rsc->supposed);
+                pe_action_reason(s, a, "quorum freeze", !may_run_elsewhere);
             }
             break;
         default:

@@ -399,6 +399,20 @@ static void stop_arrivals(pe_sched *s, const struct pe_rsc_vec *resources)
     }
 }
 
+/* A node that has left in order, or was fenced, is expected to be down. If it starts again out of our reach,
+ * it has to fence this partition before it runs anything. */
+static bool may_be_split(const pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        const pe_node *n = s->nodes.v[i];
+
+        if (n->type == PE_MEMBER && !n->online && !text_is(xml_get(n->state, "expected"), "down")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void pe_unpack_status(pe_sched *s)
 {
     xml_foreach(child, s->priv->status, NULL) {
@@ -408,6 +422,7 @@ void pe_unpack_status(pe_sched *s)
             first_pass(s, child);
         }
     }
+    s->may_be_split = may_be_split(s);
     while (history_pass(s, false)) {
     }
     history_pass(s, s->stonith_enabled);

@@ -16,5 +16,6 @@ TESTS += tests/conformance/scheduler.py tests/interop/tools/test_crm_simulate.py
 TESTS += tests/conformance/circles.py tests/unit/pengine/test_assignment.py
 TESTS += tests/unit/pengine/test_scheduler_history_order.py
 TESTS += tests/conformance/outside.py
+TESTS += tests/interop/pengine/test_freeze.py
 TESTS += tests/unit/tools/test_simulate_large_input.py
 TESTS += tests/conformance/upgrade.py

@@ -171,12 +171,12 @@ static void a_failed_probe_is_no_reason_to_start_without_quorum(void **state)
     }
 }
 
-/* x is wanted on b: it moves there, but not when b has come since quorum was lost. */
+/* x is wanted on b: it moves there, but not when b has come since quorum was lost, for c is missing. */
 static void a_part_without_quorum_uses_no_new_node(void **state)
 {
     static const char cib[] =
         "<cib have-quorum='0' dc-uuid='1' validate-with='pacemaker-3.9'><configuration>"
-        FREEZE NODES
+        FREEZE "<nodes><node id='1' uname='a'/><node id='2' uname='b'/><node id='3' uname='c'/></nodes>"
         "<resources><primitive id='x' class='ocf' provider='pacemaker' type='Stateful'/></resources>"
         "<constraints><rsc_location id='l' rsc='x' node='b' score='INFINITY'/></constraints></configuration>"
         "<status>"

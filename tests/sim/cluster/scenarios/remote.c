@@ -28,6 +28,9 @@ static const struct plan with_remote_first = {.singles = 1,
 
 static const struct plan with_remote_frozen = {.singles = 2, .no_quorum_policy = "freeze", .remote = true};
 
+static const struct plan with_remote_frozen_and_fenced = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "freeze", .remote = true};
+
 static const struct plan with_guests = {
     .fencing = true, .singles = 2, .no_quorum_policy = "stop", .guest = true, .bundle = true};
 
@@ -231,6 +234,28 @@ static bool frozen_part_has_a_remote_node(struct world *c)
     admin_move(router, "single1", REMOTE_NAME);
     seconds(c, 60);
     return expect(c, host_of(c, "single1") == router, "the service did not stay");
+}
+
+/* Nodes that have left in order run nothing, so the last one moves services as upstream does. [freeze] */
+static bool last_node_is_frozen(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *router = remote_router(remote);
+
+    admin_move(router, REMOTE_NAME, router->name);
+    admin_move(router, "single1", REMOTE_NAME);
+    seconds(c, 60);
+    for (unsigned i = 0; i < c->n; i++) {
+        if (&c->host[i] != router) {
+            host_stop_pacemaker(&c->host[i]);
+            seconds(c, 60);
+        }
+    }
+    if (!expect(c, !host_quorate(router) && host_of(c, "single1") == remote, "the service is not frozen")) {
+        return false;
+    }
+    admin_move(router, "single1", router->name);
+    seconds(c, 60);
+    return expect(c, host_of(c, "single1") == router, "the service did not move");
 }
 
 /* It had moved live from a remote node to a guest whose state was not known yet when the remote node's
@@ -468,6 +493,8 @@ const struct scenario remote_scenarios[] = {
      "a live migration from a remote node outlasts two connections"},
     {"remote/frozen-partition", 53, 3, &with_remote_frozen, frozen_part_has_a_remote_node,
      "a partition without quorum moves nothing to a remote node"},
+    {"remote/frozen-last-node", 53, 3, &with_remote_frozen_and_fenced, last_node_is_frozen,
+     "a service moves from a remote node without quorum if the other nodes have left in order"},
     {"remote/migration-source-probed", 44, 3, &moving_far, former_source_is_probed,
      "the source of an earlier migration to a remote node is probed for a claim"},
     {"remote/unreachable", 56, 3, &with_remote_out_of_reach, remote_node_is_out_of_reach,
