@@ -200,6 +200,7 @@ static void majority_update(struct vq *vq)
             highest = id > highest ? id : highest;
         }
     }
+    vq_us(vq)->had_majority = true;
     majority_set(vq, &(struct vq_majority){vq->ring.seq, (uint32_t)lowest, (uint32_t)highest});
 }
 
@@ -236,13 +237,24 @@ static bool node_is_member(const struct vq *vq, uint32_t nodeid)
     return node != NULL && node->state == VQ_MEMBER;
 }
 
+/* A majority that is known only from the disks wins no tie: after a cold start, half of the nodes wait. */
+static bool a_member_had_majority(const struct vq *vq)
+{
+    for (size_t i = 0; i < vq->n_nodes; i++) {
+        if (vq->nodes[i].state == VQ_MEMBER && vq->nodes[i].had_majority) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool tie_breaker_check(const struct vq *vq)
 {
     switch (vq->tie_breaker) {
     case VQ_ATB_LOWEST:
-        return node_is_member(vq, vq->majority.lowest_id);
+        return a_member_had_majority(vq) && node_is_member(vq, vq->majority.lowest_id);
     case VQ_ATB_HIGHEST:
-        return node_is_member(vq, vq->majority.highest_id);
+        return a_member_had_majority(vq) && node_is_member(vq, vq->majority.highest_id);
     case VQ_ATB_LIST:
         return tie_breaker_list_check(vq);
     default:

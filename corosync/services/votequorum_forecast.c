@@ -74,6 +74,7 @@ static int restore(struct vq *vq, const struct vq_census *census)
         node->votes = voter->votes;
         node->expected_votes = voter->expected_votes;
         node->flags = node_flags(voter);
+        node->had_majority = true;
         vq->members[vq->n_members++] = voter->nodeid;
     }
     vq->quorate = true;

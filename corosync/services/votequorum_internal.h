@@ -30,6 +30,7 @@ struct vq_node {
     uint32_t expected_votes;
     uint32_t flags; /* enum vq_flag */
     uint32_t serial; /* of its last message in this ring, 0 = none */
+    bool had_majority; /* it has been in a majority since its daemon started */
 };
 
 struct vq {

@@ -22,6 +22,7 @@ int vq_send_nodeinfo(struct vq *vq)
                                        .serial = ++vq->serial,
                                        .lowest_id = vq->majority.lowest_id,
                                        .highest_id = vq->majority.highest_id,
+                                       .only_knows = !us->had_majority,
                                        .majority_seq = vq->majority.seq};
 
     header_fill(&message.header, VQ_FN_NODEINFO, sizeof(message));
@@ -149,6 +150,9 @@ static void receive_nodeinfo(struct vq *vq, const struct vq_wire_nodeinfo *messa
     node->flags = flags;
     node->votes = message->votes;
     node->state = VQ_MEMBER;
+    if (message->nodeid != vq->nodeid) {
+        node->had_majority = message->majority_seq != 0 && message->only_knows == 0;
+    }
     if ((flags & VQ_FLAG_LEAVING) != 0) {
         node->state = VQ_LEAVING;
         allow_decrease = true;
@@ -164,7 +168,7 @@ static void receive_nodeinfo(struct vq *vq, const struct vq_wire_nodeinfo *messa
                                                                message->highest_id});
 
     if (is_new || learned || message->nodeid == vq->nodeid || (flags & VQ_FLAG_FIRST) != 0 ||
-        node_differs(&old, node)) {
+        node_differs(&old, node) || old.had_majority != node->had_majority) {
         vq_recalculate(vq, allow_decrease, by_current_nodes);
     }
     if (vq->wait_for_all && quorate && (flags & VQ_FLAG_WFASTATUS) == 0) {

@@ -43,7 +43,7 @@ struct vq_wire_nodeinfo {
     uint32_t serial; /* grows with each message of the sender about itself; 0 = unknown */
     uint32_t lowest_id; /* of the last majority the sender knows of, and ... */
     uint32_t highest_id;
-    uint32_t pad;
+    uint32_t only_knows; /* 1: the sender has been in no majority since it started */
     uint64_t majority_seq; /* ... the number of its ring; 0 = none */
 };
 PROTO_SIZE(struct vq_wire_nodeinfo, 56);

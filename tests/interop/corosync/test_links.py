@@ -5,6 +5,7 @@ daemon has its own network namespace; two bridges join them, and nothing leaves 
 
 Speaks TAP. ONLY in the environment chooses the tests whose functions match it."""
 import contextlib
+import functools
 import os
 import re
 import shutil
@@ -68,7 +69,12 @@ class Node:
     def start(self, is_upstream):
         daemon = upstream.command("corosync") if is_upstream else [tree.program("corosync/engine/corosync")]
         with open(self.log_path, "w", encoding="utf8") as log:
-            self.spawn([*self.enter, *daemon, "-f", "-c", self.conf], stdout=log, stderr=log)
+            self.daemon = self.spawn([*self.enter, *daemon, "-f", "-c", self.conf], stdout=log, stderr=log)
+        self.is_upstream = is_upstream
+
+    def kill(self):
+        self.daemon.kill()
+        self.daemon.wait()
 
     def drop(self, match):
         self.run("nft", f"add rule inet t in {match} drop")
@@ -306,6 +312,28 @@ def test_tie_breaker():
         assert split_in_halves(nodes) == [True, True, False, False]
 
     return on_both_stacks(4, configuration(4, totem="token: 1000", quorum="auto_tie_breaker: 1"), case)
+
+
+def test_tie_breaker_at_a_cold_start():
+    """on both stacks half of the nodes wait after a cold start, unless a list names the tie breaker"""
+    def case(nodes, has_quorum):
+        for node in nodes:
+            node.kill()
+        half = [nodes[0], nodes[3]]
+        for node in half:
+            node.start(node.is_upstream)
+        wait_for("a ring of two", lambda: all(node.members() == [1, 4] for node in half))
+        time.sleep(1)
+        assert [node.is_quorate() for node in half] == [has_quorum] * 2, f"upstream: {half[0].is_upstream}"
+        nodes[1].start(nodes[1].is_upstream)
+        wait_for("quorum with three", lambda: all(node.is_quorate() for node in half))
+
+    skipped = ""
+    for breaker, has_quorum in (("lowest", False), ("highest", False), ("1", True)):
+        quorum = f"auto_tie_breaker: 1\nauto_tie_breaker_node: {breaker}"
+        skipped = on_both_stacks(4, configuration(4, totem="token: 1000", quorum=quorum),
+                                 functools.partial(case, has_quorum=has_quorum))
+    return skipped
 
 
 def test_downscale():

@@ -548,6 +548,48 @@ static void the_last_majority_is_known_after_a_restart(void **state)
     assert_false(nodes[1].quorate || nodes[4].quorate);
 }
 
+static void half_of_the_nodes_wait_after_a_cold_start(void **state)
+{
+    static const char *const breakers[] = {"lowest", "highest"};
+
+    for (size_t b = 0; b < 2; b++) {
+        struct vq_config config = config_of(4);
+
+        config.auto_tie_breaker = true;
+        config.tie_breaker_node = breakers[b];
+        cluster_start(4, &config);
+        form(1, 2, 3, 4, 0);
+        for (uint32_t id = 1; id <= 4; id++) {
+            node_crash(id);
+            assert_null(node_start(id, &config));
+        }
+        form(1, 4, 0);
+        assert_false(nodes[1].quorate || nodes[4].quorate);
+        form(1, 2, 4, 0);
+        form(1, 4, 0);
+        assert_true(nodes[1].quorate && nodes[4].quorate);
+        cluster_end(state);
+    }
+}
+
+static void a_restarted_node_shares_the_tie_of_one_that_stayed(void **state)
+{
+    for (uint32_t restarted = 1; restarted <= 2; restarted++) {
+        struct vq_config config = config_of(4);
+
+        config.auto_tie_breaker = true;
+        cluster_start(4, &config);
+        form(1, 2, 3, 4, 0);
+        form(1, 2, 0);
+        node_crash(restarted);
+        form(3 - restarted, 0);
+        assert_null(node_start(restarted, &config));
+        form(1, 2, 0);
+        assert_true(nodes[1].quorate && nodes[2].quorate);
+        cluster_end(state);
+    }
+}
+
 /* The ring breaks before node 1 has told of itself: it is the lowest of it nevertheless. */
 static void a_silent_member_breaks_ties(void **state)
 {
@@ -1056,6 +1098,8 @@ int main(void)
         TEST(never_both_halves_of_any_split),
         TEST(who_comes_back_learns_of_the_last_majority),
         TEST(the_last_majority_is_known_after_a_restart),
+        TEST(half_of_the_nodes_wait_after_a_cold_start),
+        TEST(a_restarted_node_shares_the_tie_of_one_that_stayed),
         TEST(a_silent_member_breaks_ties),
         TEST(a_tie_breaker_in_an_odd_cluster_needs_wait_for_all),
         TEST(last_man_standing_shrinks_step_by_step),
