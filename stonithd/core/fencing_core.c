@@ -309,6 +309,18 @@ static void allow_for_watchdog(fencing_op_t *op, unsigned watchdog_s)
     }
 }
 
+/* Begins the wait, or lengthens one of which waited_s are over. */
+static void wait_for_watchdog(fencing_op_t *op, unsigned watchdog_s, unsigned waited_s)
+{
+    log_notice("Waiting %us for %s to self-fence (%s) for client %s", watchdog_s - waited_s, op->target,
+               op->action, op_client(op));
+    op->watchdog_wait = true;
+    op->watchdog_s = watchdog_s;
+    allow_for_watchdog(op, watchdog_s - waited_s);
+    op_disarm(op, TIMER_DEVICE);
+    op_arm(op, TIMER_DEVICE, watchdog_s - waited_s);
+}
+
 /* Seconds after which the target's watchdog will have done it, 0 = that is not how it is fenced now. */
 static unsigned watchdog_wait(const fencing_op_t *op, const fencing_peer_t *peer, const char *device)
 {
@@ -336,15 +348,14 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
         peer->tried = true;
     }
     op->state = FENCING_EXEC;
-    op->watchdog_wait = watchdog_s > 0;
-    op->reset_ordered = op->watchdog_wait && same_word(peer->host, op->target);
-    if (op->watchdog_wait) {
-        log_notice("Waiting %us for %s to self-fence (%s) for client %s", watchdog_s, op->target, op->action,
-                   op_client(op));
-        allow_for_watchdog(op, watchdog_s);
+    op->reset_ordered = watchdog_s > 0 && same_word(peer->host, op->target);
+    if (watchdog_s > 0) {
+        wait_for_watchdog(op, watchdog_s, 0);
+    } else {
+        op->watchdog_wait = false;
+        op_disarm(op, TIMER_DEVICE);
+        op_arm(op, TIMER_DEVICE, (unsigned)timeout_s);
     }
-    op_disarm(op, TIMER_DEVICE);
-    op_arm(op, TIMER_DEVICE, op->watchdog_wait ? watchdog_s : (unsigned)timeout_s);
     op_send_execute(op, peer->host, device, op_agent_timeout(op, peer, device));
 }
 
@@ -359,13 +370,9 @@ static void nobody_left(fencing_op_t *op)
         device == NULL || text_is(device, "watchdog") ? f->ops->watchdog_s(f->arg, op->target) : 0;
 
     if (watchdog_s > 0 && !text_is(op->action, "on")) {
-        log_notice("Waiting %us for %s to self-fence (%s) for client %s", watchdog_s, op->target, op->action,
-                   op_client(op));
         op->state = FENCING_EXEC;
-        op->watchdog_wait = op->only_watchdog = true;
-        allow_for_watchdog(op, watchdog_s);
-        op_disarm(op, TIMER_DEVICE);
-        op_arm(op, TIMER_DEVICE, watchdog_s);
+        op->only_watchdog = true;
+        wait_for_watchdog(op, watchdog_s, 0);
         op->reset_ordered = f->ops->peer_active(f->arg, op->target);
         if (op->reset_ordered) {
             op_send_execute(op, op->target, "watchdog", (int)watchdog_s);
@@ -553,6 +560,26 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
     }
 }
 
+/* The target's record may have changed during the wait, so it is read again. */
+static void end_watchdog_wait(fencing_op_t *op)
+{
+    unsigned needed_s = op->fencing->ops->watchdog_s(op->fencing->arg, op->target);
+
+    op->watchdog_wait = false;
+    if (needed_s == 0) {
+        fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, "The target's watchdog can no longer be counted on");
+    } else if (op->target_joined && !op->reset_ordered) {
+        /* it may have had quorum again before sbd acted, and then still runs its resources */
+        fail(op, CRM_EX_ERROR, EXEC_ERROR, "The target rejoined the cluster, and may not have been reset");
+    } else if (needed_s > op->watchdog_s) {
+        wait_for_watchdog(op, needed_s, op->watchdog_s);
+    } else {
+        log_notice("Self-fencing (%s) by %s for %s assumed complete", op->action, op->target, op_client(op));
+        fence_result_set(&op->result, CRM_EX_OK, EXEC_DONE, NULL);
+        op_broadcast_result(op, false);
+    }
+}
+
 void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
 {
     op->armed[timer] = false;
@@ -576,18 +603,8 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
         } else {
             fail(op, CRM_EX_ERROR, EXEC_TIMEOUT, TIMEOUT_TEXT);
         }
-    } else if (op->watchdog_wait && op->fencing->ops->watchdog_s(op->fencing->arg, op->target) == 0) {
-        op->watchdog_wait = false;
-        fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, "The target's watchdog can no longer be counted on");
-    } else if (op->watchdog_wait && op->target_joined && !op->reset_ordered) {
-        /* it may have had quorum again before sbd acted, and then still runs its resources */
-        op->watchdog_wait = false;
-        fail(op, CRM_EX_ERROR, EXEC_ERROR, "The target rejoined the cluster, and may not have been reset");
     } else if (op->watchdog_wait) {
-        log_notice("Self-fencing (%s) by %s for %s assumed complete", op->action, op->target, op_client(op));
-        op->watchdog_wait = false;
-        fence_result_set(&op->result, CRM_EX_OK, EXEC_DONE, NULL);
-        op_broadcast_result(op, false);
+        end_watchdog_wait(op);
     } else {
         log_notice("Peer's '%s' action targeting %s for client %s timed out", op->action, op->target,
                    op_client(op));
@@ -659,6 +676,9 @@ static bool merge(fencing_op_t *op)
     op->total_timeout_s = other->total_timeout_s;
     op_arm(op, TIMER_TOTAL, (unsigned)op->total_timeout_s);
     op_report_timeout(op);
+    if (!other->owner) { /* its owner does not report to this node that it waits for a watchdog */
+        allow_for_watchdog(op, op->fencing->ops->watchdog_s(op->fencing->arg, op->target));
+    }
     return true;
 }
 

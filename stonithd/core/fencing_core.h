@@ -69,6 +69,7 @@ struct fencing_op {
     bool waiting;                        /* for more query replies */
     bool armed[TIMER_COUNT];
     bool watchdog_wait;                  /* the device timer's expiry is success */
+    unsigned watchdog_s;                 /* the length of that wait */
     bool only_watchdog;                  /* and no device is left to try */
     bool reset_ordered;                  /* the target's own fencer was told to reset its node */
     char *relay_id;                      /* placeholder at the node that relayed this to us */

@@ -11,6 +11,7 @@
 #include "stonithd/devices/cib_devices.h"
 
 #define TIMEOUT_MAX_MS 1000000000LL
+#define SBD_REACTION_MS 10000LL /* until sbd stops feeding the watchdog, with a margin */
 
 long long watchdog_timeout_parse(const char *text)
 {
@@ -184,17 +185,33 @@ static GPtrArray *remote_nodes(xmlNode *cib)
     return names;
 }
 
+/* The wait for an sbd that is slower than the option: twice its timeout, as is usual for the option itself,
+ * but a short timeout must leave room for sbd's reaction, too. */
+static long long wait_for_slow_sbd_ms(long long sbd)
+{
+    long long timeout_ms = MIN(sbd, TIMEOUT_MAX_MS);
+
+    return timeout_ms + MAX(timeout_ms, SBD_REACTION_MS);
+}
+
+bool self_fencing_counts_on(xmlNode *cib, const char *node)
+{
+    return sbd_recorded(cib, node) != SBD_NONE;
+}
+
 unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long own_sbd_ms)
 {
     long long timeout_ms = watchdog_timeout_of(cib), sbd = sbd_recorded(cib, node);
 
-    if (timeout_ms == 0 || !sbd_suits(sbd, timeout_ms)) {
+    if (timeout_ms == 0 || !self_fencing_counts_on(cib, node)) {
         return 0;
     }
     if (timeout_ms < 0) {
         long long longer = MAX(sbd, own_sbd_ms); /* never sooner than upstream, which knows only its own */
 
         timeout_ms = 2 * CLAMP(longer, 0, TIMEOUT_MAX_MS);
+    } else if (!sbd_suits(sbd, timeout_ms)) {
+        timeout_ms = wait_for_slow_sbd_ms(sbd);
     }
     return (unsigned)((timeout_ms + 999) / 1000);
 }
@@ -207,9 +224,11 @@ char *self_fencing_problem(const char *node, long long sbd, long long timeout_ms
     g_autofree char *own = sbd_text(sbd), *limit = sbd_text(timeout_ms);
 
     if (sbd > 0) {
-        return g_strdup_printf("%s cannot be fenced by watchdog: its SBD_WATCHDOG_TIMEOUT (%s) is longer "
+        g_autofree char *wait = sbd_text(wait_for_slow_sbd_ms(sbd));
+
+        return g_strdup_printf("%s takes %s to fence by watchdog: its SBD_WATCHDOG_TIMEOUT (%s) is longer "
                                "than stonith-watchdog-timeout (%s)",
-                               node, own, limit);
+                               node, wait, own, limit);
     }
     return g_strdup_printf("%s cannot be fenced by watchdog: stonith-watchdog-timeout is set, but sbd does "
                            "not run there or does not watch Pacemaker",
@@ -222,7 +241,7 @@ static bool add_name(xmlNode *cib, const char *node, void *names)
     return false;
 }
 
-GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now)
+static GPtrArray *unsuitable_records(xmlNode *cib, struct iso_now now, bool counted_on)
 {
     GPtrArray *problems = g_ptr_array_new_with_free_func(g_free);
     long long timeout_ms = watchdog_timeout_of(cib);
@@ -238,9 +257,20 @@ GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now)
         const char *node = g_ptr_array_index(names, i);
         long long sbd = sbd_recorded(cib, node);
 
-        if (!sbd_suits(sbd, timeout_ms) && self_fencing_expected(cib, node, now)) {
+        if (!sbd_suits(sbd, timeout_ms) && self_fencing_counts_on(cib, node) == counted_on &&
+            self_fencing_expected(cib, node, now)) {
             g_ptr_array_add(problems, self_fencing_problem(node, sbd, timeout_ms));
         }
     }
     return problems;
+}
+
+GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now)
+{
+    return unsuitable_records(cib, now, false);
+}
+
+GPtrArray *self_fencing_delays(xmlNode *cib, struct iso_now now)
+{
+    return unsuitable_records(cib, now, true);
 }

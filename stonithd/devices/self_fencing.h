@@ -1,8 +1,9 @@
 /* Which nodes may be counted on to reset themselves by watchdog (fencer.md §8.11). Pure.
  *
- * Every node may, as upstream has it, unless it is known to lack a suitable sbd. That is known from a
- * permanent node attribute that the controllers maintain. A missing one proves nothing: administrators
- * replace the nodes section, and a node that is away cannot write its record again. */
+ * Every node may, as upstream has it, unless it is known to lack sbd; one whose sbd is known to be slow is
+ * given longer. That is known from a permanent node attribute that the controllers maintain. A missing one
+ * proves nothing: administrators replace the nodes section, and a node that is away cannot write its record
+ * again. */
 #ifndef STONITHD_SELF_FENCING_H
 #define STONITHD_SELF_FENCING_H
 
@@ -25,7 +26,7 @@ long long watchdog_timeout_parse(const char *text);
 long long watchdog_timeout_of(xmlNode *cib);
 /* The same for a node that knows only the name stonith-watchdog-timeout. */
 long long watchdog_timeout_formerly(xmlNode *cib);
-/* Does a node with that sbd count as reset when the timeout is over? */
+/* Is a node with that sbd reset when the timeout is over? */
 bool sbd_suits(long long sbd, long long timeout_ms);
 
 long long sbd_recorded(xmlNode *cib, const char *node);
@@ -40,12 +41,16 @@ bool any_cluster_node(xmlNode *cib, bool (*fn)(xmlNode *cib, const char *node, v
 bool self_fencing_expected(xmlNode *cib, const char *node, struct iso_now now);
 /* Whether it would be with any timeout other than 0. */
 bool self_fencing_covers(xmlNode *cib, const char *node, struct iso_now now);
+/* Does its record let the node count as reset after some wait? */
+bool self_fencing_counts_on(xmlNode *cib, const char *node);
 /* Seconds after which the node counts as reset; 0: it never does. own_sbd_ms is the local
  * SBD_WATCHDOG_TIMEOUT, 0 if it is not set. */
 unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long own_sbd_ms);
-/* Why a node with that sbd cannot be counted on, as a sentence; NULL if it can. The caller frees it. */
+/* What follows if that sbd does not suit the timeout, as a sentence; NULL if it does. The caller frees it. */
 char *self_fencing_problem(const char *node, long long sbd, long long timeout_ms);
-/* Those sentences for all nodes that are expected to self-fence. */
+/* Those sentences for the nodes that are expected to self-fence, but are not counted on ... */
 GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now);
+/* ... and for those that are given longer than the timeout. */
+GPtrArray *self_fencing_delays(xmlNode *cib, struct iso_now now);
 
 #endif

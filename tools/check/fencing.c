@@ -242,8 +242,7 @@ static void print_step(const struct cluster *c, const char *id, const char *targ
 
 static bool is_fenced_by_watchdog(const pe_sched *s, const char *node)
 {
-    return self_fencing_expected(s->cib, node, s->now) &&
-           sbd_suits(sbd_recorded(s->cib, node), watchdog_timeout_of(s->cib));
+    return self_fencing_expected(s->cib, node, s->now) && self_fencing_counts_on(s->cib, node);
 }
 
 void print_fencing(struct cluster *c, const pe_node *target)

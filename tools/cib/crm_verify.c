@@ -217,11 +217,17 @@ static void check_content(struct check *c, xmlNode *cib)
 /* Only of the running cluster: a shell that checks a change must not be held up by the state of a node. */
 static void check_watchdog(struct check *c, xmlNode *cib)
 {
-    g_autoptr(GPtrArray) problems = self_fencing_problems(cib, (struct iso_now){.epoch = time(NULL)});
+    const struct iso_now now = {.epoch = time(NULL)};
+    g_autoptr(GPtrArray) problems = self_fencing_problems(cib, now);
+    g_autoptr(GPtrArray) delays = self_fencing_delays(cib, now);
 
     for (guint i = 0; i < problems->len; i++) {
         c->findings |= PE_CONFIG_WARNING;
         out_err(c->out, "warning: %s", (const char *)g_ptr_array_index(problems, i));
+    }
+    /* These nodes can be fenced, so the command does not fail. */
+    for (guint i = 0; i < delays->len; i++) {
+        out_err(c->out, "notice: %s", (const char *)g_ptr_array_index(delays, i));
     }
 }
 

@@ -263,6 +263,7 @@ static void summary_watchdog(const struct status_view *v, int64_t now)
 {
     g_autoptr(GPtrArray) problems = self_fencing_problems(v->s->cib, (struct iso_now){.epoch = now});
 
+    g_ptr_array_extend_and_steal(problems, self_fencing_delays(v->s->cib, (struct iso_now){.epoch = now}));
     for (guint i = 0; i < problems->len; i++) {
         out_info(v->out, "WARNING: %s", (const char *)g_ptr_array_index(problems, i));
     }

@@ -133,7 +133,8 @@ const struct cluster_option cluster_options[] = {
      .also_read_by = OPTION_FENCER | OPTION_SCHEDULER,
      .short_desc = "How long before a node without quorum or contact is known to have rebooted itself by "
                    "its watchdog",
-     .long_desc = "0: watchdog self-fencing is not relied on. Negative: twice SBD_WATCHDOG_TIMEOUT."},
+     .long_desc = "0: watchdog self-fencing is not relied on. Negative: twice SBD_WATCHDOG_TIMEOUT. A node "
+                  "whose sbd is known to be slower than this is given longer."},
     {.name = "fencing-max-attempts",
      .former_name = "stonith-max-attempts",
      .since = "3.0.2",

@@ -2,10 +2,10 @@
  *
  * A lost node counts as self-fenced after stonith-watchdog-timeout, which is true only if sbd ran there. Two
  * rules make it so:
- *   1. Controllers record each node's sbd in the configuration, and a Quorate fencer counts on no node
- *      whose record is unsuitable.
+ *   1. Controllers record each node's sbd in the configuration. A Quorate fencer counts on no node whose
+ *      record says that it has none, and waits longer for one whose record is slower than the timeout.
  *   2. A node without a suitable sbd leaves the cluster, because an upstream fencer counts on every node. It
- *      stays only if it is known that no fencer would count on any cluster node.
+ *      stays only if all fencers are known to follow rule 1, and no cluster node has a suitable sbd.
  * Nodes older than Pacemaker 3.0.2 see only the former names of the options. Rule 2 allows for that. */
 #include "pacemaker/crmd/executor/executor_private.h"
 
@@ -22,7 +22,7 @@ struct contact {
     bool reports;   /* of a peer: it keeps its own record, and its fencer follows rule 1 */
     long long sbd;  /* of a remote node: what it reported, or SBD_UNKNOWN */
     bool expected;  /* a remote node is expected to self-fence */
-    bool told;      /* a remote node has checked a timeout other than 0 ... */
+    bool told;      /* a remote node has been sent the option ... */
     bool current;   /* ... and it has checked the one that applies now */
     unsigned ticks; /* since it came, or since the timeout changed */
 };
@@ -87,18 +87,20 @@ static bool may_count_on_all(xmlNode *cib, const char *node, void *arg)
     return peer != NULL ? !peer->reports : sbd_recorded(cib, node) < SBD_NONE;
 }
 
-/* Would some fencer count this node as self-fenced if it were lost now? A missing record is about to be
- * written, unless quorum is missing, too. */
+/* Would some fencer count this node as self-fenced too soon if it were lost now? A missing record is about to
+ * be written, unless quorum is missing, too. */
 static bool is_exposed(struct crmd *c)
 {
     xmlNode *cib = c->lrm->watchdog->cib;
-    bool stays_unrecorded = !c->quorate && sbd_recorded(cib, c->name) == SBD_UNKNOWN;
+    long long recorded = sbd_recorded(cib, c->name);
+    bool stays_unrecorded = !c->quorate && recorded == SBD_UNKNOWN;
+    bool record_promises_more = recorded > 0 && !sbd_suits(c->lrm->watchdog->sbd, recorded);
 
-    return stays_unrecorded || has_suitable_record(cib, c->name, NULL) ||
+    return stays_unrecorded || record_promises_more || has_suitable_record(cib, c->name, NULL) ||
            any_cluster_node(cib, may_count_on_all, c);
 }
 
-/* Does some fencer count on the watchdog of some cluster node? */
+/* Does some fencer count on the timeout being enough for some cluster node? */
 static bool in_effect(struct crmd *c)
 {
     xmlNode *cib = c->lrm->watchdog->cib;
@@ -316,12 +318,19 @@ static bool binds_remote(struct crmd *c, const struct contact *remote)
     return remote->expected && (!is_known_to_lack(c, remote) || in_effect(c));
 }
 
+/* sbd does not watch a remote node that was sent 0. So a slow one that may stay is sent its own timeout,
+ * since the fencers count on it after a longer wait. */
 static void send_check(struct crmd *c, const char *name, struct contact *remote)
 {
+    g_autofree char *own = g_strdup_printf("%lldms", remote->sbd);
+    const char *timeout = remote->expected && remote->sbd > 0 ? own : "0";
+
     remote->told = binds_remote(c, remote);
     remote->current = true;
-    c->ops.remote_check_watchdog(
-        c->arg, name, remote->told ? cib_option(c->lrm->watchdog->cib, "fencing-watchdog-timeout") : "0");
+    if (remote->told) {
+        timeout = cib_option(c->lrm->watchdog->cib, "fencing-watchdog-timeout");
+    }
+    c->ops.remote_check_watchdog(c->arg, name, timeout);
 }
 
 /* One that lacks sbd asks to be shut down. That request would be erased with the node's old attributes while

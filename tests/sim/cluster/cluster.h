@@ -95,6 +95,7 @@ struct sbd {
     unsigned timeout_s;             /* 0: it does not run */
     uint64_t fed_at;                /* the watchdog */
     bool watched, had_quorum, killed;
+    bool unused;                    /* a remote node's executor was sent 0, and does not answer sbd */
     bool abandoned;                 /* Pacemaker has ended and left services running */
     long long cib_version;          /* of the copy that it read last ... */
     bool unclean;                   /* ... and what that says of this host */

@@ -92,7 +92,7 @@ static bool is_healthy(struct host *h)
     if (host_is_remote(h)) {
         struct host *router = remote_router(h);
 
-        return !host_has_services(h) ||
+        return h->sbd.unused || !host_has_services(h) ||
                (router != NULL && !h->line[router->index].cut && host_quorate(router) &&
                 router->node->paused_until <= h->cluster->sim->now && !is_unclean(router, router) &&
                 !is_unclean(h, router));
@@ -214,6 +214,7 @@ void sbd_check_remote(void *controld, const char *node, const char *timeout)
     struct host *remote = host_find(((struct daemon *)controld)->host->cluster, node);
     long long timeout_ms = watchdog_timeout_parse(timeout);
 
+    remote->sbd.unused = timeout_ms == 0;
     if (timeout_ms != 0 && !sbd_suits(remote->sbd.timeout_s * 1000LL, timeout_ms)) {
         daemon_task(controld, SIM_MS, remote_asks_to_leave, remote, NULL);
     }

@@ -838,6 +838,34 @@ static void test_watchdog_is_withdrawn(void **state)
            "on\n");
 }
 
+static void test_watchdog_turns_out_slower(void **state)
+{
+    world.lost = "node3";
+    wait_for_the_watchdog("");
+    world.now += 15;
+    world.watchdog_s = 60;
+    ring(TIMER_DEVICE);
+    expect("timer total 82\nclient admin.1 may have to wait 82\ntimer device 45\n");
+    ring(TIMER_DEVICE);
+    expect("broadcast reboot of node3: rc=0 status=0\n");
+}
+
+static void test_request_merged_into_a_peers_outlasts_the_watchdog(void **state)
+{
+    XML_AUTO xmlNode *query =
+        xml_parse("<stonith_command st_op='st_query' st_remote_op='theirs' st_origin='node2' "
+                  "st_clientname='other.2' st_timeout='10'><st_calldata><q st_remote_op='theirs' "
+                  "st_origin='node2' st_target='node3' st_device_action='off'/></st_calldata>"
+                  "</stonith_command>",
+                  NULL);
+
+    world.watchdog_s = 100;
+    fencing_on_query(world.fencing, query);
+    ask("node3", "off", 10);
+    expect("timer total 12\nclient admin.1 may have to wait 12\n"
+           "timer total 132\nclient admin.1 may have to wait 132\n");
+}
+
 static void test_watchdog_target_that_returns_is_not_fenced(void **state)
 {
     world.lost = "node3";
@@ -1326,6 +1354,8 @@ int main(void)
         STORY(test_requested_delay_is_for_the_first_device),
         STORY(test_merged_request_waits_for_the_delay),
         STORY(test_watchdog_is_withdrawn),
+        STORY(test_watchdog_turns_out_slower),
+        STORY(test_request_merged_into_a_peers_outlasts_the_watchdog),
         STORY(test_watchdog_target_that_returns_is_not_fenced),
         STORY(test_watchdog_target_that_is_here_is_told_to_reset),
         STORY(test_watchdog_target_that_refuses_is_left_to_sbd),

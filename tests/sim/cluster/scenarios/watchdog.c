@@ -96,6 +96,7 @@ static bool is_named(struct world *c, const struct host *asked, const struct hos
     g_autoptr(GPtrArray) problems = self_fencing_problems(cib, (struct iso_now){0});
     bool named = false;
 
+    g_ptr_array_extend_and_steal(problems, self_fencing_delays(cib, (struct iso_now){0}));
     for (guint i = 0; i < problems->len; i++) {
         named = named || g_str_has_prefix(g_ptr_array_index(problems, i), h->name);
     }
@@ -256,6 +257,69 @@ static bool sbd_is_too_slow(struct world *c)
     restart(c, h);
     return expect(c, h->launcher == NULL && host_of(c, "single1") != h, "the node takes part") &&
            is_named(c, dc_of(c), h);
+}
+
+/* Its record is all that the others know of it. The wait for it is longer than stonith-timeout. */
+static bool slow_node_is_missing(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    c->plan.slow_sbd = 1U << h->index;
+    set_option(c, "stonith-timeout", "20");
+    set_timeout(c, "60");
+    restart(c, h);
+    host_stop_pacemaker(h);
+    seconds(c, 60);
+    set_timeout(c, "10");
+    cold_start_without(c, h);
+    return expect(c, host_of(c, "single1") != NULL, "the missing node has sbd, but holds the cluster up") &&
+           is_named(c, dc_of(c), h);
+}
+
+/* All nodes stay, since none has a suitable sbd. */
+static void slow_everywhere(struct world *c)
+{
+    c->plan.slow_sbd = ~0U;
+    set_timeout(c, "0");
+    for (unsigned i = 0; i < c->n; i++) {
+        restart(c, &c->host[i]);
+    }
+}
+
+static bool slow_node_is_lost(struct world *c)
+{
+    slow_everywhere(c);
+    set_timeout(c, "10");
+    return bring(c, &c->host[0]) && recovers_from(c, &c->host[0]);
+}
+
+/* The others count on its record, so the node must do what its sbd would have done. */
+static bool slow_sbd_stops_when_cut_off(struct world *c)
+{
+    struct host *h = &c->host[0];
+
+    slow_everywhere(c);
+    set_timeout(c, "10");
+    if (!bring(c, h)) {
+        return false;
+    }
+    isolate(h);
+    h->sbd.timeout_s = 0;
+    seconds(c, 150);
+    return expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != h,
+                  "the service was not recovered");
+}
+
+static bool slow_remote_node_is_lost(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    slow_everywhere(c);
+    far->sbd.timeout_s = c->host[0].sbd.timeout_s;
+    admin_move(dc_of(c), REMOTE_NAME, remote_router(far) == &c->host[0] ? c->host[1].name : c->host[0].name);
+    seconds(c, 30);
+    set_timeout(c, "10");
+    return watchdog_resets_a_remote_node(c);
 }
 
 static bool sbd_stops_later(struct world *c)
@@ -457,6 +521,14 @@ const struct scenario watchdog_scenarios[] = {
     {"watchdog/sbd-nowhere", 102, 3, &sbd_only, sbd_runs_nowhere,
      "watchdog fencing is turned on while no node has sbd"},
     {"watchdog/sbd-too-slow", 103, 3, &self_fencing, sbd_is_too_slow, "a node returns with too slow an sbd"},
+    {"watchdog/slow-missing", 103, 3, &self_fencing, slow_node_is_missing,
+     "the timeout is lowered below the record of a node that is missing at a cold start"},
+    {"watchdog/slow-lost", 103, 3, &sbd_only, slow_node_is_lost,
+     "a node whose sbd is slower than the timeout is cut off"},
+    {"watchdog/slow-stops-cut-off", 103, 3, &sbd_only, slow_sbd_stops_when_cut_off,
+     "a slow sbd stops on a node that is cut off"},
+    {"watchdog/slow-remote", 103, 3, &self_fencing_far, slow_remote_node_is_lost,
+     "a remote node whose sbd is slower than the timeout is cut off"},
     {"watchdog/sbd-stops", 104, 3, &self_fencing, sbd_stops_later, "sbd stops on a node that runs a service"},
     {"watchdog/sbd-stops-cut-off", 105, 3, &sbd_only, sbd_stops_when_cut_off,
      "sbd stops on a node that is cut off"},
