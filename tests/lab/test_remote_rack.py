@@ -53,7 +53,8 @@ class Remotes:
     def returns_behind_a_tunnel(self):
         """The tunnel stops with the connection, and has to start before it."""
         self.rack.configure(cibs.primitive("tunnel", "ocf:lab:Light"),
-                            cibs.colocation("tunnel", "r3") + cibs.order("tunnel", "r3"))
+                            cibs.colocation("tunnel", "r3") + cibs.order("tunnel", "r3") +
+                            cibs.ban("tunnel", "r3", resource_discovery="never"))
         self.wait_for_all()
         self.restart(self.rack.remotes["r3"])
         self.dc.run("cibadmin", "--delete-all", "--force", "--xpath", "//rsc_colocation|//rsc_order")
