@@ -62,7 +62,6 @@ struct lrmd_rsc {
     GQueue pending;                          /* lrmd_op_t, first come first served */
     GList *recurring;                        /* lrmd_op_t, executed at least once */
     svc_result_t probe;                      /* class stonith: answer to a probe */
-    int64_t last_start_us;                   /* the shell's: by the wall clock */
 };
 
 typedef struct {

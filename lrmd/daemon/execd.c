@@ -108,9 +108,6 @@ static void fx_execute(void *arg, lrmd_op_t *op)
         execd_fence_execute(op);
         return;
     }
-    if (strcmp(op->action, "start") == 0) {
-        rsc->last_start_us = g_get_real_time();
-    }
     svc_request_t request = {
         .rsc_id = rsc->id,
         .standard = rsc->standard,
@@ -120,7 +117,6 @@ static void fx_execute(void *arg, lrmd_op_t *op)
         .interval_ms = op->interval_ms,
         .timeout_ms = op->timeout_ms,
         .params = op->params,
-        .last_start_us = rsc->last_start_us,
         .wants_words = wants_words,
     };
     execd_note_operation(op, NULL);

@@ -1,8 +1,10 @@
 /* The last words of an agent (last_words.h).
  *
  * ocf_log appends to the executor's log file and also writes to syslog. The file is read where there is one,
- * since that needs no other process. The journal is read by journalctl, so that a slow or damaged one cannot
- * hold up the executor. */
+ * since that needs no other process.
+ *
+ * A unit has no last words. Its journal is for privileged users and may hold secrets that the cluster does
+ * not know, while these words go to all who may read the CIB. */
 #include "config.h"
 #include "pacemaker/services/last_words.h"
 
@@ -15,12 +17,11 @@
 #include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/services/agent_file.h"
+#include "pacemaker/services/journal.h"
 #include "pacemaker/services/proc.h"
-#include "pacemaker/services/systemd.h"
 
 #define LOG_READ_MAX (1024L * 1024) /* the end of what was appended during the action */
 #define JOURNAL_PATIENCE_MS 1000u   /* for each of two calls */
-#define JOURNAL_LINES "--lines=100"
 
 struct last_words {
     rsc_class_t class;
@@ -48,11 +49,6 @@ last_words_t *last_words_new(const svc_request_t *request, rsc_class_t class, co
     w->path = g_strdup(path);
     w->log_size = log != NULL && stat(log, &file) == 0 && S_ISREG(file.st_mode) ? file.st_size : -1;
     w->since_us = g_get_real_time();
-    if (class == CLASS_SYSTEMD && request->interval_ms > 0) { /* it has ended since the last monitor */
-        gint64 last_monitor_us = w->since_us - (gint64)request->interval_ms * 1000 - G_USEC_PER_SEC;
-
-        w->since_us = CLAMP(request->last_start_us, last_monitor_us, w->since_us);
-    }
     return w;
 }
 
@@ -174,8 +170,7 @@ static void run_journalctl(last_words_t *w, const char *const *argv, proc_done_f
 static void on_journal_read(proc_t *proc, proc_result_t *run, void *arg)
 {
     last_words_t *w = arg;
-    g_autoptr(GRegex) time = g_regex_new("^\\d+\\.\\d{6} ", G_REGEX_RAW | G_REGEX_MULTILINE, 0, NULL);
-    g_autofree char *lines = g_regex_replace_literal(time, run->out, -1, 0, "", 0, NULL);
+    g_autofree char *lines = journal_lines(run->out, false);
 
     (void)proc;
     w->reader = NULL;
@@ -186,28 +181,14 @@ static void on_journal_read(proc_t *proc, proc_result_t *run, void *arg)
 static void on_journal_synced(proc_t *proc, proc_result_t *run, void *arg)
 {
     last_words_t *w = arg;
-    g_autofree char *since =
-        g_strdup_printf("--since=@%" G_GINT64_FORMAT ".%06d", w->since_us / G_USEC_PER_SEC,
-                        (int)(w->since_us % G_USEC_PER_SEC));
-    g_autofree char *unit = systemd_unit_name(w->agent, false);
     g_autofree char *tag = g_strdup_printf("%s(%s)", w->agent, w->rsc_id);
-    bool of_unit = w->class == CLASS_SYSTEMD;
-    const char *argv[] = {"journalctl",
-                          "--quiet",
-                          "--all",
-                          "--no-hostname",
-                          JOURNAL_LINES,
-                          since,
-                          of_unit ? "--output=short-unix" : "--output=cat",
-                          of_unit ? "--unit" : "--identifier",
-                          of_unit ? unit : tag,
-                          NULL};
+    g_auto(GStrv) argv = journal_command_for_agent(tag, w->since_us);
 
     (void)proc;
     (void)run;
     w->reader = NULL;
     stop_reading(w);
-    run_journalctl(w, argv, on_journal_read);
+    run_journalctl(w, (const char *const *)argv, on_journal_read);
 }
 
 void last_words_collect(last_words_t *w, svc_result_t *result, const GPtrArray *secrets,
@@ -223,7 +204,7 @@ void last_words_collect(last_words_t *w, svc_result_t *result, const GPtrArray *
         g_autofree char *log = appended_to_log(w), *own = own_messages(w, log);
 
         finish(w, own);
-    } else if ((w->class == CLASS_SYSTEMD || uses_syslog) && sd_booted() > 0) {
+    } else if (uses_syslog && sd_booted() > 0) {
         /* the last lines may still be on their way to the journal */
         run_journalctl(w, (const char *[]){"journalctl", "--sync", NULL}, on_journal_synced);
     } else {

@@ -532,10 +532,10 @@ svc_t *svc_start(const svc_request_t *request, svc_done_fn done, void *arg)
         return svc;
     }
     svc->wants_words = request->wants_words;
-    svc->last_words = svc->wants_words != NULL ? last_words_new(request, svc->class, svc->path) : NULL;
     if (svc->class == CLASS_SYSTEMD) {
         svc->systemd = systemd_start(request, on_systemd_done, svc);
     } else {
+        svc->last_words = svc->wants_words != NULL ? last_words_new(request, svc->class, svc->path) : NULL;
         start_program(svc, request);
     }
     return svc;

@@ -56,7 +56,6 @@ typedef struct {
     unsigned interval_ms;
     unsigned timeout_ms;         /* 0 = no limit */
     GHashTable *params;          /* may be NULL */
-    int64_t last_start_us;       /* when the resource's last start began, by the wall clock; 0 = unknown */
     /* Whether a result of svc_start() is to have the agent's words; arg is that call's. NULL: none is. */
     bool (*wants_words)(const svc_result_t *result, void *arg);
 } svc_request_t;

@@ -7,6 +7,7 @@ pacemaker_services_libservices_a_SOURCES = \
 	pacemaker/services/agents.h \
 	pacemaker/services/agent_file.c pacemaker/services/agent_file.h \
 	pacemaker/services/agent_flaws.c pacemaker/services/agent_flaws.h \
+	pacemaker/services/journal.c pacemaker/services/journal.h \
 	pacemaker/services/last_words.c pacemaker/services/last_words.h \
 	pacemaker/services/proc.c pacemaker/services/proc.h \
 	pacemaker/services/services.c pacemaker/services/services.h \
@@ -26,6 +27,8 @@ unit_tests += tests/unit/pacemaker/test_processes
 tests_unit_pacemaker_test_processes_SOURCES = tests/unit/pacemaker/test_processes.c \
 	pacemaker/pacemakerd/process.c
 tests_unit_pacemaker_test_processes_LDADD = $(libservices) $(CMOCKA_LIBS)
+unit_tests += tests/unit/pacemaker/test_journal
+tests_unit_pacemaker_test_journal_LDADD = $(libservices) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pacemaker/test_fence_input
 tests_unit_pacemaker_test_fence_input_LDADD = $(libservices) $(CMOCKA_LIBS)
 endif

@@ -45,6 +45,7 @@ struct diagnosis_failure {
     const char *resource, *node, *task;
     const char *text;   /* a clause without a full stop, with the exit reason */
     const char *output; /* the agent's last lines, or NULL */
+    const char *log;    /* of a unit: the command that shows its journal on that node; else NULL */
     int64_t at;         /* epoch seconds; 0: unknown */
     const char *age;    /* such as "5 min ago", or NULL */
     bool is_cause;      /* the reason names it; otherwise it is an earlier one of the subject */
@@ -106,6 +107,16 @@ struct diagnosis_live {
     void *arg;
 };
 
+/* The time in which a unit wrote what explains a failure. */
+struct diagnosis_unit_run {
+    const char *node, *agent;
+    int64_t since, until; /* epoch seconds, by that node's clock */
+    bool has_ended;       /* a monitor found that, so the unit may have been started again within the time */
+};
+
+/* The unit's last lines, which stay the callback's own; NULL: it cannot read them. */
+typedef const char *(*diagnosis_unit_lines_fn)(void *arg, const struct diagnosis_unit_run *run);
+
 /* Decides on the input's CIB, which must outlive the diagnosis. */
 diagnosis_t *diagnosis_new(const struct pe_input *input);
 /* For a caller that has decided by itself, with pe_input.keep_notes. The working set stays the caller's, and
@@ -114,6 +125,8 @@ diagnosis_t *diagnosis_of_decision(pe_sched *s);
 void diagnosis_free(diagnosis_t *d);
 /* Before the first finding. */
 void diagnosis_consult(diagnosis_t *d, const struct diagnosis_live *live);
+/* Before the first finding. The CIB has no lines of units; those that this gives are for one user only. */
+void diagnosis_quote_units(diagnosis_t *d, diagnosis_unit_lines_fn lines, void *arg);
 /* Whether the findings that are made from now on have the effects of their remedies. Each costs a run of the
  * scheduler, so it is for a subject that was asked about. Otherwise the effect is "may interrupt running
  * resources". */

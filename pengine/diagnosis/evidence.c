@@ -6,7 +6,8 @@
 #include "pacemaker/common/config/history_entry.h"
 
 #define DETAIL_LOG (LOCALSTATEDIR "/log/pacemaker/pacemaker.log")
-#define LOG_LEAD_S 60 /* of the log before a failure */
+#define LOG_LEAD_S 60  /* of the log before a failure */
+#define DATE_SLACK_S 3 /* results of the same second are dated one after the other */
 
 const char *age_text(pe_sched *s, int64_t when)
 {
@@ -47,6 +48,51 @@ const GPtrArray *failures_within(diagnosis_t *d, const pe_rsc *r)
     const GPtrArray *found = g_hash_table_lookup(d->failures, pe_outer(r));
 
     return found != NULL ? found : &none;
+}
+
+/* ---- units ---- */
+
+/* The class "service" stands for an init script if that has left words. */
+static bool is_unit(const pe_rsc *r, const char *output)
+{
+    return same_text(r->class, "systemd") || (same_text(r->class, "service") && output == NULL);
+}
+
+/* What a monitor finds may have happened right after the monitor before. */
+static long long earliest_cause(const struct pe_failed_op *failed)
+{
+    return xml_int_or(failed->xml, "last-rc-change", 0) - (long long)(pe_op_interval(failed->xml) / 1000);
+}
+
+static const char *unit_log_command(pe_sched *s, const struct pe_failed_op *failed, const pe_rsc *r)
+{
+    long long from = earliest_cause(failed) - LOG_LEAD_S;
+    const char *since = from > 0 ? pe_printf(s, "@%lld", from) : NULL;
+    g_autofree char *command = shell_command(
+        (const char *[]){"journalctl", "--unit", r->type, since != NULL ? "--since" : NULL, since, NULL});
+
+    return pe_strdup(s, command);
+}
+
+void diagnosis_quote_units(diagnosis_t *d, diagnosis_unit_lines_fn lines, void *arg)
+{
+    d->unit_lines = lines;
+    d->unit_lines_arg = arg;
+}
+
+static const char *unit_lines(const diagnosis_t *d, const struct pe_failed_op *failed, const pe_rsc *r)
+{
+    long long began = xml_int_or(failed->xml, "last-rc-change", 0);
+    long long took_ms = xml_int_or(failed->xml, "exec-time", 0);
+    const struct diagnosis_unit_run run = {
+        .node = failed->node,
+        .agent = r->type,
+        .since = earliest_cause(failed) - DATE_SLACK_S,
+        .until = began + took_ms / 1000 + 2, /* both were rounded down */
+        .has_ended = same_text(xml_get(failed->xml, "operation"), "monitor"),
+    };
+
+    return d->unit_lines != NULL && run.since > 0 ? d->unit_lines(d->unit_lines_arg, &run) : NULL;
 }
 
 /* ---- where to read more ---- */
@@ -108,9 +154,9 @@ void offer_log(struct inquiry *q, const struct pe_failed_op *failed, const struc
     if (clause->node == NULL || r->is_conn || r->fencedev) {
         return;
     }
-    if (same_text(r->class, "systemd") || (same_text(r->class, "service") && output == NULL)) {
-        offer_outside(q, pe_printf(q->s, "To see the unit's log, on %s", clause->node->name), "journalctl",
-                      "--unit", r->type, since != NULL ? "--since" : NULL, since);
+    if (is_unit(r, output)) {
+        offer(q, pe_printf(q->s, UNIT_LOG_WHEN, clause->node->name), REMEDY_OUTSIDE,
+              .command = unit_log_command(q->s, failed, r));
     } else if (clause->evidence == NULL && output == NULL) {
         offer_agent_log(q, failed, clause->node, since);
     }
@@ -131,8 +177,9 @@ static bool is_listed(const GArray *list, const struct diagnosis_failure *failur
     return false;
 }
 
-static void add_failure(pe_sched *s, GArray *list, const struct pe_failed_op *failed, bool is_cause)
+static void add_failure(const diagnosis_t *d, GArray *list, const struct pe_failed_op *failed, bool is_cause)
 {
+    pe_sched *s = d->s;
     struct clause clause = failure_clause(s, failed);
     g_autofree char *output = output_of_history(failed->xml);
     const char *task = text_or(xml_get(failed->xml, "operation"), "operation");
@@ -147,6 +194,12 @@ static void add_failure(pe_sched *s, GArray *list, const struct pe_failed_op *fa
 
     if (clause.node == NULL || list->len >= FAILURES_MAX || is_listed(list, &failure)) {
         return;
+    }
+    if (output == NULL && is_unit(clause.rsc, output)) {
+        const char *lines = unit_lines(d, failed, clause.rsc);
+
+        failure.output = lines != NULL ? pe_strdup(s, lines) : NULL;
+        failure.log = unit_log_command(s, failed, clause.rsc);
     }
     failure.text = clause_text(s, &clause);
     failure.age = failure.at > 0 ? age_text(s, failure.at) : NULL;
@@ -166,14 +219,14 @@ void keep_failures(const struct inquiry *q, struct diagnosis_finding *f, const p
 
     for (guint i = 0; i < q->clauses->len; i++) {
         if (clause_at(q, i)->failed != NULL) {
-            add_failure(q->s, list, clause_at(q, i)->failed, true);
+            add_failure(q->d, list, clause_at(q, i)->failed, true);
         }
     }
     for (guint i = 0; own != NULL && i < own->len; i++) {
         const struct pe_failed_op *failed = g_ptr_array_index(own, i);
 
         if (failure_concerns(q->s, failed, r, n) && is_worth_telling(failed)) {
-            add_failure(q->s, list, failed, false);
+            add_failure(q->d, list, failed, false);
         }
     }
     struct diagnosis_failure *kept = pe_alloc(q->s, (list->len + 1) * sizeof(*kept));

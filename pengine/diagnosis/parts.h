@@ -18,6 +18,8 @@ struct diagnosis {
     GHashTable *constraints; /* id of a constraint, or of a rule in it -> that element; made when needed */
     fence_paths_t *fencing;  /* made when needed */
     struct diagnosis_live live;
+    diagnosis_unit_lines_fn unit_lines; /* or NULL */
+    void *unit_lines_arg;
     GHashTable *failures; /* outermost pe_rsc -> array of struct pe_failed_op; made when needed */
     foresight_t *foresight;
     bool computes_effects;
@@ -80,6 +82,7 @@ void offer_remedy(struct inquiry *q, const char *when, const struct remedy *reme
 void offer_words(struct inquiry *q, const char *when, const char *const *words);
 #define offer_outside(q, when, ...) offer_words((q), (when), (const char *[]){__VA_ARGS__, NULL})
 #define WHEN_FIXED "When that is fixed"
+#define UNIT_LOG_WHEN "To see the unit's log, on %s"
 
 enum question { ASK_STOPPED, ASK_UNPROMOTED, ASK_NOT_ON, ASK_UNRUNNABLE, ASK_NODE, ASK_UNMANAGED };
 /* False: this has been asked before, or the chain is too long. True must be followed by answered(). */

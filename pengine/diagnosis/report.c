@@ -46,6 +46,10 @@ static void add_failure_text(GString *text, const struct diagnosis_finding *f, s
     for (char **line = lines; *line != NULL; line++) {
         g_string_append_printf(text, "\n" DIAGNOSIS_QUOTE "%s", *line);
     }
+    /* for a cause, that command is among the remedies */
+    if (!failure->is_cause && failure->output == NULL && failure->log != NULL) {
+        g_string_append_printf(text, "\n" UNIT_LOG_WHEN ": %s", failure->node, failure->log);
+    }
 }
 
 static void add_failures_text(GString *text, const struct diagnosis_finding *f)

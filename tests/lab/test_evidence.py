@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Debian's agents and units are broken in ordinary ways on one node. For each, one crm_resource --why on
-another node must show the line that names the cause (TAP)."""
+another node must show the line that names the cause. A unit's line stays in its node's journal (TAP)."""
 import collections
 import os
 import re
@@ -18,7 +18,8 @@ LISTEN = HOLD + "python3 -m http.server %d; until ss -ltn | grep -q ':%d '; do s
 CASES = [
     Case("a typo in nginx's configuration", "ocf:heartbeat:nginx", {},
          "echo 'gzipp on;' >/etc/nginx/conf.d/typo.conf", r'unknown directive "gzipp" in \S*typo.conf:1'),
-    Case("the same with its unit", "systemd:nginx", {}, "true", r'unknown directive "gzipp"'),
+    Case("another one, with its unit", "systemd:nginx", {},
+         "echo 'sendfil on;' >/etc/nginx/conf.d/typo.conf", "unknown directive .*sendfil"),
     Case("a typo in apache's configuration", "ocf:heartbeat:apache", {},
          "echo 'Lisen 81' >/etc/apache2/conf-enabled/typo.conf", "Invalid command 'Lisen'"),
     Case("apache's port is in use", "systemd:apache2", {},
@@ -49,11 +50,21 @@ monitor) exit 7 ;;
 start)
     seq 5000
     printf 'pin %s refused \\033[2J\\377\\n' "$OCF_RESKEY_pin" >&2
+    for i in $(seq ${OCF_RESKEY_chatter:-0}); do ocf_log warn "still waiting ($i)"; done
     ocf_log err "no answer from db://me:open-sesame@db
 it said: go away"
     exit 1 ;;
 esac
 """
+# It says more than is read of the journal. Then it fails: at once, or when /run/NAME.fails is there.
+SHOP = """#!/bin/sh
+seq 300
+[ "$2" = later ] && systemd-notify --ready && until rm /run/$1.fails 2>/dev/null; do sleep 0.1; done
+echo "the index of $1 is damaged"
+sleep 0.5
+exit 1
+"""
+SHOP_UNIT = "[Service]\nType=notify\nNotifyAccess=all\nExecStart=/usr/local/bin/shop %s %s\n"
 
 
 class Evidence:
@@ -69,6 +80,7 @@ class Evidence:
         for h in (self.one, self.two, self.far):
             services.disable_at_boot(h)
             h.write("/usr/lib/ocf/resource.d/lab/Talker", TALKER, 0o755)
+            h.write("/usr/local/bin/shop", SHOP, 0o755)
             h.write("/etc/pacemaker/authkey", key, 0o644)
         self.far.write("/etc/default/pacemaker", "PCMK_logfile=none\n")
         self.c.boot()
@@ -78,25 +90,62 @@ class Evidence:
         self.c.form()
         self.one.run("crm_attribute", "-n", "stonith-enabled", "-v", "false")
 
-    def add(self, agent, params, node="node2", stop_timeout="20s"):
+    def add(self, agent, params, node="node2", stop_timeout="20s", more_ops=lambda name: ""):
         self.count += 1
         name = "case%d" % self.count
         ops = cibs.op(name, "start", timeout="15s") + cibs.op(name, "stop", timeout=stop_timeout)
         only = cibs.location(name, node, 100, resource_discovery="exclusive")
         self.one.run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
-                     cibs.configuration(cibs.primitive(name, agent, params, ops=ops), only))
+                     cibs.configuration(cibs.primitive(name, agent, params, ops=ops + more_ops(name)), only))
         return name
 
     def why(self, name, *more):
         """One answer, when the failure is known."""
-        L.wait_until(lambda: re.search(name + r"[_ ]\w+ on ", self.c.mon(self.one)), 30,
+        L.wait_until(lambda: re.search(name + r"[_ ](\S+-interval )?\w+ on ", self.c.mon(self.one)), 30,
                      lambda: "a failure of %s:\n%s" % (name, self.c.mon()))
         return self.one.out("crm_resource", "--why", "-r", name, *more)
 
     def breaks(self, case):
         self.two.sh(case.damage)
-        said = self.why(self.add(case.agent, case.params))
-        expect(re.search(case.line, said), said)
+        name = self.add(case.agent, case.params)
+        if case.agent.startswith("systemd:"):
+            self.stays_in_journal(name, case.line, self.two)
+        else:
+            said = self.why(name)
+            expect(re.search(case.line, said), said)
+
+    def stays_in_journal(self, name, line, host):
+        """The unit's node quotes the line, and another has the command that shows it."""
+        elsewhere = self.why(name)
+        self.c.wait_rest()
+        host.run("journalctl", "--sync")
+        there = host.out("crm_resource", "--why", "-r", name)
+        expect(re.search(r"\| .*" + line, there), there)
+        for everybody in elsewhere, self.one.out("cibadmin", "-Q"), self.one.out("crm_incidents"):
+            expect(not re.search(line, everybody), everybody)
+        logged = host.sh(re.search(r"To see the unit's log, on \w+: (.*)", elsewhere)[1]).stdout
+        expect(re.search(line, logged), logged)
+
+    def add_shop(self, host, unit, when, kind="systemd", **more):
+        host.write("/etc/systemd/system/%s.service" % unit, SHOP_UNIT % (unit, when))
+        host.run("systemctl", "daemon-reload")
+        return self.add("%s:%s" % (kind, unit), {}, **more)
+
+    def journal_needs_rights(self):
+        name = self.add_shop(self.two, "books", "now", "service")
+        self.stays_in_journal(name, "index of books", self.two)
+        self.two.sh("useradd -G haclient watcher; useradd -G haclient,systemd-journal reader")
+        for user in "watcher", "reader":
+            said = self.two.out("runuser", "-u", user, "--", "crm_resource", "--why", "-r", name)
+            expect(("index of books" in said) == (user == "reader") and "journalctl --unit" in said, said)
+
+    def recovered_unit(self):
+        name = self.add_shop(self.two, "toys", "later", more_ops=lambda rsc: cibs.op(rsc, "monitor", "2s"))
+        self.c.wait_rest()
+        self.two.run("touch", "/run/toys.fails")
+        self.why(name)
+        self.c.wait_rest()
+        self.stays_in_journal(name, "index of toys", self.two)
 
     def busy(self):
         params = {"device": "none", "directory": "/media", "fstype": "tmpfs", "force_unmount": "false"}
@@ -123,6 +172,12 @@ class Evidence:
                      cibs.primitive("far", cibs.REMOTE, {"server": self.far.addresses[0]}))
         self.is_masked(self.add("ocf:lab:Talker", {"pin": SECRET}, "far"))
 
+    def talkative_agent(self):
+        self.is_masked(self.add("ocf:lab:Talker", {"pin": SECRET, "chatter": 220}, "far"))
+
+    def remote_unit(self):
+        self.stays_in_journal(self.add_shop(self.far, "maps", "now", node="far"), "index of maps", self.far)
+
     def hint(self):
         """A history of upstream has no words."""
         name = self.add("ocf:lab:Talker", {"pin": SECRET})
@@ -148,9 +203,13 @@ class Evidence:
     def steps(self):
         return [("two nodes have Debian's services", self.start),
                 *((case.name, lambda case=case: self.breaks(case)) for case in CASES),
+                ("a unit's last lines are quoted to who may read the journal", self.journal_needs_rights),
+                ("and not those of its recovery", self.recovered_unit),
                 ("a file system is busy", self.busy),
                 ("the words are few, printable, and without secrets", self.secrets),
                 ("also those of a remote node without a log file", self.remote),
+                ("they are the last that an agent wrote to the journal", self.talkative_agent),
+                ("a remote node quotes its own units", self.remote_unit),
                 ("the hint at a log shows the lines", self.hint),
                 ("they outlast the fencing of their node", self.outlasts_node)]
 

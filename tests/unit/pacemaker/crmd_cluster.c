@@ -426,7 +426,7 @@ static int op_rsc_info(void *arg, const char *remote, const char *id, struct lrm
     }
     *info = (struct lrmd_rsc_info){
         .id = g_strdup(id),
-        .class = g_strdup("ocf"),
+        .class = g_strdup(g_hash_table_lookup(node->registered, id)),
         .provider = g_strdup("pacemaker"),
         .type = g_strdup("Dummy"),
     };
@@ -440,7 +440,7 @@ static int op_register(void *arg, const char *remote, const struct lrmd_rsc_info
     if (node->no_executor) {
         return -ENOTCONN;
     }
-    g_hash_table_add(node->registered, g_strdup(info->id));
+    g_hash_table_insert(node->registered, g_strdup(info->id), (char *)g_intern_string(info->class));
     return answer(node, remote, 0);
 }
 
