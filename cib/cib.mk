@@ -2,7 +2,7 @@
 noinst_LIBRARIES += cib/libcibcore.a
 PURE_LIBS += cib/libcibcore.a
 cib_libcibcore_a_SOURCES = \
-	cib/document/acl.c cib/document/acl.h \
+	cib/document/acl.c cib/document/acl.h cib/document/acl_cleanup.c \
 	cib/replication/cib_core.c cib/replication/cib_core.h cib/replication/core_private.h cib/replication/core_commit.c \
 	cib/replication/core_exchange.c cib/replication/core_stamp.c cib/replication/core_size.c cib/replication/core_sync.c \
 	cib/document/compare.c cib/document/compare.h cib/replication/stamp.c cib/replication/stamp.h \

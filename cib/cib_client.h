@@ -57,6 +57,7 @@ enum cib_call_option {
 #define CIB_OP_SECONDARY    "cib_slave"
 #define CIB_OP_SECONDARY_ALL "cib_slave_all"
 #define CIB_OP_IS_PRIMARY   "cib_ismaster"      /* 0 or -EPERM */
+#define CIB_OP_MAY_CLEAN_UP "cib_may_clean_up"  /* 0 or -EACCES: acl_check_cleanup() */
 #define CIB_OP_NOOP         "noop"
 #define CIB_OP_PING         "ping"
 #define CIB_OP_SHUTDOWN     "cib_shutdown_req"

@@ -9,8 +9,8 @@
  * or an attribute error when it cannot be asked. */
 void feed_print_ring(output_t *out);
 
-/* Add <rights read configure cleanup>, each "true" or "false": what to offer to this process's user, who got
- * cib (NULL: nothing) and rc from a query. The daemons decide, and may refuse what is offered. */
+/* Add <rights read configure cleanup status>, each "true" or "false": what to offer to this process's user,
+ * who got cib (NULL: nothing) and rc from a query. The daemons decide, and may refuse what is offered. */
 void feed_print_rights(output_t *out, xmlNode *cib, int rc);
 
 /* Add <diagnosis>, <members> with the findings of the members of groups, and <cluster>: its name, the

@@ -20,8 +20,10 @@ void feed_print_rights(output_t *out, xmlNode *cib, int rc)
 
     cib_env_init(&env, false);
     bool configure = cib != NULL && acl_might_write(&env, cib, user, NULL);
-    bool cleanup = configure && acl_might_write(&env, cib, user, xml_first(cib, "status"));
+    xmlNode *resources = xml_first(xml_first(cib, "configuration"), "resources");
+    bool status = configure && acl_might_write(&env, cib, user, xml_first(cib, "status"));
+    bool cleanup = status || (configure && acl_might_write(&env, cib, user, resources));
 
     out_xml(out, "rights", "read", truth(rc != -EACCES), "configure", truth(configure), "cleanup",
-            truth(cleanup), NULL);
+            truth(cleanup), "status", truth(status), NULL);
 }

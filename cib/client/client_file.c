@@ -251,7 +251,7 @@ static bool supported(const char *op)
 {
     static const char *const ops[] = {
         CIB_OP_QUERY,  CIB_OP_MODIFY, CIB_OP_APPLY_DIFF, CIB_OP_BUMP,    CIB_OP_REPLACE,
-        CIB_OP_CREATE, CIB_OP_DELETE, CIB_OP_ERASE,      CIB_OP_UPGRADE,
+        CIB_OP_CREATE, CIB_OP_DELETE, CIB_OP_ERASE,      CIB_OP_UPGRADE, CIB_OP_MAY_CLEAN_UP,
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(ops); i++) {

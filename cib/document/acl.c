@@ -217,18 +217,7 @@ static bool is_scaffolding(const xmlNode *node)
 
 static bool may_create(const struct track *track, const xmlNode *node)
 {
-    if (is_scaffolding(node)) {
-        return true;
-    }
-    for (; !track->acl_empty && node != NULL && node->type == XML_ELEMENT_NODE; node = node->parent) {
-        if (marked(node, MARK_ACL_DENY)) {
-            return false;
-        }
-        if (marked(node, MARK_ACL_WRITE)) {
-            return true;
-        }
-    }
-    return false;
+    return is_scaffolding(node) || (!track->acl_empty && marks_allow_write(node));
 }
 
 static bool check_created(const struct track *track, xmlNode *node)

@@ -20,6 +20,12 @@ xmlNode *acl_filtered_copy(struct cib_env *env, const xmlNode *tree, const xmlNo
 /* After an operation: were all edits allowed, created elements included? */
 bool acl_check_created(struct cib_env *env, xmlNode *tree, const xmlNode *config, const char *user);
 
+/* Do the user's rights to the configuration allow a cleanup? 0 or -EACCES. The question names what of:
+ *   <cleanup resource="NAME"/>                    one resource, by a name that the status has for it
+ *   <cleanup only-failed="true" [node="NAME"]/>   all that have a fail count
+ *   <cleanup/>                                    all */
+int acl_check_cleanup(struct cib_env *env, const xmlNode *cib, const char *user, const xmlNode *question);
+
 /* For what is offered to a user, from the user's own view of the CIB: false when the permissions there give
  * no right to write in part (NULL: anywhere). true when the view hides them. */
 bool acl_might_write(struct cib_env *env, xmlNode *view, const char *user, const xmlNode *part);

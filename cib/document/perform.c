@@ -427,6 +427,8 @@ void cib_perform(struct cib_env *env, const struct cib_change *change, xmlNode *
         result->rc = -EPROTONOSUPPORT;
     } else if (op->privileged && !change->privileged) {
         result->rc = -EACCES;
+    } else if (strcmp(op->name, CIB_OP_MAY_CLEAN_UP) == 0) {
+        result->rc = acl_check_cleanup(env, current, change->user, change->input);
     } else if (op->modifies) {
         perform_change(env, change, op, current, result);
     } else {

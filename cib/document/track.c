@@ -192,18 +192,23 @@ static void mark_dirty_up(xmlNode *node)
 }
 
 /* Inner permissions override outer ones; on one element deny beats write (cib.md §9.3). */
-static bool may_write(struct track *track, const xmlNode *node)
+bool marks_allow_write(const xmlNode *node)
 {
-    if (!track->acl_enabled) {
-        return true;
-    }
-    for (; !track->acl_empty && node != NULL && node->type == XML_ELEMENT_NODE; node = node->parent) {
+    for (; node != NULL && node->type == XML_ELEMENT_NODE; node = node->parent) {
         if (marked(node, MARK_ACL_DENY)) {
-            break;
+            return false;
         }
         if (marked(node, MARK_ACL_WRITE)) {
             return true;
         }
+    }
+    return false;
+}
+
+static bool may_write(struct track *track, const xmlNode *node)
+{
+    if (!track->acl_enabled || (!track->acl_empty && marks_allow_write(node))) {
+        return true;
     }
     track->acl_denied = true;
     return false;

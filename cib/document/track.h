@@ -128,6 +128,9 @@ id_index_t *track_index(const xmlNode *node);
 /* Does the tracker hold a configuration change (cib.md §2.2)? */
 bool track_config_changed(const xmlNode *root);
 
+/* Whether the marks of a user's permissions let that user change the element. */
+bool marks_allow_write(const xmlNode *node);
+
 /* "/cib/configuration/resources/primitive[@id='a']"; the caller frees. */
 char *node_path(const xmlNode *node);
 void node_path_append(GString *path, const xmlNode *node);

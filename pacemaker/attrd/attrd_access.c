@@ -1,5 +1,5 @@
 /* Access control for the attribute manager's clients: a dry run, as the user, of deleting from the CIB's
- * status what the request would change. */
+ * status what the request would change. Whoever may write a resource needs no such right for its failures. */
 #include "config.h"
 #include "pacemaker/attrd/attrd_access.h"
 
@@ -115,6 +115,50 @@ static char *fail_count_path(const xmlNode *request)
     return cleanup_path(request, below);
 }
 
+/* The resource whose failures a single update is about, with what follows its name; or NULL. */
+static const char *resource_of_update(const xmlNode *request)
+{
+    static const char *const prefixes[] = {"fail-count-", "last-failure-"};
+    const char *name = xml_get(request, "attr_name");
+
+    if (name == NULL || xml_get(request, "attr_regex") != NULL || xml_first(request, "op") != NULL) {
+        return NULL;
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(prefixes); i++) {
+        if (g_str_has_prefix(name, prefixes[i])) {
+            return name + strlen(prefixes[i]);
+        }
+    }
+    return NULL;
+}
+
+/* The names in a cleanup become part of a regular expression, which could match any attribute. */
+static bool is_pattern(const char *name)
+{
+    return name != NULL && strpbrk(name, "|*+?()[]{}\\") != NULL;
+}
+
+/* For acl_check_cleanup(); NULL: the request may be about more than failures. */
+static xmlNode *cleanup_question(const xmlNode *request)
+{
+    const char *rsc = is_cleanup(request) ? xml_get(request, "attr_resource") : resource_of_update(request);
+
+    if (rsc == NULL && !is_cleanup(request)) {
+        return NULL;
+    }
+    if (is_pattern(rsc) || is_pattern(xml_get(request, "attr_clear_operation"))) {
+        return NULL;
+    }
+    xmlNode *question = xml_new("cleanup");
+
+    xml_set(question, "resource", rsc);
+    if (rsc == NULL) {
+        xml_set_bool(question, "only-failed", true);
+        xml_set(question, "node", xml_get(request, "attr_host"));
+    }
+    return question;
+}
+
 /* ---- asking ---- */
 
 static void finish(struct trial *trial, int rc)
@@ -164,6 +208,29 @@ static void try_path(cib_t *cib, struct trial *trial, const char *path)
     }
 }
 
+static void resources_judged(cib_t *cib, int call_id, int rc, xmlNode *output, void *arg)
+{
+    struct trial *trial = arg;
+
+    if (rc == -EACCES) {
+        try_path(cib, trial, trial->path);
+    } else {
+        finish(trial, rc);
+    }
+}
+
+static void try_resources(cib_t *cib, struct trial *trial, const xmlNode *question)
+{
+    cib_set_user(cib, xml_get(trial->request, "attr_user"));
+    int rc = cib_send(cib, CIB_OP_MAY_CLEAN_UP, NULL, NULL, question, CIB_OPT_SCOPE_LOCAL, TRIAL_SECONDS,
+                      resources_judged, trial, NULL);
+
+    cib_set_user(cib, NULL);
+    if (rc < 0) {
+        finish(trial, -ENOTCONN);
+    }
+}
+
 /* A dry run costs every node a copy of the CIB; this query is local and small. */
 static void options_read(cib_t *cib, int call_id, int rc, xmlNode *options, void *arg)
 {
@@ -180,12 +247,13 @@ static void options_read(cib_t *cib, int call_id, int rc, xmlNode *options, void
     }
 }
 
-/* Fail counts may be cleared by a user who may delete them, or the resource's history: the controller asks
- * for no more than that. */
+/* Fail counts may be cleared by a user who may write the resource, or delete its history: the controller asks
+ * for no more than that. The right to delete the fail counts themselves will do as well. */
 void attrd_access_check(cib_t *cib, const char *own_node, const xmlNode *request, attrd_access_fn done,
                         void *arg)
 {
     struct trial *trial = g_new0(struct trial, 1);
+    XML_AUTO xmlNode *question = cleanup_question(request);
 
     *trial = (struct trial){
         .request = xml_copy(request),
@@ -196,6 +264,8 @@ void attrd_access_check(cib_t *cib, const char *own_node, const xmlNode *request
     };
     if (++trials > TRIALS_MAX) {
         finish(trial, -EBUSY);
+    } else if (question != NULL) {
+        try_resources(cib, trial, question);
     } else if (cib_send(cib, CIB_OP_QUERY, NULL, "crm_config", NULL, CIB_OPT_SCOPE_LOCAL, TRIAL_SECONDS,
                         options_read, trial, NULL) < 0) {
         finish(trial, -ENOTCONN);

@@ -10,7 +10,7 @@
  * fuzz-sources: cib/document/compare.c cib/replication/core_commit.c cib/replication/core_stamp.c
  * fuzz-sources: cib/replication/core_sync.c cib/document/ops.c cib/document/patch.c cib/document/patch1.c
  * fuzz-sources: cib/document/patch_apply.c cib/document/perform.c cib/document/sections.c
- * fuzz-sources: cib/document/merge.c cib/document/track.c cib/document/version.c
+ * fuzz-sources: cib/document/merge.c cib/document/track.c cib/document/version.c cib/document/acl_cleanup.c
  * fuzz-sources: cib/replication/core_calls.c cib/replication/stamp_text.c
  * fuzz-sources: cib/replication/core_exchange.c cib/replication/stamp.c cib/document/transaction.c
  * fuzz-sources: cib/document/id_index.c cib/document/id_path.c pacemaker/common/config/cluster_option*.c

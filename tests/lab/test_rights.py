@@ -12,6 +12,8 @@ CHANGES = {"locked": "passwd -l %s", "expired": "chage -E 1 %s", "left": "gpassw
            "renewed": "echo %s:other | chpasswd"}
 READS = '<acl_permission id="%s-reads" kind="read" xpath="/cib"/>'
 WRITES = {"operator": "/cib/status", "owner": "//lrm_resource[@id='café']", "author": "/cib/configuration",
+          "keeper": "//primitive[@id='café']//nvpair[@name='target-role']",
+          "neighbour": "//primitive[@id='remote3']",
           **dict.fromkeys(["viewer", *CHANGES])}
 ACLS = "".join(
     '<acl_role id="%s-role">%s%s</acl_role><acl_target id="%s"><role id="%s-role"/></acl_target>' %
@@ -116,7 +118,8 @@ class Rights:
                                 "attrd_updater -D -N node2 -n " + COUNT,
                                 "crm_attribute -l reboot -D -N node2 -n " + COUNT):
             self.is_refused("viewer", line)
-        self.is_refused("author", CLEANUPS[0])
+        for line in CLEANUPS:
+            self.is_refused("neighbour", line)
         self.is_refused("viewer", CLEANUPS[0], self.remote)
         status, text = self.client("viewer").run("do-cleanup", "café")
         expect(status == 4 and "Permission denied" in text, "on the page: %d %s" % (status, text))
@@ -134,6 +137,19 @@ class Rights:
                            ("viewer", "attrd_updater -p -n private -U 1")):
             expect(self.as_user(user, line)[0] == 0, "%s, %s" % (user, line))
 
+    def writers(self):
+        for line in CLEANUPS:
+            self.cleans("author", line)
+        for line in CLEANUPS[:3] + ("crm_failcount -D -r café -N node2",):
+            self.cleans("keeper", line)
+        self.cleans("keeper", host=self.remote)
+        self.is_refused("keeper", "crm_resource --refresh")
+        self.is_refused("author", "attrd_updater -n after -U 3")
+        self.fail()
+        status, text = self.client("keeper").run("do-cleanup", "café")
+        expect(status == 0, "on the page: %d %s" % (status, text))
+        L.wait_until(lambda: self.failure() == (False, False), 60, "the cleanup on the page")
+
     def history(self):
         for user, wanted in (("stranger", 4), ("viewer", 0), ("hacluster", 0)):
             status, text = self.client(user).run("history")
@@ -146,13 +162,13 @@ class Rights:
         self.c.wait_complete()
 
     def rights_are_told(self):
-        for user, wanted in (("stranger", "false false false"), ("viewer", "true false false"),
-                             ("author", "true true false"), ("owner", "true true true"),
-                             ("hacluster", "true true true")):
+        for user, wanted in (("stranger", "false false false false"), ("viewer", "true false false false"),
+                             ("author", "true true true false"), ("owner", "true true true true"),
+                             ("hacluster", "true true true true")):
             text = self.one.sh("setpriv --reuid %s --regid=haclient --init-groups "
                                "$(find /usr/lib* -maxdepth 3 -name quorate-web-feed) | grep -m 1 ^rights" %
                                user).stdout
-            expect('read="%s" configure="%s" cleanup="%s"' % tuple(wanted.split()) in text,
+            expect('read="%s" configure="%s" cleanup="%s" status="%s"' % tuple(wanted.split()) in text,
                    user + ": " + text)
 
     def names(self):
@@ -177,9 +193,10 @@ class Rights:
             ("two nodes and a remote node, quorate-web on port 443", self.start),
             ("without access control lists every member of haclient cleans up", self.without_lists),
             ("users log in, and then their accounts change", self.accounts_change),
-            ("a user who may not write the status is refused, and the failure stays", self.refusals),
+            ("a user who may write neither resource nor status is refused", self.refusals),
             ("a locked or expired account loses its login and the metrics", self.logins_end),
             ("root, hacluster and users who may write that status clean up", self.permissions),
+            ("so do users who may write the resource, or only stop it", self.writers),
             ("a user without rights sees no history", self.history),
             ("a user who may not write the status confirms no fencing", self.confirmation),
             ("the page is told what its user may do", self.rights_are_told),

@@ -224,7 +224,8 @@ function model() {
     return {
         name: get(about, "name"), version: get(about, "admin_epoch") + "." + get(about, "epoch"),
         whole: get(about, "sees-all-sections") === "true",
-        mayChange: get(parts.get("rights"), "configure") === "true", mayWriteStatus: get(parts.get("rights"), "cleanup") === "true",
+        mayChange: get(parts.get("rights"), "configure") === "true", mayCleanUp: get(parts.get("rights"), "cleanup") === "true",
+        mayWriteStatus: get(parts.get("rights"), "status") === "true",
         failCounts: section("node_history").flatMap(readFailCounts),
         up: get(connection, "state") === "up", error: get(connection, "error"),
         nodes: readNodes(section("ring")), services: section("resources").map(element => readService(element)),

@@ -63,7 +63,7 @@ function serviceActions(service) {
         !places.some(place => place.node === node.name)).map(node => node.name);
     const replicas = places.filter(place => place.state === "started").map(place => place.node).sort();
     const moves = runs && !service.cloned && others.length > 0, id = [service.id];
-    const cleanup = cluster.mayWriteStatus && (failuresOf(service).length > 0 || failCountsOf(service).length > 0) && offer("Clean up", "cleanup", id);
+    const cleanup = cluster.mayCleanUp && (failuresOf(service).length > 0 || failCountsOf(service).length > 0) && offer("Clean up", "cleanup", id);
     if (service.implicit || service.orphan) return [cleanup];
     return [
         cleanup,

@@ -170,7 +170,7 @@ void lrm_probe_orphan(struct crmd *c, struct exec_node *node, const char *rsc_id
 void lrm_late_end(struct crmd *c);
 void lrm_late_note(struct crmd *c, const struct exec_node *node, const struct lrmd_rsc_info *info,
                    const lrmd_event_t *event, long long lock_time);
-void lrm_late_forget(struct crmd *c, const char *node, const char *rsc_id, const char *user);
+void lrm_late_forget(struct crmd *c, const char *node, const char *rsc_id);
 
 /* ---- lrm_history.c ---- */
 char *op_key_text(const char *rsc, const char *op, unsigned interval_ms);
@@ -186,7 +186,7 @@ void history_write(struct crmd *c, struct exec_node *node, const struct lrmd_rsc
 /* The operation with that cookie waits for it. */
 void history_write_first(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
                          const lrmd_event_t *event, unsigned cookie);
-void history_erase(struct crmd *c, const char *node, const char *rsc_id, const char *user);
+void history_erase(struct crmd *c, const char *node, const char *rsc_id);
 
 /* ---- former.c ---- */
 void former_add(const struct crmd *c, xmlNode *resources); /* those that are not there yet */

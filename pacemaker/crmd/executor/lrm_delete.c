@@ -45,11 +45,11 @@ static gboolean pending_of(gpointer id, gpointer value, gpointer rsc_id)
     return same_text(((struct pending_op *)value)->info.id, rsc_id);
 }
 
-static void forget_resource(struct crmd *c, struct exec_node *node, const char *rsc_id, const char *user)
+static void forget_resource(struct crmd *c, struct exec_node *node, const char *rsc_id)
 {
     log_info("Removing resource %s from memory and history of %s", rsc_id, text_or(node->name, c->name));
     g_hash_table_remove(node->history, rsc_id);
-    history_erase(c, text_or(node->name, c->name), rsc_id, user);
+    history_erase(c, text_or(node->name, c->name), rsc_id);
     g_hash_table_foreach_remove(node->pending, pending_of, (gpointer)rsc_id);
 }
 
@@ -72,7 +72,7 @@ static void answer_waiting(struct crmd *c, struct exec_node *node, const char *r
 
 void lrm_resource_deleted(struct crmd *c, struct exec_node *node, const char *rsc_id)
 {
-    forget_resource(c, node, rsc_id, NULL);
+    forget_resource(c, node, rsc_id);
     answer_waiting(c, node, rsc_id);
 }
 
@@ -80,7 +80,7 @@ static void unregistered(struct crmd *c, struct exec_node *node, const struct ex
                          const xmlNode *reply)
 {
     const xmlNode *msg = call->request;
-    const char *rsc_id = call->rsc_id, *user = xml_get(msg, "crm_user");
+    const char *rsc_id = call->rsc_id;
 
     if (rc == -EINPROGRESS) {
         const char *reference = xml_get(msg, "reference");
@@ -94,7 +94,7 @@ static void unregistered(struct crmd *c, struct exec_node *node, const struct ex
         answer(c, node, msg, rsc_id, rc);
         return;
     }
-    forget_resource(c, node, rsc_id, privileged_user(user) ? NULL : user);
+    forget_resource(c, node, rsc_id);
     answer(c, node, msg, rsc_id, 0);
     answer_waiting(c, node, rsc_id);
 }
@@ -121,6 +121,7 @@ struct checked_delete {
     char *node, *rsc_id;
     xmlNode *msg;
     lrm_vouched_fn vouched; /* only with mode="cib" */
+    core_cib_done_fn then;  /* gets the verdict */
 };
 
 static void checked_free(void *data)
@@ -135,7 +136,7 @@ static void checked_free(void *data)
 
 /* The engine deletes a history to end a shutdown lock, which says nothing about the resource. */
 static void delete_from_cib(struct crmd *c, const xmlNode *msg, const char *node, const char *rsc_id,
-                            const char *user, lrm_vouched_fn vouched)
+                            lrm_vouched_fn vouched)
 {
     if (!from_engine(msg)) {
         g_autofree char *who =
@@ -144,11 +145,11 @@ static void delete_from_cib(struct crmd *c, const xmlNode *msg, const char *node
         log_notice("Forgetting %s on offline node %s by order of %s", rsc_id, node, who);
         vouched(c, rsc_id, node, who);
     }
-    history_erase(c, node, rsc_id, user);
+    history_erase(c, node, rsc_id);
     answer(c, lrm_node_find(c, node), msg, rsc_id, 0);
 }
 
-/* The trial of the deletion as the requesting user ended. */
+/* The rights of the requesting user are known. */
 static void may_delete(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
 {
     const struct checked_delete *checked = data;
@@ -160,8 +161,7 @@ static void may_delete(struct crmd *c, int call_id, int rc, const xmlNode *outpu
         log_err("Not deleting history of %s as the user may not: %s", checked->rsc_id, pcmk_strerror(rc));
         answer(c, node, checked->msg, checked->rsc_id, rc);
     } else if (checked->vouched) {
-        delete_from_cib(c, checked->msg, text_or(checked->node, c->name), checked->rsc_id,
-                        xml_get(checked->msg, "crm_user"), checked->vouched);
+        delete_from_cib(c, checked->msg, text_or(checked->node, c->name), checked->rsc_id, checked->vouched);
     } else if (node) {
         unregister(c, node, checked->msg, checked->rsc_id);
     }
@@ -174,26 +174,50 @@ static char *history_or_claims(const char *history, const char *node, const char
                            "[not(@released)][not(%s)]", history, node, rsc_id, rsc_id, history);
 }
 
-/* A dry run of deleting the resource's history (rsc_id NULL: that of all) as the requesting user. */
-static void try_as_user(struct crmd *c, const xmlNode *msg, const char *node, const char *rsc_id,
-                        lrm_vouched_fn vouched, core_cib_done_fn then)
+static void ask_as_user(struct crmd *c, struct crmd_cib_call *call, const struct checked_delete *request,
+                        core_cib_done_fn done)
 {
-    struct checked_delete *checked = g_new0(struct checked_delete, 1);
+    struct checked_delete *kept = g_new(struct checked_delete, 1);
+
+    *kept = *request;
+    kept->node = g_strdup(request->node);
+    kept->rsc_id = g_strdup(request->rsc_id);
+    kept->msg = xml_copy(request->msg);
+    call->user = xml_get(request->msg, "crm_user");
+    core_cib_call_full(c, call, done, kept, checked_free);
+}
+
+/* A user who may not write the resource needs the right to delete its history, which a dry run shows. */
+static void resource_judged(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
+{
+    const struct checked_delete *checked = data;
+    const char *node = text_or(checked->node, c->name), *rsc_id = checked->rsc_id;
+
+    if (rc != -EACCES) {
+        checked->then(c, call_id, rc, output, data);
+        return;
+    }
     g_autofree char *which = rsc_id ? g_strdup_printf("[@id='%s']", rsc_id) : g_strdup("");
-    g_autofree char *history =
-        g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource%s", text_or(node, c->name), which);
-    char *xpath = vouched ? history_or_claims(history, node, rsc_id) : g_strdup(history);
+    g_autofree char *history = g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource%s", node, which);
+    g_autofree char *xpath = checked->vouched ? history_or_claims(history, node, rsc_id) : g_strdup(history);
     struct crmd_cib_call call = {
-        .op = "cib_delete", .section = xpath, .user = xml_get(msg, "crm_user"),
+        .op = "cib_delete", .section = xpath,
         .options = CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE | CIB_DRYRUN,
     };
 
-    checked->node = g_strdup(node);
-    checked->rsc_id = g_strdup(rsc_id);
-    checked->msg = xml_copy(msg);
-    checked->vouched = vouched;
-    core_cib_call_full(c, &call, then, checked, checked_free);
-    g_free(xpath);
+    ask_as_user(c, &call, checked, checked->then);
+}
+
+/* Asks the CIB manager whether the requesting user may clean up the resource (rsc_id NULL: all of them). */
+static void try_as_user(struct crmd *c, const xmlNode *msg, const char *node, const char *rsc_id,
+                        lrm_vouched_fn vouched, core_cib_done_fn then)
+{
+    const struct checked_delete request = {(char *)node, (char *)rsc_id, (xmlNode *)msg, vouched, then};
+    XML_AUTO xmlNode *question = xml_new("cleanup");
+    struct crmd_cib_call call = {.op = "cib_may_clean_up", .data = question, .options = CIB_SCOPE_LOCAL};
+
+    xml_set(question, "resource", rsc_id);
+    ask_as_user(c, &call, &request, resource_judged);
 }
 
 /* info NULL: the executor does not know the resource, which is as good as deleted. */
@@ -225,7 +249,7 @@ void lrm_delete_cib_only(struct crmd *c, const xmlNode *msg, lrm_vouched_fn vouc
     if (node == NULL || rsc_id == NULL) {
         log_err("Ignoring deletion request without %s", node ? "resource" : "node");
     } else if (privileged_user(user)) {
-        delete_from_cib(c, msg, node, rsc_id, NULL, vouched);
+        delete_from_cib(c, msg, node, rsc_id, vouched);
     } else {
         try_as_user(c, msg, node, rsc_id, vouched, may_delete);
     }
@@ -268,14 +292,14 @@ static void reprobe_resources(struct crmd *c, struct exec_node *node, const xmlN
             if (node->connected) {
                 exec_unregister(c, node, &(struct exec_call){.rsc_id = rsc_id});
             }
-            forget_resource(c, node, rsc_id, NULL);
+            forget_resource(c, node, rsc_id);
         } else {
             struct exec_node *remote = lrm_node_find(c, rsc_id);
 
             if (remote && remote != node) {
                 reprobe_node(c, remote, resources);
             }
-            forget_resource(c, node, rsc_id, NULL);
+            forget_resource(c, node, rsc_id);
         }
         g_free(rsc_id);
     }

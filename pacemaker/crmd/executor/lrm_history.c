@@ -552,14 +552,14 @@ static void erased(struct crmd *c, int call_id, int rc, const xmlNode *output, v
     }
 }
 
-void history_erase(struct crmd *c, const char *node, const char *rsc_id, const char *user)
+void history_erase(struct crmd *c, const char *node, const char *rsc_id)
 {
     char *xpath =
         g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource[@id='%s']", node, rsc_id);
     struct crmd_cib_call call = {
-        .op = "cib_delete", .section = xpath, .user = user, .options = CIB_QUORUM_OVERRIDE | CIB_XPATH,
+        .op = "cib_delete", .section = xpath, .options = CIB_QUORUM_OVERRIDE | CIB_XPATH,
     };
 
-    lrm_late_forget(c, node, rsc_id, user);
+    lrm_late_forget(c, node, rsc_id);
     core_cib_call_full(c, &call, erased, xpath, g_free);
 }

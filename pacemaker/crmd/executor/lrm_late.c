@@ -7,8 +7,7 @@
 
 struct record {
     struct lrmd_rsc_info info;
-    lrmd_event_t *event; /* NULL: forgotten, as asked by user */
-    char *user;
+    lrmd_event_t *event; /* NULL: forgotten */
     long long lock_time;
 };
 
@@ -18,7 +17,6 @@ static void record_free(void *data)
 
     lrmd_rsc_info_clear(&record->info);
     lrmd_event_free(record->event);
-    g_free(record->user);
     g_free(record);
 }
 
@@ -52,11 +50,11 @@ void lrm_late_note(struct crmd *c, const struct exec_node *node, const struct lr
         return;
     }
     record = g_new(struct record, 1);
-    *record = (struct record){lrmd_rsc_info_copy(info), lrmd_event_keep(event), NULL, lock_time};
+    *record = (struct record){lrmd_rsc_info_copy(info), lrmd_event_keep(event), lock_time};
     g_ptr_array_add(c->lrm->late_records, record);
 }
 
-void lrm_late_forget(struct crmd *c, const char *node, const char *rsc_id, const char *user)
+void lrm_late_forget(struct crmd *c, const char *node, const char *rsc_id)
 {
     struct record *forgotten;
 
@@ -72,7 +70,6 @@ void lrm_late_forget(struct crmd *c, const char *node, const char *rsc_id, const
     }
     forgotten = g_new0(struct record, 1);
     forgotten->info.id = g_strdup(rsc_id);
-    forgotten->user = g_strdup(user);
     g_ptr_array_add(c->lrm->late_records, forgotten);
 }
 
@@ -112,7 +109,7 @@ void lrm_late_stored(struct crmd *c, const xmlNode *patchset)
             if (record->event) {
                 history_write(c, c->lrm->local, &record->info, record->event, record->lock_time);
             } else {
-                history_erase(c, c->name, record->info.id, record->user);
+                history_erase(c, c->name, record->info.id);
             }
         }
         g_ptr_array_unref(records);

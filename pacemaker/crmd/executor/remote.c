@@ -349,7 +349,7 @@ static void forget_before_repeated_probe(struct crmd *c, const struct exec_node 
 
     if (is_marked && !node->connected && history && history->last
         && strcmp(history->last->op_type, "monitor") != 0) {
-        history_erase(c, c->name, node->name, NULL);
+        history_erase(c, c->name, node->name);
         g_hash_table_remove(c->lrm->local->history, node->name);
     }
 }

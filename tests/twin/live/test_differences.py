@@ -24,6 +24,8 @@ READER = """<acls><acl_role id="reader"><acl_permission id="all" kind="read" xpa
 <acl_target id="guest"><role id="reader"/></acl_target></acls>"""
 OPERATOR = READER.replace("</acl_role>", '<acl_permission id="status" kind="write" xpath="/cib/status"/>'
                           "</acl_role>")
+AUTHOR = OPERATOR.replace("/cib/status", "/cib/configuration/resources")
+FAILING_UNIT = "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'echo out of ink; sleep 0.5; exit 1'\n"
 
 
 def row(name, upstream, quorate):
@@ -117,6 +119,19 @@ def a_failure_is_recorded_and_whether_another_node_has_its_words(side):
     return has_failed, "No such file" in second.out("crm_resource", "--why", "-r", "a9")
 
 
+@beside("agent-output", both=(True, False))
+def the_line_of_a_unit_is_in_the_journal_and_whether_in_the_cib(side):
+    first, second, _ = members(side)
+    first.write("/etc/systemd/system/printer.service", FAILING_UNIT)
+    first.run("systemctl", "daemon-reload")
+    second.run("cibadmin", "-M", "-c", "-o", "configuration", "-X", cibs.configuration(
+        cibs.primitive("a9", "systemd:printer"),
+        cibs.location("a9", first.name, 100, resource_discovery="exclusive")))
+    L.wait_until(lambda: "a9_last_failure_0" in second.out("cibadmin", "-Q"), 60, "the failure")
+    return ("out of ink" in first.out("journalctl", "--unit", "printer"),
+            "out of ink" in second.out("cibadmin", "-Q"))
+
+
 def agent_on(side, damage):
     """ocf:own:Copy is Dummy, but for a command on node1."""
     for host in side.hosts.values():
@@ -177,12 +192,17 @@ def a_change_with_quorum_outlasts_more_changes_without(side):
     return succeeds(third, "crm_attribute", "-n", "by-majority", "-G")
 
 
-def changes_an_attribute(side, acls):
+def give_guest(side, acls):
     first = members(side)[0]
     for host in members(side):
-        host.sh("id guest || useradd -G haclient guest")
+        host.sh("id guest || useradd -m -G haclient guest")
     first.run("cibadmin", "--create", "-o", "configuration", "-X", acls)
     first.run("crm_attribute", "-n", "enable-acl", "-v", "true")
+
+
+def changes_an_attribute(side, acls):
+    first = members(side)[0]
+    give_guest(side, acls)
     first.run("attrd_updater", "-n", "load", "-U", "1")
     expect(side.rest(), "the cluster does not come to rest")
     first.run("runuser", "-u", "guest", "--", "attrd_updater", "-n", "load", "-U", "9", check=False)
@@ -197,6 +217,36 @@ def a_reader_changes_an_attribute(side):
 @beside("status-needs-rights", both=True)
 def a_user_who_may_write_the_status_changes_an_attribute(side):
     return changes_an_attribute(side, OPERATOR)
+
+
+def cleans_up(side, acls, commands):
+    """The exit status of each command after a failure of b1, and whether the fail count goes."""
+    first, second, _ = members(side)
+
+    def has_count():
+        return "fail-count-b1" in first.out("cibadmin", "-Q")
+
+    give_guest(side, acls)
+    seen = []
+    for command in commands:
+        expect(side.rest(), "the cluster does not come to rest")
+        first.run("crm_resource", "--fail", "-r", "b1", "-N", second.name)
+        L.wait_until(has_count, 60, "the failure")
+        expect(side.rest(), "the cluster does not come to rest")
+        status = first.run("runuser", "-u", "guest", "--", *command.split(), check=False).returncode
+        seen.append((status, happens(lambda: not has_count())))
+    return seen
+
+
+@row("status-needs-rights", upstream=[(0, True)], quorate=[(4, False)])
+def status_of_a_cleanup_by_a_reader_and_whether_the_count_goes(side):
+    return cleans_up(side, READER, ["crm_resource --cleanup -r b1"])
+
+
+@beside("status-needs-rights", both=[(0, True)] * 3)
+def a_user_who_may_write_the_resources_cleans_up(side):
+    return cleans_up(side, AUTHOR, ["crm_resource --cleanup", "pcs resource cleanup b1",
+                                    "crm resource refresh b1"])
 
 
 @beside("expired-failure", both=[])

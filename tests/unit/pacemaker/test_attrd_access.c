@@ -13,14 +13,20 @@
 #include "pacemaker/attrd/attrd_access.h"
 #include "pacemaker/common/xml/xml.h"
 
+#define RESOURCES                                                                                            \
+    "<resources><group id='shop'><primitive id='web'/><primitive id='db'/></group>"                          \
+    "<clone id='pings'><primitive id='ping'/></clone><bundle id='box'><primitive id='app'/></bundle>"        \
+    "<primitive id='box-1'/><primitive id='vm'><meta_attributes id='vm-meta'>"                               \
+    "<nvpair id='vm-guest' name='remote-node' value='guest'/></meta_attributes></primitive></resources>"
 #define CIB                                                                                                  \
     "<cib validate-with='none' crm_feature_set='3.16.1' admin_epoch='0' epoch='1' num_updates='0'>"          \
     "<configuration><crm_config><cluster_property_set id='o'><nvpair id='acl' name='enable-acl' "            \
-    "value='%s'/></cluster_property_set></crm_config><nodes/><resources/><constraints/><acls>"               \
+    "value='%s'/></cluster_property_set></crm_config><nodes/>" RESOURCES "<constraints/><acls>"              \
     "<acl_role id='r'><acl_permission id='reads' kind='read' xpath='/cib'/>"                                 \
     "<acl_permission id='writes' kind='write' xpath=\"%s\"/></acl_role>"                                     \
     "<acl_target id='user'><role id='r'/></acl_target></acls></configuration><status>"                       \
     "<node_state id='1' uname='Alpha'><transient_attributes id='1'><instance_attributes id='s'>"             \
+    "<nvpair id='l' name='load' value='1'/>"                                                                 \
     "<nvpair id='f' name='fail-count-web#start_0' value='1'/></instance_attributes></transient_attributes>"  \
     "<lrm id='1'><lrm_resources><lrm_resource id='web'/><lrm_resource id='db'/></lrm_resources></lrm>"       \
     "</node_state></status></cib>"
@@ -67,7 +73,7 @@ static void a_reader_clears_no_fail_count(void **state)
 
     for (size_t i = 0; i < G_N_ELEMENTS(requests); i++) {
         assert_false(may("true", NOTHING, requests[i]));
-        assert_false(may("true", "/cib/configuration", requests[i]));
+        assert_false(may("true", "//constraints", requests[i]));
         assert_true(may("true", "/cib/status", requests[i]));
         assert_true(may("false", NOTHING, requests[i]));
     }
@@ -81,6 +87,53 @@ static void the_right_to_one_resource_is_enough_for_it(void **state)
         assert_true(may("true", rights[i], CLEAN("attr_host='alpha' attr_resource='web'")));
         assert_false(may("true", rights[i], CLEAN("attr_host='alpha' attr_resource='db'")));
     }
+}
+
+static bool may_clean(const char *writes, const char *rsc)
+{
+    g_autofree char *request = g_strdup_printf(CLEAN("attr_resource='%s'"), rsc);
+
+    return may("true", writes, request);
+}
+
+static void who_may_write_a_resource_clears_its_failures(void **state)
+{
+    static const struct {
+        const char *writes, *own, *other;
+    } cases[] = {
+        {"//group", "web", "ping"},
+        {"//primitive[@id='db']", "web", "ping"}, /* its cleanup is that of the group */
+        {"//primitive[@id='ping']", "ping:1", "web"},
+        {"//primitive[@id='ping']//nvpair[@name='target-role']", "ping", "web"},
+        {"//meta_attributes[@id='vm-meta']", "vm", "web"},
+        {"//primitive[@id='vm']", "guest", "removed"},
+        {"//bundle", "app", "box-1"},
+        {"//bundle", "box-0", "box-office"},
+        {"//bundle", "box-podman-0", "web"},
+        {"//bundle", "box-ip-10.0.0.1", "web"},
+        {"//resources", "removed", "web|.*"},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        assert_true(may_clean(cases[i].writes, cases[i].own));
+        assert_false(may_clean(cases[i].writes, cases[i].other));
+    }
+}
+
+static void a_cleanup_of_all_needs_the_resources_that_have_failed(void **state)
+{
+    assert_true(may("true", "//group", CLEAN("")));
+    assert_false(may("true", "//clone", CLEAN("")));
+    assert_false(may("true", "//clone", CLEAN("attr_host='alpha'")));
+}
+
+static void who_may_write_a_resource_changes_no_other_attribute(void **state)
+{
+    assert_true(may("true", "//group", UPDATE("attr_name='fail-count-web#start_0'")));
+    assert_false(may("true", "//clone", UPDATE("attr_name='fail-count-web#start_0'")));
+    assert_false(may("true", "//resources", UPDATE("attr_name='load'")));
+    assert_false(may("true", "//resources", UPDATE("attr_regex='.*'")));
+    assert_false(may("true", "//resources", CLEAN("attr_resource='web' attr_clear_operation='a)|(.*'")));
 }
 
 static void what_is_not_in_the_cib_needs_no_right(void **state)
@@ -105,6 +158,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_reader_clears_no_fail_count),
         cmocka_unit_test(the_right_to_one_resource_is_enough_for_it),
+        cmocka_unit_test(who_may_write_a_resource_clears_its_failures),
+        cmocka_unit_test(a_cleanup_of_all_needs_the_resources_that_have_failed),
+        cmocka_unit_test(who_may_write_a_resource_changes_no_other_attribute),
         cmocka_unit_test(what_is_not_in_the_cib_needs_no_right),
         cmocka_unit_test(daemons_and_queries_wait_for_no_check),
     };

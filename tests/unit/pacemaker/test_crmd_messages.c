@@ -180,6 +180,64 @@ static void a_refresh_needs_the_right_to_delete_the_history(void **state)
     vc_free(vc);
 }
 
+static void a_refresh_of_all_is_for_who_may_write_all_resources(void **state)
+{
+    vcluster_t *vc = cluster_of(2);
+
+    configure(vc, "r");
+    configure(vc, "other");
+    graph_start_and_monitor(vc, "r", "2");
+    poke(vc, 1);
+    vc_run(vc, 5000);
+    vc_cib_modify(vc, 1, "configuration",
+                  "<configuration><crm_config><cluster_property_set id='acl'><nvpair id='acl-on' "
+                  "name='enable-acl' value='true'/></cluster_property_set></crm_config><acls>"
+                  "<acl_role id='one'><acl_permission id='p' kind='write' object-type='primitive' "
+                  "reference='r'/></acl_role>"
+                  "<acl_role id='all'><acl_permission id='q' kind='write' xpath='//primitive'/></acl_role>"
+                  "<acl_target id='owner'><role id='one'/></acl_target>"
+                  "<acl_target id='operator'><role id='all'/></acl_target></acls></configuration>");
+    vc_run(vc, 5000);
+    probe_again_as(vc, "owner");
+    value_is(vc, 1, "//lrm_rsc_op[@id='r_last_0']", "operation", "start");
+    probe_again_as(vc, "operator");
+    value_is(vc, 1, "//lrm_resource[@id='r']", "id", NULL);
+    vc_free(vc);
+}
+
+/* What the CIB keeps when an executor reports a failure of that class with words and a stream. */
+static void words_are(const char *class, const char *task, const char *stream, const char *wanted)
+{
+    vcluster_t *vc = cluster_of(1);
+    g_autofree char *action = g_strdup_printf(
+        "<synapse id='0'><action_set><rsc_op id='1' operation='start' operation_key='r_start_0' "
+        "on_node='node1' on_node_uuid='1'><primitive id='r' class='%s' type='shop'/>"
+        "<attributes CRM_meta_timeout='20000'/></rsc_op></action_set><inputs/></synapse>",
+        class);
+    const lrmd_event_t failure = {
+        .rsc_id = "r", .op_type = task, .call_id = 99, .rc = 1, .words = "words", .output = stream};
+
+    vc_next_graph(vc, action);
+    poke(vc, 1);
+    vc_run(vc, 5000);
+    crmd_exec_result(vc_core(vc, 1), &failure);
+    vc_run(vc, 5000);
+    value_is(vc, 1, "//lrm_rsc_op[@id='r_last_failure_0']", "rc-code", "1");
+    value_is(vc, 1, "//lrm_rsc_op[@id='r_last_failure_0']", "agent-output", wanted);
+    vc_free(vc);
+}
+
+/* The executor of a remote node may be of release 0.5, whose words of a unit are its journal. */
+static void no_journal_reaches_the_history(void **state)
+{
+    words_are("lsb", "start", "stream", "words");
+    words_are("systemd", "start", NULL, NULL);
+    words_are("service", "start", NULL, NULL);
+    words_are("service", "start", "stream", "stream");
+    words_are("service", "monitor", "systemctl status", NULL);
+    words_are("lsb", "monitor", "systemctl status", NULL);
+}
+
 /* The monitor of r on node2 has found that it does not run. */
 static vcluster_t *cluster_with_a_failure(void)
 {
@@ -503,6 +561,8 @@ int main(void)
         cmocka_unit_test(a_client_cleans_up_what_has_moved),
         cmocka_unit_test(a_client_fails_a_resource),
         cmocka_unit_test(a_refresh_needs_the_right_to_delete_the_history),
+        cmocka_unit_test(a_refresh_of_all_is_for_who_may_write_all_resources),
+        cmocka_unit_test(no_journal_reaches_the_history),
         cmocka_unit_test(a_later_failure_is_not_forgotten),
         cmocka_unit_test(a_failure_is_forgotten_only_when_it_is_over),
         cmocka_unit_test(dc_version_changes_when_all_nodes_keep_a_lineage),
