@@ -76,16 +76,21 @@ static void modify(struct host *h, const char *section, const char *text)
     call(h, CIB_OP_MODIFY, section, xml, CIB_OPT_CAN_CREATE, NULL);
 }
 
-void admin_standby(struct host *h, const char *node, bool on)
+void admin_node_attribute(struct host *h, const char *node, const char *name, const char *value)
 {
     struct host *target = host_find(h->cluster, node);
     char text[400];
 
     snprintf(text, sizeof text,
-             "<node id='%s' uname='%s'><instance_attributes id='nodes-%s'><nvpair id='nodes-%s-standby' "
-             "name='standby' value='%s'/></instance_attributes></node>",
-             target->uuid, node, target->uuid, target->uuid, on ? "on" : "off");
+             "<node id='%s' uname='%s'><instance_attributes id='nodes-%s'><nvpair id='nodes-%s-%s' "
+             "name='%s' value='%s'/></instance_attributes></node>",
+             target->uuid, node, target->uuid, target->uuid, name, name, value);
     modify(h, "nodes", text);
+}
+
+void admin_standby(struct host *h, const char *node, bool on)
+{
+    admin_node_attribute(h, node, "standby", on ? "on" : "off");
 }
 
 void admin_option(struct host *h, const char *name, const char *value)
@@ -121,14 +126,19 @@ void admin_attribute(struct host *h, const char *name, const char *value)
     attrd_call(h, request, NULL);
 }
 
-void admin_move(struct host *h, const char *rsc, const char *node)
+void admin_prefer(struct host *h, const char *rsc, const char *node, const char *score)
 {
     char text[300];
 
     snprintf(text, sizeof text,
-             "<rsc_location id='cli-prefer-%s' rsc='%s' role='Started' node='%s' score='INFINITY'/>", rsc,
-             rsc, node);
+             "<rsc_location id='cli-prefer-%s' rsc='%s' role='Started' node='%s' score='%s'/>", rsc, rsc,
+             node, score);
     modify(h, "constraints", text);
+}
+
+void admin_move(struct host *h, const char *rsc, const char *node)
+{
+    admin_prefer(h, rsc, node, "INFINITY");
 }
 
 /* stonith_admin --reboot */
@@ -158,22 +168,37 @@ static void remove_object(struct host *h, const char *xpath)
     call(h, CIB_OP_DELETE, xpath, NULL, CIB_OPT_XPATH | CIB_OPT_MULTIPLE, NULL);
 }
 
-void admin_role(struct host *h, const char *rsc, const char *role)
+/* admin_tidy() removes the set. */
+void admin_meta(struct host *h, const char *rsc, const char *name, const char *value)
 {
     char text[300];
 
     snprintf(text, sizeof text,
-             "<primitive id='%s'><meta_attributes id='%s-role'><nvpair id='%s-role-nvpair' "
-             "name='target-role' value='%s'/></meta_attributes></primitive>", rsc, rsc, rsc, role);
+             "<primitive id='%s'><meta_attributes id='%s-admin'><nvpair id='%s-admin-%s' "
+             "name='%s' value='%s'/></meta_attributes></primitive>", rsc, rsc, rsc, name, name, value);
+    modify(h, "resources", text);
+}
+
+void admin_role(struct host *h, const char *rsc, const char *role)
+{
+    admin_meta(h, rsc, "target-role", role);
+}
+
+void admin_create(struct host *h, const char *rsc)
+{
+    char text[300];
+
+    snprintf(text, sizeof text,
+             "<primitive id='%s' class='ocf' provider='pacemaker' type='Dummy'><operations><op "
+             "id='%s-monitor' name='monitor' interval='15s' timeout='20s'/></operations></primitive>",
+             rsc, rsc);
     modify(h, "resources", text);
 }
 
 void admin_extra(struct host *h, bool there)
 {
     if (there) {
-        modify(h, "resources",
-               "<primitive id='extra' class='ocf' provider='pacemaker' type='Dummy'><operations><op "
-               "id='extra-monitor' name='monitor' interval='15s' timeout='20s'/></operations></primitive>");
+        admin_create(h, "extra");
     } else {
         remove_object(h, "//primitive[@id='extra']");
     }
@@ -198,7 +223,7 @@ void admin_tidy(struct host *h)
         admin_ticket(h, true);
     }
     remove_object(h, "//rsc_location[starts-with(@id,'cli-')]");
-    remove_object(h, "//meta_attributes[contains(@id,'-role')]");
+    remove_object(h, "//meta_attributes[contains(@id,'-admin')]");
     admin_extra(h, false);
 }
 

@@ -1,6 +1,9 @@
 /* Services, and the agents that start, stop, monitor, promote and demote them. While there is chaos an
  * agent now and then fails or hangs, and a service may die by itself. An executor that is killed takes its
- * agents at work with it. */
+ * agents at work with it.
+ *
+ * A live migration is modelled on libvirt's. From its beginning the target has a half-received guest, which
+ * the agent calls running. If the migration breaks off, that guest stays until it is stopped. */
 #include "tests/sim/cluster/cluster.h"
 
 #include "pacemaker/common/results.h"
@@ -13,6 +16,7 @@ struct agent {
     char action[16];
     struct host *migrate_target;    /* of a migrate_to */
     uint32_t target_boot;           /* of the target when it began */
+    bool runs;                      /* its file can be executed */
     int rc, status;
     const char *reason;
     agent_done done;
@@ -70,7 +74,7 @@ void services_power_off(struct host *h)
         struct service *service = value;
 
         service->state = SERVICE_STOPPED;
-        service->died = false;
+        service->died = service->by_hand = service->half_received = false;
         service->agent = NULL;
     }
 }
@@ -86,6 +90,67 @@ void service_die(struct host *h, const char *name)
         set_state(h, service, draw_chance(h->cluster, STREAM, 70) ? SERVICE_STOPPED : SERVICE_FAILED);
         guests_follow(h->cluster);
     }
+}
+
+/* ---- what an administrator does to them ---- */
+
+void service_set_by_hand(struct host *h, const char *name, enum service_state state)
+{
+    struct service *service = service_get(h, name);
+
+    note(h, "administrator: %s is %s by hand", name, state_names[state]);
+    service->by_hand = true;
+    service->died = state == SERVICE_STOPPED;
+    set_state(h, service, state);
+}
+
+void agent_file_set(struct host *h, const char *name, enum agent_file file)
+{
+    static const char *const words[] = {"repaired", "not executable", "missing"};
+    struct service *service = service_get(h, name);
+
+    if (service->file != file) {
+        note(h, "administrator: the agent of %s is %s", name, words[file]);
+        service->file = file;
+    }
+}
+
+void agent_files_repair(struct world *c, const char *name)
+{
+    for (unsigned i = 0; i < c->n + c->remotes; i++) {
+        if (service_find(&c->host[i], name) != NULL) {
+            agent_file_set(&c->host[i], name, AGENT_SOUND);
+        }
+    }
+}
+
+/* ---- half-received guests ---- */
+
+static void begin_to_receive(struct host *h, const char *name)
+{
+    struct service *service = h->power ? service_get(h, name) : NULL;
+
+    if (service != NULL && service->state == SERVICE_STOPPED) {
+        service->half_received = true;
+        service->stop_planned = false;
+    }
+}
+
+/* The cluster takes a half-received guest for the service. Upstream does that too if no decision has seen the
+ * migration break off. The guest then dies when libvirt gives up, and its monitor fails. */
+void service_is_monitored(struct host *h, const char *name)
+{
+    struct service *service = service_find(h, name);
+
+    if (service == NULL || !service->half_received) {
+        return;
+    }
+    if (service->stop_planned) {
+        cluster_fail(h->cluster, h, "the half-received %s is taken for running in place of its stop", name);
+    }
+    note(h, "libvirt gives up on the half-received %s", name);
+    service->half_received = false;
+    service->died = true;
 }
 
 /* ---- what an agent finds out and does ---- */
@@ -115,7 +180,7 @@ static int monitor_rc(const struct service *service)
     case SERVICE_STARTED: return OCF_OK;
     case SERVICE_PROMOTED: return OCF_RUNNING_PROMOTED;
     case SERVICE_FAILED: return OCF_UNKNOWN_ERROR;
-    default: return OCF_NOT_RUNNING;
+    default: return service->half_received ? OCF_OK : OCF_NOT_RUNNING;
     }
 }
 
@@ -139,7 +204,10 @@ static void migrate(struct agent *a)
     }
     set_state(a->host, a->service, SERVICE_STOPPED);
     if (to->power && to->boot == a->target_boot) {
-        set_state(to, service_get(to, a->service->name), SERVICE_STARTED);
+        struct service *arrived = service_get(to, a->service->name);
+
+        arrived->half_received = false;
+        set_state(to, arrived, SERVICE_STARTED);
     }
 }
 
@@ -172,8 +240,10 @@ static void act(struct agent *a)
         }
     } else if (is(a, "demote") && service->state == SERVICE_STOPPED) {
         a->rc = OCF_NOT_RUNNING;
+    } else if (is(a, "start") && service->half_received) {
+        return;
     } else {
-        service->died = false;
+        service->died = service->by_hand = service->half_received = false;
         set_state(a->host, service, goal(a));
         if (service->promotable && !is(a, "demote")) {
             set_promotion_score(a->host, service, !is(a, "stop"));
@@ -188,7 +258,9 @@ static void end(void *owner, void *data)
     if (a->service->agent == a) {
         a->service->agent = NULL;
     }
-    act(a);
+    if (a->runs) {
+        act(a);
+    }
     guests_follow(a->host->cluster);
     a->done(a->arg, a->rc, a->status, a->reason);
 }
@@ -243,6 +315,33 @@ static uint64_t decide(struct world *c, struct agent *a, unsigned timeout_ms)
     return us;
 }
 
+static void begin(struct agent *a, uint64_t us)
+{
+    struct service *service = a->service;
+
+    if (is(a, "start") && service->state == SERVICE_STOPPED && !service->half_received) {
+        set_state(a->host, service, SERVICE_STARTING);
+    } else if (is(a, "stop") && service->state != SERVICE_STOPPED) {
+        set_state(a->host, service, SERVICE_STOPPING);
+    } else if (is(a, "migrate_to") && service->state == SERVICE_STARTED && a->migrate_target != NULL) {
+        begin_to_receive(a->migrate_target, service->name);
+        faults_migration_begins(a->host, a->migrate_target, us);
+    }
+}
+
+/* As the executor reports it. */
+static void fail_to_execute(struct agent *a)
+{
+    bool is_missing = a->service->file == AGENT_MISSING;
+
+    a->rc = is_missing ? OCF_NOT_INSTALLED : OCF_INSUFFICIENT_PRIV;
+    a->status = is_missing ? EXEC_NOT_INSTALLED : EXEC_DONE;
+    a->reason = is_missing ? "No such file or directory" : "Permission denied";
+    if (is(a, "stop")) {
+        a->host->stop_failed_at = a->host->cluster->sim->now;
+    }
+}
+
 struct agent *agent_start(struct host *h, const char *rsc, const char *type, const char *action,
                           unsigned timeout_ms, const char *migrate_target, agent_done done, void *arg)
 {
@@ -263,10 +362,11 @@ struct agent *agent_start(struct host *h, const char *rsc, const char *type, con
         a->service->agent = a;
         h->cluster->starts += is(a, "start");
     }
-    if (is(a, "start") && a->service->state == SERVICE_STOPPED) {
-        set_state(h, a->service, SERVICE_STARTING);
-    } else if (is(a, "stop") && a->service->state != SERVICE_STOPPED) {
-        set_state(h, a->service, SERVICE_STOPPING);
+    a->runs = a->service->file == AGENT_SOUND;
+    if (a->runs) {
+        begin(a, us);
+    } else {
+        fail_to_execute(a);
     }
     a->task = task_after(h->cluster, h, &h->boot, us, end, h, a, g_free);
     return a;
@@ -278,7 +378,7 @@ void agent_abandon(struct agent *a)
     if (a->service->agent == a) {
         a->service->agent = NULL;
     }
-    if (is(a, "start") || is(a, "stop")) {
+    if (a->runs && (is(a, "start") || is(a, "stop"))) {
         bool down = draw_chance(a->host->cluster, STREAM, 50) || a->service->state == SERVICE_STOPPED;
 
         set_state(a->host, a->service, down ? SERVICE_STOPPED : SERVICE_FAILED);

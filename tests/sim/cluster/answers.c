@@ -26,7 +26,8 @@ static enum truth truth_of(struct world *c, const char *name)
             if (strcmp(service->name, name) != 0 && !g_str_has_prefix(service->name, instance)) {
                 continue;
             }
-            if (service->died || service->agent != NULL || service->state == SERVICE_FAILED) {
+            if (service->died || service->half_received || service->agent != NULL ||
+                service->state == SERVICE_FAILED) {
                 return IS_CHANGING;
             }
             truth = service->state == SERVICE_STARTED || service->state == SERVICE_PROMOTED ? RUNS : truth;

@@ -90,7 +90,7 @@ static void check_host(struct host *dc, struct host *h)
         const struct service *service = value;
         bool promoted = service->state == SERVICE_PROMOTED;
 
-        if (service_active(service) && !shape_is_forgotten(h, service->name) &&
+        if (service_active(service) && !service->by_hand && !shape_is_forgotten(h, service->name) &&
             !crmd_has_claim(controld_core(dc), service->name, h->name, promoted) &&
             !cib_has_claim(based_cib(dc), service->name, h->name, promoted) &&
             !is_unknown(based_cib(dc), h, service->name)) {

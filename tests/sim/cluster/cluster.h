@@ -13,8 +13,10 @@
  *   schedulerd.c   the scheduler
  *   config.c       the cluster's configuration, from the seed
  *   admin.c        a simulated administrator;  shapes.c: who renames, groups and clones a resource
+ *   by_hand.c      an administrator who stops, starts and moves services without the cluster
  *   faults.c       what goes wrong
  *   invariants.c   what must hold;  graphs.c: of what the scheduler decides;  changes.c: of the CIB's changes
+ *   claims.c       what must hold of claims;  caution.c: of what they change in a decision
  *   scenario.c     a seed's run;  scenarios/: named runs;  main.c: command line, TAP
  *   sweep.c        one fault at every moment
  *   traffic.c      the messages of a start, by the number of nodes
@@ -75,11 +77,17 @@ struct daemon {
 enum service_state { SERVICE_STOPPED, SERVICE_STARTING, SERVICE_STARTED, SERVICE_PROMOTED, SERVICE_STOPPING,
                      SERVICE_FAILED };
 
+enum agent_file { AGENT_SOUND, AGENT_NOT_EXECUTABLE, AGENT_MISSING };
+
 struct service {
     char *name;                     /* of the resource as the executor knows it */
     enum service_state state;
     bool promotable;
     bool died;                      /* nobody stopped it: it is down and the cluster may not know */
+    bool by_hand;                   /* the administrator has brought it into its state */
+    bool half_received;             /* a live migration has left a paused guest, which is not the service */
+    bool stop_planned;              /* ... and a decision has planned to stop that */
+    enum agent_file file;
     struct agent *agent;            /* at work, or NULL */
 };
 
@@ -111,6 +119,7 @@ struct host {
     char name[16], uuid[16];
     bool power;
     bool leaving;                   /* an orderly stop is under way */
+    bool stays_on;                  /* ... of the stack alone, or that is down: the services keep running */
     uint32_t boot;                  /* grows when the power comes or goes */
     uint64_t powered_at, lost_power_at;
     unsigned fencings;
@@ -243,6 +252,7 @@ struct world {
     GPtrArray *halves;              /* changes.c */
     uint64_t scheduler_runs, last_scheduler_run;
     uint64_t fencings, starts;
+    unsigned adopted;               /* resources that were created for running services */
     uint64_t last_fault_at;         /* of those that come at random */
     uint64_t daemon_events;
     uint64_t points;                /* of a sweep that were tried */
@@ -280,7 +290,9 @@ void host_init(struct world *c, unsigned index, struct sim_node *node);
 void host_free(struct host *h);
 void host_power_on(struct host *h, uint64_t boot_us);
 void host_power_off(struct host *h, const char *why);
-void host_stop_pacemaker(struct host *h);   /* systemctl stop pacemaker corosync */
+void host_stop_pacemaker(struct host *h);   /* systemctl poweroff */
+void host_stop_stack(struct host *h);       /* systemctl stop pacemaker corosync */
+void host_start_stack(struct host *h);      /* after that */
 void host_kill_corosync(struct host *h);
 bool host_quorate(const struct host *h);
 struct host *host_find(struct world *c, const char *name);
@@ -421,6 +433,8 @@ void schedulerd_request(struct daemon *d, xmlNode *msg);
 void answers_check(struct world *c, bool at_rest);
 /* The daemons have nothing to do, whatever the services are like. */
 bool invariants_standing(struct world *c);
+/* All nodes have joined, and the DC has decided nothing for so long. */
+bool invariants_idle(struct world *c, uint64_t us);
 const char *schedulerd_at_rest(struct world *c); /* NULL, or an operation that a new decision would run */
 
 /* ---- agents.c ---- */
@@ -434,6 +448,10 @@ void services_power_off(struct host *h);
 struct service *service_find(struct host *h, const char *name);
 bool service_active(const struct service *service);            /* may be running */
 void service_die(struct host *h, const char *name);
+void service_set_by_hand(struct host *h, const char *name, enum service_state state);
+void service_is_monitored(struct host *h, const char *name);   /* a recurring monitor is about to run */
+void agent_file_set(struct host *h, const char *name, enum agent_file file);
+void agent_files_repair(struct world *c, const char *name);    /* on all hosts */
 const char *service_state_name(enum service_state state);
 
 /* ---- power.c ---- */
@@ -472,12 +490,16 @@ void admin_refresh_offline(struct host *h, const char *node);   /* all resources
 bool admin_can_work(struct host *h);        /* it has quorum and has joined */
 void admin_replace(struct host *h, const char *section, const xmlNode *xml);
 void admin_option(struct host *h, const char *name, const char *value);
+void admin_node_attribute(struct host *h, const char *node, const char *name, const char *value);
 void admin_standby(struct host *h, const char *node, bool on);
 void admin_attribute(struct host *h, const char *name, const char *value);
 void admin_wish(struct host *h, const struct host *node);       /* the CIB says that node wants to leave */
+void admin_prefer(struct host *h, const char *rsc, const char *node, const char *score);
 void admin_move(struct host *h, const char *rsc, const char *node);
 void admin_fence(struct host *h, const char *node);
 
+void admin_meta(struct host *h, const char *rsc, const char *name, const char *value);
+void admin_create(struct host *h, const char *rsc);
 void admin_role(struct host *h, const char *rsc, const char *role);
 void admin_extra(struct host *h, bool there);   /* a resource that comes and goes */
 void admin_delete_operations(struct host *h, const char *rsc);  /* from the histories, with cibadmin */
@@ -486,6 +508,7 @@ void admin_tidy(struct host *h);            /* undo what was done to resources *
 
 void faults_start(struct world *c);
 void faults_after_event(struct daemon *d);
+void faults_migration_begins(struct host *source, struct host *target, uint64_t us);
 void faults_end(struct world *c);         /* everything is whole again */
 void fault_random(struct world *c);
 

@@ -45,6 +45,8 @@ static void agent_ended(void *arg, int rc, int status, const char *reason)
     svc_result_t result = {0};
 
     svc_result_set(&result, rc, status, reason);
+    result.not_executed = rc == OCF_INSUFFICIENT_PRIV && op->interval_ms == 0 &&
+                          strcmp(op->action, "monitor") == 0;
     op->data = NULL;
     lrmd_core_ended(op, &result);
 }
@@ -135,6 +137,9 @@ static void on_execute(void *arg, lrmd_op_t *op)
     } else {
         const char *target = g_hash_table_lookup(op->params, "CRM_meta_migrate_target");
 
+        if (op->interval_ms > 0) {
+            service_is_monitored(d->host, op->rsc->id);
+        }
         op->data = agent_start(d->host, op->rsc->id, op->rsc->type, op->action, op->timeout_ms, target,
                                agent_ended, op);
     }

@@ -318,6 +318,30 @@ void faults_after_event(struct daemon *d)
     }
 }
 
+static void lose_in_migration(void *owner, void *data)
+{
+    struct world *c = owner;
+
+    if (c->chaos) {
+        c->last_fault_at = c->sim->now;
+        power_fails(c, data);
+    }
+}
+
+/* Nor do they often meet a live migration. It takes `us`. */
+void faults_migration_begins(struct host *source, struct host *target, uint64_t us)
+{
+    struct world *c = source->cluster;
+
+    if (c->chaos && c->plan.power && draw_chance(c, STREAM, 15)) {
+        struct host *lost = draw_chance(c, STREAM, 70) ? source : target;
+
+        if (!host_is_guest(lost)) {
+            world_task(c, draw_below(c, STREAM, us), lose_in_migration, lost, NULL);
+        }
+    }
+}
+
 void faults_start(struct world *c)
 {
     c->chaos = true;

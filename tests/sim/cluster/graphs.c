@@ -51,12 +51,25 @@ static void tell_circle(struct host *h, const GPtrArray *circle)
     cluster_fail(h->cluster, h, "actions wait in a circle:%s", text->str);
 }
 
+/* For the check in service_is_monitored(). */
+static void note_stop(struct world *c, const xmlNode *action)
+{
+    struct host *h = host_find(c, xml_get(action, "on_node"));
+    const char *rsc = xml_id(xml_first(action, "primitive"));
+    struct service *service = h != NULL && rsc != NULL ? service_find(h, rsc) : NULL;
+
+    if (service != NULL && g_strcmp0(xml_get(action, "operation"), "stop") == 0) {
+        service->stop_planned = true;
+    }
+}
+
 void invariants_graph(struct host *h, const xmlNode *graph)
 {
     struct search search = {g_hash_table_new(g_str_hash, g_str_equal), g_ptr_array_new()};
 
     xml_foreach(synapse, graph, "synapse") {
         g_hash_table_insert(search.synapses, (gpointer)xml_id(action_of(synapse)), synapse);
+        note_stop(h->cluster, action_of(synapse));
     }
     xml_foreach(synapse, graph, "synapse") {
         if (finds_circle(&search, action_of(synapse))) {

@@ -292,6 +292,11 @@ static void stopped(void *owner, void *data)
     if (h->node->alive) {
         node_leave(h->cluster->sim, h->node);
     }
+    if (h->stays_on) {
+        note(h, "has stopped its stack");
+        drop_launcher(h);
+        return;
+    }
     if (h->sbd.watched && host_has_services(h)) {
         note(h, "has left its services running");
         h->sbd.abandoned = true;
@@ -394,7 +399,7 @@ void host_power_off(struct host *h, const char *why)
         return;
     }
     note(h, "%s", why);
-    h->power = false;
+    h->power = h->stays_on = false;
     h->boot++;
     h->lost_power_at = h->cluster->sim->now;
     drop_launcher(h);
@@ -416,6 +421,21 @@ void host_stop_pacemaker(struct host *h)
         note(h, "is asked to stop");
         h->leaving = true;
         launcher_shut_down(h->launcher);
+    }
+}
+
+void host_stop_stack(struct host *h)
+{
+    h->stays_on = h->launcher != NULL;
+    host_stop_pacemaker(h);
+}
+
+void host_start_stack(struct host *h)
+{
+    if (h->stays_on && h->launcher == NULL) {
+        note(h, "starts its stack");
+        h->stays_on = h->leaving = false;
+        host_task(h, 0, start_corosync, NULL, NULL);
     }
 }
 

@@ -3,6 +3,7 @@
 
 #include <stdarg.h>
 #include "cib/document/version.h"
+#include "tests/sim/cluster/by_hand.h"
 #include "tests/sim/cluster/claims.h"
 #include "tests/sim/cluster/shapes.h"
 
@@ -15,7 +16,8 @@
 static bool exclusive(const char *name)
 {
     return strncmp(name, "single", 6) == 0 || strcmp(name, "ip") == 0 || strcmp(name, "server") == 0
-           || strcmp(name, "extra") == 0 || strcmp(name, "vm") == 0 || strncmp(name, "box-docker", 10) == 0;
+           || strcmp(name, "extra") == 0 || strcmp(name, "vm") == 0 || strncmp(name, "box-docker", 10) == 0
+           || g_str_has_prefix(name, ADOPTED_PREFIX);
 }
 
 /* The host where a service is believed to run, or really does; NULL = nowhere. */
@@ -25,7 +27,7 @@ static struct host *runs_on(struct world *c, const char *name, const struct host
         struct host *h = &c->host[i];
         const struct service *service = h->power && h != but ? service_find(h, name) : NULL;
 
-        if (service_active(service) || (service != NULL && service->died)) {
+        if (service_active(service) || (service != NULL && (service->died || service->half_received))) {
             return h;
         }
     }
@@ -385,6 +387,12 @@ static const char *rest_of_services(struct world *c)
             return wrong("%s runs on%s%s", name, places(c, name), ticket ? "" : " without its ticket");
         }
     }
+    for (unsigned i = 0; i < c->adopted; i++) {
+        snprintf(name, sizeof name, ADOPTED_PREFIX "%u", i + 1);
+        if (count(c, name, SERVICE_STARTED) != 1) {
+            return wrong("%s runs on%s", name, places(c, name));
+        }
+    }
     if (left_over(c, "extra") != NULL) {
         return wrong("the resource that was removed still runs on %s", left_over(c, "extra")->name);
     }
@@ -429,10 +437,15 @@ static const char *rest_of_monitors(struct world *c)
     return NULL;
 }
 
+bool invariants_idle(struct world *c, uint64_t us)
+{
+    return c->sim->now - c->last_scheduler_run >= us && rest_of_daemons(c) == NULL &&
+           rest_of_controllers(c) == NULL;
+}
+
 bool invariants_standing(struct world *c)
 {
-    return c->sim->now - c->last_scheduler_run >= QUIET_US && rest_of_daemons(c) == NULL &&
-           rest_of_controllers(c) == NULL && rest_of_remote(c) == NULL && rest_of_histories(c) == NULL &&
+    return invariants_idle(c, QUIET_US) && rest_of_remote(c) == NULL && rest_of_histories(c) == NULL &&
            rest_of_cibs(c) == NULL;
 }
 

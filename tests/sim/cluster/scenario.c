@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/message.h"
+#include "tests/sim/cluster/by_hand.h"
 #include "tests/sim/cluster/shapes.h"
 
 #define START_LIMIT_S 300u
@@ -456,7 +457,7 @@ bool scenario_seed(struct world *c)
     faults_start(c);
     shapes_start_changes(c);
     cluster_advance(c, c->plan.chaos_s * SIM_SECOND);
-    if (c->sim->failed || !cluster_calm(c) || !changes_are_kept(c)) {
+    if (c->sim->failed || !cluster_calm(c) || !changes_are_kept(c) || !by_hand_routines(c)) {
         return false;
     }
     if (draw_chance(c, STREAM_FAULTS, 30)) {
