@@ -454,7 +454,6 @@ struct pe_doubt {
     pe_rsc *rsc;
     pe_node *node;                  /* that of the claim, or the source of its migration */
     pe_action *answer;              /* the probe or stop that is planned there, or NULL */
-    bool agent_broken;              /* its agent cannot be executed there, so no probe can tell */
 };
 bool pe_doubt_needs_fencing(const struct pe_doubt *doubt);      /* nobody can probe there now */
 

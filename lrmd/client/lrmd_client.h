@@ -59,7 +59,6 @@ typedef struct {
     const char *exit_reason;      /* also of LRMD_EVENT_CONNECT: why TLS failed */
     const char *output;
     const char *words;            /* of a failure: the agent's last lines, escaped (agent_output.h) */
-    bool not_executed;            /* of a probe: the agent's file is there, but cannot be executed */
     GHashTable *params;           /* char * -> char *; parameters as passed, NULL for other events */
     const xmlNode *xml;           /* the notification itself, NULL for CONNECT and DISCONNECT */
 } lrmd_event_t;

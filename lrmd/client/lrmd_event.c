@@ -35,7 +35,6 @@ void lrmd_event_read(lrmd_event_t *event, const xmlNode *msg)
     event->exit_reason = xml_get(msg, "lrmd_rsc_exit_reason");
     event->output = xml_get(msg, "lrmd_rsc_output");
     event->words = xml_get(msg, "lrmd_rsc_words");
-    event->not_executed = xml_get_true(msg, "lrmd_rsc_not_executed");
     event->params = rsc_params_from_xml(xml_first(msg, "attributes"));
 }
 

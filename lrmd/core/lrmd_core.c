@@ -131,7 +131,6 @@ static xmlNode *result_message(const lrmd_op_t *op)
     xml_set_substituted(msg, "lrmd_rsc_exit_reason", op->result.reason);
     xml_set_substituted(msg, "lrmd_rsc_output", output_of(&op->result));
     xml_set(msg, "lrmd_rsc_words", words);
-    xml_set(msg, "lrmd_rsc_not_executed", op->result.not_executed ? "true" : NULL);
     rsc_params_to_xml(msg, op->params);
     return msg;
 }

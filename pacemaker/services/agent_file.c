@@ -139,12 +139,3 @@ enum file_fault agent_file_fault(const char *path, char **why)
     }
     return fault_of_text(path, why);
 }
-
-bool agent_file_is_unrunnable(const char *path)
-{
-    g_autofree char *why = NULL;
-    enum file_fault fault = agent_file_fault(path, &why);
-
-    return fault != FILE_SOUND && fault != FILE_MISSING && fault != FILE_EMPTY &&
-           fault != FILE_BYTE_ORDER_MARK;
-}

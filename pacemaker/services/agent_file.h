@@ -18,8 +18,6 @@ enum file_fault {
 
 /* Executes nothing. *why gets a clause that begins with the path, to g_free(); NULL for a sound file. */
 enum file_fault agent_file_fault(const char *path, char **why);
-/* It is there, and not a line of it can run. The shell runs an empty file, and one that has no "#!" line. */
-bool agent_file_is_unrunnable(const char *path);
 /* The words of its "#!" line without a leading env, to g_strfreev(); NULL: it has none. */
 char **agent_file_interpreter(const char *path);
 

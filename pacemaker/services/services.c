@@ -16,7 +16,6 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/time_format.h"
 #include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/agent_file.h"
 #include "pacemaker/services/agents.h"
 #include "pacemaker/common/printable.h"
 #include "pacemaker/common/config/secrets.h"
@@ -446,17 +445,6 @@ static void svc_defer(svc_t *svc)
     svc->deferred = g_idle_add_full(G_PRIORITY_DEFAULT, on_deferred, svc, NULL);
 }
 
-static bool is_unexecuted_probe(const svc_t *svc)
-{
-    const svc_result_t *result = &svc->result;
-    bool is_probe = svc->interval_ms == 0
-                    && strcasecmp(svc->action, rsc_class_action(svc->class, "monitor")) == 0;
-    bool is_state = result->rc == OCF_OK || result->rc == OCF_NOT_RUNNING
-                    || result->rc == OCF_RUNNING_PROMOTED;
-
-    return is_probe && result->status == EXEC_DONE && !is_state && agent_file_is_unrunnable(svc->path);
-}
-
 static void on_proc_done(proc_t *proc, proc_result_t *run, void *arg)
 {
     svc_t *svc = arg;
@@ -464,7 +452,6 @@ static void on_proc_done(proc_t *proc, proc_result_t *run, void *arg)
     svc->proc = NULL;
     set_run_result(svc, run);
     adjust_nagios(svc);
-    svc->result.not_executed = is_unexecuted_probe(svc);
     svc_finish(svc);
 }
 

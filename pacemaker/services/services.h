@@ -37,7 +37,6 @@ typedef struct {
     char *words;                 /* its last lines (agent_output.h), if they were asked for; or NULL */
     unsigned collecting_ms;      /* so long after the action's end were they collected */
     bool poll;                   /* not up yet: to be watched with monitors (§8.3) */
-    bool not_executed;           /* a probe has failed, and the agent's file is one that cannot be executed */
     bool unprepared;             /* there is no such agent, nothing was tried */
 } svc_result_t;
 

@@ -153,33 +153,6 @@ static pe_node *open_source(pe_sched *s, const xmlNode *claim)
     return source;
 }
 
-/* Without fencing, the claim of a lost node stays while the resource goes on elsewhere. */
-static bool is_overtaken(pe_sched *s, const xmlNode *claim, const pe_node *n)
-{
-    for (uint32_t i = 0; !s->stonith_enabled && i < s->nodes.n; i++) {
-        const pe_node *other = s->nodes.v[i];
-
-        xml_foreach(op, other != n ? pe_history_of(s, other->name, xml_get(claim, "rsc")) : NULL,
-                    "lrm_rsc_op") {
-            if (!history_is_probe(op) && entry_transition(op) > xml_int_or(claim, "transition", 0)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-/* The answer was a probe that never ran, which the history counts as "stopped". Instances of an anonymous
- * clone may run side by side. */
-static bool is_unseen(pe_sched *s, const xmlNode *claim, pe_rsc *r, const pe_node *n)
-{
-    const xmlNode *last = entry_latest(pe_history_of(s, n->name, xml_get(claim, "rsc"))).xml;
-    bool has_siblings = is_anonymous(r) && instance_of(s, r, 1) != NULL;
-
-    return entry_not_executed(last) && !pe_runs_on(r, n) &&
-           (claim_is_for_promotion(claim) || !has_siblings) && !is_overtaken(s, claim, n);
-}
-
 static void add_doubt(pe_sched *s, struct pe_doubt doubt)
 {
     const pe_rsc *r = doubt.rsc;
@@ -202,8 +175,6 @@ static void unpack_claim(pe_sched *s, const xmlNode *claim)
     shown = pe_runs_on(r, n) && (!claim_is_for_promotion(claim) || r->role == ROLE_PROMOTED);
     if (!shown && (source != NULL || !is_answered(s, claim, r, n))) {
         add_doubt(s, (struct pe_doubt){.claim = claim, .rsc = r, .node = n});
-    } else if (!shown && is_unseen(s, claim, r, n)) {
-        add_doubt(s, (struct pe_doubt){.claim = claim, .rsc = r, .node = n, .agent_broken = pe_clean(n)});
     }
     /* Only the source can tell that the migration has ended. One that is known to be at it will. */
     r = source != NULL ? claimed_resource(s, xml_get(claim, "rsc"), source) : NULL;
@@ -292,7 +263,7 @@ void pe_probe_for_claims(pe_sched *s)
     for (uint32_t i = 0; i < s->doubts.n; i++) {
         struct pe_doubt *doubt = &s->doubts.v[i];
 
-        if (!can_probe(s, doubt) || doubt->agent_broken) {
+        if (!can_probe(s, doubt)) {
             continue;
         }
         doubt->answer = planned_answer(s, doubt);
@@ -314,9 +285,6 @@ static bool is_settled(pe_sched *s, const struct pe_doubt *doubt)
 
     if (pe_is_guest(n) ? n->reset_needed : n->unclean) {
         return !doubt->rsc->req_fencing || pe_can_fence(s, n);
-    }
-    if (doubt->agent_broken) {
-        return false;
     }
     return doubt->answer != NULL ? (doubt->answer->flags & AF_RUNNABLE) != 0 : !doubt->rsc->req_fencing;
 }

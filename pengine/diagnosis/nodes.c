@@ -203,15 +203,11 @@ void why_claimed(struct inquiry *q, const pe_rsc *r)
         const pe_node *n = doubt->node;
         bool lost = pe_doubt_needs_fencing(doubt);
 
-        if (!same_name_of(q->s, doubt->rsc, r) || !(lost || n->pending || doubt->agent_broken)) {
+        if (!same_name_of(q->s, doubt->rsc, r) || !(lost || n->pending)) {
             continue;
         }
         tell(q, (struct clause){CAUSE_CLAIM, xml_id(doubt->claim), .rsc = r, .node = n,
                                 .says = "has a claim, so it may still be active on"});
-        if (doubt->agent_broken) {
-            (void)why_failed(q, r, n);
-            continue;
-        }
         if (lost && !(n->unclean && can_be_fenced(q->d, n))) {
             offer_confirmation(q, n);
         }

@@ -1,5 +1,4 @@
 /* What the operation history says about a resource on a node, entry by entry (scheduler input §11). */
-#include "pacemaker/common/config/claim.h"
 #include "pengine/unpack/history.h"
 
 #include "pacemaker/common/results.h"
@@ -404,22 +403,6 @@ static void mark_for_reschedule(pe_sched *s, xmlNode *op)
     g_hash_table_insert(s->priv->override, op, (char *)"calculated-failure-timeout");
 }
 
-/* An agent that cannot be executed has started nothing where the resource is not claimed. That spares a
- * fencing; where none would follow, the failure stands. */
-static bool is_like_missing(const struct evaluation *e, const xmlNode *op)
-{
-    if (!e->s->stonith_enabled || !entry_not_executed(op)) {
-        return false;
-    }
-    xml_foreach(claim, claims_of(e->s->cib), "claim") {
-        if (claim_counts(claim) && pe_node_by_name(e->s, xml_get(claim, "node")) == e->node &&
-            strcmp(pe_base_name(e->s, xml_get(claim, "rsc")), pe_config_id(e->s, e->r)) == 0) {
-            return false;
-        }
-    }
-    return true;
-}
-
 static void entry(struct evaluation *e, xmlNode *op, const struct history_result *result)
 {
     const char *task = result->task;
@@ -442,8 +425,7 @@ static void entry(struct evaluation *e, xmlNode *op, const struct history_result
     if (e->expired && rc != target && strcmp(task, "start") == 0 && g_str_has_suffix(xml_id(op), "_last_0")) {
         e->r->role = ROLE_UNKNOWN;      /* this entry replaced the stop that ended what older monitors tell */
     }
-    e->maskable = (history_maskable_probe(op, rc, status) || (rc != target && is_like_missing(e, op))) &&
-                  !pe_bundled(e->r);
+    e->maskable = history_maskable_probe(op, rc, status) && !pe_bundled(e->r);
     remap(e, op, &rc, &status, target);
     if (e->expired && e->maskable && original != target) {
         if (e->r->role <= ROLE_STOPPED) {

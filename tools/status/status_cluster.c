@@ -292,16 +292,6 @@ static void summary_claims(const struct status_view *v)
                      n->name);
         }
     }
-    for (uint32_t k = 0; k < v->s->doubts.n; k++) {
-        const struct pe_doubt *doubt = &v->s->doubts.v[k];
-        const char *name = xml_get(doubt->claim, "rsc");
-
-        if (doubt->agent_broken) {
-            out_info(v->out,
-                     "WARNING: %s may still be active on %s, where its agent cannot be executed (repair "
-                     "that, then: crm_resource --refresh -r %s)", name, doubt->node->name, name);
-        }
-    }
 }
 
 bool status_summary(const struct status_view *v, unsigned parts, int64_t now)

@@ -55,17 +55,6 @@ static inline bool entry_is(const struct history_entry *entry, const char *task)
     return same_text(entry->task, task);
 }
 
-/* A probe has failed because its agent's file cannot be executed. The value repeats the transition-magic: an
- * entry is updated in place, and the mark of an earlier result stays. */
-#define ENTRY_NOT_EXECUTED "not-executed"
-
-static inline bool entry_not_executed(const xmlNode *op)
-{
-    const char *mark = xml_get(op, ENTRY_NOT_EXECUTED);
-
-    return mark != NULL && same_text(mark, xml_get(op, "transition-magic"));
-}
-
 /* The transition that requested the operation, in the count that DCs of Quorate hand on; -1: it is of another
  * count. What crm_simulate has added comes after all. */
 static inline int entry_transition(const xmlNode *op)
@@ -118,9 +107,6 @@ static inline enum entry_shows monitor_shows(const struct history_entry *entry)
 {
     if (entry->status != EXEC_DONE) {
         return entry->status == EXEC_NOT_INSTALLED ? SHOWS_STOPPED : SHOWS_NOTHING;
-    }
-    if (entry->rc != OCF_OK && entry->rc != OCF_NOT_RUNNING && entry_not_executed(entry->xml)) {
-        return SHOWS_NOTHING;
     }
     switch (entry->rc) {
     case OCF_NOT_RUNNING:

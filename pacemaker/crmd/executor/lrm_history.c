@@ -280,7 +280,6 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
     magic = transition_magic_text(status, rc, transition);
     xml_set(op, "transition-magic", magic);
     xml_set(op, "exit-reason", failed && event->exit_reason ? event->exit_reason : "");
-    xml_set(op, ENTRY_NOT_EXECUTED, event->not_executed ? magic : NULL);
     xml_set(op, "on_node", c->name);
     xml_set_int(op, "call-id", event->call_id);
     xml_set_int(op, "rc-code", rc);

@@ -45,8 +45,6 @@ static void agent_ended(void *arg, int rc, int status, const char *reason)
     svc_result_t result = {0};
 
     svc_result_set(&result, rc, status, reason);
-    result.not_executed = rc == OCF_INSUFFICIENT_PRIV && op->interval_ms == 0 &&
-                          strcmp(op->action, "monitor") == 0;
     op->data = NULL;
     lrmd_core_ended(op, &result);
 }

@@ -160,29 +160,21 @@ def a_claim_that_blocks():
 
 
 def an_agent_that_cannot_be_executed():
-    def broken(rc, mark=None, on_b=absent("web"), **more):
-        """Its probe on c, later than the claim"""
+    def broken(rc):
+        """Its probe on c, later than the claim, with the mark that release 0.5 gave it"""
         failed = entry("web", "monitor", rc=rc, expected=7, transition=6, dc=OWN_DC,
-                       transition_magic="0:%d;key" % rc,
-                       not_executed=mark or "0:%d;key" % rc)
+                       transition_magic="0:%d;key" % rc, not_executed="0:%d;key" % rc)
         return cluster(THREE, dummy("web"), location("web", "c", 9) + location("web", "a", 5),
-                       running={"a": absent("web"), "b": on_b, "c": history("web", failed)}, **more)
+                       running={"a": absent("web"), "b": absent("web"), "c": history("web", failed)})
 
-    equal("where nothing is claimed, it is like a missing one", steps(broken(4), "web"), ["start a"])
-    equal("not if the mark is of an earlier result", steps(broken(4, "old"), "web"),
-          ["stop c", "start a"])
-    unfenced = {"stonith-enabled": "false"}
-    equal("nor without fencing", steps(broken(4, options=unfenced), "web"), ["stop c", "start a"])
-    equal("nor where it is claimed", steps(claim(broken(4), "web", "c"), "web"), ["stop c", "start a"])
-    held = claim(broken(5), "web", "c")
-    equal("a probe that seems to find nothing holds the start back", steps(held, "web"), [])
-    equal("and says so", "may still be active on c" in run(held, "crm_resource", "--why", "-r", "web"), True)
-    equal("as does crm_mon", "WARNING: web may still be active on c" in run(held, "crm_mon", "-1"), True)
-    since = history("web", entry("web", "stop", transition=9, dc=OWN_DC))
-    equal("but not if the resource has run elsewhere since, without fencing",
-          steps(claim(broken(5, on_b=since, options=unfenced), "web", "c"), "web"), ["start a"])
-    equal("unlike that of a missing agent", steps(claim(broken(5, "old"), "web", "c"), "web"), ["start a"])
-    equal("the node is fenced if it leaves", steps(left(held, "c"), "web"), ["Fencing c", "start a"])
+    equal("a probe that fails with a wrong mode is followed by a stop, with or without a claim",
+          [steps(text, "web") for text in (broken(4), claim(broken(4), "web", "c"))],
+          [["stop c", "start a"]] * 2)
+    for rc in 2, 5:
+        held = claim(broken(rc), "web", "c")
+        equal("one that ends with %d counts as stopped, although there is a claim" % rc,
+              steps(held, "web"), ["start a"])
+        equal("and its node may leave", steps(left(held, "c"), "web"), ["start a"])
 
 
 if __name__ == "__main__":
