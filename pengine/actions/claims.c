@@ -119,20 +119,36 @@ void pe_report_misnamed_claims(pe_sched *s)
 
 /* ---- which claims are in doubt ---- */
 
-/* A stop, demotion or probe that was requested after the claim has a result, which the history shows as it
- * is. The DC has not checked whether one under another name is from another partition, so that counts only
- * where no probe is possible. */
+/* Whether the result of that entry is known to be later than the claim. */
+static bool is_later_than(const xmlNode *op, const xmlNode *claim)
+{
+    const struct history_entry entry = entry_of(op);
+    int requested = entry_transition(op), claimed = xml_int_or(claim, "transition", 0);
+
+    if (entry.status == EXEC_PENDING) {
+        return false;
+    }
+    /* When such a failure expires, the scheduler reads the older entry that it has not replaced. */
+    if (g_str_has_prefix(entry.task, "migrate_") && entry.rc != OCF_OK) {
+        return false;
+    }
+    /* Within the claim's own transition, the monitor for the claimed role begins after the claimed action. */
+    if (requested == claimed && entry.recurs) {
+        int expected = pe_op_target_rc(op);
+
+        return expected == OCF_RUNNING_PROMOTED || (expected == OCF_OK && !claim_is_for_promotion(claim));
+    }
+    return requested > claimed;
+}
+
+/* The history gives the resource a state there, and is later than the claim. The DC has not checked whether
+ * an entry under another name is from another partition, so that counts only where no probe is possible. */
 static bool is_answered(pe_sched *s, const xmlNode *claim, const pe_rsc *r, const pe_node *n)
 {
     const char *name = pe_clean(n) ? xml_get(claim, "rsc") : present_name(s, xml_get(claim, "rsc"), r, n);
 
     xml_foreach(op, pe_known_on(r, n) ? pe_history_of(s, n->name, name) : NULL, "lrm_rsc_op") {
-        const char *task = xml_get(op, "operation");
-        bool tells = history_is_probe(op) || same_text(task, "stop") ||
-                     (claim_is_for_promotion(claim) && same_text(task, "demote") && pe_history_rc(op) == 0);
-
-        if (tells && history_status(op) != EXEC_PENDING &&
-            entry_transition(op) > xml_int_or(claim, "transition", 0)) {
+        if (is_later_than(op, claim)) {
             return true;
         }
     }
@@ -258,12 +274,22 @@ static void probe_before(pe_sched *s, const struct pe_doubt *doubt)
     }
 }
 
+/* A probe ends the recurring monitor, and none is started for an unmanaged resource that does not run. That
+ * monitor has to see the administrator start the service again. The cluster starts nothing meanwhile, so the
+ * probe waits until the resource is managed again, or its node is about to leave. */
+static bool is_in_administrators_hands(const struct pe_doubt *doubt)
+{
+    const pe_rsc *r = doubt->rsc;
+
+    return !r->managed && !r->blocked && !doubt->node->maintenance && !doubt->node->shutdown;
+}
+
 void pe_probe_for_claims(pe_sched *s)
 {
     for (uint32_t i = 0; i < s->doubts.n; i++) {
         struct pe_doubt *doubt = &s->doubts.v[i];
 
-        if (!can_probe(s, doubt)) {
+        if (!can_probe(s, doubt) || is_in_administrators_hands(doubt)) {
             continue;
         }
         doubt->answer = planned_answer(s, doubt);

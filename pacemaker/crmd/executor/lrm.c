@@ -399,6 +399,24 @@ static bool cancel_recurring(struct crmd *c, struct exec_node *node, const char 
     return cancel.in_progress;
 }
 
+/* A scheduler sorts a history by call, so a probe would outweigh all that an older recurring monitor reports
+ * after it. Such a monitor is cancelled, and the removal of its entry makes the DC start it again. */
+static void cancel_before_probe(struct crmd *c, struct exec_node *node, const char *rsc_id)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    for (g_hash_table_iter_init(&iter, node->pending); g_hash_table_iter_next(&iter, NULL, &value);) {
+        struct pending_op *pending = value;
+
+        if (same_text(pending->info.id, rsc_id) && pending->interval_ms > 0 && !pending->cancelled) {
+            log_info("Cancelling %s before a probe of its resource", pending->op_key);
+            pending->remove = true;
+        }
+    }
+    cancel_recurring(c, node, rsc_id, NULL, NULL);
+}
+
 /* The cancellation is done without a result to come: remove the entry and tell the requester. */
 static void cancelled_at_once(struct crmd *c, struct exec_node *node, const xmlNode *msg,
                               const struct lrmd_rsc_info *info, const char *task, unsigned interval_ms,
@@ -720,6 +738,8 @@ void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, con
         if (event.interval_ms == 0 && !same_text(op, "monitor") && !same_text(op, "notify")
             && !(same_text(op, "migrate_to") && remote_agent(info))) {
             cancel_recurring(c, node, info->id, NULL, NULL);
+        } else if (event.interval_ms == 0 && same_text(op, "monitor") && !remote_agent(info)) {
+            cancel_before_probe(c, node, info->id);
         }
         log_notice("Requesting local execution of %s operation for %s on %s | transition_key=%s op_key=%s",
                    op, info->id, text_or(node->name, c->name), text_or(event.user_data, ""), key);

@@ -244,6 +244,42 @@ void claims_node_left(struct crmd *c, const char *node)
     }
 }
 
+static bool is_unsent_stop_on(struct te_action *action, const void *node)
+{
+    return action->type == TE_RSC && !action->executed && same_text(te_task(action), "stop") &&
+           same_name(te_node(action), node);
+}
+
+/* Whether the transition has yet to stop each resource on the target to which it was migrating from there. */
+static bool will_stop_arrivals(const struct crmd *c, const char *source)
+{
+    for (guint i = 0; i < c->te->claims->migrating->len; i++) {
+        const struct claim *claim = c->te->claims->migrating->pdata[i];
+
+        if (same_name(claim->from, source) && !claim->unused &&
+            graph_find_of(c->te->graph, claim->rsc, is_unsent_stop_on, claim->node) == NULL) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A stop that follows the fencing settles the target, and no probe can replace it: an agent calls a
+ * half-received guest running. So that transition goes on, and the next decision only releases the claim. */
+static void end_migrations_of_fenced(struct crmd *c, const char *source)
+{
+    bool is_settled = will_stop_arrivals(c, source);
+
+    if (!end_migrations(c, source, NULL, NULL)) {
+        return;
+    }
+    if (is_settled) {
+        te_schedule_again(c, "The source of a live migration is fenced");
+    } else {
+        decide_again(c);
+    }
+}
+
 void claims_node_fenced(struct crmd *c, const char *node)
 {
     g_autoptr(GPtrArray) all = claims_all(c);
@@ -256,9 +292,8 @@ void claims_node_fenced(struct crmd *c, const char *node)
         }
     }
     /* else the next DC finds that the source is gone */
-    if (crmd_has(c, F_THE_DC) && c->te->graph != NULL && !c->te->graph->complete &&
-        end_migrations(c, node, NULL, NULL)) {
-        decide_again(c);
+    if (crmd_has(c, F_THE_DC) && c->te->graph != NULL && !c->te->graph->complete) {
+        end_migrations_of_fenced(c, node);
     }
     claims_write(c);
 }

@@ -211,6 +211,12 @@ void admin_delete_operations(struct host *h, const char *rsc)
     remove_object(h, xpath);
 }
 
+/* As when an older copy of the status replaces it. The DC restores the claims with its present number. */
+void admin_delete_claims(struct host *h)
+{
+    remove_object(h, "/cib/status/claims/claim");
+}
+
 void admin_ticket(struct host *h, bool granted)
 {
     modify(h, "status", granted ? "<tickets><ticket_state id='site' granted='true'/></tickets>"

@@ -20,6 +20,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/attrd.c \
 	tests/sim/cluster/based.c \
 	tests/sim/cluster/by_hand.c tests/sim/cluster/by_hand.h \
+	tests/sim/cluster/caution.c tests/sim/cluster/caution.h \
 	tests/sim/cluster/changes.c \
 	tests/sim/cluster/claims.c tests/sim/cluster/claims.h \
 	tests/sim/cluster/config.c \
@@ -43,6 +44,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/repeats.c \
 	tests/sim/cluster/sbd.c \
 	tests/sim/cluster/scenario.c \
+	tests/sim/cluster/scenarios/by_hand.c \
 	tests/sim/cluster/scenarios/cib.c \
 	tests/sim/cluster/scenarios/common.c tests/sim/cluster/scenarios/common.h \
 	tests/sim/cluster/scenarios/daemons.c \

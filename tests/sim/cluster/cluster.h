@@ -503,6 +503,7 @@ void admin_create(struct host *h, const char *rsc);
 void admin_role(struct host *h, const char *rsc, const char *role);
 void admin_extra(struct host *h, bool there);   /* a resource that comes and goes */
 void admin_delete_operations(struct host *h, const char *rsc);  /* from the histories, with cibadmin */
+void admin_delete_claims(struct host *h);
 void admin_ticket(struct host *h, bool granted);
 void admin_tidy(struct host *h);            /* undo what was done to resources */
 

@@ -333,7 +333,7 @@ void faults_migration_begins(struct host *source, struct host *target, uint64_t 
 {
     struct world *c = source->cluster;
 
-    if (c->chaos && c->plan.power && draw_chance(c, STREAM, 15)) {
+    if (c->chaos && c->plan.power && draw_chance(c, STREAM, 35)) {
         struct host *lost = draw_chance(c, STREAM, 70) ? source : target;
 
         if (!host_is_guest(lost)) {

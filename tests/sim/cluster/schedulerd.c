@@ -3,6 +3,7 @@
 
 #include "pacemaker/common/xml/message.h"
 #include "pengine/pengine.h"
+#include "tests/sim/cluster/caution.h"
 
 #define THINKING_MIN_US (1 * SIM_MS)
 #define THINKING_SPREAD_US (20 * SIM_MS)
@@ -71,6 +72,7 @@ void schedulerd_request(struct daemon *d, xmlNode *msg)
     save_input(d->host, cib);
     s = pe_schedule(&input);
     invariants_graph(d->host, s->graph);
+    caution_check(d->host, &input, s);
     reply = message_reply(msg, s->graph);
     pe_free(s);
     xml_set(reply, "crm-tgraph-in", "memory");

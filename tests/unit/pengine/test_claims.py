@@ -66,6 +66,31 @@ def the_rule():
           [["start a"]] * 2)
 
 
+def a_later_history():
+    """An unmanaged service was stopped by hand on c. Its monitor has failed, so it counts as stopped."""
+    def stopped_by_hand(transition, expected=0, managed="false"):
+        failure = entry("web", "monitor", 6, 7, expected=expected, transition=transition, dc=OWN_DC,
+                        interval=10000, id="web_last_failure_0")
+        on_c = history("web", entry("web", "monitor", 5, 7, expected=7, transition=3, dc=OWN_DC) + failure)
+        return claim(cluster(THREE, meta("web", "is-managed", managed), location("web", "a", 9),
+                             running={"a": absent("web"), "b": absent("web"), "c": on_c}), "web", "c")
+
+    def is_probed(text):
+        return "monitor c" in steps(text, "web")
+
+    def leaving(text):
+        return changed(text, 'uname="c" in_ccm="true" crmd="online" join="member" expected="member">',
+                       'uname="c" in_ccm="true" crmd="online" join="member" expected="member">'
+                       '<transient_attributes id="c">%s</transient_attributes>'
+                       % pairs("instance_attributes", "status-c", {"shutdown": "1"}))
+
+    equal("the monitor of the claim's own transition, or of a later one, answers it",
+          [is_probed(leaving(stopped_by_hand(transition))) for transition in (4, 5, 6)], [True, False, False])
+    equal("not one of its own transition that watches the stopped role",
+          [is_probed(stopped_by_hand(transition, 7, "true")) for transition in (5, 6)], [True, False])
+    equal("no probe ends the monitor of an unmanaged resource", is_probed(stopped_by_hand(4)), False)
+
+
 def without_quorum():
     """The failure of migrate_from on a remote node has expired, so its history says "not running" again."""
     def migration(task, rc):
@@ -178,7 +203,7 @@ def an_agent_that_cannot_be_executed():
 
 
 if __name__ == "__main__":
-    for part in (the_rule, without_quorum, a_closed_connection, promotion, what_a_claim_names,
+    for part in (the_rule, a_later_history, without_quorum, a_closed_connection, promotion, what_a_claim_names,
                  simulated_events, a_claim_that_blocks, an_agent_that_cannot_be_executed):
         part()
     sys.exit(tap.finish())

@@ -265,7 +265,67 @@ static bool cut_off_before_its_move(struct world *c)
     return fetch(c, third(c, dc, target));
 }
 
+/* Returns the target, which has a half-received guest, when the source has lost its power. */
+static struct host *lose_source(struct world *c, bool source_is_dc)
+{
+    struct host *source = source_is_dc ? dc_of(c) : not_dc(c), *target = third(c, source, dc_of(c));
+
+    if (!fetch(c, source)) {
+        return NULL;
+    }
+    admin_move(target, "single1", target->name);
+    seconds(c, 5);
+    host_power_off(source, "power fails");
+    return expect(c, service_find(target, "single1")->half_received, "the migration has not begun") ? target
+                                                                                                    : NULL;
+}
+
+static bool is_started_again(struct world *c, struct host *target)
+{
+    seconds(c, 120);
+    return expect(c, host_of(c, "single1") == target, "the guest was not started on the target") &&
+           reached(c, "Scheduling again after transition");
+}
+
+/* The fencing aborted its transition, and the next one only probed the target. */
+static bool source_is_lost_halfway(struct world *c)
+{
+    struct host *target = lose_source(c, false);
+
+    return target != NULL && is_started_again(c, target);
+}
+
+static bool dc_is_lost_halfway(struct world *c)
+{
+    struct host *target = lose_source(c, true);
+
+    return target != NULL && is_started_again(c, target);
+}
+
+/* The fencing erases the history that calls for the stop, so only this transition can do it. */
+static bool changed_while_source_is_fenced(struct world *c)
+{
+    uint64_t fencings = c->fencings;
+    struct host *target;
+
+    c->plan.switch_holds = true;
+    target = lose_source(c, false);
+    for (unsigned i = 0; target != NULL && i < 60 && c->fencings == fencings; i++) {
+        seconds(c, 1);
+    }
+    admin_change(c, dc_of(c));
+    seconds(c, 1);
+    c->plan.switch_holds = false;
+    return target != NULL && is_started_again(c, target);
+}
+
 const struct scenario migration_scenarios[] = {
+    {"migration/source-lost-halfway", 1, 3, &moving_slowly, source_is_lost_halfway,
+     "a half-received guest is stopped on the target when its source is fenced"},
+    {"migration/dc-lost-halfway", 2, 3, &moving_slowly, dc_is_lost_halfway,
+     "a half-received guest is stopped on the target when its source was the DC"},
+    {"migration/aborted-during-fencing", 3, 3, &moving_slowly, changed_while_source_is_fenced,
+     "a half-received guest is stopped although a change aborts the transition that fences its source"},
     {"migration/source-controller-dies", 9, 4, &moving, source_forgets,
      "a service has migrated when its source's controller dies"},
     {"migration/source-fenced", 10, 4, &moving, source_is_fenced,
