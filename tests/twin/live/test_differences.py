@@ -19,7 +19,6 @@ from twins import Twins
 
 CASES = []      # (name of the row, function, what upstream and Quorate must return)
 WHILE = 5 * L.PATIENCE      # seconds after which something counts as not happening
-COPY = "/usr/lib/ocf/resource.d/own/Copy"
 READER = """<acls><acl_role id="reader"><acl_permission id="all" kind="read" xpath="/cib"/></acl_role>
 <acl_target id="guest"><role id="reader"/></acl_target></acls>"""
 OPERATOR = READER.replace("</acl_role>", '<acl_permission id="status" kind="write" xpath="/cib/status"/>'
@@ -130,50 +129,6 @@ def the_line_of_a_unit_is_in_the_journal_and_whether_in_the_cib(side):
     L.wait_until(lambda: "a9_last_failure_0" in second.out("cibadmin", "-Q"), 60, "the failure")
     return ("out of ink" in first.out("journalctl", "--unit", "printer"),
             "out of ink" in second.out("cibadmin", "-Q"))
-
-
-def agent_on(side, damage):
-    """ocf:own:Copy is Dummy, but for a command on node1."""
-    for host in side.hosts.values():
-        host.sh("install -D /usr/lib/ocf/resource.d/pacemaker/Dummy " + COPY)
-    members(side)[0].sh(damage + " " + COPY)
-    members(side)[1].run("cibadmin", "-M", "-c", "-o", "configuration", "-X", cibs.configuration(
-        cibs.primitive("a9", "ocf:own:Copy"), cibs.location("a9", MEMBERS[0], 100)))
-
-
-def copies(side):
-    return [host.name for host in side.hosts.values()
-            if host.running() and host.sh("ls /run/Dummy-a9.*", check=False).returncode == 0]
-
-
-@row("unrunnable-agent", upstream=True, quorate=False)
-def a_node_is_fenced_for_an_agent_that_is_not_executable(side):
-    agent_on(side, "chmod 644")
-    L.wait_until(lambda: copies(side), 120, "the service")
-    return "node1" in members(side)[1].out("stonith_admin", "--history", MEMBERS[0])
-
-
-def copies_after_a_probe(side, damage):
-    first, second, _ = members(side)
-    agent_on(side, "true")
-    L.wait_until(lambda: copies(side) == [first.name], 60, "the service")
-    second.run("crm_attribute", "-n", "maintenance-mode", "-v", "true")
-    expect(side.rest(), "the cluster does not come to rest")
-    first.sh(damage + " " + COPY)
-    second.run("crm_resource", "--refresh", "-r", "a9")
-    expect(side.rest(), "the cluster does not come to rest")
-    second.run("crm_attribute", "-n", "maintenance-mode", "-D")
-    return 2 if happens(lambda: len(copies(side)) > 1) else len(copies(side))
-
-
-@row("unrunnable-probe", upstream=2, quorate=1)
-def copies_that_run_after_a_probe_with_dos_line_ends(side):
-    return copies_after_a_probe(side, r"sed -i 's/$/\r/'")
-
-
-@beside("unrunnable-probe", both=2)
-def copies_that_run_after_a_probe_without_the_agent(side):
-    return copies_after_a_probe(side, "rm")
 
 
 @row("cib-merge", upstream=False, quorate=True)

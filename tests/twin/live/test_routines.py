@@ -2,7 +2,8 @@
 """Generated routines of an administrator have the same outcome on a cluster of Quorate and on one of upstream
 (TAP, one test for each seed). tests/twin/README.md describes it.
 
-Without options it runs a fixed sample. With --minutes it runs fresh seeds."""
+Without options it runs a fixed sample, and each routine of handwork.py once. With --minutes it runs fresh
+seeds, which draw those routines too."""
 import collections
 import contextlib
 import itertools
@@ -15,6 +16,7 @@ from lib import register, tap
 from lib.hosts import labtest
 
 import compare
+import handwork
 import newcomer
 import routines
 from admin import Admin, Impossible
@@ -29,11 +31,16 @@ SHOWN_LINES = 12        # of a command's output, and of the agents' calls
 class Run:
     def __init__(self, args):
         self.args, self.twins = args, Twins(args.lab, args.build)
-        self.weights = {routine: weight for routine, weight in routines.WEIGHTS.items()
-                        if re.search(args.only, routine.__name__)}
+        drawn, in_turn = (routines.WEIGHTS | handwork.WEIGHTS, {}) if args.minutes else (
+            routines.WEIGHTS, handwork.WEIGHTS)
+        self.weights = {routine: drawn[routine] for routine in drawn if self.is_chosen(routine)}
+        self.in_turn = list(filter(self.is_chosen, in_turn))
         self.end = None
         self.kinds, self.verdicts = collections.Counter(), collections.Counter()
         self.seed, self.number, self.failures = None, 0, []     # of the present seed
+
+    def is_chosen(self, routine):
+        return re.search(self.args.only, routine.__name__)
 
     def has_time(self):
         return self.end is None or time.monotonic() < self.end
@@ -84,8 +91,8 @@ class Run:
                     self.twins.start_afresh()
                     return
 
-    def run_seed(self, seed):
-        """What has failed."""
+    def begin(self, seed):
+        """Returns the administrator, with both clusters at the baseline."""
         self.seed, self.number, self.failures = seed, 0, []
         admin = Admin(random.Random(seed), lambda: self.twins.upstream.view)
         if not self.twins.at_baseline():
@@ -94,6 +101,19 @@ class Run:
             tap.note(["the baseline needs a restart"])
             self.twins.start_afresh()
         self.number = 0
+        return admin
+
+    def run_in_turn(self):
+        admin = self.begin(self.args.seed)
+        for routine in self.in_turn:
+            self.number, self.failures = 0, []
+            self.follow(admin, routine)
+            tap.report(routine.__name__.replace("_", " "), self.number > 0 and not self.failures,
+                       self.failures)
+
+    def run_seed(self, seed):
+        """What has failed."""
+        admin = self.begin(seed)
         for index in itertools.count():
             if self.number >= self.args.steps or not self.has_time():
                 break
@@ -107,7 +127,9 @@ class Run:
         self.twins.create()
         if self.args.minutes:
             self.end = time.monotonic() + 60 * self.args.minutes
-        for seed in itertools.count(self.args.seed):
+        if self.in_turn:
+            self.run_in_turn()
+        for seed in itertools.count(self.args.seed) if self.weights else ():
             failures = self.run_seed(seed)
             tap.report("seed %d, %d steps" % (seed, self.number), not failures, failures)
             if not self.args.minutes or not self.has_time():
@@ -129,8 +151,9 @@ def main():
     if args.seed is None:
         args.seed = int(time.time()) if args.minutes else SAMPLE
     run = Run(args)
-    if not run.weights:
-        parser.error("no routine matches; there are: " + " ".join(r.__name__ for r in routines.WEIGHTS))
+    if not run.weights and not run.in_turn:
+        parser.error("no routine matches; there are: " +
+                     " ".join(r.__name__ for r in routines.WEIGHTS | handwork.WEIGHTS))
     if register.unknown(compare.ALLOWED):
         parser.error("doc/differences.md lacks " + " ".join(register.unknown(compare.ALLOWED)))
     with labtest.teardown():
