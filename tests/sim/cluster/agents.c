@@ -132,12 +132,20 @@ static void begin_to_receive(struct host *h, const char *name)
 
     if (service != NULL && service->state == SERVICE_STOPPED) {
         service->half_received = true;
-        service->stop_planned = false;
+        service->stop_owed_by = NULL;
     }
 }
 
-/* The cluster takes a half-received guest for the service. Upstream does that too if no decision has seen the
- * migration break off. The guest then dies when libvirt gives up, and its monitor fails. */
+static bool is_stop_owed(const struct service *service)
+{
+    struct host *dc = service->stop_owed_by;
+
+    return dc != NULL && daemon_of(dc, CONTROLD)->life == service->stop_owed_life &&
+           crmd_is_dc(controld_core(dc));
+}
+
+/* The cluster takes a half-received guest for the service. That is a fault while a DC owes the stop;
+ * doc/limits.md has the other cases. The guest then dies when libvirt gives up, and its monitor fails. */
 void service_is_monitored(struct host *h, const char *name)
 {
     struct service *service = service_find(h, name);
@@ -145,7 +153,7 @@ void service_is_monitored(struct host *h, const char *name)
     if (service == NULL || !service->half_received) {
         return;
     }
-    if (service->stop_planned) {
+    if (is_stop_owed(service)) {
         cluster_fail(h->cluster, h, "the half-received %s is taken for running in place of its stop", name);
     }
     note(h, "libvirt gives up on the half-received %s", name);

@@ -86,7 +86,8 @@ struct service {
     bool died;                      /* nobody stopped it: it is down and the cluster may not know */
     bool by_hand;                   /* the administrator has brought it into its state */
     bool half_received;             /* a live migration has left a paused guest, which is not the service */
-    bool stop_planned;              /* ... and a decision has planned to stop that */
+    struct host *stop_owed_by;      /* ... the DC that has planned to stop it, or NULL ... */
+    uint32_t stop_owed_life;        /* ... and the life of its controller */
     enum agent_file file;
     struct agent *agent;            /* at work, or NULL */
 };

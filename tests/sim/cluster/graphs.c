@@ -51,15 +51,27 @@ static void tell_circle(struct host *h, const GPtrArray *circle)
     cluster_fail(h->cluster, h, "actions wait in a circle:%s", text->str);
 }
 
-/* For the check in service_is_monitored(). */
-static void note_stop(struct world *c, const xmlNode *action)
+static bool waits_only_for_fencing(const xmlNode *synapse)
 {
-    struct host *h = host_find(c, xml_get(action, "on_node"));
+    xml_foreach(trigger, xml_first(synapse, "inputs"), "trigger") {
+        if (g_strcmp0(xml_get(xml_first(trigger, NULL), "operation"), "stonith") != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* For the check in service_is_monitored(). An abort can skip what a stop waits for, on upstream too. */
+static void note_stop(struct host *dc, const xmlNode *synapse)
+{
+    const xmlNode *action = action_of(synapse);
+    struct host *h = host_find(dc->cluster, xml_get(action, "on_node"));
     const char *rsc = xml_id(xml_first(action, "primitive"));
     struct service *service = h != NULL && rsc != NULL ? service_find(h, rsc) : NULL;
 
     if (service != NULL && g_strcmp0(xml_get(action, "operation"), "stop") == 0) {
-        service->stop_planned = true;
+        service->stop_owed_by = waits_only_for_fencing(synapse) ? dc : NULL;
+        service->stop_owed_life = daemon_of(dc, CONTROLD)->life;
     }
 }
 
@@ -69,7 +81,7 @@ void invariants_graph(struct host *h, const xmlNode *graph)
 
     xml_foreach(synapse, graph, "synapse") {
         g_hash_table_insert(search.synapses, (gpointer)xml_id(action_of(synapse)), synapse);
-        note_stop(h->cluster, action_of(synapse));
+        note_stop(h, synapse);
     }
     xml_foreach(synapse, graph, "synapse") {
         if (finds_circle(&search, action_of(synapse))) {
