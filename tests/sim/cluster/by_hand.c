@@ -2,7 +2,8 @@
  * of the cluster's hands, work on it, let the cluster see the result, and hand it back. The administrator
  * never starts or promotes a second copy, so one that appears is the cluster's fault.
  *
- * Each step waits until the cluster is idle, as an administrator would. A fault may come between two steps. */
+ * Each step waits until the cluster is idle, as an administrator would. A fault may come between two
+ * steps. */
 #include "tests/sim/cluster/by_hand.h"
 
 #define STREAM STREAM_ADMIN

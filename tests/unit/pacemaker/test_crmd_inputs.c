@@ -165,14 +165,15 @@ static void a_deletion_counts_while_the_scheduler_works_without_it(void **state)
     vc_free(vc);
 }
 
-static void deleted_attributes_of_a_remote_node_count(void **state)
+/* As upstream. A decision would connect it at once, and fence it while it reboots. */
+static void a_stopped_remote_node_is_left_alone(void **state)
 {
     vcluster_t *vc = cluster_of(2);
 
     vc_remote(vc, true);
     run_action(vc, connection_op("start"));
     run_action(vc, connection_op("stop"));
-    assert_int_equal(decisions_for(vc, ATTRIBUTES_GO("far")), 1);
+    assert_int_equal(decisions_for(vc, ATTRIBUTES_GO("far")), 0);
     vc_free(vc);
 }
 
@@ -186,7 +187,7 @@ int main(void)
         cmocka_unit_test(a_change_behind_an_expected_one_counts),
         cmocka_unit_test(a_shutdown_does_not_explain_a_deleted_history),
         cmocka_unit_test(a_deletion_counts_while_the_scheduler_works_without_it),
-        cmocka_unit_test(deleted_attributes_of_a_remote_node_count),
+        cmocka_unit_test(a_stopped_remote_node_is_left_alone),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

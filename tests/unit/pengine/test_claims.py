@@ -203,7 +203,7 @@ def an_agent_that_cannot_be_executed():
 
 
 if __name__ == "__main__":
-    for part in (the_rule, a_later_history, without_quorum, a_closed_connection, promotion, what_a_claim_names,
-                 simulated_events, a_claim_that_blocks, an_agent_that_cannot_be_executed):
+    for part in (the_rule, a_later_history, without_quorum, a_closed_connection, promotion,
+                 what_a_claim_names, simulated_events, a_claim_that_blocks, an_agent_that_cannot_be_executed):
         part()
     sys.exit(tap.finish())
