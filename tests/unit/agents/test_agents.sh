@@ -209,5 +209,13 @@ kill "$(cat "$work/counter-r:0.pid")"
 within 15 ended "$(cat "$work/counter-r:0.pid")"
 same "$(example monitor)" 1 "counter-agent: a program that is gone is a failure"
 same "$(example stop)" 0 "counter-agent: stop after the failure"
+same "$(example start)" 0 "counter-agent: start for a hang"
+hung=$(cat "$work/counter-r:0.pid")
+kill -STOP -- "-$hung"
+OCF_RESKEY_CRM_meta_timeout=2000 OCF_ROOT=$work HA_RSCTMP=$work \
+    timeout 30 sh "$top_srcdir/doc/examples/counter-agent" stop
+same $? 0 "counter-agent: stop of a program that hangs"
+kill -KILL -- "-$hung" 2>/dev/null
+same $? 1 "counter-agent: none of its processes is left"
 
 finish
