@@ -19,16 +19,24 @@ OLD_SCHEMA = "does not conform to ra-api-1.dtd"     # what ocf-tester says of al
 # edits: pairs of a text and what replaces it. effect: a part of what the cluster is said to do.
 Mistake = collections.namedtuple("Mistake", "what finding edits effect example mode",
                                  defaults=["", "counter", 0o755])
-KILL, WAIT = 'kill -TERM "-$(cat "$own.pid")" 2>/dev/null', "while is_alive; do sleep 0.1; done"
+TERM, KILL = "signal_all TERM", "signal_all KILL"
+NO_WAIT = ["while signal_all 0", "while false"]
+SHORT_STOP = ['"stop" timeout="20s"', '"stop" timeout="5s"']
+MAIN = '"$(cat "$own.pid")"'
+HELPER = ["program='", "program='(while kill -0 $$; do sleep 0.1; done) & "]     # it ends after the main one
 QUIET = " </dev/null >/dev/null 2>&1 &"
 READY = 'while is_alive && [ ! -e "$OCF_RESKEY_file" ]; do sleep 0.1; done'
 IF_RUNNING = "counter_monitor 2>/dev/null && return $OCF_SUCCESS"
 NO_PID = '[ -f "$own.pid" ] || return '
 FENCED = "would be fenced"
 MISTAKES = [
-    Mistake("no permission to execute", "mode", [], mode=0o644),
-    Mistake("DOS line ends", "line-ends", ["\n", "\r\n"]),
-    Mistake("an interpreter that is missing", "interpreter", ["#!/bin/sh", "#!/bin/zsh5"]),
+    Mistake("no permission to execute", "mode", [], "never ran here, this node " + FENCED, mode=0o644),
+    Mistake("DOS line ends", "line-ends", ["\n", "\r\n"],
+            "even if the service runs here, the service would be started on another node"),
+    Mistake("an interpreter that is missing", "interpreter", ["#!/bin/sh", "#!/bin/zsh5"],
+            "After a stop, this node " + FENCED),
+    Mistake("an interpreter that env does not find", "interpreter", ["#!/bin/sh", "#!/usr/bin/env zsh5"],
+            "never ran here, this node " + FENCED),
     Mistake("a construct of bash under /bin/sh", "syntax", ["is_alive() {", "a=(1 2)\nis_alive() {"]),
     Mistake("an ampersand in the metadata", "metadata-no-xml", ["Counts seconds<", "Counts & writes<"]),
     Mistake("a message before the metadata", "metadata-no-xml", ["case $1 in", "echo called\ncase $1 in"]),
@@ -56,18 +64,27 @@ MISTAKES = [
     Mistake("a second start fails", "start-twice", [IF_RUNNING, "counter_monitor 2>/dev/null && return 1"]),
     Mistake("a second start starts a second copy", "second-copy", [IF_RUNNING, ""]),
     Mistake("a second stop returns 7", "stop-twice", [NO_PID + "$OCF_SUCCESS", NO_PID + "7"], FENCED),
-    Mistake("stop does nothing", "stop-stops-nothing", [KILL, "return 0"], "still active here"),
-    Mistake("stop removes only the pid file", "survivor", [KILL, "", WAIT, "", ' "$own.step" "$own"', ""],
+    Mistake("stop does nothing", "stop-stops-nothing", [TERM, "return 0"], "still active here"),
+    Mistake("stop removes only the pid file", "survivor", [TERM, "", *NO_WAIT, ' "$own.step" "$own"', ""],
             "still active here"),
-    Mistake("stop does not wait", "stop-early", ["program='", 'program=\'trap "sleep 4; exit" TERM; ', WAIT,
-                                                 ""]),
-    Mistake("stop waits for ever", "timeout", [KILL, "", '"stop" timeout="20s"', '"stop" timeout="5s"'],
-            FENCED),
+    Mistake("stop does not wait", "stop-early",
+            ["program='", 'program=\'trap "sleep 4; exit" TERM; ', *NO_WAIT]),
+    Mistake("stop waits for ever", "timeout", [TERM, "", KILL, ":", *SHORT_STOP], FENCED),
+    Mistake("stop does not wait for a service that obeys at once", "stop-leaves-hung", NO_WAIT,
+            "still active here"),
+    Mistake("stop gives up waiting", "stop-leaves-hung", [KILL, "break"]),
+    Mistake("stop relies on CONT", "stop-leaves-hung", [TERM, TERM + "; signal_all CONT; sleep 1", *NO_WAIT]),
+    Mistake("stop kills only the main one of the processes that it told to end", "stop-leaves-hung",
+            [*HELPER, KILL, "{ kill -KILL %s; break; }" % MAIN]),
+    Mistake("stop never sends KILL", "stop-fails-hung", [KILL, ":", *SHORT_STOP], FENCED),
+    Mistake("stop fails instead of sending KILL", "stop-fails-hung", [KILL, "return 1"], FENCED),
+    Mistake("stop knows only the main process", "stop-leaves-helper",
+            [*HELPER, TERM, "kill -KILL %s; sleep 2" % MAIN, *NO_WAIT]),
     Mistake("monitor trusts the pid file", "monitor-misses-death", ["if ! is_alive; then", "if false; then"]),
-    Mistake("stop fails if the process is gone", "stop-after-death", [KILL, KILL + " || return 1"], FENCED),
+    Mistake("stop fails if the process is gone", "stop-after-death", [TERM, TERM + " || return 1"], FENCED),
     Mistake("a lock outlasts a crash", "start-after-death",
             ['rm -f "$OCF_RESKEY_file"', 'mkdir "$own.lock" || return 1; rm -f "$OCF_RESKEY_file"',
-             KILL, KILL + ' && rmdir "$own.lock"']),
+             TERM, TERM + ' && rmdir "$own.lock"']),
     Mistake("reload-agent is only declared", "reload-fails", ["reload-agent) counter_reload ;;", ""]),
     Mistake("start promotes", "start-promotes", ['|| echo follower', '|| echo leader'], example="leader"),
     Mistake("monitor returns 0 for the promoted role", "monitor-promoted", ["$OCF_RUNNING_MASTER", "0"],
@@ -78,6 +95,27 @@ MISTAKES = [
     Mistake("no promotion score", "no-score", ["crm_attribute --promotion --update", "true"],
             example="leader"),
 ]
+
+# For a test that is ended while the service is frozen: the shell's command, with the tester's first process
+ENDINGS = {"interrupted": "kill -INT $first",
+           "killed": "kill -KILL $first",
+           "killed with all its processes": "kill -KILL $(pgrep -g $first)"}
+# The bystander is a child that the tester inherits from the shell. The agent's stop waits without end.
+END_WHILE_FROZEN = """own=/run/resource-agents/counter-$0
+state() { ps -o state= -p "$(cat $1 2>/dev/null)" 2>/dev/null; }
+setsid sh -c 'setsid sleep 600 & echo $! >/run/$0.bystander
+    exec quorate-test-agent -n $0 -t 600 ocf:example:patient' $0 >/dev/null 2>&1 &
+first=$!
+until state $own.pid | grep -qi t; do kill -0 $first || exit; sleep 0.1; done
+echo $(cat $own.pid) $first $(state /run/$0.bystander)
+eval "$1"
+"""
+USED = """<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"><configuration>
+<crm_config/><nodes/><resources><template id="kind" class="ocf" provider="example" type="used"/>
+<group id="all"><meta_attributes id="meta"><nvpair id="role" name="target-role" value="Stopped"/>
+</meta_attributes><primitive id="tally" template="kind"/></group></resources><constraints/></configuration>
+</cib>"""
+STORED_CIB = "/var/lib/pacemaker/cib/cib.xml"
 
 
 def example(name):
@@ -90,7 +128,7 @@ def planted(mistake):
     for old, new in zip(mistake.edits[::2], mistake.edits[1::2]):
         expect(old in text, "the example has no %r" % old)
         text = text.replace(old, new)
-    return text
+    return text.replace("/ 2000", "/ 5000")     # KILL comes sooner, which shortens the test
 
 
 class Tester:
@@ -130,6 +168,55 @@ class Tester:
         for number, mistake in enumerate(MISTAKES):
             self.host.write(FOLDER + "m%d" % number, planted(mistake), mistake.mode)
             self.runs[mistake.what] = self.pool.submit(self.both, "m%d" % number)
+        self.host.write(FOLDER + "patient", example("counter").replace(KILL, ":"), 0o755)
+        for number, ending in enumerate(ENDINGS):
+            self.runs[ending] = self.pool.submit(self.end_while_frozen, "e%d" % number, ENDINGS[ending])
+
+    def end_while_frozen(self, name, command):
+        said = self.host.run("bash", "-c", END_WHILE_FROZEN, name, command, check=False, timeout=300).stdout
+        expect(len(said.split()) == 3, "the service was never frozen: " + said)
+        return name, *said.split()
+
+    def states(self, *selection):
+        """Of the processes that pgrep selects, without zombies."""
+        pids = self.host.run("pgrep", "-d,", *selection, check=False).stdout.strip()
+        said = self.host.run("ps", "-o", "state=", "-p", pids, check=False).stdout if pids else ""
+        return set(said.split()) - {"Z"}
+
+    def leaves_nothing_frozen(self, ending):
+        name, service, tester, bystander = self.runs[ending].result()
+        expect(bystander == "S", "a process that the agent had not started was in the state " + bystander)
+        L.wait_until(lambda: not self.states("-g", tester), 60, "the end of the tester")
+        L.wait_until(lambda: not self.states("-g", service) & {"t", "T"}, 60, "the thaw")
+        if "all" not in ending:
+            expect(not self.left(name), self.left(name))
+        expect(self.states("-F", "/run/%s.bystander" % name) == {"S"}, "the bystander has not survived")
+
+    def only_inspects(self, name, why):
+        status, result = self.test(name)
+        said = ET.tostring(result, "unicode")
+        expect((status, result.find("agent-test").get("result")) == (1, "refused") and why in said, said)
+        expect({call.get("action") for call in result.iter("call")} == {"meta-data"}, said)
+
+    def spares_the_cluster(self):
+        concurrent.futures.wait(self.runs.values())     # a damaged CIB would have them refused too
+        for name in "used", "unused":
+            self.host.write(FOLDER + name, example("leader"), 0o755)
+        self.host.run("ln", "-s", "used", FOLDER + "alias")
+        self.host.write(STORED_CIB, "<cib", 0o600)
+        self.only_inspects("unused", "CIB cannot be read")
+        self.host.write(STORED_CIB, USED, 0o600)
+        self.host.run("chown", "hacluster:haclient", STORED_CIB)
+        for name in "used", "alias":
+            self.only_inspects(name, "resource tally")
+        L.configure_corosync([self.host])
+        self.host.run("systemctl", "start", "corosync", "pacemaker")
+        L.wait_until(lambda: self.host.run("cibadmin", "--query"), 60, "the CIB manager")
+        self.only_inspects("used", "resource tally")
+        for arguments in ["used", "--force"], ["unused"]:
+            status, result = self.test(*arguments)
+            expect(status == 0 and result.find(".//call[@action='start']") is not None,
+                   ET.tostring(result, "unicode"))
 
     def named(self, mistake):
         status, result, left, theirs = self.runs[mistake.what].result()
@@ -137,6 +224,8 @@ class Tester:
         found = [each for each in result.iter("finding") if each.get("id") != "slow"]
         expect([each.get("id") for each in found] == [mistake.finding],
                "\n".join(ET.tostring(each, "unicode") for each in found) or "no finding")
+        expect((found[0].get("severity") == "warning") == (mistake.finding == "stop-fails-hung"),
+               found[0].get("severity"))
         expect(status == (found[0].get("severity") == "error"), "the exit status is %d" % status)
         expect(mistake.effect in found[0].findtext("cluster"), found[0].findtext("cluster"))
         expect(not left, "left running: " + left)
@@ -154,19 +243,22 @@ class Tester:
     def interrupted(self):
         self.host.write(FOLDER + "slow", example("counter").replace(READY, "touch /run/begun; sleep 600"),
                         0o755)
-        done = self.host.sh("quorate-test-agent -n slow -t 600 ocf:example:slow & "
+        done = self.host.sh("export TMPDIR=/run/slow; mkdir $TMPDIR; "
+                            "quorate-test-agent -n slow -t 600 ocf:example:slow & "
                             "until [ -e /run/begun ]; do sleep 0.1; done; kill $!; wait $!", check=False)
         expect(done.returncode == 1 and "interrupted" in done.stdout, done.stdout)
-        left = self.left("slow") + self.host.out("find", "/tmp", "/run/resource-agents", "-name", "*-slow*",
-                                                 "-o",
-                                                 "-name", "quorate-test-agent.*")
+        left = self.left("slow") + self.host.out("find", "/run/slow", "/run/resource-agents", "-name",
+                                                 "*-slow*", "-o", "-name", "quorate-test-agent.*")
         expect(not left, left)
 
     def steps(self):
         return [("the examples have no finding", self.sound),
                 *(("%s: %s" % (m.finding, m.what), lambda m=m: self.named(m)) for m in MISTAKES),
+                *(("nothing stays frozen when the tester is " + e, lambda e=e: self.leaves_nothing_frozen(e))
+                  for e in ENDINGS),
                 ("a service that runs is left alone", self.refuses),
-                ("an interrupted test stops the service", self.interrupted)]
+                ("an interrupted test stops the service", self.interrupted),
+                ("an agent that the cluster uses is only inspected", self.spares_the_cluster)]
 
     def down(self):
         self.pool.shutdown(cancel_futures=True)

@@ -10,8 +10,9 @@ from lib.hosts import lab as L
 from lib.hosts.cluster import Cluster
 from lib.tap import expect
 
-# faults: the errors that the agent really has
-Agent = collections.namedtuple("Agent", "name params set_up options faults", defaults=[{}, "true", [], []])
+# faults: the errors that the agent really has; warnings: those that it deserves
+Agent = collections.namedtuple("Agent", "name params set_up options faults warnings",
+                               defaults=[{}, "true", [], [], []])
 AGENTS = [
     Agent("pacemaker:Dummy"),
     Agent("pacemaker:Stateful"),
@@ -31,9 +32,10 @@ AGENTS = [
     Agent("heartbeat:Delay", {"startdelay": 1, "stopdelay": 1, "mondelay": 0}),
     Agent("heartbeat:anything", {"binfile": "/usr/bin/tail", "cmdline_options": "-f /dev/null"}),
     Agent("heartbeat:apache", {"statusurl": "http://127.0.0.1/server-status"}),
-    Agent("heartbeat:nginx", {"status10url": "http://127.0.0.1/"}),
-    Agent("heartbeat:pgsql", services.PGSQL),
-    Agent("heartbeat:redis"),
+    Agent("heartbeat:nginx", {"status10url": "http://127.0.0.1/"},
+          faults=["stop-leaves-hung"]),         # its KILL matches only the master, and the workers go on
+    Agent("heartbeat:pgsql", services.PGSQL, warnings=["stop-fails-hung"]),    # it never sends KILL
+    Agent("heartbeat:redis", warnings=["stop-fails-hung"]),                    # nor does this one
     Agent("heartbeat:rsyncd", {"binpath": "/usr/bin/rsync"},
           "echo 'pid file = /run/rsyncd.pid' >/etc/rsyncd.conf",
           faults=["start-after-death"]),        # its stop leaves the pid file, with which its start fails
@@ -71,6 +73,9 @@ class Agents:
         expect([error.get("id") for error in errors] == agent.faults and
                done.returncode == bool(agent.faults),
                "\n".join(ET.tostring(error, "unicode") for error in errors) or done.stdout)
+        warnings = result.findall(".//finding[@severity='warning']")
+        expect([warning.get("id") for warning in warnings] == agent.warnings,
+               "\n".join(ET.tostring(warning, "unicode") for warning in warnings) or "no warning")
 
     def cluster_is_untouched(self):
         status = self.host.out("cibadmin", "--query")

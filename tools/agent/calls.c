@@ -54,6 +54,7 @@ static char *first_cib(const struct test *t)
 static gboolean on_signal(gpointer data)
 {
     ((struct test *)data)->interrupted = true;
+    family_thaw(); /* a stop that waits for the frozen service can then end */
     return G_SOURCE_CONTINUE;
 }
 

@@ -1,4 +1,4 @@
-/* The processes that an agent has started. The tool's first process adopts them when they detach, and reaps
+/* The processes that an agent has started. A process of the tool adopts them when they detach, and reaps
  * them at once as init would: to an agent's "kill -0", a zombie is alive. */
 #include "config.h"
 #include "tools/agent/tester.h"
@@ -20,7 +20,7 @@
 #define KILL_ROUND_US 20000
 
 static pid_t ancestor;
-static volatile sig_atomic_t tester;
+static volatile sig_atomic_t child;
 
 static char *read_proc(pid_t pid, const char *name, gsize *length)
 {
@@ -86,6 +86,11 @@ GArray *family_list(void)
         }
     }
     return family;
+}
+
+bool family_has(pid_t pid)
+{
+    return pid != getpid() && descends(parent_of(pid));
 }
 
 bool family_is_empty(void)
@@ -169,10 +174,26 @@ char *family_program(pid_t pid)
     return g_file_read_link(link, NULL);
 }
 
+bool family_has_pending(pid_t pid, int signo)
+{
+    static const char label[] = "\nShdPnd:";
+    g_autofree char *status = read_proc(pid, "status", NULL);
+    const char *line = status != NULL ? strstr(status, label) : NULL;
+
+    return line != NULL && (g_ascii_strtoull(line + strlen(label), NULL, 16) >> (signo - 1) & 1) != 0;
+}
+
+bool is_same_file(const char *one, const char *other)
+{
+    struct stat a, b;
+
+    return stat(one, &a) == 0 && stat(other, &b) == 0 && a.st_dev == b.st_dev && a.st_ino == b.st_ino;
+}
+
 static void pass_on(int signo)
 {
     (void)signo;
-    (void)kill((pid_t)tester, SIGTERM);
+    (void)kill((pid_t)child, SIGTERM);
 }
 
 /* Unlike SIG_IGN, the agent does not inherit it. */
@@ -181,22 +202,23 @@ static void overlook(int signo)
     (void)signo;
 }
 
-int family_supervise(int (*test)(void *arg), void *arg)
+/* Returns the exit status of body(). The child gets SIGTERM when this process is interrupted or killed. */
+static int run_in_child(int (*body)(void *arg), void *arg)
 {
     const struct sigaction passing = {.sa_handler = pass_on};
     int status = 0;
     pid_t ended;
 
-    ancestor = getpid();
     (void)signal(SIGCHLD, SIG_DFL);
-    if (prctl(PR_SET_CHILD_SUBREAPER, 1) < 0 || (tester = fork()) < 0) {
+    child = fork();
+    if (child < 0) {
         perror(g_get_prgname());
         return CRM_EX_ERROR;
     }
-    if (tester == 0) {
+    if (child == 0) {
         (void)prctl(PR_SET_PDEATHSIG, SIGTERM);
         (void)sigaction(SIGQUIT, &(struct sigaction){.sa_handler = overlook}, NULL);
-        exit(test(arg));
+        exit(body(arg));
     }
     (void)sigaction(SIGINT, &passing, NULL);
     (void)sigaction(SIGTERM, &passing, NULL);
@@ -204,8 +226,34 @@ int family_supervise(int (*test)(void *arg), void *arg)
     (void)sigaction(SIGQUIT, &passing, NULL);
     do {
         ended = wait(&status);
-    } while (ended != tester && (ended > 0 || errno == EINTR));
+    } while (ended != child && (ended > 0 || errno == EINTR));
+    return ended == child && WIFEXITED(status) ? WEXITSTATUS(status) : CRM_EX_ERROR;
+}
+
+struct job {
+    int (*test)(void *arg);
+    void *arg;
+};
+
+static int adopt(void *data)
+{
+    const struct job *job = data;
+
+    ancestor = getpid();
+    if (prctl(PR_SET_CHILD_SUBREAPER, 1) < 0) {
+        perror(g_get_prgname());
+        return CRM_EX_ERROR;
+    }
+    int status = run_in_child(job->test, job->arg);
+
     (void)signal(SIGCHLD, SIG_IGN);
     family_kill();
-    return ended == tester && WIFEXITED(status) ? WEXITSTATUS(status) : CRM_EX_ERROR;
+    return status;
+}
+
+/* The tool's first process cannot be the ancestor. It may have children from the shell that executed it, as
+ * after "> >(tee log)", and those must be neither frozen nor killed. */
+int family_supervise(int (*test)(void *arg), void *arg)
+{
+    return run_in_child(adopt, &(struct job){test, arg});
 }

@@ -10,7 +10,6 @@
 #include "pacemaker/common/xml/xml.h"
 
 #define RUNS "An agent is an executable file."
-#define NEVER_RUNS "It could not start the service on this node, nor stop one that runs."
 #define UNDESCRIBED                                                                                          \
     "It could not tell which parameters are secret or can be reloaded. pcs may refuse the agent."
 #define TOOLS_MIND "It would run the agent, but the tools that configure it may refuse."
@@ -20,7 +19,9 @@
 #define REPORTS                                                                                              \
     "monitor returns 0 for a service that runs, 7 for one that is stopped, and 8 for a promoted one."
 
-enum severity { ERROR, NOTE };
+enum severity { ERROR, WARNING, NOTE };
+
+static const char *const severities[] = {[ERROR] = "error", [WARNING] = "warning", [NOTE] = "note"};
 
 static const struct kind {
     const char *id;
@@ -28,10 +29,10 @@ static const struct kind {
     const char *summary, *ocf;
     const char *effect; /* NULL: the scheduler is asked */
 } kinds[] = {
-    {"file", ERROR, NULL, RUNS, "It would not start the service."},
-    {"mode", ERROR, NULL, RUNS, NEVER_RUNS},
-    {"line-ends", ERROR, NULL, RUNS, NEVER_RUNS},
-    {"interpreter", ERROR, NULL, RUNS, NEVER_RUNS},
+    {"file", ERROR, NULL, RUNS, NULL},
+    {"mode", ERROR, NULL, RUNS, NULL},
+    {"line-ends", ERROR, NULL, RUNS, NULL},
+    {"interpreter", ERROR, NULL, RUNS, NULL},
     {"byte-order-mark", ERROR, NULL, RUNS, "It would run the file with /bin/sh, whatever its language."},
     {"syntax", ERROR, NULL, RUNS,
      "Each action that gets that far would fail. If stop does, the node is fenced."},
@@ -105,6 +106,12 @@ static const struct kind {
      "stop also cleans up after a service that has failed, and returns 0.", NULL},
     {"start-after-death", ERROR, "The service does not start again after it was killed and stopped.",
      "start works after a stop, whatever came before.", NULL},
+    {"stop-leaves-hung", ERROR, "stop succeeds while a hung service is still there.", STOPS, RUNS_TWICE},
+    {"stop-fails-hung", WARNING,
+     "stop does not end a hung service. Send KILL before the timeout, unless fencing is what you want.",
+     "stop also ends a service that has failed, and returns 0.", NULL},
+    {"stop-leaves-helper", NOTE, "stop kills a hung service, and relies on another process to end by itself.",
+     STOPS, "If that process hangs too, it would be left here while the service starts on another node."},
     {"start-promotes", ERROR, "The service is promoted after its start.",
      "start leaves a promotable service unpromoted.", NULL},
     {"no-score", NOTE, "The agent has set no promotion score (crm_attribute --promotion).",
@@ -214,13 +221,14 @@ struct finding {
     const char *summary, *detail;
     const struct call *call;
     const char *weight; /* of a flaw for which the cluster's tools look, or NULL */
+    const char *effect; /* in place of that of its kind, or NULL */
 };
 
 static void print_finding(struct test *t, const struct finding *f, const char *effect)
 {
     FILE *to = t->out->dest;
 
-    fprintf(to, "\n%s [%s]: %s\n", f->severity == NOTE ? "note" : "error", f->kind->id, f->summary);
+    fprintf(to, "\n%s [%s]: %s\n", severities[f->severity], f->kind->id, f->summary);
     if (f->call != NULL && f->call->after != NULL) {
         print_call(t, f->call->after);
     }
@@ -236,8 +244,8 @@ static void print_finding(struct test *t, const struct finding *f, const char *e
 
 static void add_finding(output_t *out, const struct finding *f, const char *effect)
 {
-    out_xml_push(out, "finding", "id", f->kind->id, "severity", f->severity == NOTE ? "note" : "error",
-                 "weight", f->weight, NULL);
+    out_xml_push(out, "finding", "id", f->kind->id, "severity", severities[f->severity], "weight", f->weight,
+                 NULL);
     add_text(out, "summary", f->summary);
     if (f->call != NULL && f->call->after != NULL) {
         add_call(out, f->call->after);
@@ -253,9 +261,11 @@ static void add_finding(output_t *out, const struct finding *f, const char *effe
 
 static void say(struct test *t, const struct finding *f)
 {
-    g_autofree char *effect = f->kind->effect != NULL ? g_strdup(f->kind->effect) : cluster_reaction(f->call);
+    const char *known = text_or(f->effect, f->kind->effect);
+    g_autofree char *effect = known != NULL ? g_strdup(known) : cluster_reaction(f->call);
 
     t->errors += f->severity == ERROR;
+    t->warnings += f->severity == WARNING;
     t->notes += f->severity == NOTE;
     if (t->out->kind == OUTPUT_XML) {
         add_finding(t->out, f, effect);
@@ -269,7 +279,7 @@ void report(struct test *t, const char *id, const struct call *c, const char *de
     const struct kind *kind = kind_of(id);
 
     if (!t->interrupted && g_hash_table_add(t->reported, (char *)kind->id)) {
-        say(t, &(struct finding){kind, kind->severity, kind->summary, detail, c, NULL});
+        say(t, &(struct finding){kind, kind->severity, kind->summary, detail, c, NULL, NULL});
     }
 }
 
@@ -281,10 +291,12 @@ void report_flaws(struct test *t, const GPtrArray *flaws, const struct call *c)
         const char *weight = flaw->weight == FLAW_FATAL     ? "fatal"
                              : flaw->weight == FLAW_HARMFUL ? "harmful"
                                                             : NULL;
+        const struct kind *kind = kind_of(flaw->id);
+        g_autofree char *effect = kind->effect == NULL ? cluster_reaction_to_file(c) : NULL;
 
         summary[0] = g_ascii_toupper(summary[0]);
-        say(t, &(struct finding){kind_of(flaw->id), flaw->weight == FLAW_ADVISABLE ? NOTE : ERROR, summary,
-                                 NULL, same_text(flaw->id, "metadata-missing") ? c : NULL, weight});
+        say(t, &(struct finding){kind, flaw->weight == FLAW_ADVISABLE ? NOTE : ERROR, summary, NULL,
+                                 same_text(flaw->id, "metadata-missing") ? c : NULL, weight, effect});
     }
 }
 
@@ -293,6 +305,7 @@ void report_unchecked(struct test *t, const char *what, const char *why)
     if (t->interrupted) {
         return;
     }
+    t->unchecked++;
     out_xml(t->out, "not-checked", "what", what, "why", why, NULL);
     out_info(t->out, "\nnot checked: %s, because %s.", what, why);
 }

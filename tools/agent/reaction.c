@@ -145,15 +145,55 @@ static char *sentence(const struct outcome *o)
     return g_string_free(g_string_append_c(text, '.'), FALSE);
 }
 
-char *cluster_reaction(const struct call *c)
+/* Its steps are the caller's. */
+static struct outcome outcome_of(const struct call *c)
 {
     XML_AUTO xmlNode *cib = cluster_after(c);
-    g_autoptr(GPtrArray) steps = g_ptr_array_new_with_free_func(g_free);
-    struct outcome outcome = {.steps = steps};
+    struct outcome outcome = {.steps = g_ptr_array_new_with_free_func(g_free)};
     pe_sched *s = pe_schedule(&(struct pe_input){.cib = cib});
 
     (void)pe_simulate(&(struct pe_simulation){
         .graph = s->graph, .cib = cib, .model = s, .event = on_event, .arg = &outcome});
     pe_free(s);
-    return sentence(&outcome);
+    return outcome;
+}
+
+char *cluster_reaction(const struct call *c)
+{
+    struct outcome outcome = outcome_of(c);
+    char *text = sentence(&outcome);
+
+    g_ptr_array_unref(outcome.steps);
+    return text;
+}
+
+static char *clause(const struct call *c)
+{
+    char *text = cluster_reaction(c);
+
+    text[0] = g_ascii_tolower(text[0]);
+    return text;
+}
+
+char *cluster_reaction_to_file(const struct call *any)
+{
+    if (returned(any, OCF_OK)) {
+        return g_strdup("It would take the service for running, although nothing has started it.");
+    }
+    const struct call probe = {.action = "monitor", .result = any->result};
+    struct call stop = {.action = "stop", .result = any->result};
+    struct outcome probed = outcome_of(&probe);
+
+    g_ptr_array_unref(probed.steps);
+    if (probed.stops) {
+        stop.after = &probe;
+        g_autofree char *after_both = clause(&stop);
+
+        return g_strdup_printf(
+            "Its probe would fail, and then its stop. Even if the service never ran here, %s", after_both);
+    }
+    g_autofree char *after_probe = clause(&probe), *after_stop = clause(&stop);
+
+    return g_strdup_printf("After a probe, even if the service runs here, %s After a stop, %s", after_probe,
+                           after_stop);
 }

@@ -4,10 +4,10 @@
 #include "tools/agent/tester.h"
 
 #include <sched.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
-#include <sys/stat.h>
 
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
@@ -17,6 +17,8 @@
 #define ROUND_MS 100u
 #define DYING_MS 1000u    /* a process may need so long to exit after it has given up its work */
 #define PATIENCE_MS 8000u /* what has not happened by then counts as not happening */
+#define HUNG_STOP "the stop of a hung service"
+#define NO_PROCESS "start has left no process of its own"
 
 static bool declares(const struct test *t, const char *action)
 {
@@ -103,8 +105,12 @@ bool inspect_agent(struct test *t)
     g_autoptr(GPtrArray) of_file = agent_flaws_new(), of_metadata = agent_flaws_new();
 
     agent_flaws_of_file(of_file, t->path);
-    report_flaws(t, of_file, NULL);
-    if (agent_flaws_worst(of_file) != NULL) {
+    const struct agent_flaw *worst = agent_flaws_worst(of_file);
+    bool is_fatal = worst != NULL && worst->weight == FLAW_FATAL;
+
+    /* What the cluster does about such a file depends on the executor's result for it. */
+    report_flaws(t, of_file, is_fatal ? call(t, "meta-data", "to see how the execution fails") : NULL);
+    if (worst != NULL) {
         return false;
     }
     const struct call *c = call(t, "meta-data", "without parameters");
@@ -355,6 +361,9 @@ static bool promotes(struct test *t)
     }
     bool has_score = t->live || has_promotion_score(t);
 
+    if (t->live) {
+        report_unchecked(t, "the promotion score", "--live was given");
+    }
     notify(t, "pre", "promote");
     const struct call *c = call(t, "promote", "while the service is unpromoted");
 
@@ -421,13 +430,6 @@ static bool stops(struct test *t)
 
 /* ---- the service dies ---- */
 
-static bool is_same_file(const char *one, const char *other)
-{
-    struct stat a, b;
-
-    return stat(one, &a) == 0 && stat(other, &b) == 0 && a.st_dev == b.st_dev && a.st_ino == b.st_ino;
-}
-
 /* NULL: the service has none that the agent does not need itself. */
 static char *service_program(const struct test *t)
 {
@@ -450,10 +452,6 @@ static char *service_program(const struct test *t)
 
 static bool survives_kill(struct test *t)
 {
-    if (family_ends(t, 3 * DYING_MS)) {
-        report_unchecked(t, "the death of the service", "start has left no process of its own");
-        return true;
-    }
     family_kill();
     const struct call *monitor = call_monitor(t, "after the service was killed");
     bool noticed = !returned(monitor, OCF_OK) && !returned(monitor, OCF_RUNNING_PROMOTED);
@@ -469,6 +467,103 @@ static bool survives_kill(struct test *t)
            (g_hash_table_contains(t->reported, "start-early")
                 ? monitor_comes_to(t, OCF_OK)
                 : expect(t, call_monitor(t, "after that start"), OCF_OK, "start-after-death"));
+}
+
+/* ---- the service hangs ---- */
+
+static bool was_told_to_end(pid_t pid)
+{
+    return family_has_pending(pid, SIGTERM) || family_has_pending(pid, SIGINT) ||
+           family_has_pending(pid, SIGQUIT);
+}
+
+/* What a stop has left of the frozen processes. A process that has been sent KILL runs no further. */
+struct remains {
+    const struct member *any;
+    const struct member *told; /* one that was told to end, and not waited for */
+    bool is_everything;
+};
+
+static struct remains remains_of(const GArray *frozen)
+{
+    struct remains remains = {0};
+    guint count = 0;
+
+    for (guint i = 0; i < frozen->len; i++) {
+        const struct member *member = &g_array_index(frozen, struct member, i);
+
+        if (family_has_pending(member->pid, SIGKILL) || !family_has(member->pid)) {
+            continue;
+        }
+        count++;
+        remains.any = remains.any != NULL ? remains.any : member;
+        if (remains.told == NULL && was_told_to_end(member->pid)) {
+            remains.told = member;
+        }
+    }
+    remains.is_everything = count > 0 && count == frozen->len;
+    return remains;
+}
+
+/* The service is still frozen, and that stop has returned 0. Some processes end when the main one is gone, as
+ * a logger or a wrapper does. They could not while they were frozen, so they get the time now. */
+static void judge_hung_stop(struct test *t, const struct call *stop, const GArray *frozen)
+{
+    struct remains remains = remains_of(frozen);
+    const struct member *left = remains.told != NULL ? remains.told : remains.any;
+
+    family_thaw();
+    if (left == NULL) {
+        (void)has_ended(t, stop);
+    } else if (remains.told != NULL || remains.is_everything) {
+        g_autofree char *detail = about(left, "was still there when stop returned");
+
+        report(t, "stop-leaves-hung", stop, detail);
+    } else if (family_ends(t, PATIENCE_MS)) {
+        g_autofree char *detail = about(left, "ended only after it was thawed");
+
+        report(t, "stop-leaves-helper", stop, detail);
+    } else {
+        g_autofree char *detail = about_first("still runs, after stop has killed another");
+
+        report(t, "stop-leaves-hung", stop, detail);
+    }
+}
+
+static void stops_when_hung(struct test *t)
+{
+    if (g_hash_table_contains(t->reported, "stop-early")) {
+        report_unchecked(t, HUNG_STOP, "stop does not even wait for one that works");
+        return;
+    }
+    if (!starts(t)) {
+        return;
+    }
+    notify(t, "post", "start");
+    notify(t, "pre", "stop");
+    if (t->interrupted) {
+        return;
+    }
+    int rc = family_freeze();
+
+    if (rc < 0) {
+        g_autofree char *why = g_strdup_printf("it cannot be frozen (ptrace: %s)", g_strerror(-rc));
+
+        report_unchecked(t, HUNG_STOP, why);
+        return;
+    }
+    g_autoptr(GArray) frozen = family_list();
+    const struct call *stop = call(t, "stop", "while the service's processes are frozen");
+
+    if (frozen->len == 0) {
+        report_unchecked(t, HUNG_STOP, NO_PROCESS);
+    } else if (returned(stop, OCF_OK)) {
+        judge_hung_stop(t, stop, frozen);
+    } else {
+        report(t, "stop-fails-hung", stop, NULL);
+    }
+    family_thaw();
+    (void)family_ends(t, DYING_MS); /* it now gets the signals that stop has sent */
 }
 
 /* ---- a node without the service ---- */
@@ -535,14 +630,19 @@ static void clean_up(struct test *t)
             is_stopped = returned(call(t, "stop", "to clean up, after the service was killed"), OCF_OK);
         }
         if (!is_stopped || g_hash_table_contains(t->reported, "stop-stops-nothing")) {
-            out_err(t->out,
-                    "The agent could not stop its service. Its processes have ended, but remove by hand "
-                    "whatever else it has set up.");
+            out_err(t->out, "The agent could not stop its service. The processes that it has started were "
+                            "sent KILL, but remove by hand whatever else it has set up.");
         }
     }
 }
 
-static bool runs_through(struct test *t, char **program)
+/* What the test has shown of the service. */
+struct service {
+    char *program; /* as service_program() gives it */
+    bool has_processes;
+};
+
+static bool runs_through(struct test *t, struct service *service)
 {
     guint first = t->calls->len;
 
@@ -553,9 +653,16 @@ static bool runs_through(struct test *t, char **program)
     if (!starts_twice(t, g_ptr_array_index(t->calls, first))) {
         return false;
     }
-    *program = service_program(t);
+    service->program = service_program(t);
     monitors_deeply(t);
-    if (!reloads(t) || !promotes(t) || !stops(t) || !starts(t) || !survives_kill(t)) {
+    if (!reloads(t) || !promotes(t) || !stops(t) || !starts(t)) {
+        return false;
+    }
+    service->has_processes = !family_ends(t, 3 * DYING_MS);
+    if (!service->has_processes) {
+        report_unchecked(t, "the death of the service", NO_PROCESS);
+        report_unchecked(t, HUNG_STOP, NO_PROCESS);
+    } else if (!survives_kill(t)) {
         return false;
     }
     const struct call *last = call(t, "stop", "at the end");
@@ -565,15 +672,19 @@ static bool runs_through(struct test *t, char **program)
 
 static void exercise(struct test *t)
 {
-    g_autofree char *program = NULL;
+    struct service service = {0};
 
     if (!validates(t) || !is_stopped_at_first(t)) {
-        report_unchecked(t, "start, stop and all that follows", "the service was not touched");
+        report_unchecked(t, EXERCISE, "the service was not touched");
         return;
     }
-    bool is_through = runs_through(t, &program);
+    bool is_through = runs_through(t, &service);
+    g_autofree char *program = service.program;
 
-    check_times(t);
+    check_times(t); /* before a stop that may rightly use most of its timeout */
+    if (is_through && service.has_processes) {
+        stops_when_hung(t);
+    }
     clean_up(t);
     if (is_through) {
         probes_without(t, program);

@@ -20,7 +20,7 @@ static struct {
     struct tool_args args;
     char **parameters, **words;
     char *name, *timeout;
-    gboolean verbose, debug, trace, inspect, live;
+    gboolean verbose, debug, trace, inspect, live, force;
 } opt;
 
 static const GOptionEntry options[] = {
@@ -32,15 +32,17 @@ static const GOptionEntry options[] = {
     {"inspect", 'i', 0, G_OPTION_ARG_NONE, &opt.inspect, "Look only at the file and the metadata", NULL},
     {"live", 0, 0, G_OPTION_ARG_NONE, &opt.live, "Let the agent ask and change this node's running cluster",
      NULL},
+    {"force", 0, 0, G_OPTION_ARG_NONE, &opt.force,
+     "Test even if this machine's cluster has a resource of the agent", NULL},
     {"calls", 'v', 0, G_OPTION_ARG_NONE, &opt.verbose, "Show each call, with the agent's last lines", NULL},
     {"debug", 'd', 0, G_OPTION_ARG_NONE, &opt.debug, "Show each call, with the agent's debug messages", NULL},
     {"trace", 'X', 0, G_OPTION_ARG_NONE, &opt.trace, "Show each command of a shell agent", NULL},
     G_OPTION_ENTRY_NULL,
 };
 
-static const char notes[] =
-    "AGENT is a path, or ocf:PROVIDER:TYPE. Its service is really started, killed and\n"
-    "stopped on this machine. The exit status is 0 if no error is found, and else 1.\n";
+static const char notes[] = "AGENT is a path, or ocf:PROVIDER:TYPE. Its service is really started, killed,\n"
+                            "frozen and stopped on this machine. The exit status is 0 if the verdict is\n"
+                            "\"passed\", and else 1.\n";
 
 struct agent {
     char *path, *provider, *type;
@@ -101,27 +103,63 @@ static const char *verdict(const struct test *t)
     return t->errors > 0 ? "failed" : "passed";
 }
 
+static bool may_exercise(struct test *t)
+{
+    if (opt.inspect) {
+        report_unchecked(t, EXERCISE, "--inspect was given");
+        return false;
+    }
+    g_autofree char *why = opt.force ? NULL : why_agent_may_be_in_use(t);
+
+    if (why != NULL) {
+        out_tool_err(t->out,
+                     "The agent was only inspected, because %s. The test could start a second copy of that "
+                     "service, or take its address. Use a spare machine, or add --force if the parameters "
+                     "name nothing that the cluster uses.",
+                     why);
+        report_unchecked(t, EXERCISE, "the cluster may use the service");
+        t->refused = true;
+    }
+    return !t->refused && !t->interrupted;
+}
+
+static const char *plural(unsigned count)
+{
+    return count == 1 ? "" : "s";
+}
+
+static void print_verdict(const struct test *t, const char *shown)
+{
+    g_autoptr(GString) more = g_string_new("");
+
+    if (t->warnings > 0) {
+        g_string_append_printf(more, "; %u warning%s", t->warnings, plural(t->warnings));
+    }
+    if (t->unchecked > 0) {
+        g_string_append_printf(more, "; %u point%s not checked", t->unchecked, plural(t->unchecked));
+    }
+    out_info(t->out, "\n%s: %s, with %u error%s and %u note%s%s", shown, verdict(t), t->errors,
+             plural(t->errors), t->notes, plural(t->notes), more->str);
+}
+
 static crm_exit_t test_agent(struct test *t)
 {
     g_autofree char *shown = printable(t->path, "");
     xmlNode *xml = out_xml_push(t->out, "agent-test", "agent", shown, "name", t->name, NULL);
 
-    if (!opt.inspect) {
+    if (inspect_agent(t) && may_exercise(t)) {
         out_info(t->out,
-                 "Testing %s as the resource %s.\nIts service is really started, killed and stopped on "
-                 "this machine.",
+                 "Testing %s as the resource %s.\nIts service is really started, killed, frozen and stopped "
+                 "on this machine.",
                  shown, t->name);
         fflush(t->out->dest);
-    }
-    if (inspect_agent(t) && !opt.inspect) {
         exercise_agent(t);
     }
     if (xml != NULL) {
         xml_set(xml, "result", verdict(t));
         out_xml_pop(t->out);
     }
-    out_info(t->out, "\n%s: %s, with %u error%s and %u note%s", shown, verdict(t), t->errors,
-             t->errors == 1 ? "" : "s", t->notes, t->notes == 1 ? "" : "s");
+    print_verdict(t, shown);
     return same_text(verdict(t), "passed") ? CRM_EX_OK : CRM_EX_ERROR;
 }
 

@@ -36,7 +36,7 @@ struct test {
     enum belief belief;
     GPtrArray *calls;
     GHashTable *reported; /* ids */
-    unsigned errors, notes;
+    unsigned errors, warnings, notes, unchecked;
     bool refused, interrupted;
 };
 
@@ -58,7 +58,8 @@ bool has_promotion_score(const struct test *t);
 
 /* ---- family.c: the processes that the agent has started ---- */
 
-/* Runs test() in a child and adopts the orphans. Then kills all that is left, and returns its status. */
+/* Runs test() in a process of its own and adopts the orphans. Then kills all that is left, and returns its
+ * status. */
 int family_supervise(int (*test)(void *arg), void *arg);
 
 struct member {
@@ -69,17 +70,31 @@ struct member {
 
 GArray *family_list(void); /* of struct member, without zombies */
 bool family_is_empty(void);
+bool family_has(pid_t pid);
 void family_kill(void); /* and waits a while for their end */
 /* Whether its output goes to a pipe that none of the family reads. */
 bool family_writes_to_nobody(const GArray *family, pid_t pid);
 bool family_is_filter(pid_t pid); /* it reads a pipe, as a logger does that prints nothing itself */
 /* The executable or the script that it runs, to g_free(); NULL: unknown. */
 char *family_program(pid_t pid);
+bool family_has_pending(pid_t pid, int signo); /* it was sent that signal, and has not acted on it yet */
+bool is_same_file(const char *one, const char *other);
+
+/* ---- freezer.c ---- */
+
+int family_freeze(void); /* all of it, or nothing and a negative errno */
+void family_thaw(void);
+
+/* ---- in_use.c ---- */
+
+/* A clause, to g_free(); NULL: nothing shows that a cluster uses the agent. */
+char *why_agent_may_be_in_use(struct test *t);
 
 /* ---- findings.c ---- */
 
 /* Each id is reported once. c may be NULL; so may the detail, which is a sentence. */
 void report(struct test *t, const char *id, const struct call *c, const char *detail);
+/* c: the call of meta-data; it may be NULL unless a flaw is fatal. */
 void report_flaws(struct test *t, const GPtrArray *flaws, const struct call *c);
 void report_call(struct test *t, const struct call *c);
 void report_unchecked(struct test *t, const char *what, const char *why);
@@ -89,8 +104,12 @@ void report_unchecked(struct test *t, const char *what, const char *why);
 /* What the scheduler decides after that result, for a resource with default settings in a cluster with
  * fencing: a sentence, to g_free(). */
 char *cluster_reaction(const struct call *c);
+/* The same for a file that cannot be executed, so that each action ends as that call did. */
+char *cluster_reaction_to_file(const struct call *any);
 
 /* ---- steps.c ---- */
+
+#define EXERCISE "start, stop and all that follows" /* for report_unchecked() */
 
 bool inspect_agent(struct test *t); /* its file and metadata; false: it cannot be run */
 void exercise_agent(struct test *t);
