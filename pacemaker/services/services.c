@@ -16,6 +16,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/time_format.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/services/agent_file.h"
 #include "pacemaker/services/agents.h"
 #include "pacemaker/common/printable.h"
 #include "pacemaker/common/config/secrets.h"
@@ -241,6 +242,8 @@ char *svc_agent_path(rsc_class_t class, const char *provider, const char *agent)
     }
 }
 
+#define NOT_EXECUTED "Child process was unable to execute file"
+
 /* What the child does when exec fails; runs between fork and exec. */
 static int child_exec_failed(int error, void *arg)
 {
@@ -248,7 +251,7 @@ static int child_exec_failed(int error, void *arg)
     svc_result_t result = {0};
 
     if (svc->class == CLASS_OCF) {
-        const char text[] = EXIT_REASON_PREFIX "Child process was unable to execute file\n";
+        const char text[] = EXIT_REASON_PREFIX NOT_EXECUTED "\n";
         ssize_t ignored = write(STDERR_FILENO, text, sizeof(text) - 1);
         (void)ignored;
     }
@@ -354,6 +357,16 @@ static void log_streams(const svc_t *svc, const proc_result_t *run)
     }
 }
 
+/* The child has only the errno, which is ENOENT for DOS line ends and for a missing interpreter. */
+static void explain_unexecuted(svc_t *svc)
+{
+    g_autofree char *why = NULL;
+
+    if (g_strcmp0(svc->result.reason, NOT_EXECUTED) == 0 && agent_file_fault(svc->path, &why) != FILE_SOUND) {
+        svc_result_setf(&svc->result, svc->result.rc, EXEC_DONE, NOT_EXECUTED ": %s", why);
+    }
+}
+
 /* Turn the end of the process into a result. */
 static void set_run_result(svc_t *svc, proc_result_t *run)
 {
@@ -377,6 +390,7 @@ static void set_run_result(svc_t *svc, proc_result_t *run)
         int rc = rsc_class_exit(svc->class, svc->action, run->exit_status);
 
         svc_result_set(&svc->result, rc, EXEC_DONE, reason);
+        explain_unexecuted(svc);
     }
     if (run->out[0] != '\0') {
         svc->result.out = run->out;

@@ -44,10 +44,12 @@ done
 wait
 for kind in ours debian; do
     # times differ, call ids begin elsewhere (one more client waited for the start),
-    # attributes come in hash order; Quorate adds a fence agent's error line, and an agent's last lines
+    # attributes come in hash order; Quorate adds a fence agent's error line, an agent's last lines,
+    # and why a file cannot be executed
     sed -E 's/(lrmd_(run|rcchange)_time)="[1-9][0-9]+"/\1="T"/g
             s/(lrmd_exec_time|lrmd_queue_time)="-?[0-9]+"/\1="N"/g
             s/ lrmd_rsc_exit_reason="fence_dummy: monitor of  fails as configured"//
+            s/(unable to execute file): [^"]*"/\1"/
             s/ lrmd_rsc_words="[^"]*"//
             s/lrmd_origin="[a-z_]*"//; s/lrmd_callid="[0-9]+"//
             s/^(exec .*): [0-9]+$/\1: started/; s/PCMK_service=[a-z-]*//' \
