@@ -198,6 +198,14 @@ class Check:
                          "the link to be reported")
         L.wait_until(lambda: not self.cluster_findings(), 60, "the link to be back")
 
+    def rejected(self):
+        with edited([self.two], "/usr/local/bin/app", lambda text: None, 0o755), \
+                edited([self.three], "/etc/app.conf", lambda text: None):
+            said = self.one.out("quorate-check", "--cluster", "--output-as=xml")
+        self.expect_all([a.attrib for a in ET.fromstring(said).iter("advice")],
+                        [("program-missing", "app is not installed"),
+                         ("resource-invalid", "no /etc/app.conf")])
+
     def remedy(self):
         self.two.run("systemctl", "enable", "job")
         finding, = self.cluster_findings()
@@ -284,8 +292,6 @@ class Check:
             ("agent-broken", "DOS line ends",
              edit("/usr/lib/ocf/resource.d/lab/App", lambda text: text.replace("\n", "\r\n"), 0o755)),
             ("agent-missing", "unit job", edit("/etc/systemd/system/job.service", lambda text: None)),
-            ("program-missing", "app is not installed", edit("/usr/local/bin/app", lambda text: None, 0o755)),
-            ("resource-invalid", "no /etc/app.conf", edit("/etc/app.conf", lambda text: None)),
             ("device-fails", "gives node2 no status for node1",
              on_two("touch /run/no-route", "rm /run/no-route")),
             ("device-wrong-machine", "node3 is off", mapped("node1:1;node2:2;node3:4")),
@@ -300,6 +306,7 @@ class Check:
         return [("no finding before the first start", self.prepare), *planted(self.before_start()),
                 ("mistakes that no agent reports, and what each node's programs find", self.several_at_once),
                 ("no finding while the cluster runs", self.start), *planted(self.after_start()),
+                ("a failed validate-all is advice, in the words of the agent", self.rejected),
                 ("a link that is closed in one direction", self.link_down),
                 ("a unit that is enabled, and its remedy", self.remedy),
                 ("facts in files", self.from_files),

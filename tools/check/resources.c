@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "pacemaker/common/config/history_entry.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/services/agents.h"
@@ -57,6 +58,51 @@ static void print_agent(const pe_rsc *r)
     json_text("unit", unit);
 }
 
+static bool found_it_working(const struct history_entry *entry)
+{
+    return entry->status == EXEC_DONE && (entry->rc == OCF_OK || entry->rc == OCF_RUNNING_PROMOTED);
+}
+
+/* A stop takes the place of the start in a history. It also follows a start or probe that has failed, but
+ * that failure keeps an entry of its own. */
+static bool shows_good_start(const xmlNode *history)
+{
+    const struct history_entry latest = entry_latest(history);
+
+    if (!entry_is(&latest, "stop")) {
+        return found_it_working(&latest);
+    }
+    xml_foreach(op, history, "lrm_rsc_op") {
+        const struct history_entry entry = entry_of(op);
+        bool begins = entry_is(&entry, "start") || entry_is(&entry, "migrate_from") ||
+                      (entry_is(&entry, "monitor") && !entry.recurs);
+
+        if (begins && !found_it_working(&entry)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Whether the status shows r, or another instance of it, as active on the node or as last started well. */
+static bool has_started(const struct cluster *c, const pe_rsc *r)
+{
+    xml_foreach(state, c->status, "node_state") {
+        if (!same_name(xml_get(state, "uname"), r->assigned->name)) {
+            continue;
+        }
+        xml_foreach(history, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
+            bool is_its = same_text(xml_get(history, "type"), r->type) &&
+                          same_text(pe_base_name(c->s, text_or(xml_id(history), "")), xml_id(r->xml));
+
+            if (is_its && shows_good_start(history)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static void print_resource(struct cluster *c, const struct pe_candidate *found)
 {
     const pe_rsc *r = found->rsc;
@@ -81,6 +127,7 @@ static void print_resource(struct cluster *c, const struct pe_candidate *found)
     print_environment(&request);
     json_bool("is_cloned", pe_is_clone(pe_top(r)));
     json_bool("is_connection", r->is_conn);
+    json_bool("has_started", has_started(c, r));
     json_text("after_storage", found->prerequisite != NULL ? xml_id(found->prerequisite->xml) : NULL);
     print_secrets(c, request.rsc_id, passed, may_have_private ? metadata_of(c, r->provider, r->type) : NULL);
     json_end_object();

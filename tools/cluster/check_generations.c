@@ -102,7 +102,7 @@ static void check_dc(const struct cluster *c)
     if (set == NULL) {
         printf("skipped\tDC: the CIB names none; run this while the cluster runs\n");
     } else if (quorate_leads(c)) {
-        printf("ok\tDC: %s runs Quorate, which leads every version\n", name);
+        printf("ok\tDC: %s runs Quorate\n", name);
     } else if (!generation_followed(set)) {
         printf("problem\tDC: %s has feature set %s; Quorate knows those up to %s and would not join\n", name,
                set, OWN_FEATURE_SET);
@@ -224,7 +224,8 @@ static void check_options(const struct cluster *c)
 
     find_unknown_options(c, set != NULL ? set : CRM_FEATURE_SET, list);
     if (list->len == 0) {
-        printf("ok\toptions: the oldest member acts on the same values as Quorate\n");
+        printf("ok\toptions: none is set that %s is known to read otherwise than Quorate\n",
+               set != NULL ? "the oldest member" : "Pacemaker 2.1.5");
     } else if (set == NULL) {
         printf("note\toptions: the members are unknown; Pacemaker 2.1.5 does not know these\n%s", list->str);
     } else {

@@ -84,9 +84,9 @@ def check_sandbox(folder):
     os.mknod("/run/device", 0o20666, os.stat("/dev/null").st_rdev)
     tap.equal("it sees a device, but opens only the harmless ones",
               problems(folder, "test -c /run/device && ! echo > /run/device && echo > /dev/null"), [])
-    tap.equal("a failure for lack of the network is no finding",
-              [kind for kind, _ in problems(folder, SEND % ("AF_INET", "SOCK_DGRAM", "close()"))],
-              ["not-checked"])
+    tap.equal("the wording of a failure decides nothing",
+              problems(folder, "echo 'ocf-exit-reason:key: Permission denied' >&2; exit 6"),
+              [("invalid", "key: Permission denied")])
     tap.equal("a hanging agent is ended", sandbox.run(["sh", "-c", "sleep 600 & wait"], {}, 0.2).status, 124)
     node = node_with(primitive("app", "ocf:test:App"))
     os.seteuid(65534)
@@ -95,6 +95,30 @@ def check_sandbox(folder):
     finally:
         os.seteuid(0)
     tap.report("without the right to a sandbox it is not run", found and found.kind == "not-checked", found)
+
+
+def check_histories(folder):
+    def is_reported(script, **running):
+        write(folder + "/agent", script, 0o755)
+        node = read(cibs.cib(["a", "b"], primitive("app"), running=running)).nodes["a"]
+        return bool(agents.validate(dataclasses.replace(node.resources[0], path=folder + "/agent"), False))
+
+    rejects = "#!/bin/sh\nexit 6\n"
+    failure = cibs.entry("app", "start", 4, rc=1, id="app_last_failure_0")
+    for what, expected, running in [
+            ("it is active", False, {"a": cibs.ran("app", "start")}),
+            ("a probe has found it active", False, {"a": cibs.ran("app", "monitor")}),
+            ("it was stopped after a good start", False, {"a": cibs.ran("app", "stop")}),
+            ("it has started since a failure", False,
+             {"a": cibs.history("app", failure + cibs.entry("app", "start", 6))}),
+            ("it was stopped after a failed start", True,
+             {"a": cibs.history("app", failure + cibs.entry("app", "stop", 6))}),
+            ("it was only probed", True, {"a": cibs.ran("app", "monitor", rc=7)}),
+            ("it is active on another node", True, {"b": cibs.ran("app", "start")})]:
+        tap.equal(f"a failed validate-all is {'' if expected else 'not '}reported if {what}",
+                  is_reported(rejects, **running), expected)
+    tap.equal("an agent that can no longer be executed is reported even where it has started",
+              is_reported("#!/bin/sh\r\n", a=cibs.ran("app", "start")), True)
 
 
 def check_secrets(folder):
@@ -145,6 +169,7 @@ def main():
                     "lowerdir=/usr/sbin,upperdir=/run/agents/upper,workdir=/run/agents/work"], check=True)
     with tempfile.TemporaryDirectory() as folder:
         check_sandbox(folder)
+        check_histories(folder)
         check_secrets(folder)
         check_metadata()
     return tap.finish()

@@ -130,6 +130,10 @@ class Test:
                   "note     fencing of b: never proven", "the facts are from release 0.4",
                   "1 problem on 1 node")
         tap.expect(status == 1 and all(words in said for words in wanted), said)
+        rejected = {**FACTS["cib"], "resources": [{"id": "web", "kind": "invalid", "words": "no URL"}]}
+        status, said = self.compare({**FACTS, "cib": rejected})
+        advice = 'advice   [resource-invalid:web] validate-all of web fails on a: "no URL".'
+        tap.expect(status == 0 and advice in said, said)
         newer = {**FACTS, "node": "b", "conf": {**FACTS["conf"], "settings_digest": "s"}, "later": 1}
         tap.expect("conf-differs" not in self.compare(FACTS, newer)[1], "two kinds of digest are compared")
 

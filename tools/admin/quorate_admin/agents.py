@@ -17,20 +17,16 @@ VALIDATE_TIMEOUT_S = 60
 STATUS_TIMEOUT_S = 120
 MASK = "****"
 NOT_CHECKED = "not-checked"
-# What programs say when the sandbox has refused them something
-REFUSED = re.compile("Read-only file system|Operation not permitted|Permission denied|Network is unreachable|"
-                     "Temporary failure in name resolution")
-# Agents that ask a disk, a daemon or a cloud when they validate, and do not pass on why that failed
-LOOK_OUTSIDE = re.compile("LVM.*|drbd|Raid1|mdraid|ZFS|iscsi|iSCSI.*|crypt|sfex|s?g_persist|mpathpersist|"
-                          "docker.*|podman|VirtualDomain|Xen|(aws|gcp|azure|aliyun|openstack).*")
+# The kinds of a failed validate-all, with the ids of their advice
+REJECTIONS = {"not-installed": "program-missing", "invalid": "resource-invalid"}
 
 
 @dataclass(frozen=True)
 class Problem:
     """Why a resource or device cannot work on this node, or why that is not known.
 
-    kind: "missing" (agent or unit), "not-installed" (what the agent needs), "invalid", "unit-enabled" (words
-    is the unit), "secret-missing", or NOT_CHECKED, which is no finding."""
+    kind: "missing" (agent or unit), "unit-enabled" (words is the unit), "secret-missing", one of REJECTIONS,
+    which is only advice, or NOT_CHECKED, which is no finding."""
     id: str
     kind: str
     words: str      # without secrets
@@ -86,13 +82,6 @@ def message(ran: system.Ran, secrets: Secrets) -> str:
 
 # ---- resources ----
 
-def may_be_sandbox(resource: Resource, ran: system.Ran) -> bool:
-    """Whether the agent may have failed only for what the sandbox keeps from it."""
-    if ran.status == OCF_NOT_INSTALLED and "couldn't find command" in ran.err:
-        return False
-    return bool(REFUSED.search(ran.out + ran.err) or LOOK_OUTSIDE.fullmatch(resource.type))
-
-
 def validate(resource: Resource, unconfined: bool) -> Optional[Problem]:
     kept = {"OCF_RESKEY_" + name: kept_value(path) or "" for name, path in resource.secrets.files.items()}
     environment = {"HA_LOGFACILITY": "none", "OCF_CHECK_LEVEL": "0", **resource.environment, **kept}
@@ -108,10 +97,9 @@ def validate(resource: Resource, unconfined: bool) -> Optional[Problem]:
         return Problem(resource.id, "missing", f"the agent {resource.agent()} cannot be executed")
     if ran.status == system.TIMED_OUT:
         return Problem(resource.id, NOT_CHECKED, f"its agent gave no answer within {VALIDATE_TIMEOUT_S} s")
+    if resource.has_started:        # which says more than validate-all
+        return None
     words = message(ran, resource.secrets) or f"status {ran.status}"
-    if not unconfined and may_be_sandbox(resource, ran):
-        return Problem(resource.id, NOT_CHECKED,
-                       f"its agent fails without the network, disks and daemons: {words}")
     return Problem(resource.id, "not-installed" if ran.status == OCF_NOT_INSTALLED else "invalid", words)
 
 

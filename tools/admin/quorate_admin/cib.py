@@ -45,6 +45,7 @@ class Resource:
     environment: dict[str, str]     # what the executor adds for an OCF agent; empty for other classes
     is_cloned: bool
     is_connection: bool         # to a remote node
+    has_started: bool           # the status shows it as active on this node, or its last start there as good
     after_storage: str          # a resource that starts before it and brings a disk or file system, or empty
     secrets: Secrets
 

@@ -13,6 +13,7 @@ from typing import Any, Optional
 
 from quorate_admin import agents, cib, conf, environment, facts, mistakes, proof, system, verify
 from quorate_admin.facts import NOTE, SKIPPED, CibFacts, Conf, Facts, Finding, Interface, Sbd, Versions
+from quorate_admin.facts import rejection
 from quorate_admin.programs import INSTALLED, Programs
 
 UNITS = ("corosync", "pacemaker", "sbd", "corosync-qdevice")
@@ -148,7 +149,8 @@ class Collector:
             self.remarks.append(Finding(
                 "conf-not-loaded", "corosync.conf", "Corosync runs with other values than corosync.conf has "
                 f"for {', '.join(keys[:MOST_KEYS])}{more}, so they change at its next start. Undo the edit, "
-                "or reload with corosync-cfgtool -R; some keys need a restart."))
+                "or, only if it is meant and all nodes have the same file, reload with corosync-cfgtool -R; "
+                "some keys need a restart."))
 
     def check_device_vote(self) -> None:
         """corosync lists a device that is registered as node 0, with the votes that it gives now."""
@@ -204,10 +206,14 @@ class Collector:
         for problem in agents.resource_facts(node, self.request.unconfined):
             if problem.kind == agents.NOT_CHECKED:
                 self.skip("parameters of " + problem.id, problem.words)
+            elif problem.kind in agents.REJECTIONS:
+                where = "" if self.request.unconfined else " in a sandbox without network, disks and daemons"
+                self.remarks.append(rejection(problem, where))
             elif problem.kind == "secret-missing":
                 self.remarks.append(Finding(
                     problem.kind, problem.id,
-                    f"{problem.id} cannot work: {problem.words}. Run cibsecret sync on a node that has it."))
+                    f"{problem.id} cannot work: {problem.words}. Run cibsecret sync, but only on a node "
+                    "whose secrets are all up to date: they replace those of the others."))
             else:
                 problems.append(problem)
         return problems

@@ -7,7 +7,7 @@ import typing
 from dataclasses import dataclass, field
 from typing import Any, Optional, TypeVar, Union
 
-from quorate_admin.agents import Answer, Problem
+from quorate_admin.agents import REJECTIONS, Answer, Problem
 
 T = TypeVar("T")
 FORMAT = 1
@@ -29,6 +29,12 @@ def note(text: str) -> Finding:
 
 def not_checked(what: str, why: str) -> Finding:
     return Finding("", "", f"{what}: not checked, because {why}", verdict=SKIPPED)
+
+
+def rejection(problem: Problem, where: str = "") -> Finding:
+    """Advice only: agents reject what they then start, and a sandbox keeps from them what they ask for."""
+    return Finding(REJECTIONS[problem.kind], problem.id,
+                   f"validate-all of {problem.id} fails{where}: \"{problem.words}\".", verdict=ADVICE)
 
 
 @dataclass

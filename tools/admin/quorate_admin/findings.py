@@ -6,10 +6,10 @@ import shlex
 from typing import Iterable, Iterator, Mapping
 
 from quorate_admin import proof
-from quorate_admin.agents import Answer
+from quorate_admin.agents import REJECTIONS, Answer
 from quorate_admin.collect import PCSD_PORT
 from quorate_admin.facts import ADVICE, NOTE, PROBLEM, SKIPPED, CibFacts, Facts, Finding, Interface, Nodes
-from quorate_admin.facts import not_checked, note
+from quorate_admin.facts import not_checked, note, rejection
 from quorate_admin.ports import Heard, Link
 
 STATUS_ON, STATUS_OFF = 0, 2        # of a fence agent
@@ -257,13 +257,11 @@ def check_resources(nodes: Nodes) -> Iterator[Finding]:
                 yield Finding("unit-enabled", rsc, f"The unit {words} of {rsc} is enabled on {name}: systemd "
                               "starts it at boot, and it then runs twice.",
                               shlex.join(["ssh", name, "systemctl", "disable", words]))
-            elif problem.kind == "invalid":
-                yield Finding("resource-invalid", rsc, f"The agent of {rsc} rejects its parameters on "
-                              f"{name}: \"{words}\". It cannot start there. Correct them, or that node.")
+            elif problem.kind in REJECTIONS:        # in the facts of releases 0.4 and 0.5
+                yield rejection(problem, f" on {name}")
             else:
-                yield Finding("agent-missing" if problem.kind == "missing" else "program-missing", rsc,
-                              f"{rsc} cannot start on {name}: {words}. Install what is missing, or ban it "
-                              "there.")
+                yield Finding("agent-missing", rsc, f"{rsc} cannot start on {name}: {words}. Install what is "
+                              "missing, or ban it there.")
 
 
 def has_status(answer: Answer) -> bool:

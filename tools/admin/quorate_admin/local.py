@@ -133,16 +133,18 @@ def would_be_missing(own: Programs, standard: str, provider: str, kind: str) -> 
 
 def check_agents(own: Programs, path: str) -> Line:
     root = ET.parse(path).getroot()
-    primitives = list(root.iter("primitive"))
     missing: dict[str, list[str]] = {}
-    for resource in (*primitives, *root.iter("template")):
+    files = set()
+    for resource in (*root.iter("primitive"), *root.iter("template")):
         standard, provider, kind = parts = [resource.get(name, "") for name in ("class", "provider", "type")]
+        files.add(agent_file(standard, provider, kind))
         if kind and would_be_missing(own, standard, provider, kind):
             missing.setdefault(":".join(filter(None, parts)), []).append(resource.get("id", "?"))
     if missing:
         return Line(PROBLEM, "agents: these would not be there",
                     tuple(f"{agent} ({' '.join(ids)})" for agent, ids in sorted(missing.items())))
-    return Line(OK, f"agents: those of all {len(primitives)} resources are there")
+    return Line(OK, f"agents: {system.counted(len(files - {None}), 'file')} looked for on this node, and "
+                "none is missing; units and plugins are not looked for")
 
 
 # ---- all of it ----
