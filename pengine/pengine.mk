@@ -41,6 +41,7 @@ pengine_libdiagnosis_a_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosis
 	pengine/diagnosis/diagnosis.c pengine/diagnosis/inquiry.c pengine/diagnosis/outlook.c \
 	pengine/diagnosis/stopped.c pengine/diagnosis/bans.c pengine/diagnosis/constraints.c \
 	pengine/diagnosis/failures.c pengine/diagnosis/settings.c pengine/diagnosis/nodes.c \
+	pengine/diagnosis/fencing.c \
 	pengine/diagnosis/actions.c pengine/diagnosis/promotion.c pengine/diagnosis/sentences.c \
 	pengine/diagnosis/codes.h pengine/diagnosis/quorum.c pengine/diagnosis/foresight.c pengine/diagnosis/foresight.h \
 	pengine/diagnosis/remedy.c pengine/diagnosis/remedy_change.c pengine/diagnosis/remedy.h \
@@ -61,7 +62,8 @@ libadvice = pengine/libadvice.a $(libcibstore) $(libnearestname) $(liboptionlist
 
 check_PROGRAMS += tests/unit/pengine/advice_probe
 tests_unit_pengine_advice_probe_LDADD = $(libadvice) $(libcibclient)
-TESTS += tests/unit/pengine/test_advice.py tests/unit/pengine/test_remedies.py
+TESTS += tests/unit/pengine/test_advice.py tests/unit/pengine/test_remedies.py \
+	tests/unit/pengine/test_confirmation.py
 
 # What would the cluster do if a node failed now?
 noinst_LIBRARIES += pengine/librehearsal.a

@@ -39,9 +39,16 @@ struct remedy *edit(struct adviser *a, enum remedy_kind kind, const char *format
     return cure(a, kind, .xml = keep(a, xml));
 }
 
+struct remedy *only_if(const char *condition, struct remedy *remedy)
+{
+    remedy->only_if = condition;
+    return remedy;
+}
+
 struct remedy *renaming(struct adviser *a, const xmlNode *pair, const char *name)
 {
-    return edit(a, REMEDY_MODIFY, "<nvpair id=\"%s\" name=\"%s\"/>", xml_id(pair), name);
+    return only_if(SETTING_IS_MEANT,
+                   edit(a, REMEDY_MODIFY, "<nvpair id=\"%s\" name=\"%s\"/>", xml_id(pair), name));
 }
 
 struct remedy *deletion(struct adviser *a, const xmlNode *element)
@@ -90,8 +97,12 @@ void advise(struct adviser *a, const char *id, const char *subject, const struct
     g_autofree char *command = remedy_command(remedy);
     bool is_shown = a->s != NULL && remedy != NULL && is_printable(command, "");
     const char *effect = is_shown ? foresee(a->foresight, remedy) : NULL;
+    g_autofree char *condition = is_shown ? remedy_condition(remedy) : NULL;
     struct advice *advice = g_new(struct advice, 1);
 
+    if (condition != NULL) {
+        text = words(a, "%s Type the command only if %s.", text, condition);
+    }
     *advice = (struct advice){id, one_line(subject),
                               one_line(effect != NULL ? words(a, "%s The command %s.", text, effect) : text),
                               g_strdup(is_shown ? command : "")};

@@ -32,7 +32,8 @@ static void check_here(struct adviser *a, const pe_rsc *r, const pe_node *n)
     }
     if (nearest.name != NULL && !same_text(nearest.name, r->type)) {
         advise(a, "agent-missing", id,
-               edit(a, REMEDY_MODIFY, "<primitive id=\"%s\" type=\"%s\"/>", id, nearest.name),
+               only_if(words(a, "it is, and %s runs on no node", id),
+                       edit(a, REMEDY_MODIFY, "<primitive id=\"%s\" type=\"%s\"/>", id, nearest.name)),
                "%s cannot run on %s, where %s is not installed. Is %s meant?", id, n->name, agent,
                nearest.name);
     } else {

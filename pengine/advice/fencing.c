@@ -65,13 +65,14 @@ static const char *misspelt_target(struct adviser *a, const char *target, const 
             /* A name that is merely similar may be another machine, which the device would switch off. */
             if (nearest.name != NULL && nearest.distance == 0 && pe_node_by_name(a->s, *name) == NULL) {
                 const char *hint = words(a, " The pcmk_host_list of %s has %s.", configured_id(r), *name);
+                const char *same = words(a, "%s and %s are the same machine", *name, target);
 
                 g_free(*name);
                 *name = g_strdup(target);
                 g_autofree char *corrected = g_strjoinv(" ", names);
 
                 *remedy = cure(a, REMEDY_PARAMETER, .resource = configured_id(r), .name = "pcmk_host_list",
-                               .value = words(a, "%s", corrected));
+                               .value = words(a, "%s", corrected), .only_if = same);
                 return hint;
             }
         }

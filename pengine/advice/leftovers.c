@@ -22,8 +22,9 @@ static void check_unmanaged(struct adviser *a, const xmlNode *owner, const char 
         const xmlNode *pair = switched(owner, "meta_attributes", settings[value], value);
 
         if (pair != NULL) {
-            advise(a, "unmanaged", name, deletion(a, pair), "%s has %s=%s: the cluster does not recover %s.",
-                   name, settings[value], value ? "true" : "false", whom);
+            advise(a, "unmanaged", name, only_if(AFTER_WORK_BY_HAND, deletion(a, pair)),
+                   "%s has %s=%s: the cluster does not recover %s.", name, settings[value],
+                   value ? "true" : "false", whom);
         }
     }
 }

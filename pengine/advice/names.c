@@ -99,7 +99,7 @@ static const struct remedy *move(struct adviser *a, const struct set *from, cons
     } else {
         set = cure(a, REMEDY_OPTION, .section = sections[to], .name = name, .value = value);
     }
-    struct remedy *first = deletion(a, pair);
+    struct remedy *first = only_if(SETTING_IS_MEANT, deletion(a, pair));
 
     first->next = set;
     return first;

@@ -43,6 +43,10 @@ struct remedy *keep_remedy(struct adviser *a, const struct remedy *remedy); /* i
 #define cure(a, ...) keep_remedy((a), &(struct remedy){__VA_ARGS__})
 /* One that is XML text, in which the arguments are escaped. */
 struct remedy *edit(struct adviser *a, enum remedy_kind kind, const char *format, ...) G_GNUC_PRINTF(3, 4);
+/* Gives the remedy that condition (remedy_condition()), and returns it. */
+struct remedy *only_if(const char *condition, struct remedy *remedy);
+/* For one that puts a setting into effect which has had none. That may be stonith-enabled=false. */
+#define SETTING_IS_MEANT "this setting is meant to take effect"
 struct remedy *renaming(struct adviser *a, const xmlNode *pair, const char *name);
 struct remedy *deletion(struct adviser *a, const xmlNode *element);
 const char *time_words(struct adviser *a, uint64_t ms);

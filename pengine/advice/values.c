@@ -149,8 +149,9 @@ static void report(struct adviser *a, const xmlNode *element, const char *attrib
                    const char *place, struct flaw flaw)
 {
     advise(a, "bad-value", subject,
-           flaw.better != NULL ? edit(a, REMEDY_MODIFY, "<%s id=\"%s\" %s=\"%s\"/>", xml_name(element),
-                                      xml_id(element), attribute, flaw.better)
+           flaw.better != NULL ? only_if(words(a, "%s is meant", flaw.better),
+                                         edit(a, REMEDY_MODIFY, "<%s id=\"%s\" %s=\"%s\"/>",
+                                              xml_name(element), xml_id(element), attribute, flaw.better))
                                : NULL,
            "The %s is \"%s\", which is not understood: %s.", place, xml_get(element, attribute), flaw.effect);
 }

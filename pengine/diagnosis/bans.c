@@ -26,7 +26,8 @@ static void why_locked(struct inquiry *q, const pe_rsc *r)
     tell(q, (struct clause){CAUSE_SHUTDOWN_LOCK, "shutdown-lock", .rsc = r, .node = r->lock_node,
                             .says = "is locked to", .after = " until that node is back (shutdown-lock)"});
     if (!pe_runs_on(r, r->lock_node)) { /* until it has stopped there, the lock comes back */
-        offer(q, "To let it start elsewhere", REMEDY_REFRESH, .resource = r->id, .node = r->lock_node->name);
+        offer(q, NULL, REMEDY_REFRESH, .resource = r->id, .node = r->lock_node->name,
+              .only_if = pe_printf(q->s, "it is stopped on %s for certain", r->lock_node->name));
     }
 }
 
@@ -63,7 +64,7 @@ static void why_failure_stops(struct inquiry *q, const pe_rsc *r, bool fatal)
     tell(q, (struct clause){CAUSE_FAILURE_STOPS, .rsc = r,
                             .says = fatal ? "is started nowhere after such an error"
                                           : "stays stopped after a failure (on-fail)"});
-    offer(q, WHEN_FIXED, REMEDY_CLEANUP, .resource = name_of(q->s, r));
+    offer_cleanup(q, r);
 }
 
 void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)

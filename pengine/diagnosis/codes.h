@@ -72,6 +72,7 @@
     X(LOOPBACK_ADDRESS, "loopback-address", "quorum")                                                        \
     X(FENCING, "fencing", "fencing")                                                                         \
     X(FENCING_FAILED, "fencing-failed", "fencing")                                                           \
+    X(NODE_ALIVE, "node-alive", "fencing")                                                                   \
     X(CANNOT_FENCE, "cannot-fence", "fencing")                                                               \
     X(NO_FENCING, "no-fencing", "fencing")                                                                   \
     X(NO_FENCE_DEVICE, "no-fence-device", "fencing")                                                         \

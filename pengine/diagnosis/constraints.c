@@ -161,7 +161,7 @@ static void why_not_granted(struct inquiry *q, const pe_rsc *r, const pe_ticket 
     } else if (is_of_booth(t)) {
         offer_outside(q, NULL, "booth", "grant", t->id);
     } else {
-        offer(q, "Only if no other site holds it", REMEDY_GRANT, .name = t->id);
+        offer(q, NULL, REMEDY_GRANT, .name = t->id);
     }
 }
 

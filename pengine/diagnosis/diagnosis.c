@@ -6,6 +6,7 @@ diagnosis_t *diagnosis_of_decision(pe_sched *s)
     diagnosis_t *d = g_new0(diagnosis_t, 1);
 
     d->s = s;
+    d->is_simulated = true;
     d->findings = g_hash_table_new(NULL, NULL);
     d->foresight = foresight_new(s, FORESIGHT_OF_SUBJECT);
     mark_stuck_actions(s);
@@ -20,6 +21,7 @@ diagnosis_t *diagnosis_new(const struct pe_input *input)
     noted.keep_notes = true;
     d = diagnosis_of_decision(pe_schedule(&noted));
     d->owns_model = true;
+    d->is_simulated = false;
     return d;
 }
 
@@ -526,6 +528,7 @@ const struct diagnosis_finding *diagnosis_of_node(diagnosis_t *d, const char *na
     f = pe_alloc(d->s, sizeof(*f));
     f->subject = n->name;
     f->of_node = true;
+    f->confirmation = n->unclean && !pe_is_guest(n) ? confirmation_of(d, n) : CONFIRMATION_NOT_NEEDED;
     inquiry_begin(&q, d);
     conclude(&q, f, judge_node(&q, n, f), NULL, n);
     return f;

@@ -51,6 +51,16 @@ struct diagnosis_failure {
     bool is_cause;      /* the reason names it; otherwise it is an earlier one of the subject */
 };
 
+/* Whether a tool may offer to confirm that a node is off, or why not. */
+enum diagnosis_confirmation {
+    CONFIRMATION_NOT_NEEDED, /* the subject is no unclean node */
+    CONFIRMATION_POSSIBLE,   /* on the condition that it is off */
+    CONFIRMATION_MEMBER,
+    CONFIRMATION_NO_QUORUM, /* its services may run in another partition */
+    CONFIRMATION_PENDING,   /* a fencing of it is under way */
+    CONFIRMATION_UNKNOWN,   /* the fencer could not be asked, or the state is simulated */
+};
+
 struct diagnosis_finding {
     const char *subject;
     bool of_node;
@@ -62,6 +72,7 @@ struct diagnosis_finding {
     bool recovering;     /* the next transition cures it */
     const char *text;    /* full sentences, without the remedies */
     const char *reason;  /* the part of that after "NAME is STATE: "; NULL: there are no causes */
+    enum diagnosis_confirmation confirmation;
     const struct diagnosis_cause *causes;
     size_t n_causes;
     const struct diagnosis_remedy *remedies;
@@ -94,6 +105,8 @@ struct diagnosis_fencings {
     int64_t succeeded; /* when it was last fenced, in epoch seconds; 0: never */
     unsigned failed;   /* how often that has failed since */
     const char *words; /* the latest reason for that, or NULL */
+    bool is_pending;   /* an attempt is under way */
+    bool is_unknown;   /* there is a fencer, but its history could not be read */
 };
 
 /* What the running cluster knows beyond its CIB. Each callback may be NULL, and is called only when its
@@ -119,8 +132,8 @@ typedef const char *(*diagnosis_unit_lines_fn)(void *arg, const struct diagnosis
 
 /* Decides on the input's CIB, which must outlive the diagnosis. */
 diagnosis_t *diagnosis_new(const struct pe_input *input);
-/* For a caller that has decided by itself, with pe_input.keep_notes. The working set stays the caller's, and
- * must outlive the diagnosis. */
+/* For a simulation, which has decided by itself, with pe_input.keep_notes. The working set stays the
+ * caller's, and must outlive the diagnosis. */
 diagnosis_t *diagnosis_of_decision(pe_sched *s);
 void diagnosis_free(diagnosis_t *d);
 /* Before the first finding. */

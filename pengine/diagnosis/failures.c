@@ -75,14 +75,25 @@ struct clause failure_clause(pe_sched *s, const struct pe_failed_op *failed)
     return clause;
 }
 
-/* A cleanup leaves the probes alone that count as "not running". */
-static void offer_cleanup(struct inquiry *q, const pe_rsc *r, const xmlNode *op)
+/* A cleanup or refresh forgets all failures of the outermost resource, whichever it is offered for. */
+static const char *when_to_forget(struct inquiry *q, const pe_rsc *r)
 {
-    bool stop = op != NULL && g_strcmp0(xml_get(op, "operation"), "stop") == 0;
+    const GPtrArray *failures = failures_within(q->d, r);
 
-    offer(q, stop ? WHEN_FIXED ", and it is stopped there for certain" : WHEN_FIXED,
-          op != NULL && pe_maskable_probe(op) ? REMEDY_REFRESH : REMEDY_CLEANUP,
-          .resource = name_of(q->s, r));
+    for (guint i = 0; i < failures->len; i++) {
+        const struct pe_failed_op *failed = g_ptr_array_index(failures, i);
+
+        if (same_text(xml_get(failed->xml, "operation"), "stop")) {
+            return failures->len == 1 ? WHEN_FIXED ", and it is stopped there for certain"
+                                      : WHEN_FIXED ", and what has failed to stop is stopped for certain";
+        }
+    }
+    return WHEN_FIXED;
+}
+
+void offer_cleanup(struct inquiry *q, const pe_rsc *r)
+{
+    offer(q, when_to_forget(q, r), REMEDY_CLEANUP, .resource = name_of(q->s, r));
 }
 
 bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
@@ -101,7 +112,10 @@ bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
         tell(q, clause);
         offer_log(q, failed, &clause);
         if (q->is_about_node || !will_serve(clause.rsc) || !will_serve(r)) {
-            offer_cleanup(q, clause.rsc, failed->xml);
+            /* a cleanup leaves the probes alone that count as "not running" */
+            offer(q, when_to_forget(q, clause.rsc),
+                  pe_maskable_probe(failed->xml) ? REMEDY_REFRESH : REMEDY_CLEANUP,
+                  .resource = name_of(q->s, clause.rsc));
         }
         any = true;
     }
@@ -153,7 +167,7 @@ void why_fail_count(struct inquiry *q, const pe_rsc *r, const pe_node *n)
     }
     clause.rsc = r;
     tell(q, clause);
-    offer_cleanup(q, r, NULL);
+    offer_cleanup(q, r);
 }
 
 const struct pe_failed_op *latest_failure(diagnosis_t *d, const pe_rsc *r, const pe_node *n)
@@ -182,7 +196,7 @@ void why_keeps_failing(struct inquiry *q, const pe_rsc *r)
                                 .says = pe_printf(q->s, "has failed %d times on", count),
                                 .after = pe_printf(q->s, ", the last time %lld s ago",
                                                    (long long)MAX(q->s->now.epoch - last, 0))});
-        offer_cleanup(q, r, NULL);
+        offer_cleanup(q, r);
     }
     for (uint32_t i = 0; i < instances_of(r); i++) {
         why_keeps_failing(q, instance_of(r, i));

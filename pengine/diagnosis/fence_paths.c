@@ -6,6 +6,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
 #include "stonithd/devices/cib_devices.h"
@@ -23,12 +24,18 @@ struct collector {
     bool also_absent;
 };
 
+/* The fencer of an unclean node works until that node is fenced, unless its Pacemaker has died. */
+static bool has_fencer(const pe_node *n)
+{
+    return n->online && (!n->unclean || node_state_controller_online(n->state));
+}
+
 static void add_device(device_t *device, const char *node, void *arg)
 {
     const struct collector *c = arg;
     const pe_node *n = pe_node_by_name(c->s, node);
 
-    if (n != NULL && n->type == PE_MEMBER && (c->also_absent || (n->online && !n->unclean))) {
+    if (n != NULL && n->type == PE_MEMBER && (c->also_absent || has_fencer(n))) {
         struct fence_path path = {device, n->name};
 
         g_array_append_val(c->paths->paths, path);

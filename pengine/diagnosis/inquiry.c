@@ -79,12 +79,24 @@ static bool is_offered(const struct inquiry *q, const char *command)
     return false;
 }
 
+static const char *with_condition(pe_sched *s, const char *when, const struct remedy *remedy)
+{
+    g_autofree char *condition = remedy_condition(remedy);
+
+    if (condition == NULL) {
+        return when;
+    }
+    return when != NULL ? pe_printf(s, "%s, and only if %s", when, condition)
+                        : pe_printf(s, "Only if %s", condition);
+}
+
 void offer_remedy(struct inquiry *q, const char *when, const struct remedy *remedy)
 {
     g_autofree char *command = remedy_command(remedy);
 
     if (q->latest != G_MAXUINT && !is_offered(q, command)) {
-        struct offer offer = {{when, pe_strdup(q->s, command), q->latest, NULL}, *remedy};
+        struct offer offer = {{with_condition(q->s, when, remedy), pe_strdup(q->s, command), q->latest, NULL},
+                              *remedy};
 
         g_array_append_val(q->remedies, offer);
     }

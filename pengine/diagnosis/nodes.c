@@ -16,97 +16,6 @@ bool node_can_run(const pe_node *n)
     return pe_node_available(n, 0, false) && !n->pending && (n->conn == NULL || will_serve(n->conn));
 }
 
-static bool has_fence_path(diagnosis_t *d, const pe_node *n)
-{
-    if (d->fencing == NULL) {
-        d->fencing = fence_paths_new(d->s);
-    }
-    return fence_possible(d->fencing, n->name, NULL, 0);
-}
-
-static bool may_be_fenced(pe_sched *s, const pe_node *n)
-{
-    struct pe_hooks hooks = s->hooks;
-    bool may;
-
-    s->hooks = (struct pe_hooks){0}; /* the scheduler has logged what there is to log */
-    may = pe_can_fence(s, (pe_node *)n);
-    s->hooks = hooks;
-    return may;
-}
-
-bool can_be_fenced(diagnosis_t *d, const pe_node *n)
-{
-    return may_be_fenced(d->s, n) && (pe_is_guest(n) || has_fence_path(d, n));
-}
-
-static void offer_confirmation(struct inquiry *q, const pe_node *n)
-{
-    offer(q, "Only if it is switched off for certain", REMEDY_CONFIRM, .node = n->name);
-}
-
-/* The fencer's history does not say which device has failed: these are the ones that it has for the node. */
-static const char *devices_text(diagnosis_t *d, const pe_node *n)
-{
-    g_autoptr(GPtrArray) names = fence_device_names(d->fencing, n->name);
-
-    return names->len > 0 ? pe_printf(d->s, " through %s", list_text(d->s, names)) : "";
-}
-
-static struct diagnosis_fencings fencings_of(const struct inquiry *q, const pe_node *n)
-{
-    const struct diagnosis_live *live = &q->d->live;
-
-    return live->fencings != NULL && !pe_is_guest(n) ? live->fencings(live->arg, n->name)
-                                                     : (struct diagnosis_fencings){0};
-}
-
-static bool why_fencing_fails(struct inquiry *q, const pe_node *n)
-{
-    const struct diagnosis_fencings fencings = fencings_of(q, n);
-    const char *words = fencings.words;
-    unsigned count = fencings.failed;
-
-    if (count == 0) {
-        return false;
-    }
-    tell(q, (struct clause){CAUSE_FENCING_FAILED, .node = n,
-                            .evidence = words != NULL ? pe_strdup(q->s, words) : NULL,
-                            .says = pe_printf(q->s, "has to be fenced, but that has failed %s%s",
-                                              count == 1 ? "once" : pe_printf(q->s, "%u times", count),
-                                              devices_text(q->d, n))});
-    offer_confirmation(q, n);
-    return true;
-}
-
-static void why_unclean(struct inquiry *q, const pe_node *n)
-{
-    const pe_sched *s = q->s;
-
-    if (can_be_fenced(q->d, n)) {
-        if (!why_fencing_fails(q, n)) {
-            tell(q, (struct clause){CAUSE_FENCING, .node = n, .says = "has to be fenced",
-                                    .say = "have to be fenced"});
-        }
-        return;
-    }
-    tell(q,
-         (struct clause){CAUSE_CANNOT_FENCE, .node = n, .says = "is unclean and cannot be fenced",
-                         .say = "are unclean and cannot be fenced",
-                         .after = pe_is_guest(n)            ? " (neither can its host)"
-                                  : !s->stonith_enabled     ? " (stonith-enabled is false)"
-                                  : !s->fence_device_exists ? " (there is no fence device)"
-                                  : !may_be_fenced(q->s, n) ? " (without quorum)"
-                                                            : " (no remaining node has a device for that)"});
-    if (!pe_is_guest(n) && s->quorum && s->stonith_enabled) {
-        offer_confirmation(q, n);
-    }
-    if (!pe_is_guest(n) && !s->quorum && s->stonith_enabled && s->fence_device_exists &&
-        !may_be_fenced(q->s, n)) {
-        why_quorum_is_missing(q);
-    }
-}
-
 static void offer_attribute(struct inquiry *q, const char *when, const pe_node *n, const char *name,
                             const char *value)
 {
@@ -130,7 +39,7 @@ static void tell_attribute(struct inquiry *q, const pe_node *n, enum cause_code 
 
 static void why_offline(struct inquiry *q, const pe_node *n)
 {
-    int64_t fenced = fencings_of(q, n).succeeded;
+    int64_t fenced = fencings_of(q->d, n).succeeded;
 
     tell(q, (struct clause){CAUSE_NODE_OFFLINE, .node = n, .says = "is offline", .say = "are offline",
                             .after = fenced > 0 ? pe_printf(q->s, " (last fenced %s)", age_text(q->s, fenced))
@@ -193,25 +102,6 @@ void why_unavailable(struct inquiry *q, const pe_node *n)
         answered(q);
     } else {
         q->roots++; /* it has been told */
-    }
-}
-
-void why_claimed(struct inquiry *q, const pe_rsc *r)
-{
-    for (uint32_t i = 0; i < q->s->doubts.n; i++) {
-        const struct pe_doubt *doubt = &q->s->doubts.v[i];
-        const pe_node *n = doubt->node;
-        bool lost = pe_doubt_needs_fencing(doubt);
-
-        if (!same_name_of(q->s, doubt->rsc, r) || !(lost || n->pending)) {
-            continue;
-        }
-        tell(q, (struct clause){CAUSE_CLAIM, xml_id(doubt->claim), .rsc = r, .node = n,
-                                .says = "has a claim, so it may still be active on"});
-        if (lost && !(n->unclean && can_be_fenced(q->d, n))) {
-            offer_confirmation(q, n);
-        }
-        why_unavailable(q, n);
     }
 }
 

@@ -14,6 +14,7 @@
 struct diagnosis {
     pe_sched *s;
     bool owns_model;
+    bool is_simulated;       /* a node that is lost in the model may be alive */
     GHashTable *findings;    /* pe_rsc or pe_node -> struct diagnosis_finding, in the arena */
     GHashTable *constraints; /* id of a constraint, or of a rule in it -> that element; made when needed */
     fence_paths_t *fencing;  /* made when needed */
@@ -75,7 +76,8 @@ static inline const struct clause *clause_at(const struct inquiry *q, guint i)
 bool has_code(const struct inquiry *q, enum cause_code code);
 /* A node that the subject waits for cannot be fenced, or its fencing fails. */
 bool awaits_administrator(const struct inquiry *q);
-/* What removes the cause that was told last. Its texts must outlive the inquiry. */
+/* What removes the cause that was told last. Its texts must outlive the inquiry. remedy_condition() is added
+ * to when, which may be NULL. */
 void offer_remedy(struct inquiry *q, const char *when, const struct remedy *remedy);
 #define offer(q, when, ...) offer_remedy((q), (when), &(struct remedy){__VA_ARGS__})
 /* The same for a program and its arguments, up to the first NULL. */
@@ -157,6 +159,8 @@ const struct pe_failed_op *latest_failure(diagnosis_t *d, const pe_rsc *r, const
 /* Failed operations of r, or of the clone that it is an anonymous instance of. n NULL: anywhere. False:
  * there are none. */
 bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n);
+/* With the condition that a failed stop needs. */
+void offer_cleanup(struct inquiry *q, const pe_rsc *r);
 void why_fail_count(struct inquiry *q, const pe_rsc *r, const pe_node *n);
 void why_blocked(struct inquiry *q, const pe_rsc *r);
 /* The primitives of r that have failed several times, and lately. */
@@ -208,13 +212,18 @@ void why_quorum_is_missing(struct inquiry *q);
 
 bool node_can_run(const pe_node *n);
 void why_unavailable(struct inquiry *q, const pe_node *n);
-bool can_be_fenced(diagnosis_t *d, const pe_node *n);
 bool is_transient(const pe_node *n, const char *attribute);
-/* The claims for r on nodes that nobody can probe. */
-void why_claimed(struct inquiry *q, const pe_rsc *r);
 void why_unhealthy(struct inquiry *q, const pe_node *n);
 /* Adds nothing if the node has all changes, or a majority of the disks has. */
 void why_not_durable(struct inquiry *q, const pe_node *n);
+
+/* ---- fencing.c ---- */
+
+struct diagnosis_fencings fencings_of(const diagnosis_t *d, const pe_node *n);
+enum diagnosis_confirmation confirmation_of(const diagnosis_t *d, const pe_node *n);
+void why_unclean(struct inquiry *q, const pe_node *n);
+/* The claims for r on nodes that nobody can probe. */
+void why_claimed(struct inquiry *q, const pe_rsc *r);
 
 /* ---- actions.c ---- */
 

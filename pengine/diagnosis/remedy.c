@@ -1,4 +1,4 @@
-/* The commands of remedies (remedy.h). */
+/* The commands of remedies, and the conditions on which they are safe (remedy.h). */
 #include "pengine/diagnosis/remedy.h"
 
 #include <glib.h>
@@ -88,4 +88,52 @@ char *remedy_command(const struct remedy *remedy)
         g_string_append(line, remedy->next != NULL ? " && " : "");
     }
     return g_string_free(line, FALSE);
+}
+
+static const char *condition_of_setting(const char *name)
+{
+    static const char *const unmanaging[] = {"maintenance-mode", "maintenance", "is-managed", NULL};
+    static const char *const disabling[] = {"target-role", "stop-all-resources", NULL};
+
+    if (g_strv_contains(unmanaging, name)) {
+        return AFTER_WORK_BY_HAND;
+    }
+    return g_strv_contains(disabling, name) ? "nobody runs the service or works on its data by hand" : NULL;
+}
+
+/* For a node that is online, a probe follows. For one that is offline, the command releases the claims. */
+static char *condition_of_forgetting(const struct remedy *r)
+{
+    if (r->node == NULL) {
+        return NULL;
+    }
+    return g_strdup_printf("%s is still online, or %s is stopped there for certain", r->node,
+                           r->resource != NULL ? r->resource : "everything");
+}
+
+char *remedy_condition(const struct remedy *remedy)
+{
+    if (remedy->only_if != NULL) {
+        return g_strdup(remedy->only_if);
+    }
+    switch (remedy->kind) {
+    case REMEDY_CONFIRM: return g_strdup("it is switched off for certain");
+    case REMEDY_GRANT:
+    case REMEDY_ACTIVATE: return g_strdup("no other site holds it");
+    case REMEDY_CLEANUP:
+    case REMEDY_REFRESH: return condition_of_forgetting(remedy);
+    case REMEDY_OPTION:
+    case REMEDY_NODE_ATTRIBUTE:
+    case REMEDY_META: return g_strdup(condition_of_setting(remedy->name));
+    /* Whoever guesses at what was meant sets only_if. */
+    case REMEDY_PARAMETER:
+    case REMEDY_MODIFY:
+    case REMEDY_DELETE:
+    case REMEDY_OUTSIDE:
+    /* These move a resource at most, and the cluster stops it before it starts it. */
+    case REMEDY_EXTEND:
+    case REMEDY_CONSTRAIN:
+    case REMEDY_CLEAR: break;
+    }
+    return NULL;
 }

@@ -31,12 +31,18 @@ struct remedy {
     bool is_transient;
     const char *xml;
     const char *command;
+    const char *only_if;       /* a condition that the command itself does not show, or NULL */
     const struct remedy *next; /* to be typed after it, or NULL */
 };
 
 /* Quoted for a shell. To g_free(). */
 char *remedy_command(const struct remedy *remedy);
-/* The same of a program and its arguments, which end with NULL. */
+/* What the reader has to check first, because the command could start a second copy or lose data if the state
+ * is not as the tool saw it. It continues "only if". To g_free(); NULL: the command is safe in any state. */
+char *remedy_condition(const struct remedy *remedy);
+/* The cluster does not see what was started or stopped while it did not manage a resource. */
+#define AFTER_WORK_BY_HAND "all work by hand is over, and crm_resource --refresh has followed it"
+/* remedy_command() of a program and its arguments, which end with NULL. */
 char *shell_command(const char *const *words);
 /* Changes the CIB, a copy of the model's, as the command and the daemons would. */
 void remedy_apply(const struct remedy *remedy, xmlNode *cib, const pe_sched *model);

@@ -111,6 +111,11 @@ static void add_failure(xmlNode *parent, const struct diagnosis_failure *failure
 
 xmlNode *diagnosis_add_finding(xmlNode *parent, const struct diagnosis_finding *finding)
 {
+    static const char *const confirmations[] = {
+        [CONFIRMATION_POSSIBLE] = "possible",   [CONFIRMATION_MEMBER] = "member",
+        [CONFIRMATION_NO_QUORUM] = "no-quorum", [CONFIRMATION_PENDING] = "pending",
+        [CONFIRMATION_UNKNOWN] = "unknown",
+    };
     xmlNode *xml = xml_add(parent, finding->node != NULL ? "absence" : "finding");
 
     xml_set(xml, "kind", finding->of_node ? "node" : "resource");
@@ -121,6 +126,7 @@ xmlNode *diagnosis_add_finding(xmlNode *parent, const struct diagnosis_finding *
     xml_set_bool(xml, "active", finding->active);
     xml_set_bool(xml, "lacks-promoted", finding->lacks_promoted);
     xml_set_bool(xml, "recovering", finding->recovering);
+    xml_set(xml, "confirmation", confirmations[finding->confirmation]);
     xml_set(xml, "text", finding->text);
     for (size_t i = 0; i < finding->n_causes; i++) {
         add_cause(xml, &finding->causes[i]);

@@ -136,7 +136,7 @@ void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pe_
         tell(q, (struct clause){CAUSE_DC_IDLE, .rsc = r, .node = n,
                                 .says = pe_printf(q->s, "could be %s on", done), .after = idle});
         if (has_failed) {
-            offer(q, WHEN_FIXED, REMEDY_CLEANUP, .resource = name_of(q->s, r));
+            offer_cleanup(q, r);
         }
     } else {
         tell(q, (struct clause){task == TASK_START ? CAUSE_STARTING : CAUSE_PROMOTING, .rsc = r, .node = n,

@@ -4,7 +4,7 @@ the reasons for a lack of quorum. Its remedies are typed (TAP)."""
 import os
 import re
 
-from lib import cibs
+from lib import cibs, tap
 from lib.hosts import labtest
 from lib.hosts import lab as L
 from lib.hosts.cluster import Cluster
@@ -26,7 +26,9 @@ esac
 FENCE_AGENT = """#!/bin/sh
 case $(cat) in
 *action=metadata*) echo '<resource-agent name="fence_broken"><parameters/><actions/></resource-agent>' ;;
-*action=reboot* | *action=off*) echo "Failed: no such plug" >&2; exit 1 ;;
+*action=reboot* | *action=off*)
+    while [ -e /run/hold-fencing ]; do sleep 0.1; done
+    echo "Failed: no such plug" >&2; exit 1 ;;
 esac
 """
 DEVICE = cibs.primitive("power", "stonith:fence_broken", {"pcmk_host_list": "node1 node2"})
@@ -103,7 +105,38 @@ class Answers:
     def fencing_fails(self):
         self.prefer(self.two)
         self.two.power_off()
-        self.type_remedy(self.says("web", r'has failed \d+ times through power: "Failed: no such plug"'))
+        failed = r'has failed \d+ times through power: "Failed: no such plug"'
+        self.says("web", failed)
+        self.one.sh("touch /run/hold-fencing; systemd-run stonith_admin --reboot node2")
+        answers = self.says("web", "node2, which is being fenced again")
+        answers += self.one.out("crm_mon", "-1", "--include=diagnosis")
+        answers += self.one.out("crm_simulate", "-L", "--explain", "web")
+        expect("--confirm" not in answers, "it is offered while a fencing is pending:\n" + answers)
+        refused = self.one.sh("/usr/lib/quorate-web/quorate-web-action confirm-fencing node2", check=False)
+        expect("is under way" in refused.stdout, refused.stdout)
+        self.one.run("rm", "/run/hold-fencing")
+        self.type_remedy(self.says("web", failed))
+
+    def unexecutable_agents(self):
+        """The stop of the first fails too, and must not get its node fenced."""
+        faults = {"mode": (AGENT, 0o644, "its mode is 0644"),
+                  "dos": (AGENT.replace("\n", "\r\n"), 0o755, "has DOS line ends"),
+                  "shell": (AGENT.replace("/bin/sh", "/bin/gone"), 0o755, "needs the interpreter /bin/gone")}
+        for name, (text, mode, why) in faults.items():
+            for h in self.c.hosts:
+                h.write("/usr/lib/ocf/resource.d/lab/" + name, text, mode)
+            self.add(cibs.primitive(name, "ocf:lab:" + name, ops=cibs.op(name, "stop", on_fail="block")))
+            words = "unable to execute file: /usr/lib/ocf/resource.d/lab/%s [^\"]*%s" % (name, why)
+            tap.note(self.says(name, words))
+            status = self.one.out("cibadmin", "-Q", "-o", "status")
+            expect(re.search('exit-reason="[^"]*' + words, status), status)
+        self.c.wait_rest()
+        for name in faults:
+            for h in self.c.hosts:
+                h.write("/usr/lib/ocf/resource.d/lab/" + name, AGENT, 0o755)
+            self.one.run("cibadmin", "--delete", "-o", "resources", "-X", '<primitive id="%s"/>' % name)
+        self.one.run("crm_resource", "--refresh")
+        self.c.wait_rest()
 
     def restart(self, conf=lambda text: text):
         """node1 alone loses its power, and comes back."""
@@ -141,7 +174,9 @@ class Answers:
         return [("two nodes run a service", self.start),
                 ("a service that is restarted again and again is not called well", self.restart_loop),
                 ("an idle DC promotes nothing", self.idle_dc),
-                ("a fencing that fails is named with its device and words", self.fencing_fails),
+                ("an agent that cannot be executed is named with the cause", self.unexecutable_agents),
+                ("a fencing that fails is named, and no confirmation is offered while one is pending",
+                 self.fencing_fails),
                 ("one of two nodes waits for all", self.wait_for_all),
                 ("too few votes", self.too_few_votes),
                 ("a peer with another key", self.other_key),

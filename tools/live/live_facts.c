@@ -83,21 +83,31 @@ static struct diagnosis_fencings fencings(void *arg, const char *node)
         facts->fencer_asked = true;
         facts->fencings = read_fencings();
     }
+    found.is_unknown = facts->fencings == NULL;
     for (guint i = 0; facts->fencings != NULL && i < facts->fencings->len; i++) {
         const stonith_history_t *f = facts->fencings->pdata[i];
 
         if (!same_name(f->target, node) || same_text(f->action, "on")) {
             continue;
         }
-        if (f->state == FENCING_DONE) {
+        if (f->state != FENCING_DONE && f->state != FENCING_FAILED) {
+            found.is_pending = true;
+        } else if (found.succeeded != 0) {
+            continue; /* it is older than the latest success */
+        } else if (f->state == FENCING_DONE) {
             found.succeeded = f->completed;
-            break;
-        }
-        if (f->state == FENCING_FAILED && found.failed++ == 0) {
+        } else if (found.failed++ == 0) {
             found.words = f->result.exit_reason;
         }
     }
     return found;
+}
+
+static struct diagnosis_fencings fencings_elsewhere(void *arg, const char *node)
+{
+    (void)arg;
+    (void)node;
+    return (struct diagnosis_fencings){.is_unknown = true};
 }
 
 static const struct diagnosis_quorum *quorum(void *arg)
@@ -113,14 +123,17 @@ static const struct diagnosis_quorum *quorum(void *arg)
 
 live_facts_t *live_facts_for(diagnosis_t *d, const xmlNode *cib)
 {
-    live_facts_t *facts = NULL;
-
-    if (g_strcmp0(g_getenv("CIB_file"), "") <= 0 && g_strcmp0(g_getenv("CIB_shadow"), "") <= 0 &&
-        !tool_is_elsewhere()) {
-        facts = g_new0(live_facts_t, 1);
-        facts->cib = cib;
-        diagnosis_consult(d, &(struct diagnosis_live){dc_is_idle, fencings, quorum, facts});
+    if (g_strcmp0(g_getenv("CIB_file"), "") > 0 || g_strcmp0(g_getenv("CIB_shadow"), "") > 0) {
+        return NULL;
     }
+    if (tool_is_elsewhere()) {
+        diagnosis_consult(d, &(struct diagnosis_live){.fencings = fencings_elsewhere});
+        return NULL;
+    }
+    live_facts_t *facts = g_new0(live_facts_t, 1);
+
+    facts->cib = cib;
+    diagnosis_consult(d, &(struct diagnosis_live){dc_is_idle, fencings, quorum, facts});
     return facts;
 }
 

@@ -288,8 +288,7 @@ static void summary_claims(const struct status_view *v)
         }
         if (names->len > 0) {
             out_info(v->out, "WARNING: %s may still be active on %s, which has to return or be fenced first "
-                     "(only if it is off for certain: stonith_admin --confirm %s)", names->str, n->name,
-                     n->name);
+                     "(see crm_resource --why)", names->str, n->name);
         }
     }
 }

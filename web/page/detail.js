@@ -15,12 +15,12 @@ function outputItem(failure) {
     return h("div", h("span.soft", "Output of the " + failure.task + " of " + failure.resource + " on " + failure.node), h("pre.output", failure.output));
 }
 
-/** The finding's sentences, evidence and remedies. Without quorum, nobody is shown the way to fence those who may have it. */
+/** The finding's sentences, evidence and remedies. */
 function findingParts(finding) {
     if (!finding) return [];
     const exact = remedy => (opened?.text === finding.text && opened.remedies.find(other => other.command === remedy.command)) || remedy;
     return [h("p.reason", finding.text), ...finding.failures.filter(failure => failure.output).slice(0, MOST_OUTPUTS).map(outputItem),
-        remedies(finding.remedies.filter(remedy => cluster.quorate || !remedy.command.startsWith("stonith_admin")).map(exact))];
+        remedies(finding.remedies.map(exact))];
 }
 
 function lostText(service) {
@@ -93,7 +93,8 @@ function nodeFacts(node) {
         node.unclean && cluster.quorate && h("section", h("h3", "What to do"),
             h("p", "Its services start elsewhere only when it is certain that it is off. Look at its fence device, then let the cluster try again:"),
             h("pre", "stonith_admin --reboot " + quoted(node.name)),
-            h("p", "Or make sure yourself that it is off, and only then say so:"), h("pre", "stonith_admin --confirm " + quoted(node.name))),
+            node.finding?.mayConfirm && h("p", "Or make sure yourself that it is off, and only then say so:"),
+            node.finding?.mayConfirm && h("pre", "stonith_admin --confirm " + quoted(node.name))),
         node.links.length > 0 && node.id !== cluster.self && h("section", h("h3", "Links"), h("ul.links", node.links.map(link =>
             h("li", sign(link.up ? "started" : "failed"), "link " + link.number + (link.up ? " is up" : " is down"))))),
         h("section", h("h3", plural(running.length, "service")), h("ul.chips", running.map(service =>
@@ -105,7 +106,7 @@ function nodeFacts(node) {
 
 function nodeActions(node) {
     return [
-        node.unclean && !node.online && cluster.quorate && cluster.mayWriteStatus && offer("Confirm that it is off", "confirm-fencing", [node.name]),
+        node.finding?.mayConfirm && cluster.mayWriteStatus && offer("Confirm that it is off", "confirm-fencing", [node.name]),
         node.standby ? offer("Take services again", "node-active", [node.name]) : offer("Standby: move its services away", "node-standby", [node.name]),
         node.maintenance ? offer("Manage its services again", "node-managed", [node.name]) : offer("Maintenance: leave its services alone", "node-maintenance", [node.name]),
     ];

@@ -172,9 +172,13 @@ class Web:
         """Nobody knows whether web still runs on the lost host."""
         b, lost = self.browser, self.home.name
         self.switch.mode = "refuses"
+        # no confirmation is offered during an attempt, so the DC has to give up first
+        self.one.run("crm_attribute", "--name", "stonith-max-attempts", "--update", "1")
         self.home.power_off()
         self.wait_in(".status", "down until %s is fenced" % lost, 60)
         expect(self.cell("web", lost) == "not known, the node is lost", self.cell("web", lost))
+        L.wait_until(lambda: "has failed" in self.one.out("crm_resource", "--why", "-N", lost), 60,
+                     self.report)
         b.click("thead a .name", lost)
         expect("stonith_admin --reboot " + lost in b.text("#detail"), b.text("#detail"))
         b.click("#detail button", "Confirm that it is off")

@@ -41,9 +41,9 @@ static bool dc_is_idle(void *live)
 static struct diagnosis_fencings fencings(void *live, const char *node)
 {
     (void)node;
-    return (struct diagnosis_fencings){xml_int_or(live, "fenced", 0),
-                                       (unsigned)xml_get_unsigned(live, "failed-fencings"),
-                                       xml_get(live, "words")};
+    return (struct diagnosis_fencings){
+        xml_int_or(live, "fenced", 0), (unsigned)xml_get_unsigned(live, "failed-fencings"),
+        xml_get(live, "words"), xml_get_true(live, "pending"), xml_get_true(live, "silent-fencer")};
 }
 
 static const struct diagnosis_quorum *quorum(void *live)

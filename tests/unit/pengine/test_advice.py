@@ -284,6 +284,23 @@ def leftovers():
           cluster(monitored("web", meta={"failure-timeout": "1h"}), transient=count))
 
 
+def conditions():
+    def needs(what, text, condition, host=None):
+        said = " ".join(a["text"] for a in advice(text, host))
+        tap.report(what + " has its condition", "Type the command only if " + condition in said, said)
+
+    needs("a corrected name", cluster(WEB, options={"stonith-enabld": "false"}), "this setting is meant")
+    needs("a moved setting", with_meta("startup-fencing", "false"), "this setting is meant")
+    needs("a corrected value", cluster(WEB, options={"startup-fencing": "flase"}), "false is meant")
+    needs("another agent", cluster(monitored("vip", "ocf:heartbeat:IPAddr2")),
+          "it is, and vip runs on no node", HOST)
+    needs("another target of a device", changed(cluster(WEB), 'value="beta"', 'value="beta.example.org"'),
+          "beta.example.org and beta are the same machine")
+    needs("the end of is-managed=false", with_meta("is-managed", "false"), "all work by hand is over")
+    needs("a refresh of one node", cluster(WEB, running={"beta": ran("web", "monitor", rc=5)}),
+          "beta is still online, or web is stopped there for certain")
+
+
 def examples():
     example = ET.parse(tree.source("doc/examples/web-cluster.xml")).getroot()
     resources, rules = ("".join(ET.tostring(e, encoding="unicode") for e in example.find(section))
@@ -340,6 +357,7 @@ def the_command():
     equal("and so has the manual", seen - set(verify("", "--help-all").stdout.split()), set())
 
 
-for part in names_and_values, agents_and_operations, constraints, fencing, leftovers, examples, the_command:
+for part in (names_and_values, agents_and_operations, constraints, fencing, leftovers, conditions, examples,
+             the_command):
     part()
 sys.exit(tap.finish())

@@ -178,8 +178,8 @@ def a_claim_that_blocks():
         "web is down: it has a claim, so it may still be active on c. c is offline.",
         "Only if it is switched off for certain: stonith_admin --confirm c")
     equal("so does crm_mon", [line for line in run(text, "crm_mon", "-1").splitlines() if "WARNING" in line],
-          ["WARNING: web may still be active on c, which has to return or be fenced first (only if it is off "
-           "for certain: stonith_admin --confirm c)"])
+          ["WARNING: web may still be active on c, which has to return or be fenced first (see "
+           "crm_resource --why)"])
     equal("which says nothing of one that a probe will settle",
           "WARNING" in run(claim(web(), "web", "c"), "crm_mon", "-1"), False)
 

@@ -12,6 +12,8 @@ from lib.tap import equal
 from diagnosed import diagnose
 
 COUNTS = "It counts as running until all of it is known to be stopped."
+NOT_BY_HAND = "Only if nobody runs the service or works on its data by hand"
+REFRESHED = "Only if all work by hand is over, and crm_resource --refresh has followed it"
 
 
 def then(history, later):
@@ -105,7 +107,7 @@ def evidence():
                 running={n: cibs.ran("db", "monitor", rc=7, expected=7) for n in TWO}),
         "db-clone",
         "db-clone is down: db waits for fs (ordering o), which has target-role=Stopped.",
-        "To change that: crm_resource -r fs --meta -p target-role -v Started")
+        NOT_BY_HAND + ": crm_resource -r fs --meta -p target-role -v Started")
 
 
 def constraints():
@@ -147,7 +149,7 @@ def constraints():
     why("an ordering after what is disabled",
         cluster(TWO, meta("fs", "target-role", "Stopped") + dummy("www"), order("fs", "www", id="o")),
         "www", "www is down: it waits for fs (ordering o), which has target-role=Stopped.",
-        "To change that: crm_resource -r fs --meta -p target-role -v Started")
+        NOT_BY_HAND + ": crm_resource -r fs --meta -p target-role -v Started")
     machine = dummy("vm", pairs("utilization", "vm-u", {"cpu": 4}))
     balanced = {"placement-strategy": "balanced"}
     why("capacity", cluster(TWO, machine, options=balanced,
@@ -170,7 +172,7 @@ def the_cluster():
     why("maintenance", cluster(TWO, dummy("vip"), options={"maintenance-mode": "true"},
                                running={"a": started("vip", 1)}), "vip",
         "vip is running, but is not managed: the cluster option maintenance-mode is on.",
-        "To change that (this moves vip): crm_attribute -n maintenance-mode -v false")
+        REFRESHED + " (this moves vip): crm_attribute -n maintenance-mode -v false")
     text = lost(cluster(THREE, dummy("vip"), running={"a": started("vip", 1)}), "a")
     why("a node that is yet to be fenced", text, "vip", COUNTS,
         "vip is down: it was active on a, which has to be fenced. vip can start on c only when that "
@@ -235,7 +237,7 @@ def states():
     why("an invalid transition starts nothing",
         cluster(TWO, group("site", members, is_managed="false")),
         "ip", "ip is down: it waits for the start of site, which the cluster never carries out. site has "
-        "is-managed=false.", "To change that: crm_resource -r site --meta -p is-managed -v true")
+        "is-managed=false.", REFRESHED + ": crm_resource -r site --meta -p is-managed -v true")
     pings = clone("pings", dummy("ping"))
     running = {"a": started("ping", 1)}
     equal("a clone is degraded by a node in standby, not by one that a constraint excludes",

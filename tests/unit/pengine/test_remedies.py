@@ -17,6 +17,9 @@ ENV = tree.environment()
 RECORDED = list(archive.states().items())
 # Those of other managers, and those that only show something
 FOREIGN = ("booth ", "drbdadm status", "journalctl ", "grep ")
+# Those that start a second copy if the state is not as the tool saw it
+RISKY = (r"--confirm|--grant|--activate|--(cleanup|refresh).* -N |"
+         r"-[np] (maintenance|is-managed|target-role|stop-all-resources)")
 TYPED_PER_STATE = 3
 CHECKS = ["a remedy is complete, works, and removes its finding", "no node loses its way to be fenced",
           "nothing that runs is interrupted unless the text says so", "nothing can become active twice"]
@@ -163,7 +166,7 @@ def harms(path, before, remedy):
     after, words = diagnose(cured), " ".join(remedy.commands)
     blanks = re.findall(r"\b(?:VALUE|NODE|DEVICE|NUMBER|TIME|OPERATION|FILE)\b", words)
     # These rest on what only an administrator can know
-    needs_condition = re.search("--confirm|--grant", words) and "Only if" not in remedy.said
+    needs_condition = re.search(RISKY, words) and "only if" not in remedy.said.lower()
     return [errors or blanks or remedy.find(cured, after) and "the finding stays",
             (names(before, "fenceable") - names(after, "fenceable")) & {f.get("id") for f in after},
             unannounced(before, after, path, remedy.said),

@@ -134,6 +134,9 @@ def fencing():
           (["stonith_admin --confirm=a"], [("start", "b")]))
     equal("it is refused for a node that is not lost", preview("confirm-fencing", "b"),
           ["The cluster does not wait for the fencing of b."])
+    given(dummy("web"), running=on_a, states={"a": dict(LOST, join="member", in_ccm="true")})
+    equal("or that has only lost its Pacemaker", preview("confirm-fencing", "a"),
+          ["a is still a member of the cluster, so it is not switched off."])
     given(dummy("web"), running=on_a, states=a_is_lost, have_quorum=0)
     equal("and without quorum", preview("confirm-fencing", "a")[0][:28], "This partition has no quorum")
 

@@ -1,0 +1,177 @@
+/* Why a node is not fenced yet, and whether an administrator may confirm that it is off. */
+#include "pengine/diagnosis/parts.h"
+
+#include "pacemaker/common/config/node_state.h"
+
+static bool has_fence_path(diagnosis_t *d, const pe_node *n)
+{
+    if (d->fencing == NULL) {
+        d->fencing = fence_paths_new(d->s);
+    }
+    return fence_possible(d->fencing, n->name, NULL, 0);
+}
+
+static bool may_be_fenced(pe_sched *s, const pe_node *n)
+{
+    struct pe_hooks hooks = s->hooks;
+    bool may;
+
+    s->hooks = (struct pe_hooks){0}; /* the scheduler has logged what there is to log */
+    may = pe_can_fence(s, (pe_node *)n);
+    s->hooks = hooks;
+    return may;
+}
+
+static bool can_be_fenced(diagnosis_t *d, const pe_node *n)
+{
+    return may_be_fenced(d->s, n) && (pe_is_guest(n) || has_fence_path(d, n));
+}
+
+struct diagnosis_fencings fencings_of(const diagnosis_t *d, const pe_node *n)
+{
+    return d->live.fencings != NULL && !pe_is_guest(n) ? d->live.fencings(d->live.arg, n->name)
+                                                       : (struct diagnosis_fencings){0};
+}
+
+/* ---- the confirmation ---- */
+
+/* A cluster node is a member as long as its corosync is, whatever has become of its Pacemaker. */
+static bool is_member(const pe_node *n)
+{
+    if (n->type == PE_REMOTE) {
+        return n->online;
+    }
+    return node_state_is_member(n->state) || node_state_controller_online(n->state);
+}
+
+/* The cluster believes stonith_admin --confirm unchecked, and starts the node's services elsewhere. So every
+ * tool that offers that command takes its permission from here. */
+enum diagnosis_confirmation confirmation_of(const diagnosis_t *d, const pe_node *n)
+{
+    if (is_member(n)) {
+        return CONFIRMATION_MEMBER;
+    }
+    if (!d->s->quorum) {
+        return CONFIRMATION_NO_QUORUM;
+    }
+    const struct diagnosis_fencings fencings = fencings_of(d, n);
+
+    if (fencings.is_pending) {
+        return CONFIRMATION_PENDING;
+    }
+    return d->is_simulated || fencings.is_unknown ? CONFIRMATION_UNKNOWN : CONFIRMATION_POSSIBLE;
+}
+
+static void offer_confirmation(struct inquiry *q, const pe_node *n)
+{
+    if (confirmation_of(q->d, n) == CONFIRMATION_POSSIBLE) {
+        offer(q, NULL, REMEDY_CONFIRM, .node = n->name);
+    }
+}
+
+static void tell_if_alive(struct inquiry *q, const pe_node *n, const char *way_on)
+{
+    if (is_member(n)) {
+        tell(q, (struct clause){CAUSE_NODE_ALIVE, .node = n, .says = "is still a member, so it is alive",
+                                .say = "are still members, so they are alive", .after = way_on});
+    }
+}
+
+/* For a node whose fencing does not come about by itself. */
+static void tell_way_on(struct inquiry *q, const pe_node *n)
+{
+    offer_confirmation(q, n);
+    tell_if_alive(q, n, ": repair the fencing, or cut the power and ask again");
+}
+
+/* ---- an unclean node ---- */
+
+/* "3 times through power". The fencer's history does not say which device has failed: these are the ones
+ * that it has for the node. */
+static const char *failures_text(diagnosis_t *d, const pe_node *n, unsigned count)
+{
+    g_autoptr(GPtrArray) names = has_fence_path(d, n) ? fence_device_names(d->fencing, n->name) : NULL;
+    const char *times = count == 1 ? "once" : pe_printf(d->s, "%u times", count);
+
+    if (names == NULL || names->len == 0) {
+        return times;
+    }
+    return pe_printf(d->s, "%s through %s", times, list_text(d->s, names));
+}
+
+static void why_fencing_fails(struct inquiry *q, const pe_node *n, const struct diagnosis_fencings *fencings)
+{
+    const char *failures = failures_text(q->d, n, fencings->failed);
+
+    tell(q, (struct clause){CAUSE_FENCING_FAILED, .node = n,
+                            .evidence = fencings->words != NULL ? pe_strdup(q->s, fencings->words) : NULL,
+                            .says =
+                                fencings->is_pending
+                                    ? pe_printf(q->s, "is being fenced again, after failing %s", failures)
+                                    : pe_printf(q->s, "has to be fenced, but that has failed %s", failures)});
+    tell_way_on(q, n);
+}
+
+static void why_cannot_fence(struct inquiry *q, const pe_node *n)
+{
+    const pe_sched *s = q->s;
+
+    tell(q,
+         (struct clause){CAUSE_CANNOT_FENCE, .node = n, .says = "is unclean and cannot be fenced",
+                         .say = "are unclean and cannot be fenced",
+                         .after = pe_is_guest(n)            ? " (neither can its host)"
+                                  : !s->stonith_enabled     ? " (stonith-enabled is false)"
+                                  : !s->fence_device_exists ? " (there is no fence device)"
+                                  : !may_be_fenced(q->s, n) ? " (without quorum)"
+                                                            : " (no remaining node has a device for that)"});
+    if (pe_is_guest(n) || !s->stonith_enabled) {
+        return;
+    }
+    if (s->fence_device_exists && !may_be_fenced(q->s, n)) {
+        why_quorum_is_missing(q);
+    } else {
+        tell_way_on(q, n);
+    }
+}
+
+/* What the fencer is doing counts before what the configuration seems to allow. */
+void why_unclean(struct inquiry *q, const pe_node *n)
+{
+    const struct diagnosis_fencings fencings = fencings_of(q->d, n);
+
+    if (!fencings.is_pending && !can_be_fenced(q->d, n)) {
+        why_cannot_fence(q, n);
+    } else if (fencings.failed > 0) {
+        why_fencing_fails(q, n, &fencings);
+    } else if (fencings.is_pending) {
+        tell(q,
+             (struct clause){CAUSE_FENCING, .node = n, .says = "is being fenced", .say = "are being fenced"});
+    } else {
+        tell(q, (struct clause){CAUSE_FENCING, .node = n, .says = "has to be fenced",
+                                .say = "have to be fenced"});
+    }
+}
+
+/* ---- claims ---- */
+
+void why_claimed(struct inquiry *q, const pe_rsc *r)
+{
+    for (uint32_t i = 0; i < q->s->doubts.n; i++) {
+        const struct pe_doubt *doubt = &q->s->doubts.v[i];
+        const pe_node *n = doubt->node;
+        bool lost = pe_doubt_needs_fencing(doubt);
+
+        if (!same_name_of(q->s, doubt->rsc, r) || !(lost || n->pending)) {
+            continue;
+        }
+        tell(q, (struct clause){CAUSE_CLAIM, xml_id(doubt->claim), .rsc = r, .node = n,
+                                .says = "has a claim, so it may still be active on"});
+        if (lost && !(n->unclean && can_be_fenced(q->d, n))) {
+            offer_confirmation(q, n);
+        }
+        why_unavailable(q, n);
+        if (lost && !n->unclean) {
+            tell_if_alive(q, n, ": start Pacemaker there");
+        }
+    }
+}
