@@ -236,7 +236,7 @@ static void ended(GPid pid, gint status, gpointer data)
     } else if (result == DOES_NOT && rehearsal.result != DOES_NOT) {
         log_warn("Not all services survive the loss of any one node (see crm_simulate --what-if)");
     } else if (result == NOT_CHECKED && rehearsal.result != NOT_CHECKED) {
-        log_warn("Could not check whether quorum survives the loss of a node (see crm_simulate --what-if)");
+        log_warn("Could not check whether services survive the loss of a node (see crm_simulate --what-if)");
     } else if (result != SURVIVES && result != DOES_NOT && result != NOT_CHECKED) {
         log_warn("Could not run the what-if analysis (wait status %d)", status);
         rehearsal.current = false; /* the next look at the cluster asks again */

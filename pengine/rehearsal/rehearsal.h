@@ -47,15 +47,17 @@ const char *rehearsal_node(const rehearsal_t *r, size_t i);
 const char *rehearsal_find_node(const rehearsal_t *r, const char *name);
 bool rehearsal_has_ticket(const rehearsal_t *r, const char *ticket);
 
-/* What fails: some nodes at once, or a ticket is revoked. Names as rehearsal_find_node() has them. */
+/* What happens: some nodes fail at once, a ticket is revoked, or a node is put in standby. Names as
+ * rehearsal_find_node() has them. */
 struct rehearsal_failure {
     const char **nodes;
     size_t n_nodes;
-    const char *ticket; /* NULL: the nodes */
+    const char *ticket; /* or NULL */
     bool split;         /* the nodes are lost because the network parted them from the others, and live on */
     bool link;          /* the report names that failure by the link */
     const char **side;  /* that, as the user named the parts: some nodes on one side; none: each is alone */
     size_t n_side;
+    const char *standby; /* a node, or NULL */
 };
 /* The nodes that cannot go on when these are parted from all others: these, unless they have the better
  * prospect of quorum. None: all nodes are parted from each other. const char *, to g_ptr_array_unref(). */

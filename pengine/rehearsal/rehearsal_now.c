@@ -35,7 +35,47 @@ bool lost_only_disabled(const pe_rsc *service, const struct diagnosis_finding *f
     return !f->should_run || (!finding_is_down(f) && has_disabled_part(service));
 }
 
-xmlNode *supposed_finding(const struct diagnosis_finding *f)
+/* A rule is "intended" if it asks only for attributes that the configuration sets. A negative promotion score
+ * is not among these causes: with that, the agent has given its answer. */
+static bool is_up_to_agent(const struct diagnosis_cause *c)
+{
+    bool is_rule = strcmp(c->code, "rule") == 0 || strcmp(c->code, "attribute-missing") == 0;
+
+    return strcmp(c->code, "no-promotion-score") == 0 || (is_rule && !c->intended);
+}
+
+/* Whether another root cause keeps the same resource from the same node, whatever an agent does. */
+static bool is_overruled(const struct diagnosis_finding *f, const struct diagnosis_cause *c)
+{
+    for (size_t i = 0; i < f->n_causes; i++) {
+        const struct diagnosis_cause *other = &f->causes[i];
+        bool same_node = other->node == NULL || g_strcmp0(other->node, c->node) == 0;
+        bool same_resource = other->resource == NULL || g_strcmp0(other->resource, c->resource) == 0;
+        /* that a node has its instance already says only why a further one does not go there */
+        bool is_beside_the_point = strcmp(other->code, "enough-instances") == 0;
+        bool is_obstacle = other->root && !is_up_to_agent(other) && !is_beside_the_point;
+
+        if (is_obstacle && same_node && same_resource) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool waits_for_agent(const struct diagnosis_finding *f)
+{
+    if (has_cause(f, "no-quorum") || has_cause(f, "cannot-fence") || has_cause(f, "no-fence-device")) {
+        return false;
+    }
+    for (size_t i = 0; i < f->n_causes; i++) {
+        if (is_up_to_agent(&f->causes[i]) && !is_overruled(f, &f->causes[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+xmlNode *supposed_finding(const struct diagnosis_finding *f, const char *standby)
 {
     g_autofree struct diagnosis_remedy *remedies = g_new(struct diagnosis_remedy, f->n_remedies + 1);
     struct diagnosis_finding supposed = *f;
@@ -44,8 +84,11 @@ xmlNode *supposed_finding(const struct diagnosis_finding *f)
     supposed.remedies = remedies;
     supposed.n_remedies = 0;
     for (size_t i = 0; i < f->n_remedies; i++) {
+        const struct diagnosis_cause *cause = &f->causes[f->remedies[i].cause];
+        bool ends_standby = strcmp(cause->code, "node-standby") == 0 && g_strcmp0(cause->node, standby) == 0;
+
         /* the node is alive: nobody must be led to confirm that it is off */
-        if (strcmp(f->causes[f->remedies[i].cause].code, "cannot-fence") != 0) {
+        if (strcmp(cause->code, "cannot-fence") != 0 && !ends_standby) {
             remedies[supposed.n_remedies++] = f->remedies[i];
         }
     }

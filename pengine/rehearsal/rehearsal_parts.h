@@ -59,6 +59,8 @@ bool rest_is_certain(const pe_sched *s);
 bool records_nothing(const xmlNode *cib);
 /* The CIB once its nodes are up and have started what they can; the caller's. */
 xmlNode *settled_copy(const struct rehearsal_input *input);
+/* The <nvpair> of a transient attribute in a <node_state>. It is added, without a value, if there is none. */
+xmlNode *transient_attribute(xmlNode *state, const char *name);
 
 /* ---- rehearsal_now.c ---- */
 
@@ -73,8 +75,12 @@ void look_at_present(rehearsal_t *r);
 bool finding_is_down(const struct diagnosis_finding *f);
 /* Of a service of which less runs than before: whether that is what its target roles ask for. */
 bool lost_only_disabled(const pe_rsc *service, const struct diagnosis_finding *f);
-/* An element, the caller's, around the <finding> about a failure that has not happened. */
-xmlNode *supposed_finding(const struct diagnosis_finding *f);
+/* Of a service that is down after the last round: whether a promotion score or a transient node attribute
+ * would cure it. Agents set those, and the analysis runs none. */
+bool waits_for_agent(const struct diagnosis_finding *f);
+/* An element, the caller's, around the <finding> about a failure that has not happened.
+ * standby: the node whose standby is only supposed, or NULL. */
+xmlNode *supposed_finding(const struct diagnosis_finding *f, const char *standby);
 
 /* ---- rehearsal_quorum.c ---- */
 

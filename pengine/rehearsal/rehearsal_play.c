@@ -28,6 +28,7 @@ struct fate {
     char *reason;  /* why it is down, with its code; or NULL */
     const char *code;
     xmlNode *finding;     /* with the reason: supposed_finding() */
+    bool up_to_agent;     /* with the reason: waits_for_agent() */
     enum outcome verdict; /* where the diagnosis knows better than the places; else OUTCOME_NONE */
 };
 
@@ -35,6 +36,7 @@ struct attempt {
     const rehearsal_t *r;
     const char *const *lost;
     size_t n_lost;
+    const char *standby; /* a node, or NULL */
     struct quorum_answer quorum;
     bool moved;               /* something was done in this round */
     unsigned still;           /* rounds in a row that began with everything where it was before */
@@ -137,6 +139,7 @@ static void forget_reason(struct fate *fate)
     g_clear_pointer(&fate->reason, g_free);
     g_clear_pointer(&fate->finding, xml_free);
     fate->verdict = OUTCOME_NONE;
+    fate->up_to_agent = false;
 }
 
 /* Where everything is now; whether something stays down unless this round changes it. */
@@ -201,7 +204,8 @@ static void explain(struct attempt *a, pe_sched *s)
             fate->verdict = OUTCOME_STOPS;
             fate->reason = g_strdup(f->reason);
             fate->code = kind_of(f);
-            fate->finding = supposed_finding(f);
+            fate->finding = supposed_finding(f, a->standby);
+            fate->up_to_agent = waits_for_agent(f);
         }
     }
     diagnosis_free(d);
@@ -283,7 +287,11 @@ static void report_service(const struct attempt *a, guint i, xmlNode *failure)
     xml_set(xml, "id", ((pe_rsc *)g_ptr_array_index(a->r->services, i))->id);
     xml_set(xml, "outcome", outcome_text(what));
     if (what == OUTCOME_STOPS) {
-        xml_set(failure, "survives", "false");
+        if (fate->up_to_agent) {
+            xml_set(xml, "depends-on-agent", "true");
+        } else {
+            xml_set(failure, "survives", "false");
+        }
         xml_set(xml, "reason", fate->reason != NULL ? fate->code : "other");
         xml_set(xml, "text", fate->reason != NULL ? fate->reason : "the cluster did not come to rest");
     } else if (fate->done > 0) {
@@ -326,6 +334,8 @@ static bool plays_quorate(const struct attempt *a)
 static void report_verdict(const struct attempt *a, xmlNode *failure)
 {
     bool needs_quorum = a->r->present->no_quorum_policy != QUORUM_IGNORE;
+    bool quorum_is_open = needs_quorum && a->quorum.outcome == VOTES_NOT_CHECKED;
+    bool agents_decide = xml_find(failure, "service", "depends-on-agent", "true") != NULL;
 
     if (!any_enabled(a->r)) {
         return;
@@ -333,7 +343,7 @@ static void report_verdict(const struct attempt *a, xmlNode *failure)
     if (xml_first(failure, "risk") != NULL) {
         xml_set(failure, "survives", "false");
     }
-    if (xml_get_true(failure, "survives") && needs_quorum && a->quorum.outcome == VOTES_NOT_CHECKED) {
+    if (xml_get_true(failure, "survives") && (quorum_is_open || agents_decide)) {
         xml_set(failure, "survives", "false");
         xml_set(failure, "not-checked", "true");
     }
@@ -366,6 +376,9 @@ static xmlNode *perform(struct attempt *a, const struct rehearsal_failure *what)
     report_link(what, failure);
     if (what->ticket != NULL) {
         xml_set(xml_add(failure, "revoked"), "ticket", what->ticket);
+    }
+    if (what->standby != NULL) {
+        xml_set(xml_add(failure, "standby"), "node", what->standby);
     }
     risks_of_fencing(a->r, what, failure);
     for (guint i = 0; i < n; i++) {
@@ -479,6 +492,21 @@ static void lose(const struct attempt *a)
     }
 }
 
+/* A transient attribute takes precedence over the node's permanent one. */
+static void enter_standby(const rehearsal_t *r, const char *node)
+{
+    xmlNode *state = xml_find(xml_first(r->work, "status"), "node_state", "uname", node);
+
+    /* a file may lack the state of a guest, or spell the name otherwise */
+    if (state == NULL) {
+        state = xml_add(xml_first(r->work, "status"), "node_state");
+        xml_set(state, "id", pe_node_by_name(r->present, node)->id);
+        xml_set(state, "uname", node);
+    }
+    touch(r, node);
+    xml_set(transient_attribute(state, "standby"), "value", "on");
+}
+
 /* As the controller does without quorum (mark_late_nodes()): nothing moves to a node that does not vote in
  * this partition, remote nodes above all. */
 static void mark_outsiders(const struct attempt *a)
@@ -496,11 +524,15 @@ static void mark_outsiders(const struct attempt *a)
 
 xmlNode *rehearse(rehearsal_t *r, const struct rehearsal_failure *what)
 {
-    struct attempt a = {.r = r, .lost = (const char *const *)what->nodes, .n_lost = what->n_nodes};
+    struct attempt a = {
+        .r = r, .lost = (const char *const *)what->nodes, .n_lost = what->n_nodes, .standby = what->standby};
 
     begin_status(&a);
     if (what->ticket != NULL) {
         pe_sim_ticket(r->work, what->ticket, "granted", false, r->now.epoch);
+    }
+    if (what->standby != NULL) {
+        enter_standby(r, what->standby);
     }
     lose(&a);
     a.quorum = quorum_after(r, what);

@@ -182,13 +182,16 @@ enum outcome outcome_of(const pe_rsc *service, const struct places *before, cons
                         bool interrupted)
 {
     bool several = service->variant == PE_CLONE || service->variant == PE_BUNDLE;
+    bool each_counts = !several || (service->variant == PE_CLONE && service->unique);
 
     if (before->active == 0) {
         return after->active > 0 ? OUTCOME_STARTS : OUTCOME_NONE;
     }
-    /* of several instances one is enough, if there is a promoted one where there was one */
-    if (several ? after->best < before->best || (before->promoted && !after->promoted)
-                : after->active < before->active) {
+    /* of instances that are alike one is enough; those of a unique clone are different services */
+    if (each_counts ? after->active < before->active : after->best < before->best) {
+        return OUTCOME_STOPS;
+    }
+    if (several && before->promoted && !after->promoted) {
         return OUTCOME_STOPS;
     }
     if (places_equal(before, after)) {

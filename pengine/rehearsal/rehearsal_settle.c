@@ -27,17 +27,26 @@ static xmlNode *part_of(xmlNode *parent, const char *name, const char *id)
     return part;
 }
 
-/* A transient attribute, unless the node has it. */
-static void add_attribute(xmlNode *state, const char *name, const char *value)
+xmlNode *transient_attribute(xmlNode *state, const char *name)
 {
     xmlNode *transient = part_of(state, "transient_attributes", xml_id(state));
     xmlNode *set = part_of(transient, "instance_attributes", xml_id(state));
+    xmlNode *pair = xml_find(set, "nvpair", "name", name);
 
-    if (value != NULL && xml_find(set, "nvpair", "name", name) == NULL) {
-        xmlNode *pair = xml_add(set, "nvpair");
-
+    if (pair == NULL) {
+        pair = xml_add(set, "nvpair");
         xml_setf(pair, "id", "status-%s-%s", xml_id(state), name);
         xml_set(pair, "name", name);
+    }
+    return pair;
+}
+
+/* A transient attribute, unless the node has it. */
+static void add_attribute(xmlNode *state, const char *name, const char *value)
+{
+    xmlNode *pair = value != NULL ? transient_attribute(state, name) : NULL;
+
+    if (pair != NULL && xml_get(pair, "value") == NULL) {
         xml_set(pair, "value", value);
     }
 }

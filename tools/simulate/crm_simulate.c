@@ -67,8 +67,8 @@ static const GOptionEntry operations[] = {
     {"what-if", 0, G_OPTION_FLAG_OPTIONAL_ARG, G_OPTION_ARG_CALLBACK, (gpointer)add_what_if,
      "Show what would run where, and what would stay down, if a node failed now: each node alone, or 'pairs' "
      "for each two, NODE,... for some that fail together, link:NODE,... for a network that parts them from "
-     "the others, link: for one that parts all nodes, ticket:TICKET for a revoked ticket; --verbose adds a "
-     "table", "FAILURE"},
+     "the others, link: for one that parts all nodes, ticket:TICKET for a revoked ticket, "
+     "standby:NODE for a standby; --verbose adds a table", "FAILURE"},
     {"pending", 'j', G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_NONE, &opt.pending, "Display pending state", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };

@@ -56,6 +56,27 @@ static bool one_ticket(output_t *out, const rehearsal_t *r, const char *ticket, 
     return true;
 }
 
+static const char *online_node(output_t *out, const rehearsal_t *r, const char *name)
+{
+    const char *node = rehearsal_find_node(r, name);
+
+    if (node == NULL) {
+        out_err(out, "--what-if: no node named '%s' is online", name);
+    }
+    return node;
+}
+
+static bool one_standby(output_t *out, const rehearsal_t *r, const char *name, GArray *failures)
+{
+    struct rehearsal_failure standby = {.standby = online_node(out, r, name)};
+
+    if (standby.standby == NULL) {
+        return false;
+    }
+    g_array_append_val(failures, standby);
+    return true;
+}
+
 /* The nodes of a list, each once; NULL: one is not there. */
 static GPtrArray *read_nodes(output_t *out, const rehearsal_t *r, const char *list)
 {
@@ -63,10 +84,9 @@ static GPtrArray *read_nodes(output_t *out, const rehearsal_t *r, const char *li
     GPtrArray *nodes = g_ptr_array_new();
 
     for (size_t i = 0; nodes != NULL && names[i] != NULL; i++) {
-        const char *node = rehearsal_find_node(r, names[i]);
+        const char *node = online_node(out, r, names[i]);
 
         if (node == NULL) {
-            out_err(out, "--what-if: no node named '%s' is online", names[i]);
             g_ptr_array_unref(nodes);
             nodes = NULL;
         } else if (!g_ptr_array_find(nodes, node, NULL)) {
@@ -126,6 +146,8 @@ static bool choose(output_t *out, const rehearsal_t *r, const char *wanted, GArr
         all_pairs(r, failures);
     } else if (g_str_has_prefix(wanted, "ticket:")) {
         return one_ticket(out, r, wanted + strlen("ticket:"), failures);
+    } else if (g_str_has_prefix(wanted, "standby:")) {
+        return one_standby(out, r, wanted + strlen("standby:"), failures);
     } else if (g_str_has_prefix(wanted, "link:")) {
         return one_link(out, r, wanted + strlen("link:"), failures);
     } else {
@@ -146,7 +168,7 @@ static void append_nodes(GString *name, const xmlNode *failure, const char *kind
     }
 }
 
-/* "node1+node2", "link to node1", "all links" or "ticket T" */
+/* "node1+node2", "link to node1", "all links", "ticket T" or "standby of node1" */
 static char *name_of(const xmlNode *failure)
 {
     const xmlNode *link = xml_first(failure, "link"), *revoked = xml_first(failure, "revoked");
@@ -154,6 +176,9 @@ static char *name_of(const xmlNode *failure)
 
     if (revoked != NULL) {
         g_string_append_printf(name, "ticket %s", xml_get(revoked, "ticket"));
+    } else if (xml_first(failure, "standby") != NULL) {
+        g_string_append(name, "standby of ");
+        append_nodes(name, failure, "standby");
     } else if (link == NULL) {
         append_nodes(name, failure, "lost");
     } else if (xml_get(link, "node") == NULL) {
@@ -171,6 +196,9 @@ static const char *verb_of(const xmlNode *failure)
     bool several =
         link != NULL ? xml_get(link, "node") == NULL : xml_next(xml_first(failure, "lost"), "lost") != NULL;
 
+    if (xml_first(failure, "standby") != NULL) {
+        return "begins";
+    }
     return xml_first(failure, "revoked") != NULL ? "is revoked" : several ? "fail" : "fails";
 }
 
@@ -238,9 +266,14 @@ static void print_loss(output_t *out, const xmlNode *service)
 {
     g_autofree char *places = places_text(service, NULL);
 
-    if (only_lacks_promoted(finding_of(service))) {
+    if (xml_get_true(service, "depends-on-agent")) {
+        out_list_item(out, NULL, "%s depends on a score or attribute that an agent may set only then: %s",
+                      xml_id(service), xml_get(service, "text"));
+    } else if (only_lacks_promoted(finding_of(service))) {
         out_list_item(out, NULL, "%s keeps running on %s, but is not promoted: %s", xml_id(service), places,
                       xml_get(service, "text"));
+    } else if (xml_get_true(finding_of(service), "active")) {
+        out_list_item(out, NULL, "Part of %s stays down: %s", xml_id(service), xml_get(service, "text"));
     } else {
         out_list_item(out, NULL, "%s stays down: %s", xml_id(service), xml_get(service, "text"));
     }
@@ -337,6 +370,9 @@ static char *cell(const xmlNode *service)
     bool where = outcome == NULL || strcmp(outcome, "moves") == 0 || strcmp(outcome, "starts") == 0;
     g_autofree char *places = places_text(service, NULL), *promoted = places_text(service, "Promoted");
 
+    if (xml_get_true(service, "depends-on-agent")) {
+        return g_strdup("DEPENDS ON AN AGENT");
+    }
     if (g_strcmp0(outcome, "stops") == 0) {
         return g_strdup(only_lacks_promoted(finding_of(service)) ? "NOT PROMOTED" : "DOWN");
     }
@@ -440,6 +476,9 @@ static void print_table(output_t *out, const xmlNode *report)
 
 static const char *event_text(char **wanted)
 {
+    if (wanted[1] == NULL && g_str_has_prefix(wanted[0], "standby:")) {
+        return "this standby";
+    }
     return wanted[1] != NULL                 ? "each of these failures"
            : *wanted[0] == '\0'              ? "the loss of any one node"
            : strcmp(wanted[0], "pairs") == 0 ? "the loss of any two nodes"

@@ -118,7 +118,7 @@ static void summary_rehearsal(const struct status_view *v)
     }
     if (strcmp(survives, "not-checked") == 0) {
         out_list_item(v->out, "Rehearsal",
-                      "NOT checked whether quorum survives the loss of a node (see crm_simulate --what-if)");
+                      "NOT checked whether services survive the loss of a node (see crm_simulate --what-if)");
     } else {
         out_list_item(v->out, "Rehearsal", "%s%s", crm_is_true(survives) ?
                       "all services survive the loss of any one node" :

@@ -126,7 +126,7 @@ function notes() {
     if (cluster.survivesLoss === "false") {
         items.push(h("li", sign("warning"), "Not all services would survive the loss of any one node: ", h("a", {href: "#what-if"}, "see which"), "."));
     } else if (cluster.survivesLoss === "not-checked") {
-        items.push(h("li", sign("warning"), "Not checked whether quorum survives the loss of a node: ",
+        items.push(h("li", sign("warning"), "Not checked whether services survive the loss of a node: ",
             h("a", {href: "#what-if"}, "see why"), "."));
     }
     for (const move of cluster.moves) {

@@ -16,6 +16,7 @@ const placesOf = service => [...service.querySelectorAll("place")].map(place => 
 const textsOf = (parent, name) => [...parent.querySelectorAll(":scope > " + name)].map(element => get(element, "text"));
 const downNow = () => [...present.values()].filter(service => get(service, "now") === "down").map(service => get(service, "id"));
 const unchecked = element => get(element, "not-checked") === "true";
+const upToAgent = service => get(service, "depends-on-agent") === "true";
 const quorumNotes = failure => textsOf(failure, "quorum:not([outcome=survives])");
 const note = (name, ...words) => h("li", sign(name), h("span", words));
 
@@ -30,6 +31,7 @@ function newlyPromoted(service) {
 /** What becomes of a service: [in words, the reason or how long it takes]. */
 function told(service) {
     const kind = get(service, "outcome"), promoted = newlyPromoted(service);
+    if (upToAgent(service)) return ["depends on what an agent does then", get(service, "text")];
     return [verbs[kind] + (["moves", "restarts", "starts"].includes(kind) ? " " + listed(placesOf(service)) : "") +
         (promoted.length && kind !== "moves" ? ", is promoted on " + listed(promoted) : ""),
         get(service, "text") || (service.hasAttribute("duration") ? "after " + lasting(Number(get(service, "duration"))) : "")];
@@ -53,7 +55,8 @@ function outcome(service) {
     const kind = get(service, "outcome"), [words, more] = told(service), promoted = newlyPromoted(service);
     const nodes = promoted.length ? promoted : placesOf(service);
     return h("td." + kind, {title: get(service, "id") + " " + words + (more ? ": " + more : "")}, sign(promoted.length ? "promoted" : signs[kind], words),
-        h("span.words", kind === "moves" || promoted.length ? "→ " + listed(nodes) : kind === "stops" ? "down" : kind === "reduced" ? "fewer" : kind),
+        h("span.words", kind === "moves" || promoted.length ? "→ " + listed(nodes) : upToAgent(service) ? "depends on an agent"
+            : kind === "stops" ? "down" : kind === "reduced" ? "fewer" : kind),
         more && h("small", more));
 }
 
@@ -73,7 +76,7 @@ function where(service) {
 function summary(failure) {
     const survives = get(failure, "survives") === "true", well = survives && !downNow().length;
     const lost = failure.querySelector("quorum[outcome=lost]");
-    if (unchecked(failure)) return [sign("warning"), h("span.words", "quorum not checked")];
+    if (unchecked(failure)) return [sign("warning"), h("span.words", "not checked")];
     return [sign(well ? "started" : survives ? "warning" : "failed"), h("span.words", lost ? "no quorum"
         : well ? "all survive" : survives ? "no further loss" : "not all survive")];
 }
@@ -105,7 +108,7 @@ function tables(rehearsal) {
 
 /** Failures that cost the same services are named together. */
 function losses(rehearsal) {
-    const stops = failure => idsOf(failure, ":scope > service[outcome=stops]");
+    const stops = failure => idsOf(failure, ":scope > service[outcome=stops]:not([depends-on-agent])");
     return alike([...rehearsal.querySelectorAll(":scope > failure")].filter(failure => stops(failure).length),
         failure => stops(failure).join(" ")).map(failures => note("failed",
         h("strong", few(stops(failures[0]))), " would stay down ", failures.length > MOST_NOTES
@@ -121,7 +124,7 @@ function verdict(failures) {
     const bad = failures.filter(failure => !unchecked(failure));
     const down = downNow(), now = down.length > 3 ? down.length + " services" : listed(down);
     const first = down.length ? now + (down.length === 1 ? " is" : " are") + " down already. " : "";
-    if (!bad.length && failures.length) return first + "Not checked whether quorum survives these failures";
+    if (!bad.length && failures.length) return first + "Not checked whether services survive these failures";
     if (!bad.length) return first ? first + "These failures would cost nothing more" : "All services survive each of these failures";
     return first + (bad.length > 2 ? bad.length + " of these failures would leave services down"
         : "Services would stay down without " + bad.map(failureName).join(", or without "));

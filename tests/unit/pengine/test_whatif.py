@@ -129,8 +129,8 @@ def small_clusters():
                running={"a": started("job", 10), "c": started("mine", 10)})
     equal("a node that is fenced for want of quorum loses a service whose stop would wait for ever",
           fates(ask(text, "--what-if=a,b"), "a", "b").get("mine", ["runs"])[0], "stops")
-    unknown = ("nobody", "a,", "link:nobody", "ticket:none", "ticket:")
-    equal("unknown nodes and tickets are refused", [ask(text, "--what-if=" + x) for x in unknown], [105] * 5)
+    unknown = ("nobody", "a,", "link:nobody", "ticket:none", "ticket:", "standby:nobody", "standby:")
+    equal("unknown nodes and tickets are refused", [ask(text, "--what-if=" + x) for x in unknown], [105] * 7)
 
 
 def line_of_crm_mon():
@@ -142,7 +142,7 @@ def line_of_crm_mon():
     equal("crm_mon shows the answer where there is one", lines,
           [["  * Rehearsal: all services survive the loss of any one node"],
            ["  * Rehearsal: NOT all services survive the loss of any one node"],
-           ["  * Rehearsal: NOT checked whether quorum survives the loss of a node"], []])
+           ["  * Rehearsal: NOT checked whether services survive the loss of a node"], []])
 
 
 def recorded_states():

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """crm_simulate --what-if says "All services survive" only when that is so: what is down now, fencing that
-would fail, splits, promotion, and a CIB without status. TAP."""
+would fail, splits, promotion, a standby, what only an agent decides, and a CIB without status. TAP."""
 import hashlib
 import re
 import subprocess
@@ -8,7 +8,7 @@ import sys
 import xml.etree.ElementTree as ET
 
 from lib import tap, tree
-from lib.cibs import ban, changed, cib, element, group, pairs, primitive
+from lib.cibs import ban, changed, cib, clone, element, group, pairs, primitive
 from lib.sched.small import DB, THREE, TWO, VIP_WITH_DB, dummy, failed, fence_device, meta, promoted, started
 
 BINARY = tree.program("tools/crm_simulate")
@@ -171,6 +171,43 @@ def promotion():
              "is not promoted", prefix + "b", prefix + "c")
 
 
+def standby():
+    job = fence_device("b") + dummy("job")
+    says("a standby needs no fence device", cib(TWO, job, running=JOB_ON_A), "--what-if=standby:a -V",
+         ALL + " this standby", "standby of a", "job", "b", never=["cannot be fenced"])
+    says("... and takes precedence over standby=off, and leaves no trace in the next answer",
+         cib(TWO, fence_device(*TWO) + dummy("job"), ban("job", "b"), running=JOB_ON_A,
+             transient={"a": {"standby": "off"}}),
+         "--what-if=standby:a --what-if=b", NOT_ALL, "standby of a begins", "job stays down",
+         never=["b fails", "-n standby"])
+    running = {"a": started("shard:0", 1), "b": started("shard:1", 1)}
+    for room, verdict in ((1, [NOT_ALL, "Part of shards stays down"]), (2, [ALL])):
+        shards = clone("shards", dummy("shard"), globally_unique="true", clone_max=2, clone_node_max=room)
+        for event in ("standby:a", "a"):
+            says("each instance of a unique clone counts: room for %d, %s" % (room, event),
+                 cib(TWO, fence_device(*TWO) + shards, running=running), "--what-if=" + event, *verdict)
+
+
+def agents_decide():
+    open_end, down = ["Not checked whether", "an agent may set"], ["stays down", "is not promoted:"]
+    says("no replica has a score yet", database(9), "--what-if", *open_end, "master-db", never=down)
+    says("... also in a standby", database(9), "--what-if=standby:a -V", *open_end, "DEPENDS ON AN AGENT",
+         never=down)
+    says("... but no score helps without quorum", database(9), "--what-if=a,b", NOT_ALL, never=open_end)
+    bans = "".join(ban("db-clone", node, role="Promoted") for node in "bc")
+    says("... or against a ban", database(9, constraints=bans), "--what-if=a", NOT_ALL, never=open_end)
+    rule = ('<rsc_location id="l" rsc="job"><rule id="r" score="-INFINITY">'
+            '<expression id="e" attribute="here" operation="ne" value="1"/></rule></rsc_location>')
+    job = fence_device(*TWO) + dummy("job")
+    for others in ({}, {"b": {"here": "0"}}):
+        says("a rule asks for a transient attribute, %s" % others,
+             cib(TWO, job, rule, running=JOB_ON_A, transient={"a": {"here": "1"}, **others}),
+             "--what-if=standby:a", *open_end, never=down)
+    permanent = {"a": pairs("instance_attributes", "n", {"here": 1})}
+    says("no agent sets a permanent one", cib(TWO, job, rule, running=JOB_ON_A, node_inner=permanent),
+         "--what-if=standby:a", NOT_ALL, "job stays down", never=open_end)
+
+
 def without_status():
     def on_disk(*args):
         return re.sub("<status>.*</status>", "<status/>", cib(*args, have_quorum=None, dc_uuid=None))
@@ -188,6 +225,7 @@ def without_status():
                                                       VIP_WITH_DB), "--what-if -V", ALL, "(promoted: a)")
 
 
-for test in (down_now, on_purpose, fencing, races, without_fencing, promotion, without_status):
+for test in (down_now, on_purpose, fencing, races, without_fencing, promotion, standby, agents_decide,
+             without_status):
     test()
 sys.exit(tap.finish())
