@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The guide's first page, typed on three fresh hosts with management controllers: a service with proven
+"""The guide's first page, typed on three fresh hosts with management controllers: a service with tested
 fencing in at most 15 commands (TAP). test_packages.py installs from the folder as the page does."""
 from lib.hosts import guide, labtest, premises
 from lib.hosts import lab as L
@@ -39,19 +39,19 @@ class Page:
         elif command.text != "apt update":
             self.recipe.type(command)
 
-    def proven(self):
+    def drilled(self):
         fenced = sorted(name for _, action, name in self.switch.requests if action == "off")
         expect(fenced == ["node1", "node2", "node3"], "fenced were %s" % fenced)
         with guide.files_unchanged(self.c.hosts):
             said = self.c.hosts[0].out("quorate-check", "--cluster")
-        expect(said.count("last proven") == 3 and "0 problems" in said, said)
+        expect(said.count("the node was reset") == 3 and "0 problems" in said, said)
         self.c.wait_page(fenced)
         expect("Failed Resource" not in self.c.mon(self.c.hosts[0]), self.c.mon(self.c.hosts[0]))
 
     def steps(self):
         return [("three fresh hosts", self.boot),
                 *[(c.text, lambda c=c: self.type(c)) for c in self.recipe.commands],
-                ("the page is served, and each node's fencing is proven", self.proven)]
+                ("the page is served, and each node's drill is on record", self.drilled)]
 
 
 if __name__ == "__main__":

@@ -196,6 +196,15 @@ class Database:
         self.verify()
         expect(len(self.f.a.requests) == fencings, "a host was fenced")
 
+    def roll(self):
+        """Each node runs its own, so no ssh is needed."""
+        fencings = len(self.f.a.requests)
+        for host in self.hosts:
+            said = host.out("quorate-roll", "--nodes", host.name, "--command", "true", timeout=600)
+            expect("4 monitors ran just now" in said and "not checked" not in said, said)
+            self.verify()
+        expect("Failed Resource" not in self.report() and len(self.f.a.requests) == fencings, self.report())
+
     def steps(self):
         return [
             ("the recipe starts a primary and two standbys, and commits are acknowledged", self.start),
@@ -205,6 +214,7 @@ class Database:
             ("corosync hangs on the primary", self.corosync_hangs),
             ("the primary's power fails while a standby lags", self.one_standby_lags),
             ("the primary's node goes into standby", self.switchover),
+            ("the probes and monitors of quorate-roll disturb nothing", self.roll),
         ]
 
 

@@ -189,8 +189,10 @@ class Rolls:
         expect(self.one.out("cibadmin", "-Q", "-o", "fencing-topology") == levels,
                "the levels are not restored")
         checked = self.one.run("quorate-check", "--cluster", check=False).stdout
-        expect(re.search("node2: last proven .*, 2 levels", checked) and "node3: never proven" in checked,
-               checked)
+        expect(re.search("node2: in the drill .*, 2 levels, through power and spare, .* hung node", checked)
+               and "node3: no drill" in checked and "prove" not in checked + said, checked + said)
+        expect("power and spare each reset node2, and no other node, while node2 was healthy; a hung node "
+               "was not tried" in said, said)
         expect("fencing-proven of node node2" in self.one.out("crm_incidents"), self.one.out("crm_incidents"))
 
     def swapped(self):
@@ -198,10 +200,10 @@ class Rolls:
             self.one.run("crm_resource", "-r", device, "-p", "pcmk_host_map", "-v", host_map(1, 3, 2))
         self.c.wait_rest()
         checked = self.one.run("quorate-check", "--cluster", check=False).stdout
-        expect(re.search("node2: the proof .* has lapsed", checked), checked)
+        expect(re.search("node2: the drill .* has lapsed", checked), checked)
         said = self.roll(1, "--fence", "--yes")
         expect(re.search(r"configured for (node2 belongs to node3|node3 belongs to node2)", said), said)
-        expect("proven" not in said and "is in standby" in said, said)
+        expect("was healthy" not in said and "is in standby" in said, said)
 
     def steps(self):
         return [("three hosts run a service", self.start),

@@ -268,7 +268,7 @@ class Faults:
             expect(self.boots == 1, "node2 was rebooted %d times" % self.boots)
             expect(not self.switch.count("reboot", "node2"), "node2 was fenced")
         else:
-            expect(self.switch.count("reboot", "node2") and self.is_proven(), "node2 is not proven")
+            expect(self.switch.count("reboot", "node2") and self.is_proven(), "no drill is on record")
         expect(self.serving() == ["node2"], "the service runs on %s" % self.serving())
         expect(self.votes(self.two) == 4, "node2 lacks a vote")
         expect(self.configuration() == self.configured, "it has left %s" % self.configuration())

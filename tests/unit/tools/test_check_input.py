@@ -126,8 +126,9 @@ class Test:
 
     def old_facts(self):
         status, said = self.compare(FACTS)
-        wanted = ("problem  [agent-missing] web cannot start on a", "skipped  fencing of a: last proven 2026",
-                  "note     fencing of b: never proven", "the facts are from release 0.4",
+        wanted = ("problem  [agent-missing] web cannot start on a",
+                  "skipped  fencing of a: in the drill of 2026",
+                  "note     fencing of b: no drill is on record", "the facts are from release 0.4",
                   "1 problem on 1 node")
         tap.expect(status == 1 and all(words in said for words in wanted), said)
         rejected = {**FACTS["cib"], "resources": [{"id": "web", "kind": "invalid", "words": "no URL"}]}
@@ -158,16 +159,17 @@ class Test:
 
     def lapsed_proof(self):
         def shown(digest):
-            node.attributes["fencing-proven"] = module("proof").value(1, digest or node.fencing.digest)
+            recorded = module("proof").value(["power"], digest or node.fencing.digest)
+            node.attributes["fencing-proven"] = recorded
             return module("collect").proof_remark(node)
 
         own = module("programs").Programs(self.programs)
         write(self.tmp + "/cib.xml", cibs.cib(["a", "b"], cibs.primitive("power", "stonith:fence_none")))
         node = module("cib").read(self.tmp + "/cib.xml", **own.environment()).nodes["a"]
         when, remark = shown(None)
-        tap.expect(when.endswith("1 level") and "last proven" in remark.text, remark)
+        tap.expect(when.endswith("1 level, through power") and "was reset" in remark.text, remark)
         when, remark = shown("another")
-        tap.expect(not when and "lapsed" in remark.text and "last proven" not in remark.text, remark)
+        tap.expect(not when and "lapsed" in remark.text and "was reset" not in remark.text, remark)
 
     def not_root(self):
         os.chmod(self.tmp, 0o755)

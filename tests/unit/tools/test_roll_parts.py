@@ -1,24 +1,30 @@
 #!/usr/bin/env python3
 """The parts of quorate-roll that need no cluster: a node's answers, the stored state, the job's single run,
-and what a drill proves (TAP)."""
+the monitors that it repeats, and what a drill has seen (TAP)."""
 import json
 import os
 import shlex
 import sys
 import tempfile
+import xml.etree.ElementTree as ET
 from unittest import mock
 
-from lib import tap, tree
+from lib import cibs, tap, tree
 from lib.tap import expect
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, tree.source("tools/admin"))
-from quorate_admin import cib, drill, proof, remote, roll_job, roll_state, view  # noqa: E402
+from quorate_admin import cib, drill, proof, remote, roll_job, roll_monitor, roll_state, view  # noqa: E402
+from quorate_admin.roll_host import Host  # noqa: E402
 from quorate_admin.roll_state import Step  # noqa: E402
 
 OF_RELEASE_0_4 = {"command": "true", "reboot": True, "timeout": 900, "rsh": "ssh", "left": ["b", "a"],
                   "total": 3, "services": ["web"], "standby": {"reboot": None, "forever": "off"},
                   "levels": None, "boot_ids": None, "rounds_done": 0}
+OF_RELEASE_0_5 = {**OF_RELEASE_0_4, "online": ["a", "b", "c"], "id": "12ab", "job_timeout": 5,
+                  "healthy": "true", "failures": [], "step": "reboot",
+                  "units": ["cron.service", "corosync-qdevice.service"],
+                  "votes": 4, "instances": {"web": 1}, "job": None, "fenced": False, "digest": ""}
 
 
 def refusal(kind, function, *arguments):
@@ -70,6 +76,15 @@ def state_of_0_4_opens():
         expect(found["step"] is step and stored.items() <= found.items(), state)
 
 
+def state_of_0_5_opens():
+    state = loaded(json.dumps(OF_RELEASE_0_5))
+    expect(OF_RELEASE_0_5.items() <= {**vars(state), **vars(state.turn)}.items(), state)
+    shell = mock.Mock(**{"run.return_value.status": 0})
+    Host(shell, "b").start_stack(state.turn.units, 1)
+    expect(shell.run.call_args.args[1].split()[3:] ==
+           ["corosync.service", "corosync-qdevice.service", "pacemaker.service"], shell.run.call_args)
+
+
 def damage_is_named():
     changes = [{name: 1.5} for name in OF_RELEASE_0_4] + [
         {"left": [1]}, {"left": ["a\0"]}, {"standby": {}}, {"levels": ["<"]}, {"boot_ids": {}},
@@ -98,6 +113,62 @@ def a_job_runs_once():
             expect((report.record.status, report.output) == (4, output), report)
         report = job_result("3", "sleep 600", 0.1)
         expect(report.record.timed_out, report)
+
+
+def with_built_tools(function, *arguments, **environment):
+    run = view.system.run
+    with mock.patch.object(view.system, "run", lambda name, *words, **more: run(
+            tree.named(name), *words, **more, **environment)):
+        return function(*arguments)
+
+
+def repeated(intervals, more="", done=True, **settings):
+    """Of web's monitors. more: further entries of its history."""
+    ops = "".join(cibs.op("web", "monitor", "%ds" % each, id="m%d" % each, **settings) for each in intervals)
+    entries = cibs.entry("web", "start") + more + "".join(
+        cibs.entry("web", "monitor", call=each, interval=each * 1000) for each in intervals if done)
+    text = cibs.cib(["a"], cibs.primitive("web", ops=ops), options={"stonith-enabled": "false"},
+                    running={"a": cibs.history("web", entries)})
+    return [entry.interval() for entry in with_built_tools(roll_monitor.repeatable, ET.fromstring(text))]
+
+
+def only_harmless_monitors_are_repeated():
+    expect(repeated([60, 10, 30]) == [10000], "not just the most frequent one is repeated")
+    expect(repeated([10], start_delay="10min") == [], "the roll would wait for a delayed monitor")
+    of_earlier_role = cibs.entry("web", "monitor", call=2, rc=8, expected=8, interval=5000)
+    expect(repeated([10], of_earlier_role) == [10000], "a monitor that has ended hides the present one")
+    first_run = cibs.entry("web", "monitor", call=-1, rc=193, status=-1, interval=10000)
+    expect(repeated([10], first_run, done=False) == [10000], "a monitor that is under way is not awaited")
+    failure = cibs.entry("web", "monitor", id="web_last_failure_0", call=7, rc=7, interval=10000)
+    expect(repeated([10], failure) == [], "a deletion would make the cluster recover the service")
+
+
+def only_new_results_count():
+    def status(*entries):
+        return ET.fromstring(cibs.cib(["a"], "", running={"a": cibs.history("web", "".join(entries))}))
+
+    start, monitor = cibs.entry("web", "start"), cibs.entry("web", "monitor", call=6, interval=10000)
+    before, web = status(start, monitor), {("web", "a")}
+    old = {entry.magic() for entry in roll_monitor.entries(before)}
+    again = {"interval": 10000, "transition": 2}
+    failure = cibs.entry("web", "monitor", id="web_last_failure_0", rc=7, **again)
+    for entries, passed, failed, awaited in (
+            ([start, monitor], set(), set(), web),
+            ([start, cibs.entry("web", "monitor", **again)], web, set(), set()),
+            ([start, failure], set(), web, set()),
+            ([cibs.entry("web", "stop", transition=2)], set(), set(), set())):
+        found = roll_monitor.results_since(old, roll_monitor.recurring_monitors(before), status(*entries))
+        expect(found == (passed, failed, awaited), (entries, found))
+
+
+def each_unique_instance_counts():
+    for unique, services in (("true", {"shard", "shard:0"}), ("false", {"shard"})):
+        shards = cibs.clone("shards", cibs.primitive("shard"), globally_unique=unique)
+        with tempfile.NamedTemporaryFile("w") as file:
+            file.write(cibs.cib(["a", "b"], shards, running={"a": cibs.ran("shard:0", "start")}))
+            file.flush()
+            found = with_built_tools(view.read_status, CIB_file=file.name).services()
+        expect(found == services, found)
 
 
 def fencing(levels, **devices):
@@ -135,21 +206,44 @@ def a_lost_node_is_no_wrong_plug():
 
 
 def a_proof_lapses():
-    recorded, old = proof.value(2, "1234", ["san"]), "2025-01-02 03:04:05Z, 2 levels"
+    recorded, old = proof.value(["p", "q"], "1234", ["san"]), "2025-01-02 03:04:05Z, 2 levels"
     for value, digest, standing in ((recorded, "1234", "holds"), (recorded, "5678", "lapsed"),
                                     (recorded, None, "unknown"), (old, "1234", "unknown"),
                                     (None, "1234", "never")):
         expect(proof.judge(value, digest).standing.value == standing, (value, digest))
     expect("not checked: san" in proof.judge(recorded, "1234").text, recorded)
-    expect(old in proof.judge(old, "1234").text, "a proof of release 0.4 is lost")
+    expect(old in proof.judge(old, "1234").text, "a record of release 0.4 is lost")
+
+
+def a_drill_claims_what_it_saw():
+    said = drill.seen("b", drill.plan_for("b", fencing([], p="power")))
+    expect(said == "p reset b, and no other node, while b was healthy; a hung node was not tried", said)
+    when = "2025-01-02 03:04:05Z, 1 level"
+    for of_release_0_5, recorded, digest in (
+            ("never proven; quorate-roll --fence does that", None, "1"),
+            ("last proven " + when, when + ", digest 1", "1"),
+            ("last proven %s; not checked whether its devices or levels have changed since" % when,
+             when, "1"),
+            ("the proof of %s has lapsed, because its devices or levels have changed; quorate-roll --fence "
+             "proves it again" % when, when + ", digest 1", "2")):
+        text = proof.judge(recorded, digest).text
+        expect("prove" not in text and ("was reset" in text) == ("a hung node was not tried" in text), text)
+        said = proof.in_present_words("fencing of b: " + of_release_0_5)
+        expect(said == "fencing of b: " + text, said)
 
 
 sys.exit(tap.run_steps([
     ("what a login prints is no answer, nor is half an answer", noise_is_no_answer),
     ("the local node is the one that the cluster names", the_cluster_names_the_local_node),
     ("a state of release 0.4 opens whole, at the right step", state_of_0_4_opens),
+    ("so does one of release 0.5, and of its units only the stack is started", state_of_0_5_opens),
+    ("a monitor is repeated only if that is all that the cluster would do",
+     only_harmless_monitors_are_repeated),
+    ("only a new result counts, and none is awaited of a resource that was stopped", only_new_results_count),
+    ("each instance of a unique clone is a service", each_unique_instance_counts),
     ("a damaged state gets a message that names the field", damage_is_named),
     ("a job runs once, keeps its result, and ends at its time limit", a_job_runs_once),
     ("the drill leaves out devices that reset nothing", only_resets_are_drilled),
     ("a plug is blamed only if the target still runs", a_lost_node_is_no_wrong_plug),
-    ("a proof lapses with its digest", a_proof_lapses)]))
+    ("the drill and the check say what was seen, and that a hung node was not", a_drill_claims_what_it_saw),
+    ("a drill's record lapses with its digest", a_proof_lapses)]))

@@ -24,13 +24,13 @@ class Outcome(NamedTuple):
 
 
 def read_plans(nodes: list[str]) -> dict[str, Plan]:
-    """Refuses if one of the nodes' fencing cannot be proven."""
+    """Refuses if one of the nodes' fencing cannot be tried."""
     cluster = view.read_cib(nodes)
     if not cluster.fencing_is_on:
         raise Surprise("fencing is off")
     if cluster.panics_when_fenced:
         raise Surprise("with fence-reaction=panic, a node resets itself when it hears that it was fenced, so "
-                       "its reset would prove nothing. Set it to stop for the drill")
+                       "its reset would say nothing about the device. Set it to stop for the drill")
     return {node: plan_for(node, cluster.nodes[node].fencing) for node in nodes}
 
 
@@ -141,7 +141,7 @@ def judge(node: str, what: str, before: dict[str, str], now: dict[str, Optional[
                 f"the plug or address that is configured for {node} belongs to {min(others)}. Look at the "
                 "devices of both before anything else")
     if others:
-        return f"during {what}, {listed(others)} went down or no longer answers, so nothing is proven"
+        return f"during {what}, {listed(others)} went down or no longer answers, so it does not count"
     if failure:
         return f"{what} failed: {failure}"
     if still_runs:
@@ -150,9 +150,22 @@ def judge(node: str, what: str, before: dict[str, str], now: dict[str, Optional[
     return None
 
 
+def devices_of(plan: Plan) -> list[str]:
+    """What each round has fenced through, in words."""
+    chosen = " or ".join(step.device for step in plan.fencing.steps) or "its watchdog"
+    return [" with ".join(devices) or chosen for devices in plan.rounds]
+
+
+def seen(node: str, plan: Plan) -> str:
+    """All that a drill without a complaint has observed."""
+    each = " each" if len(plan.rounds) > 1 else ""
+    return (f"{' and '.join(devices_of(plan))}{each} reset {node}, and no other node, while {node} was "
+            "healthy; a hung node was not tried")
+
+
 def record_proof(node: str, plan: Plan) -> None:
     """A change of the configuration, so the record of incidents keeps it too."""
-    value = proof.value(len(plan.rounds), plan.fencing.digest, plan.left_out)
+    value = proof.value(devices_of(plan), plan.fencing.digest, plan.left_out)
     view.tool("crm_attribute", "--node", node, "--name", proof.ATTRIBUTE, "--update", value)
 
 

@@ -342,7 +342,7 @@ def show_proofs(nodes: Nodes) -> Iterator[Finding]:
     needed = [cib for cib in cibs(nodes).values() if cib.needs_fencing]
     judged = [remark for cib in needed for remark in cib.proofs or ()]
     if judged:
-        yield from judged
+        yield from (dataclasses.replace(each, text=proof.in_present_words(each.text)) for each in judged)
         return
     for cib in needed:      # the facts of release 0.4 do not say whether a proof still holds
         for name, when in sorted(cib.proven.items()):

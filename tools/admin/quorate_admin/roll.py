@@ -20,6 +20,7 @@ DONE, STOPPED, HANDED_OVER = 0, 1, 3        # exit statuses
 WARNING = """Each node will really be fenced: {}.
 Its services move away first. But if a device has the wrong plug, it resets another node, which is in service.
 Type "yes" to go on: """
+LATER = "The roll does not see a service that dies after its last monitor: look at crm_mon again later."
 FAULTS = (Surprise, remote.Unreachable, OSError, UnicodeError)
 
 
@@ -41,7 +42,8 @@ def plan(args: argparse.Namespace, shell: remote.Remote) -> State:
         raise Surprise(f"{view.listed(absent)} is no cluster node that is online")
     state = State(command=args.command or "", reboot=args.reboot, timeout=args.timeout, rsh=args.rsh,
                   left=nodes, total=len(nodes), services=sorted(status.services()),
-                  online=sorted(status.online), job_timeout=args.job_timeout, healthy=args.healthy)
+                  online=sorted(status.online), job_timeout=args.job_timeout, healthy=args.healthy,
+                  trusts_agents=args.trust_agents)
 
     def lateness(node: str) -> tuple[bool, bool, bool]:
         has_promoted = any(each.is_promoted for each in status.on(node))
@@ -50,12 +52,18 @@ def plan(args: argparse.Namespace, shell: remote.Remote) -> State:
     state.left.sort(key=lateness)
     if args.fence:
         drill.read_plans(nodes)
+    trusted = []
     for node in nodes:
         roll_guard.can_be_emptied(node, status)
-        roll_guard.can_be_spared(node)
+        trusted += [f"Not predicted for a standby of {node}, and left to an agent: {service}"
+                    for service in roll_guard.can_be_spared(node, state.trusts_agents)]
         Host(shell, node).confirm_name()
         if state.command:
             Host(shell, node).refuse_running_job()
+    for line in trusted:
+        print(system.plain(line))
+    print(f"The scheduler predicts that all {'other ' if trusted else ''}services survive a standby of each "
+          "node, and quorum its absence. The order is: " + ", ".join(state.left), flush=True)
     return state
 
 
@@ -74,8 +82,10 @@ def run(state: State, shell: remote.Remote) -> int:
     lock.release()
     roll_state.forget()
     if not state.left:
-        print("All nodes are done.")
+        print("All nodes are done. " + LATER)
         return DONE
+    if state.total > 1:
+        print(LATER)
     print(f"{state.left[0]} is left, because this program runs on it. On another node, type:\n    " +
           shlex.join(["quorate-roll", "--nodes", state.left[0], *state.options()]))
     return HANDED_OVER
@@ -96,8 +106,6 @@ def begin(args: argparse.Namespace) -> int:
         raise other.refusal()
     roll_state.forget()
     state = plan(args, shell)
-    print("All services and quorum survive without each node. The order is: " + ", ".join(state.left),
-          flush=True)
     if args.dry_run:
         return DONE
     victims = [node for node in state.left if args.fence and not is_handed_over(state, shell, node)]
@@ -106,14 +114,15 @@ def begin(args: argparse.Namespace) -> int:
     return run(state, shell)
 
 
-def resume(job_timeout: Optional[int]) -> int:
+def resume(args: argparse.Namespace) -> int:
     state = roll_state.load()
     if state is None:
         other = roll_lock.read()
         raise other.refusal() if other else Surprise("no roll was interrupted on this node")
     if state.left and has_lost_its_lock(state):
         raise Surprise("the cluster no longer has this roll's lock")
-    state.job_timeout = job_timeout or state.job_timeout
+    state.job_timeout = args.job_timeout or state.job_timeout
+    state.trusts_agents = args.trust_agents or state.trusts_agents
     return run(state, remote.Remote(state.rsh))
 
 
@@ -220,6 +229,8 @@ def parse(arguments: list[str]) -> argparse.Namespace:
                         help="end the command after that time, and stop [no limit]")
     parser.add_argument("--healthy", metavar="COMMAND",
                         help="go on to the next node only when this line succeeds on the one that is done")
+    parser.add_argument("--trust-agents", action="store_true",
+                        help="try a standby although its outcome depends on what an agent does then")
     parser.add_argument("--dry-run", action="store_true", help="check, and print the order of the nodes")
     parser.add_argument("--yes", action="store_true",
                         help="do not ask before the drill; abandon although a node cannot be asked")
@@ -245,7 +256,7 @@ def act(args: argparse.Namespace) -> int:
     fcntl.flock(os.open(FOLDER, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
     if args.abandon:
         return abandon(args)
-    return resume(args.job_timeout) if args.resume else begin(args)
+    return resume(args) if args.resume else begin(args)
 
 
 def main(arguments: list[str]) -> int:

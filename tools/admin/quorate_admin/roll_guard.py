@@ -47,6 +47,14 @@ def is_empty(node: str, status: Status) -> None:
         raise Surprise(f"{listed(active)} is still active on {node}")
 
 
-def can_be_spared(node: str) -> None:
-    if lost := view.lost_without(node):
-        raise Surprise(f"without {node}, " + "; ".join(text.rstrip(".") for text in lost))
+def can_be_spared(node: str, trusts_agents: bool) -> list[str]:
+    """Returns the services for which it takes that trust."""
+    forecast = view.forecast(node)
+    if forecast.losses:
+        raise Surprise(f"without {node}, " + "; ".join(text.rstrip(".") for text in forecast.losses))
+    if forecast.up_to_agents and not trusts_agents:
+        raise Surprise(f"it cannot be predicted whether these services survive a standby of {node}: " +
+                       "; ".join(forecast.up_to_agents) + ".\nThat depends on a score or attribute that an "
+                       "agent may set only then. If you know that it does, add --trust-agents: the roll then "
+                       "tries the standby, and takes it back if a service does not return")
+    return forecast.up_to_agents

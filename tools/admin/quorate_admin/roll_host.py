@@ -8,12 +8,14 @@ from typing import Any, Optional
 from quorate_admin import remote, roll_job, system, view
 from quorate_admin.view import Surprise
 
-# A command that restarts corosync ends these too.
-STACK = ("corosync.service", "corosync-qdevice.service", "pacemaker.service")
+# All that the roll starts. Any other unit may want one that is a resource, and so start a second copy of it.
+STACK = ("corosync.service", "corosync-qdevice.service", "sbd.service", "pacemaker.service")
 ALWAYS = ("corosync.service", "pacemaker.service")
-RUNNING = """names=$(systemctl list-units --type=service --state=running --plain --no-legend) || exit
+ACTIVE = """names=$(systemctl list-units --type=service --state=active --plain --no-legend) || exit
 set -f
 systemctl show --property=Id,UnitFileState,RefuseManualStart -- $(printf %s "$names" | cut -d' ' -f1)"""
+# crm_resource does not pass these, and the agent of a clone may refuse to work without them.
+ADDED_BY_SCHEDULER = re.compile("OCF_RESKEY_CRM_meta_(on_node|notify|(clone|master|promoted)(_node)?_max)")
 BOOT_ID = "cat /proc/sys/kernel/random/boot_id"
 START_S = 120
 LONGEST_CALL_S = 1000000        # what the system's calls take as a timeout
@@ -71,10 +73,10 @@ class Host:
         if ran.status != 0 and self.stays_up(boot_id):
             raise Surprise(f"{self.name} does not reboot: {ran.last_line() or ran.status}")
 
-    def running_units(self) -> list[str]:
+    def active_units(self) -> list[str]:
         """The services that an administrator can enable and start. The others come with these."""
         found = []
-        for block in self.output("listing the services", RUNNING).split("\n\n"):
+        for block in self.output("listing the services", ACTIVE).split("\n\n"):
             unit = dict(re.findall(r"(?m)^(\w+)=(.*)", block))
             can_be_enabled = unit.get("UnitFileState") in ("enabled", "enabled-runtime", "disabled")
             can_be_started = unit.get("RefuseManualStart") == "no"
@@ -82,10 +84,10 @@ class Host:
                 found.append(unit["Id"])
         return found
 
-    def start_units(self, units: list[str], seconds: int) -> None:
-        """And the cluster."""
-        names = shlex.join(dict.fromkeys([*ALWAYS, *units]))
-        self.wait_for_success(f"the services to start on {self.name}", "systemctl start -- " + names, seconds)
+    def start_stack(self, were_active: list[str], seconds: int) -> None:
+        """An sbd that refuses a manual start is not among those units, and comes with corosync."""
+        names = shlex.join(unit for unit in STACK if unit in ALWAYS or unit in were_active)
+        self.wait_for_success(f"the cluster to start on {self.name}", "systemctl start -- " + names, seconds)
 
     def wait_for_success(self, what: str, script: str, seconds: int) -> None:
         def succeeds() -> bool:
@@ -93,6 +95,16 @@ class Host:
             return True
 
         view.wait_for(what, succeeds, seconds)
+
+    def probe(self, resource: str, environment: dict[str, str], seconds: int) -> int:
+        """The agent's result, or an error of crm_resource. The cluster does not learn of it.
+
+        Only for an empty node: there the cluster runs no action of that agent at the same time.
+        environment: what the cluster gives the agent."""
+        more = [f"{name.removeprefix('OCF_RESKEY_')}={value}" for name, value in environment.items()
+                if ADDED_BY_SCHEDULER.fullmatch(name)]
+        return self.run(shlex.join(["crm_resource", "--force-check", "--resource", resource,
+                                    "--node", self.name, "CRM_meta_interval=0", *more]), seconds).status
 
     def votes(self) -> int:
         """The total of its partition, with that of the quorum device if it has it."""

@@ -57,14 +57,15 @@ class Turn:
     step: Step = Step.BEGIN
     standby: Optional[dict[str, Optional[str]]] = None      # as in Changes
     levels: Optional[list[str]] = None                      # likewise
-    units: list[str] = field(default_factory=list)          # that must run there again
+    units: list[str] = field(default_factory=list)          # that were active on the empty node
     votes: int = 0                                          # that it saw, and must see again
     instances: dict[str, int] = field(default_factory=dict)     # how many must work again, of what it ran
+    probes: Optional[list[str]] = None                      # the earlier ones that found a service there
     job: Optional[str] = None                               # the id of a run whose result is not known yet
     boot_ids: Optional[dict[str, str]] = None               # before a reboot or fencing that was begun
     fenced: bool = False                                    # that fencing was seen to succeed
     rounds_done: int = 0                                    # of the drill
-    digest: str = ""                                        # of the fencing that these rounds have proven
+    digest: str = ""                                        # of the fencing that these rounds have tried
 
 
 @dataclass
@@ -80,6 +81,7 @@ class State:
     id: str = ""                    # in the cluster's lock; empty: it has not been taken yet
     job_timeout: Optional[int] = None
     healthy: Optional[str] = None
+    trusts_agents: bool = False
     failures: Optional[list[str]] = None    # that were there at the beginning, or have been reported
     turn: Turn = field(default_factory=Turn)
 
@@ -94,6 +96,8 @@ class State:
         words = ["--command", self.command] if self.command else ["--fence"]
         if self.reboot:
             words.append("--reboot")
+        if self.trusts_agents:
+            words.append("--trust-agents")
         for option, value, default in (("--job-timeout", self.job_timeout, None),
                                        ("--healthy", self.healthy, None),
                                        ("--timeout", self.timeout, TIMEOUT_S),

@@ -6,11 +6,13 @@ import secrets
 import time
 from typing import Iterator, Optional
 
-from quorate_admin import drill, remote, roll_guard, roll_host, system, view
+from quorate_admin import drill, remote, roll_guard, roll_host, roll_monitor, system, view
 from quorate_admin.roll_host import Host
 from quorate_admin.roll_lock import Lock
 from quorate_admin.roll_state import LIFETIMES, Changes, State, Step, Turn
 from quorate_admin.view import Surprise
+
+AGENTS_S = 120      # so long a service may be down while the roll waits for an agent's score or attribute
 
 
 def restore(changes: Changes) -> None:
@@ -74,11 +76,24 @@ class Steps:
         The renewal of the lock goes round the ring. So it ends only when a node that has just died is known
         to be lost."""
         view.wait_for_rest(self.state.timeout)
+        if self.state.trusts_agents:
+            self.await_agents()
         self.lock.renew()
         status = view.read_status()
         roll_guard.nodes_are_there(self.state, status)
         roll_guard.services_run(self.state, status)
         return status
+
+    def await_agents(self) -> None:
+        """The cluster is at rest while an agent has yet to set its score. The caller judges the outcome."""
+        def is_decided() -> bool:
+            status = view.read_status()
+            has_failed = bool(status.failures - set(self.state.failures or ()))
+            return has_failed or status.services() >= set(self.state.services)
+
+        with contextlib.suppress(Surprise):
+            view.wait_for("the agents", is_decided, min(self.state.timeout, AGENTS_S))
+        view.wait_for_rest(self.state.timeout)
 
     def look(self, must_be_empty: bool) -> None:
         """Whether the cluster can do without the node, now."""
@@ -86,13 +101,13 @@ class Steps:
         roll_guard.can_be_emptied(self.node, status)
         if must_be_empty:
             roll_guard.is_empty(self.node, status)
-        roll_guard.can_be_spared(self.node)
+        roll_guard.can_be_spared(self.node, self.state.trusts_agents)
 
-    def note_units(self) -> None:
-        """On the empty node. A unit that is a resource is only ever started by the cluster."""
-        resources = view.read_cib([self.node]).nodes[self.node].resources
-        managed = {resource.unit.removesuffix(".service") + ".service" for resource in resources}
-        self.turn.units = sorted({*self.turn.units, *self.host.running_units()} - managed)
+    def note_what_is_there(self) -> None:
+        """On the empty node, before the job."""
+        self.turn.units = sorted({*self.turn.units, *self.host.active_units()})
+        if self.turn.probes is None:
+            self.turn.probes = sorted(roll_monitor.found_by_probes(self.node))
 
     def refuse_own_reset(self) -> None:
         """Only a roll of release 0.4, which knew its node by the host name, can have come so far."""
@@ -110,8 +125,8 @@ class Steps:
         view.wait_for(f"{self.node} to boot", lambda: self.host.boot_id() not in (None, old),
                       self.state.timeout)
 
-    def rejoin(self, units: list[str]) -> None:
-        self.host.start_units(units, self.state.timeout)
+    def rejoin(self) -> None:
+        self.host.start_stack(self.turn.units, self.state.timeout)
         view.wait_for(f"{self.node} to join", lambda: view.has_joined(self.node), self.state.timeout)
 
     def await_votes(self) -> None:
@@ -183,6 +198,58 @@ class Steps:
             self.host.wait_for_success(f"{self.node} to be healthy", self.state.healthy, self.state.timeout)
             status = self.rest()
         roll_guard.instances_are_back(self.turn, status)
+        if gone := set(self.turn.units) - set(self.host.active_units()):
+            self.say(f"active before and not now: {view.listed(gone)}. Start such a unit only if `systemctl "
+                     "list-dependencies --all` shows no resource of the cluster below it")
+        self.repeat_monitors(status)
+
+    # ---- what really runs ----
+
+    def repeat_monitors(self, status: view.Status) -> None:
+        """On all nodes: the services of this one may now run on one that had the job before."""
+        results = roll_monitor.repeat(self.state.timeout)
+        if results.failed:
+            self.say(f"a monitor has failed: {view.placed(results.failed)}")
+        self.rest()
+        if results.failed:
+            raise Surprise(f"the monitor of {view.placed(results.failed)} has failed")
+        if results.passed:
+            self.say(f"{system.counted(len(results.passed), 'monitor')} ran just now and succeeded")
+        active = {(each.name, each.node) for each in status.instances if not each.is_connection}
+        if unchecked := active - results.passed:
+            self.say(f"not checked, for want of a monitor that can be run now: {view.placed(unchecked)}")
+
+    def probe(self) -> None:
+        """After a job, no service may be active on the node, nor have been.
+
+        If the job has restarted Pacemaker, the cluster has probed the node and stopped what it found. What
+        began later, or without such a restart, only a further probe finds."""
+        view.wait_for_rest(self.state.timeout)
+        if self.node not in view.read_status().standby:
+            self.say("not probed for active services, since it has left its standby")
+            return
+        resources = view.read_cib([self.node]).nodes[self.node].resources
+        environments = {resource.id: resource.environment for resource in resources}
+        results = {name: self.host.probe(name, environments.get(name.split(":")[0], {}), self.state.timeout)
+                   for name in roll_monitor.known_on(self.node)}
+        active = {name for name, result in results.items() if result in roll_monitor.ACTIVE}
+        if unknown := {name for name in results if results[name] != roll_monitor.NOT_RUNNING} - active:
+            self.say(f"not checked whether active here, since its probe failed: {view.listed(unknown)}")
+        for name in sorted(active):     # so that the cluster ends the second copy
+            view.tool("crm_resource", "--refresh", "--resource", name, "--node", self.node, "--force")
+        if active:
+            view.wait_for_rest(self.state.timeout)
+        if found := active | self.newly_found():
+            raise Surprise(f"{view.listed(found)} was ACTIVE on {self.node} in its standby, so it may have "
+                           "RUN TWICE. The cluster has been left to stop it there. Check its data, and find "
+                           "what started it: the job, or a unit that is enabled or that another one wants")
+
+    def newly_found(self) -> set[str]:
+        """By the cluster's probes. Each stops the roll once. A roll of release 0.5 has noted none before."""
+        found, earlier = roll_monitor.found_by_probes(self.node), self.turn.probes
+        self.turn.probes = sorted(found)
+        self.state.save()
+        return set() if earlier is None else {found[magic] for magic in found if magic not in earlier}
 
     # ---- a command ----
 
@@ -201,16 +268,24 @@ class Steps:
         if not is_ours:
             raise Surprise(f"the command has not begun on {self.node}, since another roll's ran there")
         if record.timed_out:
-            raise Surprise(f"the command was ended on {self.node} after {self.state.job_timeout} s")
-        if record.status is None:
-            raise Surprise(f"the command was cut off on {self.node}, as by a reboot")
-        raise Surprise(f"the command ended with status {record.status} on {self.node}")
+            complaint = f"the command was ended on {self.node} after {self.state.job_timeout} s"
+        elif record.status is None:
+            complaint = f"the command was cut off on {self.node}, as by a reboot"
+        else:
+            complaint = f"the command ended with status {record.status} on {self.node}"
+        try:
+            if not view.has_joined(self.node):
+                raise Surprise(f"{self.node} is no member now, and was not probed for active services")
+            self.probe()
+        except (Surprise, remote.Unreachable) as error:
+            complaint += f"\n{error}"
+        raise Surprise(complaint)
 
     def start_command(self) -> None:
         self.host.confirm_name()
         self.host.refuse_running_job()
         self.empty()
-        self.note_units()
+        self.note_what_is_there()
         self.look_again()
         self.turn.job = self.turn.job or secrets.token_hex(8)
         self.advance(Step.WORK)
@@ -221,20 +296,22 @@ class Steps:
         """The command may have stopped the cluster on the node, and only a member can be seen to be empty."""
         begun = self.turn.boot_ids
         if begun is None or self.host.stays_up(begun[self.node]):
-            self.rejoin([unit for unit in self.turn.units if unit in roll_host.STACK])
+            self.rejoin()
+            self.probe()
             if self.state.reboot:
                 self.request_reboot()
         if self.turn.boot_ids is not None:
             self.await_boot(self.turn.boot_ids[self.node])
-            self.rejoin(self.turn.units)
+            self.rejoin()
+            self.probe()
         self.turn.boot_ids = None
         self.advance(Step.RELEASE)
 
     def request_reboot(self) -> None:
-        """What the command has stopped stays so, and what it has started is left to the boot."""
+        """The command may have added a part to the stack, such as the quorum device."""
         self.refuse_own_reset()
-        wanted = {*self.turn.units, *roll_host.STACK}
-        self.turn.units = [unit for unit in self.host.running_units() if unit in wanted]
+        stack = set(roll_host.STACK).intersection(self.host.active_units())
+        self.turn.units = sorted(stack.union(self.turn.units))
         self.empty()
         boot_ids = self.boot_ids_of_all()
         self.look_again()
@@ -251,13 +328,13 @@ class Steps:
         self.restore_levels()
         while True:
             plan = drill.read_plans([self.node])[self.node]
-            if plan.fencing.digest != self.turn.digest:     # earlier rounds have proven other devices
+            if plan.fencing.digest != self.turn.digest:     # earlier rounds have tried other devices
                 self.turn.digest, self.turn.rounds_done = plan.fencing.digest, 0
             if self.turn.rounds_done >= len(plan.rounds):
                 break
             self.run_round(plan, plan.rounds[self.turn.rounds_done])
         drill.record_proof(self.node, plan)
-        self.say("its fencing is proven")
+        self.say(drill.seen(self.node, plan))
         if plan.left_out:
             self.say(f"not checked: {view.listed(plan.left_out)}")
         self.advance(Step.RELEASE)
@@ -272,7 +349,7 @@ class Steps:
         self.refuse_own_reset()
         self.host.confirm_name()
         self.empty()
-        self.note_units()
+        self.note_what_is_there()
         before = self.boot_ids_of_all()
         self.look_again()
         self.turn.boot_ids = before
@@ -286,12 +363,14 @@ class Steps:
             return
         if self.turn.boot_ids is not None:      # the cluster may need the node all the more
             self.say(complaint)
-            with contextlib.suppress(Surprise, remote.Unreachable):
+            try:
                 self.return_from_fencing()
+            except (Surprise, remote.Unreachable) as error:
+                self.say(str(error))
         raise Surprise(complaint)
 
     def fence(self, plan: drill.Plan, devices: list[str], before: dict[str, str]) -> Optional[str]:
-        """None, or why it proves nothing."""
+        """None, or what is wrong."""
         through = " through " + " and ".join(devices) if devices else ""
         if devices:
             self.turn.levels = drill.own_levels(self.node)
@@ -325,7 +404,7 @@ class Steps:
             self.say(f"switch it on by hand: {failure}")
 
     def resume_fencing(self, old_boot_id: str) -> None:
-        """A fencing whose success was not seen proves nothing, and is repeated."""
+        """A fencing whose success was not seen does not count, and is repeated."""
         view.wait_for(f"the fencing of {self.node} to end",
                       lambda: self.node not in view.read_status().being_fenced, self.state.timeout)
         if not self.turn.fenced and self.host.stays_up(old_boot_id):
@@ -345,10 +424,11 @@ class Steps:
             drill.withdraw_proof(self.node)
             raise Surprise(f"{self.node} did not answer after its fencing, but it was not reset")
         self.await_boot(self.turn.boot_ids[self.node])
-        self.rejoin(self.turn.units)
+        self.rejoin()
         if self.turn.fenced:
             self.turn.rounds_done += 1
         self.turn.boot_ids, self.turn.fenced = None, False
         self.state.save()
+        self.probe()
         self.rest()
         self.await_votes()

@@ -9,6 +9,7 @@ from quorate_admin import cib, remote, system
 POLL_S = 1
 NO_SUCH_OBJECT = 105                # an exit status of the tools
 COUNTED = ("live", "arbiter")       # the bases of a verdict on quorum that come from the present votes
+CONNECTION = "ocf:pacemaker:remote"
 
 
 class Surprise(Exception):
@@ -17,6 +18,11 @@ class Surprise(Exception):
 
 def listed(names: set[str]) -> str:
     return ", ".join(sorted(names))
+
+
+def placed(pairs: set[tuple[str, str]]) -> str:
+    """Of resources and their nodes."""
+    return listed({f"{resource} on {node}" for resource, node in pairs})
 
 
 def tool(*command: str, timeout: Optional[float] = 120) -> str:
@@ -66,7 +72,9 @@ def wait_for_rest(seconds: int) -> None:
 class Instance(NamedTuple):
     """A resource that is or may be active on a node. Fence devices are none."""
     resource: str
+    name: str               # the same, but with its number if it is an instance of a unique clone
     node: str
+    is_connection: bool     # to a remote node
     is_managed: bool
     is_working: bool
     is_promoted: bool
@@ -84,10 +92,10 @@ class Status(NamedTuple):
     being_fenced: set[str]
 
     def services(self) -> set[str]:
-        """Such as "web" and "db (promoted)"."""
+        """Such as "web", "db (promoted)", and both "shard" and "shard:0"."""
         working = [each for each in self.instances if each.is_working]
         promoted = {each.resource + " (promoted)" for each in working if each.is_promoted}
-        return {each.resource for each in working} | promoted
+        return {each.resource for each in working} | {each.name for each in working} | promoted
 
     def counts(self, node: str) -> dict[str, int]:
         """Of each resource that works on the node: its working instances in the whole cluster."""
@@ -100,12 +108,16 @@ class Status(NamedTuple):
 
 def instances_in(root: ET.Element) -> list[Instance]:
     found = []
+    unique = set(root.iterfind("resources//clone[@unique='true']//resource"))
     for resource in root.iterfind("resources//resource"):
         if resource.get("resource_agent", "").startswith("stonith"):
             continue
+        full = resource.get("id", "")
+        base = full.split(":")[0]
         for node in resource.iterfind("node"):
             found.append(Instance(
-                resource=resource.get("id", "").split(":")[0], node=node.get("name", ""),
+                resource=base, name=full if resource in unique else base, node=node.get("name", ""),
+                is_connection=resource.get("resource_agent", "").replace("::", ":") == CONNECTION,
                 is_managed=resource.get("managed") == "true",
                 is_working=resource.get("active") == "true" and resource.get("failed") != "true",
                 is_promoted=resource.get("role") in ("Promoted", "Master")))
@@ -147,20 +159,37 @@ def has_joined(node: str) -> bool:
     return is_settled and node in read_status().online
 
 
-def lost_without(node: str) -> list[str]:
-    """What the what-if analysis says would be lost, or could not establish, in words."""
-    answer = tool_xml("crm_simulate", "--live-check", "--what-if=" + node, "--output-as=xml")
-    failure, quorum = answer.find("rehearsal/failure"), answer.find("rehearsal/failure/quorum")
-    if failure is None or quorum is None:
+class Forecast(NamedTuple):
+    """What the what-if analysis says of a standby, in words."""
+    losses: list[str]           # and what it could not establish
+    up_to_agents: list[str]     # the services that are down unless an agent sets a score or an attribute
+
+
+def forecast(node: str) -> Forecast:
+    """The services after its standby, and quorum once it has left: any job may restart corosync."""
+    return forecast_in(tool_xml("crm_simulate", "--live-check", "--what-if=standby:" + node,
+                                "--what-if=" + node, "--output-as=xml"), node)
+
+
+def forecast_in(answer: ET.Element, node: str) -> Forecast:
+    standby, quorum = answer.find("rehearsal/failure[standby]"), answer.find("rehearsal/failure[lost]/quorum")
+    if standby is None or quorum is None:
         raise Surprise(f"the what-if analysis has no answer for {node}")
     if quorum.get("outcome") == "lost":
-        return [f"the cluster would lose quorum: {quorum.get('text')}"]
+        return Forecast([f"the cluster would lose quorum: {quorum.get('text')}"], [])
     if quorum.get("outcome") != "survives" or quorum.get("basis") not in COUNTED:
-        return [f"quorum is not checked: {quorum.get('text')}"]
-    if failure.get("settled") == "false":
-        return ["the cluster would not come to rest"]
-    return [f"{service.get('id')} would stay down: {service.get('text')}"
-            for service in failure.iterfind("service[@outcome='stops']")]
+        return Forecast([f"quorum is not checked: {quorum.get('text')}"], [])
+    if standby.get("settled") == "false":
+        return Forecast(["the cluster would not come to rest"], [])
+    found = Forecast([], [])
+    for service in standby.iterfind("service[@outcome='stops']"):
+        name, why = service.get("id"), service.get("text", "").rstrip(".")
+        if service.get("depends-on-agent") == "true":
+            found.up_to_agents.append(f"{name} ({why})")
+        else:
+            part = "part of " if service.find("place") is not None else ""
+            found.losses.append(f"{part}{name} would stay down: {why}")
+    return found
 
 
 def attribute(*which: str) -> Optional[str]:
