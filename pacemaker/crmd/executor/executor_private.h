@@ -67,7 +67,7 @@ struct executor {
 
     /* remote nodes */
     GHashTable *remotes;         /* node -> struct exec_node */
-    GHashTable *remote_hosts;    /* remote node -> the node that holds its connection */
+    GHashTable *remote_hosts;    /* remote node -> struct remote_host, which holds its connection */
     GHashTable *remote_timers;   /* id -> struct remote_conn */
     GHashTable *remote_sessions; /* proxy session -> struct proxy_session */
     int remote_call_id;          /* last call id of a connection resource */
@@ -226,6 +226,8 @@ void proxy_clear(struct crmd *c);
 void proxy_close_node(struct crmd *c, const char *node);
 
 /* ---- remote_hosts.c ---- */
+/* A controller that still runs has reported that it is connected to that node, and not the end of that. */
+bool remote_is_reported_up(const struct crmd *c, const char *node);
 /* Was the node's former host lost, and has its executor, of that uptime, run since well before? */
 bool remote_outlived_host(struct crmd *c, const char *node, long long uptime_s);
 

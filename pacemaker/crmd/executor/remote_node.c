@@ -165,8 +165,12 @@ static bool asks_to_leave(const xmlNode *state)
     return false;
 }
 
-static bool may_be_connected(const xmlNode *status, const char *name)
+/* A refresh erases the history of a connection that stays up, so the host's own report counts too. */
+static bool may_be_connected(const struct crmd *c, const xmlNode *status, const char *name)
 {
+    if (remote_is_reported_up(c, name)) {
+        return true;
+    }
     xml_foreach(host, status, "node_state") {
         const xmlNode *histories = xml_first(xml_first(host, "lrm"), "lrm_resources");
         const struct history_entry last = entry_latest(xml_find(histories, "lrm_resource", "id", name));
@@ -188,7 +192,7 @@ void remote_drop_ended_requests(struct crmd *c, const xmlNode *cib)
     xml_foreach(state, status, "node_state") {
         const char *name = xml_get_true(state, "remote_node") ? xml_get(state, "uname") : NULL;
 
-        if (name != NULL && asks_to_leave(state) && !may_be_connected(status, name)) {
+        if (name != NULL && asks_to_leave(state) && !may_be_connected(c, status, name)) {
             log_notice("The request of remote node %s to be shut down has ended with its connection", name);
             erase_attributes(c, name);
         }

@@ -116,6 +116,25 @@ static bool host_dies_before_the_stop(struct world *c)
     return is_back(c, remote) && reached(c, "has ended with its connection");
 }
 
+/* The refresh erases the history of a connection that is still up. The DC took that for its end, deleted the
+ * request, and kept the service on the node that was shutting down. */
+static bool refreshed_while_leaving(struct world *c)
+{
+    struct host *remote = remote_with_a_service(c), *router = remote_router(remote);
+
+    remote_ask_to_leave(remote);
+    for (unsigned i = 0; i < 60000 && service_find(remote, "single1")->state != SERVICE_STOPPING; i++) {
+        cluster_advance(c, 100);
+    }
+    admin_refresh(router, router->name);
+    seconds(c, 60);
+    bool has_left = remote_router(remote) == NULL && host_of(c, "single1") != remote && c->fencings == 0;
+
+    host_power_off(remote, "is switched off");
+    host_power_on(remote, SIM_SECOND);
+    return expect(c, has_left, "the node was not allowed to leave");
+}
+
 /* A host of release 0.5 leaves the attribute when it stops the connection. */
 static bool request_is_left_behind(struct world *c)
 {
@@ -156,6 +175,8 @@ const struct scenario remote_stop_scenarios[] = {
      "a remote node whose connection is disabled may stay off"},
     {"remote-stop/host-dies", 8, 3, &without_a_device, host_dies_before_the_stop,
      "the controller with the connection dies after the node has asked to be shut down"},
+    {"remote-stop/refreshed", 9, 3, &fenced, refreshed_while_leaving,
+     "a remote node still leaves when its connection is refreshed meanwhile"},
     {"remote-stop/request-left-behind", 7, 3, &fenced, request_is_left_behind,
      "a remote node returns although the CIB still has its request to be shut down"},
     {"remote-stop/guest", 39, 3, &with_guest, executor_of_a_guest_is_stopped,
