@@ -1,5 +1,6 @@
 /* From "something changed" to a graph: asking the scheduler (controller.md §4.1). */
 #include "pacemaker/crmd/transition/claims.h"
+#include "pacemaker/crmd/transition/former_probes.h"
 #include "pacemaker/crmd/transition/transition_private.h"
 
 #define MAX_SCHEDULER_ABSENCE_MS 60000
@@ -164,6 +165,7 @@ static void send_to_scheduler(struct crmd *c, const xmlNode *stored)
     mark_late_nodes(c, cib);
     remote_mark_unseen(cib);
     remote_drop_ended_requests(c, cib);
+    former_probes_forget(c, cib);
     under_way_read(c, cib);
     te_number_read(c, cib);
     claims_review(c, cib);

@@ -68,7 +68,7 @@ const struct change *admin_repeat(struct host *h, const struct change *change)
     return ask_for_change(h, change->number);
 }
 
-static void modify(struct host *h, const char *section, const char *text)
+void admin_modify(struct host *h, const char *section, const char *text)
 {
     XML_AUTO xmlNode *xml = xml_parse(text, NULL);
 
@@ -85,7 +85,7 @@ void admin_node_attribute(struct host *h, const char *node, const char *name, co
              "<node id='%s' uname='%s'><instance_attributes id='nodes-%s'><nvpair id='nodes-%s-%s' "
              "name='%s' value='%s'/></instance_attributes></node>",
              target->uuid, node, target->uuid, target->uuid, name, name, value);
-    modify(h, "nodes", text);
+    admin_modify(h, "nodes", text);
 }
 
 void admin_standby(struct host *h, const char *node, bool on)
@@ -99,7 +99,7 @@ void admin_option(struct host *h, const char *name, const char *value)
                                             "id='opt-%s' name='%s' value='%s'/></cluster_property_set>",
                                             name, name, value);
 
-    modify(h, "crm_config", text);
+    admin_modify(h, "crm_config", text);
 }
 
 void admin_wish(struct host *h, const struct host *node)
@@ -111,7 +111,7 @@ void admin_wish(struct host *h, const struct host *node)
              "<instance_attributes id='status-%s'><nvpair id='status-%s-shutdown' name='shutdown' value='1'/>"
              "</instance_attributes></transient_attributes></node_state>",
              node->uuid, node->name, node->uuid, node->uuid, node->uuid);
-    modify(h, "status", text);
+    admin_modify(h, "status", text);
 }
 
 void admin_attribute(struct host *h, const char *name, const char *value)
@@ -133,7 +133,7 @@ void admin_prefer(struct host *h, const char *rsc, const char *node, const char 
     snprintf(text, sizeof text,
              "<rsc_location id='cli-prefer-%s' rsc='%s' role='Started' node='%s' score='%s'/>", rsc, rsc,
              node, score);
-    modify(h, "constraints", text);
+    admin_modify(h, "constraints", text);
 }
 
 void admin_move(struct host *h, const char *rsc, const char *node)
@@ -176,7 +176,7 @@ void admin_meta(struct host *h, const char *rsc, const char *name, const char *v
     snprintf(text, sizeof text,
              "<primitive id='%s'><meta_attributes id='%s-admin'><nvpair id='%s-admin-%s' "
              "name='%s' value='%s'/></meta_attributes></primitive>", rsc, rsc, rsc, name, name, value);
-    modify(h, "resources", text);
+    admin_modify(h, "resources", text);
 }
 
 void admin_role(struct host *h, const char *rsc, const char *role)
@@ -192,7 +192,7 @@ void admin_create(struct host *h, const char *rsc)
              "<primitive id='%s' class='ocf' provider='pacemaker' type='Dummy'><operations><op "
              "id='%s-monitor' name='monitor' interval='15s' timeout='20s'/></operations></primitive>",
              rsc, rsc);
-    modify(h, "resources", text);
+    admin_modify(h, "resources", text);
 }
 
 void admin_extra(struct host *h, bool there)
@@ -219,8 +219,8 @@ void admin_delete_claims(struct host *h)
 
 void admin_ticket(struct host *h, bool granted)
 {
-    modify(h, "status", granted ? "<tickets><ticket_state id='site' granted='true'/></tickets>"
-                                : "<tickets><ticket_state id='site' granted='false'/></tickets>");
+    admin_modify(h, "status", granted ? "<tickets><ticket_state id='site' granted='true'/></tickets>"
+                                      : "<tickets><ticket_state id='site' granted='false'/></tickets>");
 }
 
 void admin_tidy(struct host *h)

@@ -489,6 +489,7 @@ void admin_refresh(struct host *h, const char *node);   /* all that runs there i
 void admin_refresh_some(struct host *h, const char *node, const char *prefix);  /* of the resources' names */
 void admin_refresh_offline(struct host *h, const char *node);   /* all resources, one by one */
 bool admin_can_work(struct host *h);        /* it has quorum and has joined */
+void admin_modify(struct host *h, const char *section, const char *text);
 void admin_replace(struct host *h, const char *section, const xmlNode *xml);
 void admin_option(struct host *h, const char *name, const char *value);
 void admin_node_attribute(struct host *h, const char *node, const char *name, const char *value);
