@@ -102,8 +102,12 @@ static const char *failures_text(diagnosis_t *d, const pe_node *n, unsigned coun
 static void why_fencing_fails(struct inquiry *q, const pe_node *n, const struct diagnosis_fencings *fencings)
 {
     const char *failures = failures_text(q->d, n, fencings->failed);
+    const char *way_on = confirmation_of(q->d, n) == CONFIRMATION_PENDING
+                             ? ": repair the device, or make sure that the node is off and ask again when "
+                               "the attempts have ended"
+                             : NULL;
 
-    tell(q, (struct clause){CAUSE_FENCING_FAILED, .node = n,
+    tell(q, (struct clause){CAUSE_FENCING_FAILED, .node = n, .after = way_on,
                             .evidence = fencings->words != NULL ? pe_strdup(q->s, fencings->words) : NULL,
                             .says =
                                 fencings->is_pending

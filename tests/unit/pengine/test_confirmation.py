@@ -58,7 +58,8 @@ def lost_nodes():
     judged("a lost node whose fencing has failed may be confirmed", text, FAILING, "has failed 2 times",
            "possible")
     judged("not during the next attempt", text, "<live failed-fencings='2' pending='true'/>",
-           "is being fenced again, after failing 2 times", "pending")
+           "is being fenced again, after failing 2 times through Fencing: repair the device, or make sure "
+           "that the node is off and ask again when the attempts have ended", "pending")
     judged("nor during one that the configuration does not explain", without_device(text),
            "<live pending='true'/>", "a, which is being fenced.", "pending")
     judged("nor if the fencer does not answer", without_device(text), "<live silent-fencer='true'/>",
