@@ -24,6 +24,7 @@ NO_WAIT = ["while signal_all 0", "while false"]
 SHORT_STOP = ['"stop" timeout="20s"', '"stop" timeout="5s"']
 MAIN = '"$(cat "$own.pid")"'
 HELPER = ["program='", "program='(while kill -0 $$; do sleep 0.1; done) & "]     # it ends after the main one
+WRAPPER = """setsid sh -c '"$@" & echo $! >"$0"; wait' "$own.pid\""""
 QUIET = " </dev/null >/dev/null 2>&1 &"
 READY = 'while is_alive && [ ! -e "$OCF_RESKEY_file" ]; do sleep 0.1; done'
 IF_RUNNING = "counter_monitor 2>/dev/null && return $OCF_SUCCESS"
@@ -80,6 +81,14 @@ MISTAKES = [
     Mistake("stop fails instead of sending KILL", "stop-fails-hung", [KILL, "return 1"], FENCED),
     Mistake("stop knows only the main process", "stop-leaves-helper",
             [*HELPER, TERM, "kill -KILL %s; sleep 2" % MAIN, *NO_WAIT]),
+    Mistake("stop knows only the daemon, which a wrapper has to reap", "stop-leaves-helper",
+            ['echo $! >"$own.pid"', 'until [ -s "$own.pid" ]; do sleep 0.1; done',
+             "setsid sh", WRAPPER + " setsid sh"]),
+    Mistake("stop leaves a worker to the signal for its parent's death", "stop-leaves-helper",
+            ["program='", "program='setpriv --pdeathsig TERM sleep 600 & ",
+             TERM, "kill -KILL %s; sleep 2" % MAIN, *NO_WAIT]),
+    Mistake("stop kills the workers and trusts the master to obey", "stop-leaves-hung",
+            [TERM, "pkill -KILL -P %s; sleep 1; kill %s; sleep 2" % (MAIN, MAIN), *NO_WAIT]),
     Mistake("monitor trusts the pid file", "monitor-misses-death", ["if ! is_alive; then", "if false; then"]),
     Mistake("stop fails if the process is gone", "stop-after-death", [TERM, TERM + " || return 1"], FENCED),
     Mistake("a lock outlasts a crash", "start-after-death",

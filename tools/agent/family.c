@@ -30,16 +30,34 @@ static char *read_proc(pid_t pid, const char *name, gsize *length)
     return g_file_get_contents(path, &text, length, NULL) ? text : NULL;
 }
 
-/* 0: it has ended. */
-static pid_t parent_of(pid_t pid)
+/* 0: it is gone. */
+static pid_t read_parent(pid_t pid, bool *is_zombie)
 {
     g_autofree char *stat = read_proc(pid, "stat", NULL);
     const char *state = stat != NULL ? strrchr(stat, ')') : NULL;
 
-    if (state == NULL || strlen(state) < 5 || state[2] == 'Z' || state[2] == 'X') {
+    if (state == NULL || strlen(state) < 5 || state[2] == 'X') {
         return 0;
     }
+    *is_zombie = state[2] == 'Z';
     return (pid_t)strtol(state + 4, NULL, 10);
+}
+
+/* 0: it has ended. */
+static pid_t parent_of(pid_t pid)
+{
+    bool is_zombie = false;
+    pid_t parent = read_parent(pid, &is_zombie);
+
+    return is_zombie ? 0 : parent;
+}
+
+pid_t family_parent_of_zombie(pid_t pid)
+{
+    bool is_zombie = false;
+    pid_t parent = read_parent(pid, &is_zombie);
+
+    return is_zombie ? parent : 0;
 }
 
 static char *command_of(pid_t pid)

@@ -471,12 +471,6 @@ static bool survives_kill(struct test *t)
 
 /* ---- the service hangs ---- */
 
-static bool was_told_to_end(pid_t pid)
-{
-    return family_has_pending(pid, SIGTERM) || family_has_pending(pid, SIGINT) ||
-           family_has_pending(pid, SIGQUIT);
-}
-
 /* What a stop has left of the frozen processes. A process that has been sent KILL runs no further. */
 struct remains {
     const struct member *any;
@@ -497,7 +491,7 @@ static struct remains remains_of(const GArray *frozen)
         }
         count++;
         remains.any = remains.any != NULL ? remains.any : member;
-        if (remains.told == NULL && was_told_to_end(member->pid)) {
+        if (remains.told == NULL && family_was_told_to_end(member->pid)) {
             remains.told = member;
         }
     }

@@ -71,7 +71,8 @@ struct member {
 GArray *family_list(void); /* of struct member, without zombies */
 bool family_is_empty(void);
 bool family_has(pid_t pid);
-void family_kill(void); /* and waits a while for their end */
+pid_t family_parent_of_zombie(pid_t pid); /* 0: it is no zombie */
+void family_kill(void);                   /* and waits a while for their end */
 /* Whether its output goes to a pipe that none of the family reads. */
 bool family_writes_to_nobody(const GArray *family, pid_t pid);
 bool family_is_filter(pid_t pid); /* it reads a pipe, as a logger does that prints nothing itself */
@@ -84,6 +85,8 @@ bool is_same_file(const char *one, const char *other);
 
 int family_freeze(void); /* all of it, or nothing and a negative errno */
 void family_thaw(void);
+/* Whether TERM, INT or QUIT waits for that frozen process, and did not come from the service itself. */
+bool family_was_told_to_end(pid_t pid);
 
 /* ---- in_use.c ---- */
 
