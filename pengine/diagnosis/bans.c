@@ -142,7 +142,10 @@ static void why_node_is_out(struct inquiry *q, const pe_rsc *r, const pe_node *n
     unsigned roots = q->roots;
 
     if (entry == NULL) {
-        tell(q, (struct clause){CAUSE_OPT_IN, "symmetric-cluster", .rsc = r, .node = n, .intended = true,
+        bool lacks_attribute = node_can_run(n) && attribute_may_allow(q, r);
+
+        tell(q, (struct clause){CAUSE_OPT_IN, "symmetric-cluster", .rsc = r, .node = n,
+                                .intended = !lacks_attribute,
                                 .says = "has no location constraint that lets it run on",
                                 .after = " (symmetric-cluster is false)"});
         return;

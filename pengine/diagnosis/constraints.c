@@ -92,6 +92,27 @@ static void judge_rule(struct inquiry *q, const xmlNode *rule, struct clause *cl
     }
 }
 
+bool attribute_may_allow(struct inquiry *q, const pe_rsc *r)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+
+    for (uint32_t i = 0; i < r->locations.n; i++) {
+        const xmlNode *rule = constraint_part(q->d, r->locations.v[i]->id);
+
+        if (rule == NULL || !xml_is(rule, "rule") || score_parse(xml_get(rule, "score"), NULL) < 0) {
+            continue;
+        }
+        g_ptr_array_set_size(names, 0);
+        collect_attributes(rule, names);
+        for (guint k = 0; k < names->len; k++) {
+            if (!is_permanent_somewhere(q->s, names->pdata[k])) {
+                return true;
+            }
+        }
+    }
+    return r->parent != NULL && attribute_may_allow(q, r->parent);
+}
+
 static void why_leftover(struct inquiry *q, const xmlNode *constraint, struct clause clause, bool of_drbd)
 {
     const char *rsc = xml_get(constraint, "rsc");

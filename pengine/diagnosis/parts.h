@@ -139,6 +139,8 @@ void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note);
 const xmlNode *constraint_part(diagnosis_t *d, const char *id);
 const xmlNode *constraint_around(const xmlNode *part);
 void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note, bool of_promotion);
+/* Whether a location rule of r or of a parent allows nodes by an attribute that is not permanent. */
+bool attribute_may_allow(struct inquiry *q, const pe_rsc *r);
 /* "where pingd is not defined", or NULL for a constraint that does not ask for attributes of the node. */
 const char *rule_facts(diagnosis_t *d, const xmlNode *rule, const pe_node *n);
 void why_ticket(struct inquiry *q, const pe_rsc *r);

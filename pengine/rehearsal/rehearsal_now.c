@@ -35,11 +35,13 @@ bool lost_only_disabled(const pe_rsc *service, const struct diagnosis_finding *f
     return !f->should_run || (!finding_is_down(f) && has_disabled_part(service));
 }
 
-/* A rule is "intended" if it asks only for attributes that the configuration sets. A negative promotion score
- * is not among these causes: with that, the agent has given its answer. */
+/* A rule is "intended" if it asks only for attributes that the configuration sets, and so is "opt-in" unless
+ * a rule would allow the node by another attribute. A negative promotion score is not among these causes:
+ * with that, the agent has given its answer. */
 static bool is_up_to_agent(const struct diagnosis_cause *c)
 {
-    bool is_rule = strcmp(c->code, "rule") == 0 || strcmp(c->code, "attribute-missing") == 0;
+    bool is_rule = strcmp(c->code, "rule") == 0 || strcmp(c->code, "attribute-missing") == 0 ||
+                   strcmp(c->code, "opt-in") == 0;
 
     return strcmp(c->code, "no-promotion-score") == 0 || (is_rule && !c->intended);
 }

@@ -206,6 +206,14 @@ def agents_decide():
     permanent = {"a": pairs("instance_attributes", "n", {"here": 1})}
     says("no agent sets a permanent one", cib(TWO, job, rule, running=JOB_ON_A, node_inner=permanent),
          "--what-if=standby:a", NOT_ALL, "job stays down", never=open_end)
+    allows = rule.replace("-INFINITY", "INFINITY").replace('"ne"', '"eq"')
+    opt_in, here = dict(NO_FENCING, **{"symmetric-cluster": "false"}), {"transient": {"a": {"here": "1"}}}
+    for what, constraints, more, verdict, never in (
+            ("a transient attribute", allows, here, open_end, down),
+            ("a permanent attribute", allows, {"node_inner": permanent}, down[:1], open_end),
+            ("a transient attribute, and a ban", allows + ban("job", "b"), here, down[:1], open_end)):
+        says("opt-in by " + what, cib(TWO, dummy("job"), constraints, opt_in, running=JOB_ON_A, **more),
+             "--what-if=standby:a", *verdict, never=never)
 
 
 def without_status():
