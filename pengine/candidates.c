@@ -183,29 +183,43 @@ static void mark_followers(pe_sched *s, pe_rsc *prerequisite, GHashTable *waitin
     }
 }
 
+/* Action -> a prerequisite of that kind whose start it follows. */
+static GHashTable *followers(pe_sched *s, const GPtrArray *assigned, const struct pe_candidate_query *query,
+                             enum pe_prerequisite kind)
+{
+    GHashTable *waiting = g_hash_table_new(g_direct_hash, g_direct_equal);
+
+    for (guint i = 0; i < assigned->len; i++) {
+        if (query->is_prerequisite(g_ptr_array_index(assigned, i), kind)) {
+            mark_followers(s, g_ptr_array_index(assigned, i), waiting);
+        }
+    }
+    return waiting;
+}
+
 static void report(pe_sched *s, const pe_node *node, const struct pe_candidate_query *query, bool is_kept_off,
                    GHashTable *seen)
 {
     g_autoptr(GPtrArray) assigned = g_ptr_array_new();
-    g_autoptr(GHashTable) waiting = g_hash_table_new(g_direct_hash, g_direct_equal);
+    g_autoptr(GHashTable) after_storage = NULL;
+    g_autoptr(GHashTable) after_unit = NULL;
 
     collect_assigned(&s->resources, node, assigned);
-    for (guint i = 0; i < assigned->len; i++) {
-        if (query->is_prerequisite(g_ptr_array_index(assigned, i))) {
-            mark_followers(s, g_ptr_array_index(assigned, i), waiting);
-        }
-    }
+    after_storage = followers(s, assigned, query, PREREQUISITE_STORAGE);
+    after_unit = followers(s, assigned, query, PREREQUISITE_UNIT);
     for (guint i = 0; i < assigned->len; i++) {
         pe_rsc *r = g_ptr_array_index(assigned, i);
 
         if (g_hash_table_add(seen, g_strdup(xml_id(r->xml)))) {
             XML_AUTO xmlNode *holder = xml_new("action_set");
             pe_action *start = start_of(s, r);
+            struct pe_candidate found = {r, pe_params(s, r, r->assigned), .is_kept_off = is_kept_off};
 
             pe_action_xml(s, holder, start, true);
-            query->found(&(struct pe_candidate){r, pe_params(s, r, r->assigned), xml_first(holder, NULL),
-                                                g_hash_table_lookup(waiting, start), is_kept_off},
-                         query->arg);
+            found.start = xml_first(holder, NULL);
+            found.prerequisite[PREREQUISITE_STORAGE] = g_hash_table_lookup(after_storage, start);
+            found.prerequisite[PREREQUISITE_UNIT] = g_hash_table_lookup(after_unit, start);
+            query->found(&found, query->arg);
         }
     }
 }

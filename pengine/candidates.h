@@ -5,13 +5,16 @@
 
 #include "pengine/pengine.h"
 
+enum pe_prerequisite { PREREQUISITE_STORAGE, PREREQUISITE_UNIT, PREREQUISITE_KINDS };
+
 /* A primitive that is assigned to the node. It is valid during the callback only. */
 struct pe_candidate {
     const pe_rsc *rsc;
     const struct pe_table *params;
-    const xmlNode *start;       /* its start, as the transition graph would have it */
-    const pe_rsc *prerequisite; /* one that has to start before it on the same node; or NULL */
-    bool is_kept_off;           /* by a rule on a transient node attribute, which may change at any time */
+    const xmlNode *start; /* its start, as the transition graph would have it */
+    bool is_kept_off;     /* by a rule on a transient node attribute, which may change at any time */
+    /* of each kind, one that has to start before it on the same node; or NULL */
+    const pe_rsc *prerequisite[PREREQUISITE_KINDS];
 };
 
 struct pe_candidate_query {
@@ -19,7 +22,7 @@ struct pe_candidate_query {
     const xmlNode *status; /* or NULL. Only its node attributes are read, and the CIB's own is ignored. */
     struct iso_now now;
     const char *node;
-    bool (*is_prerequisite)(const pe_rsc *primitive);
+    bool (*is_prerequisite)(const pe_rsc *primitive, enum pe_prerequisite kind);
     void (*found)(const struct pe_candidate *candidate, void *arg);
     void *arg;
 };

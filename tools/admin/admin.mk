@@ -10,7 +10,8 @@ dist_adminmodule_DATA = tools/admin/quorate_admin/__init__.py tools/admin/quorat
 dist_adminmodule_DATA += tools/admin/quorate_admin/proof.py tools/admin/quorate_admin/roll_guard.py \
 	tools/admin/quorate_admin/roll_host.py tools/admin/quorate_admin/roll_job.py \
 	tools/admin/quorate_admin/roll_lock.py tools/admin/quorate_admin/roll_state.py \
-	tools/admin/quorate_admin/roll_monitor.py tools/admin/quorate_admin/roll_steps.py
+	tools/admin/quorate_admin/roll_monitor.py tools/admin/quorate_admin/roll_probe.py \
+	tools/admin/quorate_admin/roll_steps.py
 TESTS += tests/unit/tools/test_roll_parts.py
 LONG_LAB_TESTS += tests/lab/test_roll_faults.py tests/lab/test_roll_services.py
 dist_adminmodule_DATA += tools/admin/quorate_admin/cluster.py tools/admin/quorate_admin/collect.py \

@@ -157,6 +157,7 @@ static void print_cluster(struct cluster *c, const char *schema)
     }
     json_end_object();
     print_unplaced(c);
+    print_services(c);
     json_end_object();
 }
 

@@ -35,6 +35,7 @@ void print_secrets(const struct cluster *c, const char *id, GHashTable *params, 
 
 void print_resources(struct cluster *c, const pe_node *node);
 void print_unplaced(struct cluster *c); /* after those of all nodes */
+void print_services(const struct cluster *c);
 
 /* ---- fencing.c ---- */
 

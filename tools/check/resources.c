@@ -27,6 +27,21 @@ static bool brings_storage(const pe_rsc *r)
     return has_agent(r) && g_strv_contains(agents, r->type);
 }
 
+static bool may_be_unit(const pe_rsc *r)
+{
+    return has_agent(r) && (rsc_class(r->class) == CLASS_SYSTEMD || rsc_class(r->class) == CLASS_SERVICE);
+}
+
+static bool is_prerequisite(const pe_rsc *r, enum pe_prerequisite kind)
+{
+    return kind == PREREQUISITE_STORAGE ? brings_storage(r) : may_be_unit(r);
+}
+
+static void print_prerequisite(const char *key, const pe_rsc *r)
+{
+    json_text(key, r != NULL ? xml_id(r->xml) : NULL);
+}
+
 static void print_environment(const svc_request_t *request)
 {
     bool is_ocf = rsc_class(request->standard) == CLASS_OCF && request->provider != NULL;
@@ -46,10 +61,9 @@ static void print_environment(const svc_request_t *request)
 static void print_agent(const pe_rsc *r)
 {
     rsc_class_t class = rsc_class(r->class);
-    bool may_be_unit = class == CLASS_SYSTEMD || class == CLASS_SERVICE;
     g_autofree char *standard = g_ascii_strdown(r->class, -1);
     g_autofree char *path = svc_agent_path(class == CLASS_SERVICE ? CLASS_LSB : class, r->provider, r->type);
-    g_autofree char *unit = may_be_unit ? systemd_unit_name(r->type, true) : NULL;
+    g_autofree char *unit = may_be_unit(r) ? systemd_unit_name(r->type, true) : NULL;
 
     json_text("standard", standard);
     json_text("provider", r->provider);
@@ -128,7 +142,8 @@ static void print_resource(struct cluster *c, const struct pe_candidate *found)
     json_bool("is_cloned", pe_is_clone(pe_top(r)));
     json_bool("is_connection", r->is_conn);
     json_bool("has_started", has_started(c, r));
-    json_text("after_storage", found->prerequisite != NULL ? xml_id(found->prerequisite->xml) : NULL);
+    print_prerequisite("after_storage", found->prerequisite[PREREQUISITE_STORAGE]);
+    print_prerequisite("after_unit", found->prerequisite[PREREQUISITE_UNIT]);
     print_secrets(c, request.rsc_id, passed, may_have_private ? metadata_of(c, r->provider, r->type) : NULL);
     json_end_object();
 }
@@ -158,7 +173,7 @@ void print_resources(struct cluster *c, const pe_node *node)
     g_autoptr(GPtrArray) kept_off = g_ptr_array_new_with_free_func(g_free);
 
     json_array("resources");
-    pe_candidates(&(struct pe_candidate_query){c->s->cib, c->status, c->s->now, node->name, brings_storage,
+    pe_candidates(&(struct pe_candidate_query){c->s->cib, c->status, c->s->now, node->name, is_prerequisite,
                                                take_candidate, &(struct listing){c, kept_off}});
     json_end_array();
     json_array("kept_off");
@@ -186,4 +201,29 @@ void print_unplaced(struct cluster *c)
     json_array("unplaced");
     print_unplaced_among(c, &c->s->resources);
     json_end_array();
+}
+
+static void print_services_among(const struct pe_rsc_vec *resources, GHashTable *seen)
+{
+    for (uint32_t i = 0; i < resources->n; i++) {
+        const pe_rsc *r = resources->v[i];
+
+        if (r->variant == PE_GROUP || r->variant == PE_CLONE) {
+            print_services_among(&r->children, seen);
+        } else if (r->variant == PE_PRIMITIVE && has_agent(r) && !r->is_conn && !r->orphan &&
+                   g_hash_table_add(seen, (char *)xml_id(r->xml))) {
+            json_object(xml_id(r->xml));
+            print_agent(r);
+            json_end_object();
+        }
+    }
+}
+
+void print_services(const struct cluster *c)
+{
+    g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
+
+    json_object("services");
+    print_services_among(&c->s->resources, seen);
+    json_end_object();
 }

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """The parts of quorate-roll that need no cluster: a node's answers, the stored state, the job's single run,
-the monitors that it repeats, and what a drill has seen (TAP)."""
+its probes, the monitors that it repeats, and what a drill has seen (TAP)."""
+import contextlib
+import io
 import json
 import os
 import shlex
@@ -17,6 +19,7 @@ sys.path.insert(0, tree.source("tools/admin"))
 from quorate_admin import cib, drill, proof, remote, roll_job, roll_monitor, roll_state, view  # noqa: E402
 from quorate_admin.roll_host import Host  # noqa: E402
 from quorate_admin.roll_state import Step  # noqa: E402
+from quorate_admin.roll_steps import Steps  # noqa: E402
 
 OF_RELEASE_0_4 = {"command": "true", "reboot": True, "timeout": 900, "rsh": "ssh", "left": ["b", "a"],
                   "total": 3, "services": ["web"], "standby": {"reboot": None, "forever": "off"},
@@ -140,7 +143,92 @@ def only_harmless_monitors_are_repeated():
     first_run = cibs.entry("web", "monitor", call=-1, rc=193, status=-1, interval=10000)
     expect(repeated([10], first_run, done=False) == [10000], "a monitor that is under way is not awaited")
     failure = cibs.entry("web", "monitor", id="web_last_failure_0", call=7, rc=7, interval=10000)
-    expect(repeated([10], failure) == [], "a deletion would make the cluster recover the service")
+    said = refusal(view.Surprise, repeated, [10], failure)
+    expect("stop of web on a" in said, said)
+
+
+# The node b: a unit is active while it has a file, and the agent of guest activates the unit hyper.
+NODE_B = """cd %s
+systemctl() {
+    verb=$1; shift 2
+    case $verb in
+    is-active) if [ -e "$1" ]; then echo active; else echo inactive; return 3; fi;;
+    stop) rm "$@";;
+    esac
+}
+crm_resource() {
+    echo "$3" >>checked
+    if [ "$3" = guest ]; then touch hyper.service; fi
+    if [ -e "$3.service" ]; then return %d; fi
+    return 7
+}
+"""
+HYPER = cibs.clone("hypers", cibs.primitive("hyper", "systemd:hyper"))
+STOPPED = cibs.ran("hyper", "stop", "systemd:hyper") + cibs.ran("guest", "stop")
+
+
+def probed(constraints="", history=STOPPED, before=(), job=(), upstream=False, transient=None):
+    """What the roll says after a job, the units that are then active, and the resources that it has refreshed.
+
+    before, job: the units that are active before the job, and those that it starts."""
+    text = cibs.cib(["a", "b"], HYPER + cibs.primitive("guest"), constraints, running={"b": history},
+                    transient={"b": transient})
+    said, tool, state = io.StringIO(), mock.Mock(return_value=text), loaded(json.dumps(OF_RELEASE_0_5))
+    with tempfile.TemporaryDirectory() as folder, contextlib.redirect_stdout(said):
+        def run(_, script, timeout):
+            return view.system.run("sh", "-c", NODE_B % (folder, 3 if upstream else 0) + script)
+
+        def start(units):
+            run("b", "touch checked " + " ".join(unit + ".service" for unit in units), 1)
+
+        with open(folder + "/cib", "w") as file:
+            file.write(text)
+        with mock.patch.object(cib, "program", lambda: tree.named(cib.PROGRAM)):
+            known = cib.read(file.name, PCMK_schema_directory=tree.SCHEMAS)
+        with mock.patch.object(roll_state, "FILE", folder + "/state"), mock.patch.object(
+                Host, "active_units", lambda _: []), mock.patch.multiple(
+                view, tool=tool, read_cib=lambda _: known, read_status=lambda: mock.Mock(standby={"b"})):
+            steps = Steps(state, mock.Mock(run=run), None)
+            start(before)
+            steps.note_what_is_there()
+            start(job)
+            try:
+                steps.probe()
+            except view.Surprise as error:
+                print("stopped:", error)
+        active = [name for name in os.listdir(folder) if name.endswith(".service")]
+    return said.getvalue(), active, [call.args[3] for call in tool.call_args_list if "--refresh" in call.args]
+
+
+def probes_leave_no_unit_running():
+    said, active, refreshed = probed(cibs.order("hypers", "guest"))
+    expect("starts after a unit" in said and "hyper" not in said and not active + refreshed, said)
+    said, active, refreshed = probed()
+    expect("hyper.service became active" in said and "stopped:" not in said and not active + refreshed, said)
+
+
+def systemd_is_asked():
+    said, _, refreshed = probed(job=["hyper"], upstream=True)
+    expect("stopped: hyper was ACTIVE" in said and refreshed == ["hyper"], said)
+
+
+def undiscovered_resources_count():
+    never = "".join(cibs.ban(name, node, resource_discovery="never")
+                    for name in ("hypers", "guest") for node in "ab")
+    said, _, refreshed = probed(never, "", job=["hyper"])
+    expect("stopped: hyper is ACTIVE" in said and "systemctl stop hyper.service" in said, said)
+    expect("does not probe it here: guest" in said and not refreshed, said)
+    said, active, _ = probed(never, "", before=["hyper"])
+    expect("before the job: hyper" in said and "stopped:" not in said and active, said)
+
+
+def erased_failures_are_printed():
+    failure = cibs.entry("hyper", "monitor", id="hyper_last_failure_0", call=2, rc=7, interval=10000)
+    history = cibs.history("hyper", failure + cibs.entry("hyper", "stop"), "systemd:hyper")
+    said, _, _ = probed(history=history, job=["hyper"],
+                        transient={"fail-count-hyper#monitor_10000": 2, "fail-count-hyper2#start_0": 1})
+    expect("hyper_monitor_10000 returned 7" in said and "fail-count-hyper#monitor_10000=2" in said, said)
+    expect("hyper2" not in said and "erases" not in probed(job=["hyper"])[0], said)
 
 
 def only_new_results_count():
@@ -240,6 +328,10 @@ sys.exit(tap.run_steps([
     ("a monitor is repeated only if that is all that the cluster would do",
      only_harmless_monitors_are_repeated),
     ("only a new result counts, and none is awaited of a resource that was stopped", only_new_results_count),
+    ("a unit that a probe would activate is not blamed on the job, nor left", probes_leave_no_unit_running),
+    ("a unit is found where crm_resource cannot check one", systemd_is_asked),
+    ("a resource that the cluster does not probe is checked or named", undiscovered_resources_count),
+    ("the failures that a refresh erases are printed", erased_failures_are_printed),
     ("each instance of a unique clone is a service", each_unique_instance_counts),
     ("a damaged state gets a message that names the field", damage_is_named),
     ("a job runs once, keeps its result, and ends at its time limit", a_job_runs_once),

@@ -47,10 +47,21 @@ class Resource:
     is_connection: bool         # to a remote node
     has_started: bool           # the status shows it as active on this node, or its last start there as good
     after_storage: str          # a resource that starts before it and brings a disk or file system, or empty
+    after_unit: str             # likewise one that may be a systemd unit
     secrets: Secrets
 
     def agent(self) -> str:
         return ":".join(part for part in (self.standard, self.provider, self.type) if part)
+
+
+@dataclass(frozen=True)
+class Service:
+    """The agent of a primitive, wherever that may run. The fields are those of Resource."""
+    standard: str
+    provider: str
+    type: str
+    path: str
+    unit: str
 
 
 @dataclass(frozen=True)
@@ -125,6 +136,7 @@ class Cib:
     remote_keys: list[str]      # where the controller looks for its key after PCMK_authkey_location
     alerts: dict[str, str]      # id -> the path of its agent
     unplaced: list[str]         # bundles, and resources that may run on none of these nodes: none is checked
+    services: dict[str, Service]    # by id; without fence devices, connections and the parts of bundles
     nodes: dict[str, Node]      # the CIB's cluster nodes, and those that read() was given, spelled as given
 
     def only(self, node: str) -> "Cib":
@@ -156,7 +168,8 @@ def from_json(data: dict[str, Any]) -> Cib:
                                    devices=list(map(device, fields["devices"])),
                                    fencing=fencing(fields["fencing"]))
 
-    return dataclasses.replace(Cib(**data), nodes={name: node(each) for name, each in data["nodes"].items()})
+    return dataclasses.replace(Cib(**data), nodes={name: node(each) for name, each in data["nodes"].items()},
+                               services={name: Service(**each) for name, each in data["services"].items()})
 
 
 def program() -> str:

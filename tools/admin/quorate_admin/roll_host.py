@@ -16,6 +16,7 @@ set -f
 systemctl show --property=Id,UnitFileState,RefuseManualStart -- $(printf %s "$names" | cut -d' ' -f1)"""
 # crm_resource does not pass these, and the agent of a clone may refuse to work without them.
 ADDED_BY_SCHEDULER = re.compile("OCF_RESKEY_CRM_meta_(on_node|notify|(clone|master|promoted)(_node)?_max)")
+AT_REST = ("inactive", "failed", "unknown")     # the states of a unit that does not run
 BOOT_ID = "cat /proc/sys/kernel/random/boot_id"
 START_S = 120
 LONGEST_CALL_S = 1000000        # what the system's calls take as a timeout
@@ -83,6 +84,21 @@ class Host:
             if can_be_started and (can_be_enabled or unit["Id"] in STACK):
                 found.append(unit["Id"])
         return found
+
+    def running(self, units: set[str]) -> set[str]:
+        """Those of the units that are active, starting or stopping. The question starts none."""
+        if not units:
+            return set()
+        names = sorted(units)
+        ran = self.run(f'for unit in {shlex.join(names)}; do systemctl is-active -- "$unit"; done')
+        states = ran.out.split()
+        if len(states) != len(names):
+            raise Surprise(f"systemctl is-active failed on {self.name}: {ran.last_line() or ran.status}")
+        return {name for name, state in zip(names, states) if state not in AT_REST}
+
+    def stop(self, units: set[str], seconds: int) -> None:
+        command = shlex.join(["systemctl", "stop", "--", *sorted(units)])
+        self.output(f"`{command}`", command, seconds)
 
     def start_stack(self, were_active: list[str], seconds: int) -> None:
         """An sbd that refuses a manual start is not among those units, and comes with corosync."""

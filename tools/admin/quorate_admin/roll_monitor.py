@@ -18,6 +18,7 @@ NOT_RUNNING = 7
 DONE, PENDING = "0", "-1"       # values of op-status
 MAGIC = re.compile(r"[\w:;-]+")
 PER_CALL = 200                  # entries that one command line deletes
+NAMED_MAX = 5                   # actions that a message names
 
 
 class Entry(NamedTuple):
@@ -59,6 +60,10 @@ class Results(NamedTuple):
     awaited: set[tuple[str, str]]
 
 
+class NotRepeatable(Surprise):
+    """No monitor is; the text says why."""
+
+
 def read() -> ET.Element:
     return view.tool_xml("cibadmin", "--query")
 
@@ -90,6 +95,18 @@ def found_by_probes(node: str) -> dict[str, str]:
             if entry.node == node and entry.interval() == 0 and entry.saw_it_active()}
 
 
+def failures_of(resource: str, node: str) -> list[str]:
+    """What a refresh erases: the last failed action, and the fail counts."""
+    root = read()
+    failed = [f"{entry.operation.get('operation_key')} returned {entry.operation.get('rc-code')}"
+              for entry in entries(root) if (entry.resource, entry.node) == (resource, node)
+              and entry.is_failure() and not entry.saw_it_active()]
+    return failed + [f"{pair.get('name')}={pair.get('value')}"
+                     for state in root.iterfind("status/node_state") if state.get("uname") == node
+                     for pair in state.iterfind("transient_attributes//nvpair")
+                     if pair.get("name", "").partition("#")[0] == "fail-count-" + resource]
+
+
 def recurring_monitors(root: ET.Element) -> list[Entry]:
     """Those that have not last failed. Some may be left from an earlier role or start of their resource."""
     return [entry for entry in entries(root) if entry.interval() > 0 and not entry.is_failure()
@@ -106,18 +123,25 @@ def plan_of(root: ET.Element) -> list[ET.Element]:
                 if action.tag != "pseudo_event"]
 
 
+def in_words(action: ET.Element) -> str:
+    of = "".join(f" of {resource.get('id')}" for resource in action.iterfind("primitive"))
+    return f"{action.get('operation')}{of} on {action.get('on_node')}"
+
+
 def repeatable(root: ET.Element) -> list[Entry]:
     """The monitors that the scheduler would order again at once without their entries, which root loses.
 
-    Of each resource and node it is the most frequent one, since the others may be deep and costly. There are
-    none if the scheduler would then do anything else."""
+    Of each resource and node it is the most frequent one, since the others may be deep and costly. Raises
+    NotRepeatable if the scheduler would then do anything else."""
     monitors = recurring_monitors(root)
     dropped = {entry.operation for entry in monitors}
     for _, history in histories(root):
         history[:] = [operation for operation in history if operation not in dropped]
     plan = plan_of(root)
-    if any(action.get("operation") != "monitor" for action in plan):
-        return []
+    if others := sorted(in_words(action) for action in plan if action.get("operation") != "monitor"):
+        more = ", and more" if len(others) > NAMED_MAX else ""
+        raise NotRepeatable("the scheduler would order other actions with the monitors: "
+                            f"{', '.join(others[:NAMED_MAX])}{more}")
     at_once = {(action.get("on_node"), action.get("operation_key")) for action in plan
                if all(meta.get("CRM_meta_start_delay", "0") == "0" for meta in action.iterfind("attributes"))}
     rarest_first = sorted(monitors, key=Entry.interval, reverse=True)

@@ -61,6 +61,7 @@ class Turn:
     votes: int = 0                                          # that it saw, and must see again
     instances: dict[str, int] = field(default_factory=dict)     # how many must work again, of what it ran
     probes: Optional[list[str]] = None                      # the earlier ones that found a service there
+    foreign: list[str] = field(default_factory=list)        # resources' units that ran there on their own
     job: Optional[str] = None                               # the id of a run whose result is not known yet
     boot_ids: Optional[dict[str, str]] = None               # before a reboot or fencing that was begun
     fenced: bool = False                                    # that fencing was seen to succeed

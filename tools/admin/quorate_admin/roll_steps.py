@@ -9,6 +9,7 @@ from typing import Iterator, Optional
 from quorate_admin import drill, remote, roll_guard, roll_host, roll_monitor, system, view
 from quorate_admin.roll_host import Host
 from quorate_admin.roll_lock import Lock
+from quorate_admin.roll_probe import Probe
 from quorate_admin.roll_state import LIFETIMES, Changes, State, Step, Turn
 from quorate_admin.view import Surprise
 
@@ -107,6 +108,8 @@ class Steps:
         """On the empty node, before the job."""
         self.turn.units = sorted({*self.turn.units, *self.host.active_units()})
         if self.turn.probes is None:
+            probe = Probe(self.host, self.say, self.state.timeout)
+            self.turn.foreign = sorted(probe.undiscovered_units().values())
             self.turn.probes = sorted(roll_monitor.found_by_probes(self.node))
 
     def refuse_own_reset(self) -> None:
@@ -207,7 +210,12 @@ class Steps:
 
     def repeat_monitors(self, status: view.Status) -> None:
         """On all nodes: the services of this one may now run on one that had the job before."""
-        results = roll_monitor.repeat(self.state.timeout)
+        try:
+            results = roll_monitor.repeat(self.state.timeout)
+        except roll_monitor.NotRepeatable as why:
+            self.say(f"no service is checked, since {why}")
+            self.rest()
+            return
         if results.failed:
             self.say(f"a monitor has failed: {view.placed(results.failed)}")
         self.rest()
@@ -228,21 +236,30 @@ class Steps:
         if self.node not in view.read_status().standby:
             self.say("not probed for active services, since it has left its standby")
             return
-        resources = view.read_cib([self.node]).nodes[self.node].resources
-        environments = {resource.id: resource.environment for resource in resources}
-        results = {name: self.host.probe(name, environments.get(name.split(":")[0], {}), self.state.timeout)
-                   for name in roll_monitor.known_on(self.node)}
-        active = {name for name, result in results.items() if result in roll_monitor.ACTIVE}
-        if unknown := {name for name in results if results[name] != roll_monitor.NOT_RUNNING} - active:
-            self.say(f"not checked whether active here, since its probe failed: {view.listed(unknown)}")
+        probe = Probe(self.host, self.say, self.state.timeout)
+        active = probe.active()
         for name in sorted(active):     # so that the cluster ends the second copy
+            if failures := roll_monitor.failures_of(name, self.node):
+                self.say(f"the refresh of {name} erases its failures here: {', '.join(failures)}")
             view.tool("crm_resource", "--refresh", "--resource", name, "--node", self.node, "--force")
         if active:
             view.wait_for_rest(self.state.timeout)
+        complaints = self.judge_undiscovered(probe.undiscovered_units())
         if found := active | self.newly_found():
-            raise Surprise(f"{view.listed(found)} was ACTIVE on {self.node} in its standby, so it may have "
-                           "RUN TWICE. The cluster has been left to stop it there. Check its data, and find "
-                           "what started it: the job, or a unit that is enabled or that another one wants")
+            complaints.append(f"{view.listed(found)} was ACTIVE on {self.node} in its standby, so it may "
+                              "have RUN TWICE. The cluster has been left to stop it there")
+        if complaints:
+            raise Surprise(". ".join(complaints) + ". Check its data, and find what started it: the job, or "
+                           "a unit that is enabled or that another one wants")
+
+    def judge_undiscovered(self, units: dict[str, str]) -> list[str]:
+        """With resource-discovery=never, a node may run the same unit for a purpose of its own."""
+        if own := {name for name in units if units[name] in self.turn.foreign}:
+            self.say("left alone, since its unit ran here outside the cluster before the job: "
+                     f"{view.listed(own)}")
+        return [f"{name} is ACTIVE on {self.node} in its standby, so it may RUN TWICE. The cluster does not "
+                f"probe it there and will not stop it: run `systemctl stop {units[name]}` on {self.node}"
+                for name in sorted(set(units) - own)]
 
     def newly_found(self) -> set[str]:
         """By the cluster's probes. Each stops the roll once. A roll of release 0.5 has noted none before."""
