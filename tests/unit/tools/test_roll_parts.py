@@ -168,7 +168,7 @@ STOPPED = cibs.ran("hyper", "stop", "systemd:hyper") + cibs.ran("guest", "stop")
 
 
 def probed(constraints="", history=STOPPED, before=(), job=(), upstream=False, transient=None):
-    """What the roll says after a job, the units that are then active, and the resources that it has refreshed.
+    """What the roll says after a job, the units that are then active, and the resources refreshed.
 
     before, job: the units that are active before the job, and those that it starts."""
     text = cibs.cib(["a", "b"], HYPER + cibs.primitive("guest"), constraints, running={"b": history},
