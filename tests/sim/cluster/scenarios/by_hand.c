@@ -153,19 +153,19 @@ static bool probe_of_release_0_5_is_left(struct world *c)
 }
 
 const struct scenario by_hand_scenarios[] = {
-    {"by-hand/restarted", 1, 3, &one_service, restarted,
+    {"manual/restarted", 1, 3, &one_service, restarted,
      "an unmanaged service is restarted by hand, and stays when it is managed again"},
-    {"by-hand/restarted-with-restored-claim", 2, 3, &one_service, restarted_with_restored_claim,
+    {"manual/restarted-with-restored-claim", 2, 3, &one_service, restarted_with_restored_claim,
      "the same with a claim that is younger than the service's monitor"},
-    {"by-hand/stopped-and-node-leaves", 3, 3, &one_service, stopped_and_node_leaves,
+    {"manual/stopped-and-node-leaves", 3, 3, &one_service, stopped_and_node_leaves,
      "an unmanaged service is stopped by hand, and its node shuts down without a fencing"},
-    {"by-hand/probed-beside-monitor", 4, 3, &one_service, probed_beside_a_monitor,
+    {"manual/probed-beside-monitor", 4, 3, &one_service, probed_beside_a_monitor,
      "a probe replaces the recurring monitor that it would outweigh"},
-    {"by-hand/restart-with-broken-agent", 5, 3, &one_service, stack_restarts_with_broken_agent,
+    {"manual/restart-with-broken-agent", 5, 3, &one_service, stack_restarts_with_broken_agent,
      "all stacks restart in maintenance, and an agent has lost its run bit"},
-    {"by-hand/adoption-with-broken-agent", 6, 3, &one_service, adopted_with_broken_agent,
+    {"manual/adoption-with-broken-agent", 6, 3, &one_service, adopted_with_broken_agent,
      "a resource is created for a running service whose agent lacks its run bit"},
-    {"by-hand/probe-of-release-0.5", 7, 3, &one_service, probe_of_release_0_5_is_left,
+    {"manual/probe-of-release-0-5", 7, 3, &one_service, probe_of_release_0_5_is_left,
      "a probe that could not be executed under a DC of release 0.5 is repeated"},
     {NULL},
 };
