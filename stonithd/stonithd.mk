@@ -30,30 +30,43 @@ libfencingcore = stonithd/libfencingcore.a $(libfenceresult)
 noinst_LIBRARIES += stonithd/libfencedevice.a
 PURE_LIBS += stonithd/libfencedevice.a
 stonithd_libfencedevice_a_SOURCES = \
-	stonithd/daemon/agent_error.c stonithd/daemon/agent_error.h \
 	stonithd/devices/cib_devices.c stonithd/devices/cib_devices.h \
 	stonithd/devices/device.c stonithd/devices/device.h \
 	stonithd/devices/self_fencing.c stonithd/devices/self_fencing.h
 libfencedevice = stonithd/libfencedevice.a $(libpengine)
 
+# The whole fencer, for the daemon, the simulator and the tools
+noinst_LIBRARIES += stonithd/libfencer.a
+PURE_LIBS += stonithd/libfencer.a
+stonithd_libfencer_a_SOURCES = \
+	stonithd/fencer/agent_error.c stonithd/fencer/agent_error.h \
+	stonithd/fencer/commands.c \
+	stonithd/fencer/configuration.c \
+	stonithd/fencer/device_table.c \
+	stonithd/fencer/fencer.c stonithd/fencer/fencer.h stonithd/fencer/fencer_internal.h \
+	stonithd/fencer/jobs.c \
+	stonithd/fencer/metadata.c \
+	stonithd/fencer/peer_messages.c \
+	stonithd/fencer/query.c \
+	stonithd/fencer/requests.c \
+	stonithd/fencer/search.c
+libfencer = stonithd/libfencer.a $(libfencingcore) $(libfencedevice) $(libagentdata) $(libpcmkpeers)
+
 pcmkdaemon_PROGRAMS += stonithd/pacemaker-fenced
 legacy_links += pacemaker-fenced:stonithd
 stonithd_pacemaker_fenced_SOURCES = \
 	stonithd/daemon/fenced.c stonithd/daemon/fenced.h \
+	stonithd/daemon/fenced_agents.c \
 	stonithd/daemon/fenced_cib.c \
-	stonithd/daemon/fenced_devices.c \
-	stonithd/daemon/fenced_exec.c \
-	stonithd/daemon/fenced_local.c \
-	stonithd/daemon/fenced_metadata.c \
-	stonithd/daemon/fenced_peers.c
-stonithd_pacemaker_fenced_LDADD = $(libfencedoptions) $(libfencingcore) $(libfencedevice) $(libstonithclient) \
+	stonithd/daemon/fenced_clients.c
+stonithd_pacemaker_fenced_LDADD = $(libfencedoptions) $(libfencer) $(libstonithclient) \
 	$(libcibclient) $(libpcmkcluster)
 
 if HAVE_CMOCKA
 unit_tests += tests/unit/stonithd/test_fencing
 tests_unit_stonithd_test_fencing_LDADD = $(libfencingcore) $(libfencedevice) $(CMOCKA_LIBS)
 unit_tests += tests/unit/stonithd/test_agent_error
-tests_unit_stonithd_test_agent_error_LDADD = $(libfencedevice) $(CMOCKA_LIBS)
+tests_unit_stonithd_test_agent_error_LDADD = $(libfencer) $(CMOCKA_LIBS)
 endif
 
 TESTS += tests/interop/stonithd/test_fencer.sh tests/interop/stonithd/test_fencer_agents.sh \

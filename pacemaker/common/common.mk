@@ -8,6 +8,7 @@ pacemaker_common_libpcmkpure_a_SOURCES = \
 	pacemaker/common/log.c pacemaker/common/log.h \
 	pacemaker/common/xml/message.c pacemaker/common/xml/message.h \
 	pacemaker/common/must_hold.h \
+	pacemaker/common/config/fence_action.h \
 	pacemaker/common/config/node_state.h \
 	pacemaker/common/config/op_digest.c pacemaker/common/config/op_digest.h \
 	pacemaker/common/op_key.c pacemaker/common/op_key.h \
@@ -41,6 +42,7 @@ pacemaker_common_libpcmkcommon_a_SOURCES = \
 	pacemaker/common/ipc/ipc_large.c pacemaker/common/ipc/ipc_large.h \
 	pacemaker/common/ipc/ipc_parts.c pacemaker/common/ipc/ipc_parts.h \
 	pacemaker/common/ipc/ipc_server.c \
+	pacemaker/common/daemon/local_time.h \
 	pacemaker/common/daemon/mainloop.c pacemaker/common/daemon/mainloop.h \
 	pacemaker/common/command/options.c \
 	pacemaker/common/output/output.c pacemaker/common/output/output.h \

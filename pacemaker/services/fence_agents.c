@@ -241,13 +241,6 @@ static GHashTable *agent_params(GHashTable *params)
     return result;
 }
 
-const char *fence_agent_own_action(GHashTable *params, const char *action)
-{
-    g_autofree char *option = g_strdup_printf("pcmk_%s_action", action);
-
-    return param(params, option);
-}
-
 /* An agent takes several names for one option, such as plug and port, and obeys the last line. A value of the
  * fencer's that followed the configured one would fence another machine. So the fencer supplies no option
  * that is configured under any name in the metadata. Its lines also come first, which protects the configured

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/services/fence_agents.h"
 
 GHashTable *rsc_params_new(void)
 {
@@ -72,4 +73,11 @@ xmlNode *rsc_params_to_xml(xmlNode *parent, GHashTable *params)
     }
     g_list_free(names);
     return attributes;
+}
+
+const char *fence_agent_own_action(GHashTable *params, const char *action)
+{
+    g_autofree char *option = g_strdup_printf("pcmk_%s_action", action);
+
+    return params != NULL ? g_hash_table_lookup(params, option) : NULL;
 }

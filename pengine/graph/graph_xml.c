@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "pengine/graph/graph_xml.h"
+#include "pacemaker/common/config/fence_action.h"
 
 /* ---- where a remote node's action is executed ---- */
 
@@ -323,7 +324,7 @@ static void add_downed(pe_sched *s, xmlNode *xml, const pe_action *a)
         xmlNode *downed;
 
         if (op == NULL ||
-            (strcmp(op, "off") != 0 && strcmp(op, "reboot") != 0 && strcmp(op, "poweroff") != 0)) {
+            !action_fences(op)) {
             return;
         }
         downed = xml_add(xml, "downed");

@@ -12,6 +12,7 @@
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
+#include "stonithd/devices/device.h"
 
 #define TIMEOUT_TEXT                                                                                         \
     "Fencing did not complete within a total timeout based on the configured timeout and retries for any "   \
@@ -128,7 +129,7 @@ static void drop_requested_delay(fencing_op_t *op)
 }
 
 /* Take the devices of the next level that has any. */
-bool op_next_level(fencing_op_t *op, bool empty_ok)
+bool op_next_level(fencing_op_t *op)
 {
     const topology_entry_t *entry = topology_find(op->fencing->topology, op->target);
 
@@ -327,7 +328,7 @@ static unsigned watchdog_wait(const fencing_op_t *op, const fencing_peer_t *peer
     fencing_t *f = op->fencing;
     bool itself = peer != NULL && same_word(peer->host, op->target) && !text_is(op->action, "on");
 
-    return text_is(device, "watchdog") || itself ? f->ops->watchdog_s(f->arg, op->target) : 0;
+    return text_is(device, WATCHDOG_DEVICE) || itself ? f->ops->watchdog_s(f->arg, op->target) : 0;
 }
 
 static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
@@ -367,7 +368,7 @@ static void nobody_left(fencing_op_t *op)
     fencing_t *f = op->fencing;
     const char *device = op_device(op);
     unsigned watchdog_s =
-        device == NULL || text_is(device, "watchdog") ? f->ops->watchdog_s(f->arg, op->target) : 0;
+        device == NULL || text_is(device, WATCHDOG_DEVICE) ? f->ops->watchdog_s(f->arg, op->target) : 0;
 
     if (watchdog_s > 0 && !text_is(op->action, "on")) {
         op->state = FENCING_EXEC;
@@ -375,7 +376,7 @@ static void nobody_left(fencing_op_t *op)
         wait_for_watchdog(op, watchdog_s, 0);
         op->reset_ordered = f->ops->peer_active(f->arg, op->target);
         if (op->reset_ordered) {
-            op_send_execute(op, op->target, "watchdog", (int)watchdog_s);
+            op_send_execute(op, op->target, WATCHDOG_DEVICE, (int)watchdog_s);
         }
     } else if (op->state == FENCING_QUERY) {
         log_warn("No peers (out of %u) have devices capable of '%s' targeting %s for client %s", op->replies,
@@ -544,7 +545,7 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
             log_warn("Ignoring %s 'on' failure (%s) targeting %s after successful 'off'",
                      text_or(device, "device"), exec_status_str(op->result.op_status), op->target);
             next_device(op);
-        } else if (op_next_level(op, false)) {
+        } else if (op_next_level(op)) {
             op_continue(op, NULL);
         } else {
             op->state = FENCING_FAILED;
@@ -612,7 +613,7 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
                          "Peer did not return fence result within timeout");
         if (op_uses_topology(op) && op->phase == PHASE_ON) {
             next_device(op);
-        } else if (op_uses_topology(op) && !op_next_level(op, false)) {
+        } else if (op_uses_topology(op) && !op_next_level(op)) {
             op_broadcast_result(op, false);
         } else {
             op_continue(op, NULL);
@@ -693,7 +694,7 @@ static void start(fencing_op_t *op)
     notify_history(f);
     if (topology_find(f->topology, op->target) != NULL) {
         op->options |= ST_OPT_TOPOLOGY;
-        if (!op_next_level(op, true)) {
+        if (!op_next_level(op)) {
             fail(op, CRM_EX_ERROR, EXEC_ERROR, "All topology levels failed");
             return;
         }

@@ -1,5 +1,5 @@
 /* The fencing operation: pure. How this node gets a target fenced, and what it remembers of everybody's
- * fencing (fencer.md §7, §8, §10). Devices and agents are elsewhere (fenced_device.h); the core only asks
+ * fencing (fencer.md §7, §8, §10). Devices and agents are elsewhere (stonithd/fencer); the core only asks
  * peers (itself included) to use theirs.
  *
  * Events in: a client's request, messages of peers, expired timers. Effects out: fencing_ops. */
@@ -15,6 +15,7 @@
 #define FENCING_HISTORY_MAX 500u         /* operations kept ... */
 #define FENCING_HISTORY_KEEP 250u        /* ... of which that many completed ones survive trimming */
 #define FENCING_PEER_DEVICES_MAX 1000u   /* devices taken from one query reply */
+#define DATA_DEPTH 8u                    /* how deep a message is searched */
 
 typedef struct fencing fencing_t;
 typedef struct fencing_op fencing_op_t;
@@ -136,5 +137,7 @@ unsigned fencing_history_size(const fencing_t *fencing);
 xmlNode *fencing_history_merge(fencing_t *fencing, const xmlNode *remote);
 
 fencing_op_t *fencing_find(fencing_t *fencing, const char *id);
+/* An attribute of the first element of a message that has it. */
+const char *message_value(const xmlNode *message, const char *attribute);
 
 #endif

@@ -7,7 +7,6 @@
 #include "pacemaker/common/text.h"
 
 #define TIMEOUT_FACTOR 1.2           /* what everything gets beyond its own timeout */
-#define DATA_DEPTH 8u                /* how deep a message is searched */
 
 struct fencing {
     char *own_name;
@@ -23,8 +22,6 @@ struct fencing {
 
 bool text_is(const char *a, const char *b);                  /* exactly */
 void text_replace(char **target, const char *value);         /* frees what was there */
-/* of the first element that has it */
-const char *message_value(const xmlNode *message, const char *attribute);
 
 fencing_op_t *op_create(fencing_t *fencing, const xmlNode *msg, bool from_peer);
 void op_remove(fencing_op_t *op);
@@ -52,7 +49,7 @@ void op_broadcast_result(fencing_op_t *op, bool merged);
 
 /* Go on with the best peer and device, or give up. failed: the last result, NULL at the start. */
 void op_continue(fencing_op_t *op, fencing_peer_t *preferred);
-bool op_next_level(fencing_op_t *op, bool empty_ok);
+bool op_next_level(fencing_op_t *op);
 
 /* ---- fencing_history.c ---- */
 

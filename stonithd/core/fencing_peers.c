@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "pacemaker/common/config/fence_action.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
 
@@ -194,8 +195,7 @@ bool peer_has_verified(const fencing_op_t *op, const fencing_peer_t *peer)
 
 static bool device_available(const fencing_op_t *op, const char *id)
 {
-    bool not_by_itself =
-        text_is(op->action, "off") || text_is(op->action, "reboot") || text_is(op->action, "poweroff");
+    bool not_by_itself = action_fences(op->action);
 
     for (GList *item = op->peers; item != NULL; item = item->next) {
         const fencing_peer_t *peer = item->data;
@@ -266,7 +266,7 @@ fencing_peer_t *op_choose_peer(fencing_op_t *op, bool *wait)
         if (peer == NULL && op->phase != PHASE_ON) {
             peer = find_peer(op, device, WHO_TARGET, false);
         }
-    } while (peer == NULL && op_uses_topology(op) && op->phase != PHASE_ON && op_next_level(op, true));
+    } while (peer == NULL && op_uses_topology(op) && op->phase != PHASE_ON && op_next_level(op));
     return peer;
 }
 

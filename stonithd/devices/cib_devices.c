@@ -55,7 +55,7 @@ const char *cib_option_formerly(xmlNode *cib, const char *name)
 
 /* ---- the node ---- */
 
-static const xmlNode *node_entry(xmlNode *cib, const char *name)
+const xmlNode *cib_node_entry(xmlNode *cib, const char *name)
 {
     xml_foreach (node, cib_section(cib, "nodes"), "node") {
         if (same_word(xml_get(node, "uname"), name)) {
@@ -82,7 +82,7 @@ const char *cib_node_name(xmlNode *cib, unsigned id)
 
 unsigned cib_node_id(xmlNode *cib, const char *name)
 {
-    const xmlNode *node = name != NULL ? node_entry(cib, name) : NULL;
+    const xmlNode *node = name != NULL ? cib_node_entry(cib, name) : NULL;
 
     return node != NULL && !is_remote(node) ? xml_get_unsigned(node, "id") : 0;
 }
@@ -100,7 +100,7 @@ static const char *attribute_below(const xmlNode *node, const char *block, const
 
 bool cib_node_has_attribute(xmlNode *cib, const char *node, const char *attribute, const char *value)
 {
-    const char *found = attribute_below(node_entry(cib, node), "instance_attributes", attribute);
+    const char *found = attribute_below(cib_node_entry(cib, node), "instance_attributes", attribute);
 
     return found != NULL && strcmp(found, value) == 0;
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "pacemaker/common/config/fence_action.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/xml/xml.h"
@@ -415,11 +416,6 @@ int device_retries(const device_t *device, const char *action)
     return number_of(action_option(device, action, "retries"), 2);
 }
 
-static bool takes_delay(const char *action)
-{
-    return strcmp(action, "off") == 0 || strcmp(action, "reboot") == 0 || strcmp(action, "poweroff") == 0;
-}
-
 /* The delay that a map "node1:1s;node2:5" has for target: its own entry, else the first whose name target
  * begins with; 0 without any. */
 static int mapped_delay(const char *map, const char *target)
@@ -449,7 +445,7 @@ void device_delays(const device_t *device, const char *action, const char *targe
     int max = seconds_of(device_param(device, "pcmk_delay_max"));
 
     *base_s = *max_s = 0;
-    if (!takes_delay(action)) {
+    if (!action_fences(action)) {
         return;
     }
     if (base != NULL && strchr(base, ':') != NULL) {

@@ -9,6 +9,7 @@
 #define DEVICE_TARGETS_MAX 500000u       /* names in one target list; of each machine agents list two */
 #define DEVICE_LIST_MAX (64u << 20)      /* bytes of an agent's list */
 #define DYNAMIC_LIST_AGE_S 60            /* older lists are asked for again */
+#define WATCHDOG_DEVICE "watchdog"       /* the id of the device that stands for sbd */
 
 /* st_device_support_flags */
 #define DEVICE_LIST   0x01u

@@ -43,16 +43,6 @@ bool sbd_suits(long long sbd, long long timeout_ms)
 
 /* ---- records ---- */
 
-static const xmlNode *node_entry(xmlNode *cib, const char *name)
-{
-    xml_foreach(node, cib_section(cib, "nodes"), "node") {
-        if (same_word(xml_get(node, "uname"), name)) {
-            return node;
-        }
-    }
-    return NULL;
-}
-
 static const xmlNode *pair_of(const xmlNode *entry)
 {
     xml_foreach(set, entry, "instance_attributes") {
@@ -67,7 +57,7 @@ static const xmlNode *pair_of(const xmlNode *entry)
 
 const xmlNode *sbd_record_pair(xmlNode *cib, const char *node)
 {
-    return pair_of(node_entry(cib, node));
+    return pair_of(cib_node_entry(cib, node));
 }
 
 long long sbd_recorded(xmlNode *cib, const char *node)
@@ -94,7 +84,7 @@ static char *sbd_text(long long sbd)
 
 xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long long sbd)
 {
-    const xmlNode *entry = node_entry(cib, node), *old = pair_of(entry);
+    const xmlNode *entry = cib_node_entry(cib, node), *old = pair_of(entry);
     xmlNode *nodes = xml_new("nodes"), *update = xml_add(nodes, "node");
     xmlNode *set = xml_add(update, "instance_attributes"), *pair = xml_add(set, "nvpair");
     g_autofree char *value = sbd_text(sbd);

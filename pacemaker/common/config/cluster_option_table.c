@@ -2,17 +2,12 @@
 #include "config.h"
 
 #include "pacemaker/common/config/cluster_options.h"
+#include "pacemaker/common/config/fence_action.h"
 
 #include <glib.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-
-/* Unlike other words, these are not taken in any case. */
-static bool valid_fencing_action(const char *value)
-{
-    return strcmp(value, "reboot") == 0 || strcmp(value, "off") == 0 || strcmp(value, "poweroff") == 0;
-}
 
 static bool valid_positive(const char *value)
 {
@@ -220,7 +215,7 @@ const struct cluster_option cluster_options[] = {
      .values = "reboot, off, poweroff",
      .values_in_list = "reboot, off",
      .default_value = "reboot",
-     .valid = valid_fencing_action,
+     .valid = action_fences,
      .listed_by = OPTION_SCHEDULER,
      .short_desc = "What fencing does to a node",
      .long_desc = "With reboot the node can come back by itself; with off it stays down until someone "

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "stonithd/daemon/agent_error.h"
+#include "stonithd/fencer/agent_error.h"
 
 /* With one parameter; in_cib is what the CIB has in the place of its value. */
 static char *line_of(const char *errors, const char *name, const char *in_cib, const char *value)

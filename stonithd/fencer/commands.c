@@ -1,56 +1,46 @@
-/* Running fence agents: one queue a device, delays, limits, retries (fencer.md §6.2, §6.3). */
+/* The commands for a device: its queue, delays, the action limit and retries (fencer.md §6.2, §6.3). */
 #include "config.h"
-#include "stonithd/daemon/fenced.h"
+#include "stonithd/fencer/fencer_internal.h"
 
-#include <errno.h>
-#include <stdlib.h>
 #include <string.h>
-#include <strings.h>
-#include <sys/stat.h>
 
+#include "pacemaker/common/config/fence_action.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/time_format.h"
-#include "pacemaker/common/daemon/watchdog.h"
-#include "pacemaker/services/fence_agents.h"
-#include "pacemaker/services/proc.h"
-#include "pacemaker/services/services.h"
-#include "stonithd/daemon/agent_error.h"
+#include "stonithd/fencer/agent_error.h"
 
-#define QUEUE_MAX 10000u                 /* commands of one device */
+#define QUEUE_MAX 10000u /* commands of one device */
 #define RETRY_PAUSE_S 1u
 #define DEFAULT_TIMEOUT_S 60
 
 struct command {
+    fencer_t *fencer;
     device_t *device;
-    char *action;                        /* as requested */
-    char *target, *client_id;            /* or NULL */
+    char *action;             /* as requested */
+    char *target, *client_id; /* or NULL */
     int timeout_s;
     unsigned nodeid;
     unsigned attempts;
-    long long first_start_s;             /* monotonic */
-    bool waiting;                        /* for its delay, or the pause before a retry */
+    long long first_start_s; /* monotonic */
+    bool waiting;            /* for its delay */
     bool merged;
-    guint timer;
-    proc_t *proc;
-    GHashTable *params;                  /* what the last run got, with the secrets; or NULL */
+    fencer_timer_t timer;
+    unsigned run_id;    /* of its last run */
+    GHashTable *params; /* what the last run got, with the secrets; or NULL */
     command_done_fn done;
     void *arg;
 };
 
 /* What device_t.data is. */
 typedef struct {
-    GQueue pending;                      /* command_t */
-    unsigned active;                     /* commands out of pending, not done */
-    bool released;                       /* not in the table any more */
-    guint trigger;
+    GQueue pending;  /* command_t */
+    unsigned active; /* commands out of pending, not done */
+    bool released;   /* not in the table any more */
+    fencer_timer_t trigger;
 } queue_t;
-
-static long long now_s(void)
-{
-    return g_get_monotonic_time() / G_USEC_PER_SEC;
-}
 
 static queue_t *queue_of(device_t *device)
 {
@@ -64,9 +54,7 @@ static queue_t *queue_of(device_t *device)
 
 static void command_free(command_t *command)
 {
-    if (command->timer != 0) {
-        g_source_remove(command->timer);
-    }
+    fencer_disarm(command->fencer, &command->timer);
     g_clear_pointer(&command->params, g_hash_table_unref);
     g_free(command->action);
     g_free(command->target);
@@ -74,22 +62,29 @@ static void command_free(command_t *command)
     g_free(command);
 }
 
-static void free_if_idle(device_t *device)
+static void free_if_idle(fencer_t *f, device_t *device)
 {
     queue_t *queue = queue_of(device);
 
     if (queue->released && queue->active == 0 && g_queue_is_empty(&queue->pending)) {
-        if (queue->trigger != 0) {
-            g_source_remove(queue->trigger);
-        }
+        fencer_disarm(f, &queue->trigger);
         g_free(queue);
         device_free(device);
     }
 }
 
+/* The command has left its queue, and counts against the device's limit until it ends. */
+static void activate(command_t *command)
+{
+    fencer_t *f = command->fencer;
+
+    queue_of(command->device)->active++;
+    f->active = g_list_prepend(f->active, command);
+}
+
 /* ---- end of a command ---- */
 
-static void trigger(device_t *device);
+static void trigger(fencer_t *f, device_t *device);
 
 static void log_result(const command_t *command, const fence_result_t *result)
 {
@@ -108,21 +103,23 @@ static void log_result(const command_t *command, const fence_result_t *result)
 
 static void command_end(command_t *command, const fence_result_t *result)
 {
+    fencer_t *f = command->fencer;
     device_t *device = command->device;
 
-    queue_of(device)->active--;
+    f->active = g_list_remove(f->active, command);
     log_result(command, result);
-    if (fence_result_ok(result)
-        && (strcmp(command->action, "list") == 0 || strcmp(command->action, "monitor") == 0
-            || strcmp(command->action, "status") == 0)) {
+    if (fence_result_ok(result) &&
+        (strcmp(command->action, "list") == 0 || strcmp(command->action, "monitor") == 0 ||
+         strcmp(command->action, "status") == 0)) {
         device->verified = true;
     }
     command->done(command, result, command->arg);
     command_free(command);
+    queue_of(device)->active--;
     if (queue_of(device)->released) {
-        free_if_idle(device);
+        free_if_idle(f, device);
     } else {
-        trigger(device);
+        trigger(f, device);
     }
 }
 
@@ -139,21 +136,20 @@ static void end_with(command_t *command, int exit_status, int op_status, const c
 
 static void run_agent(command_t *command, int timeout_s);
 
-static gboolean on_retry(gpointer data)
+static void on_retry(void *data)
 {
     command_t *command = data;
-    int left = command->timeout_s - (int)(now_s() - command->first_start_s);
+    int left = command->timeout_s - (int)(fencer_monotonic_s(command->fencer) - command->first_start_s);
 
-    command->timer = 0;
     run_agent(command, left > 0 ? left : 1);
-    return G_SOURCE_REMOVE;
 }
 
 /* Another attempt, if the configuration and the time left allow one. */
 static bool retry(command_t *command)
 {
+    fencer_t *f = command->fencer;
     int max = device_retries(command->device, command->action);
-    long long elapsed = now_s() - command->first_start_s;
+    long long elapsed = fencer_monotonic_s(f) - command->first_start_s;
     long long left = command->timeout_s - elapsed;
 
     if ((int)command->attempts >= max) {
@@ -166,7 +162,7 @@ static bool retry(command_t *command)
     }
     log_info("Attempt %u to execute %s (%s). remaining timeout is %lld", command->attempts + 1,
              command->device->agent, command->action, left);
-    command->timer = g_timeout_add_seconds(RETRY_PAUSE_S, on_retry, command);
+    fencer_arm(f, &command->timer, RETRY_PAUSE_S, on_retry, command);
     return true;
 }
 
@@ -191,25 +187,38 @@ static void set_result(const command_t *command, const proc_result_t *run, int t
     result->errors = run->err[0] != '\0' ? g_strdup(run->err) : NULL;
 }
 
-static void on_agent_done(proc_t *proc, proc_result_t *run, void *arg)
+static command_t *find_run(const fencer_t *f, unsigned run_id)
 {
-    command_t *command = arg;
+    for (GList *item = f->active; item != NULL; item = item->next) {
+        command_t *command = item->data;
+
+        if (command->run_id == run_id) {
+            return command;
+        }
+    }
+    return NULL;
+}
+
+void fencer_on_agent_end(fencer_t *f, unsigned run_id, int pid, const proc_result_t *end)
+{
+    command_t *command = find_run(f, run_id);
+
+    must_hold(command != NULL, "run %u of a fence agent has ended, but no command waits for it", run_id);
+    const device_t *device = command->device;
+    g_autofree char *errors =
+        agent_errors_shown(end->err, device->params, command->params, metadata_known(f, device->agent));
+    proc_result_t shown = *end;
     fence_result_t result = {0};
 
-    command->proc = NULL;
-    if (run->out_cut) {
-        log_err("Output of %s for '%s' is too long: its middle is lost", command->device->id,
-                command->action);
+    if (end->out_cut) {
+        log_err("Output of %s for '%s' is too long: its middle is lost", device->id, command->action);
     }
-    g_autofree char *errors = run->err;
-
-    run->err = agent_errors_shown(errors, command->device->params, command->params,
-                                  metadata_known(command->device->agent));
-    set_result(command, run, command->timeout_s, &result);
-    if (run->err[0] != '\0') {
-        log_info("%s[%d] stderr: %s", command->device->agent, (int)proc_pid(proc), run->err);
+    if (errors[0] != '\0') {
+        log_info("%s[%d] stderr: %s", device->agent, pid, errors);
     }
-    if (fence_result_ok(&result) || run->timed_out || !retry(command)) {
+    shown.err = errors;
+    set_result(command, &shown, command->timeout_s, &result);
+    if (fence_result_ok(&result) || end->timed_out || !retry(command)) {
         command_end(command, &result);
     }
     fence_result_clear(&result);
@@ -220,81 +229,71 @@ static bool agent_is_watchdog(const device_t *device)
     return strcmp(device->agent, FENCE_WATCHDOG_AGENT) == 0 || strcmp(device->agent, "#watchdog") == 0;
 }
 
+/* Gives the command the device's parameters with their secrets. */
+static bool load_params(command_t *command)
+{
+    fencer_t *f = command->fencer;
+    GHashTableIter iter;
+    gpointer name, value;
+
+    g_clear_pointer(&command->params, g_hash_table_unref);
+    command->params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    g_hash_table_iter_init(&iter, command->device->params);
+    while (g_hash_table_iter_next(&iter, &name, &value)) {
+        g_hash_table_insert(command->params, g_strdup(name), g_strdup(value));
+    }
+    return f->fx->load_secrets == NULL || f->fx->load_secrets(f->arg, command->device->id, command->params);
+}
+
 /* Start the agent, or end the command when that is impossible. */
 static void run_agent(command_t *command, int timeout_s)
 {
-    device_t *device = command->device;
-    const char *action = device_real_action(device, command->action);
-    const char *alias = command->target != NULL ? device_alias(device, command->target) : NULL;
-    GHashTable *params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    GHashTableIter iter;
-    gpointer name, value;
-    int error = 0;
+    fencer_t *f = command->fencer;
+    const device_t *device = command->device;
 
-    g_hash_table_iter_init(&iter, device->params);
-    while (g_hash_table_iter_next(&iter, &name, &value)) {
-        g_hash_table_insert(params, g_strdup(name), g_strdup(value));
-    }
-    if (!svc_load_secrets(device->id, params)) {
-        g_hash_table_unref(params);
+    if (!load_params(command)) {
         end_with(command, CRM_EX_ERROR, EXEC_NO_SECRETS, "Failed to get CIB secrets");
         return;
     }
-    if (device->wants_nodeid && command->nodeid > 0) {
-        log_info("Passing '%u' as nodeid with fence action '%s' targeting %s", command->nodeid, action,
-                 command->target);
+    const fence_call_t call = {
+        .agent = device->agent,
+        .metadata = metadata_known(f, device->agent),
+        .action = device_real_action(device, command->action),
+        .target = command->target,
+        .alias = command->target != NULL ? device_alias(device, command->target) : NULL,
+        .nodeid = device->wants_nodeid ? command->nodeid : 0,
+        .params = command->params,
+    };
+    const fencer_run_t run = {++f->last_run_id, device, call, (unsigned)timeout_s};
+    fence_result_t failure = {0};
+
+    if (call.nodeid > 0) {
+        log_info("Passing '%u' as nodeid with fence action '%s' targeting %s", call.nodeid, call.action,
+                 call.target);
     }
-    fence_call_t call = {
-        .agent = device->agent, .metadata = metadata_known(device->agent), .action = action,
-        .target = command->target, .alias = alias, .nodeid = device->wants_nodeid ? command->nodeid : 0,
-        .params = params};
-    char *input = fence_agent_input(&call);
-    char *path = fence_agent_path(device->agent);
-    proc_spec_t spec = {
-        .name = device->agent, .path = path, .input = input, .timeout_ms = (unsigned)timeout_s * 1000,
-        .output_max = strcmp(action, "list") == 0 ? DEVICE_LIST_MAX : 0};
-    struct stat st;
     command->attempts++;
-    g_clear_pointer(&command->params, g_hash_table_unref);
-    command->params = g_hash_table_ref(params);
-    command->proc =
-        stat(path, &st) < 0 ? (error = errno, NULL) : proc_start(&spec, on_agent_done, command, &error);
-    if (command->proc == NULL) {
-        char *reason = g_strdup_printf("%s: %s", path, pcmk_strerror(error));
-        bool missing = error == ENOENT || error == ENOTDIR || error == EISDIR;
-
-        end_with(command,
-                 missing           ? CRM_EX_NOT_INSTALLED
-                 : error == EACCES ? CRM_EX_INSUFFICIENT_PRIV
-                                   : CRM_EX_ERROR,
-                 missing ? EXEC_NOT_INSTALLED : EXEC_ERROR, reason);
-        g_free(reason);
-    } else {
-        log_debug("Operation '%s' using %s runs as process %d for %ds", command->action, device->id,
-                  (int)proc_pid(command->proc), timeout_s);
+    command->run_id = run.id;
+    if (!f->fx->run_agent(f->arg, &run, &failure)) {
+        command_end(command, &failure);
+        fence_result_clear(&failure);
     }
-    g_free(path);
-    g_free(input);
-    g_hash_table_unref(params);
-}
-
-static bool is_fencing(const char *action)
-{
-    return strcmp(action, "off") == 0 || strcmp(action, "reboot") == 0 || strcmp(action, "poweroff") == 0;
 }
 
 static void begin(command_t *command)
 {
-    command->first_start_s = now_s();
+    fencer_t *f = command->fencer;
+
+    command->first_start_s = fencer_monotonic_s(f);
     if (agent_is_watchdog(command->device)) {
-        if (!is_fencing(command->action)) {
+        if (!action_fences(command->action)) {
             end_with(command, CRM_EX_OK, EXEC_DONE, NULL);
             return;
         }
-        if (fenced_watchdog_covers(fenced.own_name)) {
+        if (fencer_watchdog_covers(f, f->own_name)) {
             log_crit("Watchdog self-fencing (%s) of this node", command->action);
             /* at once: a controller that outlived sbd would record that this node has none */
-            node_reset("its fencing by watchdog");
+            f->fx->reset_self(f->arg);
+            return;
         }
     }
     run_agent(command, command->timeout_s);
@@ -302,15 +301,14 @@ static void begin(command_t *command)
 
 /* ---- queue ---- */
 
-static gboolean run_queue(gpointer data)
+static void run_queue(void *data)
 {
     device_t *device = data;
     queue_t *queue = queue_of(device);
     int limit = device_action_limit(device);
 
-    queue->trigger = 0;
     if (device->metadata_awaited) {
-        return G_SOURCE_REMOVE;
+        return;
     }
     for (GList *item = queue->pending.head; item != NULL && (limit < 0 || queue->active < (unsigned)limit);) {
         command_t *command = item->data;
@@ -320,43 +318,41 @@ static gboolean run_queue(gpointer data)
             continue;
         }
         g_queue_delete_link(&queue->pending, item);
-        queue->active++;
+        activate(command);
         begin(command);
-        item = queue->pending.head;      /* beginning may have ended others */
+        item = queue->pending.head; /* beginning may have ended others */
     }
-    return G_SOURCE_REMOVE;
 }
 
-static void trigger(device_t *device)
+static void trigger(fencer_t *f, device_t *device)
 {
     queue_t *queue = queue_of(device);
 
-    if (queue->trigger == 0) {
-        queue->trigger = g_idle_add_full(G_PRIORITY_DEFAULT, run_queue, device, NULL);
+    if (!queue->trigger.armed) {
+        fencer_arm(f, &queue->trigger, 0, run_queue, device);
     }
 }
 
-void commands_resume(device_t *device)
+void commands_resume(fencer_t *f, device_t *device)
 {
-    trigger(device);
+    trigger(f, device);
 }
 
-static gboolean on_delay_over(gpointer data)
+static void on_delay_over(void *data)
 {
     command_t *command = data;
 
-    command->timer = 0;
     command->waiting = false;
-    trigger(command->device);
-    return G_SOURCE_REMOVE;
+    trigger(command->fencer, command->device);
 }
 
 /* Delay before the action, seconds (§6.2). */
 static unsigned choose_delay(const device_t *device, const command_spec_t *spec, const command_t *command)
 {
+    fencer_t *f = command->fencer;
     int base = 0, max = 0;
 
-    if (spec->delay_s < 0 || !is_fencing(spec->action)) {
+    if (spec->delay_s < 0 || !action_fences(spec->action)) {
         return 0;
     }
     device_delays(device, spec->action, spec->target, &base, &max);
@@ -365,7 +361,8 @@ static unsigned choose_delay(const device_t *device, const command_spec_t *spec,
                  spec->action, device->id);
         base = max;
     }
-    int delay = spec->delay_s + base + (max != base ? g_random_int_range(0, max - base) : 0);
+    int delay =
+        spec->delay_s + base + (max != base ? (int)f->fx->random_below(f->arg, (unsigned)(max - base)) : 0);
     if (delay > 0) {
         log_notice("Delaying '%s' action targeting %s using %s for %ds | timeout=%ds requested_delay=%ds "
                    "base=%ds max=%ds",
@@ -375,49 +372,42 @@ static unsigned choose_delay(const device_t *device, const command_spec_t *spec,
     return (unsigned)delay;
 }
 
-typedef struct {
-    command_t *command;
-    const char *reason;
-} refusal_t;
-
-static gboolean on_refused(gpointer data)
+static void on_refused(void *command)
 {
-    refusal_t *refusal = data;
-
-    end_with(refusal->command, CRM_EX_ERROR, EXEC_ERROR, refusal->reason);
-    g_free(refusal);
-    return G_SOURCE_REMOVE;
+    end_with(command, CRM_EX_ERROR, EXEC_ERROR, "Too many commands wait for the device");
 }
 
-command_t *command_start(device_t *device, const command_spec_t *spec, command_done_fn done, void *arg)
+void command_start(fencer_t *f, device_t *device, const command_spec_t *spec, command_done_fn done, void *arg)
 {
     command_t *command = g_new0(command_t, 1);
     queue_t *queue = queue_of(device);
 
     *command = (command_t){
-        .device = device, .action = g_strdup(spec->action), .target = g_strdup(spec->target),
-        .client_id = g_strdup(spec->client_id), .nodeid = spec->nodeid, .done = done, .arg = arg,
+        .fencer = f,
+        .device = device,
+        .action = g_strdup(spec->action),
+        .target = g_strdup(spec->target),
+        .client_id = g_strdup(spec->client_id),
+        .nodeid = spec->nodeid,
+        .done = done,
+        .arg = arg,
     };
     int own_timeout_s = device_own_timeout(device, spec->action);
     command->timeout_s = own_timeout_s > 0     ? own_timeout_s
                          : spec->timeout_s > 0 ? spec->timeout_s
                                                : DEFAULT_TIMEOUT_S;
     if (g_queue_get_length(&queue->pending) >= QUEUE_MAX) {
-        refusal_t *refusal = g_new0(refusal_t, 1);
-
-        *refusal = (refusal_t){command, "Too many commands wait for the device"};
-        queue->active++;
-        g_idle_add(on_refused, refusal);
-        return command;
+        activate(command);
+        fencer_arm(f, &command->timer, 0, on_refused, command);
+        return;
     }
     unsigned delay = choose_delay(device, spec, command);
     if (delay > 0) {
         command->waiting = true;
-        command->timer = g_timeout_add_seconds(delay, on_delay_over, command);
+        fencer_arm(f, &command->timer, delay, on_delay_over, command);
     }
     g_queue_push_tail(&queue->pending, command);
-    trigger(device);
-    return command;
+    trigger(f, device);
 }
 
 const char *command_device(const command_t *command)
@@ -438,44 +428,48 @@ void commands_merge(const command_t *command, const fence_result_t *result)
     for (GList *item = copies; item != NULL; item = item->next) {
         command_t *other = item->data;
 
-        if (!fence_result_ok(result) || command->client_id == NULL || other->client_id == NULL
-            || same_word(command->client_id, other->client_id) || !same_word(command->target, other->target)
-            || strcmp(command->action, other->action) != 0) {
+        if (!fence_result_ok(result) || command->client_id == NULL || other->client_id == NULL ||
+            same_word(command->client_id, other->client_id) || !same_word(command->target, other->target) ||
+            strcmp(command->action, other->action) != 0) {
             continue;
         }
         log_notice("Merging fencing action '%s' targeting %s originating from client %s with identical "
                    "fencing request",
                    other->action, other->target != NULL ? other->target : "(none)", other->client_id);
         g_queue_remove(&queue->pending, other);
-        queue->active++;
+        activate(other);
         other->merged = true;
         command_end(other, result);
     }
     g_list_free(copies);
 }
 
-void commands_release_device(device_t *device, device_t *replacement)
+void commands_release_device(fencer_t *f, device_t *device, device_t *replacement)
 {
     queue_t *queue = queue_of(device);
     command_t *command;
 
     queue->released = true;
-    if (queue->trigger != 0) {
-        g_source_remove(queue->trigger);
-        queue->trigger = 0;
-    }
-    queue->active++;                     /* keeps the device until we are through */
+    fencer_disarm(f, &queue->trigger);
+    queue->active++; /* keeps the device until we are through */
     while ((command = g_queue_pop_head(&queue->pending)) != NULL) {
         if (replacement != NULL) {
             command->device = replacement;
             g_queue_push_tail(&queue_of(replacement)->pending, command);
-            trigger(replacement);
+            trigger(f, replacement);
         } else {
-            queue->active++;
+            activate(command);
             end_with(command, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE,
                      "Device was removed before action could be executed");
         }
     }
     queue->active--;
-    free_if_idle(device);
+    free_if_idle(f, device);
+}
+
+void commands_abandon(fencer_t *f)
+{
+    while (f->active != NULL) {
+        end_with(f->active->data, CRM_EX_ERROR, EXEC_CANCELLED, "The fencer stops");
+    }
 }

@@ -1,6 +1,6 @@
 /* Why a fence agent failed, in its own words and without the device's secrets (agent_error.h). */
 #include "config.h"
-#include "stonithd/daemon/agent_error.h"
+#include "stonithd/fencer/agent_error.h"
 
 #include <stdbool.h>
 #include <string.h>

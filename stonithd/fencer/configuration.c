@@ -1,0 +1,129 @@
+/* What a new configuration changes: the watchdog, the levels and the devices (fencer.md §4.5). */
+#include "config.h"
+#include "stonithd/fencer/fencer_internal.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "pacemaker/common/log.h"
+#include "pacemaker/common/xml/xml.h"
+#include "stonithd/devices/cib_devices.h"
+#include "stonithd/devices/self_fencing.h"
+
+static void update_watchdog(fencer_t *f)
+{
+    long long ms = watchdog_timeout_of(f->cib);
+
+    if (ms != f->watchdog_ms) {
+        if (ms < 0) {
+            log_notice("New watchdog timeout: twice the SBD_WATCHDOG_TIMEOUT of the target");
+        } else {
+            log_notice("New watchdog timeout %llds (was %llds)", ms / 1000, f->watchdog_ms / 1000);
+        }
+        f->watchdog_ms = ms;
+        if (ms == 0) {
+            g_ptr_array_set_size(f->watchdog_targets, 0);
+            devices_remove(f, WATCHDOG_DEVICE, true);
+        }
+    }
+}
+
+struct reading {
+    fencer_t *fencer;
+    bool has_watchdog;
+};
+
+static void add_device(device_t *device, const char *node, void *arg)
+{
+    struct reading *reading = arg;
+    fencer_t *f = reading->fencer;
+
+    if (strcmp(device->id, WATCHDOG_DEVICE) == 0) {
+        reading->has_watchdog = true;
+        if (f->watchdog_ms == 0) {
+            device_free(device);
+            return;
+        }
+    }
+    if (!f->fx->agent_exists(f->arg, device->agent)) {
+        g_free(device->name_space);
+        device->name_space = NULL;
+    }
+    devices_add(f, device, true);
+}
+
+/* The device that stands for every node's watchdog, when none is configured. */
+static void add_implicit_watchdog(fencer_t *f)
+{
+    GHashTable *params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+
+    g_hash_table_insert(params, g_strdup("pcmk_host_list"), g_strdup(f->own_name));
+    device_t *device = device_new(WATCHDOG_DEVICE, FENCE_WATCHDOG_AGENT, "internal", params, false);
+    devices_add(f, device, true);
+    g_ptr_array_set_size(f->watchdog_targets, 0); /* every node */
+}
+
+static void add_devices(fencer_t *f, struct iso_now now)
+{
+    struct reading reading = {.fencer = f};
+
+    cib_devices(f->cib, f->own_name, now, add_device, &reading);
+    if (!reading.has_watchdog && f->watchdog_ms != 0) {
+        add_implicit_watchdog(f);
+    }
+}
+
+static void update_topology(fencer_t *f)
+{
+    topology_t *topology = fencing_topology(f->core);
+
+    topology_clear(topology);
+    xml_foreach(level, cib_section(f->cib, "fencing-topology"), "fencing-level") {
+        fence_result_t result = {0};
+        char *desc = NULL;
+
+        topology_add(topology, level, &result, &desc);
+        fencer_notify_change(f, ST_NOTIFY_LEVEL_ADD, &result, desc, topology_size(topology));
+        fence_result_clear(&result);
+        g_free(desc);
+    }
+}
+
+/* *last is the section's text at the last call. */
+static bool section_changed(fencer_t *f, const char *name, char **last)
+{
+    const xmlNode *section = cib_section(f->cib, name);
+    char *text = section != NULL ? xml_text(section) : NULL;
+    bool changed = g_strcmp0(text, *last) != 0;
+
+    free(*last);
+    *last = text;
+    return changed;
+}
+
+/* Upstream's fencer keeps its devices when only an option, a default or a node attribute changes, so a
+ * cluster can still fence after symmetric-cluster=false, for example. */
+static void update_devices(fencer_t *f, struct iso_now now)
+{
+    bool new_resources = section_changed(f, "resources", &f->resources_text);
+    bool new_constraints = section_changed(f, "constraints", &f->constraints_text);
+
+    if (!new_resources && !new_constraints) {
+        add_devices(f, now);
+        return;
+    }
+    GPtrArray *before = devices_begin_cib_update(f);
+
+    add_devices(f, now);
+    devices_end_cib_update(f, before);
+}
+
+void fencer_configure(fencer_t *f, xmlNode *cib, struct iso_now now)
+{
+    f->cib = cib;
+    update_watchdog(f);
+    if (section_changed(f, "fencing-topology", &f->topology_text)) {
+        update_topology(f);
+    }
+    update_devices(f, now);
+}

@@ -1,0 +1,302 @@
+/* A fencer's life, its timers and messages, and what its operations ask of the rest of it. */
+#include "config.h"
+#include "stonithd/fencer/fencer_internal.h"
+
+#include <stdlib.h>
+
+#include "pacemaker/common/log.h"
+#include "pacemaker/common/must_hold.h"
+#include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
+#include "pacemaker/common/xml/message.h"
+#include "pacemaker/common/xml/xml.h"
+#include "stonithd/devices/cib_devices.h"
+#include "stonithd/devices/self_fencing.h"
+
+bool fencer_stands_alone(const fencer_t *f)
+{
+    return f->peers == NULL;
+}
+
+/* ---- time ---- */
+
+void fencer_arm(fencer_t *f, fencer_timer_t *timer, unsigned seconds, void (*fire)(void *data), void *data)
+{
+    fencer_disarm(f, timer);
+    *timer = (fencer_timer_t){.armed = true, .fire = fire, .data = data};
+    timer->handle = f->fx->arm(f->arg, timer, seconds);
+}
+
+void fencer_disarm(fencer_t *f, fencer_timer_t *timer)
+{
+    if (timer->armed) {
+        timer->armed = false;
+        f->fx->disarm(f->arg, timer->handle);
+    }
+}
+
+void fencer_on_timer(fencer_timer_t *timer)
+{
+    must_hold(timer->armed, "timer %llu of the fencer fires, but is not armed",
+              (unsigned long long)timer->handle);
+    timer->armed = false;
+    timer->fire(timer->data);
+}
+
+long long fencer_wall_s(const fencer_t *f)
+{
+    return f->fx->wall_us(f->arg) / G_USEC_PER_SEC;
+}
+
+long long fencer_monotonic_s(const fencer_t *f)
+{
+    return f->fx->monotonic_us(f->arg) / G_USEC_PER_SEC;
+}
+
+/* ---- messages ---- */
+
+void fencer_send(fencer_t *f, const char *node, const xmlNode *msg)
+{
+    if (!f->silent) {
+        f->fx->send(f->arg, node, msg);
+    }
+}
+
+void fencer_reply(fencer_t *f, const char *client_id, unsigned options, const xmlNode *msg)
+{
+    if (!f->silent) {
+        f->fx->reply(f->arg, client_id, options, msg);
+    }
+}
+
+void fencer_answer(fencer_t *f, const xmlNode *request, const char *from, const xmlNode *reply)
+{
+    if (from != NULL) {
+        fencer_send(f, from, reply);
+    } else {
+        fencer_reply(f, xml_get(request, "st_clientid"), (unsigned)xml_int_or(request, "st_callopt", 0),
+                     reply);
+    }
+}
+
+void fencer_notify(fencer_t *f, const char *type, const fence_result_t *result, const xmlNode *data)
+{
+    if (f->silent) {
+        return;
+    }
+    const fence_result_t ok = {.exit_status = CRM_EX_OK, .op_status = EXEC_DONE};
+    XML_AUTO xmlNode *msg = xml_new("notify");
+
+    xml_set(msg, "t", "st_notify");
+    xml_set(msg, "subt", type);
+    xml_set(msg, "st_op", type);
+    fence_result_to_xml(msg, result != NULL ? result : &ok);
+    if (data != NULL) {
+        message_add_child(msg, "st_calldata", data);
+    }
+    f->fx->notify(f->arg, type, msg);
+}
+
+void fencer_notify_change(fencer_t *f, const char *type, const fence_result_t *result, const char *id,
+                          unsigned active)
+{
+    XML_AUTO xmlNode *data = xml_new(type);
+
+    xml_set(data, "st_device_id", id);
+    xml_set_int(data, "st_active", active);
+    fencer_notify(f, type, result, data);
+}
+
+xmlNode *fencer_new_reply(const xmlNode *request, const fence_result_t *result, const xmlNode *data)
+{
+    static const char *const copied[] = {
+        "st_op", "st_callid", "st_clientid", "st_clientname", "st_remote_op", "st_callopt", "st_delegate",
+    };
+    xmlNode *reply = xml_new("st-reply");
+
+    xml_set(reply, "st_origin", "fenced_new_reply");
+    xml_set(reply, "t", "stonith-ng");
+    fence_result_to_xml(reply, result);
+    for (size_t i = 0; i < G_N_ELEMENTS(copied); i++) {
+        xml_set(reply, copied[i], xml_get(request, copied[i]));
+    }
+    if (data != NULL) {
+        message_add_child(reply, "st_calldata", data);
+    }
+    return reply;
+}
+
+void fencer_set_incomplete(fence_result_t *result)
+{
+    fence_result_set(result, CRM_EX_PROTOCOL, EXEC_INVALID,
+                     "Fencer API request missing required information (bug?)");
+}
+
+/* ---- what the operations ask for; arg is the fencer ---- */
+
+static void core_send(void *arg, const char *node, const xmlNode *msg)
+{
+    fencer_send(arg, node, msg);
+}
+
+static void core_reply(void *arg, const char *client_id, unsigned options, const xmlNode *msg)
+{
+    fencer_reply(arg, client_id, options, msg);
+}
+
+static void core_notify(void *arg, const char *type, const fence_result_t *result, const xmlNode *data)
+{
+    fencer_notify(arg, type, result, data);
+}
+
+typedef struct {
+    fencer_timer_t timer;
+    fencing_op_t *op;
+    enum fencing_timer which;
+} op_timer_t;
+
+static void on_op_timer(void *data)
+{
+    g_autofree op_timer_t *timer = data;
+
+    timer->op->timer[timer->which] = NULL;
+    fencing_on_timer(timer->op, timer->which);
+}
+
+static void core_disarm(void *arg, fencing_op_t *op, enum fencing_timer which)
+{
+    g_autofree op_timer_t *timer = g_steal_pointer(&op->timer[which]);
+
+    if (timer != NULL) {
+        fencer_disarm(arg, &timer->timer);
+    }
+}
+
+static void core_arm(void *arg, fencing_op_t *op, enum fencing_timer which, unsigned seconds)
+{
+    op_timer_t *timer = g_new(op_timer_t, 1);
+
+    core_disarm(arg, op, which);
+    *timer = (op_timer_t){.op = op, .which = which};
+    op->timer[which] = timer;
+    fencer_arm(arg, &timer->timer, seconds, on_op_timer, timer);
+}
+
+static void core_now(void *arg, long long *seconds, long *nsec)
+{
+    const fencer_t *f = arg;
+    int64_t now = f->fx->wall_us(f->arg);
+
+    *seconds = now / G_USEC_PER_SEC;
+    *nsec = (long)(now % G_USEC_PER_SEC) * 1000;
+}
+
+static void core_uuid(void *arg, char out[37])
+{
+    const fencer_t *f = arg;
+
+    f->fx->uuid(f->arg, out);
+}
+
+static bool may_turn_on(void *arg, const char *id)
+{
+    const device_t *device = devices_find(arg, id);
+
+    return device != NULL && (device->flags & DEVICE_ON) != 0 &&
+           !same_text(device_param(device, "pcmk_reboot_action"), "off");
+}
+
+static int delay_max_s(void *arg, const char *id, const char *action, const char *target)
+{
+    const device_t *device = devices_find(arg, id);
+    int base_s = 0, max_s = 0;
+
+    if (device != NULL) {
+        device_delays(device, action, target, &base_s, &max_s);
+    }
+    return max_s;
+}
+
+static bool node_has_attribute(void *arg, const char *node, const char *attribute, const char *value)
+{
+    const fencer_t *f = arg;
+
+    return cib_node_has_attribute(f->cib, node, attribute, value);
+}
+
+static unsigned watchdog_s(void *arg, const char *target)
+{
+    fencer_t *f = arg;
+
+    if (!fencer_watchdog_covers(f, target)) {
+        return 0;
+    }
+    unsigned seconds = self_fencing_wait_s(f->cib, target, f->fx->own_sbd_ms(f->arg));
+
+    if (seconds == 0) {
+        g_autofree char *problem = self_fencing_problem(target, sbd_recorded(f->cib, target), f->watchdog_ms);
+
+        log_err("%s", text_or(problem, "A negative stonith-watchdog-timeout needs "
+                                       "SBD_WATCHDOG_TIMEOUT here to fence this target"));
+    }
+    return seconds;
+}
+
+/* ---- the fencer itself ---- */
+
+fencer_t *fencer_new(const char *own_name, int pid, peers_t *peers, const fencer_effects_t *effects,
+                     void *arg)
+{
+    fencer_t *f = g_new(fencer_t, 1);
+    g_autofree char *client_name = g_strdup_printf(FENCED_NAME ".%d", pid);
+
+    *f = (fencer_t){
+        .fx = effects,
+        .arg = arg,
+        .own_name = g_strdup(own_name),
+        .peers = peers,
+        .watchdog_targets = g_ptr_array_new_with_free_func(g_free),
+        .device_by_id = g_hash_table_new(g_str_hash, g_str_equal),
+        .devices = g_ptr_array_new(),
+        .agents = metadata_table_new(),
+    };
+    f->core_ops = (fencing_ops_t){
+        .send = core_send,
+        .reply = core_reply,
+        .notify = core_notify,
+        .arm = core_arm,
+        .disarm = core_disarm,
+        .now = core_now,
+        .uuid = core_uuid,
+        .active_peers = fencer_active_peers,
+        .peer_active = fencer_peer_active,
+        .other_peer = fencer_other_peer,
+        .node_name = fencer_node_name,
+        .may_turn_on = may_turn_on,
+        .delay_max_s = delay_max_s,
+        .node_has_attribute = fencer_stands_alone(f) ? NULL : node_has_attribute,
+        .watchdog_s = watchdog_s,
+    };
+    f->core = fencing_new(own_name, client_name, &f->core_ops, f);
+    return f;
+}
+
+void fencer_free(fencer_t *f)
+{
+    fencing_free(f->core);
+    devices_remove_all(f);
+    f->silent = true; /* an agent that runs may yet succeed, so no result is reported for it */
+    commands_abandon(f);
+    while (!g_queue_is_empty(&f->awaiting_cib)) {
+        xml_free(g_queue_pop_head(&f->awaiting_cib));
+    }
+    g_hash_table_unref(f->agents);
+    g_ptr_array_unref(f->devices);
+    g_hash_table_unref(f->device_by_id);
+    g_ptr_array_unref(f->watchdog_targets);
+    free(f->resources_text);
+    free(f->constraints_text);
+    free(f->topology_text);
+    g_free(f->own_name);
+    g_free(f);
+}
