@@ -4,6 +4,7 @@
 
 #include <time.h>
 
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
 #include "tools/live/live_facts.h"
@@ -38,13 +39,7 @@ static void add_cluster(xmlNode *parent, const xmlNode *cib, const pe_sched *s)
 
 void feed_print_diagnosis(output_t *out, xmlNode *cib)
 {
-    time_t now = time(NULL);
-    struct tm local;
-    diagnosis_t *d;
-
-    localtime_r(&now, &local);
-    d = diagnosis_new(
-        &(struct pe_input){.cib = cib, .now = {.epoch = now, .offset = (int32_t)local.tm_gmtoff}});
+    diagnosis_t *d = diagnosis_new(&(struct pe_input){.cib = cib, .now = local_time_now()});
     g_autoptr(live_facts_t) facts = live_facts_for(d, cib);
 
     xml_add_taken(out_xml_parent(out), diagnosis_report(d));

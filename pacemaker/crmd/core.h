@@ -14,6 +14,7 @@
 #include "lrmd/client/lrmd_client.h"
 #include "pacemaker/cluster/cluster.h"
 #include "pacemaker/cluster/peers.h"
+#include "pacemaker/common/iso8601.h"
 
 typedef struct crmd crmd_t;
 
@@ -81,6 +82,7 @@ struct crmd_attr {
 struct crmd_ops {
     /* the world's clock and dice */
     long long (*wall)(void *arg);                      /* epoch seconds */
+    struct iso_now (*rule_time)(void *arg);            /* the same in the local time zone */
     long long (*mono_ms)(void *arg);
     void (*cpu_time)(void *arg, long long *sec, long long *usec);
     void (*uuid)(void *arg, char out[37]);

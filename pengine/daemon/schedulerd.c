@@ -13,6 +13,7 @@
 #include "cib/schema/schema.h"
 #include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/message.h"
@@ -49,15 +50,6 @@ static xmlNode *empty_graph(void)
     xml_set(graph, "transition_id", "0");
     xml_set(graph, "cluster-delay", "0");
     return graph;
-}
-
-static struct iso_now now_local(void)
-{
-    time_t now = time(NULL);
-    struct tm tm;
-
-    localtime_r(&now, &tm);
-    return (struct iso_now){.epoch = now, .offset = (int32_t)tm.tm_gmtoff};
 }
 
 /* Chooses where the input will be saved: errors of the configuration alone do not make a pe-error. False when
@@ -160,7 +152,7 @@ static int next_transition(const xmlNode *request)
 static void calculate(ipc_client_t *client, const xmlNode *request, xmlNode *cib)
 {
     struct pe_hooks hooks = {.message = message, .least = pe_least_of(daemon_log_level())};
-    struct iso_now now = now_local();
+    struct iso_now now = local_time_now();
     char *digest = xml_digest_v2(cib, false, SPELLING_2_1_5);
     bool repeated = schedulerd.digest != NULL && strcmp(digest, schedulerd.digest) == 0, save_it;
     enum schema_use use;

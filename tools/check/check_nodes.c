@@ -12,6 +12,7 @@
 #include "pacemaker/common/config/alert_config.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
@@ -161,15 +162,6 @@ static void print_cluster(struct cluster *c, const char *schema)
     json_end_object();
 }
 
-static struct iso_now local_now(void)
-{
-    time_t now = time(NULL);
-    struct tm fields = {0};
-
-    localtime_r(&now, &fields);
-    return (struct iso_now){.epoch = now, .offset = (int32_t)fields.tm_gmtoff};
-}
-
 static void describe(xmlNode *cib, const char *schema, const GPtrArray *given)
 {
     XML_AUTO xmlNode *status = xml_first(cib, "status") != NULL ? xml_copy(xml_first(cib, "status")) : NULL;
@@ -178,7 +170,7 @@ static void describe(xmlNode *cib, const char *schema, const GPtrArray *given)
     g_autoptr(GHashTable) placed = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     g_autoptr(GHashTable) metadata =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)xml_free);
-    const struct pe_input input = {.cib = cib, .now = local_now(), .status_only = true};
+    const struct pe_input input = {.cib = cib, .now = local_time_now(), .status_only = true};
 
     xml_free(xml_first(cib, "status"));
     add_unknown_nodes(cib, given, input.now);

@@ -9,6 +9,7 @@
 
 #include "cib/schema/schema.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/xml/input.h"
 #include "pacemaker/common/config/rules.h"
 #include "pacemaker/common/command/tool.h"
@@ -176,12 +177,9 @@ static xmlNode *read_cib(output_t *out, crm_exit_t *status)
 
 static bool take_date(output_t *out, struct iso_now *now)
 {
-    time_t clock = time(NULL);
     struct iso_time given;
-    struct tm fields;
 
-    localtime_r(&clock, &fields);
-    *now = (struct iso_now){.epoch = clock, .offset = (int32_t)fields.tm_gmtoff};
+    *now = local_time_now();
     if (opt.date == NULL) {
         return true;
     }

@@ -8,6 +8,7 @@
 
 #include "cib/schema/schema.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/xml/input.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/command/tool.h"
@@ -195,14 +196,10 @@ static void give_advice(struct check *c, xmlNode *cib, pe_sched *s)
 static void check_content(struct check *c, xmlNode *cib)
 {
     struct pe_hooks hooks = {.message = message, .arg = c};
-    time_t now = time(NULL);
-    struct pe_input input = {.cib = cib, .now = {.epoch = now}, .hooks = &hooks};
+    struct pe_input input = {.cib = cib, .now = local_time_now(), .hooks = &hooks};
     pe_sched *s;
-    struct tm tm;
 
     hooks.least = pe_least_of(MAX(daemon_log_level(), LOG_WARNING));
-    localtime_r(&now, &tm);
-    input.now.offset = (int32_t)tm.tm_gmtoff;
     s = pe_unpack(&input);
     if (xml_first(cib, "status") != NULL) {
         pe_decide(s);
@@ -217,7 +214,7 @@ static void check_content(struct check *c, xmlNode *cib)
 /* Only of the running cluster: a shell that checks a change must not be held up by the state of a node. */
 static void check_watchdog(struct check *c, xmlNode *cib)
 {
-    const struct iso_now now = {.epoch = time(NULL)};
+    const struct iso_now now = local_time_now();
     g_autoptr(GPtrArray) problems = self_fencing_problems(cib, now);
     g_autoptr(GPtrArray) delays = self_fencing_delays(cib, now);
 

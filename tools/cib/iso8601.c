@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/command/tool.h"
 
@@ -60,15 +61,6 @@ static const GOptionEntry modifiers[] = {
     {"week", 'W', 0, G_OPTION_ARG_NONE, &opt.week, "Print dates as year, week and weekday: 2031-W09-6", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
-
-static struct iso_now current_time(void)
-{
-    time_t now = time(NULL);
-    struct tm fields;
-
-    localtime_r(&now, &fields);
-    return (struct iso_now){.epoch = now, .offset = (int32_t)fields.tm_gmtoff};
-}
 
 /* The date part in the form asked for, the clock as always. */
 static const char *date_text(const struct iso_time *t, char out[TEXT_SIZE])
@@ -176,7 +168,7 @@ static void show_period(output_t *out, const struct iso_time *from, const struct
 
 static crm_exit_t run(output_t *out)
 {
-    struct iso_now now = current_time();
+    struct iso_now now = local_time_now();
     struct iso_time start, from, to;
     struct iso_duration length;
     char text[TEXT_SIZE];

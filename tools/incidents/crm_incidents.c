@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/command/tool.h"
@@ -39,14 +40,12 @@ static const GOptionEntry options[] = {
 
 static bool take_time(output_t *out, const char *text, long long now, long long *epoch)
 {
-    time_t present = (time_t)now;
-    struct tm local;
     struct iso_time given;
 
     if (text == NULL) {
         return true;
     }
-    struct iso_now here = {.epoch = now, .offset = (int)localtime_r(&present, &local)->tm_gmtoff};
+    struct iso_now here = local_time_at((time_t)now);
 
     if (!iso_parse(text, &here, &given)) {
         out_tool_err(out, "'%s' is no time: write it as \"2026-01-31 10:00:00\"", text);

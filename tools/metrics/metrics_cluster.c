@@ -8,6 +8,7 @@
 
 #include "stonithd/client/stonith_client.h"
 #include "tools/metrics/metrics_internal.h"
+#include "pacemaker/common/daemon/local_time.h"
 
 /* ---- the cluster as a whole ---- */
 
@@ -172,13 +173,10 @@ static void collect_resource(metrics_t *m, const pe_rsc *r, struct place in)
 void metrics_cluster(metrics_t *m, xmlNode *cib, bool live)
 {
     gint64 started = g_get_monotonic_time();
-    time_t now = time(NULL);
-    struct tm tm;
     pe_sched *s;
 
     if (cib != NULL) {
-        localtime_r(&now, &tm);
-        const struct pe_input input = {.cib = cib, .now = {.epoch = now, .offset = (int32_t)tm.tm_gmtoff}};
+        const struct pe_input input = {.cib = cib, .now = local_time_now()};
 
         s = pe_unpack(&input);
         collect_options(m, s);

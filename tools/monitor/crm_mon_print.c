@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/inspect.h"
 #include "tools/status/status_fencing.h"
@@ -125,11 +126,7 @@ static const char **names_of(pe_sched *s, const char *what)
 
 static struct pe_input input_of(const struct mon_data *data)
 {
-    time_t now = time(NULL);
-    struct tm tm;
-
-    localtime_r(&now, &tm);
-    return (struct pe_input){.cib = data->cib, .now = {.epoch = now, .offset = (int32_t)tm.tm_gmtoff}};
+    return (struct pe_input){.cib = data->cib, .now = local_time_now()};
 }
 
 static pe_sched *unpack(const struct pe_input *input, bool constraints)

@@ -10,6 +10,7 @@
 
 #include "lrmd/client/lrmd_client.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/daemon/local_time.h"
 
 #define FORMATS "text,xml,none"
 #define LETTERS "GHINSTdginpstuvx"
@@ -279,15 +280,6 @@ static void add_command_groups(GOptionContext *context)
 
 /* ---- the cluster's state ---- */
 
-static struct iso_now local_now(void)
-{
-    time_t now = time(NULL);
-    struct tm tm;
-
-    localtime_r(&now, &tm);
-    return (struct iso_now){.epoch = now, .offset = (int32_t)tm.tm_gmtoff};
-}
-
 /* The first resource configured under an id that only its instances have, as "ID:0". */
 static pe_rsc *first_instance(pe_rsc *const *list, uint32_t n, const char *id, bool any)
 {
@@ -321,7 +313,7 @@ int res_refresh(struct res *r)
     pe_free(r->s);
     xml_free(r->doc);
     r->doc = doc;
-    r->s = pe_unpack(&(struct pe_input){.cib = doc, .now = local_now()});
+    r->s = pe_unpack(&(struct pe_input){.cib = doc, .now = local_time_now()});
     r->rsc = named_resource(r->s, r->o.resource);
     r->node = r->o.node != NULL ? pe_node_by_name(r->s, r->o.node) : NULL;
     return 0;

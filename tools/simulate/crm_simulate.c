@@ -12,6 +12,7 @@
 #include "cib/schema/schema.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/dot.h"
 #include "pengine/rehearsal/live_quorum.h"
@@ -125,21 +126,6 @@ static const GOptionEntry sources[] = {
 
 /* ---- time ---- */
 
-static int32_t zone_offset(time_t when)
-{
-    struct tm tm;
-
-    localtime_r(&when, &tm);
-    return (int32_t)tm.tm_gmtoff;
-}
-
-static struct iso_now system_now(void)
-{
-    time_t now = time(NULL);
-
-    return (struct iso_now){.epoch = now, .offset = zone_offset(now)};
-}
-
 /* Time of the calculation; says so when it is not the real one. */
 static void effective_time(output_t *out, const xmlNode *cib, bool print, struct iso_now *now)
 {
@@ -147,18 +133,18 @@ static void effective_time(output_t *out, const xmlNode *cib, bool print, struct
     char text[48];
     int64_t recorded = pe_cib_time(cib);
 
-    *now = system_now();
+    *now = local_time_now();
     if (opt.date != NULL) {
         if (iso_parse(opt.date, now, &t)) {     /* else it stays at the real time, like the reference's */
             now->epoch = iso_epoch(&t);
-            now->offset = zone_offset((time_t)now->epoch);
+            now->offset = local_time_at((time_t)now->epoch).offset;
         }
         if (print) {
             out_info(out, "Setting effective cluster time: %s", opt.date);
         }
     } else if (recorded >= 0) {
         now->epoch = recorded;
-        now->offset = zone_offset((time_t)recorded);
+        now->offset = local_time_at((time_t)recorded).offset;
         if (print) {
             t = iso_from_epoch(recorded, now->offset);
             out_info(out, "Using the original execution date of: %s", iso_text(&t, text));

@@ -7,6 +7,7 @@
 #include <time.h>
 #include <glib.h>
 
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/xml/xml.h"
 #include "stonithd/devices/self_fencing.h"
@@ -261,9 +262,9 @@ static void summary_unreplicated(const struct status_view *v)
 
 static void summary_watchdog(const struct status_view *v, int64_t now)
 {
-    g_autoptr(GPtrArray) problems = self_fencing_problems(v->s->cib, (struct iso_now){.epoch = now});
+    g_autoptr(GPtrArray) problems = self_fencing_problems(v->s->cib, local_time_at(now));
 
-    g_ptr_array_extend_and_steal(problems, self_fencing_delays(v->s->cib, (struct iso_now){.epoch = now}));
+    g_ptr_array_extend_and_steal(problems, self_fencing_delays(v->s->cib, local_time_at(now)));
     for (guint i = 0; i < problems->len; i++) {
         out_info(v->out, "WARNING: %s", (const char *)g_ptr_array_index(problems, i));
     }

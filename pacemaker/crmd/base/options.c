@@ -58,7 +58,7 @@ static void option_put(void *arg, const char *name, const char *value, bool over
 
 static void options_unpack(struct crmd *c, xmlNode *config)
 {
-    struct rule_context context = {.now = {.epoch = c->ops.wall(c->arg)}};
+    struct rule_context context = {.now = c->ops.rule_time(c->arg)};
     struct nvset_sink sink = {option_put, c->options};
 
     nvsets_unpack(config, "cluster_property_set", &context, "cib-bootstrap-options", false, &sink);

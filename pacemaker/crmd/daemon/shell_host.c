@@ -1,4 +1,5 @@
 /* Clocks, timers, load, the watchdog and files of the host the controller runs on. */
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/crmd/daemon/shell.h"
 
 #include <bzlib.h>
@@ -25,6 +26,11 @@ static long long do_wall(void *arg)
 {
     (void)arg;
     return (long long)time(NULL);
+}
+
+static struct iso_now do_rule_time(void *arg)
+{
+    return local_time_now();
 }
 
 static long long do_mono(void *arg)
@@ -260,6 +266,7 @@ static void do_quit(void *arg, int status)
 void shell_host_ops(struct crmd_ops *ops)
 {
     ops->wall = do_wall;
+    ops->rule_time = do_rule_time;
     ops->mono_ms = do_mono;
     ops->cpu_time = do_cpu_time;
     ops->uuid = do_uuid;

@@ -61,7 +61,7 @@ void watchdog_free(struct watchdog *w)
 
 static bool is_expected(struct crmd *c, const char *node)
 {
-    struct iso_now now = {.epoch = c->ops.wall(c->arg)};
+    struct iso_now now = c->ops.rule_time(c->arg);
 
     return c->lrm->watchdog->cib != NULL && self_fencing_expected(c->lrm->watchdog->cib, node, now);
 }
@@ -120,7 +120,7 @@ static bool lacks_sbd(const struct watchdog *w)
 static bool fails_older_fencer(struct crmd *c)
 {
     const struct watchdog *w = c->lrm->watchdog;
-    struct iso_now now = {.epoch = c->ops.wall(c->arg)};
+    struct iso_now now = c->ops.rule_time(c->arg);
 
     if (w->former_timeout_ms == 0 || sbd_suits(w->sbd, w->former_timeout_ms) ||
         bool_parse(cib_option_formerly(w->cib, "fencing-enabled")) == 0) {

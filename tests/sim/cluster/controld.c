@@ -22,6 +22,11 @@ static long long on_wall(void *arg)
     return host_wall(((struct daemon *)arg)->host);
 }
 
+static struct iso_now on_rule_time(void *arg)
+{
+    return (struct iso_now){.epoch = on_wall(arg)};
+}
+
 static long long on_mono(void *arg)
 {
     return host_mono_ms(((struct daemon *)arg)->host);
@@ -202,6 +207,7 @@ static void on_quit(void *arg, int status)
 
 static struct crmd_ops ops = {
     .wall = on_wall,
+    .rule_time = on_rule_time,
     .mono_ms = on_mono,
     .cpu_time = on_cpu_time,
     .uuid = on_uuid,

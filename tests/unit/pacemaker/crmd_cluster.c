@@ -203,6 +203,11 @@ static long long op_wall(void *arg)
     return 1700000000 + node->vc->now / 1000;
 }
 
+static struct iso_now op_rule_time(void *arg)
+{
+    return (struct iso_now){.epoch = op_wall(arg)};
+}
+
 static long long op_mono(void *arg)
 {
     const struct vnode *node = arg;
@@ -764,6 +769,7 @@ static void op_quit(void *arg, int status)
 
 static const struct crmd_ops virtual_ops = {
     .wall = op_wall,
+    .rule_time = op_rule_time,
     .mono_ms = op_mono,
     .cpu_time = op_cpu,
     .uuid = op_uuid,
