@@ -3,8 +3,10 @@
 # HTML report. It fails if a test fails, after the report.
 #
 #   coverage.sh FOLDER TEST...
+#   coverage.sh --conditions [--help]     the conditions of the cores instead (tests/cores/README.md)
 set -u -o pipefail
 top=$(cd "$(dirname "$0")/.." && pwd)
+[ "${1-}" != --conditions ] || exec "$top/tests/cores/conditions.py" "${@:2}"
 build=${1:?usage: coverage.sh FOLDER TEST...}
 shift
 . "$top/tests/prepare.sh"

@@ -6,7 +6,7 @@ build_packages="autoconf automake libtool pkg-config gcc libc6-dev make libqb-de
 package_packages="build-essential debhelper"
 lab_packages="python3 systemd systemd-container iproute2 nftables curl tar util-linux"
 test_packages="libcmocka-dev libxslt1-dev bzip2 xz-utils procps psmisc libxml2-utils xsltproc openssl
- debootstrap"
+ debootstrap python3-clang"
 lint_packages="clang-format clang-tidy cppcheck shellcheck pyflakes3 mypy eslint"
 machine_packages="qemu-system-x86 socat e2fsprogs $package_packages"
 full_packages="clang libclang-rt-dev chromium chromium-driver groff-base man-db $package_packages"

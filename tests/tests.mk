@@ -9,7 +9,7 @@ TESTS += tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-mem
 	tests/lint/check-citations.py tests/lint/check-layers.py tests/lint/check-calls.py tests/lint/check-lint.py \
 	tests/lint/check-links.py tests/lint/check-differences.py tests/lint/check-dist.sh
 TESTS += tests/unit/test_run_tests.py tests/unit/test_soak.py tests/unit/test_configure.sh \
-	tests/unit/test_make_targets.py
+	tests/unit/test_make_targets.py tests/cores/test_bugs.py
 LONG_TESTS += tests/lint/check-libxml2.sh tests/distcheck.sh tests/test_coverage.sh tests/lab/test_cross.py
 
 LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py \

@@ -24,7 +24,7 @@ from tracked import changed, tracked
 PASSED = os.path.join(tree.BUILD, "lint-passed")
 SETTINGS = [".clang-format", ".clang-tidy", ".eslintrc.json", "tests/lint/check-lint.py"]
 INCLUDE = re.compile(rb'(?m)^#include ["<](\S+)[">]')
-SHELL_LIBRARIES = ["tests/lib/tap.sh", "tests/prepare.sh"]
+SHELL_LIBRARIES = ["tests/lib/tap.sh", "tests/prepare.sh", "tests/lists.sh"]
 EXEMPT = "tests/lint/check-lint.exempt"
 CPPCHECK = ["cppcheck", "--quiet", "--std=c11", "--enable=warning,portability", "--inline-suppr",
             "--suppress=missingInclude", "--suppress=unknownMacro", "--error-exitcode=1",

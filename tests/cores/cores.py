@@ -1,0 +1,50 @@
+"""The cores that keep Quorate's guarantees: their files, and their own tests."""
+import dataclasses
+
+
+@dataclasses.dataclass
+class Core:
+    files: list[str]
+    tests: str                                                      # a pattern for tests of ./check --quick
+    programs: list[str] = dataclasses.field(default_factory=list)   # what the scripts among them run
+    left_out: str = ""                                              # functions that only log, print or parse
+
+
+def sources(folder: str, names: str) -> list[str]:
+    return [f"{folder}/{name}.c" for name in names.split()]
+
+
+CORES = {
+    "votequorum": Core(
+        sources("corosync/services", "votequorum_config votequorum_core votequorum_device "
+                                     "votequorum_message"),
+        tests=r"test_votequorum|test_services|totem-sim",
+    ),
+    "totem": Core(
+        sources("corosync/totem", "apart commit dispute gather operational recovery recv_commit recv_join "
+                                  "recv_merge silence timers"),
+        tests=r"test_totem|totem-sim",
+    ),
+    "replication": Core(
+        sources("cib/replication", "core_calls core_commit core_exchange core_stamp core_sync stamp"),
+        tests=r"test_cib_(core|terms|generations)|test_replication|cluster-sim",
+    ),
+    "scheduler": Core(
+        sources("pengine/unpack", "history history_apply history_migration status")
+        + sources("pengine/actions", "claims fencing probes"),
+        tests=r"pengine/test_(scheduler(?!_hostile)|claims|remote_migration)|conformance/scheduler"
+              r"|cluster-sim",
+        programs=["tools/crm_simulate", "crm_resource", "xml/pacemaker-3.9.rng"],
+    ),
+    "controller": Core(
+        sources("pacemaker", "cluster/election crmd/membership/elect")
+        + sources("pacemaker/crmd/join", "join_client join_dc join_sync")
+        + sources("pacemaker/crmd/transition", "claims claims_table fencing te_results"),
+        tests=r"test_crmd|test_election|cluster-sim",
+    ),
+    "fencer": Core(
+        sources("stonithd", "core/fencing_core core/fencing_peers devices/self_fencing")
+        + sources("stonithd/fencer", "commands jobs search"),
+        tests=r"unit/stonithd/[^.]*$|cluster-sim",
+    ),
+}
