@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "pacemaker/common/config/fence_action.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/must_hold.h"
@@ -40,6 +41,7 @@ static void notify_history(fencing_t *f)
 /* ---- the end, as every node sees it ---- */
 
 static void finish(fencing_op_t *op, const xmlNode *broadcast, bool merged);
+static void resume_predecessors(const fencing_op_t *successor);
 
 static void finish_merged(fencing_op_t *op, const xmlNode *broadcast)
 {
@@ -87,6 +89,7 @@ static void finish(fencing_op_t *op, const xmlNode *broadcast, bool merged)
     f->ops->notify(f->arg, ST_NOTIFY_FENCE, &op->result, data);
     notify_history(f);
     finish_merged(op, broadcast);
+    resume_predecessors(op);
 }
 
 void fencing_on_broadcast(fencing_t *f, const char *from, const xmlNode *msg)
@@ -396,7 +399,7 @@ void op_continue(fencing_op_t *op, fencing_peer_t *preferred)
     bool wait = false;
     fencing_peer_t *peer = preferred != NULL ? preferred : op_choose_peer(op, &wait);
 
-    op->waiting = false;
+    op->waiting = op->awaits_successor = false;
     if (peer != NULL) {
         ask_peer(op, peer);
     } else if (wait) {
@@ -454,6 +457,51 @@ void fencing_on_query_reply(fencing_t *f, const char *from, const xmlNode *reply
         }
     } else if (peer != NULL && !same_word(from, op->target) && peer_has_verified(op, peer)) {
         op_continue(op, peer);
+    }
+}
+
+/* A request is not merged into an operation whose target has joined since, so two equal ones can run. The
+ * later one's success also answers the earlier request, whose next attempt would fence the node again. */
+static void note_successor(fencing_t *f, const fencing_op_t *later)
+{
+    for (GList *item = f->order.head; item->data != later; item = item->next) {
+        fencing_op_t *op = item->data;
+        bool equal = same_word(op->target, later->target) && text_is(op->asked_action, later->asked_action);
+
+        if (equal && op->owner && op->target_joined && action_fences(op->asked_action)) {
+            text_replace(&op->successor_id, later->id);
+        }
+    }
+}
+
+/* An attempt has failed. The wait for a successor leaves time for an attempt of our own. */
+static void try_again(fencing_op_t *op)
+{
+    const fencing_op_t *successor = fencing_find(op->fencing, op->successor_id);
+
+    if (successor == NULL || successor->target_joined || successor->state == FENCING_FAILED) {
+        op_continue(op, NULL);
+    } else if (successor->state == FENCING_DONE) {
+        log_notice("Not retrying '%s' targeting %s for %s: a later request has succeeded", op->asked_action,
+                   op->target, op_client(op));
+        text_replace(&op->delegate, successor->delegate);
+        fence_result_copy(&op->result, &successor->result);
+        op_broadcast_result(op, true);
+    } else {
+        op->awaits_successor = true;
+        op_arm(op, TIMER_DEVICE, (unsigned)op->base_timeout_s / 2);
+    }
+}
+
+static void resume_predecessors(const fencing_op_t *successor)
+{
+    for (GList *item = successor->fencing->order.head; item != NULL; item = item->next) {
+        fencing_op_t *op = item->data;
+
+        if (op->awaits_successor && !op_finished(op) && text_is(op->successor_id, successor->id)) {
+            op_disarm(op, TIMER_DEVICE);
+            try_again(op);
+        }
     }
 }
 
@@ -546,7 +594,7 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
                      text_or(device, "device"), exec_status_str(op->result.op_status), op->target);
             next_device(op);
         } else if (op_next_level(op)) {
-            op_continue(op, NULL);
+            try_again(op);
         } else {
             op->state = FENCING_FAILED;
             op_broadcast_result(op, false);
@@ -557,7 +605,7 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
     } else if (ok || op->result.op_status == EXEC_TIMEOUT) {
         op_broadcast_result(op, false);
     } else {
-        op_continue(op, NULL);
+        try_again(op);
     }
 }
 
@@ -604,6 +652,9 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
         } else {
             fail(op, CRM_EX_ERROR, EXEC_TIMEOUT, TIMEOUT_TEXT);
         }
+    } else if (op->awaits_successor) {
+        g_clear_pointer(&op->successor_id, g_free);
+        op_continue(op, NULL);
     } else if (op->watchdog_wait) {
         end_watchdog_wait(op);
     } else {
@@ -616,7 +667,7 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
         } else if (op_uses_topology(op) && !op_next_level(op)) {
             op_broadcast_result(op, false);
         } else {
-            op_continue(op, NULL);
+            try_again(op);
         }
     }
 }
@@ -811,6 +862,9 @@ void fencing_on_query(fencing_t *f, const xmlNode *query)
     }
     if (id != NULL && fencing_find(f, id) == NULL && op_create(f, query, true) != NULL) {
         notify_history(f);
+    }
+    if (fencing_find(f, id) != NULL) {
+        note_successor(f, fencing_find(f, id));
     }
 }
 

@@ -74,6 +74,8 @@ struct fencing_op {
     bool only_watchdog;                  /* and no device is left to try */
     bool reset_ordered;                  /* the target's own fencer was told to reset its node */
     char *relay_id;                      /* placeholder at the node that relayed this to us */
+    char *successor_id;                  /* an equal operation that began after the target had joined */
+    bool awaits_successor;               /* before its own next attempt */
     fencing_op_t *merged_into;           /* the equal operation whose result is ours */
     GList *merged;                       /* fencing_op_t */
     void *timer[TIMER_COUNT];            /* the shell's */

@@ -117,6 +117,7 @@ static void op_free(fencing_op_t *op)
     g_free(op->client_node);
     g_free(op->delegate);
     g_free(op->relay_id);
+    g_free(op->successor_id);
     g_free(op);
 }
 

@@ -702,6 +702,83 @@ static void test_no_merge_when_the_target_was_back(void **state)
            "it was back meanwhile\n");
 }
 
+#define RETRY "timer device 12\nask node1 to off node3 using - within 10\n"
+#define SUCCESS "broadcast off of node3: rc=0 status=0\n"
+
+/* node2 runs the agent for our request. The target returns, and node2 begins an operation of its own. */
+static void begin_two_operations(const char *later_action)
+{
+    XML_AUTO xmlNode *query =
+        xml_parse("<q st_remote_op='later' st_origin='node2' st_target='node3'/>", NULL);
+
+    ask("node3", "off", 10);
+    answer("node2", "<st_device_id id='d1' st_monitor_verified='1'/>");
+    answer("node1", "<st_device_id id='d1'/>");
+    fencing_peer_joined(world.fencing, "node3");
+    xml_set(query, "st_device_action", later_action);
+    fencing_on_query(world.fencing, query);
+    g_string_truncate(world.story, 0);
+}
+
+static void end_later_operation(int rc)
+{
+    XML_AUTO xmlNode *msg = xml_parse("<st-reply st_remote_op='later' op-status='0'/>", NULL);
+
+    xml_set_int(msg, "rc-code", rc);
+    fencing_on_broadcast(world.fencing, "node2", msg);
+}
+
+static void test_no_retry_after_a_later_success(void **state)
+{
+    begin_two_operations("off");
+    end_later_operation(0);
+    expect("notify off of node3 by node2 state=2\n");
+    done("node2", "d1", 1, EXEC_DONE);
+    expect(SUCCESS);
+}
+
+static void test_retry_waits_for_a_later_operation(void **state)
+{
+    begin_two_operations("off");
+    done("node2", "d1", 1, EXEC_DONE);
+    expect("timer device 5\n");
+    end_later_operation(0);
+    expect("notify off of node3 by node2 state=2\n" SUCCESS);
+}
+
+static void test_retry_when_the_later_operation_fails(void **state)
+{
+    begin_two_operations("off");
+    done("node2", "d1", 1, EXEC_DONE);
+    end_later_operation(1);
+    expect("timer device 5\nnotify off of node3 by node2 state=4\n" RETRY);
+}
+
+static void test_retry_when_the_later_operation_hangs(void **state)
+{
+    begin_two_operations("off");
+    done("node2", "d1", 1, EXEC_DONE);
+    ring(TIMER_DEVICE);
+    expect("timer device 5\n" RETRY);
+}
+
+static void test_retry_when_the_target_is_back_again(void **state)
+{
+    begin_two_operations("off");
+    end_later_operation(0);
+    fencing_peer_joined(world.fencing, "node3");
+    done("node2", "d1", 1, EXEC_DONE);
+    expect("notify off of node3 by node2 state=2\n" RETRY);
+}
+
+static void test_retry_after_another_action(void **state)
+{
+    begin_two_operations("on");
+    end_later_operation(0);
+    done("node2", "d1", 1, EXEC_DONE);
+    expect("notify on of node3 by node2 state=2\n" RETRY);
+}
+
 static void test_equal_requests_merge(void **state)
 {
     fence_result_t result = {0};
@@ -1347,6 +1424,12 @@ int main(void)
         STORY(test_no_level_makes_up_for_a_required_device),
         STORY(test_equal_requests_merge),
         STORY(test_no_merge_when_the_target_was_back),
+        STORY(test_no_retry_after_a_later_success),
+        STORY(test_retry_waits_for_a_later_operation),
+        STORY(test_retry_when_the_later_operation_fails),
+        STORY(test_retry_when_the_later_operation_hangs),
+        STORY(test_retry_when_the_target_is_back_again),
+        STORY(test_retry_after_another_action),
         STORY(test_confirmation_by_hand),
         STORY(test_own_fencing_is_relayed),
         STORY(test_watchdog_stands_in),
