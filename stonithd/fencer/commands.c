@@ -27,6 +27,7 @@ struct command {
     long long first_start_s; /* monotonic */
     bool waiting;            /* for its delay */
     bool merged;
+    unsigned target_joins; /* since it was queued, or since its last run began */
     fencer_timer_t timer;
     unsigned run_id;    /* of its last run */
     GHashTable *params; /* what the last run got, with the secrets; or NULL */
@@ -272,6 +273,7 @@ static void run_agent(command_t *command, int timeout_s)
                  call.target);
     }
     command->attempts++;
+    command->target_joins = 0;
     command->run_id = run.id;
     if (!f->fx->run_agent(f->arg, &run, &failure)) {
         command_end(command, &failure);
@@ -420,6 +422,25 @@ bool command_was_merged(const command_t *command)
     return command->merged;
 }
 
+static void count_join(GList *commands, const char *node)
+{
+    for (GList *item = commands; item != NULL; item = item->next) {
+        command_t *command = item->data;
+
+        command->target_joins += same_word(command->target, node);
+    }
+}
+
+void commands_peer_joined(fencer_t *f, const char *node)
+{
+    count_join(f->active, node);
+    for (guint i = 0; i < f->devices->len; i++) {
+        count_join(queue_of(g_ptr_array_index(f->devices, i))->pending.head, node);
+    }
+}
+
+/* An agent may answer long after it has cut the power. If the target came back before the other command was
+ * queued, that one is about a life of the target which the agent may not have ended. */
 void commands_merge(const command_t *command, const fence_result_t *result)
 {
     queue_t *queue = queue_of(command->device);
@@ -431,6 +452,11 @@ void commands_merge(const command_t *command, const fence_result_t *result)
         if (!fence_result_ok(result) || command->client_id == NULL || other->client_id == NULL ||
             same_word(command->client_id, other->client_id) || !same_word(command->target, other->target) ||
             strcmp(command->action, other->action) != 0) {
+            continue;
+        }
+        if (other->target_joins < command->target_joins) {
+            log_info("Not merging '%s' for client %s: %s has joined since the agent began", other->action,
+                     other->client_id, other->target);
             continue;
         }
         log_notice("Merging fencing action '%s' targeting %s originating from client %s with identical "

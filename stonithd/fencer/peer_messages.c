@@ -113,6 +113,7 @@ void fencer_on_peer_change(fencer_t *f, enum peer_change what, const peer_t *pee
     if (what == PEER_PROCESSES && (peer->processes & ~old_processes & PEER_PROC_CPG) != 0 &&
         peer->name != NULL) {
         fencing_peer_joined(f->core, peer->name);
+        commands_peer_joined(f, peer->name);
     }
     if (what != PEER_PROCESSES && what != PEER_REMOVED && !peer->remote) {
         poke_peers(f);
