@@ -145,21 +145,12 @@ void admin_move(struct host *h, const char *rsc, const char *node)
 void admin_fence(struct host *h, const char *node)
 {
     XML_AUTO xmlNode *data = xml_new("stonith_fence");
-    xmlNode *request = xml_new("stonith_command");
 
     note(h, "administrator: reboot %s", node);
     xml_set(data, "st_target", node);
     xml_set(data, "st_device_action", "reboot");
     xml_set(data, "st_timeout", "60");
-    xml_set(request, "t", "stonith-ng");
-    xml_set(request, "st_op", "st_fence");
-    xml_set(request, "st_clientid", "stonith_admin.1");
-    xml_set(request, "st_clientname", "stonith_admin.1");
-    xml_set(request, "st_callid", "2");
-    xml_set(request, "st_callopt", "0");
-    xml_set(request, "st_timeout", "60");
-    message_add_child(request, "st_calldata", data);
-    (void)fenced_call(h, request);
+    (void)fenced_call(h, TOOL, fenced_command(2, "st_fence", 0, 60, data));
 }
 
 static void remove_object(struct host *h, const char *xpath)

@@ -59,6 +59,9 @@ static void set_state(struct host *h, struct service *service, enum service_stat
 
     if (old != state) {
         service->state = state;
+        if (old == SERVICE_STOPPED && h->first_service_at == 0) {
+            h->first_service_at = h->cluster->sim->now;
+        }
         note(h, "service %s is %s", service->name, state_names[state]);
         invariants_service_changed(h, service, old);
     }
@@ -77,6 +80,24 @@ void services_power_off(struct host *h)
         service->died = service->by_hand = service->half_received = false;
         service->agent = NULL;
     }
+    h->first_service_at = 0;
+}
+
+/* Each dies of its I/O errors. */
+void services_lose_data(struct host *h)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, h->services);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        struct service *service = value;
+
+        service->died = service->died || service_active(service);
+        service->half_received = false;
+        service->state = SERVICE_STOPPED;
+    }
+    h->first_service_at = 0;
 }
 
 void service_die(struct host *h, const char *name)
@@ -206,7 +227,7 @@ static void migrate(struct agent *a)
 {
     struct host *to = a->migrate_target;
 
-    if (a->rc != OCF_OK || a->service->state != SERVICE_STARTED || to == NULL) {
+    if (a->rc != OCF_OK || a->service->state != SERVICE_STARTED || to == NULL || to->cut_off) {
         a->rc = OCF_UNKNOWN_ERROR;
         return;
     }
@@ -223,7 +244,9 @@ static void act(struct agent *a)
 {
     struct service *service = a->service;
 
-    if (is(a, "migrate_to")) {
+    if (a->host->cut_off && (is(a, "start") || is(a, "promote"))) {
+        a->rc = OCF_UNKNOWN_ERROR;
+    } else if (is(a, "migrate_to")) {
         migrate(a);
     } else if (is(a, "migrate_from")) {
         a->rc = a->rc == OCF_OK && service->state == SERVICE_STARTED ? OCF_OK : OCF_UNKNOWN_ERROR;
@@ -327,7 +350,7 @@ static void begin(struct agent *a, uint64_t us)
 {
     struct service *service = a->service;
 
-    if (is(a, "start") && service->state == SERVICE_STOPPED && !service->half_received) {
+    if (is(a, "start") && service->state == SERVICE_STOPPED && !service->half_received && !a->host->cut_off) {
         set_state(a->host, service, SERVICE_STARTING);
     } else if (is(a, "stop") && service->state != SERVICE_STOPPED) {
         set_state(a->host, service, SERVICE_STOPPING);

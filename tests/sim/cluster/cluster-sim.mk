@@ -29,7 +29,10 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/disks.c \
 	tests/sim/cluster/execd.c \
 	tests/sim/cluster/faults.c \
-	tests/sim/cluster/fenced.c \
+	tests/sim/cluster/fence_agents.c \
+	tests/sim/cluster/fence_plans.c \
+	tests/sim/cluster/fence_reports.c \
+	tests/sim/cluster/fenced.c tests/sim/cluster/fencing.h \
 	tests/sim/cluster/graphs.c \
 	tests/sim/cluster/groups.c \
 	tests/sim/cluster/guests.c \
@@ -67,10 +70,8 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/tasks.c \
 	tests/sim/cluster/texts.c tests/sim/cluster/texts.h \
 	tests/sim/cluster/traffic.c \
-	tests/sim/cluster/trees.c \
-	stonithd/daemon/fenced_local.c \
-	stonithd/daemon/fenced_peers.c
+	tests/sim/cluster/trees.c
 tests_sim_cluster_cluster_sim_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_parse,--wrap=xml_digest_v2
 tests_sim_cluster_cluster_sim_LDADD = $(libsynccore) $(libcpgcore) $(libvotequorumcore) $(libtotemcore) \
-	$(libcrmdcore) $(libattrdcore) $(liblauncher) $(libcibcore) $(libexecutorcore) $(librehearsal)
+	$(libcrmdcore) $(libattrdcore) $(liblauncher) $(libcibcore) $(libexecutorcore) $(librehearsal) $(libfencer)
 TESTS += tests/sim/test_names.sh

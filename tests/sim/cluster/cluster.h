@@ -9,7 +9,8 @@
  *   execd.c        the executor;    agents.c: services and the agents that manage them
  *   remote.c       remote nodes and the connections to them;    guests.c: those in services of the cluster
  *   attrd.c        the attribute manager
- *   fenced.c       the fencer;      power.c: the switch its agents use;    sbd.c: watchdogs
+ *   fenced.c       the fencer;      fence_agents.c: its agents;    power.c: their devices;    sbd.c: watchdogs
+ *   fence_plans.c  a cluster's devices and levels;  fence_seeds.c: those that a seed chooses
  *   schedulerd.c   the scheduler
  *   config.c       the cluster's configuration, from the seed
  *   admin.c        a simulated administrator;  shapes.c: who renames, groups and clones a resource
@@ -17,6 +18,7 @@
  *   faults.c       what goes wrong
  *   invariants.c   what must hold;  graphs.c: of what the scheduler decides;  changes.c: of the CIB's changes
  *   claims.c       what must hold of claims;  caution.c: of what they change in a decision
+ *   fence_reports.c  what must hold of a successful fencing;  fence_rehearsals.c: of the tools' forecast
  *   scenario.c     a seed's run;  scenarios/: named runs;  main.c: command line, TAP
  *   sweep.c        one fault at every moment
  *   traffic.c      the messages of a start, by the number of nodes
@@ -123,6 +125,12 @@ struct host {
     bool stays_on;                  /* ... of the stack alone, or that is down: the services keep running */
     uint32_t boot;                  /* grows when the power comes or goes */
     uint64_t powered_at, lost_power_at;
+    unsigned strips_off;            /* a bit for each of its two power supplies */
+    bool cut_off;                   /* from the data: no service can run */
+    uint32_t cut_boot;              /* `boot` when the storage last did that */
+    uint64_t unfenced_at;           /* when that last ended */
+    uint64_t first_service_at;      /* since it was last without power or cut off; 0 = none has started */
+    unsigned successes_reported, failures_reported;     /* of its fencing, by all fencers together */
     unsigned fencings;
     uint64_t fencing_asked_at;      /* of the last fencing that rebooted it ... */
     uint32_t fenced_boot;           /* ... and `boot` after that */
@@ -195,6 +203,7 @@ struct plan {                       /* what a seed or a scenario chose */
     unsigned singles;
     const char *no_quorum_policy;
     unsigned start_fails, stop_fails, monitor_fails, promote_fails, hangs;    /* per thousand */
+    const struct fence_plan *fence; /* the devices and levels; NULL: one power switch */
     unsigned fence_fails;           /* percent */
     int watchdog_s;                 /* stonith-watchdog-timeout; hosts have sbd if it is set ... */
     bool sbd;                       /* ... or with this */
@@ -235,6 +244,9 @@ struct world {
     unsigned n, remotes;
     struct host host[HOSTS_MAX + REMOTES_MAX];
     struct plan plan;
+    struct fence_plan *fence;       /* the devices as they are now */
+    GHashTable *fence_operations;   /* fence_reports.c */
+    unsigned fenced_beforehand;     /* reports of a success whose target was last down before the request */
     bool chaos;                     /* agents may fail, faults come */
     const char *inputs;             /* folder for the scheduler's inputs, or NULL */
     unsigned guests;                /* percent of the seeds that have a guest node; a bundle */
@@ -364,6 +376,7 @@ xmlNode *execd_call(struct host *h, const char *client, const char *op, const xm
                     unsigned options);
 void execd_client_gone(struct host *h, const char *client);
 void execd_last_client_gone(struct host *h);                    /* of a remote node */
+void execd_fence_reply(struct daemon *d, const xmlNode *reply);
 void execd_fencer_lost(struct host *h);
 bool execd_monitors(const struct host *h, const char *rsc);     /* with a recurring operation */
 #define EXECD_LOCAL_CLIENT "crmd"
@@ -422,12 +435,10 @@ void fenced_start(struct daemon *d);
 void fenced_stop(struct daemon *d);
 void fenced_message(struct daemon *d, peer_t *from, xmlNode *msg);
 void fenced_cib_notify(struct daemon *d, const char *type, const xmlNode *message);
-/* A client's request (st_op ...); an answer comes as controld_fence_message(). -ENOTCONN: no fencer. */
-int fenced_call(struct host *h, xmlNode *request);  /* the controller's, when it names no client */
-int fenced_device_register(struct host *h, const char *id, const char *agent, const char *provider,
-                           GHashTable *params);
-int fenced_device_remove(struct host *h, const char *id);
-bool fenced_device_active(struct host *h, const char *id);
+xmlNode *fenced_command(int call, const char *op, unsigned options, unsigned timeout_s, const xmlNode *data);
+/* Takes the request of CONTROLD, EXECD or a TOOL. The daemons are answered by controld_fence_message() and
+ * execd_fence_reply(). -ENOTCONN: no fencer. */
+int fenced_call(struct host *h, int client, xmlNode *request);
 
 void schedulerd_request(struct daemon *d, xmlNode *msg);
 /* answers.c: fails the run if the diagnosis of a cluster that has come to a stand is not the truth. */
@@ -446,6 +457,7 @@ struct agent *agent_start(struct host *h, const char *rsc, const char *type, con
                           unsigned timeout_ms, const char *migrate_target, agent_done done, void *arg);
 void agent_abandon(struct agent *agent);    /* it is killed */
 void services_power_off(struct host *h);
+void services_lose_data(struct host *h);
 struct service *service_find(struct host *h, const char *name);
 bool service_active(const struct service *service);            /* may be running */
 void service_die(struct host *h, const char *name);
@@ -455,18 +467,12 @@ void agent_file_set(struct host *h, const char *name, enum agent_file file);
 void agent_files_repair(struct world *c, const char *name);    /* on all hosts */
 const char *service_state_name(enum service_state state);
 
-/* ---- power.c ---- */
-
-typedef void (*switch_done)(void *arg, bool ok);
-/* off, on or reboot of target; the answer comes unless the asking daemon is gone. */
-void power_switch(struct daemon *who, const char *action, const char *target, switch_done done, void *arg,
-                  GDestroyNotify free_arg);
-
 /* ---- sbd.c ---- */
 
 void plan_watchdog(struct world *c);
 void plan_pick_watchdog(struct world *c);   /* for some seeds */
 void sbd_boot(struct host *h);
+void sbd_reset(struct host *h);             /* at once */
 void sbd_panic(struct host *h);             /* by the watchdog if there is one, else at once */
 void sbd_repair(struct world *c);
 bool sbd_is_record(const xmlNode *data);    /* of a call to the CIB manager */
@@ -480,6 +486,10 @@ void plan_pick(struct world *c);
 void plan_roughen(struct world *c);
 void plan_thicken(struct world *c);
 xmlNode *config_new(struct world *c);
+void config_pair(xmlNode *parent, const char *prefix, const char *name, const char *value);
+void config_operation(xmlNode *operations, const char *rsc, const char *name, const char *interval,
+                      const char *timeout, const char *role);
+void config_ban(xmlNode *constraints, const char *rsc, const char *name);
 
 void admin_act(struct world *c);          /* something at random */
 const struct change *admin_change(struct world *c, struct host *h);

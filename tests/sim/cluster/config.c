@@ -1,5 +1,5 @@
 /* What a seed chooses: resources, options, how often agents fail; and the configuration that follows. */
-#include "tests/sim/cluster/cluster.h"
+#include "tests/sim/cluster/fencing.h"
 
 #include "tests/sim/cluster/shapes.h"
 
@@ -124,7 +124,7 @@ void plan_thicken(struct world *c)
 
 /* ---- pieces of the document ---- */
 
-static void pair(xmlNode *parent, const char *prefix, const char *name, const char *value)
+void config_pair(xmlNode *parent, const char *prefix, const char *name, const char *value)
 {
     xmlNode *nvpair = xml_add(parent, "nvpair");
 
@@ -149,23 +149,23 @@ static void complete_single(const struct plan *p, xmlNode *rsc, const char *id)
 
     xml_setf(meta, "id", "%s-meta", id);
     if (p->migration) {
-        pair(meta, xml_id(meta), "allow-migrate", "true");
+        config_pair(meta, xml_id(meta), "allow-migrate", "true");
     }
     if (p->threshold > 0) {
         char text[16];
 
         snprintf(text, sizeof text, "%u", p->threshold);
-        pair(meta, xml_id(meta), "migration-threshold", text);
+        config_pair(meta, xml_id(meta), "migration-threshold", text);
     }
     if (p->failure_timeout) {
-        pair(meta, xml_id(meta), "failure-timeout", "60s");
+        config_pair(meta, xml_id(meta), "failure-timeout", "60s");
     }
     if (p->failures_fence) {
         xml_set(monitor, "on-fail", "fence");
     }
 }
 
-static void operation(xmlNode *operations, const char *rsc, const char *name, const char *interval,
+void config_operation(xmlNode *operations, const char *rsc, const char *name, const char *interval,
                       const char *timeout, const char *role)
 {
     xmlNode *op = xml_add(operations, "op");
@@ -188,15 +188,15 @@ static xmlNode *primitive(xmlNode *parent, const char *id, const char *type)
     xml_set(rsc, "type", type);
     operations = xml_add(rsc, "operations");
     if (strcmp(type, "Stateful") == 0) {
-        operation(operations, id, "monitor", "11s", "20s", "Promoted");
-        operation(operations, id, "monitor", "13s", "20s", "Unpromoted");
-        operation(operations, id, "promote", "0s", "20s", NULL);
-        operation(operations, id, "demote", "0s", "20s", NULL);
+        config_operation(operations, id, "monitor", "11s", "20s", "Promoted");
+        config_operation(operations, id, "monitor", "13s", "20s", "Unpromoted");
+        config_operation(operations, id, "promote", "0s", "20s", NULL);
+        config_operation(operations, id, "demote", "0s", "20s", NULL);
     } else {
-        operation(operations, id, "monitor", "10s", "20s", NULL);
+        config_operation(operations, id, "monitor", "10s", "20s", NULL);
     }
-    operation(operations, id, "start", "0s", "20s", NULL);
-    operation(operations, id, "stop", "0s", "20s", NULL);
+    config_operation(operations, id, "start", "0s", "20s", NULL);
+    config_operation(operations, id, "stop", "0s", "20s", NULL);
     return rsc;
 }
 
@@ -208,31 +208,14 @@ static xmlNode *with_meta(xmlNode *parent, const char *element, const char *id)
     return node;
 }
 
-static void fence_device(struct world *c, xmlNode *resources)
-{
-    xmlNode *rsc = xml_add(resources, "primitive"), *set;
-    GString *list = g_string_new(NULL);
-
-    for (unsigned i = 0; i < c->n + (c->plan.remote && !c->plan.remote_unfenced); i++) {
-        g_string_append_printf(list, "%s%s", i > 0 ? " " : "", i < c->n ? c->host[i].name : REMOTE_NAME);
-    }
-    xml_set(rsc, "id", "Fencing");
-    xml_set(rsc, "class", "stonith");
-    xml_set(rsc, "type", "fence_switch");
-    set = set_of(rsc, "instance_attributes", "Fencing-params");
-    pair(set, "Fencing", "pcmk_host_list", list->str);
-    operation(xml_add(rsc, "operations"), "Fencing", "monitor", "60s", "20s", NULL);
-    g_string_free(list, TRUE);
-}
-
 /* A virtual machine that is a node itself. */
 static void add_guest(const struct plan *p, xmlNode *resources)
 {
     xmlNode *meta = set_of(primitive(resources, "vm", "VirtualDomain"), "meta_attributes", "vm-meta");
 
-    pair(meta, "vm", "remote-node", GUEST_NAME);
+    config_pair(meta, "vm", "remote-node", GUEST_NAME);
     if (p->migration) {
-        pair(meta, "vm", "allow-migrate", "true");
+        config_pair(meta, "vm", "allow-migrate", "true");
     }
 }
 
@@ -253,9 +236,6 @@ static void add_resources(struct world *c, xmlNode *resources)
     xmlNode *node, *meta;
     char id[24];
 
-    if (p->fencing && !p->no_switch) {
-        fence_device(c, resources);
-    }
     if (p->remote) {
         primitive(resources, REMOTE_NAME, "remote");
     }
@@ -275,7 +255,7 @@ static void add_resources(struct world *c, xmlNode *resources)
     if (p->promotable) {
         node = with_meta(resources, "clone", "db-clone");
         meta = set_of(node, "meta_attributes", "db-clone-meta");
-        pair(meta, "db-clone", "promotable", "true");
+        config_pair(meta, "db-clone", "promotable", "true");
         primitive(node, "db", "Stateful");
     }
     if (p->guest) {
@@ -289,13 +269,13 @@ static void add_resources(struct world *c, xmlNode *resources)
     }
 }
 
-static void keep_off(xmlNode *constraints, const char *rsc, const char *remote)
+void config_ban(xmlNode *constraints, const char *rsc, const char *name)
 {
     xmlNode *node = xml_add(constraints, "rsc_location");
 
-    xml_setf(node, "id", "%s-%s", rsc, remote);
+    xml_setf(node, "id", "%s-%s", rsc, name);
     xml_set(node, "rsc", rsc);
-    xml_set(node, "node", remote);
+    xml_set(node, "node", name);
     xml_set(node, "score", "-INFINITY");
 }
 
@@ -303,13 +283,13 @@ static void keep_off(xmlNode *constraints, const char *rsc, const char *remote)
 static void keep_off_all(const struct plan *p, xmlNode *constraints, const char *remote)
 {
     if (p->shapes) {
-        keep_off(constraints, SHAPE_PREFIX, remote);
+        config_ban(constraints, SHAPE_PREFIX, remote);
         xml_unset(constraints->last, "rsc");
         xml_set(constraints->last, "rsc-pattern", "^" SHAPE_PREFIX);
     }
-    keep_off(constraints, "web", remote);
-    keep_off(constraints, "store-clone", remote);
-    keep_off(constraints, "db-clone", remote);
+    config_ban(constraints, "web", remote);
+    config_ban(constraints, "store-clone", remote);
+    config_ban(constraints, "db-clone", remote);
 }
 
 static void add_constraints(struct world *c, xmlNode *constraints)
@@ -362,24 +342,26 @@ xmlNode *config_new(struct world *c)
         set_of(options, "cluster_property_set", "changes");
     }
     set = set_of(options, "cluster_property_set", "cib-bootstrap-options");
-    pair(set, "opt", "stonith-enabled", p->fencing ? "true" : "false");
-    pair(set, "opt", "no-quorum-policy", p->no_quorum_policy);
+    config_pair(set, "opt", "stonith-enabled", p->fencing ? "true" : "false");
+    config_pair(set, "opt", "no-quorum-policy", p->no_quorum_policy);
     if (p->stays_off) {
-        pair(set, "opt", "stonith-action", "off");
+        config_pair(set, "opt", "stonith-action", "off");
     }
     if (p->watchdog_s != 0) {
         char text[16];
 
         snprintf(text, sizeof text, "%d", p->watchdog_s);
-        pair(set, "opt", "stonith-watchdog-timeout", text);
+        config_pair(set, "opt", "stonith-watchdog-timeout", text);
     }
-    pair(set, "opt", "dc-deadtime", "5s");
-    pair(set, "opt", "stonith-timeout", "30s");
-    pair(set, "opt", "start-failure-is-fatal", p->start_not_fatal ? "false" : "true");
-    pair(set, "opt", "cluster-recheck-interval", "5min");
+    config_pair(set, "opt", "dc-deadtime", "5s");
+    config_pair(set, "opt", "stonith-timeout", "30s");
+    config_pair(set, "opt", "start-failure-is-fatal", p->start_not_fatal ? "false" : "true");
+    config_pair(set, "opt", "cluster-recheck-interval", "5min");
     xml_add(configuration, "nodes");
-    add_resources(c, xml_add(configuration, "resources"));
+    xml_add(configuration, "resources");
     add_constraints(c, xml_add(configuration, "constraints"));
+    fence_plan_configure(c, configuration);
+    add_resources(c, xml_first(configuration, "resources"));
     xml_add(cib, "status");
     return cib;
 }

@@ -327,24 +327,6 @@ static void arm_call(struct daemon *d, int call, unsigned timeout_s)
                                                      fence_timed_out, key, NULL)));
 }
 
-static xmlNode *fence_command(int call, const char *op, unsigned options, unsigned timeout_s,
-                              const xmlNode *data)
-{
-    xmlNode *msg = xml_new("stonith_command");
-
-    xml_set(msg, "__name__", "stonith_command");
-    xml_set(msg, "t", "stonith-ng");
-    xml_set(msg, "st_op", op);
-    xml_set_int(msg, "st_callid", call);
-    xml_set_int(msg, "st_callopt", options);
-    xml_set_int(msg, "st_timeout", timeout_s);
-    xml_set(msg, "st_delay", xml_get(data, "st_delay"));
-    if (data != NULL) {
-        message_add_child(msg, "st_calldata", data);
-    }
-    return msg;
-}
-
 static int on_fence(void *arg, const char *target, const char *action, unsigned timeout_s, int delay_s,
                     bool allow_suicide)
 {
@@ -365,7 +347,8 @@ static int on_fence(void *arg, const char *target, const char *action, unsigned 
     xml_set_int(data, "st_timeout", timeout_s);
     xml_set_int(data, "st_tolerance", 0);
     xml_set_int(data, "st_delay", delay_s);
-    rc = fenced_call(host_of(arg), fence_command(++c->fence_call, "st_fence", options, timeout_s, data));
+    rc = fenced_call(host_of(arg), CONTROLD,
+                     fenced_command(++c->fence_call, "st_fence", options, timeout_s, data));
     if (rc < 0) {
         return rc;
     }
@@ -376,8 +359,9 @@ static int on_fence(void *arg, const char *target, const char *action, unsigned 
 static void on_sync_history(void *arg)
 {
     if (controld_of(arg)->fencer) {
-        fenced_call(host_of(arg), fence_command(++controld_of(arg)->fence_call, "st_fence_history",
-                                                ST_OPT_SYNC_CALL | ST_OPT_BROADCAST, 5, NULL));
+        fenced_call(host_of(arg), CONTROLD,
+                    fenced_command(++controld_of(arg)->fence_call, "st_fence_history",
+                                   ST_OPT_SYNC_CALL | ST_OPT_BROADCAST, 5, NULL));
     }
 }
 

@@ -5,15 +5,20 @@
 #include "lrmd/client/lrmd_client.h"
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/services/agents.h"
+#include "stonithd/client/stonith_client.h"
 
 #define FENCER_RETRY_US (2 * SIM_SECOND)
 #define FENCER_TRIES 10
+#define FENCER_EXTRA_US (60 * SIM_SECOND)
 
 struct execd {
     lrmd_core_t *core;
     int last_call_id;
     GHashTable *timers;             /* lrmd_op_t -> task_id */
     task_id wake;
+    GHashTable *fence_ops;          /* number of the call -> struct fence_op */
+    int last_fence_call;
 };
 
 /* ---- effects of the core ---- */
@@ -51,77 +56,106 @@ static void agent_ended(void *arg, int rc, int status, const char *reason)
 
 /* ---- class stonith: the fencer does it ---- */
 
-/* An operation on its way to the fencer. */
+/* An operation on its way to the fencer. Its tasks know only its number, since it may end before them. */
 struct fence_op {
-    lrmd_op_t *op;                  /* NULL = aborted or ended */
-    unsigned tries, refs;
+    lrmd_op_t *op;
+    int call;
+    unsigned tries;
+    bool sent;
 };
 
-static void fence_op_unref(gpointer data)
+static struct fence_op *fence_op_find(struct daemon *d, int call)
 {
-    struct fence_op *f = data;
-
-    if (--f->refs == 0) {
-        g_free(f);
-    }
+    return g_hash_table_lookup(d->host->execd->fence_ops, GINT_TO_POINTER(call));
 }
 
-static void fence_op_end(struct fence_op *f, int rc, int status, const char *reason)
+static void fence_op_end(struct daemon *d, struct fence_op *f, int rc, int status, const char *reason)
 {
     lrmd_op_t *op = f->op;
-    svc_result_t result = {0};
 
-    svc_result_set(&result, rc, status, reason);
-    f->op = NULL;
-    op->data = NULL;
-    lrmd_core_ended(op, &result);
+    g_hash_table_remove(d->host->execd->fence_ops, op->data);
+    agent_ended(op, rc, status, reason);
 }
 
-static void fence_op_run(struct daemon *d, struct fence_op *f)
+static void fence_op_send(struct daemon *d, struct fence_op *f, const char *request)
 {
     const lrmd_rsc_t *rsc = f->op->rsc;
+    bool monitors = strcmp(request, "st_execute") == 0;
+    XML_AUTO xmlNode *data = xml_new(monitors ? "device_action" : "st_device_id");
 
-    if (strcmp(f->op->action, "start") == 0) {
-        fenced_device_register(d->host, rsc->id, rsc->type, rsc->provider, f->op->params);
-        fence_op_end(f, OCF_OK, EXEC_DONE, NULL);
-    } else if (strcmp(f->op->action, "stop") == 0) {
-        fenced_device_remove(d->host, rsc->id);
-        fence_op_end(f, OCF_OK, EXEC_DONE, NULL);
-    } else if (fenced_device_active(d->host, rsc->id)) {
-        fence_op_end(f, OCF_OK, EXEC_DONE, NULL);
+    if (monitors) {
+        xml_set(data, "st_device_id", rsc->id);
+        xml_set(data, "st_device_action", "monitor");
     } else {
-        fence_op_end(f, OCF_NOT_RUNNING, EXEC_ERROR, "not active");
+        xml_set(data, "id", rsc->id);
+        xml_set(data, "agent", rsc->type);
+        rsc_params_to_xml(data, f->op->params);
+    }
+    f->sent = true;
+    fenced_call(d->host, EXECD, fenced_command(f->call, request, 0, f->op->timeout_ms / 1000, data));
+}
+
+/* A start is a registration and a monitor. */
+void execd_fence_reply(struct daemon *d, const xmlNode *reply)
+{
+    struct fence_op *f = fence_op_find(d, xml_int_or(reply, "st_callid", 0));
+    fence_result_t result = {0};
+
+    if (f == NULL) {
+        return;
+    }
+    fence_result_from_xml(reply, &result);
+    if (fence_result_ok(&result) && strcmp(xml_get(reply, "st_op"), "st_device_register") == 0) {
+        fence_op_send(d, f, "st_execute");
+    } else if (result.op_status == EXEC_NO_FENCE_DEVICE) {
+        fence_op_end(d, f, f->op->interval_ms > 0 ? OCF_NOT_RUNNING : OCF_UNKNOWN_ERROR, EXEC_ERROR,
+                     result.exit_reason);
+    } else {
+        fence_op_end(d, f, result.exit_status == 0 ? OCF_OK : OCF_UNKNOWN_ERROR, result.op_status,
+                     result.exit_reason);
+    }
+    fence_result_clear(&result);
+}
+
+static void fence_op_expire(void *owner, void *call)
+{
+    struct fence_op *f = fence_op_find(owner, GPOINTER_TO_INT(call));
+
+    if (f != NULL) {
+        fence_op_end(owner, f, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, "no answer in time");
     }
 }
 
 /* Whoever has no connection to the fencer tries for a while. */
-static void fence_op_try(void *owner, void *data)
+static void fence_op_try(void *owner, void *call)
 {
     struct daemon *d = owner;
-    struct fence_op *f = data;
+    struct fence_op *f = fence_op_find(d, GPOINTER_TO_INT(call));
 
-    if (f->op == NULL) {
+    if (f == NULL) {
         return;
     }
     if (daemon_of(d->host, FENCED)->serving) {
-        fence_op_run(d, f);
+        fence_op_send(d, f, strcmp(f->op->action, "start") == 0  ? "st_device_register"
+                            : strcmp(f->op->action, "stop") == 0 ? "st_device_remove" : "st_execute");
+        daemon_task(d, f->op->timeout_ms * SIM_MS + FENCER_EXTRA_US, fence_op_expire, call, NULL);
     } else if (++f->tries < FENCER_TRIES) {
-        f->refs++;
-        daemon_task(d, FENCER_RETRY_US, fence_op_try, f, fence_op_unref);
+        daemon_task(d, FENCER_RETRY_US, fence_op_try, call, NULL);
     } else {
-        fence_op_end(f, OCF_UNKNOWN_ERROR, EXEC_ERROR, "No connection to fencer");
+        fence_op_end(d, f, OCF_UNKNOWN_ERROR, EXEC_ERROR, "No connection to fencer");
     }
 }
 
 static void fence_op_start(struct daemon *d, lrmd_op_t *op)
 {
-    struct fence_op *f = g_new0(struct fence_op, 1);
+    struct execd *e = d->host->execd;
+    struct fence_op *f = g_new(struct fence_op, 1);
 
-    f->op = op;
-    f->refs = 1;
-    op->data = f;
+    *f = (struct fence_op){.op = op, .call = ++e->last_fence_call};
+    op->data = GINT_TO_POINTER(f->call);
+    g_hash_table_insert(e->fence_ops, op->data, f);
     daemon_task(d, channel_delay(d->host, EXECD, FENCED) + sim_below(d->host->cluster->sim, 300 * SIM_MS),
-                fence_op_try, f, fence_op_unref);
+                fence_op_try, op->data, NULL);
 }
 
 /* ---- executing ---- */
@@ -146,7 +180,7 @@ static void on_execute(void *arg, lrmd_op_t *op)
 static void on_abort(void *arg, lrmd_op_t *op)
 {
     if (op->data != NULL && op->rsc->fencing) {
-        ((struct fence_op *)op->data)->op = NULL;
+        g_hash_table_remove(((struct daemon *)arg)->host->execd->fence_ops, op->data);
     } else if (op->data != NULL) {
         agent_abandon(op->data);
     }
@@ -215,6 +249,7 @@ void execd_start(struct daemon *d)
     struct execd *e = d->host->execd = g_new0(struct execd, 1);
 
     e->timers = g_hash_table_new(g_direct_hash, g_direct_equal);
+    e->fence_ops = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, g_free);
     e->core = lrmd_core_new(&ops, d);
     daemon_serves(d);
 }
@@ -225,6 +260,7 @@ void execd_stop(struct daemon *d)
 
     lrmd_core_free(e->core);
     g_hash_table_destroy(e->timers);
+    g_hash_table_destroy(e->fence_ops);
     g_free(e);
     d->host->execd = NULL;
 }
@@ -241,7 +277,16 @@ void execd_last_client_gone(struct host *h)
 
 void execd_fencer_lost(struct host *h)
 {
+    struct daemon *d = daemon_of(h, EXECD);
+
     lrmd_core_fencer_lost(h->execd->core);
+    for (int call = 1; call <= h->execd->last_fence_call; call++) {
+        struct fence_op *f = fence_op_find(d, call);
+
+        if (f != NULL && f->sent) {
+            fence_op_end(d, f, OCF_UNKNOWN_ERROR, EXEC_ERROR, "Lost connection to fencer");
+        }
+    }
 }
 
 bool execd_monitors(const struct host *h, const char *rsc)

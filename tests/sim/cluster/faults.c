@@ -1,5 +1,5 @@
 /* What goes wrong, at random. */
-#include "tests/sim/cluster/cluster.h"
+#include "tests/sim/cluster/fencing.h"
 
 #define STREAM STREAM_FAULTS
 
@@ -361,6 +361,7 @@ void faults_end(struct world *c)
     c->sim->jitter = 300;
     heal(c);
     sbd_repair(c);
+    power_repair(c);
     disks_repair(c);
     for (unsigned i = 0; i < c->n + c->remotes; i++) {
         power_back(c, &c->host[i]);

@@ -193,6 +193,9 @@ static const char *rest_of_daemons(struct world *c)
         if (!h->power || !h->node->alive || h->launcher == NULL) {
             return wrong("%s is down", h->name);
         }
+        if (h->cut_off) {
+            return wrong("%s is not unfenced", h->name);
+        }
         if (h->node->installed != c->host[0].node->installed) {
             return wrong("%s is in another ring", h->name);
         }

@@ -1,49 +1,21 @@
-/* The power switch that fence agents use: it takes a while, and now and then it fails. */
-#include "tests/sim/cluster/cluster.h"
+/* What fence devices do to a host: a power switch, two power strips, and the storage. */
+#include "tests/sim/cluster/fencing.h"
 
 #define STREAM STREAM_SWITCH
 
-#define SWITCH_MIN_US (300 * SIM_MS)
-#define SWITCH_SPREAD_US (3 * SIM_SECOND)
 #define STALE_REQUEST_US (60 * SIM_SECOND)
 #define BOOT_MIN_US (5 * SIM_SECOND)
 #define BOOT_SPREAD_US (30 * SIM_SECOND)
+#define ATTENDED_US (40 * SIM_SECOND)
+#define BOTH_STRIPS (1u << KIND_STRIP_A | 1u << KIND_STRIP_B)
 
 struct order {
-    char action[8], target[16];
-    switch_done done;
-    void *arg;
-    GDestroyNotify free_arg;
-    struct daemon *who;
+    enum device_kind kind;
+    bool off, on;                   /* a reboot is both */
+    struct host *target;
     uint64_t asked_at;
-    bool ok, of_itself;
+    bool of_itself;
 };
-
-static void order_free(gpointer data)
-{
-    struct order *o = data;
-
-    if (o->free_arg != NULL) {
-        o->free_arg(o->arg);
-    }
-    g_free(o);
-}
-
-static void answer(void *owner, void *data)
-{
-    struct order *o = data;
-
-    if (o->who->host->cluster->plan.switch_holds) {
-        daemon_task(o->who, 100, answer, g_memdup2(o, sizeof *o), order_free);
-        o->free_arg = NULL;
-        return;
-    }
-    /* a switch that fails is a fault, and the fencer tries again */
-    if (!o->ok) {
-        o->who->host->cluster->last_fault_at = o->who->host->cluster->sim->now;
-    }
-    o->done(o->arg, o->ok);
-}
 
 static bool is_network_whole(const struct world *c)
 {
@@ -86,31 +58,105 @@ static bool has_joined(struct host *h)
     return strcmp(state, "S_STARTING") != 0 && strcmp(state, "S_PENDING") != 0;
 }
 
+/* A host that has lost its storage has to be rebooted before it takes part again. */
+static void end_cut_off_life(struct host *h)
+{
+    if (h->cut_off && h->cut_boot == h->boot) {
+        host_power_off(h, "is rebooted by the administrator");
+    }
+}
+
+static void attend(void *owner, void *data)
+{
+    struct world *c = owner;
+    struct host *h = data;
+
+    end_cut_off_life(h);
+    if (!h->power) {
+        c->last_fault_at = c->sim->now;
+        boot(c, h);
+    }
+}
+
+static void turn_off(struct host *h, enum device_kind kind)
+{
+    if (kind == KIND_STRIP_A || kind == KIND_STRIP_B) {
+        h->strips_off |= 1u << kind;
+        if (h->strips_off != BOTH_STRIPS) {
+            return;
+        }
+    }
+    h->cluster->fencings++;
+    h->fencings++;
+    if (kind == KIND_STORAGE) {
+        note(h, "loses its storage: fenced");
+        h->cut_off = true;
+        h->cut_boot = h->boot;
+        services_lose_data(h);
+    } else {
+        host_power_off(h, "loses its power: fenced");
+    }
+}
+
+static void turn_on(struct host *h, enum device_kind kind)
+{
+    if (kind != KIND_STORAGE) {
+        h->strips_off &= ~(1u << kind);
+        boot(h->cluster, h);
+    } else if (h->cut_off) {
+        note(h, "is unfenced");
+        h->cut_off = false;
+        h->unfenced_at = h->cluster->sim->now;
+    }
+}
+
 static void work(void *owner, void *data)
 {
     struct world *c = owner;
     const struct order *o = data;
-    struct host *h = host_find(c, o->target);
+    struct host *h = o->target;
 
-    if (h == NULL) {
-        return;
-    }
     /* a request from before the last boot may strike a node that is at work again: that is a fault */
     if (has_joined(h) && c->sim->now < h->powered_at + STALE_REQUEST_US) {
         c->last_fault_at = c->sim->now;
     }
-    if (strcmp(o->action, "on") != 0) {
-        c->fencings++;
-        h->fencings++;
-        host_power_off(h, "loses its power: fenced");
+    if (h->power && h->strips_off == BOTH_STRIPS) {
+        h->strips_off = 0;          /* whoever has started the host has switched them on */
     }
-    if (strcmp(o->action, "off") != 0) {
-        boot(c, h);
+    if (o->off) {
+        turn_off(h, o->kind);
+    }
+    if (o->on) {
+        turn_on(h, o->kind);
+    } else if (c->fence->attended) {
+        world_task(c, ATTENDED_US, attend, h, NULL);
     }
     /* of a node that switches itself off nobody learns the result (known/switched-itself-off) */
-    if (strcmp(o->action, "reboot") == 0 && !o->of_itself) {
+    if (o->off && o->on && !o->of_itself) {
         h->fencing_asked_at = o->asked_at;
         h->fenced_boot = h->boot;
+    }
+}
+
+void power_order(struct host *asker, enum device_kind kind, const char *action, struct host *target,
+                 uint64_t us)
+{
+    const struct order order = {
+        .kind = kind, .off = strcmp(action, "on") != 0, .on = strcmp(action, "off") != 0, .target = target,
+        .asked_at = asker->cluster->sim->now, .of_itself = asker == target,
+    };
+
+    world_task(asker->cluster, us, work, g_memdup2(&order, sizeof order), g_free);
+}
+
+void power_repair(struct world *c)
+{
+    for (struct fence_device *device = c->fence->devices; device->id != NULL; device++) {
+        device->health = WORKS;
+        device->late_s = device->waits_s = 0;
+    }
+    for (unsigned i = 0; i < c->n; i++) {
+        end_cut_off_life(&c->host[i]);
     }
 }
 
@@ -133,43 +179,13 @@ static bool policy_fences_all(struct host *h)
 }
 
 /* One reboot that works is enough. */
-static void check_not_again(struct world *c, const struct host *h)
+void power_check_not_again(struct host *asker, const struct host *h)
 {
-    bool rebooted = h != NULL && !host_is_remote(h) && h->fenced_boot == h->boot && h->fencing_asked_at > 0;
+    struct world *c = asker->cluster;
+    bool rebooted = !host_is_remote(h) && h->fenced_boot == h->boot && h->fencing_asked_at > 0;
 
-    if (rebooted && h->stop_failed_at == 0 && !c->plan.failures_fence
+    if (rebooted && h->stop_failed_at == 0 && !c->plan.failures_fence && !policy_fences_all(asker)
         && is_undisturbed_since(c, h->fencing_asked_at)) {
         cluster_fail(c, h, "is fenced again although the last fencing worked");
     }
-}
-
-void power_switch(struct daemon *who, const char *action, const char *target, switch_done done, void *arg,
-                  GDestroyNotify free_arg)
-{
-    struct world *c = who->host->cluster;
-    uint64_t us = SWITCH_MIN_US + draw_below(c, STREAM, SWITCH_SPREAD_US);
-    struct order *o = g_new0(struct order, 1), *effect;
-
-    us += c->plan.switch_late_ms * SIM_MS;
-    g_strlcpy(o->action, action, sizeof o->action);
-    g_strlcpy(o->target, target, sizeof o->target);
-    o->who = who;
-    o->of_itself = host_find(c, target) == who->host;
-    o->asked_at = c->sim->now;
-    if (strcmp(action, "on") != 0 && !policy_fences_all(who->host)) {
-        check_not_again(c, host_find(c, target));
-    }
-    o->ok = host_find(c, target) != NULL && !(c->chaos && draw_chance(c, STREAM, c->plan.fence_fails));
-    effect = g_memdup2(o, sizeof *o);
-    o->done = done;
-    o->arg = arg;
-    o->free_arg = free_arg;
-    note(who->host, "asks the power switch: %s %s%s", action, target, o->ok ? "" : " (it will fail)");
-    /* the switch does it whatever becomes of who asked */
-    if (o->ok) {
-        world_task(c, us + c->plan.power_lasts_ms * SIM_MS, work, effect, g_free);
-    } else {
-        g_free(effect);
-    }
-    daemon_task(who, us + SIM_MS + c->plan.switch_waits_ms * SIM_MS, answer, o, order_free);
 }

@@ -104,7 +104,7 @@ static bool is_healthy(struct host *h)
     return host_quorate(h) && h->node->paused_until <= h->cluster->sim->now && !is_unclean(h, h);
 }
 
-static void reset(struct host *h)
+void sbd_reset(struct host *h)
 {
     struct world *c = h->cluster;
 
@@ -128,7 +128,7 @@ static void look(void *owner, void *data)
     if (!h->power || h->sbd.timeout_s == 0 || (!h->sbd.killed && is_healthy(h))) {
         h->sbd.fed_at = now;
     } else if (now - h->sbd.fed_at >= h->sbd.timeout_s * SIM_SECOND) {
-        reset(h);
+        sbd_reset(h);
     }
 }
 

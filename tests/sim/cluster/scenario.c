@@ -1,5 +1,5 @@
 /* A seed's run: a cluster starts, suffers, and must come together again. */
-#include "tests/sim/cluster/cluster.h"
+#include "tests/sim/cluster/fencing.h"
 
 #include <stdarg.h>
 #include "pacemaker/common/log.h"
@@ -162,6 +162,7 @@ void cluster_init(struct world *c, struct sim *s, unsigned nodes)
     c->changes = g_ptr_array_new_with_free_func(g_free);
     c->halves = g_ptr_array_new_with_free_func(g_free);
     c->logged = g_hash_table_new(NULL, NULL);
+    c->fence_operations = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     tasks_init();
     present = c;
     log_set_sink(sink);
@@ -194,6 +195,8 @@ void cluster_end(struct world *c)
     g_ptr_array_unref(c->changes);
     g_ptr_array_unref(c->halves);
     g_hash_table_destroy(c->logged);
+    g_hash_table_destroy(c->fence_operations);
+    g_free(c->fence);
     log_set_sink(NULL);
     message_set_clock(NULL);
     present = NULL;
@@ -426,6 +429,7 @@ static void begin(struct world *c)
         remote_add(c, REMOTE_NAME, "");
     }
     add_guests(c);
+    fence_plan_begin(c);
     for (unsigned i = 0; i < c->n; i++) {
         c->host[i].disk = i + 1 == c->n && c->plan.newcomer ? NULL : config_new(c);
     }

@@ -1,0 +1,92 @@
+/* The world around the fencers: the devices that a cluster has, and what they do to its hosts. */
+#ifndef TESTS_SIM_CLUSTER_FENCING_H
+#define TESTS_SIM_CLUSTER_FENCING_H
+
+#include "tests/sim/cluster/cluster.h"
+
+#include "stonithd/fencer/fencer.h"
+
+#define FENCE_DEVICES_MAX 5U
+#define FENCE_LEVELS_MAX 4U
+#define PLUG_PREFIX "plug-" /* and the host's name: what a device with a map calls it */
+
+enum device_kind {
+    KIND_SWITCH,  /* cuts all power of a host */
+    KIND_STRIP_A, /* cuts one of its two power supplies ... */
+    KIND_STRIP_B, /* ... or the other */
+    KIND_STORAGE, /* cuts it off from the data, until the host unfences itself */
+    KIND_WATCHDOG /* fence_watchdog, which only names the hosts that have sbd */
+};
+
+/* How a fencer learns the targets of a device. */
+enum device_naming { BY_HOST_LIST, BY_HOST_MAP, BY_AGENT_LIST, BY_AGENT_STATUS, NAMINGS };
+
+enum device_health {
+    WORKS,
+    FAILS,          /* the agent exits with 1 */
+    HANGS,          /* the agent is killed at its timeout */
+    ACTS_AND_FAILS, /* the same two, although the device has acted */
+    ACTS_AND_HANGS,
+    HEALTHS
+};
+
+struct fence_device {
+    const char *id; /* NULL ends the list */
+    enum device_kind kind;
+    enum device_naming naming;
+    unsigned unwired; /* a bit for each host that it cannot fence */
+    unsigned banned;  /* a bit for each host that a constraint keeps it from */
+    bool disabled;    /* its target-role is Stopped */
+    char params[200]; /* further ones, as "name=value name=value" */
+    enum device_health health;
+    unsigned flaky;   /* percent of its agent's runs during the faults that have another health */
+    unsigned late_s;  /* it takes this much longer to act ... */
+    unsigned waits_s; /* ... and its agent this much longer to answer */
+    unsigned orders;  /* counts the runs of off and reboot */
+};
+
+struct fence_level {
+    const char *devices; /* NULL ends the list */
+    const char *target;  /* NULL: all nodes, by a pattern */
+};
+
+struct fence_plan {
+    struct fence_device devices[FENCE_DEVICES_MAX + 1];
+    struct fence_level levels[FENCE_LEVELS_MAX + 1];
+    unsigned priority_delay_s;
+    bool attended; /* an administrator restarts the hosts that stay off or cut off */
+    bool by_hand;  /* ... and at times has a node rebooted with stonith_admin */
+};
+
+/* ---- fence_plans.c ---- */
+
+/* Gives the world its own copy of the plan's devices, unless a seed has chosen them. */
+void fence_plan_begin(struct world *c);
+void fence_plan_configure(struct world *c, xmlNode *configuration);
+struct fence_device *fence_device_find(struct world *c, const char *id); /* or NULL */
+bool fence_device_reaches(const struct fence_device *device, const struct host *h);
+char *fence_device_targets(struct world *c, const struct fence_device *device); /* a list or a map */
+
+/* ---- fence_agents.c ---- */
+
+const char *fence_agent_of(const struct fence_device *device);
+xmlNode *fence_agent_describe(const char *agent);
+/* Leads to fenced_agent_ended(), unless the fencer is gone by then. */
+void fence_agent_run(struct daemon *fencer, const fencer_run_t *run);
+void fenced_agent_ended(struct daemon *d, unsigned run_id, const proc_result_t *end);
+
+/* ---- power.c ---- */
+
+/* The device acts after us, whatever becomes of the host that asked. */
+void power_order(struct host *asker, enum device_kind kind, const char *action, struct host *target,
+                 uint64_t us);
+void power_check_not_again(struct host *asker, const struct host *target);
+void power_repair(struct world *c); /* the devices, and the hosts that they have cut off */
+
+/* ---- fence_reports.c ---- */
+
+void reports_operation_begins(struct world *c, const char *id);
+void reports_see_message(struct world *c, const xmlNode *msg); /* from one fencer to others */
+void reports_check(struct host *reporter, const xmlNode *notification);
+
+#endif
