@@ -44,7 +44,7 @@ def run(shop: Workshop, test: str, cpu_s: int, **switches: str) -> tuple[bool, f
     with tempfile.TemporaryDirectory() as scratch, subprocess.Popen(
             limits + shop.command(test), cwd=shop.folder, env=shop.environment(TMPDIR=scratch, **switches),
             stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
-            start_new_session=True) as process:
+            process_group=0) as process:
         timer = threading.Timer(PATIENCE_S, end_group, [process])
         timer.daemon = True
         timer.start()
