@@ -11,7 +11,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/reference/cluster-options.md doc/reference/environment.md doc/reference/fence-parameters.md \
 	doc/reference/meta-attributes.md doc/reference/operations.md \
 	doc/design/architecture.md doc/design/cib-stamps.md doc/design/claims.md doc/design/remote-connections.md \
-	doc/design/speed.md doc/design/transitions.md \
+	doc/design/fencing.md doc/design/speed.md doc/design/transitions.md \
 	doc/examples/counter-agent doc/examples/leader-agent \
 	doc/examples/grafana-dashboard.json \
 	doc/examples/prometheus-alerts.yml \

@@ -7,7 +7,8 @@
 
 enum pe_device_use { PE_DEVICE_ALLOWED, PE_DEVICE_DISABLED, PE_DEVICE_BANNED };
 
-/* A device as one node sees it. It is valid during the callback only. */
+/* A device as one node sees it. It is valid during the callback only. Within one pe_fence_devices(), the
+ * same address of params means the same device with the same parameters. */
 struct pe_device {
     const char *node;
     const char *id; /* as configured, so without the number of a clone instance */

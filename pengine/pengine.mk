@@ -46,8 +46,8 @@ pengine_libdiagnosis_a_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosis
 	pengine/diagnosis/codes.h pengine/diagnosis/quorum.c pengine/diagnosis/foresight.c pengine/diagnosis/foresight.h \
 	pengine/diagnosis/remedy.c pengine/diagnosis/remedy_change.c pengine/diagnosis/remedy.h \
 	pengine/diagnosis/evidence.c pengine/diagnosis/origins.c \
-	pengine/diagnosis/report.c pengine/diagnosis/fence_paths.c pengine/diagnosis/fence_paths.h
-libdiagnosis = pengine/libdiagnosis.a $(libfencingcore) $(libfencedevice)
+	pengine/diagnosis/report.c pengine/diagnosis/fence_survey.c pengine/diagnosis/fence_survey.h
+libdiagnosis = pengine/libdiagnosis.a $(libfencer)
 
 # Which mistakes will hurt?
 noinst_LIBRARIES += pengine/libadvice.a

@@ -32,6 +32,7 @@ PURE_LIBS += stonithd/libfencedevice.a
 stonithd_libfencedevice_a_SOURCES = \
 	stonithd/devices/cib_devices.c stonithd/devices/cib_devices.h \
 	stonithd/devices/device.c stonithd/devices/device.h \
+	stonithd/devices/device_map.c stonithd/devices/device_map.h \
 	stonithd/devices/self_fencing.c stonithd/devices/self_fencing.h
 libfencedevice = stonithd/libfencedevice.a $(libpengine)
 
@@ -48,6 +49,8 @@ stonithd_libfencer_a_SOURCES = \
 	stonithd/fencer/metadata.c \
 	stonithd/fencer/peer_messages.c \
 	stonithd/fencer/query.c \
+	stonithd/fencer/rehearse.c stonithd/fencer/rehearse.h stonithd/fencer/rehearse_internal.h \
+	stonithd/fencer/rehearse_shell.c \
 	stonithd/fencer/requests.c \
 	stonithd/fencer/search.c
 libfencer = stonithd/libfencer.a $(libfencingcore) $(libfencedevice) $(libagentdata) $(libpcmkpeers)
@@ -65,6 +68,8 @@ stonithd_pacemaker_fenced_LDADD = $(libfencedoptions) $(libfencer) $(libstonithc
 if HAVE_CMOCKA
 unit_tests += tests/unit/stonithd/test_fencing
 tests_unit_stonithd_test_fencing_LDADD = $(libfencingcore) $(libfencedevice) $(CMOCKA_LIBS)
+unit_tests += tests/unit/stonithd/test_rehearse
+tests_unit_stonithd_test_rehearse_LDADD = $(libfencer) $(CMOCKA_LIBS)
 unit_tests += tests/unit/stonithd/test_agent_error
 tests_unit_stonithd_test_agent_error_LDADD = $(libfencer) $(CMOCKA_LIBS)
 endif

@@ -1,7 +1,8 @@
 /* Fencing that is off where data needs it, that cannot reach a node, or that both nodes win. */
 #include "pengine/advice/parts.h"
 
-#include "pengine/diagnosis/fence_paths.h"
+#include "pengine/diagnosis/fence_survey.h"
+#include "pengine/fence_devices.h"
 #include "stonithd/devices/self_fencing.h"
 
 /* The command that sets a cluster option under the name that the CIB uses for it. */
@@ -80,39 +81,43 @@ static const char *misspelt_target(struct adviser *a, const char *target, const 
     return " Add a device for it, or add it to the host list or map of one that reaches it.";
 }
 
-/* The devices that one node has for another. */
+/* How soon one of two nodes fences the other. */
 struct reach {
-    struct adviser *a;
-    const char *target;
-    const char *device; /* the first; NULL: there is none */
+    const char *device; /* the first that it uses; NULL: there is none */
     int delay_s;        /* its delay */
     bool varies;        /* by chance, or from device to device */
 };
 
-static void note_device(device_t *device, const char *node, void *arg)
+static struct reach reach_with(const device_t *device, const pe_node *target)
 {
-    struct reach *reach = arg;
     int base, max;
 
-    if (!same_text(device_host_check(device), "static-list") || device_has_target(device, reach->target) ||
-        device_alias(device, reach->target) != NULL) {
-        device_delays(device, "reboot", reach->target, &base, &max);
-        int delay = MIN(base, max) + int_parse_min(device_param(device, "delay"), 0) % 86400;
+    device_delays(device, "reboot", target->name, &base, &max);
+    int delay_s = MIN(base, max) + int_parse_min(device_param(device, "delay"), 0) % 86400;
 
-        reach->varies = reach->varies || max > base || (reach->device != NULL && delay != reach->delay_s);
-        if (reach->device == NULL) {
-            reach->device = words(reach->a, "%s", device->id);
-            reach->delay_s = delay;
-        }
-    }
-    device_free(device);
+    return (struct reach){device->id, delay_s, max > base};
 }
 
-static struct reach reach_of(struct adviser *a, const pe_node *from, const pe_node *target)
+static struct reach reach_of(fence_survey_t *survey, const pe_node *target)
 {
-    struct reach reach = {.a = a, .target = target->name};
+    const fence_answer_t *answer = fence_ask_if_lost(survey, target->name, AGENTS_WORK);
 
-    cib_devices(a->cib, from->name, a->s->now, note_device, &reach);
+    if (answer->outcome != FENCE_BY_DEVICES) {
+        return (struct reach){0};
+    }
+    const device_user_t *user =
+        device_map_user(rehearser_devices(fence_survey_rehearser(survey)), answer->by);
+    g_autoptr(GPtrArray) devices = fence_devices_for(survey, target->name, false);
+    struct reach reach = reach_with(answer->devices->pdata[0], target);
+
+    for (guint i = 0; i < devices->len; i++) {
+        const shared_device_t *shared = devices->pdata[i];
+        struct reach other = reach_with(shared->device, target);
+
+        if (g_ptr_array_find(shared->users, user, NULL)) {
+            reach.varies = reach.varies || other.varies || other.delay_s != reach.delay_s;
+        }
+    }
     return reach;
 }
 
@@ -135,18 +140,13 @@ static const char *configured_device(struct adviser *a, const pe_node *n)
 {
     for (guint i = 0; i < a->primitives->len; i++) {
         pe_rsc *r = g_ptr_array_index(a->primitives, i);
-        const struct pe_table *given = r->fencedev ? pe_params(a->s, r, NULL) : NULL;
-        GHashTable *params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
 
-        for (uint32_t k = 0; given != NULL && k < given->n; k++) {
-            if (given->pairs[k].value != NULL) {
-                g_hash_table_insert(params, g_strdup(given->pairs[k].name), g_strdup(given->pairs[k].value));
-            }
+        if (!r->fencedev) {
+            continue;
         }
-        device_t *device = device_new(r->id, r->type, NULL, params, false);
-        bool names_it =
-            r->fencedev && (!same_text(device_host_check(device), "static-list") ||
-                            device_has_target(device, n->name) || device_alias(device, n->name) != NULL);
+        const struct pe_device found = {.id = r->id, .agent = r->type, .params = pe_params(a->s, r, NULL)};
+        device_t *device = cib_device_new(&found);
+        bool names_it = !device_leaves_out(device, n->name);
 
         device_free(device);
         if (names_it) {
@@ -156,18 +156,40 @@ static const char *configured_device(struct adviser *a, const pe_node *n)
     return NULL;
 }
 
-static void report_unreachable(struct adviser *a, const fence_paths_t *paths, const pe_node *n)
+/* Of the devices that fence the node while it is alive, one that the others cannot use for it. */
+static const char *only_on_target(fence_survey_t *survey, const fence_answer_t *alive, const pe_node *n)
+{
+    struct fence_request request = {.target = n->name, .lost = &n->name, .n_lost = 1};
+
+    for (guint i = 0; i < alive->devices->len; i++) {
+        request.only_device = ((const device_t *)alive->devices->pdata[i])->id;
+        if (fence_ask(survey, &request)->outcome != FENCE_BY_DEVICES) {
+            break;
+        }
+    }
+    return request.only_device;
+}
+
+static void report_unreachable(struct adviser *a, fence_survey_t *survey, const pe_node *n)
 {
     static const char outcome[] = "once it is lost, it stays UNCLEAN and nothing is recovered";
-    const char *device = reach_of(a, n, n).device;
+    const struct fence_request alive = {.target = n->name, .allow_suicide = true};
+    const fence_answer_t *by_itself = fence_ask(survey, &alive);
+    const fence_answer_t *answer = fence_ask_if_lost(survey, n->name, AGENTS_WORK);
+    const char *device = NULL;
 
-    if (device != NULL && fence_possible(paths, n->name, NULL, 0)) {
+    if (by_itself->outcome == FENCE_BY_DEVICES) {
+        device = only_on_target(survey, by_itself, n);
         const char *ban = ban_of(a, device, n);
 
         advise(a, "device-only-on-target", n->name,
                ban != NULL ? edit(a, REMEDY_DELETE, "<rsc_location id=\"%s\"/>", ban) : NULL,
                "Only %s itself may use %s, which fences it%s: %s.", n->name, device,
                ban != NULL ? words(a, " (constraint %s)", ban) : "", outcome);
+    } else if (answer->outcome == FENCE_DEVICE_FLAWED || answer->outcome == FENCE_NO_WATCHDOG) {
+        advise(a, "node-without-device", n->name, NULL,
+               "No device can fence %s (%s): %s. Correct that, or add a device for it.", n->name,
+               answer->why_not, outcome);
     } else if ((device = configured_device(a, n)) != NULL) {
         advise(
             a, "node-without-device", n->name, NULL,
@@ -183,19 +205,16 @@ static void report_unreachable(struct adviser *a, const fence_paths_t *paths, co
     }
 }
 
-static void check_reach(struct adviser *a)
+static void check_reach(struct adviser *a, fence_survey_t *survey)
 {
-    fence_paths_t *paths = fence_paths_as_configured(a->s);
-
     for (uint32_t i = 0; i < a->s->nodes.n; i++) {
         const pe_node *n = a->s->nodes.v[i];
         bool needs_device = n->type == PE_MEMBER ? a->members->len > 1 : pe_is_remote(n) && n->conn != NULL;
 
-        if (needs_device && !fence_possible(paths, n->name, &n->name, 1)) {
-            report_unreachable(a, paths, n);
+        if (needs_device && !fence_ask_if_lost(survey, n->name, AGENTS_WORK)->is_fenced) {
+            report_unreachable(a, survey, n);
         }
     }
-    fence_paths_free(paths);
 }
 
 static bool unfences_on_target(struct adviser *a, pe_rsc *device)
@@ -206,39 +225,33 @@ static bool unfences_on_target(struct adviser *a, pe_rsc *device)
            (xml_get_true(on, "automatic") || same_text(pe_meta(device, "provides"), "unfencing"));
 }
 
-struct cover {
-    const char *device, *target;
-    bool covers;
-};
-
-static void note_cover(device_t *device, const char *node, void *arg)
+static bool names_node(fence_survey_t *survey, const char *id, const pe_node *n)
 {
-    struct cover *cover = arg;
+    const GPtrArray *devices = rehearser_devices(fence_survey_rehearser(survey))->devices;
 
-    if (same_text(device->id, cover->device) &&
-        (device_has_target(device, cover->target) || device_alias(device, cover->target) != NULL)) {
-        cover->covers = true;
+    for (guint i = 0; i < devices->len; i++) {
+        const device_t *device = ((const shared_device_t *)devices->pdata[i])->device;
+
+        if (same_text(device->id, id) && device_names_target(device, n->name)) {
+            return true;
+        }
     }
-    device_free(device);
+    return false;
 }
 
 /* A remote node has no fencer that could run the agent. */
-static void check_remote_unfencing(struct adviser *a, pe_rsc *device)
+static void check_remote_unfencing(struct adviser *a, fence_survey_t *survey, pe_rsc *device)
 {
     for (uint32_t i = 0; i < a->s->nodes.n; i++) {
         const pe_node *n = a->s->nodes.v[i];
-        struct cover cover = {configured_id(device), n->name, false};
 
-        if (pe_is_remote(n)) {
-            cib_devices(a->cib, NULL, a->s->now, note_cover, &cover);
-        }
-        if (cover.covers) {
+        if (pe_is_remote(n) && names_node(survey, configured_id(device), n)) {
             advise(
                 a, "remote-not-unfenced", n->name, NULL,
                 "%s has to unfence %s on that node itself, where no fencer runs: %s gets no access to the "
                 "storage, although it counts as unfenced if another device can switch it on. Take it off the "
                 "device's host list, or make it a cluster node.",
-                cover.device, n->name, n->name);
+                configured_id(device), n->name, n->name);
         }
     }
 }
@@ -254,14 +267,14 @@ static bool priority_decides(const struct adviser *a)
     return false;
 }
 
-static void check_race(struct adviser *a)
+static void check_race(struct adviser *a, fence_survey_t *survey)
 {
     const pe_node *one = g_ptr_array_index(a->members, 0), *other = g_ptr_array_index(a->members, 1);
-    struct reach of_one = reach_of(a, other, one), of_other = reach_of(a, one, other);
+    struct reach of_one = reach_of(survey, one), of_other = reach_of(survey, other);
     const struct advice_host *host = a->host;
 
     if (of_one.device == NULL || of_other.device == NULL || of_one.varies || of_other.varies ||
-        of_one.delay_s != of_other.delay_s || priority_decides(a) || same_text(of_one.device, "watchdog")) {
+        of_one.delay_s != of_other.delay_s || priority_decides(a)) {
         return;
     }
     if (a->s->no_quorum_policy != QUORUM_IGNORE && host->node != NULL && host->quorum_decides != NULL &&
@@ -275,7 +288,8 @@ static void check_race(struct adviser *a)
     }
     advise(
         a, "fence-race", of_one.device,
-        cure(a, REMEDY_PARAMETER, .resource = of_one.device, .name = "pcmk_delay_base", .value = delay),
+        cure(a, REMEDY_PARAMETER, .resource = words(a, "%s", of_one.device), .name = "pcmk_delay_base",
+             .value = delay),
         "%s and %s fence each other equally fast: when the network between them fails and no quorum device "
         "decides, both may be switched off. A delay lets %s win.",
         one->name, other->name, one->name);
@@ -312,19 +326,22 @@ void advise_on_fencing(struct adviser *a)
         }
         return;
     }
+    fence_survey_t *survey = fence_survey_as_configured(a->s, NULL, NULL);
+
     check_watchdog(a);
     /* That there is no device at all is an error of the scheduler's. */
     if (a->s->fence_device_exists && a->members->len > 0) {
-        check_reach(a);
+        check_reach(a, survey);
     }
     for (guint i = 0; i < a->primitives->len; i++) {
         pe_rsc *r = g_ptr_array_index(a->primitives, i);
 
         if (r->fencedev && a->s->have_remotes && unfences_on_target(a, r)) {
-            check_remote_unfencing(a, r);
+            check_remote_unfencing(a, survey, r);
         }
     }
     if (a->members->len == 2) {
-        check_race(a);
+        check_race(a, survey);
     }
+    fence_survey_free(survey);
 }

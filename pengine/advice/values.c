@@ -138,6 +138,9 @@ static struct flaw flaw_of(struct adviser *a, const struct cluster_option *optio
                               fallback != NULL || score_valid(value) || same_text(type, "score") ? fallback
                                                                                                  : ignored);
     }
+    if (same_text(option->name, "pcmk_host_check")) {
+        return flaw_of_word(a, value, option->values, "the device fences no node");
+    }
     if (same_text(type, "select") &&
         !(same_text(option->name, "target-role") && role_parse(value) != ROLE_UNKNOWN)) {
         return flaw_of_word(a, value, option->values, ignored);

@@ -31,7 +31,7 @@ void diagnosis_free(diagnosis_t *d)
         return;
     }
     if (d->fencing != NULL) {
-        fence_paths_free(d->fencing);
+        fence_survey_free(d->fencing);
     }
     if (d->constraints != NULL) {
         g_hash_table_unref(d->constraints);

@@ -3,12 +3,12 @@
 
 #include "pacemaker/common/config/node_state.h"
 
-static bool has_fence_path(diagnosis_t *d, const pe_node *n)
+static const fence_answer_t *rehearsed(diagnosis_t *d, const pe_node *n)
 {
     if (d->fencing == NULL) {
-        d->fencing = fence_paths_new(d->s);
+        d->fencing = fence_survey_new(d->s);
     }
-    return fence_possible(d->fencing, n->name, NULL, 0);
+    return fence_ask(d->fencing, &(struct fence_request){.target = n->name});
 }
 
 static bool may_be_fenced(pe_sched *s, const pe_node *n)
@@ -24,7 +24,7 @@ static bool may_be_fenced(pe_sched *s, const pe_node *n)
 
 static bool can_be_fenced(diagnosis_t *d, const pe_node *n)
 {
-    return may_be_fenced(d->s, n) && (pe_is_guest(n) || has_fence_path(d, n));
+    return may_be_fenced(d->s, n) && (pe_is_guest(n) || rehearsed(d, n)->is_fenced);
 }
 
 struct diagnosis_fencings fencings_of(const diagnosis_t *d, const pe_node *n)
@@ -90,7 +90,7 @@ static void tell_way_on(struct inquiry *q, const pe_node *n)
  * that it has for the node. */
 static const char *failures_text(diagnosis_t *d, const pe_node *n, unsigned count)
 {
-    g_autoptr(GPtrArray) names = has_fence_path(d, n) ? fence_device_names(d->fencing, n->name) : NULL;
+    g_autoptr(GPtrArray) names = rehearsed(d, n)->is_fenced ? fence_device_names(d->fencing, n->name) : NULL;
     const char *times = count == 1 ? "once" : pe_printf(d->s, "%u times", count);
 
     if (names == NULL || names->len == 0) {
@@ -120,14 +120,14 @@ static void why_cannot_fence(struct inquiry *q, const pe_node *n)
 {
     const pe_sched *s = q->s;
 
-    tell(q,
-         (struct clause){CAUSE_CANNOT_FENCE, .node = n, .says = "is unclean and cannot be fenced",
-                         .say = "are unclean and cannot be fenced",
-                         .after = pe_is_guest(n)            ? " (neither can its host)"
-                                  : !s->stonith_enabled     ? " (stonith-enabled is false)"
-                                  : !s->fence_device_exists ? " (there is no fence device)"
-                                  : !may_be_fenced(q->s, n) ? " (without quorum)"
-                                                            : " (no remaining node has a device for that)"});
+    tell(q, (struct clause){CAUSE_CANNOT_FENCE, .node = n, .says = "is unclean and cannot be fenced",
+                            .say = "are unclean and cannot be fenced",
+                            .after = pe_is_guest(n)            ? " (neither can its host)"
+                                     : !s->stonith_enabled     ? " (stonith-enabled is false)"
+                                     : !s->fence_device_exists ? " (there is no fence device)"
+                                     : !may_be_fenced(q->s, n)
+                                         ? " (without quorum)"
+                                         : pe_printf(q->s, " (%s)", rehearsed(q->d, n)->why_not)});
     if (pe_is_guest(n) || !s->stonith_enabled) {
         return;
     }
@@ -136,6 +136,24 @@ static void why_cannot_fence(struct inquiry *q, const pe_node *n)
     } else {
         tell_way_on(q, n);
     }
+}
+
+/* What the rehearsal of a fencing that is possible could not know, or NULL. */
+static const char *assumption_of(diagnosis_t *d, const pe_node *n)
+{
+    if (pe_is_guest(n)) {
+        return NULL;
+    }
+    const fence_answer_t *answer = rehearsed(d, n);
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+
+    for (guint i = 0; i < answer->unlisted->len; i++) {
+        g_ptr_array_add(names, ((const device_t *)answer->unlisted->pdata[i])->id);
+    }
+    if (names->len > 0) {
+        return pe_printf(d->s, " (assuming that %s can do that)", list_text(d->s, names));
+    }
+    return answer->assumes_sbd ? " (assuming that sbd runs there)" : NULL;
 }
 
 /* What the fencer is doing counts before what the configuration seems to allow. */
@@ -152,7 +170,7 @@ void why_unclean(struct inquiry *q, const pe_node *n)
              (struct clause){CAUSE_FENCING, .node = n, .says = "is being fenced", .say = "are being fenced"});
     } else {
         tell(q, (struct clause){CAUSE_FENCING, .node = n, .says = "has to be fenced",
-                                .say = "have to be fenced"});
+                                .say = "have to be fenced", .after = assumption_of(q->d, n)});
     }
 }
 

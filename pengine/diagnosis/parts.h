@@ -7,7 +7,7 @@
 
 #include "pengine/diagnosis/codes.h"
 #include "pengine/diagnosis/diagnosis.h"
-#include "pengine/diagnosis/fence_paths.h"
+#include "pengine/diagnosis/fence_survey.h"
 #include "pengine/diagnosis/foresight.h"
 #include "pengine/assign/assign.h"
 
@@ -17,7 +17,7 @@ struct diagnosis {
     bool is_simulated;       /* a node that is lost in the model may be alive */
     GHashTable *findings;    /* pe_rsc or pe_node -> struct diagnosis_finding, in the arena */
     GHashTable *constraints; /* id of a constraint, or of a rule in it -> that element; made when needed */
-    fence_paths_t *fencing;  /* made when needed */
+    fence_survey_t *fencing; /* made when needed */
     struct diagnosis_live live;
     diagnosis_unit_lines_fn unit_lines; /* or NULL */
     void *unit_lines_arg;

@@ -198,7 +198,7 @@ rehearsal_t *rehearsal_new(const struct rehearsal_input *input)
     }
     r->present->hooks = (struct pe_hooks){0}; /* whoever made it has said what there is to say */
     r->durations = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    r->fencing = fence_paths_new(r->present);
+    r->fencing = fence_survey_new(r->present);
     find_nodes(r);
     find_services(r);
     r->as_configured = pe_all_as_configured(r->present);
@@ -229,7 +229,7 @@ void rehearsal_free(rehearsal_t *r)
     g_hash_table_unref(r->numbers);
     g_hash_table_unref(r->durations);
     g_hash_table_unref(r->touched);
-    fence_paths_free(r->fencing);
+    fence_survey_free(r->fencing);
     xml_free(r->work);
     xml_free(r->findings);
     g_free(r->conditions);
@@ -296,8 +296,6 @@ static xmlNode *assume_notably(xmlNode *report, const char *code, const char *te
 
 static void add_assumptions(const rehearsal_t *r, xmlNode *report)
 {
-    const char *untold = fence_untold_device(r->fencing);
-
     if (r->settled) {
         assume_notably(report, "no-status",
                        "The CIB records no operations: nodes are up unless it says otherwise, the cluster "
@@ -318,13 +316,6 @@ static void add_assumptions(const rehearsal_t *r, xmlNode *report)
     }
     if (r->present->stonith_enabled) {
         assume(report, "A fence device works unless it has failed");
-    }
-    if (untold != NULL) {
-        char *text =
-            g_strdup_printf("Fence device %s can fence every node (its configuration names none)", untold);
-
-        assume(report, text);
-        g_free(text);
     }
     assume(report, "What fails stays away (a guest is started again), and resources start wherever the "
                    "cluster starts them");
@@ -365,6 +356,22 @@ static void assume_arbiter(xmlNode *report)
     }
 }
 
+/* Those of a failure's fencing are listed once, after the general ones. */
+static void move_assumptions(xmlNode *report, xmlNode *failure)
+{
+    xmlNode *last = NULL, *own = NULL;
+
+    xml_foreach(assumption, report, "assumption") {
+        last = assumption;
+    }
+    while ((own = xml_first(failure, "assumption")) != NULL) {
+        if (xml_find(report, "assumption", "text", xml_get(own, "text")) == NULL) {
+            last = xmlAddNextSibling(last, xml_add_copy(report, own));
+        }
+        xml_free(own);
+    }
+}
+
 void rehearsal_add(xmlNode *report, xmlNode *failure)
 {
     const xmlNode *quorum = xml_first(failure, "quorum");
@@ -382,6 +389,7 @@ void rehearsal_add(xmlNode *report, xmlNode *failure)
             xml_unset(report, "not-checked");
         }
     }
+    move_assumptions(report, failure);
     xml_add_copy(report, failure);
     xml_free(failure);
 }

@@ -4,7 +4,7 @@
 
 #include <glib.h>
 #include "pengine/diagnosis/diagnosis.h"
-#include "pengine/diagnosis/fence_paths.h"
+#include "pengine/diagnosis/fence_survey.h"
 #include "pengine/pengine.h"
 #include "pengine/rehearsal/rehearsal.h"
 
@@ -100,6 +100,7 @@ void quorum_add_xml(xmlNode *failure, const struct quorum_answer *quorum);
 
 /* ---- rehearsal_risks.c: each adds <risk> elements to a <failure> ---- */
 
+/* Also <assumption> elements, which rehearsal_add() moves to the report. */
 void risks_of_fencing(const rehearsal_t *r, const struct rehearsal_failure *what, xmlNode *failure);
 /* number: of the service, from 0; after: where the nodes that remain run it. */
 void risk_of_running_twice(const rehearsal_t *r, const struct rehearsal_failure *what, guint number,
@@ -124,7 +125,7 @@ struct rehearsal {
     GHashTable *durations;    /* "RSC TASK" -> ms, the longest that is recorded */
     enum condition *conditions; /* of each service */
     xmlNode *findings;          /* around those of the services and fence devices that are down */
-    fence_paths_t *fencing;
+    fence_survey_t *fencing;
     xmlNode *work;       /* a CIB: the configuration, and the status that failures are played in */
     xmlNode *states;     /* in work, under another name: what the status begins with */
     GHashTable *touched; /* names of nodes whose states in the status may differ from that */

@@ -91,8 +91,15 @@ static uint32_t duration(void *arg, const char *rsc, const char *task)
 static bool can_fence(void *arg, const char *node)
 {
     const struct attempt *a = arg;
+    const pe_node *n = pe_node_by_name(a->r->present, node);
+    struct fence_request request = {.target = node, .lost = a->lost, .n_lost = a->n_lost};
 
-    return fence_possible(a->r->fencing, node, a->lost, a->n_lost);
+    /* A healthy node that remains is being unfenced, which it may have to do itself. */
+    request.allow_suicide = n != NULL && pe_clean(n);
+    for (size_t i = 0; i < a->n_lost; i++) {
+        request.allow_suicide = request.allow_suicide && strcmp(a->lost[i], node) != 0;
+    }
+    return fence_ask(a->r->fencing, &request)->is_fenced;
 }
 
 /* The number of the service that the resource belongs to, -1: none. */

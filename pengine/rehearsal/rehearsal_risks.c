@@ -22,68 +22,62 @@ static xmlNode *add_risk(xmlNode *failure, const char *code, char *text, const c
 
 /* ---- fencing that fails ---- */
 
-/* A fencer also uses a device that has failed, but will probably get the same answer. A failure counts on the
- * node that has given the device up, and everywhere if the device runs nowhere since. node NULL: on each. */
-static bool is_sound(void *arg, const char *id, const char *node)
+static void add_failed_device(const char *target, const char *id, xmlNode *failure)
 {
-    pe_sched *s = arg;
-    pe_rsc *device = pe_rsc_by_id(s, id);
-    bool runs = device != NULL && pe_top(device)->running.n > 0 && !device->failed;
+    g_autofree char *remedy =
+        g_strdup_printf("When the device works again: crm_resource --cleanup -r %s", id);
+    char *text = g_strdup_printf("Fencing %s will probably fail: the device %s has failed, and %s has no "
+                                 "other that works",
+                                 target, id, target);
 
-    for (uint32_t i = 0; device != NULL && i < s->nodes.n; i++) {
-        bool counts = !runs || node == NULL || strcmp(s->nodes.v[i]->name, node) == 0;
-        int failures = counts ? pe_fail_count(s, device, s->nodes.v[i], NULL, PE_FC_EFFECTIVE, NULL) : 0;
-
-        if (failures > 0 && (!runs || (device->threshold > 0 && failures >= device->threshold))) {
-            return false;
-        }
-    }
-    return true;
+    xml_set(add_risk(failure, "device-failed", text, remedy), "node", target);
 }
 
-static void add_failed_device(const rehearsal_t *r, const struct fence_request *request,
-                              const GPtrArray *devices, xmlNode *failure)
+static void add_cannot_fence(const char *target, const fence_answer_t *answer, xmlNode *failure)
 {
-    const char *id = ((const device_t *)devices->pdata[0])->id;
-    g_autofree char *remedy = NULL;
+    bool has_none = answer->outcome == FENCE_NO_DEVICE;
+    g_autofree char *why = has_none ? g_strdup("") : g_strdup_printf(" (%s)", answer->why_not);
+    g_autofree char *remedy = g_strdup_printf("%s a fence device for %s that the other nodes may use",
+                                              has_none ? "Configure" : "Correct that, or configure", target);
+    char *text = g_strdup_printf("%s cannot be fenced%s: once it is lost, nothing is started or recovered "
+                                 "any more",
+                                 target, why);
 
-    /* of a level of the topology, one may be enough to spoil it */
-    for (guint i = 1; i < devices->len && is_sound(r->present, id, NULL); i++) {
-        id = ((const device_t *)devices->pdata[i])->id;
+    xml_set(add_risk(failure, "cannot-fence", text, remedy), "node", target);
+}
+
+static void add_assumptions(const char *target, const fence_answer_t *answer, xmlNode *failure)
+{
+    for (guint i = 0; i < answer->unlisted->len; i++) {
+        const device_t *device = answer->unlisted->pdata[i];
+
+        xml_setf(xml_add(failure, "assumption"), "text", "Fence device %s can fence every node (%s)",
+                 device->id,
+                 device->targets->len == 0 ? "its configuration names none" : "only its agent knows");
     }
-    remedy = g_strdup_printf("When the device works again: crm_resource --cleanup -r %s", id);
-    xml_set(add_risk(failure, "device-failed",
-                     g_strdup_printf("Fencing %s will probably fail: the device %s has failed, and %s has no "
-                                     "other that works",
-                                     request->target, id, request->target),
-                     remedy),
-            "node", request->target);
+    if (answer->assumes_sbd) {
+        xml_setf(xml_add(failure, "assumption"), "text", "sbd runs on %s, which has not recorded that",
+                 target);
+    }
 }
 
 static void check_fencing(const rehearsal_t *r, const struct rehearsal_failure *what, const pe_node *n,
                           xmlNode *failure)
 {
-    struct fence_request request = {n->name, (const char *const *)what->nodes, what->n_nodes, NULL, NULL};
-    g_autoptr(GPtrArray) configured = fence_devices(r->fencing, &request);
-    g_autoptr(GPtrArray) sound = NULL;
+    struct fence_request request = {
+        .target = n->name, .lost = (const char *const *)what->nodes, .n_lost = what->n_nodes};
+    const fence_answer_t *answer = fence_ask(r->fencing, &request);
 
-    if (configured == NULL) {
-        g_autofree char *remedy =
-            g_strdup_printf("Configure a fence device for %s that the other nodes may use", n->name);
-
-        xml_set(add_risk(failure, "cannot-fence",
-                         g_strdup_printf("%s cannot be fenced: once it is lost, nothing is started or "
-                                         "recovered any more",
-                                         n->name),
-                         remedy),
-                "node", n->name);
-        return;
+    if (answer->is_fenced) {
+        request.agents = AGENTS_AS_RECORDED;
+        answer = fence_ask(r->fencing, &request);
     }
-    request.usable = is_sound;
-    request.arg = r->present;
-    sound = fence_devices(r->fencing, &request);
-    if (sound == NULL) {
-        add_failed_device(r, &request, configured, failure);
+    if (answer->is_fenced) {
+        add_assumptions(n->name, answer, failure);
+    } else if (answer->outcome == FENCE_DEVICE_FAILED) {
+        add_failed_device(n->name, answer->failed->id, failure);
+    } else {
+        add_cannot_fence(n->name, answer, failure);
     }
 }
 
@@ -98,9 +92,8 @@ static bool both_go_on(const rehearsal_t *r, const struct rehearsal_failure *wha
  * device cuts its power. */
 static int64_t fixed_delay(const rehearsal_t *r, const pe_node *target)
 {
-    struct fence_request request = {target->name, &target->name, 1, NULL, NULL};
-    g_autoptr(GPtrArray) devices = fence_devices(r->fencing, &request);
-    const device_t *device = devices != NULL && devices->len > 0 ? devices->pdata[0] : NULL;
+    const GPtrArray *devices = fence_ask_if_lost(r->fencing, target->name, AGENTS_WORK)->devices;
+    const device_t *device = devices->len > 0 ? devices->pdata[0] : NULL;
     int base, max;
 
     if (device == NULL || device->automatic_unfencing) {

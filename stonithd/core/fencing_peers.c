@@ -321,18 +321,6 @@ static const fencing_device_t *first_device(const fencing_op_t *op, const char *
     return NULL;
 }
 
-static bool in_level(const topology_entry_t *entry, const char *id)
-{
-    for (unsigned level = 1; level <= TOPOLOGY_LEVEL_MAX; level++) {
-        for (guint i = 0; entry->levels[level] != NULL && i < entry->levels[level]->len; i++) {
-            if (text_is(g_ptr_array_index(entry->levels[level], i), id)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
 static long long topology_timeout(const fencing_op_t *op, const topology_entry_t *entry)
 {
     long long total = 0;
@@ -359,7 +347,7 @@ static long long required_timeout(const fencing_op_t *op, const topology_entry_t
     long long total = 0;
 
     for (GList *item = op->required; item != NULL; item = item->next) {
-        bool counted = entry != NULL ? in_level(entry, item->data)
+        bool counted = entry != NULL ? topology_uses(entry, item->data) > 0
                                      : peer == NULL || find_device(peer, item->data) != NULL;
         const fencing_device_t *device = counted ? NULL : first_device(op, item->data);
 

@@ -107,6 +107,20 @@ bool cib_node_has_attribute(xmlNode *cib, const char *node, const char *attribut
 
 /* ---- devices ---- */
 
+device_t *cib_device_new(const struct pe_device *found)
+{
+    GHashTable *params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+
+    for (uint32_t i = 0; i < found->params->n; i++) {
+        const struct pe_pair *pair = &found->params->pairs[i];
+
+        if (pair->value != NULL) {
+            g_hash_table_insert(params, g_strdup(pair->name), g_strdup(pair->value));
+        }
+    }
+    return device_new(found->id, found->agent, "stonith-ng", params, found->provides_unfencing);
+}
+
 struct receiver {
     cib_device_fn fn;
     void *arg;
@@ -121,17 +135,7 @@ static void hand_over(const struct pe_device *found, void *arg)
                  found->use == PE_DEVICE_BANNED ? "not allowed on this node" : "disabled");
         return;
     }
-    GHashTable *params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-
-    for (uint32_t i = 0; i < found->params->n; i++) {
-        const struct pe_pair *pair = &found->params->pairs[i];
-
-        if (pair->value != NULL) {
-            g_hash_table_insert(params, g_strdup(pair->name), g_strdup(pair->value));
-        }
-    }
-    receiver->fn(device_new(found->id, found->agent, "stonith-ng", params, found->provides_unfencing),
-                 found->node, receiver->arg);
+    receiver->fn(cib_device_new(found), found->node, receiver->arg);
 }
 
 void cib_devices(xmlNode *cib, const char *node, struct iso_now now, cib_device_fn fn, void *arg)

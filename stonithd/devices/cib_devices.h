@@ -8,6 +8,9 @@
 #include "pacemaker/common/iso8601.h"
 #include "stonithd/devices/device.h"
 
+struct pe_device;
+device_t *cib_device_new(const struct pe_device *found);
+
 /* One device that the node may use; device is the callee's. */
 typedef void (*cib_device_fn)(device_t *device, const char *node, void *arg);
 

@@ -174,6 +174,19 @@ device_t *device_new(const char *id, const char *agent, const char *name_space, 
     return device;
 }
 
+device_t *device_copy(const device_t *device)
+{
+    GHashTable *params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    GHashTableIter iter;
+    gpointer name, value;
+
+    g_hash_table_iter_init(&iter, device->params);
+    while (g_hash_table_iter_next(&iter, &name, &value)) {
+        g_hash_table_insert(params, g_strdup(name), g_strdup(value));
+    }
+    return device_new(device->id, device->agent, device->name_space, params, device->automatic_unfencing);
+}
+
 void device_free(device_t *device)
 {
     if (device != NULL) {
@@ -236,7 +249,7 @@ void device_apply_metadata(device_t *device, const xmlNode *metadata)
     xml_foreach (parameter, xml_first(metadata, "parameters"), "parameter") {
         apply_parameter(device, parameter);
     }
-    if (strcmp(device_host_check(device), "static-list") != 0) {
+    if (device_check_of(device) != HOST_CHECK_STATIC) {
         g_ptr_array_set_size(device->targets, 0);
     }
     if (device->on_target_actions->len > 0) {
@@ -305,6 +318,24 @@ const char *device_host_check(const device_t *device)
     return (device->flags & DEVICE_STATUS) != 0 ? "status" : device->dynamic_to_status ? "status" : "none";
 }
 
+enum host_check device_check_of(const device_t *device)
+{
+    static const char *const names[] = {
+        [HOST_CHECK_STATIC] = "static-list",
+        [HOST_CHECK_DYNAMIC] = "dynamic-list",
+        [HOST_CHECK_STATUS] = "status",
+        [HOST_CHECK_NONE] = "none",
+    };
+    const char *name = device_host_check(device);
+
+    for (enum host_check check = 0; check < HOST_CHECK_INVALID; check++) {
+        if (strcmp(name, names[check]) == 0) {
+            return check;
+        }
+    }
+    return HOST_CHECK_INVALID;
+}
+
 bool device_has_target(const device_t *device, const char *name)
 {
     for (guint i = 0; i < device->targets->len; i++) {
@@ -313,6 +344,17 @@ bool device_has_target(const device_t *device, const char *name)
         }
     }
     return false;
+}
+
+bool device_names_target(const device_t *device, const char *node)
+{
+    return device_has_target(device, node)
+           || (g_hash_table_size(device->aliases) > 0 && device_alias(device, node) != NULL);
+}
+
+bool device_leaves_out(const device_t *device, const char *node)
+{
+    return device_check_of(device) == HOST_CHECK_STATIC && !device_names_target(device, node);
 }
 
 bool device_set_targets(device_t *device, const char *list, long long now)

@@ -40,6 +40,7 @@ typedef struct device {
 /* params is taken. automatic_unfencing: rsc_provides said so. */
 device_t *device_new(const char *id, const char *agent, const char *name_space, GHashTable *params,
                      bool automatic_unfencing);
+device_t *device_copy(const device_t *device);   /* of its configuration */
 void device_free(device_t *device);
 void device_apply_metadata(device_t *device, const xmlNode *metadata);
 /* The same device with the same configuration? */
@@ -49,7 +50,13 @@ const char *device_param(const device_t *device, const char *name);
 const char *device_alias(const device_t *device, const char *node);      /* NULL = none */
 /* "static-list", "dynamic-list", "status", "none", or what is configured. */
 const char *device_host_check(const device_t *device);
+enum host_check {
+    HOST_CHECK_STATIC, HOST_CHECK_DYNAMIC, HOST_CHECK_STATUS, HOST_CHECK_NONE, HOST_CHECK_INVALID
+};
+enum host_check device_check_of(const device_t *device);                 /* what that text means */
 bool device_has_target(const device_t *device, const char *name);
+bool device_names_target(const device_t *device, const char *node);      /* in its host list or map */
+bool device_leaves_out(const device_t *device, const char *node);        /* those count, and lack the node */
 /* False: the list is too long, and machines at its end are left out. */
 bool device_set_targets(device_t *device, const char *list, long long now);
 

@@ -122,6 +122,37 @@ bool any_cluster_node(xmlNode *cib, bool (*fn)(xmlNode *cib, const char *node, v
 
 /* ---- who is expected to self-fence ---- */
 
+bool device_is_watchdog(const device_t *device)
+{
+    return same_text(device->id, WATCHDOG_DEVICE) && same_text(device->agent, FENCE_WATCHDOG_AGENT);
+}
+
+bool watchdog_list_covers(const GPtrArray *list, const char *node)
+{
+    for (guint i = 0; i < list->len; i++) {
+        if (same_name(g_ptr_array_index(list, i), node)) {
+            return true;
+        }
+    }
+    return list->len == 0;
+}
+
+bool watchdog_leaves_out(const device_t *device, const char *node)
+{
+    return device_is_watchdog(device) && !watchdog_list_covers(device->targets, node);
+}
+
+const char *watchdog_refusal(const device_t *device, long long timeout_ms)
+{
+    if (device_is_watchdog(device)) {
+        return timeout_ms == 0 ? "stonith-watchdog-timeout is not set" : NULL;
+    }
+    if (same_text(device->id, WATCHDOG_DEVICE) || same_text(device->agent, FENCE_WATCHDOG_AGENT)) {
+        return "watchdog fencing needs id watchdog and agent " FENCE_WATCHDOG_AGENT;
+    }
+    return NULL;
+}
+
 struct exclusion {
     const char *node;
     GHashTable *fencers; /* those whose watchdog device has a host list without the node */
@@ -130,10 +161,8 @@ struct exclusion {
 static void read_host_list(device_t *device, const char *fencer, void *arg)
 {
     const struct exclusion *exclusion = arg;
-    bool is_watchdog =
-        strcmp(device->id, "watchdog") == 0 && strcmp(device->agent, FENCE_WATCHDOG_AGENT) == 0;
 
-    if (is_watchdog && device->targets->len > 0 && !device_has_target(device, exclusion->node)) {
+    if (watchdog_leaves_out(device, exclusion->node)) {
         g_hash_table_add(exclusion->fencers, g_strdup(fencer));
     }
     device_free(device);
@@ -184,16 +213,21 @@ static long long wait_for_slow_sbd_ms(long long sbd)
     return timeout_ms + MAX(timeout_ms, SBD_REACTION_MS);
 }
 
+static bool counts_on(long long sbd)
+{
+    return sbd != SBD_NONE;
+}
+
 bool self_fencing_counts_on(xmlNode *cib, const char *node)
 {
-    return sbd_recorded(cib, node) != SBD_NONE;
+    return counts_on(sbd_recorded(cib, node));
 }
 
 unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long own_sbd_ms)
 {
     long long timeout_ms = watchdog_timeout_of(cib), sbd = sbd_recorded(cib, node);
 
-    if (timeout_ms == 0 || !self_fencing_counts_on(cib, node)) {
+    if (timeout_ms == 0 || !counts_on(sbd)) {
         return 0;
     }
     if (timeout_ms < 0) {

@@ -11,6 +11,7 @@
 #include <glib.h>
 #include <libxml/tree.h>
 #include "pacemaker/common/iso8601.h"
+#include "stonithd/devices/device.h"
 
 #define SBD_ATTRIBUTE "sbd-watchdog-timeout"
 
@@ -36,6 +37,14 @@ xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long lon
 
 /* Calls fn for each node of the nodes section that is not a remote node; is it true for one of them? */
 bool any_cluster_node(xmlNode *cib, bool (*fn)(xmlNode *cib, const char *node, void *arg), void *arg);
+
+/* Whom the watchdog covers. A fencer takes the targets of its watchdog device for its list. Without such a
+ * device the list is empty, which stands for every node. */
+bool device_is_watchdog(const device_t *device);
+bool watchdog_list_covers(const GPtrArray *list, const char *node);
+bool watchdog_leaves_out(const device_t *device, const char *node); /* by those two; of any device */
+/* Why a fencer refuses a device that has the watchdog's id or agent, as a clause; NULL: it does not. */
+const char *watchdog_refusal(const device_t *device, long long timeout_ms);
 
 /* Would the fencer of some cluster node use watchdog fencing for this node? */
 bool self_fencing_expected(xmlNode *cib, const char *node, struct iso_now now);

@@ -157,6 +157,31 @@ void topology_add(topology_t *topology, const xmlNode *level, fence_result_t *re
     g_free(key);
 }
 
+void topology_read(topology_t *topology, const xmlNode *section, topology_added_fn added, void *arg)
+{
+    topology_clear(topology);
+    xml_foreach (level, section, "fencing-level") {
+        fence_result_t result = {0};
+        g_autofree char *desc = NULL;
+
+        topology_add(topology, level, &result, added != NULL ? &desc : NULL);
+        if (added != NULL) {
+            added(arg, &result, desc);
+        }
+        fence_result_clear(&result);
+    }
+}
+
+void topology_set(topology_t *topology, const char *node, const topology_entry_t *from)
+{
+    topology_clear(topology);
+    topology_entry_t *entry = new_entry(topology, NULL, TOPOLOGY_NAME, node);
+
+    for (unsigned i = 1; i <= TOPOLOGY_LEVEL_MAX; i++) {
+        entry->levels[i] = from->levels[i] != NULL ? g_ptr_array_ref(from->levels[i]) : NULL;
+    }
+}
+
 static void drop_entry(topology_t *topology, topology_entry_t *entry)
 {
     g_hash_table_remove(topology->entries, entry->key);
@@ -239,4 +264,16 @@ const topology_entry_t *topology_find(const topology_t *topology, const char *no
         }
     }
     return entry;
+}
+
+unsigned topology_uses(const topology_entry_t *entry, const char *id)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 1; i <= TOPOLOGY_LEVEL_MAX; i++) {
+        for (guint k = 0; entry->levels[i] != NULL && k < entry->levels[i]->len; k++) {
+            count += strcmp(g_ptr_array_index(entry->levels[i], k), id) == 0;
+        }
+    }
+    return count;
 }

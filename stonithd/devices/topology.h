@@ -36,7 +36,14 @@ unsigned topology_size(const topology_t *topology);      /* targets */
 void topology_add(topology_t *topology, const xmlNode *level, fence_result_t *result, char **desc);
 void topology_remove(topology_t *topology, const xmlNode *level, fence_result_t *result, char **desc);
 
+/* Replaces all levels by those of the CIB's section. added (may be NULL) gets the result for each. */
+typedef void (*topology_added_fn)(void *arg, const fence_result_t *result, const char *desc);
+void topology_read(topology_t *topology, const xmlNode *section, topology_added_fn added, void *arg);
+/* Replaces all levels by those of another table's entry, for that node alone. They are shared. */
+void topology_set(topology_t *topology, const char *node, const topology_entry_t *from);
+
 /* What applies to a node, NULL = nothing. */
 const topology_entry_t *topology_find(const topology_t *topology, const char *node);
+unsigned topology_uses(const topology_entry_t *entry, const char *id);   /* how often its levels name it */
 
 #endif

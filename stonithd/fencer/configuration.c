@@ -53,8 +53,13 @@ static void add_device(device_t *device, const char *node, void *arg)
 }
 
 /* The device that stands for every node's watchdog, when none is configured. */
-static void add_implicit_watchdog(fencer_t *f)
+static void add_implicit_watchdog(const struct reading *reading)
 {
+    fencer_t *f = reading->fencer;
+
+    if (reading->has_watchdog || f->watchdog_ms == 0) {
+        return;
+    }
     GHashTable *params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
 
     g_hash_table_insert(params, g_strdup("pcmk_host_list"), g_strdup(f->own_name));
@@ -68,25 +73,14 @@ static void add_devices(fencer_t *f, struct iso_now now)
     struct reading reading = {.fencer = f};
 
     cib_devices(f->cib, f->own_name, now, add_device, &reading);
-    if (!reading.has_watchdog && f->watchdog_ms != 0) {
-        add_implicit_watchdog(f);
-    }
+    add_implicit_watchdog(&reading);
 }
 
-static void update_topology(fencer_t *f)
+static void on_level_added(void *arg, const fence_result_t *result, const char *desc)
 {
-    topology_t *topology = fencing_topology(f->core);
+    fencer_t *f = arg;
 
-    topology_clear(topology);
-    xml_foreach(level, cib_section(f->cib, "fencing-topology"), "fencing-level") {
-        fence_result_t result = {0};
-        char *desc = NULL;
-
-        topology_add(topology, level, &result, &desc);
-        fencer_notify_change(f, ST_NOTIFY_LEVEL_ADD, &result, desc, topology_size(topology));
-        fence_result_clear(&result);
-        g_free(desc);
-    }
+    fencer_notify_change(f, ST_NOTIFY_LEVEL_ADD, result, desc, topology_size(fencing_topology(f->core)));
 }
 
 /* *last is the section's text at the last call. */
@@ -123,7 +117,19 @@ void fencer_configure(fencer_t *f, xmlNode *cib, struct iso_now now)
     f->cib = cib;
     update_watchdog(f);
     if (section_changed(f, "fencing-topology", &f->topology_text)) {
-        update_topology(f);
+        topology_read(fencing_topology(f->core), cib_section(cib, "fencing-topology"), on_level_added, f);
     }
     update_devices(f, now);
+}
+
+void fencer_configure_located(fencer_t *f, xmlNode *cib, const GPtrArray *devices)
+{
+    struct reading reading = {.fencer = f};
+
+    f->cib = cib;
+    update_watchdog(f);
+    for (guint i = 0; i < devices->len; i++) {
+        add_device(g_ptr_array_index(devices, i), f->own_name, &reading);
+    }
+    add_implicit_watchdog(&reading);
 }

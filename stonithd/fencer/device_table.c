@@ -5,9 +5,9 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "pacemaker/common/log.h"
+#include "stonithd/devices/self_fencing.h"
 
 #define DEVICES_MAX 10000u
 
@@ -84,31 +84,21 @@ bool devices_take_metadata(fencer_t *f, const char *agent, const xmlNode *metada
 
 bool fencer_watchdog_covers(fencer_t *f, const char *node)
 {
-    if (f->watchdog_ms == 0 || node == NULL) {
-        return false;
-    }
-    for (guint i = 0; i < f->watchdog_targets->len; i++) {
-        if (strcasecmp(g_ptr_array_index(f->watchdog_targets, i), node) == 0) {
-            return true;
-        }
-    }
-    return f->watchdog_targets->len == 0;
+    return f->watchdog_ms != 0 && node != NULL && watchdog_list_covers(f->watchdog_targets, node);
 }
 
 /* Settle what a device named watchdog means here. 0: keep it; 1: nothing to keep on this node; else an error.
  */
 static int settle_watchdog(fencer_t *f, device_t *device)
 {
-    bool is_agent = strcmp(device->agent, FENCE_WATCHDOG_AGENT) == 0;
-    bool is_id = strcmp(device->id, WATCHDOG_DEVICE) == 0;
+    const char *refusal = watchdog_refusal(device, f->watchdog_ms);
 
-    if (!is_agent && !is_id) {
-        return 0;
-    }
-    if (!is_agent || !is_id || f->watchdog_ms == 0) {
-        log_err("Device %s with agent %s is invalid: watchdog fencing %s", device->id, device->agent,
-                f->watchdog_ms == 0 ? "is disabled" : "needs id watchdog and agent " FENCE_WATCHDOG_AGENT);
+    if (refusal != NULL) {
+        log_err("Device %s with agent %s is invalid: %s", device->id, device->agent, refusal);
         return -ENODEV;
+    }
+    if (!device_is_watchdog(device)) {
+        return 0;
     }
     g_ptr_array_set_size(f->watchdog_targets, 0);
     for (guint i = 0; i < device->targets->len; i++) {

@@ -81,7 +81,7 @@ void fencer_answer(fencer_t *f, const xmlNode *request, const char *from, const 
 
 void fencer_notify(fencer_t *f, const char *type, const fence_result_t *result, const xmlNode *data)
 {
-    if (f->silent) {
+    if (f->silent || f->fx->notify == NULL) {
         return;
     }
     const fence_result_t ok = {.exit_status = CRM_EX_OK, .op_status = EXEC_DONE};

@@ -34,7 +34,7 @@ typedef struct {
     void (*send)(void *arg, const char *node, const xmlNode *msg);
     /* To a client of this node; nothing if there is no such client. */
     void (*reply)(void *arg, const char *client_id, unsigned options, const xmlNode *msg);
-    /* To the clients that have subscribed to that type. */
+    /* To the clients that have subscribed to that type. NULL: there are none. */
     void (*notify)(void *arg, const char *type, const xmlNode *msg);
 
     /* Leads to fencer_on_timer(), with 0 seconds as the next event. It returns what disarm gets. */

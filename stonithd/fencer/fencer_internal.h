@@ -73,6 +73,12 @@ unsigned fencer_node_id(fencer_t *f, const char *name);
 void fencer_broadcast_history(fencer_t *f);
 void fencer_broadcast_cleanup(fencer_t *f, const char *target);
 
+/* ---- configuration.c ---- */
+
+/* In place of the first fencer_configure(), if the caller has located this node's devices (device_t, which
+ * are taken). The levels are left to the caller too. */
+void fencer_configure_located(fencer_t *f, xmlNode *cib, const GPtrArray *devices);
+
 /* ---- device_table.c: the devices, and the watchdog's list ---- */
 
 device_t *devices_find(fencer_t *f, const char *id);

@@ -107,12 +107,6 @@ static void ask_agent(search_t *search, device_t *device, const char *action, co
     command_start(f, device, &spec, done, probe);
 }
 
-static bool in_static_list(const device_t *device, const char *target)
-{
-    return device_has_target(device, target) ||
-           (device_param(device, "pcmk_host_map") != NULL && device_alias(device, target) != NULL);
-}
-
 static void suspend(search_t *search, const char *id)
 {
     fencer_t *f = search->fencer;
@@ -126,11 +120,11 @@ static void suspend(search_t *search, const char *id)
 static void look_at(device_t *device, search_t *search)
 {
     fencer_t *f = search->fencer;
-    const char *check = device_host_check(device);
+    enum host_check check = device_check_of(device);
 
     if (search->target == NULL) {
         judge(search, device->id, true);
-    } else if (strcmp(check, "static-list") == 0 && !in_static_list(device, search->target)) {
+    } else if (device_leaves_out(device, search->target)) {
         judge(search, device->id, false);
     } else if (device->metadata_awaited) {
         suspend(search, device->id);
@@ -139,18 +133,19 @@ static void look_at(device_t *device, search_t *search)
         judge(search, device->id, false);
     } else if (!device_may_do(device, search->action, search->target, f->own_name, search->allow_suicide)) {
         judge(search, device->id, false);
-    } else if (strcmp(check, "none") == 0 || strcmp(check, "static-list") == 0) {
+    } else if (check == HOST_CHECK_NONE || check == HOST_CHECK_STATIC) {
         judge(search, device->id, true);
-    } else if (strcmp(check, "dynamic-list") == 0) {
+    } else if (check == HOST_CHECK_DYNAMIC) {
         if (device->targets_age == 0 || device->targets_age + DYNAMIC_LIST_AGE_S < fencer_wall_s(f)) {
             ask_agent(search, device, "list", on_listed);
         } else {
             judge(search, device->id, in_list(device, search->target));
         }
-    } else if (strcmp(check, "status") == 0) {
+    } else if (check == HOST_CHECK_STATUS) {
         ask_agent(search, device, "status", on_status);
     } else {
-        log_err("Device %s: pcmk_host_check has the invalid value '%s'", device->id, check);
+        log_err("Device %s: pcmk_host_check has the invalid value '%s'", device->id,
+                device_host_check(device));
         judge(search, device->id, false);
     }
 }

@@ -99,6 +99,20 @@ def order(first, then, **more):
     return element("rsc_order", **{"id": f"{first}-{then}", "first": first, "then": then, **more})
 
 
+# ---- fencing ----
+
+def fencing_levels(target, *levels):
+    """For a fencing-topology; levels: the devices of each, separated by commas"""
+    return "".join(element("fencing-level", id=f"{target}-level-{index}", target=target, index=index,
+                           devices=devices) for index, devices in enumerate(levels, 1))
+
+
+def sbd_records(records):
+    """The node_inner of cib(); records: {node: what it has recorded of its sbd, or None}"""
+    return {node: pairs("instance_attributes", node + "-sbd", {"sbd-watchdog-timeout": record})
+            for node, record in records.items()}
+
+
 # ---- the status ----
 
 def entry(rsc, task, call=5, rc=0, expected=0, interval=0, status=0, transition=1, dc=DC_UUID, **more):

@@ -5,3 +5,4 @@ tools_quorate_check_nodes_SOURCES = tools/check/check_nodes.c tools/check/parts.
 	tools/cib/cib_source.c tools/cib/cib_source.h
 tools_quorate_check_nodes_LDADD = $(libdiagnosis) $(libcibstore) $(libcibclient) $(libservices)
 TESTS += tests/unit/tools/test_check_nodes.py tests/unit/tools/test_check_agents.py
+TESTS += tests/unit/tools/test_who_can_fence.py

@@ -175,7 +175,7 @@ static void describe(xmlNode *cib, const char *schema, const GPtrArray *given)
     xml_free(xml_first(cib, "status"));
     add_unknown_nodes(cib, given, input.now);
     pe_sched *s = pe_unpack(&input);
-    struct cluster c = {s, status, given, nodes, fence_paths_as_configured(s), declared, metadata, placed};
+    struct cluster c = {s, status, given, nodes, NULL, declared, metadata, placed};
 
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         if (s->nodes.v[i]->type == PE_MEMBER || find_name(given, s->nodes.v[i]->name) != NULL) {
@@ -183,9 +183,9 @@ static void describe(xmlNode *cib, const char *schema, const GPtrArray *given)
         }
     }
     secret_declared_add(declared, status);
-    apply_device_metadata(&c);
+    begin_fence_survey(&c);
     print_cluster(&c, schema);
-    fence_paths_free(c.paths);
+    fence_survey_free(c.survey);
     pe_free(s);
 }
 

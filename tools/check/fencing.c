@@ -17,10 +17,26 @@
 
 #define DIGEST_LENGTH 16u
 
-void apply_device_metadata(struct cluster *c)
+static const xmlNode *agent_metadata(void *c, const char *agent)
 {
-    for (size_t i = 0; i < fence_path_count(c->paths); i++) {
-        device_t *device = fence_path_at(c->paths, i)->device;
+    return metadata_of(c, NULL, agent);
+}
+
+static const device_map_t *device_map(const struct cluster *c)
+{
+    return rehearser_devices(fence_survey_rehearser(c->survey));
+}
+
+static bool is_listed(const device_t *device)
+{
+    return device_check_of(device) == HOST_CHECK_STATIC;
+}
+
+void begin_fence_survey(struct cluster *c)
+{
+    c->survey = fence_survey_as_configured(c->s, agent_metadata, c);
+    for (guint i = 0; c->s->stonith_enabled && i < device_map(c)->devices->len; i++) {
+        device_t *device = ((shared_device_t *)device_map(c)->devices->pdata[i])->device;
         const xmlNode *metadata = metadata_of(c, NULL, device->agent);
 
         if (metadata != NULL) {
@@ -98,7 +114,7 @@ static void print_question(struct cluster *c, const device_t *device, const char
 
     json_object(NULL);
     json_text("target", name_as_given(c, target));
-    json_bool("is_listed", fence_tells_targets(device));
+    json_bool("is_listed", is_listed(device));
     json_text("input", input);
     json_text("machine", machine);
     json_end_object();
@@ -123,7 +139,7 @@ static void print_device(struct cluster *c, const device_t *device, const pe_nod
     for (guint i = 0; !same_text(device->agent, FENCE_WATCHDOG_AGENT) && i < c->nodes->len; i++) {
         const pe_node *target = g_ptr_array_index(c->nodes, i);
 
-        if (target != user && fence_may_reach(device, target->name)) {
+        if (target != user && !device_leaves_out(device, target->name)) {
             print_question(c, device, target->name);
         }
     }
@@ -134,13 +150,11 @@ static void print_device(struct cluster *c, const device_t *device, const pe_nod
 
 void print_devices(struct cluster *c, const pe_node *node)
 {
-    json_array("devices");
-    for (size_t i = 0; i < fence_path_count(c->paths); i++) {
-        const struct fence_path *path = fence_path_at(c->paths, i);
+    const device_user_t *user = c->s->stonith_enabled ? device_map_user(device_map(c), node->name) : NULL;
 
-        if (same_text(path->node, node->name)) {
-            print_device(c, path->device, node);
-        }
+    json_array("devices");
+    for (guint i = 0; user != NULL && i < user->devices->len; i++) {
+        print_device(c, ((const shared_device_t *)user->devices->pdata[i])->device, node);
     }
     json_end_array();
 }
@@ -161,6 +175,21 @@ static void note_device(GHashTable *facts, const device_t *device)
         g_string_append_printf(line, " %s=%zu:%s", (const char *)name->data, strlen(value), value);
     }
     g_hash_table_add(facts, g_string_free(line, FALSE));
+}
+
+/* Drills have stored digests. So a device with a flaw still counts, although no fencer uses it. */
+static void note_devices(const struct cluster *c, const char *target, GHashTable *facts)
+{
+    g_autoptr(GPtrArray) devices = fence_devices_for(c->survey, target, true);
+
+    for (guint i = 0; i < devices->len; i++) {
+        const shared_device_t *shared = devices->pdata[i];
+        const device_user_t *first = shared->users->pdata[0];
+
+        if (shared->users->len > 1 || !same_text(first->name, target)) {
+            note_device(facts, shared->device);
+        }
+    }
 }
 
 static void print_digest(GHashTable *facts)
@@ -201,8 +230,9 @@ static int cluster_timeout_s(const pe_sched *s)
 }
 
 /* Rules can give a device other parameters on each node. Those of the first other node are described. */
-static void print_step(const struct cluster *c, const char *id, const char *target, GHashTable *facts)
+static void print_step(const struct cluster *c, const char *id, const char *target)
 {
+    g_autoptr(GPtrArray) devices = fence_devices_for(c->survey, target, false);
     const char *action = c->s->stonith_action;
     const device_t *device = NULL;
     bool has_other_user = false;
@@ -210,17 +240,20 @@ static void print_step(const struct cluster *c, const char *id, const char *targ
 
     json_object(NULL);
     json_array("nodes");
-    for (size_t i = 0; i < fence_path_count(c->paths); i++) {
-        const struct fence_path *path = fence_path_at(c->paths, i);
+    for (guint i = 0; i < devices->len; i++) {
+        const shared_device_t *shared = devices->pdata[i];
 
-        if (!same_text(path->device->id, id) || !fence_may_reach(path->device, target)) {
+        if (!same_text(shared->device->id, id)) {
             continue;
         }
-        device = has_other_user ? device : path->device;
-        if (!same_text(path->node, target)) {
-            has_other_user = true;
-            json_text(NULL, name_as_given(c, path->node));
-            note_device(facts, path->device);
+        device = has_other_user ? device : shared->device;
+        for (guint k = 0; k < shared->users->len; k++) {
+            const device_user_t *user = shared->users->pdata[k];
+
+            if (!same_text(user->name, target)) {
+                has_other_user = true;
+                json_text(NULL, name_as_given(c, user->name));
+            }
         }
     }
     json_end_array();
@@ -231,7 +264,7 @@ static void print_step(const struct cluster *c, const char *id, const char *targ
     device_delays(device, action, target, &base_s, &max_s);
     json_text("device", id);
     json_text("agent", device->agent);
-    json_bool("is_listed", fence_tells_targets(device));
+    json_bool("is_listed", is_listed(device));
     json_text("action", text_or(fence_agent_own_action(device->params, real_action), real_action));
     json_int("timeout_s", own_timeout_s > 0 ? own_timeout_s : cluster_timeout_s(c->s));
     json_int("delay_s", max_s);
@@ -240,32 +273,56 @@ static void print_step(const struct cluster *c, const char *id, const char *targ
     json_end_object();
 }
 
-static bool is_fenced_by_watchdog(const pe_sched *s, const char *node)
+/* The devices of the levels that would not fence the target as its only level, even with its own help. */
+static void print_unusable(const struct cluster *c, const topology_entry_t *entry, const char *target)
 {
-    return self_fencing_expected(s->cib, node, s->now) && self_fencing_counts_on(s->cib, node);
+    json_array("unusable");
+    for (unsigned i = 1; entry != NULL && i <= TOPOLOGY_LEVEL_MAX; i++) {
+        for (guint k = 0; entry->levels[i] != NULL && k < entry->levels[i]->len; k++) {
+            const char *id = g_ptr_array_index(entry->levels[i], k);
+            const struct fence_request alone = {.target = target, .allow_suicide = true, .only_device = id};
+            enum fence_outcome wanted = same_text(id, WATCHDOG_DEVICE) ? FENCE_BY_WATCHDOG : FENCE_BY_DEVICES;
+
+            if (fence_ask(c->survey, &alone)->outcome != wanted) {
+                json_text(NULL, id);
+            }
+        }
+    }
+    json_end_array();
+}
+
+static void print_answers(const struct cluster *c, const pe_node *target)
+{
+    const fence_answer_t *answer = fence_ask_if_lost(c->survey, target->name, AGENTS_WORK);
+    bool by_host = c->s->stonith_enabled && pe_is_guest(target);
+
+    json_bool("is_possible", answer->is_fenced || by_host);
+    json_text("why_not", by_host ? NULL : answer->why_not);
+    json_bool("needs_unlisted",
+              answer->is_fenced &&
+                  !fence_ask_if_lost(c->survey, target->name, AGENTS_ONLY_LISTED)->is_fenced);
+    json_bool("by_watchdog", fence_ask_if_lost(c->survey, target->name, AGENTS_FAIL)->is_fenced);
 }
 
 void print_fencing(struct cluster *c, const pe_node *target)
 {
     const pe_sched *s = c->s;
-    const struct fence_request request = {.target = target->name, .lost = &target->name, .n_lost = 1};
-    g_autoptr(GPtrArray) chosen = fence_devices(c->paths, &request);
-    g_autoptr(GPtrArray) tried = fence_device_names(c->paths, target->name);
+    const topology_entry_t *levels = rehearser_levels(fence_survey_rehearser(c->survey), target->name);
+    g_autoptr(GPtrArray) tried = fence_device_names(c->survey, target->name);
     g_autoptr(GHashTable) facts = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    bool by_device = chosen != NULL && chosen->len > 0;
-    bool by_watchdog = s->stonith_enabled && is_fenced_by_watchdog(s, target->name);
 
+    note_devices(c, target->name, facts);
     g_hash_table_add(facts, g_strdup_printf("cluster %s %d %lld", s->stonith_action, cluster_timeout_s(s),
                                             watchdog_timeout_of(s->cib)));
     json_object("fencing");
-    json_bool("is_possible", by_device || by_watchdog || (s->stonith_enabled && pe_is_guest(target)));
-    json_bool("by_watchdog", by_watchdog);
+    print_answers(c, target);
     json_text("action", s->stonith_action);
     json_int("timeout_s", cluster_timeout_s(s));
-    print_levels(fence_levels(c->paths, target->name), facts);
+    print_levels(levels, facts);
+    print_unusable(c, levels, target->name);
     json_array("steps");
     for (guint i = 0; i < tried->len; i++) {
-        print_step(c, g_ptr_array_index(tried, i), target->name, facts);
+        print_step(c, g_ptr_array_index(tried, i), target->name);
     }
     json_end_array();
     print_digest(facts);

@@ -5,7 +5,7 @@
 
 #include <glib.h>
 
-#include "pengine/diagnosis/fence_paths.h"
+#include "pengine/diagnosis/fence_survey.h"
 #include "pengine/pengine.h"
 
 struct cluster {
@@ -13,7 +13,7 @@ struct cluster {
     const xmlNode *status;  /* or NULL */
     const GPtrArray *given; /* the names of nodes on the command line */
     GPtrArray *nodes;       /* pe_node *: those that are described */
-    fence_paths_t *paths;
+    fence_survey_t *survey;
     GHashTable *declared; /* the parameters that the histories list as private */
     GHashTable *metadata; /* agent -> xmlNode *, or NULL if it gives none */
     GHashTable *placed;   /* the ids of the resources that may run on one of the nodes */
@@ -39,7 +39,7 @@ void print_services(const struct cluster *c);
 
 /* ---- fencing.c ---- */
 
-void apply_device_metadata(struct cluster *c); /* before the others */
+void begin_fence_survey(struct cluster *c); /* before the others */
 void print_devices(struct cluster *c, const pe_node *node);
 void print_fencing(struct cluster *c, const pe_node *target);
 

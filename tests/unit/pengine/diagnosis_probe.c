@@ -11,7 +11,7 @@
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/diagnosis/codes.h"
 #include "pengine/diagnosis/diagnosis.h"
-#include "pengine/diagnosis/fence_paths.h"
+#include "pengine/diagnosis/fence_survey.h"
 #include "pengine/simulate.h"
 
 /* Anonymous instances are numbered again after the transition, so only their clones can be compared. */
@@ -85,16 +85,16 @@ static void note_event(void *report, const struct pe_event *event)
     }
 }
 
-static void note_fenceable(xmlNode *report, const pe_sched *s)
+static void note_fenceable(xmlNode *report, pe_sched *s)
 {
-    fence_paths_t *paths = fence_paths_as_configured(s);
+    fence_survey_t *survey = fence_survey_as_configured(s, NULL, NULL);
 
     for (uint32_t i = 0; i < s->nodes.n; i++) {
-        if (s->stonith_enabled && fence_possible(paths, s->nodes.v[i]->name, &s->nodes.v[i]->name, 1)) {
+        if (fence_ask_if_lost(survey, s->nodes.v[i]->name, AGENTS_WORK)->is_fenced) {
             add_word(report, "fenceable", s->nodes.v[i]->name);
         }
     }
-    fence_paths_free(paths);
+    fence_survey_free(survey);
 }
 
 static void note_twice(xmlNode *report, const char *name, const struct pe_rsc_vec *list)

@@ -101,18 +101,24 @@ class Step:
 
 @dataclass(frozen=True)
 class Fencing:
-    """How one node would be fenced if all nodes were online."""
+    """How one node would be fenced if all nodes were online, as the fencer has rehearsed it."""
     is_possible: bool           # by another node, or by its own watchdog; False if fencing is off
+    why_not: str                # a clause; empty if it is possible
+    needs_unlisted: bool        # that assumes that the agent of a step without is_listed knows the node
     by_watchdog: bool           # the others count on its watchdog when no device succeeds
     action: str                 # stonith-action: "reboot" or "off"
     timeout_s: int              # stonith-timeout
     levels: list[list[str]]     # the device ids of each level that applies, in order; empty without levels
+    unusable: list[str]         # those of them that cannot fence this node
     steps: list[Step]           # of the devices that a fencer would try; a level may name others
     digest: str                 # of the action, timeout, levels and the devices' parameters, also secret ones
 
-    def step(self, device: str) -> Optional[Step]:
-        """None: it does not exist, is disabled or banned everywhere, or is not for this node."""
-        return next((step for step in self.steps if step.device == device), None)
+    def unconfirmed(self) -> Optional[list[str]]:
+        """The devices of which one has yet to show that it knows the node. Empty: none could help. None: the
+        configuration is enough."""
+        if not self.is_possible:
+            return []
+        return [step.device for step in self.steps if not step.is_listed] if self.needs_unlisted else None
 
 
 @dataclass(frozen=True)

@@ -247,6 +247,7 @@ class Collector:
                         has_plugins=any(not agent.startswith("fence_") for agent in agents_used),
                         proven={name: when for name, (when, _) in proofs.items()},
                         proofs=[remark for _, remark in proofs.values()],
+                        unconfirmed={name: known.fencing.unconfirmed() for name, known in view.nodes.items()},
                         resources=self.resource_problems(with_cib_file(node, path)),
                         fencing=agents.fencing_facts(node), remote_key=self.remote_key(view, node))
 

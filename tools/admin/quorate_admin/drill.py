@@ -36,7 +36,7 @@ def read_plans(nodes: list[str]) -> dict[str, Plan]:
 
 def plan_for(node: str, fencing: cib.Fencing) -> Plan:
     if not fencing.is_possible:
-        raise Surprise(f"no device resets {node}")
+        raise Surprise(f"no device resets {node}: {fencing.why_not}")
     if unknown := {step.device for step in fencing.steps if not step.has_metadata}:
         raise Surprise(f"the agent of {listed(unknown)} gives no metadata on this node, so it is not known "
                        "whether it only cuts off storage")

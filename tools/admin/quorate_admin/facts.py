@@ -80,6 +80,7 @@ class CibFacts:
     fencing: list[Answer]
     proofs: Optional[list[Finding]] = None      # whether those still hold
     remote_key: Optional[str] = None    # its digest; empty if it is missing, None if none is needed
+    unconfirmed: Optional[dict[str, Optional[list[str]]]] = None    # each node -> Fencing.unconfirmed()
 
 
 @dataclass

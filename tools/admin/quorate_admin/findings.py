@@ -302,16 +302,28 @@ def without_facts(nodes: Nodes) -> set[str]:
     return (named | configured) - set(nodes)
 
 
-def check_reach(nodes: Nodes) -> Iterator[Finding]:
-    """A device without a host list may know no such node. That shows only when all nodes have asked."""
+def is_confirmed(cib: CibFacts, target: str, knowing: set[str]) -> bool:
+    """knowing: the devices that have the target."""
+    if cib.unconfirmed is None:     # the facts of releases 0.4 and 0.5 lack the fencer's answer
+        return cib.self_fences or bool(knowing)
+    devices = cib.unconfirmed.get(target)
+    return devices is None or not knowing.isdisjoint(devices)
+
+
+def check_assumed_targets(nodes: Nodes) -> Iterator[Finding]:
+    """The fencer's rehearsal assumes that a device without a host list knows each node. The agents' answers
+    can refute that, once all nodes have asked."""
     known = cibs(nodes).values()
     all_have_asked = len(known) == len(nodes) > 1 and not without_facts(nodes)
-    needs_answer = all(cib.needs_fencing and not cib.self_fences and not cib.has_plugins for cib in known)
-    if all_have_asked and needs_answer:
-        reached = {answer.target for _, answer in answers(nodes)}
-        reported = {remark.subject for facts in nodes.values() for remark in facts.remarks or ()
-                    if remark.id == "node-without-device"}
-        for target in sorted(set(nodes) - reached - reported):
+    if not all_have_asked or not all(cib.needs_fencing and not cib.has_plugins for cib in known):
+        return
+    knowing = collections.defaultdict(set)
+    for _, answer in answers(nodes):
+        knowing[answer.target].add(answer.device)
+    reported = {remark.subject for facts in nodes.values() for remark in facts.remarks or ()
+                if remark.id == "node-without-device"}
+    for target in sorted(set(nodes) - reported):
+        if not any(is_confirmed(cib, target, knowing[target]) for cib in known):
             yield Finding("node-without-device", target, f"No other node has a device for {target}: once it "
                           "is lost, nothing is recovered. Add a device for it.")
 
@@ -376,8 +388,8 @@ def merge_remarks(nodes: Nodes) -> Iterator[Finding]:
 
 
 CHECKS = (check_names, check_interfaces, check_connections, check_conf, check_remote_key, check_units,
-          check_versions, check_clocks, check_resources, check_devices, check_reach, check_sbd, show_proofs,
-          check_coverage)
+          check_versions, check_clocks, check_resources, check_devices, check_assumed_targets, check_sbd,
+          show_proofs, check_coverage)
 
 
 def compare(nodes: Nodes, others: list[Finding]) -> list[Finding]:

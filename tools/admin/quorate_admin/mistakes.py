@@ -75,14 +75,10 @@ def missing_alerts(cib: Cib) -> Iterator[Finding]:
 
 
 def unusable_levels(node: Node) -> Iterator[Finding]:
-    fencing = node.fencing
-    for devices in fencing.levels:
-        for device in devices:
-            is_watchdog = device == "watchdog" and fencing.by_watchdog
-            if fencing.step(device) is None and not is_watchdog:
-                yield Finding("level-unusable", node.name, f"A fencing level of {node.name} always fails: "
-                              f"its device {device} does not exist, is disabled, or is not for that node. "
-                              "Correct the level or the device.")
+    for device in node.fencing.unusable:
+        yield Finding("level-unusable", node.name, f"A fencing level of {node.name} always fails: its device "
+                      f"{device} does not exist, is disabled, or is not for that node. Correct the level or "
+                      "the device.")
 
 
 def slow_devices(cib: Cib, node: Node) -> Iterator[Finding]:
