@@ -31,8 +31,26 @@ libengineservices = corosync/services/libservices.a $(libengineconf) $(libcpgcor
 	corosync/client/libcorosync_common.la $(QB_LIBS)
 
 if HAVE_CMOCKA
-unit_tests += tests/unit/corosync/test_votequorum tests/unit/corosync/test_cpg
-tests_unit_corosync_test_votequorum_LDADD = $(libvotequorumcore) $(CMOCKA_LIBS)
+check_LIBRARIES += tests/unit/libvotequorumcluster.a
+tests_unit_libvotequorumcluster_a_SOURCES = tests/unit/corosync/votequorum/cluster.c \
+	tests/unit/corosync/votequorum/cluster.h
+libvotequorumcluster = tests/unit/libvotequorumcluster.a $(libvotequorumcore) $(CMOCKA_LIBS)
+unit_tests += tests/unit/corosync/votequorum/test_votequorum_config
+tests_unit_corosync_votequorum_test_votequorum_config_LDADD = $(libvotequorumcluster)
+unit_tests += tests/unit/corosync/votequorum/test_votequorum_device
+tests_unit_corosync_votequorum_test_votequorum_device_LDADD = $(libvotequorumcluster)
+unit_tests += tests/unit/corosync/votequorum/test_votequorum_messages
+tests_unit_corosync_votequorum_test_votequorum_messages_LDADD = $(libvotequorumcluster)
+unit_tests += tests/unit/corosync/votequorum/test_votequorum_shrinking
+tests_unit_corosync_votequorum_test_votequorum_shrinking_LDADD = $(libvotequorumcluster)
+unit_tests += tests/unit/corosync/votequorum/test_votequorum_ties
+tests_unit_corosync_votequorum_test_votequorum_ties_LDADD = $(libvotequorumcluster)
+unit_tests += tests/unit/corosync/votequorum/test_votequorum_votes
+tests_unit_corosync_votequorum_test_votequorum_votes_LDADD = $(libvotequorumcluster)
+unit_tests += tests/unit/corosync/votequorum/test_votequorum_waiting
+tests_unit_corosync_votequorum_test_votequorum_waiting_LDADD = $(libvotequorumcluster)
+
+unit_tests += tests/unit/corosync/test_cpg
 tests_unit_corosync_test_cpg_LDADD = $(libcpgcore) $(CMOCKA_LIBS)
 
 unit_tests += tests/unit/corosync/test_wd_timeout
@@ -44,4 +62,9 @@ unit_tests += tests/unit/corosync/test_services
 tests_unit_corosync_test_services_SOURCES = tests/unit/corosync/test_services.c \
 	tests/unit/corosync/engine_mock.c
 tests_unit_corosync_test_services_LDADD = $(libengineservices) $(CMOCKA_LIBS)
+
+unit_tests += tests/unit/corosync/votequorum/test_votequorum_service
+tests_unit_corosync_votequorum_test_votequorum_service_SOURCES = \
+	tests/unit/corosync/votequorum/test_votequorum_service.c tests/unit/corosync/engine_mock.c
+tests_unit_corosync_votequorum_test_votequorum_service_LDADD = $(libengineservices) $(CMOCKA_LIBS)
 endif

@@ -19,6 +19,7 @@ CORES = {
         sources("corosync/services", "votequorum_config votequorum_core votequorum_device "
                                      "votequorum_message"),
         tests=r"test_votequorum|test_services|totem-sim",
+        left_out="vq_log",
     ),
     "totem": Core(
         sources("corosync/totem", "apart commit dispute gather operational recovery recv_commit recv_join "
