@@ -14,7 +14,7 @@ struct reading {
     bool runtime;
     uint32_t expected; /* 0 = unset */
     uint32_t votes_sum;
-    int64_t device_votes; /* -1 = unset */
+    int64_t device_votes; /* -1 = unset, 0 without a device */
     const char *error;    /* of the start, NULL if none */
 };
 
@@ -98,7 +98,7 @@ static void check_two_node_and_device(struct vq *vq, const struct vq_config *con
     if (!vq->two_node || !config->device) {
         return;
     }
-    if (reading->runtime && (vq_us(vq)->flags & VQ_FLAG_QDEVICE_REGISTERED) != 0) {
+    if ((vq_us(vq)->flags & VQ_FLAG_QDEVICE_REGISTERED) != 0) {
         vq_log(vq, LOG_CRIT, "%s", error);
         vq->two_node = false;
     } else {
@@ -192,8 +192,7 @@ static void apply_votes(struct vq *vq, const struct vq_config *config, struct re
 {
     struct vq_node *us = vq_us(vq);
 
-    if (config->device && reading->device_votes < 0 && reading->expected == 0 && config->have_nodelist &&
-        config->node_count == reading->votes_sum) {
+    if (reading->device_votes < 0 && reading->expected == 0 && config->node_count == reading->votes_sum) {
         reading->device_votes = (int64_t)reading->votes_sum - 1;
         reading->votes_sum += (uint32_t)reading->device_votes;
     }
@@ -218,7 +217,7 @@ static void apply_wait_for_all(struct vq *vq, const struct reading *reading)
     if (vq->wait_for_all && !reading->runtime) {
         vq_wait_for_all_set(vq, true);
     }
-    if (!vq->wait_for_all && vq->wait_for_all_auto && vq->wait_for_all_status) {
+    if (!vq->wait_for_all && vq->wait_for_all_status) {
         vq_wait_for_all_set(vq, false);
     }
 }

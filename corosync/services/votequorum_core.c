@@ -267,8 +267,7 @@ static bool tie_is_ours(const struct vq *vq, uint32_t total)
 {
     int64_t lost = (int64_t)vq->n_prev_members - (int64_t)vq->n_members;
 
-    return vq->tie_breaker != VQ_ATB_NONE && total == vq_us(vq)->expected_votes / 2 &&
-           lost < (int64_t)vq->quorum && tie_breaker_check(vq);
+    return total == vq_us(vq)->expected_votes / 2 && lost < (int64_t)vq->quorum && tie_breaker_check(vq);
 }
 
 static bool master_is_here(const struct vq *vq)
@@ -293,7 +292,7 @@ static bool decide_quorate(struct vq *vq, uint32_t total)
     if (tie_is_ours(vq, total)) {
         quorate = true;
     }
-    if (vq->qdevice_master_wins && !quorate && master_is_here(vq)) {
+    if (vq->qdevice_master_wins && master_is_here(vq)) {
         quorate = true;
     }
     return quorate;
@@ -301,7 +300,8 @@ static bool decide_quorate(struct vq *vq, uint32_t total)
 
 static void decide(struct vq *vq, uint32_t total)
 {
-    if (vq->wait_for_all && vq->wait_for_all_status) {
+    if (vq->wait_for_all_status) {
+        assert(vq->wait_for_all);
         if (total != vq_us(vq)->expected_votes) {
             vq_log(vq, LOG_NOTICE, "Waiting for all cluster members. Current votes: %u expected_votes: %u",
                    total, vq_us(vq)->expected_votes);

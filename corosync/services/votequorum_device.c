@@ -192,7 +192,7 @@ void vq_qdevice_unresponsive(struct vq *vq)
 /* Our own registration came back. */
 static void registration_complete(struct vq *vq, const char *name)
 {
-    if (has_flag(vq, VQ_FLAG_QDEVICE_REGISTERED) || !vq->register_pending) {
+    if (!vq->register_pending) {
         return;
     }
     cs_error_t answer = CS_ERR_EXIST;

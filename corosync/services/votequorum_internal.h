@@ -59,7 +59,7 @@ struct vq {
     bool allow_downscale;
     uint32_t ev_barrier;
     bool tracking;
-    uint32_t tracking_barrier;
+    uint32_t tracking_barrier; /* 0 without tracking */
 
     uint32_t qdevice_votes;
     uint32_t qdevice_timeout;      /* ms */

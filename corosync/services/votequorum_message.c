@@ -131,12 +131,11 @@ static void receive_nodeinfo(struct vq *vq, const struct vq_wire_nodeinfo *messa
 {
     struct vq_node *node = vq_node_find(vq, message->nodeid);
     uint32_t flags = flags_of_sender(vq, message);
-    bool is_new = node == NULL;
     bool quorate = (flags & VQ_FLAG_QUORATE) != 0;
     bool allow_decrease = false;
     bool by_current_nodes = false;
 
-    if (is_new) {
+    if (node == NULL) {
         node = vq_node_add(vq, message->nodeid);
         if (node == NULL) {
             return;
@@ -167,7 +166,7 @@ static void receive_nodeinfo(struct vq *vq, const struct vq_wire_nodeinfo *messa
     bool learned = vq_majority_learn(vq, &(struct vq_majority){message->majority_seq, message->lowest_id,
                                                                message->highest_id});
 
-    if (is_new || learned || message->nodeid == vq->nodeid || (flags & VQ_FLAG_FIRST) != 0 ||
+    if (learned || message->nodeid == vq->nodeid || (flags & VQ_FLAG_FIRST) != 0 ||
         node_differs(&old, node) || old.had_majority != node->had_majority) {
         vq_recalculate(vq, allow_decrease, by_current_nodes);
     }
@@ -184,7 +183,7 @@ static void receive_expected_votes(struct vq *vq, uint32_t value)
     vq->ops.notify_expected_votes(vq->ops.ctx, value);
     vq->ev_barrier = value;
     vq->ops.publish(vq->ops.ctx, VQ_VALUE_EV_BARRIER, value);
-    if (vq->tracking && vq->tracking_barrier > vq_us(vq)->expected_votes) {
+    if (vq->tracking_barrier > vq_us(vq)->expected_votes) {
         vq_us(vq)->expected_votes = vq->tracking_barrier;
     }
     vq_recalculate(vq, true, false);
@@ -340,7 +339,7 @@ int vq_sync_process(struct vq *vq)
         vq->nodeinfo_sent = true;
         vq->nodeinfo_due = false;
     }
-    if (vq->sync_wait && (vq_us(vq)->flags & VQ_FLAG_QDEVICE_REGISTERED) != 0) {
+    if (vq->sync_wait) {
         return -1;
     }
     if (vq->nodeinfo_due && vq_send_nodeinfo(vq) != 0) {
