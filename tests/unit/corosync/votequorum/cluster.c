@@ -318,7 +318,7 @@ void deliver_latest_first(void)
     deliver();
 }
 
-void hear_nodeinfo(const struct vq_wire_nodeinfo *message)
+void hear(const struct vq_wire_nodeinfo *message)
 {
     vq_receive(nodes[1].vq, VQ_FN_NODEINFO, message, sizeof(*message), message->nodeid);
 }

@@ -75,9 +75,8 @@ const char *subset(uint32_t n, unsigned bits);
 /* Every message to all of its sender's partition. */
 void deliver(void);
 void deliver_latest_first(void);
-/* Only node 1 receives a message of a node about itself, with these fields. */
-#define hear(...) hear_nodeinfo(&(struct vq_wire_nodeinfo){__VA_ARGS__})
-void hear_nodeinfo(const struct vq_wire_nodeinfo *message);
+/* Only node 1 receives a message of a node about itself. */
+void hear(const struct vq_wire_nodeinfo *message);
 /* On every node where it runs. */
 void timer_ends(enum vq_timer timer);
 

@@ -184,7 +184,8 @@ static void only_a_quorate_peer_lowers_the_device_votes_of_a_node_without_quorum
 
         cluster_start(3, &config);
         form(quorate ? "123" : "12");
-        hear(.nodeid = 2, .votes = 1, .expected_votes = 5, .flags = peer_quorate ? VQ_FLAG_QUORATE : 0);
+        hear(&(struct vq_wire_nodeinfo){
+            .nodeid = 2, .votes = 1, .expected_votes = 5, .flags = peer_quorate ? VQ_FLAG_QUORATE : 0});
         assert_int_equal(nodes[1].quorate, quorate);
         vq_receive(nodes[1].vq, VQ_FN_NODEINFO, &device, sizeof(device), 7); /* an unknown sender */
         assert_int_equal(info_of(1, 0).qdevice_votes, 2);

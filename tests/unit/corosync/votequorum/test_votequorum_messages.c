@@ -78,7 +78,7 @@ static void a_peer_that_gives_up_its_vote_ends_the_quorum_at_once(void **state)
 
     cluster_start(2, &config);
     form("12");
-    hear(.nodeid = 2, .votes = 0);
+    hear(&(struct vq_wire_nodeinfo){.nodeid = 2, .votes = 0});
     expect_quorate("2");
 }
 
@@ -90,7 +90,7 @@ static void a_peer_that_returns_unchanged_counts_at_once(void **state)
     form("12");
     form("1");
     sync_begin("12");
-    hear(.nodeid = 2, .votes = 1);
+    hear(&(struct vq_wire_nodeinfo){.nodeid = 2, .votes = 1});
     assert_true(vq_quorate(nodes[1].vq));
 }
 
@@ -100,8 +100,8 @@ static void a_peer_that_only_expects_more_raises_the_quorum_at_once(void **state
 
     cluster_start(2, &config);
     form("12");
-    hear(.nodeid = 2, .votes = 1, .flags = VQ_FLAG_QUORATE, .expected_votes = 3);
-    hear(.nodeid = 2, .votes = 1, .flags = VQ_FLAG_QUORATE, .expected_votes = 4);
+    hear(&(struct vq_wire_nodeinfo){.nodeid = 2, .votes = 1, .flags = VQ_FLAG_QUORATE, .expected_votes = 3});
+    hear(&(struct vq_wire_nodeinfo){.nodeid = 2, .votes = 1, .flags = VQ_FLAG_QUORATE, .expected_votes = 4});
     expect_quorate("2");
 }
 
@@ -115,9 +115,9 @@ static void a_repeated_message_causes_a_new_count_only_if_its_sender_is_new(void
             .nodeid = 2, .votes = 2, .flags = is_new ? VQ_FLAG_FIRST : 0};
 
         cluster_start(1, &config);
-        hear_nodeinfo(&message);
+        hear(&message);
         take_narration();
-        hear_nodeinfo(&message);
+        hear(&message);
         expect(is_new ? "1 log: Waiting for all cluster members. Current votes: 3 expected_votes: 4\n" : "");
     }
 }
@@ -132,9 +132,10 @@ static void only_a_message_that_is_known_to_be_older_is_ignored(void **state)
 
     for (size_t i = 0; i < COUNT(cases); i++) {
         cluster_start(1, &config);
-        hear(.nodeid = 2, .votes = 1, .serial = 5);
-        hear(.nodeid = 2, .votes = 1, .serial = 1); /* does not clear the way for other old ones */
-        hear(.nodeid = 2, .votes = 2, .serial = cases[i].serial);
+        hear(&(struct vq_wire_nodeinfo){.nodeid = 2, .votes = 1, .serial = 5});
+        hear(&(struct vq_wire_nodeinfo){
+            .nodeid = 2, .votes = 1, .serial = 1}); /* does not clear the way for other old ones */
+        hear(&(struct vq_wire_nodeinfo){.nodeid = 2, .votes = 2, .serial = cases[i].serial});
         assert_int_equal(info_of(1, 2).votes, cases[i].counts ? 2 : 1);
     }
 }

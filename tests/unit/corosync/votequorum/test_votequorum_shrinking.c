@@ -106,7 +106,7 @@ static void a_peer_with_two_votes_closes_the_window(void **state)
     cluster_start(5, &config);
     form("12345");
     form("1234");
-    hear(.nodeid = 2, .votes = 2);
+    hear(&(struct vq_wire_nodeinfo){.nodeid = 2, .votes = 2});
     assert_int_equal(nodes[1].timer[VQ_TIMER_LAST_MAN_STANDING], 0);
     vq_timer_expired(nodes[1].vq, VQ_TIMER_LAST_MAN_STANDING);
     assert_int_equal(quorum_of(1), 4);
@@ -250,7 +250,7 @@ static void a_leave_keeps_the_device_among_the_expected_votes(void **state)
     config.device_votes = 1;
     cluster_start(4, &config);
     form("1234");
-    hear(.nodeid = 4, .votes = 1, .flags = VQ_FLAG_LEAVING);
+    hear(&(struct vq_wire_nodeinfo){.nodeid = 4, .votes = 1, .flags = VQ_FLAG_LEAVING});
     assert_int_equal(info_of(1, 0).expected_votes, 4);
 }
 

@@ -128,7 +128,7 @@ static void the_tie_breaker_does_not_override_a_peer_that_expects_more(void **st
 
     cluster_start(3, &config);
     form("123");
-    hear(.nodeid = 2, .votes = 1, .flags = VQ_FLAG_QUORATE, .expected_votes = 8);
+    hear(&(struct vq_wire_nodeinfo){.nodeid = 2, .votes = 1, .flags = VQ_FLAG_QUORATE, .expected_votes = 8});
     assert_false(nodes[1].quorate);
 }
 
@@ -252,7 +252,7 @@ static void only_news_of_a_later_majority_ends_a_tie(void **state)
 
         news.majority_seq = seq;
         news.lowest_id = 3;
-        hear_nodeinfo(&news);
+        hear(&news);
         assert_int_equal(nodes[1].quorate, seq <= 2);
         assert_int_equal(disk[1].lowest_id, seq <= 2 ? 1 : 3);
         assert_int_equal(disk[1].highest_id, 4);
@@ -272,9 +272,9 @@ static void a_restarted_node_wins_a_tie_only_beside_one_that_was_in_a_majority(v
     form("1");
     form("13");
     assert_false(nodes[1].quorate);
-    hear(.nodeid = 3, .votes = 1); /* an upstream node does not say */
+    hear(&(struct vq_wire_nodeinfo){.nodeid = 3, .votes = 1}); /* an upstream node does not say */
     assert_false(nodes[1].quorate);
-    hear(.nodeid = 3, .votes = 1, .majority_seq = disk[1].seq);
+    hear(&(struct vq_wire_nodeinfo){.nodeid = 3, .votes = 1, .majority_seq = disk[1].seq});
     assert_true(nodes[1].quorate);
 }
 
@@ -287,7 +287,7 @@ static void an_old_message_of_its_own_does_not_cost_a_node_the_tie(void **state)
 
     form("12");
     sync_begin("1");
-    hear_nodeinfo(&at_the_start);
+    hear(&at_the_start);
     sync_finish("1");
     assert_true(nodes[1].quorate);
 }
@@ -318,7 +318,7 @@ static void ids_compare_as_signed_numbers(void **state)
 
     cluster_start(1, &config);
     vq_sync_init(nodes[1].vq, members, 2, &(struct totem_ring){.rep = 1, .seq = 1});
-    hear(.nodeid = members[1], .votes = 1);
+    hear(&(struct vq_wire_nodeinfo){.nodeid = members[1], .votes = 1});
     assert_int_equal(disk[1].lowest_id, members[1]);
     assert_int_equal(disk[1].highest_id, 1);
 }

@@ -153,7 +153,7 @@ static void huge_votes_do_not_wrap_the_expected_votes(void **state)
     struct vq_config config = config_of(3);
 
     cluster_start(1, &config);
-    hear(.nodeid = 2, .votes = UINT32_MAX);
+    hear(&(struct vq_wire_nodeinfo){.nodeid = 2, .votes = UINT32_MAX});
     assert_int_equal(info_of(1, 0).expected_votes, UINT32_MAX);
 }
 
@@ -182,7 +182,8 @@ static void a_peer_without_quorum_cannot_change_what_is_expected(void **state)
         config.expected_votes_tracking = cases[i].tracking;
         cluster_start(3, &config);
         form(cases[i].ring);
-        hear(.nodeid = 4, .votes = 1, .flags = cases[i].peer_flags, .expected_votes = cases[i].peer_expects);
+        hear(&(struct vq_wire_nodeinfo){
+            .nodeid = 4, .votes = 1, .flags = cases[i].peer_flags, .expected_votes = cases[i].peer_expects});
         assert_int_equal(info_of(1, 0).expected_votes, cases[i].own_expected);
         assert_int_equal(info_of(1, 0).highest_expected, cases[i].highest_expected);
         assert_int_equal(info_of(1, 4).highest_expected, cases[i].highest_expected);
@@ -198,7 +199,7 @@ static void losing_the_node_that_expected_most_does_not_lower_the_quorum(void **
     cluster_start(3, &config);
     form("123");
     form("123");
-    hear(.nodeid = 2, .votes = 1, .flags = VQ_FLAG_QUORATE, .expected_votes = 5);
+    hear(&(struct vq_wire_nodeinfo){.nodeid = 2, .votes = 1, .flags = VQ_FLAG_QUORATE, .expected_votes = 5});
     assert_int_equal(quorum_of(1), 3);
     sync_begin("13");
     sync_finish("1");

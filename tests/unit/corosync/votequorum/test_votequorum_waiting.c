@@ -187,7 +187,7 @@ static void only_a_quorate_peer_that_does_not_wait_ends_the_waiting(void **state
     for (size_t i = 0; i < COUNT(flags); i++) {
         start_waiting(3);
         sync_begin("12");
-        hear(.nodeid = 2, .votes = 1, .expected_votes = 3, .flags = flags[i]);
+        hear(&(struct vq_wire_nodeinfo){.nodeid = 2, .votes = 1, .expected_votes = 3, .flags = flags[i]});
         sync_finish("1");
         expect_quorate(flags[i] == VQ_FLAG_QUORATE ? "1" : "");
     }
