@@ -263,6 +263,15 @@ static void written(struct crmd *c, int call_id, int rc, const xmlNode *output, 
     }
 }
 
+/* Until the end of its join, dc-uuid may still name the former DC. A new DC's name on the claims would then
+ * make claims_take_over() discard them all, and with them the marks of those that it has released. */
+static bool has_taken_over(const struct crmd *c)
+{
+    bool joining = c->state == S_ELECTION || c->state == S_INTEGRATION || c->state == S_FINALIZE_JOIN;
+
+    return crmd_has(c, F_THE_DC) && !joining;
+}
+
 void claims_write(struct crmd *c)
 {
     xmlNode *update XML_AUTO = g_steal_pointer(&c->te->claims->update);
@@ -270,7 +279,7 @@ void claims_write(struct crmd *c)
     if (update != NULL) {
         c->te->claims->sent = c->te->claims->made;
         c->te->claims->writes++;
-        xml_set(xml_first(update, "claims"), "dc", crmd_has(c, F_THE_DC) ? c->uuid : NULL);
+        xml_set(xml_first(update, "claims"), "dc", has_taken_over(c) ? c->uuid : NULL);
         core_cib_call(c, "cib_modify", "status", update, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE, written,
                       GUINT_TO_POINTER(c->te->claims->made), NULL);
     }

@@ -361,6 +361,26 @@ static void the_scheduler_renames_or_drops_a_claim(void **state)
     }
 }
 
+/* Without the mark, a node that joins with the claim in its memory would have it restored. */
+static void a_release_outlasts_the_takeover(void **state)
+{
+    vcluster_t *vc = cluster_with_r_on("1");
+
+    vc_slow_cib(vc, 2, 100);
+    vc_crash(vc, 1);
+    for (unsigned ms = 0; ms < MINUTE && strcmp(crmd_state_name(vc_core(vc, 2)), "S_FINALIZE_JOIN") != 0;
+         ms++) {
+        vc_run(vc, 1);
+    }
+    state_is(vc, 2, "S_FINALIZE_JOIN");
+    vc_fence_by_hand(vc, 1);
+    vc_run(vc, MINUTE);
+    value_is(vc, 2, "//claim[@node='node1']", "released", "true");
+    value_is(vc, 2, "//claims", "dc", "2");
+    assert_false(is_claimed(vc, 2, "r", "node1"));
+    vc_free(vc);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -380,6 +400,7 @@ int main(void)
         cmocka_unit_test(a_release_by_order_needs_the_right_to_write),
         cmocka_unit_test(the_end_of_a_shutdown_lock_releases_nothing),
         cmocka_unit_test(the_scheduler_renames_or_drops_a_claim),
+        cmocka_unit_test(a_release_outlasts_the_takeover),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
