@@ -175,18 +175,21 @@ void fence_cleanup_execute(struct crmd *c)
 struct fence_request {
     unsigned life;                  /* of its peer then */
     int transition;                 /* that asked */
+    int call_id;
+    bool succeeded;                 /* its result has come, which precedes its notification */
     bool rebooted;                  /* the answer has counted for a node that was back already */
     bool doubted;                   /* the answer did not count ... */
     bool to_repeat;                 /* ... and the node was lost */
     bool repeated;                  /* so it was with the one before */
 };
 
-static void remember_life(struct crmd *c, const char *target, int transition)
+static void remember_life(struct crmd *c, const char *target, int transition, int call_id)
 {
     const peer_t *peer = peers_find(c->peers, 0, target);
     const struct fence_request *last = g_hash_table_lookup(c->te->fence_lives, target);
     struct fence_request request = {
         .life = peer ? peer->life : 0, .transition = transition, .repeated = last && last->to_repeat,
+        .call_id = call_id,
     };
 
     g_hash_table_replace(c->te->fence_lives, g_strdup(target), g_memdup2(&request, sizeof request));
@@ -286,7 +289,7 @@ bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *act
         action->failed = true;
         return false;
     }
-    remember_life(c, target, graph->id);
+    remember_life(c, target, graph->id, call_id);
     g_hash_table_insert(c->te->fence_calls, GINT_TO_POINTER(call_id),
                         transition_key_text(action->id, graph->id, 0, c->te->uuid));
     return true;
@@ -368,8 +371,18 @@ static void fencing_failed(struct crmd *c, struct te_action *action, const char 
     }
 }
 
+static void note_success(gpointer target, gpointer value, gpointer call_id)
+{
+    struct fence_request *request = value;
+
+    if (request->call_id == GPOINTER_TO_INT(call_id)) {
+        request->succeeded = true;
+    }
+}
+
 void crmd_fence_result(crmd_t *c, int call_id, int exit_status, int status, const char *reason)
 {
+    bool ok = exit_status == CRM_EX_OK && status == EXEC_DONE;
     char *key = NULL;
     struct te_action *action;
 
@@ -377,6 +390,9 @@ void crmd_fence_result(crmd_t *c, int call_id, int exit_status, int status, cons
         || !g_hash_table_steal_extended(c->te->fence_calls, GINT_TO_POINTER(call_id), NULL,
                                         (gpointer *)&key)) {
         return;
+    }
+    if (ok) {
+        g_hash_table_foreach(c->te->fence_lives, note_success, GINT_TO_POINTER(call_id));
     }
     action = action_of_call(c, key);
     if (action == NULL) {
@@ -387,7 +403,7 @@ void crmd_fence_result(crmd_t *c, int call_id, int exit_status, int status, cons
 
     const char *target = te_node(action);
 
-    if (exit_status == CRM_EX_OK && status == EXEC_DONE) {
+    if (ok) {
         fencing_succeeded(c, action, target);
     } else {
         fencing_failed(c, action, target, status, reason);
@@ -551,10 +567,14 @@ static void target_down(struct crmd *c, const struct crmd_fence_event *event)
     }
 }
 
-/* Of what others asked for, an earlier DC or a user, only the fencer knows when it began. */
+/* Of what others asked for, an earlier DC or a user, only the fencer knows when it began. The same holds for
+ * our own requests before the last. */
 static bool is_outlived(struct crmd *c, const struct crmd_fence_event *event)
 {
-    if (own_client(c, event)) {
+    const struct fence_request *last = g_hash_table_lookup(c->te->fence_lives, event->target);
+    bool may_be_earlier = event->target_joined && last != NULL && !last->succeeded;
+
+    if (own_client(c, event) && !may_be_earlier) {
         return count_as_reboot(c, event->target) || has_lived_since(c, event->target);
     }
     if (event->target_joined) {

@@ -1455,6 +1455,28 @@ static void fencing_for_another_client_ends_late(void **state)
     vc_free(vc);
 }
 
+/* The DC has asked again for a node that was back and is lost again. The first answer proves nothing. */
+static void an_earlier_request_of_the_dc_ends_late(void **state)
+{
+    const struct crmd_fence_event earlier = {
+        .target = "node3", .action = "reboot", .client = "pacemaker-controld.1", .origin = "node1", .id = "x",
+        .operation = "st_notify_fence", .target_joined = true,
+    };
+    vcluster_t *vc = cluster_of(3);
+
+    (void)state;
+    vc_slow_fencing(vc, MINUTE);
+    graph_fence(vc, "3");
+    poke(vc, 1);
+    vc_run(vc, 10000);
+    crmd_fence_notify(vc_core(vc, 1), &earlier);
+    vc_run(vc, 4000);
+    value_is(vc, 1, "//node_state[@id='3']", "expected", "member");
+    vc_run(vc, MINUTE);
+    value_is(vc, 1, "//node_state[@id='3']", "expected", "down");
+    vc_free(vc);
+}
+
 /* After more than the fencing timeout, no agent can still be answering for the node's earlier life. */
 static void an_idle_node_is_told_of_its_fencing(void **state)
 {
@@ -1608,6 +1630,7 @@ int main(void)
         cmocka_unit_test(a_node_outlives_its_second_fencing),
         cmocka_unit_test(an_election_does_not_end_the_wait_for_a_fencing),
         cmocka_unit_test(fencing_for_another_client_ends_late),
+        cmocka_unit_test(an_earlier_request_of_the_dc_ends_late),
         cmocka_unit_test(an_idle_node_is_told_of_its_fencing),
         cmocka_unit_test(a_node_is_lost_twice),
         cmocka_unit_test(attributes_of_a_running_node_are_written_again),
