@@ -13,7 +13,7 @@ void create_commit(struct totem *t, struct commit *commit)
 }
 
 /* Entries of my old ring that have less than the best of it have not received everything; 8.6 step 3. */
-static void mark_incomplete(struct totem *t, struct commit *commit)
+static void mark_incomplete(struct commit *commit)
 {
     unsigned me = commit->index;
     struct commit_entry *mine = &commit->entry[me];
@@ -27,9 +27,6 @@ static void mark_incomplete(struct totem *t, struct commit *commit)
     for (unsigned i = 0; i <= me; i++) {
         if (ring_equal(commit->entry[i].ring, mine->ring) && seq_lt(commit->entry[i].aru, highest)) {
             commit->entry[i].received_flg = 0;
-            if (i == me) {
-                t->received_flg = 0;
-            }
         }
     }
 }
@@ -40,12 +37,11 @@ static void fill_entry(struct totem *t, struct commit *commit)
 
     assert(commit->addr.id[commit->index] == t->my_id);
     t->new_memb = commit->addr;
-    t->received_flg = t->aru == t->high_seq;
     mine->ring = t->old_ring;
     mine->aru = t->old_aru;
     mine->high_delivered = t->high_delivered;
-    mine->received_flg = t->received_flg;
-    mark_incomplete(t, commit);
+    mine->received_flg = t->aru == t->high_seq;
+    mark_incomplete(commit);
     silence_promise(t, commit);
     commit->index++;
 }
@@ -68,7 +64,6 @@ void enter_commit(struct totem *t, struct commit *commit)
     t->ops->persist(t->ctx, t->ring.seq);
 
     t->saved_token_len = commit_encode(commit, t->my_id, t->saved_token);
-    t->commit_sent_seq = commit->token_seq;
     t->stats.memb_commit_token_tx++;
     send_saved_token(t);
     cancel_timer(t, TOTEM_TIMER_JOIN);

@@ -22,9 +22,7 @@ struct totem *totem_new(const struct totem_config *config, const struct totem_op
     t->my_id = config->my_id;
     t->state = TOTEM_OPERATIONAL;
     t->token_seq = UINT32_MAX;
-    t->received_flg = 1;
     t->waiting_trans_ack = t->waiting_trans_ack_recv = true;
-    t->token_discard = true;
     t->mtu = config->netmtu - 2 * MCAST_SIZE;
     t->room = t->mtu - PG_SIZE;
     t->slots = LARGEST_APP_DATA / t->mtu;

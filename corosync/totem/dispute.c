@@ -20,7 +20,11 @@ static bool is_member(const struct totem *t, uint32_t nodeid)
 /* The shorter list; then the one that spares the lower node. */
 static bool is_better(const struct node_list *a, const struct node_list *b)
 {
-    return a->n != b->n ? a->n < b->n : node_list_min(a) > node_list_min(b);
+    struct node_list spared_by_a, spared_by_b;
+
+    node_list_minus(&spared_by_a, b, a);
+    node_list_minus(&spared_by_b, a, b);
+    return a->n != b->n ? a->n < b->n : node_list_min(&spared_by_a) < node_list_min(&spared_by_b);
 }
 
 static void collect(struct totem *t, const struct join *join)

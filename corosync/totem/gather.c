@@ -61,7 +61,6 @@ void enter_gather(struct totem *t, enum gather_reason reason)
         apart_begin(t);
         t->dispute.from = 0;
     }
-    t->token_discard = true;
     t->originated_token = false;
     node_list_add(&t->proc, t->my_id);
     send_join(t);

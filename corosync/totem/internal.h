@@ -190,10 +190,8 @@ struct totem {
     uint32_t consensus_waited;              /* ms in GATHER since somebody last had news */
     bool join_repeated;                     /* since I entered GATHER */
     bool originated_token;
-    bool token_discard;
-    uint32_t received_flg;
     uint32_t target;                        /* successor on the ring */
-    uint32_t commit_sent_seq;               /* token_seq of the commit token last sent */
+    uint32_t commit_sent_seq;               /* token_seq of the commit token's second round */
 
     /* ordering */
     struct sort_queue regular_q, recovery_q;

@@ -48,23 +48,12 @@ static void call_confchg(struct totem *t, bool transitional, const struct node_l
     t->sync_may_send = false;
 }
 
-/* Steps 11 and 13: the recovery messages become the start of the new ring's sequence, all delivered. */
+/* Step 12: the recovery messages become the start of the new ring's sequence, all delivered. */
 static void adopt_recovery_queue(struct totem *t)
 {
-    uint32_t seq = t->high_seq;
-
-    sort_queue_reset(&t->regular_q, 0);
-    t->regular_q = t->recovery_q;
-    t->recovery_q = (struct sort_queue) {.base = 0};
-    while (seq_lt(t->regular_q.base, seq) && sort_queue_get(&t->regular_q, seq) == NULL) {
-        seq--;
-    }
-    if (sort_queue_get(&t->regular_q, seq) == NULL) {
-        seq = 0;
-    }
-    t->high_delivered = seq;
-    t->last_released = seq;
-    sort_queue_reset(&t->regular_q, seq + 1);
+    t->high_delivered = t->last_released = t->aru;
+    sort_queue_reset(&t->regular_q, t->aru + 1);
+    sort_queue_reset(&t->recovery_q, 0);
 }
 
 static void log_membership(struct totem *t, const struct node_list *joined, const struct node_list *left)
@@ -89,27 +78,19 @@ static void log_membership(struct totem *t, const struct node_list *joined, cons
 void enter_operational(struct totem *t)
 {
     struct node_list left, joined;
-    uint32_t keep;
 
-    t->originated_token = false;
-    node_list_clear(&t->consensus);
     t->old_saved = false;
     unwrap_recovered(t);
-    keep = t->aru;
-    t->aru = t->old_aru;
     deliver_up_to(t, t->old_high_seq, false);
 
     node_list_minus(&left, &t->memb, &t->trans);
     node_list_minus(&joined, &t->new_memb, &t->trans);
     t->memb = t->new_memb;
-    t->last_released = 0;
-    t->set_retrans = false;
     pg_forget(t, &left);
     call_confchg(t, true, &t->trans, &left, NULL);
     pg_set_waiting(t);
     deliver_up_to(t, t->old_high_seq, true);
     t->waiting_trans_ack_recv = true;
-    t->aru = keep;
     t->newcomers |= joined.n > 0;
     call_confchg(t, false, &t->memb, NULL, &joined);
 
@@ -127,6 +108,5 @@ void enter_operational(struct totem *t)
     silence_restart(t);
     t->stats.operational_entered++;
     t->stats.continuous_gather = 0;
-    t->received_flg = 1;
     t->old_ring = t->ring;
 }

@@ -69,7 +69,6 @@ static void plan_recovery(struct totem *t, const struct commit *commit)
 /* R: commit is complete. */
 void enter_recovery(struct totem *t, struct commit *commit)
 {
-    t->token_discard = false;
     sort_queue_reset(&t->recovery_q, 0);
     frame_fifo_clear(&t->retrans_q);
 
@@ -86,6 +85,7 @@ void enter_recovery(struct totem *t, struct commit *commit)
 
     t->aru = t->aru_count = t->seq_unchanged = t->high_seq = t->install_seq = t->last_released = 0;
     t->retrans_cnt = t->rotation_cnt = 0;
+    t->set_retrans = false;
     idle_new_ring(t);
     pace_new_ring(t);
     stall_reset(t);
@@ -147,20 +147,12 @@ bool recovery_progress(struct totem *t, struct token *token)
     if (t->retrans_cnt == 2) {
         t->install_seq = token->seq;
     }
-    if (t->retrans_cnt >= 2 && t->received_flg == 0 && seq_le(t->install_seq, t->aru)) {
-        t->received_flg = 1;
-        t->deliver_memb = t->trans;
-    }
     if (t->retrans_cnt >= 3 && seq_le(t->install_seq, token->aru)) {
         t->rotation_cnt++;
     } else {
         t->rotation_cnt = 0;
     }
-    if (t->rotation_cnt < 2) {
-        return false;
-    }
-    t->rotation_cnt = t->retrans_cnt = 0;
-    return true;
+    return t->rotation_cnt >= 2;
 }
 
 /* The ring being recovered is given up: back to what the last installed one had (11.5). */
@@ -168,7 +160,5 @@ void abandon_recovery(struct totem *t)
 {
     t->aru = t->old_aru;
     t->high_seq = t->old_high_seq;
-    t->last_released = t->regular_q.base - (t->regular_q.base > 0);
-    t->token_discard = true;
     t->stats.recovery_token_lost++;
 }

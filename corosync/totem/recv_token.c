@@ -10,7 +10,7 @@
 /* A token the window cannot follow means this node has lost track: better lose it (17 trap 10). */
 bool token_acceptable(const struct totem *t, const struct token *token)
 {
-    return !t->token_discard && (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY) &&
+    return (t->state == TOTEM_OPERATIONAL || t->state == TOTEM_RECOVERY) &&
            ring_equal(token->ring, t->ring) && seq_lt(t->token_seq, token->token_seq) &&
            !seq_lt(token->seq, t->high_seq) && token->seq - t->aru < TOTEM_WINDOW;
 }
@@ -183,9 +183,6 @@ static uint32_t send_new(struct totem *t, struct token *token, uint32_t allowed)
     }
     if (sent > 0) {
         update_aru(t);
-        if (recovery) {
-            arm_retrans(t);
-        }
     }
     return sent;
 }
@@ -199,7 +196,7 @@ static uint32_t window_left(const struct totem *t, const struct token *token)
 }
 
 /* Step 10 */
-static void transmit(struct totem *t, struct token *token, bool *forward)
+static void transmit(struct totem *t, struct token *token)
 {
     uint32_t allowed = allowance(t, token), resent, sent, claimed;
 
@@ -211,10 +208,6 @@ static void transmit(struct totem *t, struct token *token, bool *forward)
     resent = serve_retransmits(t, token, allowed);
     ask_for_gaps(t, token);
     allowed -= resent;
-    if (t->cfg.cancel_token_hold_on_retransmit && t->token_held && (token->n_rtr > 0 || resent > 0)) {
-        t->token_held = false;
-        *forward = true;
-    }
     if (allowed > window_left(t, token)) {
         allowed = window_left(t, token);
     }
@@ -293,7 +286,7 @@ void recv_token(struct totem *t, struct token *token)
     pg_flush(t);
 
     t->last_aru = token->aru;
-    transmit(t, token, &forward);
+    transmit(t, token);
     if (!update_token_aru(t, token, prev_aru)) {
         return;
     }

@@ -198,13 +198,14 @@ bool silence_excludes(struct totem *t)
     unsigned before = t->failed.n;
     struct node_list missing;
 
-    if (is_promised(t) && consensus_agreed(t)) {
+    assert(is_promised(t));
+    if (consensus_agreed(t)) {
         /* all are asked again: the representative may have been lost before it sent the commit token */
         node_list_clear(&t->consensus);
         node_list_add(&t->consensus, t->my_id);
         return false;
     }
-    if (is_promised(t) && !node_list_subset(&t->memb, &t->consensus)) {
+    if (!node_list_subset(&t->memb, &t->consensus)) {
         node_list_minus(&missing, &t->proc, &t->consensus);
         node_list_add_all(&t->failed, &missing);
     }
