@@ -84,6 +84,36 @@ tests_unit_corosync_test_totem_pg_LDADD = $(libtotemcluster)
 tests_unit_corosync_test_totem_queue_LDADD = $(libtotemcluster)
 tests_unit_corosync_test_totem_story_LDADD = $(libtotemcluster)
 tests_unit_corosync_test_totem_wire_LDADD = $(libtotemcluster)
+
+# One core, for which the test plays the peers
+check_LIBRARIES += tests/unit/libtotempeers.a
+tests_unit_libtotempeers_a_SOURCES = tests/unit/corosync/membership/peers.h \
+	tests/unit/corosync/membership/peers.c tests/unit/corosync/membership/memory.c
+totem_peers_ldflags = $(AM_LDFLAGS) -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free
+libtotempeers = tests/unit/libtotempeers.a $(libtotemcore) $(CMOCKA_LIBS)
+
+unit_tests += \
+	tests/unit/corosync/membership/test_totem_apart \
+	tests/unit/corosync/membership/test_totem_commit \
+	tests/unit/corosync/membership/test_totem_gather \
+	tests/unit/corosync/membership/test_totem_recovery \
+	tests/unit/corosync/membership/test_totem_silence \
+	tests/unit/corosync/membership/test_totem_timers \
+	tests/unit/corosync/membership/test_totem_token
+tests_unit_corosync_membership_test_totem_apart_LDADD = $(libtotempeers)
+tests_unit_corosync_membership_test_totem_apart_LDFLAGS = $(totem_peers_ldflags)
+tests_unit_corosync_membership_test_totem_commit_LDADD = $(libtotempeers)
+tests_unit_corosync_membership_test_totem_commit_LDFLAGS = $(totem_peers_ldflags)
+tests_unit_corosync_membership_test_totem_gather_LDADD = $(libtotempeers)
+tests_unit_corosync_membership_test_totem_gather_LDFLAGS = $(totem_peers_ldflags)
+tests_unit_corosync_membership_test_totem_recovery_LDADD = $(libtotempeers)
+tests_unit_corosync_membership_test_totem_recovery_LDFLAGS = $(totem_peers_ldflags)
+tests_unit_corosync_membership_test_totem_silence_LDADD = $(libtotempeers)
+tests_unit_corosync_membership_test_totem_silence_LDFLAGS = $(totem_peers_ldflags)
+tests_unit_corosync_membership_test_totem_timers_LDADD = $(libtotempeers)
+tests_unit_corosync_membership_test_totem_timers_LDFLAGS = $(totem_peers_ldflags)
+tests_unit_corosync_membership_test_totem_token_LDADD = $(libtotempeers)
+tests_unit_corosync_membership_test_totem_token_LDFLAGS = $(totem_peers_ldflags)
 endif
 
 # Fuzz targets are built by their script, with clang; a short run is part of the tests

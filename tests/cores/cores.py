@@ -22,9 +22,10 @@ CORES = {
         left_out="vq_log",
     ),
     "totem": Core(
-        sources("corosync/totem", "apart commit dispute gather operational recovery recv_commit recv_join "
-                                  "recv_merge silence timers"),
+        sources("corosync/totem", "apart commit core dispute gather operational recovery recv recv_commit "
+                                  "recv_join recv_mcast recv_merge recv_token silence stall timers"),
         tests=r"test_totem|totem-sim",
+        left_out="log_entries log_membership note_retransmits reason_text totem_state_name",
     ),
     "replication": Core(
         sources("cib/replication", "core_calls core_commit core_exchange core_stamp core_sync stamp"),
