@@ -700,7 +700,7 @@ void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
     for (size_t i = 0; i < G_N_ELEMENTS(managers_only); i++) {
         xml_unset(request, managers_only[i]);
     }
-    if (op->modifies && op->fn != NULL && host != NULL) {
+    if (op->modifies && op->fn != NULL) {
         /* changed by one node alone the copies would differ, and nobody would reply */
         xml_unset(request, "cib_host");
         host = NULL;

@@ -41,9 +41,10 @@ void cib_core_ask(xmlNode *request)
 {
     const struct cib_op *op = cib_op_find(xml_get(request, "cib_op"));
     bool strict = g_strcmp0(xml_get(request, "cib_durable"), "required") == 0;
+    bool changes_document = op != NULL && op->modifies && strcmp(op->name, CIB_OP_PRIMARY) != 0;
 
     xml_unset(request, "cib_durable");
-    if (op != NULL && op->modifies && op->fn != NULL && !section_is_status(xml_get(request, "cib_section")) &&
+    if (changes_document && !section_is_status(xml_get(request, "cib_section")) &&
         (cib_request_options(request) & (CIB_OPT_DISCARD_REPLY | CIB_OPT_DRYRUN)) == 0) {
         xml_set(request, "cib_durable", strict ? "required" : "wanted");
     }
@@ -144,7 +145,7 @@ static void update_notices(cib_core_t *core)
             core->warned_of = g_steal_pointer(&nodes);
         }
     }
-    if (ended && !core->alone && exchange_leads(core)) {
+    if (ended && exchange_leads(core)) {
         core_remove_notices(core, NULL, "cib_unreplicated");
     }
 }

@@ -39,7 +39,9 @@ bool commit_is_saved(const cib_core_t *core, long long step, bool or_expected)
 
 static void put_option(void *options, const char *name, const char *value, bool overwrite)
 {
-    if (value != NULL && (overwrite || !g_hash_table_contains(options, name))) {
+    if (value == NULL) {
+        g_hash_table_remove(options, name);
+    } else if (overwrite || !g_hash_table_contains(options, name)) {
         g_hash_table_insert(options, (char *)name, (char *)value);
     }
 }

@@ -185,7 +185,7 @@ static void meet_the_others(cib_core_t *core)
     for (guint i = 0; i < core->exchange.members->len; i++) {
         const struct member *member = core->exchange.members->pdata[i];
 
-        if (!lacks_stamps(member) || core_is_me(core, member->name)) {
+        if (!lacks_stamps(member)) {
             continue;
         }
         if (!core->in_touch) {
