@@ -91,6 +91,28 @@ tests_unit_cib_test_cib_core_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 unit_tests += tests/unit/cib/test_cib_generations
 tests_unit_cib_test_cib_generations_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 
+check_LIBRARIES += tests/unit/libcibmanager.a
+tests_unit_libcibmanager_a_SOURCES = tests/unit/cib/one_manager.c tests/unit/cib/one_manager.h
+libcibmanager = tests/unit/libcibmanager.a $(libcibcore) $(CMOCKA_LIBS)
+
+unit_tests += tests/unit/cib/test_replication_choice
+tests_unit_cib_test_replication_choice_LDADD = $(libcibcore) $(CMOCKA_LIBS)
+
+unit_tests += tests/unit/cib/test_replication_commit
+tests_unit_cib_test_replication_commit_LDADD = $(libcibmanager)
+
+unit_tests += tests/unit/cib/test_replication_copies
+tests_unit_cib_test_replication_copies_LDADD = $(libcibmanager)
+
+unit_tests += tests/unit/cib/test_replication_exchange
+tests_unit_cib_test_replication_exchange_LDADD = $(libcibmanager)
+
+unit_tests += tests/unit/cib/test_replication_replies
+tests_unit_cib_test_replication_replies_LDADD = $(libcibmanager)
+
+unit_tests += tests/unit/cib/test_replication_requests
+tests_unit_cib_test_replication_requests_LDADD = $(libcibmanager)
+
 unit_tests += tests/unit/cib/test_cib_access
 tests_unit_cib_test_cib_access_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 

@@ -28,8 +28,10 @@ CORES = {
         left_out="log_entries log_membership note_retransmits reason_text totem_state_name",
     ),
     "replication": Core(
-        sources("cib/replication", "core_calls core_commit core_exchange core_stamp core_sync stamp"),
+        sources("cib/replication", "cib_core core_calls core_commit core_exchange core_stamp core_sync "
+                                   "stamp"),
         tests=r"test_cib_(core|terms|generations)|test_replication|cluster-sim",
+        left_out="log_verdict",
     ),
     "scheduler": Core(
         sources("pengine/unpack", "history history_apply history_migration status")
