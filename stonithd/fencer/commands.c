@@ -357,6 +357,9 @@ static unsigned choose_delay(const device_t *device, const command_spec_t *spec,
     if (spec->delay_s < 0 || !action_fences(spec->action)) {
         return 0;
     }
+    if (agent_is_watchdog(device)) {
+        return 0; /* the owner reports a success after the watchdog's timeout, whatever the delay */
+    }
     device_delays(device, spec->action, spec->target, &base, &max);
     if (max < base) {
         log_warn("Base delay (%ds) is larger than maximum delay (%ds) for %s using %s", base, max,

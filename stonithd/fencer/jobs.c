@@ -7,6 +7,7 @@
 #include "pacemaker/common/config/fence_action.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 
 /* A request being carried out: device after device. */
@@ -91,13 +92,23 @@ static void notify_stand_alone(const job_t *job, const fence_result_t *result)
     fencer_notify(f, ST_NOTIFY_HISTORY, NULL, NULL);
 }
 
+/* A target that has asked for its own fencing may not live to pass the result on. But one power strip that is
+ * off is no fencing: only the owner knows whether the level has more devices. A reboot is a whole level. */
+static bool result_goes_to_all(const job_t *job, const fence_result_t *result)
+{
+    bool target_asked = job->from != NULL && same_word(job->from, job->target);
+    bool in_level = ((unsigned)xml_int_or(job->request, "st_callopt", 0) & ST_OPT_TOPOLOGY) != 0;
+    bool level_may_go_on = in_level && fence_result_ok(result) && !same_text(job->action, "reboot");
+
+    return target_asked && action_fences(job->action) && !level_may_go_on;
+}
+
 static void job_end(job_t *job, const char *device, const fence_result_t *result, bool merged)
 {
     fencer_t *f = job->fencer;
     XML_AUTO xmlNode *reply = job_reply(job, device, result, merged);
-    bool self = job->from != NULL && job->target != NULL && strcasecmp(job->from, job->target) == 0;
 
-    if (self && action_fences(job->action)) {
+    if (result_goes_to_all(job, result)) {
         log_debug("Broadcasting result of '%s' for %s: who asked is the target", job->action, job->target);
         xml_set(reply, "subt", "broadcast");
         xml_set(reply, "st_op", "st_notify");
