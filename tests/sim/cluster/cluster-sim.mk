@@ -32,6 +32,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/fence_agents.c \
 	tests/sim/cluster/fence_plans.c \
 	tests/sim/cluster/fence_reports.c \
+	tests/sim/cluster/fence_seeds.c \
 	tests/sim/cluster/fenced.c tests/sim/cluster/fencing.h \
 	tests/sim/cluster/graphs.c \
 	tests/sim/cluster/groups.c \
@@ -51,9 +52,11 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/cib.c \
 	tests/sim/cluster/scenarios/common.c tests/sim/cluster/scenarios/common.h \
 	tests/sim/cluster/scenarios/daemons.c \
+	tests/sim/cluster/scenarios/devices.c tests/sim/cluster/scenarios/devices.h \
 	tests/sim/cluster/scenarios/disks.c \
 	tests/sim/cluster/scenarios/fencing.c \
 	tests/sim/cluster/scenarios/known.c \
+	tests/sim/cluster/scenarios/levels.c \
 	tests/sim/cluster/scenarios/migration.c \
 	tests/sim/cluster/scenarios/orders.c \
 	tests/sim/cluster/scenarios/remote.c \

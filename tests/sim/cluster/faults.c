@@ -351,6 +351,7 @@ void faults_start(struct world *c)
         world_task(c, 0, next_act, NULL, NULL);
     }
     disks_start_faults(c);
+    fence_faults_start(c);
 }
 
 void faults_end(struct world *c)

@@ -39,7 +39,7 @@ char *fence_device_targets(struct world *c, const struct fence_device *device)
 
 void fence_plan_begin(struct world *c)
 {
-    static const struct fence_plan one_switch = {.devices = {{"Fencing"}}}, nothing;
+    static const struct fence_plan one_switch = {.devices = {{.id = "Fencing"}}}, nothing;
     const struct fence_plan *usual = c->plan.fencing && !c->plan.no_switch ? &one_switch : &nothing;
 
     if (c->fence == NULL) {
@@ -103,16 +103,16 @@ static void add_device(struct world *c, const struct fence_device *device, xmlNo
     }
 }
 
-static void add_levels(const struct fence_level *levels, xmlNode *topology)
+static void add_levels(const struct fence_plan *plan, xmlNode *topology)
 {
-    for (unsigned i = 0; levels[i].devices != NULL; i++) {
+    for (unsigned i = 0; plan->levels[i] != NULL; i++) {
         xmlNode *level = xml_add(topology, "fencing-level");
 
         xml_setf(level, "id", "level-%u", i + 1);
         xml_set_int(level, "index", i + 1);
-        xml_set(level, levels[i].target != NULL ? "target" : "target-pattern",
-                text_or(levels[i].target, "."));
-        xml_set(level, "devices", levels[i].devices);
+        xml_set(level, plan->levels_target != NULL ? "target" : "target-pattern",
+                text_or(plan->levels_target, "."));
+        xml_set(level, "devices", plan->levels[i]);
     }
 }
 
@@ -132,8 +132,8 @@ void fence_plan_configure(struct world *c, xmlNode *configuration)
     for (const struct fence_device *device = c->fence->devices; device->id != NULL; device++) {
         add_device(c, device, configuration);
     }
-    if (c->fence->levels[0].devices != NULL) {
-        add_levels(c->fence->levels, xml_add(configuration, "fencing-topology"));
+    if (c->fence->levels[0] != NULL) {
+        add_levels(c->fence, xml_add(configuration, "fencing-topology"));
     }
     if (c->fence->priority_delay_s > 0) {
         add_priority_delay(c->fence->priority_delay_s, configuration);

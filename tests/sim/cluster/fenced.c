@@ -321,6 +321,9 @@ static bool await_cib(void *arg)
 {
     XML_AUTO xmlNode *nothing = xml_new("status");
 
+    if (host_of(arg)->fenced->cib == NULL) {
+        fetch(arg); /* the daemon has asked for it before it reads a message */
+    }
     return based_call(arg, CIB_OP_MODIFY, NULL, "status", nothing, CIB_OPT_QUORUM_OVERRIDE, QUERY_TIMEOUT_S,
                       round_is_done, NULL, NULL) > 0;
 }

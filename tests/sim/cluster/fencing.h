@@ -45,17 +45,16 @@ struct fence_device {
     unsigned orders;  /* counts the runs of off and reboot */
 };
 
-struct fence_level {
-    const char *devices; /* NULL ends the list */
-    const char *target;  /* NULL: all nodes, by a pattern */
-};
+#define TWO_STRIPS {.id = "A", .kind = KIND_STRIP_A}, {.id = "B", .kind = KIND_STRIP_B},
 
 struct fence_plan {
     struct fence_device devices[FENCE_DEVICES_MAX + 1];
-    struct fence_level levels[FENCE_LEVELS_MAX + 1];
+    const char *levels[FENCE_LEVELS_MAX + 1]; /* the devices of each; NULL ends the list */
+    const char *levels_target;                /* NULL: all nodes, by a pattern */
     unsigned priority_delay_s;
-    bool attended; /* an administrator restarts the hosts that stay off or cut off */
-    bool by_hand;  /* ... and at times has a node rebooted with stonith_admin */
+    bool
+        attended; /* of a seed: devices break, and an administrator restarts hosts that stay off or cut off */
+    bool by_hand; /* ... and at times has a node rebooted with stonith_admin */
 };
 
 /* ---- fence_plans.c ---- */
@@ -66,6 +65,12 @@ void fence_plan_configure(struct world *c, xmlNode *configuration);
 struct fence_device *fence_device_find(struct world *c, const char *id); /* or NULL */
 bool fence_device_reaches(const struct fence_device *device, const struct host *h);
 char *fence_device_targets(struct world *c, const struct fence_device *device); /* a list or a map */
+
+/* ---- fence_seeds.c ---- */
+
+void plan_fencing(struct world *c);
+void plan_pick_fencing(struct world *c); /* for some seeds */
+void fence_faults_start(struct world *c);
 
 /* ---- fence_agents.c ---- */
 

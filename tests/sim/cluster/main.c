@@ -2,7 +2,7 @@
  *
  *   cluster-sim [--seed N] [--seeds COUNT] [--scenario NAME] [--list] [--nodes N] [--trace] [--verbose]
  *               [--inputs FOLDER] [--sweep N] [--every N] [--point N] [--rehearsals] [--slow SECONDS]
- *               [--guests PERCENT] [--rough | --dense | --watchdog | --disks] [--starts]
+ *               [--guests PERCENT] [--rough | --dense | --watchdog | --disks | --fencing] [--starts]
  *
  * Runs the scenarios, one in so many (--every) points of the sweeps, then COUNT seeds from N on (the
  * environment's CLUSTER_SIM_SEEDS is a default for COUNT); with --seed only seeds, with --scenario only that
@@ -13,8 +13,9 @@
  * long. --guests: how many seeds have a guest node, and how many a bundle; with 0 the others' course is the
  * same. --rough makes small clusters with many faults of few kinds, --dense of many kinds. With
  * --watchdog all clusters of more than two nodes use watchdog fencing. With --disks, disks are slow, full
- * or failing while the configuration is changed often. --starts only counts the messages of a start. */
-#include "tests/sim/cluster/cluster.h"
+ * or failing while the configuration is changed often. With --fencing all clusters have levels, delays or
+ * other devices than one power switch. --starts only counts the messages of a start. */
+#include "tests/sim/cluster/fencing.h"
 
 #include <errno.h>
 #include <getopt.h>
@@ -207,6 +208,7 @@ static void print_command(const struct job *job)
                worsen == NULL            ? ""
                : worsen == plan_watchdog ? " --watchdog"
                : worsen == plan_disks    ? " --disks"
+               : worsen == plan_fencing  ? " --fencing"
                : worsen == plan_roughen  ? " --rough"
                                          : " --dense");
     }
@@ -352,7 +354,8 @@ static struct options parse_options(int argc, char **argv)
         {"guests", required_argument, NULL, 'g'}, {"rough", no_argument, NULL, 'R'},
         {"dense", no_argument, NULL, 'D'}, {"watchdog", no_argument, NULL, 'W'},
         {"disks", no_argument, NULL, 'd'}, {"starts", no_argument, NULL, 'A'},
-        {"list", no_argument, NULL, 'L'}, {NULL, 0, NULL, 0},
+        {"list", no_argument, NULL, 'L'}, {"fencing", no_argument, NULL, 'F'},
+        {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
     struct options o = {.first = 1, .sweep = UINT64_MAX, .scenarios_too = true,
@@ -381,6 +384,7 @@ static struct options parse_options(int argc, char **argv)
         case 'D': worsen = plan_thicken; break;
         case 'W': worsen = plan_watchdog; break;
         case 'd': worsen = plan_disks; break;
+        case 'F': worsen = plan_fencing; break;
         case 'A': o.starts = true; break;
         case 'v': o.verbose = true; break;
         case 'r':
@@ -395,8 +399,8 @@ static struct options parse_options(int argc, char **argv)
         fprintf(stderr, "usage: cluster-sim [--seed N] [--seeds COUNT] [--scenario NAME] [--list]\n"
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
                         "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
-                        "                   [--rough | --dense | --watchdog | --disks] [--starts]\n"
-                        "                   [--nodes 2..32] [--verbose]\n");
+                        "                   [--rough | --dense | --watchdog | --disks | --fencing]\n"
+                        "                   [--starts] [--nodes 2..32] [--verbose]\n");
         exit(2);
     }
     return o;

@@ -452,6 +452,8 @@ bool scenario_seed(struct world *c)
     plan_pick_shapes(c);
     if (c->worsen != NULL) {
         c->worsen(c);
+    } else {
+        plan_pick_fencing(c);
     }
     if (c->plan.early) {
         begin(c);

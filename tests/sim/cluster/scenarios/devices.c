@@ -1,0 +1,275 @@
+/* Scenarios of single fence devices: failures, queues, delays and unfencing. */
+#include "tests/sim/cluster/scenarios/devices.h"
+
+static const struct fence_plan one_switch = {.devices = {{.id = "Fencing"}}};
+static const struct fence_plan patient = {.devices = {{.id = "Fencing", .params = "pcmk_reboot_retries=4"}}};
+static const struct fence_plan only_off = {
+    .devices = {{.id = "Fencing", .params = "pcmk_reboot_action=off"}}};
+static const struct fence_plan run_by_node1 = {
+    .devices = {{.id = "Fencing", .banned = ~1U, .params = "pcmk_reboot_timeout=90s"}}};
+static const struct fence_plan two_at_once = {
+    .devices = {{.id = "Fencing", .banned = ~1U, .params = "pcmk_action_limit=2"}}};
+static const struct fence_plan one_for_each = {
+    .devices = {{.id = "Listing", .naming = BY_AGENT_LIST, .unwired = ~1U},
+                {.id = "Asked", .naming = BY_AGENT_STATUS, .unwired = ~2U},
+                {.id = "Mapped", .naming = BY_HOST_MAP, .unwired = ~4U}}};
+static const struct fence_plan spares_node2 = {
+    .devices = {{.id = "Fencing", .params = "pcmk_delay_base=node2:10s"}}};
+static const struct fence_plan at_random = {.devices = {{.id = "Fencing", .params = "pcmk_delay_max=60s"}}};
+static const struct fence_plan by_priority = {.devices = {{.id = "Fencing"}}, .priority_delay_s = 15};
+static const struct fence_plan storage = {.devices = {{.id = "Storage", .kind = KIND_STORAGE}}};
+static const struct fence_plan delayed_watchdog = {
+    .devices = {{.id = "watchdog", .kind = KIND_WATCHDOG, .params = "pcmk_delay_base=30s"}}};
+
+struct host *lose_holder(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    admin_move(h, "single1", h->name);
+    seconds(c, 30);
+    expect(c, host_of(c, "single1") == h, "the service is not where it is wanted");
+    isolate(h);
+    return h;
+}
+
+void await_report(struct world *c, const struct host *target)
+{
+    unsigned before = target->successes_reported + target->failures_reported;
+
+    for (unsigned i = 0; i < 300000 && !c->sim->failed; i++) {
+        cluster_advance(c, SIM_MS);
+        if (target->successes_reported + target->failures_reported > before) {
+            return;
+        }
+    }
+    expect(c, false, "no fencer has reported a result");
+}
+
+bool is_recovered(struct world *c, const struct host *lost)
+{
+    seconds(c, 120);
+    return expect(c, lost->successes_reported > 0, "no fencing has succeeded") &&
+           expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != lost,
+                  "the service was not recovered");
+}
+
+bool is_not_recovered(struct world *c, const struct host *lost)
+{
+    seconds(c, 120);
+    return expect(c, lost->failures_reported > 0 && lost->successes_reported == 0,
+                  "the fencing has not failed") &&
+           expect(c, host_of(c, "single1") == lost, "the service has left a node that was not fenced");
+}
+
+/* ---- failures ---- */
+
+static bool agent_fails(struct world *c)
+{
+    c->fence->devices[0].health = FAILS;
+    return is_not_recovered(c, lose_holder(c));
+}
+
+static bool agent_hangs(struct world *c)
+{
+    c->fence->devices[0].health = HANGS;
+    return is_not_recovered(c, lose_holder(c));
+}
+
+static bool fourth_attempt_works(struct world *c)
+{
+    struct fence_device *device = c->fence->devices;
+    struct host *h = lose_holder(c);
+
+    device->health = FAILS;
+    for (unsigned i = 0; i < 600 && device->orders < 3; i++) {
+        cluster_advance(c, 100 * SIM_MS);
+    }
+    device->health = WORKS;
+    return is_recovered(c, h) && reached(c, "Attempt %u to execute") &&
+           expect(c, device->orders == 4 && h->failures_reported == 0, "the first request has not sufficed");
+}
+
+/* ---- targets and actions ---- */
+
+static bool each_finds_its_target(struct world *c)
+{
+    for (unsigned i = 0; i < c->n; i++) {
+        admin_fence(&c->host[(i + 1) % c->n], c->host[i].name);
+        seconds(c, 90);
+        expect(c, c->host[i].fencings == 1 && c->fence->devices[i].orders == 1,
+               "a node was not fenced once by its own device");
+    }
+    return !c->sim->failed;
+}
+
+static bool reboot_is_off(struct world *c)
+{
+    struct host *h = lose_holder(c);
+
+    return is_recovered(c, h) && expect(c, !h->power, "the node has power again");
+}
+
+static bool cut_off_and_unfenced(struct world *c)
+{
+    struct host *h = lose_holder(c);
+
+    if (!is_recovered(c, h) || !expect(c, h->power && h->cut_off, "the node is not merely cut off")) {
+        return false;
+    }
+    faults_end(c);
+    seconds(c, 120);
+    return expect(c, !h->cut_off && host_of(c, "single1") == h, "the node does not serve after its reboot");
+}
+
+/* The others wait only for stonith-watchdog-timeout, so the target must not delay its reset. */
+static bool watchdog_has_a_delay(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!fetch(c, h)) {
+        return false;
+    }
+    admin_fence(dc_of(c), h->name);
+    await_report(c, h);
+    return expect(c, h->sbd.resets == 1, "the node was not reset");
+}
+
+/* ---- the queue ---- */
+
+static unsigned agents_at_once(struct world *c)
+{
+    struct fence_device *device = c->fence->devices;
+
+    device->late_s = 10;
+    admin_fence(&c->host[0], "node4");
+    admin_fence(&c->host[0], "node5");
+    seconds(c, 5);
+    unsigned running = device->orders;
+
+    seconds(c, 60);
+    expect(c, c->host[3].fencings > 0 && c->host[4].fencings > 0, "not both nodes were fenced");
+    return running;
+}
+
+static bool one_agent_at_a_time(struct world *c)
+{
+    return expect(c, agents_at_once(c) == 1, "not one agent ran at a time");
+}
+
+static bool two_agents_at_a_time(struct world *c)
+{
+    return expect(c, agents_at_once(c) == 2, "not two agents ran at a time");
+}
+
+/* The DC misses a node that the administrator has had rebooted. Its request comes after the power cut. */
+static bool merged_after_the_cut(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    c->fence->devices[0].waits_s = 15;
+    c->plan.boot_ms = 40000;
+    admin_fence(dc_of(c), h->name);
+    seconds(c, 90);
+    return reached(c, "with identical request from") &&
+           expect(c, h->fencings == 1 && c->fenced_beforehand > 0, "the earlier power cut has not counted");
+}
+
+/* The node serves again and is lost while the agent has yet to answer. The command for that loss waits in the
+ * same queue, and must not get that answer. A new controller is DC, which knows nothing of the first. */
+static bool queued_after_the_return(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = third(c, dc, &c->host[0]);
+
+    if (!fetch(c, h)) {
+        return false;
+    }
+    c->fence->devices[0].waits_s = 50;
+    c->plan.boot_ms = 5000;
+    admin_fence(dc, h->name);
+    seconds(c, 12);
+    c->fence->devices[0].waits_s = 0;
+    daemon_kill(daemon_of(dc, CONTROLD));
+    seconds(c, 20);
+    if (!expect(c, h->fencings == 1 && host_of(c, "single1") == h, "the node does not serve again")) {
+        return false;
+    }
+    isolate(h);
+    return is_recovered(c, h) && reached(c, "has joined since the agent began") &&
+           expect(c, h->fencings == 2, "the node was not fenced again");
+}
+
+/* ---- races of two nodes ---- */
+
+/* NULL: both were fenced, or neither. */
+static struct host *winner_of_a_split(struct world *c)
+{
+    struct host *a = &c->host[0], *b = &c->host[1];
+
+    isolate(a);
+    seconds(c, 120);
+    if (a->fencings + b->fencings != 1) {
+        return NULL;
+    }
+    struct host *winner = a->fencings == 0 ? a : b;
+
+    expect(c, host_of(c, "single1") == winner, "the service does not run on the winner");
+    return winner;
+}
+
+static bool race_without_a_delay(struct world *c)
+{
+    return expect(c, winner_of_a_split(c) == NULL && c->fencings == 2, "not both nodes were fenced");
+}
+
+static bool race_with_a_base_delay(struct world *c)
+{
+    return expect(c, winner_of_a_split(c) == &c->host[1], "the node with the delay has not won");
+}
+
+/* With some seeds the two delays are too close. */
+static bool race_with_a_random_delay(struct world *c)
+{
+    return expect(c, winner_of_a_split(c) != NULL, "no node has won");
+}
+
+static bool race_by_priority(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    admin_move(h, "Fencing", h->name);
+    return fetch(c, h) && expect(c, winner_of_a_split(c) == h, "the node with the resources has not won");
+}
+
+const struct scenario devices_scenarios[] = {
+    {"devices/fails", 1, 3, FENCED_BY(&one_switch), agent_fails,
+     "nothing is recovered while the fence agent exits with 1"},
+    {"devices/hangs", 1, 3, FENCED_BY(&one_switch), agent_hangs,
+     "nothing is recovered while the fence agent hangs"},
+    {"devices/retries", 1, 3, FENCED_BY(&patient), fourth_attempt_works,
+     "a fence agent succeeds at its fourth attempt"},
+    {"devices/targets", 1, 3, FENCED_BY(&one_for_each), each_finds_its_target,
+     "devices know their targets by the agent's list, its status and a map"},
+    {"devices/reboot-is-off", 1, 3, FENCED_BY(&only_off), reboot_is_off,
+     "pcmk_reboot_action=off leaves the node off"},
+    {"devices/unfencing", 1, 3, FENCED_BY(&storage), cut_off_and_unfenced,
+     "a node is cut off from its storage, and unfenced after its reboot"},
+    {"devices/delayed-watchdog", 1, 3, FENCED_BY(&delayed_watchdog, .watchdog_s = 10), watchdog_has_a_delay,
+     "the watchdog device has a delay that is longer than the wait for it"},
+    {"devices/limit-of-one", 1, 5, FENCED_BY(&run_by_node1), one_agent_at_a_time,
+     "a device fences two nodes one after the other"},
+    {"devices/limit-of-two", 1, 5, FENCED_BY(&two_at_once), two_agents_at_a_time,
+     "pcmk_action_limit lets it fence both at once"},
+    {"devices/merged-after-cut", 1, 3, FENCED_BY(&one_switch), merged_after_the_cut,
+     "a request for a node that is booting shares the result of its reboot"},
+    {"devices/queued-after-return", 1, 3, FENCED_BY(&run_by_node1), queued_after_the_return,
+     "a request for a node that has served again does not share that result"},
+    {"devices/race", 1, 2, FENCED_BY(&one_switch), race_without_a_delay,
+     "without a delay two nodes fence each other"},
+    {"devices/race-base-delay", 1, 2, FENCED_BY(&spares_node2), race_with_a_base_delay,
+     "pcmk_delay_base decides the race of two nodes"},
+    {"devices/race-random-delay", 2, 2, FENCED_BY(&at_random), race_with_a_random_delay,
+     "pcmk_delay_max decides the race of two nodes"},
+    {"devices/race-priority", 1, 2, FENCED_BY(&by_priority), race_by_priority,
+     "priority-fencing-delay decides the race of two nodes"},
+    {NULL},
+};

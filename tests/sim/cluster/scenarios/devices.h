@@ -1,0 +1,21 @@
+/* What the scenarios of fence devices and of levels share. */
+#ifndef TESTS_SIM_CLUSTER_SCENARIOS_DEVICES_H
+#define TESTS_SIM_CLUSTER_SCENARIOS_DEVICES_H
+
+#include "tests/sim/cluster/fencing.h"
+#include "tests/sim/cluster/scenarios/common.h"
+
+/* The plan with those devices and any further fields. Without quorum its service keeps running, so that only
+ * a fencing ends it. */
+#define FENCED_BY(...)                                                                                       \
+    (&(const struct plan){.fencing = true, .singles = 1, .no_quorum_policy = "freeze", .fence = __VA_ARGS__})
+
+extern const struct scenario devices_scenarios[], levels_scenarios[];
+
+struct host *lose_holder(struct world *c); /* moves single1 away from the DC, and cuts that host off */
+void await_report(struct world *c, const struct host *target); /* of a success or a failure */
+/* Both let two minutes pass. */
+bool is_recovered(struct world *c, const struct host *lost);
+bool is_not_recovered(struct world *c, const struct host *lost);
+
+#endif
