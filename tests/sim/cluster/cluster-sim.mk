@@ -31,6 +31,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/faults.c \
 	tests/sim/cluster/fence_agents.c \
 	tests/sim/cluster/fence_plans.c \
+	tests/sim/cluster/fence_rehearsals.c \
 	tests/sim/cluster/fence_reports.c \
 	tests/sim/cluster/fence_seeds.c \
 	tests/sim/cluster/fenced.c tests/sim/cluster/fencing.h \

@@ -9,8 +9,9 @@
 struct operation {
     uint64_t asked_at;
     struct host *target;
-    bool queried;        /* its owner has asked the peers: it was not merged into another operation */
-    bool command_merged; /* a peer has answered with the result of another operation's command */
+    bool queried;          /* its owner has asked the peers: it was not merged into another operation */
+    bool command_merged;   /* a peer has answered with the result of another operation's command */
+    bool required_offered; /* a peer has answered with a device that must unfence */
 };
 
 void reports_operation_begins(struct world *c, const char *id)
@@ -33,6 +34,7 @@ void reports_see_message(struct world *c, const xmlNode *msg)
     if (op != NULL) {
         op->queried = op->queried || same_text(xml_get(msg, "st_op"), "st_query");
         op->command_merged = op->command_merged || xml_get_true(msg, "st_op_merged");
+        op->required_offered = op->required_offered || xml_find_with(msg, "st_required", 4) != NULL;
     }
 }
 
@@ -69,6 +71,16 @@ static void check_success(void *owner, void *data)
     cluster_fail(c, op->target, "is reported as fenced, but has had power and its data since the request");
 }
 
+/* A known fault leaves the node cut off (devices/unfencing-missed), and the administrator reboots it. After any
+ * other that does so the cluster cannot come to rest. */
+static void check_unfencing(const struct operation *op)
+{
+    if (op->target->cut_off && op->queried && !op->required_offered) {
+        note(op->target, "counts as unfenced, but no fencer has offered its storage");
+        power_needs_reboot(op->target);
+    }
+}
+
 void reports_check(struct host *reporter, const xmlNode *notification)
 {
     struct world *c = reporter->cluster;
@@ -80,10 +92,13 @@ void reports_check(struct host *reporter, const xmlNode *notification)
     bool ok = fence_result_ok(&result);
 
     fence_result_clear(&result);
+    op->target = host_find(c, xml_get(data, "st_target"));
     if (same_text(xml_get(data, "st_device_action"), "on")) {
+        if (ok) {
+            check_unfencing(op);
+        }
         return;
     }
-    op->target = host_find(c, xml_get(data, "st_target"));
     if (!ok) {
         op->target->failures_reported++;
         return;

@@ -125,8 +125,9 @@ static void change_health(struct world *c, struct fence_device *device)
 
 static void fence_by_hand(struct world *c)
 {
+    bool remote_too = c->plan.remote && c->plan.watchdog_s == 0; /* see devices/watchdog-healthy-remote */
     struct host *asked = &c->host[draw_below(c, STREAM, c->n)];
-    const struct host *target = &c->host[draw_below(c, STREAM, c->n + c->plan.remote)];
+    const struct host *target = &c->host[draw_below(c, STREAM, c->n + remote_too)];
 
     if (admin_can_work(asked)) {
         c->last_fault_at = c->sim->now;

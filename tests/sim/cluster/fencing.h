@@ -86,7 +86,12 @@ void fenced_agent_ended(struct daemon *d, unsigned run_id, const proc_result_t *
 void power_order(struct host *asker, enum device_kind kind, const char *action, struct host *target,
                  uint64_t us);
 void power_check_not_again(struct host *asker, const struct host *target);
-void power_repair(struct world *c); /* the devices, and the hosts that they have cut off */
+void power_needs_reboot(struct host *h); /* nothing else will unfence it */
+void power_repair(struct world *c);      /* the devices, and the hosts that they have cut off */
+
+/* ---- fence_rehearsals.c ---- */
+
+bool fence_rehearsal_run(struct world *c);
 
 /* ---- fence_reports.c ---- */
 

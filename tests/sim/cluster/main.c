@@ -14,7 +14,8 @@
  * same. --rough makes small clusters with many faults of few kinds, --dense of many kinds. With
  * --watchdog all clusters of more than two nodes use watchdog fencing. With --disks, disks are slow, full
  * or failing while the configuration is changed often. With --fencing all clusters have levels, delays or
- * other devices than one power switch. --starts only counts the messages of a start. */
+ * other devices than one power switch, and --rehearsals compares who can be fenced.
+ * --starts only counts the messages of a start. */
 #include "tests/sim/cluster/fencing.h"
 
 #include <errno.h>
@@ -113,7 +114,8 @@ static void perform(const struct job *job, bool trace, struct outcome *o)
     o->ok = job->kind == SCENARIO ? scenario_play(c, job->scenario)
             : job->kind == SWEEP ? sweep_run(c, job->number, &job->points)
             : job->kind == START ? traffic_of_start(c, job->number == 1)
-            : job->kind == REHEARSAL ? rehearsal_run(c) : scenario_seed(c);
+            : job->kind == SEED ? scenario_seed(c)
+            : worsen == plan_fencing ? fence_rehearsal_run(c) : rehearsal_run(c);
     o->points = c->points;
     g_strlcpy(o->reason, s->reason, sizeof o->reason);
     o->trail = c->trail;

@@ -78,6 +78,14 @@ static void attend(void *owner, void *data)
     }
 }
 
+void power_needs_reboot(struct host *h)
+{
+    h->cut_boot = h->boot;
+    if (h->cluster->fence->attended) {
+        world_task(h->cluster, ATTENDED_US, attend, h, NULL);
+    }
+}
+
 static void turn_off(struct host *h, enum device_kind kind)
 {
     if (kind == KIND_STRIP_A || kind == KIND_STRIP_B) {

@@ -131,9 +131,14 @@ static gboolean has_text(gpointer format, gpointer value, gpointer text)
     return strstr(format, text) != NULL;
 }
 
+bool has_logged(struct world *c, const char *text)
+{
+    return g_hash_table_find(c->logged, has_text, (gpointer)text) != NULL;
+}
+
 bool reached(struct world *c, const char *text)
 {
     g_autofree char *what = g_strdup_printf("no daemon has logged \"%s\"", text);
 
-    return expect(c, g_hash_table_find(c->logged, has_text, (gpointer)text) != NULL, what);
+    return expect(c, has_logged(c, text), what);
 }

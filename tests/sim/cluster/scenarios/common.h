@@ -43,6 +43,7 @@ static inline bool expect(struct world *c, bool ok, const char *what)
 /* Fails the run unless a daemon has logged a message whose format has that text: a scenario that misses the
  * defence it was written for proves nothing. */
 bool reached(struct world *c, const char *text);
+bool has_logged(struct world *c, const char *text); /* the same, but it only asks */
 
 /* ---- hosts ---- */
 
