@@ -53,10 +53,17 @@ static queue_t *queue_of(device_t *device)
     return device->data;
 }
 
+static void drop_params(command_t *command)
+{
+    if (command->params != NULL) {
+        g_hash_table_unref(command->params);
+    }
+}
+
 static void command_free(command_t *command)
 {
     fencer_disarm(command->fencer, &command->timer);
-    g_clear_pointer(&command->params, g_hash_table_unref);
+    drop_params(command);
     g_free(command->action);
     g_free(command->target);
     g_free(command->client_id);
@@ -237,7 +244,7 @@ static bool load_params(command_t *command)
     GHashTableIter iter;
     gpointer name, value;
 
-    g_clear_pointer(&command->params, g_hash_table_unref);
+    drop_params(command);
     command->params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     g_hash_table_iter_init(&iter, command->device->params);
     while (g_hash_table_iter_next(&iter, &name, &value)) {
@@ -499,6 +506,6 @@ void commands_release_device(fencer_t *f, device_t *device, device_t *replacemen
 void commands_abandon(fencer_t *f)
 {
     while (f->active != NULL) {
-        end_with(f->active->data, CRM_EX_ERROR, EXEC_CANCELLED, "The fencer stops");
+        end_with(g_list_nth_data(f->active, 0), CRM_EX_ERROR, EXEC_CANCELLED, "The fencer stops");
     }
 }

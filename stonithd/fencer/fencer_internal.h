@@ -124,7 +124,7 @@ void commands_resume(fencer_t *f, device_t *device);
 void commands_merge(const command_t *command, const fence_result_t *result);
 bool command_was_merged(const command_t *command);
 void commands_peer_joined(fencer_t *f, const char *node);
-/* The device leaves the table. What waits fails, or moves to the replacement. It is freed when nothing runs. */
+/* The device leaves the table. What waits fails, or moves to the replacement. It is freed once it is idle. */
 void commands_release_device(fencer_t *f, device_t *device, device_t *replacement);
 void commands_abandon(fencer_t *f); /* those that run */
 

@@ -188,6 +188,15 @@ static bool job_run_next(job_t *job)
     return false;
 }
 
+static void job_begin(job_t *job)
+{
+    if (!job_run_next(job)) {
+        char *reason = g_strdup_printf("No device configured for target '%s'", job->target);
+        job_fail(job, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, reason);
+        g_free(reason);
+    }
+}
+
 static void execute_watchdog(fencer_t *f, const char *action, fence_result_t *result)
 {
     if (f->watchdog_ms == 0) {
@@ -225,7 +234,7 @@ bool job_execute(fencer_t *f, const xmlNode *request, fence_result_t *result)
     } else {
         job_t *job = job_new(f, request, NULL, "st_execute");
         g_ptr_array_add(job->devices, g_strdup(id));
-        job_run_next(job);
+        job_begin(job);
         return true;
     }
     if (reason != NULL) {
@@ -242,11 +251,7 @@ static void on_devices_found(GPtrArray *ids, void *arg)
     for (guint i = 0; i < ids->len; i++) {
         g_ptr_array_add(job->devices, g_strdup(g_ptr_array_index(ids, i)));
     }
-    if (!job_run_next(job)) {
-        char *reason = g_strdup_printf("No device configured for target '%s'", job->target);
-        job_fail(job, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, reason);
-        g_free(reason);
-    }
+    job_begin(job);
 }
 
 void job_fence(fencer_t *f, const xmlNode *request, const char *from)
@@ -264,7 +269,7 @@ void job_fence(fencer_t *f, const xmlNode *request, const char *from)
         g_free(reason);
     } else if (id != NULL) {
         g_ptr_array_add(job->devices, g_strdup(id));
-        job_run_next(job);
+        job_begin(job);
     } else {
         search_start(f, job->target, job->action, true, job->timeout_s, on_devices_found, job);
     }

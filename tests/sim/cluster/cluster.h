@@ -9,7 +9,7 @@
  *   execd.c        the executor;    agents.c: services and the agents that manage them
  *   remote.c       remote nodes and the connections to them;    guests.c: those in services of the cluster
  *   attrd.c        the attribute manager
- *   fenced.c       the fencer;      fence_agents.c: its agents;    power.c: their devices;    sbd.c: watchdogs
+ *   fenced.c       the fencer;  fence_agents.c: its agents;  power.c: their devices;  sbd.c: watchdogs
  *   fence_plans.c  a cluster's devices and levels;  fence_seeds.c: those that a seed chooses
  *   schedulerd.c   the scheduler
  *   config.c       the cluster's configuration, from the seed

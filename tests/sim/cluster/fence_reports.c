@@ -71,8 +71,8 @@ static void check_success(void *owner, void *data)
     cluster_fail(c, op->target, "is reported as fenced, but has had power and its data since the request");
 }
 
-/* A known fault leaves the node cut off (devices/unfencing-missed), and the administrator reboots it. After any
- * other that does so the cluster cannot come to rest. */
+/* A known fault leaves the node cut off (devices/unfencing-missed), and the administrator reboots it.
+ * After any other that does so the cluster cannot come to rest. */
 static void check_unfencing(const struct operation *op)
 {
     if (op->target->cut_off && op->queried && !op->required_offered) {

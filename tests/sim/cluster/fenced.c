@@ -386,8 +386,13 @@ void fenced_stop(struct daemon *d)
 {
     struct fenced_shell *f = d->host->fenced;
 
-    g_clear_pointer(&f->fencer, fencer_free);
+    if (f->fencer != NULL) {
+        fencer_free(f->fencer);
+        f->fencer = NULL;
+    }
     xml_free(f->cib);
-    g_clear_pointer(&d->peers, peers_free);
-    g_clear_pointer(&d->host->fenced, g_free);
+    peers_free(d->peers);
+    d->peers = NULL;
+    g_free(f);
+    d->host->fenced = NULL;
 }
