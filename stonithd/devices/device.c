@@ -153,8 +153,9 @@ static void rewrite_action(device_t *device)
     g_free(value);
 }
 
-device_t *device_new(const char *id, const char *agent, const char *name_space, GHashTable *params,
-                     bool automatic_unfencing)
+/* Without aliases and targets. */
+static device_t *bare_device(const char *id, const char *agent, const char *name_space, GHashTable *params,
+                             bool automatic_unfencing)
 {
     device_t *device = g_new0(device_t, 1);
 
@@ -162,10 +163,18 @@ device_t *device_new(const char *id, const char *agent, const char *name_space, 
     device->agent = g_strdup(agent);
     device->name_space = g_strdup(name_space);
     device->params = params;
-    device->aliases = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    device->targets = g_ptr_array_new_with_free_func(g_free);
     device->on_target_actions = g_ptr_array_new_with_free_func(g_free);
     device->automatic_unfencing = automatic_unfencing;
+    return device;
+}
+
+device_t *device_new(const char *id, const char *agent, const char *name_space, GHashTable *params,
+                     bool automatic_unfencing)
+{
+    device_t *device = bare_device(id, agent, name_space, params, automatic_unfencing);
+
+    device->aliases = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    device->targets = g_ptr_array_new_with_free_func(g_free);
     rewrite_action(device);
     parse_target_list(device_param(device, "pcmk_host_list"), device->targets);
     if (device_param(device, "pcmk_host_map") != NULL) {
@@ -184,7 +193,24 @@ device_t *device_copy(const device_t *device)
     while (g_hash_table_iter_next(&iter, &name, &value)) {
         g_hash_table_insert(params, g_strdup(name), g_strdup(value));
     }
-    return device_new(device->id, device->agent, device->name_space, params, device->automatic_unfencing);
+    bool unfences = device->automatic_unfencing;
+
+    if (device->metadata_known || device->targets_age != 0) {   /* its targets are no longer as configured */
+        return device_new(device->id, device->agent, device->name_space, params, unfences);
+    }
+    device_t *copy = bare_device(device->id, device->agent, device->name_space, params, unfences);
+
+    copy->aliases = g_hash_table_ref(device->aliases);
+    copy->targets = g_ptr_array_ref(device->targets);
+    copy->incomplete_mappings = device->incomplete_mappings;
+    return copy;
+}
+
+/* Copies may share the array, so it is replaced. */
+static void forget_targets(device_t *device)
+{
+    g_ptr_array_unref(device->targets);
+    device->targets = g_ptr_array_new_with_free_func(g_free);
 }
 
 void device_free(device_t *device)
@@ -250,7 +276,7 @@ void device_apply_metadata(device_t *device, const xmlNode *metadata)
         apply_parameter(device, parameter);
     }
     if (device_check_of(device) != HOST_CHECK_STATIC) {
-        g_ptr_array_set_size(device->targets, 0);
+        forget_targets(device);
     }
     if (device->on_target_actions->len > 0) {
         log_info("Fencing device '%s' requires actions (%s) to be executed on target", device->id,
@@ -329,7 +355,7 @@ enum host_check device_check_of(const device_t *device)
     const char *name = device_host_check(device);
 
     for (enum host_check check = 0; check < HOST_CHECK_INVALID; check++) {
-        if (strcmp(name, names[check]) == 0) {
+        if (strcasecmp(name, names[check]) == 0) {
             return check;
         }
     }
@@ -359,7 +385,7 @@ bool device_leaves_out(const device_t *device, const char *node)
 
 bool device_set_targets(device_t *device, const char *list, long long now)
 {
-    g_ptr_array_set_size(device->targets, 0);
+    forget_targets(device);
     device->targets_age = now;
     return parse_target_list(list, device->targets);
 }

@@ -47,6 +47,9 @@ char *agent_error_line(const char *errors, GHashTable *passed)
 char *agent_errors_shown(const char *errors, GHashTable *configured, GHashTable *passed,
                          const xmlNode *metadata)
 {
+    if (errors[0] == '\0') {
+        return g_strdup(""); /* the search for secrets in a long host list is costly */
+    }
     g_autoptr(GHashTable) declared = secret_declared_new();
 
     secret_declared_by_agent(declared, metadata);

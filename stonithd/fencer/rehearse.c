@@ -4,6 +4,7 @@
 
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/text.h"
+#include "pacemaker/common/xml/xml.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"
 
@@ -14,19 +15,52 @@ static bool has_attribute(void *cib, const char *node, const char *attribute, co
     return cib_node_has_attribute(cib, node, attribute, value);
 }
 
+/* Besides devices and levels, a fencer reads the options and its target's entry. In the whole CIB, it would
+ * search through all nodes for that entry several times for each request. */
+static void prepare_excerpt(rehearser_t *r, xmlNode *cib)
+{
+    r->excerpt = xml_new("cib");
+    r->entries = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    xmlNode *configuration = xml_add(r->excerpt, "configuration");
+
+    xml_add(configuration, "nodes");
+    if (cib_section(cib, "crm_config") != NULL) {
+        xml_add_copy(configuration, cib_section(cib, "crm_config"));
+    }
+    xml_foreach(entry, cib_section(cib, "nodes"), "node") {
+        g_autofree char *key = g_ascii_strdown(text_or(xml_get(entry, "uname"), ""), -1);
+
+        if (!g_hash_table_contains(r->entries, key)) {
+            g_hash_table_insert(r->entries, g_steal_pointer(&key), entry);
+        }
+    }
+}
+
+static void put_into_excerpt(const rehearser_t *r, const char *target)
+{
+    g_autofree char *key = g_ascii_strdown(target, -1);
+    const xmlNode *entry = g_hash_table_lookup(r->entries, key);
+    xmlNode *nodes = cib_section(r->excerpt, "nodes");
+
+    xml_free(xml_first(nodes, "node"));
+    if (entry != NULL) {
+        xml_add_copy(nodes, entry);
+    }
+}
+
 rehearser_t *rehearser_new(xmlNode *cib, struct iso_now now, fence_metadata_fn metadata, void *arg)
 {
     log_sink_fn sink = log_set_sink(NULL);
     rehearser_t *r = g_new(rehearser_t, 1);
 
     *r = (rehearser_t){
-        .cib = cib,
         .map = device_map_new(cib, now),
         .topology = topology_new(has_attribute, cib),
         .watchdog_ms = watchdog_timeout_of(cib),
         .metadata = metadata,
         .arg = arg,
     };
+    prepare_excerpt(r, cib);
     topology_read(r->topology, cib_section(cib, "fencing-topology"), NULL, NULL);
     log_set_sink(sink);
     return r;
@@ -34,6 +68,8 @@ rehearser_t *rehearser_new(xmlNode *cib, struct iso_now now, fence_metadata_fn m
 
 void rehearser_free(rehearser_t *r)
 {
+    xml_free(r->excerpt);
+    g_hash_table_unref(r->entries);
     topology_free(r->topology);
     device_map_free(r->map);
     g_free(r);
@@ -179,7 +215,7 @@ static void explain_success(const trial_t *trial, fence_answer_t *answer)
 {
     if (answer->devices->len == 0) {
         answer->outcome = FENCE_BY_WATCHDOG;
-        answer->assumes_sbd = sbd_recorded(trial->rehearser->cib, trial->question->target) <= 0;
+        answer->assumes_sbd = sbd_recorded(trial->rehearser->excerpt, trial->question->target) <= 0;
         return;
     }
     answer->outcome = FENCE_BY_DEVICES;
@@ -213,7 +249,7 @@ static const char *why_no_watchdog(const trial_t *trial)
     if (asker->watchdog != NULL && watchdog_leaves_out(asker->watchdog->device, target)) {
         return "the device watchdog lists only other nodes";
     }
-    return self_fencing_counts_on(trial->rehearser->cib, target) ? NULL : "sbd does not run there";
+    return self_fencing_counts_on(trial->rehearser->excerpt, target) ? NULL : "sbd does not run there";
 }
 
 /* The fencers have refused, and report no more than that. This names the most specific cause. */
@@ -272,6 +308,7 @@ fence_answer_t *fencer_rehearse(const rehearser_t *r, const fence_question_t *qu
         g_ptr_array_add(only_level, (gpointer)question->only_device);
         trial.levels = &replacement;
     }
+    put_into_excerpt(r, question->target);
     log_sink_fn sink = log_set_sink(NULL);
     fence_answer_t *answer = worst_answer(&trial);
 

@@ -5,7 +5,8 @@
 #include "stonithd/fencer/rehearse.h"
 
 struct rehearser {
-    xmlNode *cib;
+    xmlNode *excerpt;    /* the CIB that the fencers get: the options, and the target's entry */
+    GHashTable *entries; /* a node's name in lower case -> its entry in the whole CIB */
     device_map_t *map;
     topology_t *topology;
     long long watchdog_ms;

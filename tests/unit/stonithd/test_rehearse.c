@@ -135,6 +135,7 @@ static void agents_are_asked_for_their_targets(void **state)
     ANSWER("a, level 0: p?",
            .devices = DEVICE("p", "fence_x",
                              PAIR("pcmk_host_check", "dynamic-list") PAIR("pcmk_host_map", "c:2,3")));
+    ANSWER("a, level 0: p?", .devices = DEVICE("p", "fence_x", PAIR("pcmk_host_check", "None")));
     ANSWER(NO_DEVICE, .devices = DEVICE("foreign", "fence_x", ""));
     ANSWER("the device p is not used, because its pcmk_host_check is invalid",
            .devices = DEVICE("p", "fence_x", PAIR("pcmk_host_check", "static_list")));
