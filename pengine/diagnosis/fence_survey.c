@@ -37,7 +37,9 @@ fence_survey_t *fence_survey_as_configured(pe_sched *s, fence_metadata_fn metada
 void fence_survey_free(fence_survey_t *survey)
 {
     g_hash_table_unref(survey->answers);
-    g_clear_pointer(&survey->rehearser, rehearser_free);
+    if (survey->rehearser != NULL) {
+        rehearser_free(survey->rehearser);
+    }
     g_free(survey);
 }
 
