@@ -22,7 +22,7 @@ from cores import CORES
 from lib import tree
 from workshop import BUG_NUMBERS, FILES, Workshop, for_objects
 
-MEMORY_MAX = 2 << 30
+MEMORY_MAX = 8 << 30    # of address space, of which the simulator reserves several GiB
 PATIENCE_S = 600    # for a test that neither ends nor computes
 
 
