@@ -100,6 +100,11 @@ tests_unit_pengine_test_saved_inputs_SOURCES = tests/unit/pengine/test_saved_inp
 	pengine/daemon/saved_inputs.c pengine/daemon/bz_series.c
 tests_unit_pengine_test_saved_inputs_CPPFLAGS = $(AM_CPPFLAGS) -DSAVED_INPUTS_DIR='"."'
 tests_unit_pengine_test_saved_inputs_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS) -lpthread
+unit_tests += tests/unit/pengine/decisions/test_decisions
+tests_unit_pengine_decisions_test_decisions_SOURCES = tests/unit/pengine/decisions/test_decisions.c \
+	tests/unit/pengine/decisions/scenario.h tests/unit/pengine/decisions/facts.c \
+	tests/unit/pengine/decisions/outcomes.c
+tests_unit_pengine_decisions_test_decisions_LDADD = $(libpengine) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pengine/test_scheduler_config
 tests_unit_pengine_test_scheduler_config_LDADD = $(libpengine) $(CMOCKA_LIBS)
 tests_unit_pacemaker_test_rules_LDADD = $(libpcmkrules) $(CMOCKA_LIBS)

@@ -26,7 +26,6 @@ void pe_recurring_actions(pe_sched *s, pe_rsc *r);
 
 /* ---- probes.c ---- */
 void pe_create_probes(pe_sched *s);
-bool pe_probe(pe_sched *s, pe_rsc *r, pe_node *n);
 pe_action *pe_probe_action(pe_sched *s, pe_rsc *r, pe_node *n); /* whatever is known there */
 
 /* ---- claims.c ---- */

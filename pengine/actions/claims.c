@@ -174,7 +174,7 @@ static void add_doubt(pe_sched *s, struct pe_doubt doubt)
     const pe_rsc *r = doubt.rsc;
 
     /* nobody probes an orphan, nor what is only watched in its container */
-    if (r != NULL && !r->orphan && r->container == NULL) {
+    if (!r->orphan && r->container == NULL) {
         PE_PUSH(s, &s->doubts, doubt);
     }
 }
@@ -188,7 +188,10 @@ static void unpack_claim(pe_sched *s, const xmlNode *claim)
     if (r == NULL) {
         return;
     }
-    shown = pe_runs_on(r, n) && (!claim_is_for_promotion(claim) || r->role == ROLE_PROMOTED);
+    /* After a failed migration and a stop on its source, the resource is listed on the target but counts as
+     * stopped, so nothing would stop it there. */
+    shown = pe_runs_on(r, n) && r->role != ROLE_STOPPED &&
+            (!claim_is_for_promotion(claim) || r->role == ROLE_PROMOTED);
     if (!shown && (source != NULL || !is_answered(s, claim, r, n))) {
         add_doubt(s, (struct pe_doubt){.claim = claim, .rsc = r, .node = n});
     }

@@ -10,7 +10,7 @@ pe_action *pe_probe_action(pe_sched *s, pe_rsc *r, pe_node *n)
     probe = pe_act(s, r, TASK_MONITOR, n, false, "its state on the node is not known");
     probe->flags &= ~(uint32_t)AF_OPTIONAL;
     pe_order_unfence(s, r, n, probe, LF_SEQ);
-    if (!pe_runs_on(r, n)) {
+    if (!pe_runs_on(r, n) || r->role == ROLE_STOPPED) {
         pe_table_set(s, &probe->meta, "op_target_rc", "7");
     } else if (r->role == ROLE_PROMOTED) {
         pe_table_set(s, &probe->meta, "op_target_rc", "8");
@@ -26,16 +26,18 @@ pe_action *pe_probe_action(pe_sched *s, pe_rsc *r, pe_node *n)
     return probe;
 }
 
-static bool probe_primitive(pe_sched *s, pe_rsc *r, pe_node *n)
+static void probe_resource(pe_sched *s, pe_rsc *r, pe_node *n);
+
+/* NULL: it is not probed there. */
+static pe_action *probe_primitive(pe_sched *s, pe_rsc *r, pe_node *n)
 {
-    return pe_may_probe(s, r, n) && pe_probe_action(s, r, n) != NULL;
+    return pe_may_probe(s, r, n) ? pe_probe_action(s, r, n) : NULL;
 }
 
-static bool probe_clone(pe_sched *s, pe_rsc *r, pe_node *n)
+static void probe_clone(pe_sched *s, pe_rsc *r, pe_node *n)
 {
     struct pe_entry *e = pe_entry_of(&r->allowed, n);
     pe_rsc *chosen = NULL;
-    bool any = false;
 
     if (!r->clone->sorted_by_number) {
         pe_sort_by_number(r->children.v, r->children.n);
@@ -43,13 +45,13 @@ static bool probe_clone(pe_sched *s, pe_rsc *r, pe_node *n)
     }
     if (r->exclusive && (e == NULL || e->discover != DISCOVER_EXCLUSIVE)) {
         pe_entry_remove(&r->allowed, n);
-        return false;
+        return;
     }
     if (r->unique) {
         for (uint32_t i = 0; i < r->children.n; i++) {
-            any = pe_probe(s, r->children.v[i], n) || any;
+            probe_resource(s, r->children.v[i], n);
         }
-        return any;
+        return;
     }
     for (uint32_t i = 0; chosen == NULL && i < r->children.n; i++) {
         chosen = pe_known_anywhere(r->children.v[i], n) ? r->children.v[i] : NULL;
@@ -60,24 +62,23 @@ static bool probe_clone(pe_sched *s, pe_rsc *r, pe_node *n)
     if (chosen == NULL && r->children.n > 0) {
         chosen = r->children.v[0];
     }
-    return chosen != NULL && pe_probe(s, chosen, n);
+    if (chosen != NULL) {
+        probe_resource(s, chosen, n);
+    }
 }
 
-static bool probe_bundle(pe_sched *s, pe_rsc *r, pe_node *n)
+static void probe_bundle(pe_sched *s, pe_rsc *r, pe_node *n)
 {
-    bool any = false;
-
     for (uint32_t i = 0; i < r->bundle->n; i++) {
         struct pe_replica *p = &r->bundle->replicas[i];
 
         if (p->ip != NULL) {
-            any = pe_probe(s, p->ip, n) || any;
+            probe_primitive(s, p->ip, n);
         }
         if (p->child != NULL && p->node == n) {
-            any = pe_probe(s, p->child, n) || any;
+            probe_primitive(s, p->child, n);
         }
-        if (pe_probe(s, p->container, n)) {
-            any = true;
+        if (probe_primitive(s, p->container, n) != NULL) {
             for (uint32_t k = 0; r->bundle->per_host == 1 && k < r->bundle->n; k++) {
                 if (k != i) {
                     pe_order(s, p->container, TASK_MONITOR, r->bundle->replicas[k].container, TASK_START,
@@ -85,38 +86,27 @@ static bool probe_bundle(pe_sched *s, pe_rsc *r, pe_node *n)
                 }
             }
         }
-        if (p->remote != NULL && pe_probe(s, p->remote, n)) {
-            pe_action *probe = pe_newest(pe_actions_of(p->remote, TASK_MONITOR), n);
+        pe_action *probe = p->remote != NULL ? probe_primitive(s, p->remote, n) : NULL;
 
-            any = true;
-            if (probe != NULL) {
-                pe_order_full(s, NULL, p->container, pe_key(s, p->container, TASK_START), NULL, p->remote,
-                              NULL, probe, LF_PROBE);
-            }
+        if (probe != NULL) {
+            pe_order_full(s, NULL, p->container, pe_key(s, p->container, TASK_START), NULL, p->remote, NULL,
+                          probe, LF_PROBE);
         }
     }
-    return any;
 }
 
-bool pe_probe(pe_sched *s, pe_rsc *r, pe_node *n)
+static void probe_resource(pe_sched *s, pe_rsc *r, pe_node *n)
 {
-    bool any = false;
-
-    switch (r->variant) {
-        case PE_GROUP:
-            if (r->children.n == 0) {
-                return probe_primitive(s, r, n);        /* the reference looks at an empty group itself */
-            }
-            for (uint32_t i = 0; i < r->children.n; i++) {
-                any = pe_probe(s, r->children.v[i], n) || any;
-            }
-            return any;
-        case PE_CLONE:
-            return probe_clone(s, r, n);
-        case PE_BUNDLE:
-            return probe_bundle(s, r, n);
-        default:
-            return probe_primitive(s, r, n);
+    if (r->variant == PE_CLONE) {
+        probe_clone(s, r, n);
+    } else if (r->variant == PE_BUNDLE) {
+        probe_bundle(s, r, n);
+    } else if (r->children.n == 0) {
+        probe_primitive(s, r, n);       /* upstream probes an empty group, too */
+    } else {
+        for (uint32_t i = 0; i < r->children.n; i++) {
+            probe_resource(s, r->children.v[i], n);
+        }
     }
 }
 
@@ -159,7 +149,7 @@ void pe_create_probes(pe_sched *s)
             continue;
         }
         for (uint32_t k = 0; k < s->resources.n; k++) {
-            pe_probe(s, s->resources.v[k], n);
+            probe_resource(s, s->resources.v[k], n);
         }
     }
 }

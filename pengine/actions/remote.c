@@ -65,17 +65,12 @@ void pe_fence_if_unreachable(pe_sched *s, pe_node *n)
 
 static void after_start(pe_sched *s, pe_rsc *x, pe_action *a, uint32_t extra)
 {
-    if (x != NULL && a != NULL) {
-        pe_order_full(s, NULL, x, pe_key(s, x, TASK_START), NULL, a->rsc, NULL, a,
-                      LF_KEEP | LF_RUN_LEFT | extra);
-    }
+    pe_order_full(s, NULL, x, pe_key(s, x, TASK_START), NULL, a->rsc, NULL, a, LF_KEEP | LF_RUN_LEFT | extra);
 }
 
 static void before_stop(pe_sched *s, pe_action *a, pe_rsc *x, uint32_t extra)
 {
-    if (x != NULL && a != NULL) {
-        pe_order_full(s, NULL, a->rsc, NULL, a, x, pe_key(s, x, TASK_STOP), NULL, LF_KEEP | extra);
-    }
+    pe_order_full(s, NULL, a->rsc, NULL, a, x, pe_key(s, x, TASK_STOP), NULL, LF_KEEP | extra);
 }
 
 static enum pe_task effective_task(const pe_action *a)
@@ -123,9 +118,6 @@ static void order_guest_action(pe_sched *s, pe_action *a)
 {
     pe_rsc *c = a->node->conn, *container = c->container;
 
-    if (container->failed) {
-        pe_fence_request(s, a->node, "container failed", false);
-    }
     switch (effective_task(a)) {
         case TASK_START:
         case TASK_PROMOTE:

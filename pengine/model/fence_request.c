@@ -1,5 +1,78 @@
-/* What follows when a node has to be fenced: it is unclean, or its container or connection has failed. */
+/* Whether a node may be fenced, and what follows when it has to be: it is unclean, or its container or
+ * connection has failed (scheduler input §9.3). */
 #include "pengine/model/pe.h"
+
+bool pe_may_hide(const pe_sched *s, const pe_node *host, const pe_rsc *container)
+{
+    return s->stonith_enabled && host->type != PE_REMOTE && host->unclean && !host->online &&
+           container->running.n == 0 && !pe_known_on(container, host);
+}
+
+/* A guest is fenced by stopping its container, wherever that runs or may run. */
+static bool can_fence_guest(pe_sched *s, pe_node *guest)
+{
+    const pe_rsc *container = guest->conn->container;
+    bool can = true;
+
+    if (guest->asked) { /* guests may be recorded as each other's hosts */
+        return false;
+    }
+    guest->asked = true;
+    for (uint32_t i = 0; can && i < container->running.n; i++) {
+        can = container->running.v[i]->online || pe_can_fence(s, container->running.v[i]);
+    }
+    for (uint32_t i = 0; can && i < s->nodes.n; i++) {
+        can = !pe_may_hide(s, s->nodes.v[i], container) || pe_can_fence(s, s->nodes.v[i]);
+    }
+    guest->asked = false;
+    return can;
+}
+
+/* A remote node whose connection is on a host out of reach may be at work for the part that has quorum. */
+static bool is_of_another_part(const pe_node *n)
+{
+    const pe_node *host = n->never_quorate && n->conn != NULL ? pe_current(n->conn, NULL, NULL) : NULL;
+
+    return host != NULL && !host->online;
+}
+
+/* A remote node counts as online once its connection is assigned, but any node out of reach that may hold the
+ * connection may have taken it over. */
+static bool may_be_taken_over(const pe_sched *s, const pe_node *n)
+{
+    if (!pe_is_remote(n) || n->conn == NULL || s->fence_remote_without_quorum) {
+        return false;
+    }
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (!s->nodes.v[i]->online && pe_entry_of(&n->conn->allowed, s->nodes.v[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool pe_can_fence(pe_sched *s, pe_node *n)
+{
+    if (pe_is_guest(n)) {
+        return can_fence_guest(s, n);
+    }
+    if (!s->stonith_enabled || !s->fence_device_exists) {
+        return false;
+    }
+    if (s->quorum || s->no_quorum_policy == QUORUM_IGNORE) {
+        return true;
+    }
+    if (is_of_another_part(n) || may_be_taken_over(s, n)) {
+        return false;
+    }
+    if (n->online) {
+        pe_message(s, PE_NOTICE, "pe_can_fence",
+                   "We can fence %s without quorum because they're in our "
+                   "membership",
+                   n->name);
+    }
+    return n->online;
+}
 
 static bool dangling_guest(const pe_node *n)
 {

@@ -231,7 +231,7 @@ static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int t
 {
     if (*rc == 190 || *rc == 191) {
         *rc = *rc == 190 ? 0 : 8;
-        if (!e->expired && (!e->node->shutdown || e->node->online)) {
+        if (!e->expired) {
             record_failure(e, op);
         }
     }
@@ -242,7 +242,7 @@ static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int t
     if (*status != 0 && *status != 4) {
         return;
     }
-    *status = target < 0 || target == *rc ? 0 : 4;
+    *status = target == *rc ? 0 : 4;
     if (target < 0) {
         pe_message(e->s, PE_WARNING, "remap_operation", "Expected result not found for %s on %s (corrupt or "
                    "obsolete CIB?)", key_of_entry(op), e->node->name);
@@ -263,7 +263,7 @@ static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int t
             }
             break;
         case 8:
-            if (target != 8 && history_is_probe(op)) {
+            if (history_is_probe(op)) {
                 *status = 0;
             }
             if (!e->expired || target == 8) {
@@ -294,7 +294,7 @@ static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int t
             *status = 5;
             break;
         default:
-            *status = *status == 0 ? 4 : *status;
+            *status = 4;
     }
 }
 

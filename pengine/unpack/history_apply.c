@@ -75,18 +75,17 @@ static void reset_remote(struct evaluation *e)
     }
 }
 
+/* Only a resource with a container has this on-fail (pe_op_on_fail). */
 static void restart_container(struct evaluation *e)
 {
     pe_sched *s = e->s;
     pe_rsc *r = e->r;
 
     r->failed = r->stop_wanted = true;
-    if (r->container != NULL && pe_bundled(r)) {
+    if (pe_bundled(r)) {
         PE_PUSH(s, &s->bundle_restarts, r->container);
-    } else if (r->container != NULL) {
+    } else {
         pe_act(s, r->container, TASK_STOP, e->node, false, "a resource it contains failed");
-    } else if (r->role >= ROLE_STARTED) {
-        pe_act(s, r, TASK_STOP, e->node, false, "its failure is recovered by restarting its container");
     }
 }
 
@@ -157,8 +156,8 @@ static void report_orphan(pe_sched *s, const pe_rsc *r, const pe_node *n)
  * may have to be fenced for what they live in: that does not wait for it. */
 static bool outlives_loss(const pe_rsc *r, const pe_node *n)
 {
-    return !r->is_container && !pe_bundled(r) && pe_is_remote(n) && !pe_is_guest(n) && n->unseen &&
-           n->conn != NULL && !n->conn->failed;
+    return !r->is_container && !pe_bundled(r) && pe_is_remote(n) && n->unseen && n->conn != NULL &&
+           !n->conn->failed;
 }
 
 void history_apply(struct evaluation *e)
