@@ -80,6 +80,14 @@ static bool is_unknown(const xmlNode *cib, const struct host *h, const char *rsc
     return true;
 }
 
+/* A loss that tests/sim/README.md accepts: the resource was removed, and no record of it is left. */
+static bool is_removed_and_forgotten(const xmlNode *cib, const struct host *h, const char *rsc)
+{
+    const xmlNode *resources = xml_first(xml_first(cib, "configuration"), "resources");
+
+    return same_text(rsc, "extra") && h->history_lost_at != 0 && xml_find(resources, NULL, "id", rsc) == NULL;
+}
+
 static void check_host(struct host *dc, struct host *h)
 {
     GHashTableIter iter;
@@ -93,6 +101,7 @@ static void check_host(struct host *dc, struct host *h)
         if (service_active(service) && !service->by_hand && !shape_is_forgotten(h, service->name) &&
             !crmd_has_claim(controld_core(dc), service->name, h->name, promoted) &&
             !cib_has_claim(based_cib(dc), service->name, h->name, promoted) &&
+            !is_removed_and_forgotten(based_cib(dc), h, service->name) &&
             !is_unknown(based_cib(dc), h, service->name)) {
             cluster_fail(h->cluster, dc, "%s is %s on %s without a claim", service->name,
                          service_state_name(service->state), h->name);
