@@ -75,9 +75,7 @@ static void imply_demotes(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *tar
     }
 }
 
-/* A service that migrates live may arrive until its source is down: only then a stop finds it. The fencing
- * erases the history that calls for this stop, so no later transition would plan it again. With the highest
- * priority the DC sends it even if the transition is aborted. */
+/* A service that migrates live may arrive until its source is down: only then a stop finds it. */
 static void order_arrival(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *target)
 {
     pe_action **stops;
@@ -86,7 +84,6 @@ static void order_arrival(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *tar
 
     for (uint32_t i = 0; i < n; i++) {
         pe_link(s, fence, stops[i], LF_SEQ);
-        stops[i]->priority = SCORE_INF;
     }
 }
 

@@ -204,6 +204,13 @@ bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_ac
     if (same_text(te_task(action), "monitor") && action->interval_ms == 0) {
         return is_known(c, target_key(node, rsc));
     }
+    /* The scheduler has given up on the source, which reports no result. If the service arrives after this
+     * stop, the migration's claim has the target probed. */
+    if (same_text(te_task(action), "stop") && action->synapse->priority == SCORE_INF &&
+        is_known(c, target_key(node, rsc))) {
+        log_debug("%s on %s does not wait for the migration", te_key(action), node);
+        return false;
+    }
     /* what is being stopped is not to be forgotten before it is known whether it has stopped */
     bool forgets = same_text(te_task(action), "delete"), promotes = same_text(te_task(action), "promote");
 

@@ -475,7 +475,33 @@ static bool replica_is_lost(struct world *c)
     return expect(c, service_active(service_find(replica, "worker")), "the replica is not there again");
 }
 
+/* The new connection spares the source its fencing, and erases the history that calls for the stop. */
+static bool source_reboots_unseen(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    if (!fetch(c, remote)) {
+        return false;
+    }
+    struct host *router = remote_router(remote), *target = third(c, router, NULL);
+
+    admin_move(target, "single1", target->name);
+    seconds(c, 5);
+    if (!expect(c, service_find(target, "single1")->half_received, "the migration has not begun")) {
+        return false;
+    }
+    host_power_off(remote, "power fails");
+    daemon_kill(daemon_of(router, CONTROLD));
+    host_power_on(remote, 5 * SIM_SECOND);
+    seconds(c, 200);
+    return expect(c, remote->fencings == 0, "the source was fenced") &&
+           expect(c, host_of(c, "single1") == target, "the guest was not started on the target") &&
+           reached(c, "does not wait for the migration");
+}
+
 const struct scenario remote_scenarios[] = {
+    {"remote/migration-source-reboots", 52, 3, &moving_far_slowly, source_reboots_unseen,
+     "a half-received guest is stopped although its source is connected again, and not fenced"},
     {"remote/lost", 35, 3, &with_remote, remote_node_is_lost,
      "a remote node and the host of its connection are lost"},
     {"remote/history-from-partition", 36, 3, &with_remote_frozen, remote_history_from_another_part,
