@@ -44,10 +44,12 @@ CORES = {
                  "report_orphan report_unused_state warn_of_unclean when",
     ),
     "controller": Core(
-        sources("pacemaker", "cluster/election crmd/membership/elect")
+        sources("pacemaker", "cluster/election crmd/membership/elect crmd/membership/join_phases")
         + sources("pacemaker/crmd/join", "join_client join_dc join_sync")
-        + sources("pacemaker/crmd/transition", "claims claims_table fencing te_results"),
-        tests=r"test_crmd|test_election|cluster-sim",
+        + sources("pacemaker/crmd/transition", "claims claims_table fencing former_probes te_results"),
+        tests=r"unit/pacemaker/crmd/|test_election|cluster-sim",
+        left_out="watch_storm join_phase_text join_log_unfinished name_cause log_failure log_notification "
+                 "log_result",
     ),
     "fencer": Core(
         sources("stonithd", "core/fencing_core core/fencing_peers devices/self_fencing")

@@ -12,7 +12,7 @@
  * fuzz-sources: pacemaker/crmd/join/?*.c pacemaker/crmd/fsa/?*.c
  * fuzz-sources: pacemaker/common/generation.c pacemaker/common/config/secrets.c
  * fuzz-sources: pacemaker/common/config/agent_output.c pacemaker/common/printable.c
- * fuzz-sources: tests/unit/pacemaker/crmd_cluster.c
+ * fuzz-sources: tests/unit/pacemaker/crmd/crmd_cluster*.c
  * fuzz-sources: pacemaker/cluster/election.c pacemaker/cluster/peers.c cib/document/acl.c
  * fuzz-sources: cib/document/compare.c cib/document/merge.c cib/document/ops.c cib/document/patch.c
  * fuzz-sources: cib/document/patch1.c cib/document/patch_apply.c cib/document/perform.c
@@ -34,7 +34,7 @@
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/fence_devices.h"
-#include "tests/unit/pacemaker/crmd_cluster.h"
+#include "tests/unit/pacemaker/crmd/crmd_cluster.h"
 
 #define INPUT_MAX 65536u
 #define STEPS_MAX 40u

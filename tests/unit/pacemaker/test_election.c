@@ -26,7 +26,7 @@ struct node {
     char name[4];
     peers_t *peers;
     election_t *election;
-    long long age;              /* CPU seconds */
+    long long age, age_usec;    /* CPU time */
     bool up, may_win, armed;
 };
 
@@ -75,7 +75,7 @@ static bool may_win(void *arg)
 static void cpu_time(void *arg, long long *sec, long long *usec)
 {
     *sec = ((struct node *)arg)->age;
-    *usec = 0;
+    *usec = ((struct node *)arg)->age_usec;
 }
 
 static long long clock_now(void *arg)
@@ -395,6 +395,171 @@ static void test_damaged_votes(void **state)
     expect_story(&story, "");
 }
 
+/* ---- one rule at a time ---- */
+
+#define SAME "3.16.1"
+
+static enum election_state challenge(struct node *node, const char *from, const char *version, int sec,
+                                     int usec)
+{
+    xmlNode *msg = vote("vote", from, from + 1, "0", version);
+
+    xml_set_int(msg, "election-age-sec", sec);
+    xml_set_int(msg, "election-age-nano-sec", usec);
+    return count(node, msg);
+}
+
+/* To the vote of n1 in that round. Its own answer is the vote itself. */
+static enum election_state answers(const char *from, const char *round)
+{
+    return count(&nodes[0], vote(strcmp(from, "n1") == 0 ? "vote" : "no-vote", from, "1", round, SAME));
+}
+
+static void test_lowest_version_then_most_cpu_time_then_first_name(void **state)
+{
+    static const char *const versions[] = {"3.17.0", SAME, "3.9.0"}, *const names[] = {"n3", "n2", "n1"};
+    const int own_rank = 27 + 9 + 3 + 1;
+
+    election_lead_newer(nodes[1].election, true);
+    nodes[1].age = nodes[1].age_usec = 1;
+    for (int rank = 0; rank < 81; rank++) {     /* all candidates, from the worst to the best */
+        now += 60;
+        if (rank % 3 != 1) {
+            assert_int_equal(challenge(&nodes[1], names[rank % 3], versions[rank / 27], rank / 9 % 3,
+                                       rank / 3 % 3), rank > own_rank ? ELECTION_LOST : ELECTION_START);
+        }
+    }
+    assert_false(election_is_foreign(queue[sent - 1].msg));
+    assert_int_equal(challenge(&nodes[1], "n1", SAME, -1, 0), ELECTION_ERROR);
+    assert_int_equal(challenge(&nodes[1], "n1", SAME, 0, -1), ELECTION_ERROR);
+}
+
+static void test_cpu_time_changes_only_between_elections(void **state)
+{
+    static const struct {
+        enum election_state last;
+        int seconds_ago;
+        bool changes;
+    } cases[] = {{ELECTION_WON, 2, false},  {ELECTION_WON, 3, true},   {ELECTION_LOST, 10, false},
+                 {ELECTION_LOST, 11, true}, {ELECTION_START, 3, true}, {ELECTION_IN_PROGRESS, 60, false}};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        stop(state);
+        start(state);
+        now = 0;
+        election_vote(nodes[0].election);
+        if (cases[i].last == ELECTION_WON) {
+            election_timer_expired(nodes[0].election);
+        } else if (cases[i].last != ELECTION_IN_PROGRESS) {
+            challenge(&nodes[0], "n2", SAME, 50, 0);
+        }
+        if (cases[i].last == ELECTION_START) {
+            now += 3;
+            challenge(&nodes[0], "n2", SAME, 0, 0);
+        }
+        now += cases[i].seconds_ago;
+        nodes[0].age = 20;
+        election_vote(nodes[0].election);
+        assert_string_equal(xml_get(queue[sent - 1].msg, "election-age-sec"), cases[i].changes ? "20" : "10");
+    }
+}
+
+static void test_answers_to_an_earlier_vote_elect_nobody(void **state)
+{
+    election_vote(nodes[0].election);
+    answers("n1", "1");
+    answers("n2", "1");
+    election_vote(nodes[0].election);
+    answers("n2", "1");
+    answers("n3", "2");
+    assert_int_equal(challenge(&nodes[0], "n2", SAME, 0, 0), ELECTION_IN_PROGRESS);
+    answers("n1", "2");
+    assert_int_equal(count(&nodes[0], vote("ballot", "n2", "1", "2", SAME)), ELECTION_ERROR);
+    assert_false(election_check(nodes[0].election));
+    answers("n3", "2");
+    assert_int_equal(challenge(&nodes[0], "n2", SAME, 0, 0), ELECTION_START);
+    assert_false(nodes[0].armed);
+}
+
+static void test_late_answers_do_not_elect_a_loser(void **state)
+{
+    election_vote(nodes[0].election);
+    for (int late = 0; late <= 1; late++) {
+        answers("n1", "1");
+        answers("n2", "1");
+        answers("n3", "1");
+        if (!late) {
+            challenge(&nodes[0], "n2", SAME, 50, 0);
+        }
+        assert_false(election_check(nodes[0].election) || nodes[0].armed);
+    }
+}
+
+static void test_each_of_many_nodes_counts_once_while_it_is_there(void **state)
+{
+    char name[4];
+
+    election_vote(nodes[0].election);
+    set_member(&nodes[0], 41, true);
+    for (unsigned id = 1; id <= 40; id++) {
+        snprintf(name, sizeof(name), "n%u", id);
+        set_member(&nodes[0], id, true);
+        answers(name, "1");
+    }
+    set_member(&nodes[0], 7, false);
+    election_peer_lost(nodes[0].election, "N7", false);
+    election_peer_lost(nodes[0].election, "n41", false);
+    election_peer_lost(nodes[0].election, NULL, false);
+    answers("n7", "1");
+    answers("N40", "1");
+    assert_false(election_check(nodes[0].election));
+    answers("n41", "1");
+    assert_true(election_check(nodes[0].election));
+    assert_false(election_check(nodes[0].election));
+}
+
+static void test_a_node_outside_the_cluster_never_wins(void **state)
+{
+    election_vote(nodes[0].election);
+    for (unsigned id = 1; id <= NODES; id++) {
+        set_member(&nodes[0], id, false);
+    }
+    assert_false(election_check(nodes[0].election));
+    set_member(&nodes[0], 2, true);
+    assert_int_equal(challenge(&nodes[0], "n2", SAME, 0, 0), ELECTION_LOST);
+    peers_reap(nodes[0].peers, 1, NULL);
+    assert_int_equal(challenge(&nodes[0], "n2", SAME, 0, 0), ELECTION_LOST);
+    peers_get(nodes[0].peers, 0, "n1");         /* its id is not known yet */
+    assert_int_equal(challenge(&nodes[0], "n2", SAME, 0, 0), ELECTION_LOST);
+}
+
+static void test_nobody_loses_to_a_lost_node(void **state)
+{
+    election_vote(nodes[0].election);
+    set_member(&nodes[0], 2, false);
+    assert_int_equal(challenge(&nodes[0], "n2", SAME, 50, 0), ELECTION_IN_PROGRESS);
+}
+
+static void test_no_tie_with_a_peer_that_is_lost_replaced_or_older(void **state)
+{
+    set_member(&nodes[0], 2, false);
+    hear(&nodes[0], "n2", "3.20.0", true);
+    hear(&nodes[0], NULL, "3.20.0", true);
+    hear(&nodes[0], "n3", "3.20.0", true);
+    hear(&nodes[0], "n3", "3.20.0", false);
+    assert_string_equal(next_vote(&nodes[0]), SAME);
+    hear(&nodes[1], "n3", "3.10.0", true);
+    assert_string_equal(next_vote(&nodes[1]), SAME);
+}
+
+static void test_the_oldest_foreign_peer_may_be_any(void **state)
+{
+    hear(&nodes[0], "n2", "3.19.6", true);
+    hear(&nodes[0], "n2", NULL, true);
+    hear(&nodes[0], "n3", "3.20.0", true);
+    assert_string_equal(next_vote(&nodes[0]), "3.19.6");
+}
+
 static void keep_message(const struct log_site *site, va_list args)
 {
     char text[200];
@@ -438,6 +603,15 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_one_vote_answers_all_before_it, start, stop),
         cmocka_unit_test_setup_teardown(test_superseded_and_foreign, start, stop),
         cmocka_unit_test_setup_teardown(test_damaged_votes, start, stop),
+        cmocka_unit_test_setup_teardown(test_lowest_version_then_most_cpu_time_then_first_name, start, stop),
+        cmocka_unit_test_setup_teardown(test_cpu_time_changes_only_between_elections, start, stop),
+        cmocka_unit_test_setup_teardown(test_answers_to_an_earlier_vote_elect_nobody, start, stop),
+        cmocka_unit_test_setup_teardown(test_late_answers_do_not_elect_a_loser, start, stop),
+        cmocka_unit_test_setup_teardown(test_each_of_many_nodes_counts_once_while_it_is_there, start, stop),
+        cmocka_unit_test_setup_teardown(test_a_node_outside_the_cluster_never_wins, start, stop),
+        cmocka_unit_test_setup_teardown(test_nobody_loses_to_a_lost_node, start, stop),
+        cmocka_unit_test_setup_teardown(test_no_tie_with_a_peer_that_is_lost_replaced_or_older, start, stop),
+        cmocka_unit_test_setup_teardown(test_the_oldest_foreign_peer_may_be_any, start, stop),
         cmocka_unit_test_setup_teardown(test_broken_state_ends_the_daemon, start, stop),
     };
 

@@ -9,7 +9,7 @@
 #include <glib.h>
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
-#include "tests/unit/pacemaker/crmd_story.h"
+#include "tests/unit/pacemaker/crmd/crmd_story.h"
 
 #define STATE(id) "//node_state[@id='" id "']"
 #define START_OF_R "//lrm_rsc_op[@id='r_last_0']"

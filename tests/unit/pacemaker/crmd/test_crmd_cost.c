@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 #include "cib/document/perform.h"
-#include "tests/unit/pacemaker/crmd_story.h"
+#include "tests/unit/pacemaker/crmd/crmd_story.h"
 
 static unsigned long reads, whole_queries;
 

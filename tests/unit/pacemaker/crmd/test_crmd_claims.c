@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "pacemaker/common/xml/xml.h"
-#include "tests/unit/pacemaker/crmd_story.h"
+#include "tests/unit/pacemaker/crmd/crmd_story.h"
 
 #define ON_NODE3 "//claim[@rsc='r'][@node='node3'][not(@released)]"
 #define TO_NODE3 "CRM_meta_migrate_source='node2' CRM_meta_migrate_target='node3'"

@@ -2,7 +2,7 @@
 #ifndef TESTS_UNIT_CRMD_STORY_H
 #define TESTS_UNIT_CRMD_STORY_H
 
-#include "tests/unit/pacemaker/crmd_cluster.h"
+#include "tests/unit/pacemaker/crmd/crmd_cluster.h"
 
 #define MINUTE 60000
 

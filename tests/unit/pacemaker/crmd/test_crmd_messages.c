@@ -9,7 +9,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "pacemaker/common/xml/xml.h"
-#include "tests/unit/pacemaker/crmd_story.h"
+#include "tests/unit/pacemaker/crmd/crmd_story.h"
 
 static void clients_ask(void **state)
 {

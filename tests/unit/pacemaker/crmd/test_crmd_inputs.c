@@ -6,7 +6,7 @@
 #include <cmocka.h>
 #include <glib.h>
 #include "pacemaker/common/xml/xml.h"
-#include "tests/unit/pacemaker/crmd_story.h"
+#include "tests/unit/pacemaker/crmd/crmd_story.h"
 
 #define HISTORY_ON_FAR "//node_state[@id='far']//lrm_resource[@id='r']"
 #define DELETION(node, what)                                                                                 \

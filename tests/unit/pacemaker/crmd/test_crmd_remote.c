@@ -10,7 +10,7 @@
 #include <cmocka.h>
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
-#include "tests/unit/pacemaker/crmd_story.h"
+#include "tests/unit/pacemaker/crmd/crmd_story.h"
 
 static bool tells(vcluster_t *vc, const char *text)
 {

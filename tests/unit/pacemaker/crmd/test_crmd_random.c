@@ -10,7 +10,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "pacemaker/common/xml/xml.h"
-#include "tests/unit/pacemaker/crmd_cluster.h"
+#include "tests/unit/pacemaker/crmd/crmd_cluster.h"
 
 #define EVENTS 14
 #define CALM_MS 60000

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "tests/unit/pacemaker/crmd_story.h"
+#include "tests/unit/pacemaker/crmd/crmd_story.h"
 
 vcluster_t *cluster_of(unsigned n)
 {

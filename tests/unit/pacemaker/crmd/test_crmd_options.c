@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include <glib.h>
-#include "tests/unit/pacemaker/crmd_story.h"
+#include "tests/unit/pacemaker/crmd/crmd_story.h"
 
 static void set_option(vcluster_t *vc, const char *name, const char *value)
 {

@@ -1,0 +1,369 @@
+/* What the DC makes of the results of actions (controller.md §4.7, §4.8). */
+#include "tests/unit/pacemaker/crmd/solo.h"
+
+#define IGNORED "CRM_meta_on_fail='ignore'"
+#define FAIL_COUNT "attribute[starts-with(@name, 'fail-count')]"
+#define LAST_FAILURE "attribute[starts-with(@name, 'last-failure')]"
+#define TO_ENGINE "crm_sys_to='tengine' crm_sys_from='lrmd'"
+
+/* Action 1, and a notification that waits for it. */
+static void begin_with(struct op op)
+{
+    begin_dc();
+    plan_op(op);
+    plan("notify", "node3", .rsc = "next", .after = 1);
+    decide();
+}
+
+static const char *direct_answer(struct op op)
+{
+    return text("<crm_xml>%s</crm_xml>", history_text(op));
+}
+
+static void only_the_expected_result_lets_the_transition_go_on(void **state)
+{
+    static const struct {
+        int target_rc, rc;
+        bool expected;
+    } cases[] = {{0, 0, true}, {0, 1, false}, {7, 7, true}, {7, 0, false}, {0, 190, true}, {8, 191, true}, {0, 191, false}, {8, 190, false}};
+
+    EACH(c, cases) {
+        begin_with(OP(.task = "monitor", .node = "node2", .interval = 10, .target_rc = c->target_rc));
+        finish(1, c->rc);
+        assert_int_equal(sent("notify"), c->expected);
+        assert_int_equal(did("pe_calc"), !c->expected);
+        assert_int_equal(did(FAIL_COUNT), !c->expected);
+    }
+}
+
+static void an_ignored_failure_stops_nothing_and_is_not_counted(void **state)
+{
+    begin_with(OP(.task = "start", .node = "node2", .meta = IGNORED));
+    finish(1, OCF_UNKNOWN_ERROR);
+    assert_true(sent("notify") && did(LAST_FAILURE));
+    assert_false(did(FAIL_COUNT));
+}
+
+static void a_failure_skips_all_but_more_urgent_actions(void **state)
+{
+    static const struct {
+        int failed, other;
+        bool runs;
+    } priorities[] = {{5, 5, false}, {5, 6, true}, {1000000, 999999, false}, {1000000, 1000000, true}};
+
+    EACH(priority, priorities) {
+        begin_dc();
+        plan("stop", "node2", .priority = priority->failed);
+        plan("stop", "node3", .rsc = "other");
+        plan("notify", "node3", .rsc = "other", .after = 2, .priority = priority->other);
+        decide();
+        finish(1, OCF_UNKNOWN_ERROR);
+        finish(2, OCF_OK);
+        assert_int_equal(sent("notify"), priority->runs);
+    }
+}
+
+static void the_result_of_another_request_confirms_nothing_and_aborts(void **state)
+{
+    static const struct op others[] = {
+        {.action = 1, .transition = 1, .uuid = OTHER_UUID},
+        {.action = 1, .transition = 1, .uuid = ""},
+        {.action = 1, .transition = 0},
+        {.action = 1, .transition = 2},
+        {.action = 1, .transition = -1},
+        {.action = 9, .transition = 1},
+        {.action = -1, .transition = 1},
+        {.action = 1, .transition = 0, .interval = 10},
+        {.action = 1, .transition = 0, .status = EXEC_CANCELLED},
+    };
+
+    EACH(other, others) {
+        struct op result = *other;
+
+        begin_with(OP(.task = "stop", .node = "node2"));
+        assert_int_equal(solo.transition, 1);
+        result.task = "stop";
+        result.node = "node2";
+        record_op(result);
+        assert_false(did("pe_calc"));
+        finish(1, OCF_OK);
+        assert_true(did("pe_calc"));
+        assert_false(sent("notify"));
+    }
+}
+
+static void a_pending_or_repeated_result_changes_nothing(void **state)
+{
+    begin_with(OP(.task = "stop", .node = "node2"));
+    record("stop", "node2", .action = 1, .transition = solo.transition, .status = EXEC_PENDING, .rc = OCF_UNKNOWN);
+    assert_false(sent("notify"));
+    finish(1, OCF_OK);
+    finish(1, OCF_UNKNOWN_ERROR);
+    finish(2, OCF_OK);
+    assert_false(did("pe_calc | attribute"));
+    finish(1, OCF_OK); /* after the transition it is news */
+    assert_true(did("pe_calc"));
+}
+
+static void a_monitor_that_fails_during_its_transition_is_noticed_once(void **state)
+{
+    static const struct {
+        int rc, status;
+        const char *meta;
+        bool noticed, counted;
+    } cases[] = {
+        {OCF_NOT_RUNNING, EXEC_DONE, "", true, true},
+        {OCF_NOT_RUNNING, EXEC_DONE, IGNORED, true, false},
+        {OCF_NOT_RUNNING, EXEC_CANCELLED, "", false, false},
+        {OCF_OK, EXEC_DONE, "", false, false},
+    };
+
+    EACH(c, cases) {
+        begin_with(OP(.task = "monitor", .node = "node2", .interval = 10, .meta = c->meta));
+        finish(1, OCF_OK);
+        solo.planned[1].status = c->status;
+        finish(1, c->rc);
+        finish(1, c->rc);
+        finish(2, OCF_OK);
+        assert_int_equal(did("pe_calc"), c->noticed);
+        assert_int_equal(times(LAST_FAILURE), c->noticed);
+        assert_int_equal(times(FAIL_COUNT), c->counted);
+    }
+}
+
+static void an_action_that_a_later_graph_took_over_is_confirmed_once(void **state)
+{
+    begin_with(OP(.task = "stop", .node = "node2"));
+    struct op result = solo.planned[1], pending = result;
+
+    set_option("batch-limit", "9");
+    expire(CRMD_TIMER_CARRY); /* too early: the CIB does not have the stop */
+    pending.status = EXEC_PENDING;
+    record_op(pending);
+    plan("notify", "node3", .rsc = "next", .after = 2);
+    plan("stop", "node2");
+    expire(CRMD_TIMER_CARRY);
+    forget();
+    record_op(result);
+    assert_true(sent("notify"));
+    finish(1, OCF_OK);
+    assert_false(did("pe_calc"));
+    record_op(result);
+    assert_true(did("pe_calc"));
+}
+
+/* ---- cancellations ---- */
+
+static void a_cancellation_is_confirmed_by_its_own_node_and_interval(void **state)
+{
+    begin_with(OP(.task = "cancel", .node = "node2", .interval = 10));
+    record("monitor", "node3", .interval = 10, .status = EXEC_CANCELLED, .rc = 1);
+    record("monitor", "node2", .interval = 20, .status = EXEC_CANCELLED, .rc = 1);
+    assert_false(sent("notify"));
+    record("monitor", "node2", .interval = 10, .status = EXEC_CANCELLED, .rc = 1);
+    assert_true(sent("notify"));
+    assert_false(did("attribute"));
+}
+
+static void the_end_of_an_old_monitor_does_not_confirm_a_new_one(void **state)
+{
+    begin_with(OP(.task = "monitor", .node = "node2", .interval = 10));
+    record("monitor", "node2", .interval = 10, .status = EXEC_CANCELLED);
+    assert_false(sent("notify"));
+}
+
+/* ---- fail counts ---- */
+
+static void each_kind_of_failure_has_its_weight(void **state)
+{
+    static const struct {
+        const char *task;
+        int interval, transition;
+        const char *graph, *count;
+    } cases[] = {
+        {"start", 0, 0, "failed-start-offset='INFINITY' failed-stop-offset='1'", "INFINITY"},
+        {"stop", 0, 0, "", "value++"},
+        {"start", 0, 0, "failed-start-offset='1' failed-stop-offset='INFINITY'", "value++"},
+        {"stop", 0, 0, "", "INFINITY"},
+        {"promote", 0, 0, "", "value++"},
+        {"demote", 0, 0, "", "value++"},
+        {"monitor", 1, 0, "", "value++"},
+        {"monitor", 0, 0, "", NULL},
+        {"migrate_to", 0, 0, "", NULL},
+        {"asyncmon", 0, -1, "", "value++"},
+    };
+
+    begin_dc();
+    EACH(c, cases) {
+        const char *name = text("r#%s_%d", c->task, c->interval);
+
+        solo.graph_attributes = c->graph;
+        decide();
+        record(c->task, "node2", .interval = c->interval, .transition = c->transition, .rc = 1);
+        assert_int_equal(times("attribute[@node='node2'][@remote=0]"), c->count != NULL ? 2 : 0);
+        if (c->count != NULL) {
+            assert_true(did("attribute[@name='fail-count-%s'][@value='%s']", name, c->count));
+            assert_true(did("attribute[@name='last-failure-%s'][@value=%d]", name, WALL_START));
+        }
+    }
+}
+
+static void what_is_no_new_failure_of_a_known_node_is_not_counted(void **state)
+{
+    begin_dc();
+    record("start", "node2", .rc = 1, .status = EXEC_INVALID);
+    record("start", "node2", .rc = 1, .uuid = "");
+    record("start", "node2", .rc = 1, .more = "crm-debug-origin='build_active_RAs'");
+    record("start", "node9", .rc = 1);
+    assert_false(did("attribute"));
+}
+
+static void a_failure_that_nobody_expected_is_counted(void **state)
+{
+    begin_with(OP(.task = "stop", .node = "node2"));
+    record("start", "node3", .rc = 1, .action = 9, .transition = solo.transition);
+    record("start", "node3", .rc = 1, .uuid = OTHER_UUID);
+    assert_int_equal(times(FAIL_COUNT), 2);
+}
+
+static void an_injected_failure_is_counted_once_for_each_call(void **state)
+{
+    begin_dc();
+    for (unsigned calls = 1; calls <= 2; calls++) {
+        const char *result = direct_answer(OP(.task = "asyncmon", .node = "node2", .transition = -1, .rc = 1));
+
+        hear(2, "lrm_invoke", TO_ENGINE, result);
+        hear(2, "lrm_invoke", TO_ENGINE, result);
+        assert_int_equal(times(FAIL_COUNT), calls);
+    }
+}
+
+static void a_failure_on_a_remote_node_is_not_charged_to_its_host(void **state)
+{
+    begin_dc();
+    add_remote_node();
+    plan("stop", "far", .more = "router_node='node2'");
+    decide();
+    solo.planned[1].node = "node2";
+    finish(1, OCF_UNKNOWN_ERROR);
+    assert_true(did(FAIL_COUNT "[@node='far'][@remote=1]"));
+}
+
+/* ---- direct answers ---- */
+
+static void only_an_executor_confirms_directly(void **state)
+{
+    begin_with(OP(.task = "stop", .node = "node2"));
+    const char *result = direct_answer(solo.planned[1]);
+
+    hear(2, "lrm_query", TO_ENGINE, result);
+    hear(2, "lrm_invoke", "crm_sys_to='tengine' crm_sys_from='crmd'", result);
+    hear(2, "lrm_invoke", TO_ENGINE, "");
+    hear(2, "lrm_invoke", TO_ENGINE, text("<crm_xml><node_state>%s", strstr(result, "<lrm ")));
+    assert_false(sent("notify"));
+    hear(2, "lrm_invoke", TO_ENGINE, result);
+    assert_true(sent("notify"));
+}
+
+static void a_damaged_result_is_not_counted(void **state)
+{
+    static const struct {
+        const char *attributes;
+        bool aborts;
+    } cases[] = {
+        {"operation_key='r_start_0'", false},
+        {"operation_key='r_start_0' transition-key='1:x'", true},
+        {"operation_key='r' transition-key='1:-1:0:" OWN_UUID "'", true},
+    };
+
+    EACH(c, cases) {
+        begin_dc();
+        hear(2, "lrm_invoke", TO_ENGINE,
+             text("<crm_xml><node_state id='2'><lrm><lrm_resources><lrm_resource>"
+                  "<lrm_rsc_op id='x' rc-code='1' op-status='0' %s/>"
+                  "</lrm_resource></lrm_resources></lrm></node_state></crm_xml>", c->attributes));
+        assert_int_equal(did("pe_calc"), c->aborts);
+        assert_false(did("attribute"));
+    }
+}
+
+/* ---- what the DC corrects before it decides ---- */
+
+static void only_an_unexecuted_probe_of_an_earlier_dc_is_repeated(void **state)
+{
+    static const char marked[] = "transition-magic='m' not-executed='m'";
+    static const struct {
+        const char *uuid, *more;
+        bool started_since, repeated;
+    } cases[] = {
+        {OTHER_UUID, marked, false, true},
+        {OWN_UUID, marked, false, false}, /* it would be repeated for ever */
+        {OTHER_UUID, marked, true, false},
+        {OTHER_UUID, "transition-magic='later' not-executed='m'", false, false},
+        {OTHER_UUID, "", false, false},
+    };
+
+    EACH(c, cases) {
+        begin_dc();
+        record("stop", "node2", .rsc = "other");
+        if (c->started_since) {
+            record("start", "node2", .transition = 1);
+        }
+        hold("cib_delete");
+        record("monitor", "node2", .rc = OCF_NOT_INSTALLED, .uuid = c->uuid, .more = c->more);
+        assert_int_equal(input_has("//lrm_resource[@id='r']"), !c->repeated);
+        assert_int_equal(did("cib_delete"), c->repeated);
+        if (c->repeated) {
+            answer(0);
+            assert_false(cib_has("//lrm_resource[@id='r']"));
+        }
+        assert_true(cib_has("//lrm_resource[@id='other']"));
+    }
+}
+
+/* After a reboot, a controller may well get the process id of the last one. */
+static void the_shutdown_request_of_a_remote_node_ends_with_the_controller_of_its_host(void **state)
+{
+    enum { RUNS, RESTARTED, REBOOTED, LOST };
+
+    for (int host = RUNS; host <= LOST; host++) {
+        begin_dc();
+        peer(2)->pid = 50;
+        add_remote_node();
+        peer(2)->pid += host == RESTARTED;
+        peer(2)->life += host == REBOOTED;
+        if (host == LOST) {
+            node_vanishes(2);
+        }
+        cib_modify("status", "<node_state id='far'><transient_attributes id='far'><instance_attributes id='a'>"
+                             "<nvpair id='n' name='shutdown' value='5'/>"
+                             "</instance_attributes></transient_attributes></node_state>");
+        assert_int_equal(input_has("//nvpair[@name='shutdown']"), host == RUNS);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_the_expected_result_lets_the_transition_go_on),
+        cmocka_unit_test(an_ignored_failure_stops_nothing_and_is_not_counted),
+        cmocka_unit_test(a_failure_skips_all_but_more_urgent_actions),
+        cmocka_unit_test(the_result_of_another_request_confirms_nothing_and_aborts),
+        cmocka_unit_test(a_pending_or_repeated_result_changes_nothing),
+        cmocka_unit_test(a_monitor_that_fails_during_its_transition_is_noticed_once),
+        cmocka_unit_test(an_action_that_a_later_graph_took_over_is_confirmed_once),
+        cmocka_unit_test(a_cancellation_is_confirmed_by_its_own_node_and_interval),
+        cmocka_unit_test(the_end_of_an_old_monitor_does_not_confirm_a_new_one),
+        cmocka_unit_test(each_kind_of_failure_has_its_weight),
+        cmocka_unit_test(what_is_no_new_failure_of_a_known_node_is_not_counted),
+        cmocka_unit_test(a_failure_that_nobody_expected_is_counted),
+        cmocka_unit_test(an_injected_failure_is_counted_once_for_each_call),
+        cmocka_unit_test(a_failure_on_a_remote_node_is_not_charged_to_its_host),
+        cmocka_unit_test(only_an_executor_confirms_directly),
+        cmocka_unit_test(a_damaged_result_is_not_counted),
+        cmocka_unit_test(only_an_unexecuted_probe_of_an_earlier_dc_is_repeated),
+        cmocka_unit_test(the_shutdown_request_of_a_remote_node_ends_with_the_controller_of_its_host),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, solo_end);
+}
