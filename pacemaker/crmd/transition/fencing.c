@@ -281,12 +281,10 @@ bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *act
     }
     call_id = c->ops.fencer_fence(c->arg, target, type, graph->stonith_timeout_ms / 1000,
                                   (int)(delay_ms / 1000), only_us);
-    if (call_id < 0) {
+    if (call_id <= 0) {
         log_err("Could not ask the fencer to %s %s: %s", type, target, pcmk_strerror(call_id));
-        call_id = 0;
-    }
-    if (call_id == 0) {
-        action->failed = true;
+        count_failure(c, target);
+        abort_for_failure(c, DONE_RESTART, target);
         return false;
     }
     remember_life(c, target, graph->id, call_id);
