@@ -36,7 +36,7 @@ struct election {
     bool age_known;
     long long age_sec, age_usec, age_expiry;
     long long storm_start;
-    unsigned storm_passes, wins;
+    unsigned storm_passes;
     bool storm_reported;
     GHashTable *foreign;        /* lower-case name -> feature set, of the foreign peers in the group */
     bool leads_newer;
@@ -269,7 +269,6 @@ void election_vote(election_t *e)
 static void win(election_t *e)
 {
     must_hold(e->state == ELECTION_IN_PROGRESS, "%s is won, and nobody holds it", e->name);
-    e->wins++;
     e->contending = false;
     election_stop_timer(e);
     drop_votes(e);

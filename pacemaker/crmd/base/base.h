@@ -42,7 +42,6 @@ enum crmd_flag {
     F_HA_CONNECTED = 1u << 14,
     F_IN_RECOVERY = 1u << 16,
     F_IPC_OPEN = 1u << 17,
-    F_ST_CONNECTED = 1u << 18,
 };
 
 struct crmd {

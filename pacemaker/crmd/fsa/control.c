@@ -230,7 +230,7 @@ void act_shutdown(struct crmd *c, const struct fsa_entry *entry)
 {
     (void)entry;
     crmd_set_flag(c, F_SHUTDOWN);
-    crmd_clear_flag(c, F_ST_REQUIRED | F_ST_CONNECTED);
+    crmd_clear_flag(c, F_ST_REQUIRED);
     c->ops.fencer_disconnect(c->arg);
 }
 

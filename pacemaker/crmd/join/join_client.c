@@ -53,9 +53,6 @@ static void query_generation(struct crmd *c);
 
 static void mark_lowered(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
 {
-    if (call_id != c->join->query) {
-        return;
-    }
     if (rc != 0) {
         log_warn("Could not lower the CIB's feature set for the DC: %s", pcmk_strerror(rc));
     }
@@ -65,9 +62,6 @@ static void mark_lowered(struct crmd *c, int call_id, int rc, const xmlNode *out
 /* A foreign DC cannot fetch a CIB whose feature set is above its own, and ours may be the newest copy. */
 static void lower_mark(struct crmd *c, int call_id, int rc, const xmlNode *output, void *limit)
 {
-    if (call_id != c->join->query) {
-        return;
-    }
     xmlNode *change XML_AUTO = rc == 0 && output ? generations_mark_change(output, limit, false) : NULL;
 
     if (change == NULL) {
@@ -83,9 +77,6 @@ static void generation_done(struct crmd *c, int call_id, int rc, const xmlNode *
     xmlNode *tuple XML_AUTO = xml_new("generation_tuple");
 
     (void)data;
-    if (call_id != c->join->query) {
-        return;
-    }
     c->join->query = 0;
     if (rc != 0 || output == NULL) {
         log_err("Could not retrieve the CIB's version for join-%d: %s | call=%d", c->join->query_id,
@@ -135,9 +126,6 @@ static void query_generation(struct crmd *c)
 
 static void former_known(struct crmd *c, int call_id, int rc, const xmlNode *output, void *host)
 {
-    if (call_id != c->join->query) {
-        return;
-    }
     if (rc == 0 && output) {
         former_keep(c, output);
     } else if (host == NULL && c->dc) {         /* our CIB manager may be as new as we are */
@@ -156,7 +144,7 @@ void act_join_request(struct crmd *c, const struct fsa_entry *entry)
         log_warn("Ignoring join offer without join_id");
         return;
     }
-    if (c->join->query) {
+    if (c->join->query) {       /* the call for an earlier offer gets no callback */
         core_cib_forget(c, c->join->query);
         c->join->query = 0;
     }

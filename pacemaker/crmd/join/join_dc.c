@@ -200,9 +200,7 @@ void act_join_offer_one(struct crmd *c, const struct fsa_entry *entry)
     }
     join_phase_set(c, peer, JOIN_NONE, __func__);
     make_offer(peer, c);
-    if (!same_name(name, c->name)) {
-        offer_to_self(c);
-    }
+    offer_to_self(c);
     te_abort(c, SCORE_INF, DONE_RESTART, "Node join", NULL);
     log_debug("Waiting on join-%d requests from %u outstanding nodes", join_round(c),
               join_count(c, JOIN_WELCOMED));

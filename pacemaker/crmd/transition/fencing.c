@@ -14,7 +14,6 @@ void crmd_fencer_connected(crmd_t *c)
     if (c->stopped) {
         return;
     }
-    crmd_set_flag(c, F_ST_CONNECTED);
     log_notice("Fencer successfully connected");
     fsa_timer_halt(c, CRMD_TIMER_FENCE_SYNC_LONG);
     fsa_timer_run(c, CRMD_TIMER_FENCE_SYNC_LONG);
@@ -331,6 +330,18 @@ static void unfenced(struct crmd *c, const struct te_action *action, const char 
     g_free(now);
 }
 
+static void record_fencing(struct crmd *c, const struct te_action *action, const char *target)
+{
+    if (count_as_reboot(c, target)) {
+        return;
+    }
+    if (has_lived_since(c, target)) {
+        te_abort(c, SCORE_INF, DONE_RESTART, "Node started after its fencing", NULL);
+    } else {
+        fence_update_node(c, target, te_node_uuid(action));
+    }
+}
+
 static void fencing_succeeded(struct crmd *c, struct te_action *action, const char *target)
 {
     log_info("Fencing operation %d for %s passed", action->id, target);
@@ -338,13 +349,8 @@ static void fencing_succeeded(struct crmd *c, struct te_action *action, const ch
         te_confirm(c, action);
         if (same_text(te_meta(action, "CRM_meta_stonith_action"), "on")) {
             unfenced(c, action, target);
-        } else if (count_as_reboot(c, target)) {
-            action->sent_update = true;
-        } else if (has_lived_since(c, target)) {
-            te_abort(c, SCORE_INF, DONE_RESTART, "Node started after its fencing", NULL);
-        } else if (!action->sent_update) {
-            fence_update_node(c, target, te_node_uuid(action));
-            action->sent_update = true;
+        } else {
+            record_fencing(c, action, target);
         }
     }
     fence_reset_count(c, target);
@@ -422,43 +428,20 @@ bool fence_is_awaited(struct crmd *c)
     return c->te->graph && !c->te->graph->complete && graph_find(c->te->graph, is_pending_fencing, NULL);
 }
 
-struct pending_fencing {
-    struct crmd *c;
-    bool any;
-};
-
-static void fail_fencing(struct te_action *action, void *arg)
+static void fail_if_pending(struct te_action *action, void *c)
 {
-    struct pending_fencing *pending = arg;
-
     if (is_pending_fencing(action, NULL)) {
         log_notice("Fencing action %d (%s) of %s failed: the fencer is gone", action->id,
                    text_or(te_key(action), "?"), text_or(te_node(action), "?"));
         action->failed = true;
-        pending->any = true;
+        te_confirm(c, action);
     }
 }
 
-void fence_fail_pending(struct crmd *c)
+static void fence_fail_pending(struct crmd *c)
 {
-    struct pending_fencing pending = {c, false};
-
-    if (c->te->graph == NULL || c->te->graph->complete) {
-        return;
-    }
-    graph_foreach(c->te->graph, fail_fencing, &pending);
-    if (pending.any) {
-        for (guint i = 0; i < c->te->graph->synapses->len; i++) {
-            struct te_synapse *synapse = g_ptr_array_index(c->te->graph->synapses, i);
-
-            for (guint j = 0; j < synapse->actions->len; j++) {
-                struct te_action *action = g_ptr_array_index(synapse->actions, j);
-
-                if (action->failed && !action->confirmed && same_text(te_task(action), "stonith")) {
-                    te_confirm(c, action);
-                }
-            }
-        }
+    if (fence_is_awaited(c)) {
+        graph_foreach(c->te->graph, fail_if_pending, c);
         abort_for_failure(c, DONE_RESTART, NULL);
     }
 }
@@ -468,7 +451,6 @@ void crmd_fencer_lost(crmd_t *c)
     if (c->stopped) {
         return;
     }
-    crmd_clear_flag(c, F_ST_CONNECTED);
     if (!crmd_has(c, F_ST_REQUIRED)) {
         log_info("Fencer disconnected");
         return;

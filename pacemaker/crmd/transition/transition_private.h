@@ -26,7 +26,7 @@ struct te_action {
     unsigned timeout_ms; /* CRM_meta_timeout + CRM_meta_start_delay */
     unsigned interval_ms;
     unsigned timer; /* running timer's id, 0 = none */
-    bool executed, confirmed, failed, sent_update, counted;
+    bool executed, confirmed, failed, counted;
     char *sent_as; /* its transition key when an earlier graph sent it, or NULL */
     bool decided;  /* the decision asked for knows that it is under way */
     bool leftover; /* of an earlier graph, and not wanted any more */
@@ -193,7 +193,6 @@ char *jobs_lane(const struct te_action *action);
 /* ---- fencing.c ---- */
 bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *action);
 void fence_update_node(struct crmd *c, const char *target, const char *uuid);
-void fence_fail_pending(struct crmd *c);
 bool fence_is_awaited(struct crmd *c); /* the running transition has requested one that has no result yet */
 
 /* ---- under_way.c ---- */
