@@ -54,6 +54,7 @@ static void send_message(void *arg, const char *to, xmlNode *msg)
 
 static void arm(void *arg, unsigned ms)
 {
+    assert_int_equal(ms, 1000);
     ((struct node *)arg)->armed = true;
 }
 

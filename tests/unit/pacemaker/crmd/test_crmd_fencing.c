@@ -250,6 +250,23 @@ static void an_idle_node_is_told_of_its_fencing(void **state)
     }
 }
 
+/* The others start its services elsewhere now. */
+static void a_fenced_node_that_runs_a_service_does_not_join_again(void **state)
+{
+    vcluster_t *vc = cluster_of(3);
+
+    vc_crash(vc, 3);
+    vc_run(vc, MINUTE);
+    vc_start_first(vc, 3);
+    vc_run(vc, 10000);
+    graph_start_and_monitor(vc, "r", "3");
+    poke(vc, 1);
+    vc_run(vc, 5000);
+    vc_fence_by_hand(vc, 3);
+    assert_int_equal(vc_exit_status(vc, 3), 100);
+    vc_free(vc);
+}
+
 /* Each loss counts, however soon after the one before. */
 static void a_node_is_lost_twice(void **state)
 {
@@ -306,6 +323,7 @@ int main(void)
         cmocka_unit_test(fencing_for_another_client_ends_late),
         cmocka_unit_test(an_earlier_request_of_the_dc_ends_late),
         cmocka_unit_test(an_idle_node_is_told_of_its_fencing),
+        cmocka_unit_test(a_fenced_node_that_runs_a_service_does_not_join_again),
         cmocka_unit_test(a_node_is_lost_twice),
         cmocka_unit_test(a_recovery_waits_for_fencing),
     };

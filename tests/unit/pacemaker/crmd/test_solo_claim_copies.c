@@ -121,6 +121,67 @@ static void a_new_dc_keeps_the_claims_of_the_last(void **state)
     assert_false(did("join_confirm/claims"));
 }
 
+static void a_release_at_any_step_of_a_takeover_outlasts_it(void **state)
+{
+    static const char *const steps[] = {"S_ELECTION", "S_INTEGRATION", "S_FINALIZE_JOIN"};
+
+    EACH(step, steps) {
+        begin_member();
+        store(ON_NODE3);
+        node_vanishes(3);
+        win_election();
+        if (same_text(*step, "S_ELECTION")) {
+            hear_vote(2, 0);
+        } else if (same_text(*step, "S_FINALIZE_JOIN")) {
+            hear_request(2, 1);
+        }
+        assert_state(*step);
+        hear_of_fencing((struct crmd_fence_event){.target = "node3"});
+        win_election();
+        complete_join();
+        node2_joins_with(ON_NODE3);
+        assert_false(input_has("//claim"));
+    }
+}
+
+/* Before its first decision, a DC does not know how far the transitions have been counted. */
+static void a_fencing_during_a_takeover_does_not_backdate_a_migration(void **state)
+{
+    begin_member();
+    store("<claim id='m' rsc='r' node='node3' from='node2' transition='5'/>");
+    win_election();
+    hear_of_fencing((struct crmd_fence_event){.target = "node2"});
+    complete_join();
+    assert_true(input_has("//claim[not(@from)][@transition >= 5]"));
+}
+
+static void a_claim_counts_again_if_the_cib_has_lost_its_release(void **state)
+{
+    begin_dc();
+    store(ON_NODE3);
+    hear_of_fencing((struct crmd_fence_event){.target = "node3"});
+    cib_delete("//claim[@released]");
+    node2_joins_with(ON_NODE3);
+    assert_true(input_has("//claim"));
+}
+
+static void an_unwritten_release_does_not_outlive_a_dc_without_claims(void **state)
+{
+    begin_dc();
+    store(ON_NODE3);
+    plan("stop", "node3");
+    plan("stop", "node2");
+    decide();
+    finish(1, OCF_OK);
+    hear_vote(2, OWN_CPU_S + 1);
+    join_again(false);
+    xml_set(solo.cib, "dc-uuid", "2");
+    solo.now_ms += 5000;
+    win_election();
+    complete_join();
+    assert_false(did(WRITE));
+}
+
 static void a_claim_that_the_cib_has_lost_is_restored_and_counts_from_now(void **state)
 {
     begin_dc();
@@ -246,6 +307,10 @@ int main(void)
         cmocka_unit_test(no_claim_outlives_a_dc_without_claims),
         cmocka_unit_test(a_fencing_without_a_dc_releases_the_claims_of_its_target),
         cmocka_unit_test(a_new_dc_keeps_the_claims_of_the_last),
+        cmocka_unit_test(a_release_at_any_step_of_a_takeover_outlasts_it),
+        cmocka_unit_test(a_fencing_during_a_takeover_does_not_backdate_a_migration),
+        cmocka_unit_test(a_claim_counts_again_if_the_cib_has_lost_its_release),
+        cmocka_unit_test(an_unwritten_release_does_not_outlive_a_dc_without_claims),
         cmocka_unit_test(a_claim_that_the_cib_has_lost_is_restored_and_counts_from_now),
         cmocka_unit_test(a_member_does_not_revive_a_released_claim),
         cmocka_unit_test(a_release_on_its_way_is_not_undone),

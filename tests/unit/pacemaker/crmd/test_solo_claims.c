@@ -75,7 +75,7 @@ static void what_cannot_run_twice_is_not_claimed(void **state)
 static void a_claim_that_was_not_stored_starts_nothing(void **state)
 {
     begin_dc();
-    plan("start", "node3");
+    plan("start", "node3", .priority = 1000000); /* no abort stops it */
     hold(WRITE);
     decide();
     solo.busy = true;
@@ -99,6 +99,31 @@ static void one_claim_does_not_stand_in_for_another_kind(void **state)
     assert_true(cib_has(ON_NODE3 "[@role]") && cib_has(ON_NODE3 "[@from]"));
 }
 
+static void a_claim_that_only_a_member_remembers_allows_no_start(void **state)
+{
+    begin_dc();
+    add_remote_node();
+    plan("stop", "node3");
+    plan("start", "far", .after = 1, .priority = 1000000, .more = "router_node='node2'");
+    decide();
+    hear_request(2, 1);
+    hear_request(2, 1);
+    hear_confirmation(2, text("<claims><claim id='a' rsc='r' node='far' transition='%d'/></claims>", solo.transition));
+    finish(1, OCF_OK);
+    assert_true(sent("start") && cib_has(CLAIM "[@node='far']"));
+}
+
+static void a_deposed_dc_starts_nothing_when_its_claim_is_stored(void **state)
+{
+    begin_dc();
+    plan("start", "node3");
+    hold(WRITE);
+    decide();
+    hear_vote(2, OWN_CPU_S + 1);
+    answer(0);
+    assert_false(sent("start"));
+}
+
 static void no_node_is_fenced_for_an_action_that_was_not_sent(void **state)
 {
     begin_dc();
@@ -108,7 +133,7 @@ static void no_node_is_fenced_for_an_action_that_was_not_sent(void **state)
     plan("start", "far", .after = 1, .more = "router_node='node2'");
     plan("migrate_to", "node2", .after = 1, .meta = TO_NODE3);
     decide();
-    assert_true(cib_has(ON_NODE3));
+    assert_true(cib_has(ON_NODE3 "[not(@from)]"));
     assert_int_equal(matches(solo.cib, CLAIM), 1);
     hold("cib_query[not(@section)]"); /* the DC may be lost before it decides again */
     finish(1, OCF_UNKNOWN_ERROR);
@@ -164,8 +189,9 @@ static void a_finding_is_as_old_as_its_request_if_that_is_known(void **state)
     decide();
     record("start", "node2", .transition = 0);
     assert_true(cib_has(CLAIM "[@node='node2'][@transition=0]"));
+    hold("pe_calc");
     record("start", "node3", .uuid = UPSTREAM_UUID);
-    assert_true(cib_has(ON_NODE3 "[@transition=%d]", solo.transition - 1));
+    assert_true(cib_has(ON_NODE3 "[@transition=%d]", solo.transition));
 }
 
 static void only_the_history_of_a_reachable_node_makes_claims(void **state)
@@ -279,6 +305,16 @@ static void a_claim_from_another_partition_is_not_released_by_its_number(void **
     finish(1, OCF_OK);
     assert_true(input_has(ON_NODE3));
     assert_true(input_has(CLAIM "[@from='node3']"));
+}
+
+static void two_proofs_release_a_claim_once(void **state)
+{
+    begin_dc();
+    node_vanishes(3);
+    record("stop", "node3", .transition = 6);
+    record("monitor", "node3", .transition = 7, .rc = OCF_NOT_RUNNING);
+    store_claim("node3", 5, "");
+    assert_int_equal(times("cib_modify//claim[@released]"), 1);
 }
 
 static void a_removed_node_blocks_nothing(void **state)
@@ -456,6 +492,8 @@ int main(void)
         cmocka_unit_test(what_cannot_run_twice_is_not_claimed),
         cmocka_unit_test(a_claim_that_was_not_stored_starts_nothing),
         cmocka_unit_test(one_claim_does_not_stand_in_for_another_kind),
+        cmocka_unit_test(a_claim_that_only_a_member_remembers_allows_no_start),
+        cmocka_unit_test(a_deposed_dc_starts_nothing_when_its_claim_is_stored),
         cmocka_unit_test(no_node_is_fenced_for_an_action_that_was_not_sent),
         cmocka_unit_test(an_election_withdraws_only_the_unused_claims),
         cmocka_unit_test(what_the_history_shows_is_claimed_once),
@@ -466,6 +504,7 @@ int main(void)
         cmocka_unit_test(a_stored_result_releases_only_if_it_is_later_and_does_not_recur),
         cmocka_unit_test(a_history_that_a_node_brings_is_believed_only_if_one_dc_numbered_both),
         cmocka_unit_test(a_claim_from_another_partition_is_not_released_by_its_number),
+        cmocka_unit_test(two_proofs_release_a_claim_once),
         cmocka_unit_test(a_removed_node_blocks_nothing),
         cmocka_unit_test(a_node_that_leaves_with_a_claim_is_not_overlooked),
         cmocka_unit_test(the_result_of_a_migration_does_not_interrupt_it),

@@ -420,6 +420,20 @@ static void a_quick_reboot_counts_once_and_the_node_joins_again(void **state)
     }
 }
 
+static void a_node_that_was_back_for_a_moment_does_not_delay_the_recovery(void **state)
+{
+    for (int notified_first = 0; notified_first <= 1; notified_first++) {
+        lose_node3();
+        request_fencing();
+        peer(3)->life++;
+        if (notified_first) {
+            notify(.target = "node3", OWN_REQUEST);
+        }
+        succeed();
+        assert_true(is_recorded_as_fenced(3) && sent("start"));
+    }
+}
+
 /* It has joined during an election, in which the DC kept the transition. */
 static void a_node_whose_history_the_fencing_erases_is_asked_for_it_again(void **state)
 {
@@ -502,6 +516,24 @@ static void an_answer_that_did_not_count_does_not_count_after_a_further_loss(voi
     assert_false(is_recorded_as_fenced(3));
 }
 
+static void the_end_of_an_earlier_request_is_not_taken_for_that_of_the_last(void **state)
+{
+    enum { OPEN, FAILED, OTHER_SUCCEEDED, SUCCEEDED };
+
+    for (int last = OPEN; last <= SUCCEEDED; last++) {
+        begin_dc();
+        plan("stonith", "node3");
+        plan("stonith", "node2");
+        decide();
+        if (last != OPEN) {
+            crmd_fence_result(solo.core, last == OTHER_SUCCEEDED ? 2 : 1, last == FAILED, EXEC_DONE, NULL);
+        }
+        notify(.target = "node3", .target_joined = true, OWN_REQUEST);
+        assert_int_equal(is_recorded_as_fenced(3), last == SUCCEEDED);
+        assert_int_equal(peer_active(peer(3)), last != SUCCEEDED);
+    }
+}
+
 static void a_deposed_dc_does_not_erase_a_node_that_is_back(void **state)
 {
     lose_node3();
@@ -558,6 +590,17 @@ static void the_request_of_an_earlier_controller_with_the_same_pid_counts(void *
     lose_node3();
     notify(.target = "node3", OWN_REQUEST);
     assert_true(is_recorded_as_fenced(3));
+}
+
+static void a_former_dc_records_the_fencing_of_a_node_that_only_the_cib_names(void **state)
+{
+    begin_dc();
+    cib_modify("nodes", "<node id='4' uname='node4'/>");
+    hear_vote(2, OWN_CPU_S + 1);
+    notify(.target = "node4");
+    solo.now_ms += 5000;
+    win_election();
+    assert_true(is_recorded_as_fenced(4));
 }
 
 static void a_fencing_is_alerted(void **state)
@@ -698,14 +741,17 @@ int main(void)
         cmocka_unit_test(the_fencing_history_is_synchronized_once),
         cmocka_unit_test(a_controller_that_does_not_run_ignores_the_fencer),
         cmocka_unit_test(a_quick_reboot_counts_once_and_the_node_joins_again),
+        cmocka_unit_test(a_node_that_was_back_for_a_moment_does_not_delay_the_recovery),
         cmocka_unit_test(a_node_whose_history_the_fencing_erases_is_asked_for_it_again),
         cmocka_unit_test(a_join_request_from_before_the_fencing_causes_no_second_one),
         cmocka_unit_test(a_late_answer_counts_only_when_the_node_is_lost_for_the_second_time),
         cmocka_unit_test(an_answer_that_did_not_count_does_not_count_after_a_further_loss),
+        cmocka_unit_test(the_end_of_an_earlier_request_is_not_taken_for_that_of_the_last),
         cmocka_unit_test(a_deposed_dc_does_not_erase_a_node_that_is_back),
         cmocka_unit_test(only_a_success_for_the_present_life_takes_a_node_down),
         cmocka_unit_test(only_the_fencing_of_another_client_aborts_the_transition),
         cmocka_unit_test(the_request_of_an_earlier_controller_with_the_same_pid_counts),
+        cmocka_unit_test(a_former_dc_records_the_fencing_of_a_node_that_only_the_cib_names),
         cmocka_unit_test(a_fencing_is_alerted),
         cmocka_unit_test(a_fencing_that_no_dc_records_is_not_lost),
         cmocka_unit_test(a_takeover_does_not_erase_a_node_that_is_back),

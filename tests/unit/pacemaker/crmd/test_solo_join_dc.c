@@ -130,31 +130,66 @@ static void a_node_that_joins_again_stops_the_transition(void **state)
 
 static void a_lost_node_is_not_awaited(void **state)
 {
-    for (int steps = 0; steps <= 1; steps++) {
+    for (int steps = 0; steps <= 2; steps++) {
         begin_elected();
+        forget();
         hear_request(2, OLDER);
-        if (steps > 0) {
+        if (steps >= 1) {
             hear_request(3, OLDER);
         }
-        forget();
+        if (steps == 2) {
+            hear_confirmation(2, "");
+        }
         node_vanishes(3);
-        hear_confirmation(2, "");
+        if (steps < 2) {
+            hear_confirmation(2, "");
+        }
         assert_false(did("join_offer"));
+        assert_int_equal(times("cib_sync"), 1);
         assert_state("S_IDLE");
         assert_true(cib_has("//node_state[@id=3][@join='down'][@expected='member']"));
     }
 }
 
-static void a_new_ring_does_not_stall_the_join(void **state)
+static void an_offer_from_an_earlier_term_is_not_awaited(void **state)
 {
     begin_elected();
+    hear_vote(2, OWN_CPU_S + 1);
+    peers_set_processes(solo.peers, peer(3), 0);
+    solo.now_ms += 5000;
+    win_election();
+    complete_join();
+    assert_state("S_IDLE");
+}
+
+static void a_new_ring_neither_stalls_nor_repeats_the_join(void **state)
+{
+    begin_elected();
+    hear_request(2, OLDER);
     new_ring();
-    all_request(OLDER);
+    hear_request(3, OLDER);
     assert_int_equal(times("cib_sync"), 1);
-    new_ring();
     hear_confirmation(2, "");
+    new_ring();
     hear_confirmation(3, "");
     assert_state("S_IDLE");
+    new_ring();
+    decide();
+    assert_false(did("cib_modify"));
+}
+
+static void no_cib_is_chosen_before_all_of_a_new_ring_are_asked(void **state)
+{
+    for (int stale = 0; stale <= 1; stale++) {
+        begin_elected();
+        hear_request_with(3, "", ""); /* it is refused */
+        new_ring();
+        forget();
+        solo.round -= stale;
+        hear_request(2, OLDER);
+        assert_true(did("join_offer[@to='node3']"));
+        assert_false(did("cib_sync[following-sibling::join_offer] | " WELCOME));
+    }
 }
 
 static void a_silent_node_is_not_left_out_at_the_timeout(void **state)
@@ -315,6 +350,16 @@ static void the_newest_cib_wins_and_that_of_the_dc_among_equals(void **state)
     }
 }
 
+static void a_lone_dc_does_not_overwrite_the_newer_cib_of_a_newcomer(void **state)
+{
+    begin_dc();
+    node_vanishes(2);
+    node_vanishes(3);
+    node_returns(3);
+    hear_request(3, NEWER);
+    assert_true(did("cib_sync[@host='node3']"));
+}
+
 static void newcomer_seems_newer(void)
 {
     begin_dc();
@@ -407,6 +452,35 @@ static void a_loss_during_the_sync_does_not_end_the_join(void **state)
     assert_int_equal(times(WELCOME), 2);
 }
 
+/* The end of its controller is then no surprise, and does not take it out of the join. */
+static void begin_to_fence_node3(void)
+{
+    begin_dc();
+    plan("stonith", "node3");
+    decide();
+}
+
+static void a_node_that_has_lost_its_controller_is_not_welcomed(void **state)
+{
+    begin_to_fence_node3();
+    win_election();
+    hold("cib_sync");
+    all_request(OLDER);
+    peers_set_processes(solo.peers, peer(3), 0);
+    answer(0);
+    assert_int_equal(times(WELCOME), 2);
+    new_ring();
+    assert_true(is_expected(3, "pending"));
+}
+
+static void a_node_that_has_lost_its_controller_does_not_stay_joined(void **state)
+{
+    begin_to_fence_node3();
+    peers_set_processes(solo.peers, peer(3), 0);
+    fencer_answers(CRM_EX_ERROR, EXEC_DONE);
+    assert_true(did("vote"));
+}
+
 /* ---- the sync ---- */
 
 static void sync_ends(int rc)
@@ -473,6 +547,20 @@ static void a_pause_does_not_outlive_its_reason(void **state)
     hear_request(2, OLDER);
     assert_true(did(WELCOME));
     assert_int_equal(solo.timers[CRMD_TIMER_JOIN_RETRY], 0);
+}
+
+static void a_sync_that_fails_after_new_offers_begins_a_new_round_at_once(void **state)
+{
+    begin_pause();
+    expire(CRMD_TIMER_JOIN_RETRY);
+    hold("cib_sync");
+    all_request(NEWER);
+    node2_announces();
+    forget();
+    hold("join_offer");
+    answer(-ETIME);
+    assert_int_equal(times("join_offer"), 3);
+    assert_null(crmd_dc(solo.core));
 }
 
 static void a_node_with_an_unusable_cib_does_not_block_the_cluster(void **state)
@@ -612,7 +700,9 @@ int main(void)
         cmocka_unit_test(the_dc_gets_no_second_offer_before_it_has_answered),
         cmocka_unit_test(a_node_that_joins_again_stops_the_transition),
         cmocka_unit_test(a_lost_node_is_not_awaited),
-        cmocka_unit_test(a_new_ring_does_not_stall_the_join),
+        cmocka_unit_test(an_offer_from_an_earlier_term_is_not_awaited),
+        cmocka_unit_test(a_new_ring_neither_stalls_nor_repeats_the_join),
+        cmocka_unit_test(no_cib_is_chosen_before_all_of_a_new_ring_are_asked),
         cmocka_unit_test(a_silent_node_is_not_left_out_at_the_timeout),
         cmocka_unit_test(a_stranger_takes_no_part),
         cmocka_unit_test(a_request_of_an_earlier_round_does_not_count),
@@ -623,13 +713,17 @@ int main(void)
         cmocka_unit_test(a_node_that_has_asked_to_join_is_fenced_if_it_goes),
         cmocka_unit_test(a_node_that_another_saw_vanish_is_fenced_but_not_twice),
         cmocka_unit_test(the_newest_cib_wins_and_that_of_the_dc_among_equals),
+        cmocka_unit_test(a_lone_dc_does_not_overwrite_the_newer_cib_of_a_newcomer),
         cmocka_unit_test(the_cib_of_a_newcomer_does_not_erase_the_history_of_members),
         cmocka_unit_test(a_version_that_outlives_its_round_decides_nothing),
         cmocka_unit_test(only_the_requested_replacement_of_the_cib_is_no_news),
         cmocka_unit_test(a_loss_during_the_sync_does_not_end_the_join),
+        cmocka_unit_test(a_node_that_has_lost_its_controller_is_not_welcomed),
+        cmocka_unit_test(a_node_that_has_lost_its_controller_does_not_stay_joined),
         cmocka_unit_test(a_failing_sync_welcomes_nobody_and_backs_off),
         cmocka_unit_test(the_end_of_a_pause_wins_no_election),
         cmocka_unit_test(a_pause_does_not_outlive_its_reason),
+        cmocka_unit_test(a_sync_that_fails_after_new_offers_begins_a_new_round_at_once),
         cmocka_unit_test(a_node_with_an_unusable_cib_does_not_block_the_cluster),
         cmocka_unit_test(nobody_is_welcomed_before_all_can_take_the_cib),
         cmocka_unit_test(a_cib_that_all_can_take_is_sent_once),

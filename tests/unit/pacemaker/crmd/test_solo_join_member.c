@@ -199,6 +199,17 @@ static void a_refused_node_stays_down_unless_the_reason_may_pass(void **state)
     }
 }
 
+static void a_node_that_is_not_in_its_own_ring_confirms_nothing(void **state)
+{
+    create((struct crmd_settings){0});
+    settle();
+    node_comes(2);
+    hear_offer(2, "");
+    hear_welcome(2, "");
+    assert_false(did("join_confirm"));
+    assert_state("S_STOPPING");
+}
+
 static void a_deposed_dc_does_not_follow_its_own_welcome(void **state)
 {
     begin_elected();
@@ -321,6 +332,7 @@ int main(void)
         cmocka_unit_test(the_feature_set_is_lowered_only_for_an_older_upstream_dc),
         cmocka_unit_test(a_failure_to_lower_it_does_not_block_the_join),
         cmocka_unit_test(a_refused_node_stays_down_unless_the_reason_may_pass),
+        cmocka_unit_test(a_node_that_is_not_in_its_own_ring_confirms_nothing),
         cmocka_unit_test(a_deposed_dc_does_not_follow_its_own_welcome),
         cmocka_unit_test(a_dc_that_said_it_would_leave_is_not_fenced),
         cmocka_unit_test(only_the_first_join_resets_the_node),

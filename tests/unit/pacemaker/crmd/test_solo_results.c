@@ -321,6 +321,23 @@ static void only_an_unexecuted_probe_of_an_earlier_dc_is_repeated(void **state)
     }
 }
 
+static void a_history_without_a_name_is_neither_erased_nor_claimed(void **state)
+{
+    static const char *const states[] = {
+        "<node_state id='9'><lrm id='9'><lrm_resources><lrm_resource id='r'>",
+        "<node_state id='2'><lrm id='2'><lrm_resources><lrm_resource>",
+    };
+
+    EACH(beginning, states) {
+        begin_dc();
+        cib_modify("status", text("%s<lrm_rsc_op id='o' operation='monitor' op-status='0' rc-code='1' "
+                                  "transition-magic='m' not-executed='m'/>"
+                                  "</lrm_resource></lrm_resources></lrm></node_state>", *beginning));
+        decide();
+        assert_false(did("cib_delete | cib_modify"));
+    }
+}
+
 /* After a reboot, a controller may well get the process id of the last one. */
 static void the_shutdown_request_of_a_remote_node_ends_with_the_controller_of_its_host(void **state)
 {
@@ -362,6 +379,7 @@ int main(void)
         cmocka_unit_test(only_an_executor_confirms_directly),
         cmocka_unit_test(a_damaged_result_is_not_counted),
         cmocka_unit_test(only_an_unexecuted_probe_of_an_earlier_dc_is_repeated),
+        cmocka_unit_test(a_history_without_a_name_is_neither_erased_nor_claimed),
         cmocka_unit_test(the_shutdown_request_of_a_remote_node_ends_with_the_controller_of_its_host),
     };
 
