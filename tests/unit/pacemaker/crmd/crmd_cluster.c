@@ -128,7 +128,7 @@ void vc_reboot(vcluster_t *vc, unsigned number)
 void vc_kill_controller(vcluster_t *vc, unsigned number)
 {
     vc_reboot(vc, number);
-    vc->nodes[number - 1].exit_status = 0;      /* it leaves the group, but not with its corosync */
+    vc->nodes[number - 1].exit_status = 0; /* it leaves the group, but not with its corosync */
 }
 
 bool vc_is_leaving(vcluster_t *vc, unsigned node)

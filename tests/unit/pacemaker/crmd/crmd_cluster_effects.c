@@ -298,7 +298,7 @@ static int op_cancel(void *arg, const char *remote, const char *rsc, const char 
         return answer(node, remote, -EOPNOTSUPP);
     }
     event = vc_event_new(node->vc, K_RESULT, node->id - 1, node->id - 1);
-    event->rc = -1;             /* cancelled */
+    event->rc = -1; /* cancelled */
     event->rsc = g_strdup(rsc);
     event->action = g_strdup(action);
     event->interval_ms = interval_ms;
@@ -417,7 +417,7 @@ static int op_attr_update(void *arg, const char *target, bool remote, const stru
         char *name = g_strdup_printf("%s %s", target, attrs[i].name);
 
         if (attrs[i].value == NULL && !remote && !g_hash_table_contains(node->vc->attributes, name)) {
-            g_free(name);               /* nothing changes */
+            g_free(name); /* nothing changes */
             continue;
         }
         write_attribute(node, target, &attrs[i]);

@@ -53,8 +53,8 @@ static void deliver_confchg(struct vnode *node)
         peer_t *peer = peers_get(node->peers, vc->nodes[i].id, vc->nodes[i].name);
 
         if (!member[i]) {
-            peer->went_dark = peer->went_dark
-                || ((peer->processes & PEER_PROC_CPG) != 0 && vc->nodes[i].exit_status != 0);
+            peer->went_dark =
+                peer->went_dark || ((peer->processes & PEER_PROC_CPG) != 0 && vc->nodes[i].exit_status != 0);
             peers_set_processes(node->peers, peer, peer->processes & ~PEER_PROC_CPG);
         }
     }
@@ -263,28 +263,28 @@ static void deliver(vcluster_t *vc, struct event *event)
     }
     vc_speaking = node;
     switch (event->kind) {
-        case K_CPG:
-            if (vc_reachable(node, &vc->nodes[event->from]) || event->from == event->to) {
-                crmd_cluster_message(node->core, vc->nodes[event->from].name, event->xml);
-            }
-            break;
-        case K_CIB_OP: deliver_cib_op(node, event); break;
-        case K_CIB_REPLY: crmd_cib_reply(node->core, event->call.id, event->rc, event->xml); break;
-        case K_RESULT: deliver_result(node, event); break;
-        case K_GRAPH: crmd_sched_reply(node->core, event->xml); break;
-        case K_CONFCHG: deliver_confchg(node); break;
-        case K_METADATA: crmd_metadata_done(node->core, event->cookie, metadata); break;
-        case K_FENCED: deliver_fenced(node, event); break;
-        case K_FENCER_UP: crmd_fencer_connected(node->core); break;
-        case K_REMOTE_REPLY: crmd_remote_reply(node->core, event->host, event->xml); break;
-        case K_REMOTE:
-            if (event->action) {
-                crmd_remote_poked(node->core, event->rsc);
-            } else {
-                vc->remote_hello.connection_rc = event->rc;
-                crmd_remote_connected(node->core, event->rsc, &vc->remote_hello);
-            }
-            break;
+    case K_CPG:
+        if (vc_reachable(node, &vc->nodes[event->from]) || event->from == event->to) {
+            crmd_cluster_message(node->core, vc->nodes[event->from].name, event->xml);
+        }
+        break;
+    case K_CIB_OP: deliver_cib_op(node, event); break;
+    case K_CIB_REPLY: crmd_cib_reply(node->core, event->call.id, event->rc, event->xml); break;
+    case K_RESULT: deliver_result(node, event); break;
+    case K_GRAPH: crmd_sched_reply(node->core, event->xml); break;
+    case K_CONFCHG: deliver_confchg(node); break;
+    case K_METADATA: crmd_metadata_done(node->core, event->cookie, metadata); break;
+    case K_FENCED: deliver_fenced(node, event); break;
+    case K_FENCER_UP: crmd_fencer_connected(node->core); break;
+    case K_REMOTE_REPLY: crmd_remote_reply(node->core, event->host, event->xml); break;
+    case K_REMOTE:
+        if (event->action) {
+            crmd_remote_poked(node->core, event->rsc);
+        } else {
+            vc->remote_hello.connection_rc = event->rc;
+            crmd_remote_connected(node->core, event->rsc, &vc->remote_hello);
+        }
+        break;
     }
 }
 
@@ -360,8 +360,8 @@ static struct due next_timer(vcluster_t *vc)
         while (g_hash_table_iter_next(&iter, &id, &at)) {
             long long when = *(long long *)at;
 
-            if (when < due.at
-                || (when == due.at && due.node == &vc->nodes[i] && GPOINTER_TO_UINT(id) < due.id)) {
+            if (when < due.at ||
+                (when == due.at && due.node == &vc->nodes[i] && GPOINTER_TO_UINT(id) < due.id)) {
                 due = (struct due){when, &vc->nodes[i], GPOINTER_TO_UINT(id)};
             }
         }

@@ -7,10 +7,10 @@ struct vnode *vc_speaking;
 static bool worth_telling(const char *text)
 {
     static const char *const starts[] = {
-        "sbd and nodes older", "Nodes older than", "Lowering the CIB", "The CIB of ", "Could not sync",
-        "State transition",  "Initiating ",         "Result of ",      "Requesting fencing",
-        "Too many failures", "Another DC detected", "Finalizing join", "Rejecting join",
-        "Ignoring change",
+        "sbd and nodes older", "Nodes older than",  "Lowering the CIB",    "The CIB of ",
+        "Could not sync",      "State transition",  "Initiating ",         "Result of ",
+        "Requesting fencing",  "Too many failures", "Another DC detected", "Finalizing join",
+        "Rejecting join",      "Ignoring change",
     };
 
     for (size_t i = 0; i < sizeof starts / sizeof starts[0]; i++) {
@@ -18,8 +18,8 @@ static bool worth_telling(const char *text)
             return strncmp(text, "Initiating controller", 21) != 0;
         }
     }
-    return strncmp(text, "Transition ", 11) == 0 && !strstr(text, " status: ") && !strstr(text, "In-progress")
-           && !strstr(text, ": Pending");
+    return strncmp(text, "Transition ", 11) == 0 && !strstr(text, " status: ") &&
+           !strstr(text, "In-progress") && !strstr(text, ": Pending");
 }
 
 static void sink(const struct log_site *site, va_list args)
@@ -35,7 +35,7 @@ static void sink(const struct log_site *site, va_list args)
         fprintf(stderr, "# [%7lld] %s %d: %s\n", current ? current->now : 0,
                 vc_speaking ? vc_speaking->name : "-", site->level, text);
     }
-#ifndef FUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION     /* there, values are broken on purpose */
+#ifndef FUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION /* there, values are broken on purpose */
     if (strncmp(text, "Characters left over", 20) == 0) {
         fprintf(stderr, "# a controller misreads its own or its default values: %s\n", text);
         abort();

@@ -22,17 +22,17 @@ struct vnode {
     xmlNode *cib;
     bool in_group, ended, leaving;
     bool upstream;
-    const char *generation;     /* NULL: its messages are left as they are */
+    const char *generation; /* NULL: its messages are left as they are */
     int sync_rc;
-    bool in_ring;               /* although it has no controller */
+    bool in_ring; /* although it has no controller */
     int exit_status, group;
     unsigned lives;
     bool fsa, graph;
-    GHashTable *timers;         /* id -> virtual time */
-    GHashTable *registered;     /* resources of the executor */
-    GHashTable *recurring;      /* resource -> user data, call id of its monitor */
+    GHashTable *timers;     /* id -> virtual time */
+    GHashTable *registered; /* resources of the executor */
+    GHashTable *recurring;  /* resource -> user data, call id of its monitor */
     int call_id, fence_call;
-    unsigned cib_ms;            /* until its CIB gets what the controller writes */
+    unsigned cib_ms; /* until its CIB gets what the controller writes */
     bool no_executor, no_attributes;
     xmlNode *client_reply;
     uint64_t seq;
@@ -54,7 +54,7 @@ enum kind {
 
 struct event {
     enum kind kind;
-    long long at;               /* virtual ms before which it is not delivered */
+    long long at; /* virtual ms before which it is not delivered */
     unsigned to, from;
     xmlNode *xml;
     struct crmd_cib_call call;
@@ -82,10 +82,10 @@ struct vcluster {
     unsigned scheduler_calls, refreshes, votes, transition;
     unsigned scheduler_ms;
     xmlNode *scheduler_input;
-    GHashTable *outcomes;       /* "rsc op" -> struct outcome */
-    GHashTable *attributes;     /* "node name" -> value */
+    GHashTable *outcomes;   /* "rsc op" -> struct outcome */
+    GHashTable *attributes; /* "node name" -> value */
     bool fencing_works, remote_up, configured, lead_newer;
-    unsigned fencing_ms;        /* so long after the power is off its agent answers */
+    unsigned fencing_ms; /* so long after the power is off its agent answers */
     lrmd_event_t remote_hello;
     uint64_t seq;
     struct cib_env env;
@@ -93,7 +93,7 @@ struct vcluster {
 
 /* ---- crmd_cluster_log.c ---- */
 extern struct vnode *vc_speaking; /* whose controller runs now */
-void vc_narrate(vcluster_t *vc); /* NULL: no more */
+void vc_narrate(vcluster_t *vc);  /* NULL: no more */
 
 /* ---- crmd_cluster_effects.c ---- */
 extern const struct crmd_ops vc_ops; /* their argument is a struct vnode */

@@ -372,7 +372,8 @@ void expire(enum crmd_timer timer)
 void cib_modify(const char *section, const char *xml)
 {
     XML_AUTO xmlNode *input = xml_parse_strict(xml, strlen(xml), NULL);
-    struct cib_change change = {.op = "cib_modify", .section = section, .options = CIB_CAN_CREATE, .input = input};
+    struct cib_change change = {
+        .op = "cib_modify", .section = section, .options = CIB_CAN_CREATE, .input = input};
 
     assert_int_equal(perform(0, change), 0);
     settle();

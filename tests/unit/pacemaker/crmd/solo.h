@@ -68,7 +68,7 @@ extern struct solo solo;
 const char *text(const char *format, ...) G_GNUC_PRINTF(1, 2); /* is never freed */
 unsigned matches(xmlNode *root, const char *xpath);
 
-#define EACH(item, table)                                                                                    \
+#define for_each(item, table)                                                                                \
     for (__typeof__(&(table)[0]) item = (table); item < (table) + G_N_ELEMENTS(table); item++)
 #define times(...) matches(solo.effects, text(__VA_ARGS__))
 #define did(...) (times(__VA_ARGS__) > 0)

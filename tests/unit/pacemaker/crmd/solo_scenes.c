@@ -81,8 +81,8 @@ static void set_default(xmlNode *msg, const char *name, const char *value)
 
 void hear(unsigned from, const char *task, const char *attributes, const char *children)
 {
-    XML_AUTO xmlNode *msg =
-        parsed(text("<m t='crmd' subt='request' reference='r' crm_task='%s' %s>%s</m>", task, attributes, children));
+    XML_AUTO xmlNode *msg = parsed(
+        text("<m t='crmd' subt='request' reference='r' crm_task='%s' %s>%s</m>", task, attributes, children));
 
     set_default(msg, "version", CRM_FEATURE_SET);
     set_default(msg, "crm_sys_to", strstr("join_announce join_request join_confirm", task) ? "dc" : "crmd");
@@ -94,7 +94,9 @@ void hear(unsigned from, const char *task, const char *attributes, const char *c
 void hear_vote(unsigned from, int cpu_s)
 {
     hear(from, "vote",
-         text("election-owner='%u' election-id='1' election-age-sec='%d' election-age-nano-sec='0'", from, cpu_s), "");
+         text("election-owner='%u' election-id='1' election-age-sec='%d' election-age-nano-sec='0'", from,
+              cpu_s),
+         "");
 }
 
 void hear_offer(unsigned from, const char *attributes)
@@ -111,14 +113,15 @@ void hear_request(unsigned from, int epoch)
 {
     hear(from, "join_request", text("join_id='%d' crm_feature_set='3.16.1'", solo.round),
          text("<crm_xml><generation_tuple crm_feature_set='3.16.1' admin_epoch='0' epoch='%d' "
-              "num_updates='0'/></crm_xml>", epoch));
+              "num_updates='0'/></crm_xml>",
+              epoch));
 }
 
 void hear_confirmation(unsigned from, const char *children)
 {
     hear(from, "join_confirm", text("join_id='%d'", solo.round),
-         text("<crm_xml><node_state id='%u' uname='node%u'><lrm id='%u'/></node_state></crm_xml>%s", from, from, from,
-              children));
+         text("<crm_xml><node_state id='%u' uname='node%u'><lrm id='%u'/></node_state></crm_xml>%s", from,
+              from, from, children));
 }
 
 void hear_of_fencing(struct crmd_fence_event event)
@@ -221,15 +224,17 @@ static const char *synapse_text(const struct op *op)
 {
     bool fences = same_text(op->task, "stonith");
     const char *element = text_or(op->element, fences ? "crm_event" : "rsc_op");
-    const char *key = text("%s_%s_%d", op->rsc, same_text(op->task, "cancel") ? "monitor" : op->task, op->interval);
+    const char *key =
+        text("%s_%s_%d", op->rsc, same_text(op->task, "cancel") ? "monitor" : op->task, op->interval);
     const char *object = fences || same_text(op->task, "do_shutdown")
                              ? text("<downed><node id='%s'/></downed>", uuid_of(op->node))
                              : text("<primitive id='%s' %s/>", op->rsc, text_or(op->agent, DUMMY));
     const char *meta = text_or(op->meta, fences ? "CRM_meta_stonith_action='reboot'" : "");
-    const char *action = text("<%s id='%d' operation='%s' operation_key='%s' on_node='%s' on_node_uuid='%s' %s>"
-                              "%s<attributes CRM_meta_interval='%d' CRM_meta_op_target_rc='%d' %s/></%s>",
-                              element, op->action, op->task, key, op->node, uuid_of(op->node), text_or(op->more, ""),
-                              object, op->interval, op->target_rc, meta, element);
+    const char *action =
+        text("<%s id='%d' operation='%s' operation_key='%s' on_node='%s' on_node_uuid='%s' %s>"
+             "%s<attributes CRM_meta_interval='%d' CRM_meta_op_target_rc='%d' %s/></%s>",
+             element, op->action, op->task, key, op->node, uuid_of(op->node), text_or(op->more, ""), object,
+             op->interval, op->target_rc, meta, element);
 
     return text("<synapse id='%d' priority='%d'><action_set>%s</action_set><inputs>%s</inputs></synapse>",
                 op->action, op->priority, action,
@@ -247,7 +252,8 @@ xmlNode *take_graph(int transition)
     solo.transition = transition;
     solo.graph_children = NULL;
     return parsed(text("<transition_graph cluster-delay='60s' stonith-timeout='90s' transition_id='%d' %s>%s"
-                       "</transition_graph>", transition, text_or(solo.graph_attributes, ""), children));
+                       "</transition_graph>",
+                       transition, text_or(solo.graph_attributes, ""), children));
 }
 
 void decide(void)
@@ -267,8 +273,8 @@ const char *history_text(struct op op)
                 "<lrm_rsc_op id='%s' operation_key='%s' operation='%s' interval='%d' call-id='%d' "
                 "transition-key='%d:%d:%d:%s' rc-code='%d' op-status='%d' %s/>"
                 "</lrm_resource></lrm_resources></lrm></node_state>",
-                uuid_of(op.node), uuid_of(op.node), rsc, text_or(op.agent, DUMMY), key, key, op.task, op.interval,
-                op.status == EXEC_PENDING ? -1 : ++call, op.action, op.transition, op.target_rc,
+                uuid_of(op.node), uuid_of(op.node), rsc, text_or(op.agent, DUMMY), key, key, op.task,
+                op.interval, op.status == EXEC_PENDING ? -1 : ++call, op.action, op.transition, op.target_rc,
                 text_or(op.uuid, OWN_UUID), op.rc, op.status, text_or(op.more, ""));
 }
 

@@ -51,14 +51,12 @@ static void graph_fence(vcluster_t *vc, const char *node)
     char *graph = NULL;
 
     assert_true(
-        asprintf(
-            &graph,
-            "<synapse id='0'><action_set><crm_event id='1' operation='stonith' "
-            "operation_key='stonith-node%s-reboot' on_node='node%s' on_node_uuid='%s'>"
-            "<attributes CRM_meta_stonith_action='reboot'/><downed><node id='%s'/></downed></crm_event>"
-            "</action_set><inputs/></synapse>",
-            node, node, node, node)
-        > 0);
+        asprintf(&graph,
+                 "<synapse id='0'><action_set><crm_event id='1' operation='stonith' "
+                 "operation_key='stonith-node%s-reboot' on_node='node%s' on_node_uuid='%s'>"
+                 "<attributes CRM_meta_stonith_action='reboot'/><downed><node id='%s'/></downed></crm_event>"
+                 "</action_set><inputs/></synapse>",
+                 node, node, node, node) > 0);
     vc_next_graph(vc, graph);
     free(graph);
 }
@@ -71,12 +69,12 @@ static void a_node_is_fenced(void **state)
     poke(vc, 1);
     vc_run(vc, MINUTE);
     story_is(vc, "node1 Transition 1 aborted by cluster_property_set.poke 'create': Configuration change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Requesting fencing (reboot) of node node3\n"
-             "node1 Transition 2 (Complete=1, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Requesting fencing (reboot) of node node3\n"
+                 "node1 Transition 2 (Complete=1, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     value_is(vc, 1, "//node_state[@id='3']", "expected", "down");
     value_is(vc, 1, "//node_state[@id='3']", "join", "down");
     value_is(vc, 1, "//node_state[@id='3']/lrm", "id", NULL);
@@ -92,13 +90,13 @@ static void no_device_can_fence(void **state)
     poke(vc, 1);
     vc_run(vc, MINUTE);
     story_is(vc, "node1 Transition 1 aborted by cluster_property_set.poke 'create': Configuration change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Requesting fencing (reboot) of node node3\n"
-             "node1 Transition 2 aborted: Stonith failed\n"
-             "node1 Transition 2 (Complete=1, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Requesting fencing (reboot) of node node3\n"
+                 "node1 Transition 2 aborted: Stonith failed\n"
+                 "node1 Transition 2 (Complete=1, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     state_is(vc, 1, "S_IDLE");
     vc_free(vc);
 }
@@ -191,7 +189,11 @@ static void an_election_does_not_end_the_wait_for_a_fencing(void **state)
 static void fencing_for_another_client_ends_late(void **state)
 {
     struct crmd_fence_event notice = {
-        .target = "node3", .action = "reboot", .client = "pacemaker-controld.1", .origin = "node2", .id = "x",
+        .target = "node3",
+        .action = "reboot",
+        .client = "pacemaker-controld.1",
+        .origin = "node2",
+        .id = "x",
         .operation = "st_notify_fence",
     };
     vcluster_t *vc = cluster_of(3);
@@ -211,8 +213,13 @@ static void fencing_for_another_client_ends_late(void **state)
 static void an_earlier_request_of_the_dc_ends_late(void **state)
 {
     const struct crmd_fence_event earlier = {
-        .target = "node3", .action = "reboot", .client = "pacemaker-controld.1", .origin = "node1", .id = "x",
-        .operation = "st_notify_fence", .target_joined = true,
+        .target = "node3",
+        .action = "reboot",
+        .client = "pacemaker-controld.1",
+        .origin = "node1",
+        .id = "x",
+        .operation = "st_notify_fence",
+        .target_joined = true,
     };
     vcluster_t *vc = cluster_of(3);
 
@@ -232,7 +239,11 @@ static void an_earlier_request_of_the_dc_ends_late(void **state)
 static void an_idle_node_is_told_of_its_fencing(void **state)
 {
     const struct crmd_fence_event notice = {
-        .target = "node3", .action = "off", .client = "stonith_admin.1", .origin = "node2", .id = "x",
+        .target = "node3",
+        .action = "off",
+        .client = "stonith_admin.1",
+        .origin = "node2",
+        .id = "x",
         .operation = "st_notify_fence",
     };
 

@@ -128,7 +128,8 @@ static void clean_up(vcluster_t *vc, unsigned by, const char *node)
         "<m t='crmd' subt='request' reference='r' crm_task='lrm_delete' crm_sys_to='crmd' crm_host_to='%s'>"
         "<crm_xml><rsc_op on_node='%s' transition-key='1:0:0:x'>"
         "<primitive id='r' class='ocf' provider='pacemaker' type='Dummy'/><attributes/></rsc_op></crm_xml>"
-        "</m>", node, node);
+        "</m>",
+        node, node);
 
     vc_inject(vc, by, NULL, request);
     g_free(request);
@@ -297,11 +298,11 @@ static void what_is_being_stopped_is_not_forgotten(void **state)
     poke(vc, 1);
     vc_run(vc, 5000);
     story_is(vc, "node1 Transition 1 aborted by cluster_property_set.poke 'create': Configuration change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=1, "
-             "Source=input): Terminated\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=1, "
+                 "Source=input): Terminated\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
 
     unsigned calls = vc_scheduler_calls(vc);
 

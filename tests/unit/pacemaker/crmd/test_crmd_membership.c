@@ -17,22 +17,22 @@ static void one_node_starts_alone(void **state)
     vc_start(vc, 1);
     vc_run(vc, MINUTE);
     story_is(vc, "node1 S_STARTING -> S_PENDING (I_PENDING)\n"
-             "node1 S_PENDING -> S_ELECTION (I_DC_TIMEOUT)\n"
-             "node1 S_ELECTION -> S_INTEGRATION (I_ELECTION_DC)\n"
-             "node1 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
-             "node1 Finalizing join-1 for 1 nodes (using our CIB)\n"
-             "node1 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
-             "node1 Transition -1 aborted: Peer Cancelled\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 0 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
-             "node1 Transition 0 aborted by transient_attributes.1 'create': Transient attribute change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 1 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 S_PENDING -> S_ELECTION (I_DC_TIMEOUT)\n"
+                 "node1 S_ELECTION -> S_INTEGRATION (I_ELECTION_DC)\n"
+                 "node1 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
+                 "node1 Finalizing join-1 for 1 nodes (using our CIB)\n"
+                 "node1 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
+                 "node1 Transition -1 aborted: Peer Cancelled\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 0 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
+                 "node1 Transition 0 aborted by transient_attributes.1 'create': Transient attribute change\n"
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 1 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     value_is(vc, 1, "/cib", "dc-uuid", "1");
     value_is(vc, 1, "/cib", "have-quorum", "1");
     value_is(vc, 1, "//node_state", "join", "member");
@@ -51,28 +51,28 @@ static void three_nodes_join(void **state)
     }
     vc_run(vc, MINUTE);
     story_is(vc, "node1 S_STARTING -> S_PENDING (I_PENDING)\n"
-             "node2 S_STARTING -> S_PENDING (I_PENDING)\n"
-             "node3 S_STARTING -> S_PENDING (I_PENDING)\n"
-             "node1 S_PENDING -> S_ELECTION (I_DC_TIMEOUT)\n"
-             "node1 S_ELECTION -> S_INTEGRATION (I_ELECTION_DC)\n"
-             "node1 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
-             "node1 Finalizing join-1 for 3 nodes (using our CIB)\n"
-             "node2 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
-             "node3 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
-             "node1 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
-             "node1 Transition -1 aborted: Peer Cancelled\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 0 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
-             "node1 Transition 0 aborted by transient_attributes.1 'create': Transient attribute change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 Transition 0 aborted by transient_attributes.2 'create': Transient attribute change\n"
-             "node1 Transition 0 aborted by transient_attributes.3 'create': Transient attribute change\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 1 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node2 S_STARTING -> S_PENDING (I_PENDING)\n"
+                 "node3 S_STARTING -> S_PENDING (I_PENDING)\n"
+                 "node1 S_PENDING -> S_ELECTION (I_DC_TIMEOUT)\n"
+                 "node1 S_ELECTION -> S_INTEGRATION (I_ELECTION_DC)\n"
+                 "node1 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
+                 "node1 Finalizing join-1 for 3 nodes (using our CIB)\n"
+                 "node2 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
+                 "node3 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
+                 "node1 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
+                 "node1 Transition -1 aborted: Peer Cancelled\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 0 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
+                 "node1 Transition 0 aborted by transient_attributes.1 'create': Transient attribute change\n"
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 Transition 0 aborted by transient_attributes.2 'create': Transient attribute change\n"
+                 "node1 Transition 0 aborted by transient_attributes.3 'create': Transient attribute change\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 1 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     for (unsigned i = 1; i <= 3; i++) {
         assert_string_equal(crmd_dc(vc_core(vc, i)), "node1");
         assert_int_equal(crmd_is_dc(vc_core(vc, i)), i == 1);
@@ -92,7 +92,7 @@ static void two_dcs_that_only_met_fence_each_other(void **state)
     vc_start(vc, 2);
     vc_run(vc, MINUTE);
     assert_true(crmd_is_dc(vc_core(vc, 1)) && crmd_is_dc(vc_core(vc, 2)));
-    vc_slow_cib(vc, 1, 1000);               /* a join begins with its version */
+    vc_slow_cib(vc, 1, 1000); /* a join begins with its version */
     vc_slow_cib(vc, 2, 1000);
     vc_partition(vc, together);
     vc_run(vc, 100);
@@ -111,7 +111,7 @@ static void a_complete_cluster_elects_at_once(void **state)
     vc_start(vc, 1);
     vc_start(vc, 2);
     vc_run(vc, 5000);
-    assert_string_equal(dc_of(vc, 1), "none");          /* node3 may still come with an older history */
+    assert_string_equal(dc_of(vc, 1), "none"); /* node3 may still come with an older history */
     assert_string_equal(dc_of(vc, 2), "none");
     vc_start(vc, 3);
     vc_run(vc, 3000);
@@ -131,12 +131,12 @@ static void an_incomplete_cluster_waits_for_its_nodes(void **state)
     vc_start(vc, 2);
     vc_run(vc, 17000);
     assert_string_equal(dc_of(vc, 1), "none");
-    vc_crash(vc, 2);                    /* what it announced is void now */
+    vc_crash(vc, 2); /* what it announced is void now */
     vc_start(vc, 3);
     vc_run(vc, 1500);
     assert_string_equal(dc_of(vc, 1), "none");
     vc_run(vc, 10000);
-    assert_string_equal(dc_of(vc, 1), "node1");         /* dc-deadtime is over */
+    assert_string_equal(dc_of(vc, 1), "node1"); /* dc-deadtime is over */
     assert_string_equal(dc_of(vc, 3), "node1");
     vc_free(vc);
 }
@@ -181,24 +181,24 @@ static void a_node_joins_an_existing_dc(void **state)
     vc_start(vc, 2);
     vc_run(vc, MINUTE);
     story_is(vc, "node1 S_IDLE -> S_INTEGRATION (I_NODE_JOIN)\n"
-             "node1 Transition 1 aborted: Peer Halt\n"
-             "node2 S_STARTING -> S_PENDING (I_PENDING)\n"
-             "node1 Transition 1 aborted: Node join\n"
-             "node1 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
-             "node1 Finalizing join-1 for 2 nodes (using our CIB)\n"
-             "node2 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
-             "node1 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
-             "node1 Transition 1 aborted: Peer Cancelled\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
-             "node1 Transition 2 aborted by transient_attributes.2 'create': Transient attribute change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 3 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 Transition 1 aborted: Peer Halt\n"
+                 "node2 S_STARTING -> S_PENDING (I_PENDING)\n"
+                 "node1 Transition 1 aborted: Node join\n"
+                 "node1 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
+                 "node1 Finalizing join-1 for 2 nodes (using our CIB)\n"
+                 "node2 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
+                 "node1 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
+                 "node1 Transition 1 aborted: Peer Cancelled\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
+                 "node1 Transition 2 aborted by transient_attributes.2 'create': Transient attribute change\n"
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 3 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     vc_free(vc);
 }
 
@@ -229,18 +229,18 @@ static void the_dc_fails(void **state)
     vc_crash(vc, 1);
     vc_run(vc, MINUTE);
     story_is(vc, "node2 S_NOT_DC -> S_ELECTION (I_ELECTION)\n"
-             "node3 S_NOT_DC -> S_ELECTION (I_ELECTION)\n"
-             "node3 S_ELECTION -> S_PENDING (I_PENDING)\n"
-             "node2 S_ELECTION -> S_INTEGRATION (I_ELECTION_DC)\n"
-             "node2 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
-             "node2 Finalizing join-1 for 2 nodes (using our CIB)\n"
-             "node3 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
-             "node2 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
-             "node2 Transition -1 aborted: Peer Cancelled\n"
-             "node2 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node2 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node2 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node3 S_NOT_DC -> S_ELECTION (I_ELECTION)\n"
+                 "node3 S_ELECTION -> S_PENDING (I_PENDING)\n"
+                 "node2 S_ELECTION -> S_INTEGRATION (I_ELECTION_DC)\n"
+                 "node2 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
+                 "node2 Finalizing join-1 for 2 nodes (using our CIB)\n"
+                 "node3 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
+                 "node2 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
+                 "node2 Transition -1 aborted: Peer Cancelled\n"
+                 "node2 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node2 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node2 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     value_is(vc, 2, "/cib", "dc-uuid", "2");
     value_is(vc, 2, "//node_state[@id='1']", "in_ccm", "false");
     value_is(vc, 2, "//node_state[@id='1']", "crmd", "offline");
@@ -256,35 +256,35 @@ static void a_member_fails_and_returns(void **state)
     vc_crash(vc, 3);
     vc_run(vc, MINUTE);
     story_is(vc, "node1 Transition 1 aborted: Node failure\n"
-             "node1 Transition 1 aborted: Node failure\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 Transition 1 aborted by deletion of "
-             "/cib/status/node_state[@id='3']/transient_attributes[@id='3']: Transient attribute change\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 Transition 1 aborted: Node failure\n"
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 Transition 1 aborted by deletion of "
+                 "/cib/status/node_state[@id='3']/transient_attributes[@id='3']: Transient attribute change\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     vc_start(vc, 3);
     vc_run(vc, MINUTE);
     story_is(vc, "node1 S_IDLE -> S_INTEGRATION (I_NODE_JOIN)\n"
-             "node1 Transition 2 aborted: Peer Halt\n"
-             "node3 S_STARTING -> S_PENDING (I_PENDING)\n"
-             "node1 Transition 2 aborted: Node join\n"
-             "node1 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
-             "node1 Finalizing join-1 for 2 nodes (using our CIB)\n"
-             "node3 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
-             "node1 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
-             "node1 Transition 2 aborted: Peer Cancelled\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 3 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
-             "node1 Transition 3 aborted by transient_attributes.3 'create': Transient attribute change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 4 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 Transition 2 aborted: Peer Halt\n"
+                 "node3 S_STARTING -> S_PENDING (I_PENDING)\n"
+                 "node1 Transition 2 aborted: Node join\n"
+                 "node1 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
+                 "node1 Finalizing join-1 for 2 nodes (using our CIB)\n"
+                 "node3 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
+                 "node1 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
+                 "node1 Transition 2 aborted: Peer Cancelled\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 3 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
+                 "node1 Transition 3 aborted by transient_attributes.3 'create': Transient attribute change\n"
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 4 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     value_is(vc, 1, "//node_state[@id='3']", "join", "member");
     vc_free(vc);
 }
@@ -318,62 +318,62 @@ static void a_partition_and_its_end(void **state)
     vc_partition(vc, split);
     vc_run(vc, MINUTE);
     story_is(vc, "node1 Transition 1 aborted: Node failure\n"
-             "node1 Transition 1 aborted: Node failure\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node3 S_NOT_DC -> S_ELECTION (I_ELECTION)\n"
-             "node1 Transition 1 aborted by deletion of "
-             "/cib/status/node_state[@id='3']/transient_attributes[@id='3']: Transient attribute change\n"
-             "node3 S_ELECTION -> S_INTEGRATION (I_ELECTION_DC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node3 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
-             "node3 Finalizing join-1 for 1 nodes (using our CIB)\n"
-             "node3 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
-             "node3 Transition -1 aborted: Peer Cancelled\n"
-             "node3 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node3 Transition 3 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
-             "node3 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 Transition 1 aborted: Node failure\n"
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node3 S_NOT_DC -> S_ELECTION (I_ELECTION)\n"
+                 "node1 Transition 1 aborted by deletion of "
+                 "/cib/status/node_state[@id='3']/transient_attributes[@id='3']: Transient attribute change\n"
+                 "node3 S_ELECTION -> S_INTEGRATION (I_ELECTION_DC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node3 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
+                 "node3 Finalizing join-1 for 1 nodes (using our CIB)\n"
+                 "node3 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
+                 "node3 Transition -1 aborted: Peer Cancelled\n"
+                 "node3 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node3 Transition 3 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
+                 "node3 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     assert_true(crmd_is_dc(vc_core(vc, 1)));
     assert_true(crmd_is_dc(vc_core(vc, 3)));
     value_is(vc, 3, "/cib", "have-quorum", "0");
     vc_partition(vc, whole);
     vc_run(vc, MINUTE);
     story_is(vc, "node1 S_IDLE -> S_INTEGRATION (I_NODE_JOIN)\n"
-             "node1 Transition 2 aborted: Peer Halt\n"
-             "node3 S_IDLE -> S_INTEGRATION (I_NODE_JOIN)\n"
-             "node3 Transition 3 aborted: Peer Halt\n"
-             "node3 Another DC detected: node1 (op=noop)\n"
-             "node3 S_INTEGRATION -> S_ELECTION (I_ELECTION)\n"
-             "node3 Another DC detected: node1 (op=join_offer)\n"
-             "node1 Another DC detected: node3 (op=noop)\n"
-             "node1 S_INTEGRATION -> S_ELECTION (I_ELECTION)\n"
-             "node1 Another DC detected: node3 (op=join_offer)\n"
-             "node2 S_NOT_DC -> S_PENDING (I_JOIN_OFFER)\n"
-             "node2 S_PENDING -> S_ELECTION (I_ELECTION)\n"
-             "node2 S_ELECTION -> S_PENDING (I_PENDING)\n"
-             "node3 S_ELECTION -> S_RELEASE_DC (I_RELEASE_DC)\n"
-             "node3 S_RELEASE_DC -> S_PENDING (I_RELEASE_SUCCESS)\n"
-             "node1 S_ELECTION -> S_INTEGRATION (I_ELECTION_DC)\n"
-             "node1 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
-             "node1 Finalizing join-2 for 3 nodes (sync'ing CIB from node3)\n"
-             "node2 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
-             "node3 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
-             "node1 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
-             "node1 Transition -1 aborted: Peer Cancelled\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 4 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
-             "node1 Transition 4 aborted by transient_attributes.1 'create': Transient attribute change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 Transition 4 aborted by transient_attributes.2 'create': Transient attribute change\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 5 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 Transition 2 aborted: Peer Halt\n"
+                 "node3 S_IDLE -> S_INTEGRATION (I_NODE_JOIN)\n"
+                 "node3 Transition 3 aborted: Peer Halt\n"
+                 "node3 Another DC detected: node1 (op=noop)\n"
+                 "node3 S_INTEGRATION -> S_ELECTION (I_ELECTION)\n"
+                 "node3 Another DC detected: node1 (op=join_offer)\n"
+                 "node1 Another DC detected: node3 (op=noop)\n"
+                 "node1 S_INTEGRATION -> S_ELECTION (I_ELECTION)\n"
+                 "node1 Another DC detected: node3 (op=join_offer)\n"
+                 "node2 S_NOT_DC -> S_PENDING (I_JOIN_OFFER)\n"
+                 "node2 S_PENDING -> S_ELECTION (I_ELECTION)\n"
+                 "node2 S_ELECTION -> S_PENDING (I_PENDING)\n"
+                 "node3 S_ELECTION -> S_RELEASE_DC (I_RELEASE_DC)\n"
+                 "node3 S_RELEASE_DC -> S_PENDING (I_RELEASE_SUCCESS)\n"
+                 "node1 S_ELECTION -> S_INTEGRATION (I_ELECTION_DC)\n"
+                 "node1 S_INTEGRATION -> S_FINALIZE_JOIN (I_INTEGRATED)\n"
+                 "node1 Finalizing join-2 for 3 nodes (sync'ing CIB from node3)\n"
+                 "node2 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
+                 "node3 S_PENDING -> S_NOT_DC (I_NOT_DC)\n"
+                 "node1 S_FINALIZE_JOIN -> S_POLICY_ENGINE (I_FINALIZED)\n"
+                 "node1 Transition -1 aborted: Peer Cancelled\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 4 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
+                 "node1 Transition 4 aborted by transient_attributes.1 'create': Transient attribute change\n"
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 Transition 4 aborted by transient_attributes.2 'create': Transient attribute change\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 5 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     assert_true(crmd_is_dc(vc_core(vc, 1)));
     assert_false(crmd_is_dc(vc_core(vc, 3)));
     value_is(vc, 3, "/cib", "have-quorum", "1");
@@ -468,7 +468,8 @@ static void who_comes_to_a_part_without_quorum_is_marked(void **state)
 static void attributes_of_a_running_node_are_written_again(void **state)
 {
     XML_AUTO xmlNode *patch = xml_parse("<diff format='2'><change operation='delete' path=\"/cib/status/"
-                                        "node_state[@id='2']/transient_attributes[@id='2']\"/></diff>", NULL);
+                                        "node_state[@id='2']/transient_attributes[@id='2']\"/></diff>",
+                                        NULL);
     vcluster_t *vc = cluster_of(2);
     unsigned before = vc_refreshes(vc);
 

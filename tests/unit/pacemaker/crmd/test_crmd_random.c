@@ -63,37 +63,32 @@ static void random_event(vcluster_t *vc, unsigned n)
     bool runs = vc_core(vc, node) != NULL;
 
     switch (roll(7)) {
-        case 0:
-            if (runs) {
-                vc_crash(vc, node);
-            }
-            break;
-        case 1:
-            if (!runs) {
-                vc_start(vc, node);
-            }
-            break;
-        case 2:
-            random_partition(vc, n);
-            break;
-        case 3:
-            heal(vc);
-            break;
-        case 4:
-            if (runs) {
-                graph_that_stops(vc, node);
-                vc_shutdown(vc, node);
-            }
-            break;
-        case 5:
-            if (runs) {
-                vc_cib_modify(vc, node, "crm_config",
-                              "<cluster_property_set id='s'><nvpair id='n' name='n' value='n++'/>"
-                              "</cluster_property_set>");
-            }
-            break;
-        default:
-            break;
+    case 0:
+        if (runs) {
+            vc_crash(vc, node);
+        }
+        break;
+    case 1:
+        if (!runs) {
+            vc_start(vc, node);
+        }
+        break;
+    case 2: random_partition(vc, n); break;
+    case 3: heal(vc); break;
+    case 4:
+        if (runs) {
+            graph_that_stops(vc, node);
+            vc_shutdown(vc, node);
+        }
+        break;
+    case 5:
+        if (runs) {
+            vc_cib_modify(vc, node, "crm_config",
+                          "<cluster_property_set id='s'><nvpair id='n' name='n' value='n++'/>"
+                          "</cluster_property_set>");
+        }
+        break;
+    default: break;
     }
     vc_run(vc, roll(4) == 0 ? roll(60) : roll(3) ? roll(3000) : roll(40000));
 }
@@ -140,8 +135,8 @@ static const char *restless(vcluster_t *vc, unsigned n)
     for (unsigned i = 1; i <= n; i++) {
         crmd_t *core = vc_core(vc, i);
 
-        if (core && !vc_is_leaving(vc, i)
-            && strcmp(crmd_state_name(core), crmd_is_dc(core) ? "S_IDLE" : "S_NOT_DC") != 0) {
+        if (core && !vc_is_leaving(vc, i) &&
+            strcmp(crmd_state_name(core), crmd_is_dc(core) ? "S_IDLE" : "S_NOT_DC") != 0) {
             return "a controller is not at rest after the last failure";
         }
     }
@@ -173,7 +168,7 @@ static void run_seed(uint64_t seed)
     n = 2 + roll(4);
     vc = vc_new(n, NULL);
     if (seed % 2) {
-        vc_configure(vc);           /* a complete cluster does not wait for dc-deadtime */
+        vc_configure(vc); /* a complete cluster does not wait for dc-deadtime */
     }
     for (unsigned i = 1; i <= n; i++) {
         vc_start(vc, i);

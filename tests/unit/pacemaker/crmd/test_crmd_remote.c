@@ -798,6 +798,39 @@ static void the_scheduler_is_asked_again_after_a_remote_node_was_fenced(void **s
     vc_free(vc);
 }
 
+static void the_connection_to_a_fenced_node_fails_at_once(void **state)
+{
+    vcluster_t *vc = cluster_of(2);
+
+    vc_remote(vc, true);
+    graph_connection(vc, "start", 0);
+    graph_connection(vc, "monitor", MINUTE);
+    crmd_fence_notify(vc_core(vc, 1), &(struct crmd_fence_event){.target = "far", .action = "reboot"});
+    vc_run(vc, 2000);
+    value_is(vc, 1, "//lrm_rsc_op[@id='far_last_failure_0']", "operation", "monitor");
+    vc_free(vc);
+}
+
+/* A DC restarts a service whose digest is not in its own spelling. */
+static void digests_behind_it_follow_the_dc(void **state)
+{
+    static const char start[] = "//node_state[@id='far']//lrm_rsc_op[@operation='start']";
+    vcluster_t *vc = connected_by_node2();
+    g_autofree char *starting = action_behind_it("node2", "start", 0, "fake=\"it's\"");
+
+    vc_next_graph(vc, starting);
+    poke(vc, 1);
+    vc_run(vc, 4000);
+
+    g_autofree char *before = g_strdup(vc_cib_get(vc, 1, start, "op-digest"));
+
+    vc_generation(vc, 1, "3.20.0");
+    vc_inject(vc, 1, "node2", "<m t='crmd' subt='request' crm_task='join_announce' crm_sys_to='dc'/>");
+    vc_run(vc, 4000);
+    assert_string_not_equal(vc_cib_get(vc, 1, start, "op-digest"), before);
+    vc_free(vc);
+}
+
 /* Its record has replaced that of the stop. Without both, the old monitor would say that the service runs. */
 static void a_start_behind_it_is_refused_after_it_was_recorded(void **state)
 {
@@ -952,6 +985,8 @@ int main(void)
         cmocka_unit_test(a_moving_service_is_not_forgotten_early),
         cmocka_unit_test(a_remote_node_is_fenced_that_only_the_configuration_names),
         cmocka_unit_test(the_scheduler_is_asked_again_after_a_remote_node_was_fenced),
+        cmocka_unit_test(the_connection_to_a_fenced_node_fails_at_once),
+        cmocka_unit_test(digests_behind_it_follow_the_dc),
         cmocka_unit_test(what_never_happened_there_is_forgotten),
         cmocka_unit_test(a_node_is_in_use_until_it_is_known_to_be_empty),
         cmocka_unit_test(a_start_behind_it_is_refused_after_it_was_recorded),

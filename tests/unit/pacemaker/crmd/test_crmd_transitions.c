@@ -42,17 +42,17 @@ static void a_resource_is_started_and_monitored(void **state)
     poke(vc, 1);
     vc_run(vc, 5000);
     story_is(vc, "node1 Transition 1 aborted by cluster_property_set.poke 'create': Configuration change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Initiating start operation r_start_0 on node2\n"
-             "node2 Result of start operation for r on node2: ok\n"
-             "node1 Transition 2 action 1 (r_start_0 on node2) confirmed: ok\n"
-             "node1 Initiating monitor operation r_monitor_10000 on node2\n"
-             "node2 Result of monitor operation for r on node2: ok\n"
-             "node1 Transition 2 action 2 (r_monitor_10000 on node2) confirmed: ok\n"
-             "node1 Transition 2 (Complete=2, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Initiating start operation r_start_0 on node2\n"
+                 "node2 Result of start operation for r on node2: ok\n"
+                 "node1 Transition 2 action 1 (r_start_0 on node2) confirmed: ok\n"
+                 "node1 Initiating monitor operation r_monitor_10000 on node2\n"
+                 "node2 Result of monitor operation for r on node2: ok\n"
+                 "node1 Transition 2 action 2 (r_monitor_10000 on node2) confirmed: ok\n"
+                 "node1 Transition 2 (Complete=2, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     value_is(vc, 1, start, "operation_key", "r_start_0");
     value_is(vc, 1, start, "transition-magic", "0:0;1:2:0:00000001-0000-8000-0000-000000000000");
     value_is(vc, 1, start, "call-id", "1");
@@ -76,7 +76,8 @@ static void only_its_own_dc_is_obeyed(void **state)
         g_autofree char *action = rsc_op(1, "r", "start", 0, 0, "3", "");
         g_autofree char *request = g_strdup_printf(
             "<m t='crmd' subt='request' reference='r' crm_task='lrm_invoke' crm_sys_to='lrmd' src='%s' "
-            "crm_sys_from='tengine' crm_host_to='node3'><crm_xml>%s</crm_xml></m>", name, action);
+            "crm_sys_from='tengine' crm_host_to='node3'><crm_xml>%s</crm_xml></m>",
+            name, action);
 
         vc_inject(vc, 3, name, request);
         vc_run(vc, 5000);
@@ -94,28 +95,28 @@ static void a_start_fails(void **state)
     poke(vc, 1);
     vc_run(vc, 5000);
     story_is(vc, "node1 Transition 1 aborted by cluster_property_set.poke 'create': Configuration change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Initiating start operation r_start_0 on node2\n"
-             "node2 Result of start operation for r on node2: error\n"
-             "node1 Transition 2 aborted by operation r_start_0 'start' on node2: Event failed\n"
-             "node1 Transition 2 action 1 (r_start_0 on node2): expected 'ok' but got 'error'\n"
-             "node1 Transition 2 (Complete=1, Pending=0, Fired=0, Skipped=0, Incomplete=1, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 3 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
-             "node1 Transition 3 aborted by status-2-1866208397 doing create "
-             "last-failure-r#start_0=1700000060: Transient attribute change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 Transition 3 aborted by status-2-3747554422 doing create "
-             "fail-count-r#start_0=INFINITY: Transient attribute change\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 4 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Initiating start operation r_start_0 on node2\n"
+                 "node2 Result of start operation for r on node2: error\n"
+                 "node1 Transition 2 aborted by operation r_start_0 'start' on node2: Event failed\n"
+                 "node1 Transition 2 action 1 (r_start_0 on node2): expected 'ok' but got 'error'\n"
+                 "node1 Transition 2 (Complete=1, Pending=0, Fired=0, Skipped=0, Incomplete=1, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 3 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n"
+                 "node1 Transition 3 aborted by status-2-1866208397 doing create "
+                 "last-failure-r#start_0=1700000060: Transient attribute change\n"
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 Transition 3 aborted by status-2-3747554422 doing create "
+                 "fail-count-r#start_0=INFINITY: Transient attribute change\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 4 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     assert_string_equal(vc_attribute(vc, "node2", "fail-count-r#start_0"), "INFINITY");
     assert_non_null(vc_attribute(vc, "node2", "last-failure-r#start_0"));
     value_is(vc, 1, "//lrm_rsc_op[@id='r_last_failure_0']", "rc-code", "1");
@@ -146,7 +147,8 @@ static void a_monitor_fails_later(void **state)
     vc_forget(vc);
     vc_monitor_result(vc, 2, "r", 7);
     vc_run(vc, 5000);
-    story_is(vc, "node2 Result of monitor operation for r on node2: not running\n"
+    story_is(vc,
+             "node2 Result of monitor operation for r on node2: not running\n"
              "node1 Transition 2 aborted by operation r_monitor_10000 'monitor' on node2: Change in "
              "recurring result\n"
              "node1 Transition 2 action 2 (r_monitor_10000 on node2): expected 'ok' but got 'not running'\n"
@@ -193,23 +195,23 @@ static void a_busy_node_does_not_stop_the_others(void **state)
     poke(vc, 1);
     vc_run(vc, 5000);
     story_is(vc, "node1 Transition 1 aborted by cluster_property_set.poke 'create': Configuration change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Initiating start operation a_start_0 on node3\n"
-             "node1 Initiating start operation c_start_0 on node2\n"
-             "node1 Initiating start operation d_start_0 locally on node1\n"
-             "node1 Result of start operation for d on node1: ok\n"
-             "node3 Result of start operation for a on node3: ok\n"
-             "node2 Result of start operation for c on node2: ok\n"
-             "node1 Transition 2 action 4 (d_start_0 on node1) confirmed: ok\n"
-             "node1 Transition 2 action 1 (a_start_0 on node3) confirmed: ok\n"
-             "node1 Transition 2 action 3 (c_start_0 on node2) confirmed: ok\n"
-             "node1 Initiating start operation b_start_0 on node3\n"
-             "node3 Result of start operation for b on node3: ok\n"
-             "node1 Transition 2 action 2 (b_start_0 on node3) confirmed: ok\n"
-             "node1 Transition 2 (Complete=4, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Initiating start operation a_start_0 on node3\n"
+                 "node1 Initiating start operation c_start_0 on node2\n"
+                 "node1 Initiating start operation d_start_0 locally on node1\n"
+                 "node1 Result of start operation for d on node1: ok\n"
+                 "node3 Result of start operation for a on node3: ok\n"
+                 "node2 Result of start operation for c on node2: ok\n"
+                 "node1 Transition 2 action 4 (d_start_0 on node1) confirmed: ok\n"
+                 "node1 Transition 2 action 1 (a_start_0 on node3) confirmed: ok\n"
+                 "node1 Transition 2 action 3 (c_start_0 on node2) confirmed: ok\n"
+                 "node1 Initiating start operation b_start_0 on node3\n"
+                 "node3 Result of start operation for b on node3: ok\n"
+                 "node1 Transition 2 action 2 (b_start_0 on node3) confirmed: ok\n"
+                 "node1 Transition 2 (Complete=4, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     g_string_free(graph, TRUE);
     vc_free(vc);
 }
@@ -226,8 +228,9 @@ static void a_start_waits_for_probes_of_virtual_machines(void **state)
                   "id='vm-meta'><nvpair id='vm-guest' name='remote-node' value='guest'/></meta_attributes>"
                   "</primitive>");
     vc_operation(vc, "vm", "monitor", 0, 2000);
-    assert_true(asprintf(&graph, "<synapse id='0'><action_set>%s</action_set><inputs/></synapse>"
-                                 "<synapse id='1'><action_set>%s</action_set><inputs/></synapse>",
+    assert_true(asprintf(&graph,
+                         "<synapse id='0'><action_set>%s</action_set><inputs/></synapse>"
+                         "<synapse id='1'><action_set>%s</action_set><inputs/></synapse>",
                          probe, start) > 0);
     vc_run(vc, MINUTE);
     vc_next_graph(vc, graph);
@@ -253,18 +256,18 @@ static void an_action_is_lost(void **state)
     poke(vc, 1);
     vc_run(vc, 79000);
     story_is(vc, "node1 Transition 1 aborted by cluster_property_set.poke 'create': Configuration change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Initiating start operation r_start_0 on node2\n");
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Initiating start operation r_start_0 on node2\n");
     vc_run(vc, 5000);
     story_is(vc, "node1 Transition 2 aborted: Action lost\n"
-             "node1 Transition 2 (Complete=1, Pending=0, Fired=0, Skipped=0, Incomplete=1, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 3 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 Transition 2 (Complete=1, Pending=0, Fired=0, Skipped=0, Incomplete=1, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 3 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     value_is(vc, 1, "//node_state[@id='2']//lrm_rsc_op[@id='r_last_failure_0']", "op-status", "2");
     vc_free(vc);
 }
@@ -280,8 +283,10 @@ static vcluster_t *change_while_r_starts(const char *first, const char *then)
     poke(vc, 1);
     vc_run(vc, 1000);
     vc_forget(vc);
-    assert_true(asprintf(&text, "<synapse id='0'><action_set>%s</action_set><inputs/></synapse>"
-                         "<synapse id='1'><action_set>%s</action_set><inputs/></synapse>", first, then) > 0);
+    assert_true(asprintf(&text,
+                         "<synapse id='0'><action_set>%s</action_set><inputs/></synapse>"
+                         "<synapse id='1'><action_set>%s</action_set><inputs/></synapse>",
+                         first, then) > 0);
     vc_next_graph(vc, text);
     free(text);
     poke(vc, 1);
@@ -296,17 +301,17 @@ static void an_action_under_way_goes_on_in_the_next_graph(void **state)
     vcluster_t *vc = change_while_r_starts(start, other);
 
     story_is(vc, "node1 Transition 2 aborted by poke-1 doing modify poke=3: Configuration change\n"
-             "node1 Transition 2 goes on as 3\n"
-             "node1 Transition 2 (Complete=0, Pending=1, Fired=0, Skipped=0, Incomplete=1, "
-             "Source=input): Stopped\n"
-             "node1 Initiating start operation s_start_0 on node2\n"
-             "node2 Result of start operation for s on node2: ok\n"
-             "node1 Transition 3 action 8 (s_start_0 on node2) confirmed: ok\n"
-             "node1 Result of start operation for r on node1: ok\n"
-             "node1 Transition 2 action 1 (r_start_0 on node1) confirmed: ok\n"
-             "node1 Transition 3 (Complete=2, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 Transition 2 goes on as 3\n"
+                 "node1 Transition 2 (Complete=0, Pending=1, Fired=0, Skipped=0, Incomplete=1, "
+                 "Source=input): Stopped\n"
+                 "node1 Initiating start operation s_start_0 on node2\n"
+                 "node2 Result of start operation for s on node2: ok\n"
+                 "node1 Transition 3 action 8 (s_start_0 on node2) confirmed: ok\n"
+                 "node1 Result of start operation for r on node1: ok\n"
+                 "node1 Transition 2 action 1 (r_start_0 on node1) confirmed: ok\n"
+                 "node1 Transition 3 (Complete=2, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     free(start);
     free(other);
     vc_free(vc);
@@ -318,20 +323,20 @@ static void a_start_that_is_not_wanted_ends_before_the_stop(void **state)
     vcluster_t *vc = change_while_r_starts(stop, other);
 
     story_is(vc, "node1 Transition 2 aborted by poke-1 doing modify poke=3: Configuration change\n"
-             "node1 Transition 2 goes on as 3\n"
-             "node1 Transition 2 (Complete=0, Pending=1, Fired=0, Skipped=0, Incomplete=1, "
-             "Source=input): Stopped\n"
-             "node1 Initiating start operation s_start_0 on node2\n"
-             "node2 Result of start operation for s on node2: ok\n"
-             "node1 Transition 3 action 8 (s_start_0 on node2) confirmed: ok\n"
-             "node1 Result of start operation for r on node1: ok\n"
-             "node1 Transition 2 action 1 (r_start_0 on node1) confirmed: ok\n"
-             "node1 Initiating stop operation r_stop_0 locally on node1\n"
-             "node1 Result of stop operation for r on node1: ok\n"
-             "node1 Transition 3 action 7 (r_stop_0 on node1) confirmed: ok\n"
-             "node1 Transition 3 (Complete=3, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 Transition 2 goes on as 3\n"
+                 "node1 Transition 2 (Complete=0, Pending=1, Fired=0, Skipped=0, Incomplete=1, "
+                 "Source=input): Stopped\n"
+                 "node1 Initiating start operation s_start_0 on node2\n"
+                 "node2 Result of start operation for s on node2: ok\n"
+                 "node1 Transition 3 action 8 (s_start_0 on node2) confirmed: ok\n"
+                 "node1 Result of start operation for r on node1: ok\n"
+                 "node1 Transition 2 action 1 (r_start_0 on node1) confirmed: ok\n"
+                 "node1 Initiating stop operation r_stop_0 locally on node1\n"
+                 "node1 Result of stop operation for r on node1: ok\n"
+                 "node1 Transition 3 action 7 (r_stop_0 on node1) confirmed: ok\n"
+                 "node1 Transition 3 (Complete=3, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     free(stop);
     free(other);
     vc_free(vc);
@@ -350,15 +355,15 @@ static void a_change_aborts_the_transition(void **state)
     poke(vc, 1);
     vc_run(vc, 5000);
     story_is(vc, "node1 Transition 2 aborted by poke-1 doing modify poke=3: Configuration change\n"
-             "node1 Result of start operation for r on node1: ok\n"
-             "node1 Transition 2 action 1 (r_start_0 on node1) confirmed: ok\n"
-             "node1 Transition 2 (Complete=1, Pending=0, Fired=0, Skipped=1, Incomplete=1, "
-             "Source=input): Stopped\n"
-             "node1 S_TRANSITION_ENGINE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 4 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 Result of start operation for r on node1: ok\n"
+                 "node1 Transition 2 action 1 (r_start_0 on node1) confirmed: ok\n"
+                 "node1 Transition 2 (Complete=1, Pending=0, Fired=0, Skipped=1, Incomplete=1, "
+                 "Source=input): Stopped\n"
+                 "node1 S_TRANSITION_ENGINE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 4 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     vc_free(vc);
 }
 
@@ -374,17 +379,17 @@ static void a_node_dies_with_an_action_pending(void **state)
     vc_crash(vc, 3);
     vc_run(vc, 5000);
     story_is(vc, "node1 Transition 2 aborted: Node failure\n"
-             "node1 Transition 2 aborted: Node failure\n"
-             "node1 Transition 2 aborted: Node failure\n"
-             "node1 Transition 2 aborted by deletion of "
-             "/cib/status/node_state[@id='3']/transient_attributes[@id='3']: Transient attribute change\n"
-             "node1 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=2, Incomplete=0, "
-             "Source=input): Stopped\n"
-             "node1 S_TRANSITION_ENGINE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 3 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 Transition 2 aborted: Node failure\n"
+                 "node1 Transition 2 aborted: Node failure\n"
+                 "node1 Transition 2 aborted by deletion of "
+                 "/cib/status/node_state[@id='3']/transient_attributes[@id='3']: Transient attribute change\n"
+                 "node1 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=2, Incomplete=0, "
+                 "Source=input): Stopped\n"
+                 "node1 S_TRANSITION_ENGINE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 3 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     vc_free(vc);
 }
 
@@ -393,15 +398,16 @@ static void the_scheduler_sees_all_our_writes(void **state)
     vcluster_t *vc = cluster_of(3);
     unsigned calls = vc_scheduler_calls(vc);
 
-    vc_cib_modify(vc, 2, "nodes", "<node id='2'><instance_attributes id='nodes-2'>"
+    vc_cib_modify(vc, 2, "nodes",
+                  "<node id='2'><instance_attributes id='nodes-2'>"
                   "<nvpair id='nodes-2-standby' name='standby' value='on'/></instance_attributes></node>");
     vc_run(vc, 3000);
     story_is(vc, "node1 Transition 1 aborted by instance_attributes.nodes-2 'create': Configuration change\n"
-             "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
-             "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
-             "node1 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
-             "Source=input): Complete\n"
-             "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
+                 "node1 S_IDLE -> S_POLICY_ENGINE (I_PE_CALC)\n"
+                 "node1 S_POLICY_ENGINE -> S_TRANSITION_ENGINE (I_PE_SUCCESS)\n"
+                 "node1 Transition 2 (Complete=0, Pending=0, Fired=0, Skipped=0, Incomplete=0, "
+                 "Source=input): Complete\n"
+                 "node1 S_TRANSITION_ENGINE -> S_IDLE (I_TE_SUCCESS)\n");
     assert_int_equal(vc_scheduler_calls(vc), calls + 1);
     vc_free(vc);
 }

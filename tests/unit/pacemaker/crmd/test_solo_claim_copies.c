@@ -99,9 +99,10 @@ static void a_fencing_without_a_dc_releases_the_claims_of_its_target(void **stat
 {
     void (*const beginnings[])(void) = {begin_pending, begin_member};
 
-    EACH(begin, beginnings) {
+    for_each(begin, beginnings) {
         (*begin)();
-        store(ON_NODE3 "<claim id='b' rsc='r' node='node2'/><claim id='m' rsc='s' node='node3' from='node2'/>");
+        store(ON_NODE3
+              "<claim id='b' rsc='r' node='node2'/><claim id='m' rsc='s' node='node3' from='node2'/>");
         hear_of_fencing((struct crmd_fence_event){.target = "node2", .executioner = "node1"});
         assert_true(cib_has("//claims[@dc=2]/claim[@id='b'][@released]"));
         assert_int_equal(matches(solo.cib, "//claim[@released]"), 1);
@@ -125,7 +126,7 @@ static void a_release_at_any_step_of_a_takeover_outlasts_it(void **state)
 {
     static const char *const steps[] = {"S_ELECTION", "S_INTEGRATION", "S_FINALIZE_JOIN"};
 
-    EACH(step, steps) {
+    for_each(step, steps) {
         begin_member();
         store(ON_NODE3);
         node_vanishes(3);
@@ -159,6 +160,7 @@ static void a_claim_counts_again_if_the_cib_has_lost_its_release(void **state)
 {
     begin_dc();
     store(ON_NODE3);
+    decide();
     hear_of_fencing((struct crmd_fence_event){.target = "node3"});
     cib_delete("//claim[@released]");
     node2_joins_with(ON_NODE3);
@@ -264,9 +266,11 @@ static void releases_are_kept_for_a_lost_node_and_do_not_pile_up_otherwise(void 
 
 static void refresh_on_node3(const char *rsc)
 {
-    XML_AUTO xmlNode *request =
-        xml_parse(text("<m t='crmd' subt='request' reference='r' crm_task='lrm_delete' crm_sys_to='crmd'>"
-                       "<crm_xml><rsc_op on_node='node3' mode='cib'><primitive id='%s'/></rsc_op></crm_xml></m>", rsc), NULL);
+    XML_AUTO xmlNode *request = xml_parse(
+        text("<m t='crmd' subt='request' reference='r' crm_task='lrm_delete' crm_sys_to='crmd'>"
+             "<crm_xml><rsc_op on_node='node3' mode='cib'><primitive id='%s'/></rsc_op></crm_xml></m>",
+             rsc),
+        NULL);
 
     crmd_ipc_request(solo.core, "client", request);
     settle();
@@ -276,7 +280,7 @@ static void an_order_releases_only_its_resource_on_its_node(void **state)
 {
     void (*const beginnings[])(void) = {begin_pending, begin_member};
 
-    EACH(begin, beginnings) {
+    for_each(begin, beginnings) {
         (*begin)();
         store("<claim id='a' rsc='r:0' node='node3'/><claim id='b' rsc='r:1' node='node3'/>"
               "<claim id='other-node' rsc='r:0' node='node2'/><claim id='other-rsc' rsc='rr' node='node3'/>");

@@ -21,7 +21,8 @@ static void run(const char *task, const char *node)
 /* Of an earlier DC. */
 static void store_claim(const char *node, int transition, const char *more)
 {
-    cib_modify("status", text("<claims><claim id='old-%s' rsc='r' node='%s' transition='%d' %s/></claims>", node, node, transition, more));
+    cib_modify("status", text("<claims><claim id='old-%s' rsc='r' node='%s' transition='%d' %s/></claims>",
+                              node, node, transition, more));
     decide();
 }
 
@@ -39,7 +40,7 @@ static void nothing_is_activated_before_the_cib_has_its_claim(void **state)
         {{.task = "start", .node = "node3", .agent = "class='ocf' provider='own' type='remote'"}, ""},
     };
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_dc();
         run("start", "node3"); /* the claim of an earlier transition does not do */
         plan_op(c->op);
@@ -63,7 +64,7 @@ static void what_cannot_run_twice_is_not_claimed(void **state)
         {.task = "migrate_to", .node = "node3"}, /* without a target */
     };
 
-    EACH(op, harmless) {
+    for_each(op, harmless) {
         begin_dc();
         plan_op(*op);
         decide();
@@ -108,7 +109,8 @@ static void a_claim_that_only_a_member_remembers_allows_no_start(void **state)
     decide();
     hear_request(2, 1);
     hear_request(2, 1);
-    hear_confirmation(2, text("<claims><claim id='a' rsc='r' node='far' transition='%d'/></claims>", solo.transition));
+    hear_confirmation(
+        2, text("<claims><claim id='a' rsc='r' node='far' transition='%d'/></claims>", solo.transition));
     finish(1, OCF_OK);
     assert_true(sent("start") && cib_has(CLAIM "[@node='far']"));
 }
@@ -167,7 +169,7 @@ static void what_the_history_shows_is_claimed_once(void **state)
         {{.task = "start", .more = "migrate_target='node3'"}, 1, 0, 0},
     };
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         struct op found = c->op;
 
         begin_dc();
@@ -229,7 +231,7 @@ static void only_proof_releases_a_claim(void **state)
         {{.task = "notify"}, true, true},
     };
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         struct op evidence = c->op;
 
         begin_dc();
@@ -264,7 +266,8 @@ static void a_stored_result_releases_only_if_it_is_later_and_does_not_recur(void
             node_vanishes(3);
             store_claim("node3", 5, "");
             assert_true(solo.transition >= 15); /* the last DC may have gone further than the CIB shows */
-            record("monitor", "node3", .rc = OCF_NOT_RUNNING, .interval = interval, .transition = transition, .uuid = OTHER_UUID);
+            record("monitor", "node3", .rc = OCF_NOT_RUNNING, .interval = interval, .transition = transition,
+                   .uuid = OTHER_UUID);
             assert_int_equal(input_has("//claim"), transition <= 5 || interval > 0);
             assert_int_equal(cib_has(CLAIM), transition <= 5 || interval > 0);
         }
@@ -276,7 +279,8 @@ static void a_history_that_a_node_brings_is_believed_only_if_one_dc_numbered_bot
 {
     for (int own_claim = 0; own_claim <= 1; own_claim++) {
         for (int own_stop = 0; own_stop <= 1; own_stop++) {
-            struct op result = {.task = "stop", .node = "node3", .transition = 50, .uuid = own_stop ? OWN_UUID : OTHER_UUID};
+            struct op result = {
+                .task = "stop", .node = "node3", .transition = 50, .uuid = own_stop ? OWN_UUID : OTHER_UUID};
 
             begin_dc();
             if (own_claim) {
@@ -377,7 +381,7 @@ static void only_an_answer_of_the_source_ends_a_migration(void **state)
         {{.task = "monitor", .node = "node2", .interval = 10}, false},
     };
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_migration();
         plan_op(c->op);
         decide();
@@ -427,7 +431,7 @@ static void the_fencing_of_a_source_aborts_unless_the_target_is_stopped_afterwar
         {{.task = "monitor", .node = "node3", .after = 1}, false},
     };
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_migration();
         store_claim("node1", 5, "from='node3'"); /* another source does not matter */
         node_vanishes(2);
@@ -477,7 +481,8 @@ static void only_the_misnamed_claim_is_renamed_or_dropped(void **state)
         store_claim("node3", 5, "role='Promoted'");
         run("start", "node3");
         solo.graph_children = text("<misnamed_claim id='x'/><misnamed_claim id='x' rsc='r' node='node3'/>"
-                                   "<misnamed_claim id='old-node3' rsc='r' node='node3' %s/>", renamed ? "name='s'" : "");
+                                   "<misnamed_claim id='old-node3' rsc='r' node='node3' %s/>",
+                                   renamed ? "name='s'" : "");
         decide();
         assert_true(cib_has(ON_NODE3 "[not(@role)]"));
         assert_int_equal(cib_has(CLAIM "[@rsc='s'][@role='Promoted'][@transition=5]"), renamed);

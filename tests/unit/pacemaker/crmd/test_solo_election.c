@@ -79,7 +79,7 @@ static void the_loser_neither_leads_nor_follows_its_former_dc(void **state)
 {
     void (*const beginnings[])(void) = {accept_an_offer, begin_member, begin_elected, begin_dc};
 
-    EACH(begin, beginnings) {
+    for_each(begin, beginnings) {
         (*begin)();
         bool was_dc = crmd_is_dc(solo.core);
 
@@ -148,7 +148,7 @@ static void a_loser_keeps_quiet_for_two_seconds_or_until_its_dc_is_lost(void **s
         bool concedes;
     } cases[] = {{2000, 4, true}, {3000, 4, false}, {0, 2, false}};
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_pending();
         node_comes(4);
         hear_vote(2, BETTER);
@@ -177,9 +177,12 @@ static void the_winner_describes_the_cluster_and_never_renames_it(void **state)
     static const struct {
         const char *configured, *of_corosync, *name;
         bool watchdog;
-    } cases[] = {{NULL, "ring", "ring", true}, {"own", "ring", "own", false}, {NULL, "", NULL, false}, {NULL, NULL, NULL, false}};
+    } cases[] = {{NULL, "ring", "ring", true},
+                 {"own", "ring", "own", false},
+                 {NULL, "", NULL, false},
+                 {NULL, NULL, NULL, false}};
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_pending();
         solo.cluster_name = c->of_corosync;
         solo.watchdog = c->watchdog;
@@ -210,10 +213,11 @@ static void date_rules_of_options_are_in_local_time(void **state)
     for (int hours_east = 0; hours_east <= 1; hours_east++) {
         begin_pending();
         solo.utc_offset = hours_east * 3600;
-        cib_modify("crm_config", "<cluster_property_set id='night'><rule id='r' score='1'>"
-                                 "<date_expression id='e' operation='date_spec'><date_spec id='d' hours='23'/>"
-                                 "</date_expression></rule><nvpair id='n' name='election-timeout' value='7s'/>"
-                                 "</cluster_property_set>");
+        cib_modify("crm_config",
+                   "<cluster_property_set id='night'><rule id='r' score='1'>"
+                   "<date_expression id='e' operation='date_spec'><date_spec id='d' hours='23'/>"
+                   "</date_expression></rule><nvpair id='n' name='election-timeout' value='7s'/>"
+                   "</cluster_property_set>");
         hear_vote(2, WORSE);
         assert_int_equal(solo.timers[CRMD_TIMER_ELECTION], hours_east ? 7000 : 120000);
     }
@@ -238,7 +242,7 @@ static void it_waits_until_every_configured_node_has_announced_itself(void **sta
 {
     static const unsigned node_lists[] = {0, 1, 3, 7};
 
-    EACH(configured, node_lists) {
+    for_each(configured, node_lists) {
         for (unsigned announced = 0; announced <= 7; announced++) {
             begin_pending();
             configure_and_announce(*configured, announced);
@@ -290,7 +294,7 @@ static void old_announcements_call_no_election(void **state)
 {
     void (*const beginnings[])(void) = {begin_pending, accept_an_offer};
 
-    EACH(begin, beginnings) {
+    for_each(begin, beginnings) {
         (*begin)();
         configure_and_announce(7, 7);
         hear_vote(3, BETTER);

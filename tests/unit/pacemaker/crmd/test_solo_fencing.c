@@ -83,9 +83,10 @@ static void an_incomplete_action_fences_nobody(void **state)
     };
 
     lose_node3();
-    EACH(action, actions) {
+    for_each(action, actions) {
         solo.graph_children = text("<synapse id='9'><action_set><crm_event id='9' operation='stonith' %s"
-                                   "</crm_event></action_set></synapse>", *action);
+                                   "</crm_event></action_set></synapse>",
+                                   *action);
         plan("start", "node2", .after = 9);
         decide();
         assert_false(did("fence") || sent("start"));
@@ -109,7 +110,7 @@ static void a_request_that_cannot_be_sent_is_retried_like_a_failed_one(void **st
 
 static void a_failed_fencing_starts_nothing_elsewhere(void **state)
 {
-    EACH(outcome, outcomes) {
+    for_each(outcome, outcomes) {
         lose_node3();
         request_fencing();
         assert_false(sent("start"));
@@ -206,12 +207,13 @@ static void an_unfenced_node_is_not_taken_for_down(void **state)
 {
     static const char *const nodes[] = {"node3", "far"};
 
-    EACH(node, nodes) {
+    for_each(node, nodes) {
         const char *attribute = text("attribute[@node='%s'][@remote=%d]", *node, same_text(*node, "far"));
 
         begin_dc();
         add_remote_node();
-        plan("stonith", *node, .meta = "CRM_meta_stonith_action='on' CRM_meta_digests_all='a' CRM_meta_digests_secure='s'");
+        plan("stonith", *node,
+             .meta = "CRM_meta_stonith_action='on' CRM_meta_digests_all='a' CRM_meta_digests_secure='s'");
         decide();
         succeed();
         notify(.target = *node, .action = "on");
@@ -260,7 +262,8 @@ static void a_node_is_assumed_unused_only_if_unseen_and_without_a_device(void **
         for (int device = 0; device <= 1; device++) {
             begin_dc();
             add_remote_node();
-            plan("stonith", "far", .meta = unseen ? "CRM_meta_stonith_action='off' CRM_meta_unseen='true'" : NULL);
+            plan("stonith", "far",
+                 .meta = unseen ? "CRM_meta_stonith_action='off' CRM_meta_unseen='true'" : NULL);
             plan("stop", "node2");
             plan("start", "node2", .after = 2);
             decide();
@@ -348,7 +351,7 @@ static void a_lost_fencer_does_not_lift_the_limit_of_attempts(void **state)
 {
     static const char *const nodes[] = {"node2", "node3"};
 
-    EACH(exhausted, nodes) {
+    for_each(exhausted, nodes) {
         lose_node3();
         set_option("stonith-max-attempts", "2");
         assert_true(is_retried_after_a_failure("node2") && is_retried_after_a_failure("node3"));
@@ -549,12 +552,13 @@ static void a_deposed_dc_does_not_erase_a_node_that_is_back(void **state)
 
 static void only_a_success_for_the_present_life_takes_a_node_down(void **state)
 {
-    EACH(outcome, outcomes) {
+    for_each(outcome, outcomes) {
         for (int returned = 0; returned <= 1; returned++) {
             bool down = outcome->success && !returned;
 
             begin_dc();
-            notify(.target = "node3", .exit_status = outcome->exit_status, .status = outcome->status, .target_joined = returned);
+            notify(.target = "node3", .exit_status = outcome->exit_status, .status = outcome->status,
+                   .target_joined = returned);
             assert_int_equal(is_recorded_as_fenced(3), down);
             new_ring();
             assert_int_equal(cib_has("//node_state[@id=3][@in_ccm='false'][@crmd='offline']"), down);
@@ -575,7 +579,7 @@ static void only_the_fencing_of_another_client_aborts_the_transition(void **stat
         {{.target = NULL}, false},
     };
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         lose_node3();
         request_fencing();
         hear_of_fencing(c->event);
@@ -614,7 +618,8 @@ static void a_fencing_is_alerted(void **state)
 
 static void give_history(unsigned node)
 {
-    cib_modify("status", text("<node_state id='%u' uname='node%u'><lrm id='%u'/></node_state>", node, node, node));
+    cib_modify("status",
+               text("<node_state id='%u' uname='node%u'><lrm id='%u'/></node_state>", node, node, node));
 }
 
 static void a_fencing_that_no_dc_records_is_not_lost(void **state)
@@ -625,12 +630,12 @@ static void a_fencing_that_no_dc_records_is_not_lost(void **state)
         const char *executioner;
         bool at_once, at_takeover;
     } cases[] = {
-        {begin_member, 2, "node1", true, true},  {begin_member, 2, "node3", false, true},
-        {begin_pending, 3, "node1", true, true}, {begin_pending, 3, "node2", false, true},
+        {begin_member, 2, "node1", true, true},   {begin_member, 2, "node3", false, true},
+        {begin_pending, 3, "node1", true, true},  {begin_pending, 3, "node2", false, true},
         {begin_member, 3, "node1", false, false},
     };
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         c->begin();
         give_history(c->target);
         notify(.target = text("node%u", c->target), .executioner = c->executioner);
@@ -700,12 +705,14 @@ static void a_fenced_node_stays_down_unless_it_has_just_started(void **state)
         int exit_status;
         const char *reaction, *effect;
     } cases[] = {
-        {true, 59999, CRM_EX_OK, "panic", "quit[@status=75]"}, {true, 60000, CRM_EX_OK, "panic", "panic"},
-        {true, 60000, CRM_EX_OK, "stop", "quit[@status=100]"}, {false, 0, CRM_EX_OK, "stop", "quit[@status=100]"},
+        {true, 59999, CRM_EX_OK, "panic", "quit[@status=75]"},
+        {true, 60000, CRM_EX_OK, "panic", "panic"},
+        {true, 60000, CRM_EX_OK, "stop", "quit[@status=100]"},
+        {false, 0, CRM_EX_OK, "stop", "quit[@status=100]"},
         {true, 60000, CRM_EX_ERROR, "stop", NULL},
     };
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         start_with((struct crmd_settings){.first_life = c->first_life});
         set_option("fence-reaction", c->reaction);
         solo.now_ms = c->age_ms;

@@ -28,7 +28,8 @@ static void no_step_begins_before_all_nodes_have_done_the_last(void **state)
 {
     begin_elected();
     assert_int_equal(times("join_offer[@crm_feature_set='3.16.1'][@dc-leaving='false'][@quorate-follows]"
-                           "[@sbd-recorded]"), 3);
+                           "[@sbd-recorded]"),
+                     3);
     hold("cib_sync");
     hear_request(2, OLDER);
     assert_false(did("cib_sync"));
@@ -253,7 +254,7 @@ static void an_unfit_node_is_refused_and_the_others_go_on(void **state)
         {"crm_feature_set='3.16.1'", "", false},      {"", OLD_CIB, false},
     };
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_elected();
         hear_request(2, OLDER);
         hear_request_with(3, c->attributes, c->cib);
@@ -307,7 +308,7 @@ static void a_node_that_another_saw_vanish_is_fenced_but_not_twice(void **state)
     static const unsigned left[] = {4, 5, 7, UINT32_MAX - 1, UINT32_MAX};
 
     begin_pending();
-    EACH(id, left) {
+    for_each(id, left) {
         node_comes(*id);
         node_leaves(*id);
     }
@@ -328,16 +329,17 @@ static void a_node_that_another_saw_vanish_is_fenced_but_not_twice(void **state)
 /* A version has three digits here: admin_epoch, epoch and num_updates. */
 static void offer_version(unsigned from, int version)
 {
-    hear_request_with(from, "crm_feature_set='3.16.1'",
-                      text("<crm_xml><generation_tuple admin_epoch='%d' epoch='%d' num_updates='%d'/></crm_xml>",
-                           version / 100, version / 10 % 10, version % 10));
+    hear_request_with(
+        from, "crm_feature_set='3.16.1'",
+        text("<crm_xml><generation_tuple admin_epoch='%d' epoch='%d' num_updates='%d'/></crm_xml>",
+             version / 100, version / 10 % 10, version % 10));
 }
 
 static void the_newest_cib_wins_and_that_of_the_dc_among_equals(void **state)
 {
     static const int versions[] = {199, 219, 221, 222, 223, 230, 300};
 
-    EACH(version, versions) {
+    for_each(version, versions) {
         for (unsigned first = 1; first <= 2; first++) {
             begin_pending();
             hold("join_request");
@@ -375,7 +377,7 @@ static void the_cib_of_a_newcomer_does_not_erase_the_history_of_members(void **s
         bool all_join_again;
     } cases[] = {{NEWER, 0, false}, {NEWER - 1, 0, true}, {NEWER, -EIO, true}};
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         newcomer_seems_newer();
         xml_set_int(solo.cib, "epoch", c->epoch_now);
         answer(c->rc);
@@ -410,7 +412,7 @@ static void a_version_that_outlives_its_round_decides_nothing(void **state)
 {
     void (*const interruptions[])(void) = {lose_election, node2_announces, reach_the_next_round};
 
-    EACH(interrupt, interruptions) {
+    for_each(interrupt, interruptions) {
         newcomer_seems_newer();
         (*interrupt)();
         forget();
@@ -426,7 +428,7 @@ static void only_the_requested_replacement_of_the_cib_is_no_news(void **state)
         bool synced, news;
     } cases[] = {{NEWER, false, false}, {NEWER, true, true}, {OLDER, false, true}};
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_elected();
         hold("cib_sync");
         all_request(NEWER); /* a round that is given up */
@@ -496,7 +498,7 @@ static void a_failing_sync_welcomes_nobody_and_backs_off(void **state)
     static const unsigned pauses_s[] = {0, 0, 1, 2, 4, 8, 16, 30, 30};
 
     begin_elected();
-    EACH(pause_s, pauses_s) {
+    for_each(pause_s, pauses_s) {
         sync_ends(-ETIME);
         assert_false(did("join_ack_nack"));
         assert_int_equal(solo.timers[CRMD_TIMER_JOIN_RETRY], *pause_s * 1000);
@@ -527,7 +529,7 @@ static void the_end_of_a_pause_wins_no_election(void **state)
 {
     void (*const interruptions[])(void) = {begin_election, lose_election, node2_announces};
 
-    EACH(interrupt, interruptions) {
+    for_each(interrupt, interruptions) {
         begin_pause();
         (*interrupt)();
         forget();
@@ -567,7 +569,7 @@ static void a_node_with_an_unusable_cib_does_not_block_the_cluster(void **state)
 {
     static const int errors[] = {-PCMK_ERR_SCHEMA_VALIDATION, -EPROTONOSUPPORT, -PCMK_ERR_OLD_DATA};
 
-    EACH(rc, errors) {
+    for_each(rc, errors) {
         begin_elected();
         sync_ends(*rc);
         all_request(NEWER);
@@ -576,7 +578,8 @@ static void a_node_with_an_unusable_cib_does_not_block_the_cluster(void **state)
 }
 
 /* The best CIB has a feature set that the nodes cannot take. The DC needs these calls to spread it. */
-static const char *const lowering[] = {"cib_sync[@host='node3']", VERSION_QUERY, "cib_modify[cib]", "cib_sync[@host='node1']"};
+static const char *const lowering[] = {"cib_sync[@host='node3']", VERSION_QUERY, "cib_modify[cib]",
+                                       "cib_sync[@host='node1']"};
 
 static void lower_feature_set_until(const char *step)
 {
@@ -590,7 +593,7 @@ static void lower_feature_set_until(const char *step)
 
 static void nobody_is_welcomed_before_all_can_take_the_cib(void **state)
 {
-    EACH(step, lowering) {
+    for_each(step, lowering) {
         lower_feature_set_until(*step);
         answer(0);
         assert_true(cib_has("/cib[@crm_feature_set='3.16.1']"));
@@ -643,7 +646,8 @@ static void the_dc_waits_for_its_own_confirmation_and_stores_its_present_history
     hold("join_confirm");
     complete_join();
     assert_state("S_FINALIZE_JOIN");
-    hear(1, "join_confirm", "join_id='1'", text("<crm_xml>%s</crm_xml>", history_text(OP(.task = "start", .node = "node1"))));
+    hear(1, "join_confirm", "join_id='1'",
+         text("<crm_xml>%s</crm_xml>", history_text(OP(.task = "start", .node = "node1"))));
     assert_true(input_has("//lrm[@id=1][not(.//lrm_rsc_op)]"));
 }
 

@@ -55,7 +55,7 @@ static void an_offer_without_a_valid_round_makes_no_dc(void **state)
         bool valid;
     } cases[] = {{"0", true}, {"2147483647", true}, {"-1", false}, {"2147483648", false}, {"x", false}};
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_pending();
         hear(2, "join_offer", text("join_id='%s'", c->round), "");
         assert_int_equal(did("join_request[@join_id='%s']", c->round), c->valid);
@@ -68,9 +68,10 @@ static void a_dc_of_an_unknown_generation_is_not_followed(void **state)
     static const struct {
         const char *feature_set;
         bool followed;
-    } cases[] = {{"3.20.9", true}, {"3.9.0", true}, {"3.21.0", false}, {"4.0.0", false}, {"2.0.0", false}, {"3", false}};
+    } cases[] = {{"3.20.9", true}, {"3.9.0", true},  {"3.21.0", false},
+                 {"4.0.0", false}, {"2.0.0", false}, {"3", false}};
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_pending();
         hear(2, "join_offer", text("join_id='1' crm_feature_set='%s'", c->feature_set), "");
         assert_int_equal(did("join_request"), c->followed);
@@ -153,9 +154,12 @@ static void the_feature_set_is_lowered_only_for_an_older_upstream_dc(void **stat
     static const struct {
         const char *before, *offer, *after;
         unsigned queries;
-    } cases[] = {{"3.19.0", "", "3.16.1", 3}, {"3.19.0", AS_QUORATE, "3.19.0", 1}, {"3.16.1", "", "3.16.1", 1}, {"3.10.0", "", "3.10.0", 1}};
+    } cases[] = {{"3.19.0", "", "3.16.1", 3},
+                 {"3.19.0", AS_QUORATE, "3.19.0", 1},
+                 {"3.16.1", "", "3.16.1", 1},
+                 {"3.10.0", "", "3.10.0", 1}};
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_pending();
         xml_set(solo.cib, "crm_feature_set", c->before);
         hear_offer(2, c->offer);
@@ -169,7 +173,7 @@ static void a_failure_to_lower_it_does_not_block_the_join(void **state)
 {
     const char *const steps[] = {text(VERSION_QUERY "[@options=%d]", CIB_SCOPE_LOCAL), "cib_modify[cib]"};
 
-    EACH(step, steps) {
+    for_each(step, steps) {
         begin_pending();
         xml_set(solo.cib, "crm_feature_set", "3.19.0");
         hold(*step);
@@ -188,9 +192,10 @@ static void a_refused_node_stays_down_unless_the_reason_may_pass(void **state)
     static const struct {
         const char *dc;
         int status;
-    } cases[] = {{"version='3.16.1'", CRM_EX_ERROR}, {"version='3.19.6'", CRM_EX_FATAL}, {AS_QUORATE, CRM_EX_FATAL}};
+    } cases[] = {
+        {"version='3.16.1'", CRM_EX_ERROR}, {"version='3.19.6'", CRM_EX_FATAL}, {AS_QUORATE, CRM_EX_FATAL}};
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_pending();
         hear_offer(2, c->dc);
         hear(2, "join_ack_nack", text("join_id='1' join_ack_nack='false' %s", c->dc), "");

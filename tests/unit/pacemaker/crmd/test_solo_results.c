@@ -25,9 +25,10 @@ static void only_the_expected_result_lets_the_transition_go_on(void **state)
     static const struct {
         int target_rc, rc;
         bool expected;
-    } cases[] = {{0, 0, true}, {0, 1, false}, {7, 7, true}, {7, 0, false}, {0, 190, true}, {8, 191, true}, {0, 191, false}, {8, 190, false}};
+    } cases[] = {{0, 0, true},   {0, 1, false},  {7, 7, true},    {7, 0, false},
+                 {0, 190, true}, {8, 191, true}, {0, 191, false}, {8, 190, false}};
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_with(OP(.task = "monitor", .node = "node2", .interval = 10, .target_rc = c->target_rc));
         finish(1, c->rc);
         assert_int_equal(sent("notify"), c->expected);
@@ -51,7 +52,7 @@ static void a_failure_skips_all_but_more_urgent_actions(void **state)
         bool runs;
     } priorities[] = {{5, 5, false}, {5, 6, true}, {1000000, 999999, false}, {1000000, 1000000, true}};
 
-    EACH(priority, priorities) {
+    for_each(priority, priorities) {
         begin_dc();
         plan("stop", "node2", .priority = priority->failed);
         plan("stop", "node3", .rsc = "other");
@@ -77,7 +78,7 @@ static void the_result_of_another_request_confirms_nothing_and_aborts(void **sta
         {.action = 1, .transition = 0, .status = EXEC_CANCELLED},
     };
 
-    EACH(other, others) {
+    for_each(other, others) {
         struct op result = *other;
 
         begin_with(OP(.task = "stop", .node = "node2"));
@@ -95,7 +96,8 @@ static void the_result_of_another_request_confirms_nothing_and_aborts(void **sta
 static void a_pending_or_repeated_result_changes_nothing(void **state)
 {
     begin_with(OP(.task = "stop", .node = "node2"));
-    record("stop", "node2", .action = 1, .transition = solo.transition, .status = EXEC_PENDING, .rc = OCF_UNKNOWN);
+    record("stop", "node2", .action = 1, .transition = solo.transition, .status = EXEC_PENDING,
+           .rc = OCF_UNKNOWN);
     assert_false(sent("notify"));
     finish(1, OCF_OK);
     finish(1, OCF_UNKNOWN_ERROR);
@@ -118,7 +120,7 @@ static void a_monitor_that_fails_during_its_transition_is_noticed_once(void **st
         {OCF_OK, EXEC_DONE, "", false, false},
     };
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_with(OP(.task = "monitor", .node = "node2", .interval = 10, .meta = c->meta));
         finish(1, OCF_OK);
         solo.planned[1].status = c->status;
@@ -194,7 +196,7 @@ static void each_kind_of_failure_has_its_weight(void **state)
     };
 
     begin_dc();
-    EACH(c, cases) {
+    for_each(c, cases) {
         const char *name = text("r#%s_%d", c->task, c->interval);
 
         solo.graph_attributes = c->graph;
@@ -230,7 +232,8 @@ static void an_injected_failure_is_counted_once_for_each_call(void **state)
 {
     begin_dc();
     for (unsigned calls = 1; calls <= 2; calls++) {
-        const char *result = direct_answer(OP(.task = "asyncmon", .node = "node2", .transition = -1, .rc = 1));
+        const char *result =
+            direct_answer(OP(.task = "asyncmon", .node = "node2", .transition = -1, .rc = 1));
 
         hear(2, "lrm_invoke", TO_ENGINE, result);
         hear(2, "lrm_invoke", TO_ENGINE, result);
@@ -276,12 +279,13 @@ static void a_damaged_result_is_not_counted(void **state)
         {"operation_key='r' transition-key='1:-1:0:" OWN_UUID "'", true},
     };
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_dc();
         hear(2, "lrm_invoke", TO_ENGINE,
              text("<crm_xml><node_state id='2'><lrm><lrm_resources><lrm_resource>"
                   "<lrm_rsc_op id='x' rc-code='1' op-status='0' %s/>"
-                  "</lrm_resource></lrm_resources></lrm></node_state></crm_xml>", c->attributes));
+                  "</lrm_resource></lrm_resources></lrm></node_state></crm_xml>",
+                  c->attributes));
         assert_int_equal(did("pe_calc"), c->aborts);
         assert_false(did("attribute"));
     }
@@ -303,7 +307,7 @@ static void only_an_unexecuted_probe_of_an_earlier_dc_is_repeated(void **state)
         {OTHER_UUID, "", false, false},
     };
 
-    EACH(c, cases) {
+    for_each(c, cases) {
         begin_dc();
         record("stop", "node2", .rsc = "other");
         if (c->started_since) {
@@ -328,11 +332,12 @@ static void a_history_without_a_name_is_neither_erased_nor_claimed(void **state)
         "<node_state id='2'><lrm id='2'><lrm_resources><lrm_resource>",
     };
 
-    EACH(beginning, states) {
+    for_each(beginning, states) {
         begin_dc();
         cib_modify("status", text("%s<lrm_rsc_op id='o' operation='monitor' op-status='0' rc-code='1' "
                                   "transition-magic='m' not-executed='m'/>"
-                                  "</lrm_resource></lrm_resources></lrm></node_state>", *beginning));
+                                  "</lrm_resource></lrm_resources></lrm></node_state>",
+                                  *beginning));
         decide();
         assert_false(did("cib_delete | cib_modify"));
     }
@@ -352,9 +357,10 @@ static void the_shutdown_request_of_a_remote_node_ends_with_the_controller_of_it
         if (host == LOST) {
             node_vanishes(2);
         }
-        cib_modify("status", "<node_state id='far'><transient_attributes id='far'><instance_attributes id='a'>"
-                             "<nvpair id='n' name='shutdown' value='5'/>"
-                             "</instance_attributes></transient_attributes></node_state>");
+        cib_modify("status",
+                   "<node_state id='far'><transient_attributes id='far'><instance_attributes id='a'>"
+                   "<nvpair id='n' name='shutdown' value='5'/>"
+                   "</instance_attributes></transient_attributes></node_state>");
         assert_int_equal(input_has("//nvpair[@name='shutdown']"), host == RUNS);
     }
 }
