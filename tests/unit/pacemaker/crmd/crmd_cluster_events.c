@@ -46,7 +46,7 @@ bool vc_reachable(const struct vnode *a, const struct vnode *b)
 static void deliver_confchg(struct vnode *node)
 {
     vcluster_t *vc = node->vc;
-    bool member[VC_MAX_NODES];
+    bool member[VC_MAX_NODES] = {false};
 
     for (unsigned i = 0; i < vc->n; i++) {
         member[i] = vc_reachable(node, &vc->nodes[i]);

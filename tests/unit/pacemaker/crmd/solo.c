@@ -411,7 +411,9 @@ int solo_end(void **state)
 {
     forget();
     crmd_free(solo.core);
-    g_clear_pointer(&solo.peers, peers_free);
+    if (solo.peers != NULL) {
+        peers_free(solo.peers);
+    }
     xml_free(take_graph(0));
     xml_free(solo.effects);
     xml_free(solo.cib);

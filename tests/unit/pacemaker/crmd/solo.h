@@ -118,9 +118,8 @@ void begin_member(void); /* node2 is the DC */
 void begin_elected(void);
 void begin_dc(void);
 
-#define OP(...) ((struct op){__VA_ARGS__})
-#define plan(task_, node_, ...) plan_op(OP(.task = task_, .node = node_, __VA_ARGS__))
-#define record(task_, node_, ...) record_op(OP(.task = task_, .node = node_, __VA_ARGS__))
+#define plan(task_, node_, ...) plan_op((struct op){.task = task_, .node = node_, __VA_ARGS__})
+#define record(task_, node_, ...) record_op((struct op){.task = task_, .node = node_, __VA_ARGS__})
 void plan_op(struct op op); /* for the next graph; ids count from 1 */
 xmlNode *take_graph(int transition);
 void decide(void); /* makes the DC ask the scheduler; only the effects that follow are kept */

@@ -647,7 +647,7 @@ static void the_dc_waits_for_its_own_confirmation_and_stores_its_present_history
     complete_join();
     assert_state("S_FINALIZE_JOIN");
     hear(1, "join_confirm", "join_id='1'",
-         text("<crm_xml>%s</crm_xml>", history_text(OP(.task = "start", .node = "node1"))));
+         text("<crm_xml>%s</crm_xml>", history_text((struct op){.task = "start", .node = "node1"})));
     assert_true(input_has("//lrm[@id=1][not(.//lrm_rsc_op)]"));
 }
 

@@ -29,7 +29,8 @@ static void only_the_expected_result_lets_the_transition_go_on(void **state)
                  {0, 190, true}, {8, 191, true}, {0, 191, false}, {8, 190, false}};
 
     for_each(c, cases) {
-        begin_with(OP(.task = "monitor", .node = "node2", .interval = 10, .target_rc = c->target_rc));
+        begin_with(
+            (struct op){.task = "monitor", .node = "node2", .interval = 10, .target_rc = c->target_rc});
         finish(1, c->rc);
         assert_int_equal(sent("notify"), c->expected);
         assert_int_equal(did("pe_calc"), !c->expected);
@@ -39,7 +40,7 @@ static void only_the_expected_result_lets_the_transition_go_on(void **state)
 
 static void an_ignored_failure_stops_nothing_and_is_not_counted(void **state)
 {
-    begin_with(OP(.task = "start", .node = "node2", .meta = IGNORED));
+    begin_with((struct op){.task = "start", .node = "node2", .meta = IGNORED});
     finish(1, OCF_UNKNOWN_ERROR);
     assert_true(sent("notify") && did(LAST_FAILURE));
     assert_false(did(FAIL_COUNT));
@@ -81,7 +82,7 @@ static void the_result_of_another_request_confirms_nothing_and_aborts(void **sta
     for_each(other, others) {
         struct op result = *other;
 
-        begin_with(OP(.task = "stop", .node = "node2"));
+        begin_with((struct op){.task = "stop", .node = "node2"});
         assert_int_equal(solo.transition, 1);
         result.task = "stop";
         result.node = "node2";
@@ -95,7 +96,7 @@ static void the_result_of_another_request_confirms_nothing_and_aborts(void **sta
 
 static void a_pending_or_repeated_result_changes_nothing(void **state)
 {
-    begin_with(OP(.task = "stop", .node = "node2"));
+    begin_with((struct op){.task = "stop", .node = "node2"});
     record("stop", "node2", .action = 1, .transition = solo.transition, .status = EXEC_PENDING,
            .rc = OCF_UNKNOWN);
     assert_false(sent("notify"));
@@ -121,7 +122,7 @@ static void a_monitor_that_fails_during_its_transition_is_noticed_once(void **st
     };
 
     for_each(c, cases) {
-        begin_with(OP(.task = "monitor", .node = "node2", .interval = 10, .meta = c->meta));
+        begin_with((struct op){.task = "monitor", .node = "node2", .interval = 10, .meta = c->meta});
         finish(1, OCF_OK);
         solo.planned[1].status = c->status;
         finish(1, c->rc);
@@ -135,7 +136,7 @@ static void a_monitor_that_fails_during_its_transition_is_noticed_once(void **st
 
 static void an_action_that_a_later_graph_took_over_is_confirmed_once(void **state)
 {
-    begin_with(OP(.task = "stop", .node = "node2"));
+    begin_with((struct op){.task = "stop", .node = "node2"});
     struct op result = solo.planned[1], pending = result;
 
     set_option("batch-limit", "9");
@@ -158,7 +159,7 @@ static void an_action_that_a_later_graph_took_over_is_confirmed_once(void **stat
 
 static void a_cancellation_is_confirmed_by_its_own_node_and_interval(void **state)
 {
-    begin_with(OP(.task = "cancel", .node = "node2", .interval = 10));
+    begin_with((struct op){.task = "cancel", .node = "node2", .interval = 10});
     record("monitor", "node3", .interval = 10, .status = EXEC_CANCELLED, .rc = 1);
     record("monitor", "node2", .interval = 20, .status = EXEC_CANCELLED, .rc = 1);
     assert_false(sent("notify"));
@@ -169,7 +170,7 @@ static void a_cancellation_is_confirmed_by_its_own_node_and_interval(void **stat
 
 static void the_end_of_an_old_monitor_does_not_confirm_a_new_one(void **state)
 {
-    begin_with(OP(.task = "monitor", .node = "node2", .interval = 10));
+    begin_with((struct op){.task = "monitor", .node = "node2", .interval = 10});
     record("monitor", "node2", .interval = 10, .status = EXEC_CANCELLED);
     assert_false(sent("notify"));
 }
@@ -222,7 +223,7 @@ static void what_is_no_new_failure_of_a_known_node_is_not_counted(void **state)
 
 static void a_failure_that_nobody_expected_is_counted(void **state)
 {
-    begin_with(OP(.task = "stop", .node = "node2"));
+    begin_with((struct op){.task = "stop", .node = "node2"});
     record("start", "node3", .rc = 1, .action = 9, .transition = solo.transition);
     record("start", "node3", .rc = 1, .uuid = OTHER_UUID);
     assert_int_equal(times(FAIL_COUNT), 2);
@@ -233,7 +234,7 @@ static void an_injected_failure_is_counted_once_for_each_call(void **state)
     begin_dc();
     for (unsigned calls = 1; calls <= 2; calls++) {
         const char *result =
-            direct_answer(OP(.task = "asyncmon", .node = "node2", .transition = -1, .rc = 1));
+            direct_answer((struct op){.task = "asyncmon", .node = "node2", .transition = -1, .rc = 1});
 
         hear(2, "lrm_invoke", TO_ENGINE, result);
         hear(2, "lrm_invoke", TO_ENGINE, result);
@@ -256,7 +257,7 @@ static void a_failure_on_a_remote_node_is_not_charged_to_its_host(void **state)
 
 static void only_an_executor_confirms_directly(void **state)
 {
-    begin_with(OP(.task = "stop", .node = "node2"));
+    begin_with((struct op){.task = "stop", .node = "node2"});
     const char *result = direct_answer(solo.planned[1]);
 
     hear(2, "lrm_query", TO_ENGINE, result);
