@@ -50,7 +50,6 @@ static void finish_merged(fencing_op_t *op, const xmlNode *broadcast)
 
         op->merged = g_list_delete_link(op->merged, op->merged);
         other->merged_into = NULL;
-        other->state = op->state;
         text_replace(&other->delegate, op->delegate);
         fence_result_copy(&other->result, &op->result);
         finish(other, broadcast, true);
@@ -254,7 +253,6 @@ static void next_device(fencing_op_t *op)
         op_continue(op, NULL);
     } else {
         log_info("Marking complex fencing op targeting %s as complete", op->target);
-        op->state = FENCING_DONE;
         fence_result_set(&op->result, CRM_EX_OK, EXEC_DONE, NULL);
         op_broadcast_result(op, false);
     }
@@ -265,7 +263,6 @@ static void next_device(fencing_op_t *op)
 static void fail(fencing_op_t *op, int exit_status, int op_status, const char *reason)
 {
     fence_result_set(&op->result, exit_status, op_status, reason);
-    op->state = FENCING_FAILED;
     op_broadcast_result(op, false);
 }
 
@@ -275,24 +272,27 @@ static int requested_delay(const fencing_op_t *op)
     return op->delay_s > 0 ? op->delay_s : 0;
 }
 
-static void start_total_timer(fencing_op_t *op, const fencing_peer_t *peer)
+static void set_total_timer(fencing_op_t *op, int total_s)
 {
-    if (op->total_timeout_s > 0) {
-        return;
-    }
-    op->total_timeout_s = (int)(TIMEOUT_FACTOR * op_total_timeout(op, peer)) + requested_delay(op);
-    log_info("Total timeout set to %ds for peer's fencing targeting %s for %s | id=%.8s",
-             op->total_timeout_s, op->target, op_client(op), op->id);
-    op_arm(op, TIMER_TOTAL, (unsigned)op->total_timeout_s);
+    op->total_timeout_s = total_s;
+    op_arm(op, TIMER_TOTAL, (unsigned)total_s);
     op_report_timeout(op);
 }
 
-static void extend_total_timer(fencing_op_t *op, int total_s)
+/* A request that was merged during the query has only a guess, because no device was known. */
+static void start_total_timer(fencing_op_t *op, const fencing_peer_t *peer)
 {
-    op->total_timeout_s = total_s;
-    op_disarm(op, TIMER_TOTAL);
-    op_arm(op, TIMER_TOTAL, (unsigned)total_s);
-    op_report_timeout(op);
+    if (op->armed[TIMER_TOTAL]) {
+        return;
+    }
+    set_total_timer(op, (int)(TIMEOUT_FACTOR * op_total_timeout(op, peer)) + requested_delay(op));
+    log_info("Total timeout set to %ds for peer's fencing targeting %s for %s | id=%.8s",
+             op->total_timeout_s, op->target, op_client(op), op->id);
+    for (GList *item = op->merged; item != NULL; item = item->next) {
+        fencing_op_t *merged = item->data;
+
+        set_total_timer(merged, MAX(merged->total_timeout_s, op->total_timeout_s));
+    }
 }
 
 /* Neither the operation nor its clients may give up before a watchdog that takes longer than their timeout,
@@ -307,9 +307,9 @@ static void allow_for_watchdog(fencing_op_t *op, unsigned watchdog_s)
     if (now + watchdog_s < op->created + allowed_s) {
         return;
     }
-    extend_total_timer(op, allowed_s + (int)(TIMEOUT_FACTOR * watchdog_s));
+    set_total_timer(op, allowed_s + (int)(TIMEOUT_FACTOR * watchdog_s));
     for (GList *item = op->merged; item != NULL; item = item->next) {
-        extend_total_timer(item->data, op->total_timeout_s);
+        set_total_timer(item->data, op->total_timeout_s);
     }
 }
 
@@ -321,7 +321,6 @@ static void wait_for_watchdog(fencing_op_t *op, unsigned watchdog_s, unsigned wa
     op->watchdog_wait = true;
     op->watchdog_s = watchdog_s;
     allow_for_watchdog(op, watchdog_s - waited_s);
-    op_disarm(op, TIMER_DEVICE);
     op_arm(op, TIMER_DEVICE, watchdog_s - waited_s);
 }
 
@@ -329,14 +328,14 @@ static void wait_for_watchdog(fencing_op_t *op, unsigned watchdog_s, unsigned wa
 static unsigned watchdog_wait(const fencing_op_t *op, const fencing_peer_t *peer, const char *device)
 {
     fencing_t *f = op->fencing;
-    bool itself = peer != NULL && same_word(peer->host, op->target) && !text_is(op->action, "on");
+    bool itself = same_word(peer->host, op->target) && !text_is(op->action, "on");
 
     return text_is(device, WATCHDOG_DEVICE) || itself ? f->ops->watchdog_s(f->arg, op->target) : 0;
 }
 
 static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
 {
-    const char *device = op_uses_topology(op) ? op_device(op) : NULL;
+    const char *device = op_device(op);
     int timeout_s = (int)(TIMEOUT_FACTOR * (device != NULL ? op_device_timeout(op, peer, device)
                                                           : op_peer_timeout(op, peer)))
                     + requested_delay(op);
@@ -357,7 +356,6 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
         wait_for_watchdog(op, watchdog_s, 0);
     } else {
         op->watchdog_wait = false;
-        op_disarm(op, TIMER_DEVICE);
         op_arm(op, TIMER_DEVICE, (unsigned)timeout_s);
     }
     op_send_execute(op, peer->host, device, op_agent_timeout(op, peer, device));
@@ -369,9 +367,7 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
 static void nobody_left(fencing_op_t *op)
 {
     fencing_t *f = op->fencing;
-    const char *device = op_device(op);
-    unsigned watchdog_s =
-        device == NULL || text_is(device, WATCHDOG_DEVICE) ? f->ops->watchdog_s(f->arg, op->target) : 0;
+    unsigned watchdog_s = f->ops->watchdog_s(f->arg, op->target);
 
     if (watchdog_s > 0 && !text_is(op->action, "on")) {
         op->state = FENCING_EXEC;
@@ -389,7 +385,6 @@ static void nobody_left(fencing_op_t *op)
         fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, op->result.exit_reason);   /* of an earlier level */
     } else {
         log_info("No peers can '%s' %s any more", op->action, op->target);
-        op->state = FENCING_FAILED;
         op_broadcast_result(op, false);
     }
 }
@@ -596,7 +591,6 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
         } else if (op_next_level(op)) {
             try_again(op);
         } else {
-            op->state = FENCING_FAILED;
             op_broadcast_result(op, false);
         }
     } else if (ok && has_more_to_unfence(op, from)) {
@@ -662,7 +656,7 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
                    op_client(op));
         fence_result_set(&op->result, CRM_EX_ERROR, EXEC_TIMEOUT,
                          "Peer did not return fence result within timeout");
-        if (op_uses_topology(op) && op->phase == PHASE_ON) {
+        if (op->phase == PHASE_ON) {
             next_device(op);
         } else if (op_uses_topology(op) && !op_next_level(op)) {
             op_broadcast_result(op, false);
@@ -797,7 +791,6 @@ static void relay(fencing_t *f, xmlNode *request, const char *peer)
 static void confirm_manually(fencing_op_t *op)
 {
     log_notice("Received manual confirmation that %s has been fenced", op->target);
-    op->state = FENCING_DONE;
     text_replace(&op->delegate, "a human");
     fence_result_set(&op->result, CRM_EX_OK, EXEC_DONE, NULL);
     op_broadcast_result(op, false);
@@ -854,13 +847,12 @@ void fencing_on_query(fencing_t *f, const xmlNode *query)
     const char *id = message_value(query, "st_remote_op");
     const char *relay_id = message_value(query, "st_remote_op_relay");
     const char *target = message_value(query, "st_target");
-    fencing_op_t *placeholder =
-        relay_id != NULL && same_word(target, f->own_name) ? fencing_find(f, relay_id) : NULL;
+    fencing_op_t *placeholder = same_word(target, f->own_name) ? fencing_find(f, relay_id) : NULL;
 
     if (placeholder != NULL && !placeholder->owner) {
         op_remove(placeholder);
     }
-    if (id != NULL && fencing_find(f, id) == NULL && op_create(f, query, true) != NULL) {
+    if (fencing_find(f, id) == NULL && op_create(f, query, true) != NULL) {
         notify_history(f);
     }
     if (fencing_find(f, id) != NULL) {

@@ -88,6 +88,7 @@ typedef struct {
     void (*reply)(void *arg, const char *client_id, unsigned options, const xmlNode *msg);
     /* Notify subscribed clients; result may be NULL. */
     void (*notify)(void *arg, const char *type, const fence_result_t *result, const xmlNode *data);
+    /* Replaces that timer if it runs. */
     void (*arm)(void *arg, fencing_op_t *op, enum fencing_timer timer, unsigned seconds);
     void (*disarm)(void *arg, fencing_op_t *op, enum fencing_timer timer);
     void (*now)(void *arg, long long *seconds, long *nsec);      /* wall clock */

@@ -42,7 +42,7 @@ void op_send_execute(fencing_op_t *op, const char *peer, const char *device, int
 void op_report_timeout(fencing_op_t *op);
 xmlNode *op_notify_data(const fencing_op_t *op, bool with_result);   /* the caller frees it */
 void op_reply_client(fencing_op_t *op, const xmlNode *broadcast);
-/* The owner's verdict: tell everybody (which ends the operation here too). */
+/* The owner's verdict is op->result. This sets the state by it, and sends it to every fencer. */
 void op_broadcast_result(fencing_op_t *op, bool merged);
 
 /* ---- fencing_core.c ---- */

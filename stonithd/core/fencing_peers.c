@@ -289,7 +289,7 @@ static int device_timeout(const fencing_op_t *op, const fencing_device_t *device
 
 int op_device_timeout(const fencing_op_t *op, const fencing_peer_t *peer, const char *device)
 {
-    const fencing_device_t *found = peer != NULL && device != NULL ? find_device(peer, device) : NULL;
+    const fencing_device_t *found = find_device(peer, device);
 
     return found != NULL ? device_timeout(op, found, op->phase) : op->base_timeout_s;
 }

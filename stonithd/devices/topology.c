@@ -217,7 +217,7 @@ void topology_remove(topology_t *topology, const xmlNode *level, fence_result_t 
         return;
     }
     fence_result_set(result, CRM_EX_OK, EXEC_DONE, NULL);
-    if (entry != NULL && index > 0 && entry->levels[index] != NULL) {
+    if (entry != NULL && entry->levels[index] != NULL) {
         g_ptr_array_unref(entry->levels[index]);
         entry->levels[index] = NULL;
     }

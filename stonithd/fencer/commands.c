@@ -70,11 +70,12 @@ static void command_free(command_t *command)
     g_free(command);
 }
 
+/* Of a device that has been released, so nothing waits for it. */
 static void free_if_idle(fencer_t *f, device_t *device)
 {
     queue_t *queue = queue_of(device);
 
-    if (queue->released && queue->active == 0 && g_queue_is_empty(&queue->pending)) {
+    if (queue->active == 0) {
         fencer_disarm(f, &queue->trigger);
         g_free(queue);
         device_free(device);
@@ -165,7 +166,7 @@ static bool retry(command_t *command)
                  command->device->agent, command->action, max);
         return false;
     }
-    if (command->timeout_s > 0 && elapsed * 10 >= (long long)command->timeout_s * 7) {
+    if (elapsed * 10 >= (long long)command->timeout_s * 7) {
         return false;
     }
     log_info("Attempt %u to execute %s (%s). remaining timeout is %lld", command->attempts + 1,
@@ -427,6 +428,11 @@ const char *command_device(const command_t *command)
     return command->device->id;
 }
 
+bool command_device_is_outdated(const command_t *command)
+{
+    return queue_of(command->device)->released;
+}
+
 bool command_was_merged(const command_t *command)
 {
     return command->merged;
@@ -453,13 +459,16 @@ void commands_peer_joined(fencer_t *f, const char *node)
  * queued, that one is about a life of the target which the agent may not have ended. */
 void commands_merge(const command_t *command, const fence_result_t *result)
 {
+    if (!fence_result_ok(result)) {
+        return;
+    }
     queue_t *queue = queue_of(command->device);
     GList *copies = g_list_copy(queue->pending.head);
 
     for (GList *item = copies; item != NULL; item = item->next) {
         command_t *other = item->data;
 
-        if (!fence_result_ok(result) || command->client_id == NULL || other->client_id == NULL ||
+        if (command->client_id == NULL || other->client_id == NULL ||
             same_word(command->client_id, other->client_id) || !same_word(command->target, other->target) ||
             strcmp(command->action, other->action) != 0) {
             continue;

@@ -118,6 +118,7 @@ typedef struct {
 void command_start(fencer_t *f, device_t *device, const command_spec_t *spec, command_done_fn done,
                    void *arg);
 const char *command_device(const command_t *command);
+bool command_device_is_outdated(const command_t *command); /* it was replaced or removed meanwhile */
 /* Runs what has waited for the device's metadata. */
 void commands_resume(fencer_t *f, device_t *device);
 /* Takes out of the queue what asks for the same as a command that has succeeded; each gets its result. */

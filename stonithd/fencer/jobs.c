@@ -141,7 +141,7 @@ static void on_job_done(command_t *command, const fence_result_t *result, void *
     bool ok = fence_result_ok(result), merged = command_was_merged(command);
     bool go_on = false;
 
-    if (!merged && ok) {
+    if (ok) {
         /* unfencing needs every device that asks for it */
         while (job->next < job->devices->len) {
             const device_t *next = devices_find(f, g_ptr_array_index(job->devices, job->next));
@@ -151,8 +151,8 @@ static void on_job_done(command_t *command, const fence_result_t *result, void *
             }
             job->next++;
         }
-    } else if (!merged) {
-        go_on = job->next < job->devices->len && !(device != NULL && device_requires_on(device, job->action));
+    } else {
+        go_on = device == NULL || !device_requires_on(device, job->action);
     }
     if (go_on && job_run_next(job)) {
         return;

@@ -55,12 +55,30 @@ static bool in_list(const device_t *device, const char *target)
     return (alias != NULL && device_has_target(device, alias)) || device_has_target(device, target);
 }
 
-static void end_probe(probe_t *probe, bool capable)
+static void close_probe(probe_t *probe)
 {
-    judge(probe->search, probe->id, capable);
     search_close(probe->search);
     g_free(probe->id);
     g_free(probe);
+}
+
+static void end_probe(probe_t *probe, bool capable)
+{
+    judge(probe->search, probe->id, capable);
+    close_probe(probe);
+}
+
+static void look_at(device_t *device, search_t *search);
+
+/* Starts over with the device as it is now. */
+static void repeat_probe(probe_t *probe)
+{
+    device_t *device = devices_find(probe->search->fencer, probe->id);
+
+    if (device != NULL) {
+        look_at(device, probe->search);
+    }
+    close_probe(probe);
 }
 
 static void on_listed(command_t *command, const fence_result_t *result, void *arg)
@@ -69,8 +87,9 @@ static void on_listed(command_t *command, const fence_result_t *result, void *ar
     fencer_t *f = probe->search->fencer;
     device_t *device = devices_find(f, probe->id);
 
-    if (device == NULL) {
-        end_probe(probe, false);
+    /* A command that waited may have moved to a replacement that has a host list. */
+    if (command_device_is_outdated(command) || device_check_of(device) == HOST_CHECK_STATIC) {
+        repeat_probe(probe);
         return;
     }
     if (fence_result_ok(result)) {
@@ -82,7 +101,7 @@ static void on_listed(command_t *command, const fence_result_t *result, void *ar
         log_notice("Switching to 'status' for fence device %s: it cannot list its targets", device->id);
         device->dynamic_to_status = true;
     }
-    end_probe(probe, probe->search->target == NULL || in_list(device, probe->search->target));
+    end_probe(probe, in_list(device, probe->search->target));
 }
 
 static void on_status(command_t *command, const fence_result_t *result, void *arg)
@@ -157,17 +176,11 @@ void searches_resume(fencer_t *f, const char *id)
     f->suspended = NULL;
     for (GList *item = before; item != NULL; item = item->next) {
         probe_t *probe = item->data;
-        device_t *device = devices_find(f, probe->id);
 
         if (strcmp(probe->id, id) != 0) {
             f->suspended = g_list_append(f->suspended, probe);
-        } else if (device == NULL) {
-            end_probe(probe, false);
         } else {
-            look_at(device, probe->search);
-            search_close(probe->search);
-            g_free(probe->id);
-            g_free(probe);
+            repeat_probe(probe);
         }
     }
     g_list_free(before);
