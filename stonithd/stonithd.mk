@@ -66,8 +66,45 @@ stonithd_pacemaker_fenced_LDADD = $(libfencedoptions) $(libfencer) $(libstonithc
 	$(libcibclient) $(libpcmkcluster)
 
 if HAVE_CMOCKA
-unit_tests += tests/unit/stonithd/test_fencing
-tests_unit_stonithd_test_fencing_LDADD = $(libfencingcore) $(libfencedevice) $(CMOCKA_LIBS)
+check_LIBRARIES += tests/unit/libfencingowner.a
+tests_unit_libfencingowner_a_SOURCES = tests/unit/stonithd/core/owner.c tests/unit/stonithd/core/owner.h
+libfencingowner = tests/unit/libfencingowner.a $(libfencingcore) $(CMOCKA_LIBS)
+check_LIBRARIES += tests/unit/libfencershell.a
+tests_unit_libfencershell_a_SOURCES = tests/unit/stonithd/fencer/shell.c tests/unit/stonithd/fencer/shell.h
+libfencershell = tests/unit/libfencershell.a $(libfencer) $(CMOCKA_LIBS)
+
+unit_tests += tests/unit/stonithd/core/test_fencing_levels
+tests_unit_stonithd_core_test_fencing_levels_LDADD = $(libfencingowner)
+unit_tests += tests/unit/stonithd/core/test_fencing_merging
+tests_unit_stonithd_core_test_fencing_merging_LDADD = $(libfencingowner)
+unit_tests += tests/unit/stonithd/core/test_fencing_peers
+tests_unit_stonithd_core_test_fencing_peers_LDADD = $(libfencingowner)
+unit_tests += tests/unit/stonithd/core/test_fencing_results
+tests_unit_stonithd_core_test_fencing_results_LDADD = $(libfencingowner)
+unit_tests += tests/unit/stonithd/core/test_fencing_timeouts
+tests_unit_stonithd_core_test_fencing_timeouts_LDADD = $(libfencingowner)
+unit_tests += tests/unit/stonithd/core/test_fencing_unfencing
+tests_unit_stonithd_core_test_fencing_unfencing_LDADD = $(libfencingowner)
+unit_tests += tests/unit/stonithd/core/test_fencing_watchdog
+tests_unit_stonithd_core_test_fencing_watchdog_LDADD = $(libfencingowner)
+unit_tests += tests/unit/stonithd/fencer/test_fencer_commands
+tests_unit_stonithd_fencer_test_fencer_commands_LDADD = $(libfencershell)
+unit_tests += tests/unit/stonithd/fencer/test_fencer_configuration
+tests_unit_stonithd_fencer_test_fencer_configuration_LDADD = $(libfencershell)
+unit_tests += tests/unit/stonithd/fencer/test_fencer_jobs
+tests_unit_stonithd_fencer_test_fencer_jobs_LDADD = $(libfencershell)
+unit_tests += tests/unit/stonithd/fencer/test_fencer_limits
+tests_unit_stonithd_fencer_test_fencer_limits_LDADD = $(libfencershell)
+unit_tests += tests/unit/stonithd/fencer/test_fencer_search
+tests_unit_stonithd_fencer_test_fencer_search_LDADD = $(libfencershell)
+unit_tests += tests/unit/stonithd/devices/test_cib_devices
+tests_unit_stonithd_devices_test_cib_devices_LDADD = $(libfencedevice) $(CMOCKA_LIBS)
+unit_tests += tests/unit/stonithd/devices/test_device
+tests_unit_stonithd_devices_test_device_LDADD = $(libfencedevice) $(CMOCKA_LIBS)
+unit_tests += tests/unit/stonithd/devices/test_self_fencing
+tests_unit_stonithd_devices_test_self_fencing_LDADD = $(libfencedevice) $(CMOCKA_LIBS)
+unit_tests += tests/unit/stonithd/devices/test_topology
+tests_unit_stonithd_devices_test_topology_LDADD = $(libfencingcore) $(CMOCKA_LIBS)
 unit_tests += tests/unit/stonithd/test_rehearse
 tests_unit_stonithd_test_rehearse_LDADD = $(libfencer) $(CMOCKA_LIBS)
 unit_tests += tests/unit/stonithd/test_agent_error

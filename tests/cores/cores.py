@@ -52,8 +52,9 @@ CORES = {
                  "log_result",
     ),
     "fencer": Core(
-        sources("stonithd", "core/fencing_core core/fencing_peers devices/self_fencing")
-        + sources("stonithd/fencer", "commands jobs search"),
+        sources("stonithd", "core/fencing_core core/fencing_peers devices/self_fencing devices/topology")
+        + sources("stonithd/fencer", "commands configuration device_table jobs search"),
         tests=r"unit/stonithd/[^.]*$|cluster-sim",
+        left_out="log_end log_result",
     ),
 }

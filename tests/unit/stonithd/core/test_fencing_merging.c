@@ -1,0 +1,330 @@
+/* When one operation's result answers another request (fencer.md §8.1, §8.3). */
+#include "config.h"
+#include "tests/unit/stonithd/core/owner.h"
+
+/* The first one may have cut the power long ago. Who hears of its end is told so. */
+static void test_no_merge_when_the_target_was_back(void **state)
+{
+    fence_result_t result = {0};
+
+    ask("node3", "off", 10);
+    answer("node2", "<st_device_id id='d1' st_monitor_verified='1'/>");
+    fencing_peer_joined(world.fencing, "node3");
+    assert_true(request_as("other.2", "node3", "off", 10, 0, 0, &result));
+    forget();
+    world.uuids = 1;
+    done("node2", "d1", 0, EXEC_DONE);
+    deliver();
+    expect("broadcast off of node3: rc=0 status=0\n"
+           "client admin.1 hears rc=0 st_rc=0\n"
+           "notify off of node3 by node2 state=2\n"
+           "it was back meanwhile\n");
+}
+
+#define RETRY "timer device 12\nask node1 to off node3 using - within 10\n"
+
+/* node2 runs the agent for our request. The target returns, and node2 begins an operation of its own. */
+static void begin_two_operations(const char *later_action)
+{
+    XML_AUTO xmlNode *query =
+        xml_parse("<q st_remote_op='later' st_origin='node2' st_target='node3'/>", NULL);
+
+    ask("node3", "off", 10);
+    answer("node2", "<st_device_id id='d1' st_monitor_verified='1'/>");
+    answer("node1", "<st_device_id id='d1'/>");
+    fencing_peer_joined(world.fencing, "node3");
+    xml_set(query, "st_device_action", later_action);
+    fencing_on_query(world.fencing, query);
+    forget();
+}
+
+static void end_later_operation(int rc)
+{
+    XML_AUTO xmlNode *msg = xml_parse("<st-reply st_remote_op='later' op-status='0'/>", NULL);
+
+    xml_set_int(msg, "rc-code", rc);
+    fencing_on_broadcast(world.fencing, "node2", msg);
+}
+
+static void test_no_retry_after_a_later_success(void **state)
+{
+    begin_two_operations("off");
+    end_later_operation(0);
+    expect("notify off of node3 by node2 state=2\n");
+    done("node2", "d1", 1, EXEC_DONE);
+    expect(SUCCEEDED("off"));
+}
+
+static void test_retry_waits_for_a_later_operation(void **state)
+{
+    begin_two_operations("off");
+    done("node2", "d1", 1, EXEC_DONE);
+    expect("timer device 5\n");
+    end_later_operation(0);
+    expect("notify off of node3 by node2 state=2\n" SUCCEEDED("off"));
+}
+
+static void test_retry_when_the_later_operation_fails(void **state)
+{
+    begin_two_operations("off");
+    done("node2", "d1", 1, EXEC_DONE);
+    end_later_operation(1);
+    expect("timer device 5\nnotify off of node3 by node2 state=4\n" RETRY);
+}
+
+static void test_retry_when_the_later_operation_hangs(void **state)
+{
+    begin_two_operations("off");
+    done("node2", "d1", 1, EXEC_DONE);
+    ring(TIMER_DEVICE);
+    expect("timer device 5\n" RETRY);
+}
+
+static void test_retry_when_the_target_is_back_again(void **state)
+{
+    begin_two_operations("off");
+    end_later_operation(0);
+    fencing_peer_joined(world.fencing, "node3");
+    done("node2", "d1", 1, EXEC_DONE);
+    expect("notify off of node3 by node2 state=2\n" RETRY);
+}
+
+static void test_retry_after_another_action(void **state)
+{
+    begin_two_operations("on");
+    end_later_operation(0);
+    done("node2", "d1", 1, EXEC_DONE);
+    expect("notify on of node3 by node2 state=2\n" RETRY);
+}
+
+static void test_equal_requests_merge(void **state)
+{
+    fence_result_t result = {0};
+
+    ask("node3", "off", 10);
+    answer("node2", "<st_device_id id='d1' st_monitor_verified='1'/>");
+    forget();
+    assert_true(request_as("other.2", "node3", "off", 10, 0, 0, &result));
+    expect("timer total 12\n"
+           "client other.2 may have to wait 12\n");
+    world.uuids = 1;
+    done("node2", "d1", 0, EXEC_DONE);
+    deliver();
+    expect("broadcast off of node3: rc=0 status=0\n"
+           "client admin.1 hears rc=0 st_rc=0\n"
+           "notify off of node3 by node2 state=2\n"
+           "client other.2 hears rc=0 st_rc=0\n"
+           "notify off of node3 by node2 state=2\n");
+    assert_int_equal(fencing_history_size(world.fencing), 2);
+    /* a recent success will do for who tolerates it */
+    world.now += 5;
+    assert_false(request_as("third.3", "node3", "off", 10, 0, 10, &result));
+    assert_true(fence_result_ok(&result));
+    assert_true(request_as("third.3", "node3", "off", 10, 0, 3, &result));
+    /* its age is not known after the clock was set back */
+    world.now -= 500;
+    assert_true(request_as("fourth.4", "node3", "off", 10, 0, 10, &result));
+}
+
+static bool is_merged(const char *client, const char *target, const char *action)
+{
+    forget();
+    ask_as(client, target, action);
+    return take_narration(false)[0] == '\0';
+}
+
+static void only_another_clients_equal_request_is_merged(void **state)
+{
+    static const struct {
+        const char *client, *target, *action, *joined;
+        int after_s;
+        bool merged;
+    } cases[] = {
+        {"other.2", "NODE3", "reboot", "node4", 24, true}, {"other.2", "node3", "reboot", "node4", 25, false},
+        {"other.2", "node3", "reboot", "node3", 0, false}, {"other.2", "node3", "off", "node4", 0, false},
+        {"other.2", "node3", "on", "node4", 0, false},     {"other.2", "node4", "reboot", "node4", 0, false},
+        {"admin.1", "node3", "reboot", "node4", 0, false},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        start_over();
+        level("node3", 1, "a,b");
+        under_way("reboot", "", DEVICE("a") DEVICE("b"));
+        fencing_peer_joined(world.fencing, cases[i].joined);
+        fencing_peer_joined(world.fencing, "node5");
+        world.now += cases[i].after_s;
+        assert_int_equal(is_merged(cases[i].client, cases[i].target, cases[i].action), cases[i].merged);
+    }
+}
+
+static void a_request_without_a_name_is_not_merged_with_itself(void **state)
+{
+    assert_false(is_merged(NULL, "node3", "off"));
+}
+
+static void nothing_is_merged_into_an_operation_that_has_ended(void **state)
+{
+    for (int rc = 0; rc <= 1; rc++) {
+        start_over();
+        under_way("off", "", DEVICE("a"));
+        done("node2", "a", rc, EXEC_DONE);
+        assert_false(is_merged("other.2", "node3", "off"));
+    }
+}
+
+static void nobody_relies_on_a_target_that_fences_itself(void **state)
+{
+    peer_begins("theirs", "node3", "node3", "off");
+    assert_false(is_merged("admin.1", "node3", "off"));
+}
+
+static void nobody_relies_on_a_lost_owner(void **state)
+{
+    peer_begins("theirs", "node2", "node3", "off");
+    world.now += 5;
+    assert_true(is_merged("admin.1", "node3", "off"));
+    world.lost = "node2";
+    assert_false(is_merged("other.2", "node3", "off"));
+    assert_string_equal(history("st_state"), "4 3 0");
+}
+
+static void merged_requests_share_a_failure(void **state)
+{
+    peer_begins("theirs", "node2", "node3", "off");
+    ask_as("admin.1", "node3", "off");
+    ask_as("other.2", "node3", "off");
+    peer_ends("theirs", 1, EXEC_TIMEOUT, "");
+    expect_steps("notify off of node3 by node2 state=4\n"
+                 "client admin.1 hears rc=1 st_rc=-62\nnotify off of node3 by node2 state=4\n"
+                 "client other.2 hears rc=1 st_rc=-62\nnotify off of node3 by node2 state=4\n");
+    assert_null(world.timers[TIMER_TOTAL]);
+}
+
+static void a_merged_request_that_was_cleaned_up_gets_no_result(void **state)
+{
+    peer_begins("theirs", "node2", "node3", "off");
+    ask("node3", "off", 10);
+    ring(TIMER_TOTAL);
+    fencing_history_clean(world.fencing, NULL);
+    forget();
+    peer_ends("theirs", 0, EXEC_DONE, "");
+    expect("notify off of node3 by node2 state=2\n");
+}
+
+static void only_a_recent_equal_success_is_tolerated(void **state)
+{
+    static const struct {
+        const char *target, *action;
+        int rc, age_s;
+        unsigned tolerance_s;
+        bool tolerated;
+    } cases[] = {
+        {"NODE3", "off", 0, 0, 1, true},   {"node3", "off", 0, 5, 5, true},  {"node3", "off", 0, 6, 5, false},
+        {"node3", "off", 0, -1, 5, false}, {"node3", "off", 0, 0, 0, false}, {"node3", "off", 1, 0, 5, false},
+        {"node3", "on", 0, 0, 5, false},   {"node4", "off", 0, 0, 5, false},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        fence_result_t result = {.exit_status = CRM_EX_ERROR};
+
+        start_over();
+        peer_begins("theirs", "node2", cases[i].target, cases[i].action);
+        world.now += 100;
+        peer_ends("theirs", cases[i].rc, EXEC_DONE, "");
+        world.now += cases[i].age_s;
+        assert_int_equal(request_as("admin.1", "node3", "off", 10, 0, cases[i].tolerance_s, &result),
+                         !cases[i].tolerated);
+        assert_int_equal(fence_result_ok(&result), cases[i].tolerated);
+    }
+}
+
+static void only_a_later_fencing_of_the_returned_target_replaces_a_retry(void **state)
+{
+    static const struct {
+        const char *action, *joined, *later_target, *next, *delegate;
+    } cases[] = {
+        {"off", "node3", "node3", SUCCEEDED("off"), "node5"},
+        {"off", "node3", "node4", ASK("node1", "off", "-"), "-"},
+        {"off", "node4", "node3", ASK("node1", "off", "-"), "-"},
+        {"on", "node3", "node3", ASK("node1", "on", "-"), "-"},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        start_over();
+        under_way(cases[i].action, DEVICE("a"), VERIFIED("a"));
+        fencing_peer_joined(world.fencing, cases[i].joined);
+        peer_begins("later", "node2", cases[i].later_target, cases[i].action);
+        peer_ends("later", 0, EXEC_DONE, "st_delegate='node5'");
+        forget();
+        ring(TIMER_DEVICE);
+        expect_steps(cases[i].next);
+        assert_string_equal(sent("st_delegate"), cases[i].delegate);
+    }
+}
+
+static void an_unrelated_result_does_not_prolong_the_wait_for_a_later_operation(void **state)
+{
+    begin_two_operations("off");
+    fails("node2", "d1");
+    peer_begins("unrelated", "node2", "node4", "off");
+    peer_ends("unrelated", 0, EXEC_DONE, "");
+    expect("timer device 5\nnotify off of node4 by node2 state=2\n");
+}
+
+static void a_later_operation_is_awaited_only_once(void **state)
+{
+    begin_two_operations("off");
+    fails("node2", "d1");
+    ring(TIMER_DEVICE);
+    forget();
+    ring(TIMER_DEVICE);
+    expect(TIMED_OUT("off", SILENT_PEER));
+}
+
+static void a_later_operation_revives_none_that_has_timed_out(void **state)
+{
+    begin_two_operations("off");
+    fails("node2", "d1");
+    ring(TIMER_TOTAL);
+    forget();
+    end_later_operation(1);
+    expect("notify off of node3 by node2 state=4\n");
+}
+
+static void the_timer_for_a_later_operation_ends_with_it(void **state)
+{
+    world.peers = 3;
+    begin_two_operations("off");
+    fails("node2", "d1");
+    end_later_operation(1);
+    assert_null(world.timers[TIMER_DEVICE]);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(test_no_merge_when_the_target_was_back),
+        TEST(test_no_retry_after_a_later_success),
+        TEST(test_retry_waits_for_a_later_operation),
+        TEST(test_retry_when_the_later_operation_fails),
+        TEST(test_retry_when_the_later_operation_hangs),
+        TEST(test_retry_when_the_target_is_back_again),
+        TEST(test_retry_after_another_action),
+        TEST(test_equal_requests_merge),
+        TEST(only_another_clients_equal_request_is_merged),
+        TEST(a_request_without_a_name_is_not_merged_with_itself),
+        TEST(nothing_is_merged_into_an_operation_that_has_ended),
+        TEST(nobody_relies_on_a_target_that_fences_itself),
+        TEST(nobody_relies_on_a_lost_owner),
+        TEST(merged_requests_share_a_failure),
+        TEST(a_merged_request_that_was_cleaned_up_gets_no_result),
+        TEST(only_a_recent_equal_success_is_tolerated),
+        TEST(only_a_later_fencing_of_the_returned_target_replaces_a_retry),
+        TEST(an_unrelated_result_does_not_prolong_the_wait_for_a_later_operation),
+        TEST(a_later_operation_is_awaited_only_once),
+        TEST(a_later_operation_revives_none_that_has_timed_out),
+        TEST(the_timer_for_a_later_operation_ends_with_it),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

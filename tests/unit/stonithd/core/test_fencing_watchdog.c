@@ -1,0 +1,263 @@
+/* When the wait for the target's watchdog is a success (fencer.md §8.11). */
+#include "config.h"
+#include "tests/unit/stonithd/core/owner.h"
+
+static void test_watchdog_stands_in(void **state)
+{
+    world.lost = "node3";
+    world.watchdog_s = 15;
+    ask("node3", "reboot", 10);
+    answer("node1", "");
+    answer("node2", "");
+    expect("query reboot of node3\ntimer query 12\n"
+           "timer total 28\nclient admin.1 may have to wait 28\n"
+           "timer device 15\n");
+    ring(TIMER_DEVICE);
+    expect("broadcast reboot of node3: rc=0 status=0\n");
+}
+
+/* The total timeout would end the operation before the watchdog has had its time. */
+static void test_long_watchdog_extends_the_timeouts(void **state)
+{
+    fence_result_t result = {0};
+
+    world.watchdog_s = 100;
+    level("node3", 1, "a");
+    level("node3", 2, "watchdog");
+    ask("node3", "off", 10);
+    answer("node1", "");
+    answer("node2", "<st_device_id id='a'/><st_device_id id='watchdog'/>");
+    assert_true(request_as("other.2", "node3", "off", 10, 0, 0, &result));
+    world.uuids = 1;
+    forget();
+    done("node2", "a", 1, EXEC_DONE);
+    expect("timer total 144\nclient admin.1 may have to wait 144\n"
+           "timer total 144\nclient other.2 may have to wait 144\n"
+           "timer device 100\n"
+           "ask node2 to off node3 using watchdog within 10\n");
+}
+
+static void wait_for_the_watchdog(const char *then)
+{
+    g_autofree char *expected = g_strconcat("query reboot of node3\ntimer query 12\ntimer total 28\n"
+                                            "client admin.1 may have to wait 28\ntimer device 15\n",
+                                            then, NULL);
+
+    world.watchdog_s = 15;
+    ask("node3", "reboot", 10);
+    answer("node1", "");
+    answer("node2", "");
+    expect(expected);
+}
+
+static void test_watchdog_is_withdrawn(void **state)
+{
+    world.lost = "node3";
+    wait_for_the_watchdog("");
+    world.watchdog_s = 0;
+    ring(TIMER_DEVICE);
+    expect("broadcast reboot of node3: rc=1 status=10 because The target's watchdog can no longer be counted "
+           "on\n");
+}
+
+static void test_watchdog_turns_out_slower(void **state)
+{
+    world.lost = "node3";
+    wait_for_the_watchdog("");
+    world.now += 15;
+    world.watchdog_s = 60;
+    ring(TIMER_DEVICE);
+    expect("timer total 82\nclient admin.1 may have to wait 82\ntimer device 45\n");
+    ring(TIMER_DEVICE);
+    expect("broadcast reboot of node3: rc=0 status=0\n");
+}
+
+static void test_request_merged_into_a_peers_outlasts_the_watchdog(void **state)
+{
+    XML_AUTO xmlNode *query =
+        xml_parse("<stonith_command st_op='st_query' st_remote_op='theirs' st_origin='node2' "
+                  "st_clientname='other.2' st_timeout='10'><st_calldata><q st_remote_op='theirs' "
+                  "st_origin='node2' st_target='node3' st_device_action='off'/></st_calldata>"
+                  "</stonith_command>",
+                  NULL);
+
+    world.watchdog_s = 100;
+    fencing_on_query(world.fencing, query);
+    ask("node3", "off", 10);
+    expect("timer total 12\nclient admin.1 may have to wait 12\n"
+           "timer total 132\nclient admin.1 may have to wait 132\n");
+}
+
+static void test_watchdog_target_that_returns_is_not_fenced(void **state)
+{
+    world.lost = "node3";
+    wait_for_the_watchdog("");
+    fencing_peer_joined(world.fencing, "node3");
+    ring(TIMER_DEVICE);
+    expect("broadcast reboot of node3: rc=1 status=4 because The target rejoined the cluster, and may not "
+           "have been reset\n");
+}
+
+static void test_watchdog_target_that_is_here_is_told_to_reset(void **state)
+{
+    wait_for_the_watchdog("ask node3 to reboot node3 using watchdog within 15\n");
+    fencing_peer_joined(world.fencing, "node3");
+    ring(TIMER_DEVICE);
+    expect("broadcast reboot of node3: rc=0 status=0\n");
+}
+
+static void test_watchdog_target_that_refuses_is_left_to_sbd(void **state)
+{
+    wait_for_the_watchdog("ask node3 to reboot node3 using watchdog within 15\n");
+    done("node3", NULL, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE);
+    expect("");
+    ring(TIMER_DEVICE);
+    expect("broadcast reboot of node3: rc=0 status=0\n");
+}
+
+#define REJOINED                                                                                             \
+    "broadcast off of node3: rc=1 status=4 because The target rejoined the cluster, and may not have been "  \
+    "reset\n"
+
+static void a_silent_device_is_not_taken_for_a_watchdog(void **state)
+{
+    world.watchdog_s = 5;
+    level("node3", 1, "watchdog");
+    level("node3", 2, "a");
+    ask("node3", "off", 10);
+    answer("node3", DEVICE("watchdog"));
+    answer("node2", DEVICE("a"));
+    forget();
+    fails("node3", "watchdog");
+    ring(TIMER_DEVICE);
+    expect("timer device 12\n" ASK("node2", "off", "a") TIMED_OUT("off", SILENT_PEER));
+}
+
+static void a_failed_last_level_does_not_fall_back_on_the_watchdog(void **state)
+{
+    world.watchdog_s = 5;
+    level("node3", 1, "a");
+    under_way("off", "", DEVICE("a"));
+    fails("node2", "a");
+    expect(AGENT_FAILED("off"));
+}
+
+static void a_target_that_falls_silent_is_fenced_only_with_a_watchdog(void **state)
+{
+    static const struct {
+        const char *action;
+        unsigned watchdog_s, wait_s;
+        const char *result;
+    } cases[] = {
+        {"off", 1, 1, SUCCEEDED("off")},
+        {"off", 0, 12, TIMED_OUT("off", SILENT_PEER)},
+        {"on", 1, 12, TIMED_OUT("on", SILENT_PEER)},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        world.peers = 3;
+        world.watchdog_s = cases[i].watchdog_s;
+        under_way(cases[i].action, "", "");
+        answer("node3", DEVICE("watchdog"));
+        assert_int_equal(world.seconds[TIMER_DEVICE], cases[i].wait_s);
+        fencing_peer_joined(world.fencing, "node3");
+        forget();
+        ring(TIMER_DEVICE);
+        expect(cases[i].result);
+    }
+}
+
+static void an_order_to_another_node_does_not_reset_a_target_that_returns(void **state)
+{
+    world.watchdog_s = 5;
+    level("node3", 1, "watchdog");
+    under_way("off", "", DEVICE("watchdog"));
+    fencing_peer_joined(world.fencing, "node3");
+    ring(TIMER_DEVICE);
+    expect(REJOINED);
+}
+
+static void a_target_that_answers_the_order_and_returns_was_not_reset(void **state)
+{
+    world.watchdog_s = 5;
+    under_way("off", "", "");
+    succeeds("node3", "watchdog");
+    fencing_peer_joined(world.fencing, "node3");
+    ring(TIMER_DEVICE);
+    expect(REJOINED);
+}
+
+static void a_devices_late_success_ends_the_wait(void **state)
+{
+    world.watchdog_s = 5;
+    world.lost = "node3";
+    under_way("off", "", DEVICE("a"));
+    ring(TIMER_DEVICE);
+    succeeds("node2", "a");
+    expect("timer device 5\n" SUCCEEDED("off"));
+}
+
+static void no_other_timer_completes_the_wait(void **state)
+{
+    world.watchdog_s = 15;
+    under_way("off", "", "");
+    ring(TIMER_QUERY);
+    expect("");
+    ring(TIMER_TOTAL);
+    expect(TIMED_OUT("off", TOTAL_TIMEOUT));
+}
+
+static void the_watchdog_does_not_stand_in_while_an_answer_is_missing(void **state)
+{
+    world.watchdog_s = 5;
+    world.peers = 3;
+    under_way("off", "", VERIFIED("a"));
+    fails("node2", "a");
+    ring(TIMER_QUERY);
+    expect(TIMED_OUT("off", MISSING_ANSWER));
+}
+
+static void the_total_timeout_never_ends_together_with_the_wait(void **state)
+{
+    world.watchdog_s = 5;
+    for (int used_s = 6; used_s <= 7; used_s++) {
+        under_way("off", "", DEVICE("a"));
+        world.now += used_s;
+        fails("node2", "a");
+        assert_int_equal(world.seconds[TIMER_TOTAL], used_s == 6 ? 12 : 18);
+    }
+}
+
+static void a_request_that_joins_the_wait_does_not_lengthen_it(void **state)
+{
+    world.watchdog_s = 100;
+    under_way("off", "", DEVICE("a"));
+    ask_as("other.2", "node3", "off");
+    expect("timer total 12\nclient other.2 may have to wait 12\n");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(test_watchdog_stands_in),
+        TEST(test_long_watchdog_extends_the_timeouts),
+        TEST(test_watchdog_is_withdrawn),
+        TEST(test_watchdog_turns_out_slower),
+        TEST(test_request_merged_into_a_peers_outlasts_the_watchdog),
+        TEST(test_watchdog_target_that_returns_is_not_fenced),
+        TEST(test_watchdog_target_that_is_here_is_told_to_reset),
+        TEST(test_watchdog_target_that_refuses_is_left_to_sbd),
+        TEST(a_silent_device_is_not_taken_for_a_watchdog),
+        TEST(a_failed_last_level_does_not_fall_back_on_the_watchdog),
+        TEST(a_target_that_falls_silent_is_fenced_only_with_a_watchdog),
+        TEST(an_order_to_another_node_does_not_reset_a_target_that_returns),
+        TEST(a_target_that_answers_the_order_and_returns_was_not_reset),
+        TEST(a_devices_late_success_ends_the_wait),
+        TEST(no_other_timer_completes_the_wait),
+        TEST(the_watchdog_does_not_stand_in_while_an_answer_is_missing),
+        TEST(the_total_timeout_never_ends_together_with_the_wait),
+        TEST(a_request_that_joins_the_wait_does_not_lengthen_it),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
