@@ -156,7 +156,7 @@ static const char *configured_device(struct adviser *a, const pe_node *n)
     return NULL;
 }
 
-/* Of the devices that fence the node while it is alive, one that the others cannot use for it. */
+/* Of the devices that fence the node while it is alive, one that the others cannot use for it; or NULL. */
 static const char *only_on_target(fence_survey_t *survey, const fence_answer_t *alive, const pe_node *n)
 {
     struct fence_request request = {.target = n->name, .lost = &n->name, .n_lost = 1};
@@ -164,10 +164,10 @@ static const char *only_on_target(fence_survey_t *survey, const fence_answer_t *
     for (guint i = 0; i < alive->devices->len; i++) {
         request.only_device = ((const device_t *)alive->devices->pdata[i])->id;
         if (fence_ask(survey, &request)->outcome != FENCE_BY_DEVICES) {
-            break;
+            return request.only_device;
         }
     }
-    return request.only_device;
+    return NULL;
 }
 
 static void report_unreachable(struct adviser *a, fence_survey_t *survey, const pe_node *n)
@@ -180,12 +180,19 @@ static void report_unreachable(struct adviser *a, fence_survey_t *survey, const 
 
     if (by_itself->outcome == FENCE_BY_DEVICES) {
         device = only_on_target(survey, by_itself, n);
+    }
+    if (device != NULL) {
         const char *ban = ban_of(a, device, n);
 
         advise(a, "device-only-on-target", n->name,
                ban != NULL ? edit(a, REMEDY_DELETE, "<rsc_location id=\"%s\"/>", ban) : NULL,
                "Only %s itself may use %s, which fences it%s: %s.", n->name, device,
                ban != NULL ? words(a, " (constraint %s)", ban) : "", outcome);
+    } else if (by_itself->outcome == FENCE_BY_DEVICES) {
+        advise(a, "node-without-device", n->name, NULL,
+               "No device can fence %s: %s. Its levels repeat a device, and each node runs a device only "
+               "once for a request: give each level devices of its own.",
+               n->name, outcome);
     } else if (answer->outcome == FENCE_DEVICE_FLAWED || answer->outcome == FENCE_NO_WATCHDOG) {
         advise(a, "node-without-device", n->name, NULL,
                "No device can fence %s (%s): %s. Correct that, or add a device for it.", n->name,

@@ -71,7 +71,10 @@ static void offer_confirmation(struct inquiry *q, const pe_node *n)
 
 static void tell_if_alive(struct inquiry *q, const pe_node *n, const char *way_on)
 {
-    if (is_member(n)) {
+    /* A simulated failure leaves the controller's entry as it was. */
+    bool is_supposed_lost = q->d->is_simulated && !node_state_is_member(n->state);
+
+    if (is_member(n) && !is_supposed_lost) {
         tell(q, (struct clause){CAUSE_NODE_ALIVE, .node = n, .says = "is still a member, so it is alive",
                                 .say = "are still members, so they are alive", .after = way_on});
     }

@@ -169,19 +169,17 @@ bool op_next_level(fencing_op_t *op)
     return true;
 }
 
-/* All devices of the level are off: turn them on again, those that may be. */
+/* All devices of the level are off: turn them on again, those that may be. The topology may have changed. */
 static void begin_on_phase(fencing_op_t *op)
 {
     fencing_t *f = op->fencing;
-    const topology_entry_t *entry = topology_find(f->topology, op->target);
-    const GPtrArray *ids = entry != NULL ? entry->levels[op->level] : NULL;
 
     log_info("Remapped 'off' targeting %s complete, remapping to 'on' for %s | id=%.8s", op->target,
              op_client(op), op->id);
     op->phase = PHASE_ON;
     text_replace(&op->action, "on");
-    for (guint i = 0; ids != NULL && i < ids->len; i++) {
-        const char *id = g_ptr_array_index(ids, i);
+    for (GList *item = op->used; item != NULL; item = item->next) {
+        const char *id = item->data;
 
         if (op_device_required(op, id)) {
             continue;                    /* unfenced by the cluster later */
@@ -237,7 +235,7 @@ static void next_device(fencing_op_t *op)
         if (text_is(op->asked_action, "on")) {
             drop_required(op, op_device(op));
         }
-        g_free(op->devices->data);
+        op->used = g_list_append(op->used, op->devices->data);
         op->devices = g_list_delete_link(op->devices, op->devices);
     }
     if (op->devices == NULL && text_is(op->asked_action, "on")) {
@@ -333,6 +331,17 @@ static unsigned watchdog_wait(const fencing_op_t *op, const fencing_peer_t *peer
     return text_is(device, WATCHDOG_DEVICE) || itself ? f->ops->watchdog_s(f->arg, op->target) : 0;
 }
 
+/* Without a device's name the peer tries all that it has. */
+static bool may_run_agent(const fencing_peer_t *peer, const char *device)
+{
+    if (device != NULL) {
+        return !text_is(device, WATCHDOG_DEVICE);
+    }
+    const fencing_device_t *first = g_ptr_array_index(peer->devices, 0);
+
+    return peer->devices->len > 1 || !text_is(first->id, WATCHDOG_DEVICE);
+}
+
 static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
 {
     const char *device = op_device(op);
@@ -351,7 +360,8 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
         peer->tried = true;
     }
     op->state = FENCING_EXEC;
-    op->reset_ordered = watchdog_s > 0 && same_word(peer->host, op->target);
+    op->runs_agent = may_run_agent(peer, device);
+    op->reset_ordered = !op->runs_agent && same_word(peer->host, op->target);
     if (watchdog_s > 0) {
         wait_for_watchdog(op, watchdog_s, 0);
     } else {
@@ -361,22 +371,30 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
     op_send_execute(op, peer->host, device, op_agent_timeout(op, peer, device));
 }
 
-/* Nobody is left to ask, and every answer is in: maybe the target's watchdog does it. sbd resets a member of
- * the cluster only as long as the CIB shows it unclean, which a new controller there ends; so a target whose
- * fencer is here is told to reset itself. */
+/* sbd resets a member of the cluster only as long as the CIB shows it unclean, which a new controller there
+ * ends; so a target whose fencer is here is told to reset itself. */
+static void leave_to_watchdog(fencing_op_t *op, unsigned watchdog_s)
+{
+    fencing_t *f = op->fencing;
+
+    op->state = FENCING_EXEC;
+    op->only_watchdog = true;
+    op->runs_agent = false;
+    wait_for_watchdog(op, watchdog_s, 0);
+    op->reset_ordered = f->ops->peer_active(f->arg, op->target);
+    if (op->reset_ordered) {
+        op_send_execute(op, op->target, WATCHDOG_DEVICE, (int)watchdog_s);
+    }
+}
+
+/* Nobody is left to ask, and every answer is in: maybe the target's watchdog does it. */
 static void nobody_left(fencing_op_t *op)
 {
     fencing_t *f = op->fencing;
     unsigned watchdog_s = f->ops->watchdog_s(f->arg, op->target);
 
     if (watchdog_s > 0 && !text_is(op->action, "on")) {
-        op->state = FENCING_EXEC;
-        op->only_watchdog = true;
-        wait_for_watchdog(op, watchdog_s, 0);
-        op->reset_ordered = f->ops->peer_active(f->arg, op->target);
-        if (op->reset_ordered) {
-            op_send_execute(op, op->target, WATCHDOG_DEVICE, (int)watchdog_s);
-        }
+        leave_to_watchdog(op, watchdog_s);
     } else if (op->state == FENCING_QUERY) {
         log_warn("No peers (out of %u) have devices capable of '%s' targeting %s for client %s", op->replies,
                  op->action, op->target, op_client(op));
@@ -614,6 +632,8 @@ static void end_watchdog_wait(fencing_op_t *op)
     } else if (op->target_joined && !op->reset_ordered) {
         /* it may have had quorum again before sbd acted, and then still runs its resources */
         fail(op, CRM_EX_ERROR, EXEC_ERROR, "The target rejoined the cluster, and may not have been reset");
+    } else if (op->runs_agent) {
+        leave_to_watchdog(op, needed_s); /* the target may still be waiting for a delay or for its device */
     } else if (needed_s > op->watchdog_s) {
         wait_for_watchdog(op, needed_s, op->watchdog_s);
     } else {

@@ -64,6 +64,7 @@ struct fencing_op {
     enum fencing_phase phase;
     unsigned level;                      /* current topology level, 0 = none yet */
     GList *devices;                      /* char *: still to be used in this level, first is current */
+    GList *used;                         /* char *: those of this level that are done */
     GList *required;                     /* char *: devices that must unfence in any case */
     GList *peers;                        /* fencing_peer_t, most devices first */
     unsigned replies, replies_expected;
@@ -73,6 +74,7 @@ struct fencing_op {
     unsigned watchdog_s;                 /* the length of that wait */
     bool only_watchdog;                  /* and no device is left to try */
     bool reset_ordered;                  /* the target's own fencer was told to reset its node */
+    bool runs_agent;                     /* the peer that was asked may use more than the watchdog */
     char *relay_id;                      /* placeholder at the node that relayed this to us */
     char *successor_id;                  /* an equal operation that began after the target had joined */
     bool awaits_successor;               /* before its own next attempt */

@@ -81,7 +81,8 @@ static void free_peers(fencing_op_t *op)
 void op_free_level(fencing_op_t *op)
 {
     g_list_free_full(op->devices, g_free);
-    op->devices = NULL;
+    g_list_free_full(op->used, g_free);
+    op->devices = op->used = NULL;
 }
 
 /* What only a running operation needs. */

@@ -6,6 +6,8 @@
 
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
+#include "stonithd/devices/self_fencing.h"
 
 #define QUERY_TIMEOUT_S 60
 
@@ -143,6 +145,8 @@ static void look_at(device_t *device, search_t *search)
 
     if (search->target == NULL) {
         judge(search, device->id, true);
+    } else if (device_is_watchdog(device) && !same_name(search->target, f->own_name)) {
+        judge(search, device->id, false); /* whatever its parameters say, it resets only this node */
     } else if (device_leaves_out(device, search->target)) {
         judge(search, device->id, false);
     } else if (device->metadata_awaited) {

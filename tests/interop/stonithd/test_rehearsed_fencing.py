@@ -140,7 +140,7 @@ def known_difference(case, target, is_fenced):
     without_sbd, levels = copy.copy(case), case.levels[target]
     without_sbd.options = {}
     if levels and levels[-1] != "watchdog" and not by_what_if(without_sbd, target):
-        return "the watchdog stands in for a last level that lacks a device (doc/design/fencing.md)"
+        return "[watchdog-last-level]"
     return None
 
 

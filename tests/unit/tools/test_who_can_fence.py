@@ -134,6 +134,16 @@ def agents_refute_assumptions():
                   wanted)
 
 
+def no_false_reasons():
+    said = run(cluster(power(pcmk_host_list="a b")), "crm_simulate", "--what-if=c")
+    tap.report("a node that is supposed to be lost is not called alive",
+               "cannot be fenced" in said and "alive" not in said, said)
+    devices = "".join(power(name, pcmk_host_list="a b c") for name in ("dump", "power"))
+    said = run(cluster(devices, levels=["dump,gone", "dump,gone", "dump,power"]), "crm_verify", "-V")
+    tap.report("a device that all may use is not blamed on a ban",
+               "No device can fence c" in said and "Only c" not in said, said)
+
+
 def local_time():
     """The list leaves c out for this hour and the next, by a clock that is 12 hours ahead of UTC."""
     hour = datetime.datetime.now(datetime.timezone.utc).hour + 12
@@ -148,7 +158,8 @@ def local_time():
 
 
 def main():
-    for check in refusals, levels_and_watchdog, assumptions, agents_refute_assumptions, local_time:
+    for check in (refusals, levels_and_watchdog, assumptions, agents_refute_assumptions, no_false_reasons,
+                  local_time):
         check()
     return tap.finish()
 

@@ -333,7 +333,10 @@ static void a_level_that_is_deleted_is_still_completed(void **state)
     ring(TIMER_QUERY);
     succeeds("node2", "a");
     succeeds("node2", "b");
-    expect_steps(ASK("node2", "off", "a") ASK("node2", "off", "b") SUCCEEDED("reboot"));
+    expect_steps(ASK("node2", "off", "a") ASK("node2", "off", "b") ASK("node2", "on", "a"));
+    succeeds("node2", "a");
+    succeeds("node2", "b");
+    expect_steps(ASK("node2", "on", "b") SUCCEEDED("reboot"));
 }
 
 static void levels_that_are_added_leave_a_running_operation_alone(void **state)

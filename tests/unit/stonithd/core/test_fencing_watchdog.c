@@ -236,6 +236,52 @@ static void a_request_that_joins_the_wait_does_not_lengthen_it(void **state)
     expect("timer total 12\nclient other.2 may have to wait 12\n");
 }
 
+static void ask_the_target_itself(const char *levels, const char *devices)
+{
+    start_over();
+    world.peers = 3;
+    world.watchdog_s = 5;
+    if (levels != NULL) {
+        level("node3", 1, levels);
+    }
+    under_way("off", "", "");
+    answer("node3", devices);
+    forget();
+}
+
+static void a_target_that_still_waits_for_its_own_device_is_not_fenced(void **state)
+{
+    static const struct {
+        const char *level, *devices;
+        bool resets_at_once;
+    } cases[] = {
+        {NULL, DEVICE("a"), false},
+        {NULL, DEVICE("a") DEVICE("watchdog"), false},
+        {NULL, DEVICE("watchdog") DEVICE("a"), false},
+        {"a", DEVICE("watchdog") DEVICE("a"), false},
+        {NULL, DEVICE("watchdog"), true},
+        {"watchdog", DEVICE("a") DEVICE("watchdog"), true},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        ask_the_target_itself(cases[i].level, cases[i].devices);
+        if (!cases[i].resets_at_once) {
+            ring(TIMER_DEVICE);
+            expect_steps("ask node3 to off node3 using watchdog within 5\n");
+        }
+        ring(TIMER_DEVICE);
+        expect_steps(SUCCEEDED("off"));
+    }
+}
+
+static void a_target_that_returns_may_not_have_run_its_device(void **state)
+{
+    ask_the_target_itself(NULL, DEVICE("a"));
+    fencing_peer_joined(world.fencing, "node3");
+    ring(TIMER_DEVICE);
+    expect(REJOINED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -257,6 +303,8 @@ int main(void)
         TEST(the_watchdog_does_not_stand_in_while_an_answer_is_missing),
         TEST(the_total_timeout_never_ends_together_with_the_wait),
         TEST(a_request_that_joins_the_wait_does_not_lengthen_it),
+        TEST(a_target_that_still_waits_for_its_own_device_is_not_fenced),
+        TEST(a_target_that_returns_may_not_have_run_its_device),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -244,6 +244,19 @@ static void a_node_that_leaves_the_list_no_longer_offers_its_watchdog(void **sta
     assert_string_equal(all_devices(), "offer\n");
 }
 
+static void the_fencing_of_another_node_never_resets_this_one(void **state)
+{
+    static const char *const parameters[] = {"pcmk_host_check=none", "pcmk_host_check=status",
+                                             "pcmk_host_map=node1:node1;node3:node3"};
+
+    configure(TIMEOUT("5s"));
+    for (size_t i = 0; i < G_N_ELEMENTS(parameters); i++) {
+        assert_true(add_device("watchdog", "fence_watchdog", parameters[i]));
+        order("st_target=node3");
+        expect("node2 hears 1/10 of -: No device configured for target 'node3'\n");
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -259,6 +272,7 @@ int main(void)
         TEST(a_started_watchdog_resets_nothing_once_the_option_is_off),
         TEST(a_new_timeout_does_not_cancel_an_order_to_reset),
         TEST(a_node_that_leaves_the_list_no_longer_offers_its_watchdog),
+        TEST(the_fencing_of_another_node_never_resets_this_one),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
