@@ -317,7 +317,7 @@ static void run_queue(void *data)
     queue_t *queue = queue_of(device);
     int limit = device_action_limit(device);
 
-    if (device->metadata_awaited) {
+    if (device->metadata_awaited && !agent_is_watchdog(device)) {
         return;
     }
     for (GList *item = queue->pending.head; item != NULL && (limit < 0 || queue->active < (unsigned)limit);) {

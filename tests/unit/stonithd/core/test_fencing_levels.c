@@ -324,6 +324,7 @@ static void deleting_the_levels_does_not_make_half_a_level_enough(void **state)
 
 static void a_level_that_is_deleted_is_still_completed(void **state)
 {
+    world.may_turn_on = true;
     world.peers = 3;
     level("node3", 1, "a,b");
     ask("node3", "reboot", 10);

@@ -225,13 +225,12 @@ static void a_started_watchdog_resets_nothing_once_the_option_is_off(void **stat
     expect("run watchdog off node1 10s\n");
 }
 
-static void a_new_timeout_does_not_cancel_an_order_to_reset(void **state)
+/* The owner's wait is running already. */
+static void an_order_to_reset_does_not_wait_for_metadata(void **state)
 {
     shell.has_watchdog_agent = true;
     configure(TIMEOUT("5s"));
     order("st_target=node1 st_device_id=watchdog");
-    configure(TIMEOUT("6s"));
-    metadata_ends("fence_watchdog", true);
     expect("read fence_watchdog\nreset\n");
 }
 
@@ -270,7 +269,7 @@ int main(void)
         TEST(a_watchdog_needs_its_id_its_agent_and_the_option),
         TEST(only_a_fencing_resets_the_node),
         TEST(a_started_watchdog_resets_nothing_once_the_option_is_off),
-        TEST(a_new_timeout_does_not_cancel_an_order_to_reset),
+        TEST(an_order_to_reset_does_not_wait_for_metadata),
         TEST(a_node_that_leaves_the_list_no_longer_offers_its_watchdog),
         TEST(the_fencing_of_another_node_never_resets_this_one),
     };
