@@ -213,7 +213,7 @@ def starts_before_the_cut(s):
 
 
 def is_cut_off_before_the_answer(s):
-    """The survivors see what they see in starts_before_the_cut(), but the target still runs."""
+    """[stale-answer] The survivors see the same as in starts_before_the_cut(), but the target still runs."""
     s.begin()
     order = s.request_while_stopped()
     s.a.fence(s.target)
