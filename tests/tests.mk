@@ -21,7 +21,7 @@ LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_fault_matrix.py tes
 	tests/lab/test_refresh.py tests/lab/test_ipmi.py tests/lab/test_full_disks.py
 LONG_LAB_TESTS += tests/lab/test_remote_certificates.py tests/lab/test_shell_commands13.py \
 	tests/lab/test_postgres.py tests/lab/test_guide_qdevice.py tests/lab/test_watchdog.py \
-	tests/lab/test_watchdog_record.py tests/lab/test_second_fencings.py \
+	tests/lab/test_watchdog_record.py tests/lab/test_second_fencings.py tests/lab/test_false_successes.py \
 	tests/lab/test_first_release.py tests/lab/test_upgrade_changes.py tests/twin/live/test_differences.py \
 	tests/lab/test_manual.py tests/lab/test_guide_pcs.py
 # On virtual machines; the longest first
