@@ -8,7 +8,7 @@ export LIBRARY_PATH := $(DESTDIR)$(libdir):$(LIBRARY_PATH)
 
 # All sources have the same flags: Automake would compile one again for each target that has flags of its own.
 # -fPIC is for libstonithd, which is linked from the internal libraries.
-AM_CFLAGS = $(WARN_CFLAGS) $(SAN_FLAGS) -std=gnu11 -fPIC
+AM_CFLAGS = $(WARN_CFLAGS) $(SAN_FLAGS) $(THREAD_FLAGS) -std=gnu11 -fPIC
 AM_LDFLAGS = $(SAN_FLAGS)
 AM_CPPFLAGS = -I$(top_srcdir) -I$(top_srcdir)/include \
 	$(XML_CFLAGS) $(GLIB_CFLAGS) $(QB_CFLAGS) $(KNET_CFLAGS) $(NOZZLE_CFLAGS) $(GNUTLS_CFLAGS) \
@@ -69,6 +69,9 @@ PURE_LIBS =
 
 # file:place pairs: installed where there is none, for an administrator's stay
 settings =
+
+# $(call set_python,FILES): these scripts start with the interpreter that configure was given, if any
+set_python = $(if $(chosen_python),$(SED) -i '1s|!.*|!$(chosen_python)|' $(1),:)
 
 # daemon:older-name pairs; the older name becomes a link beside the daemon
 legacy_links =

@@ -10,13 +10,24 @@ AM_SILENT_RULES([yes])
 
 AC_PROG_CC
 AC_USE_SYSTEM_EXTENSIONS
+AC_COMPILE_IFELSE([AC_LANG_PROGRAM([[#if !defined(__clang__) && __GNUC__ < 11
+                                     #error too old
+                                     #endif]])],
+  [], [AC_MSG_ERROR([gcc 11 or later, or clang, is required: choose one with CC=PROGRAM])])
+
+# The installed tools start with the system's python3, unless PYTHON names another interpreter.
+AC_ARG_VAR([PYTHON], [the interpreter for the build and for the installed Python tools @<:@python3@:>@])
+AS_IF([test -n "$PYTHON"], [chosen_python=$(command -v "$PYTHON")], [chosen_python= PYTHON=python3])
+AC_SUBST([chosen_python])
+AM_PYTHON_CHECK_VERSION([$PYTHON], [3.9], [],
+  [AC_MSG_ERROR([$PYTHON is not Python 3.9 or later: choose one with PYTHON=PROGRAM])])
+
 AM_PROG_AR
 LT_INIT([disable-static])
 AC_PROG_AWK
 AC_PROG_SED
 AC_PROG_LN_S
 PKG_PROG_PKG_CONFIG
-AM_PATH_PYTHON([3.9])
 AM_CONDITIONAL([CROSS_COMPILING], [test "$cross_compiling" = yes])
 
 # On 32 bits, stat() and readdir() otherwise fail on large files and inode numbers. This is a flag, not a line
@@ -25,19 +36,56 @@ AC_MSG_CHECKING([whether file offsets have 64 bits by default])
 AC_COMPILE_IFELSE([AC_LANG_PROGRAM([[#include <sys/types.h>]], [[_Static_assert(sizeof(off_t) == 8, "");]])],
   [AC_MSG_RESULT([yes])], [AC_MSG_RESULT([no]); CPPFLAGS="$CPPFLAGS -D_FILE_OFFSET_BITS=64"])
 
+dnl QUORATE_TRY_FLAGS(FLAGS, IF-ACCEPTED, IF-NOT). Without -Werror, clang accepts warnings that it does not know.
+AC_DEFUN([QUORATE_TRY_FLAGS],
+  [AC_MSG_CHECKING([whether the compiler accepts $1])
+   flags_before=$CFLAGS
+   CFLAGS="$CFLAGS -Werror $1"
+   AC_LINK_IFELSE([AC_LANG_SOURCE([[int main(void) { return 0; }]])], [accepted=yes], [accepted=no])
+   CFLAGS=$flags_before
+   AC_MSG_RESULT([$accepted])
+   AS_IF([test $accepted = yes], [$2], [$3])])
+dnl QUORATE_NEED_FLAGS(FLAGS). A warning, which the user's own flags may cause, is no reason to give up.
+AC_DEFUN([QUORATE_NEED_FLAGS],
+  [QUORATE_TRY_FLAGS([-Wno-error $1], [], [AC_MSG_ERROR([a compiler that accepts $1 is required])])])
+
+QUORATE_NEED_FLAGS([-std=gnu11 -fPIC -fvisibility=hidden])
+QUORATE_TRY_FLAGS([-fmacro-prefix-map=a=b], [have_prefix_map=yes], [have_prefix_map=no])
+AM_CONDITIONAL([HAVE_PREFIX_MAP], [test $have_prefix_map = yes])
+
+# Before 2.34, glibc has no close_range(), and has threads and dlopen() in libraries of their own.
+AC_CHECK_FUNCS([close_range])
+AC_CHECK_FUNC([pthread_create], [], [QUORATE_NEED_FLAGS([-pthread])
+                                     THREAD_FLAGS=-pthread])
+AC_SUBST([THREAD_FLAGS])
+AC_SEARCH_LIBS([dlopen], [dl], [], [AC_MSG_ERROR([a C library with dlopen() is required])])
+for needed in explicit_bzero getrandom memfd_create reallocarray; do
+  AC_CHECK_FUNC([$needed], [], [AC_MSG_ERROR([the C library is too old: it has no $needed()])])
+done
+AC_CHECK_DECL([SYS_pidfd_open], [],
+  [AC_MSG_ERROR([the headers of glibc 2.31 and Linux 5.3, or later ones, are required])],
+  [[#include <sys/syscall.h>]])
+
 # Versions we are interchangeable with; they appear in what clients and peers see.
 AC_DEFINE([COROSYNC_VERSION], ["3.1.7"], [version of corosync whose formats and behaviour we implement])
 AC_DEFINE([PACEMAKER_VERSION], ["2.1.5"], [version of pacemaker whose formats and behaviour we implement])
 
+dnl QUORATE_NEED(PREFIX, MODULE [>= VERSION])
+AC_DEFUN([QUORATE_NEED],
+  [PKG_CHECK_MODULES([$1], [$2], [],
+     [AC_MSG_ERROR([$2 is required: $(echo "${$1_PKG_ERRORS:-pkg-config is missing}" | head -n 1)])])])
+
 # doc/platforms.md says what each library is for.
-PKG_CHECK_MODULES([QB], [libqb >= 2.0.5])
-PKG_CHECK_MODULES([KNET], [libknet >= 1.20])
-PKG_CHECK_MODULES([XML], [libxml-2.0 >= 2.9])
-PKG_CHECK_MODULES([GLIB], [glib-2.0 >= 2.68])
-PKG_CHECK_MODULES([GNUTLS], [gnutls >= 3.7])
-PKG_CHECK_MODULES([SYSTEMD], [libsystemd >= 241])
-PKG_CHECK_MODULES([UUID], [uuid])
-PKG_CHECK_MODULES([NCURSES], [ncurses])
+QUORATE_NEED([QB], [libqb >= 2.0.5])
+QUORATE_NEED([KNET], [libknet >= 1.20])
+QUORATE_NEED([XML], [libxml-2.0 >= 2.9])
+QUORATE_NEED([GLIB], [glib-2.0 >= 2.68])
+# GLib then warns of each function and macro that is newer, and of nothing that it has deprecated since.
+GLIB_CFLAGS="$GLIB_CFLAGS -DGLIB_VERSION_MIN_REQUIRED=GLIB_VERSION_2_68 -DGLIB_VERSION_MAX_ALLOWED=GLIB_VERSION_2_68"
+QUORATE_NEED([GNUTLS], [gnutls >= 3.7])
+QUORATE_NEED([SYSTEMD], [libsystemd >= 241])
+QUORATE_NEED([UUID], [uuid])
+QUORATE_NEED([NCURSES], [ncurses])
 AC_CHECK_HEADER([security/pam_appl.h], [PAM_LIBS=-lpam], [AC_MSG_ERROR([PAM is required (Debian: libpam0g-dev)])])
 AC_SUBST([PAM_LIBS])
 AC_CHECK_LIB([bz2], [BZ2_bzBuffToBuffCompress], [BZ2_LIBS=-lbz2],
@@ -132,11 +180,16 @@ AC_SUBST([daemon_group], [$with_daemon_group])
 AC_DEFINE_UNQUOTED([DAEMON_USER], ["$with_daemon_user"], [user of the unprivileged cluster daemons])
 AC_DEFINE_UNQUOTED([DAEMON_GROUP], ["$with_daemon_group"], [group that may use the cluster daemons])
 
-WARN_CFLAGS="-Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wformat=2 -Wno-unused-parameter"
-AS_IF([test "$enable_werror" = yes], [WARN_CFLAGS="$WARN_CFLAGS -Werror"])
+WARN_CFLAGS=
+for flag in -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wformat=2 -Wno-unused-parameter; do
+  QUORATE_TRY_FLAGS([$flag], [WARN_CFLAGS="$WARN_CFLAGS $flag"])
+done
+AS_IF([test "$enable_werror" = yes], [QUORATE_NEED_FLAGS([-Werror])
+                                      WARN_CFLAGS="$WARN_CFLAGS -Werror"])
 AC_SUBST([WARN_CFLAGS])
 AS_IF([test "$enable_sanitizers" = yes],
-  [SAN_FLAGS="-fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer"])
+  [SAN_FLAGS="-fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer"
+   QUORATE_NEED_FLAGS([$SAN_FLAGS])])
 AC_SUBST([SAN_FLAGS])
 
 AC_CONFIG_FILES([Makefile])
@@ -170,6 +223,7 @@ AC_MSG_NOTICE([$PACKAGE_STRING will be built with:
   systemd units               $(expanded $systemdsystemunitdir)
   Nagios plugins              $(expanded $nagiosplugindir)
   cluster-glue plugins        $(expanded $stonithplugindir)
+  Python                      $PYTHON
   PAM style                   $pam_style
   daemon user and group       $daemon_user:$daemon_group
 ])

@@ -11,6 +11,7 @@ TESTS += tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-mem
 TESTS += tests/unit/test_run_tests.py tests/unit/test_soak.py tests/unit/test_configure.sh \
 	tests/unit/test_make_targets.py tests/cores/test_bugs.py
 LONG_TESTS += tests/lint/check-libxml2.sh tests/distcheck.sh tests/test_coverage.sh tests/lab/test_cross.py
+LONG_TESTS += tests/test_toolchains.sh
 
 LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py \
 	tests/twin/live/test_routines.py tests/lab/test_with_debian.py tests/lab/test_remote.py \

@@ -18,8 +18,8 @@ web_quorate_web_feed_LDADD = $(liblivefacts) $(libstatus)
 
 webexec_SCRIPTS = web/quorate-web-action web/quorate-web-history
 CLEANFILES += $(webexec_SCRIPTS)
-web/quorate-web-%: web/%
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && cp $< $@ && chmod +x $@
+web/quorate-web-%: web/% Makefile
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && cp $< $@ && chmod u+w,+x $@ && $(call set_python,$@)
 
 dist_webpage_DATA = web/page/index.html web/page/style.css web/page/icon.svg web/page/configuration.js \
 	web/page/graph.js web/page/headline.js \

@@ -386,9 +386,11 @@ static void apply_compression(struct net_knet *knet, const struct net_conf *conf
 
 static int new_handle(struct net_knet *knet, const struct net_conf *conf, char *err, size_t err_size)
 {
-    knet->handle = knet_handle_new((knet_node_id_t)conf->nodeid, knet->log_pipe[1], KNET_LOG_DEBUG);
+    knet_node_id_t id = (knet_node_id_t)conf->nodeid;
+
+    knet->handle = NET_KNET_NEW_HANDLE(id, knet->log_pipe[1], KNET_LOG_DEBUG, KNET_HANDLE_FLAG_PRIVILEGED);
     if (knet->handle == NULL && errno == ENAMETOOLONG && conf->knet_handle_fallback) {
-        knet->handle = knet_handle_new_ex((knet_node_id_t)conf->nodeid, knet->log_pipe[1], KNET_LOG_DEBUG, 0);
+        knet->handle = NET_KNET_NEW_HANDLE(id, knet->log_pipe[1], KNET_LOG_DEBUG, 0);
     }
     if (knet->handle == NULL) {
         snprintf(err, err_size, "knet_handle_new failed: %s", strerror(errno));
@@ -411,7 +413,7 @@ static int start_handle(struct net_knet *knet, const struct net_conf *conf, char
     if (knet_handle_enable_filter(knet->handle, knet, filter) != 0 ||
         knet_host_enable_status_change_notify(knet->handle, knet, host_notify) != 0 ||
         knet_handle_enable_sock_notify(knet->handle, knet, sock_notify) != 0 ||
-        knet_handle_add_datafd(knet->handle, &knet->fd, &channel) != 0) {
+        NET_KNET_ADD_DATAFD(knet->handle, &knet->fd, &channel) != 0) {
         snprintf(err, err_size, "knet data socket: %s", strerror(errno));
         return -1;
     }

@@ -14,6 +14,15 @@
 
 #include "corosync/net/transport.h"
 
+/* The calls that differ between libknet's API 1 and 2 */
+#if KNET_API_VER >= 2
+#define NET_KNET_NEW_HANDLE knet_handle_new
+#define NET_KNET_ADD_DATAFD(handle, fd, channel) knet_handle_add_datafd(handle, fd, channel, 0)
+#else
+#define NET_KNET_NEW_HANDLE knet_handle_new_ex
+#define NET_KNET_ADD_DATAFD knet_handle_add_datafd
+#endif
+
 #define NET_KNET_BATCH 16               /* frames taken from the data socket per wake-up */
 
 /* Immutable once published: the other nodes, read by libknet's threads in the filter. */

@@ -232,10 +232,19 @@ static void add_link(struct net_knet *knet, const struct net_conf *conf, const s
 {
     const struct net_link *link = &conf->links[number];
     struct sockaddr_storage src, dst;
-    uint8_t transport = link->sctp ? KNET_TRANSPORT_SCTP : KNET_TRANSPORT_UDP;
+    uint8_t transport = KNET_TRANSPORT_UDP;
 
     knet->settle_until = qb_util_nano_current_get() + SETTLE_NS;
     add_host(knet, conf, node->nodeid);
+    if (link->sctp) {
+#ifdef KNET_TRANSPORT_SCTP
+        transport = KNET_TRANSPORT_SCTP;
+#else
+        net_log(&knet->net, false, LOG_ERR, "Link %u cannot be used: this libknet has no SCTP "
+                "(totem.interface.%u.knet_transport)", number, number);
+        return;
+#endif
+    }
     endpoint(&link->local, link->port, &src);
     endpoint(&node->addr[number], link->port, &dst);
     if (knet_link_set_config(knet->handle, (knet_node_id_t)node->nodeid, (uint8_t)number, transport, &src,

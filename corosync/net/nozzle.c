@@ -174,7 +174,7 @@ static int set_up_device(struct net_knet *knet, const struct net_nozzle *conf, c
         return -1;
     }
     run_scripts(knet, NOZZLE_UP, "up");
-    if (knet_handle_add_datafd(knet->handle, &fd, &channel) != 0) {
+    if (NET_KNET_ADD_DATAFD(knet->handle, &fd, &channel) != 0) {
         problem(knet, "Unable to connect to the links", conf->name, strerror(errno));
         return -1;
     }

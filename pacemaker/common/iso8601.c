@@ -272,7 +272,7 @@ bool iso_duration_parse(const char *text, struct iso_duration *out)
         return false;
     }
     text++;
-    for (int parts = 0; *text != '\0' && *text != '/' && !isspace((unsigned char)*text); parts++) {
+    while (*text != '\0' && *text != '/' && !isspace((unsigned char)*text)) {
         char *end;
         long long value;
 

@@ -9,6 +9,15 @@
 %endif
 %bcond_without nozzle
 
+# SLES 15's gcc and python3 are too old, and it ships newer ones under other names.
+# --define "sles15_gcc NUMBER" chooses the compiler of another service pack.
+%if 0%{?suse_version} && 0%{?suse_version} < 1600
+%global sles15 1
+%{!?sles15_gcc:%global sles15_gcc 13}
+%else
+%global sles15 0
+%endif
+
 # The versions that Quorate is interchangeable with
 %global corosync_version 3.1.7
 # pcs 0.12 requires 3.0.0 or later, and pcs 0.11 of Enterprise Linux 9 an earlier one
@@ -53,7 +62,13 @@ Summary:        High-availability cluster: membership, quorum and resource manag
 License:        none-yet
 Source0:        %{name}-%{version}.tar.xz
 
-BuildRequires:  gcc
+%if %{sles15}
+BuildRequires:  gcc%{sles15_gcc}
+BuildRequires:  python311
+%else
+BuildRequires:  gcc >= 11
+BuildRequires:  python3 >= 3.9
+%endif
 BuildRequires:  make
 BuildRequires:  pam-devel
 BuildRequires:  pkgconfig(bzip2)
@@ -65,7 +80,6 @@ BuildRequires:  pkgconfig(libsystemd)
 BuildRequires:  pkgconfig(libxml-2.0)
 BuildRequires:  pkgconfig(ncurses)
 BuildRequires:  pkgconfig(uuid)
-BuildRequires:  python3 >= 3.9
 %if %{with web}
 BuildRequires:  pkgconfig(libmicrohttpd) >= 0.9.75
 %endif
@@ -76,6 +90,9 @@ BuildRequires:  pkgconfig(libnozzle)
 Recommends:     libnozzle1
 %endif
 
+%if %{sles15}
+Requires:       python311
+%endif
 Requires:       bzip2
 Requires:       resource-agents
 # libknet encrypts the ring with NSS, through a plugin
@@ -166,6 +183,9 @@ enabled: systemctl enable --now quorate-web
 # libtool would otherwise take lib64 for a private folder, and put it into each program as a run path
 export LT_SYS_LIBRARY_PATH=%{_libdir}:
 %configure \
+%if %{sles15}
+    CC=gcc-%{sles15_gcc} PYTHON=%{_bindir}/python3.11 \
+%endif
     --docdir=%{manual_dir} \
     --with-systemdsystemunitdir=%{systemd_dir} \
     --with-configdir=%{config_dir} \

@@ -19,6 +19,7 @@
 #include "cib/cib_client.h"
 #include "cib/schema/schema.h"
 #include "pacemaker/attrd/attrd_client.h"
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/rehearsal/live_quorum.h"
@@ -49,7 +50,7 @@ static void become_unimportant(void)
 
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     log_set_sink(NULL);
-    close_range(3, ~0U, 0); /* the scheduler's clients shall notice its end */
+    process_close_from(3); /* the scheduler's clients shall notice its end */
     (void)setpriority(PRIO_PROCESS, 0, 19);
     (void)sched_setscheduler(0, SCHED_IDLE, &param);
 }

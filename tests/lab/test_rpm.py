@@ -20,6 +20,7 @@ KEPT = ["/etc/corosync/corosync.conf", "/etc/corosync/authkey", "/var/lib/pacema
 # macro of a distribution: (what its packages must require, what they must conflict with, the PAM style)
 DISTRIBUTIONS = {"rhel 9": ("nss", "corosynclib", "redhat"), "rhel 10": ("nss", "corosynclib", "redhat"),
                  "fedora 42": ("nss", "corosynclib", "redhat"),
+                 "suse_version 1500": ("mozilla-nss", "libcpg4", "suse"),
                  "suse_version 1600": ("mozilla-nss", "libcpg4", "suse")}
 # It owns what Quorate owns too, and stops and disables its units when it is erased.
 STAND_IN = r"""
@@ -91,6 +92,8 @@ class Packages:
             expect(nss in parsed("-q", "--requires").split(), macro + ": NSS is not required")
             expect(library in parsed("-q", "--conflicts").split(), macro + ": no conflict with " + library)
             expect("--with-pam-style=" + pam in parsed("-P"), macro + ": the PAM style is not " + pam)
+            chooses = "CC=gcc-13 PYTHON=/usr/bin/python3.11" in parsed("-P")
+            expect(chooses == (macro == "suse_version 1500"), macro + ": the wrong compiler or Python")
 
     def make(self):
         if self.finished:

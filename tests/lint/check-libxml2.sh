@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# The sources compile under the rules of gcc 14. They use nothing that libxml2 deprecates, and nothing of GLib
-# that is newer than the version that configure asks for.
+# The sources compile under the rules of gcc 14. They use nothing that libxml2 deprecates.
 #
 #   check-libxml2.sh [FILE.c...]
 #
@@ -11,11 +10,9 @@ set -u
 build=$top_builddir
 cd "$top_srcdir" || exit 99
 
-glib=$(sed -n 's/.*\[glib-2.0 >= \([0-9]*\)\.\([0-9]*\).*/GLIB_VERSION_\1_\2/p' configure.ac)
 read -ra flags < <(sed -nE 's/^(GLIB|QB|GNUTLS|NCURSES|UUID)_CFLAGS =//p' "$build/Makefile" | xargs)
 mapfile -t paths < <(grep -oE -e "-D[A-Z_]+='\"" "$build/Makefile" | sort -u | sed "s/'\"/\"x\"/")
 flags+=("${paths[@]}" -fsyntax-only -std=gnu11 -D_GNU_SOURCE -I"$build" -I. -Iinclude
-    "-DGLIB_VERSION_MIN_REQUIRED=$glib" "-DGLIB_VERSION_MAX_ALLOWED=$glib"
     "-Werror="{implicit-function-declaration,implicit-int,int-conversion,incompatible-pointer-types}
     "-Werror="{return-type,discarded-qualifiers,deprecated-declarations})
 sources=("$@")

@@ -1,5 +1,9 @@
 # quorate-check and quorate-roll
 dist_sbin_SCRIPTS += tools/admin/quorate-check tools/admin/quorate-roll
+install-exec-hook: install-admin-python
+install-admin-python: install-dist_sbinSCRIPTS
+	$(call set_python,$(DESTDIR)$(sbindir)/quorate-check $(DESTDIR)$(sbindir)/quorate-roll)
+.PHONY: install-admin-python
 dist_man_MANS += doc/man/quorate-check.8 doc/man/quorate-roll.8
 adminmoduledir = $(pcmkdaemondir)/quorate_admin
 dist_adminmodule_DATA = tools/admin/quorate_admin/__init__.py tools/admin/quorate_admin/agents.py \

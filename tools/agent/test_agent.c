@@ -37,7 +37,7 @@ static const GOptionEntry options[] = {
     {"calls", 'v', 0, G_OPTION_ARG_NONE, &opt.verbose, "Show each call, with the agent's last lines", NULL},
     {"debug", 'd', 0, G_OPTION_ARG_NONE, &opt.debug, "Show each call, with the agent's debug messages", NULL},
     {"trace", 'X', 0, G_OPTION_ARG_NONE, &opt.trace, "Show each command of a shell agent", NULL},
-    G_OPTION_ENTRY_NULL,
+    {0},
 };
 
 static const char notes[] = "AGENT is a path, or ocf:PROVIDER:TYPE. Its service is really started, killed,\n"

@@ -148,9 +148,11 @@ pid_t process_fork(void)
 
 void process_close_from(int first)
 {
+#ifdef HAVE_CLOSE_RANGE
     if (close_range((unsigned)first, ~0U, 0) == 0) {
         return;
     }
+#endif
     DIR *open_ones = opendir("/proc/self/fd");
     struct dirent *entry;
 

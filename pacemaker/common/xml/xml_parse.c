@@ -107,12 +107,23 @@ static void stop_at_type(void *ctxt, const xmlChar *name, const xmlChar *public_
     xmlStopParser(ctxt);
 }
 
+static unsigned *depth_of(xmlParserCtxt *ctxt)
+{
+    return ctxt->_private;
+}
+
+static void leave_element(void *ctxt, const xmlChar *name, const xmlChar *prefix, const xmlChar *uri)
+{
+    xmlSAX2EndElementNs(ctxt, name, prefix, uri);
+    --*depth_of(ctxt);
+}
+
 static void stop_at_depth(void *ctxt, const xmlChar *name, const xmlChar *prefix, const xmlChar *uri,
                           int n_spaces, const xmlChar **spaces, int n_attributes, int n_defaulted,
                           const xmlChar **attributes)
 {
     xmlSAX2StartElementNs(ctxt, name, prefix, uri, n_spaces, spaces, n_attributes, n_defaulted, attributes);
-    if (((xmlParserCtxt *)ctxt)->nodeNr > (int)XML_MAX_DEPTH) {
+    if (++*depth_of(ctxt) > XML_MAX_DEPTH) {
         xmlStopParser(ctxt);
     }
 }
@@ -128,6 +139,7 @@ static bool gave_up(const xmlParserCtxt *ctxt, const xmlError *last)
 static xmlNode *read_document(const char *text, size_t length, int options, char **error)
 {
     xmlParserCtxt *ctxt = xmlNewParserCtxt();
+    unsigned depth = 0;
 
     if (ctxt == NULL) {
         abort();
@@ -136,6 +148,8 @@ static xmlNode *read_document(const char *text, size_t length, int options, char
         options |= XML_PARSE_HUGE;
         ctxt->sax->internalSubset = stop_at_type;
         ctxt->sax->startElementNs = stop_at_depth;
+        ctxt->sax->endElementNs = leave_element;
+        ctxt->_private = &depth;
     }
     xmlDoc *doc = xmlCtxtReadMemory(ctxt, text, (int)length, NULL, NULL,
                                     options | XML_PARSE_COMPACT | XML_PARSE_NOBLANKS | XML_PARSE_NONET |

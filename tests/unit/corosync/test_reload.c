@@ -127,7 +127,7 @@ static cs_error_t reload(unsigned nodes, const char *totem)
     return result;
 }
 
-static void stop(void)
+static void end(void)
 {
     net_conf_free(&engine.conf->net);
     free(engine.conf);
@@ -147,7 +147,7 @@ static void test_default_port(void **state)
     assert_int_equal(engine.conf->net.node_count, 3);
     assert_int_equal(engine.conf->net.links[0].port, 5405);
     assert_int_equal(engine.conf->net.links[0].priority, 10);
-    stop();
+    end();
 }
 
 static void expect_link(const char *group, uint16_t port, uint8_t ttl)
@@ -184,7 +184,7 @@ static void test_udp(void **state)
     assert_int_equal(reload(2, "transport: udp\ninterface {\nbroadcast: yes\n}"), CS_OK);
     expect_link(group, 5405, 1);
     assert_string_equal(icmap_get_string(engine.map, "totem.interface.0.broadcast"), "no");
-    stop();
+    end();
 }
 
 static void test_udpu(void **state)
@@ -193,7 +193,7 @@ static void test_udpu(void **state)
     assert_int_equal(reload(3, "transport: udpu"), CS_OK);
     assert_int_equal(engine.conf->net.node_count, 3);
     assert_int_equal(engine.conf->net.links[0].port, 5500);
-    stop();
+    end();
 }
 
 static void refuse(const char *totem)
@@ -214,7 +214,7 @@ static void test_ping_times(void **state)
     assert_int_equal(engine.conf->net.links[0].ping_timeout, 4000);
     assert_int_equal(icmap_set_u32(engine.map, "totem.interface.0.knet_ping_timeout", 700), CS_OK);
     assert_int_equal(engine.conf->net.links[0].ping_timeout, 700);
-    stop();
+    end();
 }
 
 static uint32_t silence_with(const char *link_settings)
@@ -240,7 +240,7 @@ static void test_silence_outlasts_pings(void **state)
     assert_int_equal(silence_with("knet_ping_interval: 500\nknet_ping_timeout: 4000"), 8000);
     assert_int_equal(silence_with("knet_ping_interval: 500\nknet_ping_timeout: 9000"), 0);
     assert_int_equal(silence_with("knet_ping_interval: 2500"), 10000);
-    stop();
+    end();
 }
 
 /* What the next start would refuse changes nothing now. */
@@ -254,7 +254,7 @@ static void test_refused(void **state)
     refuse("token: 5000\nwindow_size: 20000");
     assert_int_equal(reload(2, "token: 5000"), CS_OK);
     assert_int_equal(engine.conf->totem.token, 5000);
-    stop();
+    end();
 }
 
 static void test_keys_that_knet_refuses(void **state)
@@ -268,7 +268,7 @@ static void test_keys_that_knet_refuses(void **state)
     assert_null(icmap_get_string(engine.map, "totem.crypto_hash"));
     assert_int_equal(reload(2, ""), CS_OK);
     assert_null(icmap_get_string(engine.map, "config.reload_error_message"));
-    stop();
+    end();
 }
 
 /* Another node list, without this node: it keeps its links until it is stopped. */
@@ -286,7 +286,7 @@ static void test_removed(void **state)
     assert_int_equal(engine.conf->net.node_count, 1);
     assert_int_equal(engine.conf->net.links[0].port, 5405);
     close(fd);
-    stop();
+    end();
 }
 
 #define NODE(id, address) "node {\nnodeid: " #id "\nring0_addr: " address "\n}\n"
@@ -317,7 +317,7 @@ static void test_nodeid(void **state)
     icmap_set_string(engine.map, "runtime.members.2.status", "left");
     assert_int_equal(reload_nodes("", NODE(1, "127.0.0.1") NODE(7, "127.0.0.2")), CS_OK);
     assert_non_null(net_conf_node(&engine.conf->net, 7));
-    stop();
+    end();
 }
 
 /* A reload waits for a name, but not for a mistyped address, and not with new keys. */
@@ -333,7 +333,7 @@ static void test_waiting(void **state)
     assert_int_equal(reload_nodes("", NODE(1, "127.0.0.1") NODE(2, "127.0.0.256")), CS_ERR_INVALID_PARAM);
     assert_int_equal(reload_nodes(keys, nodes), CS_ERR_INVALID_PARAM);
     assert_int_equal(reload_nodes(keys, NODE(1, "127.0.0.1")), CS_OK);
-    stop();
+    end();
 }
 
 static uint64_t digest_of(const char *totem, const char *nodes)
@@ -358,7 +358,7 @@ static void test_digest(void **state)
     assert_int_not_equal(digest_of("token: 5000", nodes), digest);
     assert_int_not_equal(digest_of("}\nquorum {\ntwo_node: 1", nodes), digest);
     assert_int_not_equal(digest_of("", NODE(1, "127.0.0.1") NODE(3, "127.0.0.3")), digest);
-    stop();
+    end();
 }
 
 int main(void)

@@ -18,6 +18,7 @@
 #include <cmocka.h>
 
 #include "corosync/engine/engine.h"
+#include "tests/unit/in_range.h"
 
 #define NODEID 4294901762u /* no real node on this machine has it */
 
@@ -131,7 +132,7 @@ static void test_stored(void **state)
         assert_true(on_disk >= seq);
     }
     ring_id_store(123456);
-    assert_in_range(restart(), 123456, 124456);
+    assert_uint_in_range(restart(), 123456, 124456);
     write_file(TOTEM_RING_SEQ_MAX);
     assert_int_equal(restart(), TOTEM_RING_SEQ_MAX);
 }
@@ -181,8 +182,8 @@ static void test_damaged(void **state)
 
     write_file(UINT64_MAX - 7);
     seq = restart();
-    assert_in_range(seq, 1000000000, TOTEM_RING_SEQ_MAX / 2);
-    assert_in_range(restart(), seq, seq + 1000);
+    assert_uint_in_range(seq, 1000000000, TOTEM_RING_SEQ_MAX / 2);
+    assert_uint_in_range(restart(), seq, seq + 1000);
 }
 
 static int set_up(void **state)

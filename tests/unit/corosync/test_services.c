@@ -24,6 +24,7 @@
 #include "corosync/services/wd_note.h"
 #include "corosync/services/wd_overdue.h"
 #include "tests/unit/corosync/engine_mock.h"
+#include "tests/unit/in_range.h"
 
 /* Sends a request of the given size and id; *message is a struct that begins with a header. */
 #define SEND(conn, request_id, message)                                           \
@@ -673,7 +674,7 @@ static void an_armed_watchdog_is_remembered(void **state)
     assert_int_equal(wd_note_pending(path, now), 0);
     assert_true(wd_note_fed(path, now - 20 * second, 60));
     assert_true(wd_note_fed(path, now, 10));
-    assert_in_range(wd_note_pending(path, now + 3 * second), 7, 20);
+    assert_uint_in_range(wd_note_pending(path, now + 3 * second), 7, 20);
     assert_int_equal(wd_note_pending(path, now + 60 * second), 0);
     /* the clock began anew: the node was reset */
     assert_int_equal(wd_note_pending(path, 5 * second), 0);

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "totem_cluster.h"
+#include "tests/unit/in_range.h"
 
 /* Short timeouts, so that stories are short. */
 static struct cluster *small_cluster(void)
@@ -143,7 +144,7 @@ static void test_hold_back(void **state)
     assert_int_equal(stopped, before);
     totem_let_through(c->node[3].totem, 6);
     stopped = delivered_after(c, 2000);
-    assert_in_range(stopped, before + 1, before + 6);
+    assert_uint_in_range(stopped, before + 1, before + 6);
     totem_hold_back(c->node[3].totem, false);
     assert_int_equal(delivered_after(c, 2000), before + 20);
     assert_int_equal(c->node[3].delivered, c->node[1].delivered);
@@ -198,13 +199,13 @@ static void test_idle(void **state)
 {
     struct cluster *c = idle_ring(NULL);
 
-    assert_in_range(rotations(c, 330), 8, 12);
+    assert_uint_in_range(rotations(c, 330), 8, 12);
     for (uint32_t id = 1; id <= 3; id++) {
         cluster_send(c, id, "hello");
         cluster_run(c, 6);
         assert_int_equal(c->node[1].delivered, id);
         assert_int_equal(c->node[3].delivered, id);
-        assert_in_range(rotations(c, 330), 8, 14);
+        assert_uint_in_range(rotations(c, 330), 8, 14);
     }
     cluster_free(c);
 }
@@ -300,11 +301,11 @@ static void test_loss_in_a_new_ring(void **state)
         cluster_send(c, 2, "hello");
         cluster_run(c, 6);
     }
-    assert_in_range(slowed_by_loss(c), 100, UINT32_MAX / 2);
+    assert_uint_in_range(slowed_by_loss(c), 100, UINT32_MAX / 2);
     cluster_stop(c, 3);
     cluster_run(c, 1000);
     assert_int_equal(c->node[1].totem->memb.n, 2);
-    assert_in_range(slowed_by_loss(c), 100, UINT32_MAX / 2);
+    assert_uint_in_range(slowed_by_loss(c), 100, UINT32_MAX / 2);
     cluster_free(c);
 }
 

@@ -115,7 +115,7 @@ static int start(void **state)
     return 0;
 }
 
-static int stop(void **state)
+static int end(void **state)
 {
     for (unsigned i = 0; i < NODES; i++) {
         election_free(nodes[i].election);
@@ -445,7 +445,7 @@ static void test_cpu_time_changes_only_between_elections(void **state)
                  {ELECTION_LOST, 11, true}, {ELECTION_START, 3, true}, {ELECTION_IN_PROGRESS, 60, false}};
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        stop(state);
+        end(state);
         start(state);
         now = 0;
         election_vote(nodes[0].election);
@@ -589,31 +589,31 @@ static void test_broken_state_ends_the_daemon(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(test_equal_nodes, start, stop),
-        cmocka_unit_test_setup_teardown(test_most_cpu_time_wins, start, stop),
-        cmocka_unit_test_setup_teardown(test_not_eligible, start, stop),
-        cmocka_unit_test_setup_teardown(test_silent_node, start, stop),
-        cmocka_unit_test_setup_teardown(test_timeout, start, stop),
-        cmocka_unit_test_setup_teardown(test_alone_and_inactive, start, stop),
-        cmocka_unit_test_setup_teardown(test_version_before_everything, start, stop),
-        cmocka_unit_test_setup_teardown(test_tie_with_the_oldest_foreign_peer, start, stop),
-        cmocka_unit_test_setup_teardown(test_no_tie_with_an_unknown_generation, start, stop),
-        cmocka_unit_test_setup_teardown(test_feature_set_is_not_raised_during_an_election, start, stop),
-        cmocka_unit_test_setup_teardown(test_cpu_time_stands_still_during_a_slow_election, start, stop),
-        cmocka_unit_test_setup_teardown(test_dampening, start, stop),
-        cmocka_unit_test_setup_teardown(test_one_vote_answers_all_before_it, start, stop),
-        cmocka_unit_test_setup_teardown(test_superseded_and_foreign, start, stop),
-        cmocka_unit_test_setup_teardown(test_damaged_votes, start, stop),
-        cmocka_unit_test_setup_teardown(test_lowest_version_then_most_cpu_time_then_first_name, start, stop),
-        cmocka_unit_test_setup_teardown(test_cpu_time_changes_only_between_elections, start, stop),
-        cmocka_unit_test_setup_teardown(test_answers_to_an_earlier_vote_elect_nobody, start, stop),
-        cmocka_unit_test_setup_teardown(test_late_answers_do_not_elect_a_loser, start, stop),
-        cmocka_unit_test_setup_teardown(test_each_of_many_nodes_counts_once_while_it_is_there, start, stop),
-        cmocka_unit_test_setup_teardown(test_a_node_outside_the_cluster_never_wins, start, stop),
-        cmocka_unit_test_setup_teardown(test_nobody_loses_to_a_lost_node, start, stop),
-        cmocka_unit_test_setup_teardown(test_no_tie_with_a_peer_that_is_lost_replaced_or_older, start, stop),
-        cmocka_unit_test_setup_teardown(test_the_oldest_foreign_peer_may_be_any, start, stop),
-        cmocka_unit_test_setup_teardown(test_broken_state_ends_the_daemon, start, stop),
+        cmocka_unit_test_setup_teardown(test_equal_nodes, start, end),
+        cmocka_unit_test_setup_teardown(test_most_cpu_time_wins, start, end),
+        cmocka_unit_test_setup_teardown(test_not_eligible, start, end),
+        cmocka_unit_test_setup_teardown(test_silent_node, start, end),
+        cmocka_unit_test_setup_teardown(test_timeout, start, end),
+        cmocka_unit_test_setup_teardown(test_alone_and_inactive, start, end),
+        cmocka_unit_test_setup_teardown(test_version_before_everything, start, end),
+        cmocka_unit_test_setup_teardown(test_tie_with_the_oldest_foreign_peer, start, end),
+        cmocka_unit_test_setup_teardown(test_no_tie_with_an_unknown_generation, start, end),
+        cmocka_unit_test_setup_teardown(test_feature_set_is_not_raised_during_an_election, start, end),
+        cmocka_unit_test_setup_teardown(test_cpu_time_stands_still_during_a_slow_election, start, end),
+        cmocka_unit_test_setup_teardown(test_dampening, start, end),
+        cmocka_unit_test_setup_teardown(test_one_vote_answers_all_before_it, start, end),
+        cmocka_unit_test_setup_teardown(test_superseded_and_foreign, start, end),
+        cmocka_unit_test_setup_teardown(test_damaged_votes, start, end),
+        cmocka_unit_test_setup_teardown(test_lowest_version_then_most_cpu_time_then_first_name, start, end),
+        cmocka_unit_test_setup_teardown(test_cpu_time_changes_only_between_elections, start, end),
+        cmocka_unit_test_setup_teardown(test_answers_to_an_earlier_vote_elect_nobody, start, end),
+        cmocka_unit_test_setup_teardown(test_late_answers_do_not_elect_a_loser, start, end),
+        cmocka_unit_test_setup_teardown(test_each_of_many_nodes_counts_once_while_it_is_there, start, end),
+        cmocka_unit_test_setup_teardown(test_a_node_outside_the_cluster_never_wins, start, end),
+        cmocka_unit_test_setup_teardown(test_nobody_loses_to_a_lost_node, start, end),
+        cmocka_unit_test_setup_teardown(test_no_tie_with_a_peer_that_is_lost_replaced_or_older, start, end),
+        cmocka_unit_test_setup_teardown(test_the_oldest_foreign_peer_may_be_any, start, end),
+        cmocka_unit_test_setup_teardown(test_broken_state_ends_the_daemon, start, end),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

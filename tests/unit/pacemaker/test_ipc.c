@@ -132,7 +132,7 @@ static int start(void **state)
     return pthread_create(&thread, NULL, serve, NULL);
 }
 
-static int stop(void **state)
+static int end(void **state)
 {
     g_idle_add(quit, NULL);
     pthread_join(thread, NULL);
@@ -620,7 +620,7 @@ static void test_late_answer_to_a_probe(void **state)
     assert_null(waiting);
 }
 
-#define TEST(fn) cmocka_unit_test_setup_teardown(fn, start, stop)
+#define TEST(fn) cmocka_unit_test_setup_teardown(fn, start, end)
 
 int main(void)
 {

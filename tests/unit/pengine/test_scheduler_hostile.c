@@ -487,7 +487,7 @@ static int start(void **state)
     return 0;
 }
 
-static int stop(void **state)
+static int end(void **state)
 {
     (void)state;
     g_string_free(said, TRUE);
@@ -516,5 +516,5 @@ int main(void)
         cmocka_unit_test(many_resources),
     };
 
-    return cmocka_run_group_tests(tests, start, stop);
+    return cmocka_run_group_tests(tests, start, end);
 }

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "stonithd/fencer/agent_error.h"
+#include "tests/unit/in_range.h"
 
 /* With one parameter; in_cib is what the CIB has in the place of its value. */
 static char *line_of(const char *errors, const char *name, const char *in_cib, const char *value)
@@ -61,7 +62,7 @@ static void a_long_line_is_cut(void **state)
         g_autofree char *errors = g_strconcat(filler, "\xc3\xa4tiger and more words", NULL);
         g_autofree char *line = line_of(errors, "password", "tiger", "tiger");
 
-        assert_in_range(strlen(line), AGENT_ERROR_MAX - 1, AGENT_ERROR_MAX);
+        assert_uint_in_range(strlen(line), AGENT_ERROR_MAX - 1, AGENT_ERROR_MAX);
         assert_true(g_utf8_validate(line, -1, NULL));
         assert_true(g_str_has_suffix(line, "..."));
         assert_null(strchr(line, 't'));

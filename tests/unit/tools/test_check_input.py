@@ -186,7 +186,8 @@ class Test:
             free.bind(("127.0.0.1", 0))
             port = free.getsockname()[1]
         link = ports.Link("0", port, {"a": "127.0.0.1", "b": "127.0.0.2", "c": "127.0.0.3"})
-        heard = ports.probe(lambda node, script: ["sh", "-c", logins[node] + "; " + script], "mark", [link])
+        heard = ports.probe(lambda node, program: ["sh", "-c", logins[node] + '; python3 -c "$0"', program],
+                            "mark", [link])
         tap.expect(heard == {"a": {"0": ["a", "b"]}, "b": {"0": ["a", "b"]}}, heard)
 
 

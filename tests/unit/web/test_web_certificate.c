@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "web/web.h"
+#include "tests/unit/in_range.h"
 
 #define JUNE_2028 1843430400
 #define YEAR_S (365 * 86400)
@@ -45,9 +46,9 @@ static void test_made_less_than_ten_years_before_2038(void **state)
 
     assert_int_equal(gnutls_x509_crt_init(&certificate), 0);
     assert_int_equal(gnutls_x509_crt_import(certificate, &pem, GNUTLS_X509_FMT_PEM), 0);
-    assert_in_range(gnutls_x509_crt_get_activation_time(certificate), JUNE_2028 - YEAR_S, JUNE_2028);
-    assert_in_range(gnutls_x509_crt_get_expiration_time(certificate), JUNE_2028 + 9LL * YEAR_S,
-                    JUNE_2028 + 10LL * YEAR_S);
+    assert_uint_in_range(gnutls_x509_crt_get_activation_time(certificate), JUNE_2028 - YEAR_S, JUNE_2028);
+    assert_uint_in_range(gnutls_x509_crt_get_expiration_time(certificate), JUNE_2028 + 9LL * YEAR_S,
+                         JUNE_2028 + 10LL * YEAR_S);
     gnutls_x509_crt_deinit(certificate);
 }
 

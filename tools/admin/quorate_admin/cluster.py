@@ -150,7 +150,7 @@ def check_ports(shell: remote.Remote, nodes: Nodes) -> Iterator[Finding]:
     elif not links:
         yield not_checked("corosync's ports", "no link has an address on every node")
     else:
-        yield from findings.check_ports(nodes, ports.probe(shell.argv, secrets.token_hex(8), links))
+        yield from findings.check_ports(nodes, ports.probe(shell.python_argv, secrets.token_hex(8), links))
 
 
 def judge_here(inquiry: Inquiry, config: Configuration, nodes: Nodes) -> list[Finding]:

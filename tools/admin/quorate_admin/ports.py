@@ -5,7 +5,6 @@ each node reports when it is ready, and goes on until it is told to end. The who
 import contextlib
 import json
 import select
-import shlex
 import socket
 import subprocess
 import sys
@@ -113,14 +112,14 @@ def listen_together(everyone: dict[str, Participant]) -> dict[str, Heard]:
 
 
 def probe(argv: Callable[[str, str], list[str]], mark: str, links: list[Link]) -> dict[str, Heard]:
-    """Of the nodes that took part to the end. argv: the command that runs a script on a node."""
+    """Of the nodes that took part to the end. argv: the command that runs a Python program on a node."""
     with open(__file__, encoding="utf-8") as file:
         source = file.read()
     everyone = {}
     try:
         for node in links[0].addresses:
             program = f"{source}\ntake_part({mark!r}, {node!r}, {links!r})"
-            everyone[node] = Participant(argv(node, "python3 -c " + shlex.quote(program)), mark)
+            everyone[node] = Participant(argv(node, program), mark)
         return listen_together(everyone)
     finally:
         for participant in everyone.values():

@@ -12,6 +12,7 @@ import re
 import secrets
 import shlex
 import socket
+import sys
 from typing import Any, Callable, Iterable, Optional, TypeVar
 
 from quorate_admin import system
@@ -91,10 +92,17 @@ def unframed(ran: system.Ran, mark: str) -> system.Ran:
     return system.Ran(int(out[2]), out[1], err[1] if err else "")
 
 
+def python_command(program: str) -> str:
+    """A node's python3 may be too old, so an interpreter with the name of this one goes first."""
+    name = shlex.quote(os.path.basename(sys.executable))
+    return f'"$(command -v {name} || echo python3)" -c {shlex.quote(program)}'
+
+
 def package_sources() -> dict[str, Optional[str]]:
     """Of all modules here, by their names."""
-    sources: dict[str, Optional[str]] = {"quorate_admin": ""}
-    for path in glob.glob(glob.escape(os.path.dirname(__file__)) + "/[a-z]*.py"):
+    folder = os.path.dirname(__file__)
+    sources = {"quorate_admin": system.read_text(folder + "/__init__.py")}
+    for path in glob.glob(glob.escape(folder) + "/[a-z]*.py"):
         sources["quorate_admin." + os.path.basename(path).removesuffix(".py")] = system.read_text(path)
     return sources
 
@@ -122,6 +130,9 @@ class Remote:
             return ["sh", "-c", script]
         return [*self.rsh, node, "sh -c " + shlex.quote(script)]
 
+    def python_argv(self, node: str, program: str) -> list[str]:
+        return self.argv(node, python_command(program))
+
     def run(self, node: str, script: str, text: str = "", timeout: Optional[float] = 60) -> system.Ran:
         """The script's own status and output, or Unreachable. text: its standard input."""
         mark = secrets.token_hex(8)
@@ -133,7 +144,7 @@ class Remote:
         and result travel as JSON."""
         module, _, name = function.rpartition(".")
         request = json.dumps([package_sources(), module or "facts", name, arguments])
-        ran = self.run(node, "python3 -c " + shlex.quote(LOADER), request, timeout)
+        ran = self.run(node, python_command(LOADER), request, timeout)
         try:
             return json.loads(ran.out.splitlines()[-1])
         except (ValueError, IndexError):

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 #include "cib/document/perform.h"
 #include "tests/unit/pacemaker/crmd/crmd_story.h"
+#include "tests/unit/in_range.h"
 
 static unsigned long reads, whole_queries;
 
@@ -75,7 +76,7 @@ static void test_ten_times_the_resources_are_ten_times_the_work(void **state)
     unsigned long few = reads_for(15), many = reads_for(150);
 
     (void)state;
-    assert_in_range(many, 5 * few + 1, 11 * few);
+    assert_uint_in_range(many, 5 * few + 1, 11 * few);
 }
 
 /* Each change makes the DC decide again, and the last decision knows all of them. */
@@ -93,7 +94,7 @@ static void test_a_burst_of_changes_is_not_a_burst_of_queries(void **state)
         vc_run(vc, 2);
     }
     vc_run(vc, MINUTE);
-    assert_in_range(whole_queries, 1, 10);
+    assert_uint_in_range(whole_queries, 1, 10);
     assert_non_null(vc_scheduler_given(vc, "//primitive[@id='r49']", "type"));
     state_is(vc, 1, "S_IDLE");
     vc_free(vc);

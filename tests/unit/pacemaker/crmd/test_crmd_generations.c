@@ -10,6 +10,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
 #include "tests/unit/pacemaker/crmd/crmd_story.h"
+#include "tests/unit/in_range.h"
 
 #define STATE(id) "//node_state[@id='" id "']"
 #define START_OF_R "//lrm_rsc_op[@id='r_last_0']"
@@ -122,7 +123,7 @@ static void a_failing_join_backs_off_and_names_its_cause(void **state)
     vcluster_t *vc = best_copy_fails("3.20.0", -PCMK_ERR_OLD_DATA);
     g_autofree char *log = vc_story(vc);
 
-    assert_in_range(occurrences(log, "Could not sync"), 4, 9);
+    assert_uint_in_range(occurrences(log, "Could not sync"), 4, 9);
     assert_int_equal(occurrences(log, "does not match its digest"), occurrences(log, "Could not sync"));
     vc_sync_result(vc, 2, 0);
     vc_run(vc, MINUTE);
