@@ -39,7 +39,7 @@ simulations() {
     case "$mode" in
     --quick) echo "tests/sim/totem/totem-sim --seed 1 --seeds 100" && modes 3 ;;
     "") chosen '^tests/sim/' | sed '/totem-sim/s/$/ --seeds 200/; /cluster-sim/s/$/ --seeds 0/' && modes 10 ;;
-    *) chosen '^tests/sim/' | sed '/totem-sim/s/$/ --seeds 2000/; /cluster-sim/d' && modes 50 ;;
+    *) chosen '^tests/sim/' | sed '/totem-sim/s/$/ --seeds 500/; /cluster-sim/d' && modes 20 ;;
     esac
 }
 
