@@ -214,7 +214,8 @@ static void stop_serving(void)
         cluster_disconnect(connection);
         connection = NULL;
     }
-    g_clear_pointer(&fenced.fencer, fencer_free);
+    fencer_free(fenced.fencer);
+    fenced.fencer = NULL;
     xml_free(fenced.cib);
     fenced_agents_stop();
     fenced_clients_stop();
