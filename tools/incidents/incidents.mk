@@ -4,6 +4,8 @@ PURE_LIBS += tools/libincidents.a
 tools_libincidents_a_SOURCES = tools/incidents/changes.c tools/incidents/incidents.h tools/incidents/list.c \
 	tools/incidents/list_parts.h tools/incidents/observer.c tools/incidents/subject.c
 libincidents = tools/libincidents.a $(libcibcore) $(libpengine)
+tools_libincidents_a_SOURCES += tools/incidents/list_nodes.c tools/incidents/observer_nodes.c \
+	tools/incidents/observer_parts.h
 tools_libincidentrecord_a_SOURCES = tools/incidents/access.c tools/incidents/record.c tools/incidents/record.h \
 	tools/incidents/report.c tools/incidents/report.h
 libincidentrecord = tools/libincidentrecord.a $(libcibstore)

@@ -5,6 +5,7 @@
 #include "tools/incidents/incidents.h"
 
 #define QUIET_S 30 /* without an event: the next one begins another entry */
+#define RECENT 50  /* entries that a late event may belong to */
 
 /* The time without a service, or without its promoted instance, within one entry. */
 struct outage {
@@ -46,7 +47,26 @@ struct incident_list {
     struct entry *last;   /* of the latest event, which the "down" after it belongs to; or NULL */
 };
 
+static inline const char *text_of(const xmlNode *event, const char *name)
+{
+    return xml_get(event, name) != NULL ? xml_get(event, name) : "";
+}
+
+/* ---- list.c ---- */
+
+/* The entry that the event belongs to, which is extended to it; or a new one. */
+struct entry *entry_for(incident_list_t *list, const xmlNode *event, bool incident);
+/* Takes the text. The same text again is counted. */
+xmlNode *add_trouble(struct entry *e, const xmlNode *event, const char *kind, char *text);
 /* <incident> or <activity>, the caller's. resources: the ids of the services to list; NULL: all. */
 xmlNode *entry_report(const incident_list_t *list, const struct entry *e, GHashTable *resources);
+
+/* ---- list_nodes.c: one function for each kind of event ---- */
+
+void list_add_loss(incident_list_t *list, const xmlNode *event);
+void list_add_membership(incident_list_t *list, const xmlNode *event);
+void list_add_no_quorum(incident_list_t *list, const xmlNode *event);
+void list_add_fencing(incident_list_t *list, const xmlNode *event);
+void list_add_recovery(incident_list_t *list, const xmlNode *event);
 
 #endif

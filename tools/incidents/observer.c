@@ -1,13 +1,12 @@
-/* Turns what changes in the CIB and in the fencer's history into events. Pure.
+/* Turns what changes in the CIB into events. Pure.
  *
  * The observer follows the role of each resource on each node from the results of operations, so a patch
  * costs as much as what it touches. The scheduler is asked only why a node is to be fenced. */
 #include "config.h"
-#include "tools/incidents/incidents.h"
+#include "tools/incidents/observer_parts.h"
 
 #include "cib/document/patch.h"
 #include "pacemaker/common/config/agent_output.h"
-#include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/transition_key.h"
@@ -15,15 +14,6 @@
 #include "pacemaker/common/config/history_entry.h"
 
 #define FORGET_S (24LL * 3600) /* a stopped resource that the status has not had for so long */
-
-enum role { STOPPED, STARTED, PROMOTED };
-
-struct node {
-    bool known, present, leaving;
-    long long lost;     /* the DC's note of its latest loss */
-    char *why_fenced;   /* as the scheduler says; NULL: it does not ask for that */
-    GHashTable *places; /* by resource */
-};
 
 /* A resource on a node. */
 struct place {
@@ -34,21 +24,6 @@ struct place {
     bool deleted;        /* from the configuration */
     long long seen;
     char *results; /* signatures of the results in its history */
-};
-
-struct observer {
-    event_fn emit;
-    void *arg;
-    long long since, now, noticing;
-    long long watching;              /* since when it sees every change; 0: it does not */
-    GHashTable *nodes;               /* by name */
-    GHashTable *instances[PROMOTED]; /* by resource: how many are started at least, and how many promoted */
-    GHashTable *fencings;            /* signatures of the finished ones in the fencer's history */
-    GHashTable *declared;            /* names of private parameters; they outlast a history that is erased */
-    xmlNode *configuration;
-    long long epoch;
-    int quorum; /* -1: unknown */
-    bool fencing_likely, cluster_told;
 };
 
 /* A result that has not been seen before. */
@@ -116,7 +91,7 @@ void observer_noticing(observer_t *o, long long seconds)
     o->noticing = seconds;
 }
 
-static struct node *node_named(observer_t *o, const char *name)
+struct node *observer_node(observer_t *o, const char *name)
 {
     struct node *n = g_hash_table_lookup(o->nodes, name);
 
@@ -128,7 +103,7 @@ static struct node *node_named(observer_t *o, const char *name)
     return n;
 }
 
-static xmlNode *event_new(const char *kind, long long at, const char *node, const char *resource)
+xmlNode *event_new(const char *kind, long long at, const char *node, const char *resource)
 {
     xmlNode *event = xml_new(kind);
 
@@ -138,8 +113,7 @@ static xmlNode *event_new(const char *kind, long long at, const char *node, cons
     return event;
 }
 
-/* Takes the event. */
-static void emit(observer_t *o, xmlNode *event)
+void observer_emit(observer_t *o, xmlNode *event)
 {
     if (event_number(event, "at") + event_number(event, "took") / 1000 >= o->since) {
         o->emit(o->arg, event);
@@ -164,9 +138,9 @@ static void tell_service(observer_t *o, const char *kind, const struct result *r
         if (r->unnoticed > 0 && same_text(kind, "down")) {
             xml_set_int(event, "unnoticed", r->unnoticed);
         }
-        emit(o, event);
+        observer_emit(o, event);
         if (r->place->deleted && same_text(kind, "down")) {
-            emit(o, event_new("deleted", at, NULL, r->resource));
+            observer_emit(o, event_new("deleted", at, NULL, r->resource));
         }
     }
 }
@@ -259,7 +233,7 @@ static void tell_result(observer_t *o, const struct result *r, bool failed)
                                                             : ocf_exit_str(xml_int_or(r->op, "rc-code", 1)));
         event_set_text(event, "reason", xml_get(r->op, "exit-reason"));
     }
-    emit(o, event);
+    observer_emit(o, event);
 }
 
 static void take_result(observer_t *o, const struct result *r)
@@ -295,7 +269,7 @@ static int earlier_first(gconstpointer a, gconstpointer b)
  * is known by what it says, not by where it stands. */
 static void see_resource(observer_t *o, const char *node, const xmlNode *history, GArray *fresh)
 {
-    struct node *n = node_named(o, node);
+    struct node *n = observer_node(o, node);
     struct result r = {.node = node, .resource = xml_id(history), .at = o->now};
     unsigned fresh_before = fresh->len;
 
@@ -340,7 +314,7 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
     r.place->results = g_string_free(results, FALSE);
 }
 
-/* ---- nodes ---- */
+/* ---- the resources of a node ---- */
 
 static const char *name_of(const xmlNode *state)
 {
@@ -359,23 +333,26 @@ static int by_text(gconstpointer a, gconstpointer b)
     return strcmp(a, b);
 }
 
-/* A node that shuts down says so before it goes. Fencing marks it as expected to be down only afterwards. */
-static void node_gone(observer_t *o, const char *name, struct node *n, bool may_go, long long unnoticed)
+struct node_use observer_node_use(const struct node *n)
 {
-    g_autoptr(GList) resources = g_list_sort(g_hash_table_get_keys(n->places), by_text);
-    bool busy = false, has_locks = false;
+    struct node_use use = {0};
+    GHashTableIter iter;
+    gpointer value;
 
-    for (const GList *i = resources; i != NULL; i = i->next) {
-        const struct place *place = g_hash_table_lookup(n->places, i->data);
+    for (g_hash_table_iter_init(&iter, n->places); g_hash_table_iter_next(&iter, NULL, &value);) {
+        const struct place *place = value;
 
-        busy = busy || place->role != STOPPED;
-        has_locks = has_locks || (place->role != STOPPED && place->is_dlm);
+        use.busy = use.busy || place->role != STOPPED;
+        use.has_locks = use.has_locks || (place->role != STOPPED && place->is_dlm);
     }
-    bool in_order = n->why_fenced == NULL && (n->leaving || (may_go && !busy));
-    xmlNode *event = event_new(in_order ? "left" : "lost", o->now, name, NULL);
+    return use;
+}
 
-    xml_set(event, "locks", has_locks && !in_order ? "true" : NULL);
-    emit(o, event);
+void observer_end_resources(observer_t *o, const char *name, bool in_order, long long unnoticed)
+{
+    const struct node *n = observer_node(o, name);
+    g_autoptr(GList) resources = g_list_sort(g_hash_table_get_keys(n->places), by_text);
+
     for (const GList *i = resources; i != NULL; i = i->next) {
         struct result r = {name, i->data, g_hash_table_lookup(n->places, i->data), .at = o->now};
 
@@ -383,112 +360,6 @@ static void node_gone(observer_t *o, const char *name, struct node *n, bool may_
         r.place->when_lost = r.place->role;
         set_role(o, &r, STOPPED, !in_order);
     }
-    o->fencing_likely = o->fencing_likely || !in_order;
-}
-
-static void see_node(observer_t *o, const xmlNode *state)
-{
-    const char *name = name_of(state);
-    struct node *n = node_named(o, name);
-    bool remote = xml_get_true(state, "remote_node");
-    bool leaving = same_text(xml_get(state, "expected"), "down");
-    bool stopped = !remote && !node_state_controller_online(state) && (leaving || !n->present);
-    bool present = node_state_is_member(state) && !stopped;
-    long long lost = event_number(state, "lost");
-
-    if (node_state_member_since(state, 1) < 0) {
-        return;
-    }
-    if (n->present && !present) {
-        node_gone(o, name, n, leaving || remote, remote ? 0 : o->noticing);
-    } else if (n->known && !n->present && present) {
-        emit(o, event_new("joined", o->now, name, NULL));
-        g_clear_pointer(&n->why_fenced, g_free);
-    }
-    if (lost > 0 && lost != n->lost) {
-        xmlNode *event = event_new("recovery", lost, name, NULL);
-
-        xml_set_int(event, "took", 1000 * MAX(0, event_number(state, "recovered") - lost));
-        xml_set_int(event, "unnoticed", o->noticing);
-        xml_set(event, "watched", o->watching > 0 && lost >= o->watching ? "true" : NULL);
-        emit(o, event);
-        n->lost = lost;
-    }
-    n->known = true;
-    n->present = present;
-    n->leaving = leaving;
-}
-
-/* ---- fencing ---- */
-
-static void ask_why_fenced(observer_t *o, xmlNode *cib)
-{
-    pe_sched *s = pe_unpack(&(struct pe_input){.cib = cib, .now = {.epoch = o->now}});
-
-    for (uint32_t i = 0; s != NULL && i < s->actions.n; i++) {
-        const pe_action *a = s->actions.v[i];
-
-        if (a->task == TASK_STONITH && a->node != NULL && a->node->unclean && a->reason != NULL) {
-            struct node *n = node_named(o, a->node->name);
-
-            n->why_fenced = n->why_fenced != NULL ? n->why_fenced : g_strdup(a->reason);
-        }
-    }
-    pe_free(s);
-}
-
-static bool by_controller(const stonith_history_t *f)
-{
-    return f->client != NULL &&
-           (g_str_has_prefix(f->client, "pacemaker-controld") || g_str_has_prefix(f->client, "crmd"));
-}
-
-static void tell_fencing(observer_t *o, const stonith_history_t *f)
-{
-    xmlNode *event = event_new("fencing", f->completed, f->target, NULL);
-
-    event_set_text(event, "action", f->action);
-    xml_set_bool(event, "failed", f->state != FENCING_DONE);
-    event_set_text(event, "by", f->delegate);
-    event_set_text(event, "reason", f->state != FENCING_DONE ? f->result.exit_reason : NULL);
-    if (!by_controller(f)) {
-        event_set_text(event, "client", f->client);
-        event_set_text(event, "origin", f->origin);
-    } else if (!same_text(f->action, "on")) {
-        event_set_text(event, "why", node_named(o, f->target)->why_fenced);
-    }
-    emit(o, event);
-}
-
-void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history, long long now)
-{
-    GHashTable *finished = by_name(NULL);
-    bool asked = cib == NULL;
-
-    o->now = now;
-    for (unsigned i = history->len; i > 0; i--) {
-        const stonith_history_t *f = history->pdata[i - 1];
-
-        if (f->target == NULL) {
-            continue;
-        }
-        g_autofree char *signature =
-            g_strdup_printf("%s %lld %ld %d", f->target, f->completed, f->completed_nsec, f->state);
-        bool is_new = !g_hash_table_contains(o->fencings, signature);
-
-        if (is_new && !asked && by_controller(f) && node_named(o, f->target)->why_fenced == NULL) {
-            ask_why_fenced(o, cib);
-            asked = true;
-        }
-        if (f->state == FENCING_DONE || f->state == FENCING_FAILED) {
-            if (is_new) {
-                tell_fencing(o, f);
-            }
-            g_hash_table_add(finished, g_steal_pointer(&signature));
-        }
-    }
-    g_hash_table_unref(o->fencings);
-    o->fencings = finished;
 }
 
 /* ---- the CIB ---- */
@@ -509,7 +380,7 @@ static void see_deletions(observer_t *o, const xmlNode *configuration)
 
             place->deleted = gone && (place->deleted || just_now);
             if (just_now && g_hash_table_add(told, name)) {
-                emit(o, event_new("deleted", o->now, NULL, name));
+                observer_emit(o, event_new("deleted", o->now, NULL, name));
             }
         }
     }
@@ -527,7 +398,7 @@ static void tell_cluster(observer_t *o, const xmlNode *cib)
     }
     xml_setf(event, "version", "%lld.%lld", event_number(cib, "admin_epoch"), event_number(cib, "epoch"));
     xml_set_int(event, "resources", g_hash_table_size(resources));
-    emit(o, event);
+    observer_emit(o, event);
     o->cluster_told = true;
 }
 
@@ -544,7 +415,7 @@ static void see_configuration(observer_t *o, const xmlNode *cib)
 
     if (change != NULL) {
         xml_set(change, "several", epoch != o->epoch + 1 ? "true" : NULL);
-        emit(o, change);
+        observer_emit(o, change);
         see_deletions(o, configuration);
     }
     xml_free(o->configuration);
@@ -558,11 +429,11 @@ static void see_members(observer_t *o, const xmlNode *cib)
 
     xml_foreach(state, xml_first(cib, "status"), "node_state") {
         if (name_of(state) != NULL) {
-            see_node(o, state);
+            observer_see_node(o, name_of(state), state);
         }
     }
     if (quorum == 0 && o->quorum == 1) {
-        emit(o, event_new("no-quorum", o->now, NULL, NULL));
+        observer_emit(o, event_new("no-quorum", o->now, NULL, NULL));
     }
     o->quorum = quorum;
     if (quorum == 1 && xml_get(cib, "dc-uuid") != NULL && o->watching > 0 && !o->cluster_told) {
@@ -577,7 +448,7 @@ static void take_results(observer_t *o, xmlNode *cib, GArray *fresh)
         take_result(o, &g_array_index(fresh, struct result, i));
     }
     if (o->fencing_likely) { /* once it is fenced, the CIB does not say why */
-        ask_why_fenced(o, cib);
+        observer_ask_why_fenced(o, cib);
         o->fencing_likely = false;
     }
 }

@@ -1,0 +1,53 @@
+/* What the files of the observer share. */
+#ifndef TOOLS_INCIDENTS_OBSERVER_PARTS_H
+#define TOOLS_INCIDENTS_OBSERVER_PARTS_H
+
+#include "tools/incidents/incidents.h"
+
+enum role { STOPPED, STARTED, PROMOTED };
+
+struct node {
+    bool known, present, leaving;
+    long long lost;     /* the DC's note of its latest loss */
+    char *why_fenced;   /* as the scheduler says; NULL: it does not ask for that */
+    GHashTable *places; /* by resource */
+};
+
+struct observer {
+    event_fn emit;
+    void *arg;
+    long long since, now, noticing;
+    long long watching;              /* since when it sees every change; 0: it does not */
+    GHashTable *nodes;               /* by name */
+    GHashTable *instances[PROMOTED]; /* by resource: how many are started at least, and how many promoted */
+    GHashTable *fencings;            /* signatures of the finished ones in the fencer's history */
+    GHashTable *declared;            /* names of private parameters; they outlast a history that is erased */
+    xmlNode *configuration;
+    long long epoch;
+    int quorum; /* -1: unknown */
+    bool fencing_likely, cluster_told;
+};
+
+/* ---- observer.c ---- */
+
+struct node_use {
+    bool busy;      /* a resource is active there */
+    bool has_locks; /* DLM is */
+};
+
+/* Adds the node if it is new. */
+struct node *observer_node(observer_t *o, const char *name);
+struct node_use observer_node_use(const struct node *n);
+/* The node has gone, so none of its resources is active. */
+void observer_end_resources(observer_t *o, const char *name, bool in_order, long long unnoticed);
+xmlNode *event_new(const char *kind, long long at, const char *node, const char *resource);
+/* Takes the event. */
+void observer_emit(observer_t *o, xmlNode *event);
+
+/* ---- observer_nodes.c ---- */
+
+void observer_see_node(observer_t *o, const char *name, const xmlNode *state);
+/* Keeps the scheduler's reason for each node that it would fence in that CIB. */
+void observer_ask_why_fenced(observer_t *o, xmlNode *cib);
+
+#endif
