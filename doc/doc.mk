@@ -10,6 +10,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/guide/resources.md doc/guide/sbd.md doc/guide/troubleshooting.md doc/guide/two-nodes.md \
 	doc/reference/cluster-options.md doc/reference/environment.md doc/reference/fence-parameters.md \
 	doc/reference/meta-attributes.md doc/reference/operations.md \
+	doc/design/reasons.md \
 	doc/design/architecture.md doc/design/cib-stamps.md doc/design/claims.md doc/design/remote-connections.md \
 	doc/design/fencing.md doc/design/speed.md doc/design/transitions.md \
 	doc/examples/counter-agent doc/examples/leader-agent \

@@ -15,6 +15,8 @@ struct pe_location_node {
 };
 struct pe_location {
     const char *id;
+    const xmlNode *constraint; /* NULL: it is implied, as by node health */
+    const xmlNode *rule;       /* or NULL */
     pe_rsc *rsc;
     enum pcmk_role role;
     enum pe_discover discover;

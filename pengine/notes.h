@@ -44,6 +44,9 @@ enum pe_why {
     WHY_COUNT
 };
 
+/* Why a resource is stopped whatever its scores are, apart from failures. It is always noted. */
+enum pe_upset { UPSET_NONE, UPSET_PARAMETERS, UPSET_AGENT, UPSET_MIGRATION, UPSET_MULTIPLE };
+
 /* One contribution to a score. */
 struct pe_note {
     enum pe_why why;

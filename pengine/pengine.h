@@ -274,6 +274,7 @@ struct pe_rsc {
     struct pe_node_table known;     /* nodes where the state is known */
     struct pe_node_table allowed;
     struct pe_notes promotion;      /* of an instance: how its priority for promotion came about */
+    enum pe_upset upset;
     enum pcmk_role role, next;
     struct pe_table meta;
     struct pe_table utilization;
@@ -375,7 +376,9 @@ struct pe_action {
     bool sorted;
     bool needs_recovery;            /* forgets a failure: not before something is done about it */
     int required_runnable, runnable_before;
-    const char *created_by;         /* for explanations */
+    const char *created_by;         /* for explanations, as are the next two */
+    const pe_action *required_by;   /* the action that has made it required, or NULL */
+    const pe_action *blocked_by;    /* the action that has made it unrunnable, or NULL */
 };
 
 /* ---- the working set ---- */
@@ -418,7 +421,7 @@ struct pe_input {
     struct iso_now now;
     bool sanitized;                 /* secure digests are honoured (crm_simulate on files) */
     bool sort_lists;                /* crm_simulate: true */
-    bool keep_notes;                /* for a diagnosis */
+    bool keep_notes;                /* for a diagnosis, or for the reasons of a decision */
     bool status_only;               /* the cluster is only displayed, and must not be decided */
     int transition_id;
     const struct pe_hooks *hooks;   /* copied; NULL: none */

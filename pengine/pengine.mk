@@ -49,6 +49,14 @@ pengine_libdiagnosis_a_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosis
 	pengine/diagnosis/report.c pengine/diagnosis/fence_survey.c pengine/diagnosis/fence_survey.h
 libdiagnosis = pengine/libdiagnosis.a $(libfencer)
 
+# Why has the scheduler planned that?
+noinst_LIBRARIES += pengine/libreasons.a
+PURE_LIBS += pengine/libreasons.a
+pengine_libreasons_a_SOURCES = pengine/reasons/reasons.h pengine/reasons/trace.h pengine/reasons/reasons.c \
+	pengine/reasons/trace.c pengine/reasons/news.c pengine/reasons/causes.c pengine/reasons/orderings.c \
+	pengine/reasons/placement.c pengine/reasons/scores.c pengine/reasons/locations.c
+libreasons = pengine/libreasons.a $(libdiagnosis)
+
 # Which mistakes will hurt?
 noinst_LIBRARIES += pengine/libadvice.a
 PURE_LIBS += pengine/libadvice.a
@@ -84,9 +92,10 @@ pcmkdaemon_PROGRAMS += pacemaker-schedulerd
 legacy_links += pacemaker-schedulerd:pengine
 pacemaker_schedulerd_SOURCES = pengine/daemon/schedulerd.c \
 	pengine/daemon/schedulerd_rehearsal.c pengine/daemon/schedulerd_rehearsal.h \
+	pengine/daemon/schedulerd_reasons.c pengine/daemon/schedulerd_reasons.h \
 	pengine/daemon/bz_series.c pengine/daemon/bz_series.h \
 	pengine/daemon/saved_inputs.c pengine/daemon/saved_inputs.h
-pacemaker_schedulerd_LDADD = $(librehearsal) $(liblivequorum) $(libcibclient) $(libattrdclient)
+pacemaker_schedulerd_LDADD = $(libreasons) $(librehearsal) $(liblivequorum) $(libcibclient) $(libattrdclient)
 
 check_PROGRAMS += tests/interop/pengine/sched_probe
 tests_interop_pengine_sched_probe_LDADD = $(libpcmkcommon)
@@ -104,7 +113,7 @@ unit_tests += tests/unit/pengine/decisions/test_decisions
 tests_unit_pengine_decisions_test_decisions_SOURCES = tests/unit/pengine/decisions/test_decisions.c \
 	tests/unit/pengine/decisions/scenario.h tests/unit/pengine/decisions/facts.c \
 	tests/unit/pengine/decisions/outcomes.c
-tests_unit_pengine_decisions_test_decisions_LDADD = $(libpengine) $(CMOCKA_LIBS)
+tests_unit_pengine_decisions_test_decisions_LDADD = $(libreasons) $(libpengine) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pengine/test_scheduler_config
 tests_unit_pengine_test_scheduler_config_LDADD = $(libpengine) $(CMOCKA_LIBS)
 tests_unit_pacemaker_test_rules_LDADD = $(libpcmkrules) $(CMOCKA_LIBS)

@@ -74,6 +74,7 @@ void pe_schedule_reload(pe_sched *s, pe_rsc *r, pe_node *n)
         return;
     }
     if (r->start_pending) {
+        r->upset = UPSET_PARAMETERS;
         pe_act(s, r, TASK_STOP, n, false, "its parameters changed while it was starting");
         return;
     }
@@ -95,6 +96,9 @@ static void force_restart(pe_sched *s, pe_rsc *r, const char *task, uint32_t int
 {
     pe_action *a;
 
+    if (interval == 0 && r->upset == UPSET_NONE) {
+        r->upset = UPSET_PARAMETERS;
+    }
     task = task_to_repeat(task, interval);
     a = pe_action_get(s, r, pe_key_op(s, r, task, interval), task, NULL, false, "its definition changed");
     pe_action_reason(s, a, "resource definition change", true);
@@ -191,6 +195,7 @@ static bool agent_changed(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *lrm_rsc, 
         if (active) {
             pe_act(s, r, TASK_STOP, n, false, "its agent changed");
             r->start_pending = true;
+            r->upset = UPSET_AGENT;
         }
     }
     return changed;

@@ -250,10 +250,12 @@ static void create_primitive(pe_sched *s, pe_rsc *r)
         partial = true;
     } else if (r->partial_source != NULL || r->partial_target != NULL) {
         need_stop = true;
+        r->upset = UPSET_MIGRATION;
         r->partial_source = r->partial_target = NULL;
         migrate = false;
     } else if ((r->req_fencing ? all : clean) > 1) {
         multiple = true;
+        r->upset = UPSET_MULTIPLE;
         report_multiple(s, r, r->req_fencing ? all : clean);
         need_stop = multiply_active(r) || need_stop;
     }

@@ -4,12 +4,24 @@
 
 enum { CHANGED_NONE = 0, CHANGED_FIRST = 1, CHANGED_THEN = 2 };
 
+/* Clears a flag of x because of y. */
+static void clear_for(pe_action *x, const pe_action *y, uint32_t flag)
+{
+    if (x->flags & flag & AF_OPTIONAL) {
+        x->required_by = y;
+    }
+    if (x->flags & flag & AF_RUNNABLE) {
+        x->blocked_by = y;
+    }
+    x->flags &= ~flag;
+}
+
 /* ---- flags of collective actions ---- */
 
-static void clear_both(pe_action *a, uint32_t *result, uint32_t flag)
+static void clear_both(pe_action *a, const pe_action *part, uint32_t *result, uint32_t flag)
 {
     *result &= ~flag;
-    a->flags &= ~flag;
+    clear_for(a, part, flag);
 }
 
 /* The task of a primitive that the action of what it is part of stands for:
@@ -31,10 +43,10 @@ static uint32_t group_flags(pe_sched *s, pe_action *a, const pe_node *node)
 
         if (member != NULL) {
             if (!(member->flags & AF_OPTIONAL)) {
-                clear_both(a, &result, AF_OPTIONAL);
+                clear_both(a, member, &result, AF_OPTIONAL);
             }
             if (task != a->task && !(member->flags & AF_RUNNABLE)) {
-                clear_both(a, &result, AF_RUNNABLE);
+                clear_both(a, member, &result, AF_RUNNABLE);
             }
         } else if (task != TASK_STOP && task != TASK_DEMOTE) {
             result &= ~(uint32_t)AF_RUNNABLE;
@@ -80,7 +92,7 @@ static uint32_t instances_flags(pe_sched *s, pe_action *a, pe_rsc *const *childr
         }
         flags = pe_variant_flags(s, child, node);
         if ((result & AF_OPTIONAL) && !(flags & AF_OPTIONAL)) {
-            clear_both(a, &result, AF_OPTIONAL);
+            clear_both(a, child, &result, AF_OPTIONAL);
         }
         runnable = runnable || (flags & AF_RUNNABLE);
         if (runnable && !(result & AF_OPTIONAL) && children[i]->variant == PE_PRIMITIVE) {
@@ -173,7 +185,7 @@ static void clear_because(pe_sched *s, pe_action *x, const pe_action *y, uint32_
     if (!(x->flags & flag)) {
         return;
     }
-    x->flags &= ~flag;
+    clear_for(x, y, flag);
     if (x->rsc == y->rsc) {
         return;
     }
@@ -469,10 +481,10 @@ static int count_runnable(pe_action *t, uint32_t af)
     return CHANGED_NONE;
 }
 
-static int lose(pe_action *t, uint32_t flag, bool cause)
+static int lose(pe_action *t, const pe_action *first, uint32_t flag, bool cause)
 {
     if (cause && (t->flags & flag)) {
-        t->flags &= ~flag;
+        clear_for(t, first, flag);
         return CHANGED_THEN;
     }
     return CHANGED_NONE;
@@ -490,7 +502,7 @@ static int apply_link(pe_sched *s, pe_action *a, pe_action *t, struct pe_link *l
     }
     if (flags & LF_PULL_THEN) {
         changed |= t->rsc != NULL ? update(s, t->rsc, a, t, n, af & AF_OPTIONAL, AF_OPTIONAL, LF_PULL_THEN) :
-            lose(t, AF_OPTIONAL, !(af & AF_OPTIONAL));
+            lose(t, a, AF_OPTIONAL, !(af & AF_OPTIONAL));
     }
     if ((flags & LF_RESTART) && t->rsc != NULL) {
         changed |= update(s, t->rsc, a, t, n, af, AF_OPTIONAL | AF_RUNNABLE, LF_RESTART);
@@ -514,7 +526,7 @@ static int apply_link(pe_sched *s, pe_action *a, pe_action *t, struct pe_link *l
     }
     if (flags & LF_RUN_LEFT) {
         changed |= t->rsc != NULL ? update(s, t->rsc, a, t, n, af, AF_RUNNABLE, LF_RUN_LEFT) :
-            lose(t, AF_RUNNABLE, !(af & AF_RUNNABLE));
+            lose(t, a, AF_RUNNABLE, !(af & AF_RUNNABLE));
     }
     if ((flags & LF_PULL_FIRST_MIG) && t->rsc != NULL) {
         changed |= update(s, t->rsc, a, t, n, af, AF_OPTIONAL, LF_PULL_FIRST_MIG);
@@ -536,7 +548,7 @@ static int apply_link(pe_sched *s, pe_action *a, pe_action *t, struct pe_link *l
     }
     if ((flags & (LF_PULL_THEN | LF_PULL_FIRST | LF_RESTART)) && a->rsc != NULL && !a->rsc->managed &&
         a->rsc->blocked && !(a->flags & AF_RUNNABLE) && a->task == TASK_STOP) {
-        changed |= lose(t, AF_RUNNABLE, true);
+        changed |= lose(t, a, AF_RUNNABLE, true);
     }
     return changed;
 }
@@ -670,14 +682,14 @@ void pe_block_action(pe_sched *s, pe_action *a)
 
 /* ---- colocation dependents of what cannot run ---- */
 
-static void block_actions(pe_sched *s, pe_rsc *r, enum pe_task task, const pe_rsc *because)
+static void block_actions(pe_sched *s, pe_rsc *r, enum pe_task task, const pe_action *because)
 {
     for (uint32_t i = r->actions.n; i > 0; i--) {
         pe_action *a = r->actions.v[i - 1];
 
         if (a->task == task && (a->flags & AF_RUNNABLE)) {
-            a->flags &= ~(uint32_t)AF_RUNNABLE;
-            pe_action_reason(s, a, pe_printf(s, "colocation with %s", because->id), false);
+            clear_for(a, because, AF_RUNNABLE);
+            pe_action_reason(s, a, pe_printf(s, "colocation with %s", because->rsc->id), false);
             pe_block_dependents(s, a);
             pe_propagate(s, a);
         }
@@ -713,7 +725,7 @@ void pe_block_dependents(pe_sched *s, pe_action *x)
 
             if (c->score >= SCORE_INF && (x->task != TASK_PROMOTE || c->primary_role == ROLE_PROMOTED)) {
                 block_actions(s, c->dependent, c->dependent_role == ROLE_PROMOTED ? TASK_PROMOTE : TASK_START,
-                              x->rsc);
+                              x);
             }
         }
     }

@@ -22,7 +22,9 @@
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/model/pe.h"
 #include "pengine/daemon/saved_inputs.h"
+#include "pengine/daemon/schedulerd_reasons.h"
 #include "pengine/daemon/schedulerd_rehearsal.h"
+#include "pengine/reasons/reasons.h"
 
 #define OLDEST_SCHEMA "pacemaker-3.0"     /* older configurations are upgraded before they are looked at */
 
@@ -170,6 +172,7 @@ static void calculate(ipc_client_t *client, const xmlNode *request, xmlNode *cib
     if (prepared != NULL) {
         schedulerd.next_id = MAX(schedulerd.next_id, next_transition(request));
         input.transition_id = schedulerd.next_id++;
+        input.keep_notes = true;
         s = pe_schedule(&input);
         graph = s->graph;
         findings = s->findings | (use == SCHEMA_UNCHECKED ? PE_CONFIG_WARNING : 0);
@@ -180,6 +183,9 @@ static void calculate(ipc_client_t *client, const xmlNode *request, xmlNode *cib
     save_it = !repeated && choose_file(findings, s);
     answer(client, request, graph, findings, id);
     log_end(findings, id);
+    if (s != NULL) {
+        reasons_publish(s);
+    }
     if (save_it) {
         save(cib, now.epoch);
     }
@@ -212,6 +218,13 @@ static void request(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNode *
         ipc_ack(client, id, flags, "ack", CRM_EX_INDETERMINATE);
         return;
     }
+    if (g_strcmp0(task, REASONS_REQUEST) == 0) {
+        ipc_ack(client, id, flags, "ack", client->privileged ? CRM_EX_OK : CRM_EX_INSUFFICIENT_PRIV);
+        if (client->privileged) {
+            reasons_subscribe(client);
+        }
+        return;
+    }
     cib = message_data(msg);
     if (g_strcmp0(task, "pe_calc") != 0 || cib == NULL) {
         log_warn("Ignored request %s from client %s: %s", task != NULL ? task : "without crm_task",
@@ -240,7 +253,7 @@ static void print_metadata(void)
 
 int main(int argc, char **argv)
 {
-    static const ipc_server_ops_t ops = {.request = request};
+    static const ipc_server_ops_t ops = {.request = request, .closed = reasons_unsubscribe};
     static const struct daemon_command commands[] = {{"metadata", print_metadata}, {NULL, NULL}};
     static const char summary[] = "pacemaker-schedulerd - decides what the cluster does";
     unsigned verbosity = daemon_parse(argc, argv, summary, NULL, commands);

@@ -37,7 +37,7 @@ static void check_quorum(pe_sched *s, pe_action *a)
     switch (pe_effective_quorum_policy(s, a->rsc)) {
         case QUORUM_STOP:
             a->flags &= ~(uint32_t)AF_RUNNABLE;
-            pe_action_reason(s, a, "no quorum", true);
+            pe_action_reason(s, a, PE_NO_QUORUM, true);
             break;
         case QUORUM_FREEZE:
             if (!pe_active(a->rsc, true) || a->rsc->next > a->rsc->role || may_run_elsewhere) {

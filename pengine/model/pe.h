@@ -318,6 +318,8 @@ void pe_order_full(pe_sched *s, const char *id, pe_rsc *first_rsc, struct pe_key
                    uint32_t flags);
 
 /* ---- actions.c ---- */
+#define PE_NO_QUORUM "no quorum"            /* the reason of an action that cannot run */
+#define PE_FAILURE_EXPIRED "it expired"     /* what has created a clear_failcount */
 pe_action *pe_action_get(pe_sched *s, pe_rsc *r, struct pe_keyset *key, const char *task, pe_node *node,
                          bool optional, const char *why);
 pe_action *pe_act(pe_sched *s, pe_rsc *r, enum pe_task task, pe_node *node, bool optional, const char *why);

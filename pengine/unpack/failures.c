@@ -334,7 +334,7 @@ bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
     if (expired) {
         if (pe_fail_count(s, r, n, NULL, 0, op) != 0) {
             if (pe_fail_count(s, r, n, NULL, PE_FC_EFFECTIVE, op) == 0) {
-                clear = "it expired";
+                clear = PE_FAILURE_EXPIRED;
             } else {
                 expired = false;
             }

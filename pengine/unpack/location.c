@@ -129,6 +129,7 @@ static void from_rule(pe_sched *s, xmlNode *rule, pe_rsc *r, enum pe_discover di
                       const struct pattern_match *match)
 {
     struct rule_context ctx = pe_rule_context(s);
+    const xmlNode *constraint = rule->parent;
 
     rule = rule_dereference(rule, &ctx);
     if (rule == NULL || !rule_is_valid(s, rule, &ctx)) {
@@ -142,6 +143,8 @@ static void from_rule(pe_sched *s, xmlNode *rule, pe_rsc *r, enum pe_discover di
     int score = score_parse(text, &s->health);
 
     attribute = expanded != NULL ? expanded : attribute;
+    c->constraint = constraint;
+    c->rule = rule;
     c->role = role_filter(xml_get(rule, "role"));
     c->any_order = op != NULL && strcasecmp(op, "or") == 0;
     for (uint32_t i = 0; i < s->nodes.n; i++) {
@@ -193,6 +196,7 @@ static void for_rsc(pe_sched *s, xmlNode *xml, pe_rsc *r, const char *role, cons
             return;
         }
         c = pe_location_new(s, xml_id(xml), r, score_parse(score, &s->health), discover, true, n);
+        c->constraint = xml;
         c->role = role_filter(role);
         return;
     }

@@ -61,12 +61,16 @@ class Incidents:
         self.c.wait_rest()
         self.one.run("crm_resource", "-r", "db", "-p", "passwd", "-v", "TOPSECRET2")
         self.c.wait_rest()
+        self.one.run("crm_resource", "-r", "db", "--restart")
+        self.c.wait_rest()
 
     def changes(self):
         for host in self.c.hosts:
             wait_told(host, "by root with cibadmin on %s\n    added enable-acl" % self.one.name,
                       "by root with crm_resource on %s\n    changed passwd of primitive db: ****" %
                       self.one.name, "added rsc_location db-on-dc")
+            wait_told(host, "db was to stop on %s because the target-role of db" % self.dc.name)
+            expect("the target-role of db" in host.out("crm_resource", "--why", "-r", "db"), "--why lacks it")
             expect("TOPSECRET" not in host.sh("cat %s/*s-v1" % FOLDER).stdout, "a secret is on the disk")
 
     def dc_dies(self):

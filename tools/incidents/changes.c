@@ -7,8 +7,29 @@
 
 #define MAX_TEXT 300 /* characters */
 #define MAX_PARTS 40
+#define MAX_NAMES 8u
+
+char *names_text(const GPtrArray *names)
+{
+    GString *text = g_string_new(NULL);
+
+    for (unsigned i = 0; i < MIN(names->len, MAX_NAMES); i++) {
+        const char *separator = i + 1 < names->len ? ", " : " and ";
+
+        g_string_append_printf(text, "%s%s", i > 0 ? separator : "", (const char *)names->pdata[i]);
+    }
+    if (names->len > MAX_NAMES) {
+        g_string_append_printf(text, " and %u more", names->len - MAX_NAMES);
+    }
+    return g_string_free(text, FALSE);
+}
 
 void event_set_text(xmlNode *event, const char *name, const char *text)
+{
+    event_set_long_text(event, name, text, MAX_TEXT);
+}
+
+void event_set_long_text(xmlNode *event, const char *name, const char *text, unsigned characters)
 {
     if (text == NULL || *text == '\0') {
         return;
@@ -17,7 +38,7 @@ void event_set_text(xmlNode *event, const char *name, const char *text)
     GString *kept = g_string_new(NULL);
     const char *c = valid;
 
-    for (unsigned n = 0; *c != '\0' && n < MAX_TEXT; c = g_utf8_next_char(c), n++) {
+    for (unsigned n = 0; *c != '\0' && n < characters; c = g_utf8_next_char(c), n++) {
         gunichar character = g_utf8_get_char(c);
 
         g_string_append_unichar(kept, g_unichar_isprint(character) ? character : ' ');

@@ -32,6 +32,9 @@ void observer_see_patch(observer_t *o, xmlNode *cib, id_index_t *ids, const xmlN
 /* The fencer's history, of stonith_history_t. cib may be NULL. */
 void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history, long long now);
 
+/* The scheduler's reasons (pengine/reasons/reasons.h). They become events with their actions' results. */
+void observer_see_decision(observer_t *o, const xmlNode *decision, long long now);
+
 /* ---- changes.c ---- */
 
 /* <change> with a <part> for each difference from the configuration `before` to that of the CIB, without
@@ -43,6 +46,16 @@ GHashTable *configured_resources(const xmlNode *configuration);
 bool is_configured(GHashTable *ids, const char *resource);
 /* Sets an attribute to a text from outside, cut short and without control characters. NULL sets nothing. */
 void event_set_text(xmlNode *event, const char *name, const char *text);
+void event_set_long_text(xmlNode *event, const char *name, const char *text, unsigned characters);
+/* "a, b and c"; of many, the first few and their number. To g_free(). */
+char *names_text(const GPtrArray *names);
+
+/* The operations with which a resource leaves a node or a role. */
+static inline bool is_departing_task(const char *task)
+{
+    return g_strcmp0(task, "stop") == 0 || g_strcmp0(task, "demote") == 0 ||
+           g_strcmp0(task, "migrate_to") == 0;
+}
 
 static inline long long event_number(const xmlNode *event, const char *name)
 {

@@ -15,6 +15,12 @@ tools_crm_incidents_SOURCES = tools/incidents/crm_incidents.c tools/incidents/re
 tools_crm_incidents_LDADD = $(libstonithclient) $(libincidentrecord) $(libincidents) $(libcibclient) \
 	corosync/client/libcmap.la corosync/client/libcorosync_common.la
 
+# The scheduler's reasons
+tools_libincidents_a_SOURCES += tools/incidents/list_reasons.c tools/incidents/observer_copies.c \
+	tools/incidents/observer_reasons.c
+tools_crm_incidents_SOURCES += tools/incidents/relay.c tools/incidents/relay.h
+tools_crm_incidents_LDADD += corosync/client/libcpg.la
+
 nodist_systemdsystemunit_DATA += tools/incidents/quorate-incidents.service
 EXTRA_DIST += tools/incidents/quorate-incidents.service.in
 CLEANFILES += tools/incidents/quorate-incidents.service

@@ -1,4 +1,4 @@
-/* Groups events into incidents and planned activity, and reports them with the changes and the gaps. Pure. */
+/* Groups events into incidents and other activity, and reports them with the changes and the gaps. Pure. */
 #include "config.h"
 #include "tools/incidents/list_parts.h"
 
@@ -29,6 +29,9 @@ static void entry_free(gpointer data)
     xml_free(e->xml);
     g_hash_table_unref(e->troubles);
     g_hash_table_unref(e->outages);
+    g_hash_table_unref(e->departures);
+    g_hash_table_unref(e->multiple);
+    g_ptr_array_unref(e->reasons);
     g_free(e);
 }
 
@@ -115,6 +118,9 @@ struct entry *entry_for(incident_list_t *list, const xmlNode *event, bool incide
         *e = (struct entry){incident, at, end, -1, .xml = xml_new(incident ? "incident" : "activity")};
         e->troubles = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
         e->outages = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, outage_free);
+        e->departures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+        e->multiple = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+        e->reasons = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
         g_ptr_array_add(list->entries, e);
     }
     e->at = incident || !e->incident ? MIN(e->at, at) : e->at;
@@ -156,6 +162,7 @@ static void add_failure(incident_list_t *list, const xmlNode *event)
 
     xmlNode *trouble = add_trouble(e, event, "failed", text);
 
+    list_note_departure(e, event);
     xml_unset(trouble, "output"); /* of an earlier time */
     xml_set(trouble, "output", output);
     g_hash_table_remove(list->returned, text_of(event, "node"));
@@ -168,11 +175,13 @@ static void add_action(incident_list_t *list, const xmlNode *event)
 {
     struct entry *e = entry_for(list, event, false);
 
+    list_note_departure(e, event);
     if (++e->actions <= MAX_ACTIONS) {
         xmlNode *action = xml_add(e->xml, "action");
 
         xml_copy_attrs(action, event);
         xml_unset(action, "call");
+        xml_unset(action, "dc");
     }
 }
 
@@ -205,6 +214,8 @@ static void add_down(incident_list_t *list, const xmlNode *event)
         g_hash_table_insert(e->outages, g_strdup(key), outage);
     }
     outage->open = true;
+    outage->of_instances =
+        xml_get_true(event, "clone") || g_hash_table_contains(e->multiple, outage->resource);
     outage->times += goes_on ? open->times : 1;
     outage->unnoticed += event_number(event, "unnoticed");
     outage->since = goes_on ? open->since : since;
@@ -294,6 +305,8 @@ void incident_list_add(void *arg, const xmlNode *event)
         void (*add)(incident_list_t *list, const xmlNode *event);
         bool remembered; /* by the cluster, so that it can come twice */
     } kinds[] = {
+        {"reason", list_add_reason, false},
+        {"multiple", list_add_multiple, true},
         {"done", add_action, true},
         {"failed", add_failure, true},
         {"down", add_down, false},
@@ -319,6 +332,7 @@ void incident_list_add(void *arg, const xmlNode *event)
             XML_AUTO xmlNode *plain = xml_copy(event);
 
             xml_unset(plain, "why");
+            xml_unset(plain, "dc");
             if (!g_hash_table_add(list->known, xml_text(plain))) {
                 list->last = NULL;
                 return;
@@ -405,6 +419,7 @@ xmlNode *entry_report(const incident_list_t *list, const struct entry *e, GHashT
     long long longest = e->remembered, at_most = e->remembered + e->unnoticed, end = e->end;
     unsigned count = 0, open = 0;
 
+    list_report_reasons(report, list, e, resources);
     for (const GList *i = outages; i != NULL; i = i->next) {
         const struct outage *outage = i->data;
 
@@ -421,6 +436,7 @@ xmlNode *entry_report(const incident_list_t *list, const struct entry *e, GHashT
             xml_set(service, "id", outage->resource);
             xml_set(service, "role", outage->promoted ? "promoted" : NULL);
             xml_set(service, "from", outage->from);
+            xml_set(service, "instances", outage->of_instances ? "true" : NULL);
             xml_set_int(service, "times", outage->times);
             if (!outage->open) {
                 xml_set(service, "to", outage->deleted ? NULL : outage->to);

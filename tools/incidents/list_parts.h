@@ -13,6 +13,7 @@ struct outage {
     struct outage *earlier; /* of another entry, and still open when this one began */
     char *resource, *from, *to;
     bool promoted, open, deleted;
+    bool of_instances; /* it ran on several nodes, so `from` and `to` make no move */
     unsigned times;
     long long first, since, seconds, unnoticed;
 };
@@ -27,6 +28,10 @@ struct entry {
     xmlNode *locks;       /* the <trouble> that says that DLM waits for a fencing, or NULL */
     GHashTable *troubles; /* by text */
     GHashTable *outages;  /* by role and resource */
+
+    GHashTable *departures; /* list_reasons.c */
+    GPtrArray *reasons;     /* their events */
+    GHashTable *multiple;   /* resources that were active on several nodes */
 };
 
 /* Of the gaps, in the order of their ends. "at" is the earliest beginning of this gap and all later ones. */
@@ -60,6 +65,16 @@ struct entry *entry_for(incident_list_t *list, const xmlNode *event, bool incide
 xmlNode *add_trouble(struct entry *e, const xmlNode *event, const char *kind, char *text);
 /* <incident> or <activity>, the caller's. resources: the ids of the services to list; NULL: all. */
 xmlNode *entry_report(const incident_list_t *list, const struct entry *e, GHashTable *resources);
+
+/* ---- list_reasons.c ---- */
+
+/* event: an operation of the entry, which may need a reason. */
+void list_note_departure(struct entry *e, const xmlNode *event);
+void list_add_reason(incident_list_t *list, const xmlNode *event);
+void list_add_multiple(incident_list_t *list, const xmlNode *event);
+/* Adds <reason> elements, and the attribute "planned". resources: as for entry_report(). */
+void list_report_reasons(xmlNode *report, const incident_list_t *list, const struct entry *e,
+                         GHashTable *resources);
 
 /* ---- list_nodes.c: one function for each kind of event ---- */
 

@@ -23,7 +23,9 @@ struct place {
     bool is_dlm;         /* what uses its locks waits until a lost node is fenced */
     bool deleted;        /* from the configuration */
     long long seen;
-    char *results; /* signatures of the results in its history */
+    long long well_at;     /* the end of its latest operation that has succeeded */
+    long long in_doubt_at; /* the beginning of a migration that has failed since then; 0: none has */
+    char *results;         /* signatures of the results in its history */
 };
 
 /* A result that has not been seen before. */
@@ -63,8 +65,18 @@ observer_t *observer_new(event_fn emit, void *arg)
     o->instances[0] = by_name(NULL);
     o->instances[1] = by_name(NULL);
     o->fencings = by_name(NULL);
+    o->doubled = by_name(NULL);
+    o->plans = plans_new();
     o->declared = secret_declared_new();
     return o;
+}
+
+static void forget_configuration(observer_t *o)
+{
+    if (o->configured != NULL) {
+        g_hash_table_unref(g_steal_pointer(&o->configured));
+    }
+    xml_free(g_steal_pointer(&o->configuration));
 }
 
 void observer_free(observer_t *o)
@@ -75,7 +87,9 @@ void observer_free(observer_t *o)
         g_hash_table_unref(o->instances[1]);
         g_hash_table_unref(o->fencings);
         g_hash_table_unref(o->declared);
-        xml_free(o->configuration);
+        g_hash_table_unref(o->doubled);
+        plans_free(o->plans);
+        forget_configuration(o);
         g_free(o);
     }
 }
@@ -128,6 +142,23 @@ static int instances(const observer_t *o, const char *resource, enum role role)
     return GPOINTER_TO_INT(g_hash_table_lookup(o->instances[role - STARTED], resource));
 }
 
+bool observer_is_active(observer_t *o, const char *node, const char *resource)
+{
+    const struct place *place = g_hash_table_lookup(observer_node(o, node)->places, resource);
+
+    return place != NULL && place->role != STOPPED;
+}
+
+/* A monitor's failure is no older than its interval, nor than the last good result. A migration that has
+ * failed leaves the service running, as a rule, until it is stopped. */
+static long long unnoticed_of(const struct result *r)
+{
+    if (r->place->in_doubt_at > 0) {
+        return r->at - r->place->in_doubt_at;
+    }
+    return r->op != NULL ? MIN(r->unnoticed, r->at - r->place->well_at) : r->unnoticed;
+}
+
 static void tell_service(observer_t *o, const char *kind, const struct result *r, enum role role,
                          long long at)
 {
@@ -135,8 +166,11 @@ static void tell_service(observer_t *o, const char *kind, const struct result *r
         xmlNode *event = event_new(kind, at, r->node, r->resource);
 
         xml_set(event, "role", role == PROMOTED ? "promoted" : NULL);
-        if (r->unnoticed > 0 && same_text(kind, "down")) {
-            xml_set_int(event, "unnoticed", r->unnoticed);
+        if (unnoticed_of(r) > 0 && same_text(kind, "down")) {
+            xml_set_int(event, "unnoticed", unnoticed_of(r));
+        }
+        if (same_text(kind, "down") && observer_copies_of(o, r->resource) == COPIES_MANY) {
+            xml_set_bool(event, "clone", true);
         }
         observer_emit(o, event);
         if (r->place->deleted && same_text(kind, "down")) {
@@ -165,6 +199,10 @@ static void set_role(observer_t *o, const struct result *r, enum role role, bool
         } else if (tell && count == 1 && step > 0) {
             tell_service(o, "up", r, level, r->at + event_number(r->op, "exec-time") / 1000);
         }
+    }
+    /* also if it was taken for active here: the other node's history may have been missing until now */
+    if (role != STOPPED && instances(o, r->resource, STARTED) > 1 && event_number(r->op, "interval") == 0) {
+        g_hash_table_add(o->doubled, g_strdup(r->resource));
     }
     r->place->role = role;
 }
@@ -207,6 +245,9 @@ static enum role role_after(const xmlNode *op, enum role before)
         }
         return plain_rc(op) == OCF_OK ? STARTED : plain_rc(op) == OCF_RUNNING_PROMOTED ? PROMOTED : STOPPED;
     }
+    if (is_task(op, "migrate_to")) {
+        return before;
+    }
     if (has_failed(op) || is_task(op, "stop")) {
         return STOPPED;
     }
@@ -224,6 +265,9 @@ static void tell_result(observer_t *o, const struct result *r, bool failed)
     event_set_text(event, "task", is_probe(r->op) ? "probe" : xml_get(r->op, "operation"));
     xml_set_int(event, "took", event_number(r->op, "exec-time"));
     xml_set_int(event, "call", r->call);
+    if (is_departing_task(xml_get(r->op, "operation")) && entry_transition(r->op) < 0) {
+        xml_set(event, "dc", "upstream");
+    }
     if (failed) {
         g_autofree char *output = output_of_history(r->op), *escaped = output_escape(output);
 
@@ -247,6 +291,10 @@ static void take_result(observer_t *o, const struct result *r)
         return;
     }
     set_role(o, r, role_after(r->op, r->place->role), true);
+    if (!failed) {
+        r->place->well_at = r->at + event_number(r->op, "exec-time") / 1000;
+    }
+    r->place->in_doubt_at = failed && is_task(r->op, "migrate_to") ? r->at : 0;
     if (failed && !is_probe(r->op)) {
         /* it may have gone down before: by a planned stop, or unobserved */
         enum role wanted = is_task(r->op, "promote") ? PROMOTED : STARTED;
@@ -418,7 +466,7 @@ static void see_configuration(observer_t *o, const xmlNode *cib)
         observer_emit(o, change);
         see_deletions(o, configuration);
     }
-    xml_free(o->configuration);
+    forget_configuration(o);
     o->configuration = xml_copy(configuration);
     o->epoch = epoch;
 }
@@ -445,8 +493,14 @@ static void take_results(observer_t *o, xmlNode *cib, GArray *fresh)
 {
     g_array_sort(fresh, earlier_first);
     for (unsigned i = 0; i < fresh->len; i++) {
-        take_result(o, &g_array_index(fresh, struct result, i));
+        const struct result *r = &g_array_index(fresh, struct result, i);
+
+        take_result(o, r);
+        if (is_departing_task(xml_get(r->op, "operation"))) {
+            observer_see_departure(o, r->node, r->resource, r->op, cib);
+        }
     }
+    observer_see_copies(o, cib);
     if (o->fencing_likely) { /* once it is fenced, the CIB does not say why */
         observer_ask_why_fenced(o, cib);
         o->fencing_likely = false;

@@ -23,6 +23,9 @@ struct observer {
     GHashTable *fencings;            /* signatures of the finished ones in the fencer's history */
     GHashTable *declared;            /* names of private parameters; they outlast a history that is erased */
     xmlNode *configuration;
+    GHashTable *configured; /* its configured_resources(); NULL until they are needed */
+    GHashTable *doubled;    /* resources that have become active on a further node */
+    struct plans *plans;
     long long epoch;
     int quorum; /* -1: unknown */
     bool fencing_likely, cluster_told;
@@ -43,6 +46,25 @@ void observer_end_resources(observer_t *o, const char *name, bool in_order, long
 xmlNode *event_new(const char *kind, long long at, const char *node, const char *resource);
 /* Takes the event. */
 void observer_emit(observer_t *o, xmlNode *event);
+
+bool observer_is_active(observer_t *o, const char *node, const char *resource);
+
+/* ---- observer_copies.c ---- */
+
+enum copies { COPIES_UNKNOWN, COPIES_ONE, COPIES_MANY };
+
+/* On how many nodes the configuration lets it run under that name. */
+enum copies observer_copies_of(observer_t *o, const char *resource);
+/* Looks at o->doubled. */
+void observer_see_copies(observer_t *o, const xmlNode *cib);
+
+/* ---- observer_reasons.c ---- */
+
+struct plans *plans_new(void);
+void plans_free(struct plans *plans);
+/* op: the new result of an operation for which is_departing_task() holds. */
+void observer_see_departure(observer_t *o, const char *node, const char *resource, const xmlNode *op,
+                            const xmlNode *cib);
 
 /* ---- observer_nodes.c ---- */
 

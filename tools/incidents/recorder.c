@@ -13,6 +13,7 @@
 #include "cib/document/patch.h"
 #include "corosync/cmap.h"
 #include "pacemaker/common/results.h"
+#include "tools/incidents/relay.h"
 
 #define CLIENT "crm_incidents"
 #define CALL_S 10
@@ -143,6 +144,13 @@ static void fencing_changed(stonith_client_t *client, const stonith_event_t *eve
     }
 }
 
+static void decided(const xmlNode *decision)
+{
+    if (self.observer != NULL) {
+        observer_see_decision(self.observer, decision, now());
+    }
+}
+
 static gboolean each_second(gpointer unused)
 {
     if (self.copy == NULL || self.copy_in_doubt) {
@@ -151,6 +159,7 @@ static gboolean each_second(gpointer unused)
     if (self.copy == NULL) {
         return G_SOURCE_CONTINUE;
     }
+    relay_tick(decided);
     if (!stonith_connected(self.fencer_events) && stonith_connect(self.fencer_events, CLIENT, true) == 0) {
         stonith_subscribe(self.fencer_events, ST_NOTIFY_FENCE, true);
         stonith_subscribe(self.fencer_events, ST_NOTIFY_HISTORY, true);

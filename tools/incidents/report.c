@@ -54,6 +54,8 @@ static void word_service(xmlNode *service, bool incident)
                  id, to, length, from);
     } else if (same_text(from, to)) {
         xml_setf(service, "text", "%s was down for %s and started again on %s", id, length, to);
+    } else if (xml_get_true(service, "instances")) {
+        xml_setf(service, "text", "%s was down for %s and started again, first on %s", id, length, to);
     } else {
         xml_setf(service, "text", "%s was down for %s and moved from %s to %s", id, length, from, to);
     }
@@ -63,7 +65,8 @@ static void word_entry(xmlNode *entry)
 {
     bool incident = xml_is(entry, "incident"), partial = xml_get_true(entry, "partial");
     long long open = event_number(entry, "not-back");
-    GString *text = g_string_new(incident ? "Incident" : "Planned activity");
+    const char *activity = xml_get_true(entry, "planned") ? "Planned activity" : "Activity";
+    GString *text = g_string_new(incident ? "Incident" : activity);
     g_autofree char *length = outage_text(entry);
 
     if (incident && xml_get_true(entry, "excerpt")) {
@@ -108,6 +111,10 @@ static void word_gap(xmlNode *gap)
         xml_set(gap, "text", "This node keeps no earlier changes of the configuration.");
     } else if (event_number(gap, "at") == 0) {
         xml_set(gap, "text", "This node's record of incidents begins here.");
+    } else if (event_number(gap, "end") < event_number(gap, "at")) {
+        xml_setf(gap, "text",
+                 "This node recorded nothing for some time before this, and its clock was set back. %s",
+                 filled);
     } else {
         xml_setf(gap, "text", "This node recorded nothing for the %s before this. %s",
                  length_text(event_number(gap, "end") - event_number(gap, "at"), room), filled);
@@ -185,6 +192,7 @@ void report_print(output_t *out, const xmlNode *report, bool all_actions, const 
             print_output(out, xml_get(line, "output"), shown);
         }
         print_more(out, item, "more-troubles", "events");
+        print_more(out, item, "more-reasons", "reasons");
         print_more(out, item, "more-services", "services");
         print_more(out, item, "more", "differences");
         if (xml_is(item, "activity") || all_actions) {

@@ -21,7 +21,7 @@ static bool is_about(const xmlNode *line, const struct incident_subject *subject
 /* An instance of a clone and a live migration leave a node without an outage. */
 static bool is_departure(const xmlNode *action)
 {
-    return same_text(xml_get(action, "task"), "stop") || same_text(xml_get(action, "task"), "migrate_to");
+    return is_departing_task(xml_get(action, "task"));
 }
 
 /* The subject's part in one entry. */
@@ -59,6 +59,12 @@ static struct share share_of(const struct entry *e, const struct incident_subjec
         if (subject->resources != NULL && g_hash_table_contains(subject->resources, outage->resource)) {
             share.downs = MAX(share.downs, outage->times);
             note_time(&share, outage->first);
+        }
+    }
+    /* an entry lists only its first actions */
+    for (unsigned i = 0; subject->resources != NULL && share.first == 0 && i < e->reasons->len; i++) {
+        if (is_about(e->reasons->pdata[i], subject)) {
+            note_time(&share, event_number(e->reasons->pdata[i], "at"));
         }
     }
     return share;

@@ -1,9 +1,9 @@
-// What happened: incidents, planned activity and changes of the configuration, as crm_incidents lists them.
+// What happened: incidents, other activity and changes of the configuration, as crm_incidents lists them.
 import {h, sign, run, lasting, plural, alike, few} from "/dom.js";
 import {decided} from "/do.js";
 
 const signs = {"lost": "failed", "failed": "failed", "fencing-failed": "failed", "no-quorum": "warning",
-               "fenced": "warning", "joined": "started", "left": "paused"};
+               "fenced": "warning", "joined": "started", "left": "paused", "multiple": "failed"};
 const done = {start: "started", stop: "stopped", promote: "promoted", demote: "demoted",
               migrate_to: "migrated away", migrate_from: "migrated here", reload: "reloaded"};
 const views = {"Everything": () => true, "Incidents": name => name === "incident",
@@ -89,6 +89,8 @@ function item(entry, saved) {
         h("time", {datetime: dateOf(entry).toISOString()}, dateOf(entry).toLocaleTimeString()),
         h("div", h(kind === "incident" ? "strong" : kind === "change" ? "p" : "p.soft", text(entry)),
             causes(troubles),
+            shortened("ul.reasons", all(entry, "reason").map(reason => h("li", text(reason))), "reasons",
+                      number(entry, "more-reasons")),
             shortened("ul.effects", lines.map(line => h("li", text(line))),
                       ...kind === "change" ? ["differences", number(entry, "more")]
                           : ["services", number(entry, "more-services")]),

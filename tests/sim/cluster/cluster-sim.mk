@@ -60,6 +60,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/levels.c \
 	tests/sim/cluster/scenarios/migration.c \
 	tests/sim/cluster/scenarios/orders.c \
+	tests/sim/cluster/scenarios/reasons.c tests/sim/cluster/reasons.h \
 	tests/sim/cluster/scenarios/remote.c \
 	tests/sim/cluster/scenarios/remote_stop.c \
 	tests/sim/cluster/scenarios/resources.c \
@@ -76,6 +77,6 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/traffic.c \
 	tests/sim/cluster/trees.c
 tests_sim_cluster_cluster_sim_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_parse,--wrap=xml_digest_v2
-tests_sim_cluster_cluster_sim_LDADD = $(libsynccore) $(libcpgcore) $(libvotequorumcore) $(libtotemcore) \
+tests_sim_cluster_cluster_sim_LDADD = $(libreasons) $(libsynccore) $(libcpgcore) $(libvotequorumcore) $(libtotemcore) \
 	$(libcrmdcore) $(libattrdcore) $(liblauncher) $(libcibcore) $(libexecutorcore) $(librehearsal) $(libfencer)
 TESTS += tests/sim/test_names.sh

@@ -4,6 +4,7 @@
 #include "pacemaker/common/xml/message.h"
 #include "pengine/pengine.h"
 #include "tests/sim/cluster/caution.h"
+#include "tests/sim/cluster/reasons.h"
 
 #define THINKING_MIN_US (1 * SIM_MS)
 #define THINKING_SPREAD_US (20 * SIM_MS)
@@ -59,7 +60,7 @@ void schedulerd_request(struct daemon *d, xmlNode *msg)
     xmlNode *cib = message_data(msg);
     struct pe_hooks hooks = {.message = say, .least = PE_WARNING, .arg = d->host};
     struct pe_input input = {
-        .cib = cib, .now = {.epoch = host_wall(d->host)}, .hooks = &hooks,
+        .cib = cib, .now = {.epoch = host_wall(d->host)}, .hooks = &hooks, .keep_notes = true,
     };
     long long next = 0;
     pe_sched *s;
@@ -73,6 +74,7 @@ void schedulerd_request(struct daemon *d, xmlNode *msg)
     s = pe_schedule(&input);
     invariants_graph(d->host, s->graph);
     caution_check(d->host, &input, s);
+    reasons_check(d->host, s);
     reply = message_reply(msg, s->graph);
     pe_free(s);
     xml_set(reply, "crm-tgraph-in", "memory");

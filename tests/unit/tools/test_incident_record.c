@@ -124,6 +124,45 @@ static void test_fencing_keeps_its_reason_when_the_cib_has_lost_it(void **state)
     expect_told("fencing a 110 db failed there;");
 }
 
+static void decide(const char *dc, int transition, const char *node)
+{
+    XML_AUTO xmlNode *decision =
+        xml_parse("<decision><reason resources='www db' plan='stop'/></decision>", NULL);
+
+    xml_set(decision, "dc", dc);
+    xml_set_int(decision, "transition", transition);
+    xml_set(xml_first(decision, NULL), "node", node);
+    observer_see_decision(t.observer, decision, 100);
+}
+
+static void stop_db_in_transition_7(void)
+{
+    patch("create", DB_ON_A,
+          "<lrm_rsc_op id='s' operation='stop' call-id='2' rc-code='0' op-status='0' last-rc-change='90' "
+          "transition-key='1:7:0:00000000-0000-8000-8000-000000000000'/>");
+}
+
+static void test_reason_waits_for_its_result(void **state)
+{
+    decide("2", 7, "a");
+    decide("2", 8, "a");
+    expect_told("");
+    stop_db_in_transition_7();
+    expect_told("done a 90;down a 90;reason a 90;");
+}
+
+static void test_result_takes_only_its_own_reason(void **state)
+{
+    decide("2", 6, "a");
+    decide("1", 7, "a");
+    decide("2", 7, "b");
+    stop_db_in_transition_7();
+    decide("2", 8, "a");
+    expect_told("done a 90;down a 90;");
+    decide("2", 7, "a");
+    expect_told("reason a 90;");
+}
+
 static void test_node_is_lost_and_its_service_moves(void **state)
 {
     patch("modify", ON_A,
@@ -219,6 +258,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(test_fencing_keeps_its_reason_when_the_cib_has_lost_it),
+        TEST(test_reason_waits_for_its_result),
+        TEST(test_result_takes_only_its_own_reason),
         TEST(test_node_is_lost_and_its_service_moves),
         TEST(test_only_what_a_patch_touches_is_looked_at),
         TEST(test_changes_stay_within_their_size_and_push_no_incident_out),

@@ -60,6 +60,7 @@ def recorded(*lines):
     return {"events-v1": "".join(line + "\n" for line in lines), "complete-v1": ""}
 
 
+CLONED = {"resources": '<clone id="c">%s</clone>' % dummy("db")}
 RUNS = state(0, ran("db", "start", -500))
 
 
@@ -126,15 +127,76 @@ def nodes():
     equal("a shutdown is no incident",
           told("incident", RUNS, state(100, ran("db", "stop", 99), a_is=LEAVING),
                state(125, "", moved, DOWN)), [])
-    both = [state(0, ran("db", "promote", -500), ran("db", "start", -600))]
-    both.append(state(108, ran("db", "promote", -500), ran("db", "start", -600), LOST))
-    both.append(state(125, "", ran("db", "promote", 118), DOWN))
+    both = [state(0, ran("db", "promote", -500), ran("db", "start", -600), **CLONED)]
+    both.append(state(108, ran("db", "promote", -500), ran("db", "start", -600), LOST, **CLONED))
+    both.append(state(125, "", ran("db", "promote", 118), DOWN, **CLONED))
     equal("of a clone that runs elsewhere only the promoted role was away", told("incident", *both)[2:],
           ["db was promoted on b after 11 s without a promoted instance (before: a)"])
     failed = ran("db", "monitor", 4, 7)
     equal("a history that a new DC writes again is no new failure",
           ET.fromstring(tool("--output-as=xml", states=[RUNS, state(5, failed), state(6), state(7, failed)])
                         .stdout).find(".//trouble").get("count"), "1")
+
+
+def outages():
+    equal("an outage is no older than the start before it",
+          told("incident", state(0, ran("db", "start", 1)), state(5, ran("db", "monitor", 4, 7)),
+               state(9, ran("db", "start", 6)))[-1], "db was down for 3 s to 5 s and started again on a")
+    equal("a guest runs on during a migration that fails",
+          told("incident", RUNS, state(41, ran("db", "migrate_to", 1, 1, took=40)),
+               state(50, ran("db", "stop", 42), ran("db", "start", 44)))[-1],
+          "db was down for 3 s to 44 s and moved from a to b")
+    restart = [state(0, ran("db", "start", -500), ran("db", "start", -500), **CLONED),
+               state(5, ran("db", "stop", 1), ran("db", "stop", 2), **CLONED),
+               state(9, ran("db", "start", 5), ran("db", "start", 6), **CLONED)]
+    equal("a clone that restarts in place has not moved, and is no incident",
+          (told("activity/service", *restart), told("incident", *restart)),
+          (["db was down for 4 s and started again, first on a"], []))
+    equal("a gap has no negative length",
+          told("gap", record=recorded('<gap at="4600" end="1000"/>'))[0].split(". ")[0],
+          "This node recorded nothing for some time before this, and its clock was set back")
+
+
+def copies():
+    found = cibs.ran("db", "monitor", interval=0, call=9, last_rc_change=T + 4)
+    equal("a second copy is an incident, even if nothing is done about it",
+          told("incident/trouble", RUNS, state(5, ran("db", "start", -500), found)),
+          ["db was active on several nodes, by its latest results on a and b"])
+    equal("but not a migration, a copy that was moved by hand, or the old history of a node that joins",
+          [told("incident", RUNS, after) for after in (
+              state(5, ran("db", "migrate_to", 1), ran("db", "migrate_from", 3)), state(5, "", found),
+              state(5, ran("db", "start", -500), found, dict(UP, join="down")))], [[]] * 3)
+
+
+def reasons():
+    # as release 0.5 writes a move
+    move = ['<done at="1000" node="a" resource="db" task="stop" took="20" call="7"/>',
+            '<down at="1000" node="a" resource="db"/>',
+            '<done at="1002" node="b" resource="db" task="start" took="31" call="5"/>',
+            '<up at="1002" node="b" resource="db"/>']
+    change = '<change at="%d" version="%s" user="ada" client="pcs" origin="b"><part text="%s"/></change>\n'
+    changes_v1 = "".join(change % c for c in [(990, "0.9", "old"), (999, "0.10", "it"), (999, "0.11", "new")])
+    reason = '<reason at="1000" node="a" resource="%s" plan="move" text="of that" %s/>'
+    asked = 'planned="true" after="0.9" version="0.10"'
+    other = move[0].replace("db", "www")
+
+    def activity(*more):
+        return told("activity", record={**recorded(*move, *more), "changes-v1": changes_v1})
+
+    equal("a record of 0.5 opens, and has no reasons", activity(),
+          ["Activity", "the scheduler's reason for db is not known: this node has not recorded one",
+           "db was down for 2 s and moved from a to b"])
+    equal("what is planned names its change",
+          activity(other, reason % ("db", asked), reason % ("www", asked))[:2],
+          ["Planned activity",
+           "db and www were to move from a because of that; this followed configuration 0.10 by ada (it)"])
+    equal("a change nearby does not make a move planned", activity(reason % ("db", ""))[:2],
+          ["Activity", "db was to move from a because of that"])
+    equal("an entry is planned only if all of it is",
+          [activity(other, reason % ("db", asked), *more)[0] for more in ([], [reason % ("www", "")])],
+          ["Activity"] * 2)
+    equal("an upstream DC gives no reason", told("activity/reason", RUNS, state(3, ran("db", "stop", 1))),
+          ["the scheduler's reason for db is not known: the DC ran upstream Pacemaker, which passes on none"])
 
 
 def changes():
@@ -240,6 +302,6 @@ def clusters():
           [["new", "old"]] * 3)
 
 
-for part in (failures, nodes, changes, records, evidence, clusters):
+for part in (failures, nodes, outages, copies, reasons, changes, records, evidence, clusters):
     part()
 sys.exit(tap.finish())

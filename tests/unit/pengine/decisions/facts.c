@@ -210,6 +210,24 @@ static void constraint(struct draft *d, char **words)
     set_attributes(numbered(d, section(d->config, "constraints"), words[0]), words + 1);
 }
 
+static void rule(struct draft *d, char **words)
+{
+    xmlNode *xml = element(section(d->config, "constraints"), "rsc_location", words[1]);
+
+    xml_set(xml, "rsc", words[2]);
+    set_attributes(numbered(d, xml, "rule"), words + 3);
+}
+
+static void expression(struct draft *d, char **words)
+{
+    set_attributes(numbered(d, xml_first(configured(d, words[1]), "rule"), words[0]), words + 2);
+}
+
+static void utilization(struct draft *d, char **words)
+{
+    set_pairs(d, configured(d, words[1]), "utilization", words + 2);
+}
+
 static void option(struct draft *d, char **words)
 {
     set_pairs(d, section(d->config, "crm_config"), "cluster_property_set", words + 1);
@@ -367,6 +385,11 @@ static void add_fact(struct draft *d, const char *text)
         {"ban", location},
         {"rsc_order", constraint},
         {"rsc_ticket", constraint},
+        {"rsc_colocation", constraint},
+        {"rule", rule},
+        {"expression", expression},
+        {"date_expression", expression},
+        {"uses", utilization},
         {"option", option},
         {"edit", edit},
         {"remove", removal},
@@ -406,7 +429,11 @@ xmlNode *cib_of_facts(const char *facts)
     d.config = xml_add(d.cib, "configuration");
     d.status = xml_add(d.cib, "status");
     for (char **fact = list; *fact != NULL; fact++) {
-        add_fact(&d, *fact);
+        if (same_text(*fact, "then")) {
+            xml_set_int(d.cib, "execution-date", SCENARIO_NOW);
+        } else {
+            add_fact(&d, *fact);
+        }
     }
     return d.cib;
 }

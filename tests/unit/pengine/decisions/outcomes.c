@@ -5,9 +5,11 @@
 #include <string.h>
 
 #include "pengine/inspect.h"
+#include "pengine/reasons/reasons.h"
 #include "pengine/summary.h"
 
 struct run {
+    const char *facts;
     xmlNode *cib;
     pe_sched *shown, *decided; /* each is made when it is needed */
     GString *seen;             /* the answer to the question at hand, as a list with commas */
@@ -327,6 +329,55 @@ static bool is_chain(struct run *run, const char *text, const char *sign, bool w
     return true;
 }
 
+/* ---- the reasons ---- */
+
+/* The scheduler decides at each "then", and at the end. */
+static xmlNode *last_reasons(const struct run *run)
+{
+    g_auto(GStrv) stages = g_strsplit(run->facts, "; then", 0);
+    g_autoptr(GString) facts = g_string_new(NULL);
+    reasons_t *reasons = reasons_new();
+    xmlNode *decision = NULL;
+
+    for (int i = 0; stages[i] != NULL; i++) {
+        g_string_append_printf(facts, "; then; %s", stages[i]);
+        XML_AUTO xmlNode *cib = cib_of_facts(facts->str);
+        pe_sched *s = pe_schedule(&(struct pe_input){
+            .cib = cib, .now = {.epoch = pe_cib_time(cib)}, .keep_notes = true, .transition_id = i});
+
+        xml_free(decision);
+        decision = reasons_of(reasons, s);
+        pe_free(s);
+    }
+    reasons_free(reasons);
+    return decision;
+}
+
+static void why(struct run *run, const char *id)
+{
+    XML_AUTO xmlNode *decision = last_reasons(run);
+
+    xml_foreach(reason, decision, "reason") {
+        g_auto(GStrv) ids = parts_of(xml_get(reason, "resources"), " ");
+
+        if (g_strv_contains((const char *const *)ids, id)) {
+            see(run, "%s %s %s%s %s", xml_get(reason, "plan"), xml_get(reason, "node"),
+                xml_get(reason, "cause"), xml_get_true(reason, "planned") ? " planned" : "",
+                text_or(xml_get(reason, "version"), ""));
+        }
+    }
+}
+
+static bool is_in_reasons(struct run *run, const char *text)
+{
+    XML_AUTO xmlNode *decision = last_reasons(run);
+
+    xml_foreach(reason, decision, "reason") {
+        see(run, "%s", xml_get(reason, "text"));
+    }
+    return strstr(run->seen->str, text) != NULL;
+}
+
 /* ---- comparing ---- */
 
 static unsigned times_said(struct run *run, const char *text)
@@ -365,7 +416,7 @@ static void ask(struct run *run, const char *question)
         {"node", node_status}, {"rsc", resource_status}, {"sound", sound},   {"failures", failures},
         {"tickets", tickets},  {"warnings", warnings},   {"banned", banned}, {"actions", actions},
         {"plan", plan},        {"probed", probed},       {"value", value},   {"recheck", recheck},
-        {"renamed", renamed},  {"stuck", stuck},
+        {"renamed", renamed},  {"stuck", stuck},         {"why", why},
     };
     g_auto(GStrv) words = g_strsplit(question, " ", 2);
 
@@ -399,6 +450,12 @@ static bool holds(struct run *run, const char *outcome)
     if (g_str_has_prefix(outcome, "never says ")) {
         return times_said(run, outcome + strlen("never says ")) == 0;
     }
+    if (g_str_has_prefix(outcome, "because ")) {
+        return is_in_reasons(run, outcome + strlen("because "));
+    }
+    if (g_str_has_prefix(outcome, "not because ")) {
+        return !is_in_reasons(run, outcome + strlen("not because "));
+    }
     if (strstr(outcome, " !< ") != NULL) {
         return is_chain(run, outcome, " !< ", false);
     }
@@ -413,12 +470,13 @@ static void expect(struct run *run, const char *outcome, GString *missed)
     }
 }
 
-char *missed_outcomes(xmlNode *cib, const char *outcomes)
+char *missed_outcomes(const char *facts, const char *outcomes)
 {
+    XML_AUTO xmlNode *cib = cib_of_facts(facts);
     g_auto(GStrv) list = parts_of(outcomes, ";");
     g_autoptr(GString) seen = g_string_new(NULL);
     GString *missed = g_string_new(NULL);
-    struct run run = {.cib = cib, .seen = seen};
+    struct run run = {.facts = facts, .cib = cib, .seen = seen};
 
     for (char **outcome = list; *outcome != NULL; outcome++) {
         expect(&run, *outcome, missed);

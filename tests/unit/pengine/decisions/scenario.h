@@ -16,6 +16,6 @@ char **parts_of(const char *text, const char *separator);
 xmlNode *cib_of_facts(const char *facts);
 
 /* A line for each outcome that the scheduler does not give, with what it gives instead; for g_free(). */
-char *missed_outcomes(xmlNode *cib, const char *outcomes);
+char *missed_outcomes(const char *facts, const char *outcomes);
 
 #endif

@@ -19,8 +19,7 @@ static bool scenario_passes(const char *given, const char *line)
         g_error("'%s' is not FACTS => OUTCOMES", line);
     }
     g_autofree char *facts = g_strconcat(given, sides[0], NULL);
-    XML_AUTO xmlNode *cib = cib_of_facts(facts);
-    g_autofree char *missed = missed_outcomes(cib, sides[1]);
+    g_autofree char *missed = missed_outcomes(facts, sides[1]);
 
     if (*missed != '\0') {
         printf("# %s\n%s", facts, missed);

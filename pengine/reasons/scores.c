@@ -1,0 +1,160 @@
+/* Which of the noted contributions to the scores has decided between two nodes. */
+#include "pengine/reasons/trace.h"
+
+const struct pe_note *scores_ban(struct trace *t, const pe_rsc *r, const pe_node *n)
+{
+    t->d->work += r->allowed.notes.n;
+    for (uint32_t i = 0; i < r->allowed.notes.n; i++) {
+        const struct pe_note *note = &r->allowed.notes.v[i];
+
+        if (note->node == NULL || (note->node == n && note->after <= -SCORE_INF)) {
+            return note;
+        }
+    }
+    return NULL;
+}
+
+/* The factors of one resource in a contest. */
+struct tally {
+    struct trace *t;
+    const pe_rsc *rsc;
+    struct contest contest;
+    GArray *factors;
+};
+
+static struct tally tally_begin(struct trace *t, const pe_rsc *r, struct contest contest)
+{
+    return (struct tally){t, r, contest, g_array_new(FALSE, FALSE, sizeof(struct factor))};
+}
+
+static struct factor *factor_for(struct tally *tally, const struct pe_note *note)
+{
+    struct factor fresh = {.rsc = tally->rsc, .note = note};
+
+    for (guint i = tally->factors->len; i > 0; i--) {
+        struct factor *f = &g_array_index(tally->factors, struct factor, i - 1);
+
+        tally->t->d->work++;
+        if (f->note->why == note->why && f->note->source == note->source &&
+            f->note->colocation == note->colocation) {
+            return f;
+        }
+        if (note->why == WHY_DEPENDENT) { /* there may be thousands, and the notes of each come together */
+            break;
+        }
+    }
+    g_array_append_val(tally->factors, fresh);
+    return &g_array_index(tally->factors, struct factor, tally->factors->len - 1);
+}
+
+/* counts: NULL for all notes. */
+static void tally_add(struct tally *tally, const struct pe_notes *notes,
+                      bool (*counts)(const struct pe_note *))
+{
+    tally->t->d->work += notes->n;
+    for (uint32_t i = 0; i < notes->n; i++) {
+        const struct pe_note *note = &notes->v[i];
+        bool is_from = note->node == tally->contest.from;
+        bool is_to = note->node == tally->contest.to && note->node != NULL;
+
+        if ((is_from || is_to) && (counts == NULL || counts(note))) {
+            struct factor *f = factor_for(tally, note);
+            int *sum = is_from ? &f->from : &f->to;
+
+            *sum = score_add(*sum, note->added);
+        }
+    }
+}
+
+static struct factor stronger(struct factor a, struct factor b)
+{
+    return factor_weight(b) > factor_weight(a) ? b : a;
+}
+
+static struct factor tally_end(struct tally *tally)
+{
+    struct factor best = {0};
+
+    for (guint i = 0; i < tally->factors->len; i++) {
+        best = stronger(best, g_array_index(tally->factors, struct factor, i));
+    }
+    g_array_unref(tally->factors);
+    return best;
+}
+
+struct factor scores_strongest(struct trace *t, const pe_rsc *r, struct contest contest)
+{
+    struct tally tally = tally_begin(t, r, contest);
+
+    tally_add(&tally, &r->allowed.notes, NULL);
+    return tally_end(&tally);
+}
+
+/* A dependent is placed after its primary. What is noted then cannot have moved the primary. */
+static bool precedes_placement(const struct pe_note *note)
+{
+    switch (note->why) {
+    case WHY_PRIMARY:
+    case WHY_DEPENDENT:
+    case WHY_PROMOTION_SCORE:
+    case WHY_TO_BE_STOPPED:
+    case WHY_FREEZE:
+    case WHY_CAPACITY: return false;
+    default: return true;
+    }
+}
+
+static struct factor search_dependents(struct trace *t, const pe_rsc *r, struct contest contest,
+                                       GHashTable *seen)
+{
+    if (!g_hash_table_add(seen, (void *)r)) {
+        return (struct factor){0};
+    }
+    struct tally tally = tally_begin(t, r, contest);
+    struct pe_colocation_vec dependents = pe_colocations(r, DEPENDENTS);
+
+    tally_add(&tally, &r->allowed.notes, precedes_placement);
+    struct factor best = tally_end(&tally);
+
+    if (r->variant == PE_GROUP && r->children.n > 0) {
+        best = stronger(best, search_dependents(t, r->children.v[0], contest, seen));
+    }
+    for (uint32_t i = 0; i < dependents.n; i++) {
+        const pe_colocation *c = dependents.v[i];
+
+        if (c->score > 0 && pe_influences(c, c->primary)) {
+            best = stronger(best, search_dependents(t, c->dependent, contest, seen));
+        }
+    }
+    g_free(dependents.v);
+    return best;
+}
+
+struct factor scores_of_dependents(struct trace *t, const pe_colocation *c, struct contest contest)
+{
+    g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL);
+
+    g_hash_table_add(seen, c->primary);
+    return search_dependents(t, c->dependent, contest, seen);
+}
+
+/* The clone's table also has the sum of each instance's notes. */
+static bool is_of_clone_alone(const struct pe_note *note)
+{
+    return note->why != WHY_PROMOTION_SCORE;
+}
+
+struct factor scores_of_promotion(struct trace *t, const pe_rsc *loser, const pe_rsc *winner,
+                                  struct contest contest)
+{
+    struct tally tally = tally_begin(t, loser, contest);
+
+    tally_add(&tally, &loser->promotion, NULL);
+    if (winner != NULL) {
+        tally_add(&tally, &winner->promotion, NULL);
+    }
+    if (pe_noted_score(&loser->promotion) >= 0) {
+        tally_add(&tally, &loser->parent->allowed.notes, is_of_clone_alone);
+    }
+    return tally_end(&tally);
+}
