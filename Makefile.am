@@ -128,7 +128,7 @@ include web/web.mk
 include tests/sim/cluster/cluster-sim.mk
 include tests/tests.mk
 
-install-data-hook: install-settings install-function-links
+install-data-hook: install-settings install-function-links install-agent-links
 	@for pair in $(legacy_links); do \
 	    ( cd $(DESTDIR)$(pcmkdaemondir) && $(LN_S) -f $${pair%%:*} $${pair##*:} ) || exit 1; \
 	done
@@ -160,7 +160,7 @@ dist-links:
 	    xargs cp -P --parents -t $(abspath $(distdir))
 .PHONY: dist-check-script dist-links
 
-uninstall-hook: uninstall-function-links
+uninstall-hook: uninstall-function-links uninstall-agent-links
 	@for pair in $(legacy_links); do rm -f $(DESTDIR)$(pcmkdaemondir)/$${pair##*:}; done
 	@for pair in $(settings); do \
 	    place=$(DESTDIR)$${pair##*:}; \
@@ -176,6 +176,7 @@ do_subst = $(SED) -e 's|@sbindir[@]|$(sbindir)|g' -e 's|@bindir[@]|$(bindir)|g' 
 	-e 's|@prefix[@]|$(prefix)|g' -e 's|@exec_prefix[@]|$(exec_prefix)|g' \
 	-e 's|@ocfdir[@]|$(ocfdir)|g' -e 's|@pcmkdaemondir[@]|$(pcmkdaemondir)|g' \
 	-e 's|@daemon_user[@]|$(daemon_user)|g' -e 's|@daemon_group[@]|$(daemon_group)|g' \
+	-e 's|@daemon_user_id[@]|$(daemon_user_id)|g' -e 's|@daemon_group_id[@]|$(daemon_group_id)|g' \
 	-e 's|@COROSYNC_VERSION[@]|3.1.7|g'
 %: %.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(do_subst) < $< > $@.tmp && mv $@.tmp $@

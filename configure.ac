@@ -180,6 +180,38 @@ AC_SUBST([daemon_group], [$with_daemon_group])
 AC_DEFINE_UNQUOTED([DAEMON_USER], ["$with_daemon_user"], [user of the unprivileged cluster daemons])
 AC_DEFINE_UNQUOTED([DAEMON_GROUP], ["$with_daemon_group"], [group that may use the cluster daemons])
 
+# What Red Hat and SUSE build in. The RPM spec chooses it; doc/platforms.md has the table.
+dnl QUORATE_WITH_BOOLEAN(OPTION, VARIABLE, HELP): VARIABLE becomes 1 or 0
+AC_DEFUN([QUORATE_WITH_BOOLEAN],
+  [AC_ARG_WITH([$1], [AS_HELP_STRING([--with-$1=BOOLEAN], [$3 @<:@false@:>@])],
+     [AS_CASE([$withval], [true|yes], [$2=1], [false|no], [$2=0],
+        [AC_MSG_ERROR([--with-$1 must be true or false, not '$withval'])])], [$2=0])
+   AC_SUBST([$2])])
+dnl QUORATE_WITH_NUMBER(OPTION, VARIABLE, LEAST, MOST, VALUE-WITHOUT, HELP). C would read 010 as octal.
+AC_DEFUN([QUORATE_WITH_NUMBER],
+  [AC_ARG_WITH([$1], [AS_HELP_STRING([--with-$1=NUMBER], [$6])], [$2=$withval], [$2=no])
+   AS_IF([test "${$2}" = no], [$2=$5],
+     [! { echo "${$2}" | grep -Eqx '0|[[1-9][0-9]]{0,9}' && test "${$2}" -ge $3 && test "${$2}" -le $4; }],
+     [AC_MSG_ERROR([--with-$1 must be a number from $3 to $4, not '${$2}'])])
+   AC_SUBST([$2])])
+QUORATE_WITH_BOOLEAN([concurrent-fencing-default], [default_concurrent_fencing],
+  [default of concurrent-fencing in a CIB from before Pacemaker 3.0])
+QUORATE_WITH_BOOLEAN([sbd-sync-default], [default_sbd_sync], [default of SBD_SYNC_RESOURCE_STARTUP])
+QUORATE_WITH_NUMBER([resource-stickiness-default], [default_resource_stickiness], [0], [1000000], [0],
+  [resource-stickiness that is written into a new CIB @<:@0: none@:>@])
+QUORATE_WITH_NUMBER([daemon-user-id], [daemon_user_id], [1], [65533], [-],
+  [id of the daemon user, if it has to be created @<:@any free one@:>@])
+QUORATE_WITH_NUMBER([daemon-group-id], [daemon_group_id], [1], [65533], [-],
+  [id of the daemon group, if it has to be created @<:@any free one@:>@])
+dnl QUORATE_ENABLE_EXTRA(OPTION, CONDITIONAL, HELP)
+AC_DEFUN([QUORATE_ENABLE_EXTRA],
+  [AC_ARG_ENABLE([$1], [AS_HELP_STRING([--enable-$1], [$3])], [$2=$enableval], [$2=no])
+   AS_CASE([${$2}], [yes|no], [], [AC_MSG_ERROR([--enable-$1 must be yes or no, not '${$2}'])])
+   AM_CONDITIONAL([$2], [test ${$2} = yes])])
+QUORATE_ENABLE_EXTRA([crm-mon-service], [CRM_MON_SERVICE], [install crm_mon.service and its environment file])
+QUORATE_ENABLE_EXTRA([node-utilization-link], [NODE_UTILIZATION_LINK],
+  [install ocf:pacemaker:NodeUtilization, a link to the agent of the provider heartbeat])
+
 WARN_CFLAGS=
 for flag in -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wformat=2 -Wno-unused-parameter; do
   QUORATE_TRY_FLAGS([$flag], [WARN_CFLAGS="$WARN_CFLAGS $flag"])
@@ -192,7 +224,7 @@ AS_IF([test "$enable_sanitizers" = yes],
    QUORATE_NEED_FLAGS([$SAN_FLAGS])])
 AC_SUBST([SAN_FLAGS])
 
-AC_CONFIG_FILES([Makefile])
+AC_CONFIG_FILES([Makefile config_defaults.h:packaging/config_defaults.h.in])
 AC_OUTPUT
 
 # expanded PATH: without the references to other directories that make would resolve
@@ -204,6 +236,9 @@ expanded() {
 # part FOUND OPTION-VALUE NEEDS...: whether an optional part is built, and why not
 part() {
   AS_CASE([$1,$2], [yes,*], [echo yes], [no,no], [echo "no (disabled)"], [shift 2; echo "no (needs $*)"])
+}
+yes_or_no() {
+  AS_IF([test $1 = 1], [echo yes], [echo no])
 }
 AC_MSG_NOTICE([$PACKAGE_STRING will be built with:
 
@@ -226,4 +261,11 @@ AC_MSG_NOTICE([$PACKAGE_STRING will be built with:
   Python                      $PYTHON
   PAM style                   $pam_style
   daemon user and group       $daemon_user:$daemon_group
+  their ids                   $(echo $daemon_user_id:$daemon_group_id | sed s/-/any/g)
+
+  concurrent fencing          $(yes_or_no $default_concurrent_fencing)
+  the start waits for sbd     $(yes_or_no $default_sbd_sync)
+  stickiness in a new CIB     $default_resource_stickiness
+  crm_mon.service             $CRM_MON_SERVICE
+  NodeUtilization link        $NODE_UTILIZATION_LINK
 ])

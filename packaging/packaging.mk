@@ -10,6 +10,22 @@ packaging/sysusers.d/quorate.conf: packaging/sysusers.conf.in Makefile
 packaging/tmpfiles.d/quorate.conf: packaging/tmpfiles.conf.in Makefile
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && $(do_subst) < $< > $@.tmp && mv $@.tmp $@
 
+# What only some distributions' packages of Pacemaker have
+CLEANFILES += packaging/crm_mon.service
+if CRM_MON_SERVICE
+nodist_systemdsystemunit_DATA += packaging/crm_mon.service
+settings += packaging/crm_mon.sysconfig:$(configdir)/crm_mon
+endif
+
+if NODE_UTILIZATION_LINK
+install-agent-links:
+	$(MKDIR_P) $(DESTDIR)$(ocfpcmkdir)
+	$(LN_S) -f ../heartbeat/NodeUtilization $(DESTDIR)$(ocfpcmkdir)/NodeUtilization
+uninstall-agent-links:
+	rm -f $(DESTDIR)$(ocfpcmkdir)/NodeUtilization
+endif
+.PHONY: install-agent-links uninstall-agent-links
+
 dist-hook: dist-spec-version
 dist-spec-version:
 	rm -f $(distdir)/packaging/rpm/quorate.spec

@@ -1,5 +1,6 @@
 /* The CIB's version triple, feature sets, digests and the empty CIB. Pure. */
 #include "config.h"
+#include "config_defaults.h"
 #include "cib/document/version.h"
 
 #include <stdlib.h>
@@ -71,6 +72,18 @@ bool cib_lower_mark(xmlNode *cib, const char *feature_set)
     return true;
 }
 
+/* Every node executes an erase itself, so ids and order must be the same as on an upstream node. */
+static void add_default_stickiness(xmlNode *configuration)
+{
+    xmlNode *set = xml_add(xml_add(configuration, "rsc_defaults"), "meta_attributes");
+    xmlNode *pair = xml_add(set, "nvpair");
+
+    xml_set(set, "id", "build-resource-defaults");
+    xml_set(pair, "id", "build-resource-stickiness");
+    xml_set(pair, "name", "resource-stickiness");
+    xml_set_int(pair, "value", DEFAULT_RESOURCE_STICKINESS);
+}
+
 xmlNode *cib_empty(long long epoch)
 {
     static const char *const sections[] = {"crm_config", "nodes", "resources", "constraints"};
@@ -84,6 +97,9 @@ xmlNode *cib_empty(long long epoch)
     configuration = xml_add(cib, "configuration");
     for (size_t i = 0; i < sizeof(sections) / sizeof(sections[0]); i++) {
         xml_add(configuration, sections[i]);
+    }
+    if (DEFAULT_RESOURCE_STICKINESS != 0) {
+        add_default_stickiness(configuration);
     }
     xml_add(cib, "status");
     return cib;

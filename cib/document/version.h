@@ -22,7 +22,7 @@ bool cib_has_digest(const xmlNode *cib, const char *feature_set, const char *dig
 /* Lowers a higher crm_feature_set to this one, unless cib_needs_3_0_mark(). True when it did. */
 bool cib_lower_mark(xmlNode *cib, const char *feature_set);
 
-/* A CIB without anything in it, at the given epoch. */
+/* A new CIB at the given epoch. It has nothing in it but the build's default stickiness, if there is one. */
 xmlNode *cib_empty(long long epoch);
 
 #define CIB_LATEST_SCHEMA "pacemaker-3.9"

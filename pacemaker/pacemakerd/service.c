@@ -1,5 +1,6 @@
 /* What pacemakerd answers its clients (service.h). */
 #include "config.h"
+#include "config_defaults.h"
 
 #include "pacemaker/pacemakerd/service.h"
 #include <errno.h>
@@ -23,10 +24,13 @@ static bool waiting_for_sbd;
 
 bool service_syncs_with_sbd(void)
 {
-    return crm_is_true(getenv("SBD_SYNC_RESOURCE_STARTUP")) && sbd_pid() > 0;
+    const char *setting = getenv("SBD_SYNC_RESOURCE_STARTUP");
+    bool is_wanted = setting != NULL ? crm_is_true(setting) : DEFAULT_SBD_SYNC;
+
+    return is_wanted && sbd_pid() > 0;
 }
 
-/* Without SBD_SYNC_RESOURCE_STARTUP the default depends on how sbd was built. One that pings resets the node
+/* Without SBD_SYNC_RESOURCE_STARTUP sbd goes by the default of its own build. One that pings resets the node
  * unless it reads "shutdown_complete", and one that does not ping would be awaited for ever. So what sbd does
  * counts, besides what the variable says. */
 static bool sbd_will_ask(void)

@@ -15,7 +15,7 @@ typedef struct {
 int service_start(launcher_t *launcher, const service_ops_t *ops);
 void service_stop(void);
 
-bool service_syncs_with_sbd(void);  /* SBD_SYNC_RESOURCE_STARTUP is set and sbd runs */
+bool service_syncs_with_sbd(void);  /* SBD_SYNC_RESOURCE_STARTUP or its default is true, and sbd runs */
 /* Everything is down: true when sbd must hear that first; sbd_done() follows. */
 bool service_wait_for_sbd(void);
 

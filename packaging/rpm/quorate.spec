@@ -18,6 +18,22 @@
 %global sles15 0
 %endif
 
+# What each system builds into its own Pacemaker, so that a cluster keeps it. SLES 15 changed with SP4.
+%if %{sles15} && 0%{?sle_version} && 0%{?sle_version} < 150400
+%global concurrent_fencing false
+%global sbd_sync false
+%global stickiness 0
+%else
+%global concurrent_fencing true
+%global sbd_sync true
+%global stickiness 1
+%endif
+%if %{sles15}
+%global daemon_id 90
+%else
+%global daemon_id 189
+%endif
+
 # The versions that Quorate is interchangeable with
 %global corosync_version 3.1.7
 # pcs 0.12 requires 3.0.0 or later, and pcs 0.11 of Enterprise Linux 9 an earlier one
@@ -35,7 +51,7 @@
 %global manual_dir %{_defaultdocdir}/%{name}
 
 # In the order of stopping: the resource manager first hands its resources to the other nodes.
-%global units pacemaker pacemaker_remote corosync-notifyd corosync
+%global units crm_mon pacemaker pacemaker_remote corosync-notifyd corosync
 # What was enabled and running before Quorate replaced upstream's packages
 %global handover /run/quorate-handover
 
@@ -185,7 +201,14 @@ export LT_SYS_LIBRARY_PATH=%{_libdir}:
 %configure \
 %if %{sles15}
     CC=gcc-%{sles15_gcc} PYTHON=%{_bindir}/python3.11 \
+    --enable-node-utilization-link \
 %endif
+    --with-concurrent-fencing-default=%{concurrent_fencing} \
+    --with-sbd-sync-default=%{sbd_sync} \
+    --with-resource-stickiness-default=%{stickiness} \
+    --with-daemon-user-id=%{daemon_id} \
+    --with-daemon-group-id=%{daemon_id} \
+    --enable-crm-mon-service \
     --docdir=%{manual_dir} \
     --with-systemdsystemunitdir=%{systemd_dir} \
     --with-configdir=%{config_dir} \
@@ -245,7 +268,7 @@ systemd-tmpfiles --create quorate.conf || :
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || :
     for action in enable start; do
-        for unit in corosync corosync-notifyd pacemaker pacemaker_remote; do
+        for unit in corosync corosync-notifyd pacemaker pacemaker_remote crm_mon; do
             if [ -e %{handover}/$unit.$action ]; then
                 systemctl $action $unit.service || :
             fi
@@ -297,6 +320,7 @@ fi
 %config %{_sysconfdir}/ld.so.conf.d/zz-quorate.conf
 %config(noreplace) %{_sysconfdir}/logrotate.d/*
 %config(noreplace) %{config_dir}/corosync*
+%config(noreplace) %{config_dir}/crm_mon
 %config(noreplace) %{config_dir}/pacemaker
 %{_bindir}/corosync-blackbox
 %{_sbindir}/[!q]*
@@ -310,6 +334,7 @@ fi
 %dir %{ocf_dir}/resource.d
 %{ocf_dir}/resource.d/pacemaker/
 %{systemd_dir}/corosync*.service
+%{systemd_dir}/crm_mon.service
 %{systemd_dir}/pacemaker*.service
 %{systemd_dir}/quorate-incidents.service
 %{sysusers_dir}/quorate.conf

@@ -30,6 +30,7 @@ seed=0      # libFuzzer takes another one each time
 # without config.h the sources have no feature macros of their own
 printf '#define _GNU_SOURCE 1\n' > "$work/config.h"
 [ ! -f "$top_builddir/config.h" ] || cp "$top_builddir/config.h" "$work/config.h"
+sed 's/@[a-z_]*@/0/' "$top_srcdir/packaging/config_defaults.h.in" > "$work/config_defaults.h"
 read -ra includes < <(pkg-config --cflags libxml-2.0 glib-2.0 libqb)
 read -ra libraries < <(pkg-config --libs libxml-2.0 glib-2.0 libqb)
 clang=(clang -gline-tables-only -O1 "-fsanitize=fuzzer,address,undefined" -fno-sanitize-recover=undefined)

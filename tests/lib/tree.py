@@ -1,5 +1,6 @@
 """Where the sources and the built programs are."""
 import os
+import re
 
 SOURCE = os.path.dirname(os.path.dirname(os.path.dirname(os.path.realpath(__file__))))
 BUILD = os.path.abspath(os.environ.get("top_builddir", os.path.join(SOURCE, "build")))
@@ -11,6 +12,12 @@ FOLDERS = ("", "tools", "web", "cib", "lrmd", "stonithd", "pacemaker/crmd", "cor
 
 def source(*path):
     return os.path.join(SOURCE, *path)
+
+
+def default(name):
+    """The number that configure has chosen for one of a distribution's defaults, such as sbd-sync."""
+    with open(os.path.join(BUILD, "config_defaults.h")) as f:
+        return int(re.search(r"DEFAULT_%s (\d+)" % name.upper().replace("-", "_"), f.read())[1])
 
 
 def program(path):

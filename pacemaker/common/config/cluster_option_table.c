@@ -1,5 +1,6 @@
 /* The table of all cluster options (cib.md §1.5). */
 #include "config.h"
+#include "config_defaults.h"
 
 #include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/config/fence_action.h"
@@ -240,13 +241,14 @@ const struct cluster_option cluster_options[] = {
                   "fencing, see stonith-watchdog-timeout."},
     {.name = "concurrent-fencing",
      .type = "boolean",
-     .default_value = "false",
+     .default_value = DEFAULT_CONCURRENT_FENCING ? "true" : "false",
      .default_in_3_0 = "true",
      .listed_by = OPTION_SCHEDULER,
      .flags = OPTION_DEPRECATED_IN_LIST,
      .short_desc = "Fence several nodes at the same time",
      .long_desc = "If false, nodes are fenced one after another, which makes recovery from the loss of "
-                  "several slower. In a CIB of Pacemaker 3.0 the default is true."},
+                  "several slower. The default is true in a CIB of Pacemaker 3.0, and in the packages for "
+                  "the systems of Red Hat and SUSE."},
     {.name = "startup-fencing",
      .legacy_name = "startup_fencing",
      .type = "boolean",

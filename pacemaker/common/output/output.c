@@ -1,5 +1,6 @@
 /* Formatted output of the tools: construction, envelope, info and errors (output.h). */
 #include "config.h"
+#include "config_defaults.h"
 
 #include "pacemaker/common/output/output.h"
 #include <errno.h>
@@ -17,8 +18,25 @@
 #include "pacemaker/common/xml/xml.h"
 
 #define XML_API_VERSION "2.38"
+
+#if DEFAULT_CONCURRENT_FENCING
+#define FENCING_FEATURE "default-concurrent-fencing "
+#else
+#define FENCING_FEATURE ""
+#endif
+#if DEFAULT_RESOURCE_STICKINESS
+#define STICKINESS_FEATURE "default-resource-stickiness "
+#else
+#define STICKINESS_FEATURE ""
+#endif
+#if DEFAULT_SBD_SYNC
+#define SBD_FEATURE "default-sbd-sync "
+#else
+#define SBD_FEATURE ""
+#endif
 #define BUILD_FEATURES \
-    "agent-manpages cibsecrets corosync-ge-2 generated-manpages lha monotonic nagios ncurses remote systemd"
+    "agent-manpages cibsecrets corosync-ge-2 " FENCING_FEATURE STICKINESS_FEATURE SBD_FEATURE \
+    "generated-manpages lha monotonic nagios ncurses remote systemd"
 
 /* argv as one line: words with blanks in single quotes. */
 static char *request_text(char **argv)

@@ -94,6 +94,25 @@ def scenarios(tmp):
     ]
 
 
+def distribution(tmp, programs):
+    """What Red Hat and SUSE build in."""
+    names = ("concurrent-fencing", "resource-stickiness", "sbd-sync")
+    for built_in in (names, names[2:], ()):
+        features = " ".join(["cibsecrets", *("default-" + name for name in built_in)])
+        lines = report(tmp, programs, AT_REST, "echo '<version features=\"%s\"/>'" % features)
+        tap.equal("the loss of %d defaults of the installed build" % len(built_in),
+                  [line.split(":")[0] for line in lines if line.startswith("default-")],
+                  ["default-" + name for name in built_in if not tree.default(name)])
+    agents = tmp + "/usr/lib/ocf/resource.d/pacemaker/"
+    os.makedirs(agents)
+    for target, verdict in (("env", "ok"), ("absent", "problem")):
+        os.symlink("../../../../bin/" + target, agents + target)
+        state = written_states.state(primitive("web", "ocf:pacemaker:" + target), STATUS, nodes=2)
+        lines = report(tmp, programs, state, None)
+        tap.report("an agent that is a link out of the package: " + verdict,
+                   any(line.startswith(verdict + " agents:") for line in lines), lines)
+
+
 def main():
     with tempfile.TemporaryDirectory() as tmp:
         programs = unpack(tmp)
@@ -104,6 +123,7 @@ def main():
                 tap.equal(name, decisions(tmp, programs, state, scheduler), wanted)
         lines = report(tmp, programs, STORED, None)
         tap.report("a stored CIB with fencing is valid", "ok configuration: valid" in lines, lines)
+        distribution(tmp, programs)
     return tap.finish()
 
 

@@ -53,6 +53,8 @@ def texts():
     seen = out("pacemakerd", "--features")
     expected = f"Pacemaker 2.1.5 (Build: {WORD})\n Supporting v3.20.5: agent-manpages "
     equal("pacemakerd --features", seen[: len(expected)], expected)
+    chosen = list(filter(tree.default, ("concurrent-fencing", "resource-stickiness", "sbd-sync")))
+    equal("the features name the defaults that configure chose", re.findall(r"default-(\S+)", seen), chosen)
     seen = out("corosync", "-v").splitlines()[:2]
     equal("corosync -v", seen, ["Corosync Cluster Engine, version '3.1.7'", LINE])
     seen = out("corosync-quorumtool", "-V")

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 #include <glib.h>
 
+#include "config_defaults.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/inspect.h"
 #include "pengine/pengine.h"
@@ -237,13 +238,15 @@ static void fencing_is_concurrent_by_default(void **state)
 {
     (void)state;
     DECIDE(.marks = OLD);
-    assert_false(s->concurrent_fencing);
+    assert_int_equal(s->concurrent_fencing, DEFAULT_CONCURRENT_FENCING);
     DECIDE(.marks = "validate-with='pacemaker-next'");
-    assert_false(s->concurrent_fencing);
+    assert_int_equal(s->concurrent_fencing, DEFAULT_CONCURRENT_FENCING);
     DECIDE(.marks = NEW);
     assert_true(s->concurrent_fencing);
     DECIDE(.marks = MARKED);
     assert_true(s->concurrent_fencing);
+    DECIDE(.marks = OLD, .options = PAIR("concurrent-fencing", "false"));
+    assert_false(s->concurrent_fencing);
     DECIDE(.marks = NEW, .options = PAIR("concurrent-fencing", "false"));
     assert_false(s->concurrent_fencing);
 }

@@ -18,6 +18,10 @@ REPLACED = re.compile(r"corosync|corosync-notifyd|"
                       r"lib(cfg|cmap|corosync-common|cpg|quorum|sam|votequorum)(\d+|-dev)")
 CHANGE = re.compile(r"^ {2}\* ((?:Start|Stop|Move|Restart|Recover|Promote|Demote|Fence|Migrate|Reload)\b.*)",
                     re.MULTILINE)
+# feature: how to keep its effect in a build without it
+BUILD_DEFAULTS = {"default-concurrent-fencing": "set the cluster property concurrent-fencing",
+                  "default-resource-stickiness": "set resource-stickiness in a new CIB; this one keeps it",
+                  "default-sbd-sync": "set SBD_SYNC_RESOURCE_STARTUP if you use sbd"}
 
 
 def check_packages(package: Optional[str]) -> Line:
@@ -110,6 +114,21 @@ def check_decisions(own: Programs, path: str, folder: str) -> Line:
                 tuple(new.changes))
 
 
+# ---- defaults of the build ----
+
+def built_in(stack: Programs, program: str) -> set[str]:
+    """The features that stand for a distribution's defaults."""
+    features = re.search(r'features="([^"]*)"', stack.run(program, "--version", "--output-as=xml").out)
+    return BUILD_DEFAULTS.keys() & (features[1].split() if features else ())
+
+
+def check_defaults(own: Programs) -> Iterator[Line]:
+    program = other_scheduler(own)
+    if program and (lost := built_in(INSTALLED, program) - built_in(own, "crm_simulate")):
+        yield Line(NOTE, "defaults: the installed stack was built with these, and this Quorate was not",
+                   tuple(f"{feature}: {BUILD_DEFAULTS[feature]}" for feature in sorted(lost)))
+
+
 # ---- agents ----
 
 def agent_file(standard: str, provider: str, kind: str) -> Optional[str]:
@@ -126,8 +145,14 @@ def agent_file(standard: str, provider: str, kind: str) -> Optional[str]:
 def would_be_missing(own: Programs, standard: str, provider: str, kind: str) -> bool:
     """After the installation, which replaces the agents of the provider pacemaker."""
     path = agent_file(standard, provider, kind)
-    if path is None or os.path.exists(own.prefix() + path.removeprefix("/usr")):
+    if path is None:
         return False
+    packaged = own.prefix() + path.removeprefix("/usr")
+    if os.path.exists(packaged):
+        return False
+    if os.path.islink(packaged):    # to an agent of another package, which is not unpacked beside this one
+        target = os.path.join(os.path.dirname(path), os.readlink(packaged))
+        return not os.path.exists(os.path.normpath(target))
     return provider == "pacemaker" or not os.path.exists(path)
 
 
@@ -177,6 +202,7 @@ def check(own: Programs, package: Optional[str], conf_path: str, cib_path: Optio
     if not is_root:
         yield Line(NOTE, "user: you are not root, so files that are there may seem to be missing")
     yield check_packages(package)
+    yield from check_defaults(own)
     yield from check_corosync(own, conf_path)
     if path := cib_path or find_cib(folder):
         yield from check_cib(own, path, settings_path, folder)
