@@ -32,13 +32,22 @@ static void become_foreign(cib_core_t *core, const xmlNode *cib)
     stamp_change_is_foreign(&core->stamp);
 }
 
+/* With this build's default stickiness, or as a build without one has stored it. */
+static bool has_empty_configuration(const xmlNode *cib)
+{
+    XML_AUTO xmlNode *empty = cib_empty(0);
+    uint64_t hash = configuration_hash(cib), with_stickiness = configuration_hash(empty);
+
+    xml_free(xml_first(xml_first(empty, "configuration"), "rsc_defaults"));
+    return hash == with_stickiness || hash == configuration_hash(empty);
+}
+
 /* The empty configuration of a new disk has no change to lose. */
 void core_stamp_init(cib_core_t *core)
 {
-    XML_AUTO xmlNode *empty = cib_empty(0);
     struct cib_version own = cib_version_of(core->cib, 0), none = {0};
 
-    if (!core_same_epoch(&own, &none) || configuration_hash(core->cib) != configuration_hash(empty)) {
+    if (!core_same_epoch(&own, &none) || !has_empty_configuration(core->cib)) {
         become_foreign(core, core->cib);
     }
 }

@@ -160,6 +160,8 @@ class Packages:
             for name in ("quorate", "quorate-web", "pacemaker"):
                 shutil.copy(self.package(name), host.path("/root/%s.rpm" % name))
         c.boot()
+        for host in c.hosts:    # Debian's packages on a lab host have made them
+            host.sh("userdel hacluster && groupdel haclient")
         first = c.hosts[0]
         first.sh("rpm -i --nodeps /root/quorate.rpm /root/quorate-web.rpm")
         expect(enabled(first) == ["disabled"] * len(UNITS), "the units are %s" % enabled(first))

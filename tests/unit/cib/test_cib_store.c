@@ -262,7 +262,9 @@ static void a_truncated_file_is_damage(void **state)
     (void)state;
     write_epoch(1);
     write_epoch(2);
-    edit("<constraints/>\n  </configuration>\n</cib>", "");
+    g_autofree char *text = get("cib.xml");
+
+    edit(strstr(text, "<constraints/>"), "");
     assert_int_equal(loaded_epoch(), 1);
 }
 
