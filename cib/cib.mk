@@ -19,7 +19,7 @@ libcibcore = cib/libcibcore.a $(libpcmkrules)
 noinst_LIBRARIES += cib/libcibstore.a
 cib_libcibstore_a_SOURCES = \
 	cib/document/env.c cib/document/env.h \
-	cib/schema/schema.c cib/schema/schema.h \
+	cib/schema/schema.c cib/schema/schema.h cib/schema/schema_fault.c cib/schema/schema_fault.h \
 	cib/schema/schema_transform.c cib/schema/schema_transform.h cib/schema/schema_to_3_0.c cib/schema/removed_options.h \
 	cib/schema/schema_to_4_0.c cib/schema/schema_to_4_0.h cib/schema/schema_to_4_0_constraints.c cib/schema/schema_references.c \
 	cib/schema/schema_files.c cib/schema/schema_files.h \
@@ -144,3 +144,5 @@ sharepkgconfigdir = $(datadir)/pkgconfig
 nodist_sharepkgconfig_DATA = cib/pacemaker-schemas.pc
 EXTRA_DIST += cib/pacemaker-schemas.pc.in
 CLEANFILES += cib/pacemaker-schemas.pc
+
+TESTS += tests/unit/tools/test_schema_fault.py

@@ -11,6 +11,7 @@
 #include <unistd.h>
 #include <glib.h>
 #include <libxml/relaxng.h>
+#include "cib/schema/schema_fault.h"
 #include "cib/schema/schema_transform.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
@@ -21,6 +22,7 @@
 /* The newest that nodes of all generations know: an upgrade goes further only when it is asked to. */
 #define NEWEST_SHARED "pacemaker-3.9"
 #define BEFORE_4_0 "pacemaker-3.10"
+#define GRAMMAR_ERROR "Relax-NG validity " /* in a message's place; a dangling reference has other words */
 #define WITHOUT_CHILDREN 2          /* for xmlDocCopyNode(): attributes and namespaces are copied */
 
 struct schema {
@@ -259,7 +261,7 @@ static char *place_of(const xmlError *error)
     if (node != NULL && node->type == XML_ELEMENT_NODE) {
         g_string_append_printf(place, "element %s: ", (const char *)node->name);
     }
-    g_string_append_printf(place, "%s%s : ", error->domain == XML_FROM_RELAXNGV ? "Relax-NG validity " :
+    g_string_append_printf(place, "%s%s : ", error->domain == XML_FROM_RELAXNGV ? GRAMMAR_ERROR :
                            error->domain == XML_FROM_RELAXNGP ? "Relax-NG parser " : "validity ",
                            error->level == XML_ERR_WARNING ? "warning" : "error");
     return g_string_free(place, FALSE);
@@ -334,16 +336,12 @@ static xmlNode *copy_to_validate(const xmlNode *cib)
     return copy;
 }
 
-static bool conforms(const xmlNode *cib, struct schema *schema, const struct reporter *reporter)
+static bool run_validator(const xmlNode *cib, struct schema *schema, const struct reporter *reporter)
 {
     xmlRelaxNGValidCtxt *validator;
     xmlRelaxNG *rng;
     int rc;
 
-    if (strcmp(schema->name, DEPRECATED) == 0) {
-        log_as("validate_with", LOG_WARNING,
-               "The " DEPRECATED " schema is deprecated and will be removed in a future release.");
-    }
     if (strcmp(schema->name, "none") == 0) {
         return true;
     }
@@ -366,6 +364,15 @@ static bool conforms(const xmlNode *cib, struct schema *schema, const struct rep
     }
     xmlRelaxNGFreeValidCtxt(validator);
     return rc <= 0;
+}
+
+static bool conforms(const xmlNode *cib, struct schema *schema, const struct reporter *reporter)
+{
+    if (strcmp(schema->name, DEPRECATED) == 0) {
+        log_as("validate_with", LOG_WARNING,
+               "The " DEPRECATED " schema is deprecated and will be removed in a future release.");
+    }
+    return run_validator(cib, schema, reporter);
 }
 
 int schema_validate(xmlNode *cib, schema_report_fn report, void *arg)
@@ -393,6 +400,67 @@ int schema_validate(xmlNode *cib, schema_report_fn report, void *arg)
         return -PCMK_ERR_SCHEMA_VALIDATION;
     }
     return conforms(cib, schema, &reporter) ? 0 : -PCMK_ERR_SCHEMA_VALIDATION;
+}
+
+/* ---- the place of a fault ---- */
+
+static void pass_grammar_error(void *arg, const char *place, const char *text)
+{
+    const struct reporter *reporter = arg;
+
+    if (strstr(place, GRAMMAR_ERROR) != NULL) {
+        reporter->report(reporter->arg, place, text);
+    }
+}
+
+static void note_error(void *has_error, const char *place, const char *text)
+{
+    (void)place;
+    (void)text;
+    *(bool *)has_error = true;
+}
+
+static bool violates_grammar(const xmlNode *cib, void *schema)
+{
+    bool has_error = false;
+    struct reporter noter = {note_error, &has_error};
+
+    return !run_validator(cib, schema, &(struct reporter){pass_grammar_error, &noter}) && has_error;
+}
+
+/* Without the value, which may be a secret. */
+static void report_attribute(const xmlAttr *attribute, const struct reporter *reporter)
+{
+    xmlNode *element = attribute->parent;
+    const char *id = xml_id(element);
+    g_autofree char *place = place_of(&(xmlError){.domain = XML_FROM_RELAXNGV, .level = XML_ERR_ERROR,
+                                                  .file = (char *)element->doc->URL,
+                                                  .line = (int)xmlGetLineNo(element), .node = element});
+    g_autofree char *text = g_strdup_printf("Attribute %s of %s is not allowed here, or not with that value",
+                                            attribute->name, id != NULL ? id : (const char *)element->name);
+
+    reporter->report(reporter->arg, place, text);
+}
+
+int schema_validate_closely(xmlNode *cib, schema_report_fn report, void *arg)
+{
+    struct schema *schema = schema_at(schema_index(xml_get(cib, "validate-with")));
+    struct reporter reporter = {report, arg};
+
+    if (schema != NULL && conforms(cib, schema, NULL)) {
+        return 0;
+    }
+    if (schema == NULL || !violates_grammar(cib, schema)) {
+        return schema_validate(cib, report, arg);
+    }
+    XML_AUTO xmlNode *faulty = copy_to_validate(cib);
+    g_autoptr(GPtrArray) attributes = schema_isolate_fault(faulty, violates_grammar, schema);
+
+    run_validator(faulty, schema, &(struct reporter){pass_grammar_error, &reporter});
+    for (guint i = 0; i < attributes->len; i++) {
+        report_attribute(attributes->pdata[i], &reporter);
+    }
+    return -PCMK_ERR_SCHEMA_VALIDATION;
 }
 
 /* ---- upgrade ---- */

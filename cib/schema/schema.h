@@ -31,6 +31,9 @@ bool schema_at_least(const char *name, const char *least);
  * set to the last that fits: "none". 0 or -PCMK_ERR_SCHEMA_VALIDATION. report NULL: messages are logged as
  * errors. */
 int schema_validate(xmlNode *cib, schema_report_fn report, void *arg);
+/* The same verdict, for a person: the messages are about the first faulty element, and name its attribute if
+ * one alone is at fault. An invalid CIB is validated many times for that. report must not be NULL. */
+int schema_validate_closely(xmlNode *cib, schema_report_fn report, void *arg);
 
 /* Upgrade cib in place as far as it conforms, at most to schema max (NULL = schema_latest()). With
  * transform false only up to where a transformation would be needed. *best: index reached. 0,

@@ -24,6 +24,8 @@ FINDING = re.compile(r'^ *<(?:finding|absence) [^>]*/>\n|'
                      r'^What has happened, the latest first:\n(?:(?:\d{4}-|    ).*\n)*', re.MULTILINE)
 # Quorate's own, in text and in XML; tests/unit/pengine/test_advice.py checks it
 ADVICE = re.compile(r'(?m)^(advice \[.*| *<advice .*/>)\n')
+# crm_verify's line after those of the validator; tests/unit/tools/test_schema_fault.py checks it
+FAULTY_ATTRIBUTE = re.compile(r'(?m)^.* validity error : Attribute \S+ of \S+ is not allowed here, .*\n')
 
 
 def without(additions, text):
@@ -34,7 +36,7 @@ def without(additions, text):
 
 
 def as_3_0_0(text):
-    return without(AFTER_3_0_0, FINDING.sub('', ADVICE.sub('', text)))
+    return without(AFTER_3_0_0, FINDING.sub('', ADVICE.sub('', FAULTY_ATTRIBUTE.sub('', text))))
 
 
 def as_2_1_5(text):

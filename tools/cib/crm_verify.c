@@ -142,7 +142,7 @@ static xmlNode *read_input(output_t *out, crm_exit_t *status)
 /* Is it worth scheduling? */
 static bool check_schema(struct check *c, xmlNode **cib)
 {
-    if (schema_validate(*cib, schema_message, c) < 0) {
+    if (schema_validate_closely(*cib, schema_message, c) < 0) {
         error(c, "CIB did not pass schema validation");
         return false;
     }
