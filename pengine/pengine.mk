@@ -39,6 +39,7 @@ noinst_LIBRARIES += pengine/libdiagnosis.a
 PURE_LIBS += pengine/libdiagnosis.a
 pengine_libdiagnosis_a_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosis/parts.h \
 	pengine/diagnosis/diagnosis.c pengine/diagnosis/inquiry.c pengine/diagnosis/outlook.c \
+	pengine/diagnosis/units.c pengine/diagnosis/waiting.c \
 	pengine/diagnosis/stopped.c pengine/diagnosis/bans.c pengine/diagnosis/constraints.c \
 	pengine/diagnosis/failures.c pengine/diagnosis/settings.c pengine/diagnosis/nodes.c \
 	pengine/diagnosis/fencing.c \
@@ -128,3 +129,4 @@ check_PROGRAMS += tests/unit/pengine/diagnosis_probe
 tests_unit_pengine_diagnosis_probe_LDADD = $(libdiagnosis) $(libpcmkcommon)
 TESTS += tests/unit/pengine/test_claims.py
 TESTS += tests/unit/pengine/test_diagnosis.py tests/unit/pengine/test_diagnosis_states.py
+TESTS += tests/unit/pengine/test_diagnosis_lookalikes.py

@@ -49,6 +49,7 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/transition/former_probes.c pacemaker/crmd/transition/former_probes.h \
 	pacemaker/crmd/transition/outage_time.c \
 	pacemaker/crmd/transition/pe.c \
+	pacemaker/crmd/transition/te_awaited.c \
 	pacemaker/crmd/transition/te_carry.c \
 	pacemaker/crmd/transition/te_diff.c \
 	pacemaker/crmd/transition/te_graph.c \

@@ -291,7 +291,7 @@ static void set_unit_state(svc_result_t *result, const char *state)
     if (strcmp(state, "active") == 0 || strcmp(state, "reloading") == 0) {
         svc_result_set(result, OCF_OK, EXEC_DONE, NULL);
     } else if (strcmp(state, "activating") == 0 || strcmp(state, "deactivating") == 0) {
-        svc_result_set(result, OCF_UNKNOWN, EXEC_PENDING, NULL);
+        svc_result_set(result, OCF_UNKNOWN, EXEC_PENDING, state);
     } else {
         svc_result_set(result, OCF_NOT_RUNNING, EXEC_DONE, state);
     }

@@ -3,6 +3,8 @@
 
 static void why_no_capacity(struct inquiry *q, const pe_rsc *r, const pe_node *n)
 {
+    unsigned roots = q->roots;
+
     for (uint32_t i = 0; i < r->utilization.n; i++) {
         const struct pe_pair *need = &r->utilization.pairs[i];
         const char *left = pe_table_get(&n->utilization, need->name);
@@ -14,8 +16,10 @@ static void why_no_capacity(struct inquiry *q, const pe_rsc *r, const pe_node *n
                                          need->value);
 
             tell(q, (struct clause){CAUSE_CAPACITY, need->name, .rsc = r, .node = n, .says = says});
-            return;
         }
+    }
+    if (q->roots > roots) {
+        return;
     }
     tell(q, (struct clause){CAUSE_CAPACITY, .rsc = r, .node = n,
                             .says = "does not fit, with the resources that must run with it, on"});
@@ -44,6 +48,9 @@ static bool why_by_design(struct inquiry *q, const pe_rsc *r, const struct pe_no
     };
     struct clause clause = clauses[note->why];
 
+    if (note->why == WHY_EXCLUSIVE) {
+        clause.after = with_unmatched_rules(q->d, clause.after, r, note->node);
+    }
     if (clause.code != CAUSE_NONE) {
         clause.rsc = r;
         clause.node = note->node;
@@ -147,7 +154,7 @@ static void why_node_is_out(struct inquiry *q, const pe_rsc *r, const pe_node *n
         tell(q, (struct clause){CAUSE_OPT_IN, "symmetric-cluster", .rsc = r, .node = n,
                                 .intended = !lacks_attribute,
                                 .says = "has no location constraint that lets it run on",
-                                .after = " (symmetric-cluster is false)"});
+                                .after = with_unmatched_rules(q->d, " (symmetric-cluster is false)", r, n)});
         return;
     }
     if (entry->score < 0 && why_own_bans(q, r, n)) {

@@ -79,6 +79,8 @@
     X(CLAIM, "claim", "fencing")                                                                             \
     X(STARTING, "starting", "in progress")                                                                   \
     X(PROMOTING, "promoting", "in progress")                                                                 \
+    X(AWAITED_ACTION, "awaited-action", "in progress")                                                       \
+    X(UNIT_IN_TRANSITION, "unit-in-transition", "no progress")                                               \
     X(DC_IDLE, "dc-idle", "no progress")                                                                     \
     X(INVALID_TRANSITION, "invalid-transition", "no progress")                                               \
     X(UNKNOWN, "unknown", "no answer")                                                                       \

@@ -1,7 +1,10 @@
 /* Causes that are constraints: locations and their rules, tickets, colocations and orderings. */
 #include "pengine/diagnosis/parts.h"
 
+#include "pacemaker/common/text.h"
+
 #define FACTS_MAX 4u /* attributes of one rule that are told */
+#define RULES_MAX 4u /* that are named as not applying to a node */
 
 static void index_parts(GHashTable *index, xmlNode *parent)
 {
@@ -92,14 +95,53 @@ static void judge_rule(struct inquiry *q, const xmlNode *rule, struct clause *cl
     }
 }
 
+/* The rule that the location was made from, unless that bans; or NULL. */
+static const xmlNode *allowing_rule(diagnosis_t *d, const pe_location *location)
+{
+    const xmlNode *rule = constraint_part(d, location->id);
+
+    return rule != NULL && xml_is(rule, "rule") && score_parse(xml_get(rule, "score"), NULL) >= 0 ? rule
+                                                                                                  : NULL;
+}
+
+static bool applies_to(const pe_location *location, const pe_node *n)
+{
+    for (uint32_t i = 0; i < location->n_nodes; i++) {
+        if (location->nodes[i].node == n) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *with_unmatched_rules(diagnosis_t *d, const char *text, const pe_rsc *r, const pe_node *n)
+{
+    g_autoptr(GPtrArray) named = g_ptr_array_new();
+
+    for (; r != NULL; r = r->parent) {
+        for (uint32_t i = 0; i < r->locations.n && named->len < RULES_MAX; i++) {
+            const pe_location *location = r->locations.v[i];
+            const xmlNode *rule = location->role != ROLE_PROMOTED ? allowing_rule(d, location) : NULL;
+
+            if (rule == NULL || applies_to(location, n) || g_ptr_array_find(named, rule, NULL)) {
+                continue;
+            }
+            text = pe_printf(d->s, "%s; rule %s of constraint %s does not apply %s", text, location->id,
+                             xml_id(constraint_around(rule)), text_or(rule_facts(d, rule, n), "there"));
+            g_ptr_array_add(named, (void *)rule);
+        }
+    }
+    return text;
+}
+
 bool attribute_may_allow(struct inquiry *q, const pe_rsc *r)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new();
 
     for (uint32_t i = 0; i < r->locations.n; i++) {
-        const xmlNode *rule = constraint_part(q->d, r->locations.v[i]->id);
+        const xmlNode *rule = allowing_rule(q->d, r->locations.v[i]);
 
-        if (rule == NULL || !xml_is(rule, "rule") || score_parse(xml_get(rule, "score"), NULL) < 0) {
+        if (rule == NULL) {
             continue;
         }
         g_ptr_array_set_size(names, 0);

@@ -202,7 +202,7 @@ static void count(const pe_sched *s, const pe_rsc *r, struct census *c)
 /* As serves(), but a group does not need the members from a disabled one on. */
 static bool works(const pe_sched *s, const pe_rsc *r)
 {
-    bool any = r->variant == PE_PRIMITIVE && serves(r);
+    bool any = r->variant == PE_PRIMITIVE && serves(r) && !is_unit_in_transition(r);
 
     for (uint32_t i = 0; i < instances_of(r); i++) {
         bool one = works(s, instance_of(r, i));
@@ -278,6 +278,7 @@ static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census
         close_circle(q, r);
     }
     why_keeps_failing(q, r);
+    why_unit_in_transition(q, r);
 
     if (!f->active) {
         close_circle(q, r);
@@ -304,6 +305,22 @@ static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census
     return running_text(q->s, c);
 }
 
+static const char *judge_disabled(struct inquiry *q, const pe_rsc *r, const struct census *c,
+                                  struct diagnosis_finding *f)
+{
+    if (why_not_stopped(q, r)) {
+        f->state = DIAGNOSIS_BLOCKED;
+        return "is blocked";
+    }
+    f->state = DIAGNOSIS_DISABLED;
+    why_stopped(q, r);
+    if (c->nodes->len == 0) {
+        return "is disabled";
+    }
+    why_action_waits(q, r, TASK_STOP);
+    return "is disabled, and about to be stopped";
+}
+
 static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const struct census *c,
                                   struct diagnosis_finding *f)
 {
@@ -316,9 +333,7 @@ static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const stru
         return "is blocked";
     }
     if (c->enabled == 0 && (c->unmanaged == NULL || c->nodes->len == 0)) {
-        f->state = DIAGNOSIS_DISABLED;
-        why_stopped(q, r);
-        return c->nodes->len > 0 ? "is disabled, and about to be stopped" : "is disabled";
+        return judge_disabled(q, r, c, f);
     }
     if (c->unmanaged == NULL || (lacks_fence_device(q->s) && !f->active)) {
         return judge(q, r, c, f);
@@ -326,6 +341,7 @@ static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const stru
     f->state = DIAGNOSIS_UNMANAGED;
     f->lacks_promoted = wants_promoted(r) && c->promoted_on->len == 0;
     why_unmanaged(q, c->unmanaged);
+    why_unit_in_transition(q, r);
     if (!f->active) {
         why_stopped(q, r);
     }
@@ -376,7 +392,7 @@ const struct diagnosis_finding *finding_of(diagnosis_t *d, const pe_rsc *r)
     const char *is = judge_resource(&q, r, &census, f);
 
     f->recovering = f->recovering && !has_code(&q, CAUSE_DC_IDLE) && !has_code(&q, CAUSE_KEEPS_FAILING) &&
-                    !awaits_administrator(&q);
+                    !has_code(&q, CAUSE_UNIT_IN_TRANSITION) && !awaits_administrator(&q);
     conclude(&q, f, is, r, NULL);
     g_ptr_array_unref(census.nodes);
     g_ptr_array_unref(census.promoted_on);
@@ -474,7 +490,8 @@ const struct diagnosis_finding *diagnosis_of_absence(diagnosis_t *d, const char 
     keep_causes(&q, f);
     keep_failures(&q, f, r, n);
     f->node = n->name;
-    f->reason = q.clauses->len > 0 ? reason_text(&q, r, NULL) : preference_text(d, leaf, n);
+    f->reason = q.clauses->len > 0 ? reason_text(&q, r, NULL)
+                                   : with_unmatched_rules(d, preference_text(d, leaf, n), leaf, n);
     f->text = pe_printf(d->s, "%s is not placed on %s: %s.", f->subject, n->name, f->reason);
     inquiry_end(&q);
     return f;

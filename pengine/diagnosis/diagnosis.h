@@ -117,6 +117,8 @@ struct diagnosis_live {
     struct diagnosis_fencings (*fencings)(void *arg, const char *node);
     /* NULL: not known, or there is quorum. */
     const struct diagnosis_quorum *(*quorum)(void *arg);
+    /* The DC's answer to a ping, with its <awaited> actions (messaging.md); NULL: it gave none. */
+    const xmlNode *(*awaited)(void *arg);
     void *arg;
 };
 

@@ -240,3 +240,57 @@ void why_blocked(struct inquiry *q, const pe_rsc *r)
         why_fail_count(q, r, r->running.v[i]);
     }
 }
+
+/* A failure stays in the history after a later stop has succeeded. */
+static bool last_stop_failed(diagnosis_t *d, const pe_rsc *r, const pe_node *n)
+{
+    const GPtrArray *failures = failures_within(d, r);
+
+    for (guint i = 0; i < failures->len; i++) {
+        const struct pe_failed_op *failed = g_ptr_array_index(failures, i);
+
+        if (same_text(xml_get(failed->xml, "operation"), "stop") && failure_concerns(d->s, failed, r, n)) {
+            const struct history_entry latest = entry_latest(failed->xml->parent);
+
+            if (entry_is(&latest, "stop") && entry_shows(&latest) != SHOWS_STOPPED) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void why_primitive_not_stopped(struct inquiry *q, const pe_rsc *r)
+{
+    if (r->blocked) {
+        why_blocked(q, r);
+        return;
+    }
+    for (uint32_t i = 0; r->failed && i < r->running.n; i++) {
+        const pe_node *n = r->running.v[i];
+
+        if (!last_stop_failed(q->d, r, n)) {
+            continue;
+        }
+        why_failed(q, r, n);
+        if (n->unclean) {
+            why_unavailable(q, n);
+        }
+    }
+}
+
+bool why_not_stopped(struct inquiry *q, const pe_rsc *r)
+{
+    unsigned roots = q->roots;
+
+    if (r->variant == PE_PRIMITIVE) {
+        why_primitive_not_stopped(q, r);
+    }
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        why_not_stopped(q, r->children.v[i]);
+    }
+    if (r->variant == PE_BUNDLE && r->bundle->child != NULL) {
+        why_not_stopped(q, r->bundle->child);
+    }
+    return q->roots > roots;
+}

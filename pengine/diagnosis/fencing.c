@@ -174,6 +174,7 @@ void why_unclean(struct inquiry *q, const pe_node *n)
     } else {
         tell(q, (struct clause){CAUSE_FENCING, .node = n, .says = "has to be fenced",
                                 .say = "have to be fenced", .after = assumption_of(q->d, n)});
+        why_fencing_waits(q, n);
     }
 }
 

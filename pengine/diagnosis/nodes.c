@@ -1,6 +1,9 @@
 /* Why a node runs nothing. */
 #include "pengine/diagnosis/parts.h"
 
+#include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/common/config/node_state.h"
+
 bool is_transient(const pe_node *n, const char *attribute)
 {
     xml_foreach(set, xml_first(n->state, "transient_attributes"), "instance_attributes") {
@@ -37,13 +40,61 @@ static void tell_attribute(struct inquiry *q, const pe_node *n, enum cause_code 
     offer_attribute(q, NULL, n, name, "off");
 }
 
-static void why_offline(struct inquiry *q, const pe_node *n)
+const xmlNode *histories_of(const pe_node *n)
 {
-    int64_t fenced = fencings_of(q->d, n).succeeded;
+    return xml_first(xml_first(n->state, "lrm"), "lrm_resources");
+}
 
-    tell(q, (struct clause){CAUSE_NODE_OFFLINE, .node = n, .says = "is offline", .say = "are offline",
-                            .after = fenced > 0 ? pe_printf(q->s, " (last fenced %s)", age_text(q->s, fenced))
-                                                : NULL});
+static bool has_open_claim(const pe_sched *s, const pe_node *n)
+{
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        if (s->doubts.v[i].node == n) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The DC expects a node to be down once it has asked to shut down, and also once it is fenced. The histories
+ * tell these apart: a fencing erases them, and a shutdown leaves every managed resource stopped in them. */
+static bool has_shut_down(const diagnosis_t *d, const pe_node *n)
+{
+    if (d->is_simulated || !same_text(xml_get(n->state, "expected"), "down") ||
+        node_state_controller_online(n->state) || has_open_claim(d->s, n)) {
+        return false;
+    }
+    xml_foreach(history, histories_of(n), "lrm_resource") {
+        const struct history_entry latest = entry_latest(history);
+        const pe_rsc *r = pe_rsc_by_id(d->s, xml_id(history));
+
+        if (entry_shows(&latest) != SHOWS_STOPPED && r != NULL && r->managed && !n->maintenance) {
+            return false;
+        }
+    }
+    return xml_first(histories_of(n), "lrm_resource") != NULL;
+}
+
+/* The scheduler calls a member without a joined controller pending, or offline without fencing. */
+static void why_absent(struct inquiry *q, const pe_node *n)
+{
+    struct clause clause = {n->pending ? CAUSE_NODE_PENDING : CAUSE_NODE_OFFLINE, .node = n};
+    bool is_up = n->pending || (n->type == PE_MEMBER && node_state_is_member(n->state));
+    int64_t fenced = 0;
+
+    if (is_up && node_state_controller_online(n->state)) {
+        clause.says = "is up, but its controller has not joined";
+        clause.say = "are up, but their controllers have not joined";
+    } else if (has_shut_down(q->d, n)) {
+        clause.says = is_up ? "is up" : "is offline";
+        clause.say = is_up ? "are up" : "are offline";
+        clause.after = is_up ? ", but Pacemaker was shut down there" : " (Pacemaker was shut down there)";
+    } else {
+        fenced = fencings_of(q->d, n).succeeded;
+        clause.says = is_up ? "runs corosync, but no Pacemaker controller" : "is offline";
+        clause.say = is_up ? "run corosync, but no Pacemaker controller" : "are offline";
+        clause.after = fenced > 0 ? pe_printf(q->s, " (last fenced %s)", age_text(q->s, fenced)) : NULL;
+    }
+    tell(q, clause);
     if (fenced > 0) {
         offer_outside(q, "To see why it was fenced", "crm_incidents");
     }
@@ -72,15 +123,11 @@ static void why_node(struct inquiry *q, const pe_node *n)
         why_stopped(q, holder);
     } else if (n->unclean) {
         why_unclean(q, n);
-    } else if (n->pending) {
-        tell(q, (struct clause){CAUSE_NODE_PENDING, .node = n,
-                                .says = "is up, but its controller has not joined",
-                                .say = "are up, but their controllers have not joined"});
     } else if (n->type == PE_PING) {
         tell(q, (struct clause){CAUSE_PING_NODE, .node = n, .says = "only votes", .say = "only vote",
                                 .intended = true});
-    } else if (!n->online) {
-        why_offline(q, n);
+    } else if (n->pending || !n->online) {
+        why_absent(q, n);
     } else if (n->shutdown) {
         tell(q, (struct clause){CAUSE_SHUTDOWN, .node = n, .says = "is shutting down",
                                 .say = "are shutting down"});

@@ -141,6 +141,8 @@ const xmlNode *constraint_around(const xmlNode *part);
 void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note, bool of_promotion);
 /* Whether a location rule of r or of a parent allows nodes by an attribute that is not permanent. */
 bool attribute_may_allow(struct inquiry *q, const pe_rsc *r);
+/* The text, followed by the rules that would give r a score, but that the scheduler has not applied to n. */
+const char *with_unmatched_rules(diagnosis_t *d, const char *text, const pe_rsc *r, const pe_node *n);
 /* "where pingd is not defined", or NULL for a constraint that does not ask for attributes of the node. */
 const char *rule_facts(diagnosis_t *d, const xmlNode *rule, const pe_node *n);
 void why_ticket(struct inquiry *q, const pe_rsc *r);
@@ -165,6 +167,8 @@ bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n);
 void offer_cleanup(struct inquiry *q, const pe_rsc *r);
 void why_fail_count(struct inquiry *q, const pe_rsc *r, const pe_node *n);
 void why_blocked(struct inquiry *q, const pe_rsc *r);
+/* The primitives of r that are blocked or have failed to stop, and the fencing that follows. False: none. */
+bool why_not_stopped(struct inquiry *q, const pe_rsc *r);
 /* The primitives of r that have failed several times, and lately. */
 void why_keeps_failing(struct inquiry *q, const pe_rsc *r);
 
@@ -212,6 +216,7 @@ void why_quorum_is_missing(struct inquiry *q);
 
 /* ---- nodes.c ---- */
 
+const xmlNode *histories_of(const pe_node *n); /* its <lrm_resources>, or NULL */
 bool node_can_run(const pe_node *n);
 void why_unavailable(struct inquiry *q, const pe_node *n);
 bool is_transient(const pe_node *n, const char *attribute);
@@ -230,6 +235,19 @@ void why_claimed(struct inquiry *q, const pe_rsc *r);
 /* ---- actions.c ---- */
 
 void why_unrunnable(struct inquiry *q, const pe_rsc *r, const pe_action *a);
+
+/* ---- waiting.c ---- */
+
+/* The running actions for which the DC holds back that task of r, or of its parts. False: none is known. */
+bool why_action_waits(struct inquiry *q, const pe_rsc *r, enum pe_task task);
+void why_fencing_waits(struct inquiry *q, const pe_node *n);
+
+/* ---- units.c ---- */
+
+/* The primitive counts as started, but its monitor has found the unit activating or deactivating. */
+bool is_unit_in_transition(const pe_rsc *r);
+/* Of all primitives of r. */
+void why_unit_in_transition(struct inquiry *q, const pe_rsc *r);
 
 /* ---- promotion.c ---- */
 

@@ -73,6 +73,7 @@ void why_stopped(struct inquiry *q, const pe_rsc *r)
     if (!ask(q, ASK_STOPPED, r, NULL)) {
         return;
     }
+    why_not_stopped(q, r);
     switch (r->variant) {
     case PE_PRIMITIVE: why_primitive(q, r); break;
     case PE_GROUP: why_group(q, r); break;
@@ -139,8 +140,10 @@ void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pe_
             offer_cleanup(q, r);
         }
     } else {
+        const char *when = why_action_waits(q, r, task) ? "is then" : "is about";
+
         tell(q, (struct clause){task == TASK_START ? CAUSE_STARTING : CAUSE_PROMOTING, .rsc = r, .node = n,
-                                .says = pe_printf(q->s, "is about to be %s on", done)});
+                                .says = pe_printf(q->s, "%s to be %s on", when, done)});
     }
 }
 
@@ -166,8 +169,10 @@ static void why_primitive_not_yet(struct inquiry *q, const pe_rsc *r)
         return;
     }
     if (has_code(q, CAUSE_FENCING)) {
-        tell(q, (struct clause){CAUSE_STARTING, .rsc = r, .node = r->assigned, .says = "can start on",
-                                .after = " only when that has succeeded"});
+        tell(q,
+             (struct clause){CAUSE_STARTING, .rsc = r, .node = r->assigned, .says = "can start on",
+                             .after = has_code(q, CAUSE_AWAITED_ACTION) ? " only after the fencing"
+                                                                        : " only when that has succeeded"});
     } else if (r->start_pending) {
         tell(q,
              (struct clause){CAUSE_STARTING, .rsc = r, .node = r->assigned, .says = "is being started on"});

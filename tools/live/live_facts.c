@@ -16,23 +16,37 @@
 
 struct live_facts {
     const xmlNode *cib;
-    bool dc_asked, dc_idle, fencer_asked, corosync_asked;
+    bool dc_asked, idleness_known, dc_idle, fencer_asked, corosync_asked;
+    xmlNode *dc_answer;  /* or NULL */
     GPtrArray *fencings; /* stonith_history_t, the latest first; NULL: unknown */
     struct diagnosis_quorum *quorum;
 };
 
-static bool answers_idle(void)
+static xmlNode *ping_dc(void)
 {
     output_t *silent = output_new("none", "none", NULL, NULL, &(int){0});
     controller_client_t *client = controller_open(SYS_CRMD, CLIENT, silent, &(int){0});
     XML_AUTO xmlNode *request = client != NULL ? controller_new_request(client, "ping", SYS_DC, NULL) : NULL;
-    XML_AUTO xmlNode *answer = NULL;
-    bool idle = request != NULL && controller_call(client, request, PATIENCE_S * 1000, &answer) == 0 &&
-                same_text(xml_get(message_data(answer), "crmd_state"), "S_IDLE");
+    xmlNode *answer = NULL;
 
+    if (request != NULL) {
+        xml_set_bool(request, "list-awaited", true);
+        (void)controller_call(client, request, PATIENCE_S * 1000, &answer);
+    }
     controller_close(client);
     output_free(silent);
-    return idle;
+    return answer;
+}
+
+static const xmlNode *dc_answer(void *arg)
+{
+    live_facts_t *facts = arg;
+
+    if (!facts->dc_asked && xml_get(facts->cib, "dc-uuid") != NULL) {
+        facts->dc_asked = true;
+        facts->dc_answer = ping_dc();
+    }
+    return facts->dc_answer != NULL ? message_data(facts->dc_answer) : NULL;
 }
 
 static bool is_current(const xmlNode *known)
@@ -54,9 +68,10 @@ static bool dc_is_idle(void *arg)
 {
     live_facts_t *facts = arg;
 
-    if (!facts->dc_asked) {
-        facts->dc_asked = true;
-        facts->dc_idle = xml_get(facts->cib, "dc-uuid") != NULL && answers_idle() && is_current(facts->cib);
+    if (!facts->idleness_known) {
+        facts->idleness_known = true;
+        facts->dc_idle =
+            same_text(xml_get(dc_answer(facts), "crmd_state"), "S_IDLE") && is_current(facts->cib);
     }
     return facts->dc_idle;
 }
@@ -133,7 +148,7 @@ live_facts_t *live_facts_for(diagnosis_t *d, const xmlNode *cib)
     live_facts_t *facts = g_new0(live_facts_t, 1);
 
     facts->cib = cib;
-    diagnosis_consult(d, &(struct diagnosis_live){dc_is_idle, fencings, quorum, facts});
+    diagnosis_consult(d, &(struct diagnosis_live){dc_is_idle, fencings, quorum, dc_answer, facts});
     return facts;
 }
 
@@ -143,6 +158,7 @@ void live_facts_free(live_facts_t *facts)
         if (facts->fencings != NULL) {
             g_ptr_array_unref(facts->fencings);
         }
+        xml_free(facts->dc_answer);
         live_votes_free(facts->quorum);
         g_free(facts);
     }

@@ -259,6 +259,7 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
     bool notify_done = strcmp(task, "notify") == 0 && event->status != EXEC_PENDING;
     int rc = notify_done ? OCF_OK : event->rc;
     int status = notify_done ? EXEC_DONE : event->status;
+    bool has_reason = failed || status == EXEC_PENDING; /* such as a unit's "deactivating" */
     char *made_key = NULL;
     g_autofree char *magic = NULL;
     const char *transition = event->user_data;
@@ -279,7 +280,7 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
     xml_set(op, "transition-key", transition);
     magic = transition_magic_text(status, rc, transition);
     xml_set(op, "transition-magic", magic);
-    xml_set(op, "exit-reason", failed && event->exit_reason ? event->exit_reason : "");
+    xml_set(op, "exit-reason", has_reason && event->exit_reason ? event->exit_reason : "");
     xml_set(op, "on_node", c->name);
     xml_set_int(op, "call-id", event->call_id);
     xml_set_int(op, "rc-code", rc);

@@ -229,6 +229,9 @@ static void handle_ping(struct crmd *c, xmlNode *msg)
     xml_set(response, "crmd_state", state);
     log_notice("Current ping state: %s", state);
     xml_set(response, "result", "ok");
+    if (xml_get_true(msg, "list-awaited")) {
+        te_list_awaited(c, response);
+    }
     reply(c, msg, response);
 }
 

@@ -13,7 +13,7 @@
 #include "pacemaker/common/transition_key.h"
 #include "pacemaker/common/config/history_entry.h"
 
-static bool awaited(const struct te_action *action)
+bool te_is_awaited(const struct te_action *action)
 {
     return action->executed && !action->confirmed && !action->synapse->failed;
 }
@@ -46,16 +46,16 @@ static bool can_be_carried(const struct te_action *action)
     return same_text(task, "monitor");
 }
 
-static bool is_obstacle(struct te_action *action, const void *arg)
+bool carry_is_obstacle(struct te_action *action, const void *arg)
 {
     (void)arg;
-    return awaited(action) && !can_be_carried(action);
+    return te_is_awaited(action) && !can_be_carried(action);
 }
 
 static bool is_awaited(struct te_action *action, const void *arg)
 {
     (void)arg;
-    return awaited(action);
+    return te_is_awaited(action);
 }
 
 static bool may_decide(struct crmd *c)
@@ -65,7 +65,7 @@ static bool may_decide(struct crmd *c)
     return graph && !graph->complete && graph->abort_priority > 0 && graph->completion == DONE_RESTART &&
            c->state == S_TRANSITION_ENGINE && crmd_has(c, F_THE_DC) && crmd_has(c, F_PE_CONNECTED) &&
            fsa_timer_period(c, CRMD_TIMER_TRANSITION) == 0 && graph_find(c->te->graph, is_awaited, NULL) &&
-           graph_find(c->te->graph, is_obstacle, NULL) == NULL;
+           graph_find(c->te->graph, carry_is_obstacle, NULL) == NULL;
 }
 
 bool carry_deciding(const struct crmd *c)
@@ -158,7 +158,7 @@ static void mark(struct te_action *action, void *arg)
     xmlNode *op;
 
     action->decided = false;
-    if (!awaited(action)) {
+    if (!te_is_awaited(action)) {
         return;
     }
     op = recorded(marking->c, marking->cib, action);
@@ -274,7 +274,7 @@ static void match_one(struct te_action *old, void *arg)
     bool monitored = old->confirmed && same_text(te_task(old), "monitor");
     struct pair pair;
 
-    if (!matching->ok || (!old->decided && !awaited(old))) {
+    if (!matching->ok || (!old->decided && !te_is_awaited(old))) {
         return;
     }
     matching->ok = old->decided && !old->failed && !old->synapse->failed;
@@ -365,7 +365,7 @@ static bool is_leftover_of(struct te_action *action, const void *arg)
 {
     const struct te_action *next = arg;
 
-    return action->leftover && awaited(action) && same_text(rsc_of(action), rsc_of(next)) &&
+    return action->leftover && te_is_awaited(action) && same_text(rsc_of(action), rsc_of(next)) &&
            (te_meta(next, "CRM_meta_clone") == NULL || same_text(te_node(action), te_node(next)));
 }
 

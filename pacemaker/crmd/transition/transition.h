@@ -31,6 +31,8 @@ void act_te_invoke(struct crmd *c, const struct fsa_entry *entry);
 void act_te_halt(struct crmd *c, const struct fsa_entry *entry);
 void act_te_cancel(struct crmd *c, const struct fsa_entry *entry);
 bool te_has_run(const struct crmd *c); /* a graph of the scheduler, since this node became the DC */
+/* Adds an <awaited> element for each running action. */
+void te_list_awaited(const struct crmd *c, xmlNode *answer);
 void te_trigger(struct crmd *c);
 void te_remote_integrated(struct crmd *c); /* aborts */
 /* detail: text between "aborted" and ": text" with its leading blank, or NULL. */

@@ -66,6 +66,11 @@ static const struct diagnosis_quorum *quorum(void *live)
     return told.needed > 0 ? &told : NULL;
 }
 
+static const xmlNode *awaited(void *live)
+{
+    return live;
+}
+
 static void add_word(xmlNode *report, const char *name, const char *word)
 {
     xml_setf(report, name, "%s %s", xml_get(report, name) != NULL ? xml_get(report, name) : "", word);
@@ -127,7 +132,7 @@ int main(int argc, char **argv)
     pe_sched *s = diagnosis_model(d), *after;
     XML_AUTO xmlNode *live = xml_parse(argc > 2 ? argv[2] : "<live/>", NULL);
 
-    diagnosis_consult(d, &(struct diagnosis_live){dc_is_idle, fencings, quorum, live});
+    diagnosis_consult(d, &(struct diagnosis_live){dc_is_idle, fencings, quorum, awaited, live});
     diagnosis_foresee(d, xml_get_true(live, "foresee"));
     note_fenceable(report, s);
     note_twice(report, "twice", &s->resources);

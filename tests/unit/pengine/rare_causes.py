@@ -2,7 +2,7 @@
 daemons know; see diagnosis_probe.c)."""
 import time
 
-from lib.cibs import REMOTE, UP, ban, changed, clone, group, order, primitive
+from lib.cibs import REMOTE, UP, ban, changed, clone, entry, group, history, order, primitive
 from lib.sched.small import DB, THREE, TWO, cluster, dummy, failed, lost, meta, started
 
 NOTHING = "<live/>"
@@ -17,6 +17,8 @@ def orders(*links):
 
 
 FAILED_CONNECTION = failed("far", "monitor", 1, agent=REMOTE, interval=9000)
+DEACTIVATING = history("shop", entry("shop", "start") +
+                       entry("shop", "monitor", 6, rc=193, status=-1, interval=3000), "systemd:shop")
 CHAIN = ["r%d" % k for k in range(420)]
 STATES = {
     "circle": (cluster(TWO, dummy("x") + dummy("y"), orders("xy", "yx")), NOTHING),
@@ -42,6 +44,9 @@ STATES = {
     "keeps-failing": (cluster(["a"], VIP, "", {"a": {"fail-count-vip#monitor_9000": 9,
                                                      "last-failure-vip#monitor_9000": NOW}},
                               running={"a": started("vip", 1)}, execution_date=NOW), NOTHING),
+    "awaited-action": (cluster(TWO, VIP), "<live><awaited task='stonith' node='b' holds-all='true'/></live>"),
+    "unit-in-transition": (cluster(["a"], primitive("shop", "systemd:shop"), running={"a": DEACTIVATING}),
+                           NOTHING),
     "dc-idle": (cluster(TWO, VIP), "<live idle='true'/>"),
     "fencing-failed": (LOST, "<live failed-fencings='6' words='no such plug'/>"),
     "votes": (NO_QUORUM, "<live needed='2'/>"),

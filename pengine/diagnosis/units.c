@@ -1,0 +1,61 @@
+/* systemd units that are between two states. The monitor of such a unit answers "pending" for as long as
+ * that lasts. That is no failure, so the scheduler goes on counting the resource as started. */
+#include "pengine/diagnosis/parts.h"
+
+#include "pacemaker/common/config/history_entry.h"
+
+/* The entry of a monitor that has given that answer, or NULL. One that has only begun has no call id. */
+static const xmlNode *pending_answer(const pe_rsc *r)
+{
+    bool may_be_unit = same_text(r->class, "systemd") || same_text(r->class, "service");
+
+    if (!may_be_unit || !same_text(r->pending_task, "monitor") || serving_node(r) != r->pending_node) {
+        return NULL;
+    }
+    const xmlNode *history =
+        xml_find(histories_of(r->pending_node), "lrm_resource", "id", text_or(r->hname, r->id));
+    const struct history_entry latest = entry_latest(history);
+
+    xml_foreach(op, history, "lrm_rsc_op") {
+        const struct history_entry entry = entry_of(op);
+
+        if (entry.status == EXEC_PENDING && entry.call_id > 0 && entry_is_later(&entry, &latest)) {
+            return op;
+        }
+    }
+    return NULL;
+}
+
+bool is_unit_in_transition(const pe_rsc *r)
+{
+    return pending_answer(r) != NULL;
+}
+
+static void tell_transition(struct inquiry *q, const pe_rsc *r, const xmlNode *answer)
+{
+    const char *reason = text_or(xml_get(answer, "exit-reason"), ""); /* an upstream node records none */
+    const char *state = reason[0] != '\0' ? reason : "activating or deactivating";
+    int64_t found = int_parse(xml_get(answer, "last-rc-change"), 0);
+    const char *age = found > 0 ? age_text(q->s, found) : "earlier";
+
+    tell(q, (struct clause){CAUSE_UNIT_IN_TRANSITION, .rsc = r, .node = r->pending_node,
+                            .says = pe_printf(q->s, "was found %s on", state),
+                            .after = pe_printf(q->s,
+                                               " %s, and the cluster recovers no unit until systemd "
+                                               "calls it failed or inactive",
+                                               age)});
+    offer_outside(q, pe_printf(q->s, "To see what systemd waits for, on %s", r->pending_node->name),
+                  "systemctl", "status", r->type);
+}
+
+void why_unit_in_transition(struct inquiry *q, const pe_rsc *r)
+{
+    const xmlNode *answer = pending_answer(r);
+
+    if (answer != NULL) {
+        tell_transition(q, r, answer);
+    }
+    for (uint32_t i = 0; i < instances_of(r); i++) {
+        why_unit_in_transition(q, instance_of(r, i));
+    }
+}

@@ -1,0 +1,150 @@
+#!/usr/bin/env python3
+"""The diagnosis tells apart states that the scheduler treats alike, such as a node that has shut down and one
+that is joining. TAP."""
+import sys
+import tempfile
+
+from lib import cibs, tap
+from lib.cibs import DOWN, LOST, clone, element, entry, group, history, location, pairs, primitive, ran
+from lib.sched.small import DB, THREE, TWO, cluster, dummy, failed, lost, meta, run, started
+from lib.tap import equal
+from diagnosed import diagnose
+
+NO_FENCING, OPT_IN = {"stonith-enabled": "false"}, {"symmetric-cluster": "false"}
+
+
+def finding(text, subject, live=""):
+    with tempfile.NamedTemporaryFile("w") as f:
+        f.write(cibs.changed(text, "<cib ", '<cib execution-date="%d" ' % (cibs.NOW + 45)))
+        f.flush()
+        return diagnose(f.name, element("live", live)).find("finding[@id='%s']" % subject)
+
+
+def said(text, subject, live=""):
+    return finding(text, subject, live).get("text")
+
+
+def absent_nodes():
+    def reason(state, histories, options):
+        text = cluster(TWO, dummy("web"), running={"b": histories}, states={"b": state}, options=options)
+        return said(text, "b").removeprefix("b runs no resources: it ")
+
+    member, stopped = dict(DOWN, in_ccm="true"), ran("web", "stop")
+    for what, state, histories, wanted in (
+            ("Pacemaker was stopped", member, stopped, "is up, but Pacemaker was shut down there."),
+            ("corosync too", DOWN, stopped, "is offline (Pacemaker was shut down there)."),
+            ("a fenced node", DOWN, "", "is offline."),
+            ("its corosync is back", member, "", "runs corosync, but no Pacemaker controller."),
+            ("a joining node", dict(member, crmd="online"), "", "is up, but its controller has not joined.")):
+        equal(what + ", with and without fencing",
+              [reason(state, histories, options) for options in ({}, NO_FENCING)], [wanted] * 2)
+    equal("a node that died during its shutdown", reason(DOWN, started("web", 1), NO_FENCING), "is offline.")
+    equal("a lost node that ran nothing", reason(LOST, stopped, NO_FENCING), "is offline.")
+
+
+def failed_stops():
+    stop, disabled = {"b": failed("web", "stop", 1)}, meta("web", "target-role", "Stopped")
+    fenced = "failed to stop on b (error). b has to be fenced."
+    for what, resource, options in (("a disabled resource", disabled, {}), ("a removed one", "", {}),
+                                    ("stop-all-resources", dummy("web"), {"stop-all-resources": "true"})):
+        equal("a failed stop with " + what,
+              said(cluster(TWO, resource, running=stop, options=options), "web"),
+              "web is blocked: it " + fenced)
+    site = group("all", dummy("ip"), dummy("fs"), dummy("web"), target_role="Stopped")
+    for what, resource in ("clone", clone("all", dummy("web"), target_role="Stopped")), ("group", site):
+        equal("of a disabled " + what, said(cluster(TWO, resource, running=stop), "all"),
+              "all is blocked: web " + fenced)
+    equal("of a group's last member, without fencing",
+          finding(cluster(TWO, site, running=stop, options=NO_FENCING), "all").get("state"), "blocked")
+    equal("of a resource that has nowhere to go",
+          said(cluster(TWO, dummy("web"), cibs.ban("web", "a"), running=stop), "web"),
+          "web is down: it %s web may not run on a (location constraint web-on-a)." % fenced)
+    again = history("web", entry("web", "stop", 6, rc=1, id="web_last_failure_0") + entry("web", "stop", 7))
+    equal("a later stop has succeeded",
+          finding(cluster(TWO, disabled, running={"b": again}), "web").get("state"), "disabled")
+
+
+def units():
+    shop = primitive("shop", "systemd:shop", ops=cibs.op("shop", "monitor", "3s"))
+
+    def state(call, reason, resource=shop, on_b=""):
+        monitor = entry("shop", "monitor", call, rc=193, status=-1, interval=3000, exit_reason=reason)
+        return cluster(TWO, resource, location("Fencing", "b", 1),
+                       running={"a": history("shop", entry("shop", "start", 5) + monitor, "systemd:shop"),
+                                "b": on_b})
+
+    down = "shop is down: it was found %s on a 45 s ago, and the cluster recovers no unit until systemd " \
+        "calls it failed or inactive."
+    dead = finding(state(6, "deactivating"), "shop")
+    equal("a deactivating unit", [dead.get(name) for name in ("text", "active", "recovering")],
+          [down % "deactivating", "false", "false"])
+    equal("on an upstream node", said(state(6, ""), "shop"), down % "activating or deactivating")
+    cloned = state(6, "activating", clone("all", shop), started("shop", 1, "systemd:shop"))
+    equal("one instance of a clone", finding(cloned, "all").get("state"), "degraded")
+    equal("a monitor that has only begun", said(state(-1, ""), "shop"), "shop is running on a.")
+    equal("an answer from before the start", said(state(4, "deactivating"), "shop"), "shop is running on a.")
+
+
+def rules():
+    def front(rsc, score=100, **more):
+        test = element("expression", id="e", attribute="tier", operation="eq", value="front")
+        return element("rsc_location", element("rule", test, id="r", score=score), id="at", rsc=rsc, **more)
+
+    def rule_in(text):
+        return text.strip().partition("; ")[2]
+
+    unmatched = "rule r of constraint at does not apply where tier is %s."
+    for what, resource in (("primitive", dummy("web")), ("group", group("web", dummy("ip"))),
+                           ("clone", clone("web", dummy("ip")))):
+        equal("an opt-in rule of a " + what,
+              rule_in(said(cluster(TWO, resource, front("web"), options=OPT_IN), "web")),
+              unmatched % "not defined")
+    exclusive = cluster(["a"], dummy("web"), front("web", resource_discovery="exclusive"),
+                        {"a": {"tier": "back"}})
+    equal("a rule with exclusive discovery", rule_in(said(exclusive, "web")), unmatched % "back")
+    preferring = cluster(TWO, dummy("web"), front("web"), {"a": {"tier": "front"}, "b": {"tier": "back"}})
+    equal("a rule that prefers", rule_in(run(preferring, "crm_resource", "--why", "-r", "web", "-N", "b")),
+          unmatched % "back")
+    equal("a ban that does not apply is no reason",
+          rule_in(said(cluster(TWO, dummy("web"), front("web", -5), options=OPT_IN), "web")), "")
+
+
+def capacities():
+    text = cluster(["a"], dummy("vm", pairs("utilization", "u", {"cpu": 4, "disk": 1, "memory": 64})),
+                   options={"placement-strategy": "balanced"},
+                   node_inner={"a": pairs("utilization", "a-u", {"cpu": 3, "disk": 1})})
+    equal("every missing capacity is named",
+          sorted(cause.get("source") for cause in finding(text, "vm").iter("cause")), ["cpu", "memory"])
+
+
+def waiting():
+    def migration(later="", **more):
+        return element("awaited", later, task="migrate_to", resource="vm", node="b", timeout=120000, **more)
+
+    waits = "vm is in a live migration from b (timeout 2m), and the cluster waits for that."
+    services, holds_all = dummy("web") + dummy("vm"), migration(holds_all="true")
+    text = lost(cluster(THREE, services, location("web", "a", 1), running={"c": started("web", 1)}), "c")
+    equal("a fencing waits", said(text, "web", holds_all), "web is down: it was active on c, which has to be "
+          "fenced. %s web can start on a only after the fencing." % waits)
+    text = cluster(TWO, services, location("web", "a", 1))
+    start = {"task": "start", "resource": "web", "node": "a"}
+    equal("a start waits for an aborted transition, or in its own",
+          [said(text, "web", live) for live in (holds_all, migration(element("later", **start)))],
+          ["web is down: %s web is then to be started on a." % waits] * 2)
+    equal("but not for an unrelated action, and not once it has begun",
+          [said(text, "web", live) for live in (migration(), holds_all + element("awaited", **start))],
+          ["web is down: it is about to be started on a."] * 2)
+    text = cluster(TWO, DB + dummy("vm"), "", {"a": {"master-db": 5}},
+                   running={n: started("db", 1) for n in TWO})
+    equal("a promotion waits",
+          said(text, "db-clone", migration(element("later", task="promote", resource="db:1", node="a"))),
+          "db-clone has no promoted instance: %s db is then to be promoted on a." % waits)
+    text = cluster(TWO, meta("web", "target-role", "Stopped") + dummy("vm"), running={"a": started("web", 1)})
+    equal("a stop waits", said(text, "web", holds_all),
+          "web is disabled, and about to be stopped: it has target-role=Stopped. " + waits)
+
+
+if __name__ == "__main__":
+    for part in absent_nodes, failed_stops, units, rules, capacities, waiting:
+        part()
+    sys.exit(tap.finish())
