@@ -28,6 +28,16 @@ void list_note_departure(struct entry *e, const xmlNode *event)
     }
 }
 
+/* Just after a join only the scheduler knows that the histories are up to date. */
+static void note_multiple(struct entry *e, const xmlNode *reason)
+{
+    if (same_text(xml_get(reason, "cause"), "multiple-active")) {
+        e->incident = true;
+        xmlNodeSetName(e->xml, BAD_CAST "incident");
+        g_hash_table_add(e->multiple, g_strdup(text_of(reason, "resource")));
+    }
+}
+
 /* keep-off has no result of its own, and may overtake that of the stop before it. */
 void list_add_reason(incident_list_t *list, const xmlNode *event)
 {
@@ -44,6 +54,7 @@ void list_add_reason(incident_list_t *list, const xmlNode *event)
         if (is_of_result) {
             g_hash_table_insert(e->departures, g_strdup(key), GINT_TO_POINTER(EXPLAINED));
         }
+        note_multiple(e, event);
         g_ptr_array_add(e->reasons, xml_copy(event));
         return;
     }

@@ -477,7 +477,11 @@ static void see_members(observer_t *o, const xmlNode *cib)
 
     xml_foreach(state, xml_first(cib, "status"), "node_state") {
         if (name_of(state) != NULL) {
+            const struct node *n = observer_node(o, name_of(state));
+            bool was_present = n->present;
+
             observer_see_node(o, name_of(state), state);
+            o->arrived_at = n->present && !was_present ? o->now : o->arrived_at;
         }
     }
     if (quorum == 0 && o->quorum == 1) {

@@ -5,6 +5,8 @@
 
 #include "pacemaker/common/config/history_entry.h"
 
+#define JOINING_S 180 /* a node counts as a member before it has reported its history */
+
 enum copies observer_copies_of(observer_t *o, const char *resource)
 {
     o->configured = o->configured != NULL ? o->configured : configured_resources(o->configuration);
@@ -53,6 +55,9 @@ static bool look_for_copies(observer_t *o, const xmlNode *cib, const char *resou
             g_ptr_array_add(nodes, (char *)node);
             since = MAX(since, at);
         }
+    }
+    if (nodes->len > 1 && since <= o->arrived_at && o->now < o->arrived_at + JOINING_S) {
+        return false;
     }
     if (nodes->len > 1) {
         xmlNode *event = event_new("multiple", since, NULL, resource);

@@ -25,6 +25,7 @@ struct observer {
     xmlNode *configuration;
     GHashTable *configured; /* its configured_resources(); NULL until they are needed */
     GHashTable *doubled;    /* resources that have become active on a further node */
+    long long arrived_at;   /* when a node last became present */
     struct plans *plans;
     long long epoch;
     int quorum; /* -1: unknown */

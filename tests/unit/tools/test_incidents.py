@@ -166,6 +166,11 @@ def copies():
           [told("incident", RUNS, after) for after in (
               state(5, ran("db", "migrate_to", 1), ran("db", "migrate_from", 3)), state(5, "", found),
               state(5, ran("db", "start", -500), found, dict(UP, join="down")))], [[]] * 3)
+    old, new = ran("db", "start", -500), ran("db", "start", 20)
+    merge = [RUNS, state(10, old, a_is=LOST), state(25, old, new, LOST), state(100, old, new)]
+    equal("after a node's return, two copies count only if its history stays so",
+          [len(told("incident/trouble[@kind='multiple']", *merge, last))
+           for last in (state(101, "", new), state(400, old, new))], [0, 1])
 
 
 def reasons():
@@ -195,6 +200,9 @@ def reasons():
     equal("an entry is planned only if all of it is",
           [activity(other, reason % ("db", asked), *more)[0] for more in ([], [reason % ("www", "")])],
           ["Activity"] * 2)
+    twice = recorded(*move, reason % ("db", 'cause="multiple-active"'))
+    equal("what the scheduler finds active twice is an incident", told("incident", record=twice)[:1],
+          ["Incident: services were up again after 2 s"])
     equal("an upstream DC gives no reason", told("activity/reason", RUNS, state(3, ran("db", "stop", 1))),
           ["the scheduler's reason for db is not known: the DC ran upstream Pacemaker, which passes on none"])
 
