@@ -91,6 +91,7 @@ PY_LOG_DRIVER = $(LOG_DRIVER)
 PY_LOG_COMPILER = $(PYTHON)
 
 include identity/identity.mk
+include facts/facts.mk
 include corosync/totem/totem.mk
 include corosync/engine/engine.mk
 include corosync/services/services.mk

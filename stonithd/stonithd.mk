@@ -3,7 +3,8 @@
 # What a fencing command's result is; used by the fencer and its clients
 noinst_LIBRARIES += stonithd/libfenceresult.a
 PURE_LIBS += stonithd/libfenceresult.a
-stonithd_libfenceresult_a_SOURCES = stonithd/client/fence_result.c stonithd/client/stonith_client.h
+stonithd_libfenceresult_a_SOURCES = stonithd/client/fence_result.c stonithd/client/stonith_client.h \
+	stonithd/client/fence_history.c
 libfenceresult = stonithd/libfenceresult.a $(libpcmkpure)
 
 noinst_LIBRARIES += stonithd/libstonithclient.a

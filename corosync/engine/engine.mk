@@ -56,7 +56,8 @@ corosync_engine_corosync_SOURCES = \
 if HAVE_PREFIX_MAP
 corosync/engine/%.o: AM_CFLAGS += -fmacro-prefix-map=$(srcdir)/corosync/engine/=
 endif
-corosync_engine_corosync_LDADD = $(libidentity) $(libengineservices) $(libnet) $(libsynccore) $(SYSTEMD_LIBS)
+corosync_engine_corosync_LDADD = $(libidentity) $(libengineservices) $(libnet) $(libsynccore) $(SYSTEMD_LIBS) \
+	$(libfacts)
 
 # corosync.conf as the daemon reads it, for quorate-check
 pcmkdaemon_PROGRAMS += corosync/engine/quorate-check-conf

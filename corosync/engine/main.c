@@ -17,6 +17,7 @@
 #include "corosync/engine/engine.h"
 #include "corosync/engine/conf/names.h"
 #include "corosync/net/net.h"
+#include "facts/facts.h"
 #include "identity/identity.h"
 
 #define DEFAULT_CONFIG SYSCONFDIR "/corosync/corosync.conf"
@@ -61,14 +62,18 @@ void engine_fail(enum engine_status status, const char *file, int line)
 {
     const char *name = strrchr(file, '/');
 
+    if (ring_is_up()) {
+        fact_report(FACT_COROSYNC_FAILED, 0, status, NULL);
+    }
     log_msg(SUBSYS_MAIN, LOG_ERR, "Corosync Cluster Engine exiting with status %d at %s:%d.", (int)status,
             name != NULL ? name + 1 : file, line);
     log_end();
     _exit((int)status);
 }
 
-void engine_exit(int status)
+void engine_exit(int status, const char *why)
 {
+    fact_report(FACT_COROSYNC_STOP, 0, 0, why);
     log_msg(SUBSYS_MAIN, LOG_ERR, "Corosync Cluster Engine exiting with status %d.",
             status == 255 ? -1 : status);
     log_end();
@@ -80,12 +85,13 @@ static void on_services_unloaded(void)
     qb_loop_stop(engine.loop);
 }
 
-void engine_shutdown(void)
+void engine_shutdown(const char *why)
 {
     if (shutting_down) {
         return;
     }
     shutting_down = true;
+    fact_report(FACT_COROSYNC_STOP, 0, 0, why);
     services_unload_all(on_services_unloaded);
 }
 
@@ -179,7 +185,7 @@ static void make_config_path_absolute(void)
 static int32_t on_stop_signal(int32_t number, void *data)
 {
     log_msg(SUBSYS_MAIN, LOG_NOTICE, "Node was shut down by a signal");
-    engine_shutdown();
+    engine_shutdown("by a signal");
     return 0;
 }
 
@@ -192,6 +198,9 @@ static int32_t on_dump_signal(int32_t number, void *data)
 static void on_crash(int number)
 {
     (void)signal(number, SIG_DFL);
+    if (ring_is_up()) {
+        fact_report(FACT_COROSYNC_CRASHED, 0, number, NULL);
+    }
     log_blackbox_dump();
     log_end();
     raise(number);

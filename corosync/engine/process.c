@@ -16,6 +16,7 @@
 
 #include "corosync/engine/clock.h"
 #include "corosync/engine/engine.h"
+#include "facts/facts.h"
 
 #define STACK_TOUCHED (128u * 1024)     /* bytes */
 #define STACK_STEP 4096u                /* not more than a page */
@@ -259,6 +260,10 @@ void process_drop_lock_file(void)
 
 /* ---- pause detector ---- */
 
+#define HEARTBEAT_NS 900000000u         /* between two heartbeats, at least */
+#define HEARTBEAT_LATE_MS 2000u         /* after which one is missed, at least */
+
+static uint64_t last_heartbeat;         /* monotonic ns */
 static uint64_t last_run;               /* monotonic ns */
 static uint64_t last_token;             /* ms, when the timer was armed */
 
@@ -284,6 +289,12 @@ static void on_pause_check(void *data)
                 "is %0.4f ms). Consider token timeout increase.",
                 (unsigned long long)stamp, (double)waited, (double)threshold);
         stats_schedmiss(stamp, waited);
+        fact_report(FACT_PAUSED, 0, (int64_t)waited, NULL);
+    }
+    /* A node that is fenced during a pause cannot report it afterwards. */
+    if (now - last_heartbeat >= HEARTBEAT_NS) {
+        fact_report(FACT_HEARTBEAT, 0, token > HEARTBEAT_LATE_MS ? (int64_t)token : HEARTBEAT_LATE_MS, NULL);
+        last_heartbeat = now;
     }
     last_run = now;
     last_token = token;

@@ -15,6 +15,7 @@
 #include "corosync/engine/engine.h"
 #include "corosync/engine/sync_core.h"
 #include "corosync/net/net.h"
+#include "facts/facts.h"
 
 #define FRAME_OFF_TYPE 3
 #define FRAME_TYPE_TOKEN 0
@@ -163,8 +164,28 @@ static void deliver(void *ctx, enum totem_group group, uint32_t from, const void
     }
 }
 
+static void report_members(const struct totem_confchg *change)
+{
+    for (unsigned i = 0; i < change->n_left; i++) {
+        uint32_t peer = change->left[i];
+
+        fact_report(totem_saw_leave(ring.totem, peer) ? FACT_PEER_LEFT : FACT_PEER_SILENT, peer, 0, NULL);
+    }
+    for (unsigned i = 0; i < change->n_joined; i++) {
+        if (change->joined[i] != engine_nodeid()) {
+            fact_report(FACT_PEER_JOINED, change->joined[i], 0, NULL);
+        }
+    }
+}
+
+void engine_report_quorum_lost(void)
+{
+    fact_report(FACT_QUORUM_LOST, 0, 0, NULL);
+}
+
 static void confchg(void *ctx, const struct totem_confchg *change)
 {
+    report_members(change);
     ring.ring = change->ring;
     if (!change->transitional) {
         ring.last_alive = engine_monotonic_ns();
@@ -202,6 +223,10 @@ static void members(void *ctx, unsigned count)
 
 static void check_iface(void *ctx)
 {
+    const struct net_addr *local = &engine.conf->net.links[0].local;
+    char address[NET_ADDR_TEXT];
+
+    fact_report(FACT_TOKEN_LOST, 0, 0, net_addr_set(local) ? net_addr_text(local, address) : NULL);
     net_check_iface(ring.net);
 }
 
@@ -397,6 +422,11 @@ static void on_iface_changed(void *ctx)
     totem_iface_changed(ring.totem);
 }
 
+static void on_link_changed(uint32_t nodeid, unsigned link, bool up, const char *local_address)
+{
+    fact_report(up ? FACT_LINK_UP : FACT_LINK_DOWN, nodeid, link, local_address);
+}
+
 static void on_rejected(void *ctx)
 {
     icmap_set_u64(engine.map, "runtime.knet.last_rejected", (uint64_t)time(NULL));
@@ -416,6 +446,7 @@ static const struct net_callbacks net_callbacks = {
     .ready = on_links_ready,
     .peer_up = on_peer_up,
     .iface_changed = on_iface_changed,
+    .link_changed = on_link_changed,
     .rejected = on_rejected,
     .log = log_net,
 };

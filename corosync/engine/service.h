@@ -245,10 +245,12 @@ bool engine_reload_digest(uint64_t *digest);
 void engine_crypto_reconfig(uint32_t phase);
 void engine_reopen_logs(void);
 
-/* Orderly shutdown (services.md 7.3); repeated calls are ignored. */
-void engine_shutdown(void);
+/* Orderly shutdown (services.md 7.3); repeated calls are ignored. why: "by ..." or "because ...". */
+void engine_shutdown(const char *why);
 /* Leave at once, without telling anybody (cfg kill: status 255). */
-void engine_exit(int status) __attribute__((noreturn));
+void engine_exit(int status, const char *why) __attribute__((noreturn));
+/* For the record of incidents. */
+void engine_report_quorum_lost(void);
 
 /* Directory of persistent files, without trailing slash; also the working directory. */
 const char *engine_state_dir(void);

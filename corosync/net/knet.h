@@ -32,6 +32,12 @@ struct net_knet_peers {
     knet_node_id_t ids[];
 };
 
+/* The links to a node, as the last sample had them. */
+struct net_knet_seen {
+    uint32_t nodeid;
+    bool up[NET_LINKS], ever_up[NET_LINKS];
+};
+
 struct net_knet {
     struct net net;
     uint32_t nodeid;                    /* own; only the ring's thread may read net.conf */
@@ -61,6 +67,7 @@ struct net_knet {
     uint64_t settle_until;              /* new links are pinged fast until they are up, or until then */
     uint64_t new_times_at;              /* until then ping timeouts do not get shorter */
     uint64_t fast_until[NET_NODES_MAX]; /* each of applied.nodes is pinged fast until then */
+    struct net_knet_seen seen[NET_NODES_MAX];   /* in the order of the sample */
     uint8_t crypto_slot;                /* 1 or 2 in use, 0 = never any */
     bool crypto_on;
     uint8_t next_slot;                  /* prepared, 0 = none */

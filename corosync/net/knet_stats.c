@@ -62,6 +62,29 @@ static void sample_host(struct net_knet *knet, knet_node_id_t id, struct host_sa
     }
 }
 
+static void report_links(const struct net_knet *knet, const struct host_sample *host,
+                         struct net_knet_seen *seen)
+{
+    if (seen->nodeid != host->nodeid) {
+        *seen = (struct net_knet_seen){.nodeid = host->nodeid};
+    }
+    for (unsigned number = 0; number < NET_LINKS; number++) {
+        const struct knet_link_status *link = &host->links[number];
+
+        if (!host->has_link[number] || !link->enabled) {
+            seen->up[number] = seen->ever_up[number] = false;
+            continue;
+        }
+        bool up = link->connected;
+
+        if (seen->ever_up[number] && up != seen->up[number]) {
+            knet->net.callbacks.link_changed(host->nodeid, number, up, link->src_ipaddr);
+        }
+        seen->up[number] = up;
+        seen->ever_up[number] = seen->ever_up[number] || up;
+    }
+}
+
 void knet_take_sample(struct net_knet *knet, const struct net_conf *conf)
 {
     size_t count;
@@ -74,6 +97,9 @@ void knet_take_sample(struct net_knet *knet, const struct net_conf *conf)
         (void)knet_handle_get_stats(knet->handle, &sample->handle, sizeof(sample->handle));
         for (size_t i = 0; i < count; i++) {
             sample_host(knet, ids[i], &sample->hosts[i]);
+            if (knet->net.callbacks.link_changed != NULL && ids[i] != knet->nodeid && i < NET_NODES_MAX) {
+                report_links(knet, &sample->hosts[i], &knet->seen[i]);
+            }
         }
         sample = atomic_exchange(&knet->new_sample, sample);
     }

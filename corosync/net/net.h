@@ -31,6 +31,8 @@ struct net_callbacks {
     void (*rejected)(void *ctx);
     /* knet: a message of libknet; priority as in syslog.h. */
     void (*log)(void *ctx, bool knet, int priority, const char *text);
+    /* knet: a link that was up has gone down, or is up again. On another thread. May be NULL. */
+    void (*link_changed)(uint32_t nodeid, unsigned link, bool up, const char *local_address);
 };
 
 /* Counters of one link to one node, for stats.knet. (u64 or u32 by name, see stats.c). */

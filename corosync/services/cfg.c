@@ -85,7 +85,7 @@ static void exec_killnode(const void *msg, size_t size, uint32_t nodeid)
         log_msg(SUBSYS_CFG, LOG_NOTICE, "Killed by node %u : %.*s", nodeid,
                 (int)strnlen((const char *)message.reason.value, sizeof(message.reason.value)),
                 (const char *)message.reason.value);
-        engine_exit(-1);
+        engine_exit(-1, "by a kill request, as DLM or corosync-cfgtool -k sends it");
     }
 }
 
@@ -100,7 +100,7 @@ static void exec_shutdown(const void *msg, size_t size, uint32_t nodeid)
 {
     log_msg(SUBSYS_CFG, LOG_NOTICE, "Node %u was shut down by sysadmin", nodeid);
     if (nodeid == engine_nodeid()) {
-        engine_shutdown();
+        engine_shutdown("by a request, as systemctl or corosync-cfgtool -H sends it");
     }
 }
 

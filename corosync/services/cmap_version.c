@@ -163,7 +163,7 @@ void cmap_version_sync_activate(void)
                 "Received config version (%" PRIu64 ") is different than my config version (%" PRIu64 ")!"
                 " Exiting",
                 highest_version, my_version);
-        engine_shutdown();
+        engine_shutdown("because another node has a higher config_version");
     }
 }
 

@@ -161,6 +161,7 @@ void quorum_report(bool now_quorate, const uint32_t *members, size_t count, cons
     } else if (change) {
         log_msg(SUBSYS_QUORUM, LOG_NOTICE,
                 "This node is within the non-primary component and will NOT provide any services.");
+        engine_report_quorum_lost();
     }
     list_log("Members", view, view_count);
     engine_flow_control_update();

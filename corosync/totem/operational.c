@@ -56,6 +56,11 @@ static void adopt_recovery_queue(struct totem *t)
     sort_queue_reset(&t->recovery_q, 0);
 }
 
+bool totem_saw_leave(const struct totem *t, uint32_t nodeid)
+{
+    return node_list_has(&t->leave_seen, nodeid);
+}
+
 static void log_membership(struct totem *t, const struct node_list *joined, const struct node_list *left)
 {
     char j[1024] = "", l[1024] = "", m[1024];

@@ -277,6 +277,8 @@ void totem_signal(struct totem *t);
 enum totem_state totem_state(const struct totem *t);
 struct totem_ring totem_ring(const struct totem *t);        /* current ring, possibly still forming */
 unsigned totem_members(const struct totem *t, const uint32_t **members);    /* of the last regular confchg */
+/* During a confchg: whether the leave message of a node in its `left` has arrived. */
+bool totem_saw_leave(const struct totem *t, uint32_t nodeid);
 bool totem_waiting_trans_ack(const struct totem *t);
 enum totem_level totem_level(const struct totem *t);
 size_t totem_max_reserve(const struct totem *t);            /* totem_reserve fails for this size and above */

@@ -150,7 +150,7 @@ struct crmd_ops {
     void (*fencer_connect)(void *arg);                 /* keeps trying; crmd_fencer_connected() */
     void (*fencer_disconnect)(void *arg);
     int (*fencer_fence)(void *arg, const char *target, const char *action, unsigned timeout_s, int delay_s,
-                        bool allow_suicide);           /* call id or negative errno */
+                        bool allow_suicide, const char *why);  /* call id or negative errno */
     void (*fencer_sync_history)(void *arg);
 
     /* attribute manager; 0 or negative errno */

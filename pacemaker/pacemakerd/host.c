@@ -21,6 +21,7 @@
 #include "pacemaker/pacemakerd/process.h"
 
 #define STATE_DIR LOCALSTATEDIR "/lib/pacemaker"
+#define COROSYNC_LOCK "/run/corosync.pid"
 #define CHECK_LIMIT_MS 2000
 
 /* ---- directories, limits ---- */
@@ -107,6 +108,25 @@ int host_configure_from_map(unsigned tries)
 static corosync_cfg_handle_t cfg;
 static guint cfg_source;
 static void (*cfg_lost)(void);
+static bool lock_was_stale;             /* while corosync ran: it uses another file */
+
+/* Corosync holds a lock on this file, and removes the file at the end of its shutdown. The kernel releases
+ * the lock of a process that dies before it closes that process's connections. */
+static bool is_lock_stale(void)
+{
+    struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+    struct stat file;
+    int fd = open(COROSYNC_LOCK, O_RDONLY | O_CLOEXEC);
+
+    if (fd < 0) {
+        return false;
+    }
+    bool unlocked = fcntl(fd, F_GETLK, &lock) == 0 && lock.l_type == F_UNLCK;
+    bool remains = fstat(fd, &file) == 0 && file.st_nlink > 0;
+
+    close(fd);
+    return unlocked && remains;
+}
 
 static void refuse_shutdown(corosync_cfg_handle_t handle, corosync_cfg_shutdown_flags_t flags)
 {
@@ -119,6 +139,7 @@ static gboolean cfg_ready(gint fd, GIOCondition condition, gpointer data)
     if (corosync_cfg_dispatch(cfg, CS_DISPATCH_ALL) == CS_OK) {
         return G_SOURCE_CONTINUE;
     }
+    fact_report(is_lock_stale() && !lock_was_stale ? FACT_COROSYNC_DIED : FACT_COROSYNC_GONE, 0, 0, NULL);
     log_warn("Lost connection to cluster layer (connection will be reattempted once per second)");
     cfg_source = 0;
     corosync_cfg_finalize(cfg);
@@ -147,6 +168,7 @@ int host_track_corosync(void (*lost)(void))
         cfg = 0;
         return -ENOTCONN;
     }
+    lock_was_stale = is_lock_stale();
     cfg_source = g_unix_fd_add(fd, G_IO_IN | G_IO_HUP | G_IO_ERR, cfg_ready, NULL);
     return 0;
 }

@@ -94,6 +94,13 @@ static void progress(launcher_t *l)
     l->progress = l->ops->now(l->arg);
 }
 
+static void report(const launcher_t *l, enum fact_kind kind, int number, const char *daemon)
+{
+    if (l->ops->report != NULL) {
+        l->ops->report(l->arg, kind, number, daemon);
+    }
+}
+
 static void start_child(launcher_t *l, unsigned i)
 {
     struct child *child = &l->children[i];
@@ -143,6 +150,7 @@ void launcher_wait_ping(launcher_t *l)
 void launcher_start(launcher_t *l)
 {
     l->state = LAUNCHER_STARTING;
+    report(l, FACT_STACK_STARTED, 0, NULL);
     for (unsigned i = 0; i < CHILDREN; i++) {
         if (l->children[i].pid == 0) {
             start_child(l, i);
@@ -190,6 +198,7 @@ static void stop_next(launcher_t *l)
         l->ops->arm_stop(l->arg, 0);
         l->state = LAUNCHER_DOWN;
         log_notice("Shutdown complete");
+        report(l, FACT_STACK_STOPPED, l->fatal, NULL);
         l->ops->down(l->arg, l->fatal);
     }
 }
@@ -200,6 +209,9 @@ void launcher_shut_down(launcher_t *l)
         return;
     }
     log_notice("Shutting down Pacemaker");
+    if (!l->fatal) {
+        report(l, FACT_STACK_STOPPING, 0, NULL);
+    }
     l->state = LAUNCHER_SHUTTING_DOWN;
     stop_next(l);
 }
@@ -269,6 +281,9 @@ static void replace_child(launcher_t *l, unsigned i)
     }
     log_notice("Respawning %s subdaemon after unexpected exit", child_defs[i].name);
     start_child(l, i);
+    if (child->pid > 0) {
+        report(l, FACT_DAEMON_REPLACED, 0, child_defs[i].name);
+    }
 }
 
 static void child_gone(launcher_t *l, unsigned i)
@@ -323,6 +338,11 @@ void launcher_child_ended(launcher_t *l, pid_t pid, int status, int signo)
         return;
     }
     log_end(i, pid, status, signo);
+    if (signo != 0 && (pid != l->asked || signo != SIGTERM)) {
+        report(l, FACT_DAEMON_KILLED, signo, child_defs[i].name);
+    } else if (signo == 0 && (pid != l->asked || status != CRM_EX_OK)) {
+        report(l, FACT_DAEMON_EXITED, status, child_defs[i].name);
+    }
     if (signo == 0 && (status == CRM_EX_FATAL || status == CRM_EX_PANIC)) {
         l->children[i].respawn = false;
         l->fatal = true;
@@ -408,6 +428,7 @@ static void not_answering(launcher_t *l, unsigned i)
         log_crit("%s[%d] is unresponsive to ipc after %u tries: killing it", child_defs[i].name,
                  (int)child->pid, child->failures);
         child->failures = 0;
+        report(l, FACT_DAEMON_HUNG, 0, child_defs[i].name);
         l->ops->kill(l->arg, i, child->pid, SIGKILL);
         return;
     }
@@ -442,6 +463,7 @@ static void check_child(launcher_t *l, unsigned i)
         case CHECK_GONE:
             if (child->pid > 0 && child->adopted) {
                 log_err("%s[%d] has gone", child_defs[i].name, (int)child->pid);
+                report(l, FACT_DAEMON_EXITED, -1, child_defs[i].name);
                 child_gone(l, i);
             } else if (child->pid == 0 && child->respawn && !child->wait_cluster) {
                 replace_child(l, i);        /* it could not be forked */

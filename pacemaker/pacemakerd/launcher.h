@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include <sys/types.h>
+#include "facts/facts.h"
 
 #define CHILDREN 6u
 #define CHECK_FAILURES_MAX 5u           /* at this many in a row a hanging daemon is killed */
@@ -63,6 +64,7 @@ typedef struct {
     void (*down)(void *arg, bool fatal);                        /* everything has stopped, or cannot go on */
     long long (*now)(void *arg);                                /* epoch seconds */
     struct activity (*activity)(void *arg, unsigned child);     /* of one that does not answer */
+    void (*report)(void *arg, enum fact_kind kind, int number, const char *daemon);     /* may be NULL */
 } launcher_ops_t;
 
 launcher_t *launcher_new(bool fail_fast, const launcher_ops_t *ops, void *arg);

@@ -91,9 +91,20 @@ static void arm_stop(void *arg, unsigned ms)
     }
 }
 
+static void report(void *arg, enum fact_kind kind, int number, const char *daemon)
+{
+    fact_report(kind, 0, number, daemon);
+}
+
+static void panic_for(const char *cause)
+{
+    fact_report(FACT_PANIC, 0, 0, cause);
+    node_panic(cause);
+}
+
 static void panic(void *arg)
 {
-    node_panic("a failed daemon");
+    panic_for("a failed daemon");
 }
 
 /* An operator may want logs to reach the disk before the next reboot. */
@@ -196,7 +207,7 @@ static void on_terminate(int signum)
 
 static void on_quit(int signum)
 {
-    node_panic("signal SIGQUIT");
+    panic_for("signal SIGQUIT");
 }
 
 /* ---- start ---- */
@@ -330,6 +341,7 @@ static crm_exit_t start(void)
         .down = down,
         .now = now,
         .activity = child_activity,
+        .report = report,
     };
     static const service_ops_t service_ops = {
         .start = start_children, .shut_down = shut_down, .sbd_done = sbd_read_down};

@@ -12,7 +12,7 @@ pacemakerd_SOURCES = \
 	pacemaker/pacemakerd/process.c pacemaker/pacemakerd/process.h \
 	pacemaker/pacemakerd/service.c pacemaker/pacemakerd/service.h
 pacemakerd_LDADD = $(liblauncher) $(libpcmkcommon) corosync/client/libcfg.la corosync/client/libcmap.la \
-	corosync/client/libcpg.la corosync/client/libcorosync_common.la
+	corosync/client/libcpg.la corosync/client/libcorosync_common.la $(libfacts)
 
 nodist_systemdsystemunit_DATA += pacemaker/pacemakerd/pacemaker.service
 EXTRA_DIST += pacemaker/pacemakerd/pacemaker.service.in

@@ -20,6 +20,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pengine/fence_reasons.h"
 #include "pengine/model/pe.h"
 #include "pengine/daemon/saved_inputs.h"
 #include "pengine/daemon/schedulerd_reasons.h"
@@ -174,6 +175,9 @@ static void calculate(ipc_client_t *client, const xmlNode *request, xmlNode *cib
         input.transition_id = schedulerd.next_id++;
         input.keep_notes = true;
         s = pe_schedule(&input);
+        if (xml_get_true(request, "fence-reasons")) {
+            pe_add_fence_reasons(s);
+        }
         graph = s->graph;
         findings = s->findings | (use == SCHEMA_UNCHECKED ? PE_CONFIG_WARNING : 0);
     } else {

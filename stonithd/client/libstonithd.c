@@ -40,7 +40,7 @@ int stonith_api_kick(uint32_t nodeid, const char *uname, int timeout, bool off)
 
     if (rc == 0) {
         rc = stonith_fence(request.client, request.options | ST_OPT_ALLOW_SUICIDE, request.target,
-                           off ? "off" : "reboot", (unsigned)timeout, 0, 0);
+                           off ? "off" : "reboot", (unsigned)timeout, 0, 0, NULL);
     }
     request_close(&request);
     return rc;

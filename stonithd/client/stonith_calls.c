@@ -20,7 +20,7 @@
 /* ---- fencing ---- */
 
 int stonith_fence(stonith_client_t *client, unsigned options, const char *target, const char *action,
-                  unsigned timeout_s, unsigned tolerance_s, int delay_s)
+                  unsigned timeout_s, unsigned tolerance_s, int delay_s, const char *why)
 {
     XML_AUTO xmlNode *data = xml_new("stonith_fence");
 
@@ -29,12 +29,13 @@ int stonith_fence(stonith_client_t *client, unsigned options, const char *target
     xml_set_int(data, "st_timeout", timeout_s);
     xml_set_int(data, "st_tolerance", tolerance_s);
     xml_set_int(data, "st_delay", delay_s);
+    xml_set(data, "st_why", why);
     return stonith_call(client, "st_fence", data, options, timeout_s, NULL);
 }
 
 int stonith_confirm(stonith_client_t *client, unsigned options, const char *target)
 {
-    return stonith_fence(client, options | ST_OPT_MANUAL_ACK, target, "off", 0, 0, 0);
+    return stonith_fence(client, options | ST_OPT_MANUAL_ACK, target, "off", 0, 0, 0, NULL);
 }
 
 /* ---- one device ---- */
@@ -175,42 +176,6 @@ int stonith_remove_level(stonith_client_t *client, unsigned options, const char 
 
 /* ---- history ---- */
 
-static void history_free(gpointer data)
-{
-    stonith_history_t *event = data;
-
-    free(event->target);
-    free(event->action);
-    free(event->origin);
-    free(event->delegate);
-    free(event->client);
-    fence_result_clear(&event->result);
-    free(event);
-}
-
-static char *get_copy(const xmlNode *node, const char *name)
-{
-    const char *value = xml_get(node, name);
-    return g_strdup(value);
-}
-
-static stonith_history_t *history_event(const xmlNode *node)
-{
-    stonith_history_t *event = g_malloc0(sizeof(*event));
-    long long number = 0;
-
-    event->target = get_copy(node, "st_target");
-    event->action = get_copy(node, "st_device_action");
-    event->origin = get_copy(node, "st_origin");
-    event->delegate = get_copy(node, "st_delegate");
-    event->client = get_copy(node, "st_clientname");
-    (void)xml_get_int(node, "st_date", &event->completed);
-    event->completed_nsec = xml_get_int(node, "st_date_nsec", &number) == 0 ? (long)number : 0;
-    event->state = xml_get_int(node, "st_state", &number) == 0 ? (int)number : FENCING_FAILED;
-    fence_result_from_xml(node, &event->result);
-    return event;
-}
-
 static const xmlNode *find_history(const xmlNode *reply)
 {
     const xmlNode *data = message_child(reply, "st_calldata");
@@ -232,10 +197,7 @@ int stonith_history(stonith_client_t *client, unsigned options, const char *targ
     if (rc < 0 || list == NULL) {
         return rc;
     }
-    *list = g_ptr_array_new_with_free_func(history_free);
-    xml_foreach (node, find_history(reply), NULL) {
-        g_ptr_array_add(*list, history_event(node));
-    }
+    *list = stonith_history_from_xml(find_history(reply));
     return 0;
 }
 

@@ -56,6 +56,18 @@ void fence_result_to_xml(xmlNode *node, const fence_result_t *result);    /* all
 bool fence_result_from_xml(const xmlNode *node, fence_result_t *result);
 int fence_result_legacy(const fence_result_t *result);      /* 0 or negative errno (st_rc) */
 
+/* What Quorate's fencers keep of an operation beyond upstream's. Nothing is decided by it. */
+typedef struct {
+    char *why;                    /* the scheduler's reason, or NULL */
+    char *relayed_for;            /* the client on the target whose request was passed on, or NULL */
+    long long asked;              /* epoch seconds; 0 = unknown */
+    bool by_watchdog;             /* the success is the end of a wait for the target's watchdog */
+} fence_grounds_t;
+
+void fence_grounds_from_xml(const xmlNode *node, fence_grounds_t *grounds);    /* only what is not set yet */
+void fence_grounds_to_xml(xmlNode *node, const fence_grounds_t *grounds);
+void fence_grounds_clear(fence_grounds_t *grounds);
+
 typedef struct stonith_client stonith_client_t;
 
 /* A notification; everything is valid only during the callback. Strings may be NULL. */
@@ -97,9 +109,9 @@ int stonith_on_done(stonith_client_t *client, int call_id, unsigned timeout_s, u
                     stonith_done_fn fn, void (*free_arg)(void *));
 
 /* Fence target by action ("off", "reboot", "on"): returns the call id (> 0) unless ST_OPT_SYNC_CALL.
- * delay_s -1 = no delays at all. tolerance_s: an equal success within that time counts. */
+ * delay_s -1 = no delays at all. tolerance_s: an equal success within that time counts. why may be NULL. */
 int stonith_fence(stonith_client_t *client, unsigned options, const char *target, const char *action,
-                  unsigned timeout_s, unsigned tolerance_s, int delay_s);
+                  unsigned timeout_s, unsigned tolerance_s, int delay_s, const char *why);
 /* A human says it is down. */
 int stonith_confirm(stonith_client_t *client, unsigned options,
                     const char *target);
@@ -139,8 +151,11 @@ typedef struct {
     long completed_nsec;
     int state;                    /* enum fencing_state */
     fence_result_t result;
+    fence_grounds_t grounds;
 } stonith_history_t;
 
+/* The entries of an <st_history>, which may be NULL; to g_ptr_array_unref(). Pure. */
+GPtrArray *stonith_history_from_xml(const xmlNode *history);
 /* Events of target (NULL = all) as the fencer lists them into *list (GPtrArray of stonith_history_t,
  * g_ptr_array_unref()). ST_OPT_CLEANUP deletes, ST_OPT_BROADCAST synchronises; list may be NULL then. */
 int stonith_history(stonith_client_t *client, unsigned options, const char *target, unsigned timeout_s,

@@ -119,6 +119,7 @@ void fencing_on_broadcast(fencing_t *f, const char *from, const xmlNode *msg)
     fence_result_copy(&op->result, &result);
     fence_result_clear(&result);
     op->target_joined = op->target_joined || xml_get_true(data, "st_target_joined");
+    fence_grounds_from_xml(data, &op->grounds);
     finish(op, msg, xml_get_true(msg, "st_op_merged"));
 }
 
@@ -638,6 +639,7 @@ static void end_watchdog_wait(fencing_op_t *op)
         wait_for_watchdog(op, needed_s, op->watchdog_s);
     } else {
         log_notice("Self-fencing (%s) by %s for %s assumed complete", op->action, op->target, op_client(op));
+        op->grounds.by_watchdog = true;
         fence_result_set(&op->result, CRM_EX_OK, EXEC_DONE, NULL);
         op_broadcast_result(op, false);
     }
@@ -855,6 +857,7 @@ void fencing_on_relay(fencing_t *f, xmlNode *request)
 
     if (op != NULL) {
         op->relay_id = g_strdup(message_value(request, "st_remote_op"));
+        text_replace(&op->grounds.relayed_for, op->client_name);
         text_replace(&op->client_name, f->own_client_name);
         log_notice("Received forwarded fencing request from %s to fence (%s) peer %s",
                    xml_get(request, "src"), op->action, op->target);

@@ -58,6 +58,7 @@ struct fencing_op {
     bool owner;                          /* we drive it */
     enum fencing_state state;
     fence_result_t result;
+    fence_grounds_t grounds;
     long long created, completed;        /* epoch seconds; completed 0 while pending */
     long completed_nsec;
     bool target_joined;                  /* since it was created */

@@ -59,6 +59,7 @@ static void list_op(const fencing_op_t *op, xmlNode *parent, bool with_id)
     xml_set_int(node, "st_date_nsec", op->completed_nsec);
     xml_set_int(node, "st_state", op->state);
     fence_result_to_xml(node, &op->result);
+    fence_grounds_to_xml(node, &op->grounds);
 }
 
 void fencing_history_list(fencing_t *f, const char *target, xmlNode *parent, bool with_ids)
@@ -143,6 +144,9 @@ xmlNode *fencing_history_merge(fencing_t *f, const xmlNode *remote)
 
         if (id == NULL) {
             continue;
+        }
+        if (op != NULL) {
+            fence_grounds_from_xml(node, &op->grounds);
         }
         if (op == NULL) {
             add_remote(f, node);

@@ -56,6 +56,7 @@ void op_send_query(fencing_op_t *op)
     xml_set(msg, "st_device_action", op->asked_action);
     xml_set_int(msg, "st_timeout", op->base_timeout_s);
     xml_set(msg, "st_remote_op_relay", op->relay_id);
+    fence_grounds_to_xml(msg, &op->grounds);
     log_info("Querying peers about devices for %s of %s | id=%.8s", op->action, op->target, op->id);
     f->ops->send(f->arg, NULL, msg);
     op_arm(op, TIMER_QUERY, (unsigned)(op->base_timeout_s * TIMEOUT_FACTOR));
@@ -136,6 +137,7 @@ void op_broadcast_result(fencing_op_t *op, bool merged)
     text_replace(&op->action, op->asked_action);
     op_release_progress(op);
     XML_AUTO xmlNode *data = op_notify_data(op, true);
+    fence_grounds_to_xml(data, &op->grounds);
     xml_set(msg, "t", "st_notify");
     xml_set(msg, "subt", "broadcast");
     xml_set(msg, "st_op", "st_notify");

@@ -108,6 +108,7 @@ static void op_free(fencing_op_t *op)
         op->merged_into->merged = g_list_remove(op->merged_into->merged, op);
     }
     fence_result_clear(&op->result);
+    fence_grounds_clear(&op->grounds);
     g_free(op->id);
     g_free(op->target);
     g_free(op->asked_action);
@@ -171,6 +172,9 @@ fencing_op_t *op_create(fencing_t *f, const xmlNode *msg, bool from_peer)
     }
     fence_result_set(&op->result, CRM_EX_ERROR, EXEC_UNKNOWN, NULL);
     f->ops->now(f->arg, &op->created, &nsec);
+    bool begins_now = !from_peer || text_is(xml_get(msg, "st_op"), "st_query");
+    op->grounds.asked = begins_now ? op->created : 0;
+    fence_grounds_from_xml(data, &op->grounds);
     fencing_op_t *old = fencing_find(f, op->id);
     if (old != NULL) {
         op_remove(old);

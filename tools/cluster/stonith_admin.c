@@ -429,7 +429,7 @@ static int fence(const char *target, const char *action)
 
     if (rc == 0) {
         call = stonith_fence(fencer, ST_OPT_ALLOW_SUICIDE, target, action, timeout_s(),
-                             (unsigned)(options.tolerance_ms / 1000), options.delay_s);
+                             (unsigned)(options.tolerance_ms / 1000), options.delay_s, NULL);
     }
     if (call < 0) {
         report_failure(target, action, call, NULL);

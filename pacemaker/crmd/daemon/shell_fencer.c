@@ -125,7 +125,7 @@ static void on_done(stonith_client_t *client, int call_id, const fence_result_t 
 }
 
 static int do_fence(void *arg, const char *target, const char *action, unsigned timeout_s, int delay_s,
-                    bool allow_suicide)
+                    bool allow_suicide, const char *why)
 {
     struct shell *shell = arg;
     int rc = connect_now(shell, 30);
@@ -134,7 +134,7 @@ static int do_fence(void *arg, const char *target, const char *action, unsigned 
         return rc;
     }
     rc = stonith_fence(shell->fencer, allow_suicide ? ST_OPT_ALLOW_SUICIDE : ST_OPT_NONE, target, action,
-                       timeout_s, 0, delay_s);
+                       timeout_s, 0, delay_s, why);
     if (rc > 0) {
         int call = rc;
 

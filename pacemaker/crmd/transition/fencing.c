@@ -279,7 +279,7 @@ bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *act
                    graph->stonith_timeout_ms);
     }
     call_id = c->ops.fencer_fence(c->arg, target, type, graph->stonith_timeout_ms / 1000,
-                                  (int)(delay_ms / 1000), only_us);
+                                  (int)(delay_ms / 1000), only_us, xml_get(action->xml, "reason"));
     if (call_id <= 0) {
         log_err("Could not ask the fencer to %s %s: %s", type, target, pcmk_strerror(call_id));
         count_failure(c, target);

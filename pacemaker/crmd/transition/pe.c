@@ -170,6 +170,7 @@ static void send_to_scheduler(struct crmd *c, const xmlNode *stored)
     te_number_read(c, cib);
     claims_review(c, cib);
     xml_set_int(msg, "next-transition", c->te->next_transition);
+    xml_set_bool(msg, "fence-reasons", true);
     xml_set(cib, "dc-uuid", c->uuid);
     xml_set(cib, "have-quorum", c->quorate ? "1" : "0");
     force_option(cib, "have-watchdog", c->ops.have_watchdog(c->arg) ? "true" : "false");

@@ -328,7 +328,7 @@ static void arm_call(struct daemon *d, int call, unsigned timeout_s)
 }
 
 static int on_fence(void *arg, const char *target, const char *action, unsigned timeout_s, int delay_s,
-                    bool allow_suicide)
+                    bool allow_suicide, const char *why)
 {
     struct controld *c = controld_of(arg);
     unsigned options = allow_suicide ? ST_OPT_ALLOW_SUICIDE : ST_OPT_NONE;
@@ -347,6 +347,7 @@ static int on_fence(void *arg, const char *target, const char *action, unsigned 
     xml_set_int(data, "st_timeout", timeout_s);
     xml_set_int(data, "st_tolerance", 0);
     xml_set_int(data, "st_delay", delay_s);
+    xml_set(data, "st_why", why);
     rc = fenced_call(host_of(arg), CONTROLD,
                      fenced_command(++c->fence_call, "st_fence", options, timeout_s, data));
     if (rc < 0) {

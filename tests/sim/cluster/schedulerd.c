@@ -2,6 +2,7 @@
 #include "tests/sim/cluster/cluster.h"
 
 #include "pacemaker/common/xml/message.h"
+#include "pengine/fence_reasons.h"
 #include "pengine/pengine.h"
 #include "tests/sim/cluster/caution.h"
 #include "tests/sim/cluster/reasons.h"
@@ -75,6 +76,9 @@ void schedulerd_request(struct daemon *d, xmlNode *msg)
     invariants_graph(d->host, s->graph);
     caution_check(d->host, &input, s);
     reasons_check(d->host, s);
+    if (xml_get_true(msg, "fence-reasons")) {
+        pe_add_fence_reasons(s);
+    }
     reply = message_reply(msg, s->graph);
     pe_free(s);
     xml_set(reply, "crm-tgraph-in", "memory");

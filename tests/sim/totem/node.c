@@ -113,6 +113,9 @@ static void on_confchg(void *ctx, const struct totem_confchg *change)
 {
     promptness_check(S(ctx), N(ctx), change);
     check_confchg(S(ctx), N(ctx), change);
+    if (S(ctx)->on_confchg != NULL) {
+        S(ctx)->on_confchg(S(ctx), N(ctx), change);
+    }
     layers_confchg(S(ctx), N(ctx), change);
 }
 

@@ -282,8 +282,9 @@ struct sim {
     struct ring_info *rings[256];
 
     /* What stands above the ring in place of the clients of groups.c, NULL = nothing;
-     * and who wants to hear of quorum. */
+     * and who wants to hear of rings and of quorum. */
     void *upper;
+    void (*on_confchg)(struct sim *s, struct sim_node *n, const struct totem_confchg *change);
     void (*on_quorum)(struct sim *s, struct sim_node *n, bool quorate, const uint32_t *members, size_t count,
                       const struct totem_ring *ring);
 };

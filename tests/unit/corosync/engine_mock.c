@@ -468,12 +468,16 @@ void engine_reopen_logs(void)
     calls.reopen_logs++;
 }
 
-void engine_shutdown(void)
+void engine_report_quorum_lost(void)
+{
+}
+
+void engine_shutdown(const char *why)
 {
     calls.shutdown++;
 }
 
-void engine_exit(int status)
+void engine_exit(int status, const char *why)
 {
     exit(status);
 }

@@ -74,7 +74,7 @@ static struct activity activity(void *arg, unsigned child)
 }
 
 static const launcher_ops_t ops = {start_child, check, kill_child, cluster_up, arm_stop, panic, down, now,
-                                   activity};
+                                   activity, NULL};
 
 static int begin(void **state)
 {

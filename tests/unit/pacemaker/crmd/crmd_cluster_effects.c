@@ -368,7 +368,7 @@ void vc_cut_power(vcluster_t *vc, const char *name)
 }
 
 static int op_fence(void *arg, const char *target, const char *action, unsigned timeout_s, int delay_s,
-                    bool suicide)
+                    bool suicide, const char *why)
 {
     struct vnode *node = arg;
     struct event *event = vc_event_new(node->vc, K_FENCED, node->id - 1, node->id - 1);

@@ -194,7 +194,7 @@ static void op_fencer_connect(void *arg)
 }
 
 static int op_fence(void *arg, const char *target, const char *action, unsigned timeout_s, int delay_s,
-                    bool suicide)
+                    bool suicide, const char *why)
 {
     xmlNode *effect = xml_add(solo.effects, "fence");
 

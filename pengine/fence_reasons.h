@@ -1,0 +1,12 @@
+/* Why the scheduler has a node fenced, for the fencer's history and the record of incidents. */
+#ifndef PENGINE_FENCE_REASONS_H
+#define PENGINE_FENCE_REASONS_H
+
+#include "pengine/pengine.h"
+
+/* NULL for an action that fences no unclean node. */
+const char *pe_fence_reason(const pe_action *a);
+/* Gives each fencing in s->graph the attribute "reason", which upstream's graphs do not have. */
+void pe_add_fence_reasons(pe_sched *s);
+
+#endif
