@@ -40,7 +40,7 @@ enum fact_kind {
     FACT_NAMED,         /* it has learnt this node's name */
     FACT_HEARD,         /* a corosync has sent its first heartbeat */
     FACT_STALLED,       /* number: ms since the last heartbeat of a process that still exists */
-    FACT_FROZEN,        /* number: ms for which the recorder did not run either */
+    FACT_FROZEN,        /* number: ms by which the recorder woke late */
     FACT_OUT_OF_MEMORY, /* number: s within which the kernel has killed a process */
     FACT_MACHINE_STOPPING,
     FACT_FENCING_ASKED, /* text: the target */

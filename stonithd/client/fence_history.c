@@ -82,7 +82,7 @@ GPtrArray *stonith_history_from_xml(const xmlNode *history)
 {
     GPtrArray *list = g_ptr_array_new_with_free_func(history_free);
 
-    xml_foreach (node, history, NULL) {
+    xml_foreach(node, history, NULL) {
         g_ptr_array_add(list, history_event(node));
     }
     return list;

@@ -52,6 +52,7 @@ static void finish_merged(fencing_op_t *op, const xmlNode *broadcast)
         other->merged_into = NULL;
         text_replace(&other->delegate, op->delegate);
         fence_result_copy(&other->result, &op->result);
+        other->grounds.by_watchdog = op->grounds.by_watchdog;
         finish(other, broadcast, true);
     }
 }

@@ -11,6 +11,7 @@
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/command/tool.h"
+#include "tools/incidents/node_facts.h"
 #include "tools/incidents/report.h"
 
 #define FORMATS "text,xml"
@@ -70,6 +71,7 @@ static int read_events(incident_list_t *list, long long now)
         rc = record_read(opt.folder, files, now, incident_list_add, list);
     }
     record_close(files);
+    incident_list_join_facts(list, tool_time_text);
     return rc;
 }
 
@@ -97,7 +99,7 @@ static crm_exit_t run(output_t *out)
         return CRM_EX_USAGE;
     }
     if (opt.record) {
-        int rc = recorder_run(opt.folder);
+        int rc = recorder_run(opt.folder, same_text(opt.folder, RECORD_FOLDER));
 
         return rc == 0 ? CRM_EX_OK : refuse(out, rc == -EACCES ? -EPERM : rc);
     }
@@ -135,7 +137,7 @@ static crm_exit_t run(output_t *out)
 }
 
 static const char notes[] =
-    "Each node keeps its own record, of at most 20 MiB, while quorate-incidents.service runs.\n"
+    "Each node keeps its own record, of at most 21 MiB, while quorate-incidents.service runs.\n"
     "The latest entry is first. -V adds the actions of incidents.\n"
     "\n"
     "Examples:\n"

@@ -5,14 +5,20 @@ tools_libincidents_a_SOURCES = tools/incidents/changes.c tools/incidents/inciden
 	tools/incidents/list_parts.h tools/incidents/observer.c tools/incidents/subject.c
 libincidents = tools/libincidents.a $(libcibcore) $(libpengine)
 tools_libincidents_a_SOURCES += tools/incidents/list_nodes.c tools/incidents/observer_nodes.c \
-	tools/incidents/observer_parts.h
+	tools/incidents/observer_parts.h tools/incidents/list_facts.c tools/incidents/node_facts.c \
+	tools/incidents/node_facts.h
 tools_libincidentrecord_a_SOURCES = tools/incidents/access.c tools/incidents/record.c tools/incidents/record.h \
 	tools/incidents/report.c tools/incidents/report.h
 libincidentrecord = tools/libincidentrecord.a $(libcibstore)
 
+noinst_LIBRARIES += tools/libfactkeeper.a
+tools_libfactkeeper_a_SOURCES = tools/incidents/keeper.c tools/incidents/keeper.h tools/incidents/machine.c
+libfactkeeper = tools/libfactkeeper.a $(libfacts) $(SYSTEMD_LIBS)
+
 sbin_PROGRAMS += tools/crm_incidents
 tools_crm_incidents_SOURCES = tools/incidents/crm_incidents.c tools/incidents/recorder.c tools/incidents/replay.c
-tools_crm_incidents_LDADD = $(libstonithclient) $(libincidentrecord) $(libincidents) $(libcibclient) \
+tools_crm_incidents_LDADD = $(libfactkeeper) \
+	$(libstonithclient) $(libincidentrecord) $(libincidents) $(libcibclient) \
 	corosync/client/libcmap.la corosync/client/libcorosync_common.la
 
 # The scheduler's reasons
@@ -27,9 +33,12 @@ CLEANFILES += tools/incidents/quorate-incidents.service
 
 TESTS += tests/unit/tools/test_incidents.py
 LONG_LAB_TESTS += tests/lab/test_incidents.py tests/lab/test_evidence.py
+TESTS += tests/unit/tools/test_node_facts.py
+LONG_LAB_TESTS += tests/lab/test_node_facts.py
 if HAVE_CMOCKA
 unit_tests += tests/unit/tools/test_incident_record
-tests_unit_tools_test_incident_record_LDADD = $(libincidentrecord) $(libincidents) $(libcibclient) \
+tests_unit_tools_test_incident_record_LDADD = $(libfactkeeper) \
+	$(libincidentrecord) $(libincidents) $(libcibclient) \
 	$(CMOCKA_LIBS)
 endif
 

@@ -41,6 +41,7 @@ incident_list_t *incident_list_new(void)
 
     list->entries = g_ptr_array_new_with_free_func(entry_free);
     list->changes = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
+    list->facts = xml_new("facts");
     list->unrecorded = g_array_new(FALSE, FALSE, sizeof(struct span));
     list->gaps = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
     list->clusters = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
@@ -59,6 +60,7 @@ void incident_list_free(incident_list_t *list)
     g_array_unref(list->unrecorded);
     g_ptr_array_unref(list->clusters);
     xml_free(list->fencing);
+    xml_free(list->facts);
     g_hash_table_unref(list->open);
     g_hash_table_unref(list->unfenced);
     g_hash_table_unref(list->returned);
@@ -311,6 +313,7 @@ void incident_list_add(void *arg, const xmlNode *event)
         {"failed", add_failure, true},
         {"down", add_down, false},
         {"up", add_up, false},
+        {"fact", list_add_fact, false},
         {"lost", list_add_loss, false},
         {"left", list_add_membership, false},
         {"fencing", list_add_fencing, true},
@@ -333,6 +336,8 @@ void incident_list_add(void *arg, const xmlNode *event)
 
             xml_unset(plain, "why");
             xml_unset(plain, "dc");
+            xml_unset(plain, "asked");
+            xml_unset(plain, "shutdown");
             if (!g_hash_table_add(list->known, xml_text(plain))) {
                 list->last = NULL;
                 return;

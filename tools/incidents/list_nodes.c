@@ -9,11 +9,27 @@
 #define NOTICED_S 300 /* a loss is in the CIB at most so long after the controllers saw it */
 #define CLOCKS_S 30   /* by which the times of two nodes in the CIB may differ */
 
+/* For list_facts.c. Of several requests, the first one counts. */
+static void keep_circumstances(xmlNode *trouble, const xmlNode *event)
+{
+    static const char *const names[] = {"asked", "shutdown", "remote"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
+        bool is_earlier = xml_get(event, names[i]) != NULL &&
+                          event_number(event, names[i]) < event_number(trouble, names[i]);
+
+        if (xml_get(trouble, names[i]) == NULL || is_earlier) {
+            xml_set(trouble, names[i], xml_get(event, names[i]));
+        }
+    }
+}
+
 void list_add_loss(incident_list_t *list, const xmlNode *event)
 {
     struct entry *e = entry_for(list, event, true);
 
-    add_trouble(e, event, "lost", g_strdup_printf("%s was lost", text_of(event, "node")));
+    keep_circumstances(add_trouble(e, event, "lost", g_strdup_printf("%s was lost", text_of(event, "node"))),
+                       event);
     g_hash_table_insert(list->unfenced, g_strdup(text_of(event, "node")), e);
     if (xml_get_true(event, "locks") && e->locks == NULL) {
         e->locks = add_trouble(e, event, "locks",
@@ -46,8 +62,9 @@ static char *requester_text(const xmlNode *event)
     const char *client = xml_get(event, "client"); /* NAME.PID */
 
     if (client != NULL) {
-        return g_strdup_printf("; requested by %.*s on %s", (int)strcspn(client, "."), client,
-                               text_of(event, "origin"));
+        return g_strdup_printf(
+            "; requested by %.*s on %s%s", (int)strcspn(client, "."), client, text_of(event, "origin"),
+            g_str_has_prefix(client, "stonith-api.") ? " (the interface that DLM uses)" : "");
     }
     return g_strconcat(xml_get(event, "why") != NULL ? "; reason: " : "", text_of(event, "why"), NULL);
 }
@@ -66,15 +83,40 @@ static bool is_merged(const xmlNode *event, const xmlNode *earlier)
     return merged;
 }
 
+/* Each fencer has its own time for the end of a fencing, and a node that restarts gets one of them. */
+static bool is_listed(const incident_list_t *list, const xmlNode *event)
+{
+    long long at = event_number(event, "at");
+
+    for (unsigned i = list->entries->len; i > 0; i--) {
+        const struct entry *e = list->entries->pdata[i - 1];
+
+        if (at < e->at - CLOCKS_S || at > e->end + CLOCKS_S) {
+            continue;
+        }
+        xml_foreach(trouble, e->xml, "trouble") {
+            if (same_text(xml_get(trouble, "kind"), "fenced") && !xml_get_true(trouble, "unfencing") &&
+                same_text(xml_get(trouble, "node"), xml_get(event, "node"))) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 void list_add_fencing(incident_list_t *list, const xmlNode *event)
 {
     bool failed = xml_get_true(event, "failed"), on = same_text(xml_get(event, "action"), "on");
     g_autofree char *requester = requester_text(event);
 
     if (is_merged(event, list->fencing)) {
+        keep_circumstances(list->fenced, event);
         if (strstr(text_of(list->fenced, "text"), requester) == NULL) {
             xml_setf(list->fenced, "text", "%s%s", text_of(list->fenced, "text"), requester);
         }
+        return;
+    }
+    if (xml_get_true(event, "late") && is_listed(list, event)) {
         return;
     }
     GString *text = g_string_new(text_of(event, "node"));
@@ -83,7 +125,9 @@ void list_add_fencing(incident_list_t *list, const xmlNode *event)
     if (!on) {
         g_string_append_printf(text, " (%s)", text_of(event, "action"));
     }
-    if (!failed && xml_get(event, "by") != NULL) {
+    if (!failed && xml_get_true(event, "watchdog")) {
+        g_string_append(text, " by its own watchdog (sbd)");
+    } else if (!failed && xml_get(event, "by") != NULL) {
         g_string_append_printf(text, " by %s", xml_get(event, "by"));
     }
     if (xml_get(event, "reason") != NULL) {
@@ -93,6 +137,8 @@ void list_add_fencing(incident_list_t *list, const xmlNode *event)
     struct entry *e = entry_for(list, event, failed || !on);
 
     list->fenced = add_trouble(e, event, failed ? "fencing-failed" : "fenced", g_string_free(text, FALSE));
+    keep_circumstances(list->fenced, event);
+    xml_set(list->fenced, "unfencing", on ? "true" : NULL);
     if (!failed && !on && same_text(xml_get(e->locks, "node"), xml_get(event, "node"))) {
         xml_setf(e->locks, "text", "file systems and volumes that use DLM waited %lld s for its fencing",
                  MAX(0, event_number(event, "at") - event_number(e->locks, "at")));

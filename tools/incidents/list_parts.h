@@ -45,6 +45,7 @@ struct incident_list {
     long long begin;      /* of what is reported */
     xmlNode *fencing;     /* the latest event of that kind */
     xmlNode *fenced;      /* its <trouble> */
+    xmlNode *facts;       /* has each <fact> */
     GHashTable *open;     /* outages by role and resource */
     GHashTable *unfenced; /* entries by the node that was lost */
     GHashTable *returned; /* the same, if it has joined again without a fencing */
@@ -83,5 +84,9 @@ void list_add_membership(incident_list_t *list, const xmlNode *event);
 void list_add_no_quorum(incident_list_t *list, const xmlNode *event);
 void list_add_fencing(incident_list_t *list, const xmlNode *event);
 void list_add_recovery(incident_list_t *list, const xmlNode *event);
+
+/* ---- list_facts.c ---- */
+
+void list_add_fact(incident_list_t *list, const xmlNode *event);
 
 #endif

@@ -529,6 +529,7 @@ void observer_see_all(observer_t *o, xmlNode *cib, long long now)
     see_members(o, cib);
     xml_foreach(state, xml_first(cib, "status"), "node_state") {
         if (name_of(state) != NULL) {
+            observer_see_shutdown(o, name_of(state), state);
             see_resources(o, state, fresh);
         }
     }
@@ -566,6 +567,9 @@ static void see_status_change(observer_t *o, const xmlNode *status, id_index_t *
 
     if (state == NULL || name_of(state) == NULL) {
         return;
+    }
+    if (resource == NULL) {
+        observer_see_shutdown(o, name_of(state), state);
     }
     if (resource != NULL) {
         const xmlNode *resources = xml_first(xml_first(state, "lrm"), "lrm_resources");

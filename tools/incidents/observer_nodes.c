@@ -3,9 +3,37 @@
 #include "tools/incidents/observer_parts.h"
 
 #include "pacemaker/common/config/node_state.h"
-#include "pengine/pengine.h"
+#include "pengine/fence_reasons.h"
+#include "tools/incidents/node_facts.h"
 
 /* ---- membership ---- */
+
+void observer_own_node(observer_t *o, const char *name)
+{
+    observer_node(o, name)->own = true;
+}
+
+/* The attribute is erased when the node goes, so its absence ends no request. */
+void observer_see_shutdown(observer_t *o, const char *name, const xmlNode *state)
+{
+    struct node *n = observer_node(o, name);
+
+    xml_foreach(set, xml_first(state, "transient_attributes"), "instance_attributes") {
+        const xmlNode *request = xml_find(set, "nvpair", "name", "shutdown");
+
+        if (request != NULL && n->present) {
+            n->shutdown = event_number(request, "value");
+        }
+    }
+}
+
+static void add_circumstances(xmlNode *event, const struct node *n)
+{
+    xml_set(event, "remote", n->remote ? "true" : NULL);
+    if (n->shutdown > 0) {
+        xml_set_int(event, "shutdown", n->shutdown);
+    }
+}
 
 /* A node that shuts down says so before it goes. Fencing marks it as expected to be down only afterwards. */
 static void node_gone(observer_t *o, const char *name, struct node *n, bool may_go, long long unnoticed)
@@ -15,6 +43,8 @@ static void node_gone(observer_t *o, const char *name, struct node *n, bool may_
     xmlNode *event = event_new(in_order ? "left" : "lost", o->now, name, NULL);
 
     xml_set(event, "locks", use.has_locks && !in_order ? "true" : NULL);
+    n->shutdown = in_order ? 0 : n->shutdown;
+    add_circumstances(event, n);
     observer_emit(o, event);
     observer_end_resources(o, name, in_order, unnoticed);
     o->fencing_likely = o->fencing_likely || !in_order;
@@ -32,11 +62,17 @@ void observer_see_node(observer_t *o, const char *name, const xmlNode *state)
     if (node_state_member_since(state, 1) < 0) {
         return;
     }
+    n->remote = remote;
     if (n->present && !present) {
+        if (n->leaving && observer_node_use(n).busy) { /* unmanaged services, or an unfinished shutdown */
+            observer_ask_why_fenced(o, state->parent->parent);
+        }
         node_gone(o, name, n, leaving || remote, remote ? 0 : o->noticing);
     } else if (n->known && !n->present && present) {
         observer_emit(o, event_new("joined", o->now, name, NULL));
-        g_clear_pointer(&n->why_fenced, g_free);
+        g_free(n->why_fenced);
+        n->why_fenced = NULL;
+        n->shutdown = 0;
     }
     if (lost > 0 && lost != n->lost) {
         xmlNode *event = event_new("recovery", lost, name, NULL);
@@ -61,10 +97,10 @@ void observer_ask_why_fenced(observer_t *o, xmlNode *cib)
     for (uint32_t i = 0; s != NULL && i < s->actions.n; i++) {
         const pe_action *a = s->actions.v[i];
 
-        if (a->task == TASK_STONITH && a->node != NULL && a->node->unclean && a->reason != NULL) {
+        if (pe_fence_reason(a) != NULL) {
             struct node *n = observer_node(o, a->node->name);
 
-            n->why_fenced = n->why_fenced != NULL ? n->why_fenced : g_strdup(a->reason);
+            n->why_fenced = n->why_fenced != NULL ? n->why_fenced : g_strdup(pe_fence_reason(a));
         }
     }
     pe_free(s);
@@ -72,25 +108,45 @@ void observer_ask_why_fenced(observer_t *o, xmlNode *cib)
 
 static bool by_controller(const stonith_history_t *f)
 {
-    return f->client != NULL &&
-           (g_str_has_prefix(f->client, "pacemaker-controld") || g_str_has_prefix(f->client, "crmd"));
+    const char *client = text_or(f->grounds.relayed_for, text_or(f->client, ""));
+
+    return g_str_has_prefix(client, "pacemaker-controld") || g_str_has_prefix(client, "crmd");
+}
+
+/* Upstream's fencer puts its own name on a request that the target has passed to it. */
+static bool is_relayed_nameless(const stonith_history_t *f)
+{
+    return f->grounds.relayed_for == NULL && g_str_has_prefix(text_or(f->client, ""), "pacemaker-fenced");
 }
 
 static void tell_fencing(observer_t *o, const stonith_history_t *f)
 {
     xmlNode *event = event_new("fencing", f->completed, f->target, NULL);
+    const struct node *n = observer_node(o, f->target);
+    bool is_own_end = n->own && f->state == FENCING_DONE && !same_text(f->action, "on");
 
     event_set_text(event, "action", f->action);
     xml_set_bool(event, "failed", f->state != FENCING_DONE);
     event_set_text(event, "by", f->delegate);
     event_set_text(event, "reason", f->state != FENCING_DONE ? f->result.exit_reason : NULL);
-    if (!by_controller(f)) {
-        event_set_text(event, "client", f->client);
-        event_set_text(event, "origin", f->origin);
+    if (!by_controller(f) && !(is_relayed_nameless(f) && n->why_fenced != NULL)) {
+        event_set_text(event, "client", text_or(f->grounds.relayed_for, f->client));
+        event_set_text(event, "origin", f->grounds.relayed_for != NULL ? f->target : f->origin);
     } else if (!same_text(f->action, "on")) {
-        event_set_text(event, "why", observer_node(o, f->target)->why_fenced);
+        event_set_text(event, "why", text_or(f->grounds.why, n->why_fenced));
     }
-    observer_emit(o, event);
+    if (f->grounds.asked > 0) {
+        xml_set_int(event, "asked", f->grounds.asked);
+    }
+    xml_set(event, "watchdog", f->grounds.by_watchdog ? "true" : NULL);
+    add_circumstances(event, n);
+    if (is_own_end && f->completed < o->since) { /* it has run on, or started again, outside the cluster */
+        xml_set_bool(event, "late", true);
+        o->emit(o->arg, event);
+        xml_free(event);
+    } else {
+        observer_emit(o, event);
+    }
 }
 
 void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history, long long now)

@@ -8,6 +8,8 @@ enum role { STOPPED, STARTED, PROMOTED };
 
 struct node {
     bool known, present, leaving;
+    bool remote, own;
+    long long shutdown; /* when it asked for that; 0: it has not since it joined */
     long long lost;     /* the DC's note of its latest loss */
     char *why_fenced;   /* as the scheduler says; NULL: it does not ask for that */
     GHashTable *places; /* by resource */
@@ -70,6 +72,8 @@ void observer_see_departure(observer_t *o, const char *node, const char *resourc
 /* ---- observer_nodes.c ---- */
 
 void observer_see_node(observer_t *o, const char *name, const xmlNode *state);
+/* Only when the node's transient attributes may have changed. */
+void observer_see_shutdown(observer_t *o, const char *name, const xmlNode *state);
 /* Keeps the scheduler's reason for each node that it would fence in that CIB. */
 void observer_ask_why_fenced(observer_t *o, xmlNode *cib);
 

@@ -1,5 +1,5 @@
 /* The files of the record: one event a line, appended. A file that is full replaces the older one of its
- * series. Changes of the configuration have a series of their own, so they push no incident out. */
+ * series. Changes of the configuration and the node's facts have series of their own, so they push no incident out. */
 #include "config.h"
 #include "tools/incidents/record.h"
 
@@ -14,17 +14,19 @@
 #define SILENT_S (3LL * RECORD_TICK_S)
 
 /* Another format gets other names. */
-static const char *const names[RECORD_FILES] = {"events-v1.old", "events-v1", "changes-v1.old", "changes-v1"};
+static const char *const names[RECORD_FILES] = {"events-v1.old", "events-v1",    "changes-v1.old",
+                                                "changes-v1",    "facts-v8.old", "facts-v8"};
 
 struct series {
     int fd; /* -1: not open */
-    off_t size;
+    enum record_file file;
+    off_t size, limit;
     bool dirty;
 };
 
 struct record {
     char *folder;
-    struct series events, changes;
+    struct series events, changes, facts;
     bool interrupted, failing;
 };
 
@@ -56,7 +58,10 @@ record_t *record_new(const char *folder)
 {
     record_t *r = g_new(record_t, 1);
 
-    *r = (record_t){g_strdup(folder), .events.fd = -1, .changes.fd = -1, .interrupted = true};
+    *r = (record_t){g_strdup(folder), .interrupted = true};
+    r->events = (struct series){-1, RECORD_EVENTS, .limit = RECORD_EVENTS_BYTES};
+    r->changes = (struct series){-1, RECORD_CHANGES, .limit = RECORD_CHANGES_BYTES};
+    r->facts = (struct series){-1, RECORD_FACTS, .limit = RECORD_FACTS_BYTES};
     return r;
 }
 
@@ -81,6 +86,7 @@ void record_free(record_t *r)
 {
     series_close(&r->events);
     series_close(&r->changes);
+    series_close(&r->facts);
     g_free(r->folder);
     g_free(r);
 }
@@ -99,16 +105,14 @@ static int series_open(struct series *s, const char *path)
     return last == '\n' || write(s->fd, "\n", 1) == 1 ? 0 : -errno;
 }
 
-static int append(record_t *r, enum record_file file, const char *line)
+static int append(record_t *r, struct series *s, const char *line)
 {
-    struct series *s = file == RECORD_EVENTS ? &r->events : &r->changes;
-    off_t limit = file == RECORD_EVENTS ? RECORD_EVENTS_BYTES : RECORD_CHANGES_BYTES;
-    g_autofree char *path = path_of(r->folder, file);
+    g_autofree char *path = path_of(r->folder, s->file);
     ssize_t length = (ssize_t)strlen(line);
     int rc = s->fd < 0 ? series_open(s, path) : 0;
 
-    if (rc == 0 && s->size + length > limit) {
-        g_autofree char *old = path_of(r->folder, file - 1);
+    if (rc == 0 && s->size + length > s->limit) {
+        g_autofree char *old = path_of(r->folder, s->file - 1);
 
         series_close(s);
         rc = rename(path, old) < 0 ? -errno : series_open(s, path);
@@ -143,20 +147,28 @@ static bool write_event(record_t *r, const xmlNode *event)
 
     if (line != NULL && xmlNodeDump(line, event->doc, (xmlNode *)event, 0, 0) > 0 &&
         xmlBufferCCat(line, "\n") == 0) {
-        rc = append(r, xml_is(event, "change") ? RECORD_CHANGES : RECORD_EVENTS,
+        rc = append(r, xml_is(event, "change") ? &r->changes : &r->events,
                     (const char *)xmlBufferContent(line));
     }
     xmlBufferFree(line);
     return went_well(r, rc);
 }
 
-/* A node that has just fenced another may be the next to lose its power. */
+/* A node that has just fenced another may be the next to lose its power, as is one whose stop has failed. */
 void record_add(void *record, const xmlNode *event)
 {
     record_t *r = record;
+    bool is_failed_stop = xml_is(event, "failed") && g_strcmp0(xml_get(event, "task"), "stop") == 0;
 
-    if (write_event(r, event) && (xml_is(event, "fencing") || xml_is(event, "lost"))) {
+    if (write_event(r, event) && (xml_is(event, "fencing") || xml_is(event, "lost") || is_failed_stop)) {
         went_well(r, series_sync(&r->events));
+    }
+}
+
+void record_add_facts(record_t *r, const char *lines)
+{
+    if (went_well(r, append(r, &r->facts, lines)) && went_well(r, series_sync(&r->facts))) {
+        r->failing = false;
     }
 }
 
@@ -302,7 +314,7 @@ static off_t size_of(int fd)
 void record_read_end(const int files[RECORD_FILES], off_t bytes, event_fn fn, void *arg)
 {
     for (int i = 0; i < RECORD_FILES; i++) {
-        bool is_old = i == RECORD_OLD_EVENTS || i == RECORD_OLD_CHANGES;
+        bool is_old = i == RECORD_OLD_EVENTS || i == RECORD_OLD_CHANGES || i == RECORD_OLD_FACTS;
         off_t wanted = bytes - (is_old ? size_of(files[i + 1]) : 0);
 
         if (files[i] >= 0 && wanted > 0) {

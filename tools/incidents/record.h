@@ -9,9 +9,18 @@
 /* Each series has two files of at most this size. */
 #define RECORD_EVENTS_BYTES (8L * 1024 * 1024)
 #define RECORD_CHANGES_BYTES (2L * 1024 * 1024)
+#define RECORD_FACTS_BYTES (256L * 1024)
 
 /* In the order of reading. */
-enum record_file { RECORD_OLD_EVENTS, RECORD_EVENTS, RECORD_OLD_CHANGES, RECORD_CHANGES, RECORD_FILES };
+enum record_file {
+    RECORD_OLD_EVENTS,
+    RECORD_EVENTS,
+    RECORD_OLD_CHANGES,
+    RECORD_CHANGES,
+    RECORD_OLD_FACTS,
+    RECORD_FACTS,
+    RECORD_FILES
+};
 
 /* ---- record.c: writing ---- */
 
@@ -21,6 +30,8 @@ record_t *record_new(const char *folder);
 void record_free(record_t *r);
 /* An event_fn. What cannot be written becomes part of a gap. */
 void record_add(void *record, const xmlNode *event);
+/* Lines of node_fact_line(). Returns when they are on the disk, or cannot be written. */
+void record_add_facts(record_t *r, const char *lines);
 /* Until when the record is complete; 0: there is none. */
 long long record_complete_until(const char *folder);
 /* Nothing has been observed since the last tick. */
@@ -54,8 +65,8 @@ int access_open(const char *folder, int files[RECORD_FILES]);
 
 /* ---- recorder.c ---- */
 
-/* Records until it is told to end. 0, or a negative errno when it cannot begin. */
-int recorder_run(const char *folder);
+/* Records until it is told to end. 0, or a negative errno when it cannot begin. Only one recorder of a node can take its facts. */
+int recorder_run(const char *folder, bool takes_facts);
 
 /* ---- replay.c ---- */
 

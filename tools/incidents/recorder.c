@@ -13,6 +13,8 @@
 #include "cib/document/patch.h"
 #include "corosync/cmap.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
+#include "tools/incidents/keeper.h"
 #include "tools/incidents/relay.h"
 
 #define CLIENT "crm_incidents"
@@ -28,9 +30,26 @@ static struct {
     xmlNode *copy;
     id_index_t *ids; /* of the copy */
     bool copy_in_doubt, fencing_unread;
-    guint fencing_source;
-    unsigned seconds;
+    guint fencing_source, repair_source;
+    unsigned seconds; /* since the observer was made */
+
+    bool takes_facts;
+    keeper_t *keeper;      /* or NULL */
+    uint32_t own_id;       /* 0: unknown */
+    char *own;             /* this node's name, or NULL */
+    long long named_epoch; /* of the CIB whose names the keeper has */
+    long long last_asked;  /* for a fencing, by this node */
 } self;
+
+static gboolean repair(gpointer unused);
+
+/* A connection or the copy of the CIB is missing. */
+static void repair_soon(void)
+{
+    if (self.repair_source == 0) {
+        self.repair_source = g_timeout_add(1000, repair, NULL);
+    }
+}
 
 static long long now(void)
 {
@@ -50,6 +69,26 @@ static void disconnect(cib_t *cib, void *arg)
     observer_free(self.observer);
     self.observer = NULL;
     record_interrupt(self.record);
+    repair_soon();
+}
+
+static void see_names(void)
+{
+    const xmlNode *nodes = xml_first(xml_first(self.copy, "configuration"), "nodes");
+    g_autofree char *id = g_strdup_printf("%u", self.own_id);
+    const char *own = xml_get(xml_find(nodes, "node", "id", id), "uname");
+
+    self.named_epoch = event_number(self.copy, "epoch");
+    if (own == NULL || self.keeper == NULL) {
+        return;
+    }
+    observer_own_node(self.observer, own);
+    keeper_set_names(self.keeper, nodes, own);
+    if (!same_text(own, self.own)) {
+        g_free(self.own);
+        self.own = g_strdup(own);
+        fact_report(FACT_NAMED, 0, 0, NULL);
+    }
 }
 
 /* Patches that were under way when the copy was read are too old for it: one that fits ends the doubt. */
@@ -68,12 +107,18 @@ static void cib_changed(cib_t *cib, const char *event, xmlNode *message, void *a
         const xmlNode *author = xml_first(xml_first(message, "cib_generation"), NULL);
 
         observer_see_patch(self.observer, self.copy, self.ids, patch, author, now());
-    } else if (rc != -PCMK_ERR_OLD_DATA) {
+        if (event_number(self.copy, "epoch") != self.named_epoch) {
+            see_names();
+        }
+        return;
+    }
+    if (rc != -PCMK_ERR_OLD_DATA) {
         drop_copy();
     }
+    repair_soon();
 }
 
-static void see_all(void)
+static void see_corosync(void)
 {
     cmap_handle_t map;
     uint32_t token_ms, consensus_ms;
@@ -83,8 +128,15 @@ static void see_all(void)
             cmap_get_uint32(map, "runtime.config.totem.consensus", &consensus_ms) == CS_OK) {
             observer_noticing(self.observer, ((long long)token_ms + consensus_ms + 999) / 1000);
         }
+        (void)cmap_get_uint32(map, "runtime.votequorum.this_node_id", &self.own_id);
         cmap_finalize(map);
     }
+    see_names();
+}
+
+static void see_all(void)
+{
+    see_corosync();
     observer_see_all(self.observer, self.copy, now());
 }
 
@@ -116,6 +168,22 @@ static void read_cib(void)
     see_all();
 }
 
+/* The loser of a fence race takes its own request with it. */
+static void report_own_requests(const GPtrArray *history)
+{
+    long long reported = self.last_asked;
+
+    for (unsigned i = 0; i < history->len; i++) {
+        const stonith_history_t *f = history->pdata[i];
+        bool is_own = same_name(f->origin, self.own) && !same_name(f->target, self.own);
+
+        if (is_own && f->completed == 0 && f->grounds.asked > reported && !same_text(f->action, "on")) {
+            fact_report(FACT_FENCING_ASKED, 0, 0, f->target);
+            self.last_asked = MAX(self.last_asked, f->grounds.asked);
+        }
+    }
+}
+
 static gboolean read_fencing(gpointer unused)
 {
     g_autoptr(GPtrArray) history = NULL;
@@ -130,6 +198,7 @@ static gboolean read_fencing(gpointer unused)
         self.fencing_unread = false;
     }
     if (history != NULL && self.observer != NULL) {
+        report_own_requests(history);
         stonith_history_sort(history);
         observer_see_fencing(self.observer, self.copy, history, now());
     }
@@ -142,6 +211,7 @@ static void fencing_changed(stonith_client_t *client, const stonith_event_t *eve
     if (self.fencing_source == 0) {
         self.fencing_source = g_timeout_add(0, read_fencing, NULL);
     }
+    repair_soon(); /* in case the fencer has gone */
 }
 
 static void decided(const xmlNode *decision)
@@ -151,15 +221,47 @@ static void decided(const xmlNode *decision)
     }
 }
 
-static gboolean each_second(gpointer unused)
+static gboolean tick(gpointer unused)
 {
+    if (self.copy == NULL) {
+        return G_SOURCE_CONTINUE;
+    }
+    if (now() < record_complete_until(self.folder)) { /* the clock was set back */
+        observer_since(self.observer, 0, now());
+    }
+    record_tick(self.record, now());
+    self.seconds += RECORD_TICK_S;
+    if (self.seconds % WHOLE_S == 0) {
+        see_all();
+    } else if (self.own_id == 0) {
+        see_corosync();
+    }
+    return G_SOURCE_CONTINUE;
+}
+
+/* The socket's folder may be missing until pacemakerd has made it. */
+static void start_keeper(void)
+{
+    if (self.takes_facts && self.keeper == NULL) {
+        self.keeper = keeper_start(self.folder, FACTS_SOCKET);
+        if (self.keeper == NULL && errno != ENOENT) {
+            g_printerr("Cannot receive this node's facts at " FACTS_SOCKET ": %s\n", g_strerror(errno));
+            self.takes_facts = false;
+        }
+    }
+}
+
+static gboolean repair(gpointer unused)
+{
+    self.repair_source = 0;
+    start_keeper();
     if (self.copy == NULL || self.copy_in_doubt) {
         read_cib();
     }
     if (self.copy == NULL) {
-        return G_SOURCE_CONTINUE;
+        return G_SOURCE_REMOVE;
     }
-    relay_tick(decided);
+    relay_tick(decided, repair_soon);
     if (!stonith_connected(self.fencer_events) && stonith_connect(self.fencer_events, CLIENT, true) == 0) {
         stonith_subscribe(self.fencer_events, ST_NOTIFY_FENCE, true);
         stonith_subscribe(self.fencer_events, ST_NOTIFY_HISTORY, true);
@@ -169,16 +271,13 @@ static gboolean each_second(gpointer unused)
     if (self.fencing_unread) {
         fencing_changed(NULL, NULL, NULL);
     }
-    if (self.seconds % RECORD_TICK_S == 0) {
-        if (now() < record_complete_until(self.folder)) { /* the clock was set back */
-            observer_since(self.observer, 0, now());
-        }
-        record_tick(self.record, now());
+    if (!stonith_connected(self.fencer_events)) {
+        repair_soon();
     }
-    if (++self.seconds % WHOLE_S == 0) {
-        see_all();
+    if (self.seconds == 0) {
+        tick(NULL);
     }
-    return G_SOURCE_CONTINUE;
+    return G_SOURCE_REMOVE;
 }
 
 static gboolean reader_came(gint listener, GIOCondition condition, gpointer unused)
@@ -205,10 +304,12 @@ static void serve(int listener)
     g_unix_fd_add(listener, G_IO_IN, reader_came, NULL);
     g_unix_signal_add(SIGTERM, quit, loop);
     g_unix_signal_add(SIGINT, quit, loop);
-    g_timeout_add(1000, each_second, NULL);
-    each_second(NULL);
+    g_timeout_add(RECORD_TICK_S * 1000, tick, NULL);
+    repair(NULL);
     g_main_loop_run(loop);
 
+    keeper_stop(self.keeper);
+    g_free(self.own);
     disconnect(self.cib, NULL);
     cib_free(self.cib);
     stonith_client_free(self.fencer);
@@ -216,7 +317,7 @@ static void serve(int listener)
     record_free(self.record);
 }
 
-int recorder_run(const char *folder)
+int recorder_run(const char *folder, bool takes_facts)
 {
     int lock = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC), listener;
 
@@ -226,6 +327,7 @@ int recorder_run(const char *folder)
     listener = flock(lock, LOCK_EX | LOCK_NB) < 0 ? -EBUSY : access_listen(folder);
     if (listener >= 0) {
         self.folder = folder;
+        self.takes_facts = takes_facts;
         serve(listener);
         close(listener);
     }

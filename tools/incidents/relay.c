@@ -20,6 +20,7 @@
 
 static struct {
     void (*receive)(const xmlNode *decision);
+    void (*again)(void);
     ipc_conn_t *scheduler;
     cpg_handle_t group;
     guint group_source; /* 0: not joined */
@@ -49,6 +50,7 @@ static gboolean group_ready(gint fd, GIOCondition condition, gpointer unused)
     }
     cpg_finalize(self.group);
     self.group_source = 0;
+    self.again();
     return G_SOURCE_REMOVE;
 }
 
@@ -82,6 +84,8 @@ static gboolean send_next(gpointer unused)
         cpg_mcast_joined(self.group, CPG_TYPE_AGREED, &message, 1) != CS_ERR_TRY_AGAIN) {
         free(g_queue_pop_head(&self.waiting));
         self.pace = g_timeout_add(PACE_MS, send_next, NULL);
+    } else {
+        self.again();
     }
     return G_SOURCE_REMOVE;
 }
@@ -118,9 +122,14 @@ static void decided(ipc_conn_t *conn, xmlNode *decision, void *unused)
     self.receive(decision);
 }
 
+static void closed(ipc_conn_t *conn, void *unused)
+{
+    self.again();
+}
+
 static void subscribe(void)
 {
-    static const ipc_conn_ops_t ops = {.event = decided};
+    static const ipc_conn_ops_t ops = {.event = decided, .closed = closed};
     XML_AUTO xmlNode *request =
         message_request(REASONS_REQUEST, NULL, NULL, SYS_PENGINE, "crm_incidents", NULL);
     int rc = 0;
@@ -136,14 +145,18 @@ static void subscribe(void)
     }
 }
 
-void relay_tick(void (*receive)(const xmlNode *decision))
+void relay_tick(void (*receive)(const xmlNode *decision), void (*again)(void))
 {
+    self.again = again;
     self.receive = receive;
     if (self.group_source == 0) {
         join_group();
     }
     if (self.scheduler == NULL || !ipc_conn_alive(self.scheduler)) {
         subscribe();
+    }
+    if (self.group_source == 0 || self.scheduler == NULL) {
+        again();
     }
     if (self.pace == 0) {
         send_next(NULL);

@@ -4,8 +4,9 @@
 
 #include "pacemaker/common/xml/xml.h"
 
-/* To be called every second while the cluster runs: connects what is not connected, and sends what had to
- * wait. `receive` gets the <decision> of each node's scheduler, perhaps in parts. */
-void relay_tick(void (*receive)(const xmlNode *decision));
+/* Connects what is not connected, and sends what had to
+ * wait. `receive` gets the <decision> of each node's scheduler, perhaps in parts. `again` asks for
+ * another call, about a second later. */
+void relay_tick(void (*receive)(const xmlNode *decision), void (*again)(void));
 
 #endif

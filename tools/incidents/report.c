@@ -6,6 +6,7 @@
 
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/text.h"
+#include "tools/incidents/node_facts.h"
 #include "tools/incidents/record.h"
 
 #define END_BYTES (1024L * 1024) /* of each series: the last thousand restarts or more */
@@ -220,6 +221,7 @@ xmlNode *report_about(const char *folder, const struct incident_subject *subject
 
     record_read_end(files, END_BYTES, incident_list_add, list);
     record_close(files);
+    incident_list_join_facts(list, tool_time_text);
     incident_list_begin_at(list, incident_list_cluster_begin(list));
     xmlNode *report = incident_list_about(list, subject, now);
 

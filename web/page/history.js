@@ -3,7 +3,8 @@ import {h, sign, run, lasting, plural, alike, few} from "/dom.js";
 import {decided} from "/do.js";
 
 const signs = {"lost": "failed", "failed": "failed", "fencing-failed": "failed", "no-quorum": "warning",
-               "fenced": "warning", "joined": "started", "left": "paused", "multiple": "failed"};
+               "fenced": "warning", "joined": "started", "left": "paused", "multiple": "failed",
+               "hint": "stopped"};
 const done = {start: "started", stop: "stopped", promote: "promoted", demote: "demoted",
               migrate_to: "migrated away", migrate_from: "migrated here", reload: "reloaded"};
 const views = {"Everything": () => true, "Incidents": name => name === "incident",

@@ -83,6 +83,7 @@ check 'and gives its files' test -s "$work/far/n9/cib.xml"
 echo "$(date '+%b %e %H:%M:%S') n1 pacemaker-controld notice: Node n2 state is now lost" \
     >>"$CRM_REPORT_ROOT/var/log/pacemaker/pacemaker.log"
 mkdir "$state/incidents"
+echo "<fact at='1' kind='stack-started'/>" >"$state/incidents/facts-v8"
 echo "<lost at='$(date +%s)' node='n2'/>" >"$state/incidents/events-v1"
 echo "<change at='$(date +%s)'><part text='changed pin of primitive p from 1 to PRIVATE'/></change>" \
     >"$state/incidents/changes-v1"
@@ -90,6 +91,7 @@ PATH=$top_builddir/tools:$PATH check 'a report with events' \
     "$tools/cluster/crm_report" -S -d -f "$since" -p pin "$work/events"
 check 'events.txt has them and no other line' gives 'is now lost' grep -oE 'is now lost|shown' \
     "$work/events/events.txt"
+check "the node's facts are in it" grep -q stack-started "$work/events/$(uname -n)/node-facts.txt"
 check 'the incidents are in it' grep -q 'n2 was lost' "$work/events/$(uname -n)/incidents.txt"
 check 'without the values that -p names' grep -qxF '    changed pin of primitive p: ****' \
     "$work/events/$(uname -n)/incidents.txt"

@@ -244,7 +244,8 @@ def records():
     equal("a fencing that two have asked for is listed once",
           told("incident",
                record=recorded(lost[0], fencing % (1020, "false", 'by="b" why="it is gone"'), of_dlm))[2:],
-          ["a was fenced (reboot) by b; reason: it is gone; requested by stonith-api on b"])
+          ["a was fenced (reboot) by b; reason: it is gone; requested by stonith-api on b "
+           "(the interface that DLM uses)"])
     away = recorded(*lost, *back, '<gap at="1010" end="1500"/>')
     equal("an incident that reaches into a gap says so",
           (told("incident", record=away)[0], told("gap", record=away)),

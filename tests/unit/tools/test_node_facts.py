@@ -1,0 +1,119 @@
+#!/usr/bin/env python3
+"""What crm_incidents makes of a node's facts, word for word. TAP."""
+import os
+import subprocess
+import sys
+import tempfile
+import xml.etree.ElementTree as ET
+
+from lib import tap, tree
+from lib.tap import equal
+
+
+def event(name, at, **more):
+    return ET.tostring(ET.Element(name, {k: str(v) for k, v in dict(more, at=at).items()}), "unicode")
+
+
+def fact(at, kind, **more):
+    return event("fact", at, kind=kind, node="a", **more)
+
+
+def fenced(node, at=3605, **more):
+    return event("fencing", at, node=node, action="reboot", failed="false", by="c", **more)
+
+
+def booted(alive=3590):
+    return fact(3700, "recorder-started", text="second", number=3660, alive=alive)
+
+
+STARTED = [fact(100, "recorder-started", text="first", number=50), fact(101, "heard")]
+OWN_LOSS = [event("recovery", 3600, node="a", took=0), fenced("a", asked=3600)]
+LOSS = [event("lost", 3600, node="b")]
+ASK_THERE = "for what b saw itself, run crm_incidents there when it is back"
+
+
+def listed(events, facts, kinds=("seen", "own", "hint"), started=STARTED):
+    with tempfile.TemporaryDirectory() as folder:
+        for name, lines in ("events-v1", events), ("facts-v8", started + facts):
+            if lines or name == "events-v1":
+                with open(os.path.join(folder, name), "w", encoding="utf-8") as f:
+                    f.writelines(line + "\n" for line in lines)
+        out = subprocess.run(["crm_incidents", "--folder", folder, "--output-as=xml"], check=True,
+                             env=tree.environment(TZ="UTC", LC_ALL="C"), stdout=subprocess.PIPE).stdout
+    return [t.get("text") for t in ET.fromstring(out).iter("trouble") if t.get("kind") in kinds]
+
+
+def of_others():
+    links = [fact(600, "link-down", peer="b", number=1), fact(700, "link-down", peer="b", number=2),
+             fact(710, "link-up", peer="b", number=2), fact(3595, "link-down", peer="b")]
+    equal("each link that was down is listed, and no cause is named",
+          listed(LOSS, links + [fact(3600, "peer-silent", peer="b")]),
+          ["link 0 to b went down at 00:59:55Z", "link 1 to b went down at 00:10:00Z",
+           "b dropped out of the ring at 01:00:00Z without a leave message; from outside, a network fault "
+           "looks the same as a node that has halted", ASK_THERE])
+    equal("a leave message, and a request to shut down",
+          listed([event("lost", 3600, node="b", shutdown=3540)], [fact(3600, "peer-left", peer="b")])[:2],
+          ["b had asked to shut down at 00:59:00Z, and had not finished",
+           "corosync on b was shut down: it sent its leave message at 01:00:00Z"])
+    equal("the leave message of an earlier restart is not this loss's",
+          listed(LOSS, [fact(3550, "peer-left", peer="b"), fact(3560, "peer-joined", peer="b")]), [ASK_THERE])
+    equal("links that a fencing has taken down are not its cause",
+          listed(LOSS + [fenced("b", asked=3590)], [links[-1], fact(3600, "peer-silent", peer="b")]),
+          ["b was still in the ring when its fencing was requested at 00:59:50Z", ASK_THERE])
+    equal("a remote node has no record", listed([event("lost", 3600, node="b", remote="true")], []),
+          ['b is a remote node, of which the cluster sees only the connection: run "journalctl -u '
+           'pacemaker_remote" there'])
+
+
+def of_itself():
+    boot = "a at 01:01:00Z: the machine booted; it had recorded no shutdown, and last recorded at 00:59:5%dZ"
+    down = [fact(3595, "link-down", peer=peer, interface="eth0", state="no-carrier") for peer in "bc"]
+    equal("a pulled cable", listed(OWN_LOSS, down + [booted()]),
+          ["a at 00:59:55Z: link 0 to b, c went down; interface eth0 had no carrier (check its cable and "
+           "switch port)", boot % 5])
+    equal("the daemons that exit with corosync are left out",
+          listed(OWN_LOSS, [fact(3592, "daemon-exited", text="pacemaker-based", number=102),
+                            fact(3592, "out-of-memory", number=9), fact(3592, "corosync-died")]),
+          ["a at 00:59:52Z: the kernel's out-of-memory killer had ended a process in the last 9 s",
+           "a at 00:59:52Z: corosync died without a shutdown, while the machine ran"])
+    equal("a pause that ends after the fencing belongs to it, and the network is not blamed",
+          listed(OWN_LOSS, [fact(3608, "token-lost", interface="eth0", state="up"),
+                            fact(3650, "paused", number=60000)])[1:],
+          ["a at 01:00:50Z: corosync had not been scheduled for 60.0 s"])
+    equal("a machine that halts", [line[:20] for line in listed(OWN_LOSS, [booted()])],
+          [boot[:20], "a recorded no fault "])
+    equal("beside a corosync that reports nothing, no facts prove nothing",
+          listed(OWN_LOSS, [booted()], started=STARTED[:1]), [boot % 0])
+    equal("a stop of long ago explains a fencing at the cluster's start",
+          listed([fenced("a")], [fact(600, "stack-stopped"), fact(600, "recorder-ended"), booted(600)]),
+          ["a at 00:10:00Z: Pacemaker stopped", "a at 01:01:00Z: the machine booted"])
+    equal("but not if a start has followed",
+          listed([fenced("a")], [fact(600, "stack-stopped"), fact(700, "stack-started")]), [])
+    flaps = [fact(3500 + 2 * i, ("link-down", "link-up")[i % 2], peer="b") for i in range(40)]
+    lines = listed(OWN_LOSS, flaps + [fact(3592, "corosync-died")])
+    equal("a link that flaps is cut short, and hides nothing", (len(lines), "died" in lines[-1]), (25, True))
+    equal("a fencing that the node learns of again is listed once",
+          listed([fenced("a", watchdog="true"), fenced("a", 3606, late="true")], [], ["fenced"]),
+          ["a was fenced (reboot) by its own watchdog (sbd)"])
+
+
+def without_fencing():
+    equal("a daemon that is replaced is an incident",
+          listed([], [fact(600, "daemon-" + kind, text="crmd") for kind in ("hung", "killed", "replaced")]),
+          ["a at 00:10:00Z: crmd did not answer, so pacemakerd killed it",
+           "a at 00:10:00Z: crmd was started again"])
+    equal("an orderly reboot is none, nor is a peer's",
+          listed([], [fact(500, "link-down", peer="b", state="up"), fact(590, "stack-stopping"),
+                      fact(600, "stack-stopped"), fact(600, "recorder-ended"), booted(600)]), [])
+    equal("damaged facts and those of a later release are skipped",
+          listed(LOSS, ["<fact", fact(3599, "later"), fact(3599, "link-down", peer="b", number=99),
+                        fact(3600, "peer-silent", peer="b")])[1:], [ASK_THERE])
+    old = LOSS + [fenced("b")]
+    equal("a record of release 0.5 reads as before, also once facts have begun",
+          [listed(old, facts, ("lost", "fenced", "seen", "own", "hint"), []) for facts in ([], [booted()])],
+          [["b was lost", "b was fenced (reboot) by c"]] * 2)
+
+
+for part in (of_others, of_itself, without_fencing):
+    part()
+sys.exit(tap.finish())

@@ -1,0 +1,33 @@
+/* The recorder's thread for this node's facts, and what it reads of the machine (doc/incidents.md). */
+#ifndef TOOLS_INCIDENTS_KEEPER_H
+#define TOOLS_INCIDENTS_KEEPER_H
+
+#include <net/if.h>
+
+#include "tools/incidents/node_facts.h"
+
+/* ---- keeper.c ---- */
+
+typedef struct keeper keeper_t;
+
+/* Receives facts at that socket and writes them to that folder. NULL, with errno set, on failure. */
+keeper_t *keeper_start(const char *folder, const char *socket_path);
+/* Writes what has arrived, and ends. NULL is allowed. */
+void keeper_stop(keeper_t *k);
+/* nodes: that section of the CIB. own: this node's name, or NULL. */
+void keeper_set_names(keeper_t *k, const xmlNode *nodes, const char *own);
+
+/* ---- machine.c ---- */
+
+/* To g_free(); empty if it is unknown. */
+char *machine_boot_id(void);
+/* Epoch seconds. */
+long long machine_boot_time(void);
+/* How many processes the kernel has killed for lack of memory. */
+long long machine_oom_kills(void);
+/* name gets the interface that has the address, if one has it. */
+enum interface_state machine_interface(const char *address, char name[IF_NAMESIZE]);
+/* Whether systemd is shutting it down. Waits for the system bus. */
+bool machine_is_stopping(void);
+
+#endif

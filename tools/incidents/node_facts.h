@@ -1,0 +1,57 @@
+/* A node's facts as the record has them, and their words (doc/incidents.md). Pure. */
+#ifndef TOOLS_INCIDENTS_NODE_FACTS_H
+#define TOOLS_INCIDENTS_NODE_FACTS_H
+
+#include "facts/facts.h"
+#include "tools/incidents/incidents.h"
+
+enum interface_state {
+    INTERFACE_UNKNOWN,
+    INTERFACE_UP,
+    INTERFACE_NO_CARRIER,
+    INTERFACE_DOWN,
+    INTERFACE_NO_ADDRESS, /* no interface has the address */
+    INTERFACE_STATES
+};
+
+/* A struct fact, with what the recorder adds. Each text may be NULL. */
+struct node_fact {
+    enum fact_kind kind;
+    long long at, number;
+    const char *text;
+    const char *node, *peer;    /* names */
+    const char *interface;      /* that has the address in text */
+    enum interface_state state; /* of that interface */
+    long long alive;            /* FACT_RECORDER_STARTED: until when the record was complete before */
+    bool sbd;                   /* it was running */
+};
+
+/* ---- node_facts.c ---- */
+
+const char *node_fact_name(enum fact_kind kind);
+/* <fact> as a line of the record, to g_free(). Any thread may call it. */
+char *node_fact_line(const struct node_fact *fact);
+/* The texts stay the event's. False for a kind of a later release. */
+bool node_fact_read(const xmlNode *event, struct node_fact *fact);
+/* What happened, to g_free(); NULL for a fact that is not listed. */
+char *node_fact_words(const struct node_fact *fact);
+
+static inline bool node_fact_blames_interface(const struct node_fact *fact)
+{
+    return fact->state != INTERFACE_UNKNOWN && fact->state != INTERFACE_UP;
+}
+
+/* ---- list_facts.c ---- */
+
+/* Writes "DATE TIME", as tool_time_text() does. */
+typedef const char *(*time_text_fn)(long long epoch, char out[48]);
+
+/* Once, after the last event: adds the facts to the entries that they belong to. */
+void incident_list_join_facts(incident_list_t *list, time_text_fn time_text);
+
+/* ---- observer_nodes.c ---- */
+
+/* A fencing of this node is an event however late the node learns of it. */
+void observer_own_node(observer_t *o, const char *name);
+
+#endif
