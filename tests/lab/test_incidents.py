@@ -81,7 +81,9 @@ class Incidents:
                       "reason: peer is no longer part of the cluster", "moved from " + name)
 
         def seen(host):
-            return [(e.get("at"), e.get("text")) for e in listed(host).find("incident").iter()]
+            """Without what each node has seen of its own links, at its own times."""
+            return [(e.get("at"), e.get("text")) for e in listed(host).find("incident").iter()
+                    if e.get("kind") not in ("seen", "hint")]
         L.wait_until(lambda: seen(self.one) == seen(self.two), 60,
                      lambda: "the same incident:\n%s\n%s" % (seen(self.one), seen(self.two)))
         db = listed(self.one).find("incident/service")

@@ -37,7 +37,7 @@ TESTS += tests/unit/tools/test_node_facts.py
 LONG_LAB_TESTS += tests/lab/test_node_facts.py
 if HAVE_CMOCKA
 unit_tests += tests/unit/tools/test_incident_record
-tests_unit_tools_test_incident_record_LDADD = $(libfactkeeper) \
+tests_unit_tools_test_incident_record_LDADD = $(libfactkeeper) $(libfenceresult) \
 	$(libincidentrecord) $(libincidents) $(libcibclient) \
 	$(CMOCKA_LIBS)
 endif

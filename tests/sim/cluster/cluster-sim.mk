@@ -45,6 +45,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/power.c \
 	tests/sim/cluster/rehearsals.c \
 	tests/sim/cluster/answers.c \
+	tests/sim/cluster/recorders.c tests/sim/cluster/recorders.h \
 	tests/sim/cluster/remote.c \
 	tests/sim/cluster/repeats.c \
 	tests/sim/cluster/sbd.c \
@@ -58,6 +59,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/fencing.c \
 	tests/sim/cluster/scenarios/known.c \
 	tests/sim/cluster/scenarios/levels.c \
+	tests/sim/cluster/scenarios/losses.c \
 	tests/sim/cluster/scenarios/migration.c \
 	tests/sim/cluster/scenarios/orders.c \
 	tests/sim/cluster/scenarios/reasons.c tests/sim/cluster/reasons.h \
@@ -77,6 +79,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/traffic.c \
 	tests/sim/cluster/trees.c
 tests_sim_cluster_cluster_sim_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_parse,--wrap=xml_digest_v2
-tests_sim_cluster_cluster_sim_LDADD = $(libreasons) $(libsynccore) $(libcpgcore) $(libvotequorumcore) $(libtotemcore) \
+tests_sim_cluster_cluster_sim_LDADD = $(libincidents) \
+	$(libreasons) $(libsynccore) $(libcpgcore) $(libvotequorumcore) $(libtotemcore) \
 	$(libcrmdcore) $(libattrdcore) $(liblauncher) $(libcibcore) $(libexecutorcore) $(librehearsal) $(libfencer)
 TESTS += tests/sim/test_names.sh

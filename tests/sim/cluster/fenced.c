@@ -8,6 +8,8 @@
 #include "pacemaker/common/xml/message.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"
+#include "stonithd/fencer/fencer_internal.h"
+#include "tests/sim/cluster/recorders.h"
 
 #define RETRY_US (500 * SIM_MS)
 #define METADATA_US (20 * SIM_MS)
@@ -130,6 +132,17 @@ int fenced_call(struct host *h, int client, xmlNode *request)
         daemon_post(d, client, take_request, request, free_tree);
     }
     return 0;
+}
+
+GPtrArray *fenced_history(struct host *h)
+{
+    if (!daemon_of(h, FENCED)->serving) {
+        return NULL;
+    }
+    XML_AUTO xmlNode *history = xml_new("st_history");
+
+    fencing_history_list(h->fenced->fencer->core, NULL, history, false);
+    return stonith_history_from_xml(history);
 }
 
 /* ---- peers ---- */

@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
+#include "tests/sim/cluster/recorders.h"
 
 #define EPOCH 1700000000
 #define COROSYNC_POLL_US (100 * SIM_MS)
@@ -318,7 +319,7 @@ static long long on_now(void *arg)
 
 static const launcher_ops_t launcher_ops = {
     .start = on_start, .check = on_check, .kill = on_kill, .cluster_up = on_cluster_up,
-    .arm_stop = on_arm_stop, .panic = on_panic, .down = on_down, .now = on_now,
+    .arm_stop = on_arm_stop, .panic = on_panic, .down = on_down, .now = on_now, .report = recorders_report,
 };
 
 static void tick(void *owner, void *data)

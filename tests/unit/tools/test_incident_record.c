@@ -11,8 +11,12 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
 
 #include "cib/document/patch.h"
+#include "tools/incidents/keeper.h"
 #include "tools/incidents/record.h"
 
 #define OP(task, call, rc, at)                                                                               \
@@ -252,6 +256,63 @@ static void test_readers_need_the_whole_cib(void **state)
     assert_true(access_granted(t.cib, "eve"));
 }
 
+static void send_to_keeper(const struct fact *fact, size_t size)
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    int fd = socket(AF_UNIX, SOCK_DGRAM, 0);
+
+    g_snprintf(address.sun_path, sizeof(address.sun_path), "%s/socket", t.folder);
+    assert_int_equal(sendto(fd, fact, size, 0, (struct sockaddr *)&address, sizeof(address)), size);
+    close(fd);
+}
+
+static void test_keeper_writes_facts_and_drops_what_is_none(void **state)
+{
+    g_autofree char *socket_path = g_build_filename(t.folder, "socket", NULL);
+    g_autofree char *path = g_build_filename(t.folder, "facts-v8", NULL);
+    g_autofree char *text = NULL;
+    keeper_t *keeper = keeper_start(t.folder, socket_path);
+    struct fact link = {.at = 7, .kind = FACT_LINK_DOWN, .peer = 2, .text = "192.0.2.213"};
+
+    keeper_set_names(keeper, xml_find_below(t.cib, "nodes", 3), "a");
+    send_to_keeper(&link, sizeof(link));
+    send_to_keeper(&link, sizeof(link) - 1);
+    send_to_keeper(&(struct fact){.at = 8, .kind = FACT_KINDS}, sizeof(link));
+    send_to_keeper(&(struct fact){.at = 9, .kind = FACT_PANIC, .text = "\"<\n\xff"}, sizeof(link));
+    keeper_stop(keeper);
+    assert_int_equal(read_back(0), 0);
+    assert_true(g_regex_match_simple("^fact - \\d+;fact a 7;fact a 9;fact a \\d+;$", t.told->str, 0, 0));
+    assert_true(g_file_get_contents(path, &text, NULL, NULL));
+    assert_non_null(strstr(text, "peer=\"b\" text=\"192.0.2.213\" state=\"no-address\""));
+}
+
+static void test_facts_stay_within_their_size(void **state)
+{
+    record_t *record = record_new(t.folder);
+
+    for (int at = 1; at <= 8; at++) {
+        g_autofree char *line = g_strdup_printf("<fact at='%d'%*s/>\n", at, (int)RECORD_FACTS_BYTES / 3, "");
+
+        record_add_facts(record, line);
+    }
+    record_free(record);
+    assert_int_equal(read_back(0), 0);
+    expect_told("fact - 5;fact - 6;fact - 7;fact - 8;");
+}
+
+static void test_own_fencing_is_recorded_however_late(void **state)
+{
+    XML_AUTO xmlNode *xml =
+        xml_parse("<h><e st_target='a' st_date='20' st_state='2' st_clientname='crmd.1' st_why='gone'/>"
+                  "<e st_target='b' st_date='21' st_state='2'/></h>",
+                  NULL);
+    g_autoptr(GPtrArray) history = stonith_history_from_xml(xml);
+
+    observer_own_node(t.observer, "a");
+    observer_see_fencing(t.observer, t.cib, history, 70);
+    expect_told("fencing a 20 gone;");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -263,6 +324,9 @@ int main(void)
         TEST(test_node_is_lost_and_its_service_moves),
         TEST(test_only_what_a_patch_touches_is_looked_at),
         TEST(test_changes_stay_within_their_size_and_push_no_incident_out),
+        TEST(test_keeper_writes_facts_and_drops_what_is_none),
+        TEST(test_facts_stay_within_their_size),
+        TEST(test_own_fencing_is_recorded_however_late),
         TEST(test_full_disk_becomes_a_gap),
         TEST(test_readers_need_the_whole_cib),
     };
