@@ -336,7 +336,6 @@ void incident_list_add(void *arg, const xmlNode *event)
 
             xml_unset(plain, "why");
             xml_unset(plain, "dc");
-            xml_unset(plain, "asked");
             xml_unset(plain, "shutdown");
             if (!g_hash_table_add(list->known, xml_text(plain))) {
                 list->last = NULL;

@@ -108,7 +108,9 @@ static int find_leaving(const struct join *j, const char *peer, long long lost)
             continue;
         }
         if (f->kind == FACT_PEER_LEFT || f->kind == FACT_PEER_SILENT) {
-            found = i;
+            bool is_nearer = found < 0 || llabs(f->at - lost) < llabs(j->facts[found].at - lost);
+
+            found = is_nearer ? i : found;
         } else if (f->kind == FACT_PEER_JOINED && f->at < lost - SAME_S) {
             found = -1;
         }

@@ -69,13 +69,15 @@ static char *requester_text(const xmlNode *event)
     return g_strconcat(xml_get(event, "why") != NULL ? "; reason: " : "", text_of(event, "why"), NULL);
 }
 
-/* The fencer carries out the requests of several clients, such as DLM and the controller, as one. Its
+/* The fencer carries out the requests of several clients, such as DLM and the controller, or of two DCs, as one. Its
  * history has an entry for each, and they end together. */
 static bool is_merged(const xmlNode *event, const xmlNode *earlier)
 {
     static const char *const same[] = {"node", "action", "failed", "by"};
+    bool asked_again =
+        !xml_get_true(event, "failed") && event_number(event, "asked") != event_number(earlier, "asked");
     bool merged = earlier != NULL && llabs(event_number(event, "at") - event_number(earlier, "at")) <= 1 &&
-                  !same_text(xml_get(event, "client"), xml_get(earlier, "client"));
+                  (asked_again || !same_text(xml_get(event, "client"), xml_get(earlier, "client")));
 
     for (size_t i = 0; merged && i < G_N_ELEMENTS(same); i++) {
         merged = same_text(xml_get(event, same[i]), xml_get(earlier, same[i]));

@@ -6,6 +6,8 @@
 #include "pengine/fence_reasons.h"
 #include "tools/incidents/node_facts.h"
 
+#define TARGETED_S 120 /* for which a fencing explains that a node goes without having asked to */
+
 /* ---- membership ---- */
 
 void observer_own_node(observer_t *o, const char *name)
@@ -35,11 +37,17 @@ static void add_circumstances(xmlNode *event, const struct node *n)
     }
 }
 
+static bool is_targeted(const observer_t *o, const struct node *n)
+{
+    return n->targeted > 0 && o->now - n->targeted <= TARGETED_S;
+}
+
 /* A node that shuts down says so before it goes. Fencing marks it as expected to be down only afterwards. */
 static void node_gone(observer_t *o, const char *name, struct node *n, bool may_go, long long unnoticed)
 {
     struct node_use use = observer_node_use(n);
-    bool in_order = n->why_fenced == NULL && (n->leaving || (may_go && !use.busy));
+    bool is_fenced = is_targeted(o, n) && n->shutdown == 0 && !n->remote;
+    bool in_order = n->why_fenced == NULL && !is_fenced && (n->leaving || (may_go && !use.busy));
     xmlNode *event = event_new(in_order ? "left" : "lost", o->now, name, NULL);
 
     xml_set(event, "locks", use.has_locks && !in_order ? "true" : NULL);
@@ -64,6 +72,8 @@ void observer_see_node(observer_t *o, const char *name, const xmlNode *state)
     }
     n->remote = remote;
     if (n->present && !present) {
+        /* a whole CIB can bring the last stop together with the end of the shutdown */
+        n->leaving = n->leaving || (leaving && n->shutdown > 0 && !is_targeted(o, n));
         if (n->leaving && observer_node_use(n).busy) { /* unmanaged services, or an unfinished shutdown */
             observer_ask_why_fenced(o, state->parent->parent);
         }
@@ -169,7 +179,13 @@ void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history,
             observer_ask_why_fenced(o, cib);
             asked = true;
         }
-        if (f->state == FENCING_DONE || f->state == FENCING_FAILED) {
+        if (is_new && f->state != FENCING_FAILED && !same_text(f->action, "on")) {
+            struct node *n = observer_node(o, f->target);
+
+            n->targeted = MAX(n->targeted, f->completed > 0 ? f->completed : now);
+        }
+        /* its owner has the result before the time, which comes with the broadcast */
+        if ((f->state == FENCING_DONE || f->state == FENCING_FAILED) && f->completed > 0) {
             if (is_new) {
                 tell_fencing(o, f);
             }

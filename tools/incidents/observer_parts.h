@@ -9,6 +9,7 @@ enum role { STOPPED, STARTED, PROMOTED };
 struct node {
     bool known, present, leaving;
     bool remote, own;
+    long long targeted; /* when its fencing was last seen under way or ending */
     long long shutdown; /* when it asked for that; 0: it has not since it joined */
     long long lost;     /* the DC's note of its latest loss */
     char *why_fenced;   /* as the scheduler says; NULL: it does not ask for that */

@@ -63,7 +63,8 @@ static void see_links(const struct host *h, struct recorder *r)
         if (peer->node->alive && peer->node->paused_until <= s->now && !cut) {
             r->answered[i] = s->now;
         }
-        bool down = r->answered[i] != 0 && s->now - r->answered[i] > s->config.token * SIM_MS / 2;
+        bool down =
+            peer != h && r->answered[i] != 0 && s->now - r->answered[i] > s->config.token * SIM_MS / 2;
 
         if (down != r->link_down[i]) {
             keep(h, (struct node_fact){.kind = down ? FACT_LINK_DOWN : FACT_LINK_UP,

@@ -304,6 +304,7 @@ static void test_own_fencing_is_recorded_however_late(void **state)
 {
     XML_AUTO xmlNode *xml =
         xml_parse("<h><e st_target='a' st_date='20' st_state='2' st_clientname='crmd.1' st_why='gone'/>"
+                  "<e st_target='a' st_date='0' st_state='2'/>"
                   "<e st_target='b' st_date='21' st_state='2'/></h>",
                   NULL);
     g_autoptr(GPtrArray) history = stonith_history_from_xml(xml);

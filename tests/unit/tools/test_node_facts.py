@@ -60,6 +60,14 @@ def of_others():
     equal("links that a fencing has taken down are not its cause",
           listed(LOSS + [fenced("b", asked=3590)], [links[-1], fact(3600, "peer-silent", peer="b")]),
           ["b was still in the ring when its fencing was requested at 00:59:50Z", ASK_THERE])
+    equal("a node that returns and is then reset was lost the first time",
+          listed(LOSS + [fenced("b", asked=3600)],
+                 [fact(3600 + 2 * i, "peer-" + kind, peer="b")
+                  for i, kind in enumerate(("silent", "joined", "silent"))])[0][:38],
+          "b dropped out of the ring at 01:00:00Z")
+    equal("a fencing that two DCs have requested keeps both reasons",
+          listed([fenced("b", asked=3590, why="db failed"), fenced("b", asked=3600, why="gone")], [],
+                 ["fenced"]), ["b was fenced (reboot) by c; reason: db failed; reason: gone"])
     equal("a remote node has no record", listed([event("lost", 3600, node="b", remote="true")], []),
           ['b is a remote node, of which the cluster sees only the connection: run "journalctl -u '
            'pacemaker_remote" there'])
