@@ -71,12 +71,14 @@ class NodeFacts:
         silent = ["link 0 to node3 went down", "without a leave message"]
         return [
             ("a cluster of three", self.start),
-            ("corosync does not run until the fencing", lambda: self.signal("STOP", silent, ["corosync hung"])),
+            ("corosync does not run until the fencing",
+             lambda: self.signal("STOP", silent, ["corosync hung"])),
             ("a firewall drops the ring's packets",
              lambda: self.fenced_after(lambda host: host.part_from(self.c.hosts[:2]), silent, ["firewalls"])),
             ("the power fails",
              lambda: self.fenced_after(lambda host: host.power_off(), silent, ["halts or is reset"])),
-            ("the cable is pulled", lambda: self.fenced_after(lambda host: host.cut(), silent, ["no carrier"])),
+            ("the cable is pulled",
+             lambda: self.fenced_after(lambda host: host.cut(), silent, ["no carrier"])),
             ("corosync is killed", lambda: self.signal("KILL", silent, ["corosync died"])),
             ("corosync is shut down under Pacemaker",
              lambda: self.signal("TERM", ["corosync on node3 was shut down"], ["was shut down by a signal"])),

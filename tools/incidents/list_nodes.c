@@ -69,8 +69,8 @@ static char *requester_text(const xmlNode *event)
     return g_strconcat(xml_get(event, "why") != NULL ? "; reason: " : "", text_of(event, "why"), NULL);
 }
 
-/* The fencer carries out the requests of several clients, such as DLM and the controller, or of two DCs, as one. Its
- * history has an entry for each, and they end together. */
+/* The fencer carries out the requests of several clients, such as DLM and the controller, or of two DCs, as
+ * one. Its history has an entry for each, and they end together. */
 static bool is_merged(const xmlNode *event, const xmlNode *earlier)
 {
     static const char *const same[] = {"node", "action", "failed", "by"};

@@ -1,5 +1,6 @@
 /* The files of the record: one event a line, appended. A file that is full replaces the older one of its
- * series. Changes of the configuration and the node's facts have series of their own, so they push no incident out. */
+ * series. Changes of the configuration and the node's facts have series of their own, so they push no
+ * incident out. */
 #include "config.h"
 #include "tools/incidents/record.h"
 

@@ -65,7 +65,8 @@ int access_open(const char *folder, int files[RECORD_FILES]);
 
 /* ---- recorder.c ---- */
 
-/* Records until it is told to end. 0, or a negative errno when it cannot begin. Only one recorder of a node can take its facts. */
+/* Records until it is told to end. 0, or a negative errno when it cannot begin. Only one recorder of a
+ * node can take its facts. */
 int recorder_run(const char *folder, bool takes_facts);
 
 /* ---- replay.c ---- */

@@ -5,11 +5,12 @@
 #include "pacemaker/common/text.h"
 #include "tests/sim/cluster/recorders.h"
 
-static const struct plan switched = {.fencing = true, .singles = 3, .no_quorum_policy = "stop"};
+/* With one service, a stop can fail only on the node that has it. */
+static const struct plan switched = {.fencing = true, .singles = 1, .no_quorum_policy = "stop"};
 static const struct plan with_remote = {
     .fencing = true, .remote = true, .singles = 4, .no_quorum_policy = "stop"};
 static const struct plan watched = {
-    .fencing = true, .no_switch = true, .watchdog_s = 10, .singles = 3, .no_quorum_policy = "stop"};
+    .fencing = true, .no_switch = true, .watchdog_s = 10, .singles = 1, .no_quorum_policy = "stop"};
 
 /* Each is a statement about the cause. */
 static const char *const claims[] = {
@@ -180,6 +181,7 @@ static bool try_fault(struct world *c, struct host *victim, const struct fault *
     bool right = false;
 
     recorders_start(c);
+    admin_move(dc_of(c), "single1", victim->name); /* so that it has something to stop */
     seconds(c, 40 + (unsigned)sim_below(c->sim, 10));
     fault->strike(victim);
     for (unsigned i = 0; i < 60 && c->fencings == fencings; i++) {
