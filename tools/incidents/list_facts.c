@@ -356,8 +356,9 @@ static const struct node_fact *heard_before(const struct join *j, int start)
 static void add_own_hint(const struct join *j, struct entry *e, const struct departure *d,
                          const struct account *account)
 {
-    bool ended_at_once =
-        account->first >= 0 && is_sudden_boot(j, account->first) && begin_of(j, account->first) <= d->at;
+    bool ended_at_once = account->first >= 0 && is_sudden_boot(j, account->first) &&
+                         begin_of(j, account->first) <= d->at &&
+                         begin_of(j, account->first) >= d->at - BEFORE_S;
     const struct node_fact *heard = ended_at_once ? heard_before(j, account->first) : NULL;
 
     if (d->lost == 0 || was_asked_before(d, d->lost)) {
@@ -498,8 +499,8 @@ void list_add_fact(incident_list_t *list, const xmlNode *event)
 void incident_list_join_facts(incident_list_t *list, time_text_fn time_text)
 {
     unsigned long most = xmlChildElementCount(list->facts) + 1;
-    g_autofree struct node_fact *facts = g_new0(struct node_fact, most);
-    g_autofree bool *listed = g_new0(bool, most);
+    struct node_fact *facts = g_new0(struct node_fact, most);
+    bool *listed = g_new0(bool, most);
     struct join j = {.list = list, .time_text = time_text, .facts = facts, .listed = listed};
     unsigned entries = list->entries->len;
 
@@ -519,4 +520,6 @@ void incident_list_join_facts(incident_list_t *list, time_text_fn time_text)
     if (list->entries->len > entries) {
         g_ptr_array_sort(list->entries, earlier_first);
     }
+    g_free(facts);
+    g_free(listed);
 }

@@ -90,6 +90,7 @@ def of_itself():
           ["a at 01:00:50Z: corosync had not been scheduled for 60.0 s"])
     equal("a machine that halts", [line[:20] for line in listed(OWN_LOSS, [booted()])],
           [boot[:20], "a recorded no fault "])
+    equal("a record that ends long before the loss proves no halt", listed(OWN_LOSS, [booted(600)])[1:], [])
     equal("beside a corosync that reports nothing, no facts prove nothing",
           listed(OWN_LOSS, [booted()], started=STARTED[:1]), [boot % 0])
     equal("a stop of long ago explains a fencing at the cluster's start",
