@@ -95,7 +95,6 @@ legacy_links += pacemaker-schedulerd:pengine
 pacemaker_schedulerd_SOURCES = pengine/daemon/schedulerd.c \
 	pengine/daemon/schedulerd_rehearsal.c pengine/daemon/schedulerd_rehearsal.h \
 	pengine/daemon/schedulerd_reasons.c pengine/daemon/schedulerd_reasons.h \
-	pengine/daemon/bz_series.c pengine/daemon/bz_series.h \
 	pengine/daemon/saved_inputs.c pengine/daemon/saved_inputs.h
 pacemaker_schedulerd_LDADD = $(libreasons) $(librehearsal) $(liblivequorum) $(libcibclient) $(libattrdclient)
 
@@ -108,8 +107,9 @@ unit_tests += tests/unit/pacemaker/test_rules tests/unit/pengine/test_scheduler 
 	tests/unit/pengine/test_scheduler_messages tests/unit/pengine/test_scheduler_under_way
 unit_tests += tests/unit/pengine/test_saved_inputs
 tests_unit_pengine_test_saved_inputs_SOURCES = tests/unit/pengine/test_saved_inputs.c \
-	pengine/daemon/saved_inputs.c pengine/daemon/bz_series.c
-tests_unit_pengine_test_saved_inputs_CPPFLAGS = $(AM_CPPFLAGS) -DSAVED_INPUTS_DIR='"."'
+	pengine/daemon/saved_inputs.c
+tests_unit_pengine_test_saved_inputs_CPPFLAGS = $(AM_CPPFLAGS) -DSAVED_INPUTS_DIR='"."' \
+	-DSPLICED_INPUT='"$(abs_srcdir)/tests/unit/pengine/spliced-input.bz2"'
 tests_unit_pengine_test_saved_inputs_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS) -lpthread
 unit_tests += tests/unit/pengine/decisions/test_decisions
 tests_unit_pengine_decisions_test_decisions_SOURCES = tests/unit/pengine/decisions/test_decisions.c \

@@ -17,9 +17,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "pacemaker/common/ipc/bz.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
-#include "pengine/daemon/bz_series.h"
 
 #define INPUT_PATH SAVED_INPUTS_DIR "/%s-%u.bz2" /* series, number */
 
@@ -68,14 +68,14 @@ static void write_number(const char *series, unsigned n, long long limit)
 
 static bool write_compressed(const char *path, const char *text)
 {
-    static GHashTable *blocks;
-    g_autoptr(GByteArray) bytes = bz_series_compress(&blocks, text, strlen(text));
-    FILE *f = bytes != NULL ? fopen(path, "we") : NULL;
+    g_autofree char *bytes = NULL;
+    size_t size = 0;
+    FILE *f = bz_compress(text, strlen(text), SIZE_MAX, &bytes, &size) == 0 ? fopen(path, "we") : NULL;
 
     if (f == NULL) {
         return false;
     }
-    bool ok = fwrite(bytes->data, 1, bytes->len, f) == bytes->len;
+    bool ok = fwrite(bytes, 1, size, f) == size;
 
     return fclose(f) == 0 && ok;
 }

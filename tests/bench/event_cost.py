@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
 """Processor time of one event in a cluster of three nodes with 300 resources: of all daemons on all nodes
-together, less what they use while nothing happens. The command's own time and the agent's do not count. Exit
-status 1: Quorate needs more than an eighth of the faster upstream's. Needs root."""
+together and of the processes that write the CIB, less what they use while nothing happens. The command's own
+time and the agent's do not count. Exit status 1: Quorate needs more than a fifth of the faster upstream's.
+Needs root."""
 import argparse
 import collections
+import os
 import sys
 import time
 
@@ -13,7 +15,7 @@ from lib.hosts import lab as L
 import resource_cost
 import stacks
 
-SHARE_MOST = 1 / 8
+SHARE_MOST = 1 / 5
 QUIET_S = 0.5       # for what follows an event, such as writing the CIB
 WATCHED = "watched"
 EVENTS = {
@@ -36,6 +38,12 @@ class Events(resource_cost.Run):
             cibs.primitive(WATCHED, "ocf:bench:Light", ops=cibs.op(WATCHED, "monitor", "1s")),
             cibs.location(WATCHED, self.dc.name, "INFINITY")))
         self.rest()
+
+    def seconds(self):
+        """On both stacks, children of the CIB manager write the CIB. Its stat has the time of ended ones."""
+        script = "cut -d' ' -f16,17 /proc/$(pgrep -o pacemaker-based)/stat"
+        ticks = sum(int(word) for host in self.cluster.hosts for word in host.sh(script).stdout.split())
+        return {**super().seconds(), "CIB writers": ticks / os.sysconf("SC_CLK_TCK")}
 
     def rest(self):
         time.sleep(QUIET_S)

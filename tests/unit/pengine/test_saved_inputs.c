@@ -1,7 +1,6 @@
 /* The scheduler's saved inputs reach the disk, and saving one never waits for that. */
 #include "config.h"
 
-#include <bzlib.h>
 #include <glib.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -12,8 +11,8 @@
 
 #include <cmocka.h>
 
+#include "pacemaker/common/xml/input.h"
 #include "pacemaker/common/xml/xml.h"
-#include "pengine/daemon/bz_series.h"
 #include "pengine/daemon/saved_inputs.h"
 
 #define PATIENCE_US (60 * G_TIME_SPAN_SECOND)
@@ -93,30 +92,22 @@ static void a_series_starts_again_at_its_limit(void **state)
     assert_string_equal(number, "0");
 }
 
-/* libbz2 reads only the first stream, as do the tools of upstream. */
-static void each_of_a_series_is_one_stream(void **state)
+static void a_saved_input_opens(void **state)
 {
-    g_autoptr(GHashTable) blocks = NULL;
-    g_autoptr(GString) text = g_string_new(NULL);
+    save();
+    expect_synced_input("pe-input-0.bz2");
+    g_autofree char *text = input_read_file("pe-input-0.bz2");
 
-    (void)state;
-    for (unsigned round = 0; round < 40; round++) {
-        g_autoptr(GByteArray) bytes = bz_series_compress(&blocks, text->str, text->len);
-        unsigned length = (unsigned)text->len + 1;
-        g_autofree char *again = g_malloc(length);
+    assert_string_equal(text, "<cib/>\n");
+}
 
-        assert_int_equal(BZ2_bzBuffToBuffDecompress(again, &length, (char *)bytes->data, bytes->len, 0, 0),
-                         BZ_OK);
-        assert_int_equal(length, text->len);
-        assert_memory_equal(again, text->str, length);
-        g_autoptr(GString) more = g_string_new(NULL);
+/* That release joined separately compressed blocks into one stream. The file has 300 padded lines. */
+static void an_input_of_release_0_5_opens(void **state)
+{
+    g_autofree char *text = input_read_file(SPLICED_INPUT);
+    XML_AUTO xmlNode *cib = xml_parse(text, NULL);
 
-        for (unsigned i = 0; i < (round % 10 == 9 ? 20000 : round * 10 + 1); i++) {
-            g_string_append_printf(more, round % 10 == 9 ? "aaaa%.0ubbbb" : "<line n='%u'/>\n",
-                                   i * (round % 10 != 9));
-        }
-        g_string_insert(text, (gssize)(text->len * (round % 3) / 2), more->str);
-    }
+    assert_int_equal(xmlChildElementCount(cib), 300);
 }
 
 int main(void)
@@ -126,7 +117,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(inputs_are_synced_while_the_scheduler_goes_on),
         cmocka_unit_test(a_series_starts_again_at_its_limit),
-        cmocka_unit_test(each_of_a_series_is_one_stream),
+        cmocka_unit_test(a_saved_input_opens),
+        cmocka_unit_test(an_input_of_release_0_5_opens),
     };
     g_autofree char *folder = g_dir_make_tmp("saved-inputs-XXXXXX", NULL);
 
