@@ -4,6 +4,10 @@
 
 #define MARKER (-100000000)      /* a node preferred by nobody, but not forbidden (nonneg) */
 #define FEW_NODES 64u            /* whose entries are kept on the stack */
+#define LONG_WALKS_MAX 10u       /* of one decision that meet a limit */
+#define SHORT_WALK_STEPS 10000u  /* the limit for the walks after them */
+
+_Static_assert(PE_MAX_MEMBERS < PE_MAX_CHAIN, "a group is a chain of colocations");
 
 /* Entries of some nodes in a row: of a whole table, or of one node. */
 struct span {
@@ -147,23 +151,32 @@ static void match(pe_sched *s, struct span *w, const pe_rsc *r, const struct ste
 
 /* ---- the walk ---- */
 
-/* Ways along colocations may be very long, and where they part and join again very many. */
+/* Ways along colocations may be very long, and where they part and join again very many: 2^n among n
+ * resources that are all kept apart. What a step adds depends on the steps before it, so no result can be
+ * used again, and the walk has to end somewhere. That only leaves out preferences of distant resources. Each
+ * colocation is still enforced when its dependent is assigned, so the configuration is valid. */
 static bool may_go_on(pe_sched *s, const pe_rsc *r)
 {
     struct pe_private *p = s->priv;
+    unsigned steps = p->chains_cut < LONG_WALKS_MAX ? PE_MAX_CHAIN_STEPS : SHORT_WALK_STEPS;
 
     if (p->chain_depth == 0) {
         p->chain_steps = 0;
+        p->chain_cut = false;
     }
-    if (p->chain_depth < PE_MAX_CHAIN && p->chain_steps < PE_MAX_CHAIN_STEPS) {
+    if (p->chain_depth < PE_MAX_CHAIN && p->chain_steps < steps) {
         p->chain_steps++;
         return true;
     }
-    if (!p->chain_told) {
-        pe_config_error(s, __func__, "Colocations are followed only as far as %s: more than %u resources "
-                        "depend on one another, or they do in more than %u ways", r->id, PE_MAX_CHAIN,
-                        PE_MAX_CHAIN_STEPS);
-        p->chain_told = true;
+    if (p->chains_cut == 0) {
+        pe_message(s, PE_WARNING, __func__, "Colocations are followed only as far as %s: more than %u "
+                   "resources depend on one another, or they do in more than %u ways. All colocations hold, "
+                   "but the preferences of further dependents are not considered", r->id, PE_MAX_CHAIN,
+                   PE_MAX_CHAIN_STEPS);
+    }
+    if (!p->chain_cut) {
+        p->chain_cut = true;
+        p->chains_cut++;
     }
     return false;
 }

@@ -23,7 +23,7 @@
 /* pairs of members that one resource set, or two, may be ordered or colocated in */
 #define PE_MAX_PAIRS 1000000u
 #define PE_MAX_MEMBERS 3000u         /* members of one group */
-#define PE_MAX_CHAIN 2000u           /* resources in a row that colocations carry scores along */
+#define PE_MAX_CHAIN 4000u           /* resources in a row that colocations carry scores along */
 #define PE_MAX_CHAIN_STEPS 500000u   /* resources on all ways that colocations lead from one resource */
 #define PE_MAX_BUNDLE_DEPTH 200       /* bundles that lead to one another by colocation */
 #define PE_MAX_DEPTH 32              /* nesting of resources; recursion over colocations */
@@ -166,7 +166,8 @@ struct pe_private {
     xmlNode **virtual_conns;                 /* implicit connections to unpack, in order; NULL-terminated */
     uint32_t depth;
     uint32_t chain_depth, chain_steps;       /* where the walk along colocations is */
-    bool chain_told;                         /* that one was cut off */
+    bool chain_cut;                          /* that walk has met a limit */
+    unsigned chains_cut;                     /* how many walks have */
     int track;
     const char *last_interval;               /* text of the last interval that was not 0 */
     bool transient_mode;

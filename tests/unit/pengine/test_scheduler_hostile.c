@@ -380,7 +380,7 @@ static void many_ways_to_a_migration(void **state)
  * and it is said where they end. */
 static void a_chain_beyond_the_limit(void **state)
 {
-    enum { N = 2100 };
+    enum { N = 4010 };
     GString *text = g_string_new(HEAD);
 
     (void)state;
