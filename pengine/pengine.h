@@ -76,6 +76,7 @@ struct pe_node {
     enum pe_discover discover;
     bool online, standby, standby_onfail, pending, unclean, unseen, shutdown, expected_up, is_dc, maintenance;
     bool never_quorate;             /* came to this part of the cluster when it had no quorum */
+    bool lacks_changes;             /* of the configuration, which are not on a majority of the disks */
     bool never_met;                 /* no DC knows whether it is meant to be up */
     bool in_use;                    /* remote: was connected, and not given up in order since */
     bool use_unknown;               /* ... or nobody knows: the cluster has started anew */
@@ -566,8 +567,6 @@ pe_rsc *pe_node_container(const pe_node *n);
 bool pe_is_bundle_node(const pe_node *n);
 int pe_node_health_score(const pe_sched *s, const pe_node *n);    /* what it adds to locations */
 int pe_node_health(const pe_sched *s, const pe_node *n);          /* -1 red, 0 yellow, 1 green */
-/* The configuration has changes that are not on a majority of the disks, and not on this node's. */
-bool pe_node_lacks_changes(const pe_sched *s, const pe_node *n);
 pe_rsc *pe_top(const pe_rsc *r);            /* outermost ancestor below any bundle */
 pe_rsc *pe_outer(const pe_rsc *r);          /* outermost ancestor, bundles included */
 bool pe_bundled(const pe_rsc *r);

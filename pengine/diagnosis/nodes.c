@@ -178,7 +178,7 @@ void why_unhealthy(struct inquiry *q, const pe_node *n)
 
 void why_not_durable(struct inquiry *q, const pe_node *n)
 {
-    if (pe_node_lacks_changes(q->s, n)) {
+    if (n->lacks_changes) {
         tell(q, (struct clause){
                     CAUSE_CIB_UNREPLICATED, .node = n,
                     .says = "lacks changes of the configuration that are not on a majority of the disks",

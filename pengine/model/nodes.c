@@ -294,19 +294,3 @@ int pe_node_health(const pe_sched *s, const pe_node *n)
     }
     return result;
 }
-
-bool pe_node_lacks_changes(const pe_sched *s, const pe_node *n)
-{
-    size_t length = strlen(n->name);
-
-    xml_foreach(state, n->conn == NULL ? xml_first(s->cib, "status") : NULL, "node_state") {
-        const char *at = xml_get(xml_first(state, "cib_unreplicated"), "nodes");
-
-        for (; at != NULL && *at != '\0'; at += strcspn(at, ", "), at += strspn(at, ", ")) {
-            if (strcspn(at, ", ") == length && strncmp(at, n->name, length) == 0) {
-                return true;
-            }
-        }
-    }
-    return false;
-}

@@ -28,7 +28,10 @@ bool pe_sim_node_event(const pe_sched *model, xmlNode *cib, const char *node, en
     if (n == NULL && !add_nodes && sim_find_node_state(cib, node) == NULL) {
         return false;
     }
-    state = sim_touch_node(cib, n != NULL ? n->name : node, n != NULL ? n->id : node, add_nodes);
+    struct sim_index *index = sim_index_new();
+
+    state = sim_touch_node(index, cib, n != NULL ? n->name : node, n != NULL ? n->id : node, add_nodes);
+    sim_index_free(index);
     if (what == PE_NODE_DOWN) {
         sim_node_lost(state);
         xml_set(state, "crm-debug-origin", "crm_simulate");
@@ -46,7 +49,7 @@ static void set_attribute(const struct sim_entry *e, const char *name, const cha
                           pe_attribute_fn attribute, void *arg)
 {
     const char *node_id = e->node_id;
-    xmlNode *state = sim_touch_node(e->cib, e->node, node_id, e->add_nodes);
+    xmlNode *state = sim_touch_node(e->index, e->cib, e->node, node_id, e->add_nodes);
     xmlNode *transient = xml_first(state, "transient_attributes"), *set, *pair;
     const char *prefix = transient != NULL ? "" : "status-";    /* an element that is there lends its id */
 

@@ -16,33 +16,36 @@ const xmlNode *sim_find_node_state(xmlNode *cib, const char *node)
     return xml_find(xml_first(cib, "status"), "node_state", "uname", node);
 }
 
-static xmlNode *node_state(xmlNode *cib, const char *node, const char *id)
+static xmlNode *node_state(struct sim_index *index, xmlNode *cib, const char *node, const char *id)
 {
     xmlNode *status = xml_first(cib, "status"), *state;
 
     if (status == NULL) {
         status = xml_add(cib, "status");
     }
-    state = xml_find(status, "node_state", "uname", node);
+    state = sim_index_node(index, status, "node_state", node);
     if (state == NULL) {
         state = xml_add(status, "node_state");
         xml_set(state, "id", id != NULL ? id : node);
         xml_set(state, "uname", node);
+        sim_index_node_added(index, state);
     }
     return state;
 }
 
-xmlNode *sim_touch_node(xmlNode *cib, const char *node, const char *id, bool add_nodes)
+xmlNode *sim_touch_node(struct sim_index *index, xmlNode *cib, const char *node, const char *id,
+                        bool add_nodes)
 {
     xmlNode *nodes = xml_first(xml_first(cib, "configuration"), "nodes");
 
-    if (add_nodes && xml_find(nodes, "node", "uname", node) == NULL) {
+    if (add_nodes && nodes != NULL && sim_index_node(index, nodes, "node", node) == NULL) {
         xmlNode *added = xml_add(nodes, "node");
 
         xml_set(added, "id", node);
         xml_set(added, "uname", node);
+        sim_index_node_added(index, added);
     }
-    return node_state(cib, node, id);
+    return node_state(index, cib, node, id);
 }
 
 /* Its own claims are released, and the migrations from there have ended. */
@@ -113,7 +116,8 @@ static void merge_duplicates(struct sim_index *index, xmlNode *list)
 static xmlNode *history_of(const struct sim_entry *e, bool *duplicated)
 {
     static const char *const attrs[] = {"class", "provider", "type"};
-    xmlNode *state = sim_touch_node(e->cib, e->node, e->routed ? e->node : e->node_id, e->add_nodes);
+    const char *node_id = e->routed ? e->node : e->node_id;
+    xmlNode *state = sim_touch_node(e->index, e->cib, e->node, node_id, e->add_nodes);
     xmlNode *lrm = child_of(state, "lrm"), *list, *rsc;
     const struct sim_found *found;
 

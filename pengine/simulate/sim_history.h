@@ -27,7 +27,8 @@ void sim_add_history(const struct sim_entry *e);
 void sim_count_failure(const struct sim_entry *e, pe_attribute_fn attribute, void *arg);
 void sim_node_lost(xmlNode *state);
 /* The node_state of a node that something happens to: created when missing, with add_nodes the node too. */
-xmlNode *sim_touch_node(xmlNode *cib, const char *node, const char *id, bool add_nodes);
+xmlNode *sim_touch_node(struct sim_index *index, xmlNode *cib, const char *node, const char *id,
+                        bool add_nodes);
 const xmlNode *sim_find_node_state(xmlNode *cib, const char *node);
 
 #endif

@@ -1,4 +1,4 @@
-/* Index of resource histories by list and id (sim_index.h). */
+/* Index of resource histories by list and id, and of nodes by name (sim_index.h). */
 #include "pengine/simulate/sim_index.h"
 
 #include <glib.h>
@@ -12,6 +12,7 @@ struct list {
 
 struct sim_index {
     GHashTable *lists;              /* lrm_resources -> struct list */
+    GHashTable *nodes;              /* the section nodes or status -> uname -> element */
 };
 
 static void free_list(void *arg)
@@ -27,12 +28,14 @@ struct sim_index *sim_index_new(void)
     struct sim_index *index = g_new(struct sim_index, 1);
 
     index->lists = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, free_list);
+    index->nodes = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_hash_table_unref);
     return index;
 }
 
 void sim_index_free(struct sim_index *index)
 {
     g_hash_table_destroy(index->lists);
+    g_hash_table_destroy(index->nodes);
     g_free(index);
 }
 
@@ -85,6 +88,30 @@ void sim_index_added(struct sim_index *index, xmlNode *list, xmlNode *rsc)
 
     if (l != NULL) {
         add(l, rsc);
+    }
+}
+
+xmlNode *sim_index_node(struct sim_index *index, xmlNode *parent, const char *element, const char *uname)
+{
+    GHashTable *names = g_hash_table_lookup(index->nodes, parent);
+
+    if (names == NULL) {
+        names = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+        g_hash_table_insert(index->nodes, parent, names);
+        xml_foreach(node, parent, element) {
+            sim_index_node_added(index, node);
+        }
+    }
+    return g_hash_table_lookup(names, uname);
+}
+
+void sim_index_node_added(struct sim_index *index, xmlNode *node)
+{
+    GHashTable *names = g_hash_table_lookup(index->nodes, node->parent);
+    const char *uname = xml_get(node, "uname");
+
+    if (names != NULL && uname != NULL && !g_hash_table_contains(names, uname)) {
+        g_hash_table_insert(names, g_strdup(uname), node);
     }
 }
 

@@ -1,4 +1,4 @@
-/* Where the simulation finds the history of a resource in a list of thousands. */
+/* Where the simulation finds the state of a node, or the history of a resource, in a list of thousands. */
 #ifndef PE_SIM_INDEX_H
 #define PE_SIM_INDEX_H
 
@@ -21,7 +21,10 @@ const struct sim_found *sim_index_find(struct sim_index *index, xmlNode *list, c
 bool sim_index_has_duplicates(struct sim_index *index, xmlNode *list);
 /* The list got this element as its last. */
 void sim_index_added(struct sim_index *index, xmlNode *list, xmlNode *rsc);
-/* Lists were removed: forgets all. */
+/* The first child of parent with that element name and uname, or NULL. */
+xmlNode *sim_index_node(struct sim_index *index, xmlNode *parent, const char *element, const char *uname);
+void sim_index_node_added(struct sim_index *index, xmlNode *node);
+/* Lists of histories were removed: forgets all of them. */
 void sim_index_forget(struct sim_index *index);
 
 #endif

@@ -163,7 +163,7 @@ static void pretend_failure(const struct run *run, const xmlNode *action, const 
 
 static xmlNode *history_on(const struct run *run, const char *node, const char *rsc)
 {
-    const xmlNode *state = xml_find(xml_first(run->sim->cib, "status"), "node_state", "uname", node);
+    const xmlNode *state = sim_index_node(run->index, xml_first(run->sim->cib, "status"), "node_state", node);
 
     return xml_find(xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource", "id", rsc);
 }
@@ -250,7 +250,7 @@ static bool resource_action(struct run *run, xmlNode *action)
 
 static void record_fencing(struct run *run, const xmlNode *action, const char *node)
 {
-    xmlNode *state = sim_touch_node(run->sim->cib, node, xml_get(action, "on_node_uuid"),
+    xmlNode *state = sim_touch_node(run->index, run->sim->cib, node, xml_get(action, "on_node_uuid"),
                                     run->sim->add_nodes);
 
     sim_node_lost(state);

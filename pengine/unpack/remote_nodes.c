@@ -119,7 +119,8 @@ static void add_virtual(pe_sched *s, xmlNode *xml, uint32_t *n, uint32_t *cap)
     s->priv->virtual_conns[*n] = NULL;
 }
 
-static void unpack_guest(pe_sched *s, xmlNode *primitive, uint32_t *n, uint32_t *cap)
+/* ids: those of the top-level resources */
+static void unpack_guest(pe_sched *s, xmlNode *primitive, GHashTable *ids, uint32_t *n, uint32_t *cap)
 {
     struct guest g;
     xmlNode *connection;
@@ -128,7 +129,7 @@ static void unpack_guest(pe_sched *s, xmlNode *primitive, uint32_t *n, uint32_t 
     if (g.name == NULL || *g.name == '\0' || xml_id(primitive) == NULL) {
         return;
     }
-    if (xml_find(s->priv->resources, NULL, "id", g.name) != NULL) {
+    if (g_hash_table_contains(ids, g.name)) {
         return;
     }
     connection = pe_make_connection_xml(s, g.name, xml_id(primitive), g.migrate, g.managed, g.timeout,
@@ -139,16 +140,22 @@ static void unpack_guest(pe_sched *s, xmlNode *primitive, uint32_t *n, uint32_t 
 
 void pe_unpack_remote_nodes(pe_sched *s)
 {
+    g_autoptr(GHashTable) ids = g_hash_table_new(g_str_hash, g_str_equal);
     uint32_t n = 0, cap = 0;
 
+    xml_foreach(xml, s->priv->resources, NULL) {
+        if (xml_id(xml) != NULL) {
+            g_hash_table_add(ids, (char *)xml_id(xml));
+        }
+    }
     xml_foreach(xml, s->priv->resources, NULL) {
         if (pe_is_connection_xml(xml)) {       /* a template of connections makes a node of its name, too */
             need_node(s, xml_id(xml));
         } else if (xml_is(xml, "primitive")) {
-            unpack_guest(s, xml, &n, &cap);
+            unpack_guest(s, xml, ids, &n, &cap);
         } else if (xml_is(xml, "group")) {
             xml_foreach(member, xml, "primitive") {
-                unpack_guest(s, member, &n, &cap);
+                unpack_guest(s, member, ids, &n, &cap);
             }
         }
     }

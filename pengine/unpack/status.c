@@ -417,6 +417,20 @@ static bool may_be_split(const pe_sched *s)
     return false;
 }
 
+static void unpack_unreplicated(pe_sched *s, const xmlNode *state)
+{
+    const char *list = xml_get(xml_first(state, "cib_unreplicated"), "nodes");
+    g_auto(GStrv) names = g_strsplit_set(list != NULL ? list : "", ", ", -1);
+
+    for (char **name = names; *name != NULL; name++) {
+        pe_node *n = pe_node_by_name(s, *name);
+
+        if (n != NULL) {
+            n->lacks_changes = n->conn == NULL;
+        }
+    }
+}
+
 void pe_unpack_status(pe_sched *s)
 {
     xml_foreach(child, s->priv->status, NULL) {
@@ -424,6 +438,7 @@ void pe_unpack_status(pe_sched *s)
             unpack_tickets(s, child);
         } else if (xml_is(child, "node_state")) {
             first_pass(s, child);
+            unpack_unreplicated(s, child);
         }
     }
     s->may_be_split = may_be_split(s);

@@ -60,9 +60,9 @@ const xmlNode *sbd_record_pair(xmlNode *cib, const char *node)
     return pair_of(cib_node_entry(cib, node));
 }
 
-long long sbd_recorded(xmlNode *cib, const char *node)
+static long long sbd_of(const xmlNode *entry)
 {
-    const char *value = xml_get(sbd_record_pair(cib, node), "value");
+    const char *value = xml_get(pair_of(entry), "value");
     long long ms = msec_parse(value);
 
     if (same_word(value, "none")) {
@@ -72,6 +72,11 @@ long long sbd_recorded(xmlNode *cib, const char *node)
         return SBD_ASSUMED;
     }
     return ms > 0 ? ms : SBD_UNKNOWN;
+}
+
+long long sbd_recorded(xmlNode *cib, const char *node)
+{
+    return sbd_of(cib_node_entry(cib, node));
 }
 
 static char *sbd_text(long long sbd)
@@ -190,18 +195,23 @@ bool self_fencing_expected(xmlNode *cib, const char *node, struct iso_now now)
 
 /* ---- who can be counted on ---- */
 
-/* The names of the remote nodes that are machines: guests are fenced by stopping their containers. */
-static GPtrArray *remote_nodes(xmlNode *cib)
+/* Guests are none: they are fenced by stopping their containers. */
+static bool is_machine(xmlNode *cib, const xmlNode *entry)
 {
-    GPtrArray *names = g_ptr_array_new_with_free_func(g_free);
-    xpath_result_t *found = xpath_eval(
-        cib, "configuration/resources//primitive[@provider='pacemaker'][@type='remote'][@id]", NULL);
+    const char *name = xml_get(entry, "uname");
 
-    for (size_t i = 0; found != NULL && i < xpath_count(found); i++) {
-        g_ptr_array_add(names, g_strdup(xml_id(xpath_get(found, i))));
+    if (!same_word(xml_get(entry, "type"), "remote")) {
+        return name != NULL;
     }
-    xpath_free(found);
-    return names;
+    xpath_result_t *connections = xpath_eval(
+        cib, "configuration/resources//primitive[@provider='pacemaker'][@type='remote'][@id]", NULL);
+    bool found = false;
+
+    for (size_t i = 0; i < xpath_count(connections) && !found; i++) {
+        found = same_word(xml_id(xpath_get(connections, i)), name);
+    }
+    xpath_free(connections);
+    return found;
 }
 
 /* The wait for an sbd that is slower than the option: twice its timeout, as is usual for the option itself,
@@ -259,12 +269,6 @@ char *self_fencing_problem(const char *node, long long sbd, long long timeout_ms
                            node);
 }
 
-static bool add_name(xmlNode *cib, const char *node, void *names)
-{
-    g_ptr_array_add(names, g_strdup(node));
-    return false;
-}
-
 static GPtrArray *unsuitable_records(xmlNode *cib, struct iso_now now, bool counted_on)
 {
     GPtrArray *problems = g_ptr_array_new_with_free_func(g_free);
@@ -273,15 +277,11 @@ static GPtrArray *unsuitable_records(xmlNode *cib, struct iso_now now, bool coun
     if (timeout_ms == 0) {
         return problems;
     }
-    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    xml_foreach(entry, cib_section(cib, "nodes"), "node") {
+        const char *node = xml_get(entry, "uname");
+        long long sbd = sbd_of(entry);
 
-    any_cluster_node(cib, add_name, names);
-    g_ptr_array_extend_and_steal(names, remote_nodes(cib));
-    for (guint i = 0; i < names->len; i++) {
-        const char *node = g_ptr_array_index(names, i);
-        long long sbd = sbd_recorded(cib, node);
-
-        if (!sbd_suits(sbd, timeout_ms) && self_fencing_counts_on(cib, node) == counted_on &&
+        if (!sbd_suits(sbd, timeout_ms) && counts_on(sbd) == counted_on && is_machine(cib, entry) &&
             self_fencing_expected(cib, node, now)) {
             g_ptr_array_add(problems, self_fencing_problem(node, sbd, timeout_ms));
         }

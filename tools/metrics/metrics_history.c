@@ -91,7 +91,7 @@ static void collect_unreplicated(metrics_t *m, const pe_sched *s)
 
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         if (s->nodes.v[i]->conn == NULL) {
-            metric_set(m, &lacks, pe_node_lacks_changes(s, s->nodes.v[i]), "node", s->nodes.v[i]->name, NULL);
+            metric_set(m, &lacks, s->nodes.v[i]->lacks_changes, "node", s->nodes.v[i]->name, NULL);
         }
     }
 }

@@ -250,7 +250,7 @@ static void summary_unreplicated(const struct status_view *v)
     g_autoptr(GString) names = g_string_new(NULL);
 
     for (uint32_t i = 0; i < v->s->nodes.n; i++) {
-        if (pe_node_lacks_changes(v->s, v->s->nodes.v[i])) {
+        if (v->s->nodes.v[i]->lacks_changes) {
             g_string_append_printf(names, "%s%s", names->len > 0 ? ", " : "", v->s->nodes.v[i]->name);
         }
     }
