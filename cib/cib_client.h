@@ -128,6 +128,10 @@ int cib_send(cib_t *cib, const char *op, const char *host, const char *section, 
 void cib_cancel_all(cib_t *cib);
 unsigned cib_pending(const cib_t *cib);             /* asynchronous calls waiting for a reply */
 
+/* For a command that only reads: its next query of the whole CIB is its last call. A file then hands over its
+ * tree in the place of a copy, which ends the connection. */
+void cib_read_once(cib_t *cib);
+
 /* Frequent calls; blocking. */
 int cib_query(cib_t *cib, const char *section, uint32_t options, xmlNode **output);
 int cib_modify(cib_t *cib, const char *section, const xmlNode *data, uint32_t options);

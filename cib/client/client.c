@@ -414,6 +414,11 @@ unsigned cib_pending(const cib_t *cib)
     return g_hash_table_size(cib->pending);
 }
 
+void cib_read_once(cib_t *cib)
+{
+    cib->read_once = true;
+}
+
 int cib_query(cib_t *cib, const char *section, uint32_t options, xmlNode **output)
 {
     return cib_call(cib, CIB_OP_QUERY, NULL, section, NULL, options, 0, output);

@@ -13,6 +13,7 @@
 #include <unistd.h>
 #include <glib/gstdio.h>
 #include "cib/schema/schema.h"
+#include "cib/document/acl.h"
 #include "cib/document/store.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/xml/input.h"
@@ -230,8 +231,10 @@ static int write_plain(const char *path, const xmlNode *tree)
     return rc;
 }
 
+/* Most commands exit next, so the tree is freed only when another file is closed. */
 int file_disconnect(cib_t *cib)
 {
+    static xmlNode *closed;
     int rc = 0;
 
     if (cib->changed && store_is_live(cib->path)) {
@@ -240,8 +243,8 @@ int file_disconnect(cib_t *cib)
         rc = write_plain(cib->path, cib->tree);
     }
     cib->changed = false;
-    xml_free(cib->tree);
-    cib->tree = NULL;
+    xml_free(closed);
+    closed = g_steal_pointer(&cib->tree);
     return rc;
 }
 
@@ -290,6 +293,12 @@ static void print_numbered(const xmlNode *tree)
     free(text);
 }
 
+static bool reads_all(const cib_t *cib, const struct cib_call_args *args)
+{
+    return strcmp(args->op, CIB_OP_QUERY) == 0 && args->section == NULL &&
+           (args->options & (CIB_OPT_XPATH | CIB_OPT_NO_CHILDREN)) == 0 && !acl_applies(cib->tree, cib->user);
+}
+
 int file_call(cib_t *cib, const struct cib_call_args *args, xmlNode **output)
 {
     struct cib_change change = {
@@ -304,6 +313,10 @@ int file_call(cib_t *cib, const struct cib_call_args *args, xmlNode **output)
 
     if (!supported(args->op)) {
         return -EPROTONOSUPPORT;
+    }
+    if (cib->read_once && !cib->changed && reads_all(cib, args)) {
+        *output = g_steal_pointer(&cib->tree);
+        return cib_disconnect(cib);
     }
     cib_perform(&cib->env, &change, cib->tree, &result);
     if (result.rc == -PCMK_ERR_SCHEMA_VALIDATION && result.output != NULL) {

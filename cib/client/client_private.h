@@ -51,7 +51,7 @@ struct cib {
     /* file */
     char *path;
     xmlNode *tree;
-    bool changed;
+    bool changed, read_once;
     struct cib_env env;
 
     /* daemon */

@@ -1,7 +1,10 @@
 #!/usr/bin/env python3
 """Processor time and memory of the commands on a CIB of seven nodes, for 1,000 and 10,000 resources, with
 upstream's where it has the command. Exit status 1: the diagnosis costs more than four times crm_mon -1, or a
-command of Quorate grows by more than 1.3 times the number of resources."""
+command of Quorate grows by more than 1.3 times the number of resources.
+
+With --agents, which needs root: the commands that agents call, in a running cluster. Exit status 1: with a
+CIB of 1 MB one costs more than 1.5 times as much as with a small one, or more than upstream's."""
 import argparse
 import collections
 import glob
@@ -14,6 +17,8 @@ import tempfile
 
 from lib import cibs, tree, upstream
 from lib.sched import large
+
+import agent_commands
 
 NODES = ["node%d" % n for n in range(1, 8)]
 DIAGNOSIS_MOST, GROWTH_MOST = 4, 1.3
@@ -102,7 +107,10 @@ def main():
     ap.add_argument("--upstream", nargs="*", default=["bookworm", "trixie"], metavar="RELEASE")
     ap.add_argument("--limit", type=int, default=15, help="processor seconds for a command of upstream")
     ap.add_argument("--only", metavar="REGEX", help="the commands with such a name")
+    ap.add_argument("--agents", action="store_true")
     args = ap.parse_args()
+    if args.agents:
+        return 0 if agent_commands.compare(args.build, args.upstream) else 1
     ours = dict(os.environ, PATH=args.build + "/usr/sbin:" + os.environ["PATH"],
                 LD_LIBRARY_PATH=":".join(glob.glob(args.build + "/usr/lib/*-linux-*")),
                 PCMK_schema_directory=args.build + "/usr/share/pacemaker")
@@ -119,4 +127,5 @@ def main():
     return 0 if holds else 1
 
 
-sys.exit(main())
+if __name__ == "__main__":
+    sys.exit(main())

@@ -11,6 +11,7 @@ xmlNode *source_live_cib(const char *program, int *rc)
 
     *rc = cib_connect(cib, program, CIB_CHANNEL_RW);
     if (*rc == 0) {
+        cib_read_once(cib);
         *rc = cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &xml);
     }
     cib_free(cib);

@@ -13,6 +13,7 @@
 #include "cib/cib_client.h"
 #include "cib/schema/schema.h"
 #include "cib/document/version.h"
+#include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/xml/input.h"
 #include "pacemaker/common/output/output.h"
@@ -455,7 +456,7 @@ static void print_upgrade_warnings(cib_t *cib, const struct settings *settings, 
 
 static crm_exit_t call(cib_t *cib, const struct settings *settings, xmlNode *input)
 {
-    XML_AUTO xmlNode *output = NULL;
+    xmlNode *output = NULL;
     int rc;
 
     bool show_access = settings->access != ACCESS_NONE && strcmp(settings->op, CIB_OP_QUERY) == 0;
@@ -470,8 +471,12 @@ static crm_exit_t call(cib_t *cib, const struct settings *settings, xmlNode *inp
     }
     XML_AUTO xmlNode *before = strcmp(settings->op, CIB_OP_UPGRADE) == 0 ? query_all(cib, settings, 0) : NULL;
 
+    if (strcmp(settings->op, CIB_OP_QUERY) == 0) {
+        cib_read_once(cib);
+    }
     rc = cib_call(cib, settings->op, settings->host, settings->section, input, settings->options,
                   settings->timeout, &output);
+    keep_until_exit(output);
     if (before != NULL && (rc == 0 || rc == -PCMK_ERR_SCHEMA_VALIDATION)) {
         print_upgrade_warnings(cib, settings, before);
     }

@@ -204,54 +204,46 @@ static bool same_name(const xmlNode *node, const char *attr, const char *name)
     return value != NULL && strcasecmp(value, name) == 0;
 }
 
-/* Is there a resource that makes name a remote or guest node? */
-static bool is_remote_resource(const xmlNode *node, const char *name)
+/* The first element at path whose attribute attr is the node's name in any case, without its children. Agents
+ * run this command in each monitor, so it fetches no more. */
+static int query_named(const struct target *target, const char *path, const char *attr, xmlNode **found)
 {
-    xml_foreach(child, node, NULL) {
-        if (xml_is(child, "primitive") && same_name(child, "id", name) && same_name(child, "type", "remote")
-            && same_name(child, "provider", "pacemaker")) {
-            return true;
-        }
-        if (xml_is(child, "nvpair") && same_name(child, "name", "remote-node")
-            && same_name(child, "value", name)) {
-            return true;
-        }
-        if (is_remote_resource(child, name)) {
-            return true;
-        }
+    g_autofree char *name = g_ascii_strdown(target->node_name, -1);
+    char quote = strchr(name, '\'') != NULL ? '"' : '\'';
+    g_autofree char *xpath = g_strdup_printf("(%s[translate(@%s,'" G_CSET_A_2_Z "','" G_CSET_a_2_z
+                                             "')=%c%s%c])[1]", path, attr, quote, name, quote);
+
+    if (strchr(name, quote) != NULL) {
+        return -ENXIO;
     }
-    return false;
+    return cib_query(target->cib, xpath, CIB_OPT_XPATH | CIB_OPT_NO_CHILDREN | CIB_OPT_SCOPE_LOCAL, found);
 }
 
 /* The node's id from its name. */
 static int find_node(struct target *target)
 {
-    XML_AUTO xmlNode *cib = NULL;
-    int rc = cib_query(target->cib, NULL, CIB_OPT_SCOPE_LOCAL, &cib);
-    const xmlNode *configuration = xml_first(cib, "configuration");
+    static const struct {
+        const char *path, *attr;
+        bool remote;
+    } places[] = {
+        {"/cib/configuration/nodes/node", "uname", false},
+        {"/cib/status/node_state[@remote_node='true']", "uname", true},
+        {"/cib/configuration/resources//primitive[@provider='pacemaker'][@type='remote']", "id", true},
+        {"/cib/configuration/resources//nvpair[@name='remote-node']", "value", true},
+        {"/cib/status/node_state", "uname", false},
+    };
+    XML_AUTO xmlNode *found = NULL;
+    int rc = -ENXIO;
 
+    for (size_t i = 0; i < G_N_ELEMENTS(places) && rc == -ENXIO; i++) {
+        rc = query_named(target, places[i].path, places[i].attr, &found);
+        target->remote = places[i].remote;
+    }
     if (rc != 0) {
         return rc;
     }
-    xml_foreach(node, xml_first(configuration, "nodes"), "node") {
-        if (same_name(node, "uname", target->node_name)) {
-            target->remote = same_name(node, "type", "remote");
-            target->node_id = g_strdup(target->remote ? target->node_name : xml_id(node));
-            return 0;
-        }
-    }
-    target->remote = is_remote_resource(xml_first(configuration, "resources"), target->node_name);
-    xml_foreach(state, xml_first(cib, "status"), "node_state") {
-        if (target->remote || !same_name(state, "uname", target->node_name)) {
-            continue;
-        }
-        target->remote = xml_get_true(state, "remote_node");
-        target->node_id = g_strdup(xml_id(state));
-    }
-    if (target->remote) {
-        g_free(target->node_id);
-        target->node_id = g_strdup(target->node_name);
-    }
+    target->remote |= same_name(found, "type", "remote") || xml_get_true(found, "remote_node");
+    target->node_id = g_strdup(target->remote ? target->node_name : xml_id(found));
     return target->node_id != NULL ? 0 : -ENXIO;
 }
 

@@ -8,6 +8,7 @@
 #include <glib.h>
 #include "cib/document/compare.h"
 #include "cib/document/patch.h"
+#include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/xml/input.h"
 #include "pacemaker/common/output/output.h"
@@ -139,7 +140,7 @@ static crm_exit_t compare(output_t *out, const xmlNode *original, xmlNode *fresh
 
 static crm_exit_t run(output_t *out)
 {
-    XML_AUTO xmlNode *original = NULL, *other = NULL;
+    xmlNode *original = NULL, *other = NULL;
 
     if (opt.no_version && opt.as_cib) {
         out_err(out, "error: -u/--no-version incompatible with -c/--cib");
@@ -148,11 +149,11 @@ static crm_exit_t run(output_t *out)
     if (opt.no_version && opt.patch_file != NULL) {
         out_err(out, "warning: -u/--no-version ignored with -p/--patch");
     }
-    original = read_document(out, opt.original_file, opt.original_text, "first");
+    original = keep_until_exit(read_document(out, opt.original_file, opt.original_text, "first"));
     if (original != NULL) {
         const char *file = opt.patch_file != NULL ? opt.patch_file : opt.new_file;
 
-        other = read_document(out, file, opt.new_text, "second");
+        other = keep_until_exit(read_document(out, file, opt.new_text, "second"));
     }
     if (other == NULL) {
         return CRM_EX_DATAERR;

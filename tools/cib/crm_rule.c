@@ -8,6 +8,7 @@
 #include <time.h>
 
 #include "cib/schema/schema.h"
+#include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/xml/input.h"
@@ -221,7 +222,7 @@ static crm_exit_t run(output_t *out)
             status = v.status;
         }
     }
-    xml_free(cib);
+    keep_until_exit(cib);
     return status;
 }
 

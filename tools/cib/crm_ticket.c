@@ -10,6 +10,7 @@
 
 #include "cib/cib_client.h"
 #include "cib/schema/schema.h"
+#include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/table_order.h"
@@ -629,7 +630,7 @@ static crm_exit_t run(output_t *out)
             status = fail_rc(&site, rc, "Could not save the CIB");
         }
     }
-    xml_free(site.state);
+    keep_until_exit(site.state);
     cib_free(site.cib);
     return status;
 }

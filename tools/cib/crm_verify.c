@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "cib/schema/schema.h"
+#include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/xml/input.h"
@@ -311,7 +312,7 @@ static crm_exit_t run(output_t *out)
         }
         status = verdict(&c);
     }
-    xml_free(cib);
+    keep_until_exit(cib);
     return status;
 }
 

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <time.h>
 #include "cib/cib_client.h"
+#include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/score.h"
@@ -234,12 +235,14 @@ static unsigned show_nodes(xmlNode *cib, const char *type, const char *path, con
 
 static int list_nodes(void)
 {
-    XML_AUTO xmlNode *document = NULL;
+    xmlNode *document = NULL;
     cib_t *cib = cib_new();
     int rc = cib_connect(cib, program_name(), CIB_CHANNEL_RO);
 
     if (rc == 0) {
+        cib_read_once(cib);
         rc = cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &document);
+        keep_until_exit(document);
     }
     cib_free(cib);
     if (rc < 0 || document == NULL) {

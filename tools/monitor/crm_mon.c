@@ -288,6 +288,7 @@ static crm_exit_t one_shot(void)
     output_t *out;
     int rc = 0;
 
+    cib_read_once(cib);
     if (metrics) {
         fetch();
         return mon_write_metrics(&data, options.args.output_to);
@@ -759,7 +760,6 @@ int main(int argc, char **argv)
     if (status == CRM_EX_OK) {
         status = options.one_shot ? one_shot() : run_loop();
     }
-    forget_data();
     stonith_client_free(fencer);
     stonith_client_free(watcher);
     cib_free(cib);

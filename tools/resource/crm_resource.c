@@ -25,6 +25,8 @@ enum need {
     TAKES_PARAMETERS = 1 << 6,         /* NAME=VALUE words */
     ANY_INSTANCE = 1 << 7,             /* -r may name what all instances of a clone are made of */
     NO_INSTANCE = 1 << 8,              /* -r must not name one instance, as a constraint cannot */
+    ONLY_READS = 1 << 9,               /* it makes no call to the CIB after the first query */
+    READS_CIB = NEED_CIB | ONLY_READS,
 };
 
 struct command {
@@ -37,15 +39,15 @@ struct command {
 };
 
 static const struct command commands[] = {
-    {"list", 'L', res_cmd_list, NEED_CIB, "Print every resource and its state (the default command)", NULL,
+    {"list", 'L', res_cmd_list, READS_CIB, "Print every resource and its state (the default command)", NULL,
      false},
-    {"list-raw", 'l', res_cmd_list_ids, NEED_CIB,
+    {"list-raw", 'l', res_cmd_list_ids, READS_CIB,
      "Print the ID of each primitive and clone instance, one a line", NULL, false},
-    {"list-cts", 'c', res_cmd_list_cts, NEED_CIB | NOT_IN_HELP, NULL, NULL, false},
-    {"list-operations", 'O', res_cmd_operations, NEED_CIB,
+    {"list-cts", 'c', res_cmd_list_cts, READS_CIB | NOT_IN_HELP, NULL, NULL, false},
+    {"list-operations", 'O', res_cmd_operations, READS_CIB,
      "Print the operations recorded since each resource last started; -r and -N narrow the list", NULL,
      false},
-    {"list-all-operations", 'o', res_cmd_all_operations, NEED_CIB,
+    {"list-all-operations", 'o', res_cmd_all_operations, READS_CIB,
      "Like --list-operations, with the earlier ones too", NULL, false},
     {"list-options", 0, res_cmd_list_options, NEED_ARGUMENT,
      "Describe the meta-attributes of a resource (primitive) or the parameters of all devices (fencing)",
@@ -60,25 +62,25 @@ static const struct command commands[] = {
      "Print the providers that have an agent called AGENT", "AGENT", false},
     {"show-metadata", 0, res_cmd_metadata, NEED_ARGUMENT,
      "Print the XML in which an agent, such as ocf:heartbeat:IPaddr2, describes itself", "SPEC", false},
-    {"query-xml", 'q', res_cmd_query, NEED_CIB | NEED_RSC | ANY_INSTANCE,
+    {"query-xml", 'q', res_cmd_query, READS_CIB | NEED_RSC | ANY_INSTANCE,
      "Print the resource's XML, merged with that of its template", NULL, false},
-    {"query-xml-raw", 'w', res_cmd_query_raw, NEED_CIB | NEED_RSC | ANY_INSTANCE,
+    {"query-xml-raw", 'w', res_cmd_query_raw, READS_CIB | NEED_RSC | ANY_INSTANCE,
      "Print the resource's XML as the CIB stores it", NULL, false},
-    {"get-parameter", 'g', res_cmd_get_parameter, NEED_CIB | NEED_RSC | NEED_ARGUMENT | ANY_INSTANCE,
+    {"get-parameter", 'g', res_cmd_get_parameter, READS_CIB | NEED_RSC | NEED_ARGUMENT | ANY_INSTANCE,
      "Print the value of the resource's parameter PARAM; see also --meta, --utilization and --element",
      "PARAM", false},
     {"get-property", 'G', res_cmd_get_property,
-     NEED_CIB | NEED_RSC | NEED_ARGUMENT | NOT_IN_HELP | ANY_INSTANCE, NULL,
+     READS_CIB | NEED_RSC | NEED_ARGUMENT | NOT_IN_HELP | ANY_INSTANCE, NULL,
      "PROPERTY", false},
     {"set-property", 'S', res_cmd_set_property,
      NEED_CIB | NEED_RSC | NEED_ARGUMENT | NOT_IN_HELP | ANY_INSTANCE, NULL,
      "PROPERTY", false},
-    {"locate", 'W', res_cmd_locate, NEED_CIB | NEED_RSC, "Print where the resource is active", NULL, false},
-    {"constraints", 'a', res_cmd_constraints, NEED_CIB | NEED_RSC,
+    {"locate", 'W', res_cmd_locate, READS_CIB | NEED_RSC, "Print where the resource is active", NULL, false},
+    {"constraints", 'a', res_cmd_constraints, READS_CIB | NEED_RSC,
      "Print what places the resource: its locations and colocations", NULL, false},
-    {"stack", 'A', res_cmd_constraints, NEED_CIB | NEED_RSC,
+    {"stack", 'A', res_cmd_constraints, READS_CIB | NEED_RSC,
      "Like --constraints, and follow each colocation to the resources beyond", NULL, false},
-    {"why", 'Y', res_cmd_why, NEED_CIB | NEED_RSC_IF_NAMED,
+    {"why", 'Y', res_cmd_why, READS_CIB | NEED_RSC_IF_NAMED,
      "Explain what keeps resources stopped; -r and -N narrow the answer", NULL, false},
     {"validate", 0, res_cmd_execute, NEED_CIB | NEED_RSC_IF_NAMED | TAKES_PARAMETERS,
      "Have the agent check the parameters, here; LEVEL becomes its OCF_CHECK_LEVEL", "LEVEL", true},
@@ -105,7 +107,7 @@ static const struct command commands[] = {
      "Take the resource out of the configuration; -t must name its element", NULL, false},
     {"fail", 'F', res_cmd_fail, NEED_CIB | NEED_RSC | NEED_NODE,
      "Record a failure of the resource on --node, which the cluster then recovers from", NULL, false},
-    {"digests", 0, res_cmd_digests, NEED_CIB | NEED_RSC | NEED_NODE | TAKES_PARAMETERS,
+    {"digests", 0, res_cmd_digests, READS_CIB | NEED_RSC | NEED_NODE | TAKES_PARAMETERS,
      "Print the digests by which changed parameters of -r on -N are noticed; NAME=VALUE words stand for "
      "parameters that have changed",
      NULL, false},
@@ -302,21 +304,36 @@ static pe_rsc *named_resource(const pe_sched *s, const char *id)
         : first_instance(s->resources.v, s->resources.n, id, any);
 }
 
-int res_refresh(struct res *r)
+static void unpack(struct res *r, xmlNode *doc)
 {
-    xmlNode *doc = NULL;
-    int rc = cib_query(r->cib, NULL, CIB_OPT_SCOPE_LOCAL, &doc);
-
-    if (rc != 0) {
-        return rc;
-    }
     pe_free(r->s);
     xml_free(r->doc);
     r->doc = doc;
     r->s = pe_unpack(&(struct pe_input){.cib = doc, .now = local_time_now()});
     r->rsc = named_resource(r->s, r->o.resource);
     r->node = r->o.node != NULL ? pe_node_by_name(r->s, r->o.node) : NULL;
-    return 0;
+}
+
+int res_refresh(struct res *r)
+{
+    xmlNode *doc = NULL;
+    int rc = cib_query(r->cib, NULL, CIB_OPT_SCOPE_LOCAL, &doc);
+
+    if (rc == 0) {
+        unpack(r, doc);
+    }
+    return rc;
+}
+
+/* False: the command needs the whole CIB. */
+static bool load_excerpt(void)
+{
+    xmlNode *excerpt = command->run == res_cmd_get_parameter ? res_excerpt(&res) : NULL;
+
+    if (excerpt != NULL) {
+        unpack(&res, excerpt);
+    }
+    return res.rsc != NULL;
 }
 
 static crm_exit_t load(void)
@@ -325,7 +342,10 @@ static crm_exit_t load(void)
 
     res.cib = res.o.xml_file != NULL ? cib_new_file(res.o.xml_file) : cib_new();
     rc = cib_connect(res.cib, program_name(), CIB_CHANNEL_RW);
-    if (rc == 0) {
+    if ((command->need & ONLY_READS) != 0) {
+        cib_read_once(res.cib);
+    }
+    if (rc == 0 && !load_excerpt()) {
         rc = res_refresh(&res);
     }
     if (rc != 0) {
@@ -530,8 +550,6 @@ int main(int argc, char **argv)
     }
     output_finish(res.out, status, true);
     output_free(res.out);
-    pe_free(res.s);
-    xml_free(res.doc);
     cib_free(res.cib);
     g_option_context_free(context);
     tool_args_clear(&res.o.args);

@@ -77,6 +77,8 @@ crm_exit_t res_cmd_digests(struct res *r);
 void res_show_checks(struct res *r, const pe_rsc *rsc);
 /* Query the CIB anew and unpack it. */
 int res_refresh(struct res *r);
+/* A CIB with only what decides the parameters of -r, the caller's. NULL: that takes the whole CIB. */
+xmlNode *res_excerpt(const struct res *r);
 /* Keep -r off a node without a word, as --ban does, and undo it. */
 int res_keep_off(struct res *r, const char *node);
 int res_let_back(struct res *r, const char *node);

@@ -10,6 +10,7 @@
 
 #include "cib/cib_client.h"
 #include "cib/schema/schema.h"
+#include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/daemon/local_time.h"
@@ -282,13 +283,6 @@ static bool inject(output_t *out, const pe_sched *model, xmlNode *cib, int64_t n
 /* enum pe_once: each warning of these once, although the cluster is looked at twice */
 static unsigned said;
 
-/* These are not taken apart: the process ends after the run, and freeing a large CIB takes as long as
- * deciding it. Volatile: nothing reads them but who looks for leaks. */
-static volatile struct {
-    xmlNode *cib;
-    pe_sched *decided, *revised;
-} kept;
-
 static const char *score_heading(void)
 {
     return opt.scores && opt.utilization ? "Allocation Scores and Utilization Information" :
@@ -393,7 +387,7 @@ static crm_exit_t simulate(struct sim_print *p, pe_sched *s, xmlNode *cib)
     out_spacer(p->out);
     sim_print_status(p->out, after, status_flags(false), "Revised Cluster Status", opt.attributes,
                      opt.failcounts);
-    kept.revised = after;
+    keep_until_exit(after);
     return complete ? CRM_EX_OK : CRM_EX_ERROR;
 }
 
@@ -430,7 +424,7 @@ static crm_exit_t schedule(struct sim_print *p, pe_sched *s, const struct pe_inp
     if (rc == CRM_EX_OK && opt.simulate) {
         rc = simulate(p, s, input->cib);
     }
-    kept.decided = s;
+    keep_until_exit(s);
     return rc;
 }
 
@@ -531,7 +525,7 @@ static crm_exit_t run(output_t *out)
     if (cib == NULL) {
         return rc;
     }
-    kept.cib = cib;
+    keep_until_exit(cib);
     effective_time(out, cib, !p.quiet, &input.now);
     input.cib = cib;
     model = pe_unpack(&input);
