@@ -6,10 +6,10 @@
 #include <corosync/cmap.h>
 #include <corosync/votequorum.h>
 #include "cib/replication/stamp.h"
+#include "corosync/common/nodes.h"
 #include "pacemaker/common/log.h"
 
 /* Entries looked at in the nodelist. */
-#define NODES_MAX 1024u
 /* So long the nodelist is not read again: exchanges come in bursts. */
 #define FRESH_US (5 * G_TIME_SPAN_SECOND)
 
@@ -61,7 +61,7 @@ static void read_nodelist(unsigned expected)
     rc = cmap_get_string(map, "totem.cluster_name", &name);
     rc = rc == CS_ERR_NOT_EXIST ? CS_OK : rc;
     hash = (uint32_t)stamp_hash(0, name);
-    for (unsigned i = 0; i < NODES_MAX && rc == CS_OK; i++) {
+    for (unsigned i = 0; i < RING_NODES_MAX && rc == CS_OK; i++) {
         char key[CMAP_KEYNAME_MAXLEN + 1];
         uint32_t id = 0, votes = 1;
 

@@ -7,9 +7,10 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include "pacemaker/common/places.h"
 #include "pacemaker/common/xml/xml.h"
 
-#define CIB_DIR LOCALSTATEDIR "/lib/pacemaker/cib"
+#define CIB_DIR PCMK_STATE_DIR "/cib"
 /* Earlier versions kept: numbers 0 .. STORE_BACKUPS - 1 are used in turn. */
 #define STORE_BACKUPS 100
 /* Likewise for configurations that were replaced. */

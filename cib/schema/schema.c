@@ -15,6 +15,7 @@
 #include "cib/schema/schema_transform.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/places.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml_error.h"
 
@@ -69,7 +70,7 @@ const char *schema_remote_directory(void)
 {
     const char *dir = env_option("remote_schema_directory");
 
-    return dir != NULL && *dir != '\0' ? dir : LOCALSTATEDIR "/lib/pacemaker/schemas";
+    return dir != NULL && *dir != '\0' ? dir : PCMK_STATE_DIR "/schemas";
 }
 
 const char *schema_directory(void)

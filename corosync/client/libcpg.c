@@ -157,7 +157,7 @@ static cs_error_t on_confchg(struct cpg_client *cpg, cpg_handle_t handle,
     size_t n_left = event->left_entries;
     size_t n_joined = event->joined_entries;
 
-    if (n > PROTO_NODES_MAX || n_left > PROTO_NODES_MAX || n_joined > PROTO_NODES_MAX ||
+    if (n > RING_NODES_MAX || n_left > RING_NODES_MAX || n_joined > RING_NODES_MAX ||
         !event_has(size, sizeof(*event), n + n_left + n_joined, sizeof(event->entries[0]))) {
         return CS_ERR_LIBRARY;
     }
@@ -334,7 +334,7 @@ cs_error_t cpg_membership_get(cpg_handle_t handle, struct cpg_name *group_name,
     if (error != CS_OK) {
         return error;
     }
-    if (response.count > PROTO_NODES_MAX) {
+    if (response.count > RING_NODES_MAX) {
         return CS_ERR_LIBRARY;
     }
     addresses_from_wire(member_list, response.members, response.count);

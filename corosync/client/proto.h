@@ -14,6 +14,8 @@
 
 #include <corosync/corotypes.h>
 
+#include "corosync/common/nodes.h"
+
 typedef uint8_t mar_u8 __attribute__((aligned(8)));
 typedef uint16_t mar_u16 __attribute__((aligned(8)));
 typedef int32_t mar_i32 __attribute__((aligned(8)));
@@ -26,7 +28,6 @@ typedef uint64_t mar_u64 __attribute__((aligned(8)));
 
 #define PROTO_MESSAGE_MAX 1048576 /* bytes of the largest request, response or event */
 #define PROTO_LIST_MAX 65536      /* the same where none carries users' data: cfg, quorum, votequorum */
-#define PROTO_NODES_MAX 384       /* nodes in any list */
 
 /* Headers: id at 0, size of the whole message at 8, error (cs_error_t) at 16. */
 typedef struct qb_ipc_request_header proto_request;

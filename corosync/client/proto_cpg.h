@@ -107,7 +107,7 @@ PROTO_SIZE(struct proto_cpg_membership_get, 152);
 struct proto_cpg_membership {
     proto_response header;
     mar_u32 count;
-    struct proto_cpg_address members[PROTO_NODES_MAX];
+    struct proto_cpg_address members[RING_NODES_MAX];
 };
 PROTO_SIZE(struct proto_cpg_membership, 9248);
 

@@ -8,7 +8,6 @@
 #include "corosync/engine/clock.h"
 #include "corosync/engine/engine.h"
 
-#define NS_PER_MS 1000000ull
 #define MIB (1024u * 1024u)
 #define SLOW_FROM (64u * MIB)           /* bytes one client is behind when the ring is slowed down ... */
 #define SLOW_UNTIL (32u * MIB)          /* ... and when it goes on at full speed */

@@ -11,6 +11,8 @@
 
 #include <qb/qbloop.h>
 
+#define NS_PER_MS 1000000ull
+
 /* Owned by the caller, zeroed before first use except fn and data. */
 struct clock_timer {
     void (*fn)(void *data);

@@ -14,7 +14,6 @@
 #define UNLOAD_MAX_MS 30000             /* a ring that is so slow does not keep the daemon from ending */
 #define FAREWELL_RETRY_MS 1
 #define UNUSED_SERVICE (SERVICE_ID_MAX - 1) /* nobody has it, so everybody ignores its messages */
-#define NS_PER_MS 1000000ull
 
 static struct {
     struct service *loaded[SERVICE_ID_MAX];
@@ -30,11 +29,6 @@ static struct {
 struct service *services_find(int32_t id)
 {
     return id >= 0 && id < SERVICE_ID_MAX ? loader.loaded[id] : NULL;
-}
-
-bool engine_service_loaded(uint16_t id)
-{
-    return services_find(id) != NULL;
 }
 
 /* "cpg" of "corosync_cpg" */

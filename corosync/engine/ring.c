@@ -25,7 +25,6 @@
 #define PACE_BYTES 262144               /* more fill the frames of a visit */
 #define PACE_STEP_NS 200000ull          /* waiting ends when nothing has come for so long ... */
 #define PACE_STEPS 5u                   /* ... and after so many steps at the latest */
-#define NS_PER_MS 1000000ull
 
 struct ring_timer {
     enum totem_timer kind;
@@ -55,7 +54,6 @@ static struct {
     unsigned pace_mcasts;               /* mcasts at the last step */
     size_t held_len;                    /* 0 = no token is held */
     unsigned char held[TOKEN_MAX];
-    struct totem_ring ring;             /* of the last configuration change */
 } ring;
 
 uint64_t engine_monotonic_ns(void)
@@ -186,7 +184,6 @@ void engine_report_quorum_lost(void)
 static void confchg(void *ctx, const struct totem_confchg *change)
 {
     report_members(change);
-    ring.ring = change->ring;
     if (!change->transitional) {
         ring.last_alive = engine_monotonic_ns();
     }
@@ -550,11 +547,6 @@ void ring_set_sync_services(const int32_t *ids, size_t count)
 bool engine_sync_in_progress(void)
 {
     return ring.sync != NULL && sync_in_progress(ring.sync);
-}
-
-struct totem_ring engine_ring_id(void)
-{
-    return ring.ring;
 }
 
 uint32_t engine_nodeid(void)

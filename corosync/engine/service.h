@@ -19,13 +19,13 @@
 
 #include <corosync/corotypes.h>
 
+#include "corosync/common/nodes.h"
 #include "corosync/engine/conf/icmap.h"
 #include "corosync/engine/log.h"
 #include "corosync/totem/totem.h"
 
 #define SERVICE_ID_MAX 64               /* ids are 0..63 */
 #define SERVICE_HANDLERS_MAX 64         /* functions per service */
-#define ENGINE_NODES_MAX 384            /* members of any list */
 #define ENGINE_LINKS_MAX 8
 #define ENGINE_ADDR_TEXT 64             /* room for a numeric address as text */
 #define ENGINE_MESSAGE_MAX 1048576      /* bytes, largest message and IPC request */
@@ -115,7 +115,6 @@ extern struct service *const service_table[];
 
 /* Load a service now (init hook, cmap keys, log line, socket). NULL or the init hook's error text. */
 const char *engine_service_load(struct service *service);
-bool engine_service_loaded(uint16_t id);
 
 /* ---- messages ---- */
 
@@ -175,8 +174,6 @@ uint64_t engine_monotonic_ns(void);
 /* ---- cluster ---- */
 
 uint32_t engine_nodeid(void);
-/* Ring id of the last totem configuration. */
-struct totem_ring engine_ring_id(void);
 
 /* Addresses of a configured node's links in link order (port 0). Returns the count, at most max; 0 = unknown
  * node. */

@@ -52,9 +52,9 @@ struct sync {
     bool in_progress;
     enum phase phase;
     struct wire_ring ring;              /* zero = nothing is accepted */
-    struct member members[TOTEM_MAX_NODES];
+    struct member members[RING_NODES_MAX];
     size_t member_count;
-    uint32_t trans[TOTEM_MAX_NODES];
+    uint32_t trans[RING_NODES_MAX];
     size_t trans_count;
     int32_t local[SYNC_SERVICES_MAX];
     size_t local_count;
@@ -209,7 +209,7 @@ static void start(struct sync *sync, const uint32_t *members, size_t count, cons
 void sync_confchg(struct sync *sync, bool transitional, const uint32_t *members, size_t member_count,
                   const struct totem_ring *ring)
 {
-    assert(member_count <= TOTEM_MAX_NODES);
+    assert(member_count <= RING_NODES_MAX);
     if (sync->in_progress) {
         abort_sync(sync);
     }

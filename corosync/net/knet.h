@@ -66,8 +66,8 @@ struct net_knet {
     struct net_conf applied;            /* as libknet has it, without the key */
     uint64_t settle_until;              /* new links are pinged fast until they are up, or until then */
     uint64_t new_times_at;              /* until then ping timeouts do not get shorter */
-    uint64_t fast_until[NET_NODES_MAX]; /* each of applied.nodes is pinged fast until then */
-    struct net_knet_seen seen[NET_NODES_MAX];   /* in the order of the sample */
+    uint64_t fast_until[RING_NODES_MAX]; /* each of applied.nodes is pinged fast until then */
+    struct net_knet_seen seen[RING_NODES_MAX];   /* in the order of the sample */
     uint8_t crypto_slot;                /* 1 or 2 in use, 0 = never any */
     bool crypto_on;
     uint8_t next_slot;                  /* prepared, 0 = none */

@@ -431,7 +431,7 @@ static void remember(struct net_knet *knet, const struct net_conf *conf)
 
 void knet_links_apply(struct net_knet *knet, const struct net_conf *conf)
 {
-    assert(conf->node_count <= NET_NODES_MAX);
+    assert(conf->node_count <= RING_NODES_MAX);
     if (knet->applied.node_count > 0) {
         knet->new_times_at = qb_util_nano_current_get() + NEW_TIMES_NS;
     }

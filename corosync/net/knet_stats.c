@@ -97,7 +97,7 @@ void knet_take_sample(struct net_knet *knet, const struct net_conf *conf)
         (void)knet_handle_get_stats(knet->handle, &sample->handle, sizeof(sample->handle));
         for (size_t i = 0; i < count; i++) {
             sample_host(knet, ids[i], &sample->hosts[i]);
-            if (knet->net.callbacks.link_changed != NULL && ids[i] != knet->nodeid && i < NET_NODES_MAX) {
+            if (knet->net.callbacks.link_changed != NULL && ids[i] != knet->nodeid && i < RING_NODES_MAX) {
                 report_links(knet, &sample->hosts[i], &knet->seen[i]);
             }
         }

@@ -10,8 +10,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "corosync/common/nodes.h"
+
 #define NET_LINKS 8                     /* links 0..7 */
-#define NET_NODES_MAX 384
 #define NET_KEY_MAX 4096                /* bytes of key material */
 #define NET_KEY_MIN 128
 #define NET_WORD_MAX 64                 /* names of modes, models, ciphers, with NUL */

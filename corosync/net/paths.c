@@ -47,7 +47,7 @@ struct paths {
     uint32_t probe_number; /* the last one used */
     uint32_t frame_number;
     size_t count;
-    struct path path[NET_NODES_MAX];
+    struct path path[RING_NODES_MAX];
     unsigned char probe[NET_FRAME_MAX]; /* random, so that compression does not make it smaller */
 };
 
@@ -61,7 +61,7 @@ static struct path *path_to(struct paths *paths, uint32_t nodeid)
             return &paths->path[i];
         }
     }
-    if (nodeid == conf->nodeid || net_conf_node(conf, nodeid) == NULL || paths->count == NET_NODES_MAX) {
+    if (nodeid == conf->nodeid || net_conf_node(conf, nodeid) == NULL || paths->count == RING_NODES_MAX) {
         return NULL;
     }
     paths->path[paths->count] = (struct path){.nodeid = nodeid};

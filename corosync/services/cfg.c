@@ -156,14 +156,14 @@ void cfg_reload_answer(struct ipc_conn *conn, cs_error_t error)
 
 /* ---- members ---- */
 
-static uint32_t member_ids[ENGINE_NODES_MAX];
+static uint32_t member_ids[RING_NODES_MAX];
 static size_t member_count;
 
 static void confchg(bool transitional, const uint32_t *members, size_t count, const uint32_t *left,
                     size_t left_count, const uint32_t *joined, size_t joined_count,
                     const struct totem_ring *ring)
 {
-    member_count = count < ENGINE_NODES_MAX ? count : ENGINE_NODES_MAX;
+    member_count = count < RING_NODES_MAX ? count : RING_NODES_MAX;
     memcpy(member_ids, members, member_count * sizeof(members[0]));
 }
 

@@ -121,7 +121,7 @@ static void on_totem_conf(void *ctx, struct cpg_conn *conn, const struct totem_r
     struct cpg_client *client = conn->user;
     union {
         struct proto_cpg_totem_confchg event;
-        uint8_t room[sizeof(struct proto_cpg_totem_confchg) + TOTEM_MAX_NODES * sizeof(uint32_t)];
+        uint8_t room[sizeof(struct proto_cpg_totem_confchg) + RING_NODES_MAX * sizeof(uint32_t)];
     } message = {0};
     size_t size = sizeof(message.event) + count * sizeof(members[0]);
 
@@ -287,7 +287,7 @@ static void lib_membership_get(struct ipc_conn *conn, const void *msg, size_t si
 {
     const struct proto_cpg_membership_get *request = msg;
     struct proto_cpg_membership response = {0};
-    struct cpg_address members[PROTO_NODES_MAX];
+    struct cpg_address members[RING_NODES_MAX];
     struct cpg_name group;
 
     response.header.id = CPG_RES_MEMBERSHIP_GET;

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "corosync/common/nodes.h"
 #include "corosync/services/cpg_internal.h"
 
 struct cpg_core *cpg_core_new(uint32_t nodeid, const struct cpg_ops *ops)
@@ -231,16 +232,6 @@ static void receive_joinlist(struct cpg_core *core, const void *msg, size_t size
     }
 }
 
-static bool in_list(const uint32_t *list, size_t count, uint32_t nodeid)
-{
-    for (size_t i = 0; i < count; i++) {
-        if (list[i] == nodeid) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void cpg_core_sync_init(struct cpg_core *core, const uint32_t *trans, size_t trans_count,
                         const uint32_t *members, size_t member_count, const struct totem_ring *ring)
 {
@@ -248,11 +239,11 @@ void cpg_core_sync_init(struct cpg_core *core, const uint32_t *trans, size_t tra
     core->downlist_sent = false;
     core->n_listed = 0;
     core->ring = *ring;
-    core->n_members = member_count < TOTEM_MAX_NODES ? member_count : TOTEM_MAX_NODES;
+    core->n_members = member_count < RING_NODES_MAX ? member_count : RING_NODES_MAX;
     memcpy(core->members, members, core->n_members * sizeof(members[0]));
     core->n_left = 0;
     for (size_t i = 0; i < core->n_old_members; i++) {
-        if (!in_list(trans, trans_count, core->old_members[i])) {
+        if (!has_node(trans, trans_count, core->old_members[i])) {
             core->left[core->n_left++] = core->old_members[i];
         }
     }
@@ -348,7 +339,7 @@ static void activate_downs(struct cpg_core *core)
         for (size_t p = 0; p < group->n_processes; p++) {
             struct cpg_process *process = &group->processes[p];
 
-            if (in_list(core->left, core->n_left, process->nodeid)) {
+            if (has_node(core->left, core->n_left, process->nodeid)) {
                 cpg_change_collect(core, group, process->nodeid, process->pid, CPG_REASON_NODEDOWN);
                 core->n_processes--;
             } else {
@@ -368,7 +359,7 @@ static void activate_ups(struct cpg_core *core)
         const struct cpg_listed *listed = &core->listed[i];
         struct cpg_group *group;
 
-        if (listed->nodeid == core->nodeid || !in_list(core->members, core->n_members, listed->nodeid)) {
+        if (listed->nodeid == core->nodeid || !has_node(core->members, core->n_members, listed->nodeid)) {
             continue;
         }
         group = cpg_group_find_or_add(core, &listed->group);
@@ -434,7 +425,7 @@ static void check_table(const struct cpg_core *core)
 
         count += group->n_processes;
         for (size_t p = 0; p < group->n_processes; p++) {
-            assert(in_list(core->members, core->n_members, group->processes[p].nodeid) &&
+            assert(has_node(core->members, core->n_members, group->processes[p].nodeid) &&
                    "a group has a process of a node that is gone");
         }
     }

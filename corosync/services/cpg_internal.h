@@ -52,16 +52,16 @@ struct cpg_core {
     STAILQ_HEAD(, cpg_leaving) leavings;
 
     /* last completed sync */
-    uint32_t old_members[TOTEM_MAX_NODES];
+    uint32_t old_members[RING_NODES_MAX];
     size_t n_old_members;
     struct totem_ring old_ring;
 
     /* the one in progress */
     bool syncing;
     bool downlist_sent;
-    uint32_t members[TOTEM_MAX_NODES];
+    uint32_t members[RING_NODES_MAX];
     size_t n_members;
-    uint32_t left[TOTEM_MAX_NODES];
+    uint32_t left[RING_NODES_MAX];
     size_t n_left;
     struct totem_ring ring;
     struct cpg_listed *listed; /* in the order of arrival */

@@ -44,7 +44,7 @@ struct cpg_wire_downlist {
     proto_request header;
     mar_u32 old_members;
     mar_u32 left_nodes;
-    uint32_t nodeids[PROTO_NODES_MAX] __attribute__((aligned(8)));
+    uint32_t nodeids[RING_NODES_MAX] __attribute__((aligned(8)));
 };
 PROTO_SIZE(struct cpg_wire_downlist, 1568);
 

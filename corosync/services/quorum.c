@@ -10,6 +10,7 @@
 #include <corosync/quorum.h>
 
 #include "corosync/client/proto_quorum.h"
+#include "corosync/common/nodes.h"
 #include "corosync/services/services.h"
 
 #define PROVIDER_KEY "quorum.provider"
@@ -31,12 +32,12 @@ static bool have_provider;
 /* What the provider reported last. */
 static bool quorate = true;
 static struct totem_ring view_ring;
-static uint32_t view[TOTEM_MAX_NODES];
+static uint32_t view[RING_NODES_MAX];
 static size_t view_count;
 
 /* Of the last completed sync, and of the one in progress. */
 struct node_list {
-    uint32_t ids[TOTEM_MAX_NODES];
+    uint32_t ids[RING_NODES_MAX];
     size_t count;
 };
 
@@ -70,7 +71,7 @@ static void list_log(const char *title, const uint32_t *ids, size_t count)
 
 /* ---- events ---- */
 
-#define LIST_ROOM (3 * TOTEM_MAX_NODES * sizeof(uint32_t))
+#define LIST_ROOM (3 * RING_NODES_MAX * sizeof(uint32_t))
 
 static void header_fill(proto_response *header, int32_t id, size_t size)
 {
@@ -153,7 +154,7 @@ void quorum_report(bool now_quorate, const uint32_t *members, size_t count, cons
 
     quorate = now_quorate;
     view_ring = *ring;
-    view_count = count < TOTEM_MAX_NODES ? count : TOTEM_MAX_NODES;
+    view_count = count < RING_NODES_MAX ? count : RING_NODES_MAX;
     memcpy(view, members, view_count * sizeof(view[0]));
     if (change && quorate) {
         log_msg(SUBSYS_QUORUM, LOG_NOTICE,
@@ -172,16 +173,6 @@ void quorum_report(bool now_quorate, const uint32_t *members, size_t count, cons
 
 /* ---- synchronisation: who joined and left ---- */
 
-static bool in_list(const uint32_t *ids, size_t count, uint32_t nodeid)
-{
-    for (size_t i = 0; i < count; i++) {
-        if (ids[i] == nodeid) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void sync_init(const uint32_t *trans, size_t trans_count, const uint32_t *members, size_t member_count,
                       const struct totem_ring *ring)
 {
@@ -190,15 +181,15 @@ static void sync_init(const uint32_t *trans, size_t trans_count, const uint32_t 
     for (size_t i = 0; i < old_members.count; i++) {
         uint32_t nodeid = old_members.ids[i];
 
-        if (!in_list(trans, trans_count, nodeid) || !in_list(members, member_count, nodeid)) {
+        if (!has_node(trans, trans_count, nodeid) || !has_node(members, member_count, nodeid)) {
             sync_left.ids[sync_left.count++] = nodeid;
         }
     }
-    sync_members.count = member_count < TOTEM_MAX_NODES ? member_count : TOTEM_MAX_NODES;
+    sync_members.count = member_count < RING_NODES_MAX ? member_count : RING_NODES_MAX;
     for (size_t i = 0; i < sync_members.count; i++) {
         sync_members.ids[i] = members[i];
-        if (!in_list(old_members.ids, old_members.count, members[i]) ||
-            in_list(sync_left.ids, sync_left.count, members[i])) {
+        if (!has_node(old_members.ids, old_members.count, members[i]) ||
+            has_node(sync_left.ids, sync_left.count, members[i])) {
             sync_joined.ids[sync_joined.count++] = members[i];
         }
     }

@@ -231,7 +231,7 @@ static void send_nodelist(struct vq_client *client)
 {
     union {
         struct proto_vq_nodelist event;
-        uint8_t room[sizeof(struct proto_vq_nodelist) + TOTEM_MAX_NODES * sizeof(uint32_t)];
+        uint8_t room[sizeof(struct proto_vq_nodelist) + RING_NODES_MAX * sizeof(uint32_t)];
     } message = {0};
     struct totem_ring ring = vq_ring(vq);
     const uint32_t *members;

@@ -9,6 +9,7 @@
 
 #include <corosync/votequorum.h>
 
+#include "corosync/common/nodes.h"
 #include "corosync/services/votequorum_internal.h"
 
 struct vq *vq_new(uint32_t nodeid, const struct vq_ops *ops)
@@ -204,16 +205,6 @@ static void majority_update(struct vq *vq)
     majority_set(vq, &(struct vq_majority){vq->ring.seq, (uint32_t)lowest, (uint32_t)highest});
 }
 
-static bool in_list(const uint32_t *list, size_t count, uint32_t nodeid)
-{
-    for (size_t i = 0; i < count; i++) {
-        if (list[i] == nodeid) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* The first listed node that is here decides, unless an earlier one may live in the other half. */
 static bool tie_breaker_list_check(const struct vq *vq)
 {
@@ -222,10 +213,10 @@ static bool tie_breaker_list_check(const struct vq *vq)
     for (size_t i = 0; i < vq->n_tie_breaker_list; i++) {
         uint32_t nodeid = vq->tie_breaker_list[i];
 
-        if (in_list(vq->members, vq->n_members, nodeid)) {
+        if (has_node(vq->members, vq->n_members, nodeid)) {
             return !earlier_was_here;
         }
-        earlier_was_here |= in_list(vq->prev_members, vq->n_prev_members, nodeid);
+        earlier_was_here |= has_node(vq->prev_members, vq->n_prev_members, nodeid);
     }
     return false;
 }

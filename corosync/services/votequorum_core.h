@@ -125,7 +125,7 @@ int vq_stop(struct vq *vq);
 void vq_receive(struct vq *vq, unsigned fn, const void *msg, size_t size, uint32_t nodeid);
 void vq_timer_expired(struct vq *vq, enum vq_timer timer);
 
-/* Synchronisation. At most TOTEM_MAX_NODES members. */
+/* Synchronisation. At most RING_NODES_MAX members. */
 void vq_sync_init(struct vq *vq, const uint32_t *members, size_t count, const struct totem_ring *ring);
 /* 0 = done, -1 = call again. */
 int vq_sync_process(struct vq *vq);

@@ -11,7 +11,7 @@
 
 #include "corosync/services/votequorum_internal.h"
 
-static_assert(VQ_CENSUS_MAX == TOTEM_MAX_NODES, "a census holds one ring");
+static_assert(RING_NODES_MAX == RING_NODES_MAX, "a census holds one ring");
 
 /* ---- effects: only the timer of last_man_standing matters ---- */
 
@@ -97,7 +97,7 @@ static int restore(struct vq *vq, const struct vq_census *census)
 static void form_ring(struct vq *vq, const struct vq_census *census, bool with_those_that_leave)
 {
     bool *window_runs = vq->ops.ctx;
-    uint32_t members[VQ_CENSUS_MAX];
+    uint32_t members[RING_NODES_MAX];
     size_t count = 0;
 
     for (size_t i = 0; i < census->n_members; i++) {

@@ -9,8 +9,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define VQ_CENSUS_MAX 384                       /* members, as in a ring */
-#define VQ_TIE_BREAKER_LEN (VQ_CENSUS_MAX * 11) /* with NUL: each member's ID and a space */
+#include "corosync/common/nodes.h"
+
+#define VQ_TIE_BREAKER_LEN (RING_NODES_MAX * 11) /* with NUL: each member's ID and a space */
 
 enum vq_fate {
     VQ_STAYS,
@@ -34,7 +35,7 @@ struct vq_census {
     char tie_breaker[VQ_TIE_BREAKER_LEN]; /* as quorum.auto_tie_breaker_node */
     uint32_t lowest_id, highest_id;       /* of the last majority */
     uint32_t n_members;
-    struct vq_voter members[VQ_CENSUS_MAX]; /* no ID is 0, or there twice */
+    struct vq_voter members[RING_NODES_MAX]; /* no ID is 0, or there twice */
 };
 
 /* Each node counts the device's vote only if it has that itself, so those that stay may disagree. */

@@ -21,7 +21,7 @@ enum vq_tie_breaker {
     VQ_ATB_LIST = 3,
 };
 
-#define VQ_ATB_LIST_MAX TOTEM_MAX_NODES
+#define VQ_ATB_LIST_MAX RING_NODES_MAX
 
 struct vq_node {
     uint32_t nodeid;
@@ -69,9 +69,9 @@ struct vq {
     char qdevice_name[VQ_NAME_LEN]; /* of the cluster, empty = none */
     bool register_pending;          /* a client waits for its registration */
 
-    uint32_t members[TOTEM_MAX_NODES];
+    uint32_t members[RING_NODES_MAX];
     size_t n_members;
-    uint32_t prev_members[TOTEM_MAX_NODES];
+    uint32_t prev_members[RING_NODES_MAX];
     size_t n_prev_members;
     struct totem_ring ring;
 

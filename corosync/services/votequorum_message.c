@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <string.h>
 
+#include "corosync/common/nodes.h"
 #include "corosync/services/votequorum_internal.h"
 
 /* ---- sending ---- */
@@ -254,16 +255,6 @@ void vq_receive(struct vq *vq, unsigned fn, const void *msg, size_t size, uint32
 
 /* ---- synchronisation ---- */
 
-static bool in_list(const uint32_t *list, size_t count, uint32_t nodeid)
-{
-    for (size_t i = 0; i < count; i++) {
-        if (list[i] == nodeid) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Old members that are not in the new list are dead. True if there were any. */
 static bool bury_left_nodes(struct vq *vq, const uint32_t *members, size_t count)
 {
@@ -272,7 +263,7 @@ static bool bury_left_nodes(struct vq *vq, const uint32_t *members, size_t count
     for (size_t i = 0; i < vq->n_members; i++) {
         struct vq_node *node = vq_node_find(vq, vq->members[i]);
 
-        if (!in_list(members, count, vq->members[i])) {
+        if (!has_node(members, count, vq->members[i])) {
             left = true;
             if (node != NULL) {
                 node->state = VQ_DEAD;
@@ -300,7 +291,7 @@ void vq_sync_init(struct vq *vq, const uint32_t *members, size_t count, const st
     for (size_t i = 0; i < vq->n_nodes; i++) {
         vq->nodes[i].serial = 0;                /* a node that was started again begins anew */
     }
-    count = count < TOTEM_MAX_NODES ? count : TOTEM_MAX_NODES;
+    count = count < RING_NODES_MAX ? count : RING_NODES_MAX;
     if (count > 1) {
         vq_us(vq)->flags &= ~(uint32_t)VQ_FLAG_FIRST;
     }

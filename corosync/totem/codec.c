@@ -124,7 +124,7 @@ bool commit_decode(struct commit *commit, const uint8_t *p, size_t len)
     }
     n = get32(p + COMMIT_ENTRIES);
     index = get32(p + COMMIT_INDEX);
-    if (n < 1 || n > TOTEM_MAX_NODES || index > n ||
+    if (n < 1 || n > RING_NODES_MAX || index > n ||
         len < COMMIT_SIZE + (size_t) n * (COMMIT_ADDR_SIZE + COMMIT_MEMB_SIZE)) {
         return false;
     }
@@ -176,7 +176,7 @@ bool join_decode(struct join *join, const uint8_t *p, size_t len)
     }
     n_proc = get32(p + JOIN_PROC_ENTRIES);
     n_failed = get32(p + JOIN_FAILED_ENTRIES);
-    if (n_proc > TOTEM_MAX_NODES || n_failed > TOTEM_MAX_NODES ||
+    if (n_proc > RING_NODES_MAX || n_failed > RING_NODES_MAX ||
         len < JOIN_SIZE + 4 * ((size_t) n_proc + n_failed)) {
         return false;
     }

@@ -92,12 +92,6 @@ struct totem_ring totem_ring(const struct totem *t)
     return t->ring;
 }
 
-unsigned totem_members(const struct totem *t, const uint32_t **members)
-{
-    *members = t->memb.id;
-    return t->memb.n;
-}
-
 bool totem_waiting_trans_ack(const struct totem *t)
 {
     return t->waiting_trans_ack;

@@ -15,7 +15,7 @@
 
 #define STATS_VISITS    100u                /* token visits the means are taken over */
 #define NETMTU_MIN      (2 * MCAST_SIZE + 65)
-#define WINDOW_SIZE_MAX (TOTEM_WINDOW - TOTEM_MAX_NODES)    /* room for a frame of each node must be left */
+#define WINDOW_SIZE_MAX (TOTEM_WINDOW - RING_NODES_MAX)    /* room for a frame of each node must be left */
 
 /* Why GATHER is entered, 8.1 */
 enum gather_reason {
@@ -73,7 +73,7 @@ struct commit {
     struct totem_ring ring;
     unsigned index;                         /* entries filled in */
     struct node_list addr;
-    struct commit_entry entry[TOTEM_MAX_NODES];
+    struct commit_entry entry[RING_NODES_MAX];
     struct promise promise;
 };
 
@@ -127,7 +127,7 @@ struct silence {
     struct promise times;                   /* of the ring; count 0 = not all members have promised them */
     uint32_t looks;                         /* the clock of the next two */
     uint32_t token_at;                      /* when a token was here last */
-    uint32_t heard_at[TOTEM_MAX_NODES];     /* the last sign of each node of new_memb */
+    uint32_t heard_at[RING_NODES_MAX];     /* the last sign of each node of new_memb */
     bool asked;                             /* a member waits for my sign */
 };
 
@@ -145,7 +145,7 @@ struct apart {
     uint64_t since;                         /* ms; when this node last left OPERATIONAL */
     struct node_list heard;                 /* have sent a join since then */
     struct node_list accused;               /* failed on the word of ... */
-    uint32_t accuser[TOTEM_MAX_NODES];      /* ... the node at the same place here */
+    uint32_t accuser[RING_NODES_MAX];      /* ... the node at the same place here */
     struct node_list deferred;              /* another member starts the merge with these ... */
     uint64_t deferred_until;                /* ... ms */
     struct node_list avoided;               /* only their joins start a merge */

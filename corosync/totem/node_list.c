@@ -14,32 +14,16 @@ void node_list_clear(struct node_list *l)
 
 bool node_list_has(const struct node_list *l, uint32_t id)
 {
-    for (unsigned i = 0; i < l->n; i++) {
-        if (l->id[i] == id) {
-            return true;
-        }
-    }
-    return false;
+    return has_node(l->id, l->n, id);
 }
 
 bool node_list_add(struct node_list *l, uint32_t id)
 {
-    if (l->n == TOTEM_MAX_NODES || node_list_has(l, id)) {
+    if (l->n == RING_NODES_MAX || node_list_has(l, id)) {
         return false;
     }
     l->id[l->n++] = id;
     return true;
-}
-
-void node_list_remove(struct node_list *l, uint32_t id)
-{
-    for (unsigned i = 0; i < l->n; i++) {
-        if (l->id[i] == id) {
-            l->n--;
-            memmove(&l->id[i], &l->id[i + 1], (l->n - i) * sizeof(l->id[0]));
-            return;
-        }
-    }
 }
 
 void node_list_add_all(struct node_list *l, const struct node_list *more)

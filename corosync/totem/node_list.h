@@ -1,5 +1,5 @@
 /*
- * Ordered lists of node ids without duplicates, at most TOTEM_MAX_NODES of them.
+ * Ordered lists of node ids without duplicates, at most RING_NODES_MAX of them.
  */
 #ifndef COROSYNC_TOTEM_NODE_LIST_H
 #define COROSYNC_TOTEM_NODE_LIST_H
@@ -8,14 +8,13 @@
 
 struct node_list {
     unsigned n;
-    uint32_t id[TOTEM_MAX_NODES];
+    uint32_t id[RING_NODES_MAX];
 };
 
 void node_list_clear(struct node_list *l);
 bool node_list_has(const struct node_list *l, uint32_t id);
 /* Appends unless present or full; true if it was added. */
 bool node_list_add(struct node_list *l, uint32_t id);
-void node_list_remove(struct node_list *l, uint32_t id);
 void node_list_add_all(struct node_list *l, const struct node_list *more);
 /* out = a minus b, in the order of a. out must be neither of them. */
 void node_list_minus(struct node_list *out, const struct node_list *a, const struct node_list *b);

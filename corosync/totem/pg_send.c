@@ -399,8 +399,3 @@ void totem_hook_register(struct totem *t, enum totem_hook hook)
     (void) hook;
     send_hold_cancel(t);
 }
-
-void totem_signal(struct totem *t)
-{
-    send_hold_cancel(t);
-}

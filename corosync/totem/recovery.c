@@ -43,7 +43,7 @@ static void plan_recovery(struct totem *t, const struct commit *commit)
 {
     bool complete = true;
     uint32_t low = t->old_high_seq;
-    unsigned position[TOTEM_MAX_NODES];
+    unsigned position[RING_NODES_MAX];
 
     node_list_clear(&t->trans);
     for (unsigned i = 0; i < commit->addr.n; i++) {

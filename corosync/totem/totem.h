@@ -8,7 +8,7 @@
  *
  * Rules for the driver
  *  - One thread. Inputs do not nest, with these exceptions, allowed from inside deliver, confchg and hook:
- *    totem_send, totem_reserve, totem_release, totem_trans_ack, totem_hook_register, totem_signal and all
+ *    totem_send, totem_reserve, totem_release, totem_trans_ack, totem_hook_register and all
  *    getters. send_all and send_token must not call back into the core: frames a node sends to itself arrive
  *    as a later totem_recv.
  *  - send_all goes to every configured node including the sender (self-delivery is part of the protocol). The
@@ -30,7 +30,8 @@
 #include <stdint.h>
 #include <sys/uio.h>
 
-#define TOTEM_MAX_NODES         384         /* capacity of every member list */
+#include "corosync/common/nodes.h"
+
 #define TOTEM_MAX_FRAME         65536       /* bytes; larger frames are dropped */
 #define TOTEM_MAX_MESSAGE       1048576     /* bytes of one application message; totem_send refuses more */
 #define TOTEM_RING_SEQ_MAX      (UINT64_MAX / 2 - (UINT64_C(1) << 56))  /* no cluster gets there by itself */
@@ -269,14 +270,11 @@ void totem_trans_ack(struct totem *t);
 
 /* Somebody waits for ops->hook: lets a held token go (13.2). */
 void totem_hook_register(struct totem *t, enum totem_hook hook);
-/* Application event signal: lets a held token go (9.7). */
-void totem_signal(struct totem *t);
 
 /* ---- views ---- */
 
 enum totem_state totem_state(const struct totem *t);
 struct totem_ring totem_ring(const struct totem *t);        /* current ring, possibly still forming */
-unsigned totem_members(const struct totem *t, const uint32_t **members);    /* of the last regular confchg */
 /* During a confchg: whether the leave message of a node in its `left` has arrived. */
 bool totem_saw_leave(const struct totem *t, uint32_t nodeid);
 bool totem_waiting_trans_ack(const struct totem *t);

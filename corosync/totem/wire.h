@@ -40,7 +40,6 @@ enum wire_type {
 #define MCAST_SEQ               17
 #define MCAST_THIS_SEQNO        21
 #define MCAST_RING              25
-#define MCAST_NODE_ID           37
 #define MCAST_GUARANTEE         41
 #define MCAST_SIZE              45
 
@@ -70,7 +69,7 @@ enum wire_type {
 #define JOIN_FAILED_ENTRIES     21
 #define JOIN_RING_SEQ           25
 #define JOIN_SIZE               33
-#define JOIN_MAX_SIZE           (JOIN_SIZE + 2 * 4 * TOTEM_MAX_NODES)
+#define JOIN_MAX_SIZE           (JOIN_SIZE + 2 * 4 * RING_NODES_MAX)
 
 /* commit token, 4.5 */
 #define COMMIT_TOKEN_SEQ        13
@@ -82,7 +81,7 @@ enum wire_type {
 #define COMMIT_ADDR_SIZE        4
 #define COMMIT_MEMB_SIZE        24
 #define COMMIT_MAX_SIZE \
-    (COMMIT_SIZE + (COMMIT_ADDR_SIZE + COMMIT_MEMB_SIZE) * TOTEM_MAX_NODES + PROMISE_SIZE)
+    (COMMIT_SIZE + (COMMIT_ADDR_SIZE + COMMIT_MEMB_SIZE) * RING_NODES_MAX + PROMISE_SIZE)
 
 /* What may follow the entries of a commit token, 8.9 */
 #define PROMISE_TAG             0

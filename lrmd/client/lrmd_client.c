@@ -11,6 +11,7 @@
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/places.h"
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
@@ -18,7 +19,6 @@
 
 #define CALL_TIMEOUT_MS 30000 /* the executor answers requests at once, unless the machine is overloaded */
 #define REMOTE_CONNECT_MS 10000u
-#define DEFAULT_PORT 3121
 
 struct lrmd_client {
     lrmd_event_fn event;
@@ -129,11 +129,11 @@ lrmd_client_t *lrmd_client_new(lrmd_event_fn event, void *arg)
 int lrmd_default_port(void)
 {
     const char *text = env_option("remote_port");
-    long port = text != NULL ? strtol(text, NULL, 10) : DEFAULT_PORT;
+    long port = text != NULL ? strtol(text, NULL, 10) : REMOTE_PORT;
 
     if (port < 1 || port > G_MAXUINT16) {
-        log_warn("Using port %d: PCMK_remote_port=%s is no TCP port", DEFAULT_PORT, text);
-        return DEFAULT_PORT;
+        log_warn("Using port %d: PCMK_remote_port=%s is no TCP port", REMOTE_PORT, text);
+        return REMOTE_PORT;
     }
     return (int)port;
 }

@@ -9,13 +9,13 @@
 #include <strings.h>
 #include <unistd.h>
 #include <corosync/cmap.h>
+#include "corosync/common/nodes.h"
 #include "pacemaker/cluster/cluster_internal.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
 
 #define CONNECT_TRIES 5
 #define NAMES_LIFE_US (10LL * G_USEC_PER_SEC)
-#define NODES_MAX 1024u         /* entries looked at in the nodelist */
 
 static int connect_map(cmap_handle_t *handle, unsigned tries)
 {
@@ -98,7 +98,7 @@ char *cluster_node_name(uint32_t id)
     if (id == 0) {
         id = local_id();
     }
-    for (unsigned i = 0; id != 0 && i < NODES_MAX && entry_id(handle, i, &entry); i++) {
+    for (unsigned i = 0; id != 0 && i < RING_NODES_MAX && entry_id(handle, i, &entry); i++) {
         if (entry == id) {
             name = entry_name(handle, i);
             break;
@@ -117,7 +117,7 @@ static void read_names(GHashTable *names)
     if (connect_map(&handle, 1) < 0) {
         return;
     }
-    for (unsigned i = 0; i < NODES_MAX && entry_id(handle, i, &id); i++) {
+    for (unsigned i = 0; i < RING_NODES_MAX && entry_id(handle, i, &id); i++) {
         g_hash_table_insert(names, GUINT_TO_POINTER(id), entry_name(handle, i));
     }
     cmap_finalize(handle);
@@ -161,7 +161,7 @@ int cluster_load_nodelist(peers_t *peers)
     uint32_t id = 0;
     int rc = connect_map(&handle, CONNECT_TRIES);
 
-    for (unsigned i = 0; rc == 0 && i < NODES_MAX && entry_id(handle, i, &id); i++) {
+    for (unsigned i = 0; rc == 0 && i < RING_NODES_MAX && entry_id(handle, i, &id); i++) {
         char *name = entry_name(handle, i);
         const peer_t *same = name != NULL ? peers_find(peers, 0, name) : NULL;
 

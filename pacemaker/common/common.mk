@@ -17,7 +17,7 @@ pacemaker_common_libpcmkpure_a_SOURCES = \
 	pacemaker/common/config/secrets.c pacemaker/common/config/secrets.h \
 	pacemaker/common/config/agent_output.c pacemaker/common/config/agent_output.h \
 	pacemaker/common/table_order.h \
-	pacemaker/common/text.h pacemaker/common/command/keep.h \
+	pacemaker/common/places.h pacemaker/common/text.h pacemaker/common/command/keep.h \
 	pacemaker/common/time_format.c pacemaker/common/time_format.h \
 	pacemaker/common/xml/xml.c pacemaker/common/xml/xml.h \
 	pacemaker/common/xml/xml_parse.c \

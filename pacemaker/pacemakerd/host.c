@@ -18,9 +18,9 @@
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/places.h"
 #include "pacemaker/pacemakerd/process.h"
 
-#define STATE_DIR LOCALSTATEDIR "/lib/pacemaker"
 #define COROSYNC_LOCK "/run/corosync.pid"
 #define CHECK_LIMIT_MS 2000
 
@@ -41,8 +41,8 @@ static int make_dir(const char *path, mode_t mode, uid_t user, gid_t group)
 int host_make_dirs(void)
 {
     static const char *const paths[] = {
-        LOCALSTATEDIR "/run/crm", STATE_DIR,           STATE_DIR "/cores", STATE_DIR "/blackbox",
-        STATE_DIR "/pengine",     STATE_DIR "/cib",
+        LOCALSTATEDIR "/run/crm", PCMK_STATE_DIR, PCMK_STATE_DIR "/cores", PCMK_STATE_DIR "/blackbox",
+        PCMK_STATE_DIR "/pengine", PCMK_STATE_DIR "/cib",
     };
     uid_t user = 0;
     gid_t group = 0;

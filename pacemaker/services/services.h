@@ -8,10 +8,12 @@
 #include <stdint.h>
 #include <glib.h>
 
+#include "pacemaker/common/places.h"
+
 #define OCF_RESOURCE_PATH OCF_ROOT "/resource.d"
 #define LSB_DIR "/etc/init.d"
 #define NAGIOS_METADATA_DIR "/usr/share/nagios/plugins-metadata"
-#define SECRETS_DIR LOCALSTATEDIR "/lib/pacemaker/lrm/secrets"
+#define SECRETS_DIR PCMK_STATE_DIR "/lrm/secrets"
 #define SECRET_MARK "lrm://"        /* in the CIB, in the place of a value that cibsecret keeps */
 
 /* Resource class by its name, in any case. */

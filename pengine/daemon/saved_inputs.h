@@ -5,8 +5,10 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
+#include "pacemaker/common/places.h"
+
 #ifndef SAVED_INPUTS_DIR
-#define SAVED_INPUTS_DIR LOCALSTATEDIR "/lib/pacemaker/pengine"
+#define SAVED_INPUTS_DIR PCMK_STATE_DIR "/pengine"
 #endif
 
 /* The next file of a series. */

@@ -40,7 +40,7 @@ static cs_error_t read_member(const struct corosync *c, uint32_t nodeid, struct 
     if (rc != CS_OK || info.node_state != VOTEQUORUM_NODESTATE_MEMBER) {
         return rc == CS_ERR_NOT_EXIST ? CS_OK : rc;
     }
-    if (census->n_members == VQ_CENSUS_MAX) {
+    if (census->n_members == RING_NODES_MAX) {
         return CS_ERR_TOO_BIG;
     }
     census->members[census->n_members++] =

@@ -76,9 +76,9 @@ static struct quorum_answer count_assumed(uint32_t members, uint32_t remaining)
     struct vq_census census = {.flags = members == 2 ? VOTEQUORUM_INFO_TWONODE : 0, .n_members = members};
     struct vq_forecast f;
 
-    if (members > VQ_CENSUS_MAX) {
+    if (members > RING_NODES_MAX) {
         return answer(VOTES_NOT_CHECKED, "assumed", "Quorum was not checked: a ring has at most %d nodes",
-                      VQ_CENSUS_MAX);
+                      RING_NODES_MAX);
     }
     for (uint32_t i = 0; i < members; i++) {
         census.members[i] = (struct vq_voter){.nodeid = i + 1,

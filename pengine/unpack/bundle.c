@@ -4,7 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define DEFAULT_PORT "3121"
+#include "pacemaker/common/places.h"
+
 
 static void add_nvpair(pe_sched *s, xmlNode *block, const char *name, const char *value)
 {
@@ -277,7 +278,7 @@ static char *run_options(pe_sched *s, pe_rsc *r, const struct pe_replica *p, GSt
         g_string_append_printf(o, " --net=%s", b->network);
     }
     g_string_append_printf(o, " %sPCMK_remote_port=%s", env,
-                           b->control_port != NULL ? b->control_port : DEFAULT_PORT);
+                           b->control_port != NULL ? b->control_port : REMOTE_PORT_TEXT);
     append_mounts(s, r, p, o, dirs);
     append_ports(b, p, o);
     if (b->options != NULL) {
@@ -371,7 +372,7 @@ static void disallow(pe_sched *s, pe_rsc *r, pe_node *n)
 static bool make_remote(pe_sched *s, pe_rsc *r, struct pe_replica *p)
 {
     struct pe_bundle_data *b = r->bundle;
-    const char *id, *port = b->control_port != NULL ? b->control_port : DEFAULT_PORT;
+    const char *id, *port = b->control_port != NULL ? b->control_port : REMOTE_PORT_TEXT;
     struct pe_entry *e;
     xmlNode *xml;
 
@@ -462,8 +463,8 @@ static bool unpack_child(pe_sched *s, pe_rsc *r, xmlNode *primitive, uint32_t *m
     if (need_log) {
         add_mount(s, b, mount_cap, "/var/log/pacemaker/bundles", "/var/log", NULL, true);
     }
-    add_port(s, b, port_cap, b->control_port != NULL ? b->control_port : DEFAULT_PORT,
-             b->control_port != NULL ? b->control_port : DEFAULT_PORT);
+    add_port(s, b, port_cap, b->control_port != NULL ? b->control_port : REMOTE_PORT_TEXT,
+             b->control_port != NULL ? b->control_port : REMOTE_PORT_TEXT);
     b->n = b->child->children.n;
     b->replicas = pe_alloc(s, b->n * sizeof(*b->replicas));
     for (i = 0; i < b->n; i++) {

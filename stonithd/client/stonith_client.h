@@ -14,16 +14,13 @@
 
 /* Call options (st_callopt, fencer.md §2). */
 #define ST_OPT_NONE             0x0u
-#define ST_OPT_VERBOSE          0x1u
 #define ST_OPT_ALLOW_SUICIDE    0x2u
 #define ST_OPT_MANUAL_ACK       0x8u
 #define ST_OPT_DISCARD_REPLY    0x10u
 #define ST_OPT_TOPOLOGY         0x40u
-#define ST_OPT_SCOPE_LOCAL      0x100u
 #define ST_OPT_CS_NODEID        0x200u
 #define ST_OPT_SYNC_CALL        0x1000u
 #define ST_OPT_TIMEOUT_UPDATES  0x2000u
-#define ST_OPT_REPORT_SUCCESS   0x4000u
 #define ST_OPT_CLEANUP          0x80000u
 #define ST_OPT_BROADCAST        0x100000u
 

@@ -21,9 +21,10 @@ COMMANDS = [
     "crm_node -l",
     "crm_resource -Q -r db -z -g cpu",
 ]
-# A change of the configuration. If it sets the value that is there, only the daemon can know that for sure.
-CHANGE = "crm_attribute -N node1 -l forever -n state -v latest"
-SERVERS = "cat $(pidof pacemaker-based pacemaker-attrd pacemaker-controld | sed -E 's,\\w+,/proc/&/schedstat,g')"
+# Not judged: a change of the configuration has all of it validated and written.
+CHANGE = "crm_attribute -N node1 -l forever -n state -v $RANDOM"
+SERVERS = "for p in $(pidof pacemaker-based pacemaker-attrd pacemaker-controld); " \
+    "do cat /proc/$p/schedstat; done"
 
 
 def served(host):
@@ -32,14 +33,15 @@ def served(host):
 
 def milliseconds(host, command):
     before = served(host)
-    said = host.out("bash", "-ec", "TIMEFORMAT='%%U %%S'; time for i in {1..%d}; do %s; done" % (CALLS, command))
+    said = host.out("bash", "-ec", f"TIMEFORMAT='%U %S'; time for i in {{1..{CALLS}}}; do {command}; done")
     return 1000 * (sum(map(float, said.split()[-2:])) + served(host) - before) / CALLS
 
 
 def padding():
     values = {f"p{number}": "some value" for number in range(20)}
     return "".join(cibs.element("template", cibs.pairs("instance_attributes", f"i{number}", values),
-                                id=f"t{number}", **cibs.agent_attributes(cibs.DUMMY)) for number in range(900))
+                                id=f"t{number}", **cibs.agent_attributes(cibs.DUMMY))
+                   for number in range(900))
 
 
 def measure(stack, build):
@@ -69,6 +71,6 @@ def compare(build, releases):
     costs = {stack: measure(stack, build) for stack in ("ours", *others)}
     print("| ms | %s |" % " | ".join(stacks.TITLES[stack] + ", small | 1 MB" for stack in costs))
     for command in costs["ours"]:
-        print("| `%s` | %s |" % (command, " | ".join("%.1f" % ms for c in costs.values() for ms in c[command])))
+        print(f"| `{command}` |", *(f"{ms:.1f} |" for stack in costs for ms in costs[stack][command]))
     return all(costs["ours"][c][1] <= min([GROWTH_MOST * costs["ours"][c][0],
                                            *(costs[stack][c][1] for stack in others)]) for c in COMMANDS)

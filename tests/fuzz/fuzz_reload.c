@@ -40,7 +40,7 @@ struct conf_choices engine_conf_choices(void)
 
 void ring_reconfigure(const struct engine_conf *next)
 {
-    if (next->net.nodeid != next->totem.my_id || next->net.node_count > NET_NODES_MAX ||
+    if (next->net.nodeid != next->totem.my_id || next->net.node_count > RING_NODES_MAX ||
         next->net.crypto.key_len > NET_KEY_MAX) {
         abort();
     }

@@ -28,7 +28,7 @@
 #define PROGRAM "quorate-check-nodes"
 #define FILE_OPTION "--xml-file="
 #define NODE_OPTION "--node="
-#define NODES_MAX 4096u
+#define NAMES_MAX 4096u
 
 /* ---- input ---- */
 
@@ -206,8 +206,8 @@ static bool parse_arguments(char **words, const char **path, GPtrArray *nodes)
         } else if (node[0] == '\0' || !g_utf8_validate(node, -1, NULL)) {
             fprintf(stderr, "the name of a node is empty or is not UTF-8\n");
             return false;
-        } else if (nodes->len == NODES_MAX) {
-            fprintf(stderr, "more than %u nodes are named\n", NODES_MAX);
+        } else if (nodes->len == NAMES_MAX) {
+            fprintf(stderr, "more than %u nodes are named\n", NAMES_MAX);
             return false;
         } else if (find_name(nodes, node) == NULL) {
             g_ptr_array_add(nodes, node);

@@ -14,18 +14,18 @@
 #include <corosync/cmap.h>
 
 #include "corosync/client/proto_cfg.h"
+#include "corosync/common/nodes.h"
 
 #define POLLS_PER_S 20
 #define SILENCE_POLLS (3 * POLLS_PER_S) /* after which a node is taken for one that does not report */
 #define POLLS_MAX ((PROTO_RELOAD_RESOLVING_MAX_S + 10) * POLLS_PER_S)
-#define NODES_MAX 384
 
 struct reports {
     size_t count;
     struct {
         unsigned long nodeid;
         char state[16];
-    } node[NODES_MAX];
+    } node[RING_NODES_MAX];
 };
 
 static cs_error_t report_read(cmap_handle_t cmap, const char *key, struct reports *reports)
@@ -33,7 +33,7 @@ static cs_error_t report_read(cmap_handle_t cmap, const char *key, struct report
     char *state = NULL;
     cs_error_t error = cmap_get_string(cmap, key, &state);
 
-    if (error == CS_OK && reports->count < NODES_MAX) {
+    if (error == CS_OK && reports->count < RING_NODES_MAX) {
         reports->node[reports->count].nodeid = strtoul(key + strlen(PROTO_RELOAD_PREFIX), NULL, 10);
         snprintf(reports->node[reports->count++].state, sizeof(reports->node[0].state), "%s", state);
     }

@@ -15,11 +15,11 @@
 #include <corosync/cfg.h>
 #include <corosync/cmap.h>
 
+#include "corosync/common/nodes.h"
 #include "pacemaker/common/written.h"
 #include "tools/corosync/cfgtool_reload.h"
 #include "tools/corosync/corosync_number.h"
 
-#define NODES_MAX 384
 #define SHUTDOWN_RETRIES 30 /* one a second */
 
 static const char usage[] =
@@ -43,7 +43,7 @@ static const char usage[] =
 /* ---- nodes ---- */
 
 struct nodes {
-    uint32_t ids[NODES_MAX]; /* ascending */
+    uint32_t ids[RING_NODES_MAX]; /* ascending */
     size_t count;
     unsigned int local;
     char transport[32];
@@ -66,7 +66,7 @@ static void nodes_read_ids(struct nodes *nodes, cmap_handle_t cmap)
     if (cmap_iter_init(cmap, "nodelist.node.", &iter) != CS_OK) {
         return;
     }
-    while (nodes->count < NODES_MAX && cmap_iter_next(cmap, iter, key, NULL, NULL) == CS_OK) {
+    while (nodes->count < RING_NODES_MAX && cmap_iter_next(cmap, iter, key, NULL, NULL) == CS_OK) {
         unsigned int position;
         char item[16];
 

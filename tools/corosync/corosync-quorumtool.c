@@ -19,11 +19,11 @@
 #include <corosync/quorum.h>
 #include <corosync/votequorum.h>
 
+#include "corosync/common/nodes.h"
 #include "identity/identity.h"
 #include "pacemaker/common/written.h"
 #include "tools/corosync/corosync_number.h"
 
-#define NODES_MAX 384
 #define NAME_MAX_LEN 1024
 #define EXIT_NOT_QUORATE 2
 #define PROVIDER_VOTEQUORUM "corosync_votequorum"
@@ -76,7 +76,7 @@ static uint32_t this_nodeid;
 static uint32_t quorum_type;
 
 /* What the notifications brought. */
-static uint32_t view[NODES_MAX];
+static uint32_t view[RING_NODES_MAX];
 static uint32_t view_count;
 static uint64_t view_seq;
 static bool have_ring;
@@ -409,7 +409,7 @@ static bool ring_read(void)
 static void on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t count,
                       uint32_t *list)
 {
-    view_count = count < NODES_MAX ? count : NODES_MAX;
+    view_count = count < RING_NODES_MAX ? count : RING_NODES_MAX;
     memcpy(view, list, view_count * sizeof(view[0]));
     view_seq = ring_seq;
     if (monitoring) {

@@ -11,6 +11,7 @@
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/places.h"
 #include "tools/incidents/node_facts.h"
 #include "tools/incidents/report.h"
 
@@ -65,7 +66,7 @@ static int read_events(incident_list_t *list, long long now)
         return rc;
     }
     if (files[RECORD_EVENTS] < 0 && files[RECORD_OLD_EVENTS] < 0) {
-        rc = replay_inputs(opt.inputs != NULL ? opt.inputs : LOCALSTATEDIR "/lib/pacemaker/pengine", now,
+        rc = replay_inputs(opt.inputs != NULL ? opt.inputs : PCMK_STATE_DIR "/pengine", now,
                            incident_list_add, list);
     } else {
         rc = record_read(opt.folder, files, now, incident_list_add, list);

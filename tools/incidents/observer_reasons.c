@@ -10,7 +10,7 @@
 #include "pengine/reasons/reasons.h"
 
 /* The DC may decide many times while one action runs. */
-#define MAX_DECISIONS 1000u
+#define DECISIONS_MAX 1000u
 #define MAX_BYTES (16u * 1024 * 1024)
 #define ENTRY_BYTES 64u /* of a hash table, about */
 #define MAX_EXECUTED 20000u
@@ -148,7 +148,7 @@ void observer_see_decision(observer_t *o, const xmlNode *decision, long long now
     }
     g_queue_push_head(&plans->decisions, d);
     plans->bytes += d->bytes;
-    while (plans->decisions.length > MAX_DECISIONS || plans->bytes > MAX_BYTES) {
+    while (plans->decisions.length > DECISIONS_MAX || plans->bytes > MAX_BYTES) {
         d = g_queue_pop_tail(&plans->decisions);
         plans->bytes -= d->bytes;
         decision_free(d);

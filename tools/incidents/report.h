@@ -4,9 +4,10 @@
 #define TOOLS_INCIDENTS_REPORT_H
 
 #include "pacemaker/common/output/output.h"
+#include "pacemaker/common/places.h"
 #include "tools/incidents/incidents.h"
 
-#define RECORD_FOLDER LOCALSTATEDIR "/lib/pacemaker/incidents"
+#define RECORD_FOLDER PCMK_STATE_DIR "/incidents"
 
 /* Gives each item of a report its attribute "text", which the web view shows, too. */
 void report_add_words(xmlNode *report);

@@ -8,7 +8,8 @@
 #include <corosync/votequorum.h>
 #include <stdlib.h>
 
-#define NODES_MAX 384u
+#include "corosync/common/nodes.h"
+
 #define LINKS_MAX 8u
 #define RECENT_S 60 /* for rejected packets: a peer that tries to join sends some each second */
 
@@ -101,8 +102,8 @@ static void read_nodes(const struct corosync *c, struct diagnosis_quorum *quorum
     GArray *absent = g_array_new(FALSE, FALSE, sizeof(struct diagnosis_peer));
     uint32_t id;
 
-    for (unsigned i = 0; i < NODES_MAX && (id = (uint32_t)number(c->map, "nodelist.node.%u.nodeid", i)) != 0;
-         i++) {
+    for (unsigned i = 0;
+         i < RING_NODES_MAX && (id = (uint32_t)number(c->map, "nodelist.node.%u.nodeid", i)) != 0; i++) {
         struct votequorum_info info = {0};
 
         if (id == c->own_id) {

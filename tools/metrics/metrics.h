@@ -16,8 +16,6 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-#define METRICS_CONTENT_TYPE "text/plain; version=0.0.4; charset=utf-8"
-
 typedef struct metrics metrics_t;
 
 metrics_t *metrics_new(void);

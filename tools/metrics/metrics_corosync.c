@@ -7,9 +7,9 @@
 
 #include "corosync/cfg.h"
 #include "corosync/cmap.h"
+#include "corosync/common/nodes.h"
 #include "corosync/votequorum.h"
 
-#define NODES_MAX 384
 #define EVENT_TIMEOUT_MS 1000
 #define FAMILY(variable, type, name, help) \
     static const struct metric_family variable = {"corosync_" name, type, help}
@@ -25,7 +25,7 @@ struct engine {
     corosync_cfg_handle_t cfg;
     uint32_t local;
     votequorum_ring_id_t ring;
-    struct node nodes[NODES_MAX];
+    struct node nodes[RING_NODES_MAX];
     size_t n_nodes;
 };
 
@@ -103,7 +103,7 @@ static void read_nodes(struct engine *e)
     if (cmap_iter_init(e->config, "nodelist.node.", &iter) != CS_OK) {
         return;
     }
-    while (e->n_nodes < NODES_MAX && cmap_iter_next(e->config, iter, key, NULL, NULL) == CS_OK) {
+    while (e->n_nodes < RING_NODES_MAX && cmap_iter_next(e->config, iter, key, NULL, NULL) == CS_OK) {
         struct node *n = &e->nodes[e->n_nodes];
         unsigned position;
         char item[16];

@@ -5,6 +5,8 @@
 
 #include <glib.h>
 
+#include "pacemaker/common/places.h"
+
 static const struct cluster_option of_daemons[] = {
     {.name = "PCMK_debug", .type = "daemons", .default_value = "no", .short_desc = "Also log debug messages"},
     {.name = "PCMK_logfile",
@@ -93,7 +95,7 @@ static const struct cluster_option of_daemons[] = {
      .long_desc = "Without it, it listens on all."},
     {.name = "PCMK_remote_port",
      .type = "port",
-     .default_value = "3121",
+     .default_value = REMOTE_PORT_TEXT,
      .short_desc = "TCP port on which pacemaker-remoted listens",
      .long_desc = "Cluster nodes connect to it unless the connection names a port. It does not apply to "
                   "bundles."},

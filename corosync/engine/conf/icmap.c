@@ -379,9 +379,7 @@ cs_error_t icmap_set(struct icmap *map, const char *key, enum icmap_type type, c
     { \
         return icmap_set(map, key, itype, &value, sizeof(value)); \
     }
-DEFINE_SET(i8, int8_t, ICMAP_I8)
 DEFINE_SET(u8, uint8_t, ICMAP_U8)
-DEFINE_SET(i16, int16_t, ICMAP_I16)
 DEFINE_SET(u16, uint16_t, ICMAP_U16)
 DEFINE_SET(i32, int32_t, ICMAP_I32)
 DEFINE_SET(u32, uint32_t, ICMAP_U32)

@@ -63,9 +63,7 @@ size_t icmap_type_size(enum icmap_type type);
  * CS_OK; CS_ERR_NAME_TOO_LONG for a bad key name; CS_ERR_INVALID_PARAM for a bad type or length.
  */
 cs_error_t icmap_set(struct icmap *map, const char *key, enum icmap_type type, const void *value, size_t len);
-cs_error_t icmap_set_i8(struct icmap *map, const char *key, int8_t value);
 cs_error_t icmap_set_u8(struct icmap *map, const char *key, uint8_t value);
-cs_error_t icmap_set_i16(struct icmap *map, const char *key, int16_t value);
 cs_error_t icmap_set_u16(struct icmap *map, const char *key, uint16_t value);
 cs_error_t icmap_set_i32(struct icmap *map, const char *key, int32_t value);
 cs_error_t icmap_set_u32(struct icmap *map, const char *key, uint32_t value);

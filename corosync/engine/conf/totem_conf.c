@@ -510,7 +510,7 @@ static struct net_node *add_node(struct net_conf *net, unsigned position)
             return &net->nodes[i];
         }
     }
-    if (net->node_count >= NET_NODES_MAX) {
+    if (net->node_count >= RING_NODES_MAX) {
         return NULL;
     }
     nodes = reallocarray(net->nodes, net->node_count + 1, sizeof(*nodes));
@@ -549,7 +549,7 @@ static int read_node_addr(struct icmap *map, unsigned position, unsigned link, c
     }
     node = add_node(net, position);
     if (node == NULL) {
-        return fail(err, err_size, "more than %u nodes in nodelist", NET_NODES_MAX);
+        return fail(err, err_size, "more than %u nodes in nodelist", RING_NODES_MAX);
     }
     node->nodeid = nodeid;
     if (names_resolve(text, version, &node->addr[link]) != 0) {

@@ -17,10 +17,10 @@
 #include "identity/identity.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/places.h"
 #include "pacemaker/common/printable.h"
 
 #define LOG_DEFAULT_FILE LOCALSTATEDIR "/log/pacemaker/pacemaker.log"
-#define STATE_DIR LOCALSTATEDIR "/lib/pacemaker"
 #define FILE_LINE_MAX 800           /* bytes */
 #define SYSLOG_LINE_MAX 256         /* bytes */
 #define PIECE_MAX 200               /* bytes of a message that fit into either, after the prefix */
@@ -72,9 +72,11 @@ static void dump_blackbox(const char *suffix)
             return;
         }
         last = now;
-        snprintf(path, sizeof(path), STATE_DIR "/blackbox/%s-%d.%u", program_name(), (int)getpid(), next++);
+        snprintf(path, sizeof(path), PCMK_STATE_DIR "/blackbox/%s-%d.%u", program_name(), (int)getpid(),
+                 next++);
     } else {
-        snprintf(path, sizeof(path), STATE_DIR "/blackbox/%s-%d%s", program_name(), (int)getpid(), suffix);
+        snprintf(path, sizeof(path), PCMK_STATE_DIR "/blackbox/%s-%d%s", program_name(), (int)getpid(),
+                 suffix);
     }
     qb_log_blackbox_write_to_file(path);
 }
@@ -218,7 +220,7 @@ static void blackbox_switch(bool on)
     for (size_t i = 0; i < sizeof(fatal) / sizeof(fatal[0]); i++) {
         signal(fatal[i], on ? fatal_signal : SIG_DFL);
     }
-    log_notice("Flight recorder %s | " STATE_DIR "/blackbox/%s-%d", on ? "enabled" : "disabled",
+    log_notice("Flight recorder %s | " PCMK_STATE_DIR "/blackbox/%s-%d", on ? "enabled" : "disabled",
                program_name(), (int)getpid());
 }
 
@@ -454,8 +456,8 @@ void daemon_log_init(const char *name, unsigned verbosity)
     log_notice("This is %s", quorate_identity);
     export_destinations();
     setenv("PCMK_service", name, 1);
-    if (works_for_the_cluster() && chdir(STATE_DIR "/cores") < 0) {
-        log_info("Cannot change active directory to " STATE_DIR "/cores: %s", strerror(errno));
+    if (works_for_the_cluster() && chdir(PCMK_STATE_DIR "/cores") < 0) {
+        log_info("Cannot change active directory to " PCMK_STATE_DIR "/cores: %s", strerror(errno));
     }
     mainloop_add_signal(SIGUSR1, blackbox_signal);
     mainloop_add_signal(SIGUSR2, blackbox_signal);

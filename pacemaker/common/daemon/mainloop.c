@@ -84,16 +84,6 @@ void mainloop_add_signal(int signum, void (*handler)(int signum))
     sigaction(signum, &action, NULL);
 }
 
-void mainloop_remove_signal(int signum)
-{
-    if (signum <= 0 || signum >= SIGNAL_MAX || signal_table[signum].handler == NULL) {
-        return;
-    }
-    signal(signum, SIG_DFL);
-    signal_table[signum].handler = NULL;
-    signal_table[signum].pending = 0;
-}
-
 static bool signal_waits(void)
 {
     for (int signum = 1; signum < SIGNAL_MAX; signum++) {

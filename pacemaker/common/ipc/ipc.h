@@ -99,8 +99,6 @@ int ipc_conn_attach(ipc_conn_t *conn); /* dispatch events from the default GLib 
 int ipc_conn_fd(const ipc_conn_t *conn);               /* poll for input, then ipc_conn_dispatch() */
 int ipc_conn_dispatch(ipc_conn_t *conn); /* all pending events; -ENOTCONN when the peer is gone */
 bool ipc_conn_alive(const ipc_conn_t *conn);
-/* Process id of the server, 0 if unknown. */
-pid_t ipc_conn_server_pid(const ipc_conn_t *conn);
 /* Send without waiting for a response (flags without CLIENT_RESPONSE). 0 or negative errno. What finds no
  * room in the buffer is queued if the connection is attached; any other waits up to 5 s for room. */
 int ipc_send(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags);

@@ -228,11 +228,6 @@ bool ipc_conn_alive(const ipc_conn_t *conn)
     return conn != NULL && !conn->closed && qb_ipcc_is_connected(conn->qb);
 }
 
-pid_t ipc_conn_server_pid(const ipc_conn_t *conn)
-{
-    return conn->server_pid;
-}
-
 int ipc_conn_fd(const ipc_conn_t *conn)
 {
     int32_t fd = -1;

@@ -6,6 +6,8 @@
 #include <glib.h>
 #include <string.h>
 
+#include "pacemaker/common/places.h"
+
 static const struct cluster_option primitive_options[] = {
     {.name = "priority",
      .type = "score",
@@ -91,7 +93,7 @@ static const struct cluster_option primitive_options[] = {
      .long_desc = "Without it, the name in remote-node is resolved."},
     {.name = "remote-port",
      .type = "port",
-     .default_value = "3121",
+     .default_value = REMOTE_PORT_TEXT,
      .short_desc = "TCP port of pacemaker-remoted in the guest node"},
     {.name = "remote-connect-timeout",
      .type = "timeout",

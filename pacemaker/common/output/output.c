@@ -295,15 +295,6 @@ static void clear_document(output_t *out)
     }
 }
 
-void output_reset(output_t *out)
-{
-    clear_document(out);
-    if (out->dest != stdout && fseek(out->dest, 0, SEEK_SET) == 0 && ftruncate(fileno(out->dest), 0) < 0) {
-        /* not a file: the next document follows this one */
-    }
-    start_document(out);
-}
-
 void output_free(output_t *out)
 {
     if (out == NULL) {

@@ -38,8 +38,6 @@ output_t *output_new(const char *format, const char *allowed, const char *file, 
 /* Close open lists, print the document with the exit status and collected errors. print false: xml/html
  * documents are dropped. */
 void output_finish(output_t *out, crm_exit_t status, bool print);
-/* As finish and then start over with an empty document (crm_mon's refresh, file outputs are truncated). */
-void output_reset(output_t *out);
 void output_free(output_t *out);
 
 /* Unformatted line; text only (info: not when quiet; html: paragraph-less text is dropped). Returns true if

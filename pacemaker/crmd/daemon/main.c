@@ -17,6 +17,7 @@
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/places.h"
 #include "pacemaker/crmd/daemon/shell.h"
 #include "pacemaker/services/proc.h"
 
@@ -129,8 +130,8 @@ int main(int argc, char **argv)
         log_crit("Aborting start-up because another controller instance is already active");
         daemon_exit(CRM_EX_OK);
     }
-    require_writable(LOCALSTATEDIR "/lib/pacemaker/pengine");
-    require_writable(LOCALSTATEDIR "/lib/pacemaker/cib");
+    require_writable(PCMK_STATE_DIR "/pengine");
+    require_writable(PCMK_STATE_DIR "/cib");
     message_set_clock(clock_seconds);
     setenv("OCF_OUTPUT_FORMAT", "log", 1);          /* for agents that we ask for their metadata */
     signal(SIGPIPE, SIG_IGN);

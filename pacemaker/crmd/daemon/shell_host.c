@@ -18,6 +18,7 @@
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/time_format.h"
 #include "pacemaker/common/daemon/watchdog.h"
+#include "pacemaker/common/places.h"
 #include "pacemaker/common/xml/xml.h"
 
 /* ---- clocks ---- */
@@ -228,7 +229,7 @@ static void do_write_pe_core(void *arg, const xmlNode *cib)
 
     (void)arg;
     uuid_text(uuid);
-    path = g_strdup_printf(LOCALSTATEDIR "/lib/pacemaker/pengine/pe-core-%s.bz2", uuid);
+    path = g_strdup_printf(PCMK_STATE_DIR "/pengine/pe-core-%s.bz2", uuid);
     file = BZ2_bzopen(path, "wb");
     if (file == NULL || BZ2_bzwrite(file, text, (int)strlen(text)) < 0) {
         log_err("Could not save the cluster's state to %s: %s", path, strerror(errno));

@@ -320,11 +320,6 @@ uint32_t engine_nodeid(void)
     return MOCK_NODEID;
 }
 
-struct totem_ring engine_ring_id(void)
-{
-    return (struct totem_ring){.rep = MOCK_NODEID, .seq = 4};
-}
-
 size_t engine_node_addrs(uint32_t nodeid, struct sockaddr_storage *addrs, size_t max)
 {
     struct sockaddr_in *in = (struct sockaddr_in *)addrs;
@@ -414,11 +409,6 @@ const char *engine_service_load(struct service *service)
 {
     loaded[service->id] = service;
     return service->exec_init == NULL ? NULL : service->exec_init();
-}
-
-bool engine_service_loaded(uint16_t id)
-{
-    return id < SERVICE_ID_MAX && loaded[id] != NULL;
 }
 
 struct icmap *engine_map(void)

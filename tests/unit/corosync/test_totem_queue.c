@@ -133,10 +133,10 @@ static void test_lists(void **state)
     node_list_sort(&a);
     assert_string_equal(node_list_text(&a, text, sizeof(text)), "2 5 9");
     assert_string_equal(node_list_text(&a, text, 4), "2 5");
-    for (uint32_t id = 1; id <= TOTEM_MAX_NODES + 10; id++) {
+    for (uint32_t id = 1; id <= RING_NODES_MAX + 10; id++) {
         node_list_add(&out, id);
     }
-    assert_int_equal(out.n, TOTEM_MAX_NODES);
+    assert_int_equal(out.n, RING_NODES_MAX);
 }
 
 int main(void)

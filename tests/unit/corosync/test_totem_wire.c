@@ -206,7 +206,7 @@ static void test_short_frames(void **state)
     cluster_start(c, 2);
     cluster_run(c, 5000);
     captured_len = 0;
-    totem_signal(c->node[2].totem);
+    totem_hook_register(c->node[2].totem, TOTEM_HOOK_SENT);
     assert_int_equal(captured_len, sizeof(cancel));
     assert_memory_equal(captured, cancel, sizeof(cancel));
     cluster_free(c);

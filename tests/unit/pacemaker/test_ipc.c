@@ -189,7 +189,6 @@ static void test_call(void **state)
     xmlNode *reply = NULL;
 
     assert_true(ipc_conn_alive(conn));
-    assert_int_equal(ipc_conn_server_pid(conn), getpid());
     for (unsigned i = 0; i < 100; i++) {
         assert_int_equal(ipc_call(conn, msg, 0, PATIENCE_MS, &reply), 0);
         assert_string_equal(xml_get(reply, "text"), "ö <x>");

@@ -84,7 +84,7 @@ static void a_child_does_not_end_the_pause(void **state)
 static void a_child_is_told_to_end_at_once(void **state)
 {
     (void)state;
-    mainloop_remove_signal(SIGCHLD);
+    signal(SIGCHLD, SIG_DFL);
     mainloop_add_signal(SIGTERM, on_signal);
     handled = 0;
     for (int i = 0; i < 300; i++) {

@@ -140,7 +140,7 @@ static void test_html(void **state)
     free(text);
 }
 
-static void test_quiet_and_reset(void **state)
+static void test_quiet(void **state)
 {
     char *text = NULL;
     size_t size = 0;
@@ -148,8 +148,6 @@ static void test_quiet_and_reset(void **state)
 
     out->quiet = true;
     assert_false(out_info(out, "not shown"));
-    output_finish(out, CRM_EX_OK, true);
-    output_reset(out);
     out->quiet = false;
     assert_true(out_info(out, "shown"));
     expect(out, CRM_EX_OK, &text, "shown\n");
@@ -261,7 +259,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_text),            cmocka_unit_test(test_fancy_text),
         cmocka_unit_test(test_xml),             cmocka_unit_test(test_simple_xml_lists),
-        cmocka_unit_test(test_html),            cmocka_unit_test(test_quiet_and_reset),
+        cmocka_unit_test(test_html),            cmocka_unit_test(test_quiet),
         cmocka_unit_test(test_unknown_format),  cmocka_unit_test(test_options),
         cmocka_unit_test(test_time_format),     cmocka_unit_test(test_attributes_beyond_ascii),
     };

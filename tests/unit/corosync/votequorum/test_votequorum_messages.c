@@ -241,7 +241,7 @@ static void a_name_without_an_end_is_cut(void **state)
 static void the_list_of_members_has_a_limit(void **state)
 {
     struct vq_config config = config_of(3);
-    uint32_t ids[TOTEM_MAX_NODES + 1];
+    uint32_t ids[RING_NODES_MAX + 1];
     const uint32_t *members;
 
     for (uint32_t i = 0; i < COUNT(ids); i++) {
@@ -249,7 +249,7 @@ static void the_list_of_members_has_a_limit(void **state)
     }
     cluster_start(1, &config);
     vq_sync_init(nodes[1].vq, ids, COUNT(ids), &(struct totem_ring){.rep = 1, .seq = 1});
-    assert_int_equal(vq_members(nodes[1].vq, &members), TOTEM_MAX_NODES);
+    assert_int_equal(vq_members(nodes[1].vq, &members), RING_NODES_MAX);
 }
 
 static void the_table_of_nodes_has_a_limit(void **state)

@@ -358,17 +358,17 @@ static void a_setting_that_names_no_node_breaks_no_ties(void **state)
 
 static void a_list_ends_at_the_size_of_a_ring(void **state)
 {
-    for (size_t position = TOTEM_MAX_NODES; position <= TOTEM_MAX_NODES + 1; position++) {
-        char list[2 * TOTEM_MAX_NODES + 3];
+    for (size_t position = RING_NODES_MAX; position <= RING_NODES_MAX + 1; position++) {
+        char list[2 * RING_NODES_MAX + 3];
 
-        for (size_t i = 0; i <= TOTEM_MAX_NODES; i++) {
+        for (size_t i = 0; i <= RING_NODES_MAX; i++) {
             snprintf(list + 2 * i, 3, "%c ", i + 1 == position ? '1' : '7');
         }
         struct vq_config config = with_tie_breaker(2, list);
 
         cluster_start(1, &config);
         form("1");
-        expect_quorate(position == TOTEM_MAX_NODES ? "1" : "");
+        expect_quorate(position == RING_NODES_MAX ? "1" : "");
         assert_true(shows(1, VOTEQUORUM_INFO_AUTO_TIE_BREAKER));
     }
 }
