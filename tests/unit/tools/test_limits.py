@@ -39,7 +39,7 @@ def cluster(resources, constraints="", nodes=2, **more):
 
 
 def verify(cib):
-    return run("crm_verify -V --silence no-monitor,colocation-without-order,order-without-colocation -x {}",
+    return run("crm_verify -VV --silence no-monitor,colocation-without-order,order-without-colocation -x {}",
                cib)
 
 
@@ -113,7 +113,7 @@ def steps(count):
 # The beginning of the row: the input, and beyond the limit the exit status and a part of the message
 LIMITS = {
     "nodes of a corosync ring": (ring, 8, "384"),
-    "attributes of an XML element": (attributes, 66, "attributes"),
+    "attributes of an XML element": (attributes, 1, "an element has more than"),
     "nodes in the CIB": (nodes, INVALID, "Ignoring node '65537'"),
     "members of a group": (group, INVALID, "Group g: its members from"),
     "instances of a clone": (clone, INVALID, "c: clone-max is"),
