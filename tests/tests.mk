@@ -29,7 +29,7 @@ LONG_LAB_TESTS += tests/lab/test_remote_certificates.py tests/lab/test_shell_com
 # On virtual machines; the longest first
 MACHINE_TESTS = tests/machines/test_power_cuts.py tests/machines/test_gfs2.py tests/machines/test_drbd_nfs.py \
 	tests/machines/test_levels.py tests/machines/test_iscsi.py tests/machines/test_ocfs2.py \
-	tests/machines/test_ipvs.py
+	tests/machines/test_ipvs.py tests/machines/test_system_disk.py
 
 # For clangd, which looks for it in a folder named build, and for tests/lint/check-lint.py
 compile_commands.json: Makefile tests/compile_commands.py | $(BUILT_SOURCES)

@@ -82,13 +82,19 @@ WantedBy=sysinit.target
 
 @contextlib.contextmanager
 def mounted(image, folder):
-    """The file system of a disk on which no machine runs. Its journal is replayed, as at a boot."""
+    """The file system of a disk on which no machine runs. Its journal is replayed, as at a boot.
+
+    A mount namespace that any process makes meanwhile keeps the file system alive. So it becomes read-only
+    at the end, and never writes under the running machine. And each mount has a new loop device, without
+    that one's cache."""
     os.makedirs(folder, exist_ok=True)
-    L.run("mount", "-o", "loop", image, folder)
-    try:
+    device = L.run("losetup", "--find", "--show", image).stdout.strip()
+    with contextlib.ExitStack() as undo:
+        undo.callback(L.run, "losetup", "--detach", device)
+        L.run("mount", device, folder)
+        undo.callback(L.unmount, folder)
+        undo.callback(L.run, "mount", "-o", "remount,ro", folder)
         yield folder
-    finally:
-        L.unmount(folder)
 
 
 def put(root, path, text, mode=0o644):
