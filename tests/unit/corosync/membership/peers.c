@@ -306,14 +306,14 @@ void hand_join(const struct join *join, unsigned flags)
 
 void hand_commit(const struct commit *commit)
 {
-    uint8_t p[COMMIT_MAX_SIZE];
+    uint8_t p[COMMIT_MAX_SIZE] = {0};
 
     hand(p, commit_encode(commit, commit->ring.rep, p));
 }
 
 void hand_token(const struct token *handed)
 {
-    uint8_t p[TOKEN_MAX_SIZE];
+    uint8_t p[TOKEN_MAX_SIZE] = {0};
 
     hand(p, token_encode(handed, handed->ring.rep, p));
 }
@@ -374,7 +374,7 @@ size_t put_wrapper(uint8_t *p, uint32_t seq, size_t inner_len)
 
 void mcast(uint32_t from, struct totem_ring ring, uint32_t seq)
 {
-    uint8_t p[FRAME_ROOM];
+    uint8_t p[FRAME_ROOM] = {0};
 
     hand(p, put_mcast(p, from, ring, seq));
 }

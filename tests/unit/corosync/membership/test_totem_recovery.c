@@ -10,7 +10,7 @@ static const struct totem_ring old_ring = {1, 5}, other_ring = {4, 5};
 /* Frame `seq` of the new ring brings one of an old ring. */
 static void recovered(uint32_t seq, uint32_t from, struct totem_ring ring, uint32_t old_seq)
 {
-    uint8_t p[FRAME_ROOM];
+    uint8_t p[FRAME_ROOM] = {0};
 
     hand(p, put_wrapper(p, seq, put_mcast(p + MCAST_SIZE, from, ring, old_seq)));
 }
