@@ -62,6 +62,8 @@ unit_tests =
 LAB_TESTS =
 LONG_LAB_TESTS =
 LONG_TESTS =
+# Lab tests that --rest runs again with --debian13
+DEBIAN13_TESTS =
 
 # Libraries that must stay pure: tests/lint/check-pure.sh fails the build's tests when one of their
 # objects references a socket, file, clock, random, process or environment function.

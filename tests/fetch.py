@@ -6,7 +6,7 @@ import concurrent.futures
 import sys
 
 from lib import tap, upstream
-from lib.hosts import bmc, layers, roots, sbd, unpacked
+from lib.hosts import bmc, debian13, layers, roots, sbd, unpacked
 from lib.hosts import lab as L
 
 
@@ -23,7 +23,9 @@ FULL = [lambda: upstream.commands("trixie"),
         layers_of("debian", "ours+shells", "debian-remote", "ours-corosync"),
         lambda: roots.bare_root(roots.machine_release()),
         lambda: [unpacked.fence_agents(release) for release in upstream.PACKAGES],
-        lambda: unpacked.files(roots.machine_release(), *bmc.SIMULATOR), sbd.files]
+        lambda: unpacked.files(roots.machine_release(), *bmc.SIMULATOR),
+        lambda: [sbd.files(release) for release in upstream.PACKAGES],
+        lambda: debian13.folders("ours13-small", say)]
 
 
 def main():

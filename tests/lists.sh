@@ -11,7 +11,7 @@ listed() {
 
 list_tests() {
     printf 'include Makefile\nprint-%%:\n\t@echo $* $($*)\n' | make -s --no-print-directory -C "$build" -f - \
-        print-{{,LAB_,LONG_LAB_,LONG_,MACHINE_}TESTS,PURE_LIBS,AM_CPPFLAGS} >"$build/test-lists"
+        print-{{,LAB_,LONG_LAB_,LONG_,DEBIAN13_,MACHINE_}TESTS,PURE_LIBS,AM_CPPFLAGS} >"$build/test-lists"
 }
 
 # chosen GREP-ARGUMENT...: those of the Makefile's TESTS, for this mode

@@ -9,12 +9,6 @@ VARIABLE = "SBD_SYNC_RESOURCE_STARTUP"
 LOG = "/var/log/pacemaker/pacemaker.log"
 
 
-def wait_for_sbd(h, text):
-    L.wait_until(lambda: not h.running() or text in h.out("journalctl", "-b", "-t", "sbd"), 90,
-                 "sbd to log: " + text)
-    expect(h.running(), "the node was reset")
-
-
 def start_and_stop(h, setting, default, waits):
     """setting is in the file that both daemons read. sbd alone gets default, as if it were built with it.
     waits: for what pacemakerd has to wait. sbd 1.5 pings with either default."""
@@ -26,12 +20,12 @@ def start_and_stop(h, setting, default, waits):
     sbd.enable([h])
     h.run("rm", "-f", LOG)
     h.run("systemctl", "start", "corosync", "pacemaker")
-    wait_for_sbd(h, "Servant pcmk is healthy")
+    sbd.wait_logged(h, "Servant pcmk is healthy")
     h.run("systemctl", "stop", "pacemaker", timeout=90)
     log = h.read(LOG)
     waited = [what for what in ("startup-trigger", "shutdown-complete") if what in log]
     expect(waited == waits, "pacemakerd waited for %s" % waited)
-    wait_for_sbd(h, "exited gracefully")
+    sbd.wait_logged(h, "exited gracefully")
 
 
 class Sync:

@@ -11,16 +11,23 @@ HIERARCHIES = {"": ("/sys/fs/cgroup/unified", "/sys/fs/cgroup"), "name=systemd":
 ENTER = 'while [ "$1" != -- ]; do echo $$ >"$1/cgroup.procs" || exit; shift; done; shift; exec "$@"'
 
 
-def create(name):
-    """The folders of a new group, one in each hierarchy."""
+def of_process(pid):
+    """The folders of its group, one in each hierarchy."""
     folders = []
-    with open("/proc/self/cgroup") as f:
+    with open("/proc/%d/cgroup" % pid) as f:
         memberships = [line.rstrip("\n").split(":", 2)[1:] for line in f]
     for controllers, own in memberships:
         mounts = [m for m in HIERARCHIES.get(controllers, ()) if os.path.exists(m + "/cgroup.procs")]
         if mounts:
-            folders.append(os.path.join(mounts[0] + own, name))
-            os.makedirs(folders[-1], exist_ok=True)
+            folders.append(mounts[0] + own)
+    return folders
+
+
+def create(name):
+    """The folders of a new group below that of this process."""
+    folders = [os.path.join(own, name) for own in of_process(os.getpid())]
+    for folder in folders:
+        os.makedirs(folder, exist_ok=True)
     return folders
 
 

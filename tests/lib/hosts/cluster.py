@@ -24,6 +24,12 @@ def online_in(status):
     return re.findall(r"(?m)\* Node (\S+): online, feature set ", status)
 
 
+def store_cib(host, text):
+    """The CIB with which a booted host's stack starts for the first time."""
+    host.write("/var/lib/pacemaker/cib/cib.xml", text, 0o600)
+    host.run("chown", "hacluster:haclient", "/var/lib/pacemaker/cib/cib.xml")
+
+
 class Cluster:
     def __init__(self, the_lab):
         self.lab = the_lab
@@ -53,8 +59,7 @@ class Cluster:
         dc-deadtime, and the defaults apply again afterwards. Other clusters start as they are."""
         shortened = all(h.stack in UPSTREAM_CONTROLLERS for h in self.hosts)
         for h in self.hosts if shortened else ():
-            h.write("/var/lib/pacemaker/cib/cib.xml", FIRST_CIB, 0o600)
-            h.run("chown", "hacluster:haclient", "/var/lib/pacemaker/cib/cib.xml")
+            store_cib(h, FIRST_CIB)
         self.start_stack(self.hosts)
         self.wait_complete(timeout=120)
         for name in START_OPTIONS if shortened else ():

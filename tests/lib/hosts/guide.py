@@ -10,7 +10,7 @@ import os
 import re
 
 from lib import tap, tree
-from lib.hosts import cluster
+from lib.hosts import cluster, debian13
 from lib.hosts import lab as L
 from lib.tap import expect
 
@@ -154,7 +154,8 @@ class Recipe:
         words = text.split()
         for h in self.hosts_of(command, names):
             if words[:2] == ["apt", "install"]:
-                h.run("dpkg-query", "-s", *[w for w in words[2:] if w[0].isalpha()])
+                packages = [w for w in words[2:] if w[0].isalpha()]
+                h.run("dpkg-query", "-s", *(debian13.in_the_lab(packages) if h.lab.on_debian13 else packages))
             elif words[0] == "$EDITOR":
                 h.append(words[1], "".join(in_the_lab(line, names) + "\n" for line in command.lines))
             else:

@@ -62,7 +62,8 @@ SAME_PACKAGES = {"debian+schedulerd": "debian"}
 STACK_PACKAGES["ours+shells"] = STACK_PACKAGES["debian"]
 # What of our build such a host has: None is everything
 PARTS = {"ours": None, "ours+shells": None, "ours+postgres": None, "ours+services": None,
-         "ours13+shells": None, "ours-corosync": "corosync", "debian+schedulerd": "schedulerd"}
+         "ours13+shells": None, "ours13-small": None, "ours-corosync": "corosync",
+         "debian+schedulerd": "schedulerd"}
 MASKED = ["systemd-udevd.service", "systemd-udev-trigger.service", "systemd-networkd.service",
           "systemd-resolved.service", "systemd-timesyncd.service", "systemd-modules-load.service",
           "systemd-sysctl.service", "apache2.service", "systemd-update-utmp.service",
@@ -152,6 +153,11 @@ def chroot_of(lower, upper, work, mountpoint):
         shutil.rmtree(work, ignore_errors=True)
 
 
+def release_in(os_release):
+    """Debian's name for a release, from the text of its /etc/os-release."""
+    return dict(line.split("=", 1) for line in os_release.splitlines() if "=" in line)["VERSION_CODENAME"]
+
+
 def fencing_library():
     """The text of the library that Debian's fence agents are built on."""
     from lib.hosts import unpacked         # it needs this module
@@ -174,6 +180,8 @@ def new_lab(name, stacks, build_dir, **more):
 
 
 class Lab:
+    on_debian13 = False                 # hosts run Debian 13, and are no overlays of this machine
+
     def __init__(self, name="lab"):
         if not name.replace("-", "").isalnum() or len(name) > 12:
             raise LabError("lab name %r: letters, digits and '-' only, at most 12" % name)
@@ -211,7 +219,11 @@ class Lab:
         from lib.hosts import debian13, layers         # they need this module
         if stack in debian13.STACKS:
             return debian13.folders(stack, say)
-        return layers.above_machine(stack, self.layers, say)
+        if not self.on_debian13:
+            return layers.above_machine(stack, self.layers, say)
+        if stack not in debian13.LAYER_OF:
+            raise LabError("Debian 13 has no stack %s, only %s" % (stack, ", ".join(debian13.LAYER_OF)))
+        return debian13.folders(debian13.LAYER_OF[stack], say)
 
     def stack_layer(self, build_dir, only=None, name="stack"):
         """A layer with our programs as installed.
@@ -359,6 +371,13 @@ class Host:
         """Add to a file of the running host, as an editor would."""
         self.run("sh", "-c", 'cat >>"$0" && sync "$0"', inside, input=text)
 
+    def add_files(self, folder):
+        """Copy a tree of files, such as unpacked packages, over the host's root."""
+        run("sh", "-c", 'tar -C "$0" -c . | tar -C "$1" -x --keep-directory-symlink', folder, self.root)
+
+    def release(self):
+        return release_in(self.read("/etc/os-release"))
+
     # ---- disk -----------------------------------------------------------------------------------
 
     def description(self):
@@ -398,7 +417,7 @@ class Host:
         with contextlib.suppress(FileNotFoundError):
             os.unlink(self.path("/usr/lib/python3/dist-packages/distutils-precedence.pth"))
         self.write(FENCING_LIBRARY, fencing_library())
-        if self.stack in ("ours", "ours+shells", "ours+postgres", "ours+services", "ours13+shells"):
+        if self.stack in PARTS and PARTS[self.stack] is None:
             run("systemd-sysusers", "--root=" + self.root)
             run("systemd-tmpfiles", "--root=" + self.root, "--create", "--exclude-prefix=/dev",
                 "--exclude-prefix=/run",
@@ -409,8 +428,7 @@ class Host:
         stack is stopped; configuration and CIB stay as they are."""
         if self.stack == "debian":
             self.run("dpkg", "--remove", "--force-depends", *REPLACED_PACKAGES, timeout=300)
-        layer = self.lab.stack_layer(build_dir, name="next")
-        run("sh", "-c", 'tar -C "$0" -c . | tar -C "$1" -x --keep-directory-symlink', layer, self.root)
+        self.add_files(self.lab.stack_layer(build_dir, name="next"))
         self.sh("systemd-sysusers && systemd-tmpfiles --create quorate.conf && ldconfig && systemctl "
                 "daemon-reload")
 

@@ -22,6 +22,7 @@ def parser(steps=True):
     if steps:
         ap.add_argument("--only", metavar="REGEX", help="the steps with such a name, after the set-up")
         ap.add_argument("--mix", type=int, metavar="N", help="of several clusters only this one, from 0")
+        ap.add_argument("--debian13", action="store_true", help="on hosts of Debian 13, with its packages")
         ap.add_argument("--keep", action="store_true", help="leave the hosts running at the end")
     return ap
 
@@ -61,6 +62,7 @@ def main(make, options=None, set_up=1, usual=None):
     usual: so many first tests of the list run without --mix."""
     options = options or parser()
     args = options.parse_args()
+    L.Lab.on_debian13 = args.debian13
     with teardown(args.keep), contextlib.ExitStack() as ends:
         tests = make(args)
         tests = tests if isinstance(tests, list) else [tests]

@@ -17,8 +17,7 @@ APT = ["env", "DEBIAN_FRONTEND=noninteractive", "LC_ALL=C.UTF-8", "apt-get", "-q
 def machine_release():
     """Debian's name for the release this machine runs."""
     with open("/etc/os-release") as f:
-        values = dict(line.rstrip("\n").split("=", 1) for line in f if "=" in line)
-    return values["VERSION_CODENAME"]
+        return L.release_in(f.read())
 
 
 def mirrors():

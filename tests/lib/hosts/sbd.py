@@ -7,21 +7,30 @@ import contextlib
 import os
 
 from lib.hosts import lab as L
-from lib.hosts import roots, unpacked
+from lib.hosts import unpacked
+from lib.tap import expect
 
-# sbd, and the libraries of Pacemaker that it is linked with
+# sbd, and the libraries of Pacemaker that it is linked with. In Debian 13, fence-agents lacks fence_sbd.
 PACKAGES = ["sbd", "libaio1", "libcib27", "libcrmcluster29", "libcrmcommon34", "libpe-rules26",
             "libpe-status28", "libstonithd26", "libcrmservice28"]
+PACKAGES_13 = ["sbd", "libaio1t64", "libcib54", "libcrmcluster53", "libcrmcommon68", "libpe-rules51",
+               "libpe-status56", "libstonithd56", "libcrmservice53", "fence-agents-sbd"]
 WATCHDOG_TIMEOUT = 5
 DISK = "/dev/sbd"
 SETTINGS = {"SBD_PACEMAKER": "yes", "SBD_STARTMODE": "always", "SBD_WATCHDOG_DEV": "/dev/null",
             "SBD_WATCHDOG_TIMEOUT": WATCHDOG_TIMEOUT, "SBD_TIMEOUT_ACTION": "noflush,reboot",
             "SBD_MOVE_TO_ROOT_CGROUP": "no", "SBD_SYNC_RESOURCE_STARTUP": "yes", "SBD_OPTS": "-R"}
+# The resource job prefers node3, then node2. Schema 4.0 allows one rule only, so the libraries of
+# Pacemaker 3.0 need a stylesheet to read this.
+TWO_RULES = '<rsc_location id="where" rsc="job">%s</rsc_location>' % "".join(
+    f'<rule id="on-{node}" score="{score}">'
+    f'<expression id="is-{node}" attribute="#uname" operation="eq" value="{node}"/></rule>'
+    for node, score in (("node3", 100), ("node2", 50)))
 
 
-def files():
+def files(release):
     """The folder with the files of the packages; cached."""
-    return unpacked.files(roots.machine_release(), *PACKAGES)
+    return unpacked.files(release, *{"bookworm": PACKAGES, "trixie": PACKAGES_13}[release])
 
 
 def install(hosts, **settings):
@@ -29,10 +38,17 @@ def install(hosts, **settings):
     for h in hosts:
         if h.sh("test -w /proc/sysrq-trigger", check=False).returncode == 0:
             raise L.LabError("sbd on %s could reset the machine that carries the lab" % h.name)
-        L.run("sh", "-c", 'tar -C "$0" -c . | tar -C "$1" -x --keep-directory-symlink', files(), h.root)
+        h.add_files(files(h.release()))
         lines = ["%s=%s\n" % pair for pair in {**SETTINGS, **settings}.items() if pair[1] is not None]
         h.write("/etc/default/sbd", "".join(lines))
         h.sh("ldconfig && systemctl daemon-reload")
+
+
+def wait_logged(host, text):
+    """Waits for a line of sbd since the boot. The host must not be reset meanwhile."""
+    L.wait_until(lambda: not host.running() or text in host.out("journalctl", "-b", "-t", "sbd"), 90,
+                 "sbd on %s to log: %s" % (host.name, text))
+    expect(host.running(), host.name + " was reset")
 
 
 def enable(hosts):
