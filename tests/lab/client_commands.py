@@ -7,7 +7,7 @@ PACKAGES = ["booth", "booth-pacemaker", "dlm-controld", "libdlm3", "libdlmcontro
             "prometheus-hacluster-exporter", "iputils-arping", "strace", "libunwind8"]
 
 FUNCTIONS = """
-eventually() { for _ in $(seq 90); do if eval "$1"; then return; fi; sleep 1; done; false; }
+eventually() { for _ in $(seq 90); do if eval "$1"; then return; fi; sleep 1; done; echo "FAILED: $1"; }
 fails() { ! "$@"; }
 trap 'echo "FAILED: $BASH_COMMAND"' ERR
 trap 'kill $(jobs -p) $(cat /run/sbd.pid) 2>/dev/null || true' EXIT
