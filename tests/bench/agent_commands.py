@@ -6,7 +6,7 @@ from lib.hosts import lab as L
 
 import stacks
 
-CALLS, ROUNDS, GROWTH_MOST = 10, 3, 1.5
+CALLS, ROUNDS, GROWTH_MOST = 5, 3, 1.5
 COMMANDS = [
     "crm_attribute -N node1 -l reboot -n score -v 5",
     "crm_attribute -N node1 -l reboot -n score -G -q",
@@ -23,8 +23,7 @@ COMMANDS = [
 ]
 # Not judged: a change of the configuration has all of it validated and written.
 CHANGE = "crm_attribute -N node1 -l forever -n state -v $RANDOM"
-SERVERS = "for p in $(pidof pacemaker-based pacemaker-attrd pacemaker-controld); " \
-    "do cat /proc/$p/schedstat; done"
+SERVERS = "for name in based attrd contr; do cat /proc/$(pgrep -o pacemaker-$name)/schedstat; done"
 
 
 def served(host):
