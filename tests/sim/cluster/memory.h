@@ -2,10 +2,12 @@
 #ifndef TESTS_SIM_MEMORY_H
 #define TESTS_SIM_MEMORY_H
 
+#include <libxml/xmlversion.h>
 #include <stddef.h>
 
-/* The sanitizer must see each block: with it, trees are libxml2's own. */
-#if defined(__SANITIZE_ADDRESS__) || defined(SIM_PLAIN_TREES)
+/* The sanitizer must see each block: with it, trees are libxml2's own. The quick trees also rely on the
+ * inner workings of libxml2 2.9. */
+#if defined(__SANITIZE_ADDRESS__) || defined(SIM_PLAIN_TREES) || LIBXML_VERSION >= 21000
 #define QUICK_TREES 0
 #else
 #define QUICK_TREES 1
