@@ -233,16 +233,22 @@ static int find_node(struct target *target)
         {"/cib/status/node_state", "uname", false},
     };
     XML_AUTO xmlNode *found = NULL;
+    const char *spelling = NULL;
     int rc = -ENXIO;
 
     for (size_t i = 0; i < G_N_ELEMENTS(places) && rc == -ENXIO; i++) {
         rc = query_named(target, places[i].path, places[i].attr, &found);
         target->remote = places[i].remote;
+        spelling = xml_get(found, places[i].attr);
     }
     if (rc != 0) {
         return rc;
     }
     target->remote |= same_name(found, "type", "remote") || xml_get_true(found, "remote_node");
+    if (target->remote) {       /* its name is its id, in which case matters */
+        g_free(target->node_name);
+        target->node_name = g_strdup(spelling);
+    }
     target->node_id = g_strdup(target->remote ? target->node_name : xml_id(found));
     return target->node_id != NULL ? 0 : -ENXIO;
 }

@@ -35,7 +35,7 @@ PARAMETERS = {
     "plain -g b": "Attribute 'b' not found for 'plain'",
     "none -g a": "crm_resource: Resource 'none' not found",
 }
-NODE_IDS = {"alpha": "1", "ALPHA": "1", "beta": "2", "it's": "3", "b-0": "b-0", "unlisted": "9"}
+NODE_IDS = {"alpha": "1", "ALPHA": "1", "beta": "2", "it's": "3", "B-0": "b-0", "unlisted": "9"}
 
 
 def run(*command):
@@ -56,7 +56,7 @@ def main():
         said, after = run("crm_attribute", "-N", name, "-l", "reboot", "-n", "x", "-v", "1")
         tap.report(f"crm_attribute finds the node {name}", f'id="status-{number}-x"' in after, said)
     for name in "far", "guest":
-        said, after = run("crm_attribute", "-N", name, "-n", "x", "-v", "1")
+        said, after = run("crm_attribute", "-N", name.upper(), "-n", "x", "-v", "1")
         tap.report(f"{name} is a remote node before it starts", f'type="remote" id="{name}"' in after, said)
     for name in "plain", "x' or '1", "x\" or \"'":
         tap.equal(f"{name} is no node", run("crm_attribute", "-N", name, "-n", "x", "-G")[0],
