@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "cib/document/acl.h"
 #include "tools/resource/crm_resource.h"
 
 #define RESOURCES "/cib/configuration/resources"
@@ -75,6 +76,10 @@ xmlNode *res_excerpt(const struct res *r)
 {
     xmlNode *root = NULL;
 
+    /* For a user with ACLs, the CIB manager filters the whole CIB for each query. Agents run as root. */
+    if (acl_binds(g_get_user_name())) {
+        return NULL;
+    }
     if (r->o.node != NULL || strchr(r->o.resource, '\'') != NULL ||
         cib_query(r->cib, NULL, CIB_OPT_NO_CHILDREN | CIB_OPT_SCOPE_LOCAL, &root) != 0) {
         return NULL;
