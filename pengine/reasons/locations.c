@@ -76,6 +76,11 @@ const char *trace_meta_rule(const struct trace *t, const pe_rsc *r, const char *
 
 /* ---- constraints ---- */
 
+bool location_is_health(const pe_sched *s, const pe_location *c)
+{
+    return c->id == s->health_strategy;
+}
+
 const char *trace_location_name(const struct trace *t, const pe_location *c)
 {
     const char *id = xml_id(c->constraint), *origin = "";
@@ -108,7 +113,7 @@ void trace_location(struct trace *t, struct factor f, struct contest contest)
 {
     const pe_location *c = location_of(f);
 
-    if (c == NULL || (c->constraint == NULL && c->id != t->s->health_strategy)) {
+    if (c == NULL || (c->constraint == NULL && !location_is_health(t->s, c))) {
         return;
     }
     const char *id = xml_id(c->constraint), *name = trace_location_name(t, c);

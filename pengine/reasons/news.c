@@ -76,6 +76,7 @@ struct facts news_gather(pe_sched *s)
             g_strdup_printf("%d.%d", xml_int_or(s->cib, "admin_epoch", 0), xml_int_or(s->cib, "epoch", 0)),
         .constraints = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
         .absent = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
+        .health = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
         .rules = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free),
         .failures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
     };
@@ -89,8 +90,13 @@ struct facts news_gather(pe_sched *s)
         }
     }
     for (uint32_t i = 0; i < s->locations.n; i++) {
-        if (s->locations.v[i]->rule != NULL) {
-            gather_rule(now.rules, s->locations.v[i]);
+        const pe_location *c = s->locations.v[i];
+
+        if (c->rule != NULL) {
+            gather_rule(now.rules, c);
+        } else if (location_is_health(s, c) && c->n_nodes == 1) {
+            g_hash_table_insert(now.health, g_strdup(c->nodes[0].node->name),
+                                GINT_TO_POINTER(c->nodes[0].score));
         }
     }
     gather_failures(now.failures, &s->resources);
@@ -103,6 +109,7 @@ void news_clear(struct facts *facts)
         g_free(facts->version);
         g_hash_table_unref(facts->constraints);
         g_hash_table_unref(facts->absent);
+        g_hash_table_unref(facts->health);
         g_hash_table_unref(facts->rules);
         g_hash_table_unref(facts->failures);
     }
@@ -132,6 +139,17 @@ void news_of_node(struct trace *t, const pe_node *n)
 
     if (words != NULL) {
         t->news = pe_printf(t->s, "%s had just %s", n->name, words);
+    }
+}
+
+static void news_of_health(struct trace *t, const pe_node *n)
+{
+    int before = GPOINTER_TO_INT(g_hash_table_lookup(t->d->before->health, n->name));
+    int now = GPOINTER_TO_INT(g_hash_table_lookup(t->d->now->health, n->name));
+
+    if (t->news == NULL && now > before) {
+        t->news = pe_printf(t->s, "the health score of %s had just risen from %s to %s", n->name,
+                            trace_score(t, before), trace_score(t, now));
     }
 }
 
@@ -205,6 +223,7 @@ void news_of_contest(struct trace *t, const pe_rsc *r, struct contest contest)
         return;
     }
     news_of_node(t, contest.to);
+    news_of_health(t, contest.to);
     if (g_hash_table_size(before->failures) > 0 || g_hash_table_size(before->rules) > 0) {
         g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL);
 

@@ -40,6 +40,7 @@ struct facts {
     GHashTable *constraints; /* id -> hash */
     guint all_constraints;   /* their sum */
     GHashTable *absent;      /* names of the unavailable nodes -> the words for their return */
+    GHashTable *health;      /* names of nodes -> their health scores, unless 0 */
     GHashTable *rules;       /* "RULE RESOURCE" -> " NODE NODE ", where it applied */
     GHashTable *failures;    /* "RESOURCE NODE": failures kept that outermost resource from the node */
 };
@@ -145,6 +146,8 @@ struct factor scores_of_promotion(struct trace *t, const pe_rsc *loser, const pe
 void trace_location(struct trace *t, struct factor f, struct contest contest);
 /* No constraint lets r run on n, in a cluster that is not symmetric. */
 void trace_not_allowed(struct trace *t, const pe_rsc *r, const pe_node *n);
+/* Whether the scheduler has made c from a node's health. */
+bool location_is_health(const pe_sched *s, const pe_location *c);
 /* "location constraint ID"; the node's name with the values that the rule reads there. */
 const char *trace_location_name(const struct trace *t, const pe_location *c);
 const char *trace_location_node(const struct trace *t, const pe_location *c, const pe_node *n);
