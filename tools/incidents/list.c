@@ -27,6 +27,7 @@ static void entry_free(gpointer data)
     struct entry *e = data;
 
     xml_free(e->xml);
+    xml_free(e->node_events);
     g_hash_table_unref(e->troubles);
     g_hash_table_unref(e->outages);
     g_hash_table_unref(e->departures);
@@ -123,6 +124,7 @@ struct entry *entry_for(incident_list_t *list, const xmlNode *event, bool incide
         e->departures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
         e->multiple = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
         e->reasons = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
+        e->node_events = xml_new("events");
         g_ptr_array_add(list->entries, e);
     }
     e->at = incident || !e->incident ? MIN(e->at, at) : e->at;
@@ -199,7 +201,11 @@ static void add_down(incident_list_t *list, const xmlNode *event)
         e = entry_for(list, event, false);
     }
     outage = e != NULL ? g_hash_table_lookup(e->outages, key) : NULL;
-    if (e == NULL || (outage != NULL && outage->open)) {
+    if (e == NULL) {
+        return;
+    }
+    if (outage != NULL && outage->open) {
+        outage->loss = NULL; /* a failure has confirmed it */
         return;
     }
     /* a move whose start fails: the outage has begun with the planned stop */
@@ -219,7 +225,12 @@ static void add_down(incident_list_t *list, const xmlNode *event)
     outage->of_instances =
         xml_get_true(event, "clone") || g_hash_table_contains(e->multiple, outage->resource);
     outage->times += goes_on ? open->times : 1;
-    outage->unnoticed += event_number(event, "unnoticed");
+    outage->last_unnoticed = event_number(event, "unnoticed");
+    outage->unnoticed += outage->last_unnoticed;
+    outage->loss = same_text(xml_get(list->loss, "node"), xml_get(event, "node")) ? list->loss : NULL;
+    if (outage->loss != NULL) {
+        list_note_lost_service(e, event);
+    }
     outage->since = goes_on ? open->since : since;
     outage->earlier = goes_on ? open->earlier : open;
     g_hash_table_insert(list->open, g_strdup(key), outage);
@@ -243,6 +254,33 @@ static void end_outage(incident_list_t *list, const xmlNode *event, bool promote
         outage->to = g_strdup(text_of(event, "node"));
     }
     g_hash_table_remove(list->open, key);
+}
+
+void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node)
+{
+    GHashTableIter iter;
+    gpointer key, value;
+
+    for (g_hash_table_iter_init(&iter, e->outages); g_hash_table_iter_next(&iter, &key, &value);) {
+        struct outage *outage = value;
+        bool ran_there = same_text(xml_get(outage->loss, "node"), node);
+        bool may_have_instance_there = outage->of_instances && !outage->promoted;
+
+        if (g_hash_table_lookup(list->open, key) != outage || !(ran_there || may_have_instance_there)) {
+            continue;
+        }
+        g_hash_table_remove(list->open, key);
+        if (outage->earlier != NULL) {
+            g_hash_table_insert(list->open, g_strdup(key), g_steal_pointer(&outage->earlier));
+        }
+        outage->open = false;
+        outage->unnoticed -= outage->last_unnoticed;
+        outage->times--;
+        if (outage->to == NULL) { /* no earlier time has ended */
+            g_hash_table_iter_remove(&iter);
+        }
+    }
+    list_withdraw_lost_services(e, node);
 }
 
 static void add_up(incident_list_t *list, const xmlNode *event)
@@ -327,6 +365,9 @@ void incident_list_add(void *arg, const xmlNode *event)
     };
     incident_list_t *list = arg;
 
+    if (!xml_is(event, "down") && !xml_is(event, "deleted")) {
+        list->loss = NULL;
+    }
     for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++) {
         if (!xml_is(event, kinds[i].name)) {
             continue;
@@ -336,6 +377,7 @@ void incident_list_add(void *arg, const xmlNode *event)
 
             xml_unset(plain, "why");
             xml_unset(plain, "dc");
+            xml_unset(plain, "own");
             xml_unset(plain, "shutdown");
             if (!g_hash_table_add(list->known, xml_text(plain))) {
                 list->last = NULL;

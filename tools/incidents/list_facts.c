@@ -16,6 +16,7 @@
 #define BEFORE_S 120 /* for which the facts before a node's loss or fencing are listed */
 #define SAME_S 5     /* within which facts count as simultaneous */
 #define MAX_LINES 24 /* of this node's facts in one entry */
+#define MAX_LOSSES 8 /* of another node in one entry, whose facts are listed */
 #define LINKS 8
 
 struct join {
@@ -167,6 +168,48 @@ static void add_leaving(const struct join *j, struct entry *e, const struct depa
     }
 }
 
+/* The first request for the peer's fencing since it last joined the ring before that fact; or 0. A request
+ * within a second of the join may be for the loss before it. */
+static long long asked_since_join(const struct join *j, const struct entry *e, int leaving)
+{
+    const char *peer = j->facts[leaving].peer;
+    long long joined = 0, asked = 0;
+
+    for (int i = 0; i < leaving; i++) {
+        if (j->facts[i].kind == FACT_PEER_JOINED && same_name(j->facts[i].peer, peer)) {
+            joined = j->facts[i].at;
+        }
+    }
+    xml_foreach(fencing, e->node_events, "fencing") {
+        if (same_name(xml_get(fencing, "node"), peer) && event_number(fencing, "asked") > joined + 1) {
+            asked = earliest(asked, event_number(fencing, "asked"));
+        }
+    }
+    return asked;
+}
+
+/* A node that is lost again soon after its return stays in the same entry. listed: its first leaving. */
+static void add_later_leavings(const struct join *j, struct entry *e, const char *peer, int listed)
+{
+    unsigned losses = 0;
+
+    xml_foreach(loss, e->node_events, "lost") {
+        if (!same_name(xml_get(loss, "node"), peer)) {
+            continue;
+        }
+        losses++;
+        if (losses == 1 || losses > MAX_LOSSES) {
+            continue;
+        }
+        int leaving = find_leaving(j, peer, event_number(loss, "at"));
+
+        if (leaving > listed) {
+            add_leaving(j, e, &(struct departure){.asked = asked_since_join(j, e, leaving)}, leaving);
+            listed = leaving;
+        }
+    }
+}
+
 static void add_peer(const struct join *j, struct entry *e, const char *peer, const struct departure *d)
 {
     long long shutdown = event_number(d->first, "shutdown");
@@ -181,6 +224,7 @@ static void add_peer(const struct join *j, struct entry *e, const char *peer, co
     if (leaving >= 0) {
         add_leaving(j, e, d, leaving);
     }
+    add_later_leavings(j, e, peer, leaving);
     if (xml_get_true(d->first, "remote")) {
         add_line(e, "hint", peer, NULL, d->at,
                  g_strdup_printf("%s is a remote node, of which the cluster sees only the connection: run "

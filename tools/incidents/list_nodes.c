@@ -27,9 +27,11 @@ static void keep_circumstances(xmlNode *trouble, const xmlNode *event)
 void list_add_loss(incident_list_t *list, const xmlNode *event)
 {
     struct entry *e = entry_for(list, event, true);
+    xmlNode *trouble = add_trouble(e, event, "lost", g_strdup_printf("%s was lost", text_of(event, "node")));
 
-    keep_circumstances(add_trouble(e, event, "lost", g_strdup_printf("%s was lost", text_of(event, "node"))),
-                       event);
+    keep_circumstances(trouble, event);
+    xml_add_copy(e->node_events, event);
+    list->loss = trouble;
     g_hash_table_insert(list->unfenced, g_strdup(text_of(event, "node")), e);
     if (xml_get_true(event, "locks") && e->locks == NULL) {
         e->locks = add_trouble(e, event, "locks",
@@ -106,11 +108,31 @@ static bool is_listed(const incident_list_t *list, const xmlNode *event)
     return false;
 }
 
+/* A node that is cut off takes the others for lost, and their services for down. If it is then fenced and
+ * they are not, those services may never have stopped, and no start would end their outages. */
+static void withdraw_view_of_others(incident_list_t *list, const xmlNode *own_fencing)
+{
+    GHashTableIter iter;
+    gpointer node, value;
+
+    for (g_hash_table_iter_init(&iter, list->unfenced); g_hash_table_iter_next(&iter, &node, &value);) {
+        struct entry *e = value;
+        bool came_before = e->at <= event_number(own_fencing, "at") + CLOCKS_S;
+
+        if (came_before && !same_name(node, xml_get(own_fencing, "node"))) {
+            list_withdraw_outages(list, e, node);
+        }
+    }
+}
+
 void list_add_fencing(incident_list_t *list, const xmlNode *event)
 {
     bool failed = xml_get_true(event, "failed"), on = same_text(xml_get(event, "action"), "on");
     g_autofree char *requester = requester_text(event);
 
+    if (xml_get_true(event, "own")) {
+        withdraw_view_of_others(list, event);
+    }
     if (is_merged(event, list->fencing)) {
         keep_circumstances(list->fenced, event);
         if (strstr(text_of(list->fenced, "text"), requester) == NULL) {
@@ -140,6 +162,9 @@ void list_add_fencing(incident_list_t *list, const xmlNode *event)
 
     list->fenced = add_trouble(e, event, failed ? "fencing-failed" : "fenced", g_string_free(text, FALSE));
     keep_circumstances(list->fenced, event);
+    if (!on) {
+        xml_add_copy(e->node_events, event);
+    }
     xml_set(list->fenced, "unfencing", on ? "true" : NULL);
     if (!failed && !on && same_text(xml_get(e->locks, "node"), xml_get(event, "node"))) {
         xml_setf(e->locks, "text", "file systems and volumes that use DLM waited %lld s for its fencing",
@@ -189,7 +214,10 @@ void list_add_recovery(incident_list_t *list, const xmlNode *event)
         xmlNode *trouble = g_hash_table_lookup(e->troubles, text);
 
         if (trouble != NULL && at <= e->end + CLOCKS_S && at >= event_number(trouble, "at") - NOTICED_S) {
-            if (event_number(trouble, "count") == 1) {
+            bool has_note = xml_find(e->node_events, "recovery", "node", text_of(event, "node")) != NULL;
+
+            if (event_number(trouble, "count") == 1 && !has_note) { /* another note is of another loss */
+                xml_add_copy(e->node_events, event);
                 move_loss(e, trouble, at);
             }
             return;
@@ -199,6 +227,7 @@ void list_add_recovery(incident_list_t *list, const xmlNode *event)
         return;
     }
     list_add_loss(list, event);
+    list->loss = NULL;
     list->last->remembered = event_number(event, "took") / 1000;
     list->last->unnoticed = event_number(event, "unnoticed");
 }

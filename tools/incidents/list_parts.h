@@ -16,6 +16,10 @@ struct outage {
     bool of_instances; /* it ran on several nodes, so `from` and `to` make no move */
     unsigned times;
     long long first, since, seconds, unnoticed;
+
+    /* of the latest of these times */
+    const xmlNode *loss; /* the <trouble> of the node that took the service with it, or NULL */
+    long long last_unnoticed;
 };
 
 struct entry {
@@ -32,6 +36,7 @@ struct entry {
     GHashTable *departures; /* list_reasons.c */
     GPtrArray *reasons;     /* their events */
     GHashTable *multiple;   /* resources that were active on several nodes */
+    xmlNode *node_events;   /* <lost>, <recovery> and <fencing>, of which a <trouble> may count several */
 };
 
 /* Of the gaps, in the order of their ends. "at" is the earliest beginning of this gap and all later ones. */
@@ -45,6 +50,7 @@ struct incident_list {
     long long begin;      /* of what is reported */
     xmlNode *fencing;     /* the latest event of that kind */
     xmlNode *fenced;      /* its <trouble> */
+    const xmlNode *loss;  /* the <trouble> of a lost node, while the "down" of its services follow */
     xmlNode *facts;       /* has each <fact> */
     GHashTable *open;     /* outages by role and resource */
     GHashTable *unfenced; /* entries by the node that was lost */
@@ -64,6 +70,8 @@ static inline const char *text_of(const xmlNode *event, const char *name)
 struct entry *entry_for(incident_list_t *list, const xmlNode *event, bool incident);
 /* Takes the text. The same text again is counted. */
 xmlNode *add_trouble(struct entry *e, const xmlNode *event, const char *kind, char *text);
+/* Forgets the open outages that rest only on the loss of that node, in that entry. */
+void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node);
 /* <incident> or <activity>, the caller's. resources: the ids of the services to list; NULL: all. */
 xmlNode *entry_report(const incident_list_t *list, const struct entry *e, GHashTable *resources);
 
@@ -71,6 +79,9 @@ xmlNode *entry_report(const incident_list_t *list, const struct entry *e, GHashT
 
 /* event: an operation of the entry, which may need a reason. */
 void list_note_departure(struct entry *e, const xmlNode *event);
+/* event: the "down" of a service whose node was lost. */
+void list_note_lost_service(struct entry *e, const xmlNode *event);
+void list_withdraw_lost_services(struct entry *e, const char *node);
 void list_add_reason(incident_list_t *list, const xmlNode *event);
 void list_add_multiple(incident_list_t *list, const xmlNode *event);
 /* Adds <reason> elements, and the attribute "planned". resources: as for entry_report(). */

@@ -28,6 +28,28 @@ void list_note_departure(struct entry *e, const xmlNode *event)
     }
 }
 
+/* No stop is executed on a lost node, so no reason of the scheduler is recorded. */
+void list_note_lost_service(struct entry *e, const xmlNode *event)
+{
+    g_ptr_array_add(e->reasons, xml_copy(event));
+}
+
+static bool is_loss(const xmlNode *reason)
+{
+    return xml_is(reason, "down");
+}
+
+void list_withdraw_lost_services(struct entry *e, const char *node)
+{
+    for (unsigned i = e->reasons->len; i > 0; i--) {
+        const xmlNode *reason = e->reasons->pdata[i - 1];
+
+        if (is_loss(reason) && same_text(xml_get(reason, "node"), node)) {
+            g_ptr_array_remove_index(e->reasons, i - 1);
+        }
+    }
+}
+
 /* Just after a join only the scheduler knows that the histories are up to date. */
 static void note_multiple(struct entry *e, const xmlNode *reason)
 {
@@ -195,9 +217,15 @@ static void report_line(xmlNode *report, const incident_list_t *list, const stru
     g_autoptr(GString) text = g_string_new(NULL);
     xmlNode *xml = xml_add(report, "reason");
 
-    g_string_printf(text, "%s %s %s %s because %s", resources,
-                    g_hash_table_size(line->resources) > 1 ? "were" : "was",
-                    plan_words(xml_get(line->reason, "plan")), nodes, text_of(line->reason, "text"));
+    if (is_loss(line->reason)) {
+        g_string_printf(text, "%s went down on %s because that node was lost", resources, nodes);
+        xml_set(xml, "cause", "node");
+        xml_set(xml, "lost", unames);
+    } else {
+        g_string_printf(text, "%s %s %s %s because %s", resources,
+                        g_hash_table_size(line->resources) > 1 ? "were" : "was",
+                        plan_words(xml_get(line->reason, "plan")), nodes, text_of(line->reason, "text"));
+    }
     if (xml_get(line->reason, "version") != NULL) {
         append_changes(text, list, line->reason);
     }
@@ -220,8 +248,11 @@ static GPtrArray *lines_of(const struct entry *e, GHashTable *resources)
         if (resources != NULL && !g_hash_table_contains(resources, text_of(reason, "resource"))) {
             continue;
         }
+        if (resources == NULL && is_loss(reason)) { /* the whole entry shows the loss and its services */
+            continue;
+        }
         char *key = g_strjoin(" ", text_of(reason, "plan"), text_of(reason, "version"),
-                              text_of(reason, "text"), NULL);
+                              text_of(reason, is_loss(reason) ? "node" : "text"), NULL);
         struct line *line = g_hash_table_lookup(known, key);
 
         if (line == NULL) {

@@ -201,7 +201,10 @@ static void set_role(observer_t *o, const struct result *r, enum role role, bool
         }
     }
     /* also if it was taken for active here: the other node's history may have been missing until now */
-    if (role != STOPPED && instances(o, r->resource, STARTED) > 1 && event_number(r->op, "interval") == 0) {
+    bool is_doubled = role != STOPPED && instances(o, r->resource, STARTED) > 1;
+
+    /* a fence device is started elsewhere without waiting for the fencing of its node */
+    if (is_doubled && r->place->is_service && event_number(r->op, "interval") == 0) {
         g_hash_table_add(o->doubled, g_strdup(r->resource));
     }
     r->place->role = role;

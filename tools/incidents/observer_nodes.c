@@ -148,6 +148,7 @@ static void tell_fencing(observer_t *o, const stonith_history_t *f)
     if (f->grounds.asked > 0) {
         xml_set_int(event, "asked", f->grounds.asked);
     }
+    xml_set(event, "own", is_own_end ? "true" : NULL);
     xml_set(event, "watchdog", f->grounds.by_watchdog ? "true" : NULL);
     add_circumstances(event, n);
     if (is_own_end && f->completed < o->since) { /* it has run on, or started again, outside the cluster */

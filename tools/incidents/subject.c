@@ -70,6 +70,15 @@ static struct share share_of(const struct entry *e, const struct incident_subjec
     return share;
 }
 
+/* The loss or fencing of a node that took the subject with it. */
+static bool is_of_its_lost_node(const xmlNode *line)
+{
+    const char *kind = xml_get(line, "kind");
+
+    return (same_text(kind, "lost") || same_text(kind, "fenced")) &&
+           xml_find(line->parent, "reason", "lost", text_of(line, "node")) != NULL;
+}
+
 /* Keeps the first few children of that name that are not the subject's, and counts the rest. */
 static void shorten(xmlNode *item, const char *name, const char *counter,
                     const struct incident_subject *subject)
@@ -78,7 +87,7 @@ static void shorten(xmlNode *item, const char *name, const char *counter,
 
     for (xmlNode *line = xml_first(item, name), *next; line != NULL; line = next) {
         next = xml_next(line, name);
-        if (!is_about(line, subject) && ++others > LINES_TOLD) {
+        if (!is_about(line, subject) && ++others > LINES_TOLD && !is_of_its_lost_node(line)) {
             xml_free(line);
             xml_set_int(item, counter, event_number(item, counter) + 1);
         }

@@ -49,8 +49,9 @@ static void note(void *text, const xmlNode *event)
     const char *node = xml_get(event, "node"), *why = xml_get(event, "why");
 
     why = why != NULL ? why : xml_get(event, xml_is(event, "change") ? "user" : "unnoticed");
-    g_string_append_printf(text, "%s %s %s%s%s;", xml_name(event), node != NULL ? node : "-",
-                           xml_get(event, "at"), why != NULL ? " " : "", why != NULL ? why : "");
+    g_string_append_printf(text, "%s%s %s %s%s%s;", xml_get_true(event, "own") ? "own " : "", xml_name(event),
+                           node != NULL ? node : "-", xml_get(event, "at"), why != NULL ? " " : "",
+                           why != NULL ? why : "");
 }
 
 static struct {
@@ -311,7 +312,32 @@ static void test_own_fencing_is_recorded_however_late(void **state)
 
     observer_own_node(t.observer, "a");
     observer_see_fencing(t.observer, t.cib, history, 70);
-    expect_told("fencing a 20 gone;");
+    expect_told("own fencing a 20 gone;");
+}
+
+static void test_history_of_a_service_names_its_lost_node(void **state)
+{
+    XML_AUTO xmlNode *events =
+        xml_parse("<e><lost at='70' node='x'/><lost at='70' node='y'/><lost at='70' node='z'/>"
+                  "<lost at='70' node='a'/><down at='70' node='a' resource='db'/>"
+                  "<fencing at='72' node='a' action='off'/>"
+                  "<failed at='80' node='a' resource='www'/><down at='80' node='a' resource='www'/></e>",
+                  NULL);
+    g_autoptr(GHashTable) ids = g_hash_table_new(g_str_hash, g_str_equal);
+    incident_list_t *list = incident_list_new();
+
+    xml_foreach(event, events, NULL) {
+        incident_list_add(list, event);
+    }
+    g_hash_table_add(ids, (char *)"db");
+    g_hash_table_add(ids, (char *)"www");
+    XML_AUTO xmlNode *history = incident_list_about(list, &(struct incident_subject){"group", ids}, 90);
+    const xmlNode *incident = xml_first(history, "incident"), *reason = xml_first(incident, "reason");
+
+    incident_list_free(list);
+    assert_non_null(reason);
+    assert_string_equal(xml_get(reason, "text"), "db went down on a because that node was lost");
+    assert_non_null(xml_find(incident, "trouble", "kind", "fenced"));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -328,6 +354,7 @@ int main(void)
         TEST(test_keeper_writes_facts_and_drops_what_is_none),
         TEST(test_facts_stay_within_their_size),
         TEST(test_own_fencing_is_recorded_however_late),
+        TEST(test_history_of_a_service_names_its_lost_node),
         TEST(test_full_disk_becomes_a_gap),
         TEST(test_readers_need_the_whole_cib),
     };

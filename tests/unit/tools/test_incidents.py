@@ -124,6 +124,9 @@ def nodes():
     equal("a node that never saw the loss lists what the cluster remembers",
           told("incident", state(900, "", moved, RECOVERED)),
           ["Incident: services were up again after 20 s", "a was lost"])
+    notes = recorded(*('<recovery at="%d" node="a" took="0"/>' % at for at in (1000, 1025)))
+    equal("the note of a second loss does not move the first",
+          ET.fromstring(tool("--output-as=xml", record=notes).stdout).find(".//incident").get("at"), "1000")
     equal("a shutdown is no incident",
           told("incident", RUNS, state(100, ran("db", "stop", 99), a_is=LEAVING),
                state(125, "", moved, DOWN)), [])
@@ -171,6 +174,32 @@ def copies():
     equal("after a node's return, two copies count only if its history stays so",
           [len(told("incident/trouble[@kind='multiple']", *merge, last))
            for last in (state(101, "", new), state(400, old, new))], [0, 1])
+    power = [cibs.ran("power", "start", "stonith:fence_dummy", last_rc_change=T + at) for at in (-500, 4)]
+    device = {"resources": cibs.primitive("power", "stonith:fence_dummy")}
+    equal("a fence device may start elsewhere before its node is fenced",
+          told("incident", state(0, power[0], **device), state(5, *power, **device)), [])
+
+
+def fenced_partition():
+    alone = ['<lost at="1000" node="b"/>', '<down at="1000" node="b" resource="db" unnoticed="9"/>',
+             '<done at="1001" node="a" resource="www" task="stop"/>',
+             '<down at="1001" node="a" resource="www"/>',
+             '<down at="1001" node="a" resource="ping" clone="true"/>']
+    fenced = '<fencing at="1002" node="%s" action="reboot" failed="false" %s/>'
+    own, restarted = fenced % ("a", 'own="true"'), '<up at="90000" node="b" resource="db"/>'
+
+    def services(*events):
+        return told("incident/service", record=recorded(*events))
+
+    equal("a fenced node does not claim that the services of the other partition were down",
+          [services(*alone, own, *later) for later in ([], [restarted])], [["www has not run since"]] * 2)
+    equal("unless their node was fenced too, and a third node's fencing changes nothing",
+          [len(services(*alone, *more)) for more in ([fenced % ("b", ""), own], [fenced % ("c", "")])],
+          [3, 3])
+    equal("an earlier outage of such a service stays",
+          services('<failed at="990" node="b" resource="db"/>', '<down at="990" node="b" resource="db"/>',
+                   '<up at="993" node="b" resource="db"/>', *alone, own)[1:],
+          ["db was down for 3 s and started again on b"])
 
 
 def reasons():
@@ -200,6 +229,10 @@ def reasons():
     equal("an entry is planned only if all of it is",
           [activity(other, reason % ("db", asked), *more)[0] for more in ([], [reason % ("www", "")])],
           ["Activity"] * 2)
+    route = run([sys.executable, HISTORY], [RUNS], recorded(*move, reason % ("db", ""))).stdout
+    equal("the web view's route has the reasons",
+          [line.get("text") for line in ET.fromstring(route).iterfind("incidents/activity/reason")],
+          ["db was to move from a because of that"])
     twice = recorded(*move, reason % ("db", 'cause="multiple-active"'))
     equal("what the scheduler finds active twice is an incident", told("incident", record=twice)[:1],
           ["Incident: services were up again after 2 s"])
@@ -311,6 +344,7 @@ def clusters():
           [["new", "old"]] * 3)
 
 
-for part in (failures, nodes, outages, copies, reasons, changes, records, evidence, clusters):
+for part in (failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,
+             clusters):
     part()
 sys.exit(tap.finish())

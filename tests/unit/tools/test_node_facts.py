@@ -65,6 +65,14 @@ def of_others():
                  [fact(3600 + 2 * i, "peer-" + kind, peer="b")
                   for i, kind in enumerate(("silent", "joined", "silent"))])[0][:38],
           "b dropped out of the ring at 01:00:00Z")
+    loop = LOSS + [fenced("b", asked=3600), event("lost", 3625, node="b"), fenced("b", 3626, asked=3625),
+                   fenced("b", 3646, asked=3645), event("lost", 3650, node="b")]
+    ring = {3600: "silent", 3615: "joined", 3625: "left", 3640: "joined", 3650: "silent"}
+    lines = listed(loop, [fact(at, "peer-" + kind, peer="b") for at, kind in ring.items()], ["seen"])
+    equal("each loss of a fencing loop has its own facts", [line.split(" without")[0] for line in lines],
+          ["b dropped out of the ring at 01:00:00Z",
+           "corosync on b was shut down: it sent its leave message at 01:00:25Z",
+           "b was still in the ring when its fencing was requested at 01:00:45Z"])
     equal("a fencing that two DCs have requested keeps both reasons",
           listed([fenced("b", asked=3590, why="db failed"), fenced("b", asked=3600, why="gone")], [],
                  ["fenced"]), ["b was fenced (reboot) by c; reason: db failed; reason: gone"])
