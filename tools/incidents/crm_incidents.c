@@ -37,7 +37,7 @@ static const GOptionEntry options[] = {
      "Without a record, read the scheduler's saved inputs in this folder", "FOLDER"},
     {"record", 0, 0, G_OPTION_ARG_NONE, &opt.record, "Keep the record, as quorate-incidents.service does",
      NULL},
-    {NULL},
+    {0},
 };
 
 static bool take_time(output_t *out, const char *text, long long now, long long *epoch)

@@ -20,6 +20,9 @@
 #include "pacemaker/common/places.h"
 #include "pacemaker/common/printable.h"
 
+/* The format of a message is checked where it is logged. Here it is only passed on. */
+#pragma GCC diagnostic ignored "-Wformat-nonliteral"
+
 #define LOG_DEFAULT_FILE LOCALSTATEDIR "/log/pacemaker/pacemaker.log"
 #define FILE_LINE_MAX 800           /* bytes */
 #define SYSLOG_LINE_MAX 256         /* bytes */
@@ -33,7 +36,7 @@ static int file_target = -1;
 static int level = LOG_NOTICE;      /* of stderr and file */
 static int syslog_level = LOG_NOTICE;
 static bool tracing;                /* trace variables are set: libqb decides on every message */
-static bool stderr_on, blackbox_on;
+static bool blackbox_on;
 static char **trace_tags;           /* names, mostly of resources; what is said of them is always shown */
 static GHashTable *split_formats;   /* formats with "| ", as libqb wants the separator */
 
@@ -381,7 +384,6 @@ int daemon_log_level(void)
 
 void daemon_log_stderr(bool on)
 {
-    stderr_on = on;
     set_level(QB_LOG_STDERR, level);
     set_format(QB_LOG_STDERR);
     qb_log_ctl(QB_LOG_STDERR, QB_LOG_CONF_EXTENDED, QB_TRUE);

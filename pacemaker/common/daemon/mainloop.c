@@ -28,7 +28,6 @@ static struct {
 } signal_table[SIGNAL_MAX];
 
 static int signal_fd = -1;
-static guint signal_source;
 
 static void note_signal(int signum)
 {
@@ -77,7 +76,7 @@ void mainloop_add_signal(int signum, void (*handler)(int signum))
             log_crit("Could not watch signals: %s", strerror(errno));
             daemon_exit(CRM_EX_OSERR);
         }
-        signal_source = g_unix_fd_add_full(G_PRIORITY_HIGH, signal_fd, G_IO_IN, dispatch_signals, NULL, NULL);
+        g_unix_fd_add_full(G_PRIORITY_HIGH, signal_fd, G_IO_IN, dispatch_signals, NULL, NULL);
     }
     signal_table[signum].handler = handler;
     sigemptyset(&action.sa_mask);

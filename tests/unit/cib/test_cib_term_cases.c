@@ -562,7 +562,7 @@ static unsigned what_breaks(struct world chosen, enum flaw flaw)
         .term[1] = {1, TERM_OPEN, chosen.nodes - chosen.nodes / 2 - 1, .list = FIRST_LIST,
                     .is_ancestor = true},
     };
-    struct state start = {.term = {1, 1, TERM_OPEN, first.term[1].spare}};
+    struct state start = {.term = {.id = 1, .number = 1, .state = TERM_OPEN, .spare = first.term[1].spare}};
 
     world = chosen;
     world.exchanges = bound("EXCHANGES", chosen.exchanges, MAX_TERMS - 3);

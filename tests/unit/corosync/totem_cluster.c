@@ -16,6 +16,7 @@ static const char *const timer_name[] = {
     "token", "warn", "retrans", "hold", "merge", "join", "consensus", "heartbeat", "idle", "silence",
 };
 
+__attribute__((format(printf, 2, 0)))
 static void tell_va(struct cluster *c, const char *format, va_list ap)
 {
     int n;

@@ -565,7 +565,10 @@ static void keep_message(const struct log_site *site, va_list args)
 {
     char text[200];
 
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wformat-nonliteral"
     vsnprintf(text, sizeof(text), site->format, args);
+#pragma GCC diagnostic pop
     if (site->level == LOG_CRIT) {
         _exit(strstr(text, "test is won, and nobody holds it") != NULL ? 42 : 1);
     }

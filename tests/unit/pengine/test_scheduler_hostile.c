@@ -212,7 +212,7 @@ static void broken_history(void **state)
 static void absurd_numbers(void **state)
 {
     static const char *const numbers[] = {
-        "2147483648", "1000000", "-5", NINES, "-" NINES, "", "-", "1e99", "0x10", "nan", " 5",
+        "2147483648", "1000000", "-5", NINES, ("-" NINES), "", "-", "1e99", "0x10", "nan", " 5",
         "INFINITY", "-INFINITY",
         "P9999999999Y", "99999999999999999h", "4294967296000ms",
     };

@@ -167,5 +167,5 @@ const struct scenario by_hand_scenarios[] = {
      "a resource is created for a running service whose agent lacks its run bit"},
     {"manual/probe-of-release-0-5", 7, 3, &one_service, probe_of_release_0_5_is_left,
      "a probe that could not be executed under a DC of release 0.5 is repeated"},
-    {NULL},
+    {0},
 };

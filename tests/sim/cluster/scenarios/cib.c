@@ -252,5 +252,5 @@ const struct scenario cib_scenarios[] = {
      "an acknowledged change has the epoch of one that only one node wrote"},
     {"cib/equal-copy", 1, 3, &unfenced, equal_copy_replaces_a_change,
      "an equal copy with another stamp replaces one whose change awaits its reply"},
-    {NULL},
+    {0},
 };

@@ -133,5 +133,5 @@ const struct scenario daemons_scenarios[] = {
      "a service is promoted on a node that has not joined"},
     {"daemons/dies-before-join", 59, 2, &quick, dies_when_it_is_met,
      "a controller from another partition dies before it has joined"},
-    {NULL},
+    {0},
 };

@@ -311,5 +311,5 @@ const struct scenario devices_scenarios[] = {
     {"devices/watchdog-healthy-remote", 1, 3,
      FENCED_BY(NULL, .no_switch = true, .watchdog_s = 10, .remote = true), healthy_remote_is_not_reset,
      "known: a healthy remote node counts as fenced by its watchdog"},
-    {NULL},
+    {0},
 };

@@ -395,5 +395,5 @@ const struct scenario disks_scenarios[] = {
      "two nodes are restored from snapshots and changed, and then the third returns"},
     {"disks/failed-change-repeated", 88, 3, &unfenced, failed_change_is_repeated_elsewhere,
      "a change that got a warning is repeated on each node"},
-    {NULL},
+    {0},
 };

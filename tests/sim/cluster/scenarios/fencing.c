@@ -264,5 +264,5 @@ const struct scenario fencing_scenarios[] = {
      "a node asks to join between the request for its fencing and the power cut"},
     {"fencing/query-overtakes-release", 1, 3, &for_good, claims_are_read_before_their_release,
      "a new DC reads the claims of its fenced predecessor while it releases them"},
-    {NULL},
+    {0},
 };

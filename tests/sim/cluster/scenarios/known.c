@@ -153,5 +153,5 @@ const struct scenario known_scenarios[] = {
      "without quorum, a guest keeps running if a service was about to migrate live from it"},
     {"known/what-if-lost-connection", 1, 3, &bundle_and_remote, host_of_a_connection_is_lost,
      "the what-if analysis misplaces a replica when the host of a remote node's connection is lost"},
-    {NULL},
+    {0},
 };

@@ -179,5 +179,5 @@ const struct scenario levels_scenarios[] = {
      "the watchdog is the level after a switch that fails"},
     {"levels/no-watchdog", 1, 3, FENCED_BY(&no_watchdog, .watchdog_s = 10), watchdog_does_not_follow,
      "the watchdog does not make up for a last level that fails"},
-    {NULL},
+    {0},
 };

@@ -252,5 +252,5 @@ const struct scenario losses_scenarios[] = {
     {"losses/startup-fencing", 3, 3, &switched, absent_at_the_start,
      "every list has the reason of a fencing at the cluster's start"},
     {"losses/remote", 4, 3, &with_remote, remote_node_fails, "the fencing of a remote node has its reason"},
-    {NULL},
+    {0},
 };

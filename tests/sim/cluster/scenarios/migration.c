@@ -350,5 +350,5 @@ const struct scenario migration_scenarios[] = {
      "a service has migrated onward from a node whose history is in doubt"},
     {"migration/source-refreshed", 62, 4, &moving, source_is_refreshed_before_it_joins,
      "a service has migrated when its source is refreshed before it has joined"},
-    {NULL},
+    {0},
 };

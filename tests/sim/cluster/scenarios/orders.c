@@ -166,5 +166,5 @@ const struct scenario orders_scenarios[] = {
      "a node that has left in maintenance mode is refreshed from the DC"},
     {"orders/offline-refresh-on-member", 6, 3, &plain, moved_by_hand_and_told_a_member,
      "the same from another node"},
-    {NULL},
+    {0},
 };

@@ -226,5 +226,5 @@ const struct scenario reasons_scenarios[] = {
      "the reason for each stop is its true cause"},
     {"reasons/migration", 2, 4, &with_migration, one_cause_after_another,
      "the same with live migration, and without fencing"},
-    {NULL},
+    {0},
 };

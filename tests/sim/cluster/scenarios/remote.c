@@ -540,5 +540,5 @@ const struct scenario remote_scenarios[] = {
      "a resource ordered after one on a remote node waits for the pending connection"},
     {"remote/migration-target-stays-lost", 109, 3, &moving_out_of_reach, target_of_a_migration_stays_lost,
      "a remote node to which a service has migrated is lost and does not return"},
-    {NULL},
+    {0},
 };

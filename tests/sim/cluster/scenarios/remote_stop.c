@@ -182,5 +182,5 @@ const struct scenario remote_stop_scenarios[] = {
      "a remote node returns although the CIB still has its request to be shut down"},
     {"remoted/guest", 39, 3, &with_guest, executor_of_a_guest_is_stopped,
      "a guest node whose executor is stopped in order is not restarted at once"},
-    {NULL},
+    {0},
 };

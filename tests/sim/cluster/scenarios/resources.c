@@ -244,5 +244,5 @@ const struct scenario resources_scenarios[] = {
     {"resources/refresh-before-start", 33, 3, &plain, refreshed_before_it_starts,
      "a resource is refreshed when it is about to start"},
     {"resources/ticket", 41, 3, &with_ticket, ticket_comes_and_goes, "a ticket is granted and revoked"},
-    {NULL},
+    {0},
 };

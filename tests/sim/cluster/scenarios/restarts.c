@@ -188,5 +188,5 @@ const struct scenario restarts_scenarios[] = {
      "each of two nodes is changed while the other is stopped"},
     {"restarts/within-token-time", 89, 3, &patient, reboots_within_the_token_time,
      "a node that reboots within the token time is fenced once"},
-    {NULL},
+    {0},
 };

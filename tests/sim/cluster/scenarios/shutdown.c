@@ -178,5 +178,5 @@ const struct scenario shutdown_scenarios[] = {
      "all nodes shut down cleanly though daemons die"},
     {"shutdown/last-node", 48, 3, &frozen, last_stops_though_daemons_die,
      "the last node shuts down cleanly though its daemons die"},
-    {NULL},
+    {0},
 };

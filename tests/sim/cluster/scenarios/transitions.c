@@ -87,5 +87,5 @@ const struct scenario transitions_scenarios[] = {
      "a stop through the target of an aborted migration of the connection is not repeated"},
     {"transitions/replica-announces-end", 2, 3, &with_bundle, replica_announces_its_end,
      "a bundle's service returns when the shutdown request of its node is deleted"},
-    {NULL},
+    {0},
 };

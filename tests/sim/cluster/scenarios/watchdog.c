@@ -546,5 +546,5 @@ const struct scenario watchdog_scenarios[] = {
      "a node without sbd is cut off before it has written its erased record again"},
     {"watchdog/upstream-remote", 106, 3, &self_fencing_far, upstream_remote_node_is_recorded,
      "an upstream remote node is recorded as one that sbd does not reset"},
-    {NULL},
+    {0},
 };

@@ -392,7 +392,10 @@ void cib_delete(const char *xpath)
 
 static void print_log(const struct log_site *site, va_list args)
 {
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wformat-nonliteral"
     vfprintf(stderr, site->format, args);
+#pragma GCC diagnostic pop
     fputc('\n', stderr);
 }
 
