@@ -4,7 +4,7 @@ print it. It is nowhere but in the CIB and its saved copies. What else agents pr
 import glob
 import re
 
-from lib import cibs, tap, tree
+from lib import cibs, tap
 from lib.hosts import labtest
 from lib.hosts import lab as L
 from lib.hosts.cluster import Cluster
@@ -105,11 +105,6 @@ class Secrets:
             found[place] = sorted({self.names[int(i)] for i in re.findall(r"hush[a-z]{3}(\d{3})", text)})
         expect(not any(found.values()), "in clear text: %s" % {p: n for p, n in found.items() if n})
 
-    def one_rule(self):
-        with open(tree.source("pacemaker/common/config/secrets.c")) as source:
-            names = re.search(r'#define NAMES[\s\\]*"(.*)"', source.read())[1]
-        expect("mask='%s'" % names in self.host.read("/usr/sbin/crm_report"), "crm_report has other names")
-
     def plain_text(self):
         with open(self.host.path("/var/log/pacemaker/pacemaker.log"), "rb") as f:
             log = f.read().decode()         # raises at an invalid byte
@@ -138,7 +133,6 @@ class Secrets:
     def steps(self):
         return [("secrets are planted and changed, and the agents fail", self.plant),
                 ("they are nowhere but in the CIB and its copies", self.nowhere),
-                ("crm_report goes by the same names", self.one_rule),
                 ("what an agent prints is plain text in the log and on the terminal", self.plain_text),
                 ("the web view counts wrong passwords in /var/log/faillock", self.faillock)]
 

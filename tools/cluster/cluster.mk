@@ -21,6 +21,9 @@ stonith_admin_SOURCES = tools/cluster/stonith_admin.c
 stonith_admin_LDADD = $(libstonithclient) $(liblrmdclient)
 
 dist_sbin_SCRIPTS += tools/cluster/crm_report
+pcmkdaemon_PROGRAMS += tools/quorate-mask
+tools_quorate_mask_SOURCES = tools/cluster/mask.c
+tools_quorate_mask_LDADD = $(libpcmkcommon)
 
 dist_man_MANS += doc/man/attrd_updater.8 doc/man/crm_error.8 doc/man/crm_node.8 doc/man/crmadmin.8 \
 	doc/man/stonith_admin.8

@@ -4,7 +4,7 @@
 
 #include "pacemaker/common/text.h"
 
-/* Whole names, in any case. crm_report runs on nodes without Quorate too, and so has a copy of this line. */
+/* Whole names, in any case. */
 #define NAMES                                                                                                \
     ".*(pass|pwd|secret|token|cred|community|cookie).*|.*key([-_0-9].*)?|(.*[-_])?auth([-_].*)?|.*_kg"
 #define WORD "(?:pass|pwd|secret|token|credential|community|cookie|key(?![a-z])|auth(?![a-z]))"

@@ -1,5 +1,5 @@
 /* What is a secret, and how it stays out of logs and records (SECURITY.md). Pure.
- * The script crm_report has a copy of the names: change both. */
+ * crm_report applies it through tools/cluster/mask.c. */
 #ifndef PCMK_SECRETS_H
 #define PCMK_SECRETS_H
 

@@ -31,6 +31,7 @@ if [ "$(id -u)" = 0 ]; then
     check 'with its folder' test ! -e "$work/secrets/rsc"
 fi
 
+PATH=$(dirname "$(program tools/quorate-mask)"):$PATH
 export CRM_REPORT_ROOT=$work/root
 state=$CRM_REPORT_ROOT/var/lib/pacemaker
 mkdir -p "$state/cib" "$state/pengine" "$CRM_REPORT_ROOT/var/log/pacemaker" "$CRM_REPORT_ROOT/etc/corosync"
@@ -95,6 +96,35 @@ check "the node's facts are in it" grep -q stack-started "$work/events/$(uname -
 check 'the incidents are in it' grep -q 'n2 was lost' "$work/events/$(uname -n)/incidents.txt"
 check 'without the values that -p names' grep -qxF '    changed pin of primitive p: ****' \
     "$work/events/$(uname -n)/incidents.txt"
+
+# The whole rule of SECURITY.md, on a node that has none of Quorate's programs
+cat >"$state/cib/cib.xml" <<'XML'
+<cib><nvpair id="1" name="url" value="https://ada:HUSH-url@host/"/><recipient id="2" value="HUSH@host"/>
+<nvpair id="3" name="options" value="-v --password HUSH"/><nvpair id="4" name="pin" value="HUSH&amp;pin"/>
+<nvpair id="5" name="passwd" value="two HUSH"/><nvpair id="6" name="Mine" value="HUSH"/>
+<nvpair id="7" name="user" value="shown"/><nvpair id="8" name="pwd" value="secret"/>
+<lrm_rsc_op id="auth:0" operation_key="p_start_0" transition-key="1:2:0:a" op-secure-params=" pin user "/>
+</cib>
+XML
+bzip2 -c "$state/cib/cib.xml" >"$state/pengine/pe-input-7.bz2"
+printf "$(date '+%b %e %H:%M:%S') n1 ERROR: %b\n" 'refused HUSH-url, HUSH&pin and HUSH%26pin' \
+    'api_token=HUSH --community HUSH ftp://bob:HUSH@host' 'password: two HUSH' 'my_secret=HUSH' \
+    'ran="x passwd="HUSH HUSH""' '<nvpair name="passwd" value="HUSH' '\0\0377 passwd="HUSH HUSH" shown' \
+    >"$CRM_REPORT_ROOT/var/log/pacemaker/pacemaker.log"
+sed -i 's|^exec|PATH=/usr/bin:/bin exec|' "$work/rsh"
+check 'a report of secrets in other forms' \
+    "$tools/cluster/crm_report" -d -n n9 -e "$work/rsh" -f "$since" -p 'mi.e' -p other "$work/rule"
+check 'has none of them' sh -c "! find '$work/rule' -type f -exec bzip2 -dcf {} + | grep -a HUSH"
+check 'its CIB is still XML' gives shown xmllint --xpath 'string(//*[@id=7]/@value)' "$work/rule/n9/cib.xml"
+check 'with its history' grep -qxF "$(grep lrm_rsc_op "$state/cib/cib.xml")" "$work/rule/n9/cib.xml"
+check 'a damaged line of the log is kept' grep -aq shown "$work/rule/n9/pacemaker.log"
+check 'a bad pattern is refused' ends 1 "$tools/cluster/crm_report" -S -f "$since" -p '[' "$work/none"
+mkdir "$work/failing"
+printf '#!/bin/sh\n! grep -q HUSH\n' >"$work/failing/quorate-mask"
+chmod +x "$work/failing/quorate-mask"
+PATH=$work/failing:$PATH check 'a failure of the masking is an error' \
+    ends 1 "$tools/cluster/crm_report" -S -f "$since" "$work/none"
+check 'and leaves no report' test ! -e "$work/none.tar.bz2"
 check 'a start time is needed' ends 64 "$tools/cluster/crm_report" -S
 check 'a bad time is refused' ends 1 "$tools/cluster/crm_report" -S -f yesteryear
 finish

@@ -1,0 +1,281 @@
+/* quorate-mask log|settings KNOWN PATTERN: the filter through which crm_report passes every file.
+ *
+ * secrets.h decides what a secret is; this file finds the names and values in XML, settings and logs. It goes
+ * by lines and parses no XML, because a report also has damaged CIBs, and logs with parts of one.
+ * KNOWN has the nvpairs, recipients and op-secure-params of the CIBs. PATTERN matches further names. */
+#include "config.h"
+
+#include <regex.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "pacemaker/common/config/secrets.h"
+#include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
+
+#define VALUE_MIN 6 /* a shorter secret would match too much else, and is masked only beside its name */
+
+enum form { ATTRIBUTE, NAME, TOTEM, SETTING, PATCH, INCIDENT, FORMS };
+
+static const char *const patterns[FORMS] = {
+    /* Three cases: the key of an operation, which is no secret; an assignment without double quotes, which is
+     * left to secret_hide_inside(); and an attribute, with its name and value as groups. */
+    [ATTRIBUTE] = "(?<![\\w-])(?:(?:op|operation|transition)[-_]key=\"?[\\w:.-]*\"?"
+                  "|[\\w-]++=(?:'[^']*'|[^\"\\s]+)(*SKIP)(*FAIL)"
+                  "|([\\w-]++)=\"([^\"]*+)(?:$|(?<!=)\"|\"(?![^\\s/>])))",
+    [NAME] = "name=\"([^\"]*)\"",
+    /* Corosync's token is no secret. */
+    [TOTEM] = "^\\s*(?:[a-z_]+_token_|token|(?:runtime\\.config\\.)?totem\\.[a-z_]*token|stats\\.)"
+              "[\\w.]*(?: \\(\\w+\\) =|:) *(?:[\\d.]+|yes|no)\\s*$",
+    /* In these the group is a name, and the rest of the line is its value. */
+    [SETTING] = "^\\s*+([^:=<]+?)(?: \\([a-z0-9]+\\))?\\s*[:=]",
+    [PATCH] = "@id='([^']*)'\\][^@]*@value=",
+    [INCIDENT] = "^ +(?:added|removed|changed) (\\S+) of \\S+ [^ :]+",
+};
+
+struct mask {
+    GRegex *forms[FORMS];
+    bool is_log; /* a value ends with its word, and not with its line */
+    regex_t more_names;
+    GHashTable *declared;
+    GPtrArray *values; /* masked wherever they stand, the longest first */
+};
+
+static bool is_secret_name(const struct mask *m, const char *name)
+{
+    return secret_name(name, m->declared) || regexec(&m->more_names, name, 0, NULL, 0) == 0;
+}
+
+/* Whether the tag around the value from begin to end is a recipient, or has the name of a secret. */
+static bool tag_is_secret(const struct mask *m, const char *line, int begin, int end)
+{
+    const char *before = memrchr(line, '>', (size_t)begin);
+    const char *first = before != NULL ? before : line;
+    g_autofree char *tag = g_strndup(first, (size_t)(strchrnul(line + end, '>') - first));
+    g_autoptr(GMatchInfo) match = NULL;
+
+    for (g_regex_match(m->forms[NAME], tag, 0, &match); g_match_info_matches(match);
+         g_match_info_next(match, NULL)) {
+        g_autofree char *name = g_match_info_fetch(match, 1);
+
+        if (is_secret_name(m, name)) {
+            return true;
+        }
+    }
+    return strstr(tag, "<recipient ") != NULL;
+}
+
+/* ---- the secrets of the CIBs ---- */
+
+static void add_value(struct mask *m, const char *value)
+{
+    static const char *const common[] = {"password", "INFINITY", "lrm://", NULL};
+
+    if (strlen(value) >= VALUE_MIN && value[0] != '/' && !g_strv_contains(common, value)) {
+        g_ptr_array_add(m->values, g_strdup(value));
+        g_ptr_array_add(m->values, g_markup_escape_text(value, -1));
+        g_ptr_array_add(m->values, g_uri_escape_string(value, NULL, FALSE));
+    }
+}
+
+static void add_inner_values(struct mask *m, char *value)
+{
+    static char plain_name[] = "value";
+    g_autoptr(GHashTable) parameter = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GPtrArray) inner = NULL;
+
+    g_hash_table_insert(parameter, plain_name, value);
+    inner = secret_values(parameter, NULL, NULL);
+    for (guint i = 0; i < inner->len; i++) {
+        add_value(m, g_ptr_array_index(inner, i));
+    }
+}
+
+/* What stands between opening and the next double quote, without XML's escapes. To g_free(). */
+static char *quoted_after(const char *line, const char *opening)
+{
+    const char *at = strstr(line, opening);
+    const char *first = at != NULL ? at + strlen(opening) : "";
+    GString *text = g_string_new_len(first, (gssize)strcspn(first, "\""));
+
+    g_string_replace(text, "&lt;", "<", 0);
+    g_string_replace(text, "&gt;", ">", 0);
+    g_string_replace(text, "&quot;", "\"", 0);
+    g_string_replace(text, "&apos;", "'", 0);
+    g_string_replace(text, "&amp;", "&", 0);
+    return g_string_free(text, FALSE);
+}
+
+static int longer_first(const void *a, const void *b)
+{
+    size_t one = strlen(*(char *const *)a), other = strlen(*(char *const *)b);
+
+    return (one < other) - (one > other);
+}
+
+static void learn(struct mask *m, const char *known)
+{
+    g_auto(GStrv) lines = g_strsplit(known, "\n", -1);
+
+    for (char **line = lines; *line != NULL; line++) {
+        g_autofree char *list = quoted_after(*line, "op-secure-params=\"");
+        g_auto(GStrv) names = g_strsplit(g_strstrip(list), " ", -1);
+
+        for (char **name = names; *name != NULL; name++) {
+            g_hash_table_add(m->declared, g_strdup(*name));
+        }
+    }
+    for (char **line = lines; *line != NULL; line++) {
+        g_autofree char *value = quoted_after(*line, " value=\"");
+
+        if (tag_is_secret(m, *line, 0, 0)) {
+            add_value(m, value);
+        }
+        add_inner_values(m, value);
+    }
+    g_ptr_array_sort(m->values, longer_first);
+}
+
+/* ---- one line ---- */
+
+static void mask_rest(const struct mask *m, GString *line, enum form form, const char *separator)
+{
+    g_autoptr(GMatchInfo) match = NULL;
+    int end = 0;
+
+    for (g_regex_match(m->forms[form], line->str, 0, &match); g_match_info_matches(match);
+         g_match_info_next(match, NULL)) {
+        g_autofree char *name = g_match_info_fetch(match, 1);
+
+        if (is_secret_name(m, name) && g_match_info_fetch_pos(match, 0, NULL, &end)) {
+            g_string_append_printf(g_string_truncate(line, (size_t)end), "%s" SECRET_MASK, separator);
+            return;
+        }
+    }
+}
+
+static void append_free_text(GString *shown, const char *text, size_t length)
+{
+    g_autofree char *part = g_strndup(text, length);
+    g_autofree char *masked = secret_hide_inside(part);
+
+    g_string_append(shown, masked);
+}
+
+static bool attribute_is_secret(const struct mask *m, const GMatchInfo *match, int begin, int end)
+{
+    g_autofree char *name = g_match_info_fetch(match, 1);
+    g_autofree char *value = g_match_info_fetch(match, 2);
+
+    if (same_text(name, "id") || same_text(name, "name")) {
+        return false;
+    }
+    if (strcasecmp(name, "value") == 0 && tag_is_secret(m, g_match_info_get_string(match), begin, end)) {
+        return true;
+    }
+    return secret_name(name, NULL) || secret_inside(value);
+}
+
+/* An attribute keeps its quotes, so that crm_simulate can still read a masked CIB. */
+static void mask_words(const struct mask *m, GString *line)
+{
+    g_autofree char *text = g_strdup(line->str);
+    g_autoptr(GMatchInfo) match = NULL;
+    int done = 0, first = 0, last = 0, begin = 0, end = 0;
+
+    g_string_truncate(line, 0);
+    for (g_regex_match(m->forms[ATTRIBUTE], text, 0, &match); g_match_info_matches(match);
+         g_match_info_next(match, NULL)) {
+        bool has_value = g_match_info_fetch_pos(match, 2, &begin, &end) && begin >= 0;
+
+        g_match_info_fetch_pos(match, 0, &first, &last);
+        append_free_text(line, text + done, (size_t)(first - done));
+        if (has_value && attribute_is_secret(m, match, begin, end)) {
+            g_string_append_len(line, text + first, begin - first);
+            g_string_append(line, SECRET_MASK);
+            first = end;
+        }
+        g_string_append_len(line, text + first, last - first);
+        done = last;
+    }
+    append_free_text(line, text + done, strlen(text + done));
+}
+
+static void mask_values(const struct mask *m, GString *line, bool those_of_several_words)
+{
+    for (guint i = 0; i < m->values->len; i++) {
+        const char *value = g_ptr_array_index(m->values, i);
+
+        if ((strpbrk(value, " \t'\"@") != NULL) == those_of_several_words) {
+            g_string_replace(line, value, SECRET_MASK, 0);
+        }
+    }
+}
+
+/* A known value of several words goes first, since mask_words() might take only its first word. The others go
+ * last: one such as "secret" can be part of a name that the steps between have to see. */
+static void print_masked(const struct mask *m, const char *text)
+{
+    g_autoptr(GString) line = g_string_new(text);
+
+    mask_values(m, line, true);
+    if (!g_regex_match(m->forms[TOTEM], text, 0, NULL)) {
+        mask_rest(m, line, INCIDENT, ": ");
+        mask_rest(m, line, PATCH, "");
+        if (!m->is_log) {
+            mask_rest(m, line, SETTING, " ");
+        }
+        mask_words(m, line);
+    }
+    mask_values(m, line, false);
+    puts(line->str);
+}
+
+static bool filter(const struct mask *m)
+{
+    char *line = NULL;
+    size_t size = 0;
+    ssize_t length = 0;
+
+    while ((length = getline(&line, &size, stdin)) > 0) {
+        /* A power failure leaves zeros in a log. */
+        for (ssize_t i = 0; i < length; i++) {
+            if (line[i] == '\0') {
+                line[i] = ' ';
+            }
+        }
+        line[strcspn(line, "\n")] = '\0';
+        print_masked(m, line);
+    }
+    free(line);
+    return feof(stdin) && fflush(stdout) == 0 && !ferror(stdout);
+}
+
+int main(int argc, char **argv)
+{
+    static struct mask m;
+    g_autofree char *known = NULL;
+    g_autofree char *whole_name = g_strdup_printf("^(%s)$", argc == 4 ? argv[3] : "");
+    g_autoptr(GError) error = NULL;
+
+    if (argc != 4 || (!same_text(argv[1], "log") && !same_text(argv[1], "settings"))) {
+        g_printerr("usage: quorate-mask log|settings KNOWN PATTERN <TEXT\n");
+        return CRM_EX_USAGE;
+    }
+    if (regcomp(&m.more_names, whole_name, REG_EXTENDED | REG_ICASE | REG_NOSUB) != 0) {
+        g_printerr("quorate-mask: '%s' is no regular expression\n", argv[3]);
+        return CRM_EX_USAGE;
+    }
+    if (!g_file_get_contents(argv[2], &known, NULL, &error)) {
+        g_printerr("quorate-mask: %s\n", error->message);
+        return CRM_EX_NOINPUT;
+    }
+    for (int form = 0; form < FORMS; form++) {
+        m.forms[form] = g_regex_new(patterns[form], G_REGEX_CASELESS | G_REGEX_RAW, 0, NULL);
+    }
+    m.is_log = same_text(argv[1], "log");
+    m.declared = secret_declared_new();
+    m.values = g_ptr_array_new_with_free_func(g_free);
+    learn(&m, known);
+    return filter(&m) ? CRM_EX_OK : CRM_EX_IOERR;
+}
