@@ -53,8 +53,8 @@ enum schema_use { SCHEMA_USABLE, SCHEMA_UNCHECKED, SCHEMA_UNUSABLE, SCHEMA_MISSI
 enum schema_use schema_prepare(xmlNode **cib, schema_report_fn report, void *arg);
 /* What is told of SCHEMA_UNCHECKED. */
 #define SCHEMA_DISABLED \
-    "Schema validation of configuration is disabled (enabling is encouraged and prevents common " \
-    "misconfigurations)"
+    "Schema validation of configuration is disabled, so mistakes can go unnoticed (set " \
+    "validate-with to the name of a schema)"
 
 /* Free what was loaded (tests, end of program). */
 void schema_cleanup(void);

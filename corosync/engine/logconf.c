@@ -422,8 +422,7 @@ static void warn_obsolete(const struct icmap *map)
     }
     if (icmap_get_string(map, "logging.syslog_level") != NULL) {
         log_msg(SUBSYS_MAIN, LOG_WARNING,
-                "Warning: the syslog_level config parameter has been obsoleted. See "
-                "corosync.conf man page syslog_priority directive.");
+                "logging.syslog_level is obsolete: write syslog_priority in its place");
     }
 }
 
@@ -542,11 +541,9 @@ void log_blackbox_start(void)
     }
     if (qb_log_ctl(QB_LOG_BLACKBOX, QB_LOG_CONF_SIZE, BLACKBOX_SIZE) < 0 ||
         qb_log_ctl(QB_LOG_BLACKBOX, QB_LOG_CONF_ENABLED, QB_TRUE) < 0) {
-        log_msg(
-            SUBSYS_MAIN, LOG_WARNING,
-            "Unable to initialize log flight recorder. The most common cause of this "
-            "error is not enough space on /dev/shm. Corosync will continue work, but blackbox will not be "
-            "available");
+        log_msg(SUBSYS_MAIN, LOG_WARNING,
+                "Running without a blackbox, because its buffer could not be created. Check the free space "
+                "in /dev/shm.");
         return;
     }
     logging.blackbox_on = true;

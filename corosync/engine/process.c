@@ -285,8 +285,8 @@ static void on_pause_check(void *data)
         clock_gettime(CLOCK_REALTIME, &wall);
         stamp = (uint64_t)wall.tv_sec * 1000 + (uint64_t)wall.tv_nsec / 1000000;
         log_msg(SUBSYS_MAIN, LOG_WARNING,
-                "Corosync main process was not scheduled (@%llu) for %0.4f ms (threshold "
-                "is %0.4f ms). Consider token timeout increase.",
+                "Corosync main process was not scheduled (@%llu) for %0.4f ms (threshold is %0.4f ms). Find "
+                "out what stalls this host, or raise totem.token.",
                 (unsigned long long)stamp, (double)waited, (double)threshold);
         stats_schedmiss(stamp, waited);
         fact_report(FACT_PAUSED, 0, (int64_t)waited, NULL);

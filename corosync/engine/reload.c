@@ -146,9 +146,8 @@ static bool check_link_addresses(const struct net_conf *old, const struct net_co
             continue;
         }
         log_msg(SUBSYS_TOTEM, LOG_ERR,
-                "new config has different address for link %u (addr changed from %s to %s). "
-                "Internal value was NOT changed.",
-                link, net_addr_text(before, from), net_addr_text(&node->addr[link], to));
+                "A reload cannot change an address of link %u: %s stays, and %s is refused", link,
+                net_addr_text(before, from), net_addr_text(&node->addr[link], to));
         ok = false;
     }
     return ok;
@@ -165,17 +164,14 @@ static int check_addresses(const struct net_conf *old, const struct net_conf *ne
         }
         ok = check_link_addresses(old, next, link) && ok;
         if (old->links[link].sctp != next->links[link].sctp) {
-            log_msg(SUBSYS_TOTEM, LOG_ERR,
-                    "New config has different knet transport for link %u. Internal value was "
-                    "NOT changed.",
-                    link);
+            log_msg(SUBSYS_TOTEM, LOG_ERR, "A reload cannot change the knet_transport of link %u", link);
             ok = false;
         }
     }
     if (!ok) {
         snprintf(err, err_size,
-                 "To reconfigure an interface it must be deleted and recreated. A working interface "
-                 "needs to be available to corosync at all times");
+                 "To change a link, remove it and reload, then add it and reload again. Another link must "
+                 "carry the traffic in the meantime");
     }
     return ok ? 0 : -1;
 }

@@ -161,7 +161,7 @@ void quorum_report(bool now_quorate, const uint32_t *members, size_t count, cons
                 "This node is within the primary component and will provide service.");
     } else if (change) {
         log_msg(SUBSYS_QUORUM, LOG_NOTICE,
-                "This node is within the non-primary component and will NOT provide any services.");
+                "This node is within the non-primary component: its partition has no quorum.");
         engine_report_quorum_lost();
     }
     list_log("Members", view, view_count);

@@ -61,8 +61,9 @@ void vq_tie_breaker_parse(struct vq *vq, const char *nodes)
         nodes = end;
     }
     if (vq->n_tie_breaker_list == 0) {
-        vq_log(vq, LOG_WARNING, "auto_tie_breaker_nodes is not valid. It must be 'lowest', 'highest' or a"
-               " space-separated list of node IDs. auto_tie_breaker is disabled");
+        vq_log(vq, LOG_WARNING,
+               "Turning auto_tie_breaker off: auto_tie_breaker_node takes lowest, highest, or node IDs with "
+               "spaces between them");
     } else {
         vq->tie_breaker = VQ_ATB_LIST;
     }
@@ -131,9 +132,9 @@ static void check_tie_breaker(struct vq *vq, struct reading *reading)
                  ERROR_PREFIX "auto_tie_breaker & last_man_standing not available in odd sized cluster");
         return;
     }
-    vq_log(vq, LOG_CRIT, "auto_tie_breaker is set and the cluster has an odd number of nodes.");
-    vq_log(vq, LOG_CRIT, "wait_for_all needs to be set for this configuration but it is missing");
-    vq_log(vq, LOG_CRIT, "Therefore auto_tie_breaker has been disabled. Please fix your corosync.conf");
+    vq_log(vq, LOG_CRIT,
+           "Turning auto_tie_breaker off: with an odd number of nodes it is safe only together with "
+           "wait_for_all. Set quorum.wait_for_all to 1.");
     vq->tie_breaker = VQ_ATB_NONE;
     vq->ops.publish(vq->ops.ctx, VQ_VALUE_ATB_TYPE, VQ_ATB_NONE);
 }

@@ -294,8 +294,8 @@ static void decide(struct vq *vq, uint32_t total)
     if (vq->wait_for_all_status) {
         assert(vq->wait_for_all);
         if (total != vq_us(vq)->expected_votes) {
-            vq_log(vq, LOG_NOTICE, "Waiting for all cluster members. Current votes: %u expected_votes: %u",
-                   total, vq_us(vq)->expected_votes);
+            vq_log(vq, LOG_NOTICE, "Waiting for all cluster members: %u of %u votes are present", total,
+                   vq_us(vq)->expected_votes);
             return;
         }
         vq_wait_for_all_set(vq, false);

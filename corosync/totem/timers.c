@@ -49,8 +49,10 @@ void token_lost(struct totem *t)
 {
     switch (t->state) {
     case TOTEM_OPERATIONAL:
-        totem_log(t, LOG_NOTICE, "A processor failed, forming new configuration: token timed out (%ums), "
-                  "waiting %ums for consensus.", t->cfg.token, t->cfg.consensus);
+        totem_log(t, LOG_NOTICE,
+                  "A processor failed, forming new configuration: token timed out (%ums), consensus may take "
+                  "%ums.",
+                  t->cfg.token, t->cfg.consensus);
         if (t->ops->check_iface != NULL) {
             t->ops->check_iface(t->ctx);
         }

@@ -140,7 +140,7 @@ static gboolean cfg_ready(gint fd, GIOCondition condition, gpointer data)
         return G_SOURCE_CONTINUE;
     }
     fact_report(is_lock_stale() && !lock_was_stale ? FACT_COROSYNC_DIED : FACT_COROSYNC_GONE, 0, 0, NULL);
-    log_warn("Lost connection to cluster layer (connection will be reattempted once per second)");
+    log_warn("Lost connection to cluster layer: trying to reach corosync again every second");
     cfg_source = 0;
     corosync_cfg_finalize(cfg);
     cfg = 0;

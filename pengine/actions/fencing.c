@@ -236,11 +236,12 @@ static bool handle_node(pe_sched *s, pe_node *n, bool managed, struct plan *p)
 static void warn_of_unclean(pe_sched *s)
 {
     if (!s->stonith_enabled) {
-        pe_warn(s, "schedule_fencing_and_shutdowns", "Resource functionality and data integrity cannot be "
-                "guaranteed (configure, enable, and test fencing to correct this)");
+        pe_warn(s, "schedule_fencing_and_shutdowns",
+                "Without fencing, an unclean node may still run resources and damage their data: set up a "
+                "fence device, and set stonith-enabled to true");
     } else if (!s->quorum) {
-        pe_message(s, PE_NOTICE, "schedule_fencing_and_shutdowns", "Unclean nodes will not be fenced until "
-                   "quorum is attained or no-quorum-policy is set to ignore");
+        pe_message(s, PE_NOTICE, "schedule_fencing_and_shutdowns",
+                   "Fencing of the unclean nodes waits for quorum (see no-quorum-policy)");
     }
 }
 

@@ -19,8 +19,10 @@ static bool is_duplicate(pe_sched *s, const pe_rsc *r, const struct pe_op *op)
             continue;
         }
         if (first != NULL) {
-            pe_config_error(s, "is_op_dup", "Operation %s is duplicate of %s (do not use same name and "
-                            "interval combination more than once per resource)", other->id, first->id);
+            pe_config_error(s, "is_op_dup",
+                            "Operation %s is duplicate of %s: remove one of them, or give them different "
+                            "intervals",
+                            other->id, first->id);
             return true;
         }
         first = other;

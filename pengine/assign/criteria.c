@@ -74,8 +74,9 @@ bool pe_threshold_reached(pe_sched *s, pe_rsc *r, pe_node *n, pe_rsc **banned)
     if (count <= 0 || r->threshold > count) {
         return false;
     }
-    pe_message(s, PE_WARNING, "pcmk__threshold_reached", "%s cannot run on %s due to reaching migration "
-               "threshold (clean up resource to allow again)| failures=%d migration-threshold=%d",
+    pe_message(s, PE_WARNING, "pcmk__threshold_reached",
+               "%s cannot run on %s due to reaching migration threshold, until its failures there expire or "
+               "are cleaned up | failures=%d migration-threshold=%d",
                (*banned)->id, n->name, count, r->threshold);
     return true;
 }

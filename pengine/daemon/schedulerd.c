@@ -97,8 +97,7 @@ static void log_end(unsigned findings, int id)
         log_notice("Calculated transition %d, saving inputs in %s", id, where);
     }
     if (findings & PE_CONFIG_ERROR) {
-        log_notice("Configuration errors found during scheduler processing,  "
-                   "please run \"crm_verify -L\" to identify issues");
+        log_notice("Configuration errors found: \"crm_verify -LV\" lists them");
     }
 }
 

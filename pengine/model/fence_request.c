@@ -91,8 +91,7 @@ void pe_fence_request(pe_sched *s, pe_node *n, const char *reason, bool priority
 
         if (!container->failed && !container->managed) {
             pe_message(s, PE_NOTICE, "pe_fence_node",
-                       "Not fencing guest node %s (otherwise would because "
-                       "%s): its guest resource %s is unmanaged",
+                       "Not fencing guest node %s although %s: that would stop %s, which is unmanaged",
                        n->name, reason, container->id);
         } else if (!container->failed) {
             pe_message(s, PE_WARNING, "pe_fence_node",

@@ -195,8 +195,10 @@ static const char *on_fail_text(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
     if (strcmp(c->key_task, "stop") == 0 && value != NULL &&
         (strcasecmp(value, "standby") == 0 || strcasecmp(value, "demote") == 0 ||
          strcasecmp(value, "stop") == 0)) {
-        pe_config_error(s, "unpack_operation_on_fail", "Resetting 'on-fail' for %s stop action to default "
-                        "value because '%s' is not allowed for stop", r->id, value);
+        pe_config_error(s, "unpack_operation_on_fail",
+                        "The stop of %s cannot have on-fail=%s, which needs a stop that works: using the "
+                        "default",
+                        r->id, value);
         return refuse_on_fail(c, value);
     }
     if (strcmp(c->key_task, "demote") == 0 && value == NULL) {
@@ -211,8 +213,10 @@ static const char *on_fail_text(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
         const char *role = c->op == NULL ? NULL : xml_get(c->op, "role");
 
         if (strcmp(c->key_task, "monitor") != 0 || c->interval == 0 || !promoted_role(role)) {
-            pe_config_error(s, "unpack_operation_on_fail", "Resetting 'on-fail' for %s %s action to default "
-                            "value because 'demote' is not allowed for it", r->id, c->key_task);
+            pe_config_error(s, "unpack_operation_on_fail",
+                            "Using the default on-fail for %s %s: demote is only for a promote, or a "
+                            "recurring monitor of the promoted role",
+                            r->id, c->key_task);
             return refuse_on_fail(c, value);
         }
     }
@@ -258,9 +262,10 @@ enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, const char *key_task, uint
     } else if (strcasecmp(value, "fence") == 0) {
         result = ONFAIL_FENCE;
         if (!s->stonith_enabled) {
-            pe_config_error(s, "unpack_operation", "Resetting 'on-fail' for operation '%s_%s_%u' to 'stop' "
-                            "because 'fence' is not valid when fencing is disabled", r->id, key_task,
-                            interval);
+            pe_config_error(s, "unpack_operation",
+                            "Operation %s_%s_%u has on-fail=fence, but fencing is disabled: a failure stops "
+                            "the resource instead",
+                            r->id, key_task, interval);
             result = ONFAIL_STOP;
             *fail_role = ROLE_STOPPED;
         }

@@ -118,8 +118,8 @@ void pe_unpack_options(pe_sched *s)
     s->stonith_enabled = option_bool(s, "fencing-enabled");
     s->stonith_action = pe_option(s, "fencing-action");
     if (strcmp(s->stonith_action, "poweroff") == 0) {
-        pe_warn_once(s, PE_ONCE_POWEROFF, "unpack_config", "Support for stonith-action of 'poweroff' is "
-                     "deprecated and will be removed in a future release (use 'off' instead)");
+        pe_warn_once(s, PE_ONCE_POWEROFF, "unpack_config",
+                     "stonith-action=poweroff is deprecated: write off, which does the same");
         s->stonith_action = "off";
     }
     s->have_watchdog = option_bool(s, "have-watchdog");

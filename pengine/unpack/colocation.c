@@ -206,8 +206,9 @@ static pe_rsc *instance_of(pe_sched *s, xmlNode *xml, pe_rsc *r, const char *wha
     pe_warn_once(s, PE_ONCE_COLOCATION_INSTANCE, "unpack_simple_colocation", "Support for %s is deprecated "
                  "and will be removed in a future release.", what);
     if (r->variant != PE_CLONE) {
-        pe_config_error(s, "unpack_simple_colocation", "Ignoring constraint '%s' because resource '%s' is "
-                        "not a clone but instance '%s' was requested", xml_id(xml), r->id, number);
+        pe_config_error(s, "unpack_simple_colocation",
+                        "Ignoring constraint '%s': only clones have instances, so '%s' has no instance '%s'",
+                        xml_id(xml), r->id, number);
         return NULL;
     }
     for (uint32_t i = 0; i < r->children.n; i++) {

@@ -6,8 +6,10 @@ static const char *group_flag(pe_sched *s, const pe_rsc *r, const char *name, en
     const char *value = pe_meta(r, name);
 
     if (value != NULL && !bool_true(value)) {
-        pe_warn_once(s, once, "set_group_flag", "Support for the '%s' group meta-attribute is deprecated and "
-                     "will be removed in a future release (use a resource set instead)", name);
+        pe_warn_once(s, once, "set_group_flag",
+                     "Turning '%s' off in a group is deprecated: replace the group by constraints with "
+                     "resource sets",
+                     name);
     }
     return value;
 }

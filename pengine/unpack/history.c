@@ -171,8 +171,10 @@ static void report_failure(struct evaluation *e, const xmlNode *op, int rc)
                "%s on %s at %s | rc=%d id=%s", RESULT(rc, op), probe ? "probe" : xml_get(op, "operation"),
                e->r->id, e->node->name, when(e->s, op), rc, xml_id(op));
     if (probe && rc != 0) {
-        pe_message(e->s, PE_NOTICE, "unpack_rsc_op_failure", "If it is not possible for %s to run on %s, see "
-                   "the resource-discovery option for location constraints", e->r->id, e->node->name);
+        pe_message(e->s, PE_NOTICE, "unpack_rsc_op_failure",
+                   "To stop probing %s on %s, ban it from that node by a location constraint with "
+                   "resource-discovery=never",
+                   e->r->id, e->node->name);
     }
 }
 

@@ -113,8 +113,7 @@ static void report_ping(pe_sched *s, const char *name, const char *type)
                        type);
     }
     pe_warn_once(s, PE_ONCE_PING, "pe_create_node",
-                 "Support for nodes of type 'ping' (such as %s) is "
-                 "deprecated and will be removed in a future release",
+                 "Node %s has the deprecated type ping: to keep resources off a node, put it in standby",
                  name);
 }
 

@@ -111,16 +111,17 @@ static pe_rsc *ordered_rsc(pe_sched *s, xmlNode *xml, const char *attr, const ch
     if (number == NULL) {
         return r;
     }
-    pe_warn_once(s, PE_ONCE_ORDER_INSTANCE, "get_ordering_resource", "Support for first-instance and "
-                 "then-instance is deprecated and will be removed in a future release.");
+    pe_warn_once(s, PE_ONCE_ORDER_INSTANCE, "get_ordering_resource",
+                 "first-instance and then-instance are deprecated: order the whole clone");
     for (uint32_t i = 0; r->variant == PE_CLONE && i < r->children.n; i++) {
         if (r->children.v[i]->clone_number == (int)int_parse(number, -1)) {
             return r->children.v[i];
         }
     }
     if (r->variant != PE_CLONE) {
-        pe_config_error(s, "get_ordering_resource", "Ignoring constraint '%s' because resource '%s' is not a "
-                        "clone but instance '%s' was requested", xml_id(xml), r->id, number);
+        pe_config_error(s, "get_ordering_resource",
+                        "Ignoring constraint '%s': only clones have instances, so '%s' has no instance '%s'",
+                        xml_id(xml), r->id, number);
     } else {
         pe_config_error(s, "get_ordering_resource", "Ignoring constraint '%s' because resource '%s' does not "
                         "have an instance '%s'", xml_id(xml), r->id, number);
@@ -140,9 +141,9 @@ static int minimum_instances(pe_sched *s, xmlNode *xml, const pe_rsc *first)
         return int_parse_min(value, 0);
     }
     if (xml_get(xml, "require-all") != NULL) {
-        pe_warn_once(s, PE_ONCE_REQUIRE_ALL, "get_minimum_first_instances", "Support for require-all in "
-                     "ordering constraints is deprecated and will be removed in a future release (use "
-                     "clone-min clone meta-attribute instead)");
+        pe_warn_once(s, PE_ONCE_REQUIRE_ALL, "get_minimum_first_instances",
+                     "require-all is deprecated in an ordering of two resources: set clone-min on the first "
+                     "clone");
     }
     return bool_parse(xml_get(xml, "require-all")) == 0 ? 1 : 0;
 }

@@ -376,12 +376,14 @@ static bool unpack_primitive(pe_sched *s, pe_rsc *r)
         if (top->clone->max > (int)s->nodes.n) {
             top->clone->max = (int)s->nodes.n;
         }
-        pe_warn(s, "pe__force_anon", "Ignoring globally-unique for %s because %s resources such as %s can be "
-                "used only as anonymous clones", top->id, class, r->id);
+        pe_warn(s, "pe__force_anon",
+                "Ignoring globally-unique for %s: the %s agent of %s cannot tell one instance from another",
+                top->id, class, r->id);
     }
     if (top->promotable && !ocf) {
-        pe_error(s, "native_unpack", "Resource %s is of type %s and therefore cannot be used as a promotable "
-                 "clone resource", r->id, class);
+        pe_error(s, "native_unpack",
+                 "Resource %s cannot be promotable: that needs an agent of the class ocf, not %s", r->id,
+                 class);
         return false;
     }
     return true;
@@ -520,7 +522,7 @@ pe_rsc *pe_unpack_rsc(pe_sched *s, xmlNode *xml, pe_rsc *parent, int clone_numbe
     r->restart_type_restart = value != NULL && strcasecmp(value, "restart") == 0;
     if (r->restart_type_restart) {
         pe_warn_once(s, PE_ONCE_RESTART_TYPE, "pe__unpack_resource",
-                     "Support for restart-type is deprecated and will be removed in a future release");
+                     "restart-type is deprecated: a mandatory ordering restarts one resource with another");
     }
     unpack_multiple(s, r);
     unpack_scores(s, r);

@@ -153,8 +153,9 @@ static void cluster_node_state(pe_sched *s, pe_node *n, xmlNode *state)
         n->maintenance = true;
     }
     if (bool_parse(pe_attr(n, "resource-discovery-enabled")) == 0) {
-        pe_message(s, PE_WARNING, "unpack_transient_attributes", "Ignoring resource-discovery-enabled "
-                   "attribute for %s because disabling resource discovery is not allowed for cluster nodes",
+        pe_message(s, PE_WARNING, "unpack_transient_attributes",
+                   "Ignoring resource-discovery-enabled on %s: only a Pacemaker Remote node can turn probes "
+                   "off that way",
                    n->name);
     }
     n->unclean = n->unseen = false;
@@ -210,8 +211,8 @@ static void report_unused_state(pe_sched *s, const xmlNode *state)
         pe_message(s, PE_WARNING, "unpack_node_state", "Ignoring malformed node_state entry without %s",
                        xml_id(state) == NULL ? "id" : "uname");
     } else {
-        pe_config_warn(s, "unpack_node_state", "Ignoring recorded node state for '%s' because it is no "
-                       "longer in the configuration", name);
+        pe_config_warn(s, "unpack_node_state",
+                       "Ignoring recorded node state for '%s': the nodes section has no such node", name);
     }
 }
 

@@ -62,8 +62,9 @@ void pe_unknown_member(pe_sched *s, const char *function, const xmlNode *constra
                        const xmlNode *ref)
 {
     pe_message(s, PE_WARNING, "find_constraint_tag", "No template or tag named '%s'", xml_id(ref));
-    pe_config_error(s, "pcmk__expand_tags_in_sets", "Ignoring resource sets for constraint '%s' because '%s' "
-                    "is not a valid resource or tag", xml_id(constraint), xml_id(ref));
+    pe_config_error(s, "pcmk__expand_tags_in_sets",
+                    "Ignoring resource sets for constraint '%s': no resource or tag has the ID '%s'",
+                    xml_id(constraint), xml_id(ref));
     pe_config_error(s, function, "%s: No resource found for %s", xml_id(set), xml_id(ref));
 }
 

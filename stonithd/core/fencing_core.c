@@ -15,9 +15,7 @@
 #include "pacemaker/common/xml/xml.h"
 #include "stonithd/devices/device.h"
 
-#define TIMEOUT_TEXT                                                                                         \
-    "Fencing did not complete within a total timeout based on the configured timeout and retries for any "   \
-    "devices attempted"
+#define TIMEOUT_TEXT "Fencing did not complete in the time allowed for all its devices together"
 
 /* What holds between two events. */
 static void check(const fencing_t *f)
@@ -189,8 +187,7 @@ static void begin_on_phase(fencing_op_t *op)
         if (f->ops->may_turn_on(f->arg, id)) {
             op->devices = g_list_append(op->devices, g_strdup(id));
         } else {
-            log_info("Not turning %s back on using %s because the device is configured to stay off",
-                     op->target, id);
+            log_info("Leaving %s off: %s is set up not to turn nodes on", op->target, id);
         }
     }
 }

@@ -169,8 +169,8 @@ static bool retry(command_t *command)
     if (elapsed * 10 >= (long long)command->timeout_s * 7) {
         return false;
     }
-    log_info("Attempt %u to execute %s (%s). remaining timeout is %lld", command->attempts + 1,
-             command->device->agent, command->action, left);
+    log_info("Attempt %u to execute %s (%s), with %llds left", command->attempts + 1, command->device->agent,
+             command->action, left);
     fencer_arm(f, &command->timer, RETRY_PAUSE_S, on_retry, command);
     return true;
 }

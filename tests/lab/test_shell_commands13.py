@@ -133,7 +133,7 @@ DIFFERENT = (
     (r"(concurrent-fencing=)\w+", r"\1"),       # the default is true only in a CIB of Pacemaker 3.0
     (r"^(  Description:) .*", r"\1"),           # each stack describes an option in its own words
     # texts that stay as Pacemaker 2.1.5 prints them
-    (r"(until the constraint is removed)\.$", r"\1"),
+    (r"(To lift it, remove the constraint)\.$", r"\1"),
     (r"^Status of pacemakerd: 'Pacemaker is running'.*\n| \(Pacemaker is running\)$", ""),
     (r"^element \w+: validity error : ", ""),
     (r"^(scope=\w+) +", r"\1 "),

@@ -1,5 +1,8 @@
-"""What later versions of Pacemaker, and Quorate, add to results; taken out for a comparison."""
+"""What later versions of Pacemaker, and Quorate, add to results; taken out for a comparison.
+Both stacks' output passes through here, so reworded messages are made alike as well."""
 import re
+
+from lib.reworded import in_own_words
 
 API_VERSION = re.compile(r'(?<=<pacemaker-result api-version=")[\d.]+')
 # element: its new attributes
@@ -36,6 +39,7 @@ def without(additions, text):
 
 
 def as_3_0_0(text):
+    text = in_own_words(text)
     return without(AFTER_3_0_0, FINDING.sub('', ADVICE.sub('', FAULTY_ATTRIBUTE.sub('', text))))
 
 

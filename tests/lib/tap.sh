@@ -32,6 +32,11 @@ find_upstream() {
 # run_python ARGUMENT...: Python, with this library and the modules beside the test
 run_python() { PYTHONPATH=$top_srcdir/tests:$here python3 "$@"; }
 
+# in_own_words THEIRS OURS: if the files differ, gives upstream's messages in THEIRS the words of Quorate
+in_own_words() {
+    cmp -s "$1" "$2" || { run_python -m lib.reworded <"$1" >"$1.reworded" && mv "$1.reworded" "$1"; }
+}
+
 # can_isolate: whether there can be namespaces here
 can_isolate() { [ "$(id -u)" = 0 ] && unshare -n -m -p -f true 2>/dev/null; }
 

@@ -42,7 +42,7 @@ tools_crm_ticket_LDADD = $(libcibclient)
 TESTS += tests/interop/tools/test_commands.py tests/interop/tools/test_tool_output.py \
 	tests/interop/tools/test_tool_options.py tests/interop/tools/test_user_tools.py \
 	tests/interop/tools/test_damaged_files.py tests/interop/tools/test_scripts.sh
-TESTS += tests/interop/tools/test_own_words.py
+TESTS += tests/interop/tools/test_own_words.py tests/interop/tools/test_own_messages.py
 TESTS += tests/unit/tools/test_xml_results.py
 # one file of cases a subject
 TESTS += tests/interop/tools/test_commands13.py

@@ -535,9 +535,8 @@ static crm_exit_t check_settings(const struct settings *settings, char *const *r
         return CRM_EX_USAGE;
     }
     if (settings->action == ACTION_CALL && settings->dangerous && !settings->force) {
-        out_err(settings->out,
-                "The supplied command is considered dangerous.  To prevent accidental destruction of the "
-                "cluster, the --force flag is required in order to proceed.");
+        out_err(settings->out, "This command makes a change that cannot be undone.  Nothing was done; add "
+                               "--force to go ahead.");
         return CRM_EX_UNSAFE;
     }
     return CRM_EX_OK;

@@ -623,8 +623,7 @@ static crm_exit_t check_options(struct target *target)
 
         if (resource == NULL || *resource == '\0') {
             return fail(target->out, CRM_EX_USAGE,
-                        "-p/--promotion must be called from an OCF resource agent or with a "
-                        "resource ID specified");
+                        "-p/--promotion needs the ID of a resource, unless an OCF agent is the caller");
         }
         target->name = g_strdup_printf("master-%s", resource);
     } else {
@@ -674,8 +673,7 @@ static crm_exit_t report(const struct target *target, int rc)
         return CRM_EX_OK;
     }
     if (rc == -ENOTUNIQ) {
-        fail(target->out, CRM_EX_OK,
-             "Please choose from one of the matches below and supply the 'id' with --attr-id");
+        fail(target->out, CRM_EX_OK, "Several attributes match: select one of them with --id");
         return CRM_EX_MULTIPLE;
     }
     text = g_strdup_printf("Error performing operation: %s", pcmk_strerror(rc));
@@ -712,7 +710,7 @@ static crm_exit_t run(struct target *target)
 static crm_exit_t list_options(output_t *out)
 {
     if (strcmp(opt.list, "cluster") != 0) {
-        out_tool_err(out, "Invalid --list-options value '%s'. Allowed values: cluster", opt.list);
+        out_tool_err(out, "Invalid --list-options value '%s': the only list is cluster", opt.list);
         return CRM_EX_USAGE;
     }
     option_list_cluster(out, opt.all);

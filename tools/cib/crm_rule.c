@@ -94,7 +94,7 @@ static struct verdict check_expression(xmlNode *expression, const struct iso_now
 
     if ((op == NULL || strcasecmp(op, "date_spec") == 0) && !spec_is_supported(expression)) {
         return unanswered(CRM_EX_UNIMPLEMENT_FEATURE,
-                          "Rule must either not use date_spec, or use date_spec with years= but not moon=");
+                          "A date_spec can be checked only if it has years and no moon");
     }
     switch (rule_date_check(expression, &ctx)) {
     case RULE_DATE_WITHIN:

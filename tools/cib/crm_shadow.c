@@ -24,8 +24,7 @@
 #include "tools/cib/patch_text.h"
 #include "tools/cib/print.h"
 
-#define FORCE_HINT                                                                                           \
-    "To prevent accidental destruction of the cluster, the --force flag is required in order to proceed."
+#define FORCE_HINT "Nothing was done; add --force to go ahead."
 #define PROMPT_NAME_MAX 40
 
 enum { OPTION_OUTPUT_AS = 256, OPTION_OUTPUT_TO };
@@ -253,9 +252,7 @@ static void announce_end(const struct settings *settings)
     if (shown != NULL && strcmp(shown, prompt) == 0 && settings->out->kind != OUTPUT_XML) {
         out_info(settings->out, "Now type Ctrl-D to exit the crm_shadow shell");
     } else {
-        instruct(settings->out,
-                 "Please remember to unset the CIB_shadow variable by pasting the following into your shell:",
-                 "unset CIB_shadow");
+        instruct(settings->out, "To make this shell use the live cluster again, run:", "unset CIB_shadow");
     }
     g_free(prompt);
 }
@@ -282,8 +279,7 @@ static crm_exit_t create(const struct settings *settings, const char *file)
     if (save(settings->out, file, tree) != 0) {
         return CRM_EX_CANTCREAT;
     }
-    announce(settings,
-             "A new shadow instance was created.  To begin using it paste the following into your shell:");
+    announce(settings, "The shadow copy is ready. To make this shell use it, run:");
     return CRM_EX_OK;
 }
 
@@ -410,9 +406,7 @@ static crm_exit_t run(const struct settings *settings, const char *file)
     case 'd': return diff(settings->out, settings->name, file);
     case 'C': return commit(settings, file);
     case 'D': return delete(settings, file);
-    case 's':
-        announce(settings, "To switch to the named shadow instance, paste the following into your shell:");
-        return CRM_EX_OK;
+    case 's': announce(settings, "To make this shell use that shadow copy, run:"); return CRM_EX_OK;
     default: return create(settings, file);
     }
 }
@@ -444,7 +438,7 @@ static crm_exit_t check_name(struct settings *settings)
     if (!is_one_of(settings->command, "sc") && active != NULL && strcmp(active, settings->name) != 0
         && !settings->force) {
         out_err(settings->out,
-                "The supplied shadow instance (%s) is not the same as the active one (%s).\n  " FORCE_HINT,
+                "The command names the shadow copy %s, but CIB_shadow names %s.\n  " FORCE_HINT,
                 settings->name, active);
         return CRM_EX_USAGE;
     }
@@ -454,7 +448,7 @@ static crm_exit_t check_name(struct settings *settings)
 static crm_exit_t check_danger(const struct settings *settings)
 {
     if (is_one_of(settings->command, "CDr") && !settings->force) {
-        out_err(settings->out, "The supplied command is considered dangerous.  " FORCE_HINT);
+        out_err(settings->out, "This command makes a change that cannot be undone.  " FORCE_HINT);
         return CRM_EX_USAGE;
     }
     return CRM_EX_OK;

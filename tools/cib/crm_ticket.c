@@ -437,21 +437,22 @@ static uint32_t call_options(void)
 static void warn_before_grant(const struct site *site)
 {
     print_objection(site->out,
-                    "This command cannot help you verify whether '%s' has been already granted elsewhere.\n"
-                    "If you really want to grant '%s' to this site now, and you know what you are doing,\n"
-                    "please specify --force.", opt.ticket, opt.ticket);
+                    "If another site holds '%s', granting it here lets its resources run at both sites.\n"
+                    "crm_ticket sees only this site. Check the others, then add --force.",
+                    opt.ticket);
 }
 
 static void warn_before_revoke(const struct site *site)
 {
     print_objection(site->out,
-                    "Revoking '%s' can trigger the specified 'loss-policy'(s) relating to '%s'.\n\n"
-                    "You can check that with:\ncrm_ticket --ticket %s --constraints\n\n"
-                    "Otherwise before revoking '%s', you may want to make '%s' standby with:\n"
+                    "Without '%s', the resources that depend on it follow their loss-policy, which may fence "
+                    "nodes.\n\n"
+                    "To list their constraints:\n"
+                    "crm_ticket --ticket %s --constraints\n\n"
+                    "To stop or demote them first, without fencing:\n"
                     "crm_ticket --ticket %s --standby\n\n"
-                    "If you really want to revoke '%s' from this site now, and you know what you are doing,\n"
-                    "please specify --force.",
-                    opt.ticket, opt.ticket, opt.ticket, opt.ticket, opt.ticket, opt.ticket, opt.ticket);
+                    "To revoke the ticket now, add --force.",
+                    opt.ticket, opt.ticket, opt.ticket);
 }
 
 static crm_exit_t clean_up(const struct site *site)

@@ -285,7 +285,8 @@ static crm_exit_t run(output_t *out)
     xmlNode *cib;
 
     if (!opt.live && opt.file == NULL && !opt.pipe && opt.text == NULL) {
-        out_tool_err(out, "No configuration source specified.  Use --help for usage information.");
+        out_tool_err(out, "No configuration source specified: give --live-check, --xml-file, --xml-pipe or "
+                          "--xml-text");
         return CRM_EX_ERROR;
     }
     cib = read_input(out, &status);
@@ -293,8 +294,7 @@ static crm_exit_t run(output_t *out)
         return status;
     }
     if (!xml_is(cib, "cib")) {
-        out_tool_err(out,
-                     "This tool can only check complete configurations (i.e. those starting with <cib>).");
+        out_tool_err(out, "The input is not a whole configuration: its root element must be cib");
         xml_free(cib);
         return CRM_EX_PROTOCOL;
     }

@@ -353,9 +353,8 @@ static crm_exit_t remove_node(void)
     crm_exit_t status = CRM_EX_OK;
 
     if (!options.force) {
-        out_err(out, "The supplied command is considered dangerous.  To prevent accidental destruction of "
-                     "the cluster, "
-                     "the --force flag is required in order to proceed.");
+        out_err(out, "This command makes a change that cannot be undone.  Nothing was done; add --force to "
+                     "go ahead.");
         return CRM_EX_USAGE;
     }
     target_parts(&id, &name);

@@ -595,7 +595,7 @@ static void request_parse(struct request *request, int argc, char **argv)
         case 'o':
             options.order = optarg[0];
             if (strcmp(optarg, "a") != 0 && strcmp(optarg, "i") != 0 && strcmp(optarg, "n") != 0) {
-                reject("Invalid ordering option. valid orders are a(address), i(node ID) or n(name)");
+                reject("-o takes a, i or n, to sort by address, node ID or name");
             }
             break;
         case 'e':
@@ -606,7 +606,7 @@ static void request_parse(struct request *request, int argc, char **argv)
             break;
         case 'v':
             if (!number_parse(optarg, 0, INT_MAX, &request->votes)) {
-                reject("New votes value was not valid, try a positive number or zero");
+                reject("-v takes a number of votes, 0 or more");
             }
             request->action = option;
             break;

@@ -40,9 +40,9 @@ static const struct {
 
 const char *mon_sections_help(void)
 {
-    return "all attributes bans[:PREFIX] counts dc default diagnosis failcounts failures fencing "
-           "fencing-failed fencing-pending fencing-succeeded maint-mode nodes none operations options "
-           "resources stack summary tickets times";
+    return "all default none attributes bans[:PREFIX] counts dc diagnosis failcounts failures fencing "
+           "fencing-failed fencing-pending fencing-succeeded maint-mode nodes operations options resources "
+           "stack summary tickets times";
 }
 
 static unsigned section_mask(const char *word, bool xml, bool *known)

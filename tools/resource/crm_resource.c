@@ -398,7 +398,7 @@ static crm_exit_t check_agent(void)
     }
     if (command->run != res_cmd_execute) {
         out_tool_err(res.out,
-                     "--class, --agent, and --provider can only be used with --validate and --force-*");
+                     "Only --validate and the --force-* commands take --class, --provider and --agent");
         return CRM_EX_USAGE;
     }
     return CRM_EX_OK;

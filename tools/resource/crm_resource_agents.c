@@ -284,8 +284,8 @@ static crm_exit_t choose_agent(struct res *r, const struct execute_command *c, s
         return check_given_agent(r, run);
     }
     if (c->refused_if_active && r->rsc->variant == PE_CLONE && r->rsc->running.n > 0 && !r->o.force) {
-        out_err(r->out, "It is not safe to %s %s here: the cluster claims it is already active",
-                c->name, r->rsc->id);
+        out_err(r->out, "Refusing to %s %s by hand while the cluster runs instances of that clone", c->name,
+                r->rsc->id);
         out_err(r->out, "Try setting target-role=Stopped first or specifying the force option");
         return CRM_EX_UNSAFE;
     }

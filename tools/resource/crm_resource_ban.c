@@ -100,17 +100,17 @@ static int prefer(struct res *r, const char *node)
     return rc;
 }
 
+/* pcs matches the first four words, and cuts out those from "using" to "tool". */
 static void ban_warning(struct res *r, const char *id, const char *node)
 {
     const char *what = r->o.promoted ? "being promoted" : "running";
 
     out_info(r->out,
-             "WARNING: Creating rsc_location constraint '%s' with a score of -INFINITY for resource %s on "
-             "%s.\n"
-             "\tThis will prevent %s from %s on %s until the constraint is removed using the clear option or "
+             "WARNING: Creating rsc_location constraint '%s', which bans %s from %s (score -INFINITY).\n"
+             "\tThe ban keeps %s from %s there. To lift it, remove the constraint using the clear option or "
              "by editing the CIB with an appropriate tool\n"
-             "\tThis will be the case even if %s is the last node in the cluster",
-             id, r->o.resource, node, r->o.resource, what, node, node);
+             "\tWhile the ban holds, %s does not take over even if all other nodes fail",
+             id, r->o.resource, node, r->o.resource, what, node);
 }
 
 static int ban(struct res *r, const char *node, bool tell)
@@ -334,7 +334,9 @@ static crm_exit_t move_to(struct res *r, pe_node *target)
         if (count == 1 && now != target) {
             rc = ban(r, now->name, true);
         } else if (count > 1) {
-            out_info(r->out, "Resource '%s' is currently %s in %u locations. One may now move to %s",
+            out_info(r->out,
+                     "Resource '%s' is %s on %u nodes, so the cluster chooses which instance, if any, moves "
+                     "to %s",
                      r->o.resource, r->o.promoted ? "promoted" : "active", count, target->name);
             out_info(r->out, "To prevent '%s' from being %s at a specific location, specify a node.",
                      r->o.resource, r->o.promoted ? "promoted" : "active");

@@ -56,9 +56,8 @@ static const pe_rsc *holder_in_clone(struct res *r, const pe_rsc *rsc, const cha
     }
     if (parent == NULL && child != NULL && child->variant == PE_PRIMITIVE &&
         res_has_nvpair(r, child, tag, name)) {
-        out_info(r->out,
-                 "A value for '%s' already exists in child '%s', performing %s on that instead of '%s'", name,
-                 xml_id(child->xml), change, rsc->id);
+        out_info(r->out, "'%s' is set in the child '%s', so the %s applies to the child and not to '%s'",
+                 name, xml_id(child->xml), change, rsc->id);
         return child;
     }
     return rsc;

@@ -91,9 +91,9 @@ struct checked_key {
 
 static const struct checked_key checked_keys[] = {
     {"totem.crypto_cipher", " none aes256 aes192 aes128 ",
-     "Invalid cipher type. Should be none, aes256, aes192 or aes128"},
+     "Invalid cipher type: set crypto_cipher to aes256, aes192, aes128 or none"},
     {"totem.crypto_hash", " none md5 sha1 sha256 sha384 sha512 ",
-     "Invalid hash type. Should be none, md5, sha1, sha256, sha384 or sha512"},
+     "Invalid hash type: set crypto_hash to sha512, sha384, sha256, sha1, md5 or none"},
     {"totem.ip_version", " ipv4 ipv6 ipv6-4 ipv4-6 ", "Invalid ip_version type"},
     {"system.qb_ipc_type", " native shm socket ", "Invalid system.qb_ipc_type"},
     {"system.sched_rr", " yes no ", "Invalid system.sched_rr value"},
@@ -167,8 +167,9 @@ static int parse_integer(struct conf_parser *parser, enum icmap_type type, const
     if (type == ICMAP_U64) {
         *out = strtoull(value, &end, 10);
         if (errno != 0 || end == value || *end != '\0' || value[0] == '-') {
-            return conf_error(parser, "Value of key \"%s\" is expected to be integer in range (0..%" PRIu64
-                              "), but \"%s\" was given", parser->path, UINT64_MAX, value);
+            return conf_error(parser,
+                              "Value of key \"%s\" must be an integer from 0 to %" PRIu64 ", not \"%s\"",
+                              parser->path, UINT64_MAX, value);
         }
         return 0;
     }
@@ -176,8 +177,8 @@ static int parse_integer(struct conf_parser *parser, enum icmap_type type, const
     number = strtoll(value, &end, 10);
     if (errno != 0 || end == value || *end != '\0' || number < min || number > max) {
         return conf_error(parser,
-                          "Value of key \"%s\" is expected to be integer in range (%" PRId64 "..%" PRId64
-                          "), but \"%s\" was given",
+                          "Value of key \"%s\" must be an integer from %" PRId64 " to %" PRId64 ", not "
+                                                                                                "\"%s\"",
                           parser->path, min, max, value);
     }
     *out = (uint64_t)number;

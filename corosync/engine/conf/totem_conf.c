@@ -208,7 +208,7 @@ static int read_transport(const struct icmap *map, struct net_conf *net, char *e
     } else if (strcmp(name, "udp") == 0) {
         net->transport = NET_UDP;
     } else {
-        return fail(err, err_size, "Invalid transport type. Should be udpu, udp or knet");
+        return fail(err, err_size, "Invalid transport type: set totem.transport to knet, udpu or udp");
     }
     return 0;
 }
@@ -409,7 +409,7 @@ static int read_link(struct icmap *map, bool reload, unsigned number, enum net_i
     if (strcmp(transport, "sctp") == 0) {
         link->sctp = true;
     } else if (strcmp(transport, "udp") != 0) {
-        return fail(err, err_size, "Unrecognised knet_transport. expected 'udp' or 'sctp'");
+        return fail(err, err_size, "Unrecognised knet_transport: set it to udp or sctp");
     }
     return 0;
 }
@@ -449,9 +449,8 @@ static int read_interfaces(struct icmap *map, bool reload, enum net_ip_version v
         }
         if (number >= NET_LINKS) {
             return fail(err, err_size,
-                        "parse error in config: interface ring number %u is bigger than allowed "
-                        "maximum %u",
-                        number, NET_LINKS - 1);
+                        "parse error in config: there is no link %u; links are numbered from 0 to %u", number,
+                        NET_LINKS - 1);
         }
         if (!net->links[number].configured &&
             read_link(map, reload, number, version, net, err, err_size) != 0) {
@@ -531,9 +530,8 @@ static int read_node_addr(struct icmap *map, unsigned position, unsigned link, c
 
     if (link >= NET_LINKS) {
         return fail(err, err_size,
-                    "parse error in config: interface ring number %u is bigger than allowed maximum "
-                    "%u",
-                    link, NET_LINKS - 1);
+                    "parse error in config: there is no link %u; links are numbered from 0 to %u", link,
+                    NET_LINKS - 1);
     }
     (void)icmap_get_u32(map, node_key(position, "nodeid"), &nodeid);
     if (nodeid == 0 && net->transport == NET_KNET) {
@@ -541,8 +539,8 @@ static int read_node_addr(struct icmap *map, unsigned position, unsigned link, c
                     text);
     }
     if (nodeid == 0 && generate_nodeid(map, position, &nodeid) != 0) {
-        return fail(err, err_size, "An IPV6 network requires that a node ID be specified for address '%s'.",
-                    text);
+        return fail(err, err_size,
+                    "Give the node at '%s' a nodeid: only an IPv4 address can stand in for one", text);
     }
     if (net->transport == NET_KNET && nodeid > UINT16_MAX) {
         return fail(err, err_size, "Knet requires nodeid to be less than 65536 for address '%s'.", text);

@@ -107,8 +107,8 @@ static int check_link(const struct net_conf *net, unsigned number, char *err, si
         return -1;
     }
     if (link->local.sa.sa_family == AF_INET6 && net->nodeid == 0) {
-        snprintf(err, err_size, "An IPV6 network requires that a node ID be specified for interface %u",
-                 number);
+        snprintf(err, err_size,
+                 "Give this node a nodeid: none can be derived from the IPv6 address of link %u", number);
         return -1;
     }
     return net->transport == NET_UDP ? check_udp_link(link, number, err, err_size) : 0;
@@ -246,8 +246,7 @@ int totem_conf_validate(const struct icmap *map, bool reload, struct engine_conf
     }
     if (strcmp(net->link_mode, "active") != 0 && strcmp(net->link_mode, "passive") != 0 &&
         strcmp(net->link_mode, "rr") != 0) {
-        snprintf(err, err_size,
-                 "The Knet link mode \"%s\" specified is invalid.  It must be active, passive or rr.",
+        snprintf(err, err_size, "Unknown link mode \"%s\": set totem.link_mode to passive, active or rr",
                  net->link_mode);
         return -1;
     }

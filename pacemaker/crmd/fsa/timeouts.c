@@ -27,7 +27,7 @@ static void integration_popped(struct crmd *c)
 static void election_trigger_popped(struct crmd *c)
 {
     if (++c->machine->election_pops > 5) {
-        log_notice("We appear to be in an election loop, something may be wrong");
+        log_notice("We appear to be in an election loop: the wait for a DC has timed out repeatedly");
         c->machine->election_pops = 0;
     }
     fsa_append(c, C_TIMER_POPPED, I_DC_TIMEOUT, NULL, __func__);

@@ -183,7 +183,7 @@ void act_join_offer_one(struct crmd *c, const struct fsa_entry *entry)
     peer_t *peer = name ? peers_find(c->peers, 0, name) : NULL;
 
     if (entry->msg == NULL) {
-        log_info("Making join-%d offers to any unconfirmed nodes because an unknown node joined",
+        log_info("A node has appeared: offering join-%d to all nodes that have not joined yet",
                  join_round(c));
         /* who only left needs no offer; waiting for an answer to none would never end */
         c->join->seq = c->peer_seq;

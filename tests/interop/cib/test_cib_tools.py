@@ -10,6 +10,7 @@ import sys
 import tempfile
 
 from lib import tap, tree, upstream
+from lib.reworded import in_own_words
 from cib_random import Random
 
 environment = tree.environment(TZ='UTC', LC_ALL='C.UTF-8')
@@ -22,9 +23,9 @@ def run(theirs, tool, arguments, **more):
     command = upstream.command(tool) if theirs else [tree.named(tool)]
     p = subprocess.run(command + arguments, env=dict(environment, **more), stdin=subprocess.DEVNULL,
                        capture_output=True, timeout=600)
-    errors = [line for line in p.stderr.decode('utf8', 'replace').splitlines()
-              if line.startswith(('Call ', 'The ', 'Could', 'crm_attribute:', 'Error setting'))]
-    output = p.stdout.decode('utf8', 'replace')
+    errors = [line for line in in_own_words(p.stderr.decode('utf8', 'replace')).splitlines()
+              if line.startswith(('Call ', 'The ', 'This ', 'Could', 'crm_attribute:', 'Error setting'))]
+    output = in_own_words(p.stdout.decode('utf8', 'replace'))
     return p.returncode, output[output.find('\n') + 1:] if '<pacemaker-result' in output else output, errors
 
 

@@ -296,11 +296,10 @@ damaged 0 "Set quorum.expected_votes to 4." "s/name: node1/name: $(uname -n)/; s
 damaged 0 "quorum.two_node is ignored because the nodelist has 3 nodes" \
     "s/name: node1/name: $(uname -n)/; s/nodelist {/&\n$other_nodes/; s/provider:.*/&\ntwo_node: 1/"
 damaged 8 "Unexpected closing brace" '1i }'
-range="integer in range (0..4294967295)"
-damaged 8 "Value of key \"totem.version\" is expected to be $range, but \"two\" was given" \
+damaged 8 "Value of key \"totem.version\" must be an integer from 0 to 4294967295, not \"two\"" \
     's/version: 2/version: two/'
 damaged 8 "This totem parser can only parse version 2 configurations." 's/version: 2/version: 3/'
-damaged 8 "Invalid transport type. Should be udpu, udp or knet" 's/knet/pigeon/'
+damaged 8 "Invalid transport type: set totem.transport to knet, udpu or udp" 's/knet/pigeon/'
 damaged 8 "Could not open $work/nokey: No such file or directory" \
     "s|version: 2|version: 2\ncrypto_cipher: aes256\ncrypto_hash: sha256\nkeyfile: $work/nokey|"
 head -c 100 /dev/zero >"$work/short"

@@ -35,6 +35,7 @@ if [ "${1-}" = --beside ]; then
         echo "status $?" >>"$work/theirs"
         on 1 "/opt/ours/$@" >"$work/ours" 2>&1
         echo "status $?" >>"$work/ours"
+        in_own_words "$work/theirs" "$work/ours"
         normalize "$work/theirs"
         normalize "$work/ours"
         check "$kind daemons: $*" diff "$work/theirs.sorted" "$work/ours.sorted"

@@ -10,6 +10,7 @@ usage: test_scheduler_messages.py [--all]
 import os, re, shlex, subprocess, sys, tempfile
 
 from lib import tap, tree, upstream
+from lib.reworded import in_own_words
 from lib.sched.case import plain_states
 from lib.sched.written_states import STATES as WRITTEN
 from scheduler_bad_input import INPUTS
@@ -92,7 +93,7 @@ MESSAGE = re.compile(r"^\(\w+\) \t(crit|error|warning|notice): |^crm_verify: |^-
 def run(command, env):
     p = subprocess.run(command, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                        stderr=subprocess.PIPE, text=True, errors="replace", timeout=600)
-    return p.returncode, sorted({line for line in p.stderr.splitlines() if MESSAGE.match(line)})
+    return p.returncode, sorted({line for line in in_own_words(p.stderr).splitlines() if MESSAGE.match(line)})
 
 
 def compare(ours, theirs):

@@ -26,6 +26,7 @@ if [ "${1-}" = --beside ]; then
         echo "status $?" >>"$work/theirs"
         "$(program "tools/corosync-$1")" "${@:2}" >"$work/ours" 2>"$work/ours.err" </dev/null
         echo "status $?" >>"$work/ours"
+        in_own_words "$work/theirs.err" "$work/ours.err"
         normalize "$work/theirs" "$work/theirs.err" "$work/ours" "$work/ours.err"
         diff "$work/theirs" "$work/ours" >"$work/differences" &&
             diff "$work/theirs.err" "$work/ours.err" >>"$work/differences"

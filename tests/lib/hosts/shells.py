@@ -5,6 +5,7 @@ import re
 
 from lib.hosts import cluster
 from lib.hosts import lab as L
+from lib.reworded import in_own_words
 from lib.tap import expect
 
 VOLATILE = (
@@ -50,6 +51,7 @@ class Pair:
             c.wait_rest()
 
     def clean(self, text):
+        text = in_own_words(text)
         for pattern, replacement in self.rules:
             text = pattern.sub(replacement, text)
         return text

@@ -44,7 +44,7 @@ MISTAKES = [
     (0, "'two_node' has no effect here. It belongs in the section quorum", TOKEN, TWO),
     (0, "'quorum' has no effect here. It belongs outside all sections", TOKEN, "quorum {\n}"),
     (0, "notice.*does not use the key 'colour'", TOKEN, "colour: red"),
-    (8, 'two_node" is expected to be integer', TWO, "two_node: yes"),
+    (8, 'two_node" must be an integer', TWO, "two_node: yes"),
     (0, "secauth has no effect with this value. Write 'on' or 'off'", TOKEN, "secauth: yes"),
     (8, "comment behind quorum.provider", PROVIDER, PROVIDER + " # default"),
     (0, "comment behind totem.cluster_name", "shop", "shop\t# production"),

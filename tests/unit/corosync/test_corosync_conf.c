@@ -96,8 +96,8 @@ static void test_encodings(void **state)
     icmap_free(parse(utf16, sizeof(utf16) - 1, false, err));
     assert_string_equal(err, "parser error: f:1: Line contains a NUL byte: damaged, or not saved as UTF-8");
     expect_error("totem {\n config_version: -1\n}\n", "parser error: f:2: Value of key "
-                 "\"totem.config_version\" is expected to be integer in range (0..18446744073709551615), but "
-                 "\"-1\" was given");
+                 "\"totem.config_version\" must be an integer from 0 to 18446744073709551615, not "
+                 "\"-1\"");
 }
 
 static void test_no_break_space(void **state)
@@ -201,21 +201,21 @@ static void test_interface_section(void **state)
 static void test_value_errors(void **state)
 {
     expect_error("totem {\n token: 4294967296\n}\n",
-                 "parser error: f:2: Value of key \"totem.token\" is expected to "
-                 "be integer in range (0..4294967295), but \"4294967296\" was given");
+                 "parser error: f:2: Value of key \"totem.token\" must be "
+                 "an integer from 0 to 4294967295, not \"4294967296\"");
     expect_error("totem {\n token:\n}\n",
-                 "parser error: f:2: Value of key \"totem.token\" is expected to be integer "
-                 "in range (0..4294967295), but \"\" was given");
+                 "parser error: f:2: Value of key \"totem.token\" must be an integer "
+                 "from 0 to 4294967295, not \"\"");
     expect_error("totem {\n interface {\n ttl: 0x1\n",
-                 "parser error: f:3: Value of key \"totem.interface.ttl\" is "
-                 "expected to be integer in range (0..255), but \"0x1\" was given");
+                 "parser error: f:3: Value of key \"totem.interface.ttl\" "
+                 "must be an integer from 0 to 255, not \"0x1\"");
     expect_error(
         "nodelist {\n node {\n }\n node {\n nodeid: x\n",
         "parser error: f:5: Value of key "
-        "\"nodelist.node.1.nodeid\" is expected to be integer in range (0..4294967295), but \"x\" was given");
+        "\"nodelist.node.1.nodeid\" must be an integer from 0 to 4294967295, not \"x\"");
     expect_error("totem {\n crypto_cipher: 3des\n",
-                 "parser error: f:2: Invalid cipher type. Should be none, aes256, "
-                 "aes192 or aes128");
+                 "parser error: f:2: Invalid cipher type: set crypto_cipher to aes256, "
+                 "aes192, aes128 or none");
     expect_error("totem {\n crypto_model: x\n",
                  "parser error: f:2: Invalid crypto model. Should be nss or openssl");
     expect_error("totem {\n knet_compression_model: none\n",
@@ -352,7 +352,7 @@ static void test_pong_count(void **state)
 
 static void test_validation(void **state)
 {
-    expect_invalid(1, "transport: foo", "Invalid transport type. Should be udpu, udp or knet");
+    expect_invalid(1, "transport: foo", "Invalid transport type: set totem.transport to knet, udpu or udp");
     expect_invalid(1, "crypto_cipher: aes256",
                    "crypto_cipher requires crypto_hash with value other than none");
     expect_invalid(1, "crypto_cipher: aes256\ncrypto_hash: sha256\nkey: short", "key is too short");
@@ -362,9 +362,9 @@ static void test_validation(void **state)
     expect_invalid(2, "token: 10", "The token timeout parameter (10 ms) may not be less than (30 ms).");
     expect_invalid(2, "netmtu: 100", "The netmtu parameter (100 bytes) must be between 155 and 65536.");
     expect_invalid(2, "link_mode: x",
-                   "The Knet link mode \"x\" specified is invalid.  It must be active, passive or rr.");
+                   "Unknown link mode \"x\": set totem.link_mode to passive, active or rr");
     expect_invalid(2, "interface {\nlinknumber: 8\nttl: 1\n}",
-                   "parse error in config: interface ring number 8 is bigger than allowed maximum 7");
+                   "parse error in config: there is no link 8; links are numbered from 0 to 7");
     expect_invalid(2, "interface {\nttl: 3\n}",
                    "Can only set ttl on multicast transport types for interface 0");
     expect_invalid(2, "transport: udp\ninterface {\nmcastaddr: 10.0.0.1\n}",

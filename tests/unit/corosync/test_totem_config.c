@@ -109,7 +109,7 @@ static void test_refused(void **state)
     REFUSED(join, 29, "The join timeout parameter (29 ms) may not be less than (30 ms).");
     REFUSED(consensus, 29, "The consensus timeout parameter (29 ms) may not be less than (30 ms).");
     REFUSED(consensus, 49,
-            "The consensus timeout parameter (49 ms) may not be less than join timeout (50 ms).");
+            "The consensus timeout parameter (49 ms) must be at least totem.join (50 ms).");
     REFUSED(merge, 29, "The merge timeout parameter (29 ms) may not be less than (30 ms).");
     REFUSED(downcheck, 29, "The downcheck timeout parameter (29 ms) may not be less than (30 ms).");
     REFUSED(netmtu, 100, "The netmtu parameter (100 bytes) must be between 155 and 65536.");

@@ -144,7 +144,7 @@ static void deprecations_are_told_once_by_a_process(void **state)
 
     (void)state;
     assert_int_equal(decide(text, PE_WARNING, &once), PE_GRAPH_WARNING | PE_CONFIG_WARNING);
-    assert_said("pe__unpack_resource warning: Support for restart-type is deprecated");
+    assert_said("pe__unpack_resource warning: restart-type is deprecated");
     assert_int_equal(decide(text, PE_WARNING, &once), 0);
     assert_string_equal(said->str, "");
     assert_int_equal(decide(text, PE_WARNING, NULL), PE_GRAPH_WARNING | PE_CONFIG_WARNING);

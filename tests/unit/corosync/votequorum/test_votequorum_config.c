@@ -113,11 +113,14 @@ static void errors_of_the_configuration_are_fatal(void **state)
 {
     for (size_t i = 0; i < COUNT(mistakes); i++) {
         char error[200];
+        const char *said = NULL;
 
         snprintf(error, sizeof(error), "configuration error: %s", mistakes[i].error);
         assert_string_equal(vq_config_try(&mistakes[i].config, 1, NULL), error);
         assert_string_equal(node_start(1, &mistakes[i].config), error);
-        assert_null(strstr(take_narration(), "has been disabled"));
+        said = take_narration();
+        assert_null(strstr(said, "has been disabled"));
+        assert_null(strstr(said, "Turning auto_tie_breaker off"));
         expect_sent("");
     }
 }

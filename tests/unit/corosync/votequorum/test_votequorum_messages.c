@@ -118,7 +118,7 @@ static void a_repeated_message_causes_a_new_count_only_if_its_sender_is_new(void
         hear(&message);
         take_narration();
         hear(&message);
-        expect(is_new ? "1 log: Waiting for all cluster members. Current votes: 3 expected_votes: 4\n" : "");
+        expect(is_new ? "1 log: Waiting for all cluster members: 3 of 4 votes are present\n" : "");
     }
 }
 

@@ -351,7 +351,7 @@ static void a_setting_that_names_no_node_breaks_no_ties(void **state)
         struct vq_config config = with_tie_breaker(4, cases[i].setting);
 
         assert_null(node_start(1, &config));
-        assert_int_equal(strstr(take_narration(), "is not valid") != NULL, cases[i].type == 0);
+        assert_int_equal(strstr(take_narration(), "takes lowest, highest") != NULL, cases[i].type == 0);
         assert_int_equal(nodes[1].published[VQ_VALUE_ATB_TYPE], cases[i].type);
     }
 }

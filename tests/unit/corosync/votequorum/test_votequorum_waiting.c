@@ -12,8 +12,8 @@ static void two_nodes_wait_for_each_other_then_one_suffices(void **state)
     config.two_node = true;
     cluster_start(2, &config);
     form("1");
-    expect("1 log: Waiting for all cluster members. Current votes: 1 expected_votes: 2\n"
-           "1 log: Waiting for all cluster members. Current votes: 1 expected_votes: 2\n"
+    expect("1 log: Waiting for all cluster members: 1 of 2 votes are present\n"
+           "1 log: Waiting for all cluster members: 1 of 2 votes are present\n"
            "1 blocked: 1\n");
     form("12");
     take_narration();

@@ -34,9 +34,7 @@
 #define TIMED_OUT(action, reason) "broadcast " action " of node3: rc=1 status=2 because " reason "\n"
 #define SILENT_PEER "Peer did not return fence result within timeout"
 #define MISSING_ANSWER "All nodes failed, or are unable, to fence target"
-#define TOTAL_TIMEOUT                                                                                        \
-    "Fencing did not complete within a total timeout based on the configured timeout and retries for any "   \
-    "devices attempted"
+#define TOTAL_TIMEOUT "Fencing did not complete in the time allowed for all its devices together"
 
 extern struct world {
     fencing_t *fencing;

@@ -78,9 +78,8 @@ static void test_peer_is_silent(void **state)
     expect("timer device 12\n"
            "ask node1 to off node3 using - within 10\n");
     ring(TIMER_TOTAL);
-    expect("broadcast off of node3: rc=1 status=2 because Fencing did not complete within a total timeout "
-           "based on the configured"
-           " timeout and retries for any devices attempted\n");
+    expect("broadcast off of node3: rc=1 status=2 because Fencing did not complete in the time allowed "
+           "for all its devices together\n");
     done("node1", "d1", 0, EXEC_DONE); /* late, but it is off */
     expect("broadcast off of node3: rc=0 status=0\n");
 }
