@@ -96,7 +96,7 @@ class Secrets:
                   "the page": feed + " --configuration", "the status": "cibadmin -Q -o status",
                   "the tools": "crm_mon -1rf --include=diagnosis; crm_resource --why; crm_verify -LV; true",
                   "crm_report": "crm_report -f '1 hour ago' -S -d /root/report; find /root/report -type f "
-                  "-exec "
+                  "-size +0 -exec "
                                 "bzip2 -dcf {} +"}
         found = {}
         for place, command in places.items():

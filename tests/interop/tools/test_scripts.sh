@@ -114,7 +114,7 @@ printf "$(date '+%b %e %H:%M:%S') n1 ERROR: %b\n" 'refused HUSH-url, HUSH&pin an
 sed -i 's|^exec|PATH=/usr/bin:/bin exec|' "$work/rsh"
 check 'a report of secrets in other forms' \
     "$tools/cluster/crm_report" -d -n n9 -e "$work/rsh" -f "$since" -p 'mi.e' -p other "$work/rule"
-check 'has none of them' sh -c "! find '$work/rule' -type f -exec bzip2 -dcf {} + | grep -a HUSH"
+check 'has none of them' sh -c "! find '$work/rule' -type f -size +0 -exec bzip2 -dcf {} + | grep -a HUSH"
 check 'its CIB is still XML' gives shown xmllint --xpath 'string(//*[@id=7]/@value)' "$work/rule/n9/cib.xml"
 check 'with its history' grep -qxF "$(grep lrm_rsc_op "$state/cib/cib.xml")" "$work/rule/n9/cib.xml"
 check 'a damaged line of the log is kept' grep -aq shown "$work/rule/n9/pacemaker.log"
