@@ -26,10 +26,11 @@ LONG_LAB_TESTS += tests/lab/test_remote_certificates.py tests/lab/test_shell_com
 	tests/lab/test_watchdog_record.py tests/lab/test_second_fencings.py tests/lab/test_false_successes.py \
 	tests/lab/test_first_release.py tests/lab/test_upgrade_changes.py tests/twin/live/test_differences.py \
 	tests/lab/test_manual.py tests/lab/test_guide_pcs.py
+LONG_LAB_TESTS += tests/lab/test_guide_tasks.py tests/lab/test_guide_libvirt.py
 # On virtual machines; the longest first
 MACHINE_TESTS = tests/machines/test_power_cuts.py tests/machines/test_gfs2.py tests/machines/test_drbd_nfs.py \
 	tests/machines/test_levels.py tests/machines/test_iscsi.py tests/machines/test_ocfs2.py \
-	tests/machines/test_ipvs.py tests/machines/test_system_disk.py
+	tests/machines/test_ipvs.py tests/machines/test_system_disk.py tests/machines/test_guide_watchdog.py
 
 # For clangd, which looks for it in a folder named build, and for tests/lint/check-lint.py
 compile_commands.json: Makefile tests/compile_commands.py | $(BUILT_SOURCES)

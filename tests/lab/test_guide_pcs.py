@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The guide's table of pcs commands, typed in its order on two fresh nodes and an arbiter (TAP)."""
+"""The guide's first table of pcs commands, typed in its order on two fresh nodes and an arbiter (TAP)."""
 import re
 
 from lib.hosts import cluster, guide, labtest, premises
@@ -37,7 +37,8 @@ class Table:
 
     def steps(self):
         return [("three fresh hosts", self.boot),
-                *[(c.text, lambda c=c: self.recipe.type(c)) for c in self.recipe.commands],
+                *[(c.text, lambda c=c: self.recipe.type(c))
+                  for c in self.recipe.section("pcs instead of crmsh")],
                 ("crmsh shows that configuration, the address runs, and the arbiter votes", self.configured)]
 
     def report(self):

@@ -18,7 +18,7 @@ DOC = tree.source("doc")
 # page -> the test that types it
 PAGES = {
     "guide.md": "test_first_page.py",
-    "guide/pcs.md": "test_guide_pcs.py",
+    "guide/pcs.md": "test_guide_pcs.py",        # its later tables: the tests of their tasks
     "guide/automation.md": "test_guide.py",
     "guide/operation.md": "test_guide.py",
     "guide/monitoring.md": "test_guide.py",
@@ -36,6 +36,13 @@ PAGES = {
     "guide/sbd.md": "test_guide_sbd.py",
     "guide/quorum-device.md": "test_guide_qdevice.py",
     "guide/postgresql.md": "test_postgres.py",
+    "guide/last-node.md": "test_guide_tasks.py",
+    "guide/links.md": "test_guide_tasks.py",
+    "guide/report.md": "test_guide_tasks.py",
+    "guide/whole-cluster.md": "test_guide_tasks.py",
+    "guide/virtual-fencing.md": "test_guide_libvirt.py",
+    "guide/virtual-machines.md": "test_guide_libvirt.py",
+    "guide/watchdog.md": "../machines/test_guide_watchdog.py",
     "guide/two-nodes.md": "../machines/test_levels.py",
     "guide/drbd-nfs.md": "../machines/test_drbd_nfs.py",
     "guide/gfs2.md": "../machines/test_gfs2.py",
@@ -160,6 +167,17 @@ class Recipe:
                 h.append(words[1], "".join(in_the_lab(line, names) + "\n" for line in command.lines))
             else:
                 output = type_at(h, text, "secret\n" * 2)
+        return output
+
+    def follow(self, heading, before=None):
+        """Types a section, and gives all its output. before: the beginning of a command -> a function that
+        does or awaits what the page says in words."""
+        output = ""
+        for command in self.section(heading):
+            for begin, prepare in (before or {}).items():
+                if command.text.startswith(begin):
+                    prepare()
+            output += self.type(command)
         return output
 
 

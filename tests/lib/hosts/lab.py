@@ -45,6 +45,8 @@ STACK_PACKAGES = {
                "corosync-qdevice", "corosync-qnetd", "openssh-server", "ipmitool"],
     "ours+postgres": ["postgresql", "resource-agents-paf", "crmsh"],
     "ours+services": ["nginx", "redis-server", "postgresql", "rsync", "dnsmasq", "kmod", "podman", "crun"],
+    "ours+libvirt": ["libvirt-daemon-system", "libvirt-clients", "qemu-system-x86", "libxml2-utils",
+                     "netcat-openbsd", "openssh-server", "fence-agents", "crmsh", "pcs"],
     # a remote node of Debian's
     "debian-remote": ["pacemaker-remote", "pacemaker-cli-utils"],
     # Debian's pacemaker and tools on our corosync and its libraries
@@ -63,7 +65,7 @@ STACK_PACKAGES["ours+shells"] = STACK_PACKAGES["debian"]
 # What of our build such a host has: None is everything
 PARTS = {"ours": None, "ours+shells": None, "ours+postgres": None, "ours+services": None,
          "ours13+shells": None, "ours13-small": None, "ours-corosync": "corosync",
-         "debian+schedulerd": "schedulerd"}
+         "ours+libvirt": None, "debian+schedulerd": "schedulerd"}
 MASKED = ["systemd-udevd.service", "systemd-udev-trigger.service", "systemd-networkd.service",
           "systemd-resolved.service", "systemd-timesyncd.service", "systemd-modules-load.service",
           "systemd-sysctl.service", "apache2.service", "systemd-update-utmp.service",
