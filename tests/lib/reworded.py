@@ -103,8 +103,8 @@ TEXTS = {
     "A value for '{}' [4] '{}', performing {} [4] '{}'":
         "'{0}' is set in the child '{1}', so the {2} applies to the child and not to '{3}'",
     "The supplied command [2] dangerous.": "This command makes a change that cannot be undone.",
-    "rsc_location constraint '{}' with [6] {} on {}.":
-        "rsc_location constraint '{0}', which bans {1} from {2} (score -INFINITY).",
+    "constraint '{}' with [6] {} on {}.":
+        "constraint '{0}', which bans {1} from {2} (score -INFINITY).",
     "This will prevent {} from {...} on {} [4] removed":
         "The ban keeps {0} from {1} there. To lift it, remove the constraint",
     "This will be [4] {} [6] cluster":
