@@ -8,6 +8,7 @@
 
 #include <inttypes.h>
 #include <limits.h>
+#include <string.h>
 #include <strings.h>
 #include "cib/document/ops.h"
 #include "pacemaker/common/log.h"
@@ -107,6 +108,10 @@ static void send_offer(cib_core_t *core)
     if (core->exchange.offer_under_way || core->status != 0) {
         return;
     }
+    const xmlNode *configuration = xml_first(core->cib, "configuration"); /* NULL only without a schema */
+    g_autofree char *digest =
+        configuration != NULL ? xml_digest_v2(configuration, true, SPELLING_2_1_5) : NULL;
+
     core->ops.votes(core->arg, &votes);
     message = core_noop_new();
     xml_set(message, "cib_term_exchange", "offer");
@@ -115,6 +120,7 @@ static void send_offer(cib_core_t *core)
     xml_set_int(message, "admin_epoch", own.admin_epoch);
     xml_set_int(message, "epoch", own.epoch);
     xml_set_int(message, "num_updates", own.num_updates);
+    xml_set(message, "cib_config_digest", digest);
     xml_set_bool(message, "cib_has_status", has_status(core));
     xml_set_bool(message, "have-quorum", xml_get_true(core->cib, "have-quorum"));
     xml_set_int(message, "cib_votes", votes.own);
@@ -223,10 +229,15 @@ static void settle(cib_core_t *core)
     calls_term_begins(core);
 }
 
+/* Stamps do not record what daemons write, such as the entries of nodes. So two copies can differ although
+ * their stamps and versions are equal, and only the digests show it. */
 static bool needs_copy(const struct offer *offer, const struct offer *winner)
 {
+    bool have_digests = offer->digest[0] != '\0' && winner->digest[0] != '\0';
+
     return offer->stamp.marks[0] != winner->stamp.marks[0] || offer->has_status != winner->has_status ||
-           cib_version_compare(&offer->version, &winner->version) != 0;
+           cib_version_compare(&offer->version, &winner->version) != 0 ||
+           (have_digests && strcmp(offer->digest, winner->digest) != 0);
 }
 
 static long long plus(long long number, long long more)
@@ -412,7 +423,7 @@ static unsigned number_in(const xmlNode *message, const char *name)
 
 static void take_offer(cib_core_t *core, struct member *member, const xmlNode *message)
 {
-    const char *nonce = xml_get(message, "cib_nonce");
+    const char *nonce = xml_get(message, "cib_nonce"), *digest = xml_get(message, "cib_config_digest");
     struct offer offer = {
         .node = member->name,
         .version = cib_version_of(message, 0),
@@ -425,6 +436,7 @@ static void take_offer(cib_core_t *core, struct member *member, const xmlNode *m
     };
     bool own = core_is_me(core, member->name);
 
+    g_strlcpy(offer.digest, digest != NULL ? digest : "", sizeof(offer.digest));
     if (!core_stamp_read(message, &offer)) {
         log_err("Ignoring an offer with a malformed stamp from %s", member->name);
         return;

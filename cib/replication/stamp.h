@@ -69,6 +69,7 @@ struct offer {
     struct nodelist nodelist;
     uint64_t nonce;              /* random: its share of the next term's id */
     bool knows_no_other_cluster; /* its manager takes every commit for this cluster's, so all must */
+    char digest[33];             /* of the configuration; empty if its manager does not compare digests */
 };
 
 struct verdict {

@@ -58,6 +58,36 @@ static void an_offer_has_all_that_the_peers_decide_by(void **state)
     expect_attributes(own_cib(), "have-quorum='-'");
 }
 
+/* New nodes that start apart each enter themselves into the section nodes. No stamp records that, and both
+ * count the same version. */
+static void equal_stamps_and_versions_do_not_hide_another_configuration(void **state)
+{
+    boot(4);
+    regroup("1234");
+    g_autofree char *same =
+        g_strdup_printf("cib_config_digest='%s'", xml_get(last("offer"), "cib_config_digest"));
+
+    echo();
+    forget();
+    receive("n2", with(offer(), "cib_config_digest='0123456789abcdef0123456789abcdef'"));
+    receive("n3", with(offer(), same));
+    receive("n4", offer()); /* of an earlier release, which would not wait for a copy */
+    expect_sent("copy>n2");
+}
+
+/* A winner of an earlier release sends no digest, and no copy because of one. */
+static void a_loser_with_another_configuration_waits_for_the_copy(void **state)
+{
+    for (int has_digest = 0; has_digest < 2; has_digest++) {
+        boot(3);
+        regroup("12");
+        receive("n2",
+                with(with(offer(), "have-quorum='true'"), has_digest ? "cib_config_digest='0123'" : ""));
+        echo();
+        assert_int_equal(cib_core_awaits_copy(n1.core), has_digest);
+    }
+}
+
 static void exactly_one_offer_is_under_way(void **state)
 {
     boot(3);
@@ -497,6 +527,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         manager_test(an_offer_has_all_that_the_peers_decide_by),
+        manager_test(equal_stamps_and_versions_do_not_hide_another_configuration),
+        manager_test(a_loser_with_another_configuration_waits_for_the_copy),
         manager_test(exactly_one_offer_is_under_way),
         manager_test(an_unusable_configuration_is_not_offered),
         manager_test(a_malformed_offer_does_not_end_the_exchange),
