@@ -2,7 +2,7 @@
  *
  * secrets.h decides what a secret is; this file finds the names and values in XML, settings and logs. It goes
  * by lines and parses no XML, because a report also has damaged CIBs, and logs with parts of one.
- * KNOWN has the nvpairs, recipients and op-secure-params of the CIBs. PATTERN matches further names. */
+ * KNOWN has the parts of the CIBs that hold secrets or names, one a line. PATTERN matches further names. */
 #include "config.h"
 
 #include <regex.h>
@@ -14,21 +14,30 @@
 #include "pacemaker/common/text.h"
 
 #define VALUE_MIN 6 /* a shorter secret would match too much else, and is masked only beside its name */
+#define NAME_MAX_BYTES 1000
+#define OPERATION "(?:start|stop|monitor|promote|demote|notify|reload|reload-agent|migrate_to|migrate_from)"
 
-enum form { ATTRIBUTE, NAME, TOTEM, SETTING, PATCH, INCIDENT, FORMS };
+enum form { WORD, NAME, STRUCTURE, RESOURCE, OF_RESOURCE, TOTEM, SETTING, PATCH, INCIDENT, FORMS };
 
 static const char *const patterns[FORMS] = {
-    /* Three cases: the key of an operation, which is no secret; an assignment without double quotes, which is
-     * left to secret_hide_inside(); and an attribute, with its name and value as groups. */
-    [ATTRIBUTE] = "(?<![\\w-])(?:(?:op|operation|transition)[-_]key=\"?[\\w:.-]*\"?"
-                  "|[\\w-]++=(?:'[^']*'|[^\"\\s]+)(*SKIP)(*FAIL)"
-                  "|([\\w-]++)=\"([^\"]*+)(?:$|(?<!=)\"|\"(?![^\\s/>])))",
+    /* Three cases: the key of an operation; an instance of a clone; and an assignment or attribute, with its
+     * name and value as groups. */
+    [WORD] = "(?<![\\w-])(?:(?:op|operation|transition)[-_]key=\"?[\\w:.-]*\"?"
+             "|key=[\\w:.-]+_" OPERATION "_\\d+(?!\\S)"
+             "|[\\w-]++:\\d{1,3}\\b"
+             "|([\\w-]++)=(?|'([^']*)'|([^\"\\s]+)|\"([^\"]*+)(?:$|(?<!=)\"|\"(?![^\\s/>]))))",
     [NAME] = "name=\"([^\"]*)\"",
+    /* In KNOWN */
+    [STRUCTURE] = "(?|<([\\w-]+)| (?:id|u?name|class|provider|type|operation|operation_key|validate-with)"
+                  "=\"([\\w.-]+))",
+    [RESOURCE] = "<(?:primitive|group|lrm_resource)(?: [^>]*)? id=\"([^\":]+)",
+    /* A resource's node attribute or instance; the group is the resource. */
+    [OF_RESOURCE] = "^(?|(?:master|fail-count|last-failure)-([^:#]+)(?:[:#]\\S*)?|([^:]+):\\d+)$",
     /* Corosync's token is no secret. */
     [TOTEM] = "^\\s*(?:[a-z_]+_token_|token|(?:runtime\\.config\\.)?totem\\.[a-z_]*token|stats\\.)"
               "[\\w.]*(?: \\(\\w+\\) =|:) *(?:[\\d.]+|yes|no)\\s*$",
     /* In these the group is a name, and the rest of the line is its value. */
-    [SETTING] = "^\\s*+([^:=<]+?)(?: \\([a-z0-9]+\\))?\\s*[:=]",
+    [SETTING] = "^[\\s*]*+([^:=<(]+?)(?: \\([a-z][a-z0-9]*\\))?\\s*[:=]",
     [PATCH] = "@id='([^']*)'\\][^@]*@value=",
     [INCIDENT] = "^ +(?:added|removed|changed) (\\S+) of \\S+ [^ :]+",
 };
@@ -38,12 +47,25 @@ struct mask {
     bool is_log; /* a value ends with its word, and not with its line */
     regex_t more_names;
     GHashTable *declared;
-    GPtrArray *values; /* masked wherever they stand, the longest first */
+    GHashTable *structure; /* the IDs and other names in the CIBs, without which they could not be read */
+    GHashTable *resources;
+    GPtrArray *values; /* masked wherever they stand, except in those names; the longest first */
 };
+
+/* "master-valkey" and "passenger:0" only look like secrets. */
+static bool is_of_resource(const struct mask *m, const char *text)
+{
+    g_autoptr(GMatchInfo) match = NULL;
+    g_autofree char *id =
+        g_regex_match(m->forms[OF_RESOURCE], text, 0, &match) ? g_match_info_fetch(match, 1) : NULL;
+
+    return id != NULL && g_hash_table_contains(m->resources, id);
+}
 
 static bool is_secret_name(const struct mask *m, const char *name)
 {
-    return secret_name(name, m->declared) || regexec(&m->more_names, name, 0, NULL, 0) == 0;
+    return (secret_name(name, m->declared) && !is_of_resource(m, name)) ||
+           regexec(&m->more_names, name, 0, NULL, 0) == 0;
 }
 
 /* Whether the tag around the value from begin to end is a recipient, or has the name of a secret. */
@@ -113,10 +135,23 @@ static int longer_first(const void *a, const void *b)
     return (one < other) - (one > other);
 }
 
+static GHashTable *set_of_matches(const GRegex *form, const char *text)
+{
+    GHashTable *found = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GMatchInfo) match = NULL;
+
+    for (g_regex_match(form, text, 0, &match); g_match_info_matches(match); g_match_info_next(match, NULL)) {
+        g_hash_table_add(found, g_match_info_fetch(match, 1));
+    }
+    return found;
+}
+
 static void learn(struct mask *m, const char *known)
 {
     g_auto(GStrv) lines = g_strsplit(known, "\n", -1);
 
+    m->structure = set_of_matches(m->forms[STRUCTURE], known);
+    m->resources = set_of_matches(m->forms[RESOURCE], known);
     for (char **line = lines; *line != NULL; line++) {
         g_autofree char *list = quoted_after(*line, "op-secure-params=\"");
         g_auto(GStrv) names = g_strsplit(g_strstrip(list), " ", -1);
@@ -173,7 +208,34 @@ static bool attribute_is_secret(const struct mask *m, const GMatchInfo *match, i
     if (strcasecmp(name, "value") == 0 && tag_is_secret(m, g_match_info_get_string(match), begin, end)) {
         return true;
     }
-    return secret_name(name, NULL) || secret_inside(value);
+    /* Outside a log this is an attribute of XML, which a parameter of the same name makes no secret. */
+    if (m->is_log ? is_secret_name(m, name) : secret_name(name, NULL)) {
+        return true;
+    }
+    return secret_inside(value) && !is_of_resource(m, value);
+}
+
+enum treatment { KEEP, MASK_VALUE, AS_FREE_TEXT };
+
+/* match: of WORD */
+static enum treatment treatment_of(const struct mask *m, const GMatchInfo *match)
+{
+    g_autofree char *word = g_match_info_fetch(match, 0);
+    g_autofree char *name = g_match_info_fetch(match, 1);
+    const char *equals = strchr(word, '=');
+    int begin = -1, end = -1;
+
+    if (equals == NULL) {
+        return secret_inside(word) && is_of_resource(m, word) ? KEEP : AS_FREE_TEXT;
+    }
+    if (!g_match_info_fetch_pos(match, 2, &begin, &end) || begin < 0) {
+        return KEEP; /* the key of an operation */
+    }
+    if (equals[1] == '"') {
+        return attribute_is_secret(m, match, begin, end) ? MASK_VALUE : KEEP;
+    }
+    /* secret_hide_inside() knows neither PATTERN nor what agents declare. */
+    return !secret_inside(word) && is_secret_name(m, name) ? MASK_VALUE : AS_FREE_TEXT;
 }
 
 /* An attribute keeps its quotes, so that crm_simulate can still read a masked CIB. */
@@ -184,13 +246,17 @@ static void mask_words(const struct mask *m, GString *line)
     int done = 0, first = 0, last = 0, begin = 0, end = 0;
 
     g_string_truncate(line, 0);
-    for (g_regex_match(m->forms[ATTRIBUTE], text, 0, &match); g_match_info_matches(match);
+    for (g_regex_match(m->forms[WORD], text, 0, &match); g_match_info_matches(match);
          g_match_info_next(match, NULL)) {
-        bool has_value = g_match_info_fetch_pos(match, 2, &begin, &end) && begin >= 0;
+        enum treatment treatment = treatment_of(m, match);
 
+        if (treatment == AS_FREE_TEXT) {
+            continue;
+        }
         g_match_info_fetch_pos(match, 0, &first, &last);
         append_free_text(line, text + done, (size_t)(first - done));
-        if (has_value && attribute_is_secret(m, match, begin, end)) {
+        if (treatment == MASK_VALUE) {
+            g_match_info_fetch_pos(match, 2, &begin, &end);
             g_string_append_len(line, text + first, begin - first);
             g_string_append(line, SECRET_MASK);
             first = end;
@@ -201,13 +267,47 @@ static void mask_words(const struct mask *m, GString *line)
     append_free_text(line, text + done, strlen(text + done));
 }
 
+static bool is_name_byte(char c)
+{
+    return g_ascii_isalnum(c) || c == '_' || c == '-' || c == '.';
+}
+
+/* Whether the text from begin to end is part of a name of the CIBs, as the SNMP community "public" is of the
+ * resource public-ip. To mask it there would make the CIB invalid, and let a reader guess the secret. */
+static bool is_in_structure(const struct mask *m, const char *line, const char *begin, const char *end)
+{
+    while (begin > line && is_name_byte(begin[-1]) && end - begin < NAME_MAX_BYTES) {
+        begin--;
+    }
+    while (is_name_byte(*end) && end - begin < NAME_MAX_BYTES) {
+        end++;
+    }
+    g_autofree char *name = g_strndup(begin, (size_t)(end - begin));
+
+    return g_hash_table_contains(m->structure, name);
+}
+
+static void mask_value(const struct mask *m, GString *line, const char *value)
+{
+    const char *found = strstr(line->str, value);
+
+    while (found != NULL) {
+        gssize at = found - line->str;
+
+        if (!is_in_structure(m, line->str, found, found + strlen(value))) {
+            g_string_insert(g_string_erase(line, at, (gssize)strlen(value)), at, SECRET_MASK);
+        }
+        found = strstr(line->str + at + 1, value);
+    }
+}
+
 static void mask_values(const struct mask *m, GString *line, bool those_of_several_words)
 {
     for (guint i = 0; i < m->values->len; i++) {
         const char *value = g_ptr_array_index(m->values, i);
 
         if ((strpbrk(value, " \t'\"@") != NULL) == those_of_several_words) {
-            g_string_replace(line, value, SECRET_MASK, 0);
+            mask_value(m, line, value);
         }
     }
 }

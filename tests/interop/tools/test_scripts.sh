@@ -125,6 +125,37 @@ chmod +x "$work/failing/quorate-mask"
 PATH=$work/failing:$PATH check 'a failure of the masking is an error' \
     ends 1 "$tools/cluster/crm_report" -S -f "$since" "$work/none"
 check 'and leaves no report' test ! -e "$work/none.tar.bz2"
+
+# Names that look like secrets, and secrets that are parts of names
+cat >"$work/kept.xml" <<'XML'
+<cib validate-with="pacemaker-3.9"><cluster_property_set id="options"/><rsc_location id="l" rsc="public-ip"/>
+<primitive id="public-ip" provider="pacemaker"><op id="public-ip-monitor-30" name="monitor"/></primitive>
+<primitive class="ocf" id="valkey"/><primitive id="passenger"/><claim rsc="passenger:0"/>
+<nvpair id="s1" name="master-valkey" value="5"/><nvpair id="s2" name="fail-count-passenger#start_0" value="1"/>
+<nvpair id="s3" name="last-failure-passenger#start_0" value="1700000000"/>
+XML
+cat "$work/kept.xml" - >"$state/cib/cib.xml" <<'XML'
+<nvpair id="1" name="community" value="public"/><recipient id="2" value="monitor"/>
+<nvpair id="3" name="passwd" value="pacemaker"/><nvpair id="4" name="passwd" value="cluster"/>
+<nvpair id="5" name="master-password" value="HUSH"/><nvpair id="6" name="one" value="HUSH"/>
+<nvpair id="7" name="my_two" value="HUSH"/></cib>
+XML
+kept='monitor of public-ip and passenger:0 on n1 | call=12 key=valkey_start_0 rc=0'
+printf "$(date '+%b %e %H:%M:%S') n1 %s\n" "$kept" 'refused public, token:12 and passwd=pacemaker' \
+    "one=HUSH one='HUSH HUSH' one=\"HUSH\" key=HUSH_word_1" \
+    'password_for_the_replication_user_on_the_second_site=HUSH' \
+    >"$CRM_REPORT_ROOT/var/log/pacemaker/pacemaker.log"
+check '-p takes a list' "$tools/cluster/crm_report" -S -d -f "$since" -p 'one *two' "$work/names"
+node=$work/names/$(uname -n)
+check 'whose names are masked in the CIB and the log' sh -c "! grep -r HUSH '$node'"
+check 'IDs, promotion scores and failures are kept' gives "$(cat "$work/kept.xml")" head -5 "$node/cib.xml"
+check 'and so are IDs and keys of operations in the log' grep -qF "$kept" "$node/pacemaker.log"
+check 'the same secrets are masked elsewhere' \
+    grep -qF 'refused ****, token:**** and passwd=****' "$node/pacemaker.log"
+printf '  * %s\n' 'passenger (ocf:pacemaker:Dummy): Started n1' "passenger_start_0 on n1 'error' (1): call=2" \
+    >"$work/status"
+check 'the status of such a resource is kept' \
+    sh -c "quorate-mask settings /dev/null '' <'$work/status' | cmp - '$work/status'"
 check 'a start time is needed' ends 64 "$tools/cluster/crm_report" -S
 check 'a bad time is refused' ends 1 "$tools/cluster/crm_report" -S -f yesteryear
 finish
