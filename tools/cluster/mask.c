@@ -25,7 +25,8 @@ static const char *const patterns[FORMS] = {
     [WORD] = "(?<![\\w-])(?:(?:op|operation|transition)[-_]key=\"?[\\w:.-]*\"?"
              "|key=[\\w:.-]+_" OPERATION "_\\d+(?!\\S)"
              "|[\\w-]++:\\d{1,3}\\b"
-             "|([\\w-]++)=(?|'([^']*)'|([^\"\\s]+)|\"([^\"]*+)(?:$|(?<!=)\"|\"(?![^\\s/>]))))",
+             "|([\\w-]++)=(?|'([^']*)'|([^\"\\s]+)"
+             "|\"([^\"]*+(?:\"\\w[^\"]*+)*+)(?:$|(?<!=)\"|\"(?![^\\s/>]))))",
     [NAME] = "name=\"([^\"]*)\"",
     /* In KNOWN */
     [STRUCTURE] = "(?|<([\\w-]+)| (?:id|u?name|class|provider|type|operation|operation_key|validate-with)"
@@ -165,6 +166,7 @@ static void learn(struct mask *m, const char *known)
 
         if (tag_is_secret(m, *line, 0, 0)) {
             add_value(m, value);
+            g_hash_table_add(m->declared, quoted_after(*line, " id=\"")); /* all that a patch names */
         }
         add_inner_values(m, value);
     }

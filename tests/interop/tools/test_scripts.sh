@@ -156,6 +156,35 @@ printf '  * %s\n' 'passenger (ocf:pacemaker:Dummy): Started n1' "passenger_start
     >"$work/status"
 check 'the status of such a resource is kept' \
     sh -c "quorate-mask settings /dev/null '' <'$work/status' | cmp - '$work/status'"
+
+# After a rotation of the log, and a power failure that has left empty inputs
+log=$CRM_REPORT_ROOT/var/log/pacemaker/pacemaker.log
+logged() { printf "$(date '+%b %e %H:%M:%S') n1 %s\n" "$@"; }
+for k in 1 2 3 4 5 6; do
+    echo "<nvpair id=\"plain\" name=\"passwd\" value=\"HUSH-$k\"/>" | bzip2 >"$state/pengine/pe-warn-$k.bz2"
+    : >"$state/pengine/pe-error-$k.bz2"
+done
+logged first HUSH-{1..6} | gzip >"$log.2.gz"
+logged second "+ /cib/nvpair[@id='plain']:  @value=HUSH" | xz >"$log-20260101.xz"
+logged third '<nvpair name="passwd" value="a"HUSH"/>' >"$log"
+touch -d '1 minute ago' "$log.2.gz"
+check 'a report is made' "$tools/cluster/crm_report" -S -d -f "$since" "$work/rotated"
+node=$work/rotated/$(uname -n)
+check 'it has the rotated logs in order' \
+    gives $'first\nsecond\nthird' grep -oE 'first|second|third' "$node/pacemaker.log"
+check 'without former passwords' sh -c "! grep HUSH '$node/pacemaker.log'"
+
+mkdir "$work/home"
+echo mine | tee "$work/home/notes" >"$work/rotated/notes"
+check 'a folder that is no report is refused' ends 1 "$tools/cluster/crm_report" -S -d -f "$since" "$work/home"
+check 'and kept' gives mine cat "$work/home/notes"
+check 'a report is made again' "$tools/cluster/crm_report" -S -d -f "$since" "$work/rotated"
+check 'and the former one is kept' gives mine cat "$work/rotated.~1~/notes"
+check 'a final slash names a folder' "$tools/cluster/crm_report" -S -f "$since" "$work/home/"
+check 'which gets the archive' test -s "$work"/home/pcmk-*.tar.bz2
+chmod 644 "$work/story.tar.bz2"
+check 'an archive is made again' "$tools/cluster/crm_report" -S -f "$since" "$work/story"
+check 'and only its owner can read it' gives 600 stat -c %a "$work/story.tar.bz2"
 check 'a start time is needed' ends 64 "$tools/cluster/crm_report" -S
 check 'a bad time is refused' ends 1 "$tools/cluster/crm_report" -S -f yesteryear
 finish
