@@ -144,6 +144,7 @@ struct census {
     const pe_rsc *blocked, *unmanaged;
     unsigned enabled, to_serve, starting, stopping;
     GPtrArray *nodes, *promoted_on; /* names */
+    GPtrArray *maybe_on;            /* names of the nodes where a history or a claim puts an unmanaged part */
 };
 
 static void add_name(GPtrArray *names, const pe_node *n)
@@ -156,7 +157,19 @@ static void add_name(GPtrArray *names, const pe_node *n)
     }
 }
 
-static void count_primitive(const pe_sched *s, const pe_rsc *r, struct census *c)
+static void add_possible_nodes(pe_sched *s, const pe_rsc *r, GPtrArray *names)
+{
+    for (uint32_t i = 0; i < r->running.n; i++) {
+        add_name(names, r->running.v[i]);
+    }
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        if (same_name_of(s, s->doubts.v[i].rsc, r)) {
+            add_name(names, s->doubts.v[i].node);
+        }
+    }
+}
+
+static void count_primitive(pe_sched *s, const pe_rsc *r, struct census *c)
 {
     const pe_node *n = serving_node(r);
     bool will = will_serve(r);
@@ -169,8 +182,10 @@ static void count_primitive(const pe_sched *s, const pe_rsc *r, struct census *c
     if (n != NULL && is_promoted(r)) {
         add_name(c->promoted_on, n);
     }
+    if (!r->managed) {
+        add_possible_nodes(s, r, c->maybe_on);
+    }
     if (is_disabled(s, r)) {
-
         return;
     }
     c->enabled++;
@@ -179,7 +194,7 @@ static void count_primitive(const pe_sched *s, const pe_rsc *r, struct census *c
     c->stopping += n != NULL && !will;
 }
 
-static void count(const pe_sched *s, const pe_rsc *r, struct census *c)
+static void count(pe_sched *s, const pe_rsc *r, struct census *c)
 {
     if (r->variant == PE_PRIMITIVE) {
         count_primitive(s, r, c);
@@ -342,10 +357,14 @@ static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const stru
     f->lacks_promoted = wants_promoted(r) && c->promoted_on->len == 0;
     why_unmanaged(q, c->unmanaged);
     why_unit_in_transition(q, r);
-    if (!f->active) {
-        why_stopped(q, r);
+    if (f->active) {
+        return "is running, but is not managed";
     }
-    return f->active ? "is running, but is not managed" : "is not running, and is not managed";
+    why_stopped(q, r);
+    if (c->maybe_on->len > 0) {
+        return pe_printf(q->s, "may still be active on %s, and is not managed", list_text(q->s, c->maybe_on));
+    }
+    return "is not running, and is not managed";
 }
 
 static const pe_rsc *configured_as(const struct pe_rsc_vec *list, const char *id)
@@ -387,6 +406,7 @@ const struct diagnosis_finding *finding_of(diagnosis_t *d, const pe_rsc *r)
     f->subject = r->id;
     census.nodes = g_ptr_array_new();
     census.promoted_on = g_ptr_array_new();
+    census.maybe_on = g_ptr_array_new();
     count(d->s, r, &census);
     inquiry_begin(&q, d);
     const char *is = judge_resource(&q, r, &census, f);
@@ -396,6 +416,7 @@ const struct diagnosis_finding *finding_of(diagnosis_t *d, const pe_rsc *r)
     conclude(&q, f, is, r, NULL);
     g_ptr_array_unref(census.nodes);
     g_ptr_array_unref(census.promoted_on);
+    g_ptr_array_unref(census.maybe_on);
     return f;
 }
 

@@ -172,7 +172,7 @@ function judge(service) {
     case "disabled":
         return service.places.some(place => place.node) ? {state: "working", words: "Stopping"} : {state: "off", words: "disabled"};
     case "unmanaged":
-        return {state: "paused", words: finding.active ? "not managed" : "stopped, not managed"};
+        return {state: "paused", words: service.places.some(place => place.node) ? "not managed" : "stopped, not managed"};
     case "degraded":
         return {state: "degraded", words: finding.lacksPromoted ? "none is promoted" : "degraded"};
     default:

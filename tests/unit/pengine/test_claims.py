@@ -170,6 +170,20 @@ def simulated_events():
             equal("nothing is left to do after the transition", steps(after.read(), "web"), [])
 
 
+def what_nobody_watches():
+    def verdict(text):
+        return run(text, "crm_resource", "--why", "-r", "web").partition("\nweb ")[2].partition(":")[0]
+
+    maintained = {"c": pairs("instance_attributes", "m", {"maintenance": "true"})}
+    text = left(cluster(THREE, dummy("web"), running={"c": started("web", 1)}, node_inner=maintained), "c")
+    equal("a resource that a node in maintenance has taken along is not called stopped", verdict(text),
+          "may still be active on c, and is not managed")
+    text = web(options={"maintenance-mode": "true"})
+    equal("nor is an unmanaged one with a claim", verdict(left(claim(text, "web", "c"), "c")),
+          "may still be active on c, and is not managed")
+    equal("without a claim it is", verdict(text), "is not running, and is not managed")
+
+
 def a_claim_that_blocks():
     maintained = web(node_inner={"c": pairs("instance_attributes", "m", {"maintenance": "true"})})
     text = left(claim(maintained, "web", "c"), "c")
@@ -204,6 +218,7 @@ def an_agent_that_cannot_be_executed():
 
 if __name__ == "__main__":
     for part in (the_rule, a_later_history, without_quorum, a_closed_connection, promotion,
-                 what_a_claim_names, simulated_events, a_claim_that_blocks, an_agent_that_cannot_be_executed):
+                 what_a_claim_names, simulated_events, what_nobody_watches, a_claim_that_blocks,
+                 an_agent_that_cannot_be_executed):
         part()
     sys.exit(tap.finish())
