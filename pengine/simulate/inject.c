@@ -145,8 +145,7 @@ char *pe_sim_inject_operation(const pe_sched *model, xmlNode *cib, const char *s
 
     *unknown_node = false;
     if (fields != 3) {
-        error = g_strdup_printf("Invalid operation spec: %s has %d of the 3 parts of OPERATION@NODE=STATUS",
-                                spec, fields);
+        error = g_strdup_printf("Invalid operation spec: %s is not of the form OPERATION@NODE=STATUS", spec);
     } else if (!pe_parse_op_key((pe_sched *)model, key, &rsc_name, &task, &interval)) {
         error = g_strdup_printf("Invalid operation key: %s", key);
     } else if ((r = pe_rsc_by_id(model, rsc_name)) == NULL || r->variant != PE_PRIMITIVE) {

@@ -37,7 +37,7 @@ TEXTS = {
     "Support for stonith-action [14] instead)":
         "stonith-action=poweroff is deprecated: write off, which does the same",
     "Invalid operation spec: {}. [2] {} fields":
-        "Invalid operation spec: {0} has {1} of the 3 parts of OPERATION@NODE=STATUS",
+        "Invalid operation spec: {0} is not of the form OPERATION@NODE=STATUS",
     "Ignoring constraint '{}' [2] '{}' [6] '{}' was requested":
         "Ignoring constraint '{0}': only clones have instances, so '{1}' has no instance '{2}'",
     "Support for the '{}' [16] instead)":
@@ -104,7 +104,7 @@ TEXTS = {
         "'{0}' is set in the child '{1}', so the {2} applies to the child and not to '{3}'",
     "The supplied command [2] dangerous.": "This command makes a change that cannot be undone.",
     "constraint '{}' with [6] {} on {}.":
-        "constraint '{0}', which bans {1} from {2} (score -INFINITY).",
+        "constraint '{0}' for {1} on {2} (score -INFINITY).",
     "This will prevent {} from {...} on {} [4] removed":
         "The ban keeps {0} from {1} there. To lift it, remove the constraint",
     "This will be [4] {} [6] cluster":

@@ -106,7 +106,7 @@ static void ban_warning(struct res *r, const char *id, const char *node)
     const char *what = r->o.promoted ? "being promoted" : "running";
 
     out_info(r->out,
-             "WARNING: Creating rsc_location constraint '%s', which bans %s from %s (score -INFINITY).\n"
+             "WARNING: Creating rsc_location constraint '%s' for %s on %s (score -INFINITY).\n"
              "\tThe ban keeps %s from %s there. To lift it, remove the constraint using the clear option or "
              "by editing the CIB with an appropriate tool\n"
              "\tWhile the ban holds, %s does not take over even if all other nodes fail",

@@ -21,8 +21,8 @@ class Standing(enum.Enum):
 WORDS = {
     Standing.NEVER: "no drill is on record; quorate-roll --fence makes one",
     Standing.HOLDS: "in the drill of {}, " + SEEN,
-    Standing.LAPSED: "the drill of {} has lapsed, because its devices or levels have changed; "
-                     "quorate-roll --fence repeats it",
+    Standing.LAPSED: "the drill of {} has lapsed, because its devices, levels, action or timeout have "
+                     "changed; quorate-roll --fence repeats it",
     Standing.UNKNOWN: "in the drill of {}, " + SEEN + "; not checked whether its devices or levels have "
                       "changed since"}
 WORDS_OF_RELEASE_0_5 = {
