@@ -74,7 +74,7 @@ class Guide:
         if "pe-input" in command or command.endswith("-x FILE"):    # on the node that decided
             at = self.c.by_name(self.c.dc())
             saved = at.sh("ls -t /var/lib/pacemaker/pengine/pe-input-*.bz2 | head -n 1").stdout.strip()
-            command = re.sub(r"pe-input\S+|FILE$", saved, command)
+            command = re.sub(r"\S*pe-input\S+|FILE$", saved, command)
         for h in self.c.hosts if where == "every node" else [at]:
             guide.type_at(h, command)
         if begin:
