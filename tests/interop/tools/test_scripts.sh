@@ -131,7 +131,7 @@ cat >"$work/kept.xml" <<'XML'
 <cib validate-with="pacemaker-3.9"><cluster_property_set id="options"/><rsc_location id="l" rsc="public-ip"/>
 <primitive id="public-ip" provider="pacemaker"><op id="public-ip-monitor-30" name="monitor"/></primitive>
 <primitive class="ocf" id="valkey"/><primitive id="passenger"/><claim rsc="passenger:0"/>
-<nvpair id="s1" name="master-valkey" value="5"/><nvpair id="s2" name="fail-count-passenger#start_0" value="1"/>
+<nvpair id="s" name="master-valkey" value="5"/><nvpair id="t" name="fail-count-passenger#start_0" value="1"/>
 <nvpair id="s3" name="last-failure-passenger#start_0" value="1700000000"/>
 XML
 cat "$work/kept.xml" - >"$state/cib/cib.xml" <<'XML'
@@ -152,7 +152,7 @@ check 'IDs, promotion scores and failures are kept' gives "$(cat "$work/kept.xml
 check 'and so are IDs and keys of operations in the log' grep -qF "$kept" "$node/pacemaker.log"
 check 'the same secrets are masked elsewhere' \
     grep -qF 'refused ****, token:**** and passwd=****' "$node/pacemaker.log"
-printf '  * %s\n' 'passenger (ocf:pacemaker:Dummy): Started n1' "passenger_start_0 on n1 'error' (1): call=2" \
+printf '  * %s\n' 'passenger (ocf:pacemaker:Dummy): Started n1' "passenger_start_0 on n1 'error' (1): x=2" \
     >"$work/status"
 check 'the status of such a resource is kept' \
     sh -c "quorate-mask settings /dev/null '' <'$work/status' | cmp - '$work/status'"
@@ -176,7 +176,7 @@ check 'without former passwords' sh -c "! grep HUSH '$node/pacemaker.log'"
 
 mkdir "$work/home"
 echo mine | tee "$work/home/notes" >"$work/rotated/notes"
-check 'a folder that is no report is refused' ends 1 "$tools/cluster/crm_report" -S -d -f "$since" "$work/home"
+check 'any other folder is refused' ends 1 "$tools/cluster/crm_report" -S -d -f "$since" "$work/home"
 check 'and kept' gives mine cat "$work/home/notes"
 check 'a report is made again' "$tools/cluster/crm_report" -S -d -f "$since" "$work/rotated"
 check 'and the former one is kept' gives mine cat "$work/rotated.~1~/notes"
