@@ -363,10 +363,10 @@ int fence_agent_take_metadata(const char *agent, const proc_result_t *run, char 
     return 0;
 }
 
-int fence_agent_metadata(const char *agent, unsigned timeout_s, char **output)
+static int ask_metadata(const char *agent, const char *input, unsigned timeout_s, char **output)
 {
     proc_result_t run = {0};
-    int rc = run_agent(agent, METADATA_INPUT, timeout_s, &run);
+    int rc = run_agent(agent, input, timeout_s, &run);
 
     *output = NULL;
     if (rc == 0) {
@@ -374,6 +374,18 @@ int fence_agent_metadata(const char *agent, unsigned timeout_s, char **output)
     }
     proc_result_clear(&run);
     return rc;
+}
+
+int fence_agent_metadata(const char *agent, unsigned timeout_s, char **output)
+{
+    return ask_metadata(agent, METADATA_INPUT, timeout_s, output);
+}
+
+int fence_agent_resource_metadata(const char *agent, unsigned timeout_s, char **output)
+{
+    g_autofree char *of_plugin = g_strdup_printf(METADATA_INPUT "plugin=%s\n", agent);
+
+    return ask_metadata(agent, is_plugin(agent) ? of_plugin : METADATA_INPUT, timeout_s, output);
 }
 
 proc_t *fence_agent_start_metadata(const char *agent, unsigned timeout_s, proc_done_fn done, void *arg)

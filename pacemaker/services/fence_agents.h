@@ -20,6 +20,9 @@ int fence_agent_metadata(const char *agent, unsigned timeout_s, char **output);
  * result. */
 proc_t *fence_agent_start_metadata(const char *agent, unsigned timeout_s, proc_done_fn done, void *arg);
 int fence_agent_take_metadata(const char *agent, const proc_result_t *run, char **output);
+/* For those who configure a resource. For a plug-in, the functions above give fence_legacy's metadata, which
+ * has the actions that the fencer can use; this one gives the plug-in's, which has the parameters. */
+int fence_agent_resource_metadata(const char *agent, unsigned timeout_s, char **output);
 int fence_agent_validate(const char *rsc_id, const char *agent, GHashTable *params, unsigned timeout_s,
                          char **output, char **error_output);
 

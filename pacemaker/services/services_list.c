@@ -412,7 +412,7 @@ int rsc_get_metadata(const char *standard, const char *provider, const char *typ
         case CLASS_NAGIOS:
             return nagios_metadata(type, output);
         case CLASS_STONITH:
-            return fence_agent_metadata(type, (limit + 999) / 1000, output);
+            return fence_agent_resource_metadata(type, (limit + 999) / 1000, output);
         default:
             return -EINVAL;
     }

@@ -284,7 +284,7 @@ bool stonith_agent_exists(const char *agent)
 
 int stonith_metadata(const char *agent, unsigned timeout_s, char **output)
 {
-    return fence_agent_metadata(agent, timeout_s, output);
+    return fence_agent_resource_metadata(agent, timeout_s, output);
 }
 
 int stonith_validate(const char *rsc_id, const char *agent, GHashTable *params, unsigned timeout_s,

@@ -51,6 +51,10 @@ cat /root/saved
 crm --force configure delete m s c d3 co o l2 d1 d2 g
 crm configure show
 crm configure nosuch"""),
+    ("crm: a fence plug-in of cluster-glue", """
+crm configure primitive plugin stonith:null params hostlist=nobody meta target-role=Stopped
+crm configure show plugin
+crm --force configure delete plugin"""),
     ("pcs: resources and constraints", """
 pcs resource create p1 ocf:pacemaker:Dummy op monitor interval=10s --wait=240
 pcs resource create p2 ocf:pacemaker:Dummy fake=x --group pg --disabled
