@@ -104,6 +104,10 @@ class Stage(Fenced):
     def logged(host, text):
         return host.read(LOG).count(text) if os.path.exists(host.path(LOG)) else 0
 
+    def waits(self):
+        """For the watchdog, on the administrator's behalf. If the first host is the DC, it waits too."""
+        return self.logged(self.first, "to self-fence (reboot) for client stonith_admin")
+
     def switched(self):
         """The requests to both supplies, in their order."""
         requests = [(when, "%s %s" % (name, action)) for name, switch in (("a", self.a), ("b", self.b))
@@ -124,14 +128,14 @@ def same(seen, wanted):
 def watchdog_has_a_delay(s):
     s.serve(device("watchdog", "fence_watchdog", pcmk_delay_base=NEVER))
     same(s.reboot(), FALSE_SUCCESS if s.upstream else FENCED)
-    same(s.logged(s.first, "to self-fence"), 1)
+    same(s.waits(), 1)
 
 
 def target_uses_a_slow_device(s):
     s.serve(device("own", ipport=PORT_B, pcmk_host_list=s.target.name, pcmk_delay_base=NEVER),
             "".join(cibs.ban("own", h.name) for h in s.others(s.target)))
     same(s.reboot(), FALSE_SUCCESS if s.upstream else FENCED)
-    same(s.logged(s.first, "to self-fence"), 1 if s.upstream else 2)
+    same(s.waits(), 1 if s.upstream else 2)
     same(s.switched(), [])
 
 
@@ -181,7 +185,7 @@ def remote_node_is_healthy(s):
     s.start_remote()
     s.serve(cibs.primitive(s.target.name, "ocf:pacemaker:remote"))
     same(s.reboot(), FALSE_SUCCESS)
-    same(s.logged(s.first, "to self-fence"), 1)
+    same(s.waits(), 1)
     s.c.wait_rest()
     s.wait_writer([s.target.name])
     same(s.text("ledger").count("begin"), 1)

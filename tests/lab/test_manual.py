@@ -61,6 +61,8 @@ class Manual:
             return
         if command.text == "crm_mon -1":
             self.c.wait_complete()
+        if command.text.startswith("stonith_admin --history"):
+            self.hang_gamma()
         on_copy = command.section in ON_A_COPY
         self.said[command.text] = \
             recipe.type(command._replace(text="CIB_shadow=copy " * on_copy + command.text))
@@ -77,7 +79,8 @@ class Manual:
         if "--fail" in text:
             self.queue.append(self.places("queue"))
         else:
-            running = bool(self.places("queue" if "queue" in text else "web"))
+            rsc = "queue" if "queue" in text else "node5" if "edge" in text else "web"
+            running = bool(self.places(rsc))
             expect(running != ("stop" in text.lower()), self.c.mon())
 
     def section(self, page, heading):
@@ -154,6 +157,16 @@ class Manual:
         expect(found == [("node1", "1", "power-node1"), ("node1", "2", "strip-a,strip-b")], str(found))
         self.on_copy("crm_verify", "-L")
 
+    def hang_gamma(self):
+        """A container has no kernel of its own to crash, so its corosync is frozen."""
+        self.all[2].run("kill", "-STOP", *map(str, self.all[2].pids("corosync")))
+        self.wait(lambda: "successful" in self.one.out("stonith_admin", "--history", "node3"))
+        self.c.wait_complete()
+
+    def after_try_a_hung_node(self):
+        expect("reboot of node3 successful" in self.output("stonith_admin --history"), self.c.mon())
+        self.wait(lambda: self.places("report") == ["node3"])
+
     # ---- access-control.md ----
 
     def refused(self, user, resource):
@@ -229,14 +242,15 @@ class Manual:
     def healthy(self):
         self.c.wait_page(THREE)
         expect("Failed" not in self.c.mon(), self.c.mon())
-        expect(not self.switch.requests, "fenced: %s" % self.switch.requests)
+        expect([request[1:] for request in self.switch.requests] == [("reboot", "node3")],
+               "fenced: %s" % self.switch.requests)
 
     def steps(self):
         pages = [page for page, test in guide.PAGES.items() if test == os.path.basename(__file__)]
         return [("three nodes with fencing and the web server", self.start),
                 *(("%s: %s" % (page, heading), lambda p=page, h=heading: self.section(p, h))
                   for page in pages for heading in guide.Recipe(page, []).headings()),
-                ("nothing has failed, and nobody was fenced", self.healthy)]
+                ("nothing has failed, and only the hung node was fenced", self.healthy)]
 
     def report(self):
         return self.c.mon()
