@@ -105,6 +105,7 @@ static void hang_up(struct crmd *c, struct exec_node *node, enum remote_event ev
         node->connected = false;
         c->ops.remote_disconnect(c->arg, node->name);
     }
+    proxy_close_node(c, node->name);
     remote_step(node, event);
     exec_calls_end(c, node);
 }
@@ -694,7 +695,6 @@ void remote_lost(struct crmd *c, const char *name)
     bool in_monitor = conn->current && strcmp(conn->current->action, "monitor") == 0;
     bool unexpected = conn->current == NULL && remote_is_wanted(conn);
 
-    proxy_close_node(c, name);
     if (in_monitor) {
         finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_ERROR,
                "Remote connection unexpectedly dropped during monitor");

@@ -958,6 +958,25 @@ static void what_is_asked_for_after_a_stop_is_answered(void **state)
     vc_free(vc);
 }
 
+/* A client such as sbd, which follows the CIB, cannot say goodbye over a connection that has ended. */
+static void the_sessions_of_its_clients_end_with_the_connection(void **state)
+{
+    vcluster_t *vc = cluster_of(2);
+    XML_AUTO xmlNode *event = xml_new("notify");
+
+    vc_remote(vc, true);
+    graph_connection(vc, "start", 0);
+    vc_remote_message(vc, 1, "far",
+                      "<lrmd_ipc_proxy lrmd_ipc_op='new' lrmd_ipc_server='attrd' lrmd_ipc_session='s'/>");
+    crmd_proxy_event(vc_core(vc, 1), "s", event);
+    assert_true(tells(vc, "node1 tells far: event"));
+    graph_connection(vc, "stop", 0);
+    vc_forget(vc);
+    crmd_proxy_event(vc_core(vc, 1), "s", event);
+    assert_false(tells(vc, "node1 tells far"));
+    vc_free(vc);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -992,6 +1011,7 @@ int main(void)
         cmocka_unit_test(a_start_behind_it_is_refused_after_it_was_recorded),
         cmocka_unit_test(attributes_of_an_earlier_life_go),
         cmocka_unit_test(what_is_asked_for_after_a_stop_is_answered),
+        cmocka_unit_test(the_sessions_of_its_clients_end_with_the_connection),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
