@@ -22,21 +22,21 @@ enum form { WORD, NAME, STRUCTURE, RESOURCE, OF_RESOURCE, TOTEM, SETTING, PATCH,
 static const char *const patterns[FORMS] = {
     /* Three cases: the key of an operation; an instance of a clone; and an assignment or attribute, with its
      * name and value as groups. */
-    [WORD] = "(?<![\\w-])(?:(?:op|operation|transition)[-_]key=\"?[\\w:.-]*\"?"
-             "|key=[\\w:.-]+_" OPERATION "_\\d+(?!\\S)"
-             "|[\\w-]++:\\d{1,3}\\b"
-             "|([\\w-]++)=(?|'([^']*)'|([^\"\\s]+)"
-             "|\"([^\"]*+(?:\"\\w[^\"]*+)*+)(?:$|(?<!=)\"|\"(?![^\\s/>]))))",
+    [WORD] = ("(?<![\\w-])(?:(?:op|operation|transition)[-_]key=\"?[\\w:.-]*\"?"
+              "|key=[\\w:.-]+_" OPERATION "_\\d+(?!\\S)"
+              "|[\\w-]++:\\d{1,3}\\b"
+              "|([\\w-]++)=(?|'([^']*)'|([^\"\\s]+)"
+              "|\"([^\"]*+(?:\"\\w[^\"]*+)*+)(?:$|(?<!=)\"|\"(?![^\\s/>]))))"),
     [NAME] = "name=\"([^\"]*)\"",
     /* In KNOWN */
-    [STRUCTURE] = "(?|<([\\w-]+)| (?:id|u?name|class|provider|type|operation|operation_key|validate-with)"
-                  "=\"([\\w.-]+))",
+    [STRUCTURE] = ("(?|<([\\w-]+)| (?:id|u?name|class|provider|type|operation|operation_key|validate-with)"
+                   "=\"([\\w.-]+))"),
     [RESOURCE] = "<(?:primitive|group|lrm_resource)(?: [^>]*)? id=\"([^\":]+)",
     /* A resource's node attribute or instance; the group is the resource. */
     [OF_RESOURCE] = "^(?|(?:master|fail-count|last-failure)-([^:#]+)(?:[:#]\\S*)?|([^:]+):\\d+)$",
     /* Corosync's token is no secret. */
-    [TOTEM] = "^\\s*(?:[a-z_]+_token_|token|(?:runtime\\.config\\.)?totem\\.[a-z_]*token|stats\\.)"
-              "[\\w.]*(?: \\(\\w+\\) =|:) *(?:[\\d.]+|yes|no)\\s*$",
+    [TOTEM] = ("^\\s*(?:[a-z_]+_token_|token|(?:runtime\\.config\\.)?totem\\.[a-z_]*token|stats\\.)"
+               "[\\w.]*(?: \\(\\w+\\) =|:) *(?:[\\d.]+|yes|no)\\s*$"),
     /* In these the group is a name, and the rest of the line is its value. */
     [SETTING] = "^[\\s*]*+([^:=<(]+?)(?: \\([a-z][a-z0-9]*\\))?\\s*[:=]",
     [PATCH] = "@id='([^']*)'\\][^@]*@value=",
