@@ -161,7 +161,6 @@ class Manual:
         """A container has no kernel of its own to crash, so its corosync is frozen."""
         self.all[2].run("kill", "-STOP", *map(str, self.all[2].pids("corosync")))
         self.wait(lambda: "successful" in self.one.out("stonith_admin", "--history", "node3"))
-        self.c.wait_complete()
 
     def after_try_a_hung_node(self):
         expect("reboot of node3 successful" in self.output("stonith_admin --history"), self.c.mon())

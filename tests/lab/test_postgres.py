@@ -198,6 +198,10 @@ class Database:
 
     def roll(self):
         """Each node runs its own, so no ssh is needed."""
+        # In a failover, PAF fails the promotion of a standby that is not the most advanced one.
+        self.hosts[0].run("crm_resource", "--cleanup")
+        self.wait(lambda: "Failed Resource" not in self.report(), "the cleanup")
+        self.c.wait_rest()
         fencings = len(self.f.a.requests)
         for host in self.hosts:
             said = host.out("quorate-roll", "--nodes", host.name, "--command", "true", timeout=600)

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Watchdog fencing with the real sbd: three cluster nodes and a remote node, with and without sbd (TAP)."""
+import contextlib
 import os
 import time
 
@@ -102,6 +103,16 @@ class Watched:
                      "the service to leave " + h.name)
         expect(h not in self.holders(), "the service runs twice")
 
+    @contextlib.contextmanager
+    def connection_stopped(self):
+        """As the guide asks for a reboot. Otherwise a node that has left waits for the next transition."""
+        role = ["crm_resource", "-r", "node4", "--meta", "-p", "target-role", "-v"]
+        self.one.run(*role, "Stopped")
+        try:
+            yield
+        finally:
+            self.one.run(*role, "Started")
+
     # ---- steps ----
 
     def is_reset(self, h):
@@ -140,9 +151,10 @@ class Watched:
                "its log does not say why")
         expect(h not in self.holders(), "the service runs there")
         expect("Failed Fencing" not in self.c.mon(self.one), "it has not left in good order")
-        h.power_off()
-        h.boot()
-        self.start_with(h, "enable")
+        with self.connection_stopped() if h is self.remote else contextlib.nullcontext():
+            h.power_off()
+            h.boot()
+            self.start_with(h, "enable")
         self.wait_named([])
         self.bring(h)
 
@@ -157,12 +169,8 @@ class Watched:
             self.wait_watched(self.remote)
         self.one.run("cibadmin", "-M", "-o", "constraints", "-X", '<rsc_location id="carrier" node="node2"/>')
         outlasts_watchdog("moved")
-        role = ["crm_resource", "-r", "node4", "--meta", "-p", "target-role", "-v"]
-        self.one.run(*role, "Stopped")
-        try:
+        with self.connection_stopped():
             outlasts_watchdog("stopped")
-        finally:
-            self.one.run(*role, "Started")
 
     def sbd_stops(self, h):
         self.bring(h)
