@@ -19,6 +19,7 @@ from lib.sched import archive
 
 RELEASES = {"bookworm": "Pacemaker 2.1", "trixie": "Pacemaker 3.0"}
 TAKES_ALL = sys.argv[1:] == ["--all"]
+BOUNDED = ["prlimit", "--cpu=120"]      # an endless loop is a refusal, and does not take all memory
 
 
 def install_schemas(folder):
@@ -71,7 +72,7 @@ def command(program, release, schemas):
     """The command's script names the release's own folder, so it is copied with another."""
     own = upstream.root(release) + "/usr/share/pacemaker"
     with open(upstream.command(program, release)[0]) as file:
-        return ["/bin/sh", "-c", cibs.changed(file.read(), own, schemas or own), program]
+        return [*BOUNDED, "/bin/sh", "-c", cibs.changed(file.read(), own, schemas or own), program]
 
 
 def by_libraries(release, schemas, text):
@@ -94,6 +95,16 @@ def differences(name, found, wanted):
         return []
     return ["%s: lacks %s, and has %s" % (name, [line for line in wanted if line not in found],
                                           [line for line in found if line not in wanted])]
+
+
+def without_repeated_sets(text):
+    """Upstream's crm_mon loops for ever, with its own folder too, if a constraint has a resource set and
+    then a reference to that set."""
+    def once(constraint):
+        own = re.findall(r'<resource_set [^>]*?\bid="([^"]+)"', constraint[0])
+        return re.sub(r'<resource_set id-ref="(%s)"/>' % "|".join(own), "", constraint[0])
+
+    return re.sub(r"<(rsc_location|rsc_colocation|rsc_order|rsc_ticket) .*?</\1>", once, text, flags=re.S)
 
 
 def check_against_quorate(what, cases, schemas):
@@ -131,7 +142,8 @@ def main():
     for release in RELEASES:
         upstream.root(release)
     seeds = range(100 if TAKES_ALL else 10)
-    generated = {"seed %d" % seed: upgradable.Configuration(seed).text() for seed in seeds}
+    generated = {"seed %d" % seed: without_repeated_sets(upgradable.Configuration(seed).text())
+                 for seed in seeds}
     with tempfile.TemporaryDirectory() as folder:
         schemas = install_schemas(folder)
         check_against_quorate("constructs of older schemas", upgradable.constructs(), schemas)
