@@ -199,7 +199,7 @@ def files_unchanged(hosts):
 def expect_no_findings(hosts):
     """quorate-check compares the nodes that a recipe has set up, and changes none of their files. No lab host
     has a source of time."""
-    files = ["/root/facts-%s.json" % h.name for h in hosts]
+    files = ["/root/compared-%s.json" % h.name for h in hosts]
     with files_unchanged(hosts):
         for h, file in zip(hosts, files):
             hosts[0].append(file, h.out("quorate-check", "--facts", timeout=600))
