@@ -391,7 +391,7 @@ static bool advance(vcluster_t *vc, long long end)
         vc->now = event;
         return true;
     }
-    if (due.at > end) {
+    if (due.node == NULL || due.at > end) {
         return false;
     }
     vc->now = due.at > vc->now ? due.at : vc->now;

@@ -20,13 +20,15 @@ char **parts_of(const char *text, const char *separator)
     char **parts = g_strsplit(text, separator, 0), **kept = parts;
 
     for (char **part = parts; *part != NULL; part++) {
-        if (*g_strstrip(*part) != '\0') {
-            *kept++ = *part;
+        char *word = *part;
+
+        *part = NULL;
+        if (*g_strstrip(word) != '\0') {
+            *kept++ = word;
         } else {
-            g_free(*part);
+            g_free(word);
         }
     }
-    *kept = NULL;
     return parts;
 }
 
