@@ -329,11 +329,15 @@ static const char *judge_disabled(struct inquiry *q, const pe_rsc *r, const stru
     }
     f->state = DIAGNOSIS_DISABLED;
     why_stopped(q, r);
-    if (c->nodes->len == 0) {
-        return "is disabled";
+    if (c->nodes->len > 0) {
+        why_action_waits(q, r, TASK_STOP);
+        return "is disabled, and about to be stopped";
     }
-    why_action_waits(q, r, TASK_STOP);
-    return "is disabled, and about to be stopped";
+    if (c->maybe_on->len > 0) {
+        return pe_printf(q->s, "is disabled, but is not managed and may still be active on %s",
+                         list_text(q->s, c->maybe_on));
+    }
+    return "is disabled";
 }
 
 static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const struct census *c,

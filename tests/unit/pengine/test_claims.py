@@ -178,6 +178,10 @@ def what_nobody_watches():
     text = left(cluster(THREE, dummy("web"), running={"c": started("web", 1)}, node_inner=maintained), "c")
     equal("a resource that a node in maintenance has taken along is not called stopped", verdict(text),
           "may still be active on c, and is not managed")
+    disabled = meta("web", "target-role", "Stopped")
+    text = left(cluster(THREE, disabled, running={"c": started("web", 1)}, node_inner=maintained), "c")
+    equal("also when it has been disabled since", verdict(text),
+          "is disabled, but is not managed and may still be active on c")
     text = web(options={"maintenance-mode": "true"})
     equal("nor is an unmanaged one with a claim", verdict(left(claim(text, "web", "c"), "c")),
           "may still be active on c, and is not managed")
