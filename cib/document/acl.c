@@ -23,7 +23,7 @@ static void entry_free(void *data)
 
 /* ---- which permissions ---- */
 
-static bool acl_enabled(const xmlNode *cib)
+bool acl_enabled(const xmlNode *cib)
 {
     const xmlNode *config = xml_first(xml_first(cib, "configuration"), "crm_config");
     bool enabled = false;

@@ -4,6 +4,7 @@
 
 #include "cib/document/perform.h"
 
+bool acl_enabled(const xmlNode *cib);
 /* Can permissions limit that user at all? */
 bool acl_binds(const char *user);
 /* Do permissions have to be checked for user, with the options of that configuration? */

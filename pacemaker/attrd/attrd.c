@@ -293,8 +293,8 @@ static gboolean read_alerts_soon(gpointer data)
     return G_SOURCE_REMOVE;
 }
 
-/* Does a patch touch the alerts, or the configuration as a whole? */
-static bool touches_alerts(const xmlNode *patch)
+/* Does a patch touch that section of the configuration? */
+static bool touches(const xmlNode *patch, const char *section)
 {
     static const char configuration[] = "/cib/configuration";
 
@@ -306,8 +306,8 @@ static bool touches_alerts(const xmlNode *patch)
         }
         const char *rest = path + sizeof(configuration) - 1;
 
-        if (strncmp(rest, "/alerts", 7) == 0 ||
-            (rest[0] == '\0' && xml_is(xml_first(change, NULL), "alerts"))) {
+        if ((rest[0] == '/' && g_str_has_prefix(rest + 1, section)) ||
+            (rest[0] == '\0' && xml_is(xml_first(change, NULL), section))) {
             return true;
         }
     }
@@ -323,7 +323,10 @@ static void cib_changed(cib_t *cib, const char *event, xmlNode *msg, void *arg)
         return;
     }
     attrd_cib_changed(self.core, xml_get(msg, "cib_clientname"), xml_get(msg, "cib_op"), patch);
-    if (self.alerts_source == 0 && touches_alerts(patch)) {
+    if (touches(patch, "crm_config")) {
+        attrd_access_read_option(cib);
+    }
+    if (self.alerts_source == 0 && touches(patch, "alerts")) {
         self.alerts_source = g_timeout_add(ALERTS_DELAY_MS, read_alerts_soon, NULL);
     }
 }
@@ -379,6 +382,7 @@ static void cib_replaced(cib_t *cib, const char *event, xmlNode *msg, void *arg)
 {
     long long sections = 0;
 
+    attrd_access_read_option(cib);
     if (xml_get_int(msg, "cib_change_section", &sections) != 0 || (sections & (1 | 4)) != 0) {
         attrd_cib_replaced(self.core);
         compare_own_values(NULL);
@@ -563,6 +567,7 @@ static void begin_from_cib(void)
         erase_own_values();
     }
     read_alerts();
+    attrd_access_read_option(self.cib);
 }
 
 static int serve(void)

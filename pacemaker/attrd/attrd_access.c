@@ -10,9 +10,8 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
 
-#define TRIALS_MAX 1000u /* under way at a time */
-#define TRIAL_SECONDS 10u
-#define PARTS_MAX 100u /* of a batch; a larger one needs the right to change all attributes */
+#define TRIALS_MAX 10000u /* under way at a time */
+#define PARTS_MAX 100u    /* of a batch; a larger one needs the right to change all attributes */
 #define PAIRS "/transient_attributes/*/nvpair"
 
 struct trial {
@@ -24,6 +23,33 @@ struct trial {
 };
 
 static unsigned trials;
+static unsigned option_queries; /* under way */
+static bool known_to_be_off;    /* otherwise the CIB manager is asked about each request */
+
+static bool enables_acls(const xmlNode *options)
+{
+    XML_AUTO xmlNode *root = xml_new("cib");
+
+    xml_add_copy(xml_add(root, "configuration"), options);
+    return acl_enabled(root);
+}
+
+/* Only the answer to the latest query is certain to have the latest change. */
+static void option_learned(cib_t *cib, int call_id, int rc, xmlNode *options, void *arg)
+{
+    option_queries--;
+    known_to_be_off = option_queries == 0 && rc == 0 && options != NULL && !enables_acls(options);
+}
+
+void attrd_access_read_option(cib_t *cib)
+{
+    known_to_be_off = false;
+    option_queries++;
+    if (cib_send(cib, CIB_OP_QUERY, NULL, "crm_config", NULL, CIB_OPT_SCOPE_LOCAL, CIB_DEFAULT_TIMEOUT,
+                 option_learned, NULL, NULL) < 0) {
+        option_queries--;
+    }
+}
 
 static bool is_cleanup(const xmlNode *request)
 {
@@ -34,7 +60,7 @@ bool attrd_access_matters(const xmlNode *request)
 {
     const char *task = xml_get(request, "task");
 
-    return acl_binds(xml_get(request, "attr_user")) && task != NULL &&
+    return !known_to_be_off && acl_binds(xml_get(request, "attr_user")) && task != NULL &&
            (is_cleanup(request) || g_str_has_prefix(task, "update"));
 }
 
@@ -201,7 +227,7 @@ static void try_path(cib_t *cib, struct trial *trial, const char *path)
     int rc;
 
     cib_set_user(cib, xml_get(trial->request, "attr_user"));
-    rc = cib_send(cib, CIB_OP_DELETE, NULL, path, NULL, options, TRIAL_SECONDS, tried, trial, NULL);
+    rc = cib_send(cib, CIB_OP_DELETE, NULL, path, NULL, options, CIB_DEFAULT_TIMEOUT, tried, trial, NULL);
     cib_set_user(cib, NULL);
     if (rc < 0) {
         finish(trial, -ENOTCONN);
@@ -222,8 +248,8 @@ static void resources_judged(cib_t *cib, int call_id, int rc, xmlNode *output, v
 static void try_resources(cib_t *cib, struct trial *trial, const xmlNode *question)
 {
     cib_set_user(cib, xml_get(trial->request, "attr_user"));
-    int rc = cib_send(cib, CIB_OP_MAY_CLEAN_UP, NULL, NULL, question, CIB_OPT_SCOPE_LOCAL, TRIAL_SECONDS,
-                      resources_judged, trial, NULL);
+    int rc = cib_send(cib, CIB_OP_MAY_CLEAN_UP, NULL, NULL, question, CIB_OPT_SCOPE_LOCAL,
+                      CIB_DEFAULT_TIMEOUT, resources_judged, trial, NULL);
 
     cib_set_user(cib, NULL);
     if (rc < 0) {
@@ -235,12 +261,8 @@ static void try_resources(cib_t *cib, struct trial *trial, const xmlNode *questi
 static void options_read(cib_t *cib, int call_id, int rc, xmlNode *options, void *arg)
 {
     struct trial *trial = arg;
-    XML_AUTO xmlNode *root = xml_new("cib");
 
-    if (rc == 0 && options != NULL) {
-        xml_add_copy(xml_add(root, "configuration"), options);
-    }
-    if (acl_applies(root, xml_get(trial->request, "attr_user"))) {
+    if (rc == 0 && options != NULL && enables_acls(options)) {
         try_path(cib, trial, trial->path);
     } else {
         finish(trial, rc);
@@ -266,7 +288,7 @@ void attrd_access_check(cib_t *cib, const char *own_node, const xmlNode *request
         finish(trial, -EBUSY);
     } else if (question != NULL) {
         try_resources(cib, trial, question);
-    } else if (cib_send(cib, CIB_OP_QUERY, NULL, "crm_config", NULL, CIB_OPT_SCOPE_LOCAL, TRIAL_SECONDS,
+    } else if (cib_send(cib, CIB_OP_QUERY, NULL, "crm_config", NULL, CIB_OPT_SCOPE_LOCAL, CIB_DEFAULT_TIMEOUT,
                         options_read, trial, NULL) < 0) {
         finish(trial, -ENOTCONN);
     }

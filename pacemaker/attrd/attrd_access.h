@@ -6,7 +6,10 @@
 #include "cib/cib_client.h"
 #include "pacemaker/common/results.h"
 
-/* Whether the request changes values, and comes from a user whom access control lists can limit. */
+/* Finds out whether enable-acl is off. Call it at the start, and when the options may have changed. */
+void attrd_access_read_option(cib_t *cib);
+
+/* Whether the request changes values, and comes from a user whom access control lists may limit. */
 bool attrd_access_matters(const xmlNode *request);
 
 /* status: CRM_EX_OK, CRM_EX_INSUFFICIENT_PRIV, or CRM_EX_UNAVAILABLE when there was no answer. */

@@ -51,7 +51,8 @@ static bool may(const char *enabled, const char *writes, const char *request_tex
     cib = cib_new_file(file);
     assert_int_equal(cib_connect(cib, "test", CIB_CHANNEL_RW), 0);
     xml_set(request, "attr_user", "user");
-    assert_true(attrd_access_matters(request));
+    attrd_access_read_option(cib);
+    assert_int_equal(attrd_access_matters(request), g_str_equal(enabled, "true"));
     attrd_access_check(cib, "alpha", request, keep_status, &status);
     cib_free(cib);
     unlink(file);
