@@ -190,7 +190,7 @@ static void print_state(output_t *out)
         rc = cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &data.cib);
     }
     out_xml(out, "connection", "state", rc == 0 ? "up" : "down", "error", rc == 0 ? NULL : pcmk_strerror(rc),
-            NULL);
+            "slow", rc == -ETIME ? "true" : NULL, NULL);
     feed_print_rights(out, data.cib, rc);
     if (rc == 0) {
         if (data.live) {
@@ -300,6 +300,9 @@ int main(int argc, char **argv)
     data.live = cib_is_daemon(cib);
     fencer = stonith_client_new(NULL, NULL);
     fencing_events = stonith_client_new(fencing_changed, NULL);
+    cib_connect_briefly(cib);
+    stonith_connect_briefly(fencer);
+    stonith_connect_briefly(fencing_events);
     g_unix_fd_add(STDOUT_FILENO, G_IO_HUP | G_IO_ERR, reader_gone, loop);
     refresh(NULL);
     if (data.live) {

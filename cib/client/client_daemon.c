@@ -11,7 +11,6 @@
 
 /* Smallest IPC buffer: a notification may hold a whole configuration. */
 #define IPC_BUFFER (512u * 1024)
-#define REGISTER_TIMEOUT_MS 30000
 
 void cib_handle_event(cib_t *cib, xmlNode *msg)
 {
@@ -64,7 +63,7 @@ static int register_client(cib_t *cib)
     xml_set(request, "cib_op", "register");
     xml_set(request, "cib_clientname", cib->name);
     xml_set_int(request, "cib_callopt", CIB_OPT_SYNC_CALL);
-    rc = ipc_call(cib->ipc, request, IPC_FLAG_CLIENT_RESPONSE, REGISTER_TIMEOUT_MS, &reply);
+    rc = ipc_call(cib->ipc, request, IPC_FLAG_CLIENT_RESPONSE, cib->connect_limit_ms, &reply);
     if (rc >= 0) {
         const char *op = xml_get(reply, "cib_op"), *token = xml_get(reply, "cib_clientid");
 
@@ -73,7 +72,12 @@ static int register_client(cib_t *cib)
         cib->token = g_strdup(token);
     }
     xml_free(reply);
-    return rc;
+    return rc == -ETIMEDOUT ? -ETIME : rc;
+}
+
+void cib_connect_briefly(cib_t *cib)
+{
+    cib->connect_limit_ms = IPC_ATTEMPT_MS;
 }
 
 int daemon_connect(cib_t *cib, enum cib_channel channel)
@@ -81,9 +85,9 @@ int daemon_connect(cib_t *cib, enum cib_channel channel)
     static const char *const services[] = {"cib_ro", "cib_rw", "cib_shm"};
     int rc = 0;
 
-    cib->ipc = ipc_connect(services[channel], IPC_BUFFER, &ipc_ops, cib, &rc);
+    cib->ipc = ipc_connect_within(cib->connect_limit_ms, services[channel], IPC_BUFFER, &ipc_ops, cib, &rc);
     if (cib->ipc == NULL) {
-        return -ENOTCONN;
+        return rc == -ETIME ? rc : -ENOTCONN;
     }
     rc = register_client(cib);
     if (rc == 0 && cib->attached) {
@@ -182,7 +186,7 @@ int daemon_set_notify(cib_t *cib, const char *event, bool on)
     if (cib->only_configuration) {
         xml_set(request, "cib_notify_only", "configuration");
     }
-    rc = ipc_call(cib->ipc, request, IPC_FLAG_CLIENT_RESPONSE, REGISTER_TIMEOUT_MS, &reply);
+    rc = ipc_call(cib->ipc, request, IPC_FLAG_CLIENT_RESPONSE, IPC_NO_LIMIT, &reply);
     if (rc < 0) {
         rc = send_failed(rc);
     } else {

@@ -55,6 +55,7 @@ struct cib {
     struct cib_env env;
 
     /* daemon */
+    int connect_limit_ms;
     ipc_conn_t *ipc;
     bool attached;
     char *token;

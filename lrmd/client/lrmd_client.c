@@ -17,7 +17,7 @@
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/services/agents.h"
 
-#define CALL_TIMEOUT_MS 30000 /* the executor answers requests at once, unless the machine is overloaded */
+#define CALL_TIMEOUT_MS 30000 /* or the operation's timeout, if that is longer */
 #define REMOTE_CONNECT_MS 10000u
 
 struct lrmd_client {
@@ -214,7 +214,9 @@ static int send_and_wait(lrmd_client_t *client, const xmlNode *msg, xmlNode **re
     if (client->remote != NULL) {
         return remote_client_call(client->remote, msg, reply);
     }
-    return client->ipc != NULL ? ipc_call(client->ipc, msg, 0, CALL_TIMEOUT_MS, reply) : -ENOTCONN;
+    int timeout_ms = MAX(xml_int_or(msg, "lrmd_timeout", 0), CALL_TIMEOUT_MS);
+
+    return client->ipc != NULL ? ipc_call(client->ipc, msg, 0, timeout_ms, reply) : -ENOTCONN;
 }
 
 /* Keep what the executor answered to our hello. */

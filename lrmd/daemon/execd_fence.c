@@ -190,8 +190,9 @@ static void serve_waiting(bool connected)
 static gboolean try_connect(gpointer data)
 {
     int rc = stonith_connect(fencer, "pacemaker-execd", true);
+    bool is_only_slow = rc == -ETIME;
 
-    if (rc < 0 && ++attempts < CONNECT_ATTEMPTS) {
+    if (is_only_slow || (rc < 0 && ++attempts < CONNECT_ATTEMPTS)) {
         log_debug("Cannot connect to the fencer yet: %s", pcmk_strerror(rc));
         connect_timer = g_timeout_add(CONNECT_PAUSE_MS, try_connect, NULL);
         return G_SOURCE_REMOVE;
@@ -229,6 +230,7 @@ void execd_fence_execute(lrmd_op_t *op)
     op->data = request;
     if (fencer == NULL) {
         fencer = stonith_client_new(on_event, NULL);
+        stonith_connect_briefly(fencer);
     }
     if (stonith_connected(fencer)) {
         call_fencer(request);

@@ -1,6 +1,7 @@
 # Targets of pacemaker/attrd/ (attrd)
 noinst_LIBRARIES += pacemaker/attrd/libattrdclient.a
-pacemaker_attrd_libattrdclient_a_SOURCES = pacemaker/attrd/attrd_client.c pacemaker/attrd/attrd_client.h
+pacemaker_attrd_libattrdclient_a_SOURCES = pacemaker/attrd/attrd_client.c pacemaker/attrd/attrd_client.h \
+	pacemaker/attrd/attrd_queue.c pacemaker/attrd/attrd_queue.h
 libattrdclient = pacemaker/attrd/libattrdclient.a $(libpcmkcommon)
 
 noinst_LIBRARIES += pacemaker/attrd/libattrdcore.a
@@ -33,6 +34,8 @@ unit_tests += tests/unit/pacemaker/test_attrd_access
 tests_unit_pacemaker_test_attrd_access_SOURCES = tests/unit/pacemaker/test_attrd_access.c \
 	pacemaker/attrd/attrd_access.c
 tests_unit_pacemaker_test_attrd_access_LDADD = $(libcibclient) $(CMOCKA_LIBS)
+unit_tests += tests/unit/pacemaker/test_slow_server
+tests_unit_pacemaker_test_slow_server_LDADD = $(libattrdclient) $(CMOCKA_LIBS)
 endif
 
 TESTS += tests/interop/pacemaker/test_pacemaker_tools.sh tests/interop/pacemaker/test_mixed_attributes.sh

@@ -20,14 +20,11 @@
 
 static GPtrArray *alerts;       /* struct alert */
 static ipc_conn_t *executor;
-static char *token;             /* our id at the executor */
 
 static void disconnect(void)
 {
     ipc_disconnect(executor);
     executor = NULL;
-    g_free(token);
-    token = NULL;
 }
 
 void attrd_alerts_free(void)
@@ -52,13 +49,13 @@ static void executor_closed(ipc_conn_t *conn, void *arg)
 static int connect_executor(void)
 {
     static const ipc_conn_ops_t ops = {.closed = executor_closed};
-    XML_AUTO xmlNode *request = xml_new("lrmd_command"), *reply = NULL;
+    XML_AUTO xmlNode *request = xml_new("lrmd_command");
     int rc = 0;
 
     if (executor != NULL) {
         return 0;
     }
-    executor = ipc_connect("lrmd", 0, &ops, NULL, &rc);
+    executor = ipc_open("lrmd", &ops, NULL, &rc);
     if (executor == NULL) {
         return rc;
     }
@@ -66,11 +63,7 @@ static int connect_executor(void)
     xml_set(request, "lrmd_op", "register");
     xml_set(request, "lrmd_clientname", "attrd");
     xml_set(request, "lrmd_protocol_version", "1.1");
-    rc = ipc_call(executor, request, 0, 0, &reply);
-    if (rc == 0) {
-        token = g_strdup(xml_get(reply, "lrmd_clientid"));
-        rc = token != NULL ? ipc_conn_attach(executor) : -EPROTO;
-    }
+    rc = ipc_ask(executor, request);
     if (rc < 0) {
         disconnect();
     }
@@ -113,7 +106,6 @@ static xmlNode *execution(const struct alert *alert, const struct event *event)
     gpointer name = NULL, text = NULL;
 
     xml_set(request, "t", "lrmd");
-    xml_set(request, "lrmd_async_id", token);
     xml_set(request, "lrmd_op", "lrmd_alert_exec");
     xml_set_int(request, "lrmd_timeout", alert->timeout_ms);
     xml_set(request, "lrmd_callopt", OPTION_NOTIFY_ORIGINATOR);

@@ -10,9 +10,6 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
 
-#define SERVICE "attrd"
-#define SYNC_POINT_TIMEOUT_MS 20000     /* the manager gives up after 15 s */
-
 static ipc_conn_t *conn;
 
 void attrd_client_close(void)
@@ -44,34 +41,28 @@ static int call(xmlNode *request, xmlNode **reply)
             attrd_client_close();
         }
         if (conn == NULL) {
-            conn = ipc_connect(SERVICE, 0, NULL, NULL, &rc);
+            conn = ipc_connect(ATTRD_SERVICE, 0, NULL, NULL, &rc);
         }
         if (conn == NULL) {
             break;
         }
-        rc = ipc_call(conn, request, 0, waits ? SYNC_POINT_TIMEOUT_MS : 0, reply);
+        rc = ipc_call(conn, request, 0, IPC_NO_LIMIT, reply);
     }
     if (rc < 0) {
         log_debug("Request %s to the attribute manager failed: %s", xml_get(request, "task"),
                   pcmk_strerror(rc));
     }
-    if (rc == -ENOTCONN || rc == -EALREADY || rc == -ETIMEDOUT) {
+    if (rc == -ENOTCONN) {
         attrd_client_close();
     }
     xml_free(request);
     return rc;
 }
 
-/* The result in an acknowledgement. */
-static int call_acked(xmlNode *request)
+int attrd_ack_result(const xmlNode *reply)
 {
-    XML_AUTO xmlNode *reply = NULL;
     long long status = CRM_EX_INDETERMINATE;
-    int rc = call(request, &reply);
 
-    if (rc != 0) {
-        return rc;
-    }
     if (xml_is(reply, "nack")) {
         return -ECOMM;          /* from the node that relays for a remote node */
     }
@@ -94,6 +85,14 @@ static int call_acked(xmlNode *request)
     }
 }
 
+static int call_acked(xmlNode *request)
+{
+    XML_AUTO xmlNode *reply = NULL;
+    int rc = call(request, &reply);
+
+    return rc != 0 ? rc : attrd_ack_result(reply);
+}
+
 int attrd_wait_flag(const char *until)
 {
     if (strcmp(until, "local") == 0) {
@@ -105,15 +104,11 @@ int attrd_wait_flag(const char *until)
     return strcmp(until, "no") == 0 ? ATTRD_NONE : -EINVAL;
 }
 
-int attrd_client_update(const struct attrd_update *update)
+xmlNode *attrd_update_request(const struct attrd_update *update)
 {
     const char *task = (update->flags & ATTRD_BOTH) != 0    ? "update-both"
                        : (update->flags & ATTRD_DELAY) != 0 ? "update-delay"
                                                             : "update";
-
-    if (update->name == NULL) {
-        return -EINVAL;
-    }
     xmlNode *request = new_request(task, update->user);
 
     xml_set(request, (update->flags & ATTRD_PATTERN) != 0 ? "attr_regex" : "attr_name", update->name);
@@ -131,7 +126,12 @@ int attrd_client_update(const struct attrd_update *update)
     xml_set(request, "attr_host", update->node);
     xml_set_int(request, "attr_is_remote", (update->flags & ATTRD_REMOTE) != 0);
     xml_set_int(request, "attr_is_private", (update->flags & ATTRD_PRIVATE) != 0);
-    return call_acked(request);
+    return request;
+}
+
+int attrd_client_update(const struct attrd_update *update)
+{
+    return update->name != NULL ? call_acked(attrd_update_request(update)) : -EINVAL;
 }
 
 int attrd_client_set(const char *node, const char *name, const char *value, unsigned flags)
@@ -141,8 +141,8 @@ int attrd_client_set(const char *node, const char *name, const char *value, unsi
     return attrd_client_update(&update);
 }
 
-int attrd_client_clear_failures(const char *node, const char *resource, const char *operation,
-                                const char *interval_spec, const char *user, unsigned flags)
+xmlNode *attrd_clear_request(const char *node, const char *resource, const char *operation,
+                             const char *interval_spec, const char *user, unsigned flags)
 {
     xmlNode *request = new_request("clear-failure", user);
 
@@ -151,26 +151,39 @@ int attrd_client_clear_failures(const char *node, const char *resource, const ch
     xml_set(request, "attr_clear_operation", operation);
     xml_set(request, "attr_clear_interval", interval_spec);
     xml_set_int(request, "attr_is_remote", (flags & ATTRD_REMOTE) != 0);
-    return call_acked(request);
+    return request;
 }
 
-int attrd_client_peer_remove(const char *name, unsigned id)
+int attrd_client_clear_failures(const char *node, const char *resource, const char *operation,
+                                const char *interval_spec, const char *user, unsigned flags)
 {
-    if (name == NULL && id == 0) {
-        return -EINVAL;
-    }
+    return call_acked(attrd_clear_request(node, resource, operation, interval_spec, user, flags));
+}
+
+xmlNode *attrd_peer_remove_request(const char *name, unsigned id)
+{
     xmlNode *request = new_request("peer-remove", NULL);
 
     xml_set(request, "attr_host", name);
     if (id != 0) {
         xml_set_int(request, "attr_host_id", id);
     }
-    return call_acked(request);
+    return request;
+}
+
+int attrd_client_peer_remove(const char *name, unsigned id)
+{
+    return name != NULL || id != 0 ? call_acked(attrd_peer_remove_request(name, id)) : -EINVAL;
+}
+
+xmlNode *attrd_refresh_request(void)
+{
+    return new_request("refresh", NULL);
 }
 
 int attrd_client_refresh(void)
 {
-    return call_acked(new_request("refresh", NULL));
+    return call_acked(attrd_refresh_request());
 }
 
 int attrd_client_query(const char *name, const char *node,

@@ -1,14 +1,17 @@
 /* Client side of the attribute manager (messaging.md §5.2).
  *
  * One connection a process, made at the first call and remade after a loss. Calls wait for the
- * manager's acknowledgement (at most 5 s), which only says that the request was accepted; values
- * arrive in the CIB later. An update with a sync point waits for that (at most 20 s). All return 0 or a
- * negative errno: -ENOTCONN / -ECONNREFUSED manager not running, -EINVAL bad arguments, -ETIMEDOUT no
- * answer, or no confirmation. */
+ * manager's acknowledgement, without a limit. That only says that the request was accepted; values
+ * arrive in the CIB later. An update with a sync point waits for that. All return 0 or a
+ * negative errno: -ENOTCONN / -ECONNREFUSED manager not running, -EINVAL bad arguments, -ETIMEDOUT the sync
+ * point was not reached. */
 #ifndef PCMK_ATTRD_CLIENT_H
 #define PCMK_ATTRD_CLIENT_H
 
 #include <stdbool.h>
+#include <libxml/tree.h>
+
+#define ATTRD_SERVICE "attrd"
 
 enum attrd_flags {
     ATTRD_NONE = 0,
@@ -57,6 +60,14 @@ int attrd_client_refresh(void);
 int attrd_client_query(const char *name, const char *node,
                        void (*fn)(const char *node, const char *name, const char *value, void *arg),
                        void *arg);
+
+/* The requests of those calls and the result in their acknowledgement, for attrd_queue.h. */
+xmlNode *attrd_update_request(const struct attrd_update *update);
+xmlNode *attrd_clear_request(const char *node, const char *resource, const char *operation,
+                             const char *interval_spec, const char *user, unsigned flags);
+xmlNode *attrd_peer_remove_request(const char *name, unsigned id);
+xmlNode *attrd_refresh_request(void);
+int attrd_ack_result(const xmlNode *reply);
 
 /* Close the connection; the next call makes a new one. */
 void attrd_client_close(void);

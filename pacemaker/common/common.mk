@@ -37,6 +37,7 @@ pacemaker_common_libpcmkcommon_a_SOURCES = \
 	pacemaker/common/daemon/daemon_log.c \
 	pacemaker/common/xml/input.c pacemaker/common/xml/input.h \
 	pacemaker/common/ipc/ipc_client.c pacemaker/common/ipc/ipc.h \
+	pacemaker/common/ipc/ipc_handshake.c pacemaker/common/ipc/ipc_handshake.h \
 	pacemaker/common/ipc/ipc_internal.h \
 	pacemaker/common/ipc/ipc_outbox.c pacemaker/common/ipc/ipc_outbox.h \
 	pacemaker/common/ipc/ipc_large.c pacemaker/common/ipc/ipc_large.h \

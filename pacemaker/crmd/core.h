@@ -138,11 +138,11 @@ struct crmd_ops {
     /* proxied clients of a remote node: a local IPC connection per session */
     int (*proxy_open)(void *arg, const char *session, const char *channel);
     void (*proxy_close)(void *arg, const char *session);
-    /* relay a request; *reply (caller frees) when want_reply */
-    int (*proxy_send)(void *arg, const char *session, const xmlNode *msg, uint32_t flags, xmlNode **reply);
+    /* relay a request without waiting; crmd_proxy_response() brings the response */
+    int (*proxy_send)(void *arg, const char *session, const xmlNode *msg, bool wants_response);
 
     /* scheduler */
-    int (*sched_connect)(void *arg);
+    int (*sched_connect)(void *arg);                   /* -ETIME: it runs, but has not answered yet */
     void (*sched_disconnect)(void *arg);
     int (*sched_send)(void *arg, const xmlNode *msg);
 
@@ -213,6 +213,7 @@ void crmd_remote_reply(crmd_t *c, const char *node, const xmlNode *reply);
 void crmd_remote_poked(crmd_t *c, const char *node);
 void crmd_remote_new_client(crmd_t *c, const char *node);
 void crmd_remote_proxy(crmd_t *c, const char *node, xmlNode *msg);
+void crmd_proxy_response(crmd_t *c, const char *session, const xmlNode *msg);
 void crmd_proxy_event(crmd_t *c, const char *session, const xmlNode *msg);
 void crmd_proxy_closed(crmd_t *c, const char *session);
 

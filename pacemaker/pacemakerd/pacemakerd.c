@@ -265,7 +265,7 @@ static crm_exit_t stop_running(output_t *out)
         XML_AUTO xmlNode *request = message_request("quit", NULL, NULL, SYS_PACEMAKERD, DAEMON_NAME, uuid);
         XML_AUTO xmlNode *ack = NULL;
 
-        rc = ipc_call(conn, request, 0, 0, &ack);
+        rc = ipc_call(conn, request, 0, IPC_NO_LIMIT, &ack);
         ipc_disconnect(conn);
     }
     if (rc < 0) {

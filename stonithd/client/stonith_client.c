@@ -33,6 +33,7 @@ typedef struct {
 struct stonith_client {
     stonith_event_fn event;
     void *arg;
+    int connect_limit_ms;
     ipc_conn_t *ipc;
     bool attached;
     char *token;
@@ -259,9 +260,9 @@ static int say_hello(stonith_client_t *client, const char *name)
     xml_set(hello, "t", "stonith-ng");
     xml_set(hello, "st_op", "register");
     xml_set(hello, "st_clientname", name);
-    int rc = ipc_call(client->ipc, hello, 0, -1, &reply);
+    int rc = ipc_call(client->ipc, hello, 0, client->connect_limit_ms, &reply);
     if (rc < 0) {
-        return rc;
+        return rc == -ETIMEDOUT ? -ETIME : rc;
     }
     const char *op = xml_get(reply, "st_op");
     const char *token = xml_get(reply, "st_clientid");
@@ -273,16 +274,21 @@ static int say_hello(stonith_client_t *client, const char *name)
     return 0;
 }
 
+void stonith_connect_briefly(stonith_client_t *client)
+{
+    client->connect_limit_ms = IPC_ATTEMPT_MS;
+}
+
 int stonith_connect(stonith_client_t *client, const char *name, bool attach)
 {
     int rc = 0;
 
     close_connection(client);
     client->attached = attach;
-    client->ipc = ipc_connect("stonith-ng", 0, &ipc_ops, client, &rc);
+    client->ipc = ipc_connect_within(client->connect_limit_ms, "stonith-ng", 0, &ipc_ops, client, &rc);
     if (client->ipc == NULL) {
         log_debug("Cannot reach the fencer: %s", pcmk_strerror(rc));
-        return -ENOTCONN;
+        return rc == -ETIME ? rc : -ENOTCONN;
     }
     rc = attach ? ipc_conn_attach(client->ipc) : 0;
     if (rc >= 0) {
@@ -322,7 +328,7 @@ int stonith_subscribe(stonith_client_t *client, const char *type, bool on)
     xml_set(msg, "__name__", "stonith_command");
     xml_set(msg, "st_op", "st_notify");
     xml_set(msg, on ? "st_notify_activate" : "st_notify_deactivate", type);
-    return ipc_call(client->ipc, msg, 0, -1, NULL);
+    return ipc_call(client->ipc, msg, 0, IPC_NO_LIMIT, NULL);
 }
 
 /* ---- calls ---- */

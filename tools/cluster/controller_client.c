@@ -22,6 +22,7 @@ struct controller_client {
     char *name;
     const char *title;          /* of the daemon, for messages */
     const char *reference;      /* of the request under way */
+    int limit_ms;               /* for the connection and for each acknowledgement */
     xmlNode *answer;
     unsigned messages;          /* received so far, answers of calls not counted */
     bool refused;               /* one of them says that the user lacks the right */
@@ -67,6 +68,12 @@ static int say_hello(controller_client_t *client)
 
 controller_client_t *controller_open(const char *service, const char *name, output_t *out, int *rc)
 {
+    return controller_open_within(IPC_NO_LIMIT, service, name, out, rc);
+}
+
+controller_client_t *controller_open_within(int limit_ms, const char *service, const char *name,
+                                            output_t *out, int *rc)
+{
     controller_client_t *client;
     bool controller = strcmp(service, SYS_CRMD) == 0;
 
@@ -78,7 +85,8 @@ controller_client_t *controller_open(const char *service, const char *name, outp
     client->out = out;
     client->name = g_strdup(name);
     client->title = controller ? "controller" : "launcher";
-    client->conn = ipc_connect(service, 0, &conn_ops, client, rc);
+    client->limit_ms = limit_ms;
+    client->conn = ipc_connect_within(limit_ms, service, 0, &conn_ops, client, rc);
     if (client->conn == NULL) {
         if (*rc != -EREMOTEIO || controller) {
             out_err(out, "error: Could not connect to %s: %s", client->title, pcmk_strerror(*rc));
@@ -117,7 +125,7 @@ int controller_tell(controller_client_t *client, const xmlNode *request)
 {
     XML_AUTO xmlNode *ack = NULL;
     long long status = 0;
-    int rc = ipc_call(client->conn, request, 0, 0, &ack);
+    int rc = ipc_call(client->conn, request, 0, client->limit_ms, &ack);
 
     if (rc == 0 && xml_get_int(ack, "status", &status) == 0 && status == CRM_EX_PROTOCOL) {
         rc = -EPROTO;

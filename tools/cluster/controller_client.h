@@ -14,6 +14,10 @@ typedef struct controller_client controller_client_t;
 /* service: "crmd" or "pacemakerd"; name: of this client. NULL and *rc (after printing "error: Could not
  * connect to ...") on failure; -EREMOTEIO without a word: a remote node has no launcher. */
 controller_client_t *controller_open(const char *service, const char *name, output_t *out, int *rc);
+/* For a report, which does not wait for a slow daemon: the connection and each acknowledgement have
+ * limit_ms. */
+controller_client_t *controller_open_within(int limit_ms, const char *service, const char *name,
+                                            output_t *out, int *rc);
 void controller_close(controller_client_t *client);
 
 /* A request from this client; to_node may be NULL. Free with xml_free(). */

@@ -300,6 +300,9 @@ static void serve(int listener)
     self.cib = cib_new_daemon();
     self.fencer = stonith_client_new(NULL, NULL);
     self.fencer_events = stonith_client_new(fencing_changed, NULL);
+    cib_connect_briefly(self.cib);
+    stonith_connect_briefly(self.fencer);
+    stonith_connect_briefly(self.fencer_events);
     cib_on_lost(self.cib, disconnect, NULL);
     g_unix_fd_add(listener, G_IO_IN, reader_came, NULL);
     g_unix_signal_add(SIGTERM, quit, loop);

@@ -137,9 +137,8 @@ static void subscribe(void)
     if (self.scheduler != NULL) {
         ipc_disconnect(self.scheduler);
     }
-    self.scheduler = ipc_connect(SYS_PENGINE, 0, &ops, NULL, &rc);
-    if (self.scheduler != NULL &&
-        (ipc_conn_attach(self.scheduler) != 0 || ipc_send(self.scheduler, request, 0) != 0)) {
+    self.scheduler = ipc_open(SYS_PENGINE, &ops, NULL, &rc);
+    if (self.scheduler != NULL && ipc_send(self.scheduler, request, 0) != 0) {
         ipc_disconnect(self.scheduler);
         self.scheduler = NULL;
     }

@@ -25,7 +25,8 @@ struct live_facts {
 static xmlNode *ping_dc(void)
 {
     output_t *silent = output_new("none", "none", NULL, NULL, &(int){0});
-    controller_client_t *client = controller_open(SYS_CRMD, CLIENT, silent, &(int){0});
+    controller_client_t *client =
+        controller_open_within(PATIENCE_S * 1000, SYS_CRMD, CLIENT, silent, &(int){0});
     XML_AUTO xmlNode *request = client != NULL ? controller_new_request(client, "ping", SYS_DC, NULL) : NULL;
     xmlNode *answer = NULL;
 
@@ -54,6 +55,7 @@ static bool is_current(const xmlNode *known)
     cib_t *cib = cib_new_daemon();
     XML_AUTO xmlNode *now = NULL;
 
+    cib_connect_briefly(cib);
     if (cib_connect(cib, CLIENT, CIB_CHANNEL_RO) == 0) {
         (void)cib_call(cib, CIB_OP_QUERY, NULL, NULL, NULL, CIB_OPT_SCOPE_LOCAL | CIB_OPT_NO_CHILDREN,
                        PATIENCE_S, &now);
@@ -81,6 +83,7 @@ static GPtrArray *read_fencings(void)
     stonith_client_t *fencer = stonith_client_new(NULL, NULL);
     GPtrArray *history = NULL;
 
+    stonith_connect_briefly(fencer);
     if (stonith_connect(fencer, CLIENT, false) == 0 &&
         stonith_history(fencer, ST_OPT_SYNC_CALL, NULL, PATIENCE_S, &history) == 0 && history != NULL) {
         stonith_history_sort(history);

@@ -198,6 +198,12 @@ static void forget_data(void)
     }
 }
 
+/* The metrics must come in time, and a display that follows the cluster tries again. */
+static bool may_give_up(void)
+{
+    return metrics || !options.one_shot;
+}
+
 static int fetch_fencing(void)
 {
     int rc = 0;
@@ -207,6 +213,9 @@ static int fetch_fencing(void)
     }
     if (fencer == NULL) {
         fencer = stonith_client_new(NULL, NULL);
+    }
+    if (may_give_up()) {
+        stonith_connect_briefly(fencer);
     }
     if (!stonith_connected(fencer)) {
         rc = stonith_connect(fencer, program_name(), false);
@@ -224,6 +233,9 @@ static int fetch_fencing(void)
 static int fetch(void)
 {
     forget_data();
+    if (may_give_up()) {
+        cib_connect_briefly(cib);
+    }
     if (!cib_connected(cib)) {
         data.cib_rc = cib_connect(cib, program_name(), CIB_CHANNEL_RO);
         if (data.cib_rc != 0) {
@@ -273,14 +285,14 @@ static crm_exit_t finish(output_t *out, crm_exit_t status)
 static int ask_launcher(output_t *out)
 {
     output_t *silent = output_new("none", "none", NULL, NULL, &(int){0});
-    int rc = launcher_ping(&data.launcher, 10000, silent);
+    int rc = launcher_ping(&data.launcher, 0, silent);
 
     output_free(silent);
     if (rc == -EREMOTEIO) {
         data.on_remote_node = true;
         return 0;
     }
-    return rc == 0 ? 0 : launcher_ping(&data.launcher, 10000, out);
+    return rc == 0 ? 0 : launcher_ping(&data.launcher, 0, out);
 }
 
 static crm_exit_t one_shot(void)
@@ -319,8 +331,11 @@ static crm_exit_t one_shot(void)
         return finish(out, CRM_EX_DISCONNECT);
     }
     if (rc != 0) {
+        bool got_no_answer = data.live && (rc == -ETIME || rc == -ENOTCONN);
+
+        /* Pacemaker 2.1.5 exits with 0 if it cannot read the CIB, and scripts look at the text. */
         out_err(out, "Could not connect to the CIB: %s", pcmk_strerror(rc));
-        return finish(out, CRM_EX_OK);      /* so the reference: scripts look at the text */
+        return finish(out, got_no_answer ? pcmk_rc_to_exit(rc) : CRM_EX_OK);
     }
     if (options.simple) {
         mon_print_simple(out, &data);
@@ -342,8 +357,9 @@ static void print_now(output_t *out)
         return;
     }
     text = g_strdup_printf("Waiting until cluster is available on this node ... (%s)",
-                           data.have_launcher ? launcher_state_text(data.launcher.state)
-                                              : pcmk_strerror(data.cib_rc));
+                           data.cib_rc == -ETIME ? "the CIB manager does not answer"
+                           : data.have_launcher  ? launcher_state_text(data.launcher.state)
+                                                 : pcmk_strerror(data.cib_rc));
     out_info(out, "%s", text);
     out_html(out, "p", NULL, "warning", text);
     g_free(text);
@@ -446,6 +462,7 @@ static void watch_fencing(void)
     }
     if (watcher == NULL) {
         watcher = stonith_client_new(fencing_event, NULL);
+        stonith_connect_briefly(watcher);
     }
     if (!stonith_connected(watcher) && stonith_connect(watcher, "crm_mon-events", true) == 0) {
         stonith_subscribe(watcher, ST_NOTIFY_FENCE, true);

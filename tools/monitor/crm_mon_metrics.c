@@ -71,6 +71,8 @@ crm_exit_t mon_write_metrics(const struct mon_data *data, const char *path)
     metrics_cluster(m, data->cib, data->live);
     if (data->fencing_rc == 0) {
         metrics_fencing(m, data->fencing);
+    } else if (data->fencing_rc == -ETIME) {
+        fprintf(stderr, "%s: The fencer (pacemaker-fenced) does not answer\n", program_name());
     }
     if (data->live) {
         metrics_corosync(m);
@@ -88,6 +90,10 @@ crm_exit_t mon_write_metrics(const struct mon_data *data, const char *path)
         fprintf(stderr, "%s: The metrics could not be written to %s: %s\n", program_name(), path,
                 strerror(-rc));
         return CRM_EX_CANTCREAT;
+    }
+    if (data->cib_rc == -ETIME) {
+        fprintf(stderr, "%s: The CIB manager (pacemaker-based) does not answer\n", program_name());
+        return CRM_EX_DISCONNECT;
     }
     if (data->cib == NULL) {
         fprintf(stderr, "%s: Could not connect to the CIB: %s\n", program_name(),

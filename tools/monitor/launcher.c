@@ -16,7 +16,7 @@ int launcher_ping(struct launcher_status *status, int timeout_ms, output_t *out)
     const char *state;
     long long when;
     int rc = 0;
-    controller_client_t *client = controller_open("pacemakerd", program_name(), out, &rc);
+    controller_client_t *client = controller_open_within(timeout_ms, "pacemakerd", program_name(), out, &rc);
 
     *status = (struct launcher_status){.state = ""};
     if (client == NULL) {

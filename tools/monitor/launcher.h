@@ -12,7 +12,7 @@ struct launcher_status {
 };
 
 /* 0, or a negative errno when the launcher cannot be asked (-ECONNREFUSED: not running).
- * Waits at most timeout_ms; problems are reported on out. */
+ * Waits at most timeout_ms, or with 0 as a command does; problems are reported on out. */
 int launcher_ping(struct launcher_status *status, int timeout_ms, output_t *out);
 /* The state in words, e.g. "Pacemaker is running". */
 const char *launcher_state_text(const char *state);

@@ -223,6 +223,7 @@ function model() {
     findings = new Map([...section("diagnosis"), ...section("members")].map(readFinding));
     const about = parts.get("cluster");
     return {
+        slow: get(connection, "slow") === "true",
         name: get(about, "name"), version: get(about, "admin_epoch") + "." + get(about, "epoch"),
         whole: get(about, "sees-all-sections") === "true",
         mayChange: get(parts.get("rights"), "configure") === "true", mayCleanUp: get(parts.get("rights"), "cleanup") === "true",

@@ -82,6 +82,10 @@ export function headline(c) {
     if (c.error === "Permission denied") {
         return ["bad", "You may not see this cluster", "Its access control lists (ACLs) give you no rights."];
     }
+    if (c.slow) {
+        return ["bad", "The CIB manager of this node does not answer",
+                "The node may be overloaded. Wait, or look at the page of another node."];
+    }
     if (!c.up) {
         return ["bad", "The cluster does not run on this node",
                 "Start pacemaker here, or look at the page of another node."];

@@ -83,11 +83,23 @@ typedef struct ipc_conn ipc_conn_t;
 typedef struct {
     void (*event)(ipc_conn_t *conn, xmlNode *msg, void *arg);     /* msg freed after the call */
     void (*closed)(ipc_conn_t *conn, void *arg);                  /* peer went away; conn still to be freed */
+    void (*response)(ipc_conn_t *conn, xmlNode *msg, void *arg);  /* to ipc_ask(); NULL: event() gets it */
 } ipc_conn_ops_t;
 
+/* A slow daemon has not failed, and pacemakerd replaces one that hangs, so a client waits without a limit.
+ * Only a caller that tries again, or that ends a report without the daemon's part, waits for one attempt. */
+#define IPC_NO_LIMIT 0
+#define IPC_ATTEMPT_MS 5000
+
 /* Connect and check the server's credentials. buffer: minimum bytes wanted, 0 = default.
- * NULL and *rc: -ECONNREFUSED not running, -EAGAIN busy, -EACCES, -ECONNABORTED not our daemon. */
+ * NULL and *rc: -ECONNREFUSED not running, -EACCES, -ECONNABORTED not our daemon. */
 ipc_conn_t *ipc_connect(const char *service, size_t buffer, const ipc_conn_ops_t *ops, void *arg, int *rc);
+/* The same; -ETIME if the server has not answered within limit_ms. */
+ipc_conn_t *ipc_connect_within(int limit_ms, const char *service, size_t buffer, const ipc_conn_ops_t *ops,
+                               void *arg, int *rc);
+/* An attached connection that never makes its owner wait, and so is not for ipc_call(). Requests are queued
+ * until the server has accepted it, and ipc_disconnect() drops those. A later refusal calls closed(). */
+ipc_conn_t *ipc_open(const char *service, const ipc_conn_ops_t *ops, void *arg, int *rc);
 /* The process that serves, if it is ours to trust: does it answer within limit_ms? 0, or -EAGAIN,
  * with its id in *pid and its user in *uid; or another errno of ipc_connect(). After -EAGAIN the request
  * stays in *waiting (at first NULL), and the next call waits for the answer to that one. */
@@ -100,13 +112,13 @@ int ipc_conn_fd(const ipc_conn_t *conn);               /* poll for input, then i
 int ipc_conn_dispatch(ipc_conn_t *conn); /* all pending events; -ENOTCONN when the peer is gone */
 bool ipc_conn_alive(const ipc_conn_t *conn);
 /* Send without waiting for a response (flags without CLIENT_RESPONSE). 0 or negative errno. What finds no
- * room in the buffer is queued if the connection is attached; any other waits up to 5 s for room. */
+ * room in the buffer is queued if the connection is attached; any other waits for room. */
 int ipc_send(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags);
 /* The same, for a request that makes the earlier ones of this function needless if they are still queued. */
 int ipc_send_latest(ipc_conn_t *conn, const xmlNode *msg);
 /* As ipc_send(), for a request that must ask for a reply. It comes as an event, as do all later ones. */
 int ipc_ask(ipc_conn_t *conn, const xmlNode *msg);
-/* Send with CLIENT_RESPONSE and wait; timeout_ms 0 = 5000, -1 = forever. *reply (may be NULL pointer) is the
+/* Send with CLIENT_RESPONSE and wait; timeout_ms may be IPC_NO_LIMIT. *reply (may be NULL pointer) is the
  * caller's. */
 int ipc_call(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags, int timeout_ms, xmlNode **reply);
 

@@ -3,15 +3,14 @@
 
 #include <errno.h>
 #include <glib-unix.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
 #include <qb/qbipcc.h>
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/ipc/ipc.h"
+#include "pacemaker/common/ipc/ipc_handshake.h"
 #include "pacemaker/common/ipc/ipc_internal.h"
 #include "pacemaker/common/ipc/ipc_large.h"
 #include "pacemaker/common/ipc/ipc_outbox.h"
@@ -19,10 +18,8 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
 
-#define CALL_TIMEOUT_DEFAULT 5000       /* ms */
-#define CONNECT_TIMEOUT 5000            /* ms the server may take to answer the connection request */
+#define NO_DEADLINE (-1)
 #define EVENTS_PER_DISPATCH 10u
-#define FETCH_TIMEOUT 60000             /* ms for the text of a large event */
 #define RETRY_MAX_MS 50u                /* between two attempts to send what waits */
 #define OWN_FLAGS (IPC_FLAG_LARGE_CLIENT | IPC_FLAG_EVENT_PARTS)
 
@@ -30,13 +27,12 @@ struct ipc_conn {
     char *service;
     const ipc_conn_ops_t *ops;
     void *arg;
-    qb_ipcc_connection_t *qb;
-    int connecting;                     /* where the answer to the connection request comes */
+    struct ipc_handshake handshake;
+    qb_ipcc_connection_t *qb;   /* NULL until the handshake has succeeded */
     char *buffer;
     size_t buffer_size;
-    pid_t server_pid;
-    uid_t server_uid;
-    guint source;
+    guint source;               /* watches the handshake, and then the events */
+    bool never_waits;           /* made by ipc_open() */
     bool knows_large;           /* the server takes and gives texts in parts */
     struct ipc_texts event;     /* the parts so far of a large one */
     struct ipc_outbox outbox;
@@ -72,115 +68,63 @@ static long long monotonic_ms(void)
     return now.tv_sec * 1000LL + now.tv_nsec / 1000000;
 }
 
-/* Only root, the daemon user or the daemon group may serve. */
-static int check_server(ipc_conn_t *conn, int fd)
-{
-    struct ucred peer = {0};
-    socklen_t length = sizeof(peer);
-    uid_t user = 0;
-    gid_t group = 0;
-
-    if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &length) < 0) {
-        return -errno;
-    }
-    conn->server_pid = peer.pid;
-    conn->server_uid = peer.uid;
-    if (peer.uid == 0) {
-        return 0;
-    }
-    if (daemon_user_ids(&user, &group) == 0 && (peer.uid == user || peer.gid == group)) {
-        return 0;
-    }
-    log_err("The process serving '%s' is not the cluster's | pid=%d uid=%u gid=%u", conn->service,
-            (int)peer.pid, (unsigned)peer.uid, (unsigned)peer.gid);
-    return -ECONNABORTED;
-}
-
-/* libqb's connect() alone would wait for a hanging server without end. */
-static int begin_connecting(ipc_conn_t *conn, size_t size)
-{
-    conn->qb = qb_ipcc_connect_async(conn->service, size, &conn->connecting);
-    if (conn->qb == NULL) {
-        return errno != 0 ? -errno : -ECONNREFUSED;
-    }
-    int rc = check_server(conn, conn->connecting);
-
-    if (rc < 0) {
-        qb_ipcc_disconnect(conn->qb);
-    }
-    return rc;
-}
-
-/* -ETIME: no answer within limit ms. After another failure libqb has released the connection. */
-static int finish_connecting(ipc_conn_t *conn, int limit)
-{
-    struct pollfd poller = {.fd = conn->connecting, .events = POLLIN};
-    int ready = 0;
-
-    do {
-        ready = poll(&poller, 1, limit);
-    } while (ready < 0 && errno == EINTR);
-    return ready <= 0 ? -ETIME : qb_ipcc_connect_continue(conn->qb);
-}
-
-static int connect_qb(ipc_conn_t *conn, size_t size, int limit)
-{
-    int rc = begin_connecting(conn, size);
-
-    rc = rc == 0 ? finish_connecting(conn, limit) : rc;
-    if (rc == -ETIME) {
-        qb_ipcc_disconnect(conn->qb);
-    }
-    return rc == -ETIME ? -EAGAIN : rc;
-}
-
-int ipc_probe(const char *service, ipc_conn_t **waiting, int limit_ms, pid_t *pid, uid_t *uid)
-{
-    ipc_conn_t *conn = g_steal_pointer(waiting);
-    int rc = 0;
-
-    if (conn == NULL) {
-        conn = g_new0(ipc_conn_t, 1);
-        conn->service = g_strdup(service);
-        rc = begin_connecting(conn, ipc_buffer_size());
-    }
-    rc = rc == 0 ? finish_connecting(conn, limit_ms) : rc;
-    *pid = conn->server_pid;
-    *uid = conn->server_uid;
-    if (rc == -ETIME) {
-        *waiting = conn;
-        return -EAGAIN;
-    }
-    if (rc == 0) {
-        qb_ipcc_disconnect(conn->qb);
-    }
-    g_free(conn->service);
-    g_free(conn);
-    return rc;
-}
-
-ipc_conn_t *ipc_connect(const char *service, size_t buffer, const ipc_conn_ops_t *ops, void *arg, int *rc)
+static ipc_conn_t *conn_new(const char *service, size_t buffer, const ipc_conn_ops_t *ops, void *arg)
 {
     ipc_conn_t *conn = g_new0(ipc_conn_t, 1);
-    size_t size = buffer > ipc_buffer_size() ? buffer : ipc_buffer_size();
 
     conn->service = g_strdup(service);
     conn->ops = ops;
     conn->arg = arg;
-    *rc = connect_qb(conn, size, CONNECT_TIMEOUT);
-    if (*rc < 0) {
-        log_debug("Could not connect to '%s': %s", service, strerror(-*rc));
-        if (*rc == -ENOENT) {
-            *rc = -ECONNREFUSED;
-        }
-        g_free(conn->service);
-        g_free(conn);
-        return NULL;
-    }
-    conn->buffer_size = (size_t)qb_ipcc_get_buffer_size(conn->qb);
-    conn->buffer = g_malloc(conn->buffer_size);
-    log_debug("Connected to '%s'", service);
+    conn->buffer_size = MAX(buffer, ipc_buffer_size());     /* the server can only raise it */
+    conn->handshake = (struct ipc_handshake){.service = conn->service, .buffer_size = conn->buffer_size};
     return conn;
+}
+
+/* As ipc_handshake_continue(). */
+static int establish(ipc_conn_t *conn, int limit_ms)
+{
+    int rc = ipc_handshake_continue(&conn->handshake, limit_ms, &conn->qb);
+
+    if (rc == 0) {
+        conn->buffer_size = (size_t)qb_ipcc_get_buffer_size(conn->qb);
+        conn->buffer = g_malloc(conn->buffer_size);
+        log_debug("Connected to '%s'", conn->service);
+    } else if (rc != -ETIME) {
+        log_debug("Could not connect to '%s': %s", conn->service, strerror(-rc));
+    }
+    return rc;
+}
+
+int ipc_probe(const char *service, ipc_conn_t **waiting, int limit_ms, pid_t *pid, uid_t *uid)
+{
+    ipc_conn_t *conn = *waiting != NULL ? g_steal_pointer(waiting) : conn_new(service, 0, NULL, NULL);
+    int rc = ipc_handshake_continue(&conn->handshake, limit_ms, &conn->qb);
+
+    *pid = conn->handshake.server_pid;
+    *uid = conn->handshake.server_uid;
+    if (rc == -ETIME) {
+        *waiting = conn;
+        return -EAGAIN;
+    }
+    ipc_disconnect(conn);
+    return rc;
+}
+
+ipc_conn_t *ipc_connect_within(int limit_ms, const char *service, size_t buffer, const ipc_conn_ops_t *ops,
+                               void *arg, int *rc)
+{
+    ipc_conn_t *conn = conn_new(service, buffer, ops, arg);
+
+    *rc = establish(conn, limit_ms > 0 ? limit_ms : -1);
+    if (*rc < 0) {
+        g_clear_pointer(&conn, ipc_disconnect);
+    }
+    return conn;
+}
+
+ipc_conn_t *ipc_connect(const char *service, size_t buffer, const ipc_conn_ops_t *ops, void *arg, int *rc)
+{
+    return ipc_connect_within(IPC_NO_LIMIT, service, buffer, ops, arg, rc);
 }
 
 static int send_waiting(ipc_conn_t *conn, long long deadline);
@@ -188,11 +132,14 @@ static int send_waiting(ipc_conn_t *conn, long long deadline);
 static void conn_destroy(ipc_conn_t *conn)
 {
     ipc_outbox_drop_replaceable(&conn->outbox);
-    (void)send_waiting(conn, monotonic_ms() + CALL_TIMEOUT_DEFAULT);
+    if (!conn->never_waits) {
+        (void)send_waiting(conn, monotonic_ms() + IPC_ATTEMPT_MS);
+    }
     ipc_outbox_clear(&conn->outbox);
     ipc_texts_clear(&conn->event);
     g_clear_handle_id(&conn->retry_timer, g_source_remove);
-    qb_ipcc_disconnect(conn->qb);
+    ipc_handshake_abandon(&conn->handshake);
+    g_clear_pointer(&conn->qb, qb_ipcc_disconnect);
     g_free(conn->buffer);
     g_free(conn->service);
     g_free(conn);
@@ -217,7 +164,7 @@ bool ipc_is_served(const char *service)
 {
     static const ipc_conn_ops_t ops = {0};
     int rc;
-    ipc_conn_t *conn = ipc_connect(service, 0, &ops, NULL, &rc);
+    ipc_conn_t *conn = ipc_connect_within(IPC_ATTEMPT_MS, service, 0, &ops, NULL, &rc);
 
     ipc_disconnect(conn);
     return conn != NULL;
@@ -225,14 +172,16 @@ bool ipc_is_served(const char *service)
 
 bool ipc_conn_alive(const ipc_conn_t *conn)
 {
-    return conn != NULL && !conn->closed && qb_ipcc_is_connected(conn->qb);
+    return conn != NULL && !conn->closed && (conn->qb == NULL || qb_ipcc_is_connected(conn->qb));
 }
 
 int ipc_conn_fd(const ipc_conn_t *conn)
 {
     int32_t fd = -1;
 
-    qb_ipcc_fd_get(conn->qb, &fd);
+    if (conn->qb != NULL) {
+        qb_ipcc_fd_get(conn->qb, &fd);
+    }
     return fd;
 }
 
@@ -414,15 +363,22 @@ static int decode(ipc_conn_t *conn, size_t size, long long deadline, xmlNode **m
 
 /* ---- events ---- */
 
+static uint32_t buffered_flags(const ipc_conn_t *conn, size_t size)
+{
+    struct ipc_header header = {0};
+
+    memcpy(&header, conn->buffer, MIN(size, sizeof(header)));
+    return header.flags;
+}
+
 /* false: the event in the buffer is none. A part that does not fit shows when the whole is announced. */
 static bool keep_part(ipc_conn_t *conn, size_t size)
 {
-    struct ipc_header header = {0};
     struct ipc_part part;
     const char *data;
 
-    memcpy(&header, conn->buffer, MIN(size, sizeof(header)));
-    if ((header.flags & IPC_FLAG_PART) == 0 || ipc_part_read(conn->buffer, size, &part, &data, &size) < 0) {
+    if ((buffered_flags(conn, size) & IPC_FLAG_PART) == 0
+        || ipc_part_read(conn->buffer, size, &part, &data, &size) < 0) {
         return false;
     }
     (void)ipc_texts_receive(&conn->event, part, data, size);
@@ -445,10 +401,13 @@ static void deliver_event(ipc_conn_t *conn, size_t size)
     if (keep_part(conn, size)) {
         return;
     }
-    int rc = decode(conn, size, monotonic_ms() + FETCH_TIMEOUT, &msg);
+    bool is_response = (buffered_flags(conn, size) & IPC_FLAG_PROXIED_RELAY) != 0;
+    int rc = decode(conn, size, NO_DEADLINE, &msg);
 
     if (rc < 0) {
         log_err("Ignoring an unusable event of %zu bytes from '%s'", size, conn->service);
+    } else if (conn->ops != NULL && conn->ops->response != NULL && is_response) {
+        conn->ops->response(conn, msg, conn->arg);
     } else if (conn->ops != NULL && conn->ops->event != NULL) {
         conn->ops->event(conn, msg, conn->arg);
     }
@@ -547,6 +506,52 @@ int ipc_conn_attach(ipc_conn_t *conn)
     return 0;
 }
 
+/* ---- a connection that the main loop establishes ---- */
+
+static int continue_opening(ipc_conn_t *conn);
+
+static gboolean on_handshake_due(gpointer data)
+{
+    ipc_conn_t *conn = data;
+
+    conn->source = 0;
+    if (continue_opening(conn) < 0) {
+        note_closed(conn);
+    }
+    return G_SOURCE_REMOVE;
+}
+
+static gboolean on_handshake_answered(gint fd, GIOCondition condition, gpointer data)
+{
+    return on_handshake_due(data);
+}
+
+static int continue_opening(ipc_conn_t *conn)
+{
+    int rc = establish(conn, 0);
+
+    if (rc == -ETIME) {
+        conn->source = conn->handshake.request != NULL
+                           ? g_unix_fd_add(conn->handshake.fd, G_IO_IN, on_handshake_answered, conn)
+                           : g_timeout_add(IPC_HANDSHAKE_RETRY_MS, on_handshake_due, conn);
+        return 0;
+    }
+    rc = rc == 0 ? ipc_conn_attach(conn) : rc;
+    return rc == 0 ? send_soon(conn) : rc;
+}
+
+ipc_conn_t *ipc_open(const char *service, const ipc_conn_ops_t *ops, void *arg, int *rc)
+{
+    ipc_conn_t *conn = conn_new(service, 0, ops, arg);
+
+    conn->never_waits = true;
+    *rc = continue_opening(conn);
+    if (*rc < 0) {
+        g_clear_pointer(&conn, ipc_disconnect);
+    }
+    return conn;
+}
+
 /* ---- requests ---- */
 
 /* Wait for the response to request id; *reply NULL when its content is unusable. */
@@ -626,11 +631,11 @@ static int send_request(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags, bo
     int32_t id = 0;
 
     if (!ipc_conn_alive(conn) || conn->source == 0) {
-        return transmit(conn, msg, flags, monotonic_ms() + CALL_TIMEOUT_DEFAULT, &id);
+        return transmit(conn, msg, flags, NO_DEADLINE, &id);
     }
     int rc = post(conn, msg, next_id(), flags, is_replaceable);
 
-    return rc == 0 ? send_soon(conn) : rc;
+    return rc == 0 && conn->qb != NULL ? send_soon(conn) : rc;
 }
 
 int ipc_send(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags)
@@ -650,8 +655,7 @@ int ipc_ask(ipc_conn_t *conn, const xmlNode *msg)
 
 int ipc_call(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags, int timeout_ms, xmlNode **reply)
 {
-    long long deadline =
-        timeout_ms < 0 ? -1 : monotonic_ms() + (timeout_ms > 0 ? timeout_ms : CALL_TIMEOUT_DEFAULT);
+    long long deadline = timeout_ms > 0 ? monotonic_ms() + timeout_ms : NO_DEADLINE;
     xmlNode *answer = NULL;
     int32_t id = 0;
     int rc = transmit(conn, msg, flags | IPC_FLAG_CLIENT_RESPONSE, deadline, &id);

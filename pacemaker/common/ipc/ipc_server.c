@@ -569,13 +569,10 @@ static gboolean flush_responses(gpointer data)
     if (g_queue_is_empty(&priv->responses) || priv->evict_source != 0) {
         return G_SOURCE_REMOVE;
     }
-    if (priv->response.retries++ < PART_RETRIES_MAX) {
-        priv->response_timer = g_timeout_add(PART_RETRY_MS, flush_responses, client);
-    } else {
-        log_err("Evicting client %s with process ID %d: it does not read its response",
-                client->name != NULL ? client->name : client->id, (int)client->pid);
-        priv->evict_source = g_idle_add(evict, client);
-    }
+    bool is_reading = priv->response.retries++ < PART_RETRIES_MAX;
+
+    priv->response_timer =
+        g_timeout_add(is_reading ? PART_RETRY_MS : DRAIN_PAUSE_MAX_MS, flush_responses, client);
     return G_SOURCE_REMOVE;
 }
 

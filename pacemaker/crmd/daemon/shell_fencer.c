@@ -48,6 +48,7 @@ static int connect_now(struct shell *shell, unsigned attempts)
 
     if (shell->fencer == NULL) {
         shell->fencer = stonith_client_new(on_event, shell);
+        stonith_connect_briefly(shell->fencer);
     }
     if (stonith_connected(shell->fencer)) {
         return 0;

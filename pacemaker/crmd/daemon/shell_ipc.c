@@ -10,6 +10,7 @@
 #include "pacemaker/common/xml/xml.h"
 
 #define SCHEDULER_BUFFER (5u * 1024 * 1024)
+#define ATTRD_DRAIN_MS 60000    /* pacemakerd replaces no daemon that hangs during a shutdown */
 
 /* ---- clients ---- */
 
@@ -117,15 +118,15 @@ static void on_scheduler_closed(ipc_conn_t *conn, void *arg)
 
 static int do_sched_connect(void *arg)
 {
-    static const ipc_conn_ops_t ops = {on_scheduler_event, on_scheduler_closed};
+    static const ipc_conn_ops_t ops = {.event = on_scheduler_event, .closed = on_scheduler_closed};
     struct shell *shell = arg;
     int rc = 0;
 
     if (shell->scheduler) {
         return 0;
     }
-    for (unsigned attempt = 0; attempt < 5 && shell->scheduler == NULL; attempt++) {
-        shell->scheduler = ipc_connect("pengine", SCHEDULER_BUFFER, &ops, shell, &rc);
+    for (unsigned attempt = 0; attempt < 5 && shell->scheduler == NULL && rc != -ETIME; attempt++) {
+        shell->scheduler = ipc_connect_within(IPC_ATTEMPT_MS, "pengine", SCHEDULER_BUFFER, &ops, shell, &rc);
         if (shell->scheduler == NULL) {
             g_usleep(200 * 1000);
         }
@@ -158,100 +159,51 @@ static int do_sched_send(void *arg, const xmlNode *msg)
     return shell->scheduler ? ipc_send_latest(shell->scheduler, msg) : -ENOTCONN;
 }
 
-/* ---- watching the attribute manager ---- */
-
-#define ATTRD_RETRY_MS 500
-
-static gboolean attrd_try(gpointer arg)
-{
-    struct shell *shell = arg;
-
-    shell_attrd_watch(shell);
-    if (shell->attrd_watch == NULL) {
-        return G_SOURCE_CONTINUE;
-    }
-    shell->attrd_retry = 0;
-    crmd_attrd_restarted(shell->core);
-    return G_SOURCE_REMOVE;
-}
-
-static void await_attrd(struct shell *shell)
-{
-    if (shell->attrd_retry == 0 && !shell->quitting) {
-        log_notice("The attribute manager is gone: our attributes will be set again when it is back");
-        shell->attrd_retry = g_timeout_add(ATTRD_RETRY_MS, attrd_try, shell);
-    }
-}
-
-static void attrd_gone(ipc_conn_t *conn, void *arg)
-{
-    struct shell *shell = arg;
-
-    ipc_disconnect(conn);
-    shell->attrd_watch = NULL;
-    await_attrd(shell);
-}
-
-void shell_attrd_watch(struct shell *shell)
-{
-    static const ipc_conn_ops_t ops = {.closed = attrd_gone};
-    int rc = 0;
-
-    if (shell->attrd_watch == NULL) {
-        shell->attrd_watch = ipc_connect("attrd", 0, &ops, shell, &rc);
-    }
-    if (shell->attrd_watch != NULL && ipc_conn_attach(shell->attrd_watch) < 0) {
-        ipc_disconnect(shell->attrd_watch);
-        shell->attrd_watch = NULL;
-    }
-}
-
 /* ---- attributes ---- */
 
-static int attrd_result(int rc, const char *what, const char *node)
+static void on_attrd_restarted(void *arg)
 {
-    if (rc < 0) {
-        log_err("Could not %s of %s: %s", what, node ? node : "the local node", pcmk_strerror(rc));
+    struct shell *shell = arg;
+
+    crmd_attrd_restarted(shell->core);
+}
+
+static int tell_attrd(struct shell *shell, xmlNode *request)
+{
+    if (shell->attrd == NULL) {
+        shell->attrd = attrd_queue_new(ATTRD_SERVICE, on_attrd_restarted, shell);
     }
-    return rc;
+    attrd_queue_add(shell->attrd, request);
+    return 0;
 }
 
 static int do_attr_update(void *arg, const char *node, bool remote, const struct crmd_attr *attrs, size_t n)
 {
-    struct shell *shell = arg;
-    int rc = 0;
+    for (size_t i = 0; i < n; i++) {
+        const struct attrd_update update = {.node = node, .name = attrs[i].name, .value = attrs[i].value,
+                                            .flags = remote ? ATTRD_REMOTE : ATTRD_NONE};
 
-    if (shell->attrd_retry == 0) {
-        shell_attrd_watch(shell);
+        tell_attrd(arg, attrd_update_request(&update));
     }
-    for (size_t i = 0; i < n && rc == 0; i++) {
-        rc = attrd_client_set(node, attrs[i].name, attrs[i].value, remote ? ATTRD_REMOTE : ATTRD_NONE);
-    }
-    if (rc < 0 && shell->attrd_watch == NULL) {
-        await_attrd(shell);
-    }
-    return attrd_result(rc, "update an attribute", node);
+    return 0;
 }
 
 static int do_attr_clear(void *arg, const char *node, bool remote, const char *rsc, const char *op,
                          const char *interval)
 {
-    (void)arg;
-    return attrd_result(
-        attrd_client_clear_failures(node, rsc, op, interval, NULL, remote ? ATTRD_REMOTE : ATTRD_NONE),
-        "clear failures", node);
+    unsigned flags = remote ? ATTRD_REMOTE : ATTRD_NONE;
+
+    return tell_attrd(arg, attrd_clear_request(node, rsc, op, interval, NULL, flags));
 }
 
 static int do_attr_purge(void *arg, const char *node)
 {
-    (void)arg;
-    return attrd_result(attrd_client_peer_remove(node, 0), "purge attributes", node);
+    return tell_attrd(arg, attrd_peer_remove_request(node, 0));
 }
 
 static int do_attr_refresh(void *arg)
 {
-    (void)arg;
-    return attrd_result(attrd_client_refresh(), "refresh attributes", NULL);
+    return tell_attrd(arg, attrd_refresh_request());
 }
 
 void shell_ipc_ops(struct crmd_ops *ops)
@@ -272,9 +224,9 @@ void shell_ipc_free(struct shell *shell)
 {
     do_sched_disconnect(shell);
     do_close(shell);
-    if (shell->attrd_retry != 0) {
-        g_source_remove(shell->attrd_retry);
+    /* After an error the controller must be back soon, or its node is fenced. */
+    if (shell->attrd != NULL && shell->exit_status == CRM_EX_OK) {
+        attrd_queue_drain(shell->attrd, ATTRD_DRAIN_MS);
     }
-    ipc_disconnect(shell->attrd_watch);
-    attrd_client_close();
+    g_clear_pointer(&shell->attrd, attrd_queue_free);
 }

@@ -7,8 +7,6 @@
 #include "pacemaker/common/tls/tls_session.h"
 #include "pacemaker/common/xml/xml.h"
 
-#define RELAY_TIMEOUT_MS 5000
-
 /* ---- executors ---- */
 
 static void on_proxy(lrmd_client_t *client, xmlNode *msg, void *arg);
@@ -131,6 +129,14 @@ static void on_event(ipc_conn_t *conn, xmlNode *msg, void *arg)
     crmd_proxy_event(session->shell->core, session->id, msg);
 }
 
+static void on_response(ipc_conn_t *conn, xmlNode *msg, void *arg)
+{
+    struct session *session = arg;
+
+    (void)conn;
+    crmd_proxy_response(session->shell->core, session->id, msg);
+}
+
 static gboolean tell_closed(gpointer data)
 {
     struct session *session = data;
@@ -150,17 +156,14 @@ static void on_closed(ipc_conn_t *conn, void *arg)
 
 static int do_open(void *arg, const char *id, const char *channel)
 {
-    static const ipc_conn_ops_t ops = {on_event, on_closed};
+    static const ipc_conn_ops_t ops = {.event = on_event, .closed = on_closed, .response = on_response};
     struct shell *shell = arg;
     struct session *session = g_new0(struct session, 1);
     int rc = 0;
 
     session->shell = shell;
     session->id = g_strdup(id);
-    session->conn = ipc_connect(channel, 0, &ops, session, &rc);
-    if (session->conn) {
-        rc = ipc_conn_attach(session->conn);
-    }
+    session->conn = ipc_open(channel, &ops, session, &rc);
     if (rc < 0) {
         session_free(session);
         return rc;
@@ -176,7 +179,7 @@ static void do_close(void *arg, const char *id)
     g_hash_table_remove(shell->proxies, id);
 }
 
-static int do_relay(void *arg, const char *id, const xmlNode *msg, uint32_t flags, xmlNode **reply)
+static int do_relay(void *arg, const char *id, const xmlNode *msg, bool wants_response)
 {
     struct shell *shell = arg;
     struct session *session = g_hash_table_lookup(shell->proxies, id);
@@ -184,10 +187,7 @@ static int do_relay(void *arg, const char *id, const xmlNode *msg, uint32_t flag
     if (session == NULL) {
         return -ENOTCONN;
     }
-    if (reply) {
-        return ipc_call(session->conn, msg, flags, RELAY_TIMEOUT_MS, reply);
-    }
-    return ipc_send(session->conn, msg, flags);
+    return wants_response ? ipc_ask(session->conn, msg) : ipc_send(session->conn, msg, IPC_FLAG_PROXIED);
 }
 
 GHashTable *shell_proxies_new(void)

@@ -3,14 +3,12 @@
 #include "pacemaker/crmd/executor/executor_private.h"
 
 #define MAX_SESSIONS 10000u
-#define RELAY_FLAG_PROXIED 0x100u       /* the server responds with an event */
 #define RELAY_FLAG_RESPONSE 0x200u
 
 struct proxy_session {
     char *node, *channel;
     char *last_id;              /* number of the last request that waits for a response, or NULL */
     bool own;                   /* served by this controller itself */
-    bool deferred;              /* the server's responses come as events */
 };
 
 static void session_free(void *data)
@@ -145,20 +143,9 @@ static bool is_attr_update(const xmlNode *request)
     return same_text(task, "update") || same_text(task, "update-both") || same_text(task, "update-delay");
 }
 
-static bool has_sync_point(const xmlNode *request)
-{
-    xml_foreach(part, request, "op") {
-        if (xml_get(part, "attr_sync_point")) {
-            return true;
-        }
-    }
-    return xml_get(request, "attr_sync_point") != NULL;
-}
-
 static void request_relay(struct crmd *c, struct proxy_session *session, const char *id, const char *msg_id,
                           long long flags, xmlNode *request)
 {
-    xmlNode *reply = NULL;
     bool wants = (flags & RELAY_FLAG_RESPONSE) != 0;
     int rc;
 
@@ -167,27 +154,15 @@ static void request_relay(struct crmd *c, struct proxy_session *session, const c
         xml_set(request, "attr_host", session->node);
         xml_set(request, "attr_host_id", "0");
     }
-    /* The controller must not stand still while a sync point is waited for. */
-    if (wants && same_text(session->channel, "attrd") && has_sync_point(request)) {
-        session->deferred = true;
-    }
-    if (wants && session->deferred) {
-        rc = c->ops.proxy_send(c->arg, id, request, (uint32_t)flags | RELAY_FLAG_PROXIED, NULL);
-    } else {
-        rc = c->ops.proxy_send(c->arg, id, request, (uint32_t)flags & ~RELAY_FLAG_PROXIED,
-                               wants ? &reply : NULL);
-    }
+    rc = c->ops.proxy_send(c->arg, id, request, wants);
     if (rc < 0) {
         log_err("Could not relay a request of a client on %s: %s", session->node, pcmk_strerror(rc));
         if (wants) {
             send_ack(c, session, id, msg_id, "nack", rc);
         }
-    } else if (reply) {
-        send_payload(c, session->node, id, "response", msg_id, reply);
     } else if (wants) {
         replace_text(&session->last_id, msg_id);
     }
-    xml_free(reply);
 }
 
 /* Returns the request if it is for this controller. */
@@ -259,12 +234,17 @@ void crmd_proxy_event(crmd_t *c, const char *id, const xmlNode *msg)
 {
     struct proxy_session *session = session_find(c, id);
 
-    if (c->stopped || session == NULL) {
-        return;
-    }
-    if (!session->deferred) {
+    if (!c->stopped && session != NULL) {
         send_payload(c, session->node, id, "event", NULL, msg);
-    } else if (session->last_id) {
+    }
+}
+
+/* A client waits for one response at a time. The attribute manager also sends some that nobody asked for. */
+void crmd_proxy_response(crmd_t *c, const char *id, const xmlNode *msg)
+{
+    struct proxy_session *session = session_find(c, id);
+
+    if (!c->stopped && session != NULL && session->last_id != NULL) {
         send_payload(c, session->node, id, "response", session->last_id, msg);
         replace_text(&session->last_id, NULL);
     }

@@ -11,12 +11,16 @@ void act_pe_start(struct crmd *c, const struct fsa_entry *entry)
         return;
     }
     crmd_set_flag(c, F_PE_REQUIRED);
-    if (c->ops.sched_connect(c->arg) == 0) {
+
+    int rc = c->ops.sched_connect(c->arg);
+    bool is_only_slow = rc == -ETIME;
+
+    if (rc == 0) {
         crmd_set_flag(c, F_PE_CONNECTED);
         c->te->sched_missing_since = 0;
         return;
     }
-    if (c->te->sched_missing_since == 0) {
+    if (c->te->sched_missing_since == 0 || is_only_slow) {
         c->te->sched_missing_since = c->ops.mono_ms(c->arg);
     }
     if (c->ops.mono_ms(c->arg) - c->te->sched_missing_since < MAX_SCHEDULER_ABSENCE_MS) {

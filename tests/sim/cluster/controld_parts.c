@@ -553,7 +553,7 @@ static int on_proxy_open(void *arg, const char *session, const char *channel)
     return -ENOTCONN;
 }
 
-static int on_proxy_send(void *arg, const char *session, const xmlNode *msg, uint32_t flags, xmlNode **reply)
+static int on_proxy_send(void *arg, const char *session, const xmlNode *msg, bool wants_response)
 {
     return -ENOTCONN;
 }

@@ -21,7 +21,7 @@
 #include "pacemaker/common/xml/xml.h"
 
 #define FLOOD 700u
-#define PATIENCE_MS 600000 /* under valgrind on a busy machine a call takes longer than the default */
+#define PATIENCE_MS 600000
 
 static char service[64];
 static GMainLoop *loop;
@@ -171,7 +171,7 @@ static ipc_conn_t *connect_as_root(const ipc_conn_ops_t *ops, int *rc)
 
 static ipc_conn_t *open_conn(void)
 {
-    static const ipc_conn_ops_t ops = {event, lost};
+    static const ipc_conn_ops_t ops = {.event = event, .closed = lost};
     int rc = 0;
     ipc_conn_t *conn = connect_as_root(&ops, &rc);
 
@@ -247,7 +247,7 @@ static void large_event(ipc_conn_t *conn, xmlNode *msg, void *arg)
 /* Requests, responses and events that no buffer holds. */
 static void test_larger_than_the_buffer(void **state)
 {
-    static const ipc_conn_ops_t ops = {large_event, lost};
+    static const ipc_conn_ops_t ops = {.event = large_event, .closed = lost};
     int rc = 0;
     ipc_conn_t *conn = connect_as_root(&ops, &rc);
     XML_AUTO xmlNode *msg = xml_new("large"), *swell = xml_parse("<x swell='3000000'/>", NULL);
@@ -297,7 +297,7 @@ static void pause_server(void)
 
 static void test_busy_server(void **state)
 {
-    static const ipc_conn_ops_t ops = {large_event, lost};
+    static const ipc_conn_ops_t ops = {.event = large_event, .closed = lost};
     int rc = 0;
     ipc_conn_t *conn = connect_as_root(&ops, &rc);
     XML_AUTO xmlNode *msg = xml_parse("<large silent='true'/>", NULL);

@@ -47,7 +47,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 def own_name() -> Optional[str]:
     """What the cluster calls this node. None: it does not run here."""
-    ran = system.run("crm_node", "--name", timeout=20)
+    ran = system.run("crm_node", "--name", timeout=None)
     return ran.out.strip() or None if ran.status == 0 else None
 
 

@@ -69,7 +69,7 @@ def corosync_findings(ran: system.Ran) -> list[Finding]:
 # ---- the CIB ----
 
 def live_cib() -> Optional[str]:
-    ran = system.run("cibadmin", "--query", timeout=120)
+    ran = system.run("cibadmin", "--query", timeout=None)
     return ran.out if ran.status == 0 and ran.out.startswith("<cib") else None
 
 

@@ -493,15 +493,12 @@ static void op_proxy_close(void *arg, const char *session)
 {
 }
 
-static int op_proxy_send(void *arg, const char *session, const xmlNode *msg, uint32_t flags, xmlNode **reply)
+static int op_proxy_send(void *arg, const char *session, const xmlNode *msg, bool wants_response)
 {
     struct vnode *node = arg;
 
     g_string_append_printf(node->vc->story, "%s relays %s for %s\n", node->name, xml_get(msg, "task"),
                            xml_get(msg, "attr_host"));
-    if (reply) {
-        *reply = xml_new("ack");
-    }
     return 0;
 }
 

@@ -177,6 +177,11 @@ static int op_alert(void *arg, const char *id, const char *path, unsigned timeou
     return 0;
 }
 
+static int op_sched_connect(void *arg)
+{
+    return solo.scheduler_rc;
+}
+
 static int op_sched_send(void *arg, const xmlNode *msg)
 {
     xmlNode *effect = xml_add(solo.effects, "pe_calc");
@@ -268,7 +273,7 @@ static const struct crmd_ops ops = {
     .exec_connect = op_ok,
     .exec_disconnect = op_nothing,
     .exec_alert = op_alert,
-    .sched_connect = op_ok,
+    .sched_connect = op_sched_connect,
     .sched_disconnect = op_nothing,
     .sched_send = op_sched_send,
     .fencer_connect = op_fencer_connect,

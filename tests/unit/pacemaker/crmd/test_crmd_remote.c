@@ -109,12 +109,16 @@ static void its_client_waits_for_a_sync_point(vcluster_t *vc)
                       "attr_name='a' attr_sync_point='cluster'/></lrmd_ipc_msg></lrmd_ipc_proxy>");
     story_is(vc, "node1 relays update for far\n");
     crmd_proxy_event(vc_core(vc, 1), "s0", ack);
-    crmd_proxy_event(vc_core(vc, 1), "s0", ack);
+    story_is(vc, "node1 tells far: event\n");
+    crmd_proxy_response(vc_core(vc, 1), "s0", ack);
+    crmd_proxy_response(vc_core(vc, 1), "s0", ack);
     story_is(vc, "node1 tells far: response\n");
 }
 
 static void its_clients_are_served(vcluster_t *vc)
 {
+    XML_AUTO xmlNode *ack = xml_new("ack");
+
     vc_remote_message(vc, 1, "far",
                       "<lrmd_ipc_proxy lrmd_ipc_op='new' lrmd_ipc_server='attrd' lrmd_ipc_session='s1'/>");
     vc_remote_message(
@@ -122,6 +126,7 @@ static void its_clients_are_served(vcluster_t *vc)
         "<lrmd_ipc_proxy lrmd_ipc_op='request' lrmd_ipc_session='s1' lrmd_ipc_user='u' "
         "lrmd_ipc_msg_id='7' lrmd_ipc_msg_flags='512'><lrmd_ipc_msg><x task='update' attr_name='a'/>"
         "</lrmd_ipc_msg></lrmd_ipc_proxy>");
+    crmd_proxy_response(vc_core(vc, 1), "s1", ack);
     vc_remote_message(vc, 1, "far",
                       "<lrmd_ipc_proxy lrmd_ipc_op='new' lrmd_ipc_server='crmd' lrmd_ipc_session='s2'/>");
     vc_remote_message(

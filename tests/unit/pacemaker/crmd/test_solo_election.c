@@ -304,6 +304,23 @@ static void old_announcements_call_no_election(void **state)
     }
 }
 
+static void the_winner_waits_for_a_slow_scheduler_without_a_limit(void **state)
+{
+    begin_pending();
+    solo.scheduler_rc = -ETIME;
+    hear_vote(2, 0);
+    expire(CRMD_TIMER_ELECTION);
+    for (int minute = 0; minute < 3; minute++) {
+        solo.now_ms += 61000;
+        expire(CRMD_TIMER_WAIT);
+        assert_false(did("join_offer"));
+    }
+    solo.scheduler_rc = 0;
+    expire(CRMD_TIMER_WAIT);
+    complete_join();
+    assert_state("S_IDLE");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -326,6 +343,7 @@ int main(void)
         cmocka_unit_test(a_node_outside_the_ring_is_awaited),
         cmocka_unit_test(a_node_without_a_name_is_awaited),
         cmocka_unit_test(a_node_that_leaves_or_votes_calls_no_election),
+        cmocka_unit_test(the_winner_waits_for_a_slow_scheduler_without_a_limit),
         cmocka_unit_test(old_announcements_call_no_election),
     };
 
