@@ -19,7 +19,6 @@
 #define PROTO_RELOAD_REFUSED "refused"
 #define PROTO_RELOAD_RESOLVING "resolving"
 #define PROTO_RELOAD_UNRESOLVED "unresolved"
-#define PROTO_RELOAD_RESOLVING_MAX_S 20 /* then a name counts as unresolved */
 
 enum proto_cfg_request {
     CFG_REQ_RING_STATUS_GET = 0,

@@ -10,7 +10,6 @@
 #include <string.h>
 
 #define RESOLVING_POLL_MS 100
-#define RESOLVING_MAX_MS (PROTO_RELOAD_RESOLVING_MAX_S * 1000)
 #define SEND_RETRY_MS 10
 
 /* The last reload that was requested. */
@@ -18,7 +17,6 @@ static struct {
     struct proto_source source; /* who requested it */
     bool client_waits;          /* on this node */
     enum cfg_reload_state state;
-    unsigned polls; /* of the name, while resolving */
     engine_timer name_timer;
     engine_timer report_timer;
 } reload;
@@ -115,7 +113,7 @@ static void poll_name(void *data)
         finish(error);
         return;
     }
-    if (error == CS_ERR_TRY_AGAIN && ++reload.polls < RESOLVING_MAX_MS / RESOLVING_POLL_MS) {
+    if (error == CS_ERR_TRY_AGAIN) {
         reload.name_timer = engine_timer_add(RESOLVING_POLL_MS, poll_name, NULL);
         return;
     }
@@ -142,7 +140,6 @@ bool cfg_reload_begin(uint32_t nodeid, uint64_t conn)
     cfg_reload_stop();
     reload.source = (struct proto_source){.nodeid = nodeid, .conn = conn};
     reload.client_waits = nodeid == engine_nodeid();
-    reload.polls = 0;
     publish_asked();
     cs_error_t error = engine_reload(nodeid, &crypto_changed);
 

@@ -18,7 +18,7 @@
 
 #define POLLS_PER_S 20
 #define SILENCE_POLLS (3 * POLLS_PER_S) /* after which a node is taken for one that does not report */
-#define POLLS_MAX ((PROTO_RELOAD_RESOLVING_MAX_S + 10) * POLLS_PER_S)
+#define POLLS_MAX (30 * POLLS_PER_S)    /* ends the report, not the reload */
 
 struct reports {
     size_t count;
@@ -103,7 +103,10 @@ static const char *complaint(const char *state)
     if (strcmp(state, PROTO_RELOAD_DIFFERS) == 0) {
         return "has a corosync.conf that differs from this node's in totem, nodelist or quorum";
     }
-    if (strcmp(state, PROTO_RELOAD_RESOLVING) == 0 || strcmp(state, PROTO_RELOAD_UNRESOLVED) == 0) {
+    if (strcmp(state, PROTO_RELOAD_RESOLVING) == 0) {
+        return "still waits for a name server, and follows if the name resolves";
+    }
+    if (strcmp(state, PROTO_RELOAD_UNRESOLVED) == 0) {
         return "cannot resolve a host name, which its log names; reload again when the name resolves";
     }
     return NULL;

@@ -299,7 +299,7 @@ static void each_node_reports_its_reload(void **state)
     mock_disconnect(admin);
 }
 
-static void a_client_waits_for_a_name_but_not_for_ever(void **state)
+static void a_client_waits_for_a_name_as_long_as_the_resolver(void **state)
 {
     struct ipc_conn *admin = mock_connect(&cfg_service);
 
@@ -307,10 +307,12 @@ static void a_client_waits_for_a_name_but_not_for_ever(void **state)
     bare_request(admin, CFG_REQ_RELOAD_CONFIG);
     mock_deliver();
     expect_reload_state("runtime.reload.1", "resolving");
-    for (unsigned ms = 0; ms < 20000; ms += 100) {
+    for (unsigned ms = 0; ms < 150000; ms += 100) {
         assert_int_equal(mock_answers(admin)->responses, 0);
         mock_timers_fire_within(100);
     }
+    mock_calls()->reload_result = CS_ERR_NAME_NOT_FOUND;
+    mock_timers_fire_within(100);
     mock_deliver();
     assert_int_equal(mock_answers(admin)->response_error, CS_ERR_INVALID_PARAM);
     expect_reload_state("runtime.reload.1", "unresolved");
@@ -716,7 +718,7 @@ int main(void)
         cmocka_unit_test(a_shutdown_without_room_is_announced_later),
         cmocka_unit_test(a_reload_is_answered_when_it_is_done),
         cmocka_unit_test(each_node_reports_its_reload),
-        cmocka_unit_test(a_client_waits_for_a_name_but_not_for_ever),
+        cmocka_unit_test(a_client_waits_for_a_name_as_long_as_the_resolver),
         cmocka_unit_test(only_members_can_be_killed),
         cmocka_unit_test(addresses_of_nodes),
         cmocka_unit_test(keys_are_set_and_read),
