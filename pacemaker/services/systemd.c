@@ -24,6 +24,7 @@
 #define LEFT_MS    200u               /* between two looks at processes that outlive their unit */
 #define STEADY_MS  50u                /* see "is a service that was just started here to stay?" */
 #define STEADY_MAX_MS 2000u
+#define ANSWER_MS  25000u             /* for the looks after the time limit; the default of D-Bus */
 
 typedef enum {
     KIND_STATUS, KIND_START, KIND_STOP, KIND_RESTART, KIND_UNKNOWN,
@@ -51,6 +52,9 @@ struct systemd_op {
     bool no_process;                  /* active without a process that could end */
     bool doubtful;                    /* it failed right after its last start */
     int64_t active_since;             /* monotonic, us: when a look first found it active; 0 = not yet */
+    int64_t due;                      /* monotonic, us: the time limit */
+    bool overdue;                     /* that has passed */
+    bool last_look;                   /* the next look decides */
     sd_bus_slot *slot;                /* the call in flight */
     GSource *next, *limit;            /* the next try or look; end of the operation's time */
     bool finished;
@@ -63,6 +67,7 @@ static GList *ops;                    /* under way */
 static sd_bus_slot *reload_slot;      /* a reload under way */
 
 static void op_step(systemd_op_t *op);
+static gboolean on_time_limit(gpointer data);
 
 /* ---- names ---- */
 
@@ -152,10 +157,8 @@ static void op_fail(systemd_op_t *op, int rc, int status, const char *reason)
     op_end(op);
 }
 
-static gboolean on_time_limit(gpointer data)
+static void time_out(systemd_op_t *op)
 {
-    systemd_op_t *op = data;
-
     if (op->unreached) {
         op_fail(op, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, "systemd could not be reached in time");
     } else if (op->main_survives) {
@@ -171,7 +174,6 @@ static gboolean on_time_limit(gpointer data)
         op_fail(op, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT,
                 "Investigate reason for timeout, and adjust configured operation timeout if necessary");
     }
-    return G_SOURCE_REMOVE;
 }
 
 /* ---- the begin of an operation ---- */
@@ -206,6 +208,7 @@ static systemd_op_t *op_new(const svc_request_t *request, systemd_done_fn done, 
     op->arg = arg;
     ops = g_list_append(ops, op);
     if (op->timeout_ms != 0) {
+        op->due = g_get_monotonic_time() + (int64_t)op->timeout_ms * 1000;
         start_timer(&op->limit, op->timeout_ms, on_time_limit, op);
     }
     return op;
@@ -225,6 +228,41 @@ static gboolean on_next(gpointer data)
 static void step_after(systemd_op_t *op, unsigned ms)
 {
     start_timer(&op->next, ms, on_next, op);
+}
+
+/* The limit alone says nothing about the unit: the executor, the bus or systemd may have paused while the
+ * unit did its work in time. So the operation goes on until systemd says that the unit is still busy. */
+static gboolean on_time_limit(gpointer data)
+{
+    systemd_op_t *op = data;
+
+    if (op->overdue) {
+        time_out(op);
+        return G_SOURCE_REMOVE;
+    }
+    op->overdue = true;
+    start_timer(&op->limit, ANSWER_MS, on_time_limit, op);
+    if (op->step == STEP_WATCH) {
+        op->slot = sd_bus_slot_unref(op->slot);     /* its answer may be from before the pause */
+        step_after(op, 0);
+    }
+    return G_SOURCE_REMOVE;
+}
+
+/* The unit has not come to rest. A systemd that has paused answers before it has caught up with the unit's
+ * processes, so the last look follows after as long as this answer was late: at once if nothing paused. */
+static void await_unit(systemd_op_t *op, unsigned ms)
+{
+    if (!op->overdue) {
+        step_after(op, ms);
+    } else if (!op->last_look) {
+        int64_t late_ms = (g_get_monotonic_time() - op->due) / 1000;
+
+        op->last_look = true;
+        step_after(op, (unsigned)CLAMP(late_ms, 0, (int64_t)LOOK_MS));
+    } else {
+        time_out(op);
+    }
 }
 
 static void on_news(const char *job)
@@ -610,7 +648,7 @@ static int on_processes(sd_bus_message *reply, void *data, sd_bus_error *ret)
     } else if (left.has_main) {
         op->main_survives = true;
         release(op);
-        step_after(op, LEFT_MS);
+        await_unit(op, LEFT_MS);
     } else {
         if (left.count > 0) {
             log_warn("%s has stopped, but %u of its processes remain, such as %u: see 'systemctl status %s'",
@@ -638,7 +676,7 @@ static void watch_stop(systemd_op_t *op, const unit_t *unit)
     set_unit_state(&op->result, unit->state);
     if (op->result.rc == OCF_OK) {       /* another job took the place of ours */
         op->step = STEP_QUEUE;
-        step_after(op, LOOK_MS);
+        await_unit(op, LOOK_MS);
     } else if (unit->has_cgroup) {
         ask_processes(op);
     } else {
@@ -672,7 +710,7 @@ static int on_unit(sd_bus_message *reply, void *data, sd_bus_error *ret)
             op->step = STEP_ORDER;       /* the cluster began to stop in the same moment? */
         }
         op->waiting = strcmp(unit.state, "active") == 0;
-        step_after(op, op->step == STEP_ORDER ? 0 : LOOK_MS);
+        await_unit(op, op->step == STEP_ORDER ? 0 : LOOK_MS);
     } else if (op->kind == KIND_STOP) {
         watch_stop(op, &unit);
     } else {

@@ -11,7 +11,7 @@
 #include "pacemaker/services/systemd_settings.h"
 
 #define UNITS_MAX       100000u
-#define PATIENCE_US     10000000u     /* for one answer */
+#define PATIENCE_US     25000000u     /* for one answer; the default of D-Bus */
 
 /* Send a call and wait for its answer; NULL when there is none, and open when nobody answered at all. */
 static sd_bus_message *answer_of(sd_bus_message *call, bool *open)
