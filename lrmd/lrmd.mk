@@ -57,7 +57,7 @@ pacemaker_remoted_LDADD = $(libexecutorcore) $(libstonithclient) $(liblrmdclient
 	$(libcibstore)
 
 TESTS += tests/interop/lrmd/test_executor.sh
-TESTS += tests/interop/lrmd/test_tls.py
+TESTS += tests/interop/lrmd/test_tls.py tests/interop/lrmd/test_overload.py
 
 nodist_systemdsystemunit_DATA += lrmd/pacemaker_remote.service
 EXTRA_DIST += lrmd/pacemaker_remote.service.in

@@ -22,9 +22,7 @@
 #include "pacemaker/common/tls/tls_session.h"
 #include "pacemaker/common/xml/xml.h"
 
-#define CONNECT_TIMEOUT_MS 5000u
-#define LOGIN_TIMEOUT_MS 30000u /* passwords are checked slowly on purpose */
-#define SEND_TIMEOUT_MS 10000u
+#define LOGIN_TIMEOUT_MS 60000u /* also for the handshake: either may have to wait for its turn */
 
 struct end {
     int fd;
@@ -109,7 +107,7 @@ static int open_address(const struct addrinfo *address)
     }
     if (connect(fd, address->ai_addr, address->ai_addrlen) < 0 && errno != EINPROGRESS) {
         error = errno;
-    } else if (wait_for(fd, POLLOUT, limit_in(CONNECT_TIMEOUT_MS)) != 0) {
+    } else if (wait_for(fd, POLLOUT, G_MAXINT64) != 0) { /* the kernel has a limit */
         error = ETIMEDOUT;
     } else if (getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size) < 0) {
         error = errno;
@@ -142,7 +140,7 @@ static int open_socket(const struct target *t)
 
 static int start_tls(struct end *end, const struct target *t)
 {
-    gint64 limit = limit_in(CONNECT_TIMEOUT_MS);
+    gint64 limit = limit_in(LOGIN_TIMEOUT_MS);
     gnutls_session_t session = NULL;
     g_autofree char *reason = NULL;
     int rc = tls_session_new(TLS_CIB_CLIENT, end->fd, t->user, &session, &reason);
@@ -198,9 +196,13 @@ static int login(struct end *end, const struct target *t, char **token)
     xml_set(request, "user", t->user);
     xml_set(request, "password", t->password);
     xml_set(request, "hidden", "password");
-    rc = remote_stream_send(&end->stream, request, SEND_TIMEOUT_MS);
+    rc = remote_stream_send(&end->stream, request);
     if (rc == 0) {
         answer = receive(end, limit_in(LOGIN_TIMEOUT_MS), &rc);
+    }
+    if (rc == -ETIME) {
+        fprintf(stderr, "%s did not answer the login of %s in time\n", t->server, t->user);
+        return rc;
     }
     if (answer == NULL || g_strcmp0(xml_get(answer, "cib_op"), "register") != 0) {
         const char *refusal = remote_stream_refusal(&end->stream);
@@ -244,7 +246,7 @@ static int introduce(cib_t *cib)
     xml_set(request, "cib_op", "register");
     xml_set(request, "cib_async_id", cib->token);
     xml_set(request, "cib_clientname", cib->name);
-    return remote_stream_send(&cib->remote->command.stream, request, SEND_TIMEOUT_MS);
+    return remote_stream_send(&cib->remote->command.stream, request);
 }
 
 static void warn_of_certificate(void)
@@ -311,11 +313,12 @@ void remote_disconnect(cib_t *cib)
 int remote_call(cib_t *cib, const struct cib_call_args *args, xmlNode **output)
 {
     int call_id = cib_next_call(cib), rc;
-    gint64 limit = limit_in(MIN(args->timeout, 2000000u) * 1000);
     XML_AUTO xmlNode *request = cib_request_new(cib, call_id, args);
     struct end *end = &cib->remote->command;
 
-    rc = remote_stream_send(&end->stream, request, SEND_TIMEOUT_MS);
+    rc = remote_stream_send(&end->stream, request);
+    gint64 limit = limit_in(MIN(args->timeout, 2000000u) * 1000);
+
     while (rc == 0 && (args->options & CIB_OPT_DISCARD_REPLY) == 0) {
         XML_AUTO xmlNode *reply = receive(end, limit, &rc);
         long long id = -1, result = -EPROTO;
@@ -336,7 +339,7 @@ int remote_send(cib_t *cib, const struct cib_call_args *args, int call_id)
 {
     XML_AUTO xmlNode *request = cib_request_new(cib, call_id, args);
 
-    return remote_stream_send(&cib->remote->callback.stream, request, SEND_TIMEOUT_MS);
+    return remote_stream_send(&cib->remote->callback.stream, request);
 }
 
 int remote_set_notify(cib_t *cib, const char *event, bool on)
@@ -350,7 +353,7 @@ int remote_set_notify(cib_t *cib, const char *event, bool on)
     xml_set(request, "cib_op", "cib_notify");
     xml_set(request, "cib_notify_type", event);
     xml_set_int(request, "cib_notify_activate", on ? 1 : 0);
-    return remote_stream_send(&cib->remote->callback.stream, request, SEND_TIMEOUT_MS);
+    return remote_stream_send(&cib->remote->callback.stream, request);
 }
 
 /* ---- events ---- */

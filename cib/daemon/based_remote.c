@@ -7,6 +7,7 @@
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -18,9 +19,8 @@
 #include "pacemaker/common/tls/tls_session.h"
 #include "pacemaker/common/xml/xml.h"
 
-#define BACKLOG 10
-#define CLIENTS_MAX 64u   /* each program has two connections */
-#define STRANGERS_MAX 16u /* of them not yet logged in */
+#define DESCRIPTORS_WANTED 65536u
+#define STRANGERS_MAX 16u /* connections that have not logged in; more wait to be accepted */
 #define LOGIN_TIMEOUT_S 10u
 #define LOGIN_BYTES_MAX (16u * 1024)
 #define QUEUE_BYTES_MAX (128u * 1024 * 1024) /* for a client that does not read */
@@ -43,6 +43,9 @@ static struct {
     guint source;
 } listeners[2] = {{.fd = -1, .tls = true}, {.fd = -1}};
 static GList *clients;
+static unsigned clients_max;
+
+static void accept_while_room(void);
 
 /* ---- the end ---- */
 
@@ -64,11 +67,13 @@ static void drop(struct remote *r)
         login_cancel(r->login);
     }
     remote_stream_clear(&r->stream);
+    shutdown(r->fd, SHUT_WR); /* the checks of other logins have inherited the socket */
     close(r->fd);
     g_free(r->id);
     g_free(r->name);
     g_free(r->user);
     g_free(r);
+    accept_while_room();
 }
 
 static gboolean too_slow(gpointer data)
@@ -135,7 +140,6 @@ static void logged_in(bool accepted, void *arg)
         drop(r);
         return;
     }
-    remove_source(&r->timer);
     uuid_text(id);
     r->id = g_strdup(id);
     r->name = g_strdup(id);
@@ -145,6 +149,7 @@ static void logged_in(bool accepted, void *arg)
     xml_set(answer, "cib_op", "register");
     xml_set(answer, "cib_clientid", r->id);
     send_message(r, answer);
+    accept_while_room();
 }
 
 /* False: it is no login, or not one that can be tried. */
@@ -158,6 +163,7 @@ static bool begin_login(struct remote *r, const xmlNode *message)
         log_warn("Refusing a remote client that does not begin with its name and password");
         return false;
     }
+    remove_source(&r->timer); /* the client has done its part */
     r->phase = PHASE_CHECK;
     r->user = g_strdup(user);
     r->login = login_start(user, password, logged_in, r);
@@ -280,7 +286,7 @@ static bool room_for_more(void)
     for (GList *item = clients; item != NULL; item = item->next) {
         strangers += ((struct remote *)item->data)->phase != PHASE_READY;
     }
-    return strangers < STRANGERS_MAX && g_list_length(clients) < CLIENTS_MAX;
+    return strangers < STRANGERS_MAX && g_list_length(clients) < clients_max;
 }
 
 static gboolean on_connection(gint fd, GIOCondition condition, gpointer data)
@@ -295,8 +301,8 @@ static gboolean on_connection(gint fd, GIOCondition condition, gpointer data)
     if (client < 0) {
         return G_SOURCE_CONTINUE;
     }
-    if (based.stopping || !room_for_more()) {
-        log_warn("Refusing a remote client: %u are connected", g_list_length(clients));
+    if (based.stopping) {
+        log_warn("Refusing a remote client: shutting down");
         close(client);
         return G_SOURCE_CONTINUE;
     }
@@ -319,7 +325,35 @@ static gboolean on_connection(gint fd, GIOCondition condition, gpointer data)
     clients = g_list_prepend(clients, r);
     restart_timer(r);
     r->input = g_unix_fd_add(client, G_IO_IN | G_IO_HUP | G_IO_ERR, tls ? on_handshake : on_readable, r);
+    accept_while_room();
     return G_SOURCE_CONTINUE;
+}
+
+static void accept_while_room(void)
+{
+    bool has_room = room_for_more();
+
+    for (size_t i = 0; i < G_N_ELEMENTS(listeners); i++) {
+        if (!has_room) {
+            remove_source(&listeners[i].source);
+        } else if (listeners[i].fd >= 0 && listeners[i].source == 0) {
+            listeners[i].source =
+                g_unix_fd_add(listeners[i].fd, G_IO_IN, on_connection, GINT_TO_POINTER(listeners[i].tls));
+        }
+    }
+}
+
+/* A program keeps its first connection while it waits for its second, so under a small limit a burst of
+ * programs would wait for each other. They get half of the descriptors; returns that number. */
+static unsigned reserve_descriptors(void)
+{
+    struct rlimit limit;
+
+    if (getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur < DESCRIPTORS_WANTED) {
+        limit.rlim_cur = MIN(limit.rlim_max, DESCRIPTORS_WANTED);
+        (void)setrlimit(RLIMIT_NOFILE, &limit);
+    }
+    return (unsigned)getdtablesize() / 2;
 }
 
 static int open_listener(int port)
@@ -335,7 +369,7 @@ static int open_listener(int port)
         return -errno;
     }
     (void)setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one));
-    if (bind(fd, (struct sockaddr *)&address, sizeof(address)) < 0 || listen(fd, BACKLOG) < 0) {
+    if (bind(fd, (struct sockaddr *)&address, sizeof(address)) < 0 || listen(fd, SOMAXCONN) < 0) {
         int rc = -errno;
 
         close(fd);
@@ -370,8 +404,8 @@ void based_remote_start(const xmlNode *cib)
             log_err("Could not listen for remote clients on port %lld: %s", port, strerror(-listeners[i].fd));
             continue;
         }
-        listeners[i].source =
-            g_unix_fd_add(listeners[i].fd, G_IO_IN, on_connection, GINT_TO_POINTER(listeners[i].tls));
+        clients_max = reserve_descriptors();
+        accept_while_room();
         log_info("Listening for remote clients on port %lld (%s)", port, names[i]);
     }
 }

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 
 /* Ask PAM in a process of its own, since it may take seconds. done: whether the user may come in; once, from
- * the main loop. NULL when it cannot be asked now. */
+ * the main loop. A login waits for its turn; the caller bounds their number. NULL: refused at once. */
 typedef struct login login_t;
 login_t *login_start(const char *user, const char *password, void (*done)(bool accepted, void *arg),
                      void *arg);

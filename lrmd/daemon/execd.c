@@ -29,7 +29,6 @@
 
 #define OUTPUT_KEPT 4096u            /* of an output too large for an IPC message, bytes */
 #define ALERT_GRACE_MS 5000u
-#define ALERTS_MAX 1000u             /* alert agents at one time */
 
 static GMainLoop *mainloop;
 static ipc_server_t *ipc;
@@ -217,10 +216,6 @@ static int exec_alert(const xmlNode *request)
         return -EINVAL;
     }
     if (draining) {
-        return 0;
-    }
-    if (alerts_running >= ALERTS_MAX) {
-        log_warn("Not running alert agent %s: %u are running", id, alerts_running);
         return 0;
     }
     if (xml_get_int(data, "lrmd_timeout", &timeout) != 0 || timeout < 0 || timeout > INT32_MAX) {

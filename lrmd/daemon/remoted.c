@@ -28,11 +28,10 @@
 #include "pacemaker/common/xml/xml.h"
 
 #define PROTOCOL_WITH_SCHEMAS "1.2"
-#define BACKLOG 10
 #define HANDSHAKE_TIMEOUT_MS 10000u
-#define SEND_TIMEOUT_MS 5000u
+#define QUEUE_BYTES_MAX ((size_t)4 * REMOTE_MSG_MAX) /* beyond that, the daemon waits for the line */
 #define SHUTDOWN_PATIENCE_MS 20000u
-#define CLIENTS_MAX 100u             /* connections at one time */
+#define CLIENTS_MAX 100u             /* connections at one time; more wait to be accepted */
 
 struct remote_peer {
     char *id;
@@ -42,6 +41,7 @@ struct remote_peer {
     bool ready;                      /* handshake done */
     bool provider;                   /* will proxy IPC */
     guint source, timer;
+    guint output;                    /* waits for room in the socket; 0: nothing is queued */
 };
 
 static int listener = -1;
@@ -49,6 +49,8 @@ static guint listener_source;
 static GList *peers;                 /* remote_peer_t; providers that came last first */
 static bool shutting_down, acknowledged;
 static guint shutdown_timer;
+
+static void accept_while_room(void);
 
 /* ---- one connection ---- */
 
@@ -67,6 +69,7 @@ static void peer_free(remote_peer_t *peer)
     if (peer->timer != 0) {
         g_source_remove(peer->timer);
     }
+    g_clear_handle_id(&peer->output, g_source_remove);
     remote_stream_clear(&peer->stream);
     close(peer->fd);
     g_free(peer->id);
@@ -86,7 +89,36 @@ static void peer_lost(remote_peer_t *peer)
         lrmd_core_drop_all_recurring(execd_core());
     }
     peer_free(peer);
+    accept_while_room();
     finish_shutdown();
+}
+
+/* A broken connection is left to on_readable(), which sees it too. */
+static gboolean on_writable(gint fd, GIOCondition condition, gpointer data)
+{
+    remote_peer_t *peer = data;
+
+    if (remote_stream_flush(&peer->stream) > 0) {
+        return G_SOURCE_CONTINUE;
+    }
+    peer->output = 0;
+    return G_SOURCE_REMOVE;
+}
+
+static int send_or_queue(remote_peer_t *peer, const xmlNode *msg)
+{
+    if (peer->stream.queued > QUEUE_BYTES_MAX) {
+        return remote_stream_send(&peer->stream, msg);
+    }
+    int rc = remote_stream_queue(&peer->stream, msg);
+
+    if (rc == 0 && peer->output == 0) {
+        rc = remote_stream_flush(&peer->stream);
+    }
+    if (rc > 0) {
+        peer->output = g_unix_fd_add(peer->fd, G_IO_OUT, on_writable, peer);
+    }
+    return MIN(rc, 0);
 }
 
 static int peer_send(remote_peer_t *peer, const xmlNode *msg, long long id, const char *type)
@@ -95,7 +127,7 @@ static int peer_send(remote_peer_t *peer, const xmlNode *msg, long long id, cons
 
     xml_set_int(copy, "lrmd_remote_msg_id", id);
     xml_set(copy, "lrmd_remote_msg_type", type);
-    int rc = remote_stream_send(&peer->stream, copy, SEND_TIMEOUT_MS);
+    int rc = send_or_queue(peer, copy);
     if (rc < 0) {
         log_warn("Cannot send to remote client %s: %s", peer->name != NULL ? peer->name : peer->id,
                  pcmk_strerror(rc));
@@ -191,10 +223,8 @@ static gboolean on_connection(gint fd, GIOCondition condition, gpointer data)
     if (client < 0) {
         return G_SOURCE_CONTINUE;
     }
-    if (shutting_down || g_list_length(peers) >= CLIENTS_MAX
-        || tls_session_new(TLS_NODE_SERVER, client, NULL, &session, &reason) < 0) {
-        log_warn("Refusing a connection of the cluster: %s",
-                 reason != NULL ? reason : shutting_down ? "shutting down" : "too many connections");
+    if (shutting_down || tls_session_new(TLS_NODE_SERVER, client, NULL, &session, &reason) < 0) {
+        log_warn("Refusing a connection of the cluster: %s", reason != NULL ? reason : "shutting down");
         close(client);
         return G_SOURCE_CONTINUE;
     }
@@ -211,7 +241,18 @@ static gboolean on_connection(gint fd, GIOCondition condition, gpointer data)
     peers = g_list_prepend(peers, peer);
     peer->timer = g_timeout_add(HANDSHAKE_TIMEOUT_MS, on_handshake_timeout, peer);
     peer->source = g_unix_fd_add(client, G_IO_IN | G_IO_HUP | G_IO_ERR, on_handshake, peer);
+    accept_while_room();
     return G_SOURCE_CONTINUE;
+}
+
+static void accept_while_room(void)
+{
+    if (g_list_length(peers) >= CLIENTS_MAX) {
+        log_warn("%u remote clients are connected: further ones have to wait", CLIENTS_MAX);
+        g_clear_handle_id(&listener_source, g_source_remove);
+    } else if (listener >= 0 && listener_source == 0) {
+        listener_source = g_unix_fd_add(listener, G_IO_IN, on_connection, NULL);
+    }
 }
 
 static int bind_address(const struct addrinfo *address)
@@ -226,7 +267,7 @@ static int bind_address(const struct addrinfo *address)
     if (address->ai_family == AF_INET6) {
         (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &zero, sizeof(zero));
     }
-    if (bind(fd, address->ai_addr, address->ai_addrlen) < 0 || listen(fd, BACKLOG) < 0) {
+    if (bind(fd, address->ai_addr, address->ai_addrlen) < 0 || listen(fd, SOMAXCONN) < 0) {
         int rc = -errno;
         close(fd);
         return rc;
@@ -273,7 +314,7 @@ int execd_remote_start(void)
     if (listener < 0) {
         return listener;
     }
-    listener_source = g_unix_fd_add(listener, G_IO_IN, on_connection, NULL);
+    accept_while_room();
     return remoted_proxy_start();
 }
 

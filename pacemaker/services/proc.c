@@ -93,9 +93,14 @@ void proc_result_clear(proc_result_t *result)
     *result = (proc_result_t){0};
 }
 
-static void capture_init(capture_t *c, int fd, const proc_spec_t *spec)
+static size_t output_max(const proc_spec_t *spec)
 {
-    c->half = (spec->output_max != 0 ? spec->output_max : PROC_OUTPUT_MAX) / 2;
+    return spec->output_max != 0 ? spec->output_max : PROC_OUTPUT_MAX;
+}
+
+static void capture_init(capture_t *c, int fd, size_t max)
+{
+    c->half = max / 2;
     c->head = g_string_new(NULL);
     c->tail = g_string_new(NULL);
     c->fd = fd;
@@ -480,8 +485,8 @@ static int launch(proc_t *p, const proc_spec_t *spec)
         return rc;
     }
     running++;
-    capture_init(&p->out, out_fd, spec);
-    capture_init(&p->err, err_fd, spec);
+    capture_init(&p->out, out_fd, output_max(spec));
+    capture_init(&p->err, err_fd, PROC_ERRORS_MAX);
     p->out.source = g_unix_fd_add(out_fd, G_IO_IN | G_IO_HUP | G_IO_ERR, on_readable, &p->out);
     p->err.source = g_unix_fd_add(err_fd, G_IO_IN | G_IO_HUP | G_IO_ERR, on_readable, &p->err);
     p->child_source = g_child_watch_add(p->pid, on_child_ended, p);
@@ -610,8 +615,8 @@ int proc_run(const proc_spec_t *spec, proc_result_t *result)
     if (rc != 0) {
         return rc;
     }
-    capture_init(&out, out_fd, spec);
-    capture_init(&err, err_fd, spec);
+    capture_init(&out, out_fd, output_max(spec));
+    capture_init(&err, err_fd, PROC_ERRORS_MAX);
     while ((ended = waitpid(pid, &status, WNOHANG)) == 0 || (ended < 0 && errno == EINTR)) {
         wait_for_output(&out, &err);
         if (spec->timeout_ms != 0 && !result->timed_out && g_get_monotonic_time() >= limit) {

@@ -6,9 +6,11 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-/* What is kept of each output stream unless the caller asks for more, bytes; of a longer one, the first and
- * the last halves are kept. */
-#define PROC_OUTPUT_MAX (512u * 1024)
+/* What is kept of stdout unless the caller asks for more, bytes; of a longer output, the first and the
+ * last halves are kept. */
+#define PROC_OUTPUT_MAX (10u * 1024 * 1024)
+/* The same for stderr, which is logged. */
+#define PROC_ERRORS_MAX (512u * 1024)
 /* The longest stdin text, bytes: what a pipe takes at once. */
 #define PROC_INPUT_MAX 65536u
 
@@ -19,7 +21,7 @@ typedef struct {
     char *const *envp;           /* whole environment; NULL: ours */
     const char *input;           /* text for stdin; NULL: stdin is inherited */
     unsigned timeout_ms;         /* 0 = no limit */
-    size_t output_max;           /* bytes kept of each output stream, 0 = PROC_OUTPUT_MAX */
+    size_t output_max;           /* bytes kept of stdout, 0 = PROC_OUTPUT_MAX */
     bool kill_child_only;        /* at the limit kill the process, not its process group */
     bool as_user;                /* run as uid/gid below, without supplementary groups */
     uid_t uid;

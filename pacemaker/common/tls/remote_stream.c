@@ -144,17 +144,15 @@ int remote_stream_queue(remote_stream_t *stream, const xmlNode *msg)
     return 0;
 }
 
-int remote_stream_send(remote_stream_t *stream, const xmlNode *msg, unsigned timeout_ms)
+int remote_stream_send(remote_stream_t *stream, const xmlNode *msg)
 {
-    gint64 limit = g_get_monotonic_time() + (gint64)timeout_ms * 1000;
     int rc = remote_stream_queue(stream, msg);
 
     while (rc == 0 && (rc = remote_stream_flush(stream)) > 0) {
         struct pollfd fd = {.events = POLLOUT};
-        gint64 left = (limit - g_get_monotonic_time()) / 1000;
 
         fd.fd = stream->session != NULL ? gnutls()->transport_get_int(stream->session) : stream->fd;
-        rc = left > 0 && poll(&fd, 1, (int)left) > 0 ? 0 : -ETIMEDOUT;
+        rc = poll(&fd, 1, -1) >= 0 || errno == EINTR ? 0 : -errno;
     }
     return rc;
 }

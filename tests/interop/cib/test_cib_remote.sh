@@ -70,6 +70,19 @@ try() { # ours|theirs, name
     done
 }
 
+# burst PORT: more programs at once than the daemon checks or accepts at a time
+burst() {
+    local pid pids=() failed=0
+    for _ in {1..70}; do
+        remote "$1" ours cibadmin -l -Q &
+        pids+=($!)
+    done
+    for pid in "${pids[@]}"; do
+        wait "$pid" || failed=1
+    done
+    return $failed
+}
+
 start ours
 result "our daemon listens on both ports"
 try ours "our client with our daemon"
@@ -98,6 +111,14 @@ if [ -n "$debian12" ]; then
 fi
 stop
 result "the daemon ends as it should"
+printf 'auth required pam_exec.so /bin/sleep 0.05\nauth required pam_permit.so\n' >/etc/pam.d/slow
+echo 'account required pam_permit.so' >>/etc/pam.d/slow
+CIB_pam_service=slow start ours
+for port in 5560 5561; do
+    burst $port
+    result "the logins of a burst on port $port wait for their turn"
+done
+stop
 if [ -n "$debian12" ]; then
     start theirs
     result "Debian's daemon listens on both ports"
