@@ -34,7 +34,7 @@ int core_cib_call_full(struct crmd *c, struct crmd_cib_call *call, core_cib_done
     c->next_call = c->next_call == INT32_MAX ? 1 : c->next_call + 1;
     call->id = c->next_call;
     call->want_reply = done != NULL;
-    call->timeout_s = call_timeout(c);
+    call->timeout_s = MAX(call->timeout_s, call_timeout(c));
     if (done) {
         struct cib_pending *pending = g_new0(struct cib_pending, 1);
 

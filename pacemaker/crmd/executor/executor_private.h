@@ -144,14 +144,17 @@ struct lrm_waiting {
     char *node;   /* NULL = local */
     xmlNode *msg; /* the request */
     struct lrmd_rsc_info info;
-    long long since_ms; /* monotonic */
-    bool behind;        /* a probe that waits only for other operations of its resource */
+    long long record_due_ms; /* monotonic; if it waits for the CIB */
+    bool behind;             /* it waits only for other operations of its resource */
 };
 void lrm_waiting_free(void *waiting);
 /* An operation that is not begun before what is asked for with the cookie is answered. */
 unsigned lrm_put_off(struct crmd *c, const struct exec_node *node, const xmlNode *msg,
                      const struct lrmd_rsc_info *info);
-/* True if that is a probe, and has been put off until the earlier operations of its resource have begun. */
+/* Records the operation as pending, and puts it off until the CIB has answered. */
+void lrm_record_first(struct crmd *c, struct exec_node *node, const xmlNode *msg,
+                      const struct lrmd_rsc_info *info, const lrmd_event_t *event);
+/* True if that is a probe, stop or demotion, and waits for earlier operations of its resource to begin. */
 bool lrm_put_behind(struct crmd *c, const struct exec_node *node, const xmlNode *msg,
                     const struct lrmd_rsc_info *info);
 void lrm_recorded(struct crmd *c, unsigned cookie, bool recorded); /* the answer to history_write_first() */
@@ -185,7 +188,7 @@ void history_write(struct crmd *c, struct exec_node *node, const struct lrmd_rsc
                    const lrmd_event_t *event, long long lock_time);
 /* The operation with that cookie waits for it. */
 void history_write_first(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
-                         const lrmd_event_t *event, unsigned cookie);
+                         const lrmd_event_t *event, unsigned cookie, unsigned timeout_s);
 void history_erase(struct crmd *c, const char *node, const char *rsc_id);
 
 /* ---- former.c ---- */

@@ -733,7 +733,7 @@ void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, con
 
         lrm_count_witnesses(c, later);
         event.run_time = event.rcchange_time = c->ops.wall(c->arg);
-        history_write_first(c, node, info, &event, lrm_put_off(c, node, later, info));
+        lrm_record_first(c, node, later, info, &event);
     } else {
         if (event.interval_ms == 0 && !same_text(op, "monitor") && !same_text(op, "notify")
             && !(same_text(op, "migrate_to") && remote_agent(info))) {

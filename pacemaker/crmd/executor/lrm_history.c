@@ -382,7 +382,7 @@ static void add_lock(xmlNode *resource, const lrmd_event_t *event, long long loc
 }
 
 static void write_entry(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
-                        const lrmd_event_t *event, long long lock_time, unsigned cookie)
+                        const lrmd_event_t *event, long long lock_time, unsigned cookie, unsigned timeout_s)
 {
     xmlNode *status XML_AUTO = xml_new("status");
     xmlNode *resources = lrm_skeleton(c, xml_add(status, "node_state"), node->name, __func__);
@@ -397,21 +397,23 @@ static void write_entry(struct crmd *c, struct exec_node *node, const struct lrm
     }
     history_add_op(c, resource, info, event, "do_update_resource");
     lrm_late_note(c, node, info, event, lock_time);
-    c->lrm->last_history_call =
-        core_cib_call(c, "cib_modify", "status", status, options | CIB_CAN_CREATE, write_done,
-                      GUINT_TO_POINTER(cookie), NULL);
+
+    struct crmd_cib_call call = {.op = "cib_modify", .section = "status", .data = status,
+                                 .options = options | CIB_CAN_CREATE, .timeout_s = timeout_s};
+
+    c->lrm->last_history_call = core_cib_call_full(c, &call, write_done, GUINT_TO_POINTER(cookie), NULL);
 }
 
 void history_write(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
                    const lrmd_event_t *event, long long lock_time)
 {
-    write_entry(c, node, info, event, lock_time, 0);
+    write_entry(c, node, info, event, lock_time, 0, 0);
 }
 
 void history_write_first(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
-                         const lrmd_event_t *event, unsigned cookie)
+                         const lrmd_event_t *event, unsigned cookie, unsigned timeout_s)
 {
-    write_entry(c, node, info, event, 0, cookie);
+    write_entry(c, node, info, event, 0, cookie, timeout_s);
 }
 
 int history_unanswered_call(const struct crmd *c)

@@ -2,9 +2,6 @@
  * not know of them and must (see must_be_known()). */
 #include "pacemaker/crmd/executor/executor_private.h"
 
-/* The DC waits longer than that for any result. One that it no longer waits for must not begin. */
-#define RECORD_LIMIT_MS 20000
-
 void lrm_waiting_free(void *data)
 {
     struct lrm_waiting *waiting = data;
@@ -20,14 +17,25 @@ unsigned lrm_put_off(struct crmd *c, const struct exec_node *node, const xmlNode
 {
     struct lrm_waiting *waiting = g_new(struct lrm_waiting, 1);
 
-    *waiting = (struct lrm_waiting){g_strdup(node->name), xml_copy(msg), lrmd_rsc_info_copy(info),
-                                    c->ops.mono_ms(c->arg), false};
+    *waiting = (struct lrm_waiting){g_strdup(node->name), xml_copy(msg), lrmd_rsc_info_copy(info), 0, false};
     c->lrm->next_cookie++;
     g_hash_table_insert(c->lrm->waiting, GUINT_TO_POINTER(c->lrm->next_cookie), waiting);
     return c->lrm->next_cookie;
 }
 
-/* The cookie of the oldest operation of that resource that is, or is not, a probe behind others. 0: none. */
+/* The record may take as long as the DC waits for the result. After that the operation must not begin. */
+void lrm_record_first(struct crmd *c, struct exec_node *node, const xmlNode *msg,
+                      const struct lrmd_rsc_info *info, const lrmd_event_t *event)
+{
+    long long limit_ms = (long long)event->timeout_ms + option_ms(c, "cluster-delay");
+    unsigned cookie = lrm_put_off(c, node, msg, info);
+    struct lrm_waiting *waiting = g_hash_table_lookup(c->lrm->waiting, GUINT_TO_POINTER(cookie));
+
+    waiting->record_due_ms = c->ops.mono_ms(c->arg) + limit_ms;
+    history_write_first(c, node, info, event, cookie, (unsigned)(MIN(limit_ms, INT32_MAX) / 1000) + 1);
+}
+
+/* The cookie of the oldest operation of that resource that is, or is not, behind others. 0: none. */
 static unsigned oldest(const struct crmd *c, const char *node, const char *rsc_id, bool behind)
 {
     GHashTableIter iter;
@@ -46,15 +54,18 @@ static unsigned oldest(const struct crmd *c, const char *node, const char *rsc_i
     return found;
 }
 
-/* A probe that overtook a start would report "not running", and release the claim of that start. */
+/* A probe that overtook a start would report "not running", and release the claim of that start. A stop
+ * or demotion comes when the DC has given up, and would be undone by the operation that it overtook. */
 bool lrm_put_behind(struct crmd *c, const struct exec_node *node, const xmlNode *msg,
                     const struct lrmd_rsc_info *info)
 {
     const xmlNode *data = message_data(msg);
-    bool probe = same_text(xml_get(data, "operation"), "monitor") &&
-                 xml_int_or(xml_first(data, "attributes"), "CRM_meta_interval", 0) == 0;
+    const char *op = xml_get(data, "operation");
+    bool undoes = same_text(op, "stop") || same_text(op, "demote");
+    bool probe =
+        same_text(op, "monitor") && xml_int_or(xml_first(data, "attributes"), "CRM_meta_interval", 0) == 0;
 
-    if (!probe || oldest(c, node->name, info->id, false) == 0) {
+    if (!(probe || undoes) || oldest(c, node->name, info->id, false) == 0) {
         return false;
     }
     unsigned cookie = lrm_put_off(c, node, msg, info);
@@ -95,17 +106,17 @@ static void go_on(struct crmd *c, const struct lrm_waiting *waiting, bool known)
     }
 }
 
-/* Frees an operation that waits no more, and begins the probes behind it. */
+/* Frees an operation that waits no more, and begins those behind it. */
 static void end_wait(struct crmd *c, struct lrm_waiting *ended)
 {
     unsigned cookie;
 
     while (oldest(c, ended->node, ended->info.id, false) == 0 &&
            (cookie = oldest(c, ended->node, ended->info.id, true)) != 0) {
-        struct lrm_waiting *probe = take(c, cookie);
+        struct lrm_waiting *next = take(c, cookie);
 
-        go_on(c, probe, false);
-        lrm_waiting_free(probe);
+        go_on(c, next, false);
+        lrm_waiting_free(next);
     }
     lrm_waiting_free(ended);
 }
@@ -135,7 +146,7 @@ void lrm_recorded(struct crmd *c, unsigned cookie, bool recorded)
     if (waiting == NULL) {
         return;
     }
-    if (node && (!recorded || c->ops.mono_ms(c->arg) - waiting->since_ms > RECORD_LIMIT_MS)) {
+    if (node && (!recorded || c->ops.mono_ms(c->arg) > waiting->record_due_ms)) {
         lrm_fake_result(c, node, waiting->msg, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT,
                         "The CIB did not record in time that it begins");
     } else {

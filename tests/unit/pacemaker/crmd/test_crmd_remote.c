@@ -583,7 +583,8 @@ static void nothing_begins_behind_it_before_the_cib_knows(void **state)
     char *starting = action_behind_it("node2", "start", 0, "");
 
     (void)state;
-    for (unsigned seconds = 10; seconds <= 30; seconds += 20) {
+    /* the DC waits for the timeout of 20 s and the cluster-delay of 60 s */
+    for (unsigned seconds = 75; seconds <= 85; seconds += 10) {
         vc_slow_cib(vc, 2, seconds * 1000);
         vc_next_graph(vc, starting);
         poke(vc, 1);
@@ -591,11 +592,34 @@ static void nothing_begins_behind_it_before_the_cib_knows(void **state)
         vc_run(vc, (seconds - 1) * 1000);
         assert_false(tells(vc, "Result of start operation for db"));
         vc_run(vc, 4000);
-        assert_true(tells(vc, seconds < 20 ? "Result of start operation for db on far: ok"
+        assert_true(tells(vc, seconds < 80 ? "Result of start operation for db on far: ok"
                                            : "The CIB did not record in time that it begins"));
         vc_run(vc, seconds * 1000);
     }
     free(starting);
+    vc_free(vc);
+}
+
+static void a_stop_does_not_overtake_a_start_that_waits_for_the_cib(void **state)
+{
+    vcluster_t *vc = connected_by_node2();
+    g_autofree char *starting = action_behind_it("node2", "start", 0, "CRM_meta_op_no_wait='true'");
+    g_autofree char *stopping = action_behind_it("node2", "stop", 0, "");
+
+    (void)state;
+    vc_slow_cib(vc, 2, 15000);
+    vc_next_graph(vc, starting);
+    poke(vc, 1);
+    vc_forget(vc);
+    vc_run(vc, 2000);
+    vc_next_graph(vc, stopping);
+    poke(vc, 1);
+    vc_run(vc, 20000);
+
+    g_autofree char *story = vc_story(vc);
+    const char *start = strstr(story, "Result of start operation for db");
+
+    assert_true(start != NULL && strstr(start, "Result of stop operation for db") != NULL);
     vc_free(vc);
 }
 
@@ -994,6 +1018,7 @@ int main(void)
         cmocka_unit_test(a_node_restarts_while_its_connection_moves),
         cmocka_unit_test(who_had_the_connection_does_not_record_what_begins),
         cmocka_unit_test(nothing_begins_behind_it_before_the_cib_knows),
+        cmocka_unit_test(a_stop_does_not_overtake_a_start_that_waits_for_the_cib),
         cmocka_unit_test(a_move_to_another_part_is_looked_for),
         cmocka_unit_test(attributes_outlive_a_connection),
         cmocka_unit_test(a_refused_certificate_is_the_exit_reason),
