@@ -30,7 +30,7 @@ script_tests() {
 # modes SEEDS: so many in each mode of the cluster simulator. The seeds are always the same.
 modes() {
     printf "tests/sim/cluster/cluster-sim --seed 1000 --seeds $1 %s\n" \
-        "" --rough --dense "--slow 20" "--guests 60" --watchdog --disks --fencing --rehearsals \
+        "" --rough --dense "--slow 20" "--guests 60" --watchdog --disks --fencing --pauses --rehearsals \
         "--rehearsals --fencing"
 }
 

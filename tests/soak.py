@@ -19,7 +19,7 @@ SIMULATORS = {
     "rings": ("totem/totem-sim", 200, [""]),
     "clusters": ("cluster/cluster-sim", 10,
                  ["", "--rough", "--dense", "--disks", "--watchdog", "--slow 20", "--guests 60",
-                  "--fencing", "--rehearsals", "--rehearsals --fencing"]),
+                  "--fencing", "--pauses", "--rehearsals", "--rehearsals --fencing"]),
 }
 # the faults of tests/sim/README.md, "Known and not fixed", by the check that finds them
 KNOWN = {

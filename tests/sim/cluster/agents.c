@@ -400,6 +400,7 @@ struct agent *agent_start(struct host *h, const char *rsc, const char *type, con
         fail_to_execute(a);
     }
     a->task = task_after(h->cluster, h, &h->boot, us, end, h, a, g_free);
+    task_needs(a->task, daemon_of(h, EXECD));
     return a;
 }
 

@@ -230,6 +230,13 @@ void attrd_cib_notify(struct daemon *d, const char *type, const xmlNode *message
     }
 }
 
+static void take_request(void *owner, void *data)
+{
+    XML_AUTO xmlNode *reply = NULL;
+
+    attrd_call(((struct daemon *)owner)->host, xml_copy(data), &reply);
+}
+
 int attrd_call(struct host *h, xmlNode *request, xmlNode **reply)
 {
     struct attrd_answer answer = {.kind = ATTRD_ANSWER_NONE};
@@ -238,6 +245,10 @@ int attrd_call(struct host *h, xmlNode *request, xmlNode **reply)
     if (!d->serving || d->ending) {
         xml_free(request);
         return -ENOTCONN;
+    }
+    if (h->cluster->plan.only_pauses && reply == NULL) {    /* it is queued, and the caller goes on */
+        daemon_post(d, TOOL, take_request, request, (GDestroyNotify)xml_free);
+        return 0;
     }
     h->cluster->speaker = d;
     attrd_request(h->attrd->core, request, &answer);

@@ -42,6 +42,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/invariants.c \
 	tests/sim/cluster/main.c \
 	tests/sim/cluster/memory.c tests/sim/cluster/memory.h \
+	tests/sim/cluster/pauses.c tests/sim/cluster/pauses.h \
 	tests/sim/cluster/power.c \
 	tests/sim/cluster/rehearsals.c \
 	tests/sim/cluster/answers.c \

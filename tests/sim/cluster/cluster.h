@@ -15,7 +15,7 @@
  *   config.c       the cluster's configuration, from the seed
  *   admin.c        a simulated administrator;  shapes.c: who renames, groups and clones a resource
  *   by_hand.c      an administrator who stops, starts and moves services without the cluster
- *   faults.c       what goes wrong
+ *   faults.c       what goes wrong;  pauses.c: a run in which things are only slow
  *   invariants.c   what must hold;  graphs.c: of what the scheduler decides;  changes.c: of the CIB's changes
  *   claims.c       what must hold of claims;  caution.c: of what they change in a decision
  *   fence_reports.c  what must hold of a successful fencing;  fence_rehearsals.c: of the tools' forecast
@@ -64,6 +64,8 @@ struct daemon {
     bool ending;                    /* its process ends now: nothing reaches it any more */
     uint32_t life;                  /* grows with every start and end */
     pid_t pid;
+    uint64_t paused_until;          /* 0 = it is not paused */
+    GQueue held;                    /* the tasks that have become due meanwhile */
 
     /* groups.c; the executor and the scheduler are in no group */
     peers_t *peers;
@@ -236,6 +238,7 @@ struct plan {                       /* what a seed or a scenario chose */
     bool counted;                   /* the set of changes exists, so that each change raises the epoch */
     bool admin;
     bool daemon_kills, power, partitions, clocks, pauses, corosync_kills;
+    bool only_pauses;               /* the run is that of pauses.c */
     bool spared[FAULTS];            /* these are never drawn */
 };
 
@@ -267,6 +270,7 @@ struct world {
     uint64_t fencings, starts;
     unsigned adopted;               /* resources that were created for running services */
     uint64_t last_fault_at;         /* of those that come at random */
+    uint64_t next_pause_at;         /* pauses.c: at the earliest; 0 = there has been none */
     uint64_t daemon_events;
     uint64_t points;                /* of a sweep that were tried */
     uint64_t elections;             /* how often a controller lost its DC */
@@ -288,6 +292,8 @@ task_id daemon_task(struct daemon *d, uint64_t us, task_fn run, void *data, GDes
 task_id host_task(struct host *h, uint64_t us, task_fn run, void *data, GDestroyNotify free_data);
 task_id world_task(struct world *c, uint64_t us, task_fn run, void *data, GDestroyNotify free_data);
 void task_cancel(task_id id);               /* 0, or one that ran already: nothing */
+void task_needs(task_id id, struct daemon *d);  /* it also waits while that daemon is paused */
+void daemon_pause(struct daemon *d, uint64_t until);
 void task_run(struct world *c, struct task *task);
 void task_free(struct task *task);
 /* Virtual time that a message of this connection needs; messages of one connection stay in order. */

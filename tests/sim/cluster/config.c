@@ -1,6 +1,7 @@
 /* What a seed chooses: resources, options, how often agents fail; and the configuration that follows. */
 #include "tests/sim/cluster/fencing.h"
 
+#include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/shapes.h"
 
 #define SINGLES_MAX 4u
@@ -362,6 +363,9 @@ xmlNode *config_new(struct world *c)
     add_constraints(c, xml_add(configuration, "constraints"));
     fence_plan_configure(c, configuration);
     add_resources(c, xml_first(configuration, "resources"));
+    if (p->only_pauses) {
+        pauses_configure(configuration);
+    }
     xml_add(cib, "status");
     return cib;
 }

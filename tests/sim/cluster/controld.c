@@ -274,6 +274,7 @@ void controld_stop(struct daemon *d)
     d->peers = NULL;
     g_hash_table_destroy(c->timers);
     g_hash_table_destroy(c->fence_calls);
+    g_queue_clear_full(&c->for_attrd, (GDestroyNotify)xml_free);
     g_free(c);
     d->host->controld = NULL;
 }

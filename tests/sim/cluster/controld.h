@@ -13,6 +13,7 @@ struct controld {
     bool cib, executor, scheduler;  /* connected to them */
     bool fencer, fencer_wanted;
     task_id fencer_retry, attrd_retry;
+    GQueue for_attrd;               /* requests that wait until it is back */
     int fence_call;                 /* number of the last call */
     GHashTable *fence_calls;        /* number -> task_id of its time limit */
 };

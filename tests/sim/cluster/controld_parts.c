@@ -8,6 +8,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/services/agents.h"
 #include "stonithd/client/stonith_client.h"
+#include "tests/sim/cluster/pauses.h"
 
 #define FENCER_RETRY_US (2 * SIM_SECOND)
 #define ATTRD_RETRY_US (500 * SIM_MS)
@@ -136,6 +137,7 @@ static int exec_call(void *arg, const char *node, const char *op, const xmlNode 
         controld_of(arg)->executor ? execd_call(host_of(arg), EXECD_LOCAL_CLIENT, op, data, options) : NULL;
     int rc = answer != NULL ? xml_int_or(answer, "lrmd_rc", -ENOMSG) : -ENOTCONN;
 
+    daemon_pause(arg, daemon_of(host_of(arg), EXECD)->paused_until);    /* it waits for that answer */
     if (reply != NULL) {
         *reply = answer;
         answer = NULL;
@@ -236,6 +238,7 @@ static void metadata_read(void *owner, void *data)
 
 static void on_metadata(void *arg, unsigned cookie, const struct lrmd_rsc_info *info)
 {
+    pauses_strike(arg, 2);          /* an operation is about to begin */
     daemon_task(arg, sim_below(host_of(arg)->cluster->sim, 100 * SIM_MS), metadata_read,
                 GUINT_TO_POINTER(cookie), NULL);
 }
@@ -464,21 +467,30 @@ static void watch_attrd(struct daemon *d)
     }
 }
 
+/* As attrd_queue.c: nothing is dropped, and the order is kept. */
+static int tell_attrd(struct daemon *d, xmlNode *request)
+{
+    struct controld *c = controld_of(d);
+
+    if (c->attrd_retry == 0 && attrd_call(d->host, xml_copy(request), NULL) == 0) {
+        xml_free(request);
+    } else {
+        g_queue_push_tail(&c->for_attrd, request);
+        watch_attrd(d);
+    }
+    return 0;
+}
+
 static int on_attr_update(void *arg, const char *node, bool remote, const struct crmd_attr *attrs, size_t n)
 {
-    int rc = 0;
-
-    for (size_t i = 0; i < n && rc == 0; i++) {
+    for (size_t i = 0; i < n; i++) {
         xmlNode *request = attrd_request_new("update", node, remote);
 
         xml_set(request, "attr_name", attrs[i].name);
         xml_set(request, "attr_value", attrs[i].value);
-        rc = attrd_call(host_of(arg), request, NULL);
+        tell_attrd(arg, request);
     }
-    if (rc < 0) {
-        watch_attrd(arg);
-    }
-    return rc;
+    return 0;
 }
 
 static int on_attr_clear(void *arg, const char *node, bool remote, const char *rsc, const char *op,
@@ -489,17 +501,17 @@ static int on_attr_clear(void *arg, const char *node, bool remote, const char *r
     xml_set(request, "attr_resource", rsc);
     xml_set(request, "attr_clear_operation", op);
     xml_set(request, "attr_clear_interval", interval);
-    return attrd_call(host_of(arg), request, NULL);
+    return tell_attrd(arg, request);
 }
 
 static int on_attr_purge(void *arg, const char *node)
 {
-    return attrd_call(host_of(arg), attrd_request_new("peer-remove", node, false), NULL);
+    return tell_attrd(arg, attrd_request_new("peer-remove", node, false));
 }
 
 static int on_attr_refresh(void *arg)
 {
-    return attrd_call(host_of(arg), attrd_request_new("refresh", NULL, false), NULL);
+    return tell_attrd(arg, attrd_request_new("refresh", NULL, false));
 }
 
 static void try_attrd(void *owner, void *data)
@@ -508,6 +520,9 @@ static void try_attrd(void *owner, void *data)
 
     c->attrd_retry = 0;
     if (daemon_of(host_of(owner), ATTRD)->serving) {
+        for (guint left = c->for_attrd.length; left > 0; left--) {
+            tell_attrd(owner, g_queue_pop_head(&c->for_attrd));
+        }
         crmd_attrd_restarted(c->core);
     } else {
         watch_attrd(owner);

@@ -1,5 +1,6 @@
 /* What goes wrong, at random. */
 #include "tests/sim/cluster/fencing.h"
+#include "tests/sim/cluster/pauses.h"
 
 #define STREAM STREAM_FAULTS
 
@@ -310,6 +311,10 @@ void faults_after_event(struct daemon *d)
 {
     struct world *c = d->host->cluster;
 
+    if (c->plan.only_pauses) {
+        pauses_strike(d, c->plan.meddle);
+        return;
+    }
     if (c->plan.snipe > 0 && draw_below(c, STREAM, c->plan.snipe) == 0) {
         snipe(d);
     }

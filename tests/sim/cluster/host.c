@@ -9,6 +9,7 @@
 
 #define EPOCH 1700000000
 #define COROSYNC_POLL_US (100 * SIM_MS)
+#define CHECK_US (2 * SIM_SECOND)   /* pacemakerd waits so long for an answer */
 #define EXIT_US (2 * SIM_MS)
 
 static const struct {
@@ -221,7 +222,8 @@ static enum check_result on_check(void *arg, unsigned child, pid_t *pid)
         return CHECK_GONE;
     }
     *pid = d->pid;
-    return CHECK_OK;                /* a daemon that only starts up answers soon; none hangs here */
+    /* a daemon that only starts up answers soon */
+    return d->paused_until > d->host->cluster->sim->now + CHECK_US ? CHECK_PID_ONLY : CHECK_OK;
 }
 
 static void terminated(void *owner, void *data)
@@ -317,9 +319,16 @@ static long long on_now(void *arg)
     return host_wall(arg);
 }
 
+/* As under SIGSTOP, for which the launcher has no excuse. */
+static struct activity on_activity(void *arg, unsigned child)
+{
+    return (struct activity){0};
+}
+
 static const launcher_ops_t launcher_ops = {
     .start = on_start, .check = on_check, .kill = on_kill, .cluster_up = on_cluster_up,
     .arm_stop = on_arm_stop, .panic = on_panic, .down = on_down, .now = on_now, .report = recorders_report,
+    .activity = on_activity,
 };
 
 static void tick(void *owner, void *data)
@@ -462,6 +471,9 @@ void host_free(struct host *h)
     gpointer service;
 
     host_power_off(h, "the end");
+    for (unsigned i = 0; i < PARTS; i++) {
+        g_queue_clear_full(&h->daemon[i].held, (GDestroyNotify)task_free);
+    }
     g_hash_table_iter_init(&iter, h->services);
     while (g_hash_table_iter_next(&iter, NULL, &service)) {
         service_free(service);

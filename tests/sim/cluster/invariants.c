@@ -5,6 +5,7 @@
 #include "cib/document/version.h"
 #include "tests/sim/cluster/by_hand.h"
 #include "tests/sim/cluster/claims.h"
+#include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/shapes.h"
 
 #define INQUORATE_LIMIT_US (400 * SIM_SECOND)
@@ -87,6 +88,7 @@ void invariants_service_changed(struct host *h, const struct service *service, e
     if (!h->power) {
         return;
     }
+    pauses_check_service(h, service);
     if (old == SERVICE_STOPPED && plan->fencing && exclusive(service->name)) {
         check_exclusive(h, service);
     }

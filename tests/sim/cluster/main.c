@@ -2,7 +2,8 @@
  *
  *   cluster-sim [--seed N] [--seeds COUNT] [--scenario NAME] [--list] [--nodes N] [--trace] [--verbose]
  *               [--inputs FOLDER] [--sweep N] [--every N] [--point N] [--rehearsals] [--slow SECONDS]
- *               [--guests PERCENT] [--rough | --dense | --watchdog | --disks | --fencing] [--starts]
+ *               [--guests PERCENT] [--rough | --dense | --watchdog | --disks | --fencing | --pauses]
+ *               [--starts]
  *
  * Runs the scenarios, one in so many (--every) points of the sweeps, then COUNT seeds from N on (the
  * environment's CLUSTER_SIM_SEEDS is a default for COUNT); with --seed only seeds, with --scenario only that
@@ -15,6 +16,7 @@
  * --watchdog all clusters of more than two nodes use watchdog fencing. With --disks, disks are slow, full
  * or failing while the configuration is changed often. With --fencing all clusters have levels, delays or
  * other devices than one power switch, and --rehearsals compares who can be fenced.
+ * With --pauses the only faults are slow disks and daemons that pause.
  * --starts only counts the messages of a start. */
 #include "tests/sim/cluster/fencing.h"
 
@@ -28,6 +30,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "tests/sim/cluster/memory.h"
+#include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/scenarios/scenarios.h"
 #include "tests/sim/totem/names.h"
 
@@ -210,6 +213,7 @@ static void print_command(const struct job *job)
                worsen == NULL            ? ""
                : worsen == plan_watchdog ? " --watchdog"
                : worsen == plan_disks    ? " --disks"
+               : worsen == plan_pauses   ? " --pauses"
                : worsen == plan_fencing  ? " --fencing"
                : worsen == plan_roughen  ? " --rough"
                                          : " --dense");
@@ -357,7 +361,7 @@ static struct options parse_options(int argc, char **argv)
         {"dense", no_argument, NULL, 'D'}, {"watchdog", no_argument, NULL, 'W'},
         {"disks", no_argument, NULL, 'd'}, {"starts", no_argument, NULL, 'A'},
         {"list", no_argument, NULL, 'L'}, {"fencing", no_argument, NULL, 'F'},
-        {NULL, 0, NULL, 0},
+        {"pauses", no_argument, NULL, 'Z'}, {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
     struct options o = {.first = 1, .sweep = UINT64_MAX, .scenarios_too = true,
@@ -387,6 +391,7 @@ static struct options parse_options(int argc, char **argv)
         case 'W': worsen = plan_watchdog; break;
         case 'd': worsen = plan_disks; break;
         case 'F': worsen = plan_fencing; break;
+        case 'Z': worsen = plan_pauses; break;
         case 'A': o.starts = true; break;
         case 'v': o.verbose = true; break;
         case 'r':
@@ -401,8 +406,8 @@ static struct options parse_options(int argc, char **argv)
         fprintf(stderr, "usage: cluster-sim [--seed N] [--seeds COUNT] [--scenario NAME] [--list]\n"
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
                         "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
-                        "                   [--rough | --dense | --watchdog | --disks | --fencing]\n"
-                        "                   [--starts] [--nodes 2..32] [--verbose]\n");
+                        "                   [--rough | --dense | --watchdog | --disks | --fencing |\n"
+                        "                    --pauses] [--starts] [--nodes 2..32] [--verbose]\n");
         exit(2);
     }
     return o;

@@ -278,7 +278,9 @@ static void connect_now(void *owner, void *data)
 
 static void on_connect(void *arg, const char *node, const char *server, int port, unsigned timeout_ms)
 {
-    daemon_task(arg, delay(((struct daemon *)arg)->host->cluster), connect_now, remote_find(arg, node), NULL);
+    struct host *remote = remote_find(arg, node);
+
+    task_needs(daemon_task(arg, delay(remote->cluster), connect_now, remote, NULL), daemon_of(remote, EXECD));
 }
 
 static void on_disconnect(void *arg, const char *node)
@@ -317,7 +319,8 @@ static int on_poke(void *arg, const char *node)
     if (line_of(remote, d)->client != d->life) {
         return -ENOTCONN;
     }
-    daemon_task(d, remote_order(remote, d->host->index), poked, remote, NULL);
+    task_needs(daemon_task(d, remote_order(remote, d->host->index), poked, remote, NULL),
+               daemon_of(remote, EXECD));
     return 0;
 }
 
@@ -405,8 +408,9 @@ int remote_call(struct daemon *controld, const char *node, const char *op, const
     }
     const struct call call = {remote, line->connection, op, NULL, options};
 
-    daemon_task(controld, in_order(remote->cluster, &line->last_call), call_arrives,
-                call_new(&call, data != NULL ? xml_copy(data) : NULL), call_free);
+    task_needs(daemon_task(controld, in_order(remote->cluster, &line->last_call), call_arrives,
+                           call_new(&call, data != NULL ? xml_copy(data) : NULL), call_free),
+               daemon_of(remote, EXECD));
     return 0;
 }
 

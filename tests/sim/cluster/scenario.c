@@ -5,6 +5,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/message.h"
 #include "tests/sim/cluster/by_hand.h"
+#include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/shapes.h"
 
 #define START_LIMIT_S 300u
@@ -454,6 +455,9 @@ bool scenario_seed(struct world *c)
         c->worsen(c);
     } else {
         plan_pick_fencing(c);
+    }
+    if (c->plan.only_pauses) {
+        return pauses_run(c);
     }
     if (c->plan.early) {
         begin(c);

@@ -13,6 +13,7 @@ struct task {
     uint32_t value;
     struct host *host;              /* NULL = the world */
     struct daemon *daemon;          /* whose core it is for, or NULL */
+    struct daemon *needed;          /* another that takes part, or NULL */
     task_id id;
 };
 
@@ -95,8 +96,52 @@ static bool valid(const struct task *task)
     return task->daemon == NULL || (task->daemon->running && !task->daemon->ending);
 }
 
+void task_needs(task_id id, struct daemon *d)
+{
+    struct task *task = g_hash_table_lookup(waiting, GSIZE_TO_POINTER(id));
+
+    task->needed = d;
+}
+
+static void resume(void *owner, void *data)
+{
+    struct world *c = owner;
+    struct daemon *d = data;
+
+    if (d->paused_until == c->sim->now) {
+        d->paused_until = 0;
+    }
+    while (d->paused_until == 0 && !g_queue_is_empty(&d->held)) {
+        task_run(c, g_queue_pop_head(&d->held));
+    }
+}
+
+void daemon_pause(struct daemon *d, uint64_t until)
+{
+    struct world *c = d->host->cluster;
+
+    if (until > MAX(d->paused_until, c->sim->now)) {
+        note(d->host, "%s pauses for %llu ms", part_name((int)d->part),
+             (unsigned long long)((until - c->sim->now) / SIM_MS));
+        d->paused_until = until;
+        world_task(c, until - c->sim->now, resume, d, NULL);
+    }
+}
+
+static bool hold(struct daemon *d, struct task *task)
+{
+    if (d == NULL || d->paused_until == 0) {
+        return false;
+    }
+    g_queue_push_tail(&d->held, task);
+    return true;
+}
+
 void task_run(struct world *c, struct task *task)
 {
+    if (hold(task->daemon, task) || hold(task->needed, task)) {
+        return;
+    }
     if (valid(task)) {
         c->speaker = task->daemon;
         c->speaking_host = task->host;
