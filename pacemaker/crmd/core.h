@@ -153,12 +153,12 @@ struct crmd_ops {
                         bool allow_suicide, const char *why);  /* call id or negative errno */
     void (*fencer_sync_history)(void *arg);
 
-    /* attribute manager; 0 or negative errno */
-    int (*attr_update)(void *arg, const char *node, bool remote, const struct crmd_attr *attrs, size_t n);
-    int (*attr_clear_failure)(void *arg, const char *node, bool remote, const char *rsc, const char *op,
-                              const char *interval);
-    int (*attr_purge)(void *arg, const char *node);
-    int (*attr_refresh)(void *arg);                    /* write all values to the CIB again */
+    /* attribute manager; requests are queued, and reach it in order even if it is slow or restarted */
+    void (*attr_update)(void *arg, const char *node, bool remote, const struct crmd_attr *attrs, size_t n);
+    void (*attr_clear_failure)(void *arg, const char *node, bool remote, const char *rsc, const char *op,
+                               const char *interval);
+    void (*attr_purge)(void *arg, const char *node);
+    void (*attr_refresh)(void *arg);                   /* write all values to the CIB again */
 
     void (*write_pe_core)(void *arg, const xmlNode *cib);
     long long (*sbd_timeout_ms)(void *arg);            /* of its watchdog; 0: sbd does not run */

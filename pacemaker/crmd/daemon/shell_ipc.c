@@ -168,16 +168,15 @@ static void on_attrd_restarted(void *arg)
     crmd_attrd_restarted(shell->core);
 }
 
-static int tell_attrd(struct shell *shell, xmlNode *request)
+static void tell_attrd(struct shell *shell, xmlNode *request)
 {
     if (shell->attrd == NULL) {
         shell->attrd = attrd_queue_new(ATTRD_SERVICE, on_attrd_restarted, shell);
     }
     attrd_queue_add(shell->attrd, request);
-    return 0;
 }
 
-static int do_attr_update(void *arg, const char *node, bool remote, const struct crmd_attr *attrs, size_t n)
+static void do_attr_update(void *arg, const char *node, bool remote, const struct crmd_attr *attrs, size_t n)
 {
     for (size_t i = 0; i < n; i++) {
         const struct attrd_update update = {.node = node, .name = attrs[i].name, .value = attrs[i].value,
@@ -185,25 +184,24 @@ static int do_attr_update(void *arg, const char *node, bool remote, const struct
 
         tell_attrd(arg, attrd_update_request(&update));
     }
-    return 0;
 }
 
-static int do_attr_clear(void *arg, const char *node, bool remote, const char *rsc, const char *op,
-                         const char *interval)
+static void do_attr_clear(void *arg, const char *node, bool remote, const char *rsc, const char *op,
+                          const char *interval)
 {
     unsigned flags = remote ? ATTRD_REMOTE : ATTRD_NONE;
 
-    return tell_attrd(arg, attrd_clear_request(node, rsc, op, interval, NULL, flags));
+    tell_attrd(arg, attrd_clear_request(node, rsc, op, interval, NULL, flags));
 }
 
-static int do_attr_purge(void *arg, const char *node)
+static void do_attr_purge(void *arg, const char *node)
 {
-    return tell_attrd(arg, attrd_peer_remove_request(node, 0));
+    tell_attrd(arg, attrd_peer_remove_request(node, 0));
 }
 
-static int do_attr_refresh(void *arg)
+static void do_attr_refresh(void *arg)
 {
-    return tell_attrd(arg, attrd_refresh_request());
+    tell_attrd(arg, attrd_refresh_request());
 }
 
 void shell_ipc_ops(struct crmd_ops *ops)

@@ -174,7 +174,6 @@ void crmd_attrd_restarted(crmd_t *c)
     if (c->first_join_done) {
         announce_feature_set(c);
     }
-    repeat_wishes(c);
 }
 
 static void confirm(struct crmd *c, long long join_id)

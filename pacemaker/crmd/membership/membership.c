@@ -15,7 +15,6 @@ struct membership *membership_new(void)
     members->generations = name_table(g_free);
     members->known_nodes = name_table(g_free);
     members->announced = name_table(NULL);
-    members->wishes = name_table(NULL);
     return members;
 }
 
@@ -28,7 +27,6 @@ void membership_free(struct membership *members)
     g_hash_table_destroy(members->generations);
     g_hash_table_destroy(members->known_nodes);
     g_hash_table_destroy(members->announced);
-    g_hash_table_destroy(members->wishes);
     g_free(members);
 }
 
@@ -459,7 +457,6 @@ bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
              text_or(c->dc, "<none>"), old, peer->processes);
     if (!now) {
         g_hash_table_remove(c->members->announced, peer->name);
-        g_hash_table_remove(c->members->wishes, peer->name);
         generations_peer_left(c, peer->name);
         wishes_renew(c);
     }

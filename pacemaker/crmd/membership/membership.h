@@ -74,8 +74,7 @@ bool node_pending_any(struct crmd *c); /* it is set, and some node's controller 
 
 /* ---- wishes to leave ---- */
 void update_attr_shutdown(struct crmd *c, const char *node);
-void repeat_wishes(struct crmd *c); /* the attribute manager is back */
-void wishes_renew(struct crmd *c);  /* later wishes get another time than earlier ones */
+void wishes_renew(struct crmd *c); /* later wishes get another time than earlier ones */
 
 /* ---- the election ---- */
 void elect_init(struct crmd *c);

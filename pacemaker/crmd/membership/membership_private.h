@@ -16,7 +16,6 @@ struct membership {
     long long controller_left_at; /* mono_ms: when a peer's controller last left the group */
     long long pending_due;        /* epoch seconds at which CRMD_TIMER_NODE_PENDING runs out */
 
-    GHashTable *wishes;    /* names of nodes that want to leave, while nobody takes attributes */
     long long wishes_from; /* epoch seconds: newer wishes have no earlier time */
 
     election_t *election;

@@ -468,7 +468,7 @@ static void watch_attrd(struct daemon *d)
 }
 
 /* As attrd_queue.c: nothing is dropped, and the order is kept. */
-static int tell_attrd(struct daemon *d, xmlNode *request)
+static void tell_attrd(struct daemon *d, xmlNode *request)
 {
     struct controld *c = controld_of(d);
 
@@ -478,10 +478,9 @@ static int tell_attrd(struct daemon *d, xmlNode *request)
         g_queue_push_tail(&c->for_attrd, request);
         watch_attrd(d);
     }
-    return 0;
 }
 
-static int on_attr_update(void *arg, const char *node, bool remote, const struct crmd_attr *attrs, size_t n)
+static void on_attr_update(void *arg, const char *node, bool remote, const struct crmd_attr *attrs, size_t n)
 {
     for (size_t i = 0; i < n; i++) {
         xmlNode *request = attrd_request_new("update", node, remote);
@@ -490,28 +489,27 @@ static int on_attr_update(void *arg, const char *node, bool remote, const struct
         xml_set(request, "attr_value", attrs[i].value);
         tell_attrd(arg, request);
     }
-    return 0;
 }
 
-static int on_attr_clear(void *arg, const char *node, bool remote, const char *rsc, const char *op,
-                         const char *interval)
+static void on_attr_clear(void *arg, const char *node, bool remote, const char *rsc, const char *op,
+                          const char *interval)
 {
     xmlNode *request = attrd_request_new("clear-failure", node, remote);
 
     xml_set(request, "attr_resource", rsc);
     xml_set(request, "attr_clear_operation", op);
     xml_set(request, "attr_clear_interval", interval);
-    return tell_attrd(arg, request);
+    tell_attrd(arg, request);
 }
 
-static int on_attr_purge(void *arg, const char *node)
+static void on_attr_purge(void *arg, const char *node)
 {
-    return tell_attrd(arg, attrd_request_new("peer-remove", node, false));
+    tell_attrd(arg, attrd_request_new("peer-remove", node, false));
 }
 
-static int on_attr_refresh(void *arg)
+static void on_attr_refresh(void *arg)
 {
-    return tell_attrd(arg, attrd_request_new("refresh", NULL, false));
+    tell_attrd(arg, attrd_request_new("refresh", NULL, false));
 }
 
 static void try_attrd(void *owner, void *data)

@@ -277,10 +277,9 @@ void vc_slow_cib(vcluster_t *vc, unsigned node, unsigned ms)
     vc->nodes[node - 1].cib_ms = ms;
 }
 
-void vc_daemons(vcluster_t *vc, unsigned node, bool executor, bool attributes)
+void vc_executor(vcluster_t *vc, unsigned node, bool executor)
 {
     vc->nodes[node - 1].no_executor = !executor;
-    vc->nodes[node - 1].no_attributes = !attributes;
 }
 
 void vc_slow_fencing(vcluster_t *vc, unsigned ms)

@@ -60,8 +60,8 @@ void vc_sync_result(vcluster_t *vc, unsigned node, int rc);
 void vc_start_corosync(vcluster_t *vc, unsigned node);
 /* So long the manager of a node's CIB is busy before it gets what the controller writes. */
 void vc_slow_cib(vcluster_t *vc, unsigned node, unsigned ms);
-/* Whether the executor and the attribute manager of a node answer; its controller is not told. */
-void vc_daemons(vcluster_t *vc, unsigned node, bool executor, bool attributes);
+/* Whether the executor of a node answers; its controller is not told. */
+void vc_executor(vcluster_t *vc, unsigned node, bool executor);
 /* Whether sbd runs on the nodes. */
 void vc_watchdog(vcluster_t *vc, bool present);
 /* Whether fencing works. */

@@ -159,10 +159,9 @@ static int op_list_recurring(void *arg, const char *node)
     return -EOPNOTSUPP;
 }
 
-static int op_attr_refresh(void *arg)
+static void op_attr_refresh(void *arg)
 {
     ((struct vnode *)arg)->vc->refreshes++;
-    return 0;
 }
 
 static void op_nothing(void *arg)
@@ -406,13 +405,11 @@ static void write_attribute(struct vnode *node, const char *target, const struct
     g_free(text);
 }
 
-static int op_attr_update(void *arg, const char *target, bool remote, const struct crmd_attr *attrs, size_t n)
+static void op_attr_update(void *arg, const char *target, bool remote, const struct crmd_attr *attrs,
+                           size_t n)
 {
     struct vnode *node = arg;
 
-    if (node->no_attributes) {
-        return -ENOTCONN;
-    }
     for (size_t i = 0; i < n; i++) {
         char *name = g_strdup_printf("%s %s", target, attrs[i].name);
 
@@ -423,22 +420,19 @@ static int op_attr_update(void *arg, const char *target, bool remote, const stru
         write_attribute(node, target, &attrs[i]);
         g_hash_table_replace(node->vc->attributes, name, g_strdup(attrs[i].value ? attrs[i].value : ""));
     }
-    return 0;
 }
 
-static int op_attr_clear(void *arg, const char *target, bool remote, const char *rsc, const char *op,
-                         const char *interval)
+static void op_attr_clear(void *arg, const char *target, bool remote, const char *rsc, const char *op,
+                          const char *interval)
 {
     struct vnode *node = arg;
 
     g_string_append_printf(node->vc->story, "%s clears failures of %s %s %s on %s\n", node->name, rsc,
                            op ? op : "-", interval ? interval : "-", target);
-    return 0;
 }
 
-static int op_attr_purge(void *arg, const char *target)
+static void op_attr_purge(void *arg, const char *target)
 {
-    return 0;
 }
 
 /* ---- remote nodes: up while the cluster says so ---- */

@@ -33,7 +33,7 @@ struct vnode {
     GHashTable *recurring;  /* resource -> user data, call id of its monitor */
     int call_id, fence_call;
     unsigned cib_ms; /* until its CIB gets what the controller writes */
-    bool no_executor, no_attributes;
+    bool no_executor;
     xmlNode *client_reply;
     uint64_t seq;
 };

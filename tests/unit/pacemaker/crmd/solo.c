@@ -211,7 +211,7 @@ static int op_fence(void *arg, const char *target, const char *action, unsigned 
     return solo.fencer_rc < 0 ? solo.fencer_rc : ++solo.fence_call;
 }
 
-static int op_attr_update(void *arg, const char *node, bool remote, const struct crmd_attr *attrs, size_t n)
+static void op_attr_update(void *arg, const char *node, bool remote, const struct crmd_attr *attrs, size_t n)
 {
     for (size_t i = 0; i < n; i++) {
         xmlNode *effect = xml_add(solo.effects, "attribute");
@@ -221,19 +221,16 @@ static int op_attr_update(void *arg, const char *node, bool remote, const struct
         xml_set(effect, "value", attrs[i].value);
         xml_set_int(effect, "remote", remote);
     }
-    return solo.attribute_rc;
 }
 
-static int op_attr_purge(void *arg, const char *node)
+static void op_attr_purge(void *arg, const char *node)
 {
     xml_set(xml_add(solo.effects, "purge"), "node", node);
-    return 0;
 }
 
-static int op_attr_refresh(void *arg)
+static void op_attr_refresh(void *arg)
 {
     xml_add(solo.effects, "refresh");
-    return 0;
 }
 
 static void op_panic(void *arg)

@@ -59,7 +59,7 @@ struct solo {
     long long now_ms;
     bool busy; /* events are queued, and nothing runs */
     bool watchdog;
-    int cluster_rc, fencer_rc, attribute_rc, scheduler_rc, utc_offset;
+    int cluster_rc, fencer_rc, scheduler_rc, utc_offset;
     const char *cluster_name, *graph_attributes, *graph_children;
 };
 

@@ -252,7 +252,7 @@ static void the_executor_dies_while_the_dc_leaves(void **state)
     vc_run(vc, MINUTE);
     assert_true(asprintf(&graph, "<synapse id='0'><action_set>%s</action_set><inputs/></synapse>", stop) > 0);
     vc_next_graph(vc, graph);
-    vc_daemons(vc, 1, false, true);
+    vc_executor(vc, 1, false);
     vc_shutdown(vc, 1);
     vc_run(vc, MINUTE);
     assert_int_equal(vc_exit_status(vc, 1), 1);
@@ -260,22 +260,6 @@ static void the_executor_dies_while_the_dc_leaves(void **state)
     value_is(vc, 2, "//node_state[@id='1']//lrm_rsc_op[@id='r_last_failure_0']", "id", NULL);
     free(graph);
     free(stop);
-    vc_free(vc);
-}
-
-static void the_dc_cannot_write_who_leaves(void **state)
-{
-    vcluster_t *vc = cluster_of(3);
-
-    (void)state;
-    vc_daemons(vc, 1, true, false);
-    vc_shutdown(vc, 3);
-    vc_run(vc, MINUTE);
-    assert_null(vc_attribute(vc, "node3", "shutdown"));
-    vc_daemons(vc, 1, true, true);
-    crmd_attrd_restarted(vc_core(vc, 1));
-    vc_run(vc, MINUTE);
-    assert_non_null(vc_attribute(vc, "node3", "shutdown"));
     vc_free(vc);
 }
 
@@ -345,7 +329,6 @@ int main(void)
         cmocka_unit_test(a_new_controller_leaves_after_a_demotion),
         cmocka_unit_test(a_new_controller_does_not_repeat_what_was_not_running),
         cmocka_unit_test(the_executor_dies_while_the_dc_leaves),
-        cmocka_unit_test(the_dc_cannot_write_who_leaves),
         cmocka_unit_test(the_dc_fails_while_it_leaves),
         cmocka_unit_test(the_dc_leaves),
     };

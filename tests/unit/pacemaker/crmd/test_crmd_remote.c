@@ -318,7 +318,7 @@ static void the_monitor_notices_the_loss_first(void **state)
     vcluster_t *vc = connected_and_watched();
 
     (void)state;
-    vc_daemons(vc, 1, false, true);
+    vc_executor(vc, 1, false);
     vc_run(vc, MINUTE);
     assert_true(tells(vc, "Could not send to the remote executor"));
     crmd_exec_lost(vc_core(vc, 1), "far");
@@ -336,7 +336,7 @@ static void a_call_tells_that_the_connection_is_lost(void **state)
     vc_remote(vc, true);
     graph_connection(vc, "start", 0);
     vc_forget(vc);
-    vc_daemons(vc, 1, false, true);
+    vc_executor(vc, 1, false);
     graph_behind_it(vc, "start", 0);
     assert_true(tells(vc, "Result of monitor operation for far on node1: Error (Lost connection to remote"));
     assert_string_equal(vc_attribute(vc, "far", "fail-count-db#start_0"), "INFINITY");

@@ -129,7 +129,7 @@ static void a_controller_ends_with_its_executor(void **state)
 {
     vcluster_t *vc = cluster_of(2);
 
-    vc_daemons(vc, 1, false, true);
+    vc_executor(vc, 1, false);
     graph_start_and_monitor(vc, "r", "1");
     poke(vc, 1);
     vc_run(vc, 5000);

@@ -271,12 +271,8 @@ static void a_new_attribute_manager_gets_what_the_old_one_knew(void **state)
     assert_false(did("attribute"));
 
     begin_dc();
-    solo.attribute_rc = -ENOTCONN;
-    hear(2, "req_shutdown", "", "");
-    forget();
     crmd_attrd_restarted(solo.core);
     assert_true(did("attribute[@name='#feature-set']"));
-    assert_true(did("attribute[@name='shutdown'][@node='node2']"));
 }
 
 /* ---- a new controller on a node that is being stopped ---- */
