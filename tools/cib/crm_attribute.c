@@ -17,21 +17,22 @@
 #include "pacemaker/common/output/option_list.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "tools/cluster/controller_client.h"
 
 #define FORMATS "text,xml"
 #define VALUE_LETTERS "LNUPWdilnstvp:"
 
-enum command { COMMAND_QUERY, COMMAND_UPDATE, COMMAND_DELETE };
+enum command { COMMAND_QUERY, COMMAND_UPDATE, COMMAND_DELETE, COMMAND_LIST };
 
 static struct {
     struct tool_args args;
     enum command command;
-    char *name, *pattern, *id, *set, *value, *fallback, *lifetime, *node, *section;
+    char *name, *pattern, *id, *set, *value, *fallback, *node;
+    char *section;                  /* the last of --type, --lifetime and --utilization */
     int wait;                       /* enum attrd_flags */
     gboolean utilization, promotion, ignored;
-    char *list;                     /* --list-options */
     gboolean all;
 } opt;
 
@@ -57,6 +58,8 @@ static gboolean take_command(const gchar *option, const gchar *value, gpointer d
         opt.command = COMMAND_QUERY;
     } else if (*name == 'D' || strncmp(name, "delete", 6) == 0) {
         opt.command = COMMAND_DELETE;
+    } else if (*name == 'L' || strcmp(name, "list-options") == 0) {
+        opt.command = COMMAND_LIST;
     } else {
         opt.command = COMMAND_UPDATE;
     }
@@ -74,6 +77,24 @@ static gboolean take_wait(const gchar *option, const gchar *value, gpointer data
         g_set_error_literal(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE, ATTRD_WAIT_USAGE);
     }
     return opt.wait >= 0;
+}
+
+static gboolean take_section(const gchar *option, const gchar *value, gpointer data, GError **error)
+{
+    if (same_name(value, "reboot")) {
+        value = "status";
+    } else if (same_name(value, "forever")) {
+        value = "nodes";
+    }
+    g_free(opt.section);
+    opt.section = g_strdup(value);
+    return TRUE;
+}
+
+static gboolean take_utilization(const gchar *option, const gchar *value, gpointer data, GError **error)
+{
+    opt.utilization = TRUE;
+    return take_section(option, "nodes", data, error);
 }
 
 static gboolean take_promotion(const gchar *option, const gchar *value, gpointer data, GError **error)
@@ -105,7 +126,7 @@ static const GOptionEntry selecting[] = {
 };
 
 static const GOptionEntry commands[] = {
-    {"list-options", 'L', 0, G_OPTION_ARG_STRING, &opt.list,
+    {"list-options", 'L', 0, G_OPTION_ARG_CALLBACK, take_command,
      "Describe the options of a kind, which must be cluster; no CIB is needed", "TYPE"},
     {"delete", 'D', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_command, "Remove it from the CIB",
      NULL},
@@ -119,18 +140,19 @@ static const GOptionEntry commands[] = {
 static const GOptionEntry additional[] = {
     {"default", 'd', 0, G_OPTION_ARG_STRING, &opt.fallback, "(Advanced) Value to show when there is none",
      "VALUE"},
-    {"lifetime", 'l', 0, G_OPTION_ARG_STRING, &opt.lifetime,
+    {"lifetime", 'l', 0, G_OPTION_ARG_CALLBACK, take_section,
      "reboot: the node loses the attribute when it leaves the cluster; forever: it stays", "LIFETIME"},
     {"node", 'N', 0, G_OPTION_ARG_STRING, &opt.node, "Node whose attribute it is (else a cluster option)",
      "NODE"},
-    {"type", 't', 0, G_OPTION_ARG_STRING, &opt.section,
-     "Part of the configuration: crm_config, rsc_defaults, op_defaults, tickets", "SECTION"},
+    {"type", 't', 0, G_OPTION_ARG_CALLBACK, take_section,
+     "Part of the configuration: crm_config, rsc_defaults, op_defaults, tickets; or a lifetime", "SECTION"},
     {"score", 0, 0, G_OPTION_ARG_NONE, &opt.ignored,
      "Count up for -v value++ and -v value+=N, which is done without this option too", NULL},
     {"wait", 'W', 0, G_OPTION_ARG_CALLBACK, take_wait,
      "With -l reboot, return once the attribute manager has the change: no (default), local or cluster",
      "UNTIL"},
-    {"utilization", 'z', 0, G_OPTION_ARG_NONE, &opt.utilization, "A utilization attribute of the node", NULL},
+    {"utilization", 'z', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, take_utilization,
+     "A utilization attribute of the node", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
@@ -153,22 +175,23 @@ static const GOptionEntry legacy[] = {
 
 static bool is_option_section(const struct target *target)
 {
-    return strcmp(target->section, "crm_config") == 0 || strcmp(target->section, "tickets") == 0;
+    return same_name(target->section, "crm_config") || same_name(target->section, "tickets");
+}
+
+static bool is_section(const char *word)
+{
+    static const char *const names[] = {
+        "crm_config", "nodes", "status", "rsc_defaults", "op_defaults", "resources", "constraints", "acls",
+        "fencing-topology", "tags", "alerts", "configuration", "cib", "all", NULL,
+    };
+
+    return g_strv_contains(names, word) || same_name(word, "tickets");
 }
 
 static const char *choose_section(void)
 {
-    if (opt.lifetime != NULL && strcmp(opt.lifetime, "reboot") == 0) {
-        return "status";
-    }
-    if (opt.lifetime != NULL && strcmp(opt.lifetime, "forever") == 0) {
-        return "nodes";
-    }
-    if (opt.section != NULL || opt.lifetime != NULL) {
-        return opt.section != NULL ? opt.section : opt.lifetime;
-    }
-    if (opt.utilization) {
-        return "nodes";
+    if (opt.section != NULL) {
+        return opt.section;
     }
     if (opt.promotion) {
         return "status";
@@ -195,13 +218,6 @@ static char *local_node(void)
     copy = g_strdup(name);
     free(name);
     return copy;
-}
-
-static bool same_name(const xmlNode *node, const char *attr, const char *name)
-{
-    const char *value = xml_get(node, attr);
-
-    return value != NULL && strcasecmp(value, name) == 0;
 }
 
 /* The first element at path whose attribute attr is the node's name in any case, without its children. Agents
@@ -244,7 +260,7 @@ static int find_node(struct target *target)
     if (rc != 0) {
         return rc;
     }
-    target->remote |= same_name(found, "type", "remote") || xml_get_true(found, "remote_node");
+    target->remote |= same_name(xml_get(found, "type"), "remote") || xml_get_true(found, "remote_node");
     if (target->remote) {       /* its name is its id, in which case matters */
         g_free(target->node_name);
         target->node_name = g_strdup(spelling);
@@ -262,7 +278,7 @@ static const char *set_type(const struct target *target, GString *base)
         g_string_assign(base, "/cib/configuration/crm_config");
         return "cluster_property_set";
     }
-    if (strcmp(target->section, "tickets") == 0) {
+    if (same_name(target->section, "tickets")) {
         g_string_assign(base, "/cib/status/tickets");
         return "instance_attributes";
     }
@@ -291,36 +307,31 @@ static bool wanted(const struct target *target, const xmlNode *nvpair, const reg
     return target->name == NULL || g_strcmp0(target->name, name) == 0;
 }
 
-/* Whether there is such a set. */
-static bool collect(const struct target *target, xmlNode *set, const char *type, const regex_t *pattern,
+static void collect(const struct target *target, xmlNode *set, const char *type, const regex_t *pattern,
                     GPtrArray *found)
 {
     if (!xml_is(set, type)) {
-        bool any = false;
-
         xml_foreach(child, set, NULL) {
-            any |= collect(target, child, type, pattern, found);
+            collect(target, child, type, pattern, found);
         }
-        return any;
+        return;
     }
     if (opt.set != NULL && g_strcmp0(opt.set, xml_id(set)) != 0) {
-        return false;
+        return;
     }
     xml_foreach(nvpair, set, "nvpair") {
         if (wanted(target, nvpair, pattern)) {
             g_ptr_array_add(found, nvpair);
         }
     }
-    return true;
 }
 
-/* Attributes that match, in document order; they live in *tree. Where a set is, a pattern may miss. */
+/* Attributes that match, in document order; they live in *tree. */
 static int find_attributes(const struct target *target, xmlNode **tree, GPtrArray *found)
 {
     GString *base = g_string_new(NULL);
     const char *type = set_type(target, base);
     regex_t pattern;
-    bool has_set = false;
     int rc = 0;
 
     if (opt.pattern != NULL && regcomp(&pattern, opt.pattern, REG_EXTENDED | REG_NOSUB) != 0) {
@@ -330,14 +341,14 @@ static int find_attributes(const struct target *target, xmlNode **tree, GPtrArra
     rc = cib_query(target->cib, base->str, CIB_OPT_XPATH | CIB_OPT_SCOPE_LOCAL, tree);
     if (rc == 0) {
         xml_foreach(child, *tree, NULL) {
-            has_set |= collect(target, child, type, opt.pattern != NULL ? &pattern : NULL, found);
+            collect(target, child, type, opt.pattern != NULL ? &pattern : NULL, found);
         }
     }
     if (opt.pattern != NULL) {
         regfree(&pattern);
     }
     g_string_free(base, TRUE);
-    return rc == 0 && found->len == 0 && !(has_set && opt.pattern != NULL) ? -ENXIO : rc;
+    return rc == 0 && found->len == 0 ? -ENXIO : rc;
 }
 
 /* ---- output ---- */
@@ -414,7 +425,7 @@ static char *default_set_id(const struct target *target)
     if (strcmp(target->section, "crm_config") == 0) {
         return g_strdup("cib-bootstrap-options");
     }
-    if (strcmp(target->section, "tickets") == 0) {
+    if (same_name(target->section, "tickets")) {
         return g_strdup("status-tickets");
     }
     if (strcmp(target->section, "nodes") != 0 && strcmp(target->section, "status") != 0) {
@@ -446,7 +457,7 @@ static xmlNode *new_structure(const struct target *target, const char *set_id, x
         xml_set(top, "id", target->node_id);
         *inner = xml_add(top, "transient_attributes");
         xml_set(*inner, "id", target->node_id);
-    } else if (strcmp(target->section, "tickets") == 0) {
+    } else if (same_name(target->section, "tickets")) {
         top = xml_new("status");
         *inner = xml_add(top, "tickets");
     } else {
@@ -475,7 +486,7 @@ static xmlNode *new_attribute(const struct target *target, const char *set_id)
 
 static const char *cib_section(const struct target *target)
 {
-    return strcmp(target->section, "tickets") == 0 ? "status" : target->section;
+    return same_name(target->section, "tickets") ? "status" : target->section;
 }
 
 /* id: that of the attribute, NULL when it does not exist yet */
@@ -561,7 +572,7 @@ static int delete_value(const struct target *target)
 /* Attributes that last until reboot are the attribute manager's. */
 static bool goes_to_manager(const struct target *target)
 {
-    return opt.command != COMMAND_QUERY && strcmp(target->section, "status") == 0
+    return opt.command != COMMAND_QUERY && same_name(target->section, "status")
            && cib_is_daemon(target->cib);
 }
 
@@ -597,6 +608,10 @@ static int run_command(struct target *target)
         if (rc == 0 || (opt.wait != ATTRD_NONE && rc != -ECONNREFUSED)) {
             return rc;
         }
+    }
+    if (!is_section(target->section)) {
+        out_tool_err(target->out, "'%s' is no section of the CIB, nor reboot or forever", target->section);
+        return -ENOMSG;
     }
     switch (opt.command) {
     case COMMAND_UPDATE:
@@ -709,8 +724,8 @@ static crm_exit_t run(struct target *target)
 
 static crm_exit_t list_options(output_t *out)
 {
-    if (strcmp(opt.list, "cluster") != 0) {
-        out_tool_err(out, "Invalid --list-options value '%s': the only list is cluster", opt.list);
+    if (strcmp(opt.value, "cluster") != 0) {
+        out_tool_err(out, "Invalid --list-options value '%s': the only list is cluster", opt.value);
         return CRM_EX_USAGE;
     }
     option_list_cluster(out, opt.all);
@@ -746,7 +761,7 @@ int main(int argc, char **argv)
     target.out = tool_output(&opt.args, FORMATS);
     if (opt.args.version) {
         out_version(target.out, false);
-    } else if (opt.list != NULL) {
+    } else if (opt.command == COMMAND_LIST) {
         status = list_options(target.out);
     } else {
         target.out->quiet = opt.args.quiet;
