@@ -143,7 +143,10 @@ xmlNode *node_state_add(struct crmd *c, xmlNode *parent, const peer_t *peer, uns
     xml_set(node, "uname", peer->name);
     node_times_write(c, node, peer, flags);
     if (!peer->remote) {
-        if (flags & UPDATE_JOIN) {
+        if (peer->state == PEER_LOST) {
+            /* With expected="member", this shows a fence handler of DRBD that fencing will follow. */
+            xml_set(node, "join", "down");
+        } else if (flags & UPDATE_JOIN) {
             xml_set(node, "join", peer->join_phase > JOIN_NONE ? "member" : "down");
         }
         if ((flags & UPDATE_EXPECTED) && peer->expected) {

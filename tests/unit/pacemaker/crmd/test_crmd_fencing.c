@@ -81,6 +81,18 @@ static void a_node_is_fenced(void **state)
     vc_free(vc);
 }
 
+/* A fence handler of DRBD waits for the fencing only if it finds this pair. */
+static void a_lost_node_is_down_but_expected(void **state)
+{
+    vcluster_t *vc = cluster_of(3);
+
+    vc_crash(vc, 3);
+    vc_run(vc, MINUTE);
+    value_is(vc, 1, "//node_state[@id='3']", "join", "down");
+    value_is(vc, 1, "//node_state[@id='3']", "expected", "member");
+    vc_free(vc);
+}
+
 static void no_device_can_fence(void **state)
 {
     vcluster_t *vc = cluster_of(3);
@@ -327,6 +339,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_recovery_is_timed),
         cmocka_unit_test(a_node_is_fenced),
+        cmocka_unit_test(a_lost_node_is_down_but_expected),
         cmocka_unit_test(no_device_can_fence),
         cmocka_unit_test(a_fence_agent_answers_late),
         cmocka_unit_test(a_node_outlives_its_second_fencing),
