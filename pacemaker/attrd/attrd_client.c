@@ -8,6 +8,7 @@
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 
 static ipc_conn_t *conn;
@@ -115,9 +116,7 @@ xmlNode *attrd_update_request(const struct attrd_update *update)
     if ((update->flags & ATTRD_DELAY) == 0) {
         xml_set(request, "attr_value", update->value);
     }
-    if ((update->flags & (ATTRD_BOTH | ATTRD_DELAY)) != 0) {
-        xml_set(request, "attr_dampening", update->dampen);
-    }
+    xml_set(request, "attr_dampening", update->dampen);
     xml_set(request, "attr_set", update->set);
     xml_set(request, "attr_set_type", (update->flags & ATTRD_UTILIZATION) != 0 ? "utilization" : NULL);
     if ((update->flags & (ATTRD_WAIT_LOCAL | ATTRD_WAIT_CLUSTER)) != 0) {
@@ -210,16 +209,23 @@ int attrd_client_query(const char *name, const char *node,
     return 0;
 }
 
+/* An agent gets it with the prefix. Pacemaker 2.1.5 reads it without, so some callers set it that way. */
+static const char *agent_variable(const char *name)
+{
+    g_autofree char *prefixed = g_strconcat("OCF_RESKEY_", name, NULL);
+
+    return text_or(getenv(prefixed), getenv(name));
+}
+
 const char *attrd_default_node(const char *node)
 {
-    const char *target = NULL, *found = NULL;
+    const char *found = NULL;
 
-    if (node != NULL && strcmp(node, "auto") != 0 && strcmp(node, "localhost") != 0) {
+    if (node != NULL && !same_name(node, "auto") && !same_name(node, "localhost")) {
         return node;
     }
-    target = getenv("CRM_meta_container_attribute_target");
-    if (target != NULL && strcmp(target, "host") == 0) {
-        found = getenv("CRM_meta_physical_host");
+    if (same_name(agent_variable("CRM_meta_container_attribute_target"), "host")) {
+        found = agent_variable("CRM_meta_physical_host");
     }
     if (found == NULL) {
         found = getenv("OCF_RESKEY_CRM_meta_on_node");

@@ -263,6 +263,26 @@ bool iso_parse(const char *text, const struct iso_now *now, struct iso_time *out
     return true;
 }
 
+/* The alternative form of ISO 8601, which is written like a date. */
+static bool parse_dated_duration(const char *text, struct iso_duration *out)
+{
+    static const char form[] = "P0000-00-00T00:00:00";
+    int64_t fields[6] = {0}, *field = fields;
+
+    for (size_t i = 1; i < sizeof(form); i++) {
+        if (form[i] == '0' && isdigit((unsigned char)text[i])) {
+            *field = *field * 10 + (text[i] - '0');
+        } else if (form[i] == text[i]) {
+            field++;
+        } else {
+            return false;
+        }
+    }
+    *out = (struct iso_duration){.years = fields[0], .months = fields[1], .days = fields[2],
+                                 .hours = fields[3], .minutes = fields[4], .seconds = fields[5]};
+    return true;
+}
+
 bool iso_duration_parse(const char *text, struct iso_duration *out)
 {
     bool after_t = false;
@@ -270,6 +290,9 @@ bool iso_duration_parse(const char *text, struct iso_duration *out)
     *out = (struct iso_duration){0};
     if (text == NULL || text[0] != 'P' || text[1] == '\0') {
         return false;
+    }
+    if (parse_dated_duration(text, out)) {
+        return true;
     }
     text++;
     while (*text != '\0' && *text != '/' && !isspace((unsigned char)*text)) {

@@ -3,6 +3,7 @@
 #include "pacemaker/common/written.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio_ext.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,8 +38,23 @@ static void check_at_exit(void)
     }
 }
 
+/* A caller that has closed the output wants none. Otherwise the next file or socket would get it. */
+static void discard_closed_output(void)
+{
+    if (fcntl(STDOUT_FILENO, F_GETFD) >= 0) {
+        return;
+    }
+    int sink = open("/dev/null", O_WRONLY);
+
+    if (sink >= 0 && sink != STDOUT_FILENO) {
+        dup2(sink, STDOUT_FILENO);
+        close(sink);
+    }
+}
+
 void written_check_at_exit(int failure)
 {
+    discard_closed_output();
     if (failure_status == 0 && atexit(check_at_exit) == 0) {
         failure_status = failure;
     }

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <glib.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -212,6 +213,8 @@ static void on_quit(int signum)
 
 /* ---- start ---- */
 
+#define SHUTDOWN_WAIT_MINUTES 30
+
 struct options {
     struct tool_args common;
     gboolean features, foreground, shutdown, standby;
@@ -234,7 +237,7 @@ static crm_exit_t parse(struct options *options, int argc, char **argv)
         {"pid-file", 'p', 0, G_OPTION_ARG_STRING, &options->pid_file,
          "Has no effect: no such file is written", "FILE"},
         {"shutdown", 'S', 0, G_OPTION_ARG_NONE, &options->shutdown,
-         "Make the running pacemakerd stop this node's resources and daemons", NULL},
+         "Make the running pacemakerd stop this node's resources and daemons, and wait for that", NULL},
         {"standby", 's', 0, G_OPTION_ARG_NONE, &options->standby,
          "Join the cluster in standby, so that no resource starts here", NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL},
@@ -252,7 +255,28 @@ static crm_exit_t parse(struct options *options, int argc, char **argv)
     return rc;
 }
 
-/* -S: ask the running instance to stop. */
+/* The running instance acknowledges the request of any user, but ignores that of an unprivileged one. */
+static bool is_obeyed(void)
+{
+    return geteuid() == 0 || strcmp(g_get_user_name(), DAEMON_USER) == 0;
+}
+
+/* The running instance closes its connections when it ends. */
+static int wait_for_end(ipc_conn_t *conn)
+{
+    const gint64 limit = g_get_monotonic_time() + SHUTDOWN_WAIT_MINUTES * G_TIME_SPAN_MINUTE;
+    struct pollfd input = {.fd = ipc_conn_fd(conn), .events = POLLIN};
+
+    while (ipc_conn_dispatch(conn) != -ENOTCONN && ipc_conn_alive(conn)) {
+        if (g_get_monotonic_time() >= limit) {
+            return -ETIME;
+        }
+        poll(&input, 1, 1000);
+    }
+    return 0;
+}
+
+/* -S: ask the running instance to stop, and wait until it has. */
 static crm_exit_t stop_running(output_t *out)
 {
     int rc = 0;
@@ -266,9 +290,14 @@ static crm_exit_t stop_running(output_t *out)
         XML_AUTO xmlNode *ack = NULL;
 
         rc = ipc_call(conn, request, 0, IPC_NO_LIMIT, &ack);
+        if (rc >= 0) {
+            rc = is_obeyed() ? wait_for_end(conn) : -EACCES;
+        }
         ipc_disconnect(conn);
     }
-    if (rc < 0) {
+    if (rc == -ETIME) {
+        out_err(out, "Pacemaker is still shutting down after %d minutes", SHUTDOWN_WAIT_MINUTES);
+    } else if (rc < 0) {
         out_err(out, "Could not request shutdown of existing Pacemaker instance: %s", pcmk_strerror(rc));
     }
     return connected ? pcmk_rc_to_exit(rc) : CRM_EX_DISCONNECT;

@@ -91,7 +91,8 @@ int stonith_query(stonith_client_t *client, const char *target, unsigned timeout
     xml_set(data, "st_origin", "stonith_api_query");
     xml_set(data, "st_target", target);
     xml_set(data, "st_device_action", "off");
-    int rc = stonith_call(client, "st_query", data, ST_OPT_SYNC_CALL, timeout_s, &reply);
+    int rc = stonith_call(client, "st_query", data, ST_OPT_SYNC_CALL | ST_OPT_ALLOW_SUICIDE, timeout_s,
+                          &reply);
     if (rc < 0) {
         return rc;
     }

@@ -484,6 +484,14 @@ int device_retries(const device_t *device, const char *action)
     return number_of(action_option(device, action, "retries"), 2);
 }
 
+/* A duration such as P0000-00-00T00:00:12 has colons too. */
+static bool is_delay_map(const char *value)
+{
+    bool is_duration = value[0] == 'P' && seconds_of(value) >= 0;
+
+    return strchr(value, ':') != NULL && !is_duration;
+}
+
 /* The delay that a map "node1:1s;node2:5" has for target: its own entry, else the first whose name target
  * begins with; 0 without any. */
 static int mapped_delay(const char *map, const char *target)
@@ -516,7 +524,7 @@ void device_delays(const device_t *device, const char *action, const char *targe
     if (!action_fences(action)) {
         return;
     }
-    if (base != NULL && strchr(base, ':') != NULL) {
+    if (base != NULL && is_delay_map(base)) {
         *base_s = target != NULL ? mapped_delay(base, target) : 0;
     } else if (base != NULL) {
         *base_s = seconds_of(base) > 0 ? seconds_of(base) : 0;
@@ -529,7 +537,7 @@ void device_delays(const device_t *device, const char *action, const char *targe
 static bool delay_valid(const char *value)
 {
     char **entries = g_strsplit_set(value, "; \t", -1);
-    bool map = strchr(value, ':') != NULL, valid = map || seconds_of(value) >= 0;
+    bool map = is_delay_map(value), valid = map || seconds_of(value) >= 0;
 
     for (char **entry = entries; map && *entry != NULL; entry++) {
         const char *colon = strchr(*entry, ':');

@@ -9,6 +9,7 @@
 #include "pacemaker/attrd/attrd_client.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/text.h"
 
 #define FORMATS "text,xml"
 
@@ -107,8 +108,8 @@ static void add_options(GOptionContext *context)
     const GOptionEntry additional[] = {
         {"delay", 'd', 0, G_OPTION_ARG_STRING, &options.delay,
          "Hold a change back from the CIB for this long, so that a\n"
-         "                              flapping value moves nothing (seconds, or with a unit; a new\n"
-         "                              attribute has no delay)",
+         "                              flapping value moves nothing (seconds, or with a unit). With\n"
+         "                              --update, it counts only for a new attribute",
          "SECONDS"},
         {"set", 's', 0, G_OPTION_ARG_STRING, &options.set, "ID of the set in the CIB that gets the attribute",
          "SET"},
@@ -183,7 +184,8 @@ static bool is_under_test(void)
 
 static crm_exit_t query(void)
 {
-    const char *node = options.all ? NULL : attrd_default_node(options.node);
+    /* To the daemon, no node means all nodes. */
+    const char *node = options.all ? NULL : attrd_default_node(text_or(options.node, "localhost"));
     int rc = is_under_test() ? in_test_file() : attrd_client_query(options.name, node, show_value, NULL);
 
     if (rc == -ECONNREFUSED) {
@@ -274,7 +276,7 @@ static const char notes[] =
     "Examples:\n"
     "\n"
     "  attrd_updater -n site -U east       this node gets the attribute site=east\n"
-    "  attrd_updater -n site -Q            what it is on all nodes\n"
+    "  attrd_updater -n site -Q -A         what it is on all nodes\n"
     "  attrd_updater -n load -B 5 -d 10s   set when it has not changed for 10 seconds\n";
 
 int main(int argc, char **argv)

@@ -334,6 +334,9 @@ static int delete_from_cib(int id, const char *name)
     if (rc == 0) {
         rc = delete_entry(cib, "status", "node_state", id, name);
     }
+    if (rc == 0) {
+        rc = cib_disconnect(cib);       /* saves a file */
+    }
     cib_free(cib);
     if (rc < 0) {
         if (id > 0) {
@@ -358,6 +361,9 @@ static crm_exit_t remove_node(void)
         return CRM_EX_USAGE;
     }
     target_parts(&id, &name);
+    if (g_strcmp0(getenv("CIB_file"), "") > 0) {
+        return pcmk_rc_to_exit(delete_from_cib(id, name));
+    }
 
     int rc = forget_in_controller(id, name);
 

@@ -198,15 +198,10 @@ static bool wanted(const char *type)
     if (options.types != NULL && strcmp(type, "remote") == 0 && strchr(options.types, ',') != NULL) {
         return true;
     }
-    if (options.types == NULL || options.types[0] == '\0' || strcmp(options.types, "all") == 0) {
-        return true;
-    }
-    char **types = g_strsplit(options.types, ",", -1);
-    bool found = g_strv_contains((const char *const *)types, type) ||
-                 g_strv_contains((const char *const *)types, "all");
+    const char *types = text_or(options.types, "");
 
-    g_strfreev(types);
-    return found;
+    /* anything may separate the words */
+    return types[0] == '\0' || strstr(types, "all") != NULL || strstr(types, type) != NULL;
 }
 
 static unsigned show_nodes(xmlNode *cib, const char *type, const char *path, const char *name_attr,
@@ -287,6 +282,9 @@ static crm_exit_t run(GOptionContext *context)
     }
     if (options.health) {
         out_err(out, "Cluster-wide health option not supported");
+        if (options.command != NO_COMMAND) {
+            return CRM_EX_USAGE;
+        }
     }
     switch (options.command) {
         case STATUS:

@@ -22,6 +22,7 @@
 #define FORMATS "text,html,xml"
 #define VALUE_LETTERS "adehilorstvyBCDFHQRTU"
 #define DEFAULT_TIMEOUT_S 120
+#define MAX_TIMEOUT_S ((int)(UINT32_MAX / 1000))
 #define INDEX_DEFAULT 1
 
 static struct {
@@ -202,7 +203,7 @@ static crm_exit_t exit_of(int rc)
 
 static unsigned timeout_s(void)
 {
-    return options.timeout_s > 0 ? (unsigned)options.timeout_s : 0;
+    return (unsigned)options.timeout_s;
 }
 
 static const char *client_name(void)
@@ -673,6 +674,10 @@ static command_t choose(void)
 
 static crm_exit_t run(command_t command)
 {
+    if (options.timeout_s < 0 || options.timeout_s > MAX_TIMEOUT_S) {
+        out_tool_err(out, "--timeout takes 0 to %d seconds, not %d", MAX_TIMEOUT_S, options.timeout_s);
+        return CRM_EX_USAGE;
+    }
     if (command.needs_connection && tool_refuse_elsewhere(out)) {
         return CRM_EX_DISCONNECT;
     }

@@ -282,26 +282,31 @@ static void reprobe_resources(struct crmd *c, struct exec_node *node, const xmlN
     GList *names = g_hash_table_get_keys(node->history);
 
     for (GList *item = names; item; item = item->next) {
-        char *rsc_id = g_strdup(item->data);
+        g_autofree char *rsc_id = g_strdup(item->data);
+        bool in_executor = node->connected && !remote_is_connection(c, rsc_id);
 
-        if (!remote_is_connection(c, rsc_id)) {
-            if (node->connected && lrm_is_orphan(node, rsc_id, resources)) {
-                g_free(rsc_id);
-                continue;
-            }
-            if (node->connected) {
-                exec_unregister(c, node, &(struct exec_call){.rsc_id = rsc_id});
-            }
-            forget_resource(c, node, rsc_id);
-        } else {
-            struct exec_node *remote = lrm_node_find(c, rsc_id);
-
-            if (remote && remote != node) {
-                reprobe_node(c, remote, resources);
-            }
-            forget_resource(c, node, rsc_id);
+        if (in_executor && lrm_is_orphan(node, rsc_id, resources)) {
+            continue;
         }
-        g_free(rsc_id);
+        if (in_executor) {
+            exec_unregister(c, node, &(struct exec_call){.rsc_id = rsc_id});
+        }
+        forget_resource(c, node, rsc_id);
+    }
+    g_list_free(names);
+}
+
+/* The remote nodes whose connections are in the history of node. */
+static void reprobe_remotes(struct crmd *c, struct exec_node *node)
+{
+    GList *names = g_hash_table_get_keys(node->history);
+
+    for (GList *item = names; item; item = item->next) {
+        struct exec_node *remote = remote_is_connection(c, item->data) ? lrm_node_find(c, item->data) : NULL;
+
+        if (remote && remote != node) {
+            reprobe_node(c, remote, NULL);
+        }
     }
     g_list_free(names);
 }
@@ -313,6 +318,9 @@ static void reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg)
     struct crmd_attr probed = {"probe_complete", NULL};
 
     log_notice("Forcing the status of all resources to be redetected");
+    if (xml_get(message_data(msg), "on_node") == NULL) {
+        reprobe_remotes(c, node);
+    }
     reprobe_node(c, node, NULL);
     c->ops.attr_update(c->arg, name, node->name != NULL, &probed, 1);
     if (!same_text(from, SYS_PENGINE) && !same_text(from, SYS_TENGINE)) {

@@ -143,14 +143,24 @@ static bool is_attr_update(const xmlNode *request)
     return same_text(task, "update") || same_text(task, "update-both") || same_text(task, "update-delay");
 }
 
+/* The attribute manager would take this node for the caller's own, and not the remote node. */
+static bool means_own_node(const xmlNode *request)
+{
+    const char *host = xml_get(request, "attr_host");
+
+    if (same_text(xml_get(request, "task"), "query")) {
+        return same_name(host, "localhost");
+    }
+    return is_attr_update(request) && host == NULL;
+}
+
 static void request_relay(struct crmd *c, struct proxy_session *session, const char *id, const char *msg_id,
                           long long flags, xmlNode *request)
 {
     bool wants = (flags & RELAY_FLAG_RESPONSE) != 0;
     int rc;
 
-    if (same_text(session->channel, "attrd") && is_attr_update(request)
-        && xml_get(request, "attr_host") == NULL) {
+    if (same_text(session->channel, "attrd") && means_own_node(request)) {
         xml_set(request, "attr_host", session->node);
         xml_set(request, "attr_host_id", "0");
     }

@@ -120,6 +120,28 @@ same "$(agent SysInfo start A=b)" 0 "SysInfo: start"
 same "$(calls | grep -c ' -B ')" 10 "SysInfo: publishes ten values"
 same "$(agent SysInfo monitor A=b)" 0 "SysInfo: monitor"
 same "$(agent SysInfo stop A=b)" 0 "SysInfo: stop"
+
+# A machine with a known load, whose kernel is left alone
+echo '0.01 0.05 0.15 1/99 7' >"$work/loadavg"
+cat "$work/funcs" - >"$work/machine" <<'END'
+cut() { if [ "${3-}" = /proc/loadavg ]; then set -- "$1" "$2" "$WORK/loadavg"; fi; command cut "$@"; }
+modprobe() { :; }
+mount() { :; }
+mkdir() { :; }
+killall() { false; }
+stonith_admin() { :; }
+check_binary() { :; }
+END
+agent SysInfo start OCF_FUNCTIONS="$work/machine" >/dev/null
+same "$(calls | sed -n 's/.*cpu_load -B //p' | tail -n 1)" 0.05 "SysInfo: the load is that of five minutes"
+
+# Fencing is off. The status is 6 if the agent refuses, and 1 if it tries its daemon.
+start_dlm() {
+    agent controld start OCF_FUNCTIONS="$work/machine" OCF_RESKEY_daemon=false "${@/#/OCF_RESKEY_allow_}"
+    calls >/dev/null
+}
+same "$(start_dlm stonith_disabled=true) $(start_dlm fencing_disabled=true)" "1 1" "controld: has both names"
+same "$(start_dlm stonith_disabled=true fencing_disabled=false)" 6 "controld: the newer name wins"
 same "$(agent HealthSMART monitor OCF_RESKEY_smartctl=/nonexistent)" 5 "HealthSMART: not installed"
 same "$(agent ifspeed validate-all A=b)" 6 "ifspeed: needs an interface"
 calls >/dev/null

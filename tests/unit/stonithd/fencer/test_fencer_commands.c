@@ -144,6 +144,8 @@ static void a_fencing_waits_for_exactly_its_delays(void **state)
     } cases[] = {
         {"", "st_delay=1", 1},
         {"pcmk_delay_base=5", "", 5},
+        {"pcmk_delay_base=P0000-00-00T00:00:05", "", 5},
+        {"pcmk_delay_base=node3:P0000-00-00T00:00:05", "", 5},
         {"pcmk_delay_base=node2:9;node3:5", "st_delay=3", 8},
         {"pcmk_delay_base=5 pcmk_delay_max=9", "", 8},
         {"pcmk_delay_base=5 pcmk_delay_max=2", "", 2},
