@@ -4,6 +4,7 @@
 
 #include <time.h>
 
+#include "cib/schema/schema.h"
 #include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
@@ -39,6 +40,9 @@ static void add_cluster(xmlNode *parent, const xmlNode *cib, const pe_sched *s)
 
 void feed_print_diagnosis(output_t *out, xmlNode *cib)
 {
+    XML_AUTO xmlNode *upgraded = NULL;
+
+    cib = schema_as_scheduled(cib, &upgraded);
     diagnosis_t *d = diagnosis_new(&(struct pe_input){.cib = cib, .now = local_time_now()});
     g_autoptr(live_facts_t) facts = live_facts_for(d, cib);
 

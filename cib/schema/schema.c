@@ -625,3 +625,23 @@ enum schema_use schema_prepare(xmlNode **cib, schema_report_fn report, void *arg
     xml_free(upgraded);
     return SCHEMA_UNUSABLE;
 }
+
+bool schema_is_outdated(const xmlNode *cib)
+{
+    const char *name = xml_get(cib, "validate-with");
+
+    return name != NULL && schema_index(name) < schema_index(OLDEST_FOR_SCHEDULING);
+}
+
+xmlNode *schema_as_scheduled(xmlNode *cib, xmlNode **copy)
+{
+    bool has_error = false;
+
+    *copy = NULL;
+    if (!schema_is_outdated(cib)) {
+        return cib;
+    }
+    *copy = xml_copy(cib);
+    schema_prepare(copy, note_error, &has_error);
+    return *copy;
+}

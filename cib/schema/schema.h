@@ -51,6 +51,11 @@ void schema_report_upgrade(const xmlNode *cib, const char *reached, schema_repor
  * When there are no schemas at all it stays as it is, with a warning in the log. */
 enum schema_use { SCHEMA_USABLE, SCHEMA_UNCHECKED, SCHEMA_UNUSABLE, SCHEMA_MISSING };
 enum schema_use schema_prepare(xmlNode **cib, schema_report_fn report, void *arg);
+/* Whether the scheduler reads cib only after an upgrade. Its root element is enough. */
+bool schema_is_outdated(const xmlNode *cib);
+/* What a tool unpacks, so that it sees what the scheduler sees: cib itself, or a copy after schema_prepare().
+ * *copy is that copy, which the caller frees, or NULL. A CIB that cannot be upgraded is read as it is. */
+xmlNode *schema_as_scheduled(xmlNode *cib, xmlNode **copy);
 /* What is told of SCHEMA_UNCHECKED. */
 #define SCHEMA_DISABLED \
     "Schema validation of configuration is disabled, so mistakes can go unnoticed (set " \

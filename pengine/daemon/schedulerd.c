@@ -27,7 +27,6 @@
 #include "pengine/daemon/schedulerd_rehearsal.h"
 #include "pengine/reasons/reasons.h"
 
-#define OLDEST_SCHEMA "pacemaker-3.0"     /* older configurations are upgraded before they are looked at */
 
 static struct {
     GMainLoop *loop;
@@ -105,7 +104,7 @@ static void log_end(unsigned findings, int id)
 static xmlNode *usable(xmlNode *cib, enum schema_use *use)
 {
     const char *name = xml_get(cib, "validate-with");
-    bool old = name != NULL && schema_index(name) < schema_index(OLDEST_SCHEMA);
+    bool old = schema_is_outdated(cib);
     xmlNode *prepared = old ? xml_copy(cib) : cib;
 
     *use = schema_prepare(&prepared, NULL, NULL);

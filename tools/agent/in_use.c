@@ -8,6 +8,7 @@
 
 #include "cib/cib_client.h"
 #include "cib/document/store.h"
+#include "cib/schema/schema.h"
 #include "pacemaker/common/printable.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
@@ -61,7 +62,8 @@ static const pe_rsc *first_with_agent(const struct pe_rsc_vec *resources, const 
 /* NULL: the CIB has no such resource. */
 static char *about_resource(xmlNode *cib, const struct test *t)
 {
-    pe_sched *s = pe_unpack(&(struct pe_input){.cib = cib});
+    XML_AUTO xmlNode *upgraded = NULL;
+    pe_sched *s = pe_unpack(&(struct pe_input){.cib = schema_as_scheduled(cib, &upgraded)});
     const pe_rsc *rsc = first_with_agent(&s->resources, t);
     g_autofree char *text = NULL;
 

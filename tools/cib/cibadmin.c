@@ -26,13 +26,13 @@
 
 #define DEFAULT_TIMEOUT 30u
 
-enum { OPTION_SCORE = 256, OPTION_OUTPUT_AS, OPTION_OUTPUT_TO };     /* they have no letter */
-enum action { ACTION_NONE, ACTION_CALL, ACTION_EMPTY, ACTION_MD5, ACTION_MD5_VERSIONED, ACTION_FEATURES };
+enum { OPTION_SCORE = 256, OPTION_OUTPUT_AS, OPTION_OUTPUT_TO, OPTION_HELP };     /* they have no letter */
+enum action { ACTION_CALL, ACTION_EMPTY, ACTION_MD5, ACTION_MD5_VERSIONED, ACTION_FEATURES };
 
 struct settings {
     enum action action;
     const char *op;
-    const char *section, *host, *user;
+    const char *section, *host, *user, *schema;
     const char *file, *text;
     bool standard_input, force, dangerous, sync;
     bool usage_error;
@@ -54,7 +54,7 @@ static const struct tool_option options[] = {
     {'?', "help", no_argument, NULL, "Show this help"},
     {'$', "version", no_argument, NULL, "Show version information"},
     {'V', "verbose", no_argument, NULL, "Show more of what happens (can be repeated)"},
-    {0, NULL, 0, NULL, "Commands (the last one given counts):"},
+    {0, NULL, 0, NULL, "Commands (the last one given counts; default: --query):"},
     {'u', "upgrade", no_argument, NULL, "Convert the CIB to the newest schema that all nodes can read"},
     {'Q', "query", no_argument, NULL, "Print the configuration and status, or a part of it"},
     {'E', "erase", no_argument, NULL, "Erase the whole configuration"},
@@ -65,7 +65,7 @@ static const struct tool_option options[] = {
     {'R', "replace", no_argument, NULL, "Replace an object by the one given"},
     {'D', "delete", no_argument, NULL, "Delete the first object with the name and all attributes given"},
     {'d', "delete-all", no_argument, NULL, "With --xpath: delete all objects that match"},
-    {'a', "empty", no_argument, NULL, "Print an empty configuration"},
+    {'a', "empty", optional_argument, "[=schema]", "Print an empty configuration"},
     {'5', "md5-sum", no_argument, NULL, "Print the digest the configuration has on disk"},
     {'6', "md5-sum-versioned", no_argument, NULL, "Print the digest peers compare"},
     {'S', "show-access", optional_argument, "[=form]",
@@ -83,7 +83,7 @@ static const struct tool_option options[] = {
     {'n', "no-children", no_argument, NULL, "Print an object without its children"},
     {'N', "node", required_argument, "=name", "Send the command to that node"},
     {OPTION_OUTPUT_AS, "output-as", required_argument, "=format",
-     "Print text (default) or xml; with this option the command defaults to --query"},
+     "Print text (default) or xml"},
     {OPTION_OUTPUT_TO, "output-to", required_argument, "=file",
      "Write to that file instead of standard output"},
     {0, NULL, 0, NULL, "Data:"},
@@ -95,6 +95,7 @@ static const struct tool_option options[] = {
      "op_defaults, resources, rsc_defaults, status, tags"},
     {'A', "xpath", required_argument, "=expression", "Objects to work on, instead of a section"},
     {'e', "node-path", no_argument, NULL, "Print the paths of the objects --xpath matches"},
+    {OPTION_HELP, "help-all", no_argument, NULL, NULL},
     {'!', "features", no_argument, NULL, NULL},
     {'h', "host", required_argument, NULL, NULL},
     {'b', "no-bcast", no_argument, NULL, NULL},
@@ -138,6 +139,7 @@ static void command(struct settings *settings, const char *op)
 static void set_scope(struct settings *settings, const char *section, bool xpath)
 {
     settings->section = section;
+    settings->options &= ~(uint32_t)CIB_OPT_XPATH;
     if (xpath) {
         settings->options |= CIB_OPT_XPATH;
     }
@@ -171,10 +173,11 @@ static bool take_command(struct settings *settings, int letter)
     for (size_t i = 0; i < G_N_ELEMENTS(commands); i++) {
         if (letter == commands[i].letter) {
             command(settings, commands[i].op);
+            settings->options &= ~(uint32_t)CIB_OPT_MULTIPLE;
             if (letter == 'd') {
                 settings->options |= CIB_OPT_MULTIPLE;
             }
-            settings->dangerous = settings->dangerous || strchr("uEd", letter) != NULL;
+            settings->dangerous = strchr("uEd", letter) != NULL;
             return true;
         }
     }
@@ -190,7 +193,7 @@ static void take_option(struct settings *settings, int letter, const char *value
     case OPTION_OUTPUT_TO: settings->args.output_to = (char *)value; break;
     case OPTION_SCORE: break;       /* the library asks for it with every modify */
     case '!': settings->action = ACTION_FEATURES; break;
-    case 'a': settings->action = ACTION_EMPTY; break;
+    case 'a': settings->action = ACTION_EMPTY; settings->schema = value; break;
     case '5': settings->action = ACTION_MD5; break;
     case '6': settings->action = ACTION_MD5_VERSIONED; break;
     case 'f': settings->force = true; settings->options |= CIB_OPT_QUORUM_OVERRIDE; break;
@@ -209,7 +212,6 @@ static void take_option(struct settings *settings, int letter, const char *value
     case 'A': set_scope(settings, value, true); break;
     case 'e': settings->options |= CIB_OPT_XPATH_ADDRESS; break;
     case 'b':
-        settings->dangerous = true;
         settings->options |= CIB_OPT_INHIBIT_BCAST | CIB_OPT_SCOPE_LOCAL;
         break;
     case 'S':
@@ -236,9 +238,11 @@ static void parse_options(struct settings *settings, int argc, char **argv)
                                                     options[i].short_name};
         }
         if (options[i].short_name != 0 && options[i].short_name < OPTION_SCORE) {
+            /* other letters may follow -a */
+            bool is_flag = options[i].argument == no_argument || options[i].short_name == 'a';
+
             g_string_append_c(letters, (char)options[i].short_name);
-            g_string_append(letters, options[i].argument == no_argument ? "" :
-                            options[i].argument == required_argument ? ":" : "::");
+            g_string_append(letters, is_flag ? "" : options[i].argument == required_argument ? ":" : "::");
         }
     }
     long_options[count] = (struct option){NULL, 0, NULL, 0};
@@ -248,17 +252,16 @@ static void parse_options(struct settings *settings, int argc, char **argv)
             settings->usage_error = true;
         } else if (letter == '?' && optopt != 0 && optopt != '?') {
             settings->usage_error = true;
-        } else if (letter == '?') {
+        } else if (letter == '?' || letter == OPTION_HELP) {
             print_help(stdout);
             exit(CRM_EX_OK);
+        } else if (letter == 'S' && optarg == NULL && optind < argc && argv[optind][0] != '-') {
+            take_option(settings, letter, argv[optind++]);      /* getopt_long() takes only a joined value */
         } else if (!take_command(settings, letter)) {
             take_option(settings, letter, optarg);
         }
     }
     g_string_free(letters, TRUE);
-    if (settings->action == ACTION_NONE && settings->args.output_as != NULL) {
-        command(settings, CIB_OP_QUERY);
-    }
 }
 
 /* ---- input and output ---- */
@@ -526,7 +529,7 @@ static crm_exit_t check_settings(const struct settings *settings, char *const *r
 {
     bool stray = settings->action != ACTION_EMPTY && print_stray_words(settings->out, rest);
 
-    if (stray || settings->usage_error || settings->action == ACTION_NONE) {
+    if (stray || settings->usage_error) {
         print_help(stderr);
         return CRM_EX_USAGE;
     }
@@ -534,7 +537,9 @@ static crm_exit_t check_settings(const struct settings *settings, char *const *r
         out_err(settings->out, "The supplied command requires -U user specified.");
         return CRM_EX_USAGE;
     }
-    if (settings->action == ACTION_CALL && settings->dangerous && !settings->force) {
+    bool is_dangerous = settings->dangerous || (settings->options & CIB_OPT_INHIBIT_BCAST) != 0;
+
+    if (settings->action == ACTION_CALL && is_dangerous && !settings->force) {
         out_err(settings->out, "This command makes a change that cannot be undone.  Nothing was done; add "
                                "--force to go ahead.");
         return CRM_EX_UNSAFE;
@@ -561,7 +566,7 @@ static crm_exit_t run(const struct settings *settings, char *const *rest)
         return CRM_EX_OK;
     }
     if (settings->action == ACTION_EMPTY) {
-        return print_empty(settings->out, *rest);
+        return print_empty(settings->out, settings->schema != NULL ? settings->schema : *rest);
     }
     status = read_input(settings, &input);
     if (status != CRM_EX_OK) {
@@ -573,7 +578,9 @@ static crm_exit_t run(const struct settings *settings, char *const *rest)
 int main(int argc, char **argv)
 {
     /* getopt_long() reorders the words */
-    struct settings settings = {.timeout = DEFAULT_TIMEOUT, .args.argv = g_strdupv(argv)};
+    struct settings settings = {
+        .action = ACTION_CALL, .op = CIB_OP_QUERY, .timeout = DEFAULT_TIMEOUT, .args.argv = g_strdupv(argv),
+    };
     crm_exit_t status;
 
     written_check_at_exit(CRM_EX_IOERR);

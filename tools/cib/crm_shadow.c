@@ -75,7 +75,8 @@ static void print_help(FILE *out)
 }
 
 static const struct option long_options[] = {
-    {"help", no_argument, NULL, '?'},
+    {"help", no_argument, NULL, 'h'},
+    {"help-all", no_argument, NULL, 'h'},
     {"version", no_argument, NULL, '$'},
     {"verbose", no_argument, NULL, 'V'},
     {"which", no_argument, NULL, 'w'},
@@ -123,12 +124,8 @@ static void parse_options(struct settings *settings, int argc, char **argv)
 {
     int letter;
 
-    while ((letter = getopt_long(argc, argv, "?$VwpEdFc:e:C:D:r:s:fbav:", long_options, NULL)) != -1) {
-        if (letter == '?' && optopt == '?') {
-            print_help(stdout);
-            exit(CRM_EX_OK);
-        }
-        if (letter == '?' && optopt == 0 && strcmp(argv[optind - 1], "--help") == 0) {
+    while ((letter = getopt_long(argc, argv, "h$VwpEdFc:e:C:D:r:s:fbav:", long_options, NULL)) != -1) {
+        if (letter == 'h' || (letter == '?' && optopt == '?')) {
             print_help(stdout);
             exit(CRM_EX_OK);
         }

@@ -27,7 +27,7 @@ static struct {
     struct tool_args args;
     gboolean force, quiet;
     char command;                   /* l L w q c G C, 0: none */
-    char *ticket, *get, *set, *value, *fallback, *ignored;
+    char *ticket, *get, *set, *value, *fallback, *file, *ignored;
     GHashTable *sets;               /* attribute -> value */
     GPtrArray *deletes;             /* attributes */
 } opt;
@@ -195,7 +195,7 @@ static const GOptionEntry additional[] = {
 static const GOptionEntry deprecated[] = {
     {"set-name", 'n', 0, G_OPTION_ARG_STRING, &opt.ignored, "Has no effect", "ID"},
     {"nvpair", 'i', 0, G_OPTION_ARG_STRING, &opt.ignored, "Has no effect", "ID"},
-    {"xml-file", 'x', G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_FILENAME, &opt.ignored, NULL, NULL},
+    {"xml-file", 'x', G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_FILENAME, &opt.file, NULL, NULL},
     {"quiet", 'Q', 0, G_OPTION_ARG_NONE, &opt.quiet, "Has no effect: --get-attr prints only the value anyway",
      NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
@@ -615,7 +615,8 @@ static crm_exit_t run_command(const struct site *site)
 
 static crm_exit_t run(output_t *out)
 {
-    struct site site = {.out = out, .cib = cib_new()};
+    bool queries_file = opt.file != NULL && opt.command != 0 && opt.command != 'C';
+    struct site site = {.out = out, .cib = queries_file ? cib_new_file(opt.file) : cib_new()};
     crm_exit_t status = CRM_EX_OK;
     int rc = cib_connect(site.cib, "crm_ticket", CIB_CHANNEL_RW);
 

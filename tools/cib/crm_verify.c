@@ -116,20 +116,20 @@ static xmlNode *read_input(output_t *out, crm_exit_t *status)
     if (opt.live) {
         return live_cib(out, status);
     }
-    if (opt.text != NULL) {
+    if (opt.file == NULL && opt.text != NULL) {
         what = g_strdup_printf("string: %s", opt.text);
         xml = parse(out, opt.text, what, status);
         g_free(what);
         return xml;
     }
-    text = input_read_file(opt.pipe ? "-" : opt.file);
-    what = opt.pipe ? g_strdup("from stdin") : g_strdup_printf("file: %s", opt.file);
+    text = input_read_file(opt.file == NULL ? "-" : opt.file);
+    what = opt.file == NULL ? g_strdup("from stdin") : g_strdup_printf("file: %s", opt.file);
     if (text == NULL) {
         out_tool_err(out, "Couldn't parse input %s", what);
         *status = CRM_EX_ERROR;
     } else {
         xml = parse(out, text, what, status);
-        if (xml != NULL && !opt.pipe) {
+        if (xml != NULL && opt.file != NULL) {
             schema_name_file(xml, opt.file);
         }
     }
@@ -169,7 +169,7 @@ static void give_advice(struct check *c, xmlNode *cib, pe_sched *s)
         return;
     }
     /* The shells send each change through a pipe, and must not wait for agents. */
-    if (opt.live || (opt.file != NULL && !opt.pipe && opt.text == NULL)) {
+    if (opt.live || opt.file != NULL) {
         input.host = verify_host(s);
     }
     /* What the fencer's code or an agent logs on the way is no finding of the check. */

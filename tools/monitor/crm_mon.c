@@ -14,6 +14,7 @@
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/score.h"
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "stonithd/client/stonith_client.h"
 
@@ -21,11 +22,18 @@
 #define LETTERS "ehimpxEILU"
 #define REDRAW_AFTER_MS 2000         /* a change is shown this much later at the latest */
 
+struct section_change {
+    bool include;
+    char *list;
+};
+
 static struct {
     struct tool_args args;
-    char *interval, *xml_file, *pid_file, *as_html;
+    char *interval, *xml_file, *pid_file;
     char *agent, *recipient;
-    gboolean watch_fencing, one_shot, daemonize, as_xml, no_ncurses, web_cgi, simple, hide_headers;
+    gboolean watch_fencing, one_shot, daemonize, no_ncurses;
+    enum { PLAIN, LEGACY_XML, CGI, SIMPLE } variant;        /* of the format in args.output_as */
+    GQueue section_changes;         /* applied when the format is known, on which "all" depends */
     unsigned reconnect_ms;
 } options = {.reconnect_ms = 5000};
 
@@ -39,30 +47,58 @@ static guint redraw_timer;
 
 /* ---- options ---- */
 
+static void change_sections(bool include, const char *list)
+{
+    struct section_change *change = g_new(struct section_change, 1);
+
+    *change = (struct section_change){include, g_strdup(list)};
+    g_queue_push_tail(&options.section_changes, change);
+}
+
 static gboolean parse_sections(const gchar *name, const gchar *value, gpointer user, GError **error)
 {
-    bool include = strcmp(name, "-I") == 0 || strcmp(name, "--include") == 0;
-    char *problem = NULL;
+    change_sections(same_text(name, "-I") || same_text(name, "--include"), value);
+    return TRUE;
+}
 
-    (void)user;
-    if (!mon_sections_apply(&view, include, value, xml_output, &problem)) {
-        g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE, "%s", problem);
-        g_free(problem);
-        return FALSE;
+static gboolean hide_headers(const gchar *name, const gchar *value, gpointer user, GError **error)
+{
+    change_sections(false, "summary");
+    return TRUE;
+}
+
+/* The older options for a format write the variables of --output-as and --output-to, so the last one counts.
+ * An earlier value is not freed, since the parser may do that. */
+static gboolean parse_format(const gchar *name, const gchar *value, gpointer user, GError **error)
+{
+    const char *format = "html";
+
+    if (same_text(name, "-X") || same_text(name, "--as-xml")) {
+        format = "xml";
+        options.variant = LEGACY_XML;
+    } else if (same_text(name, "-s") || same_text(name, "--simple-status")) {
+        format = "text";
+        options.variant = SIMPLE;
+    } else if (same_text(name, "-w") || same_text(name, "--web-cgi")) {
+        options.variant = CGI;
+    } else {
+        options.variant = PLAIN;
+        options.args.output_to = g_strdup(value);
     }
+    options.args.output_as = g_strdup(format);
     return TRUE;
 }
 
 static const struct {
-    const char *option, *letter;
-    unsigned sections, show;
+    const char *option, *letter, *sections;
+    unsigned show;
 } toggles[] = {
-    {"--group-by-node", "-n", 0, SHOW_BY_NODE}, {"--inactive", "-r", 0, SHOW_INACTIVE},
-    {"--failcounts", "-f", MON_FAILCOUNTS, 0},  {"--operations", "-o", MON_OPERATIONS, 0},
-    {"--timing-details", "-t", MON_OPERATIONS, SHOW_TIMING}, {"--tickets", "-c", MON_TICKETS, 0},
-    {"--show-node-attributes", "-A", MON_ATTRIBUTES, 0}, {"--show-detail", "-R", 0, SHOW_DETAIL},
-    {"--brief", "-b", 0, SHOW_BRIEF}, {"--pending", "-j", 0, SHOW_PENDING},
-    {"--show-description", "", 0, SHOW_DESCRIPTION},
+    {"--group-by-node", "-n", "", SHOW_BY_NODE}, {"--inactive", "-r", "", SHOW_INACTIVE},
+    {"--failcounts", "-f", "failcounts", 0},  {"--operations", "-o", "failcounts,operations", 0},
+    {"--timing-details", "-t", "operations", SHOW_TIMING}, {"--tickets", "-c", "tickets", 0},
+    {"--show-node-attributes", "-A", "attributes", 0}, {"--show-detail", "-R", "", SHOW_DETAIL},
+    {"--brief", "-b", "", SHOW_BRIEF}, {"--pending", "-j", "", SHOW_PENDING},
+    {"--show-description", "", "", SHOW_DESCRIPTION},
 };
 
 static gboolean parse_toggle(const gchar *name, const gchar *value, gpointer user, GError **error)
@@ -72,7 +108,7 @@ static gboolean parse_toggle(const gchar *name, const gchar *value, gpointer use
     (void)error;
     for (size_t i = 0; i < sizeof(toggles) / sizeof(toggles[0]); i++) {
         if (strcmp(name, toggles[i].option) == 0 || strcmp(name, toggles[i].letter) == 0) {
-            view.sections |= toggles[i].sections;
+            change_sections(true, toggles[i].sections);
             view.show |= toggles[i].show;
         }
     }
@@ -81,21 +117,35 @@ static gboolean parse_toggle(const gchar *name, const gchar *value, gpointer use
 
 static gboolean parse_bans(const gchar *name, const gchar *value, gpointer user, GError **error)
 {
-    (void)name;
-    (void)user;
-    (void)error;
-    view.sections |= MON_BANS;
-    g_free(view.bans_prefix);
-    view.bans_prefix = g_strdup(value);
+    g_autofree char *section = g_strjoin(":", "bans", value, NULL);
+
+    change_sections(true, section);
     return TRUE;
 }
 
-static void apply_fence_level(void)
+static void set_fence_level(int level)
 {
-    static const unsigned kinds[] = {0, MON_FENCE_FAILED | MON_FENCE_PENDING, MON_FENCING, MON_FENCING};
+    static const char *const kinds[] = {"", "fencing-failed,fencing-pending", "fencing", "fencing"};
 
-    view.full_fencing = view.fence_level >= 2;
-    view.sections = (view.sections & ~(unsigned)MON_FENCING) | kinds[view.fence_level];
+    view.fence_level = level;
+    view.full_fencing = level >= 2;
+    change_sections(false, "fencing");
+    change_sections(true, kinds[level]);
+}
+
+/* NULL, or the message about an unknown section. */
+static char *apply_section_changes(void)
+{
+    while (!g_queue_is_empty(&options.section_changes)) {
+        g_autofree struct section_change *change = g_queue_pop_head(&options.section_changes);
+        g_autofree char *list = change->list;
+        char *problem = NULL;
+
+        if (!mon_sections_apply(&view, change->include, list, xml_output, &problem)) {
+            return problem;
+        }
+    }
+    return NULL;
 }
 
 static gboolean parse_fence_history(const gchar *name, const gchar *value, gpointer user, GError **error)
@@ -109,8 +159,7 @@ static gboolean parse_fence_history(const gchar *name, const gchar *value, gpoin
         g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE, "Fence history must be 0-3");
         return FALSE;
     }
-    view.fence_level = (int)level;
-    apply_fence_level();
+    set_fence_level((int)level);
     return TRUE;
 }
 
@@ -142,8 +191,8 @@ static const GOptionEntry display_options[] = {
      "Add the constraints that ban resources from nodes, or those whose ID begins with PREFIX", "PREFIX"},
     {"show-node-attributes", 'A', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
      "Add the attributes of each node", NULL},
-    {"hide-headers", 'D', 0, G_OPTION_ARG_NONE, &options.hide_headers, "Leave out the summary at the top",
-     NULL},
+    {"hide-headers", 'D', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, hide_headers,
+     "Leave out the summary at the top", NULL},
     {"show-detail", 'R', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
      "Add node IDs and the numbers of clone instances", NULL},
     {"show-description", 0, G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
@@ -152,7 +201,7 @@ static const GOptionEntry display_options[] = {
      "Count resources by agent instead of listing each", NULL},
     {"pending", 'j', G_OPTION_FLAG_HIDDEN | G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_toggle,
      "Display pending state", NULL},
-    {"simple-status", 's', 0, G_OPTION_ARG_NONE, &options.simple,
+    {"simple-status", 's', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_format,
      "Print one line for a monitoring system such as Nagios, and end", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
@@ -178,11 +227,13 @@ static const GOptionEntry mode_options[] = {
 };
 
 static const GOptionEntry deprecated_options[] = {
-    {"as-html", 'h', 0, G_OPTION_ARG_FILENAME, &options.as_html,
+    {"as-html", 'h', G_OPTION_FLAG_FILENAME, G_OPTION_ARG_CALLBACK, parse_format,
      "Write cluster status to FILE as HTML", "FILE"},
-    {"as-xml", 'X', 0, G_OPTION_ARG_NONE, &options.as_xml, "Write cluster status as XML", NULL},
+    {"as-xml", 'X', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_format,
+     "Write cluster status as XML", NULL},
     {"disable-ncurses", 'N', 0, G_OPTION_ARG_NONE, &options.no_ncurses, "Do not use a full screen", NULL},
-    {"web-cgi", 'w', 0, G_OPTION_ARG_NONE, &options.web_cgi, "Web mode for use as a CGI program", NULL},
+    {"web-cgi", 'w', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_format,
+     "Web mode for use as a CGI program", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
@@ -263,8 +314,8 @@ static output_t *new_output(const char *file)
     out = tool_output(&args, "text,html,xml,none");
     out->fancy = true;
     out->simple_lists = true;
-    out->legacy_xml = options.as_xml;
-    out->html_cgi = out->html_cgi || options.web_cgi;
+    out->legacy_xml = options.variant == LEGACY_XML;
+    out->html_cgi = out->html_cgi || options.variant == CGI;
     if (out->html_title == NULL) {
         out->html_title = "Cluster Status";
     }
@@ -295,6 +346,15 @@ static int ask_launcher(output_t *out)
     return rc == 0 ? 0 : launcher_ping(&data.launcher, 0, out);
 }
 
+static void print_status(output_t *out)
+{
+    if (options.variant == SIMPLE) {
+        mon_print_simple(out, &data);
+    } else {
+        mon_print(out, &view, &data);
+    }
+}
+
 static crm_exit_t one_shot(void)
 {
     output_t *out;
@@ -309,7 +369,7 @@ static crm_exit_t one_shot(void)
 
     if (data.live) {
         rc = ask_launcher(out);
-        if (rc != 0 && options.simple) {
+        if (rc != 0 && options.variant == SIMPLE) {
             out_tool_err(out, "CLUSTER CRIT: Connection to cluster failed: %s", pcmk_strerror(rc));
             return finish(out, CRM_EX_INVALID_PARAM);
         }
@@ -337,11 +397,7 @@ static crm_exit_t one_shot(void)
         out_err(out, "Could not connect to the CIB: %s", pcmk_strerror(rc));
         return finish(out, got_no_answer ? pcmk_rc_to_exit(rc) : CRM_EX_OK);
     }
-    if (options.simple) {
-        mon_print_simple(out, &data);
-    } else {
-        mon_print(out, &view, &data);
-    }
+    print_status(out);
     return finish(out, CRM_EX_OK);
 }
 
@@ -353,7 +409,7 @@ static void print_now(output_t *out)
     char *text;
 
     if (data.cib != NULL) {
-        mon_print(out, &view, &data);
+        print_status(out);
         return;
     }
     text = g_strdup_printf("Waiting until cluster is available on this node ... (%s)",
@@ -402,7 +458,7 @@ static void redraw(void)
         output_t *out = new_output(options.args.output_to);
 
         print_now(out);
-        finish(out, CRM_EX_OK);
+        finish(out, xml_output && data.cib == NULL ? CRM_EX_DISCONNECT : CRM_EX_OK);
     }
 }
 
@@ -503,8 +559,8 @@ static void toggle_key(int key)
 {
     switch (key) {
     case 'm':
-        view.fence_level = (view.fence_level + 1) % 4;
-        apply_fence_level();
+        set_fence_level((view.fence_level + 1) % 4);
+        g_free(apply_section_changes());
         break;
     case 'c':
         view.sections ^= MON_TICKETS;
@@ -649,16 +705,6 @@ static crm_exit_t run_loop(void)
 
 /* ---- main ---- */
 
-/* The format must be known before section lists are read: xml's "all" is larger. */
-static void find_format(char **argv)
-{
-    for (; *argv != NULL; argv++) {
-        xml_output = xml_output || strcmp(*argv, "--output-as=xml") == 0 || strcmp(*argv, "-X") == 0 ||
-                     strcmp(*argv, "--as-xml") == 0 ||
-                     (strcmp(*argv, "--output-as") == 0 && argv[1] != NULL && strcmp(argv[1], "xml") == 0);
-    }
-}
-
 /* Milliseconds of a number with a unit or of an ISO 8601 period; negative: it is neither. Not
  * interval_parse(): as the interval of an operation, a period of one day is none at all. */
 static long long time_spec(const char *text)
@@ -676,6 +722,26 @@ static long long time_spec(const char *text)
     return iso_epoch(&end) * 1000;
 }
 
+static crm_exit_t choose_view(void)
+{
+    view.sections = xml_output ? MON_ALL : MON_DEFAULT | MON_FENCE_FAILED | MON_FENCE_PENDING;
+    if (options.args.quiet) {
+        view.sections &= ~(unsigned)MON_TIMES;
+    }
+    if (xml_output) {
+        view.show |= SHOW_INACTIVE | SHOW_TIMING;
+    }
+    g_autofree char *problem = apply_section_changes();
+
+    if (problem == NULL) {
+        return CRM_EX_OK;
+    }
+    output_t *out = xml_output ? new_output(NULL) : output_new("text", "text", NULL, NULL, &(int){0});
+
+    out_tool_err(out, "%s", problem);
+    return finish(out, CRM_EX_USAGE);
+}
+
 static crm_exit_t check_options(void)
 {
     if (options.interval != NULL) {
@@ -687,18 +753,11 @@ static crm_exit_t check_options(void)
         }
         options.reconnect_ms = ms < 1 ? 1 : ms > 86400000 ? 86400000u : (unsigned)ms;
     }
-    if (options.as_html != NULL) {
-        options.args.output_as = g_strdup("html");
-        options.args.output_to = options.as_html;
-    } else if (options.as_xml) {
-        options.args.output_as = g_strdup("xml");
-    } else if (options.web_cgi) {
-        options.args.output_as = g_strdup("html");
-        options.one_shot = TRUE;
-    }
-    metrics = options.args.output_as != NULL && strcmp(options.args.output_as, "prometheus") == 0;
-    options.one_shot = options.one_shot || options.simple || xml_output || options.xml_file != NULL ||
-                       !data.live || (metrics && !options.daemonize);
+    xml_output = same_text(options.args.output_as, "xml");
+    metrics = same_text(options.args.output_as, "prometheus");
+    bool is_for_program = xml_output || metrics || options.variant != PLAIN;
+
+    options.one_shot = options.one_shot || !data.live || (is_for_program && !options.daemonize);
     if (options.args.output_as == NULL || strcmp(options.args.output_as, "console") == 0) {
         console = !options.one_shot && options.args.output_to == NULL && !options.daemonize;
         g_free(options.args.output_as);
@@ -719,16 +778,7 @@ static crm_exit_t check_options(void)
         fprintf(stderr, "crm_mon: --daemonize requires --output-to (with value not set to '-')\n");
         return CRM_EX_USAGE;
     }
-    if (options.hide_headers) {
-        view.sections &= ~(unsigned)(MON_SUMMARY | (xml_output ? 0 : MON_OPTIONS));
-    }
-    if (options.args.quiet) {
-        view.sections &= ~(unsigned)MON_TIMES;
-    }
-    if (xml_output) {
-        view.show |= SHOW_INACTIVE | SHOW_TIMING;
-    }
-    return CRM_EX_OK;
+    return choose_view();
 }
 
 static const char notes[] =
@@ -749,10 +799,8 @@ int main(int argc, char **argv)
     GOptionContext *context;
     crm_exit_t status;
 
-    find_format(argv);
-    view.sections = xml_output ? MON_ALL : MON_DEFAULT | MON_FENCE_FAILED | MON_FENCE_PENDING;
     if (g_str_has_suffix(argv[0], "crm_mon.cgi")) {
-        options.web_cgi = TRUE;
+        parse_format("--web-cgi", NULL, NULL, NULL);
     }
     context = tool_context(&options.args, FORMATS, NULL,
                            "Show the state of nodes and resources, once or as it changes", 'Q');

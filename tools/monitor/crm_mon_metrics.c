@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cib/schema/schema.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/written.h"
 #include "tools/metrics/metrics.h"
@@ -68,7 +69,9 @@ crm_exit_t mon_write_metrics(const struct mon_data *data, const char *path)
     int rc;
 
     metrics_build(m);
-    metrics_cluster(m, data->cib, data->live);
+    XML_AUTO xmlNode *upgraded = NULL;
+
+    metrics_cluster(m, schema_as_scheduled(data->cib, &upgraded), data->live);
     if (data->fencing_rc == 0) {
         metrics_fencing(m, data->fencing);
     } else if (data->fencing_rc == -ETIME) {

@@ -6,8 +6,10 @@
 #include <string.h>
 #include <time.h>
 
+#include "cib/schema/schema.h"
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/daemon/local_time.h"
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/inspect.h"
 #include "tools/status/status_fencing.h"
@@ -52,7 +54,7 @@ static unsigned section_mask(const char *word, bool xml, bool *known)
         return xml ? MON_ALL : MON_ALL & ~(unsigned)MON_OPTIONS;
     }
     for (size_t i = 0; i < sizeof(section_names) / sizeof(section_names[0]); i++) {
-        if (strcmp(section_names[i].name, word) == 0) {
+        if (same_name(section_names[i].name, word)) {
             return section_names[i].sections;
         }
     }
@@ -70,16 +72,18 @@ bool mon_sections_apply(struct mon_view *view, bool include, const char *list, b
         unsigned mask;
 
         if (strcmp(*w, "none") == 0) {
-            view->sections = include ? 0 : MON_ALL;
+            view->sections = include ? 0 : section_mask("all", xml, &known);
             continue;
         }
         if (include && (strcmp(*w, "default") == 0 || strcmp(*w, "defaults") == 0)) {
-            view->sections |= MON_DEFAULT | MON_FENCE_FAILED | MON_FENCE_PENDING;
+            view->sections |= xml ? MON_ALL : MON_DEFAULT | MON_FENCE_FAILED | MON_FENCE_PENDING;
             continue;
         }
-        if (include && g_str_has_prefix(*w, "bans:")) {
+        if (include && (same_text(*w, "bans") || g_str_has_prefix(*w, "bans:"))) {
+            const char *colon = strchr(*w, ':');
+
             g_free(view->bans_prefix);
-            view->bans_prefix = g_strdup(*w + strlen("bans:"));
+            view->bans_prefix = colon != NULL ? g_strdup(colon + 1) : NULL;
             view->sections |= MON_BANS;
             continue;
         }
@@ -104,7 +108,7 @@ static const char **names_of(pe_sched *s, const char *what)
 {
     GPtrArray *names;
 
-    if (what == NULL) {
+    if (what == NULL || same_text(what, "*")) {
         return NULL;
     }
     names = g_ptr_array_new();
@@ -124,9 +128,9 @@ static const char **names_of(pe_sched *s, const char *what)
 
 /* ---- printing ---- */
 
-static struct pe_input input_of(const struct mon_data *data)
+static struct pe_input input_of(const struct mon_data *data, xmlNode **upgraded)
 {
-    return (struct pe_input){.cib = data->cib, .now = local_time_now()};
+    return (struct pe_input){.cib = schema_as_scheduled(data->cib, upgraded), .now = local_time_now()};
 }
 
 static pe_sched *unpack(const struct pe_input *input, bool constraints)
@@ -319,7 +323,8 @@ static void print_sections(struct printer *p)
 
 void mon_print(output_t *out, const struct mon_view *view, const struct mon_data *data)
 {
-    struct pe_input input = input_of(data);
+    XML_AUTO xmlNode *upgraded = NULL;
+    struct pe_input input = input_of(data, &upgraded);
     pe_sched *s = unpack(&input, (view->sections & (MON_BANS | MON_TICKETS)) != 0);
     const char **nodes = names_of(s, view->only_node), **resources = names_of(s, view->only_rsc);
     struct printer p = {
@@ -347,7 +352,8 @@ void mon_print(output_t *out, const struct mon_view *view, const struct mon_data
 
 void mon_print_simple(output_t *out, const struct mon_data *data)
 {
-    struct pe_input input = input_of(data);
+    XML_AUTO xmlNode *upgraded = NULL;
+    struct pe_input input = input_of(data, &upgraded);
     pe_sched *s = pe_unpack(&input);
     unsigned online = 0, standby = 0, maintenance = 0;
     GString *problems = g_string_new(NULL);

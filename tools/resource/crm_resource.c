@@ -8,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "cib/schema/schema.h"
 #include "lrmd/client/lrmd_client.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/daemon/local_time.h"
@@ -308,8 +309,10 @@ static void unpack(struct res *r, xmlNode *doc)
 {
     pe_free(r->s);
     xml_free(r->doc);
+    xml_free(r->upgraded);
     r->doc = doc;
-    r->s = pe_unpack(&(struct pe_input){.cib = doc, .now = local_time_now()});
+    r->scheduled = schema_as_scheduled(doc, &r->upgraded);
+    r->s = pe_unpack(&(struct pe_input){.cib = r->scheduled, .now = local_time_now()});
     r->rsc = named_resource(r->s, r->o.resource);
     r->node = r->o.node != NULL ? pe_node_by_name(r->s, r->o.node) : NULL;
 }
@@ -417,7 +420,7 @@ static bool lacks_resource(void)
 
 static crm_exit_t check_times(void)
 {
-    int64_t ms = res.o.timeout_text != NULL ? msec_parse(res.o.timeout_text) : 0;
+    int64_t ms = g_strcmp0(res.o.timeout_text, "") > 0 ? msec_parse(res.o.timeout_text) : 0;
     struct iso_duration lifetime;
     bool valid = true;
 
@@ -431,7 +434,10 @@ static crm_exit_t check_times(void)
         out_tool_err(res.out, "Invalid interval: %s", res.o.interval);
         return CRM_EX_USAGE;
     }
-    if (res.o.lifetime != NULL && !iso_duration_parse(res.o.lifetime, &lifetime)) {
+    bool has_lifetime = command->run == res_cmd_move || command->run == res_cmd_ban ||
+                        command->run == res_cmd_restart;
+
+    if (has_lifetime && res.o.lifetime != NULL && !iso_duration_parse(res.o.lifetime, &lifetime)) {
         out_tool_err(res.out,
                      "Invalid duration specified: %s (an ISO 8601 period such as PT30M or P1D is expected)",
                      res.o.lifetime);
@@ -451,6 +457,10 @@ static crm_exit_t check(void)
         return status;
     }
     if ((command->need & NEED_ARGUMENT) != 0 && res.o.argument == NULL) {
+        return CRM_EX_USAGE;
+    }
+    if (res.o.expired && command->run != res_cmd_clear) {
+        out_tool_err(res.out, "--expired requires --clear or -U");
         return CRM_EX_USAGE;
     }
     if (lacks_resource()) {

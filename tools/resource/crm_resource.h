@@ -27,7 +27,8 @@ struct res {
     char **words;                  /* what is left of the command line: NAME=VALUE of agent parameters */
     output_t *out;
     cib_t *cib;
-    xmlNode *doc;                  /* the CIB as queried */
+    xmlNode *doc;                  /* the CIB as queried, to which changes refer */
+    xmlNode *scheduled, *upgraded; /* the result and the copy of schema_as_scheduled() */
     pe_sched *s;
     pe_rsc *rsc;                   /* -r, when it exists */
     pe_node *node;                 /* -N, when it exists */

@@ -8,6 +8,8 @@
 #include <strings.h>
 #include <time.h>
 
+#include "cib/schema/schema.h"
+
 #define CLI_PREFIX "cli-"
 
 /* --lifetime, which has been checked, as the time it ends. */
@@ -24,7 +26,13 @@ static void lifetime_end(struct res *r, char out[48])
 
 static const char *constraint_role(const struct res *r)
 {
-    return r->o.promoted ? "Promoted" : "Started";
+    const char *schema = xml_get(r->doc, "validate-with");
+    bool has_old_roles = schema_index(schema) >= 0 && !schema_at_least(schema, "pacemaker-3.7");
+
+    if (!r->o.promoted) {
+        return "Started";
+    }
+    return has_old_roles ? "Master" : "Promoted";
 }
 
 static xmlNode *constraint(const struct res *r, const char *prefix, const char *suffix)

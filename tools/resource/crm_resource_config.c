@@ -91,7 +91,12 @@ static void report_setting(struct res *r, const xmlNode *change, bool names_set)
     }
     if (r->settings != NULL) {
         xmlNode *copy = xmlAddChild(r->settings, xmlDocCopyNode((xmlNode *)change, r->settings->doc, 1));
+        xmlNode *pair = xml_first(xml_first(copy, NULL), "nvpair");
+        g_autofree char *name = g_strdup(xml_get(pair, "name"));
 
+        /* upstream has the name last */
+        xml_unset(pair, "name");
+        xml_set(pair, "name", name);
         if (!names_set) {
             xml_unset(xml_first(copy, NULL), "id");
         }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "cib/document/acl.h"
+#include "cib/schema/schema.h"
 #include "tools/resource/crm_resource.h"
 
 #define RESOURCES "/cib/configuration/resources"
@@ -86,7 +87,9 @@ xmlNode *res_excerpt(const struct res *r)
     }
     xmlNode *configuration = xml_add(root, "configuration");
 
-    if (add_resource(r->cib, r->o.resource, xml_add(configuration, "resources")) &&
+    /* Only a whole CIB can be upgraded. */
+    if (!schema_is_outdated(root) &&
+        add_resource(r->cib, r->o.resource, xml_add(configuration, "resources")) &&
         add_defaults(r->cib, configuration) && !depends_on_rest(configuration, r->o.meta)) {
         return root;
     }

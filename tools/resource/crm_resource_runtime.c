@@ -179,13 +179,13 @@ static crm_exit_t wait_replies(struct forget *f)
     return pcmk_rc_to_exit(rc);
 }
 
-/* may_try: what cannot be done with a file is only told */
-static crm_exit_t forget_open(struct forget *f, bool may_try)
+/* A command on a file or a shadow copy must not reach the live cluster. */
+static crm_exit_t forget_open(struct forget *f)
 {
     struct res *r = f->r;
     int rc = 0;
 
-    f->dry_run = may_try && !cib_is_daemon(r->cib);
+    f->dry_run = !cib_is_daemon(r->cib);
     if (!f->dry_run) {
         f->controller = controller_open("crmd", program_name(), r->out, &rc);
         if (f->controller == NULL) {
@@ -254,7 +254,7 @@ static int forget_all(struct forget *f)
 crm_exit_t res_cmd_cleanup(struct res *r)
 {
     struct forget f = {.r = r, .failures_only = true};
-    crm_exit_t status = forget_open(&f, true);
+    crm_exit_t status = forget_open(&f);
     int rc;
 
     if (status != CRM_EX_OK) {
@@ -276,7 +276,7 @@ crm_exit_t res_cmd_cleanup(struct res *r)
 crm_exit_t res_cmd_refresh(struct res *r)
 {
     struct forget f = {.r = r};
-    crm_exit_t status = forget_open(&f, true);
+    crm_exit_t status = forget_open(&f);
     int rc = 0;
 
     if (status != CRM_EX_OK) {
@@ -315,9 +315,13 @@ crm_exit_t res_cmd_fail(struct res *r)
         out_tool_err(r->out, "We can only process primitive resources, not %s", r->o.resource);
         return CRM_EX_INVALID_PARAM;
     }
-    status = forget_open(&f, false);
+    status = forget_open(&f);
     if (status != CRM_EX_OK) {
         return status;
+    }
+    if (f.dry_run) {
+        out_info(r->out, "Dry run: skipping failure of %s on %s due to CIB_file", r->rsc->id, r->node->name);
+        return CRM_EX_OK;
     }
     c = controller_rsc_of(r->rsc);
     f.replies = 1;
@@ -329,7 +333,7 @@ crm_exit_t res_cmd_fail(struct res *r)
 /* Whether the cluster still has something to do, as the scheduler sees it; prints it when print is set. */
 static bool is_busy(struct res *r, bool print)
 {
-    struct pe_input input = {.cib = r->doc, .now = r->s->now};
+    struct pe_input input = {.cib = r->scheduled, .now = r->s->now};
     pe_sched *s = pe_schedule(&input);
     bool busy = !pe_at_rest(s);
     unsigned n = 0;

@@ -144,8 +144,8 @@ static void show_history(struct answer *a)
 crm_exit_t res_cmd_why(struct res *r)
 {
     g_autoptr(GString) shown = g_string_new(NULL);
-    struct answer a = {r, diagnosis_new(&(struct pe_input){.cib = r->doc, .now = r->s->now}), shown};
-    g_autoptr(live_facts_t) facts = r->o.xml_file == NULL ? live_facts_for(a.d, r->doc) : NULL;
+    struct answer a = {r, diagnosis_new(&(struct pe_input){.cib = r->scheduled, .now = r->s->now}), shown};
+    g_autoptr(live_facts_t) facts = r->o.xml_file == NULL ? live_facts_for(a.d, r->scheduled) : NULL;
     g_autoptr(unit_lines_t) units = facts != NULL ? unit_lines_for(a.d) : NULL;
     bool is_there = r->rsc != NULL && r->node != NULL && pe_runs_on(r->rsc, r->node);
     const char *running = r->rsc == NULL || r->node != NULL ? NULL : r->rsc->running.n > 0 ? "true" : "false";

@@ -45,6 +45,16 @@ static gboolean add_what_if(const gchar *option, const gchar *value, gpointer da
     return TRUE;
 }
 
+/* Of --live-check, --xml-file and --xml-pipe the last one counts. */
+static gboolean choose_input(const gchar *option, const gchar *value, gpointer data, GError **error)
+{
+    opt.live = strcmp(option, "-L") == 0 || strcmp(option, "--live-check") == 0;
+    opt.pipe = !opt.live && value == NULL;
+    g_free(opt.file);
+    opt.file = g_strdup(value);
+    return TRUE;
+}
+
 static const GOptionEntry operations[] = {
     {"run", 'R', 0, G_OPTION_ARG_NONE, &opt.run,
      "Run the scheduler on the CIB and print the actions it plans", NULL},
@@ -117,11 +127,12 @@ static const GOptionEntry artifacts[] = {
 };
 
 static const GOptionEntry sources[] = {
-    {"live-check", 'L', 0, G_OPTION_ARG_NONE, &opt.live,
+    {"live-check", 'L', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, (gpointer)choose_input,
      "Take the CIB from the cluster, which is not changed", NULL},
-    {"xml-file", 'x', 0, G_OPTION_ARG_FILENAME, &opt.file,
+    {"xml-file", 'x', G_OPTION_FLAG_FILENAME, G_OPTION_ARG_CALLBACK, (gpointer)choose_input,
      "Read the CIB from FILE, such as a saved scheduler input", "FILE"},
-    {"xml-pipe", 'p', 0, G_OPTION_ARG_NONE, &opt.pipe, "Read the CIB from standard input", NULL},
+    {"xml-pipe", 'p', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, (gpointer)choose_input,
+     "Read the CIB from standard input", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 

@@ -61,18 +61,29 @@ static void summary_item(const struct status_view *v, const char *name, const ch
     g_free(label);
 }
 
+/* A node that has joined without announcing a feature set is older than that attribute. */
+static const char *node_feature_set(const pe_node *n)
+{
+    const char *version = pe_attr(n, "#feature-set");
+    bool has_joined = n->online && n->expected_up;
+
+    if (n->type != PE_MEMBER) {
+        return NULL;
+    }
+    return version != NULL ? version : has_joined ? "<3.15.1" : NULL;
+}
+
 static bool mixed_versions(const pe_sched *s)
 {
     const char *first = NULL;
 
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         const pe_node *n = s->nodes.v[i];
-        const char *version = pe_attr(n, "#feature-set");
+        const char *version = node_feature_set(n);
 
-        if (n->type != PE_MEMBER || !n->online) {
+        if (version == NULL || !n->online) {
             continue;
         }
-        version = version != NULL ? version : "<3.15.1";
         if (first != NULL && strcmp(first, version) != 0) {
             return true;
         }
@@ -368,16 +379,6 @@ static char *node_state(const struct status_view *v, const pe_node *n)
     }
     text_add(&t, health < 0 ? " (health is RED)" : health == 0 ? " (health is YELLOW)" : "");
     return t.s;
-}
-
-static const char *node_feature_set(const pe_node *n)
-{
-    const char *version = pe_attr(n, "#feature-set");
-
-    if (n->type != PE_MEMBER) {
-        return NULL;
-    }
-    return version != NULL ? version : n->online ? "<3.15.1" : NULL;
 }
 
 static void node_resources(const struct status_view *v, const pe_node *n)

@@ -267,7 +267,6 @@ static void resource_begin(const struct status_view *v, pe_rsc *r, const char *i
         xmlNode *e = out_xml_push(v->out, "resource_history", "id", id,
                                   "orphan", r == NULL ? "true" : "false", NULL);
 
-        xml_set(e, "removed", r == NULL ? "true" : "false");
         if (r != NULL && e != NULL) {
             xml_set_int(e, "migration-threshold", r->threshold);
             if (failcount > 0) {
@@ -277,6 +276,8 @@ static void resource_begin(const struct status_view *v, pe_rsc *r, const char *i
                 xml_set(e, "last-failure", status_time_text(last, when));
             }
         }
+        /* Last, because Performance Co-Pilot reads the others by position. */
+        xml_set(e, "removed", r == NULL ? "true" : "false");
         return;
     }
     if (r == NULL) {

@@ -842,6 +842,23 @@ static bool listed(const struct status_view *v, pe_rsc *r)
     return false;
 }
 
+/* The XML of a view by node has the list only if a resource is left for it, be that a wanted one or not. */
+static bool omits_empty_list(const struct status_view *v)
+{
+    struct status_view whole = *v;
+
+    if (v->out->kind != OUTPUT_XML || (v->show & SHOW_BY_NODE) == 0) {
+        return false;
+    }
+    whole.only.resources = whole.only.nodes = NULL;
+    for (uint32_t i = 0; i < v->s->resources.n; i++) {
+        if (listed(&whole, v->s->resources.v[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
 bool status_resources(const struct status_view *v, bool always)
 {
     const pe_sched *s = v->s;
@@ -866,7 +883,7 @@ bool status_resources(const struct status_view *v, bool always)
         any = true;
         status_resource(v, s->resources.v[i]);
     }
-    if (!any && always && !(v->out->kind == OUTPUT_XML && (v->show & SHOW_BY_NODE) != 0)) {
+    if (!any && always && !omits_empty_list(v)) {
         if (!open) {
             out_list_begin(v->out, NULL, NULL, "%s", list_heading(v->show));
         }

@@ -46,9 +46,11 @@ static void primitive_xml(const struct status_view *v, pe_rsc *r)
     free(agent);
 }
 
-static bool disabled(const pe_rsc *r)
+static bool disabled(pe_rsc *r)
 {
-    return role_parse(pe_meta(r, "target-role")) == ROLE_STOPPED;
+    const char *role = pe_meta(r, "target-role");
+
+    return role_parse(role) == ROLE_STOPPED || (role_parse(role) == ROLE_UNPROMOTED && pe_top(r)->promotable);
 }
 
 static void children_xml(const struct status_view *v, pe_rsc *r)

@@ -56,6 +56,31 @@ def examples(env):
     tap.empty("the help of each tool has examples with options it lists", wrong)
 
 
+def newer_forms(env):
+    """Those of Pacemaker 3.0.1 and 3.0.2, which Debian does not have for a comparison."""
+    tap.report("cibadmin without a command queries", '<node id="1"' in run("cibadmin -o nodes", env).stdout)
+    tap.equal("a duration may have colons", run("iso8601 -D P0001-02-03T04:05:06", env).stdout,
+              run("iso8601 -D P1Y2M3DT4H5M6S", env).stdout)
+    tap.equal("cibsecret takes --no-cib", run("cibsecret --no-cib --version", env).returncode, 0)
+    for command in "crm_resource --fail -r web -N n1", "crm_node --force -R n9":
+        status = run(PRIVATE + " " + command, env).returncode
+        if status == 77:
+            tap.skip(command, "needs namespaces")
+        else:
+            tap.equal(command + " with CIB_file needs no daemon", status, 0)
+
+
+def old_schema(env, folder):
+    """Without the upgrade, a node of the type "normal" would only vote."""
+    env = dict(env, CIB_file=folder + "/old.xml")
+    with open(env["CIB_file"], "w") as f:
+        f.write(CIB.replace("pacemaker-3.7", "pacemaker-1.2").replace('"n1"/>', '"n1" type="normal"/>'))
+    for command, wanted in (("crm_mon -1", r"Online: \[ n1"), ("crm_resource --wait -T 1ms", "web_start_0"),
+                            ("crm_mon --output-as=prometheus", r'status="online",type="member"} 1')):
+        printed = run(command, env).stdout
+        tap.report(command + " upgrades an old schema", re.search(wanted, printed), printed)
+
+
 def any_locale(env):
     """Help that the C locale can show (what it cannot becomes a question mark)."""
     tools = [t for t in ("quorate-web", "crm_mon", "crm_resource") if tree.named(t)]
@@ -265,6 +290,8 @@ def main():
         full(env)
         examples(env)
         any_locale(env)
+        newer_forms(env)
+        old_schema(env, folder)
         logging(env)
         shadow(env, folder)
         tickets(env, folder)
