@@ -16,6 +16,18 @@ def add(parent, tag, **attributes):
     return ET.SubElement(parent, tag, {name.replace("_", "-"): str(v) for name, v in attributes.items()})
 
 
+def make_old(cib):
+    """Gives it schema 1.2, which the scheduler reads only after an upgrade."""
+    cib.set("validate-with", "pacemaker-1.2")
+    configuration = cib.find("configuration")
+    configuration[:] = [section for section in configuration if section.tag != "tags"]
+    for node in cib.iter("node"):
+        node.set("type", "normal")
+    for clone in cib.findall(".//clone/*/nvpair[@name='promotable']/../.."):
+        clone.tag = "master"
+    add(cib.find(".//cluster_property_set"), "nvpair", id="old", name="default-resource-stickiness", value=60)
+
+
 class Maker:
     def __init__(self, rng):
         self.rng, self.count = rng, 0

@@ -9,7 +9,7 @@ import xml.etree.ElementTree as ET
 
 from lib.hosts import lab as L
 import locations
-import stacks
+from lib.twin import stacks
 from cibs import NODES
 
 HERE = NODES[0]

@@ -12,7 +12,7 @@ PATTERNS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "commands.tx
 COMMON = re.compile(r"--(help.*|version|verbose|quiet|output-.*|text-fancy|xml-simple-list|xml-substitute)$")
 OPTION = re.compile(r"^ +(?:(-[^-\s]), )?(--[\w-]+)(=)?", re.MULTILINE)
 INNERMOST = re.compile(r"\{([^][{}]*)\}|\[([^][{}]*)\]")
-RESOURCES = ("primitive", "group", "clone", "bundle")
+RESOURCES = ("primitive", "group", "clone", "master", "bundle")
 
 
 def read_patterns():

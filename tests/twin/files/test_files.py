@@ -18,13 +18,16 @@ import time
 import xml.etree.ElementTree as ET
 
 from lib import register, tap, tree, upstream
+from lib.twin import stacks
 import cibs
 import fencers
 import grammar
-import stacks
+import spellings
 import verdict
 
-SAMPLE, LENGTH = 24, 6      # seeds of the fixed sample; commands of a seed
+SAMPLE, LENGTH = 22, 6      # seeds of the fixed sample; commands of a seed
+SPELLED = 2                 # the last so many commands of a seed are those of spellings.py
+OLD_EVERY = 6               # of so many seeds, one has an old schema, unless it has a bundle
 DEVICES_EVERY = 8           # of so many seeds, one also compares the fence devices
 
 
@@ -45,13 +48,15 @@ class Twin:
                                 for tool in stacks.TOOLS}
                       for version, stack in self.stacks.items() if version != "Quorate"}
         self.grammar = grammar.Grammar(self.helps[max(self.helps)], args.only)
+        spelled = 0 if args.only else LENGTH if args.spellings else SPELLED
+        self.makers = [self.grammar] * (LENGTH - spelled) + [spellings] * spelled
         self.commands, self.named = 0, collections.Counter()
 
     def forgotten_options(self):
         return sorted({"%s %s" % (tool, option) for helps in self.helps.values() for tool in helps
                        for option in grammar.forgotten_options(tool, helps[tool])})
 
-    def first_cib(self, rng):
+    def first_cib(self, rng, is_old):
         """Upstream's simulator starts the resources, and at times lets one fail."""
         cib, runs = cibs.Maker(rng).cib()
         files = {"cib.xml": grammar.text(cib)}
@@ -63,15 +68,17 @@ class Twin:
             files = self.stacks["2.1.5"].run(command, files).files
             settled = ET.fromstring(files["cib.xml"])
             settled.attrib = cib.attrib
-            files = {"cib.xml": grammar.text(settled)}
-        return files
+            cib = settled
+        if is_old and cib.find(".//bundle") is None:
+            cibs.make_old(cib)
+        return {"cib.xml": grammar.text(cib)}
 
     def run_seed(self, seed):
         """None, or the files before the command that fails, that command and the differences."""
         rng = random.Random(seed)
-        files = self.first_cib(rng)
-        for _ in range(LENGTH):
-            command = self.grammar.command(rng, ET.fromstring(files["cib.xml"]))
+        files = self.first_cib(rng, seed % OLD_EVERY == 0)
+        for maker in self.makers:
+            command = maker.command(rng, ET.fromstring(files["cib.xml"]))
             found = verdict.judge(self.stacks, command, files)
             self.commands += 1
             self.named.update(found.names)
@@ -153,6 +160,7 @@ def main():
     parser.add_argument("--seeds", type=int, default=SAMPLE)
     parser.add_argument("--minutes", type=float, default=0, help="run for so long, in place of --seeds")
     parser.add_argument("--only", default="", metavar="REGEX", help="selects lines of commands.txt")
+    parser.add_argument("--spellings", action="store_true", help="only the commands of spellings.py")
     parser.add_argument("--devices", action="store_true", help="compare only fence devices, for every seed")
     parser.add_argument("--without-3.0", dest="without_3_0", action="store_true",
                         help="compare with Pacemaker 2.1.5 alone, which needs nothing of Debian 13")

@@ -3,7 +3,7 @@ has a name in doc/differences.md."""
 import collections
 import re
 
-import compare
+from lib.twin import compare
 
 # 3.0.0 has corrected a fault of 2.1.5, so only its outcome counts. Regular expressions for the command.
 CORRECTED = (

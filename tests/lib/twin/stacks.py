@@ -8,7 +8,8 @@ import subprocess
 
 TOOLS = ("crm_resource", "crm_attribute", "cibadmin", "crm_diff", "crm_shadow", "crm_ticket", "crm_failcount",
          "crm_standby", "crm_mon")
-HELPERS = ("crm_simulate", "crm_verify", "crm_node", "crm_rule", "iso8601", "stonith_admin", "pacemakerd")
+HELPERS = ("crm_simulate", "crm_verify", "crm_node", "crm_rule", "iso8601", "stonith_admin", "pacemakerd",
+           "crm_master", "crm_error", "crmadmin")
 HOME = "/run/twin"
 WORK, CURRENT = HOME + "/work", HOME + "/current"
 LIMIT = 120     # seconds for a command; far above what any needs

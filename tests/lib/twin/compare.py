@@ -12,7 +12,7 @@ VOLATILE_OF = {"last_update": {"time"}, "last_change": {"time", "user", "client"
                "status": {"message"}, "ticket_state": {"last-granted"}, "ticket": {"last-granted"},
                "date_expression": {"end"}}
 INSTANCE = re.compile(r':\d+"')     # 3.0 names an instance where the configuration of all was changed
-QUERY = re.compile(r"--quiet|--query|--get-|--md5|--which| -[qQGg56w]\b")
+QUERY = re.compile(r"--quiet|--query|--get-|--md5|--which| -[qQGg56w]\b|crm_(attribute|standby|master).* -[DqGz]*[qG]")
 
 
 def crashed(outcome):
@@ -71,9 +71,33 @@ def effects(command, theirs, ours):
     return found
 
 
+def misplaced(theirs, ours, version):
+    """Some programs read attributes by position. So an element of a result has upstream's attributes in
+    upstream's order, and others after them. What 3.0.0 has inserted stands where that version has it."""
+    def orders(outcome):
+        text = outcome.output
+        if version != "3.0.0":
+            text = additions.without(additions.AFTER_2_1_5, text)
+        try:
+            root = ET.fromstring(text)
+        except ET.ParseError:
+            return []
+        is_result = root.tag in ("pacemaker-result", "crm_mon")
+        return [(e.tag, e.keys()) for e in root.iter() if is_result]
+
+    known, found = orders(theirs), set()
+    for tag, names in orders(ours):
+        alike = [wanted for other, wanted in known if other == tag and set(wanted) <= set(names)]
+        most = max(map(len, alike), default=0)
+        if alike and names[:most] not in alike:
+            found.add("order of %s: -%s +%s" % (tag, ",".join(max(alike, key=len)), ",".join(names)))
+    return sorted(found)
+
+
 def results(command, theirs, ours, version):
     as_upstream = additions.as_3_0_0 if version == "3.0.0" else additions.as_2_1_5
-    return delta("result", result(command, theirs, as_upstream), result(command, ours, as_upstream))
+    found = delta("result", result(command, theirs, as_upstream), result(command, ours, as_upstream))
+    return found or misplaced(theirs, ours, version)
 
 
 def lacking_elements(theirs, ours):

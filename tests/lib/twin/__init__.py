@@ -1,0 +1,1 @@
+"""What the twin tests of the commands share."""
