@@ -12,7 +12,8 @@ VOLATILE_OF = {"last_update": {"time"}, "last_change": {"time", "user", "client"
                "status": {"message"}, "ticket_state": {"last-granted"}, "ticket": {"last-granted"},
                "date_expression": {"end"}}
 INSTANCE = re.compile(r':\d+"')     # 3.0 names an instance where the configuration of all was changed
-QUERY = re.compile(r"--quiet|--query|--get-|--md5|--which| -[qQGg56w]\b|crm_(attribute|standby|master).* -[DqGz]*[qG]")
+QUERY = re.compile(r"--quiet|--query|--get-|--md5|--which| -[qQGg56w]\b|"
+                   r"crm_(attribute|standby|master).* -[DqGz]*[qG]")
 
 
 def crashed(outcome):

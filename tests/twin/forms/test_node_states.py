@@ -158,7 +158,7 @@ class Side:
         self.until(in_ccm="false")
         yield "has left"
         self.node.run("systemctl", "start", "pacemaker_remote")
-        self.witness.run("crm_resource", "--cleanup")
+        self.witness.run("crm_attribute", "-n", "back", "-v", "1")      # any change starts the connection
         self.serves()
         yield "has joined again"
         self.hold_fencing()

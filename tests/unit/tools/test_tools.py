@@ -61,7 +61,8 @@ def newer_forms(env):
     tap.report("cibadmin without a command queries", '<node id="1"' in run("cibadmin -o nodes", env).stdout)
     tap.equal("a duration may have colons", run("iso8601 -D P0001-02-03T04:05:06", env).stdout,
               run("iso8601 -D P1Y2M3DT4H5M6S", env).stdout)
-    tap.equal("cibsecret takes --no-cib", run("cibsecret --no-cib --version", env).returncode, 0)
+    tap.equal("cibsecret takes --no-cib",
+              run(SOURCE + "/tools/cib/cibsecret --no-cib --version", env).returncode, 0)
     for command in "crm_resource --fail -r web -N n1", "crm_node --force -R n9":
         status = run(PRIVATE + " " + command, env).returncode
         if status == 77:
@@ -75,7 +76,7 @@ def old_schema(env, folder):
     env = dict(env, CIB_file=folder + "/old.xml")
     with open(env["CIB_file"], "w") as f:
         f.write(CIB.replace("pacemaker-3.7", "pacemaker-1.2").replace('"n1"/>', '"n1" type="normal"/>'))
-    for command, wanted in (("crm_mon -1", r"Online: \[ n1"), ("crm_resource --wait -T 1ms", "web_start_0"),
+    for command, wanted in (("crm_mon -1", r"Online: \[ n1"), ("crm_resource --wait -T 1ms", "web_monitor_0"),
                             ("crm_mon --output-as=prometheus", r'status="online",type="member"} 1')):
         printed = run(command, env).stdout
         tap.report(command + " upgrades an old schema", re.search(wanted, printed), printed)

@@ -75,7 +75,7 @@ def test_cibadmin_digests_and_paths():
 def test_cibadmin_options():
     nodes = run("cibadmin", "-Q", "-o", "nodes").stdout
     assert result("cibadmin", "-o", "nodes").findtext("output") == nodes
-    assert run("cibadmin", "-o", "nodes").returncode == 64
+    assert run("cibadmin", "-o", "nodes").stdout == run("cibadmin", "-Q", "-o", "nodes").stdout
     assert run("cibadmin", "-Q", "--sco", "nodes").stdout == nodes
     assert run("cibadmin", "-Q", "-o", "nodes", "--output-to=saved").stdout == ""
     with open("saved", encoding="utf8") as file:
