@@ -7,7 +7,7 @@ from lib import additions, tap
 from lib.twin import compare
 
 PATH = os.path.join(os.path.dirname(os.path.abspath(__file__)), "forms.txt")
-LINE = re.compile(r"(file|live|both) (.*?)(?: #(2\.1|3\.0))?(?: #\[([\w-]+)\] (.*))?")
+LINE = re.compile(r"(file|live|both) (.*?)(?: #(2\.1|3\.0))?(?: # \[([\w-]+)\] (.*))?")
 VERSIONS = {None: ("2.1.5", "3.0.0"), "2.1": ("2.1.5",), "3.0": ("3.0.0",)}
 Form = collections.namedtuple("Form", "command versions name excused")
 TIME = re.compile(r"\w{3} \w{3} [ \d]\d [\d:]{8} \d{4}|\d{4}-\d\d-\d\d [\d:.]{8,}(Z| [+-]\d\d:\d\d)")
