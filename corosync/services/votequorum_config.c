@@ -127,16 +127,31 @@ static void check_tie_breaker(struct vq *vq, struct reading *reading)
         vq_log(vq, LOG_CRIT,
                "auto_tie_breaker and last_man_standing are both set, and the number of votes is odd.");
         vq_log(vq, LOG_CRIT,
-               "Set wait_for_all, which auto_tie_breaker needs then, and unset last_man_standing.");
+               "Unset auto_tie_breaker, which is safe only with an even number of votes.");
         complain(vq, reading,
                  ERROR_PREFIX "auto_tie_breaker & last_man_standing not available in odd sized cluster");
         return;
     }
     vq_log(vq, LOG_CRIT,
-           "Turning auto_tie_breaker off: with an odd number of nodes it is safe only together with "
-           "wait_for_all. Set quorum.wait_for_all to 1.");
+           "Turning auto_tie_breaker off: with an odd number of votes it can give two partitions quorum. "
+           "Remove it from corosync.conf.");
     vq->tie_breaker = VQ_ATB_NONE;
     vq->ops.publish(vq->ops.ctx, VQ_VALUE_ATB_TYPE, VQ_ATB_NONE);
+}
+
+/* Upstream accepts both settings, so they stay in effect (doc/safety.md). */
+static void warn_of_tie_breaker(struct vq *vq, const struct reading *reading)
+{
+    if (vq->tie_breaker != VQ_ATB_NONE && reading->votes_sum % 2 != 0) {
+        vq_log(vq, LOG_WARNING,
+               "auto_tie_breaker with an odd number of votes can give two partitions quorum, even with "
+               "wait_for_all. Remove auto_tie_breaker.");
+    }
+    if (vq->tie_breaker == VQ_ATB_LIST && vq->n_tie_breaker_list > 1) {
+        vq_log(vq, LOG_WARNING,
+               "auto_tie_breaker_node with a list of nodes can give two partitions quorum. Write one node "
+               "ID, lowest or highest.");
+    }
 }
 
 static void check_device(struct vq *vq, const struct vq_config *config, struct reading *reading)
@@ -254,6 +269,7 @@ const char *vq_config_apply(struct vq *vq, const struct vq_config *config, bool 
         vq->wait_for_all = vq->two_node;
     }
     check_tie_breaker(vq, &reading);
+    warn_of_tie_breaker(vq, &reading);
     check_device(vq, config, &reading);
     if (reading.error != NULL) {
         return reading.error;

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """corosync -t names each common mistake in corosync.conf, and says nothing about sound files. Speaks TAP."""
+import importlib
 import os
 import re
 import subprocess
@@ -27,6 +28,7 @@ GOOD = ("totem {\nversion: 2\ncluster_name: shop\nip_version: ipv4\ntoken: 4000\
         "quorum {\nprovider: corosync_votequorum\ntwo_node: 1\n}\n"
         "logging {\nto_stderr: no\nto_syslog: no\nlogfile_priority: emerg\n}\n")
 TOKEN, PROVIDER, TWO = "token: 4000", "corosync_votequorum", "two_node: 1"
+TIE = "auto_tie_breaker: 1\n"
 DEVICE = "device {\nmodel: net\nvotes: 1\nnet {\nhost: arbiter\nalgorithm: ffsplit\n}\n}"
 # status, what the output has, and pairs of a text in GOOD and its replacement
 MISTAKES = [
@@ -58,6 +60,9 @@ MISTAKES = [
     (8, "cannot start with the quorum.provider 'votequorum'", PROVIDER, "votequorum"),
     (8, "cannot start: .*two_node and quorum device", TWO, TWO + "\n" + DEVICE),
     (0, "two_node is ignored because the nodelist has 3", node(2), node(2) + node(3)),
+    (0, "Turning auto_tie_breaker off.*Remove it", TWO, TIE, node(2), node(2) + node(3)),
+    (0, "warning.*odd number of votes.*even with", TWO, TIE + "wait_for_all: 1", node(2), node(2) + node(3)),
+    (0, "warning.*list of nodes can give two partitions", TWO, TIE + "auto_tie_breaker_node: 2 1"),
     (0, r"expected_votes \(1\) is less than the votes of the nodelist \(2\)", TWO, "expected_votes: 1"),
     (8, "Nodeid 1 appears twice", "nodeid: 2", "nodeid: 1"),
     (0, "Nodes 1 and 2 have the same ring0_addr, 127.0.0.1", "127.0.0.2", "127.0.0.1"),
@@ -87,6 +92,7 @@ SOUND = [
     ("as crmsh writes it", TOKEN, "token: 5000\nconsensus: 6000\njoin: 60\nmax_messages: 20\nvsftype: none\n"
      "clear_node_high_bit: yes\ninterface {\nringnumber: 0\nmcastport: 5405\nttl: 1\n}",
      node(2), "".join(node(i) for i in range(2, 7)), TWO, "expected_votes: 6\ntwo_node: 0"),
+    ("one node that breaks a tie", TWO, TIE + "auto_tie_breaker_node: 2"),
     ("a quorum device", TWO, DEVICE[:-1] + 'heuristics {\nmode: on\nexec_a: "/bin/a" # "b"\n}\n}'),
     ("repeated sections", "logging {", "uidgid {\nuid: 0\nuid: 1\n}\nlogging {\nlogger_subsys {\n"
      "subsys: QUORUM\ndebug: off\n}\nlogger_subsys {\nsubsys: QDEVICE\ndebug: on\n}"),
@@ -133,6 +139,12 @@ def rows(folder):
         yield "sound: " + name, (found, said) == (0, ""), "status %d\n%s" % (found, said)
     said = check(changed([TOKEN, 'key: "tiger"\nkey: lily # old']), folder)[1]
     yield "no note shows the key", said.count("totem.key") == 3 and not re.search("tiger|lily", said), said
+    sys.path.insert(0, tree.source("tools/admin"))
+    verify = importlib.import_module("quorate_admin.verify")
+    status, said = check(changed([TWO, TIE + "wait_for_all: 1\nauto_tie_breaker_node: 2 1",
+                                  node(2), node(2) + node(3)]), folder)
+    found = str(verify.corosync_findings(verify.system.Ran(status, "", said)))
+    yield "quorate-check warns of both unsafe tie breakers", found.count("two partitions quorum") == 2, found
 
 
 def main():

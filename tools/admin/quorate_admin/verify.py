@@ -54,7 +54,7 @@ def corosync_findings(ran: system.Ran) -> list[Finding]:
         if logged is None or logged["level"] not in ("warning", "notice", "info", "debug"):
             errors.append(logged["text"] if logged else line)
         elif logged["level"] == "warning":
-            is_mistake = logged["part"] == "TOTEM"      # the others are about deprecated spellings
+            is_mistake = logged["part"] == "TOTEM"      # the others are about old spellings and quorum
             found.append(Finding("conf-mistake", "corosync.conf", logged["text"],
                                  verdict=PROBLEM if is_mistake else ADVICE))
         elif logged["level"] == "notice" and logged["part"] == "TOTEM":
