@@ -717,6 +717,22 @@ static bool merge(lrmd_op_t *op)
     return true;
 }
 
+/* An operation of a fence device may wait for minutes behind a fencing. The stop must not wait with it: the
+ * DC would count the stop as failed, and fence this node. So a cancelled or overdue operation ends now. */
+static void make_way_for_device_stop(lrmd_rsc_t *rsc)
+{
+    lrmd_core_t *core = rsc->core;
+    lrmd_op_t *op = executing_op(rsc);
+
+    if (op != NULL && (op->cancelled || now_ms(core) - op->started_ms >= op->timeout_ms)) {
+        core->ops->abort(core->arg, op);
+        op->executing = false;
+        op->ended_ms = now_ms(core);
+        set_result(op, op->cancelled ? OCF_OK : OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, NULL);
+        op_finish(op);
+    }
+}
+
 static void schedule(lrmd_op_t *op)
 {
     lrmd_rsc_t *rsc = op->rsc;
@@ -724,6 +740,9 @@ static void schedule(lrmd_op_t *op)
 
     if (same_word(op->action, "stop")) {
         cancel_recurring(rsc, NULL);
+        if (rsc->fencing) {
+            make_way_for_device_stop(rsc);
+        }
     }
     op->queued_ms = now_ms(core);
     enqueue(op);

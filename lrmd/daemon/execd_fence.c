@@ -132,7 +132,7 @@ static void start_monitor(request_t *request)
     if (call < 0) {
         end_with_errno(request, call);
     } else {
-        stonith_on_done(fencer, call, timeout_s, ST_OPT_NONE, request, on_monitor_done, free_request);
+        stonith_on_done(fencer, call, request, on_monitor_done, free_request);
     }
 }
 

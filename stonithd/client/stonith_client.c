@@ -23,8 +23,6 @@
 typedef struct {
     stonith_client_t *client;
     int call_id;
-    guint timer;
-    bool accept_updates;
     void *arg;
     stonith_done_fn fn;
     void (*free_arg)(void *);
@@ -47,9 +45,6 @@ static void pending_free(gpointer data)
 {
     pending_t *call = data;
 
-    if (call->timer != 0) {
-        g_source_remove(call->timer);
-    }
     if (call->free_arg != NULL) {
         call->free_arg(call->arg);
     }
@@ -65,44 +60,13 @@ static void finish_call(pending_t *call, const fence_result_t *result, const xml
     pending_free(call);
 }
 
-static gboolean on_call_timeout(gpointer data)
+void stonith_on_done(stonith_client_t *client, int call_id, void *arg, stonith_done_fn fn,
+                     void (*free_arg)(void *))
 {
-    pending_t *call = data;
-    fence_result_t result = {0};
+    pending_t *call = g_new(pending_t, 1);
 
-    call->timer = 0;
-    log_err("The fencer did not answer call %d in time", call->call_id);
-    fence_result_set(&result, CRM_EX_ERROR, EXEC_TIMEOUT,
-                     "Fencer accepted request but result was not received in time");
-    finish_call(call, &result, NULL);
-    fence_result_clear(&result);
-    return G_SOURCE_REMOVE;
-}
-
-static void arm_call(pending_t *call, unsigned timeout_s)
-{
-    if (call->timer != 0) {
-        g_source_remove(call->timer);
-        call->timer = 0;
-    }
-    if (timeout_s > 0) {
-        timeout_s = timeout_s > TIMEOUT_MAX_S ? TIMEOUT_MAX_S : timeout_s;
-        call->timer = g_timeout_add_seconds(timeout_s + EXTRA_TIMEOUT_S, on_call_timeout, call);
-    }
-}
-
-int stonith_on_done(stonith_client_t *client, int call_id, unsigned timeout_s, unsigned options, void *arg,
-                    stonith_done_fn fn, void (*free_arg)(void *))
-{
-    pending_t *call = g_new0(pending_t, 1);
-
-    *call = (pending_t){
-        .client = client, .call_id = call_id, .accept_updates = (options & ST_OPT_TIMEOUT_UPDATES) != 0,
-        .arg = arg, .fn = fn, .free_arg = free_arg,
-    };
-    arm_call(call, timeout_s);
+    *call = (pending_t){.client = client, .call_id = call_id, .arg = arg, .fn = fn, .free_arg = free_arg};
     g_hash_table_replace(client->pending, GINT_TO_POINTER(call_id), call);
-    return 0;
 }
 
 static void handle_reply(stonith_client_t *client, const xmlNode *msg)
@@ -120,16 +84,6 @@ static void handle_reply(stonith_client_t *client, const xmlNode *msg)
     }
     finish_call(call, &result, message_child(msg, "st_calldata"));
     fence_result_clear(&result);
-}
-
-static void handle_timeout_update(stonith_client_t *client, const xmlNode *msg)
-{
-    int timeout = xml_int_or(msg, "st_timeout", 0);
-    pending_t *call = g_hash_table_lookup(client->pending, GINT_TO_POINTER(xml_int_or(msg, "st_callid", 0)));
-
-    if (call != NULL && call->accept_updates && timeout > 0) {
-        arm_call(call, (unsigned)timeout);
-    }
 }
 
 /* ---- notifications ---- */
@@ -155,6 +109,7 @@ static void handle_notification(stonith_client_t *client, const xmlNode *msg)
         .device = xml_get(data, "st_device_id"),
         .state = xml_int_or(data, "state", FENCING_DONE),
         .target_joined = xml_get_true(data, "st_target_joined"),
+        .age_ms = xml_int_or(data, "st_age_ms", 0),
         .result = &result,
         .xml = msg,
     };
@@ -173,9 +128,7 @@ static void on_event(ipc_conn_t *conn, xmlNode *msg, void *arg)
         handle_reply(client, msg);
     } else if (strcmp(type, "st_notify") == 0) {
         handle_notification(client, msg);
-    } else if (strcmp(type, "st-async-timeout-value") == 0) {
-        handle_timeout_update(client, msg);
-    } else {
+    } else if (strcmp(type, "st-async-timeout-value") != 0) {
         log_warn("Ignoring message of the fencer of type '%s'", type);
     }
 }
@@ -358,12 +311,20 @@ static int next_call_id(stonith_client_t *client)
     return client->last_call_id;
 }
 
+/* A request that may run an agent waits for the device's queue and has the device's own timeouts. */
+static int wait_limit_ms(const char *op, unsigned timeout_s)
+{
+    if (strcmp(op, "st_fence") == 0 || strcmp(op, "st_execute") == 0 || strcmp(op, "st_query") == 0) {
+        return IPC_NO_LIMIT;
+    }
+    return (int)((MIN(timeout_s, TIMEOUT_MAX_S) + EXTRA_TIMEOUT_S) * 1000);
+}
+
 static int call_and_wait(stonith_client_t *client, const xmlNode *msg, unsigned timeout_s, xmlNode **reply)
 {
     XML_AUTO xmlNode *answer = NULL;
     fence_result_t result = {0};
-    unsigned wait_s = (timeout_s > TIMEOUT_MAX_S ? TIMEOUT_MAX_S : timeout_s) + EXTRA_TIMEOUT_S;
-    int rc = ipc_call(client->ipc, msg, 0, (int)(wait_s * 1000), &answer);
+    int rc = ipc_call(client->ipc, msg, 0, wait_limit_ms(xml_get(msg, "st_op"), timeout_s), &answer);
 
     if (rc < 0) {
         log_err("Could not call the fencer (%s): %s", xml_get(msg, "st_op"), pcmk_strerror(rc));

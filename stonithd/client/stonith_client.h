@@ -20,7 +20,6 @@
 #define ST_OPT_TOPOLOGY         0x40u
 #define ST_OPT_CS_NODEID        0x200u
 #define ST_OPT_SYNC_CALL        0x1000u
-#define ST_OPT_TIMEOUT_UPDATES  0x2000u
 #define ST_OPT_CLEANUP          0x80000u
 #define ST_OPT_BROADCAST        0x100000u
 
@@ -77,6 +76,7 @@ typedef struct {
     const fence_result_t *result;
     const xmlNode *xml;           /* the notification, NULL for DISCONNECT */
     bool target_joined;           /* it came back while the operation went on */
+    int age_ms;                   /* of the operation, if this node is its target; 0 = unknown */
 } stonith_event_t;
 
 typedef void (*stonith_event_fn)(stonith_client_t *client, const stonith_event_t *event, void *arg);
@@ -103,10 +103,10 @@ int stonith_subscribe(stonith_client_t *client, const char *type, bool on);
 /* data: st_calldata's element or NULL; all valid only during the callback. */
 typedef void (*stonith_done_fn)(stonith_client_t *client, int call_id, const fence_result_t *result,
                                 const xmlNode *data, void *arg);
-/* Without an answer in timeout_s the callback gets a timeout result; timeout 0 = wait for ever. With
- * options ST_OPT_TIMEOUT_UPDATES the fencer's own estimate replaces it. free_arg may be NULL. */
-int stonith_on_done(stonith_client_t *client, int call_id, unsigned timeout_s, unsigned options, void *arg,
-                    stonith_done_fn fn, void (*free_arg)(void *));
+/* The call ends with the fencer's answer or with the connection. Only the fencer knows the devices' timeouts
+ * and queues, so the client has no timer. free_arg may be NULL. */
+void stonith_on_done(stonith_client_t *client, int call_id, void *arg, stonith_done_fn fn,
+                     void (*free_arg)(void *));
 
 /* Fence target by action ("off", "reboot", "on"): returns the call id (> 0) unless ST_OPT_SYNC_CALL.
  * delay_s -1 = no delays at all. tolerance_s: an equal success within that time counts. why may be NULL. */

@@ -84,6 +84,9 @@ static void finish(fencing_op_t *op, const xmlNode *broadcast, bool merged)
     log_end(op, merged);
     op_reply_client(op, broadcast);
     data = op_notify_data(op, false);
+    if (same_word(op->target, f->own_name)) {
+        xml_set(data, "st_age_ms", message_value(broadcast, "st_age_ms"));
+    }
     f->ops->notify(f->arg, ST_NOTIFY_FENCE, &op->result, data);
     notify_history(f);
     finish_merged(op, broadcast);
@@ -274,9 +277,14 @@ static void set_total_timer(fencing_op_t *op, int total_s)
     op->total_timeout_s = total_s;
     op_arm(op, TIMER_TOTAL, (unsigned)total_s);
     op_report_timeout(op);
+    for (GList *item = op->merged; item != NULL; item = item->next) {
+        fencing_op_t *merged = item->data;
+
+        merged->total_timeout_s = total_s;
+        op_report_timeout(merged);
+    }
 }
 
-/* A request that was merged during the query has only a guess, because no device was known. */
 static void start_total_timer(fencing_op_t *op, const fencing_peer_t *peer)
 {
     if (op->armed[TIMER_TOTAL]) {
@@ -285,11 +293,6 @@ static void start_total_timer(fencing_op_t *op, const fencing_peer_t *peer)
     set_total_timer(op, (int)(TIMEOUT_FACTOR * op_total_timeout(op, peer)) + requested_delay(op));
     log_info("Total timeout set to %ds for peer's fencing targeting %s for %s | id=%.8s",
              op->total_timeout_s, op->target, op_client(op), op->id);
-    for (GList *item = op->merged; item != NULL; item = item->next) {
-        fencing_op_t *merged = item->data;
-
-        set_total_timer(merged, MAX(merged->total_timeout_s, op->total_timeout_s));
-    }
 }
 
 /* Neither the operation nor its clients may give up before a watchdog that takes longer than their timeout,
@@ -305,9 +308,6 @@ static void allow_for_watchdog(fencing_op_t *op, unsigned watchdog_s)
         return;
     }
     set_total_timer(op, allowed_s + (int)(TIMEOUT_FACTOR * watchdog_s));
-    for (GList *item = op->merged; item != NULL; item = item->next) {
-        set_total_timer(item->data, op->total_timeout_s);
-    }
 }
 
 /* Begins the wait, or lengthens one of which waited_s are over. */
@@ -348,6 +348,7 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
                                                           : op_peer_timeout(op, peer)))
                     + requested_delay(op);
     unsigned watchdog_s = watchdog_wait(op, peer, device);
+    bool is_present = op->fencing->ops->peer_active(op->fencing->arg, peer->host);
 
     start_total_timer(op, peer);
     if (device != NULL) {
@@ -359,8 +360,8 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
         peer->tried = true;
     }
     op->state = FENCING_EXEC;
-    op->runs_agent = may_run_agent(peer, device);
-    op->reset_ordered = !op->runs_agent && same_word(peer->host, op->target);
+    op->runs_agent = is_present && may_run_agent(peer, device);
+    op->reset_ordered = is_present && !op->runs_agent && same_word(peer->host, op->target);
     if (watchdog_s > 0) {
         wait_for_watchdog(op, watchdog_s, 0);
     } else {
@@ -386,13 +387,27 @@ static void leave_to_watchdog(fencing_op_t *op, unsigned watchdog_s)
     }
 }
 
+/* A remote node has no fencer that could be told to reset it. Its sbd acts when the cluster has given the
+ * node up, and only the controller's request shows that. */
+static bool sbd_would_not_act(const fencing_op_t *op)
+{
+    fencing_t *f = op->fencing;
+
+    return !g_str_has_prefix(op_client(op), CONTROLLER_CLIENT) && f->ops->is_remote(f->arg, op->target);
+}
+
 /* Nobody is left to ask, and every answer is in: maybe the target's watchdog does it. */
 static void nobody_left(fencing_op_t *op)
 {
     fencing_t *f = op->fencing;
     unsigned watchdog_s = f->ops->watchdog_s(f->arg, op->target);
+    bool has_watchdog = watchdog_s > 0 && !text_is(op->action, "on");
 
-    if (watchdog_s > 0 && !text_is(op->action, "on")) {
+    if (has_watchdog && sbd_would_not_act(op)) {
+        /* not "no device", after which a DC that shares this result would give up */
+        fail(op, CRM_EX_ERROR, EXEC_ERROR,
+             "Only the watchdog is left, and a remote node cannot be told to reset itself");
+    } else if (has_watchdog) {
         leave_to_watchdog(op, watchdog_s);
     } else if (op->state == FENCING_QUERY) {
         log_warn("No peers (out of %u) have devices capable of '%s' targeting %s for client %s", op->replies,
@@ -445,6 +460,9 @@ void fencing_on_query_reply(fencing_t *f, const char *from, const xmlNode *reply
         return;
     }
     op->replies++;
+    if (same_word(from, op->target)) {
+        text_replace(&op->target_boot, xml_get(reply, "st_boot_id"));
+    }
     fencing_peer_t *peer = peer_from_reply(op, from, reply);
     if (peer->devices->len == 0) {
         peer_free(peer);
@@ -542,6 +560,61 @@ void fencing_peer_joined(fencing_t *f, const char *node)
     }
 }
 
+void fencing_peer_booted(fencing_t *f, const char *node, const char *boot_id)
+{
+    for (GList *item = f->order.head; item != NULL; item = item->next) {
+        fencing_op_t *op = item->data;
+
+        if (same_word(op->target, node) && op->target_boot != NULL && boot_id != NULL) {
+            op->target_rebooted = !text_is(op->target_boot, boot_id);
+        }
+    }
+}
+
+void op_stop_following(fencing_op_t *op)
+{
+    static const char reason[] = "Lost contact with the fencer that was in charge of the operation";
+
+    if (op->followed && same_word(op->target, op->fencing->own_name)) {  /* we may have relayed it */
+        fence_result_set(&op->result, CRM_EX_ERROR, EXEC_ERROR, reason);
+        op_reply_client(op, NULL);
+    }
+    op->followed = false;
+    while (op->merged != NULL) {
+        fencing_op_t *merged = op->merged->data;
+
+        op->merged = g_list_delete_link(op->merged, op->merged);
+        merged->merged_into = NULL;
+        fail(merged, CRM_EX_ERROR, EXEC_ERROR, reason);
+    }
+}
+
+/* A target that leaves while it uses its own devices may only be cut off. Like any lost node it has the whole
+ * time for its watchdog from now, and no second wait follows. */
+static void count_wait_from_loss(fencing_op_t *op)
+{
+    log_notice("%s has left: its watchdog has %us from now", op->target, op->watchdog_s);
+    op->runs_agent = false;
+    allow_for_watchdog(op, op->watchdog_s);
+    op_arm(op, TIMER_DEVICE, op->watchdog_s);
+}
+
+void fencing_peer_left(fencing_t *f, const char *node)
+{
+    for (GList *item = f->order.head; item != NULL; item = item->next) {
+        fencing_op_t *op = item->data;
+
+        if (op_finished(op)) {
+            continue;
+        }
+        if (op->followed && same_word(op->originator, node)) {
+            op_stop_following(op);
+        } else if (op->watchdog_wait && op->runs_agent && same_word(op->target, node)) {
+            count_wait_from_loss(op);
+        }
+    }
+}
+
 /* The result of a device that we no longer wait for. A success counts all the same: the target was fenced.
  * Unless it is back: then it runs services again. */
 static void take_late_result(fencing_op_t *op, const char *from, const char *device, const xmlNode *reply)
@@ -586,6 +659,7 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
         return;
     }
     op_disarm(op, TIMER_DEVICE);
+    op->watchdog_wait = false;
     fence_result_from_xml(reply, &result);
     fence_result_copy(&op->result, &result);
     fence_result_clear(&result);
@@ -628,7 +702,7 @@ static void end_watchdog_wait(fencing_op_t *op)
     op->watchdog_wait = false;
     if (needed_s == 0) {
         fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, "The target's watchdog can no longer be counted on");
-    } else if (op->target_joined && !op->reset_ordered) {
+    } else if (op->target_joined && !op->reset_ordered && !op->target_rebooted) {
         /* it may have had quorum again before sbd acted, and then still runs its resources */
         fail(op, CRM_EX_ERROR, EXEC_ERROR, "The target rejoined the cluster, and may not have been reset");
     } else if (op->runs_agent) {
@@ -692,10 +766,7 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
 static fencing_op_t *find_equal(const fencing_op_t *op)
 {
     fencing_t *f = op->fencing;
-    long long now = 0;
-    long nsec = 0;
 
-    f->ops->now(f->arg, &now, &nsec);
     for (GList *item = f->order.head; item != NULL; item = item->next) {
         fencing_op_t *other = item->data;
 
@@ -712,14 +783,28 @@ static fencing_op_t *find_equal(const fencing_op_t *op)
         if (other->target_joined) {
             continue;                    /* it may have cut the power before the target came back */
         }
-        if (other->total_timeout_s > 0 && now > other->created + other->total_timeout_s) {
-            continue;
+        if (!other->owner && !other->followed) {
+            continue;                    /* it may have ended unheard, and nothing would end the request */
         }
         return other;
     }
     return NULL;
 }
 
+/* For upstream's clients, which have timers. Only an owner knows the time, and only after its query. */
+static int estimate_timeout(const fencing_op_t *op, const fencing_op_t *shared)
+{
+    fencing_t *f = op->fencing;
+
+    if (shared->total_timeout_s > 0) {
+        return shared->total_timeout_s;
+    }
+    double needed_s = (double)op->base_timeout_s + f->ops->watchdog_s(f->arg, op->target);
+
+    return (int)(TIMEOUT_FACTOR * needed_s) + requested_delay(shared);
+}
+
+/* A merged request has no timer. It ends with the operation that it shares, or with that one's owner. */
 static bool merge(fencing_op_t *op)
 {
     fencing_op_t *other = find_equal(op);
@@ -727,24 +812,16 @@ static bool merge(fencing_op_t *op)
     if (other == NULL) {
         return false;
     }
-    if (other->total_timeout_s == 0) {
-        other->total_timeout_s = op->total_timeout_s =
-            (int)(TIMEOUT_FACTOR * op_total_timeout(op, NULL)) + requested_delay(other);
-    }
+    op->total_timeout_s = estimate_timeout(op, other);
     log_notice("Merging fencing action '%s' targeting %s originating from client %s with identical request "
                "from %s@%s | "
                "original=%.8s duplicate=%.8s total_timeout=%ds",
                op->action, op->target, op_client(op), op_client(other), other->originator, other->id, op->id,
-               other->total_timeout_s);
+               op->total_timeout_s);
     other->merged = g_list_append(other->merged, op);
     op->merged_into = other;
     op->state = FENCING_DUPLICATE;
-    op->total_timeout_s = other->total_timeout_s;
-    op_arm(op, TIMER_TOTAL, (unsigned)op->total_timeout_s);
     op_report_timeout(op);
-    if (!other->owner) { /* its owner does not report to this node that it waits for a watchdog */
-        allow_for_watchdog(op, op->fencing->ops->watchdog_s(op->fencing->arg, op->target));
-    }
     return true;
 }
 
@@ -790,12 +867,13 @@ static bool tolerated(fencing_t *f, const char *target, const char *action, int 
     return false;
 }
 
-/* Let another node fence us; what we keep is only a placeholder (§8.9). */
+/* Let another node fence us; what we keep is only a placeholder (§8.9). A peer that merged the request would
+ * not answer it, so that is done here. */
 static void relay(fencing_t *f, xmlNode *request, const char *peer)
 {
     fencing_op_t *op = op_create(f, request, false);
 
-    if (op == NULL) {
+    if (op == NULL || merge(op)) {
         return;
     }
     log_notice("Forwarding self-fencing request to peer %s due to topology or suicide rules", peer);
@@ -874,6 +952,7 @@ void fencing_on_query(fencing_t *f, const xmlNode *query)
         op_remove(placeholder);
     }
     if (fencing_find(f, id) == NULL && op_create(f, query, true) != NULL) {
+        fencing_find(f, id)->followed = true;
         notify_history(f);
     }
     if (fencing_find(f, id) != NULL) {

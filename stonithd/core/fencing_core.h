@@ -16,6 +16,7 @@
 #define FENCING_HISTORY_KEEP 250u        /* ... of which that many completed ones survive trimming */
 #define FENCING_PEER_DEVICES_MAX 1000u   /* devices taken from one query reply */
 #define DATA_DEPTH 8u                    /* how deep a message is searched */
+#define CONTROLLER_CLIENT "pacemaker-controld."  /* and its process id */
 
 typedef struct fencing fencing_t;
 typedef struct fencing_op fencing_op_t;
@@ -61,6 +62,10 @@ struct fencing_op {
     fence_grounds_t grounds;
     long long created, completed;        /* epoch seconds; completed 0 while pending */
     long completed_nsec;
+    long long created_ms;                /* monotonic */
+    bool followed;                       /* a peer's: its query came, and its owner has been here since */
+    char *target_boot;                   /* the boot id in the target's answer to the query, or NULL */
+    bool target_rebooted;                /* it has reported another one since */
     bool target_joined;                  /* since it was created */
     enum fencing_phase phase;
     unsigned level;                      /* current topology level, 0 = none yet */
@@ -95,6 +100,7 @@ typedef struct {
     void (*arm)(void *arg, fencing_op_t *op, enum fencing_timer timer, unsigned seconds);
     void (*disarm)(void *arg, fencing_op_t *op, enum fencing_timer timer);
     void (*now)(void *arg, long long *seconds, long *nsec);      /* wall clock */
+    long long (*monotonic_ms)(void *arg);
     void (*uuid)(void *arg, char out[37]);
     unsigned (*active_peers)(void *arg);                         /* fencers, ours included */
     bool (*peer_active)(void *arg, const char *node);
@@ -109,6 +115,7 @@ typedef struct {
     bool (*node_has_attribute)(void *arg, const char *node, const char *attribute, const char *value);
     /* Seconds until the target's watchdog has surely fired, 0 = it is not fenced by watchdog. */
     unsigned (*watchdog_s)(void *arg, const char *target);
+    bool (*is_remote)(void *arg, const char *node);              /* a remote or guest node */
 } fencing_ops_t;
 
 /* own_client_name: whose request a relayed operation is said to be, NAME.PID. */
@@ -134,6 +141,9 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer);
 
 /* A node's fencer was not there, and is now. */
 void fencing_peer_joined(fencing_t *fencing, const char *node);
+void fencing_peer_left(fencing_t *fencing, const char *node);
+/* A node's fencer reports the id of its kernel's boot; NULL: it does not. */
+void fencing_peer_booted(fencing_t *fencing, const char *node, const char *boot_id);
 
 /* History (§10). */
 void fencing_history_list(fencing_t *fencing, const char *target, xmlNode *parent, bool with_ids);

@@ -112,6 +112,20 @@ static void update_op(fencing_op_t *op, const xmlNode *node)
     fence_result_from_xml(node, &op->result);
 }
 
+/* The peer knows as ended what is pending here. Whoever waits for it must still get an answer. A failure of
+ * our own operation does not count: a peer that had lost us has only presumed it. */
+static void take_end(fencing_op_t *op, const xmlNode *node)
+{
+    if (!op->owner) {
+        op_stop_following(op);
+        update_op(op, node);
+    } else if (xml_int_or(node, "st_state", 0) == FENCING_DONE) {
+        update_op(op, node);
+        op->completed = 0;               /* until the broadcast comes back */
+        op_broadcast_result(op, false);
+    }
+}
+
 /* An operation only the peer knows. */
 static void add_remote(fencing_t *f, const xmlNode *node)
 {
@@ -152,7 +166,7 @@ xmlNode *fencing_history_merge(fencing_t *f, const xmlNode *remote)
             add_remote(f, node);
             g_hash_table_add(known, (gpointer)(uintptr_t)id);
         } else if (!op_finished(op) && remote_final) {
-            update_op(op, node);
+            take_end(op, node);
             g_hash_table_add(known, (gpointer)(uintptr_t)id);
         } else if (op_finished(op) == remote_final) {
             g_hash_table_add(known, (gpointer)(uintptr_t)id);

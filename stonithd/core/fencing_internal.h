@@ -50,6 +50,8 @@ void op_broadcast_result(fencing_op_t *op, bool merged);
 /* Go on with the best peer and device, or give up. failed: the last result, NULL at the start. */
 void op_continue(fencing_op_t *op, fencing_peer_t *preferred);
 bool op_next_level(fencing_op_t *op);
+/* The result of a peer's operation will not be broadcast to this node: whoever waits for it here fails. */
+void op_stop_following(fencing_op_t *op);
 
 /* ---- fencing_history.c ---- */
 

@@ -138,6 +138,8 @@ void op_broadcast_result(fencing_op_t *op, bool merged)
     op_release_progress(op);
     XML_AUTO xmlNode *data = op_notify_data(op, true);
     fence_grounds_to_xml(data, &op->grounds);
+    xml_set_int(data, "st_age_ms", f->ops->monotonic_ms(f->arg) - op->created_ms);
+    xml_set(data, "st_target_boot", op->target_boot);
     xml_set(msg, "t", "st_notify");
     xml_set(msg, "subt", "broadcast");
     xml_set(msg, "st_op", "st_notify");

@@ -118,6 +118,7 @@ static void op_free(fencing_op_t *op)
     g_free(op->client_name);
     g_free(op->client_node);
     g_free(op->delegate);
+    g_free(op->target_boot);
     g_free(op->relay_id);
     g_free(op->successor_id);
     g_free(op);
@@ -165,6 +166,7 @@ fencing_op_t *op_create(fencing_t *f, const xmlNode *msg, bool from_peer)
         .delay_s = xml_int_or(msg, "st_delay", 0),
         .owner = !from_peer,
         .state = FENCING_QUERY,
+        .created_ms = f->ops->monotonic_ms(f->arg),
         .replies_expected = f->ops->active_peers(f->arg),
     };
     if (op->base_timeout_s < 0) {

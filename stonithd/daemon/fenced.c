@@ -102,6 +102,16 @@ static void reset_self(void *arg)
     node_reset("its fencing by watchdog");
 }
 
+static const char *boot_id(void *arg)
+{
+    static char *id;
+
+    if (id == NULL && g_file_get_contents("/proc/sys/kernel/random/boot_id", &id, NULL, NULL)) {
+        g_strchomp(id);
+    }
+    return id;
+}
+
 static const fencer_effects_t effects = {
     .send = send_to_peer,
     .reply = fenced_reply,
@@ -119,6 +129,7 @@ static const fencer_effects_t effects = {
     .await_cib = fenced_await_cib,
     .own_sbd_ms = own_sbd_ms,
     .reset_self = reset_self,
+    .boot_id = boot_id,
 };
 
 /* ---- peers ---- */

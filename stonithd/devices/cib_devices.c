@@ -145,6 +145,49 @@ void cib_devices(xmlNode *cib, const char *node, struct iso_now now, cib_device_
     pe_fence_devices(cib, node, now, hand_over, &receiver);
 }
 
+/* ---- remote nodes ---- */
+
+static bool is_replica_of(const char *name, const char *bundle)
+{
+    const char *dash = strrchr(name, '-');
+
+    if (dash == NULL || !g_ascii_isdigit(dash[1])) {
+        return false;
+    }
+    g_autofree char *stem = g_strndup(name, (size_t)(dash - name));
+
+    return same_word(stem, bundle);
+}
+
+static bool defines_node(const xmlNode *element, const char *name)
+{
+    if (xml_is(element, "bundle")) {
+        return is_replica_of(name, xml_id(element));
+    }
+    return same_word(xml_get(element, xml_is(element, "nvpair") ? "value" : "id"), name);
+}
+
+/* The nodes section has such a node only if it has permanent attributes. */
+bool cib_node_is_remote(xmlNode *cib, const char *name)
+{
+    const xmlNode *entry = cib_node_entry(cib, name);
+
+    if (entry != NULL) {
+        return same_word(xml_get(entry, "type"), "remote");
+    }
+    xpath_result_t *definitions =
+        xpath_eval(cib, "configuration/resources//primitive[@provider='pacemaker'][@type='remote']"
+                        "|configuration/resources//meta_attributes/nvpair[@name='remote-node']"
+                        "|configuration/resources/bundle", NULL);
+    bool found = false;
+
+    for (size_t i = 0; i < xpath_count(definitions) && !found; i++) {
+        found = defines_node(xpath_get(definitions, i), name);
+    }
+    xpath_free(definitions);
+    return found;
+}
+
 /* ---- patches ---- */
 
 static bool change_matters(const xmlNode *change)

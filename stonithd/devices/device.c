@@ -456,9 +456,10 @@ static int number_of(const char *text, int fallback)
     return value > NUMBER_MAX ? NUMBER_MAX : value < -1 ? -1 : (int)value;
 }
 
+/* A setting of the action that is really run. */
 static const char *action_option(const device_t *device, const char *action, const char *suffix)
 {
-    char *name = g_strdup_printf("pcmk_%s_%s", action, suffix);
+    char *name = g_strdup_printf("pcmk_%s_%s", device_real_action(device, action), suffix);
     const char *value = device_param(device, name);
 
     g_free(name);
@@ -467,7 +468,7 @@ static const char *action_option(const device_t *device, const char *action, con
 
 int device_own_timeout(const device_t *device, const char *action)
 {
-    int seconds = seconds_of(action_option(device, device_real_action(device, action), "timeout"));
+    int seconds = seconds_of(action_option(device, action, "timeout"));
 
     return seconds > 0 ? seconds : 0;
 }

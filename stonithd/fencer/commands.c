@@ -21,7 +21,7 @@ struct command {
     device_t *device;
     char *action;             /* as requested */
     char *target, *client_id; /* or NULL */
-    int timeout_s;
+    int timeout_s;            /* the request's, until it begins */
     unsigned nodeid;
     unsigned attempts;
     long long first_start_s; /* monotonic */
@@ -289,10 +289,19 @@ static void run_agent(command_t *command, int timeout_s)
     }
 }
 
+/* Final only when the command begins: by then the metadata has said which action is run. */
+static int timeout_of(const command_t *command)
+{
+    int own_s = device_own_timeout(command->device, command->action);
+
+    return own_s > 0 ? own_s : command->timeout_s;
+}
+
 static void begin(command_t *command)
 {
     fencer_t *f = command->fencer;
 
+    command->timeout_s = timeout_of(command);
     command->first_start_s = fencer_monotonic_s(f);
     if (agent_is_watchdog(command->device)) {
         if (!action_fences(command->action)) {
@@ -380,7 +389,7 @@ static unsigned choose_delay(const device_t *device, const command_spec_t *spec,
         log_notice("Delaying '%s' action targeting %s using %s for %ds | timeout=%ds requested_delay=%ds "
                    "base=%ds max=%ds",
                    spec->action, spec->target != NULL ? spec->target : "(none)", device->id, delay,
-                   command->timeout_s, spec->delay_s, base, max);
+                   timeout_of(command), spec->delay_s, base, max);
     }
     return (unsigned)delay;
 }
@@ -401,14 +410,11 @@ void command_start(fencer_t *f, device_t *device, const command_spec_t *spec, co
         .action = g_strdup(spec->action),
         .target = g_strdup(spec->target),
         .client_id = g_strdup(spec->client_id),
+        .timeout_s = spec->timeout_s > 0 ? spec->timeout_s : DEFAULT_TIMEOUT_S,
         .nodeid = spec->nodeid,
         .done = done,
         .arg = arg,
     };
-    int own_timeout_s = device_own_timeout(device, spec->action);
-    command->timeout_s = own_timeout_s > 0     ? own_timeout_s
-                         : spec->timeout_s > 0 ? spec->timeout_s
-                                               : DEFAULT_TIMEOUT_S;
     if (g_queue_get_length(&queue->pending) >= QUEUE_MAX) {
         activate(command);
         fencer_arm(f, &command->timer, 0, on_refused, command);

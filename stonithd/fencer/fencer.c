@@ -53,6 +53,11 @@ long long fencer_monotonic_s(const fencer_t *f)
     return f->fx->monotonic_us(f->arg) / G_USEC_PER_SEC;
 }
 
+const char *fencer_boot_id(const fencer_t *f)
+{
+    return f->fx->boot_id != NULL ? f->fx->boot_id(f->arg) : NULL;
+}
+
 /* ---- messages ---- */
 
 void fencer_send(fencer_t *f, const char *node, const xmlNode *msg)
@@ -191,6 +196,13 @@ static void core_now(void *arg, long long *seconds, long *nsec)
     *nsec = (long)(now % G_USEC_PER_SEC) * 1000;
 }
 
+static long long core_monotonic_ms(void *arg)
+{
+    const fencer_t *f = arg;
+
+    return f->fx->monotonic_us(f->arg) / 1000;
+}
+
 static void core_uuid(void *arg, char out[37])
 {
     const fencer_t *f = arg;
@@ -222,6 +234,13 @@ static bool node_has_attribute(void *arg, const char *node, const char *attribut
     const fencer_t *f = arg;
 
     return cib_node_has_attribute(f->cib, node, attribute, value);
+}
+
+static bool is_remote(void *arg, const char *node)
+{
+    const fencer_t *f = arg;
+
+    return cib_node_is_remote(f->cib, node);
 }
 
 static unsigned watchdog_s(void *arg, const char *target)
@@ -267,6 +286,7 @@ fencer_t *fencer_new(const char *own_name, int pid, peers_t *peers, const fencer
         .arm = core_arm,
         .disarm = core_disarm,
         .now = core_now,
+        .monotonic_ms = core_monotonic_ms,
         .uuid = core_uuid,
         .active_peers = fencer_active_peers,
         .peer_active = fencer_peer_active,
@@ -276,6 +296,7 @@ fencer_t *fencer_new(const char *own_name, int pid, peers_t *peers, const fencer
         .delay_max_s = delay_max_s,
         .node_has_attribute = fencer_stands_alone(f) ? NULL : node_has_attribute,
         .watchdog_s = watchdog_s,
+        .is_remote = is_remote,
     };
     f->core = fencing_new(own_name, client_name, &f->core_ops, f);
     return f;

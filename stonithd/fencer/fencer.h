@@ -59,6 +59,8 @@ typedef struct {
     bool (*await_cib)(void *arg);
     long long (*own_sbd_ms)(void *arg); /* SBD_WATCHDOG_TIMEOUT of this node, 0 if it is not set */
     void (*reset_self)(void *arg);      /* the order that caused it is never answered */
+    /* Differs after each boot of this node. It may be NULL, and may return NULL. */
+    const char *(*boot_id)(void *arg);
 } fencer_effects_t;
 
 /* peers is the shell's cache of the fencers' process group; NULL makes a stand-alone fencer. */

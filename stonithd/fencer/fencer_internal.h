@@ -43,6 +43,7 @@ void fencer_arm(fencer_t *f, fencer_timer_t *timer, unsigned seconds, void (*fir
 void fencer_disarm(fencer_t *f, fencer_timer_t *timer);
 long long fencer_wall_s(const fencer_t *f);
 long long fencer_monotonic_s(const fencer_t *f);
+const char *fencer_boot_id(const fencer_t *f); /* NULL: unknown */
 bool fencer_stands_alone(const fencer_t *f);
 
 void fencer_send(fencer_t *f, const char *node, const xmlNode *msg); /* NULL: to all */

@@ -8,6 +8,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "stonithd/devices/cib_devices.h"
 
@@ -92,7 +93,7 @@ static bool is_reply(const xmlNode *msg)
     return xml_is(msg, "st-reply") || xml_find_below(msg, "st-reply", DATA_DEPTH) != NULL;
 }
 
-/* Lets the peers learn this node's name. One poke serves every peer that joins the group before it
+/* Lets the peers learn this node's name and boot. One poke serves every peer that joins the group before it
  * is delivered. */
 static void poke_peers(fencer_t *f)
 {
@@ -104,6 +105,7 @@ static void poke_peers(fencer_t *f)
     xml_set(poke, "__name__", "stonith_command");
     xml_set(poke, "t", "stonith-ng");
     xml_set(poke, "st_op", "poke");
+    xml_set(poke, "st_boot_id", fencer_boot_id(f));
     f->poke_under_way = true;
     fencer_send(f, NULL, poke);
 }
@@ -114,6 +116,9 @@ void fencer_on_peer_change(fencer_t *f, enum peer_change what, const peer_t *pee
         peer->name != NULL) {
         fencing_peer_joined(f->core, peer->name);
         commands_peer_joined(f, peer->name);
+    }
+    if (what == PEER_REMOVED) { /* a fencer's cache drops every peer that leaves */
+        fencing_peer_left(f->core, peer->name);
     }
     if (what != PEER_PROCESSES && what != PEER_REMOVED && !peer->remote) {
         poke_peers(f);
@@ -218,15 +223,32 @@ static void peer_request(fencer_t *f, const char *from, xmlNode *msg, const char
     } else if (strcmp(op, "rm_node_cache") == 0) {
         forget_node(f, msg);
     } else if (strcmp(op, "poke") == 0) {
+        fencing_peer_booted(f->core, from, xml_get(msg, "st_boot_id"));
         f->poke_under_way = f->poke_under_way && strcasecmp(from, f->own_name) != 0;
     } else {
         log_warn("Ignoring unknown request '%s' of %s", op, from);
     }
 }
 
-static void peer_reply(fencer_t *f, const char *from, const xmlNode *msg, const char *op)
+/* The age in a result lacks the time that the message has waited, and a ring stands still while a member
+ * reboots. If an earlier boot of this node has answered the query, the operation is older than this boot. */
+static void correct_age(fencer_t *f, xmlNode *result)
+{
+    xmlNode *data = xml_first(xml_first(result, "st_calldata"), NULL);
+    const char *then = xml_get(data, "st_target_boot"), *now = fencer_boot_id(f);
+    bool is_target = same_word(xml_get(data, "st_target"), f->own_name);
+
+    if (is_target && then != NULL && now != NULL && strcmp(then, now) != 0) {
+        int64_t uptime_ms = f->fx->monotonic_us(f->arg) / 1000;
+
+        xml_set_int(data, "st_age_ms", MIN(uptime_ms, G_MAXINT));
+    }
+}
+
+static void peer_reply(fencer_t *f, const char *from, xmlNode *msg, const char *op)
 {
     if (strcmp(op, "st_notify") == 0) {
+        correct_age(f, msg);
         fencing_on_broadcast(f->core, from, msg);
     } else if (strcmp(op, "st_query") == 0) {
         fencing_on_query_reply(f->core, from, msg);

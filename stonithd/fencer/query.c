@@ -99,6 +99,9 @@ static void on_query_done(GPtrArray *ids, void *arg)
     log_debug("Found %u matching device%s for '%s' targeting %s", count, count == 1 ? "" : "s",
               query->action != NULL ? query->action : "*", query->target != NULL ? query->target : "*");
     XML_AUTO xmlNode *reply = fencer_new_reply(query->request, &ok, list);
+    if (query->from != NULL) {
+        xml_set(reply, "st_boot_id", fencer_boot_id(f));
+    }
     fencer_answer(f, query->request, query->from, reply);
     query_free(query);
 }

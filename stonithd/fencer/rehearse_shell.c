@@ -308,6 +308,7 @@ static void send_request(shell_t *shell)
         topology_set(fencing_topology(asker->core), q->target, shell->trial->levels);
     }
     xml_set(request, "st_op", "st_fence");
+    xml_set(request, "st_clientname", CONTROLLER_CLIENT "0");
     xml_set(request, "st_target", q->target);
     xml_set(request, "st_device_action", text_or(q->action, "reboot"));
     xml_set_int(request, "st_callopt", shell->trial->allow_suicide ? ST_OPT_ALLOW_SUICIDE : ST_OPT_NONE);

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """What a fencer's success is worth, on upstream's stack and on Quorate, with the real sbd (TAP).
 
-The cases are rows of "Fencing" in doc/compatibility.md, and two in which the stacks agree. Each is staged on
-a new cluster of each stack, side by side. An administrator on the first host asks to reboot the last."""
+The cases are rows of "Fencing" in doc/compatibility.md and doc/differences.md, and one in which the stacks
+agree. Each is staged on a new cluster of each stack, side by side. An administrator on the first host asks
+to reboot the last."""
 import collections
 import os
 import threading
@@ -22,6 +23,7 @@ NEVER = 600     # seconds; longer than any case lasts
 # target_ran: when the command ended; others_reset: how many hosts besides the target were off by then
 Outcome = collections.namedtuple("Outcome", "success target_ran others_reset")
 FENCED = Outcome(success=True, target_ran=False, others_reset=0)
+REFUSED = Outcome(success=False, target_ran=True, others_reset=0)
 FALSE_SUCCESS = Outcome(success=True, target_ran=True, others_reset=0)
 
 
@@ -181,11 +183,11 @@ def level_is_deleted(s):
 
 
 def remote_node_is_healthy(s):
-    """doc/limits.md has this false success."""
+    """[watchdog-remote]"""
     s.start_remote()
     s.serve(cibs.primitive(s.target.name, "ocf:pacemaker:remote"))
-    same(s.reboot(), FALSE_SUCCESS)
-    same(s.waits(), 1)
+    same(s.reboot(), FALSE_SUCCESS if s.upstream else REFUSED)
+    same(s.waits(), 1 if s.upstream else 0)
     s.c.wait_rest()
     s.wait_writer([s.target.name])
     same(s.text("ledger").count("begin"), 1)

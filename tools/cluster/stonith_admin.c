@@ -436,7 +436,7 @@ static int fence(const char *target, const char *action)
         report_failure(target, action, call, NULL);
         return call;
     }
-    stonith_on_done(fencer, call, timeout_s(), ST_OPT_TIMEOUT_UPDATES, &outcome, on_fenced, NULL);
+    stonith_on_done(fencer, call, &outcome, on_fenced, NULL);
     while (!outcome.done) {
         g_main_context_iteration(NULL, TRUE);
     }

@@ -18,7 +18,7 @@ static void on_fence(struct shell *shell, const stonith_event_t *event)
     struct crmd_fence_event core = {
         .target = event->target, .action = event->action, .executioner = event->executioner,
         .client = event->client_origin, .origin = event->origin, .id = event->operation_id,
-        .operation = event->type, .target_joined = event->target_joined,
+        .operation = event->type, .target_joined = event->target_joined, .age_ms = event->age_ms,
         .exit_status = result ? result->exit_status : CRM_EX_ERROR,
         .status = result ? result->op_status : EXEC_UNKNOWN,
         .reason = result ? result->exit_reason : NULL,
@@ -137,10 +137,7 @@ static int do_fence(void *arg, const char *target, const char *action, unsigned 
     rc = stonith_fence(shell->fencer, allow_suicide ? ST_OPT_ALLOW_SUICIDE : ST_OPT_NONE, target, action,
                        timeout_s, 0, delay_s, why);
     if (rc > 0) {
-        int call = rc;
-
-        rc = stonith_on_done(shell->fencer, call, timeout_s, ST_OPT_TIMEOUT_UPDATES, shell, on_done, NULL);
-        rc = rc < 0 ? rc : call;
+        stonith_on_done(shell->fencer, rc, shell, on_done, NULL);
     }
     return rc;
 }

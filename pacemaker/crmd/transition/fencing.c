@@ -257,6 +257,16 @@ static bool has_lived_since(struct crmd *c, const char *target)
     return true;
 }
 
+/* A member that was cut off from its storage stays in the ring while its daemons stop. The scheduler takes it
+ * for a node that is about to join, and its fencer may still be there to undo the fencing. Nothing runs on it
+ * before it joins, and the transition after that unfences it. */
+static bool would_unfence_lost_node(const struct crmd *c, const char *target, const char *type)
+{
+    const peer_t *peer = peers_find(c->peers, 0, target);
+
+    return same_text(type, "on") && peer != NULL && peer->state == PEER_LOST;
+}
+
 bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *action)
 {
     const char *target = te_node(action), *uuid = te_node_uuid(action);
@@ -270,6 +280,11 @@ bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *act
         log_err("Corrupted fencing action %d: no %s", action->id,
                 target ? uuid ? "action" : "uuid" : "target");
         return false;
+    }
+    if (would_unfence_lost_node(c, target, type)) {
+        log_notice("Not unfencing %s until it is back | action=%d", target, action->id);
+        te_confirm(c, action);
+        return true;
     }
     if (priority_delay) {
         log_notice("Requesting fencing (%s) of node %s | action=%d timeout=%u priority_delay=%us", type,
@@ -468,18 +483,18 @@ void crmd_fencer_lost(crmd_t *c)
 /* ---- notifications ---- */
 
 /* A host may be up again before its fence agent has answered. The others take it for down from now on; a new
- * controller makes them take it in again. An agent answers within the fencing timeout, so a later fencing is
- * meant for this life of the node. */
-static bool fenced_before_our_time(struct crmd *c)
+ * controller makes them take it in again. That is right only if the cluster services here were started after
+ * the fencing began: otherwise the node has outlived it, as when it is cut off from its storage. */
+static bool fenced_before_our_time(struct crmd *c, const struct crmd_fence_event *event)
 {
-    bool just_started = c->ops.mono_ms(c->arg) - c->started_ms < option_ms(c, "fencing-timeout");
+    long long began_ms = c->ops.mono_ms(c->arg) - event->age_ms;
 
-    return c->settings.first_life && just_started && !lrm_has_begun(c);
+    return c->settings.first_life && c->started_ms > began_ms && !lrm_has_begun(c);
 }
 
 static void fenced_ourselves(struct crmd *c, const struct crmd_fence_event *event)
 {
-    if (fenced_before_our_time(c)) {
+    if (fenced_before_our_time(c, event)) {
         log_notice("%s fenced this node for %s before it started: joining again",
                    text_or(event->executioner, "The cluster"), text_or(event->origin, "unknown"));
         crmd_quit(c, CRM_EX_TEMPFAIL);

@@ -142,15 +142,20 @@ void admin_move(struct host *h, const char *rsc, const char *node)
 }
 
 /* stonith_admin --reboot */
-void admin_fence(struct host *h, const char *node)
+void admin_fence_with(struct host *h, const char *node, unsigned options, unsigned timeout_s)
 {
     XML_AUTO xmlNode *data = xml_new("stonith_fence");
 
     note(h, "administrator: reboot %s", node);
     xml_set(data, "st_target", node);
     xml_set(data, "st_device_action", "reboot");
-    xml_set(data, "st_timeout", "60");
-    (void)fenced_call(h, TOOL, fenced_command(2, "st_fence", 0, 60, data));
+    xml_set_int(data, "st_timeout", timeout_s);
+    (void)fenced_call(h, TOOL, fenced_command(2, "st_fence", options, timeout_s, data));
+}
+
+void admin_fence(struct host *h, const char *node)
+{
+    admin_fence_with(h, node, 0, 60);
 }
 
 static void remove_object(struct host *h, const char *xpath)

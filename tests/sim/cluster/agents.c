@@ -4,7 +4,7 @@
  *
  * A live migration is modelled on libvirt's. From its beginning the target has a half-received guest, which
  * the agent calls running. If the migration breaks off, that guest stays until it is stopped. */
-#include "tests/sim/cluster/cluster.h"
+#include "tests/sim/cluster/fencing.h"
 
 #include "pacemaker/common/results.h"
 
@@ -350,6 +350,9 @@ static void begin(struct agent *a, uint64_t us)
 {
     struct service *service = a->service;
 
+    if (is(a, "start")) {
+        reports_check_not_barred(a->host, "starts a service");
+    }
     if (is(a, "start") && service->state == SERVICE_STOPPED && !service->half_received && !a->host->cut_off) {
         set_state(a->host, service, SERVICE_STARTING);
     } else if (is(a, "stop") && service->state != SERVICE_STOPPED) {

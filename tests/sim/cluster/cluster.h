@@ -131,6 +131,9 @@ struct host {
     bool cut_off;                   /* from the data: no service can run */
     uint32_t cut_boot;              /* `boot` when the storage last did that */
     uint64_t unfenced_at;           /* when that last ended */
+    uint64_t stack_started_at;      /* when the launcher's first controller did */
+    uint64_t barred_at;             /* when that stack learnt that it was fenced; 0 = it has not */
+    uint64_t timeout_reported_at;   /* by its fencer, of an operation that others may share */
     uint64_t first_service_at;      /* since it was last without power or cut off; 0 = none has started */
     unsigned successes_reported, failures_reported;     /* of its fencing, by all fencers together */
     unsigned fencings;
@@ -515,6 +518,7 @@ void admin_wish(struct host *h, const struct host *node);       /* the CIB says 
 void admin_prefer(struct host *h, const char *rsc, const char *node, const char *score);
 void admin_move(struct host *h, const char *rsc, const char *node);
 void admin_fence(struct host *h, const char *node);
+void admin_fence_with(struct host *h, const char *node, unsigned options, unsigned timeout_s);  /* ST_OPT_* */
 
 void admin_meta(struct host *h, const char *rsc, const char *name, const char *value);
 void admin_create(struct host *h, const char *rsc);

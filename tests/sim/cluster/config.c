@@ -355,7 +355,7 @@ xmlNode *config_new(struct world *c)
         config_pair(set, "opt", "stonith-watchdog-timeout", text);
     }
     config_pair(set, "opt", "dc-deadtime", "5s");
-    config_pair(set, "opt", "stonith-timeout", "30s");
+    config_pair(set, "opt", "stonith-timeout", c->fence->long_timeout ? "900s" : "30s");
     config_pair(set, "opt", "start-failure-is-fatal", p->start_not_fatal ? "false" : "true");
     config_pair(set, "opt", "cluster-recheck-interval", "5min");
     xml_add(configuration, "nodes");

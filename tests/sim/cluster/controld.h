@@ -15,7 +15,7 @@ struct controld {
     task_id fencer_retry, attrd_retry;
     GQueue for_attrd;               /* requests that wait until it is back */
     int fence_call;                 /* number of the last call */
-    GHashTable *fence_calls;        /* number -> task_id of its time limit */
+    GHashTable *fence_calls;        /* the numbers of those without an answer */
 };
 
 static inline struct controld *controld_of(void *daemon)

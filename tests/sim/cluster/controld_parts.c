@@ -7,12 +7,11 @@
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/services/agents.h"
-#include "stonithd/client/stonith_client.h"
+#include "tests/sim/cluster/fencing.h"
 #include "tests/sim/cluster/pauses.h"
 
 #define FENCER_RETRY_US (2 * SIM_SECOND)
 #define ATTRD_RETRY_US (500 * SIM_MS)
-#define FENCE_EXTRA_S 60u
 
 static struct host *host_of(void *arg)
 {
@@ -311,25 +310,6 @@ static void on_fencer_disconnect(void *arg)
     controld_of(arg)->fencer = controld_of(arg)->fencer_wanted = false;
 }
 
-static void fence_timed_out(void *owner, void *data)
-{
-    struct controld *c = controld_of(owner);
-
-    g_hash_table_remove(c->fence_calls, data);
-    crmd_fence_result(c->core, GPOINTER_TO_INT(data), CRM_EX_ERROR, EXEC_TIMEOUT, "no answer in time");
-}
-
-static void arm_call(struct daemon *d, int call, unsigned timeout_s)
-{
-    GHashTable *calls = controld_of(d)->fence_calls;
-    gpointer key = GINT_TO_POINTER(call);
-
-    task_cancel(GPOINTER_TO_SIZE(g_hash_table_lookup(calls, key)));
-    g_hash_table_insert(calls, key,
-                        GSIZE_TO_POINTER(daemon_task(d, (timeout_s + FENCE_EXTRA_S) * SIM_SECOND,
-                                                     fence_timed_out, key, NULL)));
-}
-
 static int on_fence(void *arg, const char *target, const char *action, unsigned timeout_s, int delay_s,
                     bool allow_suicide, const char *why)
 {
@@ -356,7 +336,7 @@ static int on_fence(void *arg, const char *target, const char *action, unsigned 
     if (rc < 0) {
         return rc;
     }
-    arm_call(arg, c->fence_call, timeout_s);
+    g_hash_table_add(c->fence_calls, GINT_TO_POINTER(c->fence_call));
     return c->fence_call;
 }
 
@@ -373,14 +353,11 @@ static void fence_reply(struct daemon *d, const xmlNode *msg)
 {
     struct controld *c = controld_of(d);
     int call = xml_int_or(msg, "st_callid", 0);
-    gpointer task = g_hash_table_lookup(c->fence_calls, GINT_TO_POINTER(call));
     fence_result_t result = {0};
 
-    if (task == NULL) {
+    if (!g_hash_table_remove(c->fence_calls, GINT_TO_POINTER(call))) {
         return;
     }
-    task_cancel(GPOINTER_TO_SIZE(task));
-    g_hash_table_remove(c->fence_calls, GINT_TO_POINTER(call));
     fence_result_from_xml(msg, &result);
     crmd_fence_result(c->core, call, result.exit_status, result.op_status, result.exit_reason);
     fence_result_clear(&result);
@@ -403,7 +380,9 @@ static void fence_notice(struct daemon *d, const xmlNode *msg)
             .exit_status = result.exit_status, .status = result.op_status, .reason = result.exit_reason,
             .legacy_rc = fence_result_legacy(&result),
             .target_joined = xml_get_true(data, "st_target_joined"),
+            .age_ms = xml_int_or(data, "st_age_ms", 0),
         };
+        reports_controller_hears(d->host, msg);
         crmd_fence_notify(controld_of(d)->core, &event);
         fence_result_clear(&result);
     }
@@ -420,10 +399,6 @@ void controld_fence_message(struct daemon *d, const xmlNode *msg)
         fence_reply(d, msg);
     } else if (strcmp(type, "st_notify") == 0) {
         fence_notice(d, msg);
-    } else if (strcmp(type, "st-async-timeout-value") == 0
-               && g_hash_table_contains(controld_of(d)->fence_calls,
-                                        GINT_TO_POINTER(xml_int_or(msg, "st_callid", 0)))) {
-        arm_call(d, xml_int_or(msg, "st_callid", 0), (unsigned)xml_int_or(msg, "st_timeout", 0));
     }
 }
 
@@ -432,11 +407,7 @@ static void fail_fence_calls(struct daemon *d)
     struct controld *c = controld_of(d);
 
     for (int call = 1; call <= c->fence_call; call++) {
-        gpointer task = g_hash_table_lookup(c->fence_calls, GINT_TO_POINTER(call));
-
-        if (task != NULL) {
-            task_cancel(GPOINTER_TO_SIZE(task));
-            g_hash_table_remove(c->fence_calls, GINT_TO_POINTER(call));
+        if (g_hash_table_remove(c->fence_calls, GINT_TO_POINTER(call))) {
             crmd_fence_result(c->core, call, CRM_EX_ERROR, EXEC_NOT_CONNECTED, "Lost connection to fencer");
         }
     }

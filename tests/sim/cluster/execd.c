@@ -10,7 +10,6 @@
 
 #define FENCER_RETRY_US (2 * SIM_SECOND)
 #define FENCER_TRIES 10
-#define FENCER_EXTRA_US (60 * SIM_SECOND)
 
 struct execd {
     lrmd_core_t *core;
@@ -117,15 +116,6 @@ void execd_fence_reply(struct daemon *d, const xmlNode *reply)
     fence_result_clear(&result);
 }
 
-static void fence_op_expire(void *owner, void *call)
-{
-    struct fence_op *f = fence_op_find(owner, GPOINTER_TO_INT(call));
-
-    if (f != NULL) {
-        fence_op_end(owner, f, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, "no answer in time");
-    }
-}
-
 /* Whoever has no connection to the fencer tries for a while. */
 static void fence_op_try(void *owner, void *call)
 {
@@ -138,7 +128,6 @@ static void fence_op_try(void *owner, void *call)
     if (daemon_of(d->host, FENCED)->serving) {
         fence_op_send(d, f, strcmp(f->op->action, "start") == 0  ? "st_device_register"
                             : strcmp(f->op->action, "stop") == 0 ? "st_device_remove" : "st_execute");
-        daemon_task(d, f->op->timeout_ms * SIM_MS + FENCER_EXTRA_US, fence_op_expire, call, NULL);
     } else if (++f->tries < FENCER_TRIES) {
         daemon_task(d, FENCER_RETRY_US, fence_op_try, call, NULL);
     } else {

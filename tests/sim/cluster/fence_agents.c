@@ -10,25 +10,35 @@
 #define SWITCH_SPREAD_US (3 * SIM_SECOND)
 #define LOOKUP_US (200 * SIM_MS)
 #define STORAGE_AGENT "fence_storage"
+#define DUMP_AGENT "fence_dump"
 
 const char *fence_agent_of(const struct fence_device *device)
 {
     if (device->kind == KIND_WATCHDOG) {
         return FENCE_WATCHDOG_AGENT;
     }
+    if (device->runs_needed > 0) {
+        return DUMP_AGENT;
+    }
     return device->kind == KIND_STORAGE ? STORAGE_AGENT : "fence_switch";
 }
 
-/* The storage's agent has the actions of fence_scsi, and a list. */
+/* The storage's agent has the actions of fence_scsi, and the dump's those of fence_kdump. All can list. */
+static const char *further_actions(const char *agent)
+{
+    if (same_text(agent, STORAGE_AGENT)) {
+        return "<action name='on' on_target='1' automatic='1'/>";
+    }
+    return same_text(agent, DUMP_AGENT) ? "" : "<action name='on'/><action name='reboot'/>";
+}
+
 xmlNode *fence_agent_describe(const char *agent)
 {
     g_autofree char *text = g_strdup_printf(
         "<resource-agent name='%s'><parameters><parameter name='port'/></parameters><actions>%s"
         "<action name='off'/><action name='status'/><action name='list'/><action name='monitor'/>"
         "</actions></resource-agent>",
-        agent,
-        same_text(agent, STORAGE_AGENT) ? "<action name='on' on_target='1' automatic='1'/>"
-                                        : "<action name='on'/><action name='reboot'/>");
+        agent, further_actions(agent));
 
     return xml_parse(text, NULL);
 }
@@ -100,8 +110,12 @@ static void switch_port(struct host *asker, struct fence_device *device, const c
     if (!same_text(action, "on")) {
         device->orders++;
         power_check_not_again(asker, target);
+    } else if (device->kind == KIND_STORAGE) {
+        reports_check_not_barred(target, "is unfenced");
     }
-    if (c->chaos && draw_chance(c, STREAM, c->plan.fence_fails)) {
+    if (device->runs_needed > 0) {
+        run->health = ++device->runs[asker->index] % device->runs_needed == 0 ? WORKS : FAILS;
+    } else if (c->chaos && draw_chance(c, STREAM, c->plan.fence_fails)) {
         run->health = FAILS;
     }
     note(asker, "asks the device %s: %s %s (it %s)", device->id, action, target->name, outlooks[run->health]);
@@ -135,7 +149,8 @@ static void begin_run(struct host *asker, struct fence_device *device, const fen
 
 void fence_agent_run(struct daemon *fencer, const fencer_run_t *run)
 {
-    struct fence_device *device = fence_device_find(fencer->host->cluster, run->device->id);
+    struct world *c = fencer->host->cluster;
+    struct fence_device *device = fence_device_find(c, run->device->id);
     uint64_t limit_us = run->timeout_s * SIM_SECOND;
     struct run *own = g_new(struct run, 1);
 
@@ -144,5 +159,10 @@ void fence_agent_run(struct daemon *fencer, const fencer_run_t *run)
         begin_run(fencer->host, device, &run->call, own);
     }
     own->timed_out = own->health == HANGS || own->health == ACTS_AND_HANGS || own->us > limit_us;
-    daemon_task(fencer, own->timed_out ? limit_us : own->us, end_run, own, g_free);
+    uint64_t us = own->timed_out ? limit_us : own->us;
+
+    if (own->switches) {
+        c->fence->busy_until = MAX(c->fence->busy_until, c->sim->now + us);
+    }
+    daemon_task(fencer, us, end_run, own, g_free);
 }

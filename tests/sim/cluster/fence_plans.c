@@ -75,6 +75,12 @@ static void add_params(struct world *c, const struct fence_device *device, xmlNo
     } else if (device->naming == BY_AGENT_STATUS) {
         config_pair(set, device->id, "pcmk_host_check", "status");
     }
+    if (device->timeout_s > 0) {
+        g_autofree char *timeout = g_strdup_printf("%u", device->timeout_s);
+
+        config_pair(set, device->id, "pcmk_reboot_timeout", timeout);
+        config_pair(set, device->id, "pcmk_off_timeout", timeout);
+    }
     for (char **word = words; word[0] != NULL && word[1] != NULL; word += 2) {
         config_pair(set, device->id, word[0], word[1]);
     }

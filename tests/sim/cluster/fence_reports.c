@@ -1,15 +1,21 @@
-/* Is a fencing that is reported as a success true? Its target must have been without power, or cut off from
- * the data, at some moment since the request. Every fencer notifies its clients of each result that it
- * answers a request with, so the notifications are checked. */
+/* Is the reported result of a fencing true? After a success its target must have been without power, or cut
+ * off from the data, at some moment since the request, and stays out until it is started again. A failure
+ * must not come before the devices have had their time and their retries. Every fencer notifies its clients
+ * of each result that it answers a request with, so the notifications are checked. */
 #include "tests/sim/cluster/fencing.h"
 
+#include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/message.h"
+
+#define STACK_STOP_US (2 * SIM_SECOND) /* what was under way may still begin */
 
 struct operation {
     uint64_t asked_at;
     struct host *target;
     bool queried;          /* its owner has asked the peers: it was not merged into another operation */
+    bool ordered;          /* ... and then one of them to use a device */
+    uint32_t target_boot;  /* in which the target answered the query; 0: it has not */
     bool command_merged;   /* a peer has answered with the result of another operation's command */
     bool required_offered; /* a peer has answered with a device that must unfence */
 };
@@ -27,11 +33,28 @@ static struct operation *operation_of(struct world *c, const xmlNode *element)
     return g_hash_table_lookup(c->fence_operations, text_or(xml_get(element, "st_remote_op"), ""));
 }
 
-void reports_see_message(struct world *c, const xmlNode *msg)
+static void check_retries(struct host *sender, const xmlNode *reply)
 {
-    struct operation *op = operation_of(c, msg);
+    const struct fence_device *device = fence_device_find(sender->cluster, xml_get(reply, "st_device_id"));
+    bool agent_failed =
+        xml_int_or(reply, "op-status", 0) == EXEC_DONE && xml_int_or(reply, "rc-code", 0) != 0;
+
+    if (device != NULL && device->runs_needed > 0 && agent_failed) {
+        cluster_fail(sender->cluster, sender, "gives %s up before its retries are used", device->id);
+    }
+}
+
+void reports_see_message(struct host *sender, const xmlNode *msg)
+{
+    struct operation *op = operation_of(sender->cluster, msg);
+    const xmlNode *offer = xml_find_with(msg, "st-available-devices", 4);
 
     if (op != NULL) {
+        check_retries(sender, msg);
+        if (same_text(xml_get(offer, "st_target"), sender->name)) {
+            op->target_boot = sender->boot;
+        }
+        op->ordered = op->ordered || same_text(xml_get(msg, "st_op"), "st_fence");
         op->queried = op->queried || same_text(xml_get(msg, "st_op"), "st_query");
         op->command_merged = op->command_merged || xml_get_true(msg, "st_op_merged");
         op->required_offered = op->required_offered || xml_find_with(msg, "st_required", 4) != NULL;
@@ -81,6 +104,60 @@ static void check_unfencing(const struct operation *op)
     }
 }
 
+static uint64_t shortest_timeout_us(const struct world *c)
+{
+    unsigned seconds = c->fence->devices[0].timeout_s;
+
+    for (const struct fence_device *device = c->fence->devices; device->id != NULL; device++) {
+        seconds = MIN(seconds, device->timeout_s);
+    }
+    return seconds * SIM_SECOND;
+}
+
+/* A merged request is reported right after the one that it shares. Peers that do not answer a query or a
+ * relay have only the request's timeout. */
+static void check_failure(struct host *reporter, const struct operation *op, const xmlNode *notification)
+{
+    struct world *c = reporter->cluster;
+    const char *reason = text_or(xml_get(notification, "exit-reason"), "");
+    bool was_reset = op->target_boot != 0 && op->target_boot != op->target->boot;
+    bool is_back = host_quorate(op->target) && daemon_of(op->target, FENCED)->serving;
+
+    if (op->ordered && was_reset && is_back && strstr(reason, "may not have been reset") != NULL) {
+        cluster_fail(c, op->target, "has been reset as requested, but its fencing fails");
+    }
+    if (xml_int_or(notification, "op-status", 0) != EXEC_TIMEOUT) {
+        return;
+    }
+    bool is_shared = !op->queried && reporter->timeout_reported_at == c->sim->now;
+    bool lacks_peers = g_str_has_prefix(reason, "No capable peers") || g_str_has_prefix(reason, "All nodes");
+
+    if (!is_shared && !lacks_peers && c->sim->now < op->asked_at + shortest_timeout_us(c)) {
+        cluster_fail(c, op->target, "its fencing fails by time before any device's timeout has passed");
+    }
+    reporter->timeout_reported_at = c->sim->now;
+}
+
+/* A node that was apart when it was fenced never hears of that (doc/limits.md). */
+void reports_controller_hears(struct host *h, const xmlNode *notification)
+{
+    const xmlNode *data = message_child(notification, "st_calldata");
+    const struct operation *op = operation_of(h->cluster, data);
+    bool fenced =
+        xml_int_or(data, "state", 0) == FENCING_DONE && !same_text(xml_get(data, "st_device_action"), "on");
+
+    if (fenced && op->target == h && h->stack_started_at < op->asked_at) {
+        h->barred_at = h->cluster->sim->now;
+    }
+}
+
+void reports_check_not_barred(struct host *h, const char *deed)
+{
+    if (h->barred_at > h->powered_at && h->cluster->sim->now > h->barred_at + STACK_STOP_US) {
+        cluster_fail(h->cluster, h, "%s, but its cluster services have not started since its fencing", deed);
+    }
+}
+
 void reports_check(struct host *reporter, const xmlNode *notification)
 {
     struct world *c = reporter->cluster;
@@ -101,6 +178,7 @@ void reports_check(struct host *reporter, const xmlNode *notification)
     }
     if (!ok) {
         op->target->failures_reported++;
+        check_failure(reporter, op, notification);
         return;
     }
     op->target->successes_reported++;

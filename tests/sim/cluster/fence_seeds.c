@@ -5,7 +5,8 @@
 
 #define PERCENT_OF_SEEDS 20
 #define FAULT_INTERVAL_US (30 * SIM_SECOND)
-#define SLOW_MAX_S 45 /* longer than stonith-timeout and the fencer's margin */
+#define SLOW_MAX_S 45   /* longer than stonith-timeout and the fencer's margin */
+#define CLOUD_MAX_S 150 /* until a device with a long timeout acts, and again until it answers */
 
 /* Each can fence every node while its devices work. */
 static const struct layout {
@@ -29,6 +30,15 @@ static const struct layout {
               .levels = {"A,B", "watchdog"}}},
 };
 
+/* As the guides of clouds, of kdump and of sbd have them. */
+static const struct layout slow_layouts[] = {
+    {.plan = {.devices = {{.id = "Fencing"}}}},
+    {.plan = {.devices = {KDUMP{.id = "Fencing"}}, .levels = {"Dump", "Fencing"}}},
+    {.plan = {.devices = {TWO_STRIPS}, .levels = {"A,B"}}},
+    {.plan = {.devices = {{.id = "Storage", .kind = KIND_STORAGE}}}},
+    {.needs_sbd = true, .plan = {.devices = {{.id = "Fencing"}}}},
+};
+
 static void pick_params(struct sim *s, struct fence_device *device)
 {
     static const struct {
@@ -44,17 +54,25 @@ static void pick_params(struct sim *s, struct fence_device *device)
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(choices); i++) {
-        if (sim_chance(s, choices[i].percent)) {
+        bool is_set = device->timeout_s > 0 && strstr(choices[i].either, "_timeout") != NULL;
+
+        if (!is_set && sim_chance(s, choices[i].percent)) {
             g_strlcat(device->params, sim_chance(s, 50) ? choices[i].either : choices[i].other,
                       sizeof device->params);
         }
     }
 }
 
-static void pick_device(struct world *c, struct fence_device *device)
+static void pick_device(struct world *c, struct fence_device *device, bool slow)
 {
     struct sim *s = c->sim;
 
+    if (device->runs_needed > 0) {
+        return;
+    }
+    if (slow) {
+        device->timeout_s = (unsigned)(240 + sim_below(s, 661));
+    }
     pick_params(s, device);
     if (device->kind == KIND_WATCHDOG) {
         return;
@@ -68,14 +86,15 @@ static void pick_device(struct world *c, struct fence_device *device)
     }
 }
 
-static void pick_devices(struct world *c)
+static void pick_devices(struct world *c, bool slow)
 {
     struct sim *s = c->sim;
     struct plan *p = &c->plan;
     const struct layout *layout;
 
     do {
-        layout = &layouts[sim_below(s, G_N_ELEMENTS(layouts))];
+        layout = slow ? &slow_layouts[sim_below(s, G_N_ELEMENTS(slow_layouts))]
+                      : &layouts[sim_below(s, G_N_ELEMENTS(layouts))];
     } while (layout->needs_sbd && c->n == 2);
     p->fencing = true;
     p->no_switch = p->sbd_varies = false;
@@ -85,9 +104,10 @@ static void pick_devices(struct world *c)
     c->fence = g_memdup2(&layout->plan, sizeof layout->plan);
     c->fence->priority_delay_s = sim_chance(s, c->n == 2 ? 50 : 10) ? 15 : 0;
     c->fence->attended = true;
-    c->fence->by_hand = sim_chance(s, 50);
+    c->fence->by_hand = slow || sim_chance(s, 50);
+    c->fence->long_timeout = slow && sim_chance(s, 40);
     for (struct fence_device *device = c->fence->devices; device->id != NULL; device++) {
-        pick_device(c, device);
+        pick_device(c, device, slow);
     }
 }
 
@@ -98,7 +118,13 @@ void plan_fencing(struct world *c)
     p->power = p->partitions = true;
     p->fault_interval_ms = (unsigned)(3000 + sim_below(c->sim, 15000));
     p->chaos_s = (unsigned)(100 + sim_below(c->sim, 150));
-    pick_devices(c);
+    bool slow = sim_chance(c->sim, 50);
+
+    if (slow) { /* the same number of faults, with time for an agent between them */
+        p->fault_interval_ms *= 3;
+        p->chaos_s *= 3;
+    }
+    pick_devices(c, slow);
 }
 
 /* Out of a stream of its own, so that the other seeds keep their course. */
@@ -109,7 +135,7 @@ void plan_pick_fencing(struct world *c)
 
     s->rng = s->seed * 0x9e3779b97f4a7c15ULL + 29;
     if (c->plan.fencing && c->plan.watchdog_s == 0 && sim_chance(s, PERCENT_OF_SEEDS)) {
-        pick_devices(c);
+        pick_devices(c, false);
     }
     s->rng = others;
 }
@@ -118,20 +144,27 @@ void plan_pick_fencing(struct world *c)
 
 static void change_health(struct world *c, struct fence_device *device)
 {
+    unsigned max_s = device->timeout_s > 0 ? CLOUD_MAX_S : SLOW_MAX_S;
+
     device->health = draw_chance(c, STREAM, 65) ? WORKS : (enum device_health)draw_below(c, STREAM, HEALTHS);
-    device->late_s = draw_chance(c, STREAM, 80) ? 0 : (unsigned)draw_below(c, STREAM, SLOW_MAX_S);
-    device->waits_s = draw_chance(c, STREAM, 60) ? 0 : (unsigned)draw_below(c, STREAM, SLOW_MAX_S);
+    device->late_s = draw_chance(c, STREAM, 80) ? 0 : (unsigned)draw_below(c, STREAM, max_s);
+    device->waits_s = draw_chance(c, STREAM, 60) ? 0 : (unsigned)draw_below(c, STREAM, max_s);
 }
 
 static void fence_by_hand(struct world *c)
 {
-    bool remote_too = c->plan.remote && c->plan.watchdog_s == 0; /* see devices/watchdog-healthy-remote */
     struct host *asked = &c->host[draw_below(c, STREAM, c->n)];
-    const struct host *target = &c->host[draw_below(c, STREAM, c->n + remote_too)];
+    const struct host *target = &c->host[draw_below(c, STREAM, c->n + c->plan.remote)];
 
-    if (admin_can_work(asked)) {
-        c->last_fault_at = c->sim->now;
-        admin_fence(asked, target->name);
+    if (!admin_can_work(asked)) {
+        return;
+    }
+    c->last_fault_at = c->sim->now;
+    if (!host_is_remote(target) && draw_chance(c, STREAM, 30)) { /* as dlm_stonith */
+        admin_fence_with(asked, target->uuid, ST_OPT_ALLOW_SUICIDE | ST_OPT_SYNC_CALL | ST_OPT_CS_NODEID,
+                         300);
+    } else {
+        admin_fence_with(asked, target->name, ST_OPT_ALLOW_SUICIDE, 120);
     }
 }
 
@@ -143,7 +176,7 @@ static void next_fault(void *owner, void *data)
         return;
     }
     for (struct fence_device *device = c->fence->devices; device->id != NULL; device++) {
-        if (draw_chance(c, STREAM, 50)) {
+        if (device->runs_needed == 0 && draw_chance(c, STREAM, 50)) {
             change_health(c, device);
         }
     }

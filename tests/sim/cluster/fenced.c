@@ -152,7 +152,7 @@ static void send_to_peer(void *arg, const char *node, const xmlNode *msg)
     struct daemon *d = arg;
 
     if (d->running) {
-        reports_see_message(d->host->cluster, msg);
+        reports_see_message(d->host, msg);
         group_send(d, node, CMSG_STONITH_NG, msg);
     }
 }
@@ -254,6 +254,14 @@ static void reset_now(void *owner, void *data)
 static void reset_self(void *arg)
 {
     host_task(host_of(arg), 0, reset_now, NULL, NULL);
+}
+
+static const char *boot_id(void *arg)
+{
+    static char id[16];
+
+    snprintf(id, sizeof id, "%u", host_of(arg)->boot);
+    return host_is_upstream(host_of(arg)) ? NULL : id;
 }
 
 /* ---- the CIB ---- */
@@ -372,6 +380,7 @@ static const fencer_effects_t effects = {
     .await_cib = await_cib,
     .own_sbd_ms = own_sbd_ms,
     .reset_self = reset_self,
+    .boot_id = boot_id,
 };
 
 static void begin(void *owner, void *data)

@@ -34,10 +34,13 @@ struct fence_device {
     const char *id; /* NULL ends the list */
     enum device_kind kind;
     enum device_naming naming;
-    unsigned unwired; /* a bit for each host that it cannot fence */
-    unsigned banned;  /* a bit for each host that a constraint keeps it from */
-    bool disabled;    /* its target-role is Stopped */
-    char params[200]; /* further ones, as "name=value name=value" */
+    unsigned unwired;         /* a bit for each host that it cannot fence */
+    unsigned banned;          /* a bit for each host that a constraint keeps it from */
+    bool disabled;            /* its target-role is Stopped */
+    char params[200];         /* further ones, as "name=value name=value" */
+    unsigned timeout_s;       /* pcmk_reboot_timeout and pcmk_off_timeout, unless it is 0 */
+    unsigned runs_needed;     /* if set, the agent lacks reboot, and only one in so many runs succeeds */
+    unsigned runs[HOSTS_MAX]; /* of that agent, on each host */
     enum device_health health;
     unsigned flaky;   /* percent of its agent's runs during the faults that have another health */
     unsigned late_s;  /* it takes this much longer to act ... */
@@ -45,6 +48,7 @@ struct fence_device {
     unsigned orders;  /* counts the runs of off and reboot */
 };
 
+#define KDUMP {.id = "Dump", .runs_needed = 4, .timeout_s = 60, .params = "pcmk_off_retries=8"},
 #define TWO_STRIPS {.id = "A", .kind = KIND_STRIP_A}, {.id = "B", .kind = KIND_STRIP_B},
 
 struct fence_plan {
@@ -52,6 +56,8 @@ struct fence_plan {
     const char *levels[FENCE_LEVELS_MAX + 1]; /* the devices of each; NULL ends the list */
     const char *levels_target;                /* NULL: all nodes, by a pattern */
     unsigned priority_delay_s;
+    bool long_timeout;   /* stonith-timeout is 900 s, not 30 s */
+    uint64_t busy_until; /* when the last agent that switches will have ended */
     bool
         attended; /* of a seed: devices break, and an administrator restarts hosts that stay off or cut off */
     bool by_hand; /* ... and at times has a node rebooted with stonith_admin */
@@ -96,7 +102,9 @@ bool fence_rehearsal_run(struct world *c);
 /* ---- fence_reports.c ---- */
 
 void reports_operation_begins(struct world *c, const char *id);
-void reports_see_message(struct world *c, const xmlNode *msg); /* from one fencer to others */
+void reports_see_message(struct host *sender, const xmlNode *msg); /* from one fencer to others */
 void reports_check(struct host *reporter, const xmlNode *notification);
+void reports_controller_hears(struct host *h, const xmlNode *notification);
+void reports_check_not_barred(struct host *h, const char *deed);
 
 #endif

@@ -97,6 +97,8 @@ static void administer(struct world *c)
     struct host *h = &c->host[draw_below(c, STREAM_ADMIN, c->n)];
     const char *node = c->host[draw_below(c, STREAM_ADMIN, c->n)].name;
     bool often = draw_chance(c, STREAM_ADMIN, 70);
+    /* a live migration to a remote node fails if the connection moves too (doc/limits.md) */
+    bool connection_moves = c->plan.remote && !c->plan.migration;
 
     switch (draw_below(c, STREAM_ADMIN, 10)) {
     case 0: admin_change(c, h); break;
@@ -108,7 +110,7 @@ static void administer(struct world *c)
             admin_role(h, "db", often ? "Promoted" : "Unpromoted");
         }
         break;
-    case 5: admin_move(h, c->plan.remote ? REMOTE_NAME : MOVED, node); break;
+    case 5: admin_move(h, connection_moves ? REMOTE_NAME : MOVED, node); break;
     case 6: admin_move(h, MOVED, c->plan.guest ? GUEST_NAME : node); break;
     case 7: admin_move(h, MOVED, node); break;
     default: admin_move(h, MOVED, c->plan.remote ? REMOTE_NAME : node); break;

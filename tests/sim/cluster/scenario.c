@@ -381,7 +381,7 @@ bool cluster_calm(struct world *c)
     do {
         cluster_advance(c, POLL_US);
         faults_end(c);
-    } while (!c->sim->failed && !all_joined(c) && c->sim->now < end);
+    } while (!c->sim->failed && (!all_joined(c) || c->sim->now < c->fence->busy_until) && c->sim->now < end);
     cluster_advance(c, 60 * SIM_SECOND);
     if (!c->sim->failed && invariants_standing(c)) { /* with the failures and orders that are left */
         answers_check(c, false);

@@ -266,7 +266,6 @@ def a_group_on_an_offline_node_is_listed(side):
 @beside("fenced-rejoin", both=True)
 def an_idle_node_that_is_told_of_its_fencing_stops(side):
     first, _, third = members(side)
-    first.run("crm_attribute", "-n", "stonith-timeout", "-v", "1s")
     first.run("crm_standby", "-N", third.name, "-v", "on")
     expect(side.rest(), "the cluster does not come to rest")
     first.run("stonith_admin", "--confirm", third.name)

@@ -546,6 +546,23 @@ static void test_fencing_probe_and_loss(void **state)
     expect("tell all: monitor of f call=5 rc=0 status=1\n");
 }
 
+static void test_device_stop_does_not_wait_for_the_fencer(void **state)
+{
+    add("f", "stonith");
+    ask("f", "monitor", 5000);
+    ask("f", "stop", 0);
+    expect("run monitor of f\nabort monitor of f\n"
+           "tell all: monitor of f call=2 rc=0 status=1\nrun stop of f\n");
+    add("g", "stonith");
+    ask("g", "start", 0);
+    pass(19999);
+    ask("g", "stop", 0);
+    expect("run start of g\n");
+    pass(1);
+    ask("g", "stop", 0);
+    expect("abort start of g\ntell all: start of g call=5 rc=1 status=2 timed\nrun stop of g\n");
+}
+
 static void test_bad_requests(void **state)
 {
     XML_AUTO xmlNode *empty = xml_new("lrmd_command");
@@ -595,6 +612,7 @@ int main(void)
         STORY(test_nagios_start_is_watched),
         STORY(test_watching_runs_out_of_time),
         STORY(test_fencing_probe_and_loss),
+        STORY(test_device_stop_does_not_wait_for_the_fencer),
         STORY(test_bad_requests),
         STORY(test_queue_is_limited),
     };

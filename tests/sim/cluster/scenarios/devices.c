@@ -23,6 +23,14 @@ static const struct fence_plan storage_and_switch = {
     .levels = {"Storage", "Fencing"}};
 static const struct fence_plan delayed_watchdog = {
     .devices = {{.id = "watchdog", .kind = KIND_WATCHDOG, .params = "pcmk_delay_base=30s"}}};
+static const struct fence_plan cloud = {
+    .devices = {{.id = "Fencing", .timeout_s = 900, .params = "pcmk_action_limit=3"}}};
+static const struct fence_plan cloud_of_node1 = {
+    .devices = {{.id = "Fencing", .timeout_s = 900, .banned = ~1U}}};
+static const struct fence_plan dump_first = {.devices = {KDUMP{.id = "Fencing"}},
+                                             .levels = {"Dump", "Fencing"}};
+static const struct fence_plan patient_storage = {.devices = {{.id = "Storage", .kind = KIND_STORAGE}},
+                                                  .long_timeout = true};
 
 struct host *lose_holder(struct world *c)
 {
@@ -137,6 +145,17 @@ static bool watchdog_has_a_delay(struct world *c)
     return expect(c, h->sbd.resets == 1, "the node was not reset");
 }
 
+static bool healthy_remote_is_not_reset(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    if (!fetch(c, far)) {
+        return false;
+    }
+    admin_fence(dc_of(c), far->name);
+    return is_not_recovered(c, far);
+}
+
 /* ---- the queue ---- */
 
 static unsigned agents_at_once(struct world *c)
@@ -201,6 +220,106 @@ static bool queued_after_the_return(struct world *c)
            expect(c, h->fencings == 2, "the node was not fenced again");
 }
 
+/* ---- slow devices ---- */
+
+/* Returns the owner of a request by hand, with which the DC's own has been merged. */
+static struct host *share_a_slow_fencing(struct world *c, struct host *target)
+{
+    struct host *owner = third(c, dc_of(c), target);
+
+    fetch(c, target);
+    c->fence->devices[0].waits_s = 280;
+    c->plan.boot_ms = 500000;
+    admin_fence(owner, target->name);
+    seconds(c, 20);
+    c->fence->devices[0].waits_s = 0;
+    c->plan.boot_ms = 200000;
+    reached(c, "with identical request from");
+    return owner;
+}
+
+static bool merged_with_a_slow_one(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    share_a_slow_fencing(c, h);
+    await_report(c, h);
+    return is_recovered(c, h) && expect(c, h->fencings == 1, "the node was not fenced once");
+}
+
+static bool owner_of_the_shared_one_dies(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    daemon_kill(daemon_of(share_a_slow_fencing(c, h), FENCED));
+    return is_recovered(c, h);
+}
+
+static bool monitor_waits_for_its_turn(struct world *c)
+{
+    struct host *h = third(c, dc_of(c), &c->host[0]);
+
+    c->fence->devices[0].waits_s = 280;
+    host_power_off(h, "power fails");
+    await_report(c, h);
+    return expect(c, h->fencings == 1 && !has_logged(c, "after failed %s"), "the device has failed");
+}
+
+static bool stop_behind_a_waiting_monitor(struct world *c)
+{
+    struct host *h = third(c, dc_of(c), &c->host[0]);
+
+    c->fence->devices[0].late_s = 280;
+    admin_fence(dc_of(c), h->name);
+    seconds(c, 70);
+    c->fence->devices[0].late_s = 0;
+    admin_standby(dc_of(c), "node1", true);
+    seconds(c, 300);
+    return expect(c, c->host[0].fencings == 0 && !has_logged(c, "after failed %s"), "the stop has failed");
+}
+
+static bool off_has_its_retries(struct world *c)
+{
+    return is_recovered(c, lose_holder(c)) &&
+           expect(c, fence_device_find(c, "Fencing")->orders == 0, "the second level was used");
+}
+
+static bool resets_itself_after_its_device(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    c->fence->devices[0].health = FAILS;
+    c->plan.boot_ms = 15000;
+    admin_fence_with(dc_of(c), h->name, ST_OPT_ALLOW_SUICIDE, 120);
+    seconds(c, 120);
+    return expect(c, h->successes_reported > 0 && h->failures_reported == 0, "the fencing has failed") &&
+           expect(c, h->sbd.resets == 1 && has_joined(c, h), "the node does not serve after one reset");
+}
+
+/* It is lost so late that its sbd has not acted when the first wait would end. */
+static bool is_lost_while_its_device_hangs(struct world *c)
+{
+    struct host *h = &c->host[0];
+
+    c->fence->devices[0].health = HANGS;
+    admin_fence_with(&c->host[1], h->name, ST_OPT_ALLOW_SUICIDE, 120);
+    seconds(c, 16);
+    isolate(h);
+    await_report(c, h);
+    return expect(c, h->successes_reported > 0 && h->sbd.resets == 1, "the node was not reset");
+}
+
+static bool idle_node_stays_cut_off(struct world *c)
+{
+    struct host *h = third(c, host_of(c, "single1"), NULL);
+
+    admin_standby(h, h->name, true);
+    seconds(c, 30);
+    admin_fence(third(c, h, NULL), h->name);
+    seconds(c, 60);
+    return reached(c, "allegedly just fenced") && expect(c, h->cut_off, "the node is unfenced");
+}
+
 /* ---- races of two nodes ---- */
 
 /* NULL: both were fenced, or neither. */
@@ -258,23 +377,6 @@ static bool unfencing_is_missed(struct world *c)
     return reached(c, "Marking complex fencing op") && expect(c, h->cut_off, "the node is unfenced");
 }
 
-static bool healthy_remote_is_not_reset(struct world *c)
-{
-    struct host *far = host_find(c, REMOTE_NAME);
-
-    if (!fetch(c, far)) {
-        return false;
-    }
-    admin_fence(dc_of(c), far->name);
-    await_report(c, far);
-    if (!expect(c, strstr(c->sim->reason, "is reported as fenced") != NULL, "the report is true")) {
-        return false;
-    }
-    c->sim->failed = false;
-    host_power_off(far, "is switched off by the administrator");
-    return true;
-}
-
 const struct scenario devices_scenarios[] = {
     {"devices/fails", 1, 3, FENCED_BY(&one_switch), agent_fails,
      "nothing is recovered while the fence agent exits with 1"},
@@ -298,6 +400,24 @@ const struct scenario devices_scenarios[] = {
      "a request for a node that is booting shares the result of its reboot"},
     {"devices/queued-after-return", 1, 3, FENCED_BY(&run_by_node1), queued_after_the_return,
      "a request for a node that has served again does not share that result"},
+    {"devices/merged-with-slow", 1, 3, FENCED_BY(&cloud), merged_with_a_slow_one,
+     "the DC's request shares another node's, whose agent takes minutes"},
+    {"devices/shared-owner-dies", 1, 3, FENCED_BY(&cloud), owner_of_the_shared_one_dies,
+     "a merged request ends with the fencer whose operation it shares"},
+    {"devices/monitor-waits", 1, 3, FENCED_BY(&cloud_of_node1), monitor_waits_for_its_turn,
+     "a device's monitor waits behind a slow fencing"},
+    {"devices/stop-behind-monitor", 1, 3, FENCED_BY(&cloud_of_node1), stop_behind_a_waiting_monitor,
+     "a device is stopped while its monitor waits"},
+    {"devices/off-retries", 1, 3, FENCED_BY(&dump_first), off_has_its_retries,
+     "an agent without reboot has the retries of off"},
+    {"devices/watchdog-after-device", 1, 3, FENCED_BY(&one_switch, .watchdog_s = 20),
+     resets_itself_after_its_device,
+     "a target whose device fails resets itself, and is back before the result"},
+    {"devices/lost-during-own-device", 1, 3, FENCED_BY(&run_by_node1, .watchdog_s = 20),
+     is_lost_while_its_device_hangs,
+     "a target that uses its own device is lost at the end of the wait for it"},
+    {"devices/stays-cut-off", 1, 3, FENCED_BY(&patient_storage), idle_node_stays_cut_off,
+     "an idle node is cut off from its storage soon after its start"},
     {"devices/race", 1, 2, FENCED_BY(&one_switch), race_without_a_delay,
      "without a delay two nodes fence each other"},
     {"devices/race-base-delay", 1, 2, FENCED_BY(&spares_node2), race_with_a_base_delay,
@@ -310,6 +430,6 @@ const struct scenario devices_scenarios[] = {
      "known: a power switch unfences a node whose fencer does not offer the storage"},
     {"devices/watchdog-healthy-remote", 1, 3,
      FENCED_BY(NULL, .no_switch = true, .watchdog_s = 10, .remote = true), healthy_remote_is_not_reset,
-     "known: a healthy remote node counts as fenced by its watchdog"},
+     "a request by hand fails if only the watchdog could fence a remote node"},
     {0},
 };

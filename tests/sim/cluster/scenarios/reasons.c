@@ -222,7 +222,7 @@ static const struct plan with_fencing = {RESOURCES, .no_quorum_policy = "stop", 
 static const struct plan with_migration = {RESOURCES, .no_quorum_policy = "demote", .migration = true};
 
 const struct scenario reasons_scenarios[] = {
-    {"reasons/fencing", 1, 3, &with_fencing, one_cause_after_another,
+    {"reasons/fencing", 3, 3, &with_fencing, one_cause_after_another,
      "the reason for each stop is its true cause"},
     {"reasons/migration", 2, 4, &with_migration, one_cause_after_another,
      "the same with live migration, and without fencing"},

@@ -247,7 +247,7 @@ static void an_earlier_request_of_the_dc_ends_late(void **state)
     vc_free(vc);
 }
 
-/* After more than the fencing timeout, no agent can still be answering for the node's earlier life. */
+/* A fencing that began after the node had started is not meant for its earlier life. */
 static void an_idle_node_is_told_of_its_fencing(void **state)
 {
     const struct crmd_fence_event notice = {
@@ -257,6 +257,7 @@ static void an_idle_node_is_told_of_its_fencing(void **state)
         .origin = "node2",
         .id = "x",
         .operation = "st_notify_fence",
+        .age_ms = MINUTE,
     };
 
     for (int late = 0; late <= 1; late++) {

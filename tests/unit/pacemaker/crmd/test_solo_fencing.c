@@ -225,6 +225,18 @@ static void an_unfenced_node_is_not_taken_for_down(void **state)
     }
 }
 
+static void a_fenced_member_is_not_unfenced_while_it_stops(void **state)
+{
+    begin_dc();
+    notify(.target = "node3");
+    forget();
+    plan("stonith", "node3", .meta = "CRM_meta_stonith_action='on'");
+    plan("stonith", "node2", .meta = "CRM_meta_stonith_action='on'", .after = 1);
+    decide();
+    assert_false(did("fence[@target='node3'] | attribute[@name='#node-unfenced']"));
+    assert_true(did("fence[@target='node2']"));
+}
+
 static void a_node_that_was_never_seen_is_fenced_only_once(void **state)
 {
     for (int by_hand = 0; by_hand <= 1; by_hand++) {
@@ -697,27 +709,27 @@ static void an_outage_lasts_until_the_fencing(void **state)
     assert_true(cib_has("//node_state[@id=3][@recovered - @lost = 20][@expected='down']"));
 }
 
-static void a_fenced_node_stays_down_unless_it_has_just_started(void **state)
+static void a_fenced_node_stays_down_unless_it_has_started_since(void **state)
 {
     static const struct {
         bool first_life;
-        unsigned age_ms;
+        int age_ms; /* of the fencing; the controller has run for 5 s */
         int exit_status;
         const char *reaction, *effect;
     } cases[] = {
-        {true, 59999, CRM_EX_OK, "panic", "quit[@status=75]"},
-        {true, 60000, CRM_EX_OK, "panic", "panic"},
-        {true, 60000, CRM_EX_OK, "stop", "quit[@status=100]"},
-        {false, 0, CRM_EX_OK, "stop", "quit[@status=100]"},
-        {true, 60000, CRM_EX_ERROR, "stop", NULL},
+        {true, 5001, CRM_EX_OK, "panic", "quit[@status=75]"},
+        {true, 5000, CRM_EX_OK, "panic", "panic"},
+        {true, 0, CRM_EX_OK, "stop", "quit[@status=100]"},
+        {false, 5001, CRM_EX_OK, "stop", "quit[@status=100]"},
+        {true, 0, CRM_EX_ERROR, "stop", NULL},
     };
 
     for_each(c, cases) {
         start_with((struct crmd_settings){.first_life = c->first_life});
         set_option("fence-reaction", c->reaction);
-        solo.now_ms = c->age_ms;
+        solo.now_ms = 5000;
         forget();
-        notify(.target = "node1", .exit_status = c->exit_status);
+        notify(.target = "node1", .age_ms = c->age_ms, .exit_status = c->exit_status);
         assert_int_equal(times("*"), c->effect != NULL);
         assert_true(c->effect == NULL || did("%s", c->effect));
     }
@@ -737,6 +749,7 @@ int main(void)
         cmocka_unit_test(an_election_keeps_only_a_transition_that_awaits_a_fencing),
         cmocka_unit_test(a_dc_that_cannot_record_a_fencing_resigns),
         cmocka_unit_test(an_unfenced_node_is_not_taken_for_down),
+        cmocka_unit_test(a_fenced_member_is_not_unfenced_while_it_stops),
         cmocka_unit_test(a_node_that_was_never_seen_is_fenced_only_once),
         cmocka_unit_test(a_fenced_remote_node_is_soon_looked_at_again),
         cmocka_unit_test(a_node_is_assumed_unused_only_if_unseen_and_without_a_device),
@@ -764,7 +777,7 @@ int main(void)
         cmocka_unit_test(a_takeover_does_not_erase_a_node_that_is_back),
         cmocka_unit_test(a_takeover_does_not_bring_a_removed_node_back),
         cmocka_unit_test(an_outage_lasts_until_the_fencing),
-        cmocka_unit_test(a_fenced_node_stays_down_unless_it_has_just_started),
+        cmocka_unit_test(a_fenced_node_stays_down_unless_it_has_started_since),
     };
 
     return cmocka_run_group_tests(tests, NULL, solo_end);

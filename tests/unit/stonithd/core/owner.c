@@ -99,6 +99,16 @@ static void w_now(void *arg, long long *seconds, long *nsec)
     *nsec = 0;
 }
 
+static long long w_monotonic_ms(void *arg)
+{
+    return world.now * 1000;
+}
+
+static bool w_is_remote(void *arg, const char *node)
+{
+    return g_strcmp0(node, world.remote) == 0;
+}
+
 static void w_uuid(void *arg, char out[37])
 {
     snprintf(out, 37, "00000000-0000-0000-0000-%012u", ++world.uuids);
@@ -151,6 +161,8 @@ static const fencing_ops_t effects = {
     .arm = w_arm,
     .disarm = w_disarm,
     .now = w_now,
+    .monotonic_ms = w_monotonic_ms,
+    .is_remote = w_is_remote,
     .uuid = w_uuid,
     .active_peers = w_active,
     .peer_active = w_peer_active,
@@ -231,6 +243,7 @@ void answer(const char *from, const char *devices)
                                  last_id(), devices);
     XML_AUTO xmlNode *msg = xml_parse(text, NULL);
 
+    xml_setf(msg, "st_boot_id", "first of %s", from);
     fencing_on_query_reply(world.fencing, from, msg);
     g_free(text);
 }

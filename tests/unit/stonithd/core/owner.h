@@ -47,7 +47,8 @@ extern struct world {
     int delay_max_s;   /* of each device, in node1's own table */
     int asked_delay_s; /* in every request of a client */
     unsigned watchdog_s;
-    const char *lost; /* the node without a fencer */
+    const char *lost;   /* the node without a fencer */
+    const char *remote; /* the name of a remote node */
 
     /* The effects so far. */
     xmlNode *broadcast; /* the last result, until it is delivered */

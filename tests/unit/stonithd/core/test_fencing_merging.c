@@ -105,8 +105,7 @@ static void test_equal_requests_merge(void **state)
     answer("node2", "<st_device_id id='d1' st_monitor_verified='1'/>");
     forget();
     assert_true(request_as("other.2", "node3", "off", 10, 0, 0, &result));
-    expect("timer total 12\n"
-           "client other.2 may have to wait 12\n");
+    expect("client other.2 may have to wait 12\n");
     world.uuids = 1;
     done("node2", "d1", 0, EXEC_DONE);
     deliver();
@@ -140,9 +139,12 @@ static void only_another_clients_equal_request_is_merged(void **state)
         int after_s;
         bool merged;
     } cases[] = {
-        {"other.2", "NODE3", "reboot", "node4", 24, true}, {"other.2", "node3", "reboot", "node4", 25, false},
-        {"other.2", "node3", "reboot", "node3", 0, false}, {"other.2", "node3", "off", "node4", 0, false},
-        {"other.2", "node3", "on", "node4", 0, false},     {"other.2", "node4", "reboot", "node4", 0, false},
+        {"other.2", "NODE3", "reboot", "node4", 24, true},
+        {"other.2", "node3", "reboot", "node4", 9000, true},
+        {"other.2", "node3", "reboot", "node3", 0, false},
+        {"other.2", "node3", "off", "node4", 0, false},
+        {"other.2", "node3", "on", "node4", 0, false},
+        {"other.2", "node4", "reboot", "node4", 0, false},
         {"admin.1", "node3", "reboot", "node4", 0, false},
     };
 
@@ -204,7 +206,7 @@ static void a_merged_request_that_was_cleaned_up_gets_no_result(void **state)
 {
     peer_begins("theirs", "node2", "node3", "off");
     ask("node3", "off", 10);
-    ring(TIMER_TOTAL);
+    fencing_peer_left(world.fencing, "node2");
     fencing_history_clean(world.fencing, NULL);
     forget();
     peer_ends("theirs", 0, EXEC_DONE, "");
@@ -300,6 +302,64 @@ static void the_timer_for_a_later_operation_ends_with_it(void **state)
     assert_null(world.timers[TIMER_DEVICE]);
 }
 
+#define LOST_CONTACT "Lost contact with the fencer that was in charge of the operation"
+#define OWNER_LOST "broadcast off of node3: rc=1 status=4 because " LOST_CONTACT "\n"
+
+static void merged_requests_end_with_the_owner(void **state)
+{
+    peer_begins("theirs", "node2", "node3", "off");
+    assert_true(is_merged("admin.1", "node3", "off"));
+    assert_true(is_merged("other.2", "node3", "off"));
+    assert_null(world.timers[TIMER_TOTAL]);
+    fencing_peer_left(world.fencing, "node3");
+    expect("");
+    fencing_peer_left(world.fencing, "node2");
+    expect(OWNER_LOST OWNER_LOST);
+    fencing_peer_joined(world.fencing, "node2");
+    assert_false(is_merged("third.3", "node3", "off"));
+}
+
+static void history_reports(const char *id, enum fencing_state op_state)
+{
+    XML_AUTO xmlNode *list =
+        xml_parse("<h><e st_origin='node2' st_target='node3' st_device_action='off'/></h>", NULL);
+
+    xml_set(xml_first(list, NULL), "st_remote_op", id);
+    xml_set_int(xml_first(list, NULL), "st_state", op_state);
+    xml_free(fencing_history_merge(world.fencing, list));
+}
+
+static void a_peers_history_leaves_no_request_without_an_end(void **state)
+{
+    peer_begins("theirs", "node2", "node3", "off");
+    assert_true(is_merged("admin.1", "node3", "off"));
+    history_reports("theirs", FENCING_FAILED);
+    expect(OWNER_LOST);
+    history_reports("hearsay", FENCING_EXEC);
+    under_way("off", "", DEVICE("a"));
+    history_reports(last_id(), FENCING_FAILED);
+    fails("node2", "a");
+    expect(AGENT_FAILED("off"));
+}
+
+static void a_request_on_the_target_is_merged_there(void **state)
+{
+    peer_begins("theirs", "node2", "node1", "off");
+    assert_true(is_merged("admin.1", "node1", "off"));
+    assert_null(world.timers[TIMER_QUERY]);
+}
+
+static void a_relayed_request_ends_with_its_owner(void **state)
+{
+    XML_AUTO xmlNode *query = xml_parse("<q st_remote_op='theirs' st_origin='node2' st_target='node1' "
+                                        "st_device_action='off' st_clientid='admin.1' st_callid='2'/>",
+                                        NULL);
+
+    fencing_on_query(world.fencing, query);
+    fencing_peer_left(world.fencing, "node2");
+    expect("client admin.1 hears rc=1 st_rc=-61\n");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -324,6 +384,10 @@ int main(void)
         TEST(a_later_operation_is_awaited_only_once),
         TEST(a_later_operation_revives_none_that_has_timed_out),
         TEST(the_timer_for_a_later_operation_ends_with_it),
+        TEST(merged_requests_end_with_the_owner),
+        TEST(a_peers_history_leaves_no_request_without_an_end),
+        TEST(a_request_on_the_target_is_merged_there),
+        TEST(a_relayed_request_ends_with_its_owner),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

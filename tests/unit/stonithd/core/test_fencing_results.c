@@ -263,7 +263,9 @@ static void a_timer_does_not_undo_a_success_from_a_peers_history(void **state)
     under_way("off", "", DEVICE("a"));
     xml_set(xml_first(theirs, NULL), "st_remote_op", last_id());
     assert_null(fencing_history_merge(world.fencing, theirs));
-    ring(TIMER_TOTAL);
+    assert_null(world.timers[TIMER_TOTAL]);
+    deliver();
+    assert_non_null(strstr(take_narration(false), "client admin.1 hears rc=0"));
     assert_string_equal(history("st_state"), "2");
 }
 

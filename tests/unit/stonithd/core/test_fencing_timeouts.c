@@ -75,7 +75,7 @@ static void test_merged_request_waits_for_the_delay(void **state)
     ask("node3", "off", 10);
     forget();
     assert_true(request_as("other.2", "node3", "off", 10, 0, 0, &result));
-    expect("timer total 32\nclient other.2 may have to wait 32\n");
+    expect("client other.2 may have to wait 32\n");
 }
 
 #define TAKES(seconds) "st_action_timeout='" #seconds "' "
@@ -158,7 +158,7 @@ static void a_merge_during_the_query_costs_no_client_its_timeout(void **state)
     forget();
     answer("node2", DEVICE_WITH("a", TAKES(100)));
     expect("timer total 120\nclient admin.1 may have to wait 120\n"
-           "timer total 120\nclient other.2 may have to wait 120\n"
+           "client other.2 may have to wait 120\n"
            "timer device 120\n" ASK("node2", "off", "-"));
 }
 
@@ -166,9 +166,17 @@ static void a_merged_request_waits_as_long_as_the_first(void **state)
 {
     under_way("off", "", DEVICE_WITH("a", TAKES(100)));
     ask_as("other.2", "node3", "off");
-    expect("timer total 120\nclient other.2 may have to wait 120\n");
+    expect("client other.2 may have to wait 120\n");
     ring(TIMER_TOTAL);
     expect(TIMED_OUT("off", TOTAL_TIMEOUT));
+}
+
+static void a_result_has_the_age_of_its_operation(void **state)
+{
+    under_way("off", "", DEVICE("a"));
+    world.now += 7;
+    succeeds("node2", "a");
+    assert_string_equal(sent("st_age_ms"), "7000");
 }
 
 int main(void)
@@ -183,6 +191,7 @@ int main(void)
         TEST(a_peer_cannot_offer_devices_without_limit),
         TEST(a_merge_during_the_query_costs_no_client_its_timeout),
         TEST(a_merged_request_waits_as_long_as_the_first),
+        TEST(a_result_has_the_age_of_its_operation),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

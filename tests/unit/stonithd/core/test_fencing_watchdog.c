@@ -32,7 +32,7 @@ static void test_long_watchdog_extends_the_timeouts(void **state)
     forget();
     done("node2", "a", 1, EXEC_DONE);
     expect("timer total 144\nclient admin.1 may have to wait 144\n"
-           "timer total 144\nclient other.2 may have to wait 144\n"
+           "client other.2 may have to wait 144\n"
            "timer device 100\n"
            "ask node2 to off node3 using watchdog within 10\n");
 }
@@ -84,8 +84,7 @@ static void test_request_merged_into_a_peers_outlasts_the_watchdog(void **state)
     world.watchdog_s = 100;
     fencing_on_query(world.fencing, query);
     ask("node3", "off", 10);
-    expect("timer total 12\nclient admin.1 may have to wait 12\n"
-           "timer total 132\nclient admin.1 may have to wait 132\n");
+    expect("client admin.1 may have to wait 132\n");
 }
 
 static void test_watchdog_target_that_returns_is_not_fenced(void **state)
@@ -233,7 +232,7 @@ static void a_request_that_joins_the_wait_does_not_lengthen_it(void **state)
     world.watchdog_s = 100;
     under_way("off", "", DEVICE("a"));
     ask_as("other.2", "node3", "off");
-    expect("timer total 12\nclient other.2 may have to wait 12\n");
+    expect("client other.2 may have to wait 12\n");
 }
 
 static void ask_the_target_itself(const char *levels, const char *devices)
@@ -282,6 +281,91 @@ static void a_target_that_returns_may_not_have_run_its_device(void **state)
     expect(REJOINED);
 }
 
+static void the_wait_for_a_target_that_leaves_counts_from_its_loss(void **state)
+{
+    ask_the_target_itself(NULL, DEVICE("a"));
+    fencing_peer_left(world.fencing, "node2");
+    expect("");
+    world.now += 7;
+    fencing_peer_left(world.fencing, "node3");
+    expect("timer total 18\nclient admin.1 may have to wait 18\ntimer device 5\n");
+    ring(TIMER_DEVICE);
+    expect(SUCCEEDED("off"));
+
+    ask_the_target_itself(NULL, DEVICE("watchdog"));
+    fencing_peer_left(world.fencing, "node3");
+    expect("");
+}
+
+static void a_target_that_has_left_before_its_turn_gets_one_wait(void **state)
+{
+    for (int rejoins = 0; rejoins <= 1; rejoins++) {
+        start_over();
+        world.peers = 3;
+        world.watchdog_s = 5;
+        under_way("off", "", DEVICE("a"));
+        answer("node3", DEVICE("a"));
+        forget();
+        world.lost = "node3";
+        fencing_peer_left(world.fencing, "node3");
+        expect("");
+        fails("node2", "a");
+        fencing_peer_joined(world.fencing, rejoins ? "node3" : "node4");
+        forget();
+        ring(TIMER_DEVICE);
+        expect(rejoins ? REJOINED : SUCCEEDED("off"));
+    }
+}
+
+static void only_another_boot_shows_that_a_returned_target_was_reset(void **state)
+{
+    static const struct {
+        const char *node, *boot, *result;
+    } cases[] = {
+        {"node3", "second", SUCCEEDED("off")},
+        {"node3", "first of node3", REJOINED},
+        {"node3", NULL, REJOINED},
+        {"node2", "second", REJOINED},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        ask_the_target_itself(NULL, DEVICE("a"));
+        fencing_peer_left(world.fencing, "node3");
+        fencing_peer_joined(world.fencing, "node3");
+        fencing_peer_booted(world.fencing, cases[i].node, cases[i].boot);
+        forget();
+        ring(TIMER_DEVICE);
+        expect(cases[i].result);
+    }
+}
+
+static void the_boot_of_a_target_that_was_lost_all_along_shows_nothing(void **state)
+{
+    world.watchdog_s = 5;
+    world.lost = "node3";
+    under_way("off", "", "");
+    fencing_peer_joined(world.fencing, "node3");
+    fencing_peer_booted(world.fencing, "node3", "first of node3");
+    ring(TIMER_DEVICE);
+    expect(REJOINED);
+}
+
+static void only_the_controller_may_leave_a_remote_node_to_its_watchdog(void **state)
+{
+    world.watchdog_s = 5;
+    world.lost = world.remote = "node3";
+    under_way("off", "", DEVICE("a"));
+    fails("node2", "a");
+    expect(
+        "broadcast off of node3: rc=1 status=4 because Only the watchdog is left, and a remote node cannot "
+        "be told to reset itself\n");
+    ask_as("pacemaker-controld.7", "node3", "off");
+    answer("node1", "");
+    answer("node2", "");
+    ring(TIMER_DEVICE);
+    expect_steps(QUERY("off") SUCCEEDED("off"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -305,6 +389,11 @@ int main(void)
         TEST(a_request_that_joins_the_wait_does_not_lengthen_it),
         TEST(a_target_that_still_waits_for_its_own_device_is_not_fenced),
         TEST(a_target_that_returns_may_not_have_run_its_device),
+        TEST(the_wait_for_a_target_that_leaves_counts_from_its_loss),
+        TEST(a_target_that_has_left_before_its_turn_gets_one_wait),
+        TEST(only_another_boot_shows_that_a_returned_target_was_reset),
+        TEST(the_boot_of_a_target_that_was_lost_all_along_shows_nothing),
+        TEST(only_the_controller_may_leave_a_remote_node_to_its_watchdog),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -159,6 +159,25 @@ static void test_patches_that_matter(void **state)
     }
 }
 
+static void test_remote_nodes(void **state)
+{
+    static const char *const remote[] = {"listed", "far", "guest", "my-box-0"};
+    static const char *const others[] = {"node1", "vm", "my-box", "my-box-x", "box-0", "unknown"};
+    XML_AUTO xmlNode *cib = xml_parse(
+        "<cib><configuration><nodes><node id='1' uname='node1'/><node id='l' uname='listed' type='remote'/>"
+        "</nodes><resources><primitive id='far' provider='pacemaker' type='remote'/><primitive id='vm'>"
+        "<meta_attributes><nvpair name='remote-node' value='guest'/></meta_attributes></primitive>"
+        "<bundle id='my-box'/></resources></configuration></cib>",
+        NULL);
+
+    for (size_t i = 0; i < G_N_ELEMENTS(remote); i++) {
+        assert_true(cib_node_is_remote(cib, remote[i]));
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(others); i++) {
+        assert_false(cib_node_is_remote(cib, others[i]));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -166,6 +185,7 @@ int main(void)
         cmocka_unit_test(test_devices_follow_the_scheduler),
         cmocka_unit_test(test_only_devices_are_unpacked),
         cmocka_unit_test(test_patches_that_matter),
+        cmocka_unit_test(test_remote_nodes),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -282,6 +282,20 @@ static void a_fencer_that_stops_fails_only_what_has_not_begun(void **state)
     expect(REMOVED("a"));
 }
 
+static void a_reboot_that_is_run_as_off_has_the_settings_of_off(void **state)
+{
+    add_device("a", "fence_slow",
+               "pcmk_off_retries=3 pcmk_off_timeout=50 pcmk_reboot_retries=1 pcmk_reboot_timeout=5");
+    order("st_device_action=reboot st_device_id=a");
+    forget();
+    metadata_ends("fence_slow", true);
+    for (int run = 0; run < 3; run++) {
+        agent_exits("a", 1);
+        pass(1);
+    }
+    expect("run a off node3 50s\nrun a off node3 49s\nrun a off node3 48s\n" FAILED("a"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -299,6 +313,7 @@ int main(void)
         TEST(a_merged_command_passes_the_success_to_no_third),
         TEST(a_device_is_verified_by_a_successful_check),
         TEST(a_fencer_that_stops_fails_only_what_has_not_begun),
+        TEST(a_reboot_that_is_run_as_off_has_the_settings_of_off),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
