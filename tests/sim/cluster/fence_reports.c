@@ -33,13 +33,15 @@ static struct operation *operation_of(struct world *c, const xmlNode *element)
     return g_hash_table_lookup(c->fence_operations, text_or(xml_get(element, "st_remote_op"), ""));
 }
 
-static void check_retries(struct host *sender, const xmlNode *reply)
+/* A host that has stood still may have no time left for them. */
+static void check_retries(struct host *sender, const struct operation *op, const xmlNode *reply)
 {
     const struct fence_device *device = fence_device_find(sender->cluster, xml_get(reply, "st_device_id"));
     bool agent_failed =
         xml_int_or(reply, "op-status", 0) == EXEC_DONE && xml_int_or(reply, "rc-code", 0) != 0;
 
-    if (device != NULL && device->runs_needed > 0 && agent_failed) {
+    if (device != NULL && device->runs_needed > 0 && agent_failed &&
+        sender->node->paused_until < op->asked_at) {
         cluster_fail(sender->cluster, sender, "gives %s up before its retries are used", device->id);
     }
 }
@@ -50,7 +52,7 @@ void reports_see_message(struct host *sender, const xmlNode *msg)
     const xmlNode *offer = xml_find_with(msg, "st-available-devices", 4);
 
     if (op != NULL) {
-        check_retries(sender, msg);
+        check_retries(sender, op, msg);
         if (same_text(xml_get(offer, "st_target"), sender->name)) {
             op->target_boot = sender->boot;
         }

@@ -358,6 +358,9 @@ static void a_relayed_request_ends_with_its_owner(void **state)
     fencing_on_query(world.fencing, query);
     fencing_peer_left(world.fencing, "node2");
     expect("client admin.1 hears rc=1 st_rc=-61\n");
+    peer_begins("unrelated", "node2", "node3", "off");
+    fencing_peer_left(world.fencing, "node2");
+    assert_string_equal(history("exit-reason"), LOST_CONTACT " -");
 }
 
 int main(void)

@@ -366,6 +366,29 @@ static void only_the_controller_may_leave_a_remote_node_to_its_watchdog(void **s
     expect_steps(QUERY("off") SUCCEEDED("off"));
 }
 
+static void a_remote_node_without_a_watchdog_lacks_a_device(void **state)
+{
+    world.remote = "node3";
+    under_way("off", "", "");
+    assert_string_equal(sent("op-status"), "10");
+}
+
+static void the_loss_of_the_target_revives_no_wait_that_has_ended(void **state)
+{
+    ask_the_target_itself(NULL, DEVICE("a"));
+    ring(TIMER_TOTAL);
+    fencing_peer_left(world.fencing, "node3");
+    expect(TIMED_OUT("off", TOTAL_TIMEOUT));
+
+    ask_the_target_itself(NULL, DEVICE("a"));
+    fencing_peer_joined(world.fencing, "node3");
+    peer_begins("later", "node2", "node3", "off");
+    fails("node3", "a");
+    forget();
+    fencing_peer_left(world.fencing, "node3");
+    expect("");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -394,6 +417,8 @@ int main(void)
         TEST(only_another_boot_shows_that_a_returned_target_was_reset),
         TEST(the_boot_of_a_target_that_was_lost_all_along_shows_nothing),
         TEST(only_the_controller_may_leave_a_remote_node_to_its_watchdog),
+        TEST(a_remote_node_without_a_watchdog_lacks_a_device),
+        TEST(the_loss_of_the_target_revives_no_wait_that_has_ended),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
