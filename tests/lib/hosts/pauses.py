@@ -9,7 +9,8 @@ from lib.hosts import lab as L
 
 def process(host, program):
     """This machine's id of the host's topmost process that runs the program, or None."""
-    todo = [host.leader()] if host.running() else []
+    leader = host.running() and host.leader()       # a host that is being fenced may have none
+    todo = [leader] if leader else []
     while todo:
         pid = todo.pop(0)
         with contextlib.suppress(OSError):
