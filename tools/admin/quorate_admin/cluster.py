@@ -41,6 +41,8 @@ class Inquiry:
         """The file that was given, the running cluster's CIB, or else the first node's copy."""
         if self.cib_path:
             return self.cib_path
+        self.found += [not_checked(f"the running CIB of {name}", verify.SILENT_MANAGER)
+                       for name, survey in surveys.items() if survey.is_manager_silent]
         live = [survey.live_cib for survey in surveys.values() if survey.live_cib]
         stored = {name: survey.stored_cib for name, survey in surveys.items() if survey.stored_cib}
         if not live and len(set(stored.values())) > 1:

@@ -30,6 +30,7 @@ class Survey:
     conf_text: Optional[str]
     live_cib: Optional[str]
     stored_cib: Optional[str]       # only without a live one
+    is_manager_silent: bool = False     # Pacemaker runs, but the live CIB could not be read
 
 
 @dataclass
@@ -55,7 +56,8 @@ def take_survey(conf_path: str, wants_cib: bool) -> Survey:
         return Survey(False, False, None, None, None)
     live = verify.live_cib() if wants_cib else None
     stored = system.read_text(verify.STORED_CIB) if wants_cib and live is None else None
-    return Survey(True, is_active("pcsd"), system.read_text(conf_path), live, stored)
+    is_manager_silent = wants_cib and live is None and is_active("pacemaker")
+    return Survey(True, is_active("pcsd"), system.read_text(conf_path), live, stored, is_manager_silent)
 
 
 def resolve(name: str) -> list[str]:

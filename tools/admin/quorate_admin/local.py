@@ -205,6 +205,9 @@ def check(own: Programs, package: Optional[str], conf_path: str, cib_path: Optio
     yield from check_defaults(own)
     yield from check_corosync(own, conf_path)
     if path := cib_path or find_cib(folder):
+        is_fallback = cib_path is None and path == verify.STORED_CIB
+        if is_fallback and system.unit_state("is-active", "pacemaker") == "active":
+            yield Line(SKIPPED, f"the running CIB: {verify.SILENT_MANAGER}, so the stored copy is checked")
         yield from check_cib(own, path, settings_path, folder)
     else:
         yield from verify.generations(own, None, settings_path)

@@ -68,6 +68,9 @@ def corosync_findings(ran: system.Ran) -> list[Finding]:
 
 # ---- the CIB ----
 
+SILENT_MANAGER = "the CIB manager (pacemaker-based) did not answer"
+
+
 def live_cib() -> Optional[str]:
     ran = system.run("cibadmin", "--query", timeout=None)
     return ran.out if ran.status == 0 and ran.out.startswith("<cib") else None
