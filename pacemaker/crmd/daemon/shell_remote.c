@@ -140,9 +140,10 @@ static void on_response(ipc_conn_t *conn, xmlNode *msg, void *arg)
 static gboolean tell_closed(gpointer data)
 {
     struct session *session = data;
+    g_autofree char *id = g_strdup(session->id);        /* the core ends the session */
 
     session->idle = 0;
-    crmd_proxy_closed(session->shell->core, session->id);
+    crmd_proxy_closed(session->shell->core, id);
     return G_SOURCE_REMOVE;
 }
 
