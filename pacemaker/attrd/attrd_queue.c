@@ -20,7 +20,7 @@
 
 struct attrd_queue {
     char *service;
-    void (*restarted)(void *arg);
+    const struct attrd_queue_ops *ops;
     void *arg;
     ipc_conn_t *conn;
     guint reconnect_timer;
@@ -69,6 +69,9 @@ static void acknowledged(ipc_conn_t *conn, xmlNode *ack, void *arg)
     }
     queue->sent--;
     send_more(queue);
+    if (attrd_queue_is_empty(queue)) {
+        queue->ops->emptied(queue->arg);
+    }
 }
 
 static void closed(ipc_conn_t *conn, void *arg);
@@ -90,7 +93,7 @@ static gboolean reconnect(gpointer arg)
     }
     queue->reconnect_timer = 0;
     send_more(queue);
-    queue->restarted(queue->arg);
+    queue->ops->restarted(queue->arg);
     return G_SOURCE_REMOVE;
 }
 
@@ -109,11 +112,11 @@ static void closed(ipc_conn_t *conn, void *arg)
     await_manager(queue);
 }
 
-attrd_queue_t *attrd_queue_new(const char *service, void (*restarted)(void *arg), void *arg)
+attrd_queue_t *attrd_queue_new(const char *service, const struct attrd_queue_ops *ops, void *arg)
 {
     attrd_queue_t *queue = g_new(attrd_queue_t, 1);
 
-    *queue = (attrd_queue_t){.service = g_strdup(service), .restarted = restarted, .arg = arg};
+    *queue = (attrd_queue_t){.service = g_strdup(service), .ops = ops, .arg = arg};
     return queue;
 }
 
@@ -131,6 +134,11 @@ void attrd_queue_add(attrd_queue_t *queue, xmlNode *request)
         await_manager(queue);
     }
     send_more(queue);
+}
+
+bool attrd_queue_is_empty(const attrd_queue_t *queue)
+{
+    return queue->requests.length == 0;
 }
 
 void attrd_queue_drain(attrd_queue_t *queue, int limit_ms)

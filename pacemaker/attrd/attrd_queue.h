@@ -4,14 +4,21 @@
 #define PCMK_ATTRD_QUEUE_H
 
 #include <libxml/tree.h>
+#include <stdbool.h>
 
 typedef struct attrd_queue attrd_queue_t;
 
-/* The first request makes the connection. restarted is called when the manager is back after an absence. */
-attrd_queue_t *attrd_queue_new(const char *service, void (*restarted)(void *arg), void *arg);
+struct attrd_queue_ops {
+    void (*restarted)(void *arg); /* the manager is back after an absence */
+    void (*emptied)(void *arg);   /* it has acknowledged all requests */
+};
+
+/* The first request makes the connection. */
+attrd_queue_t *attrd_queue_new(const char *service, const struct attrd_queue_ops *ops, void *arg);
 
 /* Takes a request of attrd_client.h, which must have no sync point. */
 void attrd_queue_add(attrd_queue_t *queue, xmlNode *request);
+bool attrd_queue_is_empty(const attrd_queue_t *queue);
 
 /* For a daemon that has left its main loop: waits for the acknowledgements that are missing, until the
  * manager is gone or has been silent for limit_ms. */

@@ -160,6 +160,7 @@ struct crmd_ops {
                                const char *interval);
     void (*attr_purge)(void *arg, const char *node);
     void (*attr_refresh)(void *arg);                   /* write all values to the CIB again */
+    bool (*attr_pending)(void *arg);                   /* some are queued; crmd_attrd_caught_up() follows */
 
     void (*write_pe_core)(void *arg, const xmlNode *cib);
     long long (*sbd_timeout_ms)(void *arg);            /* of its watchdog; 0: sbd does not run */
@@ -223,6 +224,8 @@ void crmd_sched_lost(crmd_t *c);
 
 /* The local attribute manager is back after a restart: it has forgotten this node's values. */
 void crmd_attrd_restarted(crmd_t *c);
+/* It has acknowledged all requests. */
+void crmd_attrd_caught_up(crmd_t *c);
 
 void crmd_fencer_connected(crmd_t *c);
 void crmd_fencer_lost(crmd_t *c);

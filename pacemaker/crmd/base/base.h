@@ -92,6 +92,12 @@ static inline bool crmd_has(const struct crmd *c, unsigned flag)
     return (c->flags & flag) != 0;
 }
 
+/* Not during a shutdown: pacemakerd would no longer replace an attribute manager that hangs. */
+static inline bool attrd_is_awaited(const struct crmd *c)
+{
+    return !crmd_has(c, F_SHUTDOWN) && c->ops.attr_pending(c->arg);
+}
+
 /* ---- base.c ---- */
 void replace_text(char **slot, const char *text);  /* free and duplicate */
 GHashTable *name_table(GDestroyNotify free_value); /* owned text keys, compared without case */

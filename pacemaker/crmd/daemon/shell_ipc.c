@@ -168,10 +168,21 @@ static void on_attrd_restarted(void *arg)
     crmd_attrd_restarted(shell->core);
 }
 
+static void on_caught_up(void *arg)
+{
+    struct shell *shell = arg;
+
+    if (!shell->quitting) {
+        crmd_attrd_caught_up(shell->core);
+    }
+}
+
 static void tell_attrd(struct shell *shell, xmlNode *request)
 {
+    static const struct attrd_queue_ops ops = {.restarted = on_attrd_restarted, .emptied = on_caught_up};
+
     if (shell->attrd == NULL) {
-        shell->attrd = attrd_queue_new(ATTRD_SERVICE, on_attrd_restarted, shell);
+        shell->attrd = attrd_queue_new(ATTRD_SERVICE, &ops, shell);
     }
     attrd_queue_add(shell->attrd, request);
 }
@@ -204,6 +215,13 @@ static void do_attr_refresh(void *arg)
     tell_attrd(arg, attrd_refresh_request());
 }
 
+static bool do_attr_pending(void *arg)
+{
+    const struct shell *shell = arg;
+
+    return shell->attrd != NULL && !attrd_queue_is_empty(shell->attrd);
+}
+
 void shell_ipc_ops(struct crmd_ops *ops)
 {
     ops->ipc_open = do_open;
@@ -216,6 +234,7 @@ void shell_ipc_ops(struct crmd_ops *ops)
     ops->attr_clear_failure = do_attr_clear;
     ops->attr_purge = do_attr_purge;
     ops->attr_refresh = do_attr_refresh;
+    ops->attr_pending = do_attr_pending;
 }
 
 void shell_ipc_free(struct shell *shell)

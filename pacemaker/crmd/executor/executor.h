@@ -58,6 +58,7 @@ bool former_overlooked(const struct crmd *c);
 
 /* ---- remote nodes ---- */
 bool remote_timer(struct crmd *c, unsigned id);
+void remote_report_results(struct crmd *c); /* those that have waited for the attribute manager */
 void remote_state_message(struct crmd *c, const xmlNode *msg);
 void remote_record_maintenance(struct crmd *c, const xmlNode *action);
 void remote_guest_down(struct crmd *c, const char *node);

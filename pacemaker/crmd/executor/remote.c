@@ -14,6 +14,7 @@ struct remote_cmd {
     int call_id, rc, status;
     long long queued_ms;        /* monotonic time it was asked for */
     bool reported;              /* a success of this recurring monitor was told already */
+    bool changed_node;          /* its success has brought the node up or down */
     unsigned timer;             /* start delay or interval, 0 = none */
     struct remote_end end;      /* of a stop */
     GHashTable *params;
@@ -158,10 +159,11 @@ void remote_clear(struct crmd *c)
 
 /* ---- results ---- */
 
-static void node_effect(struct crmd *c, struct exec_node *node, const struct remote_cmd *cmd)
+/* False if the result has none. */
+static bool node_effect(struct crmd *c, struct exec_node *node, const struct remote_cmd *cmd)
 {
     if (cmd->rc != OCF_OK || cmd->status != EXEC_DONE) {
-        return;
+        return false;
     }
     if (strcmp(cmd->action, "start") == 0) {
         remote_node_up(c, node);
@@ -169,7 +171,10 @@ static void node_effect(struct crmd *c, struct exec_node *node, const struct rem
         remote_node_taken_over(c, node);
     } else if (strcmp(cmd->action, "stop") == 0) {
         remote_node_stopped(c, node, &cmd->end);
+    } else {
+        return false;
     }
+    return true;
 }
 
 static void report(struct crmd *c, struct exec_node *node, const struct remote_cmd *cmd)
@@ -192,7 +197,6 @@ static void report(struct crmd *c, struct exec_node *node, const struct remote_c
         .params = cmd->params,
     };
 
-    node_effect(c, node, cmd);
     lrm_handle_result(c, c->lrm->local, &event, NULL);
 }
 
@@ -388,6 +392,21 @@ void remote_answered(struct crmd *c, struct exec_node *node)
     }
 }
 
+void remote_report_results(struct crmd *c)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, c->lrm->remotes);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        const struct exec_node *node = value;
+
+        if (node->remote && node->remote->done) {
+            wake(c, node->remote);
+        }
+    }
+}
+
 /* Report what is done, then take the next command. */
 static void work(struct crmd *c, struct exec_node *node)
 {
@@ -396,6 +415,11 @@ static void work(struct crmd *c, struct exec_node *node)
     while (conn->done) {
         struct remote_cmd *cmd = conn->done->data;
 
+        /* A purge of the node's attributes that came after the result would erase those of its next life. */
+        cmd->changed_node = cmd->changed_node || node_effect(c, node, cmd);
+        if (cmd->changed_node && attrd_is_awaited(c)) {
+            return;
+        }
         conn->done = g_list_delete_link(conn->done, conn->done);
         report(c, node, cmd);
         cmd_free(cmd);

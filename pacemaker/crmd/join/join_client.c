@@ -176,6 +176,14 @@ void crmd_attrd_restarted(crmd_t *c)
     }
 }
 
+void crmd_attrd_caught_up(crmd_t *c)
+{
+    if (!c->stopped) {
+        remote_report_results(c);
+        te_resume(c);
+    }
+}
+
 static void confirm(struct crmd *c, long long join_id)
 {
     xmlNode *state XML_AUTO = history_node_state(c);

@@ -189,7 +189,7 @@ enum pass_result graph_pass(struct crmd *c, struct te_graph *graph, int batch_li
                             const struct graph_fns *fns)
 {
     count_states(graph);
-    graph->claiming = false;
+    graph->holds_back = false;
     for (struct te_synapse *synapse = next_to_try(c, graph, 0); synapse;
          synapse = next_to_try(c, graph, synapse->number)) {
         if (batch_limit > 0 && graph->pending >= (unsigned)batch_limit) {
@@ -198,7 +198,7 @@ enum pass_result graph_pass(struct crmd *c, struct te_graph *graph, int batch_li
         }
         try_synapse(c, graph, synapse, fns);
     }
-    if (graph->pending == 0 && graph->fired == 0 && !graph->claiming) {
+    if (graph->pending == 0 && graph->fired == 0 && !graph->holds_back) {
         graph->complete = true;
         if (graph->incomplete != 0 && graph->abort_priority <= 0) {
             return PASS_TERMINATED;

@@ -438,6 +438,21 @@ void crmd_run_graph(crmd_t *c)
 
 /* ---- initiating ---- */
 
+/* While a fail count is queued, the scheduler decides without it, and would repeat a failed start again and
+ * again. So the actions of resources wait; the new attribute then aborts the transition. What protects data
+ * does not wait: a fencing, the end of a transition that a lost node has aborted, a stop without quorum. */
+static bool waits_for_attributes(const struct crmd *c, const struct te_graph *graph)
+{
+    return c->quorate && graph->abort_priority == 0 && attrd_is_awaited(c);
+}
+
+void te_resume(struct crmd *c)
+{
+    if (c->te->graph != NULL && c->te->graph->holds_back && !c->te->graph->complete) {
+        te_trigger(c);
+    }
+}
+
 bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action)
 {
     if (action->type != TE_RSC) {
@@ -446,8 +461,8 @@ bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action
     if (under_way_blocks(c, graph, action) || !jobs_allowed(c, graph, action)) {
         return false;
     }
-    if (!claims_allow(c, action)) {
-        graph->claiming = true;
+    if (waits_for_attributes(c, graph) || !claims_allow(c, action)) {
+        graph->holds_back = true;
         return false;
     }
     return true;

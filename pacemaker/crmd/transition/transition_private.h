@@ -55,9 +55,9 @@ struct te_graph {
     long long connects_until; /* monotonic ms until which connections are made in spite of the abort */
     enum completion completion;
     char *reason;
-    bool undecided; /* something changed since the last decision was asked for */
-    bool claiming;  /* an action of this pass waits for the CIB to have its claim */
-    bool deciding;  /* aborted, and a new one is asked for while actions are under way */
+    bool undecided;  /* something changed since the last decision was asked for */
+    bool holds_back; /* an action of this pass waits for its claim, or for the attribute manager */
+    bool deciding;   /* aborted, and a new one is asked for while actions are under way */
     unsigned network_delay_ms, stonith_timeout_ms;
     int batch_limit, migration_limit;
     unsigned completed, pending, fired, skipped, incomplete;

@@ -13,6 +13,7 @@ struct controld {
     bool cib, executor, scheduler;  /* connected to them */
     bool fencer, fencer_wanted;
     task_id fencer_retry, attrd_retry;
+    unsigned attrd_unread;          /* requests that wait for the end of its pause */
     GQueue for_attrd;               /* requests that wait until it is back */
     int fence_call;                 /* number of the last call */
     GHashTable *fence_calls;        /* the numbers of those without an answer */

@@ -438,11 +438,36 @@ static void watch_attrd(struct daemon *d)
     }
 }
 
+static bool on_attr_pending(void *arg)
+{
+    const struct controld *c = controld_of(arg);
+
+    return c->attrd_unread > 0 || c->for_attrd.length > 0;
+}
+
+static void report_if_caught_up(struct daemon *d)
+{
+    if (!on_attr_pending(d)) {
+        crmd_attrd_caught_up(controld_of(d)->core);
+    }
+}
+
+static void acknowledged_late(void *owner, void *data)
+{
+    controld_of(owner)->attrd_unread--;
+    report_if_caught_up(owner);
+}
+
 /* As attrd_queue.c: nothing is dropped, and the order is kept. */
 static void tell_attrd(struct daemon *d, xmlNode *request)
 {
     struct controld *c = controld_of(d);
+    uint64_t now = d->host->cluster->sim->now, paused_until = daemon_of(d->host, ATTRD)->paused_until;
 
+    if (paused_until > now) {
+        c->attrd_unread++;
+        daemon_task(d, paused_until - now + SIM_MS, acknowledged_late, NULL, NULL);
+    }
     if (c->attrd_retry == 0 && attrd_call(d->host, xml_copy(request), NULL) == 0) {
         xml_free(request);
     } else {
@@ -493,6 +518,7 @@ static void try_attrd(void *owner, void *data)
             tell_attrd(owner, g_queue_pop_head(&c->for_attrd));
         }
         crmd_attrd_restarted(c->core);
+        report_if_caught_up(owner);
     } else {
         watch_attrd(owner);
     }
@@ -571,6 +597,7 @@ void controld_ops_parts(struct crmd_ops *ops)
     ops->attr_clear_failure = on_attr_clear;
     ops->attr_purge = on_attr_purge;
     ops->attr_refresh = on_attr_refresh;
+    ops->attr_pending = on_attr_pending;
     remote_ops(ops);
     ops->remote_check_watchdog = sbd_check_remote;
     ops->remote_send = on_remote_send;

@@ -23,7 +23,7 @@
 
 static char service[64];
 static pid_t server;
-static unsigned events, responses, ends, restarts;
+static unsigned events, responses, ends, restarts, emptyings;
 
 /* ---- the server: it counts the requests whose numbers come in order ---- */
 
@@ -88,7 +88,7 @@ static void end_server(int signal_number)
 
 static int set_up(void **state)
 {
-    events = responses = ends = restarts = 0;
+    events = responses = ends = restarts = emptyings = 0;
     start_paused_server();
     return 0;
 }
@@ -119,6 +119,11 @@ static void on_closed(ipc_conn_t *conn, void *arg)
 static void on_restart(void *arg)
 {
     restarts++;
+}
+
+static void on_emptied(void *arg)
+{
+    emptyings++;
 }
 
 static const ipc_conn_ops_t counting = {.event = on_event, .closed = on_closed, .response = on_response};
@@ -213,7 +218,8 @@ static void a_daemon_learns_that_the_server_ended_before_it_accepted(void **stat
 
 static attrd_queue_t *queue_of_requests(void)
 {
-    attrd_queue_t *queue = attrd_queue_new(service, on_restart, NULL);
+    static const struct attrd_queue_ops ops = {.restarted = on_restart, .emptied = on_emptied};
+    attrd_queue_t *queue = attrd_queue_new(service, &ops, NULL);
 
     for (int i = 0; i < REQUESTS; i++) {
         xmlNode *request = xml_new("update");
@@ -233,6 +239,7 @@ static void expect_all_in_order(attrd_queue_t *queue)
     }
     attrd_queue_drain(queue, -1);
     assert_int_equal(received_in_order(), REQUESTS);
+    assert_int_equal(emptyings, 1);
     attrd_queue_free(queue);
 }
 

@@ -277,6 +277,11 @@ void vc_slow_cib(vcluster_t *vc, unsigned node, unsigned ms)
     vc->nodes[node - 1].cib_ms = ms;
 }
 
+void vc_slow_attributes(vcluster_t *vc, bool slow)
+{
+    vc->attrd_is_slow = slow;
+}
+
 void vc_executor(vcluster_t *vc, unsigned node, bool executor)
 {
     vc->nodes[node - 1].no_executor = !executor;

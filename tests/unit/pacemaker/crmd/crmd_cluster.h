@@ -62,6 +62,7 @@ void vc_start_corosync(vcluster_t *vc, unsigned node);
 void vc_slow_cib(vcluster_t *vc, unsigned node, unsigned ms);
 /* Whether the executor of a node answers; its controller is not told. */
 void vc_executor(vcluster_t *vc, unsigned node, bool executor);
+void vc_slow_attributes(vcluster_t *vc, bool slow); /* whether requests count as unacknowledged */
 /* Whether sbd runs on the nodes. */
 void vc_watchdog(vcluster_t *vc, bool present);
 /* Whether fencing works. */

@@ -159,6 +159,11 @@ static int op_list_recurring(void *arg, const char *node)
     return -EOPNOTSUPP;
 }
 
+static bool op_attr_pending(void *arg)
+{
+    return ((struct vnode *)arg)->vc->attrd_is_slow;
+}
+
 static void op_attr_refresh(void *arg)
 {
     ((struct vnode *)arg)->vc->refreshes++;
@@ -569,6 +574,7 @@ const struct crmd_ops vc_ops = {
     .attr_clear_failure = op_attr_clear,
     .attr_purge = op_attr_purge,
     .attr_refresh = op_attr_refresh,
+    .attr_pending = op_attr_pending,
     .remote_connect = op_remote_connect,
     .remote_disconnect = op_remote_disconnect,
     .remote_poke = op_remote_poke,

@@ -79,6 +79,7 @@ struct vcluster {
     GString *story;
     char *next_graph;
     bool watchdog;
+    bool attrd_is_slow;
     unsigned scheduler_calls, refreshes, votes, transition;
     unsigned scheduler_ms;
     xmlNode *scheduler_input;

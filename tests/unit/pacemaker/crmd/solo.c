@@ -228,6 +228,11 @@ static void op_attr_purge(void *arg, const char *node)
     xml_set(xml_add(solo.effects, "purge"), "node", node);
 }
 
+static bool op_attr_pending(void *arg)
+{
+    return solo.attrd_is_slow;
+}
+
 static void op_attr_refresh(void *arg)
 {
     xml_add(solo.effects, "refresh");
@@ -279,6 +284,7 @@ static const struct crmd_ops ops = {
     .attr_update = op_attr_update,
     .attr_purge = op_attr_purge,
     .attr_refresh = op_attr_refresh,
+    .attr_pending = op_attr_pending,
     .sbd_timeout_ms = op_no_sbd,
     .panic = op_panic,
     .quit = op_quit,

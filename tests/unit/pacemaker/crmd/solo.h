@@ -58,7 +58,7 @@ struct solo {
     /* for tests to set */
     long long now_ms;
     bool busy; /* events are queued, and nothing runs */
-    bool watchdog;
+    bool watchdog, attrd_is_slow;
     int cluster_rc, fencer_rc, scheduler_rc, utc_offset;
     const char *cluster_name, *graph_attributes, *graph_children;
 };

@@ -1006,6 +1006,24 @@ static void the_sessions_of_its_clients_end_with_the_connection(void **state)
     vc_free(vc);
 }
 
+static void a_start_ends_when_the_former_attributes_are_purged(void **state)
+{
+    vcluster_t *vc = cluster_of(2);
+
+    vc_remote(vc, false);
+    graph_connection(vc, "start", 0);
+    vc_slow_attributes(vc, true);
+    vc_remote(vc, true);
+    vc_run(vc, 4000);
+    value_is(vc, 1, "//node_state[@id='far']", "in_ccm", "true");
+    assert_false(tells(vc, "Result of start operation for far"));
+    vc_slow_attributes(vc, false);
+    crmd_attrd_caught_up(vc_core(vc, 1));
+    vc_run(vc, 4000);
+    assert_true(tells(vc, "Result of start operation for far on node1: ok"));
+    vc_free(vc);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -1041,6 +1059,7 @@ int main(void)
         cmocka_unit_test(a_start_behind_it_is_refused_after_it_was_recorded),
         cmocka_unit_test(attributes_of_an_earlier_life_go),
         cmocka_unit_test(what_is_asked_for_after_a_stop_is_answered),
+        cmocka_unit_test(a_start_ends_when_the_former_attributes_are_purged),
         cmocka_unit_test(the_sessions_of_its_clients_end_with_the_connection),
     };
 

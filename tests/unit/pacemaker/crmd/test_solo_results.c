@@ -177,6 +177,56 @@ static void the_end_of_an_old_monitor_does_not_confirm_a_new_one(void **state)
 
 /* ---- fail counts ---- */
 
+static void resources_wait_for_a_queued_fail_count_and_fencing_does_not(void **state)
+{
+    begin_dc();
+    solo.attrd_is_slow = true;
+    plan("stop", "node2");
+    plan("stonith", "node3");
+    decide();
+    assert_true(did("fence"));
+    assert_false(sent("stop"));
+    solo.attrd_is_slow = false;
+    crmd_attrd_caught_up(solo.core);
+    settle();
+    assert_true(sent("stop"));
+}
+
+static void lose_quorum(void)
+{
+    crmd_quorum(solo.core, false, 1000);
+}
+
+static void shut_down(void)
+{
+    crmd_shutdown_signal(solo.core);
+}
+
+static void urgent_stops_wait_for_no_fail_count(void **state)
+{
+    static void (*const causes[])(void) = {lose_quorum, shut_down};
+
+    for_each(cause, causes) {
+        begin_dc();
+        solo.attrd_is_slow = true;
+        plan("stop", "node2");
+        (*cause)();
+        set_option("batch-limit", "5"); /* any change makes the DC decide */
+        assert_true(sent("stop"));
+    }
+}
+
+static void an_aborted_transition_waits_for_no_fail_count(void **state)
+{
+    begin_dc();
+    solo.attrd_is_slow = true;
+    plan("notify", "node2", .priority = 1000000);
+    decide();
+    assert_false(sent("notify"));
+    node_vanishes(3);
+    assert_true(sent("notify"));
+}
+
 static void each_kind_of_failure_has_its_weight(void **state)
 {
     static const struct {
@@ -378,6 +428,9 @@ int main(void)
         cmocka_unit_test(an_action_that_a_later_graph_took_over_is_confirmed_once),
         cmocka_unit_test(a_cancellation_is_confirmed_by_its_own_node_and_interval),
         cmocka_unit_test(the_end_of_an_old_monitor_does_not_confirm_a_new_one),
+        cmocka_unit_test(resources_wait_for_a_queued_fail_count_and_fencing_does_not),
+        cmocka_unit_test(urgent_stops_wait_for_no_fail_count),
+        cmocka_unit_test(an_aborted_transition_waits_for_no_fail_count),
         cmocka_unit_test(each_kind_of_failure_has_its_weight),
         cmocka_unit_test(what_is_no_new_failure_of_a_known_node_is_not_counted),
         cmocka_unit_test(a_failure_that_nobody_expected_is_counted),
