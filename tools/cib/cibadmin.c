@@ -27,6 +27,7 @@
 #define DEFAULT_TIMEOUT 30u
 
 enum { OPTION_SCORE = 256, OPTION_OUTPUT_AS, OPTION_OUTPUT_TO, OPTION_HELP };     /* they have no letter */
+enum { PLAIN_WORD = 1 };        /* what getopt_long() returns for a word that is no option */
 enum action { ACTION_CALL, ACTION_EMPTY, ACTION_MD5, ACTION_MD5_VERSIONED, ACTION_FEATURES };
 
 struct settings {
@@ -36,6 +37,7 @@ struct settings {
     const char *file, *text;
     bool standard_input, force, dangerous, sync;
     bool usage_error;
+    GPtrArray *words;               /* those that belong to no option, and NULL */
     uint32_t options;
     unsigned timeout;
     enum access_format access;
@@ -51,7 +53,7 @@ struct tool_option {
 };
 
 static const struct tool_option options[] = {
-    {'?', "help", no_argument, NULL, "Show this help"},
+    {OPTION_HELP, "help", no_argument, NULL, "Show this help"},
     {'$', "version", no_argument, NULL, "Show version information"},
     {'V', "verbose", no_argument, NULL, "Show more of what happens (can be repeated)"},
     {0, NULL, 0, NULL, "Commands (the last one given counts; default: --query):"},
@@ -96,6 +98,9 @@ static const struct tool_option options[] = {
     {'A', "xpath", required_argument, "=expression", "Objects to work on, instead of a section"},
     {'e', "node-path", no_argument, NULL, "Print the paths of the objects --xpath matches"},
     {OPTION_HELP, "help-all", no_argument, NULL, NULL},
+    {OPTION_HELP, "help-commands", no_argument, NULL, NULL},
+    {OPTION_HELP, "help-data", no_argument, NULL, NULL},
+    {OPTION_HELP, "help-additional", no_argument, NULL, NULL},
     {'!', "features", no_argument, NULL, NULL},
     {'h', "host", required_argument, NULL, NULL},
     {'b', "no-bcast", no_argument, NULL, NULL},
@@ -114,7 +119,9 @@ static void print_help(FILE *out)
         if (option->short_name == 0) {
             fprintf(out, "\n%s\n", option->help);
         } else if (option->help != NULL) {
-            if (option->short_name < OPTION_SCORE) {
+            if (option->short_name == OPTION_HELP) {
+                fputs(" -?,", out);
+            } else if (option->short_name < OPTION_SCORE) {
                 fprintf(out, " -%c,", option->short_name);
             }
             fprintf(out, " --%s%s\t\t%s\n", option->long_name, option->value != NULL ? option->value : "",
@@ -187,6 +194,7 @@ static bool take_command(struct settings *settings, int letter)
 static void take_option(struct settings *settings, int letter, const char *value)
 {
     switch (letter) {
+    case PLAIN_WORD: g_ptr_array_add(settings->words, (char *)value); break;
     case 'V': settings->args.verbosity++; break;
     case '$': settings->args.version = true; break;
     case OPTION_OUTPUT_AS: settings->args.output_as = (char *)value; break;
@@ -225,12 +233,32 @@ static void take_option(struct settings *settings, int letter, const char *value
     }
 }
 
+static void take_arguments(struct settings *settings, int argc, char **argv, const char *letters,
+                           const struct option *long_options)
+{
+    bool form_may_follow = false;
+    int letter;
+
+    while ((letter = getopt_long(argc, argv, letters, long_options, NULL)) != -1) {
+        if (letter == PLAIN_WORD && form_may_follow) {
+            letter = 'S';
+        }
+        form_may_follow = letter == 'S' && optarg == NULL;
+        if (!take_command(settings, letter)) {
+            take_option(settings, letter, optarg);
+        }
+    }
+    for (int i = optind; i < argc; i++) {       /* after "--" */
+        take_option(settings, PLAIN_WORD, argv[i]);
+    }
+    g_ptr_array_add(settings->words, NULL);
+}
+
 static void parse_options(struct settings *settings, int argc, char **argv)
 {
     struct option long_options[G_N_ELEMENTS(options) + 1];
     GString *letters = g_string_new(NULL);
     size_t count = 0;
-    int letter;
 
     for (size_t i = 0; i < G_N_ELEMENTS(options); i++) {
         if (options[i].short_name != 0) {
@@ -246,21 +274,12 @@ static void parse_options(struct settings *settings, int argc, char **argv)
         }
     }
     long_options[count] = (struct option){NULL, 0, NULL, 0};
-    while ((letter = getopt_long(argc, argv, letters->str, long_options, NULL)) != -1) {
-        if (letter == '?' && optopt == 0 && strcmp(argv[optind - 1], "--help") != 0
-            && strcmp(argv[optind - 1], "-?") != 0) {
-            settings->usage_error = true;
-        } else if (letter == '?' && optopt != 0 && optopt != '?') {
-            settings->usage_error = true;
-        } else if (letter == '?' || letter == OPTION_HELP) {
-            print_help(stdout);
-            exit(CRM_EX_OK);
-        } else if (letter == 'S' && optarg == NULL && optind < argc && argv[optind][0] != '-') {
-            take_option(settings, letter, argv[optind++]);      /* getopt_long() takes only a joined value */
-        } else if (!take_command(settings, letter)) {
-            take_option(settings, letter, optarg);
-        }
+    if (tool_wants_help(argc, argv, letters->str, long_options, OPTION_HELP)) {
+        print_help(stdout);
+        exit(CRM_EX_OK);
     }
+    g_string_prepend_c(letters, '-');       /* yields each PLAIN_WORD in its place */
+    take_arguments(settings, argc, argv, letters->str, long_options);
     g_string_free(letters, TRUE);
 }
 
@@ -577,9 +596,9 @@ static crm_exit_t run(const struct settings *settings, char *const *rest)
 
 int main(int argc, char **argv)
 {
-    /* getopt_long() reorders the words */
     struct settings settings = {
-        .action = ACTION_CALL, .op = CIB_OP_QUERY, .timeout = DEFAULT_TIMEOUT, .args.argv = g_strdupv(argv),
+        .action = ACTION_CALL, .op = CIB_OP_QUERY, .timeout = DEFAULT_TIMEOUT, .args.argv = argv,
+        .words = g_ptr_array_new(),
     };
     crm_exit_t status;
 
@@ -590,10 +609,10 @@ int main(int argc, char **argv)
     if (settings.out->kind == OUTPUT_XML && settings.access == ACCESS_COLOR) {
         settings.access = ACCESS_TEXT;      /* XML cannot hold a terminal's escape character */
     }
-    status = run(&settings, argv + optind);
+    status = run(&settings, (char **)settings.words->pdata);
     output_finish(settings.out, status, true);
     output_free(settings.out);
-    g_strfreev(settings.args.argv);
+    g_ptr_array_free(settings.words, TRUE);
     schema_cleanup();
     daemon_exit(status);
 }

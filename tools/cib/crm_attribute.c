@@ -413,7 +413,7 @@ static int find_one(const struct target *target, char **id)
         rc = -ENOTUNIQ;
     } else if (found->len == 1) {
         *id = g_strdup(xml_id(found->pdata[0]));
-    } else if (rc == -ENXIO) {
+    } else if (rc == -ENXIO && target->name != NULL) {
         rc = 0;
     }
     g_ptr_array_free(found, TRUE);
@@ -503,7 +503,7 @@ static int write_one(const struct target *target, const char *id, const char *na
     }
     rc = cib_modify(target->cib, cib_section(target), update, CIB_OPT_QUORUM_OVERRIDE);
     if (rc != 0) {
-        out_err(target->out, "Error setting %s=%s (section=%s, set=%s): %s", name, opt.value,
+        out_err(target->out, "Error setting %s=%s (section=%s, set=%s): %s", text_or(name, id), opt.value,
                 cib_section(target), set_id, pcmk_strerror(rc));
     }
     g_free(set_id);
@@ -649,7 +649,10 @@ static crm_exit_t check_options(struct target *target)
         && strcmp(target->section, "status") != 0) {
         return fail(target->out, CRM_EX_USAGE, "Error: --name and --pattern cannot be used at the same time");
     }
-    if (opt.pattern == NULL && target->name == NULL && opt.command != COMMAND_QUERY) {
+    bool updates_by_id = opt.command == COMMAND_UPDATE && opt.id != NULL &&
+                         !same_name(target->section, "status");     /* the attribute manager needs a name */
+
+    if (opt.pattern == NULL && target->name == NULL && opt.command != COMMAND_QUERY && !updates_by_id) {
         return fail(target->out, CRM_EX_USAGE, opt.command == COMMAND_DELETE
                     ? "Error: must specify attribute name or pattern to delete"
                     : "Error: must specify attribute name or pattern to update");

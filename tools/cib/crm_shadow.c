@@ -77,6 +77,9 @@ static void print_help(FILE *out)
 static const struct option long_options[] = {
     {"help", no_argument, NULL, 'h'},
     {"help-all", no_argument, NULL, 'h'},
+    {"help-queries", no_argument, NULL, 'h'},
+    {"help-commands", no_argument, NULL, 'h'},
+    {"help-additional", no_argument, NULL, 'h'},
     {"version", no_argument, NULL, '$'},
     {"verbose", no_argument, NULL, 'V'},
     {"which", no_argument, NULL, 'w'},
@@ -122,13 +125,14 @@ static void take_option(struct settings *settings, int letter)
 
 static void parse_options(struct settings *settings, int argc, char **argv)
 {
+    static const char letters[] = "h$VwpEdFc:e:C:D:r:s:fbav:";
     int letter;
 
-    while ((letter = getopt_long(argc, argv, "h$VwpEdFc:e:C:D:r:s:fbav:", long_options, NULL)) != -1) {
-        if (letter == 'h' || (letter == '?' && optopt == '?')) {
-            print_help(stdout);
-            exit(CRM_EX_OK);
-        }
+    if (tool_wants_help(argc, argv, letters, long_options, 'h')) {
+        print_help(stdout);
+        exit(CRM_EX_OK);
+    }
+    while ((letter = getopt_long(argc, argv, letters, long_options, NULL)) != -1) {
         take_option(settings, letter);
     }
 }

@@ -177,16 +177,12 @@ static int in_test_file(void)
     return status == 0 || is_query || deletes ? 0 : -EIO;
 }
 
-static bool is_under_test(void)
-{
-    return g_getenv(AGENT_TEST_VARIABLE) != NULL && g_getenv("CIB_file") != NULL;
-}
-
 static crm_exit_t query(void)
 {
     /* To the daemon, no node means all nodes. */
     const char *node = options.all ? NULL : attrd_default_node(text_or(options.node, "localhost"));
-    int rc = is_under_test() ? in_test_file() : attrd_client_query(options.name, node, show_value, NULL);
+    int rc = tool_is_under_test() ? in_test_file()
+                                  : attrd_client_query(options.name, node, show_value, NULL);
 
     if (rc == -ECONNREFUSED) {
         out_tool_err(out, "Could not connect to attrd: %s", pcmk_strerror(rc));
@@ -210,6 +206,8 @@ static crm_exit_t updated(int rc)
     if (rc < 0) {
         out_tool_err(out, "Could not update %s=%s: %s (%d)", name != NULL ? name : "(null)",
                      options.value != NULL ? options.value : "(null)", pcmk_strerror(rc), -rc);
+    } else if (!tool_is_under_test()) {
+        tool_warn_copy_ignored(out);
     }
     return pcmk_rc_to_exit(rc);
 }
@@ -220,7 +218,7 @@ static crm_exit_t update(void)
         .node = attrd_default_node(options.node),
         .name = options.pattern != NULL ? options.pattern : options.name,
         .value = options.command == 'D' ? NULL : options.value,
-        .dampen = options.delay,
+        .dampen = options.command == 'D' ? NULL : options.delay,
         .set = options.set,
         .flags = (options.command == 'B' ? ATTRD_BOTH : options.command == 'Y' ? ATTRD_DELAY : 0) |
                  (options.private ? ATTRD_PRIVATE : 0) | (options.pattern != NULL ? ATTRD_PATTERN : 0) |
@@ -230,7 +228,7 @@ static crm_exit_t update(void)
     if (options.delay == NULL && (options.command == 'B' || options.command == 'Y')) {
         out_info(out, "Warning: '%c' command given without required --delay", options.command);
     }
-    return updated(is_under_test() ? in_test_file() : attrd_client_update(&request));
+    return updated(tool_is_under_test() ? in_test_file() : attrd_client_update(&request));
 }
 
 static bool check_pattern(void)
@@ -263,7 +261,7 @@ static crm_exit_t run(void)
         return CRM_EX_USAGE;
     }
     if (options.command == 'R') {
-        return updated(is_under_test() ? 0 : attrd_client_refresh());
+        return updated(tool_is_under_test() ? 0 : attrd_client_refresh());
     }
     if (options.name == NULL && options.pattern == NULL) {
         out_tool_err(out, "Command requires --name argument");

@@ -361,7 +361,7 @@ static crm_exit_t remove_node(void)
         return CRM_EX_USAGE;
     }
     target_parts(&id, &name);
-    if (g_strcmp0(getenv("CIB_file"), "") > 0) {
+    if (tool_copy_variable() != NULL) {
         return pcmk_rc_to_exit(delete_from_cib(id, name));
     }
 

@@ -672,11 +672,28 @@ static command_t choose(void)
     return chosen;
 }
 
+static bool changes_cluster(command_t command)
+{
+    int (*const changing[])(void) = {cmd_register, cmd_remove, cmd_register_level, cmd_remove_level,
+                                     cmd_reboot, cmd_fence, cmd_unfence, cmd_confirm};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(changing); i++) {
+        if (command.run == changing[i]) {
+            return true;
+        }
+    }
+    return command.run == cmd_history && options.cleanup;
+}
+
 static crm_exit_t run(command_t command)
 {
     if (options.timeout_s < 0 || options.timeout_s > MAX_TIMEOUT_S) {
         out_tool_err(out, "--timeout takes 0 to %d seconds, not %d", MAX_TIMEOUT_S, options.timeout_s);
         return CRM_EX_USAGE;
+    }
+    if (changes_cluster(command) && tool_is_under_test()) {
+        out_tool_err(out, "An agent under quorate-test-agent may only query the fencer");
+        return CRM_EX_DISCONNECT;
     }
     if (command.needs_connection && tool_refuse_elsewhere(out)) {
         return CRM_EX_DISCONNECT;
@@ -692,6 +709,10 @@ static crm_exit_t run(command_t command)
         }
     }
     int rc = command.run();
+
+    if (rc == 0 && changes_cluster(command)) {
+        tool_warn_copy_ignored(out);
+    }
     stonith_client_free(fencer);
     return exit_of(rc);
 }

@@ -31,7 +31,7 @@ static struct {
     struct tool_args args;
     char *interval, *xml_file, *pid_file;
     char *agent, *recipient;
-    gboolean watch_fencing, one_shot, daemonize, no_ncurses;
+    gboolean watch_fencing, one_shot, daemonize, no_ncurses, xml_legacy;
     enum { PLAIN, LEGACY_XML, CGI, SIMPLE } variant;        /* of the format in args.output_as */
     GQueue section_changes;         /* applied when the format is known, on which "all" depends */
     unsigned reconnect_ms;
@@ -231,6 +231,7 @@ static const GOptionEntry deprecated_options[] = {
      "Write cluster status to FILE as HTML", "FILE"},
     {"as-xml", 'X', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_format,
      "Write cluster status as XML", NULL},
+    {"xml-legacy", 0, G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_NONE, &options.xml_legacy, NULL, NULL},
     {"disable-ncurses", 'N', 0, G_OPTION_ARG_NONE, &options.no_ncurses, "Do not use a full screen", NULL},
     {"web-cgi", 'w', G_OPTION_FLAG_NO_ARG, G_OPTION_ARG_CALLBACK, parse_format,
      "Web mode for use as a CGI program", NULL},
@@ -314,7 +315,7 @@ static output_t *new_output(const char *file)
     out = tool_output(&args, "text,html,xml,none");
     out->fancy = true;
     out->simple_lists = true;
-    out->legacy_xml = options.variant == LEGACY_XML;
+    out->legacy_xml = options.variant == LEGACY_XML || options.xml_legacy;
     out->html_cgi = out->html_cgi || options.variant == CGI;
     if (out->html_title == NULL) {
         out->html_title = "Cluster Status";

@@ -181,7 +181,8 @@ static const struct cluster_option of_clients[] = {
     {.name = "CIB_file",
      .type = "path",
      .short_desc = "Work on this file instead of the cluster",
-     .long_desc = "With -, the CIB is read from standard input."},
+     .long_desc = "With -, the CIB is read from standard input. "
+                  "attrd_updater and stonith_admin still act on the cluster."},
     {.name = "CIB_shadow",
      .type = "string",
      .short_desc = "Work on this shadow copy instead of the cluster",

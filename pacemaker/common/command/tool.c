@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "pacemaker/common/command/tool.h"
+#include <getopt.h>
 #include <locale.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -278,6 +279,44 @@ bool tool_refuse_elsewhere(output_t *out)
     out_err(out, "CIB_server or CIB_port names another cluster, where this command has to be given: it needs "
                  "more than the CIB. Unset both for this cluster.");
     return true;
+}
+
+const char *tool_copy_variable(void)
+{
+    if (g_strcmp0(getenv("CIB_shadow"), "") > 0) {
+        return "CIB_shadow";
+    }
+    return g_strcmp0(getenv("CIB_file"), "") > 0 ? "CIB_file" : NULL;
+}
+
+void tool_warn_copy_ignored(output_t *out)
+{
+    const char *variable = tool_copy_variable();
+
+    /* A reader of XML may parse both streams. */
+    if (variable != NULL && out->kind == OUTPUT_TEXT) {
+        out_err(out, "warning: %s ignores %s and has acted on the live cluster", program_name(), variable);
+    }
+}
+
+bool tool_is_under_test(void)
+{
+    return getenv(AGENT_TEST_VARIABLE) != NULL && getenv("CIB_file") != NULL;
+}
+
+bool tool_wants_help(int argc, char **argv, const char *letters, const struct option *options, int help)
+{
+    g_autofree char *in_order = g_strconcat("-", letters, NULL);
+    bool wanted = false;
+    int letter;
+
+    opterr = 0;
+    while (!wanted && (letter = getopt_long(argc, argv, in_order, options, NULL)) != -1) {
+        wanted = letter == help || (letter == '?' && optopt == '?');
+    }
+    opterr = 1;
+    optind = 0;
+    return wanted;
 }
 
 void tool_args_clear(struct tool_args *args)

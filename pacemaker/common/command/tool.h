@@ -46,9 +46,20 @@ bool tool_is_elsewhere(void);
 /* The same before a program asks a daemon that can only be reached where it runs: says why it does not. */
 bool tool_refuse_elsewhere(output_t *out);
 
-/* quorate-test-agent sets this variable. attrd_updater then works on CIB_file, so that an agent under test
- * needs no cluster and changes none. */
+/* "CIB_shadow" or "CIB_file" if that variable names a copy of the CIB to work on, else NULL. */
+const char *tool_copy_variable(void);
+/* After a daemon has made a change for which no copy can stand in: warns if the environment names one. */
+void tool_warn_copy_ignored(output_t *out);
+
+/* quorate-test-agent sets this variable, so that an agent under test needs no cluster and changes none.
+ * attrd_updater then works on CIB_file, and stonith_admin only queries. */
 #define AGENT_TEST_VARIABLE "QUORATE_AGENT_TEST"
+bool tool_is_under_test(void);
+
+/* For a tool that goes on to call getopt_long(), which cannot tell -? from a mistake: whether -? is given, or
+ * an option with the value help. letters must not contain the question mark. */
+struct option;
+bool tool_wants_help(int argc, char **argv, const char *letters, const struct option *options, int help);
 
 /* The help that GLib prints is text that every locale can show; tool_context() sees to it, too. */
 void tool_plain_help(void);

@@ -39,6 +39,7 @@ fence() {
     stonith_admin -R power -a fence_dummy -o pcmk_host_list=birch -o "state=$PRIVATE_DIR/power"
     says "$1 fences" 'code="0"' stonith_admin -F birch --output-as=xml
     says "$1 has the history of that mode" "$2" stonith_admin -H birch --output-as=xml
+    says "$1 is reached despite CIB_file" 'ignores CIB_file' env CIB_file=copy stonith_admin -D power
     stop "$1"
 }
 
@@ -81,6 +82,8 @@ says "it deletes a value" 'host="ash" value=""' attrd_updater -n load -Q
 says "it does not try to write" '^0$' grep -c 'Cannot update\|CIB request' "$PRIVATE_DIR/log"
 says "a stray word does not spoil XML output" '^<pacemaker-result.*</pacemaker-result>$' \
     attrd_updater -n load -U 5 stray --output-as=xml
+says "an update warns of CIB_file" 'ignores CIB_file' env CIB_file=copy attrd_updater -n load -U 6
+says "a query does not" '^name=[^:]*value="6"$' env CIB_file=copy attrd_updater -n load -Q
 stop "the attribute manager"
 
 kill $corosync

@@ -71,6 +71,22 @@ def newer_forms(env):
             tap.equal(command + " with CIB_file needs no daemon", status, 0)
 
 
+def spare_the_cluster(env, folder):
+    with open(folder + "/shadow.draft", "w") as f:
+        f.write(CIB)
+    on_shadow = dict(env, CIB_file="", CIB_shadow="draft", CIB_shadow_dir=folder)
+    status = run(PRIVATE + " true", env).returncode
+    if status == 77:
+        for name in "crm_node -R on a shadow copy", "its result", "an agent under test":
+            tap.skip(name, "needs namespaces")
+        return
+    tap.equal("crm_node -R on a shadow copy needs no daemon",
+              run(PRIVATE + " crm_node --force -R n1", on_shadow).returncode, 0)
+    tap.equal("and removes the node there", run("cibadmin -Q -o nodes", on_shadow).stdout, "<nodes/>\n")
+    errors = run(PRIVATE + " stonith_admin --confirm n1", dict(env, QUORATE_AGENT_TEST="1")).stderr
+    tap.report("an agent under test cannot fence", "may only query" in errors, errors)
+
+
 def old_schema(env, folder):
     """Without the upgrade, a node of the type "normal" would only vote."""
     env = dict(env, CIB_file=folder + "/old.xml")
@@ -281,7 +297,7 @@ def terminal(env):
 
 
 def main():
-    tap.plan(19)
+    tap.plan(30)
     with tempfile.TemporaryDirectory() as folder:
         path = folder + "/cib.xml"
         with open(path, "w") as f:
@@ -292,6 +308,7 @@ def main():
         examples(env)
         any_locale(env)
         newer_forms(env)
+        spare_the_cluster(env, folder)
         old_schema(env, folder)
         logging(env)
         shadow(env, folder)
