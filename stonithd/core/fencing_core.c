@@ -104,6 +104,9 @@ void fencing_on_broadcast(fencing_t *f, const char *from, const xmlNode *msg)
     if (op == NULL && fence_result_ok(&result)) {
         op = op_create(f, data, true);      /* we came too late for the query */
     }
+    if (op != NULL) {
+        op->result_under_way = false;
+    }
     bool late_success = op != NULL && op->state == FENCING_FAILED && fence_result_ok(&result);
     if (op == NULL || (op_finished(op) && op->completed != 0 && !late_success)) {
         log_debug("Ignoring result of an unknown or finished fencing operation from %s", from);
@@ -556,7 +559,7 @@ void fencing_peer_joined(fencing_t *f, const char *node)
     for (GList *item = f->order.head; item != NULL; item = item->next) {
         fencing_op_t *op = item->data;
 
-        op->target_joined = op->target_joined || text_is(op->target, node);
+        op->target_joined = op->target_joined || same_word(op->target, node);
     }
 }
 
@@ -565,8 +568,12 @@ void fencing_peer_booted(fencing_t *f, const char *node, const char *boot_id)
     for (GList *item = f->order.head; item != NULL; item = item->next) {
         fencing_op_t *op = item->data;
 
-        if (same_word(op->target, node) && op->target_boot != NULL && boot_id != NULL) {
-            op->target_rebooted = !text_is(op->target_boot, boot_id);
+        if (!same_word(op->target, node) || op->target_boot == NULL || boot_id == NULL) {
+            continue;
+        }
+        op->target_rebooted = !text_is(op->target_boot, boot_id);
+        if (op->target_joined && !op->target_rebooted) {
+            op->reset_ordered = false;   /* the order was lost with its fencer or with the network */
         }
     }
 }

@@ -54,6 +54,7 @@ struct fencing_op {
     char *delegate;                      /* node that did it */
     int client_call_id;
     bool client_answered;
+    bool result_under_way;               /* this node has broadcast it, and has not received it yet */
     unsigned options;                    /* ST_OPT_* */
     int base_timeout_s, delay_s, total_timeout_s;
     bool owner;                          /* we drive it */

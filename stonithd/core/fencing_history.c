@@ -24,6 +24,13 @@ static gint newest_first(gconstpointer a, gconstpointer b)
     return x->completed_nsec > y->completed_nsec ? -1 : x->completed_nsec < y->completed_nsec;
 }
 
+/* Clients and merged requests are answered when the result comes back, and have no other end. That can take
+ * seconds, since the ring stands still after a member's power is cut. */
+static bool may_be_forgotten(const fencing_op_t *op)
+{
+    return op_finished(op) && !op->result_under_way;
+}
+
 void history_trim(fencing_t *f)
 {
     if (fencing_history_size(f) <= FENCING_HISTORY_MAX) {
@@ -31,7 +38,7 @@ void history_trim(fencing_t *f)
     }
     GList *done = NULL;
     for (GList *item = f->order.head; item != NULL; item = item->next) {
-        if (op_finished(item->data)) {
+        if (may_be_forgotten(item->data)) {
             done = g_list_prepend(done, item->data);
         }
     }
@@ -80,7 +87,7 @@ void fencing_history_clean(fencing_t *f, const char *target)
     for (GList *item = all; item != NULL; item = item->next) {
         fencing_op_t *op = item->data;
 
-        if (op_finished(op) && (target == NULL || text_is(op->target, target))) {
+        if (may_be_forgotten(op) && (target == NULL || text_is(op->target, target))) {
             op_remove(op);
         }
     }

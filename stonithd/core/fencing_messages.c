@@ -133,6 +133,7 @@ void op_broadcast_result(fencing_op_t *op, bool merged)
         fence_result_set(&op->result, CRM_EX_ERROR, EXEC_ERROR, NULL);
     }
     op->state = fence_result_ok(&op->result) ? FENCING_DONE : FENCING_FAILED;
+    op->result_under_way = true;
     op->phase = PHASE_REQUESTED;
     text_replace(&op->action, op->asked_action);
     op_release_progress(op);

@@ -112,8 +112,10 @@ static void poke_peers(fencer_t *f)
 
 void fencer_on_peer_change(fencer_t *f, enum peer_change what, const peer_t *peer, uint32_t old_processes)
 {
-    if (what == PEER_PROCESSES && (peer->processes & ~old_processes & PEER_PROC_CPG) != 0 &&
-        peer->name != NULL) {
+    bool was_absent = what == PEER_PROCESSES && (old_processes & PEER_PROC_CPG) == 0;
+
+    /* A node without a name in corosync.conf is recognized only by its first message. */
+    if ((was_absent || what == PEER_NAME) && active_fencer(peer)) {
         fencing_peer_joined(f->core, peer->name);
         commands_peer_joined(f, peer->name);
     }

@@ -207,6 +207,7 @@ static void a_merged_request_that_was_cleaned_up_gets_no_result(void **state)
     peer_begins("theirs", "node2", "node3", "off");
     ask("node3", "off", 10);
     fencing_peer_left(world.fencing, "node2");
+    deliver();
     fencing_history_clean(world.fencing, NULL);
     forget();
     peer_ends("theirs", 0, EXEC_DONE, "");

@@ -342,6 +342,41 @@ static void a_peers_relayed_request_is_carried_out(void **state)
     assert_string_equal(sent("st_clientname"), "pacemaker-fenced.1");
 }
 
+static void clean_history(void)
+{
+    fencing_history_clean(world.fencing, NULL);
+}
+
+static void overfill_history(void)
+{
+    for (unsigned i = 0; i < FENCING_HISTORY_MAX; i++) {
+        g_autofree char *id = g_strdup_printf("theirs-%u", i);
+
+        peer_begins(id, "node2", "node4", "off");
+        peer_ends(id, 1, EXEC_DONE, "");
+    }
+}
+
+static void an_operation_is_kept_until_its_clients_have_the_result(void **state)
+{
+    void (*const removals[])(void) = {clean_history, overfill_history};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(removals); i++) {
+        start_over();
+        under_way("off", "", DEVICE("a"));
+        ask_as("other.2", "node3", "off");
+        world.uuids = 1;
+        succeeds("node2", "a");
+        removals[i]();
+        forget();
+        deliver();
+        expect("client admin.1 hears rc=0 st_rc=0\nnotify off of node3 by node2 state=2\n"
+               "client other.2 hears rc=0 st_rc=0\nnotify off of node3 by node2 state=2\n");
+        clean_history();
+        assert_int_equal(fencing_history_size(world.fencing), 0);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -368,6 +403,7 @@ int main(void)
         TEST(a_relayed_request_does_not_time_out_once_a_peer_has_it),
         TEST(a_peers_query_removes_no_operation_that_runs_here),
         TEST(a_peers_relayed_request_is_carried_out),
+        TEST(an_operation_is_kept_until_its_clients_have_the_result),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -389,6 +389,36 @@ static void the_loss_of_the_target_revives_no_wait_that_has_ended(void **state)
     expect("");
 }
 
+static void a_target_that_returns_in_the_same_boot_has_missed_its_order(void **state)
+{
+    static const struct {
+        const char *joins, *boot, *result;
+    } cases[] = {
+        {"node3", "first of node3", REJOINED},
+        {"node3", "second", SUCCEEDED("off")},
+        {"node3", NULL, SUCCEEDED("off")},
+        {"node4", "first of node3", SUCCEEDED("off")}, /* its poke has crossed the order */
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        ask_the_target_itself(NULL, DEVICE("watchdog"));
+        fencing_peer_joined(world.fencing, cases[i].joins);
+        fencing_peer_booted(world.fencing, "node3", cases[i].boot);
+        ring(TIMER_DEVICE);
+        expect(cases[i].result);
+    }
+}
+
+static void a_return_counts_however_the_name_is_capitalized(void **state)
+{
+    world.watchdog_s = 5;
+    world.lost = "node3";
+    under_way("off", "", "");
+    fencing_peer_joined(world.fencing, "NODE3");
+    ring(TIMER_DEVICE);
+    expect(REJOINED);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -419,6 +449,8 @@ int main(void)
         TEST(only_the_controller_may_leave_a_remote_node_to_its_watchdog),
         TEST(a_remote_node_without_a_watchdog_lacks_a_device),
         TEST(the_loss_of_the_target_revives_no_wait_that_has_ended),
+        TEST(a_target_that_returns_in_the_same_boot_has_missed_its_order),
+        TEST(a_return_counts_however_the_name_is_capitalized),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

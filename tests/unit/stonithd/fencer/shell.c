@@ -405,6 +405,16 @@ void joins(const char *node)
     fencer_on_peer_change(shell.fencer, PEER_PROCESSES, peer, 0);
 }
 
+void joins_unnamed(const char *node)
+{
+    peer_t *peer = peers_find(own.peers, 0, node);
+    const peer_t unnamed = {.id = peer->id, .processes = PEER_PROC_CPG};
+
+    peers_set_processes(own.peers, peer, PEER_PROC_CPG);
+    fencer_on_peer_change(shell.fencer, PEER_PROCESSES, &unnamed, 0);
+    fencer_on_peer_change(shell.fencer, PEER_NAME, peer, PEER_PROC_CPG);
+}
+
 void leaves(const char *node)
 {
     peer_t *peer = peers_find(own.peers, 0, node);

@@ -74,6 +74,7 @@ void query(const char *fields); /* st_query of node2 */
 /* Delivers the last message to node1 itself. */
 void loop_back(void);
 void joins(const char *node);
+void joins_unnamed(const char *node); /* its name comes with its first message */
 void leaves(const char *node);
 void pass(unsigned seconds);
 /* These end the device's oldest run. */

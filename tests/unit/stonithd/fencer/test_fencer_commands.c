@@ -296,6 +296,18 @@ static void a_reboot_that_is_run_as_off_has_the_settings_of_off(void **state)
     expect("run a off node3 50s\nrun a off node3 49s\nrun a off node3 48s\n" FAILED("a"));
 }
 
+static void the_return_of_a_node_that_corosync_does_not_name_is_noticed(void **state)
+{
+    add_device("a", "fence_plain", "");
+    order("");
+    leaves("node3");
+    joins_unnamed("node3");
+    order("st_clientname=c2");
+    forget();
+    agent_exits("a", 0);
+    expect(SUCCEEDED("a") RUN("a", "off"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -314,6 +326,7 @@ int main(void)
         TEST(a_device_is_verified_by_a_successful_check),
         TEST(a_fencer_that_stops_fails_only_what_has_not_begun),
         TEST(a_reboot_that_is_run_as_off_has_the_settings_of_off),
+        TEST(the_return_of_a_node_that_corosync_does_not_name_is_noticed),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
