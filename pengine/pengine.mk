@@ -35,6 +35,12 @@ libpengine = pengine/libpengine.a $(libpcmkrules)
 # Only programs link it. Hidden functions can be inlined and are called directly.
 $(pengine_libpengine_a_OBJECTS): AM_CFLAGS += -fvisibility=hidden
 
+# What do the scheduler's notes mean?
+noinst_LIBRARIES += pengine/libreader.a
+PURE_LIBS += pengine/libreader.a
+pengine_libreader_a_SOURCES = pengine/reader/reader.h pengine/reader/meanings.c pengine/reader/constraints.c \
+	pengine/reader/scores.c
+
 # Why is it as it is?
 noinst_LIBRARIES += pengine/libdiagnosis.a
 PURE_LIBS += pengine/libdiagnosis.a
@@ -49,14 +55,14 @@ pengine_libdiagnosis_a_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosis
 	pengine/diagnosis/remedy.c pengine/diagnosis/remedy_change.c pengine/diagnosis/remedy.h \
 	pengine/diagnosis/evidence.c pengine/diagnosis/origins.c \
 	pengine/diagnosis/report.c pengine/diagnosis/fence_survey.c pengine/diagnosis/fence_survey.h
-libdiagnosis = pengine/libdiagnosis.a $(libfencer)
+libdiagnosis = pengine/libdiagnosis.a pengine/libreader.a $(libfencer)
 
 # Why has the scheduler planned that?
 noinst_LIBRARIES += pengine/libreasons.a
 PURE_LIBS += pengine/libreasons.a
 pengine_libreasons_a_SOURCES = pengine/reasons/reasons.h pengine/reasons/trace.h pengine/reasons/reasons.c \
 	pengine/reasons/trace.c pengine/reasons/news.c pengine/reasons/causes.c pengine/reasons/orderings.c \
-	pengine/reasons/placement.c pengine/reasons/scores.c pengine/reasons/locations.c
+	pengine/reasons/placement.c pengine/reasons/locations.c
 libreasons = pengine/libreasons.a $(libdiagnosis)
 
 # Which mistakes will hurt?

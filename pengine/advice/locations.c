@@ -1,6 +1,8 @@
 /* Location constraints that are left over, or that ask for a node or an attribute that does not exist. */
 #include "pengine/advice/parts.h"
 
+#include "pengine/reader/reader.h"
+
 static const char *resource_of(const xmlNode *constraint)
 {
     return xml_get(constraint, "rsc") != NULL ? xml_get(constraint, "rsc") : "its resources";
@@ -17,16 +19,16 @@ static void check_leftover(struct adviser *a, const xmlNode *constraint)
     if (node == NULL) {
         node = xml_get(xml_find(xml_first(constraint, "rule"), "expression", "attribute", "#uname"), "value");
     }
-    if (g_str_has_prefix(id, "drbd-fence-by-handler-")) {
+    if (author_of(constraint) == AUTHOR_DRBD) {
         advise(a, "leftover-ban", id, cure(a, REMEDY_OUTSIDE, .command = "drbdadm status"),
                "The constraint %s, left by DRBD's fence handler, keeps %s from failing over. Its handler "
                "crm-unfence-peer removes it when the data is up to date on all nodes: see why it is not.",
                id, rsc);
-    } else if (node != NULL && g_str_has_prefix(id, "cli-ban-")) {
+    } else if (node != NULL && author_of(constraint) == AUTHOR_BAN) {
         advise(a, "leftover-ban", id, cure(a, REMEDY_CLEAR, .resource = rsc),
                "The constraint %s, left by a move or ban, never ends: %s cannot fail over to %s.", id, rsc,
                node);
-    } else if (node != NULL && g_str_has_prefix(id, "cli-prefer-")) {
+    } else if (node != NULL && author_of(constraint) == AUTHOR_MOVE) {
         advise(
             a, "leftover-move", id, cure(a, REMEDY_CLEAR, .resource = rsc),
             "The constraint %s, left by a move, never ends: %s moves back whenever %s returns, whatever its "

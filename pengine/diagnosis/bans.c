@@ -35,29 +35,34 @@ static void why_locked(struct inquiry *q, const pe_rsc *r)
     }
 }
 
-/* Those that the scheduler's rules have for every such resource, or that the configuration asks for. */
-static bool why_by_design(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
+static void why_exclusive(struct inquiry *q, const pe_rsc *r, const pe_node *n)
 {
-    static const struct clause clauses[WHY_COUNT] = {
-        [WHY_EXCLUSIVE] = {CAUSE_EXCLUSIVE_DISCOVERY, .says = "may not run on",
-                           .after = " (a constraint has resource-discovery=exclusive for other nodes)"},
-        [WHY_NOT_NESTED] = {CAUSE_REMOTE_NODE, .says = "holds a guest node, and so may not run on"},
-        [WHY_NOT_ON_REMOTE] = {CAUSE_REMOTE_NODE, .says = "runs on cluster nodes only, not on"},
-        [WHY_CONTAINER_ONLY] = {CAUSE_CONTAINER, .says = "runs in its container only, not on"},
-        [WHY_ENOUGH_THERE] = {CAUSE_ENOUGH_INSTANCES, .says = "has all the instances that are allowed on"},
-    };
-    struct clause clause = clauses[note->why];
+    const char *after = " (a constraint has resource-discovery=exclusive for other nodes)";
 
-    if (note->why == WHY_EXCLUSIVE) {
-        clause.after = with_unmatched_rules(q->d, clause.after, r, note->node);
+    tell(q, (struct clause){CAUSE_EXCLUSIVE_DISCOVERY, .rsc = r, .node = n, .intended = true,
+                            .says = "may not run on", .after = with_unmatched_rules(q->d, after, r, n)});
+}
+
+static void why_node_type(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
+{
+    struct clause clause = {CAUSE_REMOTE_NODE, .rsc = r, .node = note->node, .intended = true,
+                            .says = "runs on cluster nodes only, not on"};
+
+    if (note->why == WHY_NOT_NESTED) {
+        clause.says = "holds a guest node, and so may not run on";
+    } else if (note->why == WHY_CONTAINER_ONLY) {
+        clause.code = CAUSE_CONTAINER;
+        clause.says = "runs in its container only, not on";
     }
-    if (clause.code != CAUSE_NONE) {
-        clause.rsc = r;
-        clause.node = note->node;
-        clause.intended = true;
-        tell(q, clause);
+    tell(q, clause);
+}
+
+static void why_enough(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
+{
+    if (!meaning_of(note).is_for_all_nodes) {
+        tell(q, (struct clause){CAUSE_ENOUGH_INSTANCES, .rsc = r, .node = note->node, .intended = true,
+                                .says = "has all the instances that are allowed on"});
     }
-    return clause.code != CAUSE_NONE;
 }
 
 static void why_failure_stops(struct inquiry *q, const pe_rsc *r, bool fatal)
@@ -74,43 +79,46 @@ static void why_failure_stops(struct inquiry *q, const pe_rsc *r, bool fatal)
     offer_cleanup(q, r);
 }
 
+static void why_failure_bans(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
+{
+    if (meaning_of(note).is_for_all_nodes) {
+        why_failure_stops(q, r, note->why == WHY_FATAL_ERROR);
+    } else if (note->why == WHY_THRESHOLD || !why_failed(q, r, note->node)) {
+        why_fail_count(q, r, note->node);
+    }
+}
+
 void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
 {
-    if (why_by_design(q, r, note)) {
-        return;
-    }
-    switch (note->why) {
-    case WHY_LOCATION: why_location(q, r, note, false); break;
-    case WHY_THRESHOLD: why_fail_count(q, r, note->node); break;
-    case WHY_STOP_FAILED:
-    case WHY_HARD_ERROR:
-    case WHY_NOT_INSTALLED:
-    case WHY_PROBE:
-    case WHY_ON_FAIL_MIGRATE:
-        if (!why_failed(q, r, note->node)) {
-            why_fail_count(q, r, note->node);
-        }
-        break;
-    case WHY_FATAL_ERROR:
-    case WHY_ON_FAIL_STOP: why_failure_stops(q, r, note->why == WHY_FATAL_ERROR); break;
-    case WHY_MULTIPLE_ACTIVE:
+    switch (meaning_of(note).kind) {
+    case NOTE_LOCATION: why_location(q, r, note, false); break;
+    case NOTE_PRIMARY:
+    case NOTE_DEPENDENT: why_colocation(q, r, note); break;
+    case NOTE_EXCLUSIVE: why_exclusive(q, r, note->node); break;
+    case NOTE_NODE_TYPE: why_node_type(q, r, note); break;
+    case NOTE_INSTANCES: why_enough(q, r, note); break;
+    case NOTE_FAILURE: why_failure_bans(q, r, note); break;
+    case NOTE_MULTIPLE_ACTIVE:
         tell(q, (struct clause){CAUSE_MULTIPLE_ACTIVE, "multiple-active", .rsc = r,
                                 .says = "is active on several nodes, and multiple-active is stop_only"});
         break;
-    case WHY_TICKET:
-    case WHY_TICKET_STANDBY:
-    case WHY_TICKET_PROMOTION: why_ticket(q, r); break;
-    case WHY_FREEZE: why_no_quorum(q); break;
-    case WHY_LOCKED: why_locked(q, r); break;
-    case WHY_CAPACITY: why_no_capacity(q, r, note->node); break;
-    case WHY_REMOTE_LOST:
+    case NOTE_TICKET: why_ticket(q, r); break;
+    case NOTE_QUORUM: why_no_quorum(q); break;
+    case NOTE_LOCK: why_locked(q, r); break;
+    case NOTE_CAPACITY: why_no_capacity(q, r, note->node); break;
+    case NOTE_REMOTE_LOST:
         tell(q, (struct clause){CAUSE_NODE_LOST, .rsc = r, .says = "connects to a node that is lost"});
         break;
-    case WHY_PARENT_BANNED:
-    case WHY_PARENT_NOT_ALLOWED:
+    case NOTE_PARENT_BANNED:
+    case NOTE_PARENT_NOT_ALLOWED:
         why_not_on(q, r->parent->variant == PE_GROUP ? r->parent->parent : r->parent, note->node);
         break;
-    default: break;
+    case NOTE_NO_PARTNER:      /* see why_nowhere() */
+    case NOTE_TO_BE_STOPPED:   /* likewise */
+    case NOTE_PROMOTION_SCORE: /* see why_unpromoted() */
+    case NOTE_UNAVAILABLE:     /* the node's state says more than the note */
+    case NOTE_STICKINESS:      /* these two hold a resource where it is */
+    case NOTE_UNMANAGED: break;
     }
 }
 
@@ -149,7 +157,7 @@ static void why_node_is_out(struct inquiry *q, const pe_rsc *r, const pe_node *n
     unsigned roots = q->roots;
 
     if (entry == NULL) {
-        bool lacks_attribute = node_can_run(n) && attribute_may_allow(q, r);
+        bool lacks_attribute = node_can_run(n) && attribute_may_allow(q, r, n);
 
         tell(q, (struct clause){CAUSE_OPT_IN, "symmetric-cluster", .rsc = r, .node = n,
                                 .intended = !lacks_attribute,
@@ -201,20 +209,19 @@ static void why_to_be_stopped(struct inquiry *q, const pe_rsc *r)
 /* What holds for every node, so that the single ones do not matter. */
 static bool why_nowhere(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
 {
+    struct note_meaning meaning = meaning_of(note);
     unsigned roots = q->roots;
 
-    if (note->why == WHY_NO_PARTNER) {
+    if (meaning.kind == NOTE_NO_PARTNER) {
         why_ordered_after(q, r, note->other, TASK_START);
-    } else if (note->why == WHY_TO_BE_STOPPED) {
+    } else if (meaning.kind == NOTE_TO_BE_STOPPED) {
         why_to_be_stopped(q, r);
-    } else if (note->why == WHY_ENOUGH || note->why == WHY_ORPHAN_INSTANCE) {
+    } else if (meaning.kind == NOTE_INSTANCES && meaning.is_for_all_nodes) {
         tell(q, (struct clause){CAUSE_ENOUGH_INSTANCES, .rsc = r, .intended = true,
                                 .says = "has all the instances that are configured"});
-    } else if (note->why == WHY_FATAL_ERROR || note->why == WHY_ON_FAIL_STOP || note->why == WHY_TICKET ||
-               note->why == WHY_TICKET_STANDBY || note->why == WHY_MULTIPLE_ACTIVE ||
-               note->why == WHY_REMOTE_LOST) {
+    } else if (meaning.is_for_all_nodes) {
         why_banned(q, r, note);
-    } else if (note->why == WHY_PRIMARY && note->node == NULL) {
+    } else if (meaning.kind == NOTE_PRIMARY && note->node == NULL) {
         why_colocation(q, r, note);
     } else {
         return note->why == WHY_PRIMARY && note->added < 0 &&

@@ -3,72 +3,9 @@
 
 #include "pacemaker/common/text.h"
 
-#define FACTS_MAX 4u /* attributes of one rule that are told */
 #define RULES_MAX 4u /* that are named as not applying to a node */
 
-static void index_parts(GHashTable *index, xmlNode *parent)
-{
-    xml_foreach(part, parent, NULL) {
-        if (xml_id(part) != NULL && !xml_is(part, "resource_ref")) {
-            g_hash_table_insert(index, (char *)xml_id(part), part);
-        }
-        index_parts(index, part);
-    }
-}
-
-const xmlNode *constraint_part(diagnosis_t *d, const char *id)
-{
-    if (d->constraints == NULL) {
-        d->constraints = g_hash_table_new(g_str_hash, g_str_equal);
-        index_parts(d->constraints, xml_first(xml_first(d->s->cib, "configuration"), "constraints"));
-    }
-    return id != NULL ? g_hash_table_lookup(d->constraints, id) : NULL;
-}
-
-const xmlNode *constraint_around(const xmlNode *part)
-{
-    while (part != NULL && !xml_is(part->parent, "constraints")) {
-        part = part->parent;
-    }
-    return part;
-}
-
 /* ---- locations ---- */
-
-static bool is_built_in(const char *attribute)
-{
-    static const char *const names[] = {"#uname",        "#id",        "#kind", "#is_dc",
-                                        "#cluster-name", "#site-name", NULL};
-
-    return g_strv_contains(names, attribute);
-}
-
-/* The node attributes that a rule asks for, but for the built-in ones. */
-static void collect_attributes(const xmlNode *rule, GPtrArray *names)
-{
-    const char *name = xml_get(rule, xml_is(rule, "rule") ? "score-attribute" : "attribute");
-
-    if (name != NULL && !is_built_in(name) && names->len < FACTS_MAX &&
-        !g_ptr_array_find_with_equal_func(names, name, g_str_equal, NULL)) {
-        g_ptr_array_add(names, (char *)name);
-    }
-    xml_foreach(part, rule, NULL) {
-        collect_attributes(part, names);
-    }
-}
-
-const char *rule_facts(diagnosis_t *d, const xmlNode *rule, const pe_node *n)
-{
-    g_autoptr(GPtrArray) facts = g_ptr_array_new();
-
-    collect_attributes(rule, facts);
-    for (guint i = 0; i < facts->len; i++) {
-        const char *name = facts->pdata[i], *value = pe_attr(n, name);
-
-        facts->pdata[i] = pe_printf(d->s, "%s is %s", name, value != NULL ? value : "not defined");
-    }
-    return facts->len > 0 ? pe_printf(d->s, "where %s", list_text(d->s, facts)) : NULL;
-}
 
 /* An attribute that some node has in the configuration describes the nodes; others report their state. */
 static bool is_permanent_somewhere(const pe_sched *s, const char *name)
@@ -81,27 +18,25 @@ static bool is_permanent_somewhere(const pe_sched *s, const char *name)
     return false;
 }
 
-static void judge_rule(struct inquiry *q, const xmlNode *rule, struct clause *clause)
-{
-    g_autoptr(GPtrArray) names = g_ptr_array_new();
+struct rule_inputs {
+    bool reads_state;     /* an attribute that no node has in the configuration */
+    bool lacks_attribute; /* on the node in question */
+};
 
-    collect_attributes(rule, names);
-    clause->code = CAUSE_RULE;
-    for (guint i = 0; i < names->len; i++) {
-        if (pe_attr(clause->node, names->pdata[i]) == NULL) {
-            clause->code = CAUSE_ATTRIBUTE_MISSING;
+static struct rule_inputs inputs_of(const pe_sched *s, const pe_location *c, const pe_node *n)
+{
+    g_autoptr(GArray) attributes = attributes_read(c, n);
+    struct rule_inputs inputs = {0};
+
+    for (guint i = 0; i < attributes->len; i++) {
+        const struct attribute_read *a = &g_array_index(attributes, struct attribute_read, i);
+
+        if (!a->is_built_in) {
+            inputs.reads_state = inputs.reads_state || !is_permanent_somewhere(s, a->name);
+            inputs.lacks_attribute = inputs.lacks_attribute || (a->is_shown && a->value == NULL);
         }
-        clause->intended = clause->intended && is_permanent_somewhere(q->s, names->pdata[i]);
     }
-}
-
-/* The rule that the location was made from, unless that bans; or NULL. */
-static const xmlNode *allowing_rule(diagnosis_t *d, const pe_location *location)
-{
-    const xmlNode *rule = constraint_part(d, location->id);
-
-    return rule != NULL && xml_is(rule, "rule") && score_parse(xml_get(rule, "score"), NULL) >= 0 ? rule
-                                                                                                  : NULL;
+    return inputs;
 }
 
 static bool applies_to(const pe_location *location, const pe_node *n)
@@ -121,38 +56,30 @@ const char *with_unmatched_rules(diagnosis_t *d, const char *text, const pe_rsc 
     for (; r != NULL; r = r->parent) {
         for (uint32_t i = 0; i < r->locations.n && named->len < RULES_MAX; i++) {
             const pe_location *location = r->locations.v[i];
-            const xmlNode *rule = location->role != ROLE_PROMOTED ? allowing_rule(d, location) : NULL;
+            bool allows = location->role != ROLE_PROMOTED && location_is_allowing_rule(location);
 
-            if (rule == NULL || applies_to(location, n) || g_ptr_array_find(named, rule, NULL)) {
+            if (!allows || applies_to(location, n) || g_ptr_array_find(named, location->rule, NULL)) {
                 continue;
             }
             text = pe_printf(d->s, "%s; rule %s of constraint %s does not apply %s", text, location->id,
-                             xml_id(constraint_around(rule)), text_or(rule_facts(d, rule, n), "there"));
-            g_ptr_array_add(named, (void *)rule);
+                             xml_id(location->constraint),
+                             text_or(attributes_text(d->s, location, n, "is"), "there"));
+            g_ptr_array_add(named, (void *)location->rule);
         }
     }
     return text;
 }
 
-bool attribute_may_allow(struct inquiry *q, const pe_rsc *r)
+bool attribute_may_allow(struct inquiry *q, const pe_rsc *r, const pe_node *n)
 {
-    g_autoptr(GPtrArray) names = g_ptr_array_new();
-
     for (uint32_t i = 0; i < r->locations.n; i++) {
-        const xmlNode *rule = allowing_rule(q->d, r->locations.v[i]);
+        const pe_location *c = r->locations.v[i];
 
-        if (rule == NULL) {
-            continue;
-        }
-        g_ptr_array_set_size(names, 0);
-        collect_attributes(rule, names);
-        for (guint k = 0; k < names->len; k++) {
-            if (!is_permanent_somewhere(q->s, names->pdata[k])) {
-                return true;
-            }
+        if (location_is_allowing_rule(c) && inputs_of(q->s, c, n).reads_state) {
+            return true;
         }
     }
-    return r->parent != NULL && attribute_may_allow(q, r->parent);
+    return r->parent != NULL && attribute_may_allow(q, r->parent, n);
 }
 
 static void why_leftover(struct inquiry *q, const xmlNode *constraint, struct clause clause, bool of_drbd)
@@ -174,28 +101,30 @@ static void why_leftover(struct inquiry *q, const xmlNode *constraint, struct cl
 
 void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note, bool of_promotion)
 {
-    const xmlNode *part = constraint_part(q->d, note->source), *constraint = constraint_around(part);
+    const pe_location *c = location_of(q->s, r, note);
+    enum author author = author_of(c->constraint);
     struct clause clause = {CAUSE_LOCATION, .rsc = r, .node = note->node, .intended = true};
-    const char *facts = NULL;
 
-    if (constraint == NULL && g_strcmp0(note->source, q->s->health_strategy) == 0) {
+    if (location_is_health(c)) {
         why_unhealthy(q, note->node);
         return;
     }
-    clause.source = constraint != NULL ? xml_id(constraint) : note->source;
+    clause.source = xml_id(c->constraint);
     clause.says = of_promotion ? "may not be promoted on" : "may not run on";
-    if (constraint != NULL &&
-        (g_str_has_prefix(clause.source, "cli-ban-") || g_str_has_prefix(clause.source, "cli-standby-") ||
-         g_str_has_prefix(clause.source, "drbd-fence-by-handler-"))) {
-        why_leftover(q, constraint, clause, clause.source[0] == 'd');
+    if (author != AUTHOR_UNKNOWN) {
+        why_leftover(q, c->constraint, clause, author == AUTHOR_DRBD);
         return;
     }
-    if (xml_is(part, "rule")) {
-        judge_rule(q, part, &clause);
-        facts = rule_facts(q->d, part, note->node);
+    if (c->rule != NULL) {
+        struct rule_inputs inputs = inputs_of(q->s, c, note->node);
+
+        clause.code = inputs.lacks_attribute ? CAUSE_ATTRIBUTE_MISSING : CAUSE_RULE;
+        clause.intended = !inputs.reads_state;
     }
-    clause.after = pe_printf(q->s, "%s%s (location constraint %s)", facts != NULL ? ", " : "",
-                             facts != NULL ? facts : "", clause.source);
+    const char *where = attributes_text(q->s, c, note->node, "is");
+
+    clause.after = pe_printf(q->s, "%s%s (location constraint %s)", where != NULL ? ", " : "",
+                             text_or(where, ""), clause.source);
     tell(q, clause);
 }
 
@@ -348,9 +277,9 @@ const pe_rsc *spare_instance(const pe_rsc *r)
 
 static void why_dependent(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
 {
-    struct origin origin = origin_of(note);
+    struct factor origin = scores_behind(&q->d->reader, note);
     const pe_rsc *dependent = origin.note != NULL ? origin.rsc : note->colocation->dependent;
-    const pe_colocation *c = origin.colocation != NULL ? origin.colocation : note->colocation;
+    const pe_colocation *c = origin.via != NULL ? origin.via : note->colocation;
     bool is_banned_too = origin.note != NULL && origin.note->added < 0;
 
     tell(q, (struct clause){CAUSE_DEPENDENT, c->id, .rsc = r, .node = note->node, .says = "is kept from",
@@ -396,23 +325,10 @@ void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *no
 
 /* ---- orderings ---- */
 
-static const char *ordering_between(const pe_sched *s, const pe_rsc *first, const pe_rsc *then)
-{
-    for (uint32_t i = 0; i < s->n_orderings; i++) {
-        const pe_ordering *o = s->orderings[i];
-
-        if (o->id != NULL && o->first_rsc != NULL && o->then_rsc != NULL &&
-            ((is_within(first, o->first_rsc) && is_within(then, o->then_rsc)) ||
-             (is_within(o->first_rsc, first) && is_within(then, o->then_rsc)))) {
-            return o->id;
-        }
-    }
-    return NULL;
-}
-
 void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pe_task task)
 {
-    const char *id = ordering_between(q->s, first, r), *name = name_of(q->s, first);
+    const pe_ordering *o = ordering_between(&q->d->reader, first, r);
+    const char *id = o != NULL ? o->id : NULL, *name = name_of(q->s, first);
     const char *what = task == TASK_START ? name : pe_printf(q->s, "the %s of %s", pe_task_text(task), name);
 
     tell(q, (struct clause){CAUSE_ORDER, id, .rsc = r, .leads_to = first, .step = true,

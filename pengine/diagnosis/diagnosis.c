@@ -6,6 +6,7 @@ diagnosis_t *diagnosis_of_decision(pe_sched *s)
     diagnosis_t *d = g_new0(diagnosis_t, 1);
 
     d->s = s;
+    d->reader.s = s;
     d->is_simulated = true;
     d->findings = g_hash_table_new(NULL, NULL);
     d->foresight = foresight_new(s, FORESIGHT_OF_SUBJECT);
@@ -33,9 +34,7 @@ void diagnosis_free(diagnosis_t *d)
     if (d->fencing != NULL) {
         fence_survey_free(d->fencing);
     }
-    if (d->constraints != NULL) {
-        g_hash_table_unref(d->constraints);
-    }
+    reader_clear(&d->reader);
     if (d->failures != NULL) {
         g_hash_table_unref(d->failures);
     }

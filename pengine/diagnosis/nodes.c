@@ -154,14 +154,14 @@ void why_unavailable(struct inquiry *q, const pe_node *n)
 
 void why_unhealthy(struct inquiry *q, const pe_node *n)
 {
-    g_autoptr(GPtrArray) facts = g_ptr_array_new(), names = g_ptr_array_new();
+    g_autoptr(GPtrArray) values = g_ptr_array_new(), names = g_ptr_array_new();
 
     for (uint32_t i = 0; i < n->attrs.n; i++) {
         const struct pe_pair *p = &n->attrs.pairs[i];
 
         if (p->value != NULL && g_str_has_prefix(p->name, "#health") &&
             score_parse(p->value, &q->s->health) < 0) {
-            g_ptr_array_add(facts, pe_printf(q->s, "%s is %s", p->name, p->value));
+            g_ptr_array_add(values, pe_printf(q->s, "%s is %s", p->name, p->value));
             g_ptr_array_add(names, (char *)p->name);
         }
     }
@@ -169,7 +169,7 @@ void why_unhealthy(struct inquiry *q, const pe_node *n)
          (struct clause){CAUSE_NODE_HEALTH, "node-health-strategy", .node = n, .says = "is unhealthy",
                          .say = "are unhealthy",
                          .after = pe_printf(q->s, " (%s)",
-                                            facts->len > 0 ? list_text(q->s, facts) : "node-health-base")});
+                                            values->len > 0 ? list_text(q->s, values) : "node-health-base")});
     for (guint i = 0; i < names->len; i++) {
         offer_attribute(q, WHEN_FIXED ", unless an agent with allow-unhealthy-nodes=true resets it", n,
                         names->pdata[i], "0");

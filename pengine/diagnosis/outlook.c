@@ -31,14 +31,6 @@ const pe_rsc *first_leaf(const pe_rsc *r)
     return r;
 }
 
-bool is_within(const pe_rsc *r, const pe_rsc *ancestor)
-{
-    while (r != NULL && r != ancestor) {
-        r = r->parent;
-    }
-    return r != NULL;
-}
-
 /* Asks the primitives of r: all members of a group must agree, and one instance of a clone or bundle. */
 static bool holds(const pe_rsc *r, bool (*of_primitive)(const pe_rsc *))
 {

@@ -9,14 +9,14 @@
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/diagnosis/fence_survey.h"
 #include "pengine/diagnosis/foresight.h"
-#include "pengine/assign/assign.h"
+#include "pengine/reader/reader.h"
 
 struct diagnosis {
     pe_sched *s;
     bool owns_model;
-    bool is_simulated;       /* a node that is lost in the model may be alive */
-    GHashTable *findings;    /* pe_rsc or pe_node -> struct diagnosis_finding, in the arena */
-    GHashTable *constraints; /* id of a constraint, or of a rule in it -> that element; made when needed */
+    bool is_simulated;    /* a node that is lost in the model may be alive */
+    GHashTable *findings; /* pe_rsc or pe_node -> struct diagnosis_finding, in the arena */
+    struct reader reader;
     fence_survey_t *fencing; /* made when needed */
     struct diagnosis_live live;
     diagnosis_unit_lines_fn unit_lines; /* or NULL */
@@ -116,7 +116,6 @@ const pe_rsc *instance_of(const pe_rsc *r, uint32_t i);
 /* The promotable clone that r is, or that the bundle r contains; or NULL. */
 const pe_rsc *promotable_of(const pe_rsc *r);
 const pe_rsc *first_leaf(const pe_rsc *r);
-bool is_within(const pe_rsc *r, const pe_rsc *ancestor); /* or is that itself */
 
 /* ---- stopped.c ---- */
 
@@ -130,21 +129,16 @@ void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pe_
 
 void why_not_on(struct inquiry *q, const pe_rsc *r, const pe_node *n);
 void why_unassigned(struct inquiry *q, const pe_rsc *r);
-/* Of a negative score that is no colocation's. */
+/* Of a note that has lowered a score. */
 void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note);
 
 /* ---- constraints.c ---- */
 
-/* The constraint or rule of that id, or NULL. */
-const xmlNode *constraint_part(diagnosis_t *d, const char *id);
-const xmlNode *constraint_around(const xmlNode *part);
 void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note, bool of_promotion);
 /* Whether a location rule of r or of a parent allows nodes by an attribute that is not permanent. */
-bool attribute_may_allow(struct inquiry *q, const pe_rsc *r);
+bool attribute_may_allow(struct inquiry *q, const pe_rsc *r, const pe_node *n);
 /* The text, followed by the rules that would give r a score, but that the scheduler has not applied to n. */
 const char *with_unmatched_rules(diagnosis_t *d, const char *text, const pe_rsc *r, const pe_node *n);
-/* "where pingd is not defined", or NULL for a constraint that does not ask for attributes of the node. */
-const char *rule_facts(diagnosis_t *d, const xmlNode *rule, const pe_node *n);
 void why_ticket(struct inquiry *q, const pe_rsc *r);
 /* r depends on a primary that does not run, or not in the role. False: the primary does. */
 bool why_primary_is_missing(struct inquiry *q, const pe_rsc *r, const pe_colocation *c);
@@ -182,16 +176,6 @@ const GPtrArray *failures_within(diagnosis_t *d, const pe_rsc *r);
 void offer_log(struct inquiry *q, const struct pe_failed_op *failed, const struct clause *clause);
 /* Those of the causes, and then the other ones of r (may be NULL) on n (NULL: anywhere). */
 void keep_failures(const struct inquiry *q, struct diagnosis_finding *f, const pe_rsc *r, const pe_node *n);
-
-/* ---- origins.c ---- */
-
-/* The note that gave a dependent the score which it has passed on. */
-struct origin {
-    const pe_rsc *rsc;
-    const struct pe_note *note;      /* NULL: none was found */
-    const pe_colocation *colocation; /* the last one on the way that is a constraint, or NULL */
-};
-struct origin origin_of(const struct pe_note *of_dependent);
 
 /* ---- settings.c ---- */
 
@@ -259,6 +243,8 @@ const char *promotion_attribute(pe_sched *s, const pe_rsc *instance);
 
 /* "a", "a and b", "a, b and c"; long lists end with "and 7 more". */
 const char *list_text(pe_sched *s, const GPtrArray *names);
+/* "where pingd is 0", with that verb; NULL if the location reads no attribute that is shown. */
+const char *attributes_text(pe_sched *s, const pe_location *c, const pe_node *n, const char *is);
 const char *clause_text(pe_sched *s, const struct clause *c);
 /* All clauses as they follow "SUBJECT is down: ", without a last full stop. subject: a pe_rsc or pe_node. */
 const char *reason_text(const struct inquiry *q, const pe_rsc *rsc, const pe_node *node);

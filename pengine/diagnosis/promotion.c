@@ -62,8 +62,6 @@ static void why_negative(struct inquiry *q, const pe_rsc *instance, const struct
             why_role(q, instance);
         } else if (note->why == WHY_LOCATION) {
             why_location(q, instance, note, true);
-        } else if (note->colocation != NULL) {
-            why_colocation(q, instance, note);
         } else {
             why_banned(q, instance, note);
         }

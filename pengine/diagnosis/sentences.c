@@ -2,6 +2,7 @@
 #include "pengine/diagnosis/parts.h"
 
 #include "pacemaker/common/printable.h"
+#include "pacemaker/common/text.h"
 
 #define NAMES_TOLD 6u     /* in one list */
 #define STEPS_TOLD 4u     /* dependencies in a row */
@@ -21,6 +22,21 @@ const char *list_text(pe_sched *s, const GPtrArray *names)
         g_string_append_printf(text, " and %u more", names->len - told);
     }
     return pe_strdup(s, text->str);
+}
+
+const char *attributes_text(pe_sched *s, const pe_location *c, const pe_node *n, const char *is)
+{
+    g_autoptr(GArray) attributes = attributes_read(c, n);
+    g_autoptr(GPtrArray) values = g_ptr_array_new();
+
+    for (guint i = 0; i < attributes->len; i++) {
+        const struct attribute_read *a = &g_array_index(attributes, struct attribute_read, i);
+
+        if (a->is_shown) {
+            g_ptr_array_add(values, pe_printf(s, "%s %s %s", a->name, is, text_or(a->value, "not defined")));
+        }
+    }
+    return values->len > 0 ? pe_printf(s, "where %s", list_text(s, values)) : NULL;
 }
 
 static void add_evidence(GString *text, const char *evidence)

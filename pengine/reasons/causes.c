@@ -17,7 +17,7 @@ bool trace_failure(struct trace *t, const pe_rsc *r, const pe_node *n)
             n == NULL || same_text(f->node, n->name) ? pe_rsc_by_id(t->s, f->rsc_id) : NULL;
         const char *task = text_or(xml_get(f->xml, "operation"), "operation");
 
-        t->d->work++;
+        t->reader->work++;
         if (is_within(failed, r)) {
             task = same_text(task, "asyncmon") ? "external check" : task;
             trace_end(t, ROOT_FAILURE, "the %s of %s had failed on %s",
@@ -64,11 +64,11 @@ static void trace_threshold(struct trace *t, const pe_rsc *banned, const pe_node
     }
 }
 
-static void trace_failure_note(struct trace *t, const pe_rsc *r, const struct pe_note *note)
+void trace_failure_note(struct trace *t, const pe_rsc *r, const struct pe_note *note)
 {
     const pe_rsc *banned = r->unique ? r : pe_top(r);
     const char *name = name_of(t->s, r), *node = note->node->name;
-    bool is_everywhere = note->why == WHY_FATAL_ERROR || note->why == WHY_ON_FAIL_STOP;
+    bool is_everywhere = meaning_of(note).is_for_all_nodes;
 
     if (t->root != ROOT_FAILURE) {
         trace_failure(t, banned, is_everywhere ? NULL : note->node);
@@ -189,7 +189,7 @@ bool trace_disabled(struct trace *t, const pe_rsc *r, enum pcmk_role role)
     return true;
 }
 
-static void trace_tickets(struct trace *t, const pe_rsc *r)
+void trace_tickets(struct trace *t, const pe_rsc *r)
 {
     for (; r != NULL; r = r->parent) {
         for (uint32_t i = 0; i < r->n_tickets; i++) {
@@ -203,11 +203,11 @@ static void trace_tickets(struct trace *t, const pe_rsc *r)
     }
 }
 
-static void trace_capacity(struct trace *t, const pe_rsc *r, const pe_node *n)
+void trace_capacity(struct trace *t, const pe_rsc *r, const pe_node *n)
 {
     g_autoptr(GPtrArray) users = g_ptr_array_new();
 
-    t->d->work += n->assigned.n;
+    t->reader->work += n->assigned.n;
     for (uint32_t i = 0; i < n->assigned.n; i++) {
         const pe_rsc *user = n->assigned.v[i];
 
@@ -223,7 +223,7 @@ static void trace_capacity(struct trace *t, const pe_rsc *r, const pe_node *n)
     }
 }
 
-static void trace_instances(struct trace *t, const pe_rsc *r)
+void trace_instances(struct trace *t, const pe_rsc *r)
 {
     const pe_rsc *top = pe_top(r);
 
@@ -235,40 +235,9 @@ static void trace_instances(struct trace *t, const pe_rsc *r)
     }
 }
 
-void trace_plain_note(struct trace *t, const pe_rsc *r, const struct pe_note *note)
-{
-    const char *name = name_of(t->s, r), *node = note->node->name;
-
-    if (note->why >= WHY_THRESHOLD && note->why <= WHY_ON_FAIL_STOP) {
-        trace_failure_note(t, r, note);
-        return;
-    }
-    switch (note->why) {
-    case WHY_TICKET:
-    case WHY_TICKET_STANDBY:
-    case WHY_TICKET_PROMOTION: trace_tickets(t, r); break;
-    case WHY_ORPHAN:
-    case WHY_ORPHAN_INSTANCE:
-    case WHY_ENOUGH:
-    case WHY_ENOUGH_THERE: trace_instances(t, r); break;
-    case WHY_CAPACITY: trace_capacity(t, r, note->node); break;
-    case WHY_FREEZE: trace_quorum(t); break;
-    case WHY_UNAVAILABLE: trace_node(t, note->node); break;
-    case WHY_STICKINESS:
-        trace_end(t, ROOT_STICKINESS, "its resource-stickiness held %s on %s", name, node);
-        break;
-    case WHY_UNMANAGED: trace_end(t, ROOT_STICKINESS, "%s was unmanaged on %s", name, node); break;
-    case WHY_LOCKED: trace_end(t, ROOT_SHUTDOWN, "shutdown-lock kept %s from %s", name, node); break;
-    case WHY_EXCLUSIVE:
-        trace_end(t, ROOT_LOCATION, "resource-discovery=exclusive kept %s from %s", name, node);
-        break;
-    default: break;
-    }
-}
-
 /* ---- the resource ---- */
 
-static void trace_multiple(struct trace *t, const pe_rsc *r)
+void trace_multiple(struct trace *t, const pe_rsc *r)
 {
     g_autoptr(GPtrArray) nodes = g_ptr_array_new();
 
@@ -315,7 +284,7 @@ static void trace_definition(struct trace *t, const pe_rsc *r)
     trace_end(t, ROOT_DEFINITION, "the %s of %s%s had changed since its start",
               r->upset == UPSET_AGENT ? "agent" : "parameters", name_of(t->s, r),
               has_rules ? ", which depend on rules," : "");
-    t->planned = t->planned || news_of_configuration(t->d);
+    t->planned = t->planned || news_of_configuration(t->compared);
 }
 
 bool trace_own_cause(struct trace *t, const pe_rsc *r, const pe_node *n)

@@ -1,47 +1,13 @@
 /* Root causes that are location constraints, rules with what they read, and node health. */
 #include "pengine/reasons/trace.h"
 
-#include "pacemaker/common/config/secrets.h"
-
-#define OF_DRBD "drbd-fence-by-handler-"
-
 /* ---- what a rule reads ---- */
-
-static void add_value(const struct trace *t, GPtrArray *values, const pe_node *n, const char *name)
-{
-    const char *value = pe_attr(n, name);
-    bool is_secret = value != NULL && (secret_name(name, NULL) || secret_inside(value));
-    char *text = pe_printf(t->s, "%s was %s", name, is_secret ? SECRET_MASK : text_or(value, "not defined"));
-
-    if (!g_ptr_array_find_with_equal_func(values, text, g_str_equal, NULL)) {
-        g_ptr_array_add(values, text);
-    }
-}
-
-static void add_rule_values(const struct trace *t, GPtrArray *values, const pe_node *n, const xmlNode *part)
-{
-    const char *name = xml_get(part, xml_is(part, "rule") ? "score-attribute" : "attribute");
-
-    /* with %, the name is made from the match of rsc-pattern */
-    if (name != NULL && !same_text(name, "#uname") && strchr(name, '%') == NULL) {
-        add_value(t, values, n, name);
-    }
-    xml_foreach(child, part, NULL) {
-        add_rule_values(t, values, n, child);
-    }
-}
 
 const char *trace_location_node(const struct trace *t, const pe_location *c, const pe_node *n)
 {
-    g_autoptr(GPtrArray) values = g_ptr_array_new();
+    const char *where = attributes_text(t->s, c, n, "was");
 
-    add_rule_values(t, values, n, c->rule);
-    for (uint32_t i = 0; c->constraint == NULL && i < n->attrs.n; i++) {
-        if (g_str_has_prefix(n->attrs.pairs[i].name, "#health")) {
-            add_value(t, values, n, n->attrs.pairs[i].name);
-        }
-    }
-    return values->len > 0 ? pe_printf(t->s, "%s (where %s)", n->name, list_text(t->s, values)) : n->name;
+    return where != NULL ? pe_printf(t->s, "%s (%s)", n->name, where) : n->name;
 }
 
 static bool reads_time(const xmlNode *rule)
@@ -76,11 +42,6 @@ const char *trace_meta_rule(const struct trace *t, const pe_rsc *r, const char *
 
 /* ---- constraints ---- */
 
-bool location_is_health(const pe_sched *s, const pe_location *c)
-{
-    return c->id == s->health_strategy;
-}
-
 const char *trace_location_name(const struct trace *t, const pe_location *c)
 {
     const char *id = xml_id(c->constraint), *origin = "";
@@ -88,34 +49,18 @@ const char *trace_location_name(const struct trace *t, const pe_location *c)
     if (id == NULL) {
         return pe_printf(t->s, "node-health-strategy %s", c->id);
     }
-    if (g_str_has_prefix(id, OF_DRBD)) {
+    if (author_of(c->constraint) == AUTHOR_DRBD) {
         origin = " (from DRBD's fence handler)";
-    } else if (g_str_has_prefix(id, "cli-")) {
-        origin = news_of_constraint(t->d, id) ? " (from a move or ban)" : " (left by a move or ban)";
+    } else if (author_of(c->constraint) != AUTHOR_UNKNOWN) {
+        origin = news_of_constraint(t->compared, id) ? " (from a move or ban)" : " (left by a move or ban)";
     }
     return pe_printf(t->s, "the %slocation constraint %s%s", reads_time(c->rule) ? "time-based " : "", id,
                      origin);
 }
 
-static const pe_location *location_of(struct factor f)
-{
-    for (const pe_rsc *r = f.rsc; r != NULL; r = r->parent) {
-        for (uint32_t i = 0; i < r->locations.n; i++) {
-            if (r->locations.v[i]->id == f.note->source) {
-                return r->locations.v[i];
-            }
-        }
-    }
-    return NULL;
-}
-
 void trace_location(struct trace *t, struct factor f, struct contest contest)
 {
-    const pe_location *c = location_of(f);
-
-    if (c == NULL || (c->constraint == NULL && !location_is_health(t->s, c))) {
-        return;
-    }
+    const pe_location *c = location_of(t->s, f.rsc, f.note);
     const char *id = xml_id(c->constraint), *name = trace_location_name(t, c);
     const char *from = trace_location_node(t, c, contest.from);
     const char *whom = id == NULL ? "resources" : c->rsc->id;
@@ -138,7 +83,7 @@ void trace_location(struct trace *t, struct factor f, struct contest contest)
     }
     t->source = id;
     t->root = c->rule != NULL ? ROOT_RULE : ROOT_LOCATION;
-    if (news_of_constraint(t->d, id) && !g_str_has_prefix(id, OF_DRBD)) {
+    if (news_of_constraint(t->compared, id) && author_of(c->constraint) != AUTHOR_DRBD) {
         t->planned = true;
     }
 }
@@ -153,9 +98,9 @@ void trace_not_allowed(struct trace *t, const pe_rsc *r, const pe_node *n)
     for (; r != NULL; r = r->parent) {
         for (uint32_t i = 0; i < r->locations.n; i++) {
             const pe_location *c = r->locations.v[i];
-            bool allows = c->role == ROLE_UNKNOWN && score_parse(xml_get(c->rule, "score"), NULL) >= 0;
+            bool allows = c->role == ROLE_UNKNOWN && location_is_allowing_rule(c);
 
-            if (c->rule != NULL && allows && pe_entry_of(&r->allowed, n) == NULL && trace_may_step(t)) {
+            if (allows && pe_entry_of(&r->allowed, n) == NULL && trace_may_step(t)) {
                 trace_end(t, ROOT_RULE, "%s did not apply to %s", trace_location_name(t, c),
                           trace_location_node(t, c, n));
             }

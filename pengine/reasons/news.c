@@ -2,7 +2,7 @@
  * resource moves only now: what kept it from the better node is no longer in the input. */
 #include "pengine/reasons/trace.h"
 
-/* ---- the facts of a decision ---- */
+/* ---- the snapshot of a decision ---- */
 
 static guint hash_of(const xmlNode *element)
 {
@@ -18,13 +18,13 @@ static guint hash_of(const xmlNode *element)
 }
 
 /* The version is not enough: as upstream, a modification that creates a constraint may leave the epoch. */
-static void gather_constraints(const pe_sched *s, struct facts *facts)
+static void gather_constraints(const pe_sched *s, struct snapshot *snapshot)
 {
     xml_foreach(constraint, xml_first(s->priv->config, "constraints"), NULL) {
         guint hash = hash_of(constraint);
 
-        facts->all_constraints += hash;
-        g_hash_table_insert(facts->constraints, g_strdup(text_or(xml_id(constraint), "")),
+        snapshot->all_constraints += hash;
+        g_hash_table_insert(snapshot->constraints, g_strdup(text_or(xml_id(constraint), "")),
                             GUINT_TO_POINTER(hash));
     }
 }
@@ -53,7 +53,7 @@ static void gather_failures(GHashTable *failures, const struct pe_rsc_vec *resou
         for (uint32_t k = 0; k < r->allowed.notes.n; k++) {
             const struct pe_note *note = &r->allowed.notes.v[k];
 
-            if (note->why >= WHY_THRESHOLD && note->why <= WHY_ON_FAIL_STOP) {
+            if (meaning_of(note).kind == NOTE_FAILURE) {
                 g_hash_table_add(failures, pair_key(pe_outer(r)->id, note->node->name));
             }
         }
@@ -69,9 +69,9 @@ static const char *words_for_return(const pe_node *n)
     return n->standby ? "left standby" : "left maintenance";
 }
 
-struct facts news_gather(pe_sched *s)
+struct snapshot news_gather(pe_sched *s)
 {
-    struct facts now = {
+    struct snapshot now = {
         .version =
             g_strdup_printf("%d.%d", xml_int_or(s->cib, "admin_epoch", 0), xml_int_or(s->cib, "epoch", 0)),
         .constraints = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
@@ -94,7 +94,7 @@ struct facts news_gather(pe_sched *s)
 
         if (c->rule != NULL) {
             gather_rule(now.rules, c);
-        } else if (location_is_health(s, c) && c->n_nodes == 1) {
+        } else if (location_is_health(c) && c->n_nodes == 1) {
             g_hash_table_insert(now.health, g_strdup(c->nodes[0].node->name),
                                 GINT_TO_POINTER(c->nodes[0].score));
         }
@@ -103,39 +103,42 @@ struct facts news_gather(pe_sched *s)
     return now;
 }
 
-void news_clear(struct facts *facts)
+void news_clear(struct snapshot *snapshot)
 {
-    if (facts->version != NULL) {
-        g_free(facts->version);
-        g_hash_table_unref(facts->constraints);
-        g_hash_table_unref(facts->absent);
-        g_hash_table_unref(facts->health);
-        g_hash_table_unref(facts->rules);
-        g_hash_table_unref(facts->failures);
+    if (snapshot->version != NULL) {
+        g_free(snapshot->version);
+        g_hash_table_unref(snapshot->constraints);
+        g_hash_table_unref(snapshot->absent);
+        g_hash_table_unref(snapshot->health);
+        g_hash_table_unref(snapshot->rules);
+        g_hash_table_unref(snapshot->failures);
     }
-    *facts = (struct facts){0};
+    *snapshot = (struct snapshot){0};
 }
 
 /* ---- the differences ---- */
 
-bool news_of_configuration(const struct decision *d)
+bool news_of_configuration(const struct comparison *compared)
 {
-    return d->before->version != NULL && (!same_text(d->before->version, d->now->version) ||
-                                          d->before->all_constraints != d->now->all_constraints);
+    return compared->before->version != NULL &&
+           (!same_text(compared->before->version, compared->now->version) ||
+            compared->before->all_constraints != compared->now->all_constraints);
 }
 
-bool news_of_constraint(const struct decision *d, const char *id)
+bool news_of_constraint(const struct comparison *compared, const char *id)
 {
-    return id != NULL && news_of_configuration(d) &&
-           g_hash_table_lookup(d->before->constraints, id) != g_hash_table_lookup(d->now->constraints, id);
+    return id != NULL && news_of_configuration(compared) &&
+           g_hash_table_lookup(compared->before->constraints, id) !=
+               g_hash_table_lookup(compared->now->constraints, id);
 }
 
 void news_of_node(struct trace *t, const pe_node *n)
 {
-    if (t->news != NULL || n == NULL || t->d->before->version == NULL || !pe_node_available(n, 0, false)) {
+    if (t->news != NULL || n == NULL || t->compared->before->version == NULL ||
+        !pe_node_available(n, 0, false)) {
         return;
     }
-    const char *words = g_hash_table_lookup(t->d->before->absent, n->name);
+    const char *words = g_hash_table_lookup(t->compared->before->absent, n->name);
 
     if (words != NULL) {
         t->news = pe_printf(t->s, "%s had just %s", n->name, words);
@@ -144,8 +147,8 @@ void news_of_node(struct trace *t, const pe_node *n)
 
 static void news_of_health(struct trace *t, const pe_node *n)
 {
-    int before = GPOINTER_TO_INT(g_hash_table_lookup(t->d->before->health, n->name));
-    int now = GPOINTER_TO_INT(g_hash_table_lookup(t->d->now->health, n->name));
+    int before = GPOINTER_TO_INT(g_hash_table_lookup(t->compared->before->health, n->name));
+    int now = GPOINTER_TO_INT(g_hash_table_lookup(t->compared->now->health, n->name));
 
     if (t->news == NULL && now > before) {
         t->news = pe_printf(t->s, "the health score of %s had just risen from %s to %s", n->name,
@@ -164,8 +167,8 @@ static void news_of_failures(struct trace *t, const pe_rsc *outer, const pe_node
 {
     g_autofree char *key = pair_key(outer->id, n->name);
 
-    if (t->news != NULL || !g_hash_table_contains(t->d->before->failures, key) ||
-        g_hash_table_contains(t->d->now->failures, key)) {
+    if (t->news != NULL || !g_hash_table_contains(t->compared->before->failures, key) ||
+        g_hash_table_contains(t->compared->now->failures, key)) {
         return;
     }
     const pe_rsc *expired = trace_find(t, outer, has_expired_failure, n);
@@ -181,10 +184,10 @@ static void news_of_failures(struct trace *t, const pe_rsc *outer, const pe_node
 /* A rule that has ceased to apply leaves no note. */
 static void news_of_rule(struct trace *t, const pe_location *c, struct contest contest)
 {
-    const pe_node *n = score_parse(xml_get(c->rule, "score"), NULL) < 0 ? contest.to : contest.from;
+    const pe_node *n = location_is_allowing_rule(c) ? contest.from : contest.to;
     g_autofree char *key = pair_key(c->id, c->rsc->id), *name = g_strconcat(" ", n->name, " ", NULL);
-    const char *before = text_or(g_hash_table_lookup(t->d->before->rules, key), "");
-    const char *now = text_or(g_hash_table_lookup(t->d->now->rules, key), "");
+    const char *before = text_or(g_hash_table_lookup(t->compared->before->rules, key), "");
+    const char *now = text_or(g_hash_table_lookup(t->compared->now->rules, key), "");
 
     if (strstr(before, name) != NULL && strstr(now, name) == NULL) {
         t->news = pe_printf(t->s, "%s had just ceased to apply to %s", trace_location_name(t, c),
@@ -198,7 +201,7 @@ static void search_news(struct trace *t, const pe_rsc *r, struct contest contest
     if (t->news != NULL || !g_hash_table_add(seen, (void *)r)) {
         return;
     }
-    t->d->work++;
+    t->reader->work++;
     news_of_failures(t, pe_outer(r), contest.to);
     for (uint32_t i = 0; t->news == NULL && i < r->locations.n; i++) {
         if (r->locations.v[i]->rule != NULL) {
@@ -217,7 +220,7 @@ static void search_news(struct trace *t, const pe_rsc *r, struct contest contest
 
 void news_of_contest(struct trace *t, const pe_rsc *r, struct contest contest)
 {
-    const struct facts *before = t->d->before;
+    const struct snapshot *before = t->compared->before;
 
     if (before->version == NULL || contest.to == NULL) {
         return;

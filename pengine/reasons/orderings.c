@@ -72,40 +72,6 @@ static const pe_action *cause_of(struct trace *t, const pe_action *a, bool block
 
 /* ---- the words for a link ---- */
 
-static GHashTable *index_orderings(const pe_sched *s)
-{
-    GHashTable *index = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_ptr_array_unref);
-
-    for (uint32_t i = 0; i < s->n_orderings; i++) {
-        pe_ordering *o = s->orderings[i];
-
-        if (o->id == NULL || o->first_rsc == NULL || o->then_rsc == NULL || o->flags == LF_SEQ) {
-            continue;
-        }
-        if (!g_hash_table_contains(index, pe_outer(o->then_rsc))) {
-            g_hash_table_insert(index, pe_outer(o->then_rsc), g_ptr_array_new());
-        }
-        g_ptr_array_add(g_hash_table_lookup(index, pe_outer(o->then_rsc)), o);
-    }
-    return index;
-}
-
-static const pe_ordering *ordering_of(struct decision *d, const pe_rsc *first, const pe_rsc *then)
-{
-    d->orderings = d->orderings != NULL ? d->orderings : index_orderings(d->s);
-    const GPtrArray *orderings = g_hash_table_lookup(d->orderings, pe_outer(then));
-
-    for (guint i = 0; orderings != NULL && i < orderings->len; i++) {
-        const pe_ordering *o = orderings->pdata[i];
-
-        d->work++;
-        if (is_within(first, o->first_rsc) && is_within(then, o->then_rsc)) {
-            return o;
-        }
-    }
-    return NULL;
-}
-
 static bool are_in_one_group(const pe_rsc *a, const pe_rsc *b)
 {
     return a->parent != NULL && a->parent == b->parent && a->parent->variant == PE_GROUP;
@@ -121,7 +87,7 @@ static void say_step_within(struct trace *t, const pe_rsc *from, const pe_rsc *t
 
 static void say_step_across(struct trace *t, const pe_rsc *from, const pe_rsc *to)
 {
-    const pe_ordering *o = ordering_of(t->d, to, from);
+    const pe_ordering *o = ordering_between(t->reader, to, from);
 
     if (o == NULL) {
         trace_say(t, "%s depends on %s", name_of(t->s, from), name_of(t->s, to));
@@ -223,7 +189,7 @@ static const pe_action *follow_links(struct trace *t, const pe_action *a, bool *
     for (unsigned links = 0; links < MAX_LINKS; links++) {
         const pe_action *cause = cause_of(t, a, *blocked);
 
-        t->d->work++;
+        t->reader->work++;
         if (cause == NULL) {
             say_step_within(t, entered, reached);
             return a;

@@ -63,7 +63,7 @@ static void say_colocation(struct trace *t, const pe_colocation *c)
                   c->score > 0 ? "colocated with" : "kept apart from", role_words(c->primary_role), primary,
                   c->id);
     }
-    if (c->is_explicit && news_of_constraint(t->d, c->id)) {
+    if (c->is_explicit && news_of_constraint(t->compared, c->id)) {
         t->planned = true;
     }
 }
@@ -119,7 +119,7 @@ static void trace_primary(struct trace *t, const pe_colocation *c, const pe_node
         return;
     }
     say_colocation(t, c);
-    if (c->is_explicit && news_of_constraint(t->d, c->id)) {
+    if (c->is_explicit && news_of_constraint(t->compared, c->id)) {
         t->root = ROOT_COLOCATION;
     } else if (c->score > 0) {
         trace_absent_primary(t, c, n);
@@ -141,13 +141,16 @@ static void trace_factor(struct trace *t, struct factor f, struct contest contes
 static void trace_dependent(struct trace *t, const pe_colocation *c, struct contest contest)
 {
     say_colocation(t, c);
-    if (c->score < 0) {
-        trace_end(t, ROOT_COLOCATION, "the scores of %s favoured %s", name_of(t->s, c->dependent),
-                  contest.from->name);
+    struct factor f = scores_of_dependents(t->reader, c, contest);
+
+    if (c->score < 0 || f.is_reversed) {
+        if (c->score > 0 && f.via != NULL) {
+            say_colocation(t, f.via);
+        }
+        trace_end(t, ROOT_COLOCATION, "the scores of %s favoured %s",
+                  name_of(t->s, c->score < 0 ? c->dependent : f.rsc), contest.from->name);
         return;
     }
-    struct factor f = scores_of_dependents(t, c, contest);
-
     if (f.note != NULL && pe_outer(f.rsc) != pe_outer(c->dependent)) {
         trace_say(t, "%s depends on %s in turn", name_of(t->s, f.rsc), name_of(t->s, c->dependent));
     }
@@ -183,18 +186,40 @@ static void trace_factor(struct trace *t, struct factor f, struct contest contes
     if (f.note == NULL || !trace_may_step(t)) {
         return;
     }
-    switch (f.note->why) {
-    case WHY_LOCATION: trace_location(t, f, contest); break;
-    case WHY_PRIMARY: trace_primary(t, f.note->colocation, contest.from); break;
-    case WHY_DEPENDENT: trace_dependent(t, f.note->colocation, contest); break;
-    case WHY_NO_PARTNER: trace_no_partner(t, f.rsc, f.note->other, contest.from); break;
-    case WHY_PROMOTION_SCORE: trace_promotion_score(t, f, contest); break;
-    case WHY_PARENT_NOT_ALLOWED: trace_not_allowed(t, f.rsc, contest.from); break;
-    case WHY_PARENT_BANNED:
+    const char *name = name_of(t->s, f.rsc);
+    const pe_node *n = f.note->node;
+
+    switch (meaning_of(f.note).kind) {
+    case NOTE_LOCATION: trace_location(t, f, contest); break;
+    case NOTE_PRIMARY: trace_primary(t, f.note->colocation, contest.from); break;
+    case NOTE_DEPENDENT: trace_dependent(t, f.note->colocation, contest); break;
+    case NOTE_NO_PARTNER: trace_no_partner(t, f.rsc, f.note->other, contest.from); break;
+    case NOTE_PROMOTION_SCORE: trace_promotion_score(t, f, contest); break;
+    case NOTE_PARENT_NOT_ALLOWED: trace_not_allowed(t, f.rsc, contest.from); break;
+    case NOTE_PARENT_BANNED:
         contest.to = NULL;
-        trace_factor(t, scores_strongest(t, pe_outer(f.rsc), contest), contest);
+        trace_factor(t, scores_strongest(t->reader, pe_outer(f.rsc), contest), contest);
         break;
-    default: trace_plain_note(t, f.rsc, f.note); break;
+    case NOTE_FAILURE: trace_failure_note(t, f.rsc, f.note); break;
+    case NOTE_MULTIPLE_ACTIVE: trace_multiple(t, f.rsc); break;
+    case NOTE_TICKET: trace_tickets(t, f.rsc); break;
+    case NOTE_INSTANCES: trace_instances(t, f.rsc); break;
+    case NOTE_CAPACITY: trace_capacity(t, f.rsc, n); break;
+    case NOTE_QUORUM: trace_quorum(t); break;
+    case NOTE_UNAVAILABLE: trace_node(t, n); break;
+    case NOTE_STICKINESS:
+        trace_end(t, ROOT_STICKINESS, "its resource-stickiness held %s on %s", name, n->name);
+        break;
+    case NOTE_UNMANAGED: trace_end(t, ROOT_STICKINESS, "%s was unmanaged on %s", name, n->name); break;
+    case NOTE_LOCK: trace_end(t, ROOT_SHUTDOWN, "shutdown-lock kept %s from %s", name, n->name); break;
+    case NOTE_EXCLUSIVE:
+        trace_end(t, ROOT_LOCATION, "resource-discovery=exclusive kept %s from %s", name, n->name);
+        break;
+    case NOTE_NODE_TYPE:
+        trace_end(t, ROOT_LOCATION, "%s was the wrong kind of node for %s", n->name, name);
+        break;
+    case NOTE_TO_BE_STOPPED: /* the note does not say why */
+    case NOTE_REMOTE_LOST: /* only of the what-if analysis */ break;
     }
 }
 
@@ -226,7 +251,7 @@ void trace_not_placed(struct trace *t, const pe_rsc *r, const pe_node *n)
     if (trace_disabled(t, r, ROLE_STOPPED) || trace_node(t, n) || trace_stop_without_quorum(t, r)) {
         return;
     }
-    const struct pe_note *ban = scores_ban(t, r, n);
+    const struct pe_note *ban = scores_ban(t->reader, r, n);
     const struct pe_entry *here = pe_entry_of(&r->allowed, n);
     const struct pe_entry *there = r->assigned != NULL ? pe_entry_of(&r->allowed, r->assigned) : NULL;
     struct contest contest = {n, r->assigned}, alone = {n, NULL};
@@ -238,7 +263,7 @@ void trace_not_placed(struct trace *t, const pe_rsc *r, const pe_node *n)
     } else if (here->score < 0) {
         trace_say(t, "%s had a negative score on %s (%s)", name_of(t->s, r), n->name,
                   trace_score(t, here->score));
-        trace_factor(t, scores_strongest(t, r, alone), alone);
+        trace_factor(t, scores_strongest(t->reader, r, alone), alone);
     } else if (there != NULL && there->score == here->score) {
         trace_tie(t, r, contest, here->score);
         news_of_contest(t, r, contest);
@@ -246,7 +271,7 @@ void trace_not_placed(struct trace *t, const pe_rsc *r, const pe_node *n)
         trace_say(t, "%s had a higher score on %s (%s) than on %s (%s%s%s)", name_of(t->s, r),
                   contest.to->name, trace_score(t, there->score), n->name, trace_score(t, here->score),
                   pe_runs_on(r, n) ? ", with " : "", pe_runs_on(r, n) ? stickiness_text(t, r) : "");
-        trace_factor(t, scores_strongest(t, r, contest), contest);
+        trace_factor(t, scores_strongest(t->reader, r, contest), contest);
         news_of_contest(t, r, contest);
     }
 }
@@ -281,7 +306,7 @@ void trace_not_promoted(struct trace *t, const pe_rsc *r, const pe_node *n)
         return;
     }
     if (instance->sort_index < 0) {
-        trace_factor(t, scores_of_promotion(t, instance, NULL, contest), contest);
+        trace_factor(t, scores_of_promotion(t->reader, instance, NULL, contest), contest);
         return;
     }
     const pe_rsc *clone = instance->parent;
@@ -293,7 +318,7 @@ void trace_not_promoted(struct trace *t, const pe_rsc *r, const pe_node *n)
         contest.to = rival->assigned;
         trace_say(t, "%s ranked higher for promotion on %s (%s) than on %s (%s)", clone->id, contest.to->name,
                   trace_score(t, winner->sort_index), n->name, trace_score(t, instance->sort_index));
-        trace_factor(t, scores_of_promotion(t, instance, winner, contest), contest);
+        trace_factor(t, scores_of_promotion(t->reader, instance, winner, contest), contest);
         news_of_contest(t, r, contest);
     } else if (clone->clone->n_promoted >= clone->clone->promoted_max) {
         trace_end(t, ROOT_INSTANCES, "%s had enough other instances for the promoted role (promoted-max %d)",

@@ -44,13 +44,14 @@ struct departures {
 
 struct reasons {
     int transition; /* of the previous decision, as are the others */
-    struct facts facts;
+    struct snapshot snapshot;
     struct departures departures;
 };
 
 /* The work on one decision. */
 struct round {
-    struct decision d;
+    struct reader reader;
+    struct comparison compared;
     const struct departures *before;
     struct departures now;
     GHashTable *resources; /* struct reason, by its value -> GString of their names */
@@ -75,7 +76,7 @@ reasons_t *reasons_new(void)
 
 static void forget(reasons_t *reasons)
 {
-    news_clear(&reasons->facts);
+    news_clear(&reasons->snapshot);
     g_string_chunk_free(reasons->departures.texts);
     g_hash_table_unref(reasons->departures.reasons);
 }
@@ -130,7 +131,7 @@ static gboolean reason_equal(gconstpointer a, gconstpointer b)
 
 static void publish(struct round *round, const pe_rsc *r, const struct reason *reason)
 {
-    const char *name = history_name(round->d.s, r);
+    const char *name = history_name(round->reader.s, r);
     GString *names = g_hash_table_lookup(round->resources, reason);
 
     round->bytes += strlen(name);
@@ -145,12 +146,15 @@ static void publish(struct round *round, const pe_rsc *r, const struct reason *r
 
 static bool is_exhausted(const struct round *round)
 {
-    return round->d.work > MAX_WORK || round->bytes > MAX_BYTES;
+    return round->reader.work > MAX_WORK || round->bytes > MAX_BYTES;
 }
 
 static struct trace trace_begin(struct round *round)
 {
-    return (struct trace){.d = &round->d, .s = round->d.s, .text = g_string_truncate(round->text, 0)};
+    return (struct trace){.reader = &round->reader,
+                          .compared = &round->compared,
+                          .s = round->reader.s,
+                          .text = g_string_truncate(round->text, 0)};
 }
 
 static struct reason reason_from(struct trace *t, const pe_node *n, const char *plan)
@@ -170,9 +174,9 @@ static struct reason reason_from(struct trace *t, const pe_node *n, const char *
 
         g_string_append(g_string_truncate(t->text, end != NULL ? (gsize)(end - t->text->str) : 0), "...");
     }
-    if (roots[t->root].is_configured && news_of_configuration(t->d)) {
-        reason.after = t->d->before->version;
-        reason.version = t->d->now->version;
+    if (roots[t->root].is_configured && news_of_configuration(t->compared)) {
+        reason.after = t->compared->before->version;
+        reason.version = t->compared->now->version;
     }
     reason.text = t->text->str;
     return reason;
@@ -233,7 +237,7 @@ static bool goes_on(pe_sched *s, const struct reason *earlier, const struct reas
 
 static void add_departure(struct round *round, const pe_action *a)
 {
-    g_autofree char *key = key_of(round->d.s, a->rsc, a->node);
+    g_autofree char *key = key_of(round->reader.s, a->rsc, a->node);
     const struct reason *earlier = g_hash_table_lookup(round->before->reasons, key);
     struct trace t = trace_begin(round);
 
@@ -252,11 +256,11 @@ static void add_departure(struct round *round, const pe_action *a)
  * come after the failure. No further stop could carry that reason. */
 static void follow_restart(struct round *round, const pe_rsc *r, const pe_node *n)
 {
-    g_autofree char *key = key_of(round->d.s, r, n);
+    g_autofree char *key = key_of(round->reader.s, r, n);
     const struct reason *earlier = g_hash_table_lookup(round->before->reasons, key);
     struct trace t = trace_begin(round);
 
-    round->d.work++;
+    round->reader.work++;
     if (earlier == NULL || !same_text(earlier->plan, "restart") ||
         g_hash_table_contains(round->now.reasons, key)) {
         return;
@@ -275,8 +279,8 @@ static void follow_restarts(struct round *round, const struct pe_rsc_vec *resour
         const pe_rsc *r = resources->v[i];
         bool is_stopped = r->variant == PE_PRIMITIVE && r->running.n == 0 && r->managed;
 
-        for (uint32_t k = 0; is_stopped && k < round->d.s->nodes.n; k++) {
-            follow_restart(round, r, round->d.s->nodes.v[k]);
+        for (uint32_t k = 0; is_stopped && k < round->reader.s->nodes.n; k++) {
+            follow_restart(round, r, round->reader.s->nodes.v[k]);
         }
         follow_restarts(round, &r->children);
     }
@@ -288,8 +292,8 @@ static xmlNode *decision_xml(const struct round *round)
 {
     xmlNode *decision = xml_new("decision");
 
-    xml_set_int(decision, "transition", round->d.s->transition_id);
-    xml_set(decision, "dc", round->d.s->dc_uuid);
+    xml_set_int(decision, "transition", round->reader.s->transition_id);
+    xml_set(decision, "dc", round->reader.s->dc_uuid);
     for (guint i = 0; i < round->told->len; i++) {
         const struct reason *reason = round->told->pdata[i];
         const GString *names = g_hash_table_lookup(round->resources, reason);
@@ -318,11 +322,12 @@ xmlNode *reasons_of(reasons_t *reasons, pe_sched *s)
         forget(reasons);
         reasons->departures = departures_new();
     }
-    struct facts facts = news_gather(s);
+    struct snapshot snapshot = news_gather(s);
     g_autoptr(GHashTable) resources = g_hash_table_new_full(reason_hash, reason_equal, NULL, free_names);
     g_autoptr(GPtrArray) told = g_ptr_array_new();
     g_autoptr(GString) text = g_string_new(NULL);
-    struct round round = {.d = {.s = s, .before = &reasons->facts, .now = &facts},
+    struct round round = {.reader = {.s = s},
+                          .compared = {.before = &reasons->snapshot, .now = &snapshot},
                           .before = &reasons->departures,
                           .now = departures_new(),
                           .resources = resources,
@@ -337,10 +342,8 @@ xmlNode *reasons_of(reasons_t *reasons, pe_sched *s)
     if (round.before->restarts > 0) {
         follow_restarts(&round, &s->resources);
     }
-    if (round.d.orderings != NULL) {
-        g_hash_table_unref(round.d.orderings);
-    }
+    reader_clear(&round.reader);
     forget(reasons);
-    *reasons = (reasons_t){s->transition_id, facts, round.now};
+    *reasons = (reasons_t){s->transition_id, snapshot, round.now};
     return told->len > 0 ? decision_xml(&round) : NULL;
 }

@@ -42,7 +42,7 @@ const pe_rsc *trace_find(struct trace *t, const pe_rsc *r, primitive_test test, 
 {
     const pe_rsc *found = r->variant == PE_PRIMITIVE && test(r, arg) ? r : NULL;
 
-    t->d->work++;
+    t->reader->work++;
     for (uint32_t i = 0; found == NULL && i < r->children.n; i++) {
         found = trace_find(t, r->children.v[i], test, arg);
     }

@@ -34,8 +34,8 @@ enum root {
     ROOTS
 };
 
-/* The facts of one decision that the next one is compared with. */
-struct facts {
+/* What is kept of one decision, to compare the next one with. */
+struct snapshot {
     char *version;           /* of the configuration; NULL: there was no decision */
     GHashTable *constraints; /* id -> hash */
     guint all_constraints;   /* their sum */
@@ -45,16 +45,14 @@ struct facts {
     GHashTable *failures;    /* "RESOURCE NODE": failures kept that outermost resource from the node */
 };
 
-/* What the traces of one decision share. */
-struct decision {
-    pe_sched *s;
-    const struct facts *before, *now;
-    GHashTable *orderings; /* outermost resource -> the order constraints' orderings that make it wait */
-    uint64_t work;         /* notes, actions and resources that have been looked at */
+/* The snapshots of the previous decision and of this one. */
+struct comparison {
+    const struct snapshot *before, *now;
 };
 
 struct trace {
-    struct decision *d;
+    struct reader *reader;
+    const struct comparison *compared;
     pe_sched *s;
     GString *text;
     const char *news; /* what has just changed in the status, or NULL */
@@ -63,11 +61,6 @@ struct trace {
     size_t last_clause; /* where it begins in the text */
     bool planned;       /* an administrator's change or command has asked for it */
     unsigned steps;
-};
-
-/* A resource has lost the node `from` to the node `to`. to is NULL if `from` is ruled out by itself. */
-struct contest {
-    const pe_node *from, *to;
 };
 
 /* ---- trace.c ---- */
@@ -87,11 +80,11 @@ const pe_action *trace_required(const pe_rsc *r, enum pe_task task, const pe_nod
 
 /* ---- news.c ---- */
 
-struct facts news_gather(pe_sched *s);
-void news_clear(struct facts *facts);
-bool news_of_configuration(const struct decision *d);
+struct snapshot news_gather(pe_sched *s);
+void news_clear(struct snapshot *snapshot);
+bool news_of_configuration(const struct comparison *compared);
 /* Whether the constraint was added or changed since the previous decision. */
-bool news_of_constraint(const struct decision *d, const char *id);
+bool news_of_constraint(const struct comparison *compared, const char *id);
 /* These set t->news: if n has just become available; also if r may just have been let onto contest.to. */
 void news_of_node(struct trace *t, const pe_node *n);
 void news_of_contest(struct trace *t, const pe_rsc *r, struct contest contest);
@@ -103,8 +96,12 @@ bool trace_quorum(struct trace *t);
 bool trace_disabled(struct trace *t, const pe_rsc *r, enum pcmk_role role);
 bool trace_failure(struct trace *t, const pe_rsc *r, const pe_node *n);
 bool trace_failure_inside(struct trace *t, const pe_rsc *r);
-/* A note that needs no other resource or constraint to be understood. */
-void trace_plain_note(struct trace *t, const pe_rsc *r, const struct pe_note *note);
+/* These are for a note that has shown the cause already. */
+void trace_failure_note(struct trace *t, const pe_rsc *r, const struct pe_note *note);
+void trace_tickets(struct trace *t, const pe_rsc *r);
+void trace_capacity(struct trace *t, const pe_rsc *r, const pe_node *n);
+void trace_instances(struct trace *t, const pe_rsc *r);
+void trace_multiple(struct trace *t, const pe_rsc *r);
 /* Why the primitive is stopped or demoted on n, apart from orderings. */
 bool trace_own_cause(struct trace *t, const pe_rsc *r, const pe_node *n);
 
@@ -118,36 +115,11 @@ void trace_action(struct trace *t, const pe_action *a);
 void trace_not_placed(struct trace *t, const pe_rsc *r, const pe_node *n);
 void trace_not_promoted(struct trace *t, const pe_rsc *r, const pe_node *n);
 
-/* ---- scores.c ---- */
-
-/* What one constraint or other source has added to the scores of a contest's nodes. */
-struct factor {
-    const pe_rsc *rsc;
-    const struct pe_note *note; /* one of its notes; NULL: there is no such factor */
-    int from, to;
-};
-
-static inline int factor_weight(struct factor f)
-{
-    return f.to - f.from;
-}
-
-/* The note that has ruled n out; or NULL. */
-const struct pe_note *scores_ban(struct trace *t, const pe_rsc *r, const pe_node *n);
-/* The factor that speaks most against contest.from: in r's scores; in those of the resources that the
- * colocation makes depend on its primary; in the promotion of two instances, of which winner may be NULL. */
-struct factor scores_strongest(struct trace *t, const pe_rsc *r, struct contest contest);
-struct factor scores_of_dependents(struct trace *t, const pe_colocation *c, struct contest contest);
-struct factor scores_of_promotion(struct trace *t, const pe_rsc *loser, const pe_rsc *winner,
-                                  struct contest contest);
-
 /* ---- locations.c ---- */
 
 void trace_location(struct trace *t, struct factor f, struct contest contest);
 /* No constraint lets r run on n, in a cluster that is not symmetric. */
 void trace_not_allowed(struct trace *t, const pe_rsc *r, const pe_node *n);
-/* Whether the scheduler has made c from a node's health. */
-bool location_is_health(const pe_sched *s, const pe_location *c);
 /* "location constraint ID"; the node's name with the values that the rule reads there. */
 const char *trace_location_name(const struct trace *t, const pe_location *c);
 const char *trace_location_node(const struct trace *t, const pe_location *c, const pe_node *n);

@@ -107,6 +107,11 @@ def rules():
           unmatched % "back")
     equal("a ban that does not apply is no reason",
           rule_in(said(cluster(TWO, dummy("web"), front("web", -5), options=OPT_IN), "web")), "")
+    for name, value in ("api_token", "hunter2"), ("tier", "pg://me:hunter2@db"):
+        banned = cluster(["a"], dummy("web"), front("web", "-INFINITY"), {"a": {name: value}})
+        banned = cibs.changed(banned, '"tier" operation="eq"', '"%s" operation="ne"' % name)
+        equal("a secret in %s is masked" % name, said(banned, "web"),
+              "web is down: it may not run on a, where %s is **** (location constraint at)." % name)
 
 
 def capacities():

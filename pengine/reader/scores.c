@@ -1,9 +1,9 @@
 /* Which of the noted contributions to the scores has decided between two nodes. */
-#include "pengine/reasons/trace.h"
+#include "pengine/reader/reader.h"
 
-const struct pe_note *scores_ban(struct trace *t, const pe_rsc *r, const pe_node *n)
+const struct pe_note *scores_ban(struct reader *reader, const pe_rsc *r, const pe_node *n)
 {
-    t->d->work += r->allowed.notes.n;
+    reader->work += r->allowed.notes.n;
     for (uint32_t i = 0; i < r->allowed.notes.n; i++) {
         const struct pe_note *note = &r->allowed.notes.v[i];
 
@@ -16,15 +16,15 @@ const struct pe_note *scores_ban(struct trace *t, const pe_rsc *r, const pe_node
 
 /* The factors of one resource in a contest. */
 struct tally {
-    struct trace *t;
+    struct reader *reader;
     const pe_rsc *rsc;
     struct contest contest;
     GArray *factors;
 };
 
-static struct tally tally_begin(struct trace *t, const pe_rsc *r, struct contest contest)
+static struct tally tally_begin(struct reader *reader, const pe_rsc *r, struct contest contest)
 {
-    return (struct tally){t, r, contest, g_array_new(FALSE, FALSE, sizeof(struct factor))};
+    return (struct tally){reader, r, contest, g_array_new(FALSE, FALSE, sizeof(struct factor))};
 }
 
 static struct factor *factor_for(struct tally *tally, const struct pe_note *note)
@@ -34,7 +34,7 @@ static struct factor *factor_for(struct tally *tally, const struct pe_note *note
     for (guint i = tally->factors->len; i > 0; i--) {
         struct factor *f = &g_array_index(tally->factors, struct factor, i - 1);
 
-        tally->t->d->work++;
+        tally->reader->work++;
         if (f->note->why == note->why && f->note->source == note->source &&
             f->note->colocation == note->colocation) {
             return f;
@@ -51,13 +51,13 @@ static struct factor *factor_for(struct tally *tally, const struct pe_note *note
 static void tally_add(struct tally *tally, const struct pe_notes *notes,
                       bool (*counts)(const struct pe_note *))
 {
-    tally->t->d->work += notes->n;
+    tally->reader->work += notes->n;
     for (uint32_t i = 0; i < notes->n; i++) {
         const struct pe_note *note = &notes->v[i];
         bool is_from = note->node == tally->contest.from;
-        bool is_to = note->node == tally->contest.to && note->node != NULL;
+        bool is_to = note->node == tally->contest.to;
 
-        if ((is_from || is_to) && (counts == NULL || counts(note))) {
+        if (note->node != NULL && (is_from || is_to) && (counts == NULL || counts(note))) {
             struct factor *f = factor_for(tally, note);
             int *sum = is_from ? &f->from : &f->to;
 
@@ -68,7 +68,7 @@ static void tally_add(struct tally *tally, const struct pe_notes *notes,
 
 static struct factor stronger(struct factor a, struct factor b)
 {
-    return factor_weight(b) > factor_weight(a) ? b : a;
+    return b.to - b.from > a.to - a.from ? b : a;
 }
 
 static struct factor tally_end(struct tally *tally)
@@ -82,9 +82,9 @@ static struct factor tally_end(struct tally *tally)
     return best;
 }
 
-struct factor scores_strongest(struct trace *t, const pe_rsc *r, struct contest contest)
+struct factor scores_strongest(struct reader *reader, const pe_rsc *r, struct contest contest)
 {
-    struct tally tally = tally_begin(t, r, contest);
+    struct tally tally = tally_begin(reader, r, contest);
 
     tally_add(&tally, &r->allowed.notes, NULL);
     return tally_end(&tally);
@@ -93,49 +93,66 @@ struct factor scores_strongest(struct trace *t, const pe_rsc *r, struct contest 
 /* A dependent is placed after its primary. What is noted then cannot have moved the primary. */
 static bool precedes_placement(const struct pe_note *note)
 {
-    switch (note->why) {
-    case WHY_PRIMARY:
-    case WHY_DEPENDENT:
-    case WHY_PROMOTION_SCORE:
-    case WHY_TO_BE_STOPPED:
-    case WHY_FREEZE:
-    case WHY_CAPACITY: return false;
-    default: return true;
-    }
+    return !meaning_of(note).is_of_placement;
 }
 
-static struct factor search_dependents(struct trace *t, const pe_rsc *r, struct contest contest,
+static struct factor search_colocation(struct reader *reader, const pe_colocation *c, struct contest contest,
+                                       GHashTable *seen);
+
+static struct factor search_dependents(struct reader *reader, const pe_rsc *r, struct contest contest,
                                        GHashTable *seen)
 {
     if (!g_hash_table_add(seen, (void *)r)) {
         return (struct factor){0};
     }
-    struct tally tally = tally_begin(t, r, contest);
+    struct tally tally = tally_begin(reader, r, contest);
     struct pe_colocation_vec dependents = pe_colocations(r, DEPENDENTS);
 
     tally_add(&tally, &r->allowed.notes, precedes_placement);
     struct factor best = tally_end(&tally);
 
     if (r->variant == PE_GROUP && r->children.n > 0) {
-        best = stronger(best, search_dependents(t, r->children.v[0], contest, seen));
+        best = stronger(best, search_dependents(reader, r->children.v[0], contest, seen));
     }
     for (uint32_t i = 0; i < dependents.n; i++) {
         const pe_colocation *c = dependents.v[i];
 
-        if (c->score > 0 && pe_influences(c, c->primary)) {
-            best = stronger(best, search_dependents(t, c->dependent, contest, seen));
+        if (c->score != 0 && pe_influences(c, c->primary)) {
+            best = stronger(best, search_colocation(reader, c, contest, seen));
         }
     }
     g_free(dependents.v);
     return best;
 }
 
-struct factor scores_of_dependents(struct trace *t, const pe_colocation *c, struct contest contest)
+/* Through a negative colocation, what draws the dependent to a node drives the primary from it. */
+static struct factor search_colocation(struct reader *reader, const pe_colocation *c, struct contest contest,
+                                       GHashTable *seen)
+{
+    bool reverses = c->score < 0;
+    struct contest reversed = {contest.to, contest.from};
+    struct factor f = search_dependents(reader, c->dependent, reverses ? reversed : contest, seen);
+
+    if (f.note != NULL) {
+        f.is_reversed = f.is_reversed != reverses;
+        f.via = f.via == NULL && c->is_explicit ? c : f.via;
+    }
+    return f;
+}
+
+struct factor scores_of_dependents(struct reader *reader, const pe_colocation *c, struct contest contest)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL);
 
     g_hash_table_add(seen, c->primary);
-    return search_dependents(t, c->dependent, contest, seen);
+    return search_colocation(reader, c, contest, seen);
+}
+
+struct factor scores_behind(struct reader *reader, const struct pe_note *note)
+{
+    struct contest against = {.from = note->node}, in_favour = {.to = note->node};
+
+    return scores_of_dependents(reader, note->colocation, note->added < 0 ? against : in_favour);
 }
 
 /* The clone's table also has the sum of each instance's notes. */
@@ -144,10 +161,10 @@ static bool is_of_clone_alone(const struct pe_note *note)
     return note->why != WHY_PROMOTION_SCORE;
 }
 
-struct factor scores_of_promotion(struct trace *t, const pe_rsc *loser, const pe_rsc *winner,
+struct factor scores_of_promotion(struct reader *reader, const pe_rsc *loser, const pe_rsc *winner,
                                   struct contest contest)
 {
-    struct tally tally = tally_begin(t, loser, contest);
+    struct tally tally = tally_begin(reader, loser, contest);
 
     tally_add(&tally, &loser->promotion, NULL);
     if (winner != NULL) {

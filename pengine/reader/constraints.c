@@ -1,0 +1,175 @@
+/* The constraints behind notes and links, and the node attributes that they read. */
+#include "pengine/reader/reader.h"
+
+#include "pacemaker/common/config/secrets.h"
+#include "pacemaker/common/must_hold.h"
+#include "pacemaker/common/text.h"
+
+/* ---- orderings ---- */
+
+bool is_within(const pe_rsc *r, const pe_rsc *ancestor)
+{
+    while (r != NULL && r != ancestor) {
+        r = r->parent;
+    }
+    return r != NULL;
+}
+
+static GHashTable *index_orderings(const pe_sched *s)
+{
+    GHashTable *index = g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_ptr_array_unref);
+
+    for (uint32_t i = 0; i < s->n_orderings; i++) {
+        pe_ordering *o = s->orderings[i];
+
+        if (o->id == NULL || o->first_rsc == NULL || o->then_rsc == NULL || o->flags == LF_SEQ) {
+            continue;
+        }
+        if (!g_hash_table_contains(index, pe_outer(o->then_rsc))) {
+            g_hash_table_insert(index, pe_outer(o->then_rsc), g_ptr_array_new());
+        }
+        g_ptr_array_add(g_hash_table_lookup(index, pe_outer(o->then_rsc)), o);
+    }
+    return index;
+}
+
+void reader_clear(struct reader *reader)
+{
+    if (reader->orderings != NULL) {
+        g_hash_table_unref(g_steal_pointer(&reader->orderings));
+    }
+}
+
+const pe_ordering *ordering_between(struct reader *reader, const pe_rsc *first, const pe_rsc *then)
+{
+    if (reader->orderings == NULL) {
+        reader->orderings = index_orderings(reader->s);
+    }
+    const GPtrArray *orderings = g_hash_table_lookup(reader->orderings, pe_outer(then));
+    const pe_ordering *of_part = NULL;
+
+    for (guint i = 0; orderings != NULL && i < orderings->len; i++) {
+        const pe_ordering *o = orderings->pdata[i];
+
+        reader->work++;
+        if (!is_within(then, o->then_rsc)) {
+            continue;
+        }
+        if (is_within(first, o->first_rsc)) {
+            return o;
+        }
+        if (of_part == NULL && is_within(o->first_rsc, first)) {
+            of_part = o;
+        }
+    }
+    return of_part;
+}
+
+/* ---- locations ---- */
+
+static const pe_location *location_among(const struct pe_location_vec *locations, const struct pe_note *note)
+{
+    for (uint32_t i = 0; i < locations->n; i++) {
+        if (locations->v[i]->id == note->source) {
+            return locations->v[i];
+        }
+    }
+    return NULL;
+}
+
+/* The locations of one constraint share their id, so those of the resource itself come first. */
+const pe_location *location_of(const pe_sched *s, const pe_rsc *r, const struct pe_note *note)
+{
+    const pe_location *c = NULL;
+
+    for (; c == NULL && r != NULL; r = r->parent) {
+        c = location_among(&r->locations, note);
+    }
+    c = c != NULL ? c : location_among(&s->locations, note);
+    must_hold(c != NULL, "a note has no location");
+    return c;
+}
+
+bool location_is_health(const pe_location *c)
+{
+    return c->constraint == NULL;
+}
+
+bool location_is_allowing_rule(const pe_location *c)
+{
+    return c->rule != NULL && score_parse(xml_get(c->rule, "score"), NULL) >= 0;
+}
+
+enum author author_of(const xmlNode *constraint)
+{
+    static const struct {
+        const char *prefix;
+        enum author author;
+    } authors[] = {
+        {"cli-prefer-", AUTHOR_MOVE},
+        {"cli-ban-", AUTHOR_BAN},
+        {"cli-standby-", AUTHOR_OLD_BAN},
+        {"drbd-fence-by-handler-", AUTHOR_DRBD},
+    };
+    const char *id = text_or(xml_id(constraint), "");
+
+    for (size_t i = 0; i < G_N_ELEMENTS(authors); i++) {
+        if (g_str_has_prefix(id, authors[i].prefix)) {
+            return authors[i].author;
+        }
+    }
+    return AUTHOR_UNKNOWN;
+}
+
+/* ---- node attributes ---- */
+
+static void add_attribute(GArray *attributes, const pe_node *n, const char *name)
+{
+    static const char *const built_in[] = {"#uname",        "#id",        "#kind", "#is_dc",
+                                           "#cluster-name", "#site-name", NULL};
+
+    for (guint i = 0; i < attributes->len; i++) {
+        if (same_text(g_array_index(attributes, struct attribute_read, i).name, name)) {
+            return;
+        }
+    }
+    const char *value = pe_attr(n, name);
+    bool is_secret = value != NULL && (secret_name(name, NULL) || secret_inside(value));
+    bool identifies_node = same_text(name, "#uname") || same_text(name, "#id");
+    struct attribute_read attribute = {
+        .name = name,
+        .value = is_secret ? SECRET_MASK : value,
+        .is_built_in = g_strv_contains(built_in, name),
+        .is_shown = !identifies_node && strchr(name, '%') == NULL,
+    };
+
+    g_array_append_val(attributes, attribute);
+}
+
+static void add_attributes_of_rule(GArray *attributes, const pe_node *n, const xmlNode *part)
+{
+    const char *name = xml_get(part, xml_is(part, "rule") ? "score-attribute" : "attribute");
+
+    if (name != NULL) {
+        add_attribute(attributes, n, name);
+    }
+    xml_foreach(child, part, NULL) {
+        add_attributes_of_rule(attributes, n, child);
+    }
+}
+
+GArray *attributes_read(const pe_location *c, const pe_node *n)
+{
+    GArray *attributes = g_array_new(FALSE, FALSE, sizeof(struct attribute_read));
+
+    if (!location_is_health(c)) {
+        add_attributes_of_rule(attributes, n, c->rule);
+        return attributes;
+    }
+    for (uint32_t i = 0; i < n->attrs.n; i++) {
+        if (g_str_has_prefix(n->attrs.pairs[i].name, "#health")) {
+            add_attribute(attributes, n, n->attrs.pairs[i].name);
+        }
+    }
+    return attributes;
+}
