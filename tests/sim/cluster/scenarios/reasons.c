@@ -20,6 +20,7 @@ struct truth {
 
 static struct {
     struct truth truth;
+    const struct truth *of_demotion; /* NULL: the same */
     reasons_t *of_host[HOSTS_MAX];
     unsigned right, vague;
 } run;
@@ -44,16 +45,18 @@ static void judge(struct host *dc, const xmlNode *action, const xmlNode *reason)
     const char *cause = text_or(xml_get(reason, "cause"), "none"),
                *text = text_or(xml_get(reason, "text"), "");
     bool planned = xml_get_true(reason, "planned");
+    bool is_demotion = same_text(xml_get(action, "operation"), "demote");
+    const struct truth *truth = is_demotion && run.of_demotion != NULL ? run.of_demotion : &run.truth;
 
-    if (strstr(run.truth.causes, cause) != NULL && strstr(text, run.truth.subject) != NULL &&
-        planned == run.truth.planned) {
+    if (strstr(truth->causes, cause) != NULL && strstr(text, truth->subject) != NULL &&
+        planned == truth->planned) {
         run.right++;
     } else if (!planned && (same_text(cause, "unknown") || same_text(cause, "order"))) {
         note(dc, "vague reason for %s: %s", xml_get(action, "operation_key"), text);
         run.vague++;
     } else {
         cluster_fail(dc->cluster, dc, "%s is due to %s (%s), but its reason is %s%s: %s",
-                     xml_get(action, "operation_key"), run.truth.causes, run.truth.subject,
+                     xml_get(action, "operation_key"), truth->causes, truth->subject,
                      planned ? "planned " : "", cause, text);
     }
 }
@@ -173,7 +176,10 @@ static void shut_down_and_return(struct world *c, struct host *h, const char *rs
     host_stop_stack(h);
     is_due_to(c, (struct truth){"shutdown", h->name, true});
     host_start_stack(h);
+    /* The node also brings its promotion score back, which may be the highest. */
+    run.of_demotion = &(struct truth){"promotion-score", h->name, false};
     is_due_to(c, (struct truth){"location", "cli-prefer-single1 (left by", false});
+    run.of_demotion = NULL;
 }
 
 static void lose_power(struct world *c, struct host *h, const char *rsc)
@@ -222,7 +228,7 @@ static const struct plan with_fencing = {RESOURCES, .no_quorum_policy = "stop", 
 static const struct plan with_migration = {RESOURCES, .no_quorum_policy = "demote", .migration = true};
 
 const struct scenario reasons_scenarios[] = {
-    {"reasons/fencing", 3, 3, &with_fencing, one_cause_after_another,
+    {"reasons/fencing", 1, 3, &with_fencing, one_cause_after_another,
      "the reason for each stop is its true cause"},
     {"reasons/migration", 2, 4, &with_migration, one_cause_after_another,
      "the same with live migration, and without fencing"},
