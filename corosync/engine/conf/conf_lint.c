@@ -250,9 +250,8 @@ static void check_interface(struct conf_parser *parser)
     (void)snprintf(key, sizeof(key), "link:%u", parser->link);
     if (!numbered && ring != NULL && strcmp(ring, "0") != 0) {
         note(parser, LOG_WARNING,
-             "ringnumber has no effect: the interface section that ends here is for link 0. Write "
-             "'linknumber: %s'.",
-             ring);
+             "ringnumber has no effect: the interface section that ends here is for link 0. Only "
+             "linknumber selects another link, for which every node needs an address.");
     } else if (icmap_get_string(parser->seen, key) != NULL) {
         note(parser, LOG_WARNING,
              "the interface section that ends here is the second for link %u; its port and other settings "

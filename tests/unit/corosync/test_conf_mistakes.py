@@ -78,7 +78,7 @@ MISTAKES = [
     (0, "knet_ping_timeout of link 0.*shorter than knet_ping_int", TOKEN, link("knet_ping_timeout: 100")),
     (8, "link 1, but no node has that link", TOKEN, link("linknumber: 1", "knet_link_priority: 10")),
     (0, "second for link 0; its port", TOKEN, link("mcastport: 5405", "}", "interface {", "mcastport: 5407")),
-    (0, "ringnumber has no effect.*'linknumber: 1'", TOKEN, link("ringnumber: 1", "mcastport: 5407")),
+    (0, "ringnumber has no effect.*needs an address", TOKEN, link("ringnumber: 1", "mcastport: 5407")),
     (0, "Links 0 and 1 have the same address and the same port",
      TOKEN, link("linknumber: 1", "mcastport: 5405"),
      "nodeid: 1", "nodeid: 1\nring1_addr: 127.0.0.1", "nodeid: 2", "nodeid: 2\nring1_addr: 127.0.0.2"),
