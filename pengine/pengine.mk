@@ -46,7 +46,7 @@ noinst_LIBRARIES += pengine/libdiagnosis.a
 PURE_LIBS += pengine/libdiagnosis.a
 pengine_libdiagnosis_a_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosis/parts.h \
 	pengine/diagnosis/diagnosis.c pengine/diagnosis/inquiry.c pengine/diagnosis/outlook.c \
-	pengine/diagnosis/units.c pengine/diagnosis/waiting.c \
+	pengine/diagnosis/units.c pengine/diagnosis/waiting.c pengine/diagnosis/planned.c \
 	pengine/diagnosis/stopped.c pengine/diagnosis/bans.c pengine/diagnosis/constraints.c \
 	pengine/diagnosis/failures.c pengine/diagnosis/settings.c pengine/diagnosis/nodes.c \
 	pengine/diagnosis/fencing.c \

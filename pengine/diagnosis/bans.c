@@ -156,6 +156,10 @@ static void why_node_is_out(struct inquiry *q, const pe_rsc *r, const pe_node *n
     const struct pe_notes *notes = &r->allowed.notes;
     unsigned roots = q->roots;
 
+    if ((entry == NULL || pe_top(r)->exclusive) && !node_can_run(n) && is_allowed_when_up(q->s, r, n)) {
+        why_unavailable(q, n);
+        return;
+    }
     if (entry == NULL) {
         bool lacks_attribute = node_can_run(n) && attribute_may_allow(q, r, n);
 
@@ -249,6 +253,13 @@ void why_unassigned(struct inquiry *q, const pe_rsc *r)
     const pe_colocation *tried = NULL;
     bool any = false;
 
+    /* The other notes of such a connection only follow from the loss. */
+    for (uint32_t i = 0; r->is_conn && i < r->allowed.notes.n; i++) {
+        if (r->allowed.notes.v[i].why == WHY_REMOTE_LOST) {
+            why_banned(q, r, &r->allowed.notes.v[i]);
+            return;
+        }
+    }
     for (uint32_t i = 0; i < r->allowed.notes.n; i++) {
         const struct pe_note *note = &r->allowed.notes.v[i];
 

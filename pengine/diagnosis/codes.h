@@ -21,6 +21,7 @@
     X(KEEPS_FAILING, "keeps-failing", "failures")                                                            \
     X(FAILURE_STOPS, "failure-stops", "failures")                                                            \
     X(ON_FAIL_BLOCK, "on-fail-block", "failures")                                                            \
+    X(ON_FAIL_FENCE, "on-fail-fence", "failures")                                                            \
     X(MULTIPLE_ACTIVE, "multiple-active", "failures")                                                        \
     X(RECONNECT, "reconnect", "failures")                                                                    \
     X(LOCATION, "location", "constraints")                                                                   \

@@ -39,6 +39,27 @@ static struct rule_inputs inputs_of(const pe_sched *s, const pe_location *c, con
     return inputs;
 }
 
+/* The rule has matched a node that is down, by attributes that the node lacks for that reason. */
+static bool is_misled_by_absence(pe_sched *s, const pe_location *c, const pe_node *n)
+{
+    if (n->online || node_can_run(n)) {
+        return false;
+    }
+    struct rule_inputs inputs = inputs_of(s, c, n);
+
+    return (inputs.reads_state && inputs.lacks_attribute) || location_misses_name(s, c, n);
+}
+
+bool is_allowed_when_up(pe_sched *s, const pe_rsc *r, const pe_node *n)
+{
+    for (uint32_t i = 0; i < r->locations.n; i++) {
+        if (location_is_allowing_rule(r->locations.v[i]) && location_misses_name(s, r->locations.v[i], n)) {
+            return true;
+        }
+    }
+    return r->parent != NULL && is_allowed_when_up(s, r->parent, n);
+}
+
 static bool applies_to(const pe_location *location, const pe_node *n)
 {
     for (uint32_t i = 0; i < location->n_nodes; i++) {
@@ -107,6 +128,10 @@ void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note
 
     if (location_is_health(c)) {
         why_unhealthy(q, note->node);
+        return;
+    }
+    if (is_misled_by_absence(q->s, c, note->node)) {
+        why_unavailable(q, note->node);
         return;
     }
     clause.source = xml_id(c->constraint);
@@ -325,15 +350,24 @@ void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *no
 
 /* ---- orderings ---- */
 
-void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pe_task task)
+struct clause ordering_step(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pe_task task)
 {
     const pe_ordering *o = ordering_between(&q->d->reader, first, r);
     const char *id = o != NULL ? o->id : NULL, *name = name_of(q->s, first);
     const char *what = task == TASK_START ? name : pe_printf(q->s, "the %s of %s", pe_task_text(task), name);
 
-    tell(q, (struct clause){CAUSE_ORDER, id, .rsc = r, .leads_to = first, .step = true,
-                            .says = id != NULL ? pe_printf(q->s, "waits for %s (ordering %s)", what, id)
-                                               : pe_printf(q->s, "waits for %s", what)});
+    return (struct clause){CAUSE_ORDER,
+                           id,
+                           .rsc = r,
+                           .leads_to = first,
+                           .step = true,
+                           .says = id != NULL ? pe_printf(q->s, "waits for %s (ordering %s)", what, id)
+                                              : pe_printf(q->s, "waits for %s", what)};
+}
+
+void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pe_task task)
+{
+    tell(q, ordering_step(q, r, first, task));
     if (task == TASK_PROMOTE && will_serve(first)) {
         why_unpromoted(q, first->variant == PE_BUNDLE && promotable_of(first) != NULL ? promotable_of(first)
                                                                                       : first);

@@ -51,6 +51,17 @@ void diagnosis_consult(diagnosis_t *d, const struct diagnosis_live *live)
     d->live = *live;
 }
 
+void diagnosis_suppose_lost(diagnosis_t *d, const char *node)
+{
+    const pe_node *n = pe_node_by_name(d->s, node);
+
+    if (n != NULL && n->conn != NULL) {
+        pe_rsc *holder = pe_is_guest(n) ? n->conn->container : n->conn;
+
+        PE_PUSH(d->s, &d->supposed_failed, holder);
+    }
+}
+
 void diagnosis_foresee(diagnosis_t *d, bool computes)
 {
     d->computes_effects = computes;
@@ -106,6 +117,7 @@ static void keep_causes(const struct inquiry *q, struct diagnosis_finding *f)
             .evidence = c->evidence,
             .root = !c->step,
             .intended = c->intended,
+            .ready = c->ready,
         };
     }
     for (guint i = 0; i < q->remedies->len; i++) {
@@ -141,6 +153,7 @@ static void conclude(struct inquiry *q, struct diagnosis_finding *f, const char 
 /* What the primitives of a resource are like; the spare instances of a clone do not count. */
 struct census {
     const pe_rsc *blocked, *unmanaged;
+    const pe_node *maybe_promoted_on; /* an unclean one, or NULL */
     unsigned enabled, to_serve, starting, stopping;
     GPtrArray *nodes, *promoted_on; /* names */
     GPtrArray *maybe_on;            /* names of the nodes where a history or a claim puts an unmanaged part */
@@ -168,6 +181,16 @@ static void add_possible_nodes(pe_sched *s, const pe_rsc *r, GPtrArray *names)
     }
 }
 
+static const pe_node *promoted_on_unclean(const pe_rsc *r)
+{
+    for (uint32_t i = 0; r->role == ROLE_PROMOTED && i < r->running.n; i++) {
+        if (r->running.v[i]->unclean) {
+            return r->running.v[i];
+        }
+    }
+    return NULL;
+}
+
 static void count_primitive(pe_sched *s, const pe_rsc *r, struct census *c)
 {
     const pe_node *n = serving_node(r);
@@ -180,6 +203,9 @@ static void count_primitive(pe_sched *s, const pe_rsc *r, struct census *c)
     }
     if (n != NULL && is_promoted(r)) {
         add_name(c->promoted_on, n);
+    }
+    if (c->maybe_promoted_on == NULL) {
+        c->maybe_promoted_on = promoted_on_unclean(r);
     }
     if (!r->managed) {
         add_possible_nodes(s, r, c->maybe_on);
@@ -306,7 +332,9 @@ static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census
     }
     if (f->lacks_promoted) {
         f->recovering = will_be_promoted(r) && !awaits_administrator(q);
-        return "has no promoted instance";
+        return c->maybe_promoted_on != NULL
+                   ? pe_printf(q->s, "may still have its promoted instance on %s", c->maybe_promoted_on->name)
+                   : "has no promoted instance";
     }
     if (has_code(q, CAUSE_KEEPS_FAILING)) {
         return "is running, but keeps failing";
@@ -523,6 +551,20 @@ const struct diagnosis_finding *diagnosis_of_absence(diagnosis_t *d, const char 
 
 /* ---- nodes ---- */
 
+/* Nothing observes such a node, so it is never said to run nothing. */
+static const char *judge_inactive_node(pe_sched *s, const pe_node *n, struct diagnosis_finding *f)
+{
+    g_autoptr(GPtrArray) left = services_left_on(s, n);
+    /* the scheduler also calls a remote node unclean that has never been connected */
+    bool is_unknown = n->unclean && n->conn == NULL;
+
+    f->may_be_active = left->len > 0 || is_unknown;
+    if (!f->may_be_active) {
+        return "takes no resources";
+    }
+    return pe_printf(s, "may still be running %s", left->len > 0 ? list_text(s, left) : "resources");
+}
+
 static const char *judge_node(struct inquiry *q, const pe_node *n, struct diagnosis_finding *f)
 {
     f->active = pe_clean(n) && !n->pending && (n->conn == NULL || serves(n->conn));
@@ -543,7 +585,7 @@ static const char *judge_node(struct inquiry *q, const pe_node *n, struct diagno
         f->state = awaits_administrator(q) ? DIAGNOSIS_BLOCKED
                    : f->should_run         ? DIAGNOSIS_DOWN
                                            : DIAGNOSIS_DISABLED;
-        return "runs no resources";
+        return judge_inactive_node(q->s, n, f);
     }
     if (takes_resources) {
         f->state = q->clauses->len > 0 ? DIAGNOSIS_DEGRADED : f->state;

@@ -31,6 +31,7 @@ struct diagnosis_cause {
     const char *evidence; /* the agent's own words, or NULL */
     bool root;            /* false: a step, such as a dependency, that leads to the next cause */
     bool intended;        /* the configuration asks for it, and nothing is wrong */
+    const char *ready;    /* "start" or "promote": that action is said to wait for no other; else NULL */
 };
 
 struct diagnosis_remedy {
@@ -72,6 +73,7 @@ struct diagnosis_finding {
     bool recovering;     /* the next transition cures it */
     const char *text;    /* full sentences, without the remedies */
     const char *reason;  /* the part of that after "NAME is STATE: "; NULL: there are no causes */
+    bool may_be_active;  /* of a node that is not active: resources may run there all the same */
     enum diagnosis_confirmation confirmation;
     const struct diagnosis_cause *causes;
     size_t n_causes;
@@ -140,6 +142,9 @@ diagnosis_t *diagnosis_of_decision(pe_sched *s);
 void diagnosis_free(diagnosis_t *d);
 /* Before the first finding. */
 void diagnosis_consult(diagnosis_t *d, const struct diagnosis_live *live);
+/* Before the first finding. The caller has made up the loss of that node, and so the failure that stands
+ * for the loss of a remote or guest node. */
+void diagnosis_suppose_lost(diagnosis_t *d, const char *node);
 /* Before the first finding. The CIB has no lines of units; those that this gives are for one user only. */
 void diagnosis_quote_units(diagnosis_t *d, diagnosis_unit_lines_fn lines, void *arg);
 /* Whether the findings that are made from now on have the effects of their remedies. Each costs a run of the

@@ -225,7 +225,8 @@ void keep_failures(const struct inquiry *q, struct diagnosis_finding *f, const p
     for (guint i = 0; own != NULL && i < own->len; i++) {
         const struct pe_failed_op *failed = g_ptr_array_index(own, i);
 
-        if (failure_concerns(q->s, failed, r, n) && is_worth_telling(failed)) {
+        if (failure_concerns(q->s, failed, r, n) && is_worth_telling(failed) &&
+            !failure_is_supposed(q->d, failed)) {
             add_failure(q->d, list, failed, false);
         }
     }

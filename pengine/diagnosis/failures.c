@@ -75,6 +75,22 @@ struct clause failure_clause(pe_sched *s, const struct pe_failed_op *failed)
     return clause;
 }
 
+static bool is_supposed_to_fail(const diagnosis_t *d, const pe_rsc *r)
+{
+    for (uint32_t i = 0; i < d->supposed_failed.n; i++) {
+        if (d->supposed_failed.v[i] == r) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool failure_is_supposed(const diagnosis_t *d, const struct pe_failed_op *failed)
+{
+    return same_text(xml_get(failed->xml, "crm-debug-origin"), "crm_simulate") &&
+           is_supposed_to_fail(d, pe_rsc_by_id(d->s, failed->rsc_id));
+}
+
 /* A cleanup or refresh forgets all failures of the outermost resource, whichever it is offered for. */
 static const char *when_to_forget(struct inquiry *q, const pe_rsc *r)
 {
@@ -93,7 +109,9 @@ static const char *when_to_forget(struct inquiry *q, const pe_rsc *r)
 
 void offer_cleanup(struct inquiry *q, const pe_rsc *r)
 {
-    offer(q, when_to_forget(q, r), REMEDY_CLEANUP, .resource = name_of(q->s, r));
+    if (!is_supposed_to_fail(q->d, r)) {
+        offer(q, when_to_forget(q, r), REMEDY_CLEANUP, .resource = name_of(q->s, r));
+    }
 }
 
 bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
@@ -109,6 +127,13 @@ bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
         }
         struct clause clause = failure_clause(q->s, failed);
 
+        any = true;
+        if (failure_is_supposed(q->d, failed)) {
+            tell(q, (struct clause){CAUSE_NODE_LOST, .rsc = clause.rsc,
+                                    .says = clause.rsc->is_conn ? "connects to a node that is lost"
+                                                                : "holds a node that is lost"});
+            continue;
+        }
         tell(q, clause);
         offer_log(q, failed, &clause);
         if (q->is_about_node || !will_serve(clause.rsc) || !will_serve(r)) {
@@ -117,9 +142,37 @@ bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
                   pe_maskable_probe(failed->xml) ? REMEDY_REFRESH : REMEDY_CLEANUP,
                   .resource = name_of(q->s, clause.rsc));
         }
-        any = true;
     }
     return any;
+}
+
+/* A failed stop is followed by fencing without any setting. */
+static bool has_on_fail_fence(pe_sched *s, pe_rsc *r, const xmlNode *op)
+{
+    const char *task = xml_get(op, "operation");
+    enum pcmk_role role;
+
+    return task != NULL && !same_text(task, "stop") &&
+           pe_op_on_fail(s, r, task, pe_op_interval(op), task, &role) == ONFAIL_FENCE;
+}
+
+void why_failure_fences(struct inquiry *q, const pe_node *n)
+{
+    struct pe_hooks hooks = q->s->hooks;
+
+    q->s->hooks = (struct pe_hooks){0}; /* the scheduler has logged what there is to log */
+    for (uint32_t i = 0; i < q->s->n_failed; i++) {
+        const struct pe_failed_op *failed = &q->s->failed[i];
+        pe_rsc *r = same_text(failed->node, n->name) ? pe_rsc_by_id(q->s, failed->rsc_id) : NULL;
+
+        if (r != NULL && !pe_maskable_probe(failed->xml) && has_on_fail_fence(q->s, r, failed->xml)) {
+            why_failed(q, r, n);
+            tell(q, (struct clause){CAUSE_ON_FAIL_FENCE, "on-fail", .rsc = r,
+                                    .says = pe_printf(q->s, "has on-fail=fence for its %s",
+                                                      xml_get(failed->xml, "operation"))});
+        }
+    }
+    q->s->hooks = hooks;
 }
 
 /* The member of r's clone whose fail count keeps all of it from the node. */

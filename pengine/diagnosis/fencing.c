@@ -164,6 +164,7 @@ void why_unclean(struct inquiry *q, const pe_node *n)
 {
     const struct diagnosis_fencings fencings = fencings_of(q->d, n);
 
+    why_failure_fences(q, n);
     if (!fencings.is_pending && !can_be_fenced(q->d, n)) {
         why_cannot_fence(q, n);
     } else if (fencings.failed > 0) {

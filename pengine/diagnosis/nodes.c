@@ -1,4 +1,4 @@
-/* Why a node runs nothing. */
+/* Why a node takes no resources, and what may still run there. */
 #include "pengine/diagnosis/parts.h"
 
 #include "pacemaker/common/config/history_entry.h"
@@ -43,6 +43,43 @@ static void tell_attribute(struct inquiry *q, const pe_node *n, enum cause_code 
 const xmlNode *histories_of(const pe_node *n)
 {
     return xml_first(xml_first(n->state, "lrm"), "lrm_resources");
+}
+
+static void add_service(pe_sched *s, GPtrArray *names, const pe_rsc *r)
+{
+    if (r == NULL || r->fencedev || r->is_conn) {
+        return;
+    }
+    const char *name = name_of(s, r);
+
+    if (!g_ptr_array_find_with_equal_func(names, name, g_str_equal, NULL)) {
+        g_ptr_array_add(names, (char *)name);
+    }
+}
+
+/* Without fencing the scheduler ignores the histories of a lost node, so its own list is not enough. */
+GPtrArray *services_left_on(pe_sched *s, const pe_node *n)
+{
+    GPtrArray *names = g_ptr_array_new();
+
+    if (pe_is_guest(n) && pe_node_container(n)->running.n == 0) {
+        return names;
+    }
+    xml_foreach(history, histories_of(n), "lrm_resource") {
+        const struct history_entry latest = entry_latest(history);
+        enum entry_shows shows = entry_shows(&latest);
+        bool is_unfinished_stop = entry_is(&latest, "stop") && shows != SHOWS_STOPPED;
+
+        if (shows == SHOWS_ACTIVE || shows == SHOWS_PROMOTED || is_unfinished_stop) {
+            add_service(s, names, pe_rsc_by_id(s, xml_id(history)));
+        }
+    }
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        if (s->doubts.v[i].node == n) {
+            add_service(s, names, s->doubts.v[i].rsc);
+        }
+    }
+    return names;
 }
 
 static bool has_open_claim(const pe_sched *s, const pe_node *n)

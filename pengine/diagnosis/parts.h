@@ -22,6 +22,7 @@ struct diagnosis {
     diagnosis_unit_lines_fn unit_lines; /* or NULL */
     void *unit_lines_arg;
     GHashTable *failures; /* outermost pe_rsc -> array of struct pe_failed_op; made when needed */
+    struct pe_rsc_vec supposed_failed; /* see diagnosis_suppose_lost() */
     foresight_t *foresight;
     bool computes_effects;
 };
@@ -40,6 +41,7 @@ struct clause {
     const char *says, *say, *after;
     const pe_rsc *leads_to; /* of a step: the resource that it names last */
     bool step, intended;
+    const char *ready;                 /* see struct diagnosis_cause */
     const struct pe_failed_op *failed; /* that it tells of, or NULL */
 };
 
@@ -120,9 +122,12 @@ const pe_rsc *first_leaf(const pe_rsc *r);
 /* ---- stopped.c ---- */
 
 void why_stopped(struct inquiry *q, const pe_rsc *r);
+
+/* ---- planned.c ---- */
+
 /* Of one that does not serve now, and that the transition starts. */
 void why_not_yet(struct inquiry *q, const pe_rsc *r);
-/* Tells that the plan has r "started" or "promoted" there, and whether anybody is carrying it out. */
+/* Tells that the plan has r "started" or "promoted" there, what comes first, and whether the DC is idle. */
 void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pe_task task);
 
 /* ---- bans.c ---- */
@@ -139,6 +144,8 @@ void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note
 bool attribute_may_allow(struct inquiry *q, const pe_rsc *r, const pe_node *n);
 /* The text, followed by the rules that would give r a score, but that the scheduler has not applied to n. */
 const char *with_unmatched_rules(diagnosis_t *d, const char *text, const pe_rsc *r, const pe_node *n);
+/* Whether a rule of r or of a parent would allow the node by its name, if it were up. */
+bool is_allowed_when_up(pe_sched *s, const pe_rsc *r, const pe_node *n);
 void why_ticket(struct inquiry *q, const pe_rsc *r);
 /* r depends on a primary that does not run, or not in the role. False: the primary does. */
 bool why_primary_is_missing(struct inquiry *q, const pe_rsc *r, const pe_colocation *c);
@@ -146,6 +153,7 @@ bool why_primary_is_missing(struct inquiry *q, const pe_rsc *r, const pe_colocat
 const pe_rsc *spare_instance(const pe_rsc *r);
 /* The colocation keeps r from the node, or from being promoted there. */
 void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *note);
+struct clause ordering_step(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pe_task task);
 void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pe_task task);
 
 /* ---- failures.c ---- */
@@ -157,6 +165,9 @@ const struct pe_failed_op *latest_failure(diagnosis_t *d, const pe_rsc *r, const
 /* Failed operations of r, or of the clone that it is an anonymous instance of. n NULL: anywhere. False:
  * there are none. */
 bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n);
+bool failure_is_supposed(const diagnosis_t *d, const struct pe_failed_op *failed);
+/* The failures on n for which on-fail asks for its fencing. */
+void why_failure_fences(struct inquiry *q, const pe_node *n);
 /* With the condition that a failed stop needs. */
 void offer_cleanup(struct inquiry *q, const pe_rsc *r);
 void why_fail_count(struct inquiry *q, const pe_rsc *r, const pe_node *n);
@@ -201,6 +212,8 @@ void why_quorum_is_missing(struct inquiry *q);
 /* ---- nodes.c ---- */
 
 const xmlNode *histories_of(const pe_node *n); /* its <lrm_resources>, or NULL */
+/* The names of the services that its histories or claims put on the node. The array is the caller's. */
+GPtrArray *services_left_on(pe_sched *s, const pe_node *n);
 bool node_can_run(const pe_node *n);
 void why_unavailable(struct inquiry *q, const pe_node *n);
 bool is_transient(const pe_node *n, const char *attribute);

@@ -146,8 +146,12 @@ void why_unpromoted(struct inquiry *q, const pe_rsc *r)
         why_instance(q, r->parent == pe_top(r) ? r : r->parent);
     }
     for (uint32_t i = 0; r->variant == PE_CLONE && i < r->children.n; i++) {
-        if (will_serve(r->children.v[i]) && !will_be_promoted(r->children.v[i])) {
-            why_instance(q, r->children.v[i]);
+        const pe_rsc *instance = r->children.v[i];
+        /* one that cannot run may have been given the role, and so keep it from the others */
+        bool is_candidate = will_serve(instance) || first_leaf(instance)->next == ROLE_PROMOTED;
+
+        if (is_candidate && !will_be_promoted(instance)) {
+            why_instance(q, instance);
         }
     }
     answered(q);

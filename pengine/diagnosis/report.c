@@ -124,6 +124,7 @@ xmlNode *diagnosis_add_finding(xmlNode *parent, const struct diagnosis_finding *
     xml_set(xml, "state", diagnosis_state_name(finding->state));
     xml_set_bool(xml, "should-run", finding->should_run);
     xml_set_bool(xml, "active", finding->active);
+    xml_set(xml, "may-be-active", finding->may_be_active ? "true" : NULL);
     xml_set_bool(xml, "lacks-promoted", finding->lacks_promoted);
     xml_set_bool(xml, "recovering", finding->recovering);
     xml_set(xml, "confirmation", confirmations[finding->confirmation]);

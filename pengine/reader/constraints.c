@@ -123,6 +123,38 @@ enum author author_of(const xmlNode *constraint)
 
 /* ---- node attributes ---- */
 
+static bool identifies_node(const char *attribute)
+{
+    return same_text(attribute, "#uname") || same_text(attribute, "#id");
+}
+
+static const char *attribute_as_it_is(void *node, const char *name)
+{
+    return pe_attr(node, name);
+}
+
+static const char *attribute_with_name(void *node, const char *name)
+{
+    const pe_node *n = node;
+
+    return identifies_node(name) ? n->name : pe_attr(n, name);
+}
+
+bool location_misses_name(pe_sched *s, const pe_location *c, const pe_node *n)
+{
+    if (c->rule == NULL || pe_attr(n, "#uname") != NULL) {
+        return false;
+    }
+    struct rule_context context = pe_rule_context(s);
+
+    context.node = (void *)n;
+    context.node_attribute = attribute_as_it_is;
+    bool passes = rule_passes((xmlNode *)c->rule, &context);
+
+    context.node_attribute = attribute_with_name;
+    return rule_passes((xmlNode *)c->rule, &context) != passes;
+}
+
 static void add_attribute(GArray *attributes, const pe_node *n, const char *name)
 {
     static const char *const built_in[] = {"#uname",        "#id",        "#kind", "#is_dc",
@@ -135,12 +167,11 @@ static void add_attribute(GArray *attributes, const pe_node *n, const char *name
     }
     const char *value = pe_attr(n, name);
     bool is_secret = value != NULL && (secret_name(name, NULL) || secret_inside(value));
-    bool identifies_node = same_text(name, "#uname") || same_text(name, "#id");
     struct attribute_read attribute = {
         .name = name,
         .value = is_secret ? SECRET_MASK : value,
         .is_built_in = g_strv_contains(built_in, name),
-        .is_shown = !identifies_node && strchr(name, '%') == NULL,
+        .is_shown = !identifies_node(name) && strchr(name, '%') == NULL,
     };
 
     g_array_append_val(attributes, attribute);

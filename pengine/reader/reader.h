@@ -61,6 +61,8 @@ const pe_location *location_of(const pe_sched *s, const pe_rsc *r, const struct 
 /* Whether the scheduler has made c from a node's health. Every other one has a constraint. */
 bool location_is_health(const pe_location *c);
 bool location_is_allowing_rule(const pe_location *c);
+/* A remote node that is down may have no #uname and no #id. Whether they would change the rule's result. */
+bool location_misses_name(pe_sched *s, const pe_location *c, const pe_node *n);
 
 /* What has written a location constraint, to judge by its id. The old bans are cli-standby-*. */
 enum author { AUTHOR_UNKNOWN, AUTHOR_MOVE, AUTHOR_BAN, AUTHOR_OLD_BAN, AUTHOR_DRBD };

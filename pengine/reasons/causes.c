@@ -1,6 +1,8 @@
 /* Root causes that are states: of the cluster, of a node, or of the resource itself. */
 #include "pengine/reasons/trace.h"
 
+#include "pacemaker/common/config/history_entry.h"
+
 /* ---- failures ---- */
 
 static bool is_probe_entry(const xmlNode *op)
@@ -237,6 +239,28 @@ void trace_instances(struct trace *t, const pe_rsc *r)
 
 /* ---- the resource ---- */
 
+/* If probes have found all copies, as after a refresh, nothing shows which one the cluster has started. */
+static void trace_found_copies(struct trace *t, const pe_rsc *r)
+{
+    g_autoptr(GPtrArray) nodes = g_ptr_array_new();
+
+    for (uint32_t i = 0; i < r->running.n; i++) {
+        const char *node = r->running.v[i]->name;
+        struct history_entry latest = entry_latest(pe_history_of(t->s, node, text_or(r->hname, r->id)));
+
+        if (entry_is(&latest, "monitor")) {
+            g_ptr_array_add(nodes, (char *)node);
+        }
+    }
+    if (nodes->len > 0 && nodes->len < r->running.n) {
+        bool is_of_init =
+            same_text(r->class, "systemd") || same_text(r->class, "service") || same_text(r->class, "lsb");
+
+        trace_say(t, "a probe had found it on %s, where the cluster had recorded no start%s",
+                  list_text(t->s, nodes), is_of_init ? " (check whether it is enabled at boot there)" : "");
+    }
+}
+
 void trace_multiple(struct trace *t, const pe_rsc *r)
 {
     g_autoptr(GPtrArray) nodes = g_ptr_array_new();
@@ -247,6 +271,8 @@ void trace_multiple(struct trace *t, const pe_rsc *r)
     trace_say(t, "%s counted as active on several nodes (%s)", name_of(t->s, r), list_text(t->s, nodes));
     if (r->failed) {
         trace_failure(t, r, NULL);
+    } else {
+        trace_found_copies(t, r);
     }
     t->root = ROOT_MULTIPLE;
 }

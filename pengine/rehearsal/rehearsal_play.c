@@ -199,6 +199,9 @@ static void explain(struct attempt *a, pe_sched *s)
 {
     diagnosis_t *d = diagnosis_of_decision(s);
 
+    for (size_t i = 0; i < a->n_lost; i++) {
+        diagnosis_suppose_lost(d, a->lost[i]);
+    }
     for (guint i = 0; i < a->r->services->len; i++) {
         const pe_rsc *service = g_ptr_array_index(a->r->services, i);
         const struct diagnosis_finding *f = may_be_down(a, i) ? diagnosis_of_resource(d, service->id) : NULL;

@@ -53,7 +53,7 @@ function ofTroubles(c, services) {
             : ["bad", named(waiting) + are(waiting) + "down until " + unclean + are(lost) + "fenced"];
     }
     if (down.length) return ["bad", named(down) + are(down) + (down.length === 1 ? down[0].words : "down")];
-    if (unpromoted.length) return ["bad", "No instance of " + named(unpromoted) + " is promoted"];
+    if (unpromoted.length) return ["bad", "No instance of " + named(unpromoted) + " is known to be promoted"];
     if (within("working").length) return ["working", underWay(within("working"))];
     for (const [state, words] of [["degraded", "degraded"], ["paused", "not managed"]]) {
         if (within(state).length) return ["warning", named(within(state)) + are(within(state)) + words];

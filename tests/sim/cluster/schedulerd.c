@@ -6,6 +6,7 @@
 #include "pengine/pengine.h"
 #include "tests/sim/cluster/caution.h"
 #include "tests/sim/cluster/reasons.h"
+#include "tests/sim/cluster/statements.h"
 
 #define THINKING_MIN_US (1 * SIM_MS)
 #define THINKING_SPREAD_US (20 * SIM_MS)
@@ -80,6 +81,7 @@ void schedulerd_request(struct daemon *d, xmlNode *msg)
         pe_add_fence_reasons(s);
     }
     reply = message_reply(msg, s->graph);
+    statements_check(d->host, s);
     pe_free(s);
     xml_set(reply, "crm-tgraph-in", "memory");
     xml_set(reply, "graph-errors", "0");

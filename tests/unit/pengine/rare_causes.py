@@ -2,7 +2,7 @@
 daemons know; see diagnosis_probe.c)."""
 import time
 
-from lib.cibs import REMOTE, UP, ban, changed, clone, entry, group, history, order, primitive
+from lib.cibs import REMOTE, UP, ban, changed, clone, entry, group, history, op, order, primitive
 from lib.sched.small import DB, THREE, TWO, cluster, dummy, failed, lost, meta, started
 
 NOTHING = "<live/>"
@@ -28,6 +28,8 @@ STATES = {
                                  '<cib_unreplicated nodes="b"/><lrm id="1">'), NOTHING),
     "long-chain": (cluster(TWO, meta("r0", "target-role", "Stopped") + "".join(map(dummy, CHAIN[1:])),
                            orders(*zip(CHAIN, CHAIN[1:]))), NOTHING),
+    "on-fail-fence": (cluster(TWO, primitive("vip", ops=op("vip", "start", on_fail="fence")),
+                              running={"b": failed("vip", "start", 1)}), NOTHING),
     "empty": (cluster(TWO, group("none")), NOTHING),
     "no-instances": (cluster(TWO, clone("none", VIP, clone_max=0)), NOTHING),
     "no-nodes": (cluster([], VIP), NOTHING),

@@ -6,28 +6,29 @@ import tempfile
 
 from lib import cibs, tap
 from lib.cibs import DOWN, LOST, clone, element, entry, group, history, location, pairs, primitive, ran
-from lib.sched.small import DB, THREE, TWO, cluster, dummy, failed, lost, meta, run, started
+from lib.sched.small import (DB, THREE, TWO, VIP_WITH_DB, cluster, dummy, failed, lost, meta, promoted, run,
+                             started)
 from lib.tap import equal
 from diagnosed import diagnose
 
 NO_FENCING, OPT_IN = {"stonith-enabled": "false"}, {"symmetric-cluster": "false"}
 
 
-def finding(text, subject, live=""):
+def finding(text, subject, live="", **known):
     with tempfile.NamedTemporaryFile("w") as f:
         f.write(cibs.changed(text, "<cib ", '<cib execution-date="%d" ' % (cibs.NOW + 45)))
         f.flush()
-        return diagnose(f.name, element("live", live)).find("finding[@id='%s']" % subject)
+        return diagnose(f.name, element("live", live, **known)).find("finding[@id='%s']" % subject)
 
 
-def said(text, subject, live=""):
-    return finding(text, subject, live).get("text")
+def said(text, subject, live="", **known):
+    return finding(text, subject, live, **known).get("text")
 
 
 def absent_nodes():
     def reason(state, histories, options):
         text = cluster(TWO, dummy("web"), running={"b": histories}, states={"b": state}, options=options)
-        return said(text, "b").removeprefix("b runs no resources: it ")
+        return said(text, "b").removeprefix("b takes no resources: it ")
 
     member, stopped = dict(DOWN, in_ccm="true"), ran("web", "stop")
     for what, state, histories, wanted in (
@@ -38,7 +39,8 @@ def absent_nodes():
             ("a joining node", dict(member, crmd="online"), "", "is up, but its controller has not joined.")):
         equal(what + ", with and without fencing",
               [reason(state, histories, options) for options in ({}, NO_FENCING)], [wanted] * 2)
-    equal("a node that died during its shutdown", reason(DOWN, started("web", 1), NO_FENCING), "is offline.")
+    equal("a node that died during its shutdown", reason(DOWN, started("web", 1), NO_FENCING),
+          "b may still be running web: it is offline.")
     equal("a lost node that ran nothing", reason(LOST, stopped, NO_FENCING), "is offline.")
 
 
@@ -149,7 +151,84 @@ def waiting():
           "web is disabled, and about to be stopped: it has target-role=Stopped. " + waits)
 
 
+def unfenced_nodes():
+    text = lost(cluster(TWO, DB + dummy("web"), "", {"a": {"master-db": 5}},
+                        running={"a": started("db", 1), "b": promoted("db") + started("web", 1)}), "b")
+    given_up = {"idle": "true", "failed_fencings": 2}
+    fails = "has to be fenced, but that has failed 2 times through Fencing."
+    node = finding(text, "b", **given_up)
+    equal("an unfenced node may run its services", [node.get("text"), node.get("may-be-active")],
+          ["b may still be running db and web: it " + fails, "true"])
+    equal("and others, of which no history is left", said(lost(cluster(TWO, DB), "b"), "b"),
+          "b may still be running resources: it has to be fenced.")
+    begin = "db-clone may still have its promoted instance on b: b "
+    equal("a primary there is not replaced", said(text, "db-clone", **given_up), begin + fails)
+    equal("until the fencing succeeds", said(text, "db-clone", pending="true"),
+          begin + "is being fenced. db can be promoted on a only when that has succeeded.")
+    web = primitive("web", ops=cibs.op("web", "monitor", "3s", on_fail="fence"))
+    equal("on-fail=fence is named",
+          said(cluster(TWO, web, running={"b": failed("web", "monitor", 1, interval=3000)}), "b")
+          .partition(": ")[2],
+          "web failed its monitor on b (error). web has on-fail=fence for its monitor. b has to be fenced.")
+
+
+def behind_promotions():
+    def address(db, entries, **known):
+        after = cibs.order("db-clone", "vip", first_action="promote", then_action="start")
+        text = cluster(TWO, db + dummy("vip"), VIP_WITH_DB + after,
+                       {"a": {"master-db": 20}, "b": {"master-db": 10}},
+                       running={"a": history("db", entries) + ran("vip", "stop"),
+                                "b": started("db", 1) + ran("vip", "stop")})
+        return said(text, "vip", **known).partition(": it tries again")[0]
+
+    def failure(task):
+        return entry("db", task, 6, rc=1, id="db_last_failure_0", exit_reason="bad data")
+
+    later = "is to be started on a after the promote of db, but the DC is idle"
+    equal("an address cannot start before the promotion", address(DB, entry("db", "start"), idle="true"),
+          "vip is down: it " + later)
+    equal("whose failure is named", address(DB, failure("promote") + entry("db", "start", 9), idle="true"),
+          "vip is down: it waits for the promote of db (ordering db-clone-vip), which failed its promotion "
+          'on a: "bad data". vip ' + later)
+    blocking = clone("db-clone", primitive("db", ops=cibs.op("db", "stop", on_fail="block")),
+                     promotable="true")
+    as_primary = entry("db", "monitor", 4, rc=8, expected=8, interval=3000)
+    equal("so is the failed stop of a blocked primary", address(blocking, as_primary + failure("stop")),
+          "vip is down: it waits for the promote of db-clone (ordering db-clone-vip). db failed to stop "
+          'on a: "bad data". db is left as it is until an administrator acts.')
+
+
+def remote_nodes():
+    def rule(score, operation, value, attribute="#uname"):
+        test = element("expression", id="e", attribute=attribute, operation=operation, value=value)
+        return element("rsc_location", element("rule", test, id="r", score=score), id="at", rsc="app")
+
+    def codes(text, node):
+        return [c.get("code") for c in finding(text, "app").iter("cause") if c.get("node") == node]
+
+    off = primitive("far", cibs.REMOTE, meta={"target-role": "Stopped"}) + dummy("app")
+    equal("a rule that allows a remote node is not blamed when that is down",
+          [codes(cluster(TWO, off, rule("-INFINITY", "ne", "far")), "far"),
+           codes(cluster(TWO, off, rule(1, "eq", "far"), options=OPT_IN), "far")], [["connection"]] * 2)
+    equal("one that bans it is", codes(cluster(TWO, off, rule("-INFINITY", "ne", "c")), "far"), ["rule"])
+    text = cluster(TWO, dummy("app"), rule("-INFINITY", "not_defined", None, "pingd"), states={"b": DOWN})
+    equal("an offline node is not blamed for its missing attributes", codes(text, "b"), ["node-offline"])
+    for kind, agent, holder, resource in (
+            ("remote", cibs.REMOTE, "far", {"params": {"reconnect_interval": 300}}),
+            ("guest", cibs.DUMMY, "vm", {"meta": {"remote-node": "far", "migration-threshold": 1}})):
+        running = started("far", 1, cibs.REMOTE) + (started("vm", 1) if kind == "guest" else "")
+        state = cibs.node_state("far", "far", started("app", 1), {},
+                                {"remote_node": "true", "in_ccm": "true"})
+        text = cluster(["a"], primitive(holder, agent, **resource) + dummy("app"), cibs.ban("app", "a"),
+                       running={"a": running}, status=state, options=NO_FENCING)
+        report = run(text, "crm_simulate", "--what-if=far", "--output-as=xml")
+        equal("the what-if analysis reports a lost %s node, and no failure of its own" % kind,
+              [word in report for word in ("node-lost", "Simulated action", "--cleanup")],
+              [True, False, False])
+
+
 if __name__ == "__main__":
-    for part in absent_nodes, failed_stops, units, rules, capacities, waiting:
+    for part in (absent_nodes, failed_stops, units, rules, capacities, waiting, unfenced_nodes,
+                 behind_promotions, remote_nodes):
         part()
     sys.exit(tap.finish())
