@@ -1,6 +1,8 @@
 /* Findings: the state of a resource or node, and which questions are asked about it. */
 #include "pengine/diagnosis/parts.h"
 
+#include "pacemaker/common/text.h"
+
 diagnosis_t *diagnosis_of_decision(pe_sched *s)
 {
     diagnosis_t *d = g_new0(diagnosis_t, 1);
@@ -133,6 +135,47 @@ static void keep_causes(const struct inquiry *q, struct diagnosis_finding *f)
     f->n_remedies = q->remedies->len;
 }
 
+/* Claims and planned actions are each resource's own, and only follow from a fault. */
+static bool is_root_fault(const struct clause *c)
+{
+    bool follows = c->code == CAUSE_CLAIM || c->code == CAUSE_STARTING || c->code == CAUSE_PROMOTING ||
+                   c->code == CAUSE_DC_IDLE;
+
+    return !c->step && !c->intended && !follows;
+}
+
+static int by_text(gconstpointer a, gconstpointer b)
+{
+    return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+static const char *cause_key(const struct inquiry *q, const struct diagnosis_finding *f)
+{
+    /* these name nothing by which two of them could be told apart */
+    if (f->state < DIAGNOSIS_DEGRADED || has_code(q, CAUSE_CIRCLE) || has_code(q, CAUSE_LONG_CHAIN)) {
+        return NULL;
+    }
+    g_autoptr(GPtrArray) faults = g_ptr_array_new_with_free_func(g_free);
+
+    for (guint i = 0; i < q->clauses->len; i++) {
+        const struct diagnosis_cause *c = &f->causes[i];
+
+        if (is_root_fault(clause_at(q, i))) {
+            g_ptr_array_add(faults, g_strjoin(" ", c->code, text_or(c->resource, ""), text_or(c->node, ""),
+                                              c->source, NULL));
+        }
+    }
+    if (faults->len == 0) {
+        return NULL;
+    }
+    g_ptr_array_sort(faults, by_text);
+    g_ptr_array_add(faults, NULL);
+    g_autofree char *all = g_strjoinv("\n", (char **)faults->pdata);
+    g_autofree char *digest = g_compute_checksum_for_string(G_CHECKSUM_MD5, all, -1);
+
+    return pe_strdup(q->s, digest);
+}
+
 /* is: what follows the subject's name in the first sentence. */
 static void conclude(struct inquiry *q, struct diagnosis_finding *f, const char *is, const pe_rsc *r,
                      const pe_node *n)
@@ -141,6 +184,8 @@ static void conclude(struct inquiry *q, struct diagnosis_finding *f, const char 
 
     keep_causes(q, f);
     keep_failures(q, f, r, NULL);
+    f->summary = pe_printf(q->s, "%s %s", f->subject, is);
+    f->cause_key = cause_key(q, f);
     f->reason = reason_text(q, r, n);
     f->text = f->reason == NULL || well ? pe_printf(q->s, "%s %s.", f->subject, is)
                                         : pe_printf(q->s, "%s %s: %s.", f->subject, is, f->reason);
@@ -542,9 +587,11 @@ const struct diagnosis_finding *diagnosis_of_absence(diagnosis_t *d, const char 
     keep_causes(&q, f);
     keep_failures(&q, f, r, n);
     f->node = n->name;
+    f->summary = pe_printf(d->s, "%s is not placed on %s", f->subject, n->name);
+    f->cause_key = NULL;
     f->reason = q.clauses->len > 0 ? reason_text(&q, r, NULL)
                                    : with_unmatched_rules(d, preference_text(d, leaf, n), leaf, n);
-    f->text = pe_printf(d->s, "%s is not placed on %s: %s.", f->subject, n->name, f->reason);
+    f->text = pe_printf(d->s, "%s: %s.", f->summary, f->reason);
     inquiry_end(&q);
     return f;
 }

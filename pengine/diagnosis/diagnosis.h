@@ -67,13 +67,15 @@ struct diagnosis_finding {
     bool of_node;
     const char *node; /* of diagnosis_of_absence(), whose state is that of the resource; else NULL */
     enum diagnosis_state state;
-    bool should_run;     /* false: disabled, or removed from the configuration */
-    bool active;         /* at least one instance runs; of a group, all members */
-    bool lacks_promoted; /* an instance should be promoted, and none is */
-    bool recovering;     /* the next transition cures it */
-    const char *text;    /* full sentences, without the remedies */
-    const char *reason;  /* the part of that after "NAME is STATE: "; NULL: there are no causes */
-    bool may_be_active;  /* of a node that is not active: resources may run there all the same */
+    bool should_run;       /* false: disabled, or removed from the configuration */
+    bool active;           /* at least one instance runs; of a group, all members */
+    bool lacks_promoted;   /* an instance should be promoted, and none is */
+    bool recovering;       /* the next transition cures it */
+    const char *text;      /* full sentences, without the remedies */
+    const char *summary;   /* the first words of that: "NAME is STATE" */
+    const char *cause_key; /* equal for problems with the same faults at their roots; NULL: there are none */
+    const char *reason;    /* the part of the text after "NAME is STATE: "; NULL: there are no causes */
+    bool may_be_active;    /* of a node that is not active: resources may run there all the same */
     enum diagnosis_confirmation confirmation;
     const struct diagnosis_cause *causes;
     size_t n_causes;

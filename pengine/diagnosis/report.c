@@ -129,6 +129,8 @@ xmlNode *diagnosis_add_finding(xmlNode *parent, const struct diagnosis_finding *
     xml_set_bool(xml, "recovering", finding->recovering);
     xml_set(xml, "confirmation", confirmations[finding->confirmation]);
     xml_set(xml, "text", finding->text);
+    xml_set(xml, "summary", finding->summary);
+    xml_set(xml, "cause-key", finding->cause_key);
     for (size_t i = 0; i < finding->n_causes; i++) {
         add_cause(xml, &finding->causes[i]);
     }

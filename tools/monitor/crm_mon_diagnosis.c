@@ -77,30 +77,58 @@ static void print_counts(output_t *out, const GPtrArray *findings)
     out_list_item(out, NULL, "Resources: %s", text->len > 0 ? text->str : "none");
 }
 
-/* The first line of a finding's text, and its remedies below it. */
-static void print_finding(output_t *out, const struct diagnosis_finding *f)
+/* Of findings with one cause: the first line of the first, the summaries of the others, and the remedies. */
+static void print_problem(output_t *out, const GPtrArray *findings)
 {
-    g_autofree char *text = diagnosis_text(f);
+    g_autofree char *text = diagnosis_text(findings->pdata[0]);
     g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
 
     out_list_item(out, NULL, "%s", lines[0]);
     out_list_begin(out, NULL, NULL, NULL);
+    for (guint i = 1; i < findings->len; i++) {
+        const struct diagnosis_finding *f = findings->pdata[i];
+
+        out_list_item(out, NULL, "For the same reason, %s.", f->summary);
+    }
     for (char **line = lines + 1; *line != NULL; line++) {
         out_list_item(out, NULL, "%s", *line);
     }
     out_list_end(out);
 }
 
-static void print_list(output_t *out, const GPtrArray *findings)
+/* An array of findings for each cause. */
+static GPtrArray *problems_of(const GPtrArray *findings)
 {
-    out_list_begin(out, NULL, NULL, "Diagnosis");
-    print_counts(out, findings);
+    GPtrArray *problems = g_ptr_array_new_with_free_func((GDestroyNotify)g_ptr_array_unref);
+    g_autoptr(GHashTable) by_cause = g_hash_table_new(g_str_hash, g_str_equal);
+
     for (guint i = 0; i < findings->len; i++) {
         const struct diagnosis_finding *f = findings->pdata[i];
+        GPtrArray *problem = f->cause_key != NULL ? g_hash_table_lookup(by_cause, f->cause_key) : NULL;
 
-        if (f->state > DIAGNOSIS_PROMOTED) {
-            print_finding(out, f);
+        if (f->state <= DIAGNOSIS_PROMOTED) {
+            continue;
         }
+        if (problem == NULL) {
+            problem = g_ptr_array_new();
+            g_ptr_array_add(problems, problem);
+        }
+        if (f->cause_key != NULL) {
+            g_hash_table_insert(by_cause, (char *)f->cause_key, problem);
+        }
+        g_ptr_array_add(problem, findings->pdata[i]);
+    }
+    return problems;
+}
+
+static void print_list(output_t *out, const GPtrArray *findings)
+{
+    g_autoptr(GPtrArray) problems = problems_of(findings);
+
+    out_list_begin(out, NULL, NULL, "Diagnosis");
+    print_counts(out, findings);
+    for (guint i = 0; i < problems->len; i++) {
+        print_problem(out, problems->pdata[i]);
     }
     out_list_end(out);
 }

@@ -6,7 +6,7 @@ import {offer, mayAct, remedies} from "/do.js";
 
 const opened = new Set();     // ids of groups and clones that are unfolded
 let wanted = "", onlyTroubled = false;
-const MOST_PROBLEMS = 4, MOST_NOTES = 8;
+const MOST_PROBLEMS = 4, MOST_AFFECTED = 6, MOST_NOTES = 8;
 const DAY_MS = 86400e3;
 
 const all = services => services.flatMap(service => [service, ...all(service.children)]);
@@ -83,23 +83,44 @@ function fencingWords(event) {
     return "failed" + (event.completed ? " at " + clock(event.completed) : "") + (event["exit-reason"] ? ": " + event["exit-reason"] : "");
 }
 
+/** A list of subjects for each root cause, in the order of the first. */
+function byCause(subjects) {
+    const problems = new Map();
+    for (const subject of subjects) {
+        const key = subject.finding.causeKey || subject;
+        if (!problems.has(key)) problems.set(key, []);
+        problems.get(key).push(subject);
+    }
+    return [...problems.values()];
+}
+
+/** text: it begins with the subject's name. */
+const linked = ({kind, id}, text) => [h("a", {href: "#now/" + kind + "/" + encodeURIComponent(id)}, id), text.slice(id.length)];
+
+function alsoAffected(subjects) {
+    const named = subjects.slice(0, MOST_AFFECTED).map((subject, i) => [i ? "; " : "", linked(subject, subject.finding.summary)]);
+    const more = subjects.length - named.length;
+    return h("p", "For the same reason, ", named, more ? "; and " + more + " more." : ".");
+}
+
 /** told: the commands that an item above has offered. */
-function problemItem(kind, id, finding, severe, told) {
+function problemItem([first, ...others], told) {
+    const {finding, severe} = first;
     const fresh = finding.remedies.filter(remedy => !told.has(remedy.command)).slice(0, 2);
     fresh.forEach(remedy => told.add(remedy.command));
     return h("li.finding" + (severe ? ".severe" : ""), sign(severe ? "failed" : "warning"), h("div",
-        h("p", h("a", {href: "#now/" + kind + "/" + encodeURIComponent(id)}, id), finding.text.slice(id.length)), remedies(fresh)));
+        h("p", linked(first, finding.text)), others.length > 0 && alsoAffected(others), remedies(fresh)));
 }
 
 /** What a user should look at first, each with the way to its page. */
 function notes() {
     const troubled = worstFirst(cluster.services.filter(service => service.finding && rank(service) < 3));
     const lost = cluster.quorate ? cluster.nodes.filter(node => node.finding?.state === "blocked") : [];
-    const problems = [...lost.map(node => ["node", node.name, node.finding, true]),
-        ...troubled.map(service => ["service", service.id, service.finding, rank(service) < 2])];
+    const problems = byCause([...lost.map(node => ({kind: "node", id: node.name, finding: node.finding, severe: true})),
+        ...troubled.map(service => ({kind: "service", id: service.id, finding: service.finding, severe: rank(service) < 2}))]);
     const first = problems.slice(0, MOST_PROBLEMS), told = new Set();
-    const items = first.map(problem => problemItem(...problem, told));
-    const causes = first.flatMap(([, , finding]) => finding.causes);
+    const items = first.map(problem => problemItem(problem, told));
+    const causes = first.flatMap(([{finding}]) => finding.causes);
     if (problems.length > first.length) items.push(h("li.soft", problems.length - first.length + " more problems are at the top of the table."));
     for (const failure of cluster.failures) {
         const [, id, task] = /^(.*)_([^_]+)_\d+$/.exec(failure.op_key) ?? [null, failure.op_key ?? failure.id, failure.task];

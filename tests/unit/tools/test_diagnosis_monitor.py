@@ -4,7 +4,7 @@ import re, sys
 import xml.etree.ElementTree as ET
 
 from lib import tap
-from lib.cibs import ban, cib, clone, group
+from lib.cibs import ban, cib, clone, colocation, group
 from lib.metrics import parse, queries
 from lib.sched.small import DB, TWO, VIP_WITH_DB, dummy, failed, meta, promoted, run, started
 from lib.tap import equal
@@ -109,7 +109,17 @@ def section():
           "café is down" in run(text, "crm_resource", "--why", "--resource=café"), True)
 
 
+def one_cause_once():
+    full = failed("fs", "start", 6, "disk full") + failed("mail", "start", 6, "no spool")
+    text = small(dummy("fs") + dummy("mail") + dummy("web"), colocation("web", "fs"), a=full)
+    for command, short in ((["crm_mon", "-1", "--include=none,diagnosis"], "same reason, web is down."),
+                           (["crm_resource", "--why"], "web is down: see fs above.")):
+        said = run(text, *command)
+        equal(command[0] + " tells each cause once",
+              [said.count(words) for words in ("disk full", "no spool", short)], [1, 1, 1])
+
+
 if __name__ == "__main__":
-    for part in (rules, labels, section):
+    for part in (rules, labels, section, one_cause_once):
         part()
     sys.exit(tap.finish())
